@@ -53,6 +53,6 @@ doc/e164ctl.8: doc/e164ctl.8.in $(GENERATE)
 doc/e164d.conf.5: doc/e164d.conf.5.in $(GENERATE)
 	$(generate)
 
-# Sample data, each file loaded by tests/system/test_samples.py
+# Sample data, each file loaded by tests/system/imports/test_samples.py
 EXTRA_DIST += zones/README.md zones/numbers.csv zones/2015926696.csv \
 	zones/2015926696.zone zones/plan.zone

@@ -1,6 +1,6 @@
 # Benchmarks against other servers; they build their own tools.
 EXTRA_DIST += \
-	tests/bench/bench_bed.py \
+	tests/bench/bench_fixture.py \
 	tests/bench/cnam.h \
 	tests/bench/country.py \
 	tests/bench/dnsload.c \

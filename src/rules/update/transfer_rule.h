@@ -2,7 +2,7 @@
  * Refuses records that common secondaries reject. One such record makes NSD,
  * Knot, BIND or PowerDNS drop a whole zone transfer and receive no changes
  * until it is deleted. So nobody may add one, not even the authority.
- * tests/system/test_odd_records.py tests a table of such records against all
+ * tests/system/nameserver/test_odd_records.py tests a table of such records against all
  * four. Any thread may call this.
  */
 #ifndef RULES_UPDATE_TRANSFER_RULE_H

@@ -1,5 +1,5 @@
 /*
- * Reading numbers from CSV (RFC 4180). tests/system/test_csv.py covers exports.
+ * Reading numbers from CSV (RFC 4180). tests/system/imports/test_csv.py covers exports.
  */
 #include "unit/unit.h"
 

@@ -1,6 +1,6 @@
 /*
  * nameserver/xfr/signed: transfers of a signed zone, as a strict secondary
- * receives them. A hash stands for the signature; tests/system/test_dnssec.py
+ * receives them. A hash stands for the signature; tests/system/nameserver/test_dnssec.py
  * has real ones checked.
  */
 #include "unit/unit.h"

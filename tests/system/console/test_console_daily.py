@@ -1,0 +1,174 @@
+"""The daily work of a carrier's clerk and of the authority, in a browser."""
+
+import csv
+import json
+import pathlib
+
+from fixtures import fixture, update_fixture as uf
+from fixtures.console_fixture import ConsoleTest, name_of
+
+
+@fixture.slow
+class Daily(ConsoleTest):
+    def export(self, name):
+        self.page.press("Export")
+        path = pathlib.Path(self.page.saved(name))
+        rows = list(csv.DictReader(path.read_text("utf-8-sig").splitlines()))
+        path.unlink()
+        return rows
+
+    def tick(self, selector):
+        self.page.until(selector, "(box => box && (box.click(), true))"
+                        f"(document.querySelector({json.dumps(selector)}))")
+
+    def test_search(self):
+        self.registrar.ctl("import", self.file(
+            "search.csv", "number,ocn,assignee,zip,route\n"
+            "12015557001,1510,Ann Müller,55501-1234,\n"
+            "12015557002,1510,Bo Müller,55501-1234,sip:a@192.0.2.7\n"
+            "12015557003,1510,Cy Müller,,sip:b@192.0.2.7\n"))
+        self.cluster.settle()
+        page = self.sign_in("1510", "numbers")
+        for field, text, rows in (
+                ("zip", "55501", 2), ("", "MÜLLER", 3), ("", "192.0.2.7", 2),
+                ("", "201 555 0195 – 0204", 10), ("", "55501-1234", 2),
+                ("", "001 (201) 555-012", 10), ("", "2015550100-2015550104", 5),
+                ("", "+12015557*", 3)):
+            page.fill(field=field, q=text)
+            self.lists(rows)
+        self.screen("numbers-search", "Ann Müller, 55501-1234")
+        self.assertEqual(len(self.export("numbers.csv")), 3)
+        self.assertNotIn("no column", page.text())
+        uf.nsupdate(self.registrar, [f"update add {name_of('12015557001')} 60 "
+                                     'URI 1 1 "https://a.example/"'])
+        self.export("numbers.csv")
+        page.sees("1 DNS record for which CSV has no column")
+        page.keys("Escape")
+        # a long list arrives in pieces, and may break off
+        answer = """window.real ??= fetch; void (fetch = async (path, options) =>
+            options.headers.Accept !== 'text/csv' ? real(path, options) :
+            new Response(new ReadableStream({start(body) {
+                for (const piece of ['num', 'ber\\n12', '3\\n456\\n'])
+                    body.enqueue(new TextEncoder().encode(piece));
+                setTimeout(() => body.%s());
+            }})))"""
+        page.run(answer % "error")
+        page.press("Export")
+        page.sees("broke off")
+        page.keys("Escape")
+        page.run(answer % "close")
+        self.assertEqual(self.export("numbers.csv"), [{"number": "123"}, {"number": "456"}])
+        page.sees("CSV omits some kinds of records")
+        page.run("void (fetch = real)")
+        page.fill(q="201 555 0195..201 555 0100")
+        page.sees("ends before it begins")
+
+    def test_first_number_is_on_the_first_screen_of_a_phone(self):
+        self.addCleanup(self.page.resize, 1280)
+        self.addCleanup(self.page.call, "Emulation.setTouchEmulationEnabled",
+                        enabled=False)
+        for key in ("1510", "authority"):
+            page = self.sign_in(key, "numbers")
+            page.call("Emulation.setTouchEmulationEnabled", enabled=True)
+            page.resize(390, 600)
+            self.assertLess(page.until("a row", "window.r0 && scrollY + "
+                                       "r0.getBoundingClientRect().bottom"), 600)
+            page.resize(1280)
+
+    def test_bulk_edit_is_in_the_history_and_undone_in_one_step(self):
+        page = self.sign_in("1510", "numbers?q=2015550100..2015550249")
+        page.press("Select all", "Change")
+        page.fill(what="cnam", value="OOPS")
+        page.press("Change 150 numbers")
+        self.screen("numbers-undo", "150 numbers changed", "Dismiss")
+        page.open("changes?q=admin.1510&type=changed")
+        self.screen("changes-values", "CHEN CLINIC → OOPS", "The latest")
+        page.press("Load older changes")
+        page.sees("150 changes.")
+        rows = {row["number"]: row for row in self.export("changes.csv")}
+        self.assertEqual(json.loads(rows["'+12015550123"]["changes"]),
+                         {"cnam": ["CHEN CLINIC", "OOPS"]})
+        page.press("Undo")
+        self.screen("changes-undo", "Undo it for")
+        page.press("Cancel")
+        page.fill(**{"from": "2020-01-01", "to": "2020-12-31"})
+        page.press("Show")
+        page.sees("No change in this period")
+        page.go(f"{self.registrar.url}/#/numbers")
+        page.press("Undo")
+        page.sees("150 changes undone")
+        for number in ("12015550100", "12015550249"):
+            self.assertNotIn("OOPS", self.answer(number))
+
+    def test_carrier_allocates_a_range_and_a_block(self):
+        page = self.sign_in("1510", "allocate")
+        page.press("A range")
+        page.fill(first="201 556 0000", last="0019")
+        page.press("Continue")
+        self.screen("allocate-range", "Not all of them are available")
+        page.fill(first="201 556 3005", last="3029", route="sip:a@pbx.example")
+        page.press("Continue")
+        self.screen("allocate-confirm", "Allocate +1 201 556 3005 – 3029?")
+        page.press("Allocate")
+        page.sees("Allocated: ")
+        self.assertIn("pbx.example", self.answer("12015563029", "NAPTR"))
+        self.assertNotIn("ocn=", self.answer("12015563030"))
+        page.press("Thousands-blocks")
+        self.tick("[value='+12015564*']")
+        self.assertNotIn("556 3*", page.text())
+        page.press("Continue")
+        page.sees("Allocate 1 thousands-block?")
+        page.press("Allocate")
+        self.screen("allocate-blocks", "Allocated: 1 thousands-block")
+        self.assertIn("ocn=1510", self.answer("12015564999"))
+
+    def test_authority_assigns_and_reserves(self):
+        page = self.sign_in("authority", "numbers")
+        page.press("Allocate")
+        page.fill(first="201 556 8000", last="8199", carrier="quick")
+        page.press("Continue", "Allocate")
+        self.screen("assign", "Allocated to Quick VoIP")
+        page.press("Reservation")
+        page.fill(reserved="for films", first="+1 201 556 9*")
+        page.press("Continue", "Reserve")
+        self.screen("reserve", "Reserved: +1 201 556 9*")
+        page.press("Numbers")
+        self.screen("numbers-authority", "Block of 10,000")
+        page.fill(carrier="9031")
+        self.lists(200)
+        page.fill(carrier="")
+        self.assertIn("for films", [row["reserved"] for row in self.export("numbers.csv")])
+        page.press("Reserved")
+        page.sees("for films")
+        page.press("Select all", "End reservation", "End reservation")
+        page.sees("1 reservation ended")
+        self.assertNotIn("films", self.answer("12015569000"))
+
+    def test_authority_syncs_after_a_preview(self):
+        page = self.sign_in("authority", "sync")
+        page.fill(sync="plan")
+        page.choose_file(self.file(
+            "monday.csv", "number,ocn\n1908200*,2207\n1908201*,2207\n"))
+        page.press("Apply 2 differences")
+        page.sees("2 numbers imported")
+        page.choose_file(self.file(
+            "tuesday.csv", "number,ocn\n1908200*,071A\n1908202*,2207\n"))
+        self.screen("sync-limit", "the option above", "Nothing can be applied")
+        self.tick("[name=force]")
+        page.sees("Refused 0")
+        page.press("New holder 1")
+        self.screen("sync", "New 1", "Removed 1", "→ The Cooperative")
+        self.assertIn("ocn=2207", self.answer("19082000000"))
+        page.press("Apply 3 differences")
+        page.sees("2 numbers imported, 1 removed")
+        self.assertIn("ocn=071A", self.answer("19082000000"))
+        page.press("Undo")
+        page.sees("changes undone")
+        self.assertIn("ocn=2207", self.answer("19082000000"))
+
+    def test_numbers_are_grouped_as_their_country_does(self):
+        numbers = ("+33 1 23 45 67 89", "+44 20 7946 0123", "+44 113 496 0123",
+                   "+49 30 555123", "+49 6221 555123")
+        for number in numbers:
+            self.add(name_of(number[1:].replace(" ", "")), "ocn=071A")
+        self.sign_in("071A", "changes").sees(*numbers)

@@ -1,0 +1,122 @@
+"""Allocations and assignments in the console (doc/blocks.md)."""
+
+from fixtures import api, fixture
+from fixtures.console_fixture import PIN, ConsoleTest, name_of
+
+
+@fixture.slow
+class Numbering(ConsoleTest):
+    def show(self, number):
+        return api.operator(self.registrar).get(f"/v1/numbers/+{number}")
+
+    def holders(self, *numbers):
+        return [self.show(one).get("carrier", {}).get("ocn") for one in numbers]
+
+    def test_long_range_is_split_and_a_failed_part_is_named(self):
+        page = self.sign_in("1510", "allocate?mode=range")
+        page.fill(first="201 556 3000", last="5009")
+        page.press("Continue")
+        self.screen("allocate-split", "is split into parts")
+        self.add(name_of("12015564500"), "ocn=5678", by="5678")
+        page.press("Allocate")
+        self.screen("allocate-part", "1,010 done, 1,000 not", "3000 – 3999 Done",
+                    "4000 – 4999 +1 201 556 4500: ", "5000 – 5009 Done")
+        self.assertEqual(self.holders("12015563999", "12015564000", "12015565009",
+                                      "12015565010"), ["1510", None, "1510", None])
+        self.assertEqual(self.show("12015563500")["kind"], "assignment")
+        page.press("+1 201 556 3000 – 3999")
+        self.lists(1000)
+        self.assertFalse(page.run("!!window.r1"), "pages of the list are joined")
+
+    def test_what_is_in_use_is_not_given_out(self):
+        self.registrar.ctl("pool", "open", "1908300", "--digits", "11")
+        self.registrar.ctl("allocate", "19083000*", "--ocn", "1510")
+        self.registrar.ctl("set", "19083000100..19083000119", "assignee=Clinic")
+        page = self.sign_in("1510", "allocate")
+        page.fill(begin="+1 908 300 0")
+        page.press("+1 908 300 01: 80 available", "A range")
+        page.fill(first="908 300 0110", last="0129")
+        page.press("Continue")
+        page.sees("Not all of them are available")
+
+    def test_pin_ports_its_range_in_one_order(self):
+        span = "+16095552000..+16095552029"
+        api.operator(self.registrar).ok(
+            "PATCH", "/v1/numbers", {"numbers": [span], "set": {"pin": PIN}})
+        page = self.sign_in("1510", "ports?view=new")
+        page.fill(lines=f"{span} {PIN}\n+16095553000..+16095554000", column="2")
+        page.press("Check numbers")
+        page.sees("1,031 can be ported, 0 not", "is split into parts")
+        page.fill(route="sip:{number}@gw.first.example")
+        page.press("Place 3 orders")
+        page.sees("3 orders placed", "and 29 more")
+        self.assertEqual(self.holders("16095552029", "16095552030"), ["1510", "5678"])
+
+    def test_assigned_numbers_stay_when_their_block_goes(self):
+        self.registrar.ctl("allocate", "1908400*", "--ocn", "1510", "route=sip:a@old.example")
+        self.registrar.ctl("set", "19084000100..19084000111", "cnam=CLINIC")
+        page = self.sign_in("1510", "numbers/1908400*")
+        page.sees("has 11 digits", "Release")
+        self.assertNotRegex(page.text(), "Transfer|Subscriber|PIN|Port code")
+        self.sign_in("authority", "numbers/1908400*")
+        page.press("Transfer")
+        page.fill(carrier="5678")
+        page.press("Continue")
+        self.screen("block-transfer", "12 assigned numbers stay behind")
+        self.assertEqual(self.holders("19084000112"), ["1510"])
+        page.press("Transfer")
+        self.screen("block-transferred", "Transferred from First Telephone to Harbour")
+        self.assertEqual(self.holders("19084000111", "19084000112"), ["1510", "5678"])
+        self.registrar.ctl("set", "19084000200", "cnam=NEW")
+        page.press("Withdraw")
+        page.fill(again="1908400")
+        self.screen("block-withdraw", "1 assigned number stays behind")
+        page.press("Withdraw")
+        page.sees("Reinstate")
+        self.assertEqual(self.holders("19084000111", "19084000112"), ["1510", None])
+        self.assertIn("old.example", self.answer("19084000111", "NAPTR"))
+
+    def test_default_route_survives_a_merger(self):
+        self.registrar.ctl("allocate", "1908500*", "--ocn", "9031")
+        page = self.sign_in("9031", "carrier")
+        page.fill(port_route="sip:{number}@quick.example")
+        page.press("Save")
+        page.sees("Saved.")
+        page.open("numbers/19085000001")
+        self.screen("number-unassigned", "It is not assigned", "The carrier’s default")
+        self.sign_in("authority", "carriers?ocn=9031")
+        page.press("Merge into another carrier")
+        page.fill(carrier="5678")
+        page.press("Continue", "Merge")
+        self.screen("carrier-merged", "1 number or block renamed", "Its successor is Harbour")
+        self.assertEqual(self.holders("19085000001"), ["5678"])
+        self.assertIn("quick.example", self.answer("19085000001", "NAPTR"))
+
+    def test_allocation_decides_the_length(self):
+        """Not the pool or the country."""
+        page = self.sign_in("authority", "assign")
+        page.fill(first="+1 908 600*", carrier="1510", digits="12")
+        page.press("Continue", "Allocate")
+        page.sees("Allocated to First Telephone")
+        self.visit("?q=190860000001")
+        self.screen("home-allocated", "First Telephone", "whether it is in use")
+        self.visit("?q=19086000001").sees("has 12 digits")
+
+    def test_import_reads_a_range_as_assignments_only_if_told(self):
+        page = self.sign_in("1510", "import")
+        page.choose_file(self.file("range.csv", "number,cnam\n12015558000..12015558019,INN\n"))
+        self.screen("import-range", "Refused 1", "the option above")
+        page.run("document.querySelector('[name=assignments]').click()")
+        page.press("Import 20 numbers")
+        page.sees("20 numbers imported")
+        self.assertEqual(self.show("12015558019")["kind"], "assignment")
+
+    def test_bulk_edit_asks_before_it_removes_the_last_route(self):
+        self.registrar.ctl("allocate", "12015569000..12015569004", "--ocn", "2207",
+                           "route=sip:a@pbx.example")
+        page = self.sign_in("2207", "numbers?q=12015569")
+        page.press("Select all", "Change", "Change 5 numbers")
+        page.sees("Submit again")
+        self.assertIn("pbx", self.answer("12015569004", "NAPTR"))
+        page.press("Change 5 numbers")
+        page.sees("5 numbers changed", "No route")

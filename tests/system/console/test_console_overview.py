@@ -1,0 +1,94 @@
+"""The start pages of a carrier and of the authority, in a real browser."""
+
+import signal
+import time
+
+from fixtures import api, fixture, update_fixture as uf
+from fixtures.console_fixture import ConsoleTest
+
+
+@fixture.slow
+class Overview(ConsoleTest):
+    def client(self, who):
+        return api.Client(self.registrar, uf.Key.of_file(self.keys[who]))
+
+    def order(self, numbers, step=None, **body):
+        """1510 orders numbers of 5678, which may answer."""
+        order = self.client("1510").ok("POST", "/v1/ports", {"numbers": numbers})
+        if step:
+            self.client("5678").ok("POST", f"/v1/ports/{order['id']}/{step}", body)
+
+    def draws(self, totals):
+        """The bars of each series add up to these totals."""
+        self.page.until(f"bars of {totals}", f"""window.Chart?.getChart(
+            document.querySelector('.bar-chart canvas'))?.data.datasets.map(
+                one => one.data.reduce((a, b) => a + b)).join() == '{totals}'""")
+
+    def test_each_role_sees_its_side_of_the_ports(self):
+        page = self.sign_in("5678", "sign-in")
+        self.screen("overview-quiet", "Nothing needs your attention", "No ports")
+        self.sign_in("authority", "pools/1201556")
+        page.press("Change settings")
+        page.fill(consent_hours="two days")
+        page.press("Save settings")
+        page.sees("Write a whole number")
+        page.fill(consent_hours="720")
+        page.press("Save settings")
+        self.screen("pool-settings", "1 to 719 hours")
+        page.fill(consent_hours="48")
+        page.press("Save settings")
+        self.screen("pool-consent", "Consent period 48 hours", "Hackensack")
+
+        self.order(["+12015560001", "+12015560002"], "approve")
+        self.order(["+12015560003"], "reject", reason="data-mismatch")
+        self.order(["+12015560004", "+12015560005"])
+        self.set_pin("12015560006", "5678")
+        self.client("1510").refusal("POST", "/v1/ports", {
+            "numbers": ["+12015560006"], "pin": "2580147369"})
+        for name, days in (("soon.5678", 9), ("later.5678", 90)):
+            self.client("5678").ok("POST", "/v1/keys", {
+                "name": name, "expires": time.strftime(
+                    "%FT%TZ", time.gmtime(time.time() + days * 86400))})
+
+        page.press("Overview", "90 days")
+        self.draws("2,-1")
+        self.screen("overview-authority", "gained First Telephone 1510 2",
+                    "lost Harbour Mobile 5678 2", "rejected Harbour Mobile 5678 1",
+                    "+1 201 556 Hackensack", "Ported out Harbour Mobile 5678 1 1 2",
+                    "Ported in First Telephone 1510 1 0 0 2")
+        page.press("Harbour Mobile 5678")
+        self.screen("port-report", "Port report of Harbour Mobile",
+                    "Refused Registry the PIN or code was wrong or void 1 1 0")
+        self.sign_in("1510", "sign-in")
+        page.sees("Port rejected +1 201 556 0003 from Harbour Mobile",
+                  "Ported in 2 Ported out 0", "Unassigned in blocks 9,800")
+        self.assertNotRegex(page.text(), "Port-out request|Wrong PIN")
+        self.sign_in("5678", "sign-in")
+        self.draws("0,-2")
+        self.screen("overview-carrier", "0004 and 1 more Counts as approved on",
+                    "Key expires soon.5678", "Wrong PIN +1 201 556 0006")
+        self.assertNotRegex(page.text(), "Port rejected|later.5678")
+        page.press("+1 201 556 0004 and 1 more")
+        page.sees("Approve", "0005")
+
+    def test_health_of_other_registrars_needs_no_click(self):
+        _, second, third = self.cluster.members
+        page = self.sign_in("authority", "sign-in")
+        page.sees("3 of 3 voters are up")
+        # Only the second registrar can know this.
+        with open(f"{second.state}/last-backup", "w", encoding="ascii") as note:
+            note.write("1 1\n")
+        page.sees("backup: the last backup is")
+        third.kill()
+        self.addCleanup(third.start)
+        self.screen("overview-down", "2 of 3 voters are up", "r3 Voter Down")
+        items = self.client("authority").get("/v1/cluster/checks")["items"]
+        self.assertEqual([one["name"] for one in items
+                          if "last backup" in str(one["failed"])], ["r2"])
+        page.press("Details")
+        self.screen("cluster-down", "r3 Voter Down", "Version")
+        # A registrar that hangs keeps its connections.
+        second.child.send_signal(signal.SIGSTOP)
+        self.addCleanup(second.child.send_signal, signal.SIGCONT)
+        page.until("r2 is missed", r"/r2\s+\w+\s+(Down|Not reporting)/"
+                                   ".test(document.body.innerText)")

@@ -1,0 +1,170 @@
+"""No code block of the documents goes untested by accident, and the commands
+and routes that their prose quotes exist."""
+
+import pathlib
+import re
+import unittest
+
+from documents import test_operations, test_reading, test_tutorials
+from fixtures import api, fixture
+
+TOP = pathlib.Path(fixture.Options.top)
+PAGES = {str(path.relative_to(TOP)): path.read_text()
+         for pattern in ("*.md", "doc/*.md", "src/*/*.md", "zones/*.md")
+         for path in TOP.glob(pattern)}
+BLOCK = re.compile(r"(?ms)^ *```(\w*)\n(.*?)^ *```|(?<=\n\n)((?:    [^\n]*\n)+)")
+
+# For each language, the pages of which a test runs all blocks.
+TESTED = {
+    "sh": (*test_tutorials.PAGES, "doc/update.md",
+           *(f"doc/{page}.md" for page in test_operations.PAGES)),
+    "console": [f"doc/{page}.md" for page in test_reading.PAGES],
+    "nsupdate": ["doc/update.md"],  # test_update_doc
+    "csv": ["doc/csv.md"],  # test_csv
+    "text": ["doc/commands.md", "doc/api-reference.md"],  # test_manual, test_api
+    "yaml": PAGES,  # below
+}
+# The other blocks, by their first words.
+TESTED_SINGLY = [
+    ("README.md", "contrib/demo"),  # contrib/check --all
+    ("doc/first-registry.md", "contrib/packages"),  # test_packages
+    ("doc/deploy.md", "apt-get update\n    apt-get build-dep"),
+    ("doc/deploy.md", "apt-get update\n    apt-get install"),
+    ("doc/operations.md", "[Service]"),
+    ("doc/scaling.md", "[Service]"),
+    ("doc/peer-protocol.md", "tshark"),  # test_dissector
+    ("doc/secondaries.md", "tls r1"),  # test_tls
+    ("doc/caller-id.md", "cat >stir.cnf"),  # test_caller_id
+]
+# These start tests and benchmarks, some for hours. Only their names are checked.
+FOR_DEVELOPERS = [
+    ("CONTRIBUTING.md", "contrib/check"),
+    ("CONTRIBUTING.md", "autoreconf"),
+    ("doc/fuzzing.md", "mkdir build-fuzz"),
+    ("doc/fuzzing.md", "TMPDIR=/dev/shm tests/fuzz/fuzz_routes"),
+    ("doc/fuzzing.md", "SEED="),
+    ("doc/simulator.md", "CHECK_ALL="),
+    ("src/console/README.md", "tests/system/run"),
+]
+NOT_COMMANDS = [
+    ("doc/api.md", "action,number"),
+    ("doc/api.md", "action,number"),
+    ("doc/architecture.md", "changeset -->"),
+    ("doc/disk-format.md", "e164d state"),
+    ("doc/disk-format.md", "e164d secrets"),
+    ("doc/disk-format.md", "3.2.1.e164.example."),
+    ("doc/monitoring.md", "E164D WARNING"),
+    ("doc/peer-protocol.md", "connects"),
+    ("doc/peer-protocol.md", "0  4  length"),
+    ("doc/peer-protocol.md", "PULL"),
+    ("doc/simulator.md", "5.417358"),
+]
+FOREIGN_OPTIONS = {"--deploy-hook", "--set-xauthrequest"}  # certbot, oauth2-proxy
+
+
+def blocks():
+    """(page, language, text); an indented block has no language."""
+    return [(page, language, (fenced or indented).strip())
+            for page, text in PAGES.items()
+            for language, fenced, indented in BLOCK.findall(text)]
+
+
+def entry_of(entries, page, text):
+    return next((entry for entry in entries
+                 if entry[0] == page and text.startswith(entry[1])), None)
+
+
+def quotes():
+    """(page, text) for all inline code."""
+    return [(page, quote) for page, text in PAGES.items()
+            for quote in re.findall(r"`([^`]+)`", BLOCK.sub("", text))]
+
+
+def options(text):
+    return set(re.findall(r"(?<![\w-])--[a-z][\w-]*", text))
+
+
+class Documents(unittest.TestCase):
+    def test_every_block_is_accounted_for(self):
+        listed = TESTED_SINGLY + FOR_DEVELOPERS + NOT_COMMANDS
+        self.assertCountEqual(
+            [entry_of(listed, page, text) or (page, text)
+             for page, language, text in blocks()
+             if page not in TESTED.get(language, ())], listed,
+            "have a test run a new block, and update the lists in this file")
+
+    @fixture.slow
+    def test_settings_are_accepted(self):
+        samples = [text for _, language, text in blocks() if language == "yaml"]
+        required, = (text for text in samples if text.startswith("registrar:"))
+        path = pathlib.Path(fixture.scratch(), "e164d.yaml")
+        fixture.run([fixture.tool("openssl"), "req", "-x509", "-newkey", "ed25519",
+                     "-nodes", "-subj", "/CN=r1", "-keyout", "privkey.pem",
+                     "-out", "fullchain.pem"], cwd=path.parent)
+        for text in samples:
+            text = text.replace("/etc/e164d", str(path.parent))
+            path.write_text(text if text == required else f"{required}\n{text}")
+            fixture.run([fixture.program("e164d"), "--config", path, "--check"])
+
+    def test_quoted_commands_and_options_exist(self):
+        """A quote may leave out 'e164ctl', or be only an option."""
+        programs = {
+            pathlib.Path(path).name: options(fixture.run([path, "--help"]).stdout)
+            for path in (fixture.program("e164d"), fixture.program("e164ctl"),
+                         TOP / "contrib/e164-plan",
+                         TOP / "contrib/notify/e164-notify")}
+        verbs = dict(re.findall(r"(?ms)^### e164ctl ([^\n]+).*?^e164ctl \1([^\n]*)",
+                                PAGES["doc/commands.md"]), help="COMMAND")
+        anywhere = FOREIGN_OPTIONS.union(*programs.values(),
+                                         *map(options, verbs.values()))
+        for page, quote in quotes():
+            words = quote.removeprefix("e164ctl ").split()
+            n = 2 if " ".join(words[:2]) in verbs else 1
+            synopsis = verbs.get(" ".join(words[:n]))
+            with self.subTest(page=page, quote=quote):
+                if words[0] in programs:
+                    self.assertLessEqual(options(quote), programs[words[0]])
+                elif words[0].startswith("--"):
+                    if page not in dict(FOR_DEVELOPERS):
+                        self.assertLessEqual(options(quote), anywhere)
+                elif synopsis is not None:
+                    self.assertLessEqual(options(quote),
+                                         options(synopsis) | programs["e164ctl"])
+                    for word in words[n:n + 1]:  # is it a misspelled subcommand?
+                        if re.fullmatch("[a-z]+", word) and words[0] != "help":
+                            self.assertRegex(synopsis, rf"(?<!-)\b{word}\b")
+                elif any(verb.startswith(words[0] + " ") for verb in verbs):
+                    self.assertEqual(words[1:], [], "no such subcommand")
+                else:
+                    self.assertNotRegex(quote, "^e164ctl ", "no such command")
+
+    def test_quoted_routes_exist(self):
+        routes = re.compile("|".join(
+            f"({method.upper()} )?" + re.sub(r"{\w+}", "[^/]+", path)
+            for path, item in api.contract()["paths"].items() for method in item))
+        for page, text in {**PAGES, "NEWS": (TOP / "NEWS").read_text()}.items():
+            for route in re.findall(
+                    r"(?:(?:GET|POST|PUT|PATCH|DELETE) )?/(?:v1|rdap)/[\w/{}+.-]*[\w}]",
+                    text):
+                self.assertTrue(routes.fullmatch(route), f"{page}: {route}")
+
+    def test_developers_commands_name_what_exists(self):
+        """Files, make targets, and the options of our own programs."""
+        makefile = pathlib.Path(fixture.Options.builddir, "Makefile").read_text()
+        lines = [line.partition("#")[0].strip() for page, _, text in blocks()
+                 if entry_of(FOR_DEVELOPERS, page, text)
+                 for line in text.splitlines()]
+        lines += [quote for _, quote in quotes() if quote.startswith("make ")]
+        for line in lines:
+            with self.subTest(line):
+                for target in re.findall(r"\bmake (\w[\w-]*)", line):
+                    self.assertTrue(f"\n{target}:" in makefile, target)
+                for test in re.findall(r" (test_\w+)", line):
+                    self.assertTrue(any(TOP.glob(f"tests/system/*/{test}.py")))
+                for name in re.findall(r"\b(?:tests|contrib)/\S+|configure", line):
+                    paths = [path for suffix in (".c", ".ac", "")
+                             if (path := TOP / (name + suffix)).exists()]
+                    self.assertTrue(paths, name)
+                    for option in options(line):
+                        self.assertTrue(re.search(rf'(--|"){option[2:]}\b',
+                                                  paths[0].read_text()), option)

@@ -1,0 +1,115 @@
+"""The ```sh blocks of the how-to guides, in order, on the cluster that
+doc/deploy.md sets up.
+
+A block runs on the machines that its first line names ("# On r1 and r2"), or
+on r1. A machine is a directory and a loopback address, and shell functions
+stand in for systemd. test_packages.py runs the real units.
+"""
+
+import contextlib
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import unittest
+
+from fixtures import fixture
+
+SERVICES = ("https", "sip", "monitoring", "troubleshooting", "dnssec",
+            "secondaries", "backup")
+PAGES = ("deploy", "operations", "migration", "carrier-changes", *SERVICES)
+BLOCK = re.compile(r"^```sh\n(?:# On (.*?)\n)?(.*?)^```", re.S | re.M)
+MACHINE = """set -eu
+umask 022
+for ROOT in r1 r2 r3; do
+    mkdir -pm 700 /etc/e164d /run/e164d /var/lib/e164d /var/backups/e164d
+done
+sudo() { shift 2; "$@"; }
+journalctl() { cat $ROOT/log; }
+systemctl() {
+    case $* in
+    "start e164d" | "enable --now e164d")
+        e164d --config /etc/e164d/e164d.yaml 2>>$ROOT/log &
+        until e164ctl status >/dev/null 2>&1; do kill -0 $!; sleep 0.1; done ;;
+    "stop e164d") e164ctl stop ;;
+    "restart e164d") e164ctl stop; systemctl start e164d ;;
+    "start e164d-backup") e164ctl backup /var/backups/e164d ;;
+    "enable --now e164d-backup.timer") ;;
+    *) false ;;
+    esac
+}
+set -x
+"""
+
+
+def script(pages, dns):
+    """The blocks of the pages, moved to this machine and to five ports, of
+    which `dns` is the first."""
+    text = MACHINE
+    for page in pages:
+        blocks = BLOCK.findall(
+            pathlib.Path(fixture.Options.top, "doc", f"{page}.md").read_text())
+        assert blocks, page
+        for machines, block in blocks:
+            for n in re.findall(r"\d", machines or "r1"):
+                text += (f"export NAME=r{n} ADDRESS=192.0.2.{n} "
+                         f"ROOT=$PWD/r{n}\n{block}")
+    for old, new in (
+            (r"e164ctl (?!--server)", r"\g<0>--config /etc/e164d/e164d.yaml "),
+            (r"systemd-tmpfiles .*", "mkdir -m 700 /var/lib/e164d"),
+            (r"/(etc|run|var/lib|var/backups)/e164d", r"$ROOT\g<0>"),
+            (r"/usr/share/doc/e164d/examples", f"{fixture.Options.top}/contrib"),
+            (r"\[127\.0\.0\.1:", "[$ADDRESS:"),
+            (r"192\.0\.2\.", "127.0.0."),
+            (r"(?m)^(dig|nsupdate) ", rf"\1 -p {dns} "),
+            *((rf"(?<=[@:]){port}\b", str(dns + i))
+              for i, port in enumerate((53, 853, 7300, 8164, 8443)))):
+        text = re.sub(old, new, text)
+    return text
+
+
+def follow(test, *pages, namespace=None):
+    """Run all blocks in one shell, and return its lines. A command that fails
+    ends it. The cluster runs until the test ends; in a namespace, on port 53."""
+    def kill():
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(shell.pid, signal.SIGKILL)
+
+    files = pathlib.Path(fixture.scratch())
+    enter, dns = (namespace.enter, 53) if namespace else ([], fixture.free_ports(5))
+    with open(files / "said", "w") as said:
+        shell = subprocess.Popen(
+            [*enter, "sh", "-c", 'cd "$0"\n' + script(("deploy", *pages), dns), files],
+            stdout=said, stderr=said, stdin=subprocess.DEVNULL,
+            start_new_session=True, env={
+                **os.environ, "no_proxy": "*",
+                "PATH": f"{fixture.Options.builddir}:{fixture.Options.top}/contrib:"
+                        f"{os.environ['PATH']}"})
+    test.addCleanup(kill)
+    code = shell.wait(2 * fixture.PATIENCE)
+    text = (files / "said").read_text()
+    test.assertEqual(code, 0, text[-4000:])
+    for secret in (*files.glob("*key*"), *files.glob("*.invitation")):
+        test.assertEqual(secret.stat().st_mode & 0o077, 0, secret)
+    test.assertEqual((files / "r1.crt").stat().st_mode & 0o077, 0o044)
+    return text.splitlines()
+
+
+class Guides(unittest.TestCase):
+    @fixture.slow
+    def test_operations(self):
+        follow(self, "operations")
+
+    @fixture.slow
+    def test_services_and_restore(self):
+        follow(self, *SERVICES)
+
+    def test_carrier_changes(self):
+        follow(self, "carrier-changes")
+
+    def test_migration(self):
+        lines = follow(self, "migration")
+        self.assertIn("The databases differ.", lines)
+        self.assertEqual(lines[-3:-1], ["action,number,ocn,lrn",
+                                        "set,12045550125,5678,+12045560000"])

@@ -1,0 +1,134 @@
+"""The commands of the README and the guides, and the example programs."""
+
+import contextlib
+import http.client
+import http.server
+import os
+import pathlib
+import re
+import signal
+import subprocess
+import sys
+import threading
+import unittest
+
+from fixtures import fixture
+from http_api import test_api
+
+# In this order, on one registry
+PAGES = ("doc/first-registry.md", "README.md", "doc/first-day.md", "doc/api.md",
+         "CONTRIBUTING.md", "zones/README.md", "doc/first-port.md")
+# A refusal fails the script. A busy machine may put off the check of a PIN.
+PRELUDE = """set -eu
+curl() { command curl -sS --fail --retry 5 --noproxy '*' "$@"; echo; }
+nsupdate() {
+    lines=$(cat)
+    for attempt in 1 2 3 4 5; do
+        echo "$lines" | command nsupdate "$@" && return
+    done
+}
+"""
+
+
+class Pages(unittest.TestCase):
+    def test_commands_print_what_the_pages_say(self):
+        """A comment line is output of its block; '...' stands for any text."""
+        blocks = [block for page in PAGES
+                  for block in re.findall(r"(?ms)^```sh\n(.*?)^```",
+                                          test_api.source(page))]
+        port = fixture.free_ports(2)
+        script = re.sub(r"\b(5300|8164)\b",
+                        lambda found: str(port + (found[0] == "8164")),
+                        "echo NEXT-BLOCK\n".join(blocks))
+        directory = fixture.scratch()
+        os.symlink(f"{fixture.Options.top}/zones", f"{directory}/zones")
+        with subprocess.Popen(
+                ["sh", "-c", PRELUDE + script], cwd=directory, text=True,
+                stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                stdin=subprocess.DEVNULL, start_new_session=True, env={
+                    **os.environ,
+                    "PATH": f"{fixture.Options.builddir}:{os.environ['PATH']}"}
+                ) as shell:
+            try:
+                said = shell.communicate(timeout=2 * fixture.PATIENCE)[0]
+            finally:
+                with contextlib.suppress(ProcessLookupError):
+                    os.killpg(shell.pid, signal.SIGKILL)
+        self.assertEqual(shell.returncode, 0, said)
+        for block, output in zip(blocks, said.split("NEXT-BLOCK"), strict=True):
+            for line in re.findall("(?m)^# +(.*)", block):
+                with self.subTest(line):
+                    self.assertRegex(
+                        output, ".*".join(map(re.escape, line.split("..."))))
+
+
+class LossyProxy(http.server.BaseHTTPRequestHandler):
+    """Passes calls on, but answers the first of each kind with 503."""
+
+    def do_GET(self):
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        with contextlib.suppress(OSError, http.client.HTTPException), \
+                contextlib.closing(http.client.HTTPConnection(
+                    fixture.LOOPBACK, self.server.upstream)) as upstream:
+            upstream.request(self.command, self.path, body or None, self.headers)
+            answer = upstream.getresponse()
+            if answer.status == 503 or (self.path, body) in self.server.seen:
+                self.send_response_only(answer.status)
+            else:
+                self.server.seen.add((self.path, body))
+                self.send_response_only(503)
+                self.send_header("Retry-After", "0")
+            self.end_headers()
+            self.wfile.write(answer.read())
+
+    do_POST = do_GET
+
+
+class Programs(unittest.TestCase):
+    def allocate_port_and_follow(self, interpreter, suffix):
+        """Each change is made once, although its first answer is lost."""
+        registrar = test_api.Api()
+        self.addCleanup(registrar.stop)
+        proxy = self.enterContext(http.server.ThreadingHTTPServer(
+            (fixture.LOOPBACK, fixture.free_port()), LossyProxy))
+        proxy.upstream, proxy.seen = registrar.http, set()
+        threading.Thread(target=proxy.serve_forever, args=(0.05,)).start()
+        self.addCleanup(proxy.shutdown)
+
+        def start(name, key, *words):
+            path = pathlib.Path(fixture.Options.top, "doc/examples", name + suffix)
+            self.assertLessEqual(len(path.read_text().splitlines()), 25)
+            child = self.enterContext(subprocess.Popen(
+                ["timeout", str(fixture.PATIENCE), interpreter, path, *words],
+                stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
+                env={"PATH": os.environ["PATH"], "KEY": key,
+                     "API": f"http://{fixture.LOOPBACK}:{proxy.server_port}"}))
+            self.addCleanup(child.terminate)
+            return child
+
+        def run(code, *words):
+            child = start(*words)
+            said = "".join(child.communicate())
+            self.assertEqual(child.returncode, code, said)
+            return said
+
+        first, second, route = registrar.first, registrar.second, "sip:a@b.example"
+        events = (line.split() for line in start("follow", first).stdout)
+        self.assertIn("pool", run(1, "allocate", first, "+1202", route))
+        number, pin = run(0, "allocate", first, "+1201592", route).split()
+        self.assertEqual(next(one[3] for one in events if one[2] == "allocated"),
+                         number)
+        self.assertIn("PIN", run(1, "port", second, number, route, "wrong-4938"))
+        self.assertIn("completed", run(0, "port", second, number, route, pin))
+        self.assertEqual(registrar.show(number)["uri"], route)
+        cursor = next(one[0] for one in events if one[2] == "ported")
+        self.assertIn("pending", run(0, "port", first, number, route))
+        self.assertIn("port-pending",
+                      start("follow", first, cursor).stdout.readline())
+
+    def test_python(self):
+        self.allocate_port_and_follow(sys.executable, ".py")
+
+    @fixture.slow
+    def test_javascript(self):
+        self.allocate_port_and_follow(fixture.tool("node"), ".mjs")

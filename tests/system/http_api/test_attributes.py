@@ -1,0 +1,133 @@
+"""An attribute is one row of src/model/attribute.def: the contract and the
+console agree with it, and every way in gives it the same meaning."""
+
+import csv
+import pathlib
+import re
+import unittest
+
+from fixtures import api, fixture, update_fixture
+
+
+def source(path):
+    return pathlib.Path(fixture.Options.top, path).read_text("utf-8")
+
+
+def rows():
+    """Yield the name, label, member and text of each row."""
+    for text in re.split(r"\n(?=[A-Z_]+\()", source("src/model/attribute.def"))[1:]:
+        name, label, member, *_ = re.findall(r'"([^"]*)"', text)
+        yield name, label, member if text.startswith("ATTRIBUTE") else "", text
+
+
+def writable(schema):
+    members = api.contract()["components"]["schemas"][schema]["properties"]
+    return {name for name, member in members.items() if not member.get("readOnly")}
+
+
+class Attributes(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = registrar = fixture.Registrar()
+        registrar.init()
+        registrar.start()
+        cls.addClassCleanup(registrar.stop)
+        cls.ctl = registrar.ctl
+        cls.ctl("pool", "open", "+1201", "--digits", 11)
+        cls.client = api.Client(registrar, cls.ctl(
+            "key", "add", "api.1510", "--role", "carrier", "--ocn", "1510").stdout)
+        cls.ctl("allocate", "1201555*", "1201556*", "--ocn", "1510")
+
+    def shown(self, number, group):
+        return self.client.get(f"/v1/numbers/{number}").get(group, {})
+
+    def load(self, text):
+        path = pathlib.Path(self.registrar.directory, "values.csv")
+        path.write_text(text)
+        self.ctl("import", path)
+
+    def test_contract_has_every_value(self):
+        fields = self.client.get("/v1/registry")["fields"]
+        del fields["x-"]
+        for schema, side in ("Properties", "public"), ("Subscriber", "private"):
+            self.assertEqual(writable(schema), {name for name in fields if fields[name][side]})
+        for schema, place in ("Pool", "AT_POOL"), ("Carrier", "AT_OCN"):
+            self.assertLessEqual(
+                {member for _, _, member, text in rows() if member and place in text},
+                writable(schema))
+
+    def test_console_has_every_label(self):
+        self.assertEqual(
+            dict(re.findall(r"\n\t'?([\w-]+)'?: t\('(.*)'\),", source("src/console/fields.js"))),
+            {name: label for name, label, _, _ in rows() if label})
+
+    def test_every_text_takes_every_way(self):
+        number = "12015550100"
+        plain = [(name, label, "AT_WHOIS" in text) for name, label, _, text in rows()
+                 if label and re.search(r"SINGLE,\s+VALUE_(ASCII|TEXT)", text)]
+        self.assertIn(("zip", "Postal code", True), plain)
+        for name, label, is_private in plain:
+            group = "subscriber" if is_private else "properties"
+            owner = ".".join([*reversed(number), *["w"] * is_private, fixture.ZONE])
+
+            def expect(value):
+                self.assertEqual(self.shown(number, group).get(name), value, name)
+                self.assertFalse(is_private and name in self.shown(number, "properties"))
+
+            self.ctl("set", number, f"{name}=A")
+            expect("A")
+            self.client.ok("PATCH", f"/v1/numbers/{number}", {group: {name: "B"}})
+            expect("B")
+            update_fixture.nsupdate(self.registrar, [f'update add {owner}. 300 TXT "{name}=C"'])
+            expect("C")
+            for heading, value in (name, "D"), (label, "E"):
+                self.load(f"Number,{heading}\n{number},{value}\n")
+                expect(value)
+            exported = csv.DictReader(self.ctl("export", "--format", "csv").stdout.splitlines())
+            self.assertIn("E", [row[name] for row in exported])
+            self.assertEqual(len(self.client.get(
+                f"/v1/numbers?prefix={number[:-1]}&field={name}&q=E")["items"]), 1)
+            self.ctl("unset", number, name)
+            expect(None)
+
+    def test_text_means_the_same_in_a_file_and_a_command(self):
+        point, contacts = "40.5, -73.5", "a@a.example; +1 201 555 0199"
+        self.ctl("set", "12015550201", f"coordinates={point}", f"contact={contacts}")
+        self.load(f'number,ocn,Coordinates,Contact\n12015550202,1510,"{point}","{contacts}"\n')
+        for number in "12015550201", "12015550202":
+            shown = self.shown(number, "subscriber")
+            self.assertEqual(shown["coordinates"], [40.5, -73.5])
+            self.assertCountEqual(shown["contact"], ["a@a.example", "+12015550199"])
+
+    def test_routing_number_may_have_punctuation(self):
+        lrn = "+1 (201) 555-0000"
+        self.ctl("set", "12015550601", f"lrn={lrn}")
+        self.load(f"number,ocn,lrn\n12015550602,1510,{lrn}\n")
+        for number in "12015550601", "12015550602":
+            self.assertEqual(self.shown(number, "properties")["lrn"], "+12015550000")
+        self.assertIn("+12015550000", self.ctl(
+            "carrier", "set", "1510", f"port_lrn={lrn}", "--json").stdout)
+        self.ctl("set", "12015550601", "lrn=1.2E11", expect=1)
+
+    def test_location_follows_each_subject(self):
+        self.ctl("set", "1201556*", "12015550300", "location=Newark")
+        self.assertEqual(self.shown("1201556*", "properties")["location"], "Newark")
+        self.assertEqual(self.shown("12015550300", "subscriber"), {"location": "Newark"})
+        self.assertNotIn("location", self.shown("12015550300", "properties"))
+
+    def test_location_of_a_range_must_be_unambiguous(self):
+        span = "12015550400..12015550409"
+        self.assertIn("subscriber.location", self.ctl("set", span, "location=A", expect=1).stderr)
+        for words in ["subscriber.location=B"], ["zip=1", "location=C"]:
+            self.ctl("set", span, *words)
+            self.assertEqual(self.shown("12015550409", "subscriber")["location"], words[-1][-1])
+        self.ctl("set", "1201556*", "subscriber.location=D", expect=1)
+
+    def test_mistakes_are_refused(self):
+        for words, advice in (
+                ("cnam=A cnam=B", "one value"), ("coordinates=40", "degrees"),
+                ("coordinates=nan,1", "degrees"), ("contact=,", "a list"),
+                ("naptr_sip=none", "expected: route"), ("subscriber.cnam=A", "no value"),
+                ("zip=1 subscriber.zip=2", "twice"), ("ocn=1510", "no value")):
+            self.assertIn(advice, self.ctl("set", "12015550500", *words.split(), expect=1).stderr)
+        self.ctl("carrier", "set", "1510", "name=A", "name=B", expect=2)

@@ -1,0 +1,157 @@
+"""A list is sent while it is made, from one version of the zone. One that is
+cut off never passes for complete."""
+
+import http.client
+import pathlib
+import socket
+import subprocess
+import unittest
+
+from fixtures import api, fixture
+from fixtures.proxy_fixture import NGINX_MAIN
+
+ROWS = 3000  # of 1 KB: more than the buffers on the way hold
+FIRST, LAST = "+12015550000", f"+1201555{ROWS - 1:04}"
+CSV = {"Accept": "text/csv"}
+CUT_OFF = http.client.IncompleteRead, ConnectionError
+
+
+class Downloads(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = fixture.Registrar(extra="image: 24M\n")
+        cls.registrar.init()
+        cls.registrar.start()
+        cls.addClassCleanup(cls.registrar.stop)
+        cls.registrar.ctl("pool", "open", "+1201", "--digits", 11)
+        cls.carrier, cls.other = (api.Client(cls.registrar, cls.registrar.ctl(
+            "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
+            for ocn in ("1510", "5678"))
+        cls.operator = api.operator(cls.registrar)
+        cls.fill("a")
+        cls.operator.ok("PATCH", f"/v1/numbers/{LAST}", {
+            "properties": {"x-last": "old"}, "locks": {"port": True}})
+
+    @classmethod
+    def fill(cls, letter):
+        cls.registrar.ctl("import", cls.file("number,ocn,x-a,x-b,x-c,x-d\n" + "".join(
+            f"1201555{i:04},1510{f',{letter * 235}{i}' * 4}\n" for i in range(ROWS))))
+
+    @classmethod
+    def file(cls, text):
+        path = pathlib.Path(cls.registrar.directory, "list.csv")
+        path.write_text(text)
+        return path
+
+    def begin(self, client, port=None):
+        """The answer to a download, with its body unread."""
+        own = client.connect()
+        self.addCleanup(own.close)
+        if client is not self.operator:
+            own.sock = socket.socket()
+            own.sock.settimeout(fixture.PATIENCE)
+            own.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)
+            own.sock.connect((own.host, port or own.port))
+        own.request("GET", "/v1/numbers", None,
+                    {**client.headers, **CSV, "Connection": "close"})
+        answer = own.getresponse()
+        self.addCleanup(answer.close)
+        return answer
+
+    def short(self, client):
+        return client.call_once("GET", f"/v1/numbers?prefix={FIRST}", None, CSV)
+
+    def setUp(self):
+        fixture.until("the carrier's last list has ended",
+                      lambda: self.short(self.carrier).status == 200)
+
+    def test_a_list_shows_one_version_and_all_its_columns(self):
+        answer = self.begin(self.operator)
+        self.assertTrue(answer.chunked)
+        self.carrier.ok("PATCH", f"/v1/numbers/{LAST}", {"properties": {"x-last": "new"}})
+        rows = fixture.csv_rows(answer.read().decode().splitlines())
+        self.assertEqual((len(rows), rows[-1]["x-last"]), (ROWS, "old"))
+        self.assertNotIn("x-last", self.short(self.carrier).body)
+        # earlier numbers have the same columns, but do not match
+        self.assertIn(",x-d\n", self.registrar.ctl("export", "--search", "a1234").stdout)
+
+    def test_skipped_records_are_counted_in_header_or_trailer(self):
+        for words in [LAST], []:
+            self.assertIn("warning: 1 records", self.registrar.ctl("export", *words).stderr)
+
+    def test_a_slow_reader_delays_only_its_own_lists(self):
+        answer = self.begin(self.carrier)
+        self.assertEqual([self.short(one).status for one in (self.carrier, self.other)],
+                         [429, 200])
+        self.carrier.get("/v1/keys")
+        answer.close()
+        self.setUp()
+
+    def test_a_reader_cannot_fill_the_memory_with_old_versions(self):
+        answer = self.begin(self.operator)
+        for letter in "bca":
+            self.fill(letter)
+        self.assertRaises(CUT_OFF, answer.read)
+
+    def test_a_subscriber_gets_no_stream(self):
+        number, pin = FIRST, "tulip-49382177"
+        self.registrar.hurry_hasher()
+        self.carrier.ok("PATCH", f"/v1/numbers/{number}", {"pin": pin})
+        token = api.Client(self.registrar).ok(
+            "POST", "/v1/login", {"number": number, "pin": pin})["token"]
+        subscriber = api.Client(self.registrar,
+                                headers={"Authorization": f"Bearer {token}", **CSV})
+        subscriber.get("/v1/events")
+        for i in range(60):  # JSON in CSV triples each quote
+            self.carrier.ok("PATCH", f"/v1/numbers/{number}", {"properties": {
+                f"x-{letter}": '"' * 235 + str(i) for letter in "abcd"}})
+        self.assertEqual(subscriber.call("GET", "/v1/events").status, 413)
+
+    def test_head_has_no_body(self):
+        with socket.create_connection((fixture.LOOPBACK, self.registrar.http_port)) as own:
+            own.sendall("HEAD /v1/records HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
+                        f"Authorization: {self.carrier.headers['Authorization']}\r\n\r\n".encode())
+            with own.makefile("rb") as answer:
+                head, body = answer.read().split(b"\r\n\r\n", 1)
+        self.assertEqual((head.split()[1], body), (b"200", b""))
+
+    def test_no_import_accepts_half_an_export(self):
+        for form, end in ("csv", self.registrar.stop), ("zone", self.registrar.kill):
+            with subprocess.Popen(
+                    [fixture.program("e164ctl"), "--config", self.registrar.config, "export",
+                     "--format", form], text=True,
+                    stdout=subprocess.PIPE, stderr=subprocess.PIPE) as export:
+                text = export.stdout.readline()
+                end()
+                text += export.stdout.read()
+                said = export.stderr.read()
+            self.registrar.start()
+            self.assertEqual(export.returncode, 1)
+            self.assertIn("not complete", said)
+            # as if the cut had fallen between two rows
+            lines = text.splitlines(keepends=True)
+            self.assertIn("cut off", lines[-1])
+            for tail, code in ([], 0), (lines[-1:], 1):
+                self.registrar.ctl("import", "--dry-run", "--format", form,
+                                   self.file("".join(lines[:20] + tail)), expect=code)
+
+    @fixture.slow
+    def test_nginx_passes_a_cut_on_or_gets_no_long_list(self):
+        directory = pathlib.Path(fixture.scratch())
+        ports = {"1.0": fixture.free_port(), "1.1": fixture.free_port()}
+        (directory / "nginx.conf").write_text(NGINX_MAIN % "".join(
+            f"server {{ listen 127.0.0.1:{port} sndbuf=64k; location / {{"
+            f" proxy_pass {self.registrar.url}; proxy_http_version {version}; }} }}"
+            for version, port in ports.items()))
+        self.addCleanup(fixture.stop, fixture.spawn(
+            [fixture.tool("nginx"), "-e", "stderr", "-p", str(directory), "-c", "nginx.conf"],
+            directory / "log"))
+        fixture.until("nginx listens", (directory / "nginx.pid").exists)
+        self.assertEqual(self.begin(self.other, ports["1.0"]).status, 200)
+        self.assertEqual(self.begin(self.carrier, ports["1.0"]).status, 426)
+        self.setUp()
+        self.assertEqual(self.begin(self.carrier, ports["1.1"]).read().count(b"\n"), ROWS + 1)
+        answer = self.begin(self.carrier, ports["1.1"])
+        self.registrar.kill()
+        self.addCleanup(self.registrar.start)
+        self.assertRaises(CUT_OFF, answer.read)

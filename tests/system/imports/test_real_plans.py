@@ -1,0 +1,194 @@
+"""Regulators' real files. Their licenses are not known, so they are not part of
+the sources. The tests are skipped unless the files are in $PLAN_SAMPLES, by
+default ../shared/plans. Its folders samples and more-samples each have the right
+answers in answers.csv."""
+
+import concurrent.futures
+import csv
+import os
+import pathlib
+import unittest
+
+from fixtures import api, fixture, wire
+from fixtures.numbers_fixture import convert
+
+PLANS = pathlib.Path(os.environ.get(
+    "PLAN_SAMPLES", f"{fixture.Options.top}/../shared/plans"))
+SAMPLES = PLANS / "samples"
+AVAILABLE = {"Available", "Free", "LEDIG"}
+TXT = 16
+
+
+def attributes(registrar, numbers):
+    """{number: its TXT attributes}, by DNS."""
+    answers = wire.ask_many(registrar.address, [
+        wire.query(wire.owner_of(number, fixture.ZONE), TXT) for number in numbers])
+    return {number: dict(b"".join(wire.txt_strings(record[3])).decode()
+                         .split("=", 1) for record in wire.gist(answer)[2])
+            for number, answer in zip(numbers, answers)}
+
+
+def holders(registrar, numbers):
+    """{number: OCN} of those that have one."""
+    return {number: values["ocn"] for number, values in
+            attributes(registrar, numbers).items() if "ocn" in values}
+
+
+def edges(plan):
+    """The numbers on both sides of each end of a row; all have 11 digits."""
+    for row in csv.DictReader(plan.splitlines()):
+        ends = ([row["number"].rstrip("*")] if row.get("number") else
+                [row["first"], row["last"]])
+        first, last = int(ends[0].ljust(11, "0")), int(ends[-1].ljust(11, "9"))
+        yield from map(str, (first - 1, first, last, last + 1))
+
+
+def as_nanpa_files(path, directory):
+    """The US sample is a third party's table. Rewrite it as a file of codes
+    and one of blocks: that tests their nesting, but not NANPA's layout."""
+    codes = [("State", "NPA-NXX", "Use", "OCN", "Company", "RateCenter",
+              "AssignDate")]
+    blocks = [("State", "NPA", "NXX", "X", "Status", "OCN", "Assigned To",
+               "Rate Center", "Date Assigned")]
+    for row in csv.DictReader(path.read_text("utf-8").splitlines()):
+        rest = "AS", row["ocn"], row["company-name"], row["rc"], ""
+        if row["x"] == "A":
+            codes.append(("PR", f"{row['npa']}-{row['nxx']}", *rest))
+        else:
+            blocks.append(("PR", row["npa"], row["nxx"], row["x"], *rest))
+    for name, delimiter, rows in ("codes", "\t", codes), ("blocks", ",", blocks):
+        with open(directory / name, "w", encoding="utf-8", newline="") as out:
+            csv.writer(out, delimiter=delimiter).writerows(rows)
+    return directory / "codes", directory / "blocks"
+
+
+def sync(registrar, plan, *options, expect=0):
+    return registrar.ctl("import", "-", "--format", "csv", "--sync", "plan",
+                         *options, input=plan, encoding="utf-8", expect=expect)
+
+
+@fixture.slow
+class RealPlans(unittest.TestCase):
+    def setUp(self):
+        if not SAMPLES.is_dir():
+            self.skipTest(f"there is no {SAMPLES}")
+        self.directory = pathlib.Path(fixture.scratch())
+
+    def plan(self, *paths):
+        form = paths[0].name[:2]
+        if form == "us":
+            paths = as_nanpa_files(*paths, self.directory)
+        return convert(form, *paths, "--ids", self.directory / "ids").stdout
+
+    def registry(self, plan):
+        registrar = fixture.Registrar()
+        registrar.init()
+        self.addCleanup(registrar.start().stop)
+        sync(registrar, plan)
+        return registrar
+
+    def check_answer(self, registrar, row):
+        number = row["number"]
+        by_dns = attributes(registrar, [number])[number]
+        by_api = api.Client(registrar).get(f"/v1/numbers/{number}")
+        carrier = by_api.get("carrier", {})
+        self.assertEqual(by_dns.get("ocn"), carrier.get("ocn"), row)
+        if row["status"] in AVAILABLE:
+            self.assertEqual((by_api["status"], by_dns), ("unallocated", {}))
+        elif (not (row["carrier"] or row["carrier_id"]) or
+              row["status"] == "BLOKKERT"):
+            # samples/answers.csv has only the first word of a Spanish status
+            reason = {"Libre": "Libre con Portados"}.get(row["status"],
+                                                         row["status"])
+            self.assertEqual((by_api["status"], by_dns),
+                             ("reserved", {"reserved": reason}))
+        elif row["carrier_id"]:
+            self.assertEqual(carrier.get("ocn"), row["carrier_id"], row)
+        else:
+            self.assertEqual(carrier.get("name"), row["carrier"], row)
+
+    def check_answers(self, folder):
+        """DNS and the API give the right answers. Japan has no format, because
+        its sample is not the regulator's file."""
+        with open(folder / "answers.csv", encoding="utf-8") as text:
+            rows = [row for row in csv.DictReader(text)
+                    if not row["file"].startswith("jp-")]
+        self.assertGreater(len(rows), 250)
+        for name in sorted({row["file"] for row in rows}):
+            with self.subTest(name):
+                plan = self.plan(*sorted(folder.glob(name)))
+                registrar = self.registry(plan)
+                for row in rows:
+                    if row["file"] == name:
+                        self.check_answer(registrar, row)
+                sync(registrar, plan, "--dry-run")  # finds no difference
+                registrar.stop()
+
+    def test_answers_of_samples(self):
+        self.check_answers(SAMPLES)
+
+    def test_answers_of_more_samples(self):
+        self.check_answers(PLANS / "more-samples")
+
+    def test_a_free_spanish_block_keeps_its_ported_numbers(self):
+        plan = self.plan(*PLANS.glob("more-samples/es-libre-*"))
+        registrar = self.registry(plan)
+        _, first, last, *_ = edges(plan)
+        registrar.ctl("import", "-", "--format", "csv", "--sync", "ports",
+                      input=f"number,ocn,carrier\n{first},GAINER,Gainer\n")
+        sync(registrar, plan)
+        self.assertEqual(holders(registrar, [first, last]), {first: "GAINER"})
+
+    def sync_while_asking(self, registrar, plan, numbers):
+        """None of the numbers may be without a holder at any time."""
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            running = pool.submit(sync, registrar, plan, "--force")
+            while not running.done():
+                self.assertEqual(set(holders(registrar, numbers)), set(numbers))
+            running.result()
+
+    def follow(self, form):
+        """Each version of a list gives the holders that it gives alone, except
+        for the ports that were made before it."""
+        plans = [self.plan(path) for path in sorted(SAMPLES.glob(f"{form}-*"))]
+        self.assertGreater(len(plans), 1)
+        numbers = sorted({number for plan in plans for number in edges(plan)})
+        registrar = self.registry(plans[0])
+        ports = {}
+        for old, plan in zip(plans, plans[1:]):
+            before = holders(registrar, numbers)
+            alone = holders(self.registry(plan), numbers)
+            moving = [one for one in before if before[one] != alone.get(one)]
+            self.assertTrue(moving)
+            ports.update(dict.fromkeys(moving[::5] + [*before][::50], "GAINER"))
+            registrar.ctl("import", "-", "--format", "csv", "--take-over",
+                          input="number,ocn\n" +
+                          "".join(f"{one},GAINER\n" for one in ports))
+            # the fewer numbers, the more often each is asked for
+            touched = set(edges(old)) ^ set(edges(plan)) | set(moving)
+            self.sync_while_asking(registrar, plan,
+                                   sorted(touched & set(before) & set(alone)))
+            self.assertEqual(set(holders(registrar, numbers).items()),
+                             set({**alone, **ports}.items()))
+            sync(registrar, plan, "--dry-run")
+
+    def test_russia_is_followed(self):
+        self.follow("ru")
+
+    def test_canada_is_followed(self):
+        self.follow("ca")
+
+    def test_half_a_file_is_refused(self):
+        path = min(SAMPLES.glob("ru-*"))
+        plan = self.plan(path)
+        registrar = self.registry(plan)
+        published = path.read_bytes()
+        middle = published.index(b"\n", len(published) // 2)
+        half = self.directory / "ru-half"
+        half.write_bytes(published[:middle - 1])  # inside a tax number
+        self.assertEqual(convert("ru", half, expect=1).stdout, "")
+        half.write_bytes(published[:middle + 1])  # between two rows
+        self.assertIn("--force",
+                      sync(registrar, self.plan(half), expect=1).stderr)
+        sync(registrar, plan[:len(plan) // 2].rstrip("\n"), "--force", expect=1)
+        sync(registrar, plan, "--dry-run")  # nothing has changed

@@ -1,0 +1,537 @@
+"""import --sync follows a list, by the table in doc/csv.md."""
+
+import concurrent.futures
+import itertools
+import random
+import re
+import unittest
+
+from fixtures import api, fixture
+
+CSV = {"Content-Type": "text/csv"}
+ROUTE = {"properties": {"route": "sip:{number}@a.example"}}
+
+
+class Sync(unittest.TestCase):
+    """Each test has its own prefix and lists, and names the last four digits."""
+
+    prefixes = itertools.count(1201200)
+
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = fixture.Registrar()
+        cls.registrar.init()
+        cls.registrar.start()
+        cls.addClassCleanup(cls.registrar.stop)
+        cls.registrar.ctl("pool", "open", "1201")
+        cls.boss, cls.a, _, _ = (
+            api.Client(cls.registrar, cls.registrar.ctl(
+                "key", "add", *words.split()).stdout) for words in (
+                "boss --role authority",
+                *(f"k.{ocn} --role carrier --ocn {ocn}" for ocn in "ABC")))
+
+    def setUp(self):
+        self.prefix = str(next(self.prefixes))
+
+    def send(self, rows, query, head):
+        """Rows are separated by spaces. Missing fields are empty. A-B stands
+        for the columns first and last."""
+        text = f"first,last,{head}\n"
+        for row in rows.split():
+            row += "," * (head.count(",") - row.count(","))
+            digits, _, values = row.partition(",")
+            digits = re.sub(r"\d+", lambda found: self.prefix + found[0], digits)
+            names = digits.replace("-", ",") + "," if "-" in digits else ",," + digits
+            text += f"{names},{values}\n"
+        self.lines = self.boss.ok("POST", f"/v1/imports?{query}", text, CSV)
+        return self.lines[-1]
+
+    def sync(self, rows, query="&force=true", name="plan", ok=True,
+             columns="reserved,cnam"):
+        result = self.send(rows, f"sync={name}{self.prefix}{query}",
+                           f"number,ocn,{columns}")
+        self.assertEqual(result["ok"], ok, self.lines)
+        return result
+
+    def differences(self):
+        return sorted((line["number"][8:], line["code"]) for line in self.lines
+                      if line["type"] == "difference" and self.prefix in line["number"])
+
+    def show(self, digits):
+        return self.boss.get(f"/v1/numbers/{self.prefix}{digits}")
+
+    def holder(self, digits):
+        shown = self.show(digits)
+        return shown.get("carrier", {}).get("ocn", shown["status"])
+
+    def expect(self, text):
+        wanted = dict(pair.split("=") for pair in text.split())
+        self.assertEqual({one: self.holder(one) for one in wanted}, wanted)
+
+    def edit(self, digits, values):
+        self.a.ok("PATCH", f"/v1/numbers/{self.prefix}{digits}", values)
+
+    def port(self, digits, to):
+        self.boss.ok("POST", "/v1/ports", {
+            "numbers": [self.prefix + digits], "from": self.holder(digits),
+            "to": to})
+
+    def stored(self):
+        return [item["number"][8:] for item in self.boss.get(
+            f"/v1/numbers?prefix={self.prefix}&limit=1000")["items"]]
+
+    def merging(self, n=2):
+        """Make carriers, each the successor of the one before."""
+        ocns = [f"M{i}X{self.prefix}" for i in range(n)]
+        self.send(" ".join(f"999{i},{ocn}" for i, ocn in enumerate(ocns)), "",
+                  "number,ocn")
+        for old, new in zip(ocns, ocns[1:]):
+            self.registrar.ctl("carrier", "set", old, f"successor={new}")
+        return ocns
+
+    def test_lengths_come_from_the_row_the_pool_or_the_country(self):
+        self.prefix = "4930200"
+        self.registrar.ctl("pool", "close", "49302003", "--digits", 12)
+        self.sync("1*,A,10-13 2000-2999,A 3*,A 4*,A", columns="digits")
+        self.assertEqual([self.show(f"{i}*")["digits"] for i in "1234"],
+                         ["10-13", "11", "12", "9-15"])
+        self.sync("200,B", name="ports", ok=False)
+        self.assertIn("length", [line.get("code") for line in self.lines])
+        self.sync("1*,A,12", columns="digits")
+        self.assertEqual(self.show("1*")["digits"], "12")
+
+    def test_a_shuffled_list_changes_only_its_differences(self):
+        rows = {str(n): "BC"[n % 2] for n in range(1000, 3500)}
+        rows.update({"1*": "A", "2*": "A", "3*": "A"})
+
+        def sync():
+            lines = [",".join(row) for row in rows.items()]
+            random.Random(len(lines)).shuffle(lines)
+            result = self.sync(" ".join(lines + lines[:50]), "")
+            return [result[kind] for kind in ("changed", "removed", "unchanged")]
+
+        sync()
+        self.assertEqual(sync(), [0, 0, 2503])
+        rows.update({"1000": "C", "3499": "B"})
+        del rows["2000"]
+        self.assertEqual(sync(), [2, 1, 2500])
+        self.expect("1000=C 1001=C 1002=B 2000=A 3499=B")
+
+    def test_rows_with_similar_values_are_not_confused(self):
+        long = "x" * 150
+        rows = {"1*": ",,", "1000": ",,", "1001": "ab,,", "1002": "a,b,",
+                "1003": "a,c,", "1004": f"{long}1,,", "1005": f"{long}2,,",
+                "1006": ",,Ann", "1007": ",,Ann", "1008": "a,b,", "2*": ",,"}
+        self.sync(" ".join(f"{n},A,{values}" for n, values in rows.items()),
+                  columns="x-a,x-b,assignee")
+        self.assertEqual(self.stored(), list(rows))
+        for digits, wanted in rows.items():
+            shown = self.show(digits)
+            values = {**shown.get("properties", {}), **shown.get("subscriber", {})}
+            self.assertEqual(",".join("".join(values.get(name, ""))
+                                      for name in ("x-a", "x-b", "assignee")), wanted)
+
+    def test_each_row_with_the_same_mistake_is_reported_at_its_place(self):
+        self.sync("1*,A 1000,,x 1001,,x 1002,B,x 1003,B,x", ok=False, columns="lrn")
+        self.assertEqual([line["line"] for line in self.lines if line["type"] == "error"],
+                         [3, 4, 5, 6])
+
+    def test_a_row_is_compared_with_the_values_of_its_own_number(self):
+        """The image stores names and the number itself outside the template."""
+        self.sync("1*,A")
+        route = f"sip:+{self.prefix}%s@b.example"
+        for column, first, second in (("cnam", "ANN", "BOB"),
+                                      ("route", route % 1000, route % 1001)):
+            self.sync("", name="ports")
+            self.sync(f"1000,B,{first} 1001,B,{second}", name="ports", columns=column)
+            result = self.sync(f"1000,B,{first} 1001,B,{first}", name="ports", columns=column)
+            self.assertEqual((result["unchanged"], result["changed"]), (1, 1), column)
+
+    def test_a_range_in_number_needs_to_be_called_assignments(self):
+        self.sync("1*,A")
+        self.sync("1000..1019,B", name="ports", ok=False)
+        self.sync("1000..1019,B", "&assignments=true", "ports")
+        self.assertEqual(self.stored(), ["1*", *map(str, range(1000, 1020))])
+
+    def test_the_commands_dry_run_fails_while_there_is_a_difference(self):
+        for words, status in ((["--dry-run"], 1), (["--dry-run"], 1), ([], 0),
+                              (["--dry-run"], 0)):
+            self.registrar.ctl(
+                "import", "-", "--format", "csv", "--sync", "command", *words,
+                input=f"number,ocn\n{self.prefix}1*,A\n", expect=status)
+        self.expect("1000=A")
+
+    def test_a_row_that_leaves_ages_and_can_come_back(self):
+        self.sync("1*,A 2*,A 3*,,test")
+        for block in "1*", "2*":
+            self.edit(block, {"properties": {"cnam": "X", **ROUTE["properties"]}})
+        self.sync("4*,B")
+        self.expect("1000=aging 2000=aging 3000=available")
+        self.sync("1*,A 2*,B 4*,B")
+        self.assertIn("uri", self.show("1000"))
+        self.assertEqual(self.show("2000")["properties"], {})
+        self.expect("2000=B")
+
+    def test_a_row_around_ends_the_aging(self):
+        self.sync("11*,A")
+        self.sync("")
+        self.sync("1*,B")
+        self.expect("1100=B")
+
+    def test_assignments_stay_whatever_happens_to_their_block(self):
+        plan = "1*,A 2*,A 3*,A 4*,A"
+        self.sync(plan)
+        for i in "1234":
+            self.edit(f"{i}*", ROUTE)
+            self.edit(f"{i}000", {"subscriber": {"zip": "07605"}})
+            self.port(f"{i}001", "B")
+        counts = self.sync("1*,B 3*,,test 4*,A 40*,C")["warning_counts"]
+        self.assertEqual(counts["numbers-stay"], 4)
+        self.assertGreaterEqual(counts["no-route"], 998 + 98)
+        self.expect("1002=B 2002=aging 3002=reserved 4002=C")
+        self.sync(plan)
+        for i in "1234":
+            self.expect(f"{i}000=A {i}001=B {i}002=A")
+            shown = self.show(f"{i}000")
+            self.assertEqual((shown["properties"], shown["subscriber"]),
+                             (ROUTE["properties"], {"zip": "07605"}))
+
+    def test_ports_without_a_route_are_counted(self):
+        """Also those that skip the rehearsal."""
+        self.sync("1*,A")
+        self.edit("1*", ROUTE)
+        for query in "&dry_run=true", "":
+            result = self.sync("1000..1299,B", f"&assignments=true{query}", "ports")
+            self.assertEqual(result["warning_counts"], {"no-route": 300})
+
+    @fixture.slow
+    def test_more_routes_are_kept_than_fit_a_request(self):
+        values = {"route": "sip:{number}@a.example",
+                  **{f"x-{i}": "x" * 240 for i in range(5)}}
+        self.prefix = "120190"
+        self.sync("1*,A")
+        self.edit("1*", {"properties": values})
+        before = self.send("10000..19998,A", "assignments=true", "number,ocn")
+        self.assertEqual(before["warning_counts"], {"range-split": 1})
+        result = self.sync("1*,B")
+        self.assertGreater(result["slot"], before["slot"] + 1)
+        self.assertEqual(result["warning_counts"]["numbers-stay"], 9999)
+        self.assertEqual(self.show("19998")["properties"], values)
+        self.expect("19999=B")
+
+    def test_a_split_copies_values_and_a_join_keeps_them(self):
+        self.sync("1*,A,,OLD 21*,A,,OLD 22*,A,,OLD")
+        self.edit("1*", ROUTE)
+        self.edit("21*", ROUTE)
+        self.sync("1000-1100,A 1101-1999,B 2*,A,,NEW")
+        for digits, cnam in ("1000", "OLD"), ("1100", "OLD"), ("2100", "NEW"):
+            self.assertEqual(self.show(digits)["properties"],
+                             {"cnam": cnam, **ROUTE["properties"]})
+        self.assertNotIn("uri", self.show("1101"))
+        self.assertFalse({"1*", "22*"} & set(self.stored()))
+
+    def test_a_join_keeps_the_route_at_the_edge_of_a_range(self):
+        self.sync("1*,A")
+        self.edit("1*", ROUTE)
+        self.sync("1000-1100,A 1101-1999,B")
+        self.sync("1*,A")
+        self.assertEqual(self.show("1100")["properties"], ROUTE["properties"])
+        self.assertEqual(self.sync("1*,A")["slot"], 0)
+        self.sync("1*,B")
+        self.assertEqual(self.stored(), ["1*"])
+
+    def test_a_joined_edge_is_a_sub_block(self):
+        self.sync("1100-1102,A")
+        for edge in "1100*", "1101*", "1102*":
+            self.edit(edge, ROUTE)
+        self.sync("1*,A")
+        self.edit("1100*", {"properties": {"cnam": "EDGE"}})
+        self.assertEqual(self.show("1100*")["kind"], "sub-block")
+        self.assertIn("uri", self.show("1100"))
+        for name in "1100*", "1101":
+            self.a.ok("POST", "/v1/numbers/release", {"numbers": [self.prefix + name]})
+            self.assertNotIn("uri", self.show(name[:4]))
+        self.send("1*,B,A", "", "number,ocn,from")
+        self.expect("1100=B 1101=aging 1102=B")
+        self.assertNotIn("1102*", self.stored())
+
+    def test_the_guard_counts_numbers_that_lose_their_length(self):
+        self.sync("10*,A,11 11*,A,11", columns="digits")
+        for rows in "10*,A,12 11*,A,12", "1*,A,12":
+            self.sync(rows, "", ok=False, columns="digits")
+            self.assertIn("sync-loss", [line.get("code") for line in self.lines])
+        self.sync("10*,A,11-12 11*,A,11-12", "", columns="digits")
+
+    def test_a_join_replaces_only_what_its_own_row_sets(self):
+        columns = "location,route,lrn"
+        mail = ['10 10 "u" "E2U+email:mailto" "!^.*$!mailto:a@a.example!" .']
+        self.sync("11*,A 1200-1201,A,Town 21*,A 31*,A,,,+12015550001", columns=columns)
+        self.edit("11*", ROUTE)
+        self.edit("1200", {"subscriber": {"location": "Main St"}})
+        self.edit("21*", {"properties": {"naptr": mail, **ROUTE["properties"]}})
+        self.edit("31*", ROUTE)
+        self.sync("1*,A,Town 2*,A,,sip:x@b.example 3*,A,,,+12015550002", columns=columns)
+        self.assertIn("uri", self.show("1100"))
+        self.assertEqual(self.show("1200")["subscriber"], {"location": "Main St"})
+        self.assertNotIn("1201*", self.stored())
+        self.assertEqual(self.show("2100")["properties"],
+                         {"naptr": mail, "route": "sip:x@b.example"})
+        self.assertEqual(self.show("3100")["properties"],
+                         {"lrn": "+12015550002", **ROUTE["properties"]})
+
+    def test_a_part_keeps_its_route_inside_another_carriers_new_row(self):
+        self.sync("1*,A")
+        self.edit("1*", ROUTE)
+        self.sync("1*,A 10*,B 100*,A")
+        self.assertIn("uri", self.show("1000"))
+
+    def test_no_number_passes_through_a_third_carrier(self):
+        """It would lose its route on the way, in a sync or a plain import."""
+        for query in "sync=plan%s&force=true", "take_over=true%.0s":
+            self.setUp()
+            self.sync("1*,A")
+            self.edit("1*", ROUTE)
+            self.send("1*,B 10*,A 1100,A 1101-1101,A", query % self.prefix, "number,ocn")
+            self.expect("1102=B")
+            for digits in "1000", "1100", "1101":
+                self.assertIn("uri", self.show(digits))
+
+    def test_a_number_in_use_is_not_reserved(self):
+        self.sync("1*,A")
+        self.edit("1*", ROUTE)
+        self.edit("1000", {"properties": {"cnam": "X"}})
+        self.sync("1000,,test 1001-1999,A", ok=False)
+        self.assertEqual(self.differences(), [("1000", "kept")])
+        self.assertIn("uri", self.show("1000"))
+
+    def test_undo_restores_values_and_the_list(self):
+        self.sync("11*,A 2*,A")
+        self.edit("2*", ROUTE)
+        result = self.sync("1*,A,Town 2*,B 3*,A,,sip:x@a.example",
+                           columns="location,route")
+        lines = self.boss.ok("POST", "/v1/undo", {"action_id": result["action_id"]})
+        self.assertTrue(lines[-1]["ok"], lines)
+        self.expect("1100=A 2000=A 3000=aging")
+        self.assertIn("uri", self.show("2000"))
+        self.assertEqual(self.sync("")["removed"], 2)
+
+    def test_two_lists_side_by_side(self):
+        plan = "0001-0001,A 1*,A"
+        self.sync(plan)
+        self.edit("1000", ROUTE)
+        self.sync("0001,B 1000,B 1001,B 2000,B", name="ports")
+        self.assertEqual(self.sync(plan)["unchanged"], 2)
+        self.expect("0001=B 1000=B")
+        self.port("1001", "C")
+        self.sync("", name="ports")
+        self.expect("0001=A 1000=A 1001=C 2000=aging")
+        self.sync("1*,A")
+        self.expect("0001=aging")
+
+    def test_a_port_or_transfer_made_here_is_kept(self):
+        rows = "1*,A 1000,B 1001,B 2*,A"
+        self.sync(rows)
+        self.port("1000", "C")
+        self.port("1001", "A")
+        self.send("2*,C,A", "", "number,ocn,from")
+        self.send("3*,test", "", "number,reserved")
+        rows += " 3*,A 4*,A"
+        self.sync(rows, ok=False)
+        self.assertEqual(self.differences(), [
+            (one, "kept") for one in ("1000", "1001", "2*", "3*")])
+        self.expect("1000=C 1001=A 2000=C 3000=reserved 4000=A")
+        self.sync(rows, "&force=true&take_over=true")
+        self.expect("1000=B 1001=B 2000=A 3000=A")
+
+    def test_a_record_joins_a_list_only_by_a_take_over(self):
+        self.send("1*,A", "", "number,ocn")
+        for query, holder in ("", "A"), ("&take_over=true", "aging"):
+            self.sync("1*,A,,NEW", query)
+            self.assertEqual(self.show("1000")["properties"], {"cnam": "NEW"})
+            self.sync("")
+            self.expect(f"1000={holder}")
+
+    def test_only_an_empty_lrn_removes_that_of_an_assignment(self):
+        self.sync("1*,A,D2701 1000,B,D2702", columns="lrn")
+        self.assertEqual(self.sync("1*,A 1000,B")["unchanged"], 2)
+        self.sync("1*,A 1000,B", columns="lrn")
+        self.assertEqual([self.show(one)["properties"] for one in ("1*", "1000")],
+                         [{"lrn": "D2701"}, {}])
+
+    def test_each_changed_value_is_a_difference(self):
+        for values in "sip:a@a.test,X", "sip:b@a.test,X", "none,X", "-,X", "-,Y", "-,-":
+            for unchanged in 0, 1:
+                result = self.sync(f"1*,A,{values}", columns="route,cnam")
+                self.assertEqual(result["unchanged"], unchanged, values)
+
+    def test_a_number_that_its_own_carrier_uses_only_leaves_the_list(self):
+        self.sync("1*,A 1000,A 1001,A")
+        self.edit("1000", {"subscriber": {"zip": "07605"}})
+        self.sync("1*,A")
+        self.assertEqual(self.stored(), ["1*", "1000"])
+        self.assertEqual(self.sync("1*,A")["slot"], 0)
+
+    def test_a_dry_run_reports_ported_numbers_that_no_list_has(self):
+        self.sync("1*,A")
+        self.sync("1000,B", name="ports")
+        self.sync("1001,B", name="other")
+        self.edit("1002", ROUTE)
+        self.port("1003", "C")
+        self.assertEqual(self.sync("1*,A", "&dry_run=true")["unlisted"], 0)
+        self.sync("1000,B", "&dry_run=true", "ports")
+        self.assertEqual(self.differences(), [("1003", "unlisted")])
+        self.registrar.ctl(
+            "import", "-", "--format", "csv", "--sync", f"ports{self.prefix}",
+            "--dry-run", "--json", input=f"number,ocn\n{self.prefix}1000,B\n", expect=1)
+
+    def test_a_refused_port_names_the_number_that_a_list_has_moved(self):
+        self.sync("1*,A 1005,B")
+        said = self.registrar.ctl("port", f"+{self.prefix}1000..+{self.prefix}1009",
+                                  "--from", "A", "--ocn", "C", expect=1)
+        self.assertIn(f"+{self.prefix}1005: the losing carrier", said.stderr)
+
+    def test_from_is_a_prerequisite_in_every_row(self):
+        head = "number,ocn,from,cnam,action"
+        self.sync("1*,A 1000,C")
+        for row in "1000,,B,X", "1000,A,B", "1000,,B,,delete", "1*,,B,X", "2000,A,B":
+            self.assertFalse(self.send(row, "take_over=true", head)["ok"], row)
+        self.sync("1*,A 1000,A,B", columns="from", ok=False)
+        for _ in range(2):
+            self.assertTrue(self.send("1*,B,A 1001,C,A 1000,,C,X", "", head)["ok"])
+        self.expect("1000=C 1001=C 1002=B")
+
+    def test_a_successors_row_renames_and_an_old_row_renames_nothing_back(self):
+        old, _, new = self.merging(3)
+        self.sync(" ".join(f"{one},{old},sip:x@a.test" for one in ("1*", "2*", "3000")),
+                  columns="route")
+        for ocn in new, old:
+            self.sync(f"1*,{ocn} 2000-2499,{ocn} 2500-2999,{ocn} 3000,{ocn}", "")
+            self.sync(f"1*,{ocn} 2000-2550,{ocn} 2551-2999,{ocn} 3000,{ocn}", "")
+            for digits in "1000", "2000", "2550", "3000":
+                self.expect(f"{digits}={new}")
+                self.assertIn("uri", self.show(digits))
+
+    def test_a_join_during_a_merger_keeps_routes(self):
+        old, new = self.merging()
+        self.sync(f"10*,{old},sip:x@a.test 20*,{new},sip:x@a.test", columns="route")
+        self.sync(f"1*,{new} 2*,{old}", "")
+        self.sync(f"1001,{old}", name="ports")
+        for digits in "1000", "1001", "2000":
+            self.expect(f"{digits}={new}")
+            self.assertIn("uri", self.show(digits))
+
+    def test_the_guard_counts_numbers(self):
+        for old, new, passes in (
+                ("0000-4999,A", "0000-3999,A", True),
+                ("0000-4999,A", "0000-3998,A", False),
+                ("0000-4999,A", "0000-3998,A 3999-4999,B", False),
+                ("0001-0098,A 1*,A", "0001-0098,A", False),
+                ("0001-0098,A 1*,A", "1*,A", True),
+                ("0000-0101,A", "0000-0050,A", True),
+                ("0000-0101,A", "0000-0049,A", False),
+                ("00*,A", "00*,B", True),
+                ("00*,A", "", False),
+                ("0000..0100,A", "0000..0100,B", False),
+                ("0000-4999,A", "0000-1234,A 1235-4999,A", True)):
+            with self.subTest(old=old, new=new):
+                self.setUp()
+                self.sync(old, "&assignments=true")
+                result = self.sync(new, "&assignments=true", ok=passes)
+                self.assertEqual(result["slot"] > 0, passes)
+
+    def test_the_guard_allows_two_percent_of_a_large_list(self):
+        self.prefix = "120191"
+        self.sync("00000-99999,A")
+        self.sync("00000-97998,A", "", ok=False)
+        self.sync("00000-97999,A", "")
+
+    def test_the_guard_keeps_a_routed_block_from_an_unknown_carrier(self):
+        self.sync("1*,A 20*,A 30*,A")
+        self.edit("20*", ROUTE)
+        for rows in "20*,TYPO", "2*,TYPO":
+            self.sync(f"1*,A {rows} 30*,A", "", ok=False)
+        self.sync("1*,A 20*,A 30*,TYPO,Named", "", columns="carrier")
+
+    def test_a_damaged_file_removes_nothing(self):
+        rows = [f"{i}*,A" for i in range(10)]
+        self.sync(" ".join(rows))
+        self.sync(" ".join(rows[:8]), "", ok=False)
+        self.sync(" ".join(rows[:9]) + " 9x,A", "&keep_going=true", ok=False)
+        self.sync(f"1*,A,,{'x' * 65}", ok=False)
+        self.assertFalse(self.boss.ok(
+            "POST", f"/v1/imports?sync=plan{self.prefix}&force=true&keep_going=true",
+            f"number,ocn\n{self.prefix}1*,A", CSV)[-1]["ok"])
+        self.assertEqual(len(self.stored()), 10)
+        self.assertEqual(self.sync(" ".join(rows[:9]), "")["removed"], 1)
+
+    def test_only_the_authority_syncs(self):
+        self.assertEqual(self.a.call("POST", "/v1/imports?sync=x", "number\n",
+                                     CSV).status, 403)
+
+    def test_an_old_delete_spares_a_number_that_has_come_home(self):
+        self.sync("1*,A")
+        self.edit("1000", ROUTE)
+        self.send("1000,delete,C", "take_over=true", "number,action,ocn")
+        self.assertIn("uri", self.show("1000"))
+
+    def test_a_failing_delete_stops_a_plain_import(self):
+        self.send("1*,A,sip:x@a.example", "", "number,ocn,route")
+        self.assertFalse(self.send("1*,,delete 1000,A 2*,A", "",
+                                   "number,ocn,action")["ok"])
+        self.assertEqual(self.stored(), ["1*"])
+
+    @fixture.slow
+    def test_a_second_run_finishes_an_interrupted_sync(self):
+        """1,000 blocks are split. The registrar dies when the first part is in."""
+        self.sync(" ".join(f"{i:03}*,A" for i in range(1000)))
+        self.edit("999*", ROUTE)
+        rows = " ".join(f"{i:03}0-{i:03}4,A {i:03}5-{i:03}9,B" for i in range(1000))
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            pool.submit(self.sync, rows)
+            fixture.until("the first part", lambda: self.holder("0005") == "B")
+            self.registrar.kill()
+        self.registrar.start()
+        self.assertIn("uri", self.show("9990"))
+        self.sync(rows)
+        self.assertIn("uri", self.show("9990"))
+        self.expect("9990=A 9995=B")
+        self.assertNotIn("000*", self.stored())
+
+    def test_random_files(self):
+        """Whatever came before, the holders are those of the last file and of
+        the ports. An undo restores the earlier ones."""
+        def check(ranges, ported):
+            for n in {*range(0, 300, 23), *ported, *(
+                    end for one in ranges for end in one[:2])}:
+                ocn = next((ocn for first, last, ocn in ranges
+                            if first <= n <= last), None)
+                self.assertIn(self.holder(f"{n:04}"),
+                              ["C"] if n in ported else [ocn] if ocn else
+                              ["aging", "available"], (seed, n, ranges))
+
+        for seed in range(100 if fixture.Options.is_long else 4):
+            self.setUp()
+            dice, before, ported = random.Random(seed), [], set()
+            for _ in range(6):
+                cuts = sorted({0, 300, *(
+                    dice.randrange(0, 300, dice.choice((1, 10, 100)))
+                    for _ in range(4))})
+                ranges = [(first, end - 1, dice.choice(("A", "A", "B", "reserved")))
+                          for first, end in zip(cuts, cuts[1:])
+                          if dice.random() < 0.8]
+                rows = " ".join(f"{first:04}-{last:04},{ocn}" for first, last, ocn
+                                in ranges).replace("reserved", ",test")
+                result = self.sync(rows)
+                check(ranges, ported)
+                self.sync(rows, "&dry_run=true&force=true")
+                self.assertEqual(self.differences(), [], seed)
+                if result["slot"] and dice.random() < 0.3:
+                    undone = self.boss.ok("POST", "/v1/undo",
+                                          {"action_id": result["action_id"]})
+                    self.assertEqual(undone[-1]["refused"], 0, undone)
+                    check(before, ported)
+                    continue
+                before, n = ranges, dice.randrange(300)
+                if self.holder(f"{n:04}") in ("A", "B"):
+                    self.port(f"{n:04}", "C")
+                    ported.add(n)

@@ -1,0 +1,432 @@
+"""Stock secondaries: NSD, Knot, BIND and PowerDNS follow a registrar, all at
+once, by the configuration of contrib/secondaries, unchanged."""
+
+import os
+import random
+import unittest
+
+from fixtures import cluster_fixture, fixture, fleet, netns, update_fixture, wire
+
+SECRET = "PLANTED"  # in whois data and PINs
+
+
+def name_of(digits):
+    return f"{'.'.join(reversed(digits))}.{fixture.ZONE}."
+
+
+class Fleet(unittest.TestCase):
+    """A registrar and its secondaries in a network of their own."""
+
+    names = fleet.SECONDARIES
+    serial = 1
+
+    def setUp(self):
+        network = netns.Alone()
+        self.addCleanup(network.close)
+        self.registrar = fleet.registrar(self.names, self.serial)
+        self.addCleanup(self.registrar.stop)
+        path = f"{self.registrar.directory}/secondary.key"
+        self.key = update_fixture.Key.of_file(path)
+        self.authority = update_fixture.authority(self.registrar)
+        self.registrar.ctl("pool", "open", "1", "--aging", "0")
+        self.servers = []
+        for name in self.names:
+            server = fleet.Server(name, path)
+            self.prepare(server)
+            self.servers.append(server.start())
+            self.addCleanup(server.stop)
+
+    def prepare(self, server):
+        """Before a secondary starts."""
+
+    def update(self, *changes, key=None):
+        """RCODE of one message: (what, name, ttl, type, text), ..."""
+        message = update_fixture.message(key or self.authority)
+        if key is None:  # also releases of what nobody has
+            message.present(f"_force.{fixture.ZONE}.", "TXT", '"1"')
+        for what, *words in changes:
+            getattr(message, what)(*words)
+        return update_fixture.send(self.registrar.address, message, "tcp").rcode
+
+    def counters(self):
+        return {name[4:]: value for name, value in
+                self.registrar.status().items()
+                if name.startswith("xfr_")}
+
+    def settle(self):
+        """Everybody has our serial, and all that we have."""
+        serial, ours = fleet.content(self.registrar.address, self.key)
+        for server in self.servers:
+            fixture.until(f"{server.name} has serial {serial}",
+                          lambda s=server: s.serial() == serial,
+                          log=server.log)
+            # NSD has an old process beside the new one for a while
+            theirs = fixture.until(f"{server.name} transfers it", lambda s=server: (
+                found := s.content(self.key))[0] == serial and found[1],
+                log=server.log)
+            self.assertEqual(theirs ^ ours, set(), server.name)
+        return serial, ours
+
+
+class Follow(Fleet):
+    def change_at_random(self, rng):
+        """A message with one to four changes, as registries see them."""
+        changes = []
+        for _ in range(rng.randint(1, 4)):
+            digits = "1201" + "".join(rng.choices("0123", k=rng.randint(1, 4)))
+            name = name_of(digits)
+            ocn = rng.choice(["1510", "5678"])
+            kind = rng.randrange(10)
+            if kind < 2:    # a block comes, derived records with it
+                changes.append(("add", f"*.{name}", 300, "TXT", f"ocn={ocn}"))
+            elif kind < 3:  # and goes
+                changes.append(("add", f"*.{name}", 300, "TXT",
+                                "status=released"))
+            elif kind < 4:
+                changes.append(("add", name, 300, "TXT", "status=released"))
+            elif kind < 5:  # whois data is nobody's business
+                changes.append(("add", name.replace(fixture.ZONE, "w." + fixture.ZONE),
+                                300, "TXT", f"assignee={SECRET}"))
+            elif kind < 7:
+                changes.append(("add", name, 300, "TXT", f"ocn={ocn}"))
+                changes.append(("add", name, rng.choice([60, 300]), "NAPTR",
+                                f'100 10 "u" "E2U+sip" "!^.*$!sip:{digits}@'
+                                f'{ocn}.example!" .'))
+            elif kind < 8:
+                changes.append(("delete", name, "NAPTR"))
+            else:
+                changes.append(("add", name, 300, "TXT",
+                                f"cnam=USER {rng.randrange(50)}"))
+        return changes
+
+    @fixture.slow
+    def test_thousands_of_updates(self):
+        """Allocations, ports, blocks, releases; a restart in the middle. At the
+        same serial everybody has the same, and nearly all came by IXFR."""
+        rng = random.Random(1)
+        self.settle()
+        before = self.counters()
+        steps = {"full": 0, "incremental": 0}
+        rcodes = {}
+
+        def add_up():
+            now = self.counters()
+            for kind in steps:
+                steps[kind] += now[kind] - before[kind]
+
+        count = 10000 if fixture.Options.is_long else 2000
+        for i in range(1, count + 1):
+            rcode = self.update(*self.change_at_random(rng))
+            rcodes[rcode] = rcodes.get(rcode, 0) + 1
+            if i % (count // 8) == 0:
+                _, records = self.settle()
+                self.assertFalse([line for line in records
+                                  if SECRET.lower() in line])
+            if i == count // 2:
+                add_up()
+                self.registrar.stop()
+                self.registrar.start()
+                before = self.counters()
+        add_up()
+        # blocks are not released while numbers live by them
+        self.assertGreater(rcodes["NOERROR"], count * 0.8, rcodes)
+        self.assertGreater(steps["incremental"], 100)
+        self.assertGreaterEqual(
+            steps["incremental"],
+            0.95 * (steps["full"] + steps["incremental"]), steps)
+
+
+@fixture.slow
+class Country(Fleet):
+    """Small changes that alter the inherited and derived records of many names."""
+
+    names = ("nsd", "knot", "bind")
+    is_signed = False
+
+    def load(self, header, rows):
+        self.registrar.ctl("import", "--take-over", "--format", "csv", "-",
+                           input="".join(f"{row}\n" for row in [header, *rows]))
+
+    def catch_up(self):
+        """The signing clock may make another serial at any time."""
+        fixture.until("one serial", lambda: all(
+            server.serial() == fleet.soa_serial(self.registrar.address)
+            for server in self.servers))
+
+    def transfer(self, address):
+        """The SOA and all records, or None. It uses dig, because a secondary
+        cuts off a client that reads a large zone as slowly as dnspython."""
+        text = fixture.run(
+            [fixture.tool("dig"), f"@{address[0]}", "-p", str(address[1]), "-k",
+             f"{self.registrar.directory}/secondary.key", fixture.ZONE, "AXFR",
+             "+noall", "+answer"], expect=None).stdout
+        lines = [" ".join(line.lower().split()) for line in text.splitlines()
+                 if "TSIG" not in line]
+        return (lines[0], set(lines)) if lines[1:] and lines[0] == lines[-1] else None
+
+    def has_our_zone(self, server):
+        theirs, ours = map(self.transfer, (server.address, self.registrar.address))
+        if not theirs or not ours or theirs[0] != ours[0]:
+            return False
+        self.assertEqual(theirs[1] ^ ours[1], set(), server.name)
+        return True
+
+    def write(self, name, *texts):
+        self.assertEqual(self.update(*[("add", name, 300, "TXT", text)
+                                       for text in texts]), "NOERROR", (name, texts))
+
+    def compare(self, rng, near):
+        """Each has our zone, and answers 20,000 numbers as the registrar does;
+        all that the registrar answered."""
+        numbers = [(rng.choice(near)[:rng.choice((7, 9, 10, 11))] +
+                    f"{rng.randrange(10 ** 6):06}")[:rng.choice((9, 10, 11, 11, 11, 12, 13))]
+                   for _ in range(20000)]
+        queries = [wire.query(name_of(n)[:-1], rng.choice(("NAPTR", "TXT")))
+                   for n in numbers]
+        ours = wire.ask_many(self.registrar.address, queries)
+        for server in self.servers:
+            fixture.until("the same zone", lambda s=server: self.has_our_zone(s))
+            theirs = wire.ask_many(server.address, queries)
+            self.assertEqual([n for n, a, b in zip(numbers, ours, theirs)
+                              if a != b and wire.gist(a) != wire.gist(b)][:5],
+                             [], server.name)
+        return b"".join(ours)
+
+    def test_they_follow(self):
+        """Ports, routes, other lengths and a block transfer arrive by IXFR, and
+        a carrier's new default route by a full transfer."""
+        rng = random.Random(25)
+        blocks = [f"1201{n}" for n in range(550, 555)]
+        own = [rng.choice(blocks) + f"{n:04}" for n in rng.sample(range(10000), 200)]
+        edges = [f"1201555000{n}" for n in range(5)]  # allocations of one number
+        company = "1201556000"
+
+        def route(host):
+            self.load("number,ocn,route",
+                      (rf"{block}*,1510,sip:\1@{host}.example" for block in blocks[:3]))
+
+        def allocate(prefixes, *texts):
+            for prefix in prefixes:
+                self.write("*." + name_of(prefix), *texts)
+
+        for ocn, lrn in (("1510", "D151"), ("5678", "+12015559999"), ("9012", "D901")):
+            self.write(f"{ocn}._ocn.{fixture.ZONE}.", f"port-lrn={lrn}",
+                       f"port-route=sip:{{number}}@c{ocn}.example")
+        if self.is_signed:
+            self.registrar.ctl("dnssec", "enable")
+        self.catch_up()
+        n_full = self.counters()["full"]
+        for step in (
+                lambda: allocate(blocks + edges, "ocn=1510", "digits=11"),
+                lambda: allocate([blocks[4] + "7"], "ocn=9012", "digits=11"),
+                lambda: allocate([company[:7]], "ocn=1510", "digits=10-12"),
+                lambda: route("old"),
+                lambda: self.load("number,ocn,lrn",
+                                  (f"{n},5678,+12012000000" for n in own[:50])),
+                lambda: self.load("number,ocn", (
+                    f"{n},5678" for n in [*own[50:100], edges[0], company])),
+                lambda: self.load("number,ocn,cnam",
+                                  (f"{n},1510,USER {n[7:]}" for n in own[100:])),
+                lambda: route("new"),
+                lambda: allocate([blocks[1], edges[1]], "digits=11-12"),
+                lambda: allocate([blocks[0], edges[2]], "ocn=9012")):
+            step()
+            self.catch_up()
+        self.assertEqual(self.counters()["full"], n_full)
+        near = own + edges + [company] * 5
+        answers = self.compare(rng, near)
+        for text in (b"@new.", b"@c1510.", b"@c5678.", b"rn=+12015559999!",
+                     b"rn=D901;rn-context=+1!", b"lrn=D151"):
+            self.assertTrue(text in answers, text)
+
+        n_full = self.counters()["full"]
+        self.write(f"5678._ocn.{fixture.ZONE}.", "port-route=sip:{number}@moved.example")
+        self.catch_up()
+        self.assertGreaterEqual(self.counters()["full"], n_full + len(self.servers))
+        answers = self.compare(rng, near)
+        self.assertTrue(b"@moved." in answers and b"@c5678." not in answers)
+        self.assertEqual([line for line in self.transfer(self.registrar.address)[1]
+                          if "type65300" in line], [])
+
+
+@fixture.slow
+class SignedCountry(Country):
+    is_signed = True
+
+
+@fixture.slow
+class Others(Fleet):
+    names = ("nsd", "knot", "bind")
+
+    def test_in_front(self):
+        """dnsdist and unbound in front of them answer with what is new, also
+        when one of the three has gone."""
+        for name in ("dnsdist", "unbound"):
+            server = fleet.Server(name, None).start()
+            self.addCleanup(server.stop)
+        for i, texts in enumerate((["ocn=1510"], ["ocn=1510", "cnam=NEW"])):
+            name = name_of(f"1201555000{i}")
+            self.assertEqual(self.update(*[("add", name, 1, "TXT", text)
+                                           for text in texts]), "NOERROR")
+            self.settle()
+            for front in ("dnsdist", "unbound"):
+                ask = [fixture.tool("dig"), f"@{fixture.LOOPBACK}", "-p",
+                       str(fleet.PORTS[front]), "+short", name, "TXT"]
+                fixture.until(f"{front} knows", lambda a=ask, t=texts: sorted(
+                    fixture.run(a).stdout.replace('"', "").split()) == sorted(t))
+            if i == 0:
+                self.servers.pop(0).stop()
+        self.assertIn("status: REFUSED", fixture.run(
+            [fixture.tool("dig"), f"@{fixture.LOOPBACK}", "+opcode=update", "-p",
+             str(fleet.PORTS["dnsdist"]), fixture.ZONE, "SOA"]).stdout)
+
+    def test_zone_checkers(self):
+        """The zone as it is transferred passes the checkers of others."""
+        self.registrar.ctl("import",
+                           f"{fixture.Options.top}/zones/numbers.csv")
+        path = f"{self.registrar.directory}/transferred.zone"
+        _, records = self.settle()
+        with open(path, "w") as out:
+            out.write(fixture.run(
+                [fixture.tool("dig"), f"@{fixture.LOOPBACK}", "-p", str(fleet.PORT),
+                 "-k", f"{self.registrar.directory}/secondary.key", fixture.ZONE,
+                 "AXFR", "+onesoa", "+nocomments", "+nocmd", "+nostats"]
+                ).stdout.replace("\nsecondary.", "\n;secondary."))
+        fixture.run([fixture.tool("kzonecheck"), "-o", fixture.ZONE, path])
+        fixture.run([fixture.tool("named-checkzone"), fixture.ZONE, path])
+        read = fixture.run([fixture.tool("ldns-read-zone"), path]).stdout
+        lines = [line for line in read.splitlines()
+                 if line and not line.startswith(";")]
+        self.assertEqual(len(lines), len(records))
+
+
+@fixture.slow
+class Stale(Fleet):
+    names = ("nsd", "knot", "bind")
+    serial = 1000
+
+    def prepare(self, server):
+        """A zone of a serial that the registrar never had."""
+        text = (f"{fixture.ZONE}. 3600 SOA old. old. 500 3600 900 604800 300\n"
+                f"{fixture.ZONE}. 3600 NS ns1.{fixture.ZONE}.\n"
+                f"ns1.{fixture.ZONE}. 3600 A 127.0.0.1\n"
+                f"old.{fixture.ZONE}. 3600 A 127.0.0.9\n")
+        path = f"{server.directory}/e164.zone"
+        with open(path, "w") as out:
+            out.write(text)
+        if server.name == "bind":  # its own format
+            fixture.run([fixture.tool("named-compilezone"), "-F", "raw", "-o",
+                         path + ".raw", fixture.ZONE, path])
+            os.replace(path + ".raw", path)
+
+    def test_history_is_gone(self):
+        """They ask for differences from a serial that nobody knows, get the
+        whole zone, and go on by differences from there."""
+        serial, _ = self.settle()
+        self.assertGreaterEqual(serial, 1000)
+        before = self.counters()
+        self.assertEqual(before["incremental"], 0)
+        self.update(("add", name_of("12015550000"), 300, "TXT", "ocn=1510"))
+        self.settle()
+        self.assertGreaterEqual(self.counters()["incremental"], 3)
+
+
+@fixture.slow
+class Block(Fleet):
+    def prepare(self, server):
+        """The first transfer has a number, and nothing between it and the
+        apex."""
+        if not self.servers:
+            self.assertEqual(self.update(
+                ("add", name_of("12015550123"), 300, "TXT", "ocn=1510")),
+                "NOERROR")
+
+    def test_where_a_number_was(self):
+        """A block takes the place of a number: what a secondary remembers of
+        the names between must not tear holes into it."""
+        self.settle()
+        for digits, text in (("12015550123", "status=released"),
+                             ("1201555*", "ocn=5678")):
+            self.assertEqual(self.update(
+                ("add", name_of(digits), 300, "TXT", text)), "NOERROR")
+        self.settle()
+        for digits in ("12015550123", "12015550999", "12015559999"):
+            query = wire.query(name_of(digits), "TXT")
+            ours = wire.gist(wire.ask_udp(self.registrar.address, query))
+            self.assertEqual(len(ours[2]), 1)
+            for server in self.servers:
+                self.assertEqual(wire.gist(wire.ask_udp(
+                    server.address, query)), ours, (server.name, digits))
+
+
+@fixture.slow
+class Cluster(unittest.TestCase):
+    """Three registrars, and secondaries that have all of them as primaries."""
+
+    def setUp(self):
+        network = netns.Alone()
+        self.addCleanup(network.close)
+        self.cluster = cluster_fixture.Cluster(3)
+        self.addCleanup(self.cluster.stop)
+        first = self.cluster.members[0]
+        self.authority = update_fixture.authority(first)
+        path = f"{first.directory}/secondary.key"
+        with open(path, "w") as out:
+            out.write(first.ctl("key", "add", "secondary", "--role",
+                                "transfer").stdout)
+        self.key = update_fixture.Key.of_file(path)
+        aims = ", ".join(f"{fixture.LOOPBACK}@{fleet.PORTS[name]}"
+                         for name in fleet.SECONDARIES)
+        for member in self.cluster.members:
+            member.write_config(
+                f"  peer: {fixture.LOOPBACK}@{member.peer_port}\n"
+                f"secondaries: [{aims}]\n")
+            member.ctl("reload")
+        ports = [member.port for member in self.cluster.members]
+        self.servers = []
+        for name in fleet.SECONDARIES:
+            self.servers.append(fleet.Server(name, path, ports).start())
+            self.addCleanup(self.servers[-1].stop)
+
+    def update(self, registrar, digits, text):
+        """Until it is done: there may be no leader for a moment."""
+        def done():
+            message = update_fixture.message(self.authority)
+            message.add(name_of(digits), 300, "TXT", text)
+            return update_fixture.send(registrar.address,
+                                       message).rcode == "NOERROR"
+        fixture.until("an update", done)
+
+    def follow(self, count, base):
+        """Changes through all who are there; then all have the same."""
+        alive = self.cluster.alive()
+        for i in range(count):
+            self.update(alive[i % len(alive)], f"1201{base + i}", "ocn=1510")
+        self.cluster.settle()
+        serial, ours = fleet.content(alive[0].address, self.key)
+        for other in alive[1:]:
+            self.assertEqual(fleet.content(other.address, self.key),
+                             (serial, ours))
+        for server in self.servers:
+            fixture.until(f"{server.name} follows", lambda s=server: s.serial() ==
+                          serial, 60, log=server.log)
+            self.assertEqual(server.content(self.key), (serial, ours),
+                             server.name)
+
+    def test_any_registrar_will_do(self):
+        """At the same serial all registrars have the same zone; when one is
+        killed, the leader at that, all go on by IXFR with the others."""
+        self.follow(60, 1000)
+        self.cluster.leader().kill()
+        before = [one.status() for one in self.cluster.alive()]
+        self.follow(60, 2000)
+        after = [one.status() for one in self.cluster.alive()]
+
+        def grown(counter):
+            return sum(now[counter] - then[counter]
+                       for now, then in zip(after, before))
+        taken = grown("xfr_incremental")
+        self.assertGreaterEqual(taken, len(self.servers))
+        # besides those that this test took, one each; NSD may take one when
+        # its reload is slow
+        self.assertLessEqual(grown("xfr_full") - len(after), 0.05 * taken)

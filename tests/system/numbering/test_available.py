@@ -1,0 +1,153 @@
+"""`e164ctl available`: what it prints can be allocated, what it leaves out cannot."""
+
+import json
+import os
+import unittest
+
+from fixtures import api, fixture, numbers_fixture as numbers
+
+POOL = "1201592"
+NUMBERS = 100000  # in the other pool
+HOLES = ("13015000000", "13015031415", "13015099999")
+
+
+class Available(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = fixture.Registrar()
+        cls.registrar.init("--ns", "ns1=127.0.0.1")
+        cls.registrar.start()
+        cls.ctl = cls.registrar.ctl
+        cls.ctl("pool", "open", POOL)
+        cls.ctl("pool", "open", "130150")
+        cls.ctl("pool", "open", "44", "--digits", "11-12")
+        path = os.path.join(cls.registrar.directory, "numbers.csv")
+        with open(path, "w") as out:
+            out.write(numbers.CSV_HEADER)
+            for i in range(NUMBERS):
+                number = f"130150{i:05d}"
+                if number not in HOLES:
+                    out.write(numbers.csv_row(number, "1510"))
+            out.write(numbers.csv_row("12015926696", "1510"))
+            out.write(numbers.csv_row("12015920001", "1510"))
+            out.write(numbers.csv_row("120159201*", "2020"))
+        cls.ctl("import", path, timeout=300)
+
+    @classmethod
+    def tearDownClass(cls):
+        cls.registrar.stop()
+
+    def available(self, *words, expect=0):
+        return self.ctl("available", *words, expect=expect)
+
+    def test_lowest_first(self):
+        self.assertEqual(self.available(POOL, "--count", 3).stdout.split(),
+                         ["+12015920000", "+12015920002", "+12015920003"])
+        self.assertEqual(len(self.available(POOL).stdout.split()), 10)
+
+    def test_inside_a_block_nothing_is_available(self):
+        found = self.available(POOL, "--count", 150).stdout.split()
+        self.assertIn("+12015920099", found)
+        self.assertNotIn("+12015920100", found)
+        self.assertNotIn("+12015920199", found)
+        self.assertIn("+12015920200", found)
+        self.assertIn("block", self.available("12015920155", expect=1).stderr)
+
+    def test_nearly_full(self):
+        self.assertEqual(self.available("130150").stdout.split(),
+                         ["+" + number for number in HOLES])
+        self.assertEqual(json.loads(self.available("1301503", "--json").stdout),
+                         {"items": ["+13015031415"]})
+        self.assertEqual(self.remote("available", "130", "--pattern", "*15"),
+                         ["+13015031415"])
+        self.assertIn("no number is available",
+                      self.available("1301504", expect=1).stderr)
+
+    def remote(self, *words, expect=0):
+        return fixture.run([fixture.program("e164ctl"), "--server",
+                            self.registrar.url, *words],
+                           expect=expect).stdout.split()
+
+    def test_full_thousands_of_each_length(self):
+        """The image keeps numbers of 10, 11 and 12 digits in three ways."""
+        for pool in ("331000", "3320000", "33300000"):
+            self.ctl("pool", "open", pool, "--digits", len(pool) + 4)
+            self.ctl("import", "-", "--format", "csv", input="number,ocn\n" +
+                     "".join(f"{pool}{i:04},1510\n" for i in range(3000)
+                             if i != 1999))
+            self.assertEqual(self.available(pool, "--count", 2).stdout.split(),
+                             [f"+{pool}1999", f"+{pool}3000"])
+
+    def test_own_block(self):
+        """Numbers in use, ported away or aging are not offered."""
+        key = os.path.join(self.registrar.directory, "own.key")
+        with open(key, "w") as out:
+            out.write(self.ctl("key", "add", "own", "--role", "carrier",
+                               "--ocn", "2020").stdout)
+        own = ("--key", key, "available", "120159201*")
+        self.ctl("import", "-", "--format", "csv", "--take-over",
+                 input="number,ocn\n12015920100,2020\n12015920101,1510\n"
+                 "12015920102,1510\n1201592011*,1510\n")
+        self.remote("--key", f"{self.registrar.state}/authority.key",
+                    "release", "12015920102")
+        self.assertEqual(self.remote(*own, "--count", "8"), [
+            f"+120159201{i:02}" for i in (*range(3, 10), 20)])
+        self.assertEqual(self.remote(*own, "--pattern", "*77"), ["+12015920177"])
+
+    def test_shorter_than_several_pools(self):
+        found = self.available("1", "--count", 10000).stdout.split()
+        self.assertIn("+13015031415", found)
+        self.assertIn("+12015929999", found)
+        self.assertEqual(found, sorted(set(found)))
+
+    def test_length_can_be_chosen(self):
+        self.assertEqual(
+            self.available("44", "--digits", 12, "--count", 1).stdout.split(),
+            ["+440000000000"])
+        self.assertEqual(
+            self.available("+44 20", "--digits", 12, "--count", 1).stdout.split(),
+            ["+442000000000"])
+
+    def test_a_long_search_has_empty_pages(self):
+        """The work for a page is bounded, and the next goes on from there."""
+        path = "/v1/numbers?q=130150&only=ported"  # must read each number
+        page = api.operator(self.registrar).get(path)
+        self.assertEqual((page["items"], "next" in page), ([], True))
+        second = api.operator(self.registrar).get(f"{path}&cursor={page['next']}")
+        self.assertGreater(second["next"], page["next"])
+        self.assertIn("+13015020002", self.ctl(
+            "list", "--search", "13015020", "--count", 3).stdout)
+
+    def test_no_pool(self):
+        done = self.available("999", expect=1)
+        self.assertIn("no pool is open at +999", done.stderr)
+        self.assertEqual(done.stdout, "")
+
+    def test_usage(self):
+        for words in ((), ("12", "13"), (POOL, "--count", "0"),
+                      (POOL, "--count", "ten"), (POOL, "--digits", "16"),
+                      (POOL, "--count", "100001")):
+            self.available(*words, expect=2)
+        self.available("x", expect=2)
+        self.assertIn("not 5",
+                      self.available(POOL, "--digits", 5, expect=1).stderr)
+
+    def test_what_is_printed_can_be_allocated(self):
+        """By a carrier, with stock nsupdate; and then it is no longer
+        available."""
+        key = os.path.join(self.registrar.directory, "carrier.key")
+        with open(key, "w") as out:
+            out.write(self.ctl("key", "add", "carrier", "--role", "carrier",
+                               "--ocn", "1510").stdout)
+        part = POOL + "9"
+        number = json.loads(self.available(
+            part, "--count", 1, "--digits", 11, "--json").stdout)[
+            "items"][0][1:]
+        owner = ".".join(reversed(number)) + "." + fixture.ZONE
+        fixture.run([fixture.tool("nsupdate"), "-k", key], input=(
+            f"server {fixture.LOOPBACK} {self.registrar.port}\n"
+            f"zone {fixture.ZONE}\nprereq nxdomain {owner}\n"
+            f'update add {owner} 300 TXT "ocn=1510"\nsend\n'))
+        self.assertNotIn("+" + number,
+                         self.available(part, "--digits", 11).stdout.split())
+        self.assertIn("holder 1510", self.ctl("show", number).stdout)

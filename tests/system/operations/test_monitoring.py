@@ -1,0 +1,486 @@
+"""`e164ctl check`, metrics, alerts and rights. Outages are played
+for real; each has to turn the check and the alerts, and to turn them back."""
+
+import json
+import os
+import pathlib
+import re
+import shutil
+import signal
+import socket
+import threading
+import time
+import unittest
+
+import dns.message
+import dns.query
+import dns.rcode
+import dns.rrset
+
+from fixtures import api, cluster_fixture, fixture, hosts, update_fixture
+from porting import test_subscriber
+
+CONTRIB = pathlib.Path(fixture.Options.top, "contrib")
+NOBODY = 65534
+as_root = unittest.skipUnless(os.getuid() == 0, "needs root")
+
+
+def promtool(*words, **kwargs):
+    return fixture.run([fixture.tool("promtool"), *map(str, words)], **kwargs)
+
+
+def samples(text):
+    """{series: value} of a text of metrics."""
+    return {line.rpartition(" ")[0]: float(line.rpartition(" ")[2])
+            for line in text.splitlines() if not line.startswith("#")}
+
+
+def metrics(registrar):
+    return samples(registrar.ctl("metrics").stdout)
+
+
+def check(registrar, *words, seconds=fixture.PATIENCE):
+    """(exit code, line)"""
+    done = registrar.ctl("check", "--timeout", seconds, *words,
+                         expect=None)
+    return done.returncode, done.stdout
+
+
+def turns(registrar, **levels):
+    """Wait until these checks have these levels, and all others are good.
+    Returns the line."""
+    def has_turned():
+        found = json.loads(check(registrar, "--json")[1])["checks"]
+        if {one["name"]: one["level"]
+                for one in found if one["level"]} != levels:
+            return None
+        code, line = check(registrar)
+        if set(re.findall(r"\[(\w+)\] ", line)) != set(levels):
+            return None  # a busy machine may have cost the cluster its leader
+        return line if code == max(levels.values(), default=0) else None
+    line = fixture.until(f"checks {levels}", has_turned, log=registrar.log)
+    assert re.fullmatch("E164D (OK|WARNING|CRITICAL) - .*\n", line), line
+    return line
+
+
+def alerts_fire(text, *expected):
+    """Let Prometheus see these metrics for ten minutes. Exactly the expected
+    alerts have to fire then: "NAME" or "NAME CHECK"."""
+    path = pathlib.Path(fixture.scratch(), "test.yml")
+    path.write_text(json.dumps({
+        "rule_files": [str(CONTRIB / "prometheus/alerts.yml")],
+        "tests": [{
+            "interval": "1m",
+            "input_series": [{"series": series, "values": f"{value:f}+0x10"}
+                             for series, value in samples(text).items()],
+            "promql_expr_test": [{
+                "expr": 'count by (alertname, check) '
+                        '(ALERTS{alertstate="firing"})',
+                "eval_time": "10m",
+                "exp_samples": [
+                    {"labels": '{alertname="%s", check="%s"}'
+                               % one.partition(" ")[::2], "value": 1}
+                    for one in expected]}]}]}).replace(', check=\\"\\"', ""))
+    promtool("test", "rules", path)
+
+
+def lone(extra="", **kwargs):
+    registrar = fixture.Registrar(extra=extra, **kwargs)
+    registrar.init("--ns", "ns1=127.0.0.1")
+    return registrar.start()
+
+
+class Alone(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = lone("threads: 1\n")
+        cls.addClassCleanup(cls.registrar.stop)
+
+    def scrape(self):
+        return self.registrar.ctl("metrics").stdout
+
+    @fixture.slow
+    def test_good(self):
+        self.assertRegex(turns(self.registrar), "^E164D OK - r1 serves .*, "
+                         "leader: r1; no backup was ever made here")
+        alerts_fire(self.scrape())
+
+    def test_unknown(self):
+        """What keeps the check from working is 3, never a warning or worse."""
+        config = self.registrar.config
+        for words in (["check"], ["--config", "/nowhere", "check"],
+                      ["--config", config, "check", "--nothing"],
+                      ["--config", config, "check", "more"],
+                      ["--nothing", "--config", config, "check"],
+                      ["--server", "127.0.0.1@1", "check"]):
+            done = fixture.run([fixture.program("e164ctl"), *words], expect=3)
+            self.assertRegex(done.stdout, r"\AE164D UNKNOWN - .*\n\Z")
+
+    def test_hangs(self):
+        self.registrar.child.send_signal(signal.SIGSTOP)
+        try:
+            code, line = check(self.registrar, seconds=1)
+        finally:
+            self.registrar.child.send_signal(signal.SIGCONT)
+        self.assertEqual(code, 2)
+        self.assertIn("does not answer in time", line)
+
+    @fixture.slow
+    def test_backup(self):
+        note = pathlib.Path(self.registrar.state, "last-backup")
+        self.addCleanup(note.unlink)
+        now = int(time.time())
+        note.write_text(f"{now - 47 * 3600} 7\n")
+        self.assertIn("backup is 47 h old", turns(self.registrar))
+        self.assertEqual(metrics(self.registrar)["e164d_backup_slot"], 7)
+        for text in ("", "yesterday\n", f"{now}\n", f"{now + 86400} 7\n",
+                     "9" * 30 + " 7\n", "1" * 999, f"{now - 49 * 3600} 7\n"):
+            note.write_text(text)
+            turns(self.registrar, backup=1)
+        alerts_fire(self.scrape(), "E164dCheckWarning backup")
+
+    @fixture.slow
+    def test_format(self):
+        """promtool accepts the metrics. Each row of the table gives a
+        value, and the reference has each label."""
+        text = self.scrape()
+        promtool("check", "metrics", input=text)
+        self.assertLessEqual(set(metrics(self.registrar)), set(samples(text)))
+        table = pathlib.Path(fixture.Options.top,
+                             "src/api/operations/metrics.def").read_text()
+        status = self.registrar.status()
+        for counter in re.findall(r'(?m)^COUNTED\(.*"(\w+)"\)$', table):
+            self.assertIn(counter, status)
+        for name in re.findall(r'(?m)^METRIC\("(\w+)"', table):
+            self.assertRegex(text, f"(?m)^{name}[ {{_]")
+        page = pathlib.Path(fixture.Options.top, "doc/metrics.md").read_text()
+        for name, labels in re.findall(r"(?m)^(\w+){(?!le=)(.*)}", text):
+            for label in re.findall(r'(\w+)="', labels):
+                self.assertRegex(page, rf"\| `{name}` .* Label.*`{label}`")
+
+    def test_counts(self):
+        """Queries and changes move their metrics, and no label tells of
+        them."""
+        before = metrics(self.registrar)
+        self.registrar.ctl("import", os.path.join(fixture.Options.top, "zones",
+                                                  "numbers.csv"))
+        for _ in range(100):
+            dns.query.udp(dns.message.make_query("no." + fixture.ZONE, "NAPTR"),
+                          fixture.LOOPBACK, fixture.PATIENCE, self.registrar.port)
+        after = metrics(self.registrar)
+        for series in ('e164d_queries_total{transport="udp"}',
+                       'e164d_questions_total{type="NAPTR"}',
+                       'e164d_answers_total{rcode="NXDOMAIN"}'):
+            self.assertEqual(after[series] - before[series], 100, series)
+        for series in ("e164d_answer_seconds_count", "e164d_batch_requests_sum",
+                       "e164d_commit_seconds_sum", 'e164d_slot{stage="applied"}',
+                       "e164d_journal_write_seconds_sum",
+                       'e164d_numbers{state="in_use"}'):
+            self.assertGreater(after[series], before[series], series)
+        for series in ("e164d_resident_memory_bytes", "e164d_disk_headroom_bytes",
+                       "e164d_journal_bytes"):
+            self.assertGreater(after[series], 1 << 20, series)
+        self.assertNotRegex(" ".join(after), r"1201|example|127\.0")
+
+    @fixture.slow
+    def test_contrib(self):
+        """The tests of the alerts pass. Alerts and dashboard have valid
+        expressions, with metrics that exist."""
+        promtool("check", "config", CONTRIB / "prometheus/prometheus.yml")
+        promtool("test", "rules", CONTRIB / "prometheus/alerts-test.yml")
+        alerts = (CONTRIB / "prometheus/alerts.yml").read_text()
+        tests = (CONTRIB / "prometheus/alerts-test.yml").read_text()
+        for name in re.findall(r"alert: (\w+)", alerts):
+            self.assertIn(f'"{name}"', tests)
+        panels = json.loads((CONTRIB / "grafana/e164d.json").read_text())
+        rules = [{"record": f"panel{panel['id']}{target['refId']}",
+                  "expr": target["expr"].replace("$__rate_interval", "1m")}
+                 for panel in panels["panels"] for target in panel["targets"]]
+        path = pathlib.Path(fixture.scratch(), "rules.yml")
+        path.write_text(json.dumps({"groups": [{"name": "a", "rules": rules}]}))
+        promtool("check", "rules", path)
+        known = {series.partition("{")[0] for series in samples(self.scrape())}
+        self.assertEqual(set(re.findall(r"e164d_\w+", alerts + str(rules)))
+                         - known, set())
+
+
+@fixture.slow
+class Pins(unittest.TestCase):
+    def test_counts(self):
+        """Each PIN counts once, for its sender and its result."""
+        registrar = lone()
+        self.addCleanup(registrar.stop)
+        registrar.hurry_hasher()
+        registrar.ctl("pool", "open", "1201")
+        holder, taker = (update_fixture.Key(registrar.ctl(
+            "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn",
+            ocn).stdout) for ocn in ("1510", "5678"))
+        number, right = "12015550101", "the-right-pin"
+        name = ".".join(reversed(number))
+        made = update_fixture.message(holder)
+        made.add(name, 300, "TXT", "ocn=1510")
+        made.add(f"_pin.{name}", 0, "TXT", right)
+        update_fixture.send(registrar.address, made, "tcp")
+
+        def as_carrier(pin):
+            made = update_fixture.message(taker)
+            made.present(f"_pin.{name}", "TXT", pin)
+            return made
+        for sender, make in (("carrier", as_carrier), ("subscriber", lambda pin:
+                             test_subscriber.update(number, pin))):
+            rcodes = [update_fixture.send(registrar.address, make(pin), "tcp").rcode
+                      for pin in [right] + [f"wrong-pin-{n}" for n in range(9)]]
+            wanted = [rcodes.count(one)
+                      for one in ("NOERROR", "NXRRSET", "REFUSED")]
+            self.assertNotIn(0, wanted, rcodes)
+            found = metrics(registrar)
+            self.assertEqual(
+                [found[f'e164d_{sender}_pin_checks_total{{result="{result}"}}']
+                 for result in ("right", "wrong", "paused")], wanted, sender)
+
+
+class Secondary(threading.Thread):
+    """Tells one serial, whatever it hears."""
+
+    def __init__(self):
+        super().__init__(daemon=True)
+        self.serial = None  # it is silent
+        self.port = fixture.free_port()
+        self.socket = socket.socket(type=socket.SOCK_DGRAM)
+        self.socket.bind((fixture.LOOPBACK, self.port))
+        self.start()
+
+    def run(self):
+        while True:
+            data, sender = self.socket.recvfrom(4096)
+            if self.serial is None:
+                continue
+            answer = dns.message.make_response(dns.message.from_wire(data))
+            answer.answer = [dns.rrset.from_text(
+                fixture.ZONE + ".", 0, "IN", "SOA", f". . {self.serial} 1 1 1 1")]
+            self.socket.sendto(answer.to_wire(), sender)
+
+
+@fixture.slow
+class Outages(unittest.TestCase):
+    def outage(self, registrar, **levels):
+        """Wait for the checks, then see the alerts fire. Returns the line."""
+        line = turns(registrar, **levels)
+        wanted = {f'e164d_check{{check="{name}"}} {level}'
+                  for name, level in levels.items()}
+
+        def scraped():  # a busy machine may cost the cluster its leader
+            text = registrar.ctl("metrics").stdout
+            return text if wanted == set(re.findall(
+                r"(?m)^e164d_check\{.* [12]$", text)) else None
+        alerts_fire(fixture.until("the same in the metrics", scraped),
+                    *(f"E164dCheck{('Warning', 'Critical')[level - 1]} {name}"
+                      for name, level in levels.items()))
+        return line
+
+    def test_leader_killed_and_majority_gone(self):
+        cluster = cluster_fixture.Cluster(3)
+        self.addCleanup(cluster.stop)
+        for one in cluster.members:
+            turns(one)
+        first = cluster.leader()
+        second, last = (one for one in cluster.members if one is not first)
+        leaders = metrics(last)["e164d_leader_changes_total"]
+
+        first.kill()
+        self.assertIn("e164d is not running", turns(first, serving=2))
+        fixture.until("a new leader", lambda:
+                      metrics(last)["e164d_leader_changes_total"] > leaders)
+        self.assertIn(f"no answer from {first.name}:",
+                      self.outage(last, registrars=1))
+        self.assertEqual(
+            metrics(last)[f'e164d_peer_up{{peer="{first.name}"}}'], 0)
+
+        second.kill()
+        self.assertRegex(self.outage(last, majority=2, registrars=1),
+                         r"CRITICAL - \[majority\] no changes, because fewer "
+                         r"than 2 of 3 .*; \[registrars\]")
+        first.start()
+        second.start()
+        for one in cluster.members:
+            turns(one)
+
+    def test_learner_hangs(self):
+        """Its connection stays open, but the leader misses its answers."""
+        cluster = cluster_fixture.Cluster(1)
+        self.addCleanup(cluster.stop)
+        learner = cluster.add("r2", "--learner")
+        turns(learner)
+        learner.child.send_signal(signal.SIGSTOP)
+        try:
+            self.outage(cluster.members[0], registrars=1)
+        finally:
+            learner.child.send_signal(signal.SIGCONT)
+        turns(cluster.members[0])
+
+    def test_queries_get_no_answer(self):
+        """The configuration names an address at which the registrar does not
+        listen: first it is closed, then silent."""
+        registrar = lone()
+        self.addCleanup(registrar.stop)
+        config = pathlib.Path(registrar.config)
+        address = f"{fixture.LOOPBACK}:{(port := fixture.free_port())}"
+        config.write_text(config.read_text().replace("]", f", {address}]"))
+        self.assertIn(f"no answer at {address}", turns(registrar, queries=2))
+        with socket.socket(type=socket.SOCK_DGRAM) as silent:
+            silent.bind((fixture.LOOPBACK, port))
+            self.assertEqual(check(registrar, seconds=1)[0], 2)
+        registrar.ctl("reload")
+        turns(registrar)
+
+    @as_root
+    def test_disk_full(self):
+        disk = fixture.disk(2 << 30)
+        registrar = lone("ballast: 0\n", directory=disk)
+        self.addCleanup(registrar.stop)
+        turns(registrar)
+
+        def is_nearly_full():  # what the journal needs may change meanwhile
+            found = metrics(registrar)
+            space = int(found["e164d_disk_headroom_bytes"])
+            fixture.leave_space(disk, int(found["e164d_disk_free_bytes"]) - space +
+                               (4 << 20))
+            return space == 4 << 20
+        fixture.until("little space", is_nearly_full)
+        self.assertIn("changes stop after", self.outage(registrar, disk=1))
+        fixture.leave_space(disk, 1 << 20)
+        self.assertIn("make space", self.outage(registrar, disk=2))
+        fixture.leave_space(disk, 2 << 30)
+        turns(registrar)
+
+    def test_clock_off(self):
+        """The clock of the leader jumps while it runs. Only that registrar
+        reports it."""
+        cluster = cluster_fixture.Cluster(3)
+        self.addCleanup(cluster.stop)
+        for one in cluster.members:
+            clock = pathlib.Path(one.directory, "clock")
+            clock.write_text("+0")
+            one.stop()
+            one.child = fixture.spawn(
+                [fixture.program("e164d"), "--config", one.config], one.log,
+                env={**os.environ, "LD_PRELOAD": fixture.FAKETIME,
+                     "FAKETIME_TIMESTAMP_FILE": str(clock),
+                     "FAKETIME_CACHE_DURATION": "1",
+                     "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+                     "FAKETIME_FORCE_MONOTONIC_FIX": "0"})
+            turns(one)
+        wrong = cluster.leader()
+
+        def set_clock(offset):
+            new = pathlib.Path(wrong.directory, "new")
+            new.write_text(offset)
+            new.rename(new.with_name("clock"))
+        set_clock("+30")
+        self.assertRegex(self.outage(wrong, clock=1), r"is \d\d s ahead of")
+        for one in cluster.members:
+            if one is not wrong:
+                turns(one)
+        set_clock("-3600")
+        self.assertRegex(self.outage(wrong, clock=2), r"jumped 3\d+ s back")
+        set_clock("+0")
+        turns(wrong)
+
+    def test_signatures_old(self):
+        """The registrar was down until its signatures had expired."""
+        registrar = lone()
+        self.addCleanup(registrar.stop)
+        registrar.ctl("dnssec", "enable")
+        turns(registrar)
+        registrar.stop()
+        clock = hosts.Clock()
+        clock.set(29 * 86400)
+        registrar.child = fixture.spawn(
+            [fixture.program("e164d"), "--config", registrar.config],
+            registrar.log, env={**os.environ, **clock.env})
+        self.assertIn("has 0 h left", self.outage(registrar, dnssec=2))
+        registrar.ctl("dnssec", "resign")
+        self.outage(registrar)
+
+    def test_secondary_stuck(self):
+        """It stays behind, it is silent, it is ahead."""
+        stuck, silent, ahead = Secondary(), Secondary(), Secondary()
+        stuck.serial = 1  # it must answer from the first question on
+        registrars = [lone(f"secondaries: [{fixture.LOOPBACK}:{one.port}]\n")
+                      for one in (stuck, silent, ahead)]
+        for one in registrars:
+            self.addCleanup(one.stop)
+        stuck.serial = registrars[0].status()["serial"]
+        ahead.serial = 1000
+        registrars[0].ctl("pool", "open", "1201")
+        self.assertIn(f"old answers come from {fixture.LOOPBACK}:{stuck.port}",
+                      self.outage(registrars[0], secondaries=1))
+        self.assertGreater(
+            metrics(registrars[0])["e164d_secondary_lag_seconds"], 0)
+        self.assertIn("no answer from", turns(registrars[1], secondaries=1))
+        self.assertIn("ahead of ours", turns(registrars[2], secondaries=2))
+        for one, secondary in zip(registrars, (stuck, silent, ahead)):
+            secondary.serial = one.status()["serial"]
+        for one in registrars:
+            turns(one)
+
+
+class Rights(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        directory = fixture.scratch()
+        os.chmod(directory, 0o755)
+        cls.registrar = lone("", directory=directory)
+        cls.addClassCleanup(cls.registrar.stop)
+        os.chmod(cls.registrar.config, 0o644)
+        cls.program = shutil.copy(fixture.program("e164ctl"), directory)
+        cls.csv = pathlib.Path(directory, "one.csv")
+        cls.csv.write_text("number,ocn,route,assignee\n"
+                           "12015550123,1510,sip:a@example.com,Secret Name\n")
+        cls.csv.chmod(0o644)
+        cls.registrar.ctl("import", cls.csv,
+                          env={**os.environ, "SUDO_USER": "alice"})
+
+    def as_nobody(self, *words, expect=0):
+        return fixture.run([fixture.tool("setpriv"), f"--reuid={NOBODY}",
+                            f"--regid={NOBODY}", "--clear-groups", self.program,
+                            "--config", self.registrar.config, *map(str, words)],
+                           expect=expect)
+
+    @as_root
+    def test_any_user_monitors_on_loopback(self):
+        turns(self.registrar)
+        for words in (["status"], ["check", "--timeout", fixture.PATIENCE],
+                      ["metrics"], ["peers"], ["wait"]):
+            self.as_nobody(*words)
+        self.assertIn("Secret Name",
+                      self.registrar.ctl("show", "12015550123").stdout)
+        shown = self.as_nobody("show", "12015550123").stdout
+        self.assertIn("sip:a@example.com", shown)
+        self.assertNotIn("Secret Name", shown)
+        for words in (["stop"], ["export"], ["pool", "open", "1301"],
+                      ["import", self.csv], ["key", "list"]):
+            self.assertIn("try sudo", self.as_nobody(*words, expect=1).stderr)
+
+    def test_a_reader_monitors_and_the_authority_commands(self):
+        reader, authority = (api.Client(self.registrar, self.registrar.ctl(
+            "key", "add", f"remote-{role}", "--role", role).stdout,
+            {"X-Forwarded-For": "192.0.2.1"}) for role in ("reader", "authority"))
+        for path in ("/v1/status", "/v1/checks", "/v1/members", "/metrics",
+                     "/v1/cluster/checks", "/v1/clock", "/v1/dnssec"):
+            reader.get(path)
+        self.assertEqual(authority.ok("POST", "/v1/dnssec/enable")["state"], "signed")
+        api.operator(self.registrar).ok("POST", "/v1/scrub")
+
+    def test_person(self):
+        """`changes` names who has run sudo, for requests and for calls."""
+        uid = os.getuid()
+        self.registrar.ctl("key", "add", "x", "--role", "transfer",
+                           env={**os.environ, "SUDO_USER": "b ob" + "x" * 99})
+        self.registrar.ctl("pool", "open", "1401",
+                           env={**os.environ, "SUDO_USER": ""})
+        by = [json.loads(line)["by"] for line in self.registrar.ctl(
+            "history", "--raw", "--since", 0, "--json").stdout.splitlines()]
+        self.assertIn(f"alice (uid {uid}) at r1", by)
+        self.assertEqual(by[-2:], [f"b?ob{'x' * 56} (uid {uid}) at r1",
+                                   f"uid {uid} at r1"])

@@ -1,0 +1,358 @@
+"""debian/ and contrib/Containerfile: what the packages have, and their life
+in a clean Debian: without systemd, with it, and in a container."""
+
+import os
+import pathlib
+import platform
+import re
+import shutil
+import unittest
+
+from fixtures import debian_fixture, fixture
+
+CONF = "/etc/e164d/e164d.yaml"
+FILES = "find /etc /usr /var/lib /var/backups -name '*e164*' | sort"
+KEPT = "/var/backups/e164d\n/var/lib/e164d\n"
+INDENTED = r"(?m)(?:^    \S.*\n)+"  # a block of commands in a document
+INSTALL = "apt-get install -y --no-install-recommends"
+PURGE = "apt-get purge -y e164d e164ctl"
+
+
+def copy_source(target):
+    """Without Git's files and what builds have left."""
+    return pathlib.Path(shutil.copytree(
+        fixture.Options.top, target, ignore=shutil.ignore_patterns(
+            ".git", "build", "autom4te.cache", "__pycache__")))
+
+
+def build_packages(directory, version, skipped=()):
+    """Run debian/rules on the build under test, so that nothing is compiled
+    again, and without the skipped steps. Return {name: path}."""
+    if "san.so" in fixture.run(["ldd", fixture.program("e164d")]).stdout:
+        raise unittest.SkipTest("nobody installs a build with sanitizers")
+    source = copy_source(f"{directory}/source")
+    (source / "debian/debhelper-build-stamp").write_text("e164d\ne164ctl\n")
+    with open(source / "debian/rules", "a") as rules:
+        # The units of that build name the directories of its own prefix.
+        rules.write(f"""
+BUILD = {fixture.Options.builddir}
+VERSION = {version}
+execute_after_dh_auto_install:
+\tsed -Ei 's#/[^ ]*/(s?bin/e164)#/usr/\\1#' debian/tmp/lib/systemd/system/*
+""")
+        rules.writelines(f"override_dh_{step}:\n" for step in skipped)
+    fixture.run(["debian/rules", "binary"], debian_fixture.FETCH_S, cwd=source, env={
+        **os.environ, "DEB_BUILD_OPTIONS": "nostrip",
+        "DEB_RULES_REQUIRES_ROOT": "no", "DPKG_DEB_COMPRESSOR_TYPE": "none"})
+    shutil.rmtree(source)
+    return {path.name.split("_")[0]: path
+            for path in pathlib.Path(directory).glob("*.deb")}
+
+
+@fixture.slow
+class Contents(unittest.TestCase):
+    def test_each_has_its_program_manual_and_units(self):
+        directory = fixture.scratch()
+        packages = build_packages(directory, 1, skipped=(
+            "perl", "strip_nondeterminism", "makeshlibs", "shlibdeps"))
+        wanted = {
+            "e164ctl": ("usr/bin/e164ctl", "usr/share/man/man8/e164ctl.8.gz",
+                        "usr/bin/e164-plan",
+                        "usr/share/man/man8/e164-plan.8.gz"),
+            "e164d": ("usr/sbin/e164d", CONF[1:],
+                      "usr/share/man/man5/e164d.conf.5.gz",
+                      "usr/share/doc/e164d/history.md",
+                      "usr/share/doc/e164d/examples/sip/kamailio.cfg",
+                      "lib/systemd/system/e164d-backup.timer")}
+        self.assertEqual(set(packages), set(wanted))
+        root = f"{directory}/root"
+        for name, paths in wanted.items():
+            listed = fixture.run(["dpkg-deb", "-X", packages[name], root]).stdout
+            for path in paths:
+                self.assertIn(f"/{path}\n", listed)
+        units = fixture.run(["grep", "-rh", "--include=*.service", "", root]).stdout
+        programs = set(re.findall(r"[=']/(\S*bin/\S+)", units))
+        self.assertGreater(len(programs), 2)
+        for program in programs:
+            self.assertTrue(os.access(f"{root}/{program}", os.X_OK), program)
+
+
+def quoted(path, pattern):
+    """What the pattern's group finds in a file of the source, each time."""
+    found = re.findall(pattern, pathlib.Path(fixture.Options.top, path).read_text())
+    assert found, f"{path} has no {pattern}"
+    return found
+
+
+class Debian13(unittest.TestCase):
+    """Everything is built from the source, in a clean Debian 13."""
+
+    def setUp(self):
+        chroot = debian_fixture.Chroot(debian_fixture.bootstrap("trixie"))
+        copy_source(f"{chroot.root}/srv/e164d")
+        self.sh = lambda line, expect=0: chroot.sh(
+            f"cd /srv/e164d; {line}", expect, 2 * debian_fixture.FETCH_S)
+
+    def test_the_tutorial_installs_it_and_the_quick_tests_pass(self):
+        (install,) = quoted("doc/first-registry.md", INDENTED)
+        self.sh(f"export HOME=/root CFLAGS=-O0\n{install}"
+                "e164d --version; e164ctl --version")
+        self.sh("contrib/check")
+
+    def test_packages_are_built_and_lintian_finds_no_error(self):
+        build, install = quoted("doc/deploy.md", INDENTED)
+        self.sh("echo 'APT::Get::Assume-Yes true;' >/etc/apt/apt.conf.d/yes; "
+                f"export DEB_BUILD_OPTIONS=nocheck\n{build}cd ..\n{install}")
+        self.sh(f"e164ctl --version; {INSTALL} lintian; "
+                "dpkg-buildpackage -S --no-sign; "
+                "lintian --fail-on error ../*.changes")
+        if platform.machine() == "x86_64":
+            self.sh(f"{INSTALL} gcc-multilib; autoreconf -fi")
+            self.assertIn("a 64-bit system is needed",
+                          self.sh("./configure CC='gcc -m32' 2>&1", 1))
+
+
+class CleanRoot(unittest.TestCase):
+    """It fetches a minimal Debian, so it needs a mirror, root and --long."""
+
+    original = None
+
+    def setUp(self):
+        # The build under test needs the libraries of this machine's release.
+        release = platform.freedesktop_os_release().get("VERSION_CODENAME")
+        CleanRoot.original = CleanRoot.original or debian_fixture.bootstrap(release)
+
+    def copy(self):
+        chroot = debian_fixture.Chroot(self.original)
+        self.root, self.enter, self.sh = chroot.root, chroot.enter, chroot.sh
+
+    def install(self, revision):
+        build_packages(f"{self.root}/srv/{revision}", revision)
+        self.sh(f"{INSTALL} /srv/{revision}/*")
+        self.assertEqual(self.sh("dpkg --verify e164ctl"), "")
+
+    def start(self):
+        """As the unit does."""
+        self.sh("install -d -o e164d /run/e164d")
+        child = fixture.spawn([*self.enter, "setpriv", "--reuid=e164d",
+                               "--regid=e164d", "--init-groups", "/usr/sbin/e164d",
+                               "--config", CONF], f"{self.root}/tmp/log")
+        self.addCleanup(fixture.stop, child)
+        self.sh("e164ctl wait")
+
+    def test_without_systemd(self):
+        as_user = "setpriv --reuid=e164d --regid=e164d --init-groups "
+        self.copy()
+        self.install(1)
+        self.assertEqual(
+            self.sh("stat -c '%U %a' /var/lib/e164d /var/backups/e164d"),
+            "e164d 700\n" * 2)
+        port = fixture.free_port()
+        self.sh(f"sed -i 's/dns: .*/dns: [127.0.0.1:{port}]/' {CONF}")
+        self.sh(as_user + "e164ctl init --zone e164.example")
+        self.start()
+        self.sh("e164ctl pool open 1201")
+        # A backup by root must not be in the way of the nightly one.
+        self.sh("e164ctl backup /var/backups/e164d")
+        self.sh(as_user + "$(sed -n 's/^ExecStart=//p' "
+                "/lib/systemd/system/e164d-backup.service)")
+        self.sh(as_user + "e164ctl backup verify /var/backups/e164d")
+
+        self.install(2)
+        self.sh("e164ctl stop")
+        self.start()
+        self.assertIn(str(port), self.sh(f"cat {CONF}"))
+        self.assertIn("1201", self.sh("e164ctl pool list"))
+        self.sh("e164ctl stop")
+
+        self.sh("mkdir -p /etc/systemd/system/timers.target.wants; "
+                "ln -s /lib/systemd/system/e164d-backup.timer "
+                "/etc/systemd/system/timers.target.wants")
+        self.assertIn("/var/lib/e164d stays", self.sh(PURGE))
+        self.assertEqual(self.sh(FILES), KEPT)
+
+        self.install(2)
+        self.start()
+        self.assertIn("1201", self.sh("e164ctl pool list"))
+        self.sh("e164ctl stop; rm -r /var/lib/e164d/* /var/backups/e164d/*; "
+                + PURGE)
+        self.assertEqual(self.sh(FILES), "")
+
+    def soon(self, line):
+        fixture.until(line, lambda: self.sh(f"{line} >/dev/null && echo y", None))
+
+    def unit(self, name, *properties):
+        return [self.sh(f"systemctl show -P {one} {name}").strip()
+                for one in properties]
+
+    def edit_unit(self, name, document):
+        """Do what `systemctl edit` does, with the lines of a document."""
+        (lines,) = quoted(document, r"(?m)^    \[Service\]\n(?:    .*\n)+")
+        self.sh(f"mkdir -p /etc/systemd/system/{name}.service.d; cd "
+                f"/etc/systemd/system/{name}.service.d\n"
+                f"cat >>override.conf <<'END'\n{lines}END\n"
+                "systemctl daemon-reload")
+
+    def test_with_systemd(self):
+        """A new administrator follows the documents."""
+        self.copy()
+        self.sh(f"{INSTALL} systemd dbus sudo adduser curl python3 "
+                "bind9-dnsutils openssl")
+        build_packages(f"{self.root}/srv/1", 1)
+        self.sh(f"{INSTALL} --download-only /srv/1/*")
+        machine = debian_fixture.Booted(self, self.root)
+        self.sh = machine.sh
+        self.install(1)
+        self.assertEqual(self.unit("e164d", "ActiveState"), ["inactive"])
+        self.begin()
+        self.reload()
+        self.watch_as_nagios()
+        self.port_with_pin_and_notice()
+        self.back_up()
+        self.serve_https()
+        self.be_realtime()
+        self.come_back_after("KILL", "signal")
+        self.come_back_after("STOP", "watchdog")
+        self.upgrade()
+        machine.reboot()
+        self.sh("systemctl is-active e164d e164d-backup.timer")
+        self.sh("e164ctl show 12015550123 | grep 5678")
+        self.restore_to_another_disk()
+        self.purge()
+
+    def begin(self):
+        self.sh("sed -i 's/:5300/:53/g; s/# http:/http:/' " + CONF)
+        init = "e164ctl init --zone e164.example --ns ns1=127.0.0.1"
+        self.assertIn("sudo -u e164d", self.sh(f"{init} 2>&1", 1))
+        self.sh(f"sudo -u e164d {init}")
+        self.sh("systemctl enable --now e164d e164d-backup.timer "
+                "e164-notify")
+        # Type=notify: it serves when the command returns.
+        self.assertIn("backup.key", self.sh("e164ctl check", 1))
+        self.sh("mv /var/lib/e164d/backup.key /root")
+        self.assertIn("no backup has succeeded", self.sh("e164ctl check", 1))
+        self.sh("systemctl start e164d-backup; e164ctl check; "
+                "e164ctl dnssec enable")
+        for server in ("@127.0.0.1", "@::1 +tcp"):
+            self.assertIn("RRSIG", self.sh(
+                f"dig {server} +dnssec e164.example SOA"))
+        self.soon("curl -s localhost:8164/metrics | grep ^e164d_check")
+
+    def reload(self):
+        self.sh(f"echo 'nonsense: 1' >>{CONF}")
+        self.sh("systemctl reload e164d", 1)
+        self.sh(f"sed -i '$d; s/dns: \\[/&127.0.0.2:53, /' {CONF}")
+        self.sh("systemctl reload e164d; dig @127.0.0.2 e164.example SOA")
+
+    def watch_as_nagios(self):
+        self.sh("adduser --system nagios")
+        self.sh("sudo -u nagios e164ctl check")
+        self.assertIn("try sudo", self.sh(
+            "sudo -u nagios e164ctl pool open 1201 2>&1", None))
+        self.sh("sudo -u nagios ls /var/lib/e164d /var/backups/e164d", 2)
+
+    def port_with_pin_and_notice(self):
+        """Other processes hash PINs and send mail, also in the sandbox."""
+        pathlib.Path(self.root, "root/smtp").write_text(
+            "echo 220 ready; while read -r line; do case $line in data*) "
+            "echo 354 go; sed '/^[.].$/q' >>/var/mail/all; echo 250 ok;; "
+            "quit*) echo 221 bye;; *) echo 250 ok;; esac; done")
+        self.sh("systemd-run systemd-socket-activate --listen 127.0.0.1:25 "
+                "--accept --inetd sh /root/smtp")
+        self.sh("""cd /root
+            e164ctl pool open 1201
+            for ocn in 1510 5678; do
+                e164ctl key add k.$ocn --role carrier --ocn $ocn >$ocn
+            done
+            e164ctl allocate 12015550123 --ocn 1510 contact=jo@example.org
+            e164ctl set 12015550123 --new-pin >pin
+            e164ctl port 12015550123 --from 1510 --ocn 5678 --pin-file pin""")
+        self.soon("grep 'Your number .* moved' /var/mail/all")
+
+    def back_up(self):
+        self.assertRegex(self.unit("e164d-backup.timer",
+                                   "NextElapseUSecRealtime")[0], " 0[23]:")
+        self.sh("systemctl start e164d-backup; "
+                "e164ctl backup verify /var/backups/e164d")
+        self.assertIn("last backup is 0 h old", self.sh("e164ctl check"))
+
+    def serve_https(self):
+        """At port 443, with the self-signed certificate."""
+        self.sh(f"sed -i 's/# https: .*/https: [0.0.0.0:443]/' {CONF}; "
+                "systemctl restart e164d; "
+                "openssl x509 -in /var/lib/e164d/tls.pem -out /root/r1.crt")
+        self.soon("curl -f --cacert /root/r1.crt https://127.0.0.1/healthz")
+
+    def be_realtime(self):
+        self.sh(f"echo 'realtime: yes' >>{CONF}; systemctl restart e164d")
+        self.soon("journalctl -u e164d | grep realtime-refused")
+        self.edit_unit("e164d", "doc/scaling.md")
+        if self.sh("prlimit --rtprio=1 echo raised", None) == "":
+            # This machine lets nobody raise the limit: a capability stands in.
+            self.sh("printf '[Service]\\nAmbientCapabilities=CAP_SYS_NICE\\n"
+                    "CapabilityBoundingSet=CAP_SYS_NICE\\n' "
+                    ">/etc/systemd/system/e164d.service.d/nice.conf; "
+                    "systemctl daemon-reload")
+        self.sh("systemctl restart e164d")
+        (pid,) = self.unit("e164d", "MainPID")
+        self.soon(f"for one in $(ls /proc/{pid}/task); do chrt -p $one; done "
+                  "| grep SCHED_FIFO")
+
+    def come_back_after(self, signal, result):
+        (pid,) = self.unit("e164d", "MainPID")
+        self.sh(f"kill -{signal} {pid}")
+        self.soon(f"journalctl -u e164d | grep \"with result '{result}'\"")
+        self.soon("e164ctl check")
+
+    def upgrade(self):
+        """What runs is restarted, and keeps its configuration."""
+        units = ("e164d", "e164-notify")
+        before = [self.unit(one, "MainPID")[0] for one in units]
+        self.install(2)
+        for one, pid in zip(units, before):
+            self.assertNotIn(self.unit(one, "MainPID")[0], (pid, "0"), one)
+        self.sh("dig @127.0.0.2 e164.example SOA; e164ctl check")
+
+    def restore_to_another_disk(self):
+        self.sh("systemctl stop e164d; "
+                "install -d -o e164d -g e164d -m 700 /srv/e164d; "
+                f"sed -i 's#^state: .*#state: /srv/e164d#' {CONF}; "
+                "sudo -u e164d e164ctl backup restore /var/backups/e164d "
+                "--as-only-member --private-key - </root/backup.key")
+        self.sh("systemctl start e164d", 1)
+        self.soon("journalctl -u e164d | grep ReadWritePaths")
+        self.edit_unit("e164d", "doc/operations.md")
+        self.sh("systemctl restart e164d; systemctl start e164d-backup; "
+                "e164ctl show 12015550123 | grep 5678")
+
+    def purge(self):
+        """Only state and backups stay, also after a unit has failed."""
+        self.sh("rm -r /etc/systemd/system/e164*.d; systemctl stop e164d")
+        self.sh("systemctl start e164d-backup", 1)
+        self.sh(PURGE)
+        self.assertEqual(self.sh(FILES), KEPT)
+        self.assertEqual(self.sh("systemctl list-units -q --all 'e164*'"), "")
+
+    def test_container(self):
+        """The commands at the top of contrib/Containerfile work. The state
+        outlives the container, also if that is killed."""
+        podman = debian_fixture.Podman(self, self.original)
+        self.sh = podman.sh
+        build, init, run, *others = (
+            line.replace("\\\n#", "") for line in quoted(
+                "contrib/Containerfile", r"(?m)^#   (podman (?:.*\\\n)*.*)"))
+        podman.build(build)
+        self.sh("\n".join([init, run, *others]))
+        self.sh("printf 'number,ocn\\n12015550123,1510\\n' | podman exec -i "
+                "e164d sh -c 'cat >/tmp/n.csv; e164ctl import /tmp/n.csv'")
+        for end, code in (("stop", "0\n"), ("kill", "137\n")):
+            self.sh(f"podman {end} e164d")
+            self.assertEqual(self.sh("podman wait e164d"), code)
+            self.sh(f"podman rm e164d; {run}; podman exec e164d e164ctl wait")
+            for how in ("+notcp", "+tcp"):
+                self.assertIn("ocn=1510", self.sh(
+                    f"dig @127.0.0.1 {how} "
+                    "3.2.1.0.5.5.5.1.0.2.1.e164.example TXT"))
+        self.assertIn("last backup is", self.sh(
+            "podman exec e164d e164ctl check"))
+        self.sh("podman exec e164d e164ctl backup verify /var/backups/e164d")

@@ -1,0 +1,244 @@
+"""The port list and its deltas, and a second registry that follows them."""
+
+import collections
+import csv
+import random
+import unittest
+
+from fixtures import api, fixture, update_fixture
+
+HEADER = "action,number,ocn,lrn"
+WIDE_HEADER = HEADER + ",digits,reserved"
+PLAN = ("set,1201555*,AAAA,+12015550000", "set,1201556*,BBBB,",
+        "set,12015570000,CCCC,")
+
+
+def load(registrar, *rows, header=HEADER):
+    registrar.ctl("import", "-", "--format", "csv", "--take-over",
+                  *(["--force"] if header == WIDE_HEADER else []),
+                  input="\n".join((header, *rows, "")))
+
+
+def open_pools(registrar):
+    """The list says nothing about aging numbers, so let none age."""
+    registrar.ctl("pool", "open", "1201", "--digits", "11", "--aging", "0")
+    registrar.ctl("pool", "open", "4930", "--digits", "8-10", "--aging", "0")
+
+
+def served(registrar, number):
+    """The attributes that DNS serves."""
+    return dict(text.split('"')[1].split("=") for text in update_fixture.records(
+        registrar.address, ".".join(reversed(number)), "TXT"))
+
+
+def longest_match(rows, number):
+    """The holder and routing number that a switch finds, by doc/api.md."""
+    matches = [((0, False), (None, None))]
+    for _, name, ocn, lrn, digits, _ in csv.reader(rows):
+        prefix = name.rstrip("*")
+        is_block = name != prefix
+        lengths = [int(one) for one in digits.split("-")] if digits else [len(name), 15]
+        if number.startswith(prefix) and lengths[0] <= len(number) <= lengths[-1]:
+            rank = 0 if not is_block else -1 if lengths[0] <= len(prefix) else 1
+            matches.append(((len(prefix), rank), (ocn or None, lrn.strip("-") or None)))
+    return max(matches)[1]
+
+
+class PortList(unittest.TestCase):
+    def registry(self):
+        registrar = fixture.Registrar()
+        registrar.init()
+        self.addCleanup(registrar.start().stop)
+        load(registrar, *PLAN)
+        return registrar
+
+    def setUp(self):
+        self.registrar = self.registry()
+        self.carrier = api.Client(self.registrar, self.registrar.ctl(
+            "key", "add", "c", "--role", "carrier", "--ocn", "CCCC").stdout)
+
+    def rows(self, query=""):
+        """Also notes the slot."""
+        got = self.carrier.call("GET", "/v1/ported?" + query)
+        self.assertEqual(got.status, 200, got.body)
+        self.slot = got.headers["E164-Slot"]
+        header, *rows = got.body.splitlines()
+        self.assertEqual(header, WIDE_HEADER if "allocations" in query else HEADER)
+        return rows
+
+    def delta(self, *changes):
+        for change in changes:
+            load(self.registrar, change)
+        return self.rows(f"since={self.slot}")
+
+    def test_a_delta_has_only_what_differs(self):
+        self.assertEqual(self.rows(), [])
+        for row in ("set,12015550123,BBBB,D2701", "set,12015550123,BBBB,-",
+                    "set,12015570000,AAAA,-",  # in no block
+                    "set,12015550124,AAAA,D09"):  # to another switch
+            self.assertEqual(self.delta(row), [row])
+        self.registrar.ctl("set", "12015550123", "cnam=BOB")
+        self.assertEqual(self.delta("set,12015550125,BBBB,",
+                                    "set,12015550125,AAAA,"), [])
+        self.registrar.ctl("release", "12015550123", "--force")
+        self.assertEqual(self.delta("set,12015570000,CCCC,",
+                                    "set,12015550124,AAAA,-"),
+                         ["delete,12015550123,BBBB,",
+                          "delete,12015550124,AAAA,",
+                          "delete,12015570000,AAAA,"])
+        self.assertEqual(self.rows(), [])
+
+    def test_a_block_decides_about_the_names_inside(self):
+        load(self.registrar, "set,12015550123,BBBB,", "set,12015550200,AAAA,",
+             "set,12015560000,CCCC,")
+        self.rows()
+        query = f"allocations=true&prefix=120155502&since={self.slot}"
+        self.assertEqual(self.delta("set,12015550*,BBBB,"),
+                         ["delete,12015550123,BBBB,",
+                          "set,12015550200,AAAA,+12015550000"])
+        inside = ["set,12015550*,BBBB,-,11,", "set,12015550200,AAAA,+12015550000,,"]
+        self.assertEqual(self.rows(query), inside)
+        self.assertEqual(self.rows("allocations=true&prefix=120155502"),
+                         ["set,1201555*,AAAA,+12015550000,11,", *inside])
+
+    def test_numbers_outlive_their_block(self):
+        load(self.registrar, "set,12015560001,AAAA,D01", "set,12015560002,BBBB,")
+        before = self.rows()
+        left_behind = ["set,12015560002,BBBB,-"]
+        self.assertEqual(self.delta("delete,1201556*,BBBB,"), left_behind)
+        self.assertEqual(self.rows(), before + left_behind)
+
+    def test_no_delta_spans_a_new_default_routing_number(self):
+        load(self.registrar, "set,12015550123,BBBB,")
+        self.rows()
+        self.registrar.ctl("carrier", "set", "BBBB", "port_route=sip:{number}@b.test")
+        self.assertEqual(self.delta(), [])
+        self.registrar.ctl("carrier", "set", "BBBB", "port_lrn=D02")
+        refused = self.registrar.ctl("ported", "--since", self.slot, expect=1)
+        self.assertEqual(refused.stdout, "")
+        self.assertIn("download the full list", refused.stderr)
+        self.assertEqual(self.rows(), ["set,12015550123,BBBB,D02"])
+        self.assertEqual(self.delta(), [])
+
+    def test_a_number_that_leaves_the_list_does_not_age(self):
+        load(self.registrar, "set,12015550124,AAAA,D09")
+        load(self.registrar, "delete,12015550124,AAAA,")
+        number = self.carrier.get("/v1/numbers/12015550124")
+        self.assertEqual(number.get("properties"), {"lrn": "+12015550000"})
+
+    def test_a_block_that_leaves_the_list_takes_its_routing_number_along(self):
+        load(self.registrar, "set,12015550*,AAAA,D09,,", header=WIDE_HEADER)
+        load(self.registrar, "delete,12015550*,AAAA,,,", header=WIDE_HEADER)
+        self.assertEqual(served(self.registrar, "12015550999")["lrn"], "+12015550000")
+
+    def test_a_follower_releases_a_ported_number_in_no_block(self):
+        second = self.registry()
+        for registrar in self.registrar, second:
+            load(registrar, "set,12015570000,AAAA,")
+        self.rows()
+        self.registrar.ctl("release", "12015570000", "--force")
+        load(second, *self.rows(f"allocations=true&since={self.slot}"), header=WIDE_HEADER)
+        self.assertNotIn("ocn", served(second, "12015570000"))
+
+    def test_refusals(self):
+        for client, query, status in (
+                (api.Client(self.registrar), "", 401),
+                (self.carrier, "since=x", 400),
+                (self.carrier, "since=1000", 410)):
+            self.assertEqual(client.call("GET", "/v1/ported?" + query).status,
+                             status)
+
+    def test_the_command_names_its_slot(self):
+        load(self.registrar, "set,12015550123,BBBB,")
+        full = self.registrar.ctl("ported")
+        self.assertEqual(full.stdout, f"{HEADER}\nset,12015550123,BBBB,-\n")
+        load(self.registrar, "set,12015550124,CCCC,", "set,12015560124,CCCC,")
+        delta = self.registrar.ctl("ported", "1201555", "--since",
+                                   full.stderr.split()[-1])
+        self.assertEqual(delta.stdout, f"{HEADER}\nset,12015550124,CCCC,-\n")
+
+    # +4930 has numbers of 8 to 10 digits.
+    BLOCKS = ("1201555*", "12015550*", "120155501*", "1201556*", "12015550200*",
+              "49301*", "49301234*")
+    NUMBERS = ("12015550123", "12015550200", "12015551000", "12015560000",
+               "12015570000", "49301234", "493012345", "4930123456")
+    PROBES = (*NUMBERS, "12015550199", "12015550999", "12015559999", "12015569999",
+              "49301999", "493012349", "4930123459")
+
+    def story(self, *more_changes):
+        """Make random changes. After each few, yield a switch's table, the
+        delta that it has applied, and the story so far."""
+        rng = random.Random(31)
+        key = update_fixture.authority(self.registrar)
+        open_pools(self.registrar)
+        self.registrar.ctl("carrier", "set", "BBBB", "port_lrn=D0B")
+        changes = ("ocn=AAAA", "ocn=BBBB", "ocn=CCCC", "ocn=AAAA lrn=D01", "lrn=D02",
+                   "cnam=BOB", "status=released", "status=returned reserved=test",
+                   *more_changes)
+        table, done, since = {}, [], ""
+        turns = 400 if fixture.Options.is_long else 25
+        for _ in range(turns):
+            for name in rng.choices(self.BLOCKS + self.NUMBERS, k=rng.randint(1, 5)):
+                texts = rng.choice(changes).split()
+                holder = self.carrier.get(f"/v1/numbers/{name}").get("carrier")
+                is_edge = name == "12015550200*"  # the allocation of one number
+                if (is_edge or not holder) and not texts[0].startswith(("ocn", "status")):
+                    continue
+                if is_edge and texts[-1].startswith(("ocn", "lrn", "reserved")):
+                    texts.append("digits=11")
+                owner = ".".join(reversed(name))
+                update = update_fixture.message(key, fixture.ZONE)
+                update.present("_force." + owner, "TXT", "1")
+                for text in texts:
+                    update.add(owner, 300, "TXT", text)
+                if update_fixture.send(self.registrar.address, update).rcode == "NOERROR":
+                    done.append(" ".join((name, *texts)))
+            delta = self.rows("allocations=true" + since)
+            since = f"&since={self.slot}"
+            for row in delta:
+                action, name, _ = row.split(",", 2)
+                self.assertNotEqual(table.get(name), row)
+                if action == "set":
+                    table[name] = row
+                else:
+                    del table[name]
+            yield table.values(), delta, f"{done[-8:]}, {delta}, {sorted(table.values())}"
+        self.assertGreater(len(done), turns)
+
+    def test_every_reader_agrees_with_dns(self):
+        """The deltas add up to the full list. Its longest match, the look-up
+        and RDAP say what DNS says, and the report counts what is listed."""
+        operator = api.operator(self.registrar)
+        for table, _, story in self.story("route=own"):
+            self.assertCountEqual(table, self.rows("allocations=true"), story)
+            for number in self.PROBES:
+                dns = served(self.registrar, number)
+                found = self.carrier.get(f"/v1/numbers/{number}")
+                expected = dns.get("ocn"), dns.get("lrn")
+                self.assertEqual(longest_match(table, number), expected, (number, story))
+                self.assertEqual((found.get("carrier", {}).get("ocn"),
+                                  found.get("properties", {}).get("lrn")), expected, (number, story))
+                rdap = self.carrier.call("GET", "/rdap/domain/" + found["domain"]).body
+                self.assertEqual(rdap.get("entities", [{}])[0].get("handle"), dns.get("ocn"))
+            listed, counted = collections.Counter(), collections.Counter()
+            for item in operator.get("/v1/numbers?status=assigned")["items"]:
+                listed[item["carrier"]["ocn"], item["ported"]] += item["kind"] == "assignment"
+            for row in operator.get("/v1/reports/utilization?by=carrier")["items"]:
+                counted[row["ocn"], True] = row["ported"]
+                counted[row["ocn"], False] = row["assigned"] - row["ported"]
+            self.assertEqual(+counted, +listed, story)
+
+    def test_a_second_registry_follows(self):
+        """The deltas give it the same holders and routing numbers."""
+        second = self.registry()
+        open_pools(second)
+        for turn, (table, delta, story) in enumerate(self.story()):
+            for _ in range(1 + turn % 2):  # a repeat does no harm
+                try:
+                    load(second, *delta, header=WIDE_HEADER)
+                except fixture.Failure as failure:
+                    self.fail(f"{failure}\n{story}")
+            for number in self.PROBES:
+                dns = served(second, number)
+                self.assertEqual((dns.get("ocn"), dns.get("lrn")),
+                                 longest_match(table, number), (number, story))

@@ -1,0 +1,160 @@
+"""Clients that take all there is: descriptors, exports that nobody reads."""
+
+import os
+import random
+import re
+import resource
+import select
+import socket
+import time
+import unittest
+
+from fixtures import fixture, numbers_fixture as numbers, update_fixture, wire
+
+
+def cpu_s(pid):
+    """Seconds of processor time of a process."""
+    with open(f"/proc/{pid}/stat") as text:
+        fields = text.read().rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def is_calm(pid):
+    """Whether a process takes little of the next second: what it does after
+    its start may still be under way."""
+    before = cpu_s(pid)
+    time.sleep(1)
+    return cpu_s(pid) - before < 0.25
+
+
+class Realtime(unittest.TestCase):
+    def test_flood_ends_real_time_priority(self):
+        """With the setting realtime a query thread interrupts all others, but not
+        while a client keeps it busy."""
+        if not fixture.Options.is_long:
+            self.skipTest("only with --long: the flood disturbs other tests")
+        registrar = fixture.Registrar(extra="threads: 1\nrealtime: yes\n")
+        registrar.init("--ns", "ns1=127.0.0.1")
+        self.addCleanup(registrar.start().stop)
+        if "realtime-refused" in registrar.log_text():
+            self.skipTest("the system refuses real-time priority")
+
+        def n_realtime():
+            return sum(os.sched_getscheduler(int(thread)) & os.SCHED_FIFO
+                       for thread in os.listdir(
+                           f"/proc/{registrar.child.pid}/task"))
+
+        def is_realtime_again():
+            wire.ask_udp(registrar.address, wire.query(fixture.ZONE, "SOA"), 1)
+            return n_realtime() == 1
+        fixture.until("one realtime thread", is_realtime_again)
+        queries = f"{registrar.directory}/queries"
+        with open(queries, "w") as out:
+            out.write(f"{fixture.ZONE} SOA\n")
+        flood = fixture.spawn(
+            ["chrt", "-f", "1", fixture.tool("dnsperf"), "-s", fixture.LOOPBACK, "-p",
+             str(registrar.port), "-d", queries, "-l", "60", "-q", "500", "-D",
+             "-y", update_fixture.authority(registrar).for_dnsperf()],
+            f"{registrar.directory}/flood")
+        self.addCleanup(fixture.stop, flood)
+        fixture.until("no realtime thread", lambda: n_realtime() == 0)
+        fixture.stop(flood)
+        fixture.until("one realtime thread again", is_realtime_again)
+
+
+class Descriptors(unittest.TestCase):
+    def test_all_taken(self):
+        """With all descriptors taken by DNS clients e164ctl waits, nothing
+        spins, queries over UDP go on; when they go, everything is served."""
+        registrar = fixture.Registrar(extra="threads: 1\ntcp:\n  clients: 1000\n"
+                                      "  clients-per-address: 1000\n"
+                                      "  idle: 20s\n")
+        registrar.init("--ns", "ns1=127.0.0.1")
+        registrar.start()
+        have = len(os.listdir(f"/proc/{registrar.child.pid}/fd"))
+        resource.prlimit(registrar.child.pid, resource.RLIMIT_NOFILE,
+                         (have + 20, have + 20))
+        clients = [socket.create_connection(registrar.address)
+                   for _ in range(60)]
+        control = []
+        for _ in range(5):
+            control.append(socket.socket(socket.AF_UNIX))
+            control[-1].connect(registrar.directory + "/control.sock")
+        # whichever handler comes too late says so
+        fixture.until("no descriptors", lambda: "event=fd-exhausted " in
+                      registrar.log_text(), log=registrar.log)
+        fixture.until("a second without spinning", lambda: is_calm(
+            registrar.child.pid), log=registrar.log)
+        self.assertEqual(wire.gist(wire.ask_udp(
+            registrar.address, wire.query(fixture.ZONE, "SOA")))[0],
+            wire.NOERROR)
+        told = re.findall(r'event=fd-exhausted .* listener="([^"]*)"',
+                          registrar.log_text())
+        self.assertEqual(sorted(told), sorted(set(told)), "said again")
+        for one in clients + control:
+            one.close()
+        registrar.ctl("wait")
+        self.assertEqual(registrar.status()["role"], "voter")
+        with wire.Tcp(registrar.address) as client:
+            client.send(wire.query(fixture.ZONE, "SOA"))
+            self.assertEqual(wire.gist(client.recv())[0], wire.NOERROR)
+        registrar.stop()
+
+
+class Image(unittest.TestCase):
+    @fixture.slow
+    def test_full(self):
+        """The log and `status` warn, a change is refused with the name of the
+        setting, and with more of it the same import ends well."""
+        registrar = fixture.Registrar(extra="image: 16M\n")
+        registrar.init("--ns", "ns1=127.0.0.1")
+        registrar.start()
+        path = os.path.join(registrar.directory, "numbers.csv")
+        chance = random.Random(1)
+        with open(path, "w") as out:
+            out.write("number,ocn,route\n")
+            out.writelines(f"1201{i:07},1510,sip:{chance.randbytes(90).hex()}"
+                           "@example.com\n" for i in range(100000))
+        said = registrar.ctl("import", path, expect=1).stderr
+        self.assertRegex(said, r"of 16 MiB are in use; increase the "
+                               r"setting 'image' and restart e164d")
+        said = registrar.ctl("status").stderr
+        self.assertIn("explain image-low", said)
+        fixture.until("a warning", lambda: "event=image-low" in
+                      registrar.log_text(), log=registrar.log)
+        registrar.stop()
+        registrar.write_config("image: 64M\n")
+        registrar.start()
+        registrar.ctl("import", path)
+        self.assertEqual(registrar.status()["numbers"], 100000)
+        self.assertEqual(registrar.ctl("status").stderr, "")
+        registrar.stop()
+
+
+@fixture.slow
+class Exports(unittest.TestCase):
+    def test_stalled(self):
+        """Exports that nobody reads keep no other call waiting."""
+        registrar = fixture.Registrar()
+        registrar.init("--ns", "ns1=127.0.0.1")
+        registrar.start()
+        path = os.path.join(registrar.directory, "numbers.csv")
+        with open(path, "w") as out:
+            out.write(numbers.CSV_HEADER)
+            out.writelines(numbers.generate(20000, 5))
+        registrar.ctl("import", path)
+        stalled = []
+        for _ in range(8):
+            reader, writer = os.pipe()
+            stalled.append((reader, fixture.spawn_to(
+                [fixture.program("e164ctl"), "--config", registrar.config,
+                 "export", "--format", "csv"], writer)))
+            os.close(writer)
+            self.assertEqual(select.select([reader], [], [],
+                                           fixture.PATIENCE)[0], [reader])
+        self.assertIn("SOA", registrar.ctl("export", "--format", "zone").stdout)
+        self.assertIn("authority", registrar.ctl("key", "list").stdout)
+        for reader, child in stalled:
+            os.close(reader)
+            fixture.stop(child)
+        registrar.stop()

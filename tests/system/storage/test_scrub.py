@@ -1,0 +1,202 @@
+"""A flipped bit is found by a scrub or by the start, and is repaired from the
+registrar's other files or from a peer. Nothing acknowledged is lost, and the
+registrar keeps its vote unless the damage may hide a promise."""
+
+import glob
+import json
+import os
+import shutil
+import unittest
+
+from fixtures import cluster_fixture, fixture
+
+
+def flip(path, offset):
+    with open(path, "r+b") as file:
+        file.seek(offset)
+        byte = file.read(1)[0]
+        file.seek(offset)
+        file.write(bytes([byte ^ 1]))
+
+
+def flip_change(one, text):
+    """Flip a bit of the change that has this text."""
+    for path in glob.glob(f"{one.state}/journal/*.seg"):
+        with open(path, "rb") as file:
+            offset = file.read(1 << 20).find(text.encode())
+        if offset >= 0:
+            return flip(path, offset)
+    raise fixture.Failure(f"no change with {text}")
+
+
+def flip_middle(one, name):
+    path = os.path.join(one.state, name)
+    flip(path, os.path.getsize(path) // 2)
+
+
+def check(one):
+    """The level and the text of the check."""
+    checks = json.loads(one.ctl("check", "--json", expect=None).stdout)
+    found = next(row for row in checks["checks"] if row["name"] == "scrub")
+    return found["level"], found["text"]
+
+
+def add_keys(one, *names):
+    for name in names:
+        one.ctl("key", "add", name, "--role", "transfer")
+
+
+@fixture.slow
+class Cluster(unittest.TestCase):
+    def setUp(self):
+        self.cluster = cluster_fixture.Cluster(3)
+        self.addCleanup(lambda: [one.kill() for one in self.cluster.members])
+        self.first, _, self.one = self.cluster.members
+        add_keys(self.first, "flipme", "second", "third")
+        self.cluster.settle()
+
+    def assert_repaired(self, what):
+        self.assertRegex(self.one.ctl("scrub").stdout, what + ".*repaired")
+        self.assertEqual(check(self.one)[0], 1)
+        self.assertIn("no corruption", self.one.ctl("scrub").stdout)
+        self.assertEqual(check(self.one), (0, ""))
+
+    def wait_for_history(self):
+        fixture.until("all slots", lambda: self.one.status()["slot_first"] == 1)
+
+    def assert_votes(self):
+        """It has all changes again, and none is decided without it."""
+        self.wait_for_history()
+        self.one.ctl("history", "--raw", "--since", "1")
+        self.cluster.members[1].stop()
+        self.one.ctl("wait")
+        fixture.until("a change", lambda: self.one.ctl(
+            "pool", "open", "1201", expect=None).returncode == 0)
+        self.cluster.settle()
+        self.assertIn("flipme", self.one.ctl("key", "list").stdout)
+
+    def test_running(self):
+        """Each file in turn."""
+        self.wait_for_history()
+        flip_middle(self.one, "snapshot")
+        self.assert_repaired("snapshot")
+        flip_middle(self.one, "image")
+        self.assert_repaired("image")
+        flip_change(self.one, "flipme")
+        self.assert_repaired("journal")
+        self.assertEqual(self.one.log_text().count("event=ready"), 1)
+        flip(f"{self.one.state}/store/changes.db", 100)
+        self.assert_repaired("store")
+        self.assert_votes()
+
+    def test_stopped(self):
+        """The journal, and the store as well: only a peer has the state."""
+        self.one.stop()
+        flip_change(self.one, "flipme")
+        flip_middle(self.one, "store/records.db")
+        self.one.start()
+        self.assert_repaired("00000002.seg")
+        self.assert_votes()
+
+    def test_promise_may_be_lost(self):
+        """It follows without a vote, and check tells how to get that back."""
+        self.one.stop()
+        os.remove(f"{self.one.state}/mark")
+        self.one.launch()
+        fixture.until("its warning", lambda: "e164ctl remove r3" in self.one.ctl(
+            "check", expect=None).stdout)
+        add_keys(self.first, "later")
+        self.cluster.settle()
+        self.assertFalse(self.one.status()["handshake_done"])
+
+    def test_rolled_back(self):
+        """Only the store shows that journal and mark are old. No fetched state
+        replaces it before the vote is given up."""
+        state, old = self.one.state, os.path.join(fixture.scratch(), "old")
+        self.one.stop()
+        shutil.copytree(state, old)
+        self.one.start()
+        add_keys(self.first, "fourth", "fifth", "sixth")
+        self.cluster.settle()
+        self.one.stop()
+        shutil.rmtree(f"{state}/journal")
+        for name in "journal", "mark":
+            shutil.move(f"{old}/{name}", f"{state}/{name}")
+        os.mkdir(f"{state}/identity.new")  # it cannot give up the vote
+        self.one.launch()
+        self.assertEqual(self.one.child.wait(10 + fixture.PATIENCE), 1)
+        self.assertFalse(os.path.exists(f"{state}/snapshot.fetched"))
+        os.rmdir(f"{state}/identity.new")
+        self.one.launch()
+        fixture.until("its warning", lambda: "e164ctl remove r3" in self.one.ctl(
+            "check", expect=None).stdout)
+
+    def test_after_recover(self):
+        """Healing crosses the skipped slots."""
+        self.cluster.stop()
+        one = self.first
+        one.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n")
+        one.start()
+        self.assertEqual(one.status()["slot_first"], 1)
+        self.cluster.members[1:] = []
+        self.one = self.cluster.add("r4")
+        self.wait_for_history()
+        add_keys(one, "recovered", "fifth", "sixth")
+        self.cluster.settle()
+        flip_change(one, "recovered")
+        self.one = one
+        self.assert_repaired("journal")
+        self.wait_for_history()
+
+
+@fixture.slow
+class Alone(unittest.TestCase):
+    def test_small_files(self):
+        """They cannot be repaired, and the next start would need them."""
+        one = cluster_fixture.Cluster(1).members[0]
+        for name in "identity", "secrets", "tls.pem":
+            flip(f"{one.state}/{name}", 100)
+            self.assertIn(name, one.ctl("scrub", expect=1).stdout)
+            self.assertEqual(check(one)[0], 2)
+            flip(f"{one.state}/{name}", 100)
+            self.assertIn("no corruption", one.ctl("scrub").stdout)
+        one.stop()
+
+    def test_destroys_nothing(self):
+        """The damaged segment goes, and the store has its changes."""
+        one = fixture.Registrar()
+        one.init("--ns", "ns1=127.0.0.1")
+        one.start()
+        add_keys(one, "flipme", "second")
+        self.assertIn("no corruption", one.ctl("scrub").stdout)
+        flip_change(one, "flipme")
+        self.assertIn("repaired", one.ctl("scrub").stdout)
+        self.assertEqual(check(one)[0], 1)
+        self.assertEqual(one.status()["slot_first"], 1)
+        os.remove(f"{one.state}/snapshot")  # the only other copy by now
+        self.assertRegex(one.ctl("scrub").stdout, "snapshot.*repaired")
+        one.stop()
+        flip_middle(one, "store/records.db")
+        one.launch()
+        fixture.until("its start", lambda: "flipme" in one.ctl(
+            "key", "list", expect=None).stdout)
+        one.stop()
+
+    def test_recovers_from_store(self):
+        """The start says what to do, and that loses nothing."""
+        one = fixture.Registrar()
+        one.init("--ns", "ns1=127.0.0.1")
+        one.start()
+        add_keys(one, "flipme", "second")
+        one.stop()
+        flip_change(one, "flipme")
+        one.launch()
+        self.assertEqual(one.child.wait(fixture.PATIENCE), 1)
+        self.assertIn("e164ctl recover", one.log_text())
+        recover = [fixture.program("e164ctl"), "--config", one.config, "recover",
+                   "--as-only-member"]
+        fixture.run(recover, input=fixture.ZONE + "\n")
+        one.start()
+        self.assertEqual(one.status()["slot_first"], 1)
+        self.assertRegex(one.ctl("key", "list").stdout, "(?s)flipme.*second")
+        one.stop()

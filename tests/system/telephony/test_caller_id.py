@@ -1,0 +1,191 @@
+"""doc/caller-id.md: a call is verified only if it was signed for the caller's
+current holder. SIPp calls through a carrier's kamailio.cfg, which signs, and
+then verify.cfg, to another SIPp as the switch. Attackers skip the first proxy."""
+
+import itertools
+import json
+import pathlib
+import re
+import select
+import shutil
+import signal
+import socket
+import time
+
+from fixtures import fixture
+from telephony import test_sip
+from telephony.test_sip import CARRIERS, NUMBER
+
+PASSED, FAILED, UNCHECKED = "TN-Validation-Passed", "TN-Validation-Failed", "No-TN-Validation"
+VERIFIER, SWITCH, PHONE = "127.0.0.1", "127.0.0.20", "127.0.0.4"
+NEIGHBOUR, CALLEE = "+12015550124", "+12016660100"
+X5U = "http://127.0.0.66/stir.pem"
+PAI = "P-Asserted-Identity"
+PAGE = pathlib.Path(fixture.Options.top, "doc/caller-id.md")
+
+
+@fixture.slow
+class CallerId(test_sip.Kamailio):
+    def setUp(self):
+        self.start_registrar()
+        self.files = pathlib.Path(self.directory)
+        self.by("1510", "allocate", "1201555*")
+        self.by("5678", "allocate", CALLEE, f"route=sip:{{number}}@{VERIFIER}")
+        for ocn in CARRIERS:
+            self.store(ocn, self.certificate(ocn, ocn))
+
+    def start_verifier(self, timeout=fixture.PATIENCE // 4, pause=3600):
+        self.start_kamailio("verify.cfg", f'REGISTRY="{self.registrar.url}"', f'SWITCH="{SWITCH}"',
+                            f"REGISTRY_TIMEOUT={timeout}", f"REGISTRY_PAUSE={pause}")
+
+    def start(self, *signers, **how):
+        self.start_verifier(**how)
+        self.serve(SWITCH, *self.sipp(test_sip.CALLED, SWITCH))
+        for ocn in signers:
+            self.start_kamailio("kamailio.cfg", f'SIGNING_KEY="{self.files}/{ocn}/stir.key"',
+                                address=CARRIERS[ocn])
+
+    def certificate(self, name, ocn):
+        """Make NAME/stir.key with the page's commands, and return its certificate."""
+        commands = re.search(r"(?s)```sh\n(.*?)```", PAGE.read_text())[1]
+        (self.files / name).mkdir()
+        fixture.run(["sh", "-ec", commands.replace("1510", ocn)], cwd=self.files / name)
+        return self.files / name / "stir.pem"
+
+    def store(self, ocn, *paths):
+        self.by(ocn, "carrier", "set", ocn, *(f"certificate=@{one}" for one in paths))
+
+    def identity(self, key="1510", caller=NUMBER, age=0, **claims):
+        header = {"alg": "ES256", "ppt": "shaken", "typ": "passport", "x5u": X5U}
+        claims = {"attest": "A", "dest": {"tn": [CALLEE[1:]]}, "iat": int(time.time()) - age,
+                  "orig": {"tn": caller[1:]}, "origid": "1", **claims}
+        token = fixture.run([fixture.tool("secsipidx"), "-sign", "-header", json.dumps(header), "-payload",
+                             json.dumps(claims), "-k", self.files / key / "stir.key"]).stdout.split()[-1]
+        return f"Identity: {token};info=<{X5U}>;alg=ES256;ppt=shaken"
+
+    def verstat(self, *fields, through=None, caller=NUMBER, sender=None, callee=CALLEE):
+        """Complete a call, and return the only verstat that the switch saw."""
+        steps = (test_sip.CALLER
+                 .replace("From: <sip:caller@[local_ip]>",
+                          "From: " + (sender or f"<sip:{caller}@a.example>"))
+                 .replace("INVITE sip:[service]", f"INVITE sip:{callee}")
+                 .replace("Max-Forwards", "\n".join([*fields, "Max-Forwards"])))
+        log = self.files / f"{SWITCH}.sip"
+        before = len(log.read_text())
+        self.inside(*self.sipp(steps, PHONE), "-s", CALLEE, "-m", "1", "-r", "1000", "-timeout",
+                    str(fixture.PATIENCE // 2), "-timeout_error", CARRIERS.get(through, VERIFIER))
+        self.seen = log.read_text()[before:]
+        lines = set(re.findall(r"(?im)^.*erstat.*", self.seen))
+        self.assertEqual(len(lines), 1, lines)
+        return re.fullmatch(rf"{PAI}: <sip:[+\w]+;verstat=([\w-]+)@{VERIFIER};user=phone>",
+                            lines.pop())[1]
+
+    def test_only_the_current_holder_is_verified(self):
+        self.start(*CARRIERS)
+        self.assertEqual(self.verstat(through="1510"), PASSED)
+        recorded = re.search(r"(?m)^Identity: .*", self.seen)[0]
+        self.assertEqual(self.verstat(recorded, caller=NEIGHBOUR), FAILED)
+        self.assertEqual(self.verstat(recorded, callee="+12016660101"), FAILED)
+        self.assertEqual(self.verstat(recorded, through="5678"), PASSED, "in transit")
+        self.assertEqual(self.verstat(through="5678"), FAILED)
+        self.assertEqual(self.verstat(f"{PAI}: <tel:{NUMBER}>", caller="anonymous",
+                                      through="1510"), PASSED)
+        self.assertEqual(self.verstat(caller="anonymous", through="1510"), UNCHECKED)
+
+        code = self.by("1510", "port-code", NUMBER, "--for", "5678")
+        self.by("5678", "port", NUMBER, "--code", code)
+        self.assertEqual(self.verstat(through="1510"), FAILED)
+        self.assertEqual(self.verstat(through="5678"), PASSED)
+        self.assertEqual(self.verstat(through="1510", caller=NEIGHBOUR), PASSED)
+
+    def test_a_rollover_fails_no_call(self):
+        self.start("1510")
+        old, new = self.files / "1510/stir.pem", self.certificate("new", "1510")
+        self.store("1510", old, new)
+        self.assertEqual(self.verstat(through="1510"), PASSED)
+        by_old_key = self.identity()
+        shutil.move(self.files / "new/stir.key", self.files / "1510/stir.key")
+        self.assertEqual(self.verstat(through="1510"), PASSED)
+        self.assertEqual(self.verstat(by_old_key), PASSED)
+        self.store("1510", new)
+        self.assertEqual(self.verstat(through="1510"), PASSED)
+        self.assertEqual(self.verstat(by_old_key), FAILED)
+        (self.files / "1510/stir.key").unlink()
+        self.assertEqual(self.verstat(through="1510"), UNCHECKED)
+
+    def test_forged_signatures_fail_and_x5u_is_never_fetched(self):
+        self.start()
+        x5u = self.open_socket(socket.SOCK_STREAM)
+        x5u.bind(("127.0.0.66", 80))
+        x5u.listen()
+        good = self.identity()
+        head, claims, rest = good.split(".", 2)
+        for kind, field in {
+                "rival": self.identity("5678"),
+                "stale": self.identity(age=90),
+                "from the future": self.identity(age=-3600),
+                "from the far future": self.identity(age=-2**32),
+                "no caller": self.identity(orig={}),
+                "no callee": self.identity(dest={"tn": []}),
+                "wrong types": self.identity(orig={"tn": 0}, dest={"tn": [None]}, iat="now"),
+                "no token": "Identity: nonsense",
+                "no claims": f"{head}..{rest}",
+                "no JSON": f"{head}.AAAAA.{rest}",
+                "short signature": f"{head}.{claims}.{rest[40:]}"}.items():
+            with self.subTest(kind):
+                # A worker keeps its variables from one call to the next.
+                self.assertEqual(self.verstat(good), PASSED)
+                self.assertEqual(self.verstat(field), FAILED)
+        spliced = self.identity("5678", NEIGHBOUR)
+        for pair in itertools.permutations((good, spliced)):
+            for names in itertools.product(("Identity", "IDENTITY ", "y", "Identity-Info"), repeat=2):
+                fields = [one.replace("Identity", name) for one, name in zip(pair, names)]
+                with self.subTest(names=names, good=pair.index(good)):
+                    self.assertNotEqual(self.verstat(*fields, caller=NEIGHBOUR), PASSED)
+        self.assertEqual(self.verstat(good, f"{PAI}: <tel:{NEIGHBOUR}>"), FAILED)
+        self.assertEqual(self.verstat(good, f"{PAI}: <tel:{NUMBER}>", caller=NEIGHBOUR), FAILED)
+        for nobody in "+12017770100", "+4930123456", "+00", f"{NUMBER}/certificates?":
+            self.assertEqual(self.verstat(self.identity(caller=nobody), caller=nobody), UNCHECKED)
+            self.assertEqual(self.verstat(self.identity(), callee=CALLEE[1:]), PASSED)
+        self.assertFalse(select.select([x5u], [], [], 0)[0])
+
+    def test_the_senders_verstat_is_removed(self):
+        self.start()
+        for forged in (f"<sip:{NUMBER};verstat={PASSED}@a.example;user=phone>",
+                       f"<sip:{NUMBER}@a.example;VerStat={PASSED}>",
+                       f"<sip:{NUMBER}@a.example>;verstat={PASSED}",
+                       f"<tel:{NUMBER};%76erstat={PASSED}>"):
+            with self.subTest(forged):
+                self.assertEqual(self.verstat(sender=forged), UNCHECKED)
+                self.assertEqual(self.verstat(*(f"{name}: {forged}" for name in (
+                    PAI, PAI.lower(), "P-Preferred-Identity", "Remote-Party-ID"))), UNCHECKED)
+                self.assertEqual(self.verstat(self.identity(), sender=forged), PASSED)
+
+    def test_calls_go_on_while_the_registry_is_down(self):
+        self.start(pause=0)
+        self.assertEqual(self.verstat(self.identity()), PASSED)
+        self.registrar.stop()
+        self.assertEqual(self.verstat(self.identity()), UNCHECKED)
+        self.registrar.start()
+        self.assertEqual(self.verstat(self.identity()), PASSED)
+
+    def test_only_one_call_waits_for_a_registry_that_hangs(self):
+        self.start(timeout=1)
+        self.registrar.child.send_signal(signal.SIGSTOP)
+        self.addCleanup(self.registrar.child.send_signal, signal.SIGCONT)
+        for _ in range(3):
+            self.assertEqual(self.verstat(self.identity()), UNCHECKED)
+        self.assertEqual((self.files / f"{VERIFIER}.log").read_text().count("not verified"), 1)
+
+    def test_others_reach_only_the_switch_which_can_hang_up(self):
+        self.start_verifier()
+        phone, switch = test_sip.Party(self, PHONE), test_sip.Party(self, SWITCH)
+        target = test_sip.Fraud.TARGET
+        for tag in None, "called":
+            phone.request("INVITE", target, "call", "caller", tag, f"Route: <{target};lr>")
+            request = switch.receive()
+            self.assertNotIn("\nRoute:", request)
+            switch.answer(request, 200)
+            self.assertEqual(phone.status(), 200)
+        switch.request("BYE", f"sip:me@{PHONE}", "call", "called", "caller")
+        self.assertRegex(phone.receive(), "^BYE ")

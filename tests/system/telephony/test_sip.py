@@ -1,0 +1,400 @@
+"""contrib/sip: calls through Kamailio follow the registry. SIPp plays the
+caller, two carriers and a gateway, in the network namespace of test_enum.py."""
+
+import os
+import re
+import select
+import socket
+import subprocess
+import sys
+import unittest
+import uuid
+
+from documents import test_operations
+from fixtures import fixture
+from telephony import test_enum
+
+SIP = os.path.join(fixture.Options.top, "contrib", "sip")
+NUMBER = "+12015550123"
+CARRIERS = {"1510": "127.0.0.15", "5678": "127.0.0.56"}  # as in doc/migration.md
+GATEWAY = "127.0.0.2"
+PREMIUM = "+19005550199"
+
+# A whole call. Unlike SIPp's own caller, it follows Record-Route.
+REQUEST = """<send{retrans}><![CDATA[
+{method} {uri} SIP/2.0
+Via: SIP/2.0/UDP [local_ip]:[local_port];branch=[branch]
+From: <sip:caller@[local_ip]>;tag=[pid]
+To: <sip:[service]@[remote_ip]>[peer_tag_param]
+Call-ID: [call_id]
+CSeq: {cseq} {method}
+Contact: <sip:caller@[local_ip]:[local_port]>
+[routes]
+Max-Forwards: 70
+Content-Length: 0
+
+]]></send>"""
+AGAIN = ' retrans="500"'
+CALLER = (
+    REQUEST.format(method="INVITE", uri="sip:[service]@[remote_ip]", cseq=1,
+                   retrans=AGAIN) +
+    '<recv response="100" optional="true"/><recv response="200" rrs="true"/>' +
+    REQUEST.format(method="ACK", uri="[next_url]", cseq=1, retrans="") +
+    REQUEST.format(method="BYE", uri="[next_url]", cseq=2, retrans=AGAIN) +
+    '<recv response="200"/>')
+ANSWER = """<send><![CDATA[
+SIP/2.0 200 OK
+[last_Via:]
+[last_Record-Route:]
+[last_From:]
+[last_To:]{tag}
+[last_Call-ID:]
+[last_CSeq:]
+Contact: <sip:[local_ip]:[local_port]>
+Content-Length: 0
+
+]]></send>"""
+CALLED = ('<recv request="INVITE"/>' + ANSWER.format(tag=";tag=[pid]") +
+          '<recv request="ACK" optional="true"/><recv request="BYE"/>' +
+          ANSWER.format(tag=""))
+# A portability query. SIPp logs the answer, also if it is another.
+QUERY = (REQUEST.format(method="INVITE", uri="sip:[service]@[remote_ip]", cseq=1,
+                        retrans=AGAIN) + '<recv response="302"/>')
+
+
+class Kamailio(unittest.TestCase):
+    def start_registrar(self):
+        self.registrar = test_enum.Registrar(test_enum.Namespace)
+        self.namespace, self.directory = self.registrar.namespace, self.registrar.directory
+        self.addCleanup(self.namespace.close)
+        self.registrar.init("--ns", "ns1=127.0.0.1", "--ns", f"ns2={GATEWAY}")
+        self.addCleanup(self.registrar.start().stop)
+        self.registrar.ctl("pool", "open", "1201")
+        for ocn in CARRIERS:
+            self.write(f"{ocn}.key", self.registrar.ctl(
+                "key", "add", ocn, "--role", "carrier", "--ocn", ocn).stdout)
+
+    def start_kamailio(self, config, *defines, address="127.0.0.1",
+                       internal=f"10.0.0.0/8,{GATEWAY}/32,fc00::/7"):
+        self.serve(address, "env", "no_proxy=*", fixture.tool("kamailio"), "-f", f"{SIP}/{config}",
+                   "-A", f"LISTEN=udp:{address}:5060", *(f"-A{one}" for one in defines),
+                   "-A", f'GATEWAY="{GATEWAY}"', "-A", 'CALLERS="127.0.0.4/30"',
+                   "-A", f'INTERNAL="{internal}"',
+                   "-DD", "-E", "-n", "1", "-T", "-m", "32", "-M", "4", "-w",
+                   self.directory, "-Y", self.directory)
+
+    def start_proxy(self):
+        self.start_kamailio("kamailio.cfg")
+        for address in (*CARRIERS.values(), GATEWAY):
+            self.serve(address, *self.sipp(CALLED, address))
+
+    def inside(self, *command, **how):
+        return fixture.run([*self.namespace.enter, *command], **how)
+
+    def open_socket(self, kind):
+        """Make a socket in the namespace, and pass it out."""
+        program = (f"import socket; s = socket.socket(type={kind:d}); "
+                   "socket.send_fds(socket.socket(fileno=0), [b'.'], [s.fileno()])")
+        ours, theirs = socket.socketpair()
+        with ours, theirs:
+            subprocess.run([*self.namespace.enter, sys.executable, "-c", program],
+                           stdin=theirs, check=True)
+            return self.enterContext(socket.socket(fileno=socket.recv_fds(ours, 1, 1)[1][0]))
+
+    def write(self, name, text):
+        path = os.path.join(self.directory, name)
+        with open(path, "w", encoding="utf-8") as out:
+            out.write(text)
+        return path
+
+    def sipp(self, steps, address):
+        scenario = self.write(f"{address}.xml", '<?xml version="1.0"?>\n'
+                              f"<scenario>{steps}</scenario>")
+        return [fixture.tool("sipp"), "-sf", scenario, "-i", address, "-p", "5060",
+                "-mi", address, "-nostdin", "-trace_msg", "-message_file",
+                f"{self.directory}/{address}.sip"]
+
+    def serve(self, address, *command):
+        log = f"{self.directory}/{address}.log"
+        child = fixture.spawn([*self.namespace.enter, *command], log)
+        self.addCleanup(fixture.stop, child)
+        fixture.until(f"a server at {address}", lambda: f"{address}:5060" in
+                      self.inside(fixture.tool("ss"), "-uln").stdout,
+                      child=child, log=log)
+
+    def by(self, ocn, *words):
+        return self.inside(
+            fixture.program("e164ctl"), "--server", self.registrar.url, "--key",
+            f"{self.directory}/{ocn}.key", *words).stdout.strip()
+
+    def call(self, number, address="127.0.0.4"):
+        """The address that answered, or the code of the refusal."""
+        done = self.inside(
+            *self.sipp(CALLER, address), "-s", number, "-m", "1", "-timeout",
+            str(fixture.PATIENCE // 2), "127.0.0.1", expect=None)
+        with open(f"{self.directory}/{address}.sip") as text:
+            said = text.read()
+        if done.returncode != 0:
+            return re.findall(r"(?m)^SIP/2.0 ([4-6]\d\d)", said)[0]
+        return re.search(r"(?m)^BYE sip:([\d.]+)", said).group(1)
+
+    def ask(self, number, address="127.0.0.4"):
+        """The Contact of a 302, or the code of the refusal."""
+        self.inside(*self.sipp(QUERY, address), "-s", number, "-m", "1", "-timeout",
+                    str(fixture.PATIENCE // 2), "127.0.0.1", expect=None)
+        with open(f"{self.directory}/{address}.sip") as text:
+            answer = text.read().partition("\nSIP/2.0 ")[2]
+        return re.search("Contact: (.*)", answer)[1] if answer[:3] == "302" else answer[:3]
+
+    def reaches_gateway(self, number, parameters=""):
+        self.assertEqual(self.call(number), GATEWAY)
+        with open(f"{self.directory}/{GATEWAY}.sip") as text:
+            self.assertEqual(re.findall(r"(?m)^INVITE (\S+)", text.read())[-1],
+                             f"sip:{number}{parameters}@{GATEWAY};user=phone")
+
+
+@fixture.slow
+class Calls(Kamailio):
+    def setUp(self):
+        self.start_registrar()
+        self.start_proxy()
+
+    def test_a_call_follows_the_port(self):
+        def route(ocn):
+            return f"route=sip:{{number}}@{CARRIERS[ocn]}"
+        self.by("1510", "allocate", "1201555*", route("1510"))
+        self.by("1510", "set", NUMBER, "cnam=BOB")
+        self.assertEqual(self.call(NUMBER), CARRIERS["1510"])
+        code = self.by("1510", "port-code", NUMBER, "--for", "5678")
+        self.by("5678", "port", NUMBER, "--code", code, route("5678"))
+        self.assertEqual(self.call(NUMBER), CARRIERS["5678"])
+        self.assertEqual(self.call("+12015550124"), CARRIERS["1510"])
+        with open(f"{self.directory}/{CARRIERS['5678']}.sip") as text:
+            self.assertIn(f"INVITE sip:{NUMBER}@{CARRIERS['5678']}", text.read())
+        self.assertEqual(self.call(NUMBER, "127.0.0.9"), "403")
+        self.assertEqual(self.call("5550123"), "484")
+
+    def test_without_a_route_the_gateway_gets_the_call(self):
+        """It has npdi only if the registry answered with a routing number."""
+        self.by("1510", "allocate", "1201555*")
+        self.reaches_gateway(NUMBER)
+        self.registrar.ctl("port", NUMBER, "--from", "1510", "--ocn", "5678",
+                           "lrn=+12012000000")
+        self.reaches_gateway(NUMBER, ";npdi;rn=+12012000000")
+        self.registrar.stop()
+        self.reaches_gateway(NUMBER)
+
+    def test_the_routing_number_is_tried_after_the_route(self):
+        self.by("1510", "allocate", "1201555*", f"route=sip:a@{CARRIERS['1510']}")
+        self.by("1510", "set", NUMBER, "lrn=+12015550000")
+        self.assertEqual(self.call(NUMBER), CARRIERS["1510"])
+        self.by("1510", "set", NUMBER, "route=sip:nobody@127.0.0.99")
+        self.reaches_gateway(NUMBER, ";npdi;rn=+12015550000")
+
+    def test_the_next_route_is_tried(self):
+        """Nobody answers at the first one."""
+        self.registrar.ctl("import", self.write("two.zone", "".join(
+            f"{test_enum.owner(NUMBER[1:])} 300 {record}\n" for record in (
+                'TXT "ocn=1510"',
+                'NAPTR 10 10 "u" "E2U+sip" "!^.*$!sip:a@127.0.0.99!" .',
+                'NAPTR 10 20 "u" "E2U+sip" "!^.*$!sip:a@127.0.0.56!" .',
+                'NAPTR 10 30 "u" "E2U+sip" "!^.*$!sip:a@127.0.0.2!" .'))))
+        self.assertEqual(self.call(NUMBER), "127.0.0.56")
+
+
+class Party:
+    """A SIP endpoint that sends what the test tells it to."""
+
+    def __init__(self, test, address):
+        self.socket = test.open_socket(socket.SOCK_DGRAM)
+        self.socket.bind((address, 5060))
+        self.socket.settimeout(fixture.PATIENCE)
+        self.address, self.cseq, self.seen = address, 0, set()
+
+    def send(self, *lines):
+        self.socket.sendto("\r\n".join([*lines, "Content-Length: 0\r\n\r\n"]).encode(),
+                           ("127.0.0.1", 5060))
+
+    def request(self, method, uri, call, own_tag, peer_tag=None, *more):
+        self.cseq += method != "ACK"
+        self.send(f"{method} {uri} SIP/2.0",
+                  f"Via: SIP/2.0/UDP {self.address};branch=z9hG4bK{uuid.uuid4().hex}",
+                  f"From: <sip:a@example.org>;tag={own_tag}",
+                  "To: <sip:a@example.org>" + (f";tag={peer_tag}" if peer_tag else ""),
+                  f"Call-ID: {call}", f"CSeq: {self.cseq} {method}",
+                  f"Contact: <sip:me@{self.address}>", "Route: <sip:127.0.0.1;lr>", *more)
+
+    def answer(self, request, status, contact=None):
+        fields = re.findall(r"(?m)^(?:Via|Record-Route|From|To|Call-ID|CSeq):[^\r]*", request)
+        self.send(f"SIP/2.0 {status} Answer",
+                  *(re.sub("^(To: .*>)$", r"\1;tag=called", one) for one in fields),
+                  f"Contact: <{contact or 'sip:' + self.address}>")
+
+    def receive(self):
+        """The next message, except retransmissions, ACK and 100."""
+        while True:
+            text = self.socket.recv(65535).decode()
+            if text not in self.seen and not text.startswith(("ACK", "SIP/2.0 100")):
+                self.seen.add(text)
+                return text
+
+    def status(self):
+        return int(self.receive().split()[1])
+
+
+@fixture.slow
+class Fraud(Kamailio):
+    """A carrier tries to make the proxy's owner dial a premium number."""
+
+    TARGET = f"sip:{PREMIUM}@{GATEWAY}"
+    HONEST = f"sip:{NUMBER}@{CARRIERS['1510']}"
+
+    def setUp(self):
+        self.start_registrar()
+        self.by("1510", "allocate", NUMBER)
+        self.caller, self.carrier, self.gateway = (
+            Party(self, one) for one in ("127.0.0.4", CARRIERS["1510"], GATEWAY))
+
+    def dial(self, *routes, values=(), fields=()):
+        rules = [f'naptr=10 {i} "u" "E2U+sip" "!^.*$!{uri}!" .' for i, uri in enumerate(routes)]
+        self.by("1510", "unset", NUMBER, "route", "naptr", "lrn")
+        self.by("1510", "set", NUMBER, "cnam=A", *rules, *values)
+        call = uuid.uuid4().hex
+        self.caller.request("INVITE", f"sip:{NUMBER}@127.0.0.1", call, "caller", None, *fields)
+        return call
+
+    def arrives(self, party, uri, sender=None):
+        request = party.receive()
+        self.assertEqual(request.split()[1], uri)
+        party.answer(request, 200)
+        self.assertEqual((sender or self.caller).status(), 200)
+        return request
+
+    def gateway_got_nothing(self):
+        self.assertFalse(select.select([self.gateway.socket], [], [], 0)[0])
+
+    def test_routes_cannot_dial_another_number(self):
+        self.start_kamailio("kamailio.cfg")
+        for host in (GATEWAY, "ns2.e164.example", "127.0.0.1", "0.0.0.0", self.caller.address):
+            self.dial(f"sip:{PREMIUM}@{host}")
+            self.assertEqual(self.caller.status(), 502, host)
+            self.gateway_got_nothing()
+        for user, sent in ((PREMIUM, NUMBER), (f"{NUMBER};rn={PREMIUM}", NUMBER),
+                           (NUMBER[1:], NUMBER[1:]), ("alice", "alice")):
+            self.dial(self.TARGET, f"sip:{user}@{self.carrier.address}")
+            self.arrives(self.carrier, f"sip:{sent}@{self.carrier.address}")
+        self.dial(self.HONEST, self.TARGET)
+        self.carrier.answer(self.carrier.receive(), 302, self.TARGET)
+        self.assertEqual(self.caller.status(), 502)
+        self.gateway_got_nothing()
+        self.dial(self.HONEST, self.TARGET, f"sip:{PREMIUM}@{self.carrier.address}")
+        self.carrier.answer(self.carrier.receive(), 503)
+        self.arrives(self.carrier, self.HONEST)
+        self.dial(self.TARGET, self.HONEST)
+        self.carrier.answer(self.carrier.receive(), 486)
+        self.assertEqual(self.caller.status(), 486)
+        self.dial(self.TARGET, values=["lrn=+12015550000"])
+        self.arrives(self.gateway, f"sip:{NUMBER};npdi;rn=+12015550000@{GATEWAY};user=phone")
+        self.dial(values=[f"lrn={PREMIUM}"])
+        self.arrives(self.gateway, f"sip:{NUMBER}@{GATEWAY};user=phone")
+
+    def test_requests_within_a_call_cannot_reach_the_gateway(self):
+        self.start_kamailio("kamailio.cfg")
+        caller, carrier = self.caller, self.carrier
+        call = self.dial(self.HONEST, fields=["Record-Route: <sip:127.0.0.4;lr>"])
+        self.arrives(carrier, self.HONEST)
+        caller.request("ACK", self.HONEST, call, "caller", "called")
+        for method, dialog, status in (("INVITE", ("invented", "called", "caller"), 481),
+                                       ("INVITE", (call, "caller", "called"), 403),
+                                       ("REFER", (call, "called", "caller"), 403)):
+            carrier.request(method, self.TARGET, *dialog)
+            self.assertEqual(carrier.status(), status, dialog)
+        # as if the carrier's Contact had named the gateway
+        caller.request("INVITE", self.TARGET, call, "caller", "called")
+        self.assertGreaterEqual(caller.status(), 400)
+        caller.request("INVITE", self.HONEST, call, "caller", "called")
+        carrier.answer(carrier.receive(), 302, self.TARGET)
+        self.assertNotIn(PREMIUM, caller.receive())
+        for method in "INVITE", "BYE":
+            carrier.request(method, self.TARGET, call, "called", "caller",
+                            f"Route: <{self.TARGET};lr>")
+            request = self.arrives(caller, f"sip:me@{caller.address}", carrier)
+            self.assertEqual(re.findall(r"(?m)^Route: (\S+)", request), ["<sip:127.0.0.4;lr>"])
+        self.gateway_got_nothing()
+
+    def test_honest_requests_within_a_call_pass(self):
+        self.start_kamailio("kamailio.cfg")
+        for called, routes in (self.carrier, [self.HONEST]), (self.gateway, []):
+            call, uri = self.dial(*routes), f"sip:{called.address}"
+            invite = called.receive()
+            called.answer(invite, 183)
+            self.assertEqual(self.caller.status(), 183)
+            self.caller.request("PRACK", uri, call, "caller", "called")
+            self.arrives(called, uri)
+            called.answer(invite, 200)
+            self.assertEqual(self.caller.status(), 200)
+            self.caller.request("ACK", uri, call, "caller", "called")
+            while not called.socket.recv(65535).startswith(b"ACK"):
+                continue
+            uri = f"sip:me@{self.caller.address}"
+            called.request("BYE", uri, call, "called", "caller")
+            self.assertNotIn("Route:", self.arrives(self.caller, uri, called))
+
+    def test_an_unprotected_gateway_gets_no_calls(self):
+        """So its owner cannot overlook INTERNAL."""
+        self.start_kamailio("kamailio.cfg", internal="10.0.0.0/8")
+        self.dial()
+        self.assertEqual(self.caller.status(), 502)
+        self.gateway_got_nothing()
+
+
+@fixture.slow
+class Redirects(Kamailio):
+    def setUp(self):
+        self.start_registrar()
+        self.start_kamailio("redirect.cfg")
+
+    def test_npdi_is_only_given_if_the_registry_answered(self):
+        route = "route=sip:{number}@a.example"
+        self.by("1510", "allocate", "1201555*", route)
+        self.by("1510", "set", NUMBER, "lrn=+12012000000", route)
+        self.by("1510", "set", "+12015550124", "lrn=D2701")
+        for number, more in ((NUMBER, ";rn=+12012000000"),
+                             ("+12015550124", ";rn=D2701;rn-context=+1"),
+                             ("+12015550125;rn=+1666", ""), ("+12016660000", "")):
+            self.assertEqual(self.ask(number),
+                             f"<sip:{number[:12]};npdi{more}@127.0.0.1;user=phone>")
+        self.by("1510", "set", NUMBER, f"lrn={PREMIUM}")
+        self.assertEqual(self.ask(NUMBER), f"<sip:{NUMBER}@127.0.0.1;user=phone>")
+        self.assertEqual(self.ask(NUMBER, "127.0.0.9"), "403")
+        self.assertEqual(self.ask("5550123"), "484")
+        self.registrar.stop()
+        self.assertEqual(self.ask(NUMBER), "503")
+
+
+@fixture.slow
+class AfterMigration(Kamailio):
+    """The registry has had nothing but the commands of doc/migration.md."""
+
+    def setUp(self):
+        self.directory = fixture.scratch()
+        self.namespace = test_enum.Namespace(self.directory)
+        self.addCleanup(self.namespace.close)
+        test_operations.follow(self, "migration", namespace=self.namespace)
+
+    def test_calls_reach_the_holder(self):
+        self.start_proxy()
+        for kind, number, ocn in (
+                ("not ported", "+12045550100", "1510"),
+                ("in a block of a later plan", "+12045570100", "5678"),
+                ("in the list of ports", "+12045550123", "5678"),
+                ("in the list of ports", "+12045560199", "1510"),
+                ("ported after the switch", "+12045550125", "5678")):
+            self.assertEqual(self.call(number), CARRIERS[ocn], kind)
+
+    def test_only_ported_numbers_have_a_routing_number(self):
+        self.start_kamailio("redirect.cfg")
+        for number, more in (("+12045550100", ""), ("+12045550123", ";rn=+12045560000"),
+                             ("+12045550125", ";rn=+12045560000")):
+            self.assertEqual(self.ask(number),
+                             f"<sip:{number};npdi{more}@127.0.0.1;user=phone>")

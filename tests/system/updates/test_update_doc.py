@@ -1,0 +1,50 @@
+"""The lines of doc/update.md, run as they stand there."""
+
+import os
+import re
+import unittest
+
+from fixtures import fixture, update_fixture
+
+ATTEMPTS = 5  # SERVFAIL says: ask again; a busy machine hashes PINs slowly
+
+
+@fixture.slow
+class Lines(unittest.TestCase):
+    def test_every_block(self):
+        """Each block of lines gets the answer that it is marked with."""
+        registrar = fixture.Registrar()
+        registrar.init("--ns", "ns1=127.0.0.1")
+        registrar.start()
+        files = {"authority": f"{registrar.state}/authority.key",
+                 "subscriber": ""}  # it has none
+        for ocn in ("1510", "5678"):
+            files[ocn] = f"{registrar.directory}/admin.{ocn}.key"
+            with open(files[ocn], "w") as out:
+                out.write(registrar.ctl("key", "add", f"admin.{ocn}", "--role",
+                                        "carrier", "--ocn", ocn).stdout)
+        with open(os.path.join(fixture.Options.top, "doc", "update.md")) as page:
+            page_text = page.read()
+        blocks = re.findall(r"^```nsupdate\n; (\w+): (\w+)\n(.*?)^```",
+                            page_text, re.S | re.M)
+        self.assertEqual(len(blocks), page_text.count("```nsupdate"))
+        for who, rcode, lines in blocks:
+            with self.subTest(lines=lines):
+                for _ in range(ATTEMPTS):
+                    done = update_fixture.nsupdate(
+                        registrar, lines.splitlines(), files[who])
+                    got = update_fixture.rcode_of(done)
+                    if got != "SERVFAIL":
+                        break
+                self.assertEqual(got, rcode, done.stdout + done.stderr)
+        self.run_commands(registrar, page_text)
+        registrar.stop()
+
+    def run_commands(self, registrar, page):
+        """What is typed into a shell, on the state that the lines left; with
+        the port that is free here."""
+        script = "".join(re.findall(r"^```sh\n(.*?)^```", page, re.S | re.M))
+        done = fixture.run(["sh", "-e"], cwd=registrar.directory,
+                           input=script.replace("5300", str(registrar.port)))
+        self.assertEqual(done.stderr, "")
+        self.assertIn('"id=', done.stdout)
