@@ -8,8 +8,7 @@
 #include <string.h>
 
 const struct command_row command_rows[] = {
-#define COMMAND(verb, function, group, way, arguments, summary, details,       \
-    examples)                                                                  \
+#define COMMAND(verb, function, group, way, arguments, summary, details, examples)                 \
 	{ verb, arguments, summary, details, examples },
 #include "e164ctl/commands.def"
 #undef COMMAND
@@ -52,9 +51,7 @@ print_arguments(const char *arguments)
 		else if (strcmp(next, "...") == 0)
 			puts("\\&...");
 		else
-			printf("%s %s\n",
-			    islower((unsigned char)next[0]) ? ".Cm" : ".Ar",
-			    next);
+			printf("%s %s\n", islower((unsigned char)next[0]) ? ".Cm" : ".Ar", next);
 	}
 }
 
@@ -86,8 +83,7 @@ print_examples(void)
 static void
 print_counter(const char *name, const char *text)
 {
-	printf(".It Cm %s\n%c%s.\n", name, toupper((unsigned char)text[0]),
-	    text + 1);
+	printf(".It Cm %s\n%c%s.\n", name, toupper((unsigned char)text[0]), text + 1);
 }
 
 void
@@ -116,8 +112,8 @@ void
 print_checks(void)
 {
 	puts(".Bl -tag -width secondaries");
-#define CHECK(name, help)                                                      \
-	puts(".It Cm " #name);                                                 \
+#define CHECK(name, help)                                                                          \
+	puts(".It Cm " #name);                                                                     \
 	mdoc_text(help "\n");
 #include "api/operations/checks.def"
 #undef CHECK
@@ -128,8 +124,8 @@ void
 print_metrics(void)
 {
 	puts(".Bl -tag -width Ds -compact");
-#define METRIC(name, type, help)                                               \
-	puts(".It Cm " name " Pq " #type);                                     \
+#define METRIC(name, type, help)                                                                   \
+	puts(".It Cm " name " Pq " #type);                                                         \
 	mdoc_text(help ".\n");
 #define VALUE(...)
 #define LABELLED(...)

@@ -69,14 +69,11 @@ print_bash_second(size_t i)
 	const char *space = strchr(verb, ' ');
 	size_t len = strcspn(verb, " ") + 1;
 
-	if (space == NULL ||
-	    (i > 0 && begins_with(command_rows[i - 1].verb, verb, len - 1)))
+	if (space == NULL || (i > 0 && begins_with(command_rows[i - 1].verb, verb, len - 1)))
 		return;
-	printf("	'%.*s') echo '%s", (int)(space - verb), verb,
-	    space + 1);
-	for (size_t j = i + 1; j < command_rows_len &&
-	     strncmp(command_rows[j].verb, verb, len) == 0;
-	     j++)
+	printf("	'%.*s') echo '%s", (int)(space - verb), verb, space + 1);
+	for (size_t j = i + 1;
+	     j < command_rows_len && strncmp(command_rows[j].verb, verb, len) == 0; j++)
 		printf(" %s", command_rows[j].verb + len);
 	puts("' ;;");
 }
@@ -96,8 +93,7 @@ print_bash_row(const struct command_row *row)
 		}
 		if (option[0] != '\0' && strcmp(next, "]") != 0) {
 			printf("	'%s %s') echo '", row->verb, option);
-			for (const char *c = next; is_word(next) && *c != '\0';
-			     c++)
+			for (const char *c = next; is_word(next) && *c != '\0'; c++)
 				putchar(*c == '|' ? ' ' : *c);
 			puts("' ;;");
 		} else if (is_path(next)) {
@@ -114,8 +110,7 @@ print_bash_row(const struct command_row *row)
 	/* "backup" is a command, and the first word of others */
 	const size_t len = strlen(row->verb);
 	for (const struct command_row *other = row + 1;
-	     other < command_rows + command_rows_len &&
-	     begins_with(other->verb, row->verb, len);
+	     other < command_rows + command_rows_len && begins_with(other->verb, row->verb, len);
 	     other++)
 		printf("%s ", other->verb + len + 1);
 	puts("--help' ;;");

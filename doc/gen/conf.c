@@ -117,17 +117,15 @@ print_options(void)
 	for (size_t i = 0; i < option_table_len; i++) {
 		const struct option *option = &option_table[i];
 		const char *expected = option_expected(option->kind);
-		printf(".It Cm %s\n%c", option->path,
-		    toupper((unsigned char)option->help[0]));
+		printf(".It Cm %s\n%c", option->path, toupper((unsigned char)option->help[0]));
 		mdoc_characters(option->help + 1, strlen(option->help) - 1);
 		printf(".\n%c", toupper((unsigned char)expected[0]));
 		mdoc_characters(expected + 1, strlen(expected) - 1);
 		puts(".");
 		print_limits(option);
 		print_default(option);
-		puts(option->when == AT_RELOAD ?
-			"A new value is used after a reload." :
-			"A new value is used after a restart.");
+		puts(option->when == AT_RELOAD ? "A new value is used after a reload." :
+						 "A new value is used after a restart.");
 	}
 	puts(".El");
 }

@@ -62,8 +62,7 @@ convert(yaml_document_t *document, int id)
 		return convert_scalar(node);
 	if (node->type == YAML_SEQUENCE_NODE) {
 		json_t *array = json_array();
-		for (const yaml_node_item_t *item =
-			 node->data.sequence.items.start;
+		for (const yaml_node_item_t *item = node->data.sequence.items.start;
 		     item < node->data.sequence.items.top; item++)
 			json_array_append_new(array, convert(document, *item));
 		return array;
@@ -71,11 +70,9 @@ convert(yaml_document_t *document, int id)
 	json_t *object = json_object();
 	for (const yaml_node_pair_t *pair = node->data.mapping.pairs.start;
 	     pair < node->data.mapping.pairs.top; pair++) {
-		const yaml_node_t *key = yaml_document_get_node(document,
-		    pair->key);
-		json_object_set_new(object,
-		    (const char *)key->data.scalar.value,
-		    convert(document, pair->value));
+		const yaml_node_t *key = yaml_document_get_node(document, pair->key);
+		json_object_set_new(
+		    object, (const char *)key->data.scalar.value, convert(document, pair->value));
 	}
 	return object;
 }
@@ -90,8 +87,7 @@ yaml_to_json(const char *path, size_t len)
 	yaml_parser_initialize(&parser);
 	yaml_parser_set_input_string(&parser, data, len);
 	if (!yaml_parser_load(&parser, &document)) {
-		fprintf(stderr, "%s:%zu: %s\n", path,
-		    parser.problem_mark.line + 1, parser.problem);
+		fprintf(stderr, "%s:%zu: %s\n", path, parser.problem_mark.line + 1, parser.problem);
 		fail(path, "expected YAML");
 	}
 	json_t *root = convert(&document, 1);
@@ -106,13 +102,12 @@ yaml_to_json(const char *path, size_t len)
 static size_t
 compress_data(const char *path, size_t len)
 {
-	z_stream stream = { .next_in = data,
-		.avail_in = (uInt)len,
-		.next_out = gzip,
-		.avail_out = sizeof gzip };
+	z_stream stream = {
+		.next_in = data, .avail_in = (uInt)len, .next_out = gzip, .avail_out = sizeof gzip
+	};
 
-	if (deflateInit2(&stream, Z_BEST_COMPRESSION, Z_DEFLATED, GZIP,
-		MAX_MEM_LEVEL, Z_DEFAULT_STRATEGY) != Z_OK ||
+	if (deflateInit2(&stream, Z_BEST_COMPRESSION, Z_DEFLATED, GZIP, MAX_MEM_LEVEL,
+		Z_DEFAULT_STRATEGY) != Z_OK ||
 	    deflate(&stream, Z_FINISH) != Z_STREAM_END)
 		fail(path, "zlib has failed");
 	deflateEnd(&stream);
@@ -132,10 +127,8 @@ print_blob(const unsigned char *bytes, size_t len)
 static void
 print_file(const char *path)
 {
-	const char *name = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 :
-							path;
-	const char *suffix = strrchr(name, '.') != NULL ? strrchr(name, '.') :
-							  "";
+	const char *name = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
+	const char *suffix = strrchr(name, '.') != NULL ? strrchr(name, '.') : "";
 	const bool is_yaml = strcmp(suffix, ".yaml") == 0;
 	const char *type = NULL;
 
@@ -155,9 +148,8 @@ print_file(const char *path)
 		len = yaml_to_json(path, len);
 	if (len >= sizeof data)
 		fail(path, "it is too large");
-	printf("{ \"%.*s%s\", \"%s\", \"W/\\\"%zx-%lx\\\"\",\n",
-	    (int)(suffix - name), name, is_yaml ? ".json" : suffix, type, len,
-	    crc32(0, data, (uInt)len));
+	printf("{ \"%.*s%s\", \"%s\", \"W/\\\"%zx-%lx\\\"\",\n", (int)(suffix - name), name,
+	    is_yaml ? ".json" : suffix, type, len, crc32(0, data, (uInt)len));
 	print_blob(data, len);
 	print_blob(gzip, compress_data(path, len));
 	puts("},");
@@ -172,6 +164,5 @@ main(int argc, char **argv)
 	for (int i = 1; i < argc; i++)
 		print_file(argv[i]);
 	puts("{ .name = NULL } };");
-	return fflush(stdout) == 0 && !ferror(stdout) ? EXIT_SUCCESS :
-							EXIT_FAILURE;
+	return fflush(stdout) == 0 && !ferror(stdout) ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -8,8 +8,8 @@
 #include <string.h>
 
 static void
-print_row(const char *id, const char *class, const char *text,
-    const char *meaning, const char *action)
+print_row(
+    const char *id, const char *class, const char *text, const char *meaning, const char *action)
 {
 	printf(".It Cm %s Pq %s\n", id, class);
 	fputs(".Dq ", stdout);
@@ -38,7 +38,7 @@ void
 print_events(void)
 {
 	puts(".Bl -tag -width Ds");
-#define EVENT(code, id, level, from, text, meaning, action)                    \
+#define EVENT(code, id, level, from, text, meaning, action)                                        \
 	print_row(id, lower(#level), text, meaning, action);
 #include "base/sys/log.def"
 #undef EVENT
@@ -49,8 +49,8 @@ void
 print_error_codes(void)
 {
 	puts(".Bl -tag -width Ds");
-#define ERROR_CODE(code, id, rcode, text, meaning, action)                     \
-	if (rcode != 0)                                                        \
+#define ERROR_CODE(code, id, rcode, text, meaning, action)                                         \
+	if (rcode != 0)                                                                            \
 		print_row(id, "RCODE " #rcode, text, meaning, action);
 #include "model/error_code.def"
 #undef ERROR_CODE

@@ -20,8 +20,7 @@ void
 print_number_events(void)
 {
 	puts(".Bl -tag -width Ds");
-#define EVENT(id, name, detail, shown, help)                                   \
-	print_row(name, detail, shown, help);
+#define EVENT(id, name, detail, shown, help) print_row(name, detail, shown, help);
 #include "model/event.def"
 #undef EVENT
 	puts(".El");

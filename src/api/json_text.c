@@ -50,8 +50,7 @@ put_string(struct json_text *text, struct blob rest)
 	while (rest.len > 0) {
 		const uint8_t *c = rest.data;
 		size_t n = 0;
-		while (n < rest.len && c[n] >= ' ' && c[n] < 0x80 &&
-		    c[n] != '"' && c[n] != '\\')
+		while (n < rest.len && c[n] >= ' ' && c[n] < 0x80 && c[n] != '"' && c[n] != '\\')
 			n++;
 		if (n > 0)
 			put(text, c, n);
@@ -135,20 +134,17 @@ json_text_value(struct json_text *text, const char *name, json_t *value)
 	} else if (json_is_array(value)) {
 		json_text_open(text, name, '[');
 		for (size_t i = 0; i < json_array_size(value); i++)
-			json_text_value(text, NULL,
-			    json_incref(json_array_get(value, i)));
+			json_text_value(text, NULL, json_incref(json_array_get(value, i)));
 		json_text_close(text, ']');
 	} else if (json_is_null(value)) {
 		begin_value(text, name);
 		put(text, "null", 4);
 	} else if (json_is_string(value)) {
 		const void *bytes = json_string_value(value);
-		json_text_blob(text, name,
-		    (struct blob){ bytes, json_string_length(value) });
+		json_text_blob(text, name, (struct blob){ bytes, json_string_length(value) });
 	} else if (value != NULL) {
 		begin_value(text, name);
-		ensure(json_dump_callback(value, put_dumped, text,
-			   JSON_ENCODE_ANY) == 0);
+		ensure(json_dump_callback(value, put_dumped, text, JSON_ENCODE_ANY) == 0);
 	}
 	json_decref(value);
 }

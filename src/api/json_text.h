@@ -29,12 +29,10 @@ void json_text_open(struct json_text *text, const char *name, char bracket);
 void json_text_close(struct json_text *text, char bracket);
 
 /* Add a string. A byte that is not UTF-8 becomes '?'. */
-void json_text_blob(struct json_text *text, const char *name,
-    struct blob value);
+void json_text_blob(struct json_text *text, const char *name, struct blob value);
 
 /* The same for a C string. */
-void json_text_string(struct json_text *text, const char *name,
-    const char *value);
+void json_text_string(struct json_text *text, const char *name, const char *value);
 
 /* Add true or false. */
 void json_text_bool(struct json_text *text, const char *name, bool value);

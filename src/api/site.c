@@ -10,10 +10,10 @@
 #include <string.h>
 
 /* The page talks to this server only. The server of map tiles is appended. */
-#define POLICY                                                                 \
-	"default-src 'none'; script-src 'self'; style-src 'self'; "            \
-	"connect-src 'self'; base-uri 'none'; form-action 'none'; "            \
-	"frame-ancestors 'none'; require-trusted-types-for 'script'; "         \
+#define POLICY                                                                                     \
+	"default-src 'none'; script-src 'self'; style-src 'self'; "                                \
+	"connect-src 'self'; base-uri 'none'; form-action 'none'; "                                \
+	"frame-ancestors 'none'; require-trusted-types-for 'script'; "                             \
 	"trusted-types console; img-src 'self' data:"
 
 static void
@@ -25,8 +25,7 @@ add_policy(struct http_call *call)
 
 	if (tiles[0] != '\0') {
 		const char *path = strchr(strstr(tiles, "//") + 2, '/');
-		snprintf(policy, sizeof policy, POLICY " %.*s",
-		    (int)(path - tiles), tiles);
+		snprintf(policy, sizeof policy, POLICY " %.*s", (int)(path - tiles), tiles);
 	}
 	http_reply_header(call, "Content-Security-Policy", policy);
 	http_reply_header(call, "Cross-Origin-Opener-Policy", "same-origin");
@@ -44,13 +43,10 @@ reply_file(struct http_call *call, const char *name)
 		file++;
 	if (file->name == NULL) {
 		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
-		    "there is no file or route /%.100s; /v1/openapi.json lists "
-		    "the routes",
-		    name);
+		    "there is no file or route /%.100s; /v1/openapi.json lists the routes", name);
 		return;
 	}
-	http_reply_constant(call, file->type,
-	    is_gzip ? file->gzip : file->plain);
+	http_reply_constant(call, file->type, is_gzip ? file->gzip : file->plain);
 	if (is_gzip)
 		http_reply_header(call, "Content-Encoding", "gzip");
 	http_reply_header(call, "ETag", file->tag);

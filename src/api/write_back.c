@@ -36,8 +36,8 @@ static void
 drop_unedited(json_t *given, const json_t *current)
 {
 	/* they share an RRset, so writing one could remove the other */
-	const bool edits_routing = is_edited(given, current, "route") ||
-	    is_edited(given, current, "naptr");
+	const bool edits_routing =
+	    is_edited(given, current, "route") || is_edited(given, current, "naptr");
 	const char *name;
 	json_t *value;
 	void *next;
@@ -62,8 +62,7 @@ check_subject(struct http_call *call, const json_t *current, const char *id)
 
 	if (is_edited(call->body, current, id))
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, NULL,
-		    "the member '%s' is read-only, and differs from the path",
-		    id);
+		    "the member '%s' is read-only, and differs from the path", id);
 	return holder == NULL ||
 	    json_equal(json_object_get(holder, "ocn"),
 		json_object_get(json_object_get(current, "carrier"), "ocn")) ||

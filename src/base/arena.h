@@ -30,8 +30,7 @@ void arena_init(struct arena *arena);
  * @return never NULL: the process aborts when out of memory. Every acknowledged
  * change is on disk, so a restart is safe.
  */
-void *arena_alloc(struct arena *arena, size_t len)
-    __attribute__((returns_nonnull));
+void *arena_alloc(struct arena *arena, size_t len) __attribute__((returns_nonnull));
 
 /* Copy len bytes into the arena. */
 void *arena_copy(struct arena *arena, const void *data, size_t len)

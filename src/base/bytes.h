@@ -22,8 +22,7 @@ static inline bool
 blob_equal(struct blob a, struct blob b)
 {
 	return a.len == b.len &&
-	    (a.len == 0 || a.data == b.data ||
-		memcmp(a.data, b.data, a.len) == 0);
+	    (a.len == 0 || a.data == b.data || memcmp(a.data, b.data, a.len) == 0);
 }
 
 /* The bytes of a string, without its NUL. */
@@ -75,9 +74,7 @@ static inline struct writer
 writer_make(void *data, size_t cap)
 {
 	uint8_t *p = data;
-	return (struct writer){
-		.start = p, .pos = p, .end = cap > 0 ? p + cap : p
-	};
+	return (struct writer){ .start = p, .pos = p, .end = cap > 0 ? p + cap : p };
 }
 
 /* Number of bytes not read yet; 0 after an error. */
@@ -132,8 +129,7 @@ get_u16(const uint8_t *p)
 static inline uint32_t
 get_u32(const uint8_t *p)
 {
-	return (uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 |
-	    (uint32_t)p[2] << 8 | p[3];
+	return (uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 | (uint32_t)p[2] << 8 | p[3];
 }
 
 static inline uint16_t

@@ -11,15 +11,12 @@
  * @param kind "require", "ensure", "never" or "memory".
  * @param what the condition as written.
  */
-_Noreturn void check_fail(const char *kind, const char *what, const char *file,
-    int line);
+_Noreturn void check_fail(const char *kind, const char *what, const char *file, int line);
 
 /* A precondition: the caller's responsibility. */
-#define require(cond)                                                          \
-	((cond) ? (void)0 : check_fail("require", #cond, __FILE__, __LINE__))
+#define require(cond) ((cond) ? (void)0 : check_fail("require", #cond, __FILE__, __LINE__))
 /* An invariant or postcondition of our own code. */
-#define ensure(cond)                                                           \
-	((cond) ? (void)0 : check_fail("ensure", #cond, __FILE__, __LINE__))
+#define ensure(cond) ((cond) ? (void)0 : check_fail("ensure", #cond, __FILE__, __LINE__))
 /* Marks unreachable code. */
 #define never(what) check_fail("never", what, __FILE__, __LINE__)
 

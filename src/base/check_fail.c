@@ -10,7 +10,6 @@
 void
 check_fail(const char *kind, const char *what, const char *file, int line)
 {
-	fprintf(stderr, "fatal: %s failed: %s (%s:%d)\n", kind, what, file,
-	    line);
+	fprintf(stderr, "fatal: %s failed: %s (%s:%d)\n", kind, what, file, line);
 	abort();
 }

@@ -16,8 +16,7 @@ struct counter {
 static inline void
 counter_add(struct counter *counter, uint64_t n)
 {
-	uint64_t value = atomic_load_explicit(&counter->value,
-	    memory_order_relaxed);
+	uint64_t value = atomic_load_explicit(&counter->value, memory_order_relaxed);
 
 	atomic_store_explicit(&counter->value, value + n, memory_order_relaxed);
 }

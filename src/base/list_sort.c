@@ -30,8 +30,7 @@ list_sorter_add(struct list_sorter *sorter, void *item)
 
 	memset((char *)item + sorter->next, 0, sizeof item);
 	for (; sorter->runs[i] != NULL; i++) {
-		item = merge(sorter->runs[i], item, sorter->next,
-		    sorter->compare);
+		item = merge(sorter->runs[i], item, sorter->next, sorter->compare);
 		sorter->runs[i] = NULL;
 	}
 	sorter->runs[i] = item;
@@ -45,8 +44,7 @@ list_sorter_end(struct list_sorter *sorter)
 	void *sorted = NULL;
 
 	for (size_t i = 0; i < sorter->n_runs; i++)
-		sorted = merge(sorter->runs[i], sorted, sorter->next,
-		    sorter->compare);
+		sorted = merge(sorter->runs[i], sorted, sorter->next, sorter->compare);
 	return sorted;
 }
 

@@ -13,8 +13,7 @@
  * @param compare returns negative, 0 or positive, as for qsort.
  * @return the new first item.
  */
-void *list_sort(void *first, size_t next,
-    int (*compare)(const void *a, const void *b));
+void *list_sort(void *first, size_t next, int (*compare)(const void *a, const void *b));
 
 enum { LIST_SORTER_RUNS = 64 };
 

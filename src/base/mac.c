@@ -17,8 +17,7 @@ static const struct {
 
 enum { ROWS = sizeof rows / sizeof rows[0] };
 
-#define MAC(code, number, len, name)                                           \
-	_Static_assert((len) <= MAC_MAX, "space for " name);
+#define MAC(code, number, len, name) _Static_assert((len) <= MAC_MAX, "space for " name);
 #include "base/mac.def"
 #undef MAC
 
@@ -60,8 +59,7 @@ bool
 mac_find(enum mac_algorithm *out, const char *name, size_t len)
 {
 	for (size_t i = 0; i < ROWS; i++) {
-		if (strlen(rows[i].name) == len &&
-		    equals_lower(name, rows[i].name, len)) {
+		if (strlen(rows[i].name) == len && equals_lower(name, rows[i].name, len)) {
 			*out = rows[i].algorithm;
 			return true;
 		}

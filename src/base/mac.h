@@ -29,8 +29,7 @@ struct mac_ops {
 	 * @param secret len bytes, 1..1024.
 	 * @return one reference, which the caller releases.
 	 */
-	struct mac_key *(*prepare)(enum mac_algorithm algorithm,
-	    const uint8_t *secret, size_t len);
+	struct mac_key *(*prepare)(enum mac_algorithm algorithm, const uint8_t *secret, size_t len);
 	/* Add a reference. @return key. */
 	struct mac_key *(*hold)(struct mac_key *key);
 	/* Drop a reference. The last one wipes and frees the key. NULL is
@@ -38,8 +37,8 @@ struct mac_ops {
 	void (*release)(struct mac_key *key);
 	/* Compute the MAC over the concatenation of n pieces.
 	 * @return length of the full MAC in bytes. */
-	size_t (*compute)(const struct mac_key *key, uint8_t out[MAC_MAX],
-	    const struct blob *pieces, size_t n);
+	size_t (*compute)(
+	    const struct mac_key *key, uint8_t out[MAC_MAX], const struct blob *pieces, size_t n);
 	/* Compare len bytes in constant time. */
 	bool (*equal)(const uint8_t *a, const uint8_t *b, size_t len);
 };

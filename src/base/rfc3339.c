@@ -49,8 +49,8 @@ read_time(const char **text, int64_t *out)
 	if (skip(text, "Zz"))
 		return true;
 	const int sign = **text == '-' ? -1 : 1;
-	if (!skip(text, "+- ") || !read_digits(text, &hour, 2, 23) ||
-	    !skip(text, ":") || !read_digits(text, &minute, 2, 59))
+	if (!skip(text, "+- ") || !read_digits(text, &hour, 2, 23) || !skip(text, ":") ||
+	    !read_digits(text, &minute, 2, 59))
 		return false;
 	*out -= sign * (hour * 60 + minute) * 60000;
 	return true;
@@ -63,8 +63,7 @@ rfc3339_parse(uint64_t *out, const char *text)
 	int64_t ms = 0;
 
 	if (strlen(text) < DATE_LEN ||
-	    !date_parse(&day_ms,
-		(struct blob){ (const uint8_t *)text, DATE_LEN }))
+	    !date_parse(&day_ms, (struct blob){ (const uint8_t *)text, DATE_LEN }))
 		return false;
 	text += DATE_LEN;
 	if (!skip(&text, "Tt ") || !read_time(&text, &ms) || *text != '\0' ||
@@ -91,9 +90,7 @@ rfc3339_parse_period(struct period *out, const char *text)
 char *
 rfc3339_format(char out[RFC3339_TEXT], uint64_t time_ms)
 {
-	char *zone = strchr(time_format(out,
-				time_ms < last_ms ? time_ms : last_ms),
-	    'Z');
+	char *zone = strchr(time_format(out, time_ms < last_ms ? time_ms : last_ms), 'Z');
 
 	if (time_ms % 1000 == 0)
 		return out;

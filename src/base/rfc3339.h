@@ -29,8 +29,7 @@ struct period {
 bool rfc3339_parse_period(struct period *out, const char *text);
 
 /* What the two parsers expect, for error messages. */
-#define RFC3339_EXPECTED                                                       \
-	"expected a date, a time of day and a zone, as 2026-03-03T09:15-05:00"
+#define RFC3339_EXPECTED "expected a date, a time of day and a zone, as 2026-03-03T09:15-05:00"
 #define RFC3339_EXPECTED_PERIOD RFC3339_EXPECTED ", or a date alone"
 
 /* Write "2026-03-03T09:15:00.250Z", without a fraction of zero. The first ten

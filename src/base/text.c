@@ -27,8 +27,7 @@ days_before(unsigned year)
 static unsigned
 days_of_month(unsigned year, unsigned month)
 {
-	static const uint8_t days[] = { 31, 28, 31, 30, 31, 30, 31, 31, 30, 31,
-		30, 31 };
+	static const uint8_t days[] = { 31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31 };
 
 	return month == 2 ? days_of_year(year) - 337 : days[month - 1];
 }
@@ -102,12 +101,10 @@ date_parse(uint64_t *out_ms, struct blob text)
 	unsigned month;
 	unsigned day;
 
-	if (text.len != DATE_LEN || text.data[4] != '-' ||
-	    text.data[7] != '-' || !read_digits(&year, text.data, 4) ||
-	    !read_digits(&month, text.data + 5, 2) ||
-	    !read_digits(&day, text.data + 8, 2) || year < YEAR_FIRST ||
-	    month < 1 || month > 12 || day < 1 ||
-	    day > days_of_month(year, month))
+	if (text.len != DATE_LEN || text.data[4] != '-' || text.data[7] != '-' ||
+	    !read_digits(&year, text.data, 4) || !read_digits(&month, text.data + 5, 2) ||
+	    !read_digits(&day, text.data + 8, 2) || year < YEAR_FIRST || month < 1 || month > 12 ||
+	    day < 1 || day > days_of_month(year, month))
 		return false;
 	while (month > 1)
 		day += days_of_month(year, --month);
@@ -148,10 +145,8 @@ spelling_distance(const char *a, size_t a_len, const char *b, size_t b_len)
 		now[0] = (unsigned)i;
 		for (size_t j = 1; j <= b_len; j++) {
 			unsigned cost = a[i - 1] != b[j - 1];
-			now[j] = min(min(up[j], now[j - 1]) + 1,
-			    up[j - 1] + cost);
-			if (i > 1 && j > 1 && a[i - 1] == b[j - 2] &&
-			    a[i - 2] == b[j - 1])
+			now[j] = min(min(up[j], now[j - 1]) + 1, up[j - 1] + cost);
+			if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
 				now[j] = min(now[j], up2[j - 2] + 1);
 		}
 	}

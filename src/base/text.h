@@ -40,11 +40,7 @@ utf8_length(const uint8_t *data, size_t left)
 
 	if (c < 0x80)
 		return 1;
-	size_t len = c < 0xc2 ? 0 :
-	    c < 0xe0          ? 2 :
-	    c < 0xf0          ? 3 :
-	    c < 0xf5          ? 4 :
-				0;
+	size_t len = c < 0xc2 ? 0 : c < 0xe0 ? 2 : c < 0xf0 ? 3 : c < 0xf5 ? 4 : 0;
 	if (len == 0 || len > left)
 		return 0;
 	for (size_t i = 1; i < len; i++) {
@@ -65,8 +61,7 @@ utf8_is_text(const uint8_t *text, size_t len)
 	for (size_t i = 0; i < len;) {
 		const uint8_t *c = text + i;
 		size_t step = utf8_length(c, len - i);
-		if (step == 0 || c[0] < 0x20 || c[0] == 0x7f ||
-		    (c[0] == 0xc2 && c[1] < 0xa0))
+		if (step == 0 || c[0] < 0x20 || c[0] == 0x7f || (c[0] == 0xc2 && c[1] < 0xa0))
 			return false;
 		i += step;
 	}
@@ -131,7 +126,6 @@ enum { SPELLING_MAX = 64 }; /* bytes; longer words are never suggested */
  * substitutions and transpositions that turn one word into the other.
  * @return SPELLING_MAX if a word is too long.
  */
-unsigned spelling_distance(const char *a, size_t a_len, const char *b,
-    size_t b_len);
+unsigned spelling_distance(const char *a, size_t a_len, const char *b, size_t b_len);
 
 #endif

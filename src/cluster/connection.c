@@ -24,17 +24,15 @@ assign(struct connection *connection, struct event_base *base,
 {
 	int fd = connection->link.fd;
 
-	event_assign(&connection->readable, base, fd, EV_READ | EV_PERSIST,
-	    callbacks->ready, connection);
-	event_assign(&connection->writable, base, fd, EV_WRITE,
-	    callbacks->ready, connection);
-	event_assign(&connection->deadline, base, -1, EV_TIMEOUT,
-	    callbacks->expired, connection);
+	event_assign(
+	    &connection->readable, base, fd, EV_READ | EV_PERSIST, callbacks->ready, connection);
+	event_assign(&connection->writable, base, fd, EV_WRITE, callbacks->ready, connection);
+	event_assign(&connection->deadline, base, -1, EV_TIMEOUT, callbacks->expired, connection);
 }
 
 struct connection *
-connection_open(struct event_base *base, int fd, const struct tls *tls,
-    enum tls_side side, const struct connection_callbacks *callbacks)
+connection_open(struct event_base *base, int fd, const struct tls *tls, enum tls_side side,
+    const struct connection_callbacks *callbacks)
 {
 	struct connection *connection = xcalloc(1, sizeof *connection);
 
@@ -42,8 +40,7 @@ connection_open(struct event_base *base, int fd, const struct tls *tls,
 	connection->side = side;
 	/* An inbound connection gets its TLS session only when it sends
 	 * something, so that idle ones stay cheap. */
-	if (side == TLS_CLIENT &&
-	    link_open(&connection->link, fd, tls, side) != OK) {
+	if (side == TLS_CLIENT && link_open(&connection->link, fd, tls, side) != OK) {
 		free(connection);
 		return NULL;
 	}
@@ -163,9 +160,8 @@ handshake(struct connection *connection)
 		break;
 	}
 	return fail(connection, ERR_NOT_OURS,
-	    connection->side == TLS_CLIENT ?
-		"no registrar answers there" :
-		"it does not speak TLS 1.3 as registrars do");
+	    connection->side == TLS_CLIENT ? "no registrar answers there" :
+					     "it does not speak TLS 1.3 as registrars do");
 }
 
 /* Read one TLS record. */
@@ -191,13 +187,11 @@ next_frame(struct connection *connection)
 	for (;;) {
 		if (connection->is_refused)
 			link_discard_input(link);
-		enum status status = link_next(link, &connection->type,
-		    &connection->body);
+		enum status status = link_next(link, &connection->type, &connection->body);
 		if (status == OK)
 			return CONNECTION_FRAME;
 		if (status != ERR_NOT_FOUND)
-			return fail(connection, status,
-			    "it sent something that is not a frame");
+			return fail(connection, status, "it sent something that is not a frame");
 		if (has_read && link_has_partial_frame(link) &&
 		    clock_mono_ms() >= connection->partial_ms) {
 			connection->partial_ms = clock_mono_ms() + PARTIAL_MS;
@@ -220,8 +214,7 @@ next_frame(struct connection *connection)
 			return CONNECTION_WAITS;
 		case TLS_ENDED:
 		case TLS_FAILED:
-			return fail(connection, ERR_CLOSED,
-			    "it ended the connection");
+			return fail(connection, ERR_CLOSED, "it ended the connection");
 		}
 	}
 }
@@ -232,8 +225,7 @@ connection_next(struct connection *connection)
 	if (connection->state == CONNECTION_CONNECTING) {
 		int error = link_connected(&connection->link);
 		if (error != 0)
-			return fail(connection, ERR_NOT_RUNNING,
-			    strerror(error));
+			return fail(connection, ERR_NOT_RUNNING, strerror(error));
 		connection->state = CONNECTION_HANDSHAKING;
 		event_add(&connection->readable, NULL);
 		connection_set_deadline(connection, GREET_MS);
@@ -241,13 +233,11 @@ connection_next(struct connection *connection)
 	if (connection->state == CONNECTION_SILENT) {
 		const struct link silent = connection->link;
 		connection->state = CONNECTION_HANDSHAKING;
-		if (link_open(&connection->link, silent.fd, silent.tls,
-			TLS_SERVER) == OK)
+		if (link_open(&connection->link, silent.fd, silent.tls, TLS_SERVER) == OK)
 			return CONNECTION_FIRST_BYTES;
 		connection->link.fd = -1; /* link_open has closed it */
 		return fail(connection, ERR_CLOSED, "no memory");
 	}
-	return connection->state == CONNECTION_HANDSHAKING ?
-	    handshake(connection) :
-	    next_frame(connection);
+	return connection->state == CONNECTION_HANDSHAKING ? handshake(connection) :
+							     next_frame(connection);
 }

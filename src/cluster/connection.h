@@ -65,9 +65,9 @@ struct connection {
 
 	/* Fields of the owner: */
 	struct peers *peers;
-	struct peer *peer;  /* peer.c: the registrar at the other end */
-	uint32_t registrar; /* unauth_peer.c: the id in its greeting; 0: none */
-	bool has_greeted;   /* unauth_peer.c: its request comes next */
+	struct peer *peer;         /* peer.c: the registrar at the other end */
+	uint32_t registrar;        /* unauth_peer.c: the id in its greeting; 0: none */
+	bool has_greeted;          /* unauth_peer.c: its request comes next */
 	struct unauth_conn unauth; /* unauth_peer.c */
 };
 
@@ -83,14 +83,13 @@ struct connection_callbacks {
  * @param fd closed with the connection, or on failure.
  * @return pass it to connection_close; NULL: out of memory.
  */
-struct connection *connection_open(struct event_base *base, int fd,
-    const struct tls *tls, enum tls_side side,
-    const struct connection_callbacks *callbacks);
+struct connection *connection_open(struct event_base *base, int fd, const struct tls *tls,
+    enum tls_side side, const struct connection_callbacks *callbacks);
 
 /* Hand an OPEN connection over to another owner. The new callback is scheduled
  * at once, because frames may already be buffered. */
-void connection_hand_over(struct connection *connection,
-    struct event_base *base, const struct connection_callbacks *callbacks);
+void connection_hand_over(struct connection *connection, struct event_base *base,
+    const struct connection_callbacks *callbacks);
 
 /* Set or replace the deadline. */
 void connection_set_deadline(struct connection *connection, uint32_t ms);

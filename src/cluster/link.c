@@ -24,8 +24,8 @@ enum {
 	EXPANSION_MAX = 32,
 };
 
-_Static_assert((int)PEER_FIRST_MAX <= (int)COMPRESS_ABOVE,
-    "nothing from an unknown sender is decompressed");
+_Static_assert(
+    (int)PEER_FIRST_MAX <= (int)COMPRESS_ABOVE, "nothing from an unknown sender is decompressed");
 
 /* --- buffers */
 
@@ -97,8 +97,7 @@ wrap(uint8_t *out, enum peer_frame type, struct blob body)
 	size_t len;
 
 	if (body.len <= COMPRESS_ABOVE ||
-	    !compress_blob(out + WRAPPER_HEAD, body.len - WRAPPER_HEAD, &len,
-		body))
+	    !compress_blob(out + WRAPPER_HEAD, body.len - WRAPPER_HEAD, &len, body))
 		return 0;
 	peer_head_write(out, type, body.len);
 	put_u32(out + PEER_HEAD, (uint32_t)len);
@@ -129,8 +128,7 @@ unwrap(struct link *link, enum peer_frame *type, struct blob *body)
 	    head.len / EXPANSION_MAX > body->len)
 		return ERR_MALFORMED;
 	uint8_t *data = reserve(&link->expanded, head.len);
-	if (!decompress_blob(data, head.len, &len, compressed) ||
-	    len != head.len)
+	if (!decompress_blob(data, head.len, &len, compressed) || len != head.len)
 		return ERR_MALFORMED;
 	*type = head.type;
 	*body = (struct blob){ data, len };
@@ -158,8 +156,8 @@ link_flush(struct link *link)
 {
 	while (link_queued(link) > 0) {
 		size_t put = 0;
-		enum tls_result result = link->tls->ops->write(link->session,
-		    link->out.data + link->out.start, link_queued(link), &put);
+		enum tls_result result = link->tls->ops->write(
+		    link->session, link->out.data + link->out.start, link_queued(link), &put);
 		if (result != TLS_DONE)
 			return result;
 		consume(&link->out, put);
@@ -176,8 +174,7 @@ link_fill(struct link *link)
 	consume(&link->expanded, 0);
 	uint8_t *p = reserve(&link->in, RECORD_MAX);
 
-	enum tls_result result = link->tls->ops->read(link->session, p,
-	    RECORD_MAX, &got);
+	enum tls_result result = link->tls->ops->read(link->session, p, RECORD_MAX, &got);
 	if (result == TLS_DONE)
 		link->in.end += got;
 	return result;
@@ -255,11 +252,9 @@ link_open(struct link *out, int fd, const struct tls *tls, enum tls_side side)
 enum status
 link_dial(int *out, const struct net_address *address)
 {
-	const struct sockaddr *where = (const struct sockaddr *)&address
-					   ->storage;
+	const struct sockaddr *where = (const struct sockaddr *)&address->storage;
 
-	int fd = socket(where->sa_family,
-	    SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	int fd = socket(where->sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (fd < 0)
 		return ERR_IO;
 	if (connect(fd, where, address->len) != 0 && errno != EINPROGRESS) {

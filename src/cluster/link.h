@@ -59,8 +59,8 @@ enum link_timeouts {
  * @param fd closed with the link, or on failure.
  * @return OK; ERR_FULL: out of memory.
  */
-MUST_CHECK enum status link_open(struct link *out, int fd,
-    const struct tls *tls, enum tls_side side);
+MUST_CHECK enum status link_open(
+    struct link *out, int fd, const struct tls *tls, enum tls_side side);
 
 /* Close it and wipe its queues. Does nothing if it is closed. */
 void link_close(struct link *link);
@@ -100,8 +100,7 @@ enum tls_result link_fill(struct link *link);
  * @return OK; ERR_NOT_FOUND: none yet; ERR_MALFORMED, ERR_TOO_LONG: not a
  * frame, close the link.
  */
-MUST_CHECK enum status link_next(struct link *link, enum peer_frame *type,
-    struct blob *body);
+MUST_CHECK enum status link_next(struct link *link, enum peer_frame *type, struct blob *body);
 
 /* Whether part of a frame has arrived. To be called when link_next has returned
  * ERR_NOT_FOUND. */

@@ -51,11 +51,11 @@ struct peer {
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
 	struct net_address address[ADDRESS_SOURCES]; /* len 0: not known */
-	enum address_source dialled; /* the address being dialed */
-	bool has_new_address;        /* overridden: dial at once */
-	struct connection *up[2];    /* by enum tls_side; NULL: none */
-	struct connection *newest;   /* of these; messages are sent over it */
-	struct software software;    /* from the peer's last greeting */
+	enum address_source dialled;                 /* the address being dialed */
+	bool has_new_address;                        /* overridden: dial at once */
+	struct connection *up[2];                    /* by enum tls_side; NULL: none */
+	struct connection *newest;                   /* of these; messages are sent over it */
+	struct software software;                    /* from the peer's last greeting */
 	uint64_t sent;
 	uint64_t dropped;
 };
@@ -75,8 +75,7 @@ struct peers {
 	struct event wakeup_event;
 	int wakeup; /* signaled by other threads */
 	pthread_t thread;
-	struct unauth_table
-	    unauth_table; /* their owners are struct connection */
+	struct unauth_table unauth_table; /* their owners are struct connection */
 	struct stream_threads threads;
 	struct peer peer[PEERS_MAX];
 	/* The counters of peers.def that the peers' thread increments: */
@@ -114,13 +113,12 @@ void unauth_table_close(struct peers *peers);
  * temporarily fenced.
  * @return NULL unless OK.
  */
-struct peer *peer_find(struct peers *peers, uint32_t registrar,
-    const struct hash *key, enum status *status);
+struct peer *peer_find(
+    struct peers *peers, uint32_t registrar, const struct hash *key, enum status *status);
 
 /* Adopt a connection on which greetings have been exchanged.
  * @param software from the greeting of the other end. */
-void peer_up(struct peer *peer, struct connection *connection,
-    const struct software *software);
+void peer_up(struct peer *peer, struct connection *connection, const struct software *software);
 
 /* Close the registrar's connections, and refuse new ones for a while. */
 void peer_fence(struct peer *peer, const char *why);

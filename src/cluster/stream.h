@@ -38,8 +38,7 @@ struct peer_self {
 };
 
 /* Queue the greeting with which each connection begins. */
-void peer_self_greet(const struct peer_self *self, struct link *link,
-    enum peer_purpose purpose);
+void peer_self_greet(const struct peer_self *self, struct link *link, enum peer_purpose purpose);
 
 /* The registrar to connect to. */
 struct peer_target {
@@ -68,8 +67,8 @@ struct stream_rpc {
  * ERR_BUSY (it has too many streams), ERR_NEWER (another version),
  * ERR_TIMED_OUT, ERR_CLOSED, ERR_MALFORMED, ERR_IO; with reason.
  */
-MUST_CHECK enum status stream_open(struct stream **out,
-    const struct stream_rpc *rpc, struct reason *reason);
+MUST_CHECK enum status stream_open(
+    struct stream **out, const struct stream_rpc *rpc, struct reason *reason);
 
 /* Turn a link into a stream, after the greeting. @param link closed with the
  * stream. */
@@ -85,8 +84,7 @@ void stream_close(struct stream *stream);
  * @return OK; ERR_CLOSED (the other end is gone, or `stop` is readable);
  * ERR_TIMED_OUT (no progress for STREAM_STALL_MS).
  */
-MUST_CHECK enum status stream_send(struct stream *stream, enum peer_frame type,
-    struct blob body);
+MUST_CHECK enum status stream_send(struct stream *stream, enum peer_frame type, struct blob body);
 MUST_CHECK enum status stream_flush(struct stream *stream);
 
 /*
@@ -95,8 +93,8 @@ MUST_CHECK enum status stream_flush(struct stream *stream);
  * @return OK; ERR_CLOSED, ERR_TIMED_OUT as stream_send; ERR_MALFORMED,
  * ERR_TOO_LONG: not a frame.
  */
-MUST_CHECK enum status stream_receive(struct stream *stream,
-    enum peer_frame *type, struct blob *body);
+MUST_CHECK enum status stream_receive(
+    struct stream *stream, enum peer_frame *type, struct blob *body);
 
 /*
  * Stream threads: each runs one function over one stream. Their number is
@@ -143,13 +141,11 @@ void stream_threads_init(struct stream_threads *threads);
  * @return OK; ERR_BUSY: the limit for this kind is reached, or there is no
  * descriptor; ERR_CLOSED: stream_threads_end was called.
  */
-MUST_CHECK enum status stream_threads_run(struct stream_threads *threads,
-    enum stream_kind kind, const struct hash *key, stream_run_fn *run,
-    void *job);
+MUST_CHECK enum status stream_threads_run(struct stream_threads *threads, enum stream_kind kind,
+    const struct hash *key, stream_run_fn *run, void *job);
 
 /* Stop the functions that talk to the owner of this key. Does not wait. */
-void stream_threads_stop(struct stream_threads *threads,
-    const struct hash *key);
+void stream_threads_stop(struct stream_threads *threads, const struct hash *key);
 
 /* Stop all functions, and wait until they have returned. */
 void stream_threads_end(struct stream_threads *threads);

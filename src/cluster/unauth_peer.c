@@ -39,11 +39,9 @@ log_refused(const struct connection *unauth, const char *why)
 	struct net_address address = { .len = sizeof address.storage };
 	char text[NET_ADDRESS_TEXT] = "unknown";
 
-	if (getpeername(unauth->link.fd, (struct sockaddr *)&address.storage,
-		&address.len) == 0)
+	if (getpeername(unauth->link.fd, (struct sockaddr *)&address.storage, &address.len) == 0)
 		net_address_format(text, sizeof text, &address);
-	struct log_field fields[] = { log_text("address", text),
-		log_text("reason", why) };
+	struct log_field fields[] = { log_text("address", text), log_text("reason", why) };
 	log_event(LOG_PEER_REFUSED, LOG_FIELDS(fields));
 	counter_add(&unauth->peers->refused, 1);
 }
@@ -75,9 +73,8 @@ on_greeting(struct connection *unauth)
 	struct peers *peers = unauth->peers;
 	const struct peers_service *service = &peers->service;
 	struct greeting greeting;
-	enum status status = unauth->type == PEER_GREETING ?
-	    greeting_read(&greeting, unauth->body) :
-	    ERR_MALFORMED;
+	enum status status =
+	    unauth->type == PEER_GREETING ? greeting_read(&greeting, unauth->body) : ERR_MALFORMED;
 
 	if (status == ERR_MALFORMED) {
 		log_refused(unauth, "it does not greet");
@@ -87,16 +84,13 @@ on_greeting(struct connection *unauth)
 	if (status != OK) {
 		struct reason why;
 		reason_set(&why,
-		    "it speaks version %u of the protocol, and this e164d "
-		    "version %d: install the same version of e164d on all "
-		    "registrars",
+		    "it speaks version %u of the protocol, and this e164d version %d: install the "
+		    "same version of e164d on all registrars",
 		    greeting.version, PEER_VERSION);
 		return refuse(unauth, status, why.text);
 	}
-	if (memcmp(greeting.cluster, peers->self.cluster,
-		sizeof greeting.cluster) != 0)
-		return refuse(unauth, ERR_NOT_OURS,
-		    "it belongs to another cluster");
+	if (memcmp(greeting.cluster, peers->self.cluster, sizeof greeting.cluster) != 0)
+		return refuse(unauth, ERR_NOT_OURS, "it belongs to another cluster");
 
 	bool is_rpc = greeting.purpose == PEER_FOR_RPC;
 	unauth->registrar = greeting.registrar;
@@ -105,14 +99,11 @@ on_greeting(struct connection *unauth)
 	 * invitation */
 	if (greeting.registrar == 0 && is_rpc)
 		return true;
-	struct peer *peer = peer_find(peers, greeting.registrar, &unauth->key,
-	    &status);
+	struct peer *peer = peer_find(peers, greeting.registrar, &unauth->key, &status);
 	if (status == ERR_BUSY)
 		return refuse(unauth, status, "it is temporarily fenced");
-	if (peer == NULL &&
-	    service->is_removed(service->arg, greeting.registrar))
-		return refuse(unauth, ERR_STALE,
-		    "it was removed from the cluster");
+	if (peer == NULL && service->is_removed(service->arg, greeting.registrar))
+		return refuse(unauth, ERR_STALE, "it was removed from the cluster");
 	if (peer == NULL)
 		return refuse(unauth, status, "its key is not known");
 	if (is_rpc)
@@ -156,24 +147,21 @@ on_request(struct connection *unauth)
 	enum status status = OK;
 
 	if (unauth->type != PEER_JOIN &&
-	    (is_joining ||
-		(unauth->type != PEER_PULL && unauth->type != PEER_TRANSFER)))
+	    (is_joining || (unauth->type != PEER_PULL && unauth->type != PEER_TRANSFER)))
 		return refuse(unauth, ERR_REFUSED, "it may not ask for that");
-	if (!is_joining &&
-	    peer_find(peers, unauth->registrar, &unauth->key, &status) == NULL)
+	if (!is_joining && peer_find(peers, unauth->registrar, &unauth->key, &status) == NULL)
 		return refuse(unauth, status, "it is no longer in the cluster");
 	struct served *served = xcalloc(1, sizeof *served + body.len);
 	if (body.len > 0)
 		memcpy(served->request, body.data, body.len);
 	served->peers = peers;
 	served->link = unauth->link;
-	served->rpc = (struct peer_rpc){ .key = unauth->key,
-		.type = unauth->type,
-		.request = { served->request, body.len } };
+	served->rpc = (struct peer_rpc){
+		.key = unauth->key, .type = unauth->type, .request = { served->request, body.len }
+	};
 	connection_unwatch(unauth); /* the thread may use the socket at once */
-	if (stream_threads_run(&peers->threads,
-		is_joining ? STREAM_OF_JOINER : STREAM_OF_PEER, &unauth->key,
-		serve, served) != OK) {
+	if (stream_threads_run(&peers->threads, is_joining ? STREAM_OF_JOINER : STREAM_OF_PEER,
+		&unauth->key, serve, served) != OK) {
 		sec_free(served);
 		connection_watch(unauth);
 		return refuse(unauth, ERR_BUSY, "there are too many calls");
@@ -191,8 +179,7 @@ static void
 enter(struct connection *unauth, enum unauth_class class_)
 {
 	struct unauth_table *unauth_table = &unauth->peers->unauth_table;
-	struct unauth_conn *replaced = unauth_table_victim(unauth_table,
-	    class_);
+	struct unauth_conn *replaced = unauth_table_victim(unauth_table, class_);
 
 	if (replaced != NULL)
 		close_unauth(replaced->owner);
@@ -210,10 +197,9 @@ is_expected(const struct connection *unauth)
 		pthread_mutex_lock(&peer->mutex);
 		for (unsigned j = 0; j < ADDRESS_SOURCES; j++) {
 			const struct net_address *address = &peer->address[j];
-			struct client_key key = client_key_of(&address
-								   ->storage);
-			is_known |= address->len > 0 &&
-			    memcmp(&key, &unauth->unauth.key, sizeof key) == 0;
+			struct client_key key = client_key_of(&address->storage);
+			is_known |=
+			    address->len > 0 && memcmp(&key, &unauth->unauth.key, sizeof key) == 0;
 		}
 		pthread_mutex_unlock(&peer->mutex);
 	}
@@ -225,11 +211,9 @@ static bool
 on_first_bytes(struct connection *unauth)
 {
 	struct unauth_table *unauth_table = &unauth->peers->unauth_table;
-	const enum unauth_class class_ = is_expected(unauth) ? UNAUTH_EXPECTED :
-							       UNAUTH_SPEAKING;
+	const enum unauth_class class_ = is_expected(unauth) ? UNAUTH_EXPECTED : UNAUTH_SPEAKING;
 
-	if (!unauth_table_may_handshake(unauth_table, &unauth->unauth, class_,
-		clock_mono_ms())) {
+	if (!unauth_table_may_handshake(unauth_table, &unauth->unauth, class_, clock_mono_ms())) {
 		log_refused(unauth, "there are too many TLS handshakes");
 		close_unauth(unauth);
 		return false;
@@ -258,8 +242,7 @@ on_ready(int fd, short what, void *arg)
 		case CONNECTION_PARTIAL:
 			break;
 		case CONNECTION_FRAME:
-			is_ours = unauth->has_greeted ? on_request(unauth) :
-							on_greeting(unauth);
+			is_ours = unauth->has_greeted ? on_request(unauth) : on_greeting(unauth);
 			break;
 		case CONNECTION_FAILED:
 			if (unauth->status != ERR_CLOSED)
@@ -287,12 +270,11 @@ on_expired(int fd, short what, void *arg)
 void
 unauth_peer_accept(void *arg, int fd, const struct net_address *client)
 {
-	static const struct connection_callbacks callbacks = { on_ready,
-		on_expired };
+	static const struct connection_callbacks callbacks = { on_ready, on_expired };
 	struct peers *peers = arg;
 
-	struct connection *unauth = connection_open(peers->base, fd,
-	    peers->self.tls, TLS_SERVER, &callbacks);
+	struct connection *unauth =
+	    connection_open(peers->base, fd, peers->self.tls, TLS_SERVER, &callbacks);
 	if (unauth == NULL)
 		return;
 	unauth->peers = peers;
@@ -306,6 +288,5 @@ unauth_table_close(struct peers *peers)
 {
 	for (unsigned i = 0; i < UNAUTH_CLASSES; i++)
 		while (!TAILQ_EMPTY(&peers->unauth_table.list[i]))
-			close_unauth(TAILQ_FIRST(&peers->unauth_table.list[i])
-					 ->owner);
+			close_unauth(TAILQ_FIRST(&peers->unauth_table.list[i])->owner);
 }

@@ -49,8 +49,8 @@ sec_equal(const void *a, const void *b, size_t len)
 }
 
 void
-sec_stream_xor(uint8_t *data, size_t len, const uint8_t nonce[SEC_NONCE_LEN],
-    const uint8_t key[SEC_KEY_LEN])
+sec_stream_xor(
+    uint8_t *data, size_t len, const uint8_t nonce[SEC_NONCE_LEN], const uint8_t key[SEC_KEY_LEN])
 {
 	ensure(crypto_stream_chacha20_xor(data, data, len, nonce, key) == 0);
 }
@@ -60,8 +60,7 @@ sec_stream_xor(uint8_t *data, size_t len, const uint8_t nonce[SEC_NONCE_LEN],
 static void
 hash_blake2b(struct hash *out, const void *data, size_t len)
 {
-	ensure(crypto_generichash(out->bytes, HASH_LEN, data, len, NULL, 0) ==
-	    0);
+	ensure(crypto_generichash(out->bytes, HASH_LEN, data, len, NULL, 0) == 0);
 }
 
 const struct hash_ops hash_ops_sodium = { .blake2b = hash_blake2b };
@@ -118,8 +117,8 @@ mac_prepare(enum mac_algorithm algorithm, const uint8_t *secret, size_t len)
 {
 	OSSL_PARAM params[] = {
 		/* OpenSSL does not modify it, despite the type */
-		OSSL_PARAM_construct_utf8_string(OSSL_MAC_PARAM_DIGEST,
-		    (char *)(uintptr_t)hash_of(algorithm), 0),
+		OSSL_PARAM_construct_utf8_string(
+		    OSSL_MAC_PARAM_DIGEST, (char *)(uintptr_t)hash_of(algorithm), 0),
 		OSSL_PARAM_construct_end(),
 	};
 	struct mac_key *key = xcalloc(1, sizeof *key);
@@ -145,17 +144,14 @@ mac_hold(struct mac_key *key)
 static void
 mac_release(struct mac_key *key)
 {
-	if (key == NULL ||
-	    atomic_fetch_sub_explicit(&key->n_refs, 1, memory_order_acq_rel) >
-		1)
+	if (key == NULL || atomic_fetch_sub_explicit(&key->n_refs, 1, memory_order_acq_rel) > 1)
 		return;
 	EVP_MAC_CTX_free(key->ready); /* wipes the secret */
 	sec_free(key);
 }
 
 static size_t
-mac_compute(const struct mac_key *key, uint8_t out[MAC_MAX],
-    const struct blob *pieces, size_t n)
+mac_compute(const struct mac_key *key, uint8_t out[MAC_MAX], const struct blob *pieces, size_t n)
 {
 	EVP_MAC_CTX *state = EVP_MAC_CTX_dup(key->ready);
 	size_t len = 0;
@@ -180,8 +176,7 @@ mac_has_secret(const struct mac_key *key, struct blob secret)
 	struct hash shown;
 
 	hash_sha256(&shown, secret.data, secret.len);
-	return mac_equal(shown.bytes, key->fingerprint.bytes,
-	    sizeof shown.bytes);
+	return mac_equal(shown.bytes, key->fingerprint.bytes, sizeof shown.bytes);
 }
 
 const struct mac_ops mac_ops_openssl = {

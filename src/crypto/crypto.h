@@ -32,8 +32,8 @@ enum { SEC_KEY_LEN = 32, SEC_NONCE_LEN = 8 }; /* bytes */
 
 /* Encrypt or decrypt in place with ChaCha20, without authentication.
  * @param nonce never encrypt twice with the same nonce and key. */
-void sec_stream_xor(uint8_t *data, size_t len,
-    const uint8_t nonce[SEC_NONCE_LEN], const uint8_t key[SEC_KEY_LEN]);
+void sec_stream_xor(
+    uint8_t *data, size_t len, const uint8_t nonce[SEC_NONCE_LEN], const uint8_t key[SEC_KEY_LEN]);
 
 /* libsodium's implementation of base/hash.h. Call sec_init first. */
 extern const struct hash_ops hash_ops_sodium;

@@ -28,8 +28,7 @@ enum {
 
 _Static_assert(ENVELOPE_KEY_LEN == crypto_box_PUBLICKEYBYTES, "public key");
 _Static_assert(ENVELOPE_KEY_LEN == crypto_box_SECRETKEYBYTES, "private key");
-_Static_assert(ENVELOPE_HEAD_LEN == SEALED_KEY_LEN + STREAM(HEADERBYTES),
-    "head");
+_Static_assert(ENVELOPE_HEAD_LEN == SEALED_KEY_LEN + STREAM(HEADERBYTES), "head");
 _Static_assert(ENVELOPE_EXTRA == STREAM(ABYTES), "extra");
 
 struct envelope {
@@ -43,15 +42,13 @@ envelope_key_id(const uint8_t public_key[ENVELOPE_KEY_LEN])
 {
 	uint8_t hash[crypto_generichash_BYTES];
 
-	crypto_generichash(hash, sizeof hash, public_key, ENVELOPE_KEY_LEN,
-	    NULL, 0);
+	crypto_generichash(hash, sizeof hash, public_key, ENVELOPE_KEY_LEN, NULL, 0);
 	struct reader r = reader_make(hash, sizeof hash);
 	return read_u64(&r);
 }
 
 enum status
-envelope_key_create(uint8_t public_key[ENVELOPE_KEY_LEN], const char *path,
-    struct reason *reason)
+envelope_key_create(uint8_t public_key[ENVELOPE_KEY_LEN], const char *path, struct reason *reason)
 {
 	uint8_t private_key[ENVELOPE_KEY_LEN];
 	char base64[64];
@@ -59,19 +56,17 @@ envelope_key_create(uint8_t public_key[ENVELOPE_KEY_LEN], const char *path,
 
 	if (!file_is_missing(path)) {
 		reason_set(reason,
-		    "%.300s exists or cannot be reached: name a new file, and "
-		    "keep an old key as long as its backups",
+		    "%.300s exists or cannot be reached: name a new file, and keep an old key as "
+		    "long as its backups",
 		    path);
 		return ERR_EXISTS;
 	}
 	crypto_box_keypair(public_key, private_key);
-	sodium_bin2base64(base64, sizeof base64, private_key,
-	    sizeof private_key, B64);
-	const int len = snprintf(text, sizeof text,
-	    "e164d backup key 1\nid %016" PRIx64 "\nprivate %s\n",
-	    envelope_key_id(public_key), base64);
-	enum status status = file_replace(&file_ops_system, path, text,
-	    (size_t)len, reason);
+	sodium_bin2base64(base64, sizeof base64, private_key, sizeof private_key, B64);
+	const int len =
+	    snprintf(text, sizeof text, "e164d backup key 1\nid %016" PRIx64 "\nprivate %s\n",
+		envelope_key_id(public_key), base64);
+	enum status status = file_replace(&file_ops_system, path, text, (size_t)len, reason);
 	sec_wipe(private_key, sizeof private_key);
 	sec_wipe(base64, sizeof base64);
 	sec_wipe(text, sizeof text);
@@ -85,12 +80,10 @@ parse_key(struct envelope_key *out, const char *text)
 	uint64_t id = 0;
 	size_t len = 0;
 
-	const bool is_good = sscanf(text,
-				 " e164d backup key 1 id %16" SCNx64
-				 " private %63s",
-				 &id, base64) == 2 &&
-	    sodium_base642bin(out->private_key, ENVELOPE_KEY_LEN, base64,
-		strlen(base64), NULL, &len, NULL, B64) == 0 &&
+	const bool is_good =
+	    sscanf(text, " e164d backup key 1 id %16" SCNx64 " private %63s", &id, base64) == 2 &&
+	    sodium_base642bin(out->private_key, ENVELOPE_KEY_LEN, base64, strlen(base64), NULL,
+		&len, NULL, B64) == 0 &&
 	    len == ENVELOPE_KEY_LEN &&
 	    crypto_scalarmult_base(out->public_key, out->private_key) == 0 &&
 	    id == envelope_key_id(out->public_key);
@@ -100,8 +93,7 @@ parse_key(struct envelope_key *out, const char *text)
 
 /* Any file mode is accepted: the key may be on a USB stick without modes. */
 enum status
-envelope_key_load(struct envelope_key *out, const char *path,
-    struct reason *reason)
+envelope_key_load(struct envelope_key *out, const char *path, struct reason *reason)
 {
 	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
 	char text[FILE_CAP];
@@ -118,8 +110,8 @@ envelope_key_load(struct envelope_key *out, const char *path,
 		return OK;
 	sec_wipe(out, sizeof *out);
 	reason_set(reason,
-	    "%.300s is corrupt, or not a private key for backups: use the file "
-	    "that 'e164ctl init' or 'e164ctl backup rekey' wrote",
+	    "%.300s is corrupt, or not a private key for backups: use the file that 'e164ctl init' "
+	    "or 'e164ctl backup rekey' wrote",
 	    path);
 	return ERR_CORRUPT;
 }
@@ -127,8 +119,7 @@ envelope_key_load(struct envelope_key *out, const char *path,
 /* --- messages */
 
 struct envelope *
-envelope_create(uint8_t head[ENVELOPE_HEAD_LEN],
-    const uint8_t public_key[ENVELOPE_KEY_LEN])
+envelope_create(uint8_t head[ENVELOPE_HEAD_LEN], const uint8_t public_key[ENVELOPE_KEY_LEN])
 {
 	struct envelope *envelope = NULL;
 	uint8_t key[STREAM(KEYBYTES)];
@@ -144,12 +135,10 @@ envelope_create(uint8_t head[ENVELOPE_HEAD_LEN],
 }
 
 void
-envelope_encrypt(struct envelope *envelope, uint8_t *out, struct blob message,
-    bool is_last)
+envelope_encrypt(struct envelope *envelope, uint8_t *out, struct blob message, bool is_last)
 {
-	const int failed = STREAM(push)(&envelope->stream, out, NULL,
-	    message.data, message.len, NULL, 0,
-	    is_last ? STREAM(TAG_FINAL) : STREAM(TAG_MESSAGE));
+	const int failed = STREAM(push)(&envelope->stream, out, NULL, message.data, message.len,
+	    NULL, 0, is_last ? STREAM(TAG_FINAL) : STREAM(TAG_MESSAGE));
 
 	ensure(failed == 0);
 }
@@ -160,25 +149,24 @@ envelope_open(struct blob head, const struct envelope_key *key)
 	uint8_t stream_key[STREAM(KEYBYTES)];
 
 	if (head.len != ENVELOPE_HEAD_LEN ||
-	    crypto_box_seal_open(stream_key, head.data, SEALED_KEY_LEN,
-		key->public_key, key->private_key) != 0)
+	    crypto_box_seal_open(
+		stream_key, head.data, SEALED_KEY_LEN, key->public_key, key->private_key) != 0)
 		return NULL;
 	struct envelope *envelope = xmalloc(sizeof *envelope);
-	const int failed = STREAM(init_pull)(&envelope->stream,
-	    head.data + SEALED_KEY_LEN, stream_key);
+	const int failed =
+	    STREAM(init_pull)(&envelope->stream, head.data + SEALED_KEY_LEN, stream_key);
 	ensure(failed == 0);
 	sec_wipe(stream_key, sizeof stream_key);
 	return envelope;
 }
 
 bool
-envelope_decrypt(struct envelope *envelope, uint8_t *out, bool *is_last,
-    struct blob sealed)
+envelope_decrypt(struct envelope *envelope, uint8_t *out, bool *is_last, struct blob sealed)
 {
 	unsigned char tag = 0;
 
-	const int failed = STREAM(pull)(&envelope->stream, out, NULL, &tag,
-	    sealed.data, sealed.len, NULL, 0);
+	const int failed =
+	    STREAM(pull)(&envelope->stream, out, NULL, &tag, sealed.data, sealed.len, NULL, 0);
 	*is_last = tag == STREAM(TAG_FINAL);
 	return failed == 0;
 }

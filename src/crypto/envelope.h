@@ -41,34 +41,32 @@ uint64_t envelope_key_id(const uint8_t public_key[ENVELOPE_KEY_LEN]);
  * Generate a key pair, and write the private key to a new file, mode 0600.
  * @return OK: it is durable; ERR_EXISTS; as file_replace; with reason.
  */
-MUST_CHECK enum status envelope_key_create(uint8_t public_key[ENVELOPE_KEY_LEN],
-    const char *path, struct reason *reason);
+MUST_CHECK enum status envelope_key_create(
+    uint8_t public_key[ENVELOPE_KEY_LEN], const char *path, struct reason *reason);
 
 /*
  * Read a file that envelope_key_create has written.
  * @param path "-": standard input.
  * @return OK; ERR_CORRUPT; as file_open_error; with reason.
  */
-MUST_CHECK enum status envelope_key_load(struct envelope_key *out,
-    const char *path, struct reason *reason);
+MUST_CHECK enum status envelope_key_load(
+    struct envelope_key *out, const char *path, struct reason *reason);
 
 /* Start encrypting. @param head out: for envelope_open.
  * @return free it with sec_free; NULL: the key is invalid. */
-struct envelope *envelope_create(uint8_t head[ENVELOPE_HEAD_LEN],
-    const uint8_t public_key[ENVELOPE_KEY_LEN]);
+struct envelope *envelope_create(
+    uint8_t head[ENVELOPE_HEAD_LEN], const uint8_t public_key[ENVELOPE_KEY_LEN]);
 
 /* Encrypt the next message. @param out message.len + ENVELOPE_EXTRA bytes. */
-void envelope_encrypt(struct envelope *envelope, uint8_t *out,
-    struct blob message, bool is_last);
+void envelope_encrypt(struct envelope *envelope, uint8_t *out, struct blob message, bool is_last);
 
 /* Start decrypting.
  * @return free it with sec_free; NULL: the header is not for this key. */
-struct envelope *envelope_open(struct blob head,
-    const struct envelope_key *key);
+struct envelope *envelope_open(struct blob head, const struct envelope_key *key);
 
 /* Decrypt the next message. @param out sealed.len - ENVELOPE_EXTRA bytes.
  * @return false: it is not the next message of this envelope. */
-MUST_CHECK bool envelope_decrypt(struct envelope *envelope, uint8_t *out,
-    bool *is_last, struct blob sealed);
+MUST_CHECK bool envelope_decrypt(
+    struct envelope *envelope, uint8_t *out, bool *is_last, struct blob sealed);
 
 #endif

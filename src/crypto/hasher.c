@@ -32,10 +32,9 @@ struct answer {
 static enum status
 run_here(uint8_t out[PIN_HASH_LEN], const struct hasher_request *request)
 {
-	int error = crypto_pwhash(out, PIN_HASH_LEN,
-	    (const char *)request->input, sizeof request->input, request->salt,
-	    request->passes, (size_t)request->memory_kib * 1024,
-	    crypto_pwhash_ALG_ARGON2ID13);
+	int error = crypto_pwhash(out, PIN_HASH_LEN, (const char *)request->input,
+	    sizeof request->input, request->salt, request->passes,
+	    (size_t)request->memory_kib * 1024, crypto_pwhash_ALG_ARGON2ID13);
 
 	return error == 0 ? OK : ERR_FULL;
 }
@@ -108,8 +107,7 @@ hasher_process(const struct hasher *hasher)
 }
 
 enum status
-hasher_run(uint8_t out[PIN_HASH_LEN], struct hasher *hasher,
-    const struct hasher_request *request)
+hasher_run(uint8_t out[PIN_HASH_LEN], struct hasher *hasher, const struct hasher_request *request)
 {
 	struct answer answer;
 	ssize_t got = 0;
@@ -120,8 +118,7 @@ hasher_run(uint8_t out[PIN_HASH_LEN], struct hasher *hasher,
 		struct pollfd ready = { .fd = hasher->fd, .events = POLLIN };
 		int n;
 		/* a child stopped by SIGSTOP would block all checks */
-		while ((n = poll(&ready, 1, WAKE_MS)) == 0 ||
-		    (n < 0 && errno == EINTR))
+		while ((n = poll(&ready, 1, WAKE_MS)) == 0 || (n < 0 && errno == EINTR))
 			(void)kill(hasher->child, SIGCONT);
 		got = recv(hasher->fd, &answer, sizeof answer, MSG_DONTWAIT);
 	}

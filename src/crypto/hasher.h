@@ -48,7 +48,7 @@ pid_t hasher_process(const struct hasher *hasher);
  * @param hasher NULL: in this process.
  * @return OK; ERR_FULL: out of memory.
  */
-MUST_CHECK enum status hasher_run(uint8_t out[PIN_HASH_LEN],
-    struct hasher *hasher, const struct hasher_request *request);
+MUST_CHECK enum status hasher_run(
+    uint8_t out[PIN_HASH_LEN], struct hasher *hasher, const struct hasher_request *request);
 
 #endif

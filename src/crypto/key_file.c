@@ -30,8 +30,8 @@ key_file_generate(struct key_file *key)
 char *
 key_secret_format(char out[KEY_BASE64_TEXT], const struct key_file *key)
 {
-	return sodium_bin2base64(out, KEY_BASE64_TEXT, key->secret, key->len,
-	    sodium_base64_VARIANT_ORIGINAL);
+	return sodium_bin2base64(
+	    out, KEY_BASE64_TEXT, key->secret, key->len, sodium_base64_VARIANT_ORIGINAL);
 }
 
 size_t
@@ -112,8 +112,7 @@ next_token(struct scanner *s)
 		return none;
 	const char *start = s->pos;
 	if (*start == '"') {
-		const char *close = memchr(start + 1, '"',
-		    (size_t)(s->end - start - 1));
+		const char *close = memchr(start + 1, '"', (size_t)(s->end - start - 1));
 		if (close == NULL)
 			return none;
 		s->pos = close + 1;
@@ -121,8 +120,7 @@ next_token(struct scanner *s)
 	}
 	s->pos++;
 	if (*start != '{' && *start != '}' && *start != ';') {
-		while (s->pos < s->end && *s->pos != '\0' &&
-		    strchr(stop, *s->pos) == NULL)
+		while (s->pos < s->end && *s->pos != '\0' && strchr(stop, *s->pos) == NULL)
 			s->pos++;
 	}
 	return (struct token){ start, (size_t)(s->pos - start) };
@@ -144,14 +142,12 @@ expect(struct scanner *s, const char *text)
 static enum status
 parse_algorithm(struct key_file *key, struct token token, struct reason *reason)
 {
-	if (token.text != NULL &&
-	    mac_find(&key->algorithm, token.text, token.len))
+	if (token.text != NULL && mac_find(&key->algorithm, token.text, token.len))
 		return OK;
 	reason_set(reason,
-	    "algorithm '%.*s': expected hmac-sha256 or another "
-	    "of hmac-sha1, -sha224, -sha384, -sha512",
-	    (int)(token.len < 40 ? token.len : 40),
-	    token.text != NULL ? token.text : "");
+	    "algorithm '%.*s': expected hmac-sha256 or another of hmac-sha1, -sha224, -sha384, "
+	    "-sha512",
+	    (int)(token.len < 40 ? token.len : 40), token.text != NULL ? token.text : "");
 	return ERR_UNSUPPORTED;
 }
 
@@ -159,13 +155,11 @@ static enum status
 parse_secret(struct key_file *key, struct token token, struct reason *reason)
 {
 	if (token.text != NULL && token.len > 0 &&
-	    sodium_base642bin(key->secret, sizeof key->secret, token.text,
-		token.len, " \t\r\n", &key->len, NULL,
-		sodium_base64_VARIANT_ORIGINAL) == 0 &&
+	    sodium_base642bin(key->secret, sizeof key->secret, token.text, token.len, " \t\r\n",
+		&key->len, NULL, sodium_base64_VARIANT_ORIGINAL) == 0 &&
 	    key->len > 0)
 		return OK;
-	reason_set(reason, "the secret must be base64 of 1 to %d bytes",
-	    KEY_SECRET_MAX);
+	reason_set(reason, "the secret must be base64 of 1 to %d bytes", KEY_SECRET_MAX);
 	return ERR_MALFORMED;
 }
 
@@ -202,8 +196,7 @@ parse_file(struct key_file *key, struct scanner *s, struct reason *reason)
 	if (!expect(s, "key"))
 		return ERR_MALFORMED;
 	struct token name = next_token(s);
-	if (name.text == NULL ||
-	    dname_parse(&key->name, name.text, name.len, NULL) != OK ||
+	if (name.text == NULL || dname_parse(&key->name, name.text, name.len, NULL) != OK ||
 	    key->name.len < 2) {
 		reason_set(reason, "the name of the key must be a domain name");
 		return ERR_MALFORMED;
@@ -219,14 +212,12 @@ parse_file(struct key_file *key, struct scanner *s, struct reason *reason)
 }
 
 enum status
-key_file_parse(struct key_file *out, const char *text, size_t len,
-    struct reason *reason)
+key_file_parse(struct key_file *out, const char *text, size_t len, struct reason *reason)
 {
 	struct scanner s = { text, text + len };
 	struct key_file key = { .len = 0 };
 
-	reason_set(reason,
-	    "expected one key statement, as tsig-keygen writes it");
+	reason_set(reason, "expected one key statement, as tsig-keygen writes it");
 	enum status status = parse_file(&key, &s, reason);
 	if (status == OK)
 		*out = key;
@@ -246,9 +237,8 @@ key_secret_parse(struct key_file *out, const char *text, size_t len)
 		return ERR_UNSUPPORTED;
 	const char *secret = colon + 1;
 	size_t secret_len = len - name_len - 1;
-	if (sodium_base642bin(out->secret, sizeof out->secret, secret,
-		secret_len, NULL, &out->len, NULL,
-		sodium_base64_VARIANT_ORIGINAL) != 0 ||
+	if (sodium_base642bin(out->secret, sizeof out->secret, secret, secret_len, NULL, &out->len,
+		NULL, sodium_base64_VARIANT_ORIGINAL) != 0 ||
 	    out->len < SECRET_MIN)
 		return ERR_MALFORMED;
 	return OK;
@@ -257,22 +247,22 @@ key_secret_parse(struct key_file *out, const char *text, size_t len)
 /* --- files that only their owner may read */
 
 enum status
-private_file_load(char *out, size_t cap, const char *path, const char *missing,
-    struct reason *reason)
+private_file_load(
+    char *out, size_t cap, const char *path, const char *missing, struct reason *reason)
 {
 	struct stat info;
 	size_t len = 0;
 
 	if (stat(path, &info) != 0) {
 		bool is_missing = errno == ENOENT;
-		reason_set(reason, "%s: %s%s%s", path, strerror(errno),
-		    is_missing ? "; " : "", is_missing ? missing : "");
+		reason_set(reason, "%s: %s%s%s", path, strerror(errno), is_missing ? "; " : "",
+		    is_missing ? missing : "");
 		return is_missing ? ERR_NOT_FOUND : ERR_IO;
 	}
 	if ((info.st_mode & 077) != 0) {
 		reason_set(reason,
-		    "other users can read %s (mode %03o): run 'chmod 600' on "
-		    "it, and replace the keys, because somebody may know them",
+		    "other users can read %s (mode %03o): run 'chmod 600' on it, and replace the "
+		    "keys, because somebody may know them",
 		    path, (unsigned)info.st_mode & 0777u);
 		return ERR_CORRUPT;
 	}
@@ -288,8 +278,8 @@ key_basic_parse(char *name, size_t cap, const char *base64)
 {
 	size_t len;
 
-	if (sodium_base642bin((uint8_t *)name, cap - 1, base64, strlen(base64),
-		" \t", &len, NULL, sodium_base64_VARIANT_ORIGINAL) != 0)
+	if (sodium_base642bin((uint8_t *)name, cap - 1, base64, strlen(base64), " \t", &len, NULL,
+		sodium_base64_VARIANT_ORIGINAL) != 0)
 		return NULL;
 	name[len] = '\0';
 	char *colon = strchr(name, ':');

@@ -46,8 +46,7 @@ char *key_secret_format(char out[KEY_BASE64_TEXT], const struct key_file *key);
  * @param out algorithm, secret and len are set.
  * @return OK; ERR_MALFORMED; ERR_UNSUPPORTED (algorithm).
  */
-MUST_CHECK enum status key_secret_parse(struct key_file *out, const char *text,
-    size_t len);
+MUST_CHECK enum status key_secret_parse(struct key_file *out, const char *text, size_t len);
 
 /*
  * Read the text of a key file: one key statement, and comments as in
@@ -55,8 +54,8 @@ MUST_CHECK enum status key_secret_parse(struct key_file *out, const char *text,
  * @param out unchanged on failure.
  * @return OK; ERR_MALFORMED, ERR_UNSUPPORTED (algorithm) with reason.
  */
-MUST_CHECK enum status key_file_parse(struct key_file *out, const char *text,
-    size_t len, struct reason *reason);
+MUST_CHECK enum status key_file_parse(
+    struct key_file *out, const char *text, size_t len, struct reason *reason);
 
 /* --- files that only their owner may read */
 
@@ -67,8 +66,8 @@ MUST_CHECK enum status key_file_parse(struct key_file *out, const char *text,
  * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (other users can read it);
  * ERR_TOO_LONG; ERR_BUSY, ERR_IO; with reason.
  */
-MUST_CHECK enum status private_file_load(char *out, size_t cap,
-    const char *path, const char *missing, struct reason *reason);
+MUST_CHECK enum status private_file_load(
+    char *out, size_t cap, const char *path, const char *missing, struct reason *reason);
 
 /*
  * Decode the credentials of HTTP Basic (RFC 7617): "NAME:SECRET" in base64.

@@ -26,18 +26,17 @@ struct link_token {
 
 /* Write the token of an order and a contact.
  * @param version that of the order, as in the functions below. @return out. */
-char *link_token_issue(char out[LINK_TOKEN_TEXT], const struct action *order,
-    struct blob contact, const struct cluster_secrets *version);
+char *link_token_issue(char out[LINK_TOKEN_TEXT], const struct action *order, struct blob contact,
+    const struct cluster_secrets *version);
 
 /* Decode a token without verifying it. @return false: it is malformed. */
 MUST_CHECK bool link_token_parse(struct link_token *out, const char *text);
 
 /* Whether this cluster has issued the token. */
-bool link_token_is_genuine(const struct link_token *token,
-    const struct cluster_secrets *version);
+bool link_token_is_genuine(const struct link_token *token, const struct cluster_secrets *version);
 
 /* Whether a genuine token was issued for this contact. */
-bool link_token_is_for(const struct link_token *token, struct blob contact,
-    const struct cluster_secrets *version);
+bool link_token_is_for(
+    const struct link_token *token, struct blob contact, const struct cluster_secrets *version);
 
 #endif

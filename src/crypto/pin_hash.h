@@ -30,9 +30,8 @@ enum {
  * @param hasher the process that hashes; NULL: this one.
  * @return OK; ERR_FULL: no memory now.
  */
-MUST_CHECK enum status pin_verifier_make(struct pin_record *out,
-    struct blob pin, const struct cluster_secrets *secrets,
-    struct hasher *hasher);
+MUST_CHECK enum status pin_verifier_make(struct pin_record *out, struct blob pin,
+    const struct cluster_secrets *secrets, struct hasher *hasher);
 
 /*
  * Check a PIN, in constant time.
@@ -41,9 +40,8 @@ MUST_CHECK enum status pin_verifier_make(struct pin_record *out,
  * @return OK; ERR_FULL: out of memory; ERR_CORRUPT: the verifier exceeds the
  * limits above, or its version of the secrets is unknown.
  */
-MUST_CHECK enum status pin_verifier_check(bool *is_right,
-    const struct pin_record *verifier, struct blob pin,
-    const struct cluster_secrets *secrets, struct hasher *hasher);
+MUST_CHECK enum status pin_verifier_check(bool *is_right, const struct pin_record *verifier,
+    struct blob pin, const struct cluster_secrets *secrets, struct hasher *hasher);
 
 /*
  * The id of a port code: 64 bits of BLAKE2b keyed with the pepper. That is
@@ -52,7 +50,6 @@ MUST_CHECK enum status pin_verifier_check(bool *is_right,
  * @param ocn the carrier that may port the number with this code.
  * @param secrets the version whose pepper is used.
  */
-uint64_t code_id(const char *ocn, struct blob code,
-    const struct cluster_secrets *secrets);
+uint64_t code_id(const char *ocn, struct blob code, const struct cluster_secrets *secrets);
 
 #endif

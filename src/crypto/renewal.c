@@ -14,21 +14,19 @@
 enum { ENTRY_LEN = 4 + SEAL_KEY_LEN + PEPPER_LEN };
 
 _Static_assert(WRAPPED_KEY_LEN == crypto_box_SEALBYTES + SEAL_KEY_LEN &&
-	WRAPPING_KEY_LEN == crypto_box_PUBLICKEYBYTES &&
-	HASH_LEN == crypto_box_SEEDBYTES,
+	WRAPPING_KEY_LEN == crypto_box_PUBLICKEYBYTES && HASH_LEN == crypto_box_SEEDBYTES,
     "lengths of libsodium");
 _Static_assert((SECRETS_KEPT + 1) * ENTRY_LEN < RDATA_SENT_MAX, "space");
 
 void
 wrapping_key_derive(struct wrapping_key *out, const struct hash *seed)
 {
-	ensure(crypto_box_seed_keypair(out->public, out->private,
-		   seed->bytes) == 0);
+	ensure(crypto_box_seed_keypair(out->public, out->private, seed->bytes) == 0);
 }
 
 bool
-renewal_wrap(uint8_t out[WRAPPED_KEY_LEN],
-    const struct cluster_secrets *version, const uint8_t to[WRAPPING_KEY_LEN])
+renewal_wrap(uint8_t out[WRAPPED_KEY_LEN], const struct cluster_secrets *version,
+    const uint8_t to[WRAPPING_KEY_LEN])
 {
 	return crypto_box_seal(out, version->seal_key, SEAL_KEY_LEN, to) == 0;
 }
@@ -42,8 +40,8 @@ entry_write(struct writer *w, const struct cluster_secrets *one)
 }
 
 struct blob
-renewal_list(struct arena *arena, const struct cluster_secrets *known,
-    const struct cluster_secrets *fresh)
+renewal_list(
+    struct arena *arena, const struct cluster_secrets *known, const struct cluster_secrets *fresh)
 {
 	const size_t cap = (size_t)SECRETS_KEPT * ENTRY_LEN;
 	uint8_t *plain = xmalloc(cap);
@@ -85,9 +83,8 @@ append_entries(struct cluster_secrets *last, struct blob plain, uint32_t newest)
 }
 
 bool
-renewal_adopt(struct cluster_secrets *known,
-    const struct secrets_record *record, struct blob wrapped,
-    const struct wrapping_key *key)
+renewal_adopt(struct cluster_secrets *known, const struct secrets_record *record,
+    struct blob wrapped, const struct wrapping_key *key)
 {
 	struct cluster_secrets opener = { .version = record->version };
 	const struct blob list = record->list;
@@ -98,14 +95,13 @@ renewal_adopt(struct cluster_secrets *known,
 	if (last->version >= record->version)
 		return true;
 	if (wrapped.len != WRAPPED_KEY_LEN || list.len <= SEAL_EXTRA ||
-	    crypto_box_seal_open(opener.seal_key, wrapped.data, wrapped.len,
-		key->public, key->private) != 0)
+	    crypto_box_seal_open(
+		opener.seal_key, wrapped.data, wrapped.len, key->public, key->private) != 0)
 		return false;
 	uint8_t *plain = xmalloc(list.len);
 	if (secret_open(plain, list.data, list.len, &opener) == OK)
-		last = append_entries(last,
-		    (struct blob){ plain, list.len - SEAL_EXTRA },
-		    record->version);
+		last = append_entries(
+		    last, (struct blob){ plain, list.len - SEAL_EXTRA }, record->version);
 	sec_free(plain);
 	sec_wipe(&opener, sizeof opener);
 	return last->version == record->version;

@@ -32,22 +32,21 @@ void wrapping_key_derive(struct wrapping_key *out, const struct hash *seed);
 
 /* Encrypt the seal key of one version to a registrar's wrapping key.
  * @return false: the wrapping key is invalid. */
-MUST_CHECK bool renewal_wrap(uint8_t out[WRAPPED_KEY_LEN],
-    const struct cluster_secrets *version, const uint8_t to[WRAPPING_KEY_LEN]);
+MUST_CHECK bool renewal_wrap(uint8_t out[WRAPPED_KEY_LEN], const struct cluster_secrets *version,
+    const uint8_t to[WRAPPING_KEY_LEN]);
 
 /* Make the sealed list of a renewal, in arena.
  * @param known version 0 and those after it. @param fresh the new version. */
-struct blob renewal_list(struct arena *arena,
-    const struct cluster_secrets *known, const struct cluster_secrets *fresh);
+struct blob renewal_list(
+    struct arena *arena, const struct cluster_secrets *known, const struct cluster_secrets *fresh);
 
 /*
  * Append the versions of a record that are newer than all known ones. Other
  * threads may read `known` meanwhile.
  * @return false: the record's version is still unknown.
  */
-MUST_CHECK bool renewal_adopt(struct cluster_secrets *known,
-    const struct secrets_record *record, struct blob wrapped,
-    const struct wrapping_key *key);
+MUST_CHECK bool renewal_adopt(struct cluster_secrets *known, const struct secrets_record *record,
+    struct blob wrapped, const struct wrapping_key *key);
 
 /* Wipe and free the adopted versions. There must be no readers. */
 void renewal_forget(struct cluster_secrets *known);

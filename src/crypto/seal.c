@@ -28,9 +28,7 @@ enum {
 };
 
 _Static_assert(SEAL_KEY_LEN == crypto_secretbox_KEYBYTES, "key");
-_Static_assert(SEAL_EXTRA ==
-	crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES,
-    "extra");
+_Static_assert(SEAL_EXTRA == crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES, "extra");
 
 enum { SECRETS_FORMAT = 1 };
 
@@ -67,31 +65,26 @@ secrets_write(char text[FILE_CAP], const struct cluster_secrets *secrets)
 	char key[64], pepper[64], check[64];
 	uint8_t sum[32];
 
-	sodium_bin2base64(key, sizeof key, secrets->seal_key, SEAL_KEY_LEN,
-	    B64);
-	sodium_bin2base64(pepper, sizeof pepper, secrets->pepper, PEPPER_LEN,
-	    B64);
-	int len = snprintf(text, FILE_CAP, "%s%d\nseal-key %s\npepper %s\n",
-	    heading, SECRETS_FORMAT, key, pepper);
-	crypto_generichash(sum, sizeof sum, (const uint8_t *)text,
-	    (unsigned long long)len, NULL, 0);
+	sodium_bin2base64(key, sizeof key, secrets->seal_key, SEAL_KEY_LEN, B64);
+	sodium_bin2base64(pepper, sizeof pepper, secrets->pepper, PEPPER_LEN, B64);
+	int len = snprintf(
+	    text, FILE_CAP, "%s%d\nseal-key %s\npepper %s\n", heading, SECRETS_FORMAT, key, pepper);
+	crypto_generichash(
+	    sum, sizeof sum, (const uint8_t *)text, (unsigned long long)len, NULL, 0);
 	sodium_bin2base64(check, sizeof check, sum, sizeof sum, B64);
-	len += snprintf(text + len, FILE_CAP - (size_t)len, "check %s\n",
-	    check);
+	len += snprintf(text + len, FILE_CAP - (size_t)len, "check %s\n", check);
 	sec_wipe(key, sizeof key);
 	sec_wipe(pepper, sizeof pepper);
 	return (size_t)len;
 }
 
 enum status
-secrets_save(const struct cluster_secrets *secrets, const char *path,
-    struct reason *reason)
+secrets_save(const struct cluster_secrets *secrets, const char *path, struct reason *reason)
 {
 	char text[FILE_CAP];
 
 	size_t len = secrets_write(text, secrets);
-	enum status status = file_replace(&file_ops_system, path, text, len,
-	    reason);
+	enum status status = file_replace(&file_ops_system, path, text, len, reason);
 	sec_wipe(text, sizeof text);
 	return status;
 }
@@ -105,8 +98,7 @@ read_heading(const char **at)
 
 	if (strncmp(*at, heading, sizeof heading - 1) != 0)
 		return 0;
-	const unsigned long format = strtoul(*at + sizeof heading - 1, &end,
-	    10);
+	const unsigned long format = strtoul(*at + sizeof heading - 1, &end, 10);
 	if (*end != '\n')
 		return 0;
 	*at = end + 1;
@@ -126,8 +118,7 @@ read_line(const char **at, const char *word, uint8_t out[32])
 		return false;
 	const char *value = *at + word_len;
 	if (end < value ||
-	    sodium_base642bin(out, 32, value, (size_t)(end - value), NULL, &got,
-		NULL, B64) != 0 ||
+	    sodium_base642bin(out, 32, value, (size_t)(end - value), NULL, &got, NULL, B64) != 0 ||
 	    got != 32)
 		return false;
 	*at = end + 1;
@@ -135,16 +126,15 @@ read_line(const char **at, const char *word, uint8_t out[32])
 }
 
 enum status
-secrets_load(struct cluster_secrets *out, const char *path,
-    struct reason *reason)
+secrets_load(struct cluster_secrets *out, const char *path, struct reason *reason)
 {
 	char text[FILE_CAP];
 	struct cluster_secrets read = { .version = 0 };
 	uint8_t want[32], have[32];
 
 	enum status status = private_file_load(text, sizeof text, path,
-	    "without it the keys of the registry cannot be read: replace this "
-	    "registrar, or restore a backup if it has no peers",
+	    "without it the keys of the registry cannot be read: replace this registrar, or "
+	    "restore a backup if it has no peers",
 	    reason);
 	if (status != OK)
 		return status;
@@ -155,12 +145,11 @@ secrets_load(struct cluster_secrets *out, const char *path,
 		reason_set_format(reason, path, format, SECRETS_FORMAT);
 		return ERR_NEWER;
 	}
-	bool is_good = format != 0 &&
-	    read_line(&at, "seal-key ", read.seal_key) &&
+	bool is_good = format != 0 && read_line(&at, "seal-key ", read.seal_key) &&
 	    read_line(&at, "pepper ", read.pepper);
 	if (is_good) {
-		crypto_generichash(have, sizeof have, (const uint8_t *)text,
-		    (size_t)(at - text), NULL, 0);
+		crypto_generichash(
+		    have, sizeof have, (const uint8_t *)text, (size_t)(at - text), NULL, 0);
 		is_good = read_line(&at, "check ", want) && *at == '\0' &&
 		    sodium_memcmp(want, have, sizeof want) == 0;
 	}
@@ -169,54 +158,47 @@ secrets_load(struct cluster_secrets *out, const char *path,
 		*out = read;
 	else
 		reason_set(reason,
-		    "%s is corrupt or not a file of secrets; replace this "
-		    "registrar, or restore a backup if it has no peers",
+		    "%s is corrupt or not a file of secrets; replace this registrar, or restore a "
+		    "backup if it has no peers",
 		    path);
 	sec_wipe(&read, sizeof read);
 	return is_good ? OK : ERR_CORRUPT;
 }
 
 size_t
-secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
-    const struct cluster_secrets *secrets)
+secret_seal(uint8_t *out, const uint8_t *secret, size_t len, const struct cluster_secrets *secrets)
 {
 	secrets = secrets_newest(secrets);
 	sec_random(out, crypto_secretbox_NONCEBYTES);
 	put_u32(out, secrets->version);
-	crypto_secretbox_easy(out + crypto_secretbox_NONCEBYTES, secret, len,
-	    out, secrets->seal_key);
+	crypto_secretbox_easy(
+	    out + crypto_secretbox_NONCEBYTES, secret, len, out, secrets->seal_key);
 	return len + SEAL_EXTRA;
 }
 
 enum status
-secret_open(uint8_t *out, const uint8_t *sealed, size_t sealed_len,
-    const struct cluster_secrets *secrets)
+secret_open(
+    uint8_t *out, const uint8_t *sealed, size_t sealed_len, const struct cluster_secrets *secrets)
 {
-	secrets = secrets_find(secrets,
-	    secrets_version_of((struct blob){ sealed, sealed_len }));
+	secrets = secrets_find(secrets, secrets_version_of((struct blob){ sealed, sealed_len }));
 	if (secrets == NULL || sealed_len < SEAL_EXTRA)
 		return ERR_CORRUPT;
-	if (crypto_secretbox_open_easy(out,
-		sealed + crypto_secretbox_NONCEBYTES,
-		sealed_len - crypto_secretbox_NONCEBYTES, sealed,
-		secrets->seal_key) != 0)
+	if (crypto_secretbox_open_easy(out, sealed + crypto_secretbox_NONCEBYTES,
+		sealed_len - crypto_secretbox_NONCEBYTES, sealed, secrets->seal_key) != 0)
 		return ERR_CORRUPT;
 	return OK;
 }
 
 bool
-secret_reseal(uint8_t *out, struct blob sealed,
-    const struct cluster_secrets *secrets)
+secret_reseal(uint8_t *out, struct blob sealed, const struct cluster_secrets *secrets)
 {
 	if (sealed.len <= SEAL_EXTRA ||
 	    secrets_version_of(sealed) == secrets_newest(secrets)->version)
 		return false;
 	uint8_t *secret = xmalloc(sealed.len);
-	bool is_open = secret_open(secret, sealed.data, sealed.len, secrets) ==
-	    OK;
+	bool is_open = secret_open(secret, sealed.data, sealed.len, secrets) == OK;
 	if (is_open)
-		(void)secret_seal(out, secret, sealed.len - SEAL_EXTRA,
-		    secrets);
+		(void)secret_seal(out, secret, sealed.len - SEAL_EXTRA, secrets);
 	sec_free(secret);
 	return is_open;
 }
@@ -224,26 +206,23 @@ secret_reseal(uint8_t *out, struct blob sealed,
 /* --- cookie keys, derived with libsodium's crypto_kdf (BLAKE2b) */
 
 _Static_assert(COOKIE_KEY_LEN == crypto_shorthash_siphash24_KEYBYTES &&
-	COOKIE_HASH_LEN == crypto_shorthash_siphash24_BYTES &&
-	PEPPER_LEN == crypto_kdf_KEYBYTES,
+	COOKIE_HASH_LEN == crypto_shorthash_siphash24_BYTES && PEPPER_LEN == crypto_kdf_KEYBYTES,
     "lengths of libsodium");
 
 static void
-siphash(uint8_t out[COOKIE_HASH_LEN], const void *data, size_t len,
-    const uint8_t key[COOKIE_KEY_LEN])
+siphash(
+    uint8_t out[COOKIE_HASH_LEN], const void *data, size_t len, const uint8_t key[COOKIE_KEY_LEN])
 {
 	(void)crypto_shorthash_siphash24(out, data, len, key);
 }
 
 void
-cookie_keys_make(struct cookie_keys *out, const struct cluster_secrets *secrets,
-    uint32_t last_day)
+cookie_keys_make(struct cookie_keys *out, const struct cluster_secrets *secrets, uint32_t last_day)
 {
 	out->siphash = siphash;
 	for (uint32_t back = 0; back < 2; back++) {
 		uint32_t day = last_day - back;
-		ensure(crypto_kdf_derive_from_key(out->of_day[day % 2],
-			   COOKIE_KEY_LEN, day, "e164cook",
-			   secrets->pepper) == 0);
+		ensure(crypto_kdf_derive_from_key(out->of_day[day % 2], COOKIE_KEY_LEN, day,
+			   "e164cook", secrets->pepper) == 0);
 	}
 }

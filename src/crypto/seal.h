@@ -38,11 +38,8 @@ void secrets_generate(struct cluster_secrets *out);
 
 /* Find the newest version, or a given one (NULL: unknown), at or after
  * `secrets`. */
-const struct cluster_secrets *secrets_newest(const struct cluster_secrets
-	*secrets);
-const struct cluster_secrets *secrets_find(const struct cluster_secrets
-					       *secrets,
-    uint32_t version);
+const struct cluster_secrets *secrets_newest(const struct cluster_secrets *secrets);
+const struct cluster_secrets *secrets_find(const struct cluster_secrets *secrets, uint32_t version);
 
 /*
  * Write the secrets to a file, or read them.
@@ -50,32 +47,32 @@ const struct cluster_secrets *secrets_find(const struct cluster_secrets
  * read it); ERR_NEWER (another format); ERR_IO, ERR_FULL, ERR_BUSY; with
  * reason.
  */
-MUST_CHECK enum status secrets_save(const struct cluster_secrets *secrets,
-    const char *path, struct reason *reason);
-MUST_CHECK enum status secrets_load(struct cluster_secrets *out,
-    const char *path, struct reason *reason);
+MUST_CHECK enum status secrets_save(
+    const struct cluster_secrets *secrets, const char *path, struct reason *reason);
+MUST_CHECK enum status secrets_load(
+    struct cluster_secrets *out, const char *path, struct reason *reason);
 
 /*
  * Encrypt a secret with the newest version. The nonce starts with the version
  * number.
  * @param out `len` + SEAL_EXTRA bytes. @return that length.
  */
-size_t secret_seal(uint8_t *out, const uint8_t *secret, size_t len,
-    const struct cluster_secrets *secrets);
+size_t secret_seal(
+    uint8_t *out, const uint8_t *secret, size_t len, const struct cluster_secrets *secrets);
 
 /*
  * Decrypt a sealed secret. @param out sealed_len - SEAL_EXTRA bytes.
  * @return OK; ERR_CORRUPT: it was tampered with, or sealed by another cluster.
  */
-MUST_CHECK enum status secret_open(uint8_t *out, const uint8_t *sealed,
-    size_t sealed_len, const struct cluster_secrets *secrets);
+MUST_CHECK enum status secret_open(
+    uint8_t *out, const uint8_t *sealed, size_t sealed_len, const struct cluster_secrets *secrets);
 
 /*
  * Re-encrypt a secret with the newest version. @param out sealed.len bytes.
  * @return false: it already uses that version, or cannot be decrypted.
  */
-MUST_CHECK bool secret_reseal(uint8_t *out, struct blob sealed,
-    const struct cluster_secrets *secrets);
+MUST_CHECK bool secret_reseal(
+    uint8_t *out, struct blob sealed, const struct cluster_secrets *secrets);
 
 /*
  * DNS cookie keys are derived from the cluster's newest secrets and the date.
@@ -85,7 +82,7 @@ MUST_CHECK bool secret_reseal(uint8_t *out, struct blob sealed,
 
 /* Derive the keys of a day and of the day before. Wipe them after use.
  * @param last_day as from cookie_last_day. */
-void cookie_keys_make(struct cookie_keys *out,
-    const struct cluster_secrets *secrets, uint32_t last_day);
+void cookie_keys_make(
+    struct cookie_keys *out, const struct cluster_secrets *secrets, uint32_t last_day);
 
 #endif

@@ -22,14 +22,13 @@ enum {
 };
 
 _Static_assert(SIGNING_PUBLIC_LEN == crypto_sign_PUBLICKEYBYTES, "public key");
-_Static_assert(SIGNING_SEALED_LEN == crypto_sign_SECRETKEYBYTES + SEAL_EXTRA,
-    "private key");
+_Static_assert(SIGNING_SEALED_LEN == crypto_sign_SECRETKEYBYTES + SEAL_EXTRA, "private key");
 _Static_assert(RRSIG_SIGNATURE == crypto_sign_BYTES, "signature");
 _Static_assert(SIGNING_DIGEST_LEN == crypto_hash_sha256_BYTES, "digest");
 
 void
-sign_key_generate(struct signing_key *out, const struct dname *apex,
-    const struct cluster_secrets *secrets)
+sign_key_generate(
+    struct signing_key *out, const struct dname *apex, const struct cluster_secrets *secrets)
 {
 	uint8_t private[crypto_sign_SECRETKEYBYTES];
 	uint8_t named[RRSIG_NAME_MAX + SIGNING_DNSKEY_LEN];
@@ -49,15 +48,12 @@ static bool
 key_open(uint8_t out[crypto_sign_SECRETKEYBYTES], const struct signing_key *key,
     const struct cluster_secrets *secrets)
 {
-	return secret_open(out, key->sealed, sizeof key->sealed, secrets) ==
-	    OK &&
-	    memcmp(out + crypto_sign_SEEDBYTES, key->public,
-		sizeof key->public) == 0;
+	return secret_open(out, key->sealed, sizeof key->sealed, secrets) == OK &&
+	    memcmp(out + crypto_sign_SEEDBYTES, key->public, sizeof key->public) == 0;
 }
 
 bool
-sign_key_is_usable(const struct signing_key *key,
-    const struct cluster_secrets *secrets)
+sign_key_is_usable(const struct signing_key *key, const struct cluster_secrets *secrets)
 {
 	uint8_t private[crypto_sign_SECRETKEYBYTES];
 	bool is_usable = key_open(private, key, secrets);
@@ -87,14 +83,12 @@ do_work(void *arg)
 
 	while ((i = atomic_fetch_add(&work->next, 1)) < work->n) {
 		const struct sign_job *job = &work->jobs[i];
-		if (job->key != open &&
-		    !key_open(private, job->key, work->secrets)) {
+		if (job->key != open && !key_open(private, job->key, work->secrets)) {
 			work->has_failed = true;
 			break;
 		}
 		open = job->key;
-		crypto_sign_detached(job->signature, NULL,
-		    job->data.data + SIGNING_PUBLIC_LEN,
+		crypto_sign_detached(job->signature, NULL, job->data.data + SIGNING_PUBLIC_LEN,
 		    job->data.len - SIGNING_PUBLIC_LEN, private);
 	}
 	sec_wipe(private, sizeof private);
@@ -127,8 +121,7 @@ begin(void *arg, const struct sign_job *jobs, size_t n)
 	*work = (struct work){ .secrets = env->secrets, .jobs = jobs, .n = n };
 	/* if a thread cannot be started, the caller does its work */
 	while (work->n_others + 1 < n_threads &&
-	    thread_spawn(&work->others[work->n_others], "sign", do_work,
-		work) == 0)
+	    thread_spawn(&work->others[work->n_others], "sign", do_work, work) == 0)
 		work->n_others++;
 	return work;
 }
@@ -149,7 +142,5 @@ end(void *arg)
 struct sign_ops
 sign_ops_sodium(struct sign_env *env)
 {
-	return (struct sign_ops){
-		.arg = env, .sign = sign, .begin = begin, .end = end
-	};
+	return (struct sign_ops){ .arg = env, .sign = sign, .begin = begin, .end = end };
 }

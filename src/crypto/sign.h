@@ -20,12 +20,11 @@ struct sign_env {
 
 /* Generate a random key. It is not derived from the secrets, because a removed
  * registrar still knows them. @param apex the zone, for the DS record. */
-void sign_key_generate(struct signing_key *out, const struct dname *apex,
-    const struct cluster_secrets *secrets);
+void sign_key_generate(
+    struct signing_key *out, const struct dname *apex, const struct cluster_secrets *secrets);
 
 /* Whether the private key can be decrypted and matches the public key. */
-bool sign_key_is_usable(const struct signing_key *key,
-    const struct cluster_secrets *secrets);
+bool sign_key_is_usable(const struct signing_key *key, const struct cluster_secrets *secrets);
 
 /* libsodium's implementation of sign_ops. @param env must outlive them. */
 struct sign_ops sign_ops_sodium(struct sign_env *env);

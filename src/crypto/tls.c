@@ -130,8 +130,7 @@ session_read(struct tls_session *session, void *data, size_t cap, size_t *got)
 }
 
 static enum tls_result
-session_write(struct tls_session *session, const void *data, size_t len,
-    size_t *put)
+session_write(struct tls_session *session, const void *data, size_t len, size_t *put)
 {
 	ERR_clear_error();
 	int rc = SSL_write_ex(ssl_of(session), data, len, put);
@@ -163,8 +162,7 @@ tls_peer_key(const SSL *ssl, struct hash *out)
 {
 	const X509 *certificate = SSL_get0_peer_certificate(ssl);
 
-	return SSL_is_init_finished(ssl) && certificate != NULL &&
-	    hash_key(out, certificate);
+	return SSL_is_init_finished(ssl) && certificate != NULL && hash_key(out, certificate);
 }
 
 static bool
@@ -225,15 +223,12 @@ keylog_write(const SSL *ssl, const char *line)
 {
 	const char *path = secure_getenv(KEYLOG_VARIABLE);
 	struct iovec pieces[] = {
-		{ .iov_base = (void *)(uintptr_t)line,
-		    .iov_len = strlen(line) },
+		{ .iov_base = (void *)(uintptr_t)line, .iov_len = strlen(line) },
 		{ .iov_base = (char[]){ "\n" }, .iov_len = 1 },
 	};
 
 	(void)ssl;
-	int fd = path == NULL ?
-	    -1 :
-	    open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+	int fd = path == NULL ? -1 : open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return;
 	ssize_t n = writev(fd, pieces, 2);
@@ -266,29 +261,27 @@ refuse_file(const char *path, const char *expected, struct reason *reason)
 		reason_set(reason, "cannot read %s: %s", path, strerror(errno));
 		return ERR_IO;
 	}
-	reason_set(reason, "%s must contain %s in PEM format (OpenSSL: %s)",
-	    path, expected, why != NULL ? why : "error");
+	reason_set(reason, "%s must contain %s in PEM format (OpenSSL: %s)", path, expected,
+	    why != NULL ? why : "error");
 	return ERR_MALFORMED;
 }
 
 static enum status
-read_chain(struct tls_chain *chain, const char *certificate, const char *key,
-    struct reason *reason)
+read_chain(struct tls_chain *chain, const char *certificate, const char *key, struct reason *reason)
 {
 	SSL_CTX *ssl = chain->holder;
 	struct tm expiry;
 
 	ERR_clear_error();
 	if (SSL_CTX_use_certificate_chain_file(ssl, certificate) != 1 ||
-	    ASN1_TIME_to_tm(X509_get0_notAfter(SSL_CTX_get0_certificate(ssl)),
-		&expiry) != 1 ||
+	    ASN1_TIME_to_tm(X509_get0_notAfter(SSL_CTX_get0_certificate(ssl)), &expiry) != 1 ||
 	    !hash_key(&chain->key, SSL_CTX_get0_certificate(ssl)))
 		return refuse_file(certificate, "a certificate chain", reason);
 	if (SSL_CTX_use_PrivateKey_file(ssl, key, SSL_FILETYPE_PEM) != 1 ||
 	    SSL_CTX_check_private_key(ssl) != 1)
 		return refuse_file(key,
-		    "the unencrypted private key that matches the first "
-		    "certificate of tls.certificate,",
+		    "the unencrypted private key that matches the first certificate of "
+		    "tls.certificate,",
 		    reason);
 	time_t expiry_s = timegm(&expiry);
 	chain->expiry_s = expiry_s > 0 ? (uint64_t)expiry_s : 1;
@@ -296,8 +289,8 @@ read_chain(struct tls_chain *chain, const char *certificate, const char *key,
 }
 
 enum status
-tls_chain_load(struct tls_chain **out, const char *certificate, const char *key,
-    struct reason *reason)
+tls_chain_load(
+    struct tls_chain **out, const char *certificate, const char *key, struct reason *reason)
 {
 	static char no_password[] = ""; /* or OpenSSL would prompt */
 
@@ -313,8 +306,8 @@ tls_chain_load(struct tls_chain **out, const char *certificate, const char *key,
 	if (chain->holder == NULL)
 		check_fail("memory", "a TLS context", __FILE__, __LINE__);
 	SSL_CTX_set_default_passwd_cb_userdata(chain->holder, no_password);
-	enum status status = read_chain(chain, certificate,
-	    key[0] != '\0' ? key : certificate, reason);
+	enum status status =
+	    read_chain(chain, certificate, key[0] != '\0' ? key : certificate, reason);
 	if (status == OK)
 		*out = chain;
 	else
@@ -373,8 +366,7 @@ choose_certificate(SSL *ssl, void *arg)
 		STACK_OF(X509) *issuers = NULL;
 		SSL_CTX_get0_chain_certs(holder, &issuers);
 		SSL_certs_clear(ssl);
-		is_good = SSL_use_cert_and_key(ssl,
-		    SSL_CTX_get0_certificate(holder),
+		is_good = SSL_use_cert_and_key(ssl, SSL_CTX_get0_certificate(holder),
 		    SSL_CTX_get0_privatekey(holder), issuers, 1);
 	}
 	pthread_mutex_unlock(&context->mutex);
@@ -410,8 +402,8 @@ choose_protocol(SSL *ssl, const unsigned char **out, unsigned char *out_len,
 	    (struct blob){ http_protocol, sizeof http_protocol - 1 } :
 	    protocol_of(context);
 	unsigned char *chosen = NULL;
-	if (SSL_select_next_proto(&chosen, out_len, own.data, (unsigned)own.len,
-		in, in_len) != OPENSSL_NPN_NEGOTIATED)
+	if (SSL_select_next_proto(&chosen, out_len, own.data, (unsigned)own.len, in, in_len) !=
+	    OPENSSL_NPN_NEGOTIATED)
 		return SSL_TLSEXT_ERR_ALERT_FATAL;
 	*out = chosen;
 	return SSL_TLSEXT_ERR_OK;
@@ -441,10 +433,8 @@ set_up(struct context *context)
 	const struct blob own = protocol_of(context);
 
 	if (is_peer) {
-		SSL_CTX_set_verify(ssl,
-		    SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
-		SSL_CTX_set_cert_verify_callback(ssl, accept_any_certificate,
-		    NULL);
+		SSL_CTX_set_verify(ssl, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
+		SSL_CTX_set_cert_verify_callback(ssl, accept_any_certificate, NULL);
 		/* or an attacker could present a key that is slow to verify */
 		char algorithms[] = "ECDSA+SHA256";
 		if (SSL_CTX_set1_client_sigalgs_list(ssl, algorithms) != 1)
@@ -461,13 +451,12 @@ set_up(struct context *context)
 	    SSL_OP_NO_TICKET | SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION |
 		SSL_OP_CIPHER_SERVER_PREFERENCE);
 	SSL_CTX_set_mode(ssl,
-	    SSL_MODE_ENABLE_PARTIAL_WRITE |
-		SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER | SSL_MODE_RELEASE_BUFFERS);
+	    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER |
+		SSL_MODE_RELEASE_BUFFERS);
 	SSL_CTX_set_read_ahead(ssl, 1);
 	keylog_enable(ssl);
 	return limit_groups(ssl) && SSL_CTX_set_num_tickets(ssl, 0) == 1 &&
-	    SSL_CTX_set_min_proto_version(ssl,
-		is_peer ? TLS1_3_VERSION : TLS1_2_VERSION) == 1;
+	    SSL_CTX_set_min_proto_version(ssl, is_peer ? TLS1_3_VERSION : TLS1_2_VERSION) == 1;
 }
 
 /* Check the private half of a key against the public half that is stored with
@@ -529,15 +518,12 @@ open_context(enum tls_use use)
 }
 
 enum status
-tls_open(struct tls *out, const char *path, enum tls_use use,
-    struct reason *reason)
+tls_open(struct tls *out, const char *path, enum tls_use use, struct reason *reason)
 {
 	char text[TLS_FILE_MAX];
 
 	enum status status = private_file_load(text, sizeof text, path,
-	    "other registrars know this one by it: put it back, or replace "
-	    "this registrar",
-	    reason);
+	    "other registrars know this one by it: put it back, or replace this registrar", reason);
 	if (status != OK)
 		return status;
 	struct context *context = open_context(use);
@@ -545,9 +531,8 @@ tls_open(struct tls *out, const char *path, enum tls_use use,
 	sec_wipe(text, sizeof text);
 	if (!is_good) {
 		reason_set(reason,
-		    "%s is corrupt or does not have a private key with its "
-		    "certificate; replace this registrar, or remove the file "
-		    "if it has no peers",
+		    "%s is corrupt or does not have a private key with its certificate; replace "
+		    "this registrar, or remove the file if it has no peers",
 		    path);
 		close_context(context);
 		return ERR_CORRUPT;
@@ -577,8 +562,7 @@ tls_presented_key(const struct tls *tls)
 	struct context *context = tls->context;
 
 	pthread_mutex_lock(&context->mutex);
-	const struct hash key = context->chain != NULL ? context->chain->key :
-							 context->own_key;
+	const struct hash key = context->chain != NULL ? context->chain->key : context->own_key;
 	pthread_mutex_unlock(&context->mutex);
 	return key;
 }
@@ -586,6 +570,6 @@ tls_presented_key(const struct tls *tls)
 char *
 tls_pin_format(char out[TLS_PIN_TEXT], const struct hash *key)
 {
-	return sodium_bin2base64(out, TLS_PIN_TEXT, key->bytes,
-	    sizeof key->bytes, sodium_base64_VARIANT_ORIGINAL);
+	return sodium_bin2base64(
+	    out, TLS_PIN_TEXT, key->bytes, sizeof key->bytes, sodium_base64_VARIANT_ORIGINAL);
 }

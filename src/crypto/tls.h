@@ -27,8 +27,7 @@ enum tls_use {
  * @param name of the registrar; the certificate's subjectAltName.
  * @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason.
  */
-MUST_CHECK enum status tls_file_make(const char *path, const char *name,
-    struct reason *reason);
+MUST_CHECK enum status tls_file_make(const char *path, const char *name, struct reason *reason);
 
 /*
  * Replace the certificate in a key file, unless it has these names already. The
@@ -37,8 +36,8 @@ MUST_CHECK enum status tls_file_make(const char *path, const char *name,
  * @param others more names, each like ",DNS:localhost" or ",IP:192.0.2.1".
  * @return OK; as tls_file_make and tls_open.
  */
-MUST_CHECK enum status tls_file_set_names(const char *path, const char *name,
-    const char *others, struct reason *reason);
+MUST_CHECK enum status tls_file_set_names(
+    const char *path, const char *name, const char *others, struct reason *reason);
 
 /*
  * Create a TLS context from the key file.
@@ -46,8 +45,8 @@ MUST_CHECK enum status tls_file_set_names(const char *path, const char *name,
  * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (also if other users can read the
  * file); ERR_IO, ERR_BUSY; with reason.
  */
-MUST_CHECK enum status tls_open(struct tls *out, const char *path,
-    enum tls_use use, struct reason *reason);
+MUST_CHECK enum status tls_open(
+    struct tls *out, const char *path, enum tls_use use, struct reason *reason);
 void tls_close(struct tls *tls);
 
 /* A certificate chain from a certificate authority, with its private key. */
@@ -60,8 +59,8 @@ struct tls_chain;
  * @param key "": it is in the file of the certificate.
  * @return OK; ERR_IO, ERR_MALFORMED with reason.
  */
-MUST_CHECK enum status tls_chain_load(struct tls_chain **out,
-    const char *certificate, const char *key, struct reason *reason);
+MUST_CHECK enum status tls_chain_load(
+    struct tls_chain **out, const char *certificate, const char *key, struct reason *reason);
 
 /* NULL is allowed. */
 void tls_chain_free(struct tls_chain *chain);

@@ -36,8 +36,7 @@ set_serial(X509 *certificate)
 	bytes[0] = (uint8_t)((bytes[0] & 0x7f) | 0x40);
 	BIGNUM *number = BN_bin2bn(bytes, sizeof bytes, NULL);
 	bool is_set = number != NULL &&
-	    BN_to_ASN1_INTEGER(number, X509_get_serialNumber(certificate)) !=
-		NULL;
+	    BN_to_ASN1_INTEGER(number, X509_get_serialNumber(certificate)) != NULL;
 	BN_free(number);
 	return is_set;
 }
@@ -49,10 +48,8 @@ set_alt_names(X509 *certificate, const char *name, const char *others)
 	char value[ALT_NAMES_MAX];
 
 	snprintf(value, sizeof value, "DNS:%s%s", name, others);
-	X509_EXTENSION *extension = X509V3_EXT_conf_nid(NULL, NULL,
-	    NID_subject_alt_name, value);
-	bool is_set = extension != NULL &&
-	    X509_add_ext(certificate, extension, -1) == 1;
+	X509_EXTENSION *extension = X509V3_EXT_conf_nid(NULL, NULL, NID_subject_alt_name, value);
+	bool is_set = extension != NULL && X509_add_ext(certificate, extension, -1) == 1;
 	X509_EXTENSION_free(extension);
 	return is_set;
 }
@@ -66,17 +63,13 @@ certify(EVP_PKEY *key, const char *name, const char *others)
 	if (certificate == NULL)
 		return NULL;
 	X509_NAME *subject = X509_get_subject_name(certificate);
-	if (X509_set_version(certificate, X509_VERSION_3) == 1 &&
-	    set_serial(certificate) &&
-	    ASN1_TIME_set_string(X509_getm_notBefore(certificate),
-		"20000101000000Z") == 1 &&
-	    ASN1_TIME_set_string(X509_getm_notAfter(certificate),
-		"99991231235959Z") == 1 &&
-	    X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_UTF8,
-		(const unsigned char *)name, -1, -1, 0) == 1 &&
+	if (X509_set_version(certificate, X509_VERSION_3) == 1 && set_serial(certificate) &&
+	    ASN1_TIME_set_string(X509_getm_notBefore(certificate), "20000101000000Z") == 1 &&
+	    ASN1_TIME_set_string(X509_getm_notAfter(certificate), "99991231235959Z") == 1 &&
+	    X509_NAME_add_entry_by_txt(
+		subject, "CN", MBSTRING_UTF8, (const unsigned char *)name, -1, -1, 0) == 1 &&
 	    X509_set_issuer_name(certificate, subject) == 1 &&
-	    set_alt_names(certificate, name, others) &&
-	    X509_set_pubkey(certificate, key) == 1 &&
+	    set_alt_names(certificate, name, others) && X509_set_pubkey(certificate, key) == 1 &&
 	    X509_sign(certificate, key, EVP_sha256()) > 0)
 		return certificate;
 	X509_free(certificate);
@@ -84,23 +77,19 @@ certify(EVP_PKEY *key, const char *name, const char *others)
 }
 
 static enum status
-write_file(const char *path, EVP_PKEY *key, X509 *certificate,
-    struct reason *reason)
+write_file(const char *path, EVP_PKEY *key, X509 *certificate, struct reason *reason)
 {
 	enum status status = ERR_IO;
 	BIO *out = BIO_new(BIO_s_mem());
 	char *text = NULL;
 
 	if (certificate == NULL || out == NULL ||
-	    PEM_write_bio_PKCS8PrivateKey(out, key, NULL, NULL, 0, NULL,
-		NULL) != 1 ||
+	    PEM_write_bio_PKCS8PrivateKey(out, key, NULL, NULL, 0, NULL, NULL) != 1 ||
 	    PEM_write_bio_X509(out, certificate) != 1) {
-		reason_set(reason, "OpenSSL cannot make a certificate for %s",
-		    path);
+		reason_set(reason, "OpenSSL cannot make a certificate for %s", path);
 	} else {
 		const long len = BIO_get_mem_data(out, &text);
-		status = file_replace(&file_ops_system, path, text, (size_t)len,
-		    reason);
+		status = file_replace(&file_ops_system, path, text, (size_t)len, reason);
 	}
 	BIO_free(out); /* wipes the key */
 	return status;
@@ -130,21 +119,18 @@ has_same_names(const X509 *a, const X509 *b)
 }
 
 enum status
-tls_file_set_names(const char *path, const char *name, const char *others,
-    struct reason *reason)
+tls_file_set_names(const char *path, const char *name, const char *others, struct reason *reason)
 {
 	char text[TLS_FILE_MAX];
 
-	enum status status = private_file_load(text, sizeof text, path,
-	    "put it back", reason);
+	enum status status = private_file_load(text, sizeof text, path, "put it back", reason);
 	if (status != OK)
 		return status;
 	BIO *in = BIO_new_mem_buf(text, -1);
 	EVP_PKEY *key = PEM_read_bio_PrivateKey(in, NULL, NULL, NULL);
 	X509 *old = PEM_read_bio_X509(in, NULL, NULL, NULL);
 	/* a damaged file stays as it is, for tls_open to report */
-	X509 *next = key != NULL && old != NULL &&
-		X509_check_private_key(old, key) == 1 ?
+	X509 *next = key != NULL && old != NULL && X509_check_private_key(old, key) == 1 ?
 	    certify(key, name, others) :
 	    NULL;
 	if (next != NULL && !has_same_names(old, next))

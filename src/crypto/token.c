@@ -18,20 +18,20 @@ enum {
 _Static_assert(TOKEN_TEXT > (BYTES_MAX + 2) / 3 * 4, "space");
 
 static void
-make_tag(uint8_t out[TAG_LEN], const uint8_t *bytes, size_t len,
-    const struct cluster_secrets *secrets)
+make_tag(
+    uint8_t out[TAG_LEN], const uint8_t *bytes, size_t len, const struct cluster_secrets *secrets)
 {
 	uint8_t key[crypto_generichash_KEYBYTES];
 
-	ensure(crypto_kdf_derive_from_key(key, sizeof key, 0, "e164sign",
-		   secrets_newest(secrets)->pepper) == 0);
+	ensure(crypto_kdf_derive_from_key(
+		   key, sizeof key, 0, "e164sign", secrets_newest(secrets)->pepper) == 0);
 	crypto_generichash(out, TAG_LEN, bytes, len, key, sizeof key);
 	sec_wipe(key, sizeof key);
 }
 
 char *
-token_issue(char out[TOKEN_TEXT], struct token *token,
-    const struct cluster_secrets *secrets, uint64_t now_s)
+token_issue(char out[TOKEN_TEXT], struct token *token, const struct cluster_secrets *secrets,
+    uint64_t now_s)
 {
 	uint8_t bytes[BYTES_MAX];
 	const size_t len = HEAD_LEN + token->key.len;
@@ -52,15 +52,15 @@ token_issue(char out[TOKEN_TEXT], struct token *token,
 }
 
 bool
-token_verify(struct token *out, const char *text,
-    const struct cluster_secrets *secrets, uint64_t now_s)
+token_verify(
+    struct token *out, const char *text, const struct cluster_secrets *secrets, uint64_t now_s)
 {
 	uint8_t bytes[BYTES_MAX];
 	uint8_t tag[TAG_LEN];
 	size_t len = 0;
 
-	if (sodium_base642bin(bytes, sizeof bytes, text, strlen(text), NULL,
-		&len, NULL, B64) != 0 ||
+	if (sodium_base642bin(bytes, sizeof bytes, text, strlen(text), NULL, &len, NULL, B64) !=
+		0 ||
 	    len < HEAD_LEN + TAG_LEN)
 		return false;
 	len -= TAG_LEN;

@@ -38,12 +38,12 @@ struct token {
  * Set a token's expiry as late as is allowed, and write its text.
  * @param token if began_s is 0, the sign-in is now. @return out.
  */
-char *token_issue(char out[TOKEN_TEXT], struct token *token,
-    const struct cluster_secrets *secrets, uint64_t now_s);
+char *token_issue(char out[TOKEN_TEXT], struct token *token, const struct cluster_secrets *secrets,
+    uint64_t now_s);
 
 /* Read a token. The caller must still check its version and session.
  * @return false: it is malformed, forged or expired. */
-MUST_CHECK bool token_verify(struct token *out, const char *text,
-    const struct cluster_secrets *secrets, uint64_t now_s);
+MUST_CHECK bool token_verify(
+    struct token *out, const char *text, const struct cluster_secrets *secrets, uint64_t now_s);
 
 #endif

@@ -33,8 +33,7 @@ take(struct blob *rest, uint8_t tag, struct blob *content)
 
 	if (rest->len == 0 || *at != tag)
 		return false;
-	const int flags = ASN1_get_object(&at, &len, &number, &class,
-	    (long)rest->len);
+	const int flags = ASN1_get_object(&at, &len, &number, &class, (long)rest->len);
 	if ((flags & FAILED) != 0 || len == 0)
 		return false;
 	*content = (struct blob){ at, (size_t)len };
@@ -72,14 +71,11 @@ take_entry(struct blob *list, struct certificate_scope *out)
 	out->count = 1;
 	if (take(list, TAG_ONE, &entry))
 		return take_number(&entry, &out->first) && entry.len == 0;
-	if (!take(list, TAG_RANGE, &entry) ||
-	    !take(&entry, TAG_SEQUENCE, &range) || entry.len > 0 ||
-	    !take_number(&range, &out->first))
+	if (!take(list, TAG_RANGE, &entry) || !take(&entry, TAG_SEQUENCE, &range) ||
+	    entry.len > 0 || !take_number(&range, &out->first))
 		return false;
-	ASN1_INTEGER *integer = d2i_ASN1_INTEGER(NULL, &range.data,
-	    (long)range.len);
-	const bool is_read = integer != NULL &&
-	    ASN1_INTEGER_get_int64(&count, integer) == 1;
+	ASN1_INTEGER *integer = d2i_ASN1_INTEGER(NULL, &range.data, (long)range.len);
+	const bool is_read = integer != NULL && ASN1_INTEGER_get_int64(&count, integer) == 1;
 	ASN1_INTEGER_free(integer);
 	out->count = (uint64_t)count;
 	return is_read && count >= 2;
@@ -96,16 +92,12 @@ read_scope(struct certificate *out, struct arena *arena, const X509 *x509)
 	ASN1_OBJECT_free(id);
 	if (at < 0)
 		return false;
-	const ASN1_STRING *data = X509_EXTENSION_get_data(X509_get_ext(x509,
-	    at));
-	struct blob rest = { ASN1_STRING_get0_data(data),
-		(size_t)ASN1_STRING_length(data) };
-	if (!take(&rest, TAG_SEQUENCE, &list) || rest.len > 0 ||
-	    list.len < ENTRY_LEN_MIN)
+	const ASN1_STRING *data = X509_EXTENSION_get_data(X509_get_ext(x509, at));
+	struct blob rest = { ASN1_STRING_get0_data(data), (size_t)ASN1_STRING_length(data) };
+	if (!take(&rest, TAG_SEQUENCE, &list) || rest.len > 0 || list.len < ENTRY_LEN_MIN)
 		return false;
 	list = arena_copy_blob(arena, list);
-	out->scope = arena_alloc(arena,
-	    list.len / ENTRY_LEN_MIN * sizeof entry);
+	out->scope = arena_alloc(arena, list.len / ENTRY_LEN_MIN * sizeof entry);
 	while (list.len > 0) {
 		if (!take_entry(&list, &entry))
 			return false;
@@ -139,8 +131,8 @@ read_subject(struct arena *arena, const X509 *x509)
 	char *text;
 
 	if (bio != NULL &&
-	    X509_NAME_print_ex(bio, X509_get_subject_name(x509), 0,
-		XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB) > 0) {
+	    X509_NAME_print_ex(
+		bio, X509_get_subject_name(x509), 0, XN_FLAG_RFC2253 & ~ASN1_STRFLGS_ESC_MSB) > 0) {
 		subject.len = (size_t)BIO_get_mem_data(bio, &text);
 		subject.data = arena_copy(arena, text, subject.len);
 	}
@@ -159,8 +151,7 @@ x509_read(struct certificate *out, struct arena *arena, struct blob rdata)
 	if (der.len == 0)
 		return "expected a certificate (PKIX) or an https URL (IPKIX)";
 	X509 *x509 = d2i_X509(NULL, &end, (long)der.len);
-	if (x509 == NULL || end != der.data + der.len ||
-	    X509_get0_pubkey(x509) == NULL ||
+	if (x509 == NULL || end != der.data + der.len || X509_get0_pubkey(x509) == NULL ||
 	    !read_time(&out->not_before_ms, X509_get0_notBefore(x509)) ||
 	    !read_time(&out->expires_ms, X509_get0_notAfter(x509)))
 		error = "this is not an X.509 certificate";

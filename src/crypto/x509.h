@@ -13,7 +13,6 @@
  * @param out points into arena and rdata.
  * @return NULL, or why the record is not a certificate with a TNAuthList.
  */
-const char *x509_read(struct certificate *out, struct arena *arena,
-    struct blob rdata);
+const char *x509_read(struct certificate *out, struct arena *arena, struct blob rdata);
 
 #endif

@@ -18,8 +18,8 @@ enum {
 
 /* Compute the hash for the first AT_HASH bytes of a cookie. */
 static void
-hash_cookie(uint8_t out[COOKIE_HASH_LEN], const struct cookie_keys *keys,
-    const uint8_t *cookie, struct blob address)
+hash_cookie(uint8_t out[COOKIE_HASH_LEN], const struct cookie_keys *keys, const uint8_t *cookie,
+    struct blob address)
 {
 	uint8_t input[AT_HASH + ADDRESS_MAX];
 	uint32_t day = get_u32(cookie + AT_TIME) / COOKIE_DAY_S;
@@ -37,26 +37,23 @@ age_s(const uint8_t *cookie, uint64_t now_s)
 }
 
 static bool
-is_valid(const struct cookie_keys *keys, struct blob option,
-    struct blob address, uint64_t now_s)
+is_valid(const struct cookie_keys *keys, struct blob option, struct blob address, uint64_t now_s)
 {
 	uint8_t hash[COOKIE_HASH_LEN];
 
-	if (option.len != COOKIE_LEN ||
-	    option.data[COOKIE_CLIENT_LEN] != COOKIE_VERSION ||
+	if (option.len != COOKIE_LEN || option.data[COOKIE_CLIENT_LEN] != COOKIE_VERSION ||
 	    age_s(option.data, now_s) > COOKIE_LIFE_S ||
 	    age_s(option.data, now_s) < -COOKIE_AHEAD_S)
 		return false;
 	hash_cookie(hash, keys, option.data, address);
 	/* Compare in constant time. */
 	return ((get_u32(hash) ^ get_u32(option.data + AT_HASH)) |
-		   (get_u32(hash + 4) ^ get_u32(option.data + AT_HASH + 4))) ==
-	    0;
+		   (get_u32(hash + 4) ^ get_u32(option.data + AT_HASH + 4))) == 0;
 }
 
 void
-cookie_answer(struct cookie *out, const struct cookie_keys *keys,
-    struct blob option, struct blob address, uint64_t now_s)
+cookie_answer(struct cookie *out, const struct cookie_keys *keys, struct blob option,
+    struct blob address, uint64_t now_s)
 {
 	require(address.len <= ADDRESS_MAX);
 	if (option.len == COOKIE_CLIENT_LEN) {

@@ -35,8 +35,8 @@ enum {
 /* The keys of two days: cookie_last_day, and the day before it. */
 struct cookie_keys {
 	uint8_t of_day[2][COOKIE_KEY_LEN]; /* of the even and the odd day */
-	void (*siphash)(uint8_t out[COOKIE_HASH_LEN], const void *data,
-	    size_t len, const uint8_t key[COOKIE_KEY_LEN]);
+	void (*siphash)(uint8_t out[COOKIE_HASH_LEN], const void *data, size_t len,
+	    const uint8_t key[COOKIE_KEY_LEN]);
 };
 
 /* The latest day, counted from 1970, whose cookies can be valid now. */
@@ -66,7 +66,7 @@ struct cookie {
  * @param address of the client, 4 or 16 bytes.
  * @param now_s seconds since 1970.
  */
-void cookie_answer(struct cookie *out, const struct cookie_keys *keys,
-    struct blob option, struct blob address, uint64_t now_s);
+void cookie_answer(struct cookie *out, const struct cookie_keys *keys, struct blob option,
+    struct blob address, uint64_t now_s);
 
 #endif

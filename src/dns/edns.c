@@ -30,11 +30,11 @@ edns_read(struct edns *out, uint16_t class_, uint32_t ttl, struct blob options)
 }
 
 void
-edns_write(struct writer *w, const struct edns *query, uint16_t rcode,
-    enum edns_error error, struct blob text)
+edns_write(struct writer *w, const struct edns *query, uint16_t rcode, enum edns_error error,
+    struct blob text)
 {
-	uint32_t ttl = (uint32_t)(rcode >> 4) << 24 |
-	    (uint32_t)EDNS_VERSION << 16 | (query->flags & EDNS_FLAG_DO);
+	uint32_t ttl = (uint32_t)(rcode >> 4) << 24 | (uint32_t)EDNS_VERSION << 16 |
+	    (query->flags & EDNS_FLAG_DO);
 	uint8_t *fixed = writer_advance(w, EDNS_LEN);
 
 	if (fixed == NULL)
@@ -61,8 +61,7 @@ edns_add_option(struct writer *w, uint16_t code, struct blob data)
 	write_u16(w, (uint16_t)data.len);
 	write_bytes(w, data.data, data.len);
 	if (!w->bad)
-		put_u16(w->start + EDNS_LEN - 2,
-		    (uint16_t)(writer_len(w) - EDNS_LEN));
+		put_u16(w->start + EDNS_LEN - 2, (uint16_t)(writer_len(w) - EDNS_LEN));
 }
 
 void
@@ -76,6 +75,5 @@ edns_pad(struct writer *w, size_t others)
 	if (space < EDNS_OPTION_HEAD)
 		return;
 	space -= EDNS_OPTION_HEAD;
-	edns_add_option(w, EDNS_OPTION_PADDING,
-	    (struct blob){ zeros, n < space ? n : space });
+	edns_add_option(w, EDNS_OPTION_PADDING, (struct blob){ zeros, n < space ? n : space });
 }

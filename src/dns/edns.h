@@ -63,8 +63,8 @@ struct edns {
  * @param class_, ttl of the record. @param options its rdata.
  * @return OK; ERR_MALFORMED if an option runs past the end.
  */
-MUST_CHECK enum status edns_read(struct edns *out, uint16_t class_,
-    uint32_t ttl, struct blob options);
+MUST_CHECK enum status edns_read(
+    struct edns *out, uint16_t class_, uint32_t ttl, struct blob options);
 
 /*
  * Write the OPT record of an answer.
@@ -73,8 +73,8 @@ MUST_CHECK enum status edns_read(struct edns *out, uint16_t class_,
  * @param rcode full RCODE; its upper eight bits are written here.
  * @param error extended error, or EDNS_ERROR_NONE. @param text of the error.
  */
-void edns_write(struct writer *w, const struct edns *query, uint16_t rcode,
-    enum edns_error error, struct blob text);
+void edns_write(struct writer *w, const struct edns *query, uint16_t rcode, enum edns_error error,
+    struct blob text);
 
 /* Add an option to the OPT record that edns_write has written.
  * @param w begins with that record, and ends with it. */

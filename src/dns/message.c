@@ -16,8 +16,8 @@ const char *
 rcode_mnemonic(uint16_t rcode)
 {
 	switch (rcode) {
-#define RCODE(name, number)                                                    \
-	case number:                                                           \
+#define RCODE(name, number)                                                                        \
+	case number:                                                                               \
 		return #name;
 #include "dns/rcode.def"
 #undef RCODE
@@ -81,8 +81,7 @@ skip_owner(const struct message *m, struct reader *r)
 }
 
 static enum status
-read_opt(struct message *m, bool is_root, struct reader fixed,
-    struct blob options)
+read_opt(struct message *m, bool is_root, struct reader fixed, struct blob options)
 {
 	uint16_t class_ = read_u16(&fixed);
 
@@ -110,13 +109,12 @@ read_record(struct message *m, struct reader *r, enum message_section section)
 	if (r->bad)
 		return ERR_MALFORMED;
 	if (section != SECTION_ADDITIONAL)
-		return type == TYPE_OPT || type == TYPE_TSIG ? ERR_MALFORMED :
-							       OK;
+		return type == TYPE_OPT || type == TYPE_TSIG ? ERR_MALFORMED : OK;
 	if (m->tsig != 0) /* RFC 8945 5.1: TSIG must be the last record */
 		return ERR_MALFORMED;
 	if (type == TYPE_OPT)
-		return read_opt(m, fixed - owner == 1,
-		    reader_make(fixed + 2, RECORD_FIXED - 2), rdata);
+		return read_opt(
+		    m, fixed - owner == 1, reader_make(fixed + 2, RECORD_FIXED - 2), rdata);
 	if (type == TYPE_TSIG)
 		m->tsig = (size_t)(owner - m->bytes);
 	return OK;
@@ -162,12 +160,10 @@ message_parse_cookie_query(struct message *message)
 {
 	struct message m = *message;
 
-	if (message_opcode(&m) != OPCODE_QUERY ||
-	    m.counts[SECTION_QUESTION] != 0 || m.counts[SECTION_ANSWER] != 0 ||
-	    m.counts[SECTION_AUTHORITY] != 0 ||
-	    m.counts[SECTION_ADDITIONAL] != 1 ||
-	    read_records(&m, MESSAGE_HEADER) != OK || m.edns.cookie == NULL ||
-	    m.edns.version > EDNS_VERSION)
+	if (message_opcode(&m) != OPCODE_QUERY || m.counts[SECTION_QUESTION] != 0 ||
+	    m.counts[SECTION_ANSWER] != 0 || m.counts[SECTION_AUTHORITY] != 0 ||
+	    m.counts[SECTION_ADDITIONAL] != 1 || read_records(&m, MESSAGE_HEADER) != OK ||
+	    m.edns.cookie == NULL || m.edns.version > EDNS_VERSION)
 		return false;
 	*message = m;
 	return true;

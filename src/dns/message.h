@@ -109,8 +109,7 @@ message_qname(const struct message *message)
  * compressed, a name, record or count is invalid, there are trailing bytes,
  * there is more than one OPT record, or TSIG is not the last record.
  */
-MUST_CHECK enum status message_parse(struct message *out, const uint8_t *bytes,
-    size_t len);
+MUST_CHECK enum status message_parse(struct message *out, const uint8_t *bytes, size_t len);
 
 /*
  * Check whether a message that message_parse rejected is a cookie request: a
@@ -137,7 +136,6 @@ size_t message_records(const struct message *message);
  * caller must stay within the section counts.
  * @return offset of the next record.
  */
-size_t message_rr_at(const struct message *message, size_t offset,
-    struct message_rr *out);
+size_t message_rr_at(const struct message *message, size_t offset, struct message_rr *out);
 
 #endif

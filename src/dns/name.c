@@ -19,13 +19,12 @@ _Static_assert(NAME_TEXT_MAX > ESCAPE_LEN * DNAME_MAX, "any name fits");
 _Static_assert(LABELS_MAX == OWNER_MAX / 2, "labels have a byte at least");
 
 enum status
-dname_read(struct dname *out, const uint8_t *message, size_t len,
-    size_t *offset)
+dname_read(struct dname *out, const uint8_t *message, size_t len, size_t *offset)
 {
 	struct dname name = { 0 };
 	size_t at = *offset;
 	size_t run_start = at; /* pointers must point before this */
-	size_t after = 0; /* first byte after the name; 0: no pointer yet */
+	size_t after = 0;      /* first byte after the name; 0: no pointer yet */
 
 	for (;;) {
 		if (at >= len)
@@ -43,8 +42,7 @@ dname_read(struct dname *out, const uint8_t *message, size_t len,
 			continue;
 		}
 		size_t piece = 1 + label;
-		if (label > LABEL_MAX || len - at < piece ||
-		    name.len + piece > DNAME_MAX)
+		if (label > LABEL_MAX || len - at < piece || name.len + piece > DNAME_MAX)
 			return ERR_MALFORMED;
 		memcpy(name.bytes + name.len, message + at, piece);
 		name.len = (uint8_t)(name.len + piece);
@@ -142,8 +140,7 @@ parse_label(struct dname *name, const char *text, size_t len, size_t *used)
 }
 
 enum status
-dname_parse(struct dname *out, const char *text, size_t len,
-    const struct dname *origin)
+dname_parse(struct dname *out, const char *text, size_t len, const struct dname *origin)
 {
 	static const struct dname root = { .len = 1 };
 	struct dname name = { 0 };
@@ -158,16 +155,14 @@ dname_parse(struct dname *out, const char *text, size_t len,
 	}
 	while (at < len) {
 		size_t used = 0;
-		enum status status = parse_label(&name, text + at, len - at,
-		    &used);
+		enum status status = parse_label(&name, text + at, len - at, &used);
 		if (status != OK)
 			return status;
 		at += used;
 		is_absolute = at < len;
 		at += is_absolute ? 1 : 0;
 	}
-	const struct dname *tail = is_absolute || origin == NULL ? &root :
-								   origin;
+	const struct dname *tail = is_absolute || origin == NULL ? &root : origin;
 	if (name.len + tail->len > DNAME_MAX)
 		return ERR_TOO_LONG;
 	memcpy(name.bytes + name.len, tail->bytes, tail->len);
@@ -182,8 +177,7 @@ dname_parse(struct dname *out, const char *text, size_t len,
 static size_t
 format_byte(char *out, uint8_t c)
 {
-	bool is_plain = (c >= '0' && c <= '9') ||
-	    (dns_lower(c) >= 'a' && dns_lower(c) <= 'z');
+	bool is_plain = (c >= '0' && c <= '9') || (dns_lower(c) >= 'a' && dns_lower(c) <= 'z');
 
 	if (is_plain || (c != 0 && strchr("-_*/", c) != NULL)) {
 		out[0] = (char)c;
@@ -244,8 +238,7 @@ apex_set_digits(struct dname *apex, const char *digits)
 	for (size_t i = 0; i < n; i++) {
 		const uint8_t *label = &apex->bytes[i * DIGIT_LABEL];
 		char digit = digits[n - 1 - i];
-		if (digit < '0' || digit > '9' || label[0] != 1 ||
-		    label[1] != (uint8_t)digit)
+		if (digit < '0' || digit > '9' || label[0] != 1 || label[1] != (uint8_t)digit)
 			return ERR_BAD_VALUE;
 	}
 	apex->n_digits = (uint8_t)n;
@@ -269,8 +262,7 @@ apex_digits(char out[APEX_DIGITS_CAP], const struct dname *apex)
 static bool
 find_digits(struct blob owner, size_t *at)
 {
-	bool is_about = owner.len > DIGIT_LABEL && owner.data[0] == 1 &&
-	    owner.data[1] == 'w';
+	bool is_about = owner.len > DIGIT_LABEL && owner.data[0] == 1 && owner.data[1] == 'w';
 
 	*at = is_about ? DIGIT_LABEL : 0;
 	if (owner.len < *at + DIGIT_LABEL || owner.data[*at] != 1)
@@ -281,14 +273,12 @@ find_digits(struct blob owner, size_t *at)
 
 /* Write the apex's digits in owner form. @return their length in bytes. */
 static size_t
-digits_of_apex(uint8_t out[APEX_DIGITS_CAP * DIGIT_LABEL],
-    const struct dname *apex)
+digits_of_apex(uint8_t out[APEX_DIGITS_CAP * DIGIT_LABEL], const struct dname *apex)
 {
 	const size_t len = (size_t)apex->n_digits * DIGIT_LABEL;
 
 	for (size_t at = 0; at < len; at += DIGIT_LABEL)
-		memcpy(out + at, apex->bytes + len - DIGIT_LABEL - at,
-		    DIGIT_LABEL);
+		memcpy(out + at, apex->bytes + len - DIGIT_LABEL - at, DIGIT_LABEL);
 	return len;
 }
 
@@ -298,8 +288,7 @@ owner_add_digits(uint8_t bytes[OWNER_MAX], size_t len, const struct dname *apex)
 	uint8_t digits[APEX_DIGITS_CAP * DIGIT_LABEL];
 	size_t at = 0;
 
-	if (apex->n_digits == 0 ||
-	    !find_digits((struct blob){ bytes, len }, &at))
+	if (apex->n_digits == 0 || !find_digits((struct blob){ bytes, len }, &at))
 		return len;
 	const size_t more = digits_of_apex(digits, apex);
 	/* there is space, because the apex has these labels, too */
@@ -332,8 +321,7 @@ remove_digits(struct owner *owner, const struct dname *apex)
 	if (!find_digits(owner_blob(owner), &at))
 		return true;
 	const size_t less = digits_of_apex(digits, apex);
-	if (owner->len <= at + less ||
-	    memcmp(owner->bytes + at, digits, less) != 0)
+	if (owner->len <= at + less || memcmp(owner->bytes + at, digits, less) != 0)
 		return false;
 	owner->len = (uint8_t)(owner->len - less);
 	memmove(owner->bytes + at, owner->bytes + at + less, owner->len - at);
@@ -341,8 +329,7 @@ remove_digits(struct owner *owner, const struct dname *apex)
 }
 
 enum status
-owner_from_dname(struct owner *out, const struct dname *name,
-    const struct dname *apex)
+owner_from_dname(struct owner *out, const struct dname *name, const struct dname *apex)
 {
 	if (name->len < apex->len)
 		return ERR_NOT_FOUND;
@@ -431,8 +418,7 @@ owner_is_at_or_below(struct blob name, struct blob subtree)
 {
 	if (subtree.len == 0)
 		return true;
-	return name.len >= subtree.len &&
-	    memcmp(name.data, subtree.data, subtree.len) == 0;
+	return name.len >= subtree.len && memcmp(name.data, subtree.data, subtree.len) == 0;
 }
 
 /* Offset of the last label's length byte. */
@@ -461,8 +447,7 @@ owner_last_label(struct blob owner)
 {
 	size_t at = last_label_at(owner);
 
-	return (struct blob){ .data = owner.data + at + 1,
-		.len = owner.len - at - 1 };
+	return (struct blob){ .data = owner.data + at + 1, .len = owner.len - at - 1 };
 }
 
 int

@@ -90,8 +90,8 @@ owner_blob(const struct owner *owner)
  * @param offset in: of the name; out: of the first byte after it.
  * @return OK; ERR_MALFORMED (answer FORMERR).
  */
-MUST_CHECK enum status dname_read(struct dname *out, const uint8_t *message,
-    size_t len, size_t *offset);
+MUST_CHECK enum status dname_read(
+    struct dname *out, const uint8_t *message, size_t len, size_t *offset);
 
 /* Length of the uncompressed wire name at the start of data, in bytes with its
  * root label, or 0 if there is no valid one. */
@@ -102,8 +102,8 @@ size_t dname_check(const uint8_t *data, size_t len);
  * @param origin appended to a name without a trailing dot; NULL: the root.
  * @return OK; ERR_MALFORMED; ERR_TOO_LONG for a label or the name.
  */
-MUST_CHECK enum status dname_parse(struct dname *out, const char *text,
-    size_t len, const struct dname *origin);
+MUST_CHECK enum status dname_parse(
+    struct dname *out, const char *text, size_t len, const struct dname *origin);
 
 /*
  * Format a name in presentation format, with a trailing dot and escapes.
@@ -134,8 +134,7 @@ char *apex_digits(char out[APEX_DIGITS_CAP], const struct dname *apex);
  * @param len of the owner, which was built from a name in the zone.
  * @return its new length.
  */
-size_t owner_add_digits(uint8_t bytes[OWNER_MAX], size_t len,
-    const struct dname *apex);
+size_t owner_add_digits(uint8_t bytes[OWNER_MAX], size_t len, const struct dname *apex);
 
 /* Strip the apex's digits from an owner, leaving the labels that its name has
  * below the apex. Only for public names that owner_to_dname can convert. */
@@ -144,14 +143,14 @@ struct blob owner_below_apex(struct blob owner, unsigned n_digits);
 /* Convert to owner form.
  * @return OK; ERR_NOT_FOUND if the name is not at or below apex (answer
  * NOTZONE). */
-MUST_CHECK enum status owner_from_dname(struct owner *out,
-    const struct dname *name, const struct dname *apex);
+MUST_CHECK enum status owner_from_dname(
+    struct owner *out, const struct dname *name, const struct dname *apex);
 
 /* Convert to wire form.
  * @return OK; ERR_TOO_LONG if the name has over 255 bytes below this apex;
  * ERR_NOT_FOUND: a number or block lacks the zone's prefix. */
-MUST_CHECK enum status owner_to_dname(struct dname *out, struct blob owner,
-    const struct dname *apex);
+MUST_CHECK enum status owner_to_dname(
+    struct dname *out, struct blob owner, const struct dname *apex);
 
 /* Are these bytes an owner: labels of 1 to 63 bytes, in lower case? For data
  * from peers and disks. All functions below expect valid owners. */
@@ -187,14 +186,12 @@ void owner_subtree_end(struct owner *owner, size_t len);
  * @return OK; ERR_TOO_LONG if the owner is full, ERR_MALFORMED for an empty
  * label or one over 63 bytes; *owner is unchanged then.
  */
-MUST_CHECK enum status owner_push(struct owner *owner, const void *label,
-    size_t len);
+MUST_CHECK enum status owner_push(struct owner *owner, const void *label, size_t len);
 
 /* Copy an owner of at most OWNER_MAX bytes. */
 void owner_set(struct owner *out, struct blob owner);
 
 /* Format an owner as text, as dname_format does. */
-char *owner_format(char *out, size_t cap, struct blob owner,
-    const struct dname *apex);
+char *owner_format(char *out, size_t cap, struct blob owner, const struct dname *apex);
 
 #endif

@@ -58,8 +58,7 @@ rdata_has_names(uint16_t type)
 bool
 rdata_is_meta(uint16_t type)
 {
-	return type == 0 || type == TYPE_OPT || (type >= 128 && type <= 255) ||
-	    type == UINT16_MAX;
+	return type == 0 || type == TYPE_OPT || (type >= 128 && type <= 255) || type == UINT16_MAX;
 }
 
 static ptrdiff_t
@@ -101,8 +100,7 @@ len_strings(struct blob data)
 static bool
 is_alnum(uint8_t c)
 {
-	return (c >= '0' && c <= '9') ||
-	    (dns_lower(c) >= 'a' && dns_lower(c) <= 'z');
+	return (c >= '0' && c <= '9') || (dns_lower(c) >= 'a' && dns_lower(c) <= 'z');
 }
 
 /* RFC 8659 4.1: the property tag has at least one letter or digit. */
@@ -146,9 +144,8 @@ len_loc(struct blob data)
 	uint32_t longitude = read_u32(&r);
 	(void)read_u32(&r);
 
-	if (r.bad || version != 0 || !loc_size_is_valid(size) ||
-	    !loc_size_is_valid(horizontal) || !loc_size_is_valid(vertical) ||
-	    !loc_angle_is_valid(latitude, loc_latitude_max) ||
+	if (r.bad || version != 0 || !loc_size_is_valid(size) || !loc_size_is_valid(horizontal) ||
+	    !loc_size_is_valid(vertical) || !loc_angle_is_valid(latitude, loc_latitude_max) ||
 	    !loc_angle_is_valid(longitude, loc_longitude_max))
 		return FIELD_BAD;
 	return LOC_LEN;
@@ -215,8 +212,7 @@ rdata_walk_make(uint16_t type, struct blob rdata)
 {
 	const char *layout = rdata_layout(type);
 
-	return (struct rdata_walk){ .layout = layout != NULL ? layout : "x",
-		.rest = rdata };
+	return (struct rdata_walk){ .layout = layout != NULL ? layout : "x", .rest = rdata };
 }
 
 bool
@@ -250,14 +246,10 @@ report_malformed(struct reason *reason, uint16_t type, size_t at)
 	const char *mnemonic = rdata_mnemonic(type);
 
 	if (mnemonic != NULL)
-		reason_set(reason,
-		    "the data of the %s record is not well "
-		    "formed at byte %zu",
+		reason_set(reason, "the data of the %s record is not well formed at byte %zu",
 		    mnemonic, at);
 	else
-		reason_set(reason,
-		    "the data of the TYPE%u record is not well "
-		    "formed at byte %zu",
+		reason_set(reason, "the data of the TYPE%u record is not well formed at byte %zu",
 		    (unsigned)type, at);
 	return ERR_MALFORMED;
 }
@@ -269,10 +261,8 @@ rdata_check(uint16_t type, struct blob rdata, struct reason *reason)
 	struct rdata_field field;
 
 	if (rdata_is_meta(type)) {
-		reason_set(reason,
-		    "type %u is for queries and messages, not "
-		    "for records",
-		    (unsigned)type);
+		reason_set(
+		    reason, "type %u is for queries and messages, not for records", (unsigned)type);
 		return ERR_MALFORMED;
 	}
 	if (rdata.len > RDATA_MAX)
@@ -280,17 +270,15 @@ rdata_check(uint16_t type, struct blob rdata, struct reason *reason)
 	while (rdata_next_field(&walk, &field))
 		continue;
 	if (!rdata_walk_done(&walk))
-		return report_malformed(reason, type,
-		    rdata.len - walk.rest.len);
+		return report_malformed(reason, type, rdata.len - walk.rest.len);
 	return OK;
 }
 
 enum status
-rdata_read(uint8_t *out, size_t cap, size_t *out_len, uint16_t type,
-    const uint8_t *message, size_t message_len, size_t offset, size_t len)
+rdata_read(uint8_t *out, size_t cap, size_t *out_len, uint16_t type, const uint8_t *message,
+    size_t message_len, size_t offset, size_t len)
 {
-	if (offset > message_len || len > message_len - offset ||
-	    rdata_is_meta(type))
+	if (offset > message_len || len > message_len - offset || rdata_is_meta(type))
 		return ERR_MALFORMED;
 
 	struct blob rest = { .data = message + offset, .len = len };
@@ -342,8 +330,7 @@ rdata_equal(uint16_t type, struct blob a, struct blob b)
 	while (rdata_next_field(&walk, &field)) {
 		if (field.letter == 'N' || field.letter == 'n')
 			continue;
-		struct blob other = { b.data + (field.data.data - a.data),
-			field.data.len };
+		struct blob other = { b.data + (field.data.data - a.data), field.data.len };
 		if (!blob_equal(field.data, other))
 			return false;
 	}

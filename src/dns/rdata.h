@@ -80,8 +80,7 @@ bool rdata_walk_done(const struct rdata_walk *walk);
 
 /* Validate uncompressed rdata.
  * @return OK; ERR_MALFORMED with reason, also for types that rdata_is_meta. */
-MUST_CHECK enum status rdata_check(uint16_t type, struct blob rdata,
-    struct reason *reason);
+MUST_CHECK enum status rdata_check(uint16_t type, struct blob rdata, struct reason *reason);
 
 /*
  * Read and validate rdata inside a message, and expand its compressed names
@@ -92,9 +91,8 @@ MUST_CHECK enum status rdata_check(uint16_t type, struct blob rdata,
  * @return OK; ERR_MALFORMED (answer FORMERR), also for types that
  * rdata_is_meta; ERR_NO_SPACE.
  */
-MUST_CHECK enum status rdata_read(uint8_t *out, size_t cap, size_t *out_len,
-    uint16_t type, const uint8_t *message, size_t message_len, size_t offset,
-    size_t len);
+MUST_CHECK enum status rdata_read(uint8_t *out, size_t cap, size_t *out_len, uint16_t type,
+    const uint8_t *message, size_t message_len, size_t offset, size_t len);
 
 /* Are two valid rdata equal (RFC 2136 1.1.1)? Names (N, n) compare
  * case-insensitively, all other fields byte for byte. */

@@ -20,8 +20,7 @@ enum {
 };
 
 void
-reply_init(struct reply *reply, const struct message *query, uint8_t *out,
-    size_t cap, size_t max)
+reply_init(struct reply *reply, const struct message *query, uint8_t *out, size_t cap, size_t max)
 {
 	require(cap >= EDNS_UDP_PLAIN && max >= EDNS_UDP_PLAIN);
 	reply->bytes = out;
@@ -30,8 +29,7 @@ reply_init(struct reply *reply, const struct message *query, uint8_t *out,
 	reply->limit = max < reply->cap ? max : reply->cap;
 	reply->query = query;
 	reply->cookie = NULL;
-	reply->flags = (uint16_t)(FLAG_QR |
-	    (query->flags & (FLAG_OPCODE | FLAG_RD | FLAG_CD)));
+	reply->flags = (uint16_t)(FLAG_QR | (query->flags & (FLAG_OPCODE | FLAG_RD | FLAG_CD)));
 	reply->tsig_len = 0;
 	memset(reply->counts, 0, sizeof reply->counts);
 	reply->names.n = 0;
@@ -49,8 +47,7 @@ reply_init(struct reply *reply, const struct message *query, uint8_t *out,
 void
 reply_set_cookie(struct reply *reply, const uint8_t *cookie)
 {
-	require(reply->query->edns.is_present &&
-	    reply->limit >= reply->len + COOKIE_SPACE);
+	require(reply->query->edns.is_present && reply->limit >= reply->len + COOKIE_SPACE);
 	reply->cookie = cookie;
 	reply->limit -= COOKIE_SPACE;
 }
@@ -87,8 +84,7 @@ resolve(const struct reply *reply, size_t offset)
 
 	while (reply->bytes[offset] >= POINTER) {
 		ensure(++hops < HOPS_MAX);
-		offset = (size_t)(reply->bytes[offset] & 0x3f) << 8 |
-		    reply->bytes[offset + 1];
+		offset = (size_t)(reply->bytes[offset] & 0x3f) << 8 | reply->bytes[offset + 1];
 	}
 	return offset;
 }
@@ -148,8 +144,7 @@ names_begin(struct reply *reply)
 	/* For a very long name, add only the shortest suffixes: those are the
 	 * ones that other names share. */
 	size_t labels = 0;
-	for (const uint8_t *p = message_qname(reply->query); *p != 0;
-	     p += 1u + *p)
+	for (const uint8_t *p = message_qname(reply->query); *p != 0; p += 1u + *p)
 		labels++;
 	for (; len > 1; labels--) {
 		size_t step = 1u + reply->bytes[MESSAGE_HEADER + pos];
@@ -182,8 +177,7 @@ names_find(const struct reply *reply, const uint8_t *name, size_t len)
 	const struct reply_names *names = &reply->names;
 
 	for (unsigned i = 0; i < names->n; i++) {
-		if (names->len[i] == len &&
-		    name_is_at(reply, name, names->offset[i]))
+		if (names->len[i] == len && name_is_at(reply, name, names->offset[i]))
 			return names->offset[i];
 	}
 	return 0;
@@ -222,8 +216,8 @@ compress_name(struct reply *reply, const uint8_t **from, uint8_t **to)
 /* Copy one rdata and compress its names. An SOA has two, and in an MX the
  * preference precedes the name. */
 static void
-compress_rdata(struct reply *reply, uint16_t type, const uint8_t **from,
-    uint8_t **to, const uint8_t *end)
+compress_rdata(
+    struct reply *reply, uint16_t type, const uint8_t **from, uint8_t **to, const uint8_t *end)
 {
 	if (type == TYPE_MX) {
 		memmove(*to, *from, 2);
@@ -261,8 +255,8 @@ compress_records(struct reply *reply, uint16_t type, uint16_t count)
 }
 
 bool
-reply_commit(struct reply *reply, enum message_section section, uint16_t type,
-    uint16_t count, size_t len)
+reply_commit(
+    struct reply *reply, enum message_section section, uint16_t type, uint16_t count, size_t len)
 {
 	uint16_t n_names = reply->names.n;
 
@@ -308,8 +302,7 @@ text_len(const char *text, size_t max)
 }
 
 static void
-finish_edns(struct reply *reply, uint16_t rcode, enum edns_error error,
-    const char *text)
+finish_edns(struct reply *reply, uint16_t rcode, enum edns_error error, const char *text)
 {
 	size_t space = reply->limit + EDNS_LEN - reply->len;
 	struct blob blob = { .data = (const uint8_t *)text };
@@ -318,12 +311,11 @@ finish_edns(struct reply *reply, uint16_t rcode, enum edns_error error,
 		error = EDNS_ERROR_NONE;
 	else if (error != EDNS_ERROR_NONE)
 		blob.len = text_len(text, space - EDNS_LEN - EDNS_ERROR_LEN);
-	struct writer w = writer_make(reply_tail(reply),
-	    reply->cookie != NULL ? space + COOKIE_SPACE : space);
+	struct writer w =
+	    writer_make(reply_tail(reply), reply->cookie != NULL ? space + COOKIE_SPACE : space);
 	edns_write(&w, &reply->query->edns, rcode, error, blob);
 	if (reply->cookie != NULL)
-		edns_add_option(&w, EDNS_OPTION_COOKIE,
-		    (struct blob){ reply->cookie, COOKIE_LEN });
+		edns_add_option(&w, EDNS_OPTION_COOKIE, (struct blob){ reply->cookie, COOKIE_LEN });
 	if (message_wants_padding(reply->query))
 		edns_pad(&w, reply->len + reply->tsig_len);
 	ensure(!w.bad);
@@ -338,14 +330,12 @@ reply_finish(struct reply *reply, uint16_t rcode, enum edns_error error)
 }
 
 size_t
-reply_finish_with_text(struct reply *reply, uint16_t rcode,
-    enum edns_error error, const char *text)
+reply_finish_with_text(struct reply *reply, uint16_t rcode, enum edns_error error, const char *text)
 {
 	if (reply->query->edns.is_present)
 		finish_edns(reply, rcode, error, text);
 	put_u16(reply->bytes, reply->query->id);
-	put_u16(reply->bytes + 2,
-	    (uint16_t)(reply->flags | (rcode & FLAG_RCODE)));
+	put_u16(reply->bytes + 2, (uint16_t)(reply->flags | (rcode & FLAG_RCODE)));
 	for (int s = 0; s < SECTIONS; s++)
 		put_u16(reply->bytes + 4 + 2 * s, reply->counts[s]);
 	return reply->len;

@@ -21,7 +21,7 @@
 enum {
 	REPLY_NAMES = 64,           /* names that later ones can point to */
 	REPLY_POINTER_MAX = 0x3fff, /* highest offset that fits a pointer */
-	REPLY_RECORD_FIXED = 12, /* bytes of a record with a pointer as owner,
+	REPLY_RECORD_FIXED = 12,    /* bytes of a record with a pointer as owner,
 	                           * in front of its rdata */
 };
 
@@ -40,7 +40,7 @@ struct reply {
 	const struct message *query;
 	const uint8_t *cookie; /* COOKIE_LEN bytes for OPT; NULL: none */
 	uint16_t flags;        /* QR, AA, TC, ...; without the RCODE */
-	uint16_t tsig_len; /* bytes that will follow OPT; padding counts them */
+	uint16_t tsig_len;     /* bytes that will follow OPT; padding counts them */
 	uint16_t counts[SECTIONS];
 	struct reply_names names; /* empty until a record is compressed */
 };
@@ -51,8 +51,8 @@ struct reply {
  * @param out buffer of the answer, at least 512 bytes.
  * @param max bytes that may be sent, OPT included; at least 512.
  */
-void reply_init(struct reply *reply, const struct message *query, uint8_t *out,
-    size_t cap, size_t max);
+void reply_init(
+    struct reply *reply, const struct message *query, uint8_t *out, size_t cap, size_t max);
 
 /*
  * Reserve space for a cookie, which reply_finish writes. Call this before
@@ -77,8 +77,8 @@ size_t reply_space(const struct reply *reply, uint16_t type);
  * to a section. Sections must be filled in order.
  * @return false if they do not fit; they are not in the answer then.
  */
-MUST_CHECK bool reply_commit(struct reply *reply, enum message_section section,
-    uint16_t type, uint16_t count, size_t len);
+MUST_CHECK bool reply_commit(
+    struct reply *reply, enum message_section section, uint16_t type, uint16_t count, size_t len);
 
 /* Remove all records but OPT and set TC (RFC 2181 9). */
 void reply_truncate(struct reply *reply);
@@ -104,7 +104,7 @@ size_t reply_finish(struct reply *reply, uint16_t rcode, enum edns_error error);
 
 /* The same, with EXTRA-TEXT in the extended error (RFC 8914 2).
  * @param text UTF-8; truncated to EDNS_TEXT_MAX bytes, or to what fits. */
-size_t reply_finish_with_text(struct reply *reply, uint16_t rcode,
-    enum edns_error error, const char *text);
+size_t reply_finish_with_text(
+    struct reply *reply, uint16_t rcode, enum edns_error error, const char *text);
 
 #endif

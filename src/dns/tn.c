@@ -15,8 +15,7 @@ enum {
 	DIGIT_BITS = 4,
 };
 
-_Static_assert(TN_DIGITS_MAX *DIGIT_BITS == COUNT_SHIFT,
-    "the digits and their count fill 64 bits");
+_Static_assert(TN_DIGITS_MAX *DIGIT_BITS == COUNT_SHIFT, "the digits and their count fill 64 bits");
 _Static_assert(TN_TEXT_MAX == 1 + TN_DIGITS_MAX + 1, "plus, digits, NUL");
 
 /* The digits alone, the first in the highest bits. */
@@ -35,17 +34,14 @@ tn_parse(struct tn *out, const char *text, size_t len, struct reason *reason)
 		const char c = text[i];
 		if (c < '0' || c > '9') {
 			if (tn_count(tn) > 0 && i + 1 < len && c != '\0' &&
-			    strchr(" -./()", c) != NULL &&
-			    (c != '(' || text[i + 1] != '0'))
+			    strchr(" -./()", c) != NULL && (c != '(' || text[i + 1] != '0'))
 				continue;
-			reason_set(reason,
-			    "character %zu of the number, '%c', is not a digit",
-			    i + 1, c);
+			reason_set(
+			    reason, "character %zu of the number, '%c', is not a digit", i + 1, c);
 			return ERR_MALFORMED;
 		}
 		if (!tn_push(&tn, (unsigned)(c - '0'))) {
-			reason_set(reason, "a number has at most %d digits",
-			    TN_DIGITS_MAX);
+			reason_set(reason, "a number has at most %d digits", TN_DIGITS_MAX);
 			return ERR_TOO_LONG;
 		}
 	}
@@ -131,8 +127,7 @@ tn_compare(struct tn a, struct tn b)
 
 enum { LABEL_LEN = 2 }; /* bytes of a digit's label with its length byte */
 
-_Static_assert(E164_NAME_MAX == LABEL_LEN * TN_DIGITS_MAX,
-    "the longest number fits");
+_Static_assert(E164_NAME_MAX == LABEL_LEN * TN_DIGITS_MAX, "the longest number fits");
 
 /* Append four digit labels to `digits` at once.
  * @return false, with nothing changed, if these 8 bytes are anything else. */
@@ -140,9 +135,8 @@ static bool
 read_four_labels(uint64_t *digits, const uint8_t *labels)
 {
 	const uint64_t each = UINT64_C(0x0001000100010001);
-	uint64_t four = ((uint64_t)get_u32(labels) << 32 |
-			    get_u32(labels + 4)) ^
-	    each * (1 << 8 | '0');
+	uint64_t four =
+	    ((uint64_t)get_u32(labels) << 32 | get_u32(labels + 4)) ^ each * (1 << 8 | '0');
 
 	/* adding 6 carries a value above 9 out of its nibble */
 	if (((four | (four + each * 6)) & ~(each * 15)) != 0)
@@ -160,8 +154,7 @@ e164_name_read(struct tn *out, const uint8_t *owner, size_t len)
 
 	if (len > E164_NAME_MAX)
 		len = E164_NAME_MAX;
-	while (len - used >= 4 * LABEL_LEN &&
-	    read_four_labels(&digits, owner + used))
+	while (len - used >= 4 * LABEL_LEN && read_four_labels(&digits, owner + used))
 		used += 4 * LABEL_LEN;
 	while (len - used >= LABEL_LEN && owner[used] == 1) {
 		uint8_t c = owner[used + 1];

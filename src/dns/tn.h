@@ -35,8 +35,8 @@ struct reason;
  * @return OK; ERR_MALFORMED with reason, ERR_TOO_LONG with reason above 15
  * digits. Then *out is unchanged.
  */
-MUST_CHECK enum status tn_parse(struct tn *out, const char *text, size_t len,
-    struct reason *reason);
+MUST_CHECK enum status tn_parse(
+    struct tn *out, const char *text, size_t len, struct reason *reason);
 
 /* Format as in "+12015550123". @param out TN_TEXT_MAX bytes. @return out. */
 char *tn_format(char *out, struct tn tn);
@@ -63,8 +63,7 @@ tn_digit(struct tn tn, unsigned i)
 static inline struct tn
 tn_of_nibbles(uint64_t digits, unsigned count)
 {
-	return (struct tn){ (uint64_t)count << 60 |
-		digits << 4 * (TN_DIGITS_MAX - count) };
+	return (struct tn){ (uint64_t)count << 60 | digits << 4 * (TN_DIGITS_MAX - count) };
 }
 
 /* The first n digits, in the form that tn_of_nibbles expects. */

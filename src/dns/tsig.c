@@ -29,8 +29,8 @@ enum {
 	PIECES_MAX = 6,
 };
 
-_Static_assert(TSIG_LEN_MAX >= DNAME_MAX + RECORD_FIXED + TSIG_FIXED +
-	    ALGORITHM_MAX + MAC_MAX + OTHER_TIME,
+_Static_assert(
+    TSIG_LEN_MAX >= DNAME_MAX + RECORD_FIXED + TSIG_FIXED + ALGORITHM_MAX + MAC_MAX + OTHER_TIME,
     "space for every record of ours");
 
 enum mac_form { MAC_VARIABLES, MAC_TIMERS };
@@ -65,8 +65,8 @@ tsig_read(struct tsig *out, const uint8_t *message, size_t len, size_t offset)
 	uint16_t class_ = read_u16(&r);
 	uint32_t ttl = read_u32(&r);
 	uint16_t rdlen = read_u16(&r);
-	if (r.bad || reader_left(&r) != rdlen || type != TYPE_TSIG ||
-	    class_ != CLASS_ANY || ttl != 0)
+	if (r.bad || reader_left(&r) != rdlen || type != TYPE_TSIG || class_ != CLASS_ANY ||
+	    ttl != 0)
 		return ERR_MALFORMED;
 	pos = len - rdlen;
 	if (dname_read(&out->algorithm, message, len, &pos) != OK)
@@ -108,9 +108,8 @@ put_record(struct writer *message, const struct tsig *tsig)
 	write_u16(&w, TYPE_TSIG);
 	write_u16(&w, CLASS_ANY);
 	write_u32(&w, 0);
-	write_u16(&w,
-	    (uint16_t)(tsig->algorithm.len + TSIG_FIXED + tsig->mac.len +
-		tsig->other.len));
+	write_u16(
+	    &w, (uint16_t)(tsig->algorithm.len + TSIG_FIXED + tsig->mac.len + tsig->other.len));
 	write_bytes(&w, tsig->algorithm.bytes, tsig->algorithm.len);
 	write_time(&w, tsig->time_signed_s);
 	write_u16(&w, tsig->fudge_s);
@@ -128,8 +127,7 @@ put_record(struct writer *message, const struct tsig *tsig)
 }
 
 void
-tsig_write_error(struct writer *message, const struct tsig *request,
-    uint16_t error)
+tsig_write_error(struct writer *message, const struct tsig *request, uint16_t error)
 {
 	struct tsig tsig UNINITIALIZED;
 
@@ -148,8 +146,7 @@ tsig_write_error(struct writer *message, const struct tsig *request,
 size_t
 tsig_error_space(const struct tsig *request)
 {
-	return (size_t)RECORD_FIXED + TSIG_FIXED + request->key.len +
-	    request->algorithm.len;
+	return (size_t)RECORD_FIXED + TSIG_FIXED + request->key.len + request->algorithm.len;
 }
 
 /* --- the MAC */
@@ -192,9 +189,8 @@ struct signed_message {
 	const struct mac_ops *ops;
 	const struct tsig_key *key;
 	uint8_t header[MESSAGE_HEADER];
-	struct blob rest; /* of the message, up to its TSIG */
-	struct blob
-	    prior; /* MAC of the message that this one answers or follows */
+	struct blob rest;  /* of the message, up to its TSIG */
+	struct blob prior; /* MAC of the message that this one answers or follows */
 	enum mac_form form;
 };
 
@@ -232,10 +228,8 @@ is_algorithm_of(const struct dname *algorithm, const struct tsig_key *key)
 	enum mac_algorithm found;
 
 	/* one label and the root */
-	return algorithm->len > 2 &&
-	    algorithm->bytes[0] == algorithm->len - 2 &&
-	    mac_find(&found, (const char *)algorithm->bytes + 1,
-		algorithm->bytes[0]) &&
+	return algorithm->len > 2 && algorithm->bytes[0] == algorithm->len - 2 &&
+	    mac_find(&found, (const char *)algorithm->bytes + 1, algorithm->bytes[0]) &&
 	    found == key->algorithm;
 }
 
@@ -244,16 +238,15 @@ is_algorithm_of(const struct dname *algorithm, const struct tsig_key *key)
 static bool
 is_length_allowed(size_t len, size_t full_len)
 {
-	size_t min = full_len / 2 > TSIG_MAC_FLOOR ? full_len / 2 :
-						     TSIG_MAC_FLOOR;
+	size_t min = full_len / 2 > TSIG_MAC_FLOOR ? full_len / 2 : TSIG_MAC_FLOOR;
 
 	return len >= min && len <= full_len;
 }
 
 /* Reconstruct the message as it was when it was signed. */
 static struct signed_message
-unsigned_of(const struct tsig_env *env, const struct message *m,
-    const struct tsig *tsig, const struct tsig_key *key)
+unsigned_of(const struct tsig_env *env, const struct message *m, const struct tsig *tsig,
+    const struct tsig_key *key)
 {
 	struct signed_message signed_message = {
 		.ops = env->mac,
@@ -263,16 +256,14 @@ unsigned_of(const struct tsig_env *env, const struct message *m,
 
 	memcpy(signed_message.header, m->bytes, MESSAGE_HEADER);
 	put_u16(signed_message.header, tsig->original_id);
-	put_u16(signed_message.header + ARCOUNT,
-	    (uint16_t)(m->counts[SECTION_ADDITIONAL] - 1));
+	put_u16(signed_message.header + ARCOUNT, (uint16_t)(m->counts[SECTION_ADDITIONAL] - 1));
 	return signed_message;
 }
 
 /* Check the MAC, and keep it in state.
  * @return OK; ERR_MALFORMED for its length; ERR_REFUSED if it is wrong. */
 static enum status
-check_mac(struct tsig_state *state, const struct signed_message *m,
-    const struct tsig *tsig)
+check_mac(struct tsig_state *state, const struct signed_message *m, const struct tsig *tsig)
 {
 	uint8_t mac[MAC_MAX];
 
@@ -288,9 +279,8 @@ check_mac(struct tsig_state *state, const struct signed_message *m,
 }
 
 enum status
-tsig_check(struct tsig_state *out, const struct tsig_env *env,
-    const struct message *m, const struct tsig *tsig,
-    const struct tsig_key *key)
+tsig_check(struct tsig_state *out, const struct tsig_env *env, const struct message *m,
+    const struct tsig *tsig, const struct tsig_key *key)
 {
 	require(m->tsig >= MESSAGE_HEADER && m->tsig <= m->len);
 	*out = (struct tsig_state){
@@ -312,8 +302,7 @@ tsig_check(struct tsig_state *out, const struct tsig_env *env,
 	if (status != OK)
 		out->error = TSIG_BADSIG;
 	/* 5.2.4 Truncation check. BADTIME (5.2.3) may override it later. */
-	else if (out->mac_len < out->mac_full_len &&
-	    out->mac_len < env->mac_min)
+	else if (out->mac_len < out->mac_full_len && out->mac_len < env->mac_min)
 		out->error = RCODE_BADTRUNC;
 	return OK;
 }
@@ -321,8 +310,7 @@ tsig_check(struct tsig_state *out, const struct tsig_env *env,
 static bool
 is_within_fudge(uint64_t time_signed_s, uint16_t fudge_s, uint64_t now_s)
 {
-	uint64_t apart = now_s > time_signed_s ? now_s - time_signed_s :
-						 time_signed_s - now_s;
+	uint64_t apart = now_s > time_signed_s ? now_s - time_signed_s : time_signed_s - now_s;
 
 	return apart <= (fudge_s < TSIG_FUDGE_S ? fudge_s : TSIG_FUDGE_S);
 }
@@ -357,8 +345,7 @@ tsig_space(const struct tsig_state *state)
 {
 	const struct tsig_key *key = state->key;
 
-	size_t fixed = RECORD_FIXED + TSIG_FIXED +
-	    (state->error == RCODE_BADTIME ? OTHER_TIME : 0);
+	size_t fixed = RECORD_FIXED + TSIG_FIXED + (state->error == RCODE_BADTIME ? OTHER_TIME : 0);
 
 	return fixed + key->name.len + strlen(mac_name(key->algorithm)) + 2 +
 	    mac_len(key->algorithm);
@@ -375,13 +362,12 @@ prior_mac(const struct tsig_state *state)
  * @param tsig has times, error and other data. @param state has the key and the
  * MAC of the message before, if any; gets the new MAC. */
 static enum status
-sign(struct writer *message, const struct tsig_env *env, enum mac_form form,
-    struct tsig *tsig, struct tsig_state *state)
+sign(struct writer *message, const struct tsig_env *env, enum mac_form form, struct tsig *tsig,
+    struct tsig_state *state)
 {
-	struct signed_message m = { .ops = env->mac,
-		.key = state->key,
-		.prior = prior_mac(state),
-		.form = form };
+	struct signed_message m = {
+		.ops = env->mac, .key = state->key, .prior = prior_mac(state), .form = form
+	};
 	uint8_t mac[MAC_MAX];
 	size_t len = writer_len(message);
 
@@ -389,8 +375,7 @@ sign(struct writer *message, const struct tsig_env *env, enum mac_form form,
 	if ((size_t)(message->end - message->pos) < tsig_space(state))
 		return ERR_NO_SPACE;
 	memcpy(m.header, message->start, MESSAGE_HEADER);
-	m.rest = (struct blob){ message->start + MESSAGE_HEADER,
-		len - MESSAGE_HEADER };
+	m.rest = (struct blob){ message->start + MESSAGE_HEADER, len - MESSAGE_HEADER };
 	tsig->key = state->key->name;
 	set_algorithm(&tsig->algorithm, state->key->algorithm);
 	tsig->original_id = message_id(message);
@@ -414,8 +399,8 @@ begin_now(struct tsig *tsig, uint64_t now_s)
 }
 
 enum status
-tsig_sign_reply(struct writer *message, const struct tsig_env *env,
-    struct tsig_state *state, uint64_t now_s)
+tsig_sign_reply(
+    struct writer *message, const struct tsig_env *env, struct tsig_state *state, uint64_t now_s)
 {
 	uint8_t time[OTHER_TIME];
 	struct writer w = writer_make(time, sizeof time);
@@ -435,8 +420,8 @@ tsig_sign_reply(struct writer *message, const struct tsig_env *env,
 }
 
 enum status
-tsig_sign_next(struct writer *message, const struct tsig_env *env,
-    struct tsig_state *state, uint64_t now_s)
+tsig_sign_next(
+    struct writer *message, const struct tsig_env *env, struct tsig_state *state, uint64_t now_s)
 {
 	struct tsig tsig UNINITIALIZED;
 
@@ -448,8 +433,8 @@ tsig_sign_next(struct writer *message, const struct tsig_env *env,
 /* --- the client's side */
 
 enum status
-tsig_sign_request(struct writer *message, const struct tsig_env *env,
-    const struct tsig_key *key, struct tsig_state *state, uint64_t now_s)
+tsig_sign_request(struct writer *message, const struct tsig_env *env, const struct tsig_key *key,
+    struct tsig_state *state, uint64_t now_s)
 {
 	struct tsig tsig UNINITIALIZED;
 
@@ -464,8 +449,8 @@ tsig_sign_request(struct writer *message, const struct tsig_env *env,
 }
 
 enum status
-tsig_check_reply(struct tsig_state *state, const struct tsig_env *env,
-    const struct message *m, const struct tsig *tsig, uint64_t now_s)
+tsig_check_reply(struct tsig_state *state, const struct tsig_env *env, const struct message *m,
+    const struct tsig *tsig, uint64_t now_s)
 {
 	require(m->tsig >= MESSAGE_HEADER && m->tsig <= m->len);
 	if (!dname_equal(&tsig->key, &state->key->name) ||
@@ -473,14 +458,11 @@ tsig_check_reply(struct tsig_state *state, const struct tsig_env *env,
 		return ERR_REFUSED;
 	if (tsig->mac.len == 0) /* 5.3.2: an unsigned error */
 		return ERR_REFUSED;
-	struct signed_message signed_message = unsigned_of(env, m, tsig,
-	    state->key);
+	struct signed_message signed_message = unsigned_of(env, m, tsig, state->key);
 	signed_message.prior = prior_mac(state);
 	signed_message.form = MAC_VARIABLES;
 	enum status status = check_mac(state, &signed_message, tsig);
 	if (status != OK)
 		return status;
-	return is_within_fudge(tsig->time_signed_s, tsig->fudge_s, now_s) ?
-	    OK :
-	    ERR_REFUSED;
+	return is_within_fudge(tsig->time_signed_s, tsig->fudge_s, now_s) ? OK : ERR_REFUSED;
 }

@@ -52,8 +52,7 @@ struct tsig_key {
 /* The process-wide context for verifying and signing. */
 struct tsig_env {
 	const struct mac_ops *mac;
-	uint16_t
-	    mac_min; /* bytes; answer BADTRUNC to a shorter truncated MAC */
+	uint16_t mac_min; /* bytes; answer BADTRUNC to a shorter truncated MAC */
 };
 
 /*
@@ -63,9 +62,9 @@ struct tsig_env {
  */
 struct tsig_state {
 	const struct tsig_key *key; /* NULL: BADKEY */
-	uint16_t error;   /* RCODE_NOERROR; or TSIG_BADSIG, RCODE_BADKEY,
+	uint16_t error;             /* RCODE_NOERROR; or TSIG_BADSIG, RCODE_BADKEY,
 			       * _BADTIME or _BADTRUNC: answer NOTAUTH */
-	uint16_t fudge_s; /* of the message */
+	uint16_t fudge_s;           /* of the message */
 	uint64_t time_signed_s;
 	uint16_t mac_len;      /* bytes of the MAC in the message */
 	uint16_t mac_full_len; /* bytes of mac; 0: verification failed */
@@ -77,8 +76,8 @@ struct tsig_state {
  * @return OK; ERR_MALFORMED (answer FORMERR) if its class is not ANY, its TTL
  * not 0 or a length wrong.
  */
-MUST_CHECK enum status tsig_read(struct tsig *out, const uint8_t *message,
-    size_t len, size_t offset);
+MUST_CHECK enum status tsig_read(
+    struct tsig *out, const uint8_t *message, size_t len, size_t offset);
 
 /*
  * Check key, MAC and truncation of a request (RFC 8945 5.2.1, 5.2.2, 5.2.4).
@@ -88,9 +87,8 @@ MUST_CHECK enum status tsig_read(struct tsig *out, const uint8_t *message,
  * @return OK; ERR_MALFORMED (answer FORMERR without TSIG) if the MAC has a
  * length that 5.2.2.1 forbids.
  */
-MUST_CHECK enum status tsig_check(struct tsig_state *out,
-    const struct tsig_env *env, const struct message *m,
-    const struct tsig *tsig, const struct tsig_key *key);
+MUST_CHECK enum status tsig_check(struct tsig_state *out, const struct tsig_env *env,
+    const struct message *m, const struct tsig *tsig, const struct tsig_key *key);
 
 /*
  * Check the time of a request with a valid MAC (5.2.3).
@@ -112,13 +110,13 @@ size_t tsig_space(const struct tsig_state *state);
  * @return OK; ERR_NO_SPACE if fewer than tsig_space bytes remain; nothing was
  * written.
  */
-MUST_CHECK enum status tsig_sign_reply(struct writer *message,
-    const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
+MUST_CHECK enum status tsig_sign_reply(
+    struct writer *message, const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
 
 /* Sign the next message of a multi-message response (5.3.1). Otherwise as
  * tsig_sign_reply. */
-MUST_CHECK enum status tsig_sign_next(struct writer *message,
-    const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
+MUST_CHECK enum status tsig_sign_next(
+    struct writer *message, const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
 
 /*
  * Append the unsigned TSIG record of an error (RFC 8945 5.3.2): key, algorithm
@@ -127,8 +125,7 @@ MUST_CHECK enum status tsig_sign_next(struct writer *message,
  * is no space.
  * @param request TSIG of the request. @param error RCODE_BADKEY or TSIG_BADSIG.
  */
-void tsig_write_error(struct writer *message, const struct tsig *request,
-    uint16_t error);
+void tsig_write_error(struct writer *message, const struct tsig *request, uint16_t error);
 
 /* Bytes that tsig_write_error adds. */
 size_t tsig_error_space(const struct tsig *request);
@@ -138,9 +135,8 @@ size_t tsig_error_space(const struct tsig *request);
  * @param state out, for tsig_check_reply; points to key.
  * @return OK; ERR_NO_SPACE, with nothing written.
  */
-MUST_CHECK enum status tsig_sign_request(struct writer *message,
-    const struct tsig_env *env, const struct tsig_key *key,
-    struct tsig_state *state, uint64_t now_s);
+MUST_CHECK enum status tsig_sign_request(struct writer *message, const struct tsig_env *env,
+    const struct tsig_key *key, struct tsig_state *state, uint64_t now_s);
 
 /*
  * Check the answer to a request of our own (5.4). If it is signed, the caller
@@ -150,8 +146,7 @@ MUST_CHECK enum status tsig_sign_request(struct writer *message,
  * @return OK if it is signed with our key and in time; ERR_REFUSED or
  * ERR_MALFORMED: ignore the message.
  */
-MUST_CHECK enum status tsig_check_reply(struct tsig_state *state,
-    const struct tsig_env *env, const struct message *m,
-    const struct tsig *tsig, uint64_t now_s);
+MUST_CHECK enum status tsig_check_reply(struct tsig_state *state, const struct tsig_env *env,
+    const struct message *m, const struct tsig *tsig, uint64_t now_s);
 
 #endif

@@ -23,8 +23,8 @@ static void
 print_coded(const char *type, const json_t *notice, const char *member)
 {
 	const struct terminal errors = terminal_of(stderr);
-	const char *const parts[] = { type, ": ", rest_text(notice, member),
-		" [", rest_text(notice, "code"), "]" };
+	const char *const parts[] = { type, ": ", rest_text(notice, member), " [",
+		rest_text(notice, "code"), "]" };
 
 	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
 		terminal_plain(&errors, parts[i]);

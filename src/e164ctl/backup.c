@@ -22,11 +22,11 @@ print_backup(const struct backup *backup)
 	char zone[NAME_TEXT_MAX];
 	char time[TIME_TEXT];
 
-	printf("%s: good: %s at %s, %" PRIu64 " names, slot %" PRIu64
-	       ", registry %016" PRIx64 ", key %016" PRIx64 "\n",
+	printf("%s: good: %s at %s, %" PRIu64 " names, slot %" PRIu64 ", registry %016" PRIx64
+	       ", key %016" PRIx64 "\n",
 	    backup->path, dname_format(zone, sizeof zone, &header->zone),
-	    time_format(time, 1000 * header->made_s), header->at.n_nodes,
-	    header->at.slot, header->registry, header->key_id);
+	    time_format(time, 1000 * header->made_s), header->at.n_nodes, header->at.slot,
+	    header->registry, header->key_id);
 	backup_warn(backup);
 }
 
@@ -46,16 +46,15 @@ is_link(const char *path)
  * nothing early.
  */
 static enum status
-remove_expired(const struct backup_dir *dir, const struct backup *made,
-    uint64_t retention_ms, struct reason *reason)
+remove_expired(const struct backup_dir *dir, const struct backup *made, uint64_t retention_ms,
+    struct reason *reason)
 {
 	uint64_t now_s = made->header.made_s;
 	unsigned n_kept = 0;
 
 	if (dir->clock_ms / 1000 < now_s)
 		now_s = dir->clock_ms / 1000;
-	for (const struct backup *one = dir->backups; one != NULL;
-	     one = one->next) {
+	for (const struct backup *one = dir->backups; one != NULL; one = one->next) {
 		const uint64_t made_s = one->header.made_s;
 		struct reason why = { "" };
 		if (is_link(one->path))
@@ -64,21 +63,17 @@ remove_expired(const struct backup_dir *dir, const struct backup *made,
 			n_kept++;
 		} else if (n_kept < RETAINED || one->status != OK) {
 			if (one->status == OK &&
-			    backup_file_read(one->path, NULL, NULL, &why) ==
-				OK) {
+			    backup_file_read(one->path, NULL, NULL, &why) == OK) {
 				n_kept++;
 				now_s = made_s < now_s ? made_s : now_s;
 			} else
 				fprintf(stderr,
-				    "warning: %s cannot be restored: see "
-				    "'e164ctl backup verify'\n",
+				    "warning: %s cannot be restored: see 'e164ctl backup verify'\n",
 				    one->path);
 		} else if (made_s + retention_ms / 1000 < now_s) {
 			if (unlink(one->path) != 0 && errno != ENOENT)
 				return file_error(reason, "remove", one->path);
-			fprintf(stderr,
-			    "removed %s: older than the retention period\n",
-			    one->path);
+			fprintf(stderr, "removed %s: older than the retention period\n", one->path);
 		}
 	}
 	return OK;
@@ -88,8 +83,7 @@ static enum status
 back_up(const struct tool *tool, struct backup_dir *dir, struct reason *reason)
 {
 	if (dir->is_one_file) {
-		reason_set(reason, "%.300s is a file: name a directory",
-		    dir->backups->path);
+		reason_set(reason, "%.300s is a file: name a directory", dir->backups->path);
 		return ERR_BAD_VALUE;
 	}
 	const struct backup *made = NULL;
@@ -99,25 +93,21 @@ back_up(const struct tool *tool, struct backup_dir *dir, struct reason *reason)
 	print_backup(made);
 	if (dir->backups->header.at.slot > made->header.at.slot)
 		fprintf(stderr,
-		    "warning: %s has a higher slot, and a restore from this "
-		    "directory takes it: this registrar lags, or that backup "
-		    "is of a recovery that was given up\n",
+		    "warning: %s has a higher slot, and a restore from this directory takes it: "
+		    "this registrar lags, or that backup is of a recovery that was given up\n",
 		    dir->backups->path);
 	const struct backup *before = made->next;
-	if (before != NULL && before->status == OK &&
-	    before->header.key_id != made->header.key_id)
+	if (before != NULL && before->status == OK && before->header.key_id != made->header.key_id)
 		fprintf(stderr,
-		    "warning: the key for backups has changed from %016" PRIx64
-		    " to %016" PRIx64 ": if you lack the new private key, run "
-		    "'e164ctl backup rekey'\n",
+		    "warning: the key for backups has changed from %016" PRIx64 " to %016" PRIx64
+		    ": if you lack the new private key, run 'e164ctl backup rekey'\n",
 		    before->header.key_id, made->header.key_id);
 	status = remove_expired(dir, made, tool->conf->retention_ms, reason);
 	if (status != OK)
 		return status;
 	/* monitoring reports the age of the last backup */
 	return rest_try(tool, NULL, "PUT",
-	    json_pack("{sI}", "slot", (json_int_t)made->header.at.slot),
-	    "/v1/backup/last", reason);
+	    json_pack("{sI}", "slot", (json_int_t)made->header.at.slot), "/v1/backup/last", reason);
 }
 
 int
@@ -151,12 +141,11 @@ verify_all(const char *path, const struct envelope_key *key)
 		reason_set(&reason, "%.300s has no backups", path);
 		status = ERR_NOT_FOUND;
 	}
-	for (struct backup *backup = dir.backups;
-	     backup != NULL && status == OK; backup = backup->next) {
+	for (struct backup *backup = dir.backups; backup != NULL && status == OK;
+	     backup = backup->next) {
 		enum status found = backup_read_header(backup, &reason);
 		if (found == OK)
-			found = backup_file_read(backup->path, key, NULL,
-			    &reason);
+			found = backup_file_read(backup->path, key, NULL, &reason);
 		if (found == OK)
 			print_backup(backup);
 		else
@@ -198,26 +187,24 @@ run_backup_rekey(const struct tool *tool)
 		return EXIT_USAGE;
 	/* leave no file behind if the registrar is not running, or we are not
 	 * its operator */
-	enum status status = rest_try(tool, NULL, "GET", NULL, "/v1/scrub",
-	    &reason);
+	enum status status = rest_try(tool, NULL, "GET", NULL, "/v1/scrub", &reason);
 	if (status == OK)
 		status = envelope_key_create(key, path, &reason);
 	if (status != OK)
 		return tool_fail(status, &reason);
 	for (size_t i = 0; i < sizeof key; i++)
 		snprintf(hex + 2 * i, 3, "%02x", key[i]);
-	status = rest_try(tool, NULL, "PUT",
-	    json_pack("{ss}", "public_key", hex), "/v1/backup/key", &reason);
+	status = rest_try(
+	    tool, NULL, "PUT", json_pack("{ss}", "public_key", hex), "/v1/backup/key", &reason);
 	if (status != OK) {
 		fprintf(stderr,
-		    "keep %s until a later 'backup rekey' has succeeded: the "
-		    "cluster may still adopt this key\n",
+		    "keep %s until a later 'backup rekey' has succeeded: the cluster may still "
+		    "adopt this key\n",
 		    path);
 		return tool_fail(status, &reason);
 	}
 	printf("new backups are encrypted to key %016" PRIx64 "\n"
-	       "its private key is in %s: move it off this machine, and make a "
-	       "backup\n"
+	       "its private key is in %s: move it off this machine, and make a backup\n"
 	       "keep the old private key as long as you keep older backups\n",
 	    envelope_key_id(key), path);
 	return EXIT_DONE;

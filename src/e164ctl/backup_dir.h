@@ -37,8 +37,8 @@ struct backup_dir {
  * @return OK, also if there are none; ERR_NOT_FOUND, ERR_IO; of one file as
  * snapshot_file_read_header; with reason.
  */
-MUST_CHECK enum status backup_dir_open(struct backup_dir *out, const char *path,
-    struct reason *reason);
+MUST_CHECK enum status backup_dir_open(
+    struct backup_dir *out, const char *path, struct reason *reason);
 
 /* Unlock and free. */
 void backup_dir_close(struct backup_dir *dir);
@@ -47,8 +47,8 @@ void backup_dir_close(struct backup_dir *dir);
  * Check that all backups with a header are of one registry.
  * @return OK; ERR_NOT_OURS with reason.
  */
-MUST_CHECK enum status backup_dir_check(const struct backup_dir *dir,
-    uint64_t registry, struct reason *reason);
+MUST_CHECK enum status backup_dir_check(
+    const struct backup_dir *dir, uint64_t registry, struct reason *reason);
 
 /*
  * Fetch a backup from the running registrar, verify its checksum, and add it to
@@ -59,8 +59,8 @@ MUST_CHECK enum status backup_dir_check(const struct backup_dir *dir,
  * @return OK: it is durable; ERR_LOCKED; as backup_dir_check, rest_try and
  * backup_file_put; with reason.
  */
-MUST_CHECK enum status backup_dir_add(struct backup_dir *dir,
-    const struct tool *tool, const struct backup **out, struct reason *reason);
+MUST_CHECK enum status backup_dir_add(struct backup_dir *dir, const struct tool *tool,
+    const struct backup **out, struct reason *reason);
 
 /* Read the header of backup->path, and set backup->status.
  * @return as snapshot_file_read_header; ERR_CORRUPT also for a plain

@@ -70,8 +70,7 @@ list_ds(const struct restore_job *job, struct blob apex_records)
 	}
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		if (rdata.len > ALGORITHM_AT)
-			print_ds(job->to_check, &job->dir.backups->header.zone,
-			    rdata);
+			print_ds(job->to_check, &job->dir.backups->header.zone, rdata);
 	}
 }
 
@@ -88,15 +87,13 @@ on_name(void *arg, struct blob owner, const struct node *node)
 		list_ds(job, node->rrsets);
 	const uint8_t *backup_key = backup_key_read(node->rrsets);
 	if (backup_key != NULL && blob_equal(owner, backup_key_owner))
-		fprintf(job->to_check, "backup key %016" PRIx64 "\n",
-		    envelope_key_id(backup_key));
+		fprintf(job->to_check, "backup key %016" PRIx64 "\n", envelope_key_id(backup_key));
 	if (!key_name(&name, owner) || key_read(&key, node->rrsets) != OK ||
 	    key.state != KEY_ACTIVE)
 		return;
-	fprintf(job->to_check, "key %s %s%s%s, made %s\n",
-	    dname_format(text, sizeof text, &name),
-	    key_role_name(key.role, key.may), key.ocn[0] != '\0' ? " " : "",
-	    key.ocn, time_format(time, key.made_ms));
+	fprintf(job->to_check, "key %s %s%s%s, made %s\n", dname_format(text, sizeof text, &name),
+	    key_role_name(key.role, key.may), key.ocn[0] != '\0' ? " " : "", key.ocn,
+	    time_format(time, key.made_ms));
 }
 
 /* The file `restored-REGISTRY` among the backups has the serial of the last
@@ -119,8 +116,7 @@ read_note(uint32_t *serial, const struct restore_job *job)
 	size_t len = 0;
 	char *end;
 
-	if (file_load(note_path(path, job), text, sizeof text - 1, &len,
-		&unused) != OK)
+	if (file_load(note_path(path, job), text, sizeof text - 1, &len, &unused) != OK)
 		return false;
 	*serial = (uint32_t)strtoul(text, &end, 10);
 	return end != text;
@@ -134,11 +130,10 @@ write_note(const struct restore_job *job, uint32_t serial)
 	struct reason reason = { "" };
 
 	const int len = snprintf(text, sizeof text, "%" PRIu32 "\n", serial);
-	if (file_replace(&file_ops_system, note_path(path, job), text,
-		(size_t)len, &reason) != OK)
+	if (file_replace(&file_ops_system, note_path(path, job), text, (size_t)len, &reason) != OK)
 		fprintf(stderr,
-		    "warning: %s; before you restore another backup, write "
-		    "%" PRIu32 " into the file %s\n",
+		    "warning: %s; before you restore another backup, write %" PRIu32
+		    " into the file %s\n",
 		    reason.text, serial, path);
 }
 
@@ -151,22 +146,18 @@ print_ended(const struct stale_ports *ended)
 
 	if (ended->orders == NULL && ended->codes == NULL)
 		return;
-	puts("These orders and port codes may have been cancelled or used "
-	     "since the backup.\nThe restore has ended them. Ask the carriers "
-	     "to repeat those that they need.\n");
-	for (const struct stale_order *stale = ended->orders; stale != NULL;
-	     stale = stale->next) {
+	puts("These orders and port codes may have been cancelled or used since the backup.\nThe "
+	     "restore has ended them. Ask the carriers to repeat those that they need.\n");
+	for (const struct stale_order *stale = ended->orders; stale != NULL; stale = stale->next) {
 		const struct port_order *order = &stale->order;
 		action_format(id, &order->id);
-		printf("order %s from %s to %s, was %s:", id, order->from,
-		    order->to, order_state_names[order->state]);
+		printf("order %s from %s to %s, was %s:", id, order->from, order->to,
+		    order_state_names[order->state]);
 		for (size_t i = 0; i < order->n_numbers; i++)
-			printf(" %s",
-			    subject_format(number, order->numbers[i]));
+			printf(" %s", subject_format(number, order->numbers[i]));
 		putchar('\n');
 	}
-	for (const struct stale_code *code = ended->codes; code != NULL;
-	     code = code->next)
+	for (const struct stale_code *code = ended->codes; code != NULL; code = code->next)
 		printf("port code of %s for %s, was valid until %s\n",
 		    subject_format(number, code->number), code->ocn,
 		    time_format(time, code->until_ms));
@@ -176,8 +167,7 @@ print_ended(const struct stale_ports *ended)
 /* Once the state is finished, the command does not make it again. So write the
  * note and warn the operator before that. */
 static void
-on_made(void *arg, const struct restore_result *result,
-    const struct stale_ports *ended)
+on_made(void *arg, const struct restore_result *result, const struct stale_ports *ended)
 {
 	const struct restore_job *job = arg;
 	char time[TIME_TEXT];
@@ -185,13 +175,11 @@ on_made(void *arg, const struct restore_result *result,
 	write_note(job, result->serial);
 	print_ended(ended);
 	fflush(job->to_check);
-	printf("Keys and PINs are as they were at %s. Check them before you "
-	       "let\ne164d serve others. A key that was revoked or rotated "
-	       "since works again with\nits old secret. If the parent zone has "
-	       "only another DS, resolvers will fail.\n"
+	printf("Keys and PINs are as they were at %s. Check them before you let\ne164d serve "
+	       "others. A key that was revoked or rotated since works again with\nits old secret. "
+	       "If the parent zone has only another DS, resolvers will fail.\n"
 	       "\n%s\n",
-	    time_format(time, 1000 * job->dir.backups->header.made_s),
-	    job->to_check_text);
+	    time_format(time, 1000 * job->dir.backups->header.made_s), job->to_check_text);
 	fflush(stdout);
 }
 
@@ -205,13 +193,10 @@ check_newest(struct restore_job *job)
 
 	enum status status = backup_read_header(newest, &why);
 	if (status == OK)
-		status = backup_dir_check(&job->dir, newest->header.registry,
-		    &why);
+		status = backup_dir_check(&job->dir, newest->header.registry, &why);
 	if (status != OK)
 		reason_set(&job->reason,
-		    "name one file ('e164ctl backup verify' lists them): "
-		    "%.400s",
-		    why.text);
+		    "name one file ('e164ctl backup verify' lists them): %.400s", why.text);
 	else
 		backup_warn(newest);
 	return status;
@@ -246,8 +231,7 @@ restore_lost(struct restore_job *job)
 	fclose(job->to_check);
 	if (status == OK)
 		printf("%s is a cluster of one now, with the state of %s\n"
-		       "it goes on with slot %" PRIu64 " and serial %" PRIu32
-		       "\n",
+		       "it goes on with slot %" PRIu64 " and serial %" PRIu32 "\n",
 		    conf->registrar, newest->path, result.slot, result.serial);
 	free(job->to_check_text);
 	return status;
@@ -272,23 +256,19 @@ check_lost(const struct tool *tool, struct reason *reason)
 {
 	struct reason unused;
 
-	const bool is_running = rest_try(tool, NULL, "GET", NULL, "/v1/status",
-				    &unused) == OK;
+	const bool is_running = rest_try(tool, NULL, "GET", NULL, "/v1/status", &unused) == OK;
 	if (!is_lost(tool->conf->state)) {
 		reason_set(reason,
-		    "%.200s holds a registry, and a restore needs an empty "
-		    "state directory. To take back a mistake, use 'e164ctl "
-		    "undo'. To replace the whole registry, %smove the "
-		    "directory "
-		    "away and run this again",
-		    tool->conf->state,
-		    is_running ? "stop all registrars, " : "");
+		    "%.200s holds a registry, and a restore needs an empty state directory. To "
+		    "take back a mistake, use 'e164ctl undo'. To replace the whole registry, "
+		    "%smove the directory away and run this again",
+		    tool->conf->state, is_running ? "stop all registrars, " : "");
 		return ERR_EXISTS;
 	}
 	if (is_running) {
 		reason_set(reason,
-		    "e164d still runs, without its state: save its numbers "
-		    "with 'e164ctl export', stop it, and run this again");
+		    "e164d still runs, without its state: save its numbers with 'e164ctl export', "
+		    "stop it, and run this again");
 		return ERR_LOCKED;
 	}
 	return OK;
@@ -297,17 +277,15 @@ check_lost(const struct tool *tool, struct reason *reason)
 int
 run_backup_restore(const struct tool *tool)
 {
-	struct restore_job job = { .tool = tool,
-		.is_alone = tool_flag(tool, "as-only-member") };
+	struct restore_job job = { .tool = tool, .is_alone = tool_flag(tool, "as-only-member") };
 	const char *key_path = tool_value(tool, "private-key");
 
 	if (!tool_expect(tool, 1, 1, "a backup, or a directory of backups"))
 		return EXIT_USAGE;
 	if (key_path == NULL)
 		return tool_usage(tool,
-		    "--private-key FILE is missing: backups are encrypted, and "
-		    "'e164ctl backup verify' prints the id of the key for "
-		    "each");
+		    "--private-key FILE is missing: backups are encrypted, and 'e164ctl backup "
+		    "verify' prints the id of the key for each");
 	enum status status = check_lost(tool, &job.reason);
 	if (status != OK)
 		return tool_fail(status, &job.reason);

@@ -28,8 +28,7 @@ find_first(const char *text, const char *path, struct reason *reason)
 	if (end == NULL || strncmp(end, END, strlen(END)) != 0)
 		return NULL;
 	if (strstr(end, BEGIN) != NULL)
-		fprintf(stderr,
-		    "e164ctl: %s: only its first certificate is used\n", path);
+		fprintf(stderr, "e164ctl: %s: only its first certificate is used\n", path);
 	return json_sprintf("%.*s%s\n", (int)(end - begin), begin, END);
 }
 
@@ -63,8 +62,7 @@ print_scope(const struct terminal *out, const json_t *scope)
 		const char *ocn = rest_text(item, "carrier");
 		const uint64_t count = rest_number(item, "count");
 
-		begin_line(out, "scope",
-		    ocn[0] != '\0' ? "carrier " : rest_text(item, "number"));
+		begin_line(out, "scope", ocn[0] != '\0' ? "carrier " : rest_text(item, "number"));
 		terminal_plain(out, ocn);
 		if (count > 1)
 			fprintf(out->out, " and the next %" PRIu64, count - 1);

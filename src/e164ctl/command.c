@@ -8,10 +8,8 @@
 #include <string.h>
 
 static const struct command commands[] = {
-#define COMMAND(verb, function, group, way, arguments, summary, details,       \
-    examples)                                                                  \
-	{ verb, function, GROUP_##group, WAY_##way, arguments, summary,        \
-		details, examples },
+#define COMMAND(verb, function, group, way, arguments, summary, details, examples)                 \
+	{ verb, function, GROUP_##group, WAY_##way, arguments, summary, details, examples },
 #include "e164ctl/commands.def"
 #undef COMMAND
 };
@@ -28,44 +26,33 @@ void
 command_list(FILE *out)
 {
 	static const char *const titles[] = { "Numbers", "Porting", "History",
-		"Login, keys and carriers", "For the authority",
-		"For operators: the cluster", "For operators: one registrar" };
+		"Login, keys and carriers", "For the authority", "For operators: the cluster",
+		"For operators: one registrar" };
 
 	fputs("usage: e164ctl [--config FILE] COMMAND [ARGUMENTS]\n"
-	      "       e164ctl --server URL[,URL...] [--key FILE] COMMAND "
-	      "[ARGUMENTS]\n\n"
-	      "Manages a registry of telephone numbers, through the API of "
-	      "e164d.\n"
+	      "       e164ctl --server URL[,URL...] [--key FILE] COMMAND [ARGUMENTS]\n\n"
+	      "Manages a registry of telephone numbers, through the API of e164d.\n"
 	      "Carriers begin with: e164ctl login --server URL --key FILE\n",
 	    out);
 	for (unsigned group = 0; group <= GROUP_REGISTRAR; group++) {
 		fprintf(out, "\n%s:\n", titles[group]);
 		for (size_t i = 0; i < COMMAND_COUNT; i++) {
 			if (commands[i].group == group)
-				fprintf(out, "  %-15s  %s\n", commands[i].verb,
-				    commands[i].summary);
+				fprintf(
+				    out, "  %-15s  %s\n", commands[i].verb, commands[i].summary);
 		}
 	}
-	fputs(
-	    "\nOptions of all commands:\n"
-	    "  -c, --config FILE  act as the operator of this registrar, on "
-	    "its "
-	    "machine;\n"
-	    "                     the default is /etc/e164d/e164d.yaml\n"
-	    "  -s, --server URL   use this registrar's API; of several, one "
-	    "that answers\n"
-	    "  -k, --key FILE     the key for --server, as 'key add' prints "
-	    "it\n"
-	    "  --cacert FILE      trust this private certificate\n"
-	    "  --pin-sha256 HASH  or this public key: tls_pin in the "
-	    "registrar's "
-	    "status\n"
-	    "  -h, --help         explain a command\n"
-	    "  --version          print the version\n"
-	    "E164_SERVER and E164_KEY, or else 'login', give the "
-	    "defaults.\n\n"
-	    "Exit codes: 0 done, 1 refused or failed, 2 usage, 3 not running, "
-	    "4 no quorum.\n",
+	fputs("\nOptions of all commands:\n"
+	      "  -c, --config FILE  act as the operator of this registrar, on its machine;\n"
+	      "                     the default is /etc/e164d/e164d.yaml\n"
+	      "  -s, --server URL   use this registrar's API; of several, one that answers\n"
+	      "  -k, --key FILE     the key for --server, as 'key add' prints it\n"
+	      "  --cacert FILE      trust this private certificate\n"
+	      "  --pin-sha256 HASH  or this public key: tls_pin in the registrar's status\n"
+	      "  -h, --help         explain a command\n"
+	      "  --version          print the version\n"
+	      "E164_SERVER and E164_KEY, or else 'login', give the defaults.\n\n"
+	      "Exit codes: 0 done, 1 refused or failed, 2 usage, 3 not running, 4 no quorum.\n",
 	    out);
 }
 
@@ -94,8 +81,7 @@ print_usage(const struct command *command)
 		[WAY_NOTHING] = "",
 	};
 	const char *rest = command->arguments;
-	int column = printf("usage: e164ctl %s%s", before[command->way],
-	    command->verb);
+	int column = printf("usage: e164ctl %s%s", before[command->way], command->verb);
 
 	while (*rest != '\0') {
 		int len = (int)piece_len(rest);
@@ -136,8 +122,7 @@ match_verb(const char *verb, int argc, char **argv)
 	if (space == NULL)
 		return argc >= 1 && strcmp(argv[0], verb) == 0 ? 1 : 0;
 	size_t len = (size_t)(space - verb);
-	return argc >= 2 && strlen(argv[0]) == len &&
-		strncmp(argv[0], verb, len) == 0 &&
+	return argc >= 2 && strlen(argv[0]) == len && strncmp(argv[0], verb, len) == 0 &&
 		strcmp(argv[1], space + 1) == 0 ?
 	    2 :
 	    0;
@@ -167,8 +152,8 @@ find_similar(const char *word)
 	unsigned min = NEAR_MAX + 1;
 
 	for (size_t i = 0; i < COMMAND_COUNT; i++) {
-		unsigned steps = spelling_distance(word, strlen(word),
-		    commands[i].verb, strcspn(commands[i].verb, " "));
+		unsigned steps = spelling_distance(
+		    word, strlen(word), commands[i].verb, strcspn(commands[i].verb, " "));
 		if (steps < min) {
 			min = steps;
 			found = &commands[i];
@@ -183,8 +168,7 @@ is_first_word_of(const char *word, const struct command *command)
 {
 	size_t len = strlen(word);
 
-	return strncmp(command->verb, word, len) == 0 &&
-	    command->verb[len] == ' ';
+	return strncmp(command->verb, word, len) == 0 && command->verb[len] == ' ';
 }
 
 /* @return false if no command has two words and begins with this one. */
@@ -215,18 +199,14 @@ command_unknown(const char *word, bool wants_help)
 		if (!is_first_word_of(word, &commands[i]))
 			continue;
 		if (!is_found)
-			fprintf(stderr, "e164ctl: '%s' needs a second word:\n",
-			    word);
+			fprintf(stderr, "e164ctl: '%s' needs a second word:\n", word);
 		is_found = true;
-		fprintf(stderr, "  %s %s\n", commands[i].verb,
-		    commands[i].arguments);
+		fprintf(stderr, "  %s %s\n", commands[i].verb, commands[i].arguments);
 	}
 	const struct command *similar = find_similar(word);
 	if (!is_found && similar != NULL)
-		fprintf(stderr,
-		    "e164ctl: no command '%s'; did you mean "
-		    "'%.*s'?\n",
-		    word, (int)strcspn(similar->verb, " "), similar->verb);
+		fprintf(stderr, "e164ctl: no command '%s'; did you mean '%.*s'?\n", word,
+		    (int)strcspn(similar->verb, " "), similar->verb);
 	else if (!is_found)
 		fprintf(stderr, "e164ctl: no command '%s'\n", word);
 	fputs("try 'e164ctl --help'\n", stderr);

@@ -20,7 +20,7 @@ enum {
 	POLL_MS = 50,
 	WAIT_DEFAULT_S = 60,
 	STOP_S = 60,
-	HANDSHAKE_S = 3, /* for other registrars to answer after a start */
+	HANDSHAKE_S = 3,         /* for other registrars to answer after a start */
 	RESTART_MS = 300 * 1000, /* to rebuild a large store */
 };
 
@@ -35,8 +35,7 @@ summarize(const json_t *status)
 		return "needs attention";
 	if (rest_text(status, "leader")[0] == '\0')
 		return "accepts no changes: it cannot reach a quorum";
-	if (rest_number(status, "slot_applied") <
-	    rest_number(status, "slot_chosen"))
+	if (rest_number(status, "slot_applied") < rest_number(status, "slot_chosen"))
 		return "is catching up";
 	return "answers queries and accepts changes";
 }
@@ -45,14 +44,12 @@ static void
 print_status(const json_t *reply)
 {
 	/* the most important first; "" begins a paragraph */
-	static const char *const names[] = { "problem", "zone", "numbers",
-		"aging", "serial", "", "registrar", "role", "leader", "voters",
-		"quorum", "version", "uptime_s", "tls_pin", "", "slot_chosen",
-		"slot_applied", "slot_stored", "slot_first", "head", "names",
-		"records", "image_bytes", "image_max", "largest_carrier",
-		"largest_memory", "largest_private", "dnssec_oldest_age_s",
-		"dnssec_expires_in_s", "dnssec_signatures_made",
-		"dnssec_cache_entries" };
+	static const char *const names[] = { "problem", "zone", "numbers", "aging", "serial", "",
+		"registrar", "role", "leader", "voters", "quorum", "version", "uptime_s", "tls_pin",
+		"", "slot_chosen", "slot_applied", "slot_stored", "slot_first", "head", "names",
+		"records", "image_bytes", "image_max", "largest_carrier", "largest_memory",
+		"largest_private", "dnssec_oldest_age_s", "dnssec_expires_in_s",
+		"dnssec_signatures_made", "dnssec_cache_entries" };
 	const uint64_t max = rest_number(reply, "image_max");
 	const json_t *item;
 	size_t i;
@@ -64,20 +61,16 @@ print_status(const json_t *reply)
 		if (names[i][0] == '\0')
 			putchar('\n');
 		else if (json_is_integer(item))
-			printf("%-15s %" PRIu64 "\n", names[i],
-			    rest_number(reply, names[i]));
+			printf("%-15s %" PRIu64 "\n", names[i], rest_number(reply, names[i]));
 		else if (item != NULL)
-			printf("%-15s %s\n", names[i],
-			    text[0] != '\0' ? text : "-");
+			printf("%-15s %s\n", names[i], text[0] != '\0' ? text : "-");
 	}
 	json_array_foreach(json_object_get(reply, "secondaries"), i, item)
-	    printf("%-15s %s %s, serial %" PRIu64 "\n", "secondary",
-		rest_text(item, "address"), rest_text(item, "state"),
-		rest_number(item, "serial"));
+	    printf("%-15s %s %s, serial %" PRIu64 "\n", "secondary", rest_text(item, "address"),
+		rest_text(item, "state"), rest_number(item, "serial"));
 	if (rest_number(reply, "image_bytes") > max - max / 10)
-		fputs("e164ctl: warning: the registrar's memory for records is "
-		      "nearly full; 'e164ctl explain image-low' tells what to "
-		      "do\n",
+		fputs("e164ctl: warning: the registrar's memory for records is nearly full; "
+		      "'e164ctl explain image-low' tells what to do\n",
 		    stderr);
 }
 
@@ -94,8 +87,7 @@ run_status(const struct tool *tool)
 static bool
 has_problem(const json_t *status)
 {
-	return rest_text(status, "problem")[0] != '\0' &&
-	    !rest_flag(status, "paused");
+	return rest_text(status, "problem")[0] != '\0' && !rest_flag(status, "paused");
 }
 
 /* The other registrars may tell this one that its state is too old. If they are
@@ -119,8 +111,7 @@ explain_not_ready(const json_t *status)
 	if (strcmp(rest_text(status, "role"), "removed") == 0)
 		return "was removed from its cluster";
 	if (has_problem(status))
-		return "does not vote or accepts no changes: see 'problem' in "
-		       "'e164ctl status'";
+		return "does not vote or accepts no changes: see 'problem' in 'e164ctl status'";
 	if (rest_text(status, "leader")[0] == '\0')
 		return "cannot reach a quorum of its cluster";
 	return "has not applied the slot yet";
@@ -132,15 +123,14 @@ run_wait(const struct tool *tool)
 	uint64_t slot = 0;
 	uint64_t timeout_s = WAIT_DEFAULT_S;
 
-	if (!tool_expect(tool, 0, 0, "") ||
-	    !tool_integer(tool, "slot", &slot, 0, UINT64_MAX) ||
+	if (!tool_expect(tool, 0, 0, "") || !tool_integer(tool, "slot", &slot, 0, UINT64_MAX) ||
 	    !tool_integer(tool, "timeout", &timeout_s, 0, UINT32_MAX))
 		return EXIT_USAGE;
 	for (const uint64_t until_ms = clock_mono_ms() + timeout_s * 1000;;
 	     duration_sleep(POLL_MS)) {
-		struct rest_call call = { .path = "/v1/status",
-			.timeout_ms = 5000,
-			.is_quiet = true };
+		struct rest_call call = {
+			.path = "/v1/status", .timeout_ms = 5000, .is_quiet = true
+		};
 		const int code = rest_run(tool, &call);
 		const bool is_good = is_ready(call.answer, slot);
 		const char *why = explain_not_ready(call.answer);
@@ -154,8 +144,7 @@ run_wait(const struct tool *tool)
 			fprintf(stderr, "e164ctl: %s\n", call.error);
 			return is_refused ? code : EXIT_NOT_RUNNING;
 		}
-		fprintf(stderr, "e164ctl: the registrar is running, but %s\n",
-		    why);
+		fprintf(stderr, "e164ctl: the registrar is running, but %s\n", why);
 		return EXIT_NO_QUORUM;
 	}
 }
@@ -175,8 +164,7 @@ print_clock(const json_t *reply)
 	if (system_ms != time_ms)
 		puts("retention and aging wait: the system clock has jumped");
 	else if (probation_s > 0)
-		printf("retention and aging wait for %" PRIu64
-		       " more minutes\n",
+		printf("retention and aging wait for %" PRIu64 " more minutes\n",
 		    (probation_s + 59) / 60);
 }
 
@@ -204,8 +192,7 @@ run_scrub(const struct tool *tool)
 		return EXIT_USAGE;
 	while (!rest_flag(call.answer, "done")) {
 		/* a restart forgets the request, so repeat it then */
-		call.method = rest_flag(call.answer, "running") ? "GET" :
-								  "POST";
+		call.method = rest_flag(call.answer, "running") ? "GET" : "POST";
 		call.is_quiet = clock_mono_ms() < until_ms;
 		json_decref(call.answer);
 		const int code = rest_run(tool, &call);
@@ -227,17 +214,14 @@ run_scrub(const struct tool *tool)
 int
 run_reload(const struct tool *tool)
 {
-	struct rest_call call = {
-		.method = "POST", .path = "/v1/reload", .is_quiet = true
-	};
+	struct rest_call call = { .method = "POST", .path = "/v1/reload", .is_quiet = true };
 
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
 	const int code = rest_run(tool, &call);
 	/* the errors of a file take many lines */
 	if (code == EXIT_DONE || call.status == 422)
-		fputs(rest_text(call.answer, "detail"),
-		    code == EXIT_DONE ? stdout : stderr);
+		fputs(rest_text(call.answer, "detail"), code == EXIT_DONE ? stdout : stderr);
 	else if (call.error[0] != '\0')
 		fprintf(stderr, "e164ctl: %s\n", call.error);
 	json_decref(call.answer);
@@ -266,14 +250,11 @@ run_stop(const struct tool *tool)
 {
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
-	struct pollfd process = { .fd = open_process(tool->conf->control),
-		.events = POLLIN };
+	struct pollfd process = { .fd = open_process(tool->conf->control), .events = POLLIN };
 	int code = rest_json(tool, NULL, "POST", NULL, NULL, "/v1/stop");
-	if (code == EXIT_DONE &&
-	    (process.fd < 0 || poll(&process, 1, STOP_S * 1000) <= 0)) {
-		fputs(process.fd < 0 ?
-			"e164ctl: cannot find the process of e164d\n" :
-			"e164ctl: e164d is still running\n",
+	if (code == EXIT_DONE && (process.fd < 0 || poll(&process, 1, STOP_S * 1000) <= 0)) {
+		fputs(process.fd < 0 ? "e164ctl: cannot find the process of e164d\n" :
+				       "e164ctl: e164d is still running\n",
 		    stderr);
 		code = EXIT_REFUSED;
 	}

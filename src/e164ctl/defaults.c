@@ -31,8 +31,7 @@ static char values[NAMES][VALUE_MAX];
 static const char *
 scalar_of(const yaml_node_t *node)
 {
-	return node->type == YAML_SCALAR_NODE &&
-		node->data.scalar.length < VALUE_MAX / 2 ?
+	return node->type == YAML_SCALAR_NODE && node->data.scalar.length < VALUE_MAX / 2 ?
 	    (const char *)node->data.scalar.value :
 	    NULL;
 }
@@ -49,19 +48,16 @@ read_document(yaml_document_t *document, const char *home)
 		return root->start_mark.line + 1;
 	for (const yaml_node_pair_t *pair = root->data.mapping.pairs.start;
 	     pair < root->data.mapping.pairs.top; pair++) {
-		const yaml_node_t *key = yaml_document_get_node(document,
-		    pair->key);
+		const yaml_node_t *key = yaml_document_get_node(document, pair->key);
 		const char *name = scalar_of(key);
-		const char *value = scalar_of(yaml_document_get_node(document,
-		    pair->value));
+		const char *value = scalar_of(yaml_document_get_node(document, pair->value));
 		size_t i = 0;
 		while (name != NULL && i < NAMES && strcmp(names[i], name) != 0)
 			i++;
 		if (name == NULL || value == NULL || i == NAMES)
 			return key->start_mark.line + 1;
 		const bool is_in_home = strncmp(value, "~/", 2) == 0;
-		snprintf(values[i], VALUE_MAX, "%s%s", is_in_home ? home : "",
-		    value + is_in_home);
+		snprintf(values[i], VALUE_MAX, "%s%s", is_in_home ? home : "", value + is_in_home);
 	}
 	return 0;
 }
@@ -81,8 +77,7 @@ user_path(char out[PATH_MAX], const char *tail)
 	if (xdg != NULL && xdg[0] == '/')
 		snprintf(out, PATH_MAX, "%s/%s", xdg, tail);
 	else
-		snprintf(out, PATH_MAX, "%s/.config/%s", home_directory(),
-		    tail);
+		snprintf(out, PATH_MAX, "%s/.config/%s", home_directory(), tail);
 	return out;
 }
 
@@ -110,8 +105,8 @@ read_file(void)
 	(void)fclose(file);
 	if (line > 0)
 		fprintf(stderr,
-		    "e164ctl: %s:%zu: expected server, key, cacert or "
-		    "pin-sha256, a colon, and a value\n",
+		    "e164ctl: %s:%zu: expected server, key, cacert or pin-sha256, a colon, and a "
+		    "value\n",
 		    path, line);
 	return line == 0;
 }
@@ -159,16 +154,15 @@ store_key(const char *from, struct reason *reason)
 	char path[PATH_MAX];
 	size_t len = 0;
 
-	(void)mkdir(user_path(path, ""),
-	    0700); /* file_replace reports errors */
+	(void)mkdir(user_path(path, ""), 0700); /* file_replace reports errors */
 	(void)mkdir(user_path(path, "e164ctl"), 0700);
 	enum status status = file_load(from, text, sizeof text, &len, reason);
 	/* after a failure, the new key must not go to the old server */
 	if (status == OK)
 		status = remove_file(config_file, reason);
 	if (status == OK)
-		status = file_replace(&file_ops_system,
-		    user_path(path, key_copy), text, len, reason);
+		status =
+		    file_replace(&file_ops_system, user_path(path, key_copy), text, len, reason);
 	sec_wipe(text, sizeof text);
 	return status;
 }
@@ -182,14 +176,12 @@ store_login(const struct tool *tool, struct reason *reason)
 
 	if (cacert != NULL && realpath(cacert, absolute) == NULL)
 		return file_error(reason, "find", cacert);
-	json_t *login = json_pack("{ss,ss}", "server",
-	    tool_value(tool, "server"), "key", user_path(path, key_copy));
+	json_t *login = json_pack(
+	    "{ss,ss}", "server", tool_value(tool, "server"), "key", user_path(path, key_copy));
 	bool is_text = login != NULL;
-	if (cacert != NULL &&
-	    json_object_set_new(login, "cacert", json_string(absolute)) != 0)
+	if (cacert != NULL && json_object_set_new(login, "cacert", json_string(absolute)) != 0)
 		is_text = false;
-	json_object_set_new(login, "pin-sha256",
-	    json_string(tool_value(tool, "pin-sha256")));
+	json_object_set_new(login, "pin-sha256", json_string(tool_value(tool, "pin-sha256")));
 	char *text = json_dumps(login, JSON_INDENT(2)); /* JSON is YAML */
 	enum status status = ERR_BAD_VALUE;
 	if (is_text)
@@ -197,8 +189,8 @@ store_login(const struct tool *tool, struct reason *reason)
 	else
 		reason_set(reason, "cannot store a path that is not UTF-8");
 	if (status == OK)
-		status = file_replace(&file_ops_system,
-		    user_path(path, config_file), text, strlen(text), reason);
+		status = file_replace(
+		    &file_ops_system, user_path(path, config_file), text, strlen(text), reason);
 	free(text);
 	json_decref(login);
 	return status;
@@ -217,11 +209,9 @@ run_login(const struct tool *tool)
 	const enum status status = store_login(tool, &reason);
 	if (status != OK)
 		return tool_fail(status, &reason);
-	fputs("logged in: commands no longer need --server and --key\n",
-	    stderr);
+	fputs("logged in: commands no longer need --server and --key\n", stderr);
 	if (getenv("E164_SERVER") != NULL || getenv("E164_KEY") != NULL)
-		fputs("e164ctl: warning: E164_SERVER and E164_KEY override the "
-		      "login: unset them\n",
+		fputs("e164ctl: warning: E164_SERVER and E164_KEY override the login: unset them\n",
 		    stderr);
 	return EXIT_DONE;
 }
@@ -263,15 +253,11 @@ run_whoami(const struct tool *tool)
 
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
-	const int code = rest_json(tool, &login, "GET", NULL, NULL,
-	    "/v1/login");
+	const int code = rest_json(tool, &login, "GET", NULL, NULL, "/v1/login");
 	json_t *caller = json_pack("{ss*,ss*,sO*,sO*,sO*,sO*}", "server",
-	    tool->conf != NULL ? tool->conf->control :
-				 tool_value(tool, "server"),
-	    "key_file", tool_value(tool, "key"), "key",
-	    json_object_get(login, "name"), "role",
-	    json_object_get(login, "role"), "ocn",
-	    json_object_get(login, "ocn"), "may",
+	    tool->conf != NULL ? tool->conf->control : tool_value(tool, "server"), "key_file",
+	    tool_value(tool, "key"), "key", json_object_get(login, "name"), "role",
+	    json_object_get(login, "role"), "ocn", json_object_get(login, "ocn"), "may",
 	    json_object_get(login, "may"));
 	/* after a failure, it helps to see what was tried */
 	if (tool_flag(tool, "json"))

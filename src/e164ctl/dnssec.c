@@ -25,11 +25,9 @@ print_plan(const json_t *reply)
 		return;
 	json_array_foreach(json_object_get(reply, "keys"), i, item)
 	    printf("%-11s %" PRIu64 " %s%s\n", "key", rest_number(item, "tag"),
-		rest_text(item, "state"),
-		rest_flag(item, "ds_seen") ? ", DS seen" : "");
+		rest_text(item, "state"), rest_flag(item, "ds_seen") ? ", DS seen" : "");
 	if (next[0] != '\0')
-		printf("%-11s %s: %s\n", "next",
-		    at[0] != '\0' ? at : "after your step", next);
+		printf("%-11s %s: %s\n", "next", at[0] != '\0' ? at : "after your step", next);
 	printf("%-11s %s\n", "your step", todo[0] != '\0' ? todo : "none now");
 	json_array_foreach(json_object_get(reply, "warnings"), i, item)
 	    fprintf(stderr, "e164ctl: warning: %s\n", json_string_value(item));
@@ -44,17 +42,16 @@ print_status(const json_t *reply)
 	print_plan(reply);
 	if (!rest_flag(reply, "dnssec"))
 		return;
-	printf("%-11s %s\n", "clock",
-	    time_format(time, rest_number(reply, "dnssec_clock_s") * 1000));
+	printf(
+	    "%-11s %s\n", "clock", time_format(time, rest_number(reply, "dnssec_clock_s") * 1000));
 	printf("%-11s is %.1f days old, and expires in %.1f days\n", "oldest",
 	    (double)rest_number(reply, "dnssec_oldest_age_s") / day_s,
 	    (double)rest_number(reply, "dnssec_expires_in_s") / day_s);
-	printf("%-11s %" PRIu64 " made, %" PRIu64 " from the cache\n",
-	    "signatures", rest_number(reply, "dnssec_signatures_made"),
+	printf("%-11s %" PRIu64 " made, %" PRIu64 " from the cache\n", "signatures",
+	    rest_number(reply, "dnssec_signatures_made"),
 	    rest_number(reply, "dnssec_signatures_cached"));
 	printf("%-11s %" PRIu64 " of %" PRIu64 " signatures\n", "cache",
-	    rest_number(reply, "dnssec_cache_entries"),
-	    rest_number(reply, "dnssec_cache_max"));
+	    rest_number(reply, "dnssec_cache_entries"), rest_number(reply, "dnssec_cache_max"));
 }
 
 int
@@ -79,8 +76,7 @@ int
 run_dnssec_roll(const struct tool *tool)
 {
 	return rest_show(tool, "POST",
-	    tool_flag(tool, "now") ? "/v1/dnssec/roll-now" : "/v1/dnssec/roll",
-	    print_plan);
+	    tool_flag(tool, "now") ? "/v1/dnssec/roll-now" : "/v1/dnssec/roll", print_plan);
 }
 
 int
@@ -96,21 +92,18 @@ print_ds(const json_t *reply)
 	const json_t *keys = json_object_get(reply, "keys");
 	const size_t n = json_array_size(keys);
 
-	if (n == 0 ||
-	    strcmp(rest_text(reply, "state"), "going-insecure") == 0) {
-		fprintf(stderr,
-		    "e164ctl: the zone is %s, so the parent should have no "
-		    "DS\n",
+	if (n == 0 || strcmp(rest_text(reply, "state"), "going-insecure") == 0) {
+		fprintf(stderr, "e164ctl: the zone is %s, so the parent should have no DS\n",
 		    n == 0 ? "not signed" : "going insecure");
 		return EXIT_REFUSED;
 	}
 	const json_t *key = json_array_get(keys, n - 1);
-	printf("%s %d IN DS %s\n", rest_text(reply, "zone"), SIGNING_KEY_TTL_S,
-	    rest_text(key, "ds"));
+	printf(
+	    "%s %d IN DS %s\n", rest_text(reply, "zone"), SIGNING_KEY_TTL_S, rest_text(key, "ds"));
 	if (!rest_flag(key, "ds_ready"))
 		fprintf(stderr,
-		    "note: do not give this to the parent before %s: "
-		    "secondaries and caches may lack the key until then\n",
+		    "note: do not give this to the parent before %s: secondaries and caches may "
+		    "lack the key until then\n",
 		    rest_text(key, "ds_from"));
 	return EXIT_DONE;
 }
@@ -122,13 +115,11 @@ run_dnssec_ds(const struct tool *tool)
 	json_t *reply = NULL;
 
 	if (tool->n_args > 1 ||
-	    (word != NULL && strcmp(word, "seen") != 0 &&
-		strcmp(word, "none") != 0))
+	    (word != NULL && strcmp(word, "seen") != 0 && strcmp(word, "none") != 0))
 		return tool_usage(tool, "expected seen, none or nothing");
 	int code = word == NULL ?
 	    rest_json(tool, &reply, "GET", NULL, NULL, "/v1/dnssec") :
-	    rest_json(tool, &reply, "POST", NULL, NULL, "/v1/dnssec/ds-%s",
-		word);
+	    rest_json(tool, &reply, "POST", NULL, NULL, "/v1/dnssec/ds-%s", word);
 	if (code == EXIT_DONE && word == NULL)
 		code = print_ds(reply);
 	else if (code == EXIT_DONE)

@@ -24,8 +24,7 @@ static const struct {
 	const char *plural;
 } kinds[] = {
 	[TOPIC_EVENT] = { "event", "log event", "log events" },
-	[TOPIC_ERROR] = { "error", "reason for a refusal",
-	    "reasons for a refusal" },
+	[TOPIC_ERROR] = { "error", "reason for a refusal", "reasons for a refusal" },
 	[TOPIC_WARNING] = { "warning", "warning", "warnings" },
 };
 
@@ -40,15 +39,15 @@ struct topic {
 };
 
 static const struct topic topics[] = {
-#define EVENT(code, id, level, from, text, meaning, action)                    \
+#define EVENT(code, id, level, from, text, meaning, action)                                        \
 	{ id, TOPIC_EVENT, LOG_LEVEL_##level, 0, text, meaning, action },
 #include "base/sys/log.def"
 #undef EVENT
-#define ERROR_CODE(code, id, rcode, text, meaning, action)                     \
+#define ERROR_CODE(code, id, rcode, text, meaning, action)                                         \
 	{ id, TOPIC_ERROR, 0, rcode, text, meaning, action },
 #include "model/error_code.def"
 #undef ERROR_CODE
-#define WARNING_CODE(code, id, text, meaning, action)                          \
+#define WARNING_CODE(code, id, text, meaning, action)                                              \
 	{ id, TOPIC_WARNING, 0, 0, text, meaning, action },
 #include "model/warning_code.def"
 #undef WARNING_CODE
@@ -108,8 +107,7 @@ print_all(void)
 
 	for (size_t i = 0; i < TOPICS; i++) {
 		if (i == 0 || topics[i].kind != topics[i - 1].kind)
-			printf("%s%s\n", i == 0 ? "" : "\n",
-			    kinds[topics[i].kind].plural);
+			printf("%s%s\n", i == 0 ? "" : "\n", kinds[topics[i].kind].plural);
 		printf("  ");
 		terminal_put(&terminal, STYLE_TITLE, topics[i].id);
 		printf("%*s %-8s %s\n", (int)(21 - strlen(topics[i].id)), "",
@@ -120,21 +118,18 @@ print_all(void)
 static json_t *
 describe(const struct topic *topic)
 {
-	return json_pack("{ss,ss,ss,ss,ss,ss}", "id", topic->id, "kind",
-	    kinds[topic->kind].json, is_event(topic) ? "level" : "rcode",
-	    topic_class(topic), "text", topic->text, "meaning", topic->meaning,
-	    "action", topic->action);
+	return json_pack("{ss,ss,ss,ss,ss,ss}", "id", topic->id, "kind", kinds[topic->kind].json,
+	    is_event(topic) ? "level" : "rcode", topic_class(topic), "text", topic->text, "meaning",
+	    topic->meaning, "action", topic->action);
 }
 
 static void
 print_json(const struct topic *topic)
 {
-	json_t *out = topic != NULL ? describe(topic) :
-				      json_pack("{s[]}", "ids");
+	json_t *out = topic != NULL ? describe(topic) : json_pack("{s[]}", "ids");
 
 	for (size_t i = 0; topic == NULL && i < TOPICS; i++)
-		json_array_append_new(json_object_get(out, "ids"),
-		    describe(&topics[i]));
+		json_array_append_new(json_object_get(out, "ids"), describe(&topics[i]));
 	rest_print(out);
 	json_decref(out);
 }
@@ -149,9 +144,7 @@ topic_find(const char *asked)
 		const char *id = topics[i].id;
 		size_t n = 0;
 		while (id[n] != '\0' &&
-		    id[n] ==
-			(asked[n] == '_' ? '-' :
-					   tolower((unsigned char)asked[n])))
+		    id[n] == (asked[n] == '_' ? '-' : tolower((unsigned char)asked[n])))
 			n++;
 		if (id[n] == '\0' && asked[n] == '\0')
 			return &topics[i];
@@ -167,8 +160,7 @@ is_similar(const char *id, const char *asked)
 	unsigned limit = 1 + (unsigned)len / 4;
 
 	return spelling_distance(id, strlen(id), asked, len) <= limit ||
-	    (len >= 3 &&
-		(strstr(id, asked) != NULL || strstr(asked, id) != NULL));
+	    (len >= 3 && (strstr(id, asked) != NULL || strstr(asked, id) != NULL));
 }
 
 static int
@@ -178,15 +170,12 @@ print_unknown(const char *asked)
 	unsigned n = 0;
 
 	for (size_t i = 0; asked[i] != '\0' && i < SPELLING_MAX; i++)
-		word[i] = asked[i] == '_' ?
-		    '-' :
-		    (char)tolower((unsigned char)asked[i]);
+		word[i] = asked[i] == '_' ? '-' : (char)tolower((unsigned char)asked[i]);
 	fprintf(stderr, "e164ctl: explain: no id '%.64s'", asked);
 	for (size_t i = 0; i < TOPICS && n < SIMILAR_MAX; i++) {
 		if (is_similar(topics[i].id, word))
-			fprintf(stderr, "%s'%s'",
-			    n++ == 0 ? "; did you mean " : " or ",
-			    topics[i].id);
+			fprintf(
+			    stderr, "%s'%s'", n++ == 0 ? "; did you mean " : " or ", topics[i].id);
 	}
 	fputs(n > 0 ? "?\n" : "\n", stderr);
 	fputs("'e164ctl explain' lists all ids\n", stderr);

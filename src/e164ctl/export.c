@@ -43,8 +43,7 @@ print_line(struct converter *converter)
 	struct reason reason;
 	char *hex = NULL;
 
-	const uint16_t type = at == NULL ? 0 :
-					   (uint16_t)strtoul(at + 8, &hex, 10);
+	const uint16_t type = at == NULL ? 0 : (uint16_t)strtoul(at + 8, &hex, 10);
 	if (at == NULL || strncmp(hex, " \\# ", 4) != 0) {
 		puts(line);
 		return;
@@ -52,19 +51,17 @@ print_line(struct converter *converter)
 	const size_t len = strtoul(hex + 4, &hex, 10);
 	const struct blob rdata = { converter->rdata, len };
 	hex += *hex == ' ';
-	const bool is_whole = len <= RDATA_MAX &&
-	    strspn(hex, "0123456789abcdef") == 2 * len;
+	const bool is_whole = len <= RDATA_MAX && strspn(hex, "0123456789abcdef") == 2 * len;
 	for (size_t i = 0; is_whole && i < len; i++, hex += 2)
-		converter->rdata[i] = (uint8_t)(nibble(hex[0]) << 4 |
-		    nibble(hex[1]));
+		converter->rdata[i] = (uint8_t)(nibble(hex[0]) << 4 | nibble(hex[1]));
 	converter->n_records++;
 	if (!is_whole || rdata_check(type, rdata, &reason) != OK) {
 		puts(line);
 		return;
 	}
 	(void)rdata_format(converter->text, type, rdata);
-	printf("%.*s IN %s %s%s\n", (int)(at - line), line,
-	    type_format(mnemonic, type), converter->text, hex);
+	printf("%.*s IN %s %s%s\n", (int)(at - line), line, type_format(mnemonic, type),
+	    converter->text, hex);
 }
 
 static bool
@@ -74,8 +71,7 @@ on_data(void *arg, struct blob bytes)
 
 	for (size_t i = 0; i < bytes.len; i++) {
 		if (converter->len == GENERIC_LINE_MAX) {
-			fputs("e164ctl: the server's answer is no zone file\n",
-			    stderr);
+			fputs("e164ctl: the server's answer is no zone file\n", stderr);
 			return false;
 		}
 		converter->line[converter->len++] = (char)bytes.data[i];
@@ -132,9 +128,9 @@ export_query(const struct tool *tool)
 	if (!tool_expect(tool, 0, 1, "at most one prefix") ||
 	    (ocn != NULL && !tool_ocn(tool, ocn, holder)))
 		return NULL;
-	json_t *query = json_pack("{ss*,ss*,ss*}", "prefix",
-	    tool->n_args > 0 ? tool->args[0] : NULL, "carrier", ocn, "q",
-	    tool_value(tool, "search"));
+	json_t *query =
+	    json_pack("{ss*,ss*,ss*}", "prefix", tool->n_args > 0 ? tool->args[0] : NULL, "carrier",
+		ocn, "q", tool_value(tool, "search"));
 	if (query == NULL)
 		(void)tool_usage(tool, "--search: expected text in UTF-8");
 	return query;
@@ -159,13 +155,12 @@ run_export(const struct tool *tool)
 	const int code = export_download(tool, &call);
 	if (call.n_skipped > 0)
 		fprintf(stderr,
-		    "e164ctl: warning: %ld records of numbers have no column "
-		    "in CSV and were skipped; --format zone has the public "
-		    "ones\n",
+		    "e164ctl: warning: %ld records of numbers have no column in CSV and were "
+		    "skipped; --format zone has the public ones\n",
 		    call.n_skipped);
 	else if (call.n_skipped < 0 && code == EXIT_DONE)
-		fputs("e164ctl: warning: records that have no column in CSV "
-		      "are skipped, and a proxy has dropped their count\n",
+		fputs("e164ctl: warning: records that have no column in CSV are skipped, and a "
+		      "proxy has dropped their count\n",
 		    stderr);
 	return code;
 }
@@ -173,20 +168,16 @@ run_export(const struct tool *tool)
 int
 run_ported(const struct tool *tool)
 {
-	struct rest_call call = {
-		.path = "/v1/ported", .accept = "text/csv", .out = stdout
-	};
+	struct rest_call call = { .path = "/v1/ported", .accept = "text/csv", .out = stdout };
 	uint64_t since = 0;
 
 	if (!tool_integer(tool, "since", &since, 0, INT64_MAX) ||
 	    (call.query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
 	if (tool_flag(tool, "allocations"))
-		json_object_set_new(call.query, "allocations",
-		    json_string("true"));
+		json_object_set_new(call.query, "allocations", json_string("true"));
 	if (tool_flag(tool, "since"))
-		json_object_set_new(call.query, "since",
-		    json_integer((json_int_t)since));
+		json_object_set_new(call.query, "since", json_integer((json_int_t)since));
 	const int code = export_download(tool, &call);
 	if (code == EXIT_DONE)
 		fprintf(stderr, "as of slot %" PRIu64 "\n", call.slot);

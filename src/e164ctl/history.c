@@ -43,10 +43,9 @@ print_value(const struct terminal *out, const json_t *value)
 static void
 print_event(json_t *event)
 {
-	static const char *const members[] = { "from", "to", "proof", "reason",
-		"due", "activation", "aging", "since", "what", "lock",
-		"attempts", "name", "pool", "available", "by", "key",
-		"registrar", "port", "action_id" };
+	static const char *const members[] = { "from", "to", "proof", "reason", "due", "activation",
+		"aging", "since", "what", "lock", "attempts", "name", "pool", "available", "by",
+		"key", "registrar", "port", "action_id" };
 	const struct terminal out = terminal_of(stdout);
 	json_t *changes = json_object_get(event, "changes");
 
@@ -67,11 +66,9 @@ print_event(json_t *event)
 		fputs("    ", stdout);
 		terminal_plain(&out, json_object_iter_key(at));
 		fputs(": ", stdout);
-		print_value(&out,
-		    json_array_get(json_object_iter_value(at), 0));
+		print_value(&out, json_array_get(json_object_iter_value(at), 0));
 		fputs(" -> ", stdout);
-		print_value(&out,
-		    json_array_get(json_object_iter_value(at), 1));
+		print_value(&out, json_array_get(json_object_iter_value(at), 1));
 		putchar('\n');
 	}
 }
@@ -90,12 +87,11 @@ print_records(const struct terminal *out, char sign, const json_t *records)
 		const char *hex = rest_text(record, "rdata");
 		size_t len = strnlen(hex, 2 * sizeof rdata) / 2;
 		for (size_t k = 0; k < len; k++) {
-			const char pair[] = { hex[2 * k], hex[2 * k + 1],
-				'\0' };
+			const char pair[] = { hex[2 * k], hex[2 * k + 1], '\0' };
 			rdata[k] = (uint8_t)strtoul(pair, NULL, 16);
 		}
-		printf("    %c %" PRIu64 " %s ", sign,
-		    rest_number(record, "ttl"), type_format(text, type));
+		printf("    %c %" PRIu64 " %s ", sign, rest_number(record, "ttl"),
+		    type_format(text, type));
 		(void)rdata_format(text, type, (struct blob){ rdata, len });
 		terminal_plain(out, text);
 		putchar('\n');
@@ -115,18 +111,15 @@ print_request(json_t *request)
 	fputs(" (", stdout);
 	terminal_plain(&out, rest_text(request, "channel"));
 	fputs(is_done ? ")  action " : ")  refused: ", stdout);
-	terminal_plain(&out,
-	    rest_text(request, is_done ? "action_id" : "result"));
-	puts(is_done && json_array_size(names) == 0 ? "\n  nothing changed" :
-						      "");
+	terminal_plain(&out, rest_text(request, is_done ? "action_id" : "result"));
+	puts(is_done && json_array_size(names) == 0 ? "\n  nothing changed" : "");
 	for (size_t i = 0; i < json_array_size(names); i++) {
 		const json_t *name = json_array_get(names, i);
 		const char *number = rest_text(name, "number");
 		fputs("  ", stdout);
-		terminal_put(&out, STYLE_VALUE,
-		    number[0] != '\0' ? number : rest_text(name, "name"));
-		fputs(json_object_get(name, "part") != NULL ? ", " : "",
-		    stdout);
+		terminal_put(
+		    &out, STYLE_VALUE, number[0] != '\0' ? number : rest_text(name, "name"));
+		fputs(json_object_get(name, "part") != NULL ? ", " : "", stdout);
 		terminal_plain(&out, rest_text(name, "part"));
 		putchar('\n');
 		print_records(&out, '-', json_object_get(name, "removed"));
@@ -151,8 +144,7 @@ read_since(const struct tool *tool, json_t *query)
 		return json_object_set_new(query, "cursor",
 			   text[len] == '-' ?
 			       json_string(text) :
-			       json_sprintf("%llu-0",
-				   strtoull(text, NULL, 10) + 1)) == 0;
+			       json_sprintf("%llu-0", strtoull(text, NULL, 10) + 1)) == 0;
 	return tool_time(tool, "since", TOOL_SINCE, time) &&
 	    json_object_set_new(query, "since", json_string(time)) == 0;
 }
@@ -163,26 +155,22 @@ read_query(const struct tool *tool)
 {
 	char until[RFC3339_TEXT];
 
-	if (table_wants_csv(tool) &&
-	    (tool_flag(tool, "raw") || tool_flag(tool, "follow"))) {
-		(void)tool_usage(tool,
-		    "--raw and --follow have no CSV form: use --format json");
+	if (table_wants_csv(tool) && (tool_flag(tool, "raw") || tool_flag(tool, "follow"))) {
+		(void)tool_usage(tool, "--raw and --follow have no CSV form: use --format json");
 		return NULL;
 	}
 	if (tool_flag(tool, "raw") &&
-	    (tool_flag(tool, "until") || tool_flag(tool, "ocn") ||
-		tool_flag(tool, "type"))) {
-		(void)tool_usage(tool,
-		    "--raw takes no --until, --ocn or --type");
+	    (tool_flag(tool, "until") || tool_flag(tool, "ocn") || tool_flag(tool, "type"))) {
+		(void)tool_usage(tool, "--raw takes no --until, --ocn or --type");
 		return NULL;
 	}
 	if (!tool_expect(tool, 0, 1, "one number or block") ||
 	    !tool_time(tool, "until", TOOL_UNTIL, until))
 		return NULL;
-	json_t *query = json_pack("{si,si,ss*,ss*,ss*,ss*}", "limit", PAGE,
-	    "wait", tool_flag(tool, "follow") ? WAIT_S : 0, "number",
-	    tool->args[0], "carrier", tool_value(tool, "ocn"), "type",
-	    tool_value(tool, "type"), "until", until[0] != '\0' ? until : NULL);
+	json_t *query = json_pack("{si,si,ss*,ss*,ss*,ss*}", "limit", PAGE, "wait",
+	    tool_flag(tool, "follow") ? WAIT_S : 0, "number", tool->args[0], "carrier",
+	    tool_value(tool, "ocn"), "type", tool_value(tool, "type"), "until",
+	    until[0] != '\0' ? until : NULL);
 	if (query == NULL)
 		(void)tool_usage(tool, "an argument is not UTF-8");
 	else if (read_since(tool, query))
@@ -197,8 +185,7 @@ fetch_page(const struct tool *tool, json_t *query, json_t **page)
 {
 	for (unsigned n = 0, n_refusals = 0;; n++, sleep(1)) {
 		struct rest_call call = { .query = json_incref(query),
-			.path = tool_flag(tool, "raw") ? "/v1/changes" :
-							 "/v1/events",
+			.path = tool_flag(tool, "raw") ? "/v1/changes" : "/v1/events",
 			.is_quiet = true };
 		const int code = rest_run(tool, &call);
 		*page = call.answer;
@@ -249,8 +236,7 @@ run_history(const struct tool *tool)
 		for (size_t i = 0; i < json_array_size(items); i++, n++)
 			print_item(tool, json_array_get(items, i));
 		has_more = fflush(stdout) == 0 &&
-		    (tool_flag(tool, "follow") ||
-			json_is_true(json_object_get(page, "more")));
+		    (tool_flag(tool, "follow") || json_is_true(json_object_get(page, "more")));
 		json_object_set(query, "cursor", json_object_get(page, "next"));
 		json_decref(page);
 	}
@@ -271,31 +257,26 @@ history_show_at(const struct tool *tool)
 	char line[256];
 	json_t *answer = NULL;
 
-	if (!tool_time(tool, "at", TOOL_SINCE, first) ||
-	    !tool_time(tool, "at", TOOL_UNTIL, last))
+	if (!tool_time(tool, "at", TOOL_SINCE, first) || !tool_time(tool, "at", TOOL_UNTIL, last))
 		return EXIT_USAGE;
-	int code = rest_json(tool, &answer, "GET",
-	    json_pack("{ss++}", "at", first, "/", last), NULL, "/v1/numbers/%s",
-	    tool->args[0]);
+	int code = rest_json(tool, &answer, "GET", json_pack("{ss++}", "at", first, "/", last),
+	    NULL, "/v1/numbers/%s", tool->args[0]);
 	const json_t *holders = json_object_get(answer, "holders");
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(answer);
-	for (size_t i = 0;
-	     i < json_array_size(holders) && !tool_flag(tool, "json"); i++) {
+	for (size_t i = 0; i < json_array_size(holders) && !tool_flag(tool, "json"); i++) {
 		const json_t *one = json_array_get(holders, i);
 		const char *block = rest_text(one, "block");
 		const char *until = rest_text(one, "until");
 		snprintf(line, sizeof line, "%s: %s held it%s%s, since %s%s%s",
 		    rest_text(answer, "number"), rest_text(one, "ocn"),
-		    block[0] != '\0' ? " by the block " : "", block,
-		    rest_text(one, "since"), until[0] != '\0' ? " until " : "",
-		    until);
+		    block[0] != '\0' ? " by the block " : "", block, rest_text(one, "since"),
+		    until[0] != '\0' ? " until " : "", until);
 		terminal_plain(&out, line);
 		putchar('\n');
 	}
 	if (code == EXIT_DONE && json_array_size(holders) == 0) {
-		fprintf(stderr, "%s: nobody held it at %s\n", tool->args[0],
-		    at);
+		fprintf(stderr, "%s: nobody held it at %s\n", tool->args[0], at);
 		code = EXIT_REFUSED;
 	}
 	json_decref(answer);

@@ -27,9 +27,8 @@ enum {
 static const struct {
 	const char *name;
 	const char *dry_run;
-} kinds[] = { { "added", "add" }, { "changed", "change" },
-	{ "ported", "take from another holder" }, { "removed", "release" },
-	{ "unchanged", "leave as it is" }, { "refused", "refuse" } };
+} kinds[] = { { "added", "add" }, { "changed", "change" }, { "ported", "take from another holder" },
+	{ "removed", "release" }, { "unchanged", "leave as it is" }, { "refused", "refuse" } };
 enum { ADDED, CHANGED, PORTED, REMOVED, UNCHANGED, REFUSED, KINDS };
 
 struct upload {
@@ -47,8 +46,8 @@ struct upload {
 };
 
 static void
-print_message(struct upload *upload, const char *path, struct position at,
-    bool is_warning, const char *text)
+print_message(
+    struct upload *upload, const char *path, struct position at, bool is_warning, const char *text)
 {
 	const struct terminal errors = terminal_of(stderr);
 
@@ -56,8 +55,7 @@ print_message(struct upload *upload, const char *path, struct position at,
 		return;
 	fputs(path, stderr);
 	if (at.line > 0)
-		fprintf(stderr, ":%" PRIu64 ":%u", at.line,
-		    (unsigned)at.column);
+		fprintf(stderr, ":%" PRIu64 ":%u", at.line, (unsigned)at.column);
 	fputs(is_warning ? ": warning: " : ": ", stderr);
 	terminal_plain(&errors, text);
 	putc('\n', stderr);
@@ -75,8 +73,7 @@ on_zone_message(void *arg, const struct row_error *error, bool is_warning)
 		if (!warning_limit_allows(&upload->warning_limit, code, 1))
 			return;
 	}
-	print_message(upload, error->path, error->at, is_warning,
-	    error->reason.text);
+	print_message(upload, error->path, error->at, is_warning, error->reason.text);
 }
 
 static void
@@ -86,11 +83,9 @@ note_example(struct upload *upload, const json_t *line)
 		const struct reason before = upload->examples[i];
 		if (strcmp(rest_text(line, "code"), kinds[i].name) == 0 &&
 		    upload->counts[i]++ <= EXAMPLES)
-			reason_set(&upload->examples[i], "%.200s%s%.60s",
-			    before.text, upload->counts[i] > 1 ? ", " : "  ",
-			    upload->counts[i] > EXAMPLES ?
-				"..." :
-				rest_text(line, "number"));
+			reason_set(&upload->examples[i], "%.200s%s%.60s", before.text,
+			    upload->counts[i] > 1 ? ", " : "  ",
+			    upload->counts[i] > EXAMPLES ? "..." : rest_text(line, "number"));
 	}
 }
 
@@ -115,12 +110,9 @@ print_difference(const struct upload *upload, const json_t *line)
 		terminal_plain(&out, name);
 		for (size_t i = 0; i < 2; i++) {
 			const json_t *value = json_array_get(pair, i);
-			char *text = json_dumps(value,
-			    JSON_ENCODE_ANY | JSON_REAL_PRECISION(10));
+			char *text = json_dumps(value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(10));
 			fputs(i == 0 ? ": " : " -> ", stdout);
-			terminal_plain(&out,
-			    text == NULL || json_is_null(value) ? "none" :
-								  text);
+			terminal_plain(&out, text == NULL || json_is_null(value) ? "none" : text);
 			free(text);
 		}
 	}
@@ -134,14 +126,12 @@ on_line(void *arg, json_t *line)
 	const char *type = rest_text(line, "type");
 	const char *code = rest_text(line, "code");
 	const bool is_warning = strcmp(type, "warning") == 0;
-	struct position at = { rest_number(line, "line"),
-		(uint32_t)rest_number(line, "column") };
+	struct position at = { rest_number(line, "line"), (uint32_t)rest_number(line, "column") };
 	const char *path = zone_convert_path(&upload->zone, &at.line);
 	struct reason text;
 
 	if (strcmp(type, "progress") == 0) {
-		snprintf(upload->action, sizeof upload->action, "%s",
-		    rest_text(line, "action_id"));
+		snprintf(upload->action, sizeof upload->action, "%s", rest_text(line, "action_id"));
 	} else if (strcmp(type, "difference") == 0) {
 		upload->differs = true;
 		if (upload->is_sync)
@@ -149,8 +139,7 @@ on_line(void *arg, json_t *line)
 		else
 			note_example(upload, line);
 	} else if (!is_warning ||
-	    warning_limit_allows(&upload->warning_limit, code,
-		rest_number(line, "count"))) {
+	    warning_limit_allows(&upload->warning_limit, code, rest_number(line, "count"))) {
 		if (strcmp(code, "format") == 0)
 			reason_set(&text, "%s", rest_text(line, "detail"));
 		else
@@ -158,8 +147,8 @@ on_line(void *arg, json_t *line)
 			    at.line > 0 && !is_warning ? "refused: " : "",
 			    rest_text(line, "detail"), code);
 		upload->lacks_quorum = strcmp(code, "not-decided") == 0;
-		print_message(upload, path != NULL ? path : upload->path, at,
-		    is_warning, text.text);
+		print_message(
+		    upload, path != NULL ? path : upload->path, at, is_warning, text.text);
 	}
 	return true;
 }
@@ -167,14 +156,12 @@ on_line(void *arg, json_t *line)
 static void
 print_undo(const struct tool *tool, const char *action)
 {
-	static const char *const options[] = { "config", "server", "key",
-		"cacert", "pin-sha256" };
+	static const char *const options[] = { "config", "server", "key", "cacert", "pin-sha256" };
 
 	fputs("to undo it: e164ctl", stderr);
 	for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
 		if (tool_flag(tool, options[i]))
-			fprintf(stderr, " --%s %s", options[i],
-			    tool_value(tool, options[i]));
+			fprintf(stderr, " --%s %s", options[i], tool_value(tool, options[i]));
 	}
 	fprintf(stderr, " undo %s\n", action);
 }
@@ -186,8 +173,8 @@ summarize_warnings(struct warning_limit *limit, const json_t *result)
 	const char *code;
 	json_t *count;
 
-	json_object_foreach(totals, code, count) warning_limit_add_total(limit,
-	    code, (uint64_t)json_integer_value(count));
+	json_object_foreach(totals, code, count)
+	    warning_limit_add_total(limit, code, (uint64_t)json_integer_value(count));
 	warning_limit_summarize(limit, stderr);
 }
 
@@ -200,18 +187,16 @@ print_new_carriers(const json_t *result, bool is_dry_run)
 	const struct terminal terminal = terminal_of(out);
 
 	if (n > 0)
-		fputs(is_dry_run ? "carriers to create: " : "new carriers: ",
-		    out);
+		fputs(is_dry_run ? "carriers to create: " : "new carriers: ", out);
 	for (size_t i = 0; i < n; i++) {
-		terminal_plain(&terminal,
-		    rest_text(json_array_get(carriers, i), "ocn"));
+		terminal_plain(&terminal, rest_text(json_array_get(carriers, i), "ocn"));
 		fputs(i + 1 < n ? ", " : "\n", out);
 	}
 }
 
 static void
-print_result(const struct tool *tool, struct upload *upload,
-    const json_t *result, uint64_t elapsed_ms)
+print_result(
+    const struct tool *tool, struct upload *upload, const json_t *result, uint64_t elapsed_ms)
 {
 	uint64_t *counts = upload->counts;
 
@@ -222,43 +207,37 @@ print_result(const struct tool *tool, struct upload *upload,
 	if (tool_flag(tool, "dry-run")) {
 		puts("nothing was changed; the import would");
 		for (size_t i = 0; i < KINDS; i++)
-			printf("  %-24s %9" PRIu64 "%s\n", kinds[i].dry_run,
-			    counts[i], upload->examples[i].text);
+			printf("  %-24s %9" PRIu64 "%s\n", kinds[i].dry_run, counts[i],
+			    upload->examples[i].text);
 		return;
 	}
 	for (size_t i = 0; i < KINDS; i++)
 		fprintf(stderr, "%" PRIu64 " %s, ", counts[i], kinds[i].name);
-	const uint64_t n_warnings = rest_number(result, "warnings") +
-	    upload->n_local[true];
-	fprintf(stderr, "%" PRIu64 " warning%s; %.1f s\n", n_warnings,
-	    n_warnings == 1 ? "" : "s", (double)elapsed_ms / 1000);
+	const uint64_t n_warnings = rest_number(result, "warnings") + upload->n_local[true];
+	fprintf(stderr, "%" PRIu64 " warning%s; %.1f s\n", n_warnings, n_warnings == 1 ? "" : "s",
+	    (double)elapsed_ms / 1000);
 }
 
 /* Say how the import has ended, and how to go on. */
 static void
-print_advice(const struct tool *tool, const struct upload *upload,
-    bool is_stopped, bool is_zone)
+print_advice(const struct tool *tool, const struct upload *upload, bool is_stopped, bool is_zone)
 {
 	const uint64_t *counts = upload->counts;
 	const bool has_changed = !tool_flag(tool, "dry-run") &&
-	    counts[ADDED] + counts[CHANGED] + counts[PORTED] + counts[REMOVED] >
-		0;
+	    counts[ADDED] + counts[CHANGED] + counts[PORTED] + counts[REMOVED] > 0;
 
 	if (has_changed)
 		print_undo(tool, upload->action);
 	if (!is_stopped)
 		return;
-	fprintf(stderr,
-	    "e164ctl: %s; correct the file and run the same command again%s\n",
+	fprintf(stderr, "e164ctl: %s; correct the file and run the same command again%s\n",
 	    has_changed ? "the import stopped there" : "nothing was imported",
-	    tool_flag(tool, "keep-going") || upload->is_sync ||
-		    upload->counts[REFUSED] == 0 ?
+	    tool_flag(tool, "keep-going") || upload->is_sync || upload->counts[REFUSED] == 0 ?
 		"" :
 		", or skip such rows with --keep-going");
 	if (is_zone && !has_changed)
-		fprintf(stderr,
-		    "e164ctl: %s was read as a zone file, see --format\n",
-		    upload->path);
+		fprintf(
+		    stderr, "e164ctl: %s was read as a zone file, see --format\n", upload->path);
 }
 
 /* Open a CSV file. A pipe is copied, because an upload states its length.
@@ -271,8 +250,7 @@ open_csv(const char *path)
 	struct stat info;
 	size_t n;
 
-	if (in != NULL && fstat(fileno(in), &info) == 0 &&
-	    S_ISREG(info.st_mode))
+	if (in != NULL && fstat(fileno(in), &info) == 0 && S_ISREG(info.st_mode))
 		return in;
 	FILE *copy = in == NULL ? NULL : tmpfile();
 	while (copy != NULL && (n = fread(buffer, 1, sizeof buffer, in)) > 0)
@@ -297,11 +275,9 @@ open_zone(FILE **out, const struct tool *tool, struct upload *upload)
 	json_t *status = NULL;
 	struct dname apex;
 
-	const int code = rest_json(tool, &status, "GET", NULL, NULL,
-	    "/v1/status");
+	const int code = rest_json(tool, &status, "GET", NULL, NULL, "/v1/status");
 	const char *name = rest_text(status, "zone");
-	enum status result = dname_parse(&apex, name, strlen(name),
-	    &(struct dname){ .len = 1 });
+	enum status result = dname_parse(&apex, name, strlen(name), &(struct dname){ .len = 1 });
 	json_decref(status);
 	if (code != EXIT_DONE)
 		return code;
@@ -313,53 +289,45 @@ open_zone(FILE **out, const struct tool *tool, struct upload *upload)
 		return tool_fail(result, &reason);
 	if (zone->n_signatures > 0)
 		fprintf(stderr,
-		    "note: skipped %" PRIu64 " DNSSEC records: a signer makes "
-		    "new ones\n",
+		    "note: skipped %" PRIu64 " DNSSEC records: a signer makes new ones\n",
 		    zone->n_signatures);
 	if (zone->n_derived > 0)
 		fprintf(stderr,
-		    "note: skipped %" PRIu64 " derived records: the registry "
-		    "makes them itself\n",
+		    "note: skipped %" PRIu64 " derived records: the registry makes them itself\n",
 		    zone->n_derived);
 	if (zone->n_copies > 0)
 		fprintf(stderr,
-		    "warning: this file seems to come from a secondary: it has "
-		    "wildcards that repeat the block around them (%" PRIu64
-		    "). "
-		    "Imported copies no longer follow their block. Prefer a "
-		    "backup, or the output of 'e164ctl export --format zone'\n",
+		    "warning: this file seems to come from a secondary: it has wildcards that "
+		    "repeat the block around them (%" PRIu64
+		    "). Imported copies no longer follow their block. Prefer a backup, or the "
+		    "output of 'e164ctl export --format zone'\n",
 		    zone->n_copies);
-	if (upload->n_errors == 0 || tool_flag(tool, "keep-going") ||
-	    tool_flag(tool, "dry-run"))
+	if (upload->n_errors == 0 || tool_flag(tool, "keep-going") || tool_flag(tool, "dry-run"))
 		return EXIT_DONE;
 	print_advice(tool, upload, true, true);
 	return EXIT_REFUSED;
 }
 
 static int
-send_file(const struct tool *tool, struct upload *upload, FILE *file,
-    bool is_zone)
+send_file(const struct tool *tool, struct upload *upload, FILE *file, bool is_zone)
 {
 	static const char *const flags[][2] = { { "dry-run", "dry_run" },
-		{ "keep-going", "keep_going" }, { "take-over", "take_over" },
-		{ "force", "force" }, { "assignments", "assignments" } };
+		{ "keep-going", "keep_going" }, { "take-over", "take_over" }, { "force", "force" },
+		{ "assignments", "assignments" } };
 	const uint64_t start_ms = clock_mono_ms();
 	struct rest_call call = { .method = "POST",
 		.path = is_zone ? "/v1/imports/records" : "/v1/imports",
 		.query = json_pack("{ss*}", "sync", tool_value(tool, "sync")),
 		.upload = file,
-		.upload_type = is_zone ? "application/octet-stream" :
-					 "text/csv",
+		.upload_type = is_zone ? "application/octet-stream" : "text/csv",
 		.line = on_line,
 		.arg = upload };
 
 	if (call.query == NULL)
-		return tool_usage(tool,
-		    "--sync and --country: expected text in UTF-8");
+		return tool_usage(tool, "--sync and --country: expected text in UTF-8");
 	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
 		if (tool_flag(tool, flags[i][0]))
-			json_object_set_new(call.query, flags[i][1],
-			    json_true());
+			json_object_set_new(call.query, flags[i][1], json_true());
 	}
 	const int code = rest_progress(tool, &call);
 	if (call.answer == NULL && upload->action[0] != '\0') {
@@ -367,25 +335,19 @@ send_file(const struct tool *tool, struct upload *upload, FILE *file,
 	} else if (call.answer != NULL && !tool_flag(tool, "json")) {
 		summarize_warnings(&upload->warning_limit, call.answer);
 		print_new_carriers(call.answer, tool_flag(tool, "dry-run"));
-		print_result(tool, upload, call.answer,
-		    clock_mono_ms() - start_ms);
-		print_advice(tool, upload,
-		    json_is_true(json_object_get(call.answer, "stopped")),
-		    is_zone);
+		print_result(tool, upload, call.answer, clock_mono_ms() - start_ms);
+		print_advice(
+		    tool, upload, json_is_true(json_object_get(call.answer, "stopped")), is_zone);
 	}
 	/* with --json, on_line sees nothing */
 	upload->differs |= rest_number(call.answer, "unlisted") > 0;
 	for (size_t i = 0; i < KINDS; i++)
-		upload->differs |= i != UNCHANGED &&
-		    rest_number(call.answer, kinds[i].name) > 0;
+		upload->differs |= i != UNCHANGED && rest_number(call.answer, kinds[i].name) > 0;
 	json_decref(call.answer);
 	if (upload->lacks_quorum)
 		return EXIT_NO_QUORUM;
-	const bool differs = upload->is_sync && tool_flag(tool, "dry-run") &&
-	    upload->differs;
-	return code == EXIT_DONE && (upload->n_errors > 0 || differs) ?
-	    EXIT_REFUSED :
-	    code;
+	const bool differs = upload->is_sync && tool_flag(tool, "dry-run") && upload->differs;
+	return code == EXIT_DONE && (upload->n_errors > 0 || differs) ? EXIT_REFUSED : code;
 }
 
 int
@@ -402,15 +364,13 @@ run_import(const struct tool *tool)
 	if (format == NULL && is_stdin)
 		return tool_usage(tool, "standard input needs --format");
 	if (format == NULL)
-		format = dot != NULL && strcasecmp(dot, ".csv") == 0 ? "csv" :
-								       "zone";
+		format = dot != NULL && strcasecmp(dot, ".csv") == 0 ? "csv" : "zone";
 	const bool is_zone = strcmp(format, "zone") == 0;
 	if (is_zone &&
 	    (tool_flag(tool, "sync") || tool_flag(tool, "country") ||
 		tool_flag(tool, "assignments")))
-		return tool_usage(tool,
-		    "--sync, --assignments and --country need a CSV file, not "
-		    "a zone file");
+		return tool_usage(
+		    tool, "--sync, --assignments and --country need a CSV file, not a zone file");
 
 	struct upload upload = { .path = is_stdin ? "(standard input)" : path,
 		.is_sync = tool_flag(tool, "sync") };

@@ -26,8 +26,7 @@ print_key(const struct tool *tool, const json_t *key)
 	char text[KEY_FILE_MAX];
 	struct key_file file;
 
-	snprintf(text, sizeof text, "%s:%s", rest_text(key, "algorithm"),
-	    rest_text(key, "secret"));
+	snprintf(text, sizeof text, "%s:%s", rest_text(key, "algorithm"), rest_text(key, "secret"));
 	const bool is_key = key_secret_parse(&file, text, strlen(text)) == OK &&
 	    dname_parse(&file.name, name, strlen(name), NULL) == OK;
 	if (tool_flag(tool, "json"))
@@ -38,8 +37,8 @@ print_key(const struct tool *tool, const json_t *key)
 	sec_wipe(&file, sizeof file);
 	if (is_key && fflush(stdout) == 0)
 		return EXIT_DONE;
-	fputs("e164ctl: the key is active, but its file could not be written; "
-	      "revoke the key and make another one\n",
+	fputs("e164ctl: the key is active, but its file could not be written; revoke the key and "
+	      "make another one\n",
 	    stderr);
 	return EXIT_REFUSED;
 }
@@ -50,8 +49,7 @@ print_carrier(const struct tool *tool, const char *ocn)
 {
 	json_t *carrier = NULL;
 
-	if (rest_json(tool, &carrier, "GET", NULL, NULL, "/v1/carriers/%s",
-		ocn) != EXIT_DONE)
+	if (rest_json(tool, &carrier, "GET", NULL, NULL, "/v1/carriers/%s", ocn) != EXIT_DONE)
 		return;
 	const char *name = rest_text(carrier, "name");
 	fprintf(stderr, "the key is for carrier %s, %s\n", ocn,
@@ -73,21 +71,18 @@ run_key_add(const struct tool *tool)
 	    !tool_time(tool, "expires", TOOL_EXPIRY, expires))
 		return EXIT_USAGE;
 	if (role == NULL || !key_set_role(&record, blob_of_text(role)))
-		return tool_usage(tool,
-		    "--role: expected authority, carrier, transfer or reader");
+		return tool_usage(tool, "--role: expected authority, carrier, transfer or reader");
 	if (ocn != NULL && !ocn_is_valid(blob_of_text(ocn)))
 		return tool_usage(tool,
-		    "--ocn: '%.100s' is not an OCN; expected 1 to 16 "
-		    "characters of 0-9 and A-Z, such as 1510",
+		    "--ocn: '%.100s' is not an OCN; expected 1 to 16 characters of 0-9 and A-Z, "
+		    "such as 1510",
 		    ocn);
 	if (record.role == ROLE_CARRIER && may == NULL)
 		may = "all";
 	int code = rest_json(tool, &key, "POST", NULL,
-	    json_pack("{ss,ss,ss*,ss*,ss*,ss*,ss*}", "name", tool->args[0],
-		"role", role, "ocn", ocn, "may", may, "expires",
-		expires[0] != '\0' ? expires : NULL, "user",
-		tool_value(tool, "user"), "algorithm",
-		tool_value(tool, "algorithm")),
+	    json_pack("{ss,ss,ss*,ss*,ss*,ss*,ss*}", "name", tool->args[0], "role", role, "ocn",
+		ocn, "may", may, "expires", expires[0] != '\0' ? expires : NULL, "user",
+		tool_value(tool, "user"), "algorithm", tool_value(tool, "algorithm")),
 	    "/v1/keys");
 	if (code == EXIT_DONE)
 		code = print_key(tool, key);
@@ -103,8 +98,8 @@ run_key_list(const struct tool *tool)
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
 	return table_list(tool, "/v1/keys", NULL,
-	    "NAME=name,ROLE=role,OCN=ocn,MAY=may,EXPIRES=expires,USER=user,"
-	    "MADE BY=made_by,LAST USED=last_used");
+	    "NAME=name,ROLE=role,OCN=ocn,MAY=may,EXPIRES=expires,USER=user,MADE BY=made_by,LAST "
+	    "USED=last_used");
 }
 
 int
@@ -114,17 +109,16 @@ run_key_revoke(const struct tool *tool)
 
 	if (!tool_expect(tool, 1, 1, "the name of a key"))
 		return EXIT_USAGE;
-	const int code = rest_json(tool, &answer, "DELETE",
-	    json_pack("{sb}", "force", tool_flag(tool, "force")), NULL,
-	    "/v1/keys/%s", tool->args[0]);
+	const int code =
+	    rest_json(tool, &answer, "DELETE", json_pack("{sb}", "force", tool_flag(tool, "force")),
+		NULL, "/v1/keys/%s", tool->args[0]);
 	const json_t *names = json_object_get(answer, "revoked");
 	const size_t n = json_array_size(names);
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(answer);
 	for (size_t i = 1; i < n && !tool_flag(tool, "json"); i++)
 		printf("%s%s%s", i == 1 ? "also revoked: " : "",
-		    json_string_value(json_array_get(names, i)),
-		    i + 1 < n ? ", " : "\n");
+		    json_string_value(json_array_get(names, i)), i + 1 < n ? ", " : "\n");
 	json_decref(answer);
 	return code;
 }
@@ -136,16 +130,13 @@ rotate(const struct tool *tool, json_t *names, json_t *done)
 {
 	json_t *answer = NULL;
 	int code = rest_json(tool, &answer, "POST", NULL,
-	    json_pack("{so,ss*}", "names", names, "algorithm",
-		tool_value(tool, "algorithm")),
+	    json_pack("{so,ss*}", "names", names, "algorithm", tool_value(tool, "algorithm")),
 	    "/v1/keys/rotate");
 	const json_t *keys = json_object_get(answer, "items");
 
-	for (size_t i = 0; i < json_array_size(keys) && code == EXIT_DONE;
-	     i++) {
+	for (size_t i = 0; i < json_array_size(keys) && code == EXIT_DONE; i++) {
 		const json_t *key = json_array_get(keys, i);
-		json_object_set(done, rest_text(key, "name"),
-		    json_object_get(key, "version"));
+		json_object_set(done, rest_text(key, "name"), json_object_get(key, "version"));
 		code = print_key(tool, key);
 	}
 	json_decref(answer);
@@ -168,8 +159,7 @@ rotate_stale(const struct tool *tool, json_t *done, size_t *n_stale)
 	*n_stale = 0;
 	for (size_t i = 0; i < n; i++) {
 		const json_t *key = json_array_get(keys, i);
-		if (rest_number(done, rest_text(key, "name")) !=
-		    rest_number(key, "version"))
+		if (rest_number(done, rest_text(key, "name")) != rest_number(key, "version"))
 			json_array_append(names, json_object_get(key, "name"));
 		const size_t n_names = json_array_size(names);
 		if (n_names == 0 || (n_names < UPDATE_PINS_MAX && i + 1 < n))
@@ -194,15 +184,13 @@ rotate_all(const struct tool *tool)
 	int code = EXIT_DONE;
 	size_t n_stale = 1;
 
-	for (int i = 0;
-	     i < ROTATE_PASSES_MAX && n_stale > 0 && code == EXIT_DONE; i++)
+	for (int i = 0; i < ROTATE_PASSES_MAX && n_stale > 0 && code == EXIT_DONE; i++)
 		code = rotate_stale(tool, done, &n_stale);
 	json_decref(done);
 	if (n_stale == 0)
 		return code;
-	fputs("e164ctl: some keys still have an old secret. If somebody keeps "
-	      "changing keys, block the clients at the firewall. Run the "
-	      "command again\n",
+	fputs("e164ctl: some keys still have an old secret. If somebody keeps changing keys, block "
+	      "the clients at the firewall. Run the command again\n",
 	    stderr);
 	return code == EXIT_DONE ? EXIT_REFUSED : code;
 }
@@ -216,10 +204,9 @@ run_key_rotate(const struct tool *tool)
 		return EXIT_USAGE;
 	if (is_all && tool_flag(tool, "key"))
 		return tool_usage(tool,
-		    "--all would also end the key in use: run it on a "
-		    "registrar's machine, without --server");
-	return is_all ? rotate_all(tool) :
-			rotate(tool, json_pack("[s]", tool->args[0]), NULL);
+		    "--all would also end the key in use: run it on a registrar's machine, without "
+		    "--server");
+	return is_all ? rotate_all(tool) : rotate(tool, json_pack("[s]", tool->args[0]), NULL);
 }
 
 int
@@ -229,17 +216,15 @@ run_secrets_renew(const struct tool *tool)
 
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
-	const int code = rest_json(tool, &answer, "POST", NULL, NULL,
-	    "/v1/secrets/renew");
+	const int code = rest_json(tool, &answer, "POST", NULL, NULL, "/v1/secrets/renew");
 	if (code != EXIT_DONE)
 		return code;
 	const json_t *names = json_object_get(answer, "registrars");
-	printf("version %" PRIu64 " of the secrets can be read by:",
-	    rest_number(answer, "version"));
+	printf(
+	    "version %" PRIu64 " of the secrets can be read by:", rest_number(answer, "version"));
 	for (size_t i = 0; i < json_array_size(names); i++)
 		printf(" %s", json_string_value(json_array_get(names, i)));
-	printf("\nkeys sealed again: %" PRIu64 "\n",
-	    rest_number(answer, "keys"));
+	printf("\nkeys sealed again: %" PRIu64 "\n", rest_number(answer, "keys"));
 	json_decref(answer);
 	return EXIT_DONE;
 }
@@ -254,9 +239,8 @@ print_voided(void *arg, json_t *line)
 		fprintf(stderr, "e164ctl: %s\n", rest_text(line, "detail"));
 		return true;
 	}
-	printf("%s%s,%s,%s\n", *has_header ? "" : "number,ocn,what\n",
-	    rest_text(line, "number"), rest_text(line, "ocn"),
-	    rest_text(line, "what"));
+	printf("%s%s,%s,%s\n", *has_header ? "" : "number,ocn,what\n", rest_text(line, "number"),
+	    rest_text(line, "ocn"), rest_text(line, "what"));
 	*has_header = true;
 	return true;
 }
@@ -267,13 +251,11 @@ run_pins_void(const struct tool *tool)
 	bool has_header = false;
 	uint64_t slot = 0;
 
-	if (!tool_expect(tool, 0, 0, "") ||
-	    !tool_integer(tool, "since", &slot, 0, INT64_MAX))
+	if (!tool_expect(tool, 0, 0, "") || !tool_integer(tool, "since", &slot, 0, INT64_MAX))
 		return EXIT_USAGE;
 	struct rest_call call = { .method = "POST",
 		.path = "/v1/pins/void",
-		.query = json_pack("{sb,ss*}", "dry_run",
-		    tool_flag(tool, "dry-run"), "since",
+		.query = json_pack("{sb,ss*}", "dry_run", tool_flag(tool, "dry-run"), "since",
 		    tool_value(tool, "since")),
 		.line = print_voided,
 		.arg = &has_header };

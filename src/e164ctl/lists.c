@@ -22,8 +22,7 @@ enum {
  * @param query consumed. @return the exit code.
  */
 static int
-fetch(const struct tool *tool, json_t **out, const char *path, json_t *query,
-    size_t count)
+fetch(const struct tool *tool, json_t **out, const char *path, json_t *query, size_t count)
 {
 	json_t *items = json_array();
 	int code;
@@ -31,16 +30,13 @@ fetch(const struct tool *tool, json_t **out, const char *path, json_t *query,
 	*out = NULL;
 	do {
 		const size_t left = count - json_array_size(items);
-		json_object_set_new(query, "limit",
-		    json_integer(left < PAGE_MAX ? (json_int_t)left :
-						   PAGE_MAX));
+		json_object_set_new(
+		    query, "limit", json_integer(left < PAGE_MAX ? (json_int_t)left : PAGE_MAX));
 		json_object_set(query, "cursor", json_object_get(*out, "next"));
 		json_decref(*out);
-		code = rest_json(tool, out, "GET", json_copy(query), NULL, "%s",
-		    path);
+		code = rest_json(tool, out, "GET", json_copy(query), NULL, "%s", path);
 		json_array_extend(items, json_object_get(*out, "items"));
-	} while (json_object_get(*out, "next") != NULL &&
-	    json_array_size(items) < count);
+	} while (json_object_get(*out, "next") != NULL && json_array_size(items) < count);
 	if (json_array_size(items) > 0)
 		json_object_del(*out, "note");
 	json_object_set_new(*out, "items", items);
@@ -62,13 +58,11 @@ static const char *
 columns_of(const char *status)
 {
 	if (status != NULL && strcmp(status, "aging") == 0)
-		return "NUMBER=number,LAST HOLDER=last_carrier.ocn,"
-		       "AGING UNTIL=aging_until";
+		return "NUMBER=number,LAST HOLDER=last_carrier.ocn,AGING UNTIL=aging_until";
 	if (status != NULL && strcmp(status, "reserved") == 0)
 		return "NUMBER=number,REASON=reserved";
-	return "NUMBER=number,OCN=carrier.ocn,CNAM=properties.cnam,"
-	       "ROUTE=properties.route,LRN=properties.lrn,"
-	       "ASSIGNEE=subscriber.assignee";
+	return "NUMBER=number,OCN=carrier.ocn,CNAM=properties.cnam,ROUTE=properties.route,LRN="
+	       "properties.lrn,ASSIGNEE=subscriber.assignee";
 }
 
 /* Whether the second item is the number after the first. */
@@ -78,8 +72,7 @@ is_next_number(const json_t *item, const json_t *next)
 	const char *a = rest_text(item, "number");
 	const char *b = rest_text(next, "number");
 
-	return strlen(a) == strlen(b) && strchr(a, '*') == NULL &&
-	    strchr(b, '*') == NULL &&
+	return strlen(a) == strlen(b) && strchr(a, '*') == NULL && strchr(b, '*') == NULL &&
 	    strtoull(a, NULL, 10) + 1 == strtoull(b, NULL, 10);
 }
 
@@ -94,15 +87,14 @@ print_joined(const char *columns, const json_t *items)
 		json_t *first = json_array_get(items, i);
 		const json_t *last = first;
 		const json_t *next;
-		while ((next = json_array_get(items, ++i)) != NULL &&
-		    is_next_number(last, next) &&
+		while ((next = json_array_get(items, ++i)) != NULL && is_next_number(last, next) &&
 		    table_rows_equal(others, first, next))
 			last = next;
 		json_t *row = json_copy(first);
 		if (last != first)
 			json_object_set_new(row, "number",
-			    json_sprintf("%s..%s", rest_text(first, "number"),
-				rest_text(last, "number")));
+			    json_sprintf(
+				"%s..%s", rest_text(first, "number"), rest_text(last, "number")));
 		json_array_append_new(rows, row);
 	}
 	table_print(columns, rows);
@@ -125,14 +117,11 @@ run_list(const struct tool *tool)
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);
 	else if (code == EXIT_DONE && table_wants_csv(tool))
-		table_print_csv(columns_of(status),
-		    json_object_get(list, "items"));
+		table_print_csv(columns_of(status), json_object_get(list, "items"));
 	else if (code == EXIT_DONE)
-		print_joined(columns_of(status),
-		    json_object_get(list, "items"));
+		print_joined(columns_of(status), json_object_get(list, "items"));
 	if (json_object_get(list, "next") != NULL)
-		fputs("note: there are more; raise --count, or use 'export'\n",
-		    stderr);
+		fputs("note: there are more; raise --count, or use 'export'\n", stderr);
 	json_decref(list);
 	return code;
 }
@@ -146,8 +135,7 @@ print_available(const struct tool *tool, const json_t *items)
 	for (size_t i = 0; i < json_array_size(items); i++) {
 		json_t *item = json_array_get(items, i);
 		if (table_wants_csv(tool))
-			json_array_append_new(rows,
-			    json_pack("{sO}", "number", item));
+			json_array_append_new(rows, json_pack("{sO}", "number", item));
 		else if (json_is_string(item))
 			answer_print_line(stdout, "", json_string_value(item));
 	}
@@ -195,8 +183,7 @@ print_report(const struct tool *tool, const char *path, const char *columns)
 	json_t *query;
 	char since[RFC3339_TEXT];
 
-	if (!tool_time(tool, "since", TOOL_REPORT, since) ||
-	    (query = export_query(tool)) == NULL)
+	if (!tool_time(tool, "since", TOOL_REPORT, since) || (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
 	pass_on(tool, query, "by");
 	if (since[0] != '\0')
@@ -208,9 +195,8 @@ int
 run_report(const struct tool *tool)
 {
 	return print_report(tool, "/v1/reports/utilization",
-	    "KIND=kind,PREFIX=number,OCN=ocn,SIZE=size,ASSIGNED=assigned,"
-	    "?ALLOCATED=allocated,?AGING=aging,?RESERVED=reserved,"
-	    "AVAILABLE=available,?PORTED=ported,USED%=utilization,"
+	    "KIND=kind,PREFIX=number,OCN=ocn,SIZE=size,ASSIGNED=assigned,?ALLOCATED=allocated,?"
+	    "AGING=aging,?RESERVED=reserved,AVAILABLE=available,?PORTED=ported,USED%=utilization,"
 	    "EXHAUSTED=exhaust_date");
 }
 
@@ -218,22 +204,19 @@ int
 run_report_activity(const struct tool *tool)
 {
 	return print_report(tool, "/v1/reports/activity",
-	    "DAY=day,OCN=ocn,ALLOCATED=allocated,RELEASED=released,"
-	    "PORTED IN=ported_in,PORTED OUT=ported_out,BY TIMER=by_timer,"
-	    "REJECTED=rejected,STOPPED=stopped");
+	    "DAY=day,OCN=ocn,ALLOCATED=allocated,RELEASED=released,PORTED IN=ported_in,PORTED "
+	    "OUT=ported_out,BY TIMER=by_timer,REJECTED=rejected,STOPPED=stopped");
 }
 
 int
 run_report_ports(const struct tool *tool)
 {
-	const char *columns = "LOSING=losing,GAINING=gaining,OUTCOME=outcome,"
-			      "ENDED BY=ended_by,REASON=reason,ORDERS=orders,"
-			      "NUMBERS=numbers,UNASSIGNED=unassigned";
+	const char *columns =
+	    "LOSING=losing,GAINING=gaining,OUTCOME=outcome,ENDED "
+	    "BY=ended_by,REASON=reason,ORDERS=orders,NUMBERS=numbers,UNASSIGNED=unassigned";
 
 	if (tool_value(tool, "by") != NULL)
-		columns = "OCN=ocn,PORTED OUT=ported_out,STOPPED=stopped,"
-			  "REFUSED=refused,PORTED IN=ported_in,"
-			  "DISPUTED=disputed,BY TIMER=by_timer,"
-			  "UNASSIGNED=unassigned";
+		columns = "OCN=ocn,PORTED OUT=ported_out,STOPPED=stopped,REFUSED=refused,PORTED "
+			  "IN=ported_in,DISPUTED=disputed,BY TIMER=by_timer,UNASSIGNED=unassigned";
 	return print_report(tool, "/v1/reports/ports", columns);
 }

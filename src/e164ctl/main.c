@@ -41,22 +41,16 @@ run_here(struct tool *tool, const struct command *command)
 
 	if (path == NULL && file_is_missing(CONF_DEFAULT_PATH))
 		return tool_usage(tool,
-		    "%s is missing, and the default, " CONF_DEFAULT_PATH
-		    ", does not exist%s",
-		    command->way == WAY_API ? "--server URL or --config FILE" :
-					      "--config FILE",
-		    command->way == WAY_API ? "; see 'e164ctl help login'" :
-					      "");
+		    "%s is missing, and the default, " CONF_DEFAULT_PATH ", does not exist%s",
+		    command->way == WAY_API ? "--server URL or --config FILE" : "--config FILE",
+		    command->way == WAY_API ? "; see 'e164ctl help login'" : "");
 	struct conf *conf = xcalloc(1, sizeof *conf);
 	int code = EXIT_REFUSED;
 	tool->conf = conf;
-	if (conf_load(conf, path != NULL ? path : CONF_DEFAULT_PATH, stderr) ==
-	    OK)
+	if (conf_load(conf, path != NULL ? path : CONF_DEFAULT_PATH, stderr) == OK)
 		code = run(tool, command);
 	else if (command->run == run_reload)
-		fputs(
-		    "nothing changed: the registrar keeps its configuration\n",
-		    stderr);
+		fputs("nothing changed: the registrar keeps its configuration\n", stderr);
 	free(conf);
 	return code;
 }
@@ -71,16 +65,13 @@ dispatch(struct tool *tool, const struct command *command)
 	if (command->way == WAY_API && !has_config && !tool_add_defaults(tool))
 		return EXIT_USAGE;
 	if (!tool_flag(tool, "server"))
-		return tool_flag(tool, "key") ?
-		    tool_usage(tool, "--key needs --server URL") :
-		    run_here(tool, command);
+		return tool_flag(tool, "key") ? tool_usage(tool, "--key needs --server URL") :
+						run_here(tool, command);
 	if (command->way == WAY_CONFIG)
 		return tool_usage(tool,
-		    "works only on the registrar's machine: use --config FILE "
-		    "instead of --server");
+		    "works only on the registrar's machine: use --config FILE instead of --server");
 	if (has_config)
-		return tool_usage(tool,
-		    "expected --config or --server, not both");
+		return tool_usage(tool, "expected --config or --server, not both");
 	return run(tool, command);
 }
 
@@ -105,8 +96,7 @@ run_line(int argc, char **argv)
 
 	at += wants_help;
 	for (int i = 0; i < argc && strcmp(argv[i], "--") != 0; i++) {
-		wants_help |= strcmp(argv[i], "-h") == 0 ||
-		    strcmp(argv[i], "--help") == 0;
+		wants_help |= strcmp(argv[i], "-h") == 0 || strcmp(argv[i], "--help") == 0;
 		wants_version |= strcmp(argv[i], "--version") == 0;
 	}
 	if (wants_version)
@@ -115,21 +105,17 @@ run_line(int argc, char **argv)
 		command_list(wants_help ? stdout : stderr);
 		return wants_help ? EXIT_DONE : EXIT_USAGE;
 	}
-	const struct command *command = command_find(argc - at, argv + at,
-	    &words);
+	const struct command *command = command_find(argc - at, argv + at, &words);
 	if (command == NULL)
 		return command_unknown(argv[at], wants_help);
 	if (wants_help) {
 		command_explain(command);
 		return EXIT_DONE;
 	}
-	struct tool tool = { .verb = command->verb,
-		.arguments = command->arguments };
-	memmove(argv + at, argv + at + words,
-	    (size_t)(argc - at - words) * sizeof *argv);
-	const int code = tool_parse(&tool, argc - words, argv) ?
-	    dispatch(&tool, command) :
-	    EXIT_USAGE;
+	struct tool tool = { .verb = command->verb, .arguments = command->arguments };
+	memmove(argv + at, argv + at + words, (size_t)(argc - at - words) * sizeof *argv);
+	const int code =
+	    tool_parse(&tool, argc - words, argv) ? dispatch(&tool, command) : EXIT_USAGE;
 	free(tool.args);
 	free(tool.options);
 	return code;
@@ -146,8 +132,7 @@ main(int argc, char **argv)
 	 * its value hides the verb. */
 	const int at = 1 + find_verb(argc - 1, argv + 1);
 	int words = 0;
-	const struct command *command = command_find(argc - at, argv + at,
-	    &words);
+	const struct command *command = command_find(argc - at, argv + at, &words);
 	for (int i = at; i < argc && (i == at || command == NULL); i++)
 		is_check |= strcmp(argv[i], "check") == 0;
 	const int code = run_line(argc - 1, argv + 1);

@@ -25,8 +25,7 @@ level_of(const json_t *object)
 {
 	const json_t *level = json_object_get(object, "level");
 
-	return json_is_integer(level) &&
-		rest_number(object, "level") < HEALTH_CRITICAL ?
+	return json_is_integer(level) && rest_number(object, "level") < HEALTH_CRITICAL ?
 	    (enum health_level)json_integer_value(level) :
 	    HEALTH_CRITICAL;
 }
@@ -88,25 +87,21 @@ add_check(json_t *reply, const char *name, json_t *problem)
 static void
 check_queries(json_t *reply, const struct conf *conf, uint64_t end_ms)
 {
-	const json_t *serving = json_array_get(json_object_get(reply, "checks"),
-	    0);
+	const json_t *serving = json_array_get(json_object_get(reply, "checks"), 0);
 	const char *name = rest_text(reply, "zone");
 	char address[NET_ADDRESS_TEXT];
 	json_t *problem = NULL;
 	struct dname zone;
 	uint32_t serial;
 
-	if (level_of(serving) != HEALTH_OK ||
-	    dname_parse(&zone, name, strlen(name), NULL) != OK)
+	if (level_of(serving) != HEALTH_OK || dname_parse(&zone, name, strlen(name), NULL) != OK)
 		return;
 	for (size_t i = 0; i < conf->n_dns && problem == NULL; i++) {
 		if (!soa_probe(&serial, &conf->dns[i], &zone, end_ms))
-			problem = json_sprintf(
-			    "queries get no answer at %s: reload e164d if "
-			    "listen.dns has changed, else look at the firewall "
-			    "and restart it",
-			    net_address_format(address, sizeof address,
-				&conf->dns[i]));
+			problem =
+			    json_sprintf("queries get no answer at %s: reload e164d if listen.dns "
+					 "has changed, else look at the firewall and restart it",
+				net_address_format(address, sizeof address, &conf->dns[i]));
 	}
 	add_check(reply, "queries", problem);
 }
@@ -125,8 +120,7 @@ run_check(const struct tool *tool)
 	struct rest_call call = { .path = "/v1/checks", .is_quiet = true };
 	uint64_t timeout_s = TIMEOUT_S;
 
-	if (!tool_expect(tool, 0, 0, "") ||
-	    !tool_integer(tool, "timeout", &timeout_s, 1, 3600))
+	if (!tool_expect(tool, 0, 0, "") || !tool_integer(tool, "timeout", &timeout_s, 1, 3600))
 		return EXIT_USAGE;
 	call.timeout_ms = 1000 * (unsigned)timeout_s;
 	const uint64_t end_ms = clock_mono_ms() + call.timeout_ms;
@@ -141,9 +135,8 @@ run_check(const struct tool *tool)
 		reply = json_pack("{s[]}", "checks");
 		add_check(reply, "serving",
 		    json_sprintf("%s: %s", call.error,
-			code == EXIT_NOT_RUNNING ?
-			    "start it, and read its log" :
-			    "see whether its disk hangs, and restart it"));
+			code == EXIT_NOT_RUNNING ? "start it, and read its log" :
+						   "see whether its disk hangs, and restart it"));
 	} else if (tool->conf != NULL) {
 		check_queries(reply, tool->conf, end_ms);
 	}
@@ -161,17 +154,15 @@ check_exit_code(int code)
 	if (code == EXIT_WARNING || code == EXIT_CRITICAL)
 		return code == EXIT_WARNING ? HEALTH_WARNING : HEALTH_CRITICAL;
 	if (!has_printed)
-		print_unknown("the command line or the configuration is wrong: "
-			      "run the command by hand");
+		print_unknown(
+		    "the command line or the configuration is wrong: run the command by hand");
 	return LEVEL_UNKNOWN;
 }
 
 int
 run_metrics(const struct tool *tool)
 {
-	struct rest_call call = {
-		.path = "/metrics", .accept = "text/plain", .out = stdout
-	};
+	struct rest_call call = { .path = "/metrics", .accept = "text/plain", .out = stdout };
 
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;

@@ -20,13 +20,11 @@ sign_in(const struct tool *tool, char number[SUBJECT_TEXT])
 	json_t *login = NULL;
 	char pin[PIN_TEXT];
 
-	enum status status = pin_file_read(pin, path != NULL ? path : "-",
-	    &reason);
+	enum status status = pin_file_read(pin, path != NULL ? path : "-", &reason);
 	if (status != OK)
 		return tool_fail(status, &reason);
 	const int code = rest_json(tool, &login, "POST", NULL,
-	    json_pack("{ss,ss}", "number", tool->args[0], "pin", pin),
-	    "/v1/login");
+	    json_pack("{ss,ss}", "number", tool->args[0], "pin", pin), "/v1/login");
 	if (code == EXIT_DONE)
 		rest_use_token(tool, rest_text(login, "token"));
 	snprintf(number, SUBJECT_TEXT, "%s", rest_text(login, "number"));
@@ -44,8 +42,7 @@ read_contact(json_t *contacts, const char *word)
 	if (strncmp(word, start, sizeof start - 1) != 0)
 		return false;
 	const char *value = word + sizeof start - 1;
-	return value[0] == '\0' ||
-	    json_array_append_new(contacts, json_string(value)) == 0;
+	return value[0] == '\0' || json_array_append_new(contacts, json_string(value)) == 0;
 }
 
 /* Put the changes of the command line into an object of the schema Values.
@@ -59,17 +56,16 @@ read_values(const struct tool *tool, json_t *values)
 	json_t *contacts = NULL;
 
 	if (tool->n_args > 1)
-		json_object_set_new(values, "subscriber",
-		    json_pack("{so}", "contact", contacts = json_array()));
+		json_object_set_new(
+		    values, "subscriber", json_pack("{so}", "contact", contacts = json_array()));
 	for (size_t i = 1; i < tool->n_args; i++) {
 		if (!read_contact(contacts, tool->args[i]))
 			return tool_usage(tool,
-			    "expected contact= with an e-mail address, or a "
-			    "telephone number that begins with +");
+			    "expected contact= with an e-mail address, or a telephone number that "
+			    "begins with +");
 	}
 	if (tool_flag(tool, "lock"))
-		json_object_set_new(values, "locks",
-		    json_pack("{sb}", "port", true));
+		json_object_set_new(values, "locks", json_pack("{sb}", "port", true));
 	if (path != NULL && pin_file_read(pin, path, &reason) != OK)
 		return tool_fail(ERR_IO, &reason);
 	if (path != NULL || tool_flag(tool, "new-pin"))
@@ -80,8 +76,7 @@ read_values(const struct tool *tool, json_t *values)
 
 /* Make the change, and print its new PIN or code. @return the exit code. */
 static int
-change(const struct tool *tool, const char *number, json_t *values,
-    uint64_t hours)
+change(const struct tool *tool, const char *number, json_t *values, uint64_t hours)
 {
 	json_t *answer = NULL;
 	int code;
@@ -89,16 +84,15 @@ change(const struct tool *tool, const char *number, json_t *values,
 	if (tool_flag(tool, "cancel-port"))
 		return port_order_step(tool, "cancel", NULL);
 	if (tool_flag(tool, "cancel-code"))
-		code = rest_json(tool, &answer, "DELETE", NULL, NULL,
-		    "/v1/port-codes/%s", number);
+		code = rest_json(tool, &answer, "DELETE", NULL, NULL, "/v1/port-codes/%s", number);
 	else if (tool_flag(tool, "code-for"))
 		code = rest_json(tool, &answer, "POST", NULL,
 		    json_pack("{s[s],ss,si}", "numbers", number, "for",
 			tool_value(tool, "code-for"), "hours", (int)hours),
 		    "/v1/port-codes");
 	else
-		code = rest_json(tool, &answer, "PATCH", NULL,
-		    json_incref(values), "/v1/numbers/%s", number);
+		code = rest_json(
+		    tool, &answer, "PATCH", NULL, json_incref(values), "/v1/numbers/%s", number);
 	const char *secret = tool_flag(tool, "code-for") ?
 	    rest_text(answer, "code") :
 	    rest_text(json_object_get(answer, "pins"), number);
@@ -123,13 +117,11 @@ run_my(const struct tool *tool)
 		return EXIT_USAGE;
 	json_t *values = json_object();
 	int code = read_values(tool, values);
-	const int n_changes = (json_object_size(values) > 0) +
-	    tool_flag(tool, "code-for") + tool_flag(tool, "cancel-code") +
-	    tool_flag(tool, "cancel-port");
+	const int n_changes = (json_object_size(values) > 0) + tool_flag(tool, "code-for") +
+	    tool_flag(tool, "cancel-code") + tool_flag(tool, "cancel-port");
 	if (code == EXIT_DONE && n_changes > 1)
-		code = tool_usage(tool,
-		    "--code-for, --cancel-code and --cancel-port go with no "
-		    "other change");
+		code = tool_usage(
+		    tool, "--code-for, --cancel-code and --cancel-port go with no other change");
 	if (code == EXIT_DONE)
 		code = sign_in(tool, number);
 	if (code == EXIT_DONE && n_changes > 0)

@@ -15,7 +15,7 @@
  * @param zone the zone that relative names belong to.
  * @return EXIT_DONE; EXIT_USAGE after printing an error.
  */
-int ns_option_parse(const struct tool *tool, const char *text,
-    const struct dname *zone, struct init_ns *out);
+int ns_option_parse(
+    const struct tool *tool, const char *text, const struct dname *zone, struct init_ns *out);
 
 #endif

@@ -22,9 +22,8 @@ job_print_numbers(const struct job *job, const json_t *answer)
 {
 	const json_t *pins = json_object_get(answer, "pins");
 	/* the only secret stands alone, so that it can go into a file */
-	const bool is_alone = json_array_size(job->numbers) == 1 &&
-	    !job->is_split && !tool_flag(job->tool, "list") &&
-	    !tool_flag(job->tool, "count");
+	const bool is_alone = json_array_size(job->numbers) == 1 && !job->is_split &&
+	    !tool_flag(job->tool, "list") && !tool_flag(job->tool, "count");
 	char text[RANGE_TEXT];
 	struct reason done;
 	struct range run;
@@ -33,18 +32,15 @@ job_print_numbers(const struct job *job, const json_t *answer)
 		const bool is_range = range_size(run) > 1;
 		const char *verb = is_range ? "are" : "is";
 		range_format(text, run);
-		reason_set(&done, "%s %s", job->is_dry_run ? "would be" : verb,
-		    job->done);
+		reason_set(&done, "%s %s", job->is_dry_run ? "would be" : verb, job->done);
 		if (pins != NULL)
 			answer_print_line(stdout, is_alone ? "" : text,
-			    rest_text(pins,
-				rest_text_at(answer, "numbers", at - 1)));
+			    rest_text(pins, rest_text_at(answer, "numbers", at - 1)));
 		else if (is_range || run.is_block)
 			answer_print_line(stdout, text, done.text);
 		else
-			answer_print_line(stdout,
-			    rest_text_at(answer, "formatted", at - 1),
-			    done.text);
+			answer_print_line(
+			    stdout, rest_text_at(answer, "formatted", at - 1), done.text);
 	}
 }
 
@@ -57,10 +53,8 @@ delete_at(struct job *job, const char *text)
 	struct reason done;
 
 	const int code = rest_json(job->tool, NULL, "DELETE",
-	    json_pack("{sb}", "dry_run", job->is_dry_run), NULL, "%s/%s",
-	    job->path, text);
-	reason_set(&done, "%s %s", job->is_dry_run ? "would be" : verb,
-	    job->done);
+	    json_pack("{sb}", "dry_run", job->is_dry_run), NULL, "%s/%s", job->path, text);
+	reason_set(&done, "%s %s", job->is_dry_run ? "would be" : verb, job->done);
 	if (code == EXIT_DONE && !tool_flag(job->tool, "json"))
 		answer_print_line(stdout, text, done.text);
 	return code;
@@ -71,8 +65,7 @@ static int
 call_for(struct job *job, json_t *numbers, const char *port_code)
 {
 	if (strcmp(job->method, "DELETE") == 0)
-		return delete_at(job,
-		    json_string_value(json_array_get(numbers, 0)));
+		return delete_at(job, json_string_value(json_array_get(numbers, 0)));
 	struct rest_call call = { .method = job->method,
 		.path = job->path,
 		.query = json_copy(job->query),
@@ -85,21 +78,19 @@ call_for(struct job *job, json_t *numbers, const char *port_code)
 		json_object_set_new(call.query, "dry_run", json_true());
 	const int code = rest_run(job->tool, &call);
 	if (code == EXIT_NO_QUORUM && !job->is_dry_run)
-		fputs("the change may have been made all the same: check with "
-		      "'e164ctl show' before you repeat it\n",
+		fputs("the change may have been made all the same: check with 'e164ctl show' "
+		      "before you repeat it\n",
 		    stderr);
 	if (tool_flag(job->tool, "json")) {
 		if (call.answer != NULL)
 			rest_print(call.answer);
 	} else if (code == EXIT_DONE) {
-		(job->print != NULL ? job->print : job_print_numbers)(job,
-		    call.answer);
+		(job->print != NULL ? job->print : job_print_numbers)(job, call.answer);
 		fflush(stdout);
 		answer_print_warnings(call.answer);
 	}
 	json_decref(call.answer);
-	job->is_hopeless = call.status == 0 || call.status == 401 ||
-	    call.status >= 500;
+	job->is_hopeless = call.status == 0 || call.status == 401 || call.status >= 500;
 	return code;
 }
 
@@ -112,9 +103,8 @@ add_to_parts(struct parts *parts, const char *text, uint64_t n)
 		json_array_append_new(parts->calls, json_array());
 		parts->room = RANGE_NUMBERS_MAX;
 	}
-	json_array_append_new(json_array_get(parts->calls,
-				  json_array_size(parts->calls) - 1),
-	    json_string(text));
+	json_array_append_new(
+	    json_array_get(parts->calls, json_array_size(parts->calls) - 1), json_string(text));
 	parts->room -= n < parts->room ? n : parts->room;
 	parts->n_numbers += n;
 }
@@ -142,10 +132,8 @@ print_parts(const char *label, const json_t *calls, size_t from, size_t to)
 	for (size_t i = from; i < to; i++) {
 		const json_t *numbers = json_array_get(calls, i);
 		for (size_t k = 0; k < json_array_size(numbers); k++) {
-			const char *text =
-			    json_string_value(json_array_get(numbers, k));
-			const char *quote = strpbrk(text, " (*") != NULL ? "'" :
-									   "";
+			const char *text = json_string_value(json_array_get(numbers, k));
+			const char *quote = strpbrk(text, " (*") != NULL ? "'" : "";
 			fprintf(stderr, " %s%s%s", quote, text, quote);
 		}
 	}
@@ -157,12 +145,10 @@ print_parts(const char *label, const json_t *calls, size_t from, size_t to)
 static bool
 check_claimant(const struct job *job)
 {
-	if (json_object_get(job->body, "claimant") == NULL ||
-	    tool_flag(job->tool, "from"))
+	if (json_object_get(job->body, "claimant") == NULL || tool_flag(job->tool, "from"))
 		return true;
 	tool_usage(job->tool,
-	    "a claimant for several orders needs --from, so that only that "
-	    "carrier reads it");
+	    "a claimant for several orders needs --from, so that only that carrier reads it");
 	return false;
 }
 
@@ -174,29 +160,25 @@ call_parts(struct job *job, const struct parts *parts, const char *port_code)
 	size_t n_tried = 0;
 
 	job->is_split = n > 1;
-	if (job->is_split &&
-	    (port_code[0] != '\0' || tool_flag(job->tool, "code")))
+	if (job->is_split && (port_code[0] != '\0' || tool_flag(job->tool, "code")))
 		return tool_usage(job->tool,
-		    "a port code covers at most %d numbers: give the lines "
-		    "that 'port-code' printed to --list",
+		    "a port code covers at most %d numbers: give the lines that 'port-code' "
+		    "printed to --list",
 		    RANGE_NUMBERS_MAX);
 	if (job->is_split && !check_claimant(job))
 		return EXIT_USAGE;
 	if (job->is_split)
 		fprintf(stderr,
-		    "note: these %" PRIu64 " numbers are split into %zu parts, "
-		    "each a change of its own\n",
+		    "note: these %" PRIu64
+		    " numbers are split into %zu parts, each a change of its own\n",
 		    parts->n_numbers, n);
 	while (n_tried < n && code == EXIT_DONE)
-		code = call_for(job, json_array_get(parts->calls, n_tried++),
-		    port_code);
+		code = call_for(job, json_array_get(parts->calls, n_tried++), port_code);
 	if (code == EXIT_DONE || !job->is_split)
 		return code;
 	fprintf(stderr, "e164ctl: part %zu of %zu failed\n", n_tried, n);
-	print_parts(job->is_dry_run ? "would be done" : "done", parts->calls, 0,
-	    n_tried - 1);
-	print_parts(code == EXIT_REFUSED && !job->is_hopeless ? "refused" :
-								"not confirmed",
+	print_parts(job->is_dry_run ? "would be done" : "done", parts->calls, 0, n_tried - 1);
+	print_parts(code == EXIT_REFUSED && !job->is_hopeless ? "refused" : "not confirmed",
 	    parts->calls, n_tried - 1, n_tried);
 	print_parts("not tried", parts->calls, n_tried, n);
 	return code;
@@ -212,8 +194,7 @@ call_together(struct job *job, size_t first, size_t n)
 	const char *port_code = "";
 
 	if (strcmp(job->path, "/v1/ports") == 0)
-		port_code = rest_text_at(json_array_get(job->numbers, first),
-		    "cells", 0);
+		port_code = rest_text_at(json_array_get(job->numbers, first), "cells", 0);
 	for (size_t i = first; i < first + n; i++)
 		add_item(&parts, job, json_array_get(job->numbers, i));
 	const int code = call_parts(job, &parts, port_code);
@@ -240,9 +221,8 @@ call_all(struct job *job)
 		result = code != EXIT_DONE ? code : result;
 	}
 	if (n_failed > 0 && n > 1)
-		fprintf(stderr,
-		    "e164ctl: %zu of %zu numbers failed; not tried: %zu\n",
-		    n_failed, n, n - n_tried);
+		fprintf(stderr, "e164ctl: %zu of %zu numbers failed; not tried: %zu\n", n_failed, n,
+		    n - n_tried);
 	return result;
 }
 
@@ -254,11 +234,9 @@ read_and_call(struct job *job)
 
 	job->numbers = json_array();
 	if (tool_flag(tool, "list"))
-		code = number_list_of_file(tool, job->numbers,
-		    tool_value(tool, "list"));
+		code = number_list_of_file(tool, job->numbers, tool_value(tool, "list"));
 	if (code == EXIT_DONE)
-		code = number_list_of_args(tool, job->numbers,
-		    (size_t)(job->words - tool->args));
+		code = number_list_of_args(tool, job->numbers, (size_t)(job->words - tool->args));
 	if (code == EXIT_DONE && json_array_size(job->numbers) == 0)
 		code = tool_usage(tool, "the list has no numbers");
 	return code == EXIT_DONE ? call_all(job) : code;

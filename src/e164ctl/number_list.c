@@ -25,8 +25,7 @@ static bool
 looks_like_code(const char *cell)
 {
 	return strlen(cell) >= CODE_MIN && strchr(cell, ' ') == NULL &&
-	    strstr(cell, "..") == NULL &&
-	    cell[strspn(cell, "0123456789+-./()*")] != '\0';
+	    strstr(cell, "..") == NULL && cell[strspn(cell, "0123456789+-./()*")] != '\0';
 }
 
 /* @return false after printing its error. */
@@ -47,8 +46,7 @@ check_item(const struct piece *piece, const json_t *item)
 	if (piece->path != NULL)
 		snprintf(place, sizeof place, "%.150s:%zu: ", piece->path,
 		    piece->n_lines + (size_t)rest_number(item, "line"));
-	reason_set(&line, "%s'%.80s': %s", place, rest_text(item, "text"),
-	    error);
+	reason_set(&line, "%s'%.80s': %s", place, rest_text(item, "text"), error);
 	answer_print_line(stderr, "e164ctl:", line.text);
 	return false;
 }
@@ -61,14 +59,13 @@ send_piece(struct piece *piece, json_t *list)
 
 	if (piece->len == 0)
 		return EXIT_DONE;
-	json_t *body = json_pack("{ss%,sb}", "text", piece->text, piece->len,
-	    "columns", piece->path != NULL);
+	json_t *body =
+	    json_pack("{ss%,sb}", "text", piece->text, piece->len, "columns", piece->path != NULL);
 	piece->len = 0;
 	if (body == NULL)
 		return tool_usage(tool, "the list is not UTF-8: convert it");
 	int code = rest_json(tool, &answer, "POST",
-	    json_pack("{sb}", "force", tool_flag(tool, "force")), body,
-	    "/v1/spelling");
+	    json_pack("{sb}", "force", tool_flag(tool, "force")), body, "/v1/spelling");
 	json_t *items = json_object_get(answer, "items");
 	for (size_t i = 0; i < json_array_size(items); i++) {
 		if (!check_item(piece, json_array_get(items, i)))
@@ -91,9 +88,8 @@ number_list_of_args(const struct tool *tool, json_t *list, size_t n)
 		const int len = snprintf(piece.text + piece.len, room,
 		    strchr(word, ' ') != NULL ? "\n%s\n" : "%s ", word);
 		if ((size_t)len >= room)
-			return tool_usage(tool,
-			    "too many numbers for a command line: use ranges, "
-			    "or --list");
+			return tool_usage(
+			    tool, "too many numbers for a command line: use ranges, or --list");
 		piece.len += (size_t)len;
 	}
 	return send_piece(&piece, list);
@@ -116,9 +112,8 @@ number_list_of_file(const struct tool *tool, json_t *list, const char *path)
 			code = send_piece(&piece, list);
 			piece.n_lines = n_lines;
 		} else if (c == '\0' || piece.len == sizeof piece.text) {
-			code = tool_usage(tool,
-			    "%s:%zu: the line is too long, or not text", path,
-			    n_lines + 1);
+			code = tool_usage(
+			    tool, "%s:%zu: the line is too long, or not text", path, n_lines + 1);
 		}
 	}
 	if (ferror(in))

@@ -13,7 +13,6 @@ int number_list_of_args(const struct tool *tool, json_t *list, size_t n);
 
 /* Read a file. A line may have a port code behind its number.
  * @param path "-" is standard input. */
-int number_list_of_file(const struct tool *tool, json_t *list,
-    const char *path);
+int number_list_of_file(const struct tool *tool, json_t *list, const char *path);
 
 #endif

@@ -37,26 +37,23 @@ static void
 copy_option(struct job *job, const char *option, const char *member)
 {
 	if (tool_flag(job->tool, option))
-		json_object_set_new(job->body, member,
-		    json_string(tool_value(job->tool, option)));
+		json_object_set_new(job->body, member, json_string(tool_value(job->tool, option)));
 }
 
 static bool
-copy_integer(const struct tool *tool, json_t *object, const char *option,
-    uint64_t min, uint64_t max)
+copy_integer(
+    const struct tool *tool, json_t *object, const char *option, uint64_t min, uint64_t max)
 {
 	uint64_t value = 0;
 
 	return !tool_flag(tool, option) ||
 	    (tool_integer(tool, option, &value, min, max) &&
-		json_object_set_new(object, option,
-		    json_integer((json_int_t)value)) == 0);
+		json_object_set_new(object, option, json_integer((json_int_t)value)) == 0);
 }
 
 /* Copy the PIN from the file that an option names. @return the exit code. */
 static int
-copy_pin(struct job *job, const char *option, json_t *object,
-    const char *member)
+copy_pin(struct job *job, const char *option, json_t *object, const char *member)
 {
 	const char *path = tool_value(job->tool, option);
 	struct reason reason = { "" };
@@ -98,9 +95,8 @@ begin(struct job *job, bool has_words)
 		job->words++;
 	if (job->words > tool->args || tool_flag(tool, "list"))
 		return EXIT_DONE;
-	return tool_usage(tool,
-	    "expected a number such as +12015550123, or a block such as "
-	    "'1201555*'");
+	return tool_usage(
+	    tool, "expected a number such as +12015550123, or a block such as '1201555*'");
 }
 
 /* The values by name, as text. The registrar knows what they mean. */
@@ -128,13 +124,12 @@ read_value(struct job *job, char *word)
 	struct reason reason;
 
 	if (text == NULL)
-		return tool_usage(job->tool, "'%.100s': expected NAME=VALUE",
-		    word);
+		return tool_usage(job->tool, "'%.100s': expected NAME=VALUE", word);
 	*text++ = '\0';
 	if (strcmp(word, "pin") == 0)
 		return tool_usage(job->tool,
-		    "use --new-pin-file FILE for a PIN: others on this machine "
-		    "can read the command line");
+		    "use --new-pin-file FILE for a PIN: others on this machine can read the "
+		    "command line");
 	json_t *earlier = json_object_get(fields_of(job), word);
 	json_t *value = load_value(word, text, &reason);
 	if (json_is_string(earlier))
@@ -153,8 +148,7 @@ begin_with_values(struct job *job)
 {
 	int code = begin(job, true);
 
-	for (char **word = job->words; code == EXIT_DONE && *word != NULL;
-	     word++)
+	for (char **word = job->words; code == EXIT_DONE && *word != NULL; word++)
 		code = read_value(job, *word);
 	if (code != EXIT_DONE)
 		return code;
@@ -163,8 +157,7 @@ begin_with_values(struct job *job)
 	json_object_set_new(values_of(job), "pin", json_string("random"));
 	return !tool_flag(job->tool, "new-pin-file") ?
 	    EXIT_DONE :
-	    tool_usage(job->tool,
-		"expected --new-pin or --new-pin-file, not both");
+	    tool_usage(job->tool, "expected --new-pin or --new-pin-file, not both");
 }
 
 /* --- answers */
@@ -179,8 +172,7 @@ look_up(const struct job *job, const json_t *answer)
 	json_t *number = NULL;
 
 	if (json_array_size(numbers) == 1 && text != NULL && !job->is_dry_run)
-		(void)rest_json(job->tool, &number, "GET", NULL, NULL,
-		    "/v1/numbers/%s", text);
+		(void)rest_json(job->tool, &number, "GET", NULL, NULL, "/v1/numbers/%s", text);
 	return number;
 }
 
@@ -189,21 +181,17 @@ look_up(const struct job *job, const json_t *answer)
 int
 run_allocate(const struct tool *tool)
 {
-	struct job job = { .tool = tool,
-		.method = "POST",
-		.path = "/v1/numbers",
-		.done = "allocated" };
+	struct job job = {
+		.tool = tool, .method = "POST", .path = "/v1/numbers", .done = "allocated"
+	};
 
 	int code = begin_with_values(&job);
 	copy_option(&job, "ocn", "carrier");
 	copy_option(&job, "digits", "digits");
-	if (code != EXIT_DONE ||
-	    (!tool_flag(tool, "count") && !tool_flag(tool, "size")))
+	if (code != EXIT_DONE || (!tool_flag(tool, "count") && !tool_flag(tool, "size")))
 		return job_finish(&job, code);
-	if (job.words != tool->args + 1 || tool_flag(tool, "list") ||
-	    !tool_flag(tool, "count"))
-		return job_finish(&job,
-		    tool_usage(tool, "expected one prefix and --count N"));
+	if (job.words != tool->args + 1 || tool_flag(tool, "list") || !tool_flag(tool, "count"))
+		return job_finish(&job, tool_usage(tool, "expected one prefix and --count N"));
 	json_object_set_new(job.body, "prefix", json_string(tool->args[0]));
 	return job_finish(&job,
 	    copy_integer(tool, job.body, "count", 1, INT32_MAX) &&
@@ -215,10 +203,7 @@ run_allocate(const struct tool *tool)
 static struct job
 patch_job(const struct tool *tool, const char *done)
 {
-	return (struct job){ .tool = tool,
-		.method = "PATCH",
-		.path = "/v1/numbers",
-		.done = done };
+	return (struct job){ .tool = tool, .method = "PATCH", .path = "/v1/numbers", .done = done };
 }
 
 int
@@ -228,8 +213,7 @@ run_set(const struct tool *tool)
 
 	int code = begin_with_values(&job);
 	if (code == EXIT_DONE && json_object_size(values_of(&job)) == 0)
-		code = tool_usage(tool,
-		    "expected NAME=VALUE, such as cnam=ACME");
+		code = tool_usage(tool, "expected NAME=VALUE, such as cnam=ACME");
 	return job_finish(&job, code);
 }
 
@@ -241,11 +225,8 @@ print_unset(const struct job *job, const json_t *answer)
 
 	job_print_numbers(job, answer);
 	for (char **word = job->words; *word != NULL; word++) {
-		if (json_object_get(json_object_get(number, "properties"),
-			*word) != NULL)
-			fprintf(stderr,
-			    "note: the %s of its block or carrier applies\n",
-			    *word);
+		if (json_object_get(json_object_get(number, "properties"), *word) != NULL)
+			fprintf(stderr, "note: the %s of its block or carrier applies\n", *word);
 	}
 	json_decref(number);
 }
@@ -259,15 +240,12 @@ run_unset(const struct tool *tool)
 	int code = begin(&job, true);
 	if (code == EXIT_DONE && *job.words == NULL)
 		code = tool_usage(tool, "expected a name, such as cnam");
-	for (char **word = job.words; code == EXIT_DONE && *word != NULL;
-	     word++) {
+	for (char **word = job.words; code == EXIT_DONE && *word != NULL; word++) {
 		if (strchr(*word, '=') != NULL ||
-		    json_object_set_new(strcmp(*word, "pin") == 0 ?
-			    values_of(&job) :
-			    fields_of(&job),
-			*word, json_null()) != 0)
-			code = tool_usage(tool,
-			    "'%.100s': expected a name without a value", *word);
+		    json_object_set_new(
+			strcmp(*word, "pin") == 0 ? values_of(&job) : fields_of(&job), *word,
+			json_null()) != 0)
+			code = tool_usage(tool, "'%.100s': expected a name without a value", *word);
 	}
 	return job_finish(&job, code);
 }
@@ -279,11 +257,9 @@ set_lock(const struct tool *tool, bool is_locked)
 
 	int code = begin(&job, false);
 	json_object_set_new(values_of(&job), "locks",
-	    json_pack("{sb}", tool_flag(tool, "all") ? "all" : "port",
-		is_locked));
+	    json_pack("{sb}", tool_flag(tool, "all") ? "all" : "port", is_locked));
 	if (code == EXIT_DONE)
-		code = copy_pin(&job, "pin-file", values_of(&job),
-		    "current_pin");
+		code = copy_pin(&job, "pin-file", values_of(&job), "current_pin");
 	return job_finish(&job, code);
 }
 
@@ -307,11 +283,9 @@ run_reserve(const struct tool *tool)
 	json_t *value = cancels ? json_null() : json_string(reason);
 
 	if (value == NULL || (cancels && reason != NULL))
-		return tool_usage(tool,
-		    "expected either --reason with a text in UTF-8, or "
-		    "--cancel");
-	struct job job = patch_job(tool,
-	    cancels ? "without a reservation of its own" : "reserved");
+		return tool_usage(
+		    tool, "expected either --reason with a text in UTF-8, or --cancel");
+	struct job job = patch_job(tool, cancels ? "without a reservation of its own" : "reserved");
 	const int code = begin(&job, false);
 	json_object_set_new(values_of(&job), "reserved", value);
 	return job_finish(&job, code);
@@ -331,19 +305,16 @@ print_release(const struct job *job, const json_t *answer)
 	result.done = done;
 	if (strcmp(status, "aging") == 0)
 		snprintf(done, sizeof done, "released, and is aging until %.*s",
-		    (int)strspn(rest_text(number, "aging_until"),
-			"0123456789-"),
+		    (int)strspn(rest_text(number, "aging_until"), "0123456789-"),
 		    rest_text(number, "aging_until"));
 	else
 		snprintf(done, sizeof done, "released%s",
-		    strcmp(status, "allocated") == 0 ?
-			", and belongs to its block again" :
-			"");
+		    strcmp(status, "allocated") == 0 ? ", and belongs to its block again" : "");
 	job_print_numbers(&result, answer);
 	/* a block that does not age cannot be reinstated */
 	if (tool_flag(job->tool, "force") && !job->is_dry_run)
-		answer_print_line(stderr, "to undo it: e164ctl undo",
-		    rest_text(answer, "action_id"));
+		answer_print_line(
+		    stderr, "to undo it: e164ctl undo", rest_text(answer, "action_id"));
 	json_decref(number);
 }
 
@@ -377,15 +348,13 @@ run_reinstate(const struct tool *tool)
 int
 run_transfer(const struct tool *tool)
 {
-	struct job job = { .tool = tool,
-		.method = "POST",
-		.path = "/v1/transfers",
-		.done = "transferred" };
+	struct job job = {
+		.tool = tool, .method = "POST", .path = "/v1/transfers", .done = "transferred"
+	};
 
 	if (!tool_flag(tool, "from") || !tool_flag(tool, "ocn"))
-		return tool_usage(tool,
-		    "expected --from with the present carrier, and --ocn with "
-		    "the new one");
+		return tool_usage(
+		    tool, "expected --from with the present carrier, and --ocn with the new one");
 	const int code = begin_with_values(&job);
 	copy_option(&job, "from", "from");
 	copy_option(&job, "ocn", "ocn");
@@ -404,8 +373,7 @@ print_code(const struct job *job, const json_t *answer)
 		return;
 	}
 	for (size_t at = 0; answer_next_run(answer, &at, &run);)
-		answer_print_line(stdout, range_format(text, run),
-		    rest_text(answer, "code"));
+		answer_print_line(stdout, range_format(text, run), rest_text(answer, "code"));
 }
 
 int
@@ -417,17 +385,14 @@ run_port_code(const struct tool *tool)
 		.path = "/v1/port-codes",
 		.is_port = true,
 		.done = cancels ? "without a port code" : "given a port code",
-		.print = cancels || tool_flag(tool, "dry-run") ? NULL :
-								 print_code };
+		.print = cancels || tool_flag(tool, "dry-run") ? NULL : print_code };
 
 	int code = begin(&job, false);
 	copy_option(&job, "for", "for");
 	if (code == EXIT_DONE && cancels == tool_flag(tool, "for"))
-		code = tool_usage(tool,
-		    "expected --for with the gaining carrier's OCN, or "
-		    "--cancel");
-	if (code == EXIT_DONE &&
-	    !copy_integer(tool, job.body, "hours", 1, INT32_MAX))
+		code =
+		    tool_usage(tool, "expected --for with the gaining carrier's OCN, or --cancel");
+	if (code == EXIT_DONE && !copy_integer(tool, job.body, "hours", 1, INT32_MAX))
 		code = EXIT_USAGE;
 	return job_finish(&job, code);
 }
@@ -437,25 +402,21 @@ run_port_code_list(const struct tool *tool)
 {
 	return !tool_expect(tool, 0, 0, "no arguments") ?
 	    EXIT_USAGE :
-	    table_list_pages(tool, "/v1/port-codes", NULL,
-		"NUMBER=number,FOR=for,EXPIRES=expires,MADE BY=by");
+	    table_list_pages(
+		tool, "/v1/port-codes", NULL, "NUMBER=number,FOR=for,EXPIRES=expires,MADE BY=by");
 }
 
 static void
 print_port(const struct job *job, const json_t *order)
 {
-	const bool is_open = strcmp(rest_text(order, "state"), "completed") !=
-	    0;
+	const bool is_open = strcmp(rest_text(order, "state"), "completed") != 0;
 	struct job result = *job;
 
 	result.done = is_open ? "ordered, not yet ported" : "ported";
 	job_print_numbers(&result, order);
 	/* new PINs stand alone, so that they can go into a file */
 	if (is_open)
-		port_order_print_state(tool_flag(job->tool, "new-pin") ?
-			stderr :
-			stdout,
-		    order);
+		port_order_print_state(tool_flag(job->tool, "new-pin") ? stderr : stdout, order);
 }
 
 /* @return the exit code. */
@@ -485,12 +446,9 @@ run_port(const struct tool *tool)
 	copy_option(&job, "ocn", "to");
 	copy_option(&job, "reference", "reference");
 	if (tool_flag(tool, "manual"))
-		json_object_set_new(job.body, "activation",
-		    json_string("manual"));
-	if (code == EXIT_DONE && tool_flag(tool, "code") &&
-	    tool_flag(tool, "pin-file"))
-		code = tool_usage(tool,
-		    "expected --pin-file or --code, not both");
+		json_object_set_new(job.body, "activation", json_string("manual"));
+	if (code == EXIT_DONE && tool_flag(tool, "code") && tool_flag(tool, "pin-file"))
+		code = tool_usage(tool, "expected --pin-file or --code, not both");
 	if (code == EXIT_DONE)
 		code = copy_pin(&job, "pin-file", job.body, "pin");
 	if (code == EXIT_DONE)

@@ -15,8 +15,8 @@
 #include <time.h>
 
 /* What every command takes. */
-static const char common[] = "[--config FILE] [--server URL] [--key FILE] "
-			     "[--cacert FILE] [--pin-sha256 HASH]";
+static const char common[] =
+    "[--config FILE] [--server URL] [--key FILE] [--cacert FILE] [--pin-sha256 HASH]";
 
 enum option_kind { UNKNOWN, FLAG, VALUE, VALUES };
 
@@ -26,8 +26,7 @@ kind_in(const char *synopsis, const char *name, size_t len)
 {
 	for (const char *at = synopsis; (at = strstr(at, "--")) != NULL;) {
 		at += 2;
-		if (strncmp(at, name, len) != 0 ||
-		    strchr(" ]|", at[len]) == NULL)
+		if (strncmp(at, name, len) != 0 || strchr(" ]|", at[len]) == NULL)
 			continue;
 		at += len;
 		if (at[0] != ' ' || strchr("[-|", at[1]) != NULL)
@@ -41,8 +40,8 @@ kind_in(const char *synopsis, const char *name, size_t len)
 static const char *
 long_form(const char *word)
 {
-	static const char *const forms[][2] = { { "-c", "--config" },
-		{ "-s", "--server" }, { "-k", "--key" } };
+	static const char *const forms[][2] = { { "-c", "--config" }, { "-s", "--server" },
+		{ "-k", "--key" } };
 
 	for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
 		if (strcmp(word, forms[i][0]) == 0)
@@ -60,11 +59,9 @@ tool_is_common_option(const char *word)
 }
 
 void
-tool_set_option(struct tool *tool, const char *name, size_t len,
-    const char *value)
+tool_set_option(struct tool *tool, const char *name, size_t len, const char *value)
 {
-	tool->options = xrealloc(tool->options,
-	    (tool->n_options + 1) * sizeof *tool->options);
+	tool->options = xrealloc(tool->options, (tool->n_options + 1) * sizeof *tool->options);
 	struct tool_option *option = &tool->options[tool->n_options++];
 	snprintf(option->name, sizeof option->name, "%.*s", (int)len, name);
 	option->value = value;
@@ -97,8 +94,7 @@ read_option(struct tool *tool, int argc, char **argv)
 	else if (kind != FLAG && value == NULL)
 		problem = "needs a value";
 	else if (kind == VALUE &&
-	    strcmp(value,
-		tool_value(tool, tool->options[tool->n_options - 1].name)) != 0)
+	    strcmp(value, tool_value(tool, tool->options[tool->n_options - 1].name)) != 0)
 		problem = "is given twice, but takes only one value";
 	if (problem == NULL)
 		return n_words;
@@ -128,21 +124,18 @@ read_format(struct tool *tool)
 
 	if (format == NULL)
 		return true;
-	const char *choices = strstr(tool->arguments, "--format ") +
-	    strlen("--format ");
+	const char *choices = strstr(tool->arguments, "--format ") + strlen("--format ");
 	const char *end = choices + strcspn(choices, " ]");
 	bool is_known = false;
 	bool has_json = false;
 	for (const char *at = choices; at < end; at++) {
-		const struct blob choice = { (const uint8_t *)at,
-			strcspn(at, "| ]") };
+		const struct blob choice = { (const uint8_t *)at, strcspn(at, "| ]") };
 		is_known |= blob_is(choice, format);
 		has_json |= blob_is(choice, "json");
 		at += choice.len;
 	}
 	if (!is_known) {
-		(void)tool_usage(tool,
-		    "--format: expected %.*s, found '%.100s'",
+		(void)tool_usage(tool, "--format: expected %.*s, found '%.100s'",
 		    (int)(end - choices), choices, format);
 		return false;
 	}
@@ -164,17 +157,15 @@ tool_parse(struct tool *tool, int argc, char **argv)
 	for (int i = 0; i < argc; i++) {
 		if (is_sendable(argv[i]))
 			continue;
-		(void)tool_usage(tool,
-		    "an argument is not UTF-8; if it names a file, begin it "
-		    "with / or ./");
+		(void)tool_usage(
+		    tool, "an argument is not UTF-8; if it names a file, begin it with / or ./");
 		return false;
 	}
 	for (int i = 0, n = 1; i < argc; i += n) {
 		n = 1;
 		if (has_options && strcmp(argv[i], "--") == 0)
 			has_options = false;
-		else if (!has_options || argv[i][0] != '-' ||
-		    argv[i][1] == '\0')
+		else if (!has_options || argv[i][0] != '-' || argv[i][1] == '\0')
 			tool->args[tool->n_args++] = argv[i];
 		else if ((n = read_option(tool, argc - i, argv + i)) == 0)
 			return false;
@@ -210,24 +201,20 @@ tool_expect(const struct tool *tool, size_t min, size_t max, const char *what)
 	if (tool->n_args < min)
 		(void)tool_usage(tool, "expected %s", what);
 	else if (tool->n_args > max)
-		(void)tool_usage(tool,
-		    "too many arguments: '%.100s'; one with blanks needs "
-		    "quotes",
+		(void)tool_usage(tool, "too many arguments: '%.100s'; one with blanks needs quotes",
 		    tool->args[max]);
 	return tool->n_args >= min && tool->n_args <= max;
 }
 
 bool
-tool_integer(const struct tool *tool, const char *name, uint64_t *out,
-    uint64_t min, uint64_t max)
+tool_integer(const struct tool *tool, const char *name, uint64_t *out, uint64_t min, uint64_t max)
 {
 	const char *text = tool_value(tool, name);
 
 	if (text == NULL || tool_number(out, text, min, max))
 		return true;
-	(void)tool_usage(tool,
-	    "--%s: expected %" PRIu64 " to %" PRIu64 ", found '%.40s'", name,
-	    min, max, text);
+	(void)tool_usage(
+	    tool, "--%s: expected %" PRIu64 " to %" PRIu64 ", found '%.40s'", name, min, max, text);
 	return false;
 }
 
@@ -240,8 +227,7 @@ duration_ms(const char *text)
 	const size_t len = strspn(text, "0123456789");
 	const char *unit = strchr(units, text[len]);
 
-	if (len > 9 || text[len] == '\0' || unit == NULL ||
-	    text[len + 1] != '\0')
+	if (len > 9 || text[len] == '\0' || unit == NULL || text[len + 1] != '\0')
 		return 0;
 	return strtoull(text, NULL, 10) * unit_s[unit - units] * 1000;
 }
@@ -251,10 +237,7 @@ duration_ms(const char *text)
 static uint64_t
 local_day_ms(uint64_t day_ms)
 {
-	enum {
-		DAY_S = 86400,
-		STEP_S = 900
-	}; /* zones differ by quarter hours */
+	enum { DAY_S = 86400, STEP_S = 900 }; /* zones differ by quarter hours */
 	const time_t day_s = (time_t)(day_ms / 1000);
 	time_t at_s = day_s < DAY_S ? 0 : day_s - DAY_S;
 	struct tm local;
@@ -266,8 +249,7 @@ local_day_ms(uint64_t day_ms)
 }
 
 bool
-tool_time(const struct tool *tool, const char *name, enum tool_tense tense,
-    char out[RFC3339_TEXT])
+tool_time(const struct tool *tool, const char *name, enum tool_tense tense, char out[RFC3339_TEXT])
 {
 	const char *text = tool_value(tool, name);
 	uint64_t time_ms = clock_wall_ms();
@@ -280,18 +262,14 @@ tool_time(const struct tool *tool, const char *name, enum tool_tense tense,
 		time_ms += ms;
 	} else if (ms > 0) {
 		time_ms -= ms < time_ms ? ms : time_ms;
-	} else if (tense != TOOL_DUE &&
-	    date_parse(&time_ms, blob_of_text(text))) {
+	} else if (tense != TOOL_DUE && date_parse(&time_ms, blob_of_text(text))) {
 		if (tense == TOOL_SINCE)
 			time_ms = local_day_ms(time_ms);
 		else if (tense != TOOL_REPORT)
 			time_ms = local_day_ms(time_ms + DAY_MS) - 1;
 	} else if (!rfc3339_parse(&time_ms, text)) {
-		(void)tool_usage(tool,
-		    "--%s: %s, or a duration such as 1h; found '%.40s'", name,
-		    tense == TOOL_DUE ? RFC3339_EXPECTED :
-					RFC3339_EXPECTED_PERIOD,
-		    text);
+		(void)tool_usage(tool, "--%s: %s, or a duration such as 1h; found '%.40s'", name,
+		    tense == TOOL_DUE ? RFC3339_EXPECTED : RFC3339_EXPECTED_PERIOD, text);
 		return false;
 	}
 	rfc3339_format(out, time_ms);

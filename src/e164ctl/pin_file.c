@@ -29,8 +29,7 @@ pin_file_read(char out[PIN_TEXT], const char *path, struct reason *reason)
 	FILE *in = strcmp(path, "-") == 0 ? stdin : fopen(path, "r");
 
 	if (in == NULL) {
-		reason_set(reason, "%s: cannot read the file with the PIN",
-		    path);
+		reason_set(reason, "%s: cannot read the file with the PIN", path);
 		return ERR_IO;
 	}
 	bool is_read = read_unseen(out, in);
@@ -41,8 +40,7 @@ pin_file_read(char out[PIN_TEXT], const char *path, struct reason *reason)
 	if (is_read && out[0] != '\0' && strlen(out) <= PIN_MAX &&
 	    utf8_is_text((const uint8_t *)out, strlen(out)))
 		return OK;
-	reason_set(reason,
-	    "%s: expected a PIN of %d to %d ASCII characters in the first line",
+	reason_set(reason, "%s: expected a PIN of %d to %d ASCII characters in the first line",
 	    path, PIN_MIN, PIN_MAX);
 	return ERR_IO;
 }

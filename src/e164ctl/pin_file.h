@@ -16,7 +16,6 @@ enum { PIN_TEXT = PIN_MAX + 2 }; /* bytes with newline and NUL */
  * @param path "-": standard input; a terminal does not show what is typed.
  * @return OK; ERR_IO with reason.
  */
-MUST_CHECK enum status pin_file_read(char out[PIN_TEXT], const char *path,
-    struct reason *reason);
+MUST_CHECK enum status pin_file_read(char out[PIN_TEXT], const char *path, struct reason *reason);
 
 #endif

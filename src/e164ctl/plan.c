@@ -12,9 +12,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define CARRIER_COLUMNS                                                        \
-	"OCN=ocn,NAME=name,CONTACT=contact,WEBSITE=website,FROZEN=frozen,"     \
-	"SUCCESSOR=successor,QUOTA (%)=quota_percent,GUESSES=guesses,"         \
+#define CARRIER_COLUMNS                                                                            \
+	"OCN=ocn,NAME=name,CONTACT=contact,WEBSITE=website,FROZEN=frozen,"                         \
+	"SUCCESSOR=successor,QUOTA (%)=quota_percent,GUESSES=guesses,"                             \
 	"PORT ROUTE=port_route,PORT LRN=port_lrn,PENDING LIMIT=pending_limit"
 
 /* --- pools */
@@ -31,30 +31,26 @@ change_pool(const struct tool *tool, json_t *body)
 	json_t *pool = NULL;
 
 	if (!tool_expect(tool, 1, 1, "a prefix") ||
-	    (has_hours &&
-		!tool_integer(tool, "consent", &hours, 1, CONSENT_HOURS_MAX))) {
+	    (has_hours && !tool_integer(tool, "consent", &hours, 1, CONSENT_HOURS_MAX))) {
 		json_decref(body);
 		return EXIT_USAGE;
 	}
 	if (digits != NULL && !pool_digits_read(&range, blob_of_text(digits))) {
 		json_decref(body);
-		return tool_usage(tool,
-		    "--digits: expected a number of digits such as 11, or "
-		    "10-13");
+		return tool_usage(
+		    tool, "--digits: expected a number of digits such as 11, or 10-13");
 	}
 	if (digits != NULL)
 		json_object_set_new(body, "digits", json_string(digits));
 	if (consent != NULL)
 		json_object_set_new(body, "consent_hours",
 		    has_hours ? json_integer((json_int_t)hours) : json_null());
-	const int code = rest_json(tool, &pool, "PATCH", NULL, body,
-	    "/v1/pools/%s", tool->args[0]);
+	const int code = rest_json(tool, &pool, "PATCH", NULL, body, "/v1/pools/%s", tool->args[0]);
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(pool);
 	else if (code == EXIT_DONE)
 		printf("the pool %s is %s\n", rest_text(pool, "prefix"),
-		    json_is_true(json_object_get(pool, "open")) ? "open" :
-								  "closed");
+		    json_is_true(json_object_get(pool, "open")) ? "open" : "closed");
 	answer_print_warnings(pool);
 	json_decref(pool);
 	return code;
@@ -71,11 +67,9 @@ run_pool_open(const struct tool *tool)
 		return EXIT_USAGE;
 	return change_pool(tool,
 	    json_pack("{sb,so*,so*,ss*}", "open", true, "block_digits",
-		block > 0 ? json_integer((json_int_t)block) : NULL,
-		"aging_days",
-		tool_flag(tool, "aging") ? json_integer((json_int_t)aging) :
-					   NULL,
-		"location", tool_value(tool, "location")));
+		block > 0 ? json_integer((json_int_t)block) : NULL, "aging_days",
+		tool_flag(tool, "aging") ? json_integer((json_int_t)aging) : NULL, "location",
+		tool_value(tool, "location")));
 }
 
 int
@@ -90,9 +84,8 @@ run_pool_list(const struct tool *tool)
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
 	return table_list(tool, "/v1/pools", NULL,
-	    "PREFIX=prefix,OPEN=open,DIGITS=digits,BLOCK (digits)=block_digits,"
-	    "AGING (days)=aging_days,CONSENT "
-	    "(hours)=consent_hours,LOCATION=location");
+	    "PREFIX=prefix,OPEN=open,DIGITS=digits,BLOCK (digits)=block_digits,AGING "
+	    "(days)=aging_days,CONSENT (hours)=consent_hours,LOCATION=location");
 }
 
 /* --- carriers */
@@ -111,9 +104,8 @@ call_carrier(const struct tool *tool, const char *method, json_t *body)
 {
 	json_t *carrier = NULL;
 	const int code = rest_json(tool, &carrier, method,
-	    tool_flag(tool, "dry-run") ? json_pack("{sb}", "dry_run", true) :
-					 NULL,
-	    body, "/v1/carriers/%s", tool->args[0]);
+	    tool_flag(tool, "dry-run") ? json_pack("{sb}", "dry_run", true) : NULL, body,
+	    "/v1/carriers/%s", tool->args[0]);
 	json_t *rows = json_pack("[o?]", carrier);
 
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
@@ -133,9 +125,7 @@ call_carrier(const struct tool *tool, const char *method, json_t *body)
 int
 run_carrier_show(const struct tool *tool)
 {
-	return tool_expect(tool, 1, 1, "an OCN") ?
-	    call_carrier(tool, "GET", NULL) :
-	    EXIT_USAGE;
+	return tool_expect(tool, 1, 1, "an OCN") ? call_carrier(tool, "GET", NULL) : EXIT_USAGE;
 }
 
 static enum member_type
@@ -187,20 +177,16 @@ read_certificate(json_t *body, const char *text, struct reason *reason)
 {
 	json_t *list = json_object_get(body, "certificates");
 
-	reason_set(reason,
-	    "expected @FILE for each certificate, or one empty value to remove "
-	    "all");
+	reason_set(reason, "expected @FILE for each certificate, or one empty value to remove all");
 	if (text[0] == '\0' && list == NULL)
-		return json_object_set_new(body, "certificates", json_null()) ==
-		    0;
+		return json_object_set_new(body, "certificates", json_null()) == 0;
 	if (text[0] != '@')
 		return false;
 	if (list == NULL)
 		json_object_set_new(body, "certificates", json_array());
 	list = json_object_get(body, "certificates");
 	return json_is_array(list) &&
-	    json_array_append_new(list,
-		certificates_load_first(text + 1, reason)) == 0;
+	    json_array_append_new(list, certificates_load_first(text + 1, reason)) == 0;
 }
 
 static int
@@ -215,15 +201,12 @@ send_settings(const struct tool *tool, const char *method)
 		const char *word = tool->args[i];
 
 		if (strncmp(word, prefix, strlen(prefix)) == 0) {
-			if (!read_certificate(body, word + strlen(prefix),
-				&reason))
-				code = tool_usage(tool, "certificate: %s",
-				    reason.text);
+			if (!read_certificate(body, word + strlen(prefix), &reason))
+				code = tool_usage(tool, "certificate: %s", reason.text);
 		} else if (!read_word(body, word)) {
 			code = tool_usage(tool,
-			    "'%.100s': expected NAME=VALUE, and no name twice "
-			    "except contact and certificate; frozen is yes or "
-			    "no, and limits are integers",
+			    "'%.100s': expected NAME=VALUE, and no name twice except contact and "
+			    "certificate; frozen is yes or no, and limits are integers",
 			    word);
 		}
 	}
@@ -275,18 +258,15 @@ run_carrier_merge(const struct tool *tool)
 	const int code = rest_progress(tool, &call);
 	const uint64_t n = rest_number(call.answer, "changed");
 	if (call.answer != NULL && !tool_flag(tool, "json")) {
-		printf("numbers and blocks %s from %s to %s: %" PRIu64
-		       "; refused: %" PRIu64 "\n",
-		    is_dry_run ? "to rename" : "renamed", ocn,
-		    rest_text(call.answer, "successor"), n,
-		    rest_number(call.answer, "refused"));
+		printf("numbers and blocks %s from %s to %s: %" PRIu64 "; refused: %" PRIu64 "\n",
+		    is_dry_run ? "to rename" : "renamed", ocn, rest_text(call.answer, "successor"),
+		    n, rest_number(call.answer, "refused"));
 		if (n > 0 && !is_dry_run)
-			printf("this merger is action %s\n",
-			    rest_text(call.answer, "action_id"));
+			printf("this merger is action %s\n", rest_text(call.answer, "action_id"));
 	}
 	if (rest_flag(call.answer, "stopped"))
-		fputs("e164ctl: the merger stopped early: remove the cause, "
-		      "and run the command again\n",
+		fputs("e164ctl: the merger stopped early: remove the cause, and run the command "
+		      "again\n",
 		    stderr);
 	json_decref(call.answer);
 	return code;

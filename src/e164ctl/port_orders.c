@@ -27,8 +27,7 @@ print_field(const char *label, const char *text)
 static void
 print_numbers(const json_t *order, const char *member)
 {
-	json_t *list = json_pack("{sO*}", "numbers",
-	    json_object_get(order, member));
+	json_t *list = json_pack("{sO*}", "numbers", json_object_get(order, member));
 	char text[RANGE_TEXT];
 	struct range run;
 
@@ -40,16 +39,14 @@ print_numbers(const json_t *order, const char *member)
 static void
 print_order(const json_t *order)
 {
-	static const char *const members[] = { "id", "state", "reason",
-		"ended_by", "from", "to", "proof", "consent_at", "due",
-		"activation", "reference", "action_id" };
+	static const char *const members[] = { "id", "state", "reason", "ended_by", "from", "to",
+		"proof", "consent_at", "due", "activation", "reference", "action_id" };
 	const json_t *steps = json_object_get(order, "steps");
 
 	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
 		const json_t *value = json_object_get(order, members[i]);
 		print_field(members[i],
-		    json_is_object(value) ? rest_text(value, "ocn") :
-					    rest_text(order, members[i]));
+		    json_is_object(value) ? rest_text(value, "ocn") : rest_text(order, members[i]));
 	}
 	const json_t *claimant = json_object_get(order, "claimant");
 	print_field("claimant", rest_text(claimant, "name"));
@@ -59,9 +56,8 @@ print_order(const json_t *order)
 	print_numbers(order, "ported");
 	if (steps != NULL) {
 		putchar('\n');
-		table_print("TIME=time,STEP=type,BY=by,REASON=reason,NOTE=note,"
-			    "REMOVED=removed",
-		    steps);
+		table_print(
+		    "TIME=time,STEP=type,BY=by,REASON=reason,NOTE=note,REMOVED=removed", steps);
 	}
 }
 
@@ -69,8 +65,7 @@ void
 port_order_print_state(FILE *out, const json_t *order)
 {
 	const char *const parts[][2] = { { " ", "id" },
-		{ rest_text(order, "id")[0] != '\0' ? ": " : " would be ",
-		    "state" },
+		{ rest_text(order, "id")[0] != '\0' ? ": " : " would be ", "state" },
 		{ ", reason ", "reason" }, { ", due ", "due" },
 		{ ", silence confirms it at ", "consent_at" } };
 	const struct terminal terminal = terminal_of(out);
@@ -88,8 +83,7 @@ port_order_print_state(FILE *out, const json_t *order)
 static int
 list_orders(const struct tool *tool, const char *state, json_t **out)
 {
-	json_t *query = json_pack("{ss,ss*}", "number", tool->args[0], "state",
-	    state);
+	json_t *query = json_pack("{ss,ss*}", "number", tool->args[0], "state", state);
 
 	if (query == NULL)
 		return tool_usage(tool, "the number is not UTF-8");
@@ -105,18 +99,16 @@ find_order(const struct tool *tool, char id[ACTION_TEXT], bool is_step)
 	struct action action;
 	json_t *orders = NULL;
 
-	if (!tool_expect(tool, 1, 1,
-		"the id of an order, or one of its numbers"))
+	if (!tool_expect(tool, 1, 1, "the id of an order, or one of its numbers"))
 		return EXIT_USAGE;
 	if (action_parse(&action, blob_of_text(tool->args[0]))) {
 		action_format(id, &action);
 		return EXIT_DONE;
 	}
-	const bool is_range = strchr(tool->args[0], '*') != NULL ||
-	    strstr(tool->args[0], "..") != NULL;
-	const char *none = is_range || is_step ?
-	    "you have no open port order there" :
-	    "you have no port order for it";
+	const bool is_range =
+	    strchr(tool->args[0], '*') != NULL || strstr(tool->args[0], "..") != NULL;
+	const char *none = is_range || is_step ? "you have no open port order there" :
+						 "you have no port order for it";
 	int code = list_orders(tool, "open", &orders);
 	const size_t n_open = json_array_size(orders);
 	if (code == EXIT_DONE && n_open == 0 && !is_range) {
@@ -126,25 +118,21 @@ find_order(const struct tool *tool, char id[ACTION_TEXT], bool is_step)
 	}
 	if (code == EXIT_DONE && (json_array_size(orders) == 0 || n_open > 1)) {
 		fprintf(stderr, "e164ctl: %s: %s\n", tool->args[0],
-		    n_open > 1 ? "several orders cover it: give an id from "
-				 "'e164ctl port list'" :
+		    n_open > 1 ? "several orders cover it: give an id from 'e164ctl port list'" :
 				 none);
 		code = EXIT_REFUSED;
 	}
-	snprintf(id, ACTION_TEXT, "%s",
-	    rest_text(json_array_get(orders, 0), "id"));
+	snprintf(id, ACTION_TEXT, "%s", rest_text(json_array_get(orders, 0), "id"));
 	json_decref(orders);
 	return code;
 }
 
 static int
-copy_text(const struct tool *tool, const char *option, json_t *object,
-    const char *member)
+copy_text(const struct tool *tool, const char *option, json_t *object, const char *member)
 {
 	const char *text = tool_value(tool, option);
 
-	if (text != NULL &&
-	    json_object_set_new(object, member, json_string(text)) != 0)
+	if (text != NULL && json_object_set_new(object, member, json_string(text)) != 0)
 		return tool_usage(tool, "--%s: expected UTF-8", option);
 	return EXIT_DONE;
 }
@@ -156,8 +144,8 @@ port_order_add_texts(const struct tool *tool, json_t *body)
 	int code = copy_text(tool, "note", body, "note");
 
 	for (size_t i = 0; i < CLAIMANT_FIELDS && code == EXIT_DONE; i++)
-		code = copy_text(tool, claimant_fields[i].attribute, claimant,
-		    claimant_fields[i].member);
+		code = copy_text(
+		    tool, claimant_fields[i].attribute, claimant, claimant_fields[i].member);
 	if (json_object_size(claimant) > 0)
 		json_object_set(body, "claimant", claimant);
 	json_decref(claimant);
@@ -175,8 +163,8 @@ port_order_step(const struct tool *tool, const char *step, json_t *body)
 		code = find_order(tool, id, true);
 	if (code == EXIT_DONE)
 		code = rest_json(tool, &order, "POST",
-		    json_pack("{sb}", "dry_run", tool_flag(tool, "dry-run")),
-		    json_incref(body), "/v1/ports/%s/%s", id, step);
+		    json_pack("{sb}", "dry_run", tool_flag(tool, "dry-run")), json_incref(body),
+		    "/v1/ports/%s/%s", id, step);
 	json_decref(body);
 	if (code != EXIT_DONE)
 		return code;
@@ -202,8 +190,7 @@ run_port_step(const struct tool *tool)
 	if (strcmp(step, "postpone") == 0 && due[0] == '\0')
 		return tool_usage(tool, "expected --due with the new time");
 	if (strcmp(step, "reject") == 0 && !tool_flag(tool, "reason"))
-		return tool_usage(tool,
-		    "expected --reason, such as data-mismatch");
+		return tool_usage(tool, "expected --reason, such as data-mismatch");
 	return port_order_step(tool, step,
 	    json_pack("{ss*,ss*}", "reason", tool_value(tool, "reason"), "due",
 		due[0] != '\0' ? due : NULL));
@@ -217,17 +204,15 @@ run_port_show(const struct tool *tool)
 
 	int code = find_order(tool, id, false);
 	if (code == EXIT_DONE)
-		code = rest_json(tool, &order, "GET", NULL, NULL,
-		    "/v1/ports/%s", id);
+		code = rest_json(tool, &order, "GET", NULL, NULL, "/v1/ports/%s", id);
 	if (code == EXIT_DONE)
 		(tool_flag(tool, "json") ? rest_print : print_order)(order);
 	json_decref(order);
 	return code;
 }
 
-static const char list_columns[] =
-    "ID=id,STATE=state,FROM=from.ocn,TO=to.ocn,?DUE=due,?CONSENT=consent_at,"
-    "NUMBERS=numbers,?REFERENCE=reference";
+static const char list_columns[] = "ID=id,STATE=state,FROM=from.ocn,TO=to.ocn,?DUE=due,?CONSENT="
+				   "consent_at,NUMBERS=numbers,?REFERENCE=reference";
 
 /* Keep only the first number of each order, so that it fits a line. */
 static void
@@ -235,12 +220,11 @@ print_list(json_t *orders)
 {
 	for (size_t i = 0; i < json_array_size(orders); i++) {
 		json_t *order = json_array_get(orders, i);
-		const size_t n = json_array_size(json_object_get(order,
-		    "numbers"));
+		const size_t n = json_array_size(json_object_get(order, "numbers"));
 		if (n > 1)
 			json_object_set_new(order, "numbers",
-			    json_sprintf("%s and %zu more",
-				rest_text_at(order, "numbers", 0), n - 1));
+			    json_sprintf(
+				"%s and %zu more", rest_text_at(order, "numbers", 0), n - 1));
 	}
 	table_print(list_columns, orders);
 }
@@ -248,11 +232,10 @@ print_list(json_t *orders)
 int
 run_port_list(const struct tool *tool)
 {
-	const bool is_open = tool->n_args == 0 && !tool_flag(tool, "state") &&
-	    !tool_flag(tool, "all");
-	const char *const states[] = {
-		is_open ? "pending" : tool_value(tool, "state"), "confirmed"
-	};
+	const bool is_open =
+	    tool->n_args == 0 && !tool_flag(tool, "state") && !tool_flag(tool, "all");
+	const char *const states[] = { is_open ? "pending" : tool_value(tool, "state"),
+		"confirmed" };
 	int code = EXIT_DONE;
 
 	if (!tool_expect(tool, 0, 1, "at most one number"))
@@ -260,13 +243,11 @@ run_port_list(const struct tool *tool)
 	json_t *orders = json_array();
 	json_t *list = json_pack("{so}", "items", orders);
 	for (int i = 0; i < (is_open ? 2 : 1) && code == EXIT_DONE; i++) {
-		json_t *query = json_pack("{ss*,ss*,ss*}", "state", states[i],
-		    "number", tool->args[0], "direction",
-		    tool_value(tool, "direction"));
+		json_t *query = json_pack("{ss*,ss*,ss*}", "state", states[i], "number",
+		    tool->args[0], "direction", tool_value(tool, "direction"));
 		json_t *part = NULL;
-		code = query == NULL ?
-		    tool_usage(tool, "an argument is not UTF-8") :
-		    rest_list(tool, "/v1/ports", query, &part);
+		code = query == NULL ? tool_usage(tool, "an argument is not UTF-8") :
+				       rest_list(tool, "/v1/ports", query, &part);
 		json_array_extend(orders, part);
 		json_decref(part);
 	}

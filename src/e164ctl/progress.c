@@ -30,8 +30,7 @@ progress_start(struct progress *out, const char *what)
 }
 
 void
-progress_skip(struct progress *progress, uint64_t n, uint64_t count,
-    uint64_t part)
+progress_skip(struct progress *progress, uint64_t n, uint64_t count, uint64_t part)
 {
 	progress->n_skipped += n;
 	progress->base_ms = clock_mono_ms();
@@ -41,26 +40,23 @@ progress_skip(struct progress *progress, uint64_t n, uint64_t count,
 
 /* Print the rate since the base and the time that the rest will take. */
 static void
-print_rate(const struct progress *progress, uint64_t now_ms, uint64_t count,
-    uint64_t part, uint64_t whole)
+print_rate(
+    const struct progress *progress, uint64_t now_ms, uint64_t count, uint64_t part, uint64_t whole)
 {
-	if (now_ms < progress->base_ms + FIRST_RATE_MS ||
-	    part <= progress->base_part)
+	if (now_ms < progress->base_ms + FIRST_RATE_MS || part <= progress->base_part)
 		return;
 	double s = (double)(now_ms - progress->base_ms) / 1000;
 	fprintf(stderr, ", %.0f/s", (double)(count - progress->base_count) / s);
 	if (whole == 0)
 		return;
 	double left = part < whole ? (double)(whole - part) : 0;
-	unsigned long left_s = (unsigned long)(s * left /
-		(double)(part - progress->base_part) +
-	    0.5);
+	unsigned long left_s =
+	    (unsigned long)(s * left / (double)(part - progress->base_part) + 0.5);
 	fprintf(stderr, ", %lu:%02lu left", left_s / 60, left_s % 60);
 }
 
 void
-progress_show(struct progress *progress, uint64_t count, uint64_t part,
-    uint64_t whole)
+progress_show(struct progress *progress, uint64_t count, uint64_t part, uint64_t whole)
 {
 	char bar[BAR_WIDTH + 1];
 	uint64_t now_ms = clock_mono_ms();
@@ -82,8 +78,7 @@ progress_show(struct progress *progress, uint64_t count, uint64_t part,
 		fprintf(stderr, "%3.0f %%, ", fraction * 100);
 	fprintf(stderr, "%" PRIu64 " %s", count, progress->what);
 	if (progress->n_skipped > 0)
-		fprintf(stderr, " (%" PRIu64 " already present)",
-		    progress->n_skipped);
+		fprintf(stderr, " (%" PRIu64 " already present)", progress->n_skipped);
 	print_rate(progress, now_ms, count, part, whole);
 	if (!progress->is_terminal)
 		fputc('\n', stderr);

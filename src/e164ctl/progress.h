@@ -32,15 +32,13 @@ void progress_start(struct progress *out, const char *what);
  * @param part, whole how much of the work is done, in any unit; whole 0: not
  * known.
  */
-void progress_show(struct progress *progress, uint64_t count, uint64_t part,
-    uint64_t whole);
+void progress_show(struct progress *progress, uint64_t count, uint64_t part, uint64_t whole);
 
 /*
  * Count n things that were already done. They are shown as such and do not
  * count for the rate. @param count, part as for progress_show, these included.
  */
-void progress_skip(struct progress *progress, uint64_t n, uint64_t count,
-    uint64_t part);
+void progress_skip(struct progress *progress, uint64_t n, uint64_t count, uint64_t part);
 
 /* Remove the bar: call this before other output and at the end. */
 void progress_clear(struct progress *progress);

@@ -59,8 +59,7 @@ struct transfer {
 	bool is_stopped;   /* by the caller */
 };
 
-#define SET(rest, option, value)                                               \
-	(void)curl_easy_setopt((rest)->curl, CURLOPT_##option, value)
+#define SET(rest, option, value) (void)curl_easy_setopt((rest)->curl, CURLOPT_##option, value)
 
 /* --- where to connect */
 
@@ -70,8 +69,7 @@ is_loopback(const char *host)
 	struct in_addr address;
 
 	return strcmp(host, "localhost") == 0 || strcmp(host, "[::1]") == 0 ||
-	    (inet_pton(AF_INET, host, &address) == 1 &&
-		ntohl(address.s_addr) >> 24 == 127);
+	    (inet_pton(AF_INET, host, &address) == 1 && ntohl(address.s_addr) >> 24 == 127);
 }
 
 /* Add a URL. Without a scheme it is https, except on loopback.
@@ -87,17 +85,15 @@ add_url(const struct tool *tool, const char *text)
 	size_t len = strlen(text);
 
 	if (strchr(text, '@') != NULL || rest->n_urls == SERVERS_MAX ||
-	    (has_scheme && strncmp(text, "http://", 7) != 0 &&
-		strncmp(text, "https://", 8) != 0) ||
+	    (has_scheme && strncmp(text, "http://", 7) != 0 && strncmp(text, "https://", 8) != 0) ||
 	    curl_url_set(url, CURLUPART_URL, text, CURLU_DEFAULT_SCHEME) != 0 ||
 	    curl_url_get(url, CURLUPART_HOST, &host, 0) != 0) {
-		problem = "expected the URL of a registrar's API, such as "
-			  "https://r1.example:8443 or 127.0.0.1:8164";
+		problem = "expected the URL of a registrar's API, such as https://r1.example:8443 "
+			  "or 127.0.0.1:8164";
 	} else if (strncmp(text, "http://", 7) == 0 && !is_loopback(host)) {
 		problem = "plain HTTP would expose keys and PINs: use https";
 	} else {
-		const bool is_plain = is_loopback(host) &&
-		    tool_value(tool, "cacert") == NULL &&
+		const bool is_plain = is_loopback(host) && tool_value(tool, "cacert") == NULL &&
 		    tool_value(tool, "pin-sha256") == NULL;
 		len -= text[len - 1] == '/';
 		rest->is_direct[rest->n_urls] = is_loopback(host);
@@ -124,8 +120,7 @@ use_key(struct rest *rest, const char *path)
 	size_t len = 0;
 
 	enum status status = file_load(path, text, sizeof text, &len, &reason);
-	if (status == OK &&
-	    (status = key_file_parse(&key, text, len, &why)) != OK)
+	if (status == OK && (status = key_file_parse(&key, text, len, &why)) != OK)
 		reason_set(&reason, "%s: %s", path, why.text);
 	if (status == OK) {
 		SET(rest, USERNAME, dname_format(name, sizeof name, &key.name));
@@ -151,8 +146,7 @@ use_servers(const struct tool *tool)
 		snprintf(text, sizeof text, "%.*s", (int)len, at);
 		const char *problem = add_url(tool, text);
 		if (problem != NULL)
-			return tool_usage(tool, "--server '%s': %s", text,
-			    problem);
+			return tool_usage(tool, "--server '%s': %s", text, problem);
 		if (*(at += len) == '\0')
 			break;
 	}
@@ -186,13 +180,13 @@ use_config(const struct tool *tool)
 	}
 	if (conf->n_http == 0) {
 		fprintf(stderr,
-		    "e164ctl: %s: only root and the user of e164d may use the "
-		    "control socket: try sudo\n",
+		    "e164ctl: %s: only root and the user of e164d may use the control socket: try "
+		    "sudo\n",
 		    conf->control);
 		return EXIT_REFUSED;
 	}
-	snprintf(rest->urls[0], URL_MAX, "http://%s",
-	    net_address_format(host, sizeof host, conf->http));
+	snprintf(
+	    rest->urls[0], URL_MAX, "http://%s", net_address_format(host, sizeof host, conf->http));
 	return EXIT_DONE;
 }
 
@@ -298,19 +292,17 @@ make_headers(const struct rest *rest, const struct rest_call *call)
 	struct curl_slist *headers = NULL;
 	uint64_t key[2];
 
-	add_header(&headers, "Accept: %s",
-	    call->accept != NULL ? call->accept : "application/json");
+	add_header(
+	    &headers, "Accept: %s", call->accept != NULL ? call->accept : "application/json");
 	if (strcmp(call->method, "GET") != 0) {
 		sec_random(key, sizeof key);
 		/* An import's key costs a slot, which cannot wait for a quorum
 		 * or for space. The socket's calls are not repeated. */
 		if (call->upload == NULL || rest->socket == NULL)
-			add_header(&headers,
-			    "Idempotency-Key: %016" PRIx64 "%016" PRIx64,
-			    key[0], key[1]);
+			add_header(
+			    &headers, "Idempotency-Key: %016" PRIx64 "%016" PRIx64, key[0], key[1]);
 		add_header(&headers, "Content-Type: %s",
-		    call->upload != NULL ? call->upload_type :
-					   "application/json");
+		    call->upload != NULL ? call->upload_type : "application/json");
 	}
 	if (rest->socket != NULL && person != NULL)
 		add_header(&headers, "E164-Person: %s", person);
@@ -348,8 +340,7 @@ deliver_lines(struct transfer *transfer)
 	const char *end;
 
 	while ((end = memchr(start, '\n', (size_t)(last - start))) != NULL) {
-		json_t *line = json_loadb(start, (size_t)(end - start), 0,
-		    NULL);
+		json_t *line = json_loadb(start, (size_t)(end - start), 0, NULL);
 		if (line == NULL)
 			return false;
 		transfer->is_stopped = !call->line(call->arg, line);
@@ -370,16 +361,14 @@ on_data(char *bytes, size_t size, size_t len, void *arg)
 	struct rest_call *call = transfer->call;
 
 	(void)size; /* always 1 */
-	(void)curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE,
-	    &call->status);
+	(void)curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &call->status);
 	const bool is_good = call->status / 100 == 2;
-	transfer->is_delivered = is_good &&
-	    (call->out != NULL || call->data != NULL || call->line != NULL);
+	transfer->is_delivered =
+	    is_good && (call->out != NULL || call->data != NULL || call->line != NULL);
 	if (is_good && (call->out != NULL || call->data != NULL)) {
 		transfer->is_stopped = call->out != NULL ?
 		    fwrite(bytes, 1, len, call->out) != len :
-		    !call->data(call->arg,
-			(struct blob){ (const uint8_t *)bytes, len });
+		    !call->data(call->arg, (struct blob){ (const uint8_t *)bytes, len });
 		return transfer->is_stopped ? 0 : len;
 	}
 	if (transfer->len + len > TEXT_MAX)
@@ -390,35 +379,28 @@ on_data(char *bytes, size_t size, size_t len, void *arg)
 	return !transfer->is_delivered || deliver_lines(transfer) ? len : 0;
 }
 
-#define SET_ERROR(call, ...)                                                   \
-	snprintf((call)->error, sizeof(call)->error, __VA_ARGS__)
+#define SET_ERROR(call, ...) snprintf((call)->error, sizeof(call)->error, __VA_ARGS__)
 
 /* Describe why there is no complete answer. @return the exit code. */
 static int
 explain_failure(const struct rest *rest, struct rest_call *call, CURLcode code)
 {
-	const char *why = rest->curl_error[0] != '\0' ?
-	    rest->curl_error :
-	    curl_easy_strerror(code);
-	const bool is_down = code == CURLE_COULDNT_CONNECT ||
-	    code == CURLE_COULDNT_RESOLVE_HOST;
+	const char *why = rest->curl_error[0] != '\0' ? rest->curl_error : curl_easy_strerror(code);
+	const bool is_down = code == CURLE_COULDNT_CONNECT || code == CURLE_COULDNT_RESOLVE_HOST;
 
 	if (rest->socket != NULL && is_down)
-		SET_ERROR(call, "e164d is not running: nothing listens on %s",
-		    rest->socket);
+		SET_ERROR(call, "e164d is not running: nothing listens on %s", rest->socket);
 	else if (code == CURLE_OPERATION_TIMEDOUT)
 		SET_ERROR(call, "%s does not answer in time",
 		    rest->socket != NULL ? "e164d" : rest->urls[rest->current]);
 	else if (code == CURLE_PEER_FAILED_VERIFICATION)
 		SET_ERROR(call,
-		    "%s: %s; give this registrar's own certificate, or its "
-		    "CA's, with --cacert, or use --pin-sha256",
+		    "%s: %s; give this registrar's own certificate, or its CA's, with --cacert, or "
+		    "use --pin-sha256",
 		    rest->urls[rest->current], why);
 	else
 		SET_ERROR(call, "%s: %s",
-		    rest->socket != NULL ? rest->socket :
-					   rest->urls[rest->current],
-		    why);
+		    rest->socket != NULL ? rest->socket : rest->urls[rest->current], why);
 	return is_down ? EXIT_NOT_RUNNING : EXIT_REFUSED;
 }
 
@@ -433,19 +415,13 @@ explain_problem(const struct tool *tool, struct rest_call *call)
 		SET_ERROR(call, "%s does not answer as a registrar (HTTP %ld)",
 		    tool->rest->urls[tool->rest->current], call->status);
 	else if (call->status == 401 && tool->conf != NULL)
-		SET_ERROR(call,
-		    "only root and the user of e164d may do this: try sudo");
+		SET_ERROR(call, "only root and the user of e164d may do this: try sudo");
 	else if (call->status == 401 && strcmp(code, "not-authorised") == 0)
-		SET_ERROR(call,
-		    "this needs a key: use --key FILE, or 'e164ctl login'");
+		SET_ERROR(call, "this needs a key: use --key FILE, or 'e164ctl login'");
 	else
-		SET_ERROR(call, "%s%s [%s]",
-		    call->status < 500 ? "refused: " : "",
-		    detail[0] != '\0' ? detail :
-					rest_text(call->answer, "title"),
-		    code);
-	if (call->status == 502 || call->status == 504 ||
-	    (call->status == 503 && code[0] == '\0'))
+		SET_ERROR(call, "%s%s [%s]", call->status < 500 ? "refused: " : "",
+		    detail[0] != '\0' ? detail : rest_text(call->answer, "title"), code);
+	if (call->status == 502 || call->status == 504 || (call->status == 503 && code[0] == '\0'))
 		return EXIT_NOT_RUNNING; /* behind a proxy */
 	if (call->status == 400 && strcmp(code, "not-a-number") == 0)
 		return EXIT_USAGE;
@@ -455,8 +431,7 @@ explain_problem(const struct tool *tool, struct rest_call *call)
 /* @param may_repeat out: another registrar, or a later attempt, may succeed.
  * @return the exit code. */
 static int
-attempt(const struct tool *tool, struct rest_call *call, const char *body,
-    bool *may_repeat)
+attempt(const struct tool *tool, struct rest_call *call, const char *body, bool *may_repeat)
 {
 	struct rest *rest = tool->rest;
 	struct transfer transfer = { .call = call, .curl = rest->curl };
@@ -467,16 +442,14 @@ attempt(const struct tool *tool, struct rest_call *call, const char *body,
 	SET(rest, WRITEFUNCTION, on_data);
 	SET(rest, WRITEDATA, &transfer);
 	const CURLcode code = curl_easy_perform(rest->curl);
-	(void)curl_easy_getinfo(rest->curl, CURLINFO_RESPONSE_CODE,
-	    &call->status);
-	if (curl_easy_header(rest->curl, "E164-Slot", 0, CURLH_HEADER, -1,
-		&field) == CURLHE_OK)
+	(void)curl_easy_getinfo(rest->curl, CURLINFO_RESPONSE_CODE, &call->status);
+	if (curl_easy_header(rest->curl, "E164-Slot", 0, CURLH_HEADER, -1, &field) == CURLHE_OK)
 		call->slot = strtoull(field->value, NULL, 10);
 	if (call->slot > rest->slot)
 		rest->slot = call->slot;
 	call->n_skipped = -1;
-	if (curl_easy_header(rest->curl, "E164-Skipped", 0,
-		CURLH_HEADER | CURLH_TRAILER, -1, &field) == CURLHE_OK)
+	if (curl_easy_header(rest->curl, "E164-Skipped", 0, CURLH_HEADER | CURLH_TRAILER, -1,
+		&field) == CURLHE_OK)
 		call->n_skipped = strtol(field->value, NULL, 10);
 	json_decref(call->answer);
 	call->answer = transfer.len == 0 ?
@@ -520,8 +493,7 @@ probe_servers(const struct tool *tool)
 static bool
 is_account_busy(const struct rest_call *call)
 {
-	return call->status == 429 &&
-	    strcmp(rest_text(call->answer, "code"), "busy") == 0;
+	return call->status == 429 && strcmp(rest_text(call->answer, "code"), "busy") == 0;
 }
 
 static int
@@ -530,8 +502,7 @@ try_servers(const struct tool *tool, struct rest_call *call)
 	struct rest *rest = tool->rest;
 	struct curl_slist *headers = make_headers(rest, call);
 	char *body = call->body == NULL ? NULL : json_dumps(call->body, 0);
-	const bool is_short = call->out == NULL && call->data == NULL &&
-	    call->line == NULL;
+	const bool is_short = call->out == NULL && call->data == NULL && call->line == NULL;
 	bool may_repeat = true;
 	bool is_up = false;        /* some registrar has answered 503 */
 	bool is_undecided = false; /* for lack of a quorum */
@@ -546,8 +517,7 @@ try_servers(const struct tool *tool, struct rest_call *call)
 						   0L);
 	for (size_t i = 1; may_repeat; i++) {
 		code = attempt(tool, call, body, &may_repeat);
-		for (unsigned n = 1; n < BUSY_TRIES && is_account_busy(call);
-		     n++) {
+		for (unsigned n = 1; n < BUSY_TRIES && is_account_busy(call); n++) {
 			duration_sleep(BUSY_PAUSE_MS);
 			code = attempt(tool, call, body, &may_repeat);
 		}
@@ -584,8 +554,8 @@ rest_run(const struct tool *tool, struct rest_call *call)
 		if (call->query == NULL)
 			call->query = json_object();
 		/* what is not UTF-8 must be refused, not left out */
-		json_object_set_new(call->query, "country",
-		    country != NULL ? country : json_string("?"));
+		json_object_set_new(
+		    call->query, "country", country != NULL ? country : json_string("?"));
 	}
 	if (code == EXIT_DONE)
 		code = try_servers(tool, call);
@@ -603,13 +573,11 @@ rest_run(const struct tool *tool, struct rest_call *call)
 /* --- forms of calls */
 
 int
-rest_json(const struct tool *tool, json_t **answer, const char *method,
-    json_t *query, json_t *body, const char *format, ...)
+rest_json(const struct tool *tool, json_t **answer, const char *method, json_t *query, json_t *body,
+    const char *format, ...)
 {
 	char path[REST_PATH_MAX];
-	struct rest_call call = {
-		.method = method, .path = path, .query = query, .body = body
-	};
+	struct rest_call call = { .method = method, .path = path, .query = query, .body = body };
 	va_list args;
 
 	va_start(args, format);
@@ -623,12 +591,10 @@ rest_json(const struct tool *tool, json_t **answer, const char *method,
 }
 
 enum status
-rest_try(const struct tool *tool, json_t **answer, const char *method,
-    json_t *body, const char *path, struct reason *reason)
+rest_try(const struct tool *tool, json_t **answer, const char *method, json_t *body,
+    const char *path, struct reason *reason)
 {
-	struct rest_call call = {
-		.method = method, .path = path, .body = body, .is_quiet = true
-	};
+	struct rest_call call = { .method = method, .path = path, .body = body, .is_quiet = true };
 	const int code = rest_run(tool, &call);
 
 	if (answer != NULL)
@@ -650,8 +616,7 @@ rest_show(const struct tool *tool, const char *method, const char *path,
 
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
-	const int code = rest_json(tool, &answer, method, NULL, NULL, "%s",
-	    path);
+	const int code = rest_json(tool, &answer, method, NULL, NULL, "%s", path);
 	if (code == EXIT_DONE)
 		(tool_flag(tool, "json") ? rest_print : print)(answer);
 	json_decref(answer);
@@ -659,8 +624,7 @@ rest_show(const struct tool *tool, const char *method, const char *path,
 }
 
 int
-rest_each(const struct tool *tool, const char *path, json_t *query,
-    rest_item_fn *visit, void *arg)
+rest_each(const struct tool *tool, const char *path, json_t *query, rest_item_fn *visit, void *arg)
 {
 	int code = EXIT_DONE;
 
@@ -670,16 +634,13 @@ rest_each(const struct tool *tool, const char *path, json_t *query,
 		json_object_set_new(query, "limit", json_integer(1000));
 	for (bool has_more = true; has_more && code == EXIT_DONE;) {
 		json_t *page = NULL;
-		code = rest_json(tool, &page, "GET", json_incref(query), NULL,
-		    "%s", path);
+		code = rest_json(tool, &page, "GET", json_incref(query), NULL, "%s", path);
 		const json_t *items = json_object_get(page, "items");
 		for (size_t i = 0; i < json_array_size(items); i++) {
-			if (code == EXIT_DONE &&
-			    !visit(arg, json_array_get(items, i)))
+			if (code == EXIT_DONE && !visit(arg, json_array_get(items, i)))
 				code = EXIT_REFUSED;
 		}
-		has_more = json_object_set(query, "cursor",
-			       json_object_get(page, "next")) == 0;
+		has_more = json_object_set(query, "cursor", json_object_get(page, "next")) == 0;
 		json_decref(page);
 	}
 	json_decref(query);
@@ -693,8 +654,7 @@ collect(void *items, json_t *item)
 }
 
 int
-rest_list(const struct tool *tool, const char *path, json_t *query,
-    json_t **items)
+rest_list(const struct tool *tool, const char *path, json_t *query, json_t **items)
 {
 	*items = json_array();
 	return rest_each(tool, path, query, collect, *items);
@@ -723,22 +683,20 @@ on_progress_line(void *arg, json_t *line)
 	if (follower->is_json)
 		return json_dumpf(line, stdout, 0) == 0 && putchar('\n') != EOF;
 	if (is_progress && follower->has_begun) {
-		progress_show(&follower->bar, done, done,
-		    rest_number(line, "total"));
+		progress_show(&follower->bar, done, done, rest_number(line, "total"));
 		return true;
 	}
 	follower->has_begun |= is_progress;
 	progress_clear(&follower->bar);
-	return is_result || follower->line == NULL ||
-	    follower->line(follower->arg, line);
+	return is_result || follower->line == NULL || follower->line(follower->arg, line);
 }
 
 int
 rest_progress(const struct tool *tool, struct rest_call *call)
 {
-	struct follower follower = { .is_json = tool_flag(tool, "json"),
-		.line = call->line,
-		.arg = call->arg };
+	struct follower follower = {
+		.is_json = tool_flag(tool, "json"), .line = call->line, .arg = call->arg
+	};
 
 	progress_start(&follower.bar, "numbers");
 	call->accept = "application/x-ndjson";
@@ -751,14 +709,10 @@ rest_progress(const struct tool *tool, struct rest_call *call)
 	json_decref(call->answer);
 	call->answer = follower.result;
 	if (follower.result == NULL && call->status == 200)
-		fputs("e164ctl: the work was interrupted: run the command "
-		      "again\n",
-		    stderr);
+		fputs("e164ctl: the work was interrupted: run the command again\n", stderr);
 	if (code != EXIT_DONE)
 		return code;
-	return json_is_true(json_object_get(follower.result, "ok")) ?
-	    EXIT_DONE :
-	    EXIT_REFUSED;
+	return json_is_true(json_object_get(follower.result, "ok")) ? EXIT_DONE : EXIT_REFUSED;
 }
 
 /* --- JSON */
@@ -793,9 +747,7 @@ rest_flag(const json_t *object, const char *name)
 const char *
 rest_text_at(const json_t *object, const char *name, size_t index)
 {
-	const char *text =
-	    json_string_value(json_array_get(json_object_get(object, name),
-		index));
+	const char *text = json_string_value(json_array_get(json_object_get(object, name), index));
 
 	return text != NULL ? text : "";
 }

@@ -57,16 +57,15 @@ int rest_run(const struct tool *tool, struct rest_call *call);
  * path.
  * @return the exit code.
  */
-int rest_json(const struct tool *tool, json_t **answer, const char *method,
-    json_t *query, json_t *body, const char *format, ...)
-    __attribute__((format(printf, 6, 7)));
+int rest_json(const struct tool *tool, json_t **answer, const char *method, json_t *query,
+    json_t *body, const char *format, ...) __attribute__((format(printf, 6, 7)));
 
 /*
  * Like rest_json, but print nothing.
  * @return OK; ERR_NOT_RUNNING, ERR_NO_QUORUM, ERR_REFUSED with reason.
  */
-MUST_CHECK enum status rest_try(const struct tool *tool, json_t **answer,
-    const char *method, json_t *body, const char *path, struct reason *reason);
+MUST_CHECK enum status rest_try(const struct tool *tool, json_t **answer, const char *method,
+    json_t *body, const char *path, struct reason *reason);
 
 /* Run a command that has no arguments: make a call, and print its answer with
  * `print` or, with --json, as it is. @return the exit code. */
@@ -75,13 +74,12 @@ int rest_show(const struct tool *tool, const char *method, const char *path,
 
 /* Visit the items of a list, page after page, until a page has no `next`.
  * @param query consumed; may be NULL. @return the exit code. */
-int rest_each(const struct tool *tool, const char *path, json_t *query,
-    rest_item_fn *visit, void *arg);
+int rest_each(
+    const struct tool *tool, const char *path, json_t *query, rest_item_fn *visit, void *arg);
 
 /* Collect all items likewise. @param items out: an array, for json_decref, also
  * after an error. */
-int rest_list(const struct tool *tool, const char *path, json_t *query,
-    json_t **items);
+int rest_list(const struct tool *tool, const char *path, json_t *query, json_t **items);
 
 /*
  * Make a call whose answer has the schema Progress, with a progress bar. With

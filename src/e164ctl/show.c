@@ -15,8 +15,7 @@
 /* Print a line of the summary, unless its text is empty.
  * @param more follows after a comma, unless it is empty. */
 static void
-print_line(const struct terminal *out, const char *label, const char *text,
-    const char *more)
+print_line(const struct terminal *out, const char *label, const char *text, const char *more)
 {
 	if (text[0] == '\0')
 		return;
@@ -28,8 +27,7 @@ print_line(const struct terminal *out, const char *label, const char *text,
 }
 
 static void
-print_carrier(const struct terminal *out, const char *label,
-    const json_t *carrier)
+print_carrier(const struct terminal *out, const char *label, const json_t *carrier)
 {
 	const char *ocn = rest_text(carrier, "ocn");
 	const char *name = rest_text(carrier, "name");
@@ -46,9 +44,7 @@ print_source(const struct terminal *out, const json_t *number)
 
 	if (delegated[0] != '\0')
 		reason_set(&text,
-		    "from other servers: all numbers that begin with %s are "
-		    "delegated",
-		    delegated);
+		    "from other servers: all numbers that begin with %s are delegated", delegated);
 	else if (json_is_true(json_object_get(number, "stored")))
 		reason_set(&text, "its own records");
 	else
@@ -77,8 +73,7 @@ print_surroundings(const struct terminal *out, const json_t *number)
 	}
 	print_block(out, "in block ", block);
 	if (strchr(allocated, '*') == NULL)
-		print_carrier(out, "allocated to ",
-		    json_object_get(allocation, "carrier"));
+		print_carrier(out, "allocated to ", json_object_get(allocation, "carrier"));
 	print_line(out, "in pool ", rest_text(number, "pool"), "");
 	print_line(out, "digits ", rest_text(number, "digits"), "");
 }
@@ -104,10 +99,8 @@ print_summary(const struct terminal *out, const json_t *number)
 	if (carrier == NULL && json_object_get(number, "delegated") == NULL)
 		print_line(out, "holder ", "nobody", "");
 	print_carrier(out, "holder ", carrier);
-	print_carrier(out, "last holder ",
-	    json_object_get(number, "last_carrier"));
-	print_line(out, "last released ", rest_text(number, "last_released"),
-	    "");
+	print_carrier(out, "last holder ", json_object_get(number, "last_carrier"));
+	print_line(out, "last released ", rest_text(number, "last_released"), "");
 	print_surroundings(out, number);
 	print_line(out, "name   ", rest_text(number, "domain"), "");
 	print_source(out, number);
@@ -118,8 +111,7 @@ static bool
 has_name(const json_t *names, const char *name)
 {
 	for (size_t i = 0; json_is_string(json_array_get(names, i)); i++) {
-		if (strcmp(json_string_value(json_array_get(names, i)), name) ==
-		    0)
+		if (strcmp(json_string_value(json_array_get(names, i)), name) == 0)
 			return true;
 	}
 	return false;
@@ -139,14 +131,13 @@ source_of(const json_t *number, const char *name)
 }
 
 static void
-print_value(const struct terminal *out, const char *name, const char *value,
-    const char *source)
+print_value(const struct terminal *out, const char *name, const char *value, const char *source)
 {
 	struct reason text;
 
 	/* a certificate has many lines */
-	reason_set(&text, "%s=%s", name,
-	    strncmp(value, "-----", 5) == 0 ? "(PEM; --json has it)" : value);
+	reason_set(
+	    &text, "%s=%s", name, strncmp(value, "-----", 5) == 0 ? "(PEM; --json has it)" : value);
 	fputs("  ", out->out);
 	terminal_put(out, STYLE_VALUE, text.text);
 	if (source != NULL)
@@ -166,18 +157,13 @@ print_values(const struct terminal *out, json_t *values, const json_t *number)
 		const json_t *first = json_array_get(value, 0);
 		const char *source = source_of(number, name);
 		char point[64];
-		snprintf(point, sizeof point, "%.6f,%.6f",
-		    json_number_value(first),
+		snprintf(point, sizeof point, "%.6f,%.6f", json_number_value(first),
 		    json_number_value(json_array_get(value, 1)));
 		if (json_is_string(value) || json_is_number(first))
-			print_value(out, name,
-			    first != NULL ? point : json_string_value(value),
-			    source);
-		for (size_t i = 0; json_is_string(json_array_get(value, i));
-		     i++)
-			print_value(out, name,
-			    json_string_value(json_array_get(value, i)),
-			    source);
+			print_value(
+			    out, name, first != NULL ? point : json_string_value(value), source);
+		for (size_t i = 0; json_is_string(json_array_get(value, i)); i++)
+			print_value(out, name, json_string_value(json_array_get(value, i)), source);
 	}
 }
 
@@ -195,8 +181,7 @@ print_public(const struct terminal *out, const json_t *number)
 	static const char *const kinds[] = { "port", "all" };
 	const json_t *carrier = json_object_get(number, "carrier");
 	const json_t *locks = json_object_get(number, "locks");
-	json_t *values = json_object_get(number,
-	    carrier != NULL ? "properties" : "published");
+	json_t *values = json_object_get(number, carrier != NULL ? "properties" : "published");
 
 	if (values == NULL)
 		return;
@@ -224,9 +209,8 @@ print_private(const struct terminal *out, const json_t *number)
 	print_values(out, subscriber, NULL);
 	if (has_pin)
 		print_line(out, "  ", "has a PIN", "");
-	reason_set(&text, "port code for %s until %s, made by the %s",
-	    rest_text(code, "for"), rest_text(code, "expires"),
-	    rest_text(code, "by"));
+	reason_set(&text, "port code for %s until %s, made by the %s", rest_text(code, "for"),
+	    rest_text(code, "expires"), rest_text(code, "by"));
 	if (code != NULL)
 		print_line(out, "  ", text.text, "");
 }
@@ -235,8 +219,8 @@ print_private(const struct terminal *out, const json_t *number)
 static bool
 is_unknown(const json_t *number)
 {
-	static const char *const members[] = { "carrier", "aging_until",
-		"reserved", "block", "pool", "published", "delegated" };
+	static const char *const members[] = { "carrier", "aging_until", "reserved", "block",
+		"pool", "published", "delegated" };
 
 	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
 		if (json_object_get(number, members[i]) != NULL)
@@ -251,13 +235,11 @@ show_number(const struct tool *tool, const char *text)
 	const struct terminal out = terminal_of(stdout);
 	json_t *number;
 
-	int code = rest_json(tool, &number, "GET", NULL, NULL, "/v1/numbers/%s",
-	    text);
+	int code = rest_json(tool, &number, "GET", NULL, NULL, "/v1/numbers/%s", text);
 	if (code != EXIT_DONE)
 		return code;
 	if (is_unknown(number)) {
-		fprintf(stderr,
-		    "e164ctl: %s: the registry has no records of it\n", text);
+		fprintf(stderr, "e164ctl: %s: the registry has no records of it\n", text);
 		code = EXIT_REFUSED;
 	}
 	if (tool_flag(tool, "json")) {
@@ -281,15 +263,13 @@ show_name(const struct tool *tool, const char *name)
 	if (query == NULL || tool_flag(tool, "json")) {
 		json_decref(query);
 		return tool_usage(tool,
-		    "'%.100s' is not a number; expected one such as "
-		    "+12015550123 or '1201555*'",
+		    "'%.100s' is not a number; expected one such as +12015550123 or '1201555*'",
 		    name);
 	}
 	const int code = export_records(tool, query, &n_records);
 	if (code != EXIT_DONE || n_records > 0)
 		return code;
-	fprintf(stderr, "e164ctl: %s: the registry has no records of it\n",
-	    name);
+	fprintf(stderr, "e164ctl: %s: the registry has no records of it\n", name);
 	return EXIT_REFUSED;
 }
 
@@ -307,13 +287,10 @@ show_item(const struct tool *tool, const json_t *item)
 	    tn_parse(&range.last, last, strlen(last), NULL) != OK)
 		return show_number(tool, rest_text(item, "number"));
 	if (range_size(range) > RANGE_NUMBERS_MAX)
-		return tool_usage(tool,
-		    "expected at most %d numbers; 'e164ctl list' shows more",
+		return tool_usage(tool, "expected at most %d numbers; 'e164ctl list' shows more",
 		    RANGE_NUMBERS_MAX);
-	while (range_size(range) > 0 &&
-	    (code == EXIT_DONE || code == EXIT_REFUSED)) {
-		const int shown = show_number(tool,
-		    range_format(number, range_take(&range, 1)));
+	while (range_size(range) > 0 && (code == EXIT_DONE || code == EXIT_REFUSED)) {
+		const int shown = show_number(tool, range_format(number, range_take(&range, 1)));
 		code = shown != EXIT_DONE ? shown : code;
 		if (range_size(range) > 0 && !tool_flag(tool, "json"))
 			putchar('\n');
@@ -339,8 +316,7 @@ run_show(const struct tool *tool)
 {
 	static const char expected[] = "one number, block, range or name";
 
-	if (!tool_expect(tool, 1, tool_flag(tool, "at") ? 1 : SIZE_MAX,
-		expected))
+	if (!tool_expect(tool, 1, tool_flag(tool, "at") ? 1 : SIZE_MAX, expected))
 		return EXIT_USAGE;
 	if (tool_flag(tool, "at"))
 		return history_show_at(tool);

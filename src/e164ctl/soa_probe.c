@@ -14,8 +14,8 @@
 enum { AGAIN_MS = 250 }; /* between two queries */
 
 bool
-soa_probe(uint32_t *serial, const struct net_address *server,
-    const struct dname *zone, uint64_t end_ms)
+soa_probe(
+    uint32_t *serial, const struct net_address *server, const struct dname *zone, uint64_t end_ms)
 {
 	const struct sockaddr *to = (const struct sockaddr *)&server->storage;
 	const struct timeval limit = duration_timeval(AGAIN_MS);
@@ -30,25 +30,22 @@ soa_probe(uint32_t *serial, const struct net_address *server,
 	if (fd < 0)
 		return false;
 	bool is_open = connect(fd, to, server->len) == 0 &&
-	    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit) ==
-		0 &&
+	    setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit) == 0 &&
 	    send(fd, query, len, 0) >= 0;
 	while (is_open && !has_come && clock_mono_ms() < end_ms) {
 		const ssize_t n = recv(fd, answer, sizeof answer, 0);
 		if (n >= 0)
-			has_come = soa_answer_read(serial, answer, (size_t)n,
-			    id);
+			has_come = soa_answer_read(serial, answer, (size_t)n, id);
 		else
-			is_open = (errno == EAGAIN || errno == EINTR) &&
-			    send(fd, query, len, 0) >= 0;
+			is_open =
+			    (errno == EAGAIN || errno == EINTR) && send(fd, query, len, 0) >= 0;
 	}
 	close(fd);
 	return has_come;
 }
 
 void
-soa_probe_secondaries(struct known_serials *out, const struct conf *conf,
-    const struct dname *zone)
+soa_probe_secondaries(struct known_serials *out, const struct conf *conf, const struct dname *zone)
 {
 	enum { WAIT_MS = 3000 };
 	char text[NET_ADDRESS_TEXT];
@@ -56,13 +53,12 @@ soa_probe_secondaries(struct known_serials *out, const struct conf *conf,
 	out->n = 0;
 	for (size_t i = 0; i < conf->n_secondaries; i++) {
 		const struct net_address *one = &conf->secondaries[i];
-		if (soa_probe(&out->serials[out->n], one, zone,
-			clock_mono_ms() + WAIT_MS))
+		if (soa_probe(&out->serials[out->n], one, zone, clock_mono_ms() + WAIT_MS))
 			out->n++;
 		else
 			fprintf(stderr,
-			    "warning: secondary %s does not tell its serial: "
-			    "let it fetch the whole zone when it is back\n",
+			    "warning: secondary %s does not tell its serial: let it fetch the "
+			    "whole zone when it is back\n",
 			    net_address_format(text, sizeof text, one));
 	}
 }

@@ -14,11 +14,11 @@
  * @param end_ms of the monotonic clock.
  * @return false: no SOA has come until then, or the port is closed.
  */
-bool soa_probe(uint32_t *serial, const struct net_address *server,
-    const struct dname *zone, uint64_t end_ms);
+bool soa_probe(
+    uint32_t *serial, const struct net_address *server, const struct dname *zone, uint64_t end_ms);
 
 /* Ask the secondaries of the settings, and warn of those that do not answer. */
-void soa_probe_secondaries(struct known_serials *out, const struct conf *conf,
-    const struct dname *zone);
+void soa_probe_secondaries(
+    struct known_serials *out, const struct conf *conf, const struct dname *zone);
 
 #endif

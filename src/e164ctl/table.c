@@ -60,11 +60,9 @@ append_value(char cell[CELL_MAX], const json_t *value)
 	if (json_is_string(value))
 		snprintf(end, CELL_MAX - len, "%s", json_string_value(value));
 	else if (json_is_boolean(value))
-		snprintf(end, CELL_MAX - len,
-		    json_is_true(value) ? "yes" : "no");
+		snprintf(end, CELL_MAX - len, json_is_true(value) ? "yes" : "no");
 	else if (json_is_number(value))
-		snprintf(end, CELL_MAX - len,
-		    json_is_real(value) ? "%.1f" : "%.0f",
+		snprintf(end, CELL_MAX - len, json_is_real(value) ? "%.1f" : "%.0f",
 		    json_number_value(value));
 }
 
@@ -84,8 +82,7 @@ width_within(const char *text, int max, size_t *len)
 
 	for (*len = 0; text[*len] != '\0';) {
 		wchar_t c;
-		const int n = mbtowc(&c, text + *len,
-		    strnlen(text + *len, MB_LEN_MAX));
+		const int n = mbtowc(&c, text + *len, strnlen(text + *len, MB_LEN_MAX));
 		const int step = n > 0 && wcwidth(c) >= 0 ? wcwidth(c) : 1;
 		if (width + step > max)
 			break;
@@ -113,8 +110,8 @@ read_columns(struct column columns[COLUMNS_MAX], const char *spec)
 		struct column *column = &columns[n++];
 		*column = (struct column){ .is_optional = *spec == '?' };
 		spec += column->is_optional;
-		const int n_read = sscanf(spec, "%63[^=]=%63[^,]%n",
-		    column->head, column->member, &len);
+		const int n_read =
+		    sscanf(spec, "%63[^=]=%63[^,]%n", column->head, column->member, &len);
 		require(n_read == 2);
 	}
 	return n;
@@ -141,13 +138,12 @@ measure(struct column *column, const json_t *rows, bool is_first)
 	for (size_t i = 0; i < json_array_size(rows); i++) {
 		const json_t *row = json_array_get(rows, i);
 		const int width = width_of(format_cell(cell, row, column));
-		const bool may_cut = !is_first && width > CUT_WIDTH_MIN &&
-		    cell[0] != '+' && !isdigit((unsigned char)cell[0]);
+		const bool may_cut = !is_first && width > CUT_WIDTH_MIN && cell[0] != '+' &&
+		    !isdigit((unsigned char)cell[0]);
 		widen(&column->width, width);
 		widen(&column->least_width, may_cut ? CUT_WIDTH_MIN : width);
 		column->is_empty &= cell[0] == '\0';
-		column->is_numeric |= json_is_number(find_member(row,
-		    column->member));
+		column->is_numeric |= json_is_number(find_member(row, column->member));
 	}
 }
 
@@ -157,8 +153,7 @@ table_width(const struct column *columns, size_t n, bool is_least)
 	int width = -GAP;
 
 	for (size_t i = 0; i < n; i++)
-		width += GAP +
-		    (is_least ? columns[i].least_width : columns[i].width);
+		width += GAP + (is_least ? columns[i].least_width : columns[i].width);
 	return width;
 }
 
@@ -177,13 +172,11 @@ static size_t
 fit(struct column *columns, size_t n, int room)
 {
 	for (size_t i = n - 1; i > 0; i--) {
-		if (columns[i].is_empty &&
-		    table_width(columns, n, false) > room)
+		if (columns[i].is_empty && table_width(columns, n, false) > room)
 			hide(columns, n--, i);
 	}
 	for (size_t i = n - 1; i > 0; i--) {
-		if (columns[i].is_optional &&
-		    table_width(columns, n, true) > room)
+		if (columns[i].is_optional && table_width(columns, n, true) > room)
 			hide(columns, n--, i);
 	}
 	while (n > 1 && table_width(columns, n, true) > room)
@@ -209,9 +202,7 @@ static const char *
 format_head(char cell[CELL_MAX], const struct column *column, enum line line)
 {
 	const char *head = column->head;
-	const int n_above = width_of(head) > column->width ?
-	    (int)strcspn(head, " ") :
-	    0;
+	const int n_above = width_of(head) > column->width ? (int)strcspn(head, " ") : 0;
 
 	if (line == LINE_ABOVE_HEADS)
 		snprintf(cell, CELL_MAX, "%.*s", n_above, head);
@@ -221,8 +212,8 @@ format_head(char cell[CELL_MAX], const struct column *column, enum line line)
 }
 
 static void
-print_line(const struct terminal *out, const struct column *columns, size_t n,
-    enum line line, const json_t *row)
+print_line(const struct terminal *out, const struct column *columns, size_t n, enum line line,
+    const json_t *row)
 {
 	static const char ellipsis[] = "...";
 	char cell[CELL_MAX + sizeof ellipsis];
@@ -230,12 +221,10 @@ print_line(const struct terminal *out, const struct column *columns, size_t n,
 
 	for (size_t i = 0; i < n; i++) {
 		const struct column *column = &columns[i];
-		const char *text = line == LINE_ROW ?
-		    format_cell(cell, row, column) :
-		    format_head(cell, column, line);
+		const char *text = line == LINE_ROW ? format_cell(cell, row, column) :
+						      format_head(cell, column, line);
 		if (width_of(text) > column->width) {
-			(void)width_within(cell,
-			    column->width - width_of(ellipsis), &len);
+			(void)width_within(cell, column->width - width_of(ellipsis), &len);
 			memcpy(cell + len, ellipsis, sizeof ellipsis);
 		}
 		const int padding = column->width - width_of(text);
@@ -247,15 +236,14 @@ print_line(const struct terminal *out, const struct column *columns, size_t n,
 		else
 			terminal_plain(out, text);
 		if (i + 1 < n)
-			printf("%*s", GAP + (column->is_numeric ? 0 : padding),
-			    "");
+			printf("%*s", GAP + (column->is_numeric ? 0 : padding), "");
 	}
 	putchar('\n');
 }
 
 static void
-print_fitted(const struct terminal *out, struct column *columns, size_t n_all,
-    const json_t *rows, int room)
+print_fitted(
+    const struct terminal *out, struct column *columns, size_t n_all, const json_t *rows, int room)
 {
 	const size_t n = fit(columns, n_all, room);
 	bool has_long_head = false;
@@ -270,8 +258,7 @@ print_fitted(const struct terminal *out, struct column *columns, size_t n_all,
 		print_line(out, columns, n, LINE_ROW, json_array_get(rows, i));
 	for (size_t i = n; i < n_all; i++) {
 		if (!columns[i].is_empty)
-			fprintf(stderr, "%s %s",
-			    n_hidden++ == 0 ? "note: no room for" : ",",
+			fprintf(stderr, "%s %s", n_hidden++ == 0 ? "note: no room for" : ",",
 			    columns[i].head);
 	}
 	if (n_hidden > 0)
@@ -280,8 +267,7 @@ print_fitted(const struct terminal *out, struct column *columns, size_t n_all,
 
 /* Print a single row with a line for each value, so that nothing is lost. */
 static void
-print_upright(const struct terminal *out, const struct column *columns,
-    size_t n, const json_t *row)
+print_upright(const struct terminal *out, const struct column *columns, size_t n, const json_t *row)
 {
 	char cell[CELL_MAX];
 	int width = 0;
@@ -328,16 +314,14 @@ table_print_csv(const char *spec, const json_t *rows)
 		if (strchr(name, '.') != NULL)
 			name = columns[i].head;
 		for (char *c = name; *c != '\0'; c++)
-			*c = (char)(*c == ' ' ? '_' :
-						tolower((unsigned char)*c));
+			*c = (char)(*c == ' ' ? '_' : tolower((unsigned char)*c));
 		csv_write_text(&writer, blob_of_text(name));
 	}
 	csv_end_row(&writer);
 	for (size_t k = 0; k < json_array_size(rows); k++) {
 		const json_t *row = json_array_get(rows, k);
 		for (size_t i = 0; i < n; i++)
-			csv_write_cell(&writer,
-			    find_member(row, columns[i].member));
+			csv_write_cell(&writer, find_member(row, columns[i].member));
 		csv_end_row(&writer);
 	}
 }
@@ -370,17 +354,15 @@ table_rows_equal(const char *spec, const json_t *a, const json_t *b)
 int
 table_download(const struct tool *tool, const char *path, json_t *query)
 {
-	struct rest_call call = { .path = path,
-		.query = query,
-		.accept = "text/csv",
-		.out = stdout };
+	struct rest_call call = {
+		.path = path, .query = query, .accept = "text/csv", .out = stdout
+	};
 
 	return export_download(tool, &call);
 }
 
 int
-table_list(const struct tool *tool, const char *path, json_t *query,
-    const char *columns)
+table_list(const struct tool *tool, const char *path, json_t *query, const char *columns)
 {
 	if (table_wants_csv(tool))
 		return table_download(tool, path, query);
@@ -388,8 +370,7 @@ table_list(const struct tool *tool, const char *path, json_t *query,
 }
 
 int
-table_list_pages(const struct tool *tool, const char *path, json_t *query,
-    const char *columns)
+table_list_pages(const struct tool *tool, const char *path, json_t *query, const char *columns)
 {
 	json_t *items = NULL;
 	const int code = rest_list(tool, path, query, &items);

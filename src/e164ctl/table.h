@@ -32,12 +32,10 @@ bool table_rows_equal(const char *columns, const json_t *a, const json_t *b);
 
 /* Fetch a list, and print it as a table, as CSV, or as {"items": [...]}.
  * @param query consumed; may be NULL. @return the exit code. */
-int table_list(const struct tool *tool, const char *path, json_t *query,
-    const char *columns);
+int table_list(const struct tool *tool, const char *path, json_t *query, const char *columns);
 
 /* The same for a list that the registrar does not offer as CSV. */
-int table_list_pages(const struct tool *tool, const char *path, json_t *query,
-    const char *columns);
+int table_list_pages(const struct tool *tool, const char *path, json_t *query, const char *columns);
 
 /* Print the registrar's CSV of a list. @param query consumed; may be NULL.
  * @return the exit code. */

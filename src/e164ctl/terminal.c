@@ -18,8 +18,8 @@ terminal_of(FILE *out)
 	return (struct terminal){
 		.out = out,
 		.has_colour = isatty(fileno(out)) == 1 &&
-		    (no_color == NULL || no_color[0] == '\0') && term != NULL &&
-		    term[0] != '\0' && strcmp(term, "dumb") != 0,
+		    (no_color == NULL || no_color[0] == '\0') && term != NULL && term[0] != '\0' &&
+		    strcmp(term, "dumb") != 0,
 	};
 }
 
@@ -40,8 +40,7 @@ terminal_plain(const struct terminal *terminal, const char *text)
 }
 
 void
-terminal_put(const struct terminal *terminal, enum terminal_style style,
-    const char *text)
+terminal_put(const struct terminal *terminal, enum terminal_style style, const char *text)
 {
 	static const char *const codes[] = {
 		[STYLE_TITLE] = "\033[1m",

@@ -24,8 +24,7 @@ struct terminal terminal_of(FILE *out);
 
 /* Write text in a style. The text may come from outside, so control characters
  * and the like become '?' (utf8_printable_length). */
-void terminal_put(const struct terminal *terminal, enum terminal_style style,
-    const char *text);
+void terminal_put(const struct terminal *terminal, enum terminal_style style, const char *text);
 
 /* The same without a style. */
 void terminal_plain(const struct terminal *terminal, const char *text);

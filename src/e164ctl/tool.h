@@ -46,8 +46,7 @@ struct tool {
 };
 
 /* The functions of commands.def. */
-#define COMMAND(verb, function, group, way, arguments, summary, details,       \
-    examples)                                                                  \
+#define COMMAND(verb, function, group, way, arguments, summary, details, examples)                 \
 	int function(const struct tool *tool);
 #include "e164ctl/commands.def"
 #undef COMMAND
@@ -62,26 +61,23 @@ bool tool_parse(struct tool *tool, int argc, char **argv);
 bool tool_is_common_option(const char *word);
 
 /* Add an option. @param len of name. @param value must outlive the tool. */
-void tool_set_option(struct tool *tool, const char *name, size_t len,
-    const char *value);
+void tool_set_option(struct tool *tool, const char *name, size_t len, const char *value);
 
 /* Whether an option is given; its value, or NULL; one of its repeated
  * values.
  * @param name without the dashes. */
 bool tool_flag(const struct tool *tool, const char *name);
 const char *tool_value(const struct tool *tool, const char *name);
-const char *tool_value_at(const struct tool *tool, const char *name,
-    size_t index);
+const char *tool_value_at(const struct tool *tool, const char *name, size_t index);
 
 /* Check the number of arguments. @param what for the error: "a number".
  * @return false after printing an error. */
-bool tool_expect(const struct tool *tool, size_t min, size_t max,
-    const char *what);
+bool tool_expect(const struct tool *tool, size_t min, size_t max, const char *what);
 
 /* Read an option's integer. @param out unchanged if the option is not given.
  * @return false after printing an error. */
-bool tool_integer(const struct tool *tool, const char *name, uint64_t *out,
-    uint64_t min, uint64_t max);
+bool tool_integer(
+    const struct tool *tool, const char *name, uint64_t *out, uint64_t min, uint64_t max);
 
 /* What an option's time is for decides what a date and a duration mean. */
 enum tool_tense {
@@ -95,8 +91,8 @@ enum tool_tense {
 /* Read an option's time: RFC 3339, a date, or a duration such as 1h.
  * @param out for the API; "" if the option is not given.
  * @return false after printing an error. */
-bool tool_time(const struct tool *tool, const char *name, enum tool_tense tense,
-    char out[RFC3339_TEXT]);
+bool tool_time(
+    const struct tool *tool, const char *name, enum tool_tense tense, char out[RFC3339_TEXT]);
 
 /* --- defaults.c */
 

@@ -29,17 +29,14 @@ read_arguments(const struct tool *tool)
 			number = tool->args[i];
 	}
 	if (tool->n_args != (size_t)(action != NULL) + (number != NULL) ||
-	    (key != NULL) != (since[0] != '\0') ||
-	    (key != NULL) == (tool->n_args > 0)) {
-		tool_usage(tool,
-		    "expected an action id, a number, or both; or else --by "
-		    "and --since");
+	    (key != NULL) != (since[0] != '\0') || (key != NULL) == (tool->n_args > 0)) {
+		tool_usage(
+		    tool, "expected an action id, a number, or both; or else --by and --since");
 		return NULL;
 	}
-	json_t *body = json_pack("{ss*,ss*,ss*,ss*,sb,sb}", "action_id", action,
-	    "number", number, "key", key, "since", key != NULL ? since : NULL,
-	    "last", action == NULL && key == NULL, "force",
-	    tool_flag(tool, "force"));
+	json_t *body = json_pack("{ss*,ss*,ss*,ss*,sb,sb}", "action_id", action, "number", number,
+	    "key", key, "since", key != NULL ? since : NULL, "last", action == NULL && key == NULL,
+	    "force", tool_flag(tool, "force"));
 	if (body == NULL)
 		tool_usage(tool, "an argument is not UTF-8");
 	return body;
@@ -59,18 +56,14 @@ print_line(void *arg, json_t *line)
 static void
 print_result(const struct tool *tool, const json_t *result)
 {
-	const uint64_t n = rest_number(result, "added") +
-	    rest_number(result, "changed") + rest_number(result, "removed");
+	const uint64_t n = rest_number(result, "added") + rest_number(result, "changed") +
+	    rest_number(result, "removed");
 
-	printf("%s: %" PRIu64 "; already undone: %" PRIu64
-	       "; left as they are: %" PRIu64 "\n",
-	    tool_flag(tool, "dry-run") ? "numbers and blocks to undo" :
-					 "numbers and blocks undone",
-	    n, rest_number(result, "unchanged"),
-	    rest_number(result, "refused"));
+	printf("%s: %" PRIu64 "; already undone: %" PRIu64 "; left as they are: %" PRIu64 "\n",
+	    tool_flag(tool, "dry-run") ? "numbers and blocks to undo" : "numbers and blocks undone",
+	    n, rest_number(result, "unchanged"), rest_number(result, "refused"));
 	if (n > 0 && rest_text(result, "action_id")[0] != '\0')
-		printf("this undo is action %s\n",
-		    rest_text(result, "action_id"));
+		printf("this undo is action %s\n", rest_text(result, "action_id"));
 }
 
 int
@@ -85,24 +78,18 @@ run_undo(const struct tool *tool)
 		return EXIT_USAGE;
 	call.query = json_pack("{sb}", "dry_run", tool_flag(tool, "dry-run"));
 	int code = rest_progress(tool, &call);
-	if (call.status == 200 && call.answer != NULL &&
-	    !tool_flag(tool, "json"))
+	if (call.status == 200 && call.answer != NULL && !tool_flag(tool, "json"))
 		print_result(tool, call.answer);
 	/* such a dry run also counts what only the key has changed since */
-	const bool is_estimate = tool_flag(tool, "by") &&
-	    tool_flag(tool, "dry-run");
-	if (code == EXIT_DONE && !is_estimate &&
-	    rest_number(call.answer, "refused") > 0) {
+	const bool is_estimate = tool_flag(tool, "by") && tool_flag(tool, "dry-run");
+	if (code == EXIT_DONE && !is_estimate && rest_number(call.answer, "refused") > 0) {
 		fflush(stdout);
-		fputs("e164ctl: the undo is incomplete: check the history of "
-		      "what is left\n",
-		    stderr);
+		fputs(
+		    "e164ctl: the undo is incomplete: check the history of what is left\n", stderr);
 		if (tool_flag(tool, "by"))
-			fputs(
-			    "If the key was stolen, the thief may know the "
-			    "PINs of these numbers. Replace them,\nor have the "
-			    "authority revert the later changes too, with "
-			    "--force.\n",
+			fputs("If the key was stolen, the thief may know the PINs of these "
+			      "numbers. Replace them,\nor have the authority revert the later "
+			      "changes too, with --force.\n",
 			    stderr);
 		code = EXIT_REFUSED;
 	}

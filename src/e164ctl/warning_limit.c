@@ -26,8 +26,7 @@ tally_of(struct warning_limit *limit, const char *code)
 }
 
 bool
-warning_limit_allows(struct warning_limit *limit, const char *code,
-    uint64_t count)
+warning_limit_allows(struct warning_limit *limit, const char *code, uint64_t count)
 {
 	struct warning_tally *tally = tally_of(limit, code);
 
@@ -39,8 +38,7 @@ warning_limit_allows(struct warning_limit *limit, const char *code,
 }
 
 void
-warning_limit_add_total(struct warning_limit *limit, const char *code,
-    uint64_t count)
+warning_limit_add_total(struct warning_limit *limit, const char *code, uint64_t count)
 {
 	struct warning_tally *tally = tally_of(limit, code);
 
@@ -57,9 +55,8 @@ warning_limit_summarize(const struct warning_limit *limit, FILE *out)
 		const struct warning_tally *tally = &limit->tallies[i];
 		if (tally->total <= tally->printed)
 			continue;
-		reason_set(&line,
-		    "%s: %" PRIu64 " in all; see 'e164ctl explain %s'",
-		    tally->code, tally->total, tally->code);
+		reason_set(&line, "%s: %" PRIu64 " in all; see 'e164ctl explain %s'", tally->code,
+		    tally->total, tally->code);
 		fprintf(out, "note: %s\n", line.text);
 	}
 }

@@ -33,12 +33,10 @@ struct warning_limit {
  * Whether to print another warning. If so, it is counted as printed.
  * @param count the numbers that it concerns; 0 counts as 1.
  */
-bool warning_limit_allows(struct warning_limit *limit, const char *code,
-    uint64_t count);
+bool warning_limit_allows(struct warning_limit *limit, const char *code, uint64_t count);
 
 /* Add to the total of a code, which includes the printed warnings. */
-void warning_limit_add_total(struct warning_limit *limit, const char *code,
-    uint64_t count);
+void warning_limit_add_total(struct warning_limit *limit, const char *code, uint64_t count);
 
 /* Print the total of each code whose warnings were not all printed. */
 void warning_limit_summarize(const struct warning_limit *limit, FILE *out);

@@ -59,8 +59,8 @@ restart(char **argv)
 {
 	char offset_ms[24];
 
-	snprintf(offset_ms, sizeof offset_ms, "%lld",
-	    (long long)(clock_wall_ms() - clock_mono_ms()));
+	snprintf(
+	    offset_ms, sizeof offset_ms, "%lld", (long long)(clock_wall_ms() - clock_mono_ms()));
 	(void)setenv(CLOCK_VARIABLE, offset_ms, 1);
 	execv("/proc/self/exe", argv);
 	log_reason(LOG_START_FAILED, "cannot execute /proc/self/exe");
@@ -78,16 +78,12 @@ check_files(const struct conf *conf, const char *config)
 	struct tls_chain *chain = NULL;
 	struct reason reason = { "" };
 
-	if (tls_chain_load(&chain, conf->tls_certificate, conf->tls_key,
-		&reason) != OK) {
+	if (tls_chain_load(&chain, conf->tls_certificate, conf->tls_key, &reason) != OK) {
 		fprintf(stderr, "%s: error: %s\n", config, reason.text);
 		return EXIT_FAILURE;
 	}
-	if (chain != NULL &&
-	    tls_chain_expiry_s(chain) <= clock_wall_ms() / 1000)
-		fprintf(stderr,
-		    "%s: warning: the certificate in %s has expired: renew "
-		    "it\n",
+	if (chain != NULL && tls_chain_expiry_s(chain) <= clock_wall_ms() / 1000)
+		fprintf(stderr, "%s: warning: the certificate in %s has expired: renew it\n",
 		    config, conf->tls_certificate);
 	tls_chain_free(chain);
 	printf("%s: good\n", config);
@@ -102,8 +98,7 @@ run(const char *config, int is_check, char **argv)
 
 	if (conf_load(conf, config, stderr) != OK) {
 		if (!is_check)
-			log_reason(LOG_START_FAILED,
-			    "the configuration is not valid");
+			log_reason(LOG_START_FAILED, "the configuration is not valid");
 		free(conf);
 		return EXIT_FAILURE;
 	}
@@ -122,18 +117,16 @@ run(const char *config, int is_check, char **argv)
 		clock_pin(strtoll(offset_ms, NULL, 10));
 	server_block_signals();
 	log_configure(conf->log_format, conf->log_level);
-	const struct log_field fields[] = { log_text("version",
-						PACKAGE_VERSION),
-		log_text("registrar", conf->registrar),
-		log_text("config", config) };
+	const struct log_field fields[] = { log_text("version", PACKAGE_VERSION),
+		log_text("registrar", conf->registrar), log_text("config", config) };
 	log_event(LOG_STARTING, LOG_FIELDS(fields));
 	enum status status = check_state_owner(conf, &reason);
 	bool must_restart = false;
 	if (status == OK)
 		status = server_run(conf, config, &must_restart, &reason);
 	if (status != OK)
-		log_reason(LOG_START_FAILED,
-		    reason.text[0] != '\0' ? reason.text : status_text(status));
+		log_reason(
+		    LOG_START_FAILED, reason.text[0] != '\0' ? reason.text : status_text(status));
 	free(conf);
 	if (status == OK && must_restart)
 		return restart(argv);
@@ -164,8 +157,7 @@ main(int argc, char **argv)
 		switch (opt) {
 		case 'c':
 			if (config != NULL) {
-				fputs("e164d: --config is given twice\n",
-				    stderr);
+				fputs("e164d: --config is given twice\n", stderr);
 				return EXIT_USAGE;
 			}
 			config = optarg;

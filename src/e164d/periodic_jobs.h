@@ -16,8 +16,7 @@
 struct trim_job;
 
 /* Start the job. @param service must outlive it. */
-struct trim_job *trim_job_start(struct service *service,
-    const struct conf *conf);
+struct trim_job *trim_job_start(struct service *service, const struct conf *conf);
 
 /* Stop the job promptly, aborting long work. NULL is allowed. */
 void trim_job_stop(struct trim_job *job);

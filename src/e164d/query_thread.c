@@ -48,8 +48,8 @@ log_limited(struct query_thread *own, enum log_id event)
 	if (own->limited_s == own->view.now_s)
 		return;
 	own->limited_s = own->view.now_s;
-	const struct log_field fields[] = { log_text("client",
-	    net_origin_format(client, sizeof client, own->origin)) };
+	const struct log_field fields[] = { log_text(
+	    "client", net_origin_format(client, sizeof client, own->origin)) };
 	log_event(event, LOG_FIELDS(fields));
 }
 
@@ -66,8 +66,7 @@ client_rrl(void *arg, const struct tsig_state *tsig)
 	if (rrl == RRL_PASS)
 		return rrl;
 	counter_add(&own->stats->queries
-			 .counters[rrl == RRL_SLIP ? QUERY_COUNTER_slipped :
-						     QUERY_COUNTER_dropped],
+			 .counters[rrl == RRL_SLIP ? QUERY_COUNTER_slipped : QUERY_COUNTER_dropped],
 	    1);
 	log_limited(own, LOG_RATE_LIMITED);
 	return rrl;
@@ -92,11 +91,9 @@ client_may_sign(void *arg, bool is_proven)
 	struct query_thread *own = arg;
 	const struct client_key client = net_origin_client(own->origin);
 
-	if (rate_limit_sign(own->server->rate_limit, &client, is_proven,
-		own->view.now_s))
+	if (rate_limit_sign(own->server->rate_limit, &client, is_proven, own->view.now_s))
 		return true;
-	counter_add(&own->stats->queries.counters[QUERY_COUNTER_over_budget],
-	    1);
+	counter_add(&own->stats->queries.counters[QUERY_COUNTER_over_budget], 1);
 	if (is_proven)
 		log_limited(own, LOG_SIGNATURES_LIMITED);
 	return false;
@@ -105,8 +102,8 @@ client_may_sign(void *arg, bool is_proven)
 void
 query_thread_configure(struct server *server, const struct conf *conf)
 {
-	rate_limit_set(server->rate_limit, conf->rate_answers, conf->rate_slip,
-	    conf->rate_signatures);
+	rate_limit_set(
+	    server->rate_limit, conf->rate_answers, conf->rate_slip, conf->rate_signatures);
 	pthread_mutex_lock(&server->allow_query_mutex);
 	server->allow_query = conf->allow_query;
 	pthread_mutex_unlock(&server->allow_query_mutex);
@@ -123,10 +120,8 @@ apply_limits(struct query_thread *own)
 	pthread_mutex_lock(&server->allow_query_mutex);
 	own->allow_query = server->allow_query;
 	pthread_mutex_unlock(&server->allow_query_mutex);
-	own->client.is_allowed = own->allow_query.is_set ? client_is_allowed :
-							   NULL;
-	own->client.rrl = rate_limit_is_on(server->rate_limit) ? client_rrl :
-								 NULL;
+	own->client.is_allowed = own->allow_query.is_set ? client_is_allowed : NULL;
+	own->client.rrl = rate_limit_is_on(server->rate_limit) ? client_rrl : NULL;
 }
 
 static void *
@@ -136,9 +131,7 @@ thread_start(void *arg, unsigned thread)
 	struct query_thread *own = &server->query_threads[thread];
 
 	if (server->conf->is_realtime &&
-	    !realtime_start(&own->realtime, server->conf->threads,
-		conf_cores()) &&
-	    thread == 0)
+	    !realtime_start(&own->realtime, server->conf->threads, conf_cores()) && thread == 0)
 		log_event(LOG_REALTIME_REFUSED, NULL, 0);
 	own->server = server;
 	own->client = (struct query_client){ .keys = &own->cookie_keys,
@@ -187,17 +180,14 @@ batch_begin_reading(void *thread_arg)
 		.keyring = publish_keyring(own->reader),
 		.now_s = clock_wall_ms() / 1000,
 		.client = &own->client,
-		.has_rrl_or_acl = own->client.rrl != NULL ||
-		    own->client.is_allowed != NULL,
+		.has_rrl_or_acl = own->client.rrl != NULL || own->client.is_allowed != NULL,
 		.proof = &own->proof,
 	};
 	if (own->view.version != NULL)
-		own->view.signing = engine_signing(own->server->service.engine,
-		    own->view.version);
+		own->view.signing = engine_signing(own->server->service.engine, own->view.version);
 	const struct cluster_secrets *secrets =
 	    secrets_newest(engine_secrets(own->server->service.engine));
-	if (own->cookie_day != cookie_last_day(own->view.now_s) ||
-	    own->cookie_secrets != secrets) {
+	if (own->cookie_day != cookie_last_day(own->view.now_s) || own->cookie_secrets != secrets) {
 		own->cookie_day = cookie_last_day(own->view.now_s);
 		own->cookie_secrets = secrets;
 		cookie_keys_make(&own->cookie_keys, secrets, own->cookie_day);
@@ -213,8 +203,7 @@ batch_end_reading(void *thread_arg)
 	publish_release(own->reader);
 	/* Answers are sent together, so each has the latency of its batch. */
 	if (own->began_us != 0)
-		histogram_add(&own->stats->answer_us,
-		    clock_mono_us() - own->began_us,
+		histogram_add(&own->stats->answer_us, clock_mono_us() - own->began_us,
 		    count_queries(own) - own->n_earlier);
 	own->began_us = 0;
 }
@@ -227,8 +216,7 @@ is_turn_over(void *thread_arg)
 	struct query_thread *own = thread_arg;
 	uint64_t n_signed = counter_read(&own->proof.signer.n_made);
 
-	if (++own->n_in_turn % TURN_CLOCK_EVERY != 0 &&
-	    n_signed == own->n_signed)
+	if (++own->n_in_turn % TURN_CLOCK_EVERY != 0 && n_signed == own->n_signed)
 		return false;
 	own->n_signed = n_signed;
 	uint64_t now_us = clock_mono_us();
@@ -264,8 +252,8 @@ transport_of(const struct net_origin *origin)
 /* Pass a query to the handler that answers it later.
  * @return as whois_handler_accept. */
 static enum status
-answer_later(struct query_thread *own, const struct net_origin *origin,
-    const uint8_t *in, size_t in_len, const struct query_result *wanted)
+answer_later(struct query_thread *own, const struct net_origin *origin, const uint8_t *in,
+    size_t in_len, const struct query_result *wanted)
 {
 	const struct whois_requester requester = {
 		.view = &own->view,
@@ -277,12 +265,10 @@ answer_later(struct query_thread *own, const struct net_origin *origin,
 	if (wanted->key != NULL)
 		net_origin_trust(origin);
 	if (wanted->wants_transfer)
-		return xfr_handler_accept(own->server->xfr, &own->view, origin,
-			   query, wanted) ?
+		return xfr_handler_accept(own->server->xfr, &own->view, origin, query, wanted) ?
 		    OK :
 		    ERR_BUSY;
-	return whois_handler_accept(own->server->whois, &requester, origin,
-	    query, wanted);
+	return whois_handler_accept(own->server->whois, &requester, origin, query, wanted);
 }
 
 /* Many secondaries do not log why a transfer failed, so log it here. */
@@ -291,8 +277,7 @@ log_refused_transfer(const struct net_origin *origin, uint16_t rcode)
 {
 	char client[NET_ADDRESS_TEXT];
 	const struct log_field fields[] = {
-		log_text("client",
-		    net_origin_format(client, sizeof client, origin)),
+		log_text("client", net_origin_format(client, sizeof client, origin)),
 		log_text("rcode", rcode_mnemonic(rcode)),
 	};
 
@@ -314,24 +299,21 @@ expect(void *thread_arg, const struct blob *messages, size_t n)
  * limit.
  */
 static size_t
-answer_update(struct query_thread *own, const uint8_t *in, size_t in_len,
-    uint8_t *out, size_t cap)
+answer_update(struct query_thread *own, const uint8_t *in, size_t in_len, uint8_t *out, size_t cap)
 {
 	struct tsig_state tsig;
-	size_t len = update_handler_accept(own->update, own->view.keyring,
-	    own->origin, in, in_len, out, cap, &tsig);
+	size_t len = update_handler_accept(
+	    own->update, own->view.keyring, own->origin, in, in_len, out, cap, &tsig);
 
-	if (len == 0 || own->client.rrl == NULL ||
-	    net_origin_transport(own->origin) != NET_UDP)
+	if (len == 0 || own->client.rrl == NULL || net_origin_transport(own->origin) != NET_UDP)
 		return len;
-	bool is_valid = tsig.error == RCODE_NOERROR &&
-	    tsig_check_time(&tsig, own->view.now_s);
+	bool is_valid = tsig.error == RCODE_NOERROR && tsig_check_time(&tsig, own->view.now_s);
 	return client_rrl(own, is_valid ? &tsig : NULL) == RRL_DROP ? 0 : len;
 }
 
 static size_t
-answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
-    size_t in_len, uint8_t *out, size_t cap)
+answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in, size_t in_len,
+    uint8_t *out, size_t cap)
 {
 	struct query_thread *own = thread_arg;
 	enum query_transport kind = transport_of(origin);
@@ -340,11 +322,11 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 	own->origin = origin;
 	if (in_len >= MESSAGE_HEADER && in[2] >> 3 == OPCODE_UPDATE)
 		return answer_update(own, in, in_len, out, cap);
-	size_t len = query_answer(&own->server->query_env, &own->view, kind, in,
-	    in_len, out, cap, &result);
+	size_t len =
+	    query_answer(&own->server->query_env, &own->view, kind, in, in_len, out, cap, &result);
 	if (result.key != NULL)
-		key_use_note(own->server->service.key_use,
-		    &result.key->tsig.name, own->view.now_s * 1000);
+		key_use_note(
+		    own->server->service.key_use, &result.key->tsig.name, own->view.now_s * 1000);
 	if (result.wants_whois || result.wants_transfer) {
 		struct query_view view = own->view;
 		const struct cookie cookie = result.cookie;
@@ -352,8 +334,8 @@ answer(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
 			return 0;
 		view.admitted = &cookie;
 		view.version = NULL; /* makes the answer SERVFAIL */
-		len = query_answer(&own->server->query_env, &view, kind, in,
-		    in_len, out, cap, &result);
+		len = query_answer(
+		    &own->server->query_env, &view, kind, in, in_len, out, cap, &result);
 	}
 	query_count(&own->stats->queries, kind, &result, len);
 	if (result.rcode != RCODE_NOERROR &&

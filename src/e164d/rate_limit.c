@@ -19,9 +19,8 @@
 #include <stdlib.h>
 
 enum {
-	TABLE_BITS =
-	    18,       /* 2 MiB, which are not touched while the limit is off */
-	IPV4_LEN = 3, /* bytes of a network */
+	TABLE_BITS = 18, /* 2 MiB, which are not touched while the limit is off */
+	IPV4_LEN = 3,    /* bytes of a network */
 	IPV6_LEN = 7,
 	IPV6_SITE_LEN = 6,
 	BUDGET_BITS = 16, /* 1 MiB, touched only in a signed zone */
@@ -62,8 +61,7 @@ rate_limit_destroy(struct rate_limit *limit)
 }
 
 void
-rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip,
-    unsigned signatures)
+rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip, unsigned signatures)
 {
 	limit->signatures = signatures;
 	limit->slip = slip;
@@ -81,8 +79,7 @@ rate_limit_exempt(struct rate_limit *limit, const struct tsig_state *tsig)
 {
 	/* A MAC is as good as a keyed hash. */
 	const uint64_t span = tsig->time_signed_s / SPAN_S;
-	_Atomic uint64_t *word =
-	    &limit->seen[span % FILTERS][get_u16(tsig->mac) % FILTER_WORDS];
+	_Atomic uint64_t *word = &limit->seen[span % FILTERS][get_u16(tsig->mac) % FILTER_WORDS];
 	const uint64_t cycle = span / FILTERS << WORD_BITS;
 	uint64_t bits = cycle;
 
@@ -92,8 +89,7 @@ rate_limit_exempt(struct rate_limit *limit, const struct tsig_state *tsig)
 	uint64_t next;
 	do {
 		next = (old ^ cycle) >> WORD_BITS == 0 ? old | bits : bits;
-	} while (next != old &&
-	    !atomic_compare_exchange_weak(word, &old, next));
+	} while (next != old && !atomic_compare_exchange_weak(word, &old, next));
 	return next != old;
 }
 
@@ -105,24 +101,20 @@ count_up(_Atomic uint64_t *count, uint32_t second)
 
 	/* Another thread may already be in the next second; keep its count. */
 	if ((uint32_t)(old >> 32) - second > 1 &&
-	    atomic_compare_exchange_strong(count, &old,
-		(uint64_t)second << 32 | 1))
+	    atomic_compare_exchange_strong(count, &old, (uint64_t)second << 32 | 1))
 		return 1;
 	return (uint32_t)atomic_fetch_add(count, 1) + 1;
 }
 
 enum rrl_action
-rate_limit_count(struct rate_limit *limit, const struct client_key *client,
-    uint64_t now_s)
+rate_limit_count(struct rate_limit *limit, const struct client_key *client, uint64_t now_s)
 {
 	const unsigned answers = limit->answers;
 	const unsigned slip = limit->slip;
 	/* multiply and shift: Dietzfelbinger et al., 1997 */
-	uint64_t hash = client_key_prefix(client, IPV4_LEN, IPV6_LEN) *
-	    limit->factor;
+	uint64_t hash = client_key_prefix(client, IPV4_LEN, IPV6_LEN) * limit->factor;
 
-	uint32_t n = count_up(&limit->counts[hash >> (64 - TABLE_BITS)],
-	    (uint32_t)now_s);
+	uint32_t n = count_up(&limit->counts[hash >> (64 - TABLE_BITS)], (uint32_t)now_s);
 	if (answers == 0 || n <= answers)
 		return RRL_PASS;
 	return slip > 0 && (n - answers - 1) % slip == 0 ? RRL_SLIP : RRL_DROP;
@@ -148,19 +140,14 @@ spend(_Atomic uint64_t *budget, uint64_t rate, uint64_t now_s)
 }
 
 bool
-rate_limit_sign(struct rate_limit *limit, const struct client_key *client,
-    bool is_proven, uint64_t now_s)
+rate_limit_sign(
+    struct rate_limit *limit, const struct client_key *client, bool is_proven, uint64_t now_s)
 {
 	const uint64_t rate = limit->signatures;
-	const uint64_t hash = client_key_prefix(client, IPV4_LEN,
-				  IPV6_SITE_LEN) *
-	    limit->factor;
+	const uint64_t hash = client_key_prefix(client, IPV4_LEN, IPV6_SITE_LEN) * limit->factor;
 
 	if (rate == 0)
 		return true;
-	return spend(&limit->budgets[is_proven][hash >> (64 - BUDGET_BITS)],
-		   rate, now_s) &&
-	    (is_proven ||
-		spend(&limit->unproven_budget, RATE_UNPROVEN_FACTOR * rate,
-		    now_s));
+	return spend(&limit->budgets[is_proven][hash >> (64 - BUDGET_BITS)], rate, now_s) &&
+	    (is_proven || spend(&limit->unproven_budget, RATE_UNPROVEN_FACTOR * rate, now_s));
 }

@@ -36,8 +36,7 @@ void rate_limit_destroy(struct rate_limit *limit);
  * dropped; 0: all are dropped.
  * @param signatures per second and network; 0: no limit.
  */
-void rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip,
-    unsigned signatures);
+void rate_limit_set(struct rate_limit *limit, unsigned answers, unsigned slip, unsigned signatures);
 
 /* Whether answers are limited. */
 bool rate_limit_is_on(const struct rate_limit *limit);
@@ -50,8 +49,8 @@ bool rate_limit_is_on(const struct rate_limit *limit);
 bool rate_limit_exempt(struct rate_limit *limit, const struct tsig_state *tsig);
 
 /* Count one answer to a client. @param now_s seconds of any clock. */
-enum rrl_action rate_limit_count(struct rate_limit *limit,
-    const struct client_key *client, uint64_t now_s);
+enum rrl_action rate_limit_count(
+    struct rate_limit *limit, const struct client_key *client, uint64_t now_s);
 
 /*
  * Charge one signature to the budget of a client's /24 or /48.
@@ -60,7 +59,7 @@ enum rrl_action rate_limit_count(struct rate_limit *limit,
  * global one.
  * @return false if the budget is exhausted.
  */
-bool rate_limit_sign(struct rate_limit *limit, const struct client_key *client,
-    bool is_proven, uint64_t now_s);
+bool rate_limit_sign(
+    struct rate_limit *limit, const struct client_key *client, bool is_proven, uint64_t now_s);
 
 #endif

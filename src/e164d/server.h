@@ -25,8 +25,8 @@
  * the state from another registrar; the caller restarts the program.
  * @return OK after a clean stop; otherwise the reason why it could not start.
  */
-MUST_CHECK enum status server_run(struct conf *conf, const char *config,
-    bool *must_restart, struct reason *reason);
+MUST_CHECK enum status server_run(
+    struct conf *conf, const char *config, bool *must_restart, struct reason *reason);
 
 /* Block the signals that server_run waits for. */
 void server_block_signals(void);

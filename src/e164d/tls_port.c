@@ -19,14 +19,13 @@
 static void
 add_name(char names[TLS_NAMES_MAX], const char *kind, const char *name)
 {
-	static const char valid[] = "abcdefghijklmnopqrstuvwxyz"
-				    "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-				    "0123456789.-:";
+	static const char valid[] =
+	    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-:";
 	const size_t len = strlen(names);
 
 	if (name[0] == '\0' || name[strspn(name, valid)] != '\0' ||
-	    (size_t)snprintf(names + len, TLS_NAMES_MAX - len, ",%s:%s", kind,
-		name) >= TLS_NAMES_MAX - len)
+	    (size_t)snprintf(names + len, TLS_NAMES_MAX - len, ",%s:%s", kind, name) >=
+		TLS_NAMES_MAX - len)
 		names[len] = '\0';
 }
 
@@ -36,10 +35,9 @@ add_address(char names[TLS_NAMES_MAX], const struct net_address *address)
 	char text[INET6_ADDRSTRLEN];
 
 	add_name(names, "IP",
-	    inet_ntop(address->storage.ss_family,
-		net_address_host(address).data, text, sizeof text));
-	if (net_address_is_loopback(address) &&
-	    strstr(names, ":localhost") == NULL)
+	    inet_ntop(
+		address->storage.ss_family, net_address_host(address).data, text, sizeof text));
+	if (net_address_is_loopback(address) && strstr(names, ":localhost") == NULL)
 		add_name(names, "DNS", "localhost");
 }
 
@@ -71,8 +69,7 @@ add_listener(char names[TLS_NAMES_MAX], const struct net_address *listener)
  * certificate. The zone's name gives all registrars one in common, which nginx
  * needs for its upstreams. A full disk must not prevent the start. */
 static void
-update_names(const char *path, const struct conf *conf,
-    const struct dname *zone)
+update_names(const char *path, const struct conf *conf, const struct dname *zone)
 {
 	char names[TLS_NAMES_MAX] = "";
 	char host[NAME_TEXT_MAX];
@@ -100,17 +97,15 @@ log_ready(const struct tls *tls, const struct conf *conf)
 	char pin[TLS_PIN_TEXT];
 
 	const struct hash key = tls_presented_key(tls);
-	const struct log_field fields[] = {
-		log_text("tls",
-		    net_addresses_format(list, conf->tls, conf->n_tls)),
-		log_text("pin", tls_pin_format(pin, &key))
-	};
+	const struct log_field fields[] = { log_text("tls",
+						net_addresses_format(list, conf->tls, conf->n_tls)),
+		log_text("pin", tls_pin_format(pin, &key)) };
 	log_event(LOG_TLS_READY, LOG_FIELDS(fields));
 }
 
 enum status
-tls_port_open(struct tls *tls, const struct conf *conf,
-    const struct dname *zone, struct reason *reason)
+tls_port_open(
+    struct tls *tls, const struct conf *conf, const struct dname *zone, struct reason *reason)
 {
 	char path[CONF_PATH_MAX + 16];
 	struct tls_chain *chain = NULL;
@@ -125,21 +120,19 @@ tls_port_open(struct tls *tls, const struct conf *conf,
 	if (status == OK)
 		status = tls_open(tls, path, TLS_FOR_DNS, reason);
 	if (status == OK)
-		status = tls_chain_load(&chain, conf->tls_certificate,
-		    conf->tls_key, reason);
+		status = tls_chain_load(&chain, conf->tls_certificate, conf->tls_key, reason);
 	if (status == OK)
 		tls_set_chain(tls, chain);
 	return status;
 }
 
 enum status
-tls_port_start(const struct tls *tls, struct net *net, const struct conf *conf,
-    struct reason *reason)
+tls_port_start(
+    const struct tls *tls, struct net *net, const struct conf *conf, struct reason *reason)
 {
 	if (conf->n_tls == 0)
 		return OK;
-	enum status status = net_start_tls(net, conf->tls, conf->n_tls, tls,
-	    reason);
+	enum status status = net_start_tls(net, conf->tls, conf->n_tls, tls, reason);
 	if (status == OK)
 		log_ready(tls, conf);
 	return status;

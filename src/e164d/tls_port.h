@@ -18,13 +18,13 @@
  * @param tls initially zeroed; pass it to tls_port_close after net_stop.
  * @return OK; as tls_file_make, tls_open and tls_chain_load, with reason.
  */
-MUST_CHECK enum status tls_port_open(struct tls *tls, const struct conf *conf,
-    const struct dname *zone, struct reason *reason);
+MUST_CHECK enum status tls_port_open(
+    struct tls *tls, const struct conf *conf, const struct dname *zone, struct reason *reason);
 void tls_port_close(struct tls *tls);
 
 /* Start listening. Does nothing without listen.tls.
  * @return as net_start_tls. */
-MUST_CHECK enum status tls_port_start(const struct tls *tls, struct net *net,
-    const struct conf *conf, struct reason *reason);
+MUST_CHECK enum status tls_port_start(
+    const struct tls *tls, struct net *net, const struct conf *conf, struct reason *reason);
 
 #endif

@@ -86,18 +86,14 @@ struct arrival {
 	size_t cap;
 };
 
-_Static_assert((int)UPDATE_REPLY_MAX <= (int)NET_UDP_SPACE,
-    "an answer fits into a UDP message");
-_Static_assert(UPDATE_REPLY_MAX >= 512 + TSIG_LEN_MAX,
-    "there is space for every answer");
+_Static_assert((int)UPDATE_REPLY_MAX <= (int)NET_UDP_SPACE, "an answer fits into a UDP message");
+_Static_assert(UPDATE_REPLY_MAX >= 512 + TSIG_LEN_MAX, "there is space for every answer");
 
-static size_t on_unsigned(struct update_handler *handler,
-    const struct arrival *arrival);
-static size_t on_signed(struct update_handler *handler,
-    const struct keyring *keyring, const struct arrival *arrival);
-static size_t on_verified(struct update_handler *handler,
-    const struct arrival *arrival, struct tsig_state *tsig,
-    const struct keyring_key *key);
+static size_t on_unsigned(struct update_handler *handler, const struct arrival *arrival);
+static size_t on_signed(
+    struct update_handler *handler, const struct keyring *keyring, const struct arrival *arrival);
+static size_t on_verified(struct update_handler *handler, const struct arrival *arrival,
+    struct tsig_state *tsig, const struct keyring_key *key);
 static void on_read(struct deferred *deferred);
 static void on_subscriber_checked(struct deferred *deferred);
 static void submit_update(struct update *update);
@@ -107,8 +103,7 @@ static void resume(struct deferred *deferred);
 /* --- start and stop */
 
 struct update_handler *
-update_handler_create(const struct update_env *env,
-    struct update_counters *counters)
+update_handler_create(const struct update_env *env, struct update_counters *counters)
 {
 	struct update_handler *handler = xcalloc(1, sizeof *handler);
 
@@ -116,10 +111,8 @@ update_handler_create(const struct update_env *env,
 	handler->counters = counters;
 	TAILQ_INIT(&handler->unanswered);
 	TAILQ_INIT(&handler->spares);
-	handler->quotas = account_quotas_create(UPDATE_MESSAGES_MAX,
-	    UPDATE_BYTES_MAX);
-	handler->pin_quotas = account_quotas_create(UPDATE_PIN_MESSAGES_MAX,
-	    UPDATE_BYTES_MAX);
+	handler->quotas = account_quotas_create(UPDATE_MESSAGES_MAX, UPDATE_BYTES_MAX);
+	handler->pin_quotas = account_quotas_create(UPDATE_PIN_MESSAGES_MAX, UPDATE_BYTES_MAX);
 	return handler;
 }
 
@@ -176,11 +169,10 @@ update_destroy(struct update *update)
 		handler->env->tsig.mac->release(update->key.mac);
 	update->key.mac = NULL;
 	if (update->has_pin_space)
-		account_quotas_release(handler->pin_quotas,
-		    update->reading.pins.account, update->bytes);
+		account_quotas_release(
+		    handler->pin_quotas, update->reading.pins.account, update->bytes);
 	if (update->bytes > 0)
-		account_quotas_release(handler->quotas, update->account,
-		    update->bytes);
+		account_quotas_release(handler->quotas, update->account, update->bytes);
 	update->has_pin_space = false;
 	update->bytes = 0;
 	if (handler->n_spares == SPARES_MAX) {
@@ -196,19 +188,17 @@ update_destroy(struct update *update)
 /* --- log */
 
 static void
-log_refused_update(const struct update *update, enum error_code error_code,
-    const char *text)
+log_refused_update(const struct update *update, enum error_code error_code, const char *text)
 {
 	char client[NET_ADDRESS_TEXT];
 
 	net_ticket_format(client, sizeof client, update->ticket);
 	if (update->is_signed)
 		update_log_refused(&update->handler->logged,
-		    account_of_request(&update->submission.request),
-		    &update->key.name, client, error_code, text);
-	else
-		update_log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client,
+		    account_of_request(&update->submission.request), &update->key.name, client,
 		    error_code, text);
+	else
+		update_log_refusal(LOG_UPDATE_UNVERIFIED, NULL, client, error_code, text);
 }
 
 /* --- writing answers */
@@ -218,9 +208,8 @@ log_refused_update(const struct update *update, enum error_code error_code,
  * unsigned.
  * @return its length. */
 static size_t
-write_answer(const struct update_env *env, const struct message *m,
-    struct tsig_state *tsig, struct update_answer answer, uint8_t *out,
-    size_t cap)
+write_answer(const struct update_env *env, const struct message *m, struct tsig_state *tsig,
+    struct update_answer answer, uint8_t *out, size_t cap)
 {
 	size_t space = tsig == NULL ? 0 : tsig_space(tsig);
 	size_t len = update_reply(m, &answer, out, cap, space);
@@ -245,28 +234,22 @@ refuse_unverified(struct update_handler *handler, const struct arrival *arrival,
 {
 	char client[NET_ADDRESS_TEXT];
 
-	counter_add(error_code == ERROR_CODE_FORMAT ?
-		&handler->counters->malformed :
-		&handler->counters->unverified,
+	counter_add(error_code == ERROR_CODE_FORMAT ? &handler->counters->malformed :
+						      &handler->counters->unverified,
 	    1);
 	update_log_refusal(LOG_UPDATE_UNVERIFIED, key,
-	    net_origin_format(client, sizeof client, arrival->origin),
-	    error_code, text);
-	return (struct update_answer){ error_code_rcode(error_code), error_code,
-		text, NULL };
+	    net_origin_format(client, sizeof client, arrival->origin), error_code, text);
+	return (struct update_answer){ error_code_rcode(error_code), error_code, text, NULL };
 }
 
 /* --- a message arrives */
 
 size_t
-update_handler_accept(struct update_handler *handler,
-    const struct keyring *keyring, const struct net_origin *origin,
-    const uint8_t *in, size_t in_len, uint8_t *out, size_t cap,
+update_handler_accept(struct update_handler *handler, const struct keyring *keyring,
+    const struct net_origin *origin, const uint8_t *in, size_t in_len, uint8_t *out, size_t cap,
     struct tsig_state *tsig)
 {
-	struct arrival arrival = {
-		.origin = origin, .tsig = tsig, .out = out, .cap = cap
-	};
+	struct arrival arrival = { .origin = origin, .tsig = tsig, .out = out, .cap = cap };
 
 	tsig->error = RCODE_BADKEY;
 	if (in_len < MESSAGE_HEADER || (in[2] & (FLAG_QR >> 8)) != 0)
@@ -276,16 +259,14 @@ update_handler_accept(struct update_handler *handler,
 	arrival.message.is_encrypted = net_origin_is_tls(origin);
 	if (status != OK)
 		return write_answer(handler->env, &arrival.message, NULL,
-		    refuse_unverified(handler, &arrival, NULL,
-			ERROR_CODE_FORMAT, error_code_text(ERROR_CODE_FORMAT)),
+		    refuse_unverified(handler, &arrival, NULL, ERROR_CODE_FORMAT,
+			error_code_text(ERROR_CODE_FORMAT)),
 		    out, cap);
-	return arrival.message.tsig == 0 ?
-	    on_unsigned(handler, &arrival) :
-	    on_signed(handler, keyring, &arrival);
+	return arrival.message.tsig == 0 ? on_unsigned(handler, &arrival) :
+					   on_signed(handler, keyring, &arrival);
 }
 
-static const struct update_answer bad_version = { .rcode = RCODE_BADVERS,
-	.text = "" };
+static const struct update_answer bad_version = { .rcode = RCODE_BADVERS, .text = "" };
 
 static size_t
 on_unsigned(struct update_handler *handler, const struct arrival *arrival)
@@ -296,20 +277,17 @@ on_unsigned(struct update_handler *handler, const struct arrival *arrival)
 
 	/* subscribers have no key; a PIN is never accepted in clear text */
 	if (m->edns.version <= EDNS_VERSION && m->len <= UPDATE_SHORT_MAX &&
-	    m->counts[SECTION_ANSWER] > 0 &&
-	    net_origin_is_private(arrival->origin))
+	    m->counts[SECTION_ANSWER] > 0 && net_origin_is_private(arrival->origin))
 		return on_verified(handler, arrival, NULL, NULL);
 	if (m->edns.version > EDNS_VERSION) {
 		counter_add(&handler->counters->unverified, 1);
 	} else {
 		if (update_check_zone(m, &handler->env->apex, &refusal) == OK)
-			reason_set(&refusal.reason, "%s",
-			    error_code_text(refusal.error_code));
-		answer = refuse_unverified(handler, arrival, NULL,
-		    refusal.error_code, refusal.reason.text);
+			reason_set(&refusal.reason, "%s", error_code_text(refusal.error_code));
+		answer = refuse_unverified(
+		    handler, arrival, NULL, refusal.error_code, refusal.reason.text);
 	}
-	return write_answer(handler->env, m, NULL, answer, arrival->out,
-	    arrival->cap);
+	return write_answer(handler->env, m, NULL, answer, arrival->out, arrival->cap);
 }
 
 /*
@@ -318,8 +296,8 @@ on_unsigned(struct update_handler *handler, const struct arrival *arrival)
  * that a retransmission gets the cached reply however late it arrives.
  */
 static size_t
-on_signed(struct update_handler *handler, const struct keyring *keyring,
-    const struct arrival *arrival)
+on_signed(
+    struct update_handler *handler, const struct keyring *keyring, const struct arrival *arrival)
 {
 	const struct message *m = &arrival->message;
 	struct tsig_state *signer = NULL; /* of the answer */
@@ -329,28 +307,24 @@ on_signed(struct update_handler *handler, const struct keyring *keyring,
 	const struct keyring_key *key = NULL;
 
 	if (tsig_read(&tsig, m->bytes, m->len, m->tsig) != OK) {
-		answer = refuse_unverified(handler, arrival, NULL,
-		    ERROR_CODE_FORMAT, "the TSIG record is malformed");
+		answer = refuse_unverified(
+		    handler, arrival, NULL, ERROR_CODE_FORMAT, "the TSIG record is malformed");
 		goto refused;
 	}
 	key = keyring_find(keyring, &tsig.key);
-	if (tsig_check(&state, &handler->env->tsig, m, &tsig,
-		key != NULL ? &key->tsig : NULL) != OK) {
-		answer = refuse_unverified(handler, arrival, &tsig.key,
-		    ERROR_CODE_FORMAT,
-		    "its MAC is longer than the algorithm's, or shorter than "
-		    "half of it");
+	if (tsig_check(&state, &handler->env->tsig, m, &tsig, key != NULL ? &key->tsig : NULL) !=
+	    OK) {
+		answer = refuse_unverified(handler, arrival, &tsig.key, ERROR_CODE_FORMAT,
+		    "its MAC is longer than the algorithm's, or shorter than half of it");
 		goto refused;
 	}
 	if (state.error == RCODE_BADKEY || state.error == TSIG_BADSIG) {
-		answer = refuse_unverified(handler, arrival, &tsig.key,
-		    ERROR_CODE_BAD_SIGNATURE,
-		    state.error == RCODE_BADKEY ?
-			"BADKEY: no such key is active" :
-			"BADSIG: signed with another secret");
+		answer = refuse_unverified(handler, arrival, &tsig.key, ERROR_CODE_BAD_SIGNATURE,
+		    state.error == RCODE_BADKEY ? "BADKEY: no such key is active" :
+						  "BADSIG: signed with another secret");
 		/* these answers are never signed (RFC 8945 5.3.2) */
-		size_t len = update_reply(m, &answer, arrival->out,
-		    arrival->cap, tsig_error_space(&tsig));
+		size_t len =
+		    update_reply(m, &answer, arrival->out, arrival->cap, tsig_error_space(&tsig));
 		struct writer w = writer_make(arrival->out, arrival->cap);
 		w.pos += len;
 		tsig_write_error(&w, &tsig, state.error);
@@ -371,8 +345,7 @@ on_signed(struct update_handler *handler, const struct keyring *keyring,
 	if (m->edns.version <= EDNS_VERSION)
 		return on_verified(handler, arrival, &state, key);
 refused:
-	return write_answer(handler->env, m, signer, answer, arrival->out,
-	    arrival->cap);
+	return write_answer(handler->env, m, signer, answer, arrival->out, arrival->cap);
 }
 
 /*
@@ -380,8 +353,8 @@ refused:
  * from the full MAC, so MAC truncation does not affect it.
  */
 static void
-set_request_id(struct hash *out, const struct update_env *env,
-    const struct keyring_key *key, const struct tsig_state *tsig)
+set_request_id(struct hash *out, const struct update_env *env, const struct keyring_key *key,
+    const struct tsig_state *tsig)
 {
 	uint8_t bytes[DNAME_MAX + 4 + MAC_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
@@ -396,14 +369,12 @@ set_request_id(struct hash *out, const struct update_env *env,
 /* Copy the message and its key, for the reader and for the answer.
  * @param tsig NULL if the message is unsigned. */
 static void
-copy_message(struct update *update, const struct arrival *arrival,
-    const struct tsig_state *tsig)
+copy_message(struct update *update, const struct arrival *arrival, const struct tsig_state *tsig)
 {
 	const struct update_env *env = update->handler->env;
 	struct message message = arrival->message;
 
-	message.bytes = arena_copy(&update->submission.arena, message.bytes,
-	    message.len);
+	message.bytes = arena_copy(&update->submission.arena, message.bytes, message.len);
 	update->reading = (struct update_reading){
 		.pins = { .submission = &update->submission },
 		.message = message,
@@ -429,8 +400,7 @@ reserve_space(struct update *update, const struct message *m)
 {
 	size_t bytes = update_read_space(m);
 
-	if (!account_quotas_acquire(update->handler->quotas, update->account,
-		bytes))
+	if (!account_quotas_acquire(update->handler->quotas, update->account, bytes))
 		return false;
 	update->bytes = bytes;
 	return true;
@@ -446,11 +416,9 @@ reserve_pin_space(struct update *update)
 
 	if (job->pins == NULL || job->n_done == job->pins->n)
 		return true;
-	job->account = update->is_signed ?
-	    update->account :
-	    account_of_subscriber(job->pins->pins[0].class.tn);
-	update->has_pin_space = account_quotas_acquire(quotas, job->account,
-	    update->bytes);
+	job->account = update->is_signed ? update->account :
+					   account_of_subscriber(job->pins->pins[0].class.tn);
+	update->has_pin_space = account_quotas_acquire(quotas, job->account, update->bytes);
 	return update->has_pin_space;
 }
 
@@ -467,27 +435,19 @@ defer_answer(struct update *update, const struct net_origin *origin)
 	return true;
 }
 
-static const struct update_refusal no_space = {
-	.error_code = ERROR_CODE_NOT_DECIDED,
-	.reason = { "too many changes at the same time: try again" }
-};
-static const struct update_refusal read_only = {
-	.error_code = ERROR_CODE_NOT_AUTHORISED,
-	.reason = { "this key may only read" }
-};
+static const struct update_refusal no_space = { .error_code = ERROR_CODE_NOT_DECIDED,
+	.reason = { "too many changes at the same time: try again" } };
+static const struct update_refusal read_only = { .error_code = ERROR_CODE_NOT_AUTHORISED,
+	.reason = { "this key may only read" } };
 
 /* The refusal for the result of a subscriber's PIN check, or NULL. */
 static const struct update_refusal *
 subscriber_refusal(enum subscriber_result result)
 {
-	static const struct update_refusal wrong = {
-		.error_code = ERROR_CODE_PIN_WRONG,
-		.reason = { "the PIN or port code is wrong, or none is set" }
-	};
-	static const struct update_refusal
-	    backoff = { .error_code = ERROR_CODE_PIN_LOCKED,
-		    .reason = {
-			"too many wrong PINs from this address: try later" } };
+	static const struct update_refusal wrong = { .error_code = ERROR_CODE_PIN_WRONG,
+		.reason = { "the PIN or port code is wrong, or none is set" } };
+	static const struct update_refusal backoff = { .error_code = ERROR_CODE_PIN_LOCKED,
+		.reason = { "too many wrong PINs from this address: try later" } };
 
 	if (result == SUBSCRIBER_WRONG)
 		return &wrong;
@@ -507,13 +467,11 @@ post_subscriber(struct subscriber_job *job)
 static const struct update_refusal *
 check_subscriber(struct update *update, const struct net_origin *origin)
 {
-	struct subscriber_worker *subscribers = update->handler->env
-						    ->subscribers;
+	struct subscriber_worker *subscribers = update->handler->env->subscribers;
 	const struct update_pin *pin = &update->reading.pins.pins->pins[0];
 	const struct client_key client = net_origin_client(origin);
 
-	enum subscriber_result result = subscriber_worker_ask(subscribers,
-	    &client);
+	enum subscriber_result result = subscriber_worker_ask(subscribers, &client);
 	if (result != SUBSCRIBER_WAITS)
 		return subscriber_refusal(result);
 	if (!defer_answer(update, origin))
@@ -553,8 +511,7 @@ read_later(struct update *update, const struct net_origin *origin)
 		return &no_space;
 	update->deferred.resume = on_read;
 	update->reading.ticket = update->ticket;
-	update_reader_submit(update->handler->env->reader, &update->reading,
-	    update->account);
+	update_reader_submit(update->handler->env->reader, &update->reading, update->account);
 	return NULL;
 }
 
@@ -565,8 +522,7 @@ read_later(struct update *update, const struct net_origin *origin)
  * @return the account that the message is charged to.
  */
 static uint64_t
-admit_signer(const struct net_origin *origin, const struct keyring_key *key,
-    struct tsig_state tsig)
+admit_signer(const struct net_origin *origin, const struct keyring_key *key, struct tsig_state tsig)
 {
 	if (!tsig_check_time(&tsig, clock_wall_ms() / 1000))
 		return ACCOUNT_STALE;
@@ -578,8 +534,8 @@ admit_signer(const struct net_origin *origin, const struct keyring_key *key,
  * @param tsig, key NULL for an unsigned message, which may be a
  * subscriber's. */
 static size_t
-on_verified(struct update_handler *handler, const struct arrival *arrival,
-    struct tsig_state *tsig, const struct keyring_key *key)
+on_verified(struct update_handler *handler, const struct arrival *arrival, struct tsig_state *tsig,
+    const struct keyring_key *key)
 {
 	const struct message *m = &arrival->message;
 	const struct update_refusal *refusal = &no_space;
@@ -603,25 +559,22 @@ on_verified(struct update_handler *handler, const struct arrival *arrival,
 		refusal = &read_only; /* it would waste quota and a slot */
 	} else if (reserve_space(update, m)) {
 		copy_message(update, arrival, tsig);
-		refusal = m->len > UPDATE_SHORT_MAX ?
-		    read_later(update, arrival->origin) :
-		    read_now(update, arrival->origin);
+		refusal = m->len > UPDATE_SHORT_MAX ? read_later(update, arrival->origin) :
+						      read_now(update, arrival->origin);
 	}
 	if (refusal == NULL)
 		return 0;
 	struct update_answer answer;
 	if (tsig == NULL) {
-		answer = refuse_unverified(handler, arrival, NULL,
-		    refusal->error_code, refusal->reason.text);
+		answer = refuse_unverified(
+		    handler, arrival, NULL, refusal->error_code, refusal->reason.text);
 	} else {
 		answer = update_count_refusal(handler->counters, refusal);
-		update_log_refused(&handler->logged,
-		    account_of_request(request), &tsig->key->name,
-		    net_origin_format(client, sizeof client, arrival->origin),
-		    answer.error_code, answer.text);
+		update_log_refused(&handler->logged, account_of_request(request), &tsig->key->name,
+		    net_origin_format(client, sizeof client, arrival->origin), answer.error_code,
+		    answer.text);
 	}
-	size_t len = write_answer(handler->env, m, tsig, answer, arrival->out,
-	    arrival->cap);
+	size_t len = write_answer(handler->env, m, tsig, answer, arrival->out, arrival->cap);
 	update_destroy(update);
 	return len;
 }
@@ -658,8 +611,7 @@ on_decided(struct submission *submission)
 
 	struct pin_job *pins = &update->reading.pins;
 
-	if (submission->status == ERR_STALE && pins->pins != NULL &&
-	    update->is_signed &&
+	if (submission->status == ERR_STALE && pins->pins != NULL && update->is_signed &&
 	    pin_worker_again(update->handler->env->pins, pins))
 		return;
 	net_post(update->ticket);
@@ -672,9 +624,8 @@ static struct update_answer
 make_answer(struct update *update)
 {
 	const char *logged;
-	struct update_answer answer = update_count_result(update->handler
-							      ->counters,
-	    &update->submission, &logged);
+	struct update_answer answer =
+	    update_count_result(update->handler->counters, &update->submission, &logged);
 
 	/* RFC 8945 5.2.3: BADTIME tells the client the server's time */
 	if (answer.error_code == ERROR_CODE_BAD_TIME)
@@ -694,8 +645,7 @@ send_answer(struct update *update, struct update_answer answer)
 	TAILQ_REMOVE(&handler->unanswered, update, entry);
 	update->is_answered = true;
 	size_t len = write_answer(handler->env, &update->reading.message,
-	    update->is_signed ? &update->tsig : NULL, answer, handler->out,
-	    sizeof handler->out);
+	    update->is_signed ? &update->tsig : NULL, answer, handler->out, sizeof handler->out);
 	net_reply(update->ticket, handler->out, len);
 }
 
@@ -728,16 +678,14 @@ static void
 on_subscriber_checked(struct deferred *deferred)
 {
 	struct update *update = (struct update *)deferred;
-	const struct update_refusal
-	    *refusal = subscriber_refusal(update->subscriber.result);
+	const struct update_refusal *refusal = subscriber_refusal(update->subscriber.result);
 	struct pin_job *pins = &update->reading.pins;
 
 	if (refusal != NULL) {
 		update->reading.refusal = *refusal;
 	} else {
 		pins->pins->pins[0].result->outcome = PIN_IS_RIGHT;
-		pins->pins->pins[0].result->verifier = update->subscriber
-							   .verifier;
+		pins->pins->pins[0].result->verifier = update->subscriber.verifier;
 		pins->n_done = 1;
 	}
 	on_read(deferred);
@@ -764,13 +712,11 @@ update_handler_tick(struct update_handler *handler)
 	while (next != NULL && now_ms - next->since_ms >= UPDATE_TIMEOUT_MS) {
 		struct update *update = next;
 		next = TAILQ_NEXT(update, entry);
-		if (update->reading.pins.finished_ms >
-		    now_ms - UPDATE_TIMEOUT_MS)
+		if (update->reading.pins.finished_ms > now_ms - UPDATE_TIMEOUT_MS)
 			continue;
 		counter_add(&handler->counters->undecided, 1);
 		log_refused_update(update, ERROR_CODE_NOT_DECIDED, text);
 		send_answer(update,
-		    (struct update_answer){
-			RCODE_SERVFAIL, ERROR_CODE_NOT_DECIDED, text, NULL });
+		    (struct update_answer){ RCODE_SERVFAIL, ERROR_CODE_NOT_DECIDED, text, NULL });
 	}
 }

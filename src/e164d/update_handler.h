@@ -45,8 +45,8 @@ struct update_env {
 	struct tsig_env tsig;
 	const struct hash_ops *hash;
 	struct engine_thread *writer;
-	struct work_queue *reader; /* parses long messages */
-	struct pin_worker *pins;   /* NULL: messages with PINs are refused */
+	struct work_queue *reader;             /* parses long messages */
+	struct pin_worker *pins;               /* NULL: messages with PINs are refused */
 	struct subscriber_worker *subscribers; /* set if pins is */
 };
 
@@ -54,8 +54,8 @@ struct update_handler;
 
 /* Make the handler of a query thread. @param env, counters must outlive it.
  * @return never NULL. */
-struct update_handler *update_handler_create(const struct update_env *env,
-    struct update_counters *counters);
+struct update_handler *update_handler_create(
+    const struct update_env *env, struct update_counters *counters);
 
 /* All updates must have been answered. NULL is allowed. */
 void update_handler_destroy(struct update_handler *handler);
@@ -69,9 +69,8 @@ void update_handler_destroy(struct update_handler *handler);
  * The time is not checked.
  * @return length of the answer; 0 if the answer is deferred or there is none.
  */
-size_t update_handler_accept(struct update_handler *handler,
-    const struct keyring *keyring, const struct net_origin *origin,
-    const uint8_t *in, size_t in_len, uint8_t *out, size_t cap,
+size_t update_handler_accept(struct update_handler *handler, const struct keyring *keyring,
+    const struct net_origin *origin, const uint8_t *in, size_t in_len, uint8_t *out, size_t cap,
     struct tsig_state *tsig);
 
 /* Answer SERVFAIL to updates that have waited for UPDATE_TIMEOUT_MS. That time

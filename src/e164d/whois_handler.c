@@ -37,8 +37,7 @@ struct whois_handler {
 	struct service *service;
 	struct work_queue *queue;
 	pthread_mutex_t mutex;
-	struct account_quotas
-	    *quotas; /* of unanswered queries; under the mutex */
+	struct account_quotas *quotas; /* of unanswered queries; under the mutex */
 };
 
 /* --- on a worker */
@@ -69,8 +68,7 @@ source_exists(void *arg, struct blob owner, bool *out)
 	struct reason reason;
 
 	*out = false;
-	enum status status = service_walk(service, owner, on_first_node, out,
-	    &reason);
+	enum status status = service_walk(service, owner, on_first_node, out, &reason);
 	return *out ? OK : status;
 }
 
@@ -84,8 +82,7 @@ look_up(void *arg)
 		.exists = source_exists,
 	};
 
-	job->status = whois_find(&job->whois, &job->arena, &source,
-	    owner_blob(&job->owner));
+	job->status = whois_find(&job->whois, &job->arena, &source, owner_blob(&job->owner));
 	net_post(job->ticket);
 }
 
@@ -109,19 +106,16 @@ resume(struct deferred *deferred)
 	struct job *job = (struct job *)deferred;
 	struct query_view view = *job->requester.view;
 	struct query_result result;
-	size_t cap = job->requester.transport != QUERY_UDP ? NET_TCP_MAX :
-							     NET_UDP_SPACE;
+	size_t cap = job->requester.transport != QUERY_UDP ? NET_TCP_MAX : NET_UDP_SPACE;
 	uint8_t *out = arena_alloc(&job->arena, cap);
 
 	view.whois = &job->whois;
 	view.admitted = &job->cookie;
 	if (job->status != OK)
 		view.version = NULL; /* makes the answer SERVFAIL */
-	size_t len = query_answer(job->handler->env, &view,
-	    job->requester.transport, job->message, job->message_len, out, cap,
-	    &result);
-	query_count(job->requester.counters, job->requester.transport, &result,
-	    len);
+	size_t len = query_answer(job->handler->env, &view, job->requester.transport, job->message,
+	    job->message_len, out, cap, &result);
+	query_count(job->requester.counters, job->requester.transport, &result, len);
 	if (len > 0)
 		net_reply(job->ticket, out, len);
 	net_release(job->ticket);
@@ -135,8 +129,7 @@ job_create(struct whois_handler *handler, const struct keyring_key *key)
 
 	memcpy(actor.ocn, key->ocn, sizeof actor.ocn);
 	pthread_mutex_lock(&handler->mutex);
-	bool has_space = account_quotas_acquire(handler->quotas,
-	    account_of_key(key), 0);
+	bool has_space = account_quotas_acquire(handler->quotas, account_of_key(key), 0);
 	pthread_mutex_unlock(&handler->mutex);
 	if (!has_space)
 		return NULL;
@@ -144,17 +137,15 @@ job_create(struct whois_handler *handler, const struct keyring_key *key)
 	job->deferred.resume = resume;
 	job->handler = handler;
 	job->actor = actor;
-	job->queued = (struct work_item){
-		.run = look_up, .arg = job, .account = account_of_key(key)
-	};
+	job->queued =
+	    (struct work_item){ .run = look_up, .arg = job, .account = account_of_key(key) };
 	arena_init(&job->arena);
 	return job;
 }
 
 enum status
-whois_handler_accept(struct whois_handler *handler,
-    const struct whois_requester *requester, const struct net_origin *origin,
-    struct blob in, const struct query_result *wanted)
+whois_handler_accept(struct whois_handler *handler, const struct whois_requester *requester,
+    const struct net_origin *origin, struct blob in, const struct query_result *wanted)
 {
 	struct job *job = job_create(handler, wanted->key);
 	if (job == NULL)

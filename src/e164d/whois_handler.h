@@ -36,8 +36,7 @@ struct whois_requester {
  * Create a handler.
  * @param env, service must outlive it.
  */
-struct whois_handler *whois_handler_start(const struct query_env *env,
-    struct service *service);
+struct whois_handler *whois_handler_start(const struct query_env *env, struct service *service);
 
 /* Free a handler. All queries must have been answered. NULL is allowed. */
 void whois_handler_stop(struct whois_handler *handler);
@@ -50,7 +49,7 @@ void whois_handler_stop(struct whois_handler *handler);
  * @return OK; ERR_BUSY: too many queries are unanswered.
  */
 MUST_CHECK enum status whois_handler_accept(struct whois_handler *handler,
-    const struct whois_requester *requester, const struct net_origin *origin,
-    struct blob in, const struct query_result *wanted);
+    const struct whois_requester *requester, const struct net_origin *origin, struct blob in,
+    const struct query_result *wanted);
 
 #endif

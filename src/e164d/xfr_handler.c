@@ -47,9 +47,9 @@ struct transfer {
 	int fd;
 	struct xfr *xfr;                     /* NULL: not begun yet */
 	const struct image_version *version; /* acquired; NULL: released */
-	size_t used;     /* bytes of the image at the beginning */
-	uint8_t *buffer; /* BUFFER bytes */
-	size_t start;    /* of the bytes that are not sent yet */
+	size_t used;                         /* bytes of the image at the beginning */
+	uint8_t *buffer;                     /* BUFFER bytes */
+	size_t start;                        /* of the bytes that are not sent yet */
 	size_t end;
 	bool is_filled;     /* false: filling the buffer; true: sending it */
 	bool is_last;       /* the buffer ends the transfer */
@@ -115,8 +115,7 @@ begin(struct transfer *transfer, const struct turn *turn)
 		return false;
 	transfer->used = image_used(transfer->handler);
 	transfer->config.version = transfer->version;
-	transfer->config.signing = engine_signing(service->engine,
-	    transfer->version);
+	transfer->config.signing = engine_signing(service->engine, transfer->version);
 	transfer->xfr = xfr_create(&transfer->arena, &transfer->config);
 	if (transfer->xfr == NULL)
 		return false;
@@ -146,8 +145,8 @@ fill(struct transfer *transfer, const struct turn *turn)
 	if (transfer->version != NULL && transfer->end == 0 &&
 	    image_used(transfer->handler) > transfer->used + XFR_RETAINED_MAX)
 		return ABORTED;
-	enum xfr_result result = xfr_step(transfer->xfr, clock_wall_ms() / 1000,
-	    to + TCP_PREFIX, &len);
+	enum xfr_result result =
+	    xfr_step(transfer->xfr, clock_wall_ms() / 1000, to + TCP_PREFIX, &len);
 	if (!xfr_is_reading(transfer->xfr))
 		release_version(transfer);
 	if (result == XFR_FAILED)
@@ -168,8 +167,7 @@ static bool
 is_too_slow(const struct transfer *transfer, const struct turn *turn)
 {
 	return turn->now_ms - transfer->moved_ms >= turn->write_ms ||
-	    turn->now_ms - transfer->filled_ms >=
-	    (uint64_t)turn->write_ms * TCP_DRAIN_FACTOR;
+	    turn->now_ms - transfer->filled_ms >= (uint64_t)turn->write_ms * TCP_DRAIN_FACTOR;
 }
 
 /* Send as much of the buffer as the socket accepts. */
@@ -219,8 +217,7 @@ log_end(const struct transfer *transfer, enum progress progress)
 	char key[NAME_TEXT_MAX];
 	const struct log_field fields[] = {
 		log_text("client", transfer->client),
-		log_text("key",
-		    dname_format(key, sizeof key, &transfer->key.name)),
+		log_text("key", dname_format(key, sizeof key, &transfer->key.name)),
 		log_number("bytes", transfer->bytes),
 	};
 
@@ -379,8 +376,7 @@ resume(struct deferred *deferred)
 		transfer_destroy(transfer);
 		return;
 	}
-	net_ticket_format(transfer->client, sizeof transfer->client,
-	    transfer->ticket);
+	net_ticket_format(transfer->client, sizeof transfer->client, transfer->ticket);
 	pthread_mutex_lock(&handler->mutex);
 	TAILQ_INSERT_TAIL(&handler->queue, transfer, entry);
 	pthread_mutex_unlock(&handler->mutex);
@@ -391,8 +387,8 @@ resume(struct deferred *deferred)
 
 /* Copy the query, and the key that signs the transfer. */
 static void
-copy_query(struct transfer *transfer, const struct query_view *view,
-    struct blob in, const struct query_result *wanted)
+copy_query(struct transfer *transfer, const struct query_view *view, struct blob in,
+    const struct query_result *wanted)
 {
 	const struct query_env *env = transfer->handler->env;
 	struct message *m = &transfer->message;
@@ -433,8 +429,7 @@ reserve_space(struct transfer *transfer)
 
 bool
 xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
-    const struct net_origin *origin, struct blob in,
-    const struct query_result *wanted)
+    const struct net_origin *origin, struct blob in, const struct query_result *wanted)
 {
 	struct transfer *transfer = xcalloc(1, sizeof *transfer);
 	transfer->deferred.resume = resume;
@@ -453,8 +448,8 @@ xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
 /* --- start and stop */
 
 enum status
-xfr_handler_start(struct xfr_handler **out, const struct query_env *env,
-    struct service *service, const struct net_limits *limits)
+xfr_handler_start(struct xfr_handler **out, const struct query_env *env, struct service *service,
+    const struct net_limits *limits)
 {
 	struct xfr_handler *handler = xcalloc(1, sizeof *handler);
 
@@ -471,8 +466,7 @@ xfr_handler_start(struct xfr_handler **out, const struct query_env *env,
 		return ERR_BUSY;
 	}
 	handler->work = work_queue_create("transfer", WORK_NORMAL);
-	handler->job = (struct work_item){ .run = send_transfers,
-		.arg = handler };
+	handler->job = (struct work_item){ .run = send_transfers, .arg = handler };
 	*out = handler;
 	return OK;
 }

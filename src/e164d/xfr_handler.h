@@ -44,13 +44,11 @@ struct xfr_handler;
  * @param env, service must outlive it.
  * @return OK; ERR_BUSY if no file descriptor is free.
  */
-MUST_CHECK enum status xfr_handler_start(struct xfr_handler **out,
-    const struct query_env *env, struct service *service,
-    const struct net_limits *limits);
+MUST_CHECK enum status xfr_handler_start(struct xfr_handler **out, const struct query_env *env,
+    struct service *service, const struct net_limits *limits);
 
 /* Change the limits. Any thread may call it. */
-void xfr_handler_limit(struct xfr_handler *handler,
-    const struct net_limits *limits);
+void xfr_handler_limit(struct xfr_handler *handler, const struct net_limits *limits);
 
 /* Abort all transfers that do not finish within XFR_END_MS, and all later ones.
  * Any thread may call this. NULL is allowed. */
@@ -65,8 +63,7 @@ void xfr_handler_stop(struct xfr_handler *handler);
  * @param wanted the result of query_answer.
  * @return false if there are already XFR_QUEUE_MAX transfers.
  */
-MUST_CHECK bool xfr_handler_accept(struct xfr_handler *handler,
-    const struct query_view *view, const struct net_origin *origin,
-    struct blob in, const struct query_result *wanted);
+MUST_CHECK bool xfr_handler_accept(struct xfr_handler *handler, const struct query_view *view,
+    const struct net_origin *origin, struct blob in, const struct query_result *wanted);
 
 #endif

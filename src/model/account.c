@@ -29,8 +29,7 @@ account_of_subscriber(struct tn number)
 {
 	char text[TN_TEXT_MAX];
 
-	return account_make(KIND_SUBSCRIBER,
-	    blob_of_text(tn_format(text, number)));
+	return account_make(KIND_SUBSCRIBER, blob_of_text(tn_format(text, number)));
 }
 
 uint64_t
@@ -48,8 +47,7 @@ account_of_key(const struct keyring_key *key)
 		return account_of_carrier(key->ocn);
 	if (key->role == ROLE_AUTHORITY && !key->only_reads)
 		return ACCOUNT_AUTHORITY;
-	return account_make(KIND_KEY,
-	    (struct blob){ key->tsig.name.bytes, key->tsig.name.len });
+	return account_make(KIND_KEY, (struct blob){ key->tsig.name.bytes, key->tsig.name.len });
 }
 
 uint64_t
@@ -69,8 +67,7 @@ account_of_request(const struct request *request)
 
 	if (request->actor.role != ROLE_NONE)
 		return account_of_actor(&request->actor);
-	if (request->n_pin_results > 0 &&
-	    request->pin_results[0].outcome == PIN_IS_RIGHT)
+	if (request->n_pin_results > 0 && request->pin_results[0].outcome == PIN_IS_RIGHT)
 		number = request->pin_results[0].number;
 	else if (request->channel == CHANNEL_LINK && request->n_changes > 0 &&
 	    request->changes[0].owner.len > 0)

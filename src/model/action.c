@@ -50,8 +50,7 @@ action_parse(struct action *out, struct blob text)
 		const char *digit = memchr(hex_digits, text.data[i], 16);
 		if (digit == NULL)
 			return false;
-		action.bytes[i / 2] = (uint8_t)(action.bytes[i / 2] << 4 |
-		    (digit - hex_digits));
+		action.bytes[i / 2] = (uint8_t)(action.bytes[i / 2] << 4 | (digit - hex_digits));
 	}
 	*out = action;
 	return true;

@@ -6,8 +6,7 @@
 #include "dns/tn.h"
 #include "model/scope.h"
 
-const struct blob aging_subtree = { (const uint8_t *)"\11_registry\6_aging",
-	17 };
+const struct blob aging_subtree = { (const uint8_t *)"\11_registry\6_aging", 17 };
 
 void
 aging_owner(struct owner *out, struct blob subject, struct blob date)

@@ -50,20 +50,17 @@ struct attribute_kind {
 };
 
 static const struct attribute_kind kinds[] = {
-#define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, label,    \
-    member, meaning)                                                           \
-	{ name, sizeof name - 1, at, valued, kind, min, max, warn, flags,      \
-		member },
+#define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, label, member, meaning)       \
+	{ name, sizeof name - 1, at, valued, kind, min, max, warn, flags, member },
 #define RECORD_VALUE(...)
 #include "model/attribute.def"
 #undef RECORD_VALUE
 #undef ATTRIBUTE
 };
-_Static_assert(sizeof kinds / sizeof kinds[0] == ATTRIBUTE_COUNT,
-    "a row for each attribute");
+_Static_assert(sizeof kinds / sizeof kinds[0] == ATTRIBUTE_COUNT, "a row for each attribute");
 
-static const char *const statuses[] = { "available", "reserved", "assigned",
-	"aging", "administrative" };
+static const char *const statuses[] = { "available", "reserved", "assigned", "aging",
+	"administrative" };
 
 static const char released[] = "released";
 static const char reinstated[] = "reinstated";
@@ -134,8 +131,7 @@ member_type_of(const struct attribute_kind *p)
 }
 
 bool
-attribute_next_member(struct attribute_member *member,
-    enum attribute_location where)
+attribute_next_member(struct attribute_member *member, enum attribute_location where)
 {
 	require(where == AT_POOL || where == AT_OCN);
 	while (member->next_row < ATTRIBUTE_COUNT) {
@@ -149,8 +145,7 @@ attribute_next_member(struct attribute_member *member,
 		if (p->kind == VALUE_LOCK)
 			member->attribute = "lock=all";
 		member->type = member_type_of(p);
-		member->is_authority_only = where == AT_POOL ||
-		    (p->flags & AUTHORITY_ONLY) != 0;
+		member->is_authority_only = where == AT_POOL || (p->flags & AUTHORITY_ONLY) != 0;
 		return true;
 	}
 	return false;
@@ -178,8 +173,7 @@ attribute_find(struct blob name)
 		if (p->name_len == name.len && has_name(p, name.data))
 			return (enum attribute_id)i;
 	}
-	if (name.len > 2 && dns_lower(name.data[0]) == 'x' &&
-	    name.data[1] == '-')
+	if (name.len > 2 && dns_lower(name.data[0]) == 'x' && name.data[1] == '-')
 		return ATTRIBUTE_OWN;
 	return ATTRIBUTE_COUNT;
 }
@@ -194,8 +188,7 @@ attribute_read(struct attribute *out, struct blob rdata)
 	if (sign == NULL || sign == text)
 		return false;
 	out->name = (struct blob){ .data = text, .len = (size_t)(sign - text) };
-	out->value = (struct blob){ .data = sign + 1,
-		.len = rdata.len - 2 - out->name.len };
+	out->value = (struct blob){ .data = sign + 1, .len = rdata.len - 2 - out->name.len };
 	out->id = attribute_find(out->name);
 	return true;
 }
@@ -217,8 +210,7 @@ attribute_is(struct blob rdata, enum attribute_id id, struct blob *value)
 bool
 attribute_same_name(const struct attribute *a, const struct attribute *b)
 {
-	return a->name.len == b->name.len &&
-	    dns_equal(a->name.data, b->name.data, a->name.len);
+	return a->name.len == b->name.len && dns_equal(a->name.data, b->name.data, a->name.len);
 }
 
 bool
@@ -240,13 +232,12 @@ attribute_normalise(struct arena *arena, struct blob rdata, enum name_kind kind)
 {
 	struct attribute attribute;
 
-	if (!attribute_read(&attribute, rdata) ||
-	    attribute.id == ATTRIBUTE_COUNT)
+	if (!attribute_read(&attribute, rdata) || attribute.id == ATTRIBUTE_COUNT)
 		return rdata;
 	if (attribute.id == ATTRIBUTE_CONTACT && kind == NAME_WHOIS_NUMBER) {
 		uint8_t *out = arena_alloc(arena, ATTRIBUTE_RDATA_MAX);
-		const size_t len = attribute_write(out, attribute.id,
-		    contact_normalise(arena, attribute.value));
+		const size_t len =
+		    attribute_write(out, attribute.id, contact_normalise(arena, attribute.value));
 		return (struct blob){ out, len };
 	}
 	for (size_t i = 0; i < attribute.name.len; i++) {
@@ -305,8 +296,7 @@ parse_length(struct blob *value)
 {
 	unsigned n = 0;
 
-	while (value->len > 0 && value->data[0] >= '0' &&
-	    value->data[0] <= '9' && n < 10) {
+	while (value->len > 0 && value->data[0] >= '0' && value->data[0] <= '9' && n < 10) {
 		n = n * 10 + value->data[0] - '0';
 		value->data++;
 		value->len--;
@@ -419,8 +409,7 @@ is_status(struct blob value)
 		if (blob_is(value, statuses[i]))
 			return true;
 	}
-	return blob_is(value, released) || blob_is(value, reinstated) ||
-	    blob_is(value, returned);
+	return blob_is(value, released) || blob_is(value, reinstated) || blob_is(value, returned);
 }
 
 /* @return NULL if the value is valid; otherwise a description of valid ones. */
@@ -436,32 +425,23 @@ value_error(enum value_kind kind, struct blob value)
 	case VALUE_ASCII:
 		return is_ascii(value) ? NULL : "printable ASCII";
 	case VALUE_LRN:
-		return lrn_is_valid(value) ? NULL :
-					     "a global routing number such as "
-					     "+12015550000, or a national "
-					     "one such as D2701";
+		return lrn_is_valid(value) ?
+		    NULL :
+		    "a global routing number such as +12015550000, or a national one such as D2701";
 	case VALUE_STATUS:
-		return is_status(value) ?
-		    NULL :
-		    "available, reserved, "
-		    "assigned, aging, administrative, released, reinstated "
-		    "or returned";
+		return is_status(value) ? NULL :
+					  "available, reserved, assigned, aging, administrative, "
+					  "released, reinstated or returned";
 	case VALUE_TEXT:
-		return utf8_is_text(value.data, value.len) ?
-		    NULL :
-		    "UTF-8 without control codes";
+		return utf8_is_text(value.data, value.len) ? NULL : "UTF-8 without control codes";
 	case VALUE_OPEN:
 		if (pool_is_open(value) || blob_is(value, "closed"))
 			return NULL;
 		return "open or closed";
 	case VALUE_OWN:
-		return value.len == 3 && memcmp(value.data, "own", 3) == 0 ?
-		    NULL :
-		    "own";
+		return value.len == 3 && memcmp(value.data, "own", 3) == 0 ? NULL : "own";
 	case VALUE_LENGTH:
-		return is_digits(value) && digits_range_read(&range, value) ?
-		    NULL :
-		    "1 to 16";
+		return is_digits(value) && digits_range_read(&range, value) ? NULL : "1 to 16";
 	case VALUE_PERCENT:
 		return quota_read(&n, value) ? NULL : "1 to 100";
 	case VALUE_GUESSES:
@@ -471,96 +451,80 @@ value_error(enum value_kind kind, struct blob value)
 	case VALUE_COUNT:
 		return pending_limit_read(&n, value) ? NULL : "a count";
 	case VALUE_ROUTE:
-		return route_template_fits_all(value) ?
-		    NULL :
-		    "a URI like sip:{number}@host";
+		return route_template_fits_all(value) ? NULL : "a URI like sip:{number}@host";
 	case VALUE_RANGE:
-		return pool_digits_read(&range, value) ?
-		    NULL :
-		    "a number of digits such as 11, or 10-13";
+		return pool_digits_read(&range, value) ? NULL :
+							 "a number of digits such as 11, or 10-13";
 	case VALUE_DAYS:
-		return aging_days_read(&n, value) ?
-		    NULL :
-		    "a number of days from 0 to 3650";
+		return aging_days_read(&n, value) ? NULL : "a number of days from 0 to 3650";
 	case VALUE_DATE:
 		return date_is_valid(value) ? NULL : "a day such as 2027-02-18";
 	case VALUE_LOCK:
-		return blob_is(value, "port") || blob_is(value, "all") ?
-		    NULL :
-		    "port or all";
+		return blob_is(value, "port") || blob_is(value, "all") ? NULL : "port or all";
 	}
 	never("kind of value");
 }
 
 enum status
-attribute_check(const struct attribute *attribute, enum name_kind kind,
-    enum error_code *error_code, struct reason *reason)
+attribute_check(const struct attribute *attribute, enum name_kind kind, enum error_code *error_code,
+    struct reason *reason)
 {
 	int name_len = (int)attribute->name.len;
 	const char *name = (const char *)attribute->name.data;
 
 	*error_code = ERROR_CODE_UNKNOWN_ATTRIBUTE;
 	if (attribute->id == ATTRIBUTE_COUNT) {
-		reason_set(reason,
-		    "no attribute %.*s; private ones start with x-", name_len,
-		    name);
+		reason_set(reason, "no attribute %.*s; private ones start with x-", name_len, name);
 		return ERR_BAD_VALUE;
 	}
 	require(attribute->id < ATTRIBUTE_COUNT);
 	const struct attribute_kind *p = &kinds[attribute->id];
 	if ((p->allowed_at & allowed_at[kind]) == 0) {
-		reason_set(reason, "attribute %s is not allowed at such a name",
-		    p->name);
+		reason_set(reason, "attribute %s is not allowed at such a name", p->name);
 		return ERR_BAD_VALUE;
 	}
 	*error_code = ERROR_CODE_INVALID_VALUE;
 	if (!is_ascii(attribute->name) ||
 	    memchr(attribute->name.data, ' ', attribute->name.len) != NULL) {
-		reason_set(reason,
-		    "the name of an attribute is printable "
-		    "ASCII without spaces");
+		reason_set(reason, "the name of an attribute is printable ASCII without spaces");
 		return ERR_BAD_VALUE;
 	}
 	const char *error = value_error(p->kind, attribute->value);
 	if (attribute->id == ATTRIBUTE_CONTACT && kind == NAME_WHOIS_NUMBER &&
 	    contact_type_of(attribute->value) == CONTACT_INVALID)
-		error = "a number such as +12015550100, or an e-mail address "
-			"in ASCII (xn-- for other domains)";
+		error = "a number such as +12015550100, or an e-mail address in ASCII (xn-- for "
+			"other domains)";
 	if (error != NULL) {
 		reason_set(reason, "%.*s: %s expected", name_len, name, error);
 		return ERR_BAD_VALUE;
 	}
 	if (attribute->value.len < p->min || attribute->value.len > p->max) {
-		reason_set(reason, "%.*s: %zu to %zu bytes expected", name_len,
-		    name, p->min, p->max);
+		reason_set(
+		    reason, "%.*s: %zu to %zu bytes expected", name_len, name, p->min, p->max);
 		return ERR_BAD_VALUE;
 	}
 	*error_code = ERROR_CODE_NONE;
 	if (p->warn_above > 0 && attribute->value.len > p->warn_above)
-		reason_set(reason, "%s: telephones show %zu characters",
-		    p->name, p->warn_above);
+		reason_set(reason, "%s: telephones show %zu characters", p->name, p->warn_above);
 	return OK;
 }
 
 bool
 attribute_is_release(const struct attribute *attribute)
 {
-	return attribute->id == ATTRIBUTE_STATUS &&
-	    blob_is(attribute->value, released);
+	return attribute->id == ATTRIBUTE_STATUS && blob_is(attribute->value, released);
 }
 
 bool
 attribute_is_reinstate(const struct attribute *attribute)
 {
-	return attribute->id == ATTRIBUTE_STATUS &&
-	    blob_is(attribute->value, reinstated);
+	return attribute->id == ATTRIBUTE_STATUS && blob_is(attribute->value, reinstated);
 }
 
 bool
 attribute_is_return(const struct attribute *attribute)
 {
-	return attribute->id == ATTRIBUTE_STATUS &&
-	    blob_is(attribute->value, returned);
+	return attribute->id == ATTRIBUTE_STATUS && blob_is(attribute->value, returned);
 }
 
 size_t

@@ -77,8 +77,7 @@ const char *attribute_name(enum attribute_id id);
 bool attribute_has(enum attribute_id id, enum attribute_flag flag);
 
 /* Whether a record is an attribute that has a flag. */
-bool attribute_record_has(uint16_t type, struct blob rdata,
-    enum attribute_flag flag);
+bool attribute_record_has(uint16_t type, struct blob rdata, enum attribute_flag flag);
 
 enum member_type { MEMBER_STRING, MEMBER_INTEGER, MEMBER_LIST, MEMBER_FLAG };
 
@@ -95,8 +94,7 @@ struct attribute_member {
  * Step through the members of a pool (AT_POOL) or a carrier (AT_OCN).
  * @param member zeroed before the first call. @return false after the last.
  */
-bool attribute_next_member(struct attribute_member *member,
-    enum attribute_location where);
+bool attribute_next_member(struct attribute_member *member, enum attribute_location where);
 
 /*
  * Parse the rdata of a TXT record.
@@ -123,8 +121,7 @@ bool attribute_equal(struct blob rdata_a, struct blob rdata_b);
  * compared byte for byte.
  * @return rdata itself, or a copy in arena.
  */
-struct blob attribute_normalise(struct arena *arena, struct blob rdata,
-    enum name_kind kind);
+struct blob attribute_normalise(struct arena *arena, struct blob rdata, enum name_kind kind);
 
 /*
  * Check that an attribute is allowed at names of this kind and that its value
@@ -134,8 +131,8 @@ struct blob attribute_normalise(struct arena *arena, struct blob rdata,
  * @param reason out: the error; with OK, possibly a warning for the operator.
  * @return OK; ERR_BAD_VALUE.
  */
-MUST_CHECK enum status attribute_check(const struct attribute *attribute,
-    enum name_kind kind, enum error_code *error_code, struct reason *reason);
+MUST_CHECK enum status attribute_check(const struct attribute *attribute, enum name_kind kind,
+    enum error_code *error_code, struct reason *reason);
 
 /* Whether it is `status=released`, which releases a number; never stored. */
 bool attribute_is_release(const struct attribute *attribute);
@@ -166,8 +163,7 @@ bool digits_range_read(struct digits_range *out, struct blob value);
 enum { DIGITS_RANGE_TEXT = 24 }; /* bytes, including the NUL */
 
 /* Write "11" or "10-13". @return out. */
-char *digits_range_format(char out[DIGITS_RANGE_TEXT],
-    struct digits_range digits);
+char *digits_range_format(char out[DIGITS_RANGE_TEXT], struct digits_range digits);
 
 /*
  * Parse the value of digits=, which is at most 15. The authority may store

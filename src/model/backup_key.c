@@ -4,8 +4,7 @@
 #include "dns/rdata.h"
 #include "model/rrset.h"
 
-const struct blob backup_key_owner = { (const uint8_t *)"\11_registry\7_backup",
-	18 };
+const struct blob backup_key_owner = { (const uint8_t *)"\11_registry\7_backup", 18 };
 
 struct request_rr
 backup_key_change(const uint8_t key[BACKUP_KEY_LEN])

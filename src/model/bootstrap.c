@@ -20,14 +20,11 @@ struct builder {
 };
 
 static void
-add(struct builder *b, struct blob owner, uint16_t type, uint32_t ttl,
-    struct blob rdata)
+add(struct builder *b, struct blob owner, uint16_t type, uint32_t ttl, struct blob rdata)
 {
-	b->rrs[b->n++] = (struct request_rr){ .owner = owner,
-		.type = type,
-		.rclass = CLASS_IN,
-		.ttl = ttl,
-		.rdata = rdata };
+	b->rrs[b->n++] = (struct request_rr){
+		.owner = owner, .type = type, .rclass = CLASS_IN, .ttl = ttl, .rdata = rdata
+	};
 }
 
 static enum status
@@ -38,11 +35,9 @@ add_soa(struct builder *b)
 	struct dname mname;
 	struct dname rname;
 
-	enum status status = dname_parse(&mname, "update", 6,
-	    b->bootstrap->apex);
+	enum status status = dname_parse(&mname, "update", 6, b->bootstrap->apex);
 	if (status == OK)
-		status = dname_parse(&rname, "hostmaster", 10,
-		    b->bootstrap->apex);
+		status = dname_parse(&rname, "hostmaster", 10, b->bootstrap->apex);
 	if (status != OK)
 		return status;
 	write_bytes(&w, mname.bytes, mname.len);
@@ -59,23 +54,20 @@ add_soa(struct builder *b)
 }
 
 size_t
-bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS],
-    struct arena *arena, const struct dname *apex,
-    const struct bootstrap_server *server)
+bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS], struct arena *arena,
+    const struct dname *apex, const struct bootstrap_server *server)
 {
 	static const uint8_t update[] = "\6update";
 	const struct request_rr ns = { .type = TYPE_NS,
 		.rclass = CLASS_IN,
 		.ttl = ZONE_TTL_S,
-		.rdata = arena_copy_blob(arena,
-		    (struct blob){ server->name.bytes, server->name.len }) };
-	const struct request_rr address = {
-		.type = server->address.len == 4 ? TYPE_A : TYPE_AAAA,
+		.rdata =
+		    arena_copy_blob(arena, (struct blob){ server->name.bytes, server->name.len }) };
+	const struct request_rr address = { .type = server->address.len == 4 ? TYPE_A : TYPE_AAAA,
 		.rclass = CLASS_IN,
 		.ttl = ZONE_TTL_S,
-		.rdata = arena_copy_blob(arena,
-		    (struct blob){ server->address.bytes, server->address.len })
-	};
+		.rdata = arena_copy_blob(
+		    arena, (struct blob){ server->address.bytes, server->address.len }) };
 	struct owner owner;
 	size_t n = 0;
 
@@ -92,8 +84,8 @@ bootstrap_server_rrs(struct request_rr out[BOOTSTRAP_SERVER_RRS],
 }
 
 enum status
-bootstrap_check_server(const struct dname *apex,
-    const struct bootstrap_server *server, struct reason *reason)
+bootstrap_check_server(
+    const struct dname *apex, const struct bootstrap_server *server, struct reason *reason)
 {
 	struct owner owner;
 	char text[NAME_TEXT_MAX];
@@ -106,8 +98,7 @@ bootstrap_check_server(const struct dname *apex,
 	if (owner_from_dname(&owner, &server->name, apex) != OK)
 		return OK; /* it is outside of the zone */
 	struct name_class class = name_classify(owner_blob(&owner));
-	if (class.scope == SCOPE_PUBLIC &&
-	    (class.kind == NAME_OTHER || class.kind == NAME_APEX) &&
+	if (class.scope == SCOPE_PUBLIC && (class.kind == NAME_OTHER || class.kind == NAME_APEX) &&
 	    owner.bytes[0] != 1) /* one character: w or a digit */
 		return OK;
 	reason_set(reason, "%s: the registry keeps that name for itself", text);
@@ -123,15 +114,13 @@ check(const struct builder *b, struct reason *reason)
 		reason_set(reason, "the serial must not be 0");
 		return ERR_BAD_VALUE;
 	}
-	if (bootstrap->n_servers == 0 ||
-	    bootstrap->n_servers > BOOTSTRAP_SERVERS_MAX) {
-		reason_set(reason, "a zone has 1 to %d name servers",
-		    BOOTSTRAP_SERVERS_MAX);
+	if (bootstrap->n_servers == 0 || bootstrap->n_servers > BOOTSTRAP_SERVERS_MAX) {
+		reason_set(reason, "a zone has 1 to %d name servers", BOOTSTRAP_SERVERS_MAX);
 		return ERR_BAD_VALUE;
 	}
 	for (size_t i = 0; i < bootstrap->n_servers; i++) {
-		enum status status = bootstrap_check_server(bootstrap->apex,
-		    &bootstrap->servers[i], reason);
+		enum status status =
+		    bootstrap_check_server(bootstrap->apex, &bootstrap->servers[i], reason);
 		if (status != OK)
 			return status;
 	}
@@ -145,8 +134,8 @@ add_key(struct builder *b)
 	struct request request;
 
 	key.role = ROLE_AUTHORITY;
-	enum status status = key_add_request(b->arena, &request,
-	    b->bootstrap->key_name, &key, (struct blob){ .data = NULL });
+	enum status status = key_add_request(
+	    b->arena, &request, b->bootstrap->key_name, &key, (struct blob){ .data = NULL });
 	if (status != OK)
 		return status;
 	for (size_t i = 0; i < request.n_changes; i++)
@@ -167,10 +156,8 @@ add_registrar(struct builder *b)
 	member.state = REGISTRAR_VOTER;
 	member.server = b->bootstrap->servers[0].address;
 	member.server_name = b->bootstrap->servers[0].name;
-	add(b, arena_copy_blob(b->arena, owner_blob(&owner)),
-	    TYPE_REGISTRAR_RECORD, 0,
-	    arena_copy_blob(b->arena,
-		(struct blob){ rdata, registrar_encode(rdata, &member) }));
+	add(b, arena_copy_blob(b->arena, owner_blob(&owner)), TYPE_REGISTRAR_RECORD, 0,
+	    arena_copy_blob(b->arena, (struct blob){ rdata, registrar_encode(rdata, &member) }));
 	return OK;
 }
 
@@ -184,8 +171,8 @@ explain(enum status status, const char *what, struct reason *reason)
 }
 
 enum status
-bootstrap_request(struct arena *arena, struct request *out,
-    const struct bootstrap *bootstrap, struct reason *reason)
+bootstrap_request(struct arena *arena, struct request *out, const struct bootstrap *bootstrap,
+    struct reason *reason)
 {
 	struct builder b = { .arena = arena, .bootstrap = bootstrap };
 
@@ -193,24 +180,22 @@ bootstrap_request(struct arena *arena, struct request *out,
 	if (status != OK)
 		return status;
 	/* SOA, registrar, key (2), backup key, and the servers */
-	b.rrs = arena_alloc(arena,
-	    (5 + BOOTSTRAP_SERVER_RRS * bootstrap->n_servers) * sizeof *b.rrs);
+	b.rrs =
+	    arena_alloc(arena, (5 + BOOTSTRAP_SERVER_RRS * bootstrap->n_servers) * sizeof *b.rrs);
 	status = explain(add_soa(&b), "zone name", reason);
 	for (size_t i = 0; status == OK && i < bootstrap->n_servers; i++)
-		b.n += bootstrap_server_rrs(&b.rrs[b.n], arena, bootstrap->apex,
-		    &bootstrap->servers[i]);
+		b.n += bootstrap_server_rrs(
+		    &b.rrs[b.n], arena, bootstrap->apex, &bootstrap->servers[i]);
 	if (status == OK)
 		status = explain(add_key(&b), "authority's key", reason);
 	if (status == OK)
 		status = explain(add_registrar(&b), "registrar's name", reason);
 	if (status != OK)
 		return status;
-	b.rrs[b.n++] = backup_key_change(arena_copy(arena,
-	    bootstrap->backup_key, BACKUP_KEY_LEN));
+	b.rrs[b.n++] = backup_key_change(arena_copy(arena, bootstrap->backup_key, BACKUP_KEY_LEN));
 	*out = (struct request){ .channel = CHANNEL_BOOTSTRAP };
 	out->actor.role = ROLE_REGISTRAR;
-	memcpy(out->actor.registrar, bootstrap->registrar,
-	    strlen(bootstrap->registrar));
+	memcpy(out->actor.registrar, bootstrap->registrar, strlen(bootstrap->registrar));
 	out->changes = b.rrs;
 	out->n_changes = b.n;
 	return OK;

@@ -14,19 +14,16 @@ carrier_defaults_read(struct carrier_defaults *out, struct blob rrsets)
 	struct blob value;
 
 	memset(out, 0, sizeof *out);
-	if (attribute_in(rrsets, ATTRIBUTE_PORT_ROUTE, &value) &&
-	    route_template_fits_all(value)) {
+	if (attribute_in(rrsets, ATTRIBUTE_PORT_ROUTE, &value) && route_template_fits_all(value)) {
 		struct writer w = writer_make(out->route, sizeof out->route);
 		ensure(route_template_encode(&w, value) == NULL);
 		out->route_len = (uint16_t)writer_len(&w);
 	}
-	if (attribute_in(rrsets, ATTRIBUTE_PORT_LRN, &value) &&
-	    lrn_is_valid(value)) {
+	if (attribute_in(rrsets, ATTRIBUTE_PORT_LRN, &value) && lrn_is_valid(value)) {
 		memcpy(out->lrn, value.data, value.len);
 		out->lrn_len = (uint8_t)value.len;
 		if (lrn_fits(value, any))
-			out->lrn_naptr_len = (uint8_t)lrn_naptr(out->lrn_naptr,
-			    value, any);
+			out->lrn_naptr_len = (uint8_t)lrn_naptr(out->lrn_naptr, value, any);
 	}
 	return out->route_len > 0 || out->lrn_len > 0;
 }
@@ -44,8 +41,8 @@ carrier_defaults_differ(struct blob before, struct blob after)
 }
 
 size_t
-carrier_defaults_lrn(uint8_t *out, const struct carrier_defaults *defaults,
-    uint16_t type, struct tn number)
+carrier_defaults_lrn(
+    uint8_t *out, const struct carrier_defaults *defaults, uint16_t type, struct tn number)
 {
 	const struct blob lrn = { defaults->lrn, defaults->lrn_len };
 

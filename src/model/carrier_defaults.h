@@ -39,7 +39,7 @@ bool carrier_defaults_differ(struct blob before, struct blob after);
  * @param number or the prefix of a block.
  * @return its length in bytes; 0: there is none, or it does not fit (lrn_fits).
  */
-size_t carrier_defaults_lrn(uint8_t *out,
-    const struct carrier_defaults *defaults, uint16_t type, struct tn number);
+size_t carrier_defaults_lrn(
+    uint8_t *out, const struct carrier_defaults *defaults, uint16_t type, struct tn number);
 
 #endif

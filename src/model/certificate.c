@@ -8,13 +8,11 @@ cert_data(struct blob rdata, uint16_t type)
 {
 	if (rdata.len <= CERT_HEAD_LEN || get_u16(rdata.data) != type)
 		return (struct blob){ .len = 0 };
-	return (struct blob){ rdata.data + CERT_HEAD_LEN,
-		rdata.len - CERT_HEAD_LEN };
+	return (struct blob){ rdata.data + CERT_HEAD_LEN, rdata.len - CERT_HEAD_LEN };
 }
 
 bool
-certificate_names_carrier(const struct certificate *certificate,
-    struct blob ocn)
+certificate_names_carrier(const struct certificate *certificate, struct blob ocn)
 {
 	for (size_t i = 0; i < certificate->n_scope && ocn.len > 0; i++) {
 		if (blob_equal(certificate->scope[i].ocn, ocn))
@@ -30,14 +28,12 @@ padded(struct tn prefix, unsigned len, unsigned digit)
 	uint64_t value = 0;
 
 	for (unsigned i = 0; i < len; i++)
-		value = 10 * value +
-		    (i < tn_count(prefix) ? tn_digit(prefix, i) : digit);
+		value = 10 * value + (i < tn_count(prefix) ? tn_digit(prefix, i) : digit);
 	return value;
 }
 
 bool
-certificate_names_number(const struct certificate *certificate,
-    struct subject subject)
+certificate_names_number(const struct certificate *certificate, struct subject subject)
 {
 	const unsigned given = tn_count(subject.tn);
 

@@ -43,11 +43,9 @@ struct certificate {
 struct blob cert_data(struct blob rdata, uint16_t type);
 
 /* Whether the scope has this carrier. @param ocn may be empty. */
-bool certificate_names_carrier(const struct certificate *certificate,
-    struct blob ocn);
+bool certificate_names_carrier(const struct certificate *certificate, struct blob ocn);
 
 /* Whether the scope has this number, or any number of this block. */
-bool certificate_names_number(const struct certificate *certificate,
-    struct subject subject);
+bool certificate_names_number(const struct certificate *certificate, struct subject subject);
 
 #endif

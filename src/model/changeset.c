@@ -29,30 +29,25 @@ enum {
 };
 
 /* version, count, serial, slot and time precede the previous hash */
-_Static_assert(2 + 2 + 4 + 8 + 8 + HASH_LEN + DIGEST_LEN + 1 ==
-	CHANGESET_HEADER_LEN,
+_Static_assert(2 + 2 + 4 + 8 + 8 + HASH_LEN + DIGEST_LEN + 1 == CHANGESET_HEADER_LEN,
     "as drawn in doc/disk-format.md");
 _Static_assert(CHANGESET_HEADER_LEN == 89, "as drawn in doc/disk-format.md");
 _Static_assert(CACHED_REPLY_LEN == 44, "as drawn in doc/disk-format.md");
 _Static_assert(TRANSACTION_FIXED_LEN == 53, "as drawn in doc/disk-format.md");
 _Static_assert(CHANGE_LEN_MIN == 9, "as drawn in doc/disk-format.md");
-_Static_assert(CHANGESET_TRANSACTIONS_MAX <= UINT16_MAX,
-    "the count has two bytes");
+_Static_assert(CHANGESET_TRANSACTIONS_MAX <= UINT16_MAX, "the count has two bytes");
 
 size_t
 name_change_len(const struct name_change *change)
 {
-	return CHANGE_LEN_MIN + change->owner.len + change->removed.len +
-	    change->added.len;
+	return CHANGE_LEN_MIN + change->owner.len + change->removed.len + change->added.len;
 }
 
 bool
-transaction_changes_below(const struct transaction *transaction,
-    struct blob subtree)
+transaction_changes_below(const struct transaction *transaction, struct blob subtree)
 {
 	for (size_t i = 0; i < transaction->n_changes; i++) {
-		if (owner_is_at_or_below(transaction->changes[i].owner,
-			subtree))
+		if (owner_is_at_or_below(transaction->changes[i].owner, subtree))
 			return true;
 	}
 	return false;
@@ -61,8 +56,8 @@ transaction_changes_below(const struct transaction *transaction,
 size_t
 transaction_len(const struct transaction *transaction)
 {
-	size_t len = TRANSACTION_FIXED_LEN + actor_len(&transaction->actor) +
-	    transaction->events.len;
+	size_t len =
+	    TRANSACTION_FIXED_LEN + actor_len(&transaction->actor) + transaction->events.len;
 
 	if (transaction->recipients.len > 0)
 		len += 4 + transaction->recipients.len;
@@ -74,8 +69,7 @@ transaction_len(const struct transaction *transaction)
 size_t
 transaction_recipients_cap(const struct transaction *transaction)
 {
-	const size_t len = CHANGESET_HEADER_MAX + transaction_len(transaction) +
-	    4;
+	const size_t len = CHANGESET_HEADER_MAX + transaction_len(transaction) + 4;
 
 	return len < CHANGESET_MAX ? CHANGESET_MAX - len : 0;
 }
@@ -88,8 +82,7 @@ transaction_change_of(const struct transaction *transaction, struct blob owner)
 
 	while (low < high) {
 		const size_t middle = low + (high - low) / 2;
-		const struct name_change *change = &transaction
-							->changes[middle];
+		const struct name_change *change = &transaction->changes[middle];
 		const int order = blob_compare(owner, change->owner);
 		if (order == 0)
 			return change;
@@ -102,8 +95,7 @@ transaction_change_of(const struct transaction *transaction, struct blob owner)
 }
 
 static void
-write_header(struct writer *w, const struct changeset_header *header,
-    size_t n_transactions)
+write_header(struct writer *w, const struct changeset_header *header, size_t n_transactions)
 {
 	write_u16(w, CHANGESET_VERSION);
 	write_u16(w, (uint16_t)n_transactions);
@@ -119,8 +111,7 @@ write_header(struct writer *w, const struct changeset_header *header,
 /* A change must have an effect, and owners must ascend. Pseudo names, which
  * only mean something in an UPDATE, are never stored. */
 static bool
-change_is_storable(const struct name_change *change,
-    const struct name_change *last)
+change_is_storable(const struct name_change *change, const struct name_change *last)
 {
 	bool has_effect = change->removed.len > 0 || change->added.len > 0;
 
@@ -142,8 +133,7 @@ transaction_check_invariants(const struct transaction *transaction)
 		ensure(rrsets_check(change->removed) == OK);
 		ensure(rrsets_check(change->added) == OK);
 	}
-	ensure(transaction->events.len == 0 ||
-	    events_check(transaction->events));
+	ensure(transaction->events.len == 0 || events_check(transaction->events));
 }
 
 void
@@ -153,8 +143,7 @@ changeset_check_invariants(const struct changeset_header *header,
 	size_t len = CHANGESET_HEADER_LEN + header->proposer.len;
 
 	ensure(n_transactions <= CHANGESET_TRANSACTIONS_MAX);
-	ensure(actor_registrar_is_valid((const char *)header->proposer.data,
-	    header->proposer.len));
+	ensure(actor_registrar_is_valid((const char *)header->proposer.data, header->proposer.len));
 	for (size_t i = 0; i < n_transactions; i++) {
 		transaction_check_invariants(&transactions[i]);
 		len += transaction_len(&transactions[i]);
@@ -180,14 +169,14 @@ write_transaction(struct writer *w, const struct transaction *transaction)
 	const struct blob recipients = transaction->recipients;
 	const unsigned flag = recipients.len > 0 ? HAS_RECIPIENTS : 0;
 
-	require(transaction->channel <= CHANNEL_LAST &&
-	    transaction->cached_reply.rcode <= RCODE_MAX);
+	require(
+	    transaction->channel <= CHANNEL_LAST && transaction->cached_reply.rcode <= RCODE_MAX);
 	write_u32(w, (uint32_t)(transaction_len(transaction) - 4));
 	write_u8(w, (uint8_t)(transaction->channel | flag));
 	actor_write(w, &transaction->actor);
 	write_bytes(w, transaction->cached_reply.id.bytes, HASH_LEN);
-	time_signed_write(w, transaction->cached_reply.time_signed_s,
-	    transaction->cached_reply.is_idempotent);
+	time_signed_write(
+	    w, transaction->cached_reply.time_signed_s, transaction->cached_reply.is_idempotent);
 	write_u16(w, transaction->cached_reply.rcode);
 	write_u16(w, transaction->cached_reply.error_code);
 	write_u32(w, (uint32_t)transaction->n_changes);
@@ -206,8 +195,7 @@ write_transaction(struct writer *w, const struct transaction *transaction)
 }
 
 enum status
-changeset_encode(struct arena *arena, struct blob *out,
-    const struct changeset_header *header,
+changeset_encode(struct arena *arena, struct blob *out, const struct changeset_header *header,
     const struct transaction *transactions, size_t n_transactions)
 {
 	size_t len = CHANGESET_HEADER_LEN + header->proposer.len;
@@ -230,8 +218,7 @@ changeset_encode(struct arena *arena, struct blob *out,
 
 /* The caller checks the number of transactions. */
 static enum status
-read_header(struct reader *r, struct changeset_header *header,
-    size_t *n_transactions)
+read_header(struct reader *r, struct changeset_header *header, size_t *n_transactions)
 {
 	const uint16_t version = read_u16(r);
 
@@ -256,8 +243,7 @@ read_blob(struct reader *r, size_t len)
 }
 
 static bool
-read_changes(struct arena *arena, struct reader *r,
-    struct transaction *transaction)
+read_changes(struct arena *arena, struct reader *r, struct transaction *transaction)
 {
 	size_t n = read_u32(r);
 
@@ -270,8 +256,7 @@ read_changes(struct arena *arena, struct reader *r,
 		change->removed = read_blob(r, read_u32(r));
 		change->added = read_blob(r, read_u32(r));
 		if (r->bad || !owner_is_valid(change->owner) ||
-		    rrsets_check(change->removed) != OK ||
-		    rrsets_check(change->added) != OK ||
+		    rrsets_check(change->removed) != OK || rrsets_check(change->added) != OK ||
 		    !change_is_storable(change, i > 0 ? change - 1 : NULL))
 			return false;
 	}
@@ -281,8 +266,7 @@ read_changes(struct arena *arena, struct reader *r,
 }
 
 static bool
-read_transaction(struct arena *arena, struct reader *whole,
-    struct transaction *transaction)
+read_transaction(struct arena *arena, struct reader *whole, struct transaction *transaction)
 {
 	struct blob own = read_blob(whole, read_u32(whole));
 	struct reader r = reader_make(own.data, own.len);
@@ -295,12 +279,11 @@ read_transaction(struct arena *arena, struct reader *whole,
 	if (!actor_read(&r, &transaction->actor))
 		return false;
 	read_bytes(&r, transaction->cached_reply.id.bytes, HASH_LEN);
-	transaction->cached_reply.time_signed_s = time_signed_read(&r,
-	    &transaction->cached_reply.is_idempotent);
+	transaction->cached_reply.time_signed_s =
+	    time_signed_read(&r, &transaction->cached_reply.is_idempotent);
 	transaction->cached_reply.rcode = read_u16(&r);
 	transaction->cached_reply.error_code = read_u16(&r);
-	if (transaction->cached_reply.rcode > RCODE_MAX ||
-	    !read_changes(arena, &r, transaction))
+	if (transaction->cached_reply.rcode > RCODE_MAX || !read_changes(arena, &r, transaction))
 		return false;
 	transaction->recipients = (struct blob){ .len = 0 };
 	if (first & HAS_RECIPIENTS) {
@@ -327,34 +310,28 @@ changeset_peek(struct changeset_header *header, struct blob data)
 }
 
 bool
-changeset_part_next(struct changeset_part *part, struct blob data,
-    size_t min_len)
+changeset_part_next(struct changeset_part *part, struct blob data, size_t min_len)
 {
 	struct reader r = reader_make(data.data, data.len);
 	struct changeset_header header;
 	size_t n;
 
 	if (part->n > 0)
-		(void)reader_advance(&r,
-		    (size_t)(part->bytes.data - data.data) + part->bytes.len);
+		(void)reader_advance(&r, (size_t)(part->bytes.data - data.data) + part->bytes.len);
 	else if (read_header(&r, &header, &n) != OK)
 		return false;
-	*part = (struct changeset_part){ .first = part->first + part->n,
-		.bytes.data = r.pos };
-	for (; !r.bad && reader_left(&r) > 0 && part->bytes.len < min_len;
-	     part->n++)
+	*part = (struct changeset_part){ .first = part->first + part->n, .bytes.data = r.pos };
+	for (; !r.bad && reader_left(&r) > 0 && part->bytes.len < min_len; part->n++)
 		part->bytes.len += 4 + read_blob(&r, read_u32(&r)).len;
 	return !r.bad && part->n > 0;
 }
 
 static bool
-decode_part(struct changeset_part *part, struct arena *arena,
-    struct blob proposer)
+decode_part(struct changeset_part *part, struct arena *arena, struct blob proposer)
 {
 	struct reader r = reader_make(part->bytes.data, part->bytes.len);
 
-	if (part->n > CHANGESET_TRANSACTIONS_MAX ||
-	    part->n > part->bytes.len / TRANSACTION_LEN_MIN)
+	if (part->n > CHANGESET_TRANSACTIONS_MAX || part->n > part->bytes.len / TRANSACTION_LEN_MIN)
 		return false;
 	struct transaction *all = arena_alloc(arena, part->n * sizeof *all);
 	for (size_t i = 0; i < part->n; i++) {
@@ -374,8 +351,7 @@ changeset_part_decode(struct changeset_part *part, struct arena *arena)
 
 enum status
 changeset_decode(struct arena *arena, struct changeset_header *header,
-    const struct transaction **transactions, size_t *n_transactions,
-    struct blob data)
+    const struct transaction **transactions, size_t *n_transactions, struct blob data)
 {
 	struct reader r = reader_make(data.data, data.len);
 	struct changeset_header head;
@@ -386,8 +362,7 @@ changeset_decode(struct arena *arena, struct changeset_header *header,
 	enum status status = read_header(&r, &head, &n);
 	if (status != OK)
 		return status;
-	struct changeset_part all = { .n = n,
-		.bytes = { r.pos, reader_left(&r) } };
+	struct changeset_part all = { .n = n, .bytes = { r.pos, reader_left(&r) } };
 	if (!decode_part(&all, arena, head.proposer))
 		return ERR_MALFORMED;
 	debug_check(changeset_check_invariants(&head, all.transactions, n));
@@ -437,8 +412,7 @@ input_open(struct input *input, const struct hash_ops *ops, struct blob owner)
 }
 
 static void
-sum_record(struct digest *digest, struct input *input, enum sign sign,
-    const struct record *record)
+sum_record(struct digest *digest, struct input *input, enum sign sign, const struct record *record)
 {
 	uint8_t *p = input->bytes + input->owner_len;
 	struct blob tail = record->rdata;
@@ -465,8 +439,7 @@ sum_record(struct digest *digest, struct input *input, enum sign sign,
 }
 
 static void
-sum_rrsets(struct digest *digest, struct input *input, enum sign sign,
-    struct blob rrsets)
+sum_rrsets(struct digest *digest, struct input *input, enum sign sign, struct blob rrsets)
 {
 	struct rrset rrset;
 
@@ -478,8 +451,7 @@ sum_rrsets(struct digest *digest, struct input *input, enum sign sign,
 }
 
 void
-digest_change(struct digest *digest, const struct hash_ops *hash,
-    const struct name_change *change)
+digest_change(struct digest *digest, const struct hash_ops *hash, const struct name_change *change)
 {
 	struct input input;
 
@@ -489,8 +461,8 @@ digest_change(struct digest *digest, const struct hash_ops *hash,
 }
 
 void
-digest_node(struct digest *digest, const struct hash_ops *hash,
-    struct blob owner, const struct node *node)
+digest_node(
+    struct digest *digest, const struct hash_ops *hash, struct blob owner, const struct node *node)
 {
 	struct input input;
 
@@ -510,8 +482,7 @@ digest_hash(const struct digest *digest)
 	struct hash out;
 	struct writer w = writer_make(out.bytes, sizeof out.bytes);
 
-	static_assert(sizeof digest->lane == sizeof out.bytes,
-	    "a digest is as long as a hash");
+	static_assert(sizeof digest->lane == sizeof out.bytes, "a digest is as long as a hash");
 	for (size_t i = 0; i < sizeof digest->lane / sizeof *digest->lane; i++)
 		write_u64(&w, digest->lane[i]);
 	return out;

@@ -109,25 +109,23 @@ void changeset_check_invariants(const struct changeset_header *header,
  * @return OK; ERR_TOO_LONG: above CHANGESET_MAX or CHANGESET_TRANSACTIONS_MAX.
  */
 MUST_CHECK enum status changeset_encode(struct arena *arena, struct blob *out,
-    const struct changeset_header *header,
-    const struct transaction *transactions, size_t n_transactions);
+    const struct changeset_header *header, const struct transaction *transactions,
+    size_t n_transactions);
 
 /*
  * Decode and validate bytes from a disk or a peer. Blobs point into data.
  * @param transactions, n_transactions out; the array is in arena.
  * @return OK; ERR_MALFORMED; ERR_NEWER: another format version.
  */
-MUST_CHECK enum status changeset_decode(struct arena *arena,
-    struct changeset_header *header, const struct transaction **transactions,
-    size_t *n_transactions, struct blob data);
+MUST_CHECK enum status changeset_decode(struct arena *arena, struct changeset_header *header,
+    const struct transaction **transactions, size_t *n_transactions, struct blob data);
 
 /*
  * Decode only the header, whose proposer points into data. The transactions are
  * not checked.
  * @return as changeset_decode.
  */
-MUST_CHECK enum status changeset_peek(struct changeset_header *header,
-    struct blob data);
+MUST_CHECK enum status changeset_peek(struct changeset_header *header, struct blob data);
 
 /* Consecutive transactions of a changeset. */
 struct changeset_part {
@@ -143,8 +141,7 @@ struct changeset_part {
  * @param part in, out; zero it to get the first, which follows the header.
  * @return false at the end, or at malformed bytes.
  */
-bool changeset_part_next(struct changeset_part *part, struct blob data,
-    size_t min_len);
+bool changeset_part_next(struct changeset_part *part, struct blob data, size_t min_len);
 
 /* Decode and validate the transactions of a part. They lack their proposer.
  * @return false if they are malformed. */
@@ -160,13 +157,11 @@ size_t transaction_len(const struct transaction *transaction);
 size_t transaction_recipients_cap(const struct transaction *transaction);
 
 /* Find the change of a name. @return NULL: the transaction has none. */
-const struct name_change *transaction_change_of(const struct transaction
-						    *transaction,
-    struct blob owner);
+const struct name_change *transaction_change_of(
+    const struct transaction *transaction, struct blob owner);
 
 /* Whether a transaction changes a name at or below `subtree`. */
-bool transaction_changes_below(const struct transaction *transaction,
-    struct blob subtree);
+bool transaction_changes_below(const struct transaction *transaction, struct blob subtree);
 
 /* Encoded length of one change, bytes. */
 size_t name_change_len(const struct name_change *change);
@@ -175,12 +170,12 @@ size_t name_change_len(const struct name_change *change);
  * Apply the change of a name to a digest: subtract the removed records, add the
  * added ones. 
  */
-void digest_change(struct digest *digest, const struct hash_ops *hash,
-    const struct name_change *change);
+void digest_change(
+    struct digest *digest, const struct hash_ops *hash, const struct name_change *change);
 
 /* Add all records of a node, to compute a digest from scratch. */
-void digest_node(struct digest *digest, const struct hash_ops *hash,
-    struct blob owner, const struct node *node);
+void digest_node(
+    struct digest *digest, const struct hash_ops *hash, struct blob owner, const struct node *node);
 
 /* Compare two digests. */
 bool digest_equal(const struct digest *a, const struct digest *b);

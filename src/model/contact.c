@@ -12,12 +12,8 @@ enum {
 	TIMES_LEN = 16,
 };
 
-const struct blob contact_log_subtree = {
-	(const uint8_t *)"\11_registry\11_contacts", 20
-};
-const struct blob contact_timer_subtree = {
-	(const uint8_t *)"\11_registry\7_forget", 18
-};
+const struct blob contact_log_subtree = { (const uint8_t *)"\11_registry\11_contacts", 20 };
+const struct blob contact_timer_subtree = { (const uint8_t *)"\11_registry\7_forget", 18 };
 
 static bool
 is_among(uint8_t c, const char *set)
@@ -43,8 +39,8 @@ count_words(struct blob text, const char *others, size_t len_max)
 
 	for (size_t i = 0; i < text.len; i++) {
 		const uint8_t c = dns_lower(text.data[i]);
-		const bool is_allowed = (c >= 'a' && c <= 'z') ||
-		    (c >= '0' && c <= '9') || is_among(c, others);
+		const bool is_allowed =
+		    (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || is_among(c, others);
 		if (c == '.' && len > 0) {
 			n++;
 			len = 0;
@@ -86,8 +82,7 @@ contact_normalise(struct arena *arena, struct blob address)
 	struct tn phone;
 
 	if (read_phone(&phone, address))
-		return blob_of_text(tn_format(arena_alloc(arena, TN_TEXT_MAX),
-		    phone));
+		return blob_of_text(tn_format(arena_alloc(arena, TN_TEXT_MAX), phone));
 	if (!is_mailbox(address))
 		return address;
 	uint8_t *out = arena_copy(arena, address.data, address.len);
@@ -135,8 +130,7 @@ contact_log_read(struct contact_log *out, struct blob rrsets)
 			out->timer_ms = time_ms;
 		if (rdata.len <= TIMES_LEN || out->n == CONTACT_LOG_MAX)
 			continue;
-		out->at[out->n++] = (struct logged_contact){ time_ms,
-			read_u64(&r),
+		out->at[out->n++] = (struct logged_contact){ time_ms, read_u64(&r),
 			{ rdata.data + TIMES_LEN, rdata.len - TIMES_LEN } };
 	}
 }
@@ -164,6 +158,5 @@ contact_expiry_ms(const struct logged_contact *contact)
 bool
 contact_is_warned_at(const struct logged_contact *contact, uint64_t time_ms)
 {
-	return contact->since_ms <= time_ms &&
-	    time_ms < contact_expiry_ms(contact);
+	return contact->since_ms <= time_ms && time_ms < contact_expiry_ms(contact);
 }

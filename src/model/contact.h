@@ -35,7 +35,7 @@ struct logged_contact {
 };
 
 struct contact_log {
-	uint64_t timer_ms; /* 0: the number has no log */
+	uint64_t timer_ms;                         /* 0: the number has no log */
 	struct logged_contact at[CONTACT_LOG_MAX]; /* the oldest first */
 	size_t n;
 };
@@ -73,14 +73,12 @@ contact_log_owner(struct tn number)
 void contact_log_read(struct contact_log *out, struct blob rrsets);
 
 /* Encode the record of a contact. @return bytes in arena. */
-struct blob contact_encode(struct arena *arena,
-    const struct logged_contact *contact);
+struct blob contact_encode(struct arena *arena, const struct logged_contact *contact);
 
 /* When a contact stops being warned; UINT64_MAX for a present one. */
 uint64_t contact_expiry_ms(const struct logged_contact *contact);
 
 /* Whether it was a contact at a time, or in the CONTACT_DAYS before. */
-bool contact_is_warned_at(const struct logged_contact *contact,
-    uint64_t time_ms);
+bool contact_is_warned_at(const struct logged_contact *contact, uint64_t time_ms);
 
 #endif

@@ -18,8 +18,7 @@ static const struct {
 };
 
 enum status
-enumservice_find(const char **schemes, struct blob service,
-    struct reason *reason)
+enumservice_find(const char **schemes, struct blob service, struct reason *reason)
 {
 	for (size_t i = 0; i < sizeof services / sizeof services[0]; i++) {
 		if (services[i].len == service.len &&
@@ -33,8 +32,8 @@ enumservice_find(const char **schemes, struct blob service,
 		*schemes = NULL;
 		return OK;
 	}
-	reason_set(reason, "%.*s is no registered enumservice",
-	    (int)service.len, (const char *)service.data);
+	reason_set(reason, "%.*s is no registered enumservice", (int)service.len,
+	    (const char *)service.data);
 	return ERR_UNSUPPORTED;
 }
 
@@ -81,8 +80,7 @@ consume_until(struct blob *rest, const char *ends)
 static bool
 begins_with(struct blob blob, const char *text)
 {
-	return blob.len >= strlen(text) &&
-	    memcmp(blob.data, text, strlen(text)) == 0;
+	return blob.len >= strlen(text) && memcmp(blob.data, text, strlen(text)) == 0;
 }
 
 /* RFC 3986 2: characters are unreserved, reserved, or % and two hex digits. */
@@ -91,8 +89,7 @@ characters_are_valid(struct blob uri)
 {
 	for (size_t i = 0; i < uri.len; i++) {
 		uint8_t c = uri.data[i];
-		if (is_digit(c) || is_alpha(c) ||
-		    is_one_of(c, "-._~:/?#[]@!$&'()*+,;="))
+		if (is_digit(c) || is_alpha(c) || is_one_of(c, "-._~:/?#[]@!$&'()*+,;="))
 			continue;
 		if (c != '%' || uri.len - i < 3 || !is_hex(uri.data[i + 1]) ||
 		    !is_hex(uri.data[i + 2]))
@@ -133,13 +130,11 @@ is_host_port(struct blob text)
 		rest.len--;
 	} else {
 		struct blob host = consume_until(&rest, ":");
-		if (host.len == 0 ||
-		    !(is_digit(host.data[0]) || is_alpha(host.data[0])))
+		if (host.len == 0 || !(is_digit(host.data[0]) || is_alpha(host.data[0])))
 			return false;
 		for (size_t i = 0; i < host.len; i++) {
 			uint8_t c = host.data[i];
-			if (!is_digit(c) && !is_alpha(c) &&
-			    !is_one_of(c, "-._"))
+			if (!is_digit(c) && !is_alpha(c) && !is_one_of(c, "-._"))
 				return false;
 		}
 	}
@@ -258,8 +253,7 @@ mail_error(struct blob rest)
 	struct blob address = consume_until(&rest, "?");
 	struct blob local = consume_until(&address, "@");
 
-	return local.len > 0 && address.len > 1 ? NULL :
-						  "mailto: not an address";
+	return local.len > 0 && address.len > 1 ? NULL : "mailto: not an address";
 }
 
 /* Check //user@host:port/path. */
@@ -286,9 +280,8 @@ authority_error(struct blob rest)
 static bool
 is_dialled(struct blob scheme)
 {
-	return blob_is(scheme, "sip") || blob_is(scheme, "sips") ||
-	    blob_is(scheme, "tel") || blob_is(scheme, "iax") ||
-	    blob_is(scheme, "h323");
+	return blob_is(scheme, "sip") || blob_is(scheme, "sips") || blob_is(scheme, "tel") ||
+	    blob_is(scheme, "iax") || blob_is(scheme, "h323");
 }
 
 /* In a dial plan, ',' and '&' start a second call (FreeSWITCH, Asterisk), and
@@ -297,34 +290,32 @@ static bool
 is_safe_to_dial(struct blob rest)
 {
 	return memchr(rest.data, ',', rest.len) == NULL &&
-	    memchr(rest.data, '&', rest.len) == NULL &&
-	    memchr(rest.data, '$', rest.len) == NULL;
+	    memchr(rest.data, '&', rest.len) == NULL && memchr(rest.data, '$', rest.len) == NULL;
 }
 
 static const char *
-scheme_error(struct blob scheme, struct blob rest, bool is_pstn,
-    struct tn number)
+scheme_error(struct blob scheme, struct blob rest, bool is_pstn, struct tn number)
 {
 	if (rest.len == 0)
 		return "nothing after the scheme";
 	if (is_dialled(scheme) && !is_safe_to_dial(rest))
-		return "one of , & $ in a URI that is dialled: they mean "
-		       "something else in dial plans";
+		return "one of , & $ in a URI that is dialled: they mean something else in dial "
+		       "plans";
 	if (blob_is(scheme, "sip") || blob_is(scheme, "sips"))
 		return sip_error(rest, is_pstn);
 	if (blob_is(scheme, "tel"))
 		return tel_error(rest, is_pstn, number);
 	if (blob_is(scheme, "mailto"))
 		return mail_error(rest);
-	if (blob_is(scheme, "http") || blob_is(scheme, "https") ||
-	    blob_is(scheme, "ftp") || blob_is(scheme, "ldap"))
+	if (blob_is(scheme, "http") || blob_is(scheme, "https") || blob_is(scheme, "ftp") ||
+	    blob_is(scheme, "ldap"))
 		return authority_error(rest);
 	return NULL;
 }
 
 enum status
-enum_uri_check(struct blob uri, const char *schemes, struct blob service,
-    struct tn number, struct reason *reason)
+enum_uri_check(struct blob uri, const char *schemes, struct blob service, struct tn number,
+    struct reason *reason)
 {
 	struct blob rest = uri;
 	struct blob scheme = consume_until(&rest, ":");
@@ -339,12 +330,10 @@ enum_uri_check(struct blob uri, const char *schemes, struct blob service,
 	} else {
 		rest.data++;
 		rest.len--;
-		error = scheme_error(scheme, rest,
-		    begins_with(service, "pstn:"), number);
+		error = scheme_error(scheme, rest, begins_with(service, "pstn:"), number);
 	}
 	if (error == NULL)
 		return OK;
-	reason_set(reason, "gives %.*s: %s", (int)uri.len,
-	    (const char *)uri.data, error);
+	reason_set(reason, "gives %.*s: %s", (int)uri.len, (const char *)uri.data, error);
 	return ERR_BAD_VALUE;
 }

@@ -18,8 +18,8 @@
  * NULL: any.
  * @return OK; ERR_UNSUPPORTED with reason: it is not registered.
  */
-MUST_CHECK enum status enumservice_find(const char **schemes,
-    struct blob service, struct reason *reason);
+MUST_CHECK enum status enumservice_find(
+    const char **schemes, struct blob service, struct reason *reason);
 
 /*
  * Check a URI.
@@ -29,7 +29,7 @@ MUST_CHECK enum status enumservice_find(const char **schemes,
  * @param number that the rule was applied to; a tel URI must name it.
  * @return OK; ERR_BAD_VALUE with reason.
  */
-MUST_CHECK enum status enum_uri_check(struct blob uri, const char *schemes,
-    struct blob service, struct tn number, struct reason *reason);
+MUST_CHECK enum status enum_uri_check(struct blob uri, const char *schemes, struct blob service,
+    struct tn number, struct reason *reason);
 
 #endif

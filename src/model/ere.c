@@ -49,8 +49,7 @@ emit(struct compiler *c, enum ere_op op, uint8_t arg)
 
 	if (ere->n >= ERE_PROGRAM_MAX)
 		return fail(c, ERR_TOO_LONG, "too complicated");
-	ere->steps[ere->n++] = (struct ere_step){ .op = (uint8_t)op,
-		.arg = arg };
+	ere->steps[ere->n++] = (struct ere_step){ .op = (uint8_t)op, .arg = arg };
 	return OK;
 }
 
@@ -62,8 +61,7 @@ open_at(struct compiler *c, int16_t at)
 
 	if (ere->n >= ERE_PROGRAM_MAX)
 		return fail(c, ERR_TOO_LONG, "too complicated");
-	memmove(&ere->steps[at + 1], &ere->steps[at],
-	    (size_t)(ere->n - at) * sizeof ere->steps[0]);
+	memmove(&ere->steps[at + 1], &ere->steps[at], (size_t)(ere->n - at) * sizeof ere->steps[0]);
 	ere->n++;
 	return OK;
 }
@@ -71,9 +69,9 @@ open_at(struct compiler *c, int16_t at)
 static void
 set_split(struct compiler *c, int16_t at, int first, int second)
 {
-	c->ere->steps[at] = (struct ere_step){ .op = ERE_SPLIT,
-		.first = (int16_t)first,
-		.second = (int16_t)second };
+	c->ere->steps[at] = (struct ere_step){
+		.op = ERE_SPLIT, .first = (int16_t)first, .second = (int16_t)second
+	};
 }
 
 /* Emit a step that can be repeated. */
@@ -119,8 +117,7 @@ branch_end(struct compiler *c)
 		return status;
 	int16_t jump = (int16_t)(ere->n - 1);
 	set_split(c, level->branch, 1, ere->n - level->branch);
-	ere->steps[jump]
-	    .second = level->ends; /* links the list, see group_ends */
+	ere->steps[jump].second = level->ends; /* links the list, see group_ends */
 	level->ends = jump;
 	level->branch = (int16_t)ere->n;
 	c->atom = NOTHING;
@@ -166,8 +163,7 @@ copy(struct compiler *c, int16_t from, int len)
 
 	if (ere->n + len > ERE_PROGRAM_MAX)
 		return fail(c, ERR_TOO_LONG, "too complicated");
-	memcpy(&ere->steps[ere->n], &ere->steps[from],
-	    (size_t)len * sizeof ere->steps[0]);
+	memcpy(&ere->steps[ere->n], &ere->steps[from], (size_t)len * sizeof ere->steps[0]);
 	ere->n = (uint16_t)(ere->n + len);
 	return OK;
 }
@@ -315,8 +311,7 @@ set_add_class(struct compiler *c, struct ere_set *set)
 
 	for (size_t i = 0; i < sizeof classes / sizeof classes[0]; i++) {
 		size_t len = strlen(classes[i].name);
-		if ((size_t)(c->end - c->at) < len ||
-		    memcmp(c->at, classes[i].name, len) != 0)
+		if ((size_t)(c->end - c->at) < len || memcmp(c->at, classes[i].name, len) != 0)
 			continue;
 		c->at += len;
 		for (const char *r = classes[i].ranges; *r != '\0'; r += 2)
@@ -335,8 +330,7 @@ set_add_class(struct compiler *c, struct ere_set *set)
  * @param is_after_range whether such a '-' would be after a range; updated.
  */
 static enum status
-set_member(struct compiler *c, struct ere_set *set, bool is_first,
-    bool *is_after_range)
+set_member(struct compiler *c, struct ere_set *set, bool is_first, bool *is_after_range)
 {
 	uint8_t from = *c->at++;
 	uint8_t to = from;
@@ -345,8 +339,7 @@ set_member(struct compiler *c, struct ere_set *set, bool is_first,
 	    (*c->at == ']' ? *is_after_range : !is_first || *c->at == '-'))
 		return fail(c, ERR_UNSUPPORTED, "- inside []");
 
-	if (from == '[' && c->at < c->end &&
-	    (*c->at == ':' || *c->at == '.' || *c->at == '=')) {
+	if (from == '[' && c->at < c->end && (*c->at == ':' || *c->at == '.' || *c->at == '=')) {
 		if (*c->at++ != ':')
 			return fail(c, ERR_UNSUPPORTED, "[. and [=");
 		return set_add_class(c, set);
@@ -384,8 +377,7 @@ bracket(struct compiler *c)
 			return fail(c, ERR_MALFORMED, "unmatched [");
 		if (*c->at == ']' && !is_first)
 			break;
-		enum status status = set_member(c, set, is_first,
-		    &is_after_range);
+		enum status status = set_member(c, set, is_first, &is_after_range);
 		if (status != OK)
 			return status;
 	}
@@ -401,8 +393,7 @@ escape(struct compiler *c)
 	if (c->at == c->end)
 		return fail(c, ERR_MALFORMED, "\\ at the end");
 	if (strchr("^.[]$()|*+?{}\\", *c->at) == NULL || *c->at == '\0')
-		return fail(c, ERR_UNSUPPORTED,
-		    "\\ before an ordinary character");
+		return fail(c, ERR_UNSUPPORTED, "\\ before an ordinary character");
 	return emit_atom(c, ERE_BYTE, *c->at++);
 }
 
@@ -499,7 +490,7 @@ struct search {
 	struct blob subject;
 	struct paths lists[2];
 	struct path stack[ERE_PROGRAM_MAX + 1]; /* paths still to follow */
-	uint8_t seen[ERE_PROGRAM_MAX]; /* steps reached at this character */
+	uint8_t seen[ERE_PROGRAM_MAX];          /* steps reached at this character */
 	bool is_found;
 	struct ere_match best;
 };
@@ -511,8 +502,7 @@ struct search {
  * overflow.
  */
 static void
-follow(struct search *s, struct paths *paths, const struct path *start,
-    size_t pos)
+follow(struct search *s, struct paths *paths, const struct path *start, size_t pos)
 {
 	size_t n = 0;
 
@@ -535,15 +525,13 @@ follow(struct search *s, struct paths *paths, const struct path *start,
 			break;
 		case ERE_SPLIT:
 			s->stack[n] = path;
-			s->stack[n++].step = (uint16_t)(path.step +
-			    step->second);
+			s->stack[n++].step = (uint16_t)(path.step + step->second);
 			path.step = (uint16_t)(path.step + step->first);
 			s->stack[n++] = path;
 			break;
 		case ERE_BEGIN:
 		case ERE_END:
-			if (pos ==
-			    (step->op == ERE_BEGIN ? 0 : s->subject.len)) {
+			if (pos == (step->op == ERE_BEGIN ? 0 : s->subject.len)) {
 				path.step++;
 				s->stack[n++] = path;
 			}
@@ -567,8 +555,7 @@ consumes(const struct ere *ere, const struct ere_step *step, uint8_t byte)
 	case ERE_ANY:
 		return true;
 	case ERE_SET:
-		return (ere->sets[step->arg].bits[byte / 32] >> (byte % 32)) &
-		    1;
+		return (ere->sets[step->arg].bits[byte / 32] >> (byte % 32)) & 1;
 	case ERE_BEGIN:
 	case ERE_END:
 	case ERE_SAVE:
@@ -587,9 +574,7 @@ accept_match(struct search *s, const struct path *path, size_t pos)
 {
 	const uint8_t *best = s->best.at;
 
-	if (s->is_found &&
-	    (path->at[0] > best[0] ||
-		(path->at[0] == best[0] && pos <= best[1])))
+	if (s->is_found && (path->at[0] > best[0] || (path->at[0] == best[0] && pos <= best[1])))
 		return;
 	memcpy(s->best.at, path->at, SLOTS);
 	s->best.at[1] = (uint8_t)pos;
@@ -623,8 +608,7 @@ ere_search(struct ere_match *out, const struct ere *ere, struct blob subject)
 			const struct ere_step *step = &ere->steps[path->step];
 			if (step->op == ERE_DONE) {
 				accept_match(&s, path, pos);
-			} else if (pos < subject.len &&
-			    consumes(ere, step, subject.data[pos])) {
+			} else if (pos < subject.len && consumes(ere, step, subject.data[pos])) {
 				path->step++;
 				follow(&s, next, path, pos + 1);
 			}

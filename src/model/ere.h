@@ -79,15 +79,13 @@ struct ere_match {
  * @return OK; ERR_MALFORMED; ERR_UNSUPPORTED: see above, or more than 9 groups;
  * ERR_TOO_LONG; with reason.
  */
-MUST_CHECK enum status ere_compile(struct ere *out, struct blob pattern,
-    struct reason *reason);
+MUST_CHECK enum status ere_compile(struct ere *out, struct blob pattern, struct reason *reason);
 
 /*
  * Find the leftmost longest match.
  * @param subject at most ERE_SUBJECT_MAX bytes.
  * @return false: the pattern does not match; out is not set.
  */
-bool ere_search(struct ere_match *out, const struct ere *ere,
-    struct blob subject);
+bool ere_search(struct ere_match *out, const struct ere *ere, struct blob subject);
 
 #endif

@@ -16,19 +16,16 @@ static const struct error_code_row rows[] = {
 #undef ERROR_CODE
 };
 
-_Static_assert(sizeof rows / sizeof rows[0] == ERROR_CODE_COUNT,
-    "a row for each error code");
+_Static_assert(sizeof rows / sizeof rows[0] == ERROR_CODE_COUNT, "a row for each error code");
 _Static_assert(ERROR_CODE_NONE == 0, "a cached error code 0 means success");
 
 /* The row for codes that are not in the table. RCODE 5 is REFUSED. */
-static const struct error_code_row unknown = { "unknown",
-	"an error unknown to this version", 5 };
+static const struct error_code_row unknown = { "unknown", "an error unknown to this version", 5 };
 
 static const struct error_code_row *
 error_code_row(enum error_code error_code)
 {
-	return (unsigned)error_code < ERROR_CODE_COUNT ? &rows[error_code] :
-							 &unknown;
+	return (unsigned)error_code < ERROR_CODE_COUNT ? &rows[error_code] : &unknown;
 }
 
 uint16_t

@@ -30,8 +30,7 @@ add_records(uint64_t sum, struct blob rrsets, uint16_t type, struct blob *ocn)
 
 	(void)rrset_find(rrsets, type, &rrset);
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (type != TYPE_TXT ||
-		    !attribute_is(rdata, ATTRIBUTE_OCN, ocn))
+		if (type != TYPE_TXT || !attribute_is(rdata, ATTRIBUTE_OCN, ocn))
 			sum = fnv_add(add_number(sum, rdata.len), rdata);
 	}
 	return add_number(sum, type);
@@ -47,8 +46,7 @@ put_hex(char *out, uint64_t sum)
 }
 
 char *
-etag_format(char out[ETAG_TEXT], const struct node *answer,
-    const struct etag_private *private)
+etag_format(char out[ETAG_TEXT], const struct node *answer, const struct etag_private *private)
 {
 	static const uint16_t types[] = { TYPE_TXT, TYPE_NAPTR, TYPE_CERT };
 	struct blob ocn = { .len = 0 };
@@ -77,8 +75,7 @@ etag_is_listed(struct blob list, const char *current)
 {
 	for (size_t at = 0; at < list.len; at++) {
 		const size_t start = at;
-		while (at < list.len && list.data[at] != ',' &&
-		    list.data[at] != '-')
+		while (at < list.len && list.data[at] != ',' && list.data[at] != '-')
 			at++;
 		const size_t len = at - start;
 		if ((len == ETAG_PUBLIC_LEN || len == strlen(current)) &&

@@ -34,8 +34,8 @@ struct etag_private {
  * @param private NULL: the reader sees only public values.
  * @return out.
  */
-char *etag_format(char out[ETAG_TEXT], const struct node *answer,
-    const struct etag_private *private);
+char *etag_format(
+    char out[ETAG_TEXT], const struct node *answer, const struct etag_private *private);
 
 /* Whether a list of tags, separated by commas, has this one or its public part.
  * @param current from etag_format. */

@@ -31,15 +31,13 @@ is_printable(uint8_t c)
 /* --- writing */
 
 bool
-history_event_equal_but_number(const struct history_event *a,
-    const struct history_event *b)
+history_event_equal_but_number(const struct history_event *a, const struct history_event *b)
 {
-	return a->kind == b->kind && a->is_block == b->is_block &&
-	    a->has_prefix == b->has_prefix && a->is_kept == b->is_kept &&
-	    a->was_unassigned == b->was_unassigned &&
-	    a->has_recipients == b->has_recipients &&
-	    strcmp(a->from, b->from) == 0 && strcmp(a->to, b->to) == 0 &&
-	    blob_equal(a->detail, b->detail) && blob_equal(a->order, b->order);
+	return a->kind == b->kind && a->is_block == b->is_block && a->has_prefix == b->has_prefix &&
+	    a->is_kept == b->is_kept && a->was_unassigned == b->was_unassigned &&
+	    a->has_recipients == b->has_recipients && strcmp(a->from, b->from) == 0 &&
+	    strcmp(a->to, b->to) == 0 && blob_equal(a->detail, b->detail) &&
+	    blob_equal(a->order, b->order);
 }
 
 /* Readers refuse anything but printable ASCII, and a detail may come from a
@@ -49,21 +47,17 @@ write_string(struct writer *w, struct blob detail)
 {
 	write_u8(w, (uint8_t)detail.len);
 	for (size_t i = 0; i < detail.len; i++)
-		write_u8(w,
-		    is_printable(detail.data[i]) ? detail.data[i] : '?');
+		write_u8(w, is_printable(detail.data[i]) ? detail.data[i] : '?');
 }
 
 static void
 write_head(struct writer *w, const struct history_event *event, size_t n)
 {
 	uint8_t flags = (event->from[0] != '\0' ? HAS_FROM : 0) |
-	    (event->to[0] != '\0' ? HAS_TO : 0) |
-	    (event->is_block ? IS_BLOCK : 0) |
-	    (event->has_prefix ? HAS_PREFIX : 0) |
-	    (event->is_kept ? IS_KEPT : 0) |
+	    (event->to[0] != '\0' ? HAS_TO : 0) | (event->is_block ? IS_BLOCK : 0) |
+	    (event->has_prefix ? HAS_PREFIX : 0) | (event->is_kept ? IS_KEPT : 0) |
 	    (event->was_unassigned ? WAS_UNASSIGNED : 0) |
-	    (event->has_recipients ? HAS_RECIPIENTS : 0) |
-	    (event->order.len > 0 ? HAS_ORDER : 0);
+	    (event->has_recipients ? HAS_RECIPIENTS : 0) | (event->order.len > 0 ? HAS_ORDER : 0);
 
 	require(event->kind < EVENT_KINDS && event->detail.len <= DETAIL_MAX);
 	write_u8(w, (uint8_t)event->kind);
@@ -102,8 +96,7 @@ events_encode(struct arena *arena, const struct history_event *events, size_t n)
 	size_t cap = 0;
 
 	for (size_t i = 0; i < n; i++)
-		cap += HEAD_MAX + events[i].detail.len + 1 +
-		    events[i].order.len + NUMBER_MAX;
+		cap += HEAD_MAX + events[i].detail.len + 1 + events[i].order.len + NUMBER_MAX;
 	struct writer w = writer_make(arena_alloc(arena, cap), cap);
 	for (size_t i = 0, end; i < n; i = end) {
 		struct tn before = { 0 };
@@ -196,8 +189,7 @@ read_number(struct reader *r, struct tn *tn)
 	uint64_t digits = tn_nibbles(*tn, common);
 	for (unsigned i = 0; i < n; i += 2) {
 		uint8_t pair = read_u8(r);
-		if (pair >> 4 > 9 || (pair & 15) > 9 ||
-		    (i + 1 == n && (pair & 15) != 0))
+		if (pair >> 4 > 9 || (pair & 15) > 9 || (i + 1 == n && (pair & 15) != 0))
 			return false;
 		digits = digits << 8 | pair;
 	}
@@ -255,8 +247,7 @@ events_may_concern(struct blob events, const char *ocn)
 
 	require(len <= OCN_MAX);
 	memcpy(encoded + 1, ocn, len);
-	return events.len > 0 &&
-	    memmem(events.data, events.len, encoded, 1 + len) != NULL;
+	return events.len > 0 && memmem(events.data, events.len, encoded, 1 + len) != NULL;
 }
 
 bool
@@ -309,8 +300,7 @@ history_event_was_available(const struct history_event *event)
 }
 
 bool
-history_event_same_name(const struct history_event *a,
-    const struct history_event *b)
+history_event_same_name(const struct history_event *a, const struct history_event *b)
 {
 	return tn_count(a->number) > 0 && a->is_block == b->is_block &&
 	    tn_compare(a->number, b->number) == 0;

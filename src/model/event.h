@@ -100,16 +100,13 @@ history_event_is_port_news(enum event_kind kind)
 enum event_weight history_event_weight(enum event_kind kind);
 
 /* Whether two events differ at most in their numbers. */
-bool history_event_equal_but_number(const struct history_event *a,
-    const struct history_event *b);
+bool history_event_equal_but_number(const struct history_event *a, const struct history_event *b);
 
 /* Whether two events are about the same number or block. */
-bool history_event_same_name(const struct history_event *a,
-    const struct history_event *b);
+bool history_event_same_name(const struct history_event *a, const struct history_event *b);
 
 /* Encode events. @return bytes in arena; len 0 if n is 0. */
-struct blob events_encode(struct arena *arena,
-    const struct history_event *events, size_t n);
+struct blob events_encode(struct arena *arena, const struct history_event *events, size_t n);
 
 /* Reads encoded events one by one. */
 struct event_reader {

@@ -51,8 +51,7 @@ guesses_owner(struct owner *out, const char *ocn)
 {
 	*out = (struct owner){ .len = 0 };
 	bool is_pushed = owner_push(out, "_registry", 9) == OK &&
-	    owner_push(out, "_guesses", 8) == OK &&
-	    owner_push(out, ocn, strlen(ocn)) == OK;
+	    owner_push(out, "_guesses", 8) == OK && owner_push(out, ocn, strlen(ocn)) == OK;
 	ensure(is_pushed);
 }
 
@@ -124,8 +123,7 @@ guesses_decode(struct guesses_record *out, struct blob rdata)
 }
 
 void
-attempts_find(struct attempts_record *out, struct blob rrsets, const char *ocn,
-    uint64_t now_ms)
+attempts_find(struct attempts_record *out, struct blob rrsets, const char *ocn, uint64_t now_ms)
 {
 	struct rrset rrset;
 	struct blob rdata;
@@ -136,8 +134,7 @@ attempts_find(struct attempts_record *out, struct blob rrsets, const char *ocn,
 		return;
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		struct attempts_record attempts;
-		if (attempts_decode(&attempts, rdata) == OK &&
-		    strcmp(attempts.ocn, ocn) == 0 &&
+		if (attempts_decode(&attempts, rdata) == OK && strcmp(attempts.ocn, ocn) == 0 &&
 		    !attempts_is_old(&attempts, now_ms))
 			*out = attempts;
 	}
@@ -199,14 +196,12 @@ guesses_until_ms(const struct guesses_record *guesses, unsigned limit)
 
 	if (guesses->wrong <= limit)
 		return 0;
-	uint64_t until_ms = guesses->last_ms +
-	    attempts_backoff_ms(guesses->wrong - limit, HOUR_MS);
+	uint64_t until_ms = guesses->last_ms + attempts_backoff_ms(guesses->wrong - limit, HOUR_MS);
 	return until_ms < midnight_ms ? until_ms : midnight_ms;
 }
 
 bool
-guesses_refund(struct guesses_record *guesses,
-    const struct attempts_record *attempts)
+guesses_refund(struct guesses_record *guesses, const struct attempts_record *attempts)
 {
 	if (guesses->wrong == 0 || attempts->wrong == 0 ||
 	    attempts->last_ms / DAY_MS != guesses->day)

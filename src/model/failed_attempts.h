@@ -41,8 +41,7 @@ enum {
 	TYPE_GUESSES_RECORD = 65288,
 	ATTEMPTS_RDATA_LEN = 29,
 	GUESSES_RDATA_LEN = 17,
-	ATTEMPTS_ALLOWANCE =
-	    5, /* wrong PINs at one number before the backoff starts */
+	ATTEMPTS_ALLOWANCE = 5, /* wrong PINs at one number before the backoff starts */
 	GUESSES_ALLOWANCE = 100,
 	/* minimum interval between a number's events for unauthenticated
 	 * attempts */
@@ -83,23 +82,20 @@ void guesses_encode(uint8_t *out, const struct guesses_record *guesses);
  * Decode and check rdata from a disk or a peer.
  * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
  */
-MUST_CHECK enum status attempts_decode(struct attempts_record *out,
-    struct blob rdata);
-MUST_CHECK enum status guesses_decode(struct guesses_record *out,
-    struct blob rdata);
+MUST_CHECK enum status attempts_decode(struct attempts_record *out, struct blob rdata);
+MUST_CHECK enum status guesses_decode(struct guesses_record *out, struct blob rdata);
 
 /*
  * Find an OCN's count at a number. It is 0 if there is no record, or if the
  * record has expired.
  * @param rrsets records at attempts_owner.
  */
-void attempts_find(struct attempts_record *out, struct blob rrsets,
-    const char *ocn, uint64_t now_ms);
+void attempts_find(
+    struct attempts_record *out, struct blob rrsets, const char *ocn, uint64_t now_ms);
 
 /* Find an OCN's count for today, across all numbers.
  * @param rrsets records at guesses_owner. */
-void guesses_find(struct guesses_record *out, struct blob rrsets,
-    uint64_t now_ms);
+void guesses_find(struct guesses_record *out, struct blob rrsets, uint64_t now_ms);
 
 /* Whether the record has expired: its last wrong PIN is more than 30 days old
  * or, because of a wrong clock, more than an hour in the future. */
@@ -137,12 +133,10 @@ uint64_t guesses_until_ms(const struct guesses_record *guesses, unsigned limit);
  * a port earns nothing.
  * @return false if there is nothing to refund.
  */
-bool guesses_refund(struct guesses_record *guesses,
-    const struct attempts_record *attempts);
+bool guesses_refund(struct guesses_record *guesses, const struct attempts_record *attempts);
 
 /* Whether to report the last wrong PIN to the authority: the count has just
  * reached the daily allowance, or 10, 100, ... times that. */
-bool guesses_should_report(const struct guesses_record *guesses,
-    unsigned limit);
+bool guesses_should_report(const struct guesses_record *guesses, unsigned limit);
 
 #endif

@@ -11,8 +11,7 @@ bool
 history_entry_is_due(const struct transaction *transaction)
 {
 	return transaction->events.len > 0 ||
-	    (transaction->actor.role == ROLE_AUTHORITY &&
-		transaction->n_changes > 0);
+	    (transaction->actor.role == ROLE_AUTHORITY && transaction->n_changes > 0);
 }
 
 void
@@ -35,8 +34,8 @@ struct blob
 history_entry_encode(struct arena *arena, const struct history_entry *entry)
 {
 	size_t ocn_len = strlen(entry->ocn);
-	size_t len = 8 + 1 + 1 + ocn_len + 1 + entry->key.len + 1 +
-	    entry->proposer.len + entry->events.len + ACTION_LEN;
+	size_t len = 8 + 1 + 1 + ocn_len + 1 + entry->key.len + 1 + entry->proposer.len +
+	    entry->events.len + ACTION_LEN;
 	struct writer w = writer_make(arena_alloc(arena, len), len);
 
 	write_u64(&w, entry->time_ms);
@@ -65,11 +64,10 @@ history_entry_decode(struct history_entry *out, struct blob data)
 	read_bytes(&r, entry.ocn, ocn_len);
 	entry.key.len = read_u8(&r);
 	read_bytes(&r, entry.key.bytes, entry.key.len);
-	if (!actor_read_registrar(&r, &entry.proposer) ||
-	    reader_left(&r) < ACTION_LEN || strlen(entry.ocn) != ocn_len ||
+	if (!actor_read_registrar(&r, &entry.proposer) || reader_left(&r) < ACTION_LEN ||
+	    strlen(entry.ocn) != ocn_len ||
 	    (ocn_len > 0 && !ocn_is_valid(blob_of_text(entry.ocn))) ||
-	    (entry.key.len > 0 &&
-		dname_check(entry.key.bytes, entry.key.len) != entry.key.len))
+	    (entry.key.len > 0 && dname_check(entry.key.bytes, entry.key.len) != entry.key.len))
 		return false;
 	entry.events.len = reader_left(&r) - ACTION_LEN;
 	entry.events.data = reader_advance(&r, entry.events.len);

@@ -99,12 +99,11 @@ bool history_entry_is_due(const struct transaction *transaction);
 
 /* Build the history entry of a transaction.
  * @param out points into the transaction. */
-void history_entry_make(struct history_entry *out, uint64_t slot,
-    uint64_t time_ms, const struct transaction *transaction, size_t at);
+void history_entry_make(struct history_entry *out, uint64_t slot, uint64_t time_ms,
+    const struct transaction *transaction, size_t at);
 
 /* Encode all fields except `slot` and `at`. @return bytes in arena. */
-struct blob history_entry_encode(struct arena *arena,
-    const struct history_entry *entry);
+struct blob history_entry_encode(struct arena *arena, const struct history_entry *entry);
 
 /* Decode an entry. If it comes from a peer, the caller must also apply
  * events_check to its events.
@@ -114,7 +113,6 @@ bool history_entry_decode(struct history_entry *out, struct blob data);
 
 /* Name who made an event: an OCN, "authority", "registry", or without a key the
  * "subscriber", who knew the PIN, or "anonymous", who did not. */
-const char *history_entry_actor(const struct history_entry *entry,
-    enum event_kind kind);
+const char *history_entry_actor(const struct history_entry *entry, enum event_kind kind);
 
 #endif

@@ -43,8 +43,7 @@ naptr_category(struct blob rdata)
 	if (use.len == 4 && dns_equal(use.data, "pstn", 4))
 		return CATEGORY_LRN;
 	for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++) {
-		if (use.len == strlen(calls[i]) &&
-		    dns_equal(use.data, calls[i], use.len))
+		if (use.len == strlen(calls[i]) && dns_equal(use.data, calls[i], use.len))
 			return CATEGORY_CALL_ROUTE;
 	}
 	return hash_of(TYPE_NAPTR, use);
@@ -60,9 +59,7 @@ inherit_category(uint16_t type, struct blob rdata)
 	if (type != TYPE_TXT)
 		return hash_of(type, (struct blob){ .data = NULL });
 	/* One lock must not override the other: different people set them. */
-	if (!attribute_read(&attribute, rdata) ||
-	    attribute.id == ATTRIBUTE_LOCK)
+	if (!attribute_read(&attribute, rdata) || attribute.id == ATTRIBUTE_LOCK)
 		return hash_of(type, rdata);
-	return attribute.id == ATTRIBUTE_LRN ? CATEGORY_LRN :
-					       hash_of(type, attribute.name);
+	return attribute.id == ATTRIBUTE_LRN ? CATEGORY_LRN : hash_of(type, attribute.name);
 }

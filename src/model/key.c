@@ -45,8 +45,7 @@ key_user_owner(struct owner *out, struct blob user)
 {
 	*out = (struct owner){ .len = 0 };
 	bool is_pushed = owner_push(out, "_registry", 9) == OK &&
-	    owner_push(out, "_user", 5) == OK &&
-	    owner_push(out, user.data, user.len) == OK;
+	    owner_push(out, "_user", 5) == OK && owner_push(out, user.data, user.len) == OK;
 	ensure(is_pushed);
 }
 
@@ -97,11 +96,9 @@ key_owner(struct owner *out, const struct dname *name)
 bool
 key_name(struct dname *out, struct blob owner)
 {
-	if (owner.len <= SUBTREE_LEN ||
-	    memcmp(owner.data, subtree, SUBTREE_LEN) != 0)
+	if (owner.len <= SUBTREE_LEN || memcmp(owner.data, subtree, SUBTREE_LEN) != 0)
 		return false;
-	struct blob below = { .data = owner.data + SUBTREE_LEN,
-		.len = owner.len - SUBTREE_LEN };
+	struct blob below = { .data = owner.data + SUBTREE_LEN, .len = owner.len - SUBTREE_LEN };
 	return owner_to_dname(out, below, &root) == OK;
 }
 
@@ -114,8 +111,7 @@ state_is_known(unsigned state)
 static bool
 role_has_key(unsigned role)
 {
-	return role == ROLE_AUTHORITY || role == ROLE_CARRIER ||
-	    role == ROLE_TRANSFER;
+	return role == ROLE_AUTHORITY || role == ROLE_CARRIER || role == ROLE_TRANSFER;
 }
 
 static bool
@@ -129,14 +125,12 @@ static bool
 is_valid(const struct key_record *key)
 {
 	struct blob ocn = blob_of_text(key->ocn);
-	bool ocn_fits = key->role == ROLE_CARRIER ? ocn_is_valid(ocn) :
-						    ocn.len == 0;
+	bool ocn_fits = key->role == ROLE_CARRIER ? ocn_is_valid(ocn) : ocn.len == 0;
 
-	return key->version > 0 && state_is_known(key->state) &&
-	    role_has_key(key->role) && ocn_fits && key->may <= KEY_MAY_READ &&
-	    mac_len(key->algorithm) > 0 && key->sealed.len <= KEY_SEALED_MAX &&
-	    (key->sealed.len > 0) == (key->state == KEY_ACTIVE) &&
-	    is_user(key->user) &&
+	return key->version > 0 && state_is_known(key->state) && role_has_key(key->role) &&
+	    ocn_fits && key->may <= KEY_MAY_READ && mac_len(key->algorithm) > 0 &&
+	    key->sealed.len <= KEY_SEALED_MAX &&
+	    (key->sealed.len > 0) == (key->state == KEY_ACTIVE) && is_user(key->user) &&
 	    (key->creator.len == 0 || is_key_owner(key->creator));
 }
 
@@ -212,32 +206,27 @@ key_read(struct key_record *out, struct blob rrsets)
 }
 
 enum status
-key_replace_request(struct arena *arena, struct request *out,
-    const struct dname *name, const struct key_record *key, struct blob before)
+key_replace_request(struct arena *arena, struct request *out, const struct dname *name,
+    const struct key_record *key, struct blob before)
 {
 	struct owner owner;
 
 	enum status status = key_owner(&owner, name);
 	if (status != OK)
 		return status;
-	struct blob at = { arena_copy(arena, owner.bytes, owner.len),
-		owner.len };
+	struct blob at = { arena_copy(arena, owner.bytes, owner.len), owner.len };
 	struct request_rr *rrs = arena_alloc(arena, 3 * sizeof *rrs);
 	uint8_t *rdata = arena_alloc(arena, KEY_RDATA_MAX);
 	struct blob old = { .len = 0 };
 	if (rrset_only(before, TYPE_KEY_RECORD, &old) == OK)
 		old.data = arena_copy(arena, old.data, old.len);
 	/* RFC 2136 2.4.2: exactly this record; 2.4.5: no record at the name */
-	rrs[0] = old.len > 0 ? (struct request_rr){ .owner = at,
-		.type = TYPE_KEY_RECORD,
-		.rclass = CLASS_IN,
-		.rdata = old } :
-			       (struct request_rr){ .owner = at,
-				       .type = TYPE_ANY,
-				       .rclass = CLASS_NONE };
-	rrs[1] = (struct request_rr){
-		.owner = at, .type = TYPE_KEY_RECORD, .rclass = CLASS_ANY
-	};
+	rrs[0] = old.len > 0 ?
+	    (struct request_rr){
+		    .owner = at, .type = TYPE_KEY_RECORD, .rclass = CLASS_IN, .rdata = old
+	    } :
+	    (struct request_rr){ .owner = at, .type = TYPE_ANY, .rclass = CLASS_NONE };
+	rrs[1] = (struct request_rr){ .owner = at, .type = TYPE_KEY_RECORD, .rclass = CLASS_ANY };
 	rrs[2] = (struct request_rr){ .owner = at,
 		.type = TYPE_KEY_RECORD,
 		.rclass = CLASS_IN,
@@ -250,8 +239,8 @@ key_replace_request(struct arena *arena, struct request *out,
 }
 
 enum status
-key_add_request(struct arena *arena, struct request *out,
-    const struct dname *name, struct key_record *key, struct blob before)
+key_add_request(struct arena *arena, struct request *out, const struct dname *name,
+    struct key_record *key, struct blob before)
 {
 	struct key_record old;
 
@@ -322,8 +311,7 @@ value_after(struct blob *out, const char *prefix, struct blob txt)
 {
 	size_t at = 1 + strlen(prefix);
 
-	if (txt.len < at || txt.data[0] != txt.len - 1 ||
-	    memcmp(txt.data + 1, prefix, at - 1) != 0)
+	if (txt.len < at || txt.data[0] != txt.len - 1 || memcmp(txt.data + 1, prefix, at - 1) != 0)
 		return false;
 	*out = (struct blob){ txt.data + at, txt.len - at };
 	return true;
@@ -334,8 +322,7 @@ key_is_setting(struct blob txt)
 {
 	struct blob value;
 
-	return value_after(&value, "may=", txt) ||
-	    value_after(&value, "until=", txt) ||
+	return value_after(&value, "may=", txt) || value_after(&value, "until=", txt) ||
 	    value_after(&value, "user=", txt);
 }
 
@@ -380,8 +367,7 @@ bool
 key_is_within(const struct key_record *key, const struct key_record *other)
 {
 	return key->may >= other->may &&
-	    (other->until_ms == 0 ||
-		(key->until_ms != 0 && key->until_ms <= other->until_ms));
+	    (other->until_ms == 0 || (key->until_ms != 0 && key->until_ms <= other->until_ms));
 }
 
 bool
@@ -395,8 +381,8 @@ key_is_resealed(const struct key_record *old, const struct key_record *now)
 	    secrets_version_of(now->sealed) <= secrets_version_of(old->sealed))
 		return false;
 	same.sealed = now->sealed;
-	return blob_equal((struct blob){ was, key_encode(was, &same) },
-	    (struct blob){ is, key_encode(is, now) });
+	return blob_equal(
+	    (struct blob){ was, key_encode(was, &same) }, (struct blob){ is, key_encode(is, now) });
 }
 
 /* --- the keyring: a sorted array of keys in its own arena */
@@ -452,8 +438,7 @@ search(const struct keyring *keyring, const struct dname *name, size_t *at)
 static void
 grow(struct keyring *keyring, size_t capacity)
 {
-	struct keyring_key **keys = arena_alloc(&keyring->arena,
-	    capacity * sizeof *keys);
+	struct keyring_key **keys = arena_alloc(&keyring->arena, capacity * sizeof *keys);
 
 	if (keyring->n > 0)
 		memcpy(keys, keyring->keys, keyring->n * sizeof *keys);
@@ -473,8 +458,7 @@ keyring_create(const struct mac_ops *mac, const struct keyring *from)
 	size_t n = keyring_count(from);
 	grow(keyring, n + KEYRING_FIRST);
 	for (size_t i = 0; i < n; i++) {
-		struct keyring_key *key = arena_copy(&keyring->arena,
-		    from->keys[i], sizeof *key);
+		struct keyring_key *key = arena_copy(&keyring->arena, from->keys[i], sizeof *key);
 		key->tsig.mac = mac->hold(key->tsig.mac);
 		keyring->keys[i] = key;
 	}
@@ -498,8 +482,7 @@ keyring_put(struct keyring *keyring, const struct keyring_key *key)
 {
 	size_t at;
 
-	struct keyring_key *copy = arena_copy(&keyring->arena, key,
-	    sizeof *key);
+	struct keyring_key *copy = arena_copy(&keyring->arena, key, sizeof *key);
 	for (size_t i = 0; i < copy->tsig.name.len; i++)
 		copy->tsig.name.bytes[i] = dns_lower(key->tsig.name.bytes[i]);
 	if (search(keyring, &key->tsig.name, &at)) {
@@ -509,15 +492,15 @@ keyring_put(struct keyring *keyring, const struct keyring_key *key)
 	}
 	if (keyring->n == keyring->capacity)
 		grow(keyring, keyring->capacity * 2);
-	memmove(&keyring->keys[at + 1], &keyring->keys[at],
-	    (keyring->n - at) * sizeof *keyring->keys);
+	memmove(
+	    &keyring->keys[at + 1], &keyring->keys[at], (keyring->n - at) * sizeof *keyring->keys);
 	keyring->keys[at] = copy;
 	keyring->n++;
 }
 
 void
-keyring_set_sign_outs(struct keyring *keyring, const struct dname *name,
-    const struct sign_outs *list)
+keyring_set_sign_outs(
+    struct keyring *keyring, const struct dname *name, const struct sign_outs *list)
 {
 	size_t at;
 
@@ -534,8 +517,8 @@ keyring_drop(struct keyring *keyring, const struct dname *name)
 		return;
 	keyring->mac->release(keyring->keys[at]->tsig.mac);
 	keyring->n--;
-	memmove(&keyring->keys[at], &keyring->keys[at + 1],
-	    (keyring->n - at) * sizeof *keyring->keys);
+	memmove(
+	    &keyring->keys[at], &keyring->keys[at + 1], (keyring->n - at) * sizeof *keyring->keys);
 }
 
 const struct keyring_key *

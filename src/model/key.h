@@ -85,8 +85,8 @@ const char *key_role_name(enum role role, enum key_may may);
 /* Set role and may from such a name. @return false: there is no such role. */
 bool key_set_role(struct key_record *key, struct blob name);
 
-#define KEY_SETTINGS_TEXT                                                      \
-	"only a carrier's key has `may`: read, change, port or all; an "       \
+#define KEY_SETTINGS_TEXT                                                                          \
+	"only a carrier's key has `may`: read, change, port or all; an "                           \
 	"expiry is a time in the future; a user has at most 63 bytes"
 
 /* Whether the rdata of a TXT record begins with "may=", "until=" or "user=". */
@@ -101,8 +101,7 @@ bool key_is_setting(struct blob txt);
 bool key_apply_setting(struct key_record *key, struct blob txt);
 
 /* Whether a key has no more rights and no later expiry than another. */
-bool key_is_within(const struct key_record *key,
-    const struct key_record *other);
+bool key_is_within(const struct key_record *key, const struct key_record *other);
 
 /*
  * Get the owner of a key's record. @param name key name, in any case.
@@ -162,14 +161,12 @@ MUST_CHECK enum status key_read(struct key_record *out, struct blob rrsets);
  * changes, and a prerequisite that fails if the records have changed meanwhile.
  * @return as key_owner.
  */
-MUST_CHECK enum status key_replace_request(struct arena *arena,
-    struct request *out, const struct dname *name, const struct key_record *key,
-    struct blob before);
+MUST_CHECK enum status key_replace_request(struct arena *arena, struct request *out,
+    const struct dname *name, const struct key_record *key, struct blob before);
 
 /* Whether the only change is that an active key was sealed again with newer
  * cluster secrets. */
-bool key_is_resealed(const struct key_record *old,
-    const struct key_record *now);
+bool key_is_resealed(const struct key_record *old, const struct key_record *now);
 
 /*
  * Build the prerequisites and changes of a request that adds a key. If two such
@@ -212,8 +209,7 @@ struct keyring_key {
  * @param mac must outlive the keyring.
  * @param from NULL: empty.
  */
-struct keyring *keyring_create(const struct mac_ops *mac,
-    const struct keyring *from);
+struct keyring *keyring_create(const struct mac_ops *mac, const struct keyring *from);
 
 /* Free a keyring. NULL is allowed. */
 void keyring_destroy(struct keyring *keyring);
@@ -226,8 +222,8 @@ void keyring_put(struct keyring *keyring, const struct keyring_key *key);
 
 /* Replace the sign-outs of the key of this name, if any. Only before
  * publication. */
-void keyring_set_sign_outs(struct keyring *keyring, const struct dname *name,
-    const struct sign_outs *list);
+void keyring_set_sign_outs(
+    struct keyring *keyring, const struct dname *name, const struct sign_outs *list);
 
 /* Remove the key of this name, if any. Only before publication. */
 void keyring_drop(struct keyring *keyring, const struct dname *name);
@@ -237,12 +233,10 @@ void keyring_drop(struct keyring *keyring, const struct dname *name);
  * @param keyring NULL: no keys.
  * @return the key, which lives as long as the keyring, or NULL.
  */
-const struct keyring_key *keyring_find(const struct keyring *keyring,
-    const struct dname *name);
+const struct keyring_key *keyring_find(const struct keyring *keyring, const struct dname *name);
 
 /* Likewise by its user, which must match exactly. */
-const struct keyring_key *keyring_find_user(const struct keyring *keyring,
-    const char *user);
+const struct keyring_key *keyring_find_user(const struct keyring *keyring, const char *user);
 
 /* Number of keys; 0 for NULL. */
 size_t keyring_count(const struct keyring *keyring);

@@ -21,8 +21,7 @@ low_pool_owner(struct tn prefix)
 }
 
 bool
-low_pool_read(struct tn *prefix, struct blob *n_available, struct blob owner,
-    struct blob rrsets)
+low_pool_read(struct tn *prefix, struct blob *n_available, struct blob owner, struct blob rrsets)
 {
 	struct blob rdata;
 

@@ -15,7 +15,7 @@ struct owner low_pool_owner(struct tn prefix);
 
 /* Read a mark. @param n_available out: digits, in rrsets.
  * @return false: this name has no mark. */
-bool low_pool_read(struct tn *prefix, struct blob *n_available,
-    struct blob owner, struct blob rrsets);
+bool low_pool_read(
+    struct tn *prefix, struct blob *n_available, struct blob owner, struct blob rrsets);
 
 #endif

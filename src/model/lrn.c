@@ -45,15 +45,14 @@ static unsigned
 country_code_len(struct tn number)
 {
 	/* by the first digit: the second digits that end a code */
-	static const char *const ends[10] = { "", "", "07", "0123469",
-		"013456789", "12345678", "0123456", "", "1246", "0123458" };
+	static const char *const ends[10] = { "", "", "07", "0123469", "013456789", "12345678",
+		"0123456", "", "1246", "0123458" };
 	char digits[TN_DIGITS_MAX + 1] = "";
 
 	const size_t n = tn_digits(digits, number);
 	if (digits[0] == '1' || digits[0] == '7')
 		return 1;
-	return n >= 2 && strchr(ends[digits[0] - '0'], digits[1]) != NULL ? 2 :
-									    3;
+	return n >= 2 && strchr(ends[digits[0] - '0'], digits[1]) != NULL ? 2 : 3;
 }
 
 bool
@@ -119,6 +118,5 @@ lrn_is_naptr(struct blob lrn, struct blob rdata)
 	    tn_push(&context, (unsigned)(rdata.data[at] - '0')))
 		at++;
 	return lrn_is_valid(lrn) &&
-	    blob_equal(rdata,
-		(struct blob){ made, lrn_naptr(made, lrn, context) });
+	    blob_equal(rdata, (struct blob){ made, lrn_naptr(made, lrn, context) });
 }

@@ -55,8 +55,7 @@ consume_field(struct blob *out, struct blob *rest)
 }
 
 enum status
-naptr_rule_make(struct naptr_rule *out, struct blob regexp,
-    struct reason *reason)
+naptr_rule_make(struct naptr_rule *out, struct blob regexp, struct reason *reason)
 {
 	const char *error = NULL;
 
@@ -65,8 +64,7 @@ naptr_rule_make(struct naptr_rule *out, struct blob regexp,
 		return ERR_BAD_VALUE;
 	}
 	struct blob rest = { regexp.data + 1, regexp.len - 1 };
-	if (!consume_field(&out->pattern, &rest) ||
-	    !consume_field(&out->replacement, &rest))
+	if (!consume_field(&out->pattern, &rest) || !consume_field(&out->replacement, &rest))
 		error = "regexp has not 3 delimiters";
 	else if (rest.len > 0)
 		error = "flags behind the regexp";
@@ -107,12 +105,10 @@ subject_make(struct tn number)
 /* Write the text of a group. */
 static enum status
 write_group(struct writer *w, const struct naptr_rule *rule, unsigned group,
-    const struct subject *subject, const struct ere_match *match,
-    struct reason *reason)
+    const struct subject *subject, const struct ere_match *match, struct reason *reason)
 {
 	if (group > rule->n_groups) {
-		reason_set(reason, "\\%u, but %u groups in the pattern", group,
-		    rule->n_groups);
+		reason_set(reason, "\\%u, but %u groups in the pattern", group, rule->n_groups);
 		return ERR_BAD_VALUE;
 	}
 	unsigned begin = match->at[2 * group];
@@ -123,17 +119,15 @@ write_group(struct writer *w, const struct naptr_rule *rule, unsigned group,
 		return OK;
 	}
 	reason_set(reason,
-	    "\\%u is of a group that takes no part in the match: some SIP "
-	    "servers fail then",
+	    "\\%u is of a group that takes no part in the match: some SIP servers fail then",
 	    group);
 	return ERR_BAD_VALUE;
 }
 
 /* Write the replacement with \1 to \9 filled in; \\ stands for \. */
 static enum status
-write_replacement(struct writer *w, const struct naptr_rule *rule,
-    const struct subject *subject, const struct ere_match *match,
-    struct reason *reason)
+write_replacement(struct writer *w, const struct naptr_rule *rule, const struct subject *subject,
+    const struct ere_match *match, struct reason *reason)
 {
 	const struct blob *text = &rule->replacement;
 
@@ -145,16 +139,14 @@ write_replacement(struct writer *w, const struct naptr_rule *rule,
 		}
 		c = ++i < text->len ? text->data[i] : 0;
 		if (c >= '1' && c <= '9') {
-			enum status status = write_group(w, rule,
-			    (unsigned)(c - '0'), subject, match, reason);
+			enum status status =
+			    write_group(w, rule, (unsigned)(c - '0'), subject, match, reason);
 			if (status != OK)
 				return status;
 		} else if (c == '\\') {
 			write_u8(w, c);
 		} else {
-			reason_set(reason,
-			    "\\ in the replacement before neither 1 to 9 nor "
-			    "\\");
+			reason_set(reason, "\\ in the replacement before neither 1 to 9 nor \\");
 			return ERR_BAD_VALUE;
 		}
 	}
@@ -162,8 +154,8 @@ write_replacement(struct writer *w, const struct naptr_rule *rule,
 }
 
 enum status
-naptr_rule_apply(uint8_t *out, size_t *out_len, const struct naptr_rule *rule,
-    struct tn number, struct reason *reason)
+naptr_rule_apply(uint8_t *out, size_t *out_len, const struct naptr_rule *rule, struct tn number,
+    struct reason *reason)
 {
 	struct subject subject = subject_make(number);
 	struct ere_match match;
@@ -172,14 +164,13 @@ naptr_rule_apply(uint8_t *out, size_t *out_len, const struct naptr_rule *rule,
 	if (rule->matches_all) { /* \1 is the whole subject */
 		match.at[2] = 0;
 		match.at[3] = (uint8_t)subject.len;
-	} else if (!ere_search(&match, &rule->compiled,
-		       (struct blob){ subject.text, subject.len })) {
-		reason_set(reason, "the pattern does not match %.*s",
-		    (int)subject.len, (const char *)subject.text);
+	} else if (!ere_search(
+		       &match, &rule->compiled, (struct blob){ subject.text, subject.len })) {
+		reason_set(reason, "the pattern does not match %.*s", (int)subject.len,
+		    (const char *)subject.text);
 		return ERR_NOT_FOUND;
 	}
-	enum status status = write_replacement(&w, rule, &subject, &match,
-	    reason);
+	enum status status = write_replacement(&w, rule, &subject, &match, reason);
 	if (status != OK)
 		return status;
 	if (w.bad) {
@@ -191,8 +182,7 @@ naptr_rule_apply(uint8_t *out, size_t *out_len, const struct naptr_rule *rule,
 }
 
 bool
-naptr_uri(char out[NAPTR_URI_MAX + 1], const struct naptr *naptr,
-    struct tn number)
+naptr_uri(char out[NAPTR_URI_MAX + 1], const struct naptr *naptr, struct tn number)
 {
 	struct naptr_rule rule;
 	size_t len = 0;
@@ -236,11 +226,9 @@ field_error(const struct naptr *naptr)
 		return "flags are not \"u\"";
 	if (naptr->replacement.len != 1)
 		return "replacement is not \".\"";
-	if (naptr->services.len < 5 ||
-	    memcmp(naptr->services.data, "E2U+", 4) != 0)
+	if (naptr->services.len < 5 || memcmp(naptr->services.data, "E2U+", 4) != 0)
 		return "service does not begin with E2U+";
-	if (memchr(naptr->services.data + 4, '+', naptr->services.len - 4) !=
-	    NULL)
+	if (memchr(naptr->services.data + 4, '+', naptr->services.len - 4) != NULL)
 		return "more than one service in a record";
 	if (naptr->regexp.len < 7)
 		return "regexp is shorter than 7 octets";
@@ -261,13 +249,12 @@ reference_error(struct blob replacement)
 		if (replacement.data[i] != '\\')
 			continue;
 		i++;
-		if (replacement.data[i] > '0' + REFERENCE_MAX &&
-		    replacement.data[i] <= '9')
+		if (replacement.data[i] > '0' + REFERENCE_MAX && replacement.data[i] <= '9')
 			return "some SIP servers do not know \\6 to \\9";
 		if (i + 1 < replacement.len && replacement.data[i + 1] >= '0' &&
 		    replacement.data[i + 1] <= '9')
-			return "a digit behind a back reference: some SIP "
-			       "servers take both for one number";
+			return "a digit behind a back reference: some SIP servers take both for "
+			       "one number";
 	}
 	return NULL;
 }
@@ -280,11 +267,9 @@ rule_error(const struct naptr_rule *rule)
 	if (has(rule->pattern, '!') || has(rule->replacement, '!'))
 		return "the delimiter ! inside a field";
 	if (has(rule->pattern, '|') && has(rule->replacement, '\\'))
-		return "alternatives (|) with a back reference: SIP servers "
-		       "choose differently";
+		return "alternatives (|) with a back reference: SIP servers choose differently";
 	if (rule->n_groups > GROUPS_MAX)
-		return "more than 6 groups in the pattern: some SIP servers "
-		       "refuse that";
+		return "more than 6 groups in the pattern: some SIP servers refuse that";
 	return reference_error(rule->replacement);
 }
 
@@ -300,13 +285,10 @@ check_record(struct checked *out, struct blob rdata, struct reason *reason)
 {
 	struct naptr naptr;
 
-	const char *error = naptr_read(&naptr, rdata) ? field_error(&naptr) :
-							"not a NAPTR record";
+	const char *error = naptr_read(&naptr, rdata) ? field_error(&naptr) : "not a NAPTR record";
 	if (error == NULL) {
-		out->service = (struct blob){ naptr.services.data + 4,
-			naptr.services.len - 4 };
-		if (enumservice_find(&out->schemes, out->service, reason) !=
-			OK ||
+		out->service = (struct blob){ naptr.services.data + 4, naptr.services.len - 4 };
+		if (enumservice_find(&out->schemes, out->service, reason) != OK ||
 		    naptr_rule_make(&out->rule, naptr.regexp, reason) != OK)
 			return ERR_BAD_VALUE;
 		error = rule_error(&out->rule);
@@ -320,18 +302,16 @@ check_record(struct checked *out, struct blob rdata, struct reason *reason)
 /* Apply the rule and check the URI. @return OK; ERR_NOT_FOUND: the pattern does
  * not match; ERR_BAD_VALUE. */
 static enum status
-check_uri(const struct checked *checked, struct tn number,
-    struct reason *reason)
+check_uri(const struct checked *checked, struct tn number, struct reason *reason)
 {
 	uint8_t uri[NAPTR_URI_MAX];
 	size_t len = 0;
 
-	enum status status = naptr_rule_apply(uri, &len, &checked->rule, number,
-	    reason);
+	enum status status = naptr_rule_apply(uri, &len, &checked->rule, number, reason);
 	if (status != OK)
 		return status;
-	return enum_uri_check((struct blob){ uri, len }, checked->schemes,
-	    checked->service, number, reason);
+	return enum_uri_check(
+	    (struct blob){ uri, len }, checked->schemes, checked->service, number, reason);
 }
 
 enum status
@@ -348,8 +328,7 @@ naptr_check_number(struct blob rdata, struct tn number, struct reason *reason)
 /* Check all three numbers of one length. @return OK: all match; ERR_NOT_FOUND:
  * not all; ERR_BAD_VALUE. */
 static enum status
-check_length(const struct checked *checked, struct tn prefix, unsigned len,
-    struct reason *reason)
+check_length(const struct checked *checked, struct tn prefix, unsigned len, struct reason *reason)
 {
 	static const unsigned digits[NUMBERS_TRIED] = { 0, 9, 5 };
 	enum status all = OK;
@@ -368,8 +347,7 @@ check_length(const struct checked *checked, struct tn prefix, unsigned len,
 }
 
 enum status
-naptr_check_block(struct blob rdata, struct tn prefix, size_t *steps,
-    struct reason *reason)
+naptr_check_block(struct blob rdata, struct tn prefix, size_t *steps, struct reason *reason)
 {
 	struct checked checked;
 	unsigned n = tn_count(prefix);
@@ -378,10 +356,8 @@ naptr_check_block(struct blob rdata, struct tn prefix, size_t *steps,
 	if (check_record(&checked, rdata, reason) != OK)
 		return ERR_BAD_VALUE;
 	/* a 15-digit prefix has no longer numbers: try the prefix */
-	for (unsigned len = n < TN_DIGITS_MAX ? n + 1 : n; len <= TN_DIGITS_MAX;
-	     len++) {
-		enum status status = check_length(&checked, prefix, len,
-		    reason);
+	for (unsigned len = n < TN_DIGITS_MAX ? n + 1 : n; len <= TN_DIGITS_MAX; len++) {
+		enum status status = check_length(&checked, prefix, len, reason);
 		if (!checked.rule.matches_all)
 			*steps += NUMBERS_TRIED * checked.rule.compiled.n;
 		if (status == ERR_BAD_VALUE)
@@ -413,9 +389,7 @@ has_equal_ranks(const struct blob *rdatas, size_t n, struct reason *reason)
 		for (size_t j = 0; j < i; j++) {
 			if (rank(rdatas[j]) != rank(rdatas[i]))
 				continue;
-			reason_set(reason,
-			    "two NAPTR of order %u, preference "
-			    "%u",
+			reason_set(reason, "two NAPTR of order %u, preference %u",
 			    (unsigned)(rank(rdatas[i]) >> 16),
 			    (unsigned)(rank(rdatas[i]) & 0xffff));
 			return true;
@@ -438,16 +412,14 @@ hides_sip(const struct blob *rdatas, size_t n, struct reason *reason)
 			sip = rank(rdatas[i]);
 	}
 	for (size_t i = 0; i < n; i++) {
-		if (sip == UINT32_MAX || rank(rdatas[i]) > sip ||
-		    !naptr_read(&naptr, rdatas[i]))
+		if (sip == UINT32_MAX || rank(rdatas[i]) > sip || !naptr_read(&naptr, rdatas[i]))
 			continue;
 		struct blob services = naptr.services;
-		if (services.len <= 4 ||
-		    memcmp(services.data + services.len - 4, ":sip", 4) != 0)
+		if (services.len <= 4 || memcmp(services.data + services.len - 4, ":sip", 4) != 0)
 			continue;
 		reason_set(reason,
-		    "%.*s stands before E2U+sip: some SIP servers take both "
-		    "for sip and dial the first",
+		    "%.*s stands before E2U+sip: some SIP servers take both for sip and dial the "
+		    "first",
 		    (int)services.len, (const char *)services.data);
 		return true;
 	}
@@ -455,8 +427,7 @@ hides_sip(const struct blob *rdatas, size_t n, struct reason *reason)
 }
 
 enum status
-naptr_check_set(const struct blob *rdatas, size_t n, size_t name_len,
-    struct reason *reason)
+naptr_check_set(const struct blob *rdatas, size_t n, size_t name_len, struct reason *reason)
 {
 	size_t answer_len = ANSWER_FIXED + name_len;
 
@@ -468,8 +439,8 @@ naptr_check_set(const struct blob *rdatas, size_t n, size_t name_len,
 	if (answer_len <= NAPTR_RRSET_MAX)
 		return OK;
 	reason_set(reason,
-	    "an answer with all NAPTR has %zu octets, more "
-	    "than the %d that fit into a datagram everywhere",
+	    "an answer with all NAPTR has %zu octets, more than the %d that fit into a datagram "
+	    "everywhere",
 	    answer_len, NAPTR_RRSET_MAX);
 	return ERR_BAD_VALUE;
 }

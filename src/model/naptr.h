@@ -52,15 +52,14 @@ bool naptr_read(struct naptr *out, struct blob rdata);
  * @return false: there is none, because the record is no ENUM rule or does not
  * match the number.
  */
-bool naptr_uri(char out[NAPTR_URI_MAX + 1], const struct naptr *naptr,
-    struct tn number);
+bool naptr_uri(char out[NAPTR_URI_MAX + 1], const struct naptr *naptr, struct tn number);
 
 /*
  * Check a record at a number.
  * @return OK; ERR_BAD_VALUE with reason.
  */
-MUST_CHECK enum status naptr_check_number(struct blob rdata, struct tn number,
-    struct reason *reason);
+MUST_CHECK enum status naptr_check_number(
+    struct blob rdata, struct tn number, struct reason *reason);
 
 /*
  * Check a record at a block. The registry does not know the length of the
@@ -72,8 +71,8 @@ MUST_CHECK enum status naptr_check_number(struct blob rdata, struct tn number,
  * pattern's instructions times the numbers tried.
  * @return OK; ERR_BAD_VALUE with reason.
  */
-MUST_CHECK enum status naptr_check_block(struct blob rdata, struct tn prefix,
-    size_t *steps, struct reason *reason);
+MUST_CHECK enum status naptr_check_block(
+    struct blob rdata, struct tn prefix, size_t *steps, struct reason *reason);
 
 /*
  * Check the NAPTR records of a name against each other: no two have the same
@@ -83,8 +82,8 @@ MUST_CHECK enum status naptr_check_block(struct blob rdata, struct tn prefix,
  * @param name_len length of the wire name, bytes.
  * @return OK; ERR_BAD_VALUE with reason.
  */
-MUST_CHECK enum status naptr_check_set(const struct blob *rdatas, size_t n,
-    size_t name_len, struct reason *reason);
+MUST_CHECK enum status naptr_check_set(
+    const struct blob *rdatas, size_t n, size_t name_len, struct reason *reason);
 
 /* The regexp field of a NAPTR record, split and compiled. */
 
@@ -101,8 +100,8 @@ struct naptr_rule {
  * @param regexp points into rdata that lives as long as the rule.
  * @return OK; ERR_BAD_VALUE with reason.
  */
-MUST_CHECK enum status naptr_rule_make(struct naptr_rule *out,
-    struct blob regexp, struct reason *reason);
+MUST_CHECK enum status naptr_rule_make(
+    struct naptr_rule *out, struct blob regexp, struct reason *reason);
 
 /*
  * Produce the URI for a number (RFC 3402 3.2).

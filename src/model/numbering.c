@@ -90,11 +90,10 @@ write_text(uint8_t *out, struct blob text)
 size_t
 numbering_write(uint8_t *out, const struct numbering *numbering)
 {
-	const int flags = (numbering->is_by_port ? FLAG_BY_PORT : 0) |
-	    (numbering->is_edited ? FLAG_EDITED : 0);
+	const int flags =
+	    (numbering->is_by_port ? FLAG_BY_PORT : 0) | (numbering->is_edited ? FLAG_EDITED : 0);
 
-	require(numbering->origin.len <= OCN_MAX &&
-	    numbering->list.len <= LIST_NAME_MAX);
+	require(numbering->origin.len <= OCN_MAX && numbering->list.len <= LIST_NAME_MAX);
 	if (numbering->kind == NUMBERING_NONE ||
 	    (numbering->kind == NUMBERING_ASSIGNMENT && flags == FLAG_BY_PORT &&
 		numbering->digits.max == 0 && numbering->origin.len == 0 &&
@@ -129,8 +128,7 @@ list_name_is_valid(struct blob name)
 {
 	for (size_t i = 0; i < name.len; i++) {
 		const uint8_t c = name.data[i];
-		if ((c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' &&
-		    c != '_')
+		if ((c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' && c != '_')
 			return false;
 	}
 	return name.len > 0 && name.len <= LIST_NAME_MAX;

@@ -32,14 +32,14 @@
 #include <stdbool.h>
 
 enum {
-	TYPE_NUMBERING = 65300, /* private use, RFC 6895 3.1 */
-	LIST_NAME_MAX = 32,     /* characters */
+	TYPE_NUMBERING = 65300,                            /* private use, RFC 6895 3.1 */
+	LIST_NAME_MAX = 32,                                /* characters */
 	NUMBERING_RDATA_MAX = 6 + OCN_MAX + LIST_NAME_MAX, /* bytes */
 };
 
 /* The values are stored. */
 enum numbering_kind {
-	NUMBERING_NONE, /* no records, or only the authority's, without ocn= */
+	NUMBERING_NONE,       /* no records, or only the authority's, without ocn= */
 	NUMBERING_ALLOCATION, /* also a block that is reserved or aging */
 	NUMBERING_SUB_BLOCK,
 	NUMBERING_ASSIGNMENT, /* also a number that is reserved or aging */
@@ -95,8 +95,7 @@ numbering_has_extensions(const struct numbering *number)
  * @param around the carrier of the innermost block that has it, or empty.
  * @param has_other_origin it has no origin, or one that is not its holder. */
 static inline bool
-numbering_is_ported(struct blob holder, struct blob around,
-    bool has_other_origin)
+numbering_is_ported(struct blob holder, struct blob around, bool has_other_origin)
 {
 	return around.len > 0 ? !blob_equal(holder, around) : has_other_origin;
 }

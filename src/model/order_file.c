@@ -6,8 +6,8 @@
 
 enum {
 	NOTE_LEN_MAX = ACTION_LEN + 8 + 2 * (1 + ORDER_TEXT_MAX),
-	ENCODED_MAX = 8 + (1 + CLAIMANT_FIELDS) * (1 + ORDER_TEXT_MAX) +
-	    ORDER_NOTES_MAX * NOTE_LEN_MAX,
+	ENCODED_MAX =
+	    8 + (1 + CLAIMANT_FIELDS) * (1 + ORDER_TEXT_MAX) + ORDER_NOTES_MAX * NOTE_LEN_MAX,
 };
 
 const struct claimant_field claimant_fields[] = {
@@ -63,8 +63,7 @@ order_file_encode(struct arena *arena, const struct order_file *file)
 }
 
 enum status
-order_file_load(struct order_file *out, const struct order_source *source,
-    const struct action *id)
+order_file_load(struct order_file *out, const struct order_source *source, const struct action *id)
 {
 	const struct owner owner = order_owner(order_file_subtree, id);
 	struct order_file file = { .n_notes = 0 };
@@ -72,8 +71,7 @@ order_file_load(struct order_file *out, const struct order_source *source,
 	struct node node;
 
 	*out = file;
-	enum status status = source->get(source->arg, owner_blob(&owner),
-	    source->arena, &node);
+	enum status status = source->get(source->arg, owner_blob(&owner), source->arena, &node);
 	if (status != OK)
 		return status;
 	if (rrset_only(node.rrsets, TYPE_ORDER_RECORD, &data) != OK)

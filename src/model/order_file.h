@@ -53,15 +53,14 @@ extern const struct claimant_field claimant_fields[CLAIMANT_FIELDS];
 bool order_text_is_valid(struct blob text);
 
 /* @return bytes in arena. */
-struct blob order_file_encode(struct arena *arena,
-    const struct order_file *file);
+struct blob order_file_encode(struct arena *arena, const struct order_file *file);
 
 /*
  * Load the file with an order's id.
  * @param out points into the source's arena; empty unless the result is OK.
  * @return OK; ERR_NOT_FOUND, also if it is malformed; the error of the source.
  */
-MUST_CHECK enum status order_file_load(struct order_file *out,
-    const struct order_source *source, const struct action *id);
+MUST_CHECK enum status order_file_load(
+    struct order_file *out, const struct order_source *source, const struct action *id);
 
 #endif

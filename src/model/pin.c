@@ -13,8 +13,7 @@ enum {
 	PIN_LAYOUT = 1,
 	CODE_LAYOUT = 2,
 };
-_Static_assert(PIN_RDATA_LEN == 1 + 4 + 4 + PIN_SALT_LEN + PIN_HASH_LEN + 4,
-    "as drawn");
+_Static_assert(PIN_RDATA_LEN == 1 + 4 + 4 + PIN_SALT_LEN + PIN_HASH_LEN + 4, "as drawn");
 _Static_assert(CODE_RDATA_LEN == 1 + 8 + 8 + 1 + 4 + OCN_MAX, "as drawn");
 
 static const uint8_t long_mark[4] = { 'l', 'o', 'n', 'g' };
@@ -52,8 +51,8 @@ shared_len(struct blob text, const char *known)
 	for (size_t at = 0; at < len; at++) {
 		size_t up = 0;
 		size_t down = 0;
-		while (up < text.len && at + up < len &&
-		    dns_equal(known + at + up, text.data + up, 1))
+		while (
+		    up < text.len && at + up < len && dns_equal(known + at + up, text.data + up, 1))
 			up++;
 		while (down < text.len && down <= at &&
 		    dns_equal(known + at - down, text.data + down, 1))
@@ -73,25 +72,19 @@ is_common(struct blob pin)
 	 * leaked passwords. PINs contain no spaces, so no match spans two
 	 * entries. */
 	static const char common[] =
-	    "01234567890123456789 abcdefghijklmnopqrstuvwxyz "
-	    "11223344556677889900 "
-	    "123321 123654789 142536 147258369 147852369 159357 159753 "
-	    "789456123 "
-	    "102030405060 qwertyuiop qwertzuiop azertyuiop asdfghjkl zxcvbnm "
-	    "1q2w3e4r5t6y7u8i9o0p 1qaz2wsx3edc4rfv zaq12wsx qazwsxedcrfv "
-	    "qweasdzxc 123qwe abc123 abcd1234 a1b2c3d4e5 password passw0rd "
-	    "p@ssword p@ssw0rd passwort passcode iloveyou letmein welcome "
-	    "changeme administrator default secret trustno1 whatever hello "
-	    "sunshine princess football baseball basketball soccer liverpool "
-	    "monkey dragon master shadow superman batman spiderman starwars "
-	    "pokemon computer internet telephone mobile freedom chocolate "
-	    "butterfly summer winter michael jennifer jessica charlie";
+	    "01234567890123456789 abcdefghijklmnopqrstuvwxyz 11223344556677889900 123321 123654789 "
+	    "142536 147258369 147852369 159357 159753 789456123 102030405060 qwertyuiop qwertzuiop "
+	    "azertyuiop asdfghjkl zxcvbnm 1q2w3e4r5t6y7u8i9o0p 1qaz2wsx3edc4rfv zaq12wsx "
+	    "qazwsxedcrfv qweasdzxc 123qwe abc123 abcd1234 a1b2c3d4e5 password passw0rd p@ssword "
+	    "p@ssw0rd passwort passcode iloveyou letmein welcome changeme administrator default "
+	    "secret trustno1 whatever hello sunshine princess football baseball basketball soccer "
+	    "liverpool monkey dragon master shadow superman batman spiderman starwars pokemon "
+	    "computer internet telephone mobile freedom chocolate butterfly summer winter michael "
+	    "jennifer jessica charlie";
 	size_t others = 0;
 
 	for (size_t at = 0; at < pin.len;) {
-		size_t len = shared_len((struct blob){ pin.data + at,
-					    pin.len - at },
-		    common);
+		size_t len = shared_len((struct blob){ pin.data + at, pin.len - at }, common);
 		others += len < PIECE_MIN;
 		at += len < PIECE_MIN ? 1 : len;
 	}
@@ -110,8 +103,7 @@ pin_has_number(struct blob pin, struct tn number)
 		if (pin.data[i] >= '0' && pin.data[i] <= '9')
 			own[n++] = pin.data[i];
 	for (size_t at = 0; at < n; at++) {
-		size_t shared = shared_len((struct blob){ own + at, n - at },
-		    digits);
+		size_t shared = shared_len((struct blob){ own + at, n - at }, digits);
 		if (shared >= PIN_MIN || shared == len)
 			return true;
 	}
@@ -159,8 +151,7 @@ pin_number(struct blob *number, struct blob owner)
 {
 	if (!owner_is_at_or_below(owner, pin_subtree))
 		return false;
-	*number = (struct blob){ owner.data + pin_subtree.len,
-		owner.len - pin_subtree.len };
+	*number = (struct blob){ owner.data + pin_subtree.len, owner.len - pin_subtree.len };
 	return true;
 }
 
@@ -190,8 +181,7 @@ pin_decode(struct pin_record *out, struct blob rdata)
 	read_bytes(&r, pin.salt, PIN_SALT_LEN);
 	read_bytes(&r, pin.hash, PIN_HASH_LEN);
 	pin.pepper_version = read_u32(&r);
-	if (!reader_done(&r) || pin.memory_kib == 0 || pin.passes == 0 ||
-	    pin_id(&pin) == 0)
+	if (!reader_done(&r) || pin.memory_kib == 0 || pin.passes == 0 || pin_id(&pin) == 0)
 		return ERR_MALFORMED;
 	*out = pin;
 	return OK;
@@ -217,15 +207,14 @@ pin_id(const struct pin_record *pin)
 void
 pin_mark_long(struct pin_record *pin)
 {
-	memcpy(pin->salt + PIN_SALT_LEN - sizeof long_mark, long_mark,
-	    sizeof long_mark);
+	memcpy(pin->salt + PIN_SALT_LEN - sizeof long_mark, long_mark, sizeof long_mark);
 }
 
 bool
 pin_is_long(const struct pin_record *pin)
 {
-	return memcmp(pin->salt + PIN_SALT_LEN - sizeof long_mark, long_mark,
-		   sizeof long_mark) == 0;
+	return memcmp(pin->salt + PIN_SALT_LEN - sizeof long_mark, long_mark, sizeof long_mark) ==
+	    0;
 }
 
 void

@@ -7,9 +7,9 @@
 
 #include <string.h>
 
-#define PRIVATE(label)                                                         \
-	{                                                                      \
-		(const uint8_t *)"\11_registry" label, sizeof label + 9        \
+#define PRIVATE(label)                                                                             \
+	{                                                                                          \
+		(const uint8_t *)"\11_registry" label, sizeof label + 9                            \
 	}
 const struct blob order_book_owner = PRIVATE("\7_orders");
 const struct blob order_subtree = PRIVATE("\6_order");
@@ -24,12 +24,12 @@ const struct blob order_pending_subtree = PRIVATE("\10_pending");
 const struct blob order_declined_subtree = PRIVATE("\11_declined");
 #undef PRIVATE
 
-const char *const order_state_names[] = { "pending", "confirmed", "rejected",
-	"cancelled", "expired", "failed", "completed" };
-const char *const order_proof_names[] = { NULL, "pin", "code", "approval",
-	"timer", "authority", "successor" };
-const char *const order_party_names[] = { NULL, "gaining", "losing",
-	"subscriber", "authority", "registry", "rival" };
+const char *const order_state_names[] = { "pending", "confirmed", "rejected", "cancelled",
+	"expired", "failed", "completed" };
+const char *const order_proof_names[] = { NULL, "pin", "code", "approval", "timer", "authority",
+	"successor" };
+const char *const order_party_names[] = { NULL, "gaining", "losing", "subscriber", "authority",
+	"registry", "rival" };
 
 enum {
 	ENCODED_MAX = 255,
@@ -69,9 +69,8 @@ order_encode(struct arena *arena, const struct port_order *order)
 	write_u8(&w, (uint8_t)order->state);
 	write_u8(&w, (uint8_t)order->proof);
 	write_u8(&w,
-	    (uint8_t)(order->is_manual | order->is_forced << 1 |
-		order->ends_with_pin << 2 | order->is_partial << 3 |
-		order->is_porting << 4 | order->keeps_ocn << 5));
+	    (uint8_t)(order->is_manual | order->is_forced << 1 | order->ends_with_pin << 2 |
+		order->is_partial << 3 | order->is_porting << 4 | order->keeps_ocn << 5));
 	write_u8(&w, (uint8_t)order->ended_by);
 	write_u8(&w, order->n_postponed);
 	write_varint(&w, order->created_ms);
@@ -112,13 +111,11 @@ order_decode(struct port_order *out, struct blob data)
 	out->consent_ms = read_varint(&r);
 	out->size = read_varint(&r);
 	out->secrets_version = (uint32_t)read_varint(&r);
-	return read_text(&r, out->from, OCN_MAX) &&
-	    read_text(&r, out->to, OCN_MAX) &&
+	return read_text(&r, out->from, OCN_MAX) && read_text(&r, out->to, OCN_MAX) &&
 	    read_text(&r, out->reference, ORDER_REFERENCE_MAX) &&
 	    read_text(&r, out->reason, ORDER_REASON_MAX) && reader_done(&r) &&
 	    out->state < ORDER_STATES && out->proof < ORDER_PROOFS &&
-	    out->ended_by < ORDER_PARTIES &&
-	    ocn_is_valid(blob_of_text(out->from)) &&
+	    out->ended_by < ORDER_PARTIES && ocn_is_valid(blob_of_text(out->from)) &&
 	    ocn_is_valid(blob_of_text(out->to));
 }
 
@@ -151,15 +148,14 @@ order_read(struct port_order *out, struct arena *arena, struct blob rrsets)
 {
 	struct blob data;
 
-	if (rrset_only(rrsets, TYPE_ORDER_RECORD, &data) != OK ||
-	    !order_decode(out, data) || out->state >= ORDER_OPEN_STATES ||
+	if (rrset_only(rrsets, TYPE_ORDER_RECORD, &data) != OK || !order_decode(out, data) ||
+	    out->state >= ORDER_OPEN_STATES ||
 	    (out->state == ORDER_PENDING) != (out->proof == ORDER_UNPROVEN) ||
 	    rrset_only(rrsets, TYPE_ORDER_NUMBERS, &data) != OK)
 		return false;
 	struct reader r = reader_make(data.data, data.len);
 	out->n_numbers = data.len / NUMBER_LEN;
-	out->numbers = arena_alloc(arena,
-	    out->n_numbers * sizeof *out->numbers);
+	out->numbers = arena_alloc(arena, out->n_numbers * sizeof *out->numbers);
 	for (size_t i = 0; i < out->n_numbers; i++) {
 		if (!read_number(&r, &out->numbers[i]))
 			return false;
@@ -188,14 +184,12 @@ uint64_t
 order_deadline_ms(const struct port_order *order)
 {
 	const uint64_t expiry_ms = (uint64_t)ORDER_EXPIRY_DAYS * DAY_MS;
-	const uint64_t ready_ms = order->due_ms > order->confirmed_ms ?
-	    order->due_ms :
-	    order->confirmed_ms;
+	const uint64_t ready_ms =
+	    order->due_ms > order->confirmed_ms ? order->due_ms : order->confirmed_ms;
 
 	if (order->state == ORDER_PENDING)
 		return order->created_ms + expiry_ms;
-	return order->is_manual && !order->is_porting ? ready_ms + expiry_ms :
-							ready_ms;
+	return order->is_manual && !order->is_porting ? ready_ms + expiry_ms : ready_ms;
 }
 
 /* --- the book */
@@ -203,8 +197,7 @@ order_deadline_ms(const struct port_order *order)
 struct blob
 order_book_encode(struct arena *arena, const struct order_book *book)
 {
-	struct writer w = writer_make(arena_alloc(arena, 6 * VARINT_MAX),
-	    6 * VARINT_MAX);
+	struct writer w = writer_make(arena_alloc(arena, 6 * VARINT_MAX), 6 * VARINT_MAX);
 
 	write_varint(&w, book->n_open[ORDER_PENDING]);
 	write_varint(&w, book->n_open[ORDER_CONFIRMED]);
@@ -262,15 +255,13 @@ order_owner(struct blob subtree, const struct action *id)
 struct owner
 order_index_owner(struct tn number)
 {
-	const struct owner owner =
-	    subject_owner((struct subject){ .tn = number }, "", "");
+	const struct owner owner = subject_owner((struct subject){ .tn = number }, "", "");
 
 	return owner_join(order_index_subtree, owner_blob(&owner));
 }
 
 struct owner
-order_timer_owner(struct blob subtree, uint64_t time_ms,
-    const struct action *id)
+order_timer_owner(struct blob subtree, uint64_t time_ms, const struct action *id)
 {
 	char label[1 + TIME_DIGITS + 1] = { TIME_DIGITS };
 
@@ -291,8 +282,7 @@ read_time_and_id(uint64_t *time_ms, struct action *id, struct blob owner)
 			return false;
 		*time_ms = *time_ms << 4 | (uint64_t)(digit - hex);
 	}
-	return time.len == TIME_DIGITS &&
-	    action_parse(id, owner_last_label(owner));
+	return time.len == TIME_DIGITS && action_parse(id, owner_last_label(owner));
 }
 
 bool
@@ -319,8 +309,7 @@ order_list_owner(enum order_state state, enum order_side side, const char *ocn)
 }
 
 struct owner
-order_listed_owner(const struct owner *list, uint64_t created_ms,
-    const struct action *id)
+order_listed_owner(const struct owner *list, uint64_t created_ms, const struct action *id)
 {
 	return order_timer_owner(owner_blob(list), ~created_ms, id);
 }
@@ -328,8 +317,7 @@ order_listed_owner(const struct owner *list, uint64_t created_ms,
 bool
 order_listed_read(uint64_t *created_ms, struct action *id, struct blob owner)
 {
-	if (owner_labels(owner) != 5 ||
-	    !read_time_and_id(created_ms, id, owner))
+	if (owner_labels(owner) != 5 || !read_time_and_id(created_ms, id, owner))
 		return false;
 	*created_ms = ~*created_ms;
 	return true;
@@ -338,36 +326,30 @@ order_listed_read(uint64_t *created_ms, struct action *id, struct blob owner)
 /* --- look-ups */
 
 enum status
-order_load(struct port_order *out, const struct order_source *source,
-    const struct action *id)
+order_load(struct port_order *out, const struct order_source *source, const struct action *id)
 {
 	const struct owner owner = order_owner(order_subtree, id);
 	struct node node;
 
-	enum status status = source->get(source->arg, owner_blob(&owner),
-	    source->arena, &node);
+	enum status status = source->get(source->arg, owner_blob(&owner), source->arena, &node);
 	if (status != OK)
 		return status;
-	return order_read(out, source->arena, node.rrsets) &&
-		action_equal(&out->id, id) ?
+	return order_read(out, source->arena, node.rrsets) && action_equal(&out->id, id) ?
 	    OK :
 	    ERR_NOT_FOUND;
 }
 
 enum status
-order_entry_load(struct order_entry *out, const struct order_source *source,
-    struct tn number)
+order_entry_load(struct order_entry *out, const struct order_source *source, struct tn number)
 {
 	const struct owner owner = order_index_owner(number);
 	struct blob data;
 	struct node node;
 
-	enum status status = source->get(source->arg, owner_blob(&owner),
-	    source->arena, &node);
+	enum status status = source->get(source->arg, owner_blob(&owner), source->arena, &node);
 	if (status != OK)
 		return status;
-	if (rrset_only(node.rrsets, TYPE_ORDER_RECORD, &data) != OK ||
-	    data.len != ACTION_LEN + 1)
+	if (rrset_only(node.rrsets, TYPE_ORDER_RECORD, &data) != OK || data.len != ACTION_LEN + 1)
 		return ERR_NOT_FOUND;
 	memcpy(out->id.bytes, data.data, ACTION_LEN);
 	out->has_late_pin = data.data[ACTION_LEN] != 0;
@@ -375,8 +357,7 @@ order_entry_load(struct order_entry *out, const struct order_source *source,
 }
 
 enum status
-order_find(struct port_order *out, const struct order_source *source,
-    struct tn number)
+order_find(struct port_order *out, const struct order_source *source, struct tn number)
 {
 	struct order_entry entry;
 

@@ -43,11 +43,11 @@ enum {
 	ORDER_NUMBERS_MAX = 1000,
 	ORDER_REFERENCE_MAX = 64, /* bytes of UTF-8 */
 	ORDER_REASON_MAX = 32,
-	ORDER_DUE_DAYS = 90,    /* after the order was made, at most */
-	ORDER_EXPIRY_DAYS = 30, /* of waiting for an answer or an activation */
+	ORDER_DUE_DAYS = 90,           /* after the order was made, at most */
+	ORDER_EXPIRY_DAYS = 30,        /* of waiting for an answer or an activation */
 	ORDER_PENDING_DEFAULT = 10000, /* numbers of one gaining carrier */
-	ORDER_CLAIM_DAYS = 7, /* for which a closed order counts among them */
-	ORDER_DECLINED_DAYS = 30, /* without consent by silence */
+	ORDER_CLAIM_DAYS = 7,          /* for which a closed order counts among them */
+	ORDER_DECLINED_DAYS = 30,      /* without consent by silence */
 	ORDER_POSTPONEMENTS_MAX = 5,
 	ORDER_GAP_MS = 10 * 60 * 1000,   /* a longer silence is an outage */
 	ORDER_LONG_GAP_MS = 3600 * 1000, /* or perhaps a wrong clock */
@@ -113,17 +113,17 @@ struct port_order {
 	bool is_manual;     /* the gaining carrier activates it */
 	bool is_forced;     /* it was made with _force */
 	bool ends_with_pin; /* its proof is a PIN, or a subscriber's code */
-	bool is_partial; /* in an event: the order goes on with other numbers */
-	bool is_porting; /* in parts (rules/porting/stored_port.h) */
-	bool keeps_ocn;  /* `to` had a successor already when it ordered */
+	bool is_partial;    /* in an event: the order goes on with other numbers */
+	bool is_porting;    /* in parts (rules/porting/stored_port.h) */
+	bool keeps_ocn;     /* `to` had a successor already when it ordered */
 	enum order_party ended_by;
 	uint8_t n_postponed;
 	/* ms since 1970; 0: none */
 	uint64_t created_ms;
 	uint64_t due_ms;
 	uint64_t confirmed_ms;
-	uint64_t consent_ms; /* uptime at which silence confirms it; 0: never */
-	uint64_t size;       /* its numbers; 0 if never open */
+	uint64_t consent_ms;      /* uptime at which silence confirms it; 0: never */
+	uint64_t size;            /* its numbers; 0 if never open */
 	uint32_t secrets_version; /* for its links (crypto/link_token.h) */
 	char from[OCN_TEXT];
 	char to[OCN_TEXT];
@@ -163,18 +163,15 @@ extern const struct blob order_declined_subtree;
 
 /* Encode an order, its numbers, or the book. @return bytes in arena. */
 struct blob order_encode(struct arena *arena, const struct port_order *order);
-struct blob order_encode_numbers(struct arena *arena,
-    const struct port_order *order);
-struct blob order_book_encode(struct arena *arena,
-    const struct order_book *book);
+struct blob order_encode_numbers(struct arena *arena, const struct port_order *order);
+struct blob order_book_encode(struct arena *arena, const struct order_book *book);
 
 /* Decode an order, as in an event. @return false: empty or malformed. */
 bool order_decode(struct port_order *out, struct blob data);
 
 /* Read an open order and its numbers from the records of its name.
  * @return false: there is none. */
-bool order_read(struct port_order *out, struct arena *arena,
-    struct blob rrsets);
+bool order_read(struct port_order *out, struct arena *arena, struct blob rrsets);
 
 /* Read the book from the records of its name. It is zero if there are none. */
 struct order_book order_book_read(struct blob rrsets);
@@ -196,8 +193,7 @@ uint64_t order_deadline_ms(const struct port_order *order);
 
 /* The name of an order below a subtree; that of one of its timers. */
 struct owner order_owner(struct blob subtree, const struct action *id);
-struct owner order_timer_owner(struct blob subtree, uint64_t time_ms,
-    const struct action *id);
+struct owner order_timer_owner(struct blob subtree, uint64_t time_ms, const struct action *id);
 
 /* The name N._ordered of a number. Those of longer numbers lie below it. */
 struct owner order_index_owner(struct tn number);
@@ -206,22 +202,19 @@ struct owner order_index_owner(struct tn number);
 bool order_timer_read(uint64_t *time_ms, struct action *id, struct blob owner);
 
 /* The name of a list of open orders. @param ocn ignored for SIDE_ANY. */
-struct owner order_list_owner(enum order_state state, enum order_side side,
-    const char *ocn);
+struct owner order_list_owner(enum order_state state, enum order_side side, const char *ocn);
 
 /* The name of an order in such a list. */
-struct owner order_listed_owner(const struct owner *list, uint64_t created_ms,
-    const struct action *id);
+struct owner order_listed_owner(
+    const struct owner *list, uint64_t created_ms, const struct action *id);
 
 /* Parse that name. @return false: it is none. */
-bool order_listed_read(uint64_t *created_ms, struct action *id,
-    struct blob owner);
+bool order_listed_read(uint64_t *created_ms, struct action *id, struct blob owner);
 
 /* Access to private names: the store, or a write set. */
 struct order_source {
 	void *arg;
-	enum status (*get)(void *arg, struct blob owner, struct arena *arena,
-	    struct node *out);
+	enum status (*get)(void *arg, struct blob owner, struct arena *arena, struct node *out);
 	struct arena *arena;
 };
 
@@ -232,16 +225,16 @@ struct order_entry {
 };
 
 /* @return OK; ERR_NOT_FOUND: it has no open order; the error of the source. */
-MUST_CHECK enum status order_entry_load(struct order_entry *out,
-    const struct order_source *source, struct tn number);
+MUST_CHECK enum status order_entry_load(
+    struct order_entry *out, const struct order_source *source, struct tn number);
 
 /*
  * Load an open order by its id, or the one that names a number.
  * @return OK; ERR_NOT_FOUND; the error of the source.
  */
-MUST_CHECK enum status order_load(struct port_order *out,
-    const struct order_source *source, const struct action *id);
-MUST_CHECK enum status order_find(struct port_order *out,
-    const struct order_source *source, struct tn number);
+MUST_CHECK enum status order_load(
+    struct port_order *out, const struct order_source *source, const struct action *id);
+MUST_CHECK enum status order_find(
+    struct port_order *out, const struct order_source *source, struct tn number);
 
 #endif

@@ -25,22 +25,18 @@ range_next(struct range *range, struct subject *out)
 
 	if (count == 0)
 		return false;
-	require(count == tn_count(range->last) &&
-	    tn_compare(first, range->last) <= 0);
+	require(count == tn_count(range->last) && tn_compare(first, range->last) <= 0);
 	while (n > 1 && tn_digit(first, n - 1) == 0 &&
-	    tn_compare(pad(tn_prefix(first, n - 1), 9, count), range->last) <=
-		0)
+	    tn_compare(pad(tn_prefix(first, n - 1), 9, count), range->last) <= 0)
 		n--;
-	*out = (struct subject){ tn_prefix(first, n),
-		range->is_block || n < count };
+	*out = (struct subject){ tn_prefix(first, n), range->is_block || n < count };
 	if (tn_is_prefix(out->tn, range->last)) {
 		*range = (struct range){ 0 };
 		return true;
 	}
 	while (tn_digit(first, n - 1) == 9)
 		n--;
-	range->first = pad(tn_of_nibbles(tn_nibbles(first, n) + 1, n), 0,
-	    count);
+	range->first = pad(tn_of_nibbles(tn_nibbles(first, n) + 1, n), 0, count);
 	return true;
 }
 
@@ -48,8 +44,8 @@ struct range
 range_of_block(struct tn prefix, unsigned n_digits)
 {
 	require(tn_count(prefix) <= n_digits && n_digits <= TN_DIGITS_MAX);
-	return (struct range){ .first = pad(prefix, 0, n_digits),
-		.last = pad(prefix, 9, n_digits) };
+	return (
+	    struct range){ .first = pad(prefix, 0, n_digits), .last = pad(prefix, 9, n_digits) };
 }
 
 static uint64_t
@@ -99,8 +95,7 @@ range_take(struct range *range, uint64_t n)
 bool
 range_extend(struct range *range, struct subject next)
 {
-	if (range->is_block || next.is_block ||
-	    tn_count(range->last) != tn_count(next.tn) ||
+	if (range->is_block || next.is_block || tn_count(range->last) != tn_count(next.tn) ||
 	    to_integer(range->last) + 1 != to_integer(next.tn))
 		return false;
 	range->last = next.tn;

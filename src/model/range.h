@@ -9,7 +9,7 @@
 #include "model/subject.h"
 
 enum {
-	RANGE_NUMBERS_MAX = 1000, /* that one call changes, all or none */
+	RANGE_NUMBERS_MAX = 1000,         /* that one call changes, all or none */
 	RANGE_TEXT = 2 * TN_TEXT_MAX + 1, /* bytes, including the NUL */
 };
 

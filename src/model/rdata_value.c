@@ -44,8 +44,7 @@ copy_string(struct writer *out, const char *text)
 	uint8_t bytes[UINT8_MAX];
 	size_t len = 0;
 
-	for (text += is_quoted;
-	     *text != '\0' && strchr(is_quoted ? "\"" : spaces, *text) == NULL;
+	for (text += is_quoted; *text != '\0' && strchr(is_quoted ? "\"" : spaces, *text) == NULL;
 	     text++) {
 		unsigned byte = (uint8_t)*text;
 		if (byte == '\\' && strspn(text + 1, digits) >= 3) {
@@ -75,8 +74,8 @@ naptr_from_text(struct writer *out, const char *text)
 	write_u8(out, 0);
 	if (text != NULL && strcmp(text + strspn(text, spaces), ".") == 0)
 		return NULL;
-	return "expected six fields as in a zone file: 100 20 \"u\" "
-	       "\"E2U+email:mailto\" \"!^.*$!mailto:a@example.net!\" .";
+	return "expected six fields as in a zone file: 100 20 \"u\" \"E2U+email:mailto\" "
+	       "\"!^.*$!mailto:a@example.net!\" .";
 }
 
 /* --- CERT */
@@ -85,8 +84,8 @@ naptr_from_text(struct writer *out, const char *text)
 static const char *
 copy_base64(struct writer *out, const char *text)
 {
-	static const char letters[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-				      "abcdefghijklmnopqrstuvwxyz0123456789+/";
+	static const char letters[] =
+	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 	unsigned bits = 0;
 	unsigned n_bits = 0;
 
@@ -117,9 +116,7 @@ cert_from_text(struct writer *out, const char *text)
 	if (is_url) {
 		for (; *text > ' ' && *text <= '~'; text++)
 			write_u8(out, (uint8_t)*text);
-		return *text == '\0' ?
-		    NULL :
-		    "a URL is printable ASCII without spaces";
+		return *text == '\0' ? NULL : "a URL is printable ASCII without spaces";
 	}
 	text += strspn(text, spaces);
 	if (strncmp(text, begin, strlen(begin)) != 0)
@@ -147,10 +144,8 @@ loc_from_degrees(struct writer *out, double latitude, double longitude)
 {
 	enum { SEA_LEVEL_CM = 10000000 };
 
-	if (!(latitude >= -90 && latitude <= 90 && longitude >= -180 &&
-		longitude <= 180))
-		return "expected a latitude from -90 to 90, and a longitude "
-		       "from -180 to 180";
+	if (!(latitude >= -90 && latitude <= 90 && longitude >= -180 && longitude <= 180))
+		return "expected a latitude from -90 to 90, and a longitude from -180 to 180";
 	write_bytes(out, "\0\x12\x16\x13", 4); /* version, size, precisions */
 	write_u32(out, angle_of(latitude));
 	write_u32(out, angle_of(longitude));

@@ -10,9 +10,7 @@
 
 #include "base/bytes.h"
 
-enum {
-	RDATA_VALUE_MAX = 4096
-}; /* bytes; no carrier may store more at a name */
+enum { RDATA_VALUE_MAX = 4096 }; /* bytes; no carrier may store more at a name */
 
 /* From the six fields of a zone file (RFC 3403 4.1). ENUM has no use for a
  * replacement, so it must be ".". */
@@ -22,7 +20,6 @@ const char *naptr_from_text(struct writer *out, const char *text);
 const char *cert_from_text(struct writer *out, const char *text);
 
 /* From degrees north and east, with the default precision (RFC 1876 3). */
-const char *loc_from_degrees(struct writer *out, double latitude,
-    double longitude);
+const char *loc_from_degrees(struct writer *out, double latitude, double longitude);
 
 #endif

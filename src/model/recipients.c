@@ -43,8 +43,7 @@ add_whois(struct recipients *all, struct blob records, bool is_after)
 }
 
 void
-recipients_read(struct recipients *out, struct blob log, struct blob before,
-    struct blob after)
+recipients_read(struct recipients *out, struct blob log, struct blob before, struct blob after)
 {
 	struct contact_log logged;
 
@@ -88,9 +87,8 @@ write_list(struct writer *w, const struct number_recipients *list)
 	for (size_t i = 0; i < list->n; i++) {
 		const struct recipient *one = &list->at[i];
 		const struct blob address = one->contact.address;
-		write_u8(w,
-		    (one->was_contact ? WAS_CONTACT : 0) |
-			(one->is_contact ? IS_CONTACT : 0));
+		write_u8(
+		    w, (one->was_contact ? WAS_CONTACT : 0) | (one->is_contact ? IS_CONTACT : 0));
 		write_u64(w, one->contact.since_ms);
 		write_u64(w, one->contact.until_ms);
 		write_u8(w, (uint8_t)address.len);
@@ -99,8 +97,7 @@ write_list(struct writer *w, const struct number_recipients *list)
 }
 
 struct blob
-recipients_encode(struct arena *arena, struct number_recipients *list,
-    size_t cap)
+recipients_encode(struct arena *arena, struct number_recipients *list, size_t cap)
 {
 	struct number_recipients *one;
 	struct tn last = { 0 };
@@ -108,8 +105,7 @@ recipients_encode(struct arena *arena, struct number_recipients *list,
 	size_t len = HEAD_LEN;
 	size_t n = 0;
 
-	list = list_sort(list, offsetof(struct number_recipients, next),
-	    compare);
+	list = list_sort(list, offsetof(struct number_recipients, next), compare);
 	for (struct number_recipients **link = &list; (one = *link) != NULL;) {
 		const bool is_repeat = tn_compare(one->number, last) == 0;
 		const size_t more = ENTRY_LEN + list_len(one);
@@ -157,8 +153,7 @@ read_list(struct recipients *out, struct blob encoded, size_t offset)
 		contact->since_ms = read_u64(&r);
 		contact->until_ms = read_u64(&r);
 		contact->address.len = read_u8(&r);
-		contact->address.data = reader_advance(&r,
-		    contact->address.len);
+		contact->address.data = reader_advance(&r, contact->address.len);
 	}
 	out->n = r.bad ? 0 : n;
 	return !r.bad;

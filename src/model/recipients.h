@@ -46,8 +46,8 @@ struct number_recipients {
 
 /* Combine the records of a number's contact log with those of its whois name
  * before and after a transaction. @param out points into the records. */
-void recipients_read(struct recipients *out, struct blob log,
-    struct blob before, struct blob after);
+void recipients_read(
+    struct recipients *out, struct blob log, struct blob before, struct blob after);
 
 /*
  * Encode the recipients of as many numbers as fit into `cap` bytes.
@@ -55,15 +55,13 @@ void recipients_read(struct recipients *out, struct blob log,
  * with the most recipients counts.
  * @return bytes in arena; len 0: nothing fits.
  */
-struct blob recipients_encode(struct arena *arena,
-    struct number_recipients *list, size_t cap);
+struct blob recipients_encode(struct arena *arena, struct number_recipients *list, size_t cap);
 
 /*
  * Find the recipients of a number. Any bytes are valid input.
  * @param out points into them.
  * @return false: they are unknown, because they did not fit or are malformed.
  */
-bool recipients_find(struct recipients *out, struct blob encoded,
-    struct tn number);
+bool recipients_find(struct recipients *out, struct blob encoded, struct tn number);
 
 #endif

@@ -33,8 +33,7 @@ registrar_owner(struct owner *out, const char *name)
 }
 
 void
-registrar_address_write(struct writer *w,
-    const struct registrar_address *address)
+registrar_address_write(struct writer *w, const struct registrar_address *address)
 {
 	write_u8(w, address->len);
 	write_bytes(w, address->bytes, sizeof address->bytes);
@@ -42,11 +41,9 @@ registrar_address_write(struct writer *w,
 }
 
 bool
-registrar_address_equal(const struct registrar_address *a,
-    const struct registrar_address *b)
+registrar_address_equal(const struct registrar_address *a, const struct registrar_address *b)
 {
-	return a->len == b->len && a->port == b->port &&
-	    memcmp(a->bytes, b->bytes, a->len) == 0;
+	return a->len == b->len && a->port == b->port && memcmp(a->bytes, b->bytes, a->len) == 0;
 }
 
 size_t
@@ -64,8 +61,7 @@ registrar_encode(uint8_t *out, const struct registrar_record *registrar)
 	registrar_address_write(&w, &registrar->peer);
 	registrar_address_write(&w, &registrar->server);
 	write_bytes(&w, registrar->wrapping_key, WRAPPING_KEY_LEN);
-	write_bytes(&w, registrar->server_name.bytes,
-	    registrar->server_name.len);
+	write_bytes(&w, registrar->server_name.bytes, registrar->server_name.len);
 	return writer_len(&w);
 }
 
@@ -84,8 +80,7 @@ read_fields(struct reader *r, struct registrar_record *out)
 	out->slot = read_u64(r);
 	out->changed_ms = read_u64(r);
 	read_bytes(r, out->key.bytes, HASH_LEN);
-	if (!registrar_address_read(r, &out->peer) ||
-	    !registrar_address_read(r, &out->server))
+	if (!registrar_address_read(r, &out->peer) || !registrar_address_read(r, &out->server))
 		return false;
 	read_bytes(r, out->wrapping_key, WRAPPING_KEY_LEN);
 	size_t len = reader_left(r);
@@ -109,8 +104,7 @@ registrar_decode(struct registrar_record *out, struct blob rdata)
 		return layout > REGISTRAR_LAYOUT ? ERR_NEWER : ERR_MALFORMED;
 	unsigned state = read_u8(&r);
 	record.id = read_u32(&r);
-	if (r.bad || record.id == 0 || state < REGISTRAR_VOTER ||
-	    state > REGISTRAR_SYNCING)
+	if (r.bad || record.id == 0 || state < REGISTRAR_VOTER || state > REGISTRAR_SYNCING)
 		return ERR_MALFORMED;
 	record.state = (enum registrar_state)state;
 	if (!read_fields(&r, &record))
@@ -135,8 +129,7 @@ registrar_read(struct registrar_record *out, struct blob rrsets)
 static struct blob
 name_in(struct blob owner)
 {
-	return (struct blob){ owner.data + sizeof subtree,
-		owner.len - sizeof subtree };
+	return (struct blob){ owner.data + sizeof subtree, owner.len - sizeof subtree };
 }
 
 static const struct registrar *
@@ -146,8 +139,7 @@ find(const struct registrar_table *table, struct blob owner)
 
 	for (unsigned i = 0; i < table->n; i++) {
 		const struct registrar *row = &table->rows[i];
-		if (strlen(row->name) == name.len &&
-		    memcmp(row->name, name.data, name.len) == 0)
+		if (strlen(row->name) == name.len && memcmp(row->name, name.data, name.len) == 0)
 			return row;
 	}
 	return NULL;
@@ -192,8 +184,7 @@ drop(struct registrar_table *table, struct blob owner)
 		return;
 	size_t at = (size_t)(row - table->rows);
 	table->n--;
-	memmove(&table->rows[at], &table->rows[at + 1],
-	    (table->n - at) * sizeof table->rows[0]);
+	memmove(&table->rows[at], &table->rows[at + 1], (table->n - at) * sizeof table->rows[0]);
 }
 
 static void
@@ -203,20 +194,17 @@ insert(struct registrar_table *table, const struct registrar *row)
 
 	while (at > 0 && table->rows[at - 1].record.id > row->record.id)
 		at--;
-	memmove(&table->rows[at + 1], &table->rows[at],
-	    (table->n - at) * sizeof table->rows[0]);
+	memmove(&table->rows[at + 1], &table->rows[at], (table->n - at) * sizeof table->rows[0]);
 	table->rows[at] = *row;
 	table->n++;
 }
 
 enum status
-registrar_table_apply(struct registrar_table *table, struct blob owner,
-    struct blob rrsets)
+registrar_table_apply(struct registrar_table *table, struct blob owner, struct blob rrsets)
 {
 	struct registrar row = { .name = "" };
 
-	if (!owner_is_at_or_below(owner, registrar_subtree()) ||
-	    owner.len < sizeof subtree + 1 ||
+	if (!owner_is_at_or_below(owner, registrar_subtree()) || owner.len < sizeof subtree + 1 ||
 	    owner.data[sizeof subtree - 1] != owner.len - sizeof subtree ||
 	    memchr(name_in(owner).data, 0, name_in(owner).len) != NULL)
 		return ERR_MALFORMED;
@@ -235,23 +223,21 @@ registrar_table_apply(struct registrar_table *table, struct blob owner,
 		return ERR_MALFORMED;
 	if (table->n == REGISTRARS_MAX ||
 	    (row.record.state == REGISTRAR_VOTER &&
-		registrar_count(table, REGISTRAR_VOTER) ==
-		    REGISTRAR_VOTERS_MAX))
+		registrar_count(table, REGISTRAR_VOTER) == REGISTRAR_VOTERS_MAX))
 		return ERR_FULL;
 	insert(table, &row);
 	return OK;
 }
 
 bool
-registrar_table_step(struct registrar_table *table, struct blob owner,
-    struct blob rrsets, uint64_t slot)
+registrar_table_step(
+    struct registrar_table *table, struct blob owner, struct blob rrsets, uint64_t slot)
 {
 	uint32_t last_id = table->last_id;
 	struct registrar_record record;
 
 	return registrar_read(&record, rrsets) == OK && record.slot == slot &&
-	    record.id - 1 <= last_id &&
-	    registrar_table_apply(table, owner, rrsets) == OK &&
+	    record.id - 1 <= last_id && registrar_table_apply(table, owner, rrsets) == OK &&
 	    registrar_count(table, REGISTRAR_VOTER) > 0;
 }
 

@@ -74,13 +74,11 @@ struct blob registrar_subtree(void);
 MUST_CHECK enum status registrar_owner(struct owner *out, const char *name);
 
 /* Write and read the 19 bytes of an address. @return false: malformed. */
-void registrar_address_write(struct writer *w,
-    const struct registrar_address *address);
+void registrar_address_write(struct writer *w, const struct registrar_address *address);
 bool registrar_address_read(struct reader *r, struct registrar_address *out);
 
 /* Whether host and port are the same. */
-bool registrar_address_equal(const struct registrar_address *a,
-    const struct registrar_address *b);
+bool registrar_address_equal(const struct registrar_address *a, const struct registrar_address *b);
 
 /* Encode. @param out REGISTRAR_RDATA_MAX bytes. @return length, bytes. */
 size_t registrar_encode(uint8_t *out, const struct registrar_record *registrar);
@@ -89,13 +87,11 @@ size_t registrar_encode(uint8_t *out, const struct registrar_record *registrar);
  * Decode and check rdata from a disk or a peer.
  * @return OK; ERR_MALFORMED; ERR_NEWER: a layout that we do not know.
  */
-MUST_CHECK enum status registrar_decode(struct registrar_record *out,
-    struct blob rdata);
+MUST_CHECK enum status registrar_decode(struct registrar_record *out, struct blob rdata);
 
 /* Find and decode the registrar record. @param rrsets records at its owner.
  * @return as registrar_decode; ERR_MALFORMED also if there is none. */
-MUST_CHECK enum status registrar_read(struct registrar_record *out,
-    struct blob rrsets);
+MUST_CHECK enum status registrar_read(struct registrar_record *out, struct blob rrsets);
 
 /* A member of the cluster. */
 struct registrar {
@@ -116,26 +112,23 @@ struct registrar_table {
  * @return as registrar_read; ERR_MALFORMED also if another registrar has the
  * id; ERR_FULL: more than REGISTRARS_MAX or REGISTRAR_VOTERS_MAX.
  */
-MUST_CHECK enum status registrar_table_apply(struct registrar_table *table,
-    struct blob owner, struct blob rrsets);
+MUST_CHECK enum status registrar_table_apply(
+    struct registrar_table *table, struct blob owner, struct blob rrsets);
 
 /*
  * Likewise, for a change that is proposed for a slot. The record must name that
  * slot, skip no id, and leave the cluster at least one voter.
  * @return false if the cluster could not continue after it; discard the table.
  */
-MUST_CHECK bool registrar_table_step(struct registrar_table *table,
-    struct blob owner, struct blob rrsets, uint64_t slot);
+MUST_CHECK bool registrar_table_step(
+    struct registrar_table *table, struct blob owner, struct blob rrsets, uint64_t slot);
 
 /* Find a registrar by name or id. @return NULL if it is not a member. */
-const struct registrar *registrar_find(const struct registrar_table *table,
-    const char *name);
-const struct registrar *registrar_by_id(const struct registrar_table *table,
-    uint32_t id);
+const struct registrar *registrar_find(const struct registrar_table *table, const char *name);
+const struct registrar *registrar_by_id(const struct registrar_table *table, uint32_t id);
 
 /* Count the registrars in a state. */
-unsigned registrar_count(const struct registrar_table *table,
-    enum registrar_state state);
+unsigned registrar_count(const struct registrar_table *table, enum registrar_state state);
 
 /* The name of a state, such as "voter". */
 const char *registrar_state_name(enum registrar_state state);
@@ -151,8 +144,8 @@ struct registrar_step {
 	const struct dname *apex;
 	const struct registrar_table *table; /* the current members */
 	const char *name;                    /* of the registrar */
-	struct blob before; /* records at its owner now; len 0: none */
-	const struct registrar_record *now; /* the record to be written */
+	struct blob before;                  /* records at its owner now; len 0: none */
+	const struct registrar_record *now;  /* the record to be written */
 	/* Leave the zone unchanged. Otherwise a malicious registrar could block
 	 * its own removal by making the changes to its name server records
 	 * invalid. */
@@ -166,7 +159,7 @@ struct registrar_step {
  * @return OK; ERR_BAD_VALUE: an invalid name; ERR_MALFORMED: invalid records in
  * before.
  */
-MUST_CHECK enum status registrar_request(struct arena *arena,
-    struct request *out, const struct registrar_step *step);
+MUST_CHECK enum status registrar_request(
+    struct arena *arena, struct request *out, const struct registrar_step *step);
 
 #endif

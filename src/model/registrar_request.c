@@ -23,31 +23,27 @@ static bool
 is_server(const struct registrar_record *record)
 {
 	return record->server_name.len > 0 &&
-	    (record->state == REGISTRAR_VOTER ||
-		record->state == REGISTRAR_LEARNER);
+	    (record->state == REGISTRAR_VOTER || record->state == REGISTRAR_LEARNER);
 }
 
 /* Whether another registrar shares the address, so that it must stay in the
  * zone: at update, or at a name that both use. */
 static bool
-is_shared(const struct registrar_step *step, const struct registrar_record *old,
-    bool is_at_name)
+is_shared(const struct registrar_step *step, const struct registrar_record *old, bool is_at_name)
 {
 	for (unsigned i = 0; i < step->table->n; i++) {
-		const struct registrar_record *other = &step->table->rows[i]
-							    .record;
+		const struct registrar_record *other = &step->table->rows[i].record;
 		if (other->id != old->id && is_server(other) &&
 		    registrar_address_equal(&other->server, &old->server) &&
-		    (!is_at_name ||
-			dname_equal(&other->server_name, &old->server_name)))
+		    (!is_at_name || dname_equal(&other->server_name, &old->server_name)))
 			return true;
 	}
 	return false;
 }
 
 static void
-add(struct request_builder *builder, struct blob owner, uint16_t rclass,
-    uint16_t type, struct blob rdata)
+add(struct request_builder *builder, struct blob owner, uint16_t rclass, uint16_t type,
+    struct blob rdata)
 {
 	builder->rrs[builder->n++] = (struct request_rr){
 		.owner = owner,
@@ -76,31 +72,24 @@ is_added(const struct request_builder *builder, const struct request_rr *rr)
 /* Add the records of a name server (class IN), or delete those that no other
  * server needs (class NONE). */
 static void
-add_server(struct request_builder *builder,
-    const struct registrar_record *record, uint16_t rclass)
+add_server(struct request_builder *builder, const struct registrar_record *record, uint16_t rclass)
 {
 	const struct registrar_step *step = builder->step;
-	const struct bootstrap_server server = { record->server_name,
-		record->server };
+	const struct bootstrap_server server = { record->server_name, record->server };
 	struct request_rr rrs[BOOTSTRAP_SERVER_RRS];
 	bool is_new = rclass == CLASS_IN;
 
-	size_t n = bootstrap_server_rrs(rrs, builder->arena, step->apex,
-	    &server);
+	size_t n = bootstrap_server_rrs(rrs, builder->arena, step->apex, &server);
 	for (size_t i = 0; i < n; i++) {
 		bool is_at_name = i < n - 1; /* the last one is at update */
-		if (is_new ||
-		    (!is_shared(step, record, is_at_name) &&
-			!is_added(builder, &rrs[i])))
-			add(builder, rrs[i].owner, rclass, rrs[i].type,
-			    rrs[i].rdata);
+		if (is_new || (!is_shared(step, record, is_at_name) && !is_added(builder, &rrs[i])))
+			add(builder, rrs[i].owner, rclass, rrs[i].type, rrs[i].rdata);
 	}
 }
 
 /* RFC 2136 2.4.2: exactly this record; 2.4.5: no record at the name. */
 static void
-add_prereq(struct request_builder *builder, struct blob owner,
-    struct blob before)
+add_prereq(struct request_builder *builder, struct blob owner, struct blob before)
 {
 	struct blob rdata;
 
@@ -108,14 +97,12 @@ add_prereq(struct request_builder *builder, struct blob owner,
 		add(builder, owner, CLASS_IN, TYPE_REGISTRAR_RECORD,
 		    arena_copy_blob(builder->arena, rdata));
 	else
-		add(builder, owner, CLASS_NONE, TYPE_ANY,
-		    (struct blob){ .data = NULL });
+		add(builder, owner, CLASS_NONE, TYPE_ANY, (struct blob){ .data = NULL });
 	builder->rrs[0].ttl = 0;
 }
 
 enum status
-registrar_request(struct arena *arena, struct request *out,
-    const struct registrar_step *step)
+registrar_request(struct arena *arena, struct request *out, const struct registrar_step *step)
 {
 	struct request_builder builder = { .arena = arena, .step = step };
 	struct registrar_record old = { .state = REGISTRAR_REMOVED };
@@ -127,15 +114,12 @@ registrar_request(struct arena *arena, struct request *out,
 		status = registrar_read(&old, step->before);
 	if (status != OK)
 		return status;
-	builder.rrs = arena_alloc(arena,
-	    (1 + CHANGES_MAX) * sizeof *builder.rrs);
+	builder.rrs = arena_alloc(arena, (1 + CHANGES_MAX) * sizeof *builder.rrs);
 	struct blob at = arena_copy_blob(arena, owner_blob(&owner));
 	add_prereq(&builder, at, step->before);
-	add(&builder, at, CLASS_ANY, TYPE_REGISTRAR_RECORD,
-	    (struct blob){ .data = NULL });
+	add(&builder, at, CLASS_ANY, TYPE_REGISTRAR_RECORD, (struct blob){ .data = NULL });
 	add(&builder, at, CLASS_IN, TYPE_REGISTRAR_RECORD,
-	    arena_copy_blob(arena,
-		(struct blob){ rdata, registrar_encode(rdata, step->now) }));
+	    arena_copy_blob(arena, (struct blob){ rdata, registrar_encode(rdata, step->now) }));
 	bool is_same = step->is_record_only ||
 	    (is_server(&old) && is_server(step->now) &&
 		registrar_address_equal(&old.server, &step->now->server) &&

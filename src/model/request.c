@@ -127,11 +127,9 @@ request_len(const struct request *request)
 }
 
 enum status
-request_encode(struct arena *arena, struct blob *out,
-    const struct request *request)
+request_encode(struct arena *arena, struct blob *out, const struct request *request)
 {
-	if (request->n_prereqs > REQUEST_RRS_MAX ||
-	    request->n_changes > REQUEST_RRS_MAX ||
+	if (request->n_prereqs > REQUEST_RRS_MAX || request->n_changes > REQUEST_RRS_MAX ||
 	    request->n_pin_results > REQUEST_PIN_RESULTS_MAX)
 		return ERR_TOO_LONG;
 	require(request->channel <= CHANNEL_LAST);
@@ -158,8 +156,7 @@ request_encode(struct arena *arena, struct blob *out,
 bool
 request_rr_has_data(const struct request_rr *rr, enum request_section section)
 {
-	return rr->rclass == CLASS_IN ||
-	    (rr->rclass == CLASS_NONE && section == SECTION_UPDATE);
+	return rr->rclass == CLASS_IN || (rr->rclass == CLASS_NONE && section == SECTION_UPDATE);
 }
 
 const char *
@@ -175,18 +172,15 @@ request_rr_error(const struct request_rr *rr, enum request_section section)
 	 * type. */
 	if (rdata_is_meta(rr->type) &&
 	    (has_data ||
-		(section == SECTION_UPDATE && rr->type != TYPE_ANY &&
-		    rr->type != UINT16_MAX)))
+		(section == SECTION_UPDATE && rr->type != TYPE_ANY && rr->type != UINT16_MAX)))
 		return "a type that no record has";
 	if (rr->ttl != 0 && !is_add)
 		return "a TTL that must be 0";
-	return rr->rdata.len != 0 && !has_data ? "data that must be empty" :
-						 NULL;
+	return rr->rdata.len != 0 && !has_data ? "data that must be empty" : NULL;
 }
 
 static enum status
-check_rr(const struct request_rr *rr, enum request_section section,
-    struct reason *reason)
+check_rr(const struct request_rr *rr, enum request_section section, struct reason *reason)
 {
 	const char *error = request_rr_error(rr, section);
 
@@ -194,14 +188,12 @@ check_rr(const struct request_rr *rr, enum request_section section,
 		reason_set(reason, "a record of the request has %s", error);
 		return ERR_MALFORMED;
 	}
-	return request_rr_has_data(rr, section) ?
-	    rdata_check(rr->type, rr->rdata, reason) :
-	    OK;
+	return request_rr_has_data(rr, section) ? rdata_check(rr->type, rr->rdata, reason) : OK;
 }
 
 static enum status
-read_rr(struct reader *r, struct request_rr *rr, enum request_section section,
-    struct reason *reason)
+read_rr(
+    struct reader *r, struct request_rr *rr, enum request_section section, struct reason *reason)
 {
 	rr->owner.len = read_u8(r);
 	rr->owner.data = reader_advance(r, rr->owner.len);
@@ -222,8 +214,8 @@ read_rr(struct reader *r, struct request_rr *rr, enum request_section section,
 }
 
 static enum status
-read_rrs(struct arena *arena, struct reader *r, const struct request_rr **out,
-    size_t n, enum request_section section, struct reason *reason)
+read_rrs(struct arena *arena, struct reader *r, const struct request_rr **out, size_t n,
+    enum request_section section, struct reason *reason)
 {
 	if (n > reader_left(r) / REQUEST_RR_LEN_MIN) {
 		reason_set(reason, "the request is shorter than it says");
@@ -245,13 +237,11 @@ pin_result_is_valid(const struct pin_result *result)
 	if (result->outcome > PIN_SKIPPED || !owner_is_valid(result->number))
 		return false;
 	enum name_kind kind = name_classify(result->number).kind;
-	return kind == NAME_NUMBER ||
-	    (kind == NAME_BLOCK && result->outcome == PIN_IS_CODE);
+	return kind == NAME_NUMBER || (kind == NAME_BLOCK && result->outcome == PIN_IS_CODE);
 }
 
 static void
-check_section(const struct request_rr *rrs, size_t n,
-    enum request_section section)
+check_section(const struct request_rr *rrs, size_t n, enum request_section section)
 {
 	ensure(n <= REQUEST_RRS_MAX);
 	for (size_t i = 0; i < n; i++) {
@@ -284,8 +274,7 @@ read_pin_result(struct reader *r, struct pin_result *result)
 
 /* Read the optional fudge and PIN results. */
 static enum status
-read_tail(struct arena *arena, struct reader *r, struct request *out,
-    struct reason *reason)
+read_tail(struct arena *arena, struct reader *r, struct request *out, struct reason *reason)
 {
 	if (reader_left(r) == 0)
 		return OK;
@@ -297,8 +286,8 @@ read_tail(struct arena *arena, struct reader *r, struct request *out,
 	bool is_good = !r->bad && has_tail(out) &&
 	    is_many == (out->n_pin_results >= PIN_RESULTS_MANY) &&
 	    out->n_pin_results <= REQUEST_PIN_RESULTS_MAX;
-	struct pin_result *pin_results = arena_alloc(arena,
-	    (is_good ? out->n_pin_results : 0) * sizeof *pin_results);
+	struct pin_result *pin_results =
+	    arena_alloc(arena, (is_good ? out->n_pin_results : 0) * sizeof *pin_results);
 	for (size_t i = 0; is_good && i < out->n_pin_results; i++)
 		is_good = read_pin_result(r, &pin_results[i]);
 	if (!is_good) {
@@ -317,8 +306,7 @@ read_head(struct reader *r, struct request *out, struct reason *reason)
 	uint8_t channel = read_u8(r);
 
 	if (!r->bad && version != REQUEST_VERSION) {
-		reason_set(reason, "version %u of the request is not known",
-		    (unsigned)version);
+		reason_set(reason, "version %u of the request is not known", (unsigned)version);
 		return ERR_MALFORMED;
 	}
 	out->channel = (enum channel)channel;
@@ -334,25 +322,23 @@ read_head(struct reader *r, struct request *out, struct reason *reason)
 }
 
 enum status
-request_decode(struct arena *arena, struct request *out, struct blob data,
-    struct reason *reason)
+request_decode(struct arena *arena, struct request *out, struct blob data, struct reason *reason)
 {
 	struct reader r = reader_make(data.data, data.len);
 	struct request request;
 
 	if (data.len > REQUEST_BYTES_MAX) {
-		reason_set(reason, "a request has at most %d bytes",
-		    REQUEST_BYTES_MAX);
+		reason_set(reason, "a request has at most %d bytes", REQUEST_BYTES_MAX);
 		return ERR_TOO_LONG;
 	}
 	memset(&request, 0, sizeof request);
 	enum status status = read_head(&r, &request, reason);
 	if (status == OK)
-		status = read_rrs(arena, &r, &request.prereqs,
-		    request.n_prereqs, SECTION_PREREQ, reason);
+		status = read_rrs(
+		    arena, &r, &request.prereqs, request.n_prereqs, SECTION_PREREQ, reason);
 	if (status == OK)
-		status = read_rrs(arena, &r, &request.changes,
-		    request.n_changes, SECTION_UPDATE, reason);
+		status = read_rrs(
+		    arena, &r, &request.changes, request.n_changes, SECTION_UPDATE, reason);
 	if (status == OK)
 		status = read_tail(arena, &r, &request, reason);
 	if (status != OK)
@@ -383,32 +369,25 @@ actor_registrar_is_valid(const char *name, size_t len)
 bool
 actor_is_valid(const struct actor *actor)
 {
-	if (actor->ocn[OCN_MAX] != '\0' ||
-	    actor->registrar[REGISTRAR_NAME_MAX] != '\0')
+	if (actor->ocn[OCN_MAX] != '\0' || actor->registrar[REGISTRAR_NAME_MAX] != '\0')
 		return false;
 	struct blob ocn = blob_of_text(actor->ocn);
-	bool ocn_fits = actor->role == ROLE_CARRIER ? ocn_is_valid(ocn) :
-						      ocn.len == 0;
+	bool ocn_fits = actor->role == ROLE_CARRIER ? ocn_is_valid(ocn) : ocn.len == 0;
 	return (unsigned)actor->role <= ROLE_REGISTRAR && ocn_fits &&
 	    (actor->key.len == 0 ||
-		dname_check(actor->key.bytes, actor->key.len) ==
-		    actor->key.len) &&
-	    actor_registrar_is_valid(actor->registrar,
-		strlen(actor->registrar));
+		dname_check(actor->key.bytes, actor->key.len) == actor->key.len) &&
+	    actor_registrar_is_valid(actor->registrar, strlen(actor->registrar));
 }
 
 void
-actor_set_local_user(struct actor *actor, const char *person,
-    const char *registrar)
+actor_set_local_user(struct actor *actor, const char *person, const char *registrar)
 {
 	size_t len = strlen(registrar);
 	size_t n = 0;
 
 	require(len <= REGISTRAR_NAME_MAX);
 	for (; person[n] != '\0' && n + 1 + len < REGISTRAR_NAME_MAX; n++)
-		actor->registrar[n] = actor_registrar_is_valid(person + n, 1) ?
-		    person[n] :
-		    '?';
+		actor->registrar[n] = actor_registrar_is_valid(person + n, 1) ? person[n] : '?';
 	if (n > 0)
 		actor->registrar[n++] = '@';
 	memcpy(actor->registrar + n, registrar, len + 1);
@@ -417,8 +396,7 @@ actor_set_local_user(struct actor *actor, const char *person,
 size_t
 actor_len(const struct actor *actor)
 {
-	return ACTOR_LEN_MIN + strlen(actor->ocn) + actor->key.len +
-	    strlen(actor->registrar);
+	return ACTOR_LEN_MIN + strlen(actor->ocn) + actor->key.len + strlen(actor->registrar);
 }
 
 void

@@ -42,7 +42,7 @@ enum {
 	REQUEST_RRS_MAX = 65535,             /* prerequisites; also changes */
 	REQUEST_BYTES_MAX = 2 * 1024 * 1024, /* of one encoded request */
 	REGISTRAR_NAME_MAX = 63,             /* bytes */
-	REQUEST_PIN_RESULTS_MAX = 1000, /* PINs and port codes of one message */
+	REQUEST_PIN_RESULTS_MAX = 1000,      /* PINs and port codes of one message */
 };
 
 /* The sender: a TSIG key, or a local user of the control socket. */
@@ -60,8 +60,7 @@ struct actor {
  * @param person "" if unknown. It is truncated to fit, and characters that the
  * field does not allow become '?'.
  */
-void actor_set_local_user(struct actor *actor, const char *person,
-    const char *registrar);
+void actor_set_local_user(struct actor *actor, const char *person, const char *registrar);
 
 /* One record of a prerequisite or update section. Its class (IN, ANY or NONE)
  * determines its meaning (RFC 2136 2.4, 2.5). */
@@ -121,16 +120,14 @@ uint64_t time_signed_read(struct reader *r, bool *is_idempotent);
 enum request_section { SECTION_PREREQ, SECTION_UPDATE };
 
 /* Whether the record has data: it is added, deleted, or must exist. */
-bool request_rr_has_data(const struct request_rr *rr,
-    enum request_section section);
+bool request_rr_has_data(const struct request_rr *rr, enum request_section section);
 
 /*
  * Check that class, type, TTL and rdata length are consistent (RFC 2136 3.2,
  * 3.4.1.2).
  * @return NULL if they are; otherwise an error text that completes "has ...".
  */
-const char *request_rr_error(const struct request_rr *rr,
-    enum request_section section);
+const char *request_rr_error(const struct request_rr *rr, enum request_section section);
 
 /*
  * Assert the invariants of a request that was parsed from untrusted input:
@@ -151,16 +148,16 @@ size_t request_len(const struct request *request);
  * Encode a request. @param out in arena.
  * @return OK; ERR_TOO_LONG: more than REQUEST_BYTES_MAX; split the request.
  */
-MUST_CHECK enum status request_encode(struct arena *arena, struct blob *out,
-    const struct request *request);
+MUST_CHECK enum status request_encode(
+    struct arena *arena, struct blob *out, const struct request *request);
 
 /*
  * Decode and check bytes from another process. Blobs point into data, arrays
  * are in arena.
  * @return OK; ERR_MALFORMED, ERR_TOO_LONG: with reason.
  */
-MUST_CHECK enum status request_decode(struct arena *arena, struct request *out,
-    struct blob data, struct reason *reason);
+MUST_CHECK enum status request_decode(
+    struct arena *arena, struct request *out, struct blob data, struct reason *reason);
 
 /*
  * Encoding of an actor, the same in requests and changesets. Only this folder

@@ -28,8 +28,7 @@ rollover_turn(const struct signing *signing, unsigned bucket)
 {
 	require(bucket < SIGNING_ROUND);
 	return signing->clock -
-	    (signing->clock % SIGNING_ROUND + SIGNING_ROUND - bucket) %
-	    SIGNING_ROUND;
+	    (signing->clock % SIGNING_ROUND + SIGNING_ROUND - bucket) % SIGNING_ROUND;
 }
 
 const struct signing_key *
@@ -46,8 +45,7 @@ rollover_key(const struct signing *signing, uint32_t turn)
 const struct signing_key *
 rollover_parent_key(const struct signing *signing)
 {
-	for (unsigned i = signing->n_keys; i > 0 && !signing->is_going_insecure;
-	     i--) {
+	for (unsigned i = signing->n_keys; i > 0 && !signing->is_going_insecure; i--) {
 		if (signing->keys[i - 1].ready <= signing->clock)
 			return &signing->keys[i - 1];
 	}
@@ -58,19 +56,16 @@ uint32_t
 rollover_all_signed(const struct signing *signing)
 {
 	require(signing->n_keys == 2);
-	return signing->keys[1].ready +
-	    (signing->is_emergency ? 0u : SIGNING_ROUND);
+	return signing->keys[1].ready + (signing->is_emergency ? 0u : SIGNING_ROUND);
 }
 
 uint32_t
 rollover_old_key_removal(const struct signing *signing)
 {
-	if (signing->n_keys < 2 || signing->done == 0 ||
-	    signing->keys[1].seen == 0)
+	if (signing->n_keys < 2 || signing->done == 0 || signing->keys[1].seen == 0)
 		return 0;
-	uint32_t data = signing->done +
-	    (uint32_t)(signing->is_emergency ? SIGNING_EMERGENCY :
-					       SIGNING_SPREAD);
+	uint32_t data =
+	    signing->done + (uint32_t)(signing->is_emergency ? SIGNING_EMERGENCY : SIGNING_SPREAD);
 	uint32_t ds = signing->keys[1].seen + SIGNING_PARENT;
 	return data > ds ? data : ds;
 }
@@ -107,9 +102,7 @@ restart_waits(struct signing *signing, uint32_t now)
 		struct signing_key *key = &signing->keys[i];
 		key->seen = min(key->seen, begin);
 		key->ready = min(key->ready,
-		    begin +
-			(uint32_t)(signing->is_emergency ? SIGNING_EMERGENCY :
-							   SIGNING_SPREAD));
+		    begin + (uint32_t)(signing->is_emergency ? SIGNING_EMERGENCY : SIGNING_SPREAD));
 	}
 	signing->done = 0; /* the old key may sign again */
 }
@@ -121,8 +114,7 @@ move_clock(struct signing *signing, uint32_t clock, uint32_t now)
 	if (clock < signing->clock)
 		restart_waits(signing, now);
 	signing->clock = clock;
-	if (signing->n_keys == 2 && signing->done == 0 &&
-	    clock >= rollover_all_signed(signing))
+	if (signing->n_keys == 2 && signing->done == 0 && clock >= rollover_all_signed(signing))
 		signing->done = wait_begins(now);
 	uint32_t goes = rollover_old_key_removal(signing);
 	if (goes != 0 && clock >= goes) {
@@ -142,14 +134,12 @@ static const char *
 tick(struct signing *signing, uint32_t n_ticks, uint32_t now)
 {
 	if (rollover_is_stalled(signing, now))
-		return "the signing clock is more than 28 days behind: check "
-		       "the time, then run 'e164ctl dnssec resign'";
+		return "the signing clock is more than 28 days behind: check the time, then run "
+		       "'e164ctl dnssec resign'";
 	/* if all names are due, small steps would only sign them twice */
-	bool is_jump = now < signing->clock ||
-	    now - signing->clock > SIGNING_ROUND;
-	move_clock(signing,
-	    is_jump ? now : signing->clock + min(n_ticks, now - signing->clock),
-	    now);
+	bool is_jump = now < signing->clock || now - signing->clock > SIGNING_ROUND;
+	move_clock(
+	    signing, is_jump ? now : signing->clock + min(n_ticks, now - signing->clock), now);
 	return NULL;
 }
 
@@ -182,24 +172,19 @@ enable(struct signing *signing, const struct signing_key *key, uint32_t now)
 }
 
 static const char *
-roll(struct signing *signing, const struct signing_command *command,
-    uint32_t now)
+roll(struct signing *signing, const struct signing_command *command, uint32_t now)
 {
 	bool is_emergency = command->verb == SIGNING_ROLL_NOW;
 	struct signing_key *new = &signing->keys[1];
 
 	if (signing->n_keys == 2 && (!is_emergency || signing->is_emergency))
-		return "a rollover is under way: 'e164ctl dnssec status' says "
-		       "when it ends";
+		return "a rollover is under way: 'e164ctl dnssec status' says when it ends";
 	if (signing->n_keys == 1 && command->key.tag == signing->keys[0].tag)
-		return "by chance the new key has the tag of the old one: give "
-		       "the command again";
+		return "by chance the new key has the tag of the old one: give the command again";
 	if (signing->n_keys == 1)
-		add_key(signing, &command->key,
-		    wait_begins(now) + SIGNING_SPREAD);
+		add_key(signing, &command->key, wait_begins(now) + SIGNING_SPREAD);
 	if (is_emergency)
-		new->ready = min(new->ready,
-		    wait_begins(now) + SIGNING_EMERGENCY);
+		new->ready = min(new->ready, wait_begins(now) + SIGNING_EMERGENCY);
 	signing->is_emergency = is_emergency;
 	return NULL;
 }
@@ -211,8 +196,8 @@ ds_seen(struct signing *signing, uint32_t now)
 
 	/* The operator may mean the old DS, and the old key must stay. */
 	if (signing->n_keys == 2 && key->ready > signing->clock)
-		return "the parent must not have the new DS yet: 'e164ctl "
-		       "dnssec ds' says from when";
+		return "the parent must not have the new DS yet: 'e164ctl dnssec ds' says from "
+		       "when";
 	if (key->seen == 0)
 		key->seen = wait_begins(now);
 	return NULL;
@@ -222,8 +207,7 @@ static const char *
 ds_none(struct signing *signing, uint32_t now)
 {
 	if (!signing->is_going_insecure)
-		return "the zone is to stay signed: run 'e164ctl dnssec "
-		       "disable' first";
+		return "the zone is to stay signed: run 'e164ctl dnssec disable' first";
 	if (signing->none == 0)
 		signing->none = wait_begins(now);
 	return NULL;
@@ -243,15 +227,13 @@ reseal(struct signing *signing, const struct signing_key *key)
 }
 
 static const char *
-execute(struct signing *signing, const struct signing_command *command,
-    uint32_t now)
+execute(struct signing *signing, const struct signing_command *command, uint32_t now)
 {
-	static const char leaving[] = "the zone is leaving DNSSEC: 'e164ctl "
-				      "dnssec enable' cancels that";
+	static const char leaving[] =
+	    "the zone is leaving DNSSEC: 'e164ctl dnssec enable' cancels that";
 
 	if (signing->n_keys == 0 && command->verb != SIGNING_ENABLE)
-		return "the zone is not signed: 'e164ctl dnssec enable' signs "
-		       "it";
+		return "the zone is not signed: 'e164ctl dnssec enable' signs it";
 	switch (command->verb) {
 	case SIGNING_TICK:
 		return tick(signing, command->n_ticks, now);
@@ -262,11 +244,9 @@ execute(struct signing *signing, const struct signing_command *command,
 		return enable(signing, &command->key, now);
 	case SIGNING_ROLL:
 	case SIGNING_ROLL_NOW:
-		return signing->is_going_insecure ? leaving :
-						    roll(signing, command, now);
+		return signing->is_going_insecure ? leaving : roll(signing, command, now);
 	case SIGNING_DS_SEEN:
-		return signing->is_going_insecure ? leaving :
-						    ds_seen(signing, now);
+		return signing->is_going_insecure ? leaving : ds_seen(signing, now);
 	case SIGNING_DISABLE:
 		signing->is_going_insecure = true;
 		return NULL;
@@ -286,10 +266,8 @@ has_same_key_sets(const struct signing *a, const struct signing *b)
 	const struct signing_key *of_a = rollover_parent_key(a);
 	const struct signing_key *of_b = rollover_parent_key(b);
 
-	return a->n_keys == b->n_keys &&
-	    a->is_going_insecure == b->is_going_insecure &&
-	    (of_a != NULL && of_b != NULL ? of_a->tag == of_b->tag :
-					    of_a == of_b);
+	return a->n_keys == b->n_keys && a->is_going_insecure == b->is_going_insecure &&
+	    (of_a != NULL && of_b != NULL ? of_a->tag == of_b->tag : of_a == of_b);
 }
 
 /*
@@ -302,11 +280,9 @@ has_same_key_sets(const struct signing *a, const struct signing *b)
 static void
 set_key_inception(struct signing *signing, bool is_changed)
 {
-	const uint32_t turn = rollover_turn(signing,
-	    rollover_bucket((struct blob){ .data = NULL }));
-	const uint32_t due_s = rollover_inception_s(is_changed ?
-		signing->clock :
-		turn);
+	const uint32_t turn =
+	    rollover_turn(signing, rollover_bucket((struct blob){ .data = NULL }));
+	const uint32_t due_s = rollover_inception_s(is_changed ? signing->clock : turn);
 
 	signing->inception_s += is_changed;
 	if (signing->inception_s > signing->clock * SIGNING_TICK_S)
@@ -316,8 +292,8 @@ set_key_inception(struct signing *signing, bool is_changed)
 }
 
 enum status
-rollover_apply(struct signing *signing, const struct signing_command *command,
-    uint32_t now, struct reason *reason)
+rollover_apply(struct signing *signing, const struct signing_command *command, uint32_t now,
+    struct reason *reason)
 {
 	const struct signing before = *signing;
 	const char *refusal = execute(signing, command, now);
@@ -328,7 +304,6 @@ rollover_apply(struct signing *signing, const struct signing_command *command,
 	}
 	if (signing->n_keys > 0)
 		set_key_inception(signing,
-		    command->verb == SIGNING_RESIGN ||
-			!has_same_key_sets(&before, signing));
+		    command->verb == SIGNING_RESIGN || !has_same_key_sets(&before, signing));
 	return OK;
 }

@@ -45,8 +45,7 @@ rollover_inception_s(uint32_t turn)
 
 /* The key that signs at that tick. The key RRsets are an exception: all keys
  * sign them. */
-const struct signing_key *rollover_key(const struct signing *signing,
-    uint32_t turn);
+const struct signing_key *rollover_key(const struct signing *signing, uint32_t turn);
 
 /* The key whose DS the parent should have now, or NULL. */
 const struct signing_key *rollover_parent_key(const struct signing *signing);

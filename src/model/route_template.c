@@ -11,12 +11,11 @@
 
 enum { GROUPS = 3, REGEXP_MAX = 255 };
 
-static const char *const placeholders[GROUPS] = { "{number}", "{digits}",
-	"{last4}" };
+static const char *const placeholders[GROUPS] = { "{number}", "{digits}", "{last4}" };
 
 /* By the number of groups. */
-static const char *const patterns[GROUPS + 1] = { "!^.*$!", "!^(.*)$!",
-	"!^(.(.*))$!", "!^(.(.*(....)))$!" };
+static const char *const patterns[GROUPS + 1] = { "!^.*$!", "!^(.*)$!", "!^(.(.*))$!",
+	"!^(.(.*(....)))$!" };
 
 /* Order 100, preference 10, flag u, service E2U+sip. */
 static const char front[] = "\0\144\0\012\1u\7E2U+sip";
@@ -34,8 +33,7 @@ static const char *
 encode_uri(struct writer *out, unsigned *n_groups, struct blob text)
 {
 	if (!begins_with(text, "sip:") && !begins_with(text, "sips:"))
-		return "expected a sip: or sips: URI, or a regexp that begins "
-		       "with '!'";
+		return "expected a sip: or sips: URI, or a regexp that begins with '!'";
 	while (text.len > 0) {
 		const uint8_t c = text.data[0];
 		unsigned group = c == '\\' && begins_with(text, "\\1");
@@ -56,8 +54,8 @@ encode_uri(struct writer *out, unsigned *n_groups, struct blob text)
 		} else if (c == '!') {
 			return "a '!' in the URI: write it as %21";
 		} else if (c <= 0x20 || c > 0x7e) {
-			return "the URI has a blank or a character that is "
-			       "not ASCII: percent-encode it";
+			return "the URI has a blank or a character that is not ASCII: "
+			       "percent-encode it";
 		} else {
 			write_u8(out, c);
 		}
@@ -100,8 +98,7 @@ route_template_fits_all(struct blob text)
 	/* Digits matter only by their count and, in an address or a port, by
 	 * their value. So it is enough to try the extremes. */
 	const struct tn least = tn_of_nibbles(0x10000, 5);
-	const struct tn greatest = tn_of_nibbles(0x999999999999999,
-	    TN_DIGITS_MAX);
+	const struct tn greatest = tn_of_nibbles(0x999999999999999, TN_DIGITS_MAX);
 	uint8_t bytes[ROUTE_RDATA_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
 	struct reason reason;
@@ -122,8 +119,7 @@ decode_uri(char out[ROUTE_TEXT_MAX], struct blob uri, unsigned n_groups)
 			*out++ = (char)uri.data[i];
 			continue;
 		}
-		if (++i == uri.len || uri.data[i] < '1' ||
-		    uri.data[i] > '0' + n_groups)
+		if (++i == uri.len || uri.data[i] < '1' || uri.data[i] > '0' + n_groups)
 			return false;
 		const char *placeholder = placeholders[uri.data[i] - '1'];
 		memcpy(out, placeholder, strlen(placeholder) + 1);
@@ -143,12 +139,9 @@ route_template_decode(char out[ROUTE_TEXT_MAX], struct blob rdata)
 	const struct blob regexp = naptr.regexp;
 	for (unsigned n = 0; n <= GROUPS; n++) {
 		const size_t len = strlen(patterns[n]);
-		if (regexp.len > len &&
-		    memcmp(regexp.data, patterns[n], len) == 0)
-			return decode_uri(out,
-			    (struct blob){
-				regexp.data + len, regexp.len - len - 1 },
-			    n);
+		if (regexp.len > len && memcmp(regexp.data, patterns[n], len) == 0)
+			return decode_uri(
+			    out, (struct blob){ regexp.data + len, regexp.len - len - 1 }, n);
 	}
 	return false;
 }

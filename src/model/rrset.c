@@ -18,9 +18,7 @@ rrset_only(struct blob rrsets, uint16_t type, struct blob *rdata)
 
 	if (!rrset_find(rrsets, type, &rrset))
 		return ERR_NOT_FOUND;
-	return rrset.count == 1 && rrset_next_rdata(&rrset.rdatas, rdata) ?
-	    OK :
-	    ERR_MALFORMED;
+	return rrset.count == 1 && rrset_next_rdata(&rrset.rdatas, rdata) ? OK : ERR_MALFORMED;
 }
 
 bool
@@ -90,9 +88,9 @@ rrsets_check(struct blob rrsets)
 	size_t n_types = 0;
 
 	while (rrset_next(&rrsets, &rrset)) {
-		if (rrset.type <= last || rrset.ttl > TTL_MAX ||
-		    rrset.count < 1 || rrset.count > RRSET_RECORDS_MAX ||
-		    ++n_types > NODE_TYPES_MAX || !rdatas_are_valid(&rrset))
+		if (rrset.type <= last || rrset.ttl > TTL_MAX || rrset.count < 1 ||
+		    rrset.count > RRSET_RECORDS_MAX || ++n_types > NODE_TYPES_MAX ||
+		    !rdatas_are_valid(&rrset))
 			return ERR_MALFORMED;
 		last = rrset.type;
 	}
@@ -116,10 +114,8 @@ rrsets_check_invariants(struct blob rrsets)
 		ensure(rrset.ttl <= TTL_MAX);
 		ensure(rrset_is_distinct(&rrset));
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			ensure(last.data == NULL ||
-			    blob_compare(last, rdata) < 0);
-			ensure(rrset.type != TYPE_SOA ||
-			    soa_serial(rdata) == 0);
+			ensure(last.data == NULL || blob_compare(last, rdata) < 0);
+			ensure(rrset.type != TYPE_SOA || soa_serial(rdata) == 0);
 			last = rdata;
 		}
 		last_type = rrset.type;

@@ -23,13 +23,12 @@
 #include <stdint.h>
 
 enum {
-	RRSET_RECORDS_MAX = 100, /* records of one RRset */
-	NODE_TYPES_MAX = 100,    /* RRsets of one name */
-	NODE_LEN_MAX = 1024 *
-	    1024,               /* bytes of all records of a name, encoded */
-	RDATA_SENT_MAX = 64000, /* bytes of rdata that fit into a message, with
+	RRSET_RECORDS_MAX = 100,    /* records of one RRset */
+	NODE_TYPES_MAX = 100,       /* RRsets of one name */
+	NODE_LEN_MAX = 1024 * 1024, /* bytes of all records of a name, encoded */
+	RDATA_SENT_MAX = 64000,     /* bytes of rdata that fit into a message, with
 	                          * names and a signature */
-	RECORD_SENT_HEAD = 12,  /* bytes before the rdata in an answer */
+	RECORD_SENT_HEAD = 12,      /* bytes before the rdata in an answer */
 	/* bytes of an RRset in an answer: it must fit into one message, too */
 	RRSET_SENT_MAX = RECORD_SENT_HEAD + RDATA_SENT_MAX,
 	TTL_MAX = 0x7fffffff, /* seconds, RFC 2181 8 */
@@ -57,8 +56,7 @@ struct rrset {
 static inline size_t
 rrset_sent_len(const struct rrset *rrset)
 {
-	return rrset->rdatas.len +
-	    (size_t)rrset->count * (RECORD_SENT_HEAD - RDATA_HEAD_LEN);
+	return rrset->rdatas.len + (size_t)rrset->count * (RECORD_SENT_HEAD - RDATA_HEAD_LEN);
 }
 
 /*
@@ -124,8 +122,7 @@ rrset_find(struct blob rrsets, uint16_t type, struct rrset *out)
 
 /* Get the record of a type of which a name has at most one.
  * @return OK; ERR_NOT_FOUND; ERR_MALFORMED: there are several. */
-MUST_CHECK enum status rrset_only(struct blob rrsets, uint16_t type,
-    struct blob *rdata);
+MUST_CHECK enum status rrset_only(struct blob rrsets, uint16_t type, struct blob *rdata);
 
 /* Whether the RRset has a record with equal rdata (rdata_equal). */
 bool rrset_has_rdata(const struct rrset *rrset, struct blob rdata);
@@ -177,8 +174,8 @@ struct record {
  * @param out in arena.
  * @return OK; ERR_FULL: above RRSET_RECORDS_MAX or NODE_TYPES_MAX.
  */
-MUST_CHECK enum status rrsets_build(struct arena *arena, struct blob *out,
-    const struct record *records, size_t n);
+MUST_CHECK enum status rrsets_build(
+    struct arena *arena, struct blob *out, const struct record *records, size_t n);
 
 /*
  * Get the records of a name as DNS serves them: own and inherited records of a
@@ -195,8 +192,8 @@ struct blob node_served(struct arena *arena, const struct node *node);
  * @return OK; ERR_DIVERGED: a removed record does not exist, or an added one
  * already exists; ERR_FULL as in rrsets_build.
  */
-MUST_CHECK enum status rrsets_patch(struct arena *arena, struct blob *out,
-    struct blob before, struct blob removed, struct blob added);
+MUST_CHECK enum status rrsets_patch(struct arena *arena, struct blob *out, struct blob before,
+    struct blob removed, struct blob added);
 
 /*
  * Compute the diff with which rrsets_patch turns `before` into `after`. Records
@@ -204,7 +201,7 @@ MUST_CHECK enum status rrsets_patch(struct arena *arena, struct blob *out,
  * @param before, after must pass rrsets_check.
  * @param removed, added out, in arena.
  */
-void rrsets_diff(struct arena *arena, struct blob before, struct blob after,
-    struct blob *removed, struct blob *added);
+void rrsets_diff(struct arena *arena, struct blob before, struct blob after, struct blob *removed,
+    struct blob *added);
 
 #endif

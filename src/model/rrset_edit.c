@@ -28,9 +28,7 @@ builder_make(struct arena *arena, size_t space)
 {
 	uint8_t *start = arena_alloc(arena, space);
 
-	return (struct builder){
-		.start = start, .pos = start, .end = start + space
-	};
+	return (struct builder){ .start = start, .pos = start, .end = start + space };
 }
 
 static size_t
@@ -169,8 +167,7 @@ build_rrset(struct builder *b, const struct item **items)
 }
 
 enum status
-rrsets_build(struct arena *arena, struct blob *out,
-    const struct record *records, size_t n)
+rrsets_build(struct arena *arena, struct blob *out, const struct record *records, size_t n)
 {
 	struct item *items = arena_alloc(arena, n * sizeof *items);
 	struct record *plain = NULL; /* copy in which SOAs have serial 0 */
@@ -184,8 +181,7 @@ rrsets_build(struct arena *arena, struct blob *out,
 	}
 	for (size_t i = 0; plain != NULL && i < n; i++) {
 		if (plain[i].type == TYPE_SOA)
-			plain[i].rdata = soa_without_serial(arena,
-			    plain[i].rdata);
+			plain[i].rdata = soa_without_serial(arena, plain[i].rdata);
 	}
 	for (size_t i = 0; i < n; i++) {
 		items[i].record = plain != NULL ? &plain[i] : &records[i];
@@ -193,9 +189,8 @@ rrsets_build(struct arena *arena, struct blob *out,
 	}
 
 	struct builder b = builder_make(arena, space);
-	const struct item *sorted = n == 0 ?
-	    NULL :
-	    list_sort(items, offsetof(struct item, next), compare_items);
+	const struct item *sorted =
+	    n == 0 ? NULL : list_sort(items, offsetof(struct item, next), compare_items);
 	while (sorted != NULL) {
 		enum status status = build_rrset(&b, &sorted);
 		if (status != OK)
@@ -251,8 +246,7 @@ front_pass(struct front *front, uint32_t type)
 static uint32_t
 front_lowest(uint32_t lowest, const struct front *front)
 {
-	return front->has && front->rrset.type < lowest ? front->rrset.type :
-							  lowest;
+	return front->has && front->rrset.type < lowest ? front->rrset.type : lowest;
 }
 
 /* The next record of a list that is being merged. */
@@ -291,8 +285,8 @@ cursor_compare(const struct cursor *a, const struct cursor *b)
  * @return false: a removed record did not exist, or an added one did.
  */
 static bool
-merge_records(struct builder *b, const struct rrset *before,
-    const struct rrset *removed, const struct rrset *added)
+merge_records(struct builder *b, const struct rrset *before, const struct rrset *removed,
+    const struct rrset *added)
 {
 	struct cursor old = cursor_make(before->rdatas);
 	struct cursor gone = cursor_make(removed->rdatas);
@@ -316,15 +310,14 @@ merge_records(struct builder *b, const struct rrset *before,
 }
 
 static enum status
-patch_rrset(struct builder *b, const struct rrset *before,
-    const struct rrset *removed, const struct rrset *added)
+patch_rrset(struct builder *b, const struct rrset *before, const struct rrset *removed,
+    const struct rrset *added)
 {
 	bool some_stay = before->count > removed->count;
 	uint32_t ttl = some_stay ? before->ttl : added->ttl;
 
 	require(removed->type == before->type && added->type == before->type);
-	if (removed->count > before->count ||
-	    (removed->count > 0 && removed->ttl != before->ttl) ||
+	if (removed->count > before->count || (removed->count > 0 && removed->ttl != before->ttl) ||
 	    (added->count > 0 && added->ttl != ttl))
 		return ERR_DIVERGED;
 	if (before->count - removed->count + added->count > RRSET_RECORDS_MAX)
@@ -334,8 +327,8 @@ patch_rrset(struct builder *b, const struct rrset *before,
 		return ERR_DIVERGED;
 	struct rrset merged = { .type = before->type,
 		.count = b->count,
-		.rdatas = { b->head + RRSET_HEAD_LEN,
-		    (size_t)(b->pos - b->head) - RRSET_HEAD_LEN } };
+		.rdatas = {
+		    b->head + RRSET_HEAD_LEN, (size_t)(b->pos - b->head) - RRSET_HEAD_LEN } };
 	if (!rrset_is_distinct(&merged))
 		return ERR_DIVERGED;
 	builder_close(b);
@@ -352,8 +345,8 @@ check_patched(struct blob before, struct blob after)
 }
 
 enum status
-rrsets_patch(struct arena *arena, struct blob *out, struct blob before,
-    struct blob removed, struct blob added)
+rrsets_patch(struct arena *arena, struct blob *out, struct blob before, struct blob removed,
+    struct blob added)
 {
 	/* most names are new: there is nothing to merge */
 	if (before.len == 0 && removed.len == 0) {
@@ -394,8 +387,8 @@ rrsets_patch(struct arena *arena, struct blob *out, struct blob before,
 
 /* Write records that only `before` has to removed, others to added. */
 static void
-diff_records(struct builder *removed, struct builder *added,
-    const struct rrset *before, const struct rrset *after)
+diff_records(struct builder *removed, struct builder *added, const struct rrset *before,
+    const struct rrset *after)
 {
 	struct cursor old = cursor_make(before->rdatas);
 	struct cursor new = cursor_make(after->rdatas);
@@ -420,8 +413,8 @@ diff_records(struct builder *removed, struct builder *added,
 }
 
 void
-rrsets_diff(struct arena *arena, struct blob before, struct blob after,
-    struct blob *removed, struct blob *added)
+rrsets_diff(struct arena *arena, struct blob before, struct blob after, struct blob *removed,
+    struct blob *added)
 {
 	struct builder gone = builder_make(arena, before.len);
 	struct builder fresh = builder_make(arena, after.len);
@@ -452,8 +445,7 @@ node_served(struct arena *arena, const struct node *node)
 {
 	if (node->rrsets.len == 0 || node->inherited.len == 0)
 		return node->rrsets.len > 0 ? node->rrsets : node->inherited;
-	struct builder b = builder_make(arena,
-	    node->rrsets.len + node->inherited.len);
+	struct builder b = builder_make(arena, node->rrsets.len + node->inherited.len);
 	struct front own = front_make(node->rrsets);
 	struct front more = front_make(node->inherited);
 
@@ -463,8 +455,7 @@ node_served(struct arena *arena, const struct node *node)
 		const struct rrset o = front_at(&own, type);
 		const struct rrset m = front_at(&more, type);
 		const struct rrset none = { .count = 0 };
-		bool is_own_ttl = m.count == 0 ||
-		    (o.count > 0 && o.ttl < m.ttl);
+		bool is_own_ttl = m.count == 0 || (o.count > 0 && o.ttl < m.ttl);
 		builder_open(&b, o.type, is_own_ttl ? o.ttl : m.ttl);
 		/* a name inherits no record that it has itself */
 		ensure(merge_records(&b, &o, &none, &m));

@@ -10,9 +10,9 @@
 #include <string.h>
 
 /* A label with its length byte, as it appears in an owner. */
-#define LABEL(text)                                                            \
-	{                                                                      \
-		(const uint8_t *)text, sizeof text - 1                         \
+#define LABEL(text)                                                                                \
+	{                                                                                          \
+		(const uint8_t *)text, sizeof text - 1                                             \
 	}
 const struct blob whois_subtree = LABEL("\1w");
 const struct blob pin_subtree = LABEL("\11_registry\4_pin");
@@ -102,8 +102,7 @@ classify_public(struct name_class *class, struct blob rest)
 			return;
 		class->scope = SCOPE_UPDATE_ONLY;
 		if (rest.len > 0 ||
-		    (pseudo[row].kind != NAME_UNDO &&
-			pseudo[row].kind != NAME_PORT &&
+		    (pseudo[row].kind != NAME_UNDO && pseudo[row].kind != NAME_PORT &&
 			pseudo[row].kind != NAME_CODE))
 			return;
 		class->kind = pseudo[row].kind;
@@ -118,8 +117,7 @@ classify_public(struct name_class *class, struct blob rest)
 	 * a number, and the others at a number */
 	enum name_kind kind = pseudo[row].kind;
 	bool is_of_apex = kind == NAME_DRY_RUN || kind == NAME_FORCE;
-	if (rest.len > 0 ||
-	    (is_number == is_of_apex && kind != NAME_UNDO && kind != NAME_PORT))
+	if (rest.len > 0 || (is_number == is_of_apex && kind != NAME_UNDO && kind != NAME_PORT))
 		return;
 	class->kind = kind;
 	class->tn = tn;
@@ -222,8 +220,7 @@ name_classify(struct blob owner)
 	if (owner.len == 0)
 		class.kind = NAME_APEX;
 	else if (owner.data[0] == 1 && owner.data[1] != 'w')
-		classify_public(&class,
-		    rest); /* numbers: skip the other tests */
+		classify_public(&class, rest); /* numbers: skip the other tests */
 	else if (consume_label(&rest, whois_subtree)) {
 		if (rest.len > 0)
 			classify_whois(&class, rest);
@@ -257,8 +254,7 @@ reserved_scope(struct blob owner)
 		return name_classify(owner).scope;
 	if (tn_count(consume_digits(&rest)) > 0)
 		(void)consume_label(&rest, label_wildcard);
-	return consume_pseudo(&rest) < PSEUDO_COUNT ? SCOPE_UPDATE_ONLY :
-						      SCOPE_PUBLIC;
+	return consume_pseudo(&rest) < PSEUDO_COUNT ? SCOPE_UPDATE_ONLY : SCOPE_PUBLIC;
 }
 
 enum scope
@@ -281,8 +277,7 @@ owner_means_secret(struct blob owner)
 	while (rest.len > 0) {
 		size_t len = (size_t)1 + rest.data[0];
 		require(len <= rest.len);
-		if (consume_label(&rest, label_pin) ||
-		    consume_label(&rest, label_code) ||
+		if (consume_label(&rest, label_pin) || consume_label(&rest, label_code) ||
 		    consume_label(&rest, label_key))
 			return true;
 		rest.data += len;
@@ -319,14 +314,12 @@ pool_owner(struct tn prefix)
 }
 
 char *
-owner_describe(char out[NAME_TEXT_MAX], struct blob owner,
-    const struct dname *apex)
+owner_describe(char out[NAME_TEXT_MAX], struct blob owner, const struct dname *apex)
 {
 	const struct name_class class = name_classify(owner);
 	const bool is_block = class.kind == NAME_BLOCK;
 
-	if (!is_block && class.kind != NAME_NUMBER &&
-	    class.kind != NAME_WHOIS_NUMBER)
+	if (!is_block && class.kind != NAME_NUMBER && class.kind != NAME_WHOIS_NUMBER)
 		return owner_format(out, NAME_TEXT_MAX, owner, apex);
 	tn_format(out, class.tn);
 	return is_block ? strcat(out, "*") : out;

@@ -92,8 +92,7 @@ bool owner_means_secret(struct blob owner);
 /* Format an owner for display: a number or block, or its whois name, as
  * +12015550123 or +1201555*; anything else as a domain name.
  * @return out. */
-char *owner_describe(char out[NAME_TEXT_MAX], struct blob owner,
-    const struct dname *apex);
+char *owner_describe(char out[NAME_TEXT_MAX], struct blob owner, const struct dname *apex);
 
 /* Append labels to an owner, such as a number to whois_subtree. They must
  * fit. */

@@ -14,8 +14,7 @@ enum {
 	HEAD_LEN = 13, /* bytes before the list */
 };
 
-const struct blob secrets_owner = { (const uint8_t *)"\11_registry\10_secrets",
-	19 };
+const struct blob secrets_owner = { (const uint8_t *)"\11_registry\10_secrets", 19 };
 
 bool
 secrets_read(struct secrets_record *out, struct blob rrsets)
@@ -53,11 +52,9 @@ secrets_wrapped_owner(struct owner *out, const char *name)
 
 /* Replace an array of n records with a copy that has rr appended. */
 static void
-append(struct arena *arena, const struct request_rr **rrs, size_t *n,
-    struct request_rr rr)
+append(struct arena *arena, const struct request_rr **rrs, size_t *n, struct request_rr rr)
 {
-	struct request_rr *longer = arena_alloc(arena,
-	    (*n + 1) * sizeof *longer);
+	struct request_rr *longer = arena_alloc(arena, (*n + 1) * sizeof *longer);
 
 	for (size_t i = 0; i < *n; i++)
 		longer[i] = (*rrs)[i];
@@ -68,22 +65,19 @@ append(struct arena *arena, const struct request_rr **rrs, size_t *n,
 /* Delete records of all types first: an attacker may have left a CNAME there,
  * which would block ours. */
 static void
-replace(struct arena *arena, struct request *request, struct blob owner,
-    uint16_t type, struct blob rdata)
+replace(struct arena *arena, struct request *request, struct blob owner, uint16_t type,
+    struct blob rdata)
 {
 	append(arena, &request->changes, &request->n_changes,
-	    (struct request_rr){
-		.owner = owner, .type = TYPE_ANY, .rclass = CLASS_ANY });
+	    (struct request_rr){ .owner = owner, .type = TYPE_ANY, .rclass = CLASS_ANY });
 	append(arena, &request->changes, &request->n_changes,
-	    (struct request_rr){ .owner = owner,
-		.type = type,
-		.rclass = CLASS_IN,
-		.rdata = rdata });
+	    (struct request_rr){
+		.owner = owner, .type = type, .rclass = CLASS_IN, .rdata = rdata });
 }
 
 void
-secrets_put_record(struct arena *arena, struct request *request,
-    const struct secrets_record *record)
+secrets_put_record(
+    struct arena *arena, struct request *request, const struct secrets_record *record)
 {
 	const size_t len = HEAD_LEN + record->list.len;
 	struct writer w = writer_make(arena_alloc(arena, len), len);
@@ -92,33 +86,28 @@ secrets_put_record(struct arena *arena, struct request *request,
 	write_u32(&w, record->version);
 	write_u64(&w, record->members_slot);
 	write_bytes(&w, record->list.data, record->list.len);
-	replace(arena, request, secrets_owner, TYPE_SECRETS_RECORD,
-	    (struct blob){ w.start, len });
+	replace(arena, request, secrets_owner, TYPE_SECRETS_RECORD, (struct blob){ w.start, len });
 }
 
 void
-secrets_put_wrapped_key(struct arena *arena, struct request *request,
-    const char *name, const uint8_t wrapped[WRAPPED_KEY_LEN])
+secrets_put_wrapped_key(struct arena *arena, struct request *request, const char *name,
+    const uint8_t wrapped[WRAPPED_KEY_LEN])
 {
 	struct owner owner;
 
 	secrets_wrapped_owner(&owner, name);
 	replace(arena, request,
-	    (struct blob){
-		arena_copy(arena, owner.bytes, owner.len), owner.len },
-	    TYPE_WRAPPED_KEY,
-	    (struct blob){
-		arena_copy(arena, wrapped, WRAPPED_KEY_LEN), WRAPPED_KEY_LEN });
+	    (struct blob){ arena_copy(arena, owner.bytes, owner.len), owner.len }, TYPE_WRAPPED_KEY,
+	    (struct blob){ arena_copy(arena, wrapped, WRAPPED_KEY_LEN), WRAPPED_KEY_LEN });
 }
 
 /* RFC 2136 2.4.2: exactly this record; 2.4.3: no record of the type. */
 void
-secrets_require(struct arena *arena, struct request *request,
-    struct blob rrsets)
+secrets_require(struct arena *arena, struct request *request, struct blob rrsets)
 {
-	struct request_rr rr = { .owner = secrets_owner,
-		.type = TYPE_SECRETS_RECORD,
-		.rclass = CLASS_NONE };
+	struct request_rr rr = {
+		.owner = secrets_owner, .type = TYPE_SECRETS_RECORD, .rclass = CLASS_NONE
+	};
 	struct blob rdata;
 
 	if (rrset_only(rrsets, TYPE_SECRETS_RECORD, &rdata) == OK) {

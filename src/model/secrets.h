@@ -56,14 +56,13 @@ void secrets_wrapped_owner(struct owner *out, const char *name);
 
 /* Add changes to a request: replace the record, or a registrar's wrapped key.
  * The data is copied into arena. */
-void secrets_put_record(struct arena *arena, struct request *request,
-    const struct secrets_record *record);
-void secrets_put_wrapped_key(struct arena *arena, struct request *request,
-    const char *name, const uint8_t wrapped[WRAPPED_KEY_LEN]);
+void secrets_put_record(
+    struct arena *arena, struct request *request, const struct secrets_record *record);
+void secrets_put_wrapped_key(struct arena *arena, struct request *request, const char *name,
+    const uint8_t wrapped[WRAPPED_KEY_LEN]);
 
 /* Add the prerequisite that no renewal is decided before the request.
  * @param rrsets records at secrets_owner now; they must outlive the request. */
-void secrets_require(struct arena *arena, struct request *request,
-    struct blob rrsets);
+void secrets_require(struct arena *arena, struct request *request, struct blob rrsets);
 
 #endif

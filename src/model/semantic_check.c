@@ -30,8 +30,7 @@ is_next_key(const struct node *before, const struct node *now)
 
 	if (key_read(&old, before->rrsets) != OK)
 		old.version = 0;
-	return key_read(&key, now->rrsets) == OK &&
-	    key.version - old.version <= 1;
+	return key_read(&key, now->rrsets) == OK && key.version - old.version <= 1;
 }
 
 /* An extra record, such as a CNAME, could make every change to the name
@@ -52,8 +51,7 @@ is_next_renewal(const struct node *before, const struct node *now)
 	struct secrets_record old;
 	struct secrets_record secrets;
 
-	return secrets_read(&old, before->rrsets) &&
-	    secrets_read(&secrets, now->rrsets) &&
+	return secrets_read(&old, before->rrsets) && secrets_read(&secrets, now->rrsets) &&
 	    secrets.version == old.version + 1;
 }
 
@@ -74,13 +72,11 @@ swaps_wrapping_key(const struct node *before, const struct node *now)
 	if (old.state == REGISTRAR_INVITED || old.id != record.id)
 		return record.id < old.id;
 	return record.state == REGISTRAR_INVITED ||
-	    memcmp(old.wrapping_key, record.wrapping_key, WRAPPING_KEY_LEN) !=
-	    0;
+	    memcmp(old.wrapping_key, record.wrapping_key, WRAPPING_KEY_LEN) != 0;
 }
 
 const char *
-semantic_check(struct blob owner, const struct node *before,
-    const struct node *now)
+semantic_check(struct blob owner, const struct node *before, const struct node *now)
 {
 	struct signing signing;
 
@@ -88,23 +84,20 @@ semantic_check(struct blob owner, const struct node *before,
 		return "its records must fit into one change";
 	if (owner.len == 0 && has_soa(before) && !has_soa(now))
 		return "the zone needs one SOA record";
-	if (owner_is_at_or_below(owner, key_subtree()) &&
-	    !is_next_key(before, now))
+	if (owner_is_at_or_below(owner, key_subtree()) && !is_next_key(before, now))
 		return "a key keeps its record, and its version rises by one";
 	if ((owner_is_at_or_below(owner, key_subtree()) ||
 		owner_is_at_or_below(owner, registrar_subtree())) &&
 	    !has_one_rrset(now))
 		return "a key or a registrar has its record, and no other";
-	if (blob_equal(owner, signing_owner) &&
-	    !signing_read(&signing, now->rrsets))
+	if (blob_equal(owner, signing_owner) && !signing_read(&signing, now->rrsets))
 		return "the keys of DNSSEC must be readable";
 	if (blob_equal(owner, backup_key_owner) &&
 	    (backup_key_read(now->rrsets) == NULL || !has_one_rrset(now)))
 		return "backups need one public key, and no other record";
 	if (blob_equal(owner, secrets_owner) && !is_next_renewal(before, now))
 		return "the version of the secrets rises by one";
-	if (owner_is_at_or_below(owner, registrar_subtree()) &&
-	    swaps_wrapping_key(before, now))
+	if (owner_is_at_or_below(owner, registrar_subtree()) && swaps_wrapping_key(before, now))
 		return "a registrar keeps its wrapping key";
 	return NULL;
 }

@@ -12,7 +12,6 @@
 
 /* Check the records that a change leaves at a name.
  * @return the violated rule, or NULL. */
-const char *semantic_check(struct blob owner, const struct node *before,
-    const struct node *now);
+const char *semantic_check(struct blob owner, const struct node *before, const struct node *now);
 
 #endif

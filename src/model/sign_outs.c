@@ -13,8 +13,7 @@ static const uint8_t keys[] = "\11_registry\4_out";
 static const uint8_t subscribers[] = "\11_registry\7_pinout";
 
 const struct blob key_sign_outs_subtree = { keys, sizeof keys - 1 };
-const struct blob subscriber_sign_outs_subtree = { subscribers,
-	sizeof subscribers - 1 };
+const struct blob subscriber_sign_outs_subtree = { subscribers, sizeof subscribers - 1 };
 
 uint64_t
 session_id(uint64_t now_ms, uint32_t salt)
@@ -25,8 +24,8 @@ session_id(uint64_t now_ms, uint32_t salt)
 static struct owner
 replace_subtree(struct blob owner, struct blob subtree)
 {
-	return owner_join(subtree,
-	    (struct blob){ owner.data + subtree.len, owner.len - subtree.len });
+	return owner_join(
+	    subtree, (struct blob){ owner.data + subtree.len, owner.len - subtree.len });
 }
 
 struct owner
@@ -97,16 +96,14 @@ evict_oldest(struct sign_outs *list)
 }
 
 void
-sign_outs_add(struct sign_outs *list, uint64_t version, uint64_t session,
-    uint64_t now_ms)
+sign_outs_add(struct sign_outs *list, uint64_t version, uint64_t session, uint64_t now_ms)
 {
 	if (sign_outs_has(list, version, session))
 		return;
 	if (list->version != version)
 		*list = (struct sign_outs){ .version = version };
 	for (size_t i = list->n; i-- > 0;) {
-		const uint64_t began_s = (list->sessions[i] >> SALT_BITS) /
-		    1000;
+		const uint64_t began_s = (list->sessions[i] >> SALT_BITS) / 1000;
 		if (began_s + SIGN_OUT_KEPT_S < now_ms / 1000)
 			list->sessions[i] = list->sessions[--list->n];
 	}

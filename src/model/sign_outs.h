@@ -59,12 +59,10 @@ void sign_outs_read(struct sign_outs *out, struct blob rrsets);
 size_t sign_outs_encode(uint8_t *out, const struct sign_outs *list);
 
 /* Whether a session of this version of the key or PIN has been ended. */
-bool sign_outs_has(const struct sign_outs *list, uint64_t version,
-    uint64_t session);
+bool sign_outs_has(const struct sign_outs *list, uint64_t version, uint64_t session);
 
 /* End a session, and drop those that have expired or are of another version.
  * @param version the current one. */
-void sign_outs_add(struct sign_outs *list, uint64_t version, uint64_t session,
-    uint64_t now_ms);
+void sign_outs_add(struct sign_outs *list, uint64_t version, uint64_t session, uint64_t now_ms);
 
 #endif

@@ -13,15 +13,13 @@ enum {
 	FLAG_EMERGENCY = 2,
 	HEAD_LEN = 18,
 	COMMAND_HEAD_LEN = 5,
-	KEY_LEN = 9 + SIGNING_PUBLIC_LEN + SIGNING_DIGEST_LEN +
-	    SIGNING_SEALED_LEN,
+	KEY_LEN = 9 + SIGNING_PUBLIC_LEN + SIGNING_DIGEST_LEN + SIGNING_SEALED_LEN,
 	DNSKEY_FLAGS = 257, /* zone key and secure entry point */
 	DNSKEY_PROTOCOL = 3,
 	DIGEST_SHA256 = 2,
 };
 
-const struct blob signing_owner = { (const uint8_t *)"\11_registry\7_dnssec",
-	18 };
+const struct blob signing_owner = { (const uint8_t *)"\11_registry\7_dnssec", 18 };
 
 void
 signing_dnskey(uint8_t out[SIGNING_DNSKEY_LEN], const struct signing_key *key)
@@ -127,8 +125,7 @@ signing_encode(struct arena *arena, const struct signing *signing)
 }
 
 void
-signing_request(struct arena *arena, struct request *request,
-    const struct signing_command *command)
+signing_request(struct arena *arena, struct request *request, const struct signing_command *command)
 {
 	const size_t len = COMMAND_HEAD_LEN + KEY_LEN;
 	struct writer w = writer_make(arena_alloc(arena, len), len);

@@ -81,8 +81,8 @@ struct signing {
 	unsigned n_keys;        /* 0: the zone is not signed; 2: a rollover */
 	bool is_going_insecure; /* CDS asks the parent to delete the DS */
 	bool is_emergency;      /* all names move to the new key at once */
-	uint32_t clock; /* never ahead of the time of the slot that set it */
-	uint32_t none;  /* when the parent withdrew the DS; 0: not yet */
+	uint32_t clock;         /* never ahead of the time of the slot that set it */
+	uint32_t none;          /* when the parent withdrew the DS; 0: not yet */
 	/* when the new key signed the last name; 0: not yet */
 	uint32_t done;
 	/* of the signatures of DNSKEY, CDS and CDNSKEY; seconds since 1970 */
@@ -120,17 +120,15 @@ MUST_CHECK bool signing_read(struct signing *out, struct blob rrsets);
 struct blob signing_encode(struct arena *arena, const struct signing *signing);
 
 /* Make a command the request's only change, allocated in arena. */
-void signing_request(struct arena *arena, struct request *request,
-    const struct signing_command *command);
+void signing_request(
+    struct arena *arena, struct request *request, const struct signing_command *command);
 
 /* Decode a command. @return false if it is malformed. */
-MUST_CHECK bool signing_command_read(struct signing_command *out,
-    struct blob rdata);
+MUST_CHECK bool signing_command_read(struct signing_command *out, struct blob rdata);
 
 /* Write the rdata of a key's DNSKEY record (RFC 4034 2.1), and of its DS
  * record (5.1). */
-void signing_dnskey(uint8_t out[SIGNING_DNSKEY_LEN],
-    const struct signing_key *key);
+void signing_dnskey(uint8_t out[SIGNING_DNSKEY_LEN], const struct signing_key *key);
 void signing_ds(uint8_t out[SIGNING_DS_LEN], const struct signing_key *key);
 
 /* Whether the registry derives records of this type from its keys. */

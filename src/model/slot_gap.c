@@ -6,8 +6,7 @@
 
 enum { GAP_LEN = 16 };
 
-const struct blob slot_gap_owner = { (const uint8_t *)"\11_registry\5_gaps",
-	16 };
+const struct blob slot_gap_owner = { (const uint8_t *)"\11_registry\5_gaps", 16 };
 
 struct request_rr
 slot_gap_change(struct arena *arena, struct slot_gap gap)

@@ -23,8 +23,7 @@ uint32_t soa_serial(struct blob rdata);
 uint32_t soa_expire(struct blob rdata);
 
 /* A copy with another serial, in arena. @param rdata well-formed SOA rdata. */
-struct blob soa_with_serial(struct arena *arena, struct blob rdata,
-    uint32_t serial);
+struct blob soa_with_serial(struct arena *arena, struct blob rdata, uint32_t serial);
 
 /* A copy with serial 0. */
 struct blob soa_without_serial(struct arena *arena, struct blob rdata);

@@ -11,8 +11,7 @@
 #include <string.h>
 
 enum status
-subject_parse(struct subject *out, const char *text, size_t len,
-    struct reason *reason)
+subject_parse(struct subject *out, const char *text, size_t len, struct reason *reason)
 {
 	bool is_block = len > 1 && text[len - 1] == '*';
 	struct tn tn;
@@ -39,9 +38,7 @@ subject_format(char *out, struct subject subject)
 static void
 push(struct owner *owner, const char *label)
 {
-	enum status status = label[0] == '\0' ?
-	    OK :
-	    owner_push(owner, label, strlen(label));
+	enum status status = label[0] == '\0' ? OK : owner_push(owner, label, strlen(label));
 	ensure(status == OK); /* 15 digits and three labels always fit */
 }
 
@@ -51,8 +48,7 @@ subject_owner(struct subject subject, const char *label, const char *top)
 	struct owner owner = { .len = 0 };
 
 	push(&owner, top);
-	owner.len = (uint8_t)(owner.len +
-	    e164_name_write(owner.bytes + owner.len, subject.tn));
+	owner.len = (uint8_t)(owner.len + e164_name_write(owner.bytes + owner.len, subject.tn));
 	push(&owner, subject.is_block ? "*" : "");
 	push(&owner, label);
 	return owner;
@@ -63,8 +59,7 @@ subject_of(struct blob owner)
 {
 	struct subject subject;
 
-	subject.is_block = e164_name_read(&subject.tn, owner.data, owner.len) <
-	    owner.len;
+	subject.is_block = e164_name_read(&subject.tn, owner.data, owner.len) < owner.len;
 	return subject;
 }
 

@@ -15,7 +15,7 @@
 #include <stddef.h>
 
 enum { SUBJECT_TEXT = TN_TEXT_MAX + 1 }; /* including the NUL */
-enum { LABEL_ONE = 2 }; /* bytes of a digit or an asterisk in an owner */
+enum { LABEL_ONE = 2 };                  /* bytes of a digit or an asterisk in an owner */
 
 struct subject {
 	struct tn tn; /* the number, or the prefix of a block */
@@ -23,8 +23,8 @@ struct subject {
 };
 
 /* Parse a number, or a prefix with '*'. @return as tn_parse. */
-MUST_CHECK enum status subject_parse(struct subject *out, const char *text,
-    size_t len, struct reason *reason);
+MUST_CHECK enum status subject_parse(
+    struct subject *out, const char *text, size_t len, struct reason *reason);
 
 /* Write "+12015550123" or "+1201555*". @param out SUBJECT_TEXT bytes.
  * @return out. */
@@ -61,7 +61,6 @@ struct blob subject_name(struct owner *space, struct blob owner);
  * @param label first label, such as "_pin"; "" for none.
  * @param top label after the digits, such as "w" for whois data; "" for none.
  */
-struct owner subject_owner(struct subject subject, const char *label,
-    const char *top);
+struct owner subject_owner(struct subject subject, const char *label, const char *top);
 
 #endif

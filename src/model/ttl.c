@@ -35,24 +35,19 @@ const char *
 ttl_lower(struct arena *arena, struct request_rr *rr)
 {
 	if (rr->type == TYPE_SOA && rr->rdata.len > SOA_TAIL_LEN)
-		return lower_soa(arena, rr) ?
-		    "the SOA's TTL and minimum are limited to 900 s" :
-		    NULL;
-	if (rr->ttl <= ROUTE_TTL_MAX || rr->type == TYPE_NS ||
-	    rr->type == TYPE_DS)
+		return lower_soa(arena, rr) ? "the SOA's TTL and minimum are limited to 900 s" :
+					      NULL;
+	if (rr->ttl <= ROUTE_TTL_MAX || rr->type == TYPE_NS || rr->type == TYPE_DS)
 		return NULL;
 	const struct name_class class = name_classify(rr->owner);
 	if (class.scope == SCOPE_UPDATE_ONLY || class.scope == SCOPE_PRIVATE)
 		/* never cached; a port code's TTL is its lifetime */
 		return NULL;
-	if ((rr->type == TYPE_A || rr->type == TYPE_AAAA) &&
-	    class.kind != NAME_NUMBER && class.kind != NAME_BLOCK)
+	if ((rr->type == TYPE_A || rr->type == TYPE_AAAA) && class.kind != NAME_NUMBER &&
+	    class.kind != NAME_BLOCK)
 		return NULL;
-	if (class.scope == SCOPE_WHOIS || class.kind == NAME_OCN ||
-	    class.kind == NAME_POOL)
-		return lower(&rr->ttl, DAY_S) ?
-		    "the TTL is limited to 86400 s" :
-		    NULL;
+	if (class.scope == SCOPE_WHOIS || class.kind == NAME_OCN || class.kind == NAME_POOL)
+		return lower(&rr->ttl, DAY_S) ? "the TTL is limited to 86400 s" : NULL;
 	rr->ttl = ROUTE_TTL_MAX;
 	return "the TTL is limited to 900 s, so that caches notice a port";
 }

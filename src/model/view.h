@@ -35,16 +35,14 @@ struct view {
 	 * rrsets.len 0: there are none.
 	 * @return OK; ERR_IO, ERR_CORRUPT: fatal for the registrar.
 	 */
-	enum status (*get)(void *arg, struct blob owner, struct arena *arena,
-	    struct node *out);
+	enum status (*get)(void *arg, struct blob owner, struct arena *arena, struct node *out);
 	/*
 	 * Get the records that answer a query for a public name: its own and
 	 * inherited ones, or those of the matching wildcard, returned as
 	 * inherited. NULL in views that are not used to validate requests.
 	 * @param out in arena.
 	 */
-	void (*get_answer)(void *arg, struct blob owner, struct arena *arena,
-	    struct node *out);
+	void (*get_answer)(void *arg, struct blob owner, struct arena *arena, struct node *out);
 	/*
 	 * Find the next public name with records below `subtree`, in owner
 	 * order.
@@ -52,8 +50,7 @@ struct view {
 	 * owner_subtree_end; len 0: start at the beginning.
 	 * @return false if there are no more.
 	 */
-	bool (*next_below)(void *arg, struct blob subtree, struct blob after,
-	    struct owner *out);
+	bool (*next_below)(void *arg, struct blob subtree, struct blob after, struct owner *out);
 	/*
 	 * Find the numbers and blocks whose digits are a prefix of these.
 	 * @return a mask with the bit prefix_position of each that has records.
@@ -69,8 +66,7 @@ struct view {
 	 * @return OK; ERR_IO, ERR_CORRUPT; an error of `each`, which ends it.
 	 */
 	enum status (*walk_private)(void *arg, struct blob subtree,
-	    enum status (*each)(void *each_arg, struct blob owner),
-	    void *each_arg);
+	    enum status (*each)(void *each_arg, struct blob owner), void *each_arg);
 	/* Whether all 1,000 numbers that are three digits longer than the
 	 * prefix have records. NULL if the view has no fast test. */
 	bool (*is_full)(void *arg, struct tn prefix);

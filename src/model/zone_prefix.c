@@ -9,8 +9,7 @@ refuse(const struct dname *apex, struct reason *reason)
 	char digits[APEX_DIGITS_CAP];
 
 	reason_set(reason,
-	    "the numbers and blocks of this zone begin with +%s and have more "
-	    "digits",
+	    "the numbers and blocks of this zone begin with +%s and have more digits",
 	    apex_digits(digits, apex));
 	return false;
 }
@@ -27,18 +26,15 @@ zone_prefix(const struct dname *apex)
 }
 
 bool
-zone_admits_prefix(const struct dname *apex, struct tn prefix,
-    struct reason *reason)
+zone_admits_prefix(const struct dname *apex, struct tn prefix, struct reason *reason)
 {
 	const struct tn own = zone_prefix(apex);
 
-	return tn_is_prefix(own, prefix) || tn_is_prefix(prefix, own) ||
-	    refuse(apex, reason);
+	return tn_is_prefix(own, prefix) || tn_is_prefix(prefix, own) || refuse(apex, reason);
 }
 
 bool
-zone_admits_owner(const struct dname *apex, struct blob owner,
-    struct reason *reason)
+zone_admits_owner(const struct dname *apex, struct blob owner, struct reason *reason)
 {
 	if (apex->n_digits == 0)
 		return true;
@@ -46,13 +42,11 @@ zone_admits_owner(const struct dname *apex, struct blob owner,
 	if (owner_to_dname(&name, owner, apex) == ERR_NOT_FOUND)
 		return refuse(apex, reason);
 	const struct name_class class = name_classify(owner);
-	return class.kind != NAME_POOL ||
-	    zone_admits_prefix(apex, class.tn, reason);
+	return class.kind != NAME_POOL || zone_admits_prefix(apex, class.tn, reason);
 }
 
 bool
-zone_admits_subject(const struct dname *apex, struct subject subject,
-    struct reason *reason)
+zone_admits_subject(const struct dname *apex, struct subject subject, struct reason *reason)
 {
 	const struct owner owner = subject_owner(subject, "", "");
 

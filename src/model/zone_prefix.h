@@ -12,16 +12,13 @@ struct tn zone_prefix(const struct dname *apex);
 
 /* Whether the zone can have an owner. The apex's own digits are not a number.
  * @param reason out, if it cannot; may be NULL. */
-bool zone_admits_owner(const struct dname *apex, struct blob owner,
-    struct reason *reason);
+bool zone_admits_owner(const struct dname *apex, struct blob owner, struct reason *reason);
 
 /* The same for a number or block. */
-bool zone_admits_subject(const struct dname *apex, struct subject subject,
-    struct reason *reason);
+bool zone_admits_subject(const struct dname *apex, struct subject subject, struct reason *reason);
 
 /* Whether the zone can have some number with a prefix. The prefix may be
  * shorter than the zone's, and so need not have a name. */
-bool zone_admits_prefix(const struct dname *apex, struct tn prefix,
-    struct reason *reason);
+bool zone_admits_prefix(const struct dname *apex, struct tn prefix, struct reason *reason);
 
 #endif

@@ -6,25 +6,21 @@
 #include "dns/message.h"
 
 static void
-read_cookie(struct cookie *out, const struct query_view *view,
-    const struct edns *edns)
+read_cookie(struct cookie *out, const struct query_view *view, const struct edns *edns)
 {
 	uint8_t address[QUERY_ADDRESS_MAX];
 
 	/* Options of a later version of EDNS may mean something else. */
 	if (edns->cookie == NULL || edns->version > EDNS_VERSION)
 		return;
-	const struct blob option = { edns->cookie + EDNS_OPTION_HEAD,
-		get_u16(edns->cookie + 2) };
+	const struct blob option = { edns->cookie + EDNS_OPTION_HEAD, get_u16(edns->cookie + 2) };
 	size_t len = view->client->address(view->client->arg, address);
-	cookie_answer(out, view->client->keys, option,
-	    (struct blob){ address, len }, view->now_s);
+	cookie_answer(out, view->client->keys, option, (struct blob){ address, len }, view->now_s);
 }
 
 enum admission
-admission_decide(const struct query_view *view, enum query_transport transport,
-    struct reply *reply, bool is_parsed, const struct tsig_state *tsig,
-    struct cookie *cookie, uint16_t *rcode)
+admission_decide(const struct query_view *view, enum query_transport transport, struct reply *reply,
+    bool is_parsed, const struct tsig_state *tsig, struct cookie *cookie, uint16_t *rcode)
 {
 	const struct query_client *client = view->client;
 	enum rrl_action rrl = RRL_PASS;
@@ -34,8 +30,7 @@ admission_decide(const struct query_view *view, enum query_transport transport,
 	} else if (client != NULL) {
 		if (is_parsed)
 			read_cookie(cookie, view, &reply->query->edns);
-		if (client->rrl != NULL && transport == QUERY_UDP &&
-		    cookie->kind != COOKIE_VALID)
+		if (client->rrl != NULL && transport == QUERY_UDP && cookie->kind != COOKIE_VALID)
 			rrl = client->rrl(client->arg, tsig);
 	}
 	if (rrl == RRL_DROP)

@@ -25,8 +25,8 @@ enum admission {
  * @param cookie out; must live until the reply is finished.
  * @param rcode in: the RCODE so far; out: set with ADMISSION_REJECTED.
  */
-enum admission admission_decide(const struct query_view *view,
-    enum query_transport transport, struct reply *reply, bool is_parsed,
-    const struct tsig_state *tsig, struct cookie *cookie, uint16_t *rcode);
+enum admission admission_decide(const struct query_view *view, enum query_transport transport,
+    struct reply *reply, bool is_parsed, const struct tsig_state *tsig, struct cookie *cookie,
+    uint16_t *rcode);
 
 #endif

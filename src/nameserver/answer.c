@@ -25,8 +25,7 @@ _Static_assert((int)PROOF_NSECS_MAX >= ANSWER_CHAIN_MAX + 2,
 static uint16_t
 apex_offset(const struct answer *a)
 {
-	return (uint16_t)(MESSAGE_HEADER + a->reply->query->qname_len -
-	    a->apex->len);
+	return (uint16_t)(MESSAGE_HEADER + a->reply->query->qname_len - a->apex->len);
 }
 
 static bool
@@ -48,26 +47,22 @@ owner_front(struct blob owner, unsigned n)
 
 /* Make the wildcard below the closest encloser of the current name. */
 static void
-wildcard_of(struct owner *out, const struct answer *a,
-    const struct image_match *match)
+wildcard_of(struct owner *out, const struct answer *a, const struct image_match *match)
 {
 	const struct qname *qname = &a->name.qname;
 	/* apex labels that are also part of the owner (dns/name.h) */
 	unsigned n_prefix = (unsigned)(qname->n_labels - a->name.n_below);
 	bool is_at_apex = match->encloser_labels <= n_prefix;
 
-	owner_set(out,
-	    owner_front(qname->owner, is_at_apex ? 0 : match->encloser_labels));
+	owner_set(out, owner_front(qname->owner, is_at_apex ? 0 : match->encloser_labels));
 	ensure(owner_push(out, "*", 1) == OK); /* the name is no shorter */
 	if (is_at_apex)
-		out->len = (uint8_t)owner_add_digits(out->bytes, out->len,
-		    a->apex);
+		out->len = (uint8_t)owner_add_digits(out->bytes, out->len, a->apex);
 }
 
 /* The name that has the records of a match. @param space for a wildcard. */
 static struct blob
-source_of(const struct answer *a, const struct image_match *match,
-    struct owner *space)
+source_of(const struct answer *a, const struct image_match *match, struct owner *space)
 {
 	if (match->kind != MATCH_WILDCARD)
 		return owner_front(a->name.qname.owner, match->encloser_labels);
@@ -78,17 +73,15 @@ source_of(const struct answer *a, const struct image_match *match,
 /* Write an RRset of a match, and its signatures if they are wanted.
  * @return false: the reply is truncated. */
 static bool
-put_rrset(struct answer *a, enum message_section section,
-    const struct image_match *match, const struct image_rrset *rrset,
-    uint16_t owner)
+put_rrset(struct answer *a, enum message_section section, const struct image_match *match,
+    const struct image_rrset *rrset, uint16_t owner)
 {
 	struct owner space UNINITIALIZED;
 
 	if (!section_put(a->reply, section, rrset, owner))
 		reply_truncate(a->reply);
 	else if (a->proof != NULL)
-		proof_sign(a->proof, section, source_of(a, match, &space),
-		    rrset, owner);
+		proof_sign(a->proof, section, source_of(a, match, &space), rrset, owner);
 	return !is_truncated(a);
 }
 
@@ -136,21 +129,18 @@ put_absent(struct answer *a, const struct image_match *match)
 /* End the authority section, and add the addresses of name servers.
  * @param start, ns the NS records in the reply. */
 static void
-put_addresses(struct answer *a, size_t start, const struct image_rrset *ns,
-    const struct blob *cut)
+put_addresses(struct answer *a, size_t start, const struct image_rrset *ns, const struct blob *cut)
 {
 	if (a->proof != NULL)
 		proof_flush(a->proof);
 	if (!is_truncated(a) &&
-	    !section_put_addresses(a->reply, a->version, a->apex, start,
-		ns->count, cut, a->proof))
+	    !section_put_addresses(a->reply, a->version, a->apex, start, ns->count, cut, a->proof))
 		reply_truncate(a->reply);
 }
 
 /* Answer with NS records, and the addresses of their names. */
 static void
-put_servers(struct answer *a, const struct image_match *match,
-    const struct image_rrset *ns)
+put_servers(struct answer *a, const struct image_match *match, const struct image_rrset *ns)
 {
 	size_t start = a->reply->len;
 
@@ -170,8 +160,7 @@ answer_cut(struct answer *a, const struct image_match *match)
 
 	if (a->qtype == TYPE_DS && match->encloser_labels == qname->n_labels) {
 		if (has_ds)
-			(void)put_rrset(a, SECTION_ANSWER, match, &ds,
-			    a->owner);
+			(void)put_rrset(a, SECTION_ANSWER, match, &ds, a->owner);
 		else
 			put_no_data(a, match);
 		return;
@@ -183,8 +172,8 @@ answer_cut(struct answer *a, const struct image_match *match)
 	if (a->n_chain == 0)
 		a->reply->flags &= (uint16_t)~FLAG_AA;
 	struct blob cut = owner_front(qname->owner, match->encloser_labels);
-	uint16_t owner = (uint16_t)reply_suffix(a->reply, a->owner,
-	    (unsigned)(qname->n_labels - match->encloser_labels));
+	uint16_t owner = (uint16_t)reply_suffix(
+	    a->reply, a->owner, (unsigned)(qname->n_labels - match->encloser_labels));
 	size_t start = a->reply->len;
 	if (!section_put(a->reply, SECTION_AUTHORITY, &ns, owner)) {
 		reply_truncate(a->reply);
@@ -232,8 +221,7 @@ answer_on_demand(struct answer *a, const struct image_match *match)
 	if (a->qtype == TYPE_NSEC)
 		proof_answer_nsec(a->on_demand, source, a->owner);
 	else if (image_rrset_next(&match->node, &cursor, &rrset))
-		proof_sign(a->on_demand, SECTION_ANSWER, source, &rrset,
-		    a->owner);
+		proof_sign(a->on_demand, SECTION_ANSWER, source, &rrset, a->owner);
 }
 
 /* 3a and 3c: the name or a wildcard exists and answers. */
@@ -244,9 +232,8 @@ answer_node(struct answer *a, const struct image_match *match)
 	size_t start = a->reply->len;
 	uint32_t cursor = 0;
 	/* RFC 8482 4.1: ANY gets one RRset, the one with the lowest type */
-	bool found = a->qtype == TYPE_ANY ?
-	    image_rrset_next(&match->node, &cursor, &rrset) :
-	    image_rrset(&match->node, a->qtype, &rrset);
+	bool found = a->qtype == TYPE_ANY ? image_rrset_next(&match->node, &cursor, &rrset) :
+					    image_rrset(&match->node, a->qtype, &rrset);
 	bool is_alias = !found && image_rrset(&match->node, TYPE_CNAME, &rrset);
 
 	/* RFC 4035 3.1.3.3: no closer name could have answered */
@@ -254,8 +241,7 @@ answer_node(struct answer *a, const struct image_match *match)
 		proof_note_absent(a->proof, a->name.qname.owner);
 	/* RFC 4592 erratum 5119: an NSEC is never synthesized. A resolver would
 	 * cache it as a link of the chain, and deny the names that it spans. */
-	if (a->on_demand != NULL &&
-	    (a->qtype != TYPE_NSEC || match->kind != MATCH_WILDCARD)) {
+	if (a->on_demand != NULL && (a->qtype != TYPE_NSEC || match->kind != MATCH_WILDCARD)) {
 		answer_on_demand(a, match);
 		return STEP_DONE;
 	}
@@ -294,8 +280,7 @@ answer_step(struct answer *a)
 	struct image_match match UNINITIALIZED;
 
 	image_find(a->version, &a->name.qname, &match);
-	if (match.kind == MATCH_NONE && match.encloser_labels == 0 &&
-	    a->apex->n_digits > 0)
+	if (match.kind == MATCH_NONE && match.encloser_labels == 0 && a->apex->n_digits > 0)
 		find_apex_wildcard(a, &match);
 	switch (match.kind) {
 	case MATCH_EXACT:
@@ -356,8 +341,7 @@ answer_whois_apex(struct answer *a)
 		return;
 	}
 	a->proof = NULL; /* the zone below the cut is not signed */
-	bool has_ns = (a->qtype == TYPE_NS || a->qtype == TYPE_ANY) &&
-	    match.kind == MATCH_CUT &&
+	bool has_ns = (a->qtype == TYPE_NS || a->qtype == TYPE_ANY) && match.kind == MATCH_CUT &&
 	    image_rrset(&match.node, TYPE_NS, &rrset);
 	if (has_ns) {
 		put_servers(a, &match, &rrset);

@@ -41,8 +41,7 @@ struct answer {
  * @return whether the proof was begun.
  */
 static inline bool
-answer_prepare(struct answer *answer, const struct signing *signing,
-    struct proof *proof)
+answer_prepare(struct answer *answer, const struct signing *signing, struct proof *proof)
 {
 	const struct message *m = answer->reply->query;
 
@@ -50,16 +49,14 @@ answer_prepare(struct answer *answer, const struct signing *signing,
 	answer->on_demand = NULL;
 	if (signing == NULL)
 		return false;
-	if (m->edns.is_present && (m->edns.flags & EDNS_FLAG_DO) != 0 &&
-	    m->qtype != TYPE_IXFR)
+	if (m->edns.is_present && (m->edns.flags & EDNS_FLAG_DO) != 0 && m->qtype != TYPE_IXFR)
 		answer->proof = proof;
 	/* RFC 4035 3: a client that asks for these gets them without DO */
 	if (m->qtype == TYPE_NSEC || m->qtype == TYPE_RRSIG)
 		answer->on_demand = proof;
 	if (answer->proof == NULL && answer->on_demand == NULL)
 		return false;
-	proof_begin(proof, answer->apex, answer->version, signing,
-	    answer->reply);
+	proof_begin(proof, answer->apex, answer->version, signing, answer->reply);
 	return true;
 }
 

@@ -28,10 +28,8 @@ find_text(const struct query_env *env, const struct message *query)
 {
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		if (query->qname_len == names[i].len &&
-		    dns_equal(message_qname(query), names[i].wire,
-			names[i].len))
-			return names[i].is_version ? env->version_bind :
-						     env->id_server;
+		    dns_equal(message_qname(query), names[i].wire, names[i].len))
+			return names[i].is_version ? env->version_bind : env->id_server;
 	}
 	return "";
 }
@@ -48,8 +46,7 @@ chaos_answer(const struct query_env *env, struct reply *reply)
 	reply->flags |= FLAG_AA;
 	if (query->qtype != TYPE_TXT && query->qtype != TYPE_ANY)
 		return RCODE_NOERROR;
-	struct writer w = writer_make(reply_tail(reply),
-	    reply_space(reply, TYPE_TXT));
+	struct writer w = writer_make(reply_tail(reply), reply_space(reply, TYPE_TXT));
 	write_u16(&w, 0xc000 | MESSAGE_HEADER);
 	write_u16(&w, TYPE_TXT);
 	write_u16(&w, CLASS_CH);
@@ -57,8 +54,7 @@ chaos_answer(const struct query_env *env, struct reply *reply)
 	write_u16(&w, (uint16_t)(1 + len));
 	write_u8(&w, (uint8_t)len);
 	write_bytes(&w, text, len);
-	if (w.bad ||
-	    !reply_commit(reply, SECTION_ANSWER, TYPE_TXT, 1, writer_len(&w)))
+	if (w.bad || !reply_commit(reply, SECTION_ANSWER, TYPE_TXT, 1, writer_len(&w)))
 		reply_truncate(reply);
 	return RCODE_NOERROR;
 }

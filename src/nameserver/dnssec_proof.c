@@ -18,9 +18,8 @@ struct placement {
 };
 
 void
-proof_begin(struct proof *proof, const struct dname *apex,
-    const struct image_version *version, const struct signing *signing,
-    struct reply *reply)
+proof_begin(struct proof *proof, const struct dname *apex, const struct image_version *version,
+    const struct signing *signing, struct reply *reply)
 {
 	proof->apex = apex;
 	proof->version = version;
@@ -41,8 +40,7 @@ is_stopped(const struct proof *proof)
 static uint16_t
 apex_offset(const struct proof *proof)
 {
-	return (uint16_t)(MESSAGE_HEADER + proof->reply->query->qname_len -
-	    proof->apex->len);
+	return (uint16_t)(MESSAGE_HEADER + proof->reply->query->qname_len - proof->apex->len);
 }
 
 /*
@@ -51,12 +49,11 @@ apex_offset(const struct proof *proof)
  * @return where to write them; NULL: there is no space.
  */
 static uint8_t *
-put_record(struct proof *proof, const struct placement *placement,
-    uint16_t type, struct blob front, size_t n_more)
+put_record(struct proof *proof, const struct placement *placement, uint16_t type, struct blob front,
+    size_t n_more)
 {
 	struct reply *reply = proof->reply;
-	struct writer w = writer_make(reply_tail(reply),
-	    reply_space(reply, type));
+	struct writer w = writer_make(reply_tail(reply), reply_space(reply, type));
 
 	write_bytes(&w, placement->labels.data, placement->labels.len);
 	write_u16(&w, (uint16_t)(POINTER | placement->offset));
@@ -66,8 +63,7 @@ put_record(struct proof *proof, const struct placement *placement,
 	write_u16(&w, (uint16_t)(front.len + n_more));
 	write_bytes(&w, front.data, front.len);
 	uint8_t *more = writer_advance(&w, n_more);
-	if (!w.bad &&
-	    reply_commit(reply, placement->section, type, 1, writer_len(&w)))
+	if (!w.bad && reply_commit(reply, placement->section, type, 1, writer_len(&w)))
 		return more;
 	if (placement->section != SECTION_ADDITIONAL)
 		reply_truncate(reply);
@@ -89,8 +85,7 @@ charge(struct proof *proof)
 }
 
 static void
-put_rrsigs(struct proof *proof, const struct placement *placement,
-    struct rrsig_set *set)
+put_rrsigs(struct proof *proof, const struct placement *placement, struct rrsig_set *set)
 {
 	const struct rrsig_plan plan = rrsig_plan(proof->signing, set);
 
@@ -98,18 +93,14 @@ put_rrsigs(struct proof *proof, const struct placement *placement,
 	rrsig_sort(set);
 	for (unsigned i = 0; i < plan.n_keys && !is_stopped(proof); i++) {
 		struct sign_job job = { .key = &plan.keys[i] };
-		job.data = rrsig_data_write(proof->data, proof->apex, set,
-		    &plan, i);
+		job.data = rrsig_data_write(proof->data, proof->apex, set, &plan, i);
 		job.signature = put_record(proof, placement, TYPE_RRSIG,
 		    rrsig_front(job.data, proof->apex), RRSIG_SIGNATURE);
 		if (job.signature == NULL)
 			return;
-		struct sign_batch batch = {
-			.jobs = &job, .n = 1, .should_cache = true
-		};
+		struct sign_batch batch = { .jobs = &job, .n = 1, .should_cache = true };
 		signer_look_up(&proof->signer, &batch);
-		if (batch.n > 0 && charge(proof) &&
-		    !signer_end(&proof->signer, &batch))
+		if (batch.n > 0 && charge(proof) && !signer_end(&proof->signer, &batch))
 			proof->has_failed = true;
 	}
 }
@@ -117,11 +108,9 @@ put_rrsigs(struct proof *proof, const struct placement *placement,
 /* Read an RRset of the image into proof->records.
  * @param set gets rdatas in canonical form. @return false: it is too long. */
 static bool
-read_rrset(struct proof *proof, struct rrsig_set *set,
-    const struct image_rrset *rrset)
+read_rrset(struct proof *proof, struct rrsig_set *set, const struct image_rrset *rrset)
 {
-	size_t len = image_emit(rrset, 0, proof->records,
-	    sizeof proof->records);
+	size_t len = image_emit(rrset, 0, proof->records, sizeof proof->records);
 
 	set->type = rrset->type;
 	set->ttl = rrset->ttl;
@@ -161,8 +150,7 @@ read_soa(struct proof *proof, struct rrsig_set *set, struct blob *rdata)
 	struct image_rrset soa;
 
 	*set = (struct rrsig_set){ .rdatas = rdata };
-	if (image_soa(proof->version, &soa) && soa.count == 1 &&
-	    read_rrset(proof, set, &soa))
+	if (image_soa(proof->version, &soa) && soa.count == 1 && read_rrset(proof, set, &soa))
 		return nsec_ttl(soa.ttl, *rdata);
 	proof->has_failed = true;
 	return 0;
@@ -217,8 +205,7 @@ make_nsec(struct proof *proof, struct blob owner)
 		nsec_types_add(&types, rrset.type);
 	chain_next(proof->version, proof->apex, owner, is_cut, &next);
 	return (struct blob){ proof->records,
-		nsec_write(proof->records, proof->apex, owner_blob(&next),
-		    &types) };
+		nsec_write(proof->records, proof->apex, owner_blob(&next), &types) };
 }
 
 /* @param placement without its TTL. */
@@ -244,11 +231,9 @@ put_nsec(struct proof *proof, struct placement placement, struct blob owner)
 		placement.labels.len = 0;
 		placement.offset = (uint16_t)start;
 	}
-	set = (struct rrsig_set){ .owner = owner,
-		.type = TYPE_NSEC,
-		.ttl = placement.ttl,
-		.rdatas = &rdata,
-		.n = 1 };
+	set = (struct rrsig_set){
+		.owner = owner, .type = TYPE_NSEC, .ttl = placement.ttl, .rdatas = &rdata, .n = 1
+	};
 	put_rrsigs(proof, &placement, &set);
 }
 
@@ -260,11 +245,9 @@ proof_flush(struct proof *proof)
 	for (unsigned i = 0; i < proof->n_nsecs; i++) {
 		const struct blob owner = owner_blob(&proof->nsecs[i]);
 		size_t len = rrsig_name(name, proof->apex, owner);
-		const struct placement placement = {
-			.section = SECTION_AUTHORITY,
+		const struct placement placement = { .section = SECTION_AUTHORITY,
 			.labels = { name, len - proof->apex->len },
-			.offset = apex_offset(proof)
-		};
+			.offset = apex_offset(proof) };
 		put_nsec(proof, placement, owner);
 	}
 	proof->n_nsecs = 0;
@@ -273,7 +256,5 @@ proof_flush(struct proof *proof)
 void
 proof_answer_nsec(struct proof *proof, struct blob owner, uint16_t offset)
 {
-	put_nsec(proof,
-	    (struct placement){ .section = SECTION_ANSWER, .offset = offset },
-	    owner);
+	put_nsec(proof, (struct placement){ .section = SECTION_ANSWER, .offset = offset }, owner);
 }

@@ -42,9 +42,8 @@ struct proof {
 };
 
 /* Begin an answer. @param signing of the version; it has keys. */
-void proof_begin(struct proof *proof, const struct dname *apex,
-    const struct image_version *version, const struct signing *signing,
-    struct reply *reply);
+void proof_begin(struct proof *proof, const struct dname *apex, const struct image_version *version,
+    const struct signing *signing, struct reply *reply);
 
 /*
  * Add the RRSIGs of an RRset. In the additional section they are omitted if
@@ -53,8 +52,8 @@ void proof_begin(struct proof *proof, const struct dname *apex,
  * wildcard.
  * @param offset of the owner's name in the reply.
  */
-void proof_sign(struct proof *proof, enum message_section section,
-    struct blob owner, const struct image_rrset *rrset, uint16_t offset);
+void proof_sign(struct proof *proof, enum message_section section, struct blob owner,
+    const struct image_rrset *rrset, uint16_t offset);
 
 /* Add the RRSIG of the SOA in a negative answer, with the SOA's lowered TTL. */
 void proof_sign_negative(struct proof *proof);

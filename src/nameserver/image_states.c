@@ -26,8 +26,7 @@ image_states_find(struct image_states *states, struct subject subject)
 
 	if (states->n_lookups++ % READER_LOOKUPS == 0) {
 		arena_reset(&states->arena);
-		states->reader = number_reader_make(&states->arena,
-		    &states->image.view);
+		states->reader = number_reader_make(&states->arena, &states->image.view);
 	}
 	ensure(number_state_find(&state, states->reader, subject) == OK);
 	return state;

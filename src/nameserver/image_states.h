@@ -18,15 +18,13 @@ struct image_states {
 };
 
 /* Begin to read a version. @param out must not be moved afterwards. */
-void image_states_init(struct image_states *out,
-    const struct image_version *version);
+void image_states_init(struct image_states *out, const struct image_version *version);
 
 /* Free the memory. */
 void image_states_fini(struct image_states *states);
 
 /* Find the state of a number or block. Its blobs are valid until the next
  * call. */
-struct number_state image_states_find(struct image_states *states,
-    struct subject subject);
+struct number_state image_states_find(struct image_states *states, struct subject subject);
 
 #endif

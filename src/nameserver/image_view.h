@@ -15,7 +15,6 @@ struct image_view {
 };
 
 /* Make the view. It never fails. @param out must not be moved afterwards. */
-void image_view_init(struct image_view *out,
-    const struct image_version *version);
+void image_view_init(struct image_view *out, const struct image_version *version);
 
 #endif

@@ -14,8 +14,7 @@ static bool
 ends_with_apex(const uint8_t *tail, const struct dname *apex)
 {
 	/* fast path: nearly always the case is the same, too */
-	return memcmp(tail, apex->bytes, apex->len) == 0 ||
-	    dns_equal(tail, apex->bytes, apex->len);
+	return memcmp(tail, apex->bytes, apex->len) == 0 || dns_equal(tail, apex->bytes, apex->len);
 }
 
 /* Copy labels in reverse order and lower case.
@@ -66,8 +65,7 @@ make_number(struct query_name *out, const uint8_t *wire, size_t owner_len)
 }
 
 bool
-query_name_make(struct query_name *out, const uint8_t *wire, size_t len,
-    const struct dname *apex)
+query_name_make(struct query_name *out, const uint8_t *wire, size_t len, const struct dname *apex)
 {
 	if (len < apex->len || !ends_with_apex(wire + len - apex->len, apex))
 		return false;
@@ -79,8 +77,7 @@ query_name_make(struct query_name *out, const uint8_t *wire, size_t len,
 		return false;
 	out->n_below = (uint8_t)n_labels;
 	if (apex->n_digits > 0) {
-		size_t whole_len = owner_add_digits(out->owner, owner_len,
-		    apex);
+		size_t whole_len = owner_add_digits(out->owner, owner_len, apex);
 		n_labels += whole_len > owner_len ? apex->n_digits : 0u;
 		owner_len = whole_len;
 	}

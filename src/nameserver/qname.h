@@ -23,8 +23,8 @@ struct query_name {
  * @param wire a well-formed, uncompressed name of len bytes.
  * @return false: it is not at or below the apex.
  */
-bool query_name_make(struct query_name *out, const uint8_t *wire, size_t len,
-    const struct dname *apex);
+bool query_name_make(
+    struct query_name *out, const uint8_t *wire, size_t len, const struct dname *apex);
 
 /* Whether the name is in the subzone w.<apex>. Secondaries refer queries for it
  * to the registrars, which read the answers from their store. */

@@ -40,8 +40,7 @@ struct verdict {
 	uint32_t answer; /* enum answer_kind */
 };
 
-static const struct verdict LOOK_UP = { RCODE_NOERROR, EDNS_ERROR_NONE,
-	ANSWER_ZONE };
+static const struct verdict LOOK_UP = { RCODE_NOERROR, EDNS_ERROR_NONE, ANSWER_ZONE };
 
 static struct verdict
 refuse(uint16_t rcode, enum edns_error error)
@@ -56,8 +55,7 @@ has_records(const struct message *m)
 {
 	unsigned authority_max = m->qtype == TYPE_IXFR ? 1 : 0;
 
-	return m->counts[SECTION_ANSWER] > 0 ||
-	    m->counts[SECTION_AUTHORITY] > authority_max;
+	return m->counts[SECTION_ANSWER] > 0 || m->counts[SECTION_AUTHORITY] > authority_max;
 }
 
 /* Refuse meta-types that we do not serve. */
@@ -75,8 +73,7 @@ classify_type(uint16_t qtype)
 		return refuse(RCODE_NOTIMP, EDNS_ERROR_NOT_SUPPORTED);
 	case TYPE_AXFR:
 	case TYPE_IXFR:
-		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE,
-			ANSWER_TRANSFER };
+		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE, ANSWER_TRANSFER };
 	default:
 		return LOOK_UP;
 	}
@@ -91,19 +88,16 @@ classify_message(const struct query_env *env, const struct query_view *view,
 
 	if (rcode != RCODE_NOERROR)
 		return refuse(rcode, EDNS_ERROR_NONE);
-	if (message_opcode(m) != OPCODE_QUERY &&
-	    message_opcode(m) != OPCODE_NOTIFY)
+	if (message_opcode(m) != OPCODE_QUERY && message_opcode(m) != OPCODE_NOTIFY)
 		return refuse(RCODE_NOTIMP, EDNS_ERROR_NOT_SUPPORTED);
 	if (m->edns.is_present && m->edns.version > EDNS_VERSION)
 		return refuse(RCODE_BADVERS, EDNS_ERROR_NONE);
 	if (message_opcode(m) == OPCODE_NOTIFY)
-		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE,
-			ANSWER_NOTIFY };
+		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE, ANSWER_NOTIFY };
 	if (has_records(m))
 		return refuse(RCODE_FORMERR, EDNS_ERROR_NONE);
 	if (m->qclass == CLASS_CH)
-		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE,
-			ANSWER_CHAOS };
+		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE, ANSWER_CHAOS };
 	if (m->qclass != CLASS_IN && m->qclass != CLASS_ANY)
 		return refuse(RCODE_REFUSED, EDNS_ERROR_NOT_AUTHORITATIVE);
 	return classify_type(m->qtype);
@@ -126,10 +120,8 @@ is_denied(const struct exchange *exchange)
 {
 	const struct query_client *client = exchange->view->client;
 
-	return client != NULL && client->is_allowed != NULL &&
-	    exchange->view->admitted == NULL &&
-	    exchange->signature->kind != SIGNATURE_GOOD &&
-	    !client->is_allowed(client->arg);
+	return client != NULL && client->is_allowed != NULL && exchange->view->admitted == NULL &&
+	    exchange->signature->kind != SIGNATURE_GOOD && !client->is_allowed(client->arg);
 }
 
 /* Whether allow-query does not apply to a question. Secondaries and monitors
@@ -154,16 +146,14 @@ answer_whois(struct exchange *exchange, const struct query_name *name)
 	const struct whois *whois = exchange->view->whois;
 	struct reply *reply = exchange->reply;
 
-	if (key == NULL ||
-	    (key->role != ROLE_AUTHORITY && key->role != ROLE_CARRIER))
+	if (key == NULL || (key->role != ROLE_AUTHORITY && key->role != ROLE_CARRIER))
 		return refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
 	if (exchange->view->version == NULL)
 		return refuse(RCODE_SERVFAIL, EDNS_ERROR_NOT_READY);
 	if (whois == NULL) {
 		exchange->result->wants_whois = true;
 		owner_set(&exchange->result->whois_owner, name->qname.owner);
-		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE,
-			ANSWER_LATER };
+		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE, ANSWER_LATER };
 	}
 	if (!whois_may_read(key, whois) &&
 	    !successor_has_key(exchange->view->version, whois->holder, key) &&
@@ -172,8 +162,7 @@ answer_whois(struct exchange *exchange, const struct query_name *name)
 	if (reply->query->qclass == CLASS_IN)
 		reply->flags |= FLAG_AA;
 	size_t zone = reply_suffix(reply, MESSAGE_HEADER, name->n_below - 1u);
-	uint16_t rcode = whois_answer(reply, whois, exchange->view->version,
-	    (uint16_t)zone);
+	uint16_t rcode = whois_answer(reply, whois, exchange->view->version, (uint16_t)zone);
 	return refuse(rcode, EDNS_ERROR_NONE);
 }
 
@@ -198,8 +187,7 @@ answer_zone(struct exchange *exchange)
 	const struct message *m = exchange->reply->query;
 	struct answer answer UNINITIALIZED;
 
-	if (!query_name_make(&answer.name, message_qname(m), m->qname_len,
-		&env->apex))
+	if (!query_name_make(&answer.name, message_qname(m), m->qname_len, &env->apex))
 		return refuse(RCODE_REFUSED, EDNS_ERROR_NOT_AUTHORITATIVE);
 	const bool is_whois = query_name_is_whois(&answer.name);
 	if (is_whois && answer.name.qname.n_labels > 1)
@@ -215,12 +203,10 @@ answer_zone(struct exchange *exchange)
 	answer.rcode = RCODE_NOERROR;
 	answer.owner = MESSAGE_HEADER;
 	answer.n_chain = 0;
-	if (answer_prepare(&answer, exchange->view->signing,
-		exchange->view->proof) &&
+	if (answer_prepare(&answer, exchange->view->signing, exchange->view->proof) &&
 	    exchange->result->key == NULL) {
 		exchange->view->proof->account = exchange->view->client;
-		exchange->view->proof->is_proven = exchange->transport !=
-			QUERY_UDP ||
+		exchange->view->proof->is_proven = exchange->transport != QUERY_UDP ||
 		    exchange->result->cookie.kind == COOKIE_VALID;
 	}
 	/* RFC 1035 6.2: an answer to QCLASS * is never authoritative */
@@ -231,9 +217,7 @@ answer_zone(struct exchange *exchange)
 	else
 		answer_name(&answer);
 	if (answer.rcode == RCODE_SERVFAIL) {
-		const struct proof *proof = answer.proof != NULL ?
-		    answer.proof :
-		    answer.on_demand;
+		const struct proof *proof = answer.proof != NULL ? answer.proof : answer.on_demand;
 		exchange->reply->flags &= (uint16_t)~FLAG_AA;
 		if (proof != NULL && proof->is_over_budget)
 			return refuse_signing(exchange, proof->is_proven);
@@ -252,8 +236,7 @@ answer_notify(struct exchange *exchange)
 	if (m->qtype != TYPE_SOA)
 		return refuse(RCODE_NOTIMP, EDNS_ERROR_NOT_SUPPORTED);
 	if (m->qclass != CLASS_IN ||
-	    !query_name_make(&name, message_qname(m), m->qname_len,
-		&exchange->env->apex) ||
+	    !query_name_make(&name, message_qname(m), m->qname_len, &exchange->env->apex) ||
 	    name.qname.n_labels > 0)
 		return refuse(RCODE_NOTAUTH, EDNS_ERROR_NOT_AUTHORITATIVE);
 	exchange->reply->flags |= FLAG_AA;
@@ -267,14 +250,12 @@ answer_transfer(struct exchange *exchange)
 {
 	enum edns_error error = EDNS_ERROR_NONE;
 
-	uint16_t rcode = transfer_classify(exchange->reply->query,
-	    &exchange->env->apex, exchange->signature->key, exchange->transport,
-	    &error, exchange->result);
+	uint16_t rcode = transfer_classify(exchange->reply->query, &exchange->env->apex,
+	    exchange->signature->key, exchange->transport, &error, exchange->result);
 	if (rcode != RCODE_NOERROR)
 		return refuse(rcode, error);
 	if (exchange->result->wants_transfer && exchange->view->version != NULL)
-		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE,
-			ANSWER_LATER };
+		return (struct verdict){ RCODE_NOERROR, EDNS_ERROR_NONE, ANSWER_LATER };
 	exchange->result->wants_transfer = false;
 	return answer_zone(exchange);
 }
@@ -282,14 +263,12 @@ answer_transfer(struct exchange *exchange)
 /* Classify a message that message_parse has rejected. @param is_parsed out: set
  * if the message only asks for a cookie. */
 static struct verdict
-classify_malformed(const struct query_view *view, struct message *m,
-    bool *is_parsed)
+classify_malformed(const struct query_view *view, struct message *m, bool *is_parsed)
 {
 	if (message_opcode(m) != OPCODE_QUERY)
 		return refuse(RCODE_NOTIMP, EDNS_ERROR_NOT_SUPPORTED);
 	*is_parsed = view->client != NULL && message_parse_cookie_query(m);
-	return refuse(*is_parsed ? RCODE_NOERROR : RCODE_FORMERR,
-	    EDNS_ERROR_NONE);
+	return refuse(*is_parsed ? RCODE_NOERROR : RCODE_FORMERR, EDNS_ERROR_NONE);
 }
 
 /* Longest answer that may be sent, bytes. */
@@ -300,20 +279,18 @@ answer_max(const struct message *m, enum query_transport transport)
 		return QUERY_TCP_MAX;
 	if (!m->edns.is_present || m->edns.udp_size < EDNS_UDP_PLAIN)
 		return EDNS_UDP_PLAIN;
-	return m->edns.udp_size < QUERY_UDP_MAX ? m->edns.udp_size :
-						  QUERY_UDP_MAX;
+	return m->edns.udp_size < QUERY_UDP_MAX ? m->edns.udp_size : QUERY_UDP_MAX;
 }
 
 size_t
 query_answer(const struct query_env *env, const struct query_view *view,
-    enum query_transport transport, const uint8_t *in, size_t in_len,
-    uint8_t *out, size_t cap, struct query_result *result)
+    enum query_transport transport, const uint8_t *in, size_t in_len, uint8_t *out, size_t cap,
+    struct query_result *result)
 {
 	struct message m UNINITIALIZED;
 	struct reply reply UNINITIALIZED;
 	struct signature signature UNINITIALIZED;
-	struct exchange exchange = { env, view, &reply, &signature, result,
-		transport };
+	struct exchange exchange = { env, view, &reply, &signature, result, transport };
 
 	result->rcode = RCODE_NOERROR;
 	result->qtype = 0;
@@ -326,23 +303,21 @@ query_answer(const struct query_env *env, const struct query_view *view,
 		return 0;
 	signature.kind = SIGNATURE_NONE;
 	bool is_parsed = message_parse(&m, in, in_len) == OK;
-	struct verdict verdict = is_parsed ?
-	    classify_message(env, view, &m, &signature) :
-	    classify_malformed(view, &m, &is_parsed);
+	struct verdict verdict = is_parsed ? classify_message(env, view, &m, &signature) :
+					     classify_malformed(view, &m, &is_parsed);
 	m.is_encrypted = transport == QUERY_TLS;
 	reply_init(&reply, &m, out, cap, answer_max(&m, transport));
 	if (m.edns.cookie != NULL || view->has_rrl_or_acl) {
 		uint16_t rcode = verdict.rcode;
-		enum admission admission = admission_decide(view, transport,
-		    &reply, is_parsed,
-		    signature.kind == SIGNATURE_GOOD ? &signature.state : NULL,
-		    &result->cookie, &rcode);
+		enum admission admission = admission_decide(view, transport, &reply, is_parsed,
+		    signature.kind == SIGNATURE_GOOD ? &signature.state : NULL, &result->cookie,
+		    &rcode);
 		if (admission == ADMISSION_DROPPED)
 			return 0;
 		if (admission == ADMISSION_REJECTED)
 			verdict = refuse(rcode, EDNS_ERROR_NONE);
-		if (view->has_rrl_or_acl && verdict.answer == ANSWER_ZONE &&
-		    !is_exempt(env, &m) && is_denied(&exchange))
+		if (view->has_rrl_or_acl && verdict.answer == ANSWER_ZONE && !is_exempt(env, &m) &&
+		    is_denied(&exchange))
 			verdict = refuse(RCODE_REFUSED, EDNS_ERROR_PROHIBITED);
 	}
 	if (signature.kind == SIGNATURE_GOOD)
@@ -393,8 +368,7 @@ number_of(struct blob message)
 }
 
 void
-query_prefetch(const struct query_view *view, const struct blob *messages,
-    size_t n)
+query_prefetch(const struct query_view *view, const struct blob *messages, size_t n)
 {
 	struct image_prefetch batch[BATCH_MAX] UNINITIALIZED;
 

@@ -72,11 +72,11 @@ struct query_view {
 	const struct image_version *version; /* NULL: not ready or expired,
 	                                      * SERVFAIL */
 	const struct keyring *keyring;       /* NULL: no keys */
-	uint64_t now_s;            /* for signatures: seconds since 1970 */
-	const struct whois *whois; /* data that wants_whois asked for; NULL:
+	uint64_t now_s;                      /* for signatures: seconds since 1970 */
+	const struct whois *whois;           /* data that wants_whois asked for; NULL:
 	                            * not looked up yet */
-	const struct query_client *client; /* NULL: no cookies, no limit */
-	bool has_rrl_or_acl; /* the client has a rate limit or an access list */
+	const struct query_client *client;   /* NULL: no cookies, no limit */
+	bool has_rrl_or_acl;                 /* the client has a rate limit or an access list */
 	/* For the second call on a deferred query, result.cookie of the first
 	 * call; else NULL. Admission is not repeated. */
 	const struct cookie *admitted;
@@ -112,12 +112,11 @@ struct query_result {
  * result->wants_whois or result->wants_transfer is set.
  */
 size_t query_answer(const struct query_env *env, const struct query_view *view,
-    enum query_transport transport, const uint8_t *in, size_t in_len,
-    uint8_t *out, size_t cap, struct query_result *result);
+    enum query_transport transport, const uint8_t *in, size_t in_len, uint8_t *out, size_t cap,
+    struct query_result *result);
 
 /* Prefetch the memory that the answers to these messages will need. This
  * affects only speed. */
-void query_prefetch(const struct query_view *view, const struct blob *messages,
-    size_t n);
+void query_prefetch(const struct query_view *view, const struct blob *messages, size_t n);
 
 #endif

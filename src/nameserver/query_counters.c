@@ -67,9 +67,7 @@ query_count(struct query_counters *counters, enum query_transport transport,
 {
 	struct counter *c = counters->counters;
 
-	counter_add(&c[transport != QUERY_UDP ? QUERY_COUNTER_tcp :
-						QUERY_COUNTER_udp],
-	    1);
+	counter_add(&c[transport != QUERY_UDP ? QUERY_COUNTER_tcp : QUERY_COUNTER_udp], 1);
 	if (len == 0) {
 		counter_add(&c[QUERY_COUNTER_silent], 1);
 		return;

@@ -27,9 +27,8 @@ struct query_counters {
  * silent. Only the thread that owns the counters may call it.
  * @param result, len from query_answer.
  */
-void query_count(struct query_counters *counters,
-    enum query_transport transport, const struct query_result *result,
-    size_t len);
+void query_count(struct query_counters *counters, enum query_transport transport,
+    const struct query_result *result, size_t len);
 
 /* Name of a counter: "query_type_naptr". */
 const char *query_counter_name(enum query_counter counter);

@@ -8,8 +8,8 @@
 #include "dns/message.h"
 
 uint16_t
-signature_check(struct signature *out, const struct query_env *env,
-    const struct query_view *view, const struct message *m)
+signature_check(struct signature *out, const struct query_env *env, const struct query_view *view,
+    const struct message *m)
 {
 	out->kind = SIGNATURE_NONE;
 	out->key = NULL;
@@ -17,21 +17,18 @@ signature_check(struct signature *out, const struct query_env *env,
 		return RCODE_NOERROR;
 	if (tsig_read(&out->tsig, m->bytes, m->len, m->tsig) != OK)
 		return RCODE_FORMERR;
-	const struct keyring_key *key = keyring_find(view->keyring,
-	    &out->tsig.key);
+	const struct keyring_key *key = keyring_find(view->keyring, &out->tsig.key);
 	if (key != NULL && key->until_s != 0 && view->now_s >= key->until_s)
 		key = NULL;
-	if (tsig_check(&out->state, &env->tsig, m, &out->tsig,
-		key != NULL ? &key->tsig : NULL) != OK)
+	if (tsig_check(&out->state, &env->tsig, m, &out->tsig, key != NULL ? &key->tsig : NULL) !=
+	    OK)
 		return RCODE_FORMERR;
-	if (out->state.error == RCODE_BADKEY ||
-	    out->state.error == TSIG_BADSIG) {
+	if (out->state.error == RCODE_BADKEY || out->state.error == TSIG_BADSIG) {
 		out->kind = SIGNATURE_BADKEY;
 		return RCODE_NOTAUTH;
 	}
 	/* 5.2.3 time check; 5.2.4 truncation comes after it */
-	if (!tsig_check_time(&out->state, view->now_s) ||
-	    out->state.error != RCODE_NOERROR) {
+	if (!tsig_check_time(&out->state, view->now_s) || out->state.error != RCODE_NOERROR) {
 		out->kind = SIGNATURE_BADTIME;
 		return RCODE_NOTAUTH;
 	}
@@ -58,8 +55,7 @@ signature_reserve(const struct signature *signature, struct reply *reply)
 /* 5.3.2: an unsigned TSIG record reports the error. With two names of 255 bytes
  * it may not fit; then the client gets only the RCODE. */
 static size_t
-write_error(const struct signature *signature, const struct reply *reply,
-    size_t len)
+write_error(const struct signature *signature, const struct reply *reply, size_t len)
 {
 	size_t max = reply->limit;
 
@@ -88,7 +84,6 @@ signature_finish(struct signature *signature, const struct query_env *env,
 	}
 	w.pos += len;
 	/* signature_reserve has reserved the space */
-	ensure(tsig_sign_reply(&w, &env->tsig, &signature->state,
-		   view->now_s) == OK);
+	ensure(tsig_sign_reply(&w, &env->tsig, &signature->state, view->now_s) == OK);
 	return writer_len(&w);
 }

@@ -43,8 +43,7 @@ void signature_reserve(const struct signature *signature, struct reply *reply);
  * @param len its length, from reply_finish.
  * @return length with the signature, bytes.
  */
-size_t signature_finish(struct signature *signature,
-    const struct query_env *env, const struct query_view *view,
-    const struct reply *reply, size_t len);
+size_t signature_finish(struct signature *signature, const struct query_env *env,
+    const struct query_view *view, const struct reply *reply, size_t len);
 
 #endif

@@ -22,13 +22,12 @@ enum {
 static size_t
 emit(struct reply *reply, const struct image_rrset *rrset, uint16_t owner)
 {
-	return image_emit(rrset, owner, reply_tail(reply),
-	    reply_space(reply, rrset->type));
+	return image_emit(rrset, owner, reply_tail(reply), reply_space(reply, rrset->type));
 }
 
 bool
-section_put(struct reply *reply, enum message_section section,
-    const struct image_rrset *rrset, uint16_t owner)
+section_put(struct reply *reply, enum message_section section, const struct image_rrset *rrset,
+    uint16_t owner)
 {
 	size_t len = emit(reply, rrset, owner);
 
@@ -36,8 +35,7 @@ section_put(struct reply *reply, enum message_section section,
 }
 
 enum status
-section_put_negative(struct reply *reply, const struct image_version *version,
-    uint16_t owner)
+section_put_negative(struct reply *reply, const struct image_version *version, uint16_t owner)
 {
 	struct image_rrset soa UNINITIALIZED;
 
@@ -50,15 +48,13 @@ section_put_negative(struct reply *reply, const struct image_version *version,
 		uint32_t ttl = minimum < soa.ttl ? minimum : soa.ttl;
 		put_u32(tail + RECORD_TTL, ttl);
 	}
-	return reply_commit(reply, SECTION_AUTHORITY, TYPE_SOA, 1, len) ?
-	    OK :
-	    ERR_NO_SPACE;
+	return reply_commit(reply, SECTION_AUTHORITY, TYPE_SOA, 1, len) ? OK : ERR_NO_SPACE;
 }
 
 /* Write the addresses of the name at offset. @return false: one did not fit. */
 static bool
-put_address(struct reply *reply, const struct image_version *version,
-    const struct qname *target, size_t offset, struct proof *proof)
+put_address(struct reply *reply, const struct image_version *version, const struct qname *target,
+    size_t offset, struct proof *proof)
 {
 	static const uint16_t types[] = { TYPE_A, TYPE_AAAA };
 	struct image_node node;
@@ -66,20 +62,18 @@ put_address(struct reply *reply, const struct image_version *version,
 	if (!image_find_exact(version, target->owner, &node))
 		return true;
 	if (proof != NULL &&
-	    (chain_is_occluded(version, target->owner) ||
-		chain_is_cut(version, target->owner)))
+	    (chain_is_occluded(version, target->owner) || chain_is_cut(version, target->owner)))
 		proof = NULL; /* glue */
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		struct image_rrset rrset;
 		if (!image_rrset(&node, types[i], &rrset))
 			continue;
 		if (offset > REPLY_POINTER_MAX ||
-		    !section_put(reply, SECTION_ADDITIONAL, &rrset,
-			(uint16_t)offset))
+		    !section_put(reply, SECTION_ADDITIONAL, &rrset, (uint16_t)offset))
 			return false;
 		if (proof != NULL)
-			proof_sign(proof, SECTION_ADDITIONAL, target->owner,
-			    &rrset, (uint16_t)offset);
+			proof_sign(
+			    proof, SECTION_ADDITIONAL, target->owner, &rrset, (uint16_t)offset);
 	}
 	return true;
 }
@@ -89,9 +83,8 @@ enum glue { GLUE_NEEDED, GLUE_USEFUL };
 /* Write the addresses of some NS targets: of those below the cut, which a
  * client cannot find otherwise, or of the others. */
 static bool
-put_pass(struct reply *reply, const struct image_version *version,
-    const struct dname *apex, size_t start, uint16_t count,
-    const struct blob *cut, enum glue pass, unsigned *n_names,
+put_pass(struct reply *reply, const struct image_version *version, const struct dname *apex,
+    size_t start, uint16_t count, const struct blob *cut, enum glue pass, unsigned *n_names,
     struct proof *proof)
 {
 	size_t pos = start;
@@ -106,15 +99,12 @@ put_pass(struct reply *reply, const struct image_version *version,
 		if (dname_read(&target, reply->bytes, reply->len, &at) != OK ||
 		    !query_name_make(&name, target.bytes, target.len, apex))
 			continue;
-		bool needed = cut != NULL &&
-		    owner_is_at_or_below(name.qname.owner, *cut);
-		if (needed != (pass == GLUE_NEEDED) ||
-		    query_name_is_whois(&name))
+		bool needed = cut != NULL && owner_is_at_or_below(name.qname.owner, *cut);
+		if (needed != (pass == GLUE_NEEDED) || query_name_is_whois(&name))
 			continue;
 		if (++*n_names > ANSWER_ADDITIONAL_MAX && !needed)
 			return true;
-		if (!put_address(reply, version, &name.qname, offset, proof) &&
-		    needed)
+		if (!put_address(reply, version, &name.qname, offset, proof) && needed)
 			return false;
 	}
 	return true;
@@ -122,15 +112,13 @@ put_pass(struct reply *reply, const struct image_version *version,
 
 bool
 section_put_addresses(struct reply *reply, const struct image_version *version,
-    const struct dname *apex, size_t start, uint16_t count,
-    const struct blob *cut, struct proof *proof)
+    const struct dname *apex, size_t start, uint16_t count, const struct blob *cut,
+    struct proof *proof)
 {
 	unsigned n_names = 0;
 
 	if (cut != NULL &&
-	    !put_pass(reply, version, apex, start, count, cut, GLUE_NEEDED,
-		&n_names, proof))
+	    !put_pass(reply, version, apex, start, count, cut, GLUE_NEEDED, &n_names, proof))
 		return false;
-	return put_pass(reply, version, apex, start, count, cut, GLUE_USEFUL,
-	    &n_names, proof);
+	return put_pass(reply, version, apex, start, count, cut, GLUE_USEFUL, &n_names, proof);
 }

@@ -31,8 +31,8 @@ MUST_CHECK bool section_put(struct reply *reply, enum message_section section,
  * @return OK; ERR_NO_SPACE: it does not fit, set TC; ERR_NOT_FOUND: the image
  * has no SOA, answer SERVFAIL.
  */
-MUST_CHECK enum status section_put_negative(struct reply *reply,
-    const struct image_version *version, uint16_t owner);
+MUST_CHECK enum status section_put_negative(
+    struct reply *reply, const struct image_version *version, uint16_t owner);
 
 /*
  * Add the addresses of name servers: first all in-domain glue (RFC 9471), then
@@ -44,8 +44,8 @@ MUST_CHECK enum status section_put_negative(struct reply *reply,
  * @return false: in-domain glue does not fit, set TC (RFC 9471 3.1). Other
  * addresses that do not fit are omitted.
  */
-MUST_CHECK bool section_put_addresses(struct reply *reply,
-    const struct image_version *version, const struct dname *apex, size_t start,
-    uint16_t count, const struct blob *cut, struct proof *proof);
+MUST_CHECK bool section_put_addresses(struct reply *reply, const struct image_version *version,
+    const struct dname *apex, size_t start, uint16_t count, const struct blob *cut,
+    struct proof *proof);
 
 #endif

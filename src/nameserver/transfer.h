@@ -22,7 +22,7 @@
  * else answer with our SOA (IXFR over UDP); any other RCODE: refuse.
  */
 uint16_t transfer_classify(const struct message *m, const struct dname *apex,
-    const struct keyring_key *key, enum query_transport transport,
-    enum edns_error *error, struct query_result *result);
+    const struct keyring_key *key, enum query_transport transport, enum edns_error *error,
+    struct query_result *result);
 
 #endif

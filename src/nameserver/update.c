@@ -30,12 +30,11 @@ struct parser {
 static const char *const section_names[] = { "prerequisite", "change" };
 
 static enum status
-refuse(struct parser *parser, enum error_code error_code,
-    enum request_section section, size_t at, const char *what)
+refuse(struct parser *parser, enum error_code error_code, enum request_section section, size_t at,
+    const char *what)
 {
 	parser->refusal->error_code = error_code;
-	reason_set(&parser->refusal->reason, "%s %zu: %s",
-	    section_names[section], at + 1, what);
+	reason_set(&parser->refusal->reason, "%s %zu: %s", section_names[section], at + 1, what);
 	return ERR_REFUSED;
 }
 
@@ -43,23 +42,20 @@ refuse(struct parser *parser, enum error_code error_code,
 
 /* Get the owner of the zone's name. @return false: it is not our zone. */
 static bool
-find_zone(const struct message *m, const struct dname *apex,
-    struct owner *subtree)
+find_zone(const struct message *m, const struct dname *apex, struct owner *subtree)
 {
 	struct dname name;
 	size_t at = MESSAGE_HEADER;
 
-	if (m->qclass != CLASS_IN ||
-	    dname_read(&name, m->bytes, m->len, &at) != OK ||
+	if (m->qclass != CLASS_IN || dname_read(&name, m->bytes, m->len, &at) != OK ||
 	    owner_from_dname(subtree, &name, apex) != OK)
 		return false;
-	return subtree->len == 0 ||
-	    blob_equal(owner_blob(subtree), whois_subtree);
+	return subtree->len == 0 || blob_equal(owner_blob(subtree), whois_subtree);
 }
 
 static enum status
-check_zone(const struct message *m, const struct dname *apex,
-    struct owner *subtree, struct update_refusal *refusal)
+check_zone(const struct message *m, const struct dname *apex, struct owner *subtree,
+    struct update_refusal *refusal)
 {
 	/* 3.1.1: one SOA; message_parse has checked the count */
 	if (m->qname_len == 0 || m->qtype != TYPE_SOA) {
@@ -70,16 +66,14 @@ check_zone(const struct message *m, const struct dname *apex,
 	/* 3.1.2 */
 	if (!find_zone(m, apex, subtree)) {
 		refusal->error_code = ERROR_CODE_NOT_OUR_ZONE;
-		reason_set(&refusal->reason,
-		    "the zone section names no zone of this server");
+		reason_set(&refusal->reason, "the zone section names no zone of this server");
 		return ERR_REFUSED;
 	}
 	return OK;
 }
 
 enum status
-update_check_zone(const struct message *m, const struct dname *apex,
-    struct update_refusal *refusal)
+update_check_zone(const struct message *m, const struct dname *apex, struct update_refusal *refusal)
 {
 	struct owner subtree;
 
@@ -90,8 +84,8 @@ update_check_zone(const struct message *m, const struct dname *apex,
 
 /* Read an owner. Consecutive records with the same owner share one copy. */
 static enum status
-read_owner(struct parser *parser, const struct message_rr *from,
-    enum request_section section, size_t at, struct blob *out)
+read_owner(struct parser *parser, const struct message_rr *from, enum request_section section,
+    size_t at, struct blob *out)
 {
 	const struct message *m = parser->m;
 	struct dname name;
@@ -99,24 +93,21 @@ read_owner(struct parser *parser, const struct message_rr *from,
 	size_t offset = from->owner;
 
 	if (dname_read(&name, m->bytes, m->len, &offset) != OK)
-		return refuse(parser, ERROR_CODE_FORMAT, section, at,
-		    "a malformed name");
+		return refuse(parser, ERROR_CODE_FORMAT, section, at, "a malformed name");
 	if (owner_from_dname(&owner, &name, parser->apex) != OK ||
 	    !owner_is_at_or_below(owner_blob(&owner), parser->subtree))
-		return refuse(parser, ERROR_CODE_OUTSIDE_ZONE, section, at,
-		    "a name outside the zone");
-	if (!blob_equal(owner_blob(&owner), parser->owner) ||
-	    parser->owner.data == NULL)
-		parser->owner = arena_copy_blob(parser->arena,
-		    owner_blob(&owner));
+		return refuse(
+		    parser, ERROR_CODE_OUTSIDE_ZONE, section, at, "a name outside the zone");
+	if (!blob_equal(owner_blob(&owner), parser->owner) || parser->owner.data == NULL)
+		parser->owner = arena_copy_blob(parser->arena, owner_blob(&owner));
 	*out = parser->owner;
 	return OK;
 }
 
 /* Decompress and validate rdata. */
 static enum status
-read_rdata(struct parser *parser, const struct message_rr *from,
-    enum request_section section, size_t at, struct blob *out)
+read_rdata(struct parser *parser, const struct message_rr *from, enum request_section section,
+    size_t at, struct blob *out)
 {
 	const struct message *m = parser->m;
 	struct blob rdata = { m->bytes + from->rdata, from->rdlen };
@@ -129,19 +120,18 @@ read_rdata(struct parser *parser, const struct message_rr *from,
 		size_t cap = (size_t)from->rdlen + EXPANDED_MAX;
 		uint8_t *to = arena_alloc(parser->arena, cap);
 		out->data = to;
-		if (rdata_read(to, cap, &out->len, from->type, m->bytes, m->len,
-			from->rdata, from->rdlen) == OK)
+		if (rdata_read(to, cap, &out->len, from->type, m->bytes, m->len, from->rdata,
+			from->rdlen) == OK)
 			return OK;
 	}
-	return refuse(parser, ERROR_CODE_FORMAT, section, at,
-	    "rdata that is invalid for its type");
+	return refuse(parser, ERROR_CODE_FORMAT, section, at, "rdata that is invalid for its type");
 }
 
 /* --- 3.2, 3.4.1 one record */
 
 static enum status
-read_rr(struct parser *parser, const struct message_rr *from,
-    enum request_section section, size_t at, struct request_rr *out)
+read_rr(struct parser *parser, const struct message_rr *from, enum request_section section,
+    size_t at, struct request_rr *out)
 {
 	enum status status = read_owner(parser, from, section, at, &out->owner);
 	if (status != OK)
@@ -149,8 +139,7 @@ read_rr(struct parser *parser, const struct message_rr *from,
 	out->type = from->type;
 	out->rclass = from->rclass;
 	out->ttl = from->ttl;
-	out->rdata = (struct blob){ parser->m->bytes + from->rdata,
-		from->rdlen };
+	out->rdata = (struct blob){ parser->m->bytes + from->rdata, from->rdlen };
 	const char *error = request_rr_error(out, section);
 	if (error != NULL)
 		return refuse(parser, ERROR_CODE_FORMAT, section, at, error);
@@ -185,20 +174,16 @@ read_rrs(struct parser *parser, enum request_section section, size_t *offset,
 size_t
 update_read_space(const struct message *m)
 {
-	size_t n = (size_t)m->counts[SECTION_ANSWER] +
-	    m->counts[SECTION_AUTHORITY];
+	size_t n = (size_t)m->counts[SECTION_ANSWER] + m->counts[SECTION_AUTHORITY];
 
-	return m->len +
-	    n * (sizeof(struct request_rr) + DNAME_MAX + EXPANDED_MAX);
+	return m->len + n * (sizeof(struct request_rr) + DNAME_MAX + EXPANDED_MAX);
 }
 
 enum status
 update_read(struct arena *arena, struct request *out, const struct message *m,
     const struct dname *apex, struct update_refusal *refusal)
 {
-	struct parser parser = {
-		.arena = arena, .m = m, .apex = apex, .refusal = refusal
-	};
+	struct parser parser = { .arena = arena, .m = m, .apex = apex, .refusal = refusal };
 	struct owner subtree;
 
 	/* 3.1 Zone section */
@@ -212,17 +197,14 @@ update_read(struct arena *arena, struct request *out, const struct message *m,
 		return OK;
 	size_t offset = message_records(m);
 	/* 3.2 Prerequisites */
-	status = read_rrs(&parser, SECTION_PREREQ, &offset, &out->prereqs,
-	    out->n_prereqs);
+	status = read_rrs(&parser, SECTION_PREREQ, &offset, &out->prereqs, out->n_prereqs);
 	/* 3.4.1 Prescan */
 	if (status == OK)
-		status = read_rrs(&parser, SECTION_UPDATE, &offset,
-		    &out->changes, out->n_changes);
+		status = read_rrs(&parser, SECTION_UPDATE, &offset, &out->changes, out->n_changes);
 	if (status != OK || request_len(out) <= REQUEST_BYTES_MAX)
 		return status;
 	refusal->error_code = ERROR_CODE_TOO_LARGE;
-	reason_set(&refusal->reason,
-	    "without compression the request is longer than %d bytes",
+	reason_set(&refusal->reason, "without compression the request is longer than %d bytes",
 	    REQUEST_BYTES_MAX);
 	return ERR_REFUSED;
 }
@@ -238,8 +220,7 @@ error_of(const struct update_answer *answer)
 		return EDNS_ERROR_NOT_AUTHORITATIVE;
 	switch (answer->rcode) {
 	case RCODE_NOERROR:
-		return answer->text[0] != '\0' ? EDNS_ERROR_OTHER :
-						 EDNS_ERROR_NONE;
+		return answer->text[0] != '\0' ? EDNS_ERROR_OTHER : EDNS_ERROR_NONE;
 	case RCODE_BADVERS:
 		return EDNS_ERROR_NONE;
 	case RCODE_REFUSED:
@@ -254,11 +235,9 @@ error_of(const struct update_answer *answer)
 static void
 add_action(struct reply *reply, const struct hash *id)
 {
-	static const uint8_t owner[] = { 5, '_', 'u', 'n', 'd', 'o', 0xc0,
-		MESSAGE_HEADER };
+	static const uint8_t owner[] = { 5, '_', 'u', 'n', 'd', 'o', 0xc0, MESSAGE_HEADER };
 	const struct action action = action_of(id);
-	struct writer w = writer_make(reply_tail(reply),
-	    reply_space(reply, TYPE_TXT));
+	struct writer w = writer_make(reply_tail(reply), reply_space(reply, TYPE_TXT));
 	char text[ACTION_TEXT];
 
 	write_bytes(&w, owner, sizeof owner);
@@ -269,13 +248,12 @@ add_action(struct reply *reply, const struct hash *id)
 	write_u8(&w, ACTION_TEXT - 1);
 	write_bytes(&w, action_format(text, &action), ACTION_TEXT - 1);
 	if (!w.bad)
-		ensure(reply_commit(reply, SECTION_ADDITIONAL, TYPE_TXT, 1,
-		    writer_len(&w)));
+		ensure(reply_commit(reply, SECTION_ADDITIONAL, TYPE_TXT, 1, writer_len(&w)));
 }
 
 size_t
-update_reply(const struct message *m, const struct update_answer *answer,
-    uint8_t *out, size_t cap, size_t space)
+update_reply(const struct message *m, const struct update_answer *answer, uint8_t *out, size_t cap,
+    size_t space)
 {
 	struct reply reply;
 
@@ -289,6 +267,5 @@ update_reply(const struct message *m, const struct update_answer *answer,
 		reply.limit = limit > reply.len ? limit : reply.len;
 	if (answer->id != NULL)
 		add_action(&reply, answer->id);
-	return reply_finish_with_text(&reply, answer->rcode, error_of(answer),
-	    answer->text);
+	return reply_finish_with_text(&reply, answer->rcode, error_of(answer), answer->text);
 }

@@ -34,8 +34,8 @@ struct update_refusal {
  * @param m well formed.
  * @return OK; ERR_REFUSED with refusal.
  */
-MUST_CHECK enum status update_check_zone(const struct message *m,
-    const struct dname *apex, struct update_refusal *refusal);
+MUST_CHECK enum status update_check_zone(
+    const struct message *m, const struct dname *apex, struct update_refusal *refusal);
 
 /* Upper bound of the memory for an update: the message, plus what update_read
  * allocates from the arena.
@@ -52,8 +52,7 @@ size_t update_read_space(const struct message *m);
  * @return OK; ERR_REFUSED with refusal.
  */
 MUST_CHECK enum status update_read(struct arena *arena, struct request *out,
-    const struct message *m, const struct dname *apex,
-    struct update_refusal *refusal);
+    const struct message *m, const struct dname *apex, struct update_refusal *refusal);
 
 /* The result for the client. */
 struct update_answer {
@@ -73,7 +72,7 @@ struct update_answer {
  * @param space bytes to reserve after the response for its TSIG.
  * @return length of the response, bytes.
  */
-size_t update_reply(const struct message *m, const struct update_answer *answer,
-    uint8_t *out, size_t cap, size_t space);
+size_t update_reply(const struct message *m, const struct update_answer *answer, uint8_t *out,
+    size_t cap, size_t space);
 
 #endif

@@ -14,9 +14,8 @@
 static bool
 is_secret(const struct request_rr *rr, enum name_kind kind)
 {
-	return rr->rclass != CLASS_ANY && rr->type == TYPE_TXT &&
-	    rr->rdata.len > 0 && owner_scope(rr->owner) == SCOPE_UPDATE_ONLY &&
-	    name_classify(rr->owner).kind == kind &&
+	return rr->rclass != CLASS_ANY && rr->type == TYPE_TXT && rr->rdata.len > 0 &&
+	    owner_scope(rr->owner) == SCOPE_UPDATE_ONLY && name_classify(rr->owner).kind == kind &&
 	    (kind != NAME_KEY || !key_is_setting(rr->rdata));
 }
 
@@ -47,8 +46,7 @@ string_of(const struct request_rr *rr)
 }
 
 static enum status
-refuse(struct update_refusal *refusal, enum error_code error_code,
-    const char *text)
+refuse(struct update_refusal *refusal, enum error_code error_code, const char *text)
 {
 	refusal->error_code = error_code;
 	reason_set(&refusal->reason, "%s", text);
@@ -60,14 +58,12 @@ refuse(struct update_refusal *refusal, enum error_code error_code,
 static enum status
 refuse_new(struct update_refusal *refusal, const struct update_pin *pin)
 {
-	const bool is_weak = pin->class.kind == NAME_PIN &&
-	    pin_is_valid(pin->pin);
+	const bool is_weak = pin->class.kind == NAME_PIN && pin_is_valid(pin->pin);
 	char text[TN_TEXT_MAX];
 
 	refusal->error_code = ERROR_CODE_PIN_INVALID;
 	reason_set(&refusal->reason, "%s: %s", tn_format(text, pin->class.tn),
-	    is_weak ? pin_weakness(pin->pin, pin->class.tn) :
-		      error_code_text(refusal->error_code));
+	    is_weak ? pin_weakness(pin->pin, pin->class.tn) : error_code_text(refusal->error_code));
 	return ERR_REFUSED;
 }
 
@@ -80,8 +76,7 @@ append(struct update_pins *out, const struct update_pin *pin)
 		return;
 	const struct update_pin *before = &out->pins[out->n - 2];
 	out->pins[out->n - 1].is_repeat = before->class.kind == NAME_PIN &&
-	    (before->result == NULL) == (pin->result == NULL) &&
-	    blob_equal(before->pin, pin->pin);
+	    (before->result == NULL) == (pin->result == NULL) && blob_equal(before->pin, pin->pin);
 }
 
 static bool
@@ -103,14 +98,12 @@ has_too_many_hashes(const struct update_pins *pins)
 /* Replace each PIN among the prerequisites by a PIN result, still to be filled
  * in. */
 static void
-extract_checks(struct arena *arena, struct request *request, size_t n_checks,
-    struct update_pins *out)
+extract_checks(
+    struct arena *arena, struct request *request, size_t n_checks, struct update_pins *out)
 {
 	const struct request_rr *from = request->prereqs;
-	struct request_rr *prereqs = arena_alloc(arena,
-	    request->n_prereqs * sizeof *prereqs);
-	struct pin_result *pin_results = arena_alloc(arena,
-	    n_checks * sizeof *pin_results);
+	struct request_rr *prereqs = arena_alloc(arena, request->n_prereqs * sizeof *prereqs);
+	struct pin_result *pin_results = arena_alloc(arena, n_checks * sizeof *pin_results);
 	size_t n = 0;
 	size_t n_pin_results = 0;
 
@@ -125,8 +118,7 @@ extract_checks(struct arena *arena, struct request *request, size_t n_checks,
 			.result = result,
 			.class = name_classify(from[i].owner) };
 		bool is_subscriber = request->actor.role == ROLE_NONE;
-		if (!pin_is_valid(pin.pin) ||
-		    (is_subscriber && pin.pin.len < PIN_SUBSCRIBER_MIN))
+		if (!pin_is_valid(pin.pin) || (is_subscriber && pin.pin.len < PIN_SUBSCRIBER_MIN))
 			pin.pin = (struct blob){ .data = NULL };
 		memcpy(pin.class.ocn, request->actor.ocn, sizeof pin.class.ocn);
 		append(out, &pin);
@@ -155,33 +147,31 @@ read_new(struct update_pin *pin)
 	if (pin->is_repeat)
 		return !pin_has_number(pin->pin, pin->class.tn);
 	return pin->class.kind == NAME_KEY ||
-	    (pin_is_valid(pin->pin) &&
-		pin_weakness(pin->pin, pin->class.tn) == NULL);
+	    (pin_is_valid(pin->pin) && pin_weakness(pin->pin, pin->class.tn) == NULL);
 }
 
 /* Replace each new secret among the changes by the record that is stored for
  * it, still without data. */
 static enum status
-extract_new(struct arena *arena, struct request *request,
-    struct update_pins *out, struct update_refusal *refusal)
+extract_new(struct arena *arena, struct request *request, struct update_pins *out,
+    struct update_refusal *refusal)
 {
 	if (request->n_changes == 0)
 		return OK;
-	struct request_rr *changes = arena_alloc(arena,
-	    request->n_changes * sizeof *changes);
+	struct request_rr *changes = arena_alloc(arena, request->n_changes * sizeof *changes);
 
 	memcpy(changes, request->changes, request->n_changes * sizeof *changes);
 	for (size_t i = 0; i < request->n_changes; i++) {
 		struct request_rr *rr = &changes[i];
 		if (!is_pin(rr) && !is_secret(rr, NAME_KEY))
 			continue;
-		struct update_pin pin = { .pin = string_of(rr),
-			.change = rr,
-			.class = name_classify(rr->owner) };
+		struct update_pin pin = {
+			.pin = string_of(rr), .change = rr, .class = name_classify(rr->owner)
+		};
 		if (rr->rclass != CLASS_IN)
 			return refuse(refusal, ERROR_CODE_PIN_INVALID,
-			    "to delete a PIN, port code or key, delete all "
-			    "TXT records at its name");
+			    "to delete a PIN, port code or key, delete all TXT records at its "
+			    "name");
 		rr->type = stored_type(pin.class.kind);
 		rr->rdata = (struct blob){ .data = NULL };
 		append(out, &pin);
@@ -191,8 +181,8 @@ extract_new(struct arena *arena, struct request *request,
 }
 
 enum status
-update_extract_pins(struct arena *arena, struct request *request,
-    struct update_pins **out, struct update_refusal *refusal)
+update_extract_pins(struct arena *arena, struct request *request, struct update_pins **out,
+    struct update_refusal *refusal)
 {
 	size_t n_checks = count(request->prereqs, request->n_prereqs, NAME_PIN);
 	size_t n_new = count(request->changes, request->n_changes, NAME_PIN) +
@@ -201,15 +191,13 @@ update_extract_pins(struct arena *arena, struct request *request,
 	*out = NULL;
 	n_checks += count(request->prereqs, request->n_prereqs, NAME_CODE);
 	n_new += count(request->changes, request->n_changes, NAME_CODE);
-	if (n_checks > REQUEST_PIN_RESULTS_MAX ||
-	    n_new > REQUEST_PIN_RESULTS_MAX)
-		return refuse(refusal, ERROR_CODE_LIMIT,
-		    "more than 1000 PINs and port codes in one message");
+	if (n_checks > REQUEST_PIN_RESULTS_MAX || n_new > REQUEST_PIN_RESULTS_MAX)
+		return refuse(
+		    refusal, ERROR_CODE_LIMIT, "more than 1000 PINs and port codes in one message");
 	if (n_checks + n_new == 0)
 		return OK;
 	*out = arena_alloc(arena, sizeof **out);
-	(*out)->pins = arena_alloc(arena,
-	    (n_checks + n_new) * sizeof *(*out)->pins);
+	(*out)->pins = arena_alloc(arena, (n_checks + n_new) * sizeof *(*out)->pins);
 	extract_checks(arena, request, n_checks, *out);
 	const enum status status = extract_new(arena, request, *out, refusal);
 	if (status != OK)

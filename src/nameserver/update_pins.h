@@ -32,8 +32,7 @@ struct update_pin {
 	/* kind is NAME_PIN, NAME_CODE or NAME_KEY; ocn is the owner of the key,
 	 * or the OCN that the code is for */
 	struct name_class class;
-	bool
-	    is_repeat; /* the same PIN as the one before, in the same section */
+	bool is_repeat; /* the same PIN as the one before, in the same section */
 };
 
 struct update_pins {
@@ -51,8 +50,7 @@ struct update_pins {
  * @return OK; ERR_REFUSED with refusal: a new secret is malformed, or there are
  * too many.
  */
-MUST_CHECK enum status update_extract_pins(struct arena *arena,
-    struct request *request, struct update_pins **out,
-    struct update_refusal *refusal);
+MUST_CHECK enum status update_extract_pins(struct arena *arena, struct request *request,
+    struct update_pins **out, struct update_refusal *refusal);
 
 #endif

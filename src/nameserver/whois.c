@@ -25,8 +25,8 @@ enum {
 /* --- look-up */
 
 enum status
-whois_last_holder(char holder[OCN_TEXT], struct arena *arena,
-    const struct whois_source *source, struct blob owner, struct blob until)
+whois_last_holder(char holder[OCN_TEXT], struct arena *arena, const struct whois_source *source,
+    struct blob owner, struct blob until)
 {
 	struct node node = { 0 };
 	struct owner aging;
@@ -35,10 +35,8 @@ whois_last_holder(char holder[OCN_TEXT], struct arena *arena,
 	if (!date_is_valid(until))
 		return OK;
 	aging_owner(&aging, owner, until);
-	enum status status = source->get(source->arg, owner_blob(&aging), arena,
-	    &node);
-	if (status == OK && attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) &&
-	    ocn_is_valid(ocn))
+	enum status status = source->get(source->arg, owner_blob(&aging), arena, &node);
+	if (status == OK && attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) && ocn_is_valid(ocn))
 		ocn_copy(holder, ocn);
 	return status;
 }
@@ -72,33 +70,30 @@ holder_at(char holder[OCN_TEXT], bool *is_final, struct arena *arena,
 
 /* Try the number itself, then the enclosing blocks. */
 static enum status
-find_holder(char holder[OCN_TEXT], struct arena *arena,
-    const struct whois_source *source, struct blob owner)
+find_holder(char holder[OCN_TEXT], struct arena *arena, const struct whois_source *source,
+    struct blob owner)
 {
-	struct blob public = { owner.data + whois_subtree.len,
-		owner.len - whois_subtree.len };
+	struct blob public = { owner.data + whois_subtree.len, owner.len - whois_subtree.len };
 	struct owner block;
 	bool is_final = false;
 
 	if (name_classify(owner).kind != NAME_WHOIS_NUMBER)
 		return OK;
-	enum status status = holder_at(holder, &is_final, arena, source,
-	    public);
+	enum status status = holder_at(holder, &is_final, arena, source, public);
 	/* at most 15 times: one digit less each */
 	while (status == OK && !is_final && public.len > 2) {
 		public = owner_parent(public);
 		owner_set(&block, public);
 		status = owner_push(&block, "*", 1);
 		if (status == OK)
-			status = holder_at(holder, &is_final, arena, source,
-			    owner_blob(&block));
+			status = holder_at(holder, &is_final, arena, source, owner_blob(&block));
 	}
 	return status;
 }
 
 static enum status
-find_once(struct whois *out, struct arena *arena,
-    const struct whois_source *source, struct blob owner)
+find_once(
+    struct whois *out, struct arena *arena, const struct whois_source *source, struct blob owner)
 {
 	struct node node = { 0 };
 
@@ -131,8 +126,7 @@ text_record(struct arena *arena, const char *prefix, struct blob text)
 
 /* Notes are numbered, because records have no order. @return how many. */
 static size_t
-file_records(struct record *out, struct arena *arena,
-    const struct order_file *file)
+file_records(struct record *out, struct arena *arena, const struct order_file *file)
 {
 	struct reason prefix;
 	size_t n = 0;
@@ -140,8 +134,7 @@ file_records(struct record *out, struct arena *arena,
 	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {
 		reason_set(&prefix, "%s=", claimant_fields[i].attribute);
 		if (file->claimant[i].len > 0)
-			out[n++] = text_record(arena, prefix.text,
-			    file->claimant[i]);
+			out[n++] = text_record(arena, prefix.text, file->claimant[i]);
 	}
 	for (size_t i = 0; i < file->n_notes; i++) {
 		const struct step_note *note = &file->notes[i];
@@ -155,8 +148,8 @@ file_records(struct record *out, struct arena *arena,
 /* Describe an order as TXT records `attribute=value`, which nobody caches.
  * @param consent_ms when silence confirms it; 0: never. */
 static struct blob
-order_records(struct arena *arena, const struct port_order *order,
-    const struct order_file *file, uint64_t consent_ms)
+order_records(struct arena *arena, const struct port_order *order, const struct order_file *file,
+    uint64_t consent_ms)
 {
 	char id[ACTION_TEXT];
 	char times[3][TIME_TEXT];
@@ -170,24 +163,19 @@ order_records(struct arena *arena, const struct port_order *order,
 		{ "size=", (const char *)size.data },
 		{ "proof=", order_proof_names[order->proof] },
 		{ "created=", time_format(times[0], order->created_ms) },
-		{ "due=",
-		    order->due_ms == 0 ? "" :
-					 time_format(times[1], order->due_ms) },
-		{ "consent-at=",
-		    consent_ms == 0 ? "" : time_format(times[2], consent_ms) },
+		{ "due=", order->due_ms == 0 ? "" : time_format(times[1], order->due_ms) },
+		{ "consent-at=", consent_ms == 0 ? "" : time_format(times[2], consent_ms) },
 		{ "activation=", order->is_manual ? "manual" : "automatic" },
 		{ "reference=", order->reference },
 	};
-	struct record records[sizeof pairs / sizeof pairs[0] + CLAIMANT_FIELDS +
-	    ORDER_NOTES_MAX];
+	struct record records[sizeof pairs / sizeof pairs[0] + CLAIMANT_FIELDS + ORDER_NOTES_MAX];
 	struct blob rrsets;
 	size_t n = file_records(records, arena, file);
 
 	for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
 		if (pairs[i][1] == NULL || pairs[i][1][0] == '\0')
 			continue;
-		records[n++] = text_record(arena, pairs[i][0],
-		    blob_of_text(pairs[i][1]));
+		records[n++] = text_record(arena, pairs[i][0], blob_of_text(pairs[i][1]));
 	}
 	ensure(rrsets_build(arena, &rrsets, records, n) == OK);
 	return rrsets;
@@ -195,8 +183,8 @@ order_records(struct arena *arena, const struct port_order *order,
 
 /* Look up _port.N.w. @param owner N.w. */
 static enum status
-find_order(struct whois *out, struct arena *arena,
-    const struct whois_source *source, struct blob owner)
+find_order(
+    struct whois *out, struct arena *arena, const struct whois_source *source, struct blob owner)
 {
 	const struct order_source orders = { source->arg, source->get, arena };
 	const struct name_class class = name_classify(owner);
@@ -209,8 +197,7 @@ find_order(struct whois *out, struct arena *arena,
 		return OK;
 	enum status status = find_holder(out->holder, arena, source, owner);
 	if (status == OK)
-		status = source->get(source->arg, order_book_owner, arena,
-		    &node);
+		status = source->get(source->arg, order_book_owner, arena, &node);
 	if (status == OK)
 		status = order_find(&order, &orders, class.tn);
 	if (status != OK)
@@ -230,8 +217,8 @@ find_order(struct whois *out, struct arena *arena,
 }
 
 enum status
-whois_find(struct whois *out, struct arena *arena,
-    const struct whois_source *source, struct blob owner)
+whois_find(
+    struct whois *out, struct arena *arena, const struct whois_source *source, struct blob owner)
 {
 	if (blob_is(owner_last_label(owner), "_port"))
 		return find_order(out, arena, source, owner_parent(owner));
@@ -257,8 +244,7 @@ whois_may_read(const struct keyring_key *key, const struct whois *whois)
 		return true;
 	case ROLE_CARRIER:
 		return whois->holder[0] != '\0' &&
-		    (strcmp(whois->holder, key->ocn) == 0 ||
-			strcmp(whois->gainer, key->ocn) == 0);
+		    (strcmp(whois->holder, key->ocn) == 0 || strcmp(whois->gainer, key->ocn) == 0);
 	case ROLE_NONE:
 	case ROLE_TRANSFER:
 	case ROLE_REGISTRAR:
@@ -273,8 +259,7 @@ whois_may_read(const struct keyring_key *key, const struct whois *whois)
 static bool
 put_rrset(struct reply *reply, const struct rrset *rrset)
 {
-	struct writer w = writer_make(reply_tail(reply),
-	    reply_space(reply, rrset->type));
+	struct writer w = writer_make(reply_tail(reply), reply_space(reply, rrset->type));
 	struct blob rest = rrset->rdatas;
 	struct blob rdata;
 
@@ -287,8 +272,7 @@ put_rrset(struct reply *reply, const struct rrset *rrset)
 		write_bytes(&w, rdata.data, rdata.len);
 	}
 	return !w.bad &&
-	    reply_commit(reply, SECTION_ANSWER, rrset->type, rrset->count,
-		writer_len(&w));
+	    reply_commit(reply, SECTION_ANSWER, rrset->type, rrset->count, writer_len(&w));
 }
 
 /* RFC 8482 4.1: ANY gets the RRset with the lowest type. A CNAME answers for
@@ -300,13 +284,12 @@ find_rrset(const struct whois *whois, uint16_t qtype, struct rrset *out)
 
 	if (qtype == TYPE_ANY)
 		return rrset_next(&rest, out);
-	return rrset_find(whois->rrsets, qtype, out) ||
-	    rrset_find(whois->rrsets, TYPE_CNAME, out);
+	return rrset_find(whois->rrsets, qtype, out) || rrset_find(whois->rrsets, TYPE_CNAME, out);
 }
 
 uint16_t
-whois_answer(struct reply *reply, const struct whois *whois,
-    const struct image_version *version, uint16_t zone)
+whois_answer(struct reply *reply, const struct whois *whois, const struct image_version *version,
+    uint16_t zone)
 {
 	struct rrset rrset = { 0 };
 
@@ -326,21 +309,19 @@ whois_answer(struct reply *reply, const struct whois *whois,
 /* --- successors */
 
 bool
-successor_has_key(const struct image_version *version, const char *ocn,
-    const struct keyring_key *key)
+successor_has_key(
+    const struct image_version *version, const char *ocn, const struct keyring_key *key)
 {
 	struct blob successor;
 	struct arena arena;
 	struct node node;
 
-	if (version == NULL || ocn[0] == '\0' || key == NULL ||
-	    key->role != ROLE_CARRIER)
+	if (version == NULL || ocn[0] == '\0' || key == NULL || key->role != ROLE_CARRIER)
 		return false;
 	const struct owner owner = ocn_owner(blob_of_text(ocn));
 	arena_init(&arena);
 	image_get(version, owner_blob(&owner), &arena, &node);
-	bool has_key = attribute_in(node.rrsets, ATTRIBUTE_SUCCESSOR,
-			   &successor) &&
+	bool has_key = attribute_in(node.rrsets, ATTRIBUTE_SUCCESSOR, &successor) &&
 	    blob_is(successor, key->ocn);
 	arena_fini(&arena);
 	return has_key;

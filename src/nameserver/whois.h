@@ -24,8 +24,7 @@ struct keyring_key;
 struct whois_source {
 	void *arg;
 	/* Get a node of any scope, as service_get does. */
-	enum status (*get)(void *arg, struct blob owner, struct arena *arena,
-	    struct node *out);
+	enum status (*get)(void *arg, struct blob owner, struct arena *arena, struct node *out);
 	/* Find out whether there are records at or below a whois name. NULL if
 	 * the caller need not tell NODATA from NXDOMAIN.
 	 * @return OK, ERR_IO, ERR_CORRUPT. */
@@ -45,8 +44,8 @@ struct whois {
  * @param out in arena. @param owner of scope WHOIS.
  * @return OK; ERR_IO, ERR_CORRUPT; ERR_BUSY: the holder kept changing.
  */
-MUST_CHECK enum status whois_find(struct whois *out, struct arena *arena,
-    const struct whois_source *source, struct blob owner);
+MUST_CHECK enum status whois_find(
+    struct whois *out, struct arena *arena, const struct whois_source *source, struct blob owner);
 
 /*
  * Find the carrier that released an aging number or block, in the store.
@@ -54,9 +53,8 @@ MUST_CHECK enum status whois_find(struct whois *out, struct arena *arena,
  * @param owner its public name. @param until its aging-until=.
  * @return OK; ERR_IO, ERR_CORRUPT.
  */
-MUST_CHECK enum status whois_last_holder(char holder[OCN_TEXT],
-    struct arena *arena, const struct whois_source *source, struct blob owner,
-    struct blob until);
+MUST_CHECK enum status whois_last_holder(char holder[OCN_TEXT], struct arena *arena,
+    const struct whois_source *source, struct blob owner, struct blob until);
 
 /* Whether a key may read the data: the authority's, and those of the holder.
  * @param key NULL: the query is not signed. */
@@ -76,7 +74,7 @@ uint16_t whois_answer(struct reply *reply, const struct whois *whois,
  * memory, so call it only before refusing a query. Any thread may call it.
  * @param version, key may be NULL. @param ocn may be "".
  */
-bool successor_has_key(const struct image_version *version, const char *ocn,
-    const struct keyring_key *key);
+bool successor_has_key(
+    const struct image_version *version, const char *ocn, const struct keyring_key *key);
 
 #endif

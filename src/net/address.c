@@ -55,16 +55,12 @@ net_address_host(const struct net_address *address)
 	const uint8_t *bytes = (const uint8_t *)&address->storage;
 
 	if (address->storage.ss_family == AF_INET6)
-		return (struct blob){
-			bytes + offsetof(struct sockaddr_in6, sin6_addr), 16
-		};
-	return (struct blob){ bytes + offsetof(struct sockaddr_in, sin_addr),
-		4 };
+		return (struct blob){ bytes + offsetof(struct sockaddr_in6, sin6_addr), 16 };
+	return (struct blob){ bytes + offsetof(struct sockaddr_in, sin_addr), 4 };
 }
 
 enum status
-net_address_parse(struct net_address *out, const char *text,
-    struct reason *reason)
+net_address_parse(struct net_address *out, const char *text, struct reason *reason)
 {
 	const char *at = strrchr(text, '@'); /* as Knot DNS and NSD write it */
 	const char *host = text;
@@ -78,9 +74,7 @@ net_address_parse(struct net_address *out, const char *text,
 	}
 	if (at == NULL) {
 		reason_set(reason,
-		    "\"%s\": port is missing, write it as "
-		    "127.0.0.1:5300 or [::1]:5300",
-		    text);
+		    "\"%s\": port is missing, write it as 127.0.0.1:5300 or [::1]:5300", text);
 		return ERR_MALFORMED;
 	}
 	uint16_t port = parse_port(at + 1);
@@ -113,14 +107,12 @@ net_address_format(char *out, size_t cap, const struct net_address *address)
 		inet_ntop(AF_INET, &in4.sin_addr, host, sizeof host);
 		port = ntohs(in4.sin_port);
 	}
-	snprintf(out, cap, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u",
-	    host, port);
+	snprintf(out, cap, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host, port);
 	return out;
 }
 
 char *
-net_addresses_format(char out[NET_ADDRESSES_TEXT],
-    const struct net_address *addresses, size_t n)
+net_addresses_format(char out[NET_ADDRESSES_TEXT], const struct net_address *addresses, size_t n)
 {
 	size_t len = 0;
 

@@ -8,8 +8,8 @@
 
 #include <stdlib.h>
 
-static const uint32_t class_bytes[POOL_CLASSES] = { 2 * 1024, 16 * 1024,
-	66 * 1024, POOL_BUFFER_MAX };
+static const uint32_t class_bytes[POOL_CLASSES] = { 2 * 1024, 16 * 1024, 66 * 1024,
+	POOL_BUFFER_MAX };
 
 void
 pool_init(struct pool *pool, size_t max)

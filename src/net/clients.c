@@ -107,8 +107,7 @@ client_key_of(const struct sockaddr_storage *address)
 }
 
 uint64_t
-client_key_prefix(const struct client_key *key, unsigned ipv4_len,
-    unsigned ipv6_len)
+client_key_prefix(const struct client_key *key, unsigned ipv4_len, unsigned ipv6_len)
 {
 	bool is_ipv4 = key->bytes[NETWORK_LEN] == IPV4_MARK;
 	const uint8_t *bytes = key->bytes + (is_ipv4 ? NETWORK_LEN + 4 : 0);
@@ -135,8 +134,7 @@ find_slot(const struct clients *clients, const struct client_key *key)
 {
 	size_t i = home_slot(clients, key);
 
-	while (clients->slots[i].n > 0 &&
-	    memcmp(&clients->slots[i].key, key, sizeof *key) != 0)
+	while (clients->slots[i].n > 0 && memcmp(&clients->slots[i].key, key, sizeof *key) != 0)
 		i = (i + 1) & clients->mask;
 	return i;
 }
@@ -172,8 +170,7 @@ larger_key(const struct client_key *key, unsigned level)
 {
 	struct client_key network = *key;
 
-	memset(network.bytes + levels[level].len, 0,
-	    sizeof network.bytes - levels[level].len);
+	memset(network.bytes + levels[level].len, 0, sizeof network.bytes - levels[level].len);
 	network.bytes[sizeof network.bytes - 1] = (uint8_t)level;
 	return network;
 }
@@ -194,8 +191,7 @@ held(const struct clients *clients, const struct client_key *key)
 
 	for (unsigned i = 1; i < n_levels(key); i++) {
 		struct client_key network = larger_key(key, i);
-		unsigned n = clients->slots[find_slot(clients, &network)].n /
-		    levels[i].factor;
+		unsigned n = clients->slots[find_slot(clients, &network)].n / levels[i].factor;
 		max = n > max ? n : max;
 	}
 	return max;
@@ -225,13 +221,11 @@ is_known(struct clients *clients, const struct client_key *key)
 {
 	const struct known *known = known_slot(clients, key);
 
-	return known->until_ms > clock_mono_ms() &&
-	    memcmp(&known->key, key, sizeof *key) == 0;
+	return known->until_ms > clock_mono_ms() && memcmp(&known->key, key, sizeof *key) == 0;
 }
 
 void
-clients_remember(struct clients *clients, const struct client_key *key,
-    uint64_t until_ms)
+clients_remember(struct clients *clients, const struct client_key *key, uint64_t until_ms)
 {
 	struct known *known = known_slot(clients, key);
 
@@ -258,11 +252,8 @@ clients_enter(struct clients *clients, const struct client_key *key)
 	enum status status = OK;
 
 	pthread_mutex_lock(&clients->lock);
-	unsigned reserved = is_known(clients, key) ?
-	    0 :
-	    clients->max / CLIENTS_RESERVED_DIVISOR;
-	if (clients->per_address > 0 &&
-	    held(clients, key) >= clients->per_address) {
+	unsigned reserved = is_known(clients, key) ? 0 : clients->max / CLIENTS_RESERVED_DIVISOR;
+	if (clients->per_address > 0 && held(clients, key) >= clients->per_address) {
 		status = ERR_REFUSED;
 	} else if (clients->open >= clients->max - reserved) {
 		status = ERR_FULL;
@@ -285,12 +276,8 @@ free_slot(struct clients *clients, size_t i)
 {
 	size_t mask = clients->mask;
 
-	for (size_t j = (i + 1) & mask; clients->slots[j].n > 0;
-	     j = (j + 1) & mask) {
-		size_t from_home = (j -
-				       home_slot(clients,
-					   &clients->slots[j].key)) &
-		    mask;
+	for (size_t j = (i + 1) & mask; clients->slots[j].n > 0; j = (j + 1) & mask) {
+		size_t from_home = (j - home_slot(clients, &clients->slots[j].key)) & mask;
 		if (from_home < ((j - i) & mask))
 			continue;
 		clients->slots[i] = clients->slots[j];

@@ -42,8 +42,7 @@ void clients_destroy(struct clients *clients);
  * Change the limits. Connections that are open may stay.
  * @return OK; ERR_FULL: no memory, nothing has changed.
  */
-MUST_CHECK enum status clients_limit(struct clients *clients, unsigned max,
-    unsigned per_address);
+MUST_CHECK enum status clients_limit(struct clients *clients, unsigned max, unsigned per_address);
 
 /* The key of a client's address. */
 struct client_key client_key_of(const struct sockaddr_storage *address);
@@ -51,15 +50,13 @@ struct client_key client_key_of(const struct sockaddr_storage *address);
 /* Encode the first bytes of a client's address as a nonzero number.
  * @param ipv4_len 1 to 4.
  * @param ipv6_len 5 to 7. */
-uint64_t client_key_prefix(const struct client_key *key, unsigned ipv4_len,
-    unsigned ipv6_len);
+uint64_t client_key_prefix(const struct client_key *key, unsigned ipv4_len, unsigned ipv6_len);
 
 /*
  * Mark a client as known. The table is bounded, so this may evict another.
  * @param until_ms monotonic; UINT64_MAX: permanently.
  */
-void clients_remember(struct clients *clients, const struct client_key *key,
-    uint64_t until_ms);
+void clients_remember(struct clients *clients, const struct client_key *key, uint64_t until_ms);
 
 /* Whether a client is known now. */
 bool clients_is_known(struct clients *clients, const struct client_key *key);
@@ -70,8 +67,7 @@ bool clients_is_known(struct clients *clients, const struct client_key *key);
  * and only reserved slots are free; ERR_REFUSED: this client has reached its
  * limit.
  */
-MUST_CHECK enum status clients_enter(struct clients *clients,
-    const struct client_key *key);
+MUST_CHECK enum status clients_enter(struct clients *clients, const struct client_key *key);
 
 /* Count a connection as closed. It was counted by clients_enter. */
 void clients_leave(struct clients *clients, const struct client_key *key);

@@ -60,8 +60,8 @@ wait_for(struct thread *thread, struct conn *conn, enum conn_want want)
 	conn->want = want;
 	if (want == WANT_REPLY)
 		return true;
-	if (event_assign(&conn->event, thread->base, conn->fd,
-		(short)(what | EV_PERSIST), on_conn, conn) != 0)
+	if (event_assign(&conn->event, thread->base, conn->fd, (short)(what | EV_PERSIST), on_conn,
+		conn) != 0)
 		return false;
 	return event_add(&conn->event, NULL) == 0;
 }
@@ -83,8 +83,8 @@ conns_turn(struct thread *thread, struct conn *conn)
 		conn_stop(conn);
 		want = conn_turn(conn, thread->now_ms);
 	}
-	if (thread->is_stopping && want == WANT_CLOSE &&
-	    !conn->is_half_closed && shutdown(conn->fd, SHUT_WR) == 0) {
+	if (thread->is_stopping && want == WANT_CLOSE && !conn->is_half_closed &&
+	    shutdown(conn->fd, SHUT_WR) == 0) {
 		/* The kernel has all answers. If we closed while the client is
 		 * still sending, the kernel would discard them (RFC 1122
 		 * 4.2.2.13). So half-close, and read until the client closes
@@ -114,8 +114,7 @@ on_conn(int fd, short what, void *arg)
 	(void)what;
 	thread_wake(thread);
 	if (conn->is_half_closed) {
-		ssize_t n = recv(fd, thread->tcp.in, TCP_READ_MAX,
-		    MSG_DONTWAIT);
+		ssize_t n = recv(fd, thread->tcp.in, TCP_READ_MAX, MSG_DONTWAIT);
 		if (n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR))
 			close_conn(conn);
 	} else {
@@ -126,8 +125,8 @@ on_conn(int fd, short what, void *arg)
 void
 conns_make_ready_due(struct thread *thread)
 {
-	for (struct conn *conn = thread->tcp.lists[LIST_READY].first;
-	     conn != NULL; conn = conn->next)
+	for (struct conn *conn = thread->tcp.lists[LIST_READY].first; conn != NULL;
+	     conn = conn->next)
 		tickets_make_due(&thread->tickets, conn);
 }
 
@@ -215,13 +214,11 @@ make_slot(struct thread *thread, const struct client_key *key)
 	if (status != ERR_FULL)
 		return status;
 	bool is_known = clients_is_known(thread->config.clients, key);
-	struct conn *conn = tcp_longest_idle(&thread->tcp, is_known,
-	    thread->now_ms);
+	struct conn *conn = tcp_longest_idle(&thread->tcp, is_known, thread->now_ms);
 	if (conn == NULL)
 		conn = tcp_crowding(&thread->tcp, key);
 	if (conn == NULL)
-		conn = tcp_longest_unfinished(&thread->tcp, is_known,
-		    thread->now_ms);
+		conn = tcp_longest_unfinished(&thread->tcp, is_known, thread->now_ms);
 	if (conn == NULL)
 		return status;
 	counter_add(&thread->counters.tcp.timed_out, 1);
@@ -233,23 +230,19 @@ static void
 log_refused(const struct sockaddr_storage *client, enum status status)
 {
 	char text[NET_ADDRESS_TEXT];
-	const struct net_address address = { .storage = *client,
-		.len = sizeof *client };
-	const struct log_field fields[] = {
-		log_text("client",
-		    net_address_format(text, sizeof text, &address)),
+	const struct net_address address = { .storage = *client, .len = sizeof *client };
+	const struct log_field fields[] = { log_text("client",
+						net_address_format(text, sizeof text, &address)),
 		log_text("reason",
-		    status == ERR_REFUSED ?
-			"its address has reached tcp.clients-per-address" :
-			"all connections of tcp.clients are in use")
-	};
+		    status == ERR_REFUSED ? "its address has reached tcp.clients-per-address" :
+					    "all connections of tcp.clients are in use") };
 
 	log_event(LOG_TCP_FULL, LOG_FIELDS(fields));
 }
 
 void
-conns_admit(struct thread *thread, int fd,
-    const struct sockaddr_storage *client, const struct net_client *relayed)
+conns_admit(struct thread *thread, int fd, const struct sockaddr_storage *client,
+    const struct net_client *relayed)
 {
 	struct client_key key = client_key_of(client);
 
@@ -260,8 +253,7 @@ conns_admit(struct thread *thread, int fd,
 		close(fd);
 		return;
 	}
-	struct conn *conn = tcp_open(&thread->tcp, fd, &key, relayed,
-	    thread->now_ms);
+	struct conn *conn = tcp_open(&thread->tcp, fd, &key, relayed, thread->now_ms);
 	counter_add(&thread->counters.tcp.accepted, 1);
 	conn->want = WANT_CLOSE; /* no event is pending yet */
 	if (!wait_for(thread, conn, WANT_READ)) {

@@ -22,8 +22,7 @@ accept_one(struct listener *listener)
 	struct net_address client;
 	bool is_exhausted;
 
-	int fd = sockets_accept(listener->fd, &client, &listener->exhaustion,
-	    &is_exhausted);
+	int fd = sockets_accept(listener->fd, &client, &listener->exhaustion, &is_exhausted);
 	if (is_exhausted) {
 		event_del(&listener->accepting);
 		event_add(&listener->resuming, &pause);
@@ -56,16 +55,14 @@ void
 listener_start(struct listener *listener, struct event_base *base, int fd)
 {
 	listener->fd = fd;
-	event_assign(&listener->accepting, base, fd, EV_READ | EV_PERSIST,
-	    on_connection, listener);
-	event_assign(&listener->resuming, base, -1, EV_TIMEOUT, on_pause_over,
-	    listener);
+	event_assign(&listener->accepting, base, fd, EV_READ | EV_PERSIST, on_connection, listener);
+	event_assign(&listener->resuming, base, -1, EV_TIMEOUT, on_pause_over, listener);
 	event_add(&listener->accepting, NULL);
 }
 
 enum status
-listener_open(struct listener *listener, struct event_base *base,
-    struct net_address *address, struct reason *reason)
+listener_open(struct listener *listener, struct event_base *base, struct net_address *address,
+    struct reason *reason)
 {
 	listener->fd = -1;
 	enum status status = sockets_probe(NET_TCP, address, reason);

@@ -86,29 +86,25 @@ create_thread(struct net *net, unsigned number, struct reason *reason)
 		.clients = net->clients,
 		.number = number };
 
-	enum status status = thread_create(&net->threads[number], &config,
-	    reason);
+	enum status status = thread_create(&net->threads[number], &config, reason);
 	for (size_t i = 0; i < net->n_addresses && status == OK; i++)
-		status = thread_listen(net->threads[number], &net->addresses[i],
-		    reason);
+		status = thread_listen(net->threads[number], &net->addresses[i], reason);
 	return status;
 }
 
 enum status
-net_start(struct net **out, const struct net_address *addresses,
-    size_t n_addresses, unsigned threads, const struct net_service *service,
-    const struct net_limits *limits, struct reason *reason)
+net_start(struct net **out, const struct net_address *addresses, size_t n_addresses,
+    unsigned threads, const struct net_service *service, const struct net_limits *limits,
+    struct reason *reason)
 {
 	enum status status = ERR_FULL;
 
-	require(n_addresses > 0 && n_addresses <= NET_ADDRESSES_MAX &&
-	    threads > 0);
+	require(n_addresses > 0 && n_addresses <= NET_ADDRESSES_MAX && threads > 0);
 	struct net *net = xcalloc(1, sizeof *net);
 	net->service = *service;
 	net->limits = effective(limits, 1);
 	net->n_addresses = n_addresses;
-	net->clients = clients_create(net->limits.tcp_clients,
-	    net->limits.tcp_per_address);
+	net->clients = clients_create(net->limits.tcp_clients, net->limits.tcp_per_address);
 	net->threads = xcalloc(threads, sizeof(struct thread *));
 	if (net->clients == NULL)
 		goto out;
@@ -148,8 +144,8 @@ give_connection(void *arg, int fd, const struct net_client *client)
 }
 
 enum status
-net_start_tls(struct net *net, const struct net_address *addresses, size_t n,
-    const struct tls *tls, struct reason *reason)
+net_start_tls(struct net *net, const struct net_address *addresses, size_t n, const struct tls *tls,
+    struct reason *reason)
 {
 	const struct relay_config config = { .addresses = addresses,
 		.n = n,
@@ -159,10 +155,9 @@ net_start_tls(struct net *net, const struct net_address *addresses, size_t n,
 		.arg = net };
 
 	require(n <= NET_ADDRESSES_MAX && net->relay == NULL);
-	net->limits.tcp_clients =
-	    descriptors_for_clients(net->limits.tcp_clients, FOR_TLS_CLIENT);
-	if (clients_limit(net->clients, net->limits.tcp_clients,
-		net->limits.tcp_per_address) != OK) {
+	net->limits.tcp_clients = descriptors_for_clients(net->limits.tcp_clients, FOR_TLS_CLIENT);
+	if (clients_limit(net->clients, net->limits.tcp_clients, net->limits.tcp_per_address) !=
+	    OK) {
 		reason_set(reason, "DNS over TLS: no memory");
 		return ERR_FULL;
 	}
@@ -173,8 +168,7 @@ void
 net_trust(struct net *net, const struct net_address *addresses, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
-		const struct client_key key = client_key_of(&addresses[i]
-								 .storage);
+		const struct client_key key = client_key_of(&addresses[i].storage);
 		clients_remember(net->clients, &key, UINT64_MAX);
 	}
 }
@@ -188,8 +182,7 @@ net_bound_tls(const struct net *net, size_t i)
 /* --- change */
 
 static bool
-is_among(const struct net_address *address, const struct net_address *list,
-    size_t n)
+is_among(const struct net_address *address, const struct net_address *list, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
 		if (net_address_equal(address, &list[i]))
@@ -260,8 +253,8 @@ open_new(const struct net *net, const struct net_address *addresses, size_t n,
 	for (size_t i = 0; i < n && status == OK; i++) {
 		if (is_among(&addresses[i], net->addresses, net->n_addresses))
 			continue;
-		status = open_for_all(net, &addresses[i], &sockets[*n_new],
-		    NET_ADDRESSES_MAX, reason);
+		status =
+		    open_for_all(net, &addresses[i], &sockets[*n_new], NET_ADDRESSES_MAX, reason);
 		*n_new += status == OK;
 	}
 	for (unsigned t = 0; t < net->n_threads && status != OK; t++)
@@ -299,47 +292,41 @@ apply_change(struct net *net, const struct net_address *addresses, size_t n,
 		    sockets_is_local(&addresses[i]))
 			continue;
 		reason_set(reason,
-		    "this machine does not have the address %s yet; it is "
-		    "served as soon as it does",
+		    "this machine does not have the address %s yet; it is served as soon as it "
+		    "does",
 		    net_address_format(text, sizeof text, &addresses[i]));
 	}
 	memcpy(net->addresses, addresses, n * sizeof addresses[0]);
 	net->n_addresses = n;
 	if (n_failed > 0)
 		reason_set(reason,
-		    "%u of %u threads had no memory to listen "
-		    "at new addresses; the others answer there",
+		    "%u of %u threads had no memory to listen at new addresses; the others answer "
+		    "there",
 		    n_failed, net->n_threads);
 }
 
 enum status
-net_change(struct net *net, const struct net_address *addresses,
-    size_t n_addresses, const struct net_limits *limits, struct reason *reason)
+net_change(struct net *net, const struct net_address *addresses, size_t n_addresses,
+    const struct net_limits *limits, struct reason *reason)
 {
-	const struct net_limits wanted = effective(limits,
-	    net->relay != NULL ? FOR_TLS_CLIENT : 1);
+	const struct net_limits wanted = effective(limits, net->relay != NULL ? FOR_TLS_CLIENT : 1);
 	size_t n_new = 0;
 
 	require(n_addresses > 0 && n_addresses <= NET_ADDRESSES_MAX);
 	reason->text[0] = '\0';
-	struct thread_sockets *sockets = xcalloc((size_t)net->n_threads *
-		NET_ADDRESSES_MAX,
-	    sizeof sockets[0]);
-	enum status status = open_new(net, addresses, n_addresses, sockets,
-	    &n_new, reason);
+	struct thread_sockets *sockets =
+	    xcalloc((size_t)net->n_threads * NET_ADDRESSES_MAX, sizeof sockets[0]);
+	enum status status = open_new(net, addresses, n_addresses, sockets, &n_new, reason);
 	if (status == OK) {
-		status = clients_limit(net->clients, wanted.tcp_clients,
-		    wanted.tcp_per_address);
+		status = clients_limit(net->clients, wanted.tcp_clients, wanted.tcp_per_address);
 		for (unsigned t = 0; t < net->n_threads && status != OK; t++)
-			close_sockets(&sockets[(size_t)t * NET_ADDRESSES_MAX],
-			    n_new);
+			close_sockets(&sockets[(size_t)t * NET_ADDRESSES_MAX], n_new);
 	}
 	if (status == ERR_FULL)
 		reason_set(reason, "no memory for sockets");
 	if (status == OK) {
 		net->limits = wanted;
-		apply_change(net, addresses, n_addresses, sockets, n_new,
-		    reason);
+		apply_change(net, addresses, n_addresses, sockets, n_new, reason);
 	}
 	free(sockets);
 	return status;
@@ -361,8 +348,7 @@ stop_threads(struct net *net)
 	for (unsigned i = 0; i < net->n_threads; i++)
 		n_left += thread_join(net->threads[i]);
 	if (n_left > 0) {
-		const struct log_field fields[] = { log_number("clients",
-		    n_left) };
+		const struct log_field fields[] = { log_number("clients", n_left) };
 		log_event(LOG_CLIENTS_DROPPED, LOG_FIELDS(fields));
 	}
 }
@@ -396,8 +382,7 @@ net_counters(const struct net *net)
 	struct net_counters sum = { .tcp_open = clients_open(net->clients) };
 
 	for (unsigned i = 0; i < net->n_threads; i++) {
-		const struct thread_counters
-		    *one = thread_counters(net->threads[i]);
+		const struct thread_counters *one = thread_counters(net->threads[i]);
 		sum.udp_received += counter_read(&one->udp.received);
 		sum.udp_sent += counter_read(&one->udp.sent);
 		sum.udp_dropped += counter_read(&one->udp.dropped);

@@ -81,8 +81,8 @@ struct net_service {
 	/* Answer one message. @param cap NET_TCP_MAX over TCP, NET_UDP_SPACE
 	 * over UDP; the callee decides how much of that it may send.
 	 * @return bytes of the answer; 0: none, or none yet. */
-	size_t (*answer)(void *thread_arg, const struct net_origin *origin,
-	    const uint8_t *in, size_t in_len, uint8_t *out, size_t cap);
+	size_t (*answer)(void *thread_arg, const struct net_origin *origin, const uint8_t *in,
+	    size_t in_len, uint8_t *out, size_t cap);
 	/* Called after each message, inside a batch. May be NULL.
 	 * @return true: the batch has run long enough and must yield to other
 	 * clients. Over UDP the remainder of the batch is still answered. */
@@ -170,25 +170,23 @@ void net_release(struct net_ticket *ticket);
 
 /* Read "127.0.0.1:5300" or "[::1]:5300"; the port is 1 to 65535.
  * @return OK; ERR_MALFORMED with reason. */
-MUST_CHECK enum status net_address_parse(struct net_address *out,
-    const char *text, struct reason *reason);
+MUST_CHECK enum status net_address_parse(
+    struct net_address *out, const char *text, struct reason *reason);
 
 /* Parse an address without a port. @return false, with out unchanged:
  * invalid. */
-bool net_address_parse_host(struct net_address *out, const char *text,
-    size_t len);
+bool net_address_parse_host(struct net_address *out, const char *text, size_t len);
 
 /* The 4 or 16 bytes of the IP address. They point into *address. */
 struct blob net_address_host(const struct net_address *address);
 
 /* Write "127.0.0.1:5300". @return out. */
-char *net_address_format(char *out, size_t cap,
-    const struct net_address *address);
+char *net_address_format(char *out, size_t cap, const struct net_address *address);
 
 /* Write several, with spaces between. @param n at most NET_ADDRESSES_MAX.
  * @return out. */
-char *net_addresses_format(char out[NET_ADDRESSES_TEXT],
-    const struct net_address *addresses, size_t n);
+char *net_addresses_format(
+    char out[NET_ADDRESSES_TEXT], const struct net_address *addresses, size_t n);
 
 /* The port, in host byte order. */
 uint16_t net_address_port(const struct net_address *address);
@@ -198,8 +196,7 @@ void net_address_set_port(struct net_address *address, uint16_t port);
 bool net_address_is_loopback(const struct net_address *address);
 
 /* Whether address and port are the same. */
-bool net_address_equal(const struct net_address *a,
-    const struct net_address *b);
+bool net_address_equal(const struct net_address *a, const struct net_address *b);
 
 /* --- the server */
 
@@ -219,10 +216,9 @@ struct net;
  * @return OK, to be given to net_stop; ERR_EXISTS (address in use), ERR_REFUSED
  * (not allowed), ERR_FULL (no memory), ERR_IO; with reason.
  */
-MUST_CHECK enum status net_start(struct net **out,
-    const struct net_address *addresses, size_t n_addresses, unsigned threads,
-    const struct net_service *service, const struct net_limits *limits,
-    struct reason *reason);
+MUST_CHECK enum status net_start(struct net **out, const struct net_address *addresses,
+    size_t n_addresses, unsigned threads, const struct net_service *service,
+    const struct net_limits *limits, struct reason *reason);
 
 /*
  * Serve DNS over TLS, too (RFC 7858). At most once, after net_start.
@@ -230,9 +226,8 @@ MUST_CHECK enum status net_start(struct net **out,
  * @param tls must live until net_stop.
  * @return as net_start.
  */
-MUST_CHECK enum status net_start_tls(struct net *net,
-    const struct net_address *addresses, size_t n, const struct tls *tls,
-    struct reason *reason);
+MUST_CHECK enum status net_start_tls(struct net *net, const struct net_address *addresses, size_t n,
+    const struct tls *tls, struct reason *reason);
 
 /* The address i of net_start_tls, with the port that is bound. */
 struct net_address net_bound_tls(const struct net *net, size_t i);
@@ -254,9 +249,8 @@ void net_trust(struct net *net, const struct net_address *addresses, size_t n);
  * the others serve the new addresses. Otherwise "".
  * @return as net_start.
  */
-MUST_CHECK enum status net_change(struct net *net,
-    const struct net_address *addresses, size_t n_addresses,
-    const struct net_limits *limits, struct reason *reason);
+MUST_CHECK enum status net_change(struct net *net, const struct net_address *addresses,
+    size_t n_addresses, const struct net_limits *limits, struct reason *reason);
 
 /*
  * Close all listening sockets, answer what has arrived, wait for deferred

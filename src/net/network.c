@@ -11,8 +11,7 @@ struct network
 network_of(const struct net_address *address, unsigned bits)
 {
 	const struct blob host = net_address_host(address);
-	struct network network = { .len = (uint8_t)host.len,
-		.bits = (uint8_t)bits };
+	struct network network = { .len = (uint8_t)host.len, .bits = (uint8_t)bits };
 
 	memcpy(network.bytes, host.data, host.len);
 	return network;
@@ -27,8 +26,7 @@ network_parse(struct network *out, const char *text)
 
 	if (!net_address_parse_host(&address, text, len))
 		return false;
-	*out = network_of(&address,
-	    8 * (unsigned)net_address_host(&address).len);
+	*out = network_of(&address, 8 * (unsigned)net_address_host(&address).len);
 	if (text[len] == '\0')
 		return true;
 	const char *digits = text + len + 1;

@@ -43,8 +43,8 @@ struct relay_config {
  * @return OK, to be given to relay_stop; ERR_EXISTS, ERR_REFUSED, ERR_FULL,
  * ERR_IO with reason.
  */
-MUST_CHECK enum status relay_start(struct relay **out,
-    const struct relay_config *config, struct reason *reason);
+MUST_CHECK enum status relay_start(
+    struct relay **out, const struct relay_config *config, struct reason *reason);
 
 /* The address i, with the port that is bound. */
 struct net_address relay_bound(const struct relay *relay, size_t i);

@@ -40,8 +40,8 @@ set_option(int fd, int level, int option, int value)
 
 /* Set the options that correct answers depend on. @return 0: all are set. */
 static int
-set_required(int fd, enum net_transport transport,
-    const struct net_address *address, enum sharing sharing)
+set_required(
+    int fd, enum net_transport transport, const struct net_address *address, enum sharing sharing)
 {
 	int family = address->storage.ss_family;
 	int failed = 0;
@@ -59,11 +59,9 @@ set_required(int fd, enum net_transport transport,
 	if (transport == NET_TCP)
 		return failed;
 	if (family == AF_INET6) {
-		failed |= set_option(fd, IPPROTO_IPV6, IPV6_MTU_DISCOVER,
-		    IPV6_PMTUDISC_OMIT);
+		failed |= set_option(fd, IPPROTO_IPV6, IPV6_MTU_DISCOVER, IPV6_PMTUDISC_OMIT);
 		if (sockets_is_wildcard(address))
-			failed |= set_option(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO,
-			    1);
+			failed |= set_option(fd, IPPROTO_IPV6, IPV6_RECVPKTINFO, 1);
 		return failed;
 	}
 	failed |= set_option(fd, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_OMIT);
@@ -79,8 +77,8 @@ fail(const struct net_address *address, enum net_transport transport, int error,
 	char text[NET_ADDRESS_TEXT];
 
 	reason_set(reason, "cannot listen on %s (%s): %s",
-	    net_address_format(text, sizeof text, address),
-	    transport == NET_UDP ? "UDP" : "TCP", strerror(error));
+	    net_address_format(text, sizeof text, address), transport == NET_UDP ? "UDP" : "TCP",
+	    strerror(error));
 	switch (error) {
 	case EADDRINUSE:
 		return ERR_EXISTS;
@@ -106,8 +104,7 @@ open_socket(int *out, enum net_transport transport, struct net_address *address,
 		return fail(address, transport, errno, reason);
 	if (set_required(fd, transport, address, sharing) != 0 ||
 	    bind(fd, where, address->len) != 0 ||
-	    (transport == NET_TCP && sharing == SHARED &&
-		listen(fd, TCP_BACKLOG) != 0) ||
+	    (transport == NET_TCP && sharing == SHARED && listen(fd, TCP_BACKLOG) != 0) ||
 	    getsockname(fd, where, &len) != 0) {
 		int error = errno;
 		close(fd);
@@ -116,8 +113,7 @@ open_socket(int *out, enum net_transport transport, struct net_address *address,
 	/* These options only affect performance, so failures are ignored. */
 	if (transport == NET_TCP) {
 		(void)set_option(fd, IPPROTO_TCP, TCP_NODELAY, 1);
-		(void)set_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT,
-		    TCP_UNSENT);
+		(void)set_option(fd, IPPROTO_TCP, TCP_NOTSENT_LOWAT, TCP_UNSENT);
 	} else {
 		(void)set_option(fd, SOL_SOCKET, SO_RCVBUF, UDP_BUFFER);
 		(void)set_option(fd, SOL_SOCKET, SO_SNDBUF, UDP_BUFFER);
@@ -127,39 +123,36 @@ open_socket(int *out, enum net_transport transport, struct net_address *address,
 }
 
 enum status
-sockets_open(int *fd, enum net_transport transport, struct net_address *address,
-    struct reason *reason)
+sockets_open(
+    int *fd, enum net_transport transport, struct net_address *address, struct reason *reason)
 {
 	return open_socket(fd, transport, address, SHARED, reason);
 }
 
 enum status
-sockets_probe(enum net_transport transport, struct net_address *address,
-    struct reason *reason)
+sockets_probe(enum net_transport transport, struct net_address *address, struct reason *reason)
 {
 	int fd = -1;
 
-	enum status status = open_socket(&fd, transport, address, ALONE,
-	    reason);
+	enum status status = open_socket(&fd, transport, address, ALONE, reason);
 	if (status == OK)
 		close(fd);
 	return status;
 }
 
 int
-sockets_accept(int listener, struct net_address *client,
-    struct fd_exhaustion *exhaustion, bool *is_exhausted)
+sockets_accept(
+    int listener, struct net_address *client, struct fd_exhaustion *exhaustion, bool *is_exhausted)
 {
 	int fd;
 
 	do {
 		client->len = sizeof client->storage;
-		fd = accept4(listener, (struct sockaddr *)&client->storage,
-		    &client->len, SOCK_NONBLOCK | SOCK_CLOEXEC);
+		fd = accept4(listener, (struct sockaddr *)&client->storage, &client->len,
+		    SOCK_NONBLOCK | SOCK_CLOEXEC);
 	} while (fd < 0 && (errno == EINTR || errno == ECONNABORTED));
-	*is_exhausted = fd < 0 &&
-	    (errno == EMFILE || errno == ENFILE || errno == ENOBUFS ||
-		errno == ENOMEM);
+	*is_exhausted =
+	    fd < 0 && (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM);
 	if (*is_exhausted)
 		fd_exhaustion_failed(exhaustion, errno);
 	if (fd >= 0)
@@ -174,8 +167,7 @@ sockets_is_local(const struct net_address *address)
 	bool is_local = true;
 
 	net_address_set_port(&any_port, 0);
-	int fd = socket(address->storage.ss_family, SOCK_DGRAM | SOCK_CLOEXEC,
-	    0);
+	int fd = socket(address->storage.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	if (fd < 0)
 		return true; /* not known */
 	if (bind(fd, (struct sockaddr *)&any_port.storage, any_port.len) != 0)
@@ -191,8 +183,8 @@ sockets_warn(const struct net_address *address)
 
 	if (sockets_is_local(address))
 		return;
-	const struct log_field fields[] = { log_text("address",
-	    net_address_format(text, sizeof text, address)) };
+	const struct log_field fields[] = { log_text(
+	    "address", net_address_format(text, sizeof text, address)) };
 	log_event(LOG_ADDRESS_MISSING, LOG_FIELDS(fields));
 }
 
@@ -243,8 +235,7 @@ descriptors_for_clients(unsigned wanted, unsigned each)
 	if (getrlimit(RLIMIT_NOFILE, &limit) != 0)
 		return wanted;
 	if (limit.rlim_cur < ample) {
-		limit.rlim_cur = limit.rlim_max < ample ? limit.rlim_max :
-							  ample;
+		limit.rlim_cur = limit.rlim_max < ample ? limit.rlim_max : ample;
 		(void)setrlimit(RLIMIT_NOFILE, &limit);
 	}
 	if (limit.rlim_cur >= needed)
@@ -255,8 +246,7 @@ descriptors_for_clients(unsigned wanted, unsigned each)
 		left = limit.rlim_cur - RESERVED;
 	unsigned clients = left > each ? (unsigned)(left / each) : 1;
 	const struct log_field fields[] = { log_number("clients", clients),
-		log_number("wanted", wanted),
-		log_number("limit", limit.rlim_cur) };
+		log_number("wanted", wanted), log_number("limit", limit.rlim_cur) };
 	log_event(LOG_FD_LIMIT_LOW, LOG_FIELDS(fields));
 	return clients;
 }
@@ -269,7 +259,5 @@ descriptors_for_http(unsigned dns_clients)
 
 	if (getrlimit(RLIMIT_NOFILE, &limit) != 0 || limit.rlim_cur <= needed)
 		return 0;
-	return limit.rlim_cur - needed < FOR_HTTP ?
-	    (unsigned)(limit.rlim_cur - needed) :
-	    FOR_HTTP;
+	return limit.rlim_cur - needed < FOR_HTTP ? (unsigned)(limit.rlim_cur - needed) : FOR_HTTP;
 }

@@ -20,16 +20,16 @@
  * @return OK; ERR_EXISTS (address in use), ERR_REFUSED (not allowed), ERR_IO,
  * with reason.
  */
-MUST_CHECK enum status sockets_open(int *fd, enum net_transport transport,
-    struct net_address *address, struct reason *reason);
+MUST_CHECK enum status sockets_open(
+    int *fd, enum net_transport transport, struct net_address *address, struct reason *reason);
 
 /*
  * Find out whether an address is free. sockets_open alone would share it with
  * another server of the same user, because of SO_REUSEPORT.
  * @param address as sockets_open. @return as sockets_open.
  */
-MUST_CHECK enum status sockets_probe(enum net_transport transport,
-    struct net_address *address, struct reason *reason);
+MUST_CHECK enum status sockets_probe(
+    enum net_transport transport, struct net_address *address, struct reason *reason);
 
 /*
  * Accept the next connection of a listening socket.
@@ -39,8 +39,8 @@ MUST_CHECK enum status sockets_probe(enum net_transport transport,
  * watching it for a while, or its loop spins.
  * @return non-blocking, closed on exec; -1: none.
  */
-int sockets_accept(int listener, struct net_address *client,
-    struct fd_exhaustion *exhaustion, bool *is_exhausted);
+int sockets_accept(
+    int listener, struct net_address *client, struct fd_exhaustion *exhaustion, bool *is_exhausted);
 
 /*
  * Stop a UDP socket from receiving new datagrams. Those that it has received

@@ -32,10 +32,8 @@ enum {
 };
 
 _Static_assert(TCP_OUT_CAP >= 2 * 64 * 1024, "space for the largest answer");
-_Static_assert((int)POOL_BUFFER_MAX >= (int)TCP_OUT_CAP,
-    "output fits into a buffer");
-_Static_assert((int)TCP_READ_MAX > (int)COPY_MAX,
-    "space to read behind a beginning");
+_Static_assert((int)POOL_BUFFER_MAX >= (int)TCP_OUT_CAP, "output fits into a buffer");
+_Static_assert((int)TCP_READ_MAX > (int)COPY_MAX, "space to read behind a beginning");
 
 enum io { IO_OK, IO_AGAIN, IO_ENDED, IO_FAILED };
 
@@ -47,9 +45,8 @@ struct input {
 };
 
 enum status
-tcp_init(struct tcp *tcp, const struct net_service *service,
-    struct tickets *tickets, const struct net_limits *limits,
-    struct clients *clients, struct tcp_counters *counters)
+tcp_init(struct tcp *tcp, const struct net_service *service, struct tickets *tickets,
+    const struct net_limits *limits, struct clients *clients, struct tcp_counters *counters)
 {
 	*tcp = (struct tcp){ .service = service,
 		.tickets = tickets,
@@ -77,8 +74,8 @@ tcp_fini(struct tcp *tcp)
 }
 
 struct conn *
-tcp_open(struct tcp *tcp, int fd, const struct client_key *key,
-    const struct net_client *relayed, uint64_t now_ms)
+tcp_open(struct tcp *tcp, int fd, const struct client_key *key, const struct net_client *relayed,
+    uint64_t now_ms)
 {
 	struct conn *conn = xcalloc(1, sizeof *conn);
 
@@ -89,8 +86,7 @@ tcp_open(struct tcp *tcp, int fd, const struct client_key *key,
 	conn->tcp = tcp;
 	conn->fd = fd;
 	conn->key = *key;
-	conn->is_known = tcp->clients != NULL &&
-	    clients_is_known(tcp->clients, key);
+	conn->is_known = tcp->clients != NULL && clients_is_known(tcp->clients, key);
 	conn_list_append(conn, LIST_IDLE, now_ms);
 	tcp->n_conns++;
 	return conn;
@@ -156,8 +152,7 @@ send_some(int fd, const uint8_t *data, size_t len, size_t *done)
 {
 	*done = 0;
 	while (*done < len) {
-		ssize_t n = send(fd, data + *done, len - *done,
-		    MSG_NOSIGNAL | MSG_DONTWAIT);
+		ssize_t n = send(fd, data + *done, len - *done, MSG_NOSIGNAL | MSG_DONTWAIT);
 		if (n >= 0)
 			*done += (size_t)n;
 		else if (errno == EAGAIN)
@@ -180,8 +175,7 @@ flush_waiting(struct conn *conn, uint64_t now_ms)
 	while (conn->out != NULL && io == IO_OK) {
 		struct buffer *out = conn->out;
 		size_t done = 0;
-		io = send_some(conn->fd, out->data + out->start,
-		    out->end - out->start, &done);
+		io = send_some(conn->fd, out->data + out->start, out->end - out->start, &done);
 		out->start += (uint32_t)done;
 		sent += done;
 		if (io == IO_OK) {
@@ -195,8 +189,7 @@ flush_waiting(struct conn *conn, uint64_t now_ms)
 	} else if (io == IO_AGAIN && sent > 0) {
 		/* Progress alone is not enough: a client that reads a byte at a
 		 * time could hold the buffers forever. */
-		uint64_t limit_ms = (uint64_t)tcp->limits.tcp_write_ms *
-		    TCP_DRAIN_FACTOR;
+		uint64_t limit_ms = (uint64_t)tcp->limits.tcp_write_ms * TCP_DRAIN_FACTOR;
 		if (now_ms - conn->out_since_ms >= limit_ms) {
 			counter_add(&tcp->counters->timed_out, 1);
 			return IO_FAILED;
@@ -283,8 +276,7 @@ read_input(struct conn *conn, struct input *input)
 	}
 	if (conn->is_ended || has_whole_message(saved))
 		return IO_OK;
-	enum io io = receive(conn, input->data + input->len, cap - input->len,
-	    &got);
+	enum io io = receive(conn, input->data + input->len, cap - input->len, &got);
 	input->len += got;
 	return io;
 }
@@ -327,10 +319,9 @@ answer_messages(struct conn *conn, struct input *input)
 {
 	struct tcp *tcp = conn->tcp;
 	const struct net_service *service = tcp->service;
-	const struct net_origin origin = { .transport = NET_TCP,
-		.tickets = tcp->tickets,
-		.fd = conn->fd,
-		.conn = conn };
+	const struct net_origin origin = {
+		.transport = NET_TCP, .tickets = tcp->tickets, .fd = conn->fd, .conn = conn
+	};
 	size_t out = 0;
 	uint64_t n_in = 0;
 	uint64_t n_out = 0;
@@ -345,13 +336,11 @@ answer_messages(struct conn *conn, struct input *input)
 		if (need == 0 || left < need)
 			break;
 		uint8_t *to = tcp->out + out;
-		size_t len = service->answer(tcp->thread_arg, &origin,
-		    at + TCP_PREFIX, need - TCP_PREFIX, to + TCP_PREFIX,
-		    NET_TCP_MAX);
+		size_t len = service->answer(tcp->thread_arg, &origin, at + TCP_PREFIX,
+		    need - TCP_PREFIX, to + TCP_PREFIX, NET_TCP_MAX);
 		input->used += need;
 		n_in++;
-		is_over = service->is_turn_over != NULL &&
-		    service->is_turn_over(tcp->thread_arg);
+		is_over = service->is_turn_over != NULL && service->is_turn_over(tcp->thread_arg);
 		if (len == 0)
 			continue;
 		put_u16(to, (uint16_t)len);
@@ -371,9 +360,7 @@ settle(struct conn *conn, bool has_progress, uint64_t now_ms)
 {
 	if (conn->detached != NULL || conn->n_tickets >= NET_CONN_TICKETS_MAX) {
 		conn_list_move(conn, LIST_DEFERRED, now_ms);
-		return conn->detached != NULL && conn->n_tickets == 1 ?
-		    WANT_DETACH :
-		    WANT_REPLY;
+		return conn->detached != NULL && conn->n_tickets == 1 ? WANT_DETACH : WANT_REPLY;
 	}
 	if (has_whole_message(conn->in)) {
 		conn_list_move(conn, LIST_READY, now_ms);
@@ -512,16 +499,13 @@ conn_list_move(struct conn *conn, enum conn_list list, uint64_t now_ms)
 static bool
 is_older(const struct conn *conn, uint64_t now_ms, uint32_t limit_ms)
 {
-	return conn != NULL && now_ms >= conn->since_ms &&
-	    now_ms - conn->since_ms >= limit_ms;
+	return conn != NULL && now_ms >= conn->since_ms && now_ms - conn->since_ms >= limit_ms;
 }
 
 struct conn *
 tcp_expired(struct tcp *tcp, uint64_t now_ms)
 {
-	uint32_t divisor = tcp->pool.busy > tcp->pool.max / 4 * 3 ?
-	    PRESSURE_DIVISOR :
-	    1;
+	uint32_t divisor = tcp->pool.busy > tcp->pool.max / 4 * 3 ? PRESSURE_DIVISOR : 1;
 	const uint32_t limits_ms[] = {
 		[LIST_IDLE] = tcp->limits.tcp_idle_ms,
 		[LIST_MESSAGE] = tcp->limits.tcp_message_ms / divisor,
@@ -554,9 +538,7 @@ tcp_longest_idle(struct tcp *tcp, bool is_known, uint64_t now_ms)
 {
 	struct conn *conn = oldest(tcp, LIST_IDLE, is_known);
 
-	return is_older(conn, now_ms, tcp->limits.tcp_idle_ms / IDLE_DIVISOR) ?
-	    conn :
-	    NULL;
+	return is_older(conn, now_ms, tcp->limits.tcp_idle_ms / IDLE_DIVISOR) ? conn : NULL;
 }
 
 struct conn *
@@ -564,23 +546,19 @@ tcp_longest_unfinished(struct tcp *tcp, bool is_known, uint64_t now_ms)
 {
 	struct conn *conn = oldest(tcp, LIST_MESSAGE, is_known);
 
-	return is_older(conn, now_ms,
-		   tcp->limits.tcp_message_ms / UNFINISHED_DIVISOR) ?
-	    conn :
-	    NULL;
+	return is_older(conn, now_ms, tcp->limits.tcp_message_ms / UNFINISHED_DIVISOR) ? conn :
+											 NULL;
 }
 
 struct conn *
 tcp_crowding(struct tcp *tcp, const struct client_key *newcomer)
 {
 	/* first those that keep us waiting */
-	static const enum conn_list order[] = { LIST_MESSAGE, LIST_WRITING,
-		LIST_IDLE };
+	static const enum conn_list order[] = { LIST_MESSAGE, LIST_WRITING, LIST_IDLE };
 
 	if (tcp->clients == NULL)
 		return NULL;
-	unsigned limit = TCP_CROWD_FACTOR *
-	    (clients_held(tcp->clients, newcomer) + 1);
+	unsigned limit = TCP_CROWD_FACTOR * (clients_held(tcp->clients, newcomer) + 1);
 	if (limit >= clients_open(tcp->clients))
 		return NULL; /* no client has that many */
 	for (size_t i = 0; i < sizeof order / sizeof order[0]; i++) {

@@ -42,14 +42,7 @@ enum {
 	TCP_POOL_MAX = 64 * 1024 * 1024, /* bytes of buffers for all */
 };
 
-enum conn_list {
-	LIST_IDLE,
-	LIST_MESSAGE,
-	LIST_WRITING,
-	LIST_DEFERRED,
-	LIST_READY,
-	LISTS
-};
+enum conn_list { LIST_IDLE, LIST_MESSAGE, LIST_WRITING, LIST_DEFERRED, LIST_READY, LISTS };
 
 /* When conn_turn wants to be called again. */
 enum conn_want {
@@ -124,9 +117,8 @@ struct tcp {
  * @param limits no zeroes. @param clients NULL: connections are not counted.
  * @return OK; ERR_FULL: no memory.
  */
-MUST_CHECK enum status tcp_init(struct tcp *tcp,
-    const struct net_service *service, struct tickets *tickets,
-    const struct net_limits *limits, struct clients *clients,
+MUST_CHECK enum status tcp_init(struct tcp *tcp, const struct net_service *service,
+    struct tickets *tickets, const struct net_limits *limits, struct clients *clients,
     struct tcp_counters *counters);
 
 /* Free all memory. All connections must be closed. */
@@ -187,8 +179,7 @@ struct conn *tcp_longest_idle(struct tcp *tcp, bool is_known, uint64_t now_ms);
  * Find the connection whose message has been unfinished longest, and for at
  * least 1/10 of its timeout. Otherwise as tcp_longest_idle.
  */
-struct conn *tcp_longest_unfinished(struct tcp *tcp, bool is_known,
-    uint64_t now_ms);
+struct conn *tcp_longest_unfinished(struct tcp *tcp, bool is_known, uint64_t now_ms);
 
 /*
  * Find a connection whose client has more than TCP_CROWD_FACTOR times as many

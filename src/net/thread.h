@@ -31,19 +31,18 @@ struct thread_config {
  * @param config its pointers must live as long as the thread.
  * @return OK, to be given to thread_destroy; ERR_FULL, ERR_IO with reason.
  */
-MUST_CHECK enum status thread_create(struct thread **out,
-    const struct thread_config *config, struct reason *reason);
+MUST_CHECK enum status thread_create(
+    struct thread **out, const struct thread_config *config, struct reason *reason);
 
 /*
  * Bind one more address, UDP and TCP. Only before thread_start.
  * @param address as sockets_open. @return as sockets_open, or ERR_FULL.
  */
-MUST_CHECK enum status thread_listen(struct thread *thread,
-    struct net_address *address, struct reason *reason);
+MUST_CHECK enum status thread_listen(
+    struct thread *thread, struct net_address *address, struct reason *reason);
 
 /* Start to run. @return OK; ERR_IO with reason. */
-MUST_CHECK enum status thread_start(struct thread *thread,
-    struct reason *reason);
+MUST_CHECK enum status thread_start(struct thread *thread, struct reason *reason);
 
 /* Sockets that are bound to a new address, for one thread. */
 struct thread_sockets {
@@ -69,15 +68,13 @@ struct thread_change {
  * Called by the thread that also starts and stops it.
  * @return OK; ERR_FULL: no memory, some of the new sockets were closed.
  */
-MUST_CHECK enum status thread_apply(struct thread *thread,
-    struct thread_change *change);
+MUST_CHECK enum status thread_apply(struct thread *thread, struct thread_change *change);
 
 /*
  * Give the thread a connection of a relay. Any thread may call it.
  * @param fd non-blocking, carries no TLS; the thread closes it.
  */
-void thread_give(struct thread *thread, int fd,
-    const struct net_client *client);
+void thread_give(struct thread *thread, int fd, const struct net_client *client);
 
 /* Tell a running thread to stop, without waiting. */
 void thread_stop(struct thread *thread);

@@ -29,7 +29,7 @@ struct port {
 	struct port *next;
 	enum net_transport transport;
 	struct net_address address;
-	bool is_closed; /* receives nothing more; UDP answers may still leave */
+	bool is_closed;           /* receives nothing more; UDP answers may still leave */
 	struct listener listener; /* TCP */
 	int fd;                   /* UDP */
 	struct event event;       /* UDP */
@@ -100,8 +100,8 @@ thread_wake(struct thread *thread)
  * Serve a bound socket from now on.
  * @param fd the port closes it, also if this fails. @return OK; ERR_FULL.
  */
-MUST_CHECK enum status ports_add(struct thread *thread,
-    enum net_transport transport, const struct net_address *address, int fd);
+MUST_CHECK enum status ports_add(
+    struct thread *thread, enum net_transport transport, const struct net_address *address, int fd);
 
 /*
  * Stop receiving at an address (NULL: at all addresses). Datagrams that have
@@ -126,8 +126,8 @@ void ports_fini(struct thread *thread);
  * @param fd closed with the connection, or immediately.
  * @param relayed as for tcp_open.
  */
-void conns_admit(struct thread *thread, int fd,
-    const struct sockaddr_storage *client, const struct net_client *relayed);
+void conns_admit(struct thread *thread, int fd, const struct sockaddr_storage *client,
+    const struct net_client *relayed);
 
 /* Give a connection a turn, then wait for whatever it needs next. */
 void conns_turn(struct thread *thread, struct conn *conn);

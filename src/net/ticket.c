@@ -189,8 +189,7 @@ net_defer(const struct net_origin *origin, void *arg)
 	struct tickets *tickets = origin->tickets;
 
 	if (tickets == NULL || tickets->n >= NET_TICKETS_MAX ||
-	    (origin->conn != NULL &&
-		origin->conn->n_tickets >= NET_CONN_TICKETS_MAX))
+	    (origin->conn != NULL && origin->conn->n_tickets >= NET_CONN_TICKETS_MAX))
 		return NULL;
 	struct net_ticket *ticket = xcalloc(1, sizeof *ticket);
 	ticket->tickets = tickets;
@@ -289,14 +288,11 @@ net_origin_is_private(const struct net_origin *origin)
 
 	if (origin->transport == NET_TCP && origin->conn->relayed != NULL)
 		return origin->conn->relayed->is_tls;
-	if (!client_of(origin, &client.storage) ||
-	    !net_address_is_loopback(&client))
+	if (!client_of(origin, &client.storage) || !net_address_is_loopback(&client))
 		return false;
-	if (origin->transport == NET_UDP &&
-	    udp_arrived_at(&own.storage, origin->header))
+	if (origin->transport == NET_UDP && udp_arrived_at(&own.storage, origin->header))
 		return net_address_is_loopback(&own);
-	return getsockname(origin->fd, (struct sockaddr *)&own.storage,
-		   &own.len) == 0 &&
+	return getsockname(origin->fd, (struct sockaddr *)&own.storage, &own.len) == 0 &&
 	    net_address_is_loopback(&own);
 }
 
@@ -329,8 +325,7 @@ net_origin_trust(const struct net_origin *origin)
 	struct clients *clients = origin->tickets->clients;
 	struct sockaddr_storage client;
 
-	if (clients == NULL ||
-	    (origin->conn != NULL && origin->conn->is_known) ||
+	if (clients == NULL || (origin->conn != NULL && origin->conn->is_known) ||
 	    !client_of(origin, &client))
 		return;
 	const struct client_key key = client_key_of(&client);
@@ -347,8 +342,7 @@ net_ticket_format(char *out, size_t cap, const struct net_ticket *ticket)
 	if (ticket->transport == NET_UDP) {
 		address.storage = ticket->target.name;
 		address.len = ticket->target.name_len;
-	} else if (ticket->conn == NULL ||
-	    !conn_client(ticket->conn, &address.storage)) {
+	} else if (ticket->conn == NULL || !conn_client(ticket->conn, &address.storage)) {
 		snprintf(out, cap, "unknown");
 		return out;
 	}

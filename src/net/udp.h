@@ -40,8 +40,8 @@ struct udp_counters {
  * thread. All three must live as long as the result.
  * @return to be given to udp_destroy.
  */
-struct udp *udp_create(const struct net_service *service,
-    struct tickets *tickets, struct udp_counters *counters);
+struct udp *udp_create(
+    const struct net_service *service, struct tickets *tickets, struct udp_counters *counters);
 void udp_destroy(struct udp *udp);
 
 /*
@@ -54,8 +54,7 @@ void udp_destroy(struct udp *udp);
 bool udp_turn(struct udp *udp, void *thread_arg, int fd);
 
 /* Remember where the answer to a message must go. @param header as received. */
-void udp_target_set(struct udp_target *target, int fd,
-    const struct msghdr *header);
+void udp_target_set(struct udp_target *target, int fd, const struct msghdr *header);
 
 /* Get the local address at which a message arrived on a wildcard socket.
  * @return false: the header does not contain it. */
@@ -66,8 +65,7 @@ bool udp_arrived_at(struct sockaddr_storage *out, const struct msghdr *header);
  * inside answer().
  * @param len at most NET_UDP_SPACE.
  */
-void udp_queue(struct udp *udp, const struct udp_target *target,
-    const uint8_t *out, size_t len);
+void udp_queue(struct udp *udp, const struct udp_target *target, const uint8_t *out, size_t len);
 
 /* Send the queued answers. Must be called before the next udp_turn. */
 void udp_flush(struct udp *udp);

@@ -18,8 +18,7 @@ unauth_table_init(struct unauth_table *unauth_table)
 static unsigned
 bucket_of(const void *key, size_t len)
 {
-	return (unsigned)(fnv_add(FNV_START, (struct blob){ key, len }) >> 16) %
-	    UNAUTH_BUCKETS;
+	return (unsigned)(fnv_add(FNV_START, (struct blob){ key, len }) >> 16) % UNAUTH_BUCKETS;
 }
 
 static unsigned
@@ -38,8 +37,7 @@ site_of(const struct unauth_conn *unauth)
 }
 
 struct unauth_conn *
-unauth_table_victim(const struct unauth_table *unauth_table,
-    enum unauth_class class_)
+unauth_table_victim(const struct unauth_table *unauth_table, enum unauth_class class_)
 {
 	const struct unauth_list *list = &unauth_table->list[class_];
 	const uint16_t *of_site = unauth_table->of_site[class_];
@@ -52,8 +50,8 @@ unauth_table_victim(const struct unauth_table *unauth_table,
 		return NULL;
 	TAILQ_FOREACH(unauth, list, entry) {
 		/* pick the largest site, then its largest client */
-		const unsigned n = (unsigned)of_site[unauth->site] << 16 |
-		    of_client[unauth->client];
+		const unsigned n =
+		    (unsigned)of_site[unauth->site] << 16 | of_client[unauth->client];
 		if (n > max) {
 			max = n;
 			found = unauth;
@@ -63,8 +61,8 @@ unauth_table_victim(const struct unauth_table *unauth_table,
 }
 
 void
-unauth_table_enter(struct unauth_table *unauth_table,
-    struct unauth_conn *unauth, enum unauth_class class_)
+unauth_table_enter(
+    struct unauth_table *unauth_table, struct unauth_conn *unauth, enum unauth_class class_)
 {
 	require(unauth_table->n[class_] < unauth_table->max);
 	unauth->class_ = class_;
@@ -77,22 +75,18 @@ unauth_table_enter(struct unauth_table *unauth_table,
 }
 
 bool
-unauth_table_may_handshake(struct unauth_table *unauth_table,
-    const struct unauth_conn *unauth, enum unauth_class class_, uint64_t now_ms)
+unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
+    enum unauth_class class_, uint64_t now_ms)
 {
 	const bool is_expected = class_ == UNAUTH_EXPECTED;
 	const unsigned factor = is_expected ? UNAUTH_EXPECTED_FACTOR : 1;
-	struct unauth_handshakes *handshakes = &unauth_table
-						    ->handshakes[is_expected];
+	struct unauth_handshakes *handshakes = &unauth_table->handshakes[is_expected];
 	uint16_t *of_site = &handshakes->of_site[site_of(unauth)];
 
 	if (handshakes->second != now_ms / 1000)
-		*handshakes = (struct unauth_handshakes){ .second = now_ms /
-			    1000 };
-	const bool is_below_site_limit = *of_site <
-	    factor * UNAUTH_SITE_HANDSHAKES;
-	if (handshakes->n >=
-	    factor * UNAUTH_HANDSHAKES * (is_below_site_limit ? 2 : 1))
+		*handshakes = (struct unauth_handshakes){ .second = now_ms / 1000 };
+	const bool is_below_site_limit = *of_site < factor * UNAUTH_SITE_HANDSHAKES;
+	if (handshakes->n >= factor * UNAUTH_HANDSHAKES * (is_below_site_limit ? 2 : 1))
 		return false;
 	handshakes->n++;
 	(*of_site)++;
@@ -100,8 +94,7 @@ unauth_table_may_handshake(struct unauth_table *unauth_table,
 }
 
 void
-unauth_table_leave(struct unauth_table *unauth_table,
-    struct unauth_conn *unauth)
+unauth_table_leave(struct unauth_table *unauth_table, struct unauth_conn *unauth)
 {
 	TAILQ_REMOVE(&unauth_table->list[unauth->class_], unauth, entry);
 	unauth_table->n[unauth->class_]--;

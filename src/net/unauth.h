@@ -15,10 +15,9 @@
 #include <sys/queue.h>
 
 enum {
-	UNAUTH_MAX = 100,      /* default of `max`; net/sockets.c counts them */
-	UNAUTH_BUCKETS = 1024, /* networks that collide count together */
-	UNAUTH_HANDSHAKES =
-	    100, /* per second; see unauth_table_may_handshake */
+	UNAUTH_MAX = 100,           /* default of `max`; net/sockets.c counts them */
+	UNAUTH_BUCKETS = 1024,      /* networks that collide count together */
+	UNAUTH_HANDSHAKES = 100,    /* per second; see unauth_table_may_handshake */
 	UNAUTH_SITE_HANDSHAKES = 5, /* the same */
 	UNAUTH_EXPECTED_FACTOR = 5, /* multiplies both, for UNAUTH_EXPECTED */
 };
@@ -53,7 +52,7 @@ struct unauth_handshakes {
 };
 
 struct unauth_table {
-	unsigned max; /* slots of a class; set it while they are empty */
+	unsigned max;                            /* slots of a class; set it while they are empty */
 	struct unauth_list list[UNAUTH_CLASSES]; /* oldest first */
 	unsigned n[UNAUTH_CLASSES];
 	uint16_t of_site[UNAUTH_CLASSES][UNAUTH_BUCKETS];
@@ -66,12 +65,12 @@ void unauth_table_init(struct unauth_table *unauth_table);
 
 /* The connection that the caller must close before adding one.
  * @return NULL: none. */
-struct unauth_conn *unauth_table_victim(const struct unauth_table *unauth_table,
-    enum unauth_class class_);
+struct unauth_conn *unauth_table_victim(
+    const struct unauth_table *unauth_table, enum unauth_class class_);
 
 /* Add a connection whose key and owner are set. */
-void unauth_table_enter(struct unauth_table *unauth_table,
-    struct unauth_conn *unauth, enum unauth_class class_);
+void unauth_table_enter(
+    struct unauth_table *unauth_table, struct unauth_conn *unauth, enum unauth_class class_);
 
 /*
  * Count a TLS handshake before any work is spent on it. The first
@@ -83,12 +82,10 @@ void unauth_table_enter(struct unauth_table *unauth_table,
  * @param now_ms monotonic.
  * @return false: close the connection.
  */
-bool unauth_table_may_handshake(struct unauth_table *unauth_table,
-    const struct unauth_conn *unauth, enum unauth_class class_,
-    uint64_t now_ms);
+bool unauth_table_may_handshake(struct unauth_table *unauth_table, const struct unauth_conn *unauth,
+    enum unauth_class class_, uint64_t now_ms);
 
 /* Remove a connection that has authenticated or closed. */
-void unauth_table_leave(struct unauth_table *unauth_table,
-    struct unauth_conn *unauth);
+void unauth_table_leave(struct unauth_table *unauth_table, struct unauth_conn *unauth);
 
 #endif

@@ -31,8 +31,7 @@ acceptor_promise(struct step *step, struct ballot ballot)
 }
 
 uint64_t
-acceptor_accept(struct step *step, struct ballot ballot,
-    const struct hash *hash, struct blob value)
+acceptor_accept(struct step *step, struct ballot ballot, const struct hash *hash, struct blob value)
 {
 	struct paxos *px = step->px;
 	const struct accepted *old = &px->accepted;
@@ -69,8 +68,8 @@ acceptor_accept(struct step *step, struct ballot ballot,
 
 /* Answer a message of a leader or candidate. `after` is as in step_send. */
 static struct paxos_message *
-reply(struct step *step, const struct paxos_message *m,
-    enum paxos_message_kind kind, uint64_t after)
+reply(
+    struct step *step, const struct paxos_message *m, enum paxos_message_kind kind, uint64_t after)
 {
 	struct paxos_message *answer = step_message(step, kind);
 
@@ -83,10 +82,8 @@ reply(struct step *step, const struct paxos_message *m,
 static void
 refuse(struct step *step, const struct paxos_message *m)
 {
-	reply(step, m, PAXOS_REFUSED, 0)
-	    ->ballot = INJECTED(REFUSED_WITHOUT_BALLOT) ?
-	    (struct ballot){ 0, 0 } :
-	    step->px->promised;
+	reply(step, m, PAXOS_REFUSED, 0)->ballot =
+	    INJECTED(REFUSED_WITHOUT_BALLOT) ? (struct ballot){ 0, 0 } : step->px->promised;
 }
 
 void
@@ -97,8 +94,7 @@ acceptor_on_prepare(struct step *step, const struct paxos_message *m)
 
 	if (!px->may_vote)
 		return;
-	if (order < 0 || leader_is_live(px, m->from) ||
-	    leader_is_banned(px, m->from)) {
+	if (order < 0 || leader_is_live(px, m->from) || leader_is_banned(px, m->from)) {
 		refuse(step, m);
 		return;
 	}
@@ -111,15 +107,13 @@ acceptor_on_prepare(struct step *step, const struct paxos_message *m)
 	/* Phase 1b: report the accepted value, and the applied slot that it
 	 * follows. That slot must be durable before we name it. */
 	learner_write_chosen(step);
-	struct paxos_message *promise = reply(step, m, PAXOS_PROMISE,
-	    px->last_seq);
+	struct paxos_message *promise = reply(step, m, PAXOS_PROMISE, px->last_seq);
 	promise->slot = px->state.slot;
 	promise->hash = px->state.hash;
 	promise->accepted = px->accepted;
 	if (INJECTED(APPLIED_NOT_NAMED)) {
 		promise->slot = m->slot;
-		promise->accepted.is_set = promise->accepted.slot ==
-		    m->slot + 1;
+		promise->accepted.is_set = promise->accepted.slot == m->slot + 1;
 	}
 }
 
@@ -158,8 +152,7 @@ acceptor_on_accept(struct step *step, const struct paxos_message *m)
 {
 	struct paxos *px = step->px;
 
-	if (ballot_compare(m->ballot, px->promised) < 0 &&
-	    !INJECTED(STALE_BALLOT)) {
+	if (ballot_compare(m->ballot, px->promised) < 0 && !INJECTED(STALE_BALLOT)) {
 		refuse(step, m);
 		return;
 	}
@@ -179,8 +172,8 @@ acceptor_on_accept(struct step *step, const struct paxos_message *m)
 	}
 	/* A value that we accepted in an earlier ballot may already be chosen
 	 * (P4), so its timestamp is not checked. */
-	bool is_known = px->accepted.is_set &&
-	    memcmp(&m->hash, &px->accepted.hash, sizeof m->hash) == 0;
+	bool is_known =
+	    px->accepted.is_set && memcmp(&m->hash, &px->accepted.hash, sizeof m->hash) == 0;
 	if (!is_known && clock_refuses(step, m->time_ms)) {
 		refuse(step, m);
 		return;
@@ -189,10 +182,8 @@ acceptor_on_accept(struct step *step, const struct paxos_message *m)
 	 * writing. */
 	if (paxos_is_slow(px))
 		reply(step, m, PAXOS_HEARD, 0)->slot = 0;
-	uint64_t write_seq = acceptor_accept(step, m->ballot, &m->hash,
-	    m->value);
-	reply(step, m, PAXOS_ACCEPTED,
-	    INJECTED(SENT_BEFORE_SYNC) ? 0 : write_seq);
+	uint64_t write_seq = acceptor_accept(step, m->ballot, &m->hash, m->value);
+	reply(step, m, PAXOS_ACCEPTED, INJECTED(SENT_BEFORE_SYNC) ? 0 : write_seq);
 }
 
 void
@@ -225,8 +216,7 @@ acceptor_ask_missed(struct step *step)
 	if (!px->is_behind || peer_ahead(px) != NULL)
 		return;
 	px->is_behind = false;
-	if (!px->may_vote || px->role != PAXOS_FOLLOWER ||
-	    !leader_is_live(px, 0))
+	if (!px->may_vote || px->role != PAXOS_FOLLOWER || !leader_is_live(px, 0))
 		return;
 	struct paxos_message *m = step_message(step, PAXOS_HEARD);
 	m->ballot = px->leader_ballot;

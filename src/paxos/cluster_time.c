@@ -31,8 +31,7 @@ median_skew_ms(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms)
 	for (unsigned i = 0; i < now->n_voters; i++) {
 		int64_t skew_ms = 0;
 		if (now->voters[i] != px->registrar) {
-			const struct paxos_peer *peer = paxos_peer_find(px,
-			    now->voters[i]);
+			const struct paxos_peer *peer = paxos_peer_find(px, now->voters[i]);
 			if (peer == NULL || !peer_answers(px, peer))
 				continue;
 			skew_ms = (int64_t)(peer->clock_ms + now_ms - wall_ms);
@@ -61,8 +60,8 @@ paxos_clocks_agree(uint64_t a_ms, uint64_t b_ms)
 bool
 clock_is_wrong(const struct step *step)
 {
-	return !paxos_clocks_agree(step->wall_ms,
-	    paxos_clock_ms(step->px, step->px->now_ms, step->wall_ms));
+	return !paxos_clocks_agree(
+	    step->wall_ms, paxos_clock_ms(step->px, step->px->now_ms, step->wall_ms));
 }
 
 bool
@@ -74,8 +73,7 @@ paxos_others_agree(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms)
 	for (unsigned i = 0; i < px->membership.n_voters; i++) {
 		if (px->membership.voters[i] == px->registrar)
 			continue;
-		const struct paxos_peer *peer = paxos_peer_find(px,
-		    px->membership.voters[i]);
+		const struct paxos_peer *peer = paxos_peer_find(px, px->membership.voters[i]);
 		n_others++;
 		n_agree += peer != NULL && peer_answers(px, peer) &&
 		    paxos_clocks_agree(peer->clock_ms + now_ms, wall_ms);
@@ -84,8 +82,7 @@ paxos_others_agree(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms)
 }
 
 bool
-paxos_time_is_wrong(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms,
-    uint64_t time_ms)
+paxos_time_is_wrong(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms, uint64_t time_ms)
 {
 	uint64_t clock_ms = paxos_clock_ms(px, now_ms, wall_ms);
 
@@ -95,8 +92,7 @@ paxos_time_is_wrong(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms,
 	 * threshold is twice that. */
 	if (time_ms < px->state.time_ms)
 		return px->state.time_ms <=
-		    (clock_ms > wall_ms ? clock_ms : wall_ms) +
-		    2 * PAXOS_AHEAD_MS;
+		    (clock_ms > wall_ms ? clock_ms : wall_ms) + 2 * PAXOS_AHEAD_MS;
 	/* The margin applies to the clock, not to the last slot's time;
 	 * otherwise a leader could add it again with every slot. */
 	return time_ms > px->state.time_ms && time_ms > clock_ms &&
@@ -107,6 +103,5 @@ bool
 clock_refuses(const struct step *step, uint64_t time_ms)
 {
 	return !INJECTED(CLOCK_BELIEVED) &&
-	    paxos_time_is_wrong(step->px, step->px->now_ms, step->wall_ms,
-		time_ms);
+	    paxos_time_is_wrong(step->px, step->px->now_ms, step->wall_ms, time_ms);
 }

@@ -31,8 +31,7 @@ prepare_if_elected(struct step *step)
 	struct paxos *px = step->px;
 
 	require(px->role == PAXOS_CANDIDATE);
-	if (!membership_quorum(px, &px->membership, has_granted_prevote) &&
-	    !INJECTED(NO_PREVOTE))
+	if (!membership_quorum(px, &px->membership, has_granted_prevote) && !INJECTED(NO_PREVOTE))
 		return;
 	if (clock_is_wrong(step))
 		leader_step_down(step);
@@ -48,8 +47,7 @@ start_prevote(struct step *step)
 	require(registrar_may_lead(px));
 	px->role = PAXOS_CANDIDATE;
 	px->prevote_nonce++;
-	px->next_ms = px->now_ms + PAXOS_HEARTBEAT_MS / 2 +
-	    step->entropy % PAXOS_HEARTBEAT_MS;
+	px->next_ms = px->now_ms + PAXOS_HEARTBEAT_MS / 2 + step->entropy % PAXOS_HEARTBEAT_MS;
 	for (unsigned i = 0; i < px->n_peers; i++)
 		px->peers[i].has_granted = false;
 
@@ -84,8 +82,7 @@ election_on_prevote_granted(struct step *step, const struct paxos_message *m)
 static bool
 is_leader_idle(const struct paxos *px, struct ballot named)
 {
-	return px->leader != 0 && px->leader == named.registrar &&
-	    px->role < PAXOS_PREPARING &&
+	return px->leader != 0 && px->leader == named.registrar && px->role < PAXOS_PREPARING &&
 	    px->now_ms >= px->applied_ms + PAXOS_IDLE_MS;
 }
 
@@ -96,9 +93,8 @@ election_on_prevote(struct step *step, const struct paxos_message *m)
 
 	if (is_leader_idle(px, m->ballot))
 		leader_ban(px);
-	struct paxos_message *reply = step_message(step,
-	    leader_is_live(px, m->from) ? PAXOS_REFUSED :
-					  PAXOS_PREVOTE_GRANTED);
+	struct paxos_message *reply =
+	    step_message(step, leader_is_live(px, m->from) ? PAXOS_REFUSED : PAXOS_PREVOTE_GRANTED);
 
 	/* the candidate must choose a ballot above our promise */
 	if (!INJECTED(REFUSED_WITHOUT_BALLOT))
@@ -131,8 +127,7 @@ election_on_stepped_down(struct step *step, const struct paxos_message *m)
 {
 	struct paxos *px = step->px;
 
-	if (px->leader != m->from ||
-	    ballot_compare(px->leader_ballot, m->ballot) != 0)
+	if (px->leader != m->from || ballot_compare(px->leader_ballot, m->ballot) != 0)
 		return; /* we follow another leader by now */
 	px->leader = 0;
 	if (INJECTED(SUCCESSOR_SKIPS_PREPARE) && m->nonce == px->registrar &&
@@ -144,8 +139,7 @@ election_on_stepped_down(struct step *step, const struct paxos_message *m)
 	/* A lagging registrar waits for its normal timeout, because others can
 	 * become the leader sooner. If a successor is named, so does everyone
 	 * else. */
-	if (peer_ahead(px) != NULL ||
-	    (m->nonce != 0 && m->nonce != px->registrar))
+	if (peer_ahead(px) != NULL || (m->nonce != 0 && m->nonce != px->registrar))
 		return;
 	/* Otherwise campaign in turn rather than all at once. */
 	unsigned rank = m->nonce != 0 ? 0 : succession_rank(px, m->from);
@@ -178,8 +172,7 @@ continue_to_lead(struct step *step)
 	}
 	/* a removed leader commits its own removal, then transfers
 	 * leadership */
-	if (clock_is_wrong(step) ||
-	    (!is_voter && paxos_membership_is_committed(px))) {
+	if (clock_is_wrong(step) || (!is_voter && paxos_membership_is_committed(px))) {
 		leader_transfer(step, 0);
 		return;
 	}
@@ -203,8 +196,7 @@ election_on_timeout(struct step *step)
 		leader_step_down(step);
 		return;
 	}
-	if (px->role == PAXOS_PREPARING &&
-	    px->now_ms < px->prepared_ms + peer_timeout_ms(px)) {
+	if (px->role == PAXOS_PREPARING && px->now_ms < px->prepared_ms + peer_timeout_ms(px)) {
 		/* promises are still arriving: retransmit the PREPARE */
 		px->next_ms = px->now_ms + PAXOS_HEARTBEAT_MS;
 		proposer_send_prepare(step);
@@ -213,8 +205,7 @@ election_on_timeout(struct step *step)
 	/* Promises do not count while we lack slots (P10), and we may be unable
 	 * to fetch them. Each new ballot restarts the election timeout of the
 	 * voters, so let theirs expire first. */
-	if (px->role == PAXOS_PREPARING && peer_ahead(px) != NULL &&
-	    !INJECTED(NO_BACKOFF)) {
+	if (px->role == PAXOS_PREPARING && peer_ahead(px) != NULL && !INJECTED(NO_BACKOFF)) {
 		leader_step_down(step);
 		return;
 	}

@@ -36,20 +36,18 @@ typedef bool voter_test(const struct paxos *px, const struct paxos_peer *peer);
 
 /* Is it true of a quorum, floor(N/2) + 1 of the N voters (P5 in
  * doc/invariants.md)? */
-bool membership_quorum(const struct paxos *px,
-    const struct paxos_membership *membership, voter_test *test);
+bool membership_quorum(
+    const struct paxos *px, const struct paxos_membership *membership, voter_test *test);
 
 /* Is this registrar a voter? */
-bool membership_votes(const struct paxos_membership *membership,
-    uint32_t registrar);
+bool membership_votes(const struct paxos_membership *membership, uint32_t registrar);
 
 /* Are all ids above 0, ascending, and in one list only? */
 bool membership_is_valid(const struct paxos_membership *membership);
 
 /* Activate a membership, which must be valid. Removes the peers that left and
  * adds the new ones. */
-void membership_set(struct paxos *px,
-    const struct paxos_membership *membership);
+void membership_set(struct paxos *px, const struct paxos_membership *membership);
 
 /* Find a registrar, or add it. @return NULL: there is no space for it. */
 struct paxos_peer *peer_find_or_add(struct paxos *px, uint32_t registrar);
@@ -89,10 +87,8 @@ bool clock_refuses(const struct step *step, uint64_t time_ms);
 /* --- proof.c */
 
 /* Proofs of what this registrar says about itself. */
-struct paxos_proof proof_of_run(const struct paxos *px,
-    const struct paxos_run *run);
-struct paxos_proof proof_of_vote(const struct paxos *px, struct ballot ballot,
-    uint64_t slot);
+struct paxos_proof proof_of_run(const struct paxos *px, const struct paxos_run *run);
+struct paxos_proof proof_of_vote(const struct paxos *px, struct ballot ballot, uint64_t slot);
 
 /* Compare in constant time. */
 bool proof_equal(const struct paxos_proof *a, const struct paxos_proof *b);
@@ -103,8 +99,7 @@ bool proof_equal(const struct paxos_proof *a, const struct paxos_proof *b);
 uint64_t step_write(struct step *step, const struct paxos_write *write);
 
 /* Begin a message. The caller fills in what its kind needs, and sends it. */
-struct paxos_message *step_message(struct step *step,
-    enum paxos_message_kind kind);
+struct paxos_message *step_message(struct step *step, enum paxos_message_kind kind);
 
 /* Send the newest message to one registrar.
  * @param after sequence number of a write that must be durable first, or 0. */
@@ -209,8 +204,8 @@ uint64_t acceptor_promise(struct step *step, struct ballot ballot);
  * @return sequence number of the write; the value counts as accepted when it is
  * durable.
  */
-uint64_t acceptor_accept(struct step *step, struct ballot ballot,
-    const struct hash *hash, struct blob value);
+uint64_t acceptor_accept(
+    struct step *step, struct ballot ballot, const struct hash *hash, struct blob value);
 
 /* If the leader proposed for a later slot and we have caught up since: ask for
  * that value. */
@@ -236,8 +231,7 @@ bool proposer_has_promises(const struct paxos *px);
 const struct accepted *proposer_unfinished(const struct paxos *px);
 
 /* Propose a value for the next slot. */
-void proposer_propose(struct step *step, const struct hash *hash,
-    struct blob value);
+void proposer_propose(struct step *step, const struct hash *hash, struct blob value);
 
 /* Act on the votes so far: become the leader, re-propose, or decide. */
 void proposer_advance(struct step *step);

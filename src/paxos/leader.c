@@ -26,11 +26,9 @@ leader_is_credible(struct paxos *px, const struct paxos_message *m)
 {
 	bool is_rivalled = px->role == PAXOS_LEADER ?
 	    quorum_supports_ballot(px) :
-	    leader_is_live(px, m->from) &&
-		ballot_compare(m->ballot, px->promised) != 0;
+	    leader_is_live(px, m->from) && ballot_compare(m->ballot, px->promised) != 0;
 
-	if (!is_rivalled &&
-	    (m->kind == PAXOS_ACCEPT || !leader_is_banned(px, m->from)))
+	if (!is_rivalled && (m->kind == PAXOS_ACCEPT || !leader_is_banned(px, m->from)))
 		return true;
 	px->claimed = m->ballot;
 	px->claimed_ms = px->now_ms;
@@ -54,8 +52,7 @@ leader_step_down(struct step *step)
 	px->is_undecided = false;
 	/* The election timeout is randomized, so that candidates do not keep
 	 * colliding. */
-	px->next_ms = px->now_ms + PAXOS_ELECTION_MS +
-	    step->entropy % (PAXOS_ELECTION_MS / 3);
+	px->next_ms = px->now_ms + PAXOS_ELECTION_MS + step->entropy % (PAXOS_ELECTION_MS / 3);
 }
 
 void
@@ -65,8 +62,7 @@ leader_follow(struct step *step, struct ballot ballot)
 
 	require(ballot.registrar != px->registrar);
 	/* two leaders never share a ballot */
-	require(px->role != PAXOS_LEADER ||
-	    ballot_compare(ballot, px->ballot) != 0);
+	require(px->role != PAXOS_LEADER || ballot_compare(ballot, px->ballot) != 0);
 	leader_step_down(step);
 	px->leader = ballot.registrar;
 	px->leader_ballot = ballot;
@@ -142,8 +138,8 @@ void
 leader_transfer(struct step *step, uint32_t successor)
 {
 	struct paxos *px = step->px;
-	bool is_alone = px->membership.n_voters == 1 &&
-	    membership_votes(&px->membership, px->registrar);
+	bool is_alone =
+	    px->membership.n_voters == 1 && membership_votes(&px->membership, px->registrar);
 
 	if (px->role != PAXOS_LEADER || is_alone)
 		return;

@@ -19,8 +19,7 @@ hash_equal(const struct hash *a, const struct hash *b)
 }
 
 static void
-deliver(struct step *step, uint64_t slot, const struct hash *hash,
-    struct blob value)
+deliver(struct step *step, uint64_t slot, const struct hash *hash, struct blob value)
 {
 	struct paxos *px = step->px;
 	struct paxos_output *out = step->out;
@@ -59,8 +58,7 @@ learner_confirm(struct step *step, uint64_t slot, const struct hash *hash)
 
 	if (!accepted->is_set || slot != accepted->slot)
 		return false;
-	if (!hash_equal(hash, &accepted->hash) &&
-	    !INJECTED(CHOSEN_WITHOUT_HASH))
+	if (!hash_equal(hash, &accepted->hash) && !INJECTED(CHOSEN_WITHOUT_HASH))
 		return false;
 	learner_choose_accepted(step);
 	return true;
@@ -80,8 +78,7 @@ learner_on_learnt(struct step *step, const struct paxos_event *event)
 	struct paxos *px = step->px;
 
 	require(event->value.len > 0);
-	if (event->slot != px->state.slot + 1 ||
-	    learner_confirm(step, event->slot, &event->hash))
+	if (event->slot != px->state.slot + 1 || learner_confirm(step, event->slot, &event->hash))
 		return;
 	/* A value other than our proposal was chosen, so there is a leader with
 	 * a higher ballot. */

@@ -49,10 +49,8 @@ ascends(const uint32_t *ids, unsigned n)
 bool
 membership_is_valid(const struct paxos_membership *m)
 {
-	if (m->n_voters > PAXOS_VOTERS_MAX ||
-	    m->n_learners > PAXOS_PEERS_MAX - PAXOS_VOTERS_MAX ||
-	    !ascends(m->voters, m->n_voters) ||
-	    !ascends(m->learners, m->n_learners))
+	if (m->n_voters > PAXOS_VOTERS_MAX || m->n_learners > PAXOS_PEERS_MAX - PAXOS_VOTERS_MAX ||
+	    !ascends(m->voters, m->n_voters) || !ascends(m->learners, m->n_learners))
 		return false;
 	for (unsigned i = 0; i < m->n_learners; i++) {
 		if (membership_votes(m, m->learners[i]))
@@ -93,8 +91,8 @@ membership_set(struct paxos *px, const struct paxos_membership *membership)
 }
 
 bool
-membership_quorum(const struct paxos *px,
-    const struct paxos_membership *membership, voter_test *test)
+membership_quorum(
+    const struct paxos *px, const struct paxos_membership *membership, voter_test *test)
 {
 	unsigned n = 0;
 
@@ -158,8 +156,7 @@ peer_find_or_add(struct paxos *px, uint32_t registrar)
 	for (unsigned i = 0; i < px->n_peers; i++) {
 		if (px->peers[i].registrar == registrar)
 			return &px->peers[i];
-		if (!is_member(&px->membership, px->peers[i].registrar) &&
-		    peer == NULL)
+		if (!is_member(&px->membership, px->peers[i].registrar) && peer == NULL)
 			peer = &px->peers[i];
 	}
 	if (px->n_peers < PAXOS_PEERS_MAX)
@@ -175,8 +172,7 @@ peer_find_or_add(struct paxos *px, uint32_t registrar)
 static bool
 has_no_more(const struct paxos *px, const struct paxos_peer *peer)
 {
-	return peer == NULL ||
-	    (peer_answers(px, peer) && peer->applied_slot <= px->state.slot);
+	return peer == NULL || (peer_answers(px, peer) && peer->applied_slot <= px->state.slot);
 }
 
 bool
@@ -205,8 +201,7 @@ peer_ahead(const struct paxos *px)
 	uint64_t slot = px->state.slot;
 
 	for (unsigned i = 0; i < px->n_peers; i++) {
-		if (px->peers[i].applied_slot > slot &&
-		    is_claim_credible(px, &px->peers[i])) {
+		if (px->peers[i].applied_slot > slot && is_claim_credible(px, &px->peers[i])) {
 			ahead = &px->peers[i];
 			slot = ahead->applied_slot;
 		}
@@ -218,16 +213,14 @@ uint64_t
 peer_timeout_ms(const struct paxos *px)
 {
 	/* if our disk is slow, those of the others probably are, too */
-	return paxos_is_slow(px) ? (uint64_t)2 * PAXOS_ELECTION_MS :
-				   PAXOS_ELECTION_MS;
+	return paxos_is_slow(px) ? (uint64_t)2 * PAXOS_ELECTION_MS : PAXOS_ELECTION_MS;
 }
 
 bool
 peer_answers(const struct paxos *px, const struct paxos_peer *peer)
 {
 	return peer == NULL ||
-	    (peer->has_answered &&
-		px->now_ms < peer->answered_ms + peer_timeout_ms(px));
+	    (peer->has_answered && px->now_ms < peer->answered_ms + peer_timeout_ms(px));
 }
 
 bool
@@ -240,8 +233,7 @@ static bool
 supports_ballot(const struct paxos *px, const struct paxos_peer *peer)
 {
 	return peer == NULL ||
-	    (peer_answers(px, peer) &&
-		ballot_compare(peer->refused, px->ballot) != 0);
+	    (peer_answers(px, peer) && ballot_compare(peer->refused, px->ballot) != 0);
 }
 
 bool

@@ -52,8 +52,7 @@ step_send(struct step *step, uint32_t to, uint64_t after)
 	/* After losing our promises, we must send nothing that could count as a
 	 * vote or as a voter's answer. */
 	enum paxos_message_kind kind = out->messages[out->n_messages - 1].kind;
-	if (px->fault == PAXOS_STATE_LOST && kind != PAXOS_HELLO &&
-	    kind != PAXOS_REMEMBER)
+	if (px->fault == PAXOS_STATE_LOST && kind != PAXOS_HELLO && kind != PAXOS_REMEMBER)
 		return;
 	out->sends[out->n_sends++] = (struct paxos_send){
 		.to = to,

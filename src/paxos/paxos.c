@@ -19,14 +19,11 @@ start_is_valid(const struct paxos_start *start)
 	const struct paxos_durable *durable = start->durable;
 	const struct accepted *accepted = &durable->accepted;
 
-	if (durable->registrar == 0 ||
-	    durable->promised.round >= PAXOS_COUNT_MAX ||
-	    durable->applied_slot >= PAXOS_COUNT_MAX ||
-	    !membership_is_valid(start->membership))
+	if (durable->registrar == 0 || durable->promised.round >= PAXOS_COUNT_MAX ||
+	    durable->applied_slot >= PAXOS_COUNT_MAX || !membership_is_valid(start->membership))
 		return false;
 	return !accepted->is_set ||
-	    (accepted->slot == durable->applied_slot + 1 &&
-		accepted->value.len > 0 &&
+	    (accepted->slot == durable->applied_slot + 1 && accepted->value.len > 0 &&
 		accepted->value.len <= start->space_len &&
 		ballot_compare(accepted->ballot, durable->promised) <= 0);
 }
@@ -45,8 +42,7 @@ on_start(struct step *step, const struct paxos_event *event)
 	require(start->nonce != 0 && start->hash != NULL);
 	*px = (struct paxos){
 		.registrar = durable->registrar,
-		.run = { .incarnation = durable->incarnation,
-		    .nonce = start->nonce },
+		.run = { .incarnation = durable->incarnation, .nonce = start->nonce },
 		.hash = start->hash,
 		.secret = start->secret,
 		.fault = start->is_lost ? PAXOS_STATE_LOST : PAXOS_INTACT,
@@ -61,8 +57,7 @@ on_start(struct step *step, const struct paxos_event *event)
 		.hello_ms = UINT64_MAX,
 	};
 	if (px->accepted.is_set) {
-		memcpy(px->space[0], px->accepted.value.data,
-		    px->accepted.value.len);
+		memcpy(px->space[0], px->accepted.value.data, px->accepted.value.len);
 		px->accepted.value.data = px->space[0];
 	}
 	membership_set(px, start->membership);
@@ -70,8 +65,7 @@ on_start(struct step *step, const struct paxos_event *event)
 	/* Only a sole voter may vote already. It becomes the leader at once. */
 	px->next_ms = px->now_ms;
 	if (!px->may_vote)
-		px->next_ms += PAXOS_HEARTBEAT_MS +
-		    step->entropy % PAXOS_HEARTBEAT_MS;
+		px->next_ms += PAXOS_HEARTBEAT_MS + step->entropy % PAXOS_HEARTBEAT_MS;
 	election_on_timeout(step);
 	return OK;
 }
@@ -103,8 +97,7 @@ static const struct {
 
 /* Record what every message says about its sender. */
 static void
-note_sender(struct paxos *px, struct paxos_peer *peer,
-    const struct paxos_message *m)
+note_sender(struct paxos *px, struct paxos_peer *peer, const struct paxos_message *m)
 {
 	if (m->applied_slot > peer->applied_slot)
 		peer->applied_slot = m->applied_slot;
@@ -132,8 +125,7 @@ note_sender(struct paxos *px, struct paxos_peer *peer,
 static bool
 round_is_plausible(const struct step *step, uint64_t round)
 {
-	return round <= step->wall_ms + PAXOS_ROUNDS_AHEAD ||
-	    INJECTED(ROUND_BELIEVED);
+	return round <= step->wall_ms + PAXOS_ROUNDS_AHEAD || INJECTED(ROUND_BELIEVED);
 }
 
 static enum status
@@ -154,8 +146,7 @@ on_receive(struct step *step, const struct paxos_message *m)
 	note_sender(px, peer, m);
 	/* If the sender has applied the value that we hold, that must be
 	 * applied here before the message is handled. */
-	step->out->is_again = learner_confirm(step, m->applied_slot,
-	    &m->applied_hash);
+	step->out->is_again = learner_confirm(step, m->applied_slot, &m->applied_hash);
 	if (step->out->is_again)
 		return OK;
 	if (handlers[m->kind].handle != NULL)
@@ -218,8 +209,7 @@ on_applied(struct step *step, const struct paxos_event *event)
 	/* Ask again for promises that did not count before this slot: their
 	 * senders were ahead of us (P10 in doc/invariants.md), or did not vote
 	 * (P9). */
-	if (px->role >= PAXOS_PREPARING && peer_ahead(px) == NULL &&
-	    !proposer_has_promises(px))
+	if (px->role >= PAXOS_PREPARING && peer_ahead(px) == NULL && !proposer_has_promises(px))
 		proposer_send_prepare(step);
 }
 
@@ -337,8 +327,7 @@ check_state(const struct paxos *px)
 }
 
 enum status
-paxos_step(struct paxos *px, const struct paxos_event *event,
-    struct paxos_output *output)
+paxos_step(struct paxos *px, const struct paxos_event *event, struct paxos_output *output)
 {
 	struct step step = { .px = px,
 		.out = output,
@@ -349,8 +338,7 @@ paxos_step(struct paxos *px, const struct paxos_event *event,
 	enum status status = OK;
 
 	require((event->kind == PAXOS_START) == (px->registrar == 0));
-	require(!px->is_applying || event->kind == PAXOS_APPLIED ||
-	    event->kind == PAXOS_PERSISTED);
+	require(!px->is_applying || event->kind == PAXOS_APPLIED || event->kind == PAXOS_PERSISTED);
 	output->n_writes = 0;
 	output->n_messages = 0;
 	output->n_sends = 0;
@@ -368,8 +356,7 @@ paxos_step(struct paxos *px, const struct paxos_event *event,
 	const struct paxos_peer *ahead = peer_ahead(px);
 	output->pull_slot = ahead == NULL ? 0 : ahead->applied_slot;
 	output->pull_from = ahead == NULL ? 0 : ahead->registrar;
-	output->deadline_ms = px->next_ms < px->hello_ms ? px->next_ms :
-							   px->hello_ms;
+	output->deadline_ms = px->next_ms < px->hello_ms ? px->next_ms : px->hello_ms;
 	if (px->is_chosen_unwritten && px->flush_ms < output->deadline_ms)
 		output->deadline_ms = px->flush_ms;
 	output->fault = px->fault;
@@ -379,8 +366,7 @@ paxos_step(struct paxos *px, const struct paxos_event *event,
 bool
 paxos_ready(const struct paxos *px)
 {
-	return px->role == PAXOS_LEADER && !px->is_undecided &&
-	    !px->is_applying && px->may_vote &&
-	    membership_votes(&px->membership, px->registrar) &&
-	    proposer_has_promises(px) && quorum_answers(px);
+	return px->role == PAXOS_LEADER && !px->is_undecided && !px->is_applying && px->may_vote &&
+	    membership_votes(&px->membership, px->registrar) && proposer_has_promises(px) &&
+	    quorum_answers(px);
 }

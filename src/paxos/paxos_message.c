@@ -14,8 +14,7 @@ report_is_valid(const struct paxos *px, const struct paxos_message *m)
 	const struct accepted *report = &m->accepted;
 
 	return !report->is_set ||
-	    (report->slot == m->slot + 1 &&
-		ballot_compare(report->ballot, m->ballot) <= 0 &&
+	    (report->slot == m->slot + 1 && ballot_compare(report->ballot, m->ballot) <= 0 &&
 		report->value.len > 0 && report->value.len <= px->space_len);
 }
 
@@ -32,8 +31,7 @@ proposal_is_valid(const struct paxos *px, const struct paxos_message *m)
 		return true;
 	if (memcmp(&m->previous, &px->state.hash, sizeof m->previous) != 0)
 		return false;
-	return !accepted->is_set ||
-	    ballot_compare(accepted->ballot, m->ballot) != 0 ||
+	return !accepted->is_set || ballot_compare(accepted->ballot, m->ballot) != 0 ||
 	    memcmp(&accepted->hash, &m->hash, sizeof m->hash) == 0;
 }
 
@@ -45,8 +43,7 @@ message_is_valid(const struct paxos *px, const struct paxos_message *m)
 	/* all of these rise by one: no cluster gets near the end of their
 	 * range */
 	if (m->applied_slot >= PAXOS_COUNT_MAX || m->slot >= PAXOS_COUNT_MAX ||
-	    m->ballot.round >= PAXOS_COUNT_MAX ||
-	    m->run.incarnation >= PAXOS_COUNT_MAX)
+	    m->ballot.round >= PAXOS_COUNT_MAX || m->run.incarnation >= PAXOS_COUNT_MAX)
 		return false;
 	switch (m->kind) {
 	case PAXOS_PREPARE:
@@ -54,11 +51,9 @@ message_is_valid(const struct paxos *px, const struct paxos_message *m)
 	case PAXOS_STEPPED_DOWN:
 		return m->ballot.registrar == m->from;
 	case PAXOS_ACCEPT:
-		return m->ballot.registrar == m->from &&
-		    proposal_is_valid(px, m);
+		return m->ballot.registrar == m->from && proposal_is_valid(px, m);
 	case PAXOS_PROMISE:
-		return m->ballot.registrar == px->registrar &&
-		    report_is_valid(px, m);
+		return m->ballot.registrar == px->registrar && report_is_valid(px, m);
 	case PAXOS_ACCEPTED:
 	case PAXOS_DIFFERS:
 	case PAXOS_BEHIND:

@@ -15,8 +15,7 @@ enum proof_kind { PROOF_OF_RUN = 1, PROOF_OF_VOTE = 2 };
 enum { TEXT_LEN = HASH_LEN + 1 + 4 + 3 * 8 };
 
 static struct paxos_proof
-prove(const struct paxos *px, enum proof_kind kind, uint64_t a, uint64_t b,
-    uint64_t c)
+prove(const struct paxos *px, enum proof_kind kind, uint64_t a, uint64_t b, uint64_t c)
 {
 	uint8_t text[TEXT_LEN];
 	struct writer w = writer_make(text, sizeof text);
@@ -38,8 +37,7 @@ prove(const struct paxos *px, enum proof_kind kind, uint64_t a, uint64_t b,
 struct paxos_proof
 proof_of_run(const struct paxos *px, const struct paxos_run *run)
 {
-	return prove(px, PROOF_OF_RUN, run->incarnation, run->nonce,
-	    run->other);
+	return prove(px, PROOF_OF_RUN, run->incarnation, run->nonce, run->other);
 }
 
 struct paxos_proof

@@ -44,8 +44,7 @@ proposer_send_prepare(struct step *step)
 	ensure(px->role >= PAXOS_PREPARING);
 	for (unsigned i = 0; i < px->n_peers; i++) {
 		const struct paxos_peer *peer = &px->peers[i];
-		if (!membership_votes(&px->membership, peer->registrar) ||
-		    has_promised(px, peer))
+		if (!membership_votes(&px->membership, peer->registrar) || has_promised(px, peer))
 			continue;
 		if (m == NULL) {
 			/* The others remember the slot that we name (P11), so
@@ -63,9 +62,7 @@ void
 proposer_prepare(struct step *step)
 {
 	struct paxos *px = step->px;
-	uint64_t round = px->promised.round > px->seen.round ?
-	    px->promised.round :
-	    px->seen.round;
+	uint64_t round = px->promised.round > px->seen.round ? px->promised.round : px->seen.round;
 
 	require(registrar_may_lead(px));
 	px->role = PAXOS_PREPARING;
@@ -90,16 +87,14 @@ static bool
 is_for_our_state(const struct paxos *px, const struct accepted *accepted)
 {
 	return accepted->is_set && accepted->slot == px->state.slot + 1 &&
-	    memcmp(&accepted->digest, &px->state.digest,
-		sizeof accepted->digest) == 0;
+	    memcmp(&accepted->digest, &px->state.digest, sizeof accepted->digest) == 0;
 }
 
 /* Have we accepted this value ourselves? */
 static bool
 is_accepted(const struct paxos *px, const struct hash *hash)
 {
-	return px->accepted.is_set &&
-	    memcmp(hash, &px->accepted.hash, sizeof *hash) == 0;
+	return px->accepted.is_set && memcmp(hash, &px->accepted.hash, sizeof *hash) == 0;
 }
 
 /*
@@ -117,10 +112,8 @@ is_confirmed(struct step *step, const struct accepted *report)
 	step->peer->mistimed = report->hash;
 	for (unsigned i = 0; i < px->n_peers; i++) {
 		const struct paxos_peer *peer = &px->peers[i];
-		if (peer != step->peer &&
-		    membership_votes(&px->membership, peer->registrar) &&
-		    memcmp(&peer->mistimed, &report->hash,
-			sizeof peer->mistimed) == 0)
+		if (peer != step->peer && membership_votes(&px->membership, peer->registrar) &&
+		    memcmp(&peer->mistimed, &report->hash, sizeof peer->mistimed) == 0)
 			return true;
 	}
 	return is_accepted(px, &report->hash) || INJECTED(TIME_NOT_CONFIRMED);
@@ -133,8 +126,7 @@ proposer_on_promise(struct step *step, const struct paxos_message *m)
 	const struct accepted *report = &m->accepted;
 	struct accepted *best = &px->reported;
 
-	if (px->role < PAXOS_PREPARING ||
-	    ballot_compare(m->ballot, px->ballot) != 0)
+	if (px->role < PAXOS_PREPARING || ballot_compare(m->ballot, px->ballot) != 0)
 		return;
 	/* P10: ignore the promise of a peer that has applied more than we */
 	if (m->slot > px->state.slot && !INJECTED(NEW_PROMISES_ONLY))
@@ -142,8 +134,7 @@ proposer_on_promise(struct step *step, const struct paxos_message *m)
 	bool is_wanted = !px->is_undecided && is_for_our_state(px, report);
 	/* The value may be chosen, so we cannot skip it, but proposing it could
 	 * corrupt cluster time. Continue without this promise. */
-	if (is_wanted && clock_refuses(step, report->time_ms) &&
-	    !is_confirmed(step, report))
+	if (is_wanted && clock_refuses(step, report->time_ms) && !is_confirmed(step, report))
 		return;
 	step->peer->promised = m->ballot;
 	if (!is_wanted)
@@ -220,8 +211,7 @@ proposer_propose(struct step *step, const struct hash *hash, struct blob value)
 static bool
 is_about_proposal(const struct paxos *px, const struct paxos_message *m)
 {
-	return px->role == PAXOS_LEADER && px->is_undecided &&
-	    m->slot == px->accepted.slot &&
+	return px->role == PAXOS_LEADER && px->is_undecided && m->slot == px->accepted.slot &&
 	    ballot_compare(m->ballot, px->ballot) == 0;
 }
 
@@ -276,8 +266,7 @@ proposer_on_heard(struct step *step, const struct paxos_message *m)
 	const struct paxos_peer *peer = step->peer;
 
 	/* a voter that names the slot in flight lacks its value */
-	if (!is_about_proposal(px, m) || peer->has_accepted ||
-	    px->now_ms < peer->resend_ms ||
+	if (!is_about_proposal(px, m) || peer->has_accepted || px->now_ms < peer->resend_ms ||
 	    !membership_votes(&px->membership, peer->registrar))
 		return;
 	accept_message(step);
@@ -290,8 +279,7 @@ proposer_on_refused(struct step *step, const struct paxos_message *m)
 	struct paxos *px = step->px;
 
 	delay_resend(step, m);
-	if (px->role < PAXOS_PREPARING ||
-	    ballot_compare(m->ballot, px->ballot) <= 0)
+	if (px->role < PAXOS_PREPARING || ballot_compare(m->ballot, px->ballot) <= 0)
 		return;
 	/* A single registrar must not block the others. If they form a quorum
 	 * without it, raise our ballot only occasionally, so that it can
@@ -307,8 +295,7 @@ proposer_on_refused(struct step *step, const struct paxos_message *m)
 	 * ballot at once. */
 	bool is_replaced = px->now_ms < px->claimed_ms + PAXOS_ELECTION_MS &&
 	    ballot_compare(px->claimed, m->ballot) >= 0;
-	if (px->role == PAXOS_LEADER && registrar_may_lead(px) &&
-	    !is_replaced) {
+	if (px->role == PAXOS_LEADER && registrar_may_lead(px) && !is_replaced) {
 		proposer_prepare(step);
 		return;
 	}
@@ -322,8 +309,7 @@ proposer_on_refused(struct step *step, const struct paxos_message *m)
 static bool
 has_accepted(const struct paxos *px, const struct paxos_peer *peer)
 {
-	return peer == NULL ? px->persisted >= px->vote_seq :
-			      peer->has_accepted;
+	return peer == NULL ? px->persisted >= px->vote_seq : peer->has_accepted;
 }
 
 void
@@ -345,8 +331,7 @@ proposer_advance(struct step *step)
 		step_send_peers(step);
 		return;
 	}
-	if (!proposer_has_promises(px) ||
-	    !membership_votes(&px->membership, px->registrar))
+	if (!proposer_has_promises(px) || !membership_votes(&px->membership, px->registrar))
 		return;
 	if (px->role == PAXOS_PREPARING) {
 		px->role = PAXOS_LEADER;

@@ -73,15 +73,13 @@ note_aging(void *arg, struct blob owner, const struct node *node)
 	if (!aging_read(&subject, &date, owner) ||
 	    blob_compare(owner, owner_blob(&found->expiry->refused)) <= 0)
 		return OK;
-	if (found->n == found->n_max ||
-	    memcmp(date.data, found->today, DATE_LEN) > 0)
+	if (found->n == found->n_max || memcmp(date.data, found->today, DATE_LEN) > 0)
 		return ERR_CLOSED;
 	if (found->n == 0)
 		owner_set(&found->expiry->first, owner);
 	size_t len = attribute_write(rdata, ATTRIBUTE_AGING_UNTIL, date);
 	found->changes[found->n++] = (struct request_rr){
-		.owner = { arena_copy(found->arena, subject.bytes, subject.len),
-		    subject.len },
+		.owner = { arena_copy(found->arena, subject.bytes, subject.len), subject.len },
 		.type = TYPE_TXT,
 		.rclass = CLASS_NONE,
 		.rdata = { arena_copy(found->arena, rdata, len), len },
@@ -104,14 +102,12 @@ aging_expiry_next(struct aging_expiry *expiry, const struct replica *replica,
 		expiry->n_max = ENDED_MAX;
 	struct submission *submission = submission_create_own(self->registrar);
 	struct request *request = &submission->request;
-	struct found found = { .expiry = expiry,
-		.arena = &submission->arena,
-		.n_max = expiry->n_max };
-	found.changes = arena_alloc(found.arena,
-	    found.n_max * sizeof *found.changes);
+	struct found found = {
+		.expiry = expiry, .arena = &submission->arena, .n_max = expiry->n_max
+	};
+	found.changes = arena_alloc(found.arena, found.n_max * sizeof *found.changes);
 	date_format(found.today, clock_wall_ms());
-	enum status status = store_walk(replica->store, aging_subtree,
-	    note_aging, &found, &reason);
+	enum status status = store_walk(replica->store, aging_subtree, note_aging, &found, &reason);
 	if (status == ERR_CLOSED)
 		status = OK;
 	if (found.n < found.n_max)

@@ -19,15 +19,13 @@ enum {
 };
 
 uint64_t
-catch_up_due_ms(const struct catch_up *catch_up,
-    const struct consensus *consensus, uint64_t applied_slot,
-    uint64_t progress_ms)
+catch_up_due_ms(const struct catch_up *catch_up, const struct consensus *consensus,
+    uint64_t applied_slot, uint64_t progress_ms)
 {
 	uint64_t since_ms = catch_up->since_ms;
 	unsigned n_doubled = 0;
 
-	if (consensus->newest_slot <= applied_slot ||
-	    catch_up->n_fetches >= FETCHES_MAX)
+	if (consensus->newest_slot <= applied_slot || catch_up->n_fetches >= FETCHES_MAX)
 		return UINT64_MAX;
 	if (catch_up->n_fetches > 0) {
 		if (progress_ms > since_ms)
@@ -35,15 +33,13 @@ catch_up_due_ms(const struct catch_up *catch_up,
 		return since_ms + ((uint64_t)SILENCE_MS << catch_up->n_fetches);
 	}
 	if (catch_up->fetched_slot == applied_slot)
-		n_doubled = catch_up->n_empty_fetches < DOUBLED_MAX ?
-		    catch_up->n_empty_fetches :
-		    DOUBLED_MAX;
+		n_doubled = catch_up->n_empty_fetches < DOUBLED_MAX ? catch_up->n_empty_fetches :
+								      DOUBLED_MAX;
 	return since_ms + ((uint64_t)PAUSE_MS << n_doubled);
 }
 
 uint32_t
-catch_up_begin(struct catch_up *catch_up, const struct consensus *consensus,
-    uint64_t applied_slot)
+catch_up_begin(struct catch_up *catch_up, const struct consensus *consensus, uint64_t applied_slot)
 {
 	if (catch_up->fetched_slot == applied_slot)
 		catch_up->n_empty_fetches++;
@@ -56,8 +52,7 @@ catch_up_begin(struct catch_up *catch_up, const struct consensus *consensus,
 	 * empty, try the connected peers in turn: most have the slot too. */
 	if (catch_up->n_empty_fetches == 0 || consensus->n_connected == 0)
 		return consensus->newest_at;
-	return consensus
-	    ->connected[catch_up->n_empty_fetches % consensus->n_connected];
+	return consensus->connected[catch_up->n_empty_fetches % consensus->n_connected];
 }
 
 void
@@ -69,8 +64,8 @@ catch_up_end(struct catch_up *catch_up)
 }
 
 void
-catch_up_note(struct catch_up *catch_up, const struct consensus *consensus,
-    uint32_t registrar, uint64_t slot)
+catch_up_note(
+    struct catch_up *catch_up, const struct consensus *consensus, uint32_t registrar, uint64_t slot)
 {
 	const struct paxos_membership *now = &consensus->px.membership;
 
@@ -83,22 +78,19 @@ catch_up_note(struct catch_up *catch_up, const struct consensus *consensus,
 }
 
 bool
-catch_up_is_unconfirmed(const struct catch_up *catch_up,
-    const struct consensus *consensus, uint64_t slot,
-    enum catch_up_voters voters)
+catch_up_is_unconfirmed(const struct catch_up *catch_up, const struct consensus *consensus,
+    uint64_t slot, enum catch_up_voters voters)
 {
 	const struct paxos_membership *now = &consensus->px.membership;
 	unsigned n_without = 0;
 
 	for (unsigned i = 0; i < now->n_voters; i++) {
 		uint32_t voter = now->voters[i];
-		if (catch_up->reported[i].registrar == voter &&
-		    catch_up->reported[i].slot >= slot)
+		if (catch_up->reported[i].registrar == voter && catch_up->reported[i].slot >= slot)
 			continue;
 		n_without += voters == CATCH_UP_ALL ||
 		    catch_up->n_empty_fetches < CATCH_UP_RETRIES ||
-		    voter == consensus->px.registrar ||
-		    consensus_is_connected(consensus, voter);
+		    voter == consensus->px.registrar || consensus_is_connected(consensus, voter);
 	}
 	return n_without > now->n_voters / 2;
 }
@@ -123,8 +115,7 @@ thin_out(struct lag *lag, uint64_t now_ms)
 		}
 	}
 	lag->n--;
-	memmove(&samples[best], &samples[best + 1],
-	    (lag->n - best) * sizeof *samples);
+	memmove(&samples[best], &samples[best + 1], (lag->n - best) * sizeof *samples);
 }
 
 void
@@ -144,8 +135,7 @@ lag_age_ms(const struct lag *lag, uint64_t applied_slot, uint64_t now_ms)
 {
 	uint64_t at_ms = now_ms;
 
-	for (unsigned i = lag->n;
-	     i > 0 && lag->samples[i - 1].slot > applied_slot; i--)
+	for (unsigned i = lag->n; i > 0 && lag->samples[i - 1].slot > applied_slot; i--)
 		at_ms = lag->samples[i - 1].at_ms;
 	return now_ms - at_ms;
 }

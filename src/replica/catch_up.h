@@ -30,21 +30,20 @@ struct catch_up {
  * enough fetches are under way.
  * @param progress_ms when a slot was last applied.
  */
-uint64_t catch_up_due_ms(const struct catch_up *catch_up,
-    const struct consensus *consensus, uint64_t applied_slot,
-    uint64_t progress_ms);
+uint64_t catch_up_due_ms(const struct catch_up *catch_up, const struct consensus *consensus,
+    uint64_t applied_slot, uint64_t progress_ms);
 
 /* A fetch begins. @return the registrar to ask for the slots after
  * applied_slot. */
-uint32_t catch_up_begin(struct catch_up *catch_up,
-    const struct consensus *consensus, uint64_t applied_slot);
+uint32_t catch_up_begin(
+    struct catch_up *catch_up, const struct consensus *consensus, uint64_t applied_slot);
 
 /* A fetch has ended. */
 void catch_up_end(struct catch_up *catch_up);
 
 /* Record that a registrar has sent this slot, or reported it as its last. */
-void catch_up_note(struct catch_up *catch_up, const struct consensus *consensus,
-    uint32_t registrar, uint64_t slot);
+void catch_up_note(struct catch_up *catch_up, const struct consensus *consensus, uint32_t registrar,
+    uint64_t slot);
 
 /* Empty fetches until a disconnected voter counts as down: ten seconds. */
 enum { CATCH_UP_RETRIES = 16 };
@@ -56,9 +55,8 @@ enum catch_up_voters { CATCH_UP_ALL, CATCH_UP_NOT_DOWN /* not down */ };
  * reported it form a quorum.
  * @param voters which of the others count.
  */
-bool catch_up_is_unconfirmed(const struct catch_up *catch_up,
-    const struct consensus *consensus, uint64_t slot,
-    enum catch_up_voters voters);
+bool catch_up_is_unconfirmed(const struct catch_up *catch_up, const struct consensus *consensus,
+    uint64_t slot, enum catch_up_voters voters);
 
 /*
  * Converts replication lag from slots to time, by recording when this registrar
@@ -75,8 +73,8 @@ enum { LAG_SAMPLES_MAX = 128 };
 /* Initialize to zero. */
 struct lag {
 	struct lag_sample {
-		uint64_t slot;  /* the slots up to this one were known ... */
-		uint64_t at_ms; /* ... at this time */
+		uint64_t slot;      /* the slots up to this one were known ... */
+		uint64_t at_ms;     /* ... at this time */
 	} samples[LAG_SAMPLES_MAX]; /* both fields ascend */
 	unsigned n;
 };
@@ -87,7 +85,6 @@ struct lag {
 void lag_note(struct lag *lag, uint64_t slot, uint64_t now_ms);
 
 /* The age of the slot after applied_slot; 0 if no such slot is known. */
-uint64_t lag_age_ms(const struct lag *lag, uint64_t applied_slot,
-    uint64_t now_ms);
+uint64_t lag_age_ms(const struct lag *lag, uint64_t applied_slot, uint64_t now_ms);
 
 #endif

@@ -15,8 +15,7 @@ clock_guard_init(struct clock_guard *guard)
 	const int64_t offset_ms = (int64_t)(clock_wall_ms() - clock_mono_ms());
 
 	*guard = (struct clock_guard){
-		.is_pinned = llabs(clock_system_offset_ms() - offset_ms) >
-		    CLOCK_STEP_MAX_MS,
+		.is_pinned = llabs(clock_system_offset_ms() - offset_ms) > CLOCK_STEP_MAX_MS,
 		.offset_ms = offset_ms,
 		.probation_end_ms = clock_mono_ms() + CLOCK_PROBATION_MS,
 	};
@@ -44,8 +43,7 @@ follow(struct clock_guard *guard, int64_t offset_ms)
 
 /* Whether a jump corrects a wrong time. The caller holds the mutex. */
 static bool
-is_correction(const struct clock_guard *guard, int64_t jump_ms,
-    uint64_t slot_ms)
+is_correction(const struct clock_guard *guard, int64_t jump_ms, uint64_t slot_ms)
 {
 	const uint64_t used_ms = clock_mono_ms() + (uint64_t)guard->offset_ms;
 
@@ -55,8 +53,7 @@ is_correction(const struct clock_guard *guard, int64_t jump_ms,
 }
 
 void
-clock_guard_update(struct clock_guard *guard, bool others_agree,
-    uint64_t slot_ms)
+clock_guard_update(struct clock_guard *guard, bool others_agree, uint64_t slot_ms)
 {
 	pthread_mutex_lock(&guard->mutex);
 	const int64_t offset_ms = clock_system_offset_ms();

@@ -58,8 +58,7 @@ void clock_guard_fini(struct clock_guard *guard);
  * @param others_agree with the system clock.
  * @param slot_ms time of the last slot.
  */
-void clock_guard_update(struct clock_guard *guard, bool others_agree,
-    uint64_t slot_ms);
+void clock_guard_update(struct clock_guard *guard, bool others_agree, uint64_t slot_ms);
 
 /* An operator has confirmed the system clock: adopt it and end the
  * probation. */

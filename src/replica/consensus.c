@@ -44,8 +44,7 @@ send_messages(const struct consensus *consensus, enum send_when when)
 	for (unsigned i = 0; i < output->n_sends; i++) {
 		const struct paxos_send *send = &output->sends[i];
 		if ((send->after == 0) == (when == BEFORE_WRITES))
-			consensus->send(consensus->arg, send->to,
-			    &output->messages[send->message]);
+			consensus->send(consensus->arg, send->to, &output->messages[send->message]);
 	}
 }
 
@@ -60,8 +59,8 @@ begin_output(struct consensus *consensus, struct reason *reason)
 	consensus->newest_at = output->pull_from;
 	if (output->fault == PAXOS_DIVERGED) {
 		reason_set(reason,
-		    "this registrar's state at slot %llu is wrong: a majority "
-		    "of the cluster has another",
+		    "this registrar's state at slot %llu is wrong: a majority of the cluster has "
+		    "another",
 		    (unsigned long long)consensus->px.state.slot);
 		return ERR_DIVERGED;
 	}
@@ -79,14 +78,12 @@ write_output(struct consensus *consensus)
 
 	if (output->n_writes > 0) {
 		uint64_t began_us = clock_mono_us();
-		consensus->write_status = journal_append(consensus->journal,
-		    output->writes, output->n_writes, &consensus->write_reason);
+		consensus->write_status = journal_append(
+		    consensus->journal, output->writes, output->n_writes, &consensus->write_reason);
 		if (consensus->write_status != OK)
 			return false;
-		histogram_add(&consensus->write_us, clock_mono_us() - began_us,
-		    1);
-		consensus->write_seq = output->writes[output->n_writes - 1]
-					   .write_seq;
+		histogram_add(&consensus->write_us, clock_mono_us() - began_us, 1);
+		consensus->write_seq = output->writes[output->n_writes - 1].write_seq;
 	}
 	send_messages(consensus, AFTER_WRITES);
 	return true;
@@ -96,8 +93,7 @@ write_output(struct consensus *consensus)
 static bool
 is_waiting(const struct consensus *consensus)
 {
-	return consensus->write_status == ERR_FULL ||
-	    consensus->write_status == ERR_BUSY;
+	return consensus->write_status == ERR_FULL || consensus->write_status == ERR_BUSY;
 }
 
 /* Hold the output until it can be written. Its values live in px's buffers,
@@ -111,9 +107,7 @@ hold_output(struct consensus *consensus, const struct paxos_event *event)
 	 * lost. */
 	consensus->event = NULL;
 	consensus->is_again = false;
-	consensus->deadline_ms = is_waiting(consensus) ?
-	    clock_mono_ms() + RETRY_MS :
-	    UINT64_MAX;
+	consensus->deadline_ms = is_waiting(consensus) ? clock_mono_ms() + RETRY_MS : UINT64_MAX;
 	if (event == NULL || event->kind != PAXOS_LEARNT)
 		return;
 	ensure(consensus->held == NULL && output->n_chosen == 1);
@@ -150,9 +144,7 @@ feed(struct consensus *consensus, const struct paxos_event *next,
 
 	*chosen = NULL;
 	do {
-		enum status status = next == NULL ?
-		    OK :
-		    paxos_step(&consensus->px, next, output);
+		enum status status = next == NULL ? OK : paxos_step(&consensus->px, next, output);
 		if (status == OK && next != NULL)
 			status = begin_output(consensus, reason);
 		if (status != OK) {
@@ -192,8 +184,7 @@ consensus_can_write(const struct consensus *consensus)
 uint32_t
 consensus_leader(const struct consensus *consensus)
 {
-	return consensus_can_write(consensus) ? paxos_leader(&consensus->px) :
-						0;
+	return consensus_can_write(consensus) ? paxos_leader(&consensus->px) : 0;
 }
 
 uint32_t
@@ -209,13 +200,11 @@ consensus_unheard_leader(const struct consensus *consensus)
 		return 0;
 	for (unsigned i = 0; i < now->n_voters; i++) {
 		is_voter |= now->voters[i] == px->registrar;
-		n_others += now->voters[i] != leader &&
-		    consensus_is_connected(consensus, now->voters[i]);
+		n_others +=
+		    now->voters[i] != leader && consensus_is_connected(consensus, now->voters[i]);
 	}
 	if (is_voter)
-		return px->now_ms < consensus->refused_ms + REFUSED_MS ?
-		    leader :
-		    0;
+		return px->now_ms < consensus->refused_ms + REFUSED_MS ? leader : 0;
 	/* A learner holds no pre-vote. But if the leader were down, a quorum of
 	 * the others would have elected a reachable one. */
 	return n_others > now->n_voters / 2 ? leader : 0;
@@ -268,8 +257,8 @@ consensus_receive(struct consensus *consensus, const struct paxos_event *event,
 }
 
 enum status
-consensus_retry(struct consensus *consensus, const struct paxos_chosen **chosen,
-    struct reason *reason)
+consensus_retry(
+    struct consensus *consensus, const struct paxos_chosen **chosen, struct reason *reason)
 {
 	*chosen = NULL;
 	consensus->deadline_ms = clock_mono_ms() + RETRY_MS;
@@ -280,8 +269,8 @@ consensus_retry(struct consensus *consensus, const struct paxos_chosen **chosen,
 
 enum status
 consensus_applied(struct consensus *consensus, const struct paxos_state *state,
-    const struct paxos_membership *membership,
-    const struct paxos_chosen **chosen, struct reason *reason)
+    const struct paxos_membership *membership, const struct paxos_chosen **chosen,
+    struct reason *reason)
 {
 	struct paxos_event applied = consensus_event(PAXOS_APPLIED);
 
@@ -292,8 +281,7 @@ consensus_applied(struct consensus *consensus, const struct paxos_state *state,
 }
 
 void
-consensus_stop(struct consensus *consensus, enum status status,
-    const struct reason *why)
+consensus_stop(struct consensus *consensus, enum status status, const struct reason *why)
 {
 	require(status != OK);
 	consensus->write_status = status;
@@ -311,18 +299,15 @@ consensus_send_heartbeat(struct consensus *consensus)
 		return;
 	struct paxos_event event = consensus_event(PAXOS_BUSY);
 	/* BUSY writes nothing and chooses nothing */
-	ensure(consensus_receive(consensus, &event, &chosen, &reason) == OK &&
-	    chosen == NULL);
+	ensure(consensus_receive(consensus, &event, &chosen, &reason) == OK && chosen == NULL);
 }
 
 void
-consensus_note_clock(struct consensus *consensus,
-    const struct paxos_event *event)
+consensus_note_clock(struct consensus *consensus, const struct paxos_event *event)
 {
 	const struct paxos_message *m = event->message;
 
-	if (m->kind != PAXOS_HEARTBEAT ||
-	    m->from != consensus_leader(consensus))
+	if (m->kind != PAXOS_HEARTBEAT || m->from != consensus_leader(consensus))
 		return;
 	consensus->leader_clock_ms = m->wall_ms - event->now_ms;
 	consensus->has_leader_clock = true;
@@ -334,8 +319,7 @@ follows_leader_clock(const struct consensus *consensus)
 {
 	uint32_t leader = consensus_leader(consensus);
 
-	return leader != 0 && leader != consensus->px.registrar &&
-	    consensus->has_leader_clock;
+	return leader != 0 && leader != consensus->px.registrar && consensus->has_leader_clock;
 }
 
 uint64_t
@@ -394,8 +378,7 @@ consensus_is_applied_by_all(const struct consensus *consensus, uint64_t slot)
 {
 	for (unsigned i = 0; i < consensus->px.n_peers; i++) {
 		const struct paxos_peer *peer = &consensus->px.peers[i];
-		if (peer->applied_slot < slot &&
-		    consensus_is_connected(consensus, peer->registrar))
+		if (peer->applied_slot < slot && consensus_is_connected(consensus, peer->registrar))
 			return false;
 	}
 	return true;

@@ -26,8 +26,7 @@
 #include <stdint.h>
 
 /* Send a message to another registrar; it may be lost. */
-typedef void consensus_send_fn(void *arg, uint32_t to,
-    const struct paxos_message *message);
+typedef void consensus_send_fn(void *arg, uint32_t to, const struct paxos_message *message);
 
 struct consensus {
 	struct paxos px;
@@ -98,8 +97,7 @@ uint64_t consensus_last_slot(const struct consensus *consensus);
  * ERR_DIVERGED with reason: its state is wrong; end the process.
  */
 MUST_CHECK enum status consensus_receive(struct consensus *consensus,
-    const struct paxos_event *event, const struct paxos_chosen **chosen,
-    struct reason *reason);
+    const struct paxos_event *event, const struct paxos_chosen **chosen, struct reason *reason);
 
 /*
  * The chosen slot has been applied: continue with the event.
@@ -114,12 +112,11 @@ MUST_CHECK enum status consensus_applied(struct consensus *consensus,
 /* Retry the pending write. While consensus_can_write is false, call this at
  * deadline_ms in place of consensus_receive.
  * @return as consensus_receive. */
-MUST_CHECK enum status consensus_retry(struct consensus *consensus,
-    const struct paxos_chosen **chosen, struct reason *reason);
+MUST_CHECK enum status consensus_retry(
+    struct consensus *consensus, const struct paxos_chosen **chosen, struct reason *reason);
 
 /* Stop writing until the next restart. */
-void consensus_stop(struct consensus *consensus, enum status status,
-    const struct reason *why);
+void consensus_stop(struct consensus *consensus, enum status status, const struct reason *why);
 
 /* Send the leader's heartbeat if it is due. Call this during work that lasts
  * more than a few milliseconds. */
@@ -127,8 +124,7 @@ void consensus_send_heartbeat(struct consensus *consensus);
 
 /* Record the sender's clock if the message is the leader's heartbeat.
  * @param event a PAXOS_RECEIVE that Paxos has processed. */
-void consensus_note_clock(struct consensus *consensus,
-    const struct paxos_event *event);
+void consensus_note_clock(struct consensus *consensus, const struct paxos_event *event);
 
 /* The cluster time, which dates slots, in ms since 1970. The leader uses the
  * median of all clocks; a follower uses the leader's. */
@@ -141,11 +137,9 @@ bool consensus_others_agree(const struct consensus *consensus);
 /* A connection to a registrar was made, or has ended. */
 void consensus_connect(struct consensus *consensus, uint32_t registrar);
 void consensus_disconnect(struct consensus *consensus, uint32_t registrar);
-bool consensus_is_connected(const struct consensus *consensus,
-    uint32_t registrar);
+bool consensus_is_connected(const struct consensus *consensus, uint32_t registrar);
 
 /* Whether all connected registrars have reported applying the slot. */
-bool consensus_is_applied_by_all(const struct consensus *consensus,
-    uint64_t slot);
+bool consensus_is_applied_by_all(const struct consensus *consensus, uint64_t slot);
 
 #endif

@@ -22,15 +22,13 @@ expiry_hold_fini(struct expiry_hold *hold)
 }
 
 void
-expiry_hold_renew(struct expiry_hold *hold, uint64_t after_slot,
-    uint64_t now_ms)
+expiry_hold_renew(struct expiry_hold *hold, uint64_t after_slot, uint64_t now_ms)
 {
 	const uint64_t end = now_ms / MINUTE_MS + EXPIRY_HOLD_MINUTES;
 	const size_t i = end % EXPIRY_HOLD_MINUTES;
 
 	pthread_mutex_lock(&hold->mutex);
-	if (hold->ring[i].end_minute != end ||
-	    hold->ring[i].after_slot > after_slot)
+	if (hold->ring[i].end_minute != end || hold->ring[i].after_slot > after_slot)
 		hold->ring[i].after_slot = after_slot;
 	hold->ring[i].end_minute = end;
 	pthread_mutex_unlock(&hold->mutex);

@@ -28,8 +28,7 @@ void expiry_hold_init(struct expiry_hold *hold);
 void expiry_hold_fini(struct expiry_hold *hold);
 
 /* Hold all changesets after a slot. @param now_ms since 1970. */
-void expiry_hold_renew(struct expiry_hold *hold, uint64_t after_slot,
-    uint64_t now_ms);
+void expiry_hold_renew(struct expiry_hold *hold, uint64_t after_slot, uint64_t now_ms);
 
 /* The last slot that may expire; UINT64_MAX: nothing is held. */
 uint64_t expiry_hold_limit(struct expiry_hold *hold, uint64_t now_ms);

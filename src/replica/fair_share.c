@@ -22,8 +22,8 @@ note_sender(struct fair_share *fair_share, uint64_t account, uint64_t now_ms)
 }
 
 void
-fair_share_charge(struct fair_share *fair_share, uint64_t account,
-    uint64_t spent_ms, uint64_t now_ms)
+fair_share_charge(
+    struct fair_share *fair_share, uint64_t account, uint64_t spent_ms, uint64_t now_ms)
 {
 	uint64_t paid_ms = now_ms;
 	size_t at = 0;
@@ -40,8 +40,7 @@ fair_share_charge(struct fair_share *fair_share, uint64_t account,
 				paid_ms = fair_share->accounts[i].paid_ms;
 			break;
 		}
-		if (fair_share->accounts[i].paid_ms <
-		    fair_share->accounts[at].paid_ms)
+		if (fair_share->accounts[i].paid_ms < fair_share->accounts[at].paid_ms)
 			at = i;
 	}
 	if (fair_share->accounts[at].account != account)
@@ -49,8 +48,7 @@ fair_share_charge(struct fair_share *fair_share, uint64_t account,
 	fair_share->accounts[at].account = account;
 	/* use the debt before this request: one slow request is not abuse */
 	bool must_pause = paid_ms > now_ms + FAIR_SHARE_BURST_MS &&
-	    spent_ms >= FAIR_SHARE_SLOW_MS &&
-	    now_ms < fair_share->others_until_ms + spent_ms;
+	    spent_ms >= FAIR_SHARE_SLOW_MS && now_ms < fair_share->others_until_ms + spent_ms;
 	paid_ms += spent_ms * FAIR_SHARE_DIVISOR;
 	if (paid_ms > now_ms + FAIR_SHARE_DEBT_MS)
 		paid_ms = now_ms + FAIR_SHARE_DEBT_MS;
@@ -74,14 +72,13 @@ fair_share_resume_ms(const struct fair_share *fair_share, uint64_t account)
 }
 
 bool
-fair_share_yields(const struct fair_share *fair_share,
-    const struct submission *submission, uint64_t now_ms)
+fair_share_yields(
+    const struct fair_share *fair_share, const struct submission *submission, uint64_t now_ms)
 {
 	const uint64_t account = account_of_request(&submission->request);
 
 	for (size_t i = 0; i < FAIR_SHARE_ACCOUNTS_MAX; i++) {
-		if (fair_share->accounts[i].paid_ms >
-			now_ms + FAIR_SHARE_BURST_MS &&
+		if (fair_share->accounts[i].paid_ms > now_ms + FAIR_SHARE_BURST_MS &&
 		    fair_share->accounts[i].account == account)
 			return true;
 	}
@@ -89,8 +86,8 @@ fair_share_yields(const struct fair_share *fair_share,
 }
 
 struct submission *
-fair_share_pop(const struct fair_share *fair_share, struct queue *queue,
-    struct queue *yielded, uint64_t now_ms)
+fair_share_pop(const struct fair_share *fair_share, struct queue *queue, struct queue *yielded,
+    uint64_t now_ms)
 {
 	struct submission *submission;
 

@@ -52,17 +52,16 @@ struct fair_share {
 
 /* Charge an account for a request that ran for spent_ms and ended at now_ms.
  * The authority never gets into debt. */
-void fair_share_charge(struct fair_share *fair_share, uint64_t account,
-    uint64_t spent_ms, uint64_t now_ms);
+void fair_share_charge(
+    struct fair_share *fair_share, uint64_t account, uint64_t spent_ms, uint64_t now_ms);
 
 /* When the pause of an account ends; monotonic. Not in the future if it has
  * none. */
-uint64_t fair_share_resume_ms(const struct fair_share *fair_share,
-    uint64_t account);
+uint64_t fair_share_resume_ms(const struct fair_share *fair_share, uint64_t account);
 
 /* Whether a request must yield to others. */
-bool fair_share_yields(const struct fair_share *fair_share,
-    const struct submission *submission, uint64_t now_ms);
+bool fair_share_yields(
+    const struct fair_share *fair_share, const struct submission *submission, uint64_t now_ms);
 
 /*
  * Dequeue the first request that need not yield.
@@ -70,7 +69,7 @@ bool fair_share_yields(const struct fair_share *fair_share,
  * not rescan them: there may be thousands.
  * @return NULL: there is none, and all requests are in `yielded`.
  */
-struct submission *fair_share_pop(const struct fair_share *fair_share,
-    struct queue *queue, struct queue *yielded, uint64_t now_ms);
+struct submission *fair_share_pop(const struct fair_share *fair_share, struct queue *queue,
+    struct queue *yielded, uint64_t now_ms);
 
 #endif

@@ -15,7 +15,7 @@ enum {
 	HOUR_MS = 3600 * 1000,
 	DAY_HOURS = 24,
 	TRANSACTION_BYTES = 64, /* its time, sender, position and action */
-	COPIES = 2, /* an event is stored in its entry and in an index */
+	COPIES = 2,             /* an event is stored in its entry and in an index */
 	ENTRIES = 2 * HISTORY_QUOTA_SETS * HISTORY_QUOTA_WAYS,
 };
 
@@ -39,8 +39,8 @@ struct history_quota {
 struct history_quota *
 history_quota_create(uint64_t seed, size_t n_pending_max)
 {
-	struct history_quota *quota = xcalloc(1,
-	    sizeof *quota + n_pending_max * sizeof(struct pending));
+	struct history_quota *quota =
+	    xcalloc(1, sizeof *quota + n_pending_max * sizeof(struct pending));
 
 	quota->seed = seed | 1;
 	quota->n_pending_max = n_pending_max;
@@ -68,12 +68,10 @@ history_quota_advance(struct history_quota *quota, uint64_t now_ms)
 		return;
 	for (size_t i = 0; i < ENTRIES; i++) {
 		struct daily_usage *usage = &quota->entries[i].usage;
-		for (uint64_t n = hour - quota->hour;
-		     n > 0 && total_bytes(*usage) >= 2 * DAY_HOURS; n--) {
-			usage->history_bytes -= usage->history_bytes /
-			    DAY_HOURS;
-			usage->written_bytes -= usage->written_bytes /
-			    DAY_HOURS;
+		for (uint64_t n = hour - quota->hour; n > 0 && total_bytes(*usage) >= 2 * DAY_HOURS;
+		     n--) {
+			usage->history_bytes -= usage->history_bytes / DAY_HOURS;
+			usage->written_bytes -= usage->written_bytes / DAY_HOURS;
 			usage->wasted_bytes -= usage->wasted_bytes / DAY_HOURS;
 		}
 	}
@@ -86,9 +84,7 @@ index_of(const struct history_quota *quota, uint64_t account)
 {
 	const struct entry *entries = quota->entries;
 	/* multiply-shift hashing, which uses the high bits */
-	size_t set = (size_t)((account * quota->seed >> 32) *
-		HISTORY_QUOTA_SETS >>
-	    32);
+	size_t set = (size_t)((account * quota->seed >> 32) * HISTORY_QUOTA_SETS >> 32);
 
 	if (account_is_subscriber(account))
 		set += HISTORY_QUOTA_SETS;
@@ -97,8 +93,7 @@ index_of(const struct history_quota *quota, uint64_t account)
 	for (size_t i = first; i < first + HISTORY_QUOTA_WAYS; i++) {
 		if (entries[i].account == account)
 			return i;
-		if (total_bytes(entries[i].usage) <
-		    total_bytes(entries[min].usage))
+		if (total_bytes(entries[i].usage) < total_bytes(entries[min].usage))
 			min = i;
 	}
 	return min;
@@ -131,35 +126,29 @@ is_protective(const struct request *request, const struct outcome *outcome)
 		return false;
 	events_begin(&events, outcome->transaction.events);
 	while (events_next(&events, &event)) {
-		if (event.kind == EVENT_LOCKED ||
-		    event.kind == EVENT_PORT_CANCELLED)
+		if (event.kind == EVENT_LOCKED || event.kind == EVENT_PORT_CANCELLED)
 			return true;
 	}
-	return request->n_changes == 1 &&
-	    request->changes[0].rclass != CLASS_IN &&
+	return request->n_changes == 1 && request->changes[0].rclass != CLASS_IN &&
 	    name_classify(request->changes[0].owner).kind == NAME_CODE;
 }
 
 bool
-history_quota_throttles(const struct history_quota *quota,
-    const struct request *request, const struct outcome *outcome,
-    uint64_t disk_free)
+history_quota_throttles(const struct history_quota *quota, const struct request *request,
+    const struct outcome *outcome, uint64_t disk_free)
 {
-	const struct daily_usage usage = history_quota_usage(quota,
-	    outcome->account);
+	const struct daily_usage usage = history_quota_usage(quota, outcome->account);
 
 	if (request->actor.role == ROLE_CARRIER)
-		return !has_effect(outcome) &&
-		    usage.wasted_bytes > HISTORY_QUOTA_WASTE_MIN &&
+		return !has_effect(outcome) && usage.wasted_bytes > HISTORY_QUOTA_WASTE_MIN &&
 		    usage.wasted_bytes > disk_free / QUOTA_HISTORY;
 	return account_is_subscriber(outcome->account) &&
-	    total_bytes(usage) > HISTORY_QUOTA_SUBSCRIBER &&
-	    !is_protective(request, outcome);
+	    total_bytes(usage) > HISTORY_QUOTA_SUBSCRIBER && !is_protective(request, outcome);
 }
 
 void
-history_quota_charge(struct history_quota *quota, const struct request *request,
-    const struct outcome *outcome)
+history_quota_charge(
+    struct history_quota *quota, const struct request *request, const struct outcome *outcome)
 {
 	struct transaction charged = outcome->transaction;
 	const size_t at = index_of(quota, outcome->account);
@@ -167,14 +156,12 @@ history_quota_charge(struct history_quota *quota, const struct request *request,
 
 	require(quota->n_pending < quota->n_pending_max);
 	if (outcome->account == ACCOUNT_AUTHORITY ||
-	    (account_is_subscriber(outcome->account) &&
-		is_protective(request, outcome)))
+	    (account_is_subscriber(outcome->account) && is_protective(request, outcome)))
 		return;
 	quota->pending[quota->n_pending++] = (struct pending){ at, *entry };
 	entry->account = outcome->account;
 	if (charged.events.len > 0)
-		entry->usage.history_bytes += TRANSACTION_BYTES +
-		    COPIES * charged.events.len;
+		entry->usage.history_bytes += TRANSACTION_BYTES + COPIES * charged.events.len;
 	if (outcome->has_hidden_recipients)
 		charged.recipients.len = 0;
 	if (has_effect(outcome))
@@ -193,8 +180,7 @@ void
 history_quota_abort(struct history_quota *quota)
 {
 	while (quota->n_pending > 0) {
-		const struct pending *last = &quota
-						  ->pending[--quota->n_pending];
+		const struct pending *last = &quota->pending[--quota->n_pending];
 		quota->entries[last->at] = last->before;
 	}
 }

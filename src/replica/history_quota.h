@@ -53,21 +53,19 @@ void history_quota_advance(struct history_quota *quota, uint64_t now_ms);
 
 /* Whether a validated request must be refused for now. A subscriber's lock or
  * cancellation never is. @param disk_free bytes. */
-bool history_quota_throttles(const struct history_quota *quota,
-    const struct request *request, const struct outcome *outcome,
-    uint64_t disk_free);
+bool history_quota_throttles(const struct history_quota *quota, const struct request *request,
+    const struct outcome *outcome, uint64_t disk_free);
 
 /* Charge a transaction to the outcome's account. It counts at once, but is
  * pending until its batch is decided. */
-void history_quota_charge(struct history_quota *quota,
-    const struct request *request, const struct outcome *outcome);
+void history_quota_charge(
+    struct history_quota *quota, const struct request *request, const struct outcome *outcome);
 
 /* Keep the pending charges, or refund them. */
 void history_quota_commit(struct history_quota *quota);
 void history_quota_abort(struct history_quota *quota);
 
 /* The counts of an account. */
-struct daily_usage history_quota_usage(const struct history_quota *quota,
-    uint64_t account);
+struct daily_usage history_quota_usage(const struct history_quota *quota, uint64_t account);
 
 #endif

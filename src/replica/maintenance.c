@@ -20,12 +20,11 @@ maintenance_find_due(struct engine *engine, struct queue *out)
 	/* Any slot moves the time back, even one with an empty request. */
 	if (now_ms < replica->at.time_ms)
 		queue_append(out, submission_create_own(self->registrar));
-	struct submission *own = signing_clock_next(&engine->signing_clock,
-	    replica, self, now_ms);
+	struct submission *own = signing_clock_next(&engine->signing_clock, replica, self, now_ms);
 	if (own != NULL)
 		queue_append(out, own);
-	enum status status = order_timer_scan(&engine->order_timer,
-	    replica->store, now_ms, clock->is_trusted);
+	enum status status =
+	    order_timer_scan(&engine->order_timer, replica->store, now_ms, clock->is_trusted);
 	if (status != OK || !clock->is_trusted)
 		return status;
 	status = aging_expiry_next(&engine->aging_expiry, replica, self, &own);

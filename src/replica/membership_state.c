@@ -12,8 +12,8 @@
 static const uint64_t EXPIRE_MAX_MS = (uint64_t)7 * 86400 * 1000;
 
 enum status
-membership_state_load(struct membership_state *membership_state,
-    const struct state_dir *dir, struct reason *reason)
+membership_state_load(
+    struct membership_state *membership_state, const struct state_dir *dir, struct reason *reason)
 {
 	struct peer_records *records = &membership_state->records;
 	uint64_t now_ms = clock_wall_ms();
@@ -26,9 +26,8 @@ membership_state_load(struct membership_state *membership_state,
 }
 
 void
-membership_state_save(struct membership_state *membership_state,
-    const struct consensus *consensus, const struct registrar_table *members,
-    const struct state_dir *dir)
+membership_state_save(struct membership_state *membership_state, const struct consensus *consensus,
+    const struct registrar_table *members, const struct state_dir *dir)
 {
 	struct peer_records *records = &membership_state->records;
 
@@ -39,8 +38,7 @@ membership_state_save(struct membership_state *membership_state,
 		const struct registrar_record *row = &members->rows[i].record;
 		if (row->id != dir->identity.id && row->peer.len != 0)
 			records->contacts[records->n_contacts++] =
-			    (struct peer_contact){ row->id, row->key,
-				    row->peer };
+			    (struct peer_contact){ row->id, row->key, row->peer };
 	}
 	peer_records_save(records, dir);
 }
@@ -49,13 +47,11 @@ bool
 membership_state_is_removed(const struct membership_state *membership_state,
     const struct registrar_table *members, uint32_t registrar)
 {
-	return membership_state->records.is_removed ||
-	    registrar_by_id(members, registrar) == NULL;
+	return membership_state->records.is_removed || registrar_by_id(members, registrar) == NULL;
 }
 
 static bool
-has_said_removed(const struct membership_state *membership_state,
-    uint32_t registrar)
+has_said_removed(const struct membership_state *membership_state, uint32_t registrar)
 {
 	for (unsigned i = 0; i < membership_state->n_removed_by; i++) {
 		if (membership_state->removed_by[i] == registrar)
@@ -74,8 +70,7 @@ membership_state_on_removed(struct membership_state *membership_state,
 	if (membership_state->n_removed_by == PAXOS_PEERS_MAX)
 		membership_state->n_removed_by = 0; /* they will say it again */
 	if (!has_said_removed(membership_state, by))
-		membership_state
-		    ->removed_by[membership_state->n_removed_by++] = by;
+		membership_state->removed_by[membership_state->n_removed_by++] = by;
 	for (unsigned i = 0; i < members->n; i++) {
 		const struct registrar_record *other = &members->rows[i].record;
 		if (other->state != REGISTRAR_VOTER || other->id == registrar)
@@ -83,9 +78,7 @@ membership_state_on_removed(struct membership_state *membership_state,
 		n_others++;
 		n_say += has_said_removed(membership_state, other->id);
 	}
-	unsigned enough = membership_state->now == ENGINE_EXPIRED ?
-	    1 :
-	    n_others / 2 + 1;
+	unsigned enough = membership_state->now == ENGINE_EXPIRED ? 1 : n_others / 2 + 1;
 	membership_state->records.is_removed |= n_say >= enough;
 	return membership_state->records.is_removed;
 }
@@ -101,8 +94,7 @@ expire_ms(const struct replica *replica)
 	uint64_t ms = 0;
 
 	arena_init(&arena);
-	image_get(image_current(replica->image), (struct blob){ .data = NULL },
-	    &arena, &apex);
+	image_get(image_current(replica->image), (struct blob){ .data = NULL }, &arena, &apex);
 	if (rrset_only(apex.rrsets, TYPE_SOA, &soa) == OK)
 		ms = (uint64_t)soa_expire(soa) * 1000;
 	arena_fini(&arena);
@@ -112,22 +104,20 @@ expire_ms(const struct replica *replica)
 /* Whether this registrar has all of the leader's slots. Under load one is
  * always in flight, so the slots known at the last update are enough. */
 static bool
-has_caught_up(struct membership_state *membership_state,
-    const struct consensus *consensus, uint64_t applied_slot)
+has_caught_up(struct membership_state *membership_state, const struct consensus *consensus,
+    uint64_t applied_slot)
 {
 	bool has_leader = consensus_leader(consensus) != 0;
 	uint64_t earlier = membership_state->missing_slot;
 
-	membership_state->missing_slot = has_leader ? consensus->newest_slot :
-						      0;
+	membership_state->missing_slot = has_leader ? consensus->newest_slot : 0;
 	return (has_leader && consensus->newest_slot <= applied_slot) ||
 	    (earlier != 0 && earlier <= applied_slot);
 }
 
 static enum engine_membership_state
-find_membership_state(struct membership_state *membership_state,
-    const struct replica *replica, const struct consensus *consensus,
-    uint32_t registrar)
+find_membership_state(struct membership_state *membership_state, const struct replica *replica,
+    const struct consensus *consensus, uint32_t registrar)
 {
 	struct peer_records *records = &membership_state->records;
 	uint64_t now_ms = clock_wall_ms();
@@ -138,8 +128,7 @@ find_membership_state(struct membership_state *membership_state,
 	if (records->quorum_ms != 0)
 		records->quorum_ms += wall_ms - membership_state->wall_ms;
 	membership_state->wall_ms = wall_ms;
-	if (membership_state_is_removed(membership_state, &replica->members,
-		registrar))
+	if (membership_state_is_removed(membership_state, &replica->members, registrar))
 		return ENGINE_REMOVED;
 	/* A registrar without others is a quorum, even if it cannot write. */
 	if (has_caught_up(membership_state, consensus, replica->at.slot) ||
@@ -149,9 +138,7 @@ find_membership_state(struct membership_state *membership_state,
 	}
 	/* Without the file, the last slot is the last sign of a quorum. */
 	if (records->quorum_ms == 0)
-		records->quorum_ms = replica->at.time_ms < now_ms ?
-		    replica->at.time_ms :
-		    now_ms;
+		records->quorum_ms = replica->at.time_ms < now_ms ? replica->at.time_ms : now_ms;
 	/* A longer EXPIRE among the missing slots does not end the expiry. */
 	return membership_state->now == ENGINE_EXPIRED ||
 		now_ms > records->quorum_ms + expire_ms(replica) ?
@@ -160,15 +147,13 @@ find_membership_state(struct membership_state *membership_state,
 }
 
 void
-membership_state_update(struct membership_state *membership_state,
-    const struct replica *replica, const struct consensus *consensus,
-    uint32_t registrar, const struct engine_config *config)
+membership_state_update(struct membership_state *membership_state, const struct replica *replica,
+    const struct consensus *consensus, uint32_t registrar, const struct engine_config *config)
 {
 	enum engine_membership_state before = membership_state->now;
 
-	membership_state->now = find_membership_state(membership_state, replica,
-	    consensus, registrar);
-	if (membership_state->now != before &&
-	    config->on_membership_state != NULL)
+	membership_state->now =
+	    find_membership_state(membership_state, replica, consensus, registrar);
+	if (membership_state->now != before && config->on_membership_state != NULL)
 		config->on_membership_state(config->arg, membership_state->now);
 }

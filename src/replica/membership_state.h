@@ -16,18 +16,17 @@
 #include <stdint.h>
 
 struct membership_state {
-	struct peer_records records; /* also in a file, for the next start */
+	struct peer_records records;          /* also in a file, for the next start */
 	uint32_t removed_by[PAXOS_PEERS_MAX]; /* say that we were removed */
 	unsigned n_removed_by;
-	uint64_t wall_ms; /* wall clock minus monotonic, at the last update */
+	uint64_t wall_ms;      /* wall clock minus monotonic, at the last update */
 	uint64_t missing_slot; /* the leader's, at the last update; 0: none */
 	enum engine_membership_state now;
 };
 
 /* Load what the last process saved. @return as peer_records_load. */
-MUST_CHECK enum status membership_state_load(struct membership_state
-						 *membership_state,
-    const struct state_dir *dir, struct reason *reason);
+MUST_CHECK enum status membership_state_load(
+    struct membership_state *membership_state, const struct state_dir *dir, struct reason *reason);
 
 /* Save it for the next start. */
 void membership_state_save(struct membership_state *membership_state,
@@ -36,8 +35,7 @@ void membership_state_save(struct membership_state *membership_state,
 
 /* Whether this registrar was removed. This is permanent: ids are never
  * reused. */
-bool membership_state_is_removed(const struct membership_state
-				     *membership_state,
+bool membership_state_is_removed(const struct membership_state *membership_state,
     const struct registrar_table *members, uint32_t registrar);
 
 /*
@@ -56,7 +54,7 @@ bool membership_state_on_removed(struct membership_state *membership_state,
  * and then about once a second.
  */
 void membership_state_update(struct membership_state *membership_state,
-    const struct replica *replica, const struct consensus *consensus,
-    uint32_t registrar, const struct engine_config *config);
+    const struct replica *replica, const struct consensus *consensus, uint32_t registrar,
+    const struct engine_config *config);
 
 #endif

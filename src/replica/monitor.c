@@ -12,8 +12,8 @@
 #include <stdlib.h>
 
 enum {
-	HYSTERESIS_DIVISOR = 8, /* hysteresis: see monitor_is_low */
-	STORE_WRITES = 2, /* the store writes each byte twice: log and pages */
+	HYSTERESIS_DIVISOR = 8,   /* hysteresis: see monitor_is_low */
+	STORE_WRITES = 2,         /* the store writes each byte twice: log and pages */
 	IMAGE_SPARE_DIVISOR = 10, /* of the image should be free */
 	LEADERLESS_CHECKS = 5,    /* longer than an election */
 	AGAIN_MS = 60000,         /* log interval while writes fail */
@@ -39,8 +39,7 @@ needed_bytes(const struct monitor *monitor)
 {
 	uint64_t low = monitor->low_disk_bytes;
 	uint64_t more = journal_bytes_needed(monitor->consensus->journal) +
-	    STORE_WRITES *
-		(uint64_t)store_pending_len(monitor->replica->store) +
+	    STORE_WRITES * (uint64_t)store_pending_len(monitor->replica->store) +
 	    monitor->cache_bytes;
 
 	return more < UINT64_MAX - low ? low + more : UINT64_MAX;
@@ -81,8 +80,7 @@ monitor_check_disk(struct monitor *monitor)
 	if (monitor->low_disk_bytes == 0)
 		return true;
 	uint64_t free_bytes = state_dir_free(monitor->dir);
-	monitor->is_disk_low = monitor_is_low(was_low, free_bytes,
-	    needed_bytes(monitor));
+	monitor->is_disk_low = monitor_is_low(was_low, free_bytes, needed_bytes(monitor));
 	const struct log_field fields[] = {
 		log_text("directory", monitor->dir->path),
 		log_number("free", free_bytes),
@@ -132,8 +130,7 @@ check_largest(struct monitor *monitor, const struct image_usage *usage)
 	*largest = image_largest_carrier(monitor->replica->image);
 	if (!begins(&monitor->is_largest_full,
 		largest->bytes / QUOTA_IMAGE > usage->max - usage->used ||
-		    largest->bytes + largest->private_bytes >
-			monitor_space(monitor) / QUOTA_DISK))
+		    largest->bytes + largest->private_bytes > monitor_space(monitor) / QUOTA_DISK))
 		return;
 	const struct log_field fields[] = {
 		log_text("ocn", largest->ocn),
@@ -155,15 +152,13 @@ check_clocks(struct monitor *monitor)
 	monitor->ahead_ms = slot_ms > cluster_ms ? slot_ms - cluster_ms : 0;
 	/* While a slot is dated in the future, requests that are signed now
 	 * look too old. */
-	if (begins(&monitor->is_ahead,
-		monitor->ahead_ms > FUDGE_MAX_S * 1000)) {
+	if (begins(&monitor->is_ahead, monitor->ahead_ms > FUDGE_MAX_S * 1000)) {
 		const struct log_field fields[] = {
 			log_number("seconds", monitor->ahead_ms / 1000),
 		};
 		log_event(LOG_SLOT_AHEAD, LOG_FIELDS(fields));
 	}
-	if (begins(&monitor->is_skewed,
-		skew_ms > PAXOS_SKEW_MS || skew_ms < -PAXOS_SKEW_MS)) {
+	if (begins(&monitor->is_skewed, skew_ms > PAXOS_SKEW_MS || skew_ms < -PAXOS_SKEW_MS)) {
 		const struct log_field fields[] = {
 			log_number("seconds", (uint64_t)llabs(skew_ms) / 1000),
 			log_text("way", skew_ms > 0 ? "behind" : "ahead of"),
@@ -178,8 +173,8 @@ monitor_check(struct monitor *monitor, bool is_member)
 	const struct consensus *consensus = monitor->consensus;
 	const struct image_usage usage = image_usage(monitor->replica->image);
 
-	clock_guard_update(monitor->clock_guard,
-	    consensus_others_agree(consensus), monitor->replica->at.time_ms);
+	clock_guard_update(
+	    monitor->clock_guard, consensus_others_agree(consensus), monitor->replica->at.time_ms);
 	monitor->clock = clock_guard_state(monitor->clock_guard);
 	check_clocks(monitor);
 	/* Without a leader, nobody can say that a proposal was abandoned. */
@@ -206,11 +201,9 @@ monitor_check(struct monitor *monitor, bool is_member)
 	check_largest(monitor, &usage);
 	if (consensus->write_status != OK && is_log_due(monitor))
 		log_reason(LOG_WRITE_FAILED, consensus->write_reason.text);
-	else if (consensus->lost_vote_reason.text[0] != '\0' && is_member &&
-	    is_log_due(monitor))
+	else if (consensus->lost_vote_reason.text[0] != '\0' && is_member && is_log_due(monitor))
 		log_reason(LOG_STATE_LOST, consensus->lost_vote_reason.text);
-	if (consensus_leader(consensus) != 0 ||
-	    !consensus_can_write(consensus)) {
+	if (consensus_leader(consensus) != 0 || !consensus_can_write(consensus)) {
 		monitor->n_leaderless = 0;
 	} else if (is_member && ++monitor->n_leaderless == LEADERLESS_CHECKS) {
 		monitor->leader = 0;

@@ -41,8 +41,7 @@ note_timer(void *arg, struct blob owner, const struct node *stored)
 	/* timers that a dishonest registrar left must not fill the backlog */
 	const struct owner order = order_owner(scan->targets, &id);
 	if (status == OK && node.rrsets.len > 0)
-		status = store_get(scan->store, owner_blob(&order),
-		    &scan->arena, &node);
+		status = store_get(scan->store, owner_blob(&order), &scan->arena, &node);
 	if (status == OK && node.rrsets.len > 0)
 		timer->due[timer->n_due++] = id;
 	return status;
@@ -53,12 +52,10 @@ scan_subtree(struct scan *scan, struct blob subtree, uint64_t now_ms)
 {
 	struct blob *pending = NULL;
 	struct reason unused;
-	const size_t n = store_pending_below(scan->store, subtree, &scan->arena,
-	    &pending);
+	const size_t n = store_pending_below(scan->store, subtree, &scan->arena, &pending);
 
 	scan->now_ms = now_ms;
-	enum status status = store_walk(scan->store, subtree, note_timer, scan,
-	    &unused);
+	enum status status = store_walk(scan->store, subtree, note_timer, scan, &unused);
 	for (size_t i = 0; i < n && (status == OK || status == ERR_CLOSED); i++)
 		status = note_timer(scan, pending[i], NULL);
 	return status == ERR_CLOSED ? OK : status;
@@ -74,12 +71,9 @@ is_steady(const struct order_book *book, uint64_t now_ms)
 }
 
 enum status
-order_timer_scan(struct order_timer *timer, struct store *store,
-    uint64_t now_ms, bool is_trusted)
+order_timer_scan(struct order_timer *timer, struct store *store, uint64_t now_ms, bool is_trusted)
 {
-	struct scan scan = {
-		.timer = timer, .store = store, .targets = order_subtree
-	};
+	struct scan scan = { .timer = timer, .store = store, .targets = order_subtree };
 	struct node node;
 
 	if (timer->next < timer->n_due || timer->n_in_flight > 0 ||
@@ -87,8 +81,7 @@ order_timer_scan(struct order_timer *timer, struct store *store,
 		return OK;
 	timer->next = timer->n_due = 0;
 	arena_init(&scan.arena);
-	enum status status = store_get(store, order_book_owner, &scan.arena,
-	    &node);
+	enum status status = store_get(store, order_book_owner, &scan.arena, &node);
 	if (status == OK && node.rrsets.len > 0) {
 		const struct order_book book = order_book_read(node.rrsets);
 		timer->wants_heartbeat = now_ms - book.time_ms >= HEARTBEAT_MS;
@@ -96,8 +89,8 @@ order_timer_scan(struct order_timer *timer, struct store *store,
 		if (is_trusted)
 			status = scan_subtree(&scan, order_due_subtree, now_ms);
 		if (is_trusted && status == OK)
-			status = scan_subtree(&scan, order_consent_subtree,
-			    order_book_uptime(&book, now_ms));
+			status = scan_subtree(
+			    &scan, order_consent_subtree, order_book_uptime(&book, now_ms));
 	}
 	scan.targets = order_file_subtree;
 	if (is_trusted && status == OK)
@@ -112,8 +105,7 @@ order_timer_scan(struct order_timer *timer, struct store *store,
 bool
 order_timer_is_ready(const struct order_timer *timer)
 {
-	return timer->n_in_flight == 0 &&
-	    (timer->next < timer->n_due || timer->wants_heartbeat);
+	return timer->n_in_flight == 0 && (timer->next < timer->n_due || timer->wants_heartbeat);
 }
 
 static void
@@ -131,20 +123,18 @@ on_done(struct submission *submission)
 
 /* Queue a tick. @param id NULL: it only advances the uptime. */
 static void
-add_tick(struct order_timer *timer, const char *registrar,
-    const struct action *id, struct queue *out)
+add_tick(
+    struct order_timer *timer, const char *registrar, const struct action *id, struct queue *out)
 {
 	struct submission *submission = submission_create_own(registrar);
-	struct request_rr *changes = arena_alloc(&submission->arena,
-	    2 * sizeof *changes);
+	struct request_rr *changes = arena_alloc(&submission->arena, 2 * sizeof *changes);
 	char text[4 + ACTION_TEXT] = { 2 + ACTION_TEXT, 'i', 'd', '=' };
 
-	changes[0] = changes[1] = (struct request_rr){ blob_of_text("\5_port"),
-		TYPE_TXT, CLASS_IN, 0, blob_of_text("\4tick") };
+	changes[0] = changes[1] = (struct request_rr){ blob_of_text("\5_port"), TYPE_TXT, CLASS_IN,
+		0, blob_of_text("\4tick") };
 	if (id != NULL) {
 		action_format(text + 4, id);
-		changes[1].rdata = arena_copy_blob(&submission->arena,
-		    blob_of_text(text));
+		changes[1].rdata = arena_copy_blob(&submission->arena, blob_of_text(text));
 	}
 	submission->request.changes = changes;
 	submission->request.n_changes = id == NULL ? 1 : 2;
@@ -155,15 +145,14 @@ add_tick(struct order_timer *timer, const char *registrar,
 }
 
 static enum status
-get_stored(void *store, struct blob owner, struct arena *arena,
-    struct node *out)
+get_stored(void *store, struct blob owner, struct arena *arena, struct node *out)
 {
 	return store_get(store, owner, arena, out);
 }
 
 void
-order_timer_next(struct order_timer *timer, struct store *store,
-    const char *registrar, struct queue *out)
+order_timer_next(
+    struct order_timer *timer, struct store *store, const char *registrar, struct queue *out)
 {
 	uint64_t n_numbers = 0;
 	struct port_order order;
@@ -176,8 +165,8 @@ order_timer_next(struct order_timer *timer, struct store *store,
 		add_tick(timer, registrar, NULL, out);
 	timer->wants_heartbeat = false;
 	arena_init(&arena);
-	while (timer->next < timer->n_due &&
-	    timer->n_in_flight < IN_FLIGHT_MAX && n_numbers < NUMBERS_MAX) {
+	while (timer->next < timer->n_due && timer->n_in_flight < IN_FLIGHT_MAX &&
+	    n_numbers < NUMBERS_MAX) {
 		const struct action *id = &timer->due[timer->next++];
 		/* the tick of a closed order erases its file */
 		if (order_load(&order, &source, id) == OK)

@@ -32,15 +32,15 @@ struct order_timer {
  * @param is_trusted as in struct clock_state.
  * @return OK; as store_walk: the store cannot be read.
  */
-MUST_CHECK enum status order_timer_scan(struct order_timer *timer,
-    struct store *store, uint64_t now_ms, bool is_trusted);
+MUST_CHECK enum status order_timer_scan(
+    struct order_timer *timer, struct store *store, uint64_t now_ms, bool is_trusted);
 
 /* Whether order_timer_next has something to do. */
 bool order_timer_is_ready(const struct order_timer *timer);
 
 /* Build the next requests. @param out receives them; the caller submits
  * them. */
-void order_timer_next(struct order_timer *timer, struct store *store,
-    const char *registrar, struct queue *out);
+void order_timer_next(
+    struct order_timer *timer, struct store *store, const char *registrar, struct queue *out);
 
 #endif

@@ -9,16 +9,15 @@
 #include "storage/replica.h"
 
 /* Call replica_check_value and log any error. @param from the sender. */
-MUST_CHECK enum status proposal_check_value(struct replica *replica,
-    uint32_t from, uint64_t slot, struct blob value,
-    struct changeset_header *out);
+MUST_CHECK enum status proposal_check_value(struct replica *replica, uint32_t from, uint64_t slot,
+    struct blob value, struct changeset_header *out);
 
 /*
  * Check the values in a message, and set its fields that are read from them.
  * Call it again if a slot is applied before Paxos has handled the message.
  * @return OK; ERR_DIVERGED: ignore the message; ERR_BAD_VALUE.
  */
-MUST_CHECK enum status proposal_check(struct replica *replica,
-    const struct paxos *px, struct paxos_message *m);
+MUST_CHECK enum status proposal_check(
+    struct replica *replica, const struct paxos *px, struct paxos_message *m);
 
 #endif

@@ -26,9 +26,8 @@ on_done(struct submission *submission)
 
 /* Make the request that turns a registrar's record into `now`. */
 static enum status
-make_request(struct submission **out, const struct replica *replica,
-    const struct identity *self, const struct registrar *row,
-    const struct registrar_record *now)
+make_request(struct submission **out, const struct replica *replica, const struct identity *self,
+    const struct registrar *row, const struct registrar_record *now)
 {
 	struct submission *submission = xcalloc(1, sizeof *submission);
 	struct registrar_step step = {
@@ -44,8 +43,7 @@ make_request(struct submission **out, const struct replica *replica,
 	arena_init(&submission->arena);
 	enum status status = registrar_owner(&owner, row->name);
 	if (status == OK)
-		status = store_get(replica->store, owner_blob(&owner),
-		    &submission->arena, &node);
+		status = store_get(replica->store, owner_blob(&owner), &submission->arena, &node);
 	if (status == OK) {
 		step.before = node.rrsets;
 		status = registrar_request(&submission->arena, request, &step);
@@ -57,8 +55,7 @@ make_request(struct submission **out, const struct replica *replica,
 	}
 	request->channel = CHANNEL_CONTROL;
 	request->actor.role = ROLE_REGISTRAR;
-	snprintf(request->actor.registrar, sizeof request->actor.registrar,
-	    "%s", self->registrar);
+	snprintf(request->actor.registrar, sizeof request->actor.registrar, "%s", self->registrar);
 	sec_random(&request->id, sizeof request->id);
 	*out = submission;
 	return OK;
@@ -66,29 +63,24 @@ make_request(struct submission **out, const struct replica *replica,
 
 /* Whether our record has an outdated address or key. */
 static bool
-is_record_wrong(const struct reconfigure *reconfigure,
-    const struct registrar *own)
+is_record_wrong(const struct reconfigure *reconfigure, const struct registrar *own)
 {
 	return own != NULL && reconfigure->address.len != 0 &&
-	    (!registrar_address_equal(&reconfigure->address,
-		 &own->record.peer) ||
-		memcmp(&reconfigure->key, &own->record.key,
-		    sizeof(struct hash)) != 0);
+	    (!registrar_address_equal(&reconfigure->address, &own->record.peer) ||
+		memcmp(&reconfigure->key, &own->record.key, sizeof(struct hash)) != 0);
 }
 
 /* The first new registrar that has caught up; NULL: none. */
 static const struct registrar *
-find_caught_up(const struct replica *replica, const struct consensus *consensus,
-    uint64_t caught_up_slot)
+find_caught_up(
+    const struct replica *replica, const struct consensus *consensus, uint64_t caught_up_slot)
 {
 	for (unsigned i = 0; i < replica->members.n; i++) {
 		const struct registrar *row = &replica->members.rows[i];
-		const struct paxos_peer *peer = paxos_peer_find(&consensus->px,
-		    row->record.id);
+		const struct paxos_peer *peer = paxos_peer_find(&consensus->px, row->record.id);
 		if ((row->record.state == REGISTRAR_JOINING ||
 			row->record.state == REGISTRAR_SYNCING) &&
-		    peer != NULL && caught_up_slot != 0 &&
-		    peer->applied_slot >= caught_up_slot)
+		    peer != NULL && caught_up_slot != 0 && peer->applied_slot >= caught_up_slot)
 			return row;
 	}
 	return NULL;
@@ -96,11 +88,10 @@ find_caught_up(const struct replica *replica, const struct consensus *consensus,
 
 enum status
 reconfigure_next(struct reconfigure *reconfigure, const struct replica *replica,
-    const struct consensus *consensus, const struct identity *self,
-    uint64_t caught_up_slot, struct submission **out)
+    const struct consensus *consensus, const struct identity *self, uint64_t caught_up_slot,
+    struct submission **out)
 {
-	const struct registrar *row = registrar_by_id(&replica->members,
-	    self->id);
+	const struct registrar *row = registrar_by_id(&replica->members, self->id);
 	struct registrar_record now;
 
 	*out = NULL;
@@ -118,8 +109,7 @@ reconfigure_next(struct reconfigure *reconfigure, const struct replica *replica,
 		if (row == NULL)
 			return OK;
 		now = row->record;
-		now.state = now.state == REGISTRAR_JOINING ? REGISTRAR_VOTER :
-							     REGISTRAR_LEARNER;
+		now.state = now.state == REGISTRAR_JOINING ? REGISTRAR_VOTER : REGISTRAR_LEARNER;
 	}
 	enum status status = make_request(out, replica, self, row, &now);
 	if (status != OK)

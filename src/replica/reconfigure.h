@@ -29,8 +29,7 @@ struct reconfigure {
  * @param out NULL: there is nothing to change. @return OK; as store_get.
  */
 MUST_CHECK enum status reconfigure_next(struct reconfigure *reconfigure,
-    const struct replica *replica, const struct consensus *consensus,
-    const struct identity *self, uint64_t caught_up_slot,
-    struct submission **out);
+    const struct replica *replica, const struct consensus *consensus, const struct identity *self,
+    uint64_t caught_up_slot, struct submission **out);
 
 #endif

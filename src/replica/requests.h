@@ -24,16 +24,15 @@
 #include <stdint.h>
 
 /* Send a request to the leader. @return OK, or it was not sent. */
-typedef enum status requests_forward_fn(void *arg, uint32_t to, uint64_t tag,
-    const struct request *request);
+typedef enum status requests_forward_fn(
+    void *arg, uint32_t to, uint64_t tag, const struct request *request);
 
 struct requests {
-	struct queue waiting;   /* to be validated or forwarded */
-	struct queue forwarded; /* for the leader's result */
-	struct queue decided;   /* by the leader: for their slot, here */
-	struct queue
-	    replicating; /* until other registrars have the slot, too */
-	uint32_t leader; /* that `forwarded` were sent to */
+	struct queue waiting;     /* to be validated or forwarded */
+	struct queue forwarded;   /* for the leader's result */
+	struct queue decided;     /* by the leader: for their slot, here */
+	struct queue replicating; /* until other registrars have the slot, too */
+	uint32_t leader;          /* that `forwarded` were sent to */
 	/* Starts at random, so that a late result for an earlier process
 	 * matches no request. */
 	uint64_t last_tag;
@@ -61,8 +60,8 @@ void requests_pause(struct requests *requests, struct queue *paused);
  * is waiting, or all wait for the store.
  * @param is_bulk_waiting ignore those that requests_pause would remove.
  */
-uint64_t requests_ready_ms(const struct requests *requests,
-    const struct fair_share *fair_share, bool is_bulk_waiting);
+uint64_t requests_ready_ms(
+    const struct requests *requests, const struct fair_share *fair_share, bool is_bulk_waiting);
 
 /* The leader has changed, or the connection to it broke: forward all requests
  * again. */
@@ -74,13 +73,12 @@ void requests_refuse_forwarded(struct requests *requests);
 
 /* Forward all waiting requests to the leader. @param cluster_ms the cluster's
  * time, as the leader has it. */
-void requests_forward(struct requests *requests, uint64_t cluster_ms,
-    requests_forward_fn *forward, void *arg);
+void requests_forward(
+    struct requests *requests, uint64_t cluster_ms, requests_forward_fn *forward, void *arg);
 
 /* The leader has answered a forwarded request.
  * @param result its status, outcome, slot and n_changed count. */
-void requests_on_result(struct requests *requests, uint64_t tag,
-    const struct submission *result);
+void requests_on_result(struct requests *requests, uint64_t tag, const struct submission *result);
 
 /* A slot was applied: answer the requests that waited for it. */
 void requests_on_applied(struct requests *requests, uint64_t applied_slot);
@@ -91,12 +89,11 @@ void requests_on_applied(struct requests *requests, uint64_t applied_slot);
  * PAXOS_ELECTION_MS, so that a new key then works everywhere and a revoked one
  * nowhere. So is the reply to a sign-out.
  */
-void requests_answer(struct requests *requests, struct submission *submission,
-    uint64_t slot, const struct consensus *consensus);
+void requests_answer(struct requests *requests, struct submission *submission, uint64_t slot,
+    const struct consensus *consensus);
 
 /* Answer the key changes that are replicated or have waited long enough. */
-void requests_answer_replicated(struct requests *requests,
-    const struct consensus *consensus);
+void requests_answer_replicated(struct requests *requests, const struct consensus *consensus);
 
 /* Answer the requests that have timed out, with an unknown result.
  * @param has_leader a leader is known, so the cluster is only slow. */
@@ -107,14 +104,14 @@ void requests_expire(struct requests *requests, bool has_leader);
 uint64_t requests_stuck_ms(const struct requests *requests);
 
 /* Whether the first request of a queue has timed out. */
-bool requests_are_expired(const struct requests *requests,
-    const struct queue *queue, bool has_leader);
+bool requests_are_expired(
+    const struct requests *requests, const struct queue *queue, bool has_leader);
 
 /* Answer all requests of a queue with an unknown result. */
 void requests_give_up(struct queue *queue);
 
 /* When the next request times out, including those in `batched`; monotonic. */
-uint64_t requests_due_ms(const struct requests *requests,
-    const struct queue *batched, bool has_leader);
+uint64_t requests_due_ms(
+    const struct requests *requests, const struct queue *batched, bool has_leader);
 
 #endif

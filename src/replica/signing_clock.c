@@ -22,9 +22,7 @@ on_done(struct submission *submission)
 	struct signing_clock *clock = submission->arg;
 	bool is_idle = submission->status == OK && submission->n_changed == 0;
 
-	clock->next_ms = clock->is_behind || is_idle ?
-	    clock_mono_ms() + STEP_MS :
-	    0;
+	clock->next_ms = clock->is_behind || is_idle ? clock_mono_ms() + STEP_MS : 0;
 	submission_destroy(submission);
 }
 
@@ -32,12 +30,10 @@ struct submission *
 signing_clock_next(struct signing_clock *clock, const struct replica *replica,
     const struct identity *self, uint64_t now_ms)
 {
-	const struct signing *signing = signing_table_at(&replica->signing,
-	    replica->at.slot);
+	const struct signing *signing = signing_table_at(&replica->signing, replica->at.slot);
 	uint32_t now = signing_tick_at(now_ms);
 
-	if (signing == NULL || signing->clock == now ||
-	    clock_mono_ms() < clock->next_ms)
+	if (signing == NULL || signing->clock == now || clock_mono_ms() < clock->next_ms)
 		return NULL;
 	if (rollover_is_stalled(signing, now)) {
 		if (clock_mono_ms() >= clock->log_ms) {

@@ -22,8 +22,7 @@ struct signing_clock {
  * the leader.
  * @param now_ms the time of the next slot.
  */
-struct submission *signing_clock_next(struct signing_clock *clock,
-    const struct replica *replica, const struct identity *self,
-    uint64_t now_ms);
+struct submission *signing_clock_next(struct signing_clock *clock, const struct replica *replica,
+    const struct identity *self, uint64_t now_ms);
 
 #endif

@@ -34,12 +34,11 @@ struct voter_disks {
 };
 
 /* Note the report of a registrar, if it votes. @param now_ms monotonic. */
-void voter_disks_note(struct voter_disks *disks,
-    const struct paxos_membership *membership, uint32_t registrar,
-    uint64_t free_bytes, uint64_t now_ms);
+void voter_disks_note(struct voter_disks *disks, const struct paxos_membership *membership,
+    uint32_t registrar, uint64_t free_bytes, uint64_t now_ms);
 
 /* The smallest disk that counts; NULL: there is none. */
-const struct voter_disk *voter_disks_smallest(const struct voter_disks *disks,
-    const struct paxos_membership *membership, uint64_t now_ms);
+const struct voter_disk *voter_disks_smallest(
+    const struct voter_disks *disks, const struct paxos_membership *membership, uint64_t now_ms);
 
 #endif

@@ -66,18 +66,16 @@ struct validation {
 	/* Likewise with "sync". A list overrules aging, and withdraws blocks
 	 * that route calls. */
 	bool is_sync;
-	bool
-	    only_keeps_routes; /* it has _force "keep-routes" (kept_routes.h) */
+	bool only_keeps_routes;           /* it has _force "keep-routes" (kept_routes.h) */
 	const struct write_set_name *key; /* the signing key, or NULL */
 	enum key_may may;                 /* rights of that key */
-	const char
-	    *predecessor; /* another OCN that the key acted for, or NULL */
+	const char *predecessor;          /* another OCN that the key acted for, or NULL */
 	/* The order whose port the request is; NULL for a port without
 	 * _port. */
 	const struct port_order *order;
 	bool is_stored_port; /* its request stands for an open order */
 	/* see stored_port.h: */
-	bool needs_parts; /* its port has proved too large for one changeset */
+	bool needs_parts;      /* its port has proved too large for one changeset */
 	bool skips_extensions; /* a check for which they are too many */
 	size_t shed_bytes;     /* of the extensions removed so far */
 	struct undo *undo;     /* NULL unless the request reverts names */
@@ -85,8 +83,8 @@ struct validation {
 	const struct order_command *command; /* its step at _port, or NULL */
 	struct closed_order *closed_orders;
 	struct pin_change *pins;
-	struct history_events events;  /* set by events_collect */
-	struct event_node *wrong_pins; /* their events, owned by events.c */
+	struct history_events events;        /* set by events_collect */
+	struct event_node *wrong_pins;       /* their events, owned by events.c */
 	struct kept_attempts *kept_attempts; /* in owner order */
 	size_t work;                         /* done so far, at most WORK_MAX */
 };
@@ -97,23 +95,22 @@ struct validation {
  * @param format, ... the error text for the client.
  * @return ERR_REFUSED.
  */
-MUST_CHECK enum status validation_refuse(struct validation *validation,
-    size_t at, enum error_code error_code, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
+MUST_CHECK enum status validation_refuse(struct validation *validation, size_t at,
+    enum error_code error_code, const char *format, ...) __attribute__((format(printf, 4, 5)));
 
 /* The same with "NAME: " in front of the reason. */
-MUST_CHECK enum status validation_refuse_name(struct validation *validation,
-    size_t at, enum error_code error_code, struct blob name, const char *format,
-    ...) __attribute__((format(printf, 5, 6)));
+MUST_CHECK enum status validation_refuse_name(struct validation *validation, size_t at,
+    enum error_code error_code, struct blob name, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
 
 /*
  * Report a violation of registry policy, as opposed to a DNS rule. This refuses
  * the request, but only warns if the authority forces it.
  * @return OK if validation continues; ERR_REFUSED.
  */
-MUST_CHECK enum status validation_violation(struct validation *validation,
-    size_t at, enum error_code error_code, struct blob name, const char *format,
-    ...) __attribute__((format(printf, 5, 6)));
+MUST_CHECK enum status validation_violation(struct validation *validation, size_t at,
+    enum error_code error_code, struct blob name, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
 
 /*
  * Add a warning to the outcome. Its message is "NAME: " and the formatted text.
@@ -121,24 +118,21 @@ MUST_CHECK enum status validation_violation(struct validation *validation,
  * and what the request itself contains.
  * @param about the owner name that it concerns.
  */
-void validation_warn(struct validation *validation, enum warning_code code,
-    struct blob about, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
+void validation_warn(struct validation *validation, enum warning_code code, struct blob about,
+    const char *format, ...) __attribute__((format(printf, 4, 5)));
 
 /* The same for `count` numbers, such as those inside a block. Clients add up
  * the counts of a code when they summarize warnings. */
-void validation_warn_count(struct validation *validation,
-    enum warning_code code, struct blob about, uint64_t count,
-    const char *format, ...) __attribute__((format(printf, 5, 6)));
+void validation_warn_count(struct validation *validation, enum warning_code code, struct blob about,
+    uint64_t count, const char *format, ...) __attribute__((format(printf, 5, 6)));
 
 /* The same for one record of the request. @param at index of its change. */
-void validation_warn_change(struct validation *validation,
-    enum warning_code code, size_t at, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
+void validation_warn_change(struct validation *validation, enum warning_code code, size_t at,
+    const char *format, ...) __attribute__((format(printf, 4, 5)));
 
 /* Pass on the refusal of a trial as a warning of this request. */
-void validation_warn_refusal(struct validation *validation,
-    enum warning_code code, const struct outcome *refused);
+void validation_warn_refusal(
+    struct validation *validation, enum warning_code code, const struct outcome *refused);
 
 /*
  * Charge work to the request's budget before doing it. Every walk below a
@@ -146,14 +140,12 @@ void validation_warn_refusal(struct validation *validation,
  * @param at index of the change that causes the work.
  * @return OK; ERR_REFUSED above WORK_MAX.
  */
-MUST_CHECK enum status validation_charge(struct validation *validation,
-    size_t at, size_t work);
+MUST_CHECK enum status validation_charge(struct validation *validation, size_t at, size_t work);
 
 /* Visit the numbers and blocks that the request has written, other than by an
  * undo. @return OK, or the first other result of visit. */
 MUST_CHECK enum status validation_each_written(struct validation *validation,
-    enum status (*visit)(struct validation *validation,
-	struct write_set_name *name));
+    enum status (*visit)(struct validation *validation, struct write_set_name *name));
 
 /* Whether the actor is the authority or the registry itself. They are exempt
  * from the rules for carriers. */
@@ -172,8 +164,7 @@ validation_forces(const struct validation *validation)
 {
 	enum role role = validation->request->actor.role;
 
-	return role == ROLE_REGISTRAR ||
-	    (role == ROLE_AUTHORITY && validation->forces);
+	return role == ROLE_REGISTRAR || (role == ROLE_AUTHORITY && validation->forces);
 }
 
 /* The OCN of the carrier's key. It is empty for any other client, which
@@ -205,15 +196,12 @@ validation_is_internal(const struct validation *validation)
  * number, or NULL. Call it after pin_rule_results.
  * @param number its owner name.
  */
-const struct pin_result *validation_pin_result(const struct validation
-						   *validation,
-    struct blob number);
+const struct pin_result *validation_pin_result(
+    const struct validation *validation, struct blob number);
 
 /* Whether the request presented the correct PIN, or port code. */
-bool validation_has_pin(const struct validation *validation,
-    struct blob number);
-bool validation_has_code(const struct validation *validation,
-    struct blob number);
+bool validation_has_pin(const struct validation *validation, struct blob number);
+bool validation_has_code(const struct validation *validation, struct blob number);
 
 /* Format a name for an error text, in the arena. Numbers and blocks appear as
  * people write them: +12015550123, +1201555*. */

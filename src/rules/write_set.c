@@ -19,8 +19,8 @@ enum {
 };
 
 void
-write_set_init(struct write_set *write_set, struct arena *arena,
-    const struct view *view, size_t expected)
+write_set_init(
+    struct write_set *write_set, struct arena *arena, const struct view *view, size_t expected)
 {
 	size_t n = BUCKETS_MIN;
 
@@ -31,16 +31,14 @@ write_set_init(struct write_set *write_set, struct arena *arena,
 		.arena = arena,
 		.view = view,
 		.n_buckets = n,
-		.buckets = arena_alloc(arena,
-		    n * sizeof(struct write_set_name *)),
+		.buckets = arena_alloc(arena, n * sizeof(struct write_set_name *)),
 	};
 }
 
 static struct write_set_name *
 find(const struct write_set *write_set, struct blob owner, uint64_t hash)
 {
-	struct write_set_name
-	    *name = write_set->buckets[hash & (write_set->n_buckets - 1)];
+	struct write_set_name *name = write_set->buckets[hash & (write_set->n_buckets - 1)];
 
 	for (; name != NULL; name = name->chain) {
 		if (name->hash == hash && blob_equal(name->owner, owner))
@@ -58,11 +56,9 @@ grow(struct write_set *write_set)
 
 	if (write_set->n_names < write_set->n_buckets / 2 || n > BUCKETS_MAX)
 		return;
-	write_set->buckets = arena_alloc(write_set->arena,
-	    n * sizeof(struct write_set_name *));
+	write_set->buckets = arena_alloc(write_set->arena, n * sizeof(struct write_set_name *));
 	write_set->n_buckets = n;
-	for (struct write_set_name *name = write_set->names; name != NULL;
-	     name = name->next) {
+	for (struct write_set_name *name = write_set->names; name != NULL; name = name->next) {
 		size_t bucket = name->hash & (n - 1);
 		struct write_set_name **slot = &write_set->buckets[bucket];
 		name->chain = *slot;
@@ -71,8 +67,7 @@ grow(struct write_set *write_set)
 }
 
 enum status
-write_set_get(struct write_set_name **out, struct write_set *write_set,
-    struct blob owner)
+write_set_get(struct write_set_name **out, struct write_set *write_set, struct blob owner)
 {
 	uint64_t hash = mix_bytes(0, owner);
 	struct write_set_name *name = find(write_set, owner, hash);
@@ -89,13 +84,12 @@ write_set_get(struct write_set_name **out, struct write_set *write_set,
 	name->owner.data = arena_copy(write_set->arena, owner.data, owner.len);
 	name->owner.len = owner.len;
 	name->hash = hash;
-	enum status status = write_set->view->get(write_set->view->arg,
-	    name->owner, write_set->arena, &name->before);
+	enum status status = write_set->view->get(
+	    write_set->view->arg, name->owner, write_set->arena, &name->before);
 	if (status != OK)
 		return status;
 	name->now = name->before;
-	struct write_set_name *
-	    *slot = &write_set->buckets[hash & (write_set->n_buckets - 1)];
+	struct write_set_name **slot = &write_set->buckets[hash & (write_set->n_buckets - 1)];
 	name->chain = *slot;
 	*slot = name;
 	name->next = write_set->names;
@@ -106,19 +100,16 @@ write_set_get(struct write_set_name **out, struct write_set *write_set,
 }
 
 enum status
-write_set_lookup(struct write_set_name **out, struct write_set *write_set,
-    struct blob owner)
+write_set_lookup(struct write_set_name **out, struct write_set *write_set, struct blob owner)
 {
 	struct node node;
 
 	*out = write_set_peek(write_set, owner);
 	if (*out != NULL)
 		return OK;
-	enum status status = write_set->view->get(write_set->view->arg, owner,
-	    write_set->arena, &node);
-	return status == OK && node.rrsets.len > 0 ?
-	    write_set_get(out, write_set, owner) :
-	    status;
+	enum status status =
+	    write_set->view->get(write_set->view->arg, owner, write_set->arena, &node);
+	return status == OK && node.rrsets.len > 0 ? write_set_get(out, write_set, owner) : status;
 }
 
 struct write_set_name *
@@ -142,8 +133,8 @@ write_set_get_prefix(struct write_set_name **out, struct write_set *write_set,
 	memcpy(owner, name->owner.data, len);
 	owner[len] = 1;
 	owner[len + 1] = '*';
-	const enum status status = write_set_get(out, write_set,
-	    (struct blob){ owner, is_block ? len + 2 : len });
+	const enum status status =
+	    write_set_get(out, write_set, (struct blob){ owner, is_block ? len + 2 : len });
 	name->prefix = *out;
 	return status;
 }
@@ -158,8 +149,7 @@ write_set_note_new(struct write_set *write_set, struct write_set_name *name)
 		write_set->pool_prefix_mask |= 1u << tn_count(class->tn);
 	if (class->kind == NAME_NUMBER || class->kind == NAME_BLOCK)
 		write_set->new_positions |= 1u
-		    << prefix_position(tn_count(class->tn),
-			   class->kind == NAME_BLOCK);
+		    << prefix_position(tn_count(class->tn), class->kind == NAME_BLOCK);
 }
 
 struct record_cursor
@@ -184,8 +174,7 @@ record_cursor_next(struct record_cursor *cursor, struct record *out)
 	if (set != NULL) {
 		if (cursor->record == NULL)
 			cursor->record = set->records;
-		*out = (struct record){ set->type, set->ttl,
-			cursor->record->rdata };
+		*out = (struct record){ set->type, set->ttl, cursor->record->rdata };
 		cursor->record = cursor->record->next;
 		if (cursor->record == NULL)
 			cursor->set = set->next;
@@ -208,15 +197,13 @@ write_set_classify(struct write_set_name *name)
 }
 
 static struct write_set_rrset *
-set_append(struct write_set *write_set, struct write_set_name *name,
-    uint16_t type, uint32_t ttl)
+set_append(struct write_set *write_set, struct write_set_name *name, uint16_t type, uint32_t ttl)
 {
 	struct write_set_rrset **at = &name->sets;
 
 	while (*at != NULL)
 		at = &(*at)->next;
-	struct write_set_rrset *set = arena_alloc(write_set->arena,
-	    sizeof *set);
+	struct write_set_rrset *set = arena_alloc(write_set->arena, sizeof *set);
 	set->type = type;
 	set->ttl = ttl;
 	*at = set;
@@ -224,8 +211,7 @@ set_append(struct write_set *write_set, struct write_set_name *name,
 }
 
 static void
-record_append(struct write_set *write_set, struct write_set_rrset *set,
-    struct blob rdata)
+record_append(struct write_set *write_set, struct write_set_rrset *set, struct blob rdata)
 {
 	struct write_set_record **at = &set->records;
 
@@ -245,8 +231,7 @@ write_set_decode(struct write_set *write_set, struct write_set_name *name)
 	struct blob rest = name->before.rrsets;
 	struct rrset rrset;
 	while (rrset_next(&rest, &rrset)) {
-		struct write_set_rrset *set = set_append(write_set, name,
-		    rrset.type, rrset.ttl);
+		struct write_set_rrset *set = set_append(write_set, name, rrset.type, rrset.ttl);
 		struct blob rdata;
 		while (rrset_next_rdata(&rrset.rdatas, &rdata))
 			record_append(write_set, set, rdata);
@@ -264,8 +249,7 @@ set_find(const struct write_set_name *name, uint16_t type)
 }
 
 struct write_set_rrset *
-write_set_find(struct write_set *write_set, struct write_set_name *name,
-    uint16_t type)
+write_set_find(struct write_set *write_set, struct write_set_name *name, uint16_t type)
 {
 	write_set_decode(write_set, name);
 	return set_find(name, type);
@@ -294,8 +278,7 @@ set_count(const struct write_set_name *name)
 {
 	size_t n = 0;
 
-	for (const struct write_set_rrset *set = name->sets; set != NULL;
-	     set = set->next)
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next)
 		n++;
 	return n;
 }
@@ -306,19 +289,16 @@ check_name(const struct write_set_name *name)
 {
 	ensure(name->is_decoded && name->is_written);
 	ensure(set_count(name) <= NODE_TYPES_MAX);
-	for (const struct write_set_rrset *set = name->sets; set != NULL;
-	     set = set->next) {
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next) {
 		ensure(set->count > 0 && set->count <= RRSET_RECORDS_MAX);
 		ensure(set->records != NULL);
 	}
 }
 
 enum status
-write_set_put(struct write_set *write_set, struct write_set_name *name,
-    const struct record *record)
+write_set_put(struct write_set *write_set, struct write_set_name *name, const struct record *record)
 {
-	struct write_set_rrset *set = write_set_find(write_set, name,
-	    record->type);
+	struct write_set_rrset *set = write_set_find(write_set, name, record->type);
 
 	if (set == NULL) {
 		if (set_count(name) >= NODE_TYPES_MAX)
@@ -326,8 +306,7 @@ write_set_put(struct write_set *write_set, struct write_set_name *name,
 		set = set_append(write_set, name, record->type, record->ttl);
 	}
 	struct write_set_record **at = &set->records;
-	while (*at != NULL &&
-	    !rdata_equal(record->type, (*at)->rdata, record->rdata))
+	while (*at != NULL && !rdata_equal(record->type, (*at)->rdata, record->rdata))
 		at = &(*at)->next;
 	if (*at == NULL) {
 		if (set->count >= RRSET_RECORDS_MAX)
@@ -355,8 +334,8 @@ set_drop(struct write_set_name *name, const struct write_set_rrset *set)
 }
 
 void
-write_set_unlink(struct write_set_name *name, struct write_set_rrset *set,
-    struct write_set_record **at)
+write_set_unlink(
+    struct write_set_name *name, struct write_set_rrset *set, struct write_set_record **at)
 {
 	require(name->is_decoded && *at != NULL);
 	*at = (*at)->next;
@@ -369,8 +348,8 @@ write_set_unlink(struct write_set_name *name, struct write_set_rrset *set,
 }
 
 void
-write_set_remove(struct write_set *write_set, struct write_set_name *name,
-    uint16_t type, struct blob rdata)
+write_set_remove(
+    struct write_set *write_set, struct write_set_name *name, uint16_t type, struct blob rdata)
 {
 	struct write_set_rrset *set = write_set_find(write_set, name, type);
 
@@ -384,8 +363,7 @@ write_set_remove(struct write_set *write_set, struct write_set_name *name,
 }
 
 void
-write_set_remove_type(struct write_set *write_set, struct write_set_name *name,
-    uint16_t type)
+write_set_remove_type(struct write_set *write_set, struct write_set_name *name, uint16_t type)
 {
 	struct write_set_rrset *set = write_set_find(write_set, name, type);
 
@@ -407,28 +385,24 @@ write_set_clear(struct write_set *write_set, struct write_set_name *name)
 }
 
 enum status
-write_set_encode(struct node *out, struct write_set *write_set,
-    const struct write_set_name *name)
+write_set_encode(struct node *out, struct write_set *write_set, const struct write_set_name *name)
 {
 	size_t n = 0;
 
 	require(name->is_decoded); /* or all its records would be lost */
-	for (const struct write_set_rrset *set = name->sets; set != NULL;
-	     set = set->next)
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next)
 		n += set->count;
 	*out = (struct node){ 0 };
 	if (n == 0)
 		return OK;
-	struct record *records = arena_alloc(write_set->arena,
-	    n * sizeof *records);
+	struct record *records = arena_alloc(write_set->arena, n * sizeof *records);
 	size_t i = 0;
-	for (const struct write_set_rrset *set = name->sets; set != NULL;
-	     set = set->next) {
-		for (const struct write_set_record *record = set->records;
-		     record != NULL; record = record->next)
-			records[i++] = (struct record){ .type = set->type,
-				.ttl = set->ttl,
-				.rdata = record->rdata };
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next) {
+		for (const struct write_set_record *record = set->records; record != NULL;
+		     record = record->next)
+			records[i++] = (struct record){
+				.type = set->type, .ttl = set->ttl, .rdata = record->rdata
+			};
 	}
 	ensure(i == n);
 	return rrsets_build(write_set->arena, &out->rrsets, records, n);
@@ -437,12 +411,10 @@ write_set_encode(struct node *out, struct write_set *write_set,
 enum status
 write_set_encode_all(struct write_set *write_set)
 {
-	for (struct write_set_name *name = write_set->names; name != NULL;
-	     name = name->next) {
+	for (struct write_set_name *name = write_set->names; name != NULL; name = name->next) {
 		if (!name->is_written)
 			continue;
-		enum status status = write_set_encode(&name->now, write_set,
-		    name);
+		enum status status = write_set_encode(&name->now, write_set, name);
 		if (status != OK)
 			return status;
 	}
@@ -461,8 +433,7 @@ compare_owners(const void *a, const void *b)
 struct write_set_name *
 write_set_sort(struct write_set_name *names)
 {
-	return list_sort(names, offsetof(struct write_set_name, next),
-	    compare_owners);
+	return list_sort(names, offsetof(struct write_set_name, next), compare_owners);
 }
 
 struct blob
@@ -479,11 +450,10 @@ static void
 check_sets(const struct write_set_name *name)
 {
 	ensure(set_count(name) <= NODE_TYPES_MAX);
-	for (const struct write_set_rrset *set = name->sets; set != NULL;
-	     set = set->next) {
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next) {
 		size_t n = 0;
-		for (const struct write_set_record *record = set->records;
-		     record != NULL; record = record->next)
+		for (const struct write_set_record *record = set->records; record != NULL;
+		     record = record->next)
 			n++;
 		ensure(set_find(name, set->type) == set);
 		ensure(n == set->count && n > 0 && n <= RRSET_RECORDS_MAX);
@@ -507,8 +477,7 @@ write_set_check_invariants(const struct write_set *write_set)
 		if (name->is_decoded)
 			check_sets(name);
 		/* 5 */
-		ensure(name->is_written ||
-		    blob_equal(name->now.rrsets, name->before.rrsets));
+		ensure(name->is_written || blob_equal(name->now.rrsets, name->before.rrsets));
 	}
 	ensure(n_names == write_set->n_names);
 	/* 6 */
@@ -517,7 +486,6 @@ write_set_check_invariants(const struct write_set *write_set)
 		if (pool->name == NULL)
 			continue;
 		ensure(tn_count(pool->prefix) == n);
-		ensure(write_set_peek(write_set, pool->name->owner) ==
-		    pool->name);
+		ensure(write_set_peek(write_set, pool->name->owner) == pool->name);
 	}
 }

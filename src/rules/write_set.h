@@ -141,9 +141,8 @@ struct write_set {
 	struct write_set_name *carriers[16];
 	/* bit n: a pool may have a prefix of n digits */
 	uint32_t pool_prefix_mask;
-	bool has_stored_pools; /* the mask includes those of the view */
-	struct write_set_pool
-	    pools[TN_DIGITS_MAX + 1]; /* by digits of the prefix */
+	bool has_stored_pools;                          /* the mask includes those of the view */
+	struct write_set_pool pools[TN_DIGITS_MAX + 1]; /* by digits of the prefix */
 	/* the prefix_position of numbers and blocks that got first records */
 	uint32_t new_positions;
 };
@@ -152,21 +151,21 @@ struct write_set {
  * Start an empty write set.
  * @param expected an estimate of the number of names; it affects only speed.
  */
-void write_set_init(struct write_set *write_set, struct arena *arena,
-    const struct view *view, size_t expected);
+void write_set_init(
+    struct write_set *write_set, struct arena *arena, const struct view *view, size_t expected);
 
 /*
  * Get a name. The first call loads it from the view.
  * @param owner is copied.
  * @return OK; ERR_IO or ERR_CORRUPT if the view failed.
  */
-MUST_CHECK enum status write_set_get(struct write_set_name **out,
-    struct write_set *write_set, struct blob owner);
+MUST_CHECK enum status write_set_get(
+    struct write_set_name **out, struct write_set *write_set, struct blob owner);
 
 /* Like write_set_get, for a name that is only read and rarely exists.
  * @param out NULL: it has no records and is not in the write set. */
-MUST_CHECK enum status write_set_lookup(struct write_set_name **out,
-    struct write_set *write_set, struct blob owner);
+MUST_CHECK enum status write_set_lookup(
+    struct write_set_name **out, struct write_set *write_set, struct blob owner);
 
 /* The slow path of write_set_class. */
 void write_set_classify(struct write_set_name *name);
@@ -181,8 +180,7 @@ write_set_class(struct write_set_name *name)
 }
 
 /* The name if it is already in the write set, else NULL. */
-struct write_set_name *write_set_peek(const struct write_set *write_set,
-    struct blob owner);
+struct write_set_name *write_set_peek(const struct write_set *write_set, struct blob owner);
 
 /*
  * Find the numbers and blocks that may enclose a number or block. Most prefixes
@@ -191,14 +189,12 @@ struct write_set_name *write_set_peek(const struct write_set *write_set,
  * request or now.
  */
 static inline uint32_t
-write_set_prefixes(const struct write_set *write_set,
-    struct write_set_name *name)
+write_set_prefixes(const struct write_set *write_set, struct write_set_name *name)
 {
 	const struct view *view = write_set->view;
 
 	if (!name->has_prefixes) {
-		name->prefixes = view->prefixes(view->arg,
-		    write_set_class(name)->tn);
+		name->prefixes = view->prefixes(view->arg, write_set_class(name)->tn);
 		name->has_prefixes = true;
 	}
 	return name->prefixes | write_set->new_positions;
@@ -206,21 +202,19 @@ write_set_prefixes(const struct write_set *write_set,
 
 /* Note a number, block or pool that gets records other than by
  * write_set_put. */
-void write_set_note_new(struct write_set *write_set,
-    struct write_set_name *name);
+void write_set_note_new(struct write_set *write_set, struct write_set_name *name);
 
 /* Get the number or block that has the first n digits of a name.
  * @return as write_set_get. */
 MUST_CHECK enum status write_set_get_prefix(struct write_set_name **out,
-    struct write_set *write_set, struct write_set_name *name, unsigned n,
-    bool is_block);
+    struct write_set *write_set, struct write_set_name *name, unsigned n, bool is_block);
 
 /* Fill name->sets from the records before the request. Idempotent. */
 void write_set_decode(struct write_set *write_set, struct write_set_name *name);
 
 /* The RRset of a type as it is now, or NULL. Decodes the name. */
-struct write_set_rrset *write_set_find(struct write_set *write_set,
-    struct write_set_name *name, uint16_t type);
+struct write_set_rrset *write_set_find(
+    struct write_set *write_set, struct write_set_name *name, uint16_t type);
 
 /* Whether the name has explicit records now. */
 bool write_set_has_explicit(const struct write_set_name *name);
@@ -235,23 +229,22 @@ bool write_set_has_type(const struct write_set_name *name, uint16_t type);
  * @return OK; ERR_FULL, with nothing changed, if the name is at its limit of
  * types or records.
  */
-MUST_CHECK enum status write_set_put(struct write_set *write_set,
-    struct write_set_name *name, const struct record *record);
+MUST_CHECK enum status write_set_put(
+    struct write_set *write_set, struct write_set_name *name, const struct record *record);
 
 /*
  * Remove one record.
  * @param at the link in set->records that points to it.
  */
-void write_set_unlink(struct write_set_name *name, struct write_set_rrset *set,
-    struct write_set_record **at);
+void write_set_unlink(
+    struct write_set_name *name, struct write_set_rrset *set, struct write_set_record **at);
 
 /* Remove the record that is equal to rdata, if there is one. */
-void write_set_remove(struct write_set *write_set, struct write_set_name *name,
-    uint16_t type, struct blob rdata);
+void write_set_remove(
+    struct write_set *write_set, struct write_set_name *name, uint16_t type, struct blob rdata);
 
 /* Remove an RRset, if there is one. */
-void write_set_remove_type(struct write_set *write_set,
-    struct write_set_name *name, uint16_t type);
+void write_set_remove_type(struct write_set *write_set, struct write_set_name *name, uint16_t type);
 
 /* Remove all explicit records. */
 void write_set_clear(struct write_set *write_set, struct write_set_name *name);
@@ -260,8 +253,8 @@ void write_set_clear(struct write_set *write_set, struct write_set_name *name);
  * Encode the current records of a name without modifying it.
  * @return OK; ERR_FULL if there are too many.
  */
-MUST_CHECK enum status write_set_encode(struct node *out,
-    struct write_set *write_set, const struct write_set_name *name);
+MUST_CHECK enum status write_set_encode(
+    struct node *out, struct write_set *write_set, const struct write_set_name *name);
 
 /*
  * Encode all names that were changed, so that name->now is valid everywhere.
@@ -294,8 +287,7 @@ struct record_cursor {
 };
 
 /* Start reading the records of a name. */
-struct record_cursor record_cursor_make(const struct write_set_name *name,
-    enum moment moment);
+struct record_cursor record_cursor_make(const struct write_set_name *name, enum moment moment);
 
 /* Read the next record, which the caller may then remove from the name.
  * @return false at the end. */

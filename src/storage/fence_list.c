@@ -56,8 +56,7 @@ read_lines(struct fence_list *out, const char *at)
 	while (*at != '\0') {
 		char *end;
 		unsigned long id = strtoul(at, &end, 10);
-		if (*end != '\n' || id == 0 || id > UINT32_MAX ||
-		    out->n == REGISTRARS_MAX)
+		if (*end != '\n' || id == 0 || id > UINT32_MAX || out->n == REGISTRARS_MAX)
 			return false;
 		out->registrars[out->n++] = (uint32_t)id;
 		at = end + 1;
@@ -66,16 +65,14 @@ read_lines(struct fence_list *out, const char *at)
 }
 
 enum status
-fence_list_load(struct fence_list *out, const char *state,
-    struct reason *reason)
+fence_list_load(struct fence_list *out, const char *state, struct reason *reason)
 {
 	char text[TEXT_CAP] = "";
 	char path[STATE_FILE_MAX];
 	size_t len = 0;
 
 	*out = (struct fence_list){ .n = 0 };
-	enum status status = file_load(path_of(path, state), text,
-	    sizeof text - 1, &len, reason);
+	enum status status = file_load(path_of(path, state), text, sizeof text - 1, &len, reason);
 	if (status == ERR_NOT_FOUND)
 		return OK;
 	if (status != ERR_TOO_LONG && status != OK)
@@ -83,24 +80,21 @@ fence_list_load(struct fence_list *out, const char *state,
 	if (status == OK && read_lines(out, text))
 		return OK;
 	reason_set(reason,
-	    "%s is corrupt: remove it, start again, and run 'e164ctl fence' "
-	    "for "
-	    "each registrar that was fenced",
+	    "%s is corrupt: remove it, start again, and run 'e164ctl fence' for each registrar "
+	    "that was fenced",
 	    path);
 	return ERR_CORRUPT;
 }
 
 enum status
-fence_list_save(const struct fence_list *list, const char *state,
-    struct reason *reason)
+fence_list_save(const struct fence_list *list, const char *state, struct reason *reason)
 {
 	char text[TEXT_CAP];
 	char path[STATE_FILE_MAX];
 	size_t len = 0;
 
 	for (size_t i = 0; i < list->n; i++)
-		len += (size_t)snprintf(text + len, sizeof text - len,
-		    "%" PRIu32 "\n", list->registrars[i]);
-	return file_replace(&file_ops_system, path_of(path, state), text, len,
-	    reason);
+		len += (size_t)snprintf(
+		    text + len, sizeof text - len, "%" PRIu32 "\n", list->registrars[i]);
+	return file_replace(&file_ops_system, path_of(path, state), text, len, reason);
 }

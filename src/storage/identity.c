@@ -34,8 +34,7 @@ identity_registry(const uint8_t cluster[PEER_CLUSTER_LEN])
 void
 identity_leave_cluster(struct identity *identity)
 {
-	sec_random(identity->cluster + REGISTRY_ID_LEN,
-	    PEER_CLUSTER_LEN - REGISTRY_ID_LEN);
+	sec_random(identity->cluster + REGISTRY_ID_LEN, PEER_CLUSTER_LEN - REGISTRY_ID_LEN);
 	identity->lost_vote_reason[0] = '\0';
 }
 
@@ -48,19 +47,18 @@ identity_write(char text[IDENTITY_CAP], const struct identity *identity)
 
 	for (size_t i = 0; i < PEER_CLUSTER_LEN; i++)
 		snprintf(cluster + 2 * i, 3, "%02x", identity->cluster[i]);
-	int len = snprintf(text, IDENTITY_CAP,
-	    "%s%d\nregistrar %s\nid %u\ncluster %s\nzone %s\n", identity_word,
-	    STATE_FORMAT, identity->registrar, identity->id, cluster,
+	int len = snprintf(text, IDENTITY_CAP, "%s%d\nregistrar %s\nid %u\ncluster %s\nzone %s\n",
+	    identity_word, STATE_FORMAT, identity->registrar, identity->id, cluster,
 	    dname_format(zone, sizeof zone, &identity->zone));
 	if (identity->zone.n_digits > 0)
-		len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
-		    "prefix %s\n", apex_digits(digits, &identity->zone));
+		len += snprintf(text + len, IDENTITY_CAP - (size_t)len, "prefix %s\n",
+		    apex_digits(digits, &identity->zone));
 	if (identity->lost_vote_reason[0] != '\0')
-		len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
-		    "lost %s\n", identity->lost_vote_reason);
+		len += snprintf(text + len, IDENTITY_CAP - (size_t)len, "lost %s\n",
+		    identity->lost_vote_reason);
 	const struct blob lines = { (const uint8_t *)text, (size_t)len };
-	len += snprintf(text + len, IDENTITY_CAP - (size_t)len,
-	    "check %016llx\n", (unsigned long long)fnv_add(FNV_START, lines));
+	len += snprintf(text + len, IDENTITY_CAP - (size_t)len, "check %016llx\n",
+	    (unsigned long long)fnv_add(FNV_START, lines));
 	return (size_t)len;
 }
 
@@ -72,8 +70,7 @@ read_line(char **at, const char *word)
 	size_t word_len = strlen(word);
 	char *end = strchr(*at, '\n');
 
-	if (end == NULL || strncmp(*at, word, word_len) != 0 ||
-	    (*at)[word_len] != ' ')
+	if (end == NULL || strncmp(*at, word, word_len) != 0 || (*at)[word_len] != ' ')
 		return NULL;
 	char *value = *at + word_len + 1;
 	*end = '\0';
@@ -84,8 +81,7 @@ read_line(char **at, const char *word)
 static bool
 read_hex(uint8_t *out, size_t len, const char *text)
 {
-	if (strlen(text) != 2 * len ||
-	    strspn(text, "0123456789abcdef") != 2 * len)
+	if (strlen(text) != 2 * len || strspn(text, "0123456789abcdef") != 2 * len)
 		return false;
 	for (size_t i = 0; i < len; i++) {
 		char pair[3] = { text[2 * i], text[2 * i + 1], '\0' };
@@ -111,25 +107,22 @@ read_fields(struct identity *out, char *at)
 	out->id = (uint32_t)number;
 	const char *digits = read_line(&at, "prefix");
 	const char *lost = read_line(&at, "lost");
-	snprintf(out->lost_vote_reason, sizeof out->lost_vote_reason, "%s",
-	    lost != NULL ? lost : "");
+	snprintf(
+	    out->lost_vote_reason, sizeof out->lost_vote_reason, "%s", lost != NULL ? lost : "");
 	return read_hex(out->cluster, PEER_CLUSTER_LEN, cluster) &&
 	    dname_parse(&out->zone, zone, strlen(zone), NULL) == OK &&
 	    apex_set_digits(&out->zone, digits != NULL ? digits : "") == OK;
 }
 
 enum status
-identity_read(struct identity *out, char *text, size_t len, const char *path,
-    struct reason *reason)
+identity_read(struct identity *out, char *text, size_t len, const char *path, struct reason *reason)
 {
 	size_t word_len = sizeof identity_word - 1;
 
 	text[len] = '\0';
 	if (strncmp(text, identity_word, word_len) != 0) {
 		reason_set(reason,
-		    "%s is not a file of e164d: the directory belongs to "
-		    "another program",
-		    path);
+		    "%s is not a file of e164d: the directory belongs to another program", path);
 		return ERR_NOT_OURS;
 	}
 	char *at = NULL;
@@ -143,11 +136,9 @@ identity_read(struct identity *out, char *text, size_t len, const char *path,
 	char copy[IDENTITY_CAP];
 	memcpy(copy, text, len + 1);
 	if (*at != '\n' || !read_fields(out, copy + (at + 1 - text)) ||
-	    identity_write(again, out) != len ||
-	    memcmp(again, text, len) != 0) {
+	    identity_write(again, out) != len || memcmp(again, text, len) != 0) {
 		reason_set(reason,
-		    "%s is corrupt; replace this registrar, or restore a "
-		    "backup if it has no peers",
+		    "%s is corrupt; replace this registrar, or restore a backup if it has no peers",
 		    path);
 		return ERR_CORRUPT;
 	}

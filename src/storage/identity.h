@@ -50,7 +50,7 @@ size_t identity_write(char text[IDENTITY_CAP], const struct identity *identity);
  * @return OK; ERR_NOT_OURS: not an e164d file; ERR_NEWER: another version of
  * e164d wrote it; ERR_CORRUPT; with reason.
  */
-MUST_CHECK enum status identity_read(struct identity *out, char *text,
-    size_t len, const char *path, struct reason *reason);
+MUST_CHECK enum status identity_read(
+    struct identity *out, char *text, size_t len, const char *path, struct reason *reason);
 
 #endif

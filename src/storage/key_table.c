@@ -25,32 +25,26 @@ log_unusable(const struct dname *name, const char *why)
 {
 	char text[NAME_TEXT_MAX];
 
-	const struct log_field fields[] = {
-		log_text("key", dname_format(text, sizeof text, name)),
-		log_text("reason", why)
-	};
+	const struct log_field fields[] = { log_text("key", dname_format(text, sizeof text, name)),
+		log_text("reason", why) };
 	log_event(LOG_KEY_UNUSABLE, LOG_FIELDS(fields));
 }
 
 /* Decrypt the secret of a key. @return its length; 0: it cannot be used. */
 static size_t
-open_secret(const struct key_table *table, const struct dname *name,
-    const struct key_record *key, uint8_t secret[KEY_SEALED_MAX])
+open_secret(const struct key_table *table, const struct dname *name, const struct key_record *key,
+    uint8_t secret[KEY_SEALED_MAX])
 {
 	if (key->algorithm == MAC_SHA1 && !table->is_sha1_allowed) {
 		log_unusable(name,
-		    "is a key for hmac-sha1, which the configuration forbids: "
-		    "it is not used");
+		    "is a key for hmac-sha1, which the configuration forbids: it is not used");
 		return 0;
 	}
 	if (key->sealed.len <= SEAL_EXTRA ||
-	    secret_open(secret, key->sealed.data, key->sealed.len,
-		table->secrets) != OK) {
+	    secret_open(secret, key->sealed.data, key->sealed.len, table->secrets) != OK) {
 		log_unusable(name,
-		    "was not sealed with this cluster's secrets: it is not "
-		    "used; "
-		    "restore the right secrets file, or revoke the key and "
-		    "make another");
+		    "was not sealed with this cluster's secrets: it is not used; restore the right "
+		    "secrets file, or revoke the key and make another");
 		return 0;
 	}
 	return key->sealed.len - SEAL_EXTRA;
@@ -58,8 +52,8 @@ open_secret(const struct key_table *table, const struct dname *name,
 
 /* Update the keyring from the records of a key, or of its sign-outs. */
 static void
-update_key(const struct key_table *table, struct keyring *keyring,
-    struct blob owner, struct blob rrsets)
+update_key(
+    const struct key_table *table, struct keyring *keyring, struct blob owner, struct blob rrsets)
 {
 	struct keyring_key entry = { .version = 0 };
 	struct key_record key;
@@ -67,8 +61,7 @@ update_key(const struct key_table *table, struct keyring *keyring,
 
 	if (sign_outs_key_name(&entry.tsig.name, owner)) {
 		sign_outs_read(&entry.sign_outs, rrsets);
-		keyring_set_sign_outs(keyring, &entry.tsig.name,
-		    &entry.sign_outs);
+		keyring_set_sign_outs(keyring, &entry.tsig.name, &entry.sign_outs);
 		return;
 	}
 	if (!key_name(&entry.tsig.name, owner))
@@ -79,8 +72,7 @@ update_key(const struct key_table *table, struct keyring *keyring,
 	keyring_drop(keyring, &entry.tsig.name);
 	enum status status = key_read(&key, rrsets);
 	if (status != OK && status != ERR_NOT_FOUND)
-		log_unusable(&entry.tsig.name,
-		    "has a record that cannot be read: it is not used");
+		log_unusable(&entry.tsig.name, "has a record that cannot be read: it is not used");
 	if (status != OK || key.state != KEY_ACTIVE)
 		return;
 	size_t len = open_secret(table, &entry.tsig.name, &key, secret);
@@ -109,24 +101,20 @@ load_node(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-key_table_load(struct key_table *table, struct store *store, uint64_t slot,
-    struct reason *reason)
+key_table_load(struct key_table *table, struct store *store, uint64_t slot, struct reason *reason)
 {
 	require(table->keyring == NULL);
 	store_wait(store, slot);
 	table->keyring = keyring_create(&mac_ops_openssl, NULL);
-	const enum status status = store_walk(store, key_subtree(), load_node,
-	    table, reason);
+	const enum status status = store_walk(store, key_subtree(), load_node, table, reason);
 	if (status != OK)
 		return status;
-	return store_walk(store, key_sign_outs_subtree, load_node, table,
-	    reason);
+	return store_walk(store, key_sign_outs_subtree, load_node, table, reason);
 }
 
 void
-key_table_follow(struct key_table *table,
-    const struct transaction *transactions, size_t n_transactions,
-    const struct overlay *overlay, uint64_t slot)
+key_table_follow(struct key_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay, uint64_t slot)
 {
 	struct keyring *keyring = NULL;
 	struct node node;
@@ -140,8 +128,7 @@ key_table_follow(struct key_table *table,
 				continue;
 			ensure(overlay_get(overlay, owner, &node));
 			if (keyring == NULL)
-				keyring = keyring_create(&mac_ops_openssl,
-				    table->keyring);
+				keyring = keyring_create(&mac_ops_openssl, table->keyring);
 			update_key(table, keyring, owner, node.rrsets);
 		}
 	}

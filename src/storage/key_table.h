@@ -34,14 +34,13 @@ struct key_table {
  * @param table secrets and is_sha1_allowed are set, the rest is zero.
  * @return OK; ERR_IO, ERR_CORRUPT with reason.
  */
-MUST_CHECK enum status key_table_load(struct key_table *table,
-    struct store *store, uint64_t slot, struct reason *reason);
+MUST_CHECK enum status key_table_load(
+    struct key_table *table, struct store *store, uint64_t slot, struct reason *reason);
 
 /* Apply a slot's changes to the table. @param overlay has the private names
  * after the slot. */
-void key_table_follow(struct key_table *table,
-    const struct transaction *transactions, size_t n_transactions,
-    const struct overlay *overlay, uint64_t slot);
+void key_table_follow(struct key_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay, uint64_t slot);
 
 /* Free old keyrings. @param oldest slot of the oldest version still in use. */
 void key_table_release(struct key_table *table, uint64_t oldest);

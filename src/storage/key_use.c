@@ -30,9 +30,7 @@ struct key_use {
 static uint64_t
 entry_of(const struct dname *key, uint16_t day)
 {
-	return fnv_add(FNV_START, (struct blob){ key->bytes, key->len })
-	    << DAY_BITS |
-	    day;
+	return fnv_add(FNV_START, (struct blob){ key->bytes, key->len }) << DAY_BITS | day;
 }
 
 static bool
@@ -49,8 +47,7 @@ find_bucket(struct key_use *use, uint64_t entry, uint64_t *found)
 	_Atomic uint64_t *oldest = NULL;
 
 	for (unsigned i = 0; i < PROBES; i++) {
-		_Atomic uint64_t *bucket =
-		    &use->entries[((entry >> DAY_BITS) + i) % BUCKETS];
+		_Atomic uint64_t *bucket = &use->entries[((entry >> DAY_BITS) + i) % BUCKETS];
 		uint64_t there = atomic_load(bucket);
 		if (there == 0 || is_same_key(there, entry)) {
 			*found = there;
@@ -104,8 +101,7 @@ key_use_open(const char *state)
 	size_t len;
 
 	snprintf(use->path, sizeof use->path, "%s/key-use", state);
-	if (file_load(use->path, use->file, sizeof use->file, &len, &reason) !=
-	    OK)
+	if (file_load(use->path, use->file, sizeof use->file, &len, &reason) != OK)
 		return use;
 	struct reader r = reader_make(use->file, len);
 	while (reader_left(&r) >= 8)
@@ -126,8 +122,7 @@ key_use_save(struct key_use *use)
 		if (entry != 0)
 			write_u64(&w, entry);
 	}
-	if (file_replace(&file_ops_system, use->path, use->file, writer_len(&w),
-		&reason) != OK)
+	if (file_replace(&file_ops_system, use->path, use->file, writer_len(&w), &reason) != OK)
 		atomic_store(&use->is_changed, true);
 }
 

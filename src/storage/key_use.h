@@ -26,8 +26,7 @@ void key_use_close(struct key_use *use);
 
 /* Record a use. Lock-free; any thread.
  * @param key in lower case. @param time_ms since 1970. */
-void key_use_note(struct key_use *use, const struct dname *key,
-    uint64_t time_ms);
+void key_use_note(struct key_use *use, const struct dname *key, uint64_t time_ms);
 
 /* Get the day of the last use. Any thread may call it.
  * @return days since 1970; 0: no use is known. */

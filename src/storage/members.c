@@ -24,18 +24,16 @@ load_node(void *arg, struct blob owner, const struct node *node)
 {
 	const struct load *load = arg;
 
-	enum status status = registrar_table_apply(load->table, owner,
-	    node->rrsets);
+	enum status status = registrar_table_apply(load->table, owner, node->rrsets);
 	if (status != OK)
-		reason_set(load->reason,
-		    "a record of a registrar cannot be read: %s",
+		reason_set(load->reason, "a record of a registrar cannot be read: %s",
 		    status_text(status));
 	return status == ERR_MALFORMED ? ERR_CORRUPT : status;
 }
 
 enum status
-members_load(struct registrar_table *table, struct store *store, uint64_t slot,
-    struct reason *reason)
+members_load(
+    struct registrar_table *table, struct store *store, uint64_t slot, struct reason *reason)
 {
 	struct load load = { .table = table, .reason = reason };
 
@@ -45,9 +43,8 @@ members_load(struct registrar_table *table, struct store *store, uint64_t slot,
 }
 
 bool
-members_follow(struct registrar_table *table,
-    const struct transaction *transactions, size_t n_transactions,
-    const struct overlay *overlay)
+members_follow(struct registrar_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay)
 {
 	struct node node;
 	bool is_changed = false;
@@ -60,16 +57,14 @@ members_follow(struct registrar_table *table,
 			is_changed = true;
 			ensure(overlay_get(overlay, owner, &node));
 			/* the rules have validated the record */
-			ensure(registrar_table_apply(table, owner,
-				   node.rrsets) == OK);
+			ensure(registrar_table_apply(table, owner, node.rrsets) == OK);
 		}
 	}
 	return is_changed;
 }
 
 void
-members_to_paxos(struct paxos_membership *out,
-    const struct registrar_table *table)
+members_to_paxos(struct paxos_membership *out, const struct registrar_table *table)
 {
 	*out = (struct paxos_membership){ .slot = table->slot };
 	for (unsigned i = 0; i < table->n; i++) {
@@ -93,8 +88,7 @@ members_to_paxos(struct paxos_membership *out,
 /* --- addresses; any thread */
 
 enum status
-registrar_address_pack(struct registrar_address *out,
-    const struct net_address *in)
+registrar_address_pack(struct registrar_address *out, const struct net_address *in)
 {
 	const void *storage = &in->storage;
 
@@ -117,8 +111,7 @@ registrar_address_pack(struct registrar_address *out,
 }
 
 void
-registrar_address_unpack(struct net_address *out,
-    const struct registrar_address *in)
+registrar_address_unpack(struct net_address *out, const struct registrar_address *in)
 {
 	void *storage = &out->storage;
 

@@ -20,29 +20,26 @@
 
 /* Load the table from the store, waiting until it has `slot`.
  * @return OK; ERR_IO, ERR_CORRUPT; with reason. */
-MUST_CHECK enum status members_load(struct registrar_table *table,
-    struct store *store, uint64_t slot, struct reason *reason);
+MUST_CHECK enum status members_load(
+    struct registrar_table *table, struct store *store, uint64_t slot, struct reason *reason);
 
 /* Apply a slot's changes to the table. @param overlay has the private names
  * after the slot. @return whether the membership changed. */
-bool members_follow(struct registrar_table *table,
-    const struct transaction *transactions, size_t n_transactions,
-    const struct overlay *overlay);
+bool members_follow(struct registrar_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay);
 
 /* Convert the membership for Paxos. */
-void members_to_paxos(struct paxos_membership *out,
-    const struct registrar_table *table);
+void members_to_paxos(struct paxos_membership *out, const struct registrar_table *table);
 
 /* --- addresses: socket form and stored form; any thread */
 
 /* Convert a socket address to the stored form.
  * @return OK; ERR_BAD_VALUE: neither IPv4 nor IPv6. */
-MUST_CHECK enum status registrar_address_pack(struct registrar_address *out,
-    const struct net_address *in);
+MUST_CHECK enum status registrar_address_pack(
+    struct registrar_address *out, const struct net_address *in);
 
 /* Convert back. @param in has a length. */
-void registrar_address_unpack(struct net_address *out,
-    const struct registrar_address *in);
+void registrar_address_unpack(struct net_address *out, const struct registrar_address *in);
 
 /* Whether peers can connect to an address: false for the wildcards 0.0.0.0 and
  * ::. */

@@ -37,8 +37,7 @@ overlay_get(const struct overlay *overlay, struct blob owner, struct node *out)
 {
 	if (overlay->n == 0)
 		return false;
-	const struct overlay_entry
-	    *entry = overlay->slots[bucket_of(overlay, owner)];
+	const struct overlay_entry *entry = overlay->slots[bucket_of(overlay, owner)];
 	if (entry == NULL)
 		return false;
 	*out = entry->node;
@@ -51,13 +50,11 @@ grow(struct overlay *overlay, struct arena *arena)
 	struct overlay old = *overlay;
 
 	overlay->n_slots = old.n_slots == 0 ? SLOTS_MIN : old.n_slots * 2;
-	overlay->slots = arena_alloc(arena,
-	    overlay->n_slots * sizeof(struct overlay_entry *));
+	overlay->slots = arena_alloc(arena, overlay->n_slots * sizeof(struct overlay_entry *));
 	for (size_t i = 0; i < old.n_slots; i++) {
 		struct overlay_entry *entry = old.slots[i];
 		if (entry != NULL)
-			overlay
-			    ->slots[bucket_of(overlay, entry->owner)] = entry;
+			overlay->slots[bucket_of(overlay, entry->owner)] = entry;
 	}
 }
 
@@ -82,8 +79,7 @@ overlay_walk(const struct overlay *overlay, struct blob subtree,
 }
 
 static struct overlay_entry *
-set(struct overlay *overlay, struct arena *arena, struct blob owner,
-    const struct node *node)
+set(struct overlay *overlay, struct arena *arena, struct blob owner, const struct node *node)
 {
 	if (overlay->n * 2 >= overlay->n_slots)
 		grow(overlay, arena);
@@ -96,22 +92,21 @@ set(struct overlay *overlay, struct arena *arena, struct blob owner,
 		overlay->slots[at] = entry;
 		overlay->n++;
 	}
-	entry->node.rrsets.data = arena_copy(arena, node->rrsets.data,
-	    node->rrsets.len);
+	entry->node.rrsets.data = arena_copy(arena, node->rrsets.data, node->rrsets.len);
 	entry->node.rrsets.len = node->rrsets.len;
 	return entry;
 }
 
 void
-overlay_cache(struct overlay *overlay, struct arena *arena, struct blob owner,
-    const struct node *node)
+overlay_cache(
+    struct overlay *overlay, struct arena *arena, struct blob owner, const struct node *node)
 {
 	(void)set(overlay, arena, owner, node);
 }
 
 void
-overlay_put(struct overlay *overlay, struct arena *arena, struct blob owner,
-    const struct node *node)
+overlay_put(
+    struct overlay *overlay, struct arena *arena, struct blob owner, const struct node *node)
 {
 	set(overlay, arena, owner, node)->is_changed = true;
 }

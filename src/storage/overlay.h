@@ -26,25 +26,23 @@ struct overlay {
 };
 
 /* Get the node at owner. @return false: a miss; ask the store. */
-bool overlay_get(const struct overlay *overlay, struct blob owner,
-    struct node *out);
+bool overlay_get(const struct overlay *overlay, struct blob owner, struct node *out);
 
 /*
  * Call `each` for every changed name at or below `subtree`, in any order. It
  * may call overlay_cache, but not overlay_put.
  * @return OK, or what `each` returned, which ends the walk.
  */
-MUST_CHECK enum status overlay_walk(const struct overlay *overlay,
-    struct blob subtree, enum status (*each)(void *arg, struct blob owner),
-    void *arg);
+MUST_CHECK enum status overlay_walk(const struct overlay *overlay, struct blob subtree,
+    enum status (*each)(void *arg, struct blob owner), void *arg);
 
 /* Cache a node that was read from the store. Name and node are copied into the
  * arena. */
-void overlay_cache(struct overlay *overlay, struct arena *arena,
-    struct blob owner, const struct node *node);
+void overlay_cache(
+    struct overlay *overlay, struct arena *arena, struct blob owner, const struct node *node);
 
 /* The same for a node that the candidate has changed. */
-void overlay_put(struct overlay *overlay, struct arena *arena,
-    struct blob owner, const struct node *node);
+void overlay_put(
+    struct overlay *overlay, struct arena *arena, struct blob owner, const struct node *node);
 
 #endif

@@ -17,8 +17,7 @@
 enum {
 	ROW_LEN = 80,
 	CONTACT_LEN = 55,
-	FILE_MAX = 14 + PAXOS_PEERS_MAX * ROW_LEN +
-	    REGISTRARS_MAX * CONTACT_LEN + HASH_LEN,
+	FILE_MAX = 14 + PAXOS_PEERS_MAX * ROW_LEN + REGISTRARS_MAX * CONTACT_LEN + HASH_LEN,
 };
 
 enum { FLAG_REMOVED = 1 };
@@ -65,8 +64,7 @@ read_rows(struct peer_records *out, struct blob data)
 }
 
 enum status
-peer_records_load(struct peer_records *out, const struct state_dir *dir,
-    struct reason *reason)
+peer_records_load(struct peer_records *out, const struct state_dir *dir, struct reason *reason)
 {
 	uint8_t data[FILE_MAX];
 	char path[STATE_FILE_MAX];
@@ -74,8 +72,8 @@ peer_records_load(struct peer_records *out, const struct state_dir *dir,
 	size_t len = 0;
 
 	*out = (struct peer_records){ .n = 0 };
-	enum status status = file_load(state_dir_file(path, dir, file_name),
-	    data, sizeof data, &len, reason);
+	enum status status =
+	    file_load(state_dir_file(path, dir, file_name), data, sizeof data, &len, reason);
 	if (status == ERR_BUSY)
 		return status;
 	if (status != OK || len < HASH_LEN)
@@ -89,8 +87,7 @@ peer_records_load(struct peer_records *out, const struct state_dir *dir,
 }
 
 void
-peer_records_save(const struct peer_records *records,
-    const struct state_dir *dir)
+peer_records_save(const struct peer_records *records, const struct state_dir *dir)
 {
 	uint8_t data[FILE_MAX];
 	char path[STATE_FILE_MAX];
@@ -130,7 +127,6 @@ peer_records_save(const struct peer_records *records,
 	if (fd < 0)
 		return;
 	ssize_t n = write(fd, data, writer_len(&w));
-	if (close(fd) != 0 || n != (ssize_t)writer_len(&w) ||
-	    rename(fresh, path) != 0)
+	if (close(fd) != 0 || n != (ssize_t)writer_len(&w) || rename(fresh, path) != 0)
 		unlink(fresh);
 }

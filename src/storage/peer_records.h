@@ -50,11 +50,10 @@ struct peer_records {
  * @return OK; ERR_BUSY with reason: out of file descriptors, so its content is
  * unknown.
  */
-MUST_CHECK enum status peer_records_load(struct peer_records *out,
-    const struct state_dir *dir, struct reason *reason);
+MUST_CHECK enum status peer_records_load(
+    struct peer_records *out, const struct state_dir *dir, struct reason *reason);
 
 /* Save the file, best effort. */
-void peer_records_save(const struct peer_records *records,
-    const struct state_dir *dir);
+void peer_records_save(const struct peer_records *records, const struct state_dir *dir);
 
 #endif

@@ -25,8 +25,7 @@ purge_file_load(const struct state_dir *dir)
 	size_t len = 0;
 
 	state_dir_file(path, dir, name);
-	if (file_load(path, data, sizeof data, &len, &unused) != OK ||
-	    len != sizeof data)
+	if (file_load(path, data, sizeof data, &len, &unused) != OK || len != sizeof data)
 		return purge;
 	hash_ops_sodium.blake2b(&hash, data, BODY_LEN);
 	if (memcmp(data + BODY_LEN, hash.bytes, HASH_LEN) != 0)
@@ -39,8 +38,7 @@ purge_file_load(const struct state_dir *dir)
 }
 
 enum status
-purge_file_save(const struct state_dir *dir, const struct purge *purge,
-    struct reason *reason)
+purge_file_save(const struct state_dir *dir, const struct purge *purge, struct reason *reason)
 {
 	uint8_t data[BODY_LEN + HASH_LEN];
 	struct writer w = writer_make(data, sizeof data);
@@ -52,8 +50,8 @@ purge_file_save(const struct state_dir *dir, const struct purge *purge,
 	write_u64(&w, purge->first_slot);
 	hash_ops_sodium.blake2b(&hash, data, BODY_LEN);
 	write_bytes(&w, hash.bytes, HASH_LEN);
-	return file_replace(&file_ops_system, state_dir_file(path, dir, name),
-	    data, sizeof data, reason);
+	return file_replace(
+	    &file_ops_system, state_dir_file(path, dir, name), data, sizeof data, reason);
 }
 
 void

@@ -39,7 +39,7 @@ struct rebuild {
 	void (*fatal)(void *arg, const char *why);
 	void *arg;                     /* of both */
 	struct corruption *corruption; /* out */
-	bool is_superseded; /* a newer snapshot replaces the store */
+	bool is_superseded;            /* a newer snapshot replaces the store */
 };
 
 /* The configuration of the journal in the state directory. */
@@ -55,8 +55,7 @@ enum status rebuild_note(const struct rebuild *rebuild, enum status status);
  * @return OK; as journal_check, store_open; ERR_CORRUPT, ERR_IO, ERR_FULL: the
  * store cannot be rebuilt, and nothing was changed; with reason.
  */
-MUST_CHECK enum status rebuild_store(struct rebuild *rebuild,
-    struct reason *reason);
+MUST_CHECK enum status rebuild_store(struct rebuild *rebuild, struct reason *reason);
 
 struct envelope_key;
 
@@ -66,7 +65,7 @@ struct envelope_key;
  * @return OK; as backup_file_read: close the store; the next store_open
  * empties it.
  */
-MUST_CHECK enum status rebuild_fill(struct store *store, const char *path,
-    const struct envelope_key *key, struct reason *reason);
+MUST_CHECK enum status rebuild_fill(
+    struct store *store, const char *path, const struct envelope_key *key, struct reason *reason);
 
 #endif

@@ -7,14 +7,13 @@
 #include "base/sys/log.h"
 
 enum status
-secrets_table_open(struct secrets_table *table, const struct state_dir *dir,
-    struct reason *reason)
+secrets_table_open(struct secrets_table *table, const struct state_dir *dir, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
 
 	secrets_wrapped_owner(&table->wrapped, dir->identity.registrar);
-	enum status status = secrets_load(&table->first,
-	    state_dir_file(path, dir, "secrets"), reason);
+	enum status status =
+	    secrets_load(&table->first, state_dir_file(path, dir, "secrets"), reason);
 	if (status != OK)
 		return status;
 	status = state_dir_wrapping_key(&table->key, dir, reason);
@@ -22,8 +21,7 @@ secrets_table_open(struct secrets_table *table, const struct state_dir *dir,
 }
 
 static void
-adopt(struct secrets_table *table, const struct node *secrets,
-    const struct node *own)
+adopt(struct secrets_table *table, const struct node *secrets, const struct node *own)
 {
 	struct secrets_record record;
 	struct blob wrapped;
@@ -33,14 +31,12 @@ adopt(struct secrets_table *table, const struct node *secrets,
 	if (secrets_read(&record, secrets->rrsets) &&
 	    renewal_adopt(&table->first, &record, wrapped, &table->key))
 		return;
-	const struct log_field fields[] = { log_number("version",
-	    record.version) };
+	const struct log_field fields[] = { log_number("version", record.version) };
 	log_event(LOG_SECRETS_UNREADABLE, LOG_FIELDS(fields));
 }
 
 enum status
-secrets_table_load(struct secrets_table *table, struct store *store,
-    struct reason *reason)
+secrets_table_load(struct secrets_table *table, struct store *store, struct reason *reason)
 {
 	struct node secrets;
 	struct node own;
@@ -49,22 +45,19 @@ secrets_table_load(struct secrets_table *table, struct store *store,
 	arena_init(&arena);
 	enum status status = store_get(store, secrets_owner, &arena, &secrets);
 	if (status == OK && secrets.rrsets.len > 0) {
-		status = store_get(store, owner_blob(&table->wrapped), &arena,
-		    &own);
+		status = store_get(store, owner_blob(&table->wrapped), &arena, &own);
 		if (status == OK)
 			adopt(table, &secrets, &own);
 	}
 	arena_fini(&arena);
 	if (status != OK)
-		reason_set(reason, "the cluster's secrets cannot be read: %s",
-		    status_text(status));
+		reason_set(reason, "the cluster's secrets cannot be read: %s", status_text(status));
 	return status;
 }
 
 void
-secrets_table_follow(struct secrets_table *table,
-    const struct transaction *transactions, size_t n_transactions,
-    const struct overlay *overlay)
+secrets_table_follow(struct secrets_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay)
 {
 	struct node secrets;
 	struct node own = { 0 };

@@ -21,18 +21,17 @@ struct secrets_table {
 };
 
 /* Read the files. @return as secrets_load, state_dir_wrapping_key. */
-MUST_CHECK enum status secrets_table_open(struct secrets_table *table,
-    const struct state_dir *dir, struct reason *reason);
+MUST_CHECK enum status secrets_table_open(
+    struct secrets_table *table, const struct state_dir *dir, struct reason *reason);
 
 /* Adopt the versions that the store has. If they cannot be opened, that is
  * logged. @return OK; ERR_IO, ERR_CORRUPT with reason. */
-MUST_CHECK enum status secrets_table_load(struct secrets_table *table,
-    struct store *store, struct reason *reason);
+MUST_CHECK enum status secrets_table_load(
+    struct secrets_table *table, struct store *store, struct reason *reason);
 
 /* The same for a slot, before its keys are used.
  * @param overlay has the private names after the slot. */
-void secrets_table_follow(struct secrets_table *table,
-    const struct transaction *transactions, size_t n_transactions,
-    const struct overlay *overlay);
+void secrets_table_follow(struct secrets_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay);
 
 #endif

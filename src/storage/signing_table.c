@@ -25,16 +25,14 @@ push(struct signing_table *table, const struct signing *signing, uint64_t slot)
 	*entry = (struct signing_entry){ table->newest, slot, *signing };
 	table->newest = entry;
 	for (unsigned i = 0; i < signing->n_keys; i++) {
-		const struct log_field fields[] = { log_number("tag",
-		    signing->keys[i].tag) };
+		const struct log_field fields[] = { log_number("tag", signing->keys[i].tag) };
 		if (!sign_key_is_usable(&signing->keys[i], table->secrets))
 			log_event(LOG_DNSSEC_NO_KEY, LOG_FIELDS(fields));
 	}
 }
 
 enum status
-signing_table_load(struct signing_table *table, struct store *store,
-    struct reason *reason)
+signing_table_load(struct signing_table *table, struct store *store, struct reason *reason)
 {
 	struct signing signing;
 	struct arena arena;
@@ -48,15 +46,13 @@ signing_table_load(struct signing_table *table, struct store *store,
 	if (status == OK)
 		push(table, &signing, 0);
 	else
-		reason_set(reason, "the keys of DNSSEC cannot be read: %s",
-		    status_text(status));
+		reason_set(reason, "the keys of DNSSEC cannot be read: %s", status_text(status));
 	return status;
 }
 
 void
-signing_table_follow(struct signing_table *table,
-    const struct transaction *transactions, size_t n_transactions,
-    const struct overlay *overlay, uint64_t slot)
+signing_table_follow(struct signing_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay, uint64_t slot)
 {
 	struct signing signing;
 	struct node node;
@@ -87,8 +83,7 @@ signing_table_at(const struct signing_table *table, uint64_t slot)
 {
 	const struct signing_entry *entry = entry_at(table, slot);
 
-	return entry != NULL && entry->signing.n_keys > 0 ? &entry->signing :
-							    NULL;
+	return entry != NULL && entry->signing.n_keys > 0 ? &entry->signing : NULL;
 }
 
 void

@@ -36,21 +36,19 @@ struct signing_table {
  * @param table its `secrets` must be set.
  * @return OK; ERR_IO, ERR_CORRUPT with reason.
  */
-MUST_CHECK enum status signing_table_load(struct signing_table *table,
-    struct store *store, struct reason *reason);
+MUST_CHECK enum status signing_table_load(
+    struct signing_table *table, struct store *store, struct reason *reason);
 
 /* Update the table for a slot, before that slot's version of the image is
  * published.
  * @param overlay the uncommitted state (storage/overlay.h), from which the
  * signing records are read as they are after the slot. */
-void signing_table_follow(struct signing_table *table,
-    const struct transaction *transactions, size_t n_transactions,
-    const struct overlay *overlay, uint64_t slot);
+void signing_table_follow(struct signing_table *table, const struct transaction *transactions,
+    size_t n_transactions, const struct overlay *overlay, uint64_t slot);
 
 /* The state after a slot whose version the caller may read. It lives as long as
  * that version. NULL: the zone is not signed. */
-const struct signing *signing_table_at(const struct signing_table *table,
-    uint64_t slot);
+const struct signing *signing_table_at(const struct signing_table *table, uint64_t slot);
 
 /* Free old entries. @param oldest slot of the oldest version still in use. */
 void signing_table_release(struct signing_table *table, uint64_t oldest);

@@ -28,8 +28,7 @@ static const char unfinished[] = "identity.new";
 static const char *const no_names = NULL; /* an empty list */
 
 char *
-state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir,
-    const char *name)
+state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir, const char *name)
 {
 	snprintf(out, STATE_FILE_MAX, "%s/%s", dir->path, name);
 	return out;
@@ -61,12 +60,10 @@ lock_holder(int fd)
 
 	if (locks == NULL)
 		return 0;
-	while (holder == 0 && fstat(fd, &info) == 0 &&
-	    fgets(line, sizeof line, locks) != NULL) {
+	while (holder == 0 && fstat(fd, &info) == 0 && fgets(line, sizeof line, locks) != NULL) {
 		uintmax_t inode;
 		long pid;
-		if (sscanf(line, "%*s FLOCK %*s %*s %ld %*x:%*x:%ju", &pid,
-			&inode) == 2 &&
+		if (sscanf(line, "%*s FLOCK %*s %*s %ld %*x:%*x:%ju", &pid, &inode) == 2 &&
 		    inode == info.st_ino)
 			holder = pid;
 	}
@@ -81,10 +78,9 @@ lock_directory(struct state_dir *dir, struct reason *reason)
 
 	if (faccessat(AT_FDCWD, dir->path, W_OK, AT_EACCESS) != 0) {
 		reason_set(reason, "%s: %s%s", dir->path, strerror(errno),
-		    errno == EROFS ?
-			": check the disk; under systemd, allow the directory "
-			"with ReadWritePaths= in 'systemctl edit e164d'" :
-			"");
+		    errno == EROFS ? ": check the disk; under systemd, allow the directory with "
+				     "ReadWritePaths= in 'systemctl edit e164d'" :
+				     "");
 		return ERR_IO;
 	}
 	int fd = open(dir->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -99,9 +95,7 @@ lock_directory(struct state_dir *dir, struct reason *reason)
 	const long pid = lock_holder(fd);
 	if (pid > 0)
 		snprintf(holder, sizeof holder, "process %ld", pid);
-	reason_set(reason,
-	    "%s is in use by %s: each registrar needs a state directory of its "
-	    "own",
+	reason_set(reason, "%s is in use by %s: each registrar needs a state directory of its own",
 	    dir->path, holder);
 	close(fd);
 	return ERR_LOCKED;
@@ -114,9 +108,8 @@ set_path(struct state_dir *dir, const char *path, struct reason *reason)
 
 	if (len == 0 || len >= sizeof dir->path) {
 		reason_set(reason,
-		    "the path of the state directory has %zu bytes, 1 to %zu "
-		    "are allowed",
-		    len, sizeof dir->path - 1);
+		    "the path of the state directory has %zu bytes, 1 to %zu are allowed", len,
+		    sizeof dir->path - 1);
 		return ERR_TOO_LONG;
 	}
 	memset(dir, 0, sizeof *dir);
@@ -151,8 +144,7 @@ remove_each(const char *path, const struct stat *info, int kind, struct FTW *at)
 /* Remove the files of an unfinished directory, except its identity and those
  * in `kept`. */
 static enum status
-remove_others(const struct state_dir *dir, const char *const *kept,
-    struct reason *reason)
+remove_others(const struct state_dir *dir, const char *const *kept, struct reason *reason)
 {
 	DIR *open_dir = opendir(dir->path);
 	const struct dirent *entry;
@@ -163,13 +155,10 @@ remove_others(const struct state_dir *dir, const char *const *kept,
 		if (is_kept(entry->d_name, kept))
 			continue;
 		snprintf(path, sizeof path, "%s/%s", dir->path, entry->d_name);
-		failed = nftw(path, remove_each, REMOVE_FDS,
-		    FTW_DEPTH | FTW_PHYS);
+		failed = nftw(path, remove_each, REMOVE_FDS, FTW_DEPTH | FTW_PHYS);
 	}
 	if (failed != 0)
-		reason_set(reason,
-		    "what an unfinished command left in %s cannot be removed: "
-		    "%s",
+		reason_set(reason, "what an unfinished command left in %s cannot be removed: %s",
 		    dir->path, strerror(errno));
 	if (open_dir != NULL)
 		closedir(open_dir);
@@ -197,8 +186,7 @@ make_directory(const char *path, struct reason *reason)
 		return OK;
 	const int error = errno;
 	reason_set(reason, "cannot make %s: %s", path,
-	    error == ENOENT ? "the directory above it does not exist, "
-			      "make it first" :
+	    error == ENOENT ? "the directory above it does not exist, make it first" :
 			      strerror(error));
 	return error == ENOSPC ? ERR_FULL : ERR_IO;
 }
@@ -220,21 +208,19 @@ mark_unfinished(const struct state_dir *dir, struct reason *reason)
 	    file_error(reason, "write", path);
 	if (fd >= 0)
 		close(fd);
-	return status == OK ?
-	    file_sync_directory(&file_ops_system, dir->path, reason) :
-	    status;
+	return status == OK ? file_sync_directory(&file_ops_system, dir->path, reason) : status;
 }
 
 enum status
-state_dir_set_identity(struct state_dir *dir, const struct identity *identity,
-    struct reason *reason)
+state_dir_set_identity(
+    struct state_dir *dir, const struct identity *identity, struct reason *reason)
 {
 	char text[IDENTITY_CAP];
 	char path[STATE_FILE_MAX];
 
 	size_t len = identity_write(text, identity);
-	enum status status = file_replace(&file_ops_system,
-	    state_dir_file(path, dir, "identity"), text, len, reason);
+	enum status status = file_replace(
+	    &file_ops_system, state_dir_file(path, dir, "identity"), text, len, reason);
 	if (status == OK)
 		dir->identity = *identity;
 	return status;
@@ -242,8 +228,7 @@ state_dir_set_identity(struct state_dir *dir, const struct identity *identity,
 
 /* Whether a file of the directory has this identity. */
 static bool
-has_identity(const struct state_dir *dir, const char *name,
-    const struct identity *identity)
+has_identity(const struct state_dir *dir, const char *name, const struct identity *identity)
 {
 	char file[STATE_FILE_MAX];
 	char wanted[IDENTITY_CAP];
@@ -251,23 +236,19 @@ has_identity(const struct state_dir *dir, const char *name,
 	struct reason unused;
 	size_t len = 0;
 
-	return file_load(state_dir_file(file, dir, name), text, sizeof text,
-		   &len, &unused) == OK &&
-	    len == identity_write(wanted, identity) &&
-	    memcmp(text, wanted, len) == 0;
+	return file_load(state_dir_file(file, dir, name), text, sizeof text, &len, &unused) == OK &&
+	    len == identity_write(wanted, identity) && memcmp(text, wanted, len) == 0;
 }
 
 enum status
-state_dir_resume(struct state_dir *out, const char *path,
-    const struct identity *identity, const char *const *kept,
-    struct reason *reason)
+state_dir_resume(struct state_dir *out, const char *path, const struct identity *identity,
+    const char *const *kept, struct reason *reason)
 {
 	enum status status = set_path(out, path, reason);
 	if (status != OK)
 		return status;
 	if (!is_unfinished(path) || !has_identity(out, unfinished, identity)) {
-		reason_set(reason, "%s holds no unfinished join to resume",
-		    path);
+		reason_set(reason, "%s holds no unfinished join to resume", path);
 		return ERR_NOT_FOUND;
 	}
 	out->identity = *identity;
@@ -278,9 +259,7 @@ state_dir_resume(struct state_dir *out, const char *path,
 		status = remove_others(out, kept, reason);
 	} else {
 		reason_set(reason,
-		    "another command has just made a state in %s: look at its "
-		    "result first",
-		    path);
+		    "another command has just made a state in %s: look at its result first", path);
 		status = ERR_EXISTS;
 	}
 	if (status != OK)
@@ -290,36 +269,33 @@ state_dir_resume(struct state_dir *out, const char *path,
 
 /* Refuse a directory that is neither missing, nor empty, nor unfinished. */
 static enum status
-check_unused(const struct state_dir *dir, const struct identity *identity,
-    struct reason *reason)
+check_unused(const struct state_dir *dir, const struct identity *identity, struct reason *reason)
 {
 	char file[STATE_FILE_MAX];
 
 	if (is_unfinished(dir->path) || is_empty(dir->path))
 		return OK;
 	if (has_identity(dir, "identity", identity)) {
-		reason_set(reason,
-		    "%s has joined already, its state is in %s: start e164d",
+		reason_set(reason, "%s has joined already, its state is in %s: start e164d",
 		    identity->registrar, dir->path);
 		return ERR_EXISTS;
 	}
 	if (access(state_dir_file(file, dir, "identity"), F_OK) == 0) {
 		reason_set(reason,
-		    "%s holds a registrar's state already; choose another "
-		    "directory, or remove this one if the state is not needed",
+		    "%s holds a registrar's state already; choose another directory, or remove "
+		    "this one if the state is not needed",
 		    dir->path);
 		return ERR_EXISTS;
 	}
 	reason_set(reason,
-	    "%s is not empty and holds no registrar's state; choose an empty "
-	    "or new directory",
+	    "%s is not empty and holds no registrar's state; choose an empty or new directory",
 	    dir->path);
 	return ERR_NOT_OURS;
 }
 
 enum status
-state_dir_create(struct state_dir *out, const char *path,
-    const struct identity *identity, struct reason *reason)
+state_dir_create(
+    struct state_dir *out, const char *path, const struct identity *identity, struct reason *reason)
 {
 	enum status status = set_path(out, path, reason);
 
@@ -351,8 +327,8 @@ state_dir_finish(const struct state_dir *dir, struct reason *reason)
 	char from[STATE_FILE_MAX];
 	char path[STATE_FILE_MAX];
 
-	if (rename(state_dir_file(from, dir, unfinished),
-		state_dir_file(path, dir, "identity")) != 0) {
+	if (rename(state_dir_file(from, dir, unfinished), state_dir_file(path, dir, "identity")) !=
+	    0) {
 		reason_set(reason, "%s: %s", path, strerror(errno));
 		return ERR_IO;
 	}
@@ -371,8 +347,8 @@ state_dir_discard(struct state_dir *dir)
 }
 
 enum status
-state_dir_open(struct state_dir *out, const char *path, const char *registrar,
-    struct reason *reason)
+state_dir_open(
+    struct state_dir *out, const char *path, const char *registrar, struct reason *reason)
 {
 	char text[IDENTITY_CAP];
 	char file[STATE_FILE_MAX];
@@ -383,8 +359,8 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 		return status;
 	if (is_unfinished(path)) {
 		reason_set(reason,
-		    "the 'e164ctl init', 'join' or 'backup restore' that made "
-		    "%s did not finish: run the same command again",
+		    "the 'e164ctl init', 'join' or 'backup restore' that made %s did not finish: "
+		    "run the same command again",
 		    path);
 		return ERR_CORRUPT;
 	}
@@ -392,19 +368,14 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 	status = file_load(file, text, sizeof text - 1, &len, reason);
 	if (status == ERR_NOT_FOUND && is_empty(path)) {
 		reason_set(reason,
-		    "%s holds no registrar's state: run 'e164ctl init' for a "
-		    "new "
-		    "cluster, or 'e164ctl join' with an invitation to an "
-		    "existing "
-		    "one",
+		    "%s holds no registrar's state: run 'e164ctl init' for a new cluster, or "
+		    "'e164ctl join' with an invitation to an existing one",
 		    path);
 		return ERR_NOT_FOUND;
 	}
 	if (status == ERR_NOT_FOUND || status == ERR_TOO_LONG) {
-		reason_set(reason,
-		    "%s is not a state directory: it has no identity file of "
-		    "e164d",
-		    path);
+		reason_set(
+		    reason, "%s is not a state directory: it has no identity file of e164d", path);
 		return ERR_NOT_OURS;
 	}
 	if (status != OK)
@@ -413,8 +384,7 @@ state_dir_open(struct state_dir *out, const char *path, const char *registrar,
 	if (status != OK)
 		return status;
 	if (strcmp(out->identity.registrar, registrar) != 0) {
-		reason_set(reason,
-		    "%s is the state of registrar '%s', not of '%s'", path,
+		reason_set(reason, "%s is the state of registrar '%s', not of '%s'", path,
 		    out->identity.registrar, registrar);
 		return ERR_NOT_OURS;
 	}
@@ -432,8 +402,7 @@ state_dir_verify(const char *path, struct reason *reason)
 	size_t len = 0;
 
 	snprintf(file, sizeof file, "%s/identity", path);
-	enum status status = file_load(file, text, sizeof text - 1, &len,
-	    reason);
+	enum status status = file_load(file, text, sizeof text - 1, &len, reason);
 	if (status == OK)
 		status = identity_read(&identity, text, len, file, reason);
 	snprintf(file, sizeof file, "%s/secrets", path);
@@ -456,16 +425,16 @@ state_dir_mark_lost(const struct state_dir *dir, const char *why)
 	struct identity identity = dir->identity;
 	struct reason unused;
 
-	snprintf(identity.lost_vote_reason, sizeof identity.lost_vote_reason,
-	    "%.*s", (int)strcspn(why, "\n"), why);
+	snprintf(identity.lost_vote_reason, sizeof identity.lost_vote_reason, "%.*s",
+	    (int)strcspn(why, "\n"), why);
 	(void)!state_dir_set_identity(&marked, &identity, &unused);
 }
 
 /* Hash tls.pem up to the end of its key, with a prefix for domain separation.
  * The certificate that follows is reissued whenever its names change. */
 static enum status
-hash_own_key(struct hash *out, const struct state_dir *dir,
-    const uint8_t prefix[PEER_CLUSTER_LEN], struct reason *reason)
+hash_own_key(struct hash *out, const struct state_dir *dir, const uint8_t prefix[PEER_CLUSTER_LEN],
+    struct reason *reason)
 {
 	uint8_t text[PEER_CLUSTER_LEN + 16 * 1024]; /* prefix and key */
 	char path[STATE_FILE_MAX];
@@ -473,8 +442,7 @@ hash_own_key(struct hash *out, const struct state_dir *dir,
 
 	memcpy(text, prefix, PEER_CLUSTER_LEN);
 	enum status status = file_load(state_dir_file(path, dir, "tls.pem"),
-	    text + PEER_CLUSTER_LEN, sizeof text - PEER_CLUSTER_LEN - 1, &len,
-	    reason);
+	    text + PEER_CLUSTER_LEN, sizeof text - PEER_CLUSTER_LEN - 1, &len, reason);
 	if (status == OK) {
 		char *pem = (char *)text + PEER_CLUSTER_LEN;
 		pem[len] = '\0';
@@ -488,15 +456,13 @@ hash_own_key(struct hash *out, const struct state_dir *dir,
 }
 
 enum status
-state_dir_secret(struct hash *out, const struct state_dir *dir,
-    struct reason *reason)
+state_dir_secret(struct hash *out, const struct state_dir *dir, struct reason *reason)
 {
 	return hash_own_key(out, dir, dir->identity.cluster, reason);
 }
 
 enum status
-state_dir_wrapping_key(struct wrapping_key *out, const struct state_dir *dir,
-    struct reason *reason)
+state_dir_wrapping_key(struct wrapping_key *out, const struct state_dir *dir, struct reason *reason)
 {
 	static const uint8_t prefix[PEER_CLUSTER_LEN] = "e164d wrapping";
 	struct hash seed;
@@ -565,8 +531,7 @@ state_dir_halve_ballast(const struct state_dir *dir, uint64_t len)
 	struct stat info;
 
 	state_dir_file(path, dir, "ballast");
-	if (state_dir_free(dir) < len && stat(path, &info) == 0 &&
-	    (uint64_t)info.st_size > len / 2)
+	if (state_dir_free(dir) < len && stat(path, &info) == 0 && (uint64_t)info.st_size > len / 2)
 		(void)!truncate(path, (off_t)(len / 2));
 }
 

@@ -20,7 +20,7 @@
 #include <stdint.h>
 
 enum {
-	STATE_PATH_MAX = 1024, /* bytes of the directory's path, with NUL */
+	STATE_PATH_MAX = 1024,      /* bytes of the directory's path, with NUL */
 	STATE_FILE_MAX = 1024 + 64, /* of the path of a file in it */
 };
 
@@ -48,18 +48,16 @@ MUST_CHECK enum status state_dir_create(struct state_dir *out, const char *path,
  * ERR_IO; with reason.
  */
 MUST_CHECK enum status state_dir_resume(struct state_dir *out, const char *path,
-    const struct identity *identity, const char *const *kept,
-    struct reason *reason);
+    const struct identity *identity, const char *const *kept, struct reason *reason);
 
 /* Mark the directory as finished. Everything in it must be durable.
  * @return OK, ERR_IO with reason. */
-MUST_CHECK enum status state_dir_finish(const struct state_dir *dir,
-    struct reason *reason);
+MUST_CHECK enum status state_dir_finish(const struct state_dir *dir, struct reason *reason);
 
 /* Replace the identity of a finished directory, atomically.
  * @return OK; ERR_IO, ERR_FULL with reason. */
-MUST_CHECK enum status state_dir_set_identity(struct state_dir *dir,
-    const struct identity *identity, struct reason *reason);
+MUST_CHECK enum status state_dir_set_identity(
+    struct state_dir *dir, const struct identity *identity, struct reason *reason);
 
 /* Remove the files of an unfinished directory, and unlock it. */
 void state_dir_discard(struct state_dir *dir);
@@ -71,8 +69,8 @@ void state_dir_discard(struct state_dir *dir);
  * program or registrar; ERR_NEWER; ERR_CORRUPT, also if init did not finish;
  * ERR_LOCKED, with the process that uses it; ERR_IO; with reason.
  */
-MUST_CHECK enum status state_dir_open(struct state_dir *out, const char *path,
-    const char *registrar, struct reason *reason);
+MUST_CHECK enum status state_dir_open(
+    struct state_dir *out, const char *path, const char *registrar, struct reason *reason);
 
 /*
  * Read the small files that every start needs: identity, secrets and, if there
@@ -80,8 +78,7 @@ MUST_CHECK enum status state_dir_open(struct state_dir *out, const char *path,
  * @return OK; ERR_BUSY: try again later; others: a start would fail; with
  * reason.
  */
-MUST_CHECK enum status state_dir_verify(const char *path,
-    struct reason *reason);
+MUST_CHECK enum status state_dir_verify(const char *path, struct reason *reason);
 
 /* Unlock. */
 void state_dir_close(struct state_dir *dir);
@@ -100,19 +97,18 @@ void state_dir_mark_lost(const struct state_dir *dir, const char *why);
  * @return OK; ERR_NOT_FOUND: the registrar has no key, as it never had others;
  * ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status state_dir_secret(struct hash *out,
-    const struct state_dir *dir, struct reason *reason);
+MUST_CHECK enum status state_dir_secret(
+    struct hash *out, const struct state_dir *dir, struct reason *reason);
 
 struct wrapping_key;
 
 /* The key that opens renewed secrets. It is derived from tls.pem too, and
  * survives a restore or recovery. @return as state_dir_secret. */
-MUST_CHECK enum status state_dir_wrapping_key(struct wrapping_key *out,
-    const struct state_dir *dir, struct reason *reason);
+MUST_CHECK enum status state_dir_wrapping_key(
+    struct wrapping_key *out, const struct state_dir *dir, struct reason *reason);
 
 /* The path of a file in the directory. @return out, STATE_FILE_MAX bytes. */
-char *state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir,
-    const char *name);
+char *state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir, const char *name);
 
 /* Whether the journal of an open directory was removed or moved. Writes to its
  * open files would still succeed, but be lost at the next start. */

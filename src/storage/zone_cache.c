@@ -44,11 +44,10 @@ enum {
 	SLOT_AT = CHAIN_AT + HASH_LEN,
 	MAC_AT = HEAD_LEN - HASH_LEN,
 	PIECE_LEN = 1 << 20, /* written or read at once */
-	REPLAY_FRACTION =
-	    4,            /* a start replays up to 1/4 of the image's length */
-	BULK_FACTOR = 2,  /* or twice that length, after a crash in an import */
-	BULK_NAMES = 100, /* in a slot of an import */
-	BULK_MS = 2000,   /* without such a slot: the import has ended */
+	REPLAY_FRACTION = 4, /* a start replays up to 1/4 of the image's length */
+	BULK_FACTOR = 2,     /* or twice that length, after a crash in an import */
+	BULK_NAMES = 100,    /* in a slot of an import */
+	BULK_MS = 2000,      /* without such a slot: the import has ended */
 };
 
 static const uint8_t MAGIC[MAGIC_LEN] = "e164img\2";
@@ -80,8 +79,8 @@ head_mac(const uint8_t *head, const uint8_t *key)
 /* Encode a header. @param out HEAD_LEN bytes. @param at the image's position.
  * @param len of the image's memory. @param chain hash of it. */
 static void
-make_head(uint8_t *out, const struct zone_cache *cache,
-    const struct store_position *at, size_t len, const struct hash *chain)
+make_head(uint8_t *out, const struct zone_cache *cache, const struct store_position *at, size_t len,
+    const struct hash *chain)
 {
 	char version[VERSION_LEN] = PACKAGE_VERSION;
 
@@ -110,16 +109,16 @@ make_head(uint8_t *out, const struct zone_cache *cache,
 
 /* Read the image's memory. @param chain out: hash of it. */
 static enum status
-read_memory(struct zone_cache *cache, int fd, const char *path, size_t len,
-    struct hash *chain, struct reason *reason)
+read_memory(struct zone_cache *cache, int fd, const char *path, size_t len, struct hash *chain,
+    struct reason *reason)
 {
 	uint8_t *region = cache->replica->region;
 
 	for (size_t at = 0; at < len; at += PIECE_LEN) {
 		size_t want = len - at < PIECE_LEN ? len - at : PIECE_LEN;
 		size_t got = 0;
-		enum status status = file_read_at(&file_ops_system, fd, path,
-		    region + at, want, HEAD_LEN + at, &got, reason);
+		enum status status = file_read_at(
+		    &file_ops_system, fd, path, region + at, want, HEAD_LEN + at, &got, reason);
 		if (status != OK)
 			return status;
 		if (got != want)
@@ -131,14 +130,13 @@ read_memory(struct zone_cache *cache, int fd, const char *path, size_t len,
 
 /* Read the head. @param len out: of the image's memory; the file is as long. */
 static enum status
-read_head(uint8_t head[HEAD_LEN], uint64_t *len, int fd, const char *path,
-    struct reason *reason)
+read_head(uint8_t head[HEAD_LEN], uint64_t *len, int fd, const char *path, struct reason *reason)
 {
 	struct stat info;
 	size_t got = 0;
 
-	enum status status = file_read_at(&file_ops_system, fd, path, head,
-	    HEAD_LEN, 0, &got, reason);
+	enum status status =
+	    file_read_at(&file_ops_system, fd, path, head, HEAD_LEN, 0, &got, reason);
 	if (status != OK)
 		return status;
 	if (fstat(fd, &info) != 0 || got != HEAD_LEN)
@@ -168,8 +166,8 @@ head_position(const uint8_t head[HEAD_LEN])
  * @return OK; ERR_NOT_FOUND: the file is of no use for the store's slot, or was
  * written by another version of the program; others: it is corrupt. */
 static enum status
-read_file(struct zone_cache *cache, int fd, const char *path,
-    struct store_position *at, struct reason *reason)
+read_file(struct zone_cache *cache, int fd, const char *path, struct store_position *at,
+    struct reason *reason)
 {
 	struct replica *replica = cache->replica;
 	uint8_t head[HEAD_LEN];
@@ -198,8 +196,7 @@ read_file(struct zone_cache *cache, int fd, const char *path,
 	make_head(wanted, cache, at, (size_t)len, &chain);
 	if (memcmp(head, wanted, sizeof head) != 0)
 		return ERR_CORRUPT;
-	return image_adopt(&replica->image, replica->region,
-	    replica->region_len, (size_t)len);
+	return image_adopt(&replica->image, replica->region, replica->region_len, (size_t)len);
 }
 
 bool
@@ -218,11 +215,9 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 	enum status status = read_file(cache, fd, path, &at, &reason);
 	(void)close(fd);
 	if (status == OK && at.slot < replica->at.slot) {
-		status = image_replay(replica, journal, &at, &replayed,
-		    &reason);
+		status = image_replay(replica, journal, &at, &replayed, &reason);
 		if (status != OK) {
-			reason_set(&reason,
-			    "%s cannot be continued with the journal: %s", path,
+			reason_set(&reason, "%s cannot be continued with the journal: %s", path,
 			    status_text(status));
 			image_destroy(replica->image);
 		}
@@ -257,8 +252,8 @@ zone_cache_is_corrupt(const char *path, const uint8_t *key)
 	uint8_t *piece = xmalloc(PIECE_LEN);
 	enum status status = read_head(head, &len, fd, path, &unused);
 	for (uint64_t at = 0; status == OK && at < len; at += PIECE_LEN) {
-		status = file_read_at(&file_ops_system, fd, path, piece,
-		    PIECE_LEN, HEAD_LEN + at, &got, &unused);
+		status = file_read_at(
+		    &file_ops_system, fd, path, piece, PIECE_LEN, HEAD_LEN + at, &got, &unused);
 		if (status == OK)
 			add_piece(&chain, piece, got);
 	}
@@ -276,8 +271,7 @@ static int
 write_at(int fd, const uint8_t *data, size_t len, size_t offset)
 {
 	for (size_t done = 0; done < len;) {
-		ssize_t n = pwrite(fd, data + done, len - done,
-		    (off_t)(offset + done));
+		ssize_t n = pwrite(fd, data + done, len - done, (off_t)(offset + done));
 		if (n > 0)
 			done += (size_t)n;
 		else if (n == 0 || errno != EINTR)
@@ -345,8 +339,8 @@ give_up(struct zone_cache *cache, const char *why)
 	char path[STATE_FILE_MAX];
 	struct reason reason;
 
-	reason_set(&reason, "cannot write %s: %s",
-	    state_dir_file(path, cache->dir, "image.new"), why);
+	reason_set(
+	    &reason, "cannot write %s: %s", state_dir_file(path, cache->dir, "image.new"), why);
 	log_reason(LOG_ZONE_CACHE_NOT_SAVED, reason.text);
 	zone_cache_cancel(cache);
 }
@@ -373,8 +367,7 @@ create_file(struct zone_cache *cache)
 void
 zone_cache_on_slot(struct zone_cache *cache, size_t len)
 {
-	cache->replay_len += len +
-	    cache->replica->n_changed * REPLAY_NAME_BYTES;
+	cache->replay_len += len + cache->replica->n_changed * REPLAY_NAME_BYTES;
 	if (cache->replica->n_changed >= BULK_NAMES)
 		cache->bulk_until_ms = clock_mono_ms() + BULK_MS;
 }
@@ -388,10 +381,8 @@ zone_cache_is_due(const struct zone_cache *cache)
 	/* Without a file, all of the image counts as changed. */
 	const bool has_none = cache->slot == 0 && !cache->has_begun;
 	const bool is_bulk = clock_mono_ms() < cache->bulk_until_ms;
-	const size_t limit = is_bulk ? len * BULK_FACTOR :
-				       len / REPLAY_FRACTION;
-	return cache->replay_len + (has_none ? len : 0) >=
-	    limit + ZONE_CACHE_SLACK_LEN;
+	const size_t limit = is_bulk ? len * BULK_FACTOR : len / REPLAY_FRACTION;
+	return cache->replay_len + (has_none ? len : 0) >= limit + ZONE_CACHE_SLACK_LEN;
 }
 
 void
@@ -532,17 +523,15 @@ on_slot(void *arg, uint64_t slot, struct hash hash, struct blob value)
 
 	(void)slot; /* the hashes fix the order */
 	arena_reset(&replay->arena);
-	enum status status = changeset_decode(&replay->arena, &header,
-	    &transactions, &n_transactions, value);
+	enum status status =
+	    changeset_decode(&replay->arena, &header, &transactions, &n_transactions, value);
 	if (status != OK)
 		return status;
 	if (memcmp(&header.previous, &replay->hash, sizeof hash) != 0)
 		return ERR_DIVERGED;
 	for (size_t i = 0; i < n_transactions; i++)
-		for (size_t k = 0;
-		     k < transactions[i].n_changes && status == OK; k++)
-			status = replay_change(replay,
-			    &transactions[i].changes[k]);
+		for (size_t k = 0; k < transactions[i].n_changes && status == OK; k++)
+			status = replay_change(replay, &transactions[i].changes[k]);
 	replay->hash = hash;
 	replay->len += value.len;
 	return status;
@@ -556,14 +545,13 @@ image_replay(struct replica *replica, const struct journal_config *journal,
 
 	arena_init(&replay.arena);
 	replica_begin(replica);
-	enum status status = journal_preview(journal, from->slot,
-	    replica->at.slot, on_slot, &replay, reason);
+	enum status status =
+	    journal_preview(journal, from->slot, replica->at.slot, on_slot, &replay, reason);
 	arena_fini(&replay.arena);
-	if (status == OK &&
-	    memcmp(&replay.hash, &replica->at.hash, sizeof replay.hash) != 0)
+	if (status == OK && memcmp(&replay.hash, &replica->at.hash, sizeof replay.hash) != 0)
 		status = ERR_DIVERGED;
-	for (const struct private_change *saved = replay.newest;
-	     saved != NULL && status == OK; saved = saved->older)
+	for (const struct private_change *saved = replay.newest; saved != NULL && status == OK;
+	     saved = saved->older)
 		status = replica_count_stored(replica, &saved->change);
 	if (status != OK) {
 		replica_abort(replica);

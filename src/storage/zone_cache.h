@@ -38,8 +38,8 @@ enum { ZONE_CACHE_SLACK_LEN = 4 << 20 };
 struct zone_cache {
 	struct replica *replica;     /* whose image it is */
 	const struct state_dir *dir; /* where the file is */
-	const uint8_t *key; /* SEAL_KEY_LEN bytes: authenticates the file */
-	uint64_t slot;      /* of the file; 0: none, or unknown */
+	const uint8_t *key;          /* SEAL_KEY_LEN bytes: authenticates the file */
+	uint64_t slot;               /* of the file; 0: none, or unknown */
 	/* The work, in bytes, that startup would have to replay after the
 	 * newest file, complete or not. See REPLAY_NAME_BYTES. */
 	uint64_t replay_len;
@@ -52,8 +52,7 @@ struct zone_cache {
 /* Load the file into the replica's region, and replay the journal up to the
  * store's slot.
  * @return false: there is no usable file; the region is empty. */
-bool zone_cache_load(struct zone_cache *cache,
-    const struct journal_config *journal);
+bool zone_cache_load(struct zone_cache *cache, const struct journal_config *journal);
 
 /* Count a slot that was applied. @param len bytes of the changeset. */
 void zone_cache_on_slot(struct zone_cache *cache, size_t len);
@@ -99,8 +98,7 @@ enum { REPLAY_NAME_BYTES = 64 };
  * journal starts too late; ERR_DIVERGED: the image is from another history; as
  * journal_preview, image_apply, store_get; with reason.
  */
-MUST_CHECK enum status image_replay(struct replica *replica,
-    const struct journal_config *journal, const struct store_position *from,
-    uint64_t *len, struct reason *reason);
+MUST_CHECK enum status image_replay(struct replica *replica, const struct journal_config *journal,
+    const struct store_position *from, uint64_t *len, struct reason *reason);
 
 #endif

@@ -10,8 +10,7 @@ const struct carrier_defaults *
 carrier_table_find(const struct image_version *version, const char *ocn)
 {
 	const uint8_t *base = version_base(version);
-	const struct leaf *leaf = trie_get(base, version->carriers,
-	    blob_of_text(ocn));
+	const struct leaf *leaf = trie_get(base, version->carriers, blob_of_text(ocn));
 
 	return leaf != NULL ? ref_at(base, leaf->data) : NULL;
 }
@@ -22,16 +21,13 @@ carrier_table_put(struct image *image, const char *ocn, struct blob rrsets)
 	struct region *region = &image->region;
 	struct image_version *version = region_at(region, image->candidate);
 	const struct blob key = blob_of_text(ocn);
-	const struct leaf *old = trie_get(version_base(version),
-	    version->carriers, key);
+	const struct leaf *old = trie_get(version_base(version), version->carriers, key);
 	struct carrier_defaults defaults;
 
 	if (old != NULL)
 		region_retire(region, old->data, sizeof defaults);
 	if (!carrier_defaults_read(&defaults, rrsets))
-		return old != NULL ?
-		    trie_remove(region, &version->carriers, key) :
-		    OK;
+		return old != NULL ? trie_remove(region, &version->carriers, key) : OK;
 	const uint32_t ref = region_alloc(region, sizeof defaults);
 	if (ref == 0)
 		return ERR_FULL;

@@ -14,16 +14,14 @@
 #include "zone/image.h"
 
 /* Find the defaults of a carrier, or NULL. Any thread may call this. */
-const struct carrier_defaults *carrier_table_find(const struct image_version
-						      *version,
-    const char *ocn);
+const struct carrier_defaults *carrier_table_find(
+    const struct image_version *version, const char *ocn);
 
 /*
  * Update a carrier's entry in the candidate. Engine thread only.
  * @param rrsets its new records; may be empty.
  * @return OK; ERR_FULL.
  */
-MUST_CHECK enum status carrier_table_put(struct image *image, const char *ocn,
-    struct blob rrsets);
+MUST_CHECK enum status carrier_table_put(struct image *image, const char *ocn, struct blob rrsets);
 
 #endif

@@ -15,8 +15,7 @@ bucket_of(const char *ocn)
 _Static_assert(USAGE_BUCKETS == 1 << 8, "as bucket_of has it");
 
 uint32_t
-usage_table_find(const struct usage_table *usage_table, const uint8_t *base,
-    const char *ocn)
+usage_table_find(const struct usage_table *usage_table, const uint8_t *base, const char *ocn)
 {
 	uint32_t ref = usage_table->buckets[bucket_of(ocn)];
 
@@ -30,12 +29,10 @@ usage_table_find(const struct usage_table *usage_table, const uint8_t *base,
 }
 
 uint32_t
-usage_table_get(struct usage_table *usage_table, struct region *region,
-    const char *ocn)
+usage_table_get(struct usage_table *usage_table, struct region *region, const char *ocn)
 {
 	uint32_t *head = &usage_table->buckets[bucket_of(ocn)];
-	uint32_t ref = usage_table_find(usage_table, (const uint8_t *)region,
-	    ocn);
+	uint32_t ref = usage_table_find(usage_table, (const uint8_t *)region, ocn);
 
 	if (ref != 0)
 		return ref;
@@ -50,8 +47,7 @@ usage_table_get(struct usage_table *usage_table, struct region *region,
 }
 
 void
-usage_table_add(struct usage_table *usage_table, struct region *region,
-    uint32_t ref, size_t bytes)
+usage_table_add(struct usage_table *usage_table, struct region *region, uint32_t ref, size_t bytes)
 {
 	struct carrier_usage *usage = region_at(region, ref);
 
@@ -61,8 +57,8 @@ usage_table_add(struct usage_table *usage_table, struct region *region,
 }
 
 void
-usage_table_subtract(struct usage_table *usage_table, struct region *region,
-    uint32_t ref, size_t bytes)
+usage_table_subtract(
+    struct usage_table *usage_table, struct region *region, uint32_t ref, size_t bytes)
 {
 	struct carrier_usage *usage = region_at(region, ref);
 
@@ -88,8 +84,7 @@ usage_table_largest(const struct usage_table *usage_table, const uint8_t *base)
 	for (size_t i = 0; i < USAGE_BUCKETS; i++) {
 		for (uint32_t ref = usage_table->buckets[i]; ref != 0;) {
 			const struct carrier_usage *usage = ref_at(base, ref);
-			if (largest == NULL ||
-			    all_bytes(usage) > all_bytes(largest))
+			if (largest == NULL || all_bytes(usage) > all_bytes(largest))
 				largest = usage;
 			ref = usage->next;
 		}

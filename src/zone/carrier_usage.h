@@ -43,23 +43,21 @@ struct usage_table {
 };
 
 /* Find the usage entry of a carrier; 0: there is none. */
-uint32_t usage_table_find(const struct usage_table *usage_table,
-    const uint8_t *base, const char *ocn);
+uint32_t usage_table_find(
+    const struct usage_table *usage_table, const uint8_t *base, const char *ocn);
 
 /* The same, but create it if needed. @return 0 if the region is full. */
-uint32_t usage_table_get(struct usage_table *usage_table, struct region *region,
-    const char *ocn);
+uint32_t usage_table_get(struct usage_table *usage_table, struct region *region, const char *ocn);
 
 /* Add to or subtract from the totals.
  * @param usage 0: no carrier. */
-void usage_table_add(struct usage_table *usage_table, struct region *region,
-    uint32_t usage, size_t bytes);
-void usage_table_subtract(struct usage_table *usage_table,
-    struct region *region, uint32_t usage, size_t bytes);
+void usage_table_add(
+    struct usage_table *usage_table, struct region *region, uint32_t usage, size_t bytes);
+void usage_table_subtract(
+    struct usage_table *usage_table, struct region *region, uint32_t usage, size_t bytes);
 
 /* The carrier with most bytes, or NULL. */
-const struct carrier_usage *usage_table_largest(const struct usage_table
-						    *usage_table,
-    const uint8_t *base);
+const struct carrier_usage *usage_table_largest(
+    const struct usage_table *usage_table, const uint8_t *base);
 
 #endif

@@ -38,16 +38,14 @@ is_before(const struct search *search, struct blob a, struct blob b)
 static bool
 is_better(const struct search *search, struct blob label)
 {
-	return (search->from.len == 0 ||
-		   is_before(search, search->from, label)) &&
+	return (search->from.len == 0 || is_before(search, search->from, label)) &&
 	    (search->best.len == 0 || is_before(search, label, search->best));
 }
 
 /* Find the leaf next to where `from` would sort among the labels of one length
  * below `subtree`. */
 static const struct leaf *
-leaf_beside(const struct search *search, uint32_t trie, struct blob subtree,
-    size_t len)
+leaf_beside(const struct search *search, uint32_t trie, struct blob subtree, size_t len)
 {
 	const uint8_t *base = version_base(search->version);
 	const struct blob from = search->from;
@@ -58,19 +56,16 @@ leaf_beside(const struct search *search, uint32_t trie, struct blob subtree,
 	if (subtree.len > 0)
 		memcpy(bytes, subtree.data, subtree.len);
 	bytes[subtree.len] = (uint8_t)len;
-	memset(bytes + subtree.len + 1,
-	    is_edge && search->direction == BACKWARD ? 0xff : 0, len);
+	memset(bytes + subtree.len + 1, is_edge && search->direction == BACKWARD ? 0xff : 0, len);
 	if (!is_edge)
-		memcpy(bytes + subtree.len + 1, from.data,
-		    from.len < len ? from.len : len);
+		memcpy(bytes + subtree.len + 1, from.data, from.len < len ? from.len : len);
 	bytes[key.len] = AFTER_LABELS;
 	if (search->direction == BACKWARD) {
 		key.len += is_edge || len < from.len;
 		return trie_previous(base, trie, key);
 	}
 	/* a label that begins with `from` comes after it */
-	const struct leaf *leaf = len > from.len ? trie_get(base, trie, key) :
-						   NULL;
+	const struct leaf *leaf = len > from.len ? trie_get(base, trie, key) : NULL;
 	key.len += len <= from.len;
 	return leaf != NULL ? leaf : trie_next(base, trie, key);
 }
@@ -82,13 +77,11 @@ search_trie(struct search *search, uint32_t trie, struct blob subtree)
 	int len = search->direction == FORWARD ? 1 : LABEL_MAX;
 
 	while (trie != 0 && len >= 1 && len <= LABEL_MAX) {
-		const struct leaf *leaf = leaf_beside(search, trie, subtree,
-		    (size_t)len);
+		const struct leaf *leaf = leaf_beside(search, trie, subtree, (size_t)len);
 		if (leaf == NULL || leaf->len <= subtree.len ||
 		    !owner_is_at_or_below(leaf_key(leaf), subtree))
 			return;
-		const struct blob label = { leaf->key + subtree.len + 1,
-			leaf->key[subtree.len] };
+		const struct blob label = { leaf->key + subtree.len + 1, leaf->key[subtree.len] };
 		if ((int)label.len != len) {
 			len = (int)label.len; /* skip unused lengths */
 			continue;
@@ -125,21 +118,16 @@ search_below(struct search *search, struct blob subtree, bool with_digits)
 {
 	static const uint8_t labels[] = "*0123456789";
 	struct tn tn = { 0 };
-	size_t used = subtree.len > 0 ?
-	    e164_name_read(&tn, subtree.data, subtree.len) :
-	    0;
-	const struct digit_node *node = position_node(search->version, tn,
-	    tn_count(tn) / DIGIT_NODE_SPAN);
-	struct blob rest = { subtree.len > 0 ? subtree.data + used : NULL,
-		subtree.len - used };
+	size_t used = subtree.len > 0 ? e164_name_read(&tn, subtree.data, subtree.len) : 0;
+	const struct digit_node *node =
+	    position_node(search->version, tn, tn_count(tn) / DIGIT_NODE_SPAN);
+	struct blob rest = { subtree.len > 0 ? subtree.data + used : NULL, subtree.len - used };
 
-	search_trie(search, prefix_get(node, GROUP_TRIES, tn, tn_count(tn)),
-	    rest);
+	search_trie(search, prefix_get(node, GROUP_TRIES, tn, tn_count(tn)), rest);
 	if (rest.len > 0 || !with_digits)
 		return;
 	const struct blob asterisk = { labels, 1 };
-	if (is_better(search, asterisk) &&
-	    has_asterisk(search->version, subtree))
+	if (is_better(search, asterisk) && has_asterisk(search->version, subtree))
 		search->best = asterisk;
 	const unsigned digits = prefix_digits(node, tn, tn_count(tn));
 	for (unsigned i = 0; i < 10; i++) {
@@ -159,12 +147,10 @@ search_below(struct search *search, struct blob subtree, bool with_digits)
  * @return false: there is none, and *name is unchanged.
  */
 static bool
-step_down(const struct image_version *version, const struct dname *apex,
-    struct owner *name, enum direction direction, struct blob from)
+step_down(const struct image_version *version, const struct dname *apex, struct owner *name,
+    enum direction direction, struct blob from)
 {
-	struct search search = {
-		.version = version, .direction = direction, .from = from
-	};
+	struct search search = { .version = version, .direction = direction, .from = from };
 	bool has_prefix = name->len == 0 && apex->n_digits > 0;
 
 	search_below(&search, owner_blob(name), !has_prefix);
@@ -177,8 +163,7 @@ step_down(const struct image_version *version, const struct dname *apex,
 		return false;
 	ensure(owner_push(name, search.best.data, search.best.len) == OK);
 	if (has_prefix)
-		name->len = (uint8_t)owner_add_digits(name->bytes, name->len,
-		    apex);
+		name->len = (uint8_t)owner_add_digits(name->bytes, name->len, apex);
 	return true;
 }
 
@@ -203,8 +188,7 @@ chain_compare(const struct dname *apex, struct blob a, struct blob b)
 	a = owner_below_apex(a, apex->n_digits);
 	b = owner_below_apex(b, apex->n_digits);
 	while (at < a.len && at < b.len) {
-		int order = blob_compare((struct blob){ a.data + at + 1,
-					     a.data[at] },
+		int order = blob_compare((struct blob){ a.data + at + 1, a.data[at] },
 		    (struct blob){ b.data + at + 1, b.data[at] });
 		if (order != 0)
 			return order;
@@ -214,27 +198,25 @@ chain_compare(const struct dname *apex, struct blob a, struct blob b)
 }
 
 void
-chain_next(const struct image_version *version, const struct dname *apex,
-    struct blob owner, bool skips_below, struct owner *out)
+chain_next(const struct image_version *version, const struct dname *apex, struct blob owner,
+    bool skips_below, struct owner *out)
 {
 	const struct blob edge = { .data = NULL };
 	struct owner label;
 
 	owner_set(out, owner);
-	bool is_found = !skips_below &&
-	    step_down(version, apex, out, FORWARD, edge);
+	bool is_found = !skips_below && step_down(version, apex, out, FORWARD, edge);
 	while (!is_found && out->len > 0) {
 		step_up(apex, out, &label);
-		is_found = step_down(version, apex, out, FORWARD,
-		    owner_blob(&label));
+		is_found = step_down(version, apex, out, FORWARD, owner_blob(&label));
 	}
 	while (is_found && !is_served(version, owner_blob(out)))
 		is_found = step_down(version, apex, out, FORWARD, edge);
 }
 
 void
-chain_previous(const struct image_version *version, const struct dname *apex,
-    struct blob owner, struct owner *out)
+chain_previous(const struct image_version *version, const struct dname *apex, struct blob owner,
+    struct owner *out)
 {
 	const struct blob edge = { .data = NULL };
 	struct owner label;
@@ -265,8 +247,7 @@ chain_is_cut(const struct image_version *version, struct blob owner)
 	struct tree_position pos;
 
 	position_of(&pos, owner);
-	return data_has_cut(version_base(version),
-		   position_data(version, &pos)) &&
+	return data_has_cut(version_base(version), position_data(version, &pos)) &&
 	    chain_may_occlude(owner);
 }
 
@@ -278,9 +259,7 @@ chain_is_occluded(const struct image_version *version, struct blob owner)
 	if (owner.len == 0)
 		return false;
 	struct blob above = owner_parent(owner);
-	size_t digits_len = above.len > 0 ?
-	    e164_name_read(&tn, above.data, above.len) :
-	    0;
+	size_t digits_len = above.len > 0 ? e164_name_read(&tn, above.data, above.len) : 0;
 	for (; above.len > digits_len; above = owner_parent(above)) {
 		if (chain_is_cut(version, above))
 			return true;

@@ -21,13 +21,13 @@ int chain_compare(const struct dname *apex, struct blob a, struct blob b);
  * @param skips_below skip the names below it, as the chain does at a zone cut.
  * @param out the apex if there is none.
  */
-void chain_next(const struct image_version *version, const struct dname *apex,
-    struct blob owner, bool skips_below, struct owner *out);
+void chain_next(const struct image_version *version, const struct dname *apex, struct blob owner,
+    bool skips_below, struct owner *out);
 
 /* Find the last name of the chain before a name, which need not exist.
  * @param owner neither the apex nor occluded. */
-void chain_previous(const struct image_version *version,
-    const struct dname *apex, struct blob owner, struct owner *out);
+void chain_previous(const struct image_version *version, const struct dname *apex,
+    struct blob owner, struct owner *out);
 
 /* Whether NS records at this name would occlude the names below it. */
 bool chain_may_occlude(struct blob owner);

@@ -69,8 +69,7 @@ const_words(const struct digit_node *node, enum group group)
 
 /* Whether the group has a key from first to last. */
 static bool
-any_in(const struct digit_node *node, enum group group, unsigned first,
-    unsigned last)
+any_in(const struct digit_node *node, enum group group, unsigned first, unsigned last)
 {
 	unsigned count = node->count[group];
 
@@ -100,20 +99,17 @@ static bool
 any_near(const struct digit_node *node, unsigned first, unsigned last)
 {
 	return any_in(node, GROUP_NEAR, first, last) ||
-	    any_in(node, GROUP_WILDCARDS, first, last) ||
-	    any_in(node, GROUP_TRIES, first, last);
+	    any_in(node, GROUP_WILDCARDS, first, last) || any_in(node, GROUP_TRIES, first, last);
 }
 
 static bool
 any_far(const struct digit_node *node, unsigned first, unsigned last)
 {
-	return any_in(node, GROUP_CHILDREN, first, last) ||
-	    any_in(node, GROUP_FAR, first, last);
+	return any_in(node, GROUP_CHILDREN, first, last) || any_in(node, GROUP_FAR, first, last);
 }
 
 bool
-digit_node_exists(const struct digit_node *node, unsigned depth,
-    unsigned digits)
+digit_node_exists(const struct digit_node *node, unsigned depth, unsigned digits)
 {
 	if (depth == 3)
 		return any_far(node, digits, digits);
@@ -128,8 +124,7 @@ digit_node_exists(const struct digit_node *node, unsigned depth,
 /* Divide the keys from `first` on into ten ranges of `width`.
  * @return bit d is set if the group has a key in range d. */
 static unsigned
-ranges_in(const struct digit_node *node, enum group group, unsigned first,
-    unsigned width)
+ranges_in(const struct digit_node *node, enum group group, unsigned first, unsigned width)
 {
 	const unsigned count = node->count[group];
 	const uint64_t *words = const_words(node, group);
@@ -150,16 +145,13 @@ ranges_in(const struct digit_node *node, enum group group, unsigned first,
 		out = (unsigned)bits & 0x3ffu;
 	} else {
 		for (unsigned d = 0; d < 10; d++, first += width)
-			out |= (unsigned)any_in(node, group, first,
-				   first + width - 1)
-			    << d;
+			out |= (unsigned)any_in(node, group, first, first + width - 1) << d;
 	}
 	return out;
 }
 
 unsigned
-digit_node_digits(const struct digit_node *node, unsigned depth,
-    unsigned digits)
+digit_node_digits(const struct digit_node *node, unsigned depth, unsigned digits)
 {
 	const unsigned width = depth == 0 ? 100 : depth == 1 ? 10 : 1;
 	unsigned out = 0;
@@ -168,11 +160,9 @@ digit_node_digits(const struct digit_node *node, unsigned depth,
 		if (node->count[group] == 0)
 			continue;
 		if (group >= GROUP_FAR)
-			out |= ranges_in(node, group, digits * 10 * width,
-			    width);
+			out |= ranges_in(node, group, digits * 10 * width, width);
 		else if (depth == 0)
-			out |= ranges_in(node, group, 0, 1) |
-			    ranges_in(node, group, 10, 10);
+			out |= ranges_in(node, group, 0, 1) | ranges_in(node, group, 10, 10);
 		else if (depth == 1)
 			out |= ranges_in(node, group, 10 + digits * 10, 1);
 	}
@@ -191,8 +181,7 @@ digit_node_is_empty(const struct digit_node *node)
 bool
 digit_node_is_own(const struct region *region, const struct digit_node *node)
 {
-	return ((uint64_t)node->generation_high << 32 | node->generation_low) ==
-	    region->generation;
+	return ((uint64_t)node->generation_high << 32 | node->generation_low) == region->generation;
 }
 
 static void
@@ -261,12 +250,10 @@ groups_end(const struct digit_node *node)
 static void
 resize(struct digit_node *node, enum group group, unsigned units)
 {
-	unsigned next = group + 1 < GROUP_COUNT ? node->at[group + 1] :
-						  groups_end(node);
+	unsigned next = group + 1 < GROUP_COUNT ? node->at[group + 1] : groups_end(node);
 	uint64_t *words = (uint64_t *)(void *)node;
 
-	memmove(words + node->at[group] + units, words + next,
-	    (size_t)(node->end - next) * 8);
+	memmove(words + node->at[group] + units, words + next, (size_t)(node->end - next) * 8);
 	unsigned old = next - node->at[group];
 	for (enum group g = group + 1; g < GROUP_COUNT; g++)
 		node->at[g] = (uint16_t)(node->at[g] - old + units);
@@ -295,8 +282,7 @@ refit(struct region *region, uint32_t *ref, unsigned units)
 }
 
 enum status
-digit_node_widen(struct region *region, uint32_t *ref,
-    const uint64_t filter[WIDE_WORDS])
+digit_node_widen(struct region *region, uint32_t *ref, const uint64_t filter[WIDE_WORDS])
 {
 	struct digit_node *node = region_at(region, *ref);
 	const unsigned end = node->end;
@@ -306,8 +292,7 @@ digit_node_widen(struct region *region, uint32_t *ref,
 	if (status != OK)
 		return status;
 	node = region_at(region, *ref);
-	memcpy((uint64_t *)(void *)node + end, filter,
-	    WIDE_WORDS * sizeof *filter);
+	memcpy((uint64_t *)(void *)node + end, filter, WIDE_WORDS * sizeof *filter);
 	node->end = (uint16_t)(end + WIDE_WORDS);
 	node->filter |= DIGIT_NODE_WIDE;
 	return OK;
@@ -357,8 +342,7 @@ pack(struct digit_node *node, enum group group, const struct entries *in)
 
 /* The references of a group with a bitmap, and the rank of a key in it. */
 static uint32_t *
-bitmap_refs(struct digit_node *node, enum group group, unsigned key,
-    unsigned *rank)
+bitmap_refs(struct digit_node *node, enum group group, unsigned key, unsigned *rank)
 {
 	uint64_t *words = group_words(node, group);
 	uint64_t below = ((uint64_t)1 << (key % 64)) - 1;
@@ -384,8 +368,7 @@ ranks_add(struct digit_node *node, enum group group, unsigned key, int n)
 }
 
 static bool
-overwrite(struct digit_node *node, enum group group, unsigned key,
-    uint32_t value)
+overwrite(struct digit_node *node, enum group group, unsigned key, uint32_t value)
 {
 	unsigned count = node->count[group];
 	unsigned rank = 0;
@@ -409,8 +392,8 @@ overwrite(struct digit_node *node, enum group group, unsigned key,
 }
 
 static void
-sparse_insert(struct digit_node *node, enum group group, unsigned key,
-    uint32_t value, unsigned units)
+sparse_insert(
+    struct digit_node *node, enum group group, unsigned key, uint32_t value, unsigned units)
 {
 	struct entries entries;
 
@@ -428,8 +411,7 @@ sparse_insert(struct digit_node *node, enum group group, unsigned key,
 }
 
 enum status
-digit_node_put(struct region *region, uint32_t *ref, enum group group,
-    unsigned key, uint32_t value)
+digit_node_put(struct region *region, uint32_t *ref, enum group group, unsigned key, uint32_t value)
 {
 	struct digit_node *node = region_at(region, *ref);
 
@@ -439,8 +421,7 @@ digit_node_put(struct region *region, uint32_t *ref, enum group group,
 		return OK;
 	unsigned count = node->count[group];
 	unsigned units = group_units(group, count + 1);
-	enum status status = refit(region, ref,
-	    node->end - group_units(group, count) + units);
+	enum status status = refit(region, ref, node->end - group_units(group, count) + units);
 	if (status != OK)
 		return status;
 	node = region_at(region, *ref);
@@ -449,12 +430,10 @@ digit_node_put(struct region *region, uint32_t *ref, enum group group,
 	} else {
 		resize(node, group, units);
 		if (count == 0)
-			memset(group_words(node, group), 0,
-			    NEAR_WORDS * sizeof(uint64_t));
+			memset(group_words(node, group), 0, NEAR_WORDS * sizeof(uint64_t));
 		unsigned rank = 0;
 		uint32_t *refs = bitmap_refs(node, group, key, &rank);
-		memmove(refs + rank + 1, refs + rank,
-		    (count - rank) * sizeof *refs);
+		memmove(refs + rank + 1, refs + rank, (count - rank) * sizeof *refs);
 		refs[rank] = value;
 		group_words(node, group)[key / 64] |= (uint64_t)1 << (key % 64);
 		ranks_add(node, group, key, 1);
@@ -464,8 +443,7 @@ digit_node_put(struct region *region, uint32_t *ref, enum group group,
 }
 
 static void
-erase_entry(struct digit_node *node, enum group group, unsigned key,
-    unsigned count, unsigned units)
+erase_entry(struct digit_node *node, enum group group, unsigned key, unsigned count, unsigned units)
 {
 	if (is_sparse(group, count) || is_sparse(group, count - 1)) {
 		struct entries entries;
@@ -486,22 +464,19 @@ erase_entry(struct digit_node *node, enum group group, unsigned key,
 	}
 	unsigned rank = 0;
 	uint32_t *refs = bitmap_refs(node, group, key, &rank);
-	memmove(refs + rank, refs + rank + 1,
-	    (count - rank - 1) * sizeof *refs);
+	memmove(refs + rank, refs + rank + 1, (count - rank - 1) * sizeof *refs);
 	group_words(node, group)[key / 64] &= ~((uint64_t)1 << (key % 64));
 	ranks_add(node, group, key, -1);
 	resize(node, group, units);
 }
 
 enum status
-digit_node_remove(struct region *region, uint32_t *ref, enum group group,
-    unsigned key)
+digit_node_remove(struct region *region, uint32_t *ref, enum group group, unsigned key)
 {
 	struct digit_node *node = region_at(region, *ref);
 	unsigned count = node->count[group];
 
-	require(digit_node_is_own(region, node) &&
-	    digit_node_get(node, group, key) != 0);
+	require(digit_node_is_own(region, node) && digit_node_get(node, group, key) != 0);
 	unsigned units = group_units(group, count - 1);
 	size_t bytes = (size_t)node->end * 8;
 	size_t wanted = bytes - (size_t)(group_units(group, count) - units) * 8;
@@ -522,8 +497,8 @@ digit_node_remove(struct region *region, uint32_t *ref, enum group group,
 }
 
 bool
-digit_node_entry(const struct digit_node *node, enum group group, unsigned i,
-    unsigned *key, uint32_t *value)
+digit_node_entry(
+    const struct digit_node *node, enum group group, unsigned i, unsigned *key, uint32_t *value)
 {
 	unsigned count = node->count[group];
 
@@ -550,8 +525,8 @@ digit_node_entry(const struct digit_node *node, enum group group, unsigned i,
 }
 
 const uint32_t *
-digit_node_entries(const struct digit_node *node, enum group group,
-    uint16_t keys[GROUP_ENTRIES_MAX])
+digit_node_entries(
+    const struct digit_node *node, enum group group, uint16_t keys[GROUP_ENTRIES_MAX])
 {
 	const uint64_t *words = const_words(node, group);
 	unsigned count = node->count[group];
@@ -563,8 +538,7 @@ digit_node_entries(const struct digit_node *node, enum group group,
 	}
 	for (unsigned w = 0; w < group_n_words(group); w++)
 		for (uint64_t rest = words[w]; rest != 0; rest &= rest - 1)
-			*keys++ = (uint16_t)(w * 64 +
-			    (unsigned)__builtin_ctzll(rest));
+			*keys++ = (uint16_t)(w * 64 + (unsigned)__builtin_ctzll(rest));
 	words += group < GROUP_FAR ? NEAR_WORDS : FAR_WORDS + RANK_WORDS;
 	return (const uint32_t *)words;
 }
@@ -583,8 +557,7 @@ check_keys(const struct digit_node *node, enum group group)
 			ensure(keys[i - 1] < keys[i]);
 		return;
 	}
-	const uint16_t *ranks = (const uint16_t *)(words +
-	    group_n_words(group));
+	const uint16_t *ranks = (const uint16_t *)(words + group_n_words(group));
 	const unsigned last = group_n_words(group) - 1;
 	unsigned sum = 0;
 	for (unsigned w = 0; w <= last; w++) {

@@ -37,20 +37,13 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-enum group {
-	GROUP_NEAR,
-	GROUP_WILDCARDS,
-	GROUP_TRIES,
-	GROUP_FAR,
-	GROUP_CHILDREN,
-	GROUP_COUNT
-};
+enum group { GROUP_NEAR, GROUP_WILDCARDS, GROUP_TRIES, GROUP_FAR, GROUP_CHILDREN, GROUP_COUNT };
 
 enum {
 	DIGIT_NODE_SPAN = 3,   /* digits a level */
 	DIGIT_NODE_LEVELS = 6, /* nodes on the longest path */
-	KEY_SELF = 110,  /* the node's own prefix, in WILDCARDS and TRIES */
-	SPARSE_MAX = 16, /* more entries get a bitmap */
+	KEY_SELF = 110,        /* the node's own prefix, in WILDCARDS and TRIES */
+	SPARSE_MAX = 16,       /* more entries get a bitmap */
 	GROUP_ENTRIES_MAX = 1000,
 	NEAR_WORDS = 2,
 	FAR_WORDS = 16,
@@ -77,9 +70,9 @@ struct digit_node {
 	uint16_t count[GROUP_COUNT];
 	uint16_t at[GROUP_COUNT]; /* offset of each group in words */
 	uint16_t end;             /* length of the node in words */
-	uint32_t cuts;   /* delegations in its groups and tries, not in its
+	uint32_t cuts;            /* delegations in its groups and tries, not in its
 		        * children */
-	uint64_t filter; /* node_filter.h */
+	uint64_t filter;          /* node_filter.h */
 };
 
 _Static_assert(sizeof(struct digit_node) == 40, "layout");
@@ -127,8 +120,7 @@ digit_node_find(const struct digit_node *node, enum group group, unsigned key)
 
 	if (count == 0)
 		return NULL;
-	const uint64_t *words = (const uint64_t *)(const void *)node +
-	    node->at[group];
+	const uint64_t *words = (const uint64_t *)(const void *)node + node->at[group];
 	uint64_t bit = (uint64_t)1 << (key & 63u);
 	unsigned word = key >> 6;
 	if (group < GROUP_FAR) {
@@ -143,8 +135,7 @@ digit_node_find(const struct digit_node *node, enum group group, unsigned key)
 		const uint16_t *keys = (const uint16_t *)words;
 		for (unsigned i = 0; i < count; i++)
 			if (keys[i] == key)
-				return &((const uint32_t *)(words +
-				    (count + 3) / 4))[i];
+				return &((const uint32_t *)(words + (count + 3) / 4))[i];
 		return NULL;
 	}
 	if ((words[word] & bit) == 0)
@@ -169,18 +160,15 @@ digit_node_get(const struct digit_node *node, enum group group, unsigned key)
  * @return bit d is set if the group has near_key(tn, used, d).
  */
 static inline unsigned
-digit_node_near_path(const struct digit_node *node, enum group group,
-    struct tn tn, unsigned used)
+digit_node_near_path(const struct digit_node *node, enum group group, struct tn tn, unsigned used)
 {
-	const uint64_t *words = (const uint64_t *)(const void *)node +
-	    node->at[group];
+	const uint64_t *words = (const uint64_t *)(const void *)node + node->at[group];
 
 	if (node->count[group] == 0)
 		return 0;
 	const unsigned one = near_key(tn, used, 1);
 	const unsigned two = near_key(tn, used, 2);
-	return (unsigned)((words[KEY_SELF / 64] >> KEY_SELF % 64 & 1) |
-	    (words[0] >> one & 1) << 1 |
+	return (unsigned)((words[KEY_SELF / 64] >> KEY_SELF % 64 & 1) | (words[0] >> one & 1) << 1 |
 	    (words[two / 64] >> two % 64 & 1) << 2);
 }
 
@@ -189,8 +177,7 @@ digit_node_near_path(const struct digit_node *node, enum group group,
  * @param depth 1 to 3, the digits after the node's own.
  * @param digits their value: 0..9, 0..99 or 0..999.
  */
-bool digit_node_exists(const struct digit_node *node, unsigned depth,
-    unsigned digits);
+bool digit_node_exists(const struct digit_node *node, unsigned depth, unsigned digits);
 
 /*
  * Find the children of a prefix.
@@ -198,15 +185,13 @@ bool digit_node_exists(const struct digit_node *node, unsigned depth,
  * @param digits their value: 0, 0..9 or 0..99.
  * @return bit d is set if the prefix exists with digit d appended.
  */
-unsigned digit_node_digits(const struct digit_node *node, unsigned depth,
-    unsigned digits);
+unsigned digit_node_digits(const struct digit_node *node, unsigned depth, unsigned digits);
 
 /* Whether all groups are empty. */
 bool digit_node_is_empty(const struct digit_node *node);
 
 /* Whether the node is private to the candidate, and so may be modified. */
-bool digit_node_is_own(const struct region *region,
-    const struct digit_node *node);
+bool digit_node_is_own(const struct region *region, const struct digit_node *node);
 
 /*
  * Make an empty node.
@@ -229,36 +214,36 @@ void digit_node_drop(struct region *region, uint32_t ref);
  * @param value not 0.
  * @return OK; ERR_FULL.
  */
-MUST_CHECK enum status digit_node_put(struct region *region, uint32_t *ref,
-    enum group group, unsigned key, uint32_t value);
+MUST_CHECK enum status digit_node_put(
+    struct region *region, uint32_t *ref, enum group group, unsigned key, uint32_t value);
 
 /* Append a wide filter to a node of the candidate that has none.
  * @param ref in, out: the node, as it may move. @return OK; ERR_FULL. */
-MUST_CHECK enum status digit_node_widen(struct region *region, uint32_t *ref,
-    const uint64_t filter[WIDE_WORDS]);
+MUST_CHECK enum status digit_node_widen(
+    struct region *region, uint32_t *ref, const uint64_t filter[WIDE_WORDS]);
 
 /*
  * Remove a reference that is set.
  * @param ref in, out: the node, as it may move.
  * @return OK; ERR_FULL.
  */
-MUST_CHECK enum status digit_node_remove(struct region *region, uint32_t *ref,
-    enum group group, unsigned key);
+MUST_CHECK enum status digit_node_remove(
+    struct region *region, uint32_t *ref, enum group group, unsigned key);
 
 /*
  * Read entry i of a group, in ascending order of keys.
  * @return false after the last.
  */
-bool digit_node_entry(const struct digit_node *node, enum group group,
-    unsigned i, unsigned *key, uint32_t *value);
+bool digit_node_entry(
+    const struct digit_node *node, enum group group, unsigned i, unsigned *key, uint32_t *value);
 
 /*
  * Read all entries of a group that is not empty.
  * @param keys out: node->count[group] of them, ascending.
  * @return their references, in the node.
  */
-const uint32_t *digit_node_entries(const struct digit_node *node,
-    enum group group, uint16_t keys[GROUP_ENTRIES_MAX]);
+const uint32_t *digit_node_entries(
+    const struct digit_node *node, enum group group, uint16_t keys[GROUP_ENTRIES_MAX]);
 
 /* Assert the invariants of struct digit_node, in constant time. */
 void digit_node_check_invariants(const struct digit_node *node);

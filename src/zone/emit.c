@@ -79,9 +79,7 @@ part_sent_len(const struct image_part *part)
 
 	if ((part->overridden[0] | part->overridden[1]) == 0)
 		return entry->fixed +
-		    (entry->values != 0 ?
-			    template_values_len(values, entry->values) :
-			    0);
+		    (entry->values != 0 ? template_values_len(values, entry->values) : 0);
 	const uint8_t *pc = (const uint8_t *)entry + entry->bytecode;
 	for (unsigned i = 0; i < entry->count; i++) {
 		size_t rdata_len = template_skip(&pc, &values);
@@ -113,12 +111,9 @@ overrides(const struct template *name, const struct template_rrset *own,
 {
 	const uint64_t category = template_category(inherited);
 
-	if ((category == CATEGORY_LRN &&
-		(name->flags & TEMPLATE_HAS_LRN) != 0) ||
-	    (category == CATEGORY_CALL_ROUTE &&
-		(name->flags & TEMPLATE_HAS_CALL_ROUTE) != 0) ||
-	    ((category & CATEGORY_ROUTE_BIT) != 0 &&
-		(name->flags & TEMPLATE_OWN_ROUTE) != 0))
+	if ((category == CATEGORY_LRN && (name->flags & TEMPLATE_HAS_LRN) != 0) ||
+	    (category == CATEGORY_CALL_ROUTE && (name->flags & TEMPLATE_HAS_CALL_ROUTE) != 0) ||
+	    ((category & CATEGORY_ROUTE_BIT) != 0 && (name->flags & TEMPLATE_OWN_ROUTE) != 0))
 		return true;
 	for (unsigned i = 0; own != NULL && i < own->count; i++) {
 		const struct template_key *key = template_keys(own) + i;
@@ -131,8 +126,8 @@ overrides(const struct template *name, const struct template_rrset *own,
 
 /* Mark the collected records that a name overrides. */
 static void
-mark_overridden(struct image_rrset *rrset, const struct template *name,
-    const struct template_rrset *own)
+mark_overridden(
+    struct image_rrset *rrset, const struct template *name, const struct template_rrset *own)
 {
 	if (!template_has_keys(rrset->type)) {
 		if (own != NULL)
@@ -143,8 +138,7 @@ mark_overridden(struct image_rrset *rrset, const struct template *name,
 		struct image_part *part = &rrset->parts[k];
 		const struct template_key *keys = template_keys(part->entry);
 		for (unsigned i = 0; i < part->entry->count; i++) {
-			if (is_overridden(part, i) ||
-			    !overrides(name, own, &keys[i]))
+			if (is_overridden(part, i) || !overrides(name, own, &keys[i]))
 				continue;
 			part->overridden[i / 64] |= (uint64_t)1 << i % 64;
 			rrset->count--;
@@ -154,16 +148,12 @@ mark_overridden(struct image_rrset *rrset, const struct template *name,
 
 /* Add the records of a name to those that it inherits. */
 static void
-add_part(struct image_rrset *rrset, const struct template_rrset *entry,
-    const uint8_t *values)
+add_part(struct image_rrset *rrset, const struct template_rrset *entry, const uint8_t *values)
 {
 	const struct image_part part = { .entry = entry,
-		.values = entry->values == 0 ?
-		    NULL :
-		    template_skip_values(values, entry->before) };
+		.values = entry->values == 0 ? NULL : template_skip_values(values, entry->before) };
 
-	if (rrset->count == 0 ||
-	    rrset->count + entry->count > RRSET_RECORDS_MAX ||
+	if (rrset->count == 0 || rrset->count + entry->count > RRSET_RECORDS_MAX ||
 	    sent_len(rrset) + part_sent_len(&part) > RRSET_SENT_MAX) {
 		rrset->n_parts = 0;
 		rrset->count = 0;
@@ -206,9 +196,7 @@ count_default(struct image_rrset *rrset, size_t len, uint32_t ttl)
 static void
 add_defaults(struct image_rrset *rrset, const struct image_node *node)
 {
-	enum {
-		STOP = TEMPLATE_OWN_ROUTE | TEMPLATE_HAS_CUT | TEMPLATE_IS_ALIAS
-	};
+	enum { STOP = TEMPLATE_OWN_ROUTE | TEMPLATE_HAS_CUT | TEMPLATE_IS_ALIAS };
 	const struct template *held = NULL; /* the innermost one with ocn= */
 	unsigned n_rrsets = 0;
 	unsigned flags = 0;
@@ -220,12 +208,11 @@ add_defaults(struct image_rrset *rrset, const struct image_node *node)
 		if (source->holder != 0)
 			held = source;
 	}
-	const bool needs_route = rrset->type == TYPE_NAPTR &&
-	    (flags & (STOP | TEMPLATE_HAS_CALL_ROUTE)) == 0;
-	const bool needs_lrn = node->defaults == DEFAULTS_ALL &&
-	    (flags & (STOP | TEMPLATE_HAS_LRN)) == 0;
-	if ((!needs_route && !needs_lrn) || held == NULL ||
-	    n_rrsets == NODE_TYPES_MAX)
+	const bool needs_route =
+	    rrset->type == TYPE_NAPTR && (flags & (STOP | TEMPLATE_HAS_CALL_ROUTE)) == 0;
+	const bool needs_lrn =
+	    node->defaults == DEFAULTS_ALL && (flags & (STOP | TEMPLATE_HAS_LRN)) == 0;
+	if ((!needs_route && !needs_lrn) || held == NULL || n_rrsets == NODE_TYPES_MAX)
 		return;
 	const struct carrier_defaults *defaults =
 	    carrier_table_find(node->version, template_holder(held));
@@ -235,18 +222,16 @@ add_defaults(struct image_rrset *rrset, const struct image_node *node)
 	ensure(txt != NULL);
 	rrset->route = defaults->route;
 	if (needs_route)
-		rrset->route_len = count_default(rrset, defaults->route_len,
-		    txt->ttl);
+		rrset->route_len = count_default(rrset, defaults->route_len, txt->ttl);
 	if (needs_lrn) {
-		const size_t len = carrier_defaults_lrn(rrset->lrn, defaults,
-		    rrset->type, node->tn);
+		const size_t len =
+		    carrier_defaults_lrn(rrset->lrn, defaults, rrset->type, node->tn);
 		rrset->lrn_len = count_default(rrset, len, txt->ttl);
 	}
 }
 
 bool
-image_rrset(const struct image_node *node, uint16_t type,
-    struct image_rrset *out)
+image_rrset(const struct image_node *node, uint16_t type, struct image_rrset *out)
 {
 	const struct template_rrset *entry = NULL;
 
@@ -273,21 +258,17 @@ image_rrset(const struct image_node *node, uint16_t type,
 }
 
 bool
-image_rrset_next(const struct image_node *node, uint32_t *cursor,
-    struct image_rrset *out)
+image_rrset_next(const struct image_node *node, uint32_t *cursor, struct image_rrset *out)
 {
 	for (;;) {
 		uint32_t lowest = UINT32_MAX; /* type from the cursor on */
 		if (*cursor <= TYPE_NAPTR && may_have_defaults(node))
 			lowest = TYPE_NAPTR;
 		for (unsigned i = node->first; i < node->end; i++) {
-			const struct template *template = node->data[i]
-							      .template;
-			const struct template_rrset
-			    *entry = template_rrsets(template);
+			const struct template *template = node->data[i].template;
+			const struct template_rrset *entry = template_rrsets(template);
 			unsigned k = 0;
-			while (k < template->n_rrsets &&
-			    entry[k].type < *cursor)
+			while (k < template->n_rrsets && entry[k].type < *cursor)
 				k++;
 			if (k < template->n_rrsets && entry[k].type < lowest)
 				lowest = entry[k].type;
@@ -304,8 +285,8 @@ image_rrset_next(const struct image_node *node, uint32_t *cursor,
 
 /* @param head owner to TTL. @return the end of what was written. */
 static uint8_t *
-part_emit(const struct image_part *part, struct tn tn,
-    const uint8_t head[TEMPLATE_RECORD_HEAD - 2], uint8_t *out)
+part_emit(const struct image_part *part, struct tn tn, const uint8_t head[TEMPLATE_RECORD_HEAD - 2],
+    uint8_t *out)
 {
 	const struct template_rrset *entry = part->entry;
 	const uint8_t *pc = (const uint8_t *)entry + entry->bytecode;
@@ -328,8 +309,8 @@ part_emit(const struct image_part *part, struct tn tn,
 }
 
 static uint8_t *
-default_emit(const uint8_t *rdata, uint16_t len,
-    const uint8_t head[TEMPLATE_RECORD_HEAD - 2], uint8_t *out)
+default_emit(
+    const uint8_t *rdata, uint16_t len, const uint8_t head[TEMPLATE_RECORD_HEAD - 2], uint8_t *out)
 {
 	memcpy(out, head, TEMPLATE_RECORD_HEAD - 2);
 	out += TEMPLATE_RECORD_HEAD;
@@ -339,8 +320,7 @@ default_emit(const uint8_t *rdata, uint16_t len,
 }
 
 size_t
-image_emit(const struct image_rrset *rrset, uint16_t owner_offset, uint8_t *out,
-    size_t cap)
+image_emit(const struct image_rrset *rrset, uint16_t owner_offset, uint8_t *out, size_t cap)
 {
 	uint8_t head[TEMPLATE_RECORD_HEAD - 2];
 	uint8_t *p = out;
@@ -386,8 +366,7 @@ read_inherited(const struct image_node *node, struct arena *arena)
 			const struct blob rdata = { at, get_u16(at - 2) };
 			at += rdata.len;
 			if (i >= rrset.n_own)
-				records[n++] = (struct record){ rrset.type,
-					rrset.ttl, rdata };
+				records[n++] = (struct record){ rrset.type, rrset.ttl, rdata };
 		}
 	}
 	ensure(rrsets_build(arena, &out, records, n) == OK);
@@ -395,18 +374,15 @@ read_inherited(const struct image_node *node, struct arena *arena)
 }
 
 void
-image_node_read(const struct image_node *node, struct arena *arena,
-    struct node *out)
+image_node_read(const struct image_node *node, struct arena *arena, struct node *out)
 {
 	const unsigned n = (unsigned)(node->end - node->first);
 
 	*out = (struct node){ 0 };
 	if (n > 0 && !node->is_derived)
-		out->rrsets = data_expand_served(node->data[node->end - 1],
-		    node->tn, arena);
+		out->rrsets = data_expand_served(node->data[node->end - 1], node->tn, arena);
 	if (n > 1 || (n == 1 && may_have_defaults(node)))
 		out->inherited = read_inherited(node, arena);
 	else if (n == 1 && node->is_derived)
-		out->inherited = data_expand_served(node->data[node->first],
-		    node->tn, arena);
+		out->inherited = data_expand_served(node->data[node->first], node->tn, arena);
 }

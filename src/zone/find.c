@@ -30,8 +30,7 @@ struct finder {
 };
 
 static void
-set(struct finder *f, enum image_match_kind kind, uint32_t data,
-    size_t encloser_labels)
+set(struct finder *f, enum image_match_kind kind, uint32_t data, size_t encloser_labels)
 {
 	__builtin_prefetch(ref_at(f->base, data)); /* the caller reads it
 						    * next */
@@ -44,10 +43,7 @@ set(struct finder *f, enum image_match_kind kind, uint32_t data,
 static unsigned
 next_digits(const struct finder *f, unsigned depth)
 {
-	return tn_triple(f->qname->tn, f->used) /
-	    (depth == 1        ? 100u :
-		    depth == 2 ? 10u :
-				 1u);
+	return tn_triple(f->qname->tn, f->used) / (depth == 1 ? 100u : depth == 2 ? 10u : 1u);
 }
 
 /* Look for a delegation at the next n digits. */
@@ -56,9 +52,8 @@ find_cut(struct finder *f, unsigned n)
 {
 	for (unsigned depth = 1; depth <= n; depth++) {
 		enum group group = depth == 3 ? GROUP_FAR : GROUP_NEAR;
-		unsigned key = depth == 3 ?
-		    next_digits(f, 3) :
-		    near_key(f->qname->tn, f->used, depth);
+		unsigned key =
+		    depth == 3 ? next_digits(f, 3) : near_key(f->qname->tn, f->used, depth);
 		uint32_t data = digit_node_get(f->node, group, key);
 		if (!data_has_cut(f->base, data))
 			continue;
@@ -88,8 +83,7 @@ find_wildcard(struct finder *f, unsigned deepest)
 {
 	unsigned depth = deepest;
 
-	while (depth > 0 &&
-	    !digit_node_exists(f->node, depth, next_digits(f, depth)))
+	while (depth > 0 && !digit_node_exists(f->node, depth, next_digits(f, depth)))
 		depth--;
 	size_t labels = f->used + depth;
 	if (depth == DIGIT_NODE_SPAN) {
@@ -109,8 +103,7 @@ find_wildcard(struct finder *f, unsigned deepest)
 	const struct leaf *exact = NULL;
 	uint32_t trie = digit_node_get(f->node, GROUP_TRIES, key);
 	bool is_empty = trie != 0 &&
-	    trie_encloser(f->base, trie,
-		(struct blob){ ASTERISK, sizeof ASTERISK }, &exact) != 0;
+	    trie_encloser(f->base, trie, (struct blob){ ASTERISK, sizeof ASTERISK }, &exact) != 0;
 	set(f, is_empty ? MATCH_EMPTY : MATCH_NONE, 0, labels);
 }
 
@@ -119,8 +112,7 @@ static void
 find_number(struct finder *f, unsigned depth)
 {
 	enum group group = depth == 3 ? GROUP_FAR : GROUP_NEAR;
-	unsigned key = depth == 3 ? next_digits(f, 3) :
-				    near_key(f->qname->tn, f->used, depth);
+	unsigned key = depth == 3 ? next_digits(f, 3) : near_key(f->qname->tn, f->used, depth);
 	uint32_t data = digit_node_get(f->node, group, key);
 
 	if (data != 0) {
@@ -153,13 +145,11 @@ find_other_cut(struct finder *f, uint32_t trie, struct blob known)
 	struct blob name = { known.data, 0 };
 
 	while (name.len < known.len) {
-		bool is_wild = known.data[name.len] == 1 &&
-		    known.data[name.len + 1] == '*';
+		bool is_wild = known.data[name.len] == 1 && known.data[name.len + 1] == '*';
 		name.len += 1 + (size_t)known.data[name.len];
 		labels++;
 		const struct leaf *leaf = trie_get(f->base, trie, name);
-		if (is_wild || leaf == NULL ||
-		    !data_has_cut(f->base, leaf->data))
+		if (is_wild || leaf == NULL || !data_has_cut(f->base, leaf->data))
 			continue;
 		set(f, MATCH_CUT, leaf->data, labels);
 		return true;
@@ -203,18 +193,14 @@ find_other(struct finder *f, unsigned depth)
 	const struct leaf *exact = NULL;
 	size_t known = trie_encloser(f->base, trie, rest, &exact);
 
-	if (f->node->cuts != 0 &&
-	    find_other_cut(f, trie, (struct blob){ rest.data, known }))
+	if (f->node->cuts != 0 && find_other_cut(f, trie, (struct blob){ rest.data, known }))
 		return;
 	if (asterisk != 0 && known == 0 && starts_with_asterisk(rest))
 		known = 2; /* the name `*` is not in the trie, but in
 			    * WILDCARDS */
 	if (known == rest.len) {
-		uint32_t data = exact != NULL ? exact->data :
-		    is_asterisk(rest)         ? asterisk :
-						0;
-		set(f, data != 0 ? MATCH_EXACT : MATCH_EMPTY, data,
-		    f->qname->n_labels);
+		uint32_t data = exact != NULL ? exact->data : is_asterisk(rest) ? asterisk : 0;
+		set(f, data != 0 ? MATCH_EXACT : MATCH_EMPTY, data, f->qname->n_labels);
 	} else if (known == 0) {
 		find_wildcard(f, depth);
 	} else {
@@ -231,8 +217,7 @@ find_stored(struct finder *f, const struct image_version *version)
 	uint32_t ref = version->root;
 
 	if (qname->owner.len == 0) {
-		set(f, version->apex != 0 ? MATCH_EXACT : MATCH_EMPTY,
-		    version->apex, 0);
+		set(f, version->apex != 0 ? MATCH_EXACT : MATCH_EMPTY, version->apex, 0);
 		return;
 	}
 	if (ref == 0) {
@@ -244,8 +229,7 @@ find_stored(struct finder *f, const struct image_version *version)
 		f->path[f->used / DIGIT_NODE_SPAN] = f->node;
 		unsigned left = qname->n_digits - f->used;
 		if (f->node->cuts != 0 &&
-		    find_cut(f,
-			left < DIGIT_NODE_SPAN ? left : DIGIT_NODE_SPAN))
+		    find_cut(f, left < DIGIT_NODE_SPAN ? left : DIGIT_NODE_SPAN))
 			return;
 		if (left < DIGIT_NODE_SPAN + (is_other ? 0u : 1u)) {
 			if (is_other)
@@ -254,8 +238,7 @@ find_stored(struct finder *f, const struct image_version *version)
 				find_number(f, left);
 			return;
 		}
-		ref = digit_node_get(f->node, GROUP_CHILDREN,
-		    tn_triple(qname->tn, f->used));
+		ref = digit_node_get(f->node, GROUP_CHILDREN, tn_triple(qname->tn, f->used));
 		if (ref == 0) {
 			find_wildcard(f, DIGIT_NODE_SPAN);
 			return;
@@ -269,24 +252,21 @@ find_stored(struct finder *f, const struct image_version *version)
 /* What is stored at the first n digits of tn.
  * @param path the nodes along tn. */
 static inline struct stored
-stored_at(const uint8_t *base, const struct digit_node *const *path,
-    struct tn tn, unsigned n)
+stored_at(const uint8_t *base, const struct digit_node *const *path, struct tn tn, unsigned n)
 {
 	const struct digit_node *above = path[(n - 1) / DIGIT_NODE_SPAN];
 	const struct digit_node *node = prefix_node(base, above, tn, n);
 
 	return (struct stored){
 		.number = data_at(base, prefix_number(above, tn, n)),
-		.block = data_at(base,
-		    prefix_get(node, GROUP_WILDCARDS, tn, n)),
+		.block = data_at(base, prefix_get(node, GROUP_WILDCARDS, tn, n)),
 	};
 }
 
 /* Bit i is set if a number or block is stored at the first i digits of tn, for
  * 0 < i < n. @param path the nodes along tn. */
 static unsigned
-find_stored_above(const struct digit_node *const *path, struct tn tn,
-    unsigned n)
+find_stored_above(const struct digit_node *const *path, struct tn tn, unsigned n)
 {
 	unsigned found = 0;
 
@@ -296,12 +276,10 @@ find_stored_above(const struct digit_node *const *path, struct tn tn,
 		if ((node->count[GROUP_WILDCARDS] | node->count[GROUP_NEAR] |
 			node->count[GROUP_FAR]) == 0)
 			continue;
-		unsigned here = digit_node_near_path(node, GROUP_WILDCARDS, tn,
-				    used) |
+		unsigned here = digit_node_near_path(node, GROUP_WILDCARDS, tn, used) |
 		    digit_node_near_path(node, GROUP_NEAR, tn, used);
 		if (used + DIGIT_NODE_SPAN < n &&
-		    digit_node_find(node, GROUP_FAR, tn_triple(tn, used)) !=
-			NULL)
+		    digit_node_find(node, GROUP_FAR, tn_triple(tn, used)) != NULL)
 			here |= 1u << DIGIT_NODE_SPAN;
 		found |= here << used;
 	}
@@ -323,23 +301,21 @@ enum target {
  * Inlining keeps the inheritance in registers.
  */
 static FLATTEN bool
-serve(const struct digit_node *const *path, struct image_node *node, unsigned n,
-    enum target target)
+serve(const struct digit_node *const *path, struct image_node *node, unsigned n, enum target target)
 {
 	const uint8_t *base = version_base(node->version);
 	struct inheritance outer = { 0 };
 
-	for (unsigned left = find_stored_above(path, node->tn, n) | 1u << n;
-	     left != 0; left &= left - 1) {
+	for (unsigned left = find_stored_above(path, node->tn, n) | 1u << n; left != 0;
+	     left &= left - 1) {
 		const unsigned i = (unsigned)__builtin_ctz(left);
 		const struct stored stored = stored_at(base, path, node->tn, i);
 		if (i == n && target == TARGET_NUMBER)
 			return inheritance_number(outer, node, &stored, n);
 		if (i == n && target == TARGET_BLOCK &&
 		    inheritance_block_is_first(outer, &stored, n))
-			return inheritance_select(inheritance_add(outer, node,
-						      stored.block),
-			    node, false);
+			return inheritance_select(
+			    inheritance_add(outer, node, stored.block), node, false);
 		outer = inheritance_asterisk(outer, node, &stored, i);
 	}
 	/* A national routing number takes its context from the wildcard, not
@@ -354,32 +330,26 @@ serve(const struct digit_node *const *path, struct image_node *node, unsigned n,
 static void
 serve_alone(struct image_node *node, uint32_t data)
 {
-	inheritance_alone((struct inheritance){ 0 }, node,
-	    data_at(version_base(node->version), data));
+	inheritance_alone(
+	    (struct inheritance){ 0 }, node, data_at(version_base(node->version), data));
 }
 
 void
-image_find(const struct image_version *version, const struct qname *qname,
-    struct image_match *out)
+image_find(const struct image_version *version, const struct qname *qname, struct image_match *out)
 {
-	struct finder f = {
-		.base = version_base(version), .qname = qname, .out = out
-	};
+	struct finder f = { .base = version_base(version), .qname = qname, .out = out };
 
 	out->node.tn = qname->tn;
 	out->node.version = version;
 	find_stored(&f, version);
 	/* Only digits and their '*' inherit. Are they the closest encloser? */
-	const unsigned n = out->encloser_labels < qname->n_digits ?
-	    out->encloser_labels :
-	    qname->n_digits;
+	const unsigned n =
+	    out->encloser_labels < qname->n_digits ? out->encloser_labels : qname->n_digits;
 	const struct blob rest = { n > 0 ? qname->owner.data + 2 * n : NULL,
 		qname->owner.len - 2 * n };
-	if (n == 0 || out->kind == MATCH_CUT ||
-	    out->encloser_labels > n + is_asterisk(rest)) {
+	if (n == 0 || out->kind == MATCH_CUT || out->encloser_labels > n + is_asterisk(rest)) {
 		serve_alone(&out->node, f.data);
-	} else if (!serve(f.path, &out->node, n,
-		       rest.len > 0 ? TARGET_ASTERISK : TARGET_NUMBER)) {
+	} else if (!serve(f.path, &out->node, n, rest.len > 0 ? TARGET_ASTERISK : TARGET_NUMBER)) {
 		return;
 	} else if (!starts_with_asterisk(rest)) {
 		out->kind = rest.len == 0 ? MATCH_EXACT : MATCH_WILDCARD;
@@ -394,8 +364,8 @@ image_find(const struct image_version *version, const struct qname *qname,
 
 /* @param wildcard the target if the name is '*' below digits. */
 static bool
-find_exact(const struct image_version *version, struct blob owner,
-    enum target wildcard, struct image_node *out)
+find_exact(const struct image_version *version, struct blob owner, enum target wildcard,
+    struct image_node *out)
 {
 	const struct digit_node *path[DIGIT_NODE_LEVELS] = { NULL };
 	struct tree_position pos;
@@ -410,20 +380,17 @@ find_exact(const struct image_version *version, struct blob owner,
 	}
 	path[0] = position_node(version, pos.tn, 0);
 	for (unsigned i = 1; i <= (n - 1) / DIGIT_NODE_SPAN; i++)
-		path[i] = prefix_node(version_base(version), path[i - 1],
-		    pos.tn, i * DIGIT_NODE_SPAN);
-	const unsigned siblings = prefix_digits(path[(n - 1) / DIGIT_NODE_SPAN],
-	    pos.tn, n - 1);
+		path[i] =
+		    prefix_node(version_base(version), path[i - 1], pos.tn, i * DIGIT_NODE_SPAN);
+	const unsigned siblings = prefix_digits(path[(n - 1) / DIGIT_NODE_SPAN], pos.tn, n - 1);
 	if ((siblings >> tn_digit(pos.tn, n - 1) & 1) != 0)
-		return serve(path, out, n,
-		    pos.rest.len > 0 ? wildcard : TARGET_NUMBER);
+		return serve(path, out, n, pos.rest.len > 0 ? wildcard : TARGET_NUMBER);
 	serve_alone(out, 0);
 	return false;
 }
 
 bool
-image_find_exact(const struct image_version *version, struct blob owner,
-    struct image_node *out)
+image_find_exact(const struct image_version *version, struct blob owner, struct image_node *out)
 {
 	return find_exact(version, owner, TARGET_ASTERISK, out);
 }
@@ -433,26 +400,24 @@ image_soa(const struct image_version *version, struct image_rrset *out)
 {
 	struct image_node apex UNINITIALIZED;
 
-	return image_find_exact(version, (struct blob){ .data = NULL },
-		   &apex) &&
+	return image_find_exact(version, (struct blob){ .data = NULL }, &apex) &&
 	    image_rrset(&apex, TYPE_SOA, out);
 }
 
 void
-image_get(const struct image_version *version, struct blob owner,
-    struct arena *arena, struct node *out)
+image_get(
+    const struct image_version *version, struct blob owner, struct arena *arena, struct node *out)
 {
 	struct tree_position pos;
 
 	position_of(&pos, owner);
-	const struct image_data data = data_at(version_base(version),
-	    position_data(version, &pos));
+	const struct image_data data = data_at(version_base(version), position_data(version, &pos));
 	*out = (struct node){ .rrsets = data_expand(data, pos.tn, arena) };
 }
 
 void
-image_get_served(const struct image_version *version, struct blob owner,
-    struct arena *arena, struct node *out)
+image_get_served(
+    const struct image_version *version, struct blob owner, struct arena *arena, struct node *out)
 {
 	struct image_node node UNINITIALIZED;
 
@@ -461,20 +426,18 @@ image_get_served(const struct image_version *version, struct blob owner,
 }
 
 void
-image_get_answer(const struct image_version *version, struct blob owner,
-    struct arena *arena, struct node *out)
+image_get_answer(
+    const struct image_version *version, struct blob owner, struct arena *arena, struct node *out)
 {
-	struct qname qname = { .owner = owner,
-		.n_labels = (uint8_t)labels_of(owner) };
+	struct qname qname = { .owner = owner, .n_labels = (uint8_t)labels_of(owner) };
 	struct image_match match UNINITIALIZED;
 
 	if (owner.len > 0)
 		(void)e164_name_read(&qname.tn, owner.data, owner.len);
 	qname.n_digits = (uint8_t)tn_count(qname.tn);
-	const bool is_block = qname.n_labels == qname.n_digits + 1 &&
-	    blob_is(owner_last_label(owner), "*");
-	if (!is_block ||
-	    !find_exact(version, owner, TARGET_BLOCK, &match.node)) {
+	const bool is_block =
+	    qname.n_labels == qname.n_digits + 1 && blob_is(owner_last_label(owner), "*");
+	if (!is_block || !find_exact(version, owner, TARGET_BLOCK, &match.node)) {
 		image_find(version, &qname, &match);
 		if (match.kind == MATCH_CUT)
 			(void)image_find_exact(version, owner, &match.node);
@@ -491,27 +454,21 @@ image_prefixes(const struct image_version *version, struct tn tn)
 	uint32_t ref = version->root;
 	uint32_t out = 0;
 
-	for (unsigned used = 0; ref != 0 && used <= count;
-	     used += DIGIT_NODE_SPAN) {
+	for (unsigned used = 0; ref != 0 && used <= count; used += DIGIT_NODE_SPAN) {
 		const struct digit_node *node = ref_at(base, ref);
-		for (unsigned depth = 0;
-		     depth < DIGIT_NODE_SPAN && used + depth <= count;
+		for (unsigned depth = 0; depth < DIGIT_NODE_SPAN && used + depth <= count;
 		     depth++) {
 			unsigned key = near_key(tn, used, depth);
 			if (digit_node_get(node, GROUP_WILDCARDS, key) != 0)
-				out |= 1u
-				    << prefix_position(used + depth, true);
-			if (depth > 0 &&
-			    digit_node_get(node, GROUP_NEAR, key) != 0)
-				out |= 1u
-				    << prefix_position(used + depth, false);
+				out |= 1u << prefix_position(used + depth, true);
+			if (depth > 0 && digit_node_get(node, GROUP_NEAR, key) != 0)
+				out |= 1u << prefix_position(used + depth, false);
 		}
 		if (used + DIGIT_NODE_SPAN > count)
 			break;
 		const unsigned triple = tn_triple(tn, used);
 		if (digit_node_get(node, GROUP_FAR, triple) != 0)
-			out |= 1u
-			    << prefix_position(used + DIGIT_NODE_SPAN, false);
+			out |= 1u << prefix_position(used + DIGIT_NODE_SPAN, false);
 		ref = digit_node_get(node, GROUP_CHILDREN, triple);
 	}
 	return out;
@@ -524,17 +481,14 @@ image_is_delegated(const struct image_version *version, struct tn tn)
 	unsigned count = tn_count(tn);
 	uint32_t ref = version->root;
 
-	for (unsigned used = 0; ref != 0 && used < count;
-	     used += DIGIT_NODE_SPAN) {
+	for (unsigned used = 0; ref != 0 && used < count; used += DIGIT_NODE_SPAN) {
 		const struct digit_node *node = ref_at(base, ref);
-		for (unsigned depth = 1; node->cuts != 0 &&
-		     depth <= DIGIT_NODE_SPAN && used + depth <= count;
+		for (unsigned depth = 1;
+		     node->cuts != 0 && depth <= DIGIT_NODE_SPAN && used + depth <= count;
 		     depth++) {
 			uint32_t data = depth == DIGIT_NODE_SPAN ?
-			    digit_node_get(node, GROUP_FAR,
-				tn_triple(tn, used)) :
-			    digit_node_get(node, GROUP_NEAR,
-				near_key(tn, used, depth));
+			    digit_node_get(node, GROUP_FAR, tn_triple(tn, used)) :
+			    digit_node_get(node, GROUP_NEAR, near_key(tn, used, depth));
 			if (data_has_cut(base, data))
 				return true;
 		}
@@ -554,8 +508,7 @@ image_is_full(const struct image_version *version, struct tn prefix)
 	uint32_t ref = version->root;
 
 	for (unsigned i = 0; i < used && ref != 0; i += DIGIT_NODE_SPAN)
-		ref = digit_node_get(ref_at(base, ref), GROUP_CHILDREN,
-		    tn_triple(prefix, i));
+		ref = digit_node_get(ref_at(base, ref), GROUP_CHILDREN, tn_triple(prefix, i));
 	if (ref == 0)
 		return false;
 	const struct digit_node *node = ref_at(base, ref);
@@ -565,13 +518,9 @@ image_is_full(const struct image_version *version, struct tn prefix)
 	unsigned n_each = depth == 1 ? 10 : 100;
 	unsigned first_key = depth == 1 ? 0 : 10;
 	for (unsigned i = 0; i < GROUP_ENTRIES_MAX / n_each; i++) {
-		ref = digit_node_get(node, GROUP_CHILDREN,
-		    tn_triple(prefix, used) + i);
-		for (unsigned key = first_key; key < first_key + n_each;
-		     key++) {
-			if (ref == 0 ||
-			    digit_node_get(ref_at(base, ref), GROUP_NEAR,
-				key) == 0)
+		ref = digit_node_get(node, GROUP_CHILDREN, tn_triple(prefix, used) + i);
+		for (unsigned key = first_key; key < first_key + n_each; key++) {
+			if (ref == 0 || digit_node_get(ref_at(base, ref), GROUP_NEAR, key) == 0)
 				return false;
 		}
 	}

@@ -23,8 +23,7 @@ static void
 check_versions(const struct image *image)
 {
 	const struct image_version *current = image_current(image);
-	const struct image_version *oldest = ref_at((const uint8_t *)image,
-	    image->oldest);
+	const struct image_version *oldest = ref_at((const uint8_t *)image, image->oldest);
 
 	ensure(image->region.is_open || image->candidate == 0);
 	ensure(current->self == image->current);
@@ -61,13 +60,11 @@ image_check_invariants(const struct image *image)
 		version = ref_at(base, image->candidate);
 		ensure(version->self == image->candidate);
 	}
-	ensure((image->intern.templates == 0) ==
-	    (image->usage_table.bytes == 0));
+	ensure((image->intern.templates == 0) == (image->usage_table.bytes == 0));
 	ensure(current->names == 0 || image->intern.templates > 0);
 }
 
-_Static_assert(IMAGE_MAX == (uint64_t)REF_UNITS_MAX * REGION_UNIT,
-    "all that references reach");
+_Static_assert(IMAGE_MAX == (uint64_t)REF_UNITS_MAX * REGION_UNIT, "all that references reach");
 
 enum status
 image_create(struct image **out, void *region, size_t cap)
@@ -81,8 +78,7 @@ image_create(struct image **out, void *region, size_t cap)
 	image->usage_table = (struct usage_table){ .bytes = 0 };
 	image->candidate = 0;
 	image->has_tallies = false;
-	uint32_t ref = region_alloc_unlogged(&image->region,
-	    sizeof(struct image_version));
+	uint32_t ref = region_alloc_unlogged(&image->region, sizeof(struct image_version));
 	if (ref == 0 || intern_init(&image->intern, &image->region) != OK)
 		return ERR_NO_SPACE;
 	struct image_version *version = version_at(image, ref);
@@ -99,8 +95,7 @@ struct blob
 image_memory(const struct image *image)
 {
 	require(!image->region.is_open);
-	return (struct blob){ (const uint8_t *)image,
-		(size_t)image->region.top * REGION_UNIT };
+	return (struct blob){ (const uint8_t *)image, (size_t)image->region.top * REGION_UNIT };
 }
 
 uint32_t
@@ -150,8 +145,7 @@ image_begin(struct image *image)
 	require(image->candidate == 0);
 	region_open(&image->region);
 	const struct image_version *current = image_current(image);
-	uint32_t ref = region_alloc_unlogged(&image->region,
-	    sizeof(struct image_version));
+	uint32_t ref = region_alloc_unlogged(&image->region, sizeof(struct image_version));
 	if (ref == 0)
 		return; /* region.is_full is set, and the first change reports
 			 * it */
@@ -216,8 +210,7 @@ image_abort(struct image *image)
 			if (entry.kind == REF_DATA)
 				data_undo(image, entry.ref);
 		if (image->candidate != 0)
-			region_free(region, image->candidate,
-			    sizeof(struct image_version));
+			region_free(region, image->candidate, sizeof(struct image_version));
 	}
 	region_abort(region);
 	if (is_bulk) {
@@ -241,8 +234,7 @@ release_list(struct image *image, struct ref_list *list)
 			data_drop(image, entry.ref);
 		else
 			region_free(region, entry.ref,
-			    (size_t)region_class_units(entry.class) *
-				REGION_UNIT);
+			    (size_t)region_class_units(entry.class) * REGION_UNIT);
 	}
 	ref_list_clear(region, list);
 }
@@ -254,12 +246,10 @@ image_release(struct image *image, uint64_t oldest_slot_in_use)
 	if (image->region.is_open)
 		return;
 	while (image->oldest != image->current) {
-		struct image_version *version = version_at(image,
-		    image->oldest);
+		struct image_version *version = version_at(image, image->oldest);
 		if (version->slot >= oldest_slot_in_use)
 			break;
-		ensure(version->next !=
-		    0); /* V1 in doc/invariants.md: the current one stays */
+		ensure(version->next != 0); /* V1 in doc/invariants.md: the current one stays */
 		image->oldest = version->next;
 		release_list(image, &version->retired);
 		region_free(&image->region, version->self, sizeof *version);
@@ -273,8 +263,7 @@ image_usage(const struct image *image)
 	const struct region *region = &image->region;
 
 	return (struct image_usage){
-		.used = (size_t)(region->top - region->free_units) *
-		    REGION_UNIT,
+		.used = (size_t)(region->top - region->free_units) * REGION_UNIT,
 		.reserved = (size_t)region->top * REGION_UNIT,
 		.max = (size_t)region->cap * REGION_UNIT,
 		.numbers = current->numbers,
@@ -292,16 +281,14 @@ scale_to_usage(const struct image *image, uint64_t bytes)
 
 	if (bytes == 0 || image->usage_table.bytes == 0)
 		return 0;
-	return (size_t)((double)usage.used * (double)bytes /
-	    (double)image->usage_table.bytes);
+	return (size_t)((double)usage.used * (double)bytes / (double)image->usage_table.bytes);
 }
 
 static struct image_carrier
 describe(const struct image *image, const struct carrier_usage *usage)
 {
 	struct image_carrier out = {
-		.bytes = scale_to_usage(image,
-		    usage->bytes + usage->n_aging * USAGE_AGING_BYTES),
+		.bytes = scale_to_usage(image, usage->bytes + usage->n_aging * USAGE_AGING_BYTES),
 		.private_bytes = usage->private_bytes,
 	};
 
@@ -315,8 +302,7 @@ image_carrier(const struct image *image, const char *ocn)
 	const uint8_t *base = (const uint8_t *)image;
 	uint32_t ref = usage_table_find(&image->usage_table, base, ocn);
 
-	return ref == 0 ? (struct image_carrier){ .bytes = 0 } :
-			  describe(image, ref_at(base, ref));
+	return ref == 0 ? (struct image_carrier){ .bytes = 0 } : describe(image, ref_at(base, ref));
 }
 
 struct image_carrier
@@ -325,18 +311,15 @@ image_largest_carrier(const struct image *image)
 	const struct carrier_usage *usage =
 	    usage_table_largest(&image->usage_table, (const uint8_t *)image);
 
-	return usage == NULL ? (struct image_carrier){ .bytes = 0 } :
-			       describe(image, usage);
+	return usage == NULL ? (struct image_carrier){ .bytes = 0 } : describe(image, usage);
 }
 
 enum status
-image_count_private(struct image *image, struct blob ocn, int64_t bytes,
-    int aging)
+image_count_private(struct image *image, struct blob ocn, int64_t bytes, int aging)
 {
 	char text[OCN_TEXT];
 
-	uint32_t ref = usage_table_get(&image->usage_table, &image->region,
-	    ocn_copy(text, ocn));
+	uint32_t ref = usage_table_get(&image->usage_table, &image->region, ocn_copy(text, ocn));
 	if (ref == 0)
 		return ERR_FULL;
 	struct carrier_usage *usage = region_at(&image->region, ref);

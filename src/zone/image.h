@@ -56,8 +56,7 @@ struct image_version; /* lives in the region */
  * pages cost no memory, so cap may be generous.
  * @return OK; ERR_NO_SPACE if cap is too small for an empty image.
  */
-MUST_CHECK enum status image_create(struct image **out, void *region,
-    size_t cap);
+MUST_CHECK enum status image_create(struct image **out, void *region, size_t cap);
 void image_destroy(struct image *image);
 
 /* The bytes of the image, for the zone cache. No candidate may be open. Valid
@@ -75,8 +74,7 @@ uint32_t image_layout(void);
  * must verify them: only the header is checked here.
  * @return OK; ERR_MALFORMED if the header is not that of an image of len bytes.
  */
-MUST_CHECK enum status image_adopt(struct image **out, void *region, size_t cap,
-    size_t len);
+MUST_CHECK enum status image_adopt(struct image **out, void *region, size_t cap, size_t len);
 
 /* The last committed version; an empty one at first. */
 const struct image_version *image_current(const struct image *image);
@@ -98,8 +96,7 @@ const struct image_version *image_candidate(const struct image *image);
  * expects: abort and exit; ERR_FULL if the region or the name is full: abort
  * and refuse the request.
  */
-MUST_CHECK enum status image_apply(struct image *image,
-    const struct name_change *change);
+MUST_CHECK enum status image_apply(struct image *image, const struct name_change *change);
 
 /*
  * Add a name with all its records, when loading a zone. Fastest into an empty
@@ -108,8 +105,7 @@ MUST_CHECK enum status image_apply(struct image *image,
  * @return OK; ERR_FULL; ERR_EXISTS if the name has records; ERR_MALFORMED if
  * node is not in the encoding of model/rrset.h.
  */
-MUST_CHECK enum status image_load(struct image *image, struct blob owner,
-    const struct node *node);
+MUST_CHECK enum status image_load(struct image *image, struct blob owner, const struct node *node);
 
 /*
  * Make the candidate the current version. Not allowed after ERR_FULL.
@@ -118,8 +114,7 @@ MUST_CHECK enum status image_load(struct image *image, struct blob owner,
  * @param serial SOA serial at that slot.
  * @return the new version. The previous one stays readable until image_release.
  */
-const struct image_version *image_commit(struct image *image, uint64_t slot,
-    uint32_t serial);
+const struct image_version *image_commit(struct image *image, uint64_t slot, uint32_t serial);
 
 /* Drop the candidate and all changes to it. */
 void image_abort(struct image *image);
@@ -163,8 +158,7 @@ struct image_carrier image_largest_carrier(const struct image *image);
  * aging; 0: neither.
  * @return OK; ERR_FULL, with nothing counted.
  */
-enum status image_count_private(struct image *image, struct blob ocn,
-    int64_t bytes, int aging);
+enum status image_count_private(struct image *image, struct blob ocn, int64_t bytes, int aging);
 
 /* --- reading (any thread) */
 
@@ -235,16 +229,16 @@ struct image_match {
  * closest encloser. The apex is not a cut. Derived names are treated like
  * stored ones. Reads at most 6 digit nodes.
  */
-void image_find(const struct image_version *version, const struct qname *qname,
-    struct image_match *out);
+void image_find(
+    const struct image_version *version, const struct qname *qname, struct image_match *out);
 
 /*
  * Find the records served at exactly this name, ignoring zone cuts and
  * wildcards, as needed for glue (RFC 1034 4.3.2 step 3b).
  * @return false if there are none; out is then empty.
  */
-bool image_find_exact(const struct image_version *version, struct blob owner,
-    struct image_node *out);
+bool image_find_exact(
+    const struct image_version *version, struct blob owner, struct image_node *out);
 
 /*
  * Find all numbers and wildcards at the prefixes of a number, in one walk.
@@ -289,16 +283,14 @@ struct image_rrset {
  * Find the RRset of a type.
  * @return false if there is none.
  */
-bool image_rrset(const struct image_node *node, uint16_t type,
-    struct image_rrset *out);
+bool image_rrset(const struct image_node *node, uint16_t type, struct image_rrset *out);
 
 /*
  * Read the RRsets of a node in ascending order of type.
  * @param cursor starts at 0.
  * @return false at the end.
  */
-bool image_rrset_next(const struct image_node *node, uint32_t *cursor,
-    struct image_rrset *out);
+bool image_rrset_next(const struct image_node *node, uint32_t *cursor, struct image_rrset *out);
 
 /* Find the SOA. @return false: the image has none. */
 bool image_soa(const struct image_version *version, struct image_rrset *out);
@@ -309,8 +301,7 @@ bool image_soa(const struct image_version *version, struct image_rrset *out);
  * (RFC 1035 4.1.3).
  * @return bytes written; 0 if the RRset does not fit into cap bytes.
  */
-size_t image_emit(const struct image_rrset *rrset, uint16_t owner_offset,
-    uint8_t *out, size_t cap);
+size_t image_emit(const struct image_rrset *rrset, uint16_t owner_offset, uint8_t *out, size_t cap);
 
 /*
  * Read the own and the inherited records of a node in the encoding of
@@ -318,20 +309,19 @@ size_t image_emit(const struct image_rrset *rrset, uint16_t owner_offset,
  * use it.
  * @param out in arena.
  */
-void image_node_read(const struct image_node *node, struct arena *arena,
-    struct node *out);
+void image_node_read(const struct image_node *node, struct arena *arena, struct node *out);
 
 /*
  * Read the records stored at a name, including its numbering record.
  * @param out empty if the name has none.
  */
-void image_get(const struct image_version *version, struct blob owner,
-    struct arena *arena, struct node *out);
+void image_get(
+    const struct image_version *version, struct blob owner, struct arena *arena, struct node *out);
 
 /* Read the records served at exactly this name, as image_node_read does. A
  * derived name has only inherited ones. */
-void image_get_served(const struct image_version *version, struct blob owner,
-    struct arena *arena, struct node *out);
+void image_get_served(
+    const struct image_version *version, struct blob owner, struct arena *arena, struct node *out);
 
 /*
  * The same, as a query would see them. If a wildcard matches the name, all its
@@ -339,15 +329,15 @@ void image_get_served(const struct image_version *version, struct blob owner,
  * count. A stored block always yields what its unassigned numbers serve, even
  * if its '*' is not served because its prefix is a number (inheritance.h).
  */
-void image_get_answer(const struct image_version *version, struct blob owner,
-    struct arena *arena, struct node *out);
+void image_get_answer(
+    const struct image_version *version, struct blob owner, struct arena *arena, struct node *out);
 
 /*
  * Find the first name with stored records strictly below `subtree` and after
  * `after` in owner order. If after.len is 0, find the first one below
  * `subtree`. To visit many names, or derived ones, use walk.h.
  */
-bool image_next_below(const struct image_version *version, struct blob subtree,
-    struct blob after, struct owner *out);
+bool image_next_below(
+    const struct image_version *version, struct blob subtree, struct blob after, struct owner *out);
 
 #endif

@@ -100,8 +100,7 @@ inheritance_none(struct inheritance inheritance)
 
 /* Set node to the records of an inheritance. @return false: there are none. */
 static inline bool
-inheritance_select(struct inheritance inheritance, struct image_node *node,
-    bool is_derived)
+inheritance_select(struct inheritance inheritance, struct image_node *node, bool is_derived)
 {
 	if (inheritance.is_too_long)
 		inheritance = inheritance_none(inheritance);
@@ -126,19 +125,16 @@ inheritance_defaults(struct inheritance outer, const struct template *own)
 
 /* Push the records of a name onto the stack, after those that it inherits. */
 static inline struct inheritance
-inheritance_add(struct inheritance outer, struct image_node *node,
-    struct image_data data)
+inheritance_add(struct inheritance outer, struct image_node *node, struct image_data data)
 {
 	const struct template *own = data.template;
 
 	require(own != NULL && outer.end < IMAGE_DEPTH_MAX);
 	const bool keeps_holder = own->holder == 0 ||
-	    (own->holder != TEMPLATE_NOBODY &&
-		inheritance_has_holder(outer, template_holder(own)));
+	    (own->holder != TEMPLATE_NOBODY && inheritance_has_holder(outer, template_holder(own)));
 	const bool inherits = keeps_holder && outer.first < outer.end &&
 	    (own->flags & (TEMPLATE_HAS_CUT | TEMPLATE_IS_ALIAS)) == 0 &&
-	    (node->data[outer.end - 1].template->flags & TEMPLATE_IS_ALIAS) ==
-		0 &&
+	    (node->data[outer.end - 1].template->flags & TEMPLATE_IS_ALIAS) == 0 &&
 	    outer.n_rrsets + own->n_rrsets <= NODE_TYPES_MAX;
 	struct inheritance out = inherits ? outer : inheritance_none(outer);
 
@@ -159,8 +155,7 @@ inheritance_add(struct inheritance outer, struct image_node *node,
 /* Set node to the records of a name that is neither a number nor a block, if it
  * has any. It inherits nothing, and the stack below it is preserved. */
 static inline void
-inheritance_alone(struct inheritance outer, struct image_node *node,
-    struct image_data data)
+inheritance_alone(struct inheritance outer, struct image_node *node, struct image_data data)
 {
 	require(outer.end < IMAGE_DEPTH_MAX);
 	node->data[outer.end] = data;
@@ -172,15 +167,12 @@ inheritance_alone(struct inheritance outer, struct image_node *node,
 
 /* Whether the block at a prefix of n digits encloses the prefix itself. */
 static inline bool
-inheritance_block_is_first(struct inheritance outer,
-    const struct stored *stored, unsigned n)
+inheritance_block_is_first(struct inheritance outer, const struct stored *stored, unsigned n)
 {
 	const struct template *block = stored->block.template;
 
 	return block != NULL &&
-	    numbering_has_prefix(&(struct numbering){ .digits = { block->min,
-							  block->max } },
-		n) &&
+	    numbering_has_prefix(&(struct numbering){ .digits = { block->min, block->max } }, n) &&
 	    !outer.is_cut && (block->flags & TEMPLATE_HAS_CUT) == 0;
 }
 
@@ -191,15 +183,14 @@ inheritance_block_is_first(struct inheritance outer,
  * @return false: it has no records.
  */
 static inline bool
-inheritance_number(struct inheritance outer, struct image_node *node,
-    const struct stored *stored, unsigned n)
+inheritance_number(
+    struct inheritance outer, struct image_node *node, const struct stored *stored, unsigned n)
 {
 	if (inheritance_block_is_first(outer, stored, n))
 		outer = inheritance_add(outer, node, stored->block);
 	if (stored->number.template != NULL)
-		return inheritance_select(inheritance_add(outer, node,
-					      stored->number),
-		    node, false);
+		return inheritance_select(
+		    inheritance_add(outer, node, stored->number), node, false);
 	if (n < outer.min)
 		outer = inheritance_none(outer);
 	return inheritance_select(outer, node, true);
@@ -208,12 +199,10 @@ inheritance_number(struct inheritance outer, struct image_node *node,
 /* The inheritance of the names below a number.
  * @param number empty if it has no records. */
 static inline struct inheritance
-inheritance_below_number(struct inheritance outer, struct image_node *node,
-    struct image_data number, unsigned n)
+inheritance_below_number(
+    struct inheritance outer, struct image_node *node, struct image_data number, unsigned n)
 {
-	const unsigned flags = number.template != NULL ?
-	    number.template->flags :
-	    0;
+	const unsigned flags = number.template != NULL ? number.template->flags : 0;
 
 	if (outer.is_cut || (flags & TEMPLATE_HAS_CUT) != 0) {
 		outer.is_cut = true;
@@ -232,24 +221,22 @@ inheritance_below_number(struct inheritance outer, struct image_node *node,
  * @return the inheritance of the longer prefixes.
  */
 static inline struct inheritance
-inheritance_asterisk(struct inheritance outer, struct image_node *node,
-    const struct stored *stored, unsigned n)
+inheritance_asterisk(
+    struct inheritance outer, struct image_node *node, const struct stored *stored, unsigned n)
 {
 	if (n == 0) { /* '*' below the apex is not a block */
 		inheritance_alone(outer, node, stored->block);
-		return (struct inheritance){ .first = node->end,
-			.end = node->end };
+		return (struct inheritance){ .first = node->end, .end = node->end };
 	}
 	if (inheritance_block_is_first(outer, stored, n)) {
 		outer = inheritance_add(outer, node, stored->block);
-		const struct inheritance inner = inheritance_below_number(outer,
-		    node, stored->number, n);
+		const struct inheritance inner =
+		    inheritance_below_number(outer, node, stored->number, n);
 		(void)inheritance_select(inner, node, inner.end != outer.end);
 		return inner;
 	}
 	if (stored->number.template != NULL)
-		outer = inheritance_below_number(outer, node, stored->number,
-		    n);
+		outer = inheritance_below_number(outer, node, stored->number, n);
 	if (stored->block.template == NULL) {
 		if (n == TN_DIGITS_MAX)
 			outer = inheritance_none(outer);
@@ -259,8 +246,7 @@ inheritance_asterisk(struct inheritance outer, struct image_node *node,
 	struct inheritance block = inheritance_add(outer, node, stored->block);
 	(void)inheritance_select(block, node, false);
 	/* an inherited NS would occlude the numbers below it */
-	if (outer.is_cut ||
-	    (stored->block.template->flags & TEMPLATE_HAS_CUT) != 0)
+	if (outer.is_cut || (stored->block.template->flags & TEMPLATE_HAS_CUT) != 0)
 		return inheritance_none(block);
 	return block;
 }

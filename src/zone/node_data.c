@@ -22,8 +22,8 @@ template_unref(struct image *image, uint32_t ref, bool is_undone)
 	template->refcount--;
 	if (template->refcount > 0)
 		return;
-	usage_table_subtract(&image->usage_table, &image->region,
-	    template->usage, TEMPLATE_HEAD + template->len);
+	usage_table_subtract(
+	    &image->usage_table, &image->region, template->usage, TEMPLATE_HEAD + template->len);
 	intern_unlink(&image->intern, &image->region, ref);
 	if (!is_undone)
 		region_free(&image->region, ref, TEMPLATE_HEAD + template->len);
@@ -37,8 +37,7 @@ template_set_carrier(struct image *image, struct template *template)
 	const bool has_ocn = template->holder > TEMPLATE_NOBODY;
 
 	template->usage = has_ocn ?
-	    usage_table_get(&image->usage_table, &image->region,
-		template_holder(template)) :
+	    usage_table_get(&image->usage_table, &image->region, template_holder(template)) :
 	    0;
 	return !has_ocn || template->usage != 0;
 }
@@ -51,14 +50,12 @@ data_cost(const uint8_t *base, uint32_t data)
 }
 
 enum status
-data_create(struct image *image, uint32_t *out, struct blob rrsets,
-    struct tn tn)
+data_create(struct image *image, uint32_t *out, struct blob rrsets, struct tn tn)
 {
 	struct region *region = &image->region;
 	struct template_parts parts;
 
-	enum status status = template_split(&image->scratch, &parts, rrsets,
-	    tn);
+	enum status status = template_split(&image->scratch, &parts, rrsets, tn);
 	if (status != OK)
 		return status;
 	uint32_t ref = intern_get(&image->intern, region, parts.body);
@@ -76,19 +73,17 @@ data_create(struct image *image, uint32_t *out, struct blob rrsets,
 		memcpy(block, &ref, sizeof ref);
 		memcpy(block + sizeof ref, parts.values.data, parts.values.len);
 	}
-	if (!region->is_bulk &&
-	    !ref_list_push(region, &region->log, REF_DATA, data, 0))
+	if (!region->is_bulk && !ref_list_push(region, &region->log, REF_DATA, data, 0))
 		goto full;
 	if (template->refcount++ == 0) {
 		template->values = parts.n_values; /* a new template, which
 						   * nobody reads yet */
-		usage_table_add(&image->usage_table, region, template->usage,
-		    TEMPLATE_HEAD + template->len);
+		usage_table_add(
+		    &image->usage_table, region, template->usage, TEMPLATE_HEAD + template->len);
 	}
-	usage_table_add(&image->usage_table, region, template->usage,
-	    data_cost((const uint8_t *)region, data));
-	debug_check(template_check_invariants((const uint8_t *)region,
-	    template));
+	usage_table_add(
+	    &image->usage_table, region, template->usage, data_cost((const uint8_t *)region, data));
+	debug_check(template_check_invariants((const uint8_t *)region, template));
 	*out = data;
 	return OK;
 full:
@@ -105,8 +100,7 @@ data_retire(struct image *image, uint32_t data)
 	if (region->is_bulk)
 		data_drop(image, data);
 	else
-		(void)ref_list_push(region, &region->retired, REF_DATA, data,
-		    0);
+		(void)ref_list_push(region, &region->retired, REF_DATA, data, 0);
 }
 
 static uint32_t
@@ -169,9 +163,7 @@ static size_t
 expanded_max(const struct template *template, const uint8_t *values)
 {
 	const struct template_rrset *entry = template_rrsets(template);
-	size_t sum = values == NULL ?
-	    0 :
-	    template_values_len(values, template->values);
+	size_t sum = values == NULL ? 0 : template_values_len(values, template->values);
 
 	for (unsigned i = 0; i < template->n_rrsets; i++)
 		sum += entry[i].fixed + RRSET_HEAD_LEN;
@@ -179,8 +171,7 @@ expanded_max(const struct template *template, const uint8_t *values)
 }
 
 static struct blob
-expand(struct image_data data, struct tn tn, bool is_served,
-    struct arena *arena)
+expand(struct image_data data, struct tn tn, bool is_served, struct arena *arena)
 {
 	struct template_digits digits;
 
@@ -202,8 +193,7 @@ expand(struct image_data data, struct tn tn, bool is_served,
 		for (unsigned k = 0; k < entry->count; k++) {
 			uint8_t *rdata = out + RDATA_HEAD_LEN;
 			out = template_write(&pc, &data.values, &digits, rdata);
-			put_u16(rdata - RDATA_HEAD_LEN,
-			    (uint16_t)(out - rdata));
+			put_u16(rdata - RDATA_HEAD_LEN, (uint16_t)(out - rdata));
 		}
 	}
 	ensure((size_t)(out - start) <= cap);

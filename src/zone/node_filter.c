@@ -61,8 +61,7 @@ node_filter_traits(const uint8_t *base, enum group group, uint32_t ref)
 		return 0;
 	if (group == GROUP_CHILDREN) {
 		const struct digit_node *child = ref_at(base, ref);
-		return (unsigned)((child->filter & ~DIGIT_NODE_WIDE) >>
-		    FILTER_TRAITS_SHIFT);
+		return (unsigned)((child->filter & ~DIGIT_NODE_WIDE) >> FILTER_TRAITS_SHIFT);
 	}
 	return template_traits(data_at(base, ref).template) |
 	    (group == GROUP_WILDCARDS ? TRAIT_BLOCK : 0);
@@ -79,8 +78,7 @@ add_carrier(uint64_t wide[WIDE_WORDS], struct filter_key key)
 
 /* Add all carriers in and below a node to a wide filter. */
 static void
-add_subtree(uint64_t wide[WIDE_WORDS], const uint8_t *base,
-    const struct digit_node *node)
+add_subtree(uint64_t wide[WIDE_WORDS], const uint8_t *base, const struct digit_node *node)
 {
 	uint16_t keys[GROUP_ENTRIES_MAX];
 

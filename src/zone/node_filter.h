@@ -35,17 +35,14 @@ struct filter_key node_filter_key(const char *ocn, unsigned traits);
 bool node_filter_has(const struct digit_node *node, struct filter_key key);
 
 /* The traits of a name's data, or of all names in a child. @param ref or 0. */
-unsigned node_filter_traits(const uint8_t *base, enum group group,
-    uint32_t ref);
+unsigned node_filter_traits(const uint8_t *base, enum group group, uint32_t ref);
 
 /* Note a name in or below a node.
  * @param ref in, out: the node, as it may move. @return OK; ERR_FULL. */
-MUST_CHECK enum status node_filter_add(struct region *region, uint32_t *ref,
-    struct filter_key key);
+MUST_CHECK enum status node_filter_add(struct region *region, uint32_t *ref, struct filter_key key);
 
 /* Clear those of the traits that no entry of the node has any longer.
  * @return the cleared ones. */
-unsigned node_filter_clear(const uint8_t *base, struct digit_node *node,
-    unsigned traits);
+unsigned node_filter_clear(const uint8_t *base, struct digit_node *node, unsigned traits);
 
 #endif

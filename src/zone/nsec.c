@@ -26,8 +26,8 @@ nsec_types_add(struct nsec_types *types, uint16_t type)
 }
 
 size_t
-nsec_write(uint8_t out[NSEC_RDATA_MAX], const struct dname *apex,
-    struct blob next, const struct nsec_types *types)
+nsec_write(uint8_t out[NSEC_RDATA_MAX], const struct dname *apex, struct blob next,
+    const struct nsec_types *types)
 {
 	size_t len = rrsig_name(out, apex, next);
 	uint8_t *window = NULL; /* number, length, bitmap (RFC 4034 4.1.2) */

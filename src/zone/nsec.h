@@ -34,8 +34,8 @@ void nsec_types_init(struct nsec_types *types, bool is_delegation);
 void nsec_types_add(struct nsec_types *types, uint16_t type);
 
 /* Write the rdata. @return its length, bytes. */
-size_t nsec_write(uint8_t out[NSEC_RDATA_MAX], const struct dname *apex,
-    struct blob next, const struct nsec_types *types);
+size_t nsec_write(uint8_t out[NSEC_RDATA_MAX], const struct dname *apex, struct blob next,
+    const struct nsec_types *types);
 
 /* The TTL of all NSEC records (RFC 9077 3.2). @param soa well-formed rdata. */
 uint32_t nsec_ttl(uint32_t soa_ttl, struct blob soa);

@@ -33,11 +33,9 @@ path_link(struct path *path, unsigned level)
 
 	for (; level > 0; level--) {
 		uint32_t before = path->ref[level - 1];
-		unsigned key = tn_triple(path->tn,
-		    (level - 1) * DIGIT_NODE_SPAN);
-		enum status status = digit_node_put(region,
-		    &path->ref[level - 1], GROUP_CHILDREN, key,
-		    path->ref[level]);
+		unsigned key = tn_triple(path->tn, (level - 1) * DIGIT_NODE_SPAN);
+		enum status status = digit_node_put(
+		    region, &path->ref[level - 1], GROUP_CHILDREN, key, path->ref[level]);
 		if (status != OK)
 			return status;
 		if (path->ref[level - 1] == before)
@@ -57,15 +55,12 @@ path_own(struct path *path)
 	for (unsigned i = 0; i <= path->level; i++) {
 		uint32_t ref = i == 0 ?
 		    path->version->root :
-		    digit_node_get(region_at(region, path->ref[i - 1]),
-			GROUP_CHILDREN,
+		    digit_node_get(region_at(region, path->ref[i - 1]), GROUP_CHILDREN,
 			tn_triple(path->tn, (i - 1) * DIGIT_NODE_SPAN));
 		path->ref[i] = ref;
-		if (ref != 0 &&
-		    digit_node_is_own(region, region_at(region, ref)))
+		if (ref != 0 && digit_node_is_own(region, region_at(region, ref)))
 			continue;
-		path->ref[i] = ref == 0 ? digit_node_create(region) :
-					  digit_node_copy(region, ref);
+		path->ref[i] = ref == 0 ? digit_node_create(region) : digit_node_copy(region, ref);
 		if (path->ref[i] == 0)
 			return ERR_FULL;
 		enum status status = path_link(path, i);
@@ -77,8 +72,7 @@ path_own(struct path *path)
 
 /* Update the filters on the path, after path_set has replaced a name's data. */
 static enum status
-path_filter(struct path *path, enum group group, uint32_t before,
-    uint32_t after)
+path_filter(struct path *path, enum group group, uint32_t before, uint32_t after)
 {
 	struct region *region = &path->image->region;
 	const uint8_t *base = (const uint8_t *)path->image;
@@ -87,8 +81,7 @@ path_filter(struct path *path, enum group group, uint32_t before,
 	enum status status = OK;
 
 	for (unsigned n = path->level + 1; n > 0 && lost != 0; n--)
-		lost = node_filter_clear(base,
-		    region_at(region, path->ref[n - 1]), lost);
+		lost = node_filter_clear(base, region_at(region, path->ref[n - 1]), lost);
 	path->key = node_filter_key(data_holder(base, after), traits);
 	for (unsigned i = 0; i <= path->level && status == OK; i++) {
 		const uint32_t old = path->ref[i];
@@ -110,10 +103,9 @@ path_prune(struct path *path)
 		if (!digit_node_is_empty(region_at(region, path->ref[level])))
 			break;
 		digit_node_drop(region, path->ref[level]);
-		unsigned key = tn_triple(path->tn,
-		    (level - 1) * DIGIT_NODE_SPAN);
-		enum status status = digit_node_remove(region,
-		    &path->ref[level - 1], GROUP_CHILDREN, key);
+		unsigned key = tn_triple(path->tn, (level - 1) * DIGIT_NODE_SPAN);
+		enum status status =
+		    digit_node_remove(region, &path->ref[level - 1], GROUP_CHILDREN, key);
 		if (status != OK)
 			return status;
 	}
@@ -121,8 +113,7 @@ path_prune(struct path *path)
 }
 
 static bool
-counts_as_cut(const struct image *image, const struct tree_position *pos,
-    uint32_t data)
+counts_as_cut(const struct image *image, const struct tree_position *pos, uint32_t data)
 {
 	if (pos->kind == POSITION_APEX)
 		return false;
@@ -144,11 +135,9 @@ path_set(struct path *path, const struct tree_position *pos, uint32_t data)
 	uint32_t value = data;
 
 	if (pos->kind == POSITION_LEAF) {
-		value = digit_node_get(region_at(region, *ref), pos->group,
-		    pos->key);
-		enum status status = data != 0 ?
-		    trie_put(region, &value, pos->rest, data) :
-		    trie_remove(region, &value, pos->rest);
+		value = digit_node_get(region_at(region, *ref), pos->group, pos->key);
+		enum status status = data != 0 ? trie_put(region, &value, pos->rest, data) :
+						 trie_remove(region, &value, pos->rest);
 		if (status != OK)
 			return status;
 	}
@@ -162,11 +151,9 @@ path_set(struct path *path, const struct tree_position *pos, uint32_t data)
  * @param sign 1, or -1 to subtract it.
  */
 static void
-count_name(struct image *image, const struct tree_position *pos, uint32_t data,
-    int sign)
+count_name(struct image *image, const struct tree_position *pos, uint32_t data, int sign)
 {
-	struct image_version *version = region_at(&image->region,
-	    image->candidate);
+	struct image_version *version = region_at(&image->region, image->candidate);
 	const uint8_t *values = NULL;
 	uint64_t step = (uint64_t)(int64_t)sign;
 
@@ -174,16 +161,14 @@ count_name(struct image *image, const struct tree_position *pos, uint32_t data,
 		return;
 	ensure(sign > 0 || version->names > 0);
 	version->names += step;
-	version->records += step *
-	    data_template((const uint8_t *)image, data, &values)->n_records;
+	version->records += step * data_template((const uint8_t *)image, data, &values)->n_records;
 	if (tn_count(position_number(pos)) > 0)
 		version->numbers += step;
 }
 
 /* If the name is that of a carrier, update its defaults. */
 static enum status
-update_carrier(struct image *image, const struct tree_position *pos,
-    uint32_t data)
+update_carrier(struct image *image, const struct tree_position *pos, uint32_t data)
 {
 	if (pos->digits > 0)
 		return OK;
@@ -191,8 +176,7 @@ update_carrier(struct image *image, const struct tree_position *pos,
 	if (class.kind != NAME_OCN)
 		return OK;
 	return carrier_table_put(image, class.ocn,
-	    data_expand(data_at((const uint8_t *)image, data), pos->tn,
-		&image->scratch));
+	    data_expand(data_at((const uint8_t *)image, data), pos->tn, &image->scratch));
 }
 
 /* Assert invariants 7 and 8 of struct image, and those of the path's nodes. */
@@ -200,8 +184,7 @@ static void
 path_check_invariants(const struct path *path)
 {
 	for (unsigned level = 0; level <= path->level; level++) {
-		const struct digit_node *node = position_node(path->version,
-		    path->tn, level);
+		const struct digit_node *node = position_node(path->version, path->tn, level);
 		if (node == NULL) /* pruned */
 			break;
 		digit_node_check_invariants(node);
@@ -213,8 +196,7 @@ path_check_invariants(const struct path *path)
 
 /* Replace the data of a name. 0 means no data, before or after. */
 static enum status
-replace(struct image *image, const struct tree_position *pos, uint32_t before,
-    uint32_t after)
+replace(struct image *image, const struct tree_position *pos, uint32_t before, uint32_t after)
 {
 	struct path path = { .image = image,
 		.tn = pos->tn,
@@ -239,8 +221,7 @@ replace(struct image *image, const struct tree_position *pos, uint32_t before,
 			status = path_filter(&path, pos->group, before, after);
 		if (status != OK)
 			return status;
-		struct digit_node *node = region_at(&image->region,
-		    path.ref[path.level]);
+		struct digit_node *node = region_at(&image->region, path.ref[path.level]);
 		node->cuts += cuts;
 		if (digit_node_is_empty(node))
 			status = path_prune(&path);
@@ -261,14 +242,12 @@ replace(struct image *image, const struct tree_position *pos, uint32_t before,
 }
 
 enum status
-image_put(struct image *image, const struct tree_position *pos,
-    struct blob rrsets)
+image_put(struct image *image, const struct tree_position *pos, struct blob rrsets)
 {
 	const uint32_t old = position_data(image_candidate(image), pos);
 	uint32_t data = 0;
 
-	enum status status = data_create(image, &data, rrsets,
-	    position_number(pos));
+	enum status status = data_create(image, &data, rrsets, position_number(pos));
 	return status == OK ? replace(image, pos, old, data) : status;
 }
 
@@ -298,11 +277,10 @@ apply(struct image *image, const struct name_change *change)
 
 	position_of(&pos, change->owner);
 	const uint32_t old = position_data(image_candidate(image), &pos);
-	const struct blob before = data_expand(data_at((const uint8_t *)image,
-						   old),
-	    pos.tn, &image->scratch);
-	enum status status = rrsets_patch(&image->scratch, &after, before,
-	    change->removed, change->added);
+	const struct blob before =
+	    data_expand(data_at((const uint8_t *)image, old), pos.tn, &image->scratch);
+	enum status status =
+	    rrsets_patch(&image->scratch, &after, before, change->removed, change->added);
 	if (status != OK)
 		return status;
 	if (after.len > 0)

@@ -44,25 +44,22 @@ position_node(const struct image_version *version, struct tn tn, unsigned level)
 
 	require(level * DIGIT_NODE_SPAN <= tn_count(tn));
 	for (unsigned i = 0; ref != 0 && i < level; i++)
-		ref = digit_node_get(ref_at(base, ref), GROUP_CHILDREN,
-		    tn_triple(tn, i * DIGIT_NODE_SPAN));
+		ref = digit_node_get(
+		    ref_at(base, ref), GROUP_CHILDREN, tn_triple(tn, i * DIGIT_NODE_SPAN));
 	return ref == 0 ? NULL : ref_at(base, ref);
 }
 
 uint32_t
-position_data(const struct image_version *version,
-    const struct tree_position *pos)
+position_data(const struct image_version *version, const struct tree_position *pos)
 {
 	if (pos->kind == POSITION_APEX)
 		return version->apex;
-	const struct digit_node *node = position_node(version, pos->tn,
-	    pos->level);
+	const struct digit_node *node = position_node(version, pos->tn, pos->level);
 	if (node == NULL)
 		return 0;
 	uint32_t ref = digit_node_get(node, pos->group, pos->key);
 	if (pos->kind == POSITION_SLOT)
 		return ref;
-	const struct leaf *leaf = trie_get(version_base(version), ref,
-	    pos->rest);
+	const struct leaf *leaf = trie_get(version_base(version), ref, pos->rest);
 	return leaf == NULL ? 0 : leaf->data;
 }

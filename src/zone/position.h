@@ -52,12 +52,11 @@ is_asterisk(struct blob rest)
 void position_of(struct tree_position *out, struct blob owner);
 
 /* The node of a level along the digits of tn, or NULL. */
-const struct digit_node *position_node(const struct image_version *version,
-    struct tn tn, unsigned level);
+const struct digit_node *position_node(
+    const struct image_version *version, struct tn tn, unsigned level);
 
 /* The data at a position; 0: none. */
-uint32_t position_data(const struct image_version *version,
-    const struct tree_position *pos);
+uint32_t position_data(const struct image_version *version, const struct tree_position *pos);
 
 /*
  * Helpers for descending one digit at a time. The prefix is the first n digits
@@ -66,13 +65,11 @@ uint32_t position_data(const struct image_version *version,
 
 /* The node of a prefix. @param above that of its parent. */
 static inline const struct digit_node *
-prefix_node(const uint8_t *base, const struct digit_node *above, struct tn tn,
-    unsigned n)
+prefix_node(const uint8_t *base, const struct digit_node *above, struct tn tn, unsigned n)
 {
 	if (above == NULL || n % DIGIT_NODE_SPAN != 0)
 		return above;
-	uint32_t ref = digit_node_get(above, GROUP_CHILDREN,
-	    tn_triple(tn, n - DIGIT_NODE_SPAN));
+	uint32_t ref = digit_node_get(above, GROUP_CHILDREN, tn_triple(tn, n - DIGIT_NODE_SPAN));
 	return ref != 0 ? ref_at(base, ref) : NULL;
 }
 
@@ -85,16 +82,13 @@ prefix_number(const struct digit_node *above, struct tn tn, unsigned n)
 	if (above == NULL)
 		return 0;
 	if (depth == 0)
-		return digit_node_get(above, GROUP_FAR,
-		    tn_triple(tn, n - DIGIT_NODE_SPAN));
-	return digit_node_get(above, GROUP_NEAR,
-	    near_key(tn, n - depth, depth));
+		return digit_node_get(above, GROUP_FAR, tn_triple(tn, n - DIGIT_NODE_SPAN));
+	return digit_node_get(above, GROUP_NEAR, near_key(tn, n - depth, depth));
 }
 
 /* What a prefix has in WILDCARDS or TRIES of its node; 0: nothing. */
 static inline uint32_t
-prefix_get(const struct digit_node *node, enum group group, struct tn tn,
-    unsigned n)
+prefix_get(const struct digit_node *node, enum group group, struct tn tn, unsigned n)
 {
 	const unsigned depth = n % DIGIT_NODE_SPAN;
 
@@ -112,17 +106,14 @@ prefix_digits(const struct digit_node *node, struct tn tn, unsigned n)
 
 	if (node == NULL)
 		return 0;
-	return digit_node_digits(node, depth,
-	    depth == 0 ? 0 : key - (depth == 2 ? 10 : 0));
+	return digit_node_digits(node, depth, depth == 0 ? 0 : key - (depth == 2 ? 10 : 0));
 }
 
 /* The number at a position; empty if the name is not a number. */
 static inline struct tn
 position_number(const struct tree_position *pos)
 {
-	return pos->kind == POSITION_SLOT && pos->rest.len == 0 ?
-	    pos->tn :
-	    (struct tn){ 0 };
+	return pos->kind == POSITION_SLOT && pos->rest.len == 0 ? pos->tn : (struct tn){ 0 };
 }
 
 #endif

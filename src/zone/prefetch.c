@@ -16,10 +16,10 @@
 #include "zone/region_layout.h"
 
 enum {
-	CACHE_LINE = 64, /* bytes */
-	INNER_LINES = 5, /* head, some blocks, bitmap and ranks of children */
-	LAST_LINES = 2,  /* head and bitmap, or all of a small node */
-	DATA_LINES = 2,  /* a few values may cross a line */
+	CACHE_LINE = 64,    /* bytes */
+	INNER_LINES = 5,    /* head, some blocks, bitmap and ranks of children */
+	LAST_LINES = 2,     /* head and bitmap, or all of a small node */
+	DATA_LINES = 2,     /* a few values may cross a line */
 	TEMPLATE_LINES = 4, /* of a name with a route and some attributes */
 };
 
@@ -47,8 +47,7 @@ goes_deeper(const struct image_prefetch *p, unsigned used)
 /* Descend one level from the nodes with a prefix of `used` digits.
  * @return false: no look-up went further. */
 static bool
-descend(const uint8_t *base, struct image_prefetch *batch, size_t n,
-    unsigned used)
+descend(const uint8_t *base, struct image_prefetch *batch, size_t n, unsigned used)
 {
 	struct image_prefetch *const end = batch + n;
 	struct image_prefetch *p;
@@ -57,8 +56,7 @@ descend(const uint8_t *base, struct image_prefetch *batch, size_t n,
 	for (p = batch; p < end; p++) {
 		if (!goes_deeper(p, used))
 			continue;
-		p->at = digit_node_find(p->at, GROUP_CHILDREN,
-		    tn_triple(p->number, used));
+		p->at = digit_node_find(p->at, GROUP_CHILDREN, tn_triple(p->number, used));
 		fetch(p->at, 1);
 	}
 	for (p = batch; p < end; p++) {
@@ -87,12 +85,10 @@ find_data(const struct digit_node *node, struct tn tn)
 }
 
 void
-image_prefetch(const struct image_version *version,
-    struct image_prefetch *batch, size_t n)
+image_prefetch(const struct image_version *version, struct image_prefetch *batch, size_t n)
 {
 	const uint8_t *base = version_base(version);
-	const void *root = version->root != 0 ? ref_at(base, version->root) :
-						NULL;
+	const void *root = version->root != 0 ? ref_at(base, version->root) : NULL;
 	struct image_prefetch *const end = batch + n;
 	struct image_prefetch *p;
 
@@ -114,7 +110,6 @@ image_prefetch(const struct image_version *version,
 		/* 0: the data are a template */
 		const uint32_t *template = p->at;
 		if (template != NULL)
-			fetch(*template != 0 ? ref_at(base, *template) : p->at,
-			    TEMPLATE_LINES);
+			fetch(*template != 0 ? ref_at(base, *template) : p->at, TEMPLATE_LINES);
 	}
 }

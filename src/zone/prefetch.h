@@ -20,7 +20,6 @@ struct image_prefetch {
 
 /* Prefetch what n look-ups will read. Any thread that holds the version may
  * call this. */
-void image_prefetch(const struct image_version *version,
-    struct image_prefetch *batch, size_t n);
+void image_prefetch(const struct image_version *version, struct image_prefetch *batch, size_t n);
 
 #endif

@@ -140,8 +140,7 @@ block_free(struct region *region, uint32_t ref, unsigned class)
 	require(ref > 0 && ref < region->top);
 	/* The region is saved to a file, which must not leak deleted
 	 * records. */
-	memset(region_at(region, ref), 0,
-	    (size_t)region_class_units(class) * REGION_UNIT);
+	memset(region_at(region, ref), 0, (size_t)region_class_units(class) * REGION_UNIT);
 	push(region, &region->free[class], ref);
 	region->free_units += region_class_units(class);
 }
@@ -160,9 +159,7 @@ region_alloc(struct region *region, size_t bytes)
 	require(region->is_open);
 	if (region->is_bulk)
 		return block_alloc(region, class);
-	uint32_t ref = class < REGION_CLASSES ?
-	    pop(region, &region->own_free[class]) :
-	    0;
+	uint32_t ref = class < REGION_CLASSES ? pop(region, &region->own_free[class]) : 0;
 	if (ref != 0)
 		return ref; /* it is in the log already */
 	ref = block_alloc(region, class);
@@ -202,13 +199,12 @@ region_retire(struct region *region, uint32_t ref, size_t bytes)
 	if (region->is_bulk)
 		block_free(region, ref & ~REF_MARK, class);
 	else
-		(void)ref_list_push(region, &region->retired, REF_BLOCK, ref,
-		    class);
+		(void)ref_list_push(region, &region->retired, REF_BLOCK, ref, class);
 }
 
 bool
-ref_list_push(struct region *region, struct ref_list *list, enum ref_kind kind,
-    uint32_t ref, unsigned class)
+ref_list_push(
+    struct region *region, struct ref_list *list, enum ref_kind kind, uint32_t ref, unsigned class)
 {
 	struct ref_chunk *chunk = region_at(region, list->last);
 
@@ -226,14 +222,13 @@ ref_list_push(struct region *region, struct ref_list *list, enum ref_kind kind,
 		chunk->next = 0;
 		chunk->n = 0;
 	}
-	chunk->entry[chunk->n++] = (ref & ~REF_MARK) | (uint64_t) class << 32 |
-	    (uint64_t)kind << 48;
+	chunk->entry[chunk->n++] =
+	    (ref & ~REF_MARK) | (uint64_t) class << 32 | (uint64_t)kind << 48;
 	return true;
 }
 
 bool
-ref_list_next(const struct region *region, const struct ref_list *list,
-    struct ref_entry *entry)
+ref_list_next(const struct region *region, const struct ref_list *list, struct ref_entry *entry)
 {
 	const uint8_t *base = (const uint8_t *)region;
 
@@ -278,8 +273,7 @@ region_open(struct region *region)
 	require(!region->is_open);
 	check_bounds(region);
 	region->is_open = 1;
-	region->is_bulk = region->top == region->empty_top &&
-	    region->free_units == 0;
+	region->is_bulk = region->top == region->empty_top && region->free_units == 0;
 	region->is_full = 0;
 	region->generation++;
 }

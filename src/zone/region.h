@@ -143,8 +143,8 @@ void region_retire(struct region *region, uint32_t ref, size_t bytes);
  * Add to a list.
  * @return false if there is no space; is_full is set then.
  */
-bool ref_list_push(struct region *region, struct ref_list *list,
-    enum ref_kind kind, uint32_t ref, unsigned class);
+bool ref_list_push(
+    struct region *region, struct ref_list *list, enum ref_kind kind, uint32_t ref, unsigned class);
 
 /*
  * Iterate over a list.
@@ -158,8 +158,8 @@ struct ref_entry {
 	uint32_t chunk;
 	uint32_t index;
 };
-bool ref_list_next(const struct region *region, const struct ref_list *list,
-    struct ref_entry *entry);
+bool ref_list_next(
+    const struct region *region, const struct ref_list *list, struct ref_entry *entry);
 
 /* Free the list's chunks, but not the blocks that it refers to. */
 void ref_list_clear(struct region *region, struct ref_list *list);

@@ -135,8 +135,7 @@ data_has_cut(const uint8_t *base, uint32_t data)
 {
 	const uint8_t *values = NULL;
 
-	return data != 0 &&
-	    (data_template(base, data, &values)->flags & TEMPLATE_HAS_CUT) != 0;
+	return data != 0 && (data_template(base, data, &values)->flags & TEMPLATE_HAS_CUT) != 0;
 }
 
 /*
@@ -144,8 +143,8 @@ data_has_cut(const uint8_t *base, uint32_t data)
  * @param tn the name's number, or empty.
  * @return OK; ERR_MALFORMED; ERR_FULL.
  */
-MUST_CHECK enum status data_create(struct image *image, uint32_t *out,
-    struct blob rrsets, struct tn tn);
+MUST_CHECK enum status data_create(
+    struct image *image, uint32_t *out, struct blob rrsets, struct tn tn);
 
 /* Remove data from the candidate; older versions may still use them. */
 void data_retire(struct image *image, uint32_t data);
@@ -165,12 +164,10 @@ size_t data_len(const uint8_t *base, uint32_t data);
  * @param tn begins with the number of the name.
  * @return in arena; empty if the data are.
  */
-struct blob data_expand(struct image_data data, struct tn tn,
-    struct arena *arena);
+struct blob data_expand(struct image_data data, struct tn tn, struct arena *arena);
 
 /* The same without the numbering record, which is never served. */
-struct blob data_expand_served(struct image_data data, struct tn tn,
-    struct arena *arena);
+struct blob data_expand_served(struct image_data data, struct tn tn, struct arena *arena);
 
 struct tree_position;
 
@@ -180,7 +177,7 @@ struct tree_position;
  * overlay of rewind.c has such names.
  * @return OK; ERR_MALFORMED; ERR_FULL.
  */
-MUST_CHECK enum status image_put(struct image *image,
-    const struct tree_position *pos, struct blob rrsets);
+MUST_CHECK enum status image_put(
+    struct image *image, const struct tree_position *pos, struct blob rrsets);
 
 #endif

@@ -28,13 +28,7 @@ enum { STEPS_MAX = 4096 }; /* between two pauses; a name needs about four */
 enum side { BEFORE, AFTER, SIDES };
 
 /* What is compared next at a prefix. */
-enum stage {
-	STAGE_TRIE,
-	STAGE_DIGITS,
-	STAGE_ASTERISK,
-	STAGE_NUMBER,
-	STAGE_DONE
-};
+enum stage { STAGE_TRIE, STAGE_DIGITS, STAGE_ASTERISK, STAGE_NUMBER, STAGE_DONE };
 
 /* A prefix in one of the two states. */
 struct prefix {
@@ -102,18 +96,15 @@ data_before(const struct rewind *rewind, uint32_t ref, struct image_data now)
 	if (ref == 0)
 		return now;
 	struct image_data data;
-	data.template = data_template((const uint8_t *)rewind->overlay, ref,
-	    &data.values);
+	data.template = data_template((const uint8_t *)rewind->overlay, ref, &data.values);
 	return data.template->n_rrsets > 0 ? data : (struct image_data){ 0 };
 }
 
 static struct image_data
 position_before(const struct rewind *rewind, const struct tree_position *pos)
 {
-	return data_before(rewind,
-	    position_data(image_candidate(rewind->overlay), pos),
-	    data_at(version_base(rewind->version),
-		position_data(rewind->version, pos)));
+	return data_before(rewind, position_data(image_candidate(rewind->overlay), pos),
+	    data_at(version_base(rewind->version), position_data(rewind->version, pos)));
 }
 
 struct blob
@@ -137,10 +128,8 @@ rewind_change(struct rewind *rewind, const struct name_change *change)
 	require(!rewind->is_comparing);
 	arena_reset(scratch);
 	position_of(&pos, change->owner);
-	const struct blob after = data_expand(position_before(rewind, &pos),
-	    pos.tn, scratch);
-	if (rrsets_patch(scratch, &before, after, change->added,
-		change->removed) != OK)
+	const struct blob after = data_expand(position_before(rewind, &pos), pos.tn, scratch);
+	if (rrsets_patch(scratch, &before, after, change->added, change->removed) != OK)
 		return ERR_DIVERGED;
 	if (pos.digits == 0 && name_classify(change->owner).kind == NAME_OCN &&
 	    carrier_defaults_differ(before, after))
@@ -158,16 +147,14 @@ rewind_has_other_defaults(const struct rewind *rewind)
 
 /* Whether the stacks of the two states have the same records in a range. */
 static bool
-is_same_range(const struct rewind *rewind, struct inheritance before,
-    struct inheritance after)
+is_same_range(const struct rewind *rewind, struct inheritance before, struct inheritance after)
 {
 	const size_t n = (size_t)(after.end - after.first);
 
 	return (size_t)(before.end - before.first) == n &&
 	    (n == 0 || before.defaults == after.defaults) &&
 	    memcmp(rewind->nodes[BEFORE].data + before.first,
-		rewind->nodes[AFTER].data + after.first,
-		n * sizeof(struct image_data)) == 0;
+		rewind->nodes[AFTER].data + after.first, n * sizeof(struct image_data)) == 0;
 }
 
 /* Whether the names below a prefix inherit the same in both states. */
@@ -179,10 +166,9 @@ is_same_below(const struct rewind *rewind, const struct level *level)
 
 	return is_same_range(rewind, a->inner, b->inner) &&
 	    inheritance_has_holder(a->inner, b->inner.holder) &&
-	    a->inner.is_cut == b->inner.is_cut &&
-	    a->inner.is_too_long == b->inner.is_too_long &&
-	    a->inner.defaults == b->inner.defaults &&
-	    a->inner.min == b->inner.min && a->inner.max == b->inner.max;
+	    a->inner.is_cut == b->inner.is_cut && a->inner.is_too_long == b->inner.is_too_long &&
+	    a->inner.defaults == b->inner.defaults && a->inner.min == b->inner.min &&
+	    a->inner.max == b->inner.max;
 }
 
 /* Whether a trie of the version has a name that no change has touched. */
@@ -190,12 +176,10 @@ static bool
 has_unchanged(const struct rewind *rewind, uint32_t trie, uint32_t changed)
 {
 	const uint8_t *base = version_base(rewind->version);
-	const struct leaf *leaf = trie_next(base, trie,
-	    (struct blob){ .data = NULL });
+	const struct leaf *leaf = trie_next(base, trie, (struct blob){ .data = NULL });
 
 	while (leaf != NULL &&
-	    trie_get((const uint8_t *)rewind->overlay, changed,
-		leaf_key(leaf)) != NULL)
+	    trie_get((const uint8_t *)rewind->overlay, changed, leaf_key(leaf)) != NULL)
 		leaf = trie_next(base, trie, leaf_key(leaf));
 	return leaf != NULL;
 }
@@ -209,31 +193,27 @@ open_level(struct rewind *rewind, struct level *level)
 	struct prefix *before = &level->sides[BEFORE];
 	struct prefix *after = &level->sides[AFTER];
 
-	after->stored.block = data_at(version_base(rewind->version),
-	    prefix_get(level->node, GROUP_WILDCARDS, tn, n));
-	before->stored.block = data_before(rewind,
-	    prefix_get(level->overlay_node, GROUP_WILDCARDS, tn, n),
-	    after->stored.block);
+	after->stored.block =
+	    data_at(version_base(rewind->version), prefix_get(level->node, GROUP_WILDCARDS, tn, n));
+	before->stored.block = data_before(
+	    rewind, prefix_get(level->overlay_node, GROUP_WILDCARDS, tn, n), after->stored.block);
 	for (enum side side = 0; side < SIDES; side++) {
 		struct prefix *prefix = &level->sides[side];
-		prefix->inner = inheritance_asterisk(prefix->outer,
-		    &rewind->nodes[side], &prefix->stored, n);
+		prefix->inner =
+		    inheritance_asterisk(prefix->outer, &rewind->nodes[side], &prefix->stored, n);
 	}
 	const unsigned digits = prefix_digits(level->node, tn, n);
 	const uint32_t trie = prefix_get(level->node, GROUP_TRIES, tn, n);
-	const uint32_t changed = prefix_get(level->overlay_node, GROUP_TRIES,
-	    tn, n);
+	const uint32_t changed = prefix_get(level->overlay_node, GROUP_TRIES, tn, n);
 	level->stage = STAGE_TRIE;
-	level->leaf = trie_next((const uint8_t *)rewind->overlay, changed,
-	    (struct blob){ .data = NULL });
+	level->leaf =
+	    trie_next((const uint8_t *)rewind->overlay, changed, (struct blob){ .data = NULL });
 	level->digits = prefix_digits(level->overlay_node, tn, n);
 	if (!is_same_below(rewind, level))
 		level->digits |= digits;
-	after->has_child = after->stored.block.template != NULL ||
-	    digits != 0 || trie != 0;
+	after->has_child = after->stored.block.template != NULL || digits != 0 || trie != 0;
 	before->has_child = before->stored.block.template != NULL ||
-	    (digits & ~level->digits) != 0 ||
-	    has_unchanged(rewind, trie, changed);
+	    (digits & ~level->digits) != 0 || has_unchanged(rewind, trie, changed);
 }
 
 /* Go down to the prefix that is one digit longer. */
@@ -251,11 +231,10 @@ descend(struct rewind *rewind, unsigned digit)
 	struct stored *before = &level->sides[BEFORE].stored;
 	struct stored *after = &level->sides[AFTER].stored;
 	level->node = prefix_node(base, above->node, tn, n);
-	level->overlay_node = prefix_node(version_base(overlay),
-	    above->overlay_node, tn, n);
+	level->overlay_node = prefix_node(version_base(overlay), above->overlay_node, tn, n);
 	after->number = data_at(base, prefix_number(above->node, tn, n));
-	before->number = data_before(rewind,
-	    prefix_number(above->overlay_node, tn, n), after->number);
+	before->number =
+	    data_before(rewind, prefix_number(above->overlay_node, tn, n), after->number);
 	for (enum side side = 0; side < SIDES; side++)
 		level->sides[side].outer = above->sides[side].inner;
 	open_level(rewind, level);
@@ -269,8 +248,7 @@ exists(const struct prefix *prefix)
 
 /* Set both nodes to the current prefix, or to its '*'. */
 static void
-select_prefix(struct rewind *rewind, const struct level *level,
-    bool is_asterisk)
+select_prefix(struct rewind *rewind, const struct level *level, bool is_asterisk)
 {
 	const unsigned n = tn_count(rewind->tn);
 
@@ -280,14 +258,11 @@ select_prefix(struct rewind *rewind, const struct level *level,
 		if (!exists(prefix))
 			node->first = node->end;
 		else if (is_asterisk)
-			(void)inheritance_asterisk(prefix->outer, node,
-			    &prefix->stored, n);
+			(void)inheritance_asterisk(prefix->outer, node, &prefix->stored, n);
 		else if (n == 0)
-			inheritance_alone(prefix->outer, node,
-			    prefix->stored.number);
+			inheritance_alone(prefix->outer, node, prefix->stored.number);
 		else
-			(void)inheritance_number(prefix->outer, node,
-			    &prefix->stored, n);
+			(void)inheritance_number(prefix->outer, node, &prefix->stored, n);
 	}
 }
 
@@ -298,8 +273,8 @@ select_leaf(struct rewind *rewind, struct level *level)
 	const uint8_t *base = version_base(rewind->version);
 	const unsigned n = tn_count(rewind->tn);
 	const struct blob key = leaf_key(level->leaf);
-	const struct leaf *now = trie_get(base,
-	    prefix_get(level->node, GROUP_TRIES, rewind->tn, n), key);
+	const struct leaf *now =
+	    trie_get(base, prefix_get(level->node, GROUP_TRIES, rewind->tn, n), key);
 	struct image_data data[SIDES];
 
 	data[AFTER] = data_at(base, now != NULL ? now->data : 0);
@@ -332,8 +307,7 @@ is_wanted(const struct rewind *rewind)
 	/* a new block may have exactly the records that were derived before */
 	return !is_same_range(rewind, ranges[BEFORE], ranges[AFTER]) ||
 	    (ranges[AFTER].first < ranges[AFTER].end &&
-		rewind->nodes[BEFORE].is_derived !=
-		    rewind->nodes[AFTER].is_derived);
+		rewind->nodes[BEFORE].is_derived != rewind->nodes[AFTER].is_derived);
 }
 
 /*
@@ -361,14 +335,12 @@ step(struct rewind *rewind, struct blob *rest)
 		return false;
 	case STAGE_ASTERISK:
 	case STAGE_NUMBER:
-		*rest = blob_of_text(level->stage == STAGE_ASTERISK ? "\1*" :
-								      "");
+		*rest = blob_of_text(level->stage == STAGE_ASTERISK ? "\1*" : "");
 		select_prefix(rewind, level, rest->len > 0);
 		level->stage++;
 		return true;
 	case STAGE_DONE:
-		level[-1].sides[BEFORE].has_child |=
-		    exists(&level->sides[BEFORE]);
+		level[-1].sides[BEFORE].has_child |= exists(&level->sides[BEFORE]);
 		rewind->tn = tn_prefix(rewind->tn, n - 1);
 		return false;
 	}
@@ -391,10 +363,8 @@ begin(struct rewind *rewind)
 	level->node = position_node(rewind->version, rewind->tn, 0);
 	level->overlay_node = position_node(overlay, rewind->tn, 0);
 	open_level(rewind, level);
-	after->number = data_at(version_base(rewind->version),
-	    rewind->version->apex);
-	level->sides[BEFORE].stored.number = data_before(rewind, overlay->apex,
-	    after->number);
+	after->number = data_at(version_base(rewind->version), rewind->version->apex);
+	level->sides[BEFORE].stored.number = data_before(rewind, overlay->apex, after->number);
 }
 
 enum rewind_result

@@ -37,8 +37,7 @@ size_t rewind_bytes(const struct rewind *rewind);
  * @return OK; ERR_FULL: cap is exhausted; ERR_DIVERGED: the change does not
  * match the current records. After an error only rewind_destroy is allowed.
  */
-MUST_CHECK enum status rewind_change(struct rewind *rewind,
-    const struct name_change *change);
+MUST_CHECK enum status rewind_change(struct rewind *rewind, const struct name_change *change);
 
 /* Whether a reverted change has altered a carrier's defaults. That can affect
  * names anywhere in the zone, so rewind_next is not allowed then. */
@@ -46,8 +45,7 @@ bool rewind_has_other_defaults(const struct rewind *rewind);
 
 /* Get the records that a public name stored before the reverted changes.
  * @return RRsets in arena; empty if it had none. */
-struct blob rewind_get(const struct rewind *rewind, struct blob owner,
-    struct arena *arena);
+struct blob rewind_get(const struct rewind *rewind, struct blob owner, struct arena *arena);
 
 /* A name that may be served differently, with own and inherited records. */
 struct rewind_name {
@@ -67,7 +65,6 @@ enum rewind_result {
  * name that is served differently is reported.
  * @param out set with REWIND_FOUND; its records are in arena.
  */
-enum rewind_result rewind_next(struct rewind *rewind, struct arena *arena,
-    struct rewind_name *out);
+enum rewind_result rewind_next(struct rewind *rewind, struct arena *arena, struct rewind_name *out);
 
 #endif

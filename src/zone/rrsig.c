@@ -15,15 +15,14 @@ rrsig_plan(const struct signing *signing, const struct rrsig_set *set)
 
 	/* the parent may have the DS of either key */
 	if (set->owner.len == 0 && signing_is_key_type(set->type))
-		return (struct rrsig_plan){ signing->keys, signing->n_keys,
-			signing->inception_s, expiration_s };
-	return (struct rrsig_plan){ rollover_key(signing, turn), 1,
-		rollover_inception_s(turn), expiration_s };
+		return (struct rrsig_plan){ signing->keys, signing->n_keys, signing->inception_s,
+			expiration_s };
+	return (struct rrsig_plan){ rollover_key(signing, turn), 1, rollover_inception_s(turn),
+		expiration_s };
 }
 
 size_t
-rrsig_name(uint8_t out[RRSIG_NAME_MAX], const struct dname *apex,
-    struct blob owner)
+rrsig_name(uint8_t out[RRSIG_NAME_MAX], const struct dname *apex, struct blob owner)
 {
 	owner = owner_below_apex(owner, apex->n_digits);
 	for (size_t at = 0; at < owner.len;) {
@@ -43,8 +42,7 @@ rrsig_lower(uint16_t type, uint8_t *rdata, size_t len)
 
 	if (!rdata_has_names(type))
 		return;
-	struct rdata_walk walk = rdata_walk_make(type,
-	    (struct blob){ rdata, len });
+	struct rdata_walk walk = rdata_walk_make(type, (struct blob){ rdata, len });
 	while (rdata_next_field(&walk, &field)) {
 		if (field.letter != 'N' && field.letter != 'n')
 			continue;
@@ -61,8 +59,7 @@ rrsig_sort(struct rrsig_set *set)
 	for (size_t i = 1; i < set->n; i++) {
 		const struct blob rdata = set->rdatas[i];
 		size_t at = i;
-		for (; at > 0 && blob_compare(set->rdatas[at - 1], rdata) > 0;
-		     at--)
+		for (; at > 0 && blob_compare(set->rdatas[at - 1], rdata) > 0; at--)
 			set->rdatas[at] = set->rdatas[at - 1];
 		set->rdatas[at] = rdata;
 	}
@@ -71,8 +68,8 @@ rrsig_sort(struct rrsig_set *set)
 size_t
 rrsig_data_len(const struct dname *apex, const struct rrsig_set *set)
 {
-	size_t head_len = owner_below_apex(set->owner, apex->n_digits).len +
-	    apex->len + RRSIG_RECORD_HEAD;
+	size_t head_len =
+	    owner_below_apex(set->owner, apex->n_digits).len + apex->len + RRSIG_RECORD_HEAD;
 	size_t len = (size_t)SIGNING_PUBLIC_LEN + RRSIG_FIXED + apex->len;
 
 	for (size_t i = 0; i < set->n; i++)
@@ -94,8 +91,8 @@ count_labels(const uint8_t *name)
 }
 
 struct blob
-rrsig_data_write(uint8_t *out, const struct dname *apex,
-    const struct rrsig_set *set, const struct rrsig_plan *plan, unsigned which)
+rrsig_data_write(uint8_t *out, const struct dname *apex, const struct rrsig_set *set,
+    const struct rrsig_plan *plan, unsigned which)
 {
 	const struct signing_key *key = &plan->keys[which];
 	uint8_t name[RRSIG_NAME_MAX] UNINITIALIZED;

@@ -49,12 +49,10 @@ struct rrsig_plan {
 };
 
 /* Choose the keys and validity period for an RRset. @param signing has keys. */
-struct rrsig_plan rrsig_plan(const struct signing *signing,
-    const struct rrsig_set *set);
+struct rrsig_plan rrsig_plan(const struct signing *signing, const struct rrsig_set *set);
 
 /* Write a name of the zone in lower case. @return its length, bytes. */
-size_t rrsig_name(uint8_t out[RRSIG_NAME_MAX], const struct dname *apex,
-    struct blob owner);
+size_t rrsig_name(uint8_t out[RRSIG_NAME_MAX], const struct dname *apex, struct blob owner);
 
 /* Convert the names in well-formed rdata to lower case. */
 void rrsig_lower(uint16_t type, uint8_t *rdata, size_t len);
@@ -68,15 +66,14 @@ size_t rrsig_data_len(const struct dname *apex, const struct rrsig_set *set);
 /* Write the data for a sorted RRset.
  * @param out rrsig_data_len bytes. @param which of the plan's keys.
  * @return those bytes. */
-struct blob rrsig_data_write(uint8_t *out, const struct dname *apex,
-    const struct rrsig_set *set, const struct rrsig_plan *plan, unsigned which);
+struct blob rrsig_data_write(uint8_t *out, const struct dname *apex, const struct rrsig_set *set,
+    const struct rrsig_plan *plan, unsigned which);
 
 /* The part of the data that is the RRSIG's rdata without the signature. */
 static inline struct blob
 rrsig_front(struct blob data, const struct dname *apex)
 {
-	return (struct blob){ data.data + SIGNING_PUBLIC_LEN,
-		(size_t)RRSIG_FIXED + apex->len };
+	return (struct blob){ data.data + SIGNING_PUBLIC_LEN, (size_t)RRSIG_FIXED + apex->len };
 }
 
 #endif

@@ -45,8 +45,7 @@ sieve_passes(struct sieve *sieve, struct image_data data, struct tn tn)
 	const struct blob rrsets = data_expand_served(data, tn, &sieve->arena);
 	if (is_known && result->verdict == SIEVE_BY_TXT)
 		return sieve->test(sieve->arg, only_txt(rrsets), NULL);
-	const bool passes = sieve->test(sieve->arg, rrsets,
-	    template_holder(data.template));
+	const bool passes = sieve->test(sieve->arg, rrsets, template_holder(data.template));
 	remember(result, data.template, passes);
 	return passes;
 }

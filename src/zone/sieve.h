@@ -21,12 +21,7 @@ struct sieve {
 	/* private: */
 	struct sieve_result {
 		const struct template *template;
-		enum {
-			SIEVE_NO,
-			SIEVE_YES,
-			SIEVE_BY_TXT,
-			SIEVE_BY_ALL
-		} verdict;
+		enum { SIEVE_NO, SIEVE_YES, SIEVE_BY_TXT, SIEVE_BY_ALL } verdict;
 	} results[1 << SIEVE_BITS];
 };
 

@@ -22,14 +22,11 @@ static void
 append(struct lister *lister, uint16_t type, uint32_t ttl, struct blob data,
     const struct signing_key *key)
 {
-	struct signed_record *record = arena_alloc(lister->arena,
-	    sizeof *record);
+	struct signed_record *record = arena_alloc(lister->arena, sizeof *record);
 
-	*record = (struct signed_record){ .owner = lister->owner,
-		.type = type,
-		.ttl = ttl,
-		.data = data,
-		.key = key };
+	*record = (struct signed_record){
+		.owner = lister->owner, .type = type, .ttl = ttl, .data = data, .key = key
+	};
 	*lister->end = record;
 	lister->end = &record->next;
 }
@@ -42,10 +39,9 @@ append_rrsigs(struct lister *lister, struct rrsig_set *set)
 
 	rrsig_sort(set);
 	for (unsigned i = 0; i < plan.n_keys; i++) {
-		uint8_t *out = arena_alloc(lister->arena,
-		    rrsig_data_len(apex, set));
-		append(lister, TYPE_RRSIG, set->ttl,
-		    rrsig_data_write(out, apex, set, &plan, i), &plan.keys[i]);
+		uint8_t *out = arena_alloc(lister->arena, rrsig_data_len(apex, set));
+		append(lister, TYPE_RRSIG, set->ttl, rrsig_data_write(out, apex, set, &plan, i),
+		    &plan.keys[i]);
 	}
 }
 
@@ -55,21 +51,18 @@ append_rrset(struct lister *lister, struct rrset rrset, bool is_signed)
 	const uint16_t type = rrset.type;
 	bool is_soa = lister->owner.len == 0 && type == TYPE_SOA;
 	struct blob rdatas[RRSIG_SET_MAX] UNINITIALIZED;
-	struct rrsig_set set = { .owner = lister->owner,
-		.type = type,
-		.ttl = rrset.ttl,
-		.rdatas = rdatas };
+	struct rrsig_set set = {
+		.owner = lister->owner, .type = type, .ttl = rrset.ttl, .rdatas = rdatas
+	};
 	struct blob rdata;
 
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		uint8_t *copy = arena_copy(lister->arena, rdata.data,
-		    rdata.len);
+		uint8_t *copy = arena_copy(lister->arena, rdata.data, rdata.len);
 		rrsig_lower(type, copy, rdata.len);
 		require(set.n < RRSIG_SET_MAX);
 		rdatas[set.n++] = (struct blob){ copy, rdata.len };
 		if (is_soa)
-			put_u32(copy + rdata.len - SOA_TAIL_LEN,
-			    lister->zone->serial);
+			put_u32(copy + rdata.len - SOA_TAIL_LEN, lister->zone->serial);
 		else
 			append(lister, type, set.ttl, rdata, NULL);
 	}
@@ -78,8 +71,7 @@ append_rrset(struct lister *lister, struct rrset rrset, bool is_signed)
 }
 
 static void
-append_nsec(struct lister *lister, struct blob next,
-    const struct nsec_types *types)
+append_nsec(struct lister *lister, struct blob next, const struct nsec_types *types)
 {
 	uint8_t bytes[NSEC_RDATA_MAX] UNINITIALIZED;
 	size_t len = nsec_write(bytes, lister->zone->apex, next, types);
@@ -95,22 +87,20 @@ append_nsec(struct lister *lister, struct blob next,
 }
 
 struct signed_record *
-signed_name_list(struct arena *arena, const struct signed_zone *zone,
-    const struct signed_name *name)
+signed_name_list(
+    struct arena *arena, const struct signed_zone *zone, const struct signed_name *name)
 {
 	struct signed_record *list = NULL;
 	struct lister lister = { arena, zone, name->owner, &list };
 	struct nsec_types types UNINITIALIZED;
 	struct rrset rrset;
 
-	bool is_delegation = name->is_cut &&
-	    rrset_find(name->rrsets, TYPE_NS, &rrset);
+	bool is_delegation = name->is_cut && rrset_find(name->rrsets, TYPE_NS, &rrset);
 	nsec_types_init(&types, is_delegation);
 	for (struct blob rest = name->rrsets; rrset_next(&rest, &rrset);) {
 		nsec_types_add(&types, rrset.type);
 		append_rrset(&lister, rrset,
-		    !name->is_occluded &&
-			(!is_delegation || rrset.type == TYPE_DS));
+		    !name->is_occluded && (!is_delegation || rrset.type == TYPE_DS));
 	}
 	if (name->rrsets.len > 0 && !name->is_occluded)
 		append_nsec(&lister, name->next, &types);

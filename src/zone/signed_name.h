@@ -42,12 +42,11 @@ struct signed_record {
 
 /* List the records, except the zone's SOA itself.
  * @return the list, in arena. It points into *zone and the blobs of *name. */
-struct signed_record *signed_name_list(struct arena *arena,
-    const struct signed_zone *zone, const struct signed_name *name);
+struct signed_record *signed_name_list(
+    struct arena *arena, const struct signed_zone *zone, const struct signed_name *name);
 
 /* The records in `list` that are not in `other`, a list of the same name.
  * Consumes both. */
-struct signed_record *signed_name_subtract(struct signed_record *list,
-    struct signed_record *other);
+struct signed_record *signed_name_subtract(struct signed_record *list, struct signed_record *other);
 
 #endif

@@ -29,8 +29,8 @@ key_of(const struct hash *hash)
 }
 
 bool
-signature_cache_get(const struct signature_cache *cache,
-    const struct hash *hash, uint8_t out[RRSIG_SIGNATURE])
+signature_cache_get(
+    const struct signature_cache *cache, const struct hash *hash, uint8_t out[RRSIG_SIGNATURE])
 {
 	const struct key key = key_of(hash);
 	struct signature_set *set = &cache->sets[key.set % cache->n_sets];
@@ -62,14 +62,13 @@ signature_cache_put(struct signature_cache *cache, const struct hash *hash,
 	uint64_t words[SIGNATURE_WORDS];
 	unsigned way = 0;
 
-	while (way < SIGNATURE_WAYS && LOAD(set->hints[way]) != 0 &&
-	    LOAD(set->hints[way]) != key.hint)
+	while (
+	    way < SIGNATURE_WAYS && LOAD(set->hints[way]) != 0 && LOAD(set->hints[way]) != key.hint)
 		way++;
 	/* Rotate the victim, so that two hot signatures do not evict each other
 	 * forever. */
 	if (way == SIGNATURE_WAYS)
-		way = (unsigned)(atomic_fetch_add(&cache->n_replaced, 1) %
-		    SIGNATURE_WAYS);
+		way = (unsigned)(atomic_fetch_add(&cache->n_replaced, 1) % SIGNATURE_WAYS);
 	memcpy(words, signature, sizeof words);
 	for (unsigned i = 0; i < SIGNATURE_WORDS; i++) {
 		STORE(set->entries[way].words[i], words[i]);
@@ -88,10 +87,8 @@ signer_look_up(struct signer *signer, struct sign_batch *batch)
 
 	for (size_t i = 0; i < batch->n; i++) {
 		struct sign_job *job = &batch->jobs[i];
-		signer->hash->blake2b(&job->hash, job->data.data,
-		    job->data.len);
-		if (!signature_cache_get(signer->cache, &job->hash,
-			job->signature))
+		signer->hash->blake2b(&job->hash, job->data.data, job->data.len);
+		if (!signature_cache_get(signer->cache, &job->hash, job->signature))
 			batch->jobs[n_missing++] = *job;
 	}
 	counter_add(&signer->n_cached, batch->n - n_missing);
@@ -102,8 +99,7 @@ void
 signer_begin(struct signer *signer, struct sign_batch *batch)
 {
 	if (signer->ops.begin != NULL)
-		batch->work = signer->ops.begin(signer->ops.arg, batch->jobs,
-		    batch->n);
+		batch->work = signer->ops.begin(signer->ops.arg, batch->jobs, batch->n);
 }
 
 bool
@@ -114,14 +110,12 @@ signer_end(struct signer *signer, struct sign_batch *batch)
 	*batch = (struct sign_batch){ .n = 0 };
 	if (due.n == 0)
 		return true;
-	bool is_made = due.work != NULL ?
-	    signer->ops.end(due.work) :
-	    signer->ops.sign(signer->ops.arg, due.jobs, due.n);
+	bool is_made = due.work != NULL ? signer->ops.end(due.work) :
+					  signer->ops.sign(signer->ops.arg, due.jobs, due.n);
 	if (!is_made)
 		return false;
 	counter_add(&signer->n_made, due.n);
 	for (size_t i = 0; i < due.n && due.should_cache; i++)
-		signature_cache_put(signer->cache, &due.jobs[i].hash,
-		    due.jobs[i].signature);
+		signature_cache_put(signer->cache, &due.jobs[i].hash, due.jobs[i].signature);
 	return true;
 }

@@ -49,8 +49,8 @@ struct signature_cache {
 };
 
 /* Look up a signature. @return false on a miss. */
-bool signature_cache_get(const struct signature_cache *cache,
-    const struct hash *hash, uint8_t out[RRSIG_SIGNATURE]);
+bool signature_cache_get(
+    const struct signature_cache *cache, const struct hash *hash, uint8_t out[RRSIG_SIGNATURE]);
 
 /* Insert a signature, evicting another one if its set is full. */
 void signature_cache_put(struct signature_cache *cache, const struct hash *hash,

@@ -67,8 +67,8 @@ find_pool(const struct image_version *version, struct tn tn, unsigned n)
 
 	if ((version->pool_lengths >> n & 1) == 0)
 		return NULL;
-	return trie_get(version_base(version), version->tallies,
-	    range_key(key, tn_prefix(tn, n), false));
+	return trie_get(
+	    version_base(version), version->tallies, range_key(key, tn_prefix(tn, n), false));
 }
 
 /* The template of a number or allocation; NULL for other data. */
@@ -104,20 +104,18 @@ enter_range(struct place *place, struct tn prefix, const struct template *block)
 /* Go down to the first n digits of tn, and visit the number there.
  * @param node in: that of the parent; out: that of the prefix. */
 static void
-step(const struct pass *pass, struct place *place,
-    const struct digit_node **node, struct tn tn, unsigned n)
+step(const struct pass *pass, struct place *place, const struct digit_node **node, struct tn tn,
+    unsigned n)
 {
 	const uint8_t *base = version_base(pass->version);
-	const struct template *number = counted(base,
-	    prefix_number(*node, tn, n), false);
+	const struct template *number = counted(base, prefix_number(*node, tn, n), false);
 
 	*node = prefix_node(base, *node, tn, n);
-	const struct template *block = counted(base,
-	    prefix_get(*node, GROUP_WILDCARDS, tn, n), true);
+	const struct template *block =
+	    counted(base, prefix_get(*node, GROUP_WILDCARDS, tn, n), true);
 	const bool has_prefix = block != NULL &&
-	    numbering_has_prefix(&(struct numbering){ .digits.min = block->min,
-				     .digits.max = block->max },
-		n);
+	    numbering_has_prefix(
+		&(struct numbering){ .digits.min = block->min, .digits.max = block->max }, n);
 
 	if (find_pool(pass->version, tn, n) != NULL)
 		enter_range(place, tn_prefix(tn, n), NULL);
@@ -128,8 +126,7 @@ step(const struct pass *pass, struct place *place,
 		if (pass->visit != NULL)
 			pass->visit(pass->arg, place, n, number);
 		if (place->cover == COVER_NONE)
-			place->cover = number->holder != 0 ? COVER_NUMBER :
-							     COVER_AUTHORITY;
+			place->cover = number->holder != 0 ? COVER_NUMBER : COVER_AUTHORITY;
 	}
 	if (block != NULL && !has_prefix)
 		enter_range(place, tn_prefix(tn, n), block);
@@ -137,8 +134,7 @@ step(const struct pass *pass, struct place *place,
 
 /* Find the place below the first n digits of tn. @return their node. */
 static const struct digit_node *
-find_place(struct place *out, const struct image_version *version, struct tn tn,
-    unsigned n)
+find_place(struct place *out, const struct image_version *version, struct tn tn, unsigned n)
 {
 	const struct pass pass = { .version = version };
 	const struct digit_node *node = position_node(version, tn, 0);
@@ -152,16 +148,15 @@ find_place(struct place *out, const struct image_version *version, struct tn tn,
 /* @param place, node those of the parent of tn.
  * @param enters_block also pass through a block at tn itself. */
 static void
-pass_from(const struct pass *pass, struct place place,
-    const struct digit_node *node, struct tn tn, bool enters_block)
+pass_from(const struct pass *pass, struct place place, const struct digit_node *node, struct tn tn,
+    bool enters_block)
 {
 	const unsigned n = tn_count(tn);
 
 	step(pass, &place, &node, tn, n);
 	if (place.is_block && tn_count(place.range) == n && !enters_block)
 		return;
-	for (unsigned digits = prefix_digits(node, tn, n); digits != 0;
-	     digits &= digits - 1) {
+	for (unsigned digits = prefix_digits(node, tn, n); digits != 0; digits &= digits - 1) {
 		struct tn longer = tn;
 		ensure(tn_push(&longer, (unsigned)__builtin_ctz(digits)));
 		pass_from(pass, place, node, longer, pass->enters_blocks);
@@ -170,8 +165,7 @@ pass_from(const struct pass *pass, struct place place,
 
 /* Count a number that is assigned, aging or reserved. @param sign 1 or -1. */
 static void
-add_status(struct tally *tally, const struct place *place,
-    const struct template *number, int sign)
+add_status(struct tally *tally, const struct place *place, const struct template *number, int sign)
 {
 	const char *around = "";
 
@@ -179,8 +173,7 @@ add_status(struct tally *tally, const struct place *place,
 		around = template_holder(place->block);
 	if (number->holder > TEMPLATE_NOBODY) {
 		tally->n_assigned += (uint32_t)sign;
-		if (numbering_is_ported(blob_of_text(template_holder(number)),
-			blob_of_text(around),
+		if (numbering_is_ported(blob_of_text(template_holder(number)), blob_of_text(around),
 			(number->flags & TEMPLATE_OTHER_ORIGIN) != 0))
 			tally->n_ported += (uint32_t)sign;
 	} else if ((template_traits(number) & TRAIT_AGING) != 0) {
@@ -237,8 +230,7 @@ own_tally(struct image *image, struct blob key)
 {
 	struct region *region = &image->region;
 	struct image_version *version = region_at(region, image->candidate);
-	const struct leaf *leaf = trie_get((const uint8_t *)image,
-	    version->tallies, key);
+	const struct leaf *leaf = trie_get((const uint8_t *)image, version->tallies, key);
 	const uint32_t old = leaf != NULL ? leaf->data : NO_TALLY;
 	struct tally *tally = region_at(region, old);
 	const size_t len = tally_len(key);
@@ -258,31 +250,28 @@ own_tally(struct image *image, struct blob key)
 }
 
 static void
-update_number(void *arg, const struct place *place, unsigned digits,
-    const struct template *number)
+update_number(void *arg, const struct place *place, unsigned digits, const struct template *number)
 {
 	struct update *update = arg;
 	char key[KEY_MAX];
 
-	if (place->range.packed != update->range.packed ||
-	    place->is_block != update->is_block) {
+	if (place->range.packed != update->range.packed || place->is_block != update->is_block) {
 		update->range = place->range;
 		update->is_block = place->is_block;
 		update->tally = NULL;
 		if (tn_count(place->range) > 0)
-			update->tally = own_tally(update->image,
-			    range_key(key, place->range, place->is_block));
+			update->tally =
+			    own_tally(update->image, range_key(key, place->range, place->is_block));
 	}
 	if (update->tally != NULL)
-		add_to_range(update->tally, place, digits, number,
-		    update->sign);
+		add_to_range(update->tally, place, digits, number, update->sign);
 	if (update->is_pool || number->holder <= TEMPLATE_NOBODY)
 		return;
 	const struct blob ocn = blob_of_text(template_holder(number));
 	key[0] = MARK_CARRIER;
 	memcpy(key + 1, ocn.data, ocn.len);
-	struct tally *tally = own_tally(update->image,
-	    (struct blob){ (const uint8_t *)key, 1 + ocn.len });
+	struct tally *tally =
+	    own_tally(update->image, (struct blob){ (const uint8_t *)key, 1 + ocn.len });
 	if (tally != NULL)
 		add_status(tally, place, number, update->sign);
 }
@@ -305,16 +294,15 @@ static void
 update_from(struct image *image, const struct tree_position *pos, int sign)
 {
 	const struct tn tn = prefix_at(pos);
-	struct update update = { .image = image,
-		.sign = sign,
-		.is_pool = pos->kind == POSITION_LEAF };
-	const struct pass pass = { .version = image_candidate(image),
-		.visit = update_number,
-		.arg = &update };
+	struct update update = {
+		.image = image, .sign = sign, .is_pool = pos->kind == POSITION_LEAF
+	};
+	const struct pass pass = {
+		.version = image_candidate(image), .visit = update_number, .arg = &update
+	};
 	struct place place;
 
-	const struct digit_node *node = find_place(&place, pass.version, tn,
-	    tn_count(tn) - 1);
+	const struct digit_node *node = find_place(&place, pass.version, tn, tn_count(tn) - 1);
 	/* the number N may be in the block N*, and cover its other numbers */
 	pass_from(&pass, place, node, tn, !update.is_pool);
 }
@@ -327,8 +315,7 @@ set_range(struct image *image, struct tn prefix, bool is_block, bool exists)
 	struct image_version *version = region_at(region, image->candidate);
 	char space[KEY_MAX];
 	const struct blob key = range_key(space, prefix, is_block);
-	const struct leaf *leaf = trie_get((const uint8_t *)image,
-	    version->tallies, key);
+	const struct leaf *leaf = trie_get((const uint8_t *)image, version->tallies, key);
 
 	if (!is_block)
 		version->pool_lengths |= 1u << tn_count(prefix);
@@ -346,15 +333,14 @@ count_alike(const struct template *a, const struct template *b)
 {
 	if (a == NULL || b == NULL)
 		return a == b;
-	return a->usage == b->usage && (a->holder == 0) == (b->holder == 0) &&
-	    a->min == b->min && a->max == b->max &&
-	    ((a->flags ^ b->flags) & TEMPLATE_OTHER_ORIGIN) == 0 &&
+	return a->usage == b->usage && (a->holder == 0) == (b->holder == 0) && a->min == b->min &&
+	    a->max == b->max && ((a->flags ^ b->flags) & TEMPLATE_OTHER_ORIGIN) == 0 &&
 	    ((template_traits(a) ^ template_traits(b)) & TRAIT_AGING) == 0;
 }
 
 bool
-tally_begin_change(struct image *image, const struct tree_position *pos,
-    uint32_t before, uint32_t after)
+tally_begin_change(
+    struct image *image, const struct tree_position *pos, uint32_t before, uint32_t after)
 {
 	const uint8_t *base = (const uint8_t *)image;
 	const bool is_block = is_asterisk(pos->rest);
@@ -365,22 +351,19 @@ tally_begin_change(struct image *image, const struct tree_position *pos,
 	if (pos->kind == POSITION_LEAF && before != 0 && after != 0)
 		return false;
 	if (pos->kind == POSITION_SLOT &&
-	    count_alike(counted(base, before, is_block),
-		counted(base, after, is_block)))
+	    count_alike(counted(base, before, is_block), counted(base, after, is_block)))
 		return false;
 	/* a new number at the end of a branch has nothing to subtract */
 	const unsigned n = tn_count(prefix);
 	if (before != 0 || pos->rest.len > 0 ||
-	    prefix_digits(position_node(image_candidate(image), prefix,
-			      n / DIGIT_NODE_SPAN),
-		prefix, n) != 0)
+	    prefix_digits(
+		position_node(image_candidate(image), prefix, n / DIGIT_NODE_SPAN), prefix, n) != 0)
 		update_from(image, pos, -1);
 	return true;
 }
 
 void
-tally_end_change(struct image *image, const struct tree_position *pos,
-    uint32_t after)
+tally_end_change(struct image *image, const struct tree_position *pos, uint32_t after)
 {
 	const bool is_block = is_asterisk(pos->rest);
 	const struct tn prefix = prefix_at(pos);
@@ -389,8 +372,8 @@ tally_end_change(struct image *image, const struct tree_position *pos,
 	if (pos->kind == POSITION_LEAF)
 		status = set_range(image, prefix, false, after != 0);
 	else if (is_block)
-		status = set_range(image, prefix, true,
-		    counted((const uint8_t *)image, after, true) != NULL);
+		status = set_range(
+		    image, prefix, true, counted((const uint8_t *)image, after, true) != NULL);
 	if (status == OK)
 		update_from(image, pos, 1);
 }
@@ -401,18 +384,16 @@ static void
 read_tally(struct pool_tally *out, const uint8_t *base, const struct leaf *leaf)
 {
 	if (leaf->data != NO_TALLY)
-		memcpy(out, ref_at(base, leaf->data),
-		    tally_len(leaf_key(leaf)));
+		memcpy(out, ref_at(base, leaf->data), tally_len(leaf_key(leaf)));
 }
 
 /* Find what lies around a range. @return as find_place. */
 static const struct digit_node *
-locate(struct tally_range *range, struct place *place,
-    const struct image_version *version)
+locate(struct tally_range *range, struct place *place, const struct image_version *version)
 {
 	const unsigned n = tn_count(range->prefix);
-	const struct digit_node *node = find_place(place, version,
-	    range->prefix, range->is_block ? n : n - 1);
+	const struct digit_node *node =
+	    find_place(place, version, range->prefix, range->is_block ? n : n - 1);
 
 	if (!range->is_block)
 		enter_range(place, range->prefix, NULL);
@@ -434,8 +415,8 @@ tally_next(const struct image_version *version, struct tally_range *range)
 	char key[KEY_MAX];
 	struct place place;
 
-	const struct leaf *leaf = trie_next(base, version->tallies,
-	    range_key(key, range->prefix, range->is_block));
+	const struct leaf *leaf =
+	    trie_next(base, version->tallies, range_key(key, range->prefix, range->is_block));
 	if (leaf == NULL || leaf->key[0] == MARK_CARRIER)
 		return false;
 	const unsigned n = leaf->len - 1u;
@@ -448,8 +429,8 @@ tally_next(const struct image_version *version, struct tally_range *range)
 }
 
 static void
-count_in_prefix(void *arg, const struct place *place, unsigned digits,
-    const struct template *number)
+count_in_prefix(
+    void *arg, const struct place *place, unsigned digits, const struct template *number)
 {
 	struct tally_range *range = arg;
 
@@ -458,8 +439,7 @@ count_in_prefix(void *arg, const struct place *place, unsigned digits,
 }
 
 void
-tally_of_prefix(struct tally_range *out, const struct image_version *version,
-    struct tn prefix)
+tally_of_prefix(struct tally_range *out, const struct image_version *version, struct tn prefix)
 {
 	const struct pass pass = { version, false, count_in_prefix, out };
 	const struct leaf *pool = find_pool(version, prefix, tn_count(prefix));
@@ -483,8 +463,7 @@ tally_is_whole_zone(const struct image_version *version, struct tn prefix)
 		if (n > 0 && prefix_number(node, prefix, n) != 0)
 			return false;
 		if (n > 0)
-			node = prefix_node(version_base(version), node, prefix,
-			    n);
+			node = prefix_node(version_base(version), node, prefix, n);
 		if (prefix_digits(node, prefix, n) != 1u << tn_digit(prefix, n))
 			return false;
 	}
@@ -497,8 +476,8 @@ struct carrier_visitor {
 };
 
 static void
-count_for_carrier(void *arg, const struct place *place, unsigned digits,
-    const struct template *number)
+count_for_carrier(
+    void *arg, const struct place *place, unsigned digits, const struct template *number)
 {
 	const struct carrier_visitor *visitor = arg;
 	struct tally one = { .n_assigned = 0 };
@@ -511,8 +490,8 @@ count_for_carrier(void *arg, const struct place *place, unsigned digits,
 }
 
 void
-tally_carriers(const struct image_version *version, struct tn prefix,
-    tally_carrier_fn *visit, void *arg)
+tally_carriers(
+    const struct image_version *version, struct tn prefix, tally_carrier_fn *visit, void *arg)
 {
 	const uint8_t *base = version_base(version);
 	struct blob key = { &(const uint8_t){ MARK_CARRIER }, 1 };
@@ -523,8 +502,8 @@ tally_carriers(const struct image_version *version, struct tn prefix,
 		const struct pass pass = { version, true, count_for_carrier,
 			&(struct carrier_visitor){ visit, arg } };
 		struct place place;
-		const struct digit_node *node = find_place(&place, version,
-		    prefix, tn_count(prefix) - 1);
+		const struct digit_node *node =
+		    find_place(&place, version, prefix, tn_count(prefix) - 1);
 		pass_from(&pass, place, node, prefix, true);
 		return;
 	}

@@ -51,8 +51,7 @@ struct tally_range {
 };
 
 /* Receives a carrier's tally, or a part of it. */
-typedef void tally_carrier_fn(void *arg, const char *ocn,
-    const struct tally *tally);
+typedef void tally_carrier_fn(void *arg, const char *ocn, const struct tally *tally);
 
 /* Make an empty image keep tallies. Overlays do without them. */
 void tally_enable(struct image *image);
@@ -63,10 +62,9 @@ void tally_enable(struct image *image);
  * numbers counted again. A lack of space sets region.is_full.
  * @param before, after the data of the name; 0: none.
  */
-bool tally_begin_change(struct image *image, const struct tree_position *pos,
-    uint32_t before, uint32_t after);
-void tally_end_change(struct image *image, const struct tree_position *pos,
-    uint32_t after);
+bool tally_begin_change(
+    struct image *image, const struct tree_position *pos, uint32_t before, uint32_t after);
+void tally_end_change(struct image *image, const struct tree_position *pos, uint32_t after);
 
 /* Advance to the next range in dialling order.
  * @param range in: only prefix and is_block matter, and it need not exist.
@@ -75,8 +73,8 @@ bool tally_next(const struct image_version *version, struct tally_range *range);
 
 /* Get the tally of the pool at a prefix. If there is none, count the numbers
  * that such a pool would have. */
-void tally_of_prefix(struct tally_range *out,
-    const struct image_version *version, struct tn prefix);
+void tally_of_prefix(
+    struct tally_range *out, const struct image_version *version, struct tn prefix);
 
 /* Whether all numbers of the zone begin with a prefix. It may say no because of
  * other names. */
@@ -84,7 +82,7 @@ bool tally_is_whole_zone(const struct image_version *version, struct tn prefix);
 
 /* Visit the carriers that have assigned numbers.
  * @param prefix unless it is the whole zone, this reads all its numbers. */
-void tally_carriers(const struct image_version *version, struct tn prefix,
-    tally_carrier_fn *visit, void *arg);
+void tally_carriers(
+    const struct image_version *version, struct tn prefix, tally_carrier_fn *visit, void *arg);
 
 #endif

@@ -37,12 +37,12 @@ enum {
 _Static_assert(NARROW_LAST - NARROW_FIRST + 1 == 1 << NARROW_BITS, "range");
 
 /* Attributes whose values many numbers share: part of the template. */
-static const char *const SHARED_ATTRIBUTES[] = { "ocn", "lrn", "status", "pool",
-	"location", "reserved" };
+static const char *const SHARED_ATTRIBUTES[] = { "ocn", "lrn", "status", "pool", "location",
+	"reserved" };
 
 /* Binary types, whose rdata two numbers rarely share. */
-static const uint16_t OPAQUE_TYPES[] = { TYPE_A, TYPE_AAAA, TYPE_LOC, TYPE_CERT,
-	TYPE_DS, TYPE_SSHFP, TYPE_DNSKEY, TYPE_TLSA, TYPE_OPENPGPKEY };
+static const uint16_t OPAQUE_TYPES[] = { TYPE_A, TYPE_AAAA, TYPE_LOC, TYPE_CERT, TYPE_DS,
+	TYPE_SSHFP, TYPE_DNSKEY, TYPE_TLSA, TYPE_OPENPGPKEY };
 
 struct splitter {
 	struct writer body;
@@ -165,8 +165,8 @@ common_digits(const struct splitter *s, const uint8_t *data, size_t end)
 {
 	size_t n = 0;
 
-	while (n < s->n_digits && n < end &&
-	    data[end - 1 - n] == s->digits.text[s->n_digits - 1 - n])
+	while (
+	    n < s->n_digits && n < end && data[end - 1 - n] == s->digits.text[s->n_digits - 1 - n])
 		n++;
 	return n;
 }
@@ -185,8 +185,8 @@ put_text(struct splitter *s, struct blob rdata)
 	size_t min = s->n_digits < DIGITS_MIN ? s->n_digits : DIGITS_MIN;
 
 	for (size_t i = 0; s->n_digits >= NUMBER_MIN && i < rdata.len; i++) {
-		const uint8_t *last = memchr(rdata.data + i,
-		    s->digits.text[s->n_digits - 1], rdata.len - i);
+		const uint8_t *last =
+		    memchr(rdata.data + i, s->digits.text[s->n_digits - 1], rdata.len - i);
 		if (last == NULL)
 			break;
 		i = (size_t)(last - rdata.data);
@@ -212,8 +212,7 @@ attribute_len(struct blob rdata)
 {
 	if (rdata.len < 3 || rdata.data[0] != rdata.len - 1)
 		return 0;
-	size_t space = rdata.len - 1 < ATTRIBUTE_MAX + 1 ? rdata.len - 1 :
-							   ATTRIBUTE_MAX + 1;
+	size_t space = rdata.len - 1 < ATTRIBUTE_MAX + 1 ? rdata.len - 1 : ATTRIBUTE_MAX + 1;
 	const uint8_t *name = rdata.data + 1;
 	const uint8_t *equals = memchr(name, '=', space);
 	if (equals == NULL || is_shared(name, (size_t)(equals - name)))
@@ -237,14 +236,12 @@ note_attribute(struct splitter *s, struct blob rdata)
 
 	if (!attribute_read(&attribute, rdata))
 		return 0;
-	s->head.flags |= (uint16_t)(TRAITS[attribute.id]
-	    << TEMPLATE_TRAITS_SHIFT);
+	s->head.flags |= (uint16_t)(TRAITS[attribute.id] << TEMPLATE_TRAITS_SHIFT);
 	if (attribute.id == ATTRIBUTE_OCN && ocn_is_valid(attribute.value)) {
 		s->ocn = attribute.value;
 		return attribute.value.len;
 	}
-	if (attribute.id == ATTRIBUTE_OCN ||
-	    attribute.id == ATTRIBUTE_AGING_UNTIL ||
+	if (attribute.id == ATTRIBUTE_OCN || attribute.id == ATTRIBUTE_AGING_UNTIL ||
 	    attribute.id == ATTRIBUTE_RESERVED) {
 		if (s->head.holder == 0)
 			s->head.holder = TEMPLATE_NOBODY;
@@ -258,8 +255,7 @@ note_attribute(struct splitter *s, struct blob rdata)
 static void
 note_numbering(struct splitter *s)
 {
-	const struct numbering numbering = numbering_read(s->numbering,
-	    s->n_digits == 0);
+	const struct numbering numbering = numbering_read(s->numbering, s->n_digits == 0);
 
 	s->head.min = (uint8_t)numbering.digits.min;
 	s->head.max = (uint8_t)numbering.digits.max;
@@ -303,8 +299,7 @@ put_rdata(struct splitter *s, uint16_t type, struct blob rdata)
 	if (ocn_len > 0) {
 		/* OP_END makes a C string of the OCN in the bytecode */
 		put_bytes(s, rdata.data, rdata.len);
-		s->head.holder = (uint32_t)(TEMPLATE_HEAD +
-		    writer_len(&s->body) - ocn_len);
+		s->head.holder = (uint32_t)(TEMPLATE_HEAD + writer_len(&s->body) - ocn_len);
 	} else if (type == TYPE_NUMBERING) {
 		s->numbering = rdata;
 		put_bytes(s, rdata.data, rdata.len);
@@ -316,8 +311,7 @@ put_rdata(struct splitter *s, uint16_t type, struct blob rdata)
 		write_u8(&s->body, (uint8_t)attribute);
 		write_bytes(&s->body, rdata.data + 1, attribute);
 		s->entry.fixed += (uint32_t)attribute + 1;
-		put_value(s, rdata.data + 1 + attribute,
-		    rdata.len - 1 - attribute);
+		put_value(s, rdata.data + 1 + attribute, rdata.len - 1 - attribute);
 	} else if (is_opaque(type)) {
 		write_u8(&s->body, OP_VALUE);
 		put_value(s, rdata.data, rdata.len);
@@ -347,8 +341,7 @@ count(struct blob rrsets, struct template *head, size_t *n_keys)
 			return ERR_MALFORMED;
 		head->n_rrsets++;
 		if (rrset.type != TYPE_NUMBERING)
-			head->n_records = (uint16_t)(head->n_records +
-			    rrset.count);
+			head->n_records = (uint16_t)(head->n_records + rrset.count);
 		if (template_has_keys(rrset.type))
 			*n_keys += rrset.count;
 		head->flags |= type_flags(rrset.type);
@@ -376,8 +369,7 @@ put_rrset(struct splitter *s, struct rrset rrset, size_t entry_at)
 }
 
 enum status
-template_split(struct arena *arena, struct template_parts *out,
-    struct blob rrsets, struct tn tn)
+template_split(struct arena *arena, struct template_parts *out, struct blob rrsets, struct tn tn)
 {
 	struct splitter s = { .n_digits = tn_count(tn) };
 	size_t entry_at = sizeof s.head - TEMPLATE_HEAD;
@@ -399,8 +391,8 @@ template_split(struct arena *arena, struct template_parts *out,
 		put_rrset(&s, rrset, entry_at);
 	note_numbering(&s);
 	ensure(s.key_at == tables && !s.body.bad && !s.values.bad);
-	memcpy(s.body.start, (const uint8_t *)&s.head + TEMPLATE_HEAD,
-	    sizeof s.head - TEMPLATE_HEAD);
+	memcpy(
+	    s.body.start, (const uint8_t *)&s.head + TEMPLATE_HEAD, sizeof s.head - TEMPLATE_HEAD);
 	out->body = (struct blob){ s.body.start, writer_len(&s.body) };
 	out->values = (struct blob){ s.values.start, writer_len(&s.values) };
 	out->n_values = s.n_values;
@@ -424,8 +416,7 @@ value_at(const uint8_t *p)
 		return (struct value){ p + 1, len, len, false };
 	if (len < VALUE_LONG) {
 		len -= VALUE_NARROW;
-		return (struct value){ p + 1, (len * NARROW_BITS + 7u) / 8, len,
-			true };
+		return (struct value){ p + 1, (len * NARROW_BITS + 7u) / 8, len, true };
 	}
 	memcpy(&len, p + 1, sizeof len);
 	return (struct value){ p + 3, len, len, false };
@@ -489,8 +480,7 @@ widen(uint8_t *out, const uint8_t *bytes, size_t len)
 			n += 8;
 		}
 		n -= NARROW_BITS;
-		*out++ = (uint8_t)(NARROW_FIRST +
-		    (bits >> n & ((1u << NARROW_BITS) - 1)));
+		*out++ = (uint8_t)(NARROW_FIRST + (bits >> n & ((1u << NARROW_BITS) - 1)));
 	}
 	return out;
 }
@@ -506,8 +496,8 @@ copy_value(uint8_t *out, const uint8_t **values)
 }
 
 uint8_t *
-template_write(const uint8_t **pc, const uint8_t **values,
-    const struct template_digits *digits, uint8_t *out)
+template_write(
+    const uint8_t **pc, const uint8_t **values, const struct template_digits *digits, uint8_t *out)
 {
 	const uint8_t *p = *pc;
 
@@ -664,8 +654,7 @@ grow(struct intern *intern, struct region *region)
 	if (segment >= INTERN_SEGMENTS)
 		return;
 	if (bucket == first && intern->segment[segment] == 0) {
-		uint32_t ref = region_alloc_unlogged(region,
-		    (size_t)first * sizeof(uint32_t));
+		uint32_t ref = region_alloc_unlogged(region, (size_t)first * sizeof(uint32_t));
 		if (ref == 0)
 			return; /* the table still works with fewer buckets */
 		intern->segment[segment] = ref;
@@ -695,8 +684,7 @@ intern_get(struct intern *intern, struct region *region, struct blob body)
 	for (uint32_t ref = *head; ref != 0;) {
 		const struct template *template = region_at(region, ref);
 		if (template->hash == hash && template->len == body.len &&
-		    memcmp((const uint8_t *)template + TEMPLATE_HEAD, body.data,
-			body.len) == 0)
+		    memcmp((const uint8_t *)template + TEMPLATE_HEAD, body.data, body.len) == 0)
 			return ref;
 		ref = template->next;
 	}
@@ -724,8 +712,7 @@ intern_unlink(struct intern *intern, struct region *region, uint32_t ref)
 	const struct template *template = region_at(region, ref);
 
 	require(template->refcount == 0);
-	uint32_t *link = bucket_at(intern, region,
-	    bucket_of(intern, template->hash));
+	uint32_t *link = bucket_at(intern, region, bucket_of(intern, template->hash));
 
 	while (*link != ref) {
 		ensure(*link != 0);
@@ -738,8 +725,7 @@ intern_unlink(struct intern *intern, struct region *region, uint32_t ref)
 }
 
 uint32_t
-intern_bucket(const struct intern *intern, const struct region *region,
-    uint32_t i)
+intern_bucket(const struct intern *intern, const struct region *region, uint32_t i)
 {
 	uint32_t first = 0;
 	uint32_t segment = segment_of(i, &first);
@@ -778,20 +764,17 @@ check_entries(const struct template *template)
 		flags |= type_flags(entry[i].type);
 		entry_at += sizeof *entry;
 	}
-	ensure(template->n_rrsets == 0 ||
-	    sizeof *template + entry->bytecode == key_at);
+	ensure(template->n_rrsets == 0 || sizeof *template + entry->bytecode == key_at);
 	ensure(bytecode_at < end);
 	ensure(template->n_records == n_records);
 	ensure(template->values == n_values);
-	ensure((template->flags & (TEMPLATE_HAS_CUT | TEMPLATE_IS_ALIAS)) ==
-	    (int)flags);
+	ensure((template->flags & (TEMPLATE_HAS_CUT | TEMPLATE_IS_ALIAS)) == (int)flags);
 }
 
 void
 template_check_invariants(const uint8_t *base, const struct template *template)
 {
-	const struct blob body = { (const uint8_t *)template + TEMPLATE_HEAD,
-		template->len };
+	const struct blob body = { (const uint8_t *)template + TEMPLATE_HEAD, template->len };
 	const struct carrier_usage *usage = ref_at(base, template->usage);
 
 	ensure(template->zero == 0 && template->refcount > 0);
@@ -800,6 +783,5 @@ template_check_invariants(const uint8_t *base, const struct template *template)
 	if (template->holder == 0 || template->holder == TEMPLATE_NOBODY)
 		ensure(template->usage == 0);
 	else
-		ensure(template->usage != 0 &&
-		    strcmp(usage->ocn, template_holder(template)) == 0);
+		ensure(template->usage != 0 && strcmp(usage->ocn, template_holder(template)) == 0);
 }

@@ -68,12 +68,11 @@ enum {
 
 /* Flags. */
 enum {
-	TEMPLATE_HAS_CUT = 0x01,  /* it has NS records */
-	TEMPLATE_IS_ALIAS = 0x02, /* it has a CNAME */
-	TEMPLATE_HAS_CALL_ROUTE =
-	    0x04,                  /* it has a record in CATEGORY_CALL_ROUTE */
-	TEMPLATE_OWN_ROUTE = 0x08, /* it has route= */
-	TEMPLATE_HAS_LRN = 0x10,   /* it has a record in CATEGORY_LRN */
+	TEMPLATE_HAS_CUT = 0x01,        /* it has NS records */
+	TEMPLATE_IS_ALIAS = 0x02,       /* it has a CNAME */
+	TEMPLATE_HAS_CALL_ROUTE = 0x04, /* it has a record in CATEGORY_CALL_ROUTE */
+	TEMPLATE_OWN_ROUTE = 0x08,      /* it has route= */
+	TEMPLATE_HAS_LRN = 0x10,        /* it has a record in CATEGORY_LRN */
 	TEMPLATE_IS_EXTENSION = 0x20,
 	/* an assignment whose origin, if it has one, is not its carrier */
 	TEMPLATE_OTHER_ORIGIN = 0x40,
@@ -159,16 +158,14 @@ struct template_parts {
  * @param tn the number that owns them; empty: use no values.
  * @return OK; ERR_MALFORMED if rrsets is not in the encoding of model/rrset.h.
  */
-MUST_CHECK enum status template_split(struct arena *arena,
-    struct template_parts *out, struct blob rrsets, struct tn tn);
+MUST_CHECK enum status template_split(
+    struct arena *arena, struct template_parts *out, struct blob rrsets, struct tn tn);
 
 /* The value of its ocn=; "": nobody; NULL: unspecified. */
 static inline const char *
 template_holder(const struct template *template)
 {
-	return template->holder == 0 ?
-	    NULL :
-	    (const char *)template + template->holder;
+	return template->holder == 0 ? NULL : (const char *)template + template->holder;
 }
 
 /* The traits of its records. */
@@ -228,8 +225,8 @@ void template_digits_set(struct template_digits *digits, struct tn tn);
  * @param out space for template_rrset.fixed and the values.
  * @return the end of what was written.
  */
-uint8_t *template_write(const uint8_t **pc, const uint8_t **values,
-    const struct template_digits *digits, uint8_t *out);
+uint8_t *template_write(
+    const uint8_t **pc, const uint8_t **values, const struct template_digits *digits, uint8_t *out);
 
 /* Skip one record, advancing as template_write does. @return its rdata
  * length. */
@@ -237,8 +234,7 @@ size_t template_skip(const uint8_t **pc, const uint8_t **values);
 
 /* Assert the invariants of struct template, in time proportional to its size.
  * @param base the start of its region. */
-void template_check_invariants(const uint8_t *base,
-    const struct template *template);
+void template_check_invariants(const uint8_t *base, const struct template *template);
 
 /*
  * Interning: a hash table stores each distinct template once. It grows by one
@@ -266,8 +262,7 @@ struct intern {
  * Make an empty table.
  * @return OK; ERR_FULL.
  */
-MUST_CHECK enum status intern_init(struct intern *intern,
-    struct region *region);
+MUST_CHECK enum status intern_init(struct intern *intern, struct region *region);
 
 /* Empty the table, after the region was emptied. */
 void intern_reset(struct intern *intern, struct region *region);
@@ -276,15 +271,12 @@ void intern_reset(struct intern *intern, struct region *region);
  * Find the template with this body, or add it with a reference count of 0.
  * @return 0 if the region is full.
  */
-uint32_t intern_get(struct intern *intern, struct region *region,
-    struct blob body);
+uint32_t intern_get(struct intern *intern, struct region *region, struct blob body);
 
 /* Remove an unreferenced template from the table, without freeing it. */
-void intern_unlink(struct intern *intern, struct region *region,
-    uint32_t template);
+void intern_unlink(struct intern *intern, struct region *region, uint32_t template);
 
 /* The first template of bucket i, for the invariant checks. */
-uint32_t intern_bucket(const struct intern *intern, const struct region *region,
-    uint32_t i);
+uint32_t intern_bucket(const struct intern *intern, const struct region *region, uint32_t i);
 
 #endif

@@ -60,8 +60,7 @@ first_difference(struct blob a, struct blob b)
 static bool
 key_equal(const struct leaf *leaf, struct blob key)
 {
-	return leaf->len == key.len &&
-	    memcmp(leaf->key, key.data, key.len) == 0;
+	return leaf->len == key.len && memcmp(leaf->key, key.data, key.len) == 0;
 }
 
 const struct leaf *
@@ -74,8 +73,7 @@ trie_get(const uint8_t *base, uint32_t root, struct blob key)
 }
 
 size_t
-trie_encloser(const uint8_t *base, uint32_t root, struct blob key,
-    const struct leaf **exact)
+trie_encloser(const uint8_t *base, uint32_t root, struct blob key, const struct leaf **exact)
 {
 	size_t len = 0;
 
@@ -102,13 +100,11 @@ edge_leaf(const uint8_t *base, uint32_t root, unsigned side)
 
 /* @param direction 1: the first leaf after key; 0: the last one before it. */
 static const struct leaf *
-neighbor(const uint8_t *base, uint32_t root, struct blob key,
-    unsigned direction)
+neighbor(const uint8_t *base, uint32_t root, struct blob key, unsigned direction)
 {
 	const struct leaf *leaf = nearest(base, root, key);
 	bool is_same = key_equal(leaf, key);
-	unsigned differs = is_same ? TRIE_BITS :
-				     first_difference(leaf_key(leaf), key);
+	unsigned differs = is_same ? TRIE_BITS : first_difference(leaf_key(leaf), key);
 	uint32_t beyond = 0; /* the nearest subtree on that side of key */
 
 	while (!is_leaf(root)) {
@@ -156,8 +152,7 @@ own_fork(struct region *region, uint32_t *link)
 
 	require(*link != 0 && !is_leaf(*link));
 	/* no reader sees a fork that this candidate has made */
-	if (((uint64_t)old->generation_high << 32 | old->generation_low) ==
-	    region->generation)
+	if (((uint64_t)old->generation_high << 32 | old->generation_low) == region->generation)
 		return old;
 	uint32_t made = region_alloc(region, sizeof *old);
 	if (made == 0)
@@ -227,8 +222,7 @@ trie_put(struct region *region, uint32_t *root, struct blob key, uint32_t data)
 	}
 	const struct leaf *near = nearest((const uint8_t *)region, *root, key);
 	bool is_same = key_equal(near, key);
-	unsigned bit = is_same ? TRIE_BITS :
-				 first_difference(leaf_key(near), key);
+	unsigned bit = is_same ? TRIE_BITS : first_difference(leaf_key(near), key);
 	uint32_t *link = own_path(region, root, key, bit);
 	if (link == NULL)
 		return ERR_FULL;

@@ -46,42 +46,38 @@ enum {
  * Find the leaf with this key, or NULL.
  * @param root 0: an empty trie.
  */
-const struct leaf *trie_get(const uint8_t *base, uint32_t root,
-    struct blob key);
+const struct leaf *trie_get(const uint8_t *base, uint32_t root, struct blob key);
 
 /*
  * Find how much of a name exists.
  * @param exact out: the leaf if key itself is in the trie, else NULL.
  * @return bytes of key, in whole labels, with which some key begins.
  */
-size_t trie_encloser(const uint8_t *base, uint32_t root, struct blob key,
-    const struct leaf **exact);
+size_t trie_encloser(
+    const uint8_t *base, uint32_t root, struct blob key, const struct leaf **exact);
 
 /*
  * Find the first leaf after key, or NULL. An empty key finds the first of all.
  */
-const struct leaf *trie_next(const uint8_t *base, uint32_t root,
-    struct blob key);
+const struct leaf *trie_next(const uint8_t *base, uint32_t root, struct blob key);
 
 /* Find the last leaf before key, or NULL. @param key not empty. */
-const struct leaf *trie_previous(const uint8_t *base, uint32_t root,
-    struct blob key);
+const struct leaf *trie_previous(const uint8_t *base, uint32_t root, struct blob key);
 
 /*
  * Add a key, or replace its data.
  * @param root in, out.
  * @return OK; ERR_FULL.
  */
-MUST_CHECK enum status trie_put(struct region *region, uint32_t *root,
-    struct blob key, uint32_t data);
+MUST_CHECK enum status trie_put(
+    struct region *region, uint32_t *root, struct blob key, uint32_t data);
 
 /*
  * Remove a key that is in the trie.
  * @param root in, out: 0 if it was the last.
  * @return OK; ERR_FULL.
  */
-MUST_CHECK enum status trie_remove(struct region *region, uint32_t *root,
-    struct blob key);
+MUST_CHECK enum status trie_remove(struct region *region, uint32_t *root, struct blob key);
 
 static inline struct blob
 leaf_key(const struct leaf *leaf)

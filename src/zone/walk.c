@@ -40,8 +40,8 @@ descend(struct image_walk *walk, unsigned digit)
 	if (walk->names == WALK_SERVED) {
 		level->outer = above->inner;
 		level->stored.number = data_at(base, number);
-		level->stored.block = data_at(base,
-		    prefix_get(level->node, GROUP_WILDCARDS, tn, n + 1));
+		level->stored.block =
+		    data_at(base, prefix_get(level->node, GROUP_WILDCARDS, tn, n + 1));
 	}
 	return number != 0;
 }
@@ -54,11 +54,10 @@ find_asterisk(struct image_walk *walk)
 	const unsigned n = tn_count(walk->node.tn);
 	struct walk_level *level = &walk->levels[n];
 
-	level->inner = inheritance_asterisk(level->outer, &walk->node,
-	    &level->stored, n);
-	level->asterisk = (struct inheritance){ .first = walk->node.first,
-		.end = walk->node.end,
-		.defaults = walk->node.defaults };
+	level->inner = inheritance_asterisk(level->outer, &walk->node, &level->stored, n);
+	level->asterisk = (struct inheritance){
+		.first = walk->node.first, .end = walk->node.end, .defaults = walk->node.defaults
+	};
 	level->is_asterisk_derived = walk->node.is_derived;
 }
 
@@ -89,14 +88,11 @@ open_level(struct image_walk *walk, struct walk_level *level)
 	if (walk->names == WALK_SERVED) {
 		/* a walk may begin at a prefix that does not exist */
 		const bool exists = level->digits != 0 || level->trie != 0 ||
-		    level->stored.number.template != NULL ||
-		    level->stored.block.template != NULL;
+		    level->stored.number.template != NULL || level->stored.block.template != NULL;
 		find_asterisk(walk);
-		level->has_asterisk = exists &&
-		    level->asterisk.first < level->asterisk.end;
+		level->has_asterisk = exists && level->asterisk.first < level->asterisk.end;
 	} else {
-		level->has_asterisk = prefix_get(level->node, GROUP_WILDCARDS,
-					  tn, n) != 0;
+		level->has_asterisk = prefix_get(level->node, GROUP_WILDCARDS, tn, n) != 0;
 	}
 	if (level->after.len > 0) {
 		level->digits &= ~0u << first_digit_after(level->after);
@@ -112,11 +108,8 @@ is_leaf_next(const struct walk_level *level)
 	if (level->leaf == NULL || (!level->has_asterisk && level->digits == 0))
 		return level->leaf != NULL;
 	const uint8_t label[] = { 1,
-		level->has_asterisk ?
-		    '*' :
-		    (uint8_t)('0' + __builtin_ctz(level->digits)) };
-	return owner_compare(leaf_key(level->leaf),
-		   (struct blob){ label, sizeof label }) < 0;
+		level->has_asterisk ? '*' : (uint8_t)('0' + __builtin_ctz(level->digits)) };
+	return owner_compare(leaf_key(level->leaf), (struct blob){ label, sizeof label }) < 0;
 }
 
 /* Set the current name to the current prefix plus `rest`. @return whether it is
@@ -131,8 +124,8 @@ set_name(struct image_walk *walk, struct blob rest)
 		memcpy(walk->owner.bytes + len, rest.data, rest.len);
 	walk->owner.len = (uint8_t)(len + rest.len);
 	return walk->subtree_len == 2 * (size_t)walk->subtree_digits ||
-	    owner_is_at_or_below(owner_blob(&walk->owner),
-		(struct blob){ walk->start.bytes, walk->subtree_len });
+	    owner_is_at_or_below(
+		owner_blob(&walk->owner), (struct blob){ walk->start.bytes, walk->subtree_len });
 }
 
 bool
@@ -149,18 +142,16 @@ image_walk_next(struct image_walk *walk)
 			open_level(walk, level);
 		if (is_leaf_next(level)) {
 			const struct leaf *leaf = level->leaf;
-			level->leaf = trie_next(base, level->trie,
-			    leaf_key(leaf));
+			level->leaf = trie_next(base, level->trie, leaf_key(leaf));
 			if (is_served)
-				inheritance_alone(level->inner, node,
-				    data_at(base, leaf->data));
+				inheritance_alone(level->inner, node, data_at(base, leaf->data));
 			return set_name(walk, leaf_key(leaf));
 		}
 		if (level->has_asterisk) {
 			level->has_asterisk = false;
 			if (is_served)
-				(void)inheritance_select(level->asterisk, node,
-				    level->is_asterisk_derived);
+				(void)inheritance_select(
+				    level->asterisk, node, level->is_asterisk_derived);
 			return set_name(walk, ASTERISK);
 		}
 		if (level->digits == 0) {
@@ -173,8 +164,8 @@ image_walk_next(struct image_walk *walk)
 		level->digits &= level->digits - 1;
 		bool has_records = descend(walk, digit);
 		if (is_served)
-			has_records = inheritance_number(level[1].outer, node,
-			    &level[1].stored, n + 1);
+			has_records =
+			    inheritance_number(level[1].outer, node, &level[1].stored, n + 1);
 		if (has_records)
 			return set_name(walk, (struct blob){ .data = NULL });
 	}
@@ -195,20 +186,16 @@ image_walk_begin(struct image_walk *walk, const struct image_version *version,
 	walk->version = version;
 	walk->names = names;
 	walk->subtree_len = subtree.len;
-	walk->subtree_digits = (unsigned)e164_name_read(&tn, walk->start.bytes,
-				   subtree.len) /
-	    2;
+	walk->subtree_digits = (unsigned)e164_name_read(&tn, walk->start.bytes, subtree.len) / 2;
 	walk->node.tn = (struct tn){ 0 };
 	walk->node.version = version;
-	walk->levels[0] = (struct walk_level){ .node = position_node(version,
-						   tn, 0) };
-	walk->levels[0].stored.block = data_at(version_base(version),
-	    prefix_get(walk->levels[0].node, GROUP_WILDCARDS, tn, 0));
+	walk->levels[0] = (struct walk_level){ .node = position_node(version, tn, 0) };
+	walk->levels[0].stored.block = data_at(
+	    version_base(version), prefix_get(walk->levels[0].node, GROUP_WILDCARDS, tn, 0));
 	(void)e164_name_read(&tn, walk->start.bytes, walk->start.len);
 	for (unsigned n = 0;; n++) {
-		walk->levels[n].after = (struct blob){
-			walk->start.bytes + 2 * n, walk->start.len - 2 * n
-		};
+		walk->levels[n].after =
+		    (struct blob){ walk->start.bytes + 2 * n, walk->start.len - 2 * n };
 		if (n == tn_count(tn))
 			return;
 		if (names == WALK_SERVED)
@@ -218,8 +205,8 @@ image_walk_begin(struct image_walk *walk, const struct image_version *version,
 }
 
 bool
-image_next_below(const struct image_version *version, struct blob subtree,
-    struct blob after, struct owner *out)
+image_next_below(
+    const struct image_version *version, struct blob subtree, struct blob after, struct owner *out)
 {
 	struct image_walk walk UNINITIALIZED;
 
@@ -268,14 +255,12 @@ visit_index(enum group group, unsigned key)
 	unsigned digits = 0;
 
 	if (group >= GROUP_FAR)
-		digits = (key / 100 + 1) * 121 + (key / 10 % 10 + 1) * 11 +
-		    key % 10 + 1;
+		digits = (key / 100 + 1) * 121 + (key / 10 % 10 + 1) * 11 + key % 10 + 1;
 	else if (key < 10)
 		digits = (key + 1) * 121;
 	else if (key != KEY_SELF) /* 10 + two digits */
 		digits = key / 10 * 121 + (key % 10 + 1) * 11;
-	return 2 * digits +
-	    (group == GROUP_WILDCARDS || group == GROUP_CHILDREN);
+	return 2 * digits + (group == GROUP_WILDCARDS || group == GROUP_CHILDREN);
 }
 
 /* Whether an entry has the selected holder or none, or is a child that may
@@ -289,8 +274,7 @@ is_wanted(struct numbers_walk *walk, enum group group, uint32_t ref)
 		return true;
 	const char *holder = data_holder(walk->base, ref);
 	/* all names of a carrier point to the same copy of its OCN */
-	if (walk->holder == NULL && holder != NULL &&
-	    strcmp(holder, walk->selection.holder) == 0)
+	if (walk->holder == NULL && holder != NULL && strcmp(holder, walk->selection.holder) == 0)
 		walk->holder = holder;
 	return holder == NULL || holder == walk->holder;
 }
@@ -325,8 +309,7 @@ enter(struct numbers_walk *walk, uint32_t ref, struct tn tn, bool is_marked)
 			__builtin_prefetch(ref_at(walk->base, refs[i]));
 		for (unsigned i = 0; i < node->count[group]; i++) {
 			if (is_wanted(walk, group, refs[i]))
-				push_position(level,
-				    visit_index(group, keys[i]));
+				push_position(level, visit_index(group, keys[i]));
 		}
 		walk->n_read += node->count[group];
 	}
@@ -345,21 +328,16 @@ pop_entry(struct entry *out, const uint8_t *base, struct numbers_level *level)
 	if (*word == 0)
 		level->words &= level->words - 1;
 
-	const unsigned digits[] = { at / 2 / 121, at / 2 / 11 % 11,
-		at / 2 % 11 };
+	const unsigned digits[] = { at / 2 / 121, at / 2 / 11 % 11, at / 2 % 11 };
 	const unsigned used = tn_count(level->tn);
 	const bool is_below = at % 2 == 1;
-	const unsigned depth = (unsigned)((digits[0] != 0) + (digits[1] != 0) +
-	    (digits[2] != 0));
+	const unsigned depth = (unsigned)((digits[0] != 0) + (digits[1] != 0) + (digits[2] != 0));
 	/* one less in each nibble, of which the missing ones are dropped */
 	const unsigned shift = 4 * (DIGIT_NODE_SPAN - depth);
-	const unsigned added = ((digits[0] << 8 | digits[1] << 4 | digits[2]) >>
-				   shift) -
-	    (0x111u >> shift);
+	const unsigned added =
+	    ((digits[0] << 8 | digits[1] << 4 | digits[2]) >> shift) - (0x111u >> shift);
 	unsigned key;
-	out->tn = tn_of_nibbles(tn_nibbles(level->tn, used) << 4 * depth |
-		added,
-	    used + depth);
+	out->tn = tn_of_nibbles(tn_nibbles(level->tn, used) << 4 * depth | added, used + depth);
 	if (depth == DIGIT_NODE_SPAN) {
 		out->group = is_below ? GROUP_CHILDREN : GROUP_FAR;
 		key = tn_triple(out->tn, used);
@@ -383,14 +361,12 @@ marks(const struct numbers_walk *walk, uint32_t ref, struct tn tn)
 		return false;
 	if (selection->sieve != NULL)
 		return sieve_passes(selection->sieve, data, tn);
-	return (template_traits(data.template) & selection->trait &
-		   TRAITS_INHERITED) != 0;
+	return (template_traits(data.template) & selection->trait & TRAITS_INHERITED) != 0;
 }
 
 /* Whether an entry is marked, by itself or by a name around it. */
 static bool
-mark_entry(const struct numbers_walk *walk, struct numbers_level *level,
-    const struct entry *entry)
+mark_entry(const struct numbers_walk *walk, struct numbers_level *level, const struct entry *entry)
 {
 	const struct tn tn = entry->tn;
 	const unsigned n = tn_count(tn);
@@ -429,21 +405,18 @@ numbers_begin(struct numbers_walk *walk, const struct image_version *version,
 static bool
 leads_to(const struct selection *selection, struct tn tn)
 {
-	return (tn_compare(tn, selection->from) >= 0 ||
-		   tn_is_prefix(tn, selection->from)) &&
-	    (tn_is_prefix(selection->prefix, tn) ||
-		tn_is_prefix(tn, selection->prefix));
+	return (tn_compare(tn, selection->from) >= 0 || tn_is_prefix(tn, selection->from)) &&
+	    (tn_is_prefix(selection->prefix, tn) || tn_is_prefix(tn, selection->prefix));
 }
 
 /* Describe a number or block. @return false: it is not selected. */
 static bool
-read_entry(const struct numbers_walk *walk, const struct entry *entry,
-    bool is_marked, struct image_number *out)
+read_entry(const struct numbers_walk *walk, const struct entry *entry, bool is_marked,
+    struct image_number *out)
 {
 	const struct selection *selection = &walk->selection;
 	const uint8_t *values;
-	const struct template *own = data_template(walk->base, entry->ref,
-	    &values);
+	const struct template *own = data_template(walk->base, entry->ref, &values);
 	const char *holder = data_holder(walk->base, entry->ref);
 	const struct tn tn = entry->tn;
 
@@ -482,8 +455,7 @@ numbers_next(struct numbers_walk *walk, struct image_number *out)
 			continue;
 		const bool is_marked = mark_entry(walk, level, &entry);
 		if (trait != 0 && !is_marked &&
-		    (node_filter_traits(walk->base, entry.group, entry.ref) &
-			trait) == 0)
+		    (node_filter_traits(walk->base, entry.group, entry.ref) & trait) == 0)
 			continue;
 		if (entry.group == GROUP_CHILDREN)
 			enter(walk, entry.ref, entry.tn, is_marked);

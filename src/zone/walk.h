@@ -53,9 +53,8 @@ struct image_walk {
  * @param after the walk begins after this name, which need not exist, or after
  * a key made by owner_subtree_end. Empty: it begins with the first name.
  */
-void image_walk_begin(struct image_walk *walk,
-    const struct image_version *version, enum walk_names names,
-    struct blob subtree, struct blob after);
+void image_walk_begin(struct image_walk *walk, const struct image_version *version,
+    enum walk_names names, struct blob subtree, struct blob after);
 
 /* Go to the next name. @return false at the end; do not call it again then. */
 bool image_walk_next(struct image_walk *walk);
@@ -121,12 +120,11 @@ enum numbers_result {
 };
 
 /* Begin a walk. @param version must live as long as the walk. */
-void numbers_begin(struct numbers_walk *walk,
-    const struct image_version *version, const struct selection *selection);
+void numbers_begin(struct numbers_walk *walk, const struct image_version *version,
+    const struct selection *selection);
 
 /* Find the next number or block. @param out set with NUMBERS_FOUND. */
-enum numbers_result numbers_next(struct numbers_walk *walk,
-    struct image_number *out);
+enum numbers_result numbers_next(struct numbers_walk *walk, struct image_number *out);
 
 /* The same without pauses. @return false at the end. */
 static inline bool

@@ -79,8 +79,7 @@ txt(struct arena *arena, const char *text)
 }
 
 static struct record
-naptr(struct arena *arena, unsigned order, const char *service,
-    const char *regexp)
+naptr(struct arena *arena, unsigned order, const char *service, const char *regexp)
 {
 	uint8_t *rdata = arena_alloc(arena, 512);
 	size_t len = 4;
@@ -96,8 +95,7 @@ naptr(struct arena *arena, unsigned order, const char *service,
 
 /* The records of gen_zone -u for a number; salt changes its CNAM. */
 static struct node
-number_node(struct arena *arena, const struct block *b, unsigned suffix,
-    unsigned salt)
+number_node(struct arena *arena, const struct block *b, unsigned suffix, unsigned salt)
 {
 	char num[12];
 	char text[100];
@@ -107,20 +105,17 @@ number_node(struct arena *arena, const struct block *b, unsigned suffix,
 	struct node node = { 0 };
 
 	e164(b->id, suffix, num);
-	snprintf(text, sizeof text, "!^.*$!sip:+%s@sip.carrier%u.example!", num,
-	    ocn);
+	snprintf(text, sizeof text, "!^.*$!sip:+%s@sip.carrier%u.example!", num, ocn);
 	records[0] = naptr(arena, 10, "E2U+sip", text);
-	snprintf(text, sizeof text, "!^.*$!tel:+%s;npdi;rn=+1%03u555%04u!", num,
-	    200 + ocn % 800u, ocn);
+	snprintf(
+	    text, sizeof text, "!^.*$!tel:+%s;npdi;rn=+1%03u555%04u!", num, 200 + ocn % 800u, ocn);
 	records[1] = naptr(arena, 20, "E2U+pstn:tel", text);
 	snprintf(text, sizeof text, "ocn=%u", ocn);
 	records[2] = txt(arena, text);
 	memcpy(text, "cnam=", 5);
-	cnam_text(text + 5, sizeof text - 5, mix64(h + salt) ^ h ^ mix64(h),
-	    num, 1);
+	cnam_text(text + 5, sizeof text - 5, mix64(h + salt) ^ h ^ mix64(h), num, 1);
 	records[3] = txt(arena, text);
-	snprintf(text, sizeof text, "otc=%u",
-	    1000 + (unsigned)(h >> 40) % 9000);
+	snprintf(text, sizeof text, "otc=%u", 1000 + (unsigned)(h >> 40) % 9000);
 	records[4] = txt(arena, text);
 	if (rrsets_build(arena, &node.rrsets, records, 5) != OK)
 		never("records of a number");
@@ -147,8 +142,7 @@ load_items(struct image *image, const struct load_item *items, size_t n)
 	double start = cpu_s();
 
 	for (size_t i = 0; i < n; i++)
-		if (image_load(image, owner_blob(&items[i].owner),
-			&items[i].node) != OK)
+		if (image_load(image, owner_blob(&items[i].owner), &items[i].node) != OK)
 			never("load");
 	return cpu_s() - start;
 }
@@ -188,8 +182,8 @@ load(struct image *image, const struct stock *stock)
 }
 
 static void
-random_number(const struct stock *stock, struct rng *rng,
-    const struct block **block, unsigned *suffix)
+random_number(
+    const struct stock *stock, struct rng *rng, const struct block **block, unsigned *suffix)
 {
 	do {
 		*block = &stock->b[rndn(rng, stock->nb)];
@@ -200,15 +194,13 @@ random_number(const struct stock *stock, struct rng *rng,
 /* Find and write out one. @return a byte of the answer that is always 0, so
  * that a next one can be made to wait for it. */
 static size_t
-answer(const struct image_version *version, const struct qname *qname,
-    uint8_t *out, size_t cap)
+answer(const struct image_version *version, const struct qname *qname, uint8_t *out, size_t cap)
 {
 	struct image_match match;
 	struct image_rrset rrset;
 
 	image_find(version, qname, &match);
-	if (!image_rrset(&match.node, TYPE_NAPTR, &rrset) ||
-	    image_emit(&rrset, 12, out, cap) == 0)
+	if (!image_rrset(&match.node, TYPE_NAPTR, &rrset) || image_emit(&rrset, 12, out, cap) == 0)
 		never("NAPTR");
 	return out[6];
 }
@@ -253,12 +245,11 @@ look_up(const struct image *image, const struct stock *stock)
 		start = cpu_s();
 		size_t zero = 0;
 		for (size_t i = 0; i < LOOKUPS; i++)
-			zero = answer(version, &qnames[i + zero], out,
-			    sizeof out);
+			zero = answer(version, &qnames[i + zero], out, sizeof out);
 		alone_ns += ns_each(start) / LAPS;
 	}
-	printf("  look-up %.0f ns, and 2 NAPTR written %.0f ns; "
-	       "each waiting for the one before: %.0f ns\n",
+	printf("  look-up %.0f ns, and 2 NAPTR written %.0f ns; each waiting for the one before: "
+	       "%.0f ns\n",
 	    find_ns, both_ns, alone_ns);
 	free(owners);
 	free(qnames);
@@ -278,12 +269,10 @@ patch(struct image *image, const struct stock *stock)
 		struct node before;
 		random_number(stock, &rng, &block, &suffix);
 		struct owner owner = number_owner(block, suffix);
-		image_get(image_current(image), owner_blob(&owner), &arena,
-		    &before);
+		image_get(image_current(image), owner_blob(&owner), &arena, &before);
 		struct node after = number_node(&arena, block, suffix, i + 1);
 		struct name_change change = { .owner = owner_blob(&owner) };
-		rrsets_diff(&arena, before.rrsets, after.rrsets,
-		    &change.removed, &change.added);
+		rrsets_diff(&arena, before.rrsets, after.rrsets, &change.removed, &change.added);
 		double start = cpu_s();
 		image_begin(image);
 		if (image_apply(image, &change) != OK)
@@ -293,8 +282,7 @@ patch(struct image *image, const struct stock *stock)
 		spent += cpu_s() - start;
 		arena_reset(&arena);
 	}
-	printf("  one change, begin to release: %.2f us\n",
-	    spent / PATCHES * 1e6);
+	printf("  one change, begin to release: %.2f us\n", spent / PATCHES * 1e6);
 	arena_fini(&arena);
 }
 
@@ -304,8 +292,8 @@ print_usage(const struct image *image, const char *when)
 	struct image_usage usage = image_usage(image);
 	double n = (double)usage.numbers;
 
-	printf("  %s: %.1f bytes a number (%.1f reserved)\n", when,
-	    (double)usage.used / n, (double)usage.reserved / n);
+	printf("  %s: %.1f bytes a number (%.1f reserved)\n", when, (double)usage.used / n,
+	    (double)usage.reserved / n);
 }
 
 static struct owner
@@ -314,8 +302,7 @@ host_owner(uint64_t i)
 	char text[32];
 	struct owner out = { 0 };
 
-	int len = snprintf(text, sizeof text, "host-%llx",
-	    (unsigned long long)mix64(i) >> 24);
+	int len = snprintf(text, sizeof text, "host-%llx", (unsigned long long)mix64(i) >> 24);
 	if (owner_push(&out, text, (size_t)len) != OK)
 		never("label");
 	return out;
@@ -334,8 +321,7 @@ hosts(uint64_t n)
 	    MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 
 	arena_init(&arena);
-	if (region == MAP_FAILED ||
-	    image_create(&image, region, REGION_CAP) != OK ||
+	if (region == MAP_FAILED || image_create(&image, region, REGION_CAP) != OK ||
 	    rrsets_build(&arena, &node.rrsets, &record, 1) != OK)
 		never("region");
 	double start = cpu_s();
@@ -358,10 +344,8 @@ hosts(uint64_t n)
 		if (match.kind != MATCH_EXACT)
 			never("host");
 	}
-	printf("  hosts: loaded %.0f a second, %.1f bytes each, look-up "
-	       "%.0f ns\n",
-	    (double)n / load_s, (double)image_usage(image).used / (double)n,
-	    ns_each(start));
+	printf("  hosts: loaded %.0f a second, %.1f bytes each, look-up %.0f ns\n",
+	    (double)n / load_s, (double)image_usage(image).used / (double)n, ns_each(start));
 	image_destroy(image);
 	munmap(region, REGION_CAP);
 	arena_fini(&arena);
@@ -375,16 +359,14 @@ run(uint64_t numbers)
 	void *region = mmap(NULL, REGION_CAP, PROT_READ | PROT_WRITE,
 	    MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 
-	if (region == MAP_FAILED ||
-	    image_create(&image, region, REGION_CAP) != OK)
+	if (region == MAP_FAILED || image_create(&image, region, REGION_CAP) != OK)
 		never("region");
 	(void)madvise(region, REGION_CAP, MADV_HUGEPAGE);
 	stock_init(&stock, numbers, SEED);
 	qsort(stock.b, stock.nb, sizeof *stock.b, block_compare);
 	printf("%llu numbers\n", (unsigned long long)numbers);
 	double spent = load(image, &stock);
-	printf("  loaded in %.3f s: %.0f a second\n", spent,
-	    (double)numbers / spent);
+	printf("  loaded in %.3f s: %.0f a second\n", spent, (double)numbers / spent);
 	print_usage(image, "at rest");
 	look_up(image, &stock);
 	patch(image, &stock);

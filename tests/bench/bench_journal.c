@@ -37,8 +37,7 @@ stop(const char *what, const struct reason *reason)
 }
 
 static struct journal *
-open_it(const struct journal_config *config, struct paxos_durable *durable,
-    uint64_t from_slot)
+open_it(const struct journal_config *config, struct paxos_durable *durable, uint64_t from_slot)
 {
 	struct journal *journal = NULL;
 	struct reason reason = { "" };
@@ -46,8 +45,7 @@ open_it(const struct journal_config *config, struct paxos_durable *durable,
 	double start = now_us();
 
 	arena_init(&arena);
-	if (journal_open(&journal, config, &arena, from_slot, NULL, NULL,
-		durable, &reason) != OK)
+	if (journal_open(&journal, config, &arena, from_slot, NULL, NULL, durable, &reason) != OK)
 		stop("open", &reason);
 	printf("open from slot %llu: %.1f ms\n", (unsigned long long)from_slot,
 	    (now_us() - start) / 1000);
@@ -70,9 +68,7 @@ append_all(struct journal *journal, size_t n, size_t len, double *elapsed)
 		struct hash before = hash;
 		hash_ops_sodium.blake2b(&hash, value, len);
 		struct paxos_write writes[2] = {
-			{ .kind = PAXOS_WRITE_CHOSEN,
-			    .slot = i,
-			    .hash = before },
+			{ .kind = PAXOS_WRITE_CHOSEN, .slot = i, .hash = before },
 			{ .kind = PAXOS_WRITE_ACCEPTED,
 			    .slot = i + 1,
 			    .ballot = { 1, 1 },
@@ -81,8 +77,7 @@ append_all(struct journal *journal, size_t n, size_t len, double *elapsed)
 		};
 		unsigned skip = i == 0 ? 1 : 0;
 		double start = now_us();
-		if (journal_append(journal, writes + skip, 2 - skip, &reason) !=
-		    OK)
+		if (journal_append(journal, writes + skip, 2 - skip, &reason) != OK)
 			stop("append", &reason);
 		elapsed[i] = now_us() - start;
 	}
@@ -102,10 +97,10 @@ measure(const struct journal_config *config, size_t n, size_t len)
 	append_all(journal, n, len, elapsed);
 	double total = now_us() - start;
 	qsort(elapsed, n, sizeof *elapsed, compare_double);
-	printf("%zu appends of %zu bytes: %.0f/s, %.1f MB/s; median %.0f us, "
-	       "99 %% %.0f us, longest %.0f us\n",
-	    n, len, (double)n / total * 1e6, (double)n * (double)len / total,
-	    elapsed[n / 2], elapsed[n * 99 / 100], elapsed[n - 1]);
+	printf("%zu appends of %zu bytes: %.0f/s, %.1f MB/s; median %.0f us, 99 %% %.0f us, "
+	       "longest %.0f us\n",
+	    n, len, (double)n / total * 1e6, (double)n * (double)len / total, elapsed[n / 2],
+	    elapsed[n * 99 / 100], elapsed[n - 1]);
 	journal_close(journal);
 	journal = open_it(config, &durable, 0);
 	journal_close(journal);

@@ -50,8 +50,8 @@ report(const char *what, double *us, size_t n)
 	for (size_t i = 0; i < n; i++)
 		sum += us[i];
 	qsort(us, n, sizeof *us, compare);
-	printf("%-36s mean %5.1f us  p50 %5.1f us  p99 %6.1f us\n", what,
-	    sum / (double)n, us[n / 2], us[n * 99 / 100]);
+	printf("%-36s mean %5.1f us  p50 %5.1f us  p99 %6.1f us\n", what, sum / (double)n,
+	    us[n / 2], us[n * 99 / 100]);
 }
 
 /* Answers what comes, waiting in poll as an event loop does. */
@@ -62,8 +62,7 @@ answer_plain(void *arg)
 	uint8_t data[MESSAGE];
 	struct pollfd ready = { .fd = fd, .events = POLLIN };
 
-	while (poll(&ready, 1, -1) == 1 &&
-	    recv(fd, data, sizeof data, MSG_WAITALL) == MESSAGE)
+	while (poll(&ready, 1, -1) == 1 && recv(fd, data, sizeof data, MSG_WAITALL) == MESSAGE)
 		if (send(fd, data, sizeof data, 0) != MESSAGE)
 			break;
 	return NULL;
@@ -81,8 +80,7 @@ measure_plain(double *us)
 
 	int listener = socket(AF_INET, SOCK_STREAM, 0);
 	int client = socket(AF_INET, SOCK_STREAM, 0);
-	if (bind(listener, (struct sockaddr *)&where, len) != 0 ||
-	    listen(listener, 1) != 0 ||
+	if (bind(listener, (struct sockaddr *)&where, len) != 0 || listen(listener, 1) != 0 ||
 	    getsockname(listener, (struct sockaddr *)&where, &len) != 0 ||
 	    connect(client, (struct sockaddr *)&where, len) != 0)
 		never("a connection");
@@ -114,8 +112,7 @@ measure_peers(struct peer_end *ends, double *us)
 	ends[1].echoes = TURNS;
 	for (unsigned i = 0; i < TURNS; i++) {
 		double begin = now_us();
-		if (peers_send(ends[0].peers, 2, PEER_PAXOS, body,
-			PEER_IMPORTANT) != OK)
+		if (peers_send(ends[0].peers, 2, PEER_PAXOS, body, PEER_IMPORTANT) != OK)
 			never("a connection");
 		peer_end_wait(&ends[0], &ends[0].n_received, i + 1);
 		us[i] = now_us() - begin;
@@ -132,35 +129,30 @@ measure_threads(struct peer_end *ends)
 	ends[1].echoes = TURNS;
 	ends[0].n_received = 0;
 	double begin = now_us();
-	if (peers_send(ends[0].peers, 2, PEER_PAXOS,
-		(struct blob){ data, sizeof data }, PEER_IMPORTANT) != OK)
+	if (peers_send(ends[0].peers, 2, PEER_PAXOS, (struct blob){ data, sizeof data },
+		PEER_IMPORTANT) != OK)
 		never("a connection");
 	peer_end_wait(&ends[0], &ends[0].n_received, TURNS);
-	printf("%-36s mean %5.1f us\n", "receive to receive and back",
-	    (now_us() - begin) / TURNS);
+	printf("%-36s mean %5.1f us\n", "receive to receive and back", (now_us() - begin) / TURNS);
 }
 
 static void
-serve_much(struct peer_end *end, struct stream *stream,
-    const struct peer_rpc *call)
+serve_much(struct peer_end *end, struct stream *stream, const struct peer_rpc *call)
 {
 	uint8_t *piece = calloc(1, PIECE);
 
 	(void)end;
 	(void)call;
 	for (unsigned i = 0; i < PIECES; i++)
-		if (stream_send(stream, PEER_NODES,
-			(struct blob){ piece, PIECE }) != OK)
+		if (stream_send(stream, PEER_NODES, (struct blob){ piece, PIECE }) != OK)
 			never("a stream");
-	if (stream_send(stream, PEER_END, (struct blob){ 0 }) != OK ||
-	    stream_flush(stream) != OK)
+	if (stream_send(stream, PEER_END, (struct blob){ 0 }) != OK || stream_flush(stream) != OK)
 		never("a stream");
 	free(piece);
 }
 
 static void
-measure_stream(void *arg, enum status status, struct stream *stream,
-    const struct reason *reason)
+measure_stream(void *arg, enum status status, struct stream *stream, const struct reason *reason)
 {
 	struct peer_end *end = arg;
 	enum peer_frame type = PEER_NODES;
@@ -175,8 +167,7 @@ measure_stream(void *arg, enum status status, struct stream *stream,
 			never("a stream");
 		bytes += (double)body.len;
 	}
-	printf("%-36s %.0f MB/s\n", "stream, one thread each side",
-	    bytes / (now_us() - begin));
+	printf("%-36s %.0f MB/s\n", "stream, one thread each side", bytes / (now_us() - begin));
 	pthread_mutex_lock(&end->mutex);
 	end->n_served++;
 	pthread_cond_broadcast(&end->changed);
@@ -198,8 +189,8 @@ main(void)
 	report("peers_send to receive and back", us, TURNS);
 	measure_threads(ends);
 	ends[1].serve = serve_much;
-	if (peers_start_rpc(ends[0].peers, 2, PEER_PULL, (struct blob){ 0 },
-		measure_stream, &ends[0]) != OK)
+	if (peers_start_rpc(
+		ends[0].peers, 2, PEER_PULL, (struct blob){ 0 }, measure_stream, &ends[0]) != OK)
 		never("a call");
 	peer_end_wait(&ends[0], &ends[0].n_served, 1);
 	peer_ends_close(ends, 2);

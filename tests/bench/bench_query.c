@@ -77,8 +77,7 @@ txt(struct arena *arena, const char *text)
 }
 
 static struct record
-naptr(struct arena *arena, uint8_t preference, const char *service,
-    const char *regexp)
+naptr(struct arena *arena, uint8_t preference, const char *service, const char *regexp)
 {
 	uint8_t *rdata = arena_alloc(arena, 512);
 	size_t len = 4;
@@ -103,11 +102,9 @@ load_number(struct image *image, struct arena *arena, uint64_t number)
 	uint8_t owner[E164_NAME_MAX];
 
 	snprintf(digits, sizeof digits, "%llu", (unsigned long long)number);
-	snprintf(text, sizeof text, "!^.*$!sip:+%s@gw.carrier.example!",
-	    digits);
+	snprintf(text, sizeof text, "!^.*$!sip:+%s@gw.carrier.example!", digits);
 	records[0] = naptr(arena, 10, "E2U+sip", text);
-	snprintf(text, sizeof text, "!^.*$!tel:+%s;npdi;rn=+12015550000!",
-	    digits);
+	snprintf(text, sizeof text, "!^.*$!tel:+%s;npdi;rn=+12015550000!", digits);
 	records[1] = naptr(arena, 20, "E2U+pstn:tel", text);
 	records[2] = txt(arena, "ocn=1510");
 	records[3] = txt(arena, "otc=Carrier Inc");
@@ -177,8 +174,8 @@ make_queries(struct wire *wires, uint64_t n_numbers, enum kind kind)
 }
 
 static double
-run(const struct query_env *env, const struct image_version *version,
-    const struct wire *wires, size_t *mean_len)
+run(const struct query_env *env, const struct image_version *version, const struct wire *wires,
+    size_t *mean_len)
 {
 	static uint8_t out[4096];
 	struct query_result result;
@@ -188,9 +185,8 @@ run(const struct query_env *env, const struct image_version *version,
 	double start = cpu_s();
 	for (unsigned lap = 0; lap < LAPS; lap++) {
 		for (unsigned i = 0; i < QUERIES; i++)
-			bytes += query_answer(env, &view, QUERY_UDP,
-			    wires[i].bytes, wires[i].len, out, sizeof out,
-			    &result);
+			bytes += query_answer(env, &view, QUERY_UDP, wires[i].bytes, wires[i].len,
+			    out, sizeof out, &result);
 	}
 	*mean_len = bytes / QUERIES / LAPS;
 	return (cpu_s() - start) * 1e9 / QUERIES / LAPS;
@@ -199,8 +195,7 @@ run(const struct query_env *env, const struct image_version *version,
 static void
 bench(uint64_t n_numbers)
 {
-	static const char *const names[KINDS] = { "NAPTR", "TXT", "NXDOMAIN",
-		"mix 85/7/8" };
+	static const char *const names[KINDS] = { "NAPTR", "TXT", "NXDOMAIN", "mix 85/7/8" };
 	struct query_env env = { .version_bind = "" };
 	struct image *image = NULL;
 	struct arena arena;
@@ -226,8 +221,7 @@ bench(uint64_t n_numbers)
 		size_t len = 0;
 		make_queries(wires, n_numbers, (enum kind)kind);
 		double ns = run(&env, version, wires, &len);
-		printf("  %-10s  %6.0f ns a query, mean answer %zu bytes\n",
-		    names[kind], ns, len);
+		printf("  %-10s  %6.0f ns a query, mean answer %zu bytes\n", names[kind], ns, len);
 	}
 	free(wires);
 	arena_fini(&arena);

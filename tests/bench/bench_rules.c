@@ -48,13 +48,10 @@ add_number(struct scene *scene, unsigned n)
 	snprintf(text, sizeof text, "cnam=ACME %u", n % 100000);
 	scene_add_txt(scene, name, text);
 	scene_add_txt(scene, name, "otc=CO-1");
-	snprintf(text, sizeof text, "!^.*$!sip:+%s@gw%u.example.net!", digits,
-	    n % 10);
-	scene_add(scene, name, TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", text));
+	snprintf(text, sizeof text, "!^.*$!sip:+%s@gw%u.example.net!", digits, n % 10);
+	scene_add(scene, name, TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", text));
 	snprintf(text, sizeof text, "!^.*$!tel:+%s!", digits);
-	scene_add(scene, name, TYPE_NAPTR,
-	    scene_naptr(scene, 20, "E2U+voice:tel", text));
+	scene_add(scene, name, TYPE_NAPTR, scene_naptr(scene, 20, "E2U+voice:tel", text));
 }
 
 /* ns for each number of an import, numbers in random or rising order. */
@@ -70,17 +67,14 @@ bench_import(const char *what, unsigned n, unsigned stride, const char *block)
 		scene_add_txt(scene, block, "ocn=1510");
 	require(scene_send(scene) == 0);
 	for (unsigned i = 0; i < n; i += BATCH) {
-		const struct rules_env env = { .view = &scene->fake.view,
-			.apex = &scene->apex };
+		const struct rules_env env = { .view = &scene->fake.view, .apex = &scene->apex };
 		for (unsigned j = 0; j < BATCH; j++)
-			add_number(scene,
-			    (unsigned)((uint64_t)(i + j) * stride % 10000000));
+			add_number(scene, (unsigned)((uint64_t)(i + j) * stride % 10000000));
 		struct arena arena;
 		arena_init(&arena);
 		scene->fake.n_gets = 0;
 		uint64_t start = now_ns();
-		if (rules_validate(&arena, &env, &scene->request,
-			&scene->out) != OK ||
+		if (rules_validate(&arena, &env, &scene->request, &scene->out) != OK ||
 		    scene->out.rcode != 0)
 			never(scene->out.reason.text);
 		spent += now_ns() - start;
@@ -90,8 +84,8 @@ bench_import(const char *what, unsigned n, unsigned stride, const char *block)
 		arena_fini(&arena);
 		arena_reset(&scene->arena);
 	}
-	printf("%-28s %6llu ns a number, %.1f look-ups\n", what,
-	    (unsigned long long)(spent / n), (double)gets / n);
+	printf("%-28s %6llu ns a number, %.1f look-ups\n", what, (unsigned long long)(spent / n),
+	    (double)gets / n);
 	scene_destroy(scene);
 }
 
@@ -110,8 +104,8 @@ bench_naptr(const char *what, const char *regexp)
 		if (naptr_check_number(rdata, tn, NULL) != OK)
 			never(scene->out.reason.text);
 	}
-	printf("%-28s %6llu ns a record\n", what,
-	    (unsigned long long)((now_ns() - start) / ROUNDS));
+	printf(
+	    "%-28s %6llu ns a record\n", what, (unsigned long long)((now_ns() - start) / ROUNDS));
 	scene_destroy(scene);
 }
 
@@ -126,7 +120,6 @@ main(int argc, char **argv)
 	bench_import("import, scattered, block", n / 4, 7919, "*.1.0.2.1");
 	bench_naptr("naptr ^.*$", "!^.*$!sip:+12025550123@example.com!");
 	bench_naptr("naptr ^(.*)$", "!^(.*)$!sip:\\1@example.com!");
-	bench_naptr("naptr ^\\+1(...)(.*)$",
-	    "!^\\+1([0-9]{3})([0-9]+)$!sip:\\2.\\1@example.com!");
+	bench_naptr("naptr ^\\+1(...)(.*)$", "!^\\+1([0-9]{3})([0-9]+)$!sip:\\2.\\1@example.com!");
 	return 0;
 }

@@ -57,8 +57,7 @@ on_fatal(void *arg, const char *why)
 static uint64_t
 shuffled(uint64_t i)
 {
-	return UINT64_C(12000000000) +
-	    (i * UINT64_C(2654435761) + 12345) % (UINT64_C(1) << 33);
+	return UINT64_C(12000000000) + (i * UINT64_C(2654435761) + 12345) % (UINT64_C(1) << 33);
 }
 
 static struct blob
@@ -108,28 +107,24 @@ import(struct store *store, uint64_t n, uint64_t per_slot)
 	arena_init(&arena);
 	for (uint64_t i = 0; i < n;) {
 		size_t k = 0;
-		struct name_change *changes = arena_alloc(&arena,
-		    per_slot * sizeof *changes);
+		struct name_change *changes = arena_alloc(&arena, per_slot * sizeof *changes);
 		for (; k < per_slot && i < n; k++, i++) {
 			changes[k].owner = make_owner(&arena, i);
 			changes[k].added = make_rrsets(&arena, i);
 		}
-		struct transaction transaction = { .changes = changes,
-			.n_changes = k };
+		struct transaction transaction = { .changes = changes, .n_changes = k };
 		at.slot++;
 		at.time_ms++;
 		at.serial++;
-		store_submit(store, &at, (struct blob){ .len = 0 },
-		    &transaction, 1);
+		store_submit(store, &at, (struct blob){ .len = 0 }, &transaction, 1);
 		arena_reset(&arena);
 	}
 	double submitted = now_s() - start;
 	store_wait(store, at.slot);
 	double applied = now_s() - start;
-	printf("import, random order: %.0f names/s (%.2f s; submitted after "
-	       "%.2f s), CPU %.1f us a name\n",
-	    (double)n / applied, applied, submitted,
-	    (cpu_s() - cpu) / (double)n * 1e6);
+	printf("import, random order: %.0f names/s (%.2f s; submitted after %.2f s), CPU %.1f us a "
+	       "name\n",
+	    (double)n / applied, applied, submitted, (cpu_s() - cpu) / (double)n * 1e6);
 	arena_fini(&arena);
 }
 
@@ -143,14 +138,12 @@ get_some(struct store *store, uint64_t n)
 	arena_init(&arena);
 	for (uint64_t i = 0; i < count; i++) {
 		struct node node;
-		if (store_get(store, make_owner(&arena, i * 7 % n), &arena,
-			&node) != OK ||
+		if (store_get(store, make_owner(&arena, i * 7 % n), &arena, &node) != OK ||
 		    node.rrsets.len == 0)
 			abort();
 		arena_reset(&arena);
 	}
-	printf("get, random: %.0f names/s\n",
-	    (double)count / (now_s() - start));
+	printf("get, random: %.0f names/s\n", (double)count / (now_s() - start));
 	arena_fini(&arena);
 }
 
@@ -176,16 +169,14 @@ walk(struct store *store, const char *what)
 	struct reason reason;
 	double start = now_s();
 
-	if (store_walk(store, (struct blob){ 0 }, count_node, &tally,
-		&reason) != OK) {
+	if (store_walk(store, (struct blob){ 0 }, count_node, &tally, &reason) != OK) {
 		fprintf(stderr, "%s\n", reason.text);
 		exit(1);
 	}
 	double elapsed = now_s() - start;
 	printf("walk, %s: %.0f names/s (%llu names of %llu bytes)\n", what,
 	    (double)tally.names / elapsed, (unsigned long long)tally.names,
-	    (unsigned long long)(tally.bytes /
-		(tally.names > 0 ? tally.names : 1)));
+	    (unsigned long long)(tally.bytes / (tally.names > 0 ? tally.names : 1)));
 }
 
 static struct store *

@@ -29,9 +29,8 @@ cpu_s(void)
 static struct writer
 make_query(uint8_t *out, size_t cap)
 {
-	static const uint8_t question[] =
-	    "\0011\0012\0013\0014\0015\0016\0017"
-	    "\0018\0019\0010\0011\4e164\7example\0\0\20\0\1";
+	static const uint8_t question[] = "\0011\0012\0013\0014\0015\0016\0017"
+					  "\0018\0019\0010\0011\4e164\7example\0\0\20\0\1";
 	static const uint8_t header[] = { 0x12, 0x34, 0, 0, 0, 1 };
 	struct writer w = writer_make(out, cap);
 
@@ -43,8 +42,7 @@ make_query(uint8_t *out, size_t cap)
 }
 
 static void
-turn(const struct tsig_env *env, const struct tsig_key *key,
-    const struct writer *query)
+turn(const struct tsig_env *env, const struct tsig_key *key, const struct writer *query)
 {
 	uint8_t answer[512];
 	struct message m;
@@ -62,8 +60,7 @@ turn(const struct tsig_env *env, const struct tsig_key *key,
 static void
 bench(enum mac_algorithm algorithm)
 {
-	const struct tsig_env env = { .mac = &mac_ops_openssl,
-		.mac_min = TSIG_MAC_MIN };
+	const struct tsig_env env = { .mac = &mac_ops_openssl, .mac_min = TSIG_MAC_MIN };
 	uint8_t secret[MAC_MAX];
 	uint8_t bytes[512];
 	struct tsig_state state;
@@ -71,17 +68,14 @@ bench(enum mac_algorithm algorithm)
 
 	sec_random(secret, sizeof secret);
 	require(dname_parse(&key.name, "acme.key.", 9, NULL) == OK);
-	key.mac = mac_ops_openssl.prepare(algorithm, secret,
-	    mac_len(algorithm));
+	key.mac = mac_ops_openssl.prepare(algorithm, secret, mac_len(algorithm));
 	struct writer query = make_query(bytes, sizeof bytes);
 	require(tsig_sign_request(&query, &env, &key, &state, NOW_S) == OK);
 	double start = cpu_s();
 	for (int i = 0; i < ROUNDS; i++)
 		turn(&env, &key, &query);
-	printf("%-12s %4.2f us for checking a query of %zu bytes and signing "
-	       "the answer\n",
-	    mac_name(algorithm), (cpu_s() - start) * 1e6 / ROUNDS,
-	    writer_len(&query));
+	printf("%-12s %4.2f us for checking a query of %zu bytes and signing the answer\n",
+	    mac_name(algorithm), (cpu_s() - start) * 1e6 / ROUNDS, writer_len(&query));
 	mac_ops_openssl.release(key.mac);
 }
 

@@ -40,11 +40,10 @@ key_text(char out[17], uint64_t number)
 				     "abcdefghijklmnopqrstuvwxyz0123456789+/";
 	char text[13];
 
-	snprintf(text, sizeof text, "%012llu",
-	    (unsigned long long)(number % 1000000000000u));
+	snprintf(text, sizeof text, "%012llu", (unsigned long long)(number % 1000000000000u));
 	for (int i = 0, o = 0; i < 12; i += 3, o += 4) {
-		unsigned bits = (unsigned)text[i] << 16 |
-		    (unsigned)text[i + 1] << 8 | (unsigned)text[i + 2];
+		unsigned bits =
+		    (unsigned)text[i] << 16 | (unsigned)text[i + 1] << 8 | (unsigned)text[i + 2];
 		for (int j = 0; j < 4; j++)
 			out[o + j] = digits[bits >> (18 - 6 * j) & 63];
 	}
@@ -115,21 +114,18 @@ main(int argc, char **argv)
 	latency_us = malloc(LATENCIES * sizeof *latency_us);
 	static struct pollfd fds[CONNECTIONS];
 	static uint64_t sent_ns[CONNECTIONS];
-	struct sockaddr_in to = { .sin_family = AF_INET,
-		.sin_port = htons((uint16_t)port) };
+	struct sockaddr_in to = { .sin_family = AF_INET, .sin_port = htons((uint16_t)port) };
 	inet_pton(AF_INET, address, &to.sin_addr);
 	seed = seed * 1000000007u + (uint64_t)time(NULL) * 40000000u;
 	for (int i = 0; i < n; i++) {
 		int one = 1;
 		fds[i].fd = socket(AF_INET, SOCK_STREAM, 0);
 		fds[i].events = POLLIN;
-		if (connect(fds[i].fd, (struct sockaddr *)&to, sizeof to) !=
-		    0) {
+		if (connect(fds[i].fd, (struct sockaddr *)&to, sizeof to) != 0) {
 			perror("connect");
 			return 1;
 		}
-		setsockopt(fds[i].fd, IPPROTO_TCP, TCP_NODELAY, &one,
-		    sizeof one);
+		setsockopt(fds[i].fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
 		sent_ns[i] = now_ns();
 		ask(fds[i].fd, seed++);
 	}
@@ -152,8 +148,7 @@ main(int argc, char **argv)
 			}
 			in[got] = '\0';
 			if (answers < LATENCIES)
-				latency_us[answers] =
-				    (uint32_t)((now_ns() - sent_ns[i]) / 1000);
+				latency_us[answers] = (uint32_t)((now_ns() - sent_ns[i]) / 1000);
 			answers++;
 			created += strstr(in, "\"succeeded\":true") != NULL;
 			sent_ns[i] = now_ns();
@@ -165,8 +160,8 @@ main(int argc, char **argv)
 	if (kept == 0)
 		return 1;
 	qsort(latency_us, kept, sizeof *latency_us, compare);
-	printf("{\"answers\": %zu, \"done\": %zu, \"per_s\": %.0f, "
-	       "\"p50_us\": %u, \"p99_us\": %u}\n",
+	printf(
+	    "{\"answers\": %zu, \"done\": %zu, \"per_s\": %.0f, \"p50_us\": %u, \"p99_us\": %u}\n",
 	    answers, created, (double)created / spent, latency_us[kept / 2],
 	    latency_us[kept * 99 / 100]);
 	return 0;

@@ -40,8 +40,8 @@ main(int argc, char **argv)
 			cnam_text(cnam, sizeof cnam, h, num, unshared);
 			printf("%s,%u,sip:+%s@sip.carrier%u.example,+1%03u555%"
 			       "04u,%s,%u,,,\n",
-			    num, b->ocn, num, b->ocn, 200 + b->ocn % 800u,
-			    b->ocn, cnam, 1000 + (unsigned)(h >> 40) % 9000);
+			    num, b->ocn, num, b->ocn, 200 + b->ocn % 800u, b->ocn, cnam,
+			    1000 + (unsigned)(h >> 40) % 9000);
 		}
 	}
 	return ferror(stdout) || fflush(stdout);

@@ -31,17 +31,16 @@ main(int argc, char **argv)
 			ns = optarg;
 			break;
 		default:
-			fprintf(stderr,
-			    "usage: gen_zone -n N [-s seed] [-z zone] [-u] [-N "
-			    "nsaddr]\n");
+			fprintf(
+			    stderr, "usage: gen_zone -n N [-s seed] [-z zone] [-u] [-N nsaddr]\n");
 			return 2;
 		}
 	struct stock s;
 	stock_init(&s, n, seed);
 	static char obuf[1 << 20];
 	setvbuf(stdout, obuf, _IOFBF, sizeof obuf);
-	printf("$ORIGIN %s.\n$TTL 900\n@ SOA ns1.%s. hostmaster.%s. 1 3600 "
-	       "900 1209600 300\n@ NS ns1\nns1 A %s\n",
+	printf("$ORIGIN %s.\n$TTL 900\n@ SOA ns1.%s. hostmaster.%s. 1 3600 900 1209600 300\n@ NS "
+	       "ns1\nns1 A %s\n",
 	    zone, zone, zone, ns);
 	for (uint32_t k = 0; k < s.nb; k++) {
 		const struct block *b = &s.b[k];
@@ -59,8 +58,8 @@ main(int argc, char **argv)
 			       "\"!^.*$!tel:+%s;npdi;rn=+1%03u555%04u!\" .\n"
 			       " TXT \"ocn=%u\"\n TXT \"cnam=%s\"\n TXT "
 			       "\"otc=%u\"\n",
-			    own, num, b->ocn, num, 200 + b->ocn % 800u, b->ocn,
-			    b->ocn, cnam, 1000 + (unsigned)(h >> 40) % 9000);
+			    own, num, b->ocn, num, 200 + b->ocn % 800u, b->ocn, b->ocn, cnam,
+			    1000 + (unsigned)(h >> 40) % 9000);
 		}
 	}
 	return 0;

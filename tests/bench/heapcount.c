@@ -75,8 +75,7 @@ start(void)
 {
 	const int fd = open(getenv("HEAPCOUNT_FILE"), O_RDWR);
 
-	count = mmap(NULL, sizeof *count, PROT_READ | PROT_WRITE, MAP_SHARED,
-	    fd, 0);
+	count = mmap(NULL, sizeof *count, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
 	if (count == MAP_FAILED)
 		abort();
 	close(fd);

@@ -95,8 +95,7 @@ static bool
 receive(struct client *client, bool *is_good, bool *is_last)
 {
 	const uint8_t *in = (const uint8_t *)client->in;
-	const ssize_t n = recv(client->fd, client->in + client->len,
-	    ANSWER_MAX - client->len, 0);
+	const ssize_t n = recv(client->fd, client->in + client->len, ANSWER_MAX - client->len, 0);
 
 	if (n <= 0)
 		errx(1, "a connection ended without an answer");
@@ -151,8 +150,7 @@ main(int argc, char **argv)
 			n_busy -= !send_next(client);
 		}
 	}
-	printf("{\"per_s\": %.1f, \"answers\": %u, \"good\": %u, "
-	       "\"connections\": %u}\n",
+	printf("{\"per_s\": %.1f, \"answers\": %u, \"good\": %u, \"connections\": %u}\n",
 	    n_answers / (now_s() - began), n_answers, n_good, n_connections);
 	return 0;
 }

@@ -77,13 +77,11 @@ query_make(struct query *query, char *name, const char *type)
 	uint8_t *at = query->wire + HEAD_LEN;
 
 	*query = (struct query){ .wire[5] = 1 }; /* QDCOUNT */
-	for (char *label = strtok(name, "."); label != NULL;
-	     label = strtok(NULL, ".")) {
+	for (char *label = strtok(name, "."); label != NULL; label = strtok(NULL, ".")) {
 		*at++ = (uint8_t)strlen(label);
 		at = mempcpy(at, label, strlen(label));
 	}
-	const uint8_t end[] = { 0, 0, strcmp(type, "NAPTR") == 0 ? 35 : 16, 0,
-		1 };
+	const uint8_t end[] = { 0, 0, strcmp(type, "NAPTR") == 0 ? 35 : 16, 0, 1 };
 	at = mempcpy(at, end, sizeof end);
 	query->len = (uint8_t)(at - query->wire);
 }
@@ -102,8 +100,7 @@ queries_load(const char *path)
 	while (fscanf(in, "%99s %15s", name, type) == 2) {
 		if (queries.n == cap) {
 			cap = 2 * cap + 1024;
-			queries.rows = must_have(realloc(queries.rows,
-			    cap * sizeof *queries.rows));
+			queries.rows = must_have(realloc(queries.rows, cap * sizeof *queries.rows));
 		}
 		query_make(&queries.rows[queries.n++], name, type);
 	}
@@ -128,8 +125,7 @@ server_init(struct server *server, char *text, size_t n_rounds)
 	server->query_us = must_have(calloc(n_rounds, sizeof(double)));
 	for (size_t i = 0; i < N_SOCKETS; i++) {
 		int fd = socket(AF_INET, SOCK_DGRAM | SOCK_NONBLOCK, 0);
-		if (fd < 0 ||
-		    connect(fd, (const void *)&address, sizeof address) != 0)
+		if (fd < 0 || connect(fd, (const void *)&address, sizeof address) != 0)
 			err(1, "socket");
 		server->sockets[i] = (struct pollfd){ fd, POLLIN, 0 };
 	}
@@ -147,8 +143,7 @@ server_cpu_ns(const struct server *server)
 		if (clock_getcpuclockid((pid_t)server->pids[i], &clock) != 0 ||
 		    clock_gettime(clock, &spent) != 0)
 			errx(1, "process %ld has ended", server->pids[i]);
-		sum += (uint64_t)spent.tv_sec * 1000000000 +
-		    (uint64_t)spent.tv_nsec;
+		sum += (uint64_t)spent.tv_sec * 1000000000 + (uint64_t)spent.tv_nsec;
 	}
 	return sum;
 }
@@ -164,8 +159,7 @@ send_queries(int fd, struct queries *queries, int n)
 		struct query *query = &queries->rows[queries->next];
 		queries->next = (queries->next + 1) % queries->n;
 		data[i] = (struct iovec){ query->wire, query->len };
-		messages[i].msg_hdr = (struct msghdr){ .msg_iov = &data[i],
-			.msg_iovlen = 1 };
+		messages[i].msg_hdr = (struct msghdr){ .msg_iov = &data[i], .msg_iovlen = 1 };
 	}
 	n = sendmmsg(fd, messages, (unsigned)n, 0);
 	return n > 0 ? n : 0;
@@ -181,8 +175,7 @@ receive_answers(int fd, struct server *server)
 
 	for (int i = 0; i < WINDOW; i++) {
 		data[i] = (struct iovec){ answers[i], ANSWER_CAP };
-		messages[i].msg_hdr = (struct msghdr){ .msg_iov = &data[i],
-			.msg_iovlen = 1 };
+		messages[i].msg_hdr = (struct msghdr){ .msg_iov = &data[i], .msg_iovlen = 1 };
 	}
 	int n = recvmmsg(fd, messages, WINDOW, 0, NULL);
 	for (int i = 0; i < n; i++) {
@@ -214,15 +207,13 @@ run_turn(struct server *server, struct queries *queries, uint64_t turn_ms)
 			if (n_open[i] < 0) /* late ones of the turn before */
 				n_open[i] = 0;
 			if (is_sending && n_open[i] <= WINDOW / 2)
-				n_open[i] += send_queries(fd, queries,
-				    WINDOW - n_open[i]);
+				n_open[i] += send_queries(fd, queries, WINDOW - n_open[i]);
 			n_all += n_open[i];
 		}
 	} while (n_all > 0 && poll(server->sockets, N_SOCKETS, LOST_MS) > 0);
 	server->n_lost += (uint64_t)n_all;
 	const uint64_t n = server->n_answers - n_before;
-	return (double)(server_cpu_ns(server) - before_ns) / 1000 /
-	    (double)(n > 0 ? n : 1);
+	return (double)(server_cpu_ns(server) - before_ns) / 1000 / (double)(n > 0 ? n : 1);
 }
 
 static int
@@ -253,8 +244,7 @@ report(const struct server *server, const struct server *first, size_t n)
 	       "\"ratio_high\":%.3f,\"answers\":%ju,\"mean_bytes\":%ju,"
 	       "\"odd\":%ju,\"lost\":%ju}\n",
 	    times[n / 2], ratios[n / 2], ratios[n / 4], ratios[n * 3 / 4],
-	    (uintmax_t)server->n_answers,
-	    (uintmax_t)(server->n_bytes / server->n_answers),
+	    (uintmax_t)server->n_answers, (uintmax_t)(server->n_bytes / server->n_answers),
 	    (uintmax_t)server->n_odd, (uintmax_t)server->n_lost);
 	free(times);
 	free(ratios);
@@ -279,10 +269,8 @@ main(int argc, char **argv)
 	 * caches as the same other one has left them. */
 	for (size_t round = 0; round < n_rounds; round++) {
 		for (size_t i = 0; i < n; i++) {
-			struct server
-			    *server = &servers[round % 2 == 0 ? i : n - 1 - i];
-			server->query_us[round] = run_turn(server, &queries,
-			    turn_ms);
+			struct server *server = &servers[round % 2 == 0 ? i : n - 1 - i];
+			server->query_us[round] = run_turn(server, &queries, turn_ms);
 		}
 	}
 	for (size_t i = 0; i < n; i++)

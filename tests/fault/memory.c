@@ -30,8 +30,7 @@ malloc(size_t len)
 void *
 calloc(size_t n, size_t len)
 {
-	return fails(__builtin_return_address(0)) ? NULL :
-						    __libc_calloc(n, len);
+	return fails(__builtin_return_address(0)) ? NULL : __libc_calloc(n, len);
 }
 
 void *

@@ -26,11 +26,10 @@ enum {
 	SECTOR = 512,         /* bytes that are written as one */
 	PAGE = 4096,          /* bytes that become clean or dirty as one */
 	UNDO_MAX = 64 * 1024, /* sectors */
-	ZEROES_MIN = 1024, /* bytes at the end of a file that become a hole */
+	ZEROES_MIN = 1024,    /* bytes at the end of a file that become a hole */
 	SITES_MAX = 16 * 1024,
 	FRAMES_MAX = 64, /* of a stack */
-	LASTING =
-	    12, /* calls that fail for lack of something, until it is over */
+	LASTING = 12,    /* calls that fail for lack of something, until it is over */
 };
 
 /* A sector as it was before a write that is not synced yet. */
@@ -62,12 +61,11 @@ struct plan {
 	struct undo undo[UNDO_MAX];
 };
 
-const char *const place_names[PLACES] = { "state", "journal", "spare", "mark",
-	"store", "memory" };
-const char *const call_names[CALLS] = { "open", "read", "write", "sync",
-	"rename", "unlink", "mkdir", "truncate", "reserve", "map", "alloc" };
-const char *const kind_names[KINDS] = { "EIO", "full", "EMFILE", "no-fds",
-	"short", "torn", "stop", "NULL" };
+const char *const place_names[PLACES] = { "state", "journal", "spare", "mark", "store", "memory" };
+const char *const call_names[CALLS] = { "open", "read", "write", "sync", "rename", "unlink",
+	"mkdir", "truncate", "reserve", "map", "alloc" };
+const char *const kind_names[KINDS] = { "EIO", "full", "EMFILE", "no-fds", "short", "torn", "stop",
+	"NULL" };
 
 static struct plan *plan;
 static pthread_mutex_t guard = PTHREAD_MUTEX_INITIALIZER;
@@ -97,8 +95,8 @@ give_up(const char *what)
 bool
 plan_init(void)
 {
-	void *at = mmap(NULL, sizeof *plan, PROT_READ | PROT_WRITE,
-	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	void *at =
+	    mmap(NULL, sizeof *plan, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
 	if (at == MAP_FAILED)
 		return false;
@@ -182,8 +180,7 @@ place_of(const char *path)
 	/* the first one is not made ahead */
 	if (strstr(path, "00000001.seg") != NULL)
 		return PLACE_JOURNAL;
-	return len > 4 && strcmp(path + len - 4, ".new") == 0 ? PLACE_SPARE :
-								PLACE_JOURNAL;
+	return len > 4 && strcmp(path + len - 4, ".new") == 0 ? PLACE_SPARE : PLACE_JOURNAL;
 }
 
 static bool
@@ -209,8 +206,8 @@ look_back(void)
 static bool
 is_same(const struct site *a, const struct site *b)
 {
-	return a->place == b->place && a->call == b->call &&
-	    a->caller == b->caller && a->depth == b->depth;
+	return a->place == b->place && a->call == b->call && a->caller == b->caller &&
+	    a->depth == b->depth;
 }
 
 static void
@@ -318,8 +315,7 @@ plan_memory_fails(const void *caller)
 	const char *here = __builtin_frame_address(0);
 	/* the stack of a thread ends where its own variables are */
 	const char *end = outer != NULL ? outer : (const char *)&outer;
-	struct site site = { PLACE_MEMORY, CALL_MEMORY, caller, end - here, 0,
-		0 };
+	struct site site = { PLACE_MEMORY, CALL_MEMORY, caller, end - here, 0, 0 };
 
 	if (plan == NULL || !plan->is_armed)
 		return false;
@@ -372,8 +368,7 @@ remember(int fd, size_t len, off_t offset)
 		off_t next = offset / SECTOR * SECTOR + SECTOR;
 		if (next > end)
 			next = end;
-		long n = syscall(SYS_pread64, fd, u->old,
-		    (size_t)(next - offset), offset);
+		long n = syscall(SYS_pread64, fd, u->old, (size_t)(next - offset), offset);
 		u->file = fd_files[fd] - 1;
 		u->is_given_up = false;
 		u->len = (uint16_t)(n > 0 ? n : 0);
@@ -418,15 +413,14 @@ static void
 undo_one(const struct undo *u, enum fault_loss loss)
 {
 	static const uint8_t zeroes[SECTOR];
-	int fd = (int)syscall(SYS_openat, AT_FDCWD, plan->files[u->file],
-	    O_WRONLY, 0);
+	int fd = (int)syscall(SYS_openat, AT_FDCWD, plan->files[u->file], O_WRONLY, 0);
 
 	if (fd < 0)
 		return; /* removed since */
 	(void)!syscall(SYS_pwrite64, fd, u->old, (size_t)u->len, u->offset);
 	if (u->new_len > u->len)
-		(void)!syscall(SYS_pwrite64, fd, zeroes,
-		    (size_t)(u->new_len - u->len), u->offset + u->len);
+		(void)!syscall(
+		    SYS_pwrite64, fd, zeroes, (size_t)(u->new_len - u->len), u->offset + u->len);
 	if (loss == LOSS_ALL)
 		(void)!syscall(SYS_ftruncate, fd, u->size);
 	syscall(SYS_close, fd);
@@ -564,9 +558,7 @@ write_through(int fd, int file, const void *data, size_t len, off_t offset)
 		return (ssize_t)len;
 	if (len >= ZEROES_MIN && is_zero(data, len) && fstat(fd, &info) == 0 &&
 	    info.st_size <= offset)
-		return syscall(SYS_ftruncate, fd, offset + (off_t)len) == 0 ?
-		    (ssize_t)len :
-		    -1;
+		return syscall(SYS_ftruncate, fd, offset + (off_t)len) == 0 ? (ssize_t)len : -1;
 	memset(holes, 0, sizeof holes);
 	remember(fd, len, offset);
 	return syscall(SYS_pwrite64, fd, data, len, offset);
@@ -655,8 +647,7 @@ rename(const char *from, const char *to)
 {
 	if (path_fails(from, CALL_RENAME, true))
 		return -1;
-	int result = (int)syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to,
-	    0);
+	int result = (int)syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, 0);
 	if (result != 0 || !is_ours(to))
 		return result;
 	pthread_mutex_lock(&guard);
@@ -714,6 +705,5 @@ mmap(void *at, size_t len, int protection, int flags, int fd, off_t offset)
 		}
 	}
 	/* the address is a number to the kernel */
-	return (void *)syscall(SYS_mmap, at, len, protection, flags, fd,
-	    offset);
+	return (void *)syscall(SYS_mmap, at, len, protection, flags, fd, offset);
 }

@@ -39,8 +39,7 @@ enum {
 	/* One fault in so many is tried; a prime, so that no row of a table is
 	 * always left out. */
 	QUOTA = 5,
-	MISSED_FRACTION =
-	    10, /* of the faults, one may not happen: threads race */
+	MISSED_FRACTION = 10,   /* of the faults, one may not happen: threads race */
 	TRIED_MAX = 16 * 1024,  /* sites of allocations */
 	FAULTS_MAX = 16 * 1024, /* of a story */
 	JOBS_MAX = 64,
@@ -154,8 +153,7 @@ snapshot_file(const char *from, const char *to)
 	int in = open(from, O_RDONLY);
 	int out = open(to, O_WRONLY | O_CREAT | O_TRUNC, 0600);
 
-	if (in < 0 || out < 0 || fstat(in, &info) != 0 ||
-	    ftruncate(out, info.st_size) != 0)
+	if (in < 0 || out < 0 || fstat(in, &info) != 0 || ftruncate(out, info.st_size) != 0)
 		abort();
 	off_t at = lseek(in, 0, SEEK_DATA);
 	while (at >= 0 && at < info.st_size) {
@@ -184,8 +182,7 @@ copy_tree(const char *from, const char *to)
 		return; /* nothing is there to begin from */
 	if (mkdir(to, 0700) != 0)
 		abort();
-	for (struct dirent *e = readdir(directory); e != NULL;
-	     e = readdir(directory)) {
+	for (struct dirent *e = readdir(directory); e != NULL; e = readdir(directory)) {
 		char a[2 * PATH_CAP];
 		char b[2 * PATH_CAP];
 		struct stat info;
@@ -230,8 +227,7 @@ run_process(life_fn *run)
 	fflush(stdout);
 	pid_t child = fork();
 	if (child == 0) {
-		int words = open(words_path, O_WRONLY | O_CREAT | O_TRUNC,
-		    0600);
+		int words = open(words_path, O_WRONLY | O_CREAT | O_TRUNC, 0600);
 		if (words < 0 || dup2(words, STDERR_FILENO) < 0)
 			abort();
 		alarm(HANG_S);
@@ -274,8 +270,7 @@ static void
 keep(enum start_name name)
 {
 	starts[name].life = *life;
-	snprintf(starts[name].path, PATH_CAP, "%s/start%d", scratch.path,
-	    (int)name);
+	snprintf(starts[name].path, PATH_CAP, "%s/start%d", scratch.path, (int)name);
 	remove_tree(starts[name].path);
 	copy_tree(state, starts[name].path);
 }
@@ -296,8 +291,8 @@ must_run(life_fn *run, const char *what)
 	int status = run_process(run);
 	if (status == 0)
 		return;
-	fprintf(stderr, "without faults, %s: wait status %x; said: %s\n%s\n",
-	    what, (unsigned)status, life->said.text, words());
+	fprintf(stderr, "without faults, %s: wait status %x; said: %s\n%s\n", what,
+	    (unsigned)status, life->said.text, words());
 	exit(1);
 }
 
@@ -355,19 +350,16 @@ validate(const struct fault *fault, int status, struct tally *tally)
 	if (code == LIFE_SAID) {
 		tally->said++;
 		/* init reports errors like a command */
-		bool is_said = life->said.text[0] != '\0' ||
-		    strstr(words(), "e164ctl: ") != NULL;
+		bool is_said = life->said.text[0] != '\0' || strstr(words(), "e164ctl: ") != NULL;
 		return is_said ? NULL : "ended without a reason";
 	}
 	if (code == LIFE_DONE) {
 		tally->went_on++;
-		bool is_vital = site->place == PLACE_JOURNAL ||
-		    site->place == PLACE_MARK;
+		bool is_vital = site->place == PLACE_JOURNAL || site->place == PLACE_MARK;
 		bool is_write = site->call == CALL_SYNC ||
 		    (site->call == CALL_WRITE && fault->kind != KIND_SHORT &&
 			fault->kind != KIND_FULL);
-		return is_vital && is_write ? "went on as if nothing were" :
-					      NULL;
+		return is_vital && is_write ? "went on as if nothing were" : NULL;
 	}
 	if (is_memory && WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT &&
 	    strstr(words(), "fatal: memory failed") != NULL) {
@@ -375,8 +367,7 @@ validate(const struct fault *fault, int status, struct tally *tally)
 		return NULL;
 	}
 	/* without memory for a lock, OpenSSL crashes at its first use */
-	if (is_memory && WIFSIGNALED(status) &&
-	    strstr(words(), "libcrypto") != NULL) {
+	if (is_memory && WIFSIGNALED(status) && strstr(words(), "libcrypto") != NULL) {
 		tally->ended++;
 		return NULL;
 	}
@@ -384,8 +375,8 @@ validate(const struct fault *fault, int status, struct tally *tally)
 }
 
 static void
-tell(const struct story *story, const struct fault *fault, enum fault_loss loss,
-    int status, const char *why)
+tell(const struct story *story, const struct fault *fault, enum fault_loss loss, int status,
+    const char *why)
 {
 	const struct site *sites = NULL;
 	unsigned i = 0;
@@ -395,18 +386,18 @@ tell(const struct story *story, const struct fault *fault, enum fault_loss loss,
 	unsigned n = plan_sites(&sites);
 	while (i < n && memcmp(&sites[i], &fault->site, sizeof *sites) != 0)
 		i++;
-	printf("not ok %s %u %s %u: %s %s, loss %d: %s\n", story->name, i,
-	    kind_names[fault->kind], fault->nth, place_names[fault->site.place],
-	    call_names[fault->site.call], (int)loss, why);
-	printf("    wait status %x; said: %s\n    %s\n", (unsigned)status,
-	    life->said.text, words());
+	printf("not ok %s %u %s %u: %s %s, loss %d: %s\n", story->name, i, kind_names[fault->kind],
+	    fault->nth, place_names[fault->site.place], call_names[fault->site.call], (int)loss,
+	    why);
+	printf(
+	    "    wait status %x; said: %s\n    %s\n", (unsigned)status, life->said.text, words());
 	fflush(stdout);
 	plan_tell_stack(STDOUT_FILENO);
 }
 
 static void
-run_fault(const struct story *story, const struct fault *fault,
-    enum fault_loss loss, struct tally *tally)
+run_fault(
+    const struct story *story, const struct fault *fault, enum fault_loss loss, struct tally *tally)
 {
 	prepare(&starts[story->start]);
 	plan_begin(state, fault);
@@ -463,8 +454,7 @@ add_faults(const struct site *site)
 				continue;
 			if (n_faults == FAULTS_MAX)
 				abort();
-			faults[n_faults++] = (struct fault){ *site,
-				breaks[row].kind, nth };
+			faults[n_faults++] = (struct fault){ *site, breaks[row].kind, nth };
 		}
 	}
 }
@@ -474,14 +464,12 @@ static _Noreturn void
 run_job(const struct story *story, unsigned job, struct tally *tally)
 {
 	snprintf(state, sizeof state, "%.200s/state%u", scratch.path, job);
-	snprintf(words_path, sizeof words_path, "%s/words%u", scratch.path,
-	    job);
+	snprintf(words_path, sizeof words_path, "%s/words%u", scratch.path, job);
 	life = life_create(state);
 	if (life == NULL || !plan_init())
 		abort();
 	for (unsigned i = job; i < n_faults; i += n_jobs)
-		run_fault(story, &faults[i], (enum fault_loss)(i % LOSSES),
-		    tally);
+		run_fault(story, &faults[i], (enum fault_loss)(i % LOSSES), tally);
 	fflush(stdout);
 	_exit(0);
 }
@@ -489,8 +477,8 @@ run_job(const struct story *story, unsigned job, struct tally *tally)
 static void
 run_jobs(const struct story *story, struct tally *tally)
 {
-	struct tally *tallies = mmap(NULL, sizeof *tallies * n_jobs,
-	    PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	struct tally *tallies = mmap(NULL, sizeof *tallies * n_jobs, PROT_READ | PROT_WRITE,
+	    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 
 	if (tallies == MAP_FAILED)
 		abort();
@@ -527,12 +515,12 @@ run_story(const struct story *story)
 	for (unsigned i = 0; i < n; i++)
 		add_faults(&sites[i]);
 	run_jobs(story, &tally);
-	bool is_good = tally.bad == 0 &&
-	    tally.missed * MISSED_FRACTION <= tally.fired && tally.fired > 0;
-	printf("%s %s: %u faults: %u went on, %u ended with a reason, %u were "
-	       "ended; %u never happened\n",
-	    is_good ? "ok" : "not ok", story->name, tally.fired, tally.went_on,
-	    tally.said, tally.ended, tally.missed);
+	bool is_good =
+	    tally.bad == 0 && tally.missed * MISSED_FRACTION <= tally.fired && tally.fired > 0;
+	printf("%s %s: %u faults: %u went on, %u ended with a reason, %u were ended; %u never "
+	       "happened\n",
+	    is_good ? "ok" : "not ok", story->name, tally.fired, tally.went_on, tally.said,
+	    tally.ended, tally.missed);
 	return is_good;
 }
 
@@ -603,9 +591,7 @@ main(int argc, char **argv)
 		const struct story *story = &stories[i];
 		if (wanted != NULL && strcmp(wanted, story->name) != 0)
 			continue;
-		is_good = (one != NULL ? run_one(story, one) :
-					 run_story(story)) &&
-		    is_good;
+		is_good = (one != NULL ? run_one(story, one) : run_story(story)) && is_good;
 	}
 	temp_dir_remove(&scratch);
 	return is_good ? 0 : 1;

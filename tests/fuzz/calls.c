@@ -14,8 +14,7 @@
 enum { TEXT_CAP = 8192, NAME_CAP = 64, LINES_KEPT = 3 };
 
 /* It is missing without libFuzzer, and then nothing mutates. */
-size_t LLVMFuzzerMutate(uint8_t *data, size_t len, size_t cap)
-    __attribute__((weak));
+size_t LLVMFuzzerMutate(uint8_t *data, size_t len, size_t cap) __attribute__((weak));
 
 /* Values, which '|' separates. "{a b" is an object with some of these members,
  * "[a" an array of values for that name, and "=" precedes JSON. */
@@ -40,15 +39,12 @@ static const struct {
 	{ "name key",
 	    "c.1510|d.5678|l.1510|new.1510|reader|r1|r2|@|*|w|1510._ocn|"
 	    "0.0.1.0.5.5.5.1.w|0.0.1.0.5.5.5.1.0.2.1.e164.arpa" },
-	{ "ocn carrier for from to successor origin",
-	    "1510|1510|5678|5678|9999|none" },
+	{ "ocn carrier for from to successor origin", "1510|1510|5678|5678|9999|none" },
 	{ "since until at expires due",
 	    "0|1|20|1970-01-01T00:00:00Z|2020-02-29|2020-01-01/2999-01-01|"
 	    "2999-01-01T00:00:00.5+01:00|9999-12-31T23:59:60Z|0000-01-01" },
-	{ "pin current_pin",
-	    "tulip-49382177|tulip-49382177|8351|random|daisy-7710394" },
-	{ "set",
-	    "{fields properties properties subscriber pin locks reserved" },
+	{ "pin current_pin", "tulip-49382177|tulip-49382177|8351|random|daisy-7710394" },
+	{ "set", "{fields properties properties subscriber pin locks reserved" },
 	{ "properties", "{route naptr lrn cnam otc certificate location x-a" },
 	{ "subscriber", "{assignee zip location coordinates contact x-a" },
 	{ "fields", "{route naptr lrn cnam assignee contact lock digits ocn" },
@@ -56,8 +52,7 @@ static const struct {
 	{ "claimant", "{name account zip" },
 	{ "route port_route", "sip:{number}@a.example|tel:+12015550100|=null" },
 	{ "naptr", "[rule" },
-	{ "rule",
-	    "10 10 \"u\" \"E2U+sip\" \"!^(.*)$!sip:\\\\1@a.example!\" ." },
+	{ "rule", "10 10 \"u\" \"E2U+sip\" \"!^(.*)$!sip:\\\\1@a.example!\" ." },
 	{ "contact", "[mail" },
 	{ "mail user", "a@b.example|+12015550100" },
 	{ "coordinates", "=[40.7,-74]|=[-90,180]|=[1e308,0]" },
@@ -65,11 +60,11 @@ static const struct {
 	    "https://a.example/c|data:image/png;base64,AAAA" },
 	{ "address", "127.0.0.1|127.0.0.1@9|::1" },
 	{ "digits", "11|11|1-15|3-11|4|5-15|6-7|15" },
-	{ "count size limit ttl hours wait slot made_s block_digits aging_days "
-	  "consent_hours quota_percent guesses pending_limit",
+	{ "count size limit ttl hours wait slot made_s block_digits aging_days consent_hours "
+	  "quota_percent guesses pending_limit",
 	    "=0|=1|=1|=2|=7|=10|=15|=100" },
-	{ "dry_run force take_over keep_going assignments allocations brief "
-	  "last open frozen learner columns table port all",
+	{ "dry_run force take_over keep_going assignments allocations brief last open frozen "
+	  "learner columns table port all",
 	    "=true|=true|=false" },
 	{ "cursor", "$next|$next|1|120|1201556-|999999999999999|0-0|9-1" },
 	{ "id action_id", "$id|$action_id" },
@@ -143,8 +138,7 @@ mutate_bytes(char text[TEXT_CAP])
 static void
 stretch(char text[TEXT_CAP])
 {
-	static const size_t limits[] = { 16, 32, 64, 128, 200, 240, 248, 255,
-		1024 };
+	static const size_t limits[] = { 16, 32, 64, 128, 200, 240, 248, 255, 1024 };
 	const size_t wanted = limits[below(COUNT(limits))] + below(8) - 4;
 	size_t len = strlen(text);
 
@@ -182,8 +176,7 @@ make_value(const char *name)
 	if (values[0] == '{' || values[0] == '[') {
 		json_t *all = values[0] == '{' ? json_object() : json_array();
 		do {
-			json_t *one = make_value(pick(member, sizeof member,
-			    values + 1, " "));
+			json_t *one = make_value(pick(member, sizeof member, values + 1, " "));
 			if (values[0] == '{')
 				json_object_set_new(all, member, one);
 			else
@@ -264,8 +257,8 @@ write_table(FILE *out)
 
 	for (size_t i = 1 + (below(4) != 0); i < n; i++)
 		pick(columns[i], NAME_CAP,
-		    "digits digits route lrn cnam assignee contact location "
-		    "lock reserved origin x-a action action from since naptr",
+		    "digits digits route lrn cnam assignee contact location lock reserved origin "
+		    "x-a action action from since naptr",
 		    " ");
 	for (size_t i = 0; i < n; i++)
 		fprintf(out, "%s%s", columns[i], i + 1 < n ? "," : "%0a");
@@ -279,8 +272,8 @@ write_table(FILE *out)
 static void
 write_record(FILE *out)
 {
-	static const uint16_t types[] = { TYPE_NS, TYPE_CNAME, TYPE_TXT,
-		TYPE_TXT, TYPE_TXT, TYPE_TXT };
+	static const uint16_t types[] = { TYPE_NS, TYPE_CNAME, TYPE_TXT, TYPE_TXT, TYPE_TXT,
+		TYPE_TXT };
 	static const struct dname root = { .len = 1 };
 	const uint16_t type = types[below(COUNT(types))];
 	char text[TEXT_CAP];
@@ -299,8 +292,7 @@ write_record(FILE *out)
 	    owner_from_dname(&owner, &name, &root) != OK)
 		return;
 	text[0] = (char)strlen(pick(text + 1, NAME_CAP,
-	    "ocn=1510 ocn=5678 digits=3-15 digits=6 origin=none list=plan "
-	    "zip=1 "
+	    "ocn=1510 ocn=5678 digits=3-15 digits=6 origin=none list=plan zip=1 "
 	    "aging-until=2999-01-01 reserved=a lock=all x-a=\xff a",
 	    " "));
 	const struct row_record record = {
@@ -326,8 +318,7 @@ write_object(FILE *out, const char *old, const char *members)
 		body = json_object();
 	/* prefer the members that it has */
 	for (size_t n = 1 + below(4); n > 0; n--) {
-		if (json_object_get(body,
-			pick(name, sizeof name, members, " |")) != NULL)
+		if (json_object_get(body, pick(name, sizeof name, members, " |")) != NULL)
 			break;
 	}
 	if (below(8) == 0)
@@ -343,8 +334,7 @@ write_object(FILE *out, const char *old, const char *members)
 const struct http_route *
 call_route(const char *call)
 {
-	for (const struct http_route *route = api_routes; route->method != NULL;
-	     route++) {
+	for (const struct http_route *route = api_routes; route->method != NULL; route++) {
 		const size_t len = strlen(route->method);
 		const char *pattern = route->path;
 		if (strncmp(call, route->method, len) != 0 || call[len] != ' ')
@@ -442,8 +432,7 @@ LLVMFuzzerCustomMutator(uint8_t *data, size_t len, size_t cap, unsigned seed)
 	/* keep a few neighbours, which may prepare the call or depend on it */
 	const size_t at = below(n);
 	const size_t n_kept = below(LINES_KEPT);
-	for (size_t i = at > n_kept ? at - n_kept : 0;
-	     i < n && i <= at + n_kept; i++) {
+	for (size_t i = at > n_kept ? at - n_kept : 0; i < n && i <= at + n_kept; i++) {
 		snprintf(text, sizeof text, "%s", lines[i]);
 		if (text[0] == '*')
 			text[0] = CALLERS[below(strlen(CALLERS))];

@@ -20,8 +20,7 @@
 #include "api/routes.h"
 
 #define CALLERS "oarcdlsntOARCDLSNT"
-#define VARIABLES                                                              \
-	"secret", "token", "action_id", "id", "next", "code", "a@b.example"
+#define VARIABLES "secret", "token", "action_id", "id", "next", "code", "a@b.example"
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* Find the route of "METHOD TARGET ...". @return NULL: there is none. */
@@ -29,7 +28,6 @@ const struct http_route *call_route(const char *call);
 
 /* Change or add a call, by the table of routes. libFuzzer calls it.
  * @return the new length, at most cap. */
-size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t len, size_t cap,
-    unsigned seed);
+size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t len, size_t cap, unsigned seed);
 
 #endif

@@ -18,8 +18,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	arena_init(&arena);
 	if (changeset_decode(&arena, &header, &transactions, &n_transactions,
 		(struct blob){ data, len }) == OK) {
-		FUZZ_CHECK(changeset_encode(&arena, &again, &header,
-			       transactions, n_transactions) == OK);
+		FUZZ_CHECK(
+		    changeset_encode(&arena, &again, &header, transactions, n_transactions) == OK);
 		FUZZ_CHECK(blob_equal(again, (struct blob){ data, len }));
 	}
 	arena_fini(&arena);

@@ -29,8 +29,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	FUZZ_CHECK(fclose(out) == 0);
 	FUZZ_CHECK((status == OK) == (said_len == 0));
 	for (size_t i = 0; i < said_len; i++)
-		FUZZ_CHECK((unsigned char)said[i] >= 0x20 || said[i] == '\n' ||
-		    said[i] == '\t');
+		FUZZ_CHECK((unsigned char)said[i] >= 0x20 || said[i] == '\n' || said[i] == '\t');
 	free(said);
 	close(fd);
 	return 0;

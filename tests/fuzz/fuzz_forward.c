@@ -23,16 +23,16 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 
 	FUZZ_CHECK(scene_setup_carriers(&state) == 0);
 	struct scene *scene = state;
-	if (forward_read(&scene->arena, &tag, &scene->request,
-		(struct blob){ data, len }, &reason) != OK) {
+	if (forward_read(
+		&scene->arena, &tag, &scene->request, (struct blob){ data, len }, &reason) != OK) {
 		FUZZ_CHECK(reason.text[0] != '\0');
 	} else if (scene->request.channel != CHANNEL_BOOTSTRAP) {
 		/* checks and applies the transaction */
 		(void)scene_send(scene);
 		FUZZ_CHECK(changeset_encode(&scene->fake.arena, &value, &header,
 			       &scene->out.transaction, 1) == OK);
-		FUZZ_CHECK(changeset_decode(&scene->fake.arena, &read,
-			       &transactions, &n, value) == OK &&
+		FUZZ_CHECK(
+		    changeset_decode(&scene->fake.arena, &read, &transactions, &n, value) == OK &&
 		    n == 1);
 	}
 	scene_destroy(scene);

@@ -168,8 +168,7 @@ write_mark(const uint8_t *pieces)
 	for (size_t half = 0; half < 2; half++) {
 		uint8_t *to = mark + half * MARK_HALF;
 		memcpy(to, pieces + half * HEADER_LEN, HEADER_LEN);
-		memcpy(to + HEADER_LEN, pieces + (2 + half) * HEADER_LEN,
-		    HEADER_LEN);
+		memcpy(to + HEADER_LEN, pieces + (2 + half) * HEADER_LEN, HEADER_LEN);
 	}
 	write_file(0, mark, sizeof mark);
 }
@@ -238,15 +237,12 @@ use(struct journal *journal, const struct paxos_durable *durable)
 		FUZZ_CHECK(journal_append(journal, &write, 1, &reason) == OK);
 	journal_close(journal);
 	/* older records were not read, and may be corrupt */
-	FUZZ_CHECK(journal_check(&config, durable->applied_slot, NULL,
-		       &reason) == OK);
-	FUZZ_CHECK(journal_open(&journal, &config, &arena,
-		       durable->applied_slot, NULL, NULL, &after,
-		       &reason) == OK);
+	FUZZ_CHECK(journal_check(&config, durable->applied_slot, NULL, &reason) == OK);
+	FUZZ_CHECK(journal_open(&journal, &config, &arena, durable->applied_slot, NULL, NULL,
+		       &after, &reason) == OK);
 	FUZZ_CHECK(after.incarnation == durable->incarnation + 1);
 	FUZZ_CHECK(after.applied_slot == durable->applied_slot);
-	FUZZ_CHECK(!has_next ||
-	    after.promised.round == durable->promised.round + 1);
+	FUZZ_CHECK(!has_next || after.promised.round == durable->promised.round + 1);
 	journal_close(journal);
 	arena_fini(&arena);
 }
@@ -267,13 +263,12 @@ try_files(uint8_t mode, const uint8_t *data, size_t len)
 	enum status checked = journal_check(&config, from_slot, NULL, &reason);
 	FUZZ_CHECK(n_changes == 0);
 	FUZZ_CHECK(checked == OK || reason.text[0] != '\0');
-	enum status opened = journal_open(&journal, &config, &arena, from_slot,
-	    replay, &seen, &durable, &reason);
+	enum status opened =
+	    journal_open(&journal, &config, &arena, from_slot, replay, &seen, &durable, &reason);
 	FUZZ_CHECK((opened == OK) == (reason.text[0] == '\0'));
 	if (opened == OK) {
 		FUZZ_CHECK(checked == OK);
-		FUZZ_CHECK(seen.last >= durable.applied_slot ||
-		    seen.last == from_slot);
+		FUZZ_CHECK(seen.last >= durable.applied_slot || seen.last == from_slot);
 		use(journal, &durable);
 	} else if (checked != OK) {
 		FUZZ_CHECK(opened == checked || opened == ERR_CORRUPT);

@@ -41,8 +41,7 @@ read_piece(struct tls_session *session, void *data, size_t cap, size_t *got)
 }
 
 static enum tls_result
-write_piece(struct tls_session *session, const void *data, size_t len,
-    size_t *put)
+write_piece(struct tls_session *session, const void *data, size_t len, size_t *put)
 {
 	session->is_full = !session->is_full;
 	if (!session->is_full)
@@ -61,10 +60,9 @@ nothing(struct tls_session *session)
 	(void)session;
 }
 
-static const struct tls_ops ops = { .read = read_piece,
-	.write = write_piece,
-	.finish = nothing,
-	.close = nothing };
+static const struct tls_ops ops = {
+	.read = read_piece, .write = write_piece, .finish = nothing, .close = nothing
+};
 static const struct tls tls = { .ops = &ops };
 
 int
@@ -72,12 +70,10 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
 	if (len < 1)
 		return 0;
-	struct tls_session session = { .data = data + 1,
-		.len = len - 1,
-		.piece = 1u + data[0] * data[0] };
-	struct link link = {
-		.fd = 1 << 20, .tls = &tls, .session = &session, .max = BODY_MAX
+	struct tls_session session = {
+		.data = data + 1, .len = len - 1, .piece = 1u + data[0] * data[0]
 	};
+	struct link link = { .fd = 1 << 20, .tls = &tls, .session = &session, .max = BODY_MAX };
 	enum peer_frame type = PEER_GREETING;
 	struct blob body = { 0 };
 	enum status status = ERR_NOT_FOUND;
@@ -87,13 +83,11 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		while ((status = link_next(&link, &type, &body)) == OK) {
 			uint8_t head[PEER_HEAD];
 			peer_head_write(head, type, body.len);
-			FUZZ_CHECK(memcmp(head, session.data + at, PEER_HEAD) ==
-			    0);
+			FUZZ_CHECK(memcmp(head, session.data + at, PEER_HEAD) == 0);
 			at += PEER_HEAD + body.len;
 			FUZZ_CHECK(at <= session.at);
 			FUZZ_CHECK(body.len == 0 ||
-			    memcmp(body.data, session.data + at - body.len,
-				body.len) == 0);
+			    memcmp(body.data, session.data + at - body.len, body.len) == 0);
 			link_put(&link, type, body);
 			(void)link_flush(&link);
 		}
@@ -102,8 +96,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		continue;
 	FUZZ_CHECK(session.echoed == at);
 	/* not whole: less than a head and the longest body is left */
-	FUZZ_CHECK(status != ERR_NOT_FOUND ||
-	    session.at - at < PEER_HEAD + BODY_MAX);
+	FUZZ_CHECK(status != ERR_NOT_FOUND || session.at - at < PEER_HEAD + BODY_MAX);
 	link_close(&link);
 	return 0;
 }

@@ -75,16 +75,14 @@ u16_at(const uint8_t *data, size_t at)
 
 /* The end of the name at `at`, with a look at its pointer; 0: no name. */
 static size_t
-skip_name(const uint8_t *data, size_t len, size_t at, bool *is_forward,
-    bool *is_compressed)
+skip_name(const uint8_t *data, size_t len, size_t at, bool *is_forward, bool *is_compressed)
 {
 	*is_compressed = false;
 	while (at < len && data[at] != 0) {
 		if ((data[at] & 0xc0) == 0xc0) {
 			if (at + 1 >= len)
 				return 0;
-			size_t to = (size_t)(data[at] & 0x3f) << 8 |
-			    data[at + 1];
+			size_t to = (size_t)(data[at] & 0x3f) << 8 | data[at + 1];
 			*is_forward = *is_forward || to >= at || to < 12;
 			*is_compressed = true;
 			return at + 2;
@@ -108,9 +106,8 @@ are_options_good(const uint8_t *data, size_t len)
 
 /* Find rules that OPT or TSIG break at this place. */
 static void
-look_at_meta(struct health_sample *sample, const uint8_t *data,
-    size_t owner_len, size_t fixed, unsigned section, bool is_last,
-    unsigned *n_opt)
+look_at_meta(struct health_sample *sample, const uint8_t *data, size_t owner_len, size_t fixed,
+    unsigned section, bool is_last, unsigned *n_opt)
 {
 	uint16_t type = u16_at(data, fixed);
 
@@ -134,8 +131,7 @@ is_opaque_to_us(uint16_t type)
 
 /* Whether the data does not fit the type, or the type is not known. */
 static bool
-is_rdata_bad(const uint8_t *data, size_t len, uint16_t type, size_t at,
-    size_t rdata_len)
+is_rdata_bad(const uint8_t *data, size_t len, uint16_t type, size_t at, size_t rdata_len)
 {
 	static uint8_t rdata[RDATA_MAX];
 	const char *layout = rdata_layout(type);
@@ -144,8 +140,7 @@ is_rdata_bad(const uint8_t *data, size_t len, uint16_t type, size_t at,
 	if (layout == NULL)
 		return is_opaque_to_us(type);
 	return rdata_len > 0 &&
-	    rdata_read(rdata, sizeof rdata, &out_len, type, data, len, at,
-		rdata_len) != OK;
+	    rdata_read(rdata, sizeof rdata, &out_len, type, data, len, at, rdata_len) != OK;
 }
 
 /* Walk through all records. @return false: it cannot get to the end. */
@@ -171,17 +166,15 @@ find_facts(struct health_sample *sample, const uint8_t *data, size_t len)
 		unsigned n = u16_at(data, 4 + 2 * s);
 		for (unsigned i = 0; i < n; i++) {
 			size_t owner = at;
-			at = skip_name(data, len, at, &is_forward,
-			    &is_compressed);
+			at = skip_name(data, len, at, &is_forward, &is_compressed);
 			if (is_forward)
 				sample->stricter |= STRICTER_POINTER;
-			if (at == 0 || at + 10 > len ||
-			    at + 10 + u16_at(data, at + 8) > len)
+			if (at == 0 || at + 10 > len || at + 10 + u16_at(data, at + 8) > len)
 				return false;
 			look_at_meta(sample, data, at - owner, at, s,
 			    s == SECTION_ADDITIONAL && i + 1 == n, &n_opt);
-			if (is_rdata_bad(data, len, u16_at(data, at), at + 10,
-				u16_at(data, at + 8)))
+			if (is_rdata_bad(
+				data, len, u16_at(data, at), at + 10, u16_at(data, at + 8)))
 				sample->stricter |= STRICTER_RDATA_LENGTH;
 			at += 10u + u16_at(data, at + 8);
 		}
@@ -201,8 +194,7 @@ read_record(struct record_seen *out, const struct message *m, size_t *at)
 	FUZZ_CHECK(*at + 10 <= m->len);
 	out->type = u16_at(m->bytes, *at);
 	out->class_ = u16_at(m->bytes, *at + 2);
-	out->ttl = (uint32_t)u16_at(m->bytes, *at + 4) << 16 |
-	    u16_at(m->bytes, *at + 6);
+	out->ttl = (uint32_t)u16_at(m->bytes, *at + 4) << 16 | u16_at(m->bytes, *at + 6);
 	out->rdata_len = u16_at(m->bytes, *at + 8);
 	out->rdata_at = *at + 10;
 	*at = out->rdata_at + out->rdata_len;
@@ -213,13 +205,11 @@ read_record(struct record_seen *out, const struct message *m, size_t *at)
 static void
 check_name(const ldns_rdf *theirs, const uint8_t *ours, size_t len)
 {
-	FUZZ_CHECK(ldns_rdf_size(theirs) == len &&
-	    memcmp(ldns_rdf_data(theirs), ours, len) == 0);
+	FUZZ_CHECK(ldns_rdf_size(theirs) == len && memcmp(ldns_rdf_data(theirs), ours, len) == 0);
 }
 
 static void
-check_rdata(const ldns_rr *theirs, const struct message *m,
-    const struct record_seen *seen)
+check_rdata(const ldns_rr *theirs, const struct message *m, const struct record_seen *seen)
 {
 	static uint8_t ours[RDATA_MAX];
 	size_t len = 0;
@@ -228,23 +218,21 @@ check_rdata(const ldns_rr *theirs, const struct message *m,
 	/* an UPDATE's, or only theirs: nothing to compare */
 	if (seen->rdata_len == 0 || is_opaque_to_us(seen->type))
 		return;
-	if (rdata_read(ours, sizeof ours, &len, seen->type, m->bytes, m->len,
-		seen->rdata_at, seen->rdata_len) != OK)
+	if (rdata_read(ours, sizeof ours, &len, seen->type, m->bytes, m->len, seen->rdata_at,
+		seen->rdata_len) != OK)
 		return;
 	for (size_t i = 0; i < ldns_rr_rd_count(theirs); i++) {
 		const ldns_rdf *rdf = ldns_rr_rdf(theirs, i);
 		size_t part = ldns_rdf_size(rdf);
 		FUZZ_CHECK(part <= len - at);
-		FUZZ_CHECK(part == 0 ||
-		    memcmp(ours + at, ldns_rdf_data(rdf), part) == 0);
+		FUZZ_CHECK(part == 0 || memcmp(ours + at, ldns_rdf_data(rdf), part) == 0);
 		at += part;
 	}
 	FUZZ_CHECK(at == len);
 }
 
 static void
-check_record(const ldns_rr *theirs, const struct message *m,
-    const struct record_seen *seen)
+check_record(const ldns_rr *theirs, const struct message *m, const struct record_seen *seen)
 {
 	check_name(ldns_rr_owner(theirs), seen->owner.bytes, seen->owner.len);
 	FUZZ_CHECK((uint16_t)ldns_rr_get_type(theirs) == seen->type);
@@ -264,8 +252,7 @@ check_edns(const ldns_pkt *theirs, const struct edns *ours)
 		ldns_pkt_edns_data(theirs) == NULL));
 	if (!ours->is_present)
 		return;
-	FUZZ_CHECK((size < EDNS_UDP_PLAIN ? EDNS_UDP_PLAIN : size) ==
-	    ours->udp_size);
+	FUZZ_CHECK((size < EDNS_UDP_PLAIN ? EDNS_UDP_PLAIN : size) == ours->udp_size);
 	FUZZ_CHECK(ldns_pkt_edns_version(theirs) == ours->version);
 	FUZZ_CHECK(ldns_pkt_edns_z(theirs) == ours->flags);
 }
@@ -274,14 +261,10 @@ static void
 check_header(const ldns_pkt *theirs, const struct message *m)
 {
 	unsigned flags = (unsigned)ldns_pkt_qr(theirs) << 15 |
-	    (unsigned)ldns_pkt_get_opcode(theirs) << 11 |
-	    (unsigned)ldns_pkt_aa(theirs) << 10 |
-	    (unsigned)ldns_pkt_tc(theirs) << 9 |
-	    (unsigned)ldns_pkt_rd(theirs) << 8 |
-	    (unsigned)ldns_pkt_ra(theirs) << 7 |
-	    (unsigned)ldns_pkt_ad(theirs) << 5 |
-	    (unsigned)ldns_pkt_cd(theirs) << 4 |
-	    (unsigned)ldns_pkt_get_rcode(theirs);
+	    (unsigned)ldns_pkt_get_opcode(theirs) << 11 | (unsigned)ldns_pkt_aa(theirs) << 10 |
+	    (unsigned)ldns_pkt_tc(theirs) << 9 | (unsigned)ldns_pkt_rd(theirs) << 8 |
+	    (unsigned)ldns_pkt_ra(theirs) << 7 | (unsigned)ldns_pkt_ad(theirs) << 5 |
+	    (unsigned)ldns_pkt_cd(theirs) << 4 | (unsigned)ldns_pkt_get_rcode(theirs);
 
 	FUZZ_CHECK(ldns_pkt_id(theirs) == m->id);
 	/* 0x40 is the bit that no RFC uses; ldns forgets it */
@@ -325,8 +308,8 @@ check_same(const ldns_pkt *theirs, const struct message *m)
 			FUZZ_CHECK(next < ldns_rr_list_rr_count(list));
 			check_record(ldns_rr_list_rr(list, next++), m, &seen);
 			/* from here on ldns is somewhere else */
-			if (is_rdata_bad(m->bytes, m->len, seen.type,
-				seen.rdata_at, seen.rdata_len))
+			if (is_rdata_bad(
+				m->bytes, m->len, seen.type, seen.rdata_at, seen.rdata_len))
 				return;
 		}
 		FUZZ_CHECK(next == ldns_rr_list_rr_count(list));
@@ -350,8 +333,8 @@ find_laxer(const struct message *m)
 		if (seen.type == TYPE_TSIG || is_opaque_to_us(seen.type))
 			laxer |= LAXER_OPAQUE;
 		else if (seen.type != TYPE_OPT &&
-		    rdata_read(rdata, sizeof rdata, &len, seen.type, m->bytes,
-			m->len, seen.rdata_at, seen.rdata_len) != OK)
+		    rdata_read(rdata, sizeof rdata, &len, seen.type, m->bytes, m->len,
+			seen.rdata_at, seen.rdata_len) != OK)
 			laxer |= LAXER_RDATA;
 	}
 	return laxer;
@@ -370,15 +353,12 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	enum status ours = message_parse(&m, data, len);
 	/* Of two OPT or TSIG records ldns keeps the last, and loses the memory
 	 * of the others. */
-	bool is_for_ldns = (sample.stricter &
-			       (STRICTER_OPT_PLACE | STRICTER_TSIG_PLACE)) == 0;
-	ldns_status result = is_for_ldns ? ldns_wire2pkt(&theirs, data, len) :
-					   LDNS_STATUS_ERR;
+	bool is_for_ldns = (sample.stricter & (STRICTER_OPT_PLACE | STRICTER_TSIG_PLACE)) == 0;
+	ldns_status result = is_for_ldns ? ldns_wire2pkt(&theirs, data, len) : LDNS_STATUS_ERR;
 
 	FUZZ_CHECK(m.bytes == data && m.len == len && m.id == u16_at(data, 0));
 	if (ours == OK)
-		FUZZ_CHECK(is_whole &&
-		    (sample.stricter & ~(unsigned)STRICTER_RDATA_LENGTH) == 0);
+		FUZZ_CHECK(is_whole && (sample.stricter & ~(unsigned)STRICTER_RDATA_LENGTH) == 0);
 	if (ours == OK && result == LDNS_STATUS_OK) {
 		check_same(theirs, &m);
 		/* else ldns may not have come to it */

@@ -23,8 +23,7 @@ check_owner(const struct owner *owner)
 	size_t n = 0;
 
 	for (size_t at = 0; at < all.len; at += 1u + all.data[at]) {
-		FUZZ_CHECK(owner_push(&again, all.data + at + 1,
-			       all.data[at]) == OK);
+		FUZZ_CHECK(owner_push(&again, all.data + at + 1, all.data[at]) == OK);
 		FUZZ_CHECK(owner_is_at_or_below(all, owner_blob(&again)));
 		n++;
 	}
@@ -34,15 +33,13 @@ check_owner(const struct owner *owner)
 	enum status pushed = owner_push(&again, all.data, all.len);
 	FUZZ_CHECK(pushed != OK || again.len == 2u * all.len + 1);
 	FUZZ_CHECK(owner_format(text, sizeof text, all, &apex) == text);
-	FUZZ_CHECK(owner_format(text, 8, all, &apex) == text &&
-	    strlen(text) < 8);
+	FUZZ_CHECK(owner_format(text, 8, all, &apex) == text && strlen(text) < 8);
 	if (n == 0)
 		return;
 	struct blob parent = owner_parent(all);
 	struct blob label = owner_last_label(all);
 	FUZZ_CHECK(parent.len + 1 + label.len == all.len);
-	FUZZ_CHECK(owner_compare(parent, all) < 0 &&
-	    owner_compare(all, parent) > 0);
+	FUZZ_CHECK(owner_compare(parent, all) < 0 && owner_compare(all, parent) > 0);
 	FUZZ_CHECK(!owner_is_at_or_below(parent, all));
 	owner_set(&again, parent);
 	FUZZ_CHECK(blob_equal(owner_blob(&again), parent));
@@ -60,16 +57,14 @@ check_name(const struct dname *name)
 	FUZZ_CHECK(dname_check(name->bytes, name->len) == name->len);
 	(void)dname_format(text, sizeof text, name);
 	FUZZ_CHECK(dname_parse(&back, text, strlen(text), NULL) == OK);
-	FUZZ_CHECK(back.len == name->len &&
-	    memcmp(back.bytes, name->bytes, back.len) == 0);
+	FUZZ_CHECK(back.len == name->len && memcmp(back.bytes, name->bytes, back.len) == 0);
 
 	FUZZ_CHECK(owner_from_dname(&owner, name, &root) == OK);
 	FUZZ_CHECK(owner_is_valid(owner_blob(&owner)));
 	FUZZ_CHECK(owner_to_dname(&back, owner_blob(&owner), &root) == OK);
 	FUZZ_CHECK(dname_equal(&back, name));
 	check_owner(&owner);
-	FUZZ_CHECK(name_classify(owner_blob(&owner)).scope ==
-	    owner_scope(owner_blob(&owner)));
+	FUZZ_CHECK(name_classify(owner_blob(&owner)).scope == owner_scope(owner_blob(&owner)));
 }
 
 /* Other case is the same data, as far as it is in names. */
@@ -85,8 +80,7 @@ check_case(uint16_t type, struct blob rdata)
 		return;
 	bool is_equal = rdata_equal(type, rdata, lower);
 	FUZZ_CHECK(is_equal == rdata_equal(type, lower, rdata));
-	FUZZ_CHECK(!is_equal || rdata_has_names(type) ||
-	    blob_equal(rdata, lower));
+	FUZZ_CHECK(!is_equal || rdata_has_names(type) || blob_equal(rdata, lower));
 }
 
 static void
@@ -102,8 +96,7 @@ check_rdata(const uint8_t *data, size_t len)
 	FUZZ_CHECK(is_plain == (reason.text[0] == '\0'));
 	if (is_plain)
 		check_case(type, rdata);
-	enum status status = rdata_read(out, sizeof out, &out_len, type, data,
-	    len, 2, len - 2);
+	enum status status = rdata_read(out, sizeof out, &out_len, type, data, len, 2, len - 2);
 	struct blob read = { out, out_len };
 
 	/* Without compression reading is copying. */

@@ -22,8 +22,7 @@ enum { PATTERN_MAX = 80 }; /* bytes that are also given to the C library */
  * ends of a pattern.
  */
 static void
-compare_with_library(const char *pattern, const struct ere *ere,
-    const char *subject)
+compare_with_library(const char *pattern, const struct ere *ere, const char *subject)
 {
 	regex_t theirs;
 	regmatch_t at[1];
@@ -31,12 +30,11 @@ compare_with_library(const char *pattern, const struct ere *ere,
 
 	FUZZ_CHECK(regcomp(&theirs, pattern, REG_EXTENDED) == 0);
 	bool is_theirs = regexec(&theirs, subject, 1, at, 0) == 0;
-	bool is_ours = ere_search(&ours, ere,
-	    (struct blob){ (const uint8_t *)subject, strlen(subject) });
+	bool is_ours =
+	    ere_search(&ours, ere, (struct blob){ (const uint8_t *)subject, strlen(subject) });
 	FUZZ_CHECK(is_ours == is_theirs);
 	if (is_ours)
-		FUZZ_CHECK(ours.at[0] == at[0].rm_so &&
-		    ours.at[1] == at[0].rm_eo);
+		FUZZ_CHECK(ours.at[0] == at[0].rm_so && ours.at[1] == at[0].rm_eo);
 	regfree(&theirs);
 }
 
@@ -53,15 +51,13 @@ try_pattern(struct blob pattern, const char *subject)
 	}
 	FUZZ_CHECK(ere.n > 0 && ere.n <= ERE_PROGRAM_MAX);
 	/* the library's are in UTF-8 or not, and slow with braces in braces */
-	if (pattern.len > PATTERN_MAX ||
-	    memchr(pattern.data, '\0', pattern.len) != NULL)
+	if (pattern.len > PATTERN_MAX || memchr(pattern.data, '\0', pattern.len) != NULL)
 		return;
 	memcpy(text, pattern.data, pattern.len);
 	text[pattern.len] = '\0';
 	for (size_t i = 0; i < pattern.len; i++) {
 		bool is_anchor = (text[i] == '^' && i > 0 &&
-				     (text[i - 1] != '[' ||
-					 memchr(text, '\\', i) != NULL)) ||
+				     (text[i - 1] != '[' || memchr(text, '\\', i) != NULL)) ||
 		    (text[i] == '$' && i + 1 < pattern.len);
 		if ((uint8_t)text[i] >= 0x80 || is_anchor)
 			return;
@@ -86,8 +82,8 @@ try_rule(struct blob rdata, struct tn number)
 	reason.text[0] = '\0';
 	good = naptr_check_block(rdata, number, &steps, &reason);
 	FUZZ_CHECK(good == OK || reason.text[0] != '\0');
-	FUZZ_CHECK(naptr_check_set(&rdata, 1, 30, &reason) == OK ||
-	    rdata.len > NAPTR_RRSET_MAX / 2);
+	FUZZ_CHECK(
+	    naptr_check_set(&rdata, 1, 30, &reason) == OK || rdata.len > NAPTR_RRSET_MAX / 2);
 }
 
 int
@@ -96,8 +92,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	char subject[1 + TN_DIGITS_MAX + 1] = "+";
 	struct tn number;
 
-	if (len < 1 || len > RDATA_MAX || data[0] > TN_DIGITS_MAX ||
-	    len < 1u + data[0])
+	if (len < 1 || len > RDATA_MAX || data[0] > TN_DIGITS_MAX || len < 1u + data[0])
 		return 0;
 	memcpy(subject + 1, data + 1, data[0]);
 	if (tn_parse(&number, subject, 1u + data[0], NULL) != OK)

@@ -17,11 +17,10 @@ check_ours(bool is_bare)
 	uint8_t ours[NOTIFY_MAX];
 	uint16_t rcode = 0;
 
-	size_t len = notify_write(ours, ID, &scene_env()->apex,
-	    is_bare ? scene_bare_version() : scene_version());
+	size_t len = notify_write(
+	    ours, ID, &scene_env()->apex, is_bare ? scene_bare_version() : scene_version());
 	FUZZ_CHECK((len == 0) == is_bare);
-	FUZZ_CHECK(!notify_is_answer(&rcode, ours, len, ID, &scene_env()->tsig,
-	    NULL, SCENE_NOW_S));
+	FUZZ_CHECK(!notify_is_answer(&rcode, ours, len, ID, &scene_env()->tsig, NULL, SCENE_NOW_S));
 }
 
 int
@@ -43,8 +42,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	check_ours((data[0] & 2) != 0);
 	data++;
 	len--;
-	if (!notify_is_answer(&rcode, data, len, ID, &scene_env()->tsig,
-		is_signed ? &state : NULL, SCENE_NOW_S))
+	if (!notify_is_answer(
+		&rcode, data, len, ID, &scene_env()->tsig, is_signed ? &state : NULL, SCENE_NOW_S))
 		return 0;
 	FUZZ_CHECK(message_parse(&m, data, len) == OK);
 	FUZZ_CHECK(m.id == ID && rcode < 16);

@@ -58,11 +58,8 @@ feed(struct scene *s, struct paxos_event event)
 		is_again = out->is_again;
 		for (;;) {
 			for (unsigned i = 0; i < out->n_sends; i++) {
-				if (out->sends[i].to == 2 &&
-				    s->n_mail < MAIL_MAX)
-					s->mail[s->n_mail++] =
-					    out->messages[out->sends[i]
-							      .message];
+				if (out->sends[i].to == 2 && s->n_mail < MAIL_MAX)
+					s->mail[s->n_mail++] = out->messages[out->sends[i].message];
 			}
 			struct paxos_event next = { .now_ms = s->now_ms,
 				.wall_ms = WALL_MS + s->now_ms };
@@ -90,8 +87,8 @@ feed(struct scene *s, struct paxos_event event)
 static uint64_t
 near(uint8_t how, uint64_t base)
 {
-	static const uint64_t far[] = { 0, 1, UINT64_MAX, UINT64_MAX / 2 - 1,
-		1 << 24, 1 << 25, 1000, 100000000000 };
+	static const uint64_t far[] = { 0, 1, UINT64_MAX, UINT64_MAX / 2 - 1, 1 << 24, 1 << 25,
+		1000, 100000000000 };
 
 	return how < 128 ? base + how % 8 - 2 : far[how % 8];
 }
@@ -105,22 +102,19 @@ lie(const struct scene *s, const uint8_t *b)
 	const uint8_t *value = &values[b[9] % 4];
 	struct hash hash;
 	struct paxos_message m = {
-		.kind = (enum paxos_message_kind)(b[0] % PAXOS_STEPPED_DOWN +
-		    1),
+		.kind = (enum paxos_message_kind)(b[0] % PAXOS_STEPPED_DOWN + 1),
 		.from = 3,
 		.run = { near(b[1], 3), b[2] % 4 + 1, b[2] > 250, { { 0 } } },
 		.applied_slot = near(b[3], px->state.slot),
 		.membership_slot = b[3] % 2,
 		.wall_ms = near(b[4], WALL_MS + s->now_ms),
-		.ballot = { near(b[5], px->promised.round),
-		    b[6] % 2 == 0 ? 3 : b[6] % 3 },
+		.ballot = { near(b[5], px->promised.round), b[6] % 2 == 0 ? 3 : b[6] % 3 },
 		.slot = near(b[7], px->state.slot + 1),
 		.previous = px->state.hash,
 		.digest = px->state.digest,
 		.time_ms = near(b[8], WALL_MS + s->now_ms),
 		.nonce = b[10] % 2 == 0 ? px->run.nonce : px->prevote_nonce,
-		.remembered = { near(b[10], px->run.incarnation), b[11], b[11],
-		    { { b[11] } } },
+		.remembered = { near(b[10], px->run.incarnation), b[11], b[11], { { b[11] } } },
 	};
 
 	quick_hash(&hash, value, 1);
@@ -183,9 +177,7 @@ answer_all(struct scene *s)
 			reply.ballot = s->promised;
 		else if (m->kind != PAXOS_HELLO && m->kind != PAXOS_PREVOTE)
 			s->promised = m->ballot;
-		feed(s,
-		    (struct paxos_event){
-			.kind = PAXOS_RECEIVE, .message = &reply });
+		feed(s, (struct paxos_event){ .kind = PAXOS_RECEIVE, .message = &reply });
 	}
 	s->n_mail = 0;
 }
@@ -193,12 +185,10 @@ answer_all(struct scene *s)
 static void
 start(struct scene *s)
 {
-	const struct paxos_durable durable = { .registrar = 1,
-		.incarnation = 3,
-		.promised = { 5, 2 },
-		.applied_slot = 7 };
-	const struct paxos_membership three = { .voters = { 1, 2, 3 },
-		.n_voters = 3 };
+	const struct paxos_durable durable = {
+		.registrar = 1, .incarnation = 3, .promised = { 5, 2 }, .applied_slot = 7
+	};
+	const struct paxos_membership three = { .voters = { 1, 2, 3 }, .n_voters = 3 };
 	const struct paxos_start how = { .durable = &durable,
 		.membership = &three,
 		.state = { .slot = 7, .time_ms = WALL_MS },
@@ -227,9 +217,8 @@ check_works(struct scene *s)
 			quick_hash(&submit.hash, value, 1);
 			feed(s, submit);
 		} else {
-			s->now_ms = s->out.deadline_ms > s->now_ms + 100 ?
-			    s->now_ms + 100 :
-			    s->out.deadline_ms;
+			s->now_ms = s->out.deadline_ms > s->now_ms + 100 ? s->now_ms + 100 :
+									   s->out.deadline_ms;
 			feed(s, (struct paxos_event){ .kind = PAXOS_TIMEOUT });
 		}
 		answer_all(s);
@@ -248,12 +237,9 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	answer_all(&s);
 	for (; len >= MESSAGE_LEN && n < MESSAGES_MAX; n++) {
 		const struct paxos_message m = lie(&s, data);
-		feed(&s,
-		    (struct paxos_event){
-			.kind = PAXOS_RECEIVE, .message = &m });
+		feed(&s, (struct paxos_event){ .kind = PAXOS_RECEIVE, .message = &m });
 		FUZZ_CHECK(s.px.fault == PAXOS_INTACT);
-		FUZZ_CHECK(s.px.promised.round <=
-		    WALL_MS + s.now_ms + PAXOS_ROUNDS_AHEAD + 1);
+		FUZZ_CHECK(s.px.promised.round <= WALL_MS + s.now_ms + PAXOS_ROUNDS_AHEAD + 1);
 		s.now_ms += data[2] % 32 * 10;
 		if (data[4] % 2 == 0)
 			feed(&s, (struct paxos_event){ .kind = PAXOS_TIMEOUT });

@@ -75,8 +75,7 @@ try_result(struct blob body)
 
 	arena_init(&arena);
 	if (forward_result_read(&arena, &result, body) == OK) {
-		const struct blob written = forward_result_write(&arena,
-		    &result);
+		const struct blob written = forward_result_write(&arena, &result);
 		/* up to the events and texts */
 		FUZZ_CHECK(memcmp(written.data, body.data, 124) == 0);
 		(void)error_code_text(result.outcome.error_code);
@@ -138,8 +137,7 @@ try_invitation(struct blob body)
 	memcpy(text, body.data, len);
 	text[len] = '\0';
 	if (invitation_parse(&invitation, text, &reason) == OK)
-		FUZZ_CHECK(strstr(text, invitation_format(same, &invitation)) !=
-		    NULL);
+		FUZZ_CHECK(strstr(text, invitation_format(same, &invitation)) != NULL);
 	else
 		FUZZ_CHECK(reason.text[0] != '\0');
 }
@@ -162,9 +160,8 @@ try_greeting(struct blob body)
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	static void (*const targets[])(struct blob) = { try_consensus,
-		try_request, try_result, try_pull, try_join, try_invitation,
-		try_greeting };
+	static void (*const targets[])(struct blob) = { try_consensus, try_request, try_result,
+		try_pull, try_join, try_invitation, try_greeting };
 
 	if (len > 1 && data[0] < sizeof targets / sizeof targets[0])
 		targets[data[0]]((struct blob){ data + 1, len - 1 });

@@ -43,8 +43,7 @@ check_answer(const struct message *query, const uint8_t *out, size_t len)
 	}
 	FUZZ_CHECK(parsed == OK);
 	FUZZ_CHECK(answer.qname_len == query->qname_len &&
-	    memcmp(message_qname(&answer), message_qname(query),
-		query->qname_len + 4u) == 0);
+	    memcmp(message_qname(&answer), message_qname(query), query->qname_len + 4u) == 0);
 	FUZZ_CHECK(answer.edns.is_present == query->edns.is_present);
 	if ((answer.flags & FLAG_TC) != 0)
 		FUZZ_CHECK(answer.counts[SECTION_ANSWER] == 0);
@@ -68,8 +67,8 @@ client_slips(void *arg, const struct tsig_state *tsig)
 
 /* A hash that the fuzzer can guess. */
 static void
-zero_hash(uint8_t out[COOKIE_HASH_LEN], const void *data, size_t len,
-    const uint8_t key[COOKIE_KEY_LEN])
+zero_hash(
+    uint8_t out[COOKIE_HASH_LEN], const void *data, size_t len, const uint8_t key[COOKIE_KEY_LEN])
 {
 	(void)data;
 	(void)len;
@@ -122,11 +121,10 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	size_t cap = transport != QUERY_UDP ? sizeof out :
 	    (data[0] & 2) != 0              ? QUERY_UDP_MAX :
 					      4096;
-	static const uint8_t rrsets[] = { 0, 16, 0, 0, 1, 44, 0, 1, 0, 4, 3,
-		'a', '=', 'b' };
-	static const struct whois found = { .exists = true,
-		.rrsets = { rrsets, sizeof rrsets },
-		.holder = "1510" };
+	static const uint8_t rrsets[] = { 0, 16, 0, 0, 1, 44, 0, 1, 0, 4, 3, 'a', '=', 'b' };
+	static const struct whois found = {
+		.exists = true, .rrsets = { rrsets, sizeof rrsets }, .holder = "1510"
+	};
 	static const struct whois missing = { .exists = false };
 	static const struct cookie_keys keys = { .siphash = zero_hash };
 	const struct query_client client = { .keys = &keys,
@@ -145,18 +143,16 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	sign_view(&view);
 	data++;
 	len--;
-	size_t n = query_answer(scene_env(), &view, transport, data, len, out,
-	    cap, &result);
+	size_t n = query_answer(scene_env(), &view, transport, data, len, out, cap, &result);
 	if (result.wants_whois) {
 		FUZZ_CHECK(n == 0 && view.keyring != NULL);
 		view.whois = whois;
-		n = query_answer(scene_env(), &view, transport, data, len, out,
-		    cap, &result);
+		n = query_answer(scene_env(), &view, transport, data, len, out, cap, &result);
 		FUZZ_CHECK(!result.wants_whois);
 	}
 	if (result.wants_transfer) {
-		FUZZ_CHECK(n == 0 && transport != QUERY_UDP &&
-		    view.keyring != NULL && view.version != NULL);
+		FUZZ_CHECK(n == 0 && transport != QUERY_UDP && view.keyring != NULL &&
+		    view.version != NULL);
 		return 0;
 	}
 	FUZZ_CHECK(n <= cap);
@@ -171,8 +167,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		FUZZ_CHECK(n % EDNS_PAD_BLOCK == 0 || n > cap - EDNS_PAD_BLOCK);
 	if (parsed != OK && message_parse_cookie_query(&query))
 		FUZZ_CHECK(transport == QUERY_TLS ||
-		    n <= MESSAGE_HEADER + EDNS_LEN + EDNS_OPTION_HEAD +
-			    COOKIE_LEN);
+		    n <= MESSAGE_HEADER + EDNS_LEN + EDNS_OPTION_HEAD + COOKIE_LEN);
 	else if (message_opcode(&query) == OPCODE_QUERY && parsed != OK)
 		FUZZ_CHECK(result.rcode == 1);
 	check_answer(&query, out, n);

@@ -16,8 +16,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	struct arena arena;
 
 	arena_init(&arena);
-	if (request_decode(&arena, &request, (struct blob){ data, len },
-		&reason) == OK) {
+	if (request_decode(&arena, &request, (struct blob){ data, len }, &reason) == OK) {
 		FUZZ_CHECK(request_encode(&arena, &again, &request) == OK);
 		FUZZ_CHECK(blob_equal(again, (struct blob){ data, len }));
 	} else {

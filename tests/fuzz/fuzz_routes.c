@@ -108,12 +108,12 @@ __wrap_hasher_create(void)
 }
 
 enum status
-__wrap_hasher_run(uint8_t out[PIN_HASH_LEN], struct hasher *hasher,
-    const struct hasher_request *request)
+__wrap_hasher_run(
+    uint8_t out[PIN_HASH_LEN], struct hasher *hasher, const struct hasher_request *request)
 {
 	(void)hasher;
-	crypto_generichash(out, PIN_HASH_LEN, request->input,
-	    sizeof request->input, request->salt, sizeof request->salt);
+	crypto_generichash(out, PIN_HASH_LEN, request->input, sizeof request->input, request->salt,
+	    sizeof request->salt);
 	return OK;
 }
 
@@ -147,22 +147,19 @@ learn_values(struct registry *registry, const char *answer)
 		snprintf(name, sizeof name, "\"%s\":", variables[i]);
 		const char *at = strstr(answer, name);
 		if (at != NULL)
-			(void)sscanf(at + strlen(name), " \"%511[^\" \r]",
-			    registry->values[i]);
+			(void)sscanf(at + strlen(name), " \"%511[^\" \r]", registry->values[i]);
 	}
 }
 
 /* Write a part of a call, with the values of its variables. */
 static void
-expand(FILE *out, const struct registry *registry, const char *text, size_t len,
-    bool is_body)
+expand(FILE *out, const struct registry *registry, const char *text, size_t len, bool is_body)
 {
 	const char *value;
 	size_t n;
 
 	for (size_t i = 0; i < len; i++) {
-		if (text[i] == '$' &&
-		    (value = find_value(registry, text + i + 1, &n)) != NULL) {
+		if (text[i] == '$' && (value = find_value(registry, text + i + 1, &n)) != NULL) {
 			fputs(value, out);
 			i += n;
 		} else if (is_body && text[i] == '%' && i + 2 < len) {
@@ -178,8 +175,7 @@ expand(FILE *out, const struct registry *registry, const char *text, size_t len,
 }
 
 static void
-write_request(FILE *out, const struct registry *registry, int caller,
-    const char *call)
+write_request(FILE *out, const struct registry *registry, int caller, const char *call)
 {
 	const struct http_route *route = call_route(call);
 	const char *fields = call + strcspn(call, "\t");
@@ -191,20 +187,18 @@ write_request(FILE *out, const struct registry *registry, int caller,
 	expand(out, registry, call, (size_t)(fields - call), false);
 	fprintf(out, " HTTP/1.1\r\n%sHost: localhost\r\nConnection: close",
 	    registry->credentials[caller]);
-	expand(out, registry, fields,
-	    body != NULL ? (size_t)(body - fields) : strlen(fields), false);
+	expand(
+	    out, registry, fields, body != NULL ? (size_t)(body - fields) : strlen(fields), false);
 	if (body == NULL) {
 		fputs("\r\n\r\n", out);
 		return;
 	}
-	if (route != NULL && route->body != NULL &&
-	    strchr(route->body, '/') != NULL)
+	if (route != NULL && route->body != NULL && strchr(route->body, '/') != NULL)
 		type = route->body;
 	FILE *content = open_memstream(&bytes, &len);
 	expand(content, registry, body + 2, strlen(body + 2), true);
 	fclose(content);
-	fprintf(out, "\r\nContent-Type: %s\r\nContent-Length: %zu\r\n\r\n",
-	    type, len);
+	fprintf(out, "\r\nContent-Type: %s\r\nContent-Length: %zu\r\n\r\n", type, len);
 	fwrite(bytes, 1, len, out);
 	free(bytes);
 }
@@ -256,8 +250,7 @@ make_call(struct registry *registry, int caller, const char *call)
 	const int status = atoi(answer + strcspn(answer, " "));
 	const char *body = strstr(answer, "\r\n\r\n");
 	if (status == 500 || getenv("VERBOSE") != NULL)
-		fprintf(stderr, "%d +%s %c %s\n\t%.400s\n", status,
-		    registry->digits, caller, call,
+		fprintf(stderr, "%d +%s %c %s\n\t%.400s\n", status, registry->digits, caller, call,
 		    body != NULL ? body + 4 : "");
 	FUZZ_CHECK(status != 500);
 	if (status / 100 == 2)
@@ -275,8 +268,7 @@ serve(void *arg)
 	bool must_restart;
 
 	server_block_signals();
-	if (server_run(&registry->conf, registry->config, &must_restart,
-		&reason) == OK)
+	if (server_run(&registry->conf, registry->config, &must_restart, &reason) == OK)
 		return NULL;
 	fprintf(stderr, "cannot start: %s\n", reason.text);
 	abort();
@@ -289,9 +281,7 @@ configure(struct registry *registry)
 	const unsigned pid = (unsigned)getpid();
 	const int port = FIRST_PORT + 2 * (int)(registry - registries);
 	char host[INET_ADDRSTRLEN];
-	FILE *out = fopen(temp_dir_file(registry->config, &registry->dir,
-			      "e164d.yaml"),
-	    "w");
+	FILE *out = fopen(temp_dir_file(registry->config, &registry->dir, "e164d.yaml"), "w");
 
 	FUZZ_CHECK(out != NULL);
 	registry->http = (struct sockaddr_in){ .sin_family = AF_INET,
@@ -299,16 +289,15 @@ configure(struct registry *registry)
 		.sin_addr.s_addr = htonl(0x7f800000 | pid) };
 	inet_ntop(AF_INET, &registry->http.sin_addr, host, sizeof host);
 	registry->control.sun_family = AF_UNIX;
-	snprintf(registry->control.sun_path, sizeof registry->control.sun_path,
-	    "%.100s/sock", registry->dir.path);
+	snprintf(registry->control.sun_path, sizeof registry->control.sun_path, "%.100s/sock",
+	    registry->dir.path);
 	fprintf(out,
 	    "registrar: r1\nstate: %s/state\nthreads: 1\nimage: 16M\n"
 	    "cache: 1M\nsegment: 6M\nballast: 0\nlow-disk: 0\n"
 	    "log:\n  level: error\n"
 	    "proxy:\n  trusted: [127.0.0.1]\n  user-header: X-User\n"
 	    "listen:\n  http: [%s@%d]\n  dns: [%s@%d]\n  control: %s\n",
-	    registry->dir.path, host, port, host, port + 1,
-	    registry->control.sun_path);
+	    registry->dir.path, host, port, host, port + 1, registry->control.sun_path);
 	fclose(out);
 	FUZZ_CHECK(conf_load(&registry->conf, registry->config, stderr) == OK);
 	log_configure(registry->conf.log_format, registry->conf.log_level);
@@ -324,24 +313,22 @@ populate(struct registry *registry)
 
 	for (size_t i = 0; i < COUNT(keys); i++) {
 		const char *name = keys[i][0];
-		snprintf(text, sizeof text,
-		    "POST /v1/keys\t\t{\"name\":\"%s\",\"role\":%s}", name,
+		snprintf(text, sizeof text, "POST /v1/keys\t\t{\"name\":\"%s\",\"role\":%s}", name,
 		    keys[i][1]);
 		FUZZ_CHECK(make_call(registry, 'o', text) / 100 == 2);
-		snprintf(text, sizeof text, "%s:%.200s", name,
-		    find_value(registry, "secret", &len));
+		snprintf(
+		    text, sizeof text, "%s:%.200s", name, find_value(registry, "secret", &len));
 		snprintf(registry->credentials[(int)name[0]], 2 * VALUE_CAP,
 		    "Authorization: Basic %s\r\n",
-		    sodium_bin2base64(base64, sizeof base64, (uint8_t *)text,
-			strlen(text), sodium_base64_VARIANT_ORIGINAL));
+		    sodium_bin2base64(base64, sizeof base64, (uint8_t *)text, strlen(text),
+			sodium_base64_VARIANT_ORIGINAL));
 	}
 	for (size_t i = 0; i < COUNT(first_calls); i++) {
 		const char *call = first_calls[i];
 		FUZZ_CHECK(make_call(registry, call[0], call + 2) / 100 == 2);
 	}
 	snprintf(text, sizeof text, "%s", find_value(registry, "token", &len));
-	snprintf(registry->credentials['s'], 2 * VALUE_CAP,
-	    "Authorization: Bearer %s\r\n", text);
+	snprintf(registry->credentials['s'], 2 * VALUE_CAP, "Authorization: Bearer %s\r\n", text);
 }
 
 static void
@@ -354,19 +341,16 @@ start(struct registry *registry)
 
 	temp_dir_make(&registry->dir);
 	configure(registry);
-	FUZZ_CHECK(dname_parse(&options.zone, registry->zone,
-		       strlen(registry->zone), NULL) == OK);
+	FUZZ_CHECK(dname_parse(&options.zone, registry->zone, strlen(registry->zone), NULL) == OK);
 	FUZZ_CHECK(apex_set_digits(&options.zone, registry->digits) == OK);
 	FUZZ_CHECK(init_cluster(&registry->conf, &options, &reason) == OK);
-	FUZZ_CHECK(pthread_create(&registry->thread, NULL, serve, registry) ==
-	    0);
+	FUZZ_CHECK(pthread_create(&registry->thread, NULL, serve, registry) == 0);
 	while ((fd = connect_as(registry, 'o')) < 0)
 		(void)poll(NULL, 0, 2);
 	close(fd);
 	populate(registry);
 	registry->n_changes = 0;
-	registry->calls = fopen(temp_dir_file(path, &registry->dir, "calls"),
-	    "w");
+	registry->calls = fopen(temp_dir_file(path, &registry->dir, "calls"), "w");
 	FUZZ_CHECK(registry->calls != NULL);
 }
 
@@ -425,13 +409,11 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	for (char *call; (call = strsep(&rest, "\n")) != NULL;) {
 		const char *callers = strsep(&call, " ");
 		/* the registrar would rightly wait for the rest of a body */
-		if (call == NULL ||
-		    strcasestr(call, "Content-Length") != NULL ||
+		if (call == NULL || strcasestr(call, "Content-Length") != NULL ||
 		    strcasestr(call, "Transfer-Encoding") != NULL)
 			continue;
 		for (const char *letter = CALLERS; *letter != '\0'; letter++) {
-			if (callers[0] == '*' ||
-			    strchr(callers, *letter) != NULL)
+			if (callers[0] == '*' || strchr(callers, *letter) != NULL)
 				call_as(*letter, call);
 		}
 	}

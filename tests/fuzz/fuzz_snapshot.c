@@ -45,25 +45,21 @@ on_node(void *arg, struct blob owner, const struct node *node)
 
 	FUZZ_CHECK(seen->slot != 0 && !seen->has_slots);
 	FUZZ_CHECK(owner_is_valid(owner) && node->rrsets.len > 0);
-	FUZZ_CHECK(!seen->has_names ||
-	    owner_compare(owner, owner_blob(&seen->last)) > 0);
+	FUZZ_CHECK(!seen->has_names || owner_compare(owner, owner_blob(&seen->last)) > 0);
 	owner_set(&seen->last, owner);
 	seen->has_names = true;
 	return OK;
 }
 
 static enum status
-on_slot(void *arg, const struct changeset_header *header,
-    const struct snapshot_slot *slot)
+on_slot(void *arg, const struct changeset_header *header, const struct snapshot_slot *slot)
 {
 	struct seen *seen = arg;
 
 	FUZZ_CHECK(header->slot == ++seen->slot);
 	for (size_t i = 0; i < slot->n_transactions; i++)
 		for (size_t k = 0; k < slot->missing[i].n_changes; k++)
-			FUZZ_CHECK(owner_is_valid(slot->missing[i]
-						      .changes[k]
-						      .owner));
+			FUZZ_CHECK(owner_is_valid(slot->missing[i].changes[k].owner));
 	seen->has_slots = true;
 	return OK;
 }
@@ -73,8 +69,8 @@ on_events(void *arg, const struct history_entry *entry)
 {
 	struct seen *seen = arg;
 
-	FUZZ_CHECK(!seen->has_slots && entry->slot != 0 &&
-	    entry->slot <= seen->slot && entry->slot >= seen->event);
+	FUZZ_CHECK(!seen->has_slots && entry->slot != 0 && entry->slot <= seen->slot &&
+	    entry->slot >= seen->event);
 	FUZZ_CHECK(events_check(entry->events));
 	seen->event = entry->slot;
 	return OK;
@@ -101,8 +97,7 @@ check_remaining(const struct snapshot_stream *parser)
 
 	snapshot_stream_remaining(parser, &rest);
 	pull_write(&w, &rest);
-	FUZZ_CHECK(pull_read(&read, (struct blob){ body, writer_len(&w) }) ==
-	    OK);
+	FUZZ_CHECK(pull_read(&read, (struct blob){ body, writer_len(&w) }) == OK);
 	FUZZ_CHECK(read.value == rest.value && read.names == rest.names);
 	FUZZ_CHECK(read.changes_slot == rest.changes_slot);
 }
@@ -111,8 +106,8 @@ check_remaining(const struct snapshot_stream *parser)
 static bool
 next_frame(struct reader *r, enum peer_frame *type, struct blob *body)
 {
-	static const enum peer_frame types[] = { PEER_STATE, PEER_NODES,
-		PEER_CHANGESET, PEER_END, PEER_EVENTS };
+	static const enum peer_frame types[] = { PEER_STATE, PEER_NODES, PEER_CHANGESET, PEER_END,
+		PEER_EVENTS };
 
 	if (reader_left(r) < 3)
 		return false;
@@ -128,8 +123,8 @@ int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
 	struct seen seen = { .slot = 0 };
-	const struct snapshot_stream_sink sink = { &seen, on_begin, on_node,
-		on_slot, on_events, on_retained };
+	const struct snapshot_stream_sink sink = { &seen, on_begin, on_node, on_slot, on_events,
+		on_retained };
 	struct reader r = reader_make(data, len);
 	struct reason reason = { "" };
 	struct arena kept;
@@ -149,8 +144,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		else
 			FUZZ_CHECK(reason.text[0] != '\0');
 	}
-	FUZZ_CHECK(parser.phase != SNAPSHOT_DONE ||
-	    parser.at.slot == seen.slot);
+	FUZZ_CHECK(parser.phase != SNAPSHOT_DONE || parser.at.slot == seen.slot);
 	arena_fini(&kept);
 	arena_fini(&passed);
 	return 0;

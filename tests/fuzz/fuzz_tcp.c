@@ -70,8 +70,7 @@ ask(const uint8_t *in, size_t in_len, uint8_t *out, size_t cap)
 	const struct query_view view = { .version = scene_version() };
 	struct query_result result;
 
-	return query_answer(scene_env(), &view, QUERY_TCP, in, in_len, out, cap,
-	    &result);
+	return query_answer(scene_env(), &view, QUERY_TCP, in, in_len, out, cap, &result);
 }
 
 /* The client must receive each answer. */
@@ -103,8 +102,8 @@ next_message(const struct client *client)
 }
 
 static size_t
-answer(void *arg, const struct net_origin *origin, const uint8_t *in,
-    size_t in_len, uint8_t *out, size_t cap)
+answer(void *arg, const struct net_origin *origin, const uint8_t *in, size_t in_len, uint8_t *out,
+    size_t cap)
 {
 	struct client *client = arg;
 	const uint8_t *message = client->data + client->consumed + TCP_PREFIX;
@@ -117,8 +116,7 @@ answer(void *arg, const struct net_origin *origin, const uint8_t *in,
 	if ((client->mode & MODE_LATER) != 0 && client->entropy >> 31 != 0) {
 		struct net_ticket *ticket = net_defer(origin, NULL);
 		FUZZ_CHECK(ticket != NULL);
-		client->later[client->n_later++] = (struct deferred){ ticket,
-			message, in_len };
+		client->later[client->n_later++] = (struct deferred){ ticket, message, in_len };
 		return 0;
 	}
 	size_t len = ask(in, in_len, out, cap);
@@ -151,8 +149,7 @@ say(struct client *client)
 	if (n > client->len - client->sent)
 		n = client->len - client->sent;
 	if (n > 0) {
-		ssize_t done = write(client->fd, client->data + client->sent,
-		    n);
+		ssize_t done = write(client->fd, client->data + client->sent, n);
 		FUZZ_CHECK(done > 0 || errno == EAGAIN || errno == EPIPE);
 		client->sent += done > 0 ? (size_t)done : 0;
 	} else if (!client->is_ended) {
@@ -177,23 +174,20 @@ hear(struct client *client)
 	if (n <= 0)
 		return;
 	FUZZ_CHECK((size_t)n <= client->answers_len - client->heard);
-	FUZZ_CHECK(memcmp(got, client->answers + client->heard, (size_t)n) ==
-	    0);
+	FUZZ_CHECK(memcmp(got, client->answers + client->heard, (size_t)n) == 0);
 	client->heard += (size_t)n;
 }
 
 static void
 serve(struct client *client)
 {
-	if (client->conn == NULL ||
-	    conn_turn(client->conn, client->now_ms) != WANT_CLOSE)
+	if (client->conn == NULL || conn_turn(client->conn, client->now_ms) != WANT_CLOSE)
 		return;
 	size_t unheard = client->answers_len - client->heard;
 	client->is_cut = client->now_ms > 0 && unheard > 0;
 	/* nothing else is cut off: all was said, and all was answered */
 	if (client->fd >= 0 && !client->is_cut) {
-		FUZZ_CHECK(client->is_stopped ||
-		    (client->is_ended && next_message(client) < 0));
+		FUZZ_CHECK(client->is_stopped || (client->is_ended && next_message(client) < 0));
 		FUZZ_CHECK(client->n_later == 0);
 	}
 	tickets_forget(&tickets, client->conn);
@@ -271,18 +265,16 @@ run(struct tcp *tcp, struct client *client)
 	int small = SOCKET_BYTES;
 	int fds[2];
 
-	FUZZ_CHECK(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds) ==
-	    0);
-	FUZZ_CHECK(setsockopt(fds[1], SOL_SOCKET, SO_SNDBUF, &small,
-		       sizeof small) == 0);
+	FUZZ_CHECK(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds) == 0);
+	FUZZ_CHECK(setsockopt(fds[1], SOL_SOCKET, SO_SNDBUF, &small, sizeof small) == 0);
 	FUZZ_CHECK(clients_enter(tcp->clients, &key) == OK);
 	client->fd = fds[0];
 	client->conn = tcp_open(tcp, fds[1], &key, NULL, 0);
 	FUZZ_CHECK(client->conn != NULL);
 	for (unsigned i = 0; i < STEPS_MAX && client->conn != NULL; i++) {
 		step(client);
-		if ((client->mode & MODE_DISCONNECTS) != 0 &&
-		    client->conn != NULL && client->sent >= client->len / 2) {
+		if ((client->mode & MODE_DISCONNECTS) != 0 && client->conn != NULL &&
+		    client->sent >= client->len / 2) {
 			hang_up(tcp, client);
 			break;
 		}
@@ -296,8 +288,7 @@ run(struct tcp *tcp, struct client *client)
 		if (client->heard == before)
 			break;
 	}
-	FUZZ_CHECK(client->fd < 0 || client->is_cut ||
-	    client->heard == client->answers_len);
+	FUZZ_CHECK(client->fd < 0 || client->is_cut || client->heard == client->answers_len);
 	if (client->fd >= 0)
 		close(client->fd);
 }
@@ -306,18 +297,17 @@ int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
 	static uint8_t answers[ANSWERS_CAP];
-	static const struct net_limits limits = { .tcp_clients = 1,
-		.tcp_idle_ms = 1,
-		.tcp_message_ms = 1,
-		.tcp_write_ms = 1 };
+	static const struct net_limits limits = {
+		.tcp_clients = 1, .tcp_idle_ms = 1, .tcp_message_ms = 1, .tcp_write_ms = 1
+	};
 	static struct tcp tcp;
 	static struct tcp_counters counters;
 
 	if (len < 2 || len > STREAM_MAX)
 		return 0;
 	if (tcp.in == NULL) {
-		FUZZ_CHECK(tcp_init(&tcp, &service, &tickets, &limits,
-			       clients_create(1, 1), &counters) == OK);
+		FUZZ_CHECK(tcp_init(&tcp, &service, &tickets, &limits, clients_create(1, 1),
+			       &counters) == OK);
 		FUZZ_CHECK(tickets_init(&tickets, NULL) == OK);
 	}
 	struct client client = { .data = data + 2,

@@ -23,8 +23,7 @@ static struct mac_key {
 } fake;
 
 static size_t
-fake_compute(const struct mac_key *key, uint8_t out[MAC_MAX],
-    const struct blob *pieces, size_t n)
+fake_compute(const struct mac_key *key, uint8_t out[MAC_MAX], const struct blob *pieces, size_t n)
 {
 	volatile uint8_t sum = 0; /* everything may be read */
 
@@ -42,10 +41,8 @@ fake_equal(const uint8_t *a, const uint8_t *b, size_t len)
 	return memcmp(a, b, len) == 0;
 }
 
-static const struct mac_ops fake_ops = { .compute = fake_compute,
-	.equal = fake_equal };
-static const struct tsig_env env = { .mac = &fake_ops,
-	.mac_min = TSIG_MAC_MIN };
+static const struct mac_ops fake_ops = { .compute = fake_compute, .equal = fake_equal };
+static const struct tsig_env env = { .mac = &fake_ops, .mac_min = TSIG_MAC_MIN };
 
 /* The answer as a server makes it: header, question, signature. */
 static struct writer
@@ -65,14 +62,11 @@ begin_answer(const struct message *m, uint8_t *out)
 
 /* Check that a signed answer is well formed and that the client accepts it. */
 static void
-check_answer(struct tsig_state *client, const struct writer *w,
-    const struct tsig_state *server)
+check_answer(struct tsig_state *client, const struct writer *w, const struct tsig_state *server)
 {
 	struct message m;
 	struct tsig tsig;
-	uint64_t now_s = server->error == RCODE_BADTIME ?
-	    server->time_signed_s :
-	    NOW_S;
+	uint64_t now_s = server->error == RCODE_BADTIME ? server->time_signed_s : NOW_S;
 
 	FUZZ_CHECK(message_parse(&m, w->start, writer_len(w)) == OK);
 	FUZZ_CHECK(m.tsig > 0 && m.counts[SECTION_ADDITIONAL] == 1);
@@ -115,8 +109,7 @@ answer_signed(const struct message *m, struct tsig_state *state)
 }
 
 static void
-answer_unsigned(const struct message *m, const struct tsig *request,
-    uint16_t error)
+answer_unsigned(const struct message *m, const struct tsig *request, uint16_t error)
 {
 	uint8_t out[OUT_CAP];
 	struct message answer;
@@ -145,8 +138,7 @@ check_error_space(const struct message *m, const struct tsig *request)
 /* Read an answer to a request that we signed. It may be accepted only if it is
  * signed with our key at this time. */
 static void
-check_reply(const struct message *m, const struct tsig *tsig,
-    const struct tsig_key *key)
+check_reply(const struct message *m, const struct tsig *tsig, const struct tsig_key *key)
 {
 	uint8_t out[OUT_CAP];
 	struct tsig_state state;
@@ -157,11 +149,9 @@ check_reply(const struct message *m, const struct tsig *tsig,
 		return;
 	uint64_t signed_s = tsig->time_signed_s;
 	FUZZ_CHECK(dname_equal(&tsig->key, &key->name));
-	FUZZ_CHECK(tsig->mac.len >= TSIG_MAC_FLOOR &&
-	    tsig->mac.len <= mac_len(key->algorithm));
+	FUZZ_CHECK(tsig->mac.len >= TSIG_MAC_FLOOR && tsig->mac.len <= mac_len(key->algorithm));
 	FUZZ_CHECK(tsig->mac.data[tsig->mac.len - 1] == 'M');
-	FUZZ_CHECK(signed_s + TSIG_FUDGE_S >= NOW_S &&
-	    signed_s <= NOW_S + TSIG_FUDGE_S);
+	FUZZ_CHECK(signed_s + TSIG_FUDGE_S >= NOW_S && signed_s <= NOW_S + TSIG_FUDGE_S);
 }
 
 int
@@ -172,8 +162,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	struct tsig_state state;
 	struct tsig_key key = { .mac = &fake };
 
-	if (len < 1 + MESSAGE_HEADER ||
-	    message_parse(&m, data + 1, len - 1) != OK || m.tsig == 0 ||
+	if (len < 1 + MESSAGE_HEADER || message_parse(&m, data + 1, len - 1) != OK || m.tsig == 0 ||
 	    tsig_read(&tsig, m.bytes, m.len, m.tsig) != OK)
 		return 0;
 	fake.algorithm = (enum mac_algorithm)(1 + data[0] % 5);

@@ -23,11 +23,10 @@ check_request(struct arena *arena, struct request *request)
 }
 
 static void
-check_reply(const struct message *m, enum error_code error_code,
-    const char *words)
+check_reply(const struct message *m, enum error_code error_code, const char *words)
 {
-	const struct update_answer answer = { error_code_rcode(error_code),
-		error_code, words, NULL };
+	const struct update_answer answer = { error_code_rcode(error_code), error_code, words,
+		NULL };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message reply;
 

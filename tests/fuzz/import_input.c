@@ -46,8 +46,8 @@ write_input(const uint8_t *data, size_t len)
 		snprintf(path, sizeof path, "%s/in", dir);
 		fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 	}
-	FUZZ_CHECK(fd >= 0 && pwrite(fd, data, len, 0) == (ssize_t)len &&
-	    ftruncate(fd, (off_t)len) == 0);
+	FUZZ_CHECK(
+	    fd >= 0 && pwrite(fd, data, len, 0) == (ssize_t)len && ftruncate(fd, (off_t)len) == 0);
 }
 
 /* Whether the text of a record gives the same bytes again. */
@@ -66,33 +66,27 @@ reads_back(const struct request_rr *rr)
 static void
 check_row(const struct row *row)
 {
-	FUZZ_CHECK(row->is_delete ? row->n <= 1 :
-				    row->n > 0 || row->digits.max > 0);
+	FUZZ_CHECK(row->is_delete ? row->n <= 1 : row->n > 0 || row->digits.max > 0);
 	FUZZ_CHECK(row->n == 0 || row->records[0].at.line > 0);
-	FUZZ_CHECK(row->digits.min <= row->digits.max &&
-	    row->digits.max <= TN_DIGITS_MAX);
+	FUZZ_CHECK(row->digits.min <= row->digits.max && row->digits.max <= TN_DIGITS_MAX);
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
 		FUZZ_CHECK(owner_is_valid(rr->owner));
 		/* a removal of all records has no data */
-		FUZZ_CHECK(rr->rclass == CLASS_ANY ?
-			rr->rdata.len == 0 :
-			rdata_check(rr->type, rr->rdata, NULL) == OK);
-		FUZZ_CHECK(i >= FORMATTED_MAX || rr->rdata.len == 0 ||
-		    reads_back(rr));
+		FUZZ_CHECK(rr->rclass == CLASS_ANY ? rr->rdata.len == 0 :
+						     rdata_check(rr->type, rr->rdata, NULL) == OK);
+		FUZZ_CHECK(i >= FORMATTED_MAX || rr->rdata.len == 0 || reads_back(rr));
 	}
 }
 
 /* @return whether reading may continue. */
 static bool
-check_result(enum status status, const struct row *row,
-    const struct row_error *error)
+check_result(enum status status, const struct row *row, const struct row_error *error)
 {
 	if (status == OK)
 		check_row(row);
 	else if (status != ERR_NOT_FOUND)
-		FUZZ_CHECK(error->reason.text[0] != '\0' &&
-		    error->path != NULL);
+		FUZZ_CHECK(error->reason.text[0] != '\0' && error->path != NULL);
 	return status == OK || status == ERR_MALFORMED;
 }
 
@@ -100,8 +94,7 @@ static void
 read_csv(struct source *source, struct row_error *error)
 {
 	static struct csv_reader reader;
-	const struct csv_options options = { .assigns = source->len % 2 == 0,
-		.rows_max = 1000 };
+	const struct csv_options options = { .assigns = source->len % 2 == 0, .rows_max = 1000 };
 	struct arena arena;
 	struct row row;
 
@@ -114,8 +107,7 @@ read_csv(struct source *source, struct row_error *error)
 		arena_reset(&arena);
 		status = csv_read_subject(&reader, &subject, error);
 		if (status == OK)
-			status = csv_make_row(&reader, &row, subject, &arena,
-			    error);
+			status = csv_make_row(&reader, &row, subject, &arena, error);
 	} while (check_result(status, &row, error));
 	arena_fini(&arena);
 }
@@ -129,8 +121,7 @@ read_zone(struct row_error *error)
 
 	if (zone_reader_open(&reader, path, &apex, &error->reason) != OK)
 		return;
-	while (check_result(zone_reader_next(reader, &record, error), &row,
-	    error))
+	while (check_result(zone_reader_next(reader, &record, error), &row, error))
 		continue;
 	zone_reader_close(reader);
 }
@@ -151,10 +142,8 @@ import_input_run(enum import_format format, const uint8_t *data, size_t len)
 		return;
 	if (format == IMPORT_CSV)
 		read_csv(&source, &error);
-	while (format == IMPORT_RAW &&
-	    raw_read(&raw, &source, &error.reason) == OK)
-		request_check_invariants(&(struct request){
-		    .channel = CHANNEL_CONTROL,
+	while (format == IMPORT_RAW && raw_read(&raw, &source, &error.reason) == OK)
+		request_check_invariants(&(struct request){ .channel = CHANNEL_CONTROL,
 		    .actor.role = ROLE_AUTHORITY,
 		    .changes = &raw.record.rr,
 		    .n_changes = 1 });

@@ -14,7 +14,6 @@ enum import_format { IMPORT_CSV, IMPORT_RAW, IMPORT_ZONE };
  * and rdata, every error has a reason and a position, and the reader
  * terminates.
  */
-void import_input_run(enum import_format format, const uint8_t *data,
-    size_t len);
+void import_input_run(enum import_format format, const uint8_t *data, size_t len);
 
 #endif

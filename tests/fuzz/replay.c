@@ -21,7 +21,7 @@
 #endif
 
 enum {
-	SAMPLE = 10, /* one variant in so many is enough for everyday work */
+	SAMPLE = 10,        /* one variant in so many is enough for everyday work */
 	FILE_MAX = 1 << 20, /* bytes read of a file */
 	FILES_MAX = 4096,
 	VARIED_MAX = 4096, /* bytes of a file that is also changed */
@@ -99,8 +99,7 @@ run_variants(struct corpus *corpus)
 	size_t step = all > max ? (all / max + 1) | 1 : 1;
 	for (size_t i = 0; i < corpus->n; i++) {
 		size_t end = at + variants_of(&corpus->files[i]);
-		for (size_t k = (at + step - 1) / step * step; k < end;
-		     k += step) {
+		for (size_t k = (at + step - 1) / step * step; k < end; k += step) {
 			run_variant(&corpus->files[i], k - at);
 			n++;
 		}
@@ -159,8 +158,7 @@ load_folder(struct corpus *corpus, const char *folder)
 			break;
 		if (entry->d_name[0] == '.')
 			continue;
-		int len = snprintf(path, sizeof path, "%s/%s", folder,
-		    entry->d_name);
+		int len = snprintf(path, sizeof path, "%s/%s", folder, entry->d_name);
 		is_good = len < (int)sizeof path && load_file(corpus, path);
 	}
 	closedir(dir);
@@ -176,8 +174,7 @@ load_own_corpus(struct corpus *corpus, const char *program)
 	const char *entry = strstr(program, "fuzz_");
 	char folder[PATH_CAP];
 
-	for (const char *next = entry; next != NULL;
-	     next = strstr(entry + 1, "fuzz_"))
+	for (const char *next = entry; next != NULL; next = strstr(entry + 1, "fuzz_"))
 		entry = next;
 	if (entry == NULL)
 		return false;
@@ -199,15 +196,13 @@ main(int argc, char **argv)
 	for (int i = first; i < argc && is_good; i++)
 		is_good = load_file(&corpus, argv[i]);
 	if (!is_good || corpus.n == 0) {
-		fprintf(stderr, "%s: no corpus, or not all of it read\n",
-		    argv[0]);
+		fprintf(stderr, "%s: no corpus, or not all of it read\n", argv[0]);
 		return 1;
 	}
 	for (size_t i = 0; i < corpus.n; i++)
 		run(corpus.files[i].data, corpus.files[i].len);
 	size_t n = has_variants ? run_variants(&corpus) : 0;
-	printf("%zu files, %zu truncations and flipped bits of them\n",
-	    corpus.n, n);
+	printf("%zu files, %zu truncations and flipped bits of them\n", corpus.n, n);
 	for (size_t i = 0; i < corpus.n; i++) {
 		free(corpus.files[i].path);
 		free(corpus.files[i].data);

@@ -56,12 +56,10 @@ static const struct line lines[] = {
 	{ "ns.sub", TYPE_A, RDATA("\300\0\2\2") },
 	/* more than fits into a message of 512 bytes, or of 1232, with no space
 	 * left for the glue of a zone cut */
-	{ "big", TYPE_TXT,
-	    RDATA("\310" TEXT_200 "\310" TEXT_200 "\310" TEXT_200) },
+	{ "big", TYPE_TXT, RDATA("\310" TEXT_200 "\310" TEXT_200 "\310" TEXT_200) },
 	{ "huge", TYPE_TXT,
-	    RDATA("\310" TEXT_200 "\310" TEXT_200 "\310" TEXT_200
-		  "\310" TEXT_200 "\310" TEXT_200 "\310" TEXT_200
-		  "\310" TEXT_200) },
+	    RDATA("\310" TEXT_200 "\310" TEXT_200 "\310" TEXT_200 "\310" TEXT_200 "\310" TEXT_200
+		  "\310" TEXT_200 "\310" TEXT_200) },
 	{ "far", TYPE_NS, RDATA(LABEL_60 LABEL_60 LABEL_60 "\3far" NAME "\0") },
 	{ "far", TYPE_NS, RDATA("\1w" NAME "\0") },
 	{ "far", TYPE_NS, RDATA("\1x\1w" NAME "\0") },
@@ -97,8 +95,7 @@ fake_release(struct mac_key *key)
 }
 
 static size_t
-fake_compute(const struct mac_key *key, uint8_t out[MAC_MAX],
-    const struct blob *pieces, size_t n)
+fake_compute(const struct mac_key *key, uint8_t out[MAC_MAX], const struct blob *pieces, size_t n)
 {
 	(void)pieces;
 	(void)n;
@@ -112,10 +109,9 @@ fake_equal(const uint8_t *a, const uint8_t *b, size_t len)
 	return memcmp(a, b, len) == 0;
 }
 
-static const struct mac_ops fake_ops = { .hold = fake_hold,
-	.release = fake_release,
-	.compute = fake_compute,
-	.equal = fake_equal };
+static const struct mac_ops fake_ops = {
+	.hold = fake_hold, .release = fake_release, .compute = fake_compute, .equal = fake_equal
+};
 static struct keyring *keyring;
 
 static void
@@ -133,8 +129,7 @@ put_key(const char *name, enum role role, const char *ocn)
 static void
 build_keys(void)
 {
-	env.tsig = (struct tsig_env){ .mac = &fake_ops,
-		.mac_min = TSIG_MAC_MIN };
+	env.tsig = (struct tsig_env){ .mac = &fake_ops, .mac_min = TSIG_MAC_MIN };
 	keyring = keyring_create(&fake_ops, NULL);
 	FUZZ_CHECK(keyring != NULL);
 	put_key("carrier.", ROLE_CARRIER, "1510");
@@ -162,17 +157,14 @@ load_node(struct arena *arena, size_t at)
 	const char *text = lines[at].owner;
 	size_t n = 0;
 
-	while (at < sizeof lines / sizeof lines[0] &&
-	    strcmp(lines[at].owner, text) == 0) {
-		struct blob rdata = { (const uint8_t *)lines[at].rdata,
-			lines[at].len };
+	while (at < sizeof lines / sizeof lines[0] && strcmp(lines[at].owner, text) == 0) {
+		struct blob rdata = { (const uint8_t *)lines[at].rdata, lines[at].len };
 		FUZZ_CHECK(rdata_check(lines[at].type, rdata, NULL) == OK);
 		records[n++] = (struct record){ lines[at].type, 300, rdata };
 		at++;
 	}
 	if (text[0] != '\0')
-		FUZZ_CHECK(dname_parse(&name, text, strlen(text), &env.apex) ==
-		    OK);
+		FUZZ_CHECK(dname_parse(&name, text, strlen(text), &env.apex) == OK);
 	FUZZ_CHECK(owner_from_dname(&owner, &name, &env.apex) == OK);
 	FUZZ_CHECK(rrsets_build(arena, &node.rrsets, records, n) == OK);
 	FUZZ_CHECK(image_load(image, owner_blob(&owner), &node) == OK);

@@ -20,8 +20,8 @@ enum {
 static void
 wake_after(struct world *world, uint32_t client, uint32_t about_us)
 {
-	world_plan(world, about_us / 2 + world_random(world, about_us),
-	    HAPPENS_CLIENT, client, ++world->clients[client].turn);
+	world_plan(world, about_us / 2 + world_random(world, about_us), HAPPENS_CLIENT, client,
+	    ++world->clients[client].turn);
 }
 
 void
@@ -32,8 +32,7 @@ clients_begin(struct world *world)
 }
 
 struct op *
-client_op(struct world *world, enum op_kind kind, unsigned carrier,
-    unsigned what, unsigned pin)
+client_op(struct world *world, enum op_kind kind, unsigned carrier, unsigned what, unsigned pin)
 {
 	struct op *op = arena_alloc(&world->arena, sizeof *op);
 
@@ -58,19 +57,15 @@ client_send(struct world *world, uint32_t client, struct op *op)
 {
 	uint32_t first = world_random(world, world->n_sites);
 	/* an open value may have removed one of the healed registrars since */
-	uint64_t healed = world->faults.healed &
-	    voters_mask(&world->truth.membership);
+	uint64_t healed = world->faults.healed & voters_mask(&world->truth.membership);
 	char text[128];
 
 	for (uint32_t i = 0; i < world->n_sites; i++) {
 		uint32_t id = 1 + (first + i) % world->n_sites;
-		if (world->sites[id]->state != SITE_UP ||
-		    (healed != 0 && (healed >> id & 1) == 0))
+		if (world->sites[id]->state != SITE_UP || (healed != 0 && (healed >> id & 1) == 0))
 			continue;
-		trace(world, "r%u  is asked: %s", id,
-		    op_text(text, sizeof text, op));
-		struct packet *packet = packet_new(world, PACKET_REQUEST,
-		    CLIENT, id);
+		trace(world, "r%u  is asked: %s", id, op_text(text, sizeof text, op));
+		struct packet *packet = packet_new(world, PACKET_REQUEST, CLIENT, id);
 		packet->op = op;
 		packet->client = client;
 		network_send(world, packet);
@@ -102,24 +97,20 @@ next_op(struct world *world)
 		OP_RELEASE_BLOCK,
 		OP_TICK,
 	};
-	static const uint8_t ports[] = { OP_ALLOCATE, OP_SET_PIN, OP_SET_PIN,
-		OP_PORT, OP_PORT };
+	static const uint8_t ports[] = { OP_ALLOCATE, OP_SET_PIN, OP_SET_PIN, OP_PORT, OP_PORT };
 
 	if (world->plan->is_porting)
-		return client_op(world,
-		    (enum op_kind)ports[world_random(world, sizeof ports)],
+		return client_op(world, (enum op_kind)ports[world_random(world, sizeof ports)],
 		    1 + world_random(world, CARRIERS), world_random(world, 2),
 		    1 + world_random(world, PINS));
-	enum op_kind kind = (enum op_kind)
-	    kinds[world_random(world, sizeof kinds)];
+	enum op_kind kind = (enum op_kind)kinds[world_random(world, sizeof kinds)];
 	bool is_block = kind == OP_ALLOCATE_BLOCK || kind == OP_RELEASE_BLOCK;
 
 	/* It comes from any registrar, as from leaders that are deposed. */
 	if (kind == OP_TICK)
 		return client_op(world, kind, 0, 1, 0);
 	return client_op(world, kind, 1 + world_random(world, CARRIERS),
-	    world_random(world, is_block ? BLOCKS : LAST_NUMBER),
-	    1 + world_random(world, PINS));
+	    world_random(world, is_block ? BLOCKS : LAST_NUMBER), 1 + world_random(world, PINS));
 }
 
 /* --- the operator */
@@ -129,8 +120,7 @@ is_caught_up(const struct world *world, uint32_t id)
 {
 	const struct site *site = world->sites[id];
 
-	return site->state == SITE_UP &&
-	    site->zone.at.slot + 1 >= world->truth.applied;
+	return site->state == SITE_UP && site->zone.at.slot + 1 >= world->truth.applied;
 }
 
 static struct op *
@@ -141,8 +131,8 @@ join_one(struct world *world)
 	if (world->n_sites == SITES_MAX)
 		return NULL;
 	uint32_t id = 1 + world_random(world, world->n_sites);
-	if (!world->plan->is_journal_real &&
-	    world->sites[id]->state == SITE_UP && !world->sites[id]->is_spoilt)
+	if (!world->plan->is_journal_real && world->sites[id]->state == SITE_UP &&
+	    !world->sites[id]->is_spoilt)
 		from = world->sites[id];
 	struct site *site = site_new(world, from);
 	trace(world, "r%u  joins", site->id);
@@ -169,8 +159,7 @@ next_membership(struct world *world)
 	}
 	for (unsigned i = 0; i < members->n_learners; i++) {
 		uint32_t id = members->learners[i];
-		if (world->sites[id]->state == SITE_LOST ||
-		    members->n_voters >= wanted)
+		if (world->sites[id]->state == SITE_LOST || members->n_voters >= wanted)
 			return client_op(world, OP_REMOVE, 0, id, 0);
 		if (is_caught_up(world, id))
 			return client_op(world, OP_VOTER, 0, id, 0);
@@ -206,8 +195,7 @@ client_wake(struct world *world, uint32_t client)
 		return; /* the voters do not change any more */
 	if (self->op == NULL) {
 		self->attempts = 0;
-		self->op = client == OPERATOR ? next_membership(world) :
-						next_op(world);
+		self->op = client == OPERATOR ? next_membership(world) : next_op(world);
 		if (client == OPERATOR)
 			world->operated = self->op;
 	}
@@ -224,12 +212,10 @@ client_answered(struct world *world, const struct packet *packet)
 	if (packet->op != self->op)
 		return; /* for an earlier request, or repeated */
 	self->op = NULL;
-	wake_after(world, packet->client,
-	    packet->client == OPERATOR ? OPERATES_US : THINKS_US);
+	wake_after(world, packet->client, packet->client == OPERATOR ? OPERATES_US : THINKS_US);
 	if (packet->result.validated == VALIDATED_DROPPED)
 		return;
 	bool is_done = packet->result.rcode == 0;
-	trace(world, "     request %u: %s", packet->op->index,
-	    is_done ? "done" : "refused");
+	trace(world, "     request %u: %s", packet->op->index, is_done ? "done" : "refused");
 	count(world, is_done ? COUNT_DONE : COUNT_REFUSALS);
 }

@@ -17,7 +17,7 @@ enum {
 struct client {
 	struct op *op;     /* under way; NULL: none */
 	unsigned attempts; /* how often it was sent */
-	uint32_t turn; /* rises with each request; older wake-ups are ignored */
+	uint32_t turn;     /* rises with each request; older wake-ups are ignored */
 };
 
 /* Start all clients. */
@@ -30,8 +30,8 @@ void client_wake(struct world *world, uint32_t client);
 void client_answered(struct world *world, const struct packet *packet);
 
 /* Make a request. @param pin of OP_SET_PIN, OP_PORT. */
-struct op *client_op(struct world *world, enum op_kind kind, unsigned carrier,
-    unsigned what, unsigned pin);
+struct op *client_op(
+    struct world *world, enum op_kind kind, unsigned carrier, unsigned what, unsigned pin);
 
 /* Send it to a running registrar, if there is one. */
 void client_send(struct world *world, uint32_t client, struct op *op);

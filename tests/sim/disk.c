@@ -32,8 +32,7 @@ apply_entry(struct disk *disk, const struct entry *entry)
 {
 	struct location chosen;
 
-	require(state_apply(&disk->now, entry, (struct location){ 0 },
-		    &chosen) == OK);
+	require(state_apply(&disk->now, entry, (struct location){ 0 }, &chosen) == OK);
 }
 
 /* A record is complete: remember the state after it. */
@@ -79,8 +78,7 @@ disk_append(struct disk *disk, const struct paxos_write *writes, unsigned n)
 }
 
 bool
-disk_tear(struct disk *disk, const struct paxos_write *writes, unsigned n,
-    uint32_t entropy)
+disk_tear(struct disk *disk, const struct paxos_write *writes, unsigned n, uint32_t entropy)
 {
 	bool is_there = entropy % 2 == 0;
 
@@ -115,8 +113,7 @@ disk_corrupt(struct disk *disk, enum corruption corruption, unsigned amount)
 }
 
 void
-disk_tell(const struct disk *disk, const struct values *values,
-    struct paxos_durable *out)
+disk_tell(const struct disk *disk, const struct values *values, struct paxos_durable *out)
 {
 	const struct journal_state *now = &disk->now;
 
@@ -141,12 +138,11 @@ disk_tell(const struct disk *disk, const struct values *values,
 }
 
 enum status
-disk_open(struct disk *disk, uint64_t store_slot, const struct values *values,
-    struct paxos_durable *out)
+disk_open(
+    struct disk *disk, uint64_t store_slot, const struct values *values, struct paxos_durable *out)
 {
 	if (disk->journal != NULL) {
-		enum status status = journal_disk_open(disk->journal,
-		    store_slot, &disk->now);
+		enum status status = journal_disk_open(disk->journal, store_slot, &disk->now);
 		if (status == OK)
 			disk_tell(disk, values, out);
 		return status;
@@ -156,11 +152,10 @@ disk_open(struct disk *disk, uint64_t store_slot, const struct values *values,
 	if (disk->now.sequence < disk->marked && !INJECTED(MARK_NOT_CHECKED))
 		return ERR_STATE_LOST;
 	if (store_slot > disk->now.applied_slot) {
-		const struct entry chosen = { .kind = ENTRY_CHOSEN,
-			.slot = store_slot,
-			.hash = disk->now.accepted_hash };
-		if (!disk->now.is_accepted ||
-		    store_slot != disk->now.applied_slot + 1)
+		const struct entry chosen = {
+			.kind = ENTRY_CHOSEN, .slot = store_slot, .hash = disk->now.accepted_hash
+		};
+		if (!disk->now.is_accepted || store_slot != disk->now.applied_slot + 1)
 			return ERR_STATE_LOST;
 		apply_entry(disk, &chosen);
 	}

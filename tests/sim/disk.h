@@ -40,28 +40,24 @@ void disk_fini(struct disk *disk);
 void disk_begin_at(struct disk *disk, uint64_t slot, const struct hash *hash);
 
 /* Make the writes of one step durable. */
-void disk_append(struct disk *disk, const struct paxos_write *writes,
-    unsigned n);
+void disk_append(struct disk *disk, const struct paxos_write *writes, unsigned n);
 
 /* Lose power in the middle of a step's writes.
  * @param entropy a random number.
  * @return whether they are durable. */
-bool disk_tear(struct disk *disk, const struct paxos_write *writes, unsigned n,
-    uint32_t entropy);
+bool disk_tear(struct disk *disk, const struct paxos_write *writes, unsigned n, uint32_t entropy);
 
 /* Corrupt the disk.
  * @param amount number of records to lose.
  * @return false if there is nothing to corrupt. */
-bool disk_corrupt(struct disk *disk, enum corruption corruption,
-    unsigned amount);
+bool disk_corrupt(struct disk *disk, enum corruption corruption, unsigned amount);
 
 /* The durable state, for paxos_step. */
-void disk_tell(const struct disk *disk, const struct values *values,
-    struct paxos_durable *out);
+void disk_tell(const struct disk *disk, const struct values *values, struct paxos_durable *out);
 
 /* Open for a new start. @param store_slot last slot in the store. @return OK;
  * ERR_STATE_LOST or ERR_CORRUPT: the registrar must not vote again. */
-MUST_CHECK enum status disk_open(struct disk *disk, uint64_t store_slot,
-    const struct values *values, struct paxos_durable *out);
+MUST_CHECK enum status disk_open(
+    struct disk *disk, uint64_t store_slot, const struct values *values, struct paxos_durable *out);
 
 #endif

@@ -101,8 +101,7 @@ pick(struct world *world, struct random *luck)
 	struct site *any = NULL;
 
 	for (uint32_t i = 0; i < world->n_sites; i++) {
-		struct site
-		    *site = world->sites[1 + (first + i) % world->n_sites];
+		struct site *site = world->sites[1 + (first + i) % world->n_sites];
 		if (site->state != SITE_UP)
 			continue;
 		if (any == NULL)
@@ -122,9 +121,8 @@ may_lose(const struct world *world, const struct site *site)
 
 	for (uint32_t id = 1; id <= world->n_sites; id++) {
 		const struct site *other = world->sites[id];
-		if (other != site && other->state != SITE_LOST &&
-		    !other->is_corrupt && !other->is_spoilt &&
-		    !other->is_spoiling && !other->is_hiding)
+		if (other != site && other->state != SITE_LOST && !other->is_corrupt &&
+		    !other->is_spoilt && !other->is_spoiling && !other->is_hiding)
 			healthy |= mask_of(id);
 	}
 	return is_quorum(voters, healthy);
@@ -166,8 +164,8 @@ part(struct world *world, struct random *luck, uint64_t one)
 static void
 mend_later(struct world *world, struct random *luck)
 {
-	world_plan(world, 100000 + random_below(luck, APART_US), HAPPENS_REPAIR,
-	    REPAIR_LINKS, ++world->faults.parting);
+	world_plan(world, 100000 + random_below(luck, APART_US), HAPPENS_REPAIR, REPAIR_LINKS,
+	    ++world->faults.parting);
 }
 
 static void
@@ -202,11 +200,9 @@ static void
 flap(struct world *world, struct random *luck)
 {
 	count(world, COUNT_FLAPPING);
-	world->faults.flaps_until_us = world->now_us + 1000000 +
-	    random_below(luck, APART_US);
+	world->faults.flaps_until_us = world->now_us + 1000000 + random_below(luck, APART_US);
 	trace(world, "     partitions change all the time");
-	world_plan(world, FLAP_US, HAPPENS_REPAIR, REPAIR_FLAP,
-	    ++world->faults.parting);
+	world_plan(world, FLAP_US, HAPPENS_REPAIR, REPAIR_FLAP, ++world->faults.parting);
 }
 
 static void
@@ -218,13 +214,10 @@ spoil_network(struct world *world, struct random *luck)
 	network->repeated = random_below(luck, 2) * random_below(luck, 200);
 	network->late = random_below(luck, 2) * random_below(luck, 100);
 	network->delay_us = 200u << random_below(luck, 10);
-	trace(world,
-	    "     bad network: of 1000, %u lost, %u repeated, %u "
-	    "late; delay %u us",
-	    network->lost, network->repeated, network->late,
-	    (unsigned)network->delay_us);
-	world_plan(world, 1000000 + random_below(luck, APART_US),
-	    HAPPENS_REPAIR, REPAIR_NETWORK, 0);
+	trace(world, "     bad network: of 1000, %u lost, %u repeated, %u late; delay %u us",
+	    network->lost, network->repeated, network->late, (unsigned)network->delay_us);
+	world_plan(
+	    world, 1000000 + random_below(luck, APART_US), HAPPENS_REPAIR, REPAIR_NETWORK, 0);
 }
 
 /* --- disks, clocks, states */
@@ -237,8 +230,7 @@ jump(struct world *world, struct random *luck, struct site *site)
 	int64_t sign = random_below(luck, 2) == 0 ? 1 : -1;
 	int64_t by_ms = (int64_t)random_below(luck, 30000);
 
-	bool are_most_right = is_quorum(voters,
-	    ~(faults->jumped | mask_of(site->id)));
+	bool are_most_right = is_quorum(voters, ~(faults->jumped | mask_of(site->id)));
 	/* a value with a wrong time may wait until that time comes */
 	if (!are_most_right && world->plan->mode == MODE_LIVENESS)
 		return;
@@ -251,15 +243,13 @@ jump(struct world *world, struct random *luck, struct site *site)
 	faults->jumped |= mask_of(site->id);
 	site->clocks.wall_ms += sign * by_ms;
 	count(world, COUNT_CLOCK_JUMPS);
-	trace(world, "r%u  clock jumps by %lld ms", site->id,
-	    (long long)(sign * by_ms));
-	world_plan(world, 1000000 + random_below(luck, 4 * APART_US),
-	    HAPPENS_REPAIR, REPAIR_CLOCK, site->id);
+	trace(world, "r%u  clock jumps by %lld ms", site->id, (long long)(sign * by_ms));
+	world_plan(world, 1000000 + random_below(luck, 4 * APART_US), HAPPENS_REPAIR, REPAIR_CLOCK,
+	    site->id);
 }
 
 static void
-corrupt(struct world *world, struct random *luck, struct site *site,
-    enum corruption kind)
+corrupt(struct world *world, struct random *luck, struct site *site, enum corruption kind)
 {
 	static const enum counted counted[] = {
 		[CORRUPTION_ROLLBACK] = COUNT_ROLLBACKS,
@@ -293,11 +283,11 @@ slow_down(struct world *world, struct random *luck, struct site *site)
 		(void)site_feed(world, site,
 		    &(struct paxos_event){ .kind = PAXOS_TRANSFER_LEADERSHIP,
 			/* any id, or none */
-			.successor = (uint32_t)(site->px.state.slot %
-			    (world->plan->n_voters + 1)) });
+			.successor =
+			    (uint32_t)(site->px.state.slot % (world->plan->n_voters + 1)) });
 	}
-	world_plan(world, 1000000 + random_below(luck, APART_US),
-	    HAPPENS_REPAIR, REPAIR_DISK, site->id);
+	world_plan(
+	    world, 1000000 + random_below(luck, APART_US), HAPPENS_REPAIR, REPAIR_DISK, site->id);
 }
 
 static void
@@ -341,16 +331,14 @@ strike(struct world *world, enum fault_kind kind, struct random *luck)
 		return;
 	case FAULT_PAUSE:
 		count(world, COUNT_PAUSES);
-		site->paused_us = world->now_us + 50000 +
-		    random_below(luck, 3000000);
+		site->paused_us = world->now_us + 50000 + random_below(luck, 3000000);
 		return;
 	case FAULT_CLOCK_JUMP:
 		jump(world, luck, site);
 		return;
 	case FAULT_CLOCK_DRIFT:
 		count(world, COUNT_CLOCK_DRIFTS);
-		site_set_rate(world, site,
-		    (int32_t)random_below(luck, 200000) - 100000);
+		site_set_rate(world, site, (int32_t)random_below(luck, 200000) - 100000);
 		return;
 	case FAULT_ROLLBACK:
 		corrupt(world, luck, site, CORRUPTION_ROLLBACK);
@@ -368,8 +356,7 @@ strike(struct world *world, enum fault_kind kind, struct random *luck)
 		site->is_hiding |= may_lose(world, site);
 		return;
 	case FAULT_LIES:
-		world_plan(world, 1, HAPPENS_REPAIR, REPAIR_LIES,
-		    random_below(luck, LIES_MAX));
+		world_plan(world, 1, HAPPENS_REPAIR, REPAIR_LIES, random_below(luck, LIES_MAX));
 		return;
 	case FAULT_KINDS:
 		return;
@@ -380,8 +367,7 @@ strike(struct world *world, enum fault_kind kind, struct random *luck)
 static enum fault_kind
 draw(const struct plan *plan, uint32_t number, struct random *luck)
 {
-	static const enum fault_kind first[] = { FAULT_PARTITION, FAULT_CRASH,
-		FAULT_CRASH_SOON };
+	static const enum fault_kind first[] = { FAULT_PARTITION, FAULT_CRASH, FAULT_CRASH_SOON };
 	unsigned sum = 0;
 
 	if (number < sizeof first / sizeof first[0])
@@ -400,21 +386,16 @@ draw(const struct plan *plan, uint32_t number, struct random *luck)
 void
 fault_fire(struct world *world, uint32_t number)
 {
-	struct random luck = random_make((world->plan->seed * FAULTS_MAX +
-					     number) *
-		2 +
-	    1);
+	struct random luck = random_make((world->plan->seed * FAULTS_MAX + number) * 2 + 1);
 
 	if (world->faults.is_over)
 		return;
 	(void)random_below(&luck, 2);
 	enum fault_kind kind = draw(world->plan, number, &luck);
 	if (number + 1 < FAULTS_MAX)
-		world_plan(world,
-		    BETWEEN_US / 4 + random_below(&luck, BETWEEN_US * 3 / 2),
+		world_plan(world, BETWEEN_US / 4 + random_below(&luck, BETWEEN_US * 3 / 2),
 		    HAPPENS_FAULT, number + 1, 0);
-	if ((world->plan->kinds >> kind & 1) != 0 &&
-	    !plan_leaves_out(world->plan, number))
+	if ((world->plan->kinds >> kind & 1) != 0 && !plan_leaves_out(world->plan, number))
 		strike(world, kind, &luck);
 }
 
@@ -438,8 +419,8 @@ fault_repair(struct world *world, uint32_t what, uint32_t turn)
 		if (world->now_us > faults->flaps_until_us)
 			return;
 		part(world, &world->random, 0);
-		world_plan(world, 1 + world_random(world, FLAP_US * 4),
-		    HAPPENS_REPAIR, REPAIR_FLAP, turn);
+		world_plan(
+		    world, 1 + world_random(world, FLAP_US * 4), HAPPENS_REPAIR, REPAIR_FLAP, turn);
 		return;
 	case REPAIR_NETWORK:
 		network->lost = 0;
@@ -453,8 +434,8 @@ fault_repair(struct world *world, uint32_t what, uint32_t turn)
 	case REPAIR_LIES:
 		liar_speak(world, &world->random);
 		if (turn > 0)
-			world_plan(world, 1 + world_random(world, LIE_US),
-			    HAPPENS_REPAIR, REPAIR_LIES, turn - 1);
+			world_plan(world, 1 + world_random(world, LIE_US), HAPPENS_REPAIR,
+			    REPAIR_LIES, turn - 1);
 		return;
 	case REPAIR_CLOCK:
 		if (world->sites[turn]->clocks.wall_ms == 0) {

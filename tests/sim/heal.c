@@ -25,8 +25,7 @@ is_enough(const struct world *world, uint64_t healed)
 
 	for (uint32_t id = 1; id <= world->n_sites; id++) {
 		const struct site *site = world->sites[id];
-		if ((healed >> id & 1) != 0 &&
-		    site->disk.now.applied_slot > applied)
+		if ((healed >> id & 1) != 0 && site->disk.now.applied_slot > applied)
 			applied = site->disk.now.applied_slot;
 	}
 	for (uint64_t slot = applied + 1; slot <= truth->applied + 1; slot++) {
@@ -53,16 +52,15 @@ is_membership_open(const struct world *world)
 {
 	const struct truth *truth = &world->truth;
 
-	for (const struct vote *vote = truth->slots[truth->applied + 1].votes;
-	     vote != NULL; vote = vote->next) {
+	for (const struct vote *vote = truth->slots[truth->applied + 1].votes; vote != NULL;
+	     vote = vote->next) {
 		if (changes_membership(world, vote->value))
 			return true;
 	}
 	for (uint32_t id = 1; id <= world->n_sites; id++) {
 		const struct accepted *held = &world->sites[id]->px.accepted;
 		if (held->is_set &&
-		    changes_membership(world,
-			value_find(&world->values, &held->hash)))
+		    changes_membership(world, value_find(&world->values, &held->hash)))
 			return true;
 	}
 	return false;
@@ -71,8 +69,8 @@ is_membership_open(const struct world *world)
 static bool
 is_valid(const struct site *site)
 {
-	return site->state != SITE_LOST && !site->is_corrupt &&
-	    !site->is_spoilt && !site->is_spoiling && !site->is_hiding;
+	return site->state != SITE_LOST && !site->is_corrupt && !site->is_spoilt &&
+	    !site->is_spoiling && !site->is_hiding;
 }
 
 /* Mask of all voters, now and after the open values; 0: one of them cannot
@@ -119,8 +117,8 @@ heal_one(struct world *world, struct site *site)
 	site->clocks.wall_ms = 0;
 	site_set_rate(world, site, 0);
 	if (site->state == SITE_DOWN)
-		world_plan(world, 1000 + world_random(world, 1000000),
-		    HAPPENS_START, site->id, site->life);
+		world_plan(world, 1000 + world_random(world, 1000000), HAPPENS_START, site->id,
+		    site->life);
 }
 
 static void
@@ -151,14 +149,12 @@ bool
 faults_heal(struct world *world)
 {
 	struct faults *faults = &world->faults;
-	uint64_t healed = is_membership_open(world) ? choose_all(world) :
-						      choose(world);
+	uint64_t healed = is_membership_open(world) ? choose_all(world) : choose(world);
 
 	faults->is_over = true;
 	if (healed == 0)
 		return false;
-	trace(world, "     a quorum is healed: mask %llx",
-	    (unsigned long long)healed);
+	trace(world, "     a quorum is healed: mask %llx", (unsigned long long)healed);
 	faults->healed = healed;
 	network_heal(world);
 	for (uint32_t id = 1; id <= world->n_sites; id++) {
@@ -177,25 +173,21 @@ ask(struct world *world)
 	struct faults *faults = &world->faults;
 	bool is_held = world->holding.numbers[LAST_NUMBER] != 0;
 
-	faults->proof = client_op(world, is_held ? OP_RELEASE : OP_ALLOCATE, 1,
-	    LAST_NUMBER, 0);
+	faults->proof = client_op(world, is_held ? OP_RELEASE : OP_ALLOCATE, 1, LAST_NUMBER, 0);
 	faults->proof_us = world->now_us;
 	client_send(world, PROVER, faults->proof);
 	world->clients[PROVER].op = faults->proof;
-	world_plan(world, AGAIN_US, HAPPENS_CLIENT, PROVER,
-	    ++world->clients[PROVER].turn);
+	world_plan(world, AGAIN_US, HAPPENS_CLIENT, PROVER, ++world->clients[PROVER].turn);
 }
 
 /* Mask of the healed registrars that are still members. */
 static bool
 have_all(const struct world *world, uint64_t slot)
 {
-	uint64_t members = world->faults.healed &
-	    voters_mask(&world->truth.membership);
+	uint64_t members = world->faults.healed & voters_mask(&world->truth.membership);
 
 	for (uint32_t id = 1; id <= world->n_sites; id++) {
-		if ((members >> id & 1) != 0 &&
-		    world->sites[id]->zone.at.slot < slot)
+		if ((members >> id & 1) != 0 && world->sites[id]->zone.at.slot < slot)
 			return false;
 	}
 	return true;
@@ -209,11 +201,8 @@ check_together(struct world *world, uint64_t slot)
 
 	if (faults->due_slot != 0 && !have_all(world, faults->due_slot)) {
 		if (world->now_us > faults->due_us)
-			world_fail(world,
-			    "not all of a healed quorum have "
-			    "slot %llu after %d s",
-			    (unsigned long long)faults->due_slot,
-			    BOUND_US / 1000000);
+			world_fail(world, "not all of a healed quorum have slot %llu after %d s",
+			    (unsigned long long)faults->due_slot, BOUND_US / 1000000);
 		return;
 	}
 	faults->is_together = faults->due_slot != 0;
@@ -244,8 +233,7 @@ faults_proved(struct world *world)
 		return false;
 	}
 	if (world->now_us > faults->proof_us + BOUND_US)
-		world_fail(world, "a healed quorum does nothing for %d s",
-		    BOUND_US / 1000000);
+		world_fail(world, "a healed quorum does nothing for %d s", BOUND_US / 1000000);
 	if (world->clients[PROVER].op != NULL)
 		return false;
 	check_together(world, faults->proof->slot);

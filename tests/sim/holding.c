@@ -71,10 +71,7 @@ validate(const struct holding *holding, const struct op *op)
 	case OP_RELEASE_BLOCK:
 		return holding->blocks[what] == op->carrier ? ALLOW : REFUSE;
 	case OP_PORT:
-		return holding->pins[what] != 0 &&
-			holding->pins[what] == op->pin ?
-		    EITHER :
-		    REFUSE;
+		return holding->pins[what] != 0 && holding->pins[what] == op->pin ? EITHER : REFUSE;
 	case OP_TICK:
 		return ALLOW;
 	case OP_INVITE:
@@ -125,8 +122,7 @@ carry_out(struct holding *holding, const struct op *op)
 }
 
 static void
-count_result(struct world *world, const struct op *op,
-    const struct cached_reply *cached_reply)
+count_result(struct world *world, const struct op *op, const struct cached_reply *cached_reply)
 {
 	bool is_done = cached_reply->rcode == 0;
 
@@ -145,21 +141,17 @@ count_result(struct world *world, const struct op *op,
 }
 
 void
-holding_decide(struct world *world, const struct op *op,
-    const struct cached_reply *cached_reply)
+holding_decide(struct world *world, const struct op *op, const struct cached_reply *cached_reply)
 {
 	enum allowed allowed = validate(&world->holding, op);
 	bool is_done = cached_reply->rcode == 0;
 	char text[128];
 
 	if ((allowed == ALLOW && !is_done) || (allowed == REFUSE && is_done))
-		world_fail(world,
-		    "the registry %s (%s), by the rules it is "
-		    "%s: %s",
+		world_fail(world, "the registry %s (%s), by the rules it is %s: %s",
 		    is_done ? "does" : "refuses",
 		    error_code_text((enum error_code)cached_reply->error_code),
-		    is_done ? "refused" : "done",
-		    op_text(text, sizeof text, op));
+		    is_done ? "refused" : "done", op_text(text, sizeof text, op));
 	count_result(world, op, cached_reply);
 	if (is_done)
 		carry_out(&world->holding, op);

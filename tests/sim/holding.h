@@ -17,7 +17,7 @@ struct holding {
 struct world;
 
 /* Validate a request, and compare with the registry's cached reply. */
-void holding_decide(struct world *world, const struct op *op,
-    const struct cached_reply *cached_reply);
+void holding_decide(
+    struct world *world, const struct op *op, const struct cached_reply *cached_reply);
 
 #endif

@@ -26,8 +26,7 @@ struct journal_disk {
 	struct journal_config config;
 	struct journal *journal; /* NULL: closed */
 	struct arena arena;
-	char last
-	    [SEGMENT_NAME_CAP]; /* last segment, and the end of its records */
+	char last[SEGMENT_NAME_CAP]; /* last segment, and the end of its records */
 	uint64_t end;
 };
 
@@ -38,8 +37,7 @@ journal_disk_create(uint32_t registrar, const char *directory)
 	struct reason reason;
 
 	require(disk != NULL);
-	snprintf(disk->path, sizeof disk->path, "%s/r%u", directory,
-	    (unsigned)registrar);
+	snprintf(disk->path, sizeof disk->path, "%s/r%u", directory, (unsigned)registrar);
 	require(mkdir(disk->path, 0700) == 0);
 	disk->config = (struct journal_config){ .directory = disk->path,
 		.files = &crashing_files,
@@ -68,8 +66,7 @@ remove_files(const char *path)
 	DIR *directory = opendir(path);
 
 	require(directory != NULL);
-	for (struct dirent *e = readdir(directory); e != NULL;
-	     e = readdir(directory)) {
+	for (struct dirent *e = readdir(directory); e != NULL; e = readdir(directory)) {
 		if (e->d_name[0] != '.')
 			(void)unlinkat(dirfd(directory), e->d_name, 0);
 	}
@@ -98,13 +95,12 @@ wait_for_spare(struct journal_disk *disk)
 
 	if (journal_bytes_needed(disk->journal) == 0)
 		return;
-	require(spare_claim(&disk->journal->spare,
-		    disk->journal->current.number + 1, &reason) == OK);
+	require(
+	    spare_claim(&disk->journal->spare, disk->journal->current.number + 1, &reason) == OK);
 }
 
 void
-journal_disk_append(struct journal_disk *disk, const struct paxos_write *writes,
-    unsigned n)
+journal_disk_append(struct journal_disk *disk, const struct paxos_write *writes, unsigned n)
 {
 	struct reason reason = { "" };
 
@@ -119,8 +115,8 @@ start(struct journal_disk *disk, uint64_t store_slot, struct reason *reason)
 	struct paxos_durable durable;
 
 	arena_reset(&disk->arena);
-	enum status status = journal_open(&disk->journal, &disk->config,
-	    &disk->arena, store_slot, NULL, NULL, &durable, reason);
+	enum status status = journal_open(
+	    &disk->journal, &disk->config, &disk->arena, store_slot, NULL, NULL, &durable, reason);
 	if (status == OK)
 		wait_for_spare(disk);
 	else
@@ -129,8 +125,8 @@ start(struct journal_disk *disk, uint64_t store_slot, struct reason *reason)
 }
 
 bool
-journal_disk_tear(struct journal_disk *disk, const struct paxos_write *writes,
-    unsigned n, uint32_t entropy)
+journal_disk_tear(
+    struct journal_disk *disk, const struct paxos_write *writes, unsigned n, uint32_t entropy)
 {
 	struct reason reason = { "" };
 
@@ -181,8 +177,7 @@ journal_disk_corrupt(struct journal_disk *disk, enum corruption corruption)
 }
 
 enum status
-journal_disk_open(struct journal_disk *disk, uint64_t store_slot,
-    struct journal_state *now)
+journal_disk_open(struct journal_disk *disk, uint64_t store_slot, struct journal_state *now)
 {
 	struct reason reason = { "" };
 

@@ -33,30 +33,27 @@ future_value(struct world *world, const struct site *site)
 {
 	const struct changeset_header header = {
 		.slot = site->zone.at.slot + 1,
-		.time_ms = site_wall_ms(world, site) +
-		    (uint64_t)1000 * TEN_YEARS_S,
+		.time_ms = site_wall_ms(world, site) + (uint64_t)1000 * TEN_YEARS_S,
 		.serial = site->zone.at.serial,
 		.previous = site->zone.at.hash,
 		.before = site->zone.at.digest,
 	};
 	struct blob bytes;
 
-	require(changeset_encode(&world->arena, &bytes, &header, NULL, 0) ==
-	    OK);
+	require(changeset_encode(&world->arena, &bytes, &header, NULL, 0) == OK);
 	return value_add(&world->values, bytes, &(unsigned){ 0 });
 }
 
 /* The liar has promised the candidate's ballot, and has accepted nothing. It
  * says that it has. */
 static void
-report_future(struct world *world, const struct site *liar,
-    const struct site *to, struct paxos_message *m)
+report_future(
+    struct world *world, const struct site *liar, const struct site *to, struct paxos_message *m)
 {
 	const struct paxos *px = &to->px;
 
 	if (px->role != PAXOS_PREPARING || liar->px.accepted.is_set ||
-	    liar->px.state.slot != px->state.slot ||
-	    liar->px.persisted < liar->px.last_seq ||
+	    liar->px.state.slot != px->state.slot || liar->px.persisted < liar->px.last_seq ||
 	    ballot_compare(liar->px.promised, px->ballot) != 0)
 		return;
 	const struct value *value = future_value(world, liar);
@@ -73,22 +70,18 @@ report_future(struct world *world, const struct site *liar,
 }
 
 static void
-lie(struct world *world, struct random *luck, const struct site *liar,
-    const struct site *to)
+lie(struct world *world, struct random *luck, const struct site *liar, const struct site *to)
 {
-	static const enum paxos_message_kind kinds[] = { PAXOS_REMEMBER,
-		PAXOS_PREVOTE, PAXOS_PREVOTE_GRANTED, PAXOS_PREPARE,
-		PAXOS_REFUSED, PAXOS_DIFFERS, PAXOS_BEHIND, PAXOS_HEARTBEAT,
-		PAXOS_HEARTBEAT, PAXOS_HEARD, PAXOS_STEPPED_DOWN, PAXOS_HELLO };
+	static const enum paxos_message_kind kinds[] = { PAXOS_REMEMBER, PAXOS_PREVOTE,
+		PAXOS_PREVOTE_GRANTED, PAXOS_PREPARE, PAXOS_REFUSED, PAXOS_DIFFERS, PAXOS_BEHIND,
+		PAXOS_HEARTBEAT, PAXOS_HEARTBEAT, PAXOS_HEARD, PAXOS_STEPPED_DOWN, PAXOS_HELLO };
 	const struct paxos *px = &to->px;
-	struct packet *packet = packet_new(world, PACKET_PAXOS, liar->id,
-	    to->id);
+	struct packet *packet = packet_new(world, PACKET_PAXOS, liar->id, to->id);
 	struct paxos_message *m = &packet->body.message;
 	uint64_t round = near(luck, px->promised.round);
 
 	*m = (struct paxos_message){
-		.kind =
-		    kinds[random_below(luck, sizeof kinds / sizeof kinds[0])],
+		.kind = kinds[random_below(luck, sizeof kinds / sizeof kinds[0])],
 		.from = liar->id,
 		.run = liar->px.run,
 		.applied_slot = liar->px.state.slot,
@@ -96,16 +89,14 @@ lie(struct world *world, struct random *luck, const struct site *liar,
 		.wall_ms = site_wall_ms(world, liar),
 		.ballot = { round, liar->id },
 		.slot = near(luck, px->state.slot),
-		.nonce = random_below(luck, 2) == 0 ? px->run.nonce :
-						      px->prevote_nonce,
+		.nonce = random_below(luck, 2) == 0 ? px->run.nonce : px->prevote_nonce,
 		.remembered = { .incarnation = near(luck, px->run.incarnation),
 		    .nonce = round,
 		    .other = random_below(luck, 2) },
 	};
 	if (m->kind == PAXOS_PREVOTE) /* a leader that "decides nothing" */
 		m->ballot = px->leader_ballot;
-	if (m->kind == PAXOS_DIFFERS || m->kind == PAXOS_BEHIND ||
-	    m->kind == PAXOS_HEARD)
+	if (m->kind == PAXOS_DIFFERS || m->kind == PAXOS_BEHIND || m->kind == PAXOS_HEARD)
 		m->ballot = px->ballot;
 	if (random_below(luck, 8) == 0) /* slots that it cannot deliver */
 		m->applied_slot = near(luck, px->state.slot);
@@ -130,8 +121,7 @@ liar_speak(struct world *world, struct random *luck)
 		return;
 	for (uint32_t to = 1; to <= world->n_sites; to++) {
 		const struct site *site = world->sites[to];
-		if (to != id && site->state == SITE_UP &&
-		    random_below(luck, 3) != 0)
+		if (to != id && site->state == SITE_UP && random_below(luck, 3) != 0)
 			lie(world, luck, liar, site);
 	}
 }

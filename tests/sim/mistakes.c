@@ -71,9 +71,7 @@ is_good_without(const struct runs *runs, uint64_t seed)
 static bool
 is_found(enum injected_bug mistake, const char *directory)
 {
-	struct runs runs = {
-		.first = 1, .seeds = SEEDS_MAX, .directory = directory
-	};
+	struct runs runs = { .first = 1, .seeds = SEEDS_MAX, .directory = directory };
 	struct results results;
 
 	if (ways[mistake].name != NULL)
@@ -82,18 +80,14 @@ is_found(enum injected_bug mistake, const char *directory)
 	runs_do(&runs, &results);
 	injected_bug = INJECTED_NOTHING;
 	printf("%s: %s\n", mistakes[mistake].name, mistakes[mistake].text);
-	bool is_good = results.has_failed &&
-	    is_good_without(&runs, results.seed);
+	bool is_good = results.has_failed && is_good_without(&runs, results.seed);
 	if (results.has_failed && !is_good)
-		printf("    seed %llu fails without it, too\n",
-		    (unsigned long long)results.seed);
+		printf("    seed %llu fails without it, too\n", (unsigned long long)results.seed);
 	else if (results.has_failed)
-		printf("    found by seed %llu, %.1f s: %s\n",
-		    (unsigned long long)results.seed, results.elapsed_s,
-		    results.why);
+		printf("    found by seed %llu, %.1f s: %s\n", (unsigned long long)results.seed,
+		    results.elapsed_s, results.why);
 	else
-		printf("    NOT FOUND by %llu seeds\n",
-		    (unsigned long long)results.done);
+		printf("    NOT FOUND by %llu seeds\n", (unsigned long long)results.done);
 	fflush(stdout);
 	return is_good;
 }
@@ -113,11 +107,9 @@ can_shrink(const char *directory)
 	uint64_t events = shrink(&plan);
 	has_failed = has_failed && !world_run(&plan, counters, why);
 	injected_bug = INJECTED_NOTHING;
-	printf("shrinking: %llu events instead of %llu\n",
-	    (unsigned long long)events,
+	printf("shrinking: %llu events instead of %llu\n", (unsigned long long)events,
 	    (unsigned long long)(counters[COUNT_EVENTS] - events));
-	return has_failed && events > 0 &&
-	    events <= counters[COUNT_EVENTS] - events;
+	return has_failed && events > 0 && events <= counters[COUNT_EVENTS] - events;
 }
 
 int
@@ -130,8 +122,7 @@ main(int argc, char **argv)
 	for (unsigned i = INJECTED_NOTHING + 1; i < INJECTED_MISTAKES; i++) {
 		if (argc < 2 ? !is_rare[i] || is_thorough() :
 			       strcmp(argv[1], mistakes[i].name) == 0)
-			is_good = is_found((enum injected_bug)i, directory) &&
-			    is_good;
+			is_good = is_found((enum injected_bug)i, directory) && is_good;
 	}
 	if (argc < 2)
 		is_good = can_shrink(directory) && is_good;

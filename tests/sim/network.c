@@ -8,8 +8,7 @@
 enum { PART_US = 100 * 1000 }; /* faster messages arrive in one piece */
 
 struct packet *
-packet_new(struct world *world, enum packet_kind kind, uint32_t from,
-    uint32_t to)
+packet_new(struct world *world, enum packet_kind kind, uint32_t from, uint32_t to)
 {
 	struct packet *packet = world->network.free;
 
@@ -40,8 +39,7 @@ packet_free(struct world *world, struct packet *packet)
 static bool
 is_cut(const struct world *world, uint32_t from, uint32_t to)
 {
-	return from != CLIENT && to != CLIENT &&
-	    (world->network.cut[from] >> to & 1) != 0;
+	return from != CLIENT && to != CLIENT && (world->network.cut[from] >> to & 1) != 0;
 }
 
 /* Most packets take about delay_us, some take seconds, minutes or hours. */
@@ -55,8 +53,7 @@ delay(struct world *world)
 		return (uint64_t)(1 + world_random(world, 1000)) *
 		    (UINT64_C(1000) << world_random(world, 13));
 	}
-	return network->delay_us / 2 +
-	    world_random(world, network->delay_us + 1);
+	return network->delay_us / 2 + world_random(world, network->delay_us + 1);
 }
 
 /* A long message that is slow arrives in parts. */
@@ -65,12 +62,11 @@ plan_packet(struct world *world, struct packet *packet)
 {
 	const struct paxos_message *message = &packet->body.message;
 	uint64_t after_us = delay(world);
-	bool is_long = packet->kind == PACKET_PAXOS &&
-	    (message->value.len > 0 || message->accepted.is_set);
+	bool is_long =
+	    packet->kind == PACKET_PAXOS && (message->value.len > 0 || message->accepted.is_set);
 
 	if (is_long && after_us >= PART_US)
-		world_plan(world, after_us / 2, HAPPENS_PART, packet->to,
-		    packet->from);
+		world_plan(world, after_us / 2, HAPPENS_PART, packet->to, packet->from);
 	world_plan_packet(world, after_us, packet);
 }
 
@@ -90,8 +86,7 @@ network_send(struct world *world, struct packet *packet)
 		return;
 	}
 	if (happens(world, network->repeated)) {
-		struct packet *copy = packet_new(world, packet->kind,
-		    packet->from, packet->to);
+		struct packet *copy = packet_new(world, packet->kind, packet->from, packet->to);
 		count(world, COUNT_REPEATED);
 		*copy = *packet;
 		plan_packet(world, copy);

@@ -42,8 +42,8 @@ struct packet {
 	struct op *op;                    /* REQUEST, ANSWER */
 	unsigned client;                  /* REQUEST of one, ANSWER */
 	struct sim_pin_result pin_result; /* REQUEST, forwarded */
-	uint64_t tag;         /* REQUEST, forwarded, and its RESULT */
-	struct result result; /* RESULT, ANSWER */
+	uint64_t tag;                     /* REQUEST, forwarded, and its RESULT */
+	struct result result;             /* RESULT, ANSWER */
 	union {
 		struct paxos_message message;
 		struct {
@@ -66,8 +66,7 @@ struct network {
 struct world;
 
 /* Make a packet; other fields are zero. */
-struct packet *packet_new(struct world *world, enum packet_kind kind,
-    uint32_t from, uint32_t to);
+struct packet *packet_new(struct world *world, enum packet_kind kind, uint32_t from, uint32_t to);
 
 /* Release a packet. */
 void packet_free(struct world *world, struct packet *packet);

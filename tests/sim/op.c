@@ -36,8 +36,8 @@ digits_owner(const char *in_front, const char *digits)
 	size_t at = (size_t)snprintf(name, sizeof name, "%s", in_front);
 
 	for (size_t i = strlen(digits); i > 0; i--)
-		at += (size_t)snprintf(name + at, sizeof name - at, "%c%s",
-		    digits[i - 1], i > 1 ? "." : "");
+		at += (size_t)snprintf(
+		    name + at, sizeof name - at, "%c%s", digits[i - 1], i > 1 ? "." : "");
 	return scene_owner(fixed.scene, name);
 }
 
@@ -52,9 +52,7 @@ make_names(void)
 		fixed.blocks[i] = digits_owner("*.", blocks[i]);
 	for (unsigned i = 0; i < NUMBERS; i++) {
 		snprintf(digits, sizeof digits, "%s%03u",
-		    i / BLOCK_NUMBERS < BLOCKS ? blocks[i / BLOCK_NUMBERS] :
-						 "12015559",
-		    i);
+		    i / BLOCK_NUMBERS < BLOCKS ? blocks[i / BLOCK_NUMBERS] : "12015559", i);
 		fixed.numbers[i] = digits_owner("", digits);
 		fixed.pins[i] = digits_owner("_pin.", digits);
 	}
@@ -85,8 +83,8 @@ sign_zone(void)
 	scene->now_ms = EPOCH_MS - TICKS_BEHIND * SIGNING_TICK_S * 1000;
 	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns"));
 	require(scene_send(scene) == 0);
-	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_COMMAND,
-	    0, order_of(SIGNING_ENABLE));
+	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_COMMAND, 0,
+	    order_of(SIGNING_ENABLE));
 	require(scene_send(scene) == 0);
 	scene->request.channel = channel;
 	fixed.tick = order_of(SIGNING_TICK);
@@ -104,8 +102,7 @@ make_fixed(void)
 	scene_add_txt(fixed.scene, "1201555._pool", "aging=0");
 	require(scene_send(fixed.scene) == 0);
 	sign_zone();
-	fixed.actors[0] = (struct actor){ .role = ROLE_REGISTRAR,
-		.registrar = "r1" };
+	fixed.actors[0] = (struct actor){ .role = ROLE_REGISTRAR, .registrar = "r1" };
 	for (unsigned i = 1; i <= CARRIERS; i++) {
 		snprintf(text, sizeof text, "100%u", i);
 		scene_as(fixed.scene, text);
@@ -134,8 +131,8 @@ struct update_builder {
 };
 
 static void
-line(struct update_builder *lines, struct blob owner, uint16_t rclass,
-    uint16_t type, struct blob rdata)
+line(struct update_builder *lines, struct blob owner, uint16_t rclass, uint16_t type,
+    struct blob rdata)
 {
 	require(lines->n < LINES_MAX);
 	lines->at[lines->n++] = (struct request_rr){ .owner = owner,
@@ -161,8 +158,7 @@ verifier(const struct op *op, struct arena *arena)
 }
 
 static void
-change_registrar(struct update_builder *lines, const struct op *op,
-    struct arena *arena)
+change_registrar(struct update_builder *lines, const struct op *op, struct arena *arena)
 {
 	static const enum registrar_state states[] = {
 		[OP_INVITE] = REGISTRAR_INVITED,
@@ -170,8 +166,7 @@ change_registrar(struct update_builder *lines, const struct op *op,
 		[OP_VOTER] = REGISTRAR_VOTER,
 		[OP_REMOVE] = REGISTRAR_REMOVED,
 	};
-	const struct registrar_record record = { .id = op->what,
-		.state = states[op->kind] };
+	const struct registrar_record record = { .id = op->what, .state = states[op->kind] };
 	uint8_t *rdata = arena_alloc(arena, REGISTRAR_RDATA_MAX);
 	struct owner owner;
 	char name[16];
@@ -179,16 +174,14 @@ change_registrar(struct update_builder *lines, const struct op *op,
 	size_t len = registrar_encode(rdata, &record);
 	snprintf(name, sizeof name, "r%u", op->what);
 	require(registrar_owner(&owner, name) == OK);
-	struct blob kept = { arena_copy(arena, owner.bytes, owner.len),
-		owner.len };
+	struct blob kept = { arena_copy(arena, owner.bytes, owner.len), owner.len };
 	line(lines, kept, CLASS_ANY, TYPE_REGISTRAR_RECORD, nothing);
-	line(lines, kept, CLASS_IN, TYPE_REGISTRAR_RECORD,
-	    (struct blob){ rdata, len });
+	line(lines, kept, CLASS_IN, TYPE_REGISTRAR_RECORD, (struct blob){ rdata, len });
 }
 
 static void
-make_lines(const struct op *op, struct arena *arena,
-    struct update_builder *prereqs, struct update_builder *changes)
+make_lines(const struct op *op, struct arena *arena, struct update_builder *prereqs,
+    struct update_builder *changes)
 {
 	struct blob number = fixed.numbers[op->what % NUMBERS];
 	struct blob block = fixed.blocks[op->what % BLOCKS];
@@ -210,19 +203,16 @@ make_lines(const struct op *op, struct arena *arena,
 		line(changes, block, CLASS_IN, TYPE_TXT, fixed.released);
 		return;
 	case OP_SET:
-		line(changes, number, CLASS_IN, TYPE_TXT,
-		    fixed.attributes[op->index % ATTRIBUTES]);
+		line(changes, number, CLASS_IN, TYPE_TXT, fixed.attributes[op->index % ATTRIBUTES]);
 		return;
 	case OP_SET_PIN:
-		line(changes, fixed.pins[op->what], CLASS_IN, TYPE_PIN_RECORD,
-		    verifier(op, arena));
+		line(changes, fixed.pins[op->what], CLASS_IN, TYPE_PIN_RECORD, verifier(op, arena));
 		return;
 	case OP_PORT:
 		line(changes, number, CLASS_IN, TYPE_TXT, ocn);
 		return;
 	case OP_TICK:
-		line(changes, signing_owner, CLASS_IN, TYPE_SIGNING_COMMAND,
-		    fixed.tick);
+		line(changes, signing_owner, CLASS_IN, TYPE_SIGNING_COMMAND, fixed.tick);
 		return;
 	case OP_INVITE:
 	case OP_JOIN:
@@ -236,12 +226,8 @@ make_lines(const struct op *op, struct arena *arena,
 void
 op_make(struct op *op, struct arena *arena)
 {
-	struct update_builder prereqs = {
-		arena_alloc(arena, LINES_MAX * sizeof *prereqs.at), 0
-	};
-	struct update_builder changes = {
-		arena_alloc(arena, LINES_MAX * sizeof *changes.at), 0
-	};
+	struct update_builder prereqs = { arena_alloc(arena, LINES_MAX * sizeof *prereqs.at), 0 };
+	struct update_builder changes = { arena_alloc(arena, LINES_MAX * sizeof *changes.at), 0 };
 	struct request *request = &op->request;
 
 	make_lines(op, arena, &prereqs, &changes);
@@ -290,8 +276,7 @@ op_check_pin(const struct op *op, const struct zone *zone)
 }
 
 struct request
-op_request(const struct op *op, const struct sim_pin_result *pin_result,
-    struct pin_result *space)
+op_request(const struct op *op, const struct sim_pin_result *pin_result, struct pin_result *space)
 {
 	struct request request = op->request;
 
@@ -323,7 +308,7 @@ op_text(char *out, size_t cap, const struct op *op)
 		[OP_REMOVE] = "removes registrar",
 	};
 
-	snprintf(out, cap, "request %u: carrier %u %s %u", op->index,
-	    op->carrier, texts[op->kind], op->what);
+	snprintf(out, cap, "request %u: carrier %u %s %u", op->index, op->carrier, texts[op->kind],
+	    op->what);
 	return out;
 }

@@ -71,12 +71,11 @@ void op_zone(struct zone *out);
 void op_make(struct op *op, struct arena *arena);
 
 /* Check the PIN as a handler does, with this registrar's state. */
-struct sim_pin_result op_check_pin(const struct op *op,
-    const struct zone *zone);
+struct sim_pin_result op_check_pin(const struct op *op, const struct zone *zone);
 
 /* The request with a handler's PIN result. @param space for the PIN result. */
-struct request op_request(const struct op *op,
-    const struct sim_pin_result *pin_result, struct pin_result *space);
+struct request op_request(
+    const struct op *op, const struct sim_pin_result *pin_result, struct pin_result *space);
 
 /* Apex of the zone. */
 const struct dname *op_apex(void);

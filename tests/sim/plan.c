@@ -20,15 +20,13 @@ void
 plan_make(struct plan *plan, uint64_t seed, bool large)
 {
 	/* most clusters have three or five voters */
-	static const uint8_t sizes[] = { 1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5,
-		5, 5, 6, 7, 7 };
+	static const uint8_t sizes[] = { 1, 2, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 5, 6, 7, 7 };
 	struct random luck = random_make(seed ^ UINT64_C(0x5eed));
 
 	memset(plan, 0, sizeof *plan);
 	(void)random_below(&luck, 2);
 	plan->seed = seed;
-	plan->mode = random_below(&luck, LIVENESS_ONE_OF) == 0 ? MODE_LIVENESS :
-								 MODE_SAFETY;
+	plan->mode = random_below(&luck, LIVENESS_ONE_OF) == 0 ? MODE_LIVENESS : MODE_SAFETY;
 	plan->n_voters = sizes[random_below(&luck, sizeof sizes)];
 	plan->voters_max = 7;
 	if (large) {
@@ -63,8 +61,7 @@ set_number(unsigned *out, const char *value, unsigned min, unsigned max)
 
 /* Call a function for each part of a list with commas. */
 static bool
-set_each(struct plan *plan, const char *value,
-    bool (*set)(struct plan *plan, const char *part))
+set_each(struct plan *plan, const char *value, bool (*set)(struct plan *plan, const char *part))
 {
 	char list[4096];
 	char *rest = list;
@@ -86,8 +83,7 @@ find_kind(const char *name)
 {
 	unsigned kind = 0;
 
-	while (kind < FAULT_KINDS &&
-	    strcmp(name, fault_name((enum fault_kind)kind)) != 0)
+	while (kind < FAULT_KINDS && strcmp(name, fault_name((enum fault_kind)kind)) != 0)
 		kind++;
 	return kind;
 }
@@ -104,8 +100,7 @@ without_kind(struct plan *plan, const char *name)
 static bool
 set_mode(struct plan *plan, const char *name)
 {
-	plan->mode = strcmp(name, "liveness") == 0 ? MODE_LIVENESS :
-						     MODE_SAFETY;
+	plan->mode = strcmp(name, "liveness") == 0 ? MODE_LIVENESS : MODE_SAFETY;
 	return plan->mode == MODE_LIVENESS || strcmp(name, "safety") == 0;
 }
 
@@ -157,13 +152,11 @@ plan_print(const struct plan *plan, bool large)
 {
 	const char *comma = " --without ";
 
-	printf("tests/sim/run --seed %llu --mode %s --luck %u --voters %u "
-	       "--voters-max %u --clients %u --events %llu%s",
-	    (unsigned long long)plan->seed,
-	    plan->mode == MODE_SAFETY ? "safety" : "liveness",
-	    (unsigned)plan->luck, plan->n_voters, plan->voters_max,
-	    plan->n_clients, (unsigned long long)plan->n_events,
-	    large ? " --large" : "");
+	printf("tests/sim/run --seed %llu --mode %s --luck %u --voters %u --voters-max %u "
+	       "--clients %u --events %llu%s",
+	    (unsigned long long)plan->seed, plan->mode == MODE_SAFETY ? "safety" : "liveness",
+	    (unsigned)plan->luck, plan->n_voters, plan->voters_max, plan->n_clients,
+	    (unsigned long long)plan->n_events, large ? " --large" : "");
 	if (plan->is_porting)
 		printf(" --asks ports");
 	if (plan->often < FAULT_KINDS)

@@ -23,16 +23,15 @@ struct plan {
 	unsigned n_voters;   /* at the beginning */
 	unsigned voters_max; /* that the cluster may grow to */
 	unsigned n_clients;
-	bool is_porting;   /* they mostly set PINs and port numbers */
-	uint64_t n_events; /* at least */
-	uint64_t kinds;    /* mask of enum fault_kind */
-	unsigned often;    /* half of the faults are of this kind; FAULT_KINDS:
+	bool is_porting;                  /* they mostly set PINs and port numbers */
+	uint64_t n_events;                /* at least */
+	uint64_t kinds;                   /* mask of enum fault_kind */
+	unsigned often;                   /* half of the faults are of this kind; FAULT_KINDS:
 	                    * no preference */
 	uint8_t left_out[FAULTS_MAX / 8]; /* faults left out, by number */
-	bool
-	    is_journal_real; /* src/storage/journal on files, not records in memory */
-	const char *directory; /* for these files, empty */
-	uint64_t traced_from;  /* event; UINT64_MAX: not traced */
+	bool is_journal_real;             /* src/storage/journal on files, not records in memory */
+	const char *directory;            /* for these files, empty */
+	uint64_t traced_from;             /* event; UINT64_MAX: not traced */
 };
 
 /* Make the plan of a seed. @param large up to 20 voters instead of 7. */

@@ -39,8 +39,8 @@ print_counters(const uint64_t *counters, bool is_complete)
 
 	for (unsigned i = 0; i < COUNTERS; i++) {
 		bool is_missing = counters[i] == 0 && is_complete;
-		printf("%12llu  %s%s\n", (unsigned long long)counters[i],
-		    counter_texts[i], is_missing ? "  <- never happened" : "");
+		printf("%12llu  %s%s\n", (unsigned long long)counters[i], counter_texts[i],
+		    is_missing ? "  <- never happened" : "");
 		is_good = is_good && !is_missing;
 	}
 	return is_good;
@@ -60,8 +60,8 @@ tell(struct plan *plan, bool is_large)
 		plan->traced_from = events > LAST ? events - LAST : 0;
 		(void)world_run(plan, counters, why);
 	}
-	printf("seed %llu failed after %llu events: %s\n",
-	    (unsigned long long)plan->seed, (unsigned long long)events, why);
+	printf("seed %llu failed after %llu events: %s\n", (unsigned long long)plan->seed,
+	    (unsigned long long)events, why);
 	plan_print(plan, is_large);
 }
 
@@ -73,14 +73,11 @@ run_many(const struct runs *runs)
 
 	runs_do(runs, &results);
 	bool is_good = print_counters(results.counters,
-	    !results.has_failed && runs->n_changes == 0 &&
-		results.done >= COMPLETE_SEEDS);
-	printf("%llu seeds in %.1f s\n", (unsigned long long)results.done,
-	    results.elapsed_s);
+	    !results.has_failed && runs->n_changes == 0 && results.done >= COMPLETE_SEEDS);
+	printf("%llu seeds in %.1f s\n", (unsigned long long)results.done, results.elapsed_s);
 	if (!results.has_failed)
 		return is_good ? 0 : 1;
-	printf("seed %llu failed: %s\n", (unsigned long long)results.seed,
-	    results.why);
+	printf("seed %llu failed: %s\n", (unsigned long long)results.seed, results.why);
 	fflush(stdout);
 	(void)runs_plan(runs, &plan, results.seed);
 	tell(&plan, runs->is_large);
@@ -94,8 +91,7 @@ run_one(const struct options *options, struct plan *plan)
 	char why[WHY_MAX];
 
 	if (options->is_shrunk) {
-		printf("fails after %llu events at best\n",
-		    (unsigned long long)shrink(plan));
+		printf("fails after %llu events at best\n", (unsigned long long)shrink(plan));
 		fflush(stdout);
 	}
 	if (options->is_traced)
@@ -105,8 +101,7 @@ run_one(const struct options *options, struct plan *plan)
 			tell(plan, options->runs.is_large);
 		return 1;
 	}
-	printf("seed %llu: %llu events, all good\n",
-	    (unsigned long long)plan->seed,
+	printf("seed %llu: %llu events, all good\n", (unsigned long long)plan->seed,
 	    (unsigned long long)counters[COUNT_EVENTS]);
 	return 0;
 }
@@ -178,8 +173,7 @@ parse_option(struct options *options, int option, const char *name)
 	case '=':
 		if (runs->n_changes == CHANGES_MAX)
 			return false;
-		runs->changes[runs->n_changes++] = (struct change){ name,
-			optarg };
+		runs->changes[runs->n_changes++] = (struct change){ name, optarg };
 		return true;
 	default:
 		return false;
@@ -191,8 +185,7 @@ main(int argc, char **argv)
 {
 	char directory[DIRECTORY_CAP];
 	struct options options = { .runs = { .first = 1,
-				       .seeds = is_thorough() ? SEEDS_THOROUGH :
-								SEEDS,
+				       .seeds = is_thorough() ? SEEDS_THOROUGH : SEEDS,
 				       .directory = directory } };
 	struct plan plan;
 	int at = 0;
@@ -200,18 +193,15 @@ main(int argc, char **argv)
 	bool is_good = true;
 
 	while ((option = getopt_long(argc, argv, "", known, &at)) != -1)
-		is_good = parse_option(&options, option, known[at].name) &&
-		    is_good;
-	if (!is_good || optind != argc ||
-	    !runs_plan(&options.runs, &plan, options.runs.first)) {
+		is_good = parse_option(&options, option, known[at].name) && is_good;
+	if (!is_good || optind != argc || !runs_plan(&options.runs, &plan, options.runs.first)) {
 		usage();
 		return 2;
 	}
 	runs_directory(directory);
 	if (options.runs.hours > 0)
 		options.is_one = false; /* --seed says where to begin */
-	int result = options.is_one ? run_one(&options, &plan) :
-				      run_many(&options.runs);
+	int result = options.is_one ? run_one(&options, &plan) : run_many(&options.runs);
 	(void)rmdir(directory);
 	return result;
 }

@@ -51,8 +51,7 @@ runs_plan(const struct runs *runs, struct plan *plan, uint64_t seed)
 	plan_make(plan, seed, runs->is_large);
 	plan->directory = runs->directory;
 	for (unsigned i = 0; i < runs->n_changes; i++) {
-		if (!plan_set(plan, runs->changes[i].name,
-			runs->changes[i].value))
+		if (!plan_set(plan, runs->changes[i].name, runs->changes[i].value))
 			return false;
 	}
 	return true;
@@ -72,18 +71,15 @@ run_seed(struct worker *worker, const struct plan *plan)
 		worker->counters[i] += counters[i];
 	if (!is_good || plan->seed % TWICE_ONE_OF != 0)
 		return is_good;
-	is_good = world_run(plan, again, worker->why) &&
-	    memcmp(counters, again, sizeof counters) == 0;
+	is_good =
+	    world_run(plan, again, worker->why) && memcmp(counters, again, sizeof counters) == 0;
 	if (!is_good && worker->why[0] == '\0')
-		snprintf(worker->why, WHY_MAX,
-		    "another run of the same seed "
-		    "went otherwise");
+		snprintf(worker->why, WHY_MAX, "another run of the same seed went otherwise");
 	return is_good;
 }
 
 static void
-work(struct runs runs, struct shared *shared, struct worker *self,
-    double until_s)
+work(struct runs runs, struct shared *shared, struct worker *self, double until_s)
 {
 	char directory[DIRECTORY_CAP];
 
@@ -92,8 +88,7 @@ work(struct runs runs, struct shared *shared, struct worker *self,
 	while (!atomic_load(&shared->is_over)) {
 		uint64_t seed = atomic_fetch_add(&shared->next, 1);
 		struct plan plan;
-		if (seed >= runs.first + runs.seeds ||
-		    (runs.hours > 0 && now_s() > until_s))
+		if (seed >= runs.first + runs.seeds || (runs.hours > 0 && now_s() > until_s))
 			break;
 		self->seed = seed;
 		(void)runs_plan(&runs, &plan, seed);
@@ -116,8 +111,7 @@ wait_for(pid_t pid, struct shared *shared, struct worker *worker)
 		return;
 	worker->has_failed = true;
 	atomic_store(&shared->is_over, true);
-	snprintf(worker->why, WHY_MAX, "the process ended with status %d",
-	    status);
+	snprintf(worker->why, WHY_MAX, "the process ended with status %d", status);
 }
 
 static void
@@ -125,8 +119,7 @@ sum_up(const struct worker *worker, struct results *out)
 {
 	for (unsigned i = 0; i < COUNTERS; i++)
 		out->counters[i] += worker->counters[i];
-	if (!worker->has_failed ||
-	    (out->has_failed && out->seed < worker->seed))
+	if (!worker->has_failed || (out->has_failed && out->seed < worker->seed))
 		return;
 	out->has_failed = true;
 	out->seed = worker->seed;
@@ -144,8 +137,8 @@ runs_do(const struct runs *runs, struct results *out)
 		jobs = (unsigned)sysconf(_SC_NPROCESSORS_ONLN);
 	if (jobs > JOBS_MAX)
 		jobs = JOBS_MAX;
-	struct shared *shared = mmap(NULL, sizeof *shared,
-	    PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	struct shared *shared =
+	    mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	require(shared != MAP_FAILED);
 	atomic_store(&shared->next, runs->first);
 	fflush(NULL);
@@ -153,8 +146,7 @@ runs_do(const struct runs *runs, struct results *out)
 		pids[i] = fork();
 		if (pids[i] != 0)
 			continue;
-		work(*runs, shared, &shared->workers[i],
-		    begin_s + runs->hours * 3600);
+		work(*runs, shared, &shared->workers[i], begin_s + runs->hours * 3600);
 		_exit(0);
 	}
 	*out = (struct results){ .done = 0 };

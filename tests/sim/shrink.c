@@ -23,8 +23,7 @@ try_luck(struct shrinking *shrinking, const struct plan *plan)
 	uint64_t counters[COUNTERS] = { 0 };
 	char why[WHY_MAX];
 
-	if (world_run(plan, counters, why) ||
-	    counters[COUNT_EVENTS] > shrinking->events)
+	if (world_run(plan, counters, why) || counters[COUNT_EVENTS] > shrinking->events)
 		return false;
 	shrinking->best = *plan;
 	shrinking->events = counters[COUNT_EVENTS];
@@ -71,8 +70,7 @@ leave_out_faults(struct shrinking *shrinking)
 	bool is_shorter = false;
 
 	/* there is one fault in 500 events at most */
-	for (unsigned i = 0; i <= shrinking->events / 500 && i < FAULTS_MAX;
-	     i++) {
+	for (unsigned i = 0; i <= shrinking->events / 500 && i < FAULTS_MAX; i++) {
 		struct plan plan = shrinking->best;
 		if (plan_leaves_out(&plan, i))
 			continue;

@@ -79,16 +79,15 @@ struct site {
 	/* requests */
 	struct asked asked[SITE_ASKED_MAX];
 	unsigned n_asked;
-	struct asked
-	    proposed[VALUE_TRANSACTIONS_MAX]; /* requests of `proposal` */
+	struct asked proposed[VALUE_TRANSACTIONS_MAX]; /* requests of `proposal` */
 	unsigned n_proposed;
 	const struct value *proposal;
 	struct waiting waiting[CLIENTS_MAX]; /* by client */
-	uint64_t last_tag; /* starts at random, as answers outlive a restart */
-	uint64_t fetch_us; /* earliest time of the next FETCH */
-	uint64_t timeout_us;  /* time of the planned TIMEOUT */
-	uint64_t deadline_ms; /* of paxos_step */
-	uint64_t paused_us;   /* the process is stopped until then */
+	uint64_t last_tag;                   /* starts at random, as answers outlive a restart */
+	uint64_t fetch_us;                   /* earliest time of the next FETCH */
+	uint64_t timeout_us;                 /* time of the planned TIMEOUT */
+	uint64_t deadline_ms;                /* of paxos_step */
+	uint64_t paused_us;                  /* the process is stopped until then */
 	/* faults */
 	unsigned fuse;       /* crashes after so many actions; 0: never */
 	bool is_slow;        /* the disk is slow */
@@ -117,8 +116,8 @@ void site_fini(struct site *site);
 void site_start(struct world *world, struct site *site);
 
 /* Install a fetched snapshot, if that is possible now. */
-void site_install_snapshot(struct world *world, struct site *site,
-    const struct saved_zone *snapshot);
+void site_install_snapshot(
+    struct world *world, struct site *site, const struct saved_zone *snapshot);
 
 /* Crash the process or machine now. */
 void site_crash(struct world *world, struct site *site);
@@ -130,8 +129,7 @@ void site_lose(struct world *world, struct site *site, const char *why);
 void site_plan_timeout(struct world *world, struct site *site);
 
 /* Events of this registrar. The caller keeps the packet. */
-void site_receive(struct world *world, struct site *site,
-    struct packet *packet);
+void site_receive(struct world *world, struct site *site, struct packet *packet);
 void site_synced(struct world *world, struct site *site);
 void site_time_out(struct world *world, struct site *site);
 
@@ -143,26 +141,22 @@ void site_set_rate(struct world *world, struct site *site, int32_t ppm);
 /* --- site_rules.c: requests */
 
 /* Handle REQUEST or RESULT. */
-void site_ask(struct world *world, struct site *site,
-    const struct packet *packet);
+void site_ask(struct world *world, struct site *site, const struct packet *packet);
 
 /* If it is the leader and ready, validate the waiting requests.
  * @return whether there is a SUBMIT to feed. */
-bool site_validate(struct world *world, struct site *site,
-    struct paxos_event *submit);
+bool site_validate(struct world *world, struct site *site, struct paxos_event *submit);
 
 /* A slot was applied: send the results of its requests, and answer clients that
  * waited for it. */
-void site_decided(struct world *world, struct site *site,
-    const struct value *value);
+void site_decided(struct world *world, struct site *site, const struct value *value);
 
 /* Count an action. @return false if it crashed there. */
 bool site_burn(struct world *world, struct site *site);
 
 /* Feed paxos_step an event, and carry out all duties. @return false if it
  * crashed. */
-bool site_feed(struct world *world, struct site *site,
-    const struct paxos_event *event);
+bool site_feed(struct world *world, struct site *site, const struct paxos_event *event);
 
 /* Submit batches while it can. @return false if it crashed. */
 bool site_go_on(struct world *world, struct site *site);

@@ -37,8 +37,7 @@ site_mono_ms(const struct world *world, const struct site *site)
 uint64_t
 site_wall_ms(const struct world *world, const struct site *site)
 {
-	return (uint64_t)((int64_t)(EPOCH_MS + world->now_us / 1000) +
-	    site->clocks.wall_ms);
+	return (uint64_t)((int64_t)(EPOCH_MS + world->now_us / 1000) + site->clocks.wall_ms);
 }
 
 void
@@ -56,9 +55,7 @@ until_us(const struct world *world, const struct site *site, uint64_t mono_ms)
 	uint64_t now = mono_us(world, site);
 	uint64_t left = mono_ms * 1000 > now ? mono_ms * 1000 - now : 0;
 
-	return left * 1000000 /
-	    (uint64_t)(1000000 + (int64_t)site->clocks.rate_ppm) +
-	    1;
+	return left * 1000000 / (uint64_t)(1000000 + (int64_t)site->clocks.rate_ppm) + 1;
 }
 
 void
@@ -113,8 +110,8 @@ site_crash(struct world *world, struct site *site)
 	count(world, COUNT_CRASHES);
 	site->state = SITE_DOWN;
 	site->life++;
-	world_plan(world, 10000 + world_random(world, DOWN_US), HAPPENS_START,
-	    site->id, site->life);
+	world_plan(
+	    world, 10000 + world_random(world, DOWN_US), HAPPENS_START, site->id, site->life);
 	lose_unsynced(world, site);
 	for (unsigned i = 0; i < site->n_held; i++) {
 		if (site->held[i].packet != NULL)
@@ -154,8 +151,7 @@ site_new(struct world *world, const struct site *from)
 	site->clocks.rate_ppm = (int32_t)world_random(world, 200) - 100;
 	site->clocks.wall_ms = (int64_t)world_random(world, 400) - 200;
 	zone_init(&site->zone);
-	disk_init(&site->disk, id,
-	    world->plan->is_journal_real ? world->plan->directory : NULL);
+	disk_init(&site->disk, id, world->plan->is_journal_real ? world->plan->directory : NULL);
 	if (from == NULL) {
 		zone_restore(&site->zone, &world->founded);
 		site->first_slot = 1;
@@ -186,8 +182,7 @@ site_fini(struct site *site)
 static bool
 recover(struct world *world, struct site *site, struct paxos_durable *durable)
 {
-	enum status status = disk_open(&site->disk, site->store.at.slot,
-	    &world->values, durable);
+	enum status status = disk_open(&site->disk, site->store.at.slot, &world->values, durable);
 
 	if (status != OK) {
 		site_lose(world, site, status_text(status));
@@ -196,11 +191,9 @@ recover(struct world *world, struct site *site, struct paxos_durable *durable)
 	durable->registrar = site->id;
 	zone_restore(&site->zone, &site->store);
 	while (site->zone.at.slot < durable->applied_slot) {
-		const struct value *value = truth_value(world,
-		    site->zone.at.slot + 1);
+		const struct value *value = truth_value(world, site->zone.at.slot + 1);
 		if (value == NULL || zone_apply(&site->zone, value) != OK)
-			world_fail(world, "r%u cannot replay slot %llu",
-			    site->id,
+			world_fail(world, "r%u cannot replay slot %llu", site->id,
 			    (unsigned long long)site->zone.at.slot + 1);
 	}
 	return true;
@@ -216,11 +209,10 @@ random_word(struct world *world)
 
 /* Feed START. */
 static void
-begin(struct world *world, struct site *site,
-    const struct paxos_durable *durable)
+begin(struct world *world, struct site *site, const struct paxos_durable *durable)
 {
-	trace(world, "r%u  begins at slot %llu", site->id,
-	    (unsigned long long)durable->applied_slot);
+	trace(
+	    world, "r%u  begins at slot %llu", site->id, (unsigned long long)durable->applied_slot);
 	site->timeout_us = UINT64_MAX;
 	site->fetch_us = 0;
 	memset(&site->px, 0, sizeof site->px);
@@ -256,22 +248,20 @@ site_start(struct world *world, struct site *site)
 }
 
 void
-site_install_snapshot(struct world *world, struct site *site,
-    const struct saved_zone *snapshot)
+site_install_snapshot(struct world *world, struct site *site, const struct saved_zone *snapshot)
 {
 	struct paxos_durable durable;
 
 	/* all that it has promised must be durable before */
-	if (snapshot->at.slot <= site->zone.at.slot || site->n_steps > 0 ||
-	    site->n_held > 0 || site->disk.journal != NULL)
+	if (snapshot->at.slot <= site->zone.at.slot || site->n_steps > 0 || site->n_held > 0 ||
+	    site->disk.journal != NULL)
 		return;
 	disk_begin_at(&site->disk, snapshot->at.slot, &snapshot->at.hash);
 	disk_tell(&site->disk, &world->values, &durable);
 	durable.registrar = site->id;
 	zone_restore(&site->zone, snapshot);
 	zone_save(&site->store, &site->zone);
-	site->n_peer_records = paxos_peer_records(&site->px,
-	    site->peer_records);
+	site->n_peer_records = paxos_peer_records(&site->px, site->peer_records);
 	site->first_slot = snapshot->at.slot + 1;
 	site->is_spoilt = false;
 	count(world, COUNT_CAUGHT_UP);

@@ -21,8 +21,7 @@
 static void
 answer(struct world *world, struct site *site, const struct waiting *waiting)
 {
-	struct packet *packet = packet_new(world, PACKET_ANSWER, site->id,
-	    CLIENT);
+	struct packet *packet = packet_new(world, PACKET_ANSWER, site->id, CLIENT);
 
 	packet->op = waiting->op;
 	packet->client = (uint32_t)(waiting - site->waiting);
@@ -52,9 +51,7 @@ ask(struct site *site, const struct asked *asked)
 static void
 pass_on(struct world *world, struct site *site, struct waiting *waiting)
 {
-	struct asked asked = {
-		.op = waiting->op, .handler = site->id, .tag = ++site->last_tag
-	};
+	struct asked asked = { .op = waiting->op, .handler = site->id, .tag = ++site->last_tag };
 	uint32_t leader = paxos_leader(&site->px);
 
 	waiting->tag = asked.tag;
@@ -67,8 +64,7 @@ pass_on(struct world *world, struct site *site, struct waiting *waiting)
 	}
 	if (leader == 0)
 		return;
-	struct packet *packet = packet_new(world, PACKET_REQUEST, site->id,
-	    leader);
+	struct packet *packet = packet_new(world, PACKET_REQUEST, site->id, leader);
 	packet->op = asked.op;
 	packet->pin_result = asked.pin_result;
 	packet->tag = asked.tag;
@@ -147,15 +143,13 @@ struct reply_cache {
 };
 
 static bool
-find_cached_reply(void *arg, const struct cached_reply *wanted,
-    struct cached_reply *out, uint64_t *slot)
+find_cached_reply(
+    void *arg, const struct cached_reply *wanted, struct cached_reply *out, uint64_t *slot)
 {
 	const struct reply_cache *reply_cache = arg;
-	const struct op *op = reply_cache->world
-				  ->ops[op_of_cached_reply(wanted)];
+	const struct op *op = reply_cache->world->ops[op_of_cached_reply(wanted)];
 
-	if (op->cached_reply_slot == 0 ||
-	    op->cached_reply_slot > reply_cache->site->zone.at.slot ||
+	if (op->cached_reply_slot == 0 || op->cached_reply_slot > reply_cache->site->zone.at.slot ||
 	    reply_cache->now_ms / 1000 > op->signed_s + REPLY_CACHE_RETENTION_S)
 		return false;
 	*out = op->cached_reply;
@@ -182,11 +176,10 @@ may_change(const struct site *site, const struct op *op)
 }
 
 static void
-send_back(struct world *world, struct site *site, const struct asked *asked,
-    const struct result *result)
+send_back(
+    struct world *world, struct site *site, const struct asked *asked, const struct result *result)
 {
-	struct packet *packet = packet_new(world, PACKET_RESULT, site->id,
-	    asked->handler);
+	struct packet *packet = packet_new(world, PACKET_RESULT, site->id, asked->handler);
 
 	packet->tag = asked->tag;
 	packet->result = *result;
@@ -203,9 +196,9 @@ put_aside(struct world *world, struct site *site, const struct asked *asked,
 		[VALIDATED_DROPPED] = COUNT_BAD_TIME,
 		[VALIDATED_STALE] = COUNT_STALE,
 	};
-	struct result result = { .validated = outcome->validated,
-		.rcode = outcome->rcode,
-		.slot = site->zone.at.slot };
+	struct result result = {
+		.validated = outcome->validated, .rcode = outcome->rcode, .slot = site->zone.at.slot
+	};
 
 	if (outcome->validated == VALIDATED_REPEAT)
 		result.slot = outcome->slot;
@@ -216,8 +209,7 @@ put_aside(struct world *world, struct site *site, const struct asked *asked,
 void
 site_decided(struct world *world, struct site *site, const struct value *value)
 {
-	struct result result = { .validated = VALIDATED,
-		.slot = value->header.slot };
+	struct result result = { .validated = VALIDATED, .slot = value->header.slot };
 	unsigned n = site->n_proposed;
 
 	site->n_proposed = 0;
@@ -233,8 +225,8 @@ site_decided(struct world *world, struct site *site, const struct value *value)
 }
 
 static void
-add_transaction(struct batch *batch, struct site *site, struct outcome *outcome,
-    const struct asked *asked)
+add_transaction(
+    struct batch *batch, struct site *site, struct outcome *outcome, const struct asked *asked)
 {
 	if (INJECTED(NO_CACHED_REPLY))
 		outcome->transaction.cached_reply.id = (struct hash){ { 0 } };
@@ -245,8 +237,7 @@ add_transaction(struct batch *batch, struct site *site, struct outcome *outcome,
 		if (!INJECTED(SERIAL_STAYS))
 			batch->serial = serial_next(batch->serial);
 	}
-	batch->has_membership = batch->has_membership ||
-	    op_is_membership(asked->op);
+	batch->has_membership = batch->has_membership || op_is_membership(asked->op);
 	batch->asked[batch->n] = *asked;
 	batch->ops[batch->n] = asked->op->index;
 	batch->transactions[batch->n++] = outcome->transaction;
@@ -254,8 +245,7 @@ add_transaction(struct batch *batch, struct site *site, struct outcome *outcome,
 }
 
 static void
-validate(struct world *world, struct site *site, struct batch *batch,
-    struct asked *asked)
+validate(struct world *world, struct site *site, struct batch *batch, struct asked *asked)
 {
 	struct reply_cache reply_cache = { world, site, batch->time_ms };
 	struct registrar_table *registrars = NULL;
@@ -270,8 +260,7 @@ validate(struct world *world, struct site *site, struct batch *batch,
 	struct outcome outcome;
 
 	if (op_is_membership(asked->op) &&
-	    (batch->has_membership || world->faults.healed != 0 ||
-		!may_change(site, asked->op)))
+	    (batch->has_membership || world->faults.healed != 0 || !may_change(site, asked->op)))
 		return; /* the client repeats it */
 	if (op_is_membership(asked->op)) {
 		registrars = arena_alloc(&world->scratch, sizeof *registrars);
@@ -279,12 +268,9 @@ validate(struct world *world, struct site *site, struct batch *batch,
 		env.registrars = registrars;
 	}
 	if (INJECTED(OLD_VERDICT) && asked->op->kind == OP_PORT)
-		asked->pin_result
-		    .verifier = op_check_pin(asked->op, &site->zone).verifier;
-	const struct request request = op_request(asked->op, &asked->pin_result,
-	    &space);
-	require(rules_validate(&world->scratch, &env, &request, &outcome) ==
-	    OK);
+		asked->pin_result.verifier = op_check_pin(asked->op, &site->zone).verifier;
+	const struct request request = op_request(asked->op, &asked->pin_result, &space);
+	require(rules_validate(&world->scratch, &env, &request, &outcome) == OK);
 	if (outcome.validated == VALIDATED)
 		add_transaction(batch, site, &outcome, asked);
 	else
@@ -300,8 +286,7 @@ hide_events(const struct site *site, struct batch *batch)
 		return false;
 	for (size_t i = batch->n; i > 0; i--) {
 		struct transaction *transaction = &batch->transactions[i - 1];
-		if (transaction->cached_reply.rcode == 0 &&
-		    transaction->events.len > 0) {
+		if (transaction->cached_reply.rcode == 0 && transaction->events.len > 0) {
 			transaction->events.len = 0;
 			return true;
 		}
@@ -310,8 +295,7 @@ hide_events(const struct site *site, struct batch *batch)
 }
 
 static void
-propose(struct world *world, struct site *site, struct batch *batch,
-    struct paxos_event *submit)
+propose(struct world *world, struct site *site, struct batch *batch, struct paxos_event *submit)
 {
 	const struct changeset_header header = {
 		.slot = site->zone.at.slot + 1,
@@ -323,8 +307,8 @@ propose(struct world *world, struct site *site, struct batch *batch,
 	const bool lacks_events = hide_events(site, batch);
 	struct blob bytes;
 
-	require(changeset_encode(&world->scratch, &bytes, &header,
-		    batch->transactions, batch->n) == OK);
+	require(changeset_encode(&world->scratch, &bytes, &header, batch->transactions, batch->n) ==
+	    OK);
 	struct value *value = value_add(&world->values, bytes, batch->ops);
 	value->lacks_events = lacks_events;
 	site->proposal = value;
@@ -337,13 +321,11 @@ propose(struct world *world, struct site *site, struct batch *batch,
 }
 
 bool
-site_validate(struct world *world, struct site *site,
-    struct paxos_event *submit)
+site_validate(struct world *world, struct site *site, struct paxos_event *submit)
 {
-	uint64_t clock_ms = paxos_clock_ms(&site->px, site_mono_ms(world, site),
-	    site_wall_ms(world, site));
-	struct batch batch = { .serial = site->zone.at.serial,
-		.time_ms = site->zone.at.time_ms };
+	uint64_t clock_ms =
+	    paxos_clock_ms(&site->px, site_mono_ms(world, site), site_wall_ms(world, site));
+	struct batch batch = { .serial = site->zone.at.serial, .time_ms = site->zone.at.time_ms };
 
 	if (site->n_asked == 0 || !paxos_ready(&site->px))
 		return false;
@@ -355,8 +337,7 @@ site_validate(struct world *world, struct site *site,
 	while (n < site->n_asked && batch.n < VALUE_TRANSACTIONS_MAX)
 		validate(world, site, &batch, &site->asked[n++]);
 	site->n_asked -= n;
-	memmove(site->asked, site->asked + n,
-	    site->n_asked * sizeof *site->asked);
+	memmove(site->asked, site->asked + n, site->n_asked * sizeof *site->asked);
 	zone_restore(&site->zone, &world->before);
 	if (batch.n == 0)
 		return false;

@@ -38,8 +38,8 @@ world_print(const struct world *world, const char *format, ...)
 
 /* Print the fields that are set. */
 void
-trace_message(const struct world *world, uint32_t who, const char *way,
-    uint32_t other, const struct paxos_message *message)
+trace_message(const struct world *world, uint32_t who, const char *way, uint32_t other,
+    const struct paxos_message *message)
 {
 	char text[200];
 	size_t at = 0;
@@ -49,20 +49,17 @@ trace_message(const struct world *world, uint32_t who, const char *way,
 	text[0] = '\0';
 	if (message->ballot.round != 0)
 		at += (size_t)snprintf(text, sizeof text, "  ballot %llu.%u",
-		    (unsigned long long)message->ballot.round,
-		    (unsigned)message->ballot.registrar);
+		    (unsigned long long)message->ballot.round, (unsigned)message->ballot.registrar);
 	if (message->slot != 0)
-		at += (size_t)snprintf(text + at, sizeof text - at,
-		    "  slot %llu", (unsigned long long)message->slot);
+		at += (size_t)snprintf(
+		    text + at, sizeof text - at, "  slot %llu", (unsigned long long)message->slot);
 	if (message->accepted.is_set)
-		snprintf(text + at, sizeof text - at,
-		    "  accepted slot %llu in %llu.%u",
+		snprintf(text + at, sizeof text - at, "  accepted slot %llu in %llu.%u",
 		    (unsigned long long)message->accepted.slot,
 		    (unsigned long long)message->accepted.ballot.round,
 		    (unsigned)message->accepted.ballot.registrar);
-	world_print(world, "r%u %s r%u  %s%s  (has %llu)", (unsigned)who, way,
-	    (unsigned)other, kinds[message->kind], text,
-	    (unsigned long long)message->applied_slot);
+	world_print(world, "r%u %s r%u  %s%s  (has %llu)", (unsigned)who, way, (unsigned)other,
+	    kinds[message->kind], text, (unsigned long long)message->applied_slot);
 }
 
 static void
@@ -78,15 +75,11 @@ trace_site(const struct world *world, const struct site *site)
 	const struct paxos *px = &site->px;
 
 	world_print(world,
-	    "r%u  is %s, %s, has slot %llu, promised %llu.%u, "
-	    "%s; clock %llu ms, due at %lld",
+	    "r%u  is %s, %s, has slot %llu, promised %llu.%u, %s; clock %llu ms, due at %lld",
 	    (unsigned)site->id, states[site->state], roles[px->role],
-	    (unsigned long long)px->state.slot,
-	    (unsigned long long)px->promised.round,
-	    (unsigned)px->promised.registrar,
-	    px->may_vote ? "may vote" : "may not vote",
-	    (unsigned long long)site_mono_ms(world, site),
-	    (long long)site->deadline_ms);
+	    (unsigned long long)px->state.slot, (unsigned long long)px->promised.round,
+	    (unsigned)px->promised.registrar, px->may_vote ? "may vote" : "may not vote",
+	    (unsigned long long)site_mono_ms(world, site), (long long)site->deadline_ms);
 }
 
 void

@@ -61,8 +61,8 @@ struct truth {
 	struct decided *slots; /* SLOTS_MAX */
 	struct promised *ballots[BALLOT_BUCKETS];
 	struct paxos_membership membership; /* after the last applied slot */
-	uint64_t applied;      /* last slot that any registrar applied */
-	uint64_t acknowledged; /* last slot with an answer to a client */
+	uint64_t applied;                   /* last slot that any registrar applied */
+	uint64_t acknowledged;              /* last slot with an answer to a client */
 	uint32_t serial;
 	uint64_t time_ms;      /* of the last slot */
 	uint32_t clock;        /* for signing, after it; 0: not known yet */
@@ -79,19 +79,16 @@ struct step;
 void truth_begin(struct world *world, const struct position *begin);
 
 /* Check an event of a registrar. */
-void truth_written(struct world *world, struct site *site,
-    const struct step *step);
-void truth_sent(struct world *world, struct site *site, uint32_t to,
-    const struct paxos_message *message);
-void truth_received(struct world *world, struct site *site,
-    const struct paxos_message *message);
+void truth_written(struct world *world, struct site *site, const struct step *step);
+void truth_sent(
+    struct world *world, struct site *site, uint32_t to, const struct paxos_message *message);
+void truth_received(struct world *world, struct site *site, const struct paxos_message *message);
 void truth_stepped(struct world *world, struct site *site);
 
 /* @return whether it is the first to apply that slot. */
-bool truth_applied(struct world *world, struct site *site,
-    const struct value *value);
-void truth_answered(struct world *world, const struct site *site,
-    const struct op *op, const struct result *result);
+bool truth_applied(struct world *world, struct site *site, const struct value *value);
+void truth_answered(
+    struct world *world, const struct site *site, const struct op *op, const struct result *result);
 
 /* The chosen value of a slot, or NULL. */
 const struct value *truth_value(const struct world *world, uint64_t slot);

@@ -11,8 +11,8 @@ static inline uint64_t
 mix(uint64_t a, uint64_t b)
 {
 	__extension__ typedef unsigned __int128 wide;
-	wide product = (wide)(a ^ UINT64_C(0x9e3779b97f4a7c15)) *
-	    (b ^ UINT64_C(0xe7037ed1a0b428db));
+	wide product =
+	    (wide)(a ^ UINT64_C(0x9e3779b97f4a7c15)) * (b ^ UINT64_C(0xe7037ed1a0b428db));
 
 	return (uint64_t)product ^ (uint64_t)(product >> 64);
 }
@@ -67,12 +67,9 @@ value_add(struct values *values, struct blob bytes, const unsigned *ops)
 		return value;
 	value = arena_alloc(values->arena, sizeof *value);
 	value->hash = hash;
-	value->bytes = (struct blob){
-		arena_copy(values->arena, bytes.data, bytes.len), bytes.len
-	};
-	require(changeset_decode(values->arena, &value->header,
-		    &value->transactions, &value->n_transactions,
-		    value->bytes) == OK);
+	value->bytes = (struct blob){ arena_copy(values->arena, bytes.data, bytes.len), bytes.len };
+	require(changeset_decode(values->arena, &value->header, &value->transactions,
+		    &value->n_transactions, value->bytes) == OK);
 	require(value->n_transactions <= VALUE_TRANSACTIONS_MAX);
 	memcpy(value->ops, ops, value->n_transactions * sizeof *ops);
 	struct value **head = &values->buckets[bucket(&hash)];

@@ -35,7 +35,6 @@ extern const struct hash_ops sim_hash_ops;
 struct value *value_find(const struct values *values, const struct hash *hash);
 
 /* Add a value. @param ops the operation of each transaction. */
-struct value *value_add(struct values *values, struct blob bytes,
-    const unsigned *ops);
+struct value *value_add(struct values *values, struct blob bytes, const unsigned *ops);
 
 #endif

@@ -33,8 +33,7 @@ void
 check_fail(const char *kind, const char *what, const char *file, int line)
 {
 	if (running != NULL)
-		world_fail(running, "%s failed: %s (%s:%d)", kind, what, file,
-		    line);
+		world_fail(running, "%s failed: %s (%s:%d)", kind, what, file, line);
 	fprintf(stderr, "%s failed: %s (%s:%d)\n", kind, what, file, line);
 	abort();
 }
@@ -52,8 +51,7 @@ due_add(struct world *world, struct due due)
 {
 	if (world->n_dues == world->cap_dues) {
 		world->cap_dues = world->cap_dues * 2 + 1024;
-		world->dues = realloc(world->dues,
-		    world->cap_dues * sizeof *world->dues);
+		world->dues = realloc(world->dues, world->cap_dues * sizeof *world->dues);
 		require(world->dues != NULL);
 	}
 	size_t at = world->n_dues++;
@@ -85,8 +83,7 @@ due_pop(struct world *world)
 }
 
 void
-world_plan(struct world *world, uint64_t after_us, enum happening what,
-    uint32_t who, uint32_t life)
+world_plan(struct world *world, uint64_t after_us, enum happening what, uint32_t who, uint32_t life)
 {
 	due_add(world,
 	    (struct due){ .at_us = world->now_us + after_us,
@@ -205,8 +202,8 @@ found(struct world *world)
 	truth_begin(world, &zone.at);
 	for (unsigned i = 1; i <= world->plan->n_voters; i++) {
 		struct site *site = site_new(world, NULL);
-		world_plan(world, world_random(world, 1000000), HAPPENS_START,
-		    site->id, site->life);
+		world_plan(
+		    world, world_random(world, 1000000), HAPPENS_START, site->id, site->life);
 	}
 }
 
@@ -239,8 +236,7 @@ run(struct world *world)
 		go_on(world);
 	if (plan->mode != MODE_LIVENESS || !faults_heal(world))
 		return;
-	for (bool is_proved = false;
-	     !is_proved || world->n_events < plan->n_events;) {
+	for (bool is_proved = false; !is_proved || world->n_events < plan->n_events;) {
 		go_on(world);
 		is_proved = faults_proved(world) || is_proved;
 	}
@@ -267,8 +263,7 @@ world_run(const struct plan *plan, uint64_t *counters, char *why)
 
 	require(world != NULL);
 	world->plan = plan;
-	world->random = random_make((plan->seed << 16) +
-	    2 * (uint64_t)plan->luck + 1);
+	world->random = random_make((plan->seed << 16) + 2 * (uint64_t)plan->luck + 1);
 	arena_init(&world->arena);
 	arena_init(&world->scratch);
 	world->values.arena = &world->arena;

@@ -88,10 +88,9 @@ struct world {
 bool world_run(const struct plan *plan, uint64_t *counters, char *why);
 
 /* Plan an event. */
-void world_plan(struct world *world, uint64_t after_us, enum happening what,
-    uint32_t who, uint32_t life);
-void world_plan_packet(struct world *world, uint64_t after_us,
-    struct packet *packet);
+void world_plan(
+    struct world *world, uint64_t after_us, enum happening what, uint32_t who, uint32_t life);
+void world_plan_packet(struct world *world, uint64_t after_us, struct packet *packet);
 
 /* End the run as failed. Does not return. */
 _Noreturn void world_fail(struct world *world, const char *format, ...)
@@ -108,15 +107,15 @@ is_traced(const struct world *world)
 }
 
 /* Evaluates its arguments only if the run is traced. */
-#define trace(world, ...)                                                      \
-	do {                                                                   \
-		if (is_traced(world))                                          \
-			world_print(world, __VA_ARGS__);                       \
+#define trace(world, ...)                                                                          \
+	do {                                                                                       \
+		if (is_traced(world))                                                              \
+			world_print(world, __VA_ARGS__);                                           \
 	} while (0)
 
 /* Trace a message. */
-void trace_message(const struct world *world, uint32_t who, const char *way,
-    uint32_t other, const struct paxos_message *message);
+void trace_message(const struct world *world, uint32_t who, const char *way, uint32_t other,
+    const struct paxos_message *message);
 
 /* Print the state of every registrar, at the end of a trace. */
 void trace_sites(const struct world *world);

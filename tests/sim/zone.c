@@ -25,8 +25,7 @@ zone_fini(struct zone *zone)
 }
 
 static void
-copy_names(struct fake_name **names, size_t *cap, const struct fake_name *from,
-    size_t n)
+copy_names(struct fake_name **names, size_t *cap, const struct fake_name *from, size_t n)
 {
 	if (*cap < n) {
 		*cap = n + 16;
@@ -67,8 +66,7 @@ saved_zone_fini(struct saved_zone *saved)
 void
 zone_found(struct zone *zone, uint32_t registrar)
 {
-	const struct registrar_record record = { .state = REGISTRAR_VOTER,
-		.id = registrar };
+	const struct registrar_record record = { .state = REGISTRAR_VOTER, .id = registrar };
 	uint8_t rdata[REGISTRAR_RDATA_MAX];
 	struct node node = { 0 };
 	struct owner owner;
@@ -89,8 +87,7 @@ zone_registrars(const struct zone *zone, struct registrar_table *out)
 	for (size_t i = 0; i < zone->fake.n; i++) {
 		const struct fake_name *name = &zone->fake.names[i];
 		if (owner_is_at_or_below(name->owner, registrar_subtree()))
-			require(registrar_table_apply(out, name->owner,
-				    name->node.rrsets) == OK);
+			require(registrar_table_apply(out, name->owner, name->node.rrsets) == OK);
 	}
 }
 
@@ -117,8 +114,8 @@ zone_look(struct zone *zone)
 {
 	zone->at.digest = (struct digest){ { 0 } };
 	for (size_t i = 0; i < zone->fake.n; i++)
-		digest_node(&zone->at.digest, &sim_hash_ops,
-		    zone->fake.names[i].owner, &zone->fake.names[i].node);
+		digest_node(&zone->at.digest, &sim_hash_ops, zone->fake.names[i].owner,
+		    &zone->fake.names[i].node);
 	look_at_members(zone);
 }
 
@@ -137,11 +134,10 @@ zone_apply(struct zone *zone, const struct value *value)
 		const struct transaction *transaction = &value->transactions[i];
 		fake_view_apply(&zone->fake, transaction);
 		for (size_t j = 0; j < transaction->n_changes; j++) {
-			digest_change(&zone->at.digest, &sim_hash_ops,
-			    &transaction->changes[j]);
+			digest_change(&zone->at.digest, &sim_hash_ops, &transaction->changes[j]);
 			is_membership = is_membership ||
-			    owner_is_at_or_below(transaction->changes[j].owner,
-				registrar_subtree());
+			    owner_is_at_or_below(
+				transaction->changes[j].owner, registrar_subtree());
 		}
 	}
 	zone->at.slot = header->slot;

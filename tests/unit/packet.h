@@ -93,8 +93,8 @@ packet_count(struct packet *p, unsigned section, unsigned n)
 
 /* A record into section; owner NULL: the root. */
 static inline void
-packet_record(struct packet *p, unsigned section, const char *owner,
-    unsigned type, unsigned class_, uint32_t ttl, const void *rdata, size_t len)
+packet_record(struct packet *p, unsigned section, const char *owner, unsigned type, unsigned class_,
+    uint32_t ttl, const void *rdata, size_t len)
 {
 	packet_name(p, owner == NULL ? "." : owner);
 	packet_u16(p, type);
@@ -107,8 +107,7 @@ packet_record(struct packet *p, unsigned section, const char *owner,
 
 /* EDNS: size, ttl (extended RCODE, version, flags), options. */
 static inline void
-packet_opt(struct packet *p, unsigned size, uint32_t ttl, const void *options,
-    size_t len)
+packet_opt(struct packet *p, unsigned size, uint32_t ttl, const void *options, size_t len)
 {
 	packet_record(p, 3, NULL, 41, size, ttl, options, len);
 }

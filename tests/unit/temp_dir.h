@@ -22,15 +22,13 @@ temp_dir_make(struct temp_dir *dir)
 {
 	const char *base = getenv("TMPDIR");
 
-	snprintf(dir->path, sizeof dir->path, "%s/e164d-test-XXXXXX",
-	    base != NULL ? base : "/tmp");
+	snprintf(dir->path, sizeof dir->path, "%s/e164d-test-XXXXXX", base != NULL ? base : "/tmp");
 	if (mkdtemp(dir->path) == NULL)
 		abort();
 }
 
 static inline int
-temp_dir_remove_one(const char *path, const struct stat *info, int kind,
-    struct FTW *at)
+temp_dir_remove_one(const char *path, const struct stat *info, int kind, struct FTW *at)
 {
 	(void)info;
 	(void)kind;
@@ -64,8 +62,7 @@ temp_dir_leave(void **state)
 
 /* Path of a file in it. @return out. */
 static inline char *
-temp_dir_file(char out[2 * TEMP_PATH_MAX], const struct temp_dir *dir,
-    const char *name)
+temp_dir_file(char out[2 * TEMP_PATH_MAX], const struct temp_dir *dir, const char *name)
 {
 	snprintf(out, 2 * TEMP_PATH_MAX, "%s/%s", dir->path, name);
 	return out;

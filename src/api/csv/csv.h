@@ -68,8 +68,8 @@ struct csv_reader {
  * @return OK; ERR_MALFORMED if this is not a CSV file of numbers; ERR_IO. Both
  * set error.
  */
-MUST_CHECK enum status csv_read_header(struct csv_reader *out,
-    struct source *source, struct csv_options options, struct row_error *error);
+MUST_CHECK enum status csv_read_header(struct csv_reader *out, struct source *source,
+    struct csv_options options, struct row_error *error);
 
 /*
  * Read the next number or block. A line with a range yields several:
@@ -77,8 +77,8 @@ MUST_CHECK enum status csv_read_header(struct csv_reader *out,
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
  * reading may continue with the next line; ERR_IO. The last two set error.
  */
-MUST_CHECK enum status csv_read_subject(struct csv_reader *reader,
-    struct subject *out, struct row_error *error);
+MUST_CHECK enum status csv_read_subject(
+    struct csv_reader *reader, struct subject *out, struct row_error *error);
 
 /*
  * Make the row of the subject that has just been read, from its line's values.

@@ -43,13 +43,11 @@ struct builder {
 static struct position
 position_of(const struct csv_reader *reader, const struct field *field)
 {
-	return (struct position){ reader->line.line,
-		field != NULL ? field->column : 1 };
+	return (struct position){ reader->line.line, field != NULL ? field->column : 1 };
 }
 
-static enum status __attribute__((format(printf, 4, 5)))
-fail(struct row_error *error, const struct csv_reader *reader,
-    const struct field *field, const char *format, ...)
+static enum status __attribute__((format(printf, 4, 5))) fail(struct row_error *error,
+    const struct csv_reader *reader, const struct field *field, const char *format, ...)
 {
 	va_list args;
 
@@ -64,8 +62,7 @@ fail(struct row_error *error, const struct csv_reader *reader,
 static enum status
 read_fields(struct csv_reader *reader, struct row_error *error)
 {
-	const enum status status = fields_read(&reader->line, reader->source,
-	    reader->form, error);
+	const enum status status = fields_read(&reader->line, reader->source, reader->form, error);
 
 	reader->n_latin1 += status == OK && reader->line.is_latin1;
 	reader->lacks_line_end = reader->source->column > 1;
@@ -78,15 +75,13 @@ read_fields(struct csv_reader *reader, struct row_error *error)
 static enum fields_form
 find_form(struct source *source)
 {
-	static const enum fields_form forms[] = { FIELDS_CSV, FIELDS_SEMICOLONS,
-		FIELDS_TABS };
+	static const enum fields_form forms[] = { FIELDS_CSV, FIELDS_SEMICOLONS, FIELDS_TABS };
 	size_t counts[3] = { 0 };
 	size_t best = 0;
 
 	if (source_peek(source) < 0)
 		return FIELDS_CSV;
-	for (size_t i = source->pos;
-	     i < source->len && source->buffer[i] != '\n'; i++) {
+	for (size_t i = source->pos; i < source->len && source->buffer[i] != '\n'; i++) {
 		for (size_t k = 0; k < 3; k++)
 			counts[k] += source->buffer[i] == forms[k];
 	}
@@ -114,8 +109,7 @@ copy_name(char *out, struct blob text)
 	for (size_t i = 0; i < text.len; i++)
 		out[i] = (char)dns_lower(text.data[i]);
 	out[text.len] = '\0';
-	for (const struct value_type *t = NULL;
-	     (t = value_type_next(t)) != NULL;) {
+	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
 		if (text.len > 0 && strcasecmp(out, t->label) == 0)
 			return t->name;
 	}
@@ -123,8 +117,8 @@ copy_name(char *out, struct blob text)
 }
 
 static enum status
-fail_unknown(struct row_error *error, const struct csv_reader *reader,
-    const struct field *field, const char *name)
+fail_unknown(struct row_error *error, const struct csv_reader *reader, const struct field *field,
+    const char *name)
 {
 	char known[sizeof error->reason.text] = "";
 	struct writer w = writer_make((uint8_t *)known, sizeof known - 1);
@@ -133,20 +127,19 @@ fail_unknown(struct row_error *error, const struct csv_reader *reader,
 		write_bytes(&w, ", ", 2);
 		write_bytes(&w, column_names[i], strlen(column_names[i]));
 	}
-	for (const struct value_type *t = NULL;
-	     (t = value_type_next(t)) != NULL;) {
+	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
 		write_bytes(&w, ", ", 2);
 		write_bytes(&w, t->name, strlen(t->name));
 	}
 	return fail(error, reader, field,
-	    "unknown column '%.40s': put # before its name to ignore it, "
-	    "convert the list with e164-plan, or use one of %sNAME",
+	    "unknown column '%.40s': put # before its name to ignore it, convert the list with "
+	    "e164-plan, or use one of %sNAME",
 	    name, known + 2);
 }
 
 static enum status
-add_column(struct csv_reader *reader, const struct field *field,
-    const char *name, struct row_error *error)
+add_column(
+    struct csv_reader *reader, const struct field *field, const char *name, struct row_error *error)
 {
 	const struct value_type *type = value_type_find(name);
 	bool is_repeated = false;
@@ -159,24 +152,20 @@ add_column(struct csv_reader *reader, const struct field *field,
 		reader->columns[column] = field;
 	} else if (type != NULL) {
 		for (size_t i = 0; i < reader->n_values; i++)
-			is_repeated |= strcmp(reader->values[i].name, name) ==
-			    0;
+			is_repeated |= strcmp(reader->values[i].name, name) == 0;
 		reader->has_lrn |= strcmp(name, "lrn") == 0;
-		reader->values[reader->n_values++] = (struct csv_value_column){
-			name, type, field
-		};
+		reader->values[reader->n_values++] = (struct csv_value_column){ name, type, field };
 	} else if (name[0] != '#') {
 		return fail_unknown(error, reader, field, name);
 	}
 	if (is_repeated)
-		return fail(error, reader, field,
-		    "the first line has two columns '%.40s'", name);
+		return fail(error, reader, field, "the first line has two columns '%.40s'", name);
 	return OK;
 }
 
 enum status
-csv_read_header(struct csv_reader *out, struct source *source,
-    struct csv_options options, struct row_error *error)
+csv_read_header(struct csv_reader *out, struct source *source, struct csv_options options,
+    struct row_error *error)
 {
 	const struct field **columns = out->columns;
 	char *name = out->names;
@@ -197,21 +186,18 @@ csv_read_header(struct csv_reader *out, struct source *source,
 	enum status status = read_fields(out, error);
 	if (status == ERR_NOT_FOUND)
 		return fail(error, out, NULL,
-		    "the file is empty; expected a first line such as "
-		    "number,ocn,route");
+		    "the file is empty; expected a first line such as number,ocn,route");
 	out->n_fields = out->line.n;
 	for (size_t i = 0; i < out->n_fields && status == OK; i++) {
 		const struct field *field = &out->line.fields[i];
-		status = add_column(out, field,
-		    copy_name(name, trim(field->text)), error);
+		status = add_column(out, field, copy_name(name, trim(field->text)), error);
 		name += field->text.len + 1;
 	}
 	if (status == OK &&
 	    ((columns[CSV_FIRST] == NULL) != (columns[CSV_LAST] == NULL) ||
 		(columns[CSV_FIRST] == NULL && columns[CSV_NUMBER] == NULL)))
 		return fail(error, out, NULL,
-		    "the first line needs the column 'number', or both 'first' "
-		    "and 'last'");
+		    "the first line needs the column 'number', or both 'first' and 'last'");
 	return status;
 }
 
@@ -224,8 +210,7 @@ text_of(const struct field *field)
 	if (field == NULL || field->text.len == 0)
 		return blob_of_text("");
 	if (field->text.data[0] == '\'' && csv_needs_apostrophe(field->text))
-		return (struct blob){ field->text.data + 1,
-			field->text.len - 1 };
+		return (struct blob){ field->text.data + 1, field->text.len - 1 };
 	return field->text;
 }
 
@@ -245,8 +230,7 @@ carrier_is_valid(struct blob text)
 static enum status
 check_columns(const struct csv_reader *reader, struct row_error *error)
 {
-	static const char not_ocn[] =
-	    "is not an OCN; expected 1 to 16 characters of 0-9 and A-Z";
+	static const char not_ocn[] = "is not an OCN; expected 1 to 16 characters of 0-9 and A-Z";
 	static const struct {
 		enum csv_column column;
 		bool (*is_valid)(struct blob text);
@@ -255,26 +239,23 @@ check_columns(const struct csv_reader *reader, struct row_error *error)
 		{ CSV_ACTION, action_is_valid, "is neither set nor delete" },
 		{ CSV_OCN, ocn_is_valid, not_ocn },
 		{ CSV_FROM, ocn_is_valid, not_ocn },
-		{ CSV_SINCE, date_is_valid,
-		    "is not a date such as 2026-01-31" },
+		{ CSV_SINCE, date_is_valid, "is not a date such as 2026-01-31" },
 		{ CSV_CARRIER, carrier_is_valid, "is too long" },
 	};
 
 	for (size_t i = 0; i < sizeof checks / sizeof checks[0]; i++) {
 		const struct field *field = reader->columns[checks[i].column];
-		if (field == NULL || field->text.len == 0 ||
-		    checks[i].is_valid(text_of(field)))
+		if (field == NULL || field->text.len == 0 || checks[i].is_valid(text_of(field)))
 			continue;
-		return fail(error, reader, field, "%s: '%.*s' %s",
-		    column_names[checks[i].column],
+		return fail(error, reader, field, "%s: '%.*s' %s", column_names[checks[i].column],
 		    (int)(field->text.len > 40 ? 40 : field->text.len),
 		    (const char *)field->text.data, checks[i].error);
 	}
 	const struct field *reserved = reader->columns[CSV_RESERVED];
 	if (text_of(reserved).len > 0 && !blob_is(reserved->text, "-") &&
 	    text_of(reader->columns[CSV_OCN]).len > 0)
-		return fail(error, reader, reserved,
-		    "a row has either 'ocn' or 'reserved', not both");
+		return fail(
+		    error, reader, reserved, "a row has either 'ocn' or 'reserved', not both");
 	return OK;
 }
 
@@ -290,11 +271,10 @@ read_digits(struct csv_reader *reader, struct row_error *error)
 		return OK;
 	if (!pool_digits_read(&reader->digits, text_of(field)))
 		return fail(error, reader, field,
-		    "digits: expected a length with the country code, such as "
-		    "11 or 10-13");
+		    "digits: expected a length with the country code, such as 11 or 10-13");
 	if (n > 0 && (n < reader->digits.min || n > reader->digits.max))
-		return fail(error, reader, field,
-		    "digits: 'first' and 'last' have another length, %u", n);
+		return fail(
+		    error, reader, field, "digits: 'first' and 'last' have another length, %u", n);
 	return OK;
 }
 
@@ -306,9 +286,8 @@ is_too_short(struct range range, const struct dial_plan *plan)
 	struct digits_range longer;
 
 	prefix.is_block = true;
-	return (plan->lengths >> tn_count(range.first) & 1) == 0 &&
-	    !spelling_fits(range, plan) && spelling_fits(prefix, plan) &&
-	    phone_lengths(&longer, range.first);
+	return (plan->lengths >> tn_count(range.first) & 1) == 0 && !spelling_fits(range, plan) &&
+	    spelling_fits(prefix, plan) && phone_lengths(&longer, range.first);
 }
 
 /* Read the column `number`, or else `first` and `last`. */
@@ -332,8 +311,7 @@ read_range(struct csv_reader *reader, struct row_error *error)
 		write_bytes(&w, last.data, last.len);
 		if (text.len > 0 || first.len == 0 || last.len == 0 || w.bad)
 			return fail(error, reader, field,
-			    "expected either 'number', or a number in both "
-			    "'first' and 'last'");
+			    "expected either 'number', or a number in both 'first' and 'last'");
 		text = (struct blob){ joined, writer_len(&w) };
 	}
 	/* A plan may have lengths that the library does not know. They then
@@ -348,20 +326,19 @@ read_range(struct csv_reader *reader, struct row_error *error)
 		return fail(error, reader, field, "%s", why.text);
 	if (first.len > 0 && is_too_short(range, known))
 		return fail(error, reader, field,
-		    "the numbers have too few digits: check their country "
-		    "code, or give their length in the column 'digits'");
+		    "the numbers have too few digits: check their country code, or give their "
+		    "length in the column 'digits'");
 	uint64_t n_assigned = 1;
 	if (first.len == 0 && tn_compare(range.first, range.last) != 0)
 		n_assigned = range_size(range);
 	if (n_assigned > 1 && !reader->options.assigns)
 		return fail(error, reader, field,
-		    "a range in 'number' is ambiguous: use the columns 'first' "
-		    "and 'last' for an allocation, or --assignments for "
-		    "numbers in use");
+		    "a range in 'number' is ambiguous: use the columns 'first' and 'last' for an "
+		    "allocation, or --assignments for numbers in use");
 	if (n_assigned > ASSIGNED_RANGE_MAX)
 		return fail(error, reader, field,
-		    "a row assigns at most a million numbers: check the ends "
-		    "of the range, or split it");
+		    "a row assigns at most a million numbers: check the ends of the range, or "
+		    "split it");
 	reader->n_long_ranges += n_assigned > RANGE_NUMBERS_MAX;
 	reader->range_digits = first.len > 0 ? tn_count(range.first) : 0;
 	known->lengths |= 1u << reader->range_digits;
@@ -381,8 +358,7 @@ next_subject(struct csv_reader *reader, struct subject *out)
 		return is_found;
 	}
 	if (reader->rest.first.packed == reader->rest.last.packed) {
-		*out = (struct subject){ reader->rest.first,
-			reader->rest.is_block };
+		*out = (struct subject){ reader->rest.first, reader->rest.is_block };
 		reader->rest = (struct range){ 0 };
 		return tn_count(out->tn) > 0;
 	}
@@ -400,8 +376,7 @@ read_line(struct csv_reader *reader, struct row_error *error)
 		return status;
 	if (line->n != reader->n_fields)
 		return fail(error, reader, &line->fields[line->n - 1],
-		    "the line has %zu fields, the first line %zu", line->n,
-		    reader->n_fields);
+		    "the line has %zu fields, the first line %zu", line->n, reader->n_fields);
 	status = check_columns(reader, error);
 	return status == OK ? read_range(reader, error) : status;
 }
@@ -410,8 +385,7 @@ read_line(struct csv_reader *reader, struct row_error *error)
 
 /* Note the value of a field, unless it is empty. */
 static void
-take_value(struct builder *builder, const struct field *field,
-    struct value value)
+take_value(struct builder *builder, const struct field *field, struct value value)
 {
 	if (field == NULL || field->text.len == 0)
 		return;
@@ -437,8 +411,7 @@ add_change(struct value_sink *sink, struct request_rr rr)
 	}
 	rr.ttl = rr.rclass == CLASS_IN ? ROW_TTL : 0;
 	row_add(builder->row, builder->arena, rr,
-	    position_of(builder->reader,
-		builder->fields[sink->value - builder->values]));
+	    position_of(builder->reader, builder->fields[sink->value - builder->values]));
 }
 
 /* Give a row the changes that set the values of its line. */
@@ -451,62 +424,49 @@ add_changes(struct builder *builder, struct row_error *error)
 	struct field holder;
 
 	if (ocn == NULL && reader->options.holder != NULL) {
-		holder = (struct field){ blob_of_text(reader->options.holder),
-			1 };
+		holder = (struct field){ blob_of_text(reader->options.holder), 1 };
 		ocn = &holder;
 	}
-	for (size_t i = 0; builder->subject.is_block && i < reader->n_values;
-	     i++) {
+	for (size_t i = 0; builder->subject.is_block && i < reader->n_values; i++) {
 		const struct csv_value_column *column = &reader->values[i];
-		if (column->field->text.len > 0 &&
-		    value_is_private(column->type, true))
+		if (column->field->text.len > 0 && value_is_private(column->type, true))
 			return fail(error, reader, column->field,
-			    "%s: a block has no subscriber: assign its "
-			    "numbers, with --assignments",
+			    "%s: a block has no subscriber: assign its numbers, with --assignments",
 			    column->name);
 	}
 	builder->n = 0;
 	take_value(builder, ocn, (struct value){ .name = "ocn" });
 	if (builder->n > 0) /* lists also date the rows that have no holder */
-		take_value(builder, reader->columns[CSV_SINCE],
-		    (struct value){ .name = "since" });
-	take_value(builder, reader->columns[CSV_RESERVED],
-	    (struct value){ .name = "reserved" });
-	take_value(builder, reader->columns[CSV_ORIGIN],
-	    (struct value){ .name = "origin" });
+		take_value(builder, reader->columns[CSV_SINCE], (struct value){ .name = "since" });
+	take_value(builder, reader->columns[CSV_RESERVED], (struct value){ .name = "reserved" });
+	take_value(builder, reader->columns[CSV_ORIGIN], (struct value){ .name = "origin" });
 	for (size_t i = 0; i < reader->n_values; i++) {
 		const struct csv_value_column *column = &reader->values[i];
 		take_value(builder, column->field,
 		    (struct value){ .name = column->name,
 			.form = column->type->form,
-			.is_private = value_is_private(column->type,
-			    builder->subject.is_block) });
+			.is_private = value_is_private(column->type, builder->subject.is_block) });
 	}
 	if (builder->n == 0 && reader->digits.max == 0)
-		return fail(error, reader, ocn,
-		    "the row has neither an OCN nor any other value");
-	const bool is_valid = values_convert(&sink, builder->values,
-	    builder->n);
+		return fail(error, reader, ocn, "the row has neither an OCN nor any other value");
+	const bool is_valid = values_convert(&sink, builder->values, builder->n);
 	for (size_t i = 0; i < builder->n; i++)
 		json_decref(builder->values[i].json);
 	if (is_valid)
 		return OK;
-	return fail(error, reader,
-	    builder->fields[sink.value - builder->values], "%.40s: %s",
+	return fail(error, reader, builder->fields[sink.value - builder->values], "%.40s: %s",
 	    sink.value->name, sink.error);
 }
 
 static struct blob
 copy_text(struct arena *arena, const struct field *field)
 {
-	return field == NULL || field->text.len == 0 ?
-	    (struct blob){ .len = 0 } :
-	    arena_copy_blob(arena, text_of(field));
+	return field == NULL || field->text.len == 0 ? (struct blob){ .len = 0 } :
+						       arena_copy_blob(arena, text_of(field));
 }
 
 enum status
-csv_read_subject(struct csv_reader *reader, struct subject *out,
-    struct row_error *error)
+csv_read_subject(struct csv_reader *reader, struct subject *out, struct row_error *error)
 {
 	enum status status = OK;
 
@@ -516,8 +476,7 @@ csv_read_subject(struct csv_reader *reader, struct subject *out,
 		return status;
 	if (++reader->n_rows > reader->options.rows_max) {
 		(void)fail(error, reader, NULL,
-		    "the file has more than %" PRIu64 " numbers and blocks: "
-		    "import it in parts",
+		    "the file has more than %" PRIu64 " numbers and blocks: import it in parts",
 		    reader->options.rows_max);
 		return ERR_IO;
 	}
@@ -546,14 +505,13 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 		.carrier = copy_text(arena, columns[CSV_CARRIER]) };
 	/* a range that has N0 to N9 does not have N */
 	const unsigned n = tn_count(builder.subject.tn);
-	if (out->range_digits > 0 && out->digits.max != 0 &&
-	    out->digits.min <= n)
+	if (out->range_digits > 0 && out->digits.max != 0 && out->digits.min <= n)
 		out->digits.min = n < out->range_digits ? n + 1 : n;
 	if (!out->is_delete)
 		status = add_changes(&builder, error);
 	else if (text_of(columns[CSV_OCN]).len > 0)
-		row_add_attribute(out, arena, out->name, ROW_TTL, ATTRIBUTE_OCN,
-		    text_of(columns[CSV_OCN]));
+		row_add_attribute(
+		    out, arena, out->name, ROW_TTL, ATTRIBUTE_OCN, text_of(columns[CSV_OCN]));
 	if (status != OK) /* one error for the whole range */
 		reader->rest = (struct range){ 0 };
 	return status;

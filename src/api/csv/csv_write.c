@@ -47,14 +47,11 @@ first_word(const uint8_t *text, size_t len)
 static bool
 is_word_of_time(struct blob word)
 {
-	static const char *const months[] = { "january", "february", "march",
-		"april", "may", "june", "july", "august", "september",
-		"october", "november", "december" };
+	static const char *const months[] = { "january", "february", "march", "april", "may",
+		"june", "july", "august", "september", "october", "november", "december" };
 
-	for (size_t i = 0;
-	     word.len >= 3 && i < sizeof months / sizeof months[0]; i++) {
-		if (strncasecmp((const char *)word.data, months[i], word.len) ==
-		    0)
+	for (size_t i = 0; word.len >= 3 && i < sizeof months / sizeof months[0]; i++) {
+		if (strncasecmp((const char *)word.data, months[i], word.len) == 0)
 			return true;
 	}
 	return is_word(word, "am") || is_word(word, "pm");
@@ -71,10 +68,9 @@ is_reformatted(struct blob text)
 		if (text.data[i] >= '0' && text.data[i] <= '9') {
 			n_digits++;
 		} else if (!is_among(text.data[i], " .,:/+-%$()")) {
-			const struct blob word = first_word(text.data + i,
-			    text.len - i);
-			const bool is_exponent = is_word(word, "e") &&
-			    n_digits > 0 && i + 1 < text.len;
+			const struct blob word = first_word(text.data + i, text.len - i);
+			const bool is_exponent =
+			    is_word(word, "e") && n_digits > 0 && i + 1 < text.len;
 			if (!is_exponent && !is_word_of_time(word))
 				return false;
 			i += word.len - 1;
@@ -82,8 +78,7 @@ is_reformatted(struct blob text)
 	}
 	if (n_digits < text.len)
 		return n_digits > 0;
-	return n_digits > EXACT_DIGITS_MAX ||
-	    (n_digits > 1 && text.data[0] == '0');
+	return n_digits > EXACT_DIGITS_MAX || (n_digits > 1 && text.data[0] == '0');
 }
 
 bool
@@ -98,8 +93,8 @@ csv_needs_apostrophe(struct blob text)
 	while (at < text.len && text.data[at] <= ' ')
 		at++;
 	return at < text.len &&
-	    (is_among(text.data[at], "=+-@") || is_reformatted(text) ||
-		is_word(text, "true") || is_word(text, "false"));
+	    (is_among(text.data[at], "=+-@") || is_reformatted(text) || is_word(text, "true") ||
+		is_word(text, "false"));
 }
 
 /* --- fields */
@@ -145,8 +140,7 @@ csv_write_token(struct csv_writer *writer, struct blob text)
 {
 	size_t n = 0;
 
-	while (n < text.len &&
-	    (isalnum(text.data[n]) || is_among(text.data[n], "+-.")))
+	while (n < text.len && (isalnum(text.data[n]) || is_among(text.data[n], "+-.")))
 		n++;
 	write_field(writer, text, n < text.len && csv_needs_apostrophe(text));
 }
@@ -155,8 +149,8 @@ csv_write_token(struct csv_writer *writer, struct blob text)
 static struct blob
 string_of(const json_t *value)
 {
-	return (struct blob){ (const uint8_t *)json_string_value(value),
-		json_string_length(value) };
+	return (
+	    struct blob){ (const uint8_t *)json_string_value(value), json_string_length(value) };
 }
 
 void
@@ -166,8 +160,8 @@ csv_write_value(struct csv_writer *writer, const json_t *value)
 		csv_write_text(writer, string_of(value));
 		return;
 	}
-	char *json = json_dumps(value,
-	    JSON_COMPACT | JSON_ENCODE_ANY | JSON_REAL_PRECISION(REAL_DIGITS));
+	char *json =
+	    json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY | JSON_REAL_PRECISION(REAL_DIGITS));
 	ensure(json != NULL);
 	csv_write_token(writer, blob_of_text(json));
 	free(json);

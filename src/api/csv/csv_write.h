@@ -47,7 +47,6 @@ void csv_end_row(struct csv_writer *writer);
 void csv_write_header(FILE *out, const char *const *columns);
 
 /* Write these members of an object as a row of cells. */
-void csv_write_object(FILE *out, const char *const *columns,
-    const json_t *object);
+void csv_write_object(FILE *out, const char *const *columns, const json_t *object);
 
 #endif

@@ -18,11 +18,9 @@ struct fields_cursor {
 };
 
 static enum status
-fields_fail(struct fields_cursor *cursor, uint64_t line, uint32_t column,
-    const char *text)
+fields_fail(struct fields_cursor *cursor, uint64_t line, uint32_t column, const char *text)
 {
-	*cursor->error = (struct row_error){ .path = cursor->source->path,
-		.at = { line, column } };
+	*cursor->error = (struct row_error){ .path = cursor->source->path, .at = { line, column } };
 	reason_set(&cursor->error->reason, "%s", text);
 	return ERR_MALFORMED;
 }
@@ -31,11 +29,9 @@ static enum status
 add_byte(struct fields_cursor *cursor, int c, uint64_t line, uint32_t column)
 {
 	if (cursor->used == FIELDS_RECORD_MAX)
-		return fields_fail(cursor, line, column,
-		    "the line is longer than 64 KiB");
+		return fields_fail(cursor, line, column, "the line is longer than 64 KiB");
 	if (c < 0x20 || c == 0x7f)
-		return fields_fail(cursor, line, column,
-		    "control characters are not allowed");
+		return fields_fail(cursor, line, column, "control characters are not allowed");
 	cursor->record->bytes[cursor->used++] = (uint8_t)c;
 	return OK;
 }
@@ -53,8 +49,7 @@ read_quoted(struct fields_cursor *cursor)
 		uint32_t at_column = source->column;
 		int c = source_peek(source);
 		if (c < 0 || c == '\n')
-			return fields_fail(cursor, line, column,
-			    "the closing quote is missing");
+			return fields_fail(cursor, line, column, "the closing quote is missing");
 		(void)source_getc(source);
 		if (c == '"') {
 			if (source_peek(source) != '"')
@@ -79,8 +74,8 @@ add_plain(struct fields_cursor *cursor)
 
 	if (max > FIELDS_RECORD_MAX - cursor->used)
 		max = FIELDS_RECORD_MAX - cursor->used;
-	while (n < max && from[n] >= 0x20 && from[n] < 0x7f &&
-	    from[n] != cursor->separator && from[n] != '"')
+	while (n < max && from[n] >= 0x20 && from[n] < 0x7f && from[n] != cursor->separator &&
+	    from[n] != '"')
 		n++;
 	memcpy(cursor->record->bytes + cursor->used, from, n);
 	cursor->used += n;
@@ -104,8 +99,8 @@ read_plain(struct fields_cursor *cursor)
 			return OK;
 		if (c == '"')
 			return fields_fail(cursor, source->line, column,
-			    "a quote inside a field: enclose the field in "
-			    "quotes and write the quote twice");
+			    "a quote inside a field: enclose the field in quotes and write the "
+			    "quote twice");
 		enum status status = add_byte(cursor, c, source->line, column);
 		if (status != OK)
 			return status;
@@ -117,9 +112,7 @@ static bool
 is_utf8(struct blob text)
 {
 	for (size_t i = 0; i < text.len;) {
-		size_t step = text.data[i] < 0x80 ?
-		    1 :
-		    utf8_length(text.data + i, text.len - i);
+		size_t step = text.data[i] < 0x80 ? 1 : utf8_length(text.data + i, text.len - i);
 		if (step == 0)
 			return false;
 		i += step;
@@ -132,10 +125,10 @@ static enum status
 convert_field(struct fields_cursor *cursor, struct field *field)
 {
 	/* bytes 0x80 to 0x9f; 0: unassigned. All others are as in Latin-1. */
-	static const uint16_t special[32] = { 0x20ac, 0, 0x201a, 0x192, 0x201e,
-		0x2026, 0x2020, 0x2021, 0x2c6, 0x2030, 0x160, 0x2039, 0x152, 0,
-		0x17d, 0, 0, 0x2018, 0x2019, 0x201c, 0x201d, 0x2022, 0x2013,
-		0x2014, 0x2dc, 0x2122, 0x161, 0x203a, 0x153, 0, 0x17e, 0x178 };
+	static const uint16_t special[32] = { 0x20ac, 0, 0x201a, 0x192, 0x201e, 0x2026, 0x2020,
+		0x2021, 0x2c6, 0x2030, 0x160, 0x2039, 0x152, 0, 0x17d, 0, 0, 0x2018, 0x2019, 0x201c,
+		0x201d, 0x2022, 0x2013, 0x2014, 0x2dc, 0x2122, 0x161, 0x203a, 0x153, 0, 0x17e,
+		0x178 };
 	uint8_t from[FIELDS_RECORD_MAX];
 	const size_t len = field->text.len;
 
@@ -146,12 +139,11 @@ convert_field(struct fields_cursor *cursor, struct field *field)
 		if (c >= 0x80 && c < 0xa0)
 			c = special[c - 0x80];
 		if (c == 0)
-			return fields_fail(cursor, cursor->record->line,
-			    field->column,
+			return fields_fail(cursor, cursor->record->line, field->column,
 			    "neither UTF-8 nor Windows-1252 text");
 		if (cursor->used + 3 > FIELDS_RECORD_MAX)
-			return fields_fail(cursor, cursor->record->line,
-			    field->column, "the line is longer than 64 KiB");
+			return fields_fail(cursor, cursor->record->line, field->column,
+			    "the line is longer than 64 KiB");
 		uint8_t *out = cursor->record->bytes + cursor->used;
 		if (c < 0x80) {
 			out[0] = (uint8_t)c;
@@ -167,8 +159,7 @@ convert_field(struct fields_cursor *cursor, struct field *field)
 			cursor->used += 3;
 		}
 	}
-	field->text.len = (size_t)(cursor->record->bytes + cursor->used -
-	    field->text.data);
+	field->text.len = (size_t)(cursor->record->bytes + cursor->used - field->text.data);
 	cursor->record->is_latin1 = true;
 	return OK;
 }
@@ -184,8 +175,7 @@ read_field(struct fields_cursor *cursor, bool *is_last)
 	enum status status = OK;
 
 	if (record->n == FIELDS_MAX)
-		return fields_fail(cursor, source->line, source->column,
-		    "more than 256 fields");
+		return fields_fail(cursor, source->line, source->column, "more than 256 fields");
 	struct field *field = &record->fields[record->n];
 	field->column = source->column;
 	if (source_peek(source) == '"') {
@@ -194,18 +184,15 @@ read_field(struct fields_cursor *cursor, bool *is_last)
 		if (status == OK && source_peek(source) == '\r')
 			(void)source_getc(source);
 		int c = source_peek(source);
-		if (status == OK && c >= 0 && c != '\n' &&
-		    c != cursor->separator)
+		if (status == OK && c >= 0 && c != '\n' && c != cursor->separator)
 			return fields_fail(cursor, source->line, source->column,
-			    "expected a separator or the end of the line after "
-			    "the closing quote");
+			    "expected a separator or the end of the line after the closing quote");
 	} else {
 		status = read_plain(cursor);
 	}
 	if (status != OK)
 		return status;
-	field->text = (struct blob){ record->bytes + start,
-		cursor->used - start };
+	field->text = (struct blob){ record->bytes + start, cursor->used - start };
 	record->n++;
 	*is_last = source_peek(source) != cursor->separator;
 	if (source_peek(source) != SOURCE_FAILED)
@@ -236,8 +223,8 @@ read_record(struct fields_cursor *cursor)
 }
 
 enum status
-fields_read(struct fields_record *out, struct source *source,
-    enum fields_form form, struct row_error *error)
+fields_read(struct fields_record *out, struct source *source, enum fields_form form,
+    struct row_error *error)
 {
 	struct fields_cursor cursor = {
 		.record = out,
@@ -253,8 +240,7 @@ fields_read(struct fields_record *out, struct source *source,
 		if (source->error != 0) {
 			*error = (struct row_error){ .path = source->path,
 				.at = { source->line, source->column } };
-			reason_set(&error->reason, "cannot be read: %s",
-			    strerror(source->error));
+			reason_set(&error->reason, "cannot be read: %s", strerror(source->error));
 			return ERR_IO;
 		}
 		if (status != OK)

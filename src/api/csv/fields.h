@@ -45,7 +45,7 @@ struct fields_record {
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
  * reading may continue; ERR_IO. The last two set error.
  */
-MUST_CHECK enum status fields_read(struct fields_record *out,
-    struct source *source, enum fields_form form, struct row_error *error);
+MUST_CHECK enum status fields_read(struct fields_record *out, struct source *source,
+    enum fields_form form, struct row_error *error);
 
 #endif

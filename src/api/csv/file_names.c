@@ -24,8 +24,7 @@ enum {
 	FEW_ENTRIES = 32, /* are sorted by insertion */
 };
 
-_Static_assert((int)NIBBLES > (int)TN_DIGITS_MAX,
-    "there is a nibble after all digits");
+_Static_assert((int)NIBBLES > (int)TN_DIGITS_MAX, "there is a nibble after all digits");
 
 /* A key that has `value` in nibble n, counted from the left. */
 static uint64_t
@@ -108,8 +107,7 @@ file_names_add(struct file_names *names, struct file_name entry)
 {
 	if (names->n == names->cap) {
 		names->cap = names->cap * 2 + 1024;
-		names->names = xrealloc(names->names,
-		    names->cap * sizeof *names->names);
+		names->names = xrealloc(names->names, names->cap * sizeof *names->names);
 	}
 	names->names[names->n++] = entry;
 }
@@ -141,8 +139,7 @@ insertion_sort(struct file_name *names, size_t n)
 static uint8_t
 byte_at(struct file_name entry, unsigned depth)
 {
-	return (uint8_t)((depth < 8 ? entry.key : entry.value) >>
-	    (56 - depth % 8 * 8));
+	return (uint8_t)((depth < 8 ? entry.key : entry.value) >> (56 - depth % 8 * 8));
 }
 
 /*
@@ -159,8 +156,7 @@ radix_sort(struct file_name *names, size_t n, unsigned depth)
 		insertion_sort(names, n);
 		return;
 	}
-	while (n_sorted < n &&
-	    compare(&names[n_sorted - 1], &names[n_sorted]) <= 0)
+	while (n_sorted < n && compare(&names[n_sorted - 1], &names[n_sorted]) <= 0)
 		n_sorted++;
 	if (n_sorted == n)
 		return;
@@ -197,8 +193,7 @@ bool
 file_names_has_entry(const struct file_names *names, struct file_name entry)
 {
 	return names->n > 0 &&
-	    bsearch(&entry, names->names, names->n, sizeof entry, compare) !=
-	    NULL;
+	    bsearch(&entry, names->names, names->n, sizeof entry, compare) != NULL;
 }
 
 /* The index of the first entry whose key is not less than this one. */
@@ -236,19 +231,16 @@ file_names_has_inside(const struct file_names *names, struct tn number)
 	const size_t at = lower_bound(names, key + 1);
 
 	return at < names->n &&
-	    names->names[at].key <=
-	    (key | nibble(tn_count(number), NIBBLE_OTHER));
+	    names->names[at].key <= (key | nibble(tn_count(number), NIBBLE_OTHER));
 }
 
 unsigned
-file_names_around(const struct file_names *names, struct subject subject,
-    uint64_t *out)
+file_names_around(const struct file_names *names, struct subject subject, uint64_t *out)
 {
 	unsigned found = 0;
 
 	for (unsigned n = tn_count(subject.tn) - subject.is_block; n > 0; n--)
-		found += file_names_find(names,
-		    key_of(tn_prefix(subject.tn, n), NIBBLE_BLOCK),
-		    &out[found]);
+		found += file_names_find(
+		    names, key_of(tn_prefix(subject.tn, n), NIBBLE_BLOCK), &out[found]);
 	return found;
 }

@@ -36,12 +36,10 @@ void file_names_add(struct file_names *names, struct file_name entry);
 void file_names_sort(struct file_names *names);
 
 /* Whether an entry has this key and this value. */
-bool file_names_has_entry(const struct file_names *names,
-    struct file_name entry);
+bool file_names_has_entry(const struct file_names *names, struct file_name entry);
 
 /* Get the lowest value of a key. @return false if the key is absent. */
-bool file_names_find(const struct file_names *names, uint64_t key,
-    uint64_t *value);
+bool file_names_find(const struct file_names *names, uint64_t key, uint64_t *value);
 
 /*
  * Get the values of the blocks that enclose a number or block, innermost first.
@@ -49,8 +47,7 @@ bool file_names_find(const struct file_names *names, uint64_t key,
  * @param out has space for TN_DIGITS_MAX values.
  * @return the number of values.
  */
-unsigned file_names_around(const struct file_names *names,
-    struct subject subject, uint64_t *out);
+unsigned file_names_around(const struct file_names *names, struct subject subject, uint64_t *out);
 
 /* Whether there is an entry below a number: its block, or a longer name. */
 bool file_names_has_inside(const struct file_names *names, struct tn number);

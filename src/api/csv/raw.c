@@ -41,14 +41,11 @@ raw_read(struct raw_record *out, struct source *source, struct reason *reason)
 	rr->rdata.len = read_u16(&r);
 	rr->owner = (struct blob){ out->bytes, read_u8(&r) };
 	rr->rdata.data = out->bytes + rr->owner.len;
-	if (!has_head ||
-	    !source_read(source, out->bytes, rr->owner.len + rr->rdata.len))
+	if (!has_head || !source_read(source, out->bytes, rr->owner.len + rr->rdata.len))
 		reason_set(reason, "the file ends inside a record");
-	else if (!owner_is_valid(rr->owner) ||
-	    request_rr_error(rr, SECTION_UPDATE) != NULL)
+	else if (!owner_is_valid(rr->owner) || request_rr_error(rr, SECTION_UPDATE) != NULL)
 		reason_set(reason, "the record's name or type is malformed");
-	else if (owner_scope(rr->owner) != SCOPE_PUBLIC &&
-	    owner_scope(rr->owner) != SCOPE_WHOIS)
+	else if (owner_scope(rr->owner) != SCOPE_PUBLIC && owner_scope(rr->owner) != SCOPE_WHOIS)
 		reason_set(reason, "the registry uses this name itself");
 	else if (rdata_check(rr->type, rr->rdata, reason) == OK)
 		return OK;

@@ -33,7 +33,7 @@ void raw_write(FILE *out, const struct row_record *record);
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_IO with reason if it is
  * cut short or malformed, or if the name is neither public nor whois data.
  */
-MUST_CHECK enum status raw_read(struct raw_record *out, struct source *source,
-    struct reason *reason);
+MUST_CHECK enum status raw_read(
+    struct raw_record *out, struct source *source, struct reason *reason);
 
 #endif

@@ -9,8 +9,7 @@
 #include <string.h>
 
 void
-row_add(struct row *row, struct arena *arena, struct request_rr rr,
-    struct position at)
+row_add(struct row *row, struct arena *arena, struct request_rr rr, struct position at)
 {
 	if (row->n == row->cap) {
 		const struct row_record *old = row->records;
@@ -31,8 +30,7 @@ row_ocn(const struct row *row, struct blob *ocn)
 {
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
-		if (rr->type == TYPE_TXT &&
-		    attribute_is(rr->rdata, ATTRIBUTE_OCN, ocn) &&
+		if (rr->type == TYPE_TXT && attribute_is(rr->rdata, ATTRIBUTE_OCN, ocn) &&
 		    ocn_is_valid(*ocn))
 			return &row->records[i];
 	}
@@ -41,14 +39,14 @@ row_ocn(const struct row *row, struct blob *ocn)
 }
 
 void
-row_add_attribute(struct row *row, struct arena *arena, struct blob owner,
-    uint32_t ttl, enum attribute_id id, struct blob value)
+row_add_attribute(struct row *row, struct arena *arena, struct blob owner, uint32_t ttl,
+    enum attribute_id id, struct blob value)
 {
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 
 	row_add(row, arena,
-	    (struct request_rr){ owner, TYPE_TXT, CLASS_IN, ttl,
-		{ rdata, attribute_write(rdata, id, value) } },
+	    (struct request_rr){
+		owner, TYPE_TXT, CLASS_IN, ttl, { rdata, attribute_write(rdata, id, value) } },
 	    row->at);
 }
 
@@ -57,8 +55,7 @@ row_adds(const struct row *row, uint16_t type, struct blob rdata)
 {
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
-		if (rr->rclass == CLASS_IN && rr->type == type &&
-		    blob_equal(rr->rdata, rdata))
+		if (rr->rclass == CLASS_IN && rr->type == type && blob_equal(rr->rdata, rdata))
 			return true;
 	}
 	return false;

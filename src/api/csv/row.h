@@ -38,8 +38,8 @@ struct row {
 	bool is_delete;             /* then it has no record but ocn= */
 	struct digits_range digits; /* as the file states them; max 0: none */
 	unsigned range_digits;      /* the length of `first` and `last`, or 0 */
-	struct blob from;    /* the holder that the file expects, or empty */
-	struct blob carrier; /* the name of the row's carrier, or empty */
+	struct blob from;           /* the holder that the file expects, or empty */
+	struct blob carrier;        /* the name of the row's carrier, or empty */
 	struct row_record *records;
 	size_t n;
 	size_t cap;
@@ -55,12 +55,11 @@ struct row_error {
 };
 
 /* Append a record to a row. Its owner and rdata are copied to the arena. */
-void row_add(struct row *row, struct arena *arena, struct request_rr rr,
-    struct position at);
+void row_add(struct row *row, struct arena *arena, struct request_rr rr, struct position at);
 
 /* Append an attribute, at the row's position. */
-void row_add_attribute(struct row *row, struct arena *arena, struct blob owner,
-    uint32_t ttl, enum attribute_id id, struct blob value);
+void row_add_attribute(struct row *row, struct arena *arena, struct blob owner, uint32_t ttl,
+    enum attribute_id id, struct blob value);
 
 /* Whether a row adds this record; any value of this attribute. */
 bool row_adds(const struct row *row, uint16_t type, struct blob rdata);

@@ -14,8 +14,7 @@
 #include <unistd.h>
 
 enum status
-source_adopt(struct source *out, int fd, const char *path,
-    struct reason *reason)
+source_adopt(struct source *out, int fd, const char *path, struct reason *reason)
 {
 	struct source source = { .fd = fd, .line = 1 };
 
@@ -26,11 +25,10 @@ source_adopt(struct source *out, int fd, const char *path,
 	(void)lseek(fd, 0, SEEK_SET); /* a pipe is read only once */
 	source.path = memcpy(xmalloc(strlen(path) + 1), path, strlen(path) + 1);
 	source.buffer = xmalloc(SOURCE_BUFFER);
-	if (source_skip(&source, "\xff\xfe") ||
-	    source_skip(&source, "\xfe\xff")) {
+	if (source_skip(&source, "\xff\xfe") || source_skip(&source, "\xfe\xff")) {
 		reason_set(reason,
-		    "the file is in UTF-16; save it as \"CSV UTF-8\", or "
-		    "convert it with 'iconv -f UTF-16 -t UTF-8'");
+		    "the file is in UTF-16; save it as \"CSV UTF-8\", or convert it with 'iconv -f "
+		    "UTF-16 -t UTF-8'");
 		source_close(&source);
 		return ERR_IO;
 	}
@@ -44,15 +42,13 @@ enum status
 source_open(struct source *out, const char *path, struct reason *reason)
 {
 	const bool is_stdin = strcmp(path, "-") == 0;
-	const int fd = is_stdin ? dup(STDIN_FILENO) :
-				  open(path, O_RDONLY | O_CLOEXEC);
+	const int fd = is_stdin ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC);
 	struct reason why = { "is a directory" };
 	struct stat info;
 
 	if (fd >= 0 && fstat(fd, &info) == 0 && S_ISDIR(info.st_mode))
 		close(fd);
-	else if (source_adopt(out, fd, is_stdin ? "(standard input)" : path,
-		     &why) == OK)
+	else if (source_adopt(out, fd, is_stdin ? "(standard input)" : path, &why) == OK)
 		return OK;
 	reason_set(reason, "%.200s: %.200s", path, why.text);
 	return ERR_IO;

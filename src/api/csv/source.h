@@ -33,16 +33,15 @@ struct source {
  * Open a file; "-" is standard input. Close it with source_close.
  * @return OK; ERR_IO with reason.
  */
-MUST_CHECK enum status source_open(struct source *out, const char *path,
-    struct reason *reason);
+MUST_CHECK enum status source_open(struct source *out, const char *path, struct reason *reason);
 
 /*
  * The same for an open file, which is read from its beginning.
  * @param fd belongs to the source from now on; negative: errno says why.
  * @param path for errors.
  */
-MUST_CHECK enum status source_adopt(struct source *out, int fd,
-    const char *path, struct reason *reason);
+MUST_CHECK enum status source_adopt(
+    struct source *out, int fd, const char *path, struct reason *reason);
 
 /* A zeroed or closed source may be closed again. */
 void source_close(struct source *source);

@@ -15,21 +15,16 @@
 
 enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
 
-#define GROUPS_AT(at)                                                          \
-	(((at) & (AT_NUMBER | AT_BLOCK) ? GROUP_PROPERTIES : 0) |              \
+#define GROUPS_AT(at)                                                                              \
+	(((at) & (AT_NUMBER | AT_BLOCK) ? GROUP_PROPERTIES : 0) |                                  \
 	    ((at)&AT_WHOIS ? GROUP_SUBSCRIBER : 0))
 
 /* Rows without groups are not for clients. Clients set x-... only in public. */
 static const struct value_type types[] = {
-#define RECORD_VALUE(name, at, form, label, meaning)                           \
-	{ name, form, GROUPS_AT(at), label },
-#define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, label,    \
-    ...)                                                                       \
-	{ name, (enum value_form)FORM_OF_##valued,                             \
-		(flags)&CLIENT_VALUE ?                                         \
-		    GROUPS_AT((at) == AT_ANY ? AT_NUMBER : (at)) :             \
-		    0,                                                         \
-		label },
+#define RECORD_VALUE(name, at, form, label, meaning) { name, form, GROUPS_AT(at), label },
+#define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, label, ...)                   \
+	{ name, (enum value_form)FORM_OF_##valued,                                                 \
+		(flags)&CLIENT_VALUE ? GROUPS_AT((at) == AT_ANY ? AT_NUMBER : (at)) : 0, label },
 #include "model/attribute.def"
 #undef ATTRIBUTE
 #undef RECORD_VALUE
@@ -38,8 +33,8 @@ static const struct value_type types[] = {
 const struct value_type *
 value_type_next(const struct value_type *type)
 {
-	for (type = type == NULL ? types : type + 1;
-	     type < types + sizeof types / sizeof types[0]; type++) {
+	for (type = type == NULL ? types : type + 1; type < types + sizeof types / sizeof types[0];
+	     type++) {
 		if (type->groups != 0)
 			return type;
 	}
@@ -51,13 +46,11 @@ value_names(struct arena *arena, enum value_group groups)
 {
 	size_t size = 1;
 
-	for (const struct value_type *t = NULL;
-	     (t = value_type_next(t)) != NULL;)
+	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;)
 		size += 1 + strlen(t->name);
 	char *names = arena_alloc(arena, size);
 	char *end = names;
-	for (const struct value_type *t = NULL;
-	     (t = value_type_next(t)) != NULL;) {
+	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
 		if ((t->groups & groups) != 0)
 			end = stpcpy(stpcpy(end, " "), t->name);
 	}
@@ -69,8 +62,7 @@ value_type_find(const char *name)
 {
 	if (strncmp(name, "x-", 2) == 0)
 		name = "x-";
-	for (const struct value_type *t = NULL;
-	     (t = value_type_next(t)) != NULL;) {
+	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
 		if (strcmp(t->name, name) == 0)
 			return t;
 	}
@@ -111,8 +103,7 @@ list_from_text(const char *text)
 json_t *
 value_from_text(enum value_form form, struct blob text)
 {
-	json_t *string = json_stringn_nocheck((const char *)text.data,
-	    text.len);
+	json_t *string = json_stringn_nocheck((const char *)text.data, text.len);
 	const char *at = json_string_value(string);
 	json_t *value;
 
@@ -167,16 +158,14 @@ fail_type(struct value_sink *sink, const char *error)
 
 /* Pass on the rdata that was written, unless that has failed with `error`. */
 static bool
-emit(struct value_sink *sink, uint16_t rclass, uint16_t type,
-    const struct writer *w, const char *error)
+emit(struct value_sink *sink, uint16_t rclass, uint16_t type, const struct writer *w,
+    const char *error)
 {
 	if (error != NULL || w->bad)
-		return fail(sink,
-		    error != NULL ? error : "the value is too long");
+		return fail(sink, error != NULL ? error : "the value is too long");
 	sink->add(sink,
-	    (struct request_rr){ .type = type,
-		.rclass = rclass,
-		.rdata = { w->start, writer_len(w) } });
+	    (struct request_rr){
+		.type = type, .rclass = rclass, .rdata = { w->start, writer_len(w) } });
 	return true;
 }
 
@@ -198,8 +187,7 @@ emit_attribute(struct value_sink *sink, const char *text)
 	}
 	rdata[0] = (uint8_t)(writer_len(&w) - 1);
 	return emit(sink, text != NULL ? CLASS_IN : CLASS_NONE, TYPE_TXT, &w,
-	    w.bad ? "name and value are too long: at most 254 bytes together" :
-		    NULL);
+	    w.bad ? "name and value are too long: at most 254 bytes together" : NULL);
 }
 
 static bool
@@ -210,8 +198,8 @@ delete_value(struct value_sink *sink)
 	if (form != FORM_CERTIFICATE && form != FORM_COORDINATES)
 		return emit_attribute(sink, NULL);
 	sink->add(sink,
-	    (struct request_rr){ .rclass = CLASS_ANY,
-		.type = form == FORM_CERTIFICATE ? TYPE_CERT : TYPE_LOC });
+	    (struct request_rr){
+		.rclass = CLASS_ANY, .type = form == FORM_CERTIFICATE ? TYPE_CERT : TYPE_LOC });
 	return true;
 }
 
@@ -229,22 +217,19 @@ add_record(struct value_sink *sink, json_t *json)
 	if (form == FORM_COORDINATES) {
 		if (json_unpack(json, "[FF!]", &north, &east) != 0)
 			return fail_type(sink,
-			    "expected latitude and longitude in degrees, such "
-			    "as [40.8615, -73.9882]");
-		return emit(sink, CLASS_IN, TYPE_LOC, &w,
-		    loc_from_degrees(&w, north, east));
+			    "expected latitude and longitude in degrees, such as [40.8615, "
+			    "-73.9882]");
+		return emit(sink, CLASS_IN, TYPE_LOC, &w, loc_from_degrees(&w, north, east));
 	}
 	if (text == NULL)
 		return fail_type(sink, "expected a string");
 	if (form == FORM_CERTIFICATE)
-		return emit(sink, CLASS_IN, TYPE_CERT, &w,
-		    cert_from_text(&w, text));
+		return emit(sink, CLASS_IN, TYPE_CERT, &w, cert_from_text(&w, text));
 	if (form == FORM_NAPTRS)
-		return emit(sink, CLASS_IN, TYPE_NAPTR, &w,
-		    naptr_from_text(&w, text));
+		return emit(sink, CLASS_IN, TYPE_NAPTR, &w, naptr_from_text(&w, text));
 	if (form == FORM_ROUTE && strcmp(text, "none") != 0)
-		return emit(sink, CLASS_IN, TYPE_NAPTR, &w,
-		    route_template_encode(&w, blob_of_text(text)));
+		return emit(
+		    sink, CLASS_IN, TYPE_NAPTR, &w, route_template_encode(&w, blob_of_text(text)));
 	return emit_attribute(sink, form == FORM_ROUTE ? "own" : text);
 }
 
@@ -275,8 +260,8 @@ values_convert(struct value_sink *sink, const struct value *values, size_t n)
 {
 	sink->element = -1;
 	for (size_t i = 0; i < n; i++) {
-		const bool replaces = values[i].form == FORM_ATTRIBUTE &&
-		    !json_is_null(values[i].json);
+		const bool replaces =
+		    values[i].form == FORM_ATTRIBUTE && !json_is_null(values[i].json);
 		sink->value = &values[i];
 		if (!(replaces ? add_value(sink) : delete_value(sink)))
 			return false;
@@ -285,8 +270,8 @@ values_convert(struct value_sink *sink, const struct value *values, size_t n)
 	for (unsigned form = FORM_ATTRIBUTE + 1; form < VALUE_FORMS; form++) {
 		for (size_t i = 0; i < n; i++) {
 			sink->value = &values[i];
-			if (values[i].form == form &&
-			    !json_is_null(values[i].json) && !add_value(sink))
+			if (values[i].form == form && !json_is_null(values[i].json) &&
+			    !add_value(sink))
 				return false;
 		}
 	}

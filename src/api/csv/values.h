@@ -94,7 +94,6 @@ value_is_private(const struct value_type *type, bool is_block)
 
 /* Pass the changes for the values of one number or block to a sink.
  * @return false, with sink->error, at the first malformed value. */
-bool values_convert(struct value_sink *sink, const struct value *values,
-    size_t n);
+bool values_convert(struct value_sink *sink, const struct value *values, size_t n);
 
 #endif

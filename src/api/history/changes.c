@@ -46,9 +46,8 @@ belongs_to(struct blob owner, struct blob number)
 	case SCOPE_PUBLIC:
 		return owner_is_at_or_below(owner, number);
 	case SCOPE_WHOIS:
-		return owner_is_at_or_below((struct blob){ owner.data + w_len,
-						owner.len - w_len },
-		    number);
+		return owner_is_at_or_below(
+		    (struct blob){ owner.data + w_len, owner.len - w_len }, number);
 	case SCOPE_PRIVATE:
 		pin_owner(&pin, number);
 		return owner_compare(owner, owner_blob(&pin)) == 0;
@@ -71,11 +70,9 @@ without_secret(struct blob records)
 					"\13(not shown)";
 	struct key_record key;
 
-	if (records.len == 0 ||
-	    (key_read(&key, records) == OK && key.state == KEY_REVOKED))
+	if (records.len == 0 || (key_read(&key, records) == OK && key.state == KEY_REVOKED))
 		return (struct blob){ .len = 0 };
-	return (struct blob){ (const uint8_t *)not_shown,
-		sizeof not_shown - 1 };
+	return (struct blob){ (const uint8_t *)not_shown, sizeof not_shown - 1 };
 }
 
 /* Replace the state of DNSSEC by a TXT record with its public parts. */
@@ -91,17 +88,13 @@ signing_in_words(struct arena *arena, struct blob records)
 	if (!signing_read(&signing, records) || signing.n_keys == 0)
 		return without_secret(records);
 	for (unsigned i = 0; i < signing.n_keys; i++)
-		snprintf(keys[i], sizeof keys[i], "key %u%s, ",
-		    signing.keys[i].tag,
+		snprintf(keys[i], sizeof keys[i], "key %u%s, ", signing.keys[i].tag,
 		    signing.keys[i].seen != 0 ? " (DS seen)" : "");
-	text[0] = (char)snprintf(text + 1, sizeof text - 1,
-	    "%s%s%s%s%s%sclock %s", keys[0], keys[1],
-	    signing.is_emergency ? "hurried, " : "",
+	text[0] = (char)snprintf(text + 1, sizeof text - 1, "%s%s%s%s%s%sclock %s", keys[0],
+	    keys[1], signing.is_emergency ? "hurried, " : "",
 	    signing.done != 0 ? "new key has signed all, " : "",
-	    signing.is_going_insecure ? "leaving, " : "",
-	    signing.none != 0 ? "no DS, " : "",
-	    time_format(clock,
-		(uint64_t)signing.clock * SIGNING_TICK_S * 1000));
+	    signing.is_going_insecure ? "leaving, " : "", signing.none != 0 ? "no DS, " : "",
+	    time_format(clock, (uint64_t)signing.clock * SIGNING_TICK_S * 1000));
 	const struct record record = { .type = TYPE_TXT,
 		.rdata = { (const uint8_t *)text, 1u + (uint8_t)text[0] } };
 	ensure(rrsets_build(arena, &out, &record, 1) == OK);
@@ -115,18 +108,15 @@ is_tick(struct arena *arena, const struct transaction *transaction)
 	struct signing before;
 	struct signing after;
 
-	if (transaction->actor.role != ROLE_REGISTRAR ||
-	    transaction->n_changes != 1 ||
+	if (transaction->actor.role != ROLE_REGISTRAR || transaction->n_changes != 1 ||
 	    !blob_equal(transaction->changes[0].owner, signing_owner) ||
 	    !signing_read(&before, transaction->changes[0].removed) ||
-	    !signing_read(&after, transaction->changes[0].added) ||
-	    before.n_keys == 0 || after.n_keys == 0 ||
-	    after.clock < before.clock)
+	    !signing_read(&after, transaction->changes[0].added) || before.n_keys == 0 ||
+	    after.n_keys == 0 || after.clock < before.clock)
 		return false;
 	before.clock = after.clock;
 	before.inception_s = after.inception_s;
-	return blob_equal(signing_encode(arena, &before),
-	    signing_encode(arena, &after));
+	return blob_equal(signing_encode(arena, &before), signing_encode(arena, &after));
 }
 
 /* @return false: nothing is left to show. */
@@ -158,16 +148,13 @@ describe_actor(const struct actor *actor)
 	char key[NAME_TEXT_MAX];
 
 	if (actor->key.len > 0)
-		return json_sprintf("key %s",
-		    dname_format(key, sizeof key, &actor->key));
+		return json_sprintf("key %s", dname_format(key, sizeof key, &actor->key));
 	if (actor->role == ROLE_REGISTRAR)
 		return json_sprintf("registrar %s", actor->registrar);
 	if (at != NULL)
-		return json_sprintf("%.*s (uid %" PRIu32 ") at %s",
-		    (int)(at - actor->registrar), actor->registrar, actor->uid,
-		    at + 1);
-	return json_sprintf("uid %" PRIu32 " at %s", actor->uid,
-	    actor->registrar);
+		return json_sprintf("%.*s (uid %" PRIu32 ") at %s", (int)(at - actor->registrar),
+		    actor->registrar, actor->uid, at + 1);
+	return json_sprintf("uid %" PRIu32 " at %s", actor->uid, actor->registrar);
 }
 
 /* Add the number or block that a name is about, and which of its data it
@@ -178,8 +165,7 @@ add_number(json_t *name, struct blob owner)
 	static const struct {
 		void (*top)(struct owner *out, struct blob number);
 		const char *text;
-	} kinds[] = { { pin_owner, "PIN or port code" },
-		{ attempts_owner, "wrong PINs" } };
+	} kinds[] = { { pin_owner, "PIN or port code" }, { attempts_owner, "wrong PINs" } };
 	struct name_class class = name_classify(owner);
 	const char *part = class.scope == SCOPE_WHOIS ? "whois data" : NULL;
 	char text[SUBJECT_TEXT];
@@ -189,18 +175,15 @@ add_number(json_t *name, struct blob owner)
 		kinds[i].top(&top, blob_of_text(""));
 		if (!owner_is_at_or_below(owner, owner_blob(&top)))
 			continue;
-		class = name_classify((struct blob){
-		    owner.data + top.len, owner.len - top.len });
+		class = name_classify((struct blob){ owner.data + top.len, owner.len - top.len });
 		part = kinds[i].text;
 	}
 	const bool is_block = class.kind == NAME_BLOCK;
-	if (is_block || class.kind == NAME_NUMBER ||
-	    class.kind == NAME_WHOIS_NUMBER)
+	if (is_block || class.kind == NAME_NUMBER || class.kind == NAME_WHOIS_NUMBER)
 		json_object_update_new(name,
 		    json_pack("{ss,ss*}", "number",
-			subject_format(text,
-			    (struct subject){ class.tn, is_block }),
-			"part", part));
+			subject_format(text, (struct subject){ class.tn, is_block }), "part",
+			part));
 }
 
 static json_t *
@@ -214,14 +197,13 @@ describe_records(struct arena *arena, struct blob rrsets)
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			char *hex = arena_alloc(arena, 2 * rdata.len + 1);
 			for (size_t i = 0; i < 2 * rdata.len; i++)
-				hex[i] = "0123456789abcdef"[rdata.data[i / 2] >>
-					(i % 2 == 0 ? 4 : 0) &
-				    15];
+				hex[i] =
+				    "0123456789abcdef"[rdata.data[i / 2] >> (i % 2 == 0 ? 4 : 0) &
+					15];
 			hex[2 * rdata.len] = '\0';
 			json_array_append_new(list,
-			    json_pack("{sI,si,ss}", "ttl",
-				(json_int_t)rrset.ttl, "type", rrset.type,
-				"rdata", hex));
+			    json_pack("{sI,si,ss}", "ttl", (json_int_t)rrset.ttl, "type",
+				rrset.type, "rdata", hex));
 		}
 	}
 	return list;
@@ -239,15 +221,12 @@ describe_names(struct listing *listing, const struct transaction *transaction)
 		    !hide_secrets(&listing->arena, &change))
 			continue;
 		json_t *name = json_pack("{ss,so,so}", "name",
-		    owner_format(text, sizeof text, change.owner,
-			&listing->apex),
-		    "removed",
+		    owner_format(text, sizeof text, change.owner, &listing->apex), "removed",
 		    describe_records(&listing->arena, change.removed), "added",
 		    describe_records(&listing->arena, change.added));
 		add_number(name, change.owner);
 		json_array_append_new(names, name);
-		listing->work += NAME_WORK +
-		    (change.removed.len + change.added.len) / 2;
+		listing->work += NAME_WORK + (change.removed.len + change.added.len) / 2;
 	}
 	return names;
 }
@@ -256,8 +235,7 @@ static void
 add_request(struct listing *listing, const struct changeset_header *header,
     const struct transaction *transaction)
 {
-	static const char *const channels[] = { "init", "control", "update",
-		"link", "sign-out" };
+	static const char *const channels[] = { "init", "control", "update", "link", "sign-out" };
 	const struct cached_reply *reply = &transaction->cached_reply;
 	const struct action action = action_of(&reply->id);
 	json_t *names = describe_names(listing, transaction);
@@ -268,15 +246,12 @@ add_request(struct listing *listing, const struct changeset_header *header,
 		json_array_append_new(listing->items,
 		    json_pack("{ss,so,sI,so,sI,so,ss,ss,sO}", "action_id",
 			action_format(text, &action), "id",
-			history_position(listing->paging.cursor), "slot",
-			(json_int_t)header->slot, "time",
-			http_time(header->time_ms), "serial",
-			(json_int_t)header->serial, "by",
-			describe_actor(&transaction->actor), "channel",
+			history_position(listing->paging.cursor), "slot", (json_int_t)header->slot,
+			"time", http_time(header->time_ms), "serial", (json_int_t)header->serial,
+			"by", describe_actor(&transaction->actor), "channel",
 			channels[transaction->channel], "result",
-			reply->rcode == 0 ?
-			    "done" :
-			    error_code_id((enum error_code)reply->error_code),
+			reply->rcode == 0 ? "done" :
+					    error_code_id((enum error_code)reply->error_code),
 			"names", names));
 	json_decref(names);
 }
@@ -301,11 +276,9 @@ add_slot(struct listing *listing, struct service *service)
 	size_t n = 0;
 
 	arena_reset(&listing->arena);
-	enum status status = service_changeset(service, cursor->slot,
-	    &listing->arena, &value);
+	enum status status = service_changeset(service, cursor->slot, &listing->arena, &value);
 	if (status == OK)
-		status = changeset_decode(&listing->arena, &header,
-		    &transactions, &n, value);
+		status = changeset_decode(&listing->arena, &header, &transactions, &n, value);
 	if (status != OK)
 		return status;
 	while (cursor->rank < n && !is_full(listing))
@@ -325,12 +298,10 @@ read_listing(struct listing *out, struct http_call *call)
 	uint64_t first = 1;
 
 	*out = (struct listing){ .items = NULL };
-	if (!history_paging_read(&out->paging, call) ||
-	    !http_parameter_since(call, &since_ms) ||
+	if (!history_paging_read(&out->paging, call) || !http_parameter_since(call, &since_ms) ||
 	    (number != NULL && !http_read_subject(call, number, NULL)))
 		return false;
-	out->number.len = (uint8_t)e164_name_write(out->number.bytes,
-	    call->subject.tn);
+	out->number.len = (uint8_t)e164_name_write(out->number.bytes, call->subject.tn);
 	service_status(call->service, &now);
 	out->apex = now.apex;
 	if (since_ms != 0 && !service_slot_at(call->service, since_ms, &first))
@@ -351,8 +322,7 @@ refuse_expired(struct http_call *call, uint64_t slot)
 
 	service_status(call->service, &now);
 	http_refuse(call, 410, ERROR_CODE_NOT_FOUND, NULL,
-	    "this registrar keeps changes from slot %" PRIu64 " on, not those "
-	    "of slot %" PRIu64,
+	    "this registrar keeps changes from slot %" PRIu64 " on, not those of slot %" PRIu64,
 	    now.slot_readable, slot);
 }
 
@@ -364,8 +334,7 @@ http_list_changes(struct http_call *call)
 	enum status status = OK;
 
 	if (listing == NULL) {
-		listing = call->state = arena_alloc(&call->arena,
-		    sizeof *listing);
+		listing = call->state = arena_alloc(&call->arena, sizeof *listing);
 		if (!read_listing(listing, call))
 			return;
 	}
@@ -376,8 +345,7 @@ http_list_changes(struct http_call *call)
 	listing->items = json_array();
 	listing->work = 0;
 	arena_init(&listing->arena);
-	while (status == OK && cursor->slot <= call->slot &&
-	    !is_full(listing)) {
+	while (status == OK && cursor->slot <= call->slot && !is_full(listing)) {
 		/* a recovery skips slots */
 		const uint64_t slot = store_slot_after(store, cursor->slot - 1);
 		if (slot != cursor->slot)
@@ -387,8 +355,7 @@ http_list_changes(struct http_call *call)
 	}
 	arena_fini(&listing->arena);
 	if (status == OK)
-		history_paging_reply(&listing->paging, call,
-		    json_incref(listing->items), *cursor,
+		history_paging_reply(&listing->paging, call, json_incref(listing->items), *cursor,
 		    cursor->slot <= call->slot);
 	else if (status == ERR_NOT_FOUND)
 		refuse_expired(call, cursor->slot);

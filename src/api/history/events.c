@@ -35,10 +35,10 @@ static const char kind_names[] =
 #undef EVENT
     ;
 
-static const char *const columns[] = { "id", "slot", "time", "type", "number",
-	"from", "to", "carrier", "by", "key", "registrar", "action_id", "proof",
-	"aging", "what", "lock", "attempts", "name", "pool", "available",
-	"since", "port", "due", "activation", "reason", "changes", NULL };
+static const char *const columns[] = { "id", "slot", "time", "type", "number", "from", "to",
+	"carrier", "by", "key", "registrar", "action_id", "proof", "aging", "what", "lock",
+	"attempts", "name", "pool", "available", "since", "port", "due", "activation", "reason",
+	"changes", NULL };
 
 struct listing {
 	struct history_paging paging;
@@ -84,8 +84,7 @@ add_order(json_t *out, const struct history_event *event)
 	set_text(out, "port", action_format(id, &order.id));
 	if (order.due_ms != 0)
 		json_object_set_new(out, "due", http_time(order.due_ms));
-	if (event->kind == EVENT_PORT_POSTPONED &&
-	    order.proof != ORDER_UNPROVEN)
+	if (event->kind == EVENT_PORT_POSTPONED && order.proof != ORDER_UNPROVEN)
 		set_text(out, "proof", order_proof_names[order.proof]);
 	set_text(out, "activation", order.is_manual ? "manual" : "");
 }
@@ -114,23 +113,20 @@ describe(const struct event_item *item, const struct event_query *query)
 	const int shown = kinds[event->kind].shown;
 	char text[NAME_TEXT_MAX];
 
-	json_t *out = json_pack("{so,sI,so,ss}", "id",
-	    history_position(item->position), "slot", (json_int_t)entry->slot,
-	    "time", http_time(entry->time_ms), "type", kinds[event->kind].name);
+	json_t *out = json_pack("{so,sI,so,ss}", "id", history_position(item->position), "slot",
+	    (json_int_t)entry->slot, "time", http_time(entry->time_ms), "type",
+	    kinds[event->kind].name);
 	if (tn_count(event->number) > 0)
 		set_text(out, event->kind == EVENT_POOL_LOW ? "pool" : "number",
-		    subject_format(text,
-			(struct subject){ event->number, event->is_block }));
+		    subject_format(text, (struct subject){ event->number, event->is_block }));
 	if (shown & SHOW_FROM)
 		set_text(out, "from", event->from);
 	set_text(out, shown & SHOW_TO ? "to" : "carrier", event->to);
 	if (kinds[event->kind].detail != NULL && item->detail[0] != '\0')
-		json_object_set_new(out, kinds[event->kind].detail,
-		    describe_detail(item));
+		json_object_set_new(out, kinds[event->kind].detail, describe_detail(item));
 	add_order(out, event);
 	set_text(out, "by", actor_of(item));
-	if (query->is_authority ||
-	    (query->ocn[0] != '\0' && strcmp(query->ocn, entry->ocn) == 0)) {
+	if (query->is_authority || (query->ocn[0] != '\0' && strcmp(query->ocn, entry->ocn) == 0)) {
 		if (entry->key.len > 1) {
 			dname_format(text, sizeof text, &entry->key);
 			text[strlen(text) - 1] = '\0'; /* the dot of the root */
@@ -190,8 +186,7 @@ read_reader(struct event_query *query, struct http_call *call)
 		return true;
 	query->number = (struct subject){ .tn = call->subscriber };
 	return number == NULL ||
-	    (!call->subject.is_block &&
-		tn_compare(call->subject.tn, call->subscriber) == 0) ||
+	    (!call->subject.is_block && tn_compare(call->subject.tn, call->subscriber) == 0) ||
 	    http_refuse(call, 403, ERROR_CODE_NOT_HOLDER, NULL,
 		"a subscriber reads only the events of the own number");
 }
@@ -216,8 +211,7 @@ is_always_read(enum event_kind kind)
 }
 
 static bool
-may_have_notice(void *arg, const struct history_entry *entry,
-    const struct history_event *event)
+may_have_notice(void *arg, const struct history_entry *entry, const struct history_event *event)
 {
 	(void)arg;
 	(void)entry;
@@ -238,8 +232,7 @@ read_notices(struct listing *listing, struct http_call *call)
 		listing->query.topics |= (uint32_t)is_always_read(kind) << kind;
 	if (call->caller != CALLER_OPERATOR)
 		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		    "notices: only the operator reads contacts, on the control "
-		    "socket");
+		    "notices: only the operator reads contacts, on the control socket");
 	return !http_accepts(call, "text/csv") ||
 	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		"notices: CSV has no contacts, so ask for JSON");
@@ -255,25 +248,22 @@ read_listing(struct listing *out, struct http_call *call)
 	unsigned order = 0;
 
 	*query = (struct event_query){ .until_ms = 0 };
-	if (!history_paging_read(&out->paging, call) ||
-	    !read_reader(query, call) || !read_notices(out, call) ||
-	    !http_parameter_word(call, "type", &kind, kind_names) ||
+	if (!history_paging_read(&out->paging, call) || !read_reader(query, call) ||
+	    !read_notices(out, call) || !http_parameter_word(call, "type", &kind, kind_names) ||
 	    !http_parameter_word(call, "order", &order, "oldest newest") ||
 	    !http_parameter_since(call, &query->since_ms) ||
 	    !http_parameter_until(call, &query->until_ms))
 		return false;
 	if (carrier != NULL && !ocn_is_valid(blob_of_text(carrier)))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "carrier: expected an OCN such as 1510");
+		return http_refuse(
+		    call, 400, ERROR_CODE_FORMAT, NULL, "carrier: expected an OCN such as 1510");
 	if (carrier != NULL)
 		ocn_copy(query->carrier, blob_of_text(carrier));
-	if (key != NULL &&
-	    dname_parse(&query->key, key, strlen(key), NULL) != OK)
+	if (key != NULL && dname_parse(&query->key, key, strlen(key), NULL) != OK)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "key: expected the name of a key, such as admin.1510");
 	read_as_successor(query, call);
-	query->until_ms += http_parameter(call, "until") !=
-	    NULL; /* inclusive */
+	query->until_ms += http_parameter(call, "until") != NULL; /* inclusive */
 	query->kinds = kind == EVENT_KINDS ? 0 : 1u << kind;
 	query->is_newest_first = order == 1;
 	query->limit = out->paging.limit;
@@ -297,8 +287,8 @@ has_no_notice(struct history_values *values, const struct event_item *item)
 
 /* Write `items`. The page shrinks to the events that were written. */
 static enum status
-write_items(struct json_text *text, struct history_page *page,
-    struct http_call *call, const struct listing *listing)
+write_items(struct json_text *text, struct history_page *page, struct http_call *call,
+    const struct listing *listing)
 {
 	struct history_values values = { .call = call };
 	enum status status = OK;
@@ -337,8 +327,7 @@ reply_page(struct http_call *call, struct listing *listing)
 
 	arena_init(&arena);
 	json_text_open(&text, NULL, '{');
-	enum status status = history_page_read(&page, call->service,
-	    &listing->query);
+	enum status status = history_page_read(&page, call->service, &listing->query);
 	if (status == OK)
 		status = write_items(&text, &page, call, listing);
 	json_text_value(&text, "next", history_position(page.next));
@@ -348,10 +337,8 @@ reply_page(struct http_call *call, struct listing *listing)
 		listing->query.cursor = page.next; /* if the call waits */
 	if (status != OK)
 		http_fail(call, status, NULL);
-	else if (page.n > 0 || page.has_more ||
-	    !history_paging_wait(&listing->paging, call))
-		http_reply_bytes(call, 200, "application/json",
-		    json_text_end(&text));
+	else if (page.n > 0 || page.has_more || !history_paging_wait(&listing->paging, call))
+		http_reply_bytes(call, 200, "application/json", json_text_end(&text));
 	free(page.items);
 	arena_fini(&arena);
 }
@@ -362,15 +349,13 @@ http_list_events(struct http_call *call)
 	struct listing *listing = call->state;
 
 	if (listing == NULL) {
-		listing = call->state = arena_alloc(&call->arena,
-		    sizeof *listing);
+		listing = call->state = arena_alloc(&call->arena, sizeof *listing);
 		if (!read_listing(listing, call))
 			return;
 	}
 	if (!history_paging_begin(&listing->paging, call))
 		return;
-	if (!listing->query.is_newest_first &&
-	    !history_paging_check_lost(&listing->paging, call))
+	if (!listing->query.is_newest_first && !history_paging_check_lost(&listing->paging, call))
 		return;
 	listing->query.last = call->slot;
 	if (http_accepts(call, "text/csv"))

@@ -23,22 +23,19 @@ bool history_paging_read(struct history_paging *out, struct http_call *call);
 
 /* Refuse a follower that has read lost history (model/slot_gap.h). Call it
  * after history_paging_begin. @return false: the call is refused. */
-bool history_paging_check_lost(const struct history_paging *paging,
-    struct http_call *call);
+bool history_paging_check_lost(const struct history_paging *paging, struct http_call *call);
 
 /* Set call->slot to the last slot that can be read, which the cursor must not
  * be beyond. @return false: the call is refused, or waits and runs again. */
-bool history_paging_begin(const struct history_paging *paging,
-    struct http_call *call);
+bool history_paging_begin(const struct history_paging *paging, struct http_call *call);
 
 /* There is nothing yet: run the route again at the next slot.
  * @return false: the caller does not wait any longer, so answer now. */
-bool history_paging_wait(const struct history_paging *paging,
-    struct http_call *call);
+bool history_paging_wait(const struct history_paging *paging, struct http_call *call);
 
 /* Answer with a page, or wait if there is nothing. @param items is consumed. */
-void history_paging_reply(const struct history_paging *paging,
-    struct http_call *call, json_t *items, struct position next, bool has_more);
+void history_paging_reply(const struct history_paging *paging, struct http_call *call,
+    json_t *items, struct position next, bool has_more);
 
 /* Make the id or cursor of a position, such as "812-1". Never NULL. */
 json_t *history_position(struct position position);
@@ -56,26 +53,26 @@ struct history_values {
 };
 
 /* Add `changes` to the object of an event, if the store still has them. */
-void history_values_add(struct history_values *values, json_t *event,
-    const struct event_item *item);
+void history_values_add(
+    struct history_values *values, json_t *event, const struct event_item *item);
 
 /* Find the recipients that an event's transaction names for its number.
  * @param out valid until `values` reads another event.
  * @return false: the changeset is gone, or had no space for them. */
-bool history_values_recipients(struct recipients *out,
-    struct history_values *values, const struct event_item *item);
+bool history_values_recipients(
+    struct recipients *out, struct history_values *values, const struct event_item *item);
 
 /* Read the present and logged contacts of a number, in the call's arena.
  * @return OK; ERR_IO, ERR_CORRUPT, ERR_BUSY: the store cannot be read. */
-MUST_CHECK enum status history_values_contacts(struct recipients *out,
-    struct http_call *call, struct tn number);
+MUST_CHECK enum status history_values_contacts(
+    struct recipients *out, struct http_call *call, struct tn number);
 
 /* --- history_contacts.c */
 
 /* For the operator, add the lists of contacts and `cancel_tokens` to the object
  * of an event. @return as history_values_contacts. */
-MUST_CHECK enum status history_contacts_add(struct history_values *values,
-    json_t *event, const struct event_item *item);
+MUST_CHECK enum status history_contacts_add(
+    struct history_values *values, json_t *event, const struct event_item *item);
 
 /* --- past_holders.c */
 

@@ -23,8 +23,7 @@ static const struct blob nothing = { .len = 0 };
 /* --- the number's own contacts */
 
 static bool
-is_number_release(void *arg, const struct history_entry *entry,
-    const struct history_event *event)
+is_number_release(void *arg, const struct history_entry *entry, const struct history_event *event)
 {
 	(void)arg;
 	(void)entry;
@@ -34,8 +33,7 @@ is_number_release(void *arg, const struct history_entry *entry,
 /* Find recipients in the present state. If the number was released since the
  * event, there are none: its contacts may be another person's. */
 static enum status
-find_in_log(struct recipients *out, struct history_values *values,
-    const struct event_item *item)
+find_in_log(struct recipients *out, struct history_values *values, const struct event_item *item)
 {
 	struct service *service = values->call->service;
 	const uint64_t time_ms = item->entry.time_ms;
@@ -45,8 +43,7 @@ find_in_log(struct recipients *out, struct history_values *values,
 	out->n = 0;
 	if (time_ms + (uint64_t)CONTACT_DAYS * DAY_MS <= clock_wall_ms())
 		return OK;
-	enum status status = history_values_contacts(&now, values->call,
-	    item->event.number);
+	enum status status = history_values_contacts(&now, values->call, item->event.number);
 	if (status != OK || now.n == 0)
 		return status;
 	const struct event_query releases = { .is_authority = true,
@@ -61,18 +58,16 @@ find_in_log(struct recipients *out, struct history_values *values,
 	free(page.items);
 	for (size_t i = 0; i < now.n && page.n == 0 && !page.has_more; i++) {
 		const struct logged_contact *one = &now.at[i].contact;
-		const bool is_present = one->until_ms == 0 ||
-		    one->until_ms >= time_ms;
+		const bool is_present = one->until_ms == 0 || one->until_ms >= time_ms;
 		if (contact_is_warned_at(one, time_ms))
-			out->at[out->n++] = (struct recipient){ *one,
-				is_present, is_present };
+			out->at[out->n++] = (struct recipient){ *one, is_present, is_present };
 	}
 	return status;
 }
 
 static enum status
-find_recipients(struct recipients *out, struct history_values *values,
-    const struct event_item *item)
+find_recipients(
+    struct recipients *out, struct history_values *values, const struct event_item *item)
 {
 	out->n = 0;
 	if (!item->event.has_recipients)
@@ -107,15 +102,15 @@ note_extension(void *arg, struct blob owner)
 		return ERR_TOO_LONG;
 	walk->values->work += EXTENSION_WORK;
 	arena_reset(&walk->arena);
-	const enum status status = service_get(walk->values->call->service,
-	    owner, &walk->arena, &node);
+	const enum status status =
+	    service_get(walk->values->call->service, owner, &walk->arena, &node);
 	if (status != OK || blob_equal(owner, walk->whois))
 		return status;
 	recipients_read(&found, nothing, nothing, node.rrsets);
 	for (size_t i = 0; i < found.n; i++) {
 		const struct blob address = found.at[i].contact.address;
-		json_object_setn_new(walk->contacts, (const char *)address.data,
-		    address.len, json_true());
+		json_object_setn_new(
+		    walk->contacts, (const char *)address.data, address.len, json_true());
 	}
 	return OK;
 }
@@ -125,8 +120,7 @@ static bool
 has_extensions(struct http_call *call, struct subject number)
 {
 	const struct owner owner = subject_owner(number, "", "");
-	const struct image_version
-	    *version = publish_acquire_shared(call->service->publish);
+	const struct image_version *version = publish_acquire_shared(call->service->publish);
 	struct node node;
 
 	if (version == NULL)
@@ -140,8 +134,7 @@ has_extensions(struct http_call *call, struct subject number)
 /* Note the present contacts of the extensions of an ordered number. Once the
  * number has left the order, they may be another subscriber's. */
 static enum status
-note_extension_contacts(json_t *set, struct history_values *values,
-    const struct event_item *item)
+note_extension_contacts(json_t *set, struct history_values *values, const struct event_item *item)
 {
 	struct http_call *call = values->call;
 	const struct subject number = { .tn = item->event.number };
@@ -153,16 +146,14 @@ note_extension_contacts(json_t *set, struct history_values *values,
 	struct order_entry entry;
 	struct port_order order;
 
-	if (!order_decode(&order, item->event.order) ||
-	    !has_extensions(call, number))
+	if (!order_decode(&order, item->event.order) || !has_extensions(call, number))
 		return OK;
-	enum status status = order_entry_load(&entry, &source,
-	    item->event.number);
+	enum status status = order_entry_load(&entry, &source, item->event.number);
 	if (status != OK || !action_equal(&entry.id, &order.id))
 		return status == ERR_NOT_FOUND ? OK : status;
 	arena_init(&walk.arena);
-	status = store_walk_owners(engine_store(call->service->engine),
-	    walk.whois, note_extension, &walk);
+	status = store_walk_owners(
+	    engine_store(call->service->engine), walk.whois, note_extension, &walk);
 	arena_fini(&walk.arena);
 	return status == ERR_TOO_LONG ? OK : status;
 }
@@ -180,21 +171,18 @@ add_contact(json_t *event, const char *list, struct blob address)
 	if (json_object_get(event, list) == NULL)
 		json_object_set_new(event, list, json_array());
 	json_array_append_new(json_object_get(event, list),
-	    json_pack("{ss,ss%}", "type", type == CONTACT_SMS ? "sms" : "mail",
-		"address", (const char *)address.data, address.len));
+	    json_pack("{ss,ss%}", "type", type == CONTACT_SMS ? "sms" : "mail", "address",
+		(const char *)address.data, address.len));
 }
 
 enum status
-history_contacts_add(struct history_values *values, json_t *event,
-    const struct event_item *item)
+history_contacts_add(struct history_values *values, json_t *event, const struct event_item *item)
 {
 	const enum event_kind kind = item->event.kind;
-	const bool is_warning = kind == EVENT_PORT_PENDING ||
-	    kind == EVENT_PORT_CONFIRMED;
+	const bool is_warning = kind == EVENT_PORT_PENDING || kind == EVENT_PORT_CONFIRMED;
 	struct recipients own;
 
-	if (values->call->caller != CALLER_OPERATOR ||
-	    !(item->event.has_recipients || is_warning))
+	if (values->call->caller != CALLER_OPERATOR || !(item->event.has_recipients || is_warning))
 		return OK;
 	json_t *extensions = json_object();
 	enum status status = find_recipients(&own, values, item);
@@ -210,13 +198,11 @@ history_contacts_add(struct history_values *values, json_t *event,
 			add_contact(event, "previous_contacts", address);
 		else
 			continue;
-		json_object_deln(extensions, (const char *)address.data,
-		    address.len);
+		json_object_deln(extensions, (const char *)address.data, address.len);
 	}
 	for (void *at = json_object_iter(extensions); at != NULL;
 	     at = json_object_iter_next(extensions, at))
-		add_contact(event, "extension_contacts",
-		    blob_of_text(json_object_iter_key(at)));
+		add_contact(event, "extension_contacts", blob_of_text(json_object_iter_key(at)));
 	json_decref(extensions);
 	cancel_link_add_tokens(values->call, event, item->event.order, &own);
 	return status;

@@ -56,8 +56,7 @@ is_before(struct position a, struct position b)
 static bool
 is_since(const struct history_entry *entry, struct mark mark)
 {
-	return entry->slot > mark.slot ||
-	    (entry->slot == mark.slot && entry->at >= mark.at);
+	return entry->slot > mark.slot || (entry->slot == mark.slot && entry->at >= mark.at);
 }
 
 static bool
@@ -68,8 +67,7 @@ is_about(const struct history_event *event, struct subject subject)
 	if (!event->is_block)
 		return !subject.is_block && event->kind != EVENT_POOL_LOW &&
 		    tn_compare(event->number, subject.tn) == 0;
-	return n <
-	    tn_count(subject.tn) + (subject.is_block || event->has_prefix) &&
+	return n < tn_count(subject.tn) + (subject.is_block || event->has_prefix) &&
 	    tn_compare(event->number, tn_prefix(subject.tn, n)) == 0;
 }
 
@@ -80,20 +78,17 @@ is_visible(const struct reading *reading, const struct history_entry *entry,
 	const struct event_query *query = reading->query;
 
 	if (!is_subscriber(query))
-		return query->is_authority ||
-		    history_event_concerns(event, query->ocn);
+		return query->is_authority || history_event_concerns(event, query->ocn);
 	if (event->is_block || !is_about(event, query->number))
 		return false;
 	/* The new holder can set a PIN and sign in, and must not learn whose
 	 * order its port has superseded. */
-	if (history_event_is_order_step(event->kind) &&
-	    entry->slot == reading->holder.slot &&
+	if (history_event_is_order_step(event->kind) && entry->slot == reading->holder.slot &&
 	    entry->at == reading->holder.at)
 		return false;
 	/* a carrier's port code outlives a new PIN */
 	if (event->kind == EVENT_CODE_GIVEN && entry->role != ROLE_NONE &&
-	    reading->current.time_ms <
-		entry->time_ms + CODE_TTL_MAX * UINT64_C(1000))
+	    reading->current.time_ms < entry->time_ms + CODE_TTL_MAX * UINT64_C(1000))
 		return is_since(entry, reading->holder);
 	return is_since(entry, reading->current);
 }
@@ -105,13 +100,11 @@ is_selected(const struct event_query *query, const struct history_entry *entry,
 	return (query->kinds == 0 || (query->kinds >> event->kind & 1)) &&
 	    entry->time_ms >= query->since_ms &&
 	    (query->until_ms == 0 || entry->time_ms < query->until_ms) &&
-	    (query->carrier[0] == '\0' ||
-		history_event_concerns(event, query->carrier)) &&
+	    (query->carrier[0] == '\0' || history_event_concerns(event, query->carrier)) &&
 	    (query->key.len == 0 ||
 		(dname_equal(&query->key, &entry->key) &&
 		    (query->is_authority ||
-			(query->ocn[0] != '\0' &&
-			    strcmp(query->ocn, entry->ocn) == 0)))) &&
+			(query->ocn[0] != '\0' && strcmp(query->ocn, entry->ocn) == 0)))) &&
 	    (tn_count(query->number.tn) == 0 || is_about(event, query->number));
 }
 
@@ -127,12 +120,11 @@ copy_text(char *out, struct blob text)
 
 /* Put an event into the free end of the page, which serves as a ring. */
 static void
-keep(struct reading *reading, const struct history_entry *entry,
-    const struct history_event *event)
+keep(struct reading *reading, const struct history_entry *entry, const struct history_event *event)
 {
 	struct history_page *page = reading->page;
-	struct event_item *item = &page->items[page->n +
-	    reading->n_found++ % (reading->cap - page->n)];
+	struct event_item *item =
+	    &page->items[page->n + reading->n_found++ % (reading->cap - page->n)];
 
 	item->position = reading->at;
 	item->entry = *entry;
@@ -155,8 +147,7 @@ on_entry(void *arg, const struct history_entry *entry)
 	if (entry->slot > reading->high)
 		return false;
 	if (entry->slot != reading->at.slot) {
-		if (is_forward && page->work > PAGE_WORK_MAX &&
-		    reading->at.slot != 0) {
+		if (is_forward && page->work > PAGE_WORK_MAX && reading->at.slot != 0) {
 			reading->high = entry->slot - 1;
 			return false;
 		}
@@ -170,15 +161,13 @@ on_entry(void *arg, const struct history_entry *entry)
 	}
 	events_begin(&events, entry->events);
 	for (; events_next(&events, &event); page->work++) {
-		if (event.kind >= EVENT_KINDS ||
-		    !is_visible(reading, entry, &event))
+		if (event.kind >= EVENT_KINDS || !is_visible(reading, entry, &event))
 			continue;
 		reading->at.rank++;
 		if ((is_forward ? is_before(query->cursor, reading->at) :
 				  is_before(reading->at, query->cursor)) &&
 		    is_selected(query, entry, &event) &&
-		    (query->select == NULL ||
-			query->select(query->select_arg, entry, &event)))
+		    (query->select == NULL || query->select(query->select_arg, entry, &event)))
 			keep(reading, entry, &event);
 		if (is_forward && page->n + reading->n_found == reading->cap)
 			return false;
@@ -192,8 +181,7 @@ compare_newest_first(const void *left, const void *right)
 	const struct event_item *a = left;
 	const struct event_item *b = right;
 
-	return is_before(a->position, b->position) -
-	    is_before(b->position, a->position);
+	return is_before(a->position, b->position) - is_before(b->position, a->position);
 }
 
 /* Add the events of a range of slots to the page, and move `next` past it. */
@@ -207,16 +195,13 @@ scan(struct reading *reading, uint64_t low, uint64_t high)
 	reading->at.slot = 0;
 	reading->n_found = 0;
 	page->work += SCAN_WORK;
-	enum status status = service_events_after(reading->service, low - 1,
-	    on_entry, reading);
+	enum status status = service_events_after(reading->service, low - 1, on_entry, reading);
 	const size_t n = reading->n_found < space ? reading->n_found : space;
 	if (reading->query->is_newest_first)
-		qsort(page->items + page->n, n, sizeof *page->items,
-		    compare_newest_first);
+		qsort(page->items + page->n, n, sizeof *page->items, compare_newest_first);
 	page->n += n;
-	page->next = (struct position){
-		reading->query->is_newest_first ? low : reading->high + 1, 0
-	};
+	page->next =
+	    (struct position){ reading->query->is_newest_first ? low : reading->high + 1, 0 };
 	page->has_more = reading->high < high;
 	return status;
 }
@@ -236,8 +221,7 @@ has_space(struct reading *reading)
 static bool
 on_first_entry(void *arg, const struct history_entry *entry)
 {
-	*(struct mark *)arg = (struct mark){ entry->slot, entry->at,
-		entry->time_ms };
+	*(struct mark *)arg = (struct mark){ entry->slot, entry->at, entry->time_ms };
 	return false;
 }
 
@@ -253,8 +237,7 @@ find_before(struct reading *reading, uint64_t time_ms, uint64_t *slot)
 		const uint64_t middle = low + (*slot - low) / 2;
 		struct mark first = { .slot = UINT64_MAX };
 		reading->page->work += SCAN_WORK;
-		status = service_events_after(reading->service, middle,
-		    on_first_entry, &first);
+		status = service_events_after(reading->service, middle, on_first_entry, &first);
 		if (first.slot <= *slot && first.time_ms < time_ms)
 			low = first.slot;
 		else
@@ -266,8 +249,7 @@ find_before(struct reading *reading, uint64_t time_ms, uint64_t *slot)
 /* Narrow a search to the times of the query. The index is asked first: it is
  * cheaper, and for a rare kind of event it leaves little to search. */
 static enum status
-narrow_to_period(struct reading *reading, struct store *store,
-    struct topic_query *search)
+narrow_to_period(struct reading *reading, struct store *store, struct topic_query *search)
 {
 	const struct event_query *query = reading->query;
 	struct topic_query last = *search;
@@ -290,15 +272,12 @@ narrow_to_period(struct reading *reading, struct store *store,
 
 /* Scan the slots that the index has found, and remove them from the search. */
 static enum status
-scan_slots(struct reading *reading, struct topic_query *search,
-    const struct slots *slots)
+scan_slots(struct reading *reading, struct topic_query *search, const struct slots *slots)
 {
 	enum status status = OK;
 
-	for (size_t i = 0; i < slots->n && status == OK && has_space(reading);
-	     i++) {
-		const uint64_t first =
-		    slots->at[search->wants_last ? slots->n - 1 - i : i];
+	for (size_t i = 0; i < slots->n && status == OK && has_space(reading); i++) {
+		const uint64_t first = slots->at[search->wants_last ? slots->n - 1 - i : i];
 		uint64_t last = first;
 		if (search->wants_last) {
 			search->high = first - 1;
@@ -321,8 +300,7 @@ read_all(struct reading *reading, uint64_t low, uint64_t high)
 	struct topic_query search = {
 		.ocns = query->n_parties > 0 ? query->parties : &ocn,
 		.n_ocns = query->n_parties > 0 ? query->n_parties : 1,
-		.topics = query->kinds != 0 ? query->kinds :
-					      (1u << EVENT_KINDS) - 1,
+		.topics = query->kinds != 0 ? query->kinds : (1u << EVENT_KINDS) - 1,
 		.low = low,
 		.high = high,
 		.wants_last = query->is_newest_first,
@@ -334,8 +312,8 @@ read_all(struct reading *reading, uint64_t low, uint64_t high)
 		search.topics = query->topics;
 	if (query->since_ms != 0 || query->until_ms != 0)
 		status = narrow_to_period(reading, store, &search);
-	while (status == OK && slots.n == TOPIC_SLOTS &&
-	    search.low <= search.high && has_space(reading)) {
+	while (status == OK && slots.n == TOPIC_SLOTS && search.low <= search.high &&
+	    has_space(reading)) {
 		reading->page->work += INDEX_WORK;
 		status = store_slots_of_topics(store, &slots, &search);
 		if (status == OK)
@@ -361,8 +339,7 @@ on_subscriber_entry(void *arg, const struct history_entry *entry)
 	while (events_next(&events, &event)) {
 		if (event.is_block || !is_about(&event, reading->query->number))
 			continue;
-		if (history_event_was_available(&event) ||
-		    event.kind == EVENT_PORTED)
+		if (history_event_was_available(&event) || event.kind == EVENT_PORTED)
 			reading->holder = reading->current = mark;
 		if (event.kind == EVENT_PIN_SET && entry->role != ROLE_NONE)
 			reading->current = mark;
@@ -377,9 +354,8 @@ find_subscriber(struct reading *reading)
 	struct slots slots = { .n = 0 };
 
 	enum status status = service_slots_of_number(reading->service, &slots,
-	    &(struct slots_query){ .number = reading->query->number.tn,
-		.ocn = "",
-		.lightest = WEIGHT_MIDDLE });
+	    &(struct slots_query){
+		.number = reading->query->number.tn, .ocn = "", .lightest = WEIGHT_MIDDLE });
 	size_t i = 0;
 	if (slots.n > SUBSCRIBER_SLOTS_MAX) {
 		i = slots.n - SUBSCRIBER_SLOTS_MAX;
@@ -387,8 +363,8 @@ find_subscriber(struct reading *reading)
 	}
 	for (; i < slots.n && status == OK; i++) {
 		reading->high = slots.at[i];
-		status = service_events_after(reading->service, slots.at[i] - 1,
-		    on_subscriber_entry, reading);
+		status = service_events_after(
+		    reading->service, slots.at[i] - 1, on_subscriber_entry, reading);
 	}
 	free(slots.at);
 	return status;
@@ -400,8 +376,7 @@ lightest_of(uint32_t kinds)
 	enum event_weight lightest = kinds == 0 ? WEIGHT_LOW : WEIGHT_HOLDER;
 
 	for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
-		if ((kinds >> kind & 1) &&
-		    history_event_weight(kind) < lightest)
+		if ((kinds >> kind & 1) && history_event_weight(kind) < lightest)
 			lightest = history_event_weight(kind);
 	}
 	return lightest;
@@ -421,12 +396,10 @@ read_number(struct reading *reading, uint64_t low, uint64_t high)
 		status = service_slots_of_number(reading->service, &slots,
 		    &(struct slots_query){ .number = query->number.tn,
 			.is_block = query->number.is_block,
-			.ocn = query->is_authority ? query->carrier :
-						     query->ocn,
+			.ocn = query->is_authority ? query->carrier : query->ocn,
 			.lightest = lightest_of(query->kinds) });
 	for (size_t i = 0; i < slots.n && status == OK; i++) {
-		const uint64_t slot =
-		    slots.at[query->is_newest_first ? slots.n - 1 - i : i];
+		const uint64_t slot = slots.at[query->is_newest_first ? slots.n - 1 - i : i];
 		if (slot < low || slot > high)
 			continue;
 		if (!has_space(reading))
@@ -438,16 +411,13 @@ read_number(struct reading *reading, uint64_t low, uint64_t high)
 }
 
 enum status
-history_page_read(struct history_page *out, struct service *service,
-    const struct event_query *query)
+history_page_read(
+    struct history_page *out, struct service *service, const struct event_query *query)
 {
-	struct reading reading = { .service = service,
-		.query = query,
-		.page = out,
-		.cap = query->limit + 1 };
-	const struct position end = {
-		query->is_newest_first ? 0 : query->last + 1, 0
+	struct reading reading = {
+		.service = service, .query = query, .page = out, .cap = query->limit + 1
 	};
+	const struct position end = { query->is_newest_first ? 0 : query->last + 1, 0 };
 	uint64_t low = 1;
 	uint64_t high = query->last;
 
@@ -456,11 +426,9 @@ history_page_read(struct history_page *out, struct service *service,
 	if (!query->is_newest_first && query->cursor.slot > low)
 		low = query->cursor.slot;
 	if (query->is_newest_first && query->cursor.slot <= high)
-		high = query->cursor.slot -
-		    (query->cursor.slot > 0 && query->cursor.rank == 0);
-	enum status status = tn_count(query->number.tn) > 0 ?
-	    read_number(&reading, low, high) :
-	    read_all(&reading, low, high);
+		high = query->cursor.slot - (query->cursor.slot > 0 && query->cursor.rank == 0);
+	enum status status = tn_count(query->number.tn) > 0 ? read_number(&reading, low, high) :
+							      read_all(&reading, low, high);
 	for (size_t i = 0; i < out->n; i++) {
 		struct event_item *item = &out->items[i];
 		item->event.detail = blob_of_text(item->detail);
@@ -470,8 +438,7 @@ history_page_read(struct history_page *out, struct service *service,
 		out->n = query->limit;
 		out->next = out->items[out->n - 1].position;
 		out->has_more = true;
-	} else if (!out->has_more &&
-	    (query->is_newest_first || is_before(query->cursor, end))) {
+	} else if (!out->has_more && (query->is_newest_first || is_before(query->cursor, end))) {
 		out->next = end;
 	}
 	return status;

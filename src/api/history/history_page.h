@@ -23,8 +23,8 @@ enum { PAGE_WORK_MAX = 2000000 };
 
 /* The kinds of events that change the holder, as in struct event_query. */
 enum {
-	EVENT_HOLDER_KINDS = 1 << EVENT_ALLOCATED | 1 << EVENT_PORTED |
-	    1 << EVENT_TRANSFERRED | 1 << EVENT_RENAMED | 1 << EVENT_RELEASED
+	EVENT_HOLDER_KINDS = 1 << EVENT_ALLOCATED | 1 << EVENT_PORTED | 1 << EVENT_TRANSFERRED |
+	    1 << EVENT_RENAMED | 1 << EVENT_RELEASED
 };
 
 struct position {
@@ -50,8 +50,8 @@ struct event_query {
 	const char *const *parties;
 	size_t n_parties;
 	/* Sees the events that all other filters have passed. */
-	bool (*select)(void *arg, const struct history_entry *entry,
-	    const struct history_event *event);
+	bool (*select)(
+	    void *arg, const struct history_entry *entry, const struct history_event *event);
 	void *select_arg;
 
 	bool is_newest_first;
@@ -81,7 +81,7 @@ struct history_page {
 
 /* Read a page. It may be short or empty and still have more.
  * @return OK; ERR_IO, ERR_CORRUPT: the store cannot be read. */
-MUST_CHECK enum status history_page_read(struct history_page *out,
-    struct service *service, const struct event_query *query);
+MUST_CHECK enum status history_page_read(
+    struct history_page *out, struct service *service, const struct event_query *query);
 
 #endif

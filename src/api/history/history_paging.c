@@ -18,8 +18,7 @@ enum {
 json_t *
 history_position(struct position position)
 {
-	return json_sprintf("%" PRIu64 "-%" PRIu32, position.slot,
-	    position.rank);
+	return json_sprintf("%" PRIu64 "-%" PRIu32, position.slot, position.rank);
 }
 
 bool
@@ -32,11 +31,9 @@ history_paging_read(struct history_paging *out, struct http_call *call)
 
 	*out = (struct history_paging){ .has_cursor = text != NULL };
 	if (text != NULL) {
-		if (sscanf(text, "%18[0-9]-%9[0-9]%n", slot, rank, &len) != 2 ||
-		    text[len] != '\0')
+		if (sscanf(text, "%18[0-9]-%9[0-9]%n", slot, rank, &len) != 2 || text[len] != '\0')
 			return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-			    "cursor: expected the `next` of a page, or an id "
-			    "such as 812-1");
+			    "cursor: expected the `next` of a page, or an id such as 812-1");
 		out->cursor = (struct position){ strtoull(slot, NULL, 10),
 			(uint32_t)strtoul(rank, NULL, 10) };
 	}
@@ -52,36 +49,30 @@ last_read(struct position cursor)
 }
 
 bool
-history_paging_check_lost(const struct history_paging *paging,
-    struct http_call *call)
+history_paging_check_lost(const struct history_paging *paging, struct http_call *call)
 {
 	struct slot_gap gap;
 	struct node node;
 
 	if (!paging->has_cursor)
 		return true;
-	enum status status = service_get(call->service, slot_gap_owner,
-	    &call->arena, &node);
+	enum status status = service_get(call->service, slot_gap_owner, &call->arena, &node);
 	if (status != OK)
 		return http_fail(call, status, NULL);
 	if (!slot_gap_find(&gap, node.rrsets, last_read(paging->cursor)) ||
 	    paging->cursor.slot == gap.after)
 		return true;
-	json_t
-	    *detail = json_sprintf("the registry was restored or recovered, "
-				   "and what you have read after slot %" PRIu64
-				   " is lost: discard "
-				   "it, and continue at %" PRIu64 "-0",
-		gap.before, gap.after);
+	json_t *detail = json_sprintf(
+	    "the registry was restored or recovered, and what you have read after slot %" PRIu64
+	    " is lost: discard it, and continue at %" PRIu64 "-0",
+	    gap.before, gap.after);
 	return http_refuse_with(call, 410, ERROR_CODE_HISTORY_LOST,
-	    json_pack("{so,sI,so}", "detail", detail, "lost_after",
-		(json_int_t)gap.before, "next",
+	    json_pack("{so,sI,so}", "detail", detail, "lost_after", (json_int_t)gap.before, "next",
 		history_position((struct position){ gap.after, 0 })));
 }
 
 bool
-history_paging_begin(const struct history_paging *paging,
-    struct http_call *call)
+history_paging_begin(const struct history_paging *paging, struct http_call *call)
 {
 	const uint64_t needed = last_read(paging->cursor);
 	const bool is_serving = http_version_acquire(call) != NULL;
@@ -94,8 +85,8 @@ history_paging_begin(const struct history_paging *paging,
 	if (call->is_wait_over)
 		return http_refuse(call, 503, ERROR_CODE_BUSY, NULL,
 		    "slot %" PRIu64 " is beyond the last slot, %" PRIu64
-		    ": try again if this registrar lags; otherwise the "
-		    "position is not from this registry's history",
+		    ": try again if this registrar lags; otherwise the position is not from this "
+		    "registry's history",
 		    needed, call->slot);
 	http_wait(call, needed, CATCH_UP_MS);
 	return false;
@@ -111,15 +102,14 @@ history_paging_wait(const struct history_paging *paging, struct http_call *call)
 }
 
 void
-history_paging_reply(const struct history_paging *paging,
-    struct http_call *call, json_t *items, struct position next, bool has_more)
+history_paging_reply(const struct history_paging *paging, struct http_call *call, json_t *items,
+    struct position next, bool has_more)
 {
-	if (json_array_size(items) == 0 && !has_more &&
-	    history_paging_wait(paging, call)) {
+	if (json_array_size(items) == 0 && !has_more && history_paging_wait(paging, call)) {
 		json_decref(items);
 		return;
 	}
 	http_reply(call, 200,
-	    json_pack("{so,so,sb}", "items", items, "next",
-		history_position(next), "more", has_more));
+	    json_pack(
+		"{so,so,sb}", "items", items, "next", history_position(next), "more", has_more));
 }

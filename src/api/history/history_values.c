@@ -23,16 +23,12 @@ find_transaction(struct history_values *values, const struct event_item *item)
 	struct changeset_part *part = &values->part;
 	const size_t at = item->entry.at;
 
-	if (values->slot != item->entry.slot || at < part->first ||
-	    at >= part->first + part->n) {
+	if (values->slot != item->entry.slot || at < part->first || at >= part->first + part->n) {
 		values->slot = item->entry.slot;
 		arena_reset(&values->arena);
-		if (store_transactions(engine_store(values->call->service
-							->engine),
-			values->slot, at, &values->arena, part) != OK)
-			*part = (struct changeset_part){
-				.n = CHANGESET_TRANSACTIONS_MAX
-			};
+		if (store_transactions(engine_store(values->call->service->engine), values->slot,
+			at, &values->arena, part) != OK)
+			*part = (struct changeset_part){ .n = CHANGESET_TRANSACTIONS_MAX };
 		values->work += CHANGESET_WORK + part->bytes.len / 16;
 	}
 	if (part->transactions == NULL)
@@ -42,13 +38,11 @@ find_transaction(struct history_values *values, const struct event_item *item)
 
 /* What a transaction did to the public or whois name of an event's number. */
 static struct name_change
-change_of(const struct transaction *transaction,
-    const struct history_event *event, const char *top)
+change_of(const struct transaction *transaction, const struct history_event *event, const char *top)
 {
 	const struct subject subject = { event->number, event->is_block };
 	const struct owner owner = subject_owner(subject, "", top);
-	const struct name_change *found = transaction_change_of(transaction,
-	    owner_blob(&owner));
+	const struct name_change *found = transaction_change_of(transaction, owner_blob(&owner));
 
 	return found != NULL ? *found : (struct name_change){ .owner.len = 0 };
 }
@@ -56,8 +50,8 @@ change_of(const struct transaction *transaction,
 /* --- contacts */
 
 bool
-history_values_recipients(struct recipients *out, struct history_values *values,
-    const struct event_item *item)
+history_values_recipients(
+    struct recipients *out, struct history_values *values, const struct event_item *item)
 {
 	const struct transaction *transaction = find_transaction(values, item);
 
@@ -66,8 +60,7 @@ history_values_recipients(struct recipients *out, struct history_values *values,
 }
 
 enum status
-history_values_contacts(struct recipients *out, struct http_call *call,
-    struct tn number)
+history_values_contacts(struct recipients *out, struct http_call *call, struct tn number)
 {
 	const struct subject subject = { .tn = number };
 	const struct owner whois_owner = subject_owner(subject, "", "w");
@@ -77,11 +70,10 @@ history_values_contacts(struct recipients *out, struct http_call *call,
 
 	out->n = 0;
 	/* in this order, because a removed contact moves to the log */
-	enum status status = service_get(call->service,
-	    owner_blob(&whois_owner), &call->arena, &whois);
+	enum status status =
+	    service_get(call->service, owner_blob(&whois_owner), &call->arena, &whois);
 	if (status == OK)
-		status = service_get(call->service, owner_blob(&log_owner),
-		    &call->arena, &log);
+		status = service_get(call->service, owner_blob(&log_owner), &call->arena, &log);
 	if (status == OK)
 		recipients_read(out, log.rrsets, whois.rrsets, whois.rrsets);
 	return status;
@@ -99,14 +91,12 @@ add_pairs(json_t *changes, struct name_change change)
 	json_t *new = number_values_json(change.added, NULL);
 	json_t *both = json_copy(old);
 	json_object_update(both, new);
-	for (void *at = json_object_iter(both); at != NULL;
-	     at = json_object_iter_next(both, at)) {
+	for (void *at = json_object_iter(both); at != NULL; at = json_object_iter_next(both, at)) {
 		const char *name = json_object_iter_key(at);
 		json_t *a = json_object_get(old, name);
 		json_t *b = json_object_get(new, name);
 		if (!json_equal(a, b) && strcmp(name, "aging-until") != 0)
-			json_object_set_new(changes, name,
-			    json_pack("[O?O?]", a, b));
+			json_object_set_new(changes, name, json_pack("[O?O?]", a, b));
 	}
 	json_decref(both);
 	json_decref(old);
@@ -126,8 +116,7 @@ list_contacts(const struct recipients *all, bool is_after)
 			continue;
 		if (list == NULL)
 			list = json_array();
-		json_array_append_new(list,
-		    json_stringn((const char *)address.data, address.len));
+		json_array_append_new(list, json_stringn((const char *)address.data, address.len));
 	}
 	return list;
 }
@@ -141,14 +130,13 @@ sees_subscriber(const struct http_call *call, const struct event_item *item)
 	const struct history_event *event = &item->event;
 
 	if (call->actor.role != ROLE_CARRIER)
-		return call->actor.role == ROLE_AUTHORITY ||
-		    item->entry.role == ROLE_NONE;
+		return call->actor.role == ROLE_AUTHORITY || item->entry.role == ROLE_NONE;
 	return event->from[0] == '\0' || strcmp(event->from, event->to) == 0;
 }
 
 static void
-add_subscriber(json_t *changes, struct history_values *values,
-    const struct event_item *item, struct name_change change)
+add_subscriber(json_t *changes, struct history_values *values, const struct event_item *item,
+    struct name_change change)
 {
 	/* what is left after aging may be another carrier's */
 	const bool hides_old = values->call->actor.role != ROLE_AUTHORITY &&
@@ -162,13 +150,11 @@ add_subscriber(json_t *changes, struct history_values *values,
 	if (!hides_old && json_object_get(changes, "contact") != NULL &&
 	    history_values_recipients(&all, values, item) && all.n > 0)
 		json_object_set_new(changes, "contact",
-		    json_pack("[o?o?]", list_contacts(&all, false),
-			list_contacts(&all, true)));
+		    json_pack("[o?o?]", list_contacts(&all, false), list_contacts(&all, true)));
 }
 
 void
-history_values_add(struct history_values *values, json_t *event,
-    const struct event_item *item)
+history_values_add(struct history_values *values, json_t *event, const struct event_item *item)
 {
 	const enum event_kind kind = item->event.kind;
 	const struct transaction *transaction;
@@ -180,8 +166,7 @@ history_values_add(struct history_values *values, json_t *event,
 	json_t *changes = json_object();
 	add_pairs(changes, change_of(transaction, &item->event, ""));
 	if (sees_subscriber(values->call, item))
-		add_subscriber(changes, values, item,
-		    change_of(transaction, &item->event, "w"));
+		add_subscriber(changes, values, item, change_of(transaction, &item->event, "w"));
 	if (json_object_size(changes) > 0)
 		json_object_set(event, "changes", changes);
 	json_decref(changes);

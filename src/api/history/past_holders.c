@@ -39,8 +39,8 @@ find_span(const struct timeline *line, size_t at)
 {
 	const struct span *span = &line->latest[at];
 
-	while (span > line->latest && span->holder[0] == '\0' &&
-	    span->aging[0] == '\0' && !span->is_reserved)
+	while (span > line->latest && span->holder[0] == '\0' && span->aging[0] == '\0' &&
+	    !span->is_reserved)
 		span--;
 	return span;
 }
@@ -50,22 +50,17 @@ static void
 end_slot(struct timeline *line)
 {
 	const struct span *span = find_span(line, NUMBER_AT);
-	const struct span *last = line->n > 0 ? &line->spans[line->n - 1] :
-						NULL;
+	const struct span *last = line->n > 0 ? &line->spans[line->n - 1] : NULL;
 
 	if (last != NULL && strcmp(span->holder, last->holder) == 0 &&
-	    strcmp(span->aging, last->aging) == 0 &&
-	    span->is_reserved == last->is_reserved &&
+	    strcmp(span->aging, last->aging) == 0 && span->is_reserved == last->is_reserved &&
 	    span->subject.is_block == last->subject.is_block &&
 	    tn_compare(span->subject.tn, last->subject.tn) == 0)
 		return;
 	if ((line->n & (line->n + 1)) == 0)
-		line->spans = xrealloc(line->spans,
-		    (2 * line->n + 1) * sizeof *span);
+		line->spans = xrealloc(line->spans, (2 * line->n + 1) * sizeof *span);
 	line->spans[line->n] = *span;
-	line->spans[line->n++].since_ms = span->slot == line->slot ?
-	    span->since_ms :
-	    line->time_ms;
+	line->spans[line->n++].since_ms = span->slot == line->slot ? span->since_ms : line->time_ms;
 }
 
 static void
@@ -89,16 +84,13 @@ add_event(struct timeline *line, const struct event_item *item)
 		.since_ms = line->time_ms,
 		.slot = line->slot };
 	if (event->kind == EVENT_RELEASED)
-		memcpy(span->aging, item->detail,
-		    strnlen(item->detail, DATE_LEN));
-	else if (event->kind != EVENT_RESERVED &&
-	    event->kind != EVENT_UNRESERVED)
+		memcpy(span->aging, item->detail, strnlen(item->detail, DATE_LEN));
+	else if (event->kind != EVENT_RESERVED && event->kind != EVENT_UNRESERVED)
 		memcpy(span->holder, event->to, sizeof span->holder);
 	/* Aging outside of blocks ends without an event. It is over when
 	 * somebody allocates a block there after its day. */
 	date_format(day, line->time_ms);
-	for (size_t i = at + 1;
-	     event->kind == EVENT_ALLOCATED && i <= NUMBER_AT; i++) {
+	for (size_t i = at + 1; event->kind == EVENT_ALLOCATED && i <= NUMBER_AT; i++) {
 		if (strcmp(line->latest[i].aging, day) <= 0)
 			line->latest[i].aging[0] = '\0';
 	}
@@ -109,8 +101,8 @@ read_timeline(struct timeline *line, struct http_call *call)
 {
 	struct event_query query = { .is_authority = true,
 		.number = call->subject,
-		.kinds = EVENT_HOLDER_KINDS | 1 << EVENT_RESERVED |
-		    1 << EVENT_UNRESERVED | 1 << EVENT_BACKDATED,
+		.kinds = EVENT_HOLDER_KINDS | 1 << EVENT_RESERVED | 1 << EVENT_UNRESERVED |
+		    1 << EVENT_BACKDATED,
 		.last = service_history_last(call->service),
 		.limit = HOLDERS_PAGE };
 	struct history_page page = { .has_more = true };
@@ -127,8 +119,7 @@ read_timeline(struct timeline *line, struct http_call *call)
 	/* since= or a wrong clock may date an event before the previous one. */
 	for (size_t i = line->n; i > 1; i--) {
 		if (line->spans[i - 2].since_ms > line->spans[i - 1].since_ms)
-			line->spans[i - 2].since_ms = line->spans[i - 1]
-							  .since_ms;
+			line->spans[i - 2].since_ms = line->spans[i - 1].since_ms;
 	}
 	return status;
 }
@@ -136,8 +127,8 @@ read_timeline(struct timeline *line, struct http_call *call)
 /* List the holders between two times, as far as the caller may know them.
  * @param status out: set to "aging" or "reserved" if the number was so then. */
 static json_t *
-list_holders(struct http_call *call, const struct timeline *line,
-    uint64_t first_ms, uint64_t last_ms, const char **status)
+list_holders(struct http_call *call, const struct timeline *line, uint64_t first_ms,
+    uint64_t last_ms, const char **status)
 {
 	json_t *holders = json_array();
 	char text[SUBJECT_TEXT];
@@ -147,8 +138,7 @@ list_holders(struct http_call *call, const struct timeline *line,
 	for (size_t i = 0; i < line->n; i++) {
 		const struct span *span = &line->spans[i];
 		const bool has_end = i + 1 < line->n;
-		if (span->since_ms > last_ms ||
-		    (has_end && span[1].since_ms <= first_ms))
+		if (span->since_ms > last_ms || (has_end && span[1].since_ms <= first_ms))
 			continue;
 		if (strcmp(span->aging, day) > 0)
 			*status = "aging";
@@ -162,9 +152,7 @@ list_holders(struct http_call *call, const struct timeline *line,
 		    json_pack("{ss,so,so*,ss*}", "ocn", span->holder, "since",
 			http_time(span->since_ms), "until",
 			has_end ? http_time(span[1].since_ms) : NULL, "block",
-			span->subject.is_block ?
-			    subject_format(text, span->subject) :
-			    NULL));
+			span->subject.is_block ? subject_format(text, span->subject) : NULL));
 	}
 	return holders;
 }
@@ -178,24 +166,19 @@ reply_holders(struct http_call *call, json_t *holders, const char *status)
 	char text[SUBJECT_TEXT];
 
 	if (first != NULL)
-		status = json_object_get(first, "block") != NULL ? "allocated" :
-								   "assigned";
+		status = json_object_get(first, "block") != NULL ? "allocated" : "assigned";
 	if (version == NULL)
 		http_refuse_no_zone(call);
 	else if (ocn == NULL && call->actor.role != ROLE_AUTHORITY)
 		http_refuse(call, 403, ERROR_CODE_NOT_HOLDER, NULL,
-		    "%s: a carrier sees only the times in which it was the "
-		    "holder",
+		    "%s: a carrier sees only the times in which it was the holder",
 		    subject_format(text, call->subject));
 	else
 		http_reply(call, 200,
-		    json_pack("{ss,so,ss,so*,sO}", "number",
-			subject_format(text, call->subject), "formatted",
-			http_formatted(call->subject), "status", status,
-			"carrier",
+		    json_pack("{ss,so,ss,so*,sO}", "number", subject_format(text, call->subject),
+			"formatted", http_formatted(call->subject), "status", status, "carrier",
 			ocn == NULL ? NULL :
-				      http_describe_carrier(call, version,
-					  blob_of_text(ocn)),
+				      http_describe_carrier(call, version, blob_of_text(ocn)),
 			"holders", holders));
 	http_version_release(call);
 	json_decref(holders);
@@ -231,16 +214,14 @@ http_reply_number_at(struct http_call *call, const char *vacant)
 	if ((call->grants & GRANT_READ) == 0) {
 		http_refuse(call, call->caller == CALLER_ANONYMOUS ? 401 : 403,
 		    ERROR_CODE_NOT_AUTHORISED, NULL,
-		    "at: this needs the key of a carrier, the authority or a "
-		    "reader");
+		    "at: this needs the key of a carrier, the authority or a reader");
 		return;
 	}
 	if (!read_at(call, &at))
 		return;
 	enum status status = read_timeline(&line, call);
 	if (status == OK) {
-		json_t *holders = list_holders(call, &line, at.first_ms,
-		    at.last_ms, &vacant);
+		json_t *holders = list_holders(call, &line, at.first_ms, at.last_ms, &vacant);
 		reply_holders(call, holders, vacant);
 	} else {
 		http_fail(call, status, NULL);

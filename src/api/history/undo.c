@@ -69,32 +69,25 @@ read_body(struct undo_job *job)
 	int is_last = false;
 	int is_forced = false;
 
-	if (!http_unpack(call, "{s?s,s?s,s?s,s?s,s?b,s?b}", "action_id",
-		&action, "number", &number, "key", &key, "since", &since,
-		"last", &is_last, "force", &is_forced))
+	if (!http_unpack(call, "{s?s,s?s,s?s,s?s,s?b,s?b}", "action_id", &action, "number", &number,
+		"key", &key, "since", &since, "last", &is_last, "force", &is_forced))
 		return false;
-	if ((action != NULL) + (key != NULL) + is_last != 1 ||
-	    (key != NULL) != (since != NULL) ||
+	if ((action != NULL) + (key != NULL) + is_last != 1 || (key != NULL) != (since != NULL) ||
 	    (action == NULL && is_last != (number != NULL)))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "expected 'action_id', or 'key' and 'since', or 'number' "
-		    "and 'last'");
+		    "expected 'action_id', or 'key' and 'since', or 'number' and 'last'");
 	job->is_last = is_last;
 	job->is_forced = is_forced;
 	job->has_number = number != NULL;
 	if (action != NULL && !action_parse(&job->action, blob_of_text(action)))
-		return http_refuse(call, 404, ERROR_CODE_NOT_FOUND,
-		    "/action_id",
-		    "there is no such action: an id has %d hex "
-		    "digits",
-		    ACTION_TEXT - 1);
+		return http_refuse(call, 404, ERROR_CODE_NOT_FOUND, "/action_id",
+		    "there is no such action: an id has %d hex digits", ACTION_TEXT - 1);
 	if (key != NULL && dname_parse(&job->key, key, strlen(key), NULL) != OK)
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/key",
-		    "expected the name of a key");
+		return http_refuse(
+		    call, 400, ERROR_CODE_FORMAT, "/key", "expected the name of a key");
 	struct period period = { 0 };
 	if (since != NULL && !rfc3339_parse_period(&period, since))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/since",
-		    RFC3339_EXPECTED_PERIOD);
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/since", RFC3339_EXPECTED_PERIOD);
 	job->since_ms = period.first_ms;
 	return number == NULL || http_read_subject(call, number, "/number");
 }
@@ -112,10 +105,8 @@ count_numbers(const struct history_entry *entry)
 
 	events_begin(&reader, entry->events);
 	while (events_next(&reader, &event)) {
-		if (tn_count(event.number) == 0 ||
-		    event.kind == EVENT_PIN_WRONG ||
-		    event.kind == EVENT_BACKDATED ||
-		    history_event_is_order_step(event.kind) ||
+		if (tn_count(event.number) == 0 || event.kind == EVENT_PIN_WRONG ||
+		    event.kind == EVENT_BACKDATED || history_event_is_order_step(event.kind) ||
 		    event.kind == EVENT_POOL_LOW)
 			continue;
 		n += event.number.packed != last;
@@ -139,8 +130,7 @@ static void
 add_order(struct undo_job *job, const struct action *id)
 {
 	if (job->n_orders % 1024 == 0)
-		job->orders = xrealloc(job->orders,
-		    (job->n_orders + 1024) * sizeof *job->orders);
+		job->orders = xrealloc(job->orders, (job->n_orders + 1024) * sizeof *job->orders);
 	job->orders[job->n_orders++] = *id;
 }
 
@@ -148,8 +138,7 @@ add_order(struct undo_job *job, const struct action *id)
  * later actions of others. @param is_own whether the entry is a wanted one.
  * @return whether it is such a port, and the caller may undo it. */
 static bool
-follow_orders(struct undo_job *job, const struct history_entry *entry,
-    bool is_own)
+follow_orders(struct undo_job *job, const struct history_entry *entry, bool is_own)
 {
 	const bool may_undo = is_own || job->call->actor.role == ROLE_AUTHORITY;
 	struct event_reader reader;
@@ -163,8 +152,7 @@ follow_orders(struct undo_job *job, const struct history_entry *entry,
 		if (!order_decode(&order, event.order))
 			continue;
 		const size_t i = find_order(job, &order.id);
-		if (event.kind == EVENT_PORT_PENDING ||
-		    event.kind == EVENT_PORT_CONFIRMED) {
+		if (event.kind == EVENT_PORT_PENDING || event.kind == EVENT_PORT_CONFIRMED) {
 			if (is_own && i == job->n_orders)
 				add_order(job, &order.id);
 			continue;
@@ -177,8 +165,7 @@ follow_orders(struct undo_job *job, const struct history_entry *entry,
 			is_port |= order.state == ORDER_COMPLETED;
 		}
 	}
-	job->has_order_step |= is_own && is_other_step &&
-	    count_numbers(entry) == 0;
+	job->has_order_step |= is_own && is_other_step && count_numbers(entry) == 0;
 	return is_port;
 }
 
@@ -190,8 +177,7 @@ has_order_step(const struct history_entry *entry)
 	struct history_event event;
 
 	events_begin(&reader, entry->events);
-	return events_next(&reader, &event) &&
-	    history_event_is_order_step(event.kind);
+	return events_next(&reader, &event) && history_event_is_order_step(event.kind);
 }
 
 static bool
@@ -200,14 +186,12 @@ is_wanted(const struct undo_job *job, const struct history_entry *entry)
 	const struct actor *actor = &job->call->actor;
 
 	if (actor->role != ROLE_AUTHORITY &&
-	    (actor->role != ROLE_CARRIER ||
-		strcmp(actor->ocn, entry->ocn) != 0))
+	    (actor->role != ROLE_CARRIER || strcmp(actor->ocn, entry->ocn) != 0))
 		return false;
 	if (job->key.len == 0)
 		return action_equal(&entry->action, &job->action);
 	/* a key may undo its own actions, and repeat that call */
-	return entry->time_ms >= job->since_ms &&
-	    dname_equal(&entry->key, &job->key) &&
+	return entry->time_ms >= job->since_ms && dname_equal(&entry->key, &job->key) &&
 	    !action_equal(&entry->action, &job->own);
 }
 
@@ -230,18 +214,15 @@ add_entry(void *arg, const struct history_entry *entry)
 	if (n == 0 && entry->role != ROLE_AUTHORITY)
 		return true;
 	job->total += n;
-	for (size_t i = job->n_parts;
-	     i-- > 0 && job->parts[i].slot == entry->slot;) {
+	for (size_t i = job->n_parts; i-- > 0 && job->parts[i].slot == entry->slot;) {
 		if (action_equal(&job->parts[i].action, &entry->action)) {
 			job->parts[i].n_numbers += n;
 			return true;
 		}
 	}
 	if (job->n_parts % 1024 == 0)
-		job->parts = xrealloc(job->parts,
-		    (job->n_parts + 1024) * sizeof *job->parts);
-	job->parts[job->n_parts++] = (struct part){ entry->slot, entry->action,
-		n };
+		job->parts = xrealloc(job->parts, (job->n_parts + 1024) * sizeof *job->parts);
+	job->parts[job->n_parts++] = (struct part){ entry->slot, entry->action, n };
 	return true;
 }
 
@@ -252,16 +233,15 @@ find_action(struct undo_job *job)
 	uint64_t *slots;
 	size_t n;
 
-	enum status status = store_find_action(engine_store(service->engine),
-	    &job->action, &job->call->arena, &slots, &n);
+	enum status status = store_find_action(
+	    engine_store(service->engine), &job->action, &job->call->arena, &slots, &n);
 	for (size_t i = 0; i < n && status == OK; i++) {
 		/* The rules find the slots of one number. They only need the
 		 * action, which for an order is that of its port. */
 		if (job->has_number && job->n_parts > 0 && job->n_orders == 0)
 			break;
 		job->last_slot = slots[i];
-		status = service_events_after(service, slots[i] - 1, add_entry,
-		    job);
+		status = service_events_after(service, slots[i] - 1, add_entry, job);
 	}
 	return status;
 }
@@ -294,36 +274,30 @@ find_parts(struct undo_job *job)
 	/* a search by key reads the whole history since its time */
 	if (job->key.len > 0 && !http_bulk_claim(call))
 		return false;
-	enum status status = job->key.len > 0 ? find_actions_of_key(job) :
-						find_action(job);
+	enum status status = job->key.len > 0 ? find_actions_of_key(job) : find_action(job);
 	if (status != OK || http_is_cancelled(call))
-		return http_fail(call, status != OK ? status : ERR_CLOSED,
-		    NULL);
+		return http_fail(call, status != OK ? status : ERR_CLOSED, NULL);
 	if (job->n_parts > PARTS_MAX)
 		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/since",
-		    "more than %d requests: begin with a later time",
-		    PARTS_MAX);
+		    "more than %d requests: begin with a later time", PARTS_MAX);
 	return job->is_found || job->key.len > 0 ||
 	    http_refuse(call, 404, ERROR_CODE_NOT_FOUND, "/action_id",
 		"there is no such action, or it changed nothing%s",
 		call->actor.role == ROLE_AUTHORITY ?
 		    "" :
-		    ", or somebody else made it; the authority can undo what "
-		    "others did");
+		    ", or somebody else made it; the authority can undo what others did");
 }
 
 /* --- undoing them */
 
 /* Write an error line. @param number NULL if there is none; consumed. */
 static void
-report_error(struct undo_job *job, json_t *number, enum error_code error_code,
-    const char *text)
+report_error(struct undo_job *job, json_t *number, enum error_code error_code, const char *text)
 {
 	job->has_failed = true;
 	http_stream_json(job->call,
-	    json_pack("{ss,so*,ss,so}", "type", "error", "number", number,
-		"code", error_code_id(error_code), "detail",
-		http_string(text, strlen(text))));
+	    json_pack("{ss,so*,ss,so}", "type", "error", "number", number, "code",
+		error_code_id(error_code), "detail", http_string(text, strlen(text))));
 }
 
 static void
@@ -334,12 +308,12 @@ report_orders(struct undo_job *job)
 
 	if (job->has_order_step)
 		report_error(job, NULL, ERROR_CODE_ORDER_STATE,
-		    "an order that was postponed, rejected or cancelled stays "
-		    "so: the gaining carrier can order again");
+		    "an order that was postponed, rejected or cancelled stays so: the gaining "
+		    "carrier can order again");
 	for (size_t i = 0; i < job->n_orders; i++) {
 		snprintf(text, sizeof text,
-		    "the port order %s stands: cancel it if it is open; once "
-		    "it is completed, the authority can undo it by this id",
+		    "the port order %s stands: cancel it if it is open; once it is completed, the "
+		    "authority can undo it by this id",
 		    action_format(id, &job->orders[i]));
 		report_error(job, NULL, ERROR_CODE_ORDER_STATE, text);
 	}
@@ -357,10 +331,9 @@ report_no_effect(struct undo_job *job)
 		return;
 	report_error(job, NULL, ERROR_CODE_NOT_FOUND,
 	    job->key.len > 0 ?
-		"found no action of this key since then: check its name and "
-		"the time" :
-		"nothing to undo: only numbers and blocks are reverted; change "
-		"pools, carriers and keys with their own commands");
+		"found no action of this key since then: check its name and the time" :
+		"nothing to undo: only numbers and blocks are reverted; change pools, carriers and "
+		"keys with their own commands");
 }
 
 /* Count and report the result of a request. @param n its numbers. */
@@ -374,22 +347,18 @@ note_result(struct undo_job *job, uint32_t n)
 		for (size_t i = 0; i < UNDO_FATES; i++)
 			job->counts[i] += outcome->undone[i];
 		for (size_t i = 0; i < outcome->n_warnings; i++)
-			http_stream_json(job->call,
-			    http_warning_line(&outcome->warnings[i]));
+			http_stream_json(job->call, http_warning_line(&outcome->warnings[i]));
 		return;
 	}
 	job->counts[UNDO_REFUSED] += n;
 	if (job->has_number && outcome->undone[UNDO_REFUSED] > 0) {
 		/* only a warning, as in the undo of a whole action */
-		const struct warning kept = {
-			.code = WARNING_CODE_CHANGED_SINCE,
+		const struct warning kept = { .code = WARNING_CODE_CHANGED_SINCE,
 			.subject = outcome->subject,
-			.reason = outcome->reason
-		};
+			.reason = outcome->reason };
 		http_stream_json(job->call, http_warning_line(&kept));
 	} else {
-		report_error(job, http_subject(outcome->subject),
-		    answer->error_code, answer->text);
+		report_error(job, http_subject(outcome->subject), answer->error_code, answer->text);
 	}
 }
 
@@ -405,8 +374,7 @@ send_undo(struct undo_job *job, const char *text)
 	if (job->is_forced)
 		http_change_add_flag(call, "_force");
 	http_change_add_txt(call, SECTION_UPDATE,
-	    job->has_number ? subject_owner(call->subject, "_undo", "") : apex,
-	    CLASS_IN, 0, text);
+	    job->has_number ? subject_owner(call->subject, "_undo", "") : apex, CLASS_IN, 0, text);
 	return http_change_decide(call);
 }
 
@@ -414,9 +382,8 @@ static void
 write_progress(struct undo_job *job, uint64_t done)
 {
 	http_stream_json(job->call,
-	    json_pack("{ss,so*,sI,sI}", "type", "progress", "action_id",
-		http_action_id(job->call), "done", (json_int_t)done, "total",
-		(json_int_t)job->total));
+	    json_pack("{ss,so*,sI,sI}", "type", "progress", "action_id", http_action_id(job->call),
+		"done", (json_int_t)done, "total", (json_int_t)job->total));
 }
 
 static void
@@ -426,13 +393,12 @@ write_result(struct undo_job *job)
 	const uint64_t *counts = job->counts;
 
 	http_stream_json(call,
-	    json_pack("{ss,sb,sI,sI,sI,sI,sI,sI,so*}", "type", "result", "ok",
-		!job->has_failed, "added", (json_int_t)counts[UNDO_ADDED],
-		"changed", (json_int_t)counts[UNDO_CHANGED], "removed",
-		(json_int_t)counts[UNDO_REMOVED], "unchanged",
-		(json_int_t)counts[UNDO_UNCHANGED], "refused",
-		(json_int_t)counts[UNDO_REFUSED], "slot",
-		(json_int_t)call->slot, "action_id", http_action_id(call)));
+	    json_pack("{ss,sb,sI,sI,sI,sI,sI,sI,so*}", "type", "result", "ok", !job->has_failed,
+		"added", (json_int_t)counts[UNDO_ADDED], "changed",
+		(json_int_t)counts[UNDO_CHANGED], "removed", (json_int_t)counts[UNDO_REMOVED],
+		"unchanged", (json_int_t)counts[UNDO_UNCHANGED], "refused",
+		(json_int_t)counts[UNDO_REFUSED], "slot", (json_int_t)call->slot, "action_id",
+		http_action_id(call)));
 }
 
 /*
@@ -449,8 +415,7 @@ undo_part(struct undo_job *job, const struct part *part)
 
 	action_format(text, &part->action);
 	if (!job->has_number)
-		snprintf(text + ACTION_TEXT - 1, 1 + 20 + 1, " %" PRIu64,
-		    part->slot);
+		snprintf(text + ACTION_TEXT - 1, 1 + 20 + 1, " %" PRIu64, part->slot);
 	while (!http_is_cancelled(call) && clock_mono_ms() < end_ms) {
 		if (send_undo(job, text) ||
 		    call->change->answer.error_code != ERROR_CODE_NOT_DECIDED) {
@@ -478,8 +443,7 @@ undo_parts(struct undo_job *job, const struct part *parts, size_t n)
 		if (n == 0)
 			break;
 		/* the undo's own changesets must not displace those it needs */
-		if (n > 1 && !call->is_dry_run &&
-		    call->actor.role == ROLE_AUTHORITY)
+		if (n > 1 && !call->is_dry_run && call->actor.role == ROLE_AUTHORITY)
 			trim_hold(call->service->engine, parts[0].slot - 1);
 		if (!undo_part(job, &parts[n - 1]))
 			return;
@@ -499,8 +463,7 @@ undo_last(struct undo_job *job)
 	const enum error_code error_code = call->change->answer.error_code;
 
 	if (!is_accepted &&
-	    (http_status_of(error_code) == 503 ||
-		error_code == ERROR_CODE_IDEMPOTENCY_KEY)) {
+	    (http_status_of(error_code) == 503 || error_code == ERROR_CODE_IDEMPOTENCY_KEY)) {
 		http_change_reply(call, 0, NULL);
 		return;
 	}
@@ -508,8 +471,8 @@ undo_last(struct undo_job *job)
 	job->total = 1;
 	write_progress(job, 0);
 	note_result(job, 1);
-	job->counts[UNDO_UNCHANGED] += is_accepted &&
-	    call->change->submission.outcome.validated == VALIDATED_REPEAT;
+	job->counts[UNDO_UNCHANGED] +=
+	    is_accepted && call->change->submission.outcome.validated == VALIDATED_REPEAT;
 	write_result(job);
 }
 
@@ -523,8 +486,7 @@ undo_actions(struct undo_job *job)
 		if (job->n_parts > 0)
 			job->action = job->parts[job->n_parts - 1].action;
 		job->total = 1;
-		undo_parts(job,
-		    &(struct part){ .action = job->action, .n_numbers = 1 }, 1);
+		undo_parts(job, &(struct part){ .action = job->action, .n_numbers = 1 }, 1);
 	} else {
 		undo_parts(job, job->parts, job->n_parts);
 	}

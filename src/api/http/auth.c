@@ -29,10 +29,9 @@ has_secret(const struct tsig_key *key, const char *base64)
 	char text[KEY_FILE_MAX];
 	struct key_file file;
 
-	const size_t len = (size_t)snprintf(text, sizeof text, "%s:%s",
-	    mac_name(key->algorithm), base64);
-	const bool is_right = len < sizeof text &&
-	    key_secret_parse(&file, text, len) == OK &&
+	const size_t len =
+	    (size_t)snprintf(text, sizeof text, "%s:%s", mac_name(key->algorithm), base64);
+	const bool is_right = len < sizeof text && key_secret_parse(&file, text, len) == OK &&
 	    mac_has_secret(key->mac, (struct blob){ file.secret, file.len });
 	sec_wipe(text, sizeof text);
 	sec_wipe(&file, sizeof file);
@@ -44,16 +43,13 @@ has_secret(const struct tsig_key *key, const char *base64)
 static bool
 refuse_key(struct http_call *call, const struct keyring_key *key)
 {
-	static const char text[] =
-	    "the key is unknown, revoked or expired, or the secret is wrong";
+	static const char text[] = "the key is unknown, revoked or expired, or the secret is wrong";
 	char client[NET_ADDRESS_TEXT];
 
-	update_log_refusal(LOG_UPDATE_UNVERIFIED,
-	    key == NULL ? NULL : &key->tsig.name,
-	    net_address_format(client, sizeof client, &call->client),
-	    ERROR_CODE_BAD_SIGNATURE, text);
-	return http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL, "%s",
+	update_log_refusal(LOG_UPDATE_UNVERIFIED, key == NULL ? NULL : &key->tsig.name,
+	    net_address_format(client, sizeof client, &call->client), ERROR_CODE_BAD_SIGNATURE,
 	    text);
+	return http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL, "%s", text);
 }
 
 static bool
@@ -86,8 +82,7 @@ acquire_keys(struct http_call *call)
 }
 
 bool
-http_authenticate_key(struct http_call *call, const char *name,
-    const char *secret)
+http_authenticate_key(struct http_call *call, const char *name, const char *secret)
 {
 	const struct keyring *keyring = acquire_keys(call);
 	const struct keyring_key *key = NULL;
@@ -115,15 +110,12 @@ static bool
 check_basic(struct http_call *call, const char *field)
 {
 	char name[NAME_TEXT_MAX + KEY_FILE_MAX];
-	const char *secret = key_basic_parse(name, sizeof name,
-	    skip_scheme(field));
+	const char *secret = key_basic_parse(name, sizeof name, skip_scheme(field));
 
-	const bool is_accepted = http_value_is(field, "Basic") &&
-		secret != NULL ?
+	const bool is_accepted = http_value_is(field, "Basic") && secret != NULL ?
 	    http_authenticate_key(call, name, secret) :
 	    http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
-		"expected HTTP Basic with a key's name and secret, or a token "
-		"from /v1/login");
+		"expected HTTP Basic with a key's name and secret, or a token from /v1/login");
 	sec_wipe(name, sizeof name);
 	return is_accepted;
 }
@@ -131,8 +123,8 @@ check_basic(struct http_call *call, const char *field)
 static bool
 refuse_token(struct http_call *call)
 {
-	http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
-	    "the sign-in has ended: sign in again");
+	http_refuse(
+	    call, 401, ERROR_CODE_BAD_SIGNATURE, NULL, "the sign-in has ended: sign in again");
 	if (http_header(call, "Authorization") == NULL)
 		http_set_cookie(call, "", 0);
 	return false;
@@ -142,17 +134,14 @@ enum status
 http_subscriber_signed_out(bool *out, struct http_call *call)
 {
 	const struct token *token = &call->exchange->token;
-	const struct owner number =
-	    subject_owner((struct subject){ .tn = token->number }, "", "");
-	const struct owner owner = owner_join(subscriber_sign_outs_subtree,
-	    owner_blob(&number));
+	const struct owner number = subject_owner((struct subject){ .tn = token->number }, "", "");
+	const struct owner owner = owner_join(subscriber_sign_outs_subtree, owner_blob(&number));
 	struct sign_outs list;
 	struct arena arena;
 	struct node node;
 
 	arena_init(&arena);
-	const enum status status = service_get(call->service,
-	    owner_blob(&owner), &arena, &node);
+	const enum status status = service_get(call->service, owner_blob(&owner), &arena, &node);
 	if (status == OK) {
 		sign_outs_read(&list, node.rrsets);
 		*out = sign_outs_has(&list, token->version, token->session);
@@ -171,8 +160,8 @@ http_subscriber_check(struct http_call *call)
 	bool is_ended = true;
 	uint64_t id;
 
-	enum status status = subscriber_verifier(&verifier, &id, call->service,
-	    owner_blob(&number));
+	enum status status =
+	    subscriber_verifier(&verifier, &id, call->service, owner_blob(&number));
 	if (status == OK && id == exchange->token.version)
 		status = http_subscriber_signed_out(&is_ended, call);
 	if (status == OK && !is_ended)
@@ -180,13 +169,11 @@ http_subscriber_check(struct http_call *call)
 	if (exchange->response != NULL)
 		MHD_destroy_response(exchange->response);
 	exchange->response = NULL;
-	return status == OK ? refuse_token(call) :
-			      http_fail(call, status, NULL);
+	return status == OK ? refuse_token(call) : http_fail(call, status, NULL);
 }
 
 static bool
-is_current(const struct http_call *call, const struct keyring_key *key,
-    uint64_t version)
+is_current(const struct http_call *call, const struct keyring_key *key, uint64_t version)
 {
 	const uint64_t session = call->exchange->token.session;
 
@@ -218,8 +205,7 @@ check_key_version(struct http_call *call, struct dname name, uint64_t version)
 
 /* A call may outlast its token, which the client renews meanwhile. */
 bool
-http_is_caller_valid(const struct http_call *call,
-    const struct keyring *keyring)
+http_is_caller_valid(const struct http_call *call, const struct keyring *keyring)
 {
 	const struct token *token = &call->exchange->token;
 
@@ -228,8 +214,7 @@ http_is_caller_valid(const struct http_call *call,
 		call->exchange->secrets_version != secrets_version(call)))
 		return false;
 	return call->caller != CALLER_KEY ||
-	    is_current(call, keyring_find(keyring, &call->actor.key),
-		call->actor.key_version);
+	    is_current(call, keyring_find(keyring, &call->actor.key), call->actor.key_version);
 }
 
 /* A subscriber's token is not yet proof: see http_subscriber_check. */
@@ -239,8 +224,8 @@ check_token(struct http_call *call, const char *text)
 	struct token *token = &call->exchange->token;
 
 	call->exchange->secrets_version = secrets_version(call);
-	if (!token_verify(token, text, engine_secrets(call->service->engine),
-		clock_wall_ms() / 1000))
+	if (!token_verify(
+		token, text, engine_secrets(call->service->engine), clock_wall_ms() / 1000))
 		return refuse_token(call);
 	call->is_session = true;
 	if (token->key.len == 0) {
@@ -263,9 +248,7 @@ check_user(struct http_call *call, const char *user)
 		accept_key(call, key);
 	else if (keyring != NULL)
 		http_refuse(call, 401, ERROR_CODE_KEY_UNKNOWN, NULL,
-		    "no active key has the user '%.100s': ask your "
-		    "administrator for one",
-		    user);
+		    "no active key has the user '%.100s': ask your administrator for one", user);
 	http_version_release(call);
 	return call->caller == CALLER_KEY;
 }
@@ -281,13 +264,11 @@ is_cross_origin(const struct http_call *call)
 	const char *host = call->exchange->host;
 
 	if (site != NULL)
-		return strcmp(site, "same-origin") != 0 &&
-		    strcmp(site, "none") != 0;
+		return strcmp(site, "same-origin") != 0 && strcmp(site, "none") != 0;
 	if (origin == NULL)
 		return false;
 	origin = strstr(origin, "://");
-	return origin == NULL || host == NULL ||
-	    strcasecmp(origin + 3, host) != 0;
+	return origin == NULL || host == NULL || strcasecmp(origin + 3, host) != 0;
 }
 
 static bool
@@ -323,13 +304,12 @@ is_in_allow_query(const struct http_call *call)
 {
 	struct http_server *server = call->exchange->server;
 	const struct net_address *client = &call->client;
-	const struct network host = network_of(client,
-	    client->storage.ss_family == AF_INET ? 32 : 128);
+	const struct network host =
+	    network_of(client, client->storage.ss_family == AF_INET ? 32 : 128);
 
 	pthread_mutex_lock(&server->mutex);
 	const bool is_allowed = !server->allow_query.is_set ||
-	    network_acl_has(&server->allow_query,
-		(struct blob){ host.bytes, host.len });
+	    network_acl_has(&server->allow_query, (struct blob){ host.bytes, host.len });
 	pthread_mutex_unlock(&server->mutex);
 	return is_allowed;
 }
@@ -347,16 +327,16 @@ identify_operator(struct http_call *call)
 	call->is_local = call->is_private = true;
 	call->actor = (struct actor){ .role = ROLE_AUTHORITY,
 		.uid = control_socket_uid(call->exchange->connection->fd) };
-	actor_set_local_user(&call->actor, person != NULL ? person : "",
-	    call->service->conf->registrar);
+	actor_set_local_user(
+	    &call->actor, person != NULL ? person : "", call->service->conf->registrar);
 	const struct log_field fields[] = { log_number("uid", call->actor.uid),
 		log_text("what", call->exchange->route->path) };
 	log_event(LOG_CONTROL_CALL, LOG_FIELDS(fields));
 }
 
 static bool
-refuse_and_log(struct http_call *call, unsigned status,
-    enum error_code error_code, const char *text)
+refuse_and_log(
+    struct http_call *call, unsigned status, enum error_code error_code, const char *text)
 {
 	http_log_refusal(call, error_code, text);
 	return http_refuse(call, status, error_code, NULL, "%s", text);
@@ -398,27 +378,24 @@ describe_need(const struct http_call *call, enum http_right right)
 	if (right & GRANT_QUERY)
 		return "allow-query does not list this address: use a key";
 	if (call->caller == CALLER_ANONYMOUS)
-		return "this needs a key: send its name and secret by HTTP "
-		       "Basic, or sign in";
+		return "this needs a key: send its name and secret by HTTP Basic, or sign in";
 	if (right == HTTP_OPERATOR)
-		return "only the operator may do this: run e164ctl on the "
-		       "registrar's machine, without --server";
+		return "only the operator may do this: run e164ctl on the registrar's machine, "
+		       "without --server";
 	if (call->caller == CALLER_SUBSCRIBER)
 		return "a subscriber may not do this: ask your carrier";
 	if (right & GRANT_READ)
-		return "this needs a key of a carrier, the authority or a "
-		       "reader";
+		return "this needs a key of a carrier, the authority or a reader";
 	if (right & GRANT_READER)
 		return "this needs a key of the authority or of a reader";
 	if (call->only_reads)
 		return "this key may only read";
 	if (right & GRANT_PORT)
-		return "this key changes numbers; ports, orders and port codes "
-		       "need one with may=port or may=all";
+		return "this key changes numbers; ports, orders and port codes need one with "
+		       "may=port or may=all";
 	if (right & GRANT_ALL)
-		return "this key changes numbers; releases, mergers and "
-		       "changes "
-		       "of keys need one with may=all";
+		return "this key changes numbers; releases, mergers and changes of keys need one "
+		       "with may=all";
 	return "this needs a key of the authority";
 }
 
@@ -437,17 +414,14 @@ http_authorize(struct http_call *call)
 	if ((call->grants & right) == 0) {
 		const char *need = describe_need(call, right);
 		if (call->caller == CALLER_ANONYMOUS)
-			return http_refuse(call, 401, ERROR_CODE_NOT_AUTHORISED,
-			    NULL, "%s", need);
-		return refuse_and_log(call, 403, ERROR_CODE_NOT_AUTHORISED,
-		    need);
+			return http_refuse(call, 401, ERROR_CODE_NOT_AUTHORISED, NULL, "%s", need);
+		return refuse_and_log(call, 403, ERROR_CODE_NOT_AUTHORISED, need);
 	}
 	if (call->caller == CALLER_ANONYMOUS && right != HTTP_MONITOR)
 		return true;
-	return call->caller == CALLER_SUBSCRIBER ||
-	    http_connection_hold(call->exchange) ||
-	    refuse_and_log(call, 429, ERROR_CODE_BUSY,
-		"too many calls at the same time: try again");
+	return call->caller == CALLER_SUBSCRIBER || http_connection_hold(call->exchange) ||
+	    refuse_and_log(
+		call, 429, ERROR_CODE_BUSY, "too many calls at the same time: try again");
 }
 
 bool
@@ -456,8 +430,8 @@ http_authorize_range(struct http_call *call, struct range range)
 	return call->caller != CALLER_SUBSCRIBER ||
 	    (!range.is_block && range_size(range) == 1 &&
 		tn_compare(range.first, call->subscriber) == 0) ||
-	    http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		"a PIN works only for its own number");
+	    http_refuse(
+		call, 403, ERROR_CODE_NOT_AUTHORISED, NULL, "a PIN works only for its own number");
 }
 
 bool
@@ -467,6 +441,5 @@ http_authorize_number(struct http_call *call)
 
 	return tn_count(named.tn) == 0 ||
 	    (call->grants & call->exchange->route->right) != GRANT_PIN ||
-	    http_authorize_range(call,
-		(struct range){ named.tn, named.tn, named.is_block });
+	    http_authorize_range(call, (struct range){ named.tn, named.tn, named.is_block });
 }

@@ -51,11 +51,10 @@ check_len(struct http_call *call, uint64_t len)
 	if (takes_file(route))
 		return http_upload_check(call, len);
 	if (route->body == NULL && len > 0)
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "this route takes no body");
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL, "this route takes no body");
 	return len <= json_max(call) ||
-	    http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
-		"a body has at most %zu bytes", json_max(call));
+	    http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL, "a body has at most %zu bytes",
+		json_max(call));
 }
 
 /* Whether clients send this Content-Type if their user has named none. */
@@ -73,8 +72,7 @@ static bool
 may_be_forged(const struct http_call *call)
 {
 	return call->exchange->is_browser ||
-	    (call->caller != CALLER_ANONYMOUS &&
-		call->caller != CALLER_OPERATOR &&
+	    (call->caller != CALLER_ANONYMOUS && call->caller != CALLER_OPERATOR &&
 		http_header(call, "Authorization") == NULL);
 }
 
@@ -84,8 +82,7 @@ check_type(struct http_call *call)
 	const struct http_route *route = call->exchange->route;
 	const char *coding = http_header(call, "Content-Encoding");
 	const char *type = http_header(call, "Content-Type");
-	const char *wanted = takes_file(route) ? route->body :
-						 "application/json";
+	const char *wanted = takes_file(route) ? route->body : "application/json";
 
 	if (coding != NULL && !http_value_is(coding, "identity")) {
 		http_refuse(call, 415, ERROR_CODE_FORMAT, NULL,
@@ -93,13 +90,11 @@ check_type(struct http_call *call)
 		http_reply_header(call, "Accept-Encoding", "identity");
 		return false;
 	}
-	if (http_value_is(type, wanted) ||
-	    (is_default_type(type) && !may_be_forged(call)) ||
+	if (http_value_is(type, wanted) || (is_default_type(type) && !may_be_forged(call)) ||
 	    (strcmp(route->method, "PATCH") == 0 &&
 		http_value_is(type, "application/merge-patch+json")))
 		return true;
-	http_refuse(call, 415, ERROR_CODE_FORMAT, NULL,
-	    "expected Content-Type: %s", wanted);
+	http_refuse(call, 415, ERROR_CODE_FORMAT, NULL, "expected Content-Type: %s", wanted);
 	http_reply_header(call, "Accept", wanted);
 	return false;
 }
@@ -114,18 +109,13 @@ http_body_begin(struct http_call *call)
 	if (!check_len(call, len))
 		return;
 	if (expect != NULL && !http_value_is(expect, "100-continue")) {
-		http_refuse(call, 417, ERROR_CODE_FORMAT, NULL,
-		    "Expect: only 100-continue is supported");
+		http_refuse(
+		    call, 417, ERROR_CODE_FORMAT, NULL, "Expect: only 100-continue is supported");
 	} else if (!takes_file(exchange->route)) {
-		const size_t cap = exchange->is_chunked ? json_max(call) :
-							  (size_t)len;
-		if (exchange->route->body != NULL && cap > 0 &&
-		    check_type(call))
-			exchange->text = writer_make(arena_alloc(&call->arena,
-							 cap),
-			    cap);
-	} else if (!exchange->is_chunked &&
-	    http_header(call, "Content-Length") == NULL) {
+		const size_t cap = exchange->is_chunked ? json_max(call) : (size_t)len;
+		if (exchange->route->body != NULL && cap > 0 && check_type(call))
+			exchange->text = writer_make(arena_alloc(&call->arena, cap), cap);
+	} else if (!exchange->is_chunked && http_header(call, "Content-Length") == NULL) {
 		http_refuse(call, 411, ERROR_CODE_FORMAT, NULL,
 		    "a file needs Content-Length or chunked transfer coding");
 	} else if (check_type(call)) {
@@ -136,8 +126,7 @@ http_body_begin(struct http_call *call)
 bool
 http_body_should_discard(const struct http_call *call)
 {
-	return http_header(call, "Expect") == NULL &&
-	    declared_len(call) <= DISCARD_MAX;
+	return http_header(call, "Expect") == NULL && declared_len(call) <= DISCARD_MAX;
 }
 
 /* The library parses a whole buffer of tiny chunks before it serves the next
@@ -153,8 +142,7 @@ count_chunk(struct http_call *call)
 		return true;
 	if (++exchange->n_chunks > max && exchange->response == NULL)
 		http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
-		    "too many small chunks: send %d bytes or more in each",
-		    CHUNK_BYTES);
+		    "too many small chunks: send %d bytes or more in each", CHUNK_BYTES);
 	return exchange->n_chunks <= max + CHUNKS_FREE;
 }
 
@@ -202,13 +190,11 @@ parse_body(struct http_call *call)
 
 	call->body = call->exchange->body_len == 0 ?
 	    json_object() :
-	    json_loadb((const char *)text->start, writer_len(text),
-		JSON_REJECT_DUPLICATES, &error);
+	    json_loadb((const char *)text->start, writer_len(text), JSON_REJECT_DUPLICATES, &error);
 	/* error.text is not shown, because it may quote a PIN */
 	if (call->body == NULL)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "invalid JSON, or a repeated member, at byte %d",
-		    error.position);
+		    "invalid JSON, or a repeated member, at byte %d", error.position);
 	return http_check_members(call, call->body, "", allowed_members(call));
 }
 

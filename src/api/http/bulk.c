@@ -43,8 +43,8 @@ http_bulk_claim(struct http_call *call)
 	pthread_mutex_unlock(&server->mutex);
 	return exchange->is_bulk ||
 	    http_refuse(call, 429, ERROR_CODE_BUSY, NULL,
-		"a carrier or reader has one import, whole list or undo by key "
-		"at a time: wait until the other has ended");
+		"a carrier or reader has one import, whole list or undo by key at a time: wait "
+		"until the other has ended");
 }
 
 FILE *
@@ -54,14 +54,12 @@ http_temporary_open(struct http_call *call)
 
 	if (!http_bulk_claim(call))
 		return NULL;
-	snprintf(path, sizeof path, "%s/spool.XXXXXX",
-	    call->service->conf->state);
+	snprintf(path, sizeof path, "%s/spool.XXXXXX", call->service->conf->state);
 	const int fd = mkostemp(path, O_CLOEXEC);
 	FILE *file = fd < 0 ? NULL : fdopen(fd, "w+");
 	if (file == NULL)
 		http_refuse(call, 507, ERROR_CODE_FAILED, NULL,
-		    "the registrar cannot make a temporary file: %s",
-		    strerror(errno));
+		    "the registrar cannot make a temporary file: %s", strerror(errno));
 	if (fd >= 0)
 		(void)unlink(path);
 	if (fd >= 0 && file == NULL)
@@ -74,8 +72,7 @@ http_upload_check(struct http_call *call, uint64_t len)
 {
 	return call->actor.role == ROLE_AUTHORITY || len <= HTTP_BULK_MAX ||
 	    http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
-		"a carrier's file has at most %d MiB: split it",
-		HTTP_BULK_MAX >> 20);
+		"a carrier's file has at most %d MiB: split it", HTTP_BULK_MAX >> 20);
 }
 
 /* --- streams */
@@ -103,8 +100,8 @@ stream_read(void *arg, uint64_t position, char *out, size_t cap)
 		len = MHD_CONTENT_READER_END_WITH_ERROR;
 	} else if (stream->is_ended) {
 		if (stream->trailer != NULL)
-			(void)MHD_add_response_footer(exchange->response,
-			    stream->trailer_name, stream->trailer);
+			(void)MHD_add_response_footer(
+			    exchange->response, stream->trailer_name, stream->trailer);
 		len = MHD_CONTENT_READER_END_OF_STREAM;
 	} else {
 		stream->is_starved = true;
@@ -130,12 +127,12 @@ http_stream_begin(struct http_call *call, const char *type)
 
 	require(exchange->mode == HTTP_LONG);
 	http_respond(call, 200, type,
-	    MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, 16 * 1024,
-		stream_read, exchange, NULL));
+	    MHD_create_response_from_callback(
+		MHD_SIZE_UNKNOWN, 16 * 1024, stream_read, exchange, NULL));
 	/* the library would send a last chunk, although there is no body */
 	if (exchange->is_head)
-		(void)MHD_set_response_options(exchange->response,
-		    MHD_RF_HTTP_VERSION_1_0_ONLY, MHD_RO_END);
+		(void)MHD_set_response_options(
+		    exchange->response, MHD_RF_HTTP_VERSION_1_0_ONLY, MHD_RO_END);
 	/* nginx would hold progress lines back */
 	http_reply_header(call, "X-Accel-Buffering", "no");
 	exchange->stream.bytes = xmalloc(STREAM_BUFFER);
@@ -148,11 +145,9 @@ http_stream_offer(struct http_exchange *exchange, struct blob *bytes)
 	struct http_stream *stream = &exchange->stream;
 
 	pthread_mutex_lock(&exchange->mutex);
-	if (stream->end == STREAM_BUFFER && !exchange->is_gone &&
-	    !stream->is_aborted) {
+	if (stream->end == STREAM_BUFFER && !exchange->is_gone && !stream->is_aborted) {
 		const struct timespec until = duration_deadline(STREAM_POLL_MS);
-		(void)pthread_cond_timedwait(&exchange->changed,
-		    &exchange->mutex, &until);
+		(void)pthread_cond_timedwait(&exchange->changed, &exchange->mutex, &until);
 		stream->is_aborted = exchange->server->is_stopping;
 	}
 	const bool is_open = !exchange->is_gone && !stream->is_aborted;

@@ -31,8 +31,8 @@ http_exchange_create(struct http_server *server, struct MHD_Connection *mhd)
 {
 	struct http_exchange *exchange = xcalloc(1, sizeof *exchange);
 	struct http_call *call = &exchange->call;
-	const union MHD_ConnectionInfo *info = MHD_get_connection_info(mhd,
-	    MHD_CONNECTION_INFO_SOCKET_CONTEXT);
+	const union MHD_ConnectionInfo *info =
+	    MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_SOCKET_CONTEXT);
 
 	server->n_calls++;
 	exchange->server = server;
@@ -48,12 +48,10 @@ http_exchange_create(struct http_server *server, struct MHD_Connection *mhd)
 	arena_init(&call->arena);
 	/* the console sends the last, for browsers without Sec-Fetch-Site */
 	exchange->is_browser = http_header(call, "Sec-Fetch-Site") != NULL ||
-	    http_header(call, "Origin") != NULL ||
-	    http_header(call, "X-Requested-With") != NULL;
+	    http_header(call, "Origin") != NULL || http_header(call, "X-Requested-With") != NULL;
 	(void)http_version_acquire(call); /* for the slot */
 	http_version_release(call);
-	exchange->is_https = server->listener < 0 &&
-	    exchange->connection->is_tls;
+	exchange->is_https = server->listener < 0 && exchange->connection->is_tls;
 	return exchange;
 }
 
@@ -65,11 +63,9 @@ http_change_destroy(struct http_change *change)
 	/* leave no PIN in the records, which are our own copies */
 	for (size_t s = SECTION_PREREQ; s <= SECTION_UPDATE; s++) {
 		for (size_t i = 0; i < change->sections[s].n; i++) {
-			const struct blob rdata =
-			    change->sections[s].rrs[i].rdata;
+			const struct blob rdata = change->sections[s].rrs[i].rdata;
 			if (rdata.len > 0)
-				sec_wipe((void *)(uintptr_t)rdata.data,
-				    rdata.len);
+				sec_wipe((void *)(uintptr_t)rdata.data, rdata.len);
 		}
 		free(change->sections[s].rrs);
 	}
@@ -134,8 +130,7 @@ http_client_has_left(struct http_exchange *exchange)
 		return exchange->is_gone;
 	pthread_mutex_lock(&exchange->mutex); /* keeps a stream's connection */
 	if (!exchange->is_gone) {
-		struct pollfd end = { .fd = exchange->connection->fd,
-			.events = POLLRDHUP };
+		struct pollfd end = { .fd = exchange->connection->fd, .events = POLLRDHUP };
 		has_left = poll(&end, 1, 0) > 0;
 	}
 	pthread_mutex_unlock(&exchange->mutex);
@@ -149,8 +144,7 @@ http_is_unwanted(struct http_exchange *exchange)
 {
 	const struct http_route *route = exchange->route;
 
-	return (route->mode == HTTP_READ ||
-		   strcmp(route->method, "GET") == 0) &&
+	return (route->mode == HTTP_READ || strcmp(route->method, "GET") == 0) &&
 	    http_client_has_left(exchange);
 }
 
@@ -165,8 +159,8 @@ http_is_cancelled(const struct http_call *call)
 {
 	struct http_exchange *exchange = call->exchange;
 
-	return exchange->is_gone || exchange->is_revoked ||
-	    exchange->server->is_stopping || http_is_unwanted(exchange);
+	return exchange->is_gone || exchange->is_revoked || exchange->server->is_stopping ||
+	    http_is_unwanted(exchange);
 }
 
 const struct image_version *
@@ -179,8 +173,7 @@ http_version_acquire(struct http_call *call)
 	if (!exchange->is_away) {
 		publish_wake(exchange->server->reader);
 		version = publish_acquire(exchange->server->reader);
-	} else if (call->caller == CALLER_OPERATOR ||
-	    publish_is_open(publish)) {
+	} else if (call->caller == CALLER_OPERATOR || publish_is_open(publish)) {
 		require(exchange->version == NULL);
 		version = exchange->version = publish_acquire_shared(publish);
 	}
@@ -198,8 +191,7 @@ http_version_release(struct http_call *call)
 		publish_release(exchange->server->reader);
 		publish_sleep(exchange->server->reader);
 	} else if (exchange->version != NULL) {
-		publish_release_shared(call->service->publish,
-		    exchange->version);
+		publish_release_shared(call->service->publish, exchange->version);
 		exchange->version = NULL;
 	}
 }
@@ -210,15 +202,13 @@ const char *
 http_header(const struct http_call *call, const char *name)
 {
 	require(call->exchange->stream.bytes == NULL);
-	return MHD_lookup_connection_value(call->exchange->mhd, MHD_HEADER_KIND,
-	    name);
+	return MHD_lookup_connection_value(call->exchange->mhd, MHD_HEADER_KIND, name);
 }
 
 const char *
 http_parameter(const struct http_call *call, const char *name)
 {
-	return json_string_value(json_object_get(call->exchange->parameters,
-	    name));
+	return json_string_value(json_object_get(call->exchange->parameters, name));
 }
 
 /* @return the index of a word in a list, or -1. */
@@ -243,16 +233,15 @@ http_list_has(const char *list, const char *word)
 }
 
 bool
-http_parameter_word(struct http_call *call, const char *name, unsigned *out,
-    const char *words)
+http_parameter_word(struct http_call *call, const char *name, unsigned *out, const char *words)
 {
 	const char *text = http_parameter(call, name);
 
 	if (text == NULL)
 		return true;
 	if (!http_list_has(words, text))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "%s: expected one of: %s", name, words);
+		return http_refuse(
+		    call, 400, ERROR_CODE_FORMAT, NULL, "%s: expected one of: %s", name, words);
 	*out = (unsigned)list_find(words, text);
 	return true;
 }
@@ -261,16 +250,15 @@ bool
 http_parameter_flag(struct http_call *call, const char *name, bool *out)
 {
 	unsigned index = *out;
-	const bool is_read = http_parameter_word(call, name, &index,
-	    "false true");
+	const bool is_read = http_parameter_word(call, name, &index, "false true");
 
 	*out = index == 1;
 	return is_read;
 }
 
 bool
-http_parameter_integer(struct http_call *call, const char *name, uint64_t *out,
-    uint64_t min, uint64_t max)
+http_parameter_integer(
+    struct http_call *call, const char *name, uint64_t *out, uint64_t min, uint64_t max)
 {
 	const char *text = http_parameter(call, name);
 
@@ -278,11 +266,9 @@ http_parameter_integer(struct http_call *call, const char *name, uint64_t *out,
 		return true;
 	const size_t len = strspn(text, "0123456789");
 	const uint64_t value = strtoull(text, NULL, 10);
-	if (len == 0 || len > 19 || text[len] != '\0' || value < min ||
-	    value > max)
+	if (len == 0 || len > 19 || text[len] != '\0' || value < min || value > max)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "%s: expected an integer from %" PRIu64 " to %" PRIu64,
-		    name, min, max);
+		    "%s: expected an integer from %" PRIu64 " to %" PRIu64, name, min, max);
 	*out = value;
 	return true;
 }
@@ -291,8 +277,7 @@ bool
 http_parameter_limit(struct http_call *call, size_t *out)
 {
 	uint64_t limit = LIMIT_DEFAULT;
-	const bool is_read = http_parameter_integer(call, "limit", &limit, 1,
-	    LIMIT_MAX);
+	const bool is_read = http_parameter_integer(call, "limit", &limit, 1, LIMIT_MAX);
 
 	*out = (size_t)limit;
 	return is_read;
@@ -304,8 +289,7 @@ read_period(struct http_call *call, const char *name, struct period *out)
 	const char *text = http_parameter(call, name);
 
 	return text == NULL || rfc3339_parse_period(out, text) ||
-	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		"%s: " RFC3339_EXPECTED_PERIOD, name);
+	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL, "%s: " RFC3339_EXPECTED_PERIOD, name);
 }
 
 bool
@@ -337,20 +321,17 @@ http_read_only_members(const struct http_call *call)
 }
 
 bool
-http_check_members(struct http_call *call, json_t *object, const char *field,
-    const char *known)
+http_check_members(struct http_call *call, json_t *object, const char *field, const char *known)
 {
 	if (!json_is_object(object))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		    "expected a JSON object");
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, field, "expected a JSON object");
 	for (void *at = json_object_iter(object); at != NULL;
 	     at = json_object_iter_next(object, at)) {
 		const char *name = json_object_iter_key(at);
-		if (!http_list_has(known,
-			strncmp(name, "x-", 2) == 0 ? "x-" : name))
+		if (!http_list_has(known, strncmp(name, "x-", 2) == 0 ? "x-" : name))
 			return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-			    "the member '%.60s' is not supported; expected: %s",
-			    name, known[0] != '\0' ? known : "none");
+			    "the member '%.60s' is not supported; expected: %s", name,
+			    known[0] != '\0' ? known : "none");
 	}
 	return true;
 }
@@ -366,9 +347,8 @@ http_unpack(struct http_call *call, const char *format, ...)
 	va_end(args);
 	return result == 0 ||
 	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		"a member is missing or has the wrong type (%s); this route "
-		"takes: %s",
-		error.text, call->exchange->route->body);
+		"a member is missing or has the wrong type (%s); this route takes: %s", error.text,
+		call->exchange->route->body);
 }
 
 /* --- the answer */
@@ -410,8 +390,7 @@ http_dname(const struct dname *name)
 static void
 add_header(struct http_call *call, const char *name, const char *value)
 {
-	if (MHD_add_response_header(call->exchange->response, name, value) !=
-	    MHD_YES)
+	if (MHD_add_response_header(call->exchange->response, name, value) != MHD_YES)
 		check_fail("memory", "an HTTP header", __FILE__, __LINE__);
 }
 
@@ -419,8 +398,8 @@ void
 http_reply_constant(struct http_call *call, const char *type, struct blob body)
 {
 	http_respond(call, 200, type,
-	    MHD_create_response_from_buffer(body.len,
-		(void *)(uintptr_t)body.data, MHD_RESPMEM_PERSISTENT));
+	    MHD_create_response_from_buffer(
+		body.len, (void *)(uintptr_t)body.data, MHD_RESPMEM_PERSISTENT));
 }
 
 void
@@ -435,8 +414,8 @@ http_reply_header(struct http_call *call, const char *name, const char *value)
 }
 
 void
-http_respond(struct http_call *call, unsigned status, const char *type,
-    struct MHD_Response *response)
+http_respond(
+    struct http_call *call, unsigned status, const char *type, struct MHD_Response *response)
 {
 	struct http_exchange *exchange = call->exchange;
 	char slot[24];
@@ -451,8 +430,7 @@ http_respond(struct http_call *call, unsigned status, const char *type,
 	add_header(call, "Cache-Control", "no-store");
 	add_header(call, "X-Content-Type-Options", "nosniff");
 	if (exchange->is_https) /* RFC 6797; one year */
-		add_header(call, "Strict-Transport-Security",
-		    "max-age=31536000");
+		add_header(call, "Strict-Transport-Security", "max-age=31536000");
 	snprintf(slot, sizeof slot, "%" PRIu64, call->slot);
 	if (call->slot > 0)
 		add_header(call, "E164-Slot", slot);
@@ -468,12 +446,11 @@ http_respond(struct http_call *call, unsigned status, const char *type,
 }
 
 void
-http_reply_bytes(struct http_call *call, unsigned status, const char *type,
-    struct blob body)
+http_reply_bytes(struct http_call *call, unsigned status, const char *type, struct blob body)
 {
 	http_respond(call, status, type,
-	    MHD_create_response_from_buffer(body.len,
-		(void *)(uintptr_t)body.data, MHD_RESPMEM_MUST_COPY));
+	    MHD_create_response_from_buffer(
+		body.len, (void *)(uintptr_t)body.data, MHD_RESPMEM_MUST_COPY));
 }
 
 void
@@ -488,15 +465,13 @@ http_reply(struct http_call *call, unsigned status, json_t *body)
 	const size_t len = strlen(text) + 1;
 	text[len - 1] = '\n';
 	json_decref(body);
-	http_respond(call, status,
-	    status < 400 ? "application/json" : "application/problem+json",
-	    MHD_create_response_from_buffer_with_free_callback(len, text,
-		sec_free));
+	http_respond(call, status, status < 400 ? "application/json" : "application/problem+json",
+	    MHD_create_response_from_buffer_with_free_callback(len, text, sec_free));
 }
 
 bool
-http_refuse_with(struct http_call *call, unsigned status,
-    enum error_code error_code, json_t *problem)
+http_refuse_with(
+    struct http_call *call, unsigned status, enum error_code error_code, json_t *problem)
 {
 	json_t *body = json_pack("{si,ss,ss}", "status", (int)status, "code",
 	    error_code_id(error_code), "title", error_code_text(error_code));
@@ -504,16 +479,16 @@ http_refuse_with(struct http_call *call, unsigned status,
 	json_object_update_new(body, problem);
 	http_reply(call, status, body);
 	/* these do not end within seconds */
-	const bool is_long = error_code == ERROR_CODE_PIN_LOCKED ||
-	    error_code == ERROR_CODE_THROTTLED;
+	const bool is_long =
+	    error_code == ERROR_CODE_PIN_LOCKED || error_code == ERROR_CODE_THROTTLED;
 	if (status == 429 || status == 503)
 		add_header(call, "Retry-After", is_long ? "60" : "1");
 	return false;
 }
 
 bool
-http_refuse(struct http_call *call, unsigned status, enum error_code error_code,
-    const char *field, const char *format, ...)
+http_refuse(struct http_call *call, unsigned status, enum error_code error_code, const char *field,
+    const char *format, ...)
 {
 	char detail[DETAIL_MAX];
 	va_list args;
@@ -522,18 +497,15 @@ http_refuse(struct http_call *call, unsigned status, enum error_code error_code,
 	vsnprintf(detail, sizeof detail, format, args);
 	va_end(args);
 	return http_refuse_with(call, status, error_code,
-	    json_pack("{so,so*}", "detail", http_string(detail, strlen(detail)),
-		"field",
+	    json_pack("{so,so*}", "detail", http_string(detail, strlen(detail)), "field",
 		field == NULL ? NULL : http_string(field, strlen(field))));
 }
 
 bool
-http_fail(struct http_call *call, enum status status,
-    const struct reason *reason)
+http_fail(struct http_call *call, enum status status, const struct reason *reason)
 {
-	const char *text = reason != NULL && reason->text[0] != '\0' ?
-	    reason->text :
-	    status_text(status);
+	const char *text =
+	    reason != NULL && reason->text[0] != '\0' ? reason->text : status_text(status);
 	enum error_code error_code = ERROR_CODE_FAILED;
 	unsigned code = 409;
 
@@ -603,8 +575,7 @@ http_status_of(enum error_code error_code)
 }
 
 void
-http_log_refusal(struct http_call *call, enum error_code error_code,
-    const char *text)
+http_log_refusal(struct http_call *call, enum error_code error_code, const char *text)
 {
 	struct http_server *server = call->exchange->server;
 	char client[NET_ADDRESS_TEXT];
@@ -613,7 +584,7 @@ http_log_refusal(struct http_call *call, enum error_code error_code,
 		return;
 	net_address_format(client, sizeof client, &call->client);
 	pthread_mutex_lock(&server->mutex);
-	update_log_refused(&server->logged, call->account, &call->actor.key,
-	    client, error_code, text);
+	update_log_refused(
+	    &server->logged, call->account, &call->actor.key, client, error_code, text);
 	pthread_mutex_unlock(&server->mutex);
 }

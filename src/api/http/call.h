@@ -111,7 +111,7 @@ struct http_change {
 	struct submission submission;
 	struct update_reading reading;
 	struct http_records sections[2]; /* by enum request_section */
-	bool is_by_link; /* a cancel link authorizes it, not the caller */
+	bool is_by_link;                 /* a cancel link authorizes it, not the caller */
 	bool is_sign_out;
 	/* The result, once the request is decided or refused: */
 	struct update_answer answer;
@@ -133,15 +133,13 @@ struct http_call {
 	struct actor actor;
 	uint64_t account; /* charged for the call (model/account.h) */
 	bool only_reads;
-	bool
-	    is_session; /* a token or single sign-on stands in for the secret */
+	bool is_session;           /* a token or single sign-on stands in for the secret */
 	unsigned grants;           /* of enum http_grant */
 	struct tn subscriber;      /* the number of CALLER_SUBSCRIBER */
 	struct net_address client; /* behind a trusted proxy: its client */
-	const char
-	    *proxy_user; /* whom a trusted proxy has signed in, or NULL */
-	bool is_local;   /* the socket, or loopback without a proxy */
-	bool is_private; /* nobody can read it on the way */
+	const char *proxy_user;    /* whom a trusted proxy has signed in, or NULL */
+	bool is_local;             /* the socket, or loopback without a proxy */
+	bool is_private;           /* nobody can read it on the way */
 
 	const char *args[HTTP_PATH_ARGS_MAX]; /* what the {names} stand for */
 	struct subject subject;               /* that of {number} */
@@ -174,14 +172,13 @@ const char *http_parameter(const struct http_call *call, const char *name);
  * @return false: the call is refused.
  */
 bool http_parameter_flag(struct http_call *call, const char *name, bool *out);
-bool http_parameter_integer(struct http_call *call, const char *name,
-    uint64_t *out, uint64_t min, uint64_t max);
+bool http_parameter_integer(
+    struct http_call *call, const char *name, uint64_t *out, uint64_t min, uint64_t max);
 bool http_parameter_since(struct http_call *call, uint64_t *out);
 bool http_parameter_until(struct http_call *call, uint64_t *out);
-bool http_parameter_word(struct http_call *call, const char *name,
-    unsigned *out, const char *words);
-bool http_parameter_prefix(struct http_call *call, const char *name,
-    struct tn *out);
+bool http_parameter_word(
+    struct http_call *call, const char *name, unsigned *out, const char *words);
+bool http_parameter_prefix(struct http_call *call, const char *name, struct tn *out);
 
 /* Read `limit`: 1 to 1000, 100 by default. @return false: it is refused. */
 bool http_parameter_limit(struct http_call *call, size_t *out);
@@ -192,8 +189,8 @@ bool http_parameter_limit(struct http_call *call, size_t *out);
  * stands for all names that begin with it.
  * @return false: the call is refused.
  */
-bool http_check_members(struct http_call *call, json_t *object,
-    const char *field, const char *known);
+bool http_check_members(
+    struct http_call *call, json_t *object, const char *field, const char *known);
 
 /* Whether a list of words, which are separated by spaces, has this one. */
 bool http_list_has(const char *list, const char *word);
@@ -228,20 +225,17 @@ bool http_authorize_range(struct http_call *call, struct range range);
  * version is acquired.
  * @param field as in http_refuse. @return false: the call is refused.
  */
-bool http_read_range(struct http_call *call, const char *text,
-    const char *field, struct range *out);
-bool http_read_subject(struct http_call *call, const char *text,
-    const char *field);
-bool http_read_prefix(struct http_call *call, const char *text,
-    const char *field, struct tn *out);
+bool http_read_range(
+    struct http_call *call, const char *text, const char *field, struct range *out);
+bool http_read_subject(struct http_call *call, const char *text, const char *field);
+bool http_read_prefix(struct http_call *call, const char *text, const char *field, struct tn *out);
 
 /* The length of numbers in the innermost pool that has one; max 0: none has. */
 struct digits_range http_pool_digits(struct http_call *call, struct tn prefix);
 
 /* Find the state of a number or block now, in the call's arena. No version may
  * be acquired. @return false: the call is refused. */
-bool http_find_state(struct http_call *call, struct subject subject,
-    struct number_state *out);
+bool http_find_state(struct http_call *call, struct subject subject, struct number_state *out);
 
 /* Replace a block by its numbers, if they have one length that the caller may
  * know. @return as http_find_state. */
@@ -268,34 +262,29 @@ json_t *http_dname(const struct dname *name);
 void http_reply(struct http_call *call, unsigned status, json_t *body);
 
 /* Set the answer to a copy of some bytes. @param type their media type. */
-void http_reply_bytes(struct http_call *call, unsigned status, const char *type,
-    struct blob body);
+void http_reply_bytes(struct http_call *call, unsigned status, const char *type, struct blob body);
 
 /* Answer 200 with bytes that live as long as the program. */
-void http_reply_constant(struct http_call *call, const char *type,
-    struct blob body);
+void http_reply_constant(struct http_call *call, const char *type, struct blob body);
 
 /* Add a header field to the answer, or replace it. The answer must be set. */
-void http_reply_header(struct http_call *call, const char *name,
-    const char *value);
+void http_reply_header(struct http_call *call, const char *name, const char *value);
 
 /*
  * Set the answer to a problem (RFC 9457).
  * @param field a JSON pointer into the request, or NULL.
  * @return false, for the caller to pass on.
  */
-bool http_refuse(struct http_call *call, unsigned status,
-    enum error_code error_code, const char *field, const char *format, ...)
-    __attribute__((format(printf, 5, 6)));
+bool http_refuse(struct http_call *call, unsigned status, enum error_code error_code,
+    const char *field, const char *format, ...) __attribute__((format(printf, 5, 6)));
 
 /* The same, from an object with `detail` and other members; it is consumed. */
-bool http_refuse_with(struct http_call *call, unsigned status,
-    enum error_code error_code, json_t *problem);
+bool http_refuse_with(
+    struct http_call *call, unsigned status, enum error_code error_code, json_t *problem);
 
 /* Refuse with the problem that fits a status. @param reason may be empty or
  * NULL. @return false. */
-bool http_fail(struct http_call *call, enum status status,
-    const struct reason *reason);
+bool http_fail(struct http_call *call, enum status status, const struct reason *reason);
 
 /* Refuse with 503, because queries get SERVFAIL. @return false. */
 bool http_refuse_no_zone(struct http_call *call);
@@ -304,8 +293,7 @@ bool http_refuse_no_zone(struct http_call *call);
 unsigned http_status_of(enum error_code error_code);
 
 /* Log that a call with a key is refused, as for an UPDATE. */
-void http_log_refusal(struct http_call *call, enum error_code error_code,
-    const char *text);
+void http_log_refusal(struct http_call *call, enum error_code error_code, const char *text);
 
 /* Whether e164d is stopping. */
 bool http_is_stopping(const struct http_call *call);
@@ -352,19 +340,16 @@ enum status http_list_poll(struct http_call *call);
 
 /* Close the file, and complete the answer. Unless the status and all polls were
  * OK, this cuts off the stream or refuses as http_fail does. */
-void http_list_close(struct http_call *call, enum status status,
-    const struct reason *reason);
+void http_list_close(struct http_call *call, enum status status, const struct reason *reason);
 
 /* Add a field to a closed list: to its header, or to the trailer of a stream.
  * @param name a literal. */
-void http_list_add_count(struct http_call *call, const char *name,
-    uint64_t count);
+void http_list_add_count(struct http_call *call, const char *name, uint64_t count);
 
 /* --- passing a call on (resume.c) */
 
 /* Continue in a function, in any mode, after the route has returned. */
-void http_continue(struct http_call *call, enum http_mode mode,
-    http_route_fn *next);
+void http_continue(struct http_call *call, enum http_mode mode, http_route_fn *next);
 
 /*
  * Run the present function again, in the same mode, once this registrar serves
@@ -386,12 +371,11 @@ void http_wait(struct http_call *call, uint64_t slot, unsigned timeout_ms);
 void http_change_create(struct http_call *call);
 
 /* Add a copy of a record to a section of the call's request. */
-void http_change_add(struct http_call *call, enum request_section section,
-    struct request_rr rr);
+void http_change_add(struct http_call *call, enum request_section section, struct request_rr rr);
 
 /* Add a TXT record likewise. @param text at most 255 bytes. */
-void http_change_add_txt(struct http_call *call, enum request_section section,
-    struct owner owner, uint16_t rclass, uint32_t ttl, const char *text);
+void http_change_add_txt(struct http_call *call, enum request_section section, struct owner owner,
+    uint16_t rclass, uint32_t ttl, const char *text);
 
 /* Add the prerequisite "_dryrun" or "_force". */
 void http_change_add_flag(struct http_call *call, const char *label);
@@ -421,8 +405,7 @@ void http_warn(struct http_call *call, const struct warning *warning);
 void http_request_init(struct http_call *call, struct request *request);
 
 /* Count the result of such a request in the metrics. */
-void http_count_result(struct http_call *call,
-    const struct submission *submission);
+void http_count_result(struct http_call *call, const struct submission *submission);
 
 /*
  * Submit a request for the registry's own records, and wait. It has the rights
@@ -456,8 +439,7 @@ bool http_action_begin(struct http_call *call);
 
 /* Get the bytes of a secret that the registrar chooses for this call.
  * @param label tells the secrets of one call apart. @param len at most 64. */
-void http_derive(struct http_call *call, const char *label, void *out,
-    size_t len);
+void http_derive(struct http_call *call, const char *label, void *out, size_t len);
 
 /* The action of the call's requests; the same as JSON, or NULL in a dry run. */
 struct action http_action(struct http_call *call);

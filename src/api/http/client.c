@@ -27,13 +27,11 @@ read_clients(struct forwarding *forwarding, const char *list)
 {
 	struct net_address entry;
 
-	for (list += strspn(list, ", \t"); *list != '\0';
-	     list += strspn(list, ", \t")) {
+	for (list += strspn(list, ", \t"); *list != '\0'; list += strspn(list, ", \t")) {
 		const size_t len = strcspn(list, ", \t");
 		if (!net_address_parse_host(&entry, list, len)) {
 			forwarding->is_malformed = true;
-		} else if (!network_acl_has(forwarding->trusted,
-			       net_address_host(&entry))) {
+		} else if (!network_acl_has(forwarding->trusted, net_address_host(&entry))) {
 			forwarding->client = entry;
 			forwarding->is_malformed = false;
 		} else if (!forwarding->has_client) {
@@ -45,16 +43,15 @@ read_clients(struct forwarding *forwarding, const char *list)
 }
 
 static enum MHD_Result
-read_field(void *arg, enum MHD_ValueKind kind, const char *name,
-    const char *value)
+read_field(void *arg, enum MHD_ValueKind kind, const char *name, const char *value)
 {
 	static const char prefix[] = "X-Forwarded-";
 	struct forwarding *forwarding = arg;
 
 	(void)kind;
 	if (strncasecmp(name, prefix, sizeof prefix - 1) == 0 ||
-	    strcasecmp(name, "Forwarded") == 0 ||
-	    strcasecmp(name, "Via") == 0 || strcasecmp(name, "X-Real-IP") == 0)
+	    strcasecmp(name, "Forwarded") == 0 || strcasecmp(name, "Via") == 0 ||
+	    strcasecmp(name, "X-Real-IP") == 0)
 		forwarding->is_present = true;
 	if (forwarding->trusted == NULL)
 		return MHD_YES;
@@ -79,8 +76,7 @@ has_literal_host(const struct http_call *call)
 		return true;
 	const size_t len = strcspn(host, ":");
 	return net_address_parse_host(&address, host, len) ||
-	    (len == strlen("localhost") &&
-		strncasecmp(host, "localhost", len) == 0);
+	    (len == strlen("localhost") && strncasecmp(host, "localhost", len) == 0);
 }
 
 bool
@@ -93,11 +89,9 @@ http_identify_client(struct http_call *call)
 	if (server->listener >= 0)
 		return true;
 	pthread_mutex_lock(&server->mutex);
-	if (network_acl_has(&server->proxy_trusted,
-		net_address_host(&call->client)))
+	if (network_acl_has(&server->proxy_trusted, net_address_host(&call->client)))
 		forwarding.trusted = &server->proxy_trusted;
-	(void)MHD_get_connection_values(exchange->mhd, MHD_HEADER_KIND,
-	    read_field, &forwarding);
+	(void)MHD_get_connection_values(exchange->mhd, MHD_HEADER_KIND, read_field, &forwarding);
 	if (forwarding.trusted != NULL && server->proxy_user_header[0] != '\0')
 		call->proxy_user = http_header(call, server->proxy_user_header);
 	pthread_mutex_unlock(&server->mutex);
@@ -105,22 +99,17 @@ http_identify_client(struct http_call *call)
 		exchange->is_https = !forwarding.is_clear;
 	if (forwarding.is_malformed)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "X-Forwarded-For: expected the client's IP address as the "
-		    "last entry");
+		    "X-Forwarded-For: expected the client's IP address as the last entry");
 	if (call->proxy_user != NULL && call->proxy_user[0] == '\0')
 		call->proxy_user = NULL;
 	call->client = forwarding.client;
 	const bool is_loopback = net_address_is_loopback(&call->client);
-	call->is_local = is_loopback && !forwarding.is_present &&
-	    has_literal_host(call);
-	call->is_private = !forwarding.is_clear ||
-	    (is_loopback && forwarding.has_client);
+	call->is_local = is_loopback && !forwarding.is_present && has_literal_host(call);
+	call->is_private = !forwarding.is_clear || (is_loopback && forwarding.has_client);
 	/* only a body can have a PIN */
 	return call->is_private ||
 	    (exchange->route->body == NULL && call->proxy_user == NULL &&
-		http_header(call, "Authorization") == NULL &&
-		http_cookie(call) == NULL) ||
+		http_header(call, "Authorization") == NULL && http_cookie(call) == NULL) ||
 	    http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		"this call reached the proxy in clear text: send keys and PINs "
-		"by HTTPS");
+		"this call reached the proxy in clear text: send keys and PINs by HTTPS");
 }

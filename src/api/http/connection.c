@@ -30,11 +30,9 @@ leave(struct http_server *server, struct http_connection *connection)
 }
 
 static void
-enter(struct http_server *server, struct http_connection *connection,
-    enum unauth_class class_)
+enter(struct http_server *server, struct http_connection *connection, enum unauth_class class_)
 {
-	struct unauth_conn *victim = unauth_table_victim(&server->evictable,
-	    class_);
+	struct unauth_conn *victim = unauth_table_victim(&server->evictable, class_);
 
 	if (victim != NULL) {
 		struct http_connection *old = victim->owner;
@@ -54,17 +52,15 @@ connection_create(struct MHD_Connection *mhd)
 	const union MHD_ConnectionInfo *info;
 
 	info = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CLIENT_ADDRESS);
-	client->len = info->client_addr->sa_family == AF_INET ?
-	    sizeof(struct sockaddr_in) :
-	    sizeof(struct sockaddr_in6);
+	client->len = info->client_addr->sa_family == AF_INET ? sizeof(struct sockaddr_in) :
+								sizeof(struct sockaddr_in6);
 	memcpy(&client->storage, info->client_addr, client->len);
 	info = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD);
 	connection->fd = info->connect_fd;
 	/* the relay passes what it has decrypted through a socket pair */
 	struct net_address own = { .len = sizeof own.storage };
-	connection->is_tls = getsockname(connection->fd,
-				 (struct sockaddr *)&own.storage,
-				 &own.len) == 0 &&
+	connection->is_tls =
+	    getsockname(connection->fd, (struct sockaddr *)&own.storage, &own.len) == 0 &&
 	    own.storage.ss_family == AF_UNIX;
 	connection->unauth.owner = connection;
 	connection->unauth.key = client_key_of(&client->storage);
@@ -72,8 +68,8 @@ connection_create(struct MHD_Connection *mhd)
 }
 
 void
-http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
-    enum MHD_ConnectionNotificationCode code)
+http_connection_notify(
+    void *arg, struct MHD_Connection *mhd, void **state, enum MHD_ConnectionNotificationCode code)
 {
 	struct http_server *server = arg;
 
@@ -83,8 +79,7 @@ http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
 		*state = connection;
 		if (server->listener < 0)
 			enter(server, connection,
-			    clients_is_known(server->known,
-				&connection->unauth.key) ?
+			    clients_is_known(server->known, &connection->unauth.key) ?
 				UNAUTH_EXPECTED :
 				UNAUTH_SPEAKING);
 	} else if (*state != NULL) {
@@ -101,8 +96,7 @@ http_connection_refund(struct http_exchange *exchange)
 
 	pthread_mutex_lock(&exchange->server->mutex);
 	while (charge->n > 0)
-		account_quotas_release(charge->quotas,
-		    charge->accounts[--charge->n], 0);
+		account_quotas_release(charge->quotas, charge->accounts[--charge->n], 0);
 	pthread_mutex_unlock(&exchange->server->mutex);
 }
 
@@ -120,12 +114,10 @@ charge_add(struct http_charge *charge, uint64_t account)
 static bool
 charge_subscriber(struct http_charge *charge, const struct http_call *call)
 {
-	const uint64_t network =
-	    account_of_network(net_address_host(&call->client));
+	const uint64_t network = account_of_network(net_address_host(&call->client));
 	const uint64_t own = call->account ^ network;
 
-	return account_quotas_used(charge->quotas, own) <
-	    SUBSCRIBER_CALLS_MAX &&
+	return account_quotas_used(charge->quotas, own) < SUBSCRIBER_CALLS_MAX &&
 	    charge_add(charge, own) && charge_add(charge, network);
 }
 
@@ -166,8 +158,8 @@ http_connection_hold(struct http_exchange *exchange)
 		return false;
 	leave(server, connection);
 	if (!connection->is_known)
-		clients_remember(server->known, &connection->unauth.key,
-		    clock_mono_ms() + CLIENTS_KNOWN_MS);
+		clients_remember(
+		    server->known, &connection->unauth.key, clock_mono_ms() + CLIENTS_KNOWN_MS);
 	connection->is_known = true;
 	return true;
 }

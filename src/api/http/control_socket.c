@@ -24,9 +24,8 @@ make_directory(const char *path, struct reason *reason)
 	if (mkdir(dir, 0755) == 0 ||
 	    (errno == EEXIST && stat(dir, &info) == 0 && S_ISDIR(info.st_mode)))
 		return OK;
-	reason_set(reason,
-	    "cannot make the directory %s of the control socket: %s", dir,
-	    strerror(errno));
+	reason_set(
+	    reason, "cannot make the directory %s of the control socket: %s", dir, strerror(errno));
 	return ERR_IO;
 }
 
@@ -41,8 +40,8 @@ remove_stale(const struct sockaddr_un *address, struct reason *reason)
 		return OK;
 	if (!S_ISSOCK(info.st_mode)) {
 		reason_set(reason,
-		    "%s exists and is not a socket; move it away, or set "
-		    "another path below 'listen:'",
+		    "%s exists and is not a socket; move it away, or set another path below "
+		    "'listen:'",
 		    path);
 		return ERR_EXISTS;
 	}
@@ -51,21 +50,18 @@ remove_stale(const struct sockaddr_un *address, struct reason *reason)
 		reason_set(reason, "cannot make a socket: %s", strerror(errno));
 		return ERR_IO;
 	}
-	int result = connect(fd, (const struct sockaddr *)address,
-	    sizeof *address);
+	int result = connect(fd, (const struct sockaddr *)address, sizeof *address);
 	int error = errno;
 	close(fd);
 	if (result == 0 || error != ECONNREFUSED) {
 		reason_set(reason,
-		    "another process listens on the control socket %s; is "
-		    "e164d running already?",
+		    "another process listens on the control socket %s; is e164d running already?",
 		    path);
 		return ERR_LOCKED;
 	}
 	if (unlink(path) == 0)
 		return OK;
-	reason_set(reason, "cannot remove the old control socket %s: %s", path,
-	    strerror(errno));
+	reason_set(reason, "cannot remove the old control socket %s: %s", path, strerror(errno));
 	return ERR_IO;
 }
 
@@ -75,8 +71,7 @@ control_socket_open(int *out, const char *path, struct reason *reason)
 	struct sockaddr_un address = { .sun_family = AF_UNIX };
 
 	if (strlen(path) >= sizeof address.sun_path) {
-		reason_set(reason,
-		    "the path of the control socket is too long: %s", path);
+		reason_set(reason, "the path of the control socket is too long: %s", path);
 		return ERR_IO;
 	}
 	memcpy(address.sun_path, path, strlen(path));
@@ -91,12 +86,9 @@ control_socket_open(int *out, const char *path, struct reason *reason)
 		return ERR_IO;
 	}
 	/* fchmod comes before bind, so that no other user can ever connect */
-	if (fchmod(fd, 0600) != 0 ||
-	    bind(fd, (struct sockaddr *)&address, sizeof address) != 0 ||
-	    chmod(path, 0600) != 0 ||
-	    listen(fd, HTTP_SOCKET_CLIENTS_MAX) != 0) {
-		reason_set(reason, "cannot open the control socket %s: %s",
-		    path, strerror(errno));
+	if (fchmod(fd, 0600) != 0 || bind(fd, (struct sockaddr *)&address, sizeof address) != 0 ||
+	    chmod(path, 0600) != 0 || listen(fd, HTTP_SOCKET_CLIENTS_MAX) != 0) {
+		reason_set(reason, "cannot open the control socket %s: %s", path, strerror(errno));
 		close(fd);
 		return ERR_IO;
 	}
@@ -110,7 +102,5 @@ control_socket_uid(int fd)
 	struct ucred peer;
 	socklen_t len = sizeof peer;
 
-	return getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len) == 0 ?
-	    peer.uid :
-	    (uid_t)-1;
+	return getsockopt(fd, SOL_SOCKET, SO_PEERCRED, &peer, &len) == 0 ? peer.uid : (uid_t)-1;
 }

@@ -35,8 +35,7 @@ match_path(struct http_call *call, const char *pattern, const char *path)
 		pattern = strchr(pattern, '}') + 1;
 	}
 	for (size_t i = 0; i < n && *path == '\0'; i++) {
-		char *arg = arena_copy(&call->arena, args[i].data,
-		    args[i].len + 1);
+		char *arg = arena_copy(&call->arena, args[i].data, args[i].len + 1);
 		arg[args[i].len] = '\0';
 		call->args[i] = arg;
 	}
@@ -67,8 +66,7 @@ match_route(struct http_call *call, const char *method, const char *path)
 	const char *wanted = strcmp(method, "HEAD") == 0 ? "GET" : method;
 
 	for (; route->method != NULL; route++) {
-		if (strcmp(route->method, wanted) == 0 &&
-		    match_path(call, route->path, path))
+		if (strcmp(route->method, wanted) == 0 && match_path(call, route->path, path))
 			return route;
 	}
 	return NULL;
@@ -79,8 +77,7 @@ match_route(struct http_call *call, const char *method, const char *path)
 static bool
 find_route(struct http_call *call, const char *method, const char *target)
 {
-	static const char methods[][8] = { "GET", "HEAD", "POST", "PUT",
-		"PATCH", "DELETE" };
+	static const char methods[][8] = { "GET", "HEAD", "POST", "PUT", "PATCH", "DELETE" };
 	const char *path = read_target(call, target);
 	const bool is_options = strcmp(method, "OPTIONS") == 0;
 	char allowed[sizeof methods + sizeof "OPTIONS"];
@@ -96,23 +93,19 @@ find_route(struct http_call *call, const char *method, const char *target)
 	}
 	if (end == allowed)
 		return http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
-		    "there is no route %.16s %.100s; /v1/openapi.json lists "
-		    "them",
-		    method, path);
+		    "there is no route %.16s %.100s; /v1/openapi.json lists them", method, path);
 	strcpy(end, "OPTIONS");
 	if (is_options)
 		http_reply(call, 204, NULL);
 	else
 		http_refuse(call, 405, ERROR_CODE_FORMAT, NULL,
-		    "the method %.16s is not supported here; expected: %s",
-		    method, allowed);
+		    "the method %.16s is not supported here; expected: %s", method, allowed);
 	http_reply_header(call, "Allow", allowed);
 	return false;
 }
 
 static enum MHD_Result
-read_parameter(void *arg, enum MHD_ValueKind kind, const char *name,
-    const char *value)
+read_parameter(void *arg, enum MHD_ValueKind kind, const char *name, const char *value)
 {
 	struct http_call *call = arg;
 	struct http_exchange *exchange = call->exchange;
@@ -124,11 +117,11 @@ read_parameter(void *arg, enum MHD_ValueKind kind, const char *name,
 		    "If-Match is a header field, not a parameter");
 	else if (!http_list_has(known, name) && strcmp(name, "country") != 0)
 		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "the parameter '%.60s' is not supported; expected: %s",
-		    name, known[0] == '\0' ? "none" : known);
+		    "the parameter '%.60s' is not supported; expected: %s", name,
+		    known[0] == '\0' ? "none" : known);
 	else if (value == NULL || http_parameter(call, name) != NULL)
-		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "%s: expected exactly one value", name);
+		http_refuse(
+		    call, 400, ERROR_CODE_FORMAT, NULL, "%s: expected exactly one value", name);
 	if (exchange->response != NULL)
 		return MHD_NO;
 	char *text = arena_copy(&call->arena, value, strlen(value) + 1);
@@ -136,8 +129,7 @@ read_parameter(void *arg, enum MHD_ValueKind kind, const char *name,
 		text[0] = '+';
 	if (exchange->parameters == NULL)
 		exchange->parameters = json_object();
-	json_object_set_new(exchange->parameters, name,
-	    http_string(text, strlen(text)));
+	json_object_set_new(exchange->parameters, name, http_string(text, strlen(text)));
 	return MHD_YES;
 }
 
@@ -146,15 +138,12 @@ check_options(struct http_call *call)
 {
 	const struct http_route *route = call->exchange->route;
 
-	if (route->parameters == NULL ||
-	    (route->right == HTTP_ANYBODY && route->body == NULL))
+	if (route->parameters == NULL || (route->right == HTTP_ANYBODY && route->body == NULL))
 		return true; /* probes and browsers add parameters */
-	(void)MHD_get_connection_values(call->exchange->mhd,
-	    MHD_GET_ARGUMENT_KIND, read_parameter, call);
-	return call->exchange->response == NULL &&
-	    http_check_conditions(call) &&
-	    http_parameter_flag(call, "dry_run", &call->is_dry_run) &&
-	    http_read_country(call) &&
+	(void)MHD_get_connection_values(
+	    call->exchange->mhd, MHD_GET_ARGUMENT_KIND, read_parameter, call);
+	return call->exchange->response == NULL && http_check_conditions(call) &&
+	    http_parameter_flag(call, "dry_run", &call->is_dry_run) && http_read_country(call) &&
 	    (strstr(route->path, "{number}") == NULL ||
 		http_read_subject(call, call->args[0], NULL));
 }
@@ -179,8 +168,7 @@ catch_up(struct http_call *call)
 		return true;
 	if (call->is_wait_over)
 		return http_refuse(call, 503, ERROR_CODE_BUSY, NULL,
-		    "this registrar has not yet reached slot %s: ask another",
-		    text);
+		    "this registrar has not yet reached slot %s: ask another", text);
 	http_wait(call, slot, CATCH_UP_MS);
 	return false;
 }
@@ -242,8 +230,7 @@ first_mode(const struct http_call *call)
 static void
 count_refusal(struct http_exchange *exchange)
 {
-	struct update_counters *counters = &exchange->call.service
-						->http_changes;
+	struct update_counters *counters = &exchange->call.service->http_changes;
 
 	pthread_mutex_lock(&exchange->server->mutex);
 	counter_add(&counters->received, 1);
@@ -263,8 +250,7 @@ answer(struct http_exchange *exchange)
 {
 	(void)http_revocation_check(exchange);
 	exchange->is_answered = true;
-	return MHD_queue_response(exchange->mhd, exchange->status,
-	    exchange->response);
+	return MHD_queue_response(exchange->mhd, exchange->status, exchange->response);
 }
 
 /* The library calls with the head again after each resumption. */
@@ -274,16 +260,14 @@ on_head(struct http_exchange *exchange)
 	if (!http_advance(exchange))
 		return MHD_YES;
 	exchange->is_admitted = true;
-	if (exchange->response == NULL ||
-	    http_body_should_discard(&exchange->call))
+	if (exchange->response == NULL || http_body_should_discard(&exchange->call))
 		return MHD_YES;
 	return answer(exchange); /* the library then closes the connection */
 }
 
 enum MHD_Result
-http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
-    const char *method, const char *version, const char *data, size_t *len,
-    void **state)
+http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path, const char *method,
+    const char *version, const char *data, size_t *len, void **state)
 {
 	struct http_exchange *exchange = *state;
 
@@ -294,8 +278,8 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
 		if (find_route(&exchange->call, method, path) &&
 		    http_identify_client(&exchange->call))
 			http_continue(&exchange->call, HTTP_INLINE, admit);
-		exchange->call.account = account_of_network(
-		    net_address_host(&exchange->call.client));
+		exchange->call.account =
+		    account_of_network(net_address_host(&exchange->call.client));
 	}
 	struct http_call *call = &exchange->call;
 	if (!exchange->is_admitted)
@@ -307,8 +291,7 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
 		*len = 0;
 		return MHD_YES;
 	}
-	if (exchange->response == NULL && !exchange->has_run &&
-	    http_revocation_check(exchange))
+	if (exchange->response == NULL && !exchange->has_run && http_revocation_check(exchange))
 		http_continue(call, first_mode(call), begin_route);
 	exchange->has_run = true;
 	if (exchange->response == NULL)
@@ -323,8 +306,8 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
 }
 
 void
-http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
-    enum MHD_RequestTerminationCode code)
+http_dispatch_end(
+    void *arg, struct MHD_Connection *mhd, void **state, enum MHD_RequestTerminationCode code)
 {
 	struct http_exchange *exchange = *state;
 
@@ -334,10 +317,8 @@ http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
 		return;
 	if (exchange->response == NULL) /* the client has gone */
 		http_change_collect(&exchange->call);
-	if (exchange->status >= 400 && !exchange->is_counted &&
-	    exchange->route != NULL &&
-	    (exchange->route->right & GRANTS_TO_WRITE) &&
-	    exchange->call.caller != CALLER_OPERATOR)
+	if (exchange->status >= 400 && !exchange->is_counted && exchange->route != NULL &&
+	    (exchange->route->right & GRANTS_TO_WRITE) && exchange->call.caller != CALLER_OPERATOR)
 		count_refusal(exchange);
 	/* the client's next call may arrive before the worker has let go */
 	if (code == MHD_REQUEST_TERMINATED_COMPLETED_OK)

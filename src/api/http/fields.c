@@ -20,8 +20,7 @@ struct list {
 };
 
 static enum MHD_Result
-append_line(void *arg, enum MHD_ValueKind kind, const char *name,
-    const char *value)
+append_line(void *arg, enum MHD_ValueKind kind, const char *name, const char *value)
 {
 	struct list *list = arg;
 
@@ -42,12 +41,10 @@ http_header_list(struct http_call *call, const char *name)
 
 	if (http_header(call, name) == NULL)
 		return NULL;
-	(void)MHD_get_connection_values(mhd, MHD_HEADER_KIND, append_line,
-	    &list);
+	(void)MHD_get_connection_values(mhd, MHD_HEADER_KIND, append_line, &list);
 	list.text = arena_alloc(&call->arena, list.len);
 	list.len = 0;
-	(void)MHD_get_connection_values(mhd, MHD_HEADER_KIND, append_line,
-	    &list);
+	(void)MHD_get_connection_values(mhd, MHD_HEADER_KIND, append_line, &list);
 	list.text[list.len - 1] = '\0';
 	return list.text;
 }
@@ -70,8 +67,7 @@ http_value_is(const char *value, const char *word)
 {
 	const size_t len = strlen(word);
 
-	return value != NULL && strcspn(value, "; \t") == len &&
-	    strncasecmp(value, word, len) == 0;
+	return value != NULL && strcspn(value, "; \t") == len && strncasecmp(value, word, len) == 0;
 }
 
 /* --- negotiation */
@@ -87,8 +83,7 @@ specificity(const char *range, const char *offer)
 		return 3;
 	if (range[0] == '*')
 		return 1;
-	if (len > 1 && range[len - 1] == '*' &&
-	    strncasecmp(range, offer, len - 1) == 0)
+	if (len > 1 && range[len - 1] == '*' && strncasecmp(range, offer, len - 1) == 0)
 		return 2;
 	return 0;
 }
@@ -122,8 +117,7 @@ bool
 http_accepts(struct http_call *call, const char *type)
 {
 	const char *list = http_header_list(call, "Accept");
-	const struct preference json = find_preference(list,
-	    "application/json");
+	const struct preference json = find_preference(list, "application/json");
 	const struct preference own = find_preference(list, type);
 
 	if (own.specificity > json.specificity)
@@ -165,8 +159,7 @@ http_next_etag(const char **list, struct blob *out)
 		at += 2;
 	const bool is_quoted = *at == '"';
 	at += is_quoted;
-	*out = (struct blob){ (const uint8_t *)at,
-		strcspn(at, is_quoted ? "\"" : ", \t") };
+	*out = (struct blob){ (const uint8_t *)at, strcspn(at, is_quoted ? "\"" : ", \t") };
 	at += out->len;
 	*list = at + strcspn(at, ",");
 	return true;
@@ -198,17 +191,16 @@ http_check_conditions(struct http_call *call)
 	if (strcmp(route->method, "GET") == 0)
 		return true;
 	if (http_header(call, "If-None-Match") != NULL)
-		return http_refuse(call, 412, ERROR_CODE_FORMAT, NULL,
-		    "a change does not support If-None-Match");
+		return http_refuse(
+		    call, 412, ERROR_CODE_FORMAT, NULL, "a change does not support If-None-Match");
 	return http_header(call, "If-Match") == NULL ||
 	    http_list_has(route->parameters, "If-Match") ||
-	    http_refuse(call, 412, ERROR_CODE_FORMAT, NULL,
-		"this route does not support If-Match");
+	    http_refuse(call, 412, ERROR_CODE_FORMAT, NULL, "this route does not support If-Match");
 }
 
 static void
-replace_answer(struct http_call *call, unsigned status,
-    enum error_code error_code, const char *text)
+replace_answer(
+    struct http_call *call, unsigned status, enum error_code error_code, const char *text)
 {
 	MHD_destroy_response(call->exchange->response);
 	call->exchange->response = NULL;
@@ -229,15 +221,13 @@ http_select_answer(struct http_call *call)
 	const char *wanted = http_header_list(call, "If-Match");
 	const char *cached = http_header_list(call, "If-None-Match");
 	if (!is_acceptable(call, type)) {
-		replace_answer(call, 406, ERROR_CODE_FORMAT,
-		    "Accept: expected application/json");
+		replace_answer(call, 406, ERROR_CODE_FORMAT, "Accept: expected application/json");
 	} else if (wanted != NULL && !has_etag(wanted, etag)) {
-		replace_answer(call, 412, ERROR_CODE_ETAG,
-		    "If-Match does not name the current ETag");
+		replace_answer(
+		    call, 412, ERROR_CODE_ETAG, "If-Match does not name the current ETag");
 	} else if (cached != NULL && has_etag(cached, etag)) {
 		exchange->status = 304; /* the library omits the body */
 		(void)MHD_del_response_header(response, "Content-Type", type);
-		(void)MHD_del_response_header(response, "Content-Encoding",
-		    "gzip");
+		(void)MHD_del_response_header(response, "Content-Encoding", "gzip");
 	}
 }

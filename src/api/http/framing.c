@@ -37,12 +37,10 @@ is_head_clean(const char *uri)
 	const char *at = uri + strlen(uri);
 	const char *end = at + (PAGE - (uintptr_t)at % PAGE);
 
-	if (end - at <= (ptrdiff_t)sizeof version ||
-	    memcmp(++at, version, sizeof version) != 0)
+	if (end - at <= (ptrdiff_t)sizeof version || memcmp(++at, version, sizeof version) != 0)
 		return false;
 	for (at += sizeof version;;) {
-		const char *lf = memchr(at, '\n',
-		    strnlen(at, (size_t)(end - at)));
+		const char *lf = memchr(at, '\n', strnlen(at, (size_t)(end - at)));
 		if (lf == NULL || lf[-1] != '\r' || at[0] == ':')
 			return false;
 		if (lf == at + 1)
@@ -54,13 +52,11 @@ is_head_clean(const char *uri)
 void *
 http_inspect_head(void *arg, const char *uri, struct MHD_Connection *mhd)
 {
-	struct http_connection *connection = MHD_get_connection_info(mhd,
-	    MHD_CONNECTION_INFO_SOCKET_CONTEXT)
-						 ->socket_context;
+	struct http_connection *connection =
+	    MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
 
 	(void)arg;
-	connection->is_head_clean = is_old_library() && uri != NULL &&
-	    is_head_clean(uri);
+	connection->is_head_clean = is_old_library() && uri != NULL && is_head_clean(uri);
 	return NULL;
 }
 
@@ -79,15 +75,13 @@ extends(const char *name, const char *prefix)
  * @param arg out: the end of the field in the buffer; NULL if it is malformed.
  */
 static enum MHD_Result
-check_line(void *arg, enum MHD_ValueKind kind, const char *name,
-    const char *value)
+check_line(void *arg, enum MHD_ValueKind kind, const char *name, const char *value)
 {
 	const char **end = arg;
 
 	(void)kind;
 	*end = NULL;
-	if (extends(name, "Content-Length") ||
-	    extends(name, "Transfer-Encoding") ||
+	if (extends(name, "Content-Length") || extends(name, "Transfer-Encoding") ||
 	    strpbrk(name, " \t\r") != NULL || strchr(value, '\r') != NULL)
 		return MHD_NO;
 	*end = value + strlen(value);
@@ -98,18 +92,16 @@ check_line(void *arg, enum MHD_ValueKind kind, const char *name,
  * a line shows as a gap behind the last field, because the head is parsed in
  * place, beginning at the method. */
 static bool
-has_malformed_line(struct MHD_Connection *mhd, const char *method,
-    const char *version)
+has_malformed_line(struct MHD_Connection *mhd, const char *method, const char *version)
 {
-	const union MHD_ConnectionInfo *info = MHD_get_connection_info(mhd,
-	    MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
+	const union MHD_ConnectionInfo *info =
+	    MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
 	const char *end = version + strlen(version);
 
 	(void)MHD_get_connection_values(mhd, MHD_HEADER_KIND, check_line, &end);
 	return end == NULL ||
 	    (info != NULL &&
-		(uintptr_t)method + info->header_size - (uintptr_t)end >
-		    strlen("\r\n\r\n"));
+		(uintptr_t)method + info->header_size - (uintptr_t)end > strlen("\r\n\r\n"));
 }
 
 #endif /* HTTP_HAS_WORKAROUNDS */
@@ -128,23 +120,20 @@ static bool
 check_codings(struct http_call *call, const char *codings, const char *version)
 {
 	const char *comma = strrchr(codings, ',');
-	const char *last = comma == NULL ? codings :
-					   comma + strspn(comma, ", \t");
+	const char *last = comma == NULL ? codings : comma + strspn(comma, ", \t");
 
-	if (strcasecmp(last, "chunked") != 0 ||
-	    strcmp(version, MHD_HTTP_VERSION_1_0) == 0 ||
+	if (strcasecmp(last, "chunked") != 0 || strcmp(version, MHD_HTTP_VERSION_1_0) == 0 ||
 	    http_header(call, "Content-Length") != NULL)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "Transfer-Encoding: expected chunked, with HTTP/1.1 and "
-		    "without Content-Length");
+		    "Transfer-Encoding: expected chunked, with HTTP/1.1 and without "
+		    "Content-Length");
 	return comma == NULL ||
-	    http_refuse(call, 501, ERROR_CODE_FORMAT, NULL,
-		"Transfer-Encoding: only chunked is supported");
+	    http_refuse(
+		call, 501, ERROR_CODE_FORMAT, NULL, "Transfer-Encoding: only chunked is supported");
 }
 
 bool
-http_check_framing(struct http_call *call, const char *method,
-    const char *version)
+http_check_framing(struct http_call *call, const char *method, const char *version)
 {
 	struct http_exchange *exchange = call->exchange;
 	const char *codings = http_header_list(call, "Transfer-Encoding");
@@ -160,11 +149,10 @@ http_check_framing(struct http_call *call, const char *method,
 #if HTTP_HAS_WORKAROUNDS
 	if (is_old_library()) {
 		if (has_malformed_line(exchange->mhd, method, version))
-			return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-			    "a header field is malformed");
+			return http_refuse(
+			    call, 400, ERROR_CODE_FORMAT, NULL, "a header field is malformed");
 		/* its parser of chunks is lax too */
-		if (exchange->is_chunked ||
-		    !exchange->connection->is_head_clean)
+		if (exchange->is_chunked || !exchange->connection->is_head_clean)
 			return true;
 	}
 #endif

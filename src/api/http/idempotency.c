@@ -45,8 +45,7 @@ mix_number(struct hash *sum, uint64_t number)
 }
 
 static void
-begin_chain(struct hash *sum, const struct cluster_secrets *secrets,
-    const char *purpose)
+begin_chain(struct hash *sum, const struct cluster_secrets *secrets, const char *purpose)
 {
 	_Static_assert(sizeof sum->bytes == sizeof secrets->pepper, "all");
 	memcpy(sum->bytes, secrets->pepper, sizeof sum->bytes);
@@ -55,8 +54,8 @@ begin_chain(struct hash *sum, const struct cluster_secrets *secrets,
 
 /* Hash the key and the request. Its first four bytes are the fingerprint. */
 static void
-hash_call(struct hash *out, const struct idempotency *own,
-    const struct cluster_secrets *secrets, const char *purpose)
+hash_call(struct hash *out, const struct idempotency *own, const struct cluster_secrets *secrets,
+    const char *purpose)
 {
 	begin_chain(out, secrets, purpose);
 	mix(out, &own->key, sizeof own->key);
@@ -64,8 +63,7 @@ hash_call(struct hash *out, const struct idempotency *own,
 }
 
 static uint32_t
-fingerprint_of(const struct idempotency *own,
-    const struct cluster_secrets *secrets)
+fingerprint_of(const struct idempotency *own, const struct cluster_secrets *secrets)
 {
 	struct hash hash;
 
@@ -74,8 +72,7 @@ fingerprint_of(const struct idempotency *own,
 }
 
 static void
-set_seed(struct idempotency *own, const struct cluster_secrets *secrets,
-    uint64_t time_s)
+set_seed(struct idempotency *own, const struct cluster_secrets *secrets, uint64_t time_s)
 {
 	own->secrets = secrets;
 	own->time_s = time_s;
@@ -102,8 +99,7 @@ static void
 set_own_seed(struct http_call *call)
 {
 	set_seed(&call->exchange->idempotency,
-	    secrets_newest(engine_secrets(call->service->engine)),
-	    time_of(call));
+	    secrets_newest(engine_secrets(call->service->engine)), time_of(call));
 }
 
 void
@@ -148,14 +144,12 @@ idempotency_begin(struct http_call *call)
 	if (key[0] == '\0' || strlen(key) > KEY_MAX)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "Idempotency-Key: expected 1 to %d characters", KEY_MAX);
-	begin_chain(&own->key, engine_secrets(call->service->engine),
-	    "idempotency key");
+	begin_chain(&own->key, engine_secrets(call->service->engine), "idempotency key");
 	/* a new version of a key or of a subscriber's PIN is another caller */
 	mix(&own->key, actor->key.bytes, actor->key.len);
 	mix_number(&own->key, call->subscriber.packed);
 	mix_number(&own->key,
-	    call->caller == CALLER_SUBSCRIBER ? call->exchange->token.version :
-						actor->key_version);
+	    call->caller == CALLER_SUBSCRIBER ? call->exchange->token.version : actor->key_version);
 	mix_text(&own->key, key);
 	hash_request(&own->digest, call);
 	own->has_key = true;
@@ -188,8 +182,7 @@ idempotency_identify(struct http_call *call, struct request *request)
 	mix_number(&hash, own->n_requests++);
 	memset(request->id.bytes, 0, HASH_LEN - ACTION_LEN);
 	memcpy(request->id.bytes, hash.bytes, REPLY_CACHE_KEY_LEN);
-	put_u32(request->id.bytes + REPLY_CACHE_KEY_LEN,
-	    fingerprint_of(own, own->secrets));
+	put_u32(request->id.bytes + REPLY_CACHE_KEY_LEN, fingerprint_of(own, own->secrets));
 	request->time_signed_s = own->time_s;
 	request->fudge_s = FUDGE_MAX_S;
 	request->is_idempotent = true;
@@ -207,10 +200,8 @@ idempotency_adopt(struct http_call *call, struct submission *submission)
 	own->has_key = outcome->rcode != RCODE_NOERROR;
 	if (outcome->validated != VALIDATED_REPEAT)
 		return true;
-	const struct cluster_secrets *secrets = engine_secrets(call->service
-								   ->engine);
-	while (secrets != NULL &&
-	    fingerprint_of(own, secrets) != outcome->fingerprint)
+	const struct cluster_secrets *secrets = engine_secrets(call->service->engine);
+	while (secrets != NULL && fingerprint_of(own, secrets) != outcome->fingerprint)
 		secrets = secrets->newer;
 	if (secrets == NULL)
 		return false;
@@ -257,6 +248,5 @@ http_action_id(struct http_call *call)
 	const struct action action = http_action(call);
 	char text[ACTION_TEXT];
 
-	return call->is_dry_run ? NULL :
-				  json_string(action_format(text, &action));
+	return call->is_dry_run ? NULL : json_string(action_format(text, &action));
 }

@@ -31,13 +31,7 @@ enum {
 
 /* The work queues of a server. Unauthenticated clients can have any number of
  * accounts, so their reads stay apart from those of other callers. */
-enum http_queue {
-	QUEUE_PUBLIC,
-	QUEUE_READ,
-	QUEUE_CHANGE,
-	QUEUE_LONG,
-	HTTP_QUEUES
-};
+enum http_queue { QUEUE_PUBLIC, QUEUE_READ, QUEUE_CHANGE, QUEUE_LONG, HTTP_QUEUES };
 
 struct http_server {
 	struct http_env env;
@@ -49,9 +43,9 @@ struct http_server {
 	pthread_t thread; /* the HTTP thread */
 	bool has_thread;
 	int wakeup;
-	struct publish_reader *reader; /* the HTTP thread's */
-	struct unauth_table evictable; /* see connection.c */
-	unsigned n_connections;        /* that the library has reported */
+	struct publish_reader *reader;        /* the HTTP thread's */
+	struct unauth_table evictable;        /* see connection.c */
+	unsigned n_connections;               /* that the library has reported */
 	uint8_t n_answers[HTTP_TURN_BUCKETS]; /* in this round; see turns.c */
 	TAILQ_HEAD(, http_exchange) deferred;
 	struct work_queue *queues[HTTP_QUEUES];
@@ -120,11 +114,11 @@ struct http_exchange {
 	const struct http_route *route;
 	_Atomic unsigned n_references; /* the library's, and a worker's */
 	_Atomic bool is_gone;          /* the library has dropped its own */
-	bool is_https;    /* between the client and us, or its trusted proxy */
-	bool is_admitted; /* the head has been checked */
-	bool has_run;     /* the route has begun */
-	bool may_keep_alive; /* it is certain where the request ends */
-	bool is_held;        /* see http_connection_hold */
+	bool is_https;                 /* between the client and us, or its trusted proxy */
+	bool is_admitted;              /* the head has been checked */
+	bool has_run;                  /* the route has begun */
+	bool may_keep_alive;           /* it is certain where the request ends */
+	bool is_held;                  /* see http_connection_hold */
 	struct http_charge charge;
 	bool is_counted;    /* its result is in the counters of UPDATE */
 	struct token token; /* of the caller; began_s 0: it has none */
@@ -141,7 +135,7 @@ struct http_exchange {
 	bool is_browser;
 	const char *host; /* that the request names, or NULL */
 	bool is_http_1_0;
-	bool is_head; /* the method */
+	bool is_head;           /* the method */
 	struct http_list *list; /* while one is open */
 	_Atomic bool is_bulk;   /* it is in the server's list */
 	LIST_ENTRY(http_exchange) bulk_entry;
@@ -181,8 +175,8 @@ struct http_exchange {
 
 /* The library's callback for a connection that has opened or closed.
  * @param arg the server. */
-void http_connection_notify(void *arg, struct MHD_Connection *mhd, void **state,
-    enum MHD_ConnectionNotificationCode code);
+void http_connection_notify(
+    void *arg, struct MHD_Connection *mhd, void **state, enum MHD_ConnectionNotificationCode code);
 
 /* Count a call with a key against its account's quota, and protect its
  * connection from eviction. @return false: the quota is used up. */
@@ -212,8 +206,7 @@ void *http_inspect_head(void *arg, const char *uri, struct MHD_Connection *mhd);
 /* Check that every parser would agree where the request ends.
  * @param method, version as the library passes them.
  * @return false: the call is refused. */
-bool http_check_framing(struct http_call *call, const char *method,
-    const char *version);
+bool http_check_framing(struct http_call *call, const char *method, const char *version);
 
 /* --- body.c, on the HTTP thread */
 
@@ -250,13 +243,12 @@ bool http_identify_client(struct http_call *call);
 
 /* The library's callback for the head of a request, each piece of its body, and
  * its end. @param arg the server. */
-enum MHD_Result http_dispatch(void *arg, struct MHD_Connection *mhd,
-    const char *path, const char *method, const char *version, const char *data,
-    size_t *len, void **state);
+enum MHD_Result http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path,
+    const char *method, const char *version, const char *data, size_t *len, void **state);
 
 /* The library's callback for a call that is answered or aborted. */
-void http_dispatch_end(void *arg, struct MHD_Connection *mhd, void **state,
-    enum MHD_RequestTerminationCode code);
+void http_dispatch_end(
+    void *arg, struct MHD_Connection *mhd, void **state, enum MHD_RequestTerminationCode code);
 
 /* --- auth.c, on the HTTP thread */
 
@@ -270,13 +262,11 @@ bool http_authorize_number(struct http_call *call);
 
 /* Make a key the caller. @param secret in base64.
  * @return false: the call is refused. */
-bool http_authenticate_key(struct http_call *call, const char *name,
-    const char *secret);
+bool http_authenticate_key(struct http_call *call, const char *name, const char *secret);
 
 /* Find out whether the subscriber's session was ended by a sign-out. On a
  * worker. @return as service_get. */
-MUST_CHECK enum status http_subscriber_signed_out(bool *out,
-    struct http_call *call);
+MUST_CHECK enum status http_subscriber_signed_out(bool *out, struct http_call *call);
 
 /* Check that the subscriber's PIN is still that of the sign-in. That reads the
  * store, so it runs on a worker: before each route, and again after a read.
@@ -286,8 +276,7 @@ bool http_subscriber_check(struct http_call *call);
 
 /* Whether the caller's key and session, if any, are still valid. A subscriber's
  * PIN is left to http_subscriber_check. */
-bool http_is_caller_valid(const struct http_call *call,
-    const struct keyring *keyring);
+bool http_is_caller_valid(const struct http_call *call, const struct keyring *keyring);
 
 /* --- revocation.c, on the HTTP thread */
 
@@ -314,8 +303,7 @@ int http_revocation_timeout(const struct http_server *server, int timeout_ms);
 const char *http_cookie(const struct http_call *call);
 
 /* Add the cookie to the answer. @param life_s 0 removes it. */
-void http_set_cookie(struct http_call *call, const char *token,
-    uint64_t life_s);
+void http_set_cookie(struct http_call *call, const char *token, uint64_t life_s);
 
 /* --- sign_in.c */
 
@@ -327,8 +315,7 @@ void http_sign_out(struct http_call *call);
 /* --- call.c */
 
 /* Begin a call, with one reference. Never NULL. */
-struct http_exchange *http_exchange_create(struct http_server *server,
-    struct MHD_Connection *mhd);
+struct http_exchange *http_exchange_create(struct http_server *server, struct MHD_Connection *mhd);
 
 /* End the call's http_bulk_claim, if it has one. */
 void http_bulk_release(struct http_exchange *exchange);
@@ -349,8 +336,8 @@ void http_change_destroy(struct http_change *change);
 
 /* Set the answer, with the header fields that all answers have.
  * @param type NULL: there is no body. @param response is consumed. */
-void http_respond(struct http_call *call, unsigned status, const char *type,
-    struct MHD_Response *response);
+void http_respond(
+    struct http_call *call, unsigned status, const char *type, struct MHD_Response *response);
 
 /* --- bulk.c */
 
@@ -381,8 +368,7 @@ void http_refuse_stopping(struct http_call *call);
 void http_resume(struct http_exchange *exchange);
 
 /* Resume a suspended connection. Any thread, while n_away counts the call. */
-void http_connection_resume(struct http_server *server,
-    struct MHD_Connection *mhd);
+void http_connection_resume(struct http_server *server, struct MHD_Connection *mhd);
 
 /* The job that resumes waiting calls. @param arg the server. */
 void http_check_waiting(void *arg);
@@ -410,8 +396,7 @@ void http_change_collect(struct http_call *call);
  * @return OK; ERR_LOCKED if another process listens there; ERR_EXISTS if the
  * path is not a socket; ERR_IO. All but OK come with a reason.
  */
-MUST_CHECK enum status control_socket_open(int *out, const char *path,
-    struct reason *reason);
+MUST_CHECK enum status control_socket_open(int *out, const char *path, struct reason *reason);
 
 /* The user at the other end of a Unix socket; (uid_t)-1 if it is not known. */
 uid_t control_socket_uid(int fd);

@@ -24,9 +24,9 @@ enum {
 	HELD_MS = 500,              /* and the time until then */
 	FLUSH_MS = 100,             /* between two flushes of a slow route */
 	PIECE = 64 * 1024,          /* bytes that are passed on at once */
-	DRAIN_MS = 60000, /* for the client to empty the stream's buffer */
-	RETAINED_MAX = 512 << 20, /* bytes by which the image may grow */
-	LIST_STREAMS_MAX = 100,   /* half of the threads of HTTP_LONG */
+	DRAIN_MS = 60000,           /* for the client to empty the stream's buffer */
+	RETAINED_MAX = 512 << 20,   /* bytes by which the image may grow */
+	LIST_STREAMS_MAX = 100,     /* half of the threads of HTTP_LONG */
 };
 
 struct http_list {
@@ -53,8 +53,8 @@ is_streaming(const struct http_call *call)
 static bool
 may_stream(const struct http_call *call)
 {
-	return call->exchange->mode == HTTP_LONG &&
-	    !call->exchange->is_http_1_0 && call->caller != CALLER_SUBSCRIBER;
+	return call->exchange->mode == HTTP_LONG && !call->exchange->is_http_1_0 &&
+	    call->caller != CALLER_SUBSCRIBER;
 }
 
 static struct image_usage
@@ -73,8 +73,7 @@ check_limits(const struct http_call *call)
 
 	if (http_is_cancelled(call))
 		return ERR_CLOSED;
-	if (exchange->version != NULL &&
-	    image_now(call).used > exchange->list->image_max)
+	if (exchange->version != NULL && image_now(call).used > exchange->list->image_max)
 		return ERR_BUSY;
 	return OK;
 }
@@ -88,8 +87,7 @@ send_bytes(struct http_call *call, struct blob bytes)
 	while ((status = check_limits(call)) == OK && bytes.len > 0) {
 		/* the operator may use a pager */
 		if (!http_stream_offer(call->exchange, &bytes) ||
-		    (call->caller != CALLER_OPERATOR &&
-			clock_mono_ms() > until_ms))
+		    (call->caller != CALLER_OPERATOR && clock_mono_ms() > until_ms))
 			return ERR_CLOSED;
 	}
 	return status;
@@ -106,13 +104,12 @@ admit_stream(struct http_call *call)
 		    "the list is too long: ask for a shorter period");
 	if (call->exchange->is_http_1_0) {
 		http_refuse(call, 426, ERROR_CODE_FORMAT, NULL,
-		    "a long list needs HTTP/1.1, also from a proxy: in nginx, "
-		    "set proxy_http_version 1.1");
+		    "a long list needs HTTP/1.1, also from a proxy: in nginx, set "
+		    "proxy_http_version 1.1");
 		http_reply_header(call, "Upgrade", "HTTP/1.1");
 		return false;
 	}
-	if (++server->n_lists <= LIST_STREAMS_MAX ||
-	    call->account == ACCOUNT_AUTHORITY)
+	if (++server->n_lists <= LIST_STREAMS_MAX || call->account == ACCOUNT_AUTHORITY)
 		return true;
 	server->n_lists--;
 	return http_refuse(call, 503, ERROR_CODE_BUSY, NULL,
@@ -137,8 +134,7 @@ on_write(void *arg, const char *bytes, size_t len)
 	struct http_list *list = call->exchange->list;
 
 	if (list->status == OK && !is_streaming(call)) {
-		if (list->held_len + len <= LIST_HELD_MAX ||
-		    call->exchange->mode != HTTP_LONG) {
+		if (list->held_len + len <= LIST_HELD_MAX || call->exchange->mode != HTTP_LONG) {
 			list->held = xrealloc(list->held, list->held_len + len);
 			memcpy(list->held + list->held_len, bytes, len);
 			list->held_len += len;
@@ -147,8 +143,7 @@ on_write(void *arg, const char *bytes, size_t len)
 		list->status = begin_stream(call);
 	}
 	if (list->status == OK)
-		list->status = send_bytes(call,
-		    (struct blob){ (const uint8_t *)bytes, len });
+		list->status = send_bytes(call, (struct blob){ (const uint8_t *)bytes, len });
 	return (ssize_t)len;
 }
 
@@ -165,10 +160,8 @@ http_list_open(struct http_call *call, const char *type)
 	struct http_list *list = exchange->list = xcalloc(1, sizeof *list);
 	list->type = type;
 	list->begin_ms = clock_mono_ms() + HELD_MS;
-	list->image_max = image.used +
-	    (spare < RETAINED_MAX ? spare : RETAINED_MAX);
-	list->file = fopencookie(call, "w",
-	    (cookie_io_functions_t){ .write = on_write });
+	list->image_max = image.used + (spare < RETAINED_MAX ? spare : RETAINED_MAX);
+	list->file = fopencookie(call, "w", (cookie_io_functions_t){ .write = on_write });
 	if (list->file == NULL)
 		check_fail("memory", "a list", __FILE__, __LINE__);
 	(void)setvbuf(list->file, list->buffer, _IOFBF, sizeof list->buffer);
@@ -188,15 +181,14 @@ http_list_poll(struct http_call *call)
 	list->flush_ms = now_ms + FLUSH_MS;
 	list->status = check_limits(call);
 	(void)fflush(list->file);
-	if (list->status == OK && now_ms >= list->begin_ms &&
-	    !is_streaming(call) && may_stream(call))
+	if (list->status == OK && now_ms >= list->begin_ms && !is_streaming(call) &&
+	    may_stream(call))
 		list->status = begin_stream(call);
 	return list->status;
 }
 
 void
-http_list_close(struct http_call *call, enum status status,
-    const struct reason *reason)
+http_list_close(struct http_call *call, enum status status, const struct reason *reason)
 {
 	struct http_exchange *exchange = call->exchange;
 	struct http_list *list = exchange->list;
@@ -209,8 +201,8 @@ http_list_close(struct http_call *call, enum status status,
 		if (list->status != OK)
 			http_stream_abort(call);
 	} else if (list->status == OK) {
-		http_reply_bytes(call, 200, list->type,
-		    (struct blob){ list->held, list->held_len });
+		http_reply_bytes(
+		    call, 200, list->type, (struct blob){ list->held, list->held_len });
 	} else if (exchange->response == NULL) {
 		http_fail(call, list->status, reason);
 	}
@@ -228,8 +220,7 @@ http_list_add_count(struct http_call *call, const char *name, uint64_t count)
 
 	if (is_streaming(call)) {
 		stream->trailer_name = name;
-		stream->trailer = arena_copy(&call->arena, text,
-		    (size_t)len + 1);
+		stream->trailer = arena_copy(&call->arena, text, (size_t)len + 1);
 	} else if (call->exchange->status == 200) {
 		http_reply_header(call, name, text);
 	}

@@ -32,8 +32,8 @@ struct glance {
 static struct glance
 glance_begin(struct http_call *call)
 {
-	struct glance glance = { call->exchange->version,
-		call->exchange->version != NULL, call->slot };
+	struct glance glance = { call->exchange->version, call->exchange->version != NULL,
+		call->slot };
 
 	if (!glance.was_held)
 		glance.version = http_version_acquire(call);
@@ -57,8 +57,7 @@ http_pool_digits(struct http_call *call, struct tn prefix)
 	struct arena arena;
 
 	arena_init(&arena);
-	for (unsigned n = tn_count(prefix);
-	     version != NULL && n > 0 && digits.max == 0; n--) {
+	for (unsigned n = tn_count(prefix); version != NULL && n > 0 && digits.max == 0; n--) {
 		const struct owner owner = pool_owner(tn_prefix(prefix, n));
 		struct node pool = { 0 };
 		struct blob value;
@@ -80,13 +79,12 @@ find_entry(void *call, struct tn number)
 
 	if (glance.version != NULL) {
 		image_states_init(&states, glance.version);
-		const struct number_state state = image_states_find(&states,
-		    (struct subject){ .tn = number });
-		const struct number_state block = image_states_find(&states,
-		    (struct subject){ number, true });
+		const struct number_state state =
+		    image_states_find(&states, (struct subject){ .tn = number });
+		const struct number_state block =
+		    image_states_find(&states, (struct subject){ number, true });
 		const unsigned n = tn_count(number);
-		entry.digits = state.digits.max != 0 ? state.digits :
-						       block.digits;
+		entry.digits = state.digits.max != 0 ? state.digits : block.digits;
 		entry.depth = tn_count(state.block.tn);
 		if (tn_count(state.pool) > entry.depth)
 			entry.depth = tn_count(state.pool);
@@ -110,14 +108,13 @@ find_numbers_country(struct country *out, const struct image_version *version)
 	struct owner prefix = { .len = 0 };
 	struct owner below;
 
-	for (size_t n = 0; !phone_country_of(out, code) && n + 1 < sizeof code;
-	     n++) {
+	for (size_t n = 0; !phone_country_of(out, code) && n + 1 < sizeof code; n++) {
 		unsigned n_used = 0;
 		for (char digit = '0'; digit <= '9'; digit++) {
 			struct owner child = prefix;
 			ensure(owner_push(&child, &digit, 1) == OK);
-			if (!image_next_below(version, owner_blob(&child),
-				blob_of_text(""), &below))
+			if (!image_next_below(
+				version, owner_blob(&child), blob_of_text(""), &below))
 				continue;
 			code[n] = digit;
 			n_used++;
@@ -138,8 +135,7 @@ pools_country(const struct image_version *version)
 	struct owner pool;
 
 	for (size_t n = 0; n < HOME_POOLS_MAX &&
-	     image_next_below(version, blob_of_text("\5_pool"),
-		 owner_blob(&last), &pool);
+	     image_next_below(version, blob_of_text("\5_pool"), owner_blob(&last), &pool);
 	     n++, last = pool) {
 		(void)tn_digits(digits, name_classify(owner_blob(&pool)).tn);
 		if (n == 0)
@@ -164,8 +160,7 @@ home_country(void *arg)
 	const struct glance glance = glance_begin(call);
 	if (glance.version != NULL) {
 		apex_digits(prefix, apex_of(call));
-		if (!phone_country_of(home, prefix) &&
-		    !find_numbers_country(home, glance.version))
+		if (!phone_country_of(home, prefix) && !find_numbers_country(home, glance.version))
 			*home = pools_country(glance.version);
 	}
 	glance_end(call, glance);
@@ -180,9 +175,8 @@ http_read_country(struct http_call *call)
 
 	if (!http_parameter_flag(call, "force", &forces))
 		return false;
-	call->dial_plan = (struct dial_plan){
-		.find = find_entry, .home = home_country, .arg = call
-	};
+	call->dial_plan =
+	    (struct dial_plan){ .find = find_entry, .home = home_country, .arg = call };
 	/* in a sync, force only overrules the guard */
 	if (forces && http_parameter(call, "sync") == NULL)
 		call->dial_plan.lengths = UINT32_MAX;
@@ -191,8 +185,7 @@ http_read_country(struct http_call *call)
 		call->dial_plan.find = NULL;
 		call->dial_plan.lengths = UINT32_MAX;
 	}
-	return name == NULL ||
-	    phone_country_named(&call->dial_plan.country, name) ||
+	return name == NULL || phone_country_named(&call->dial_plan.country, name) ||
 	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		"country: expected a country code such as GB or 44");
 }
@@ -208,22 +201,20 @@ takes_any_number(const struct http_route *route)
 }
 
 bool
-http_read_range(struct http_call *call, const char *text, const char *field,
-    struct range *out)
+http_read_range(struct http_call *call, const char *text, const char *field, struct range *out)
 {
 	struct reason reason;
 
-	if (spelling_parse(out, blob_of_text(text), &call->dial_plan,
-		&reason) != OK)
-		return http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, field,
-		    "'%.80s': %s", text, reason.text);
+	if (spelling_parse(out, blob_of_text(text), &call->dial_plan, &reason) != OK)
+		return http_refuse(
+		    call, 400, ERROR_CODE_NOT_A_NUMBER, field, "'%.80s': %s", text, reason.text);
 	const struct subject first = { out->first, out->is_block };
 	if (zone_admits_subject(apex_of(call), first, &reason) &&
 	    zone_admits_prefix(apex_of(call), out->last, &reason))
 		return true;
 	return takes_any_number(call->exchange->route) ||
-	    http_refuse(call, 409, ERROR_CODE_OUTSIDE_ZONE, field,
-		"'%.80s': %s", text, reason.text);
+	    http_refuse(
+		call, 409, ERROR_CODE_OUTSIDE_ZONE, field, "'%.80s': %s", text, reason.text);
 }
 
 bool
@@ -235,24 +226,21 @@ http_read_subject(struct http_call *call, const char *text, const char *field)
 		return false;
 	call->subject = (struct subject){ range.first, range.is_block };
 	return range_size(range) == 1 ||
-	    http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		"expected one number or block, not a range");
+	    http_refuse(
+		call, 400, ERROR_CODE_FORMAT, field, "expected one number or block, not a range");
 }
 
 bool
-http_read_prefix(struct http_call *call, const char *text, const char *field,
-    struct tn *out)
+http_read_prefix(struct http_call *call, const char *text, const char *field, struct tn *out)
 {
 	struct reason reason;
 
-	if (spelling_parse_prefix(out, blob_of_text(text), &call->dial_plan,
-		&reason) != OK)
+	if (spelling_parse_prefix(out, blob_of_text(text), &call->dial_plan, &reason) != OK)
 		return http_refuse(call, 400, ERROR_CODE_NOT_A_NUMBER, field,
-		    "'%.40s' is not a prefix such as +1201: %s", text,
-		    reason.text);
+		    "'%.40s' is not a prefix such as +1201: %s", text, reason.text);
 	return zone_admits_prefix(apex_of(call), *out, &reason) ||
-	    http_refuse(call, 409, ERROR_CODE_OUTSIDE_ZONE, field,
-		"'%.80s': %s", text, reason.text);
+	    http_refuse(
+		call, 409, ERROR_CODE_OUTSIDE_ZONE, field, "'%.80s': %s", text, reason.text);
 }
 
 bool
@@ -264,8 +252,7 @@ http_parameter_prefix(struct http_call *call, const char *name, struct tn *out)
 }
 
 bool
-http_find_state(struct http_call *call, struct subject subject,
-    struct number_state *out)
+http_find_state(struct http_call *call, struct subject subject, struct number_state *out)
 {
 	const struct image_version *version = http_version_acquire(call);
 	enum status status = ERR_BUSY;
@@ -273,8 +260,8 @@ http_find_state(struct http_call *call, struct subject subject,
 
 	if (version != NULL) {
 		image_view_init(&view, version);
-		status = number_state_find(out,
-		    number_reader_make(&call->arena, &view.view), subject);
+		status =
+		    number_state_find(out, number_reader_make(&call->arena, &view.view), subject);
 	}
 	http_version_release(call);
 	return status == OK || http_refuse_no_zone(call);
@@ -287,11 +274,9 @@ http_block_to_range(struct http_call *call, struct range *range)
 
 	if (!range->is_block || (call->grants & GRANT_QUERY) == 0)
 		return true;
-	if (!http_find_state(call, (struct subject){ range->first, true },
-		&state))
+	if (!http_find_state(call, (struct subject){ range->first, true }, &state))
 		return false;
-	if (state.digits.min == state.digits.max &&
-	    state.digits.max >= tn_count(range->first))
+	if (state.digits.min == state.digits.max && state.digits.max >= tn_count(range->first))
 		*range = range_of_block(range->first, state.digits.max);
 	return true;
 }
@@ -312,8 +297,7 @@ http_describe_numbers(const struct subject *subjects, size_t n)
 	char text[SUBJECT_TEXT];
 
 	for (size_t i = 0; i < n; i++) {
-		json_array_append_new(numbers,
-		    json_string(subject_format(text, subjects[i])));
+		json_array_append_new(numbers, json_string(subject_format(text, subjects[i])));
 		json_array_append_new(formatted, http_formatted(subjects[i]));
 	}
 	return json_pack("{so,so}", "numbers", numbers, "formatted", formatted);

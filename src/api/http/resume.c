@@ -43,8 +43,8 @@ run_steps(struct http_exchange *exchange, enum http_mode mode)
 void
 http_refuse_stopping(struct http_call *call)
 {
-	http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
-	    "this registrar is stopping: ask another");
+	http_refuse(
+	    call, 503, ERROR_CODE_NOT_DECIDED, NULL, "this registrar is stopping: ask another");
 }
 
 static void
@@ -56,12 +56,12 @@ run_on_worker(void *arg)
 
 	if (http_is_unwanted(exchange))
 		http_refuse(&exchange->call, 429, ERROR_CODE_BUSY, NULL,
-		    "the connection was closed while the call waited: keep it "
-		    "open until the answer arrives");
+		    "the connection was closed while the call waited: keep it open until the "
+		    "answer arrives");
 	run_steps(exchange, mode);
 	/* after a new PIN, what was read may be the next subscriber's */
-	if (exchange->call.caller == CALLER_SUBSCRIBER &&
-	    exchange->call.change == NULL && exchange->stream.bytes == NULL &&
+	if (exchange->call.caller == CALLER_SUBSCRIBER && exchange->call.change == NULL &&
+	    exchange->stream.bytes == NULL &&
 	    (exchange->status == 200 || exchange->wait_until_ms != 0))
 		(void)http_subscriber_check(&exchange->call);
 	if (exchange->stream.bytes != NULL) {
@@ -84,24 +84,21 @@ queue_of(const struct http_exchange *exchange)
 		return QUEUE_LONG;
 	if (exchange->mode == HTTP_CHANGE)
 		return QUEUE_CHANGE;
-	return exchange->call.caller == CALLER_ANONYMOUS ? QUEUE_PUBLIC :
-							   QUEUE_READ;
+	return exchange->call.caller == CALLER_ANONYMOUS ? QUEUE_PUBLIC : QUEUE_READ;
 }
 
 static void
 hand_to_worker(struct http_exchange *exchange)
 {
 	exchange->n_references++;
-	exchange->job = (struct work_item){ .run = run_on_worker,
-		.arg = exchange,
-		.account = exchange->call.account };
+	exchange->job = (struct work_item){
+		.run = run_on_worker, .arg = exchange, .account = exchange->call.account
+	};
 	/* The authority must be able to remove a registrar during its imports
 	 * and backups, so each of its long calls counts by itself. */
-	if (exchange->mode == HTTP_LONG &&
-	    exchange->call.account == ACCOUNT_AUTHORITY)
+	if (exchange->mode == HTTP_LONG && exchange->call.account == ACCOUNT_AUTHORITY)
 		exchange->job.account = (uintptr_t)exchange;
-	work_queue_add(exchange->server->queues[queue_of(exchange)],
-	    &exchange->job);
+	work_queue_add(exchange->server->queues[queue_of(exchange)], &exchange->job);
 }
 
 bool
@@ -176,11 +173,9 @@ http_check_waiting(void *arg)
 	if (version != NULL)
 		publish_release_shared(publish, version);
 	pthread_mutex_lock(&server->mutex);
-	for (struct http_exchange *at = LIST_FIRST(&server->waiting);
-	     at != NULL; at = next) {
+	for (struct http_exchange *at = LIST_FIRST(&server->waiting); at != NULL; at = next) {
 		next = LIST_NEXT(at, wait_entry);
-		at->call.is_wait_over = http_is_cancelled(&at->call) ||
-		    now_ms >= at->wait_until_ms;
+		at->call.is_wait_over = http_is_cancelled(&at->call) || now_ms >= at->wait_until_ms;
 		if (!at->call.is_wait_over && slot < at->wait_slot)
 			continue;
 		LIST_REMOVE(at, wait_entry);
@@ -189,6 +184,5 @@ http_check_waiting(void *arg)
 	const bool has_more = !LIST_EMPTY(&server->waiting);
 	pthread_mutex_unlock(&server->mutex);
 	if (has_more)
-		work_queue_schedule(server->wait_queue, &server->wait_job,
-		    WAIT_TICK_MS);
+		work_queue_schedule(server->wait_queue, &server->wait_job, WAIT_TICK_MS);
 }

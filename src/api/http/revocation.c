@@ -127,12 +127,11 @@ http_revocation_sweep(struct http_server *server)
 		return;
 	const struct keyring *keyring = acquire_keys(server);
 	const uint64_t now_ms = clock_mono_ms();
-	if ((uintptr_t)keyring != server->swept_keyring ||
-	    now_ms >= server->swept_ms + SWEEP_MS) {
+	if ((uintptr_t)keyring != server->swept_keyring || now_ms >= server->swept_ms + SWEEP_MS) {
 		server->swept_keyring = (uintptr_t)keyring;
 		server->swept_ms = now_ms;
-		for (struct http_exchange *at = LIST_FIRST(&server->watched);
-		     at != NULL; at = next) {
+		for (struct http_exchange *at = LIST_FIRST(&server->watched); at != NULL;
+		     at = next) {
 			next = LIST_NEXT(at, watch_entry);
 			if (is_revoked(at, keyring))
 				end_call(at);
@@ -144,8 +143,7 @@ http_revocation_sweep(struct http_server *server)
 int
 http_revocation_timeout(const struct http_server *server, int timeout_ms)
 {
-	if (LIST_EMPTY(&server->watched) ||
-	    (timeout_ms >= 0 && timeout_ms < SWEEP_MS))
+	if (LIST_EMPTY(&server->watched) || (timeout_ms >= 0 && timeout_ms < SWEEP_MS))
 		return timeout_ms;
 	return SWEEP_MS;
 }

@@ -34,10 +34,9 @@ enum {
 	/* Bytes of a connection's buffers. Above 32 KiB the library maps fresh
 	 * pages for them, which framing.c relies on. */
 	BUFFER = 36 * 1024,
-	EVICTABLE_MAX = 2000, /* connections of a class; see connection.c */
-	IDLE_S = 10,          /* without a byte in either direction */
-	SOCKET_IDLE_S =
-	    600, /* the same for the operator, who may use a pager */
+	EVICTABLE_MAX = 2000,  /* connections of a class; see connection.c */
+	IDLE_S = 10,           /* without a byte in either direction */
+	SOCKET_IDLE_S = 600,   /* the same for the operator, who may use a pager */
 	ACCEPT_RETRY_MS = 100, /* after accept has failed */
 	PROXY_SLOTS_MIN = 256, /* concurrent handshakes of trusted proxies */
 	DRAIN_MS = 2000,       /* for clients to read the last answers */
@@ -71,8 +70,7 @@ give(void *arg, int fd, const struct net_client *client)
 {
 	struct http_server *server = arg;
 
-	for (unsigned ms = 0;
-	     server->n_queued >= QUEUED_MAX || server->is_stopping; ms++) {
+	for (unsigned ms = 0; server->n_queued >= QUEUED_MAX || server->is_stopping; ms++) {
 		if (ms == QUEUE_WAIT_MS || server->is_stopping) {
 			close(fd);
 			return;
@@ -95,8 +93,7 @@ is_proxy(void *arg, const struct net_address *address)
 	struct http_server *server = arg;
 
 	pthread_mutex_lock(&server->mutex);
-	const bool is_trusted = network_acl_has(&server->proxy_trusted,
-	    net_address_host(address));
+	const bool is_trusted = network_acl_has(&server->proxy_trusted, net_address_host(address));
 	pthread_mutex_unlock(&server->mutex);
 	return is_trusted;
 }
@@ -114,8 +111,7 @@ add_arrivals(struct http_server *server)
 	pthread_mutex_unlock(&server->mutex);
 	for (; at != NULL; at = next) {
 		next = STAILQ_NEXT(at, entry);
-		if (server->listener >= 0 &&
-		    n_clients >= HTTP_SOCKET_CLIENTS_MAX) {
+		if (server->listener >= 0 && n_clients >= HTTP_SOCKET_CLIENTS_MAX) {
 			const struct log_field fields[] = {
 				log_number("clients", n_clients),
 			};
@@ -124,8 +120,7 @@ add_arrivals(struct http_server *server)
 		} else {
 			/* the library closes fd, even if it fails */
 			(void)MHD_add_connection(server->daemon, at->fd,
-			    (const struct sockaddr *)&at->address.storage,
-			    at->address.len);
+			    (const struct sockaddr *)&at->address.storage, at->address.len);
 			n_clients++;
 		}
 		server->n_queued--;
@@ -138,19 +133,16 @@ static void *
 serve(void *arg)
 {
 	struct http_server *server = arg;
-	const union MHD_DaemonInfo *info = MHD_get_daemon_info(server->daemon,
-	    MHD_DAEMON_INFO_EPOLL_FD);
+	const union MHD_DaemonInfo *info =
+	    MHD_get_daemon_info(server->daemon, MHD_DAEMON_INFO_EPOLL_FD);
 	struct pollfd fds[] = { { .fd = server->wakeup, .events = POLLIN },
 		{ .fd = info->epoll_fd, .events = POLLIN } };
 
 	while (!server->is_drained) {
 		MHD_UNSIGNED_LONG_LONG ms;
-		const int timeout_ms = MHD_get_timeout(server->daemon, &ms) ==
-			MHD_YES ?
-		    (int)ms :
-		    -1;
-		if (poll(fds, 2, http_revocation_timeout(server, timeout_ms)) >
-			0 &&
+		const int timeout_ms =
+		    MHD_get_timeout(server->daemon, &ms) == MHD_YES ? (int)ms : -1;
+		if (poll(fds, 2, http_revocation_timeout(server, timeout_ms)) > 0 &&
 		    fds[0].revents != 0) {
 			wakeup_clear(server->wakeup);
 			add_arrivals(server);
@@ -171,20 +163,18 @@ unescape(void *arg, struct MHD_Connection *mhd, char *text)
 {
 	(void)arg;
 	(void)mhd;
-	return strstr(text, "%00") != NULL ? strlen(text) :
-					     MHD_http_unescape(text);
+	return strstr(text, "%00") != NULL ? strlen(text) : MHD_http_unescape(text);
 }
 
 static struct MHD_Daemon *
 start_daemon(struct http_server *server)
 {
-	const unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME |
-	    MHD_USE_NO_LISTEN_SOCKET;
+	const unsigned flags = MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET;
 	struct MHD_OptionItem options[] = {
 		{ MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX, NULL },
 		{ MHD_OPTION_CONNECTION_MEMORY_LIMIT, BUFFER, NULL },
-		{ MHD_OPTION_CONNECTION_TIMEOUT,
-		    server->listener < 0 ? IDLE_S : SOCKET_IDLE_S, NULL },
+		{ MHD_OPTION_CONNECTION_TIMEOUT, server->listener < 0 ? IDLE_S : SOCKET_IDLE_S,
+		    NULL },
 		{ MHD_OPTION_STRICT_FOR_CLIENT, 1, NULL },
 		{ MHD_OPTION_END, 0, NULL },
 	};
@@ -193,13 +183,13 @@ start_daemon(struct http_server *server)
 	if (!HTTP_HAS_WORKAROUNDS && MHD_get_version()[0] == '0')
 		return NULL;
 	return MHD_start_daemon(flags, 0, NULL, NULL, http_dispatch, server,
-	    MHD_OPTION_NOTIFY_COMPLETED, http_dispatch_end, server,
-	    MHD_OPTION_NOTIFY_CONNECTION, http_connection_notify, server,
+	    MHD_OPTION_NOTIFY_COMPLETED, http_dispatch_end, server, MHD_OPTION_NOTIFY_CONNECTION,
+	    http_connection_notify, server,
 #if HTTP_HAS_WORKAROUNDS
 	    MHD_OPTION_URI_LOG_CALLBACK, http_inspect_head, server,
 #endif
-	    MHD_OPTION_UNESCAPE_CALLBACK, unescape, server, MHD_OPTION_ARRAY,
-	    options, MHD_OPTION_END);
+	    MHD_OPTION_UNESCAPE_CALLBACK, unescape, server, MHD_OPTION_ARRAY, options,
+	    MHD_OPTION_END);
 }
 
 /* @param listener the Unix socket, or -1. The server owns it.
@@ -220,14 +210,11 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	if (server->known == NULL)
 		check_fail("memory", "HTTP clients", __FILE__, __LINE__);
 	for (size_t i = 0; i < HTTP_QUEUES; i++) {
-		server->queues[i] = work_queue_create(queues[i].name,
-		    WORK_NORMAL);
-		work_queue_widen(server->queues[i], queues[i].width,
-		    queues[i].account_width);
+		server->queues[i] = work_queue_create(queues[i].name, WORK_NORMAL);
+		work_queue_widen(server->queues[i], queues[i].width, queues[i].account_width);
 	}
 	server->wait_queue = work_queue_create("api-wait", WORK_NORMAL);
-	server->wait_job = (struct work_item){ .run = http_check_waiting,
-		.arg = server };
+	server->wait_job = (struct work_item){ .run = http_check_waiting, .arg = server };
 	pthread_mutex_init(&server->mutex, NULL);
 	http_server_configure(server, env->service->conf);
 	json_object_seed(0); /* before several threads use jansson */
@@ -239,8 +226,7 @@ create(const struct http_env *env, int listener, struct reason *reason)
 	    thread_spawn(&server->thread, "http", serve, server) == 0;
 	if (server->has_thread)
 		return server;
-	reason_set(reason, "HTTP: cannot start libmicrohttpd %s",
-	    MHD_get_version());
+	reason_set(reason, "HTTP: cannot start libmicrohttpd %s", MHD_get_version());
 	http_server_stop(server);
 	return NULL;
 }
@@ -252,8 +238,7 @@ create(const struct http_env *env, int listener, struct reason *reason)
 static unsigned
 count_evictable(const struct conf *conf, unsigned *proxy_slots)
 {
-	const unsigned n = descriptors_for_http(conf->tcp.tcp_clients) /
-	    FOR_TLS_CLIENT;
+	const unsigned n = descriptors_for_http(conf->tcp.tcp_clients) / FOR_TLS_CLIENT;
 	const unsigned fixed = HTTP_CALLS_MAX + PROXY_SLOTS_MIN;
 
 	*proxy_slots = PROXY_SLOTS_MIN;
@@ -266,8 +251,7 @@ count_evictable(const struct conf *conf, unsigned *proxy_slots)
 }
 
 enum status
-http_server_start(struct http_server **out, const struct http_env *env,
-    struct reason *reason)
+http_server_start(struct http_server **out, const struct http_env *env, struct reason *reason)
 {
 	const struct conf *conf = env->service->conf;
 	struct http_server *server = create(env, -1, reason);
@@ -278,11 +262,8 @@ http_server_start(struct http_server **out, const struct http_env *env,
 	unsigned proxy_slots;
 	server->evictable.max = count_evictable(conf, &proxy_slots);
 	for (enum http_caller kind = 0; kind < CALLER_OPERATOR; kind++)
-		server->quotas[kind] = account_quotas_create(kind ==
-			    CALLER_KEY ?
-			HTTP_CALLS_MAX :
-			server->evictable.max,
-		    0);
+		server->quotas[kind] = account_quotas_create(
+		    kind == CALLER_KEY ? HTTP_CALLS_MAX : server->evictable.max, 0);
 	account_quotas_keep_half(server->quotas[CALLER_ANONYMOUS]);
 	account_quotas_keep_half(server->quotas[CALLER_SUBSCRIBER]);
 	struct relay_config config = { .addresses = conf->http,
@@ -308,13 +289,12 @@ http_server_start(struct http_server **out, const struct http_env *env,
 }
 
 enum status
-http_server_start_socket(struct http_server **out, const struct http_env *env,
-    struct reason *reason)
+http_server_start_socket(
+    struct http_server **out, const struct http_env *env, struct reason *reason)
 {
 	int listener = -1;
 
-	enum status status = control_socket_open(&listener,
-	    env->service->conf->control, reason);
+	enum status status = control_socket_open(&listener, env->service->conf->control, reason);
 	if (status != OK)
 		return status;
 	*out = create(env, listener, reason);
@@ -331,10 +311,8 @@ void
 http_server_accept(struct http_server *server)
 {
 	/* the library wants an IP address */
-	const struct net_client client = {
-		.address = { .storage.ss_family = AF_INET,
-		    .len = sizeof(struct sockaddr_in) }
-	};
+	const struct net_client client = { .address = { .storage.ss_family = AF_INET,
+					       .len = sizeof(struct sockaddr_in) } };
 	const int fd = accept4(server->listener, NULL, NULL, SOCK_CLOEXEC);
 
 	if (fd < 0) {
@@ -362,8 +340,8 @@ http_server_configure(struct http_server *server, const struct conf *conf)
 	pthread_mutex_lock(&server->mutex);
 	server->allow_query = conf->allow_query;
 	server->proxy_trusted = conf->proxy_trusted;
-	memcpy(server->proxy_user_header, conf->proxy_user_header,
-	    sizeof server->proxy_user_header);
+	memcpy(
+	    server->proxy_user_header, conf->proxy_user_header, sizeof server->proxy_user_header);
 	pthread_mutex_unlock(&server->mutex);
 }
 

@@ -34,8 +34,8 @@ struct http_env {
  * @param out set if OK is returned; give it to http_server_stop.
  * @return OK; ERR_FULL, or an error of relay_start, with reason.
  */
-MUST_CHECK enum status http_server_start(struct http_server **out,
-    const struct http_env *env, struct reason *reason);
+MUST_CHECK enum status http_server_start(
+    struct http_server **out, const struct http_env *env, struct reason *reason);
 
 /*
  * Listen at listen.control. Root and the user of e164d may connect, and are the
@@ -43,8 +43,8 @@ MUST_CHECK enum status http_server_start(struct http_server **out,
  * @return as above; ERR_LOCKED if another process listens there; ERR_EXISTS if
  * the path is not a socket; ERR_IO.
  */
-MUST_CHECK enum status http_server_start_socket(struct http_server **out,
-    const struct http_env *env, struct reason *reason);
+MUST_CHECK enum status http_server_start_socket(
+    struct http_server **out, const struct http_env *env, struct reason *reason);
 
 /* The listening Unix socket, to poll for input. */
 int http_server_listener(const struct http_server *server);

@@ -21,8 +21,7 @@ struct cookie_search {
 };
 
 static enum MHD_Result
-match_cookie(void *arg, enum MHD_ValueKind kind, const char *name,
-    const char *value)
+match_cookie(void *arg, enum MHD_ValueKind kind, const char *name, const char *value)
 {
 	struct cookie_search *cookie = arg;
 
@@ -40,8 +39,8 @@ http_cookie(const struct http_call *call)
 {
 	struct cookie_search cookie = { .name = cookie_name(call) };
 
-	(void)MHD_get_connection_values(call->exchange->mhd, MHD_COOKIE_KIND,
-	    match_cookie, &cookie);
+	(void)MHD_get_connection_values(
+	    call->exchange->mhd, MHD_COOKIE_KIND, match_cookie, &cookie);
 	return cookie.value;
 }
 
@@ -51,8 +50,7 @@ http_set_cookie(struct http_call *call, const char *token, uint64_t life_s)
 	char field[TOKEN_TEXT + 100];
 
 	snprintf(field, sizeof field,
-	    "%s=%s; Max-Age=%" PRIu64
-	    "; Path=/; HttpOnly; SameSite=Strict; Secure",
+	    "%s=%s; Max-Age=%" PRIu64 "; Path=/; HttpOnly; SameSite=Strict; Secure",
 	    cookie_name(call), token, life_s);
 	http_reply_header(call, "Set-Cookie", field);
 	sec_wipe(field, sizeof field);

@@ -29,11 +29,10 @@ describe_caller(const struct http_call *call)
 	if (call->caller == CALLER_OPERATOR)
 		return json_pack("{ss,ss}", "role", "operator", "may", "all");
 	if (call->caller == CALLER_SUBSCRIBER)
-		return json_pack("{ss,ss}", "role", "subscriber", "number",
-		    tn_format(number, call->subscriber));
-	return json_pack("{ss,so,ss*,ss}", "role",
-	    key_role_name(actor->role, may), "name", http_dname(&actor->key),
-	    "ocn", actor->ocn[0] != '\0' ? actor->ocn : NULL, "may",
+		return json_pack(
+		    "{ss,ss}", "role", "subscriber", "number", tn_format(number, call->subscriber));
+	return json_pack("{ss,so,ss*,ss}", "role", key_role_name(actor->role, may), "name",
+	    http_dname(&actor->key), "ocn", actor->ocn[0] != '\0' ? actor->ocn : NULL, "may",
 	    key_may_name(call->only_reads ? KEY_MAY_READ : may));
 }
 
@@ -50,8 +49,7 @@ reply_with_token(struct http_call *call, bool is_shown)
 	if (is_shown)
 		json_object_set_new(login, "token", json_string(text));
 	http_reply(call, 200, login);
-	http_set_cookie(call, text,
-	    token->ends_s > now_s ? token->ends_s - now_s : 0);
+	http_set_cookie(call, text, token->ends_s > now_s ? token->ends_s - now_s : 0);
 	sec_wipe(text, sizeof text);
 }
 
@@ -83,16 +81,13 @@ begin_key_session(struct http_call *call)
 	struct token *token = &call->exchange->token;
 	const struct keyring_key *key = NULL;
 
-	*token = (struct token){ .version = call->actor.key_version,
-		.session = new_session(),
-		.key = call->actor.key };
+	*token = (struct token){
+		.version = call->actor.key_version, .session = new_session(), .key = call->actor.key
+	};
 	if (http_version_acquire(call) != NULL)
-		key = keyring_find(publish_keyring(call->exchange->server
-						       ->reader),
-		    &token->key);
-	reply_signed_in(call,
-	    key != NULL &&
-		sign_outs_has(&key->sign_outs, token->version, token->session));
+		key = keyring_find(publish_keyring(call->exchange->server->reader), &token->key);
+	reply_signed_in(
+	    call, key != NULL && sign_outs_has(&key->sign_outs, token->version, token->session));
 	http_version_release(call);
 }
 
@@ -105,9 +100,9 @@ begin_subscriber_session(struct http_call *call)
 	bool is_ended = false;
 
 	call->caller = CALLER_SUBSCRIBER;
-	call->exchange->token = (struct token){ .version = job->verifier,
-		.session = new_session(),
-		.number = call->subscriber };
+	call->exchange->token = (struct token){
+		.version = job->verifier, .session = new_session(), .number = call->subscriber
+	};
 	const enum status status = http_subscriber_signed_out(&is_ended, call);
 	if (status == OK)
 		reply_signed_in(call, is_ended);
@@ -126,12 +121,12 @@ after_pin_check(struct http_call *call)
 		http_refuse(call, 429, ERROR_CODE_PIN_LOCKED, NULL,
 		    "too many wrong PINs from this address: try later");
 	} else if (job->result == SUBSCRIBER_BUSY) {
-		http_refuse(call, 429, ERROR_CODE_BUSY, NULL,
-		    "too many PINs at the same time: try again");
+		http_refuse(
+		    call, 429, ERROR_CODE_BUSY, NULL, "too many PINs at the same time: try again");
 	} else {
 		http_refuse(call, 401, ERROR_CODE_PIN_WRONG, NULL,
-		    "the PIN is wrong, or the number has none of %d characters "
-		    "or more: its carrier can set a new one",
+		    "the PIN is wrong, or the number has none of %d characters or more: its "
+		    "carrier can set a new one",
 		    PIN_SUBSCRIBER_MIN);
 	}
 }
@@ -145,16 +140,14 @@ on_pin_checked(struct subscriber_job *job)
 static void
 hand_to_subscriber_worker(struct http_exchange *exchange)
 {
-	subscriber_worker_submit(exchange->server->env.subscribers,
-	    exchange->call.state);
+	subscriber_worker_submit(exchange->server->env.subscribers, exchange->call.state);
 }
 
 /* The worker is that of a subscriber's UPDATE, so the backoff is the same. */
 static void
 check_pin(struct http_call *call, struct blob pin)
 {
-	struct subscriber_job *job = call->state = arena_alloc(&call->arena,
-	    sizeof *job);
+	struct subscriber_job *job = call->state = arena_alloc(&call->arena, sizeof *job);
 
 	call->subscriber = call->subject.tn;
 	const struct owner number = subject_owner(call->subject, "", "");
@@ -166,11 +159,9 @@ check_pin(struct http_call *call, struct blob pin)
 		.arg = call->exchange,
 		.result = SUBSCRIBER_WRONG,
 	};
-	if (!call->subject.is_block && pin.len >= PIN_SUBSCRIBER_MIN &&
-	    pin_is_valid(pin))
-		job->result = subscriber_worker_ask(call->exchange->server->env
-							.subscribers,
-		    &job->client);
+	if (!call->subject.is_block && pin.len >= PIN_SUBSCRIBER_MIN && pin_is_valid(pin))
+		job->result =
+		    subscriber_worker_ask(call->exchange->server->env.subscribers, &job->client);
 	http_continue(call, HTTP_INLINE, after_pin_check);
 	if (job->result == SUBSCRIBER_WAITS)
 		call->exchange->hand_over = hand_to_subscriber_worker;
@@ -186,12 +177,11 @@ http_sign_in(struct http_call *call)
 	const char *number = NULL;
 	const char *pin = NULL;
 
-	if (!http_unpack(call, "{s?s,s?s,s?s,s?s}", "name", &name, "secret",
-		&secret, "number", &number, "pin", &pin))
+	if (!http_unpack(call, "{s?s,s?s,s?s,s?s}", "name", &name, "secret", &secret, "number",
+		&number, "pin", &pin))
 		return;
 	if (json_object_size(call->body) != 2 ||
-	    ((name == NULL || secret == NULL) &&
-		(number == NULL || pin == NULL))) {
+	    ((name == NULL || secret == NULL) && (number == NULL || pin == NULL))) {
 		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "expected name and secret, or number and pin");
 	} else if (number != NULL) {

@@ -15,12 +15,10 @@ static bool
 take_turn(struct http_exchange *exchange)
 {
 	struct http_server *server = exchange->server;
-	uint8_t
-	    *n = &server->n_answers[exchange->call.account % HTTP_TURN_BUCKETS];
+	uint8_t *n = &server->n_answers[exchange->call.account % HTTP_TURN_BUCKETS];
 
 	/* a suspended connection cannot be closed */
-	exchange->has_turn = exchange->connection->is_evicted ||
-	    server->is_stopping;
+	exchange->has_turn = exchange->connection->is_evicted || server->is_stopping;
 	if (*n < ROUND_ANSWERS_MAX) {
 		++*n;
 		exchange->has_turn = true;
@@ -51,8 +49,7 @@ http_turn_begin_round(struct http_server *server)
 	struct http_exchange *next;
 
 	memset(server->n_answers, 0, sizeof server->n_answers);
-	for (struct http_exchange *at = TAILQ_FIRST(&server->deferred);
-	     at != NULL; at = next) {
+	for (struct http_exchange *at = TAILQ_FIRST(&server->deferred); at != NULL; at = next) {
 		next = TAILQ_NEXT(at, deferred_entry);
 		if (!take_turn(at))
 			continue;

@@ -21,13 +21,11 @@ describe(const struct warning *warning, const char *type, const char *text_key)
 {
 	const char *text = warning->reason.text;
 	json_t *out = json_pack("{ss*,ss,so*,so}", "type", type, "code",
-	    warning_code_id(warning->code), "number",
-	    http_subject(warning->subject), text_key,
+	    warning_code_id(warning->code), "number", http_subject(warning->subject), text_key,
 	    http_string(text, strlen(text)));
 
 	if (warning->count > 0)
-		json_object_set_new(out, "count",
-		    json_integer((json_int_t)warning->count));
+		json_object_set_new(out, "count", json_integer((json_int_t)warning->count));
 	return out;
 }
 

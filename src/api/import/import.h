@@ -42,7 +42,7 @@ enum {
 	IMPORT_BATCH_ROWS = 1000,
 	IMPORT_BATCH_BYTES = 1 << 20,     /* that its rows occupy in an arena */
 	IMPORT_ROUTE_BATCHES_MAX = 10000, /* of kept routes, for one request */
-	IMPORT_LINES_MAX = 10000, /* of each type, but a sync's differences */
+	IMPORT_LINES_MAX = 10000,         /* of each type, but a sync's differences */
 };
 
 struct import_options {
@@ -50,8 +50,7 @@ struct import_options {
 	bool keeps_going;
 	bool takes_over;
 	bool forces;
-	bool
-	    assigns; /* a range in the column `number` stands for assignments */
+	bool assigns;     /* a range in the column `number` stands for assignments */
 	const char *list; /* the name of the list to sync, or NULL */
 };
 
@@ -102,8 +101,8 @@ struct import {
 void import_read(struct import *import);
 
 /* Read the row of a number or block. @return false: the file has none. */
-bool import_find_row(const struct import *import, struct arena *arena,
-    struct row *out, struct blob owner);
+bool import_find_row(
+    const struct import *import, struct arena *arena, struct row *out, struct blob owner);
 
 /* Whether the file has the column `lrn`, and a row sets none. */
 bool import_has_empty_lrn(const struct import *import, const struct row *row);
@@ -123,9 +122,8 @@ enum step_part {
 
 /* Give a request the records of some steps. Those at pseudo-names become
  * prerequisites. @return false: they do not fit into one request. */
-bool import_request(struct request *request, const struct import *import,
-    struct arena *arena, const struct row *steps, size_t n,
-    enum step_part part);
+bool import_request(struct request *request, const struct import *import, struct arena *arena,
+    const struct row *steps, size_t n, enum step_part part);
 
 /* The third pass: carry out the plan. */
 void import_send(struct import *import);
@@ -136,33 +134,32 @@ void import_send(struct import *import);
  * Queue an error or a difference for the progress stream.
  * @param row NULL if it is not about a row.
  */
-void import_report(struct import *import, enum import_line type,
-    const struct row *row, struct position at, const char *code,
-    const char *format, ...) __attribute__((format(printf, 6, 7)));
+void import_report(struct import *import, enum import_line type, const struct row *row,
+    struct position at, const char *code, const char *format, ...)
+    __attribute__((format(printf, 6, 7)));
 
 /* Report and count a warning of the rules, or one of the importer itself.
  * @param row NULL if it is not about a row. */
-void import_report_warning(struct import *import, const struct row *row,
-    const struct warning *warning);
-void import_warn(struct import *import, const struct row *row,
-    enum warning_code code, const char *format, ...)
-    __attribute__((format(printf, 4, 5)));
+void import_report_warning(
+    struct import *import, const struct row *row, const struct warning *warning);
+void import_warn(struct import *import, const struct row *row, enum warning_code code,
+    const char *format, ...) __attribute__((format(printf, 4, 5)));
 
 /* Report and count an error of the file or of a row. */
-void import_refuse(struct import *import, const struct row *row,
-    struct position at, enum error_code error_code, const char *text);
+void import_refuse(struct import *import, const struct row *row, struct position at,
+    enum error_code error_code, const char *text);
 
 /* The same for a step that the rules have refused in a request of its own. */
-void import_refuse_step(struct import *import, const struct row *step,
-    const struct outcome *outcome);
+void import_refuse_step(
+    struct import *import, const struct row *step, const struct outcome *outcome);
 
 /* The position in the file of a change of such a request. */
 struct position step_position(const struct row *step, size_t change);
 
 /* Report what a step of a dry run would do.
  * @param before, after its values, or NULL; `after` is consumed. */
-void import_report_change(struct import *import, const struct row *step,
-    enum effect effect, json_t *before, json_t *after);
+void import_report_change(struct import *import, const struct row *step, enum effect effect,
+    json_t *before, json_t *after);
 
 /* Count a row that is done. */
 void import_count(struct import *import, enum effect effect);
@@ -172,8 +169,7 @@ bool import_seal(struct import *import, struct spool *spool);
 
 /* End the import because the registrar cannot go on. Only the first call
  * counts. */
-void import_interrupt(struct import *import, enum status status,
-    const char *text);
+void import_interrupt(struct import *import, enum status status, const char *text);
 
 /* Write the progress and the queued lines, if that is due or urgent. The import
  * is interrupted if the client has gone. */

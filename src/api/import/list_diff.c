@@ -47,19 +47,16 @@ may_delete(const struct request_rr *rr, uint16_t type, struct blob rdata)
 
 	if (rr->rclass == CLASS_ANY)
 		return type == rr->type;
-	const struct attribute deleted = { .name = { rr->rdata.data + 1,
-					       rr->rdata.len - 1 } };
+	const struct attribute deleted = { .name = { rr->rdata.data + 1, rr->rdata.len - 1 } };
 	if (type == TYPE_NAPTR)
-		return blob_is(deleted.name, "route") ||
-		    blob_is(deleted.name, "naptr");
+		return blob_is(deleted.name, "route") || blob_is(deleted.name, "naptr");
 	return type == TYPE_TXT && attribute_read(&attribute, rdata) &&
 	    attribute_same_name(&attribute, &deleted);
 }
 
 /* Whether a row adds again all that one of its changes deletes. */
 static bool
-deletes_nothing(const struct row *row, const struct request_rr *rr,
-    struct blob records)
+deletes_nothing(const struct row *row, const struct request_rr *rr, struct blob records)
 {
 	struct blob lrn = { .len = 0 };
 	struct rrset rrset;
@@ -70,8 +67,7 @@ deletes_nothing(const struct row *row, const struct request_rr *rr,
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			if (may_delete(rr, rrset.type, rdata) &&
 			    !row_adds(row, rrset.type, rdata) &&
-			    (rrset.type != TYPE_NAPTR ||
-				!lrn_is_naptr(lrn, rdata)))
+			    (rrset.type != TYPE_NAPTR || !lrn_is_naptr(lrn, rdata)))
 				return false;
 		}
 	}
@@ -81,16 +77,15 @@ deletes_nothing(const struct row *row, const struct request_rr *rr,
 /* Whether a record of the list has all that its row says. "No" only means that
  * the rules decide, as they do for subscriber data. */
 static bool
-is_unchanged(const struct import *import, const struct row *row,
-    struct blob records, const struct numbering *stored)
+is_unchanged(const struct import *import, const struct row *row, struct blob records,
+    const struct numbering *stored)
 {
 	const struct digits_range digits = row_lengths(row);
 	struct rrset rrset;
 	struct blob value;
 
 	if (digits.max != 0 &&
-	    (digits.min != stored->digits.min ||
-		digits.max != stored->digits.max))
+	    (digits.min != stored->digits.min || digits.max != stored->digits.max))
 		return false;
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
@@ -102,13 +97,11 @@ is_unchanged(const struct import *import, const struct row *row,
 		} else if (!rrset_find(records, rr->type, &rrset) ||
 		    (!rrset_has_rdata(&rrset, rr->rdata) &&
 			(rr->type != TYPE_TXT ||
-			    !attribute_is(rr->rdata, ATTRIBUTE_SINCE,
-				&value)))) {
+			    !attribute_is(rr->rdata, ATTRIBUTE_SINCE, &value)))) {
 			return false;
 		}
 	}
-	return stored->kind != NUMBERING_ASSIGNMENT ||
-	    !import_has_empty_lrn(import, row) ||
+	return stored->kind != NUMBERING_ASSIGNMENT || !import_has_empty_lrn(import, row) ||
 	    !attribute_in(records, ATTRIBUTE_LRN, &value);
 }
 
@@ -127,19 +120,16 @@ static struct content *
 content_of(struct merge *merge, const struct image_number *found)
 {
 	struct planner *planner = merge->planner;
-	struct content
-	    *content = &merge->contents[(uintptr_t)found->template % CONTENTS];
+	struct content *content = &merge->contents[(uintptr_t)found->template % CONTENTS];
 	struct node node;
 
 	if (!found->is_block && content->template == found->template)
 		return content;
 	const struct owner owner = numbers_owner(found->tn, found->is_block);
-	image_get(planner->sandbox.base, owner_blob(&owner), &planner->arena,
-	    &node);
+	image_get(planner->sandbox.base, owner_blob(&owner), &planner->arena, &node);
 	*content = (struct content){ .records = node.rrsets,
 		.stored = numbering_in(node.rrsets, found->is_block) };
-	content->is_listed = blob_is(content->stored.list,
-	    planner->import->options.list);
+	content->is_listed = blob_is(content->stored.list, planner->import->options.list);
 	if (!found->is_block && is_constant(found->template))
 		content->template = found->template;
 	return content;
@@ -147,19 +137,16 @@ content_of(struct merge *merge, const struct image_number *found)
 
 /* Whether the row of an entry would leave a name as it is. */
 static bool
-matches(struct planner *planner, struct content *content,
-    struct file_name entry)
+matches(struct planner *planner, struct content *content, struct file_name entry)
 {
 	const struct import *import = planner->import;
-	const uint64_t original = 1 +
-	    spool_original(&import->rows, entry.value);
+	const uint64_t original = 1 + spool_original(&import->rows, entry.value);
 
 	if (!content->is_listed && import->options.takes_over)
 		return false;
 	if (content->equal_row != original) {
 		const struct row row = planner_row(planner, entry);
-		if (is_unchanged(import, &row, content->records,
-			&content->stored))
+		if (is_unchanged(import, &row, content->records, &content->stored))
 			content->equal_row = original;
 	}
 	return content->equal_row == original;
@@ -185,14 +172,11 @@ pass_rows(struct merge *merge, uint64_t key)
 }
 
 static void
-count_held(struct merge *merge, struct subject subject,
-    const struct numbering *stored)
+count_held(struct merge *merge, struct subject subject, const struct numbering *stored)
 {
-	if (tn_count(merge->outermost) > 0 &&
-	    tn_is_prefix(merge->outermost, subject.tn))
+	if (tn_count(merge->outermost) > 0 && tn_is_prefix(merge->outermost, subject.tn))
 		return;
-	merge->diff->n_held += numbering_size(stored->digits,
-	    tn_count(subject.tn));
+	merge->diff->n_held += numbering_size(stored->digits, tn_count(subject.tn));
 	if (subject.is_block)
 		merge->outermost = subject.tn;
 }
@@ -208,16 +192,15 @@ report_if_ported(struct planner *planner, struct subject subject)
 	if (!state.is_ported)
 		return;
 	planner->import->n_unlisted++;
-	import_report(planner->import, LINE_DIFFERENCE, &row, row.at,
-	    "unlisted", "it is ported to %.*s, but no list has it",
-	    (int)state.holder.len, (const char *)state.holder.data);
+	import_report(planner->import, LINE_DIFFERENCE, &row, row.at, "unlisted",
+	    "it is ported to %.*s, but no list has it", (int)state.holder.len,
+	    (const char *)state.holder.data);
 }
 
 /* Whether a name without a row leaves the registry or its list. A withdrawn
  * block stops aging when a row around it allocates its numbers again. */
 static bool
-is_gone(struct planner *planner, const struct image_number *found,
-    bool is_listed)
+is_gone(struct planner *planner, const struct image_number *found, bool is_listed)
 {
 	const struct subject subject = { found->tn, found->is_block };
 	uint64_t around[TN_DIGITS_MAX];
@@ -245,16 +228,14 @@ merge_name(struct merge *merge, const struct image_number *found)
 	merge->last_key = key;
 	struct content *content = content_of(merge, found);
 	const struct numbering *stored = &content->stored;
-	if (stored->kind != NUMBERING_ALLOCATION &&
-	    stored->kind != NUMBERING_ASSIGNMENT)
+	if (stored->kind != NUMBERING_ALLOCATION && stored->kind != NUMBERING_ASSIGNMENT)
 		return;
 	struct file_name *entry = pass_rows(merge, key);
 	if (content->is_listed && found->holder != NULL)
 		count_held(merge, subject, stored);
 	if (entry != NULL) {
 		if (merge->next_row + PREFETCH_ROWS < import->names.n)
-			spool_prefetch(&import->rows,
-			    entry[PREFETCH_ROWS].value);
+			spool_prefetch(&import->rows, entry[PREFETCH_ROWS].value);
 		if (matches(planner, content, *entry)) {
 			import_count(import, EFFECT_NONE);
 			merge->next_row++;
@@ -262,11 +243,10 @@ merge_name(struct merge *merge, const struct image_number *found)
 				entry->value = UNCHANGED;
 		}
 	} else if (is_gone(planner, found, content->is_listed)) {
-		file_names_add(subject.is_block ? &merge->diff->gone_blocks :
-						  &merge->diff->gone_numbers,
+		file_names_add(
+		    subject.is_block ? &merge->diff->gone_blocks : &merge->diff->gone_numbers,
 		    (struct file_name){ .key = key });
-	} else if (merge->reports_unlisted && !subject.is_block &&
-	    stored->list.len == 0) {
+	} else if (merge->reports_unlisted && !subject.is_block && stored->list.len == 0) {
 		report_if_ported(planner, subject);
 	}
 }
@@ -275,9 +255,7 @@ merge_name(struct merge *merge, const struct image_number *found)
 static bool
 merge_batch(struct merge *merge)
 {
-	const struct selection rest = {
-		.from = file_name_subject(merge->last_key).tn
-	};
+	const struct selection rest = { .from = file_name_subject(merge->last_key).tn };
 	struct numbers_walk walk;
 	struct image_number found;
 

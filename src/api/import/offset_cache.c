@@ -37,13 +37,11 @@ offset_cache_put(struct offset_cache *cache, struct blob key, uint64_t offset)
 }
 
 bool
-offset_cache_get(const struct offset_cache *cache, struct blob key,
-    uint64_t *out)
+offset_cache_get(const struct offset_cache *cache, struct blob key, uint64_t *out)
 {
 	const struct offset_slot *slot = slot_of(cache, key);
 
-	if (slot == NULL ||
-	    !blob_equal(key, (struct blob){ slot->key, slot->len }))
+	if (slot == NULL || !blob_equal(key, (struct blob){ slot->key, slot->len }))
 		return false;
 	*out = slot->offset;
 	return true;

@@ -16,12 +16,10 @@ struct offset_cache {
 };
 
 /* Remember an offset, unless the key is empty or too long. */
-void offset_cache_put(struct offset_cache *cache, struct blob key,
-    uint64_t offset);
+void offset_cache_put(struct offset_cache *cache, struct blob key, uint64_t offset);
 
 /* Get the offset of a key. @return false: it is unknown. */
-bool offset_cache_get(const struct offset_cache *cache, struct blob key,
-    uint64_t *out);
+bool offset_cache_get(const struct offset_cache *cache, struct blob key, uint64_t *out);
 
 /* Free the memory. */
 void offset_cache_clear(struct offset_cache *cache);

@@ -26,13 +26,11 @@ refuse_holder(struct import *import, const struct target *target)
 	const struct position at = row_ocn(&target->row, &ocn)->at;
 
 	reason_set(&why,
-	    "%s is held by %.*s, not %.*s: to change that, write %.*s into a "
-	    "column 'from', or use --take-over",
-	    subject_format(number, target->subject), (int)holder.len,
-	    (const char *)holder.data, (int)ocn.len, (const char *)ocn.data,
-	    (int)holder.len, (const char *)holder.data);
-	import_refuse(import, &target->row, at, ERROR_CODE_NOT_HOLDER,
-	    why.text);
+	    "%s is held by %.*s, not %.*s: to change that, write %.*s into a column 'from', or use "
+	    "--take-over",
+	    subject_format(number, target->subject), (int)holder.len, (const char *)holder.data,
+	    (int)ocn.len, (const char *)ocn.data, (int)holder.len, (const char *)holder.data);
+	import_refuse(import, &target->row, at, ERROR_CODE_NOT_HOLDER, why.text);
 }
 
 /* Whether the row or the caller asks for a change of holder. */
@@ -55,14 +53,12 @@ check_authority(struct planner *planner, const struct target *target)
 	if (target_is_taken(target) && !asks_to_take(import, row) &&
 	    (target_is_stored(target) ||
 		(!import->options.is_raw &&
-		    !planner_file_allocates(planner, target->subject, state,
-			NULL)))) {
+		    !planner_file_allocates(planner, target->subject, state, NULL)))) {
 		refuse_holder(import, target);
 		return false;
 	}
-	if (target->ocn.len > 0 || target->subject.is_block ||
-	    state->holder.len > 0 || state->records.len > 0 ||
-	    row_reserves(row) || import->options.is_raw ||
+	if (target->ocn.len > 0 || target->subject.is_block || state->holder.len > 0 ||
+	    state->records.len > 0 || row_reserves(row) || import->options.is_raw ||
 	    import->options.forces)
 		return true;
 	import_refuse(import, row, row->at, ERROR_CODE_NOT_ALLOCATED,
@@ -78,15 +74,13 @@ check_edge(struct import *import, const struct target *target)
 {
 	const struct row *row = &target->row;
 
-	if (row->range_digits != tn_count(target->subject.tn) ||
-	    target_is_stored(target) ||
-	    (target->state.holder.len > 0 &&
-		target->state.stored.digits.max != 0) ||
+	if (row->range_digits != tn_count(target->subject.tn) || target_is_stored(target) ||
+	    (target->state.holder.len > 0 && target->state.stored.digits.max != 0) ||
 	    (!import_is_by_carrier(import) && row_lengths(row).max != 0))
 		return true;
 	import_refuse(import, row, row->at, ERROR_CODE_FORMAT,
-	    "the range does not consist of whole blocks: to assign its "
-	    "numbers, write FIRST..LAST into 'number', and use --assignments");
+	    "the range does not consist of whole blocks: to assign its numbers, write FIRST..LAST "
+	    "into 'number', and use --assignments");
 	return false;
 }
 
@@ -99,16 +93,13 @@ plan_row(struct planner *planner, struct row *row, bool is_last)
 	struct target target;
 
 	if (kind != NAME_NUMBER && kind != NAME_BLOCK) {
-		const bool is_new = planner_records(planner, row->name).len ==
-		    0;
+		const bool is_new = planner_records(planner, row->name).len == 0;
 		planner_try(planner, row, is_new ? EFFECT_ADD : EFFECT_CHANGE);
 		return;
 	}
 	target_find(&target, planner, row);
-	if (!target_check_from(planner, &target) ||
-	    !check_edge(import, &target) ||
-	    (!import_is_by_carrier(import) &&
-		!check_authority(planner, &target)))
+	if (!target_check_from(planner, &target) || !check_edge(import, &target) ||
+	    (!import_is_by_carrier(import) && !check_authority(planner, &target)))
 		return;
 	enum effect effect = target_effect(&target);
 	if (target_is_taken(&target) && asks_to_take(import, row))
@@ -141,8 +132,7 @@ plan_other(void *arg, struct file_name name)
 	struct row row = planner_row(&plan->planner, name);
 
 	if (!row.is_delete && !file_names_has_entry(&plan->early, name))
-		plan_row(&plan->planner, &row,
-		    !plan->planner.import->has_deletes);
+		plan_row(&plan->planner, &row, !plan->planner.import->has_deletes);
 }
 
 /* Whether an entry is the row of a block that leaves its holder. */
@@ -157,8 +147,7 @@ is_transfer(struct planner *planner, struct file_name name)
 	if (row.is_delete || name_classify(row.name).kind != NAME_BLOCK)
 		return false;
 	target_find(&target, planner, &row);
-	return target_is_taken(&target) ||
-	    (target.state.holder.len > 0 && row_reserves(&row));
+	return target_is_taken(&target) || (target.state.holder.len > 0 && row_reserves(&row));
 }
 
 /* Collect the rows of the first stage. One that names no carrier is meant for
@@ -176,19 +165,15 @@ find_early(struct plan *plan)
 			continue;
 		}
 		const struct tn tn = file_name_subject(names->names[i].key).tn;
-		const uint64_t number = file_name_key_of((struct subject){
-		    tn, false });
+		const uint64_t number = file_name_key_of((struct subject){ tn, false });
 		if (i > 0 && names->names[i - 1].key == number)
 			i--;
 		for (; i < names->n && planner_next_row(planner) &&
-		     tn_is_prefix(tn,
-			 file_name_subject(names->names[i].key).tn);
+		     tn_is_prefix(tn, file_name_subject(names->names[i].key).tn);
 		     i++) {
-			const struct row row = planner_row(planner,
-			    names->names[i]);
+			const struct row row = planner_row(planner, names->names[i]);
 			if (!row.is_delete &&
-			    (row_ocn(&row, &ocn) != NULL || row.from.len > 0 ||
-				row_reserves(&row)))
+			    (row_ocn(&row, &ocn) != NULL || row.from.len > 0 || row_reserves(&row)))
 				file_names_add(&plan->early, names->names[i]);
 		}
 	}
@@ -207,8 +192,7 @@ is_or_was_ported(struct planner *planner, const struct target *target)
 	if (target->state.is_ported)
 		return true;
 	image_view_init(&view, planner->sandbox.base);
-	ensure(number_state_find(&before,
-		   number_reader_make(&planner->arena, &view.view),
+	ensure(number_state_find(&before, number_reader_make(&planner->arena, &view.view),
 		   target->subject) == OK);
 	return before.is_ported;
 }
@@ -246,8 +230,7 @@ plan_delete(void *arg, struct file_name name)
 	/* a port list also has numbers that only have their own routing
 	 * number */
 	const bool returns = !import_is_by_carrier(import) &&
-	    state->stored.kind == NUMBERING_ASSIGNMENT &&
-	    state->status == NUMBER_ASSIGNED &&
+	    state->stored.kind == NUMBERING_ASSIGNMENT && state->status == NUMBER_ASSIGNED &&
 	    (row.digits.max == 0 || state->allocation.is_block) &&
 	    (is_or_was_ported(planner, &target) ||
 		(takes_over && !is_other && state->allocation.is_block));
@@ -281,8 +264,7 @@ import_plan(struct import *import)
 	planner_visit(planner, &plan.early, INNER_FIRST, plan_early, planner);
 	planner_visit(planner, &import->names, OUTER_FIRST, plan_other, &plan);
 	if (import->has_deletes)
-		planner_visit(planner, &import->names, INNER_FIRST, plan_delete,
-		    planner);
+		planner_visit(planner, &import->names, INNER_FIRST, plan_delete, planner);
 	planner_end(planner);
 	file_names_clear(&plan.early);
 }

@@ -16,19 +16,18 @@ queue_line(struct import *import, json_t *line, struct position at)
 {
 	if (at.line > 0)
 		json_object_update_new(line,
-		    json_pack("{sI sI}", "line", (json_int_t)at.line, "column",
-			(json_int_t)at.column));
+		    json_pack(
+			"{sI sI}", "line", (json_int_t)at.line, "column", (json_int_t)at.column));
 	json_array_append_new(import->lines, line);
 }
 
 void
-import_report(struct import *import, enum import_line type,
-    const struct row *row, struct position at, const char *code,
-    const char *format, ...)
+import_report(struct import *import, enum import_line type, const struct row *row,
+    struct position at, const char *code, const char *format, ...)
 {
-	static const char *const types[] = { [LINE_ERROR] = "error",
-		[LINE_WARNING] = "warning",
-		[LINE_DIFFERENCE] = "difference" };
+	static const char *const types[] = {
+		[LINE_ERROR] = "error", [LINE_WARNING] = "warning", [LINE_DIFFERENCE] = "difference"
+	};
 	char number[NAME_TEXT_MAX];
 	struct reason detail;
 	va_list args;
@@ -39,18 +38,14 @@ import_report(struct import *import, enum import_line type,
 	va_start(args, format);
 	reason_vset(&detail, format, args);
 	va_end(args);
-	json_t *line = json_pack("{ss ss* ss so}", "type", types[type],
-	    "number",
-	    row == NULL ? NULL :
-			  owner_describe(number, row->name, &import->apex),
-	    "code", code, "detail",
-	    http_string(detail.text, strlen(detail.text)));
+	json_t *line = json_pack("{ss ss* ss so}", "type", types[type], "number",
+	    row == NULL ? NULL : owner_describe(number, row->name, &import->apex), "code", code,
+	    "detail", http_string(detail.text, strlen(detail.text)));
 	queue_line(import, line, at);
 }
 
 void
-import_report_warning(struct import *import, const struct row *row,
-    const struct warning *warning)
+import_report_warning(struct import *import, const struct row *row, const struct warning *warning)
 {
 	struct position at = { 0, 0 };
 
@@ -63,8 +58,8 @@ import_report_warning(struct import *import, const struct row *row,
 }
 
 void
-import_warn(struct import *import, const struct row *row,
-    enum warning_code code, const char *format, ...)
+import_warn(
+    struct import *import, const struct row *row, enum warning_code code, const char *format, ...)
 {
 	struct warning warning = { .code = code, .change = SIZE_MAX };
 	va_list args;
@@ -85,8 +80,7 @@ describe_warning_counts(const struct import *import)
 	for (enum warning_code code = 0; code < WARNING_CODE_COUNT; code++) {
 		if (import->warning_counts[code] > 0)
 			json_object_set_new(out, warning_code_id(code),
-			    json_integer((json_int_t)
-					     import->warning_counts[code]));
+			    json_integer((json_int_t)import->warning_counts[code]));
 	}
 	return out;
 }
@@ -96,34 +90,28 @@ import_refuse(struct import *import, const struct row *row, struct position at,
     enum error_code error_code, const char *text)
 {
 	import->counts[EFFECT_REFUSED]++;
-	import_report(import, LINE_ERROR, row, at, error_code_id(error_code),
-	    "%s", text);
+	import_report(import, LINE_ERROR, row, at, error_code_id(error_code), "%s", text);
 }
 
 struct position
 step_position(const struct row *step, size_t change)
 {
 	for (size_t i = 0; i < step->n; i++) {
-		if (owner_scope(step->records[i].rr.owner) !=
-			SCOPE_UPDATE_ONLY &&
-		    change-- == 0)
+		if (owner_scope(step->records[i].rr.owner) != SCOPE_UPDATE_ONLY && change-- == 0)
 			return step->records[i].at;
 	}
 	return step->at;
 }
 
 void
-import_refuse_step(struct import *import, const struct row *step,
-    const struct outcome *outcome)
+import_refuse_step(struct import *import, const struct row *step, const struct outcome *outcome)
 {
-	const char *text = outcome->reason.text[0] != '\0' ?
-	    outcome->reason.text :
-	    error_code_text(outcome->error_code);
+	const char *text = outcome->reason.text[0] != '\0' ? outcome->reason.text :
+							     error_code_text(outcome->error_code);
 
 	if (outcome->error_code == ERROR_CODE_PREREQ_RRSET_MISSING)
 		text = "it has changed during the import: run the import again";
-	import_refuse(import, step, step_position(step, outcome->at),
-	    outcome->error_code, text);
+	import_refuse(import, step, step_position(step, outcome->at), outcome->error_code, text);
 	if (import->n_lines[LINE_ERROR] <= IMPORT_LINES_MAX)
 		http_log_refusal(import->call, outcome->error_code, text);
 }
@@ -142,16 +130,15 @@ changes_between(json_t *before, json_t *after)
 			json_t *old = json_object_get(before, name);
 			json_t *new = json_object_get(after, name);
 			if (!json_equal(old, new))
-				json_object_set_new(changes, name,
-				    json_pack("[O?O?]", old, new));
+				json_object_set_new(changes, name, json_pack("[O?O?]", old, new));
 		}
 	}
 	return changes;
 }
 
 void
-import_report_change(struct import *import, const struct row *step,
-    enum effect effect, json_t *before, json_t *after)
+import_report_change(struct import *import, const struct row *step, enum effect effect,
+    json_t *before, json_t *after)
 {
 	static const char *const codes[] = { [EFFECT_ADD] = "added",
 		[EFFECT_CHANGE] = "changed",
@@ -159,12 +146,11 @@ import_report_change(struct import *import, const struct row *step,
 		[EFFECT_RELEASE] = "removed" };
 	const size_t at = json_array_size(import->lines);
 
-	import_report(import, LINE_DIFFERENCE, step, step->at, codes[effect],
-	    "it would be %s", codes[effect]);
+	import_report(import, LINE_DIFFERENCE, step, step->at, codes[effect], "it would be %s",
+	    codes[effect]);
 	json_t *line = json_array_get(import->lines, at);
 	if (line != NULL && after != NULL)
-		json_object_set_new(line, "changes",
-		    changes_between(before, after));
+		json_object_set_new(line, "changes", changes_between(before, after));
 	json_decref(after);
 }
 
@@ -182,8 +168,7 @@ import_seal(struct import *import, struct spool *spool)
 {
 	if (!spool_seal(spool))
 		import_interrupt(import, ERR_IO,
-		    "the registrar cannot write a temporary file: its disk may "
-		    "be full");
+		    "the registrar cannot write a temporary file: its disk may be full");
 	return import_goes_on(import);
 }
 
@@ -197,8 +182,7 @@ import_interrupt(struct import *import, enum status status, const char *text)
 		text = status_text(status);
 	json_array_append_new(import->lines,
 	    json_pack("{ss ss so}", "type", "error", "code",
-		error_code_id(status == ERR_NO_QUORUM ? ERROR_CODE_NOT_DECIDED :
-							ERROR_CODE_FAILED),
+		error_code_id(status == ERR_NO_QUORUM ? ERROR_CODE_NOT_DECIDED : ERROR_CODE_FAILED),
 		"detail", http_string(text, strlen(text))));
 }
 
@@ -224,12 +208,10 @@ import_flush(struct import *import, bool is_urgent)
 	import->next_progress_ms = now_ms + PROGRESS_MS;
 	write_line(import,
 	    json_pack("{ss so* sI sI}", "type", "progress", "action_id",
-		http_action_id(import->call), "done",
-		(json_int_t)import->n_done, "total",
+		http_action_id(import->call), "done", (json_int_t)import->n_done, "total",
 		(json_int_t)import->n_total));
 	for (size_t i = 0; i < json_array_size(import->lines); i++)
-		write_line(import,
-		    json_incref(json_array_get(import->lines, i)));
+		write_line(import, json_incref(json_array_get(import->lines, i)));
 	json_array_clear(import->lines);
 }
 
@@ -242,19 +224,15 @@ import_finish(struct import *import)
 	if (import->is_interrupted)
 		return;
 	write_line(import,
-	    json_pack("{ss sb sI sI sI sI sI sI sI sI so sI sb sO so*}", "type",
-		"result", "ok",
-		import->n_lines[LINE_ERROR] + counts[EFFECT_REFUSED] == 0,
-		"added", (json_int_t)counts[EFFECT_ADD], "changed",
-		(json_int_t)(counts[EFFECT_CHANGE] + counts[EFFECT_PORT]),
-		"ported", (json_int_t)counts[EFFECT_PORT], "removed",
-		(json_int_t)counts[EFFECT_RELEASE], "unchanged",
-		(json_int_t)counts[EFFECT_NONE], "refused",
-		(json_int_t)counts[EFFECT_REFUSED], "unlisted",
-		(json_int_t)import->n_unlisted, "warnings",
-		(json_int_t)import->n_lines[LINE_WARNING], "warning_counts",
-		describe_warning_counts(import), "slot",
-		(json_int_t)import->slot, "stopped", import->is_stopped,
-		"new_carriers", import->new_carriers, "action_id",
+	    json_pack("{ss sb sI sI sI sI sI sI sI sI so sI sb sO so*}", "type", "result", "ok",
+		import->n_lines[LINE_ERROR] + counts[EFFECT_REFUSED] == 0, "added",
+		(json_int_t)counts[EFFECT_ADD], "changed",
+		(json_int_t)(counts[EFFECT_CHANGE] + counts[EFFECT_PORT]), "ported",
+		(json_int_t)counts[EFFECT_PORT], "removed", (json_int_t)counts[EFFECT_RELEASE],
+		"unchanged", (json_int_t)counts[EFFECT_NONE], "refused",
+		(json_int_t)counts[EFFECT_REFUSED], "unlisted", (json_int_t)import->n_unlisted,
+		"warnings", (json_int_t)import->n_lines[LINE_WARNING], "warning_counts",
+		describe_warning_counts(import), "slot", (json_int_t)import->slot, "stopped",
+		import->is_stopped, "new_carriers", import->new_carriers, "action_id",
 		http_action_id(import->call)));
 }

@@ -24,14 +24,13 @@ read_ahead(struct import *import)
 {
 	const struct row_record *record = &import->next.record;
 
-	while ((import->next_status = raw_read(&import->next, &import->source,
-		    &import->next_reason)) == OK &&
+	while ((import->next_status =
+		       raw_read(&import->next, &import->source, &import->next_reason)) == OK &&
 	    record->rr.type == TYPE_SOA && record->rr.owner.len == 0) {
 		if (import->soa.n > 0)
 			continue;
 		import->soa.at = record->at;
-		row_add(&import->soa, &import->call->arena, record->rr,
-		    record->at);
+		row_add(&import->soa, &import->call->arena, record->rr, record->at);
 	}
 }
 
@@ -49,17 +48,14 @@ open_file(struct import *import)
 	struct row_error error = { .path = NULL };
 
 	enum status status = source_adopt(&import->source,
-	    fcntl(fileno(import->call->upload), F_DUPFD_CLOEXEC, 0), "",
-	    &error.reason);
+	    fcntl(fileno(import->call->upload), F_DUPFD_CLOEXEC, 0), "", &error.reason);
 	if (status == OK && import->options.is_raw)
 		read_ahead(import);
 	else if (status == OK)
-		status = csv_read_header(&import->csv, &import->source, options,
-		    &error);
+		status = csv_read_header(&import->csv, &import->source, options, &error);
 	if (status == OK)
 		return true;
-	import_refuse(import, NULL, error.at, ERROR_CODE_FORMAT,
-	    error.reason.text);
+	import_refuse(import, NULL, error.at, ERROR_CODE_FORMAT, error.reason.text);
 	import->is_stopped = true;
 	return false;
 }
@@ -70,18 +66,15 @@ read_lengths(struct digits_range *out, const struct request_rr *rr)
 {
 	struct blob value;
 
-	return rr->type == TYPE_TXT &&
-	    attribute_is(rr->rdata, ATTRIBUTE_DIGITS, &value) &&
-	    owner_scope(rr->owner) == SCOPE_PUBLIC &&
-	    tn_count(subject_at(rr->owner).tn) > 0 &&
+	return rr->type == TYPE_TXT && attribute_is(rr->rdata, ATTRIBUTE_DIGITS, &value) &&
+	    owner_scope(rr->owner) == SCOPE_PUBLIC && tn_count(subject_at(rr->owner).tn) > 0 &&
 	    pool_digits_read(out, value);
 }
 
 /* Consecutive records with one owner form a row. They must be in one request,
  * because the rules validate a name as a whole. */
 static enum status
-read_raw_row(struct import *import, struct row *out, struct arena *arena,
-    struct row_error *error)
+read_raw_row(struct import *import, struct row *out, struct arena *arena, struct row_error *error)
 {
 	const struct row_record *next = &import->next.record;
 	const size_t start = arena->total;
@@ -91,14 +84,12 @@ read_raw_row(struct import *import, struct row *out, struct arena *arena,
 		error->reason = import->next_reason;
 		return import->next_status;
 	}
-	*out = (struct row){ .name = arena_copy_blob(arena, next->rr.owner),
-		.at = next->at };
+	*out = (struct row){ .name = arena_copy_blob(arena, next->rr.owner), .at = next->at };
 	do {
 		if (!read_lengths(&out->digits, &next->rr))
 			row_add(out, arena, next->rr, next->at);
 		read_ahead(import);
-	} while (import->next_status == OK &&
-	    blob_equal(next->rr.owner, out->name) &&
+	} while (import->next_status == OK && blob_equal(next->rr.owner, out->name) &&
 	    arena->total - start < RAW_ROW_BYTES);
 	return OK;
 }
@@ -125,24 +116,20 @@ check_holder(struct import *import, const struct row *row, struct blob ocn)
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
 		if (ocn.len > 0 && rr->type == TYPE_TXT &&
-		    attribute_is(rr->rdata, ATTRIBUTE_OCN, &other) &&
-		    !blob_equal(other, ocn)) {
+		    attribute_is(rr->rdata, ATTRIBUTE_OCN, &other) && !blob_equal(other, ocn)) {
 			struct reason why;
 			reason_set(&why,
-			    "this name has the holder %.*s already: remove one "
-			    "of them",
+			    "this name has the holder %.*s already: remove one of them",
 			    (int)ocn.len, (const char *)ocn.data);
-			import_refuse(import, row, row->records[i].at,
-			    ERROR_CODE_FORMAT, why.text);
+			import_refuse(import, row, row->records[i].at, ERROR_CODE_FORMAT, why.text);
 			return false;
 		}
 	}
 	if (import->options.list == NULL || ocn.len > 0 || row_reserves(row))
 		return true;
 	import_refuse(import, row, row->at, ERROR_CODE_FORMAT,
-	    row->is_delete ?
-		"a sync has no action 'delete': leave the row out" :
-		"each row of a sync needs a value in 'ocn' or 'reserved'");
+	    row->is_delete ? "a sync has no action 'delete': leave the row out" :
+			     "each row of a sync needs a value in 'ocn' or 'reserved'");
 	return false;
 }
 
@@ -157,18 +144,15 @@ note_carrier(struct import *import, const struct row *row, struct blob ocn)
 	if (ocn.len == 0) {
 		const struct name_class class = name_classify(row->name);
 		if (class.kind == NAME_OCN)
-			json_object_set_new(import->carriers, class.ocn,
-			    json_true());
+			json_object_set_new(import->carriers, class.ocn, json_true());
 		return;
 	}
 	const json_t *noted = json_object_getn(import->carriers, key, ocn.len);
-	if (noted == NULL ||
-	    (row->carrier.len > 0 && json_is_null(json_array_get(noted, 0))))
+	if (noted == NULL || (row->carrier.len > 0 && json_is_null(json_array_get(noted, 0))))
 		json_object_setn_new(import->carriers, key, ocn.len,
 		    json_pack("[oI]",
-			row->carrier.len == 0 ?
-			    json_null() :
-			    http_string(row->carrier.data, row->carrier.len),
+			row->carrier.len == 0 ? json_null() :
+						http_string(row->carrier.data, row->carrier.len),
 			(json_int_t)row->at.line));
 }
 
@@ -182,8 +166,7 @@ add_row(struct import *import, struct arena *arena, const struct row *row)
 		(void)row_ocn(row, &ocn);
 	if (!check_digits(import, row) || !check_holder(import, row, ocn))
 		return;
-	file_names_add(&import->names,
-	    (struct file_name){ key, import->rows.len });
+	file_names_add(&import->names, (struct file_name){ key, import->rows.len });
 	spool_add(&import->rows, arena, row, 0);
 	import->has_deletes |= row->is_delete;
 	import->has_assignments |= ocn.len > 0 && !file_name_is_block(key);
@@ -191,8 +174,7 @@ add_row(struct import *import, struct arena *arena, const struct row *row)
 		note_carrier(import, row, ocn);
 	} else if (import->rows.records_len > CARRIER_SPOOL_MAX) {
 		import_refuse(import, row, row->at, ERROR_CODE_TOO_LARGE,
-		    "the ranges of this file stand for too much data: split "
-		    "it");
+		    "the ranges of this file stand for too much data: split it");
 		import->is_stopped = true;
 	}
 }
@@ -202,14 +184,13 @@ static void
 repeat_row(struct import *import, struct subject number, uint64_t original)
 {
 	uint8_t name[E164_NAME_MAX];
-	const struct row row = { .name = { name,
-				     e164_name_write(name, number.tn) },
+	const struct row row = { .name = { name, e164_name_write(name, number.tn) },
 		.at = { import->csv.line.line, 1 } };
 
 	if (!check_digits(import, &row))
 		return;
-	file_names_add(&import->names,
-	    (struct file_name){ file_name_key_of(number), import->rows.len });
+	file_names_add(
+	    &import->names, (struct file_name){ file_name_key_of(number), import->rows.len });
 	spool_repeat(&import->rows, original, number.tn, row.at.line);
 }
 
@@ -269,8 +250,7 @@ add_raw_row(struct import *import, struct arena *arena, struct row_error *error)
 static bool
 rows_equal(const struct row *a, const struct row *b)
 {
-	const struct digits_range lengths[] = { row_lengths(a),
-		row_lengths(b) };
+	const struct digits_range lengths[] = { row_lengths(a), row_lengths(b) };
 	bool is_equal = a->n == b->n && lengths[0].min == lengths[1].min &&
 	    lengths[0].max == lengths[1].max && a->is_delete == b->is_delete &&
 	    blob_equal(a->from, b->from);
@@ -279,16 +259,14 @@ rows_equal(const struct row *a, const struct row *b)
 		const struct request_rr *x = &a->records[i].rr;
 		const struct request_rr *y = &b->records[i].rr;
 		is_equal = x->type == y->type && x->rclass == y->rclass &&
-		    blob_equal(x->owner, y->owner) &&
-		    blob_equal(x->rdata, y->rdata);
+		    blob_equal(x->owner, y->owner) && blob_equal(x->rdata, y->rdata);
 	}
 	return is_equal;
 }
 
 /* Compare two rows of one name. @return false after refusing the second. */
 static bool
-check_duplicate(struct import *import, struct arena *arena,
-    uint64_t first_offset, uint64_t offset)
+check_duplicate(struct import *import, struct arena *arena, uint64_t first_offset, uint64_t offset)
 {
 	char text[NAME_TEXT_MAX];
 	struct reason why;
@@ -300,9 +278,7 @@ check_duplicate(struct import *import, struct arena *arena,
 	(void)spool_get(&import->rows, arena, &row, &offset);
 	if (rows_equal(&first, &row))
 		return true;
-	reason_set(&why,
-	    "%s has different values in line %" PRIu64
-	    ": remove one of the rows",
+	reason_set(&why, "%s has different values in line %" PRIu64 ": remove one of the rows",
 	    owner_describe(text, row.name, &import->apex), first.at.line);
 	import_refuse(import, &row, row.at, ERROR_CODE_FORMAT, why.text);
 	return false;
@@ -320,8 +296,7 @@ drop_duplicates(struct import *import, struct arena *arena)
 		const struct file_name first = names[i++];
 		bool agree = true;
 		for (; i < import->names.n && names[i].key == first.key; i++)
-			agree &= check_duplicate(import, arena, first.value,
-			    names[i].value);
+			agree &= check_duplicate(import, arena, first.value, names[i].value);
 		if (agree)
 			names[n++] = first;
 	}
@@ -334,21 +309,18 @@ check_csv(struct import *import, struct arena *arena)
 	drop_duplicates(import, arena);
 	if (import->csv.n_latin1 > 0)
 		import_warn(import, NULL, WARNING_CODE_ENCODING,
-		    "lines that are not UTF-8 were read as Windows-1252 "
-		    "(Latin-1): %" PRIu64,
+		    "lines that are not UTF-8 were read as Windows-1252 (Latin-1): %" PRIu64,
 		    import->csv.n_latin1);
 	if (import->csv.n_long_ranges > 0)
 		import_warn(import, NULL, WARNING_CODE_RANGE_SPLIT,
-		    "ranges of more than %d numbers are split into parts: "
-		    "%" PRIu64,
+		    "ranges of more than %d numbers are split into parts: %" PRIu64,
 		    RANGE_NUMBERS_MAX, import->csv.n_long_ranges);
 	if (import->options.list != NULL && import->csv.lacks_line_end) {
 		import_refuse(import, NULL,
-		    (struct position){
-			import->source.line, import->source.column },
+		    (struct position){ import->source.line, import->source.column },
 		    ERROR_CODE_FORMAT,
-		    "the last line has no end, so the file may be cut off: "
-		    "fetch it again, or end the line");
+		    "the last line has no end, so the file may be cut off: fetch it again, or end "
+		    "the line");
 		import->is_stopped = true;
 	}
 }
@@ -370,8 +342,7 @@ import_read(struct import *import)
 		if (status == ERR_NOT_FOUND)
 			break;
 		if (status != OK) {
-			import_refuse(import, NULL, error.at, ERROR_CODE_FORMAT,
-			    error.reason.text);
+			import_refuse(import, NULL, error.at, ERROR_CODE_FORMAT, error.reason.text);
 			import->is_stopped = status != ERR_MALFORMED;
 		}
 		if (i % IMPORT_BATCH_ROWS == 0)
@@ -388,8 +359,8 @@ import_read(struct import *import)
 }
 
 bool
-import_find_row(const struct import *import, struct arena *arena,
-    struct row *out, struct blob owner)
+import_find_row(
+    const struct import *import, struct arena *arena, struct row *out, struct blob owner)
 {
 	uint64_t offset;
 

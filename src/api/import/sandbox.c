@@ -8,12 +8,10 @@
 
 /* @return false: the sandbox has not touched the name. */
 static bool
-get_changed(const struct sandbox *sandbox, struct blob owner,
-    struct arena *arena, struct node *out)
+get_changed(const struct sandbox *sandbox, struct blob owner, struct arena *arena, struct node *out)
 {
 	image_get(image_candidate(sandbox->image), owner, arena, out);
-	return out->rrsets.len > 0 ||
-	    overlay_get(&sandbox->deleted, owner, out);
+	return out->rrsets.len > 0 || overlay_get(&sandbox->deleted, owner, out);
 }
 
 static enum status
@@ -24,15 +22,13 @@ get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	if (get_changed(sandbox, owner, arena, out))
 		return OK;
 	if (owner_scope(owner) != SCOPE_PUBLIC)
-		return store_get(engine_store(sandbox->service->engine), owner,
-		    arena, out);
+		return store_get(engine_store(sandbox->service->engine), owner, arena, out);
 	image_get(sandbox->base, owner, arena, out);
 	return OK;
 }
 
 static enum status
-put(struct sandbox *sandbox, struct blob owner, struct arena *arena,
-    const struct node *node)
+put(struct sandbox *sandbox, struct blob owner, struct arena *arena, const struct node *node)
 {
 	struct name_change change = { .owner = owner };
 	struct node old;
@@ -42,8 +38,7 @@ put(struct sandbox *sandbox, struct blob owner, struct arena *arena,
 		overlay_put(&sandbox->deleted, &sandbox->arena, owner, node);
 	if (blob_equal(old.rrsets, node->rrsets))
 		return OK;
-	rrsets_diff(arena, old.rrsets, node->rrsets, &change.removed,
-	    &change.added);
+	rrsets_diff(arena, old.rrsets, node->rrsets, &change.removed, &change.added);
 	return image_apply(sandbox->image, &change);
 }
 
@@ -54,8 +49,7 @@ copy_name(struct sandbox *sandbox, struct owner name, struct arena *arena)
 	struct node node;
 	struct blob ocn;
 
-	if (get(sandbox, owner_blob(&name), arena, &node) != OK ||
-	    node.rrsets.len == 0)
+	if (get(sandbox, owner_blob(&name), arena, &node) != OK || node.rrsets.len == 0)
 		return;
 	(void)put(sandbox, owner_blob(&name), arena, &node);
 	if (name_classify(owner_blob(&name)).kind != NAME_OCN &&
@@ -73,10 +67,8 @@ get_answer(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	const struct tn tn = name_classify(owner).tn;
 
 	for (unsigned n = 1; n <= tn_count(tn); n++) {
-		copy_name(sandbox, numbers_owner(tn_prefix(tn, n), false),
-		    arena);
-		copy_name(sandbox, numbers_owner(tn_prefix(tn, n), true),
-		    arena);
+		copy_name(sandbox, numbers_owner(tn_prefix(tn, n), false), arena);
+		copy_name(sandbox, numbers_owner(tn_prefix(tn, n), true), arena);
 	}
 	image_get_answer(image_candidate(sandbox->image), owner, arena, out);
 }
@@ -87,8 +79,8 @@ next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 	const struct sandbox *sandbox = arg;
 	struct owner own;
 	struct node node;
-	const bool has_own = image_next_below(image_candidate(sandbox->image),
-	    subtree, after, &own);
+	const bool has_own =
+	    image_next_below(image_candidate(sandbox->image), subtree, after, &own);
 
 	while (image_next_below(sandbox->base, subtree, after, out)) {
 		after = owner_blob(out);
@@ -122,18 +114,16 @@ is_delegated(void *arg, struct tn digits)
 }
 
 static enum status
-walk_private(void *arg, struct blob subtree,
-    enum status (*each)(void *each_arg, struct blob owner), void *each_arg)
+walk_private(void *arg, struct blob subtree, enum status (*each)(void *each_arg, struct blob owner),
+    void *each_arg)
 {
 	const struct sandbox *sandbox = arg;
 	struct owner at = { .len = 0 };
 
-	enum status status = store_walk_owners(engine_store(sandbox->service
-								->engine),
-	    subtree, each, each_arg);
+	enum status status =
+	    store_walk_owners(engine_store(sandbox->service->engine), subtree, each, each_arg);
 	while (status == OK &&
-	    image_next_below(image_candidate(sandbox->image), subtree,
-		owner_blob(&at), &at))
+	    image_next_below(image_candidate(sandbox->image), subtree, owner_blob(&at), &at))
 		status = each(each_arg, owner_blob(&at));
 	return status;
 }
@@ -187,8 +177,7 @@ sandbox_leave(struct sandbox *sandbox)
 }
 
 enum status
-sandbox_apply(struct sandbox *sandbox, struct arena *arena,
-    const struct transaction *transaction)
+sandbox_apply(struct sandbox *sandbox, struct arena *arena, const struct transaction *transaction)
 {
 	const struct name_change *changes = transaction->changes;
 	const size_t n = transaction->n_changes;
@@ -198,9 +187,8 @@ sandbox_apply(struct sandbox *sandbox, struct arena *arena,
 	for (size_t i = 0; i < n && status == OK; i++) {
 		status = get(sandbox, changes[i].owner, arena, &nodes[i]);
 		if (status == OK)
-			status = rrsets_patch(arena, &nodes[i].rrsets,
-			    nodes[i].rrsets, changes[i].removed,
-			    changes[i].added);
+			status = rrsets_patch(arena, &nodes[i].rrsets, nodes[i].rrsets,
+			    changes[i].removed, changes[i].added);
 	}
 	for (size_t i = 0; i < n && status == OK; i++)
 		status = put(sandbox, changes[i].owner, arena, &nodes[i]);

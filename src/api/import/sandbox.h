@@ -17,7 +17,7 @@
 #include "storage/overlay.h"
 
 struct sandbox {
-	struct view view; /* valid between sandbox_enter and sandbox_leave */
+	struct view view;                 /* valid between sandbox_enter and sandbox_leave */
 	const struct image_version *base; /* likewise */
 	/* private: */
 	struct service *service;
@@ -34,8 +34,7 @@ struct sandbox {
  * @param len bytes of address space for the changed names.
  * @return OK; ERR_NO_SPACE.
  */
-MUST_CHECK enum status sandbox_init(struct sandbox *out,
-    struct service *service, size_t len);
+MUST_CHECK enum status sandbox_init(struct sandbox *out, struct service *service, size_t len);
 void sandbox_fini(struct sandbox *sandbox);
 
 /* Acquire the published zone, or release it. Do not block in between.
@@ -48,7 +47,7 @@ void sandbox_leave(struct sandbox *sandbox);
  * @return OK; ERR_DIVERGED, with nothing changed, if a private name has changed
  * since: validate again; ERR_FULL, ERR_IO, ERR_CORRUPT: give up.
  */
-MUST_CHECK enum status sandbox_apply(struct sandbox *sandbox,
-    struct arena *arena, const struct transaction *transaction);
+MUST_CHECK enum status sandbox_apply(
+    struct sandbox *sandbox, struct arena *arena, const struct transaction *transaction);
 
 #endif

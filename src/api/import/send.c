@@ -48,8 +48,8 @@ struct batch {
 	struct row steps[IMPORT_BATCH_ROWS];
 	enum effect effects[IMPORT_BATCH_ROWS];
 	size_t n;
-	size_t next; /* the first step that is not done */
-	size_t span; /* steps from there in the request; 0: none is in flight */
+	size_t next;         /* the first step that is not done */
+	size_t span;         /* steps from there in the request; 0: none is in flight */
 	enum step_part part; /* of that request */
 	struct submission submission;
 	sem_t decided;
@@ -75,13 +75,13 @@ struct flight {
 static struct request_rr
 force_record(const char *rdata)
 {
-	return (struct request_rr){ blob_of_text("\6_force"), TYPE_TXT,
-		CLASS_IN, 0, blob_of_text(rdata) };
+	return (struct request_rr){ blob_of_text("\6_force"), TYPE_TXT, CLASS_IN, 0,
+		blob_of_text(rdata) };
 }
 
 bool
-import_request(struct request *request, const struct import *import,
-    struct arena *arena, const struct row *steps, size_t n, enum step_part part)
+import_request(struct request *request, const struct import *import, struct arena *arena,
+    const struct row *steps, size_t n, enum step_part part)
 {
 	const struct import_options *options = &import->options;
 	size_t cap = 3;
@@ -97,10 +97,8 @@ import_request(struct request *request, const struct import *import,
 	if (options->is_raw || (options->forces && options->list == NULL))
 		prereqs[request->n_prereqs++] = force_record("\0011");
 	if (!import_is_by_carrier(import))
-		prereqs[request->n_prereqs++] = force_record(options->list !=
-			    NULL ?
-			"\4sync" :
-			"\6import");
+		prereqs[request->n_prereqs++] =
+		    force_record(options->list != NULL ? "\4sync" : "\6import");
 	if (part == STEP_KEPT_ROUTES)
 		prereqs[request->n_prereqs++] = force_record("\13keep-routes");
 	for (size_t i = 0; i < n; i++) {
@@ -112,8 +110,7 @@ import_request(struct request *request, const struct import *import,
 				changes[request->n_changes++] = *rr;
 		}
 	}
-	return cap <= REQUEST_RRS_MAX &&
-	    request_len(request) <= REQUEST_BYTES_MAX;
+	return cap <= REQUEST_RRS_MAX && request_len(request) <= REQUEST_BYTES_MAX;
 }
 
 /* Runs on the engine thread. */
@@ -138,12 +135,11 @@ submit(struct import *import, struct batch *batch, size_t span)
 	if (batch->span == 0)
 		return;
 	arena_reset(&submission->arena);
-	*submission = (struct submission){
-		.arena = submission->arena, .done = on_decided, .arg = batch
-	};
+	*submission =
+	    (struct submission){ .arena = submission->arena, .done = on_decided, .arg = batch };
 	http_request_init(import->call, request);
-	if (!import_request(request, import, &submission->arena,
-		batch->steps + batch->next, batch->span, batch->part)) {
+	if (!import_request(request, import, &submission->arena, batch->steps + batch->next,
+		batch->span, batch->part)) {
 		submission->status = ERR_TOO_LONG;
 		on_decided(submission);
 		return;
@@ -156,13 +152,10 @@ submit(struct import *import, struct batch *batch, size_t span)
 
 /* Pause before an undecided request is repeated, or give up. */
 static void
-on_undecided(struct import *import, const struct submission *submission,
-    unsigned n_attempts)
+on_undecided(struct import *import, const struct submission *submission, unsigned n_attempts)
 {
 	/* The reason may contain a path. */
-	const char *text = import_is_by_carrier(import) ?
-	    "" :
-	    submission->outcome.reason.text;
+	const char *text = import_is_by_carrier(import) ? "" : submission->outcome.reason.text;
 	const struct retry *retry = NULL;
 
 	for (size_t i = 0; i < sizeof retries / sizeof retries[0]; i++) {
@@ -176,8 +169,7 @@ on_undecided(struct import *import, const struct submission *submission,
 		return;
 	if (n_attempts == 1 && retry->warning != NULL)
 		import_warn(import, NULL, WARNING_CODE_IMPORT_WAITS, "%s; %s",
-		    text[0] != '\0' ? text : status_text(submission->status),
-		    retry->warning);
+		    text[0] != '\0' ? text : status_text(submission->status), retry->warning);
 	import_flush(import, retry->warning != NULL);
 	duration_sleep(retry->pause_ms);
 }
@@ -207,10 +199,9 @@ on_accepted(struct import *import, struct batch *batch)
 		warning.change = SIZE_MAX;
 		if (!vacancy_may_warn(warning.code))
 			continue;
-		const bool is_listed = import->n_lines[LINE_WARNING] <
-		    IMPORT_LINES_MAX;
-		import_report_warning(import,
-		    is_listed ? step_of(batch, &warning) : NULL, &warning);
+		const bool is_listed = import->n_lines[LINE_WARNING] < IMPORT_LINES_MAX;
+		import_report_warning(
+		    import, is_listed ? step_of(batch, &warning) : NULL, &warning);
 	}
 	for (size_t i = 0; i < batch->span; i++)
 		import_count(import, batch->effects[batch->next++]);
@@ -239,8 +230,7 @@ finish_batch(struct import *import, struct batch *batch)
 		batch->part = STEP_WHOLE;
 		if (status != OK && status != ERR_TOO_LONG) {
 			on_undecided(import, submission, n_attempts++);
-		} else if (status == OK &&
-		    submission->outcome.rcode == RCODE_NOERROR) {
+		} else if (status == OK && submission->outcome.rcode == RCODE_NOERROR) {
 			n_attempts = 0;
 			if (part == STEP_WHOLE) {
 				on_accepted(import, batch);
@@ -249,16 +239,15 @@ finish_batch(struct import *import, struct batch *batch)
 			}
 		} else if (span > 1) {
 			span = (span + 1) / 2;
-		} else if (submission->outcome.error_code ==
-			ERROR_CODE_KEEP_ROUTES &&
+		} else if (submission->outcome.error_code == ERROR_CODE_KEEP_ROUTES &&
 		    n_route_batches++ < IMPORT_ROUTE_BATCHES_MAX) {
 			batch->part = STEP_KEPT_ROUTES;
 		} else {
-			import_refuse_step(import, &batch->steps[batch->next++],
-			    &submission->outcome);
+			import_refuse_step(
+			    import, &batch->steps[batch->next++], &submission->outcome);
 			/* the removals of a sync rely on its earlier steps */
-			import->is_stopped = !import->options.keeps_going ||
-			    import->options.list != NULL;
+			import->is_stopped =
+			    !import->options.keeps_going || import->options.list != NULL;
 		}
 		submit(import, batch, span);
 		import_flush(import, false);
@@ -272,20 +261,17 @@ finish_batch(struct import *import, struct batch *batch)
 /* Read steps into an empty batch, until it has `len` bytes.
  * @return false at the end of the phase. */
 static bool
-fill_batch(const struct import *import, struct batch *batch, size_t len,
-    uint64_t *offset)
+fill_batch(const struct import *import, struct batch *batch, size_t len, uint64_t *offset)
 {
 	const struct spool *steps = &import->steps;
-	const size_t max = import_is_by_carrier(import) ? CARRIER_ROWS :
-							  IMPORT_BATCH_ROWS;
+	const size_t max = import_is_by_carrier(import) ? CARRIER_ROWS : IMPORT_BATCH_ROWS;
 	struct row step;
 
 	if (len > IMPORT_BATCH_BYTES / 2)
 		len = IMPORT_BATCH_BYTES / 2;
 	batch->len = 0;
 	for (uint64_t next = *offset; next < steps->len; *offset = next) {
-		const unsigned tag = spool_get(steps, &batch->arena, &step,
-		    &next);
+		const unsigned tag = spool_get(steps, &batch->arena, &step, &next);
 		if (batch->n > 0 && (tag & STEP_STARTS_PHASE) != 0)
 			return false;
 		if (batch->n == max || batch->len >= len)
@@ -294,8 +280,7 @@ fill_batch(const struct import *import, struct batch *batch, size_t len,
 		batch->steps[batch->n++] = step;
 		for (size_t i = 0; i < step.n; i++) {
 			const struct request_rr *rr = &step.records[i].rr;
-			batch->len += RECORD_HEAD_LEN + rr->owner.len +
-			    rr->rdata.len;
+			batch->len += RECORD_HEAD_LEN + rr->owner.len + rr->rdata.len;
 		}
 	}
 	return false;
@@ -308,8 +293,8 @@ finish_oldest(struct import *import, struct flight *flight)
 
 	finish_batch(import, batch);
 	if (import_goes_on(import))
-		pace_on_commit(&flight->pace, batch->in_flight,
-		    batch->decided_ms - batch->begun_ms);
+		pace_on_commit(
+		    &flight->pace, batch->in_flight, batch->decided_ms - batch->begun_ms);
 	flight->oldest = (flight->oldest + 1) % flight->cap;
 	flight->n--;
 	flight->len -= batch->len;
@@ -320,15 +305,12 @@ static void
 send_phase(struct import *import, struct flight *flight, uint64_t *offset)
 {
 	for (bool has_more = true; has_more && import_goes_on(import);) {
-		while (flight->n == flight->cap ||
-		    flight->len >= flight->pace.window)
+		while (flight->n == flight->cap || flight->len >= flight->pace.window)
 			finish_oldest(import, flight);
-		const size_t next = (flight->oldest + flight->n++) %
-		    flight->cap;
+		const size_t next = (flight->oldest + flight->n++) % flight->cap;
 		struct batch *batch = &flight->batches[next];
 		/* half, so that one batch is ready when the other commits */
-		has_more = fill_batch(import, batch, flight->pace.window / 2,
-		    offset);
+		has_more = fill_batch(import, batch, flight->pace.window / 2, offset);
 		flight->len += batch->len;
 		batch->in_flight = flight->len;
 		batch->begun_ms = clock_mono_ms();
@@ -356,10 +338,9 @@ soa_differs(struct import *import)
 	}
 	image_get(version, rr->owner, arena, &apex);
 	rr->rdata = soa_without_serial(arena, rr->rdata);
-	const bool is_equal = rrset_find(apex.rrsets, TYPE_SOA, &soa) &&
-	    soa.ttl == rr->ttl && rrset_has_rdata(&soa, rr->rdata);
-	rr->rdata = soa_with_serial(arena, rr->rdata,
-	    serial_next(image_serial(version)));
+	const bool is_equal = rrset_find(apex.rrsets, TYPE_SOA, &soa) && soa.ttl == rr->ttl &&
+	    rrset_has_rdata(&soa, rr->rdata);
+	rr->rdata = soa_with_serial(arena, rr->rdata, serial_next(image_serial(version)));
 	publish_release_shared(publish, version);
 	return !is_equal;
 }
@@ -379,8 +360,7 @@ set_soa(struct import *import, struct batch *batch)
 	     i++) {
 		if (i == SOA_ATTEMPTS)
 			import_interrupt(import, ERR_BUSY,
-			    "the SOA could not be set, because other changes "
-			    "came first");
+			    "the SOA could not be set, because other changes came first");
 		batch->effects[batch->n] = EFFECTS;
 		batch->steps[batch->n++] = import->soa;
 		submit(import, batch, 1);
@@ -391,13 +371,10 @@ set_soa(struct import *import, struct batch *batch)
 void
 import_send(struct import *import)
 {
-	const size_t window = import_is_by_carrier(import) ? CARRIER_WINDOW :
-							     WINDOW;
+	const size_t window = import_is_by_carrier(import) ? CARRIER_WINDOW : WINDOW;
 	struct batch *batches = xcalloc(window, sizeof *batches);
 	uint64_t offset = 0;
-	struct flight flight = {
-		.batches = batches, .cap = window, .pace = pace_make()
-	};
+	struct flight flight = { .batches = batches, .cap = window, .pace = pace_make() };
 
 	for (size_t i = 0; i < window; i++) {
 		arena_init(&batches[i].arena);

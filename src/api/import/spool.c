@@ -32,12 +32,10 @@ read_blob(struct reader *r)
 }
 
 static void
-write_record(struct writer *w, const struct row *row,
-    const struct row_record *record)
+write_record(struct writer *w, const struct row *row, const struct row_record *record)
 {
 	const struct request_rr *rr = &record->rr;
-	const bool has_name = row->name.len > 0 &&
-	    rr->owner.len >= row->name.len &&
+	const bool has_name = row->name.len > 0 && rr->owner.len >= row->name.len &&
 	    memcmp(rr->owner.data, row->name.data, row->name.len) == 0;
 	struct blob rest = rr->owner;
 
@@ -67,8 +65,7 @@ concatenate(struct arena *arena, struct blob head, struct blob tail)
 }
 
 static void
-read_record(struct row_record *out, struct reader *r, struct arena *arena,
-    const struct row *row)
+read_record(struct row_record *out, struct reader *r, struct arena *arena, const struct row *row)
 {
 	struct request_rr *rr = &out->rr;
 	const bool has_name = read_u8(r) != 0;
@@ -110,8 +107,7 @@ read_head(struct reader *r)
 }
 
 void
-spool_add(struct spool *spool, struct arena *arena, const struct row *row,
-    unsigned tag)
+spool_add(struct spool *spool, struct arena *arena, const struct row *row, unsigned tag)
 {
 	size_t cap = HEAD_MAX + row->name.len + row->from.len;
 	struct blob rest = row->name;
@@ -122,8 +118,7 @@ spool_add(struct spool *spool, struct arena *arena, const struct row *row,
 		rest = (struct blob){ rest.data + len, rest.len - len };
 	}
 	for (size_t i = 0; i < row->n; i++)
-		cap += HEAD_MAX + row->records[i].rr.owner.len +
-		    row->records[i].rr.rdata.len;
+		cap += HEAD_MAX + row->records[i].rr.owner.len + row->records[i].rr.rdata.len;
 	struct writer w = writer_make(arena_alloc(arena, cap), cap);
 	write_head(&w, (struct row_head){ tn, row->at.line, 0 });
 	write_u8(&w, (uint8_t)tag);
@@ -140,14 +135,12 @@ spool_add(struct spool *spool, struct arena *arena, const struct row *row,
 		write_varint(&whole, 0);
 		const size_t at = writer_len(&whole);
 		write_record(&whole, row, &row->records[i]);
-		const struct blob record = { w.start + at,
-			writer_len(&whole) - at };
+		const struct blob record = { w.start + at, writer_len(&whole) - at };
 		uint64_t copy;
 		if (offset_cache_get(&spool->records, record, &copy)) {
 			write_varint(&w, copy);
 		} else {
-			offset_cache_put(&spool->records, record,
-			    spool->len + at);
+			offset_cache_put(&spool->records, record, spool->len + at);
 			w = whole;
 		}
 		spool->records_len += record.len;
@@ -156,8 +149,7 @@ spool_add(struct spool *spool, struct arena *arena, const struct row *row,
 }
 
 void
-spool_repeat(struct spool *spool, uint64_t original, struct tn number,
-    uint64_t line)
+spool_repeat(struct spool *spool, uint64_t original, struct tn number, uint64_t line)
 {
 	uint8_t bytes[HEAD_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
@@ -173,8 +165,7 @@ spool_seal(struct spool *spool)
 		return false;
 	if (spool->len == 0)
 		return true;
-	void *map = mmap(NULL, spool->len, PROT_READ, MAP_PRIVATE,
-	    fileno(spool->file), 0);
+	void *map = mmap(NULL, spool->len, PROT_READ, MAP_PRIVATE, fileno(spool->file), 0);
 	spool->map = map == MAP_FAILED ? NULL : map;
 	return spool->map != NULL;
 }
@@ -182,8 +173,7 @@ spool_seal(struct spool *spool)
 static struct reader
 reader_at(const struct spool *spool, uint64_t offset)
 {
-	return reader_make((const uint8_t *)spool->map + offset,
-	    spool->len - offset);
+	return reader_make((const uint8_t *)spool->map + offset, spool->len - offset);
 }
 
 uint64_t
@@ -196,8 +186,7 @@ spool_original(const struct spool *spool, uint64_t offset)
 }
 
 unsigned
-spool_get(const struct spool *spool, struct arena *arena, struct row *out,
-    uint64_t *offset)
+spool_get(const struct spool *spool, struct arena *arena, struct row *out, uint64_t *offset)
 {
 	struct reader r = reader_at(spool, *offset);
 	uint8_t digits[E164_NAME_MAX];
@@ -216,16 +205,14 @@ spool_get(const struct spool *spool, struct arena *arena, struct row *out,
 	out->at.line = head.line;
 	out->at.column = (uint32_t)read_varint(&r);
 	const size_t len = e164_name_write(digits, head.number);
-	out->name = concatenate(arena, (struct blob){ digits, len },
-	    read_blob(&r));
+	out->name = concatenate(arena, (struct blob){ digits, len }, read_blob(&r));
 	out->from = read_blob(&r);
 	out->n = out->cap = read_varint(&r);
 	out->records = arena_alloc(arena, out->n * sizeof *out->records);
 	for (size_t i = 0; i < out->n; i++) {
 		const uint64_t copy = read_varint(&r);
 		struct reader earlier = reader_at(spool, copy);
-		read_record(&out->records[i], copy != 0 ? &earlier : &r, arena,
-		    out);
+		read_record(&out->records[i], copy != 0 ? &earlier : &r, arena, out);
 	}
 	if (head.shared == 0)
 		*offset = spool->len - reader_left(&r);

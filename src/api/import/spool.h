@@ -24,15 +24,13 @@ struct spool {
 
 /* Append a row, without its carrier's name. spool_seal reports errors.
  * @param tag any value below 256 that the caller wants back. */
-void spool_add(struct spool *spool, struct arena *arena, const struct row *row,
-    unsigned tag);
+void spool_add(struct spool *spool, struct arena *arena, const struct row *row, unsigned tag);
 
 /*
  * Append a row that differs from an earlier one only in its number and line.
  * @param original the offset of a row from spool_add, without whois records.
  */
-void spool_repeat(struct spool *spool, uint64_t original, struct tn number,
-    uint64_t line);
+void spool_repeat(struct spool *spool, uint64_t original, struct tn number, uint64_t line);
 
 /* End the writing. @return false: it has failed, as on a full disk. */
 bool spool_seal(struct spool *spool);
@@ -43,8 +41,8 @@ bool spool_seal(struct spool *spool);
  * @param offset in: of this row; out: of the next one.
  * @return its tag.
  */
-unsigned spool_get(const struct spool *spool, struct arena *arena,
-    struct row *out, uint64_t *offset);
+unsigned spool_get(
+    const struct spool *spool, struct arena *arena, struct row *out, uint64_t *offset);
 
 /* The offset of the row that a row of a sealed spool repeats, or its own. */
 uint64_t spool_original(const struct spool *spool, uint64_t offset);

@@ -29,8 +29,7 @@ target_find(struct target *out, struct planner *planner, const struct row *row)
 	    planner_succeeds(planner, holder, out->ocn)) {
 		if (!blob_equal(row->from, holder) &&
 		    (target_is_stored(out) ||
-			!planner_file_allocates(planner, out->subject,
-			    &out->state, &holder)))
+			!planner_file_allocates(planner, out->subject, &out->state, &holder)))
 			out->ocn = holder;
 	} else if (out->subject.is_block || target_is_stored(out)) {
 		out->is_renaming = planner_succeeds(planner, out->ocn, holder);
@@ -50,15 +49,13 @@ bool
 target_is_taken(const struct target *target)
 {
 	return target->ocn.len > 0 && target->state.holder.len > 0 &&
-	    !blob_equal(target->ocn, target->state.holder) &&
-	    !target->is_renaming;
+	    !blob_equal(target->ocn, target->state.holder) && !target->is_renaming;
 }
 
 enum effect
 target_effect(const struct target *target)
 {
-	if (target->state.records.len == 0 ||
-	    target->state.status == NUMBER_AGING)
+	if (target->state.records.len == 0 || target->state.status == NUMBER_AGING)
 		return EFFECT_ADD;
 	return target_is_taken(target) ? EFFECT_PORT : EFFECT_CHANGE;
 }
@@ -73,8 +70,7 @@ describe_holder(struct reason *out, const struct number_state *state)
 		reason_set(out, "is held by %.*s", (int)state->holder.len,
 		    (const char *)state->holder.data);
 	else if (state->status == NUMBER_AGING)
-		reason_set(out, "is aging until %.*s",
-		    (int)state->aging_until.len,
+		reason_set(out, "is aging until %.*s", (int)state->aging_until.len,
 		    (const char *)state->aging_until.data);
 	else if (state->status == NUMBER_INVALID && state->digits.max != 0)
 		reason_set(out, "has no holder (numbers there have %s digits)",
@@ -92,18 +88,15 @@ target_check_from(struct planner *planner, const struct target *target)
 
 	if (row->from.len == 0 || blob_equal(holder, row->from) ||
 	    planner_succeeds(planner, holder, row->from) ||
-	    (holder.len > 0 && !row->is_delete &&
-		blob_equal(holder, target->ocn)))
+	    (holder.len > 0 && !row->is_delete && blob_equal(holder, target->ocn)))
 		return true;
 	struct reason found;
 	struct reason why;
 	describe_holder(&found, &target->state);
-	reason_set(&why,
-	    "%s %.100s, but 'from' expects %.*s: correct or remove the row",
-	    subject_format(number, target->subject), found.text,
-	    (int)row->from.len, (const char *)row->from.data);
-	import_refuse(planner->import, row, row->at, ERROR_CODE_NOT_HOLDER,
-	    why.text);
+	reason_set(&why, "%s %.100s, but 'from' expects %.*s: correct or remove the row",
+	    subject_format(number, target->subject), found.text, (int)row->from.len,
+	    (const char *)row->from.data);
+	import_refuse(planner->import, row, row->at, ERROR_CODE_NOT_HOLDER, why.text);
 	return false;
 }
 
@@ -115,10 +108,9 @@ target_is_certain(struct planner *planner, const struct target *target)
 	const uint64_t now_ms = clock_wall_ms();
 	bool has_whois = false;
 
-	if (import_is_by_carrier(import) || import->options.is_raw ||
-	    import->call->is_dry_run || target->ocn.len == 0 ||
-	    !vacancy_has(&planner->sandbox.view, target->subject,
-		&target->state) ||
+	if (import_is_by_carrier(import) || import->options.is_raw || import->call->is_dry_run ||
+	    target->ocn.len == 0 ||
+	    !vacancy_has(&planner->sandbox.view, target->subject, &target->state) ||
 	    file_names_has_inside(&import->names, target->subject.tn))
 		return false;
 	for (size_t i = 0; i < row->n; i++) {
@@ -135,11 +127,9 @@ target_is_certain(struct planner *planner, const struct target *target)
 /* --- records */
 
 void
-step_set(struct planner *planner, struct row *step, enum attribute_id id,
-    struct blob value)
+step_set(struct planner *planner, struct row *step, enum attribute_id id, struct blob value)
 {
-	row_add_attribute(step, &planner->arena, step->name, ROW_TTL, id,
-	    value);
+	row_add_attribute(step, &planner->arena, step->name, ROW_TTL, id, value);
 }
 
 void
@@ -151,19 +141,17 @@ step_unset(struct planner *planner, struct row *step, struct blob name)
 	rdata[0] = (uint8_t)name.len;
 	memcpy(rdata + 1, name.data, name.len);
 	row_add(step, &planner->arena,
-	    (struct request_rr){
-		step->name, TYPE_TXT, CLASS_NONE, 0, { rdata, 1 + name.len } },
+	    (struct request_rr){ step->name, TYPE_TXT, CLASS_NONE, 0, { rdata, 1 + name.len } },
 	    step->at);
 }
 
 static void
-add_prereq(struct planner *planner, struct row *step, const char *label,
-    enum attribute_id id, struct blob value)
+add_prereq(struct planner *planner, struct row *step, const char *label, enum attribute_id id,
+    struct blob value)
 {
 	const struct owner name = owner_join(step->name, blob_of_text(label));
 
-	row_add_attribute(step, &planner->arena, owner_blob(&name), 0, id,
-	    value);
+	row_add_attribute(step, &planner->arena, owner_blob(&name), 0, id, value);
 }
 
 /* Let a step take its name from this holder, and from no other. */
@@ -185,22 +173,19 @@ lengths_to_write(const struct planner *planner, const struct target *target)
 
 	/* Carriers cannot set lengths, but their files may repeat them. */
 	if (import_is_by_carrier(planner->import)) {
-		const bool fits = given.min >= state->digits.min &&
-		    given.max <= state->digits.max;
+		const bool fits = given.min >= state->digits.min && given.max <= state->digits.max;
 		if (target->row.digits.max == 0)
 			return fits || state->digits.max == 0 ? none : given;
 		return fits && given.max == state->digits.max ? none : given;
 	}
-	if (given.max == 0 && state->digits.max == 0 &&
-	    target->subject.is_block && target->ocn.len > 0 &&
-	    !phone_lengths(&given, target->subject.tn))
+	if (given.max == 0 && state->digits.max == 0 && target->subject.is_block &&
+	    target->ocn.len > 0 && !phone_lengths(&given, target->subject.tn))
 		return none;
 	return given;
 }
 
 static void
-set_lengths(struct planner *planner, struct row *step,
-    struct digits_range digits)
+set_lengths(struct planner *planner, struct row *step, struct digits_range digits)
 {
 	char text[DIGITS_RANGE_TEXT];
 
@@ -219,8 +204,7 @@ prepare_renaming(struct planner *planner, const struct target *target)
 	const char *list = planner->import->options.list;
 	struct blob holder = target->state.holder;
 
-	for (struct blob next = planner_successor(planner, holder);
-	     !blob_equal(next, target->ocn);
+	for (struct blob next = planner_successor(planner, holder); !blob_equal(next, target->ocn);
 	     next = planner_successor(planner, next)) {
 		struct row step = step_for(target);
 		take_from(planner, &step, holder);
@@ -228,8 +212,7 @@ prepare_renaming(struct planner *planner, const struct target *target)
 		if (!target_is_stored(target)) {
 			set_lengths(planner, &step, row_lengths(&target->row));
 			if (list != NULL)
-				step_set(planner, &step, ATTRIBUTE_LIST,
-				    blob_of_text(list));
+				step_set(planner, &step, ATTRIBUTE_LIST, blob_of_text(list));
 		}
 		planner_try_first(planner, &step);
 		holder = next;
@@ -244,14 +227,12 @@ repeats_origin(const struct target *target, struct blob rdata)
 	const struct blob stored = target->state.stored.origin;
 	struct blob origin;
 
-	return target_is_stored(target) &&
-	    attribute_is(rdata, ATTRIBUTE_ORIGIN, &origin) &&
+	return target_is_stored(target) && attribute_is(rdata, ATTRIBUTE_ORIGIN, &origin) &&
 	    blob_equal(origin, stored.len > 0 ? stored : blob_of_text("none"));
 }
 
 void
-step_add_row(struct planner *planner, struct row *step,
-    const struct target *target)
+step_add_row(struct planner *planner, struct row *step, const struct target *target)
 {
 	const bool is_by_carrier = import_is_by_carrier(planner->import);
 	const struct row *row = &target->row;
@@ -265,25 +246,23 @@ step_add_row(struct planner *planner, struct row *step,
 	else if (target_is_taken(target) && !is_by_carrier)
 		take_from(planner, step, target->state.holder);
 	else if (row->from.len > 0)
-		add_prereq(planner, step, "\4_has", ATTRIBUTE_OCN,
-		    target->state.holder);
+		add_prereq(planner, step, "\4_has", ATTRIBUTE_OCN, target->state.holder);
 	for (size_t i = 0; i < row->n; i++) {
 		const struct row_record *record = &row->records[i];
 		if (record == named && !blob_equal(ocn, target->ocn))
 			step_set(planner, step, ATTRIBUTE_OCN, target->ocn);
-		else if (record->rr.type != TYPE_TXT ||
-		    !repeats_origin(target, record->rr.rdata))
+		else if (record->rr.type != TYPE_TXT || !repeats_origin(target, record->rr.rdata))
 			row_add(step, &planner->arena, record->rr, record->at);
 	}
 	set_lengths(planner, step, lengths_to_write(planner, target));
 }
 
 void
-step_remove(struct planner *planner, struct row *step,
-    const struct number_state *state, const char *status)
+step_remove(
+    struct planner *planner, struct row *step, const struct number_state *state, const char *status)
 {
-	static const enum attribute_id ids[] = { ATTRIBUTE_OCN,
-		ATTRIBUTE_AGING_UNTIL, ATTRIBUTE_RESERVED };
+	static const enum attribute_id ids[] = { ATTRIBUTE_OCN, ATTRIBUTE_AGING_UNTIL,
+		ATTRIBUTE_RESERVED };
 	struct blob value;
 
 	for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++) {
@@ -294,8 +273,7 @@ step_remove(struct planner *planner, struct row *step,
 }
 
 void
-step_return(struct planner *planner, struct row *step,
-    const struct number_state *state)
+step_return(struct planner *planner, struct row *step, const struct number_state *state)
 {
 	if (state->allocated_to.len == 0) {
 		step_remove(planner, step, state, "released");

@@ -18,8 +18,7 @@ struct target {
 };
 
 /* Look up the number or block of a row. */
-void target_find(struct target *out, struct planner *planner,
-    const struct row *row);
+void target_find(struct target *out, struct planner *planner, const struct row *row);
 
 /* Whether the name has an allocation, assignment or reservation of its own. */
 bool target_is_stored(const struct target *target);
@@ -47,23 +46,20 @@ step_for(const struct target *target)
 }
 
 /* Add an attribute to a step, or delete one by its name. */
-void step_set(struct planner *planner, struct row *step, enum attribute_id id,
-    struct blob value);
+void step_set(struct planner *planner, struct row *step, enum attribute_id id, struct blob value);
 void step_unset(struct planner *planner, struct row *step, struct blob name);
 
 /* Add the records of the row, with the lengths and prerequisites that they
  * need. For a renaming, this may plan other steps first. */
-void step_add_row(struct planner *planner, struct row *step,
-    const struct target *target);
+void step_add_row(struct planner *planner, struct row *step, const struct target *target);
 
 /* Make a step remove its name, unless that changes hands first.
  * @param status "released" or "returned" (rules/numbering/release.h). */
-void step_remove(struct planner *planner, struct row *step,
-    const struct number_state *state, const char *status);
+void step_remove(struct planner *planner, struct row *step, const struct number_state *state,
+    const char *status);
 
 /* Make a step return an assigned number to its allocation at once, or release
  * it if it has none. */
-void step_return(struct planner *planner, struct row *step,
-    const struct number_state *state);
+void step_return(struct planner *planner, struct row *step, const struct number_state *state);
 
 #endif

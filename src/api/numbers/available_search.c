@@ -45,8 +45,7 @@ view_walk_private(void *arg, struct blob subtree,
 	struct private_walk walk = { each, each_arg };
 	struct reason reason;
 
-	return service_walk(view->service, subtree, visit_private, &walk,
-	    &reason);
+	return service_walk(view->service, subtree, visit_private, &walk, &reason);
 }
 
 enum status
@@ -55,21 +54,19 @@ available_search(struct available_numbers *out, struct http_call *call,
     struct reason *reason)
 {
 	struct full_view view = { .service = call->service };
-	const struct tn own =
-	    zone_prefix(&engine_identity(call->service->engine)->zone);
+	const struct tn own = zone_prefix(&engine_identity(call->service->engine)->zone);
 	struct arena work;
 
 	/* a pool may be wider than the zone */
 	if (tn_count(query.prefix) > 0 && tn_is_prefix(query.prefix, own))
 		query.prefix = own;
-	query.holder = call->actor.role == ROLE_CARRIER ? call->actor.ocn :
-							  NULL;
+	query.holder = call->actor.role == ROLE_CARRIER ? call->actor.ocn : NULL;
 	image_view_init(&view.image, version);
 	view.image.view.get = view_get;
 	view.image.view.walk_private = view_walk_private;
 	arena_init(&work);
-	const enum status status = available_numbers_find(out, &call->arena,
-	    &work, &view.image.view, &query, reason);
+	const enum status status =
+	    available_numbers_find(out, &call->arena, &work, &view.image.view, &query, reason);
 	arena_fini(&work);
 	return status;
 }

@@ -13,8 +13,8 @@
  * @param out in the call's arena. @param query its holder is ignored.
  * @return as available_numbers_find.
  */
-MUST_CHECK enum status available_search(struct available_numbers *out,
-    struct http_call *call, const struct image_version *version,
-    struct available_numbers_query query, struct reason *reason);
+MUST_CHECK enum status available_search(struct available_numbers *out, struct http_call *call,
+    const struct image_version *version, struct available_numbers_query query,
+    struct reason *reason);
 
 #endif

@@ -36,9 +36,7 @@ certificate_pem(struct blob der)
 		if (i % 48 == 0)
 			*end++ = '\n';
 		for (size_t k = 0; k < 4; k++)
-			*end++ = i + k > der.len ?
-			    '=' :
-			    alphabet[group >> (18 - 6 * k) & 63];
+			*end++ = i + k > der.len ? '=' : alphabet[group >> (18 - 6 * k) & 63];
 	}
 	strcpy(end, "\n-----END CERTIFICATE-----\n");
 	return text;
@@ -50,13 +48,10 @@ describe_scope(const struct certificate_scope *scope)
 	char text[TN_TEXT_MAX];
 
 	if (scope->ocn.len > 0)
-		return json_pack("{so}", "carrier",
-		    http_string(scope->ocn.data, scope->ocn.len));
-	json_t *range = json_pack("{ss}", "number",
-	    tn_format(text, scope->first));
+		return json_pack("{so}", "carrier", http_string(scope->ocn.data, scope->ocn.len));
+	json_t *range = json_pack("{ss}", "number", tn_format(text, scope->first));
 	if (scope->count > 1)
-		json_object_set_new(range, "count",
-		    json_integer((json_int_t)scope->count));
+		json_object_set_new(range, "count", json_integer((json_int_t)scope->count));
 	return range;
 }
 
@@ -79,10 +74,9 @@ describe(json_t *list, struct arena *arena, struct blob rdata)
 	char *pem = certificate_pem(one.der);
 	json_array_append_new(list,
 	    json_pack("{so,so,so,so,ss,ss}", "subject",
-		http_string(one.subject.data, one.subject.len), "scope", scope,
-		"not_before", http_time(one.not_before_ms), "expires",
-		http_time(one.expires_ms), "fingerprint", fingerprint, "pem",
-		pem));
+		http_string(one.subject.data, one.subject.len), "scope", scope, "not_before",
+		http_time(one.not_before_ms), "expires", http_time(one.expires_ms), "fingerprint",
+		fingerprint, "pem", pem));
 	free(pem);
 }
 
@@ -102,25 +96,21 @@ certificates_describe(struct arena *arena, struct blob rrsets)
 /* @param item PEM, or a Certificate that is written back.
  * @return NULL, or what is wrong with it. */
 static const char *
-add_item(struct http_call *call, struct blob owner, const json_t *item,
-    json_t *described)
+add_item(struct http_call *call, struct blob owner, const json_t *item, json_t *described)
 {
 	uint8_t bytes[RDATA_VALUE_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
 
 	if (json_is_object(item))
 		item = json_object_get(item, "pem");
-	if (!json_is_string(item) ||
-	    cert_from_text(&w, json_string_value(item)) != NULL ||
+	if (!json_is_string(item) || cert_from_text(&w, json_string_value(item)) != NULL ||
 	    get_u16(bytes) != CERT_PKIX)
-		return "expected one certificate in PEM, without its chain or "
-		       "key";
+		return "expected one certificate in PEM, without its chain or key";
 	if (w.bad)
 		return "the certificate is too long";
 	const struct blob rdata = { bytes, writer_len(&w) };
 	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){
-		owner, TYPE_CERT, CLASS_IN, ROUTE_TTL_MAX, rdata });
+	    (struct request_rr){ owner, TYPE_CERT, CLASS_IN, ROUTE_TTL_MAX, rdata });
 	describe(described, &call->arena, rdata);
 	return NULL;
 }
@@ -135,21 +125,16 @@ certificates_change(struct http_call *call, struct blob owner)
 		return true;
 	if ((!json_is_array(list) && !json_is_null(list)) ||
 	    json_array_size(list) > CARRIER_CERTIFICATES_MAX)
-		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
-		    "/certificates",
-		    "expected a list of at most %d certificates",
-		    CARRIER_CERTIFICATES_MAX);
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/certificates",
+		    "expected a list of at most %d certificates", CARRIER_CERTIFICATES_MAX);
 	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){
-		.owner = owner, .type = TYPE_CERT, .rclass = CLASS_ANY });
+	    (struct request_rr){ .owner = owner, .type = TYPE_CERT, .rclass = CLASS_ANY });
 	json_t *described = json_array();
 	for (size_t i = 0; i < json_array_size(list) && error == NULL; i++)
-		error = add_item(call, owner, json_array_get(list, i),
-		    described);
+		error = add_item(call, owner, json_array_get(list, i), described);
 	json_object_set_new(call->body, "certificates", described);
 	return error == NULL ||
-	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/certificates",
-		"%s", error);
+	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/certificates", "%s", error);
 }
 
 /* --- who may sign */
@@ -210,13 +195,11 @@ reply_signers(struct http_call *call, const struct image_version *version)
 	char field[32];
 
 	image_states_init(&states, version);
-	const struct number_state state = image_states_find(&states,
-	    call->subject);
+	const struct number_state state = image_states_find(&states, call->subject);
 	if (number_is_held(&state) && ocn_is_valid(state.holder)) {
 		signers.holder = state.holder;
 		signers.stale_ms += UINT64_C(1000) * ROUTE_TTL_MAX;
-		image_get_answer(version, owner_blob(&owner), &call->arena,
-		    &node);
+		image_get_answer(version, owner_blob(&owner), &call->arena, &node);
 		add_signers(&signers, call, node_served(&call->arena, &node));
 		owner = ocn_owner(state.holder);
 		image_get(version, owner_blob(&owner), &call->arena, &node);
@@ -226,8 +209,7 @@ reply_signers(struct http_call *call, const struct image_version *version)
 	http_reply_bytes(call, 200, "application/x-pem-file",
 	    (struct blob){ (const uint8_t *)signers.pem, signers.len });
 	free(signers.pem);
-	snprintf(field, sizeof field, "max-age=%" PRIu64,
-	    (signers.stale_ms - now_ms) / 1000);
+	snprintf(field, sizeof field, "max-age=%" PRIu64, (signers.stale_ms - now_ms) / 1000);
 	http_reply_header(call, "Cache-Control", field);
 }
 

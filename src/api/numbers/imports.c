@@ -28,20 +28,18 @@ read_options(struct import_options *out, struct http_call *call)
 		return false;
 	if (out->takes_over && call->actor.role != ROLE_AUTHORITY)
 		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		    "only the authority takes numbers over: a carrier ports "
-		    "them with a PIN or port code");
+		    "only the authority takes numbers over: a carrier ports them with a PIN or "
+		    "port code");
 	out->list = http_parameter(call, "sync");
 	if (out->list != NULL && call->actor.role != ROLE_AUTHORITY)
-		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		    "only the authority syncs a list");
+		return http_refuse(
+		    call, 403, ERROR_CODE_NOT_AUTHORISED, NULL, "only the authority syncs a list");
 	if (out->list != NULL && !list_name_is_valid(blob_of_text(out->list)))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "sync: the name of a list has 1 to %d characters of a-z, "
-		    "0-9, '-' and '_'",
+		    "sync: the name of a list has 1 to %d characters of a-z, 0-9, '-' and '_'",
 		    LIST_NAME_MAX);
 	if (out->list != NULL) /* it must outlive the connection */
-		out->list = arena_copy(&call->arena, out->list,
-		    strlen(out->list) + 1);
+		out->list = arena_copy(&call->arena, out->list, strlen(out->list) + 1);
 	/* a dry run shows all errors */
 	out->keeps_going = out->keeps_going || call->is_dry_run;
 	return true;

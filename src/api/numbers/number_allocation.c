@@ -44,27 +44,22 @@ choose(struct number_edit *edit, struct choice *choice)
 
 	if (choice->is_too_large) {
 		reason_set(&choice->shortage,
-		    "the block is allocated, and a call assigns at most %d of "
-		    "its numbers",
+		    "the block is allocated, and a call assigns at most %d of its numbers",
 		    RANGE_NUMBERS_MAX);
 		return ERR_NOT_FOUND;
 	}
 	for (unsigned i = 0; i < choice->n_attempts; i++)
-		window = window < AVAILABLE_NUMBERS_MAX / 8 ?
-		    8 * window :
-		    AVAILABLE_NUMBERS_MAX;
+		window = window < AVAILABLE_NUMBERS_MAX / 8 ? 8 * window : AVAILABLE_NUMBERS_MAX;
 	choice->query.count = window;
 	const struct image_version *version = http_version_acquire(edit->call);
 	const enum status status = version == NULL ?
 	    ERR_BUSY :
-	    available_search(&found, edit->call, version, choice->query,
-		&choice->shortage);
+	    available_search(&found, edit->call, version, choice->query, &choice->shortage);
 	http_version_release(edit->call);
 	if (status != OK)
 		return status;
 	if (found.n < choice->count) {
-		reason_set(&choice->shortage, "only %zu of %zu were found",
-		    found.n, choice->count);
+		reason_set(&choice->shortage, "only %zu of %zu were found", found.n, choice->count);
 		return ERR_NOT_FOUND;
 	}
 	sec_random(&random, sizeof random);
@@ -72,10 +67,8 @@ choose(struct number_edit *edit, struct choice *choice)
 	edit->n_subjects = 0;
 	for (size_t i = 0; i < choice->count; i++) {
 		const struct tn prefix = found.numbers[first + i];
-		struct range range = range_of_block(prefix,
-		    tn_count(prefix) + choice->n_digits);
-		range.is_block = choice->query.size > 1 &&
-		    choice->n_digits == 0;
+		struct range range = range_of_block(prefix, tn_count(prefix) + choice->n_digits);
+		range.is_block = choice->query.size > 1 && choice->n_digits == 0;
 		const bool fits = edit_select(edit, range, NULL);
 		ensure(fits); /* read_choice has counted them */
 	}
@@ -86,10 +79,9 @@ choose(struct number_edit *edit, struct choice *choice)
 static bool
 is_lost_race(enum error_code error_code)
 {
-	return error_code == ERROR_CODE_PREREQ_NAME_IN_USE ||
-	    error_code == ERROR_CODE_NOT_HOLDER ||
-	    error_code == ERROR_CODE_OVERLAP ||
-	    error_code == ERROR_CODE_AGING || error_code == ERROR_CODE_RESERVED;
+	return error_code == ERROR_CODE_PREREQ_NAME_IN_USE || error_code == ERROR_CODE_NOT_HOLDER ||
+	    error_code == ERROR_CODE_OVERLAP || error_code == ERROR_CODE_AGING ||
+	    error_code == ERROR_CODE_RESERVED;
 }
 
 /* A repeated call has chosen other numbers than the first, which counts. */
@@ -102,8 +94,7 @@ read_allocated(struct number_edit *edit)
 	uint64_t time_ms;
 	size_t n = 0;
 
-	if (edit->call->change->submission.outcome.validated !=
-	    VALIDATED_REPEAT)
+	if (edit->call->change->submission.outcome.validated != VALIDATED_REPEAT)
 		return true;
 	if (!edit_read_events(edit, &reader, &time_ms))
 		return false;
@@ -111,8 +102,7 @@ read_allocated(struct number_edit *edit)
 		if (event.kind != EVENT_ALLOCATED)
 			continue;
 		edit->continues_range[n] = n % choice->query.size != 0;
-		edit->subjects[n++] = (struct subject){ event.number,
-			event.is_block };
+		edit->subjects[n++] = (struct subject){ event.number, event.is_block };
 	}
 	edit->n_subjects = n;
 	return true;
@@ -130,11 +120,9 @@ finish_attempt(struct http_call *call)
 	if (is_lost_race(error_code) && ++choice->n_attempts < ATTEMPTS_MAX)
 		allocate_chosen(call);
 	else if (error_code == ERROR_CODE_PREREQ_NAME_MISSING)
-		http_refuse(call, 409, ERROR_CODE_NOT_AVAILABLE, "/prefix",
-		    "%s",
-		    choice->shortage.text[0] != '\0' ?
-			choice->shortage.text :
-			"too few were available");
+		http_refuse(call, 409, ERROR_CODE_NOT_AVAILABLE, "/prefix", "%s",
+		    choice->shortage.text[0] != '\0' ? choice->shortage.text :
+						       "too few were available");
 	else if (edit_is_accepted(edit) && read_allocated(edit))
 		edit_reply(edit, 201, json_object());
 }
@@ -155,9 +143,8 @@ allocate_chosen(struct http_call *call)
 		 * numbers. A request that must fail finds that one in the reply
 		 * cache. */
 		http_change_add(call, SECTION_PREREQ,
-		    (struct request_rr){ .owner = owner_blob(&nothing),
-			.type = TYPE_ANY,
-			.rclass = CLASS_ANY });
+		    (struct request_rr){
+			.owner = owner_blob(&nothing), .type = TYPE_ANY, .rclass = CLASS_ANY });
 		http_change_submit_then(call, finish_attempt);
 	} else {
 		http_fail(call, status, &choice->shortage);
@@ -177,15 +164,13 @@ read_choice(struct number_edit *edit)
 	if (json_object_get(call->body, "numbers") != NULL)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, "/numbers",
 		    "expected either 'numbers', or 'prefix' and 'count'");
-	if (!http_unpack(call, "{ss,sI,s?I}", "prefix", &prefix, "count",
-		&count, "size", &size) ||
+	if (!http_unpack(call, "{ss,sI,s?I}", "prefix", &prefix, "count", &count, "size", &size) ||
 	    !http_read_prefix(call, prefix, "/prefix", &call->subject.tn))
 		return false;
 	if (count < 1 || count > RANGE_NUMBERS_MAX)
-		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
-		    "/count", "expected 1 to %d", RANGE_NUMBERS_MAX);
-	if (size != 1 && size != 10 && size != 100 && size != 1000 &&
-	    size != 10000)
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/count",
+		    "expected 1 to %d", RANGE_NUMBERS_MAX);
+	if (size != 1 && size != 10 && size != 100 && size != 1000 && size != 10000)
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/size",
 		    "expected 1, 10, 100, 1000 or 10000");
 	*choice = (struct choice){ .count = (size_t)count,
@@ -194,8 +179,7 @@ read_choice(struct number_edit *edit)
 		    .steps_max = SEARCH_STEPS_MAX } };
 	edit->state = choice;
 	edit_select_none(edit);
-	if (!http_find_state(call, (struct subject){ call->subject.tn, true },
-		&around))
+	if (!http_find_state(call, (struct subject){ call->subject.tn, true }, &around))
 		return false;
 	if (around.status != NUMBER_ALLOCATED)
 		return true;
@@ -214,18 +198,16 @@ require_unused(struct http_call *call, struct tn number)
 	const struct owner owner = numbers_owner(number, false);
 
 	http_change_add(call, SECTION_PREREQ,
-	    (struct request_rr){ .owner = owner_blob(&owner),
-		.type = TYPE_ANY,
-		.rclass = CLASS_NONE });
+	    (struct request_rr){
+		.owner = owner_blob(&owner), .type = TYPE_ANY, .rclass = CLASS_NONE });
 }
 
 /* A new sub-block would take the calls of the carrier's subscribers in it. */
 static void
-guard_sub_block(struct http_call *call, const struct image_version *version,
-    struct subject block, struct blob holder)
+guard_sub_block(struct http_call *call, const struct image_version *version, struct subject block,
+    struct blob holder)
 {
-	struct warning warning = { .code = WARNING_CODE_NOT_ASSIGNED,
-		.subject = block };
+	struct warning warning = { .code = WARNING_CODE_NOT_ASSIGNED, .subject = block };
 	struct selection selection = { .prefix = block.tn };
 	struct image_number inner;
 	struct numbers_walk walk;
@@ -240,8 +222,8 @@ guard_sub_block(struct http_call *call, const struct image_version *version,
 		}
 	}
 	reason_set(&warning.reason,
-	    "%s: this is a sub-block, whose numbers are still available; for a "
-	    "customer, allocate FIRST..LAST",
+	    "%s: this is a sub-block, whose numbers are still available; for a customer, allocate "
+	    "FIRST..LAST",
 	    subject_format(text, block));
 	http_warn(call, &warning);
 }
@@ -257,8 +239,8 @@ add_country_lengths(struct number_edit *edit, struct subject block)
 	    !phone_lengths(&digits, block.tn))
 		return;
 	snprintf(text, sizeof text, "digits=%u-%u", digits.min, digits.max);
-	http_change_add_txt(edit->call, SECTION_UPDATE,
-	    subject_owner(block, "", ""), CLASS_IN, edit->ttl, text);
+	http_change_add_txt(
+	    edit->call, SECTION_UPDATE, subject_owner(block, "", ""), CLASS_IN, edit->ttl, text);
 }
 
 /* Add the records that depend on what is around each number or block.
@@ -275,17 +257,14 @@ add_by_state(struct number_edit *edit, const struct image_version *version)
 	image_states_init(&states, version);
 	for (size_t i = 0; i < edit->n_subjects; i++) {
 		const struct subject subject = edit->subjects[i];
-		const struct number_state state = image_states_find(&states,
-		    subject);
+		const struct number_state state = image_states_find(&states, subject);
 		/* the rules refuse what is another carrier's */
-		const bool is_own = !is_authority &&
-		    blob_is(state.holder, call->actor.ocn);
+		const bool is_own = !is_authority && blob_is(state.holder, call->actor.ocn);
 		if (state.status == NUMBER_ASSIGNED && (is_own || is_authority))
 			require_unused(call, state.assignment);
 		else if (subject.is_block && is_own)
 			guard_sub_block(call, version, subject, state.holder);
-		else if (subject.is_block && is_authority &&
-		    state.digits.max == 0)
+		else if (subject.is_block && is_authority && state.digits.max == 0)
 			add_country_lengths(edit, subject);
 	}
 	image_states_fini(&states);
@@ -348,9 +327,8 @@ http_allocate(struct http_call *call)
 	if (!(chooses ? read_choice(edit) : edit_read_numbers(edit)))
 		return;
 	edit_add(edit,
-	    (struct edit_record){ .section = SECTION_PREREQ,
-		.type = TYPE_ANY,
-		.rclass = CLASS_NONE });
+	    (struct edit_record){
+		.section = SECTION_PREREQ, .type = TYPE_ANY, .rclass = CLASS_NONE });
 	if (edit_add_holder(edit, "/carrier") == NULL || !add_digits(edit) ||
 	    !edit_add_values(edit, json_object_get(call->body, "set"), "/set"))
 		return;

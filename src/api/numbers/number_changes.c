@@ -34,17 +34,14 @@ add_if_match(struct number_edit *edit, const char *list)
 		return true;
 	for (unsigned n = 0; http_next_etag(&list, &tag); n++) {
 		if (n == TAGS_MAX)
-			return http_refuse(edit->call, 400, ERROR_CODE_FORMAT,
-			    NULL, "If-Match: expected at most %d ETags",
-			    TAGS_MAX);
+			return http_refuse(edit->call, 400, ERROR_CODE_FORMAT, NULL,
+			    "If-Match: expected at most %d ETags", TAGS_MAX);
 		/* only a suffix is cut off, which the rules ignore */
-		snprintf(text + strlen(text), ETAG_TEXT + 2, ",%.*s",
-		    (int)tag.len, (const char *)tag.data);
+		snprintf(text + strlen(text), ETAG_TEXT + 2, ",%.*s", (int)tag.len,
+		    (const char *)tag.data);
 	}
 	edit_add_text(edit,
-	    (struct edit_record){ .section = SECTION_PREREQ,
-		.label = "_has",
-		.rclass = CLASS_IN },
+	    (struct edit_record){ .section = SECTION_PREREQ, .label = "_has", .rclass = CLASS_IN },
 	    text);
 	return true;
 }
@@ -53,8 +50,8 @@ static void
 submit_values(struct number_edit *edit, const json_t *values, const char *field)
 {
 	if (edit->n_changes == 0) {
-		http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
-		    "expected a value to change");
+		http_refuse(
+		    edit->call, 400, ERROR_CODE_FORMAT, field, "expected a value to change");
 		return;
 	}
 	/* The authority may write at any name, so guard against typing errors.
@@ -67,8 +64,7 @@ submit_values(struct number_edit *edit, const json_t *values, const char *field)
 			.rclass = CLASS_ANY,
 			.skips_blocks = true });
 		edit->missing = ERROR_CODE_NOT_ALLOCATED;
-		edit->missing_text = "nobody holds it: allocate it first, or "
-				     "force the change";
+		edit->missing_text = "nobody holds it: allocate it first, or force the change";
 	}
 	edit_submit(edit, reply_changed);
 }
@@ -96,8 +92,7 @@ http_update_number(struct http_call *call)
 {
 	struct number_edit *edit = edit_create(call);
 
-	if (edit == NULL ||
-	    !add_if_match(edit, http_header_list(call, "If-Match")))
+	if (edit == NULL || !add_if_match(edit, http_header_list(call, "If-Match")))
 		return;
 	if (json_object_get(call->body, "number") != NULL)
 		http_continue(call, HTTP_CHANGE, write_back);
@@ -111,8 +106,7 @@ http_update_numbers(struct http_call *call)
 	struct number_edit *edit = edit_create(call);
 	json_t *set = json_object_get(call->body, "set");
 
-	if (edit != NULL && edit_read_numbers(edit) &&
-	    edit_add_values(edit, set, "/set"))
+	if (edit != NULL && edit_read_numbers(edit) && edit_add_values(edit, set, "/set"))
 		submit_values(edit, set, "/set");
 }
 
@@ -126,8 +120,7 @@ http_transfer(struct http_call *call)
 	const char *from;
 	const char *to;
 
-	if (edit == NULL || !edit_read_numbers(edit) ||
-	    (from = edit_add_from(edit)) == NULL ||
+	if (edit == NULL || !edit_read_numbers(edit) || (from = edit_add_from(edit)) == NULL ||
 	    (to = edit_add_holder(edit, "/ocn")) == NULL ||
 	    !edit_add_values(edit, json_object_get(call->body, "set"), "/set"))
 		return;
@@ -154,9 +147,7 @@ static void
 submit_status(struct number_edit *edit, const char *text)
 {
 	edit_add_text(edit,
-	    (struct edit_record){ .section = SECTION_UPDATE,
-		.rclass = CLASS_IN,
-		.ttl = edit->ttl },
+	    (struct edit_record){ .section = SECTION_UPDATE, .rclass = CLASS_IN, .ttl = edit->ttl },
 	    text);
 	edit_submit(edit, reply_changed);
 }
@@ -172,8 +163,7 @@ order_inner_first(struct number_edit *edit)
 		size_t j = 0;
 		while (j < i &&
 		    !(tn_is_prefix(subjects[j].tn, inner.tn) &&
-			(inner.is_block ||
-			    tn_compare(subjects[j].tn, inner.tn) != 0)))
+			(inner.is_block || tn_compare(subjects[j].tn, inner.tn) != 0)))
 			j++;
 		memmove(&subjects[j + 1], &subjects[j], (i - j) * sizeof inner);
 		subjects[j] = inner;

@@ -46,8 +46,7 @@ number_export_origin(const struct number_state *state)
 	const struct blob none = { .len = 0 };
 	const struct blob origin = state->stored.origin;
 
-	if (state->stored.kind != NUMBERING_ASSIGNMENT ||
-	    state->status != NUMBER_ASSIGNED)
+	if (state->stored.kind != NUMBERING_ASSIGNMENT || state->status != NUMBER_ASSIGNED)
 		return none;
 	if (state->allocated_to.len == 0)
 		return blob_of_text("none");
@@ -57,17 +56,14 @@ number_export_origin(const struct number_state *state)
 bool
 number_export_omits_holder(const struct numbering *stored)
 {
-	return stored->kind == NUMBERING_SUB_BLOCK ||
-	    stored->kind == NUMBERING_EXTENSION;
+	return stored->kind == NUMBERING_SUB_BLOCK || stored->kind == NUMBERING_EXTENSION;
 }
 
 static void
-add_column(struct exporter *exporter, const char *name,
-    const struct value_type *type)
+add_column(struct exporter *exporter, const char *name, const struct value_type *type)
 {
-	exporter->columns[exporter->n_columns++] = (struct csv_value_column){
-		.name = name, .type = type
-	};
+	exporter->columns[exporter->n_columns++] =
+	    (struct csv_value_column){ .name = name, .type = type };
 }
 
 /* Give each x-... value of an item a column. */
@@ -86,16 +82,12 @@ add_own_columns(struct number_scan *scan, const struct scan_item *item)
 		size_t i = exporter->n_fixed;
 		if (strncmp(name, "x-", 2) != 0 || name[len - 1] == ' ' ||
 		    !utf8_is_text((const uint8_t *)name, len) ||
-		    strchr(name, ';') !=
-			NULL) /* might pass for the separator */
+		    strchr(name, ';') != NULL) /* might pass for the separator */
 			continue;
-		while (i < exporter->n_columns &&
-		    strcmp(exporter->columns[i].name, name) != 0)
+		while (i < exporter->n_columns && strcmp(exporter->columns[i].name, name) != 0)
 			i++;
-		if (i == exporter->n_columns &&
-		    i < exporter->n_fixed + OWN_COLUMNS_MAX)
-			add_column(exporter, arena_copy(arena, name, len + 1),
-			    &plain);
+		if (i == exporter->n_columns && i < exporter->n_fixed + OWN_COLUMNS_MAX)
+			add_column(exporter, arena_copy(arena, name, len + 1), &plain);
 	}
 	json_decref(values);
 	return OK;
@@ -107,8 +99,7 @@ note_imported(struct value_sink *sink, struct request_rr rr)
 	struct exporter *exporter = sink->arg;
 
 	if (rr.rclass == CLASS_IN)
-		row_add(&exporter->imported, &exporter->arena, rr,
-		    (struct position){ 0, 0 });
+		row_add(&exporter->imported, &exporter->arena, rr, (struct position){ 0, 0 });
 }
 
 /* Whether a field can hold a string: it has no control characters. */
@@ -116,8 +107,7 @@ static bool
 is_text(const json_t *string)
 {
 	return json_string_length(string) > 0 &&
-	    utf8_is_text((const uint8_t *)json_string_value(string),
-		json_string_length(string));
+	    utf8_is_text((const uint8_t *)json_string_value(string), json_string_length(string));
 }
 
 /* Fill the public or the private cells, and note what they would import. */
@@ -129,11 +119,9 @@ fill_cells(struct exporter *exporter, const json_t *values, bool is_private)
 	exporter->imported = (struct row){ .n = 0 };
 	for (size_t i = 0; i < exporter->n_columns; i++) {
 		const struct csv_value_column *column = &exporter->columns[i];
-		if (value_is_private(column->type, exporter->is_block) !=
-		    is_private)
+		if (value_is_private(column->type, exporter->is_block) != is_private)
 			continue;
-		const struct value value = { column->name,
-			json_object_get(values, column->name),
+		const struct value value = { column->name, json_object_get(values, column->name),
 			column->type->form, is_private, false };
 		const bool fits = value.json != NULL &&
 		    (value.form != FORM_ATTRIBUTE || is_text(value.json)) &&
@@ -149,8 +137,7 @@ spare_record(json_t *values, uint16_t type, struct blob rdata)
 	struct attribute attribute;
 
 	if (type == TYPE_TXT && attribute_read(&attribute, rdata)) {
-		json_object_deln(values, (const char *)attribute.name.data,
-		    attribute.name.len);
+		json_object_deln(values, (const char *)attribute.name.data, attribute.name.len);
 	} else if (type == TYPE_NAPTR) {
 		json_object_del(values, "route");
 		json_object_del(values, "naptr");
@@ -163,8 +150,7 @@ spare_record(json_t *values, uint16_t type, struct blob rdata)
 
 /* Spare the records that the cells do not express. @return how many. */
 static size_t
-spare_records(const struct exporter *exporter, json_t *values,
-    struct blob rrsets)
+spare_records(const struct exporter *exporter, json_t *values, struct blob rrsets)
 {
 	struct blob lrn = { .len = 0 };
 	struct rrset rrset;
@@ -176,8 +162,7 @@ spare_records(const struct exporter *exporter, json_t *values,
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			if (rrset.type == TYPE_NUMBERING ||
 			    row_adds(&exporter->imported, rrset.type, rdata) ||
-			    (rrset.type == TYPE_NAPTR &&
-				lrn_is_naptr(lrn, rdata)))
+			    (rrset.type == TYPE_NAPTR && lrn_is_naptr(lrn, rdata)))
 				continue;
 			spare_record(values, rrset.type, rdata);
 			n++;
@@ -188,8 +173,7 @@ spare_records(const struct exporter *exporter, json_t *values,
 
 /* Fill the cells of one name with those values that are exact. */
 static void
-choose_cells(struct exporter *exporter, json_t *values, struct blob rrsets,
-    bool is_private)
+choose_cells(struct exporter *exporter, json_t *values, struct blob rrsets, bool is_private)
 {
 	size_t n_values;
 	size_t n_skipped;
@@ -204,37 +188,31 @@ choose_cells(struct exporter *exporter, json_t *values, struct blob rrsets,
 
 /* Add the values that are no properties: ocn, carrier and reserved. */
 static void
-add_holder(json_t *values, struct number_scan *scan,
-    const struct number_state *state)
+add_holder(json_t *values, struct number_scan *scan, const struct number_state *state)
 {
 	const struct blob rrsets = state->records;
 	const struct exporter *exporter = scan->arg;
 	struct blob text;
 
 	if (attribute_in(rrsets, ATTRIBUTE_RESERVED, &text))
-		json_object_set_new(values, "reserved",
-		    http_string(text.data, text.len));
+		json_object_set_new(values, "reserved", http_string(text.data, text.len));
 	if (!attribute_in(rrsets, ATTRIBUTE_OCN, &text) || !ocn_is_valid(text))
 		return;
 	const char *ocn = (const char *)text.data;
 	json_t *carrier = json_object_getn(exporter->carriers, ocn, text.len);
 	if (carrier == NULL) {
-		carrier = http_describe_carrier(scan->call, scan->version,
-		    text);
-		json_object_setn_new(exporter->carriers, ocn, text.len,
-		    carrier);
+		carrier = http_describe_carrier(scan->call, scan->version, text);
+		json_object_setn_new(exporter->carriers, ocn, text.len, carrier);
 	}
 	json_object_set(values, "ocn", json_object_get(carrier, "ocn"));
 	if (!number_export_omits_holder(&state->stored))
-		json_object_set(values, "carrier",
-		    json_object_get(carrier, "name"));
+		json_object_set(values, "carrier", json_object_get(carrier, "name"));
 }
 
 /* Add digits and origin. A block that has its prefix as a number is written as
  * a range from that number to itself. @return whether this is one. */
 static bool
-add_numbering(json_t *values, struct subject subject,
-    const struct number_state *state)
+add_numbering(json_t *values, struct subject subject, const struct number_state *state)
 {
 	const struct numbering *stored = &state->stored;
 	const struct blob origin = number_export_origin(state);
@@ -242,13 +220,11 @@ add_numbering(json_t *values, struct subject subject,
 	char number[TN_DIGITS_MAX + 1];
 
 	if (origin.len > 0)
-		json_object_set_new(values, "origin",
-		    http_string(origin.data, origin.len));
+		json_object_set_new(values, "origin", http_string(origin.data, origin.len));
 	if (stored->digits.max != 0)
-		json_object_set_new(values, "digits",
-		    json_string(digits_range_format(digits, stored->digits)));
-	if (!subject.is_block ||
-	    !numbering_has_prefix(stored, tn_count(subject.tn)))
+		json_object_set_new(
+		    values, "digits", json_string(digits_range_format(digits, stored->digits)));
+	if (!subject.is_block || !numbering_has_prefix(stored, tn_count(subject.tn)))
 		return false;
 	(void)tn_digits(number, subject.tn);
 	json_object_set_new(values, "first", json_string(number));
@@ -259,8 +235,7 @@ add_numbering(json_t *values, struct subject subject,
 /* --- writing */
 
 static void
-write_row(const struct exporter *exporter, struct subject subject,
-    bool is_range)
+write_row(const struct exporter *exporter, struct subject subject, bool is_range)
 {
 	struct csv_writer writer = { .out = exporter->out };
 	char number[SUBJECT_TEXT];
@@ -270,8 +245,7 @@ write_row(const struct exporter *exporter, struct subject subject,
 		is_empty = exporter->cells[i] == NULL;
 	if (is_empty)
 		return;
-	csv_write_text(&writer,
-	    blob_of_text(is_range ? "" : subject_format(number, subject) + 1));
+	csv_write_text(&writer, blob_of_text(is_range ? "" : subject_format(number, subject) + 1));
 	for (size_t i = 0; i < exporter->n_columns; i++)
 		csv_write_value(&writer, exporter->cells[i]);
 	csv_end_row(&writer);
@@ -283,9 +257,7 @@ write_number(struct number_scan *scan, const struct scan_item *item)
 	struct exporter *exporter = scan->arg;
 	const struct number_state *state = &item->state;
 	json_t *properties = number_values_json(state->records, NULL);
-	json_t *subscriber = item->whois.len == 0 ?
-	    NULL :
-	    number_values_json(item->whois, NULL);
+	json_t *subscriber = item->whois.len == 0 ? NULL : number_values_json(item->whois, NULL);
 
 	arena_reset(&exporter->arena);
 	exporter->is_block = item->subject.is_block;
@@ -314,8 +286,7 @@ write_file(struct exporter *exporter, struct number_scan *scan)
 		return status;
 	csv_write_text(&writer, blob_of_text("number"));
 	for (size_t i = 0; i < exporter->n_columns; i++)
-		csv_write_text(&writer,
-		    blob_of_text(exporter->columns[i].name));
+		csv_write_text(&writer, blob_of_text(exporter->columns[i].name));
 	csv_end_row(&writer);
 	scan->visit = write_number;
 	return number_scan_run(scan);
@@ -328,8 +299,8 @@ reply_file(struct number_scan *scan, FILE *out)
 
 	arena_init(&exporter.arena);
 	add_column(&exporter, "ocn", &plain);
-	for (const struct value_type *t = value_type_next(NULL);
-	     value_type_next(t) != NULL; t = value_type_next(t))
+	for (const struct value_type *t = value_type_next(NULL); value_type_next(t) != NULL;
+	     t = value_type_next(t))
 		add_column(&exporter, t->name, t);
 	add_column(&exporter, "reserved", &plain);
 	add_column(&exporter, "carrier", &plain);

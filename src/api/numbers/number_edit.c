@@ -21,10 +21,9 @@ edit_create(struct http_call *call)
 	struct number_edit *edit = arena_alloc(&call->arena, sizeof *edit);
 	uint64_t ttl = HTTP_TTL_S;
 
-	*edit = (struct number_edit){ .call = call,
-		.subjects = &call->subject,
-		.n_subjects = 1,
-		.end = &edit->records };
+	*edit = (struct number_edit){
+		.call = call, .subjects = &call->subject, .n_subjects = 1, .end = &edit->records
+	};
 	call->state = edit;
 	if (!http_parameter_integer(call, "ttl", &ttl, 0, INT32_MAX) ||
 	    !http_parameter_flag(call, "force", &edit->is_forced))
@@ -34,15 +33,13 @@ edit_create(struct http_call *call)
 }
 
 const char *
-edit_read_string(struct number_edit *edit, const json_t *value,
-    const char *field)
+edit_read_string(struct number_edit *edit, const json_t *value, const char *field)
 {
 	if (!json_is_string(value))
-		http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
-		    "expected a string");
+		http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field, "expected a string");
 	else if (json_string_length(value) >= ATTRIBUTE_RDATA_MAX)
-		http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE, field,
-		    "the value is too long");
+		http_refuse(
+		    edit->call, 422, ERROR_CODE_INVALID_VALUE, field, "the value is too long");
 	else
 		return json_string_value(value);
 	return NULL;
@@ -64,8 +61,7 @@ edit_add(struct number_edit *edit, struct edit_record record)
 }
 
 struct edit_record *
-edit_add_text(struct number_edit *edit, struct edit_record record,
-    const char *text)
+edit_add_text(struct number_edit *edit, struct edit_record record, const char *text)
 {
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 	struct writer w = writer_make(rdata, sizeof rdata);
@@ -89,9 +85,7 @@ edit_read_ocn(struct number_edit *edit, const char *field, const char *absent)
 	if (ocn != NULL && ocn_is_valid(blob_of_text(ocn)))
 		return ocn;
 	http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
-	    "'%s': expected a carrier's OCN, 1 to 16 characters of "
-	    "0-9 and A-Z",
-	    field + 1);
+	    "'%s': expected a carrier's OCN, 1 to 16 characters of 0-9 and A-Z", field + 1);
 	return NULL;
 }
 
@@ -105,10 +99,8 @@ edit_add_holder(struct number_edit *edit, const char *field)
 		return NULL;
 	snprintf(text, sizeof text, "ocn=%s", ocn);
 	edit_add_text(edit,
-	    (struct edit_record){ .section = SECTION_UPDATE,
-		.rclass = CLASS_IN,
-		.ttl = edit->ttl,
-		.field = field },
+	    (struct edit_record){
+		.section = SECTION_UPDATE, .rclass = CLASS_IN, .ttl = edit->ttl, .field = field },
 	    text);
 	return ocn;
 }
@@ -123,9 +115,7 @@ edit_add_from(struct number_edit *edit)
 		return NULL;
 	snprintf(text, sizeof text, "ocn=%s", from);
 	edit_add_text(edit,
-	    (struct edit_record){ .section = SECTION_PREREQ,
-		.label = "_has",
-		.rclass = CLASS_IN },
+	    (struct edit_record){ .section = SECTION_PREREQ, .label = "_has", .rclass = CLASS_IN },
 	    text);
 	edit->missing = ERROR_CODE_NOT_HOLDER;
 	edit->missing_text = "the losing carrier does not hold it";
@@ -137,20 +127,17 @@ edit_add_from(struct number_edit *edit)
 static bool
 is_weak_for_range(const char *pin, const struct number_edit *edit, size_t i)
 {
-	bool is_weak = pin_weakness(blob_of_text(pin), edit->subjects[i].tn) !=
-	    NULL;
+	bool is_weak = pin_weakness(blob_of_text(pin), edit->subjects[i].tn) != NULL;
 
 	while (!is_weak && ++i < edit->n_subjects && edit->continues_range[i])
-		is_weak = pin_has_number(blob_of_text(pin),
-		    edit->subjects[i].tn);
+		is_weak = pin_has_number(blob_of_text(pin), edit->subjects[i].tn);
 	return is_weak;
 }
 
 /* Make the random PIN of the range that begins at a subject. The same call
  * always gets the same one. */
 static void
-derive_pin(char out[PIN_SUBSCRIBER_MIN + 1], const struct number_edit *edit,
-    size_t first)
+derive_pin(char out[PIN_SUBSCRIBER_MIN + 1], const struct number_edit *edit, size_t first)
 {
 	uint8_t random[PIN_SUBSCRIBER_MIN][4];
 	char label[TN_TEXT_MAX + 16];
@@ -175,20 +162,19 @@ is_private(const struct edit_record *record, bool is_block)
 }
 
 static void
-expand(struct http_call *call, const struct edit_record *record,
-    struct subject subject, const char *random_pin)
+expand(struct http_call *call, const struct edit_record *record, struct subject subject,
+    const char *random_pin)
 {
-	const struct owner owner = subject_owner(subject,
-	    record->label != NULL ? record->label : "",
-	    is_private(record, subject.is_block) ? record->top : "");
+	const struct owner owner =
+	    subject_owner(subject, record->label != NULL ? record->label : "",
+		is_private(record, subject.is_block) ? record->top : "");
 
 	if (record->is_random_pin) {
-		http_change_add_txt(call, record->section, owner, CLASS_IN, 0,
-		    random_pin);
+		http_change_add_txt(call, record->section, owner, CLASS_IN, 0, random_pin);
 	} else if (!subject.is_block || !record->skips_blocks) {
 		http_change_add(call, record->section,
-		    (struct request_rr){ owner_blob(&owner), record->type,
-			record->rclass, record->ttl, record->rdata });
+		    (struct request_rr){ owner_blob(&owner), record->type, record->rclass,
+			record->ttl, record->rdata });
 	}
 }
 
@@ -213,8 +199,8 @@ check_range_values(const struct number_edit *edit)
 		return true;
 	const char *name = strrchr(field, '/') + 1;
 	return http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE, field,
-	    "%s is ambiguous at a range: write PREFIX* for the public value of "
-	    "a block, or subscriber.%s for the private value of each number",
+	    "%s is ambiguous at a range: write PREFIX* for the public value of a block, or "
+	    "subscriber.%s for the private value of each number",
 	    name, name);
 }
 
@@ -234,21 +220,17 @@ check_records(struct number_edit *edit)
 	}
 	for (const struct edit_record *record = edit->records; record != NULL;
 	     record = record->next) {
-		const bool is_pin = record->label != NULL &&
-		    strcmp(record->label, "_pin") == 0;
+		const bool is_pin = record->label != NULL && strcmp(record->label, "_pin") == 0;
 		if (has_block && (is_pin || is_private(record, true)))
 			return http_refuse(edit->call, 422,
-			    is_pin ? ERROR_CODE_PIN_INVALID :
-				     ERROR_CODE_INVALID_VALUE,
+			    is_pin ? ERROR_CODE_PIN_INVALID : ERROR_CODE_INVALID_VALUE,
 			    record->field,
-			    "a block has no %s: name the subscriber's numbers, "
-			    "as FIRST..LAST",
+			    "a block has no %s: name the subscriber's numbers, as FIRST..LAST",
 			    is_pin ? "PIN" : "subscriber data");
 		if (record->is_random_pin && n_ranges > UPDATE_PINS_MAX)
-			return http_refuse(edit->call, 409, ERROR_CODE_LIMIT,
-			    record->field,
-			    "PINs are slow to hash: name at most %d numbers or "
-			    "ranges in a call with random PINs",
+			return http_refuse(edit->call, 409, ERROR_CODE_LIMIT, record->field,
+			    "PINs are slow to hash: name at most %d numbers or ranges in a call "
+			    "with random PINs",
 			    UPDATE_PINS_MAX);
 	}
 	return n_ranges == edit->n_subjects || check_range_values(edit);
@@ -267,8 +249,8 @@ edit_expand(struct number_edit *edit)
 	for (size_t i = 0; i < edit->n_subjects; i++) {
 		if (edit->has_random_pins && !edit->continues_range[i])
 			derive_pin(pin, edit, i);
-		for (const struct edit_record *record = edit->records;
-		     record != NULL; record = record->next)
+		for (const struct edit_record *record = edit->records; record != NULL;
+		     record = record->next)
 			expand(call, record, edit->subjects[i], pin);
 	}
 	sec_wipe(pin, sizeof pin);
@@ -289,21 +271,18 @@ static const char *
 find_field(const struct number_edit *edit, enum error_code error_code)
 {
 	const struct outcome *outcome = &edit->call->change->submission.outcome;
-	const bool is_proof = error_code == ERROR_CODE_PIN_WRONG ||
-	    error_code == ERROR_CODE_PIN_LOCKED;
+	const bool is_proof =
+	    error_code == ERROR_CODE_PIN_WRONG || error_code == ERROR_CODE_PIN_LOCKED;
 	const bool is_value = outcome->validated == VALIDATED &&
-	    (error_code == ERROR_CODE_INVALID_VALUE ||
-		error_code == ERROR_CODE_UNKNOWN_ATTRIBUTE);
+	    (error_code == ERROR_CODE_INVALID_VALUE || error_code == ERROR_CODE_UNKNOWN_ATTRIBUTE);
 	size_t at = edit->n_changes > 0 ? outcome->at % edit->n_changes : 0;
 
 	for (const struct edit_record *record = edit->records; record != NULL;
 	     record = record->next) {
 		const bool is_secret = record->label != NULL &&
-		    (strcmp(record->label, "_pin") == 0 ||
-			strcmp(record->label, "_code") == 0);
-		if (record->section == SECTION_PREREQ ?
-			is_secret && is_proof :
-			(is_value && at-- == 0) ||
+		    (strcmp(record->label, "_pin") == 0 || strcmp(record->label, "_code") == 0);
+		if (record->section == SECTION_PREREQ ? is_secret && is_proof :
+							(is_value && at-- == 0) ||
 			    (is_secret && error_code == ERROR_CODE_PIN_INVALID))
 			return record->field;
 	}
@@ -329,14 +308,12 @@ edit_is_accepted(struct number_edit *edit)
 		subject_format(number, subject);
 	else if (edit->n_subjects == 1)
 		subject_format(number, edit->subjects[0]);
-	if (error_code == ERROR_CODE_PREREQ_RRSET_MISSING &&
-	    edit->missing_text != NULL) {
+	if (error_code == ERROR_CODE_PREREQ_RRSET_MISSING && edit->missing_text != NULL) {
 		error_code = edit->missing;
 		text = edit->missing_text;
 		text_has_number = false;
 	} else if (error_code == ERROR_CODE_PREREQ_NAME_IN_USE) {
-		text = subject.is_block ? "it is already allocated" :
-					  "it is already in use";
+		text = subject.is_block ? "it is already allocated" : "it is already in use";
 		text_has_number = false;
 	}
 	if (!text_has_number && number[0] != '\0' && status != 503)
@@ -344,15 +321,12 @@ edit_is_accepted(struct number_edit *edit)
 	else
 		reason_set(&reason, "%s", text);
 	return http_refuse_with(call, status, error_code,
-	    json_pack("{so,ss*,ss*}", "detail",
-		http_string(reason.text, strlen(reason.text)), "number",
-		number[0] != '\0' && status != 503 ? number : NULL, "field",
-		field));
+	    json_pack("{so,ss*,ss*}", "detail", http_string(reason.text, strlen(reason.text)),
+		"number", number[0] != '\0' && status != 503 ? number : NULL, "field", field));
 }
 
 bool
-edit_read_events(struct number_edit *edit, struct event_reader *out,
-    uint64_t *time_ms)
+edit_read_events(struct number_edit *edit, struct event_reader *out, uint64_t *time_ms)
 {
 	struct http_call *call = edit->call;
 	const struct submission *submission = &call->change->submission;
@@ -365,21 +339,19 @@ edit_read_events(struct number_edit *edit, struct event_reader *out,
 	*time_ms = clock_wall_ms();
 	if (call->is_dry_run)
 		return true;
-	enum status status = service_changeset(call->service, submission->slot,
-	    &call->arena, &value);
+	enum status status =
+	    service_changeset(call->service, submission->slot, &call->arena, &value);
 	if (status == OK)
-		status = changeset_decode(&call->arena, &header, &transactions,
-		    &n, value);
+		status = changeset_decode(&call->arena, &header, &transactions, &n, value);
 	if (status != OK)
 		return http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
-		    "the change is made, but this registrar cannot read its "
-		    "result (%s): repeat it at another, with the same "
-		    "Idempotency-Key",
+		    "the change is made, but this registrar cannot read its result (%s): repeat it "
+		    "at another, with the same Idempotency-Key",
 		    status_text(status));
 	*time_ms = header.time_ms;
 	for (size_t i = 0; i < n; i++) {
-		if (memcmp(&transactions[i].cached_reply.id,
-			&submission->request.id, sizeof(struct hash)) == 0)
+		if (memcmp(&transactions[i].cached_reply.id, &submission->request.id,
+			sizeof(struct hash)) == 0)
 			events_begin(out, transactions[i].events);
 	}
 	return true;
@@ -389,11 +361,8 @@ void
 edit_reply(struct number_edit *edit, unsigned status, json_t *result)
 {
 	struct http_call *call = edit->call;
-	json_t *changed = http_describe_numbers(edit->subjects,
-	    edit->n_subjects);
-	json_t *pins = edit->has_random_pins && !call->is_dry_run ?
-	    json_object() :
-	    NULL;
+	json_t *changed = http_describe_numbers(edit->subjects, edit->n_subjects);
+	json_t *pins = edit->has_random_pins && !call->is_dry_run ? json_object() : NULL;
 	char pin[PIN_SUBSCRIBER_MIN + 1];
 	char text[SUBJECT_TEXT];
 
@@ -404,9 +373,8 @@ edit_reply(struct number_edit *edit, unsigned status, json_t *result)
 		json_object_set_new(pins, text, json_string(pin));
 	}
 	sec_wipe(pin, sizeof pin);
-	json_object_update_new(changed,
-	    json_pack("{so*,so*}", "action_id", http_action_id(call), "pins",
-		pins));
+	json_object_update_new(
+	    changed, json_pack("{so*,so*}", "action_id", http_action_id(call), "pins", pins));
 	json_object_update_new(changed, result);
 	if (json_is_null(json_object_get(changed, "action_id")))
 		json_object_del(changed, "action_id");

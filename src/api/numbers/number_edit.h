@@ -55,22 +55,19 @@ struct number_edit *edit_create(struct http_call *call);
 
 /* Get a string that fits into a TXT record. @param field its JSON pointer.
  * @return NULL: the call is refused. */
-const char *edit_read_string(struct number_edit *edit, const json_t *value,
-    const char *field);
+const char *edit_read_string(struct number_edit *edit, const json_t *value, const char *field);
 
 /* Append a copy of a record. @return the copy. */
-struct edit_record *edit_add(struct number_edit *edit,
-    struct edit_record record);
+struct edit_record *edit_add(struct number_edit *edit, struct edit_record record);
 
 /* Append a TXT record likewise. @param text at most 255 bytes. */
-struct edit_record *edit_add_text(struct number_edit *edit,
-    struct edit_record record, const char *text);
+struct edit_record *edit_add_text(
+    struct number_edit *edit, struct edit_record record, const char *text);
 
 /* Get an OCN from the body. @param field a JSON pointer with one level.
  * @param absent the OCN if there is no such member; "": it is required.
  * @return NULL: the call is refused. */
-const char *edit_read_ocn(struct number_edit *edit, const char *field,
-    const char *absent);
+const char *edit_read_ocn(struct number_edit *edit, const char *field, const char *absent);
 
 /* Append the new holder: that of the member, or else the caller's carrier.
  * @return as edit_read_ocn. */
@@ -96,8 +93,7 @@ bool edit_is_accepted(struct number_edit *edit);
  * @param time_ms out: the time of its slot.
  * @return false: the call is refused.
  */
-bool edit_read_events(struct number_edit *edit, struct event_reader *out,
-    uint64_t *time_ms);
+bool edit_read_events(struct number_edit *edit, struct event_reader *out, uint64_t *time_ms);
 
 /* Answer with the members of the schema Changed, and those of `result`, which
  * is consumed. A null `action_id` in it omits that member. */
@@ -113,15 +109,13 @@ void edit_select_none(struct number_edit *edit);
 
 /* Then add a block, or each number of a range.
  * @param field as in http_refuse. @return false: the call is refused. */
-bool edit_select(struct number_edit *edit, struct range range,
-    const char *field);
+bool edit_select(struct number_edit *edit, struct range range, const char *field);
 
 /* --- number_values.c */
 
 /* Append the records for an object of the schema Values.
  * @param values NULL: there is none. @param field its JSON pointer.
  * @return false: the call is refused. */
-bool edit_add_values(struct number_edit *edit, json_t *values,
-    const char *field);
+bool edit_add_values(struct number_edit *edit, json_t *values, const char *field);
 
 #endif

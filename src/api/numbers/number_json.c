@@ -20,8 +20,7 @@
 enum { LOC_LEN = 16 }; /* RFC 1876 2 */
 
 static void
-emit(const struct text_visitor *visitor, const char *name, struct blob text,
-    bool is_listed)
+emit(const struct text_visitor *visitor, const char *name, struct blob text, bool is_listed)
 {
 	visitor->visit(visitor->arg, blob_of_text(name), text, is_listed);
 }
@@ -31,14 +30,12 @@ add_attribute(const struct text_visitor *visitor, struct blob rdata)
 {
 	struct attribute a;
 
-	if (!attribute_read(&a, rdata) || a.id == ATTRIBUTE_OCN ||
-	    a.id == ATTRIBUTE_RESERVED || a.id == ATTRIBUTE_LOCK ||
-	    a.id == ATTRIBUTE_COUNT)
+	if (!attribute_read(&a, rdata) || a.id == ATTRIBUTE_OCN || a.id == ATTRIBUTE_RESERVED ||
+	    a.id == ATTRIBUTE_LOCK || a.id == ATTRIBUTE_COUNT)
 		return;
 	if (a.id == ATTRIBUTE_ROUTE)
 		a.value = blob_of_text("none");
-	visitor->visit(visitor->arg, a.name, a.value,
-	    !attribute_is_single(a.id));
+	visitor->visit(visitor->arg, a.name, a.value, !attribute_is_single(a.id));
 }
 
 /* Write a character string as in a zone file (RFC 1035 5.1). */
@@ -73,14 +70,10 @@ add_naptr(const struct text_visitor *visitor, struct blob rdata)
 		return;
 	}
 	if (!naptr_read(&naptr, rdata) ||
-	    dname_read(&name, naptr.replacement.data, naptr.replacement.len,
-		&at) != OK)
+	    dname_read(&name, naptr.replacement.data, naptr.replacement.len, &at) != OK)
 		return;
-	char *end = text +
-	    sprintf(text, "%u %u ", naptr.order, naptr.preference);
-	end = put_quoted(put_quoted(put_quoted(end, naptr.flags),
-			     naptr.services),
-	    naptr.regexp);
+	char *end = text + sprintf(text, "%u %u ", naptr.order, naptr.preference);
+	end = put_quoted(put_quoted(put_quoted(end, naptr.flags), naptr.services), naptr.regexp);
 	dname_format(end, NAME_TEXT_MAX, &name);
 	emit(visitor, "naptr", blob_of_text(text), true);
 }
@@ -116,14 +109,12 @@ number_each_text(struct blob rrsets, const struct text_visitor *visitor)
 	struct blob lrn;
 
 	while (rrset_next(&rest, &rrset)) {
-		if (rrset.type != TYPE_NAPTR ||
-		    !attribute_in(rrsets, ATTRIBUTE_LRN, &lrn))
+		if (rrset.type != TYPE_NAPTR || !attribute_in(rrsets, ATTRIBUTE_LRN, &lrn))
 			lrn = (struct blob){ .len = 0 };
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			if (rrset.type == TYPE_TXT)
 				add_attribute(visitor, rdata);
-			else if (rrset.type == TYPE_NAPTR &&
-			    !lrn_is_naptr(lrn, rdata))
+			else if (rrset.type == TYPE_NAPTR && !lrn_is_naptr(lrn, rdata))
 				add_naptr(visitor, rdata);
 			else if (rrset.type == TYPE_CERT)
 				add_certificate(visitor, rdata);
@@ -159,8 +150,7 @@ number_values_json(struct blob rrsets, struct number_locks *locks)
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			if (rrset.type == TYPE_LOC && rdata.len == LOC_LEN) {
 				json_object_set_new(values, "coordinates",
-				    json_pack("[ff]",
-					degrees_of(rdata.data + 4),
+				    json_pack("[ff]", degrees_of(rdata.data + 4),
 					degrees_of(rdata.data + 8)));
 			} else if (locks != NULL && rrset.type == TYPE_TXT &&
 			    attribute_is(rdata, ATTRIBUTE_LOCK, &lock)) {
@@ -173,8 +163,8 @@ number_values_json(struct blob rrsets, struct number_locks *locks)
 }
 
 static bool
-find_carrier_name(struct blob *out, struct arena *arena,
-    const struct image_version *version, struct blob ocn)
+find_carrier_name(
+    struct blob *out, struct arena *arena, const struct image_version *version, struct blob ocn)
 {
 	struct node node;
 
@@ -186,22 +176,20 @@ find_carrier_name(struct blob *out, struct arena *arena,
 }
 
 json_t *
-http_describe_carrier(struct http_call *call,
-    const struct image_version *version, struct blob ocn)
+http_describe_carrier(struct http_call *call, const struct image_version *version, struct blob ocn)
 {
 	json_t *carrier = json_object();
 	struct blob name;
 
 	json_object_set_new(carrier, "ocn", http_string(ocn.data, ocn.len));
 	if (find_carrier_name(&name, &call->arena, version, ocn))
-		json_object_set_new(carrier, "name",
-		    http_string(name.data, name.len));
+		json_object_set_new(carrier, "name", http_string(name.data, name.len));
 	return carrier;
 }
 
 void
-number_add_carrier(struct json_text *out, const char *member,
-    const struct image_version *version, struct blob ocn)
+number_add_carrier(
+    struct json_text *out, const char *member, const struct image_version *version, struct blob ocn)
 {
 	struct blob name;
 

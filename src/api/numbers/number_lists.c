@@ -40,9 +40,9 @@ page_begin(struct page *page, struct http_call *call)
 	const char *cursor = http_parameter(call, "cursor");
 	const size_t len = cursor == NULL ? 0 : strspn(cursor, "0123456789");
 
-	*page = (struct page){ .call = call,
-		.version = http_version_acquire(call),
-		.text.arena = &call->arena };
+	*page = (struct page){
+		.call = call, .version = http_version_acquire(call), .text.arena = &call->arena
+	};
 	json_text_open(&page->text, NULL, '{');
 	json_text_open(&page->text, "items", '[');
 	arena_init(&page->arena);
@@ -52,8 +52,7 @@ page_begin(struct page *page, struct http_call *call)
 		(void)tn_push(&page->last.tn, (unsigned)(cursor[i] - '0'));
 	page->last.is_block = len > 0 && cursor[len] == '-';
 	if (cursor != NULL &&
-	    (len == 0 || len > TN_DIGITS_MAX ||
-		cursor[len + page->last.is_block] != '\0'))
+	    (len == 0 || len > TN_DIGITS_MAX || cursor[len + page->last.is_block] != '\0'))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "cursor: expected the `next` of an earlier page");
 	return http_parameter_limit(call, &page->limit);
@@ -62,13 +61,11 @@ page_begin(struct page *page, struct http_call *call)
 /* Answer with the items. @param status ERR_TOO_LONG: more may follow.
  * @param note why there are none, or NULL. */
 static void
-page_reply(struct page *page, enum status status, const struct reason *reason,
-    const char *note)
+page_reply(struct page *page, enum status status, const struct reason *reason, const char *note)
 {
 	char cursor[TN_DIGITS_MAX + 2];
 
-	strcpy(cursor + tn_digits(cursor, page->last.tn),
-	    page->last.is_block ? "-" : "");
+	strcpy(cursor + tn_digits(cursor, page->last.tn), page->last.is_block ? "-" : "");
 	if (status != OK && status != ERR_TOO_LONG) {
 		http_fail(page->call, status, reason);
 		return;
@@ -79,8 +76,7 @@ page_reply(struct page *page, enum status status, const struct reason *reason,
 	if (note != NULL)
 		json_text_string(&page->text, "note", note);
 	json_text_close(&page->text, '}');
-	http_reply_bytes(page->call, 200, "application/json",
-	    json_text_end(&page->text));
+	http_reply_bytes(page->call, 200, "application/json", json_text_end(&page->text));
 }
 
 static void
@@ -102,8 +98,7 @@ static enum status
 add_number(struct number_scan *scan, const struct scan_item *item)
 {
 	struct page *page = scan->arg;
-	const struct number_facts facts = { item->subject, &item->state,
-		&item->answer };
+	const struct number_facts facts = { item->subject, &item->state, &item->answer };
 	struct etag_private unused;
 
 	if (page_is_full(page))
@@ -111,12 +106,11 @@ add_number(struct number_scan *scan, const struct scan_item *item)
 	arena_reset(&page->arena);
 	json_text_open(&page->text, NULL, '{');
 	number_describe(&page->text, &page->arena, page->version, &facts);
-	json_text_value(&page->text, "formatted",
-	    http_formatted(item->subject));
+	json_text_value(&page->text, "formatted", http_formatted(item->subject));
 	page->n_items++;
 	page->last = item->subject;
-	enum status status = number_add_private(&page->text, &unused,
-	    page->call, &page->arena, page->version, &facts);
+	enum status status = number_add_private(
+	    &page->text, &unused, page->call, &page->arena, page->version, &facts);
 	json_text_close(&page->text, '}');
 	return status == ERR_REFUSED ? OK : status;
 }
@@ -127,8 +121,7 @@ reply_page(struct http_call *call)
 	struct number_scan scan;
 	struct page page;
 
-	if (page_begin(&page, call) &&
-	    number_scan_init(&scan, call, page.version)) {
+	if (page_begin(&page, call) && number_scan_init(&scan, call, page.version)) {
 		scan.last = page.last;
 		scan.work_max = PAGE_WORK_MAX;
 		scan.visit = add_number;
@@ -159,22 +152,17 @@ find_available(struct page *page, const struct available_numbers_query *query)
 	struct available_numbers found;
 	struct reason reason = { "" };
 
-	enum status status = available_search(&found, call, page->version,
-	    *query, &reason);
+	enum status status = available_search(&found, call, page->version, *query, &reason);
 	for (size_t i = 0; i < found.n; i++)
 		json_text_value(&page->text, NULL,
-		    number_string((struct subject){
-			found.numbers[i], query->size > 1 }));
+		    number_string((struct subject){ found.numbers[i], query->size > 1 }));
 	page->last = (struct subject){ .tn = found.last };
 	if (status == ERR_BAD_VALUE)
-		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL, "%s",
-		    reason.text);
+		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL, "%s", reason.text);
 	else if (status == ERR_NOT_FOUND)
 		page_reply(page, OK, NULL, reason.text);
 	else
-		page_reply(page,
-		    status == OK && tn_count(found.last) > 0 ? ERR_TOO_LONG :
-							       status,
+		page_reply(page, status == OK && tn_count(found.last) > 0 ? ERR_TOO_LONG : status,
 		    &reason, NULL);
 }
 
@@ -189,8 +177,7 @@ http_list_available(struct http_call *call)
 	uint64_t size = 1;
 	struct page page;
 
-	if (page_begin(&page, call) &&
-	    http_parameter_prefix(call, "prefix", &query.prefix) &&
+	if (page_begin(&page, call) && http_parameter_prefix(call, "prefix", &query.prefix) &&
 	    (tn_count(query.prefix) > 0 ||
 		http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "prefix is missing; expected one such as +1201")) &&
@@ -261,8 +248,8 @@ http_list_codes(struct http_call *call)
 		pin_owner(&subtree, owner_blob(&own)); /* all, for a key */
 		pin_owner(&after, owner_blob(&last));
 		page_reply(&page,
-		    service_walk_after(call->service, owner_blob(&subtree),
-			owner_blob(&after), add_code, &page, &reason),
+		    service_walk_after(call->service, owner_blob(&subtree), owner_blob(&after),
+			add_code, &page, &reason),
 		    &reason, NULL);
 	}
 	page_end(&page);

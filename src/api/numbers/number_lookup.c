@@ -30,21 +30,18 @@ enum { INLINE_RECORDS_MAX = 512 };
 /* --- who may read */
 
 bool
-number_may_read(const struct http_call *call,
-    const struct image_version *version, const char *ocn)
+number_may_read(const struct http_call *call, const struct image_version *version, const char *ocn)
 {
 	struct keyring_key key = { .role = call->actor.role };
 
 	if (key.role != ROLE_CARRIER)
 		return key.role == ROLE_AUTHORITY;
 	memcpy(key.ocn, call->actor.ocn, sizeof key.ocn);
-	return strcmp(ocn, key.ocn) == 0 ||
-	    successor_has_key(version, ocn, &key);
+	return strcmp(ocn, key.ocn) == 0 || successor_has_key(version, ocn, &key);
 }
 
 bool
-number_read_carrier(struct http_call *call, const struct image_version *version,
-    char out[OCN_TEXT])
+number_read_carrier(struct http_call *call, const struct image_version *version, char out[OCN_TEXT])
 {
 	const char *ocn = http_parameter(call, "carrier");
 
@@ -52,13 +49,11 @@ number_read_carrier(struct http_call *call, const struct image_version *version,
 		return http_refuse_no_zone(call);
 	if (ocn != NULL && !ocn_is_valid(blob_of_text(ocn)))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "carrier: expected an OCN, 1 to 16 characters of "
-		    "0-9 and A-Z");
+		    "carrier: expected an OCN, 1 to 16 characters of 0-9 and A-Z");
 	ocn_copy(out, blob_of_text(ocn != NULL ? ocn : call->actor.ocn));
 	return number_may_read(call, version, out) ||
 	    http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		"this needs a key of that carrier, of the authority or of a "
-		"reader");
+		"this needs a key of that carrier, of the authority or of a reader");
 }
 
 /* --- public values */
@@ -81,8 +76,7 @@ add_subject(struct json_text *out, const char *member, struct subject subject)
 
 /* Add the outermost delegation, which hides the name from DNS. */
 static void
-add_delegation(struct json_text *number, const struct image_version *version,
-    struct tn tn)
+add_delegation(struct json_text *number, const struct image_version *version, struct tn tn)
 {
 	struct subject cut = { .is_block = false };
 
@@ -111,27 +105,23 @@ add_uri(struct json_text *number, struct tn tn, struct blob served)
 	while (!is_call && rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		if (!naptr_read(&naptr, rdata) || !naptr_uri(uri, &naptr, tn))
 			continue;
-		is_call = strncmp(uri, "sip", 3) == 0 ||
-		    strncmp(uri, "tel:", 4) == 0;
+		is_call = strncmp(uri, "sip", 3) == 0 || strncmp(uri, "tel:", 4) == 0;
 		if (is_call || best.data == NULL)
-			best = arena_copy_blob(number->arena,
-			    blob_of_text(uri));
+			best = arena_copy_blob(number->arena, blob_of_text(uri));
 	}
 	if (best.data != NULL)
 		json_text_blob(number, "uri", best);
 }
 
 static void
-add_properties(struct json_text *out, struct arena *arena,
-    const struct number_facts *facts)
+add_properties(struct json_text *out, struct arena *arena, const struct number_facts *facts)
 {
 	const struct node *answer = facts->answer;
 	const struct blob served = node_served(arena, answer);
 	struct number_locks locks = { false, false };
 	json_t *properties = number_values_json(served, &locks);
-	json_t *own = answer->inherited.len == 0 ?
-	    json_incref(properties) :
-	    number_values_json(answer->rrsets, NULL);
+	json_t *own = answer->inherited.len == 0 ? json_incref(properties) :
+						   number_values_json(answer->rrsets, NULL);
 
 	if (!facts->subject.is_block)
 		add_uri(out, facts->subject.tn, served);
@@ -160,8 +150,8 @@ add_properties(struct json_text *out, struct arena *arena,
 
 /* Add a block, if it has digits. @param ocn may be empty. */
 static void
-add_block(struct json_text *out, const char *member,
-    const struct image_version *version, struct subject block, struct blob ocn)
+add_block(struct json_text *out, const char *member, const struct image_version *version,
+    struct subject block, struct blob ocn)
 {
 	if (tn_count(block.tn) == 0)
 		return;
@@ -173,45 +163,39 @@ add_block(struct json_text *out, const char *member,
 }
 
 static void
-add_surroundings(struct json_text *out, const struct image_version *version,
-    const struct number_facts *facts)
+add_surroundings(
+    struct json_text *out, const struct image_version *version, const struct number_facts *facts)
 {
 	const struct number_state *state = facts->state;
 	const struct subject assignment = { .tn = state->assignment };
 	char digits[DIGITS_RANGE_TEXT];
 
-	if (tn_count(assignment.tn) > 0 &&
-	    subject_compare(assignment, facts->subject) != 0)
+	if (tn_count(assignment.tn) > 0 && subject_compare(assignment, facts->subject) != 0)
 		add_subject(out, "extension_of", assignment);
 	add_block(out, "block", version, state->block, state->block_holder);
-	add_block(out, "allocation", version, state->allocation,
-	    state->allocated_to);
+	add_block(out, "allocation", version, state->allocation, state->allocated_to);
 	if (state->digits.max != 0)
-		json_text_string(out, "digits",
-		    digits_range_format(digits, state->digits));
+		json_text_string(out, "digits", digits_range_format(digits, state->digits));
 	if (tn_count(state->pool) > 0)
 		add_subject(out, "pool", (struct subject){ .tn = state->pool });
 	add_delegation(out, version, facts->subject.tn);
 }
 
 void
-number_describe(struct json_text *out, struct arena *arena,
-    const struct image_version *version, const struct number_facts *facts)
+number_describe(struct json_text *out, struct arena *arena, const struct image_version *version,
+    const struct number_facts *facts)
 {
-	static const char *const kinds[] = {
-		[NUMBERING_ALLOCATION] = "allocation",
+	static const char *const kinds[] = { [NUMBERING_ALLOCATION] = "allocation",
 		[NUMBERING_SUB_BLOCK] = "sub-block",
 		[NUMBERING_ASSIGNMENT] = "assignment",
-		[NUMBERING_EXTENSION] = "extension"
-	};
+		[NUMBERING_EXTENSION] = "extension" };
 	const struct number_state *state = facts->state;
 
 	add_subject(out, "number", facts->subject);
 	json_text_string(out, "status", number_status_name(state->status));
 	if (number_is_held(state)) {
 		if (state->stored.kind != NUMBERING_NONE)
-			json_text_string(out, "kind",
-			    kinds[state->stored.kind]);
+			json_text_string(out, "kind", kinds[state->stored.kind]);
 		number_add_carrier(out, "carrier", version, state->holder);
 		json_text_bool(out, "ported", state->is_ported);
 		add_properties(out, arena, facts);
@@ -235,20 +219,16 @@ number_describe(struct json_text *out, struct arena *arena,
 /* --- private values */
 
 static enum status
-source_get(void *service, struct blob owner, struct arena *arena,
-    struct node *out)
+source_get(void *service, struct blob owner, struct arena *arena, struct node *out)
 {
 	return service_get(service, owner, arena, out);
 }
 
 enum status
-number_whois(struct whois *out, struct http_call *call, struct arena *arena,
-    struct tn number)
+number_whois(struct whois *out, struct http_call *call, struct arena *arena, struct tn number)
 {
-	const struct owner owner =
-	    subject_owner((struct subject){ .tn = number }, "", "w");
-	const struct whois_source source = { .arg = call->service,
-		.get = source_get };
+	const struct owner owner = subject_owner((struct subject){ .tn = number }, "", "w");
+	const struct whois_source source = { .arg = call->service, .get = source_get };
 
 	return whois_find(out, arena, &source, owner_blob(&owner));
 }
@@ -257,8 +237,7 @@ enum status
 number_whois_of(struct whois *out, struct http_call *call, struct arena *arena,
     const struct number_facts *facts)
 {
-	const struct whois_source source = { .arg = call->service,
-		.get = source_get };
+	const struct whois_source source = { .arg = call->service, .get = source_get };
 	const struct number_state *state = facts->state;
 
 	if (!facts->subject.is_block)
@@ -269,8 +248,8 @@ number_whois_of(struct whois *out, struct http_call *call, struct arena *arena,
 	if (state->status != NUMBER_AGING)
 		return OK;
 	const struct owner owner = subject_owner(facts->subject, "", "");
-	return whois_last_holder(out->holder, arena, &source,
-	    owner_blob(&owner), state->aging_until);
+	return whois_last_holder(
+	    out->holder, arena, &source, owner_blob(&owner), state->aging_until);
 }
 
 json_t *
@@ -283,27 +262,25 @@ number_describe_code(struct subject subject, struct blob rrsets)
 
 	if (code_read(&code, rrsets) != OK || code.until_ms <= clock_wall_ms())
 		return NULL;
-	return json_pack("{so,so,so,ss}", "number", number_string(subject),
-	    "for", http_string(code.ocn, strlen(code.ocn)), "expires",
-	    http_time(code.until_ms), "by", makers[code.maker]);
+	return json_pack("{so,so,so,ss}", "number", number_string(subject), "for",
+	    http_string(code.ocn, strlen(code.ocn)), "expires", http_time(code.until_ms), "by",
+	    makers[code.maker]);
 }
 
 static enum status
-get_records(struct blob *out, struct http_call *call, struct arena *arena,
-    const struct owner *owner)
+get_records(
+    struct blob *out, struct http_call *call, struct arena *arena, const struct owner *owner)
 {
 	struct node node = { 0 };
-	enum status status = service_get(call->service, owner_blob(owner),
-	    arena, &node);
+	enum status status = service_get(call->service, owner_blob(owner), arena, &node);
 
 	*out = node.rrsets;
 	return status;
 }
 
 enum status
-number_add_private(struct json_text *number, struct etag_private *out,
-    struct http_call *call, struct arena *arena,
-    const struct image_version *version, const struct number_facts *facts)
+number_add_private(struct json_text *number, struct etag_private *out, struct http_call *call,
+    struct arena *arena, const struct image_version *version, const struct number_facts *facts)
 {
 	const struct subject subject = facts->subject;
 	const bool is_subscriber = call->caller == CALLER_SUBSCRIBER;
@@ -312,8 +289,7 @@ number_add_private(struct json_text *number, struct etag_private *out,
 	struct pin_record pin;
 	struct whois whois;
 
-	if (is_subscriber &&
-	    (subject.is_block || tn_compare(subject.tn, call->subscriber) != 0))
+	if (is_subscriber && (subject.is_block || tn_compare(subject.tn, call->subscriber) != 0))
 		return ERR_REFUSED;
 	/* the holder is read last, so that a port in between shows */
 	enum status status = get_records(&out->whois, call, arena, &owner);
@@ -327,16 +303,12 @@ number_add_private(struct json_text *number, struct etag_private *out,
 	if (!is_subscriber && !number_may_read(call, version, whois.holder))
 		return ERR_REFUSED;
 	if (facts->state->status == NUMBER_AGING && whois.holder[0] != '\0')
-		number_add_carrier(number, "last_carrier", version,
-		    blob_of_text(whois.holder));
-	if (subject.is_block ||
-	    (whois.holder[0] == '\0' && whois.rrsets.len == 0))
+		number_add_carrier(number, "last_carrier", version, blob_of_text(whois.holder));
+	if (subject.is_block || (whois.holder[0] == '\0' && whois.rrsets.len == 0))
 		return OK;
-	json_text_value(number, "subscriber",
-	    number_values_json(whois.rrsets, NULL));
+	json_text_value(number, "subscriber", number_values_json(whois.rrsets, NULL));
 	json_text_bool(number, "has_pin", pin_read(&pin, out->pin) == OK);
-	json_text_value(number, "port_code",
-	    number_describe_code(subject, out->pin));
+	json_text_value(number, "port_code", number_describe_code(subject, out->pin));
 	return OK;
 }
 
@@ -344,18 +316,15 @@ number_add_private(struct json_text *number, struct etag_private *out,
 
 /* Move a date on to the subject's last release, if that is later. */
 static enum status
-find_later_release(struct blob *latest, struct http_call *call,
-    struct subject subject)
+find_later_release(struct blob *latest, struct http_call *call, struct subject subject)
 {
 	const struct owner name = subject_owner(subject, "", "");
-	const struct owner owner = owner_join(last_release_subtree,
-	    owner_blob(&name));
+	const struct owner owner = owner_join(last_release_subtree, owner_blob(&name));
 	struct blob rrsets;
 
 	enum status status = get_records(&rrsets, call, &call->arena, &owner);
 	const struct blob date = last_release_date(rrsets);
-	if (date.len > 0 &&
-	    (latest->len == 0 || memcmp(date.data, latest->data, DATE_LEN) > 0))
+	if (date.len > 0 && (latest->len == 0 || memcmp(date.data, latest->data, DATE_LEN) > 0))
 		*latest = date;
 	return status;
 }
@@ -363,21 +332,19 @@ find_later_release(struct blob *latest, struct http_call *call,
 /* The release of a block counts for all numbers in it, and that of a number for
  * its extensions. */
 static enum status
-add_last_release(struct json_text *out, struct http_call *call,
-    const struct number_facts *facts)
+add_last_release(struct json_text *out, struct http_call *call, const struct number_facts *facts)
 {
 	const struct subject assignment = { .tn = facts->state->assignment };
 	const struct tn tn = facts->subject.tn;
 	struct blob date = { .len = 0 };
 	struct node top = { 0 };
 
-	enum status status = service_get(call->service, last_release_subtree,
-	    &call->arena, &top);
+	enum status status = service_get(call->service, last_release_subtree, &call->arena, &top);
 	const unsigned lengths = last_release_lengths(top.rrsets);
 	for (unsigned n = 1; n < tn_count(tn) && status == OK; n++) {
 		if ((lengths >> n & 1) != 0)
-			status = find_later_release(&date, call,
-			    (struct subject){ tn_prefix(tn, n), true });
+			status = find_later_release(
+			    &date, call, (struct subject){ tn_prefix(tn, n), true });
 	}
 	if (status == OK && tn_count(assignment.tn) > 0 &&
 	    subject_compare(assignment, facts->subject) != 0)
@@ -394,37 +361,31 @@ add_last_release(struct json_text *out, struct http_call *call,
 /* Add what needs credentials. @param etag out, if the caller sees more than the
  * public values. */
 static enum status
-add_restricted(struct json_text *number, char etag[ETAG_TEXT],
-    struct http_call *call, const struct image_version *version,
-    const struct number_facts *facts)
+add_restricted(struct json_text *number, char etag[ETAG_TEXT], struct http_call *call,
+    const struct image_version *version, const struct number_facts *facts)
 {
 	const struct owner owner = subject_owner(call->subject, "", "");
 	char domain[NAME_TEXT_MAX];
 	struct etag_private private;
-	const struct dname *apex = &engine_identity(call->service->engine)
-					->zone;
+	const struct dname *apex = &engine_identity(call->service->engine)->zone;
 	struct dname name;
 
 	if (owner_to_dname(&name, owner_blob(&owner), apex) == OK)
-		json_text_string(number, "domain",
-		    dname_format(domain, sizeof domain, &name));
-	enum status status = number_add_private(number, &private, call,
-	    &call->arena, version, facts);
+		json_text_string(number, "domain", dname_format(domain, sizeof domain, &name));
+	enum status status =
+	    number_add_private(number, &private, call, &call->arena, version, facts);
 	if (status == OK)
 		(void)etag_format(etag, facts->answer, &private);
 	else if (status != ERR_REFUSED)
 		return status;
-	return call->caller == CALLER_SUBSCRIBER ?
-	    OK :
-	    add_last_release(number, call, facts);
+	return call->caller == CALLER_SUBSCRIBER ? OK : add_last_release(number, call, facts);
 }
 
 /* Describe call->subject in an object that stays open.
  * @return OK; ERR_TOO_LONG: it is too slow for the HTTP thread; otherwise the
  * call is refused. */
 static enum status
-look_up(struct json_text *out, char etag[ETAG_TEXT], struct http_call *call,
-    bool is_inline)
+look_up(struct json_text *out, char etag[ETAG_TEXT], struct http_call *call, bool is_inline)
 {
 	const struct image_version *version = http_version_acquire(call);
 	const struct owner owner = subject_owner(call->subject, "", "");
@@ -440,27 +401,22 @@ look_up(struct json_text *out, char etag[ETAG_TEXT], struct http_call *call,
 		return ERR_BUSY;
 	}
 	image_get_answer(version, owner_blob(&owner), &call->arena, &answer);
-	const bool has_certificate = rrset_find(answer.rrsets, TYPE_CERT,
-					 &rrset) ||
+	const bool has_certificate = rrset_find(answer.rrsets, TYPE_CERT, &rrset) ||
 	    rrset_find(answer.inherited, TYPE_CERT, &rrset);
 	if (is_inline &&
-	    (has_certificate ||
-		answer.rrsets.len + answer.inherited.len >
-		    INLINE_RECORDS_MAX)) {
+	    (has_certificate || answer.rrsets.len + answer.inherited.len > INLINE_RECORDS_MAX)) {
 		http_version_release(call);
 		return ERR_TOO_LONG;
 	}
 	image_view_init(&image, version);
-	struct number_reader *reader = number_reader_make(&call->arena,
-	    &image.view);
+	struct number_reader *reader = number_reader_make(&call->arena, &image.view);
 	ensure(number_state_find(&state, reader, call->subject) == OK);
 	const struct number_facts facts = { call->subject, &state, &answer };
 	json_text_open(out, NULL, '{');
 	number_describe(out, &call->arena, version, &facts);
 	if (has_certificate)
 		json_text_value(out, "certificates",
-		    certificates_describe(&call->arena,
-			node_served(&call->arena, &answer)));
+		    certificates_describe(&call->arena, node_served(&call->arena, &answer)));
 	(void)etag_format(etag, &answer, NULL);
 	if (call->caller != CALLER_ANONYMOUS)
 		status = add_restricted(out, etag, call, version, &facts);
@@ -479,8 +435,7 @@ number_look_up(struct http_call *call, char etag[ETAG_TEXT])
 		return NULL;
 	json_text_close(&out, '}');
 	const struct blob text = json_text_end(&out);
-	json_t *number = json_loadb((const char *)text.data, text.len,
-	    JSON_ALLOW_NUL, NULL);
+	json_t *number = json_loadb((const char *)text.data, text.len, JSON_ALLOW_NUL, NULL);
 	if (number == NULL)
 		http_fail(call, ERR_FULL, NULL);
 	return number;
@@ -503,13 +458,11 @@ reply_number(struct http_call *call, bool is_inline)
 	if (status != OK)
 		return status;
 	if (is_formatted)
-		json_text_value(&out, "formatted",
-		    http_formatted(call->subject));
+		json_text_value(&out, "formatted", http_formatted(call->subject));
 	json_text_close(&out, '}');
 	const struct blob body = json_text_end(&out);
 	http_reply_bytes(call, 200, "application/json", body);
-	snprintf(field, sizeof field, "\"%s-%016" PRIx64 "\"", etag,
-	    fnv_add(FNV_START, body));
+	snprintf(field, sizeof field, "\"%s-%016" PRIx64 "\"", etag, fnv_add(FNV_START, body));
 	http_reply_header(call, "ETag", field);
 	return OK;
 }
@@ -523,8 +476,7 @@ reply_past(struct http_call *call)
 
 	if (version != NULL) {
 		image_states_init(&states, version);
-		is_open = tn_count(image_states_find(&states, call->subject)
-				       .pool) > 0;
+		is_open = tn_count(image_states_find(&states, call->subject).pool) > 0;
 		image_states_fini(&states);
 	}
 	http_version_release(call);
@@ -548,8 +500,7 @@ void
 http_get_number(struct http_call *call)
 {
 	if (call->caller != CALLER_ANONYMOUS || call->subject.is_block ||
-	    http_parameter(call, "at") != NULL ||
-	    http_parameter(call, "formatted") != NULL ||
+	    http_parameter(call, "at") != NULL || http_parameter(call, "formatted") != NULL ||
 	    reply_number(call, true) == ERR_TOO_LONG)
 		http_continue(call, HTTP_READ, reply_queued);
 }

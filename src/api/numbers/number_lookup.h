@@ -23,8 +23,7 @@ struct number_facts {
 
 struct text_visitor {
 	/* @param is_listed the name can have several values. */
-	void (*visit)(void *arg, struct blob name, struct blob text,
-	    bool is_listed);
+	void (*visit)(void *arg, struct blob name, struct blob text, bool is_listed);
 	void *arg;
 };
 
@@ -41,8 +40,8 @@ struct number_locks {
 json_t *number_values_json(struct blob rrsets, struct number_locks *locks);
 
 /* Describe a carrier by the schema CarrierName. @return a new object. */
-json_t *http_describe_carrier(struct http_call *call,
-    const struct image_version *version, struct blob ocn);
+json_t *http_describe_carrier(
+    struct http_call *call, const struct image_version *version, struct blob ocn);
 
 /* The same as a member of an open object. */
 void number_add_carrier(struct json_text *out, const char *member,
@@ -55,8 +54,8 @@ json_t *number_string(struct subject subject);
 
 /* Whether the caller may read the private data of a carrier: the authority,
  * readers, that carrier and its successor may. @param ocn may be "". */
-bool number_may_read(const struct http_call *call,
-    const struct image_version *version, const char *ocn);
+bool number_may_read(
+    const struct http_call *call, const struct image_version *version, const char *ocn);
 
 /*
  * Read the parameter `carrier`, and check that the caller may read its data.
@@ -64,8 +63,8 @@ bool number_may_read(const struct http_call *call,
  * @param out by default the caller's OCN, or "" for all carriers.
  * @return false: the call is refused.
  */
-bool number_read_carrier(struct http_call *call,
-    const struct image_version *version, char out[OCN_TEXT]);
+bool number_read_carrier(
+    struct http_call *call, const struct image_version *version, char out[OCN_TEXT]);
 
 /* Describe call->subject as its caller sees it. With credentials, this reads
  * the store. @param etag out. @return a new object; NULL: it is refused. */
@@ -81,20 +80,19 @@ void number_describe(struct json_text *out, struct arena *arena,
  * @param out the records that were read, in arena.
  * @return OK; ERR_REFUSED: the caller may not see them; as whois_find.
  */
-MUST_CHECK enum status number_add_private(struct json_text *number,
-    struct etag_private *out, struct http_call *call, struct arena *arena,
-    const struct image_version *version, const struct number_facts *facts);
+MUST_CHECK enum status number_add_private(struct json_text *number, struct etag_private *out,
+    struct http_call *call, struct arena *arena, const struct image_version *version,
+    const struct number_facts *facts);
 
 /* Read the whois data of a number from the store, with their present holder.
  * @return as whois_find. */
-MUST_CHECK enum status number_whois(struct whois *out, struct http_call *call,
-    struct arena *arena, struct tn number);
+MUST_CHECK enum status number_whois(
+    struct whois *out, struct http_call *call, struct arena *arena, struct tn number);
 
 /* The same for a number or block. A block has no whois data, only its holder,
  * or its last holder while it is aging. */
-MUST_CHECK enum status number_whois_of(struct whois *out,
-    struct http_call *call, struct arena *arena,
-    const struct number_facts *facts);
+MUST_CHECK enum status number_whois_of(struct whois *out, struct http_call *call,
+    struct arena *arena, const struct number_facts *facts);
 
 /* Describe a port code by the schema PortCode. @param rrsets those at
  * pin_owner. @return NULL if there is no open code. */

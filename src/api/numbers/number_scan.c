@@ -53,8 +53,7 @@ trait_of(const struct number_scan *scan)
 	if (scan->only == ONLY_BLOCKS || scan->status == SCAN_ALLOCATED)
 		return TRAIT_BLOCK;
 	if (is_for_unheld(scan))
-		return scan->status == SCAN_AGING ? TRAIT_AGING :
-						    TRAIT_RESERVED;
+		return scan->status == SCAN_AGING ? TRAIT_AGING : TRAIT_RESERVED;
 	if (scan->only == ONLY_LOCKED)
 		return TRAIT_LOCKED;
 	return scan->sampled != NULL ? TRAIT_OWN_ATTRIBUTE : 0;
@@ -96,9 +95,8 @@ fold(struct blob text)
 {
 	utf8proc_uint8_t *folded = NULL;
 
-	(void)utf8proc_map_custom(text.data, (utf8proc_ssize_t)text.len,
-	    &folded, UTF8PROC_CASEFOLD | UTF8PROC_COMPAT | UTF8PROC_COMPOSE,
-	    merge_turkish_i, NULL);
+	(void)utf8proc_map_custom(text.data, (utf8proc_ssize_t)text.len, &folded,
+	    UTF8PROC_CASEFOLD | UTF8PROC_COMPAT | UTF8PROC_COMPOSE, merge_turkish_i, NULL);
 	return (char *)folded;
 }
 
@@ -151,8 +149,7 @@ has_text(const struct number_scan *scan, struct blob rrsets)
 {
 	struct text_search search = { .scan = scan };
 
-	number_each_text(rrsets,
-	    &(struct text_visitor){ search_value, &search });
+	number_each_text(rrsets, &(struct text_visitor){ search_value, &search });
 	return search.is_found || search.is_in_route;
 }
 
@@ -162,13 +159,12 @@ answers_for(struct number_scan *scan, struct subject item, struct tn number)
 {
 	if (!tn_is_prefix(item.tn, number))
 		return false;
-	const struct number_state state = image_states_find(&scan->probes,
-	    (struct subject){ .tn = number });
+	const struct number_state state =
+	    image_states_find(&scan->probes, (struct subject){ .tn = number });
 	struct subject around = state.block;
 	if (tn_count(state.assignment) > 0)
 		around = (struct subject){ .tn = state.assignment };
-	return state.status != NUMBER_INVALID &&
-	    state.stored.kind == NUMBERING_NONE &&
+	return state.status != NUMBER_INVALID && state.stored.kind == NUMBERING_NONE &&
 	    subject_compare(around, item) == 0;
 }
 
@@ -187,8 +183,7 @@ has_digits(struct number_scan *scan, struct subject item)
 	for (unsigned n = 0; n <= missing_max && n < tn_count(own); n++) {
 		struct tn number = tn_prefix(own, n);
 		const char *c = scan->digits + is_global;
-		while (*c >= '0' && *c <= '9' &&
-		    tn_push(&number, (unsigned)(*c - '0')))
+		while (*c >= '0' && *c <= '9' && tn_push(&number, (unsigned)(*c - '0')))
 			c++;
 		if (*c == '\0' && answers_for(scan, item, number))
 			return true;
@@ -201,8 +196,7 @@ is_match(struct number_scan *scan, const struct scan_item *item)
 {
 	return scan->search == NULL || scan->search[0] == '\0' ||
 	    (scan->digits[0] != '\0' && has_digits(scan, item->subject)) ||
-	    has_text(scan, item->whois) ||
-	    has_text(scan, node_served(&scan->arena, &item->answer));
+	    has_text(scan, item->whois) || has_text(scan, node_served(&scan->arena, &item->answer));
 }
 
 static bool
@@ -220,8 +214,8 @@ is_of_kind(struct number_scan *scan, const struct scan_item *item)
 	case ONLY_PORTED:
 		return item->state.is_ported;
 	case ONLY_LOCKED:
-		return attribute_in(node_served(&scan->arena, &item->answer),
-		    ATTRIBUTE_LOCK, &lock);
+		return attribute_in(
+		    node_served(&scan->arena, &item->answer), ATTRIBUTE_LOCK, &lock);
 	default:
 		return true;
 	}
@@ -239,8 +233,7 @@ has_status(const struct number_scan *scan, const struct number_state *state)
 
 	if (scan->status == SCAN_STORED)
 		return state->status != NUMBER_AGING;
-	return state->status == wanted[scan->status] &&
-	    state->stored.kind != NUMBERING_NONE;
+	return state->status == wanted[scan->status] && state->stored.kind != NUMBERING_NONE;
 }
 
 /* Names with one template have the same attributes (zone/template.h). */
@@ -258,21 +251,18 @@ read_name(struct number_scan *scan, const struct image_number *name)
 	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
 	struct scan_item item = { .subject = subject,
 		.state = image_states_find(&scan->states, subject) };
-	const struct number_facts facts = { subject, &item.state,
-		&item.answer };
+	const struct number_facts facts = { subject, &item.state, &item.answer };
 	struct whois whois;
 
 	scan->work += WORK_READ;
 	if (!has_status(scan, &item.state))
 		return OK;
 	arena_reset(&scan->arena);
-	image_get_answer(scan->version, owner_blob(&owner), &scan->arena,
-	    &item.answer);
+	image_get_answer(scan->version, owner_blob(&owner), &scan->arena, &item.answer);
 	scan->work += scan->arena.total / 4;
 	if (!is_of_kind(scan, &item))
 		return OK;
-	enum status status = number_whois_of(&whois, scan->call, &scan->arena,
-	    &facts);
+	enum status status = number_whois_of(&whois, scan->call, &scan->arena, &facts);
 	if (status != OK)
 		return status;
 	/* after a port since the version, the data are the new holder's */
@@ -307,8 +297,7 @@ offers_text(void *arg, struct blob rrsets, const char *holder)
 	const struct record route = { .type = TYPE_NAPTR,
 		.rdata = { defaults->route, defaults->route_len } };
 	arena_reset(&scan->arena);
-	ensure(rrsets_build(&scan->arena, &rrsets, &route,
-		   route.rdata.len > 0) == OK);
+	ensure(rrsets_build(&scan->arena, &rrsets, &route, route.rdata.len > 0) == OK);
 	return text_contains(lrn, scan->search) || has_text(scan, rrsets);
 }
 
@@ -332,8 +321,8 @@ seek_whois(struct number_scan *scan, struct blob after)
 {
 	struct reason unused;
 
-	const enum status status = service_walk_after(scan->call->service,
-	    whois_subtree, after, stop_at_whois, scan, &unused);
+	const enum status status = service_walk_after(
+	    scan->call->service, whois_subtree, after, stop_at_whois, scan, &unused);
 	if (status == OK)
 		scan->next_whois = padded((struct tn){ 0 }, 9);
 	if (status == OK || status == ERR_EXISTS)
@@ -353,8 +342,7 @@ may_match_otherwise(struct number_scan *scan, struct subject subject)
 		return false;
 	const struct owner owner = subject_owner(subject, "", "w");
 	arena_reset(&scan->arena);
-	if (service_get(scan->call->service, owner_blob(&owner), &scan->arena,
-		&node) != OK)
+	if (service_get(scan->call->service, owner_blob(&owner), &scan->arena, &node) != OK)
 		return true; /* read_name reports the error */
 	scan->work += node.rrsets.len > 0 ? WORK_STORED : WORK_WHOIS;
 	scan->work += node.rrsets.len / 8;
@@ -368,8 +356,7 @@ may_match_otherwise(struct number_scan *scan, struct subject subject)
 static bool
 uses_sieve(const struct number_scan *scan)
 {
-	return scan->search != NULL && scan->search[0] != '\0' &&
-	    trait_of(scan) == 0;
+	return scan->search != NULL && scan->search[0] != '\0' && trait_of(scan) == 0;
 }
 
 /* Examine the next name, unless the scan has passed it already. */
@@ -383,11 +370,9 @@ examine(struct number_scan *scan, const struct image_number *name)
 	scan->last = subject;
 	scan->work++;
 	const bool is_skipped = (name->holder != NULL && is_for_unheld(scan)) ||
-	    (scan->sampled != NULL &&
-		*sample_of(scan, name) == name->template) ||
+	    (scan->sampled != NULL && *sample_of(scan, name) == name->template) ||
 	    !is_in_range(scan, subject.tn) ||
-	    (uses_sieve(scan) && !name->is_marked &&
-		!may_match_otherwise(scan, subject));
+	    (uses_sieve(scan) && !name->is_marked && !may_match_otherwise(scan, subject));
 	enum status status = is_skipped ? OK : read_name(scan, name);
 	if (status == OK)
 		status = http_list_poll(scan->call);
@@ -416,8 +401,7 @@ examine_up_to(struct scan_range *range, const struct subject *limit)
 	enum status status = OK;
 
 	for (; range->has_next && status == OK; advance(range)) {
-		const struct subject next = { range->next.tn,
-			range->next.is_block };
+		const struct subject next = { range->next.tn, range->next.is_block };
 		if (limit != NULL && subject_compare(next, *limit) > 0)
 			break;
 		status = examine(range->scan, &range->next);
@@ -444,12 +428,11 @@ on_whois(void *arg, struct blob owner, const struct node *node)
 enum status
 number_scan_run(struct number_scan *scan)
 {
-	const struct owner subtree =
-	    subject_owner((struct subject){ .tn = scan->prefix }, "", "w");
+	const struct owner subtree = subject_owner((struct subject){ .tn = scan->prefix }, "", "w");
 	const struct owner after = subject_owner(scan->last, "", "w");
-	struct selection selection = { .prefix = scan->prefix,
-		.from = scan->last.tn,
-		.trait = trait_of(scan) };
+	struct selection selection = {
+		.prefix = scan->prefix, .from = scan->last.tn, .trait = trait_of(scan)
+	};
 	struct scan_range range = { .scan = scan };
 	enum status status = OK;
 
@@ -460,18 +443,16 @@ number_scan_run(struct number_scan *scan)
 		memcpy(selection.holder, scan->holder, OCN_TEXT);
 	scan->next_whois = (struct tn){ 0 };
 	if (uses_sieve(scan)) {
-		selection.sieve = arena_alloc(&scan->call->arena,
-		    sizeof *selection.sieve);
+		selection.sieve = arena_alloc(&scan->call->arena, sizeof *selection.sieve);
 		selection.sieve->test = offers_text;
 		selection.sieve->arg = scan;
 	}
 	numbers_begin(&range.walk, scan->version, &selection);
 	advance(&range);
-	if (scan->holder[0] == '\0' && scan->status == SCAN_STORED &&
-	    scan->only == ONLY_ANY && scan->sampled == NULL)
-		status = service_walk_after(scan->call->service,
-		    owner_blob(&subtree), owner_blob(&after), on_whois, &range,
-		    &scan->reason);
+	if (scan->holder[0] == '\0' && scan->status == SCAN_STORED && scan->only == ONLY_ANY &&
+	    scan->sampled == NULL)
+		status = service_walk_after(scan->call->service, owner_blob(&subtree),
+		    owner_blob(&after), on_whois, &range, &scan->reason);
 	if (status == OK)
 		status = examine_up_to(&range, NULL);
 	if (selection.sieve != NULL)
@@ -542,8 +523,7 @@ check_field(const struct number_scan *scan)
 	const struct value_type *type = value_type_find(scan->field);
 	return (type != NULL && type->form != FORM_COORDINATES) ||
 	    http_refuse(scan->call, 400, ERROR_CODE_FORMAT, NULL,
-		"field: expected the name of a value that is text, such as "
-		"cnam");
+		"field: expected the name of a value that is text, such as cnam");
 }
 
 static bool
@@ -556,15 +536,14 @@ fold_search(struct number_scan *scan)
 		http_fail(scan->call, ERR_FULL, NULL);
 		return false;
 	}
-	scan->search = arena_copy(&scan->call->arena, folded,
-	    strlen(folded) + 1);
+	scan->search = arena_copy(&scan->call->arena, folded, strlen(folded) + 1);
 	free(folded);
 	return true;
 }
 
 bool
-number_scan_init(struct number_scan *scan, struct http_call *call,
-    const struct image_version *version)
+number_scan_init(
+    struct number_scan *scan, struct http_call *call, const struct image_version *version)
 {
 	*scan = (struct number_scan){ .call = call,
 		.version = version,
@@ -575,10 +554,9 @@ number_scan_init(struct number_scan *scan, struct http_call *call,
 	if (scan->search != NULL && scan->field == NULL)
 		read_digits(scan->digits, scan->search);
 	return number_read_carrier(call, version, scan->holder) &&
-	    http_parameter_prefix(call, "prefix", &scan->prefix) &&
-	    read_range(scan) && check_field(scan) && fold_search(scan) &&
-	    http_parameter_word(call, "status", &scan->status,
-		"assigned allocated aging reserved") &&
-	    http_parameter_word(call, "only", &scan->only,
-		"blocks own-route ported locked");
+	    http_parameter_prefix(call, "prefix", &scan->prefix) && read_range(scan) &&
+	    check_field(scan) && fold_search(scan) &&
+	    http_parameter_word(
+		call, "status", &scan->status, "assigned allocated aging reserved") &&
+	    http_parameter_word(call, "only", &scan->only, "blocks own-route ported locked");
 }

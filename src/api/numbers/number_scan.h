@@ -47,12 +47,10 @@ struct number_scan {
 	unsigned only;       /* enum scan_only */
 	const char *search;  /* part of the number or of a value; NULL: all */
 	const char *field;   /* the only value that is searched, or NULL */
-	struct subject
-	    last;        /* in: begin after it; out: the last one examined */
-	size_t work_max; /* in units of some 50 ns; 0: no limit */
+	struct subject last; /* in: begin after it; out: the last one examined */
+	size_t work_max;     /* in units of some 50 ns; 0: no limit */
 	/* Anything but OK ends the scan with that status. */
-	enum status (*visit)(struct number_scan *scan,
-	    const struct scan_item *item);
+	enum status (*visit)(struct number_scan *scan, const struct scan_item *item);
 	void *arg;
 	struct reason reason;
 	/* private: */
@@ -60,7 +58,7 @@ struct number_scan {
 	size_t work;
 	const struct template **sampled; /* a cache; NULL: visit every name */
 	size_t n_without_whois;          /* numbers since the last seek */
-	struct tn next_whois; /* no number before it has subscriber data */
+	struct tn next_whois;            /* no number before it has subscriber data */
 	struct arena arena;
 	struct image_states states;
 	struct image_states probes; /* of numbers that `digits` may stand for */
@@ -71,8 +69,8 @@ struct number_scan {
  * field. A carrier may name only itself, or a carrier whose successor it is.
  * @return false: the call is refused.
  */
-bool number_scan_init(struct number_scan *scan, struct http_call *call,
-    const struct image_version *version);
+bool number_scan_init(
+    struct number_scan *scan, struct http_call *call, const struct image_version *version);
 
 /* Visit the numbers and blocks.
  * @return OK; ERR_TOO_LONG: work_max is reached; what `visit` returned; an

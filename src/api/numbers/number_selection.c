@@ -19,8 +19,8 @@ is_selected(const struct number_edit *edit, struct subject subject)
 void
 edit_select_none(struct number_edit *edit)
 {
-	edit->subjects = arena_alloc(&edit->call->arena,
-	    RANGE_NUMBERS_MAX * sizeof *edit->subjects);
+	edit->subjects =
+	    arena_alloc(&edit->call->arena, RANGE_NUMBERS_MAX * sizeof *edit->subjects);
 	edit->n_subjects = 0;
 }
 
@@ -36,21 +36,19 @@ edit_select(struct number_edit *edit, struct range range, const char *field)
 		return false;
 	if (edit->is_for_port && range.is_block)
 		return http_refuse(call, 422, ERROR_CODE_LENGTH, field,
-		    "the numbers of %s do not have one known length: name "
-		    "them, or their range FIRST..LAST",
+		    "the numbers of %s do not have one known length: name them, or their range "
+		    "FIRST..LAST",
 		    range_format(text, range));
 	const uint64_t n = range_size(range);
 	if (n > RANGE_NUMBERS_MAX - edit->n_subjects)
 		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, field,
-		    "a call takes at most %d numbers: split the range",
-		    RANGE_NUMBERS_MAX);
+		    "a call takes at most %d numbers: split the range", RANGE_NUMBERS_MAX);
 	for (uint64_t i = 0; i < n; i++) {
 		const struct range one = range_take(&range, 1);
 		const struct subject subject = { one.first, one.is_block };
 		if (is_selected(edit, subject))
-			return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
-			    field, "%s is named twice",
-			    subject_format(text, subject));
+			return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field,
+			    "%s is named twice", subject_format(text, subject));
 		edit->continues_range[edit->n_subjects] = i > 0;
 		edit->subjects[edit->n_subjects++] = subject;
 	}
@@ -68,8 +66,7 @@ warn_left_out(struct http_call *call, struct range shorter)
 	if (warning.count == 0)
 		return;
 	reason_set(&warning.reason,
-	    "the range does not include %s, although numbers here can be that "
-	    "short",
+	    "the range does not include %s, although numbers here can be that short",
 	    range_format(text, shorter));
 	http_warn(call, &warning);
 }
@@ -86,13 +83,10 @@ check_shorter(struct number_edit *edit, struct range range, unsigned n)
 	struct number_state state;
 
 	while (range_size(prefixes) > 0) {
-		const struct subject number = {
-			.tn = range_take(&prefixes, 1).first
-		};
+		const struct subject number = { .tn = range_take(&prefixes, 1).first };
 		const struct range below = range_of_block(number.tn, n_digits);
 		if (tn_compare(below.first, range.first) < 0 ||
-		    tn_compare(below.last, range.last) > 0 ||
-		    is_selected(edit, number))
+		    tn_compare(below.last, range.last) > 0 || is_selected(edit, number))
 			continue;
 		if (!http_find_state(edit->call, number, &state))
 			return false;
@@ -125,25 +119,20 @@ edit_read_numbers(struct number_edit *edit)
 
 	if (n == 0 || n > RANGE_NUMBERS_MAX)
 		return http_refuse(call, n == 0 ? 400 : 413,
-		    n == 0 ? ERROR_CODE_FORMAT : ERROR_CODE_TOO_LARGE,
-		    "/numbers",
-		    "expected 1 to %d numbers or blocks, as in "
-		    "[\"+12015550123\"]",
+		    n == 0 ? ERROR_CODE_FORMAT : ERROR_CODE_TOO_LARGE, "/numbers",
+		    "expected 1 to %d numbers or blocks, as in [\"+12015550123\"]",
 		    RANGE_NUMBERS_MAX);
 	struct range *ranges = arena_alloc(&call->arena, n * sizeof *ranges);
 	edit_select_none(edit);
 	for (size_t i = 0; i < n; i++) {
 		const char *field = number_field(call, i);
-		const char *text = edit_read_string(edit,
-		    json_array_get(numbers, i), field);
-		if (text == NULL ||
-		    !http_read_range(call, text, field, &ranges[i]) ||
+		const char *text = edit_read_string(edit, json_array_get(numbers, i), field);
+		if (text == NULL || !http_read_range(call, text, field, &ranges[i]) ||
 		    !edit_select(edit, ranges[i], field))
 			return false;
 	}
 	for (size_t i = 0; i < n; i++) {
-		for (unsigned k = 1, size = 10; size <= range_size(ranges[i]);
-		     k++, size *= 10) {
+		for (unsigned k = 1, size = 10; size <= range_size(ranges[i]); k++, size *= 10) {
 			if (!check_shorter(edit, ranges[i], k))
 				return false;
 		}

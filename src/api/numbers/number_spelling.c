@@ -10,9 +10,9 @@
 
 enum {
 	SPLIT_NUMBERS_MAX = 1000000, /* more are probably a typing error */
-	PART_DIGITS = 3,        /* a long range is cut at each full thousand */
-	PARTS_MAX = 50000,      /* in one answer */
-	PUBLIC_TEXT_MAX = 4096, /* bytes of a list, without a key */
+	PART_DIGITS = 3,             /* a long range is cut at each full thousand */
+	PARTS_MAX = 50000,           /* in one answer */
+	PUBLIC_TEXT_MAX = 4096,      /* bytes of a list, without a key */
 };
 
 /* Group a list of numbers and blocks, which commas separate. */
@@ -49,9 +49,8 @@ describe_extent(struct range range)
 
 	if (range.is_block)
 		return json_object();
-	return json_pack("{ss,ss,sI}", "first", tn_format(first, range.first),
-	    "last", tn_format(last, range.last), "count",
-	    (json_int_t)range_size(range));
+	return json_pack("{ss,ss,sI}", "first", tn_format(first, range.first), "last",
+	    tn_format(last, range.last), "count", (json_int_t)range_size(range));
 }
 
 static json_t *
@@ -63,8 +62,8 @@ describe_grouped(struct range range)
 	spelling_format(first, (struct subject){ range.first, range.is_block });
 	if (range_size(range) == 1)
 		return json_string(first);
-	return json_sprintf("%s..%s", first,
-	    spelling_format(last, (struct subject){ .tn = range.last }));
+	return json_sprintf(
+	    "%s..%s", first, spelling_format(last, (struct subject){ .tn = range.last }));
 }
 
 void
@@ -83,8 +82,8 @@ http_get_spelling(struct http_call *call)
 	struct range numbers = range;
 	if (!http_block_to_range(call, &numbers))
 		return;
-	json_t *answer = json_pack("{s[s],s[o]}", "numbers",
-	    range_format(plain, range), "formatted", describe_grouped(range));
+	json_t *answer = json_pack("{s[s],s[o]}", "numbers", range_format(plain, range),
+	    "formatted", describe_grouped(range));
 	json_object_update_new(answer, describe_extent(numbers));
 	http_reply(call, 200, answer);
 }
@@ -103,15 +102,12 @@ describe_parts(struct range rest)
 	while (range_size(rest) > 0) {
 		struct range next = rest;
 		if (n > RANGE_NUMBERS_MAX && n <= SPLIT_NUMBERS_MAX)
-			next.last = range_of_block(tn_prefix(rest.first,
-						       n_digits - PART_DIGITS),
-			    n_digits)
-					.last;
+			next.last =
+			    range_of_block(tn_prefix(rest.first, n_digits - PART_DIGITS), n_digits)
+				.last;
 		next = range_take(&rest, range_size(next));
-		json_array_append_new(parts,
-		    json_string(range_format(text, next)));
-		json_array_append_new(sizes,
-		    json_integer((json_int_t)range_size(next)));
+		json_array_append_new(parts, json_string(range_format(text, next)));
+		json_array_append_new(sizes, json_integer((json_int_t)range_size(next)));
 	}
 	return json_pack("{so,so}", "parts", parts, "sizes", sizes);
 }
@@ -124,23 +120,18 @@ describe_item(const struct list_item *item, struct range numbers)
 	char text[RANGE_TEXT];
 
 	for (size_t i = 0; i < item->n_cells; i++)
-		json_array_append_new(cells,
-		    http_string(item->cells[i].data, item->cells[i].len));
-	json_t *out = json_pack("{sI,so,so,ss*}", "line",
-	    (json_int_t)item->line, "text",
-	    http_string(item->text.data, item->text.len), "cells", cells,
-	    "error", item->error);
+		json_array_append_new(cells, http_string(item->cells[i].data, item->cells[i].len));
+	json_t *out = json_pack("{sI,so,so,ss*}", "line", (json_int_t)item->line, "text",
+	    http_string(item->text.data, item->text.len), "cells", cells, "error", item->error);
 	if (item->error != NULL)
 		return out;
 	if (range_size(item->range) > SPLIT_NUMBERS_MAX) {
 		json_object_set_new(out, "error",
 		    json_sprintf(
-			"a range has at most %d numbers: check its ends",
-			SPLIT_NUMBERS_MAX));
+			"a range has at most %d numbers: check its ends", SPLIT_NUMBERS_MAX));
 		return out;
 	}
-	json_object_set_new(out, "number",
-	    json_string(range_format(text, item->range)));
+	json_object_set_new(out, "number", json_string(range_format(text, item->range)));
 	json_object_update_new(out, describe_extent(numbers));
 	json_object_update_new(out, describe_parts(numbers));
 	return out;
@@ -155,33 +146,29 @@ http_read_list(struct http_call *call)
 	size_t n_parts = 0;
 	bool is_good = true;
 
-	if (!http_unpack(call, "{ss,s?b,s?b}", "text", &text, "columns",
-		&has_columns, "table", &is_table))
+	if (!http_unpack(
+		call, "{ss,s?b,s?b}", "text", &text, "columns", &has_columns, "table", &is_table))
 		return;
 	/* a few numbers' sessions must not occupy all workers for seconds */
-	if (call->caller == CALLER_SUBSCRIBER &&
-	    strlen(text) > PUBLIC_TEXT_MAX) {
+	if (call->caller == CALLER_SUBSCRIBER && strlen(text) > PUBLIC_TEXT_MAX) {
 		http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/text",
-		    "without a key, a list has at most %d bytes",
-		    PUBLIC_TEXT_MAX);
+		    "without a key, a list has at most %d bytes", PUBLIC_TEXT_MAX);
 		return;
 	}
 	enum list_layout layout = has_columns ? LIST_MIXED : LIST_NUMBERS;
 	if (is_table)
 		layout = LIST_TABLE;
 	json_t *items = json_array();
-	for (const struct list_item *item = spelling_parse_list(&call->arena,
-		 blob_of_text(text), layout, &call->dial_plan);
+	for (const struct list_item *item =
+		 spelling_parse_list(&call->arena, blob_of_text(text), layout, &call->dial_plan);
 	     item != NULL && is_good; item = item->next) {
 		struct range numbers = item->range;
-		is_good = item->error != NULL ||
-		    http_block_to_range(call, &numbers);
+		is_good = item->error != NULL || http_block_to_range(call, &numbers);
 		json_t *described = describe_item(item, numbers);
 		n_parts += json_array_size(json_object_get(described, "parts"));
 		json_array_append_new(items, described);
 		if (is_good && n_parts > PARTS_MAX)
-			is_good = http_refuse(call, 413, ERROR_CODE_TOO_LARGE,
-			    "/text",
+			is_good = http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/text",
 			    "the list covers too many numbers: divide it");
 	}
 	if (is_good)

@@ -21,8 +21,7 @@ struct group {
 static const char *
 member_field(struct number_edit *edit, const char *parent, const char *name)
 {
-	char *field = arena_alloc(&edit->call->arena,
-	    strlen(parent) + 2 * strlen(name) + 2);
+	char *field = arena_alloc(&edit->call->arena, strlen(parent) + 2 * strlen(name) + 2);
 	char *at = stpcpy(stpcpy(field, parent), "/");
 
 	for (; *name != '\0'; name++) {
@@ -40,13 +39,11 @@ static const char *
 current_field(const struct value_sink *sink)
 {
 	const struct group *group = sink->arg;
-	const char *field = member_field(group->edit, group->field,
-	    sink->value->name);
+	const char *field = member_field(group->edit, group->field, sink->value->name);
 	char index[16];
 
 	snprintf(index, sizeof index, "%d", sink->element);
-	return sink->element < 0 ? field :
-				   member_field(group->edit, field, index);
+	return sink->element < 0 ? field : member_field(group->edit, field, index);
 }
 
 static void
@@ -67,34 +64,30 @@ add_change(struct value_sink *sink, struct request_rr rr)
 
 /* @param field the JSON pointer of the object that has the values. */
 static bool
-set_values(struct number_edit *edit, const struct value *values, size_t n,
-    const char *field)
+set_values(struct number_edit *edit, const struct value *values, size_t n, const char *field)
 {
 	struct group group = { edit, field };
 	struct value_sink sink = { .add = add_change, .arg = &group };
 
 	return values_convert(&sink, values, n) ||
 	    http_refuse(edit->call, sink.has_wrong_type ? 400 : 422,
-		sink.has_wrong_type ? ERROR_CODE_FORMAT :
-				      ERROR_CODE_INVALID_VALUE,
+		sink.has_wrong_type ? ERROR_CODE_FORMAT : ERROR_CODE_INVALID_VALUE,
 		current_field(&sink), "%s", sink.error);
 }
 
 /* @param object NULL: there is none. */
 static bool
-set_group(struct number_edit *edit, enum value_group which, json_t *object,
-    const char *field)
+set_group(struct number_edit *edit, enum value_group which, json_t *object, const char *field)
 {
 	struct value value = { .is_private = which == GROUP_SUBSCRIBER };
 	size_t n = 0;
 
 	if (object == NULL)
 		return true;
-	if (!http_check_members(edit->call, object, field,
-		value_names(&edit->call->arena, which)))
+	if (!http_check_members(edit->call, object, field, value_names(&edit->call->arena, which)))
 		return false;
-	struct value *values = arena_alloc(&edit->call->arena,
-	    json_object_size(object) * sizeof *values);
+	struct value *values =
+	    arena_alloc(&edit->call->arena, json_object_size(object) * sizeof *values);
 	json_object_foreach(object, value.name, value.json)
 	{
 		value.form = value_type_find(value.name)->form;
@@ -109,8 +102,7 @@ static json_t *
 read_texts(enum value_form form, json_t *given)
 {
 	if (json_is_string(given))
-		return value_from_text(form,
-		    blob_of_text(json_string_value(given)));
+		return value_from_text(form, blob_of_text(json_string_value(given)));
 	if (!json_is_array(given) || !value_is_list(form))
 		return json_incref(given);
 	json_t *list = json_array();
@@ -128,14 +120,13 @@ read_texts(enum value_form form, json_t *given)
 
 /* @param out owns its JSON. @return false: the call is refused. */
 static bool
-read_field(struct number_edit *edit, struct value *out, const char *key,
-    json_t *given, const char *field)
+read_field(
+    struct number_edit *edit, struct value *out, const char *key, json_t *given, const char *field)
 {
 	static const char prefix[] = "subscriber.";
 	const bool has_prefix = strncmp(key, prefix, strlen(prefix)) == 0;
 	const char *name = has_prefix ? key + strlen(prefix) : key;
-	const enum value_group groups = has_prefix ? GROUP_SUBSCRIBER :
-						     GROUP_BOTH;
+	const enum value_group groups = has_prefix ? GROUP_SUBSCRIBER : GROUP_BOTH;
 	const struct value_type *type = value_type_find(name);
 	struct http_call *call = edit->call;
 
@@ -145,8 +136,7 @@ read_field(struct number_edit *edit, struct value *out, const char *key,
 		    "there is no value '%.60s'; expected: %s", key,
 		    value_names(&call->arena, groups));
 	if (json_is_array(given) && !value_is_list(type->form))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT,
-		    member_field(edit, field, key),
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, member_field(edit, field, key),
 		    "%.60s takes one value, not several", key);
 	out->form = type->form;
 	out->is_private = value_is_private(type, false);
@@ -167,19 +157,17 @@ set_fields(struct number_edit *edit, json_t *fields, const char *field)
 	if (fields == NULL)
 		return true;
 	if (!json_is_object(fields))
-		return http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
-		    "expected a JSON object");
-	struct value *values = arena_alloc(&edit->call->arena,
-	    json_object_size(fields) * sizeof *values);
+		return http_refuse(
+		    edit->call, 400, ERROR_CODE_FORMAT, field, "expected a JSON object");
+	struct value *values =
+	    arena_alloc(&edit->call->arena, json_object_size(fields) * sizeof *values);
 	json_object_foreach(fields, key, given)
 	{
 		struct value *value = &values[n++];
 		is_valid = read_field(edit, value, key, given, field);
-		if (is_valid && value->name != key &&
-		    json_object_get(fields, value->name) != NULL)
-			is_valid = http_refuse(edit->call, 400,
-			    ERROR_CODE_FORMAT, field, "%s is named twice",
-			    value->name);
+		if (is_valid && value->name != key && json_object_get(fields, value->name) != NULL)
+			is_valid = http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
+			    "%s is named twice", value->name);
 		if (!is_valid)
 			break;
 	}
@@ -196,8 +184,7 @@ set_locks(struct number_edit *edit, json_t *locks, const char *field)
 	const char *name;
 	json_t *value;
 
-	if (locks != NULL &&
-	    !http_check_members(edit->call, locks, field, "port all"))
+	if (locks != NULL && !http_check_members(edit->call, locks, field, "port all"))
 		return false;
 	json_object_foreach(locks, name, value)
 	{
@@ -206,18 +193,17 @@ set_locks(struct number_edit *edit, json_t *locks, const char *field)
 			.ttl = json_is_true(value) ? edit->ttl : 0,
 			.field = member_field(edit, field, name) };
 		if (!json_is_boolean(value))
-			return http_refuse(edit->call, 400, ERROR_CODE_FORMAT,
-			    record.field, "expected true or false");
-		edit_add_text(edit, record,
-		    strcmp(name, "all") == 0 ? "lock=all" : "lock=port");
+			return http_refuse(edit->call, 400, ERROR_CODE_FORMAT, record.field,
+			    "expected true or false");
+		edit_add_text(edit, record, strcmp(name, "all") == 0 ? "lock=all" : "lock=port");
 	}
 	return true;
 }
 
 /* Present a PIN as a prerequisite, or set or remove it as a change. */
 static bool
-add_pin(struct number_edit *edit, enum request_section section,
-    const json_t *value, const char *field)
+add_pin(
+    struct number_edit *edit, enum request_section section, const json_t *value, const char *field)
 {
 	struct edit_record record = { .section = section,
 		.label = "_pin",
@@ -233,8 +219,7 @@ add_pin(struct number_edit *edit, enum request_section section,
 	const char *pin = edit_read_string(edit, value, field);
 	if (pin == NULL)
 		return false;
-	record.is_random_pin = section == SECTION_UPDATE &&
-	    strcmp(pin, "random") == 0;
+	record.is_random_pin = section == SECTION_UPDATE && strcmp(pin, "random") == 0;
 	edit->has_random_pins = edit->has_random_pins || record.is_random_pin;
 	edit_add_text(edit, record, pin);
 	return true;
@@ -260,20 +245,16 @@ edit_add_values(struct number_edit *edit, json_t *values, const char *field)
 		.json = json_object_get(values, "reserved") };
 	if (!set_values(edit, &reserved, reserved.json != NULL, field))
 		return false;
-	if (!set_locks(edit, json_object_get(values, "locks"),
-		member_field(edit, field, "locks")) ||
+	if (!set_locks(
+		edit, json_object_get(values, "locks"), member_field(edit, field, "locks")) ||
 	    !set_fields(edit, fields, member_field(edit, field, "fields")) ||
-	    !set_group(edit, GROUP_SUBSCRIBER,
-		json_object_get(values, "subscriber"),
+	    !set_group(edit, GROUP_SUBSCRIBER, json_object_get(values, "subscriber"),
 		member_field(edit, field, "subscriber")) ||
-	    !set_group(edit, GROUP_PROPERTIES,
-		json_object_get(values, "properties"),
+	    !set_group(edit, GROUP_PROPERTIES, json_object_get(values, "properties"),
 		member_field(edit, field, "properties")))
 		return false;
 	return (current == NULL ||
-		   add_pin(edit, SECTION_PREREQ, current,
-		       member_field(edit, field, "current_pin"))) &&
-	    (pin == NULL ||
-		add_pin(edit, SECTION_UPDATE, pin,
-		    member_field(edit, field, "pin")));
+		   add_pin(
+		       edit, SECTION_PREREQ, current, member_field(edit, field, "current_pin"))) &&
+	    (pin == NULL || add_pin(edit, SECTION_UPDATE, pin, member_field(edit, field, "pin")));
 }

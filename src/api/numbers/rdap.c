@@ -17,8 +17,7 @@
 static void
 reply(struct http_call *call, unsigned status, json_t *top)
 {
-	json_object_set_new(top, "rdapConformance",
-	    json_pack("[s]", "rdap_level_0"));
+	json_object_set_new(top, "rdapConformance", json_pack("[s]", "rdap_level_0"));
 	http_reply(call, status, top);
 	http_reply_header(call, "Content-Type", "application/rdap+json");
 	/* RFC 7480 5.6. In a closed registry, any web page could then read
@@ -31,9 +30,7 @@ reply(struct http_call *call, unsigned status, json_t *top)
 static void
 refuse(struct http_call *call, unsigned status, const char *why)
 {
-	reply(call, status,
-	    json_pack("{si,s[s]}", "errorCode", (int)status, "description",
-		why));
+	reply(call, status, json_pack("{si,s[s]}", "errorCode", (int)status, "description", why));
 }
 
 /* @return a new array of all values of an attribute. */
@@ -49,9 +46,8 @@ values_of(struct blob rrsets, enum attribute_id id)
 		return values;
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		if (attribute_read(&attribute, rdata) && attribute.id == id)
-			json_array_append_new(values,
-			    http_string(attribute.value.data,
-				attribute.value.len));
+			json_array_append_new(
+			    values, http_string(attribute.value.data, attribute.value.len));
 	}
 	return values;
 }
@@ -66,9 +62,7 @@ describe_status(struct blob rrsets)
 	for (size_t i = 0; i < json_array_size(locks); i++) {
 		const char *lock = json_string_value(json_array_get(locks, i));
 		json_array_append_new(status,
-		    json_string(strcmp(lock, "all") == 0 ?
-			    "locked" :
-			    "transfer prohibited"));
+		    json_string(strcmp(lock, "all") == 0 ? "locked" : "transfer prohibited"));
 	}
 	json_decref(locks);
 	return status;
@@ -80,8 +74,7 @@ describe_contact(const char *text)
 {
 	if (strncmp(text, "mailto:", 7) == 0)
 		text += 7;
-	const bool is_email = strchr(text, '@') != NULL &&
-	    strpbrk(text, " :") == NULL;
+	const bool is_email = strchr(text, '@') != NULL && strpbrk(text, " :") == NULL;
 
 	return json_pack("[s{}ss]",
 	    is_email           ? "email" :
@@ -92,8 +85,7 @@ describe_contact(const char *text)
 
 /* The carrier as an entity with a jCard (RFC 7095). */
 static json_t *
-describe_holder(struct http_call *call, const struct image_version *version,
-    struct blob ocn)
+describe_holder(struct http_call *call, const struct image_version *version, struct blob ocn)
 {
 	const struct owner owner = ocn_owner(ocn);
 	struct blob name = blob_of_text("");
@@ -102,43 +94,37 @@ describe_holder(struct http_call *call, const struct image_version *version,
 	image_get(version, owner_blob(&owner), &call->arena, &node);
 	(void)attribute_in(node.rrsets, ATTRIBUTE_NAME, &name);
 	json_t *contacts = values_of(node.rrsets, ATTRIBUTE_CONTACT);
-	json_t *card = json_pack("[[s{}ss][s{}ss][s{}so]]", "version", "text",
-	    "4.0", "kind", "text", "org", "fn", "text",
-	    http_string(name.data, name.len));
+	json_t *card = json_pack("[[s{}ss][s{}ss][s{}so]]", "version", "text", "4.0", "kind",
+	    "text", "org", "fn", "text", http_string(name.data, name.len));
 	for (size_t i = 0; i < json_array_size(contacts); i++)
-		json_array_append_new(card,
-		    describe_contact(json_string_value(json_array_get(contacts,
-			i))));
+		json_array_append_new(
+		    card, describe_contact(json_string_value(json_array_get(contacts, i))));
 	json_decref(contacts);
-	return json_pack("{ss,so,s[s],s[so]}", "objectClassName", "entity",
-	    "handle", http_string(ocn.data, ocn.len), "roles", "registrant",
-	    "vcardArray", "vcard", card);
+	return json_pack("{ss,so,s[s],s[so]}", "objectClassName", "entity", "handle",
+	    http_string(ocn.data, ocn.len), "roles", "registrant", "vcardArray", "vcard", card);
 }
 
 /* @return the members that depend on the zone; NULL: nobody holds the number,
  * and it is not aging. */
 static json_t *
-describe_number(struct http_call *call, const struct image_version *version,
-    const struct owner *owner)
+describe_number(
+    struct http_call *call, const struct image_version *version, const struct owner *owner)
 {
 	struct image_states states;
 	json_t *domain = NULL;
 	struct node node;
 
 	image_states_init(&states, version);
-	const struct number_state state = image_states_find(&states,
-	    subject_of(owner_blob(owner)));
+	const struct number_state state = image_states_find(&states, subject_of(owner_blob(owner)));
 	if (state.status == NUMBER_AGING) {
 		domain = json_pack("{s[ss],s[{ss,ss%+}]}", "status", "inactive",
-		    "redemption period", "events", "eventAction", "expiration",
-		    "eventDate", (const char *)state.aging_until.data,
-		    state.aging_until.len, "T00:00:00Z");
+		    "redemption period", "events", "eventAction", "expiration", "eventDate",
+		    (const char *)state.aging_until.data, state.aging_until.len, "T00:00:00Z");
 	} else if (number_is_held(&state) && ocn_is_valid(state.holder)) {
-		image_get_answer(version, owner_blob(owner), &call->arena,
-		    &node);
+		image_get_answer(version, owner_blob(owner), &call->arena, &node);
 		domain = json_pack("{so,s[o]}", "status",
-		    describe_status(node_served(&call->arena, &node)),
-		    "entities", describe_holder(call, version, state.holder));
+		    describe_status(node_served(&call->arena, &node)), "entities",
+		    describe_holder(call, version, state.holder));
 	}
 	image_states_fini(&states);
 	return domain;
@@ -147,43 +133,35 @@ describe_number(struct http_call *call, const struct image_version *version,
 void
 http_get_rdap_domain(struct http_call *call)
 {
-	const struct dname *apex = &engine_identity(call->service->engine)
-					->zone;
+	const struct dname *apex = &engine_identity(call->service->engine)->zone;
 	char text[NAME_TEXT_MAX];
 	char handle[TN_TEXT_MAX];
 	struct dname name;
 	struct owner owner;
 	struct tn number;
 
-	if (dname_parse(&name, call->args[0], strlen(call->args[0]), NULL) !=
-	    OK) {
+	if (dname_parse(&name, call->args[0], strlen(call->args[0]), NULL) != OK) {
 		refuse(call, 400, "This is not a domain name.");
 		return;
 	}
 	if (owner_from_dname(&owner, &name, apex) != OK || owner.len == 0 ||
 	    e164_name_read(&number, owner.bytes, owner.len) != owner.len) {
 		refuse(call, 404,
-		    "This is not the name of a number in this registry; see "
-		    "/rdap/help.");
+		    "This is not the name of a number in this registry; see /rdap/help.");
 		return;
 	}
 	const struct image_version *version = http_version_acquire(call);
-	json_t *domain = version == NULL ?
-	    NULL :
-	    describe_number(call, version, &owner);
+	json_t *domain = version == NULL ? NULL : describe_number(call, version, &owner);
 	http_version_release(call);
 	if (version == NULL) {
-		refuse(call, 503,
-		    "This registrar has no current zone; ask another.");
+		refuse(call, 503, "This registrar has no current zone; ask another.");
 	} else if (domain == NULL) {
-		refuse(call, 404,
-		    "No carrier holds this number in this registry.");
+		refuse(call, 404, "No carrier holds this number in this registry.");
 	} else {
 		dname_format(text, sizeof text, &name);
 		json_object_update_new(domain,
-		    json_pack("{ss,ss,ss%}", "objectClassName", "domain",
-			"handle", tn_format(handle, number), "ldhName", text,
-			strlen(text) - 1));
+		    json_pack("{ss,ss,ss%}", "objectClassName", "domain", "handle",
+			tn_format(handle, number), "ldhName", text, strlen(text) - 1));
 		reply(call, 200, domain);
 	}
 }
@@ -193,14 +171,12 @@ void
 http_get_rdap_other(struct http_call *call)
 {
 	if (strcmp(call->args[0], "help") != 0) {
-		refuse(call, 501,
-		    "This server answers /rdap/domain/NAME and /rdap/help.");
+		refuse(call, 501, "This server answers /rdap/domain/NAME and /rdap/help.");
 		return;
 	}
 	reply(call, 200,
-	    json_pack("{s[{ss,s[ss]}]}", "notices", "title",
-		"Registry of telephone numbers", "description",
-		"/rdap/domain/NAME tells which carrier serves a number.",
-		"NAME is its ENUM name: +1 201 555 0123 is "
-		"3.2.1.0.5.5.5.1.0.2.1 before the name of the zone."));
+	    json_pack("{s[{ss,s[ss]}]}", "notices", "title", "Registry of telephone numbers",
+		"description", "/rdap/domain/NAME tells which carrier serves a number.",
+		"NAME is its ENUM name: +1 201 555 0123 is 3.2.1.0.5.5.5.1.0.2.1 before the name "
+		"of the zone."));
 }

@@ -43,32 +43,27 @@ enum marking {
 static const char hidden[] = ";e164d: ";
 
 static void
-write_rrset(struct zone_file *file, const char *name, struct rrset rrset,
-    enum marking marking)
+write_rrset(struct zone_file *file, const char *name, struct rrset rrset, enum marking marking)
 {
-	const bool is_hidden = marking == MARK_HIDDEN ||
-	    marking == MARK_HIDDEN_VALUES;
+	const bool is_hidden = marking == MARK_HIDDEN || marking == MARK_HIDDEN_VALUES;
 	struct blob rdata;
 	struct blob ocn;
 
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		const bool is_ocn = rrset.type == TYPE_TXT &&
-		    attribute_is(rdata, ATTRIBUTE_OCN, &ocn);
-		const bool is_derived = marking == MARK_DERIVED ||
-		    (marking == MARK_HOLDER && is_ocn);
+		const bool is_ocn =
+		    rrset.type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_OCN, &ocn);
+		const bool is_derived =
+		    marking == MARK_DERIVED || (marking == MARK_HOLDER && is_ocn);
 		if (marking == MARK_HIDDEN_VALUES && is_ocn)
 			continue;
 		if (rrset.type == TYPE_SOA)
-			rdata = soa_with_serial(&file->arena, rdata,
-			    image_serial(file->version));
+			rdata = soa_with_serial(&file->arena, rdata, image_serial(file->version));
 		char *hex = arena_alloc(&file->arena, 2 * rdata.len + 1);
 		for (size_t i = 0; i < 2 * rdata.len; i++)
-			hex[i] = "0123456789abcdef"[rdata.data[i / 2] >>
-				(i % 2 == 0 ? 4 : 0) &
-			    15];
-		fprintf(file->out, "%s%s %u IN TYPE%u \\# %zu %s%s\n",
-		    is_hidden ? hidden : "", name, (unsigned)rrset.ttl,
-		    rrset.type, rdata.len, hex, is_derived ? " ; derived" : "");
+			hex[i] = "0123456789abcdef"[rdata.data[i / 2] >> (i % 2 == 0 ? 4 : 0) & 15];
+		fprintf(file->out, "%s%s %u IN TYPE%u \\# %zu %s%s\n", is_hidden ? hidden : "",
+		    name, (unsigned)rrset.ttl, rrset.type, rdata.len, hex,
+		    is_derived ? " ; derived" : "");
 	}
 }
 
@@ -80,8 +75,7 @@ format_name(char *out, const struct zone_file *file, struct blob owner)
 
 	if (owner.len == 0)
 		return "@";
-	(void)owner_format(out, NAME_TEXT_MAX,
-	    owner_below_apex(owner, file->apex.n_digits), &root);
+	(void)owner_format(out, NAME_TEXT_MAX, owner_below_apex(owner, file->apex.n_digits), &root);
 	out[strlen(out) - 1] = '\0';
 	return out;
 }
@@ -113,34 +107,31 @@ write_hidden(struct zone_file *file, struct subject subject)
 	if (omits_holder && stored.digits.max == 0)
 		return MARK_HOLDER;
 	if (stored.kind == NUMBERING_ASSIGNMENT) {
-		const struct number_state state =
-		    image_states_find(&file->states, subject);
+		const struct number_state state = image_states_find(&file->states, subject);
 		origin = number_export_origin(&state);
 	}
 	if (stored.digits.max == 0 && origin.len == 0)
 		return MARK_NOTHING;
 	const char *name = format_name(text, file, owner_blob(&owner));
 	if (stored.digits.max != 0)
-		fprintf(file->out, "%s%s 0 IN TXT \"digits=%s\"\n", hidden,
-		    name, digits_range_format(digits, stored.digits));
+		fprintf(file->out, "%s%s 0 IN TXT \"digits=%s\"\n", hidden, name,
+		    digits_range_format(digits, stored.digits));
 	if (origin.len > 0)
-		fprintf(file->out, "%s%s 0 IN TXT \"origin=%.*s\"\n", hidden,
-		    name, (int)origin.len, (const char *)origin.data);
-	if (!subject.is_block ||
-	    !numbering_has_prefix(&stored, tn_count(subject.tn)))
+		fprintf(file->out, "%s%s 0 IN TXT \"origin=%.*s\"\n", hidden, name, (int)origin.len,
+		    (const char *)origin.data);
+	if (!subject.is_block || !numbering_has_prefix(&stored, tn_count(subject.tn)))
 		return MARK_NOTHING;
 	while (rrset_next(&node.rrsets, &rrset)) {
 		if (rrset.type != TYPE_NUMBERING)
-			write_rrset(file, name, rrset,
-			    omits_holder ? MARK_HIDDEN_VALUES : MARK_HIDDEN);
+			write_rrset(
+			    file, name, rrset, omits_holder ? MARK_HIDDEN_VALUES : MARK_HIDDEN);
 	}
 	return MARK_DERIVED;
 }
 
 /* @return as http_list_poll. */
 static enum status
-write_node(struct zone_file *file, struct blob owner, const struct node *node,
-    enum marking marking)
+write_node(struct zone_file *file, struct blob owner, const struct node *node, enum marking marking)
 {
 	char text[NAME_TEXT_MAX];
 	const char *name = format_name(text, file, owner);
@@ -151,9 +142,7 @@ write_node(struct zone_file *file, struct blob owner, const struct node *node,
 		write_rrset(file, name, rrset, marking);
 	for (struct blob rest = node->rrsets; rrset_next(&rest, &rrset);) {
 		/* keys without their signatures would only mislead */
-		if (owner.len > 0 ||
-		    (rrset.type != TYPE_SOA &&
-			!signing_is_key_type(rrset.type)))
+		if (owner.len > 0 || (rrset.type != TYPE_SOA && !signing_is_key_type(rrset.type)))
 			write_rrset(file, name, rrset, marking);
 	}
 	for (struct blob rest = node->inherited; rrset_next(&rest, &rrset);)
@@ -171,10 +160,8 @@ write_name(struct zone_file *file, struct blob owner)
 	if (owner_scope(owner) == SCOPE_PUBLIC)
 		image_get_served(file->version, owner, &file->arena, &node);
 	else
-		status = service_get(file->call->service, owner, &file->arena,
-		    &node);
-	return status == OK ? write_node(file, owner, &node, MARK_NOTHING) :
-			      status;
+		status = service_get(file->call->service, owner, &file->arena, &node);
+	return status == OK ? write_node(file, owner, &node, MARK_NOTHING) : status;
 }
 
 /* Write a served name with its hidden lines. A block that has its prefix as a
@@ -187,8 +174,7 @@ write_served(struct zone_file *file, struct blob owner, const struct node *node)
 	enum marking marking = MARK_NOTHING;
 	struct node records;
 
-	if (tn_count(subject.tn) == 0 ||
-	    (subject.is_block && node->rrsets.len == 0))
+	if (tn_count(subject.tn) == 0 || (subject.is_block && node->rrsets.len == 0))
 		return write_node(file, owner, node, marking);
 	const struct numbering stored = read_stored(&records, file, block);
 	if (numbering_has_prefix(&stored, tn_count(subject.tn))) {
@@ -210,12 +196,10 @@ write_subtree(struct zone_file *file, struct tn prefix)
 	enum status status = OK;
 
 	if (zone_admits_owner(&file->apex, owner_blob(&top), NULL)) {
-		image_get_served(file->version, owner_blob(&top), &file->arena,
-		    &node);
+		image_get_served(file->version, owner_blob(&top), &file->arena, &node);
 		status = write_served(file, owner_blob(&top), &node);
 	}
-	image_walk_begin(&walk, file->version, WALK_SERVED, owner_blob(&top),
-	    owner_blob(&top));
+	image_walk_begin(&walk, file->version, WALK_SERVED, owner_blob(&top), owner_blob(&top));
 	while (status == OK && image_walk_next(&walk)) {
 		image_node_read(&walk.node, &file->arena, &node);
 		status = write_served(file, owner_blob(&walk.owner), &node);
@@ -228,8 +212,8 @@ write_number(struct number_scan *scan, const struct scan_item *item)
 {
 	const struct owner owner = subject_owner(item->subject, "", "");
 
-	return write_node(scan->arg, owner_blob(&owner), &item->answer,
-	    write_hidden(scan->arg, item->subject));
+	return write_node(
+	    scan->arg, owner_blob(&owner), &item->answer, write_hidden(scan->arg, item->subject));
 }
 
 /* Parse a name that the caller may read. @return false: it is refused. */
@@ -238,26 +222,22 @@ read_name(struct zone_file *file, struct owner *out, const char *text)
 {
 	struct dname name = file->apex;
 
-	if ((strcmp(text, "@") != 0 &&
-		dname_parse(&name, text, strlen(text), &file->apex) != OK) ||
+	if ((strcmp(text, "@") != 0 && dname_parse(&name, text, strlen(text), &file->apex) != OK) ||
 	    owner_from_dname(out, &name, &file->apex) != OK)
 		return http_refuse(file->call, 400, ERROR_CODE_FORMAT, NULL,
-		    "'%.100s' is not a name in the zone; expected one such as "
-		    "1510._ocn, or @",
+		    "'%.100s' is not a name in the zone; expected one such as 1510._ocn, or @",
 		    text);
 	const enum scope scope = owner_scope(owner_blob(out));
 	return scope == SCOPE_PUBLIC ||
-	    (scope == SCOPE_WHOIS &&
-		file->call->actor.role == ROLE_AUTHORITY) ||
-	    http_refuse(file->call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
-		"that name is not public");
+	    (scope == SCOPE_WHOIS && file->call->actor.role == ROLE_AUTHORITY) ||
+	    http_refuse(
+		file->call, 403, ERROR_CODE_NOT_AUTHORISED, NULL, "that name is not public");
 }
 
 void
 http_get_records(struct http_call *call)
 {
-	struct zone_file file = { .call = call,
-		.version = http_version_acquire(call) };
+	struct zone_file file = { .call = call, .version = http_version_acquire(call) };
 	const char *name = http_parameter(call, "name");
 	char origin[NAME_TEXT_MAX];
 	struct number_scan scan;
@@ -274,8 +254,7 @@ http_get_records(struct http_call *call)
 		http_version_release(call);
 		return;
 	}
-	fprintf(file.out, "$ORIGIN %s\n",
-	    dname_format(origin, sizeof origin, &file.apex));
+	fprintf(file.out, "$ORIGIN %s\n", dname_format(origin, sizeof origin, &file.apex));
 	arena_init(&file.arena);
 	image_states_init(&file.states, file.version);
 	scan.visit = write_number;

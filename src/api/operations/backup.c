@@ -16,8 +16,7 @@
 static enum status
 put_piece(void *call, struct blob piece)
 {
-	return !http_is_cancelled(call) &&
-		http_stream_write(call, piece.data, piece.len) ?
+	return !http_is_cancelled(call) && http_stream_write(call, piece.data, piece.len) ?
 	    OK :
 	    ERR_CLOSED;
 }
@@ -31,13 +30,11 @@ http_make_backup(struct http_call *call)
 	};
 	struct reason reason = { "" };
 
-	if (!http_parameter_integer(call, "made_s", &output.made_s, 0,
-		INT64_MAX))
+	if (!http_parameter_integer(call, "made_s", &output.made_s, 0, INT64_MAX))
 		return;
 	status_log_request(call, "backup");
 	http_stream_begin(call, "application/octet-stream");
-	const enum status status = service_backup(call->service, &output,
-	    &reason);
+	const enum status status = service_backup(call->service, &output, &reason);
 	if (status == OK)
 		return;
 	if (reason.text[0] == '\0')
@@ -59,12 +56,11 @@ http_note_backup(struct http_call *call)
 
 	if (!http_unpack(call, "{sI}", "slot", &slot))
 		return;
-	snprintf(path, sizeof path, "%s/last-backup",
-	    call->service->conf->state);
-	snprintf(line, sizeof line, "%" PRIu64 " %" PRIu64 "\n",
-	    clock_wall_ms() / 1000, (uint64_t)slot);
-	const enum status status = file_replace(&file_ops_system, path, line,
-	    strlen(line), &reason);
+	snprintf(path, sizeof path, "%s/last-backup", call->service->conf->state);
+	snprintf(
+	    line, sizeof line, "%" PRIu64 " %" PRIu64 "\n", clock_wall_ms() / 1000, (uint64_t)slot);
+	const enum status status =
+	    file_replace(&file_ops_system, path, line, strlen(line), &reason);
 	if (status == OK)
 		http_reply(call, 204, NULL);
 	else
@@ -88,9 +84,7 @@ http_set_backup_key(struct http_call *call)
 	for (size_t i = 0; i < sizeof key; i++)
 		(void)sscanf(hex + 2 * i, "%2hhx", &key[i]);
 	const struct request_rr changes[] = {
-		{ .owner = backup_key_owner,
-		    .type = TYPE_BACKUP_KEY,
-		    .rclass = CLASS_ANY },
+		{ .owner = backup_key_owner, .type = TYPE_BACKUP_KEY, .rclass = CLASS_ANY },
 		backup_key_change(key),
 	};
 	struct submission *submission = submission_create();

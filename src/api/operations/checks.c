@@ -31,7 +31,7 @@ enum {
 	REPLY_CACHE_FULL_PERCENT = 95,
 	HOUR_S = 3600,
 	CERTIFICATE_SHORT_S = 7 * 24 * HOUR_S,
-	SIGNING_BEHIND_S = 6 * HOUR_S, /* a large zone catches up in 3 hours */
+	SIGNING_BEHIND_S = 6 * HOUR_S,       /* a large zone catches up in 3 hours */
 	SIGNATURE_SHORT_S = 7 * 24 * HOUR_S, /* secondaries may lag this long */
 	BACKUP_OLD_S = 48 * HOUR_S,
 	OVERDUE_MS = 60 * 1000,
@@ -44,8 +44,7 @@ list_add(struct reason *list, const char *name)
 {
 	const struct reason before = *list;
 
-	reason_set(list, "%s%s%s", before.text,
-	    before.text[0] != '\0' ? ", " : "", name);
+	reason_set(list, "%s%s%s", before.text, before.text[0] != '\0' ? ", " : "", name);
 }
 
 static bool
@@ -61,32 +60,27 @@ check_serving(const struct health_sample *f, struct reason *text)
 
 	if (is_removed(f)) {
 		reason_set(text,
-		    "this registrar was removed from its cluster and answers "
-		    "SERVFAIL: stop it");
+		    "this registrar was removed from its cluster and answers SERVFAIL: stop it");
 		return HEALTH_CRITICAL;
 	}
 	if (now->is_expired) {
 		reason_set(text,
-		    "the zone has expired, and queries get SERVFAIL until this "
-		    "registrar has caught up: %s",
+		    "the zone has expired, and queries get SERVFAIL until this registrar has "
+		    "caught up: %s",
 		    now->has_quorum ? "see its log if this persists" :
 				      "bring the other registrars back");
 		return HEALTH_CRITICAL;
 	}
-	if (strcmp(now->role, "voter") != 0 &&
-	    strcmp(now->role, "learner") != 0) {
-		reason_set(text,
-		    "this registrar has not finished joining: see its log if "
-		    "this persists");
+	if (strcmp(now->role, "voter") != 0 && strcmp(now->role, "learner") != 0) {
+		reason_set(
+		    text, "this registrar has not finished joining: see its log if this persists");
 		return HEALTH_WARNING;
 	}
 	if (now->lag_ms < LAG_MS || now->slot_chosen == now->slot_applied)
 		return HEALTH_OK;
 	reason_set(text,
-	    "answers are stale, because slot %" PRIu64
-	    " has been missing for %" PRIu64
-	    " s: see the log, and whether the links to this registrar pass "
-	    "large packets",
+	    "answers are stale, because slot %" PRIu64 " has been missing for %" PRIu64
+	    " s: see the log, and whether the links to this registrar pass large packets",
 	    now->slot_applied + 1, now->lag_ms / 1000);
 	return now->lag_ms < LAG_CRITICAL_MS ? HEALTH_WARNING : HEALTH_CRITICAL;
 }
@@ -99,32 +93,29 @@ check_majority(const struct health_sample *f, struct reason *text)
 	if (!now->can_write || is_removed(f))
 		return HEALTH_OK;
 	if (now->has_quorum) {
-		if (now->lag_ms < LAG_MS ||
-		    now->slot_chosen > now->slot_applied)
+		if (now->lag_ms < LAG_MS || now->slot_chosen > now->slot_applied)
 			return HEALTH_OK;
 		reason_set(text,
 		    "slot %" PRIu64 " was proposed %" PRIu64
-		    " s ago, and is not decided here: see whether the links of "
-		    "the leader %s pass large packets",
+		    " s ago, and is not decided here: see whether the links of the leader %s pass "
+		    "large packets",
 		    now->slot_applied + 1, now->lag_ms / 1000, now->leader);
 		return HEALTH_WARNING;
 	}
 	if (now->leaderless_s < ELECTION_S) {
-		reason_set(text,
-		    "the cluster is electing a leader: check again");
+		reason_set(text, "the cluster is electing a leader: check again");
 		return HEALTH_WARNING;
 	}
 	if (now->unheard_leader[0] != '\0') {
 		reason_set(text,
-		    "no changes here, because the link between %s and the "
-		    "leader %s is down; other voters hear the leader: repair "
-		    "the link",
+		    "no changes here, because the link between %s and the leader %s is down; other "
+		    "voters hear the leader: repair the link",
 		    now->registrar, now->unheard_leader);
 		return HEALTH_CRITICAL;
 	}
 	reason_set(text,
-	    "no changes, because fewer than %u of %u voters work together: "
-	    "run 'e164ctl check' on the others, and start those that are down",
+	    "no changes, because fewer than %u of %u voters work together: run 'e164ctl check' on "
+	    "the others, and start those that are down",
 	    now->quorum, now->voters);
 	return HEALTH_CRITICAL;
 }
@@ -134,13 +125,12 @@ check_forwarding(const struct health_sample *f, struct reason *text)
 {
 	uint64_t ago_ms = health_sample_since_ms(f, f->status.timeout_ms);
 
-	if (f->status.timeout_ms == 0 || ago_ms >= TIMEOUT_MS ||
-	    !f->status.has_quorum)
+	if (f->status.timeout_ms == 0 || ago_ms >= TIMEOUT_MS || !f->status.has_quorum)
 		return HEALTH_OK;
 	reason_set(text,
 	    "a change that was forwarded to the leader timed out %" PRIu64
-	    " s ago: if the leader has not changed, see whether the link to %s "
-	    "passes large packets",
+	    " s ago: if the leader has not changed, see whether the link to %s passes large "
+	    "packets",
 	    ago_ms / 1000, f->status.leader);
 	return HEALTH_WARNING;
 }
@@ -151,15 +141,14 @@ check_changes(const struct health_sample *f, struct reason *text)
 	uint64_t stalled_ms = health_sample_since_ms(f, f->status.sampled_ms);
 
 	if (f->status.problem[0] != '\0' && !f->status.is_disk_full) {
-		reason_set(text, "%s (see the log, and 'e164ctl explain')",
-		    f->status.problem);
+		reason_set(text, "%s (see the log, and 'e164ctl explain')", f->status.problem);
 		return HEALTH_CRITICAL;
 	}
 	if (stalled_ms < STALL_MS)
 		return HEALTH_OK;
 	reason_set(text,
-	    "this registrar has applied no changes for %" PRIu64 " s: see "
-	    "whether its disk hangs, and what its log says",
+	    "this registrar has applied no changes for %" PRIu64
+	    " s: see whether its disk hangs, and what its log says",
 	    stalled_ms / 1000);
 	return HEALTH_CRITICAL;
 }
@@ -179,9 +168,8 @@ check_disk(const struct health_sample *f, struct reason *text)
 	}
 	if (f->measurements.disk_space < wanted) {
 		reason_set(text,
-		    "the next snapshot may not fit, and old changes cannot be "
-		    "deleted without it: free %" PRIu64
-		    " MiB on the disk of the state",
+		    "the next snapshot may not fit, and old changes cannot be deleted without it: "
+		    "free %" PRIu64 " MiB on the disk of the state",
 		    (wanted >> 20) - space_mib + 1);
 		return HEALTH_WARNING;
 	}
@@ -189,8 +177,7 @@ check_disk(const struct health_sample *f, struct reason *text)
 	    space_mib >= DISK_ENOUGH_MIB)
 		return HEALTH_OK;
 	reason_set(text,
-	    "changes stop after %" PRIu64 " MiB more: make space on the disk "
-	    "of the state",
+	    "changes stop after %" PRIu64 " MiB more: make space on the disk of the state",
 	    space_mib);
 	return HEALTH_WARNING;
 }
@@ -201,8 +188,7 @@ check_scrub(const struct health_sample *f, struct reason *text)
 	*text = f->scrub.text;
 	if (f->scrub.result == SCRUB_CLEAN)
 		return HEALTH_OK;
-	return f->scrub.result == SCRUB_AT_RISK ? HEALTH_CRITICAL :
-						  HEALTH_WARNING;
+	return f->scrub.result == SCRUB_AT_RISK ? HEALTH_CRITICAL : HEALTH_WARNING;
 }
 
 static enum health_level
@@ -212,26 +198,24 @@ check_clock(const struct health_sample *f, struct reason *text)
 
 	if (f->status.jump_ms != 0) {
 		reason_set(text,
-		    "the system clock has jumped %lld s %s and is not used: "
-		    "correct it, or run 'e164ctl clock accept' if it is right",
+		    "the system clock has jumped %lld s %s and is not used: correct it, or run "
+		    "'e164ctl clock accept' if it is right",
 		    (llabs(f->status.jump_ms) + 500) / 1000,
 		    f->status.jump_ms > 0 ? "ahead" : "back");
 		return HEALTH_CRITICAL;
 	}
 	if (f->status.ahead_ms > FUDGE_MAX_S * 1000) {
 		reason_set(text,
-		    "the last change is dated %" PRIu64 " s ahead, so signed "
-		    "changes are refused: see 'e164ctl explain slot-ahead'",
+		    "the last change is dated %" PRIu64
+		    " s ahead, so signed changes are refused: see 'e164ctl explain slot-ahead'",
 		    f->status.ahead_ms / 1000);
 		return HEALTH_CRITICAL;
 	}
 	if (skew_ms <= PAXOS_SKEW_MS)
 		return HEALTH_OK;
 	reason_set(text,
-	    "this clock is %lld s %s the cluster's: set it, and keep it right "
-	    "with NTP",
-	    (skew_ms + 500) / 1000,
-	    f->status.skew_ms > 0 ? "behind" : "ahead of");
+	    "this clock is %lld s %s the cluster's: set it, and keep it right with NTP",
+	    (skew_ms + 500) / 1000, f->status.skew_ms > 0 ? "behind" : "ahead of");
 	return skew_ms < FUDGE_MAX_S * 1000 ? HEALTH_WARNING : HEALTH_CRITICAL;
 }
 
@@ -249,13 +233,11 @@ check_registrars(const struct health_sample *f, struct reason *text)
 		const struct engine_peer *peer = &f->cluster.peers[i];
 		const struct registrar *row = &f->cluster.members.rows[i];
 		bool is_behind = peer->is_current && peer->lag_ms >= LAG_MS;
-		if (!health_sample_is_active(f, i) ||
-		    (health_sample_is_up(f, i) && !is_behind) ||
+		if (!health_sample_is_active(f, i) || (health_sample_is_up(f, i) && !is_behind) ||
 		    strcmp(row->name, f->status.registrar) == 0)
 			continue;
 		n_lost += row->record.state == REGISTRAR_VOTER;
-		reason_set(&one, "%s is %" PRIu64 " s behind", row->name,
-		    peer->lag_ms / 1000);
+		reason_set(&one, "%s is %" PRIu64 " s behind", row->name, peer->lag_ms / 1000);
 		if (is_behind)
 			list_add(&behind, one.text);
 		if (!health_sample_is_up(f, i))
@@ -267,13 +249,12 @@ check_registrars(const struct health_sample *f, struct reason *text)
 		list_add(&all, behind.text);
 	if (all.text[0] == '\0')
 		return HEALTH_OK;
-	bool is_last = f->status.has_quorum && n_lost > 0 &&
-	    f->status.quorum + n_lost == f->status.voters;
-	reason_set(&one,
-	    "; only %u of %u voters work, so the next loss stops the cluster",
+	bool is_last =
+	    f->status.has_quorum && n_lost > 0 && f->status.quorum + n_lost == f->status.voters;
+	reason_set(&one, "; only %u of %u voters work, so the next loss stops the cluster",
 	    f->status.quorum, f->status.voters);
-	reason_set(text, "%.300s: run 'e164ctl check' there%.100s", all.text,
-	    is_last ? one.text : "");
+	reason_set(
+	    text, "%.300s: run 'e164ctl check' there%.100s", all.text, is_last ? one.text : "");
 	/* Any restart in a cluster of three leaves no spare voter, so the loss
 	 * of one is only a warning. */
 	return is_last && n_lost > 1 ? HEALTH_CRITICAL : HEALTH_WARNING;
@@ -296,8 +277,7 @@ check_versions(const struct health_sample *f, struct reason *text)
 	}
 	if (others.text[0] == '\0')
 		return HEALTH_OK;
-	reason_set(text,
-	    "this registrar runs version %s, %.300s: install the same on all",
+	reason_set(text, "this registrar runs version %s, %.300s: install the same on all",
 	    PACKAGE_VERSION, others.text);
 	return HEALTH_WARNING;
 }
@@ -315,8 +295,8 @@ check_conf(const struct health_sample *f, struct reason *text)
 	if (others.text[0] == '\0')
 		return HEALTH_OK;
 	reason_set(text,
-	    "the settings differ at %.300s, so results depend on the leader: "
-	    "give " CONF_SHARED " the same values on all registrars",
+	    "the settings differ at %.300s, so results depend on the leader: give " CONF_SHARED
+	    " the same values on all registrars",
 	    others.text);
 	return HEALTH_WARNING;
 }
@@ -340,28 +320,24 @@ check_secondaries(const struct health_sample *f, struct reason *text)
 			list_add(&silent, one->address);
 		else if (is_current && strcmp(one->state, "newer") == 0)
 			list_add(&newer, one->address);
-		else if (health_sample_since_ms(f, one->lacks_ms) >=
-		    SECONDARY_MS)
+		else if (health_sample_since_ms(f, one->lacks_ms) >= SECONDARY_MS)
 			list_add(&behind, one->address);
 	}
 	if (newer.text[0] != '\0') {
 		reason_set(text,
-		    "the serial of %.300s is ahead of ours, so changes do not "
-		    "get there: see 'e164ctl explain secondary-ahead'",
+		    "the serial of %.300s is ahead of ours, so changes do not get there: see "
+		    "'e164ctl explain secondary-ahead'",
 		    newer.text);
 		return HEALTH_CRITICAL;
 	}
 	if (behind.text[0] != '\0')
 		reason_set(text,
-		    "old answers come from %.150s: look for failed transfers "
-		    "in the log there%s%.150s",
-		    behind.text,
-		    silent.text[0] != '\0' ? "; no answer from " : "",
-		    silent.text);
+		    "old answers come from %.150s: look for failed transfers in the log "
+		    "there%s%.150s",
+		    behind.text, silent.text[0] != '\0' ? "; no answer from " : "", silent.text);
 	else if (silent.text[0] != '\0')
-		reason_set(text,
-		    "no answer from %.300s: see that it runs and has the zone",
-		    silent.text);
+		reason_set(
+		    text, "no answer from %.300s: see that it runs and has the zone", silent.text);
 	return text->text[0] != '\0' ? HEALTH_WARNING : HEALTH_OK;
 }
 
@@ -375,13 +351,12 @@ check_certificate(const struct health_sample *f, struct reason *text)
 		return HEALTH_OK;
 	if (expiry_s <= now_s) {
 		reason_set(text,
-		    "the TLS certificate has expired, and strict clients "
-		    "refuse it: renew it, then run 'e164ctl reload'");
+		    "the TLS certificate has expired, and strict clients refuse it: renew it, then "
+		    "run 'e164ctl reload'");
 		return HEALTH_CRITICAL;
 	}
 	reason_set(text,
-	    "the TLS certificate expires in %" PRIu64 " h: renew it, then run "
-	    "'e164ctl reload'",
+	    "the TLS certificate expires in %" PRIu64 " h: renew it, then run 'e164ctl reload'",
 	    (expiry_s - now_s) / HOUR_S);
 	return HEALTH_WARNING;
 }
@@ -395,11 +370,10 @@ check_image(const struct health_sample *f, struct reason *text)
 	if (left >= usage->max / IMAGE_LOW_DIVISOR)
 		return HEALTH_OK;
 	reason_set(text,
-	    "the zone uses %zu of %zu MiB, and changes stop when it is full: "
-	    "raise the setting 'image', and restart",
+	    "the zone uses %zu of %zu MiB, and changes stop when it is full: raise the setting "
+	    "'image', and restart",
 	    usage->used >> 20, usage->max >> 20);
-	return left >= usage->max / IMAGE_FULL_DIVISOR ? HEALTH_WARNING :
-							 HEALTH_CRITICAL;
+	return left >= usage->max / IMAGE_FULL_DIVISOR ? HEALTH_WARNING : HEALTH_CRITICAL;
 }
 
 static enum health_level
@@ -407,17 +381,14 @@ check_reply_cache(const struct health_sample *f, struct reason *text)
 {
 	if (f->status.reply_cache_max == 0)
 		return HEALTH_OK;
-	uint64_t percent = f->status.reply_cache * 100 /
-	    f->status.reply_cache_max;
+	uint64_t percent = f->status.reply_cache * 100 / f->status.reply_cache_max;
 	if (percent < REPLY_CACHE_HIGH_PERCENT)
 		return HEALTH_OK;
 	reason_set(text,
-	    "the reply cache is %" PRIu64 "%% full, and signed changes must "
-	    "wait at 100%%: find the busiest sender with 'e164ctl history "
-	    "--raw'",
+	    "the reply cache is %" PRIu64 "%% full, and signed changes must wait at 100%%: find "
+	    "the busiest sender with 'e164ctl history --raw'",
 	    percent);
-	return percent < REPLY_CACHE_FULL_PERCENT ? HEALTH_WARNING :
-						    HEALTH_CRITICAL;
+	return percent < REPLY_CACHE_FULL_PERCENT ? HEALTH_WARNING : HEALTH_CRITICAL;
 }
 
 static enum health_level
@@ -431,43 +402,38 @@ check_dnssec(const struct health_sample *f, struct reason *text)
 		return HEALTH_OK;
 	if (now->lacks_key) {
 		reason_set(text,
-		    "this registrar cannot open the key of the zone: restore "
-		    "the file secrets from another one, and restart");
+		    "this registrar cannot open the key of the zone: restore the file secrets from "
+		    "another one, and restart");
 		return HEALTH_CRITICAL;
 	}
 	bool expires_soon = now->expires_s < now_s + SIGNATURE_SHORT_S;
-	if (expires_soon ||
-	    (f->status.has_quorum && now_s > now->clock_s + SIGNING_BEHIND_S)) {
+	if (expires_soon || (f->status.has_quorum && now_s > now->clock_s + SIGNING_BEHIND_S)) {
 		reason_set(text,
-		    "the signing clock is behind, and the oldest signature has "
-		    "%" PRIu64 " h left: see 'e164ctl dnssec status'",
-		    now->expires_s > now_s ? (now->expires_s - now_s) / HOUR_S :
-					     0);
+		    "the signing clock is behind, and the oldest signature has %" PRIu64
+		    " h left: see 'e164ctl dnssec status'",
+		    now->expires_s > now_s ? (now->expires_s - now_s) / HOUR_S : 0);
 		return expires_soon ? HEALTH_CRITICAL : HEALTH_WARNING;
 	}
-	if (signing->n_keys < 2 || signing->done == 0 ||
-	    signing->is_going_insecure || signing->keys[1].seen != 0)
+	if (signing->n_keys < 2 || signing->done == 0 || signing->is_going_insecure ||
+	    signing->keys[1].seen != 0)
 		return HEALTH_OK;
-	reason_set(text,
-	    "the rollover waits for the new DS at the parent: see 'e164ctl "
-	    "dnssec status'");
+	reason_set(
+	    text, "the rollover waits for the new DS at the parent: see 'e164ctl dnssec status'");
 	return HEALTH_WARNING;
 }
 
 static enum health_level
 check_orders(const struct health_sample *f, struct reason *text)
 {
-	if (f->overdue_ms < OVERDUE_MS || !f->status.has_quorum ||
-	    f->status.lag_ms >= LAG_MS ||
+	if (f->overdue_ms < OVERDUE_MS || !f->status.has_quorum || f->status.lag_ms >= LAG_MS ||
 	    llabs(f->status.skew_ms) > PAXOS_SKEW_MS)
 		return HEALTH_OK;
 	reason_set(text,
-	    "a port order is overdue by %" PRIu64 " s: after an outage, run "
-	    "'e164ctl clock accept' on the leader %s if its clock is right; "
-	    "otherwise see its log",
+	    "a port order is overdue by %" PRIu64
+	    " s: after an outage, run 'e164ctl clock accept' on the leader %s if its clock is "
+	    "right; otherwise see its log",
 	    f->overdue_ms / 1000, f->status.leader);
-	return f->overdue_ms < OVERDUE_CRITICAL_MS ? HEALTH_WARNING :
-						     HEALTH_CRITICAL;
+	return f->overdue_ms < OVERDUE_CRITICAL_MS ? HEALTH_WARNING : HEALTH_CRITICAL;
 }
 
 static enum health_level
@@ -477,15 +443,14 @@ check_backup(const struct health_sample *f, struct reason *text)
 
 	if (f->has_backup_key) {
 		reason_set(text,
-		    "backup.key is still in the state directory: move it off "
-		    "this machine, or losing this disk makes all backups "
-		    "unreadable");
+		    "backup.key is still in the state directory: move it off this machine, or "
+		    "losing this disk makes all backups unreadable");
 		return HEALTH_WARNING;
 	}
 	if (f->backup == BACKUP_NEVER && f->has_backup_timer) {
 		reason_set(text,
-		    "the backup timer is enabled, but no backup has succeeded "
-		    "yet: run 'systemctl start e164d-backup'");
+		    "the backup timer is enabled, but no backup has succeeded yet: run 'systemctl "
+		    "start e164d-backup'");
 		return HEALTH_WARNING;
 	}
 	if (f->backup == BACKUP_NEVER) {
@@ -495,26 +460,23 @@ check_backup(const struct health_sample *f, struct reason *text)
 	/* A date in the future would mask missing backups until then. */
 	if (f->backup == BACKUP_UNREADABLE || f->backup_s > now_s + HOUR_S) {
 		reason_set(text,
-		    "the file last-backup of the state cannot be read, or has "
-		    "a wrong date: make a new backup");
+		    "the file last-backup of the state cannot be read, or has a wrong date: make a "
+		    "new backup");
 		return HEALTH_WARNING;
 	}
 	uint64_t age_s = now_s > f->backup_s ? now_s - f->backup_s : 0;
 	bool is_old = age_s > BACKUP_OLD_S;
-	reason_set(text, "the last backup is %" PRIu64 " h old%s",
-	    age_s / HOUR_S,
+	reason_set(text, "the last backup is %" PRIu64 " h old%s", age_s / HOUR_S,
 	    is_old ? ": make one, and find out why the nightly one fails" : "");
 	return is_old ? HEALTH_WARNING : HEALTH_OK;
 }
 
 void
-health_evaluate(struct health_finding out[HEALTH_CHECKS],
-    const struct health_sample *sample)
+health_evaluate(struct health_finding out[HEALTH_CHECKS], const struct health_sample *sample)
 {
 	static const struct {
 		const char *name;
-		enum health_level (*run)(const struct health_sample *,
-		    struct reason *);
+		enum health_level (*run)(const struct health_sample *, struct reason *);
 	} checks[] = {
 #define CHECK(name, help) { #name, check_##name },
 #include "api/operations/checks.def"

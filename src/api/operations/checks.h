@@ -29,7 +29,6 @@ struct health_finding {
 };
 
 /* Run all checks. */
-void health_evaluate(struct health_finding out[HEALTH_CHECKS],
-    const struct health_sample *sample);
+void health_evaluate(struct health_finding out[HEALTH_CHECKS], const struct health_sample *sample);
 
 #endif

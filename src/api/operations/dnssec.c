@@ -31,8 +31,7 @@ set_text(json_t *out, const char *name, const char *text)
 static void
 add_warning(json_t *out, const char *text)
 {
-	json_array_append_new(json_object_get(out, "warnings"),
-	    status_text_of(text));
+	json_array_append_new(json_object_get(out, "warnings"), status_text_of(text));
 }
 
 static void
@@ -40,8 +39,7 @@ set_tick(json_t *out, const char *key, uint32_t tick)
 {
 	char text[TIME_TEXT];
 
-	set_text(out, key,
-	    time_format(text, (uint64_t)tick * SIGNING_TICK_S * 1000));
+	set_text(out, key, time_format(text, (uint64_t)tick * SIGNING_TICK_S * 1000));
 }
 
 static const char *
@@ -63,14 +61,13 @@ set_keys(json_t *out, const struct signing *signing)
 
 	for (unsigned i = 0; i < signing->n_keys; i++) {
 		const struct signing_key *key = &signing->keys[i];
-		size_t len = (size_t)snprintf(ds, sizeof ds, "%u %d 2 ",
-		    key->tag, SIGNING_ALGORITHM);
+		size_t len =
+		    (size_t)snprintf(ds, sizeof ds, "%u %d 2 ", key->tag, SIGNING_ALGORITHM);
 		for (size_t k = 0; k < sizeof key->digest; k++)
 			snprintf(ds + len + 2 * k, 3, "%02X", key->digest[k]);
-		json_t *item = json_pack("{si,ss,ss,sb,sb}", "tag",
-		    (int)key->tag, "state", key_state(signing, i), "ds", ds,
-		    "ds_ready", key->ready <= signing->clock, "ds_seen",
-		    key->seen != 0);
+		json_t *item = json_pack("{si,ss,ss,sb,sb}", "tag", (int)key->tag, "state",
+		    key_state(signing, i), "ds", ds, "ds_ready", key->ready <= signing->clock,
+		    "ds_seen", key->seen != 0);
 		set_tick(item, "ds_from", key->ready);
 		json_array_append_new(json_object_get(out, "keys"), item);
 	}
@@ -92,33 +89,28 @@ set_steps(json_t *out, const struct signing *signing)
 	const bool is_rolling = signing->n_keys == 2;
 
 	if (signing->is_going_insecure) {
-		set_next(out, rollover_signing_ends(signing),
-		    "keys and signatures are removed");
+		set_next(out, rollover_signing_ends(signing), "keys and signatures are removed");
 		if (signing->none == 0)
 			set_text(out, "todo",
-			    "have the parent delete the DS; when it serves "
-			    "none, run 'e164ctl dnssec ds none'");
+			    "have the parent delete the DS; when it serves none, run 'e164ctl "
+			    "dnssec ds none'");
 		return;
 	}
 	if (signing->clock < key->ready) {
 		set_next(out, key->ready,
-		    is_rolling ? "the new key begins to sign, and the parent "
-				 "may have its DS" :
-				 "all secondaries and caches have the signed "
-				 "zone, so the parent may have the DS");
+		    is_rolling ? "the new key begins to sign, and the parent may have its DS" :
+				 "all secondaries and caches have the signed zone, so the parent "
+				 "may have the DS");
 		return;
 	}
 	if (is_rolling && signing->done == 0)
-		set_next(out, rollover_all_signed(signing),
-		    "the new key has signed all names");
+		set_next(out, rollover_all_signed(signing), "the new key has signed all names");
 	else if (is_rolling)
-		set_next(out, rollover_old_key_removal(signing),
-		    "the old key is removed");
+		set_next(out, rollover_old_key_removal(signing), "the old key is removed");
 	if (key->seen == 0)
 		set_text(out, "todo",
-		    "give the parent the record that 'e164ctl dnssec ds' "
-		    "prints; when it serves that, run 'e164ctl dnssec ds "
-		    "seen'");
+		    "give the parent the record that 'e164ctl dnssec ds' prints; when it serves "
+		    "that, run 'e164ctl dnssec ds seen'");
 }
 
 static void
@@ -128,16 +120,15 @@ warn_of_clock(json_t *out, const struct signing *signing)
 
 	if (rollover_is_stalled(signing, now))
 		set_text(out, "todo",
-		    "all signatures have expired: check the time of the "
-		    "registrars, then run 'e164ctl dnssec resign'");
+		    "all signatures have expired: check the time of the registrars, then run "
+		    "'e164ctl dnssec resign'");
 	else if (now > signing->clock + BEHIND_TICKS)
 		add_warning(out,
-		    "the signing clock is more than an hour behind: the "
-		    "cluster has no quorum, or is catching up");
+		    "the signing clock is more than an hour behind: the cluster has no quorum, or "
+		    "is catching up");
 	else if (signing->clock > now + BEHIND_TICKS)
-		add_warning(out,
-		    "the signing clock is ahead of this machine's time: one of "
-		    "them is wrong");
+		add_warning(
+		    out, "the signing clock is ahead of this machine's time: one of them is wrong");
 }
 
 /* Find a name with a longer TTL than the rollover schedule allows. Only
@@ -167,8 +158,7 @@ find_long_ttl(const struct image_version *version, struct owner *out)
 }
 
 static void
-warn_of_zone(json_t *out, const struct image_version *version,
-    const struct dname *apex)
+warn_of_zone(json_t *out, const struct image_version *version, const struct dname *apex)
 {
 	char name[NAME_TEXT_MAX];
 	struct reason reason;
@@ -179,17 +169,16 @@ warn_of_zone(json_t *out, const struct image_version *version,
 
 	arena_init(&arena);
 	image_get(version, (struct blob){ .data = NULL }, &arena, &node);
-	if (rrset_only(node.rrsets, TYPE_SOA, &soa) == OK &&
-	    soa_expire(soa) > EXPIRE_MAX_S)
+	if (rrset_only(node.rrsets, TYPE_SOA, &soa) == OK && soa_expire(soa) > EXPIRE_MAX_S)
 		add_warning(out,
-		    "the SOA's expire is above 7 days: a secondary that is cut "
-		    "off may serve signatures that resolvers reject");
+		    "the SOA's expire is above 7 days: a secondary that is cut off may serve "
+		    "signatures that resolvers reject");
 	arena_fini(&arena);
 	if (!find_long_ttl(version, &owner))
 		return;
 	reason_set(&reason,
-	    "%.200s has a TTL above a day: caches may keep a signature longer "
-	    "than its key is published",
+	    "%.200s has a TTL above a day: caches may keep a signature longer than its key is "
+	    "published",
 	    owner_format(name, sizeof name, owner_blob(&owner), apex));
 	add_warning(out, reason.text);
 }
@@ -218,8 +207,7 @@ describe(json_t *out, struct service *service)
 	set_keys(out, signing);
 	set_steps(out, signing);
 	warn_of_clock(out, signing);
-	const struct image_version
-	    *version = publish_acquire_shared(service->publish);
+	const struct image_version *version = publish_acquire_shared(service->publish);
 	if (version == NULL)
 		return;
 	warn_of_zone(out, version, &status.apex);
@@ -248,21 +236,19 @@ http_command_dnssec(struct http_call *call)
 	struct engine *engine = call->service->engine;
 	size_t i = 0;
 
-	while (commands[i].name != NULL &&
-	    strcmp(commands[i].name, call->args[0]) != 0)
+	while (commands[i].name != NULL && strcmp(commands[i].name, call->args[0]) != 0)
 		i++;
 	if (commands[i].name == NULL) {
 		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
-		    "expected enable, roll, roll-now, resign, disable, ds-seen "
-		    "or ds-none");
+		    "expected enable, roll, roll-now, resign, disable, ds-seen or ds-none");
 		return;
 	}
 	struct signing_command command = { .verb = commands[i].verb };
 	struct submission *submission = submission_create();
 	if (command.verb == SIGNING_ENABLE || command.verb == SIGNING_ROLL ||
 	    command.verb == SIGNING_ROLL_NOW)
-		sign_key_generate(&command.key, &engine_identity(engine)->zone,
-		    engine_secrets(engine));
+		sign_key_generate(
+		    &command.key, &engine_identity(engine)->zone, engine_secrets(engine));
 	signing_request(&submission->arena, &submission->request, &command);
 	sec_random(&submission->request.id, HASH_LEN);
 	if (http_decide(call, submission))

@@ -29,16 +29,14 @@ read_two_numbers(uint64_t out[2], const char *path)
 	struct reason reason;
 	size_t len = 0;
 
-	enum status status = file_load(path, text, sizeof text - 1, &len,
-	    &reason);
+	enum status status = file_load(path, text, sizeof text - 1, &len, &reason);
 	if (status != OK)
 		return status;
 	for (int i = 0; i < 2; i++, at++) {
 		const char *first = at;
 		for (out[i] = 0; *at >= '0' && *at <= '9'; at++)
 			out[i] = out[i] * 10 + (uint64_t)(*at - '0');
-		if (at == first || at - first > DIGITS_MAX ||
-		    (*at != ' ' && *at != '\n'))
+		if (at == first || at - first > DIGITS_MAX || (*at != ' ' && *at != '\n'))
 			return ERR_MALFORMED;
 	}
 	return OK;
@@ -60,8 +58,7 @@ read_backup(struct health_sample *sample, const char *state)
 	snprintf(path, sizeof path, "%s/last-backup", state);
 	enum status status = read_two_numbers(numbers, path);
 	if (status != OK) {
-		sample->backup = status == ERR_NOT_FOUND ? BACKUP_NEVER :
-							   BACKUP_UNREADABLE;
+		sample->backup = status == ERR_NOT_FOUND ? BACKUP_NEVER : BACKUP_UNREADABLE;
 		return;
 	}
 	sample->backup = BACKUP_NOTED;
@@ -82,11 +79,9 @@ read_machine(struct health_sample *sample, const char *state)
 		sample->disk_free = (uint64_t)disk.f_bavail * disk.f_frsize;
 	}
 	if (read_two_numbers(pages, "/proc/self/statm") == OK)
-		sample->resident_bytes = pages[1] *
-		    (uint64_t)sysconf(_SC_PAGESIZE);
+		sample->resident_bytes = pages[1] * (uint64_t)sysconf(_SC_PAGESIZE);
 	if (clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &cpu) == 0)
-		sample->cpu_us = (uint64_t)cpu.tv_sec * 1000000 +
-		    (uint64_t)cpu.tv_nsec / 1000;
+		sample->cpu_us = (uint64_t)cpu.tv_sec * 1000000 + (uint64_t)cpu.tv_nsec / 1000;
 }
 
 struct timer_search {
@@ -108,11 +103,9 @@ note_timer(void *arg, struct blob owner, const struct node *stored)
 	(void)stored; /* a pending change may have stopped the timer */
 	if (!order_timer_read(&time_ms, &id, owner))
 		return OK;
-	if (time_ms >= search->now_ms ||
-	    search->now_ms - time_ms <= search->overdue_ms)
+	if (time_ms >= search->now_ms || search->now_ms - time_ms <= search->overdue_ms)
 		return ERR_CLOSED;
-	enum status status = store_get(search->store, owner, &search->arena,
-	    &node);
+	enum status status = store_get(search->store, owner, &search->arena, &node);
 	if (status == OK && node.rrsets.len > 0)
 		search->overdue_ms = search->now_ms - time_ms;
 	return status;
@@ -124,8 +117,7 @@ search_timers(struct timer_search *search, struct blob subtree, uint64_t now_ms)
 	struct reason unused;
 
 	search->now_ms = now_ms;
-	enum status status = store_walk(search->store, subtree, note_timer,
-	    search, &unused);
+	enum status status = store_walk(search->store, subtree, note_timer, search, &unused);
 	return status == OK || status == ERR_CLOSED;
 }
 
@@ -137,21 +129,17 @@ read_orders(struct health_sample *sample, struct store *store)
 
 	/* a disk that hangs or fails must not delay the report of it */
 	if (sample->status.problem[0] != '\0' ||
-	    health_sample_since_ms(sample, sample->status.sampled_ms) >
-		SILENT_MS)
+	    health_sample_since_ms(sample, sample->status.sampled_ms) > SILENT_MS)
 		return;
 	arena_init(&search.arena);
-	sample->has_orders = store_get(store, order_book_owner, &search.arena,
-				 &node) == OK;
+	sample->has_orders = store_get(store, order_book_owner, &search.arena, &node) == OK;
 	if (sample->has_orders && node.rrsets.len > 0) {
 		sample->orders = order_book_read(node.rrsets);
 		/* without the leader's heartbeat, the time for consent stops */
 		const uint64_t stop_ms = sample->orders.time_ms + ORDER_GAP_MS;
-		if (sample->orders.n_open[ORDER_PENDING] > 0 &&
-		    stop_ms < sample->wall_ms)
+		if (sample->orders.n_open[ORDER_PENDING] > 0 && stop_ms < sample->wall_ms)
 			search.overdue_ms = sample->wall_ms - stop_ms;
-		sample->has_orders = search_timers(&search, order_due_subtree,
-					 sample->wall_ms) &&
+		sample->has_orders = search_timers(&search, order_due_subtree, sample->wall_ms) &&
 		    search_timers(&search, order_consent_subtree,
 			order_book_uptime(&sample->orders, sample->wall_ms));
 		sample->overdue_ms = search.overdue_ms;
@@ -170,10 +158,9 @@ health_sample_gather(struct service *service, const char *state)
 	sample->conf = conf_fingerprint(service->conf);
 	engine_thread_cluster(service->engine_thread, &sample->cluster);
 	for (unsigned i = 0; i < sample->cluster.members.n; i++)
-		sample->software[i] = cluster_software(service->cluster,
-		    sample->cluster.members.rows[i].record.id);
-	sample->n_secondaries = notifier_report(service->notifier,
-	    sample->secondaries);
+		sample->software[i] =
+		    cluster_software(service->cluster, sample->cluster.members.rows[i].record.id);
+	sample->n_secondaries = notifier_report(service->notifier, sample->secondaries);
 	sample->n_counters = service_counters(service, sample->counters);
 	service_measurements(service, &sample->measurements);
 	service_dnssec(service, &sample->dnssec);
@@ -188,9 +175,7 @@ health_sample_gather(struct service *service, const char *state)
 uint64_t
 health_sample_since_ms(const struct health_sample *sample, uint64_t then_ms)
 {
-	return then_ms != 0 && then_ms < sample->mono_ms ?
-	    sample->mono_ms - then_ms :
-	    0;
+	return then_ms != 0 && then_ms < sample->mono_ms ? sample->mono_ms - then_ms : 0;
 }
 
 bool
@@ -198,8 +183,7 @@ health_sample_is_active(const struct health_sample *sample, unsigned i)
 {
 	const struct registrar *row = &sample->cluster.members.rows[i];
 
-	return row->record.state == REGISTRAR_VOTER ||
-	    row->record.state == REGISTRAR_LEARNER;
+	return row->record.state == REGISTRAR_VOTER || row->record.state == REGISTRAR_LEARNER;
 }
 
 bool

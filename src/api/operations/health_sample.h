@@ -31,8 +31,8 @@ struct health_sample {
 	uint64_t disk_free;
 	uint64_t resident_bytes;
 	uint64_t cpu_us;
-	bool has_backup_timer; /* e164d-backup.timer is enabled */
-	bool has_backup_key;   /* backup.key is in the state directory */
+	bool has_backup_timer;         /* e164d-backup.timer is enabled */
+	bool has_backup_key;           /* backup.key is in the state directory */
 	uint64_t certificate_expiry_s; /* of tls.certificate; 0: none */
 	enum backup_note backup;
 	uint64_t backup_s; /* Unix time; 0 unless BACKUP_NOTED */
@@ -45,12 +45,10 @@ struct health_sample {
 /* Take a sample, without waiting for the engine thread.
  * @param state the state directory.
  * @return never NULL; the caller frees it. */
-struct health_sample *health_sample_gather(struct service *service,
-    const char *state);
+struct health_sample *health_sample_gather(struct service *service, const char *state);
 
 /* Milliseconds elapsed since a monotonic time; 0 if that time is 0. */
-uint64_t health_sample_since_ms(const struct health_sample *sample,
-    uint64_t then_ms);
+uint64_t health_sample_since_ms(const struct health_sample *sample, uint64_t then_ms);
 
 /* Whether member i is a voter or a learner, and so should be running. */
 bool health_sample_is_active(const struct health_sample *sample, unsigned i);

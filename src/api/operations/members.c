@@ -19,8 +19,7 @@
 static const struct engine_cluster *
 read_cluster(struct http_call *call)
 {
-	struct engine_cluster *cluster = arena_alloc(&call->arena,
-	    sizeof *cluster);
+	struct engine_cluster *cluster = arena_alloc(&call->arena, sizeof *cluster);
 
 	memset(cluster, 0, sizeof *cluster);
 	engine_thread_cluster(call->service->engine_thread, cluster);
@@ -29,8 +28,7 @@ read_cluster(struct http_call *call)
 
 /* @return NULL: the call is refused. */
 static const struct registrar *
-find_member(struct http_call *call, const struct engine_cluster *cluster,
-    const char *name)
+find_member(struct http_call *call, const struct engine_cluster *cluster, const char *name)
 {
 	const struct registrar *row = registrar_find(&cluster->members, name);
 
@@ -47,14 +45,12 @@ is_self(const struct http_call *call, const struct registrar *row)
 }
 
 static json_t *
-describe_member(struct http_call *call, const struct registrar *row,
-    const struct engine_peer *peer)
+describe_member(struct http_call *call, const struct registrar *row, const struct engine_peer *peer)
 {
 	struct cluster *cluster = call->service->cluster;
 	const uint32_t id = row->record.id;
 	const struct software software = cluster_software(cluster, id);
-	const char *version = is_self(call, row) ? PACKAGE_VERSION :
-						   software.version;
+	const char *version = is_self(call, row) ? PACKAGE_VERSION : software.version;
 	char text[NET_ADDRESS_TEXT];
 	struct net_address address;
 
@@ -64,14 +60,12 @@ describe_member(struct http_call *call, const struct registrar *row,
 		(void)cluster_address(cluster, id, &address);
 		net_address_format(text, sizeof text, &address);
 	}
-	return json_pack("{ss,sI,ss,ss*,so*,sb,sb,sb,sb,sI,sI}", "name",
-	    row->name, "id", JSON_INT(id), "state",
-	    registrar_state_name(row->record.state), "address",
+	return json_pack("{ss,sI,ss,ss*,so*,sb,sb,sb,sb,sI,sI}", "name", row->name, "id",
+	    JSON_INT(id), "state", registrar_state_name(row->record.state), "address",
 	    row->record.peer.len > 0 ? text : NULL, "version",
-	    version[0] != '\0' ? status_text_of(version) : NULL, "leader",
-	    peer->is_leader, "connected", peer->is_connected, "fenced",
-	    cluster_is_fenced(cluster, id), "current", peer->is_current,
-	    "slot_applied", JSON_INT(peer->applied_slot), "lag",
+	    version[0] != '\0' ? status_text_of(version) : NULL, "leader", peer->is_leader,
+	    "connected", peer->is_connected, "fenced", cluster_is_fenced(cluster, id), "current",
+	    peer->is_current, "slot_applied", JSON_INT(peer->applied_slot), "lag",
 	    JSON_INT(peer->lag));
 }
 
@@ -82,15 +76,13 @@ http_list_members(struct http_call *call)
 	json_t *items = json_array();
 
 	for (unsigned i = 0; i < cluster->members.n; i++)
-		json_array_append_new(items,
-		    describe_member(call, &cluster->members.rows[i],
-			&cluster->peers[i]));
+		json_array_append_new(
+		    items, describe_member(call, &cluster->members.rows[i], &cluster->peers[i]));
 	http_reply(call, 200, json_pack("{so}", "items", items));
 }
 
 static void
-reply_status(struct http_call *call, enum status status,
-    const struct reason *reason)
+reply_status(struct http_call *call, enum status status, const struct reason *reason)
 {
 	if (status == OK)
 		http_reply(call, 204, NULL);
@@ -103,8 +95,7 @@ reply_status(struct http_call *call, enum status status,
 void
 http_locate_member(struct http_call *call)
 {
-	const struct registrar *row = find_member(call, read_cluster(call),
-	    call->args[0]);
+	const struct registrar *row = find_member(call, read_cluster(call), call->args[0]);
 	struct reason reason = { "" };
 	struct net_address address;
 	const char *text = NULL;
@@ -116,29 +107,24 @@ http_locate_member(struct http_call *call)
 		return;
 	}
 	reason_set(&reason,
-	    "%s: this registrar does not connect to that one; give names of "
-	    "other registrars that have joined",
+	    "%s: this registrar does not connect to that one; give names of other registrars that "
+	    "have joined",
 	    row->name);
-	reply_status(call,
-	    cluster_locate(call->service->cluster, row->record.id, &address),
-	    &reason);
+	reply_status(
+	    call, cluster_locate(call->service->cluster, row->record.id, &address), &reason);
 }
 
 static void
 set_fence(struct http_call *call, bool is_fenced)
 {
-	const struct registrar *row = find_member(call, read_cluster(call),
-	    call->args[0]);
-	struct reason reason = {
-		"that is this registrar: run the command on the others"
-	};
+	const struct registrar *row = find_member(call, read_cluster(call), call->args[0]);
+	struct reason reason = { "that is this registrar: run the command on the others" };
 
 	if (row != NULL)
 		reply_status(call,
 		    is_self(call, row) ?
 			ERR_BAD_VALUE :
-			cluster_fence(call->service->cluster, row->record.id,
-			    is_fenced, &reason),
+			cluster_fence(call->service->cluster, row->record.id, is_fenced, &reason),
 		    &reason);
 }
 
@@ -166,9 +152,8 @@ http_transfer_leadership(struct http_call *call)
 	if (!http_unpack(call, "{s?s}", "name", &name) ||
 	    (name != NULL && (row = find_member(call, cluster, name)) == NULL))
 		return;
-	const enum status status = cluster_transfer(call->service,
-	    &cluster->members, row == NULL ? 0 : row->record.id, leader,
-	    &reason);
+	const enum status status = cluster_transfer(
+	    call->service, &cluster->members, row == NULL ? 0 : row->record.id, leader, &reason);
 	if (status == OK)
 		http_reply(call, 200, json_pack("{ss}", "name", leader));
 	else
@@ -194,12 +179,11 @@ prepare_step(struct http_call *call, struct registrar_step step)
 	step.apex = &now.apex;
 	enum status status = registrar_owner(&owner, step.name);
 	if (status == OK)
-		status = service_get(call->service, owner_blob(&owner),
-		    &submission->arena, &before);
+		status =
+		    service_get(call->service, owner_blob(&owner), &submission->arena, &before);
 	if (status == OK) {
 		step.before = before.rrsets;
-		status = registrar_request(&submission->arena,
-		    &submission->request, &step);
+		status = registrar_request(&submission->arena, &submission->request, &step);
 	}
 	sec_random(&submission->request.id, HASH_LEN);
 	if (status == OK)
@@ -228,27 +212,25 @@ take_step(struct http_call *call, struct registrar_step step)
  * @param is_learner the new one will not vote.
  */
 static const char *
-invite_error(const struct registrar_table *members, const struct registrar *own,
-    const char *name, bool is_learner)
+invite_error(const struct registrar_table *members, const struct registrar *own, const char *name,
+    bool is_learner)
 {
 	const struct registrar *old = registrar_find(members, name);
 
 	if (own == NULL || own->record.peer.len == 0)
-		return "other registrars cannot reach this one: set "
-		       "listen.peer, restart, and try again";
+		return "other registrars cannot reach this one: set listen.peer, restart, and try "
+		       "again";
 	/* a new invitation replaces one that was lost or not used */
 	if (old != NULL && old->record.state != REGISTRAR_INVITED)
-		return "a registrar of that name exists; remove it first, or "
-		       "choose another name";
+		return "a registrar of that name exists; remove it first, or choose another name";
 	/* any other open invitation may still become a voter */
 	unsigned n_voters = registrar_count(members, REGISTRAR_VOTER) +
 	    registrar_count(members, REGISTRAR_JOINING) +
 	    registrar_count(members, REGISTRAR_INVITED) - (old != NULL);
 	if (!is_learner && n_voters >= REGISTRAR_VOTERS_MAX)
-		return "a cluster has at most 20 voters, open invitations "
-		       "included: remove a voter or an unused invitation "
-		       "('e164ctl peers' lists them), or invite and join with "
-		       "--learner";
+		return "a cluster has at most 20 voters, open invitations included: remove a voter "
+		       "or an unused invitation ('e164ctl peers' lists them), or invite and join "
+		       "with --learner";
 	return NULL;
 }
 
@@ -256,8 +238,8 @@ void
 http_invite_member(struct http_call *call)
 {
 	const struct engine_cluster *cluster = read_cluster(call);
-	const struct registrar *own = registrar_find(&cluster->members,
-	    call->service->conf->registrar);
+	const struct registrar *own =
+	    registrar_find(&cluster->members, call->service->conf->registrar);
 	struct registrar_record now = { .state = REGISTRAR_INVITED,
 		.id = cluster->members.last_id + 1 };
 	struct invitation invitation = { .id = now.id };
@@ -267,15 +249,13 @@ http_invite_member(struct http_call *call)
 	const char *name = NULL;
 	int is_learner = false;
 
-	if (!http_unpack(call, "{ss,s?b}", "name", &name, "learner",
-		&is_learner))
+	if (!http_unpack(call, "{ss,s?b}", "name", &name, "learner", &is_learner))
 		return;
 	const char *error = registrar_owner(&owner, name) != OK ?
 	    "expected a name of 1 to 63 characters" :
 	    invite_error(&cluster->members, own, name, is_learner);
 	if (error != NULL) {
-		http_refuse(call, 409, ERROR_CODE_MEMBERSHIP, NULL, "%s",
-		    error);
+		http_refuse(call, 409, ERROR_CODE_MEMBERSHIP, NULL, "%s", error);
 		return;
 	}
 	service_status(call->service, &status);
@@ -285,14 +265,11 @@ http_invite_member(struct http_call *call)
 	invitation.zone = status.apex;
 	snprintf(invitation.name, sizeof invitation.name, "%s", name);
 	sec_random(invitation.secret, sizeof invitation.secret);
-	hash_ops_sodium.blake2b(&now.key, invitation.secret,
-	    sizeof invitation.secret);
+	hash_ops_sodium.blake2b(&now.key, invitation.secret, sizeof invitation.secret);
 	if (take_step(call,
-		(struct registrar_step){
-		    .table = &cluster->members, .name = name, .now = &now }))
+		(struct registrar_step){ .table = &cluster->members, .name = name, .now = &now }))
 		http_reply(call, 201,
-		    json_pack("{ss}", "invitation",
-			invitation_format(text, &invitation)));
+		    json_pack("{ss}", "invitation", invitation_format(text, &invitation)));
 	sec_wipe(text, sizeof text);
 	sec_wipe(&invitation, sizeof invitation);
 }
@@ -326,8 +303,7 @@ void
 http_set_name_server(struct http_call *call)
 {
 	const struct engine_cluster *cluster = read_cluster(call);
-	const struct registrar *own = find_member(call, cluster,
-	    call->service->conf->registrar);
+	const struct registrar *own = find_member(call, cluster, call->service->conf->registrar);
 	struct bootstrap_server server;
 
 	if (own == NULL || !read_server(call, &server))
@@ -336,9 +312,8 @@ http_set_name_server(struct http_call *call)
 	now.server_name = server.name;
 	now.server = server.address;
 	if (take_step(call,
-		(struct registrar_step){ .table = &cluster->members,
-		    .name = own->name,
-		    .now = &now }))
+		(struct registrar_step){
+		    .table = &cluster->members, .name = own->name, .now = &now }))
 		http_reply(call, 204, NULL);
 }
 
@@ -355,23 +330,19 @@ http_remove_member(struct http_call *call)
 		return;
 	struct registrar_record now = row->record;
 	now.state = REGISTRAR_REMOVED;
-	struct registrar_step step = {
-		.table = &cluster->members, .name = row->name, .now = &now
-	};
+	struct registrar_step step = { .table = &cluster->members, .name = row->name, .now = &now };
 	struct submission *first = prepare_step(call, step);
 	if (first == NULL)
 		return;
 	(void)http_await(call, first);
-	step.is_record_only = first->status == OK &&
-	    first->outcome.rcode != RCODE_NOERROR;
+	step.is_record_only = first->status == OK && first->outcome.rcode != RCODE_NOERROR;
 	const char *why = first->outcome.reason.text;
 	service_dnssec(call->service, &dnssec);
 	if (first->status != OK)
 		http_fail(call, first->status, &first->outcome.reason);
 	else if (!step.is_record_only || take_step(call, step))
 		http_reply(call, 200,
-		    json_pack("{sb,so*}", "dnssec", dnssec.signing.n_keys > 0,
-			"zone_error",
+		    json_pack("{sb,so*}", "dnssec", dnssec.signing.n_keys > 0, "zone_error",
 			step.is_record_only ? status_text_of(why) : NULL));
 	submission_destroy(first);
 }

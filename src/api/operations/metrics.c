@@ -16,12 +16,10 @@ struct page {
 };
 
 static void
-put_head(struct page *page, const char *name, const char *type,
-    const char *help)
+put_head(struct page *page, const char *name, const char *type, const char *help)
 {
 	page->name = name;
-	fprintf(page->out, "# HELP %s %s.\n# TYPE %s %s\n", name, help, name,
-	    type);
+	fprintf(page->out, "# HELP %s %s.\n# TYPE %s %s\n", name, help, name, type);
 }
 
 /* Write label="text". The text is sanitized because the names of other
@@ -31,18 +29,14 @@ put_label(const struct page *page, const char *label, const char *text)
 {
 	fprintf(page->out, "%s=\"", label);
 	for (; *text != '\0'; text++)
-		putc(*text < ' ' || *text > '~' ||
-			    strchr("\"\\", *text) != NULL ?
-			'?' :
-			*text,
+		putc(*text < ' ' || *text > '~' || strchr("\"\\", *text) != NULL ? '?' : *text,
 		    page->out);
 	putc('"', page->out);
 }
 
 /* Write one sample. @param label "" for none. */
 static void
-put_value(const struct page *page, const char *label, const char *text,
-    double value)
+put_value(const struct page *page, const char *label, const char *text, double value)
 {
 	fputs(page->name, page->out);
 	if (label[0] != '\0') {
@@ -55,19 +49,18 @@ put_value(const struct page *page, const char *label, const char *text,
 
 /* Write the counter of `status --json` with this name, if it exists. */
 static void
-put_counter(const struct page *page, const struct health_sample *f,
-    const char *label, const char *text, const char *counter)
+put_counter(const struct page *page, const struct health_sample *f, const char *label,
+    const char *text, const char *counter)
 {
 	for (size_t i = 0; i < f->n_counters; i++) {
 		if (strcmp(f->counters[i].name, counter) == 0)
-			put_value(page, label, text,
-			    (double)f->counters[i].value);
+			put_value(page, label, text, (double)f->counters[i].value);
 	}
 }
 
 static void
-put_buckets(const struct page *page, const struct histogram *histogram,
-    double unit, uint64_t min, uint64_t max)
+put_buckets(const struct page *page, const struct histogram *histogram, double unit, uint64_t min,
+    uint64_t max)
 {
 	double count = 0;
 
@@ -75,13 +68,12 @@ put_buckets(const struct page *page, const struct histogram *histogram,
 		uint64_t bound = histogram_bound(i);
 		count += (double)counter_read(&histogram->counts[i]);
 		if (bound >= min && bound <= max)
-			fprintf(page->out, "%s_bucket{le=\"%g\"} %.15g\n",
-			    page->name, (double)bound / unit, count);
+			fprintf(page->out, "%s_bucket{le=\"%g\"} %.15g\n", page->name,
+			    (double)bound / unit, count);
 	}
-	fprintf(page->out,
-	    "%s_bucket{le=\"+Inf\"} %.15g\n%s_sum %.15g\n%s_count %.15g\n",
-	    page->name, count, page->name,
-	    (double)counter_read(&histogram->sum) / unit, page->name, count);
+	fprintf(page->out, "%s_bucket{le=\"+Inf\"} %.15g\n%s_sum %.15g\n%s_count %.15g\n",
+	    page->name, count, page->name, (double)counter_read(&histogram->sum) / unit, page->name,
+	    count);
 }
 
 /* --- helpers for the rows of metrics.def */
@@ -91,8 +83,7 @@ put_info(const struct page *page, const struct health_sample *f)
 {
 	fprintf(page->out, "%s{", page->name);
 	put_label(page, "registrar", f->status.registrar);
-	fprintf(page->out, ",role=\"%s\",version=\"%s\"} 1\n", f->status.role,
-	    PACKAGE_VERSION);
+	fprintf(page->out, ",role=\"%s\",version=\"%s\"} 1\n", f->status.role, PACKAGE_VERSION);
 }
 
 static void
@@ -119,8 +110,7 @@ static void
 put_peers_lag(const struct page *page, const struct health_sample *f)
 {
 	for (unsigned i = 0; i < f->cluster.members.n; i++) {
-		if (health_sample_is_active(f, i) &&
-		    f->cluster.peers[i].is_current)
+		if (health_sample_is_active(f, i) && f->cluster.peers[i].is_current)
 			put_value(page, "peer", f->cluster.members.rows[i].name,
 			    (double)f->cluster.peers[i].lag_ms / 1000);
 	}
@@ -130,8 +120,7 @@ static void
 put_orders(const struct page *page, const struct health_sample *f)
 {
 	for (size_t i = 0; i < ORDER_OPEN_STATES && f->has_orders; i++)
-		put_value(page, "state", order_state_names[i],
-		    (double)f->orders.n_open[i]);
+		put_value(page, "state", order_state_names[i], (double)f->orders.n_open[i]);
 }
 
 static size_t
@@ -150,10 +139,8 @@ secondary_lag_ms(const struct health_sample *f)
 	uint64_t max_ms = 0;
 
 	for (size_t i = 0; i < f->n_secondaries; i++) {
-		uint64_t lacks = health_sample_since_ms(f,
-		    f->secondaries[i].lacks_ms);
-		uint64_t asked = health_sample_since_ms(f,
-		    f->secondaries[i].asked_ms);
+		uint64_t lacks = health_sample_since_ms(f, f->secondaries[i].lacks_ms);
+		uint64_t asked = health_sample_since_ms(f, f->secondaries[i].asked_ms);
 		max_ms = lacks > max_ms ? lacks : max_ms;
 		max_ms = asked > max_ms ? asked : max_ms;
 	}

@@ -55,14 +55,11 @@ put_wrapped_keys(struct renewal *renewal, const struct registrar_table *members,
 		if (row->record.state == REGISTRAR_INVITED)
 			continue;
 		if (!renewal_wrap(wrapped, fresh, row->record.wrapping_key))
-			return http_refuse(renewal->call, 409,
-			    ERROR_CODE_FAILED, NULL,
-			    "registrar %s has no usable key: remove it first",
-			    row->name);
-		secrets_put_wrapped_key(&submission->arena,
-		    &submission->request, row->name, wrapped);
-		json_array_append_new(renewal->registrars,
-		    json_string(row->name));
+			return http_refuse(renewal->call, 409, ERROR_CODE_FAILED, NULL,
+			    "registrar %s has no usable key: remove it first", row->name);
+		secrets_put_wrapped_key(
+		    &submission->arena, &submission->request, row->name, wrapped);
+		json_array_append_new(renewal->registrars, json_string(row->name));
 	}
 	return true;
 }
@@ -73,16 +70,14 @@ static bool
 check_own_key(struct renewal *renewal, const struct registrar_table *members)
 {
 	const struct engine *engine = renewal->service->engine;
-	const struct registrar *own = registrar_by_id(members,
-	    engine_identity(engine)->id);
+	const struct registrar *own = registrar_by_id(members, engine_identity(engine)->id);
 
 	if (own != NULL &&
-	    memcmp(own->record.wrapping_key, engine_wrapping_key(engine),
-		WRAPPING_KEY_LEN) == 0)
+	    memcmp(own->record.wrapping_key, engine_wrapping_key(engine), WRAPPING_KEY_LEN) == 0)
 		return true;
 	return http_refuse(renewal->call, 409, ERROR_CODE_FAILED, NULL,
-	    "tls.pem is not the file with which this registrar joined: "
-	    "put that file back, or replace the registrar");
+	    "tls.pem is not the file with which this registrar joined: put that file back, or "
+	    "replace the registrar");
 }
 
 static bool
@@ -95,8 +90,7 @@ hand_out(struct renewal *renewal)
 	struct cluster_secrets fresh;
 	struct node node;
 
-	enum status status = service_get(renewal->service, secrets_owner, arena,
-	    &node);
+	enum status status = service_get(renewal->service, secrets_owner, arena, &node);
 	if (status == OK && !secrets_read(&record, node.rrsets))
 		status = ERR_CORRUPT;
 	if (status != OK)
@@ -116,8 +110,8 @@ hand_out(struct renewal *renewal)
 		return false;
 	return secrets_find(renewal->known, record.version) != NULL ||
 	    http_refuse(renewal->call, 500, ERROR_CODE_FAILED, NULL,
-		"this registrar cannot read the new secrets: see 'e164ctl "
-		"explain secrets-unreadable'");
+		"this registrar cannot read the new secrets: see 'e164ctl explain "
+		"secrets-unreadable'");
 }
 
 /* Add a key to the request, if older secrets sealed it.
@@ -137,8 +131,8 @@ on_key(void *arg, struct blob owner, const struct node *node)
 	    !secret_reseal(sealed, key.sealed, renewal->known))
 		return OK;
 	key.sealed.data = sealed;
-	enum status status = key_replace_request(&submission->arena, &one,
-	    &name, &key, node->rrsets);
+	enum status status =
+	    key_replace_request(&submission->arena, &one, &name, &key, node->rrsets);
 	if (status != OK)
 		return status;
 	renewal->prereqs[request->n_prereqs++] = one.prereqs[0];
@@ -155,8 +149,7 @@ reseal_tsig_keys(struct renewal *renewal)
 
 	while (status == ERR_CLOSED) {
 		struct request *request = &renewal->submission->request;
-		status = service_walk(renewal->service, key_subtree(), on_key,
-		    renewal, &reason);
+		status = service_walk(renewal->service, key_subtree(), on_key, renewal, &reason);
 		if (status != OK && request->n_prereqs < KEYS_AT_ONCE)
 			return http_fail(renewal->call, status, NULL);
 		if (request->n_prereqs == 0)
@@ -179,14 +172,11 @@ reseal_dnssec_keys(struct renewal *renewal)
 	for (unsigned i = 0; i < now.signing.n_keys; i++) {
 		struct submission *submission = renewal->submission;
 		const struct signing_key *key = &now.signing.keys[i];
-		struct signing_command order = { .verb = SIGNING_RESEAL,
-			.key = *key };
+		struct signing_command order = { .verb = SIGNING_RESEAL, .key = *key };
 		if (!secret_reseal(order.key.sealed,
-			(struct blob){ key->sealed, sizeof key->sealed },
-			renewal->known))
+			(struct blob){ key->sealed, sizeof key->sealed }, renewal->known))
 			continue;
-		signing_request(&submission->arena, &submission->request,
-		    &order);
+		signing_request(&submission->arena, &submission->request, &order);
 		renewal->n_keys++;
 		if (!decide(renewal))
 			return false;
@@ -204,13 +194,10 @@ http_renew_secrets(struct http_call *call)
 	renewal->known = engine_secrets(call->service->engine);
 	renewal->registrars = json_array();
 	renewal->submission = submission_create();
-	if (hand_out(renewal) && reseal_tsig_keys(renewal) &&
-	    reseal_dnssec_keys(renewal))
+	if (hand_out(renewal) && reseal_tsig_keys(renewal) && reseal_dnssec_keys(renewal))
 		http_reply(call, 200,
-		    json_pack("{sI,sO,sI}", "version",
-			(json_int_t)renewal->version, "registrars",
-			renewal->registrars, "keys",
-			(json_int_t)renewal->n_keys));
+		    json_pack("{sI,sO,sI}", "version", (json_int_t)renewal->version, "registrars",
+			renewal->registrars, "keys", (json_int_t)renewal->n_keys));
 	submission_destroy(renewal->submission);
 	json_decref(renewal->registrars);
 	free(renewal);

@@ -75,23 +75,17 @@ describe_state(const struct engine_status *now)
 	for (size_t i = 0; i < sizeof now->cluster; i++)
 		snprintf(cluster + 2 * i, 3, "%02x", now->cluster[i]);
 	for (size_t i = 0; i < 4; i++)
-		snprintf(digest + 16 * i, 17, "%016" PRIx64,
-		    now->digest.lane[i]);
+		snprintf(digest + 16 * i, 17, "%016" PRIx64, now->digest.lane[i]);
 	for (size_t i = 0; i < HASH_LEN; i++)
 		snprintf(hash + 2 * i, 3, "%02x", now->hash.bytes[i]);
-	return json_pack("{ss,ss,ss,ss,ss,so,sb,sb,sb,sb,ss,so,ss,so,ss}",
-	    "registrar", now->registrar, "zone",
-	    dname_format(zone, sizeof zone, &now->apex), "prefix",
-	    apex_digits(digits, &now->apex), "role",
-	    now->role != NULL ? now->role : "", "leader", now->leader,
-	    "problem", status_text_of(now->problem), "handshake_done",
-	    now->is_handshake_done, "membership_committed",
-	    now->is_membership_committed, "paused", now->is_paused, "expired",
-	    now->is_expired, "cluster", cluster, "registry",
-	    json_sprintf("%016" PRIx64, identity_registry(now->cluster)),
-	    "digest", digest, "head",
-	    json_sprintf("%" PRIu64 " %s", now->slot_applied, hash), "version",
-	    PACKAGE_VERSION);
+	return json_pack("{ss,ss,ss,ss,ss,so,sb,sb,sb,sb,ss,so,ss,so,ss}", "registrar",
+	    now->registrar, "zone", dname_format(zone, sizeof zone, &now->apex), "prefix",
+	    apex_digits(digits, &now->apex), "role", now->role != NULL ? now->role : "", "leader",
+	    now->leader, "problem", status_text_of(now->problem), "handshake_done",
+	    now->is_handshake_done, "membership_committed", now->is_membership_committed, "paused",
+	    now->is_paused, "expired", now->is_expired, "cluster", cluster, "registry",
+	    json_sprintf("%016" PRIx64, identity_registry(now->cluster)), "digest", digest, "head",
+	    json_sprintf("%" PRIu64 " %s", now->slot_applied, hash), "version", PACKAGE_VERSION);
 }
 
 static json_t *
@@ -103,8 +97,8 @@ describe_secondaries(struct service *service)
 
 	for (size_t i = 0; i < n; i++)
 		json_array_append_new(list,
-		    json_pack("{ss,ss,sI}", "address", all[i].address, "state",
-			all[i].state, "serial", JSON_INT(all[i].serial)));
+		    json_pack("{ss,ss,sI}", "address", all[i].address, "state", all[i].state,
+			"serial", JSON_INT(all[i].serial)));
 	return list;
 }
 
@@ -118,8 +112,7 @@ http_get_status(struct http_call *call)
 	service_status(call->service, &now);
 	json_t *out = describe_state(&now);
 	json_object_set_new(out, "tls_pin", json_string(now.tls_pin));
-	json_object_set_new(out, "largest_carrier",
-	    json_string(now.largest.ocn));
+	json_object_set_new(out, "largest_carrier", json_string(now.largest.ocn));
 	set_number(out, "serial", now.serial);
 	set_number(out, "slot_chosen", now.slot_chosen);
 	set_number(out, "slot_applied", now.slot_applied);
@@ -137,10 +130,8 @@ http_get_status(struct http_call *call)
 	set_number(out, "largest_memory", now.largest.bytes);
 	set_number(out, "largest_private", now.largest.private_bytes);
 	set_number(out, "last_change_ms", now.time_ms);
-	set_number(out, "uptime_s",
-	    elapsed(now.started_ms, clock_wall_ms()) / 1000);
-	json_object_set_new(out, "secondaries",
-	    describe_secondaries(call->service));
+	set_number(out, "uptime_s", elapsed(now.started_ms, clock_wall_ms()) / 1000);
+	json_object_set_new(out, "secondaries", describe_secondaries(call->service));
 	service_dnssec(call->service, &dnssec);
 	status_add_dnssec(out, &dnssec);
 	const size_t n = service_counters(call->service, counters);
@@ -162,8 +153,8 @@ run_checks(const struct health_sample *sample, enum health_level least)
 	for (size_t i = 0; i < HEALTH_CHECKS; i++) {
 		if (findings[i].level >= least)
 			json_array_append_new(checks,
-			    json_pack("{ss,si,so}", "name", findings[i].name,
-				"level", (int)findings[i].level, "text",
+			    json_pack("{ss,si,so}", "name", findings[i].name, "level",
+				(int)findings[i].level, "text",
 				status_text_of(findings[i].text.text)));
 	}
 	return checks;
@@ -179,8 +170,8 @@ worst_level(const json_t *checks)
 		const char *name;
 		const char *text;
 		json_int_t level;
-		if (json_unpack(json_array_get(checks, i), "{ss,sI,ss!}",
-			"name", &name, "level", &level, "text", &text) != 0 ||
+		if (json_unpack(json_array_get(checks, i), "{ss,sI,ss!}", "name", &name, "level",
+			&level, "text", &text) != 0 ||
 		    level < HEALTH_OK || level > HEALTH_CRITICAL)
 			return -1;
 		worst = level > worst ? (int)level : worst;
@@ -191,20 +182,18 @@ worst_level(const json_t *checks)
 void
 http_get_checks(struct http_call *call)
 {
-	struct health_sample *sample = health_sample_gather(call->service,
-	    call->service->conf->state);
+	struct health_sample *sample =
+	    health_sample_gather(call->service, call->service->conf->state);
 	const struct engine_status *now = &sample->status;
 	json_t *checks = run_checks(sample, HEALTH_OK);
 	char zone[NAME_TEXT_MAX];
 
 	http_reply(call, 200,
 	    json_pack("{si,so,ss,so}", "level", worst_level(checks), "summary",
-		json_sprintf("%s serves %" PRIu64 " numbers at serial %" PRIu32
-			     ", leader: %s",
+		json_sprintf("%s serves %" PRIu64 " numbers at serial %" PRIu32 ", leader: %s",
 		    now->registrar, now->usage.numbers, now->serial,
 		    now->leader[0] != '\0' ? now->leader : "none"),
-		"zone", dname_format(zone, sizeof zone, &now->apex), "checks",
-		checks));
+		"zone", dname_format(zone, sizeof zone, &now->apex), "checks", checks));
 	free(sample);
 }
 
@@ -213,23 +202,20 @@ status_share_checks(struct service *service)
 {
 	if (!cluster_health_is_wanted(service->cluster))
 		return;
-	struct health_sample *sample = health_sample_gather(service,
-	    service->conf->state);
+	struct health_sample *sample = health_sample_gather(service, service->conf->state);
 	json_t *failed = run_checks(sample, HEALTH_WARNING);
 	char report[CLUSTER_HEALTH_MAX];
-	const size_t len = json_dumpb(failed, report, sizeof report,
-	    JSON_COMPACT);
+	const size_t len = json_dumpb(failed, report, sizeof report, JSON_COMPACT);
 
 	if (len <= sizeof report)
-		cluster_health_send(service->cluster,
-		    (struct blob){ (const uint8_t *)report, len });
+		cluster_health_send(
+		    service->cluster, (struct blob){ (const uint8_t *)report, len });
 	json_decref(failed);
 	free(sample);
 }
 
 static json_t *
-describe_health(struct http_call *call, const struct health_sample *sample,
-    unsigned member)
+describe_health(struct http_call *call, const struct health_sample *sample, unsigned member)
 {
 	const struct registrar *row = &sample->cluster.members.rows[member];
 	const bool is_up = health_sample_is_up(sample, member);
@@ -238,32 +224,29 @@ describe_health(struct http_call *call, const struct health_sample *sample,
 	if (strcmp(row->name, sample->status.registrar) == 0) {
 		failed = run_checks(sample, HEALTH_WARNING);
 	} else if (is_up) {
-		const struct blob report = cluster_health_get(call->service
-								  ->cluster,
-		    row->record.id, &call->arena);
-		failed = json_loadb((const char *)report.data, report.len, 0,
-		    NULL);
+		const struct blob report =
+		    cluster_health_get(call->service->cluster, row->record.id, &call->arena);
+		failed = json_loadb((const char *)report.data, report.len, 0, NULL);
 	}
 	const int level = worst_level(failed);
 	if (level >= 0)
-		return json_pack("{ss,ss,si,so}", "name", row->name, "status",
-		    "up", "level", level, "failed", failed);
+		return json_pack("{ss,ss,si,so}", "name", row->name, "status", "up", "level", level,
+		    "failed", failed);
 	json_decref(failed);
-	return json_pack("{ss,ss,si,s[]}", "name", row->name, "status",
-	    is_up ? "silent" : "down", "level", HEALTH_CRITICAL, "failed");
+	return json_pack("{ss,ss,si,s[]}", "name", row->name, "status", is_up ? "silent" : "down",
+	    "level", HEALTH_CRITICAL, "failed");
 }
 
 void
 http_get_cluster_checks(struct http_call *call)
 {
-	struct health_sample *sample = health_sample_gather(call->service,
-	    call->service->conf->state);
+	struct health_sample *sample =
+	    health_sample_gather(call->service, call->service->conf->state);
 	json_t *items = json_array();
 
 	for (unsigned i = 0; i < sample->cluster.members.n; i++) {
 		if (health_sample_is_active(sample, i))
-			json_array_append_new(items,
-			    describe_health(call, sample, i));
+			json_array_append_new(items, describe_health(call, sample, i));
 	}
 	http_reply(call, 200, json_pack("{so}", "items", items));
 	free(sample);
@@ -272,12 +255,11 @@ http_get_cluster_checks(struct http_call *call)
 void
 http_get_metrics(struct http_call *call)
 {
-	struct health_sample *sample = health_sample_gather(call->service,
-	    call->service->conf->state);
+	struct health_sample *sample =
+	    health_sample_gather(call->service, call->service->conf->state);
 	char *text = metrics_format(sample);
 
-	http_reply_bytes(call, 200, "text/plain; version=0.0.4; charset=utf-8",
-	    blob_of_text(text));
+	http_reply_bytes(call, 200, "text/plain; version=0.0.4; charset=utf-8", blob_of_text(text));
 	free(text);
 	free(sample);
 }
@@ -293,8 +275,7 @@ http_get_scrub(struct http_call *call)
 	http_reply(call, 200,
 	    json_pack("{sb,sb,sb,so}", "running", report.is_running, "done",
 		!report.is_running && report.ended_ms != 0, "corrupt",
-		report.result > SCRUB_REPAIRED, "text",
-		status_text_of(report.text.text)));
+		report.result > SCRUB_REPAIRED, "text", status_text_of(report.text.text)));
 }
 
 void
@@ -334,8 +315,8 @@ http_reload(struct http_call *call)
 
 	status_log_request(call, "reload");
 	const enum status status = reload_run(&call->service->reload, &text);
-	json_t *detail = json_pack("{so}", "detail",
-	    status_text_of(text != NULL ? text : status_text(status)));
+	json_t *detail =
+	    json_pack("{so}", "detail", status_text_of(text != NULL ? text : status_text(status)));
 	if (status == OK)
 		http_reply(call, 200, detail);
 	else

@@ -67,8 +67,7 @@ compare(const void *left, const void *right)
 
 	if (a->subject.tn.packed != b->subject.tn.packed)
 		return a->subject.tn.packed < b->subject.tn.packed ? -1 : 1;
-	return 2 * (a->subject.is_block - b->subject.is_block) + a->is_code -
-	    b->is_code;
+	return 2 * (a->subject.is_block - b->subject.is_block) + a->is_code - b->is_code;
 }
 
 static bool
@@ -79,11 +78,9 @@ note_recent(void *recent, const struct history_entry *entry)
 
 	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
-		if (event.kind == EVENT_PIN_SET ||
-		    event.kind == EVENT_CODE_GIVEN)
+		if (event.kind == EVENT_PIN_SET || event.kind == EVENT_CODE_GIVEN)
 			append(recent,
-			    (struct secret){
-				.subject = { event.number, event.is_block },
+			    (struct secret){ .subject = { event.number, event.is_block },
 				.is_code = event.kind == EVENT_CODE_GIVEN });
 	}
 	return true;
@@ -100,12 +97,10 @@ consider(struct pin_walk *walk, struct secret secret, bool is_short)
 
 	if (!(walk->wants_short && is_short) &&
 	    (walk->recent.n == 0 ||
-		bsearch(&secret, walk->recent.all, walk->recent.n,
-		    sizeof secret, compare) == NULL))
+		bsearch(&secret, walk->recent.all, walk->recent.n, sizeof secret, compare) == NULL))
 		return OK;
 	arena_init(&arena);
-	enum status status = whois_find(&whois, &arena, &source,
-	    owner_blob(&owner));
+	enum status status = whois_find(&whois, &arena, &source, owner_blob(&owner));
 	memcpy(secret.holder, whois.holder, sizeof secret.holder);
 	append(&walk->found, secret);
 	arena_fini(&arena);
@@ -125,37 +120,31 @@ visit_number(void *walk, struct blob owner, const struct node *node)
 	const struct name_class class = name_classify(number);
 	const struct subject subject = { class.tn, class.kind == NAME_BLOCK };
 	if (code_read(&code, node->rrsets) == OK)
-		status = consider(walk,
-		    (struct secret){ .subject = subject, .is_code = true },
-		    false);
+		status =
+		    consider(walk, (struct secret){ .subject = subject, .is_code = true }, false);
 	if (status == OK && pin_read(&pin, node->rrsets) == OK)
-		status = consider(walk, (struct secret){ .subject = subject },
-		    !pin_is_long(&pin));
+		status = consider(walk, (struct secret){ .subject = subject }, !pin_is_long(&pin));
 	return status;
 }
 
 static enum status
-find(struct http_call *call, struct pin_walk *walk, uint64_t since,
-    struct reason *reason)
+find(struct http_call *call, struct pin_walk *walk, uint64_t since, struct reason *reason)
 {
 	enum status status = OK;
 	struct owner subtree;
 
 	if (since > call->slot) {
-		reason_set(reason, "since: the last slot is %llu",
-		    (unsigned long long)call->slot);
+		reason_set(reason, "since: the last slot is %llu", (unsigned long long)call->slot);
 		return ERR_BAD_VALUE;
 	}
 	if (!walk->wants_short)
-		status = service_events_after(call->service, since, note_recent,
-		    &walk->recent);
+		status = service_events_after(call->service, since, note_recent, &walk->recent);
 	if (walk->recent.n > 0)
-		qsort(walk->recent.all, walk->recent.n, sizeof(struct secret),
-		    compare);
+		qsort(walk->recent.all, walk->recent.n, sizeof(struct secret), compare);
 	pin_owner(&subtree, blob_of_text(""));
-	return status != OK ? status :
-			      service_walk(call->service, owner_blob(&subtree),
-				  visit_number, walk, reason);
+	return status != OK ?
+	    status :
+	    service_walk(call->service, owner_blob(&subtree), visit_number, walk, reason);
 }
 
 /* Delete some secrets. @return false: the stream has got the error. */
@@ -163,30 +152,25 @@ static bool
 void_batch(struct http_call *call, const struct secret *secrets, size_t n)
 {
 	struct submission *submission = submission_create();
-	struct request_rr *changes = arena_alloc(&submission->arena,
-	    n * sizeof *changes);
+	struct request_rr *changes = arena_alloc(&submission->arena, n * sizeof *changes);
 	const struct outcome *outcome = &submission->outcome;
 
 	for (size_t i = 0; i < n; i++) {
-		const struct owner owner = subject_owner(secrets[i].subject,
-		    secrets[i].is_code ? "_code" : "_pin", "");
-		changes[i] = (struct request_rr){
-			.owner = arena_copy_blob(&submission->arena,
-			    owner_blob(&owner)),
+		const struct owner owner =
+		    subject_owner(secrets[i].subject, secrets[i].is_code ? "_code" : "_pin", "");
+		changes[i] = (struct request_rr){ .owner = arena_copy_blob(
+						      &submission->arena, owner_blob(&owner)),
 			.type = TYPE_TXT,
-			.rclass = CLASS_ANY
-		};
+			.rclass = CLASS_ANY };
 	}
 	submission->request.changes = changes;
 	submission->request.n_changes = n;
 	const bool is_done = http_await(call, submission);
-	const char *why = outcome->reason.text[0] != '\0' ?
-	    outcome->reason.text :
-	    status_text(submission->status);
+	const char *why = outcome->reason.text[0] != '\0' ? outcome->reason.text :
+							    status_text(submission->status);
 	if (!is_done)
 		(void)http_stream_json(call,
-		    json_pack("{ss,so}", "type", "error", "detail",
-			http_string(why, strlen(why))));
+		    json_pack("{ss,so}", "type", "error", "detail", http_string(why, strlen(why))));
 	submission_destroy(submission);
 	return is_done;
 }
@@ -202,33 +186,27 @@ void_all(struct http_call *call, const struct secrets *found)
 		const struct secret *secret = &found->all[i];
 		const size_t n_left = found->n - i;
 		if (i % AT_ONCE == 0 && !call->is_dry_run)
-			is_ok = void_batch(call, secret,
-			    n_left < AT_ONCE ? n_left : AT_ONCE);
+			is_ok = void_batch(call, secret, n_left < AT_ONCE ? n_left : AT_ONCE);
 		is_ok = is_ok &&
 		    http_stream_json(call,
-			json_pack("{ss,ss,ss,ss}", "type", "difference",
-			    "number", subject_format(number, secret->subject),
-			    "ocn", secret->holder, "what",
+			json_pack("{ss,ss,ss,ss}", "type", "difference", "number",
+			    subject_format(number, secret->subject), "ocn", secret->holder, "what",
 			    secret->is_code ? "code" : "pin"));
 	}
-	(void)http_stream_json(call,
-	    json_pack("{ss,sb}", "type", "result", "ok", is_ok));
+	(void)http_stream_json(call, json_pack("{ss,sb}", "type", "result", "ok", is_ok));
 }
 
 void
 http_void_pins(struct http_call *call)
 {
-	struct pin_walk walk = { .wants_short = http_parameter(call, "since") ==
-		    NULL };
+	struct pin_walk walk = { .wants_short = http_parameter(call, "since") == NULL };
 	struct reason reason = { "" };
 	uint64_t since = 0;
 
 	if (!http_parameter_integer(call, "since", &since, 0, INT64_MAX))
 		return;
 	walk.version = http_version_acquire(call);
-	enum status status = walk.version == NULL ?
-	    ERR_BUSY :
-	    find(call, &walk, since, &reason);
+	enum status status = walk.version == NULL ? ERR_BUSY : find(call, &walk, since, &reason);
 	http_version_release(call);
 	if (status == OK)
 		void_all(call, &walk.found);

@@ -55,9 +55,9 @@ find_lengths(const struct country *country, bool only_subscribers)
 	number.set_country_code(atoi(country->code));
 	for (size_t n = strlen(country->code) + 1; n <= DIGITS_MAX; n++) {
 		number.set_national_number(10 * number.national_number() + 2);
-		if (util().IsPossibleNumberForTypeWithReason(number,
-			only_subscribers ? Util::FIXED_LINE_OR_MOBILE :
-					   Util::UNKNOWN) == Util::IS_POSSIBLE)
+		if (util().IsPossibleNumberForTypeWithReason(
+			number, only_subscribers ? Util::FIXED_LINE_OR_MOBILE : Util::UNKNOWN) ==
+		    Util::IS_POSSIBLE)
 			lengths |= 1u << n;
 	}
 	return lengths;
@@ -93,8 +93,8 @@ phone_country_of(struct country *out, const char *digits)
 	int code = 0;
 
 	*out = {};
-	for (int i = 0; i < CODE_MAX && out->code[0] == '\0' &&
-	     digits[0] != '0' && digits[i] >= '0' && digits[i] <= '9';
+	for (int i = 0; i < CODE_MAX && out->code[0] == '\0' && digits[0] != '0' &&
+	     digits[i] >= '0' && digits[i] <= '9';
 	     i++) {
 		code = 10 * code + digits[i] - '0';
 		*out = facts_of(code).country;
@@ -137,8 +137,8 @@ number_of(const string &digits)
 	number.set_country_code(atoi(country.code));
 	number.set_national_number(strtoull(national, NULL, 10));
 	number.set_italian_leading_zero(national[0] == '0');
-	number.set_number_of_leading_zeros((int)strspn(national, "0") -
-	    (number.national_number() == 0));
+	number.set_number_of_leading_zeros(
+	    (int)strspn(national, "0") - (number.national_number() == 0));
 	return number;
 }
 
@@ -155,20 +155,17 @@ phone_exit_code_len(const struct country *country, const char *dialled)
 {
 	for (size_t n = 1; n <= strlen(dialled) && n <= EXIT_CODE_MAX; n++) {
 		PhoneNumber number;
-		util().ParseAndKeepRawInput(string(dialled, n) + "97226791234",
-		    country->region, &number);
-		if (number.country_code_source() ==
-			PhoneNumber::FROM_NUMBER_WITH_IDD &&
-		    number.country_code() == 972 &&
-		    number.national_number() == 26791234)
+		util().ParseAndKeepRawInput(
+		    string(dialled, n) + "97226791234", country->region, &number);
+		if (number.country_code_source() == PhoneNumber::FROM_NUMBER_WITH_IDD &&
+		    number.country_code() == 972 && number.national_number() == 26791234)
 			return n;
 	}
 	return 0;
 }
 
 bool
-phone_read_national(char out[PHONE_TEXT], const struct country *country,
-    const char *dialled)
+phone_read_national(char out[PHONE_TEXT], const struct country *country, const char *dialled)
 {
 	PhoneNumber number;
 	string national;
@@ -189,11 +186,9 @@ complete(const struct country *country, const string &prefix)
 	const uint32_t lengths = phone_length_mask(country, true);
 	string longest = prefix;
 
-	for (string digits = prefix + '2'; lengths >> digits.size() != 0;
-	     digits += '2') {
+	for (string digits = prefix + '2'; lengths >> digits.size() != 0; digits += '2') {
 		longest = digits;
-		if ((lengths >> digits.size() & 1) != 0 &&
-		    phone_is_valid(digits.c_str()))
+		if ((lengths >> digits.size() & 1) != 0 && phone_is_valid(digits.c_str()))
 			break;
 	}
 	return longest;
@@ -207,8 +202,7 @@ phone_format(char out[PHONE_TEXT], const char *digits, bool is_prefix)
 	string text = "+";
 
 	if (phone_country_of(&country, digits))
-		util().Format(number_of(is_prefix ? complete(&country, digits) :
-						    digits),
+		util().Format(number_of(is_prefix ? complete(&country, digits) : digits),
 		    Util::INTERNATIONAL, &grouped);
 	/* only the gaps are taken from the library */
 	for (size_t i = 1; i < grouped.size() && *digits != '\0'; i++) {

@@ -30,8 +30,7 @@ bool phone_country_of(struct country *out, const char *digits);
 
 /* The lengths of a country's numbers, with its code: bit n for n digits.
  * @param only_subscribers count only fixed-line and mobile numbers. */
-uint32_t phone_length_mask(const struct country *country,
-    bool only_subscribers);
+uint32_t phone_length_mask(const struct country *country, bool only_subscribers);
 
 /* Whether a number is in a part of its country's plan that is in use. */
 bool phone_is_valid(const char *digits);
@@ -42,8 +41,7 @@ size_t phone_exit_code_len(const struct country *country, const char *dialled);
 
 /* Convert a complete number as it is dialled in a country.
  * @return false: the call is international, or the library cannot read it. */
-bool phone_read_national(char out[PHONE_TEXT], const struct country *country,
-    const char *dialled);
+bool phone_read_national(char out[PHONE_TEXT], const struct country *country, const char *dialled);
 
 /* Group the digits of a number or prefix: "+44 20 7946 0123" (ITU-T E.123). */
 void phone_format(char out[PHONE_TEXT], const char *digits, bool is_prefix);

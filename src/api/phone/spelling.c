@@ -45,16 +45,16 @@ static const struct {
 	uint8_t n;
 	char ascii;
 } typography[] = {
-	{ "\t", 1, ' ' }, { "\xc2\xa0", 1, ' ' }, /* no-break space */
-	{ "\xc2\xad", 1, 0 },                     /* soft hyphen */
-	{ "\xe2\x80\x80", 11, ' ' },              /* spaces of all widths */
-	{ "\xe2\x80\x8b", 5, 0 },   /* joiners, and marks of direction */
-	{ "\xe2\x80\x90", 3, '-' }, /* hyphens, figure dash */
+	{ "\t", 1, ' ' }, { "\xc2\xa0", 1, ' ' },              /* no-break space */
+	{ "\xc2\xad", 1, 0 },                                  /* soft hyphen */
+	{ "\xe2\x80\x80", 11, ' ' },                           /* spaces of all widths */
+	{ "\xe2\x80\x8b", 5, 0 },                              /* joiners, and marks of direction */
+	{ "\xe2\x80\x90", 3, '-' },                            /* hyphens, figure dash */
 	{ "\xe2\x80\x93", 2, DASH }, { "\xe2\x80\xaa", 4, 0 }, /* embeddings */
-	{ "\xe2\x80\xaf", 1, ' ' }, /* narrow no-break space */
-	{ "\xe2\x81\xa0", 10, 0 },  /* word joiner, isolates */
-	{ "\xe2\x88\x92", 1, '-' }, /* minus */
-	{ "\xef\xbb\xbf", 1, 0 },   /* byte order mark */
+	{ "\xe2\x80\xaf", 1, ' ' },                            /* narrow no-break space */
+	{ "\xe2\x81\xa0", 10, 0 },                             /* word joiner, isolates */
+	{ "\xe2\x88\x92", 1, '-' },                            /* minus */
+	{ "\xef\xbb\xbf", 1, 0 },                              /* byte order mark */
 };
 
 /* @return the length of the first character, if it is in the table; or 0. */
@@ -67,8 +67,7 @@ read_typography(char *ascii, const uint8_t *text, size_t left)
 		const char *first = typography[i].first;
 		const size_t at = strlen(first) - 1;
 		if (at < left && memcmp(text, first, at) == 0 &&
-		    (uint8_t)(text[at] - (uint8_t)first[at]) <
-			typography[i].n) {
+		    (uint8_t)(text[at] - (uint8_t)first[at]) < typography[i].n) {
 			*ascii = typography[i].ascii;
 			return at + 1;
 		}
@@ -85,8 +84,7 @@ make_plain(char buffer[PLAIN_MAX], struct blob text, struct reason *reason)
 
 	for (size_t i = 0; i < text.len;) {
 		char c = (char)text.data[i];
-		const size_t n = read_typography(&c, text.data + i,
-		    text.len - i);
+		const size_t n = read_typography(&c, text.data + i, text.len - i);
 		if (n == 0 && (text.data[i] < ' ' || text.data[i] > '~'))
 			c = '?';
 		i += n > 0 ? n : 1;
@@ -132,9 +130,8 @@ read_written(struct written *out, struct blob text, struct reason *reason)
 
 	*out = (struct written){ 0 };
 	if (is_float(text))
-		return refuse(reason,
-		    "it is written as a floating-point value: format the "
-		    "column as text");
+		return refuse(
+		    reason, "it is written as a floating-point value: format the column as text");
 	for (size_t i = 0; i < text.len; i++) {
 		const char c = (char)text.data[i];
 		const bool is_inside = n > 0 && i + 1 < text.len;
@@ -142,24 +139,20 @@ read_written(struct written *out, struct blob text, struct reason *reason)
 			out->has_plus = true;
 		} else if (c >= '0' && c <= '9') {
 			if (n == WRITTEN_MAX)
-				return refuse(reason,
-				    "a number has at most 15 digits");
-			if (is_inside &&
-			    memcmp(text.data + i - 1, "(0)", 3) == 0)
+				return refuse(reason, "a number has at most 15 digits");
+			if (is_inside && memcmp(text.data + i - 1, "(0)", 3) == 0)
 				out->zeros |= 1u << n;
 			out->digits[n++] = c;
 		} else if (strchr(is_inside ? " ()-~/." : " ()", c) == NULL ||
 		    (c == '.' && text.data[i + 1] == '.')) {
-			reason_set(reason,
-			    "character %zu of the number, '%c', is not a digit",
-			    i + 1, c);
+			reason_set(
+			    reason, "character %zu of the number, '%c', is not a digit", i + 1, c);
 			return false;
 		}
 	}
 	return n > 0 ||
 	    refuse(reason,
-		text.len == 0 ? "the number is missing" :
-				"a number has at least one digit");
+		text.len == 0 ? "the number is missing" : "a number has at least one digit");
 }
 
 /* Fast path for the rows of a list.
@@ -169,11 +162,9 @@ read_bare(struct written *out, struct blob text)
 {
 	size_t n = 0;
 
-	*out = (struct written){ .has_plus = text.len > 0 &&
-		    text.data[0] == '+' };
+	*out = (struct written){ .has_plus = text.len > 0 && text.data[0] == '+' };
 	for (size_t i = out->has_plus; i < text.len; i++) {
-		if (n == WRITTEN_MAX || text.data[i] < '0' ||
-		    text.data[i] > '9')
+		if (n == WRITTEN_MAX || text.data[i] < '0' || text.data[i] > '9')
 			return false;
 		out->digits[n++] = (char)text.data[i];
 	}
@@ -208,8 +199,7 @@ find_entry(const struct dial_plan *plan, const char *digits)
 {
 	struct tn tn;
 
-	if (plan->find == NULL ||
-	    tn_parse(&tn, digits, strlen(digits), NULL) != OK)
+	if (plan->find == NULL || tn_parse(&tn, digits, strlen(digits), NULL) != OK)
 		return (struct plan_entry){ .depth = 0 };
 	return plan->find(plan->arg, tn);
 }
@@ -240,16 +230,13 @@ spelling_fits(struct range range, const struct dial_plan *plan)
 	char digits[TN_DIGITS_MAX + 1];
 	const size_t n = tn_digits(digits, range.first);
 	const uint32_t pool = pool_lengths(plan, digits);
-	const uint32_t from_here = (pool != 0 ? pool :
-						country_lengths(digits)) >>
-	    n;
+	const uint32_t from_here = (pool != 0 ? pool : country_lengths(digits)) >> n;
 
 	return range.is_block ? from_here != 0 : (from_here & 1) != 0;
 }
 
 static bool
-check_length(const struct dial_plan *plan, const char *digits,
-    struct reason *reason)
+check_length(const struct dial_plan *plan, const char *digits, struct reason *reason)
 {
 	const uint32_t pool = pool_lengths(plan, digits);
 	const size_t n = strlen(digits);
@@ -260,8 +247,8 @@ check_length(const struct dial_plan *plan, const char *digits,
 	reason_set(reason, "+%s has too %s digits for its %s", digits,
 	    lengths >> n != 0 ? "few" : "many",
 	    pool != 0 ? "pool" :
-			"country, and no pool allows this length: "
-			"check its country code, or name the country");
+			"country, and no pool allows this length: check its country code, or name "
+			"the country");
 	return false;
 }
 
@@ -271,8 +258,7 @@ check_length(const struct dial_plan *plan, const char *digits,
  * as those for machines often are.
  */
 static bool
-check_range_end(const struct dial_plan *plan, struct tn end,
-    struct reason *reason)
+check_range_end(const struct dial_plan *plan, struct tn end, struct reason *reason)
 {
 	char digits[TN_DIGITS_MAX + 1];
 	char longer[PHONE_TEXT];
@@ -281,16 +267,13 @@ check_range_end(const struct dial_plan *plan, struct tn end,
 
 	if (pool_lengths(plan, digits) != 0)
 		return check_length(plan, digits, reason);
-	if (!phone_country_of(&country, digits) ||
-	    phone_length_mask(&country, true) >> n <= 1)
+	if (!phone_country_of(&country, digits) || phone_length_mask(&country, true) >> n <= 1)
 		return true;
 	snprintf(longer, sizeof longer, "%s0", digits);
 	if (phone_is_valid(digits) || !phone_is_valid(longer))
 		return check_length(plan, digits, reason);
-	reason_set(reason,
-	    "+%s has too few digits for its area, and no pool allows this "
-	    "length",
-	    digits);
+	reason_set(
+	    reason, "+%s has too few digits for its area, and no pool allows this length", digits);
 	return false;
 }
 
@@ -298,22 +281,21 @@ check_range_end(const struct dial_plan *plan, struct tn end,
 
 /* @param at index of the country code. */
 static bool
-read_international(char out[PHONE_TEXT], const struct written *written,
-    size_t at, const struct dial_plan *plan, struct reason *reason)
+read_international(char out[PHONE_TEXT], const struct written *written, size_t at,
+    const struct dial_plan *plan, struct reason *reason)
 {
 	struct country country = { 0 };
 	uint32_t zeros = written->zeros;
 
 	if (written->digits[at] == '0')
 		return refuse(reason,
-		    "it begins with 0, which no country code does: write the "
-		    "number with its country code, or name the country");
+		    "it begins with 0, which no country code does: write the number with its "
+		    "country code, or name the country");
 	const char *whole = written->digits + at;
 	(void)phone_country_of(&country, whole);
 	at += strlen(country.code);
 	/* drop a trunk prefix, unless the registry has such numbers */
-	if (country.trunk[0] == '0' &&
-	    begins_with(written->digits + at, country.trunk) &&
+	if (country.trunk[0] == '0' && begins_with(written->digits + at, country.trunk) &&
 	    find_entry(plan, whole).depth <= strlen(country.code)) {
 		zeros &= ~(1u << at);
 		at += strlen(country.trunk);
@@ -323,8 +305,8 @@ read_international(char out[PHONE_TEXT], const struct written *written,
 	(void)stpcpy(stpcpy(out, country.code), written->digits + at);
 	return zeros == 0 ||
 	    refuse(reason,
-		"it is not clear whether the 0 in parentheses belongs to the "
-		"number: write it without them, or leave it out");
+		"it is not clear whether the 0 in parentheses belongs to the number: write it "
+		"without them, or leave it out");
 }
 
 /* Whether a country uses numbers that begin with these national digits. */
@@ -347,8 +329,7 @@ is_in_use(const struct country *country, const char *national)
 /* Read what the library does not: a national prefix, or a number of a length
  * that it does not know. @return false: it is ambiguous. */
 static bool
-read_national_prefix(char out[PHONE_TEXT], const struct country *country,
-    const char *digits)
+read_national_prefix(char out[PHONE_TEXT], const struct country *country, const char *digits)
 {
 	const char *national = digits;
 
@@ -373,31 +354,27 @@ is_ambiguous(const struct dial_plan *plan, const char *digits)
 {
 	char national[PHONE_TEXT];
 
-	snprintf(national, sizeof national, "%s%.24s", plan->country.code,
-	    digits);
-	return begins_with(digits, plan->country.code) &&
-	    check_length(plan, digits, NULL) &&
+	snprintf(national, sizeof national, "%s%.24s", plan->country.code, digits);
+	return begins_with(digits, plan->country.code) && check_length(plan, digits, NULL) &&
 	    check_length(plan, national, NULL);
 }
 
 /* Read what is dialled in the plan's country. */
 static bool
-read_dialled(char out[PHONE_TEXT], const struct written *written,
-    bool is_prefix, const struct dial_plan *plan, struct reason *reason)
+read_dialled(char out[PHONE_TEXT], const struct written *written, bool is_prefix,
+    const struct dial_plan *plan, struct reason *reason)
 {
 	const struct country *country = &plan->country;
 	const char *digits = written->digits;
 	bool is_clear;
 
-	if (!is_prefix && !begins_with(digits, "00") &&
-	    phone_read_national(out, country, digits) &&
+	if (!is_prefix && !begins_with(digits, "00") && phone_read_national(out, country, digits) &&
 	    (country->trunk[0] != '0' || out[strlen(country->code)] != '0')) {
 		is_clear = !is_ambiguous(plan, digits);
 	} else {
 		const size_t n = phone_exit_code_len(country, digits);
 		if (n > 0 || begins_with(digits, "00"))
-			return read_international(out, written, n > 0 ? n : 2,
-			    plan, reason);
+			return read_international(out, written, n > 0 ? n : 2, plan, reason);
 		is_clear = read_national_prefix(out, country, digits);
 	}
 	/* where there is a trunk prefix, no area code begins with 0 */
@@ -405,8 +382,7 @@ read_dialled(char out[PHONE_TEXT], const struct written *written,
 	    (country->trunk[0] == '\0' || out[strlen(country->code)] != '0'))
 		return true;
 	return refuse(reason,
-	    "it is not clear where the national number begins: write + before "
-	    "the country code");
+	    "it is not clear where the national number begins: write + before the country code");
 }
 
 /* --- without '+': national, or E.164? */
@@ -433,18 +409,15 @@ choose_for_number(const struct written *written, const struct dial_plan *home)
 	const struct country *country = &home->country;
 	const char *digits = written->digits;
 	const bool has_code = begins_with(digits, country->code);
-	const uint32_t lengths = phone_length_mask(country, true) >>
-	    strlen(digits);
+	const uint32_t lengths = phone_length_mask(country, true) >> strlen(digits);
 	char national[PHONE_TEXT];
 
 	/* nearly all rows of an import end here, at no cost */
 	if (has_code && (lengths & 1) != 0 &&
-	    (country->trunk[0] != '\0' ||
-		(lengths >> strlen(country->code) & 1) == 0))
+	    (country->trunk[0] != '\0' || (lengths >> strlen(country->code) & 1) == 0))
 		return INTERNATIONAL;
 	if (has_code)
-		snprintf(national, sizeof national, "%s%s", country->code,
-		    digits);
+		snprintf(national, sizeof national, "%s%s", country->code, digits);
 	if (has_code ? !phone_is_valid(national) :
 		       !read_dialled(national, written, false, home, NULL))
 		return INTERNATIONAL;
@@ -472,25 +445,22 @@ choose_for_prefix(const struct written *written, const struct dial_plan *home)
 
 	const bool is_known = phone_country_of(&other, digits);
 	/* 212 is the code of Morocco, and an area code of New York */
-	const bool is_country = strcmp(digits, other.code) == 0 &&
-	    (strlen(digits) < 3 || country->trunk[0] == '0');
-	if (begins_with(digits, country->code) || is_country ||
-	    pool_lengths(home, digits) != 0 ||
+	const bool is_country =
+	    strcmp(digits, other.code) == 0 && (strlen(digits) < 3 || country->trunk[0] == '0');
+	if (begins_with(digits, country->code) || is_country || pool_lengths(home, digits) != 0 ||
 	    !read_national_prefix(national, country, digits) ||
 	    !is_in_use(country, national + strlen(country->code)))
 		return INTERNATIONAL;
 	if (pool_lengths(home, national) != 0)
 		return country->trunk[0] == '0' ? AMBIGUOUS : NATIONAL;
-	if (country->trunk[0] == '0' && is_known &&
-	    is_in_use(&other, digits + strlen(other.code)))
+	if (country->trunk[0] == '0' && is_known && is_in_use(&other, digits + strlen(other.code)))
 		return INTERNATIONAL;
 	return AMBIGUOUS;
 }
 
 /* @param plan gets the registry's country if it has none. */
 static enum reading
-choose_reading(const struct written *written, bool is_prefix,
-    struct dial_plan *plan)
+choose_reading(const struct written *written, bool is_prefix, struct dial_plan *plan)
 {
 	if (written->has_plus)
 		return INTERNATIONAL;
@@ -502,8 +472,7 @@ choose_reading(const struct written *written, bool is_prefix,
 		return INTERNATIONAL;
 	if (written->digits[0] == '0')
 		return NATIONAL;
-	return is_prefix ? choose_for_prefix(written, plan) :
-			   choose_for_number(written, plan);
+	return is_prefix ? choose_for_prefix(written, plan) : choose_for_number(written, plan);
 }
 
 /* Find the number or prefix that some digits stand for. */
@@ -516,18 +485,15 @@ interpret(struct tn *out, const struct written *written, bool is_prefix,
 	bool is_read = false;
 
 	const enum reading reading = choose_reading(written, is_prefix, &plan);
-	const bool has_00 = !written->has_plus &&
-	    begins_with(written->digits, "00");
+	const bool has_00 = !written->has_plus && begins_with(written->digits, "00");
 	if (reading == NATIONAL)
-		is_read = read_dialled(digits, written, is_prefix, &plan,
-		    reason);
+		is_read = read_dialled(digits, written, is_prefix, &plan, reason);
 	else if (reading == INTERNATIONAL)
-		is_read = read_international(digits, written, has_00 ? 2 : 0,
-		    &plan, reason);
+		is_read = read_international(digits, written, has_00 ? 2 : 0, &plan, reason);
 	else
 		reason_set(reason,
-		    "it could be +%s, or national in +%s: write + and the "
-		    "country code, or name the country",
+		    "it could be +%s, or national in +%s: write + and the country code, or name "
+		    "the country",
 		    written->digits, plan.country.code);
 	if (!is_read || tn_parse(out, digits, strlen(digits), reason) != OK)
 		return false;
@@ -536,15 +502,14 @@ interpret(struct tn *out, const struct written *written, bool is_prefix,
 	/* a national number of a wrong length may be none at all */
 	const uint32_t lengths = plan.lengths | country_lengths(digits);
 	if (reading == INTERNATIONAL &&
-	    ((lengths >> tn_count(*out) & 1) != 0 ||
-		pool_lengths(&plan, digits) != 0))
+	    ((lengths >> tn_count(*out) & 1) != 0 || pool_lengths(&plan, digits) != 0))
 		return true;
 	return check_length(&plan, digits, reason);
 }
 
 static bool
-read_digits(struct tn *out, struct blob text, bool is_prefix,
-    const struct dial_plan *plan, struct reason *reason)
+read_digits(struct tn *out, struct blob text, bool is_prefix, const struct dial_plan *plan,
+    struct reason *reason)
 {
 	struct written written;
 
@@ -553,8 +518,8 @@ read_digits(struct tn *out, struct blob text, bool is_prefix,
 }
 
 enum status
-spelling_parse_prefix(struct tn *out, struct blob text,
-    const struct dial_plan *plan, struct reason *reason)
+spelling_parse_prefix(
+    struct tn *out, struct blob text, const struct dial_plan *plan, struct reason *reason)
 {
 	char buffer[PLAIN_MAX];
 	const char *plain = make_plain(buffer, text, reason);
@@ -569,8 +534,7 @@ spelling_parse_prefix(struct tn *out, struct blob text,
 /* --- ranges */
 
 static bool
-check_range(struct range range, const struct dial_plan *plan,
-    struct reason *reason)
+check_range(struct range range, const struct dial_plan *plan, struct reason *reason)
 {
 	char first[TN_DIGITS_MAX + 1];
 	char last[TN_DIGITS_MAX + 1];
@@ -578,17 +542,13 @@ check_range(struct range range, const struct dial_plan *plan,
 	struct subject part;
 
 	if (tn_digits(first, range.first) != tn_digits(last, range.last))
-		return refuse(reason,
-		    "the ends of the range differ in length: write both in "
-		    "full");
+		return refuse(reason, "the ends of the range differ in length: write both in full");
 	if (strcmp(first, last) > 0)
 		return refuse(reason, "the range ends before it begins");
 	if (first[0] != last[0] ||
-	    (strncmp(first, last, 3) != 0 &&
-		phone_country_of(&country, first) &&
+	    (strncmp(first, last, 3) != 0 && phone_country_of(&country, first) &&
 		!begins_with(last, country.code)))
-		return refuse(reason,
-		    "the ends of the range have different country codes");
+		return refuse(reason, "the ends of the range have different country codes");
 	for (struct range rest = range; range_next(&rest, &part);) {
 		if (part.is_block)
 			return check_range_end(plan, range.first, reason) &&
@@ -607,8 +567,7 @@ read_range(struct range *out, const char *text, const char *at, size_t len,
 	char full[TN_TEXT_MAX];
 
 	out->is_block = false;
-	if (!read_digits(&out->first,
-		(struct blob){ (const uint8_t *)text, (size_t)(at - text) },
+	if (!read_digits(&out->first, (struct blob){ (const uint8_t *)text, (size_t)(at - text) },
 		false, plan, reason))
 		return false;
 	if (at[0] != '.' && at[-1] == ' ' && n > 0 && n <= SHORT_END_MAX &&
@@ -619,8 +578,7 @@ read_range(struct range *out, const char *text, const char *at, size_t len,
 	}
 	if (at[0] == '.' && n <= SHORT_END_MAX && n < tn_count(out->first))
 		return refuse(reason, "write both ends of the range in full");
-	return read_digits(&out->last, blob_of_text(last), false, plan,
-		   reason) &&
+	return read_digits(&out->last, blob_of_text(last), false, plan, reason) &&
 	    check_range(*out, plan, reason);
 }
 
@@ -633,33 +591,28 @@ is_round_range(const char *text, const struct dial_plan *plan)
 	struct range range;
 
 	return at != NULL && read_range(&range, text, at + 2, 1, plan, NULL) &&
-	    spelling_fits(range, plan) && range_next(&range, &block) &&
-	    range_size(range) == 0;
+	    spelling_fits(range, plan) && range_next(&range, &block) && range_size(range) == 0;
 }
 
 /* A hyphen is punctuation if that gives a number, and else separates a range.
  * For a dash between blanks, as the console writes it, it is the reverse. */
 static bool
-read_plain(struct range *out, const char *text, const struct dial_plan *plan,
-    struct reason *reason)
+read_plain(struct range *out, const char *text, const struct dial_plan *plan, struct reason *reason)
 {
 	struct blob whole = blob_of_text(text);
 	struct range range = { 0 };
 	const char *at;
 
-	if ((at = strstr(text, "..")) != NULL ||
-	    (at = strstr(text, "to ")) != NULL)
+	if ((at = strstr(text, "..")) != NULL || (at = strstr(text, "to ")) != NULL)
 		return read_range(out, text, at, 2, plan, reason);
 	if ((at = strstr(text, " ~ ")) != NULL) {
-		const bool is_range = read_range(out, text, at + 1, 1, plan,
-		    reason);
+		const bool is_range = read_range(out, text, at + 1, 1, plan, reason);
 		if (is_range || spelling_fits(*out, plan))
 			return is_range;
 	}
 	out->is_block = whole.len > 1 && text[whole.len - 1] == '*';
 	whole.len -= out->is_block;
-	const bool is_read = read_digits(&out->first, whole, out->is_block,
-	    plan, reason);
+	const bool is_read = read_digits(&out->first, whole, out->is_block, plan, reason);
 	out->last = out->first;
 	at = strpbrk(text, "-~");
 	if (at == NULL)
@@ -667,11 +620,10 @@ read_plain(struct range *out, const char *text, const struct dial_plan *plan,
 	if (is_read && spelling_fits(*out, plan))
 		return !is_round_range(text, plan) ||
 		    refuse(reason,
-			"it could be an extension or a range: remove the "
-			"hyphen, or write 'to' in its place");
+			"it could be an extension or a range: remove the hyphen, or write 'to' in "
+			"its place");
 	for (; at != NULL; at = strpbrk(at + 1, "-~")) {
-		if (read_range(&range, text, at, 1, plan, NULL) &&
-		    spelling_fits(range, plan)) {
+		if (read_range(&range, text, at, 1, plan, NULL) && spelling_fits(range, plan)) {
 			*out = range;
 			return true;
 		}
@@ -680,23 +632,20 @@ read_plain(struct range *out, const char *text, const struct dial_plan *plan,
 }
 
 enum status
-spelling_parse(struct range *out, struct blob text,
-    const struct dial_plan *plan, struct reason *reason)
+spelling_parse(
+    struct range *out, struct blob text, const struct dial_plan *plan, struct reason *reason)
 {
 	char buffer[PLAIN_MAX];
 	struct written written;
 
 	*out = (struct range){ 0 };
 	if (read_bare(&written, text)) {
-		const bool is_read = interpret(&out->first, &written, false,
-		    plan, reason);
+		const bool is_read = interpret(&out->first, &written, false, plan, reason);
 		out->last = out->first;
 		return is_read ? OK : ERR_MALFORMED;
 	}
 	const char *plain = make_plain(buffer, text, reason);
-	return plain != NULL && read_plain(out, plain, plan, reason) ?
-	    OK :
-	    ERR_MALFORMED;
+	return plain != NULL && read_plain(out, plain, plan, reason) ? OK : ERR_MALFORMED;
 }
 
 char *

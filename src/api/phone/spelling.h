@@ -22,13 +22,13 @@
 /* What the registry has at or around a number or prefix. */
 struct plan_entry {
 	struct digits_range digits; /* of its numbers; max 0: unknown */
-	unsigned depth; /* digits of the innermost name or pool; 0: none */
+	unsigned depth;             /* digits of the innermost name or pool; 0: none */
 };
 
 /* What a spelling is read against. All zero: an empty registry. */
 struct dial_plan {
 	struct country country; /* as the caller names it */
-	uint32_t lengths; /* that the caller vouches for: bit n for n digits */
+	uint32_t lengths;       /* that the caller vouches for: bit n for n digits */
 	struct plan_entry (*find)(void *arg, struct tn number);
 	struct country (*home)(void *arg); /* the registry's, or empty */
 	void *arg;
@@ -39,8 +39,8 @@ struct dial_plan {
  * check them. Elsewhere the length must be one of the country's.
  * @return OK; ERR_MALFORMED with reason.
  */
-MUST_CHECK enum status spelling_parse(struct range *out, struct blob text,
-    const struct dial_plan *plan, struct reason *reason);
+MUST_CHECK enum status spelling_parse(
+    struct range *out, struct blob text, const struct dial_plan *plan, struct reason *reason);
 
 /* Whether a number or range has a right length, by the registry or else by its
  * country; and whether a block is no longer than that. */
@@ -48,8 +48,8 @@ bool spelling_fits(struct range range, const struct dial_plan *plan);
 
 /* Parse the first digits of numbers, with or without '*'.
  * @return as spelling_parse. */
-MUST_CHECK enum status spelling_parse_prefix(struct tn *out, struct blob text,
-    const struct dial_plan *plan, struct reason *reason);
+MUST_CHECK enum status spelling_parse_prefix(
+    struct tn *out, struct blob text, const struct dial_plan *plan, struct reason *reason);
 
 /* Find the least and greatest length of the numbers with a prefix, by its
  * country alone. The prefix itself is not one of them.

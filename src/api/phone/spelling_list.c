@@ -9,7 +9,7 @@ enum {
 	AREA_DIGITS = 4,
 	RUN_DIGITS_MAX = 40,  /* of a range with its exit codes */
 	READINGS_MAX = 20000, /* that are tried in one list */
-	ALIKE_LEN = 3, /* first characters that the numbers of a list share */
+	ALIKE_LEN = 3,        /* first characters that the numbers of a list share */
 };
 
 struct list {
@@ -50,8 +50,7 @@ take_until(struct blob *rest, const char *separators)
 {
 	struct blob piece = { rest->data, 0 };
 
-	while (piece.len < rest->len &&
-	    !is_one_of(rest->data[piece.len], separators))
+	while (piece.len < rest->len && !is_one_of(rest->data[piece.len], separators))
 		piece.len++;
 	*rest = skip(*rest, piece.len + (piece.len < rest->len));
 	return trim(piece);
@@ -93,9 +92,8 @@ continues_range(struct blob rest)
 {
 	const struct blob word = take_until(&rest, " ");
 
-	return blob_is(word, "-") || blob_is(word, "to") ||
-	    blob_is(word, "\u2013") || blob_is(word, "\u2014") ||
-	    (word.len >= 2 && memcmp(word.data, "..", 2) == 0);
+	return blob_is(word, "-") || blob_is(word, "to") || blob_is(word, "\u2013") ||
+	    blob_is(word, "\u2014") || (word.len >= 2 && memcmp(word.data, "..", 2) == 0);
 }
 
 /* Whether the words behind a number at the start of a cell may be something
@@ -106,8 +104,7 @@ may_end_here(struct blob cell, struct blob number, size_t n_words)
 	const struct blob rest = trim(skip(cell, number.len));
 
 	return (n_words == 1 && number.len >= WHOLE_WORD_MIN) ||
-	    (rest.len > ALIKE_LEN &&
-		memcmp(rest.data, cell.data, ALIKE_LEN) == 0);
+	    (rest.len > ALIKE_LEN && memcmp(rest.data, cell.data, ALIKE_LEN) == 0);
 }
 
 /* Count the readings that a run may cost: two more for each dash.
@@ -131,8 +128,7 @@ charge(struct list *list, struct blob run)
 /* Read the longest run of words at the start of a cell that has a right length,
  * or else the longest that can be read at all. @return false, with reason. */
 static bool
-read_run(struct list_item *out, struct blob cell, struct list *list,
-    struct reason *reason)
+read_run(struct list_item *out, struct blob cell, struct list *list, struct reason *reason)
 {
 	struct blob rest = cell;
 	bool is_read = false;
@@ -143,20 +139,18 @@ read_run(struct list_item *out, struct blob cell, struct list *list,
 		struct range range;
 		(void)take_until(&rest, " ");
 		rest = trim(rest);
-		const struct blob run = trim((struct blob){
-		    cell.data, cell.len - rest.len });
+		const struct blob run = trim((struct blob){ cell.data, cell.len - rest.len });
 		if (!charge(list, run))
 			break;
-		if (continues_range(rest) ||
-		    spelling_parse(&range, run, list->plan, NULL) != OK)
+		if (continues_range(rest) || spelling_parse(&range, run, list->plan, NULL) != OK)
 			continue;
 		const bool is_whole = spelling_fits(range, list->plan);
 		if (fits && !is_whole)
 			continue;
 		if (fits && may_end_here(cell, out->text, n_words)) {
 			reason_set(reason,
-			    "this could be one number or two things: "
-			    "remove the blank, or write a comma");
+			    "this could be one number or two things: remove the blank, or write a "
+			    "comma");
 			return false;
 		}
 		out->text = run;
@@ -167,19 +161,17 @@ read_run(struct list_item *out, struct blob cell, struct list *list,
 	}
 	if (!is_read) {
 		out->text = cell;
-		return spelling_parse(&out->range, cell, list->plan, reason) ==
-		    OK;
+		return spelling_parse(&out->range, cell, list->plan, reason) == OK;
 	}
 	rest = trim(skip(cell, out->text.len));
 	/* without a right length, only a '+' says that words belong together */
-	const bool is_delimited = (fits || cell.data[0] == '+') &&
-	    (rest.len == 0 || rest.data[0] == '+');
-	if (is_delimited || n_words == 1 ||
-	    (list->layout != LIST_NUMBERS && fits))
+	const bool is_delimited =
+	    (fits || cell.data[0] == '+') && (rest.len == 0 || rest.data[0] == '+');
+	if (is_delimited || n_words == 1 || (list->layout != LIST_NUMBERS && fits))
 		return true;
 	reason_set(reason,
-	    "it is not clear where the number ends: check its "
-	    "length, and write commas between numbers");
+	    "it is not clear where the number ends: check its length, and write commas between "
+	    "numbers");
 	return false;
 }
 
@@ -190,10 +182,9 @@ is_another(const struct list_item *item, const struct list_item *last)
 	const struct tn a = item->range.first;
 	const struct tn b = last->range.first;
 
-	return item->range.is_block || range_size(item->range) > 1 ||
-	    last->range.is_block || tn_count(a) == tn_count(b) ||
-	    (tn_count(a) >= AREA_DIGITS &&
-		tn_is_prefix(tn_prefix(a, AREA_DIGITS), b));
+	return item->range.is_block || range_size(item->range) > 1 || last->range.is_block ||
+	    tn_count(a) == tn_count(b) ||
+	    (tn_count(a) >= AREA_DIGITS && tn_is_prefix(tn_prefix(a, AREA_DIGITS), b));
 }
 
 static void
@@ -202,8 +193,7 @@ add_cell(struct list *list, struct blob cell)
 	struct list_item *item = list->last;
 
 	if (item->cells == NULL)
-		item->cells = arena_alloc(list->arena,
-		    LIST_CELLS_MAX * sizeof *item->cells);
+		item->cells = arena_alloc(list->arena, LIST_CELLS_MAX * sizeof *item->cells);
 	if (item->n_cells < LIST_CELLS_MAX)
 		item->cells[item->n_cells++] = cell;
 }
@@ -212,30 +202,26 @@ add_cell(struct list *list, struct blob cell)
 static struct blob
 read_piece(struct list *list, struct blob cell)
 {
-	const struct list_item *last = list->layout != LIST_NUMBERS ?
-	    list->last :
-	    NULL;
+	const struct list_item *last = list->layout != LIST_NUMBERS ? list->last : NULL;
 	struct list_item item = { .line = list->line };
 	struct reason reason;
 
 	if (last != NULL &&
-	    (list->layout == LIST_TABLE || last->n_cells > 0 ||
-		last->error != NULL || cell.len == 0)) {
+	    (list->layout == LIST_TABLE || last->n_cells > 0 || last->error != NULL ||
+		cell.len == 0)) {
 		add_cell(list, cell);
 		return skip(cell, cell.len);
 	}
 	if (cell.len == 0)
 		return cell;
 	const bool is_read = read_run(&item, cell, list, &reason);
-	if (last != NULL && cell.data[0] != '+' &&
-	    !(is_read && is_another(&item, last))) {
+	if (last != NULL && cell.data[0] != '+' && !(is_read && is_another(&item, last))) {
 		add_cell(list, cell);
 		return skip(cell, cell.len);
 	}
 	if (!is_read) {
 		item.text = cell;
-		item.error = arena_copy(list->arena, reason.text,
-		    strlen(reason.text) + 1);
+		item.error = arena_copy(list->arena, reason.text, strlen(reason.text) + 1);
 	}
 	*list->end = list->last = arena_copy(list->arena, &item, sizeof item);
 	list->end = &list->last->next;
@@ -243,19 +229,17 @@ read_piece(struct list *list, struct blob cell)
 }
 
 struct list_item *
-spelling_parse_list(struct arena *arena, struct blob text,
-    enum list_layout layout, const struct dial_plan *plan)
+spelling_parse_list(
+    struct arena *arena, struct blob text, enum list_layout layout, const struct dial_plan *plan)
 {
 	struct list_item *first = NULL;
 	struct list list = { arena, plan, layout, .end = &first };
 
 	for (list.line = 1; text.len > 0; list.line++) {
 		struct blob line = take_until(&text, "\r\n");
-		if (text.len > 0 && text.data[-1] == '\r' &&
-		    text.data[0] == '\n')
+		if (text.len > 0 && text.data[-1] == '\r' && text.data[0] == '\n')
 			text = skip(text, 1);
-		if (layout != LIST_NUMBERS && line.len > 0 &&
-		    line.data[0] == '#')
+		if (layout != LIST_NUMBERS && line.len > 0 && line.data[0] == '#')
 			continue;
 		list.last = NULL;
 		const char *separators = separators_of(line, layout);

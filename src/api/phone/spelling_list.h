@@ -34,7 +34,7 @@ struct list_item {
  * @return the first item, in arena; NULL: there is none. A list that takes too
  * much work yields one item, with an error.
  */
-struct list_item *spelling_parse_list(struct arena *arena, struct blob text,
-    enum list_layout layout, const struct dial_plan *plan);
+struct list_item *spelling_parse_list(
+    struct arena *arena, struct blob text, enum list_layout layout, const struct dial_plan *plan);
 
 #endif

@@ -21,13 +21,12 @@ struct cancel_link {
 static const struct cluster_secrets *
 secrets_of(const struct http_call *call, const struct port_order *order)
 {
-	return secrets_find(engine_secrets(call->service->engine),
-	    order->secrets_version);
+	return secrets_find(engine_secrets(call->service->engine), order->secrets_version);
 }
 
 void
-cancel_link_add_tokens(const struct http_call *call, json_t *event,
-    struct blob encoded, const struct recipients *recipients)
+cancel_link_add_tokens(const struct http_call *call, json_t *event, struct blob encoded,
+    const struct recipients *recipients)
 {
 	const struct cluster_secrets *secrets;
 	char text[LINK_TOKEN_TEXT];
@@ -42,8 +41,8 @@ cancel_link_add_tokens(const struct http_call *call, json_t *event,
 		if (!contact_is_warned_at(one, order.created_ms))
 			continue;
 		link_token_issue(text, &order.id, one->address, secrets);
-		json_object_setn_new(tokens, (const char *)one->address.data,
-		    one->address.len, json_string(text));
+		json_object_setn_new(
+		    tokens, (const char *)one->address.data, one->address.len, json_string(text));
 	}
 	if (json_object_size(tokens) > 0)
 		json_object_set(event, "cancel_tokens", tokens);
@@ -52,8 +51,8 @@ cancel_link_add_tokens(const struct http_call *call, json_t *event,
 
 /* Set link->numbers to those among some numbers that had the link's contact. */
 static enum status
-select_numbers(struct cancel_link *link, struct http_call *call,
-    const struct subject *numbers, size_t n)
+select_numbers(
+    struct cancel_link *link, struct http_call *call, const struct subject *numbers, size_t n)
 {
 	const uint64_t ordered_ms = link->view.order.created_ms;
 	enum status status = OK;
@@ -65,12 +64,10 @@ select_numbers(struct cancel_link *link, struct http_call *call,
 		for (size_t k = 0; k < all.n; k++) {
 			const struct logged_contact *one = &all.at[k].contact;
 			if (!contact_is_warned_at(one, ordered_ms) ||
-			    !link_token_is_for(&link->token, one->address,
-				link->secrets))
+			    !link_token_is_for(&link->token, one->address, link->secrets))
 				continue;
 			link->numbers[link->n_numbers++] = numbers[i];
-			link->is_present |= one->until_ms == 0 ||
-			    one->until_ms > ordered_ms;
+			link->is_present |= one->until_ms == 0 || one->until_ms > ordered_ms;
 			break;
 		}
 	}
@@ -89,33 +86,27 @@ resolve(struct cancel_link *link, struct http_call *call, const char *text)
 		return ERR_NOT_FOUND;
 	/* a forgery must cost no read, nor reveal whether its order exists */
 	link->secrets = engine_secrets(call->service->engine);
-	while (link->secrets != NULL &&
-	    !link_token_is_genuine(&link->token, link->secrets))
+	while (link->secrets != NULL && !link_token_is_genuine(&link->token, link->secrets))
 		link->secrets = link->secrets->newer;
 	if (link->secrets == NULL)
 		return ERR_NOT_FOUND;
-	enum status status = port_view_read(&link->view, &reader,
-	    &link->token.order, UINT64_MAX);
+	enum status status = port_view_read(&link->view, &reader, &link->token.order, UINT64_MAX);
 	if (status != OK)
 		return status;
 	if (link->secrets->version != order->secrets_version)
 		return ERR_NOT_FOUND;
 	/* the authority may have stopped a port in parts after they moved */
-	if (order->state >= ORDER_OPEN_STATES &&
-	    order->state != ORDER_COMPLETED)
-		status = select_numbers(link, call, link->view.ported,
-		    link->view.n_ported);
+	if (order->state >= ORDER_OPEN_STATES && order->state != ORDER_COMPLETED)
+		status = select_numbers(link, call, link->view.ported, link->view.n_ported);
 	if (status != OK || link->n_numbers > 0) {
 		link->view.order.state = ORDER_COMPLETED;
 		return status;
 	}
 	status = select_numbers(link, call, order->numbers, order->n_numbers);
 	link->has_ended = link->n_numbers == 0 ||
-	    (order->state >= ORDER_OPEN_STATES &&
-		order->state != ORDER_COMPLETED);
+	    (order->state >= ORDER_OPEN_STATES && order->state != ORDER_COMPLETED);
 	if (status == OK && link->n_numbers == 0)
-		status = select_numbers(link, call, link->view.removed,
-		    link->view.n_removed);
+		status = select_numbers(link, call, link->view.removed, link->view.n_removed);
 	return status == OK && link->n_numbers == 0 ? ERR_NOT_FOUND : status;
 }
 
@@ -128,8 +119,7 @@ read_link(struct http_call *call, const char *text)
 
 	if (status == ERR_NOT_FOUND)
 		http_refuse(call, 404, ERROR_CODE_NO_ORDER, NULL,
-		    "the link is incomplete or has expired: to stop a port, "
-		    "tell your carrier");
+		    "the link is incomplete or has expired: to stop a port, tell your carrier");
 	else if (status != OK)
 		http_fail(call, status, NULL);
 	return status == OK ? link : NULL;
@@ -139,15 +129,13 @@ read_link(struct http_call *call, const char *text)
 static json_t *
 describe(const struct cancel_link *link, struct http_call *call)
 {
-	static const char *const shown[] = { "to", "consent_at", "due",
-		"activation" };
+	static const char *const shown[] = { "to", "consent_at", "due", "activation" };
 	json_t *out = http_describe_numbers(link->numbers, link->n_numbers);
 	enum order_state state = link->view.order.state;
 
 	if (link->has_ended)
 		state = ORDER_CANCELLED;
-	json_object_set_new(out, "state",
-	    json_string(order_state_names[state]));
+	json_object_set_new(out, "state", json_string(order_state_names[state]));
 	if (!link->is_present || state >= ORDER_OPEN_STATES)
 		return out;
 	json_t *order = port_view_describe(&link->view, call);
@@ -163,8 +151,7 @@ describe(const struct cancel_link *link, struct http_call *call)
 void
 http_read_link(struct http_call *call)
 {
-	const struct cancel_link *link = read_link(call,
-	    http_header(call, "E164-Link"));
+	const struct cancel_link *link = read_link(call, http_header(call, "E164-Link"));
 
 	if (link != NULL)
 		http_reply(call, 200, describe(link, call));
@@ -178,8 +165,7 @@ http_confirm_link(struct http_call *call)
 	struct cancel_link *link;
 	const char *token;
 
-	if (!http_unpack(call, "{ss}", "token", &token) ||
-	    (link = read_link(call, token)) == NULL)
+	if (!http_unpack(call, "{ss}", "token", &token) || (link = read_link(call, token)) == NULL)
 		return;
 	/* A used link causes no further requests. */
 	if (link->has_ended) {
@@ -193,12 +179,10 @@ http_confirm_link(struct http_call *call)
 	}
 	http_change_create(call);
 	call->change->is_by_link = true;
-	snprintf(text, sizeof text, "id=%s",
-	    action_format(id, &link->token.order));
+	snprintf(text, sizeof text, "id=%s", action_format(id, &link->token.order));
 	for (size_t i = 0; i < link->n_numbers; i++)
 		http_change_add_txt(call, SECTION_UPDATE,
-		    subject_owner(link->numbers[i], "_port", ""), CLASS_IN, 0,
-		    text);
+		    subject_owner(link->numbers[i], "_port", ""), CLASS_IN, 0, text);
 	link->has_ended = true;
 	http_change_submit(call, describe(link, call));
 }

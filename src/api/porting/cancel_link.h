@@ -10,7 +10,7 @@
 
 /* Add `cancel_tokens` to the object of an event, if its order has links. Only
  * the operator may see them. @param encoded the event's order, or empty. */
-void cancel_link_add_tokens(const struct http_call *call, json_t *event,
-    struct blob encoded, const struct recipients *recipients);
+void cancel_link_add_tokens(const struct http_call *call, json_t *event, struct blob encoded,
+    const struct recipients *recipients);
 
 #endif

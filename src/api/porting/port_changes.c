@@ -31,8 +31,7 @@ served_at(struct http_call *call, struct owner owner)
 	struct node node;
 
 	if (version != NULL) {
-		image_get_answer(version, owner_blob(&owner), &call->arena,
-		    &node);
+		image_get_answer(version, owner_blob(&owner), &call->arena, &node);
 		served = node_served(&call->arena, &node);
 	}
 	if (served.len > 0)
@@ -64,13 +63,11 @@ reply_code(struct http_call *call)
 	char code[CODE_LEN + 1] = "";
 	struct event_reader reader;
 
-	if (!edit_is_accepted(edit) ||
-	    !edit_read_events(edit, &reader, &time_ms))
+	if (!edit_is_accepted(edit) || !edit_read_events(edit, &reader, &time_ms))
 		return;
 	if (!call->is_dry_run)
 		derive_code(code, call);
-	json_t *result = http_describe_numbers(edit->subjects,
-	    edit->n_subjects);
+	json_t *result = http_describe_numbers(edit->subjects, edit->n_subjects);
 	json_object_update_new(result,
 	    json_pack("{ss,so}", "code", code, "expires",
 		http_time(time_ms + (uint64_t)edit->ttl * 1000)));
@@ -88,8 +85,7 @@ http_create_code(struct http_call *call)
 	if (edit == NULL)
 		return;
 	edit->is_for_port = true;
-	if (!edit_read_numbers(edit) ||
-	    !http_unpack(call, "{s?I}", "hours", &hours))
+	if (!edit_read_numbers(edit) || !http_unpack(call, "{s?I}", "hours", &hours))
 		return;
 	const char *ocn = edit_read_ocn(edit, "/for", "");
 	if (ocn == NULL)
@@ -102,20 +98,15 @@ http_create_code(struct http_call *call)
 	/* a code for a mistyped OCN would be useless, and void the last one */
 	if (served_at(call, ocn_owner(blob_of_text(ocn))).len == 0) {
 		http_refuse(call, 422, ERROR_CODE_UNKNOWN_OCN, "/for",
-		    "no carrier has the OCN %s: ask the gaining carrier for "
-		    "its "
-		    "OCN",
-		    ocn);
+		    "no carrier has the OCN %s: ask the gaining carrier for its OCN", ocn);
 		return;
 	}
 	edit->ttl = (uint32_t)hours * HOUR_S;
 	snprintf(text, sizeof text, "%s:", ocn);
 	derive_code(text + strlen(text), call);
 	edit_add_text(edit,
-	    (struct edit_record){ .section = SECTION_UPDATE,
-		.label = "_code",
-		.rclass = CLASS_IN,
-		.ttl = edit->ttl },
+	    (struct edit_record){
+		.section = SECTION_UPDATE, .label = "_code", .rclass = CLASS_IN, .ttl = edit->ttl },
 	    text);
 	sec_wipe(text, sizeof text);
 	edit_submit(edit, reply_code);
@@ -168,8 +159,7 @@ check_repeated(struct number_edit *edit, const char *to)
 	subject_format(number, edit->subjects[0]);
 	return http_refuse_with(call, 409, ERROR_CODE_IN_USE,
 	    json_pack("{ss+,ss}", "detail", number,
-		": the gaining carrier already holds it, and the PIN or code "
-		"is spent or wrong",
+		": the gaining carrier already holds it, and the PIN or code is spent or wrong",
 		"number", number));
 }
 
@@ -177,8 +167,8 @@ static void
 refuse_unreadable(struct http_call *call, enum status status)
 {
 	http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
-	    "the step is accepted, but this registrar cannot read its result "
-	    "(%s): repeat it at another, with the same Idempotency-Key",
+	    "the step is accepted, but this registrar cannot read its result (%s): repeat it at "
+	    "another, with the same Idempotency-Key",
 	    status_text(status));
 }
 
@@ -224,10 +214,8 @@ add_proof(struct number_edit *edit)
 		return true;
 	if (pin != NULL && code != NULL)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "expected either the subscriber's 'pin', or a 'code' from "
-		    "the holder");
-	const char *secret = edit_read_string(edit, pin != NULL ? pin : code,
-	    field);
+		    "expected either the subscriber's 'pin', or a 'code' from the holder");
+	const char *secret = edit_read_string(edit, pin != NULL ? pin : code, field);
 	if (secret == NULL)
 		return false;
 	edit_add_text(edit,
@@ -257,8 +245,7 @@ read_due(struct http_call *call, const char *text, uint64_t *out)
 {
 	/* 0 would stand for no due time, and port at once */
 	return text == NULL || (rfc3339_parse(out, text) && *out != 0) ||
-	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/due",
-		RFC3339_EXPECTED);
+	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/due", RFC3339_EXPECTED);
 }
 
 static bool
@@ -268,19 +255,17 @@ read_terms(struct http_call *call, struct port_order *order)
 	const char *reference = "";
 	const char *due = NULL;
 
-	if (!http_unpack(call, "{s?s,s?s,s?s}", "due", &due, "activation",
-		&activation, "reference", &reference))
+	if (!http_unpack(call, "{s?s,s?s,s?s}", "due", &due, "activation", &activation, "reference",
+		&reference))
 		return false;
 	order->is_manual = strcmp(activation, "manual") == 0;
 	if (!order->is_manual && strcmp(activation, "automatic") != 0)
-		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
-		    "/activation", "expected automatic or manual");
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/activation",
+		    "expected automatic or manual");
 	const struct blob text = blob_of_text(reference);
-	if (text.len > ORDER_REFERENCE_MAX ||
-	    !utf8_is_text(text.data, text.len))
-		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
-		    "/reference", "expected a line of at most %d bytes",
-		    ORDER_REFERENCE_MAX);
+	if (text.len > ORDER_REFERENCE_MAX || !utf8_is_text(text.data, text.len))
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/reference",
+		    "expected a line of at most %d bytes", ORDER_REFERENCE_MAX);
 	memcpy(order->reference, reference, text.len + 1);
 	return read_due(call, due, &order->due_ms);
 }
@@ -295,16 +280,14 @@ add_command(struct http_call *call, const char *name, const char *value)
 	snprintf(text, sizeof text, "%s%s%s", name, value != NULL ? "=" : "",
 	    value != NULL ? value : "");
 	http_change_add_txt(call, SECTION_UPDATE,
-	    subject_owner((struct subject){ .tn = call->subscriber }, "_port",
-		""),
-	    CLASS_IN, 0, text);
+	    subject_owner((struct subject){ .tn = call->subscriber }, "_port", ""), CLASS_IN, 0,
+	    text);
 }
 
 /* Add a note or a claimant's field. @param value NULL: there is none.
  * @return false, like the next two: the call is refused. */
 static bool
-add_text(struct http_call *call, const char *name, const json_t *value,
-    const char *field)
+add_text(struct http_call *call, const char *name, const json_t *value, const char *field)
 {
 	const char *text = json_string_value(value);
 
@@ -321,8 +304,7 @@ add_text(struct http_call *call, const char *name, const json_t *value,
 static bool
 add_note(struct http_call *call)
 {
-	return add_text(call, "note", json_object_get(call->body, "note"),
-	    "/note");
+	return add_text(call, "note", json_object_get(call->body, "note"), "/note");
 }
 
 static bool
@@ -332,14 +314,13 @@ add_claimant(struct http_call *call)
 	char field[32];
 
 	if (claimant != NULL &&
-	    !http_check_members(call, claimant, "/claimant",
-		"name account zip"))
+	    !http_check_members(call, claimant, "/claimant", "name account zip"))
 		return false;
 	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {
 		const char *member = claimant_fields[i].member;
 		snprintf(field, sizeof field, "/claimant/%s", member);
-		if (!add_text(call, claimant_fields[i].attribute,
-			json_object_get(claimant, member), field))
+		if (!add_text(call, claimant_fields[i].attribute, json_object_get(claimant, member),
+			field))
 			return false;
 	}
 	return true;
@@ -357,11 +338,9 @@ http_port(struct http_call *call)
 	if (edit == NULL)
 		return;
 	edit->is_for_port = true;
-	if (!edit_read_numbers(edit) ||
-	    (to = edit_add_holder(edit, "/to")) == NULL ||
+	if (!edit_read_numbers(edit) || (to = edit_add_holder(edit, "/to")) == NULL ||
 	    !read_terms(call, order) || !add_proof(edit) || !add_loser(edit) ||
-	    !edit_add_values(edit, json_object_get(call->body, "set"),
-		"/set") ||
+	    !edit_add_values(edit, json_object_get(call->body, "set"), "/set") ||
 	    !edit_expand(edit))
 		return;
 	ocn_copy(order->to, blob_of_text(to));
@@ -409,14 +388,10 @@ refuse_step(struct http_call *call)
 		return;
 	else if (answer->error_code == ERROR_CODE_NO_ORDER)
 		http_refuse(call, 409, ERROR_CODE_ORDER_STATE, NULL,
-		    "the order is closed: its state is %s",
-		    order_state_names[view.order.state]);
+		    "the order is closed: its state is %s", order_state_names[view.order.state]);
 	else
-		http_refuse(call, http_status_of(answer->error_code),
-		    answer->error_code,
-		    answer->error_code == ERROR_CODE_INVALID_VALUE ?
-			verbs[step->verb].field :
-			NULL,
+		http_refuse(call, http_status_of(answer->error_code), answer->error_code,
+		    answer->error_code == ERROR_CODE_INVALID_VALUE ? verbs[step->verb].field : NULL,
 		    "%s", answer->text);
 }
 
@@ -441,10 +416,8 @@ reply_step(struct http_call *call)
 	}
 	if (call->is_dry_run) {
 		struct event_reader events;
-		events_begin(&events,
-		    call->change->submission.outcome.dry_events);
-		port_view_add(&view, &reader,
-		    &(struct history_entry){ .slot = 0 }, events);
+		events_begin(&events, call->change->submission.outcome.dry_events);
+		port_view_add(&view, &reader, &(struct history_entry){ .slot = 0 }, events);
 	}
 	http_change_reply(call, 200, port_view_describe(&view, call));
 }
@@ -455,30 +428,25 @@ http_act_on_port(struct http_call *call)
 	struct order_command step = { .verb = VERB_APPROVE };
 	const char *due = NULL;
 
-	while (step.verb <= VERB_ACTIVATE &&
-	    strcmp(verbs[step.verb].name, call->args[1]) != 0)
+	while (step.verb <= VERB_ACTIVATE && strcmp(verbs[step.verb].name, call->args[1]) != 0)
 		step.verb++;
 	if (step.verb > VERB_ACTIVATE ||
 	    !action_parse(&step.given.id, blob_of_text(call->args[0]))) {
 		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
-		    "expected the id of an order, and one of approve, reject, "
-		    "cancel, postpone and activate");
+		    "expected the id of an order, and one of approve, reject, cancel, postpone and "
+		    "activate");
 		return;
 	}
 	const char *field = verbs[step.verb].field;
 	char members[32];
-	snprintf(members, sizeof members, "note %s",
-	    field != NULL ? field + 1 : "");
-	if (!http_check_members(call, call->body, "", members) ||
-	    !add_note(call) ||
-	    !http_unpack(call, "{s?s,s?s}", "reason", &step.reason, "due",
-		&due) ||
+	snprintf(members, sizeof members, "note %s", field != NULL ? field + 1 : "");
+	if (!http_check_members(call, call->body, "", members) || !add_note(call) ||
+	    !http_unpack(call, "{s?s,s?s}", "reason", &step.reason, "due", &due) ||
 	    !read_due(call, due, &step.given.due_ms))
 		return;
 	if (field != NULL && json_object_get(call->body, field + 1) == NULL) {
-		http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		    "'%s' is required to %s an order", field + 1,
-		    call->args[1]);
+		http_refuse(call, 400, ERROR_CODE_FORMAT, field, "'%s' is required to %s an order",
+		    field + 1, call->args[1]);
 		return;
 	}
 	add_command(call, call->args[1], due != NULL ? due : step.reason);

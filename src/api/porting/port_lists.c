@@ -58,18 +58,15 @@ static bool
 has_direction(const struct listing *listing, const char *from, const char *to)
 {
 	return listing->reader.sees_all ||
-	    (listing->direction != SIDE_OUT &&
-		port_reader_acts_for(&listing->reader, to)) ||
-	    (listing->direction != SIDE_IN &&
-		port_reader_acts_for(&listing->reader, from));
+	    (listing->direction != SIDE_OUT && port_reader_acts_for(&listing->reader, to)) ||
+	    (listing->direction != SIDE_IN && port_reader_acts_for(&listing->reader, from));
 }
 
 static bool
 has_state(const struct listing *listing, unsigned state)
 {
 	return listing->state == STATE_ANY || listing->state == state ||
-	    listing->state ==
-	    (state < ORDER_OPEN_STATES ? STATE_OPEN : STATE_CLOSED);
+	    listing->state == (state < ORDER_OPEN_STATES ? STATE_OPEN : STATE_CLOSED);
 }
 
 static bool
@@ -78,8 +75,7 @@ is_wanted(struct range wanted, struct tn number)
 	if (wanted.is_block || tn_count(wanted.first) == 0)
 		return tn_is_prefix(wanted.first, number);
 	return tn_count(number) == tn_count(wanted.first) &&
-	    tn_compare(wanted.first, number) <= 0 &&
-	    tn_compare(number, wanted.last) <= 0;
+	    tn_compare(wanted.first, number) <= 0 && tn_compare(number, wanted.last) <= 0;
 }
 
 static bool
@@ -109,9 +105,7 @@ add_item(struct listing *listing, const struct action *id)
 		status = port_view_read_file(&view, reader->call);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
-	const size_t count = reader->call->caller == CALLER_SUBSCRIBER ?
-	    1 :
-	    view.order.n_numbers;
+	const size_t count = reader->call->caller == CALLER_SUBSCRIBER ? 1 : view.order.n_numbers;
 	if (listing->is_brief && count > 1)
 		view.order.n_numbers = 1;
 	reader->work += count + view.order.n_numbers * NUMBER_WORK;
@@ -119,8 +113,7 @@ add_item(struct listing *listing, const struct action *id)
 		json_t *item = port_view_describe(&view, reader->call);
 		json_object_del(item, "steps");
 		if (listing->is_brief)
-			json_object_set_new(item, "count",
-			    json_integer((json_int_t)count));
+			json_object_set_new(item, "count", json_integer((json_int_t)count));
 		json_array_append_new(listing->items, item);
 	}
 	return OK;
@@ -137,16 +130,14 @@ consider(struct listing *listing, uint64_t created_ms, const struct action *id)
 	size_t at = listing->n_newest;
 	char text[ACTION_TEXT];
 
-	snprintf(new.key, sizeof new.key, "%016" PRIx64 "%s", created_ms,
-	    action_format(text, id));
+	snprintf(new.key, sizeof new.key, "%016" PRIx64 "%s", created_ms, action_format(text, id));
 	if (listing->cursor != NULL && strcmp(new.key, listing->cursor) >= 0)
 		return;
 	while (at > 0 && strcmp(newest[at - 1].key, new.key) < 0)
 		at--;
 	if (at > 0 && strcmp(newest[at - 1].key, new.key) == 0)
 		return;
-	memmove(newest + at + 1, newest + at,
-	    (listing->n_newest - at) * sizeof new);
+	memmove(newest + at + 1, newest + at, (listing->n_newest - at) * sizeof new);
 	newest[at] = new;
 	listing->n_newest += listing->n_newest <= listing->limit;
 }
@@ -181,41 +172,35 @@ on_listed(void *arg, struct blob owner, const struct node *node)
 static enum status
 walk_list(struct listing *listing, struct owner list, struct reason *reason)
 {
-	const struct owner at = order_listed_owner(&list, listing->cursor_ms,
-	    &(struct action){ { 0 } });
+	const struct owner at =
+	    order_listed_owner(&list, listing->cursor_ms, &(struct action){ { 0 } });
 
-	const enum status status =
-	    service_walk_after(listing->reader.call->service, owner_blob(&list),
-		owner_parent(owner_blob(&at)), on_listed, listing, reason);
+	const enum status status = service_walk_after(listing->reader.call->service,
+	    owner_blob(&list), owner_parent(owner_blob(&at)), on_listed, listing, reason);
 	return status == ERR_TOO_LONG ? OK : status;
 }
 
 /* Consider the orders of one state that a carrier or the authority sees. */
 static enum status
-walk_lists(struct listing *listing, enum order_state state,
-    struct reason *reason)
+walk_lists(struct listing *listing, enum order_state state, struct reason *reason)
 {
 	const struct port_reader *reader = &listing->reader;
 	enum status status = OK;
 
 	if (reader->sees_all)
-		return walk_list(listing, order_list_owner(state, SIDE_ANY, ""),
-		    reason);
+		return walk_list(listing, order_list_owner(state, SIDE_ANY, ""), reason);
 	for (enum order_side side = SIDE_IN; side <= SIDE_OUT; side++) {
-		if (listing->direction != side &&
-		    listing->direction != SIDE_ANY)
+		if (listing->direction != side && listing->direction != SIDE_ANY)
 			continue;
 		for (size_t i = 0; i < reader->n_ocns && status == OK; i++)
-			status = walk_list(listing,
-			    order_list_owner(state, side, reader->ocns[i]),
-			    reason);
+			status = walk_list(
+			    listing, order_list_owner(state, side, reader->ocns[i]), reason);
 	}
 	return status;
 }
 
 static enum status
-find_open(struct listing *listing, struct http_call *call,
-    struct reason *reason)
+find_open(struct listing *listing, struct http_call *call, struct reason *reason)
 {
 	const struct order_source source = port_source(call);
 	enum status status = OK;
@@ -223,14 +208,12 @@ find_open(struct listing *listing, struct http_call *call,
 
 	if (tn_count(call->subject.tn) > 0) {
 		status = order_find(&order, &source, call->subject.tn);
-		if (status == OK &&
-		    has_direction(listing, order.from, order.to))
+		if (status == OK && has_direction(listing, order.from, order.to))
 			consider(listing, order.created_ms, &order.id);
 		return status == ERR_NOT_FOUND ? OK : status;
 	}
 	/* pending first, so that an order that is just confirmed is not lost */
-	for (enum order_state state = 0;
-	     state < ORDER_OPEN_STATES && status == OK; state++) {
+	for (enum order_state state = 0; state < ORDER_OPEN_STATES && status == OK; state++) {
 		if (has_state(listing, state))
 			status = walk_lists(listing, state, reason);
 	}
@@ -247,23 +230,20 @@ list_state(struct listing *listing, struct http_call *call)
 
 	listing->cursor_ms = UINT64_MAX;
 	if (cursor != NULL &&
-	    (strlen(cursor) != KEY_LEN ||
-		strspn(cursor, "0123456789abcdef") != KEY_LEN ||
+	    (strlen(cursor) != KEY_LEN || strspn(cursor, "0123456789abcdef") != KEY_LEN ||
 		sscanf(cursor, "%16" SCNx64, &listing->cursor_ms) != 1))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "cursor: expected the `next` of a page of this list");
-	listing->newest = arena_alloc(&call->arena,
-	    (listing->limit + 2) * sizeof *listing->newest);
+	listing->newest = arena_alloc(&call->arena, (listing->limit + 2) * sizeof *listing->newest);
 	for (size_t i = 0; i < listing->reader.n_orders; i++)
-		consider(listing, listing->reader.orders[i].created_ms,
-		    &listing->reader.orders[i].id);
+		consider(
+		    listing, listing->reader.orders[i].created_ms, &listing->reader.orders[i].id);
 	arena_init(&listing->scratch);
 	if (call->caller != CALLER_SUBSCRIBER)
 		status = find_open(listing, call, &reason);
 	arena_fini(&listing->scratch);
 	for (size_t i = 0; i < listing->n_newest && status == OK; i++) {
-		if (i == listing->limit ||
-		    listing->reader.work > PAGE_WORK_MAX) {
+		if (i == listing->limit || listing->reader.work > PAGE_WORK_MAX) {
 			listing->next = json_string(listing->newest[i - 1].key);
 			break;
 		}
@@ -276,8 +256,7 @@ list_state(struct listing *listing, struct http_call *call)
 
 /* Select the first event of each order. An order has the id of that action. */
 static bool
-begins_order(void *arg, const struct history_entry *entry,
-    const struct history_event *event)
+begins_order(void *arg, const struct history_entry *entry, const struct history_event *event)
 {
 	struct listing *listing = arg;
 	struct port_order order;
@@ -285,10 +264,8 @@ begins_order(void *arg, const struct history_entry *entry,
 	if (action_equal(&listing->selected, &entry->action) ||
 	    !is_wanted(listing->wanted, event->number) ||
 	    !has_direction(listing, event->from, event->to) ||
-	    !order_decode(&order, event->order) ||
-	    !action_equal(&order.id, &entry->action) ||
-	    (order.state == ORDER_COMPLETED &&
-		!has_state(listing, order.state)))
+	    !order_decode(&order, event->order) || !action_equal(&order.id, &entry->action) ||
+	    (order.state == ORDER_COMPLETED && !has_state(listing, order.state)))
 		return false;
 	listing->selected = order.id;
 	return true;
@@ -300,8 +277,7 @@ list_history(struct listing *listing, struct http_call *call)
 	struct history_paging paging;
 	struct history_page page;
 
-	if (!history_paging_read(&paging, call) ||
-	    !history_paging_begin(&paging, call))
+	if (!history_paging_read(&paging, call) || !history_paging_begin(&paging, call))
 		return false;
 	/* a successor's events are those of several carriers */
 	const size_t n_ocns = listing->reader.n_ocns;
@@ -310,8 +286,7 @@ list_history(struct listing *listing, struct http_call *call)
 		ocns[i] = listing->reader.ocns[i];
 	struct event_query query = { .is_authority = n_ocns != 1,
 		.number = call->subject,
-		.kinds = 1u << EVENT_PORTED | 1u << EVENT_PORT_PENDING |
-		    1u << EVENT_PORT_CONFIRMED,
+		.kinds = 1u << EVENT_PORTED | 1u << EVENT_PORT_PENDING | 1u << EVENT_PORT_CONFIRMED,
 		.topics = 1u << TOPIC_NEW_ORDER,
 		.parties = ocns,
 		.n_parties = n_ocns,
@@ -345,15 +320,12 @@ read_listing(struct listing *out, struct http_call *call)
 	const char *number = http_parameter(call, "number");
 
 	*out = (struct listing){ .direction = SIDE_ANY, .state = STATE_ANY };
-	if (!http_parameter_word(call, "direction", &out->direction,
-		"in out") ||
+	if (!http_parameter_word(call, "direction", &out->direction, "in out") ||
 	    !http_parameter_word(call, "state", &out->state,
-		"pending confirmed rejected cancelled expired failed "
-		"completed open closed") ||
+		"pending confirmed rejected cancelled expired failed completed open closed") ||
 	    !http_parameter_word(call, "brief", &out->is_brief, "false true") ||
 	    !http_parameter_limit(call, &out->limit) ||
-	    (number != NULL &&
-		!http_read_range(call, number, NULL, &out->wanted)))
+	    (number != NULL && !http_read_range(call, number, NULL, &out->wanted)))
 		return false;
 	/* only single numbers have an index */
 	if (range_size(out->wanted) == 1 && !out->wanted.is_block)
@@ -380,8 +352,7 @@ http_list_ports(struct http_call *call)
 		    call->caller == CALLER_SUBSCRIBER ?
 		list_state(&listing, call) :
 		list_history(&listing, call))
-		http_reply(call, 200,
-		    json_pack("{sO,so*}", "items", listing.items, "next",
-			listing.next));
+		http_reply(
+		    call, 200, json_pack("{sO,so*}", "items", listing.items, "next", listing.next));
 	json_decref(listing.items);
 }

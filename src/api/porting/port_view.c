@@ -33,8 +33,7 @@ grow(struct http_call *call, void *items, size_t n, size_t size)
 }
 
 static enum status
-get_node(void *service, struct blob owner, struct arena *arena,
-    struct node *out)
+get_node(void *service, struct blob owner, struct arena *arena, struct node *out)
 {
 	return service_get(service, owner, arena, out);
 }
@@ -50,8 +49,7 @@ port_source(struct http_call *call)
 static void
 add_ocn(struct port_reader *reader, const char *ocn)
 {
-	reader->ocns = grow(reader->call, reader->ocns, reader->n_ocns,
-	    OCN_TEXT);
+	reader->ocns = grow(reader->call, reader->ocns, reader->n_ocns, OCN_TEXT);
 	ocn_copy(reader->ocns[reader->n_ocns++], blob_of_text(ocn));
 }
 
@@ -64,14 +62,12 @@ find_carriers(struct port_reader *reader, const struct image_version *version)
 	struct node node;
 
 	add_ocn(reader, call->actor.ocn);
-	for (struct owner last = at; image_next_below(version,
-		 blob_of_text("\4_ocn"), owner_blob(&last), &at);
-	     last = at) {
+	for (struct owner last = at;
+	     image_next_below(version, blob_of_text("\4_ocn"), owner_blob(&last), &at); last = at) {
 		const struct name_class class = name_classify(owner_blob(&at));
 		image_get(version, owner_blob(&at), &call->arena, &node);
 		if (class.kind == NAME_OCN &&
-		    attribute_in(node.rrsets, ATTRIBUTE_SUCCESSOR,
-			&successor) &&
+		    attribute_in(node.rrsets, ATTRIBUTE_SUCCESSOR, &successor) &&
 		    blob_is(successor, call->actor.ocn))
 			add_ocn(reader, class.ocn);
 	}
@@ -101,17 +97,15 @@ is_visible(const struct port_reader *reader, const struct port_order *order)
 static void
 add_order(struct port_reader *reader, const struct port_order *order)
 {
-	if (reader->n_orders == SUBSCRIBER_ORDERS_MAX ||
-	    is_visible(reader, order))
+	if (reader->n_orders == SUBSCRIBER_ORDERS_MAX || is_visible(reader, order))
 		return;
-	reader->orders = grow(reader->call, reader->orders, reader->n_orders,
-	    sizeof *order);
+	reader->orders = grow(reader->call, reader->orders, reader->n_orders, sizeof *order);
 	reader->orders[reader->n_orders++] = *order;
 }
 
 static bool
-on_subscriber_event(void *reader, const struct history_entry *entry,
-    const struct history_event *event)
+on_subscriber_event(
+    void *reader, const struct history_entry *entry, const struct history_event *event)
 {
 	struct port_order order;
 
@@ -151,8 +145,7 @@ port_reader_init(struct port_reader *out, struct http_call *call)
 {
 	const struct image_version *version = http_version_acquire(call);
 
-	*out = (struct port_reader){ .call = call,
-		.sees_all = call->actor.role == ROLE_AUTHORITY };
+	*out = (struct port_reader){ .call = call, .sees_all = call->actor.role == ROLE_AUTHORITY };
 	if (version != NULL && call->actor.role == ROLE_CARRIER)
 		find_carriers(out, version);
 	http_version_release(call);
@@ -189,14 +182,13 @@ remove_number(struct port_view *view, struct http_call *call, struct tn number)
 			order->numbers[n++] = order->numbers[i];
 	}
 	order->n_numbers = n;
-	view->removed = grow(call, view->removed, view->n_removed,
-	    sizeof *view->removed);
+	view->removed = grow(call, view->removed, view->n_removed, sizeof *view->removed);
 	view->removed[view->n_removed++] = (struct subject){ .tn = number };
 }
 
 void
-port_view_add(struct port_view *view, struct port_reader *reader,
-    const struct history_entry *entry, struct event_reader events)
+port_view_add(struct port_view *view, struct port_reader *reader, const struct history_entry *entry,
+    struct event_reader events)
 {
 	struct port_order *known = &view->order;
 	struct port_step *step = NULL;
@@ -204,22 +196,17 @@ port_view_add(struct port_view *view, struct port_reader *reader,
 	struct port_order order;
 
 	for (; events_next(&events, &event); reader->work++) {
-		if (event.kind >= EVENT_KINDS ||
-		    !order_decode(&order, event.order) ||
-		    !action_equal(&order.id, &known->id) ||
-		    !is_shown(reader, &event, &order))
+		if (event.kind >= EVENT_KINDS || !order_decode(&order, event.order) ||
+		    !action_equal(&order.id, &known->id) || !is_shown(reader, &event, &order))
 			continue;
 		/* for the number's subscriber, the order ends here */
-		const bool goes_on = order.is_partial &&
-		    reader->call->caller != CALLER_SUBSCRIBER;
+		const bool goes_on = order.is_partial && reader->call->caller != CALLER_SUBSCRIBER;
 		if (goes_on && view->last == NULL)
 			continue;
 		if (step == NULL || step->kind != event.kind ||
 		    strcmp(step->reason, order.reason) != 0) {
 			order.numbers = known->numbers;
-			order.n_numbers = view->last != NULL ?
-			    known->n_numbers :
-			    0;
+			order.n_numbers = view->last != NULL ? known->n_numbers : 0;
 			if (!goes_on)
 				*known = order;
 			step = arena_alloc(&reader->call->arena, sizeof *step);
@@ -236,19 +223,16 @@ port_view_add(struct port_view *view, struct port_reader *reader,
 			remove_number(view, reader->call, event.number);
 			step->n_removed++;
 		} else if (goes_on) {
-			view->ported = grow(reader->call, view->ported,
-			    view->n_ported, sizeof *view->ported);
-			view->ported[view->n_ported++] = (struct subject){
-				.tn = event.number
-			};
+			view->ported =
+			    grow(reader->call, view->ported, view->n_ported, sizeof *view->ported);
+			view->ported[view->n_ported++] = (struct subject){ .tn = event.number };
 		}
 		if (step->earlier != NULL)
 			continue;
-		known->numbers = grow(reader->call, known->numbers,
-		    known->n_numbers, sizeof *known->numbers);
-		known->numbers[known->n_numbers++] = (struct subject){
-			event.number, event.is_block
-		};
+		known->numbers =
+		    grow(reader->call, known->numbers, known->n_numbers, sizeof *known->numbers);
+		known->numbers[known->n_numbers++] =
+		    (struct subject){ event.number, event.is_block };
 	}
 }
 
@@ -271,33 +255,31 @@ on_entry(void *arg, const struct history_entry *entry)
 }
 
 enum status
-port_view_read(struct port_view *out, struct port_reader *reader,
-    const struct action *id, uint64_t slot)
+port_view_read(
+    struct port_view *out, struct port_reader *reader, const struct action *id, uint64_t slot)
 {
 	const struct order_source source = port_source(reader->call);
 	struct service *service = reader->call->service;
 	struct slots slots = { .n = 0 };
 
 	*out = (struct port_view){ .order.id = *id };
-	enum status status = service_slots_of_number(service, &slots,
-	    &(struct slots_query){ .ocn = "", .action = id });
+	enum status status = service_slots_of_number(
+	    service, &slots, &(struct slots_query){ .ocn = "", .action = id });
 	while (slots.n > 0 && slots.at[slots.n - 1] > slot)
 		slots.n--;
 	for (size_t i = 0; i < slots.n && status == OK; i++) {
 		if (i > 0 && i + STEPS_MAX < slots.n)
 			continue;
 		reader->work += READ_WORK;
-		status = service_events_after(service, slots.at[i] - 1,
-		    on_entry, &(struct slot_scan){ out, reader, slots.at[i] });
+		status = service_events_after(service, slots.at[i] - 1, on_entry,
+		    &(struct slot_scan){ out, reader, slots.at[i] });
 	}
 	free(slots.at);
 	if (status != OK || out->last != NULL)
 		return status;
 	/* a new registrar may still be fetching the history */
 	status = order_load(&out->order, &source, id);
-	return status == OK && !is_visible(reader, &out->order) ?
-	    ERR_NOT_FOUND :
-	    status;
+	return status == OK && !is_visible(reader, &out->order) ? ERR_NOT_FOUND : status;
 }
 
 enum status
@@ -306,8 +288,7 @@ port_view_read_file(struct port_view *view, struct http_call *call)
 	const struct order_source source = port_source(call);
 	struct order_file file;
 
-	if (call->actor.role != ROLE_CARRIER &&
-	    call->actor.role != ROLE_AUTHORITY)
+	if (call->actor.role != ROLE_CARRIER && call->actor.role != ROLE_AUTHORITY)
 		return OK;
 	enum status status = order_file_load(&file, &source, &view->order.id);
 	if (status == OK && blob_is(file.from, view->order.from))
@@ -330,8 +311,7 @@ port_view_of_path(struct port_view *out, struct http_call *call)
 		status = port_view_read_file(out, call);
 	if (status == ERR_NOT_FOUND)
 		http_refuse(call, 404, ERROR_CODE_NO_ORDER, NULL,
-		    "you have no port order with this id; 'e164ctl port list' "
-		    "shows yours");
+		    "you have no port order with this id; 'e164ctl port list' shows yours");
 	else if (status != OK)
 		http_fail(call, status, NULL);
 	return status == OK;
@@ -362,13 +342,12 @@ consent_time_ms(struct http_call *call, const struct port_order *order)
 
 	if (order->state != ORDER_PENDING || order->consent_ms == 0 ||
 	    order_load(&open, &source, &order->id) != OK ||
-	    service_get(call->service, order_book_owner, &call->arena, &node) !=
-		OK)
+	    service_get(call->service, order_book_owner, &call->arena, &node) != OK)
 		return 0;
 	const struct order_book book = order_book_read(node.rrsets);
 	const uint64_t now_ms = clock_wall_ms();
-	return (now_ms > book.time_ms + ORDER_GAP_MS ? now_ms : book.time_ms) +
-	    open.consent_ms - book.uptime_ms;
+	return (now_ms > book.time_ms + ORDER_GAP_MS ? now_ms : book.time_ms) + open.consent_ms -
+	    book.uptime_ms;
 }
 
 /* @return NULL if n is 0. */
@@ -379,8 +358,7 @@ describe_some(const struct subject *all, size_t first, size_t n)
 	char text[SUBJECT_TEXT];
 
 	for (size_t i = first; i < first + n; i++)
-		json_array_append_new(numbers,
-		    json_string(subject_format(text, all[i])));
+		json_array_append_new(numbers, json_string(subject_format(text, all[i])));
 	return numbers;
 }
 
@@ -391,15 +369,12 @@ describe_steps(const struct port_view *view)
 	size_t at = view->n_removed;
 	json_t *steps = json_array();
 
-	for (const struct port_step *step = view->last; step != NULL;
-	     step = step->earlier) {
+	for (const struct port_step *step = view->last; step != NULL; step = step->earlier) {
 		const bool is_hidden = strcmp(step->reason, "superseded") == 0;
 		at -= step->n_removed;
 		json_array_insert_new(steps, 0,
-		    json_pack("{so,ss,ss,so*,so*}", "time",
-			http_time(step->time_ms), "type",
-			kind_names[step->kind], "by",
-			is_hidden ? "registry" : step->by, "reason",
+		    json_pack("{so,ss,ss,so*,so*}", "time", http_time(step->time_ms), "type",
+			kind_names[step->kind], "by", is_hidden ? "registry" : step->by, "reason",
 			optional_text(step->reason), "removed",
 			describe_some(view->removed, at, step->n_removed)));
 	}
@@ -408,21 +383,18 @@ describe_steps(const struct port_view *view)
 
 /* Put a note on the first step that its request made. */
 static void
-add_note(json_t *steps, const struct port_view *view,
-    const struct step_note *note)
+add_note(json_t *steps, const struct port_view *view, const struct step_note *note)
 {
 	size_t at = json_array_size(steps);
 	json_t *first = NULL;
 
-	for (const struct port_step *step = view->last;
-	     step != NULL && at-- > 0; step = step->earlier) {
-		if (step->time_ms == note->time_ms &&
-		    action_equal(&step->action, &note->action))
+	for (const struct port_step *step = view->last; step != NULL && at-- > 0;
+	     step = step->earlier) {
+		if (step->time_ms == note->time_ms && action_equal(&step->action, &note->action))
 			first = json_array_get(steps, at);
 	}
 	if (first != NULL)
-		json_object_set_new(first, "note",
-		    http_string(note->text.data, note->text.len));
+		json_object_set_new(first, "note", http_string(note->text.data, note->text.len));
 }
 
 /* Add the claimant and the notes. */
@@ -436,8 +408,8 @@ add_file(json_t *out, const struct port_view *view)
 	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {
 		const struct blob text = file->claimant[i];
 		if (text.len > 0)
-			json_object_set_new(claimant, claimant_fields[i].member,
-			    http_string(text.data, text.len));
+			json_object_set_new(
+			    claimant, claimant_fields[i].member, http_string(text.data, text.len));
 	}
 	if (json_object_size(claimant) > 0)
 		json_object_set(out, "claimant", claimant);
@@ -445,8 +417,8 @@ add_file(json_t *out, const struct port_view *view)
 	for (size_t i = 0; i < file->n_notes; i++) {
 		const struct step_note *note = &file->notes[i];
 		if (i == 0 && action_equal(&note->action, &order->id))
-			json_object_set_new(out, "note",
-			    http_string(note->text.data, note->text.len));
+			json_object_set_new(
+			    out, "note", http_string(note->text.data, note->text.len));
 		add_note(json_object_get(out, "steps"), view, note);
 	}
 }
@@ -459,41 +431,34 @@ port_view_describe(const struct port_view *view, struct http_call *call)
 	const struct port_order *order = &view->order;
 	char id[ACTION_TEXT];
 
-	json_t *out = json_pack("{ss*,ss,ss*,so*,so*,so*,ss,so*,so*,ss*,so*}",
-	    "id", call->is_dry_run ? NULL : action_format(id, &order->id),
-	    "state", order_state_names[order->state], "proof",
-	    order_proof_names[order->proof], "created",
+	json_t *out = json_pack("{ss*,ss,ss*,so*,so*,so*,ss,so*,so*,ss*,so*}", "id",
+	    call->is_dry_run ? NULL : action_format(id, &order->id), "state",
+	    order_state_names[order->state], "proof", order_proof_names[order->proof], "created",
 	    optional_time(order->created_ms), "consent_at",
-	    optional_time(consent_time_ms(call, order)), "due",
-	    optional_time(order->due_ms), "activation",
-	    order->is_manual ? "manual" : "automatic", "reference",
+	    optional_time(consent_time_ms(call, order)), "due", optional_time(order->due_ms),
+	    "activation", order->is_manual ? "manual" : "automatic", "reference",
 	    optional_text(is_subscriber ? "" : order->reference), "reason",
-	    optional_text(order->reason), "ended_by",
-	    order_party_names[order->ended_by], "removed",
+	    optional_text(order->reason), "ended_by", order_party_names[order->ended_by], "removed",
 	    describe_some(view->removed, 0, view->n_removed));
 	if (order->state == ORDER_PENDING && order->created_ms != 0)
-		json_object_set_new(out, "expires",
-		    http_time(order_deadline_ms(order)));
+		json_object_set_new(out, "expires", http_time(order_deadline_ms(order)));
 	json_object_update_new(out,
-	    is_subscriber ?
-		http_describe_numbers(&own, 1) :
-		http_describe_numbers(order->numbers, order->n_numbers));
+	    is_subscriber ? http_describe_numbers(&own, 1) :
+			    http_describe_numbers(order->numbers, order->n_numbers));
 	const struct image_version *version = http_version_acquire(call);
-	json_object_set_new(out, "from",
-	    http_describe_carrier(call, version, blob_of_text(order->from)));
-	json_object_set_new(out, "to",
-	    http_describe_carrier(call, version, blob_of_text(order->to)));
+	json_object_set_new(
+	    out, "from", http_describe_carrier(call, version, blob_of_text(order->from)));
+	json_object_set_new(
+	    out, "to", http_describe_carrier(call, version, blob_of_text(order->to)));
 	http_version_release(call);
 	if (call->is_dry_run)
 		return out;
-	if (view->last != NULL && order->state == ORDER_COMPLETED &&
-	    !is_subscriber)
+	if (view->last != NULL && order->state == ORDER_COMPLETED && !is_subscriber)
 		json_object_set_new(out, "action_id",
-		    json_string(action_format(id,
-			order->is_porting ? &order->id : &view->last->action)));
+		    json_string(
+			action_format(id, order->is_porting ? &order->id : &view->last->action)));
 	if (view->n_ported > 0 && order->state != ORDER_COMPLETED)
-		json_object_set_new(out, "ported",
-		    describe_some(view->ported, 0, view->n_ported));
+		json_object_set_new(out, "ported", describe_some(view->ported, 0, view->n_ported));
 	if (view->last != NULL)
 		json_object_set_new(out, "steps", describe_steps(view));
 	add_file(out, view);

@@ -63,19 +63,17 @@ void port_view_add(struct port_view *view, struct port_reader *reader,
  * @return OK; ERR_NOT_FOUND, also if the reader may not see it; ERR_BUSY,
  * ERR_IO, ERR_CORRUPT.
  */
-MUST_CHECK enum status port_view_read(struct port_view *out,
-    struct port_reader *reader, const struct action *id, uint64_t slot);
+MUST_CHECK enum status port_view_read(
+    struct port_view *out, struct port_reader *reader, const struct action *id, uint64_t slot);
 
 /* Add the claimant and the notes, if the caller may see them. A subscriber may
  * not: the claimant can be somebody else. @return OK; an error of the store. */
-MUST_CHECK enum status port_view_read_file(struct port_view *view,
-    struct http_call *call);
+MUST_CHECK enum status port_view_read_file(struct port_view *view, struct http_call *call);
 
 /* Read the order that the path names. @return false: the call is refused. */
 bool port_view_of_path(struct port_view *out, struct http_call *call);
 
 /* Make an object of the schema Port. Never NULL. */
-json_t *port_view_describe(const struct port_view *view,
-    struct http_call *call);
+json_t *port_view_describe(const struct port_view *view, struct http_call *call);
 
 #endif

@@ -58,17 +58,14 @@ typedef void visit_fn(struct table *table, struct subject subject);
 static bool
 exceeds_block(const struct number_state *state, unsigned len)
 {
-	return !state->allocation.is_block || len < state->digits.min ||
-	    len > state->digits.max ||
+	return !state->allocation.is_block || len < state->digits.min || len > state->digits.max ||
 	    state->stored.digits.max > state->digits.max;
 }
 
 static bool
-is_listed(const struct table *table, struct subject subject,
-    const struct number_state *state)
+is_listed(const struct table *table, struct subject subject, const struct number_state *state)
 {
-	const bool has_other_lrn = state->has_own_lrn ||
-	    !blob_equal(state->lrn, state->outer_lrn);
+	const bool has_other_lrn = state->has_own_lrn || !blob_equal(state->lrn, state->outer_lrn);
 
 	if (state->status == NUMBER_AGING)
 		return false;
@@ -81,8 +78,7 @@ is_listed(const struct table *table, struct subject subject,
 		if (state->status == NUMBER_RESERVED)
 			return table->has_allocations;
 		return state->is_ported || has_other_lrn ||
-		    (table->has_allocations &&
-			exceeds_block(state, tn_count(subject.tn)));
+		    (table->has_allocations && exceeds_block(state, tn_count(subject.tn)));
 	case NUMBERING_EXTENSION:
 		return has_other_lrn;
 	default:
@@ -91,17 +87,14 @@ is_listed(const struct table *table, struct subject subject,
 }
 
 static struct row
-find_row(const struct table *table, struct image_states *states,
-    struct subject subject)
+find_row(const struct table *table, struct image_states *states, struct subject subject)
 {
 	const struct number_state state = image_states_find(states, subject);
 	const unsigned len = tn_count(subject.tn);
 
 	if (!is_listed(table, subject, &state))
 		return (struct row){ .is_listed = false };
-	struct row row = {
-		.is_listed = true, .ocn = state.holder, .lrn = state.lrn
-	};
+	struct row row = { .is_listed = true, .ocn = state.holder, .lrn = state.lrn };
 	if (!table->has_allocations)
 		return row;
 	if (state.status == NUMBER_RESERVED)
@@ -115,8 +108,7 @@ find_row(const struct table *table, struct image_states *states,
 }
 
 static void
-write_row(struct table *table, const char *action, struct subject subject,
-    const struct row *row)
+write_row(struct table *table, const char *action, struct subject subject, const struct row *row)
 {
 	char digits[DIGITS_RANGE_TEXT] = "";
 	char text[SUBJECT_TEXT];
@@ -124,8 +116,7 @@ write_row(struct table *table, const char *action, struct subject subject,
 
 	/* switches load this table, so only free text gets an apostrophe */
 	csv_write_token(&writer, blob_of_text(action));
-	csv_write_token(&writer,
-	    blob_of_text(subject_format(text, subject) + 1));
+	csv_write_token(&writer, blob_of_text(subject_format(text, subject) + 1));
 	csv_write_token(&writer, row->ocn);
 	csv_write_token(&writer, row->lrn);
 	if (table->has_allocations) {
@@ -167,15 +158,12 @@ visit_from(struct table *table, struct tn top, visit_fn *visit)
 		visit(table, (struct subject){ outer, true });
 	}
 	numbers_begin(&walk, table->now.image.version,
-	    &(struct selection){
-		.prefix = tn_count(top) > len ? top : table->prefix });
-	for (size_t i = 1;
-	     (result = numbers_next(&walk, &found)) != NUMBERS_END; i++) {
+	    &(struct selection){ .prefix = tn_count(top) > len ? top : table->prefix });
+	for (size_t i = 1; (result = numbers_next(&walk, &found)) != NUMBERS_END; i++) {
 		if (i % POLL_NAMES == 0 && http_list_poll(table->call) != OK)
 			break;
 		if (result == NUMBERS_FOUND)
-			visit(table,
-			    (struct subject){ found.tn, found.is_block });
+			visit(table, (struct subject){ found.tn, found.is_block });
 	}
 }
 
@@ -186,8 +174,7 @@ get_then(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
 	const struct past *past = arg;
 
-	*out = (struct node){ .rrsets = rewind_get(past->rewind, owner,
-				  arena) };
+	*out = (struct node){ .rrsets = rewind_get(past->rewind, owner, arena) };
 	return OK;
 }
 
@@ -216,17 +203,14 @@ revert_change(struct table *table, const struct name_change *change)
 	const struct subject subject = { class.tn, class.kind != NAME_NUMBER };
 
 	if (class.kind == NAME_OCN &&
-	    !blob_equal(default_lrn_in(change->added),
-		default_lrn_in(change->removed))) {
+	    !blob_equal(default_lrn_in(change->added), default_lrn_in(change->removed))) {
 		table->has_new_default = true;
 		return ERR_FULL;
 	}
 	if ((class.kind != NAME_NUMBER && class.kind != NAME_BLOCK) ||
-	    (!tn_is_prefix(table->prefix, class.tn) &&
-		!tn_is_prefix(class.tn, table->prefix)))
+	    (!tn_is_prefix(table->prefix, class.tn) && !tn_is_prefix(class.tn, table->prefix)))
 		return OK;
-	file_names_add(&table->changed,
-	    (struct file_name){ .key = file_name_key_of(subject) });
+	file_names_add(&table->changed, (struct file_name){ .key = file_name_key_of(subject) });
 	return rewind_change(table->then.rewind, change);
 }
 
@@ -255,15 +239,12 @@ revert_slots(struct table *table, uint64_t since)
 		arena_reset(arena);
 		status = service_changeset(service, slot, arena, &value);
 		if (status == OK)
-			status = changeset_decode(arena, &header, &transactions,
-			    &n, value);
+			status = changeset_decode(arena, &header, &transactions, &n, value);
 		read_len += value.len;
 		while (status == OK && n > 0) {
 			const struct transaction *last = &transactions[--n];
-			for (size_t i = 0; i < last->n_changes && status == OK;
-			     i++)
-				status = revert_change(table,
-				    &last->changes[i]);
+			for (size_t i = 0; i < last->n_changes && status == OK; i++)
+				status = revert_change(table, &last->changes[i]);
 		}
 	}
 	/* a slot that a recovery has skipped belongs to a lost history */
@@ -279,13 +260,10 @@ compare(struct table *table, struct subject subject)
 	const struct row now = find_row(table, &table->now, subject);
 
 	if (then.is_listed != now.is_listed || !blob_equal(then.ocn, now.ocn) ||
-	    !blob_equal(then.lrn, now.lrn) ||
-	    then.digits.min != now.digits.min ||
-	    then.digits.max != now.digits.max ||
-	    !blob_equal(then.reserved, now.reserved))
-		file_names_add(&table->rows,
-		    (struct file_name){
-			file_name_key_of(subject), now.is_listed });
+	    !blob_equal(then.lrn, now.lrn) || then.digits.min != now.digits.min ||
+	    then.digits.max != now.digits.max || !blob_equal(then.reserved, now.reserved))
+		file_names_add(
+		    &table->rows, (struct file_name){ file_name_key_of(subject), now.is_listed });
 }
 
 /* Get a name of a sorted list. @return false if it repeats the one before. */
@@ -302,13 +280,11 @@ name_at(struct subject *out, const struct file_names *list, size_t i)
 static void
 write_delete(struct table *table, struct subject subject)
 {
-	const struct number_state then = image_states_find(&table->then.states,
-	    subject);
+	const struct number_state then = image_states_find(&table->then.states, subject);
 	const unsigned len = tn_count(subject.tn);
 	struct row row = { .ocn = then.holder };
 
-	if (then.stored.kind == NUMBERING_ASSIGNMENT &&
-	    then.block_holder.len == 0)
+	if (then.stored.kind == NUMBERING_ASSIGNMENT && then.block_holder.len == 0)
 		row.digits = (struct digits_range){ len, len };
 	write_row(table, "delete", subject, &row);
 }
@@ -321,8 +297,8 @@ may_enclose(const struct table *table, struct subject subject)
 	struct owner below;
 
 	return subject.is_block ||
-	    image_next_below(table->now.image.version, owner_blob(&owner),
-		(struct blob){ .len = 0 }, &below);
+	    image_next_below(
+		table->now.image.version, owner_blob(&owner), (struct blob){ .len = 0 }, &below);
 }
 
 static void
@@ -333,8 +309,7 @@ write_delta(struct table *table)
 	struct tn top = { 0 };
 
 	file_names_sort(&table->changed);
-	for (size_t i = 0;
-	     i < table->changed.n && http_list_poll(table->call) == OK; i++) {
+	for (size_t i = 0; i < table->changed.n && http_list_poll(table->call) == OK; i++) {
 		if (name_at(&subject, &table->changed, i))
 			compare(table, subject); /* it may be gone */
 		if (i == 0 || !tn_is_prefix(top, subject.tn)) {
@@ -344,8 +319,7 @@ write_delta(struct table *table)
 		}
 	}
 	file_names_sort(&table->rows);
-	for (size_t i = 0; i < rows->n && http_list_poll(table->call) == OK;
-	     i++) {
+	for (size_t i = 0; i < rows->n && http_list_poll(table->call) == OK; i++) {
 		if (!name_at(&subject, rows, i))
 			continue;
 		if (rows->names[i].value != 0) {
@@ -383,9 +357,7 @@ reply_delta(struct table *table, uint64_t since)
 	then->states.image.view.get = get_then;
 	then->states.image.view.prefixes = prefixes_then;
 	then->rewind = rewind_create(version, DIFF_REWIND_MAX);
-	const enum status status = then->rewind == NULL ?
-	    ERR_BUSY :
-	    revert_slots(table, since);
+	const enum status status = then->rewind == NULL ? ERR_BUSY : revert_slots(table, since);
 	if (status == OK)
 		write_delta(table);
 	else if (status == ERR_NOT_FOUND || status == ERR_FULL)

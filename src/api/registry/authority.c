@@ -40,8 +40,8 @@ is_link(const char *text)
 static bool
 is_logo(const char *text)
 {
-	static const char base64[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
-				     "abcdefghijklmnopqrstuvwxyz0123456789+/=";
+	static const char base64[] =
+	    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/=";
 
 	if (!begins_with(text, PNG_URL "iVBORw0KGg"))
 		return false;
@@ -66,8 +66,7 @@ static const struct member {
 static bool
 is_valid(const struct member *member, const json_t *value)
 {
-	return json_is_string(value) &&
-	    json_string_length(value) <= member->len_max &&
+	return json_is_string(value) && json_string_length(value) <= member->len_max &&
 	    member->has_form(json_string_value(value));
 }
 
@@ -77,16 +76,14 @@ member_owner(const struct member *member)
 	struct owner owner;
 
 	owner_set(&owner, blob_of_text("\10_console"));
-	const enum status status = owner_push(&owner, member->name,
-	    strlen(member->name));
+	const enum status status = owner_push(&owner, member->name, strlen(member->name));
 	ensure(status == OK);
 	return owner;
 }
 
 /* @return NULL: it has no record. */
 static json_t *
-read_member(const struct image_version *version, struct arena *arena,
-    const struct member *member)
+read_member(const struct image_version *version, struct arena *arena, const struct member *member)
 {
 	const struct owner owner = member_owner(member);
 	struct node node = { 0 };
@@ -94,8 +91,7 @@ read_member(const struct image_version *version, struct arena *arena,
 	struct blob rdata;
 
 	image_get(version, owner_blob(&owner), arena, &node);
-	if (!rrset_find(node.rrsets, TYPE_TXT, &texts) ||
-	    !rrset_next_rdata(&texts.rdatas, &rdata))
+	if (!rrset_find(node.rrsets, TYPE_TXT, &texts) || !rrset_next_rdata(&texts.rdatas, &rdata))
 		return NULL;
 	uint8_t *text = arena_alloc(arena, rdata.len);
 	struct reader r = reader_make(rdata.data, rdata.len);
@@ -117,10 +113,8 @@ describe(struct http_call *call)
 	const struct image_version *version = http_version_acquire(call);
 	json_t *result = version == NULL ? NULL : json_object();
 
-	for (const struct member *at = members;
-	     result != NULL && at->name != NULL; at++) {
-		json_t *value = json_incref(json_object_get(call->body,
-		    at->name));
+	for (const struct member *at = members; result != NULL && at->name != NULL; at++) {
+		json_t *value = json_incref(json_object_get(call->body, at->name));
 		if (value == NULL)
 			value = read_member(version, &call->arena, at);
 		if (is_valid(at, value))
@@ -144,15 +138,13 @@ http_get_authority(struct http_call *call)
 
 /* Replace a member's record. @param text NULL: only delete it. */
 static void
-change_member(struct http_call *call, const struct member *member,
-    const char *text)
+change_member(struct http_call *call, const struct member *member, const char *text)
 {
 	const struct owner owner = member_owner(member);
 
 	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){ .owner = owner_blob(&owner),
-		.type = TYPE_TXT,
-		.rclass = CLASS_ANY });
+	    (struct request_rr){
+		.owner = owner_blob(&owner), .type = TYPE_TXT, .rclass = CLASS_ANY });
 	if (text == NULL)
 		return;
 	const size_t cap = strlen(text) + strlen(text) / UINT8_MAX + 1;
@@ -163,8 +155,8 @@ change_member(struct http_call *call, const struct member *member,
 		write_bytes(&w, text, len);
 	}
 	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){ owner_blob(&owner), TYPE_TXT, CLASS_IN,
-		HTTP_TTL_S, { rdata, writer_len(&w) } });
+	    (struct request_rr){
+		owner_blob(&owner), TYPE_TXT, CLASS_IN, HTTP_TTL_S, { rdata, writer_len(&w) } });
 }
 
 void
@@ -180,8 +172,7 @@ http_update_authority(struct http_call *call)
 		if (!json_is_null(value) && !is_valid(at, value)) {
 			snprintf(field, sizeof field, "/%s", at->name);
 			http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field,
-			    "expected %s, of at most %zu bytes", at->form,
-			    at->len_max);
+			    "expected %s, of at most %zu bytes", at->form, at->len_max);
 			return;
 		}
 		change_member(call, at, json_string_value(value));

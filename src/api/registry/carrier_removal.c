@@ -45,8 +45,7 @@ find_order(void *arg, struct blob owner, const struct node *node)
 }
 
 static void
-find_in_image(struct carrier_search *search,
-    const struct image_version *version)
+find_in_image(struct carrier_search *search, const struct image_version *version)
 {
 	struct selection selection = { .holder = "" };
 	struct owner at = { .len = 0 };
@@ -54,27 +53,22 @@ find_in_image(struct carrier_search *search,
 	struct image_number held;
 	struct numbers_walk walk;
 
-	for (struct owner last = at; image_next_below(version,
-		 blob_of_text("\4_ocn"), owner_blob(&last), &at);
-	     last = at) {
+	for (struct owner last = at;
+	     image_next_below(version, blob_of_text("\4_ocn"), owner_blob(&last), &at); last = at) {
 		const struct name_class other = name_classify(owner_blob(&at));
 		struct blob successor;
 		struct node node;
 		arena_reset(&search->scratch);
 		image_get(version, owner_blob(&at), &search->scratch, &node);
-		if (attribute_in(node.rrsets, ATTRIBUTE_SUCCESSOR,
-			&successor) &&
+		if (attribute_in(node.rrsets, ATTRIBUTE_SUCCESSOR, &successor) &&
 		    blob_is(successor, search->ocn))
-			reason_set(&search->use,
-			    "is the successor of %s: change that", other.ocn);
+			reason_set(&search->use, "is the successor of %s: change that", other.ocn);
 	}
 	ocn_copy(selection.holder, blob_of_text(search->ocn));
 	numbers_begin(&walk, version, &selection);
 	if (numbers_find_next(&walk, &held))
-		reason_set(&search->use,
-		    "holds %s: merge the carrier, or release its numbers",
-		    subject_format(text,
-			(struct subject){ held.tn, held.is_block }));
+		reason_set(&search->use, "holds %s: merge the carrier, or release its numbers",
+		    subject_format(text, (struct subject){ held.tn, held.is_block }));
 }
 
 bool
@@ -84,13 +78,11 @@ carrier_check_unused(struct http_call *call, const char *ocn)
 	struct reason reason = { "" };
 
 	arena_init(&search.scratch);
-	enum status status = service_walk(call->service, key_subtree(),
-	    find_key, &search, &reason);
-	for (enum order_state state = 0;
-	     state < ORDER_OPEN_STATES && status == OK; state++) {
+	enum status status = service_walk(call->service, key_subtree(), find_key, &search, &reason);
+	for (enum order_state state = 0; state < ORDER_OPEN_STATES && status == OK; state++) {
 		const struct owner list = order_list_owner(state, SIDE_IN, ocn);
-		status = service_walk(call->service, owner_blob(&list),
-		    find_order, &search, &reason);
+		status =
+		    service_walk(call->service, owner_blob(&list), find_order, &search, &reason);
 	}
 	/* last, so that an order that has just completed shows here */
 	const struct image_version *version = http_version_acquire(call);
@@ -103,6 +95,6 @@ carrier_check_unused(struct http_call *call, const char *ocn)
 	if (status != OK)
 		return http_fail(call, status, &reason);
 	return search.use.text[0] == '\0' ||
-	    http_refuse(call, 409, ERROR_CODE_IN_USE, NULL,
-		"carrier %s %s first", ocn, search.use.text);
+	    http_refuse(
+		call, 409, ERROR_CODE_IN_USE, NULL, "carrier %s %s first", ocn, search.use.text);
 }

@@ -30,39 +30,31 @@ struct key {
 /* --- reading */
 
 static json_t *
-describe(struct http_call *call, const struct dname *name,
-    const struct key_record *key)
+describe(struct http_call *call, const struct dname *name, const struct key_record *key)
 {
 	const unsigned day = key_use_day(call->service->key_use, name);
 	const bool is_carrier = key->role == ROLE_CARRIER;
 	char date[DATE_TEXT];
 	struct dname creator;
 
-	return json_pack("{so,ss,ss*,ss*,so*,so*,so*,ss*,ss,so,sI}", "name",
-	    http_dname(name), "role", key_role_name(key->role, key->may), "ocn",
-	    is_carrier ? key->ocn : NULL, "may",
+	return json_pack("{so,ss,ss*,ss*,so*,so*,so*,ss*,ss,so,sI}", "name", http_dname(name),
+	    "role", key_role_name(key->role, key->may), "ocn", is_carrier ? key->ocn : NULL, "may",
 	    is_carrier ? key_may_name(key->may) : NULL, "expires",
 	    key->until_ms == 0 ? NULL : http_time(key->until_ms), "user",
-	    key->user.len == 0 ? NULL :
-				 http_string(key->user.data, key->user.len),
-	    "made_by",
+	    key->user.len == 0 ? NULL : http_string(key->user.data, key->user.len), "made_by",
 	    key_name(&creator, key->creator) ? http_dname(&creator) : NULL,
 	    "last_used", /* an earlier day is about an earlier secret */
-	    day >= key->made_ms / DAY_MS && day > 0 ?
-		date_format(date, day * DAY_MS) :
-		NULL,
-	    "algorithm", mac_name(key->algorithm), "created",
-	    http_time(key->made_ms), "version", (json_int_t)key->version);
+	    day >= key->made_ms / DAY_MS && day > 0 ? date_format(date, day * DAY_MS) : NULL,
+	    "algorithm", mac_name(key->algorithm), "created", http_time(key->made_ms), "version",
+	    (json_int_t)key->version);
 }
 
 /* Set a key's name and owner. @return false: it is no name for a key. */
 static bool
 parse_name(struct key *out, const char *text)
 {
-	return text != NULL &&
-	    dname_parse(&out->name, text, strlen(text), NULL) == OK &&
-	    out->name.len <= KEY_NAME_MAX + 1 &&
-	    key_owner(&out->owner, &out->name) == OK &&
+	return text != NULL && dname_parse(&out->name, text, strlen(text), NULL) == OK &&
+	    out->name.len <= KEY_NAME_MAX + 1 && key_owner(&out->owner, &out->name) == OK &&
 	    key_name(&out->name, owner_blob(&out->owner)); /* in lower case */
 }
 
@@ -72,8 +64,8 @@ load(struct http_call *call, struct key *key)
 {
 	struct node node;
 
-	enum status status = service_get(call->service, owner_blob(&key->owner),
-	    &call->arena, &node);
+	enum status status =
+	    service_get(call->service, owner_blob(&key->owner), &call->arena, &node);
 	return status == OK ? key_read(&key->record, node.rrsets) : status;
 }
 
@@ -81,8 +73,7 @@ static bool
 may_see(const struct http_call *call, const struct key_record *key)
 {
 	return call->actor.role == ROLE_AUTHORITY ||
-	    (call->actor.role == ROLE_CARRIER &&
-		strcmp(call->actor.ocn, key->ocn) == 0);
+	    (call->actor.role == ROLE_CARRIER && strcmp(call->actor.ocn, key->ocn) == 0);
 }
 
 struct listing {
@@ -104,27 +95,23 @@ list_key(void *arg, struct blob owner, const struct node *node)
 	    key_name(&name, owner) && key_read(&key, node->rrsets) == OK &&
 	    key.state == KEY_ACTIVE && may_see(call, &key) &&
 	    (ocn == NULL || strcmp(ocn, key.ocn) == 0))
-		listing->is_full = !rows_add(&listing->rows,
-		    describe(call, &name, &key));
+		listing->is_full = !rows_add(&listing->rows, describe(call, &name, &key));
 	return listing->is_full ? ERR_FULL : OK;
 }
 
 void
 http_list_keys(struct http_call *call)
 {
-	static const char *const columns[] = { "name", "role", "ocn", "may",
-		"expires", "user", "made_by", "last_used", "algorithm",
-		"created", "version", NULL };
+	static const char *const columns[] = { "name", "role", "ocn", "may", "expires", "user",
+		"made_by", "last_used", "algorithm", "created", "version", NULL };
 	struct listing listing = { .is_full = false };
 	struct reason reason = { "" };
 	enum status status = ERR_BAD_VALUE;
 
 	if (!rows_begin(&listing.rows, call, columns))
 		return;
-	if (listing.rows.cursor == NULL ||
-	    parse_name(&listing.cursor, listing.rows.cursor))
-		status = service_walk(call->service, key_subtree(), list_key,
-		    &listing, &reason);
+	if (listing.rows.cursor == NULL || parse_name(&listing.cursor, listing.rows.cursor))
+		status = service_walk(call->service, key_subtree(), list_key, &listing, &reason);
 	rows_end(&listing.rows, listing.is_full ? OK : status, &reason);
 }
 
@@ -137,11 +124,9 @@ http_list_keys(struct http_call *call)
 static bool
 find(struct http_call *call, struct key *out, const char *name)
 {
-	enum status status = parse_name(out, name) ? load(call, out) :
-						     ERR_NOT_FOUND;
+	enum status status = parse_name(out, name) ? load(call, out) : ERR_NOT_FOUND;
 
-	if (status == ERR_NOT_FOUND ||
-	    (status == OK && !may_see(call, &out->record)))
+	if (status == ERR_NOT_FOUND || (status == OK && !may_see(call, &out->record)))
 		return http_refuse(call, 404, ERROR_CODE_KEY_UNKNOWN, NULL,
 		    "there is no active key %.100s", name != NULL ? name : "");
 	return status == OK || http_fail(call, status, NULL);
@@ -157,14 +142,11 @@ change_owner(const struct key *key)
 	char label[1 + OCN_TEXT];
 
 	snprintf(label, sizeof label, "%s%s", record->ocn[0] != '\0' ? "" : "_",
-	    record->ocn[0] != '\0' ? record->ocn :
-				     key_role_name(record->role, record->may));
+	    record->ocn[0] != '\0' ? record->ocn : key_role_name(record->role, record->may));
 	const bool is_pushed = owner_push(&owner, "_ocn", 4) == OK &&
-	    owner_push(&owner, label, strlen(label)) == OK &&
-	    owner_push(&owner, "_key", 4) == OK;
+	    owner_push(&owner, label, strlen(label)) == OK && owner_push(&owner, "_key", 4) == OK;
 	ensure(is_pushed && owner.len + key->owner.len - skip <= OWNER_MAX);
-	memcpy(owner.bytes + owner.len, key->owner.bytes + skip,
-	    key->owner.len - skip);
+	memcpy(owner.bytes + owner.len, key->owner.bytes + skip, key->owner.len - skip);
 	owner.len = (uint8_t)(owner.len + key->owner.len - skip);
 	return owner;
 }
@@ -176,26 +158,22 @@ add_change(struct http_call *call, const struct key *key, const char *text)
 	const struct owner owner = change_owner(key);
 
 	if (text != NULL)
-		http_change_add_txt(call, SECTION_UPDATE, owner, CLASS_IN, 0,
-		    text);
+		http_change_add_txt(call, SECTION_UPDATE, owner, CLASS_IN, 0, text);
 	else
 		http_change_add(call, SECTION_UPDATE,
-		    (struct request_rr){ .owner = owner_blob(&owner),
-			.type = TYPE_TXT,
-			.rclass = CLASS_ANY });
+		    (struct request_rr){
+			.owner = owner_blob(&owner), .type = TYPE_TXT, .rclass = CLASS_ANY });
 }
 
 /* Write a secret in base64. A repeat of the call gets the same secret. */
 static char *
-derive_secret(char out[KEY_BASE64_TEXT], struct http_call *call,
-    const struct key *key)
+derive_secret(char out[KEY_BASE64_TEXT], struct http_call *call, const struct key *key)
 {
 	struct key_file file = { .algorithm = key->record.algorithm };
 	char label[NAME_TEXT_MAX];
 
 	file.len = mac_len(file.algorithm);
-	http_derive(call, dname_format(label, sizeof label, &key->name),
-	    file.secret, file.len);
+	http_derive(call, dname_format(label, sizeof label, &key->name), file.secret, file.len);
 	key_secret_format(out, &file);
 	sec_wipe(&file, sizeof file);
 	return out;
@@ -223,10 +201,9 @@ describe_with_secret(struct http_call *call, const struct key *key)
 
 	if (call->is_dry_run || call->change->answer.rcode != RCODE_NOERROR)
 		return describe(call, &key->name, &key->record);
-	json_t *result = describe(call, &key->name,
-	    load(call, &stored) == OK ? &stored.record : &key->record);
-	json_object_set_new(result, "secret",
-	    json_string(derive_secret(text, call, key)));
+	json_t *result =
+	    describe(call, &key->name, load(call, &stored) == OK ? &stored.record : &key->record);
+	json_object_set_new(result, "secret", json_string(derive_secret(text, call, key)));
 	sec_wipe(text, sizeof text);
 	return result;
 }
@@ -235,19 +212,16 @@ describe_with_secret(struct http_call *call, const struct key *key)
 static bool
 read_algorithm(struct http_call *call, struct key *key, const char *name)
 {
-	return name == NULL ||
-	    mac_find(&key->record.algorithm, name, strlen(name)) ||
+	return name == NULL || mac_find(&key->record.algorithm, name, strlen(name)) ||
 	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/algorithm",
-		"expected the algorithm hmac-sha256, hmac-sha384, hmac-sha512 "
-		"or hmac-sha224");
+		"expected the algorithm hmac-sha256, hmac-sha384, hmac-sha512 or hmac-sha224");
 }
 
 /* --- creating */
 
 /* Role and OCN default to the caller's. @return false: the call is refused. */
 static bool
-read_role(struct http_call *call, struct key_record *key, const char *role,
-    const char *ocn)
+read_role(struct http_call *call, struct key_record *key, const char *role, const char *ocn)
 {
 	if (role == NULL)
 		key->role = ocn != NULL ? ROLE_CARRIER : call->actor.role;
@@ -256,11 +230,9 @@ read_role(struct http_call *call, struct key_record *key, const char *role,
 		    "expected authority, carrier, transfer or reader");
 	if (ocn == NULL && key->role == ROLE_CARRIER)
 		ocn = call->actor.ocn;
-	if (ocn != NULL &&
-	    (key->role != ROLE_CARRIER || !ocn_is_valid(blob_of_text(ocn))))
+	if (ocn != NULL && (key->role != ROLE_CARRIER || !ocn_is_valid(blob_of_text(ocn))))
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/ocn",
-		    "a carrier's key, and no other, has an OCN: 1 to 16 "
-		    "characters of 0-9 and A-Z");
+		    "a carrier's key, and no other, has an OCN: 1 to 16 characters of 0-9 and A-Z");
 	snprintf(key->ocn, sizeof key->ocn, "%s", ocn != NULL ? ocn : "");
 	return true;
 }
@@ -268,21 +240,19 @@ read_role(struct http_call *call, struct key_record *key, const char *role,
 /* Add "name=value" to the change, and to the record that a dry run shows.
  * @param field its JSON pointer. @return false: the call is refused. */
 static bool
-add_setting(struct http_call *call, struct key *key, const char *name,
-    const char *value, const char *field)
+add_setting(
+    struct http_call *call, struct key *key, const char *name, const char *value, const char *field)
 {
 	char *txt = arena_alloc(&call->arena, ATTRIBUTE_RDATA_MAX);
 
 	if (value == NULL)
 		return true;
-	const size_t len = (size_t)snprintf(txt + 1, ATTRIBUTE_RDATA_MAX - 1,
-	    "%s=%.100s", name, value);
+	const size_t len =
+	    (size_t)snprintf(txt + 1, ATTRIBUTE_RDATA_MAX - 1, "%s=%.100s", name, value);
 	txt[0] = (char)len;
 	add_change(call, key, txt + 1);
-	return key_apply_setting(&key->record,
-		   (struct blob){ (const uint8_t *)txt, len + 1 }) ||
-	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field, "%s",
-		KEY_SETTINGS_TEXT);
+	return key_apply_setting(&key->record, (struct blob){ (const uint8_t *)txt, len + 1 }) ||
+	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field, "%s", KEY_SETTINGS_TEXT);
 }
 
 static void
@@ -303,14 +273,12 @@ http_create_key(struct http_call *call)
 	const char *user = NULL;
 	const char *algorithm = NULL;
 
-	key->record = (struct key_record){ .version = 1,
-		.algorithm = MAC_SHA256,
-		.made_ms = clock_wall_ms() };
-	if (!http_unpack(call, "{ss,s?s,s?s,s?s,s?s,s?s,s?s}", "name", &name,
-		"role", &role, "ocn", &ocn, "may", &may, "expires", &expires,
-		"user", &user, "algorithm", &algorithm) ||
-	    !read_role(call, &key->record, role, ocn) ||
-	    !read_algorithm(call, key, algorithm))
+	key->record = (struct key_record){
+		.version = 1, .algorithm = MAC_SHA256, .made_ms = clock_wall_ms()
+	};
+	if (!http_unpack(call, "{ss,s?s,s?s,s?s,s?s,s?s,s?s}", "name", &name, "role", &role, "ocn",
+		&ocn, "may", &may, "expires", &expires, "user", &user, "algorithm", &algorithm) ||
+	    !read_role(call, &key->record, role, ocn) || !read_algorithm(call, key, algorithm))
 		return;
 	if (!parse_name(key, name)) {
 		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/name",
@@ -339,8 +307,7 @@ reply_rotated(struct http_call *call)
 	json_t *items = json_array();
 
 	for (size_t i = 0; i < n; i++)
-		json_array_append_new(items,
-		    describe_with_secret(call, &keys[i]));
+		json_array_append_new(items, describe_with_secret(call, &keys[i]));
 	http_change_reply(call, 200, json_pack("{so}", "items", items));
 }
 
@@ -350,8 +317,7 @@ http_rotate_keys(struct http_call *call)
 	const char *algorithm = NULL;
 	json_t *names = NULL;
 
-	if (!http_unpack(call, "{so,s?s}", "names", &names, "algorithm",
-		&algorithm))
+	if (!http_unpack(call, "{so,s?s}", "names", &names, "algorithm", &algorithm))
 		return;
 	const size_t n = json_array_size(names);
 	if (n == 0 || n > UPDATE_PINS_MAX) {
@@ -359,20 +325,16 @@ http_rotate_keys(struct http_call *call)
 		    "expected the names of 1 to %d keys", UPDATE_PINS_MAX);
 		return;
 	}
-	struct key *keys = call->state = arena_alloc(&call->arena,
-	    n * sizeof *keys);
+	struct key *keys = call->state = arena_alloc(&call->arena, n * sizeof *keys);
 	for (size_t i = 0; i < n; i++) {
-		if (!find(call, &keys[i],
-			json_string_value(json_array_get(names, i))) ||
+		if (!find(call, &keys[i], json_string_value(json_array_get(names, i))) ||
 		    !read_algorithm(call, &keys[i], algorithm))
 			return;
 		/* the new secret would outlive the session */
-		if (call->is_session &&
-		    dname_equal(&keys[i].name, &call->actor.key)) {
-			http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED,
-			    "/names",
-			    "a session cannot rotate its own key: send the "
-			    "key's secret, or ask its creator");
+		if (call->is_session && dname_equal(&keys[i].name, &call->actor.key)) {
+			http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, "/names",
+			    "a session cannot rotate its own key: send the key's secret, or ask "
+			    "its creator");
 			return;
 		}
 		add_change(call, &keys[i], NULL);
@@ -386,8 +348,7 @@ http_rotate_keys(struct http_call *call)
 /* Append the other keys that a transaction changes, if it changes this one.
  * @return whether it does. */
 static bool
-add_descendants(json_t *names, const struct transaction *transaction,
-    const struct key *key)
+add_descendants(json_t *names, const struct transaction *transaction, const struct key *key)
 {
 	struct dname name;
 
@@ -411,11 +372,9 @@ add_revoked(json_t *names, struct blob events)
 
 	events_begin(&reader, events);
 	while (events_next(&reader, &event)) {
-		if (event.kind == EVENT_KEY_REVOKED &&
-		    !blob_is(event.detail, first))
-			json_array_append_new(names,
-			    http_string((const char *)event.detail.data,
-				event.detail.len));
+		if (event.kind == EVENT_KEY_REVOKED && !blob_is(event.detail, first))
+			json_array_append_new(
+			    names, http_string((const char *)event.detail.data, event.detail.len));
 	}
 }
 
@@ -434,10 +393,9 @@ reply_revoked(struct http_call *call)
 	if (call->is_dry_run) {
 		add_revoked(names, call->change->submission.outcome.dry_events);
 	} else if (call->change->answer.rcode != RCODE_NOERROR ||
-	    service_changeset(call->service, call->change->submission.slot,
-		&call->arena, &value) != OK ||
-	    changeset_decode(&call->arena, &header, &transactions, &n, value) !=
-		OK) {
+	    service_changeset(call->service, call->change->submission.slot, &call->arena, &value) !=
+		OK ||
+	    changeset_decode(&call->arena, &header, &transactions, &n, value) != OK) {
 		n = 0;
 	}
 	for (size_t i = 0; i < n; i++) {
@@ -453,8 +411,7 @@ http_revoke_key(struct http_call *call)
 	struct key *key = call->state = arena_alloc(&call->arena, sizeof *key);
 	bool is_forced = false;
 
-	if (!http_parameter_flag(call, "force", &is_forced) ||
-	    !find(call, key, call->args[0]))
+	if (!http_parameter_flag(call, "force", &is_forced) || !find(call, key, call->args[0]))
 		return;
 	if (is_forced)
 		http_change_add_flag(call, "_force");

@@ -32,8 +32,7 @@ future_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 
 /* Encode the new defaults. @param carrier its records now. */
 static struct blob
-make_defaults(struct arena *arena, struct blob carrier, const char *route,
-    const char *lrn)
+make_defaults(struct arena *arena, struct blob carrier, const char *route, const char *lrn)
 {
 	const struct {
 		enum attribute_id id;
@@ -54,11 +53,10 @@ make_defaults(struct arena *arena, struct blob carrier, const char *route,
 		if (value.len == 0)
 			continue;
 		char *rdata = arena_alloc(arena, ATTRIBUTE_RDATA_MAX);
-		snprintf(rdata + 1, ATTRIBUTE_RDATA_MAX - 1, "%s=%.*s",
-		    defaults[i].name, (int)value.len, (const char *)value.data);
+		snprintf(rdata + 1, ATTRIBUTE_RDATA_MAX - 1, "%s=%.*s", defaults[i].name,
+		    (int)value.len, (const char *)value.data);
 		rdata[0] = (char)strlen(rdata + 1);
-		records[n++] = (struct record){ TYPE_TXT, 0,
-			blob_of_text(rdata) };
+		records[n++] = (struct record){ TYPE_TXT, 0, blob_of_text(rdata) };
 	}
 	const enum status status = rrsets_build(arena, &rrsets, records, n);
 	ensure(status == OK);
@@ -67,8 +65,7 @@ make_defaults(struct arena *arena, struct blob carrier, const char *route,
 
 /* Count the numbers of a block that no number or block inside it stands for. */
 static uint64_t
-count_unassigned(const struct image_version *version, struct tn prefix,
-    struct digits_range digits)
+count_unassigned(const struct image_version *version, struct tn prefix, struct digits_range digits)
 {
 	uint64_t n = numbering_size(digits, tn_count(prefix));
 	struct tn counted = { 0 };
@@ -83,16 +80,13 @@ count_unassigned(const struct image_version *version, struct tn prefix,
 		if ((inner.is_block && tn_compare(inner.tn, prefix) == 0) ||
 		    (tn_count(counted) > 0 && tn_is_prefix(counted, inner.tn)))
 			continue;
-		const struct owner owner = numbers_owner(inner.tn,
-		    inner.is_block);
+		const struct owner owner = numbers_owner(inner.tn, inner.is_block);
 		arena_reset(&arena);
 		image_get(version, owner_blob(&owner), &arena, &node);
-		if (numbering_in(node.rrsets, inner.is_block).kind ==
-		    NUMBERING_NONE)
+		if (numbering_in(node.rrsets, inner.is_block).kind == NUMBERING_NONE)
 			continue;
-		const uint64_t size = inner.is_block ?
-		    numbering_size(digits, tn_count(inner.tn)) :
-		    1;
+		const uint64_t size =
+		    inner.is_block ? numbering_size(digits, tn_count(inner.tn)) : 1;
 		n -= size < n ? size : n;
 		counted = inner.tn;
 	}
@@ -101,8 +95,8 @@ count_unassigned(const struct image_version *version, struct tn prefix,
 }
 
 uint64_t
-lost_routes_count(const struct image_version *version, const char *ocn,
-    const char *route, const char *lrn)
+lost_routes_count(
+    const struct image_version *version, const char *ocn, const char *route, const char *lrn)
 {
 	struct future_view future = { .carrier = ocn_owner(blob_of_text(ocn)) };
 	struct selection selection = { .holder = "" };
@@ -125,12 +119,10 @@ lost_routes_count(const struct image_version *version, const char *ocn,
 		const struct subject subject = { name.tn, name.is_block };
 		if (image_states_find(&future.states, subject).has_route)
 			continue;
-		const struct number_state state = image_states_find(&present,
-		    subject);
+		const struct number_state state = image_states_find(&present, subject);
 		if (state.has_route && state.stored.kind != NUMBERING_EXTENSION)
-			n_lost += name.is_block ?
-			    count_unassigned(version, name.tn, state.digits) :
-			    1;
+			n_lost +=
+			    name.is_block ? count_unassigned(version, name.tn, state.digits) : 1;
 	}
 	image_states_fini(&future.states);
 	image_states_fini(&present);

@@ -12,7 +12,7 @@
  * other defaults. Any thread that may block can call this.
  * @param route, lrn the new default; "": none; NULL: it stays.
  */
-uint64_t lost_routes_count(const struct image_version *version, const char *ocn,
-    const char *route, const char *lrn);
+uint64_t lost_routes_count(
+    const struct image_version *version, const char *ocn, const char *route, const char *lrn);
 
 #endif

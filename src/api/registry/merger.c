@@ -33,8 +33,7 @@ struct merger {
 	struct http_call *call;
 	struct selection rest; /* the old carrier, from the next batch on */
 	char successor[OCN_TEXT];
-	struct rrset
-	    settings; /* the old carrier's TXT records, which name it */
+	struct rrset settings; /* the old carrier's TXT records, which name it */
 	struct held_name names[BATCH_NAMES_MAX];
 	size_t n_names;
 	bool has_more;
@@ -70,11 +69,10 @@ begin(struct merger *merger, const struct image_version *version)
 	if (!attribute_in(carrier.rrsets, ATTRIBUTE_SUCCESSOR, &successor) ||
 	    !ocn_is_valid(successor) || blob_equal(successor, old))
 		return http_refuse(call, 409, ERROR_CODE_UNKNOWN_OCN, NULL,
-		    "%s has no successor: the authority names one with "
-		    "'e164ctl carrier set %s successor=OCN'",
+		    "%s has no successor: the authority names one with 'e164ctl carrier set %s "
+		    "successor=OCN'",
 		    call->args[0], call->args[0]);
-	if (call->actor.role != ROLE_AUTHORITY &&
-	    !blob_is(successor, call->actor.ocn))
+	if (call->actor.role != ROLE_AUTHORITY && !blob_is(successor, call->actor.ocn))
 		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
 		    "only its successor and the authority merge a carrier");
 	ocn_copy(merger->rest.holder, old);
@@ -99,32 +97,24 @@ read_batch(struct merger *merger, const struct image_version *version)
 	merger->n_names = 0;
 	numbers_begin(&walk, version, &merger->rest);
 	while ((merger->has_more = numbers_find_next(&walk, &name))) {
-		const struct owner owner = numbers_owner(name.tn,
-		    name.is_block);
-		const bool is_inside = tn_count(outermost) > 0 &&
-		    tn_is_prefix(outermost, name.tn);
+		const struct owner owner = numbers_owner(name.tn, name.is_block);
+		const bool is_inside = tn_count(outermost) > 0 && tn_is_prefix(outermost, name.tn);
 		/* a walk cannot resume between N and N* */
-		const bool may_end = tn_compare(merger->rest.from, name.tn) !=
-		    0;
+		const bool may_end = tn_compare(merger->rest.from, name.tn) != 0;
 		struct rrset texts;
 		struct node node;
 		merger->rest.from = name.tn;
-		if (may_end &&
-		    merger->n_names >=
-			(is_inside ? BATCH_NAMES_MAX - 1 : BATCH_NAMES))
+		if (may_end && merger->n_names >= (is_inside ? BATCH_NAMES_MAX - 1 : BATCH_NAMES))
 			break;
 		if (!is_inside)
 			outermost = name.tn;
 		arena_reset(&arena);
 		image_get(version, owner_blob(&owner), &arena, &node);
-		const enum numbering_kind kind =
-		    numbering_in(node.rrsets, name.is_block).kind;
-		if ((kind == NUMBERING_ALLOCATION ||
-			kind == NUMBERING_ASSIGNMENT) &&
+		const enum numbering_kind kind = numbering_in(node.rrsets, name.is_block).kind;
+		if ((kind == NUMBERING_ALLOCATION || kind == NUMBERING_ASSIGNMENT) &&
 		    rrset_find(node.rrsets, TYPE_TXT, &texts))
-			merger->names[merger->n_names++] = (struct held_name){
-				{ name.tn, name.is_block }, texts.ttl
-			};
+			merger->names[merger->n_names++] =
+			    (struct held_name){ { name.tn, name.is_block }, texts.ttl };
 	}
 	arena_fini(&arena);
 }
@@ -132,8 +122,7 @@ read_batch(struct merger *merger, const struct image_version *version)
 /* --- renaming */
 
 static void
-build_request(const struct merger *merger, const struct held_name *names,
-    size_t n)
+build_request(const struct merger *merger, const struct held_name *names, size_t n)
 {
 	struct http_call *call = merger->call;
 	char from[sizeof "ocn=" + OCN_MAX];
@@ -143,20 +132,15 @@ build_request(const struct merger *merger, const struct held_name *names,
 	snprintf(to, sizeof to, "ocn=%s", merger->successor);
 	http_change_create(call);
 	/* With another successor, the authority's request would be a port. */
-	const struct owner carrier = ocn_owner(blob_of_text(merger->rest
-								.holder));
-	for (struct blob rest = merger->settings.rdatas, rdata;
-	     rrset_next_rdata(&rest, &rdata);)
+	const struct owner carrier = ocn_owner(blob_of_text(merger->rest.holder));
+	for (struct blob rest = merger->settings.rdatas, rdata; rrset_next_rdata(&rest, &rdata);)
 		http_change_add(call, SECTION_PREREQ,
-		    (struct request_rr){
-			owner_blob(&carrier), TYPE_TXT, CLASS_IN, 0, rdata });
+		    (struct request_rr){ owner_blob(&carrier), TYPE_TXT, CLASS_IN, 0, rdata });
 	for (size_t i = 0; i < n; i++) {
 		http_change_add_txt(call, SECTION_PREREQ,
-		    subject_owner(names[i].subject, "_has", ""), CLASS_IN, 0,
-		    from);
-		http_change_add_txt(call, SECTION_UPDATE,
-		    subject_owner(names[i].subject, "", ""), CLASS_IN,
-		    names[i].ttl, to);
+		    subject_owner(names[i].subject, "_has", ""), CLASS_IN, 0, from);
+		http_change_add_txt(call, SECTION_UPDATE, subject_owner(names[i].subject, "", ""),
+		    CLASS_IN, names[i].ttl, to);
 	}
 }
 
@@ -171,8 +155,8 @@ rename_together(struct merger *merger, const struct held_name *names, size_t n)
 		build_request(merger, names, n);
 		if (http_change_decide(call))
 			break;
-		if (call->change->submission.status != ERR_BUSY ||
-		    i == BUSY_ATTEMPTS || http_is_cancelled(call))
+		if (call->change->submission.status != ERR_BUSY || i == BUSY_ATTEMPTS ||
+		    http_is_cancelled(call))
 			return false;
 		duration_sleep(BUSY_PAUSE_MS);
 	}
@@ -181,8 +165,7 @@ rename_together(struct merger *merger, const struct held_name *names, size_t n)
 		/* numbers that stay behind follow in the next request */
 		if (outcome->warnings[i].code != WARNING_CODE_NUMBERS_STAY &&
 		    merger->n_warnings++ < WARNINGS_MAX)
-			(void)http_stream_json(call,
-			    http_warning_line(&outcome->warnings[i]));
+			(void)http_stream_json(call, http_warning_line(&outcome->warnings[i]));
 	}
 	merger->n_renamed += (json_int_t)n;
 	merger->n_refusals = 0;
@@ -199,14 +182,12 @@ report_refusal(struct http_call *call)
 
 	if (answer->error_code == ERROR_CODE_PREREQ_RRSET_MISSING)
 		reason_set(&text, "%s has changed meanwhile: repeat the merger",
-		    tn_count(subject.tn) > 0 ? subject_format(number, subject) :
-					       "the carrier");
+		    tn_count(subject.tn) > 0 ? subject_format(number, subject) : "the carrier");
 	else
 		reason_set(&text, "%s", answer->text);
 	(void)http_stream_json(call,
-	    json_pack("{ss,ss,so*,so}", "type", "error", "code",
-		error_code_id(answer->error_code), "number",
-		http_subject(subject), "detail",
+	    json_pack("{ss,ss,so*,so}", "type", "error", "code", error_code_id(answer->error_code),
+		"number", http_subject(subject), "detail",
 		http_string(text.text, strlen(text.text))));
 }
 
@@ -218,12 +199,9 @@ rename_names(struct merger *merger, struct held_name *names, size_t n)
 	struct http_call *call = merger->call;
 
 	while (n > 0 && !rename_together(merger, names, n)) {
-		const struct subject refused = call->change->submission.outcome
-						   .subject;
-		const bool is_too_large = call->change->answer.error_code ==
-		    ERROR_CODE_TOO_LARGE;
-		const bool is_general = !is_too_large &&
-		    tn_count(refused.tn) == 0;
+		const struct subject refused = call->change->submission.outcome.subject;
+		const bool is_too_large = call->change->answer.error_code == ERROR_CODE_TOO_LARGE;
+		const bool is_general = !is_too_large && tn_count(refused.tn) == 0;
 		size_t i = 0;
 		while (n > 1 && i < n &&
 		    (names[i].subject.is_block != refused.is_block ||
@@ -250,10 +228,8 @@ rename_next_batch(struct merger *merger)
 	struct http_call *call = merger->call;
 
 	if (!http_stream_json(call,
-		json_pack("{ss,so*,sI,sI}", "type", "progress", "action_id",
-		    http_action_id(call), "done",
-		    merger->n_renamed + merger->n_refused, "total",
-		    merger->n_total)))
+		json_pack("{ss,so*,sI,sI}", "type", "progress", "action_id", http_action_id(call),
+		    "done", merger->n_renamed + merger->n_refused, "total", merger->n_total)))
 		return false;
 	const struct image_version *version = http_version_acquire(call);
 	const bool has_zone = version != NULL;
@@ -279,10 +255,9 @@ http_merge_carrier(struct http_call *call)
 		goes_on = rename_next_batch(merger);
 	while (goes_on && merger->has_more);
 	(void)http_stream_json(call,
-	    json_pack("{ss,sb,sb,ss,si,sI,si,si,sI,sI,so*}", "type", "result",
-		"ok", goes_on && merger->n_refused == 0, "stopped", !goes_on,
-		"successor", merger->successor, "added", 0, "changed",
-		merger->n_renamed, "removed", 0, "unchanged", 0, "refused",
-		merger->n_refused, "warnings", merger->n_warnings, "action_id",
-		http_action_id(call)));
+	    json_pack("{ss,sb,sb,ss,si,sI,si,si,sI,sI,so*}", "type", "result", "ok",
+		goes_on && merger->n_refused == 0, "stopped", !goes_on, "successor",
+		merger->successor, "added", 0, "changed", merger->n_renamed, "removed", 0,
+		"unchanged", 0, "refused", merger->n_refused, "warnings", merger->n_warnings,
+		"action_id", http_action_id(call)));
 }

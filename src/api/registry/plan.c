@@ -28,8 +28,7 @@ enum {
 /* --- reading */
 
 static struct blob
-records_at(const struct image_version *version, struct arena *arena,
-    struct owner owner)
+records_at(const struct image_version *version, struct arena *arena, struct owner owner)
 {
 	struct node node = { 0 };
 
@@ -40,16 +39,14 @@ records_at(const struct image_version *version, struct arena *arena,
 
 /* Set a member if a TXT record is its attribute. */
 static void
-read_member(json_t *object, const struct attribute_member *member,
-    struct blob rdata)
+read_member(json_t *object, const struct attribute_member *member, struct blob rdata)
 {
 	struct attribute txt;
 	json_t *value;
 
 	if (!attribute_read(&txt, rdata) ||
-	    !blob_is(member->type == MEMBER_FLAG ?
-		    (struct blob){ rdata.data + 1, rdata.len - 1 } :
-		    txt.name,
+	    !blob_is(member->type == MEMBER_FLAG ? (struct blob){ rdata.data + 1, rdata.len - 1 } :
+						   txt.name,
 		member->attribute))
 		return;
 	json_t *text = http_string(txt.value.data, txt.value.len);
@@ -60,8 +57,7 @@ read_member(json_t *object, const struct attribute_member *member,
 	else
 		value = json_incref(text);
 	if (member->type == MEMBER_LIST)
-		json_array_append_new(json_object_get(object, member->name),
-		    value);
+		json_array_append_new(json_object_get(object, member->name), value);
 	else
 		json_object_set_new(object, member->name, value);
 	json_decref(text);
@@ -76,8 +72,7 @@ read_members(json_t *object, enum attribute_location where, struct blob records)
 	if (!rrset_find(records, TYPE_TXT, &texts))
 		return;
 	while (rrset_next_rdata(&texts.rdatas, &rdata)) {
-		for (struct attribute_member at = { 0 };
-		     attribute_next_member(&at, where);)
+		for (struct attribute_member at = { 0 }; attribute_next_member(&at, where);)
 			read_member(object, &at, rdata);
 	}
 }
@@ -105,29 +100,25 @@ describe_example(struct tn number, const char *digits)
 /* A pool has the values of the pools around it, unless it sets its own. Its
  * location may also come from a block. */
 static json_t *
-describe_pool(const struct image_version *version, struct arena *arena,
-    const struct name_class *class)
+describe_pool(
+    const struct image_version *version, struct arena *arena, const struct name_class *class)
 {
 	char text[TN_TEXT_MAX];
-	json_t *pool = json_pack("{ss,sb,si,si}", "prefix",
-	    tn_format(text, class->tn), "open", false, "block_digits",
-	    BLOCK_DIGITS_DEFAULT, "aging_days", AGING_DAYS_DEFAULT);
+	json_t *pool = json_pack("{ss,sb,si,si}", "prefix", tn_format(text, class->tn), "open",
+	    false, "block_digits", BLOCK_DIGITS_DEFAULT, "aging_days", AGING_DAYS_DEFAULT);
 	struct blob location;
 
 	for (unsigned n = 1; n <= tn_count(class->tn); n++) {
 		const struct subject block = { tn_prefix(class->tn, n), true };
-		if (attribute_in(records_at(version, arena,
-				     subject_owner(block, "", "")),
+		if (attribute_in(records_at(version, arena, subject_owner(block, "", "")),
 			ATTRIBUTE_LOCATION, &location))
-			json_object_set_new(pool, "location",
-			    http_string(location.data, location.len));
+			json_object_set_new(
+			    pool, "location", http_string(location.data, location.len));
 		json_object_set_new(pool, "open", json_false());
-		read_members(pool, AT_POOL,
-		    records_at(version, arena, pool_owner(block.tn)));
+		read_members(pool, AT_POOL, records_at(version, arena, pool_owner(block.tn)));
 	}
 	const char *digits = json_string_value(json_object_get(pool, "digits"));
-	json_object_set_new(pool, "example",
-	    describe_example(class->tn, digits));
+	json_object_set_new(pool, "example", describe_example(class->tn, digits));
 	return pool;
 }
 
@@ -142,8 +133,7 @@ is_website(struct blob uri)
 static struct blob
 uri_target(struct blob rdata)
 {
-	return (struct blob){ rdata.data + URI_HEAD_LEN,
-		rdata.len - URI_HEAD_LEN };
+	return (struct blob){ rdata.data + URI_HEAD_LEN, rdata.len - URI_HEAD_LEN };
 }
 
 /* Find the first URI record for the web. @return its rdata; len 0: none. */
@@ -163,47 +153,40 @@ find_website(struct blob records)
 }
 
 static json_t *
-describe_carrier(const struct image_version *version, struct arena *arena,
-    const struct name_class *class)
+describe_carrier(
+    const struct image_version *version, struct arena *arena, const struct name_class *class)
 {
-	const struct blob records = records_at(version, arena,
-	    ocn_owner(blob_of_text(class->ocn)));
+	const struct blob records = records_at(version, arena, ocn_owner(blob_of_text(class->ocn)));
 	const struct blob website = find_website(records);
-	json_t *carrier = json_pack("{ss,s[],sb}", "ocn", class->ocn, "contact",
-	    "frozen", false);
+	json_t *carrier = json_pack("{ss,s[],sb}", "ocn", class->ocn, "contact", "frozen", false);
 
 	read_members(carrier, AT_OCN, records);
 	if (website.len > 0)
 		json_object_set_new(carrier, "website",
-		    http_string(uri_target(website).data,
-			uri_target(website).len));
+		    http_string(uri_target(website).data, uri_target(website).len));
 	return carrier;
 }
 
 static json_t *
-describe(const struct image_version *version, struct arena *arena,
-    struct blob owner)
+describe(const struct image_version *version, struct arena *arena, struct blob owner)
 {
 	const struct name_class class = name_classify(owner);
 
 	if (class.kind == NAME_POOL)
 		return describe_pool(version, arena, &class);
-	return class.kind == NAME_OCN ?
-	    describe_carrier(version, arena, &class) :
-	    NULL;
+	return class.kind == NAME_OCN ? describe_carrier(version, arena, &class) : NULL;
 }
 
 /* Add a carrier's certificates, which are too slow to read for a list. */
 static json_t *
-describe_in_full(const struct image_version *version, struct arena *arena,
-    const struct owner *owner)
+describe_in_full(
+    const struct image_version *version, struct arena *arena, const struct owner *owner)
 {
 	json_t *object = describe(version, arena, owner_blob(owner));
 
 	if (name_classify(owner_blob(owner)).kind == NAME_OCN)
 		json_object_set_new(object, "certificates",
-		    certificates_describe(arena,
-			records_at(version, arena, *owner)));
+		    certificates_describe(arena, records_at(version, arena, *owner)));
 	return object;
 }
 
@@ -226,8 +209,8 @@ list(struct http_call *call, struct blob subtree, const char *const *columns)
 			status = ERR_BAD_VALUE;
 	}
 	arena_init(&arena);
-	for (struct owner last = at; status == OK &&
-	     image_next_below(version, subtree, owner_blob(&last), &at);
+	for (struct owner last = at;
+	     status == OK && image_next_below(version, subtree, owner_blob(&last), &at);
 	     last = at) {
 		json_t *row = describe(version, &arena, owner_blob(&at));
 		if (row != NULL && !rows_add(&rows, row))
@@ -242,9 +225,8 @@ list(struct http_call *call, struct blob subtree, const char *const *columns)
 void
 http_list_pools(struct http_call *call)
 {
-	static const char *const columns[] = { "prefix", "open", "digits",
-		"block_digits", "aging_days", "location", "consent_hours",
-		NULL };
+	static const char *const columns[] = { "prefix", "open", "digits", "block_digits",
+		"aging_days", "location", "consent_hours", NULL };
 
 	list(call, pool_subtree, columns);
 }
@@ -252,9 +234,9 @@ http_list_pools(struct http_call *call)
 void
 http_list_carriers(struct http_call *call)
 {
-	static const char *const columns[] = { "ocn", "name", "contact",
-		"website", "frozen", "successor", "quota_percent", "guesses",
-		"port_route", "port_lrn", "pending_limit", NULL };
+	static const char *const columns[] = { "ocn", "name", "contact", "website", "frozen",
+		"successor", "quota_percent", "guesses", "port_route", "port_lrn", "pending_limit",
+		NULL };
 
 	list(call, blob_of_text("\4_ocn"), columns);
 }
@@ -263,8 +245,7 @@ http_list_carriers(struct http_call *call)
 static struct blob
 current_records(struct http_call *call, struct owner owner)
 {
-	const struct blob records = records_at(http_version_acquire(call),
-	    &call->arena, owner);
+	const struct blob records = records_at(http_version_acquire(call), &call->arena, owner);
 
 	http_version_release(call);
 	return records;
@@ -275,9 +256,8 @@ static json_t *
 describe_current(struct http_call *call)
 {
 	const struct image_version *version = http_version_acquire(call);
-	json_t *object = version == NULL ?
-	    NULL :
-	    describe_in_full(version, &call->arena, call->state);
+	json_t *object =
+	    version == NULL ? NULL : describe_in_full(version, &call->arena, call->state);
 
 	http_version_release(call);
 	return object;
@@ -300,8 +280,7 @@ static void
 refuse_unknown_carrier(struct http_call *call)
 {
 	http_refuse(call, 404, ERROR_CODE_UNKNOWN_OCN, NULL,
-	    "no carrier has the OCN %s; see 'e164ctl carrier list' and "
-	    "'carrier add'",
+	    "no carrier has the OCN %s; see 'e164ctl carrier list' and 'carrier add'",
 	    call->args[0]);
 }
 
@@ -318,44 +297,39 @@ http_get_carrier(struct http_call *call)
 	else if (records_at(version, &call->arena, *owner).len == 0)
 		refuse_unknown_carrier(call);
 	else
-		http_reply(call, 200,
-		    describe_in_full(version, &call->arena, owner));
+		http_reply(call, 200, describe_in_full(version, &call->arena, owner));
 	http_version_release(call);
 }
 
 /* --- changing */
 
 static void
-change_txt(struct http_call *call, struct owner owner, bool is_added,
-    const char *text)
+change_txt(struct http_call *call, struct owner owner, bool is_added, const char *text)
 {
-	http_change_add_txt(call, SECTION_UPDATE, owner,
-	    is_added ? CLASS_IN : CLASS_NONE, is_added ? PLAN_TTL_S : 0, text);
+	http_change_add_txt(call, SECTION_UPDATE, owner, is_added ? CLASS_IN : CLASS_NONE,
+	    is_added ? PLAN_TTL_S : 0, text);
 }
 
 /* @return false: the value has the wrong type, or is too long. */
 static bool
-add_value(struct http_call *call, const char *attribute, const json_t *value,
-    json_type type)
+add_value(struct http_call *call, const char *attribute, const json_t *value, json_type type)
 {
 	char text[ATTRIBUTE_RDATA_MAX];
 
 	if (json_typeof(value) != type || json_string_length(value) > VALUE_MAX)
 		return false;
 	if (type == JSON_INTEGER)
-		snprintf(text, sizeof text, "%s=%" JSON_INTEGER_FORMAT,
-		    attribute, json_integer_value(value));
+		snprintf(text, sizeof text, "%s=%" JSON_INTEGER_FORMAT, attribute,
+		    json_integer_value(value));
 	else
-		snprintf(text, sizeof text, "%s=%s", attribute,
-		    json_string_value(value));
+		snprintf(text, sizeof text, "%s=%s", attribute, json_string_value(value));
 	change_txt(call, *(struct owner *)call->state, true, text);
 	return true;
 }
 
 /* @return as add_value. */
 static bool
-change_member(struct http_call *call, const struct attribute_member *member,
-    const json_t *value)
+change_member(struct http_call *call, const struct attribute_member *member, const json_t *value)
 {
 	const struct owner *owner = call->state;
 	bool is_valid = json_is_array(value);
@@ -365,8 +339,7 @@ change_member(struct http_call *call, const struct attribute_member *member,
 		return true;
 	}
 	if (member->type == MEMBER_FLAG) {
-		change_txt(call, *owner, json_is_true(value),
-		    member->attribute);
+		change_txt(call, *owner, json_is_true(value), member->attribute);
 		return json_is_boolean(value);
 	}
 	if (json_is_null(value) || member->type == MEMBER_LIST)
@@ -375,11 +348,10 @@ change_member(struct http_call *call, const struct attribute_member *member,
 		return true;
 	if (member->type != MEMBER_LIST)
 		return add_value(call, member->attribute, value,
-		    member->type == MEMBER_INTEGER ? JSON_INTEGER :
-						     JSON_STRING);
+		    member->type == MEMBER_INTEGER ? JSON_INTEGER : JSON_STRING);
 	for (size_t i = 0; i < json_array_size(value) && is_valid; i++)
-		is_valid = add_value(call, member->attribute,
-		    json_array_get(value, i), JSON_STRING);
+		is_valid =
+		    add_value(call, member->attribute, json_array_get(value, i), JSON_STRING);
 	return is_valid;
 }
 
@@ -408,8 +380,7 @@ check_existence(struct http_call *call)
 	}
 	return rcode != RCODE_YXDOMAIN ||
 	    http_refuse(call, 409, ERROR_CODE_IN_USE, NULL,
-		"carrier %s exists already; 'e164ctl carrier set' changes it",
-		call->args[0]);
+		"carrier %s exists already; 'e164ctl carrier set' changes it", call->args[0]);
 }
 
 /* If the body has the member `id`, reduce it to what the client has edited.
@@ -424,8 +395,7 @@ reduce_body(struct http_call *call, const char *id)
 		return http_refuse_no_zone(call);
 	/* what does not exist has no values to compare */
 	if (current_records(call, *(struct owner *)call->state).len == 0) {
-		json_t *bare = json_pack("{sO}", id,
-		    json_object_get(current, id));
+		json_t *bare = json_pack("{sO}", id, json_object_get(current, id));
 		json_decref(current);
 		current = bare;
 	}
@@ -460,23 +430,20 @@ patch(struct http_call *call, enum attribute_location where)
 {
 	char field[32];
 
-	for (struct attribute_member at = { 0 };
-	     attribute_next_member(&at, where);) {
+	for (struct attribute_member at = { 0 }; attribute_next_member(&at, where);) {
 		const json_t *value = json_object_get(call->body, at.name);
 		if (value == NULL)
 			continue;
 		snprintf(field, sizeof field, "/%s", at.name);
 		/* the rules would ignore such a deletion without a word */
-		if (at.is_authority_only &&
-		    call->actor.role != ROLE_AUTHORITY) {
+		if (at.is_authority_only && call->actor.role != ROLE_AUTHORITY) {
 			http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, field,
 			    "only the authority sets %s", at.name);
 			return;
 		}
 		if (!change_member(call, &at, value)) {
 			http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-			    "%s has the wrong type, or more than %d bytes",
-			    at.name, VALUE_MAX);
+			    "%s has the wrong type, or more than %d bytes", at.name, VALUE_MAX);
 			return;
 		}
 	}
@@ -497,29 +464,24 @@ supply_digits(struct http_call *call, struct tn prefix)
 	struct country country;
 
 	if ((given != NULL && !json_is_null(given)) ||
-	    http_pool_digits(call,
-		tn_prefix(prefix, given == NULL ? count : count - 1))
-		    .max != 0)
+	    http_pool_digits(call, tn_prefix(prefix, given == NULL ? count : count - 1)).max != 0)
 		return true;
 	const bool has_zone = http_version_acquire(call) != NULL;
 	http_version_release(call);
 	if (!has_zone)
 		return http_refuse_no_zone(call);
 	(void)tn_digits(text, prefix);
-	const uint32_t lengths = phone_country_of(&country, text) ?
-	    phone_length_mask(&country, false) :
-	    0;
+	const uint32_t lengths =
+	    phone_country_of(&country, text) ? phone_length_mask(&country, false) : 0;
 	for (unsigned n = count; n <= TN_DIGITS_MAX; n++) {
 		if (lengths == 1u << n) {
-			json_object_set_new(call->body, "digits",
-			    json_sprintf("%u", n));
+			json_object_set_new(call->body, "digits", json_sprintf("%u", n));
 			return true;
 		}
 	}
 	return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/digits",
-	    "the length of numbers under +%s does not follow from the country: "
-	    "give it as digits (--digits), such as 12 or 10-13, counting the "
-	    "country code",
+	    "the length of numbers under +%s does not follow from the country: give it as digits "
+	    "(--digits), such as 12 or 10-13, counting the country code",
 	    text);
 }
 
@@ -545,11 +507,9 @@ supply_open(struct http_call *call, struct tn prefix)
 		return false;
 	bool is_founded = json_is_string(json_object_get(call->body, "digits"));
 	for (unsigned n = tn_count(prefix); n > 0 && is_founded; n--)
-		is_founded = current_records(call,
-				 pool_owner(tn_prefix(prefix, n)))
-				 .len == 0;
-	json_object_set_new(call->body, "open",
-	    json_boolean(is_founded || tn_count(state.pool) > 0));
+		is_founded = current_records(call, pool_owner(tn_prefix(prefix, n))).len == 0;
+	json_object_set_new(
+	    call->body, "open", json_boolean(is_founded || tn_count(state.pool) > 0));
 	/* another registrar may just have made the pool */
 	if (records.len == 0)
 		expect_existence(call, false);
@@ -561,8 +521,7 @@ check_pool_exists(struct http_call *call, struct tn prefix)
 {
 	return current_records(call, pool_owner(prefix)).len > 0 ||
 	    http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
-		"there is no pool %s; 'e164ctl pool list' shows them",
-		call->args[0]);
+		"there is no pool %s; 'e164ctl pool list' shows them", call->args[0]);
 }
 
 /* Complete the body of a pool. @return false: the call is refused. */
@@ -577,8 +536,7 @@ prepare_pool(struct http_call *call, struct tn prefix)
 	if (n > 1 || !json_is_false(json_object_get(call->body, "open")))
 		return supply_open(call, prefix) && supply_digits(call, prefix);
 	/* a mistyped prefix must not look like a pool that has been closed */
-	return http_find_state(call, (struct subject){ prefix, true },
-		   &state) &&
+	return http_find_state(call, (struct subject){ prefix, true }, &state) &&
 	    (tn_count(state.pool) > 0 || check_pool_exists(call, prefix));
 }
 
@@ -604,16 +562,14 @@ carrier_create_if_unknown(struct http_call *call, const char *ocn)
 	char text[sizeof "name=" + OCN_MAX];
 
 	snprintf(text, sizeof text, "name=%s", ocn);
-	if (version != NULL &&
-	    records_at(version, &call->arena, owner).len == 0)
+	if (version != NULL && records_at(version, &call->arena, owner).len == 0)
 		change_txt(call, owner, true, text);
 	http_version_release(call);
 }
 
 /* @return false: the call is refused. */
 static bool
-change_website(struct http_call *call, const struct owner *owner,
-    const json_t *website)
+change_website(struct http_call *call, const struct owner *owner, const json_t *website)
 {
 	uint8_t rdata[URI_HEAD_LEN + VALUE_MAX] = { 0, 10, 0, 1 };
 	const struct blob uri = { (const uint8_t *)json_string_value(website),
@@ -626,13 +582,12 @@ change_website(struct http_call *call, const struct owner *owner,
 	if (json_is_null(website))
 		return true;
 	if (!is_website(uri) || uri.len > VALUE_MAX)
-		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE,
-		    "/website", "expected an https URL of at most %d bytes",
-		    VALUE_MAX);
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/website",
+		    "expected an https URL of at most %d bytes", VALUE_MAX);
 	memcpy(rdata + URI_HEAD_LEN, uri.data, uri.len);
 	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){ rr.owner, TYPE_URI, CLASS_IN, PLAN_TTL_S,
-		{ rdata, URI_HEAD_LEN + uri.len } });
+	    (struct request_rr){
+		rr.owner, TYPE_URI, CLASS_IN, PLAN_TTL_S, { rdata, URI_HEAD_LEN + uri.len } });
 	return true;
 }
 
@@ -654,11 +609,9 @@ remove_defaults(struct http_call *call)
 
 	if (version != NULL)
 		warning.count = lost_routes_count(version, call->args[0],
-		    new_default(call, "port_route"),
-		    new_default(call, "port_lrn"));
+		    new_default(call, "port_route"), new_default(call, "port_lrn"));
 	http_version_release(call);
-	reason_set(&warning.reason,
-	    "numbers of %s that have no route without this default: %llu",
+	reason_set(&warning.reason, "numbers of %s that have no route without this default: %llu",
 	    call->args[0], (unsigned long long)warning.count);
 	if (warning.count > 0)
 		http_warn(call, &warning);
@@ -678,8 +631,7 @@ change_carrier(struct http_call *call, bool is_new)
 		return;
 	/* a carrier exists as long as it has a record */
 	if (json_is_null(name) || (is_new && name == NULL))
-		json_object_set_new(call->body, "name",
-		    json_string(call->args[0]));
+		json_object_set_new(call->body, "name", json_string(call->args[0]));
 	/* a carrier's key proves that it exists */
 	if (strcmp(call->actor.ocn, call->args[0]) != 0)
 		expect_existence(call, !is_new);
@@ -715,12 +667,10 @@ http_remove_carrier(struct http_call *call)
 	http_change_create(call);
 	expect_existence(call, true);
 	http_change_add(call, SECTION_UPDATE,
-	    (struct request_rr){ .owner = owner_blob(owner),
-		.type = TYPE_ANY,
-		.rclass = CLASS_ANY });
+	    (struct request_rr){
+		.owner = owner_blob(owner), .type = TYPE_ANY, .rclass = CLASS_ANY });
 	/* only its exact text deletes a lock */
 	change_txt(call, *owner, false, "lock=all");
 	if (http_change_decide(call) || check_existence(call))
-		http_change_reply(call, 200,
-		    json_pack("{ss}", "ocn", call->args[0]));
+		http_change_reply(call, 200, json_pack("{ss}", "ocn", call->args[0]));
 }

@@ -38,8 +38,7 @@ describe_limits(void)
 	json_t *out = json_object();
 
 	for (size_t i = 0; i < sizeof limits / sizeof limits[0]; i++)
-		json_object_set_new(out, limits[i].name,
-		    json_integer(limits[i].value));
+		json_object_set_new(out, limits[i].name, json_integer(limits[i].value));
 	return out;
 }
 
@@ -71,11 +70,9 @@ describe_fields(void)
 {
 	json_t *fields = json_object();
 
-	for (const struct value_type *t = NULL;
-	     (t = value_type_next(t)) != NULL;)
+	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;)
 		json_object_set_new(fields, t->name,
-		    json_pack("{sb,sb}", "public",
-			(t->groups & GROUP_PROPERTIES) != 0, "private",
+		    json_pack("{sb,sb}", "public", (t->groups & GROUP_PROPERTIES) != 0, "private",
 			(t->groups & GROUP_SUBSCRIBER) != 0));
 	return fields;
 }
@@ -102,12 +99,10 @@ http_get_registry(struct http_call *call)
 		http_refuse_no_zone(call);
 	else
 		http_reply(call, 200,
-		    json_pack("{so,so,ss*,ss*,so*,ss,so}", "fields",
-			describe_fields(), "zone", http_dname(&status.apex),
-			"prefix", prefix[1] != '\0' ? prefix : NULL, "country",
-			country.code[0] != '\0' ? country.code : NULL,
-			"contact", describe_mailbox(soa), "changes",
-			status.has_quorum ? changes : "no-quorum", "limits",
-			describe_limits()));
+		    json_pack("{so,so,ss*,ss*,so*,ss,so}", "fields", describe_fields(), "zone",
+			http_dname(&status.apex), "prefix", prefix[1] != '\0' ? prefix : NULL,
+			"country", country.code[0] != '\0' ? country.code : NULL, "contact",
+			describe_mailbox(soa), "changes", status.has_quorum ? changes : "no-quorum",
+			"limits", describe_limits()));
 	http_version_release(call);
 }

@@ -27,17 +27,15 @@ enum {
 	KEY_TEXT = DATE_TEXT + NAME_TEXT,
 };
 
-static const char *const utilization_columns[] = { "kind", "number", "ocn",
-	"size", "assigned", "allocated", "aging", "reserved", "available",
-	"ported", "utilization", "exhaust_date", NULL };
-static const char *const activity_columns[] = { "day", "ocn", "allocated",
-	"released", "ported_in", "ported_out", "by_timer", "rejected",
-	"stopped", NULL };
-static const char *const port_total_columns[] = { "ocn", "ported_out",
-	"stopped", "refused", "ported_in", "disputed", "by_timer", "unassigned",
+static const char *const utilization_columns[] = { "kind", "number", "ocn", "size", "assigned",
+	"allocated", "aging", "reserved", "available", "ported", "utilization", "exhaust_date",
 	NULL };
-static const char *const port_columns[] = { "losing", "gaining", "outcome",
-	"ended_by", "reason", "orders", "numbers", "unassigned", NULL };
+static const char *const activity_columns[] = { "day", "ocn", "allocated", "released", "ported_in",
+	"ported_out", "by_timer", "rejected", "stopped", NULL };
+static const char *const port_total_columns[] = { "ocn", "ported_out", "stopped", "refused",
+	"ported_in", "disputed", "by_timer", "unassigned", NULL };
+static const char *const port_columns[] = { "losing", "gaining", "outcome", "ended_by", "reason",
+	"orders", "numbers", "unassigned", NULL };
 
 /* The answer. Rows arrive in the order of their keys, which are the cursors. */
 struct report {
@@ -98,8 +96,7 @@ static struct sums
 sums_make(struct report *report, enum statistics_table table)
 {
 	return (struct sums){ .report = report,
-		.query = { table, report->carrier,
-		    (uint32_t)(report->since_ms / DAY_MS) } };
+		.query = { table, report->carrier, (uint32_t)(report->since_ms / DAY_MS) } };
 }
 
 static bool
@@ -115,8 +112,7 @@ sums_read(struct sums *sums, struct tn prefix, statistics_visit_fn *visit)
 {
 	const struct statistics_sink sink = { visit, is_cancelled, sums };
 
-	return statistics_read(sums->report->call->service, &sums->query,
-	    prefix, &sink);
+	return statistics_read(sums->report->call->service, &sums->query, prefix, &sink);
 }
 
 /* --- utilization */
@@ -134,8 +130,7 @@ add_growth(void *arg, const struct statistics_row *row)
 
 /* Find how many more numbers of a pool the carriers hold than at `since`. */
 static enum status
-find_growth(double *out, struct report *report,
-    const struct utilization_row *pool)
+find_growth(double *out, struct report *report, const struct utilization_row *pool)
 {
 	struct sums sums = sums_make(report, STATISTICS_GROWTH);
 	const unsigned n = tn_count(pool->prefix);
@@ -150,24 +145,21 @@ find_growth(double *out, struct report *report,
 		(void)tn_digits(digits, pool->prefix);
 		status = sums_read(&sums, pool->prefix, add_growth);
 	}
-	const double share = (double)(int64_t)sums.growth[GROWTH_BLOCK_SPACE] /
-	    (double)numbering_space(n);
-	*out = (double)(int64_t)sums.growth[GROWTH_NUMBERS] +
-	    share * (double)pool->size;
+	const double share =
+	    (double)(int64_t)sums.growth[GROWTH_BLOCK_SPACE] / (double)numbering_space(n);
+	*out = (double)(int64_t)sums.growth[GROWTH_NUMBERS] + share * (double)pool->size;
 	return status;
 }
 
 static json_t *
 count_of(uint64_t count)
 {
-	return count == UTILIZATION_UNKNOWN ? json_null() :
-					      json_integer((json_int_t)count);
+	return count == UTILIZATION_UNKNOWN ? json_null() : json_integer((json_int_t)count);
 }
 
 /* When a pool runs out if carriers go on as they did since `since`. */
 static json_t *
-exhaust_date(const struct report *report, const struct utilization_row *row,
-    double growth)
+exhaust_date(const struct report *report, const struct utilization_row *row, double growth)
 {
 	const uint64_t left = row->counts[NUMBER_AVAILABLE];
 	const uint64_t now_ms = clock_wall_ms();
@@ -176,9 +168,8 @@ exhaust_date(const struct report *report, const struct utilization_row *row,
 	if (row->kind > UTILIZATION_RANGE || left == UTILIZATION_UNKNOWN ||
 	    (left > 0 && (growth <= 0 || report->since_ms >= now_ms)))
 		return json_null();
-	const double left_ms = left == 0 ?
-	    0 :
-	    (double)left / growth * (double)(now_ms - report->since_ms);
+	const double left_ms =
+	    left == 0 ? 0 : (double)left / growth * (double)(now_ms - report->since_ms);
 	return left_ms > (double)(FORECAST_DAYS * DAY_MS) ?
 	    json_null() :
 	    json_string(date_format(date, now_ms + (uint64_t)left_ms));
@@ -194,27 +185,21 @@ assigned_percent(const struct utilization_row *row)
 }
 
 static json_t *
-describe_utilization(const struct report *report,
-    const struct utilization_row *row, double growth)
+describe_utilization(const struct report *report, const struct utilization_row *row, double growth)
 {
-	static const char *const kinds[] = { "pool", "range", "block",
-		"carrier" };
+	static const char *const kinds[] = { "pool", "range", "block", "carrier" };
 	const uint64_t *counts = row->counts;
 	const bool is_carrier = row->kind == UTILIZATION_CARRIER;
-	const struct subject subject = { row->prefix,
-		row->kind == UTILIZATION_BLOCK };
+	const struct subject subject = { row->prefix, row->kind == UTILIZATION_BLOCK };
 
-	return json_pack("{ss,so*,ss*,so,so,so,so,so,so,so,so,so}", "kind",
-	    kinds[row->kind], "number",
-	    is_carrier ? NULL : number_string(subject), "ocn",
-	    row->ocn[0] == '\0' ? NULL : row->ocn, "size", count_of(row->size),
-	    "assigned", count_of(counts[NUMBER_ASSIGNED]), "allocated",
-	    count_of(counts[NUMBER_ALLOCATED]), "aging",
-	    count_of(counts[NUMBER_AGING]), "reserved",
-	    count_of(counts[NUMBER_RESERVED]), "available",
-	    count_of(counts[NUMBER_AVAILABLE]), "ported",
-	    count_of(row->n_ported), "utilization", assigned_percent(row),
-	    "exhaust_date", exhaust_date(report, row, growth));
+	return json_pack("{ss,so*,ss*,so,so,so,so,so,so,so,so,so}", "kind", kinds[row->kind],
+	    "number", is_carrier ? NULL : number_string(subject), "ocn",
+	    row->ocn[0] == '\0' ? NULL : row->ocn, "size", count_of(row->size), "assigned",
+	    count_of(counts[NUMBER_ASSIGNED]), "allocated", count_of(counts[NUMBER_ALLOCATED]),
+	    "aging", count_of(counts[NUMBER_AGING]), "reserved", count_of(counts[NUMBER_RESERVED]),
+	    "available", count_of(counts[NUMBER_AVAILABLE]), "ported", count_of(row->n_ported),
+	    "utilization", assigned_percent(row), "exhaust_date",
+	    exhaust_date(report, row, growth));
 }
 
 /* Add the rows of ranges. Their keys are the digits, '-' and the kind. */
@@ -227,14 +212,11 @@ add_ranges(struct report *report, struct utilization_rows rows)
 	for (size_t i = 0; i < rows.n && status == OK; i++) {
 		const struct utilization_row *row = &rows.at[i];
 		double growth = 0;
-		if (row->kind != UTILIZATION_BLOCK &&
-		    row->size != UTILIZATION_UNKNOWN)
+		if (row->kind != UTILIZATION_BLOCK && row->size != UTILIZATION_UNKNOWN)
 			status = find_growth(&growth, report, row);
-		snprintf(key + tn_digits(key, row->prefix), 3, "-%c",
-		    '0' + row->kind);
+		snprintf(key + tn_digits(key, row->prefix), 3, "-%c", '0' + row->kind);
 		if (status == OK)
-			add_row(report, key,
-			    describe_utilization(report, row, growth));
+			add_row(report, key, describe_utilization(report, row, growth));
 	}
 	return status;
 }
@@ -244,8 +226,7 @@ range_of_key(const char *key)
 {
 	struct subject range = { .is_block = false };
 
-	while (*key >= '0' && *key <= '9' &&
-	    tn_push(&range.tn, (unsigned)(*key - '0')))
+	while (*key >= '0' && *key <= '9' && tn_push(&range.tn, (unsigned)(*key - '0')))
 		key++;
 	range.is_block = key[0] == '-' && key[1] == '0' + UTILIZATION_BLOCK;
 	return range;
@@ -257,8 +238,8 @@ add_aging(void *arg, const struct statistics_row *row)
 	struct sums *sums = arg;
 
 	if (row->counts[0] > 0)
-		(void)utilization_add(&sums->carriers, row->key.subject,
-		    NUMBER_AGING, row->counts[0]);
+		(void)utilization_add(
+		    &sums->carriers, row->key.subject, NUMBER_AGING, row->counts[0]);
 	return true;
 }
 
@@ -271,15 +252,12 @@ add_carriers(struct sums *sums, struct tn prefix)
 
 	sums->query.first_day = 0;
 	enum status status = sums_read(sums, prefix, add_aging);
-	for (size_t i = 0;
-	     i < sums->carriers.n && status == OK && !report->has_more; i++) {
+	for (size_t i = 0; i < sums->carriers.n && status == OK && !report->has_more; i++) {
 		const struct utilization_row *row = &sums->carriers.at[i];
 		snprintf(key, sizeof key, "c%s", row->ocn);
 		if (strcmp(key, report->cursor) > 0 &&
-		    (report->carrier[0] == '\0' ||
-			strcmp(row->ocn, report->carrier) == 0))
-			add_row(report, key,
-			    describe_utilization(report, row, 0));
+		    (report->carrier[0] == '\0' || strcmp(row->ocn, report->carrier) == 0))
+			add_row(report, key, describe_utilization(report, row, 0));
 	}
 	return status;
 }
@@ -301,16 +279,15 @@ report_utilization(struct report *report, unsigned by)
 	struct utilization_rows ranges = { .n = 0 };
 	struct tn prefix = { 0 }; /* of the carriers' rows */
 
-	const struct image_version *version = http_version_acquire(report
-								       ->call);
+	const struct image_version *version = http_version_acquire(report->call);
 	if (version == NULL)
 		return ERR_BUSY;
 	if (report->call->actor.role == ROLE_AUTHORITY)
 		prefix = report->prefix;
 	if (query.kinds != 0 && report->cursor[0] != 'c')
 		ranges = utilization_of_ranges(version, &query);
-	const bool has_carriers = query.kinds != POOLS &&
-	    query.kinds != BLOCKS && ranges.n < query.limit;
+	const bool has_carriers =
+	    query.kinds != POOLS && query.kinds != BLOCKS && ranges.n < query.limit;
 	if (has_carriers)
 		sums.carriers = utilization_of_carriers(version, prefix);
 	if (tally_is_whole_zone(version, prefix))
@@ -342,15 +319,13 @@ move_rows(struct report *report, const char *day, json_t *rows)
 	char key[KEY_TEXT];
 	size_t n = 0;
 
-	for (void *at = json_object_iter(rows); at != NULL;
-	     at = json_object_iter_next(rows, at))
+	for (void *at = json_object_iter(rows); at != NULL; at = json_object_iter_next(rows, at))
 		names[n++] = json_object_iter_key(at);
 	qsort(names, n, sizeof *names, compare_names);
 	for (size_t i = 0; i < n; i++) {
 		snprintf(key, sizeof key, "%s-%s", day, names[i]);
 		if (strcmp(key, report->cursor) > 0)
-			add_row(report, key,
-			    json_incref(json_object_get(rows, names[i])));
+			add_row(report, key, json_incref(json_object_get(rows, names[i])));
 	}
 	free(names);
 	json_object_clear(rows);
@@ -362,8 +337,7 @@ add_counts(json_t *row, const char *const *columns, const uint64_t *counts)
 {
 	for (size_t i = 0; columns[i] != NULL; i++) {
 		json_t *value = json_object_get(row, columns[i]);
-		const json_int_t sum = json_integer_value(value) +
-		    (json_int_t)counts[i];
+		const json_int_t sum = json_integer_value(value) + (json_int_t)counts[i];
 		if (value != NULL)
 			json_integer_set(value, sum);
 		else
@@ -379,16 +353,13 @@ add_carrier_day(void *arg, const struct statistics_row *counted)
 	const char *ocn = sums->has_carriers ? counted->key.subject : "";
 	char day[DATE_TEXT];
 
-	if (sums->has_days &&
-	    strcmp(date_format(day, counted->key.day * DAY_MS), sums->day) >
-		0) {
+	if (sums->has_days && strcmp(date_format(day, counted->key.day * DAY_MS), sums->day) > 0) {
 		move_rows(sums->report, sums->day, sums->rows);
 		memcpy(sums->day, day, sizeof day);
 	}
 	json_t *row = json_object_get(sums->rows, ocn);
 	if (row == NULL) {
-		row = json_pack("{ss*,ss*}", "day",
-		    sums->has_days ? sums->day : NULL, "ocn",
+		row = json_pack("{ss*,ss*}", "day", sums->has_days ? sums->day : NULL, "ocn",
 		    sums->has_carriers ? ocn : NULL);
 		json_object_set_new(sums->rows, ocn, row);
 	}
@@ -408,13 +379,12 @@ add_outcome(void *arg, const struct statistics_row *counted)
 
 	if (key->outcome != STATISTICS_REFUSED)
 		outcome = order_state_names[key->outcome];
-	snprintf(name, sizeof name, "%s-%s-%s-%s-%s", key->subject,
-	    key->gaining, outcome, party != NULL ? party : "", key->reason);
+	snprintf(name, sizeof name, "%s-%s-%s-%s-%s", key->subject, key->gaining, outcome,
+	    party != NULL ? party : "", key->reason);
 	json_t *row = json_object_get(sums->rows, name);
 	if (row == NULL) {
-		row = json_pack("{ss,ss,ss,ss*,ss*}", "losing", key->subject,
-		    "gaining", key->gaining, "outcome", outcome, "ended_by",
-		    party, "reason",
+		row = json_pack("{ss,ss,ss,ss*,ss*}", "losing", key->subject, "gaining",
+		    key->gaining, "outcome", outcome, "ended_by", party, "reason",
 		    key->reason[0] != '\0' ? key->reason : NULL);
 		json_object_set_new(sums->rows, name, row);
 	}
@@ -434,8 +404,7 @@ add_top(json_t *top, json_t *carriers, const char *column)
 		for (void *at = json_object_iter(rest); at != NULL;
 		     at = json_object_iter_next(rest, at)) {
 			const json_t *row = json_object_iter_value(at);
-			const json_int_t n =
-			    json_integer_value(json_object_get(row, column));
+			const json_int_t n = json_integer_value(json_object_get(row, column));
 			if (n > most ||
 			    (n == most && best != NULL &&
 				strcmp(json_object_iter_key(at), best) < 0)) {
@@ -457,8 +426,8 @@ report_activity(struct report *report, unsigned by)
 	enum { BY_DAY, BY_CARRIER, BY_TOP, BY_DAY_AND_CARRIER };
 
 	if (strlen(report->cursor) >= DATE_LEN)
-		(void)date_parse(&report->since_ms,
-		    (struct blob){ (const uint8_t *)report->cursor, DATE_LEN });
+		(void)date_parse(
+		    &report->since_ms, (struct blob){ (const uint8_t *)report->cursor, DATE_LEN });
 	struct sums sums = sums_make(report, STATISTICS_ACTIVITY);
 	sums.columns = activity_columns + 2; /* after day and ocn */
 	sums.has_days = by == BY_DAY || by == BY_DAY_AND_CARRIER;
@@ -523,8 +492,8 @@ static bool
 report_begin(struct report *report, unsigned *by, const char *by_words)
 {
 	struct http_call *call = report->call;
-	const bool may_read = number_read_carrier(call,
-	    http_version_acquire(call), report->carrier);
+	const bool may_read =
+	    number_read_carrier(call, http_version_acquire(call), report->carrier);
 
 	http_version_release(call);
 	if (!may_read || !http_parameter_limit(call, &report->limit) ||
@@ -545,9 +514,9 @@ void
 http_get_report(struct http_call *call)
 {
 	const struct report_kind *kind = report_kinds;
-	struct report report = { .call = call,
-		.since_ms = clock_wall_ms() - WINDOW_DAYS * DAY_MS,
-		.cursor = "" };
+	struct report report = {
+		.call = call, .since_ms = clock_wall_ms() - WINDOW_DAYS * DAY_MS, .cursor = ""
+	};
 	unsigned by = 3; /* none of the words */
 
 	while (kind->name != NULL && strcmp(kind->name, call->args[0]) != 0)
@@ -560,8 +529,7 @@ http_get_report(struct http_call *call)
 	if (!report_begin(&report, &by, kind->by_words))
 		return;
 	report.items = json_array();
-	enum status status = service_wait_for_store(call->service,
-	    &report.reason);
+	enum status status = service_wait_for_store(call->service, &report.reason);
 	if (status == OK)
 		status = kind->run(&report, by);
 	if (report.csv != NULL)

@@ -9,9 +9,9 @@
 bool
 rows_begin(struct rows *out, struct http_call *call, const char *const *columns)
 {
-	*out = (struct rows){ .call = call,
-		.columns = columns,
-		.cursor = http_parameter(call, "cursor") };
+	*out = (struct rows){
+		.call = call, .columns = columns, .cursor = http_parameter(call, "cursor")
+	};
 	if (!http_parameter_limit(call, &out->limit))
 		return false;
 	if (!http_accepts(call, "text/csv")) {
@@ -42,9 +42,7 @@ rows_add(struct rows *rows, json_t *row)
 void
 rows_end(struct rows *rows, enum status status, const struct reason *reason)
 {
-	json_t *last = rows->has_more ?
-	    json_array_get(rows->items, rows->limit - 1) :
-	    NULL;
+	json_t *last = rows->has_more ? json_array_get(rows->items, rows->limit - 1) : NULL;
 
 	if (rows->csv != NULL)
 		http_list_close(rows->call, status, reason);

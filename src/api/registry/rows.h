@@ -20,14 +20,12 @@ struct rows {
 
 /* Read `limit` and `cursor`. @return false: the call is refused. Otherwise call
  * rows_end. */
-bool rows_begin(struct rows *out, struct http_call *call,
-    const char *const *columns);
+bool rows_begin(struct rows *out, struct http_call *call, const char *const *columns);
 
 /* Add a row, which is consumed. @return false: add no more. */
 bool rows_add(struct rows *rows, json_t *row);
 
 /* Set the answer: the list, or the problem if status is not OK. */
-void rows_end(struct rows *rows, enum status status,
-    const struct reason *reason);
+void rows_end(struct rows *rows, enum status status, const struct reason *reason);
 
 #endif

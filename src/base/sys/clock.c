@@ -47,8 +47,7 @@ clock_system_offset_ms(void)
 	do {
 		mono_us = clock_mono_us();
 		system_us = read_us(CLOCK_REALTIME);
-	} while (clock_mono_us() - mono_us > READ_MAX_US &&
-	    ++n_attempts < READ_ATTEMPTS);
+	} while (clock_mono_us() - mono_us > READ_MAX_US && ++n_attempts < READ_ATTEMPTS);
 	return (int64_t)(system_us - mono_us) / 1000;
 }
 

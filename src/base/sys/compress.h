@@ -18,12 +18,10 @@ enum {
 
 /* Compress data into one frame. @param len out: bytes at `out`.
  * @return false: they need more than `cap` bytes, or memory is short. */
-MUST_CHECK bool compress_blob(void *out, size_t cap, size_t *len,
-    struct blob data);
+MUST_CHECK bool compress_blob(void *out, size_t cap, size_t *len, struct blob data);
 
 /* The reverse. @return as compress_blob; also false for corrupt data. */
-MUST_CHECK bool decompress_blob(void *out, size_t cap, size_t *len,
-    struct blob data);
+MUST_CHECK bool decompress_blob(void *out, size_t cap, size_t *len, struct blob data);
 
 /* The length that a frame claims for its content; SIZE_MAX: it is no frame of
  * compress_blob. */

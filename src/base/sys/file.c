@@ -81,15 +81,14 @@ file_is_missing(const char *path)
 }
 
 enum status
-file_read_at(const struct file_ops *ops, int fd, const char *path, void *data,
-    size_t len, uint64_t offset, size_t *got, struct reason *reason)
+file_read_at(const struct file_ops *ops, int fd, const char *path, void *data, size_t len,
+    uint64_t offset, size_t *got, struct reason *reason)
 {
 	uint8_t *to = data;
 	size_t done = 0;
 
 	while (done < len) {
-		ssize_t n = ops->pread(fd, to + done, len - done,
-		    (off_t)(offset + done));
+		ssize_t n = ops->pread(fd, to + done, len - done, (off_t)(offset + done));
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n < 0)
@@ -103,15 +102,14 @@ file_read_at(const struct file_ops *ops, int fd, const char *path, void *data,
 }
 
 enum status
-file_write_at(const struct file_ops *ops, int fd, const char *path,
-    const void *data, size_t len, uint64_t offset, struct reason *reason)
+file_write_at(const struct file_ops *ops, int fd, const char *path, const void *data, size_t len,
+    uint64_t offset, struct reason *reason)
 {
 	const uint8_t *from = data;
 	size_t done = 0;
 
 	while (done < len) {
-		ssize_t n = ops->pwrite(fd, from + done, len - done,
-		    (off_t)(offset + done));
+		ssize_t n = ops->pwrite(fd, from + done, len - done, (off_t)(offset + done));
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n == 0)
@@ -144,15 +142,14 @@ directory_of(char out[PATH_CAP], const char *path, struct reason *reason)
 }
 
 enum status
-file_sync(const struct file_ops *ops, int fd, const char *path,
-    struct reason *reason)
+file_sync(const struct file_ops *ops, int fd, const char *path, struct reason *reason)
 {
 	return ops->fdatasync(fd) == 0 ? OK : file_error(reason, "sync", path);
 }
 
 enum status
-file_install(const struct file_ops *ops, int fd, const char *temporary,
-    const char *path, struct reason *reason)
+file_install(const struct file_ops *ops, int fd, const char *temporary, const char *path,
+    struct reason *reason)
 {
 	char directory[PATH_CAP];
 
@@ -170,8 +167,8 @@ file_install(const struct file_ops *ops, int fd, const char *temporary,
 }
 
 enum status
-file_replace(const struct file_ops *ops, const char *path, const void *data,
-    size_t len, struct reason *reason)
+file_replace(const struct file_ops *ops, const char *path, const void *data, size_t len,
+    struct reason *reason)
 {
 	char temporary[PATH_CAP];
 
@@ -183,12 +180,10 @@ file_replace(const struct file_ops *ops, const char *path, const void *data,
 	/* an interrupted attempt may have left one */
 	if (ops->unlink(temporary) != 0 && errno != ENOENT)
 		return file_error(reason, "remove", temporary);
-	int fd = ops->open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW,
-	    0600);
+	int fd = ops->open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0600);
 	if (fd < 0)
 		return file_error(reason, "create", temporary);
-	enum status status = file_write_at(ops, fd, temporary, data, len, 0,
-	    reason);
+	enum status status = file_write_at(ops, fd, temporary, data, len, 0, reason);
 	if (status == OK)
 		return file_install(ops, fd, temporary, path, reason);
 	(void)ops->close(fd);
@@ -197,8 +192,7 @@ file_replace(const struct file_ops *ops, const char *path, const void *data,
 }
 
 enum status
-file_load(const char *path, void *data, size_t cap, size_t *len,
-    struct reason *reason)
+file_load(const char *path, void *data, size_t cap, size_t *len, struct reason *reason)
 {
 	uint8_t beyond = 0;
 	size_t got = 0;
@@ -207,11 +201,9 @@ file_load(const char *path, void *data, size_t cap, size_t *len,
 
 	if (fd < 0)
 		return file_open_error(reason, path);
-	enum status status = file_read_at(&file_ops_system, fd, path, data, cap,
-	    0, &got, reason);
+	enum status status = file_read_at(&file_ops_system, fd, path, data, cap, 0, &got, reason);
 	if (status == OK)
-		status = file_read_at(&file_ops_system, fd, path, &beyond, 1,
-		    cap, &more, reason);
+		status = file_read_at(&file_ops_system, fd, path, &beyond, 1, cap, &more, reason);
 	close(fd);
 	if (status != OK)
 		return status;
@@ -224,8 +216,7 @@ file_load(const char *path, void *data, size_t cap, size_t *len,
 }
 
 enum status
-file_sync_directory(const struct file_ops *ops, const char *path,
-    struct reason *reason)
+file_sync_directory(const struct file_ops *ops, const char *path, struct reason *reason)
 {
 	int fd = ops->open(path, O_RDONLY | O_DIRECTORY, 0);
 
@@ -262,8 +253,8 @@ file_check_owner(const char *path, struct reason *reason)
 		return OK;
 	if ((info.st_mode & (S_IWGRP | S_IWOTH)) != 0) {
 		reason_set(reason,
-		    "other users can write to %s: remove that access with "
-		    "'chmod go-w', and check that nothing was changed",
+		    "other users can write to %s: remove that access with 'chmod go-w', and check "
+		    "that nothing was changed",
 		    path);
 		return ERR_REFUSED;
 	}
@@ -272,8 +263,8 @@ file_check_owner(const char *path, struct reason *reason)
 	name_user(&owner, info.st_uid);
 	name_user(&own, geteuid());
 	reason_set(reason,
-	    "%s belongs to user %s, but this program runs as %s: start it as "
-	    "%s, for example with 'sudo -u %s'",
+	    "%s belongs to user %s, but this program runs as %s: start it as %s, for example with "
+	    "'sudo -u %s'",
 	    path, owner.text, own.text, owner.text, owner.text);
 	return ERR_REFUSED;
 }

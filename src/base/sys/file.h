@@ -54,8 +54,7 @@ bool file_is_missing(const char *path);
  * ERR_BUSY (no file descriptor or memory now, try again later); ERR_IO
  * (anything else).
  */
-enum status file_error(struct reason *reason, const char *doing,
-    const char *path);
+enum status file_error(struct reason *reason, const char *doing, const char *path);
 
 /* Like file_error, for a failed open of a file that may not exist.
  * @return ERR_NOT_FOUND: there is no such file; otherwise as file_error. */
@@ -67,20 +66,18 @@ enum status file_open_error(struct reason *reason, const char *path);
  * @param got out: bytes read; less than `len` only at the end of the file.
  * @return OK; ERR_FULL, ERR_IO with reason.
  */
-MUST_CHECK enum status file_read_at(const struct file_ops *ops, int fd,
-    const char *path, void *data, size_t len, uint64_t offset, size_t *got,
-    struct reason *reason);
-MUST_CHECK enum status file_write_at(const struct file_ops *ops, int fd,
-    const char *path, const void *data, size_t len, uint64_t offset,
-    struct reason *reason);
+MUST_CHECK enum status file_read_at(const struct file_ops *ops, int fd, const char *path,
+    void *data, size_t len, uint64_t offset, size_t *got, struct reason *reason);
+MUST_CHECK enum status file_write_at(const struct file_ops *ops, int fd, const char *path,
+    const void *data, size_t len, uint64_t offset, struct reason *reason);
 
 /*
  * fdatasync a file.
  * @return OK; ERR_FULL, ERR_IO with reason: data may be lost, although a later
  * sync may report success.
  */
-MUST_CHECK enum status file_sync(const struct file_ops *ops, int fd,
-    const char *path, struct reason *reason);
+MUST_CHECK enum status file_sync(
+    const struct file_ops *ops, int fd, const char *path, struct reason *reason);
 
 /*
  * Atomically install a completely written temporary file: sync it, close it,
@@ -88,8 +85,8 @@ MUST_CHECK enum status file_sync(const struct file_ops *ops, int fd,
  * @param fd closed in any case. @param temporary the file's current name.
  * @return OK: durable; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status file_install(const struct file_ops *ops, int fd,
-    const char *temporary, const char *path, struct reason *reason);
+MUST_CHECK enum status file_install(const struct file_ops *ops, int fd, const char *temporary,
+    const char *path, struct reason *reason);
 
 /*
  * Replace a small file atomically, by writing and syncing PATH.new and renaming
@@ -97,8 +94,8 @@ MUST_CHECK enum status file_install(const struct file_ops *ops, int fd,
  * is 0600.
  * @return OK: durable; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status file_replace(const struct file_ops *ops,
-    const char *path, const void *data, size_t len, struct reason *reason);
+MUST_CHECK enum status file_replace(const struct file_ops *ops, const char *path, const void *data,
+    size_t len, struct reason *reason);
 
 /*
  * Read a small file whole.
@@ -106,16 +103,16 @@ MUST_CHECK enum status file_replace(const struct file_ops *ops,
  * @return OK; ERR_NOT_FOUND, ERR_TOO_LONG (more than `cap`), ERR_BUSY, ERR_IO
  * with reason.
  */
-MUST_CHECK enum status file_load(const char *path, void *data, size_t cap,
-    size_t *len, struct reason *reason);
+MUST_CHECK enum status file_load(
+    const char *path, void *data, size_t cap, size_t *len, struct reason *reason);
 
 /*
  * Sync a directory, which makes the creation, renaming and removal of its files
  * durable.
  * @return OK; ERR_FULL, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status file_sync_directory(const struct file_ops *ops,
-    const char *path, struct reason *reason);
+MUST_CHECK enum status file_sync_directory(
+    const struct file_ops *ops, const char *path, struct reason *reason);
 
 /*
  * Check that a file or directory belongs to the user of this process, and that
@@ -123,7 +120,6 @@ MUST_CHECK enum status file_sync_directory(const struct file_ops *ops,
  * @return OK, also when there is no such file; ERR_REFUSED with reason, which
  * says what to do.
  */
-MUST_CHECK enum status file_check_owner(const char *path,
-    struct reason *reason);
+MUST_CHECK enum status file_check_owner(const char *path, struct reason *reason);
 
 #endif

@@ -29,7 +29,7 @@ static const struct {
 	enum from from;
 	const char *text;
 } rows[] = {
-#define EVENT(code, id, level, from, text, meaning, action)                    \
+#define EVENT(code, id, level, from, text, meaning, action)                                        \
 	{ id, LOG_LEVEL_##level, FROM_##from, text },
 #include "base/sys/log.def"
 #undef EVENT
@@ -61,8 +61,7 @@ is_journal(void)
 
 	if (stream == NULL || fstat(STDERR_FILENO, &info) != 0)
 		return false;
-	snprintf(own, sizeof own, "%ju:%ju", (uintmax_t)info.st_dev,
-	    (uintmax_t)info.st_ino);
+	snprintf(own, sizeof own, "%ju:%ju", (uintmax_t)info.st_dev, (uintmax_t)info.st_ino);
 	for (size_t i = 0;; i++) {
 		if (own[i] != stream[i])
 			return false;
@@ -81,8 +80,7 @@ style_of(enum log_format format)
 		format = is_terminal ? LOG_FORMAT_TEXT : LOG_FORMAT_KEYVALUE;
 	return (struct log_style){
 		.format = format,
-		.has_colour = is_terminal &&
-		    (no_colour == NULL || no_colour[0] == '\0'),
+		.has_colour = is_terminal && (no_colour == NULL || no_colour[0] == '\0'),
 		.has_priority = !is_terminal && is_journal(),
 	};
 }
@@ -97,8 +95,7 @@ set_style(struct log_style style)
 	/* A write to a stopped terminal blocks even if poll reported it
 	 * writable. Reopen it, because O_NONBLOCK on stderr itself would affect
 	 * the other programs on this terminal. */
-	int fd = open("/proc/self/fd/2",
-	    O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+	int fd = open("/proc/self/fd/2", O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
 	if (fd >= 0)
 		state.fd = fd;
 }
@@ -137,8 +134,7 @@ write_line(enum log_id id, const struct log_field *fields, size_t n_fields)
 		.fields = fields,
 		.n_fields = n_fields };
 
-	if (is_writable(id) &&
-	    write(state.fd, out, log_line_write(out, &line, &state.style)) >= 0)
+	if (is_writable(id) && write(state.fd, out, log_line_write(out, &line, &state.style)) >= 0)
 		return true;
 	state.n_dropped++;
 	return false;
@@ -152,9 +148,7 @@ report_dropped(void)
 	const struct log_field fields[] = { log_number("count", n) };
 
 	if (n > 0)
-		state.n_dropped = write_line(LOG_DROPPED, LOG_FIELDS(fields)) ?
-		    0 :
-		    n;
+		state.n_dropped = write_line(LOG_DROPPED, LOG_FIELDS(fields)) ? 0 : n;
 }
 
 /* If an event's window has ended, report how many lines were suppressed. */
@@ -163,8 +157,7 @@ report_limited(enum log_id id, uint64_t now_ms)
 {
 	uint64_t n_suppressed = log_limit_end(&state.limits[id], now_ms);
 	const struct log_field fields[] = { log_number("count", n_suppressed),
-		log_text("of", rows[id].id),
-		log_number("seconds", LOG_WINDOW_S) };
+		log_text("of", rows[id].id), log_number("seconds", LOG_WINDOW_S) };
 
 	if (n_suppressed > 0)
 		write_line(LOG_REPEATED, LOG_FIELDS(fields));
@@ -181,8 +174,7 @@ log_event(enum log_id id, const struct log_field *fields, size_t n_fields)
 	bool is_written = rows[id].level <= state.level;
 	if (is_written && rows[id].from == FROM_ANYBODY) {
 		report_limited(id, now_ms);
-		is_written = log_limit_admit(&state.limits[id], LOG_BURST,
-		    now_ms);
+		is_written = log_limit_admit(&state.limits[id], LOG_BURST, now_ms);
 	}
 	if (is_written) {
 		report_dropped();

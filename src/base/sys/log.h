@@ -11,13 +11,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum log_level {
-	LOG_LEVEL_ERROR,
-	LOG_LEVEL_WARNING,
-	LOG_LEVEL_INFO,
-	LOG_LEVEL_DEBUG,
-	LOG_LEVELS
-};
+enum log_level { LOG_LEVEL_ERROR, LOG_LEVEL_WARNING, LOG_LEVEL_INFO, LOG_LEVEL_DEBUG, LOG_LEVELS };
 
 enum log_format {
 	LOG_FORMAT_AUTO, /* TEXT on a terminal, otherwise KEYVALUE */

@@ -39,8 +39,7 @@ log_limit_end(struct log_limit *limit, uint64_t now_ms)
 {
 	uint64_t n_suppressed = limit->n_suppressed;
 
-	if (limit->n == 0 ||
-	    now_ms - limit->began_ms < UINT64_C(1000) * LOG_WINDOW_S)
+	if (limit->n == 0 || now_ms - limit->began_ms < UINT64_C(1000) * LOG_WINDOW_S)
 		return 0;
 	*limit = (struct log_limit){ 0 };
 	return n_suppressed;

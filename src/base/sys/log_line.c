@@ -12,19 +12,15 @@
 
 enum {
 	VALUE_MAX = 1000, /* bytes of one value as written */
-	END_SPACE =
-	    16, /* bytes reserved for closing quotes, brace and newline */
+	END_SPACE = 16,   /* bytes reserved for closing quotes, brace and newline */
 };
 
-static const char *const format_names[] = { "auto", "text", "keyvalue",
-	"json" };
-static const char *const level_names[] = { "error", "warning", "info",
-	"debug" };
+static const char *const format_names[] = { "auto", "text", "keyvalue", "json" };
+static const char *const level_names[] = { "error", "warning", "info", "debug" };
 
-_Static_assert(sizeof format_names / sizeof format_names[0] == LOG_FORMATS,
-    "a name for each format");
-_Static_assert(sizeof level_names / sizeof level_names[0] == LOG_LEVELS,
-    "a name for each level");
+_Static_assert(
+    sizeof format_names / sizeof format_names[0] == LOG_FORMATS, "a name for each format");
+_Static_assert(sizeof level_names / sizeof level_names[0] == LOG_LEVELS, "a name for each level");
 
 const char *
 log_format_name(enum log_format format)
@@ -107,9 +103,9 @@ put_time(struct buffer *out, uint64_t wall_ms)
 	char text[64];
 
 	gmtime_r(&now_s, &tm);
-	snprintf(text, sizeof text, "%04d-%02d-%02dT%02d:%02d:%02d.%03uZ",
-	    tm.tm_year + 1900, tm.tm_mon + 1, tm.tm_mday, tm.tm_hour, tm.tm_min,
-	    tm.tm_sec, (unsigned)(wall_ms % 1000));
+	snprintf(text, sizeof text, "%04d-%02d-%02dT%02d:%02d:%02d.%03uZ", tm.tm_year + 1900,
+	    tm.tm_mon + 1, tm.tm_mday, tm.tm_hour, tm.tm_min, tm.tm_sec,
+	    (unsigned)(wall_ms % 1000));
 	put_word(out, text);
 }
 
@@ -132,9 +128,7 @@ put_sentence(struct buffer *out, const struct log_line *line, bool is_quoted)
 
 	while (*c != '\0' && has_space(out, 4)) {
 		size_t len = *c == '{' ? strcspn(c + 1, "}") : 0;
-		const struct log_field *field = len == 0 ?
-		    NULL :
-		    field_find(line, c + 1, len);
+		const struct log_field *field = len == 0 ? NULL : field_find(line, c + 1, len);
 		if (field == NULL) {
 			put(out, c++, 1);
 			continue;
@@ -150,11 +144,10 @@ put_sentence(struct buffer *out, const struct log_line *line, bool is_quoted)
 /* ------------------------------------------------------------------- text */
 
 static void
-put_text(struct buffer *out, const struct log_line *line,
-    const struct log_style *style)
+put_text(struct buffer *out, const struct log_line *line, const struct log_style *style)
 {
-	static const char *const colours[LOG_LEVELS] = { "\033[1;31m",
-		"\033[33m", "\033[32m", "\033[36m" };
+	static const char *const colours[LOG_LEVELS] = { "\033[1;31m", "\033[33m", "\033[32m",
+		"\033[36m" };
 	const char *plain = style->has_colour ? "\033[0m" : "";
 
 	if (!style->has_priority) {
@@ -187,8 +180,7 @@ is_whole_text(const struct log_line *line, const struct log_field *field)
 {
 	size_t len = strlen(field->key);
 
-	return line->text[0] == '{' &&
-	    strncmp(line->text + 1, field->key, len) == 0 &&
+	return line->text[0] == '{' && strncmp(line->text + 1, field->key, len) == 0 &&
 	    strcmp(line->text + 1 + len, "}") == 0;
 }
 
@@ -217,8 +209,7 @@ put_field(struct buffer *out, const struct log_field *field, bool is_json)
 }
 
 static void
-put_fields(struct buffer *out, const struct log_line *line,
-    const struct log_style *style)
+put_fields(struct buffer *out, const struct log_line *line, const struct log_style *style)
 {
 	bool is_json = style->format == LOG_FORMAT_JSON;
 	const struct log_field event = log_text("event", line->id);
@@ -245,12 +236,10 @@ put_fields(struct buffer *out, const struct log_line *line,
 }
 
 size_t
-log_line_write(char out[LOG_LINE_CAP], const struct log_line *line,
-    const struct log_style *style)
+log_line_write(char out[LOG_LINE_CAP], const struct log_line *line, const struct log_style *style)
 {
 	/* syslog priority prefixes, see sd-daemon(3) */
-	static const char *const priorities[LOG_LEVELS] = { "<3>", "<4>", "<6>",
-		"<7>" };
+	static const char *const priorities[LOG_LEVELS] = { "<3>", "<4>", "<6>", "<7>" };
 	struct buffer buffer = { out, 0 };
 
 	if (style->has_priority)

@@ -41,7 +41,7 @@ struct log_style {
  * truncated JSON line is still valid JSON.
  * @return bytes written, at most LOG_LINE_CAP.
  */
-size_t log_line_write(char out[LOG_LINE_CAP], const struct log_line *line,
-    const struct log_style *style);
+size_t log_line_write(
+    char out[LOG_LINE_CAP], const struct log_line *line, const struct log_style *style);
 
 #endif

@@ -32,8 +32,7 @@ thread_main(void *arg)
 }
 
 int
-thread_spawn(pthread_t *out, const char *name, void *(*run)(void *arg),
-    void *arg)
+thread_spawn(pthread_t *out, const char *name, void *(*run)(void *arg), void *arg)
 {
 	struct start *start = xmalloc(sizeof *start);
 
@@ -78,12 +77,10 @@ realtime_start(struct realtime *realtime, unsigned n_threads, unsigned n_cores)
 bool
 realtime_decide(struct realtime *realtime, uint64_t now_ms, uint64_t cpu_ms)
 {
-	const uint64_t all_ms = realtime->n_sharing *
-	    (cpu_ms - realtime->cpu_ms);
+	const uint64_t all_ms = realtime->n_sharing * (cpu_ms - realtime->cpu_ms);
 
 	if (3 * all_ms > 2 * (now_ms - realtime->sample_ms))
-		realtime->pause_end_ms = now_ms +
-		    (uint64_t)realtime->n_sharing * REALTIME_PAUSE_MS;
+		realtime->pause_end_ms = now_ms + (uint64_t)realtime->n_sharing * REALTIME_PAUSE_MS;
 	realtime->sample_ms = now_ms;
 	realtime->cpu_ms = cpu_ms;
 	return now_ms >= realtime->pause_end_ms;
@@ -97,8 +94,7 @@ realtime_update(struct realtime *realtime)
 	const uint64_t now_ms = clock_mono_ms();
 	if (now_ms - realtime->sample_ms < REALTIME_SAMPLE_MS)
 		return;
-	const bool is_on = realtime_decide(realtime, now_ms,
-	    clock_thread_cpu_ms());
+	const bool is_on = realtime_decide(realtime, now_ms, clock_thread_cpu_ms());
 	if (is_on != realtime->is_on)
 		(void)set_realtime(realtime, is_on);
 }

@@ -16,8 +16,7 @@
  * @param name a literal of at most 15 characters.
  * @return 0, or the error number of pthread_create.
  */
-MUST_CHECK int thread_spawn(pthread_t *out, const char *name,
-    void *(*run)(void *arg), void *arg);
+MUST_CHECK int thread_spawn(pthread_t *out, const char *name, void *(*run)(void *arg), void *arg);
 
 /* Scheduling priority. On Linux these calls affect only the calling thread. */
 
@@ -54,8 +53,7 @@ struct realtime {
  * @return false: not permitted, for lack of RLIMIT_RTPRIO or CAP_SYS_NICE. The
  * priority is unchanged.
  */
-bool realtime_start(struct realtime *realtime, unsigned n_threads,
-    unsigned n_cores);
+bool realtime_start(struct realtime *realtime, unsigned n_threads, unsigned n_cores);
 
 /*
  * Switch the calling thread between realtime and normal priority according to
@@ -66,8 +64,7 @@ void realtime_update(struct realtime *realtime);
 
 /* The policy behind realtime_update: record a sample of both clocks.
  * @return whether the thread may be realtime until the next sample. */
-bool realtime_decide(struct realtime *realtime, uint64_t now_ms,
-    uint64_t cpu_ms);
+bool realtime_decide(struct realtime *realtime, uint64_t now_ms, uint64_t cpu_ms);
 
 /*
  * Wakeups: a descriptor through which one thread wakes another from poll or an

@@ -37,11 +37,10 @@ struct tls_ops {
 	/* Continue the handshake. Repeat until TLS_DONE. */
 	enum tls_result (*handshake)(struct tls_session *session);
 	/* TLS_DONE: 1 to `cap` bytes were read. */
-	enum tls_result (*read)(struct tls_session *session, void *data,
-	    size_t cap, size_t *got);
+	enum tls_result (*read)(struct tls_session *session, void *data, size_t cap, size_t *got);
 	/* TLS_DONE: the first 1 to `len` bytes were written. */
-	enum tls_result (*write)(struct tls_session *session, const void *data,
-	    size_t len, size_t *put);
+	enum tls_result (*write)(
+	    struct tls_session *session, const void *data, size_t len, size_t *put);
 	/* Whether the session has buffered input. If so, do not poll the socket
 	 * before reading. */
 	bool (*has_more)(struct tls_session *session);
@@ -73,7 +72,6 @@ struct tls {
  * @return OK: retry the call, or continue after TLS_DONE; ERR_CLOSED (the
  * session is over, or `stop` is readable), ERR_TIMED_OUT, ERR_IO.
  */
-MUST_CHECK enum status tls_await(int fd, int stop, enum tls_result result,
-    uint64_t deadline_ms);
+MUST_CHECK enum status tls_await(int fd, int stop, enum tls_result result, uint64_t deadline_ms);
 
 #endif

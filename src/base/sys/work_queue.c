@@ -162,8 +162,7 @@ begin_turn(struct work_queue *queue)
 /* Charge an account for a job, and move it back accordingly.
  * @param yielded runs first there; NULL: none. */
 static void
-end_turn(struct work_queue *queue, uint64_t account, uint64_t spent_ms,
-    struct work_item *yielded)
+end_turn(struct work_queue *queue, uint64_t account, uint64_t spent_ms, struct work_item *yielded)
 {
 	struct work_item *first = first_of_account(queue, account);
 
@@ -190,13 +189,10 @@ static void *worker_main(void *arg);
 static void
 keep_one_idle(struct worker_pool *pool)
 {
-	const unsigned limit = pool->priority == WORK_NORMAL ?
-	    WORKERS_MAX :
-	    BACKGROUND_WORKERS_MAX;
+	const unsigned limit = pool->priority == WORK_NORMAL ? WORKERS_MAX : BACKGROUND_WORKERS_MAX;
 
 	if (pool->n_busy == pool->n_workers && pool->n_workers < limit &&
-	    thread_spawn(&pool->workers[pool->n_workers], "worker", worker_main,
-		pool) == 0)
+	    thread_spawn(&pool->workers[pool->n_workers], "worker", worker_main, pool) == 0)
 		pool->n_workers++;
 }
 
@@ -208,8 +204,7 @@ next_queue(struct worker_pool *pool)
 	struct work_queue *queue;
 
 	TAILQ_FOREACH(queue, &pool->queues, entry) {
-		if (next_job(queue) != NULL &&
-		    (next == NULL || queue->due_ms < next->due_ms))
+		if (next_job(queue) != NULL && (next == NULL || queue->due_ms < next->due_ms))
 			next = queue;
 	}
 	return next;
@@ -244,8 +239,7 @@ run_job(struct work_queue *queue, const char **name)
 	LIST_REMOVE(&run, entry);
 	queue->n_running--;
 	if (!queue->is_closed)
-		end_turn(queue, run.account, spent_ms,
-		    queue->has_yielded ? job : NULL);
+		end_turn(queue, run.account, spent_ms, queue->has_yielded ? job : NULL);
 	pthread_cond_broadcast(&queue->job_done);
 }
 
@@ -274,16 +268,12 @@ worker_main(void *arg)
 	while (!pool->is_stopping) {
 		struct work_queue *queue = next_queue(pool);
 		const uint64_t now = now_ms();
-		const uint64_t until_ms = queue != NULL ?
-		    queue->due_ms :
-		    idle_since_ms + LINGER_MS;
+		const uint64_t until_ms = queue != NULL ? queue->due_ms : idle_since_ms + LINGER_MS;
 		if (queue == NULL && pool->n_workers == 1) {
 			pthread_cond_wait(&pool->wake, &pool->mutex);
 		} else if (now < until_ms) {
-			const struct timespec until =
-			    duration_deadline(until_ms - now);
-			(void)pthread_cond_timedwait(&pool->wake, &pool->mutex,
-			    &until);
+			const struct timespec until = duration_deadline(until_ms - now);
+			(void)pthread_cond_timedwait(&pool->wake, &pool->mutex, &until);
 		} else if (queue != NULL) {
 			run_job(queue, &name);
 			idle_since_ms = now_ms();
@@ -348,8 +338,7 @@ work_queue_create(const char *name, enum work_priority priority)
 }
 
 void
-work_queue_widen(struct work_queue *queue, unsigned width,
-    unsigned account_width)
+work_queue_widen(struct work_queue *queue, unsigned width, unsigned account_width)
 {
 	require(account_width > 0 && account_width <= width);
 	pthread_mutex_lock(&queue->pool->mutex);
@@ -401,8 +390,7 @@ work_queue_is_closed(struct work_queue *queue)
 }
 
 void
-work_queue_schedule(struct work_queue *queue, struct work_item *job,
-    unsigned delay_ms)
+work_queue_schedule(struct work_queue *queue, struct work_item *job, unsigned delay_ms)
 {
 	struct worker_pool *pool = queue->pool;
 	const uint64_t due_ms = now_ms() + delay_ms;

@@ -63,13 +63,11 @@ struct work_queue;
  * queue that it served last.
  * @return never NULL.
  */
-struct work_queue *work_queue_create(const char *name,
-    enum work_priority priority);
+struct work_queue *work_queue_create(const char *name, enum work_priority priority);
 
 /* Let a new queue of normal priority run `width` jobs at a time, and at most
  * `account_width` of one account. Its jobs must not yield or add themselves. */
-void work_queue_widen(struct work_queue *queue, unsigned width,
-    unsigned account_width);
+void work_queue_widen(struct work_queue *queue, unsigned width, unsigned account_width);
 
 /* Close a queue, wait for its running job, and free it. The last one stops the
  * pool. Its own jobs must not call this. NULL is allowed. */
@@ -86,8 +84,7 @@ void work_queue_add(struct work_queue *queue, struct work_item *job);
 
 /* Add a job, and start no job of this queue for `delay_ms`. A periodic job
  * calls this at the end of each run. */
-void work_queue_schedule(struct work_queue *queue, struct work_item *job,
-    unsigned delay_ms);
+void work_queue_schedule(struct work_queue *queue, struct work_item *job, unsigned delay_ms);
 
 /* Called by the running job: run it again at its account's next turn, before
  * the account's other jobs. */

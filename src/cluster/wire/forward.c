@@ -11,21 +11,18 @@
 
 /* Upper bounds in bytes. */
 enum {
-	RESULT_HEAD_MAX = 124 +
-	    REASON_LEN_MAX, /* without warnings and events */
+	RESULT_HEAD_MAX = 124 + REASON_LEN_MAX, /* without warnings and events */
 	WARNING_LEN_MAX = 23 + REASON_LEN_MAX,
 };
 
-_Static_assert(RESULT_HEAD_MAX + OUTCOME_WARNINGS_MAX * WARNING_LEN_MAX +
-	    CHANGESET_MAX <=
-	PEER_BODY_MAX,
+_Static_assert(
+    RESULT_HEAD_MAX + OUTCOME_WARNINGS_MAX * WARNING_LEN_MAX + CHANGESET_MAX <= PEER_BODY_MAX,
     "the longest result fits a frame");
-_Static_assert(FORWARD_HEAD + REQUEST_BYTES_MAX <= PEER_BODY_MAX,
-    "the longest request fits a frame");
+_Static_assert(
+    FORWARD_HEAD + REQUEST_BYTES_MAX <= PEER_BODY_MAX, "the longest request fits a frame");
 
 enum status
-forward_write(struct arena *arena, struct blob *out, uint64_t tag,
-    const struct request *request)
+forward_write(struct arena *arena, struct blob *out, uint64_t tag, const struct request *request)
 {
 	struct blob bytes = { 0 };
 
@@ -41,8 +38,8 @@ forward_write(struct arena *arena, struct blob *out, uint64_t tag,
 }
 
 enum status
-forward_read(struct arena *arena, uint64_t *tag, struct request *out,
-    struct blob body, struct reason *reason)
+forward_read(struct arena *arena, uint64_t *tag, struct request *out, struct blob body,
+    struct reason *reason)
 {
 	struct reader r = reader_make(body.data, body.len);
 
@@ -79,8 +76,7 @@ write_outcome(struct writer *w, const struct outcome *outcome)
 	write_subject(w, outcome->subject);
 	write_u32(w, (uint32_t)outcome->dry_events.len);
 	if (outcome->dry_events.len > 0)
-		write_bytes(w, outcome->dry_events.data,
-		    outcome->dry_events.len);
+		write_bytes(w, outcome->dry_events.data, outcome->dry_events.len);
 	reason_write(w, &outcome->reason);
 	for (size_t i = 0; i < outcome->n_warnings; i++) {
 		const struct warning *warning = &outcome->warnings[i];
@@ -96,8 +92,8 @@ struct blob
 forward_result_write(struct arena *arena, const struct forward_result *result)
 {
 	const struct outcome *outcome = &result->outcome;
-	const size_t cap = RESULT_HEAD_MAX + outcome->dry_events.len +
-	    outcome->n_warnings * WARNING_LEN_MAX;
+	const size_t cap =
+	    RESULT_HEAD_MAX + outcome->dry_events.len + outcome->n_warnings * WARNING_LEN_MAX;
 	struct writer w = writer_make(arena_alloc(arena, cap), cap);
 
 	write_u64(&w, result->tag);
@@ -133,8 +129,7 @@ read_events(struct reader *r, struct outcome *out)
 	const size_t len = read_u32(r);
 
 	out->dry_events = (struct blob){ reader_advance(r, len), len };
-	return len == 0 ||
-	    (!r->bad && out->is_dry && events_check(out->dry_events));
+	return len == 0 || (!r->bad && out->is_dry && events_check(out->dry_events));
 }
 
 static bool
@@ -144,8 +139,7 @@ read_warning(struct reader *r, struct warning *out)
 
 	out->change = read_u32(r);
 	out->count = read_u64(r);
-	if (code >= WARNING_CODE_COUNT || out->count > INT64_MAX ||
-	    !read_subject(r, &out->subject))
+	if (code >= WARNING_CODE_COUNT || out->count > INT64_MAX || !read_subject(r, &out->subject))
 		return false;
 	out->code = (enum warning_code)code;
 	reason_read(r, &out->reason);
@@ -167,19 +161,16 @@ read_outcome(struct arena *arena, struct reader *r, struct outcome *out)
 	out->fingerprint = read_u32(r);
 	for (size_t i = 0; i < UNDO_FATES; i++)
 		out->undone[i] = read_u32(r);
-	if (validated > VALIDATED_STALE || is_dry > 1 ||
-	    out->n_warnings > OUTCOME_WARNINGS_MAX)
+	if (validated > VALIDATED_STALE || is_dry > 1 || out->n_warnings > OUTCOME_WARNINGS_MAX)
 		return ERR_MALFORMED;
 	out->validated = (enum validated)validated;
 	out->is_dry = is_dry == 1;
-	out->error_code = (enum error_code)
-	    error_code; /* error_code_row checks the range */
+	out->error_code = (enum error_code)error_code; /* error_code_row checks the range */
 	if (!read_subject(r, &out->subject) || !read_events(r, out))
 		return ERR_MALFORMED;
 	reason_read(r, &out->reason);
 	if (out->n_warnings > 0)
-		out->warnings = arena_alloc(arena,
-		    out->n_warnings * sizeof *out->warnings);
+		out->warnings = arena_alloc(arena, out->n_warnings * sizeof *out->warnings);
 	for (size_t i = 0; i < out->n_warnings; i++) {
 		if (!read_warning(r, &out->warnings[i]))
 			return ERR_MALFORMED;
@@ -188,8 +179,7 @@ read_outcome(struct arena *arena, struct reader *r, struct outcome *out)
 }
 
 enum status
-forward_result_read(struct arena *arena, struct forward_result *out,
-    struct blob body)
+forward_result_read(struct arena *arena, struct forward_result *out, struct blob body)
 {
 	struct reader r = reader_make(body.data, body.len);
 

@@ -3,8 +3,8 @@
  */
 #include "cluster/wire/greeting.h"
 
-_Static_assert(sizeof PACKAGE_VERSION <= SOFTWARE_VERSION_MAX + 1,
-    "the greeting has space for the version");
+_Static_assert(
+    sizeof PACKAGE_VERSION <= SOFTWARE_VERSION_MAX + 1, "the greeting has space for the version");
 
 const struct software software_own = { .version = PACKAGE_VERSION };
 
@@ -14,14 +14,12 @@ static const struct {
 	const char *text;
 } refusals[] = {
 	{ REFUSED_CLUSTER, ERR_NOT_OURS, "it belongs to another cluster" },
-	{ REFUSED_KEY, ERR_REFUSED,
-	    "it does not know this registrar with this key" },
+	{ REFUSED_KEY, ERR_REFUSED, "it does not know this registrar with this key" },
 	{ REFUSED_VERSION, ERR_NEWER,
-	    "it speaks another version of the protocol: install the same "
-	    "version of e164d on all registrars" },
+	    "it speaks another version of the protocol: install the same version of e164d on all "
+	    "registrars" },
 	{ REFUSED_NOW, ERR_BUSY, "it accepts no more connections now" },
-	{ REFUSED_REMOVED, ERR_STALE,
-	    "it says that this registrar was removed from the cluster" },
+	{ REFUSED_REMOVED, ERR_STALE, "it says that this registrar was removed from the cluster" },
 };
 
 enum { REFUSALS = sizeof refusals / sizeof refusals[0] };
@@ -47,9 +45,8 @@ greeting_write(uint8_t out[GREETING_MAX], const struct greeting *greeting)
 static bool
 read_version(struct reader *r, char out[SOFTWARE_VERSION_MAX + 1])
 {
-	static const char allowed[] = "0123456789.+-~"
-				      "abcdefghijklmnopqrstuvwxyz"
-				      "ABCDEFGHIJKLMNOPQRSTUVWXYZ";
+	static const char allowed[] =
+	    "0123456789.+-~abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 	const uint8_t len = read_u8(r);
 
 	if (len > SOFTWARE_VERSION_MAX)
@@ -94,8 +91,7 @@ refusal_read(struct blob body)
 }
 
 enum status
-greeting_read_answer(struct greeting *out, enum peer_frame type,
-    struct blob body)
+greeting_read_answer(struct greeting *out, enum peer_frame type, struct blob body)
 {
 	if (type == PEER_GREETING)
 		return greeting_read(out, body);

@@ -28,7 +28,7 @@ enum { SOFTWARE_VERSION_MAX = 31 }; /* bytes */
 
 struct software {
 	char version[SOFTWARE_VERSION_MAX + 1]; /* "": it is not connected */
-	uint32_t conf; /* conf_fingerprint; 0: not announced */
+	uint32_t conf;                          /* conf_fingerprint; 0: not announced */
 };
 
 /* The software of this process. */
@@ -80,8 +80,7 @@ struct greeting {
 };
 
 /* Encode a GREETING. @return its length. */
-size_t greeting_write(uint8_t out[GREETING_MAX],
-    const struct greeting *greeting);
+size_t greeting_write(uint8_t out[GREETING_MAX], const struct greeting *greeting);
 
 /* Decode a GREETING.
  * @return OK; ERR_MALFORMED; ERR_NEWER: its version is not PEER_VERSION, and
@@ -96,8 +95,8 @@ MUST_CHECK enum status refusal_read(struct blob body);
 /* Decode the first frame of the other side after our own greeting.
  * @param out its greeting, if OK.
  * @return OK; errors of greeting_read and refusal_read. */
-MUST_CHECK enum status greeting_read_answer(struct greeting *out,
-    enum peer_frame type, struct blob body);
+MUST_CHECK enum status greeting_read_answer(
+    struct greeting *out, enum peer_frame type, struct blob body);
 
 /* Explain a result of refusal_read; other values as status_text. */
 const char *refusal_text(enum status status);

@@ -11,18 +11,15 @@
 
 enum {
 	INVITATION_HEAD = 105, /* bytes before the name */
-	INVITATION_MAX = INVITATION_HEAD + REGISTRAR_NAME_MAX + DNAME_MAX +
-	    APEX_DIGITS_CAP,
+	INVITATION_MAX = INVITATION_HEAD + REGISTRAR_NAME_MAX + DNAME_MAX + APEX_DIGITS_CAP,
 };
 
 _Static_assert((INVITATION_MAX + 2) / 3 * 4 < INVITATION_TEXT, "base64");
-_Static_assert((int)JOIN_MAX <= (int)PEER_FIRST_MAX,
-    "unknown senders may send it");
+_Static_assert((int)JOIN_MAX <= (int)PEER_FIRST_MAX, "unknown senders may send it");
 
 /* --- base64url, RFC 4648 5 */
 
-static const char digits[] =
-    "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+static const char digits[] = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 static size_t
 base64_write(char *out, const uint8_t *data, size_t len)
@@ -77,8 +74,7 @@ write_name(struct writer *w, const char *name)
 }
 
 char *
-invitation_format(char out[INVITATION_TEXT],
-    const struct invitation *invitation)
+invitation_format(char out[INVITATION_TEXT], const struct invitation *invitation)
 {
 	uint8_t bytes[INVITATION_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
@@ -105,8 +101,7 @@ read_name(struct reader *r, char out[REGISTRAR_NAME_MAX + 1])
 	size_t len = read_u8(r);
 	const uint8_t *name = reader_advance(r, len);
 
-	if (name == NULL || len == 0 || len > REGISTRAR_NAME_MAX ||
-	    memchr(name, 0, len) != NULL)
+	if (name == NULL || len == 0 || len > REGISTRAR_NAME_MAX || memchr(name, 0, len) != NULL)
 		return false;
 	memcpy(out, name, len);
 	out[len] = '\0';
@@ -137,14 +132,12 @@ read_invitation(struct reader *r, struct invitation *out)
 	out->id = read_u32(r);
 	read_bytes(r, out->secret, sizeof out->secret);
 	read_bytes(r, &out->key, sizeof out->key);
-	return registrar_address_read(r, &out->address) && out->id != 0 &&
-	    out->address.len != 0 && read_name(r, out->name) &&
-	    read_zone(r, &out->zone);
+	return registrar_address_read(r, &out->address) && out->id != 0 && out->address.len != 0 &&
+	    read_name(r, out->name) && read_zone(r, &out->zone);
 }
 
 enum status
-invitation_parse(struct invitation *out, const char *text,
-    struct reason *reason)
+invitation_parse(struct invitation *out, const char *text, struct reason *reason)
 {
 	static const char space[] = " \t\r\n";
 	struct invitation invitation = { .id = 0 };
@@ -158,15 +151,14 @@ invitation_parse(struct invitation *out, const char *text,
 	size_t n = base64_read(bytes, sizeof bytes, text, len);
 	if (n > 0 && bytes[0] != PEER_VERSION) {
 		reason_set(reason,
-		    "this is not an invitation, or another version of e164d "
-		    "made it: install the version that the cluster runs");
+		    "this is not an invitation, or another version of e164d made it: install the "
+		    "version that the cluster runs");
 		return ERR_NEWER;
 	}
 	struct reader r = reader_make(bytes, n);
 	if (read_u8(&r) != PEER_VERSION || !read_invitation(&r, &invitation)) {
 		reason_set(reason,
-		    "this is not a complete invitation: copy all that "
-		    "'e164ctl invite' printed");
+		    "this is not a complete invitation: copy all that 'e164ctl invite' printed");
 		return ERR_MALFORMED;
 	}
 	*out = invitation;
@@ -195,12 +187,11 @@ join_read(struct join *out, struct blob body)
 	read_bytes(&r, join.secret, sizeof join.secret);
 	if (!read_name(&r, join.name))
 		return ERR_MALFORMED;
-	enum status status = registrar_decode(&join.record,
-	    (struct blob){ r.pos, reader_left(&r) });
+	enum status status =
+	    registrar_decode(&join.record, (struct blob){ r.pos, reader_left(&r) });
 	if (status != OK)
 		return status;
-	if (join.record.state != REGISTRAR_JOINING &&
-	    join.record.state != REGISTRAR_SYNCING)
+	if (join.record.state != REGISTRAR_JOINING && join.record.state != REGISTRAR_SYNCING)
 		return ERR_MALFORMED;
 	*out = join;
 	return OK;

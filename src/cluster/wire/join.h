@@ -60,13 +60,12 @@ struct invitation {
 };
 
 /* Format as text. The caller wipes it after use. @return out. */
-char *invitation_format(char out[INVITATION_TEXT],
-    const struct invitation *invitation);
+char *invitation_format(char out[INVITATION_TEXT], const struct invitation *invitation);
 
 /* Parse the text of an invitation, with or without white space around it.
  * @return OK; ERR_MALFORMED or ERR_NEWER, with reason. */
-MUST_CHECK enum status invitation_parse(struct invitation *out,
-    const char *text, struct reason *reason);
+MUST_CHECK enum status invitation_parse(
+    struct invitation *out, const char *text, struct reason *reason);
 
 struct join {
 	uint8_t secret[INVITATION_SECRET_LEN];

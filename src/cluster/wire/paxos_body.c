@@ -67,8 +67,7 @@ consensus_write(struct writer *w, const struct paxos_message *m)
 	write_u64(w, m->nonce);
 	write_run(w, &m->remembered);
 	write_u64(w, accepted->is_set ? accepted->slot : 0);
-	write_ballot(w,
-	    accepted->is_set ? accepted->ballot : (struct ballot){ 0 });
+	write_ballot(w, accepted->is_set ? accepted->ballot : (struct ballot){ 0 });
 	write_bytes(w, value.data, value.len);
 	ensure(!w->bad);
 }
@@ -85,8 +84,7 @@ is_consistent(const struct paxos_message *m, uint8_t flags, struct blob value)
 		return false;
 	if (m->kind == PAXOS_ACCEPT)
 		return flags == 0 && value.len > 0 &&
-		    memcmp(&m->hash, &no_hash, sizeof no_hash) == 0 &&
-		    m->accepted.slot == 0 &&
+		    memcmp(&m->hash, &no_hash, sizeof no_hash) == 0 && m->accepted.slot == 0 &&
 		    ballot_compare(m->accepted.ballot, nothing.ballot) == 0;
 	if (flags == FLAG_ACCEPTED)
 		return m->kind == PAXOS_PROMISE && value.len > 0;
@@ -95,8 +93,8 @@ is_consistent(const struct paxos_message *m, uint8_t flags, struct blob value)
 }
 
 enum status
-consensus_read(struct paxos_message *out, uint32_t from, struct blob body,
-    const struct hash_ops *hash)
+consensus_read(
+    struct paxos_message *out, uint32_t from, struct blob body, const struct hash_ops *hash)
 {
 	struct reader r = reader_make(body.data, body.len);
 	struct paxos_message m = { .from = from };

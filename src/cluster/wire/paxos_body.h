@@ -49,7 +49,7 @@ void consensus_write(struct writer *w, const struct paxos_message *message);
  * @param from its sender. @param out its value points into body.
  * @return OK; ERR_MALFORMED: the caller should close the connection.
  */
-MUST_CHECK enum status consensus_read(struct paxos_message *out, uint32_t from,
-    struct blob body, const struct hash_ops *hash);
+MUST_CHECK enum status consensus_read(
+    struct paxos_message *out, uint32_t from, struct blob body, const struct hash_ops *hash);
 
 #endif

@@ -107,8 +107,7 @@ entry_read(struct entry *out, struct source *source, struct row_error *error)
 		} while (scan.is_open && next >= 0 &&
 		    (scan.error == NULL || next <= ' ' || next == ')'));
 		if (source->error != 0) {
-			reason_set(&error->reason, "%s",
-			    strerror(source->error));
+			reason_set(&error->reason, "%s", strerror(source->error));
 			return ERR_IO;
 		}
 		if (scan.is_open)

@@ -37,8 +37,8 @@ struct word {
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
  * reading may continue; ERR_IO. The last two set error.
  */
-MUST_CHECK enum status entry_read(struct entry *out, struct source *source,
-    struct row_error *error);
+MUST_CHECK enum status entry_read(
+    struct entry *out, struct source *source, struct row_error *error);
 
 /* Split the first word off *rest, in place.
  * @return false if there is none; the word is then empty. */

@@ -30,15 +30,13 @@ is_number(const char *text, uint32_t min, uint32_t max)
 	char *end = NULL;
 	unsigned long long value = strtoull(text, &end, 10);
 
-	return isdigit((uint8_t)text[0]) && *end == '\0' && value >= min &&
-	    value <= max;
+	return isdigit((uint8_t)text[0]) && *end == '\0' && value >= min && value <= max;
 }
 
 bool
 type_parse(uint16_t *out, const char *text)
 {
-	if (strncasecmp(text, "TYPE", 4) == 0 &&
-	    !is_number(text + 4, 1, UINT16_MAX))
+	if (strncasecmp(text, "TYPE", 4) == 0 && !is_number(text + 4, 1, UINT16_MAX))
 		return false;
 	*out = (uint16_t)ldns_get_rr_type_by_name(text);
 	return *out != 0;
@@ -65,8 +63,7 @@ ttl_parse(uint32_t *out, const char *text)
 		char *end = NULL;
 		const char *stop = NULL;
 		double count = (double)strtoull(text, &end, 10);
-		if (!isdigit((uint8_t)text[0]) ||
-		    strchr("smhdw", tolower((uint8_t)*end)) == NULL)
+		if (!isdigit((uint8_t)text[0]) || strchr("smhdw", tolower((uint8_t)*end)) == NULL)
 			return false;
 		const char unit[] = { '1', *end, '\0' };
 		sum += count * ldns_str2period(unit, &stop);
@@ -79,13 +76,11 @@ ttl_parse(uint32_t *out, const char *text)
 }
 
 bool
-name_parse(struct dname *out, const struct word *word,
-    const struct dname *origin)
+name_parse(struct dname *out, const struct word *word, const struct dname *origin)
 {
 	if (word->is_quoted || strcmp(word->text, "@") != 0)
 		return !word->has_quote &&
-		    dname_parse(out, word->text, strlen(word->text), origin) ==
-		    OK;
+		    dname_parse(out, word->text, strlen(word->text), origin) == OK;
 	*out = *origin;
 	return true;
 }
@@ -113,13 +108,11 @@ is_same_word(ldns_rdf_type kind, const char *given, const char *printed)
 
 	if (strcasecmp(given, printed) == 0)
 		return true;
-	if (kind != LDNS_RDF_TYPE_LOC ||
-	    given[strspn(given, "-.0123456789m")] != '\0')
+	if (kind != LDNS_RDF_TYPE_LOC || given[strspn(given, "-.0123456789m")] != '\0')
 		return false;
 	double difference = strtod(given, &end) - strtod(printed, &printed_end);
 	return difference > -0.0005 && difference < 0.0005 && end > given &&
-	    printed_end > printed &&
-	    (*end == '\0' || strcmp(end, printed_end) == 0);
+	    printed_end > printed && (*end == '\0' || strcmp(end, printed_end) == 0);
 }
 
 /* Find a word between at and end. @return the word after it, or NULL. */
@@ -175,8 +168,7 @@ static uint32_t
 number_max(ldns_rdf_type kind)
 {
 	if (kind == LDNS_RDF_TYPE_INT8 || kind == LDNS_RDF_TYPE_ALG ||
-	    kind == LDNS_RDF_TYPE_CERTIFICATE_USAGE ||
-	    kind == LDNS_RDF_TYPE_SELECTOR ||
+	    kind == LDNS_RDF_TYPE_CERTIFICATE_USAGE || kind == LDNS_RDF_TYPE_SELECTOR ||
 	    kind == LDNS_RDF_TYPE_MATCHING_TYPE)
 		return UINT8_MAX;
 	if (kind == LDNS_RDF_TYPE_INT16 || kind == LDNS_RDF_TYPE_CERT_ALG)
@@ -195,8 +187,7 @@ is_safe_word(ldns_rdf_type kind, const struct word *word)
 	/* Some numbers have mnemonics. Certificate type 0 is reserved (RFC 4398
 	 * 2.1), and ldns leaks memory when it rejects it. */
 	if (number_max(kind) > 0 && !isalpha((uint8_t)word->text[0]))
-		return is_number(word->text, kind == LDNS_RDF_TYPE_CERT_ALG,
-		    number_max(kind));
+		return is_number(word->text, kind == LDNS_RDF_TYPE_CERT_ALG, number_max(kind));
 	return !word->has_quote;
 }
 
@@ -228,8 +219,7 @@ parse_field(struct writer *out, ldns_rdf_type kind, bool is_last, char **rest,
 	}
 	if (kind != LDNS_RDF_TYPE_DNAME && is_safe_word(kind, &word))
 		field = ldns_rdf_new_frm_str(kind, word.text);
-	bool is_valid = field != NULL &&
-	    (!is_complex || prints_as(field, word.text));
+	bool is_valid = field != NULL && (!is_complex || prints_as(field, word.text));
 	if (!is_valid)
 		reason_set(reason, "'%s' is malformed or out of range", shown);
 	else if (ldns_rdf_size(field) > 0)
@@ -251,29 +241,26 @@ parse_generic(struct writer *out, char *text, struct reason *reason)
 	struct word len;
 
 	(void)word_next(&len, &text);
-	if (!is_blank(text) &&
-	    parse_field(out, LDNS_RDF_TYPE_HEX, true, &text, NULL, reason) !=
-		OK)
+	if (!is_blank(text) && parse_field(out, LDNS_RDF_TYPE_HEX, true, &text, NULL, reason) != OK)
 		return ERR_MALFORMED;
 	const uint32_t found = (uint32_t)writer_len(out);
 	if (is_number(len.text, found, found))
 		return OK;
-	reason_set(reason, "the length is '%.20s', but %u bytes follow",
-	    len.text, (unsigned)found);
+	reason_set(reason, "the length is '%.20s', but %u bytes follow", len.text, (unsigned)found);
 	return ERR_MALFORMED;
 }
 
 static enum status
-parse_fields(struct writer *out, uint16_t type, char *text,
-    const struct dname *origin, struct reason *reason)
+parse_fields(struct writer *out, uint16_t type, char *text, const struct dname *origin,
+    struct reason *reason)
 {
 	const ldns_rr_descriptor *fields = ldns_rr_descript(type);
 	const size_t max = ldns_rr_descriptor_maximum(fields);
 	size_t n = 0;
 
 	for (; n < max && !is_blank(text); n++) {
-		if (parse_field(out, ldns_rr_descriptor_field_type(fields, n),
-			n + 1 == max, &text, origin, reason) != OK)
+		if (parse_field(out, ldns_rr_descriptor_field_type(fields, n), n + 1 == max, &text,
+			origin, reason) != OK)
 			return ERR_MALFORMED;
 	}
 	if (n < ldns_rr_descriptor_minimum(fields))
@@ -286,8 +273,8 @@ parse_fields(struct writer *out, uint16_t type, char *text,
 }
 
 enum status
-rdata_parse(uint8_t *out, size_t *out_len, uint16_t type, char *text,
-    const struct dname *origin, struct reason *reason)
+rdata_parse(uint8_t *out, size_t *out_len, uint16_t type, char *text, const struct dname *origin,
+    struct reason *reason)
 {
 	struct writer w = writer_make(out, RDATA_MAX);
 
@@ -320,23 +307,18 @@ print_fields(ldns_buffer *out, uint16_t type, struct blob rdata)
 		put_u16(wire, (uint16_t)rdata.len);
 		memcpy(wire + 2, rdata.data, rdata.len);
 		ldns_rr_set_type(rr, (ldns_rr_type)type);
-		is_ok = ldns_wire2rdf(rr, wire, 2 + rdata.len, &at) ==
-		    LDNS_STATUS_OK;
+		is_ok = ldns_wire2rdf(rr, wire, 2 + rdata.len, &at) == LDNS_STATUS_OK;
 	}
 	for (size_t i = 0; is_ok && i < ldns_rr_rd_count(rr); i++) {
 		const ldns_rdf *field = ldns_rr_rdf(rr, i);
 		if (ldns_rdf_get_type(field) == LDNS_RDF_TYPE_DNAME) {
 			/* ldns would not escape a quote in a name */
-			struct dname name = {
-				.len = (uint8_t)ldns_rdf_size(field)
-			};
+			struct dname name = { .len = (uint8_t)ldns_rdf_size(field) };
 			char text[NAME_TEXT_MAX];
 			memcpy(name.bytes, ldns_rdf_data(field), name.len);
-			ldns_buffer_printf(out, "%s",
-			    dname_format(text, sizeof text, &name));
+			ldns_buffer_printf(out, "%s", dname_format(text, sizeof text, &name));
 		} else {
-			is_ok = ldns_rdf2buffer_str(out, field) ==
-			    LDNS_STATUS_OK;
+			is_ok = ldns_rdf2buffer_str(out, field) == LDNS_STATUS_OK;
 		}
 		ldns_buffer_printf(out, " ");
 	}
@@ -355,8 +337,7 @@ reads_back(const char *text, uint16_t type, struct blob rdata)
 	size_t len = 0;
 
 	/* ldns does not escape these in the parameters of an SVCB */
-	bool is_same = (type == TYPE_URI || type == TYPE_CAA ||
-			   strpbrk(text, "\";()") == NULL) &&
+	bool is_same = (type == TYPE_URI || type == TYPE_CAA || strpbrk(text, "\";()") == NULL) &&
 	    copy != NULL && again != NULL &&
 	    rdata_parse(again, &len, type, copy, &root, NULL) == OK &&
 	    blob_equal((struct blob){ again, len }, rdata);
@@ -380,12 +361,11 @@ rdata_format(char *out, uint16_t type, struct blob rdata)
 	}
 	ldns_buffer_free(buffer);
 	if (len > 0 &&
-	    (layout[strspn(layout, plain_letters)] == '\0' ||
-		reads_back(out, type, rdata)))
+	    (layout[strspn(layout, plain_letters)] == '\0' || reads_back(out, type, rdata)))
 		return len;
 	len = (size_t)snprintf(out, RDATA_TEXT_MAX, "\\# %zu", rdata.len);
 	for (size_t i = 0; i < rdata.len; i++)
-		len += (size_t)snprintf(out + len, RDATA_TEXT_MAX - len,
-		    "%s%02x", i == 0 ? " " : "", rdata.data[i]);
+		len += (size_t)snprintf(
+		    out + len, RDATA_TEXT_MAX - len, "%s%02x", i == 0 ? " " : "", rdata.data[i]);
 	return len;
 }

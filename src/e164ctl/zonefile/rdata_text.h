@@ -37,8 +37,7 @@ bool ttl_parse(uint32_t *out, const char *text);
 
 /* Read a name, which may be relative to origin, or "@". @return false if it is
  * malformed. */
-bool name_parse(struct dname *out, const struct word *word,
-    const struct dname *origin);
+bool name_parse(struct dname *out, const struct word *word, const struct dname *origin);
 
 /*
  * Convert rdata from presentation format to wire format.
@@ -48,8 +47,8 @@ bool name_parse(struct dname *out, const struct word *word,
  * @param origin origin of relative names.
  * @return OK; ERR_MALFORMED with reason.
  */
-MUST_CHECK enum status rdata_parse(uint8_t *out, size_t *out_len, uint16_t type,
-    char *text, const struct dname *origin, struct reason *reason);
+MUST_CHECK enum status rdata_parse(uint8_t *out, size_t *out_len, uint16_t type, char *text,
+    const struct dname *origin, struct reason *reason);
 
 /*
  * Convert rdata to presentation format. rdata_parse restores the same bytes.

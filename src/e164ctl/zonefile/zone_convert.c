@@ -44,16 +44,15 @@ write_record(FILE *out, struct zone_conversion *zone, struct file_names *blocks,
 	record.at.line |= index << PATH_SHIFT;
 	const uint64_t key = file_name_key(record.rr.owner);
 	if (key != 0 && file_name_is_block(key))
-		file_names_add(blocks,
-		    (struct file_name){
-			key, mix_bytes(record.rr.type, record.rr.rdata) });
+		file_names_add(
+		    blocks, (struct file_name){ key, mix_bytes(record.rr.type, record.rr.rdata) });
 	raw_write(out, &record);
 	arena_fini(&arena);
 }
 
 static enum status
-write_records(FILE *out, struct zone_conversion *zone,
-    struct file_names *blocks, struct reason *reason)
+write_records(
+    FILE *out, struct zone_conversion *zone, struct file_names *blocks, struct reason *reason)
 {
 	struct owner name = { .len = 0 }; /* of the last records */
 	off_t name_start = 0;
@@ -62,8 +61,7 @@ write_records(FILE *out, struct zone_conversion *zone,
 	struct row_error error;
 	enum status status;
 
-	while ((status = zone_reader_next(zone->reader, &record, &error)) ==
-		OK ||
+	while ((status = zone_reader_next(zone->reader, &record, &error)) == OK ||
 	    status == ERR_MALFORMED) {
 		if (status != OK)
 			zone->report(zone->arg, &error, false);
@@ -82,8 +80,8 @@ write_records(FILE *out, struct zone_conversion *zone,
 	}
 	if (status == ERR_NOT_FOUND)
 		return OK;
-	reason_set(reason, "%.150s:%" PRIu64 ":1: %.300s", error.path,
-	    error.at.line, error.reason.text);
+	reason_set(
+	    reason, "%.150s:%" PRIu64 ":1: %.300s", error.path, error.at.line, error.reason.text);
 	return status;
 }
 
@@ -94,8 +92,7 @@ finish(FILE *file, struct reason *reason)
 	if (file != NULL && fflush(file) == 0 && !ferror(file) &&
 	    ftruncate(fileno(file), ftello(file)) == 0)
 		return OK;
-	reason_set(reason, "cannot write a temporary file: %s",
-	    strerror(errno));
+	reason_set(reason, "cannot write a temporary file: %s", strerror(errno));
 	return ERR_IO;
 }
 
@@ -116,21 +113,19 @@ count_copies(struct file_names *blocks)
 			above.tn = tn_prefix(above.tn, tn_count(above.tn) - 1);
 		for (; i < blocks->n && blocks->names[i].key == key; i++)
 			is_copy &= file_names_has_entry(blocks,
-			    (struct file_name){ file_name_key_of(above),
-				blocks->names[i].value });
+			    (struct file_name){ file_name_key_of(above), blocks->names[i].value });
 		n += is_copy;
 	}
 	return n;
 }
 
 enum status
-zone_convert(FILE **out, struct zone_conversion *zone, const char *path,
-    const struct dname *apex, struct reason *reason)
+zone_convert(FILE **out, struct zone_conversion *zone, const char *path, const struct dname *apex,
+    struct reason *reason)
 {
 	struct file_names blocks = { .n = 0 };
 
-	enum status status = zone_reader_open(&zone->reader, path, apex,
-	    reason);
+	enum status status = zone_reader_open(&zone->reader, path, apex, reason);
 	if (status != OK)
 		return status;
 	*out = tmpfile();

@@ -14,8 +14,7 @@
 
 /* Zero it, and set report and arg. */
 struct zone_conversion {
-	void (*report)(void *arg, const struct row_error *error,
-	    bool is_warning);
+	void (*report)(void *arg, const struct row_error *error, bool is_warning);
 	void *arg;
 	struct zone_reader *reader; /* owns the paths; the caller closes it */
 	const char *paths[1 + ZONE_INCLUDES_MAX];
@@ -29,15 +28,14 @@ struct zone_conversion {
  * @param out a temporary file, which the caller closes.
  * @return OK, also after faulty lines; ERR_NOT_OURS, ERR_IO with reason.
  */
-MUST_CHECK enum status zone_convert(FILE **out, struct zone_conversion *zone,
-    const char *path, const struct dname *apex, struct reason *reason);
+MUST_CHECK enum status zone_convert(FILE **out, struct zone_conversion *zone, const char *path,
+    const struct dname *apex, struct reason *reason);
 
 /*
  * Find the file that a raw record came from.
  * @param line in: that of the raw record; out: the line in that file.
  * @return NULL if it is not known.
  */
-const char *zone_convert_path(const struct zone_conversion *zone,
-    uint64_t *line);
+const char *zone_convert_path(const struct zone_conversion *zone, uint64_t *line);
 
 #endif

@@ -58,20 +58,18 @@ struct zone_head {
 
 /* DNSSEC types, whose records would be invalid here: RFC 4034, 5155, 7344,
  * 8976, and SIG, KEY, NXT of RFC 2535. */
-static const char *const signer_types[] = { "RRSIG", "NSEC", "NSEC3",
-	"NSEC3PARAM", "DNSKEY", "CDS", "CDNSKEY", "ZONEMD", "SIG", "KEY",
-	"NXT" };
+static const char *const signer_types[] = { "RRSIG", "NSEC", "NSEC3", "NSEC3PARAM", "DNSKEY", "CDS",
+	"CDNSKEY", "ZONEMD", "SIG", "KEY", "NXT" };
 
 enum status
-zone_reader_open(struct zone_reader **out, const char *path,
-    const struct dname *apex, struct reason *reason)
+zone_reader_open(
+    struct zone_reader **out, const char *path, const struct dname *apex, struct reason *reason)
 {
 	struct zone_reader *reader = xcalloc(1, sizeof *reader);
 
 	reader->apex = *apex;
 	reader->files[0].origin = *apex;
-	enum status status = source_open(&reader->files[0].source, path,
-	    reason);
+	enum status status = source_open(&reader->files[0].source, path, reason);
 	if (status != OK) {
 		free(reader);
 		return status;
@@ -125,8 +123,8 @@ refuse(struct row_error *error, const char *why)
 }
 
 static enum status
-read_name(struct zone_reader *reader, const struct word *word,
-    struct dname *out, struct row_error *error)
+read_name(
+    struct zone_reader *reader, const struct word *word, struct dname *out, struct row_error *error)
 {
 	if (name_parse(out, word, &top_file(reader)->origin))
 		return OK;
@@ -153,8 +151,8 @@ include_path(char *out, size_t cap, const char *base, const char *path)
 
 /* Handle $INCLUDE. @param name the initial origin; NULL for the current one. */
 static enum status
-on_include(struct zone_reader *reader, const char *file_name,
-    const struct word *name, struct row_error *error)
+on_include(struct zone_reader *reader, const char *file_name, const struct word *name,
+    struct row_error *error)
 {
 	char path[PATH_MAX];
 	struct dname origin = top_file(reader)->origin;
@@ -164,18 +162,13 @@ on_include(struct zone_reader *reader, const char *file_name,
 	/* every open file but the first will end up in `paths` too */
 	if (reader->depth == ZONE_DEPTH_MAX ||
 	    reader->n_paths + reader->depth - 1 >= ZONE_INCLUDES_MAX) {
-		reason_set(&error->reason,
-		    "more than %d files, or nested "
-		    "more than %d deep",
+		reason_set(&error->reason, "more than %d files, or nested more than %d deep",
 		    ZONE_INCLUDES_MAX, ZONE_DEPTH_MAX);
 		return ERR_MALFORMED;
 	}
-	if (!include_path(path, sizeof path, top_file(reader)->source.path,
-		file_name)) {
-		reason_set(&error->reason,
-		    "'%.60s' is not below the "
-		    "directory of this file",
-		    file_name);
+	if (!include_path(path, sizeof path, top_file(reader)->source.path, file_name)) {
+		reason_set(
+		    &error->reason, "'%.60s' is not below the directory of this file", file_name);
 		return ERR_MALFORMED;
 	}
 	struct zone_file *file = &reader->files[reader->depth];
@@ -199,26 +192,20 @@ on_directive(struct zone_reader *reader, struct row_error *error)
 	if (strcasecmp(words[0].text, "$ORIGIN") == 0) {
 		if (n != 2)
 			return refuse(error, "expected $ORIGIN and one name");
-		return read_name(reader, &words[1], &top_file(reader)->origin,
-		    error);
+		return read_name(reader, &words[1], &top_file(reader)->origin, error);
 	}
 	if (strcasecmp(words[0].text, "$INCLUDE") == 0) {
 		if (n != 2 && n != 3)
-			return refuse(error,
-			    "expected $INCLUDE, a file and at most one name");
-		return on_include(reader, words[1].text,
-		    n == 3 ? &words[2] : NULL, error);
+			return refuse(error, "expected $INCLUDE, a file and at most one name");
+		return on_include(reader, words[1].text, n == 3 ? &words[2] : NULL, error);
 	}
 	if (strcasecmp(words[0].text, "$TTL") != 0) {
 		reason_set(&error->reason,
-		    "'%.60s' is not supported: expected "
-		    "$ORIGIN, $TTL or $INCLUDE",
-		    words[0].text);
+		    "'%.60s' is not supported: expected $ORIGIN, $TTL or $INCLUDE", words[0].text);
 		return ERR_MALFORMED;
 	}
 	if (n != 2 || !ttl_parse(&ttl, words[1].text) || ttl > INT32_MAX)
-		return refuse(error,
-		    "expected $TTL and a time up to 2147483647 seconds");
+		return refuse(error, "expected $TTL and a time up to 2147483647 seconds");
 	reader->ttl = ttl;
 	reader->has_ttl = true;
 	reader->has_default_ttl = true;
@@ -242,20 +229,17 @@ read_owner(struct zone_reader *reader, struct row_error *error)
 	}
 	if (reader->owner.len > 0)
 		return OK;
-	return refuse(error,
-	    "the record needs a name at the beginning of its line");
+	return refuse(error, "the record needs a name at the beginning of its line");
 }
 
 /* Reject names outside the zone and names reserved for the registry. */
 static enum status
-check_owner(struct zone_reader *reader, struct zone_head *head,
-    struct row_error *error)
+check_owner(struct zone_reader *reader, struct zone_head *head, struct row_error *error)
 {
 	char name[NAME_TEXT_MAX];
 	char zone[NAME_TEXT_MAX];
 
-	enum status status = owner_from_dname(&head->owner, &reader->owner,
-	    &reader->apex);
+	enum status status = owner_from_dname(&head->owner, &reader->owner, &reader->apex);
 	if (status == OK &&
 	    (owner_scope(owner_blob(&head->owner)) == SCOPE_PUBLIC ||
 		owner_scope(owner_blob(&head->owner)) == SCOPE_WHOIS)) {
@@ -264,18 +248,16 @@ check_owner(struct zone_reader *reader, struct zone_head *head,
 	}
 	dname_format(name, sizeof name, &reader->owner);
 	if (status == OK)
-		reason_set(&error->reason,
-		    "%.200s: the registry uses this name itself", name);
+		reason_set(&error->reason, "%.200s: the registry uses this name itself", name);
 	else
-		reason_set(&error->reason, "%.200s is not in the zone %.200s",
-		    name, dname_format(zone, sizeof zone, &reader->apex));
+		reason_set(&error->reason, "%.200s is not in the zone %.200s", name,
+		    dname_format(zone, sizeof zone, &reader->apex));
 	return ERR_MALFORMED;
 }
 
 /* Read TTL and class, in either order, and the type (RFC 1035 5.1). */
 static enum status
-read_type(struct zone_reader *reader, struct zone_head *head,
-    struct row_error *error)
+read_type(struct zone_reader *reader, struct zone_head *head, struct row_error *error)
 {
 	struct word word;
 	bool has_class = false;
@@ -285,13 +267,10 @@ read_type(struct zone_reader *reader, struct zone_head *head,
 			return refuse(error, "the record's type is missing");
 		if (!head->has_ttl && isdigit((uint8_t)word.text[0])) {
 			head->has_ttl = true;
-			if (!ttl_parse(&head->ttl, word.text) ||
-			    head->ttl > INT32_MAX)
-				return refuse(error,
-				    "expected a TTL up to 2147483647 seconds");
+			if (!ttl_parse(&head->ttl, word.text) || head->ttl > INT32_MAX)
+				return refuse(error, "expected a TTL up to 2147483647 seconds");
 		} else if (!has_class &&
-		    (strcasecmp(word.text, "IN") == 0 ||
-			strcasecmp(word.text, "CLASS1") == 0)) {
+		    (strcasecmp(word.text, "IN") == 0 || strcasecmp(word.text, "CLASS1") == 0)) {
 			has_class = true;
 		} else {
 			break;
@@ -300,11 +279,9 @@ read_type(struct zone_reader *reader, struct zone_head *head,
 	head->type_text = word.text;
 	if (type_parse(&head->type, word.text))
 		return OK;
-	bool is_class = strcasecmp(word.text, "CH") == 0 ||
-	    strcasecmp(word.text, "HS") == 0;
+	bool is_class = strcasecmp(word.text, "CH") == 0 || strcasecmp(word.text, "HS") == 0;
 	reason_set(&error->reason,
-	    is_class ? "class '%.60s' is not supported, only IN" :
-		       "unknown record type '%.60s'",
+	    is_class ? "class '%.60s' is not supported, only IN" : "unknown record type '%.60s'",
 	    word.text);
 	return ERR_MALFORMED;
 }
@@ -312,36 +289,33 @@ read_type(struct zone_reader *reader, struct zone_head *head,
 static bool
 is_signer_type(const struct zone_head *head)
 {
-	for (size_t i = 0; i < sizeof signer_types / sizeof signer_types[0];
-	     i++) {
+	for (size_t i = 0; i < sizeof signer_types / sizeof signer_types[0]; i++) {
 		if (strcasecmp(head->type_text, signer_types[i]) == 0)
 			return true;
 	}
-	return head->type == TYPE_RRSIG || head->type == TYPE_NSEC ||
-	    head->type == TYPE_NSEC3 || head->type == TYPE_NSEC3PARAM ||
-	    head->type == TYPE_DNSKEY;
+	return head->type == TYPE_RRSIG || head->type == TYPE_NSEC || head->type == TYPE_NSEC3 ||
+	    head->type == TYPE_NSEC3PARAM || head->type == TYPE_DNSKEY;
 }
 
 static enum status
-read_data(struct zone_reader *reader, const struct zone_head *head, size_t *len,
-    struct row_error *error)
+read_data(
+    struct zone_reader *reader, const struct zone_head *head, size_t *len, struct row_error *error)
 {
 	char type[TYPE_TEXT_MAX];
 	struct reason why;
 
-	if (rdata_parse(reader->rdata, len, head->type, reader->rest,
-		&top_file(reader)->origin, &why) == OK)
+	if (rdata_parse(reader->rdata, len, head->type, reader->rest, &top_file(reader)->origin,
+		&why) == OK)
 		return OK;
-	reason_set(&error->reason, "%s: %.400s", type_format(type, head->type),
-	    why.text);
+	reason_set(&error->reason, "%s: %.400s", type_format(type, head->type), why.text);
 	return ERR_MALFORMED;
 }
 
 /* Find the TTL: the record's own, $TTL, that of the last record, or the SOA's
  * minimum. */
 static enum status
-find_ttl(struct zone_reader *reader, struct zone_head *head, size_t rdata_len,
-    struct row_error *error)
+find_ttl(
+    struct zone_reader *reader, struct zone_head *head, size_t rdata_len, struct row_error *error)
 {
 	if (!head->has_ttl && reader->has_ttl) {
 		head->ttl = reader->ttl;
@@ -349,9 +323,8 @@ find_ttl(struct zone_reader *reader, struct zone_head *head, size_t rdata_len,
 		struct reader r = reader_make(reader->rdata + rdata_len - 4, 4);
 		head->ttl = read_u32(&r) & INT32_MAX;
 	} else if (!head->has_ttl) {
-		reason_set(&error->reason,
-		    "the TTL is missing: add it here, or put a $TTL line "
-		    "before");
+		reason_set(
+		    &error->reason, "the TTL is missing: add it here, or put a $TTL line before");
 		return ERR_MALFORMED;
 	}
 	if (!reader->has_default_ttl) {
@@ -363,19 +336,16 @@ find_ttl(struct zone_reader *reader, struct zone_head *head, size_t rdata_len,
 
 /* Reject the file if it has the SOA of another zone. */
 static enum status
-check_zone(struct zone_reader *reader, const struct zone_head *head,
-    struct row_error *error)
+check_zone(struct zone_reader *reader, const struct zone_head *head, struct row_error *error)
 {
 	char name[NAME_TEXT_MAX];
 	char zone[NAME_TEXT_MAX];
 
-	if (head->type != TYPE_SOA ||
-	    dname_equal(&reader->owner, &reader->apex))
+	if (head->type != TYPE_SOA || dname_equal(&reader->owner, &reader->apex))
 		return OK;
 
 	reason_set(&error->reason,
-	    "this is a file of the zone %.200s, but the registry has the zone "
-	    "%.200s",
+	    "this is a file of the zone %.200s, but the registry has the zone %.200s",
 	    dname_format(name, sizeof name, &reader->owner),
 	    dname_format(zone, sizeof zone, &reader->apex));
 	return ERR_NOT_OURS;
@@ -383,8 +353,7 @@ check_zone(struct zone_reader *reader, const struct zone_head *head,
 
 /* If an out-of-zone record is an SOA, report which zone the file belongs to. */
 static enum status
-report_foreign(struct zone_reader *reader, struct zone_head *head,
-    struct row_error *error)
+report_foreign(struct zone_reader *reader, struct zone_head *head, struct row_error *error)
 {
 	struct row_error other = { .reason = { "" } };
 
@@ -395,8 +364,7 @@ report_foreign(struct zone_reader *reader, struct zone_head *head,
 
 /* Read a record. @return OK, with class 0 if the record is skipped. */
 static enum status
-read_record(struct zone_reader *reader, struct row_record *out,
-    struct row_error *error)
+read_record(struct zone_reader *reader, struct row_record *out, struct row_error *error)
 {
 	struct zone_head head = { .has_ttl = false };
 	size_t len = 0;
@@ -413,8 +381,7 @@ read_record(struct zone_reader *reader, struct row_record *out,
 		reader->n_signatures++;
 		return OK;
 	}
-	reader->is_export |= reader->entry.is_derived ||
-	    reader->entry.is_hidden;
+	reader->is_export |= reader->entry.is_derived || reader->entry.is_hidden;
 	if (reader->entry.is_derived) {
 		reader->n_derived++;
 		return OK;
@@ -427,8 +394,8 @@ read_record(struct zone_reader *reader, struct row_record *out,
 	if (status != OK)
 		return status;
 	out->at = error->at;
-	out->rr = (struct request_rr){ owner_blob(&error->owner), head.type,
-		CLASS_IN, head.ttl, { reader->rdata, len } };
+	out->rr = (struct request_rr){ owner_blob(&error->owner), head.type, CLASS_IN, head.ttl,
+		{ reader->rdata, len } };
 	return OK;
 }
 
@@ -447,13 +414,11 @@ end_file(struct zone_reader *reader)
 }
 
 enum status
-zone_reader_next(struct zone_reader *reader, struct row_record *out,
-    struct row_error *error)
+zone_reader_next(struct zone_reader *reader, struct row_record *out, struct row_error *error)
 {
 	out->rr.rclass = 0;
 	while (out->rr.rclass == 0) {
-		enum status status = entry_read(&reader->entry,
-		    &top_file(reader)->source, error);
+		enum status status = entry_read(&reader->entry, &top_file(reader)->source, error);
 		if (status == ERR_NOT_FOUND && reader->depth > 1) {
 			end_file(reader);
 			continue;

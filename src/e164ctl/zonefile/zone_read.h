@@ -23,8 +23,8 @@ enum {
  * Open a file. @param apex name of the zone and first origin; copied.
  * @return OK; ERR_IO with reason.
  */
-MUST_CHECK enum status zone_reader_open(struct zone_reader **out,
-    const char *path, const struct dname *apex, struct reason *reason);
+MUST_CHECK enum status zone_reader_open(
+    struct zone_reader **out, const char *path, const struct dname *apex, struct reason *reason);
 void zone_reader_close(struct zone_reader *reader);
 
 /*
@@ -37,8 +37,8 @@ void zone_reader_close(struct zone_reader *reader);
  * reading may continue; ERR_NOT_OURS (the file belongs to another zone) or
  * ERR_IO, which are fatal. The last three set error.
  */
-MUST_CHECK enum status zone_reader_next(struct zone_reader *reader,
-    struct row_record *out, struct row_error *error);
+MUST_CHECK enum status zone_reader_next(
+    struct zone_reader *reader, struct row_record *out, struct row_error *error);
 
 /* How many DNSSEC records, and records marked as derived, were skipped. */
 uint64_t zone_reader_signatures(const struct zone_reader *reader);

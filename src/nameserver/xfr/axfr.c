@@ -8,14 +8,12 @@
 #include "model/rrset.h"
 
 void
-axfr_init(struct axfr *axfr, const struct image_version *version,
-    const struct zone_soa *soa, struct arena *arena)
+axfr_init(struct axfr *axfr, const struct image_version *version, const struct zone_soa *soa,
+    struct arena *arena)
 {
 	const struct blob apex = { .data = NULL };
 
-	*axfr = (struct axfr){
-		.version = version, .soa = *soa, .arena = arena
-	};
+	*axfr = (struct axfr){ .version = version, .soa = *soa, .arena = arena };
 	image_walk_begin(&axfr->walk, version, WALK_SERVED, apex, apex);
 	ensure(image_find_exact(version, apex, &axfr->walk.node));
 }
@@ -26,8 +24,7 @@ static bool
 next_rrset(struct axfr *axfr)
 {
 	do {
-		while (!image_rrset_next(&axfr->walk.node, &axfr->cursor,
-		    &axfr->rrset)) {
+		while (!image_rrset_next(&axfr->walk.node, &axfr->cursor, &axfr->rrset)) {
 			axfr->has_ended = !image_walk_next(&axfr->walk);
 			if (axfr->has_ended)
 				return false;
@@ -41,8 +38,8 @@ next_rrset(struct axfr *axfr)
 /* Write the records of the current RRset that are among rrsets.
  * @param n in, out: how many of its records came before these. */
 static bool
-put_records(struct axfr *axfr, struct pack *pack, struct blob owner,
-    struct blob rrsets, unsigned *n)
+put_records(
+    struct axfr *axfr, struct pack *pack, struct blob owner, struct blob rrsets, unsigned *n)
 {
 	struct rrset rrset;
 	struct blob rdata;
@@ -52,8 +49,7 @@ put_records(struct axfr *axfr, struct pack *pack, struct blob owner,
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		if ((*n)++ < axfr->n_sent)
 			continue;
-		if (!pack_record(pack, owner, rrset.type, axfr->rrset.ttl,
-			rdata))
+		if (!pack_record(pack, owner, rrset.type, axfr->rrset.ttl, rdata))
 			return false;
 		axfr->n_sent++;
 	}
@@ -89,9 +85,8 @@ axfr_fill(struct axfr *axfr, struct pack *pack)
 	}
 	while (!axfr->has_ended && (axfr->has_rrset || next_rrset(axfr))) {
 		bool is_whole = axfr->n_sent == 0;
-		bool is_written = is_whole &&
-		    pack_rrset(pack, owner_blob(&axfr->walk.owner),
-			&axfr->rrset);
+		bool is_written =
+		    is_whole && pack_rrset(pack, owner_blob(&axfr->walk.owner), &axfr->rrset);
 		/* do not send an SOA alone: in IXFR it means "no changes" */
 		if (!is_written && pack->n_records > 1 && is_whole)
 			return FILL_FULL;

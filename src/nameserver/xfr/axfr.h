@@ -30,8 +30,8 @@ struct axfr {
 };
 
 /* Begin a transfer. @param version has an SOA. */
-void axfr_init(struct axfr *axfr, const struct image_version *version,
-    const struct zone_soa *soa, struct arena *arena);
+void axfr_init(struct axfr *axfr, const struct image_version *version, const struct zone_soa *soa,
+    struct arena *arena);
 
 /* Fill a message. @return FILL_FAILED: a record is longer than any message. */
 enum fill axfr_fill(struct axfr *axfr, struct pack *pack);

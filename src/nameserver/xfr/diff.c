@@ -36,21 +36,17 @@ revert_slot(struct diff *diff, struct arena *scratch)
 	struct blob value;
 
 	arena_reset(scratch);
-	enum status status = source->changeset(source->arg, diff->slot, scratch,
-	    &value);
+	enum status status = source->changeset(source->arg, diff->slot, scratch, &value);
 	if (status != OK)
 		return status;
-	if (changeset_decode(scratch, &header, &transactions, &n_transactions,
-		value) != OK ||
+	if (changeset_decode(scratch, &header, &transactions, &n_transactions, value) != OK ||
 	    header.slot != diff->slot)
 		return ERR_CORRUPT;
 	diff->slot--;
 	diff->read_len += value.len;
 	while (n_transactions > 0 && status == OK) {
-		const struct transaction
-		    *transaction = &transactions[--n_transactions];
-		for (size_t i = 0; i < transaction->n_changes && status == OK;
-		     i++)
+		const struct transaction *transaction = &transactions[--n_transactions];
+		for (size_t i = 0; i < transaction->n_changes && status == OK; i++)
 			status = revert_change(diff, &transaction->changes[i]);
 	}
 	return status;
@@ -74,8 +70,7 @@ revert_slots(struct diff *diff, struct arena *scratch)
 			return ERR_TOO_LONG;
 	}
 	/* all records differ if only one of the two zones is signed */
-	return diff->is_signed == (diff->signing.n_keys > 0) ? OK :
-							       ERR_NOT_FOUND;
+	return diff->is_signed == (diff->signing.n_keys > 0) ? OK : ERR_NOT_FOUND;
 }
 
 /* --- listing the names */
@@ -89,14 +84,12 @@ compare_names(const void *left, const void *right)
 	int order = chain_compare(a->apex, a->owner, b->owner);
 
 	return order != 0 ? order :
-			    (a->before.data == a->after.data) -
-		(b->before.data == b->after.data);
+			    (a->before.data == a->after.data) - (b->before.data == b->after.data);
 }
 
 /* @param before, after in the diff's arena. */
 static void
-add_name(struct diff *diff, struct blob owner, struct blob before,
-    struct blob after)
+add_name(struct diff *diff, struct blob owner, struct blob before, struct blob after)
 {
 	struct diff_name *name = arena_alloc(&diff->arena, sizeof *name);
 
@@ -133,26 +126,24 @@ add_unchanged(struct diff *diff, struct blob owner, struct arena *scratch)
 	struct node node;
 
 	image_get_served(diff->range.version, owner, scratch, &node);
-	const struct blob records = copy_records(diff,
-	    node_served(scratch, &node), &diff->previous[1]);
+	const struct blob records =
+	    copy_records(diff, node_served(scratch, &node), &diff->previous[1]);
 	add_name(diff, owner, records, records);
 }
 
 /* List the names whose NSEC record a changed name affects. */
 static void
-add_neighbors(struct diff *diff, struct blob owner, struct blob before,
-    struct blob after, struct arena *scratch)
+add_neighbors(struct diff *diff, struct blob owner, struct blob before, struct blob after,
+    struct arena *scratch)
 {
 	const struct image_version *version = diff->range.version;
 	struct image_walk walk UNINITIALIZED;
 	struct owner previous;
 
-	if (chain_may_occlude(owner) &&
-	    rrsets_have_cut(before) != rrsets_have_cut(after)) {
+	if (chain_may_occlude(owner) && rrsets_have_cut(before) != rrsets_have_cut(after)) {
 		diff->has_other_cuts = true;
 		image_walk_begin(&walk, version, WALK_SERVED, owner, owner);
-		while (diff->arena.total <= DIFF_ZONE_MAX &&
-		    image_walk_next(&walk)) {
+		while (diff->arena.total <= DIFF_ZONE_MAX && image_walk_next(&walk)) {
 			arena_reset(scratch);
 			add_unchanged(diff, owner_blob(&walk.owner), scratch);
 		}
@@ -165,8 +156,7 @@ add_neighbors(struct diff *diff, struct blob owner, struct blob before,
 }
 
 static void
-add_changed(struct diff *diff, const struct rewind_name *name,
-    struct arena *scratch)
+add_changed(struct diff *diff, const struct rewind_name *name, struct arena *scratch)
 {
 	const struct blob owner = owner_blob(&name->owner);
 	struct blob before = node_served(scratch, &name->before);
@@ -189,16 +179,13 @@ add_changed(struct diff *diff, const struct rewind_name *name,
 static void
 index_names(struct diff *diff)
 {
-	struct diff_name **sorted = arena_alloc(&diff->arena,
-	    diff->n_sorted * sizeof *sorted);
+	struct diff_name **sorted = arena_alloc(&diff->arena, diff->n_sorted * sizeof *sorted);
 	size_t n = 0;
 
 	diff->names = list_sorter_end(&diff->sorter);
-	for (struct diff_name *name = diff->names; name != NULL;
-	     name = name->next) {
+	for (struct diff_name *name = diff->names; name != NULL; name = name->next) {
 		sorted[n++] = name;
-		while (name->next != NULL &&
-		    blob_equal(name->next->owner, name->owner))
+		while (name->next != NULL && blob_equal(name->next->owner, name->owner))
 			name->next = name->next->next;
 	}
 	diff->sorted = sorted;
@@ -213,8 +200,7 @@ list_names(struct diff *diff, struct arena *scratch)
 
 	while (diff->arena.total <= DIFF_ZONE_MAX) {
 		arena_reset(scratch);
-		enum rewind_result result = rewind_next(diff->rewind, scratch,
-		    &name);
+		enum rewind_result result = rewind_next(diff->rewind, scratch, &name);
 		if (result != REWIND_FOUND)
 			return result == REWIND_END ? OK : ERR_BUSY;
 		add_changed(diff, &name, scratch);
@@ -230,12 +216,10 @@ is_too_large(const struct diffs *all)
 {
 	size_t bytes = 0;
 
-	for (const struct diff *one = all->first; one != NULL;
-	     one = one->next) {
+	for (const struct diff *one = all->first; one != NULL; one = one->next) {
 		if (one->refcount > 0)
 			bytes += one->arena.total +
-			    (one->rewind != NULL ? rewind_bytes(one->rewind) :
-						   0);
+			    (one->rewind != NULL ? rewind_bytes(one->rewind) : 0);
 	}
 	return bytes > DIFF_ZONE_MAX;
 }
@@ -276,8 +260,7 @@ diff_create(const struct diff_range *range)
 		.to_slot = image_slot(range->version),
 		.is_signed = range->signing != NULL,
 		.slot = image_slot(range->version),
-		.sorter = { .next = offsetof(struct diff_name, next),
-		    .compare = compare_names },
+		.sorter = { .next = offsetof(struct diff_name, next), .compare = compare_names },
 		.end = &diff->names };
 	if (range->signing != NULL)
 		diff->signing = *range->signing;
@@ -298,8 +281,7 @@ can_share(const struct diff *diff, const struct diff_range *range)
 	return diff->range.from_slot == range->from_slot &&
 	    diff->to_slot == image_slot(range->version) &&
 	    (diff->status == OK ||
-		(diff->status == ERR_BUSY &&
-		    diff->range.version == range->version));
+		(diff->status == ERR_BUSY && diff->range.version == range->version));
 }
 
 struct diff *
@@ -336,11 +318,9 @@ diff_release(struct diffs *all, struct diff *diff)
 {
 	if (diff == NULL || --diff->refcount > 0)
 		return;
-	const bool is_cached = diff->status == OK &&
-	    diff->arena.total <= DIFF_CACHED_MAX;
+	const bool is_cached = diff->status == OK && diff->arena.total <= DIFF_CACHED_MAX;
 	/* free it, or the cached one that it replaces */
-	for (struct diff **link = &all->first; *link != NULL;
-	     link = &(*link)->next) {
+	for (struct diff **link = &all->first; *link != NULL; link = &(*link)->next) {
 		if ((*link)->refcount == 0 && (*link == diff) != is_cached) {
 			drop(link);
 			return;

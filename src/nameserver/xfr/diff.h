@@ -42,8 +42,7 @@ struct xfr_source {
 	bool (*slot_of)(void *arg, uint32_t serial, uint64_t *slot);
 	/* Get the value of a slot, in arena. @return OK; ERR_NOT_FOUND: it was
 	 * deleted; ERR_BUSY: the next step retries; ERR_IO, ERR_CORRUPT. */
-	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena,
-	    struct blob *value);
+	enum status (*changeset)(void *arg, uint64_t slot, struct arena *arena, struct blob *value);
 };
 
 /* The diff that a transfer asks for. */
@@ -70,8 +69,7 @@ struct diff_name {
 struct diff {
 	/* The result. */
 	struct diff_name *names;
-	struct blob
-	    apex_before; /* `before` of the apex; empty if it is unchanged */
+	struct blob apex_before; /* `before` of the apex; empty if it is unchanged */
 	/*
 	 * The diff of a signed zone also lists the apex, and the names whose
 	 * NSEC record may differ: the predecessors of added or removed names,

@@ -15,17 +15,15 @@ put_names(struct ixfr *ixfr, struct pack *pack)
 	for (; ixfr->at != NULL; ixfr->at = ixfr->at->next) {
 		const struct blob owner = ixfr->at->owner;
 		unsigned n = 0;
-		for (struct blob rest = ixfr->stage == STAGE_REMOVED ?
-			 ixfr->at->before :
-			 ixfr->at->after;
+		for (struct blob rest = ixfr->stage == STAGE_REMOVED ? ixfr->at->before :
+								       ixfr->at->after;
 		     rrset_next(&rest, &rrset);) {
 			if (owner.len == 0 && rrset.type == TYPE_SOA)
 				continue;
 			while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 				if (n++ < ixfr->n_sent)
 					continue;
-				if (!pack_record(pack, owner, rrset.type,
-					rrset.ttl, rdata))
+				if (!pack_record(pack, owner, rrset.type, rrset.ttl, rdata))
 					return false;
 				ixfr->n_sent++;
 			}

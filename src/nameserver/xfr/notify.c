@@ -11,8 +11,8 @@
 #include <string.h>
 
 size_t
-notify_write(uint8_t *out, uint16_t id, const struct dname *apex,
-    const struct image_version *version)
+notify_write(
+    uint8_t *out, uint16_t id, const struct dname *apex, const struct image_version *version)
 {
 	struct image_rrset soa;
 
@@ -28,8 +28,7 @@ notify_write(uint8_t *out, uint16_t id, const struct dname *apex,
 	put_u16(out + len, TYPE_SOA);
 	put_u16(out + len + 2, CLASS_IN);
 	len += 4;
-	size_t soa_len = image_emit(&soa, MESSAGE_HEADER, out + len,
-	    NOTIFY_MAX - len);
+	size_t soa_len = image_emit(&soa, MESSAGE_HEADER, out + len, NOTIFY_MAX - len);
 	return soa_len == 0 ? 0 : len + soa_len;
 }
 
@@ -42,8 +41,7 @@ notify_is_answer(uint16_t *rcode, const uint8_t *bytes, size_t len, uint16_t id,
 
 	if (len < MESSAGE_HEADER || message_parse(&m, bytes, len) != OK)
 		return false;
-	if (m.id != id || (m.flags & FLAG_QR) == 0 ||
-	    message_opcode(&m) != OPCODE_NOTIFY)
+	if (m.id != id || (m.flags & FLAG_QR) == 0 || message_opcode(&m) != OPCODE_NOTIFY)
 		return false;
 	*rcode = m.flags & FLAG_RCODE;
 	if (state == NULL)
@@ -64,8 +62,7 @@ static bool
 is_listed(const struct addresses *addresses, struct blob address)
 {
 	for (size_t i = 0; i < addresses->n; i++) {
-		struct blob other = { addresses->list[i].bytes,
-			addresses->list[i].len };
+		struct blob other = { addresses->list[i].bytes, addresses->list[i].len };
 		if (blob_equal(address, other))
 			return true;
 	}
@@ -76,8 +73,8 @@ is_listed(const struct addresses *addresses, struct blob address)
  * form. */
 static void
 add_addresses(struct addresses *to, const struct addresses *but,
-    const struct image_version *version, const struct dname *apex,
-    struct blob name, struct arena *arena)
+    const struct image_version *version, const struct dname *apex, struct blob name,
+    struct arena *arena)
 {
 	static const uint16_t types[] = { TYPE_A, TYPE_AAAA };
 	struct dname dname;
@@ -95,8 +92,7 @@ add_addresses(struct addresses *to, const struct addresses *but,
 		if (!rrset_find(node.rrsets, types[i], &rrset))
 			continue;
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			if (to->n == to->cap || rdata.len > 16 ||
-			    is_listed(to, rdata) ||
+			if (to->n == to->cap || rdata.len > 16 || is_listed(to, rdata) ||
 			    (but != NULL && is_listed(but, rdata)))
 				continue;
 			struct ns_address *address = &to->list[to->n++];
@@ -107,9 +103,8 @@ add_addresses(struct addresses *to, const struct addresses *but,
 }
 
 size_t
-name_servers_find(struct ns_address *out, size_t cap,
-    const struct image_version *version, const struct dname *apex,
-    struct arena *arena)
+name_servers_find(struct ns_address *out, size_t cap, const struct image_version *version,
+    const struct dname *apex, struct arena *arena)
 {
 	struct ns_address own[RRSET_RECORDS_MAX];
 	struct addresses registrars = { own, 0, RRSET_RECORDS_MAX };

@@ -26,8 +26,8 @@ enum { NOTIFY_MAX = 2048 }; /* bytes of a message, signed */
  * @param out NOTIFY_MAX bytes.
  * @return length, bytes; 0: the version has no SOA.
  */
-size_t notify_write(uint8_t *out, uint16_t id, const struct dname *apex,
-    const struct image_version *version);
+size_t notify_write(
+    uint8_t *out, uint16_t id, const struct dname *apex, const struct image_version *version);
 
 /*
  * Whether a message is the answer to our NOTIFY.
@@ -36,9 +36,8 @@ size_t notify_write(uint8_t *out, uint16_t id, const struct dname *apex,
  * was not signed.
  * @param rcode out. @return false: it is another message, or badly signed.
  */
-bool notify_is_answer(uint16_t *rcode, const uint8_t *message, size_t len,
-    uint16_t id, const struct tsig_env *env, struct tsig_state *state,
-    uint64_t now_s);
+bool notify_is_answer(uint16_t *rcode, const uint8_t *message, size_t len, uint16_t id,
+    const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
 
 /* --- the notify set */
 
@@ -56,8 +55,7 @@ struct ns_address {
  * @param arena for temporary data.
  * @return the number of addresses, all distinct.
  */
-size_t name_servers_find(struct ns_address *out, size_t cap,
-    const struct image_version *version, const struct dname *apex,
-    struct arena *arena);
+size_t name_servers_find(struct ns_address *out, size_t cap, const struct image_version *version,
+    const struct dname *apex, struct arena *arena);
 
 #endif

@@ -20,15 +20,14 @@ enum {
 	COUNT_ANSWER = 6,
 };
 
-_Static_assert(RDATA_SENT_MAX + RECORD_HEAD + OWNER_MAX + POINTER_LEN +
-	    MESSAGE_HEADER + DNAME_MAX + QUESTION_TYPE_CLASS + EDNS_LEN +
-	    TSIG_LEN_MAX <=
+_Static_assert(RDATA_SENT_MAX + RECORD_HEAD + OWNER_MAX + POINTER_LEN + MESSAGE_HEADER + DNAME_MAX +
+	    QUESTION_TYPE_CLASS + EDNS_LEN + TSIG_LEN_MAX <=
 	MESSAGE_MAX,
     "every record can be sent");
 
 void
-pack_begin(struct pack *pack, const struct message *question, uint16_t flags,
-    uint8_t *out, size_t limit)
+pack_begin(
+    struct pack *pack, const struct message *question, uint16_t flags, uint8_t *out, size_t limit)
 {
 	size_t len = (size_t)question->qname_len + QUESTION_TYPE_CLASS;
 
@@ -52,13 +51,11 @@ static unsigned
 shared_labels(const struct pack *pack, struct blob owner)
 {
 	const uint8_t *last = pack->name.bytes;
-	const size_t max = pack->name.len < owner.len ? pack->name.len :
-							owner.len;
+	const size_t max = pack->name.len < owner.len ? pack->name.len : owner.len;
 	size_t common = 0; /* bytes */
 	unsigned n = pack->n_labels;
 
-	while (common + 8 <= max &&
-	    memcmp(last + common, owner.data + common, 8) == 0)
+	while (common + 8 <= max && memcmp(last + common, owner.data + common, 8) == 0)
 		common += 8;
 	while (common < max && last[common] == owner.data[common])
 		common++;
@@ -110,8 +107,7 @@ undo_labels(struct pack *pack, size_t len)
 }
 
 bool
-pack_rrset(struct pack *pack, struct blob owner,
-    const struct image_rrset *rrset)
+pack_rrset(struct pack *pack, struct blob owner, const struct image_rrset *rrset)
 {
 	size_t before = pack->len;
 	uint16_t parent = 0;
@@ -122,8 +118,8 @@ pack_rrset(struct pack *pack, struct blob owner,
 	/* The owner of the first record is the labels just written and a
 	 * pointer; the owners of the others are pointers to it. */
 	uint8_t *first = pack->bytes + pack->len;
-	size_t len = image_emit(rrset, pack->offsets[pack->n_labels], first,
-	    pack->limit - pack->len);
+	size_t len =
+	    image_emit(rrset, pack->offsets[pack->n_labels], first, pack->limit - pack->len);
 	if (len == 0) {
 		undo_labels(pack, before);
 		return false;
@@ -136,8 +132,7 @@ pack_rrset(struct pack *pack, struct blob owner,
 }
 
 bool
-pack_record(struct pack *pack, struct blob owner, uint16_t type, uint32_t ttl,
-    struct blob rdata)
+pack_record(struct pack *pack, struct blob owner, uint16_t type, uint32_t ttl, struct blob rdata)
 {
 	size_t before = pack->len;
 	uint16_t parent = 0;
@@ -168,8 +163,7 @@ zone_soa_read(struct zone_soa *soa, struct blob rrsets)
 	struct rrset rrset;
 	struct blob rdata;
 
-	if (!rrset_find(rrsets, TYPE_SOA, &rrset) ||
-	    !rrset_next_rdata(&rrset.rdatas, &rdata))
+	if (!rrset_find(rrsets, TYPE_SOA, &rrset) || !rrset_next_rdata(&rrset.rdatas, &rdata))
 		return false;
 	require(rdata.len > SOA_TAIL_LEN && rdata.len <= sizeof soa->rdata);
 	soa->ttl = rrset.ttl;
@@ -183,8 +177,7 @@ pack_soa(struct pack *pack, const struct zone_soa *soa, uint32_t serial)
 {
 	struct blob apex = { .data = NULL };
 
-	if (!pack_record(pack, apex, TYPE_SOA, soa->ttl,
-		(struct blob){ soa->rdata, soa->len }))
+	if (!pack_record(pack, apex, TYPE_SOA, soa->ttl, (struct blob){ soa->rdata, soa->len }))
 		return false;
 	put_u32(pack->bytes + pack->len - SOA_TAIL_LEN, serial);
 	return true;

@@ -56,23 +56,21 @@ struct pack {
  * @param question query whose QNAME is the apex.
  * @param out at least limit bytes.
  */
-void pack_begin(struct pack *pack, const struct message *question,
-    uint16_t flags, uint8_t *out, size_t limit);
+void pack_begin(
+    struct pack *pack, const struct message *question, uint16_t flags, uint8_t *out, size_t limit);
 
 /*
  * Append an RRset of the image.
  * @return false: it does not fit; nothing was added.
  */
-MUST_CHECK bool pack_rrset(struct pack *pack, struct blob owner,
-    const struct image_rrset *rrset);
+MUST_CHECK bool pack_rrset(struct pack *pack, struct blob owner, const struct image_rrset *rrset);
 
 /* Append one record. @return as pack_rrset. */
-MUST_CHECK bool pack_record(struct pack *pack, struct blob owner, uint16_t type,
-    uint32_t ttl, struct blob rdata);
+MUST_CHECK bool pack_record(
+    struct pack *pack, struct blob owner, uint16_t type, uint32_t ttl, struct blob rdata);
 
 /* Append the SOA of a serial. @return as pack_rrset. */
-MUST_CHECK bool pack_soa(struct pack *pack, const struct zone_soa *soa,
-    uint32_t serial);
+MUST_CHECK bool pack_soa(struct pack *pack, const struct zone_soa *soa, uint32_t serial);
 
 /* Copy the SOA from the records of the apex. @return false: they have none, and
  * *soa is unchanged. */

@@ -26,8 +26,8 @@ find(const struct old_zone *old_zone, struct blob owner)
 
 	while (low < high) {
 		size_t middle = low + (high - low) / 2;
-		int order = chain_compare(old_zone->zone.apex,
-		    old_zone->diff->sorted[middle]->owner, owner);
+		int order = chain_compare(
+		    old_zone->zone.apex, old_zone->diff->sorted[middle]->owner, owner);
 		if (order == 0)
 			return old_zone->diff->sorted[middle];
 		if (order < 0)
@@ -47,13 +47,12 @@ old_zone_has(const struct old_zone *old_zone, struct blob owner)
 static bool
 was_occluded(const struct old_zone *old_zone, struct blob owner)
 {
-	const size_t prefix_len = owner.len -
-	    owner_below_apex(owner, old_zone->zone.apex->n_digits).len;
+	const size_t prefix_len =
+	    owner.len - owner_below_apex(owner, old_zone->zone.apex->n_digits).len;
 
 	if (!old_zone->diff->has_other_cuts || owner.len == 0)
 		return chain_is_occluded(old_zone->version, owner);
-	for (owner = owner_parent(owner); owner.len > prefix_len;
-	     owner = owner_parent(owner)) {
+	for (owner = owner_parent(owner); owner.len > prefix_len; owner = owner_parent(owner)) {
 		const struct diff_name *above = find(old_zone, owner);
 		if (above != NULL ? occludes(owner, above->before) :
 				    chain_is_cut(old_zone->version, owner))
@@ -65,8 +64,7 @@ was_occluded(const struct old_zone *old_zone, struct blob owner)
 /* Find the successor of a name in the old chain. It is the next listed name
  * that existed, unless an unlisted name of the version comes first. */
 static void
-find_next(const struct old_zone *old_zone, size_t i, bool is_cut,
-    struct owner *out)
+find_next(const struct old_zone *old_zone, size_t i, bool is_cut, struct owner *out)
 {
 	const struct dname *apex = old_zone->zone.apex;
 	const struct blob owner = old_zone->diff->sorted[i]->owner;
@@ -75,8 +73,7 @@ find_next(const struct old_zone *old_zone, size_t i, bool is_cut,
 
 	while (listed == NULL && ++i < old_zone->diff->n_sorted) {
 		const struct diff_name *name = old_zone->diff->sorted[i];
-		if (name->before.len > 0 &&
-		    !(is_cut && owner_is_at_or_below(name->owner, owner)))
+		if (name->before.len > 0 && !(is_cut && owner_is_at_or_below(name->owner, owner)))
 			listed = name;
 		else if (name->after.len > 0)
 			last_new = name->owner;
@@ -87,27 +84,24 @@ find_next(const struct old_zone *old_zone, size_t i, bool is_cut,
 		last_new = owner;
 	chain_next(old_zone->version, apex, last_new, is_cut, out);
 	while (out->len > 0 &&
-	    (listed == NULL ||
-		chain_compare(apex, owner_blob(out), listed->owner) < 0)) {
+	    (listed == NULL || chain_compare(apex, owner_blob(out), listed->owner) < 0)) {
 		if (!old_zone_has(old_zone, owner_blob(out)))
 			return;
 		const struct owner new = *out;
-		chain_next(old_zone->version, apex, owner_blob(&new), false,
-		    out);
+		chain_next(old_zone->version, apex, owner_blob(&new), false, out);
 	}
 	if (listed != NULL)
 		owner_set(out, listed->owner);
 }
 
 void
-old_zone_describe(const struct old_zone *old_zone, size_t i,
-    struct signed_name *out, struct owner *next)
+old_zone_describe(
+    const struct old_zone *old_zone, size_t i, struct signed_name *out, struct owner *next)
 {
 	require(i < old_zone->diff->n_sorted);
 	const struct diff_name *name = old_zone->diff->sorted[i];
 
-	*out = (struct signed_name){ .owner = name->owner,
-		.rrsets = name->before };
+	*out = (struct signed_name){ .owner = name->owner, .rrsets = name->before };
 	if (name->before.len == 0)
 		return;
 	out->is_cut = occludes(name->owner, name->before);
@@ -132,8 +126,7 @@ ttl_of_nsec(const struct zone_soa *soa)
 }
 
 void
-signed_init(struct signed_xfr *xfr, const struct xfr_config *config,
-    const struct zone_soa *soa)
+signed_init(struct signed_xfr *xfr, const struct xfr_config *config, const struct zone_soa *soa)
 {
 	*xfr = (struct signed_xfr){ .version = config->version,
 		.signer = config->signer,
@@ -170,8 +163,7 @@ signed_since(struct signed_xfr *xfr, const struct diff *diff, uint32_t serial)
 	for (unsigned bucket = 0; bucket < SIGNING_ROUND; bucket++) {
 		uint32_t turn = rollover_turn(new, bucket);
 		xfr->is_resigned[bucket] = turn != rollover_turn(old, bucket) ||
-		    memcmp(rollover_key(old, turn)->public,
-			rollover_key(new, turn)->public,
+		    memcmp(rollover_key(old, turn)->public, rollover_key(new, turn)->public,
 			SIGNING_PUBLIC_LEN) != 0;
 		xfr->n_resigned += xfr->is_resigned[bucket];
 	}
@@ -193,8 +185,7 @@ is_incremental(const struct signed_xfr *xfr)
 
 /* Describe a name as the version has it. @param next space for out->next. */
 static void
-describe(struct signed_xfr *xfr, struct blob owner, struct signed_name *out,
-    struct owner *next)
+describe(struct signed_xfr *xfr, struct blob owner, struct signed_name *out, struct owner *next)
 {
 	struct node node;
 
@@ -217,8 +208,7 @@ walk(struct signed_xfr *xfr)
 
 	if (!xfr->is_walking) {
 		xfr->is_walking = true;
-		image_walk_begin(&xfr->walk, xfr->version, WALK_SERVED, apex,
-		    apex);
+		image_walk_begin(&xfr->walk, xfr->version, WALK_SERVED, apex, apex);
 		xfr->is_walked = is_incremental(xfr) && xfr->n_resigned == 0;
 		return !is_incremental(xfr); /* else the apex is listed */
 	}
@@ -238,8 +228,7 @@ walk(struct signed_xfr *xfr)
 	if (len >= ROLLOVER_CELL && len < OWNER_MAX) {
 		struct owner after = xfr->walk.owner;
 		owner_subtree_end(&after, len);
-		image_walk_begin(&xfr->walk, xfr->version, WALK_SERVED, apex,
-		    owner_blob(&after));
+		image_walk_begin(&xfr->walk, xfr->version, WALK_SERVED, apex, owner_blob(&after));
 	}
 	return false;
 }
@@ -252,25 +241,21 @@ next_records(struct signed_xfr *xfr)
 	struct signed_name now;
 	struct owner nexts[2];
 
-	if (is_incremental(xfr) &&
-	    xfr->n_listed < xfr->old_zone.diff->n_sorted) {
-		old_zone_describe(&xfr->old_zone, xfr->n_listed++, &before,
-		    &nexts[0]);
+	if (is_incremental(xfr) && xfr->n_listed < xfr->old_zone.diff->n_sorted) {
+		old_zone_describe(&xfr->old_zone, xfr->n_listed++, &before, &nexts[0]);
 		describe(xfr, before.owner, &now, &nexts[1]);
 	} else if (walk(xfr)) {
-		const struct blob owner = arena_copy_blob(&xfr->arena,
-		    owner_blob(&xfr->walk.owner));
+		const struct blob owner =
+		    arena_copy_blob(&xfr->arena, owner_blob(&xfr->walk.owner));
 		describe(xfr, owner, &now, &nexts[1]);
 		before = now;
 	} else {
 		return NULL;
 	}
-	struct signed_record *new = signed_name_list(&xfr->arena, &xfr->zone,
-	    &now);
+	struct signed_record *new = signed_name_list(&xfr->arena, &xfr->zone, &now);
 	if (!is_incremental(xfr))
 		return new;
-	struct signed_record *old = signed_name_list(&xfr->arena,
-	    &xfr->old_zone.zone, &before);
+	struct signed_record *old = signed_name_list(&xfr->arena, &xfr->old_zone.zone, &before);
 	return xfr->stage == SIGNED_REMOVED ? signed_name_subtract(old, new) :
 					      signed_name_subtract(new, old);
 }
@@ -283,28 +268,22 @@ list_jobs(struct signed_xfr *xfr, struct signed_record *batch, size_t n)
 	struct sign_job *job = jobs;
 	const struct signature_cache *cache = xfr->signer->cache;
 
-	for (struct signed_record *record = batch; record != NULL;
-	     record = record->next) {
+	for (struct signed_record *record = batch; record != NULL; record = record->next) {
 		if (record->key == NULL)
 			continue;
-		const struct blob front = rrsig_front(record->data,
-		    xfr->zone.apex);
-		uint8_t *rdata = arena_alloc(&xfr->arena,
-		    front.len + RRSIG_SIGNATURE);
+		const struct blob front = rrsig_front(record->data, xfr->zone.apex);
+		uint8_t *rdata = arena_alloc(&xfr->arena, front.len + RRSIG_SIGNATURE);
 		memcpy(rdata, front.data, front.len);
-		*job++ = (struct sign_job){ .key = record->key,
-			.data = record->data,
-			.signature = rdata + front.len };
-		record->data = (struct blob){ rdata,
-			front.len + RRSIG_SIGNATURE };
+		*job++ = (struct sign_job){
+			.key = record->key, .data = record->data, .signature = rdata + front.len
+		};
+		record->data = (struct blob){ rdata, front.len + RRSIG_SIGNATURE };
 	}
 	/* The next secondary needs the same signatures. But those of a large
 	 * zone would only evict the ones that queries need. */
-	bool should_cache = is_incremental(xfr) ||
-	    image_records(xfr->version) < cache->n_sets * SIGNATURE_WAYS / 2;
-	return (struct sign_batch){
-		.jobs = jobs, .n = n, .should_cache = should_cache
-	};
+	bool should_cache =
+	    is_incremental(xfr) || image_records(xfr->version) < cache->n_sets * SIGNATURE_WAYS / 2;
+	return (struct sign_batch){ .jobs = jobs, .n = n, .should_cache = should_cache };
 }
 
 /* Advance the pipeline: start signing a new batch, which may be empty, and make
@@ -321,8 +300,7 @@ advance(struct signed_xfr *xfr)
 	for (unsigned n = 0; n < BATCH_NAMES && !xfr->is_walked &&
 	     n_signatures < BATCH_SIGNATURES && xfr->arena.total < BATCH_BYTES;
 	     n++) {
-		for (*end = next_records(xfr); *end != NULL;
-		     end = &(*end)->next)
+		for (*end = next_records(xfr); *end != NULL; end = &(*end)->next)
 			n_signatures += (*end)->key != NULL;
 	}
 	struct sign_batch jobs = list_jobs(xfr, new, n_signatures);
@@ -347,8 +325,7 @@ fill_pass(struct signed_xfr *xfr, struct pack *pack)
 		return FILL_FAILED;
 	for (; xfr->batch != NULL; xfr->batch = xfr->batch->next) {
 		const struct signed_record *record = xfr->batch;
-		if (!pack_record(pack, record->owner, record->type, record->ttl,
-			record->data))
+		if (!pack_record(pack, record->owner, record->type, record->ttl, record->data))
 			return pack->n_records > 0 ? FILL_FULL : FILL_FAILED;
 	}
 	if (!xfr->is_walked || xfr->ahead != NULL)

@@ -44,8 +44,8 @@ struct old_zone {
 bool old_zone_has(const struct old_zone *old_zone, struct blob owner);
 
 /* Describe the diff's name i as it was. @param next space for out->next. */
-void old_zone_describe(const struct old_zone *old_zone, size_t i,
-    struct signed_name *out, struct owner *next);
+void old_zone_describe(
+    const struct old_zone *old_zone, size_t i, struct signed_name *out, struct owner *next);
 
 /* The next thing to send. */
 enum signed_stage {
@@ -80,8 +80,8 @@ struct signed_xfr {
 };
 
 /* Begin an AXFR. signed_fini ends any transfer. @param config has a signing. */
-void signed_init(struct signed_xfr *xfr, const struct xfr_config *config,
-    const struct zone_soa *soa);
+void signed_init(
+    struct signed_xfr *xfr, const struct xfr_config *config, const struct zone_soa *soa);
 void signed_fini(struct signed_xfr *xfr);
 
 /*
@@ -90,8 +90,7 @@ void signed_fini(struct signed_xfr *xfr);
  * @param serial of the client.
  * @return false: it stays an AXFR.
  */
-bool signed_since(struct signed_xfr *xfr, const struct diff *diff,
-    uint32_t serial);
+bool signed_since(struct signed_xfr *xfr, const struct diff *diff, uint32_t serial);
 
 /* Fill a message. @return FILL_FAILED: a signature cannot be made. */
 enum fill signed_fill(struct signed_xfr *xfr, struct pack *pack);

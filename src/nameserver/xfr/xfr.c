@@ -55,14 +55,12 @@ choose_kind(struct xfr *xfr, const struct xfr_config *config)
 		.version = xfr->version,
 		.signing = xfr->signed_xfr != NULL ? config->signing : NULL };
 
-	if (config->serial == xfr->serial ||
-	    serial_newer(config->serial, xfr->serial)) {
+	if (config->serial == xfr->serial || serial_newer(config->serial, xfr->serial)) {
 		xfr->kind = XFR_CURRENT;
 		return;
 	}
 	if (!serial_newer(xfr->serial, config->serial) ||
-	    !config->source->slot_of(config->source->arg, config->serial,
-		&range.from_slot) ||
+	    !config->source->slot_of(config->source->arg, config->serial, &range.from_slot) ||
 	    range.from_slot >= image_slot(xfr->version))
 		return;
 	xfr->diffs = config->diffs;
@@ -85,8 +83,8 @@ xfr_create(struct arena *arena, const struct xfr_config *config)
 		.version = config->version,
 		.kind = XFR_FULL,
 		.serial = image_serial(config->version) };
-	xfr->message.bytes = arena_copy(arena, config->message->bytes,
-	    message_records(config->message));
+	xfr->message.bytes =
+	    arena_copy(arena, config->message->bytes, message_records(config->message));
 	arena_init(&xfr->arena);
 	if (!read_soa(xfr)) {
 		arena_fini(&xfr->arena);
@@ -126,8 +124,7 @@ has_opt(const struct xfr *xfr)
 static void
 begin_message(struct xfr *xfr, uint8_t *out)
 {
-	uint16_t flags = (uint16_t)(FLAG_QR | FLAG_AA |
-	    (xfr->message.flags & FLAG_RD));
+	uint16_t flags = (uint16_t)(FLAG_QR | FLAG_AA | (xfr->message.flags & FLAG_RD));
 	size_t limit = MESSAGE_MAX - tsig_space(&xfr->tsig);
 
 	if (has_opt(xfr))
@@ -150,8 +147,7 @@ finish_message(struct xfr *xfr, uint64_t now_s)
 	if (has_opt(xfr)) {
 		size_t others = xfr->pack.len + tsig_space(&xfr->tsig);
 		struct writer opt = writer_make(w.pos, MESSAGE_MAX - others);
-		edns_write(&opt, &xfr->message.edns, RCODE_NOERROR,
-		    EDNS_ERROR_NONE, no_text);
+		edns_write(&opt, &xfr->message.edns, RCODE_NOERROR, EDNS_ERROR_NONE, no_text);
 		if (message_wants_padding(&xfr->message))
 			edns_pad(&opt, others);
 		w.pos = opt.pos;
@@ -178,8 +174,7 @@ compare(struct xfr *xfr)
 	xfr->is_comparing = false;
 	if (status == OK &&
 	    (xfr->signed_xfr == NULL ||
-		signed_since(xfr->signed_xfr, xfr->diff,
-		    xfr->ixfr.from_serial))) {
+		signed_since(xfr->signed_xfr, xfr->diff, xfr->ixfr.from_serial))) {
 		xfr->kind = XFR_CHANGES;
 		return;
 	}
@@ -194,9 +189,7 @@ fill(struct xfr *xfr)
 		return signed_fill(xfr->signed_xfr, &xfr->pack);
 	switch (xfr->kind) {
 	case XFR_CURRENT:
-		return pack_soa(&xfr->pack, &xfr->soa, xfr->serial) ?
-		    FILL_DONE :
-		    FILL_FAILED;
+		return pack_soa(&xfr->pack, &xfr->soa, xfr->serial) ? FILL_DONE : FILL_FAILED;
 	case XFR_CHANGES:
 		return ixfr_fill(&xfr->ixfr, &xfr->pack);
 	case XFR_FULL:

@@ -24,12 +24,12 @@
 #include <stdint.h>
 
 struct xfr_config {
-	const struct message *message; /* the query; it is copied */
-	const struct dname *apex;      /* must live as long as the transfer */
-	bool is_incremental;           /* IXFR */
-	uint32_t serial;               /* IXFR: of the client */
+	const struct message *message;       /* the query; it is copied */
+	const struct dname *apex;            /* must live as long as the transfer */
+	bool is_incremental;                 /* IXFR */
+	uint32_t serial;                     /* IXFR: of the client */
 	const struct image_version *version; /* readable while xfr_is_reading */
-	const struct signing *signing; /* of the version; NULL: not signed */
+	const struct signing *signing;       /* of the version; NULL: not signed */
 	struct signer *signer;
 	const struct xfr_source *source;
 	struct diffs *diffs; /* shared by the transfers of a thread */
@@ -63,8 +63,7 @@ enum xfr_result {
  * @param out MESSAGE_MAX bytes; pass the same again after XFR_WORKING.
  * @param len out: length of the message, bytes.
  */
-enum xfr_result xfr_step(struct xfr *xfr, uint64_t now_s, uint8_t *out,
-    size_t *len);
+enum xfr_result xfr_step(struct xfr *xfr, uint64_t now_s, uint8_t *out, size_t *len);
 
 /* Whether the transfer still reads the version. */
 bool xfr_is_reading(const struct xfr *xfr);

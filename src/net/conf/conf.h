@@ -81,8 +81,7 @@ struct conf {
  * @param errors where to print, such as stderr.
  * @return OK; ERR_NOT_FOUND, ERR_MALFORMED, ERR_IO.
  */
-MUST_CHECK enum status conf_load(struct conf *out, const char *path,
-    FILE *errors);
+MUST_CHECK enum status conf_load(struct conf *out, const char *path, FILE *errors);
 
 /* Count the cores on which the calling thread may run: 1 to 256. It is the
  * default of `threads`. Any thread. */
@@ -108,8 +107,8 @@ struct conf_changes {
  * @param applied out: options that have changed.
  * @param waiting out: options that differ, but need a restart.
  */
-void conf_apply(struct conf *now, const struct conf *loaded,
-    struct conf_changes *applied, struct conf_changes *waiting);
+void conf_apply(struct conf *now, const struct conf *loaded, struct conf_changes *applied,
+    struct conf_changes *waiting);
 
 /* The settings that must be equal on all registrars. Otherwise a client's
  * result would depend on which one answers or is the leader. */

@@ -73,16 +73,14 @@ print_source(const struct diagnostics *diagnostics, struct location location)
 		fputc(line[i] == '\t' ? '\t' : ' ', diagnostics->out);
 		at++;
 	}
-	size_t width = location.width > CARETS_MAX ? CARETS_MAX :
-						     location.width;
+	size_t width = location.width > CARETS_MAX ? CARETS_MAX : location.width;
 	for (size_t i = 0; i < (width > 0 ? width : 1); i++)
 		fputc('^', diagnostics->out);
 	fputc('\n', diagnostics->out);
 }
 
 void
-diagnostic_print(struct diagnostics *diagnostics, struct location location,
-    const char *format, ...)
+diagnostic_print(struct diagnostics *diagnostics, struct location location, const char *format, ...)
 {
 	char text[REASON_CAP];
 	struct reason clean;
@@ -96,12 +94,11 @@ diagnostic_print(struct diagnostics *diagnostics, struct location location,
 	va_end(args);
 	reason_set(&clean, "%s", text);
 	if (location.line == 0) {
-		fprintf(diagnostics->out, "%s: error: %s\n", diagnostics->path,
-		    clean.text);
+		fprintf(diagnostics->out, "%s: error: %s\n", diagnostics->path, clean.text);
 		return;
 	}
-	fprintf(diagnostics->out, "%s:%zu:%zu: error: %s\n", diagnostics->path,
-	    location.line, location.column, clean.text);
+	fprintf(diagnostics->out, "%s:%zu:%zu: error: %s\n", diagnostics->path, location.line,
+	    location.column, clean.text);
 	print_source(diagnostics, location);
 }
 
@@ -109,6 +106,6 @@ void
 diagnostic_summary(const struct diagnostics *diagnostics)
 {
 	if (diagnostics->n > DIAGNOSTICS_MAX)
-		fprintf(diagnostics->out, "%s: %u more errors\n",
-		    diagnostics->path, diagnostics->n - DIAGNOSTICS_MAX);
+		fprintf(diagnostics->out, "%s: %u more errors\n", diagnostics->path,
+		    diagnostics->n - DIAGNOSTICS_MAX);
 }

@@ -27,8 +27,8 @@ struct location {
 };
 
 /* Print an error with a printf format. Control characters become '?'. */
-void diagnostic_print(struct diagnostics *diagnostics, struct location location,
-    const char *format, ...) __attribute__((format(printf, 3, 4)));
+void diagnostic_print(struct diagnostics *diagnostics, struct location location, const char *format,
+    ...) __attribute__((format(printf, 3, 4)));
 
 /* After the last error, print how many were left out, if any. */
 void diagnostic_summary(const struct diagnostics *diagnostics);

@@ -41,8 +41,8 @@ location_of(const yaml_node_t *node)
 {
 	const yaml_mark_t *start = &node->start_mark;
 	const yaml_mark_t *end = &node->end_mark;
-	bool is_text = node->type == YAML_SCALAR_NODE &&
-	    end->line == start->line && end->column > start->column;
+	bool is_text = node->type == YAML_SCALAR_NODE && end->line == start->line &&
+	    end->column > start->column;
 
 	return (struct location){
 		.line = start->line + 1,
@@ -65,8 +65,8 @@ is_empty(const yaml_node_t *node)
 
 /* Report a value of the wrong form. */
 static void
-report_form(struct loader *loader, const char *path, const char *expected,
-    const yaml_node_t *key, const yaml_node_t *value)
+report_form(struct loader *loader, const char *path, const char *expected, const yaml_node_t *key,
+    const yaml_node_t *value)
 {
 	const char *quote = "";
 	const char *found = "a section of options";
@@ -79,27 +79,23 @@ report_form(struct loader *loader, const char *path, const char *expected,
 	} else if (value->type == YAML_SEQUENCE_NODE) {
 		found = "a list";
 	}
-	diagnostic_print(&loader->diagnostics,
-	    location_of(is_empty(value) ? key : value),
-	    "'%s': expected %s, found %s%.60s%s", path, expected, quote, found,
-	    quote);
+	diagnostic_print(&loader->diagnostics, location_of(is_empty(value) ? key : value),
+	    "'%s': expected %s, found %s%.60s%s", path, expected, quote, found, quote);
 }
 
 /* Set an option, or add an item to its list. */
 static void
-set_value(struct loader *loader, const struct option *option,
-    const yaml_node_t *key, const yaml_node_t *value)
+set_value(struct loader *loader, const struct option *option, const yaml_node_t *key,
+    const yaml_node_t *value)
 {
 	static const char standard_tag[] = "tag:yaml.org,2002:";
 	const char *tag = (const char *)value->tag;
 	struct reason reason = { "" };
 
-	if (value->type != YAML_SCALAR_NODE ||
-	    (is_empty(value) && option->kind != KIND_TEXT))
+	if (value->type != YAML_SCALAR_NODE || (is_empty(value) && option->kind != KIND_TEXT))
 		report_form(loader, option->path,
-		    option_is_list(option->kind) ?
-			"an address (IPv6 needs quotes)" :
-			option_expected(option->kind),
+		    option_is_list(option->kind) ? "an address (IPv6 needs quotes)" :
+						   option_expected(option->kind),
 		    key, value);
 	else if (strncmp(tag, standard_tag, strlen(standard_tag)) != 0)
 		diagnostic_print(&loader->diagnostics, location_of(value),
@@ -107,33 +103,28 @@ set_value(struct loader *loader, const struct option *option,
 	else if (strlen(text_of(value)) != value->data.scalar.length)
 		diagnostic_print(&loader->diagnostics, location_of(value),
 		    "'%s': a NUL character is not allowed", option->path);
-	else if (value_set(&loader->conf, option, text_of(value), &reason) !=
-	    OK)
-		diagnostic_print(&loader->diagnostics, location_of(value), "%s",
-		    reason.text);
+	else if (value_set(&loader->conf, option, text_of(value), &reason) != OK)
+		diagnostic_print(&loader->diagnostics, location_of(value), "%s", reason.text);
 }
 
 static void
-load_option(struct loader *loader, const struct option *option,
-    const yaml_node_t *key, const yaml_node_t *value)
+load_option(struct loader *loader, const struct option *option, const yaml_node_t *key,
+    const yaml_node_t *value)
 {
 	if (!option_is_list(option->kind)) {
 		set_value(loader, option, key, value);
 		return;
 	}
 	if (value->type != YAML_SEQUENCE_NODE) {
-		report_form(loader, option->path, option_expected(option->kind),
-		    key, value);
+		report_form(loader, option->path, option_expected(option->kind), key, value);
 		return;
 	}
 	if (option->kind == KIND_NETWORKS) /* even if the list is empty */
-		((struct network_acl *)(void *)((char *)&loader->conf +
-		     option->offset))
-		    ->is_set = true;
+		((struct network_acl *)(void *)((char *)&loader->conf + option->offset))->is_set =
+		    true;
 	for (const yaml_node_item_t *item = value->data.sequence.items.start;
 	     item < value->data.sequence.items.top; item++)
-		set_value(loader, option, key,
-		    yaml_document_get_node(&loader->document, *item));
+		set_value(loader, option, key, yaml_document_get_node(&loader->document, *item));
 }
 
 /*
@@ -144,33 +135,29 @@ load_option(struct loader *loader, const struct option *option,
  * @return false after an error, which is reported.
  */
 static bool
-find_key(struct loader *loader, const char *section, const yaml_node_t *key,
-    char *path, const struct option **option)
+find_key(struct loader *loader, const char *section, const yaml_node_t *key, char *path,
+    const struct option **option)
 {
 	const struct location location = location_of(key);
 	char near[OPTION_PATH_MAX];
 
 	if (key->type != YAML_SCALAR_NODE) {
-		diagnostic_print(&loader->diagnostics, location,
-		    "expected the name of an option");
+		diagnostic_print(&loader->diagnostics, location, "expected the name of an option");
 		return false;
 	}
-	int len = snprintf(path, OPTION_PATH_MAX, "%s%s%s", section,
-	    section[0] != '\0' ? "." : "", text_of(key));
-	bool is_name = len < OPTION_PATH_MAX &&
-	    strchr(text_of(key), '.') == NULL;
+	int len = snprintf(
+	    path, OPTION_PATH_MAX, "%s%s%s", section, section[0] != '\0' ? "." : "", text_of(key));
+	bool is_name = len < OPTION_PATH_MAX && strchr(text_of(key), '.') == NULL;
 	*option = is_name ? option_find(path) : NULL;
 	if (*option == NULL && !(is_name && option_is_section(path))) {
 		bool is_near = is_name && option_suggest(near, path);
-		diagnostic_print(&loader->diagnostics, location,
-		    "unknown option '%.60s'%s%s%s", text_of(key),
-		    is_near ? "; did you mean '" : "", is_near ? near : "",
+		diagnostic_print(&loader->diagnostics, location, "unknown option '%.60s'%s%s%s",
+		    text_of(key), is_near ? "; did you mean '" : "", is_near ? near : "",
 		    is_near ? "'?" : "");
 		return false;
 	}
-	size_t *seen = *option != NULL ?
-	    &loader->seen[*option - option_table] :
-	    &loader->seen_section[option_section_first(path)];
+	size_t *seen = *option != NULL ? &loader->seen[*option - option_table] :
+					 &loader->seen_section[option_section_first(path)];
 	if (*seen != 0) {
 		diagnostic_print(&loader->diagnostics, location,
 		    "'%s' appears twice, first in line %zu", path, *seen);
@@ -188,10 +175,8 @@ load_section(struct loader *loader, const char *section, const yaml_node_t *map)
 
 	for (const yaml_node_pair_t *pair = map->data.mapping.pairs.start;
 	     pair < map->data.mapping.pairs.top; pair++) {
-		const yaml_node_t *key = yaml_document_get_node(document,
-		    pair->key);
-		const yaml_node_t *value = yaml_document_get_node(document,
-		    pair->value);
+		const yaml_node_t *key = yaml_document_get_node(document, pair->key);
+		const yaml_node_t *value = yaml_document_get_node(document, pair->value);
 		char path[OPTION_PATH_MAX];
 		const struct option *option;
 		if (!find_key(loader, section, key, path, &option))
@@ -201,8 +186,7 @@ load_section(struct loader *loader, const char *section, const yaml_node_t *map)
 		else if (value->type == YAML_MAPPING_NODE)
 			load_section(loader, path, value);
 		else if (!is_empty(value))
-			report_form(loader, path, "a section of options", key,
-			    value);
+			report_form(loader, path, "a section of options", key, value);
 	}
 }
 
@@ -212,17 +196,13 @@ check_required(struct loader *loader)
 	const struct location whole = { 0 };
 
 	for (size_t i = 0; i < option_table_len; i++) {
-		if (option_table[i].default_text == NULL &&
-		    loader->seen[i] == 0)
-			diagnostic_print(&loader->diagnostics, whole,
-			    "'%s' is missing: %s", option_table[i].path,
-			    option_table[i].help);
+		if (option_table[i].default_text == NULL && loader->seen[i] == 0)
+			diagnostic_print(&loader->diagnostics, whole, "'%s' is missing: %s",
+			    option_table[i].path, option_table[i].help);
 	}
 	size_t dns = (size_t)(option_find("listen.dns") - option_table);
-	if (loader->seen[dns] != 0 && loader->conf.n_dns == 0 &&
-	    loader->diagnostics.n == 0)
-		diagnostic_print(&loader->diagnostics,
-		    (struct location){ loader->seen[dns], 1, 1 },
+	if (loader->seen[dns] != 0 && loader->conf.n_dns == 0 && loader->diagnostics.n == 0)
+		diagnostic_print(&loader->diagnostics, (struct location){ loader->seen[dns], 1, 1 },
 		    "'listen.dns': expected at least one address");
 }
 
@@ -241,16 +221,13 @@ report_yaml_error(struct loader *loader, const yaml_parser_t *parser)
 	/* Explain the usual cause, an IPv6 address such as [::1]:53. The mark
 	 * counts characters, which are nearly always bytes here. */
 	size_t at = parser->problem_mark.index;
-	bool is_colon = parser->error != YAML_READER_ERROR &&
-	    at + 1 < loader->diagnostics.len &&
+	bool is_colon = parser->error != YAML_READER_ERROR && at + 1 < loader->diagnostics.len &&
 	    loader->diagnostics.text[at] == ':' &&
 	    (unsigned char)loader->diagnostics.text[at + 1] > ' ';
 	diagnostic_print(&loader->diagnostics, location, "%s%s%s%s",
-	    parser->context != NULL ? parser->context : "",
-	    parser->context != NULL ? ": " : "",
+	    parser->context != NULL ? parser->context : "", parser->context != NULL ? ": " : "",
 	    parser->problem != NULL ? parser->problem : "cannot be read",
-	    is_colon ? "; write an IPv6 address in quotes, as \"[::1]:53\"" :
-		       "");
+	    is_colon ? "; write an IPv6 address in quotes, as \"[::1]:53\"" : "");
 }
 
 static void
@@ -274,14 +251,12 @@ load_text(struct loader *loader)
 	yaml_parser_t parser;
 
 	if (yaml_parser_initialize(&parser) == 0) {
-		diagnostic_print(&loader->diagnostics, (struct location){ 0 },
-		    "not enough memory");
+		diagnostic_print(&loader->diagnostics, (struct location){ 0 }, "not enough memory");
 		return;
 	}
 	yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
-	yaml_parser_set_input_string(&parser,
-	    (const unsigned char *)loader->diagnostics.text,
-	    loader->diagnostics.len);
+	yaml_parser_set_input_string(
+	    &parser, (const unsigned char *)loader->diagnostics.text, loader->diagnostics.len);
 	bool is_good = yaml_parser_load(&parser, document) != 0;
 	if (is_good) {
 		load_root(loader);
@@ -293,8 +268,7 @@ load_text(struct loader *loader)
 	} else {
 		const yaml_node_t *more = yaml_document_get_root_node(document);
 		if (more != NULL)
-			diagnostic_print(&loader->diagnostics,
-			    location_of(more),
+			diagnostic_print(&loader->diagnostics, location_of(more),
 			    "a second document is not allowed");
 		yaml_document_delete(document);
 	}
@@ -307,21 +281,19 @@ load_text(struct loader *loader)
 static bool
 check_characters(struct loader *loader)
 {
-	const unsigned char *text = (const unsigned char *)
-					loader->diagnostics.text;
+	const unsigned char *text = (const unsigned char *)loader->diagnostics.text;
 	size_t len = loader->diagnostics.len;
 	struct location location = { .line = 1, .column = 1, .width = 1 };
 	bool is_indent = true;
 
 	for (size_t i = 0; i < len;) {
 		size_t step = utf8_length(text + i, len - i);
-		bool is_control = text[i] < 0x20 && text[i] != '\n' &&
-		    text[i] != '\r' && text[i] != '\t';
+		bool is_control =
+		    text[i] < 0x20 && text[i] != '\n' && text[i] != '\r' && text[i] != '\t';
 		if (step == 0 || is_control || text[i] == 0x7f) {
 			diagnostic_print(&loader->diagnostics, location,
-			    step == 0 ?
-				"byte 0x%02x is not UTF-8" :
-				"control character 0x%02x is not allowed",
+			    step == 0 ? "byte 0x%02x is not UTF-8" :
+					"control character 0x%02x is not allowed",
 			    text[i]);
 			return false;
 		}
@@ -348,21 +320,18 @@ read_file(const char *path, size_t *len, enum status *status, FILE *errors)
 
 	if (file == NULL) {
 		*status = errno == ENOENT ? ERR_NOT_FOUND : ERR_IO;
-		fprintf(errors, "%s: error: cannot be opened: %s\n", path,
-		    strerror(errno));
+		fprintf(errors, "%s: error: cannot be opened: %s\n", path, strerror(errno));
 		goto fail;
 	}
 	*len = fread(text, 1, FILE_MAX + 1, file);
 	if (ferror(file) != 0) {
 		*status = ERR_IO;
-		fprintf(errors, "%s: error: cannot be read: %s\n", path,
-		    strerror(errno));
+		fprintf(errors, "%s: error: cannot be read: %s\n", path, strerror(errno));
 		goto fail;
 	}
 	if (*len > FILE_MAX) {
 		*status = ERR_MALFORMED;
-		fprintf(errors, "%s: error: larger than %d bytes\n", path,
-		    FILE_MAX);
+		fprintf(errors, "%s: error: larger than %d bytes\n", path, FILE_MAX);
 		goto fail;
 	}
 	fclose(file);
@@ -380,19 +349,15 @@ conf_load(struct conf *out, const char *path, FILE *errors)
 	enum status status = OK;
 	size_t len = 0;
 	char *text = read_file(path, &len, &status, errors);
-	const size_t bom = text != NULL && len >= 3 &&
-		memcmp(text, "\xef\xbb\xbf", 3) == 0 ?
-	    3 :
-	    0;
+	const size_t bom = text != NULL && len >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
 
 	if (text == NULL)
 		return status;
 	struct loader *loader = xcalloc(1, sizeof *loader);
 	ensure(option_table_len <= SEEN_MAX);
-	loader->diagnostics = (struct diagnostics){ .path = path,
-		.text = text + bom,
-		.len = len - bom,
-		.out = errors };
+	loader->diagnostics = (struct diagnostics){
+		.path = path, .text = text + bom, .len = len - bom, .out = errors
+	};
 	value_set_defaults(&loader->conf);
 	if (check_characters(loader))
 		load_text(loader);
@@ -408,22 +373,17 @@ conf_load(struct conf *out, const char *path, FILE *errors)
 
 /* --- reloading */
 
-_Static_assert(sizeof((struct conf *)0)->version_bind ==
-	sizeof((struct conf *)0)->id_server,
+_Static_assert(sizeof((struct conf *)0)->version_bind == sizeof((struct conf *)0)->id_server,
     "texts have one size");
-_Static_assert(sizeof((struct conf *)0)->state ==
-	sizeof((struct conf *)0)->control,
-    "paths have one size");
+_Static_assert(
+    sizeof((struct conf *)0)->state == sizeof((struct conf *)0)->control, "paths have one size");
 
 /* Whether two lists have the same items in the same order. */
 static bool
-is_same_list(const struct conf *a, const struct conf *b,
-    const struct option *option)
+is_same_list(const struct conf *a, const struct conf *b, const struct option *option)
 {
-	const struct net_address *list_a = (const void *)((const char *)a +
-	    option->offset);
-	const struct net_address *list_b = (const void *)((const char *)b +
-	    option->offset);
+	const struct net_address *list_a = (const void *)((const char *)a + option->offset);
+	const struct net_address *list_b = (const void *)((const char *)b + option->offset);
 	size_t n_a = 0;
 	size_t n_b = 0;
 
@@ -442,8 +402,7 @@ is_same_list(const struct conf *a, const struct conf *b,
 static bool
 is_text(enum option_kind kind)
 {
-	return kind == KIND_NAME || kind == KIND_PATH || kind == KIND_SOCKET ||
-	    kind == KIND_TEXT;
+	return kind == KIND_NAME || kind == KIND_PATH || kind == KIND_SOCKET || kind == KIND_TEXT;
 }
 
 static bool
@@ -460,9 +419,7 @@ is_same(const struct conf *a, const struct conf *b, const struct option *option)
 		bool has_a = *((const bool *)a + option->companion);
 		bool has_b = *((const bool *)b + option->companion);
 		return has_a == has_b &&
-		    (!has_a ||
-			net_address_equal((const void *)field_a,
-			    (const void *)field_b));
+		    (!has_a || net_address_equal((const void *)field_a, (const void *)field_b));
 	}
 	return memcmp(field_a, field_b, option_size(option->kind)) == 0;
 }
@@ -478,16 +435,15 @@ copy(struct conf *now, const struct conf *loaded, const struct option *option)
 		return;
 	}
 	memcpy(to, from, sizeof now->dns);
-	memcpy((char *)now + option->companion,
-	    (const char *)loaded + option->companion, sizeof now->n_dns);
+	memcpy((char *)now + option->companion, (const char *)loaded + option->companion,
+	    sizeof now->n_dns);
 	if (option->kind == KIND_SECONDARIES)
-		memcpy(now->secondary_keys, loaded->secondary_keys,
-		    sizeof now->secondary_keys);
+		memcpy(now->secondary_keys, loaded->secondary_keys, sizeof now->secondary_keys);
 }
 
 void
-conf_apply(struct conf *now, const struct conf *loaded,
-    struct conf_changes *applied, struct conf_changes *waiting)
+conf_apply(struct conf *now, const struct conf *loaded, struct conf_changes *applied,
+    struct conf_changes *waiting)
 {
 	applied->n = 0;
 	waiting->n = 0;
@@ -496,9 +452,7 @@ conf_apply(struct conf *now, const struct conf *loaded,
 		const struct option *option = &option_table[i];
 		if (is_same(now, loaded, option))
 			continue;
-		struct conf_changes *list = option->when == AT_RELOAD ?
-		    applied :
-		    waiting;
+		struct conf_changes *list = option->when == AT_RELOAD ? applied : waiting;
 		list->paths[list->n++] = option->path;
 		if (option->when == AT_RELOAD)
 			copy(now, loaded, option);

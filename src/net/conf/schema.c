@@ -13,11 +13,9 @@
 #define SIZE_LIMIT (UINT64_C(1) << 46)
 
 const struct option option_table[] = {
-#define OPTION(path, kind, field, companion, default_text, min, max, when,     \
-    help)                                                                      \
-	{ path, KIND_##kind, offsetof(struct conf, field),                     \
-		offsetof(struct conf, companion), default_text, min, max,      \
-		AT_##when, help },
+#define OPTION(path, kind, field, companion, default_text, min, max, when, help)                   \
+	{ path, KIND_##kind, offsetof(struct conf, field), offsetof(struct conf, companion),       \
+		default_text, min, max, AT_##when, help },
 #include "net/conf/conf.def"
 #undef OPTION
 };
@@ -28,13 +26,12 @@ const size_t option_table_len = sizeof option_table / sizeof option_table[0];
 
 /* The parser writes through offsets, so only this check finds a number whose
  * field has the wrong type. */
-#define FITS(kind, field, wanted, type)                                        \
-	((kind) != (wanted) || SIZE_OF(field) == sizeof(type))
-#define OPTION(path, kind, field, ...)                                         \
-	_Static_assert(FITS(KIND_##kind, field, KIND_COUNT, unsigned) &&       \
-		FITS(KIND_##kind, field, KIND_SIZE, uint64_t) &&               \
-		FITS(KIND_##kind, field, KIND_TIME, uint32_t) &&               \
-		FITS(KIND_##kind, field, KIND_SWITCH, bool),                   \
+#define FITS(kind, field, wanted, type) ((kind) != (wanted) || SIZE_OF(field) == sizeof(type))
+#define OPTION(path, kind, field, ...)                                                             \
+	_Static_assert(FITS(KIND_##kind, field, KIND_COUNT, unsigned) &&                           \
+		FITS(KIND_##kind, field, KIND_SIZE, uint64_t) &&                                   \
+		FITS(KIND_##kind, field, KIND_TIME, uint32_t) &&                                   \
+		FITS(KIND_##kind, field, KIND_SWITCH, bool),                                       \
 	    path ": the field needs the type that enum option_kind names");
 #include "net/conf/conf.def"
 #undef OPTION
@@ -43,16 +40,12 @@ static const struct {
 	const char *expected;
 	size_t size; /* of the field; 0: a list of addresses */
 } kinds[] = {
-	[KIND_NAME] = { "a name of letters, digits, '-' and '_'",
-	    SIZE_OF(registrar) },
+	[KIND_NAME] = { "a name of letters, digits, '-' and '_'", SIZE_OF(registrar) },
 	[KIND_PATH] = { "a path", CONF_PATH_MAX },
 	[KIND_SOCKET] = { "a path", CONF_PATH_MAX },
-	[KIND_ADDRESS] = { "an address such as 127.0.0.1:7300",
-	    sizeof(struct net_address) },
-	[KIND_ADDRESSES] = { "a list of addresses such as [127.0.0.1:5300]",
-	    0 },
-	[KIND_SECONDARIES] = { "a list of addresses such as [127.0.0.1:5401]",
-	    0 },
+	[KIND_ADDRESS] = { "an address such as 127.0.0.1:7300", sizeof(struct net_address) },
+	[KIND_ADDRESSES] = { "a list of addresses such as [127.0.0.1:5300]", 0 },
+	[KIND_SECONDARIES] = { "a list of addresses such as [127.0.0.1:5401]", 0 },
 	[KIND_SOURCES] = { "a list of addresses such as [192.0.2.1]", 0 },
 	[KIND_NETWORKS] = { "a list of networks such as [192.0.2.0/24]",
 	    sizeof(struct network_acl) },
@@ -62,14 +55,11 @@ static const struct {
 	[KIND_PERIOD] = { "a time such as 90d or 12h", sizeof(uint64_t) },
 	[KIND_TEXT] = { "a text", SIZE_OF(version_bind) },
 	[KIND_SWITCH] = { "yes or no", sizeof(bool) },
-	[KIND_LOG_FORMAT] = { "auto, text, keyvalue or json",
-	    sizeof(enum log_format) },
-	[KIND_LOG_LEVEL] = { "error, warning, info or debug",
-	    sizeof(enum log_level) },
+	[KIND_LOG_FORMAT] = { "auto, text, keyvalue or json", sizeof(enum log_format) },
+	[KIND_LOG_LEVEL] = { "error, warning, info or debug", sizeof(enum log_level) },
 };
 
-_Static_assert(sizeof kinds / sizeof kinds[0] == KIND_COUNT_OF,
-    "every kind has a description");
+_Static_assert(sizeof kinds / sizeof kinds[0] == KIND_COUNT_OF, "every kind has a description");
 
 const char *
 option_expected(enum option_kind kind)
@@ -134,8 +124,7 @@ suggest_elsewhere(char *out, const char *name)
 	for (size_t i = 0; i < option_table_len; i++) {
 		const char *dot = strrchr(option_table[i].path, '.');
 		if (dot != NULL && strcmp(dot + 1, name) == 0) {
-			copy_piece(out, option_table[i].path,
-			    strlen(option_table[i].path));
+			copy_piece(out, option_table[i].path, strlen(option_table[i].path));
 			return true;
 		}
 	}

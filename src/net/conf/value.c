@@ -63,8 +63,8 @@ format_limit(char *out, size_t cap, uint64_t value, const struct unit *units)
 }
 
 static enum status
-parse_quantity(uint64_t *out, const struct option *option,
-    const struct unit *units, const char *text, struct reason *reason)
+parse_quantity(uint64_t *out, const struct option *option, const struct unit *units,
+    const char *text, struct reason *reason)
 {
 	uint64_t value = 0;
 	const char *c = text;
@@ -87,8 +87,8 @@ parse_quantity(uint64_t *out, const struct option *option,
 		char high[32];
 		format_limit(low, sizeof low, option->min, units);
 		format_limit(high, sizeof high, option->max, units);
-		reason_set(reason, "'%s': expected %s to %s, found '%.60s'",
-		    option->path, low, high, text);
+		reason_set(reason, "'%s': expected %s to %s, found '%.60s'", option->path, low,
+		    high, text);
 		return ERR_BAD_VALUE;
 	}
 	*out = value;
@@ -99,12 +99,10 @@ parse_quantity(uint64_t *out, const struct option *option,
 static bool
 is_tiles_url(const char *text)
 {
-	if (strncmp(text, "https://", 8) != 0 &&
-	    strncmp(text, "http://", 7) != 0)
+	if (strncmp(text, "https://", 8) != 0 && strncmp(text, "http://", 7) != 0)
 		return false;
 	const char *host = strchr(text, '/') + 2;
-	const char *path = host +
-	    strspn(host, "abcdefghijklmnopqrstuvwxyz0123456789.-:");
+	const char *path = host + strspn(host, "abcdefghijklmnopqrstuvwxyz0123456789.-:");
 	return path != host && *path == '/' && strstr(path, "{z}") != NULL &&
 	    strstr(path, "{x}") != NULL && strstr(path, "{y}") != NULL;
 }
@@ -113,26 +111,22 @@ static bool
 is_name(const char *text)
 {
 	for (const char *c = text; *c != '\0'; c++) {
-		bool is_letter = (*c >= 'a' && *c <= 'z') ||
-		    (*c >= 'A' && *c <= 'Z');
-		if (!is_letter && !(*c >= '0' && *c <= '9') && *c != '-' &&
-		    *c != '_')
+		bool is_letter = (*c >= 'a' && *c <= 'z') || (*c >= 'A' && *c <= 'Z');
+		if (!is_letter && !(*c >= '0' && *c <= '9') && *c != '-' && *c != '_')
 			return false;
 	}
 	return true;
 }
 
 static enum status
-set_text(char *field, const struct option *option, const char *text,
-    struct reason *reason)
+set_text(char *field, const struct option *option, const char *text, struct reason *reason)
 {
 	size_t len = strlen(text);
 
 	if (len == 0 && option->min > 0)
 		return refuse(option, text, reason);
 	if (len > option->max) {
-		reason_set(reason,
-		    "'%s': %zu bytes long, at most %" PRIu64 " are possible",
+		reason_set(reason, "'%s': %zu bytes long, at most %" PRIu64 " are possible",
 		    option->path, len, option->max);
 		return ERR_BAD_VALUE;
 	}
@@ -142,8 +136,7 @@ set_text(char *field, const struct option *option, const char *text,
 		return refuse(option, text, reason);
 	if (option->offset == offsetof(struct conf, console_tiles) && len > 0 &&
 	    !is_tiles_url(text)) {
-		reason_set(reason,
-		    "'%s': expected a URL such as https://HOST/{z}/{x}/{y}.png",
+		reason_set(reason, "'%s': expected a URL such as https://HOST/{z}/{x}/{y}.png",
 		    option->path);
 		return ERR_BAD_VALUE;
 	}
@@ -152,8 +145,8 @@ set_text(char *field, const struct option *option, const char *text,
 }
 
 static enum status
-parse_address(struct net_address *out, const struct option *option,
-    const char *text, struct reason *reason)
+parse_address(
+    struct net_address *out, const struct option *option, const char *text, struct reason *reason)
 {
 	struct reason why = { "" };
 
@@ -161,12 +154,10 @@ parse_address(struct net_address *out, const struct option *option,
 		reason_set(reason, "'%s': %s", option->path, why.text);
 		return ERR_BAD_VALUE;
 	}
-	if (option->offset == offsetof(struct conf, http) &&
-	    !net_address_is_loopback(out)) {
+	if (option->offset == offsetof(struct conf, http) && !net_address_is_loopback(out)) {
 		reason_set(reason,
-		    "'%s': expected a loopback address, such as "
-		    "127.0.0.1:8164: clients send their secrets in clear text; "
-		    "other machines need listen.https",
+		    "'%s': expected a loopback address, such as 127.0.0.1:8164: clients send their "
+		    "secrets in clear text; other machines need listen.https",
 		    option->path);
 		return ERR_BAD_VALUE;
 	}
@@ -175,15 +166,15 @@ parse_address(struct net_address *out, const struct option *option,
 
 /* Append an address to a list that has *n items. */
 static enum status
-add_address(struct net_address *list, size_t *n, const struct option *option,
-    const char *text, struct reason *reason)
+add_address(struct net_address *list, size_t *n, const struct option *option, const char *text,
+    struct reason *reason)
 {
 	struct net_address address;
 
 	memset(&address, 0, sizeof address);
 	if (*n >= CONF_ADDRESSES_MAX) {
-		reason_set(reason, "'%s': at most %d addresses are possible",
-		    option->path, CONF_ADDRESSES_MAX);
+		reason_set(reason, "'%s': at most %d addresses are possible", option->path,
+		    CONF_ADDRESSES_MAX);
 		return ERR_BAD_VALUE;
 	}
 	enum status status = parse_address(&address, option, text, reason);
@@ -191,8 +182,7 @@ add_address(struct net_address *list, size_t *n, const struct option *option,
 		return status;
 	for (size_t i = 0; i < *n; i++) {
 		if (net_address_equal(&list[i], &address)) {
-			reason_set(reason, "'%s': '%.60s' appears twice",
-			    option->path, text);
+			reason_set(reason, "'%s': '%.60s' appears twice", option->path, text);
 			return ERR_BAD_VALUE;
 		}
 	}
@@ -203,8 +193,7 @@ add_address(struct net_address *list, size_t *n, const struct option *option,
 
 /* Parse an address without a port, and append it to notify-from. */
 static enum status
-add_source(struct conf *out, const struct option *option, const char *text,
-    struct reason *reason)
+add_source(struct conf *out, const struct option *option, const char *text, struct reason *reason)
 {
 	struct net_address host;
 	char address[NET_ADDRESS_TEXT];
@@ -212,14 +201,13 @@ add_source(struct conf *out, const struct option *option, const char *text,
 	if (!net_address_parse_host(&host, text, strlen(text)))
 		return refuse(option, text, reason);
 	snprintf(address, sizeof address, "%s@53", text);
-	return add_address(out->notify_from, &out->n_notify_from, option,
-	    address, reason);
+	return add_address(out->notify_from, &out->n_notify_from, option, address, reason);
 }
 
 /* Parse "address:port" or "address:port KEYNAME", and append it. */
 static enum status
-add_secondary(struct conf *out, const struct option *option, const char *text,
-    struct reason *reason)
+add_secondary(
+    struct conf *out, const struct option *option, const char *text, struct reason *reason)
 {
 	char address[128];
 	struct dname key;
@@ -229,33 +217,30 @@ add_secondary(struct conf *out, const struct option *option, const char *text,
 	if (len >= sizeof address)
 		return refuse(option, text, reason);
 	if (*name != '\0' &&
-	    (strlen(name) >= sizeof out->secondary_keys[0] ||
-		strchr(name, ' ') != NULL ||
+	    (strlen(name) >= sizeof out->secondary_keys[0] || strchr(name, ' ') != NULL ||
 		dname_parse(&key, name, strlen(name), NULL) != OK)) {
 		reason_set(reason,
-		    "'%s': expected the name of a key after the"
-		    " address, found '%.60s'",
+		    "'%s': expected the name of a key after the address, found '%.60s'",
 		    option->path, name);
 		return ERR_BAD_VALUE;
 	}
 	memcpy(address, text, len);
 	address[len] = '\0';
-	enum status status = add_address(out->secondaries, &out->n_secondaries,
-	    option, address, reason);
+	enum status status =
+	    add_address(out->secondaries, &out->n_secondaries, option, address, reason);
 	if (status != OK)
 		return status;
-	memcpy(out->secondary_keys[out->n_secondaries - 1], name,
-	    strlen(name) + 1);
+	memcpy(out->secondary_keys[out->n_secondaries - 1], name, strlen(name) + 1);
 	return OK;
 }
 
 static enum status
-add_network(struct network_acl *acl, const struct option *option,
-    const char *text, struct reason *reason)
+add_network(
+    struct network_acl *acl, const struct option *option, const char *text, struct reason *reason)
 {
 	if (acl->n == NETWORK_ACL_MAX) {
-		reason_set(reason, "'%s': at most %d networks are possible",
-		    option->path, NETWORK_ACL_MAX);
+		reason_set(reason, "'%s': at most %d networks are possible", option->path,
+		    NETWORK_ACL_MAX);
 		return ERR_BAD_VALUE;
 	}
 	if (!network_parse(&acl->networks[acl->n], text))
@@ -266,15 +251,13 @@ add_network(struct network_acl *acl, const struct option *option,
 
 /* Set a log format or level, whose names are those of base/sys/log.h. */
 static enum status
-set_word(void *field, const struct option *option, const char *text,
-    struct reason *reason)
+set_word(void *field, const struct option *option, const char *text, struct reason *reason)
 {
 	const char *name = "";
 
 	for (unsigned i = 0; name != NULL; i++) {
-		name = option->kind == KIND_LOG_LEVEL ?
-		    log_level_name((enum log_level)i) :
-		    log_format_name((enum log_format)i);
+		name = option->kind == KIND_LOG_LEVEL ? log_level_name((enum log_level)i) :
+							log_format_name((enum log_format)i);
 		if (name != NULL && strcmp(name, text) == 0) {
 			memcpy(field, &i, sizeof i);
 			return OK;
@@ -283,13 +266,12 @@ set_word(void *field, const struct option *option, const char *text,
 	return refuse(option, text, reason);
 }
 
-_Static_assert(sizeof(enum log_level) == sizeof(unsigned) &&
-	sizeof(enum log_format) == sizeof(unsigned),
+_Static_assert(
+    sizeof(enum log_level) == sizeof(unsigned) && sizeof(enum log_format) == sizeof(unsigned),
     "set_word writes both");
 
 static enum status
-set_number(struct conf *out, const struct option *option, const char *text,
-    struct reason *reason)
+set_number(struct conf *out, const struct option *option, const char *text, struct reason *reason)
 {
 	void *field = (char *)out + option->offset;
 	const struct unit *units = no_units;
@@ -299,8 +281,7 @@ set_number(struct conf *out, const struct option *option, const char *text,
 		units = size_units;
 	if (option->kind == KIND_TIME || option->kind == KIND_PERIOD)
 		units = time_units;
-	enum status status = parse_quantity(&value, option, units, text,
-	    reason);
+	enum status status = parse_quantity(&value, option, units, text, reason);
 	if (status != OK)
 		return status;
 	if (option->kind == KIND_SIZE || option->kind == KIND_PERIOD)
@@ -313,8 +294,7 @@ set_number(struct conf *out, const struct option *option, const char *text,
 }
 
 static enum status
-set_switch(void *field, const struct option *option, const char *text,
-    struct reason *reason)
+set_switch(void *field, const struct option *option, const char *text, struct reason *reason)
 {
 	bool is_yes = strcmp(text, "yes") == 0;
 
@@ -325,8 +305,7 @@ set_switch(void *field, const struct option *option, const char *text,
 }
 
 enum status
-value_set(struct conf *out, const struct option *option, const char *text,
-    struct reason *reason)
+value_set(struct conf *out, const struct option *option, const char *text, struct reason *reason)
 {
 	void *field = (char *)out + option->offset;
 	void *companion = (char *)out + option->companion;
@@ -392,15 +371,13 @@ value_set_defaults(struct conf *out)
 	memset(out, 0, sizeof *out);
 	for (size_t i = 0; i < option_table_len; i++) {
 		const struct option *option = &option_table[i];
-		if (option->default_text == NULL ||
-		    option->default_text[0] == '\0')
+		if (option->default_text == NULL || option->default_text[0] == '\0')
 			continue;
 		if (strcmp(option->default_text, "cores") == 0) {
 			out->threads = conf_cores();
 			continue;
 		}
-		enum status status = value_set(out, option,
-		    option->default_text, NULL);
+		enum status status = value_set(out, option, option->default_text, NULL);
 		ensure(status == OK);
 	}
 }
@@ -408,8 +385,7 @@ value_set_defaults(struct conf *out)
 uint32_t
 conf_fingerprint(const struct conf *conf)
 {
-	const uint64_t values[] = { conf->retention_ms, conf->pool_low,
-		conf->is_sha1_allowed };
+	const uint64_t values[] = { conf->retention_ms, conf->pool_low, conf->is_sha1_allowed };
 	uint64_t hash = 0;
 
 	for (size_t i = 0; i < sizeof values / sizeof values[0]; i++)

@@ -16,8 +16,8 @@
  * @param text the value as written in the file.
  * @return OK; ERR_BAD_VALUE with reason ("expected ..., found ...").
  */
-MUST_CHECK enum status value_set(struct conf *out, const struct option *option,
-    const char *text, struct reason *reason);
+MUST_CHECK enum status value_set(
+    struct conf *out, const struct option *option, const char *text, struct reason *reason);
 
 /* Set all options to their defaults. Required ones become empty. */
 void value_set_defaults(struct conf *out);

@@ -47,8 +47,7 @@ account_quotas_destroy(struct account_quotas *quotas)
 	struct usage *next;
 
 	for (size_t i = 0; quotas != NULL && i < BUCKETS; i++) {
-		for (struct usage *at = LIST_FIRST(&quotas->buckets[i]);
-		     at != NULL; at = next) {
+		for (struct usage *at = LIST_FIRST(&quotas->buckets[i]); at != NULL; at = next) {
 			next = LIST_NEXT(at, entry);
 			free(at);
 		}
@@ -78,8 +77,7 @@ messages_max(const struct account_quotas *quotas)
 }
 
 bool
-account_quotas_acquire(struct account_quotas *quotas, uint64_t account,
-    size_t bytes)
+account_quotas_acquire(struct account_quotas *quotas, uint64_t account, size_t bytes)
 {
 	struct usage *usage = find_usage(quotas, account);
 	const struct usage used = usage != NULL ? *usage : (struct usage){ 0 };
@@ -87,14 +85,12 @@ account_quotas_acquire(struct account_quotas *quotas, uint64_t account,
 	if (quotas->free_messages == 0 || bytes > quotas->free_bytes)
 		return false;
 	if (account != ACCOUNT_AUTHORITY &&
-	    (used.messages >= messages_max(quotas) ||
-		used.bytes + bytes > quotas->free_bytes / 2))
+	    (used.messages >= messages_max(quotas) || used.bytes + bytes > quotas->free_bytes / 2))
 		return false;
 	if (usage == NULL) {
 		usage = xcalloc(1, sizeof *usage);
 		usage->account = account;
-		LIST_INSERT_HEAD(&quotas->buckets[account % BUCKETS], usage,
-		    entry);
+		LIST_INSERT_HEAD(&quotas->buckets[account % BUCKETS], usage, entry);
 	}
 	quotas->free_messages--;
 	quotas->free_bytes -= bytes;
@@ -104,8 +100,7 @@ account_quotas_acquire(struct account_quotas *quotas, uint64_t account,
 }
 
 void
-account_quotas_release(struct account_quotas *quotas, uint64_t account,
-    size_t bytes)
+account_quotas_release(struct account_quotas *quotas, uint64_t account, size_t bytes)
 {
 	struct usage *usage = find_usage(quotas, account);
 

@@ -32,16 +32,13 @@ void account_quotas_destroy(struct account_quotas *quotas);
  * Reserve space for a message. ACCOUNT_AUTHORITY may use all free space.
  * @return false, with nothing reserved, if there is not enough.
  */
-bool account_quotas_acquire(struct account_quotas *quotas, uint64_t account,
-    size_t bytes);
+bool account_quotas_acquire(struct account_quotas *quotas, uint64_t account, size_t bytes);
 
 /* Release a message's reservation. @param bytes as in
  * account_quotas_acquire. */
-void account_quotas_release(struct account_quotas *quotas, uint64_t account,
-    size_t bytes);
+void account_quotas_release(struct account_quotas *quotas, uint64_t account, size_t bytes);
 
 /* The number of messages that an account has reserved. */
-size_t account_quotas_used(const struct account_quotas *quotas,
-    uint64_t account);
+size_t account_quotas_used(const struct account_quotas *quotas, uint64_t account);
 
 #endif

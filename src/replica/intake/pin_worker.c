@@ -59,8 +59,8 @@ struct pin_worker {
  * the request comes back as stale.
  */
 static enum status
-is_locked_out(bool *out, struct pin_worker *worker,
-    struct submission *submission, struct blob number)
+is_locked_out(
+    bool *out, struct pin_worker *worker, struct submission *submission, struct blob number)
 {
 	const struct actor *actor = &submission->request.actor;
 	uint64_t now_ms = clock_wall_ms();
@@ -73,20 +73,18 @@ is_locked_out(bool *out, struct pin_worker *worker,
 	if (actor->role != ROLE_CARRIER)
 		return OK; /* only carriers' attempts are counted */
 	attempts_owner(&owner, number);
-	enum status status = service_get(worker->service, owner_blob(&owner),
-	    &submission->arena, &node);
+	enum status status =
+	    service_get(worker->service, owner_blob(&owner), &submission->arena, &node);
 	if (status != OK)
 		return status;
 	attempts_find(&attempts, node.rrsets, actor->ocn, now_ms);
 	guesses_owner(&owner, actor->ocn);
-	status = service_get(worker->service, owner_blob(&owner),
-	    &submission->arena, &node);
+	status = service_get(worker->service, owner_blob(&owner), &submission->arena, &node);
 	if (status != OK)
 		return status;
 	guesses_find(&guesses, node.rrsets, now_ms);
 	owner = ocn_owner(blob_of_text(actor->ocn));
-	status = service_get(worker->service, owner_blob(&owner),
-	    &submission->arena, &node);
+	status = service_get(worker->service, owner_blob(&owner), &submission->arena, &node);
 	if (status != OK)
 		return status;
 	*out = now_ms < attempts_until_ms(&attempts) ||
@@ -97,8 +95,8 @@ is_locked_out(bool *out, struct pin_worker *worker,
 /* Whether the OCN is in backoff at a verifier (rules/access/attempts_rule.h). The PIN
  * is then not compared, so that not even the timing tells if it is right. */
 static enum status
-is_barred_from(bool *out, struct pin_worker *worker,
-    struct submission *submission, uint64_t verifier)
+is_barred_from(
+    bool *out, struct pin_worker *worker, struct submission *submission, uint64_t verifier)
 {
 	uint64_t now_ms = clock_wall_ms();
 	struct attempts_record attempts;
@@ -106,20 +104,18 @@ is_barred_from(bool *out, struct pin_worker *worker,
 	struct node node;
 
 	shared_attempts_owner(&owner, verifier);
-	enum status status = service_get(worker->service, owner_blob(&owner),
-	    &submission->arena, &node);
+	enum status status =
+	    service_get(worker->service, owner_blob(&owner), &submission->arena, &node);
 	if (status != OK)
 		return status;
-	attempts_find(&attempts, node.rrsets, submission->request.actor.ocn,
-	    now_ms);
+	attempts_find(&attempts, node.rrsets, submission->request.actor.ocn, now_ms);
 	*out = now_ms < attempts_until_ms(&attempts);
 	return OK;
 }
 
 /* Compare a PIN with the verifier of its number. */
 static enum status
-check_pin(struct pin_worker *worker, struct pin_job *job,
-    const struct update_pin *pin)
+check_pin(struct pin_worker *worker, struct pin_job *job, const struct update_pin *pin)
 {
 	struct submission *submission = job->submission;
 	struct pin_result *result = pin->result;
@@ -135,8 +131,8 @@ check_pin(struct pin_worker *worker, struct pin_job *job,
 	if (pin->is_repeat && pin[-1].result->outcome != PIN_IS_RIGHT)
 		return OK;
 	pin_owner(&owner, result->number);
-	enum status status = service_get(worker->service, owner_blob(&owner),
-	    &submission->arena, &node);
+	enum status status =
+	    service_get(worker->service, owner_blob(&owner), &submission->arena, &node);
 	if (status != OK)
 		return status;
 	bool has_pin = pin_read(&verifier, node.rrsets) == OK;
@@ -157,23 +153,19 @@ check_pin(struct pin_worker *worker, struct pin_job *job,
 	/* In later rounds, validation has already found that the backoff is
 	 * over, whatever our clock says. */
 	if (job->rounds == 1)
-		status = is_locked_out(&is_locked, worker, submission,
-		    result->number);
+		status = is_locked_out(&is_locked, worker, submission, result->number);
 	if (status == OK && !is_locked && job->rounds == 1)
-		status = is_barred_from(&is_barred, worker, submission,
-		    result->verifier);
+		status = is_barred_from(&is_barred, worker, submission, result->verifier);
 	if (status == OK && !is_locked)
-		status = pin_verifier_check(&is_right,
-		    has_pin && !is_barred ? &verifier : NULL, pin->pin,
-		    worker->secrets, worker->hasher);
+		status = pin_verifier_check(&is_right, has_pin && !is_barred ? &verifier : NULL,
+		    pin->pin, worker->secrets, worker->hasher);
 	if (is_locked)
 		result->outcome = PIN_NOT_CHECKED;
 	else if (is_right)
 		result->outcome = PIN_IS_RIGHT;
 	counter_add(&worker->service->carrier_pins.paused, is_locked);
 	counter_add(&worker->service->carrier_pins.right, is_right);
-	counter_add(&worker->service->carrier_pins.wrong,
-	    status == OK && !is_locked && !is_right);
+	counter_add(&worker->service->carrier_pins.wrong, status == OK && !is_locked && !is_right);
 	return status;
 }
 
@@ -181,31 +173,25 @@ check_pin(struct pin_worker *worker, struct pin_job *job,
 
 /* Encrypt the secret of a new key. The rules set its version, role and OCN. */
 static enum status
-seal_key(struct pin_worker *worker, struct submission *submission,
-    const struct update_pin *pin)
+seal_key(struct pin_worker *worker, struct submission *submission, const struct update_pin *pin)
 {
 	uint8_t sealed[KEY_SECRET_MAX + SEAL_EXTRA];
 	struct key_file file = { .len = 0 };
 	struct key_record key = { .version = 1,
 		.state = KEY_ACTIVE,
-		.role = pin->class.ocn[0] != '\0' ? ROLE_CARRIER :
-						    ROLE_TRANSFER };
+		.role = pin->class.ocn[0] != '\0' ? ROLE_CARRIER : ROLE_TRANSFER };
 
 	memcpy(key.ocn, pin->class.ocn, sizeof key.ocn);
-	enum status status = key_secret_parse(&file,
-	    (const char *)pin->pin.data, pin->pin.len);
+	enum status status = key_secret_parse(&file, (const char *)pin->pin.data, pin->pin.len);
 	/* checked here because the rules cannot see the configuration */
-	if (status == OK && file.algorithm == MAC_SHA1 &&
-	    !worker->conf->is_sha1_allowed)
+	if (status == OK && file.algorithm == MAC_SHA1 && !worker->conf->is_sha1_allowed)
 		status = ERR_REFUSED;
 	if (status == OK) {
 		key.algorithm = file.algorithm;
 		key.sealed.data = sealed;
-		key.sealed.len = secret_seal(sealed, file.secret, file.len,
-		    worker->secrets);
+		key.sealed.len = secret_seal(sealed, file.secret, file.len, worker->secrets);
 		uint8_t *rdata = arena_alloc(&submission->arena, KEY_RDATA_MAX);
-		pin->change->rdata = (struct blob){ rdata,
-			key_encode(rdata, &key) };
+		pin->change->rdata = (struct blob){ rdata, key_encode(rdata, &key) };
 	}
 	sec_wipe(&file, sizeof file);
 	return status;
@@ -213,8 +199,7 @@ seal_key(struct pin_worker *worker, struct submission *submission,
 
 /* Make the verifier of a new PIN, or the record of a new key. */
 static enum status
-make_record(struct pin_worker *worker, struct submission *submission,
-    const struct update_pin *pin)
+make_record(struct pin_worker *worker, struct submission *submission, const struct update_pin *pin)
 {
 	struct pin_record verifier;
 
@@ -226,8 +211,8 @@ make_record(struct pin_worker *worker, struct submission *submission,
 		pin->change->rdata = pin[-1].change->rdata;
 		return OK;
 	}
-	enum status status = pin_verifier_make(&verifier, pin->pin,
-	    worker->secrets, worker->hasher);
+	enum status status =
+	    pin_verifier_make(&verifier, pin->pin, worker->secrets, worker->hasher);
 	if (status != OK)
 		return status;
 	uint8_t *rdata = arena_alloc(&submission->arena, PIN_RDATA_LEN);
@@ -239,8 +224,8 @@ make_record(struct pin_worker *worker, struct submission *submission,
 /* Replace a port code with its id, which the rules compare. A code keeps the
  * pepper that it was created with. */
 static enum status
-identify_code(struct pin_worker *worker, struct submission *submission,
-    const struct update_pin *pin)
+identify_code(
+    struct pin_worker *worker, struct submission *submission, const struct update_pin *pin)
 {
 	const struct cluster_secrets *secrets = secrets_newest(worker->secrets);
 	struct code_record code;
@@ -248,10 +233,8 @@ identify_code(struct pin_worker *worker, struct submission *submission,
 	struct node node;
 
 	if (pin->result == NULL) {
-		uint8_t *rdata = arena_alloc(&submission->arena,
-		    CODE_RDATA_LEN);
-		code = (struct code_record){ .id = code_id(pin->class.ocn,
-						 pin->pin, secrets),
+		uint8_t *rdata = arena_alloc(&submission->arena, CODE_RDATA_LEN);
+		code = (struct code_record){ .id = code_id(pin->class.ocn, pin->pin, secrets),
 			.pepper_version = secrets->version };
 		ocn_copy(code.ocn, blob_of_text(pin->class.ocn));
 		code_encode(rdata, &code);
@@ -259,8 +242,8 @@ identify_code(struct pin_worker *worker, struct submission *submission,
 		return OK;
 	}
 	pin_owner(&owner, pin->result->number);
-	enum status status = service_get(worker->service, owner_blob(&owner),
-	    &submission->arena, &node);
+	enum status status =
+	    service_get(worker->service, owner_blob(&owner), &submission->arena, &node);
 	if (status != OK)
 		return status;
 	if (code_read(&code, node.rrsets) == OK)
@@ -303,14 +286,12 @@ process_turn(struct pin_worker *worker, struct pin_job *job)
 
 	if (!job->has_begun &&
 	    (clock_mono_ms() - job->since_ms >= PIN_WAIT_MS ||
-		(job->is_abandoned != NULL &&
-		    job->is_abandoned(job->submission))))
+		(job->is_abandoned != NULL && job->is_abandoned(job->submission))))
 		return ERR_BUSY;
 	job->has_begun = true;
 	do
 		status = process_next(worker, job);
-	while (status == OK && job->n_done < job->pins->n &&
-	    job->n_tried == n_tried &&
+	while (status == OK && job->n_done < job->pins->n && job->n_tried == n_tried &&
 	    !needs_hash(&job->pins->pins[job->n_done - 1]));
 	return status;
 }
@@ -329,20 +310,16 @@ return_unsubmitted(struct pin_job *job, enum status status)
 		submission->status = OK;
 		outcome->error_code = ERROR_CODE_BUSY;
 		outcome->rcode = error_code_rcode(outcome->error_code);
-		reason_set(&outcome->reason,
-		    "too many PINs at the same time: try again");
-	} else if (status == ERR_MALFORMED || status == ERR_UNSUPPORTED ||
-	    status == ERR_REFUSED) {
+		reason_set(&outcome->reason, "too many PINs at the same time: try again");
+	} else if (status == ERR_MALFORMED || status == ERR_UNSUPPORTED || status == ERR_REFUSED) {
 		submission->status = OK;
 		outcome->error_code = ERROR_CODE_INVALID_VALUE;
 		outcome->rcode = error_code_rcode(outcome->error_code);
 		reason_set(&outcome->reason, "%s",
 		    status == ERR_REFUSED ?
-			"hmac-sha1 is old and needs the setting "
-			"'tsig.sha1: yes'" :
-			"a key is \"algorithm:secret\", such as hmac-sha256 "
-			"and base64 of 16 to 64 bytes; may=, until= and user= "
-			"follow in records of their own");
+			"hmac-sha1 is old and needs the setting 'tsig.sha1: yes'" :
+			"a key is \"algorithm:secret\", such as hmac-sha256 and base64 of 16 to 64 "
+			"bytes; may=, until= and user= follow in records of their own");
 	}
 	submission->done(submission);
 }
@@ -369,8 +346,7 @@ run_turn(void *arg)
 	const struct update_pin *last = &job->pins->pins[job->n_done - 1];
 	while (last->is_repeat)
 		last--;
-	bool must_wait = last->result != NULL &&
-	    last->result->outcome == PIN_NOT_CHECKED &&
+	bool must_wait = last->result != NULL && last->result->outcome == PIN_NOT_CHECKED &&
 	    work_queue_length(worker->queue) == 1;
 	/* the job may be gone after this call */
 	engine_thread_submit(worker->service->engine_thread, job->submission);
@@ -385,9 +361,7 @@ pass_gate(void *arg)
 	struct pin_job *job = arg;
 	struct pin_gate *gate = job->gate;
 
-	job->queued = (struct work_item){
-		.run = run_turn, .arg = job, .account = gate->account
-	};
+	job->queued = (struct work_item){ .run = run_turn, .arg = job, .account = gate->account };
 	work_queue_add(job->worker->queue, &job->queued);
 	while (sem_wait(&gate->finished) != 0)
 		continue; /* interrupted */
@@ -414,13 +388,10 @@ begin_round(struct pin_worker *worker, struct pin_job *job)
 	job->rounds++;
 	job->n_tried = 0;
 	job->finished_ms = UINT64_MAX;
-	job->queued = (struct work_item){
-		.run = run_turn, .arg = job, .account = job->account
-	};
+	job->queued = (struct work_item){ .run = run_turn, .arg = job, .account = job->account };
 	if (job->gate != NULL)
 		job->queued.run = pass_gate;
-	work_queue_add(job->gate != NULL ? job->gate->queue : worker->queue,
-	    &job->queued);
+	work_queue_add(job->gate != NULL ? job->gate->queue : worker->queue, &job->queued);
 }
 
 /* --- for other threads */

@@ -67,9 +67,8 @@ struct pin_job {
  * @param conf says whether carriers may create hmac-sha1 keys.
  * @param hasher used only by this worker; NULL: hash in this process.
  */
-struct pin_worker *pin_worker_start(struct service *service,
-    const struct cluster_secrets *secrets, const struct conf *conf,
-    struct hasher *hasher);
+struct pin_worker *pin_worker_start(struct service *service, const struct cluster_secrets *secrets,
+    const struct conf *conf, struct hasher *hasher);
 
 /* Stop the worker. It must have no jobs. NULL is allowed. */
 void pin_worker_stop(struct pin_worker *worker);

@@ -26,8 +26,7 @@ static const struct {
 	unsigned ipv4_len; /* bytes */
 	unsigned ipv6_len;
 	uint32_t attempts;
-} levels[LEVELS] = { { 4, 7, SUBSCRIBER_ATTEMPTS },
-	{ 3, 6, SUBSCRIBER_NETWORK_ATTEMPTS } };
+} levels[LEVELS] = { { 4, 7, SUBSCRIBER_ATTEMPTS }, { 3, 6, SUBSCRIBER_NETWORK_ATTEMPTS } };
 
 struct count {
 	uint64_t key;      /* of a client, a network or a verifier; 0: free */
@@ -69,8 +68,7 @@ subscriber_queue_destroy(struct subscriber_queue *queue)
 static uint64_t
 key_of(const struct client_key *client, unsigned level)
 {
-	return client_key_prefix(client, levels[level].ipv4_len,
-	    levels[level].ipv6_len);
+	return client_key_prefix(client, levels[level].ipv4_len, levels[level].ipv6_len);
 }
 
 /* Find the counter of a key, or else the one to evict for it. */
@@ -101,8 +99,8 @@ get_count(struct subscriber_queue *queue, uint64_t key)
 }
 
 void
-subscriber_queue_charge(struct subscriber_queue *queue,
-    const struct client_key *client, uint64_t now_ms)
+subscriber_queue_charge(
+    struct subscriber_queue *queue, const struct client_key *client, uint64_t now_ms)
 {
 	uint32_t day = (uint32_t)(now_ms / DAY_MS);
 
@@ -113,15 +111,13 @@ subscriber_queue_charge(struct subscriber_queue *queue,
 		count->wrong -= refill < count->wrong ? refill : count->wrong;
 		count->day = day;
 		if (++count->wrong >= attempts)
-			count->until_ms = now_ms +
-			    attempts_backoff_ms(count->wrong - attempts + 1,
-				DAY_MS);
+			count->until_ms =
+			    now_ms + attempts_backoff_ms(count->wrong - attempts + 1, DAY_MS);
 	}
 }
 
 unsigned
-subscriber_queue_wrong(struct subscriber_queue *queue, uint64_t verifier,
-    uint64_t now_ms)
+subscriber_queue_wrong(struct subscriber_queue *queue, uint64_t verifier, uint64_t now_ms)
 {
 	struct count *count = get_count(queue, verifier);
 	unsigned wrong = ++count->wrong;
@@ -136,8 +132,7 @@ subscriber_queue_wrong(struct subscriber_queue *queue, uint64_t verifier,
 /* --- jobs */
 
 static bool
-is_in_backoff(struct subscriber_queue *queue, const struct client_key *client,
-    uint64_t now_ms)
+is_in_backoff(struct subscriber_queue *queue, const struct client_key *client, uint64_t now_ms)
 {
 	for (unsigned level = 0; level < LEVELS; level++) {
 		uint64_t key = key_of(client, level);
@@ -149,8 +144,8 @@ is_in_backoff(struct subscriber_queue *queue, const struct client_key *client,
 }
 
 enum subscriber_result
-subscriber_queue_ask(struct subscriber_queue *queue,
-    const struct client_key *client, uint64_t now_ms)
+subscriber_queue_ask(
+    struct subscriber_queue *queue, const struct client_key *client, uint64_t now_ms)
 {
 	const struct subscriber_job *job;
 
@@ -177,8 +172,7 @@ dequeue(struct subscriber_queue *queue, struct subscriber_job *job)
 }
 
 struct subscriber_job *
-subscriber_queue_add(struct subscriber_queue *queue, struct subscriber_job *job,
-    uint64_t now_ms)
+subscriber_queue_add(struct subscriber_queue *queue, struct subscriber_job *job, uint64_t now_ms)
 {
 	uint32_t minute = (uint32_t)(now_ms / MINUTE_MS);
 	bool is_flooding = false;
@@ -187,12 +181,10 @@ subscriber_queue_add(struct subscriber_queue *queue, struct subscriber_job *job,
 	if (job->result != SUBSCRIBER_WAITS)
 		return job;
 	for (unsigned level = 0; level < LEVELS; level++) {
-		struct count *count = get_count(queue,
-		    key_of(&job->client, level));
+		struct count *count = get_count(queue, key_of(&job->client, level));
 		count->recent = count->minute == minute ? count->recent + 1 : 1;
 		count->minute = minute;
-		is_flooding = is_flooding ||
-		    count->recent > SUBSCRIBER_FLOOD_RATE;
+		is_flooding = is_flooding || count->recent > SUBSCRIBER_FLOOD_RATE;
 	}
 	job->since_ms = now_ms;
 	if (is_flooding)

@@ -30,9 +30,8 @@ enum {
 	SUBSCRIBER_ATTEMPTS = 5,
 	SUBSCRIBER_NETWORK_ATTEMPTS = 50,
 	SUBSCRIBER_FLOOD_RATE = 20,
-	SUBSCRIBER_WAIT_MS =
-	    1000, /* then a job is dropped, to leave an UPDATE time to finish */
-	SUBSCRIBER_JOBS_MAX = 64, /* queued jobs; at most one per client */
+	SUBSCRIBER_WAIT_MS = 1000, /* then a job is dropped, to leave an UPDATE time to finish */
+	SUBSCRIBER_JOBS_MAX = 64,  /* queued jobs; at most one per client */
 };
 
 enum subscriber_result {
@@ -73,14 +72,14 @@ void subscriber_queue_destroy(struct subscriber_queue *queue);
  * @return SUBSCRIBER_WAITS if so; SUBSCRIBER_BACKOFF; SUBSCRIBER_BUSY: the
  * client already has a job in the queue.
  */
-enum subscriber_result subscriber_queue_ask(struct subscriber_queue *queue,
-    const struct client_key *client, uint64_t now_ms);
+enum subscriber_result subscriber_queue_ask(
+    struct subscriber_queue *queue, const struct client_key *client, uint64_t now_ms);
 
 /* Add a job.
  * @return the job that was rejected or evicted, which may be this one, with its
  * result set; NULL if there is none. */
-struct subscriber_job *subscriber_queue_add(struct subscriber_queue *queue,
-    struct subscriber_job *job, uint64_t now_ms);
+struct subscriber_job *subscriber_queue_add(
+    struct subscriber_queue *queue, struct subscriber_job *job, uint64_t now_ms);
 
 /* Dequeue the next job to check. @return NULL if the queue is empty. */
 struct subscriber_job *subscriber_queue_next(struct subscriber_queue *queue);
@@ -91,20 +90,17 @@ struct subscriber_job *subscriber_queue_next(struct subscriber_queue *queue);
  * subscriber_queue_next.
  * @return the job, with its result set; NULL if there is none.
  */
-struct subscriber_job *subscriber_queue_unchecked(struct subscriber_queue
-						      *queue,
-    uint64_t now_ms);
+struct subscriber_job *subscriber_queue_unchecked(struct subscriber_queue *queue, uint64_t now_ms);
 
 /* Count a wrong PIN against the client and its network. */
-void subscriber_queue_charge(struct subscriber_queue *queue,
-    const struct client_key *client, uint64_t now_ms);
+void subscriber_queue_charge(
+    struct subscriber_queue *queue, const struct client_key *client, uint64_t now_ms);
 
 /*
  * Record a wrong PIN for the hourly report to the holder.
  * @param verifier id of the number's verifier.
  * @return the number of wrong PINs to report now; 0: it is too early.
  */
-unsigned subscriber_queue_wrong(struct subscriber_queue *queue,
-    uint64_t verifier, uint64_t now_ms);
+unsigned subscriber_queue_wrong(struct subscriber_queue *queue, uint64_t verifier, uint64_t now_ms);
 
 #endif

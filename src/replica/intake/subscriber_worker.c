@@ -28,8 +28,8 @@ struct subscriber_worker {
 };
 
 enum status
-subscriber_verifier(struct pin_record *out, uint64_t *id,
-    struct service *service, struct blob number)
+subscriber_verifier(
+    struct pin_record *out, uint64_t *id, struct service *service, struct blob number)
 {
 	struct arena arena;
 	struct owner owner;
@@ -37,10 +37,8 @@ subscriber_verifier(struct pin_record *out, uint64_t *id,
 
 	arena_init(&arena);
 	pin_owner(&owner, number);
-	enum status status = service_get(service, owner_blob(&owner), &arena,
-	    &node);
-	*id = status == OK && pin_read(out, node.rrsets) == OK ? pin_id(out) :
-								 0;
+	enum status status = service_get(service, owner_blob(&owner), &arena, &node);
+	*id = status == OK && pin_read(out, node.rrsets) == OK ? pin_id(out) : 0;
 	arena_fini(&arena);
 	return status;
 }
@@ -53,12 +51,11 @@ check_pin(struct subscriber_worker *worker, struct subscriber_job *job)
 	struct pin_record verifier;
 	bool is_right = false;
 
-	enum status status = subscriber_verifier(&verifier, &job->verifier,
-	    worker->service, job->number);
+	enum status status =
+	    subscriber_verifier(&verifier, &job->verifier, worker->service, job->number);
 	if (status == OK)
-		status = pin_verifier_check(&is_right,
-		    job->verifier != 0 ? &verifier : NULL, job->pin,
-		    worker->secrets, worker->hasher);
+		status = pin_verifier_check(&is_right, job->verifier != 0 ? &verifier : NULL,
+		    job->pin, worker->secrets, worker->hasher);
 	if (status != OK)
 		return SUBSCRIBER_BUSY;
 	return is_right ? SUBSCRIBER_RIGHT : SUBSCRIBER_WRONG;
@@ -70,17 +67,14 @@ static struct submission *
 make_report(const struct subscriber_job *job, size_t n_wrong)
 {
 	struct submission *submission = submission_create();
-	size_t n = n_wrong < REQUEST_PIN_RESULTS_MAX ? n_wrong :
-						       REQUEST_PIN_RESULTS_MAX;
+	size_t n = n_wrong < REQUEST_PIN_RESULTS_MAX ? n_wrong : REQUEST_PIN_RESULTS_MAX;
 
 	struct arena *arena = &submission->arena;
-	struct pin_result *pin_results = arena_alloc(arena,
-	    n * sizeof *pin_results);
+	struct pin_result *pin_results = arena_alloc(arena, n * sizeof *pin_results);
 	struct blob number = job->number;
 	number.data = arena_copy(arena, number.data, number.len);
 	for (size_t i = 0; i < n; i++)
-		pin_results[i] = (struct pin_result){ number, job->verifier,
-			PIN_IS_WRONG };
+		pin_results[i] = (struct pin_result){ number, job->verifier, PIN_IS_WRONG };
 	submission->request.channel = CHANNEL_UPDATE;
 	submission->request.pin_results = pin_results;
 	submission->request.n_pin_results = n;
@@ -94,19 +88,14 @@ run_job(struct subscriber_worker *worker, struct subscriber_job *job)
 
 	job->result = check_pin(worker, job);
 	pthread_mutex_lock(&worker->mutex);
-	counter_add(&worker->service->subscriber_pins.right,
-	    job->result == SUBSCRIBER_RIGHT);
-	counter_add(&worker->service->subscriber_pins.wrong,
-	    job->result == SUBSCRIBER_WRONG);
+	counter_add(&worker->service->subscriber_pins.right, job->result == SUBSCRIBER_RIGHT);
+	counter_add(&worker->service->subscriber_pins.wrong, job->result == SUBSCRIBER_WRONG);
 	if (job->result == SUBSCRIBER_WRONG)
-		subscriber_queue_charge(worker->queue, &job->client,
-		    clock_mono_ms());
+		subscriber_queue_charge(worker->queue, &job->client, clock_mono_ms());
 	if (job->result == SUBSCRIBER_WRONG && job->verifier != 0)
-		n_wrong = subscriber_queue_wrong(worker->queue, job->verifier,
-		    clock_mono_ms());
+		n_wrong = subscriber_queue_wrong(worker->queue, job->verifier, clock_mono_ms());
 	pthread_mutex_unlock(&worker->mutex);
-	struct submission *report = n_wrong > 0 ? make_report(job, n_wrong) :
-						  NULL;
+	struct submission *report = n_wrong > 0 ? make_report(job, n_wrong) : NULL;
 	job->done(job);
 	if (report != NULL)
 		engine_thread_submit(worker->service->engine_thread, report);
@@ -119,11 +108,8 @@ check_next(void *arg)
 	const uint64_t now_ms = clock_mono_ms();
 
 	pthread_mutex_lock(&worker->mutex);
-	struct subscriber_job
-	    *dropped = subscriber_queue_unchecked(worker->queue, now_ms);
-	struct subscriber_job *job = dropped == NULL ?
-	    subscriber_queue_next(worker->queue) :
-	    NULL;
+	struct subscriber_job *dropped = subscriber_queue_unchecked(worker->queue, now_ms);
+	struct subscriber_job *job = dropped == NULL ? subscriber_queue_next(worker->queue) : NULL;
 	pthread_mutex_unlock(&worker->mutex);
 	if (dropped != NULL) {
 		work_queue_add(worker->work, &worker->check);
@@ -137,8 +123,8 @@ check_next(void *arg)
 /* --- for other threads */
 
 struct subscriber_worker *
-subscriber_worker_start(struct service *service,
-    const struct cluster_secrets *secrets, struct hasher *hasher)
+subscriber_worker_start(
+    struct service *service, const struct cluster_secrets *secrets, struct hasher *hasher)
 {
 	struct subscriber_worker *worker = xcalloc(1, sizeof *worker);
 	uint64_t seed;
@@ -166,25 +152,21 @@ subscriber_worker_stop(struct subscriber_worker *worker)
 }
 
 enum subscriber_result
-subscriber_worker_ask(struct subscriber_worker *worker,
-    const struct client_key *client)
+subscriber_worker_ask(struct subscriber_worker *worker, const struct client_key *client)
 {
 	pthread_mutex_lock(&worker->mutex);
-	enum subscriber_result result = subscriber_queue_ask(worker->queue,
-	    client, clock_mono_ms());
-	counter_add(&worker->service->subscriber_pins.paused,
-	    result == SUBSCRIBER_BACKOFF);
+	enum subscriber_result result =
+	    subscriber_queue_ask(worker->queue, client, clock_mono_ms());
+	counter_add(&worker->service->subscriber_pins.paused, result == SUBSCRIBER_BACKOFF);
 	pthread_mutex_unlock(&worker->mutex);
 	return result;
 }
 
 void
-subscriber_worker_submit(struct subscriber_worker *worker,
-    struct subscriber_job *job)
+subscriber_worker_submit(struct subscriber_worker *worker, struct subscriber_job *job)
 {
 	pthread_mutex_lock(&worker->mutex);
-	struct subscriber_job *dropped = subscriber_queue_add(worker->queue,
-	    job, clock_mono_ms());
+	struct subscriber_job *dropped = subscriber_queue_add(worker->queue, job, clock_mono_ms());
 	pthread_mutex_unlock(&worker->mutex);
 	work_queue_add(worker->work, &worker->check);
 	if (dropped != NULL)

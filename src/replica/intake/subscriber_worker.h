@@ -26,25 +26,24 @@ struct subscriber_worker;
  * @param service used to read records and to submit requests.
  * @param hasher used only by this worker; NULL: hash in this process.
  */
-struct subscriber_worker *subscriber_worker_start(struct service *service,
-    const struct cluster_secrets *secrets, struct hasher *hasher);
+struct subscriber_worker *subscriber_worker_start(
+    struct service *service, const struct cluster_secrets *secrets, struct hasher *hasher);
 
 /* Stop the worker. It must have no jobs. NULL is allowed. */
 void subscriber_worker_stop(struct subscriber_worker *worker);
 
 /* As subscriber_queue_ask. Handlers call this first, so that a flood does not
  * use up their capacity. */
-enum subscriber_result subscriber_worker_ask(struct subscriber_worker *worker,
-    const struct client_key *client);
+enum subscriber_result subscriber_worker_ask(
+    struct subscriber_worker *worker, const struct client_key *client);
 
 /* Check a PIN. job->done is called once, on any thread, perhaps before this
  * function returns. */
-void subscriber_worker_submit(struct subscriber_worker *worker,
-    struct subscriber_job *job);
+void subscriber_worker_submit(struct subscriber_worker *worker, struct subscriber_job *job);
 
 /* Read the verifier of a number's PIN from the store.
  * @param id out; 0: the number has none. @return as service_get. */
-MUST_CHECK enum status subscriber_verifier(struct pin_record *out, uint64_t *id,
-    struct service *service, struct blob number);
+MUST_CHECK enum status subscriber_verifier(
+    struct pin_record *out, uint64_t *id, struct service *service, struct blob number);
 
 #endif

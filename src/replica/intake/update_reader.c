@@ -15,8 +15,7 @@ enum { SUBSCRIBER_SECRETS_MAX = 3 }; /* the PIN, a new one, and a port code */
 
 /* Whether an unsigned request has only records that a subscriber may send. */
 static bool
-is_for_subscribers(const struct request *request,
-    const struct update_pins *pins)
+is_for_subscribers(const struct request *request, const struct update_pins *pins)
 {
 	struct blob number;
 
@@ -27,8 +26,7 @@ is_for_subscribers(const struct request *request,
 		const enum name_kind kind = name_classify(owner).kind;
 		if (kind != NAME_DRY_RUN &&
 		    (kind != NAME_HAS ||
-			!blob_equal(owner_parent(owner),
-			    request->pin_results[0].number)))
+			!blob_equal(owner_parent(owner), request->pin_results[0].number)))
 			return false;
 	}
 	for (size_t i = 0; i < request->n_changes; i++) {
@@ -68,14 +66,13 @@ check_subscriber(struct update_reading *reading)
 	} else if (sets_short_pin(pins)) {
 		refusal->error_code = ERROR_CODE_PIN_INVALID;
 		text = "a subscriber's new PIN has 10 characters or more";
-	} else if (pins->pins[0].class.kind != NAME_PIN ||
-	    pins->pins[0].pin.len == 0) {
+	} else if (pins->pins[0].class.kind != NAME_PIN || pins->pins[0].pin.len == 0) {
 		refusal->error_code = ERROR_CODE_PIN_WRONG;
 	} else {
 		return OK;
 	}
-	reason_set(&refusal->reason, "%s",
-	    text != NULL ? text : error_code_text(refusal->error_code));
+	reason_set(
+	    &refusal->reason, "%s", text != NULL ? text : error_code_text(refusal->error_code));
 	return ERR_REFUSED;
 }
 
@@ -89,27 +86,23 @@ update_reading_admit(struct update_reading *reading)
 	debug_check(request_check_invariants(request));
 	bool is_subscriber = request->actor.role == ROLE_NONE;
 	if (!is_subscriber && request->channel != CHANNEL_SIGN_OUT &&
-	    request->actor.role != ROLE_CARRIER &&
-	    request->actor.role != ROLE_AUTHORITY) {
+	    request->actor.role != ROLE_CARRIER && request->actor.role != ROLE_AUTHORITY) {
 		refusal->error_code = ERROR_CODE_NOT_AUTHORISED;
 		reason_set(&refusal->reason, "this key may change nothing");
 		return ERR_REFUSED;
 	}
 	/* PINs leave the request here: only the PIN worker sees them */
-	enum status status = update_extract_pins(arena, request,
-	    &reading->pins.pins, refusal);
+	enum status status = update_extract_pins(arena, request, &reading->pins.pins, refusal);
 	if (status == OK && is_subscriber && request->channel != CHANNEL_LINK &&
 	    request->channel != CHANNEL_SIGN_OUT)
 		status = check_subscriber(reading);
 	if (status != OK || reading->pins.pins == NULL)
 		return status;
-	bool is_protected = !reading->pins.pins->is_private ||
-	    reading->is_private;
+	bool is_protected = !reading->pins.pins->is_private || reading->is_private;
 	if (is_protected && reading->can_check_pins)
 		return OK;
 	refusal->error_code = ERROR_CODE_PIN_UNPROTECTED;
-	reason_set(&refusal->reason, "%s",
-	    error_code_text(refusal->error_code));
+	reason_set(&refusal->reason, "%s", error_code_text(refusal->error_code));
 	return ERR_REFUSED;
 }
 
@@ -118,16 +111,12 @@ update_reading_run(struct update_reading *reading)
 {
 	struct submission *submission = reading->pins.submission;
 
-	reading->refusal = (struct update_refusal){
-		.error_code = ERROR_CODE_NONE
-	};
-	enum status status = update_read(&submission->arena,
-	    &submission->request, &reading->message, reading->apex,
-	    &reading->refusal);
+	reading->refusal = (struct update_refusal){ .error_code = ERROR_CODE_NONE };
+	enum status status = update_read(&submission->arena, &submission->request,
+	    &reading->message, reading->apex, &reading->refusal);
 	if (status == OK)
 		status = update_reading_admit(reading);
-	ensure((status == OK) ==
-	    (reading->refusal.error_code == ERROR_CODE_NONE));
+	ensure((status == OK) == (reading->refusal.error_code == ERROR_CODE_NONE));
 }
 
 static void
@@ -140,13 +129,10 @@ read_long(void *arg)
 }
 
 void
-update_reader_submit(struct work_queue *queue, struct update_reading *reading,
-    uint64_t account)
+update_reader_submit(struct work_queue *queue, struct update_reading *reading, uint64_t account)
 {
 	struct pin_job *pins = &reading->pins;
 
-	pins->queued = (struct work_item){
-		.run = read_long, .arg = reading, .account = account
-	};
+	pins->queued = (struct work_item){ .run = read_long, .arg = reading, .account = account };
 	work_queue_add(queue, &pins->queued);
 }

@@ -25,8 +25,7 @@ struct update_reading {
 	bool can_check_pins;       /* there is a PIN worker */
 	struct net_ticket *ticket; /* of a long message */
 	/* Set by the reader: the request of the submission, pins.pins, and: */
-	struct update_refusal
-	    refusal; /* ERROR_CODE_NONE: the message is valid */
+	struct update_refusal refusal; /* ERROR_CODE_NONE: the message is valid */
 };
 
 /* Read a message now. Any thread. */
@@ -42,7 +41,7 @@ MUST_CHECK enum status update_reading_admit(struct update_reading *reading);
 
 /* Read a long message on a worker, then post its ticket. Any thread; the queue
  * owns *reading until then. */
-void update_reader_submit(struct work_queue *queue,
-    struct update_reading *reading, uint64_t account);
+void update_reader_submit(
+    struct work_queue *queue, struct update_reading *reading, uint64_t account);
 
 #endif

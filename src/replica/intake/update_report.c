@@ -17,8 +17,7 @@ update_log_refusal(enum log_id id, const struct dname *key, const char *client,
 {
 	char name[NAME_TEXT_MAX] = "no key";
 	const struct log_field fields[] = {
-		log_text("key",
-		    key == NULL ? name : dname_format(name, sizeof name, key)),
+		log_text("key", key == NULL ? name : dname_format(name, sizeof name, key)),
 		log_text("client", client),
 		log_text("error", error_code_id(error_code)),
 		log_text("reason", text),
@@ -47,9 +46,8 @@ may_log(struct log_limit *limit, const char *id, unsigned n_own)
 }
 
 void
-update_log_refused(struct refusal_log *log, uint64_t account,
-    const struct dname *key, const char *client, enum error_code error_code,
-    const char *text)
+update_log_refused(struct refusal_log *log, uint64_t account, const struct dname *key,
+    const char *client, enum error_code error_code, const char *text)
 {
 	uint16_t *n_own = &log->n_of[account % REFUSAL_LOG_BUCKETS];
 
@@ -62,8 +60,7 @@ update_log_refused(struct refusal_log *log, uint64_t account,
 }
 
 struct update_answer
-update_count_refusal(struct update_counters *counters,
-    const struct update_refusal *refusal)
+update_count_refusal(struct update_counters *counters, const struct update_refusal *refusal)
 {
 	if (refusal->error_code == ERROR_CODE_NOT_DECIDED)
 		counter_add(&counters->undecided, 1);
@@ -72,19 +69,18 @@ update_count_refusal(struct update_counters *counters,
 		counter_add(&counters->unverified, 1);
 	else
 		counter_add(&counters->malformed, 1);
-	return (struct update_answer){ error_code_rcode(refusal->error_code),
-		refusal->error_code, refusal->reason.text, NULL };
+	return (struct update_answer){ error_code_rcode(refusal->error_code), refusal->error_code,
+		refusal->reason.text, NULL };
 }
 
 struct update_answer
-update_count_result(struct update_counters *counters,
-    const struct submission *submission, const char **logged)
+update_count_result(
+    struct update_counters *counters, const struct submission *submission, const char **logged)
 {
 	const struct outcome *outcome = &submission->outcome;
-	const bool is_authority = submission->request.actor.role ==
-	    ROLE_AUTHORITY;
-	struct update_answer answer = { outcome->rcode, outcome->error_code,
-		outcome->reason.text, NULL };
+	const bool is_authority = submission->request.actor.role == ROLE_AUTHORITY;
+	struct update_answer answer = { outcome->rcode, outcome->error_code, outcome->reason.text,
+		NULL };
 
 	*logged = NULL;
 	if (submission->status != OK) {
@@ -93,8 +89,8 @@ update_count_result(struct update_counters *counters,
 		const char *general = status_text(submission->status);
 		counter_add(&counters->undecided, 1);
 		*logged = answer.text[0] != '\0' ? answer.text : general;
-		return (struct update_answer){ RCODE_SERVFAIL,
-			ERROR_CODE_NOT_DECIDED, general, NULL };
+		return (
+		    struct update_answer){ RCODE_SERVFAIL, ERROR_CODE_NOT_DECIDED, general, NULL };
 	}
 	if (outcome->validated == VALIDATED_REPEAT)
 		counter_add(&counters->repeated, 1);

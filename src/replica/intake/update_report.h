@@ -12,8 +12,8 @@
 #include "replica/submission.h"
 
 /* Log a refusal. @param key the key name; NULL: there is none. */
-void update_log_refusal(enum log_id id, const struct dname *key,
-    const char *client, enum error_code error_code, const char *text);
+void update_log_refusal(enum log_id id, const struct dname *key, const char *client,
+    enum error_code error_code, const char *text);
 
 enum { REFUSAL_LOG_BUCKETS = 1021 }; /* a prime */
 
@@ -26,21 +26,20 @@ struct refusal_log {
 /* Log a refusal for a known caller. An account may use as many lines as are
  * still free; further ones are only counted. So a runaway client can neither
  * fill the disk nor hide the refusals of others. */
-void update_log_refused(struct refusal_log *log, uint64_t account,
-    const struct dname *key, const char *client, enum error_code error_code,
-    const char *text);
+void update_log_refused(struct refusal_log *log, uint64_t account, const struct dname *key,
+    const char *client, enum error_code error_code, const char *text);
 
 /* Count a change that is refused before it reaches the engine.
  * @return the answer, which points into refusal. */
-struct update_answer update_count_refusal(struct update_counters *counters,
-    const struct update_refusal *refusal);
+struct update_answer update_count_refusal(
+    struct update_counters *counters, const struct update_refusal *refusal);
 
 /*
  * Count a request that the engine has returned, and log its warning.
  * @param logged out: the text of a refusal that the caller must log, or NULL.
  * @return the answer, which points into submission.
  */
-struct update_answer update_count_result(struct update_counters *counters,
-    const struct submission *submission, const char **logged);
+struct update_answer update_count_result(
+    struct update_counters *counters, const struct submission *submission, const char **logged);
 
 #endif

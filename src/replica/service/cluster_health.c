@@ -34,8 +34,7 @@ cluster_health_send(struct cluster *cluster, struct blob report)
 	pthread_mutex_unlock(&cluster->mutex);
 	/* not droppable: a registrar under load must not look silent */
 	for (unsigned i = 0; i < n; i++)
-		(void)!peers_send(cluster->peers, ids[i], PEER_HEALTH, report,
-		    PEER_IMPORTANT);
+		(void)!peers_send(cluster->peers, ids[i], PEER_HEALTH, report, PEER_IMPORTANT);
 }
 
 void
@@ -44,11 +43,9 @@ cluster_health_receive(struct peer_message *report)
 	struct cluster *cluster = report->cluster;
 
 	pthread_mutex_lock(&cluster->mutex);
-	const struct registrar *row = registrar_by_id(&cluster->members,
-	    report->from);
+	const struct registrar *row = registrar_by_id(&cluster->members, report->from);
 	if (row != NULL && report->len <= CLUSTER_HEALTH_MAX) {
-		struct peer_health
-		    *last = &cluster->health[row - cluster->members.rows];
+		struct peer_health *last = &cluster->health[row - cluster->members.rows];
 		free(last->report);
 		last->report = report;
 		last->stale_ms = clock_mono_ms() + STALE_MS;
@@ -59,8 +56,7 @@ cluster_health_receive(struct peer_message *report)
 }
 
 struct blob
-cluster_health_get(struct cluster *cluster, uint32_t registrar,
-    struct arena *arena)
+cluster_health_get(struct cluster *cluster, uint32_t registrar, struct arena *arena)
 {
 	struct blob copy = { NULL, 0 };
 

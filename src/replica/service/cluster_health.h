@@ -28,7 +28,6 @@ void cluster_health_receive(struct peer_message *report);
 
 /* Copy a member's last report into the arena. NULL is allowed for cluster.
  * @return empty if it has missed three reports in a row. */
-struct blob cluster_health_get(struct cluster *cluster, uint32_t registrar,
-    struct arena *arena);
+struct blob cluster_health_get(struct cluster *cluster, uint32_t registrar, struct arena *arena);
 
 #endif

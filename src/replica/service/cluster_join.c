@@ -23,8 +23,8 @@ struct present_state {
 };
 
 static enum status
-read_state(struct service *service, struct present_state *now, const char *name,
-    struct arena *arena)
+read_state(
+    struct service *service, struct present_state *now, const char *name, struct arena *arena)
 {
 	struct engine_cluster *cluster = arena_alloc(arena, sizeof *cluster);
 	struct owner owner;
@@ -45,8 +45,7 @@ was_admitted(const struct registrar *row, const struct join *join)
 {
 	return row != NULL && row->record.id == join->record.id &&
 	    row->record.state != REGISTRAR_INVITED &&
-	    memcmp(&row->record.key, &join->record.key,
-		sizeof row->record.key) == 0;
+	    memcmp(&row->record.key, &join->record.key, sizeof row->record.key) == 0;
 }
 
 /* Reason to refuse a registrar that was admitted before, or NULL. One that has
@@ -57,9 +56,8 @@ rejoin_error(const struct registrar_record *was, const struct join *join)
 	const struct registrar_record *now = &join->record;
 
 	if (was->state != REGISTRAR_JOINING && was->state != REGISTRAR_SYNCING)
-		return "it has joined already, and was running; if its state "
-		       "is lost, remove it from the cluster and invite it "
-		       "again";
+		return "it has joined already, and was running; if its state is lost, remove it "
+		       "from the cluster and invite it again";
 	if (was->state != now->state)
 		return was->state == REGISTRAR_SYNCING ?
 		    "it began to join as a learner: use --learner again" :
@@ -73,25 +71,22 @@ rejoin_error(const struct registrar_record *was, const struct join *join)
 /* Reason to refuse a registrar, or NULL.
  * @param row the member with its name; may be NULL. */
 static const char *
-join_error(const struct registrar *row, const struct join *join,
-    const struct peer_rpc *rpc)
+join_error(const struct registrar *row, const struct join *join, const struct peer_rpc *rpc)
 {
 	struct hash secret;
 
 	hash_ops_sodium.blake2b(&secret, join->secret, sizeof join->secret);
 	if (memcmp(&join->record.key, &rpc->key, sizeof rpc->key) != 0)
-		return "the key in the request is not the key of the "
-		       "connection";
+		return "the key in the request is not the key of the connection";
 	if (row == NULL || row->record.id != join->record.id)
-		return "the invitation is not valid any more, because the "
-		       "registrar was removed or invited again; invite it "
-		       "again";
+		return "the invitation is not valid any more, because the registrar was removed or "
+		       "invited again; invite it again";
 	if (was_admitted(row, join))
 		return rejoin_error(&row->record, join);
 	if (row->record.state != REGISTRAR_INVITED)
-		return "the invitation was used already, by another machine or "
-		       "with a state directory that is gone; remove the "
-		       "registrar from the cluster and invite it again";
+		return "the invitation was used already, by another machine or with a state "
+		       "directory that is gone; remove the registrar from the cluster and invite "
+		       "it again";
 	if (!sec_equal(&secret, &row->record.key, sizeof secret))
 		return "the secret of the invitation is wrong";
 	return NULL;
@@ -113,8 +108,7 @@ on_decided(struct submission *submission)
 /* Give the registrar the renewed secrets in the slot that admits it, so that
  * every state in which it is a member has its wrapped key. */
 static enum status
-add_wrapped_key(struct service *service, const struct join *join,
-    struct submission *submission)
+add_wrapped_key(struct service *service, const struct join *join, struct submission *submission)
 {
 	struct arena *arena = &submission->arena;
 	struct secrets_record record;
@@ -133,21 +127,20 @@ add_wrapped_key(struct service *service, const struct join *join,
 	    secrets_find(engine_secrets(service->engine), record.version);
 	if (newest == NULL) {
 		reason_set(&submission->outcome.reason,
-		    "the inviting registrar lacks the newest secrets; "
-		    "try again, or let another one invite");
+		    "the inviting registrar lacks the newest secrets; try again, or let another "
+		    "one invite");
 		return ERR_BUSY;
 	}
 	if (!renewal_wrap(wrapped, newest, join->record.wrapping_key))
 		return ERR_MALFORMED;
-	secrets_put_wrapped_key(arena, &submission->request, join->name,
-	    wrapped);
+	secrets_put_wrapped_key(arena, &submission->request, join->name, wrapped);
 	return OK;
 }
 
 /* Put the registrar into the cluster, and wait for the decision. */
 static enum status
-decide_join(struct cluster *cluster, const struct join *join,
-    const struct present_state *now, struct join_request *own)
+decide_join(struct cluster *cluster, const struct join *join, const struct present_state *now,
+    struct join_request *own)
 {
 	struct service *service = cluster->service;
 	struct submission *submission = &own->submission;
@@ -162,16 +155,15 @@ decide_join(struct cluster *cluster, const struct join *join,
 	};
 
 	record.id = now->row->record.id;
-	enum status status = registrar_request(&submission->arena, request,
-	    &step);
+	enum status status = registrar_request(&submission->arena, request, &step);
 	if (status == OK)
 		status = add_wrapped_key(service, join, submission);
 	if (status != OK)
 		return status;
 	request->channel = CHANNEL_CONTROL;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
-	snprintf(request->actor.registrar, sizeof request->actor.registrar,
-	    "%s", cluster->service->conf->registrar);
+	snprintf(request->actor.registrar, sizeof request->actor.registrar, "%s",
+	    cluster->service->conf->registrar);
 	sec_random(&request->id, sizeof request->id);
 	sem_init(&own->is_done, 0, 0);
 	submission->done = on_decided;
@@ -183,8 +175,8 @@ decide_join(struct cluster *cluster, const struct join *join,
 /* Try once to admit a registrar, from the present state of the cluster.
  * @param slot out: the slot in which it joined. */
 static enum status
-admit(struct cluster *cluster, const struct join *join,
-    const struct peer_rpc *rpc, uint64_t *slot, struct reason *reason)
+admit(struct cluster *cluster, const struct join *join, const struct peer_rpc *rpc, uint64_t *slot,
+    struct reason *reason)
 {
 	struct join_request own = { .submission.status = OK };
 	struct submission *submission = &own.submission;
@@ -192,8 +184,7 @@ admit(struct cluster *cluster, const struct join *join,
 	const char *error = NULL;
 
 	arena_init(&submission->arena);
-	enum status status = read_state(cluster->service, &now, join->name,
-	    &submission->arena);
+	enum status status = read_state(cluster->service, &now, join->name, &submission->arena);
 	if (status == OK)
 		error = join_error(now.row, join, rpc);
 	if (status == OK && error == NULL && was_admitted(now.row, join)) {
@@ -213,11 +204,9 @@ admit(struct cluster *cluster, const struct join *join,
 
 /* Send version 0 of the cluster's secrets. */
 static enum status
-send_welcome(const struct cluster *cluster, struct stream *stream,
-    uint64_t slot)
+send_welcome(const struct cluster *cluster, struct stream *stream, uint64_t slot)
 {
-	const struct cluster_secrets *secrets = engine_secrets(cluster->service
-								   ->engine);
+	const struct cluster_secrets *secrets = engine_secrets(cluster->service->engine);
 	struct welcome welcome = { .slot = slot };
 	uint8_t body[WELCOME_LEN];
 	struct writer w = writer_make(body, sizeof body);
@@ -225,16 +214,15 @@ send_welcome(const struct cluster *cluster, struct stream *stream,
 	memcpy(welcome.secrets, secrets->seal_key, SEAL_KEY_LEN);
 	memcpy(welcome.secrets + SEAL_KEY_LEN, secrets->pepper, PEPPER_LEN);
 	welcome_write(&w, &welcome);
-	enum status status = stream_send(stream, PEER_WELCOME,
-	    (struct blob){ body, writer_len(&w) });
+	enum status status =
+	    stream_send(stream, PEER_WELCOME, (struct blob){ body, writer_len(&w) });
 	sec_wipe(&welcome, sizeof welcome);
 	sec_wipe(body, sizeof body);
 	return status;
 }
 
 enum status
-cluster_admit(struct cluster *cluster, struct stream *stream,
-    const struct peer_rpc *rpc)
+cluster_admit(struct cluster *cluster, struct stream *stream, const struct peer_rpc *rpc)
 {
 	struct reason reason = { "" };
 	struct join join;

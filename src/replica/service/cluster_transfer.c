@@ -41,8 +41,7 @@ step_down(struct engine_task *task, struct engine *engine)
 	struct step_down_task *step_down_task = (struct step_down_task *)task;
 
 	if (engine != NULL)
-		(void)engine_transfer_leadership(engine,
-		    step_down_task->successor);
+		(void)engine_transfer_leadership(engine, step_down_task->successor);
 	free(step_down_task);
 }
 
@@ -54,16 +53,12 @@ can_lead(const struct engine_cluster *view, unsigned i, struct reason *reason)
 	const struct engine_peer *peer = &view->peers[i];
 
 	if (row->record.state != REGISTRAR_VOTER)
-		reason_set(reason, "%s is not a voter, so it cannot lead",
-		    row->name);
+		reason_set(reason, "%s is not a voter, so it cannot lead", row->name);
 	else if (!peer->is_connected || peer->silent_ms >= PAXOS_ELECTION_MS)
-		reason_set(reason,
-		    "%s does not answer the leader: run 'e164ctl check' there",
-		    row->name);
+		reason_set(
+		    reason, "%s does not answer the leader: run 'e164ctl check' there", row->name);
 	else if (peer->lag_ms >= BEHIND_MS)
-		reason_set(reason,
-		    "%s is %" PRIu64
-		    " s behind: try again when it has caught up",
+		reason_set(reason, "%s is %" PRIu64 " s behind: try again when it has caught up",
 		    row->name, peer->lag_ms / 1000);
 	else
 		return true;
@@ -74,8 +69,7 @@ can_lead(const struct engine_cluster *view, unsigned i, struct reason *reason)
  * @param wanted 0: any but the leader.
  * @return its id; 0 with reason: none is eligible. */
 static uint32_t
-choose_successor(const struct engine_cluster *view, uint32_t wanted,
-    struct reason *reason)
+choose_successor(const struct engine_cluster *view, uint32_t wanted, struct reason *reason)
 {
 	uint64_t min_lag = UINT64_MAX;
 	uint32_t best = 0;
@@ -91,8 +85,7 @@ choose_successor(const struct engine_cluster *view, uint32_t wanted,
 	}
 	if (wanted == 0)
 		reason_set(reason,
-		    "no other voter is up and has caught up: see 'e164ctl "
-		    "peers' on the leader");
+		    "no other voter is up and has caught up: see 'e164ctl peers' on the leader");
 	else if (registrar_by_id(&view->members, wanted) == NULL)
 		reason_set(reason, "that registrar has left the cluster");
 	return best;
@@ -126,18 +119,15 @@ hand_over(struct service *service, uint32_t wanted, struct reason *reason)
 }
 
 enum status
-cluster_serve_transfer(struct cluster *cluster, struct stream *stream,
-    struct blob request)
+cluster_serve_transfer(struct cluster *cluster, struct stream *stream, struct blob request)
 {
 	struct reader r = reader_make(request.data, request.len);
 	struct reason reason = { "" };
 	uint32_t wanted = read_u32(&r);
 
-	enum status status = reader_done(&r) ?
-	    hand_over(cluster->service, wanted, &reason) :
-	    ERR_MALFORMED;
-	return cluster_send_end(stream, status, 0,
-	    status == ERR_REFUSED ? reason.text : "");
+	enum status status =
+	    reader_done(&r) ? hand_over(cluster->service, wanted, &reason) : ERR_MALFORMED;
+	return cluster_send_end(stream, status, 0, status == ERR_REFUSED ? reason.text : "");
 }
 
 /* --- at the registrar that received the command */
@@ -148,24 +138,22 @@ struct question {
 };
 
 static void
-receive_answer(void *arg, enum status status, struct stream *stream,
-    const struct reason *reason)
+receive_answer(void *arg, enum status status, struct stream *stream, const struct reason *reason)
 {
 	struct question *question = arg;
 	enum peer_frame type;
 	struct blob body;
 
 	(void)reason;
-	if (status != OK || stream_receive(stream, &type, &body) != OK ||
-	    type != PEER_END || pull_end_read(&question->answer, body) != OK)
+	if (status != OK || stream_receive(stream, &type, &body) != OK || type != PEER_END ||
+	    pull_end_read(&question->answer, body) != OK)
 		question->answer.status = ERR_BUSY;
 	sem_post(&question->is_done);
 }
 
 /* Run hand_over on the leader. @return as hand_over. */
 static enum status
-ask_leader(struct service *service, uint32_t leader, uint32_t wanted,
-    struct reason *reason)
+ask_leader(struct service *service, uint32_t leader, uint32_t wanted, struct reason *reason)
 {
 	struct question question = { .answer.status = ERR_BUSY };
 	uint8_t body[sizeof wanted];
@@ -176,8 +164,7 @@ ask_leader(struct service *service, uint32_t leader, uint32_t wanted,
 	write_u32(&w, wanted);
 	sem_init(&question.is_done, 0, 0);
 	if (peers_start_rpc(service->cluster->peers, leader, PEER_TRANSFER,
-		(struct blob){ body, sizeof body }, receive_answer,
-		&question) != OK)
+		(struct blob){ body, sizeof body }, receive_answer, &question) != OK)
 		sem_post(&question.is_done);
 	cluster_wait(&question.is_done);
 	*reason = question.answer.reason;
@@ -185,8 +172,8 @@ ask_leader(struct service *service, uint32_t leader, uint32_t wanted,
 }
 
 enum status
-cluster_transfer(struct service *service, const struct registrar_table *members,
-    uint32_t wanted, char leader[REGISTRAR_NAME_MAX + 1], struct reason *reason)
+cluster_transfer(struct service *service, const struct registrar_table *members, uint32_t wanted,
+    char leader[REGISTRAR_NAME_MAX + 1], struct reason *reason)
 {
 	const uint64_t end_ms = clock_mono_ms() + TRANSFER_MS;
 	struct engine_status now;
@@ -194,14 +181,13 @@ cluster_transfer(struct service *service, const struct registrar_table *members,
 
 	do {
 		engine_thread_status(service->engine_thread, &now);
-		const struct registrar *row = registrar_find(members,
-		    now.leader);
+		const struct registrar *row = registrar_find(members, now.leader);
 		if (row != NULL) {
 			uint32_t id = row->record.id;
 			first = first == 0 ? id : first;
 			/* without a name, any new leader is the successor */
-			enum status status = ask_leader(service, id,
-			    wanted == 0 && id != first ? id : wanted, reason);
+			enum status status = ask_leader(
+			    service, id, wanted == 0 && id != first ? id : wanted, reason);
 			snprintf(leader, sizeof now.leader, "%s", now.leader);
 			if (status != ERR_BUSY)
 				return status;
@@ -209,13 +195,12 @@ cluster_transfer(struct service *service, const struct registrar_table *members,
 		duration_sleep(STEP_MS);
 	} while (clock_mono_ms() < end_ms);
 	if (!now.has_quorum) {
-		reason_set(reason,
-		    "this registrar knows no leader: run 'e164ctl check'");
+		reason_set(reason, "this registrar knows no leader: run 'e164ctl check'");
 		return ERR_NO_QUORUM;
 	}
 	reason_set(reason,
-	    "the transfer has failed, and %s is the leader: run 'e164ctl "
-	    "check' there and on the successor",
+	    "the transfer has failed, and %s is the leader: run 'e164ctl check' there and on the "
+	    "successor",
 	    now.leader);
 	return ERR_TIMED_OUT;
 }

@@ -56,19 +56,15 @@ static struct intake
 wait_for_work(struct engine_thread *thread, uint64_t until_ms, bool may_stop)
 {
 	uint64_t now_ms = clock_mono_ms();
-	const struct timespec until = duration_deadline(until_ms > now_ms ?
-		until_ms - now_ms :
-		0);
+	const struct timespec until = duration_deadline(until_ms > now_ms ? until_ms - now_ms : 0);
 	int rc = 0;
 
 	pthread_mutex_lock(&thread->mutex);
 	thread->n_undecided = engine_waiting(thread->engine);
 	while (thread->first == NULL && thread->first_task == NULL &&
 	    !(thread->is_stopping && may_stop) && rc == 0)
-		rc = pthread_cond_timedwait(&thread->wake, &thread->mutex,
-		    &until);
-	const struct intake intake = { thread->first, thread->first_task,
-		thread->is_stopping };
+		rc = pthread_cond_timedwait(&thread->wake, &thread->mutex, &until);
+	const struct intake intake = { thread->first, thread->first_task, thread->is_stopping };
 	thread->first = NULL;
 	thread->last = &thread->first;
 	thread->first_task = NULL;
@@ -135,8 +131,8 @@ hand_over(struct engine_thread *thread)
 	if (!engine_transfer_leadership(thread->engine, 0))
 		return;
 	while (!engine_has_leader(thread->engine) && clock_mono_ms() < end_ms) {
-		const struct intake intake = wait_for_work(thread,
-		    next_turn_ms(thread, end_ms), false);
+		const struct intake intake =
+		    wait_for_work(thread, next_turn_ms(thread, end_ms), false);
 		run_once(thread, &intake);
 	}
 }
@@ -161,8 +157,7 @@ refuse_and_wait(struct engine_thread *thread, const struct reason *reason)
 	const struct timespec until = duration_deadline(TICK_MS);
 
 	pthread_mutex_lock(&thread->mutex);
-	snprintf(thread->status.problem, sizeof thread->status.problem, "%s",
-	    reason->text);
+	snprintf(thread->status.problem, sizeof thread->status.problem, "%s", reason->text);
 	struct submission *submission = thread->first;
 	thread->first = NULL;
 	thread->last = &thread->first;
@@ -194,8 +189,7 @@ load_reply_cache(struct engine_thread *thread)
 	unsigned n_attempts = 0;
 	enum status status;
 
-	while ((status = engine_load_reply_cache(thread->engine, &reason)) !=
-	    OK) {
+	while ((status = engine_load_reply_cache(thread->engine, &reason)) != OK) {
 		if (status == ERR_CORRUPT)
 			kill(getpid(), SIGUSR1); /* as service_restart */
 		if (n_attempts++ % LOG_TICKS == 0)
@@ -216,9 +210,8 @@ engine_thread_main(void *arg)
 	if (!load_reply_cache(thread))
 		return NULL;
 	while (!intake.is_stopping || !engine_is_idle(thread->engine)) {
-		intake = wait_for_work(thread,
-		    next_turn_ms(thread, next_tick_ms),
-		    engine_is_idle(thread->engine));
+		intake = wait_for_work(
+		    thread, next_turn_ms(thread, next_tick_ms), engine_is_idle(thread->engine));
 		uint64_t now_ms = clock_mono_ms();
 		if (now_ms >= next_tick_ms) {
 			engine_tick(thread->engine);
@@ -226,8 +219,7 @@ engine_thread_main(void *arg)
 			next_tick_ms = now_ms + TICK_MS;
 		}
 		run_once(thread, &intake);
-		if (engine_lacks_reply_cache(thread->engine) &&
-		    !load_reply_cache(thread))
+		if (engine_lacks_reply_cache(thread->engine) && !load_reply_cache(thread))
 			break;
 	}
 	hand_over(thread);
@@ -252,8 +244,7 @@ engine_thread_create(struct engine *engine)
 enum status
 engine_thread_start(struct engine_thread *thread)
 {
-	if (thread_spawn(&thread->id, "engine", engine_thread_main, thread) !=
-	    0)
+	if (thread_spawn(&thread->id, "engine", engine_thread_main, thread) != 0)
 		return ERR_BUSY;
 	thread->is_running = true;
 	return OK;
@@ -279,8 +270,7 @@ engine_thread_post(struct engine_thread *thread, struct engine_task *task)
 }
 
 void
-engine_thread_submit(struct engine_thread *thread,
-    struct submission *submission)
+engine_thread_submit(struct engine_thread *thread, struct submission *submission)
 {
 	enum status status = OK;
 

@@ -37,8 +37,7 @@ void engine_thread_post(struct engine_thread *thread, struct engine_task *task);
 /* Queue a submission. Its done() is called when it is decided; or at once, with
  * ERR_BUSY if the queue is full or ERR_CLOSED after engine_thread_stop. Any
  * thread may call it. */
-void engine_thread_submit(struct engine_thread *thread,
-    struct submission *submission);
+void engine_thread_submit(struct engine_thread *thread, struct submission *submission);
 
 /* Feed the systemd watchdog, unless that was done recently. Call this on the
  * engine thread during long work. */
@@ -49,12 +48,10 @@ void engine_thread_feed_watchdog(struct engine_thread *thread);
 void engine_thread_refresh(struct engine_thread *thread);
 
 /* Get the status as of the last decision. Any thread may call it. */
-void engine_thread_status(struct engine_thread *thread,
-    struct engine_status *out);
+void engine_thread_status(struct engine_thread *thread, struct engine_status *out);
 
 /* Get the cluster as of the last decision. Any thread may call it. */
-void engine_thread_cluster(struct engine_thread *thread,
-    struct engine_cluster *out);
+void engine_thread_cluster(struct engine_thread *thread, struct engine_cluster *out);
 
 /*
  * Decide the queued requests, transfer the leadership, and stop the thread if

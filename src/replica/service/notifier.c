@@ -121,8 +121,7 @@ static void
 secondary_add(struct secondaries *next, struct secondaries *before,
     const struct net_address *address, const char *key)
 {
-	if (next->n == NOTIFIER_TARGETS_MAX ||
-	    secondary_find(next, address) != NULL)
+	if (next->n == NOTIFIER_TARGETS_MAX || secondary_find(next, address) != NULL)
 		return;
 	struct secondary *secondary = &next->list[next->n++];
 	struct secondary *old = secondary_find(before, address);
@@ -155,16 +154,13 @@ update_list(struct notifier *notifier, const struct secondaries *configured,
 	size_t n = 0;
 
 	for (size_t i = 0; i < configured->n; i++)
-		secondary_add(next, before, &configured->list[i].address,
-		    configured->list[i].key);
+		secondary_add(next, before, &configured->list[i].address, configured->list[i].key);
 	arena_init(&arena);
 	if (notifier->includes_name_servers)
-		n = name_servers_find(found, NOTIFIER_TARGETS_MAX, version,
-		    notifier->apex, &arena);
+		n = name_servers_find(found, NOTIFIER_TARGETS_MAX, version, notifier->apex, &arena);
 	arena_fini(&arena);
 	for (size_t i = 0; i < n; i++) {
-		struct registrar_address packed = { .len = found[i].len,
-			.port = DNS_PORT };
+		struct registrar_address packed = { .len = found[i].len, .port = DNS_PORT };
 		struct net_address address;
 		memcpy(packed.bytes, found[i].bytes, sizeof packed.bytes);
 		registrar_address_unpack(&address, &packed);
@@ -186,9 +182,8 @@ is_loopback(const struct registrar_address *address)
 {
 	static const uint8_t loopback6[16] = { [15] = 1 };
 
-	return address->len == 4 ?
-	    address->bytes[0] == 127 :
-	    memcmp(address->bytes, loopback6, sizeof loopback6) == 0;
+	return address->len == 4 ? address->bytes[0] == 127 :
+				   memcmp(address->bytes, loopback6, sizeof loopback6) == 0;
 }
 
 /* Find the address from which the kernel would send to a secondary. */
@@ -201,8 +196,7 @@ kernel_source(struct registrar_address *out, const struct net_address *to)
 	if (fd < 0)
 		return false;
 	/* connecting a UDP socket sends nothing */
-	bool is_found = connect(fd, (const struct sockaddr *)&to->storage,
-			    to->len) == 0 &&
+	bool is_found = connect(fd, (const struct sockaddr *)&to->storage, to->len) == 0 &&
 	    getsockname(fd, (struct sockaddr *)&from.storage, &from.len) == 0 &&
 	    registrar_address_pack(out, &from) == OK;
 	close(fd);
@@ -210,8 +204,7 @@ kernel_source(struct registrar_address *out, const struct net_address *to)
 }
 
 static bool
-sources_include(const struct sources *sources,
-    const struct registrar_address *address)
+sources_include(const struct sources *sources, const struct registrar_address *address)
 {
 	for (size_t i = 0; i < sources->n; i++) {
 		struct registrar_address source;
@@ -232,21 +225,19 @@ sources_include(const struct sources *sources,
  * @return false: let the kernel choose.
  */
 static bool
-choose_source(const struct sources *sources, const struct net_address *to,
-    struct registrar_address *out)
+choose_source(
+    const struct sources *sources, const struct net_address *to, struct registrar_address *out)
 {
 	struct registrar_address target;
 	bool is_found = false;
 
 	if (registrar_address_pack(&target, to) != OK)
 		return false;
-	if (!sources->is_notify_from && kernel_source(out, to) &&
-	    sources_include(sources, out))
+	if (!sources->is_notify_from && kernel_source(out, to) && sources_include(sources, out))
 		return true;
 	for (size_t i = 0; i < sources->n; i++) {
 		struct registrar_address source;
-		if (sources->list[i].storage.ss_family !=
-			to->storage.ss_family ||
+		if (sources->list[i].storage.ss_family != to->storage.ss_family ||
 		    !registrar_address_is_specified(&sources->list[i]) ||
 		    registrar_address_pack(&source, &sources->list[i]) != OK)
 			continue;
@@ -264,8 +255,8 @@ choose_source(const struct sources *sources, const struct net_address *to,
 
 /* Send a message. A failed send is treated as a loss, and retransmitted. */
 static void
-send_message(const struct notifier *notifier, const struct net_address *address,
-    uint8_t *bytes, size_t len)
+send_message(
+    const struct notifier *notifier, const struct net_address *address, uint8_t *bytes, size_t len)
 {
 	struct net_address to = *address;
 	int fd = notifier->fds[to.storage.ss_family == AF_INET6];
@@ -275,10 +266,9 @@ send_message(const struct notifier *notifier, const struct net_address *address,
 		uint8_t space[CMSG_SPACE(sizeof(struct in6_pktinfo))];
 	} control = { .space = { 0 } };
 	struct iovec data = { bytes, len };
-	struct msghdr message = { .msg_name = &to.storage,
-		.msg_namelen = to.len,
-		.msg_iov = &data,
-		.msg_iovlen = 1 };
+	struct msghdr message = {
+		.msg_name = &to.storage, .msg_namelen = to.len, .msg_iov = &data, .msg_iovlen = 1
+	};
 
 	if (choose_source(&notifier->sources, address, &source)) {
 		struct in_pktinfo in4 = { .ipi_ifindex = 0 };
@@ -291,11 +281,9 @@ send_message(const struct notifier *notifier, const struct net_address *address,
 		head->cmsg_level = is_v4 ? IPPROTO_IP : IPPROTO_IPV6;
 		head->cmsg_type = is_v4 ? IP_PKTINFO : IPV6_PKTINFO;
 		head->cmsg_len = CMSG_LEN(info_len);
-		memcpy(&in4.ipi_spec_dst, source.bytes,
-		    sizeof in4.ipi_spec_dst);
+		memcpy(&in4.ipi_spec_dst, source.bytes, sizeof in4.ipi_spec_dst);
 		memcpy(&in6.ipi6_addr, source.bytes, sizeof in6.ipi6_addr);
-		memcpy(CMSG_DATA(head),
-		    is_v4 ? (const void *)&in4 : (const void *)&in6, info_len);
+		memcpy(CMSG_DATA(head), is_v4 ? (const void *)&in4 : (const void *)&in6, info_len);
 	}
 	ssize_t n = sendmsg(fd, &message, MSG_DONTWAIT);
 	if (n < 0 && message.msg_control != NULL && errno != EAGAIN) {
@@ -307,13 +295,11 @@ send_message(const struct notifier *notifier, const struct net_address *address,
 }
 
 static void
-log_secondary(enum log_id id, const struct secondary *secondary,
-    const char *reason)
+log_secondary(enum log_id id, const struct secondary *secondary, const char *reason)
 {
 	char text[NET_ADDRESS_TEXT];
 	const struct log_field fields[] = {
-		log_text("secondary",
-		    net_address_format(text, sizeof text, &secondary->address)),
+		log_text("secondary", net_address_format(text, sizeof text, &secondary->address)),
 		log_text("reason", reason),
 	};
 
@@ -323,8 +309,7 @@ log_secondary(enum log_id id, const struct secondary *secondary,
 /* Sign a message if the secondary has a key.
  * @return false if that key is not active. */
 static bool
-sign(struct notifier *notifier, struct secondary *secondary, uint8_t *bytes,
-    size_t *len)
+sign(struct notifier *notifier, struct secondary *secondary, uint8_t *bytes, size_t *len)
 {
 	struct writer w = writer_make(bytes, NOTIFY_MAX);
 	struct dname name;
@@ -332,18 +317,16 @@ sign(struct notifier *notifier, struct secondary *secondary, uint8_t *bytes,
 	release_signer(notifier, secondary);
 	if (secondary->key[0] == '\0')
 		return true;
-	if (dname_parse(&name, secondary->key, strlen(secondary->key), NULL) !=
-	    OK)
+	if (dname_parse(&name, secondary->key, strlen(secondary->key), NULL) != OK)
 		return false;
-	const struct keyring_key
-	    *key = keyring_find(publish_keyring(notifier->reader), &name);
+	const struct keyring_key *key = keyring_find(publish_keyring(notifier->reader), &name);
 	if (key == NULL)
 		return false;
 	secondary->signer = key->tsig;
 	secondary->signer.mac = notifier->env->mac->hold(key->tsig.mac);
 	w.pos += *len;
-	enum status status = tsig_sign_request(&w, notifier->env,
-	    &secondary->signer, &secondary->tsig, clock_wall_ms() / 1000);
+	enum status status = tsig_sign_request(
+	    &w, notifier->env, &secondary->signer, &secondary->tsig, clock_wall_ms() / 1000);
 	*len = writer_len(&w);
 	return status == OK;
 }
@@ -351,21 +334,19 @@ sign(struct notifier *notifier, struct secondary *secondary, uint8_t *bytes,
 static uint64_t
 retry_ms(unsigned n_unanswered)
 {
-	uint64_t ms = (uint64_t)NOTIFIER_RETRY_MS
-	    << (n_unanswered < 8 ? n_unanswered : 8);
+	uint64_t ms = (uint64_t)NOTIFIER_RETRY_MS << (n_unanswered < 8 ? n_unanswered : 8);
 
 	return ms < NOTIFIER_RETRY_MAX_MS ? ms : NOTIFIER_RETRY_MAX_MS;
 }
 
 static void
-notify(struct notifier *notifier, struct secondary *secondary,
-    const struct image_version *version, uint64_t now_ms)
+notify(struct notifier *notifier, struct secondary *secondary, const struct image_version *version,
+    uint64_t now_ms)
 {
 	uint8_t bytes[NOTIFY_MAX];
 
 	sec_random(&secondary->id, sizeof secondary->id);
-	size_t len = notify_write(bytes, secondary->id, notifier->apex,
-	    version);
+	size_t len = notify_write(bytes, secondary->id, notifier->apex, version);
 	secondary->next_ms = now_ms + retry_ms(secondary->n_unanswered);
 	secondary->serial = image_serial(version);
 	secondary->has_answered = false;
@@ -376,8 +357,7 @@ notify(struct notifier *notifier, struct secondary *secondary,
 		return;
 	if (!sign(notifier, secondary, bytes, &len)) {
 		if (secondary->n_unanswered == 1)
-			log_secondary(LOG_NOTIFY_UNANSWERED, secondary,
-			    "its key is not active");
+			log_secondary(LOG_NOTIFY_UNANSWERED, secondary, "its key is not active");
 		return;
 	}
 	send_message(notifier, &secondary->address, bytes, len);
@@ -386,8 +366,7 @@ notify(struct notifier *notifier, struct secondary *secondary,
 /* Ask a secondary for its SOA. If it is not catching up, NOTIFY is due
  * again. */
 static void
-query_soa(struct notifier *notifier, struct secondary *secondary,
-    uint64_t now_ms)
+query_soa(struct notifier *notifier, struct secondary *secondary, uint64_t now_ms)
 {
 	uint8_t bytes[SOA_QUERY_MAX];
 
@@ -396,8 +375,7 @@ query_soa(struct notifier *notifier, struct secondary *secondary,
 	if (secondary_check_ask(&secondary->check, now_ms))
 		log_secondary(LOG_SECONDARY_UNREACHABLE, secondary, "no SOA");
 	sec_random(&secondary->check_id, sizeof secondary->check_id);
-	size_t len = soa_query_write(bytes, secondary->check_id,
-	    notifier->apex);
+	size_t len = soa_query_write(bytes, secondary->check_id, notifier->apex);
 	secondary->check_ms = now_ms + NOTIFIER_CHECK_MS;
 	send_message(notifier, &secondary->address, bytes, len);
 }
@@ -417,8 +395,7 @@ notify_all(struct notifier *notifier, const struct image_version *version)
 			query_soa(notifier, secondary, now_ms);
 		if (secondary->check_ms < next_ms)
 			next_ms = secondary->check_ms;
-		if (secondary->has_answered &&
-		    secondary->serial == image_serial(version))
+		if (secondary->has_answered && secondary->serial == image_serial(version))
 			continue;
 		if (secondary->next_ms <= now_ms)
 			notify(notifier, secondary, version, now_ms);
@@ -432,8 +409,7 @@ notify_all(struct notifier *notifier, const struct image_version *version)
 
 /* Note the serial of a secondary, for the log and for notifier_report. */
 static void
-on_serial(struct notifier *notifier, struct secondary *secondary,
-    uint32_t serial)
+on_serial(struct notifier *notifier, struct secondary *secondary, uint32_t serial)
 {
 	static const enum log_id events[] = {
 		[SECONDARY_UNKNOWN] = LOG_SECONDARY_CURRENT,
@@ -448,8 +424,7 @@ on_serial(struct notifier *notifier, struct secondary *secondary,
 	if (!secondary_check_update(check, serial, here, clock_mono_ms()))
 		return;
 	const struct log_field fields[] = {
-		log_text("secondary",
-		    net_address_format(text, sizeof text, &secondary->address)),
+		log_text("secondary", net_address_format(text, sizeof text, &secondary->address)),
 		log_number("there", serial),
 		log_number("here", here),
 	};
@@ -457,31 +432,28 @@ on_serial(struct notifier *notifier, struct secondary *secondary,
 }
 
 static void
-on_answer(struct notifier *notifier, const struct net_address *from,
-    const uint8_t *bytes, size_t len)
+on_answer(
+    struct notifier *notifier, const struct net_address *from, const uint8_t *bytes, size_t len)
 {
-	struct secondary *secondary = secondary_find(&notifier->secondaries,
-	    from);
+	struct secondary *secondary = secondary_find(&notifier->secondaries, from);
 	uint16_t rcode = 0;
 	uint32_t serial = 0;
 
-	if (secondary != NULL &&
-	    soa_answer_read(&serial, bytes, len, secondary->check_id)) {
+	if (secondary != NULL && soa_answer_read(&serial, bytes, len, secondary->check_id)) {
 		on_serial(notifier, secondary, serial);
 		return;
 	}
 	if (secondary == NULL || secondary->n_unanswered == 0 ||
 	    !notify_is_answer(&rcode, bytes, len, secondary->id, notifier->env,
-		secondary->signer.mac != NULL ? &secondary->tsig : NULL,
-		clock_wall_ms() / 1000))
+		secondary->signer.mac != NULL ? &secondary->tsig : NULL, clock_wall_ms() / 1000))
 		return;
 	secondary->n_unanswered = 0;
 	secondary->has_answered = true;
 	secondary->next_ms = clock_mono_ms() + NOTIFIER_GAP_MS;
 	const char *name = rcode_mnemonic(rcode);
 	if (rcode != RCODE_NOERROR)
-		log_secondary(LOG_NOTIFY_REFUSED, secondary,
-		    name != NULL ? name : "an unknown RCODE");
+		log_secondary(
+		    LOG_NOTIFY_REFUSED, secondary, name != NULL ? name : "an unknown RCODE");
 }
 
 static void
@@ -509,8 +481,7 @@ wait_for_answers(struct notifier *notifier, int timeout_ms)
 
 	fds[0] = (struct pollfd){ .fd = notifier->wakeup, .events = POLLIN };
 	for (int i = 0; i < SOCKETS; i++)
-		fds[1 + i] = (struct pollfd){ .fd = notifier->fds[i],
-			.events = POLLIN };
+		fds[1 + i] = (struct pollfd){ .fd = notifier->fds[i], .events = POLLIN };
 	if (poll(fds, 1 + SOCKETS, timeout_ms) <= 0)
 		return;
 	if (fds[0].revents != 0)
@@ -527,8 +498,7 @@ wait_for_answers(struct notifier *notifier, int timeout_ms)
  * @return false if the thread must stop.
  */
 static bool
-read_conf(struct notifier *notifier, struct secondaries *configured,
-    bool *is_changed)
+read_conf(struct notifier *notifier, struct secondaries *configured, bool *is_changed)
 {
 	pthread_mutex_lock(&notifier->mutex);
 	*is_changed = *is_changed || notifier->is_changed;
@@ -543,8 +513,7 @@ read_conf(struct notifier *notifier, struct secondaries *configured,
 		row->serial = one->check.serial;
 		row->lacks_ms = one->check.since_ms;
 		row->asked_ms = one->check.asked_ms;
-		net_address_format(row->address, sizeof row->address,
-		    &one->address);
+		net_address_format(row->address, sizeof row->address, &one->address);
 	}
 	notifier->includes_name_servers = notifier->wants_name_servers;
 	bool is_stopping = notifier->is_stopping;
@@ -563,12 +532,10 @@ notifier_main(void *arg)
 	while (read_conf(notifier, configured, &is_changed)) {
 		int timeout_ms = -1;
 		publish_wake(notifier->reader);
-		const struct image_version
-		    *version = publish_acquire(notifier->reader);
+		const struct image_version *version = publish_acquire(notifier->reader);
 		if (version != NULL) {
 			if (is_changed ||
-			    (notifier->includes_name_servers &&
-				serial != image_serial(version)))
+			    (notifier->includes_name_servers && serial != image_serial(version)))
 				update_list(notifier, configured, version);
 			is_changed = false;
 			serial = image_serial(version);
@@ -609,8 +576,8 @@ notifier_destroy(struct notifier *notifier)
 }
 
 enum status
-notifier_start(struct notifier **out, const struct dname *apex,
-    const struct tsig_env *tsig, struct publish *publish)
+notifier_start(struct notifier **out, const struct dname *apex, const struct tsig_env *tsig,
+    struct publish *publish)
 {
 	static const int families[SOCKETS] = { AF_INET, AF_INET6 };
 	struct notifier *notifier = xcalloc(1, sizeof *notifier);
@@ -619,15 +586,14 @@ notifier_start(struct notifier **out, const struct dname *apex,
 	notifier->env = tsig;
 	pthread_mutex_init(&notifier->mutex, NULL);
 	for (int i = 0; i < SOCKETS; i++)
-		notifier->fds[i] = socket(families[i],
-		    SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+		notifier->fds[i] =
+		    socket(families[i], SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	notifier->wakeup = wakeup_open();
 	notifier->reader = publish_register(publish);
 	if (notifier->reader != NULL)
 		publish_sleep(notifier->reader);
 	if (notifier->wakeup < 0 || notifier->reader == NULL ||
-	    thread_spawn(&notifier->id, "notify", notifier_main, notifier) !=
-		0) {
+	    thread_spawn(&notifier->id, "notify", notifier_main, notifier) != 0) {
 		notifier_destroy(notifier);
 		return ERR_BUSY;
 	}
@@ -663,8 +629,7 @@ notifier_on_publish(struct notifier *notifier, uint32_t serial)
 		return;
 	pthread_mutex_lock(&notifier->mutex);
 	bool is_new = !notifier->has_serial || notifier->serial != serial;
-	bool is_wanted = notifier->configured.n > 0 ||
-	    notifier->wants_name_servers;
+	bool is_wanted = notifier->configured.n > 0 || notifier->wants_name_servers;
 	notifier->has_serial = true;
 	notifier->serial = serial;
 	pthread_mutex_unlock(&notifier->mutex);
@@ -673,8 +638,7 @@ notifier_on_publish(struct notifier *notifier, uint32_t serial)
 }
 
 size_t
-notifier_report(struct notifier *notifier,
-    struct engine_secondary out[ENGINE_SECONDARIES_MAX])
+notifier_report(struct notifier *notifier, struct engine_secondary out[ENGINE_SECONDARIES_MAX])
 {
 	if (notifier == NULL)
 		return 0;

@@ -20,8 +20,7 @@ enum {
 	NOTIFIER_GAP_MS = 10,    /* between an answer and the next message */
 	NOTIFIER_RETRY_MS = 500, /* until the first retry; doubles */
 	NOTIFIER_RETRY_MAX_MS = 60 * 1000,
-	NOTIFIER_SILENT =
-	    5, /* unanswered messages before a warning is logged */
+	NOTIFIER_SILENT = 5, /* unanswered messages before a warning is logged */
 	NOTIFIER_TARGETS_MAX = ENGINE_SECONDARIES_MAX,
 	NOTIFIER_CHECK_MS = 2 * 1000, /* between two queries for the SOA */
 };
@@ -33,9 +32,8 @@ struct notifier;
  * @param apex, tsig, publish must outlive it.
  * @return OK; ERR_BUSY if no thread can be made.
  */
-MUST_CHECK enum status notifier_start(struct notifier **out,
-    const struct dname *apex, const struct tsig_env *tsig,
-    struct publish *publish);
+MUST_CHECK enum status notifier_start(struct notifier **out, const struct dname *apex,
+    const struct tsig_env *tsig, struct publish *publish);
 
 /*
  * Copy the list of secondaries from the configuration. The server must already
@@ -52,8 +50,8 @@ void notifier_on_publish(struct notifier *notifier, uint32_t serial);
 
 /* Report the secondaries and their serials (replica/service/secondary_check.h).
  * Any thread may call it. NULL is allowed. @return how many. */
-size_t notifier_report(struct notifier *notifier,
-    struct engine_secondary out[ENGINE_SECONDARIES_MAX]);
+size_t notifier_report(
+    struct notifier *notifier, struct engine_secondary out[ENGINE_SECONDARIES_MAX]);
 
 /* The mode of publication has changed (publish_mode). Any thread may call it.
  * NULL is allowed. */

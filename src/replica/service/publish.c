@@ -33,7 +33,7 @@ struct hold {
 
 struct publish_reader {
 	alignas(CACHE_LINE) _Atomic uint64_t seen; /* a slot, or ASLEEP */
-	struct publish *publish; /* NULL: free; under the mutex */
+	struct publish *publish;                   /* NULL: free; under the mutex */
 };
 
 struct publish {
@@ -76,8 +76,8 @@ publish_destroy(struct publish *publish)
 }
 
 void
-publish_set(struct publish *publish, const struct image_version *version,
-    const struct keyring *keyring)
+publish_set(
+    struct publish *publish, const struct image_version *version, const struct keyring *keyring)
 {
 	pthread_mutex_lock(&publish->mutex);
 	atomic_store(&publish->keyring, keyring);
@@ -151,8 +151,7 @@ publish_acquire_shared(struct publish *publish)
 }
 
 void
-publish_release_shared(struct publish *publish,
-    const struct image_version *version)
+publish_release_shared(struct publish *publish, const struct image_version *version)
 {
 	pthread_mutex_lock(&publish->mutex);
 	struct hold *hold = find_hold(publish, version);
@@ -209,8 +208,7 @@ publish_wake(struct publish_reader *reader)
 const struct image_version *
 publish_acquire(struct publish_reader *reader)
 {
-	if (atomic_load_explicit(&reader->publish->is_shut,
-		memory_order_relaxed))
+	if (atomic_load_explicit(&reader->publish->is_shut, memory_order_relaxed))
 		return NULL;
 	return atomic_load(&reader->publish->current);
 }
@@ -218,8 +216,7 @@ publish_acquire(struct publish_reader *reader)
 void
 publish_release(struct publish_reader *reader)
 {
-	const struct image_version *version = atomic_load(&reader->publish
-							       ->current);
+	const struct image_version *version = atomic_load(&reader->publish->current);
 	uint64_t slot = version != NULL ? image_slot(version) : 0;
 
 	atomic_store_explicit(&reader->seen, slot, memory_order_release);

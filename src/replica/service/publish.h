@@ -37,8 +37,8 @@ void publish_destroy(struct publish *publish);
  * use while publish_oldest is below the version's slot. Only the engine thread
  * calls this.
  */
-void publish_set(struct publish *publish, const struct image_version *version,
-    const struct keyring *keyring);
+void publish_set(
+    struct publish *publish, const struct image_version *version, const struct keyring *keyring);
 
 /* While the mode is PUBLISH_SHUT, readers get no version, so queries are
  * answered with SERVFAIL. publish_acquire_shared is not affected. */
@@ -56,8 +56,7 @@ uint64_t publish_oldest(struct publish *publish);
  * published, or too many are held. Any thread may call it, registered or
  * not. */
 const struct image_version *publish_acquire_shared(struct publish *publish);
-void publish_release_shared(struct publish *publish,
-    const struct image_version *version);
+void publish_release_shared(struct publish *publish, const struct image_version *version);
 
 enum { PUBLISH_READERS_MAX = 260 };
 

@@ -41,8 +41,8 @@ list_format(char out[LIST_CAP], const struct conf_changes *changes)
 
 	snprintf(out, LIST_CAP, "nothing");
 	for (size_t i = 0; i < changes->n; i++) {
-		int n = snprintf(out + len, LIST_CAP - len, "%s%s",
-		    i > 0 ? ", " : "", changes->paths[i]);
+		int n = snprintf(
+		    out + len, LIST_CAP - len, "%s%s", i > 0 ? ", " : "", changes->paths[i]);
 		if (n < 0 || (size_t)n >= LIST_CAP - len)
 			break;
 		len += (size_t)n;
@@ -51,22 +51,17 @@ list_format(char out[LIST_CAP], const struct conf_changes *changes)
 }
 
 static void
-report_changes(FILE *out, const struct conf_changes *applied,
-    const struct conf_changes *waiting)
+report_changes(FILE *out, const struct conf_changes *applied, const struct conf_changes *waiting)
 {
 	char list[LIST_CAP];
-	const struct log_field done[] = { log_text("changes",
-	    list_format(list, applied)) };
+	const struct log_field done[] = { log_text("changes", list_format(list, applied)) };
 
 	log_event(LOG_RELOADED, LOG_FIELDS(done));
 	fprintf(out, "%s changed\n", list);
 	for (size_t i = 0; i < waiting->n; i++) {
-		const struct log_field field[] = { log_text("setting",
-		    waiting->paths[i]) };
+		const struct log_field field[] = { log_text("setting", waiting->paths[i]) };
 		log_event(LOG_RESTART_NEEDED, LOG_FIELDS(field));
-		fprintf(out,
-		    "%s has changed in the file; restart e164d to apply "
-		    "it\n",
+		fprintf(out, "%s has changed in the file; restart e164d to apply it\n",
 		    waiting->paths[i]);
 	}
 }
@@ -94,15 +89,13 @@ log_errors(const char *text)
 /* Refuse to rename the registrar: its state directory belongs to the old name,
  * so the next start would fail. */
 static enum status
-check_name(const struct conf *now, const struct conf *loaded,
-    struct reason *reason)
+check_name(const struct conf *now, const struct conf *loaded, struct reason *reason)
 {
 	if (strcmp(now->registrar, loaded->registrar) == 0 ||
 	    strcmp(now->state, loaded->state) != 0)
 		return OK;
-	reason_set(reason,
-	    "%s is the state of registrar '%s', not of '%s'",
-	    now->state, now->registrar, loaded->registrar);
+	reason_set(reason, "%s is the state of registrar '%s', not of '%s'", now->state,
+	    now->registrar, loaded->registrar);
 	return ERR_NOT_OURS;
 }
 
@@ -112,18 +105,15 @@ check_name(const struct conf *now, const struct conf *loaded,
  * not block a reload.
  */
 static enum status
-load_chain(struct tls_chain **out, const struct tls *tls,
-    const struct conf *next, struct reason *reason)
+load_chain(
+    struct tls_chain **out, const struct tls *tls, const struct conf *next, struct reason *reason)
 {
-	enum status status = tls_chain_load(out, next->tls_certificate,
-	    next->tls_key, reason);
+	enum status status = tls_chain_load(out, next->tls_certificate, next->tls_key, reason);
 	uint64_t expiry_s = tls_chain_expiry_s(*out);
 
-	if (*out == NULL || expiry_s > clock_wall_ms() / 1000 ||
-	    expiry_s == tls_expiry_s(tls))
+	if (*out == NULL || expiry_s > clock_wall_ms() / 1000 || expiry_s == tls_expiry_s(tls))
 		return status;
-	reason_set(reason, "the certificate in %s has expired: renew it",
-	    next->tls_certificate);
+	reason_set(reason, "the certificate in %s has expired: renew it", next->tls_certificate);
 	return ERR_MALFORMED;
 }
 
@@ -142,8 +132,7 @@ try_conf(struct reload *reload, struct conf *next, const struct conf *loaded,
 	if (status == OK && reload->tls->context != NULL)
 		status = load_chain(&chain, reload->tls, next, &reason);
 	if (status == OK)
-		status = net_change(reload->net, next->dns, next->n_dns,
-		    &next->tcp, &reason);
+		status = net_change(reload->net, next->dns, next->n_dns, &next->tcp, &reason);
 	if (status == OK && reload->tls->context != NULL)
 		tls_set_chain(reload->tls, chain);
 	if (status != OK) {
@@ -173,16 +162,14 @@ reload_into(struct reload *reload, FILE *out, char **text)
 		if (fflush(out) == 0)
 			log_errors(*text);
 	} else {
-		status = try_conf(reload, &loaded[1], loaded, &applied,
-		    &waiting, out);
+		status = try_conf(reload, &loaded[1], loaded, &applied, &waiting, out);
 	}
 	if (status == OK) {
 		conf_apply(reload->conf, loaded, &applied, &waiting);
 		if (tls_expiry_s(reload->tls) != expiry_s)
 			applied.paths[applied.n++] = "the certificate";
 		report_changes(out, &applied, &waiting);
-		log_configure(reload->conf->log_format,
-		    reload->conf->log_level);
+		log_configure(reload->conf->log_format, reload->conf->log_level);
 		reload->on_change(reload->arg, reload->conf);
 	}
 	free(loaded);
@@ -199,8 +186,7 @@ reload_run(struct reload *reload, char **text)
 	*text = NULL;
 	pthread_mutex_lock(&reload->mutex);
 	snprintf(line, sizeof line,
-	    "RELOADING=1\nMONOTONIC_USEC=%" PRIu64
-	    "\nSTATUS=reloading the configuration",
+	    "RELOADING=1\nMONOTONIC_USEC=%" PRIu64 "\nSTATUS=reloading the configuration",
 	    clock_mono_ms() * 1000);
 	systemd_notify(line);
 	FILE *out = open_memstream(text, &len);

@@ -27,8 +27,8 @@ secondary_state_name(enum secondary_state state)
 }
 
 bool
-secondary_check_update(struct secondary_check *check, uint32_t there,
-    uint32_t here, uint64_t now_ms)
+secondary_check_update(
+    struct secondary_check *check, uint32_t there, uint32_t here, uint64_t now_ms)
 {
 	enum secondary_state before = check->state;
 
@@ -48,8 +48,7 @@ secondary_check_update(struct secondary_check *check, uint32_t there,
 	if (there == here) {
 		check->state = SECONDARY_CURRENT;
 		check->since_ms = 0;
-	} else if (check->since_ms == 0 ||
-	    !serial_newer(check->awaited, there)) {
+	} else if (check->since_ms == 0 || !serial_newer(check->awaited, there)) {
 		/* it is progressing: wait for the current serial */
 		check->state = SECONDARY_CURRENT;
 		check->awaited = here;
@@ -76,10 +75,8 @@ secondary_check_ask(struct secondary_check *check, uint64_t now_ms)
 bool
 secondary_check_remind(struct secondary_check *check, uint64_t now_ms)
 {
-	uint64_t since_ms = check->since_ms != 0 ? check->since_ms :
-						   check->asked_ms;
-	uint64_t last_ms = check->reminded_ms > since_ms ? check->reminded_ms :
-							   since_ms;
+	uint64_t since_ms = check->since_ms != 0 ? check->since_ms : check->asked_ms;
+	uint64_t last_ms = check->reminded_ms > since_ms ? check->reminded_ms : since_ms;
 	/* Waiting for the time already elapsed doubles the interval. */
 	uint64_t pause_ms = last_ms - since_ms;
 
@@ -113,17 +110,14 @@ soa_answer_read(uint32_t *serial, const uint8_t *bytes, size_t len, uint16_t id)
 	struct message m;
 	struct message_rr rr;
 
-	if (len < MESSAGE_HEADER || message_parse(&m, bytes, len) != OK ||
-	    m.id != id || (m.flags & FLAG_QR) == 0 ||
-	    message_opcode(&m) != OPCODE_QUERY ||
-	    (m.flags & FLAG_RCODE) != RCODE_NOERROR ||
-	    m.counts[SECTION_ANSWER] == 0)
+	if (len < MESSAGE_HEADER || message_parse(&m, bytes, len) != OK || m.id != id ||
+	    (m.flags & FLAG_QR) == 0 || message_opcode(&m) != OPCODE_QUERY ||
+	    (m.flags & FLAG_RCODE) != RCODE_NOERROR || m.counts[SECTION_ANSWER] == 0)
 		return false;
 	(void)message_rr_at(&m, message_records(&m), &rr);
 	if (rr.type != TYPE_SOA || rr.rdlen < NUMBERS_LEN)
 		return false;
-	struct reader r = reader_make(bytes + rr.rdata + rr.rdlen - NUMBERS_LEN,
-	    NUMBERS_LEN);
+	struct reader r = reader_make(bytes + rr.rdata + rr.rdlen - NUMBERS_LEN, NUMBERS_LEN);
 	*serial = read_u32(&r);
 	return true;
 }

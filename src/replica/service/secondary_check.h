@@ -54,8 +54,8 @@ const char *secondary_state_name(enum secondary_state state);
  * @param now_ms monotonic, above 0.
  * @return true if the state has changed.
  */
-bool secondary_check_update(struct secondary_check *check, uint32_t there,
-    uint32_t here, uint64_t now_ms);
+bool secondary_check_update(
+    struct secondary_check *check, uint32_t there, uint32_t here, uint64_t now_ms);
 
 /* Note that the secondary is asked for its serial. Parameter and result as
  * above. */
@@ -76,7 +76,6 @@ size_t soa_query_write(uint8_t *out, uint16_t id, const struct dname *apex);
 
 /* Read the serial in the answer to that query. @return false if the message is
  * not the answer, or has no SOA. */
-bool soa_answer_read(uint32_t *serial, const uint8_t *bytes, size_t len,
-    uint16_t id);
+bool soa_answer_read(uint32_t *serial, const uint8_t *bytes, size_t len, uint16_t id);
 
 #endif

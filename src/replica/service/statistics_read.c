@@ -59,8 +59,7 @@ note_slot(void *arg, uint64_t slot)
 	const size_t n = recount->n_slots++;
 
 	if ((n & (n - 1)) == 0)
-		recount->slots = xrealloc(recount->slots,
-		    (2 * n + 1) * sizeof slot);
+		recount->slots = xrealloc(recount->slots, (2 * n + 1) * sizeof slot);
 	recount->slots[n] = slot;
 	return true;
 }
@@ -73,8 +72,7 @@ count_entry(void *arg, const struct history_entry *entry)
 
 	while (*n > 0 && recount->slots[*n - 1] < entry->slot)
 		--*n;
-	if (!recount->reads_all &&
-	    (*n == 0 || recount->slots[*n - 1] - entry->slot > SKIP_MIN)) {
+	if (!recount->reads_all && (*n == 0 || recount->slots[*n - 1] - entry->slot > SKIP_MIN)) {
 		recount->has_skipped = true;
 		return false;
 	}
@@ -86,19 +84,16 @@ count_entry(void *arg, const struct history_entry *entry)
 static enum status
 find_carrier_slots(struct recount *recount, struct store *store, uint64_t after)
 {
-	struct topic_query query = {
-		.ocns = &recount->statistics.query->subject,
+	struct topic_query query = { .ocns = &recount->statistics.query->subject,
 		.n_ocns = 1,
 		.topics = (1u << EVENT_KINDS) - 1,
 		.low = after + 1,
 		.high = store_last_slot(store),
-		.wants_last = true
-	};
+		.wants_last = true };
 	struct slots found;
 
 	while (recount->n_slots < CARRIER_SLOTS_MAX) {
-		enum status status = store_slots_of_topics(store, &found,
-		    &query);
+		enum status status = store_slots_of_topics(store, &found, &query);
 		for (size_t i = found.n; i-- > 0;)
 			(void)note_slot(recount, found.at[i]);
 		free(found.at);
@@ -120,8 +115,7 @@ count_history(struct recount *recount, struct store *store)
 		.visit = note_slot,
 		.arg = recount };
 
-	enum status status = find_slot_before(&search.after, store,
-	    query->first_day);
+	enum status status = find_slot_before(&search.after, store, query->first_day);
 	if (status != OK)
 		return status;
 	/* Timing must not tell a carrier what others did with a number. */
@@ -131,13 +125,11 @@ count_history(struct recount *recount, struct store *store)
 		status = find_carrier_slots(recount, store, search.after);
 	recount->reads_all = status == ERR_TOO_LONG;
 	if (recount->reads_all)
-		return store_events_after(store, search.after, count_entry,
-		    recount);
+		return store_events_after(store, search.after, count_entry, recount);
 	while (status == OK && recount->n_slots > 0) {
 		recount->has_skipped = false;
-		status = store_events_after(store,
-		    recount->slots[recount->n_slots - 1] - 1, count_entry,
-		    recount);
+		status = store_events_after(
+		    store, recount->slots[recount->n_slots - 1] - 1, count_entry, recount);
 		if (!recount->has_skipped)
 			break;
 	}
@@ -150,13 +142,12 @@ count_name(void *arg, struct blob owner, const struct node *node)
 	struct recount *recount = arg;
 
 	statistics_add_name(&recount->statistics, owner, node->rrsets, 1);
-	return recount->sink->is_cancelled(recount->sink->arg) ? ERR_CLOSED :
-								 OK;
+	return recount->sink->is_cancelled(recount->sink->arg) ? ERR_CLOSED : OK;
 }
 
 enum status
-statistics_read(struct service *service, const struct statistics_query *query,
-    struct tn prefix, const struct statistics_sink *sink)
+statistics_read(struct service *service, const struct statistics_query *query, struct tn prefix,
+    const struct statistics_sink *sink)
 {
 	struct store *store = engine_store(service->engine);
 	struct recount recount = { .sink = sink,
@@ -167,14 +158,12 @@ statistics_read(struct service *service, const struct statistics_query *query,
 	if (tn_count(prefix) == 0)
 		return store_statistics(store, query, sink->visit, sink->arg);
 	if (query->table == STATISTICS_AGING)
-		status = store_walk(store, aging_subtree, count_name, &recount,
-		    &unused);
+		status = store_walk(store, aging_subtree, count_name, &recount, &unused);
 	else
 		status = count_history(&recount, store);
 	if (sink->is_cancelled(sink->arg))
 		status = ERR_CLOSED;
-	statistics_drain(&recount.statistics, status == OK ? sink->visit : NULL,
-	    sink->arg);
+	statistics_drain(&recount.statistics, status == OK ? sink->visit : NULL, sink->arg);
 	free(recount.slots);
 	return status;
 }

@@ -19,7 +19,6 @@ struct statistics_sink {
  * @return OK; ERR_CLOSED: cancelled; ERR_IO, ERR_CORRUPT.
  */
 MUST_CHECK enum status statistics_read(struct service *service,
-    const struct statistics_query *query, struct tn prefix,
-    const struct statistics_sink *sink);
+    const struct statistics_query *query, struct tn prefix, const struct statistics_sink *sink);
 
 #endif

@@ -31,12 +31,12 @@ struct range {
 	enum number_status status;
 	char holder[OCN_TEXT];
 	/* while the walk is inside it: */
-	size_t at;            /* its index among the shown rows */
-	unsigned longest;     /* digits of the longest number so far */
-	bool is_covered;      /* it lies below a number that has its space */
-	uint64_t occupied;    /* space of the numbers and ranges in it */
-	uint64_t available;   /* space of available numbers */
-	uint64_t unallocated; /* and of unallocated ones */
+	size_t at;                                /* its index among the shown rows */
+	unsigned longest;                         /* digits of the longest number so far */
+	bool is_covered;                          /* it lies below a number that has its space */
+	uint64_t occupied;                        /* space of the numbers and ranges in it */
+	uint64_t available;                       /* space of available numbers */
+	uint64_t unallocated;                     /* and of unallocated ones */
 	uint64_t uncounted[UTILIZATION_STATUSES]; /* space of unknown length */
 };
 
@@ -71,8 +71,8 @@ add_count(uint64_t *sum, uint64_t n)
 }
 
 struct utilization_row *
-utilization_add(struct utilization_rows *carriers, const char *ocn,
-    enum number_status status, uint64_t n)
+utilization_add(
+    struct utilization_rows *carriers, const char *ocn, enum number_status status, uint64_t n)
 {
 	size_t at = 0;
 
@@ -97,14 +97,12 @@ utilization_add(struct utilization_rows *carriers, const char *ocn,
 static struct number_state
 state_at(struct utilization *utilization, struct tn prefix)
 {
-	return image_states_find(&utilization->states,
-	    (struct subject){ prefix, true });
+	return image_states_find(&utilization->states, (struct subject){ prefix, true });
 }
 
 /* Find what a range is, and the status of its numbers that have no records. */
 static void
-describe_range(struct range *out, struct utilization *utilization,
-    const struct tally_range *found)
+describe_range(struct range *out, struct utilization *utilization, const struct tally_range *found)
 {
 	*out = (struct range){ .row.kind = UTILIZATION_BLOCK,
 		.row.prefix = found->prefix,
@@ -123,16 +121,14 @@ describe_range(struct range *out, struct utilization *utilization,
 	out->status = state.status;
 	if (found->is_block)
 		return;
-	out->status = tn_count(state.pool) > 0 ? NUMBER_AVAILABLE :
-						 NUMBER_UNALLOCATED;
+	out->status = tn_count(state.pool) > 0 ? NUMBER_AVAILABLE : NUMBER_UNALLOCATED;
 	if (found->holder != NULL) {
 		out->status = state_at(utilization, found->block).status;
 		ocn_copy(out->holder, blob_of_text(found->holder));
 	}
 	out->row.kind = UTILIZATION_POOL;
 	out->is_shown = tn_compare(state.pool, found->prefix) == 0;
-	if (!out->is_shown &&
-	    tn_compare(found->prefix, utilization->query->prefix) == 0) {
+	if (!out->is_shown && tn_compare(found->prefix, utilization->query->prefix) == 0) {
 		out->row.kind = UTILIZATION_RANGE;
 		out->is_shown = out->status != NUMBER_UNALLOCATED;
 	}
@@ -164,10 +160,8 @@ enter_range(struct utilization *utilization, const struct tally_range *found)
 	range->is_covered = found->cover == COVER_NUMBER;
 	/* the authority's names take space only from an open pool */
 	if (found->cover == COVER_AUTHORITY)
-		range->is_covered = tn_count(state_at(utilization, found->outer)
-						 .pool) > 0;
-	range->is_shown = range->is_shown &&
-	    (query->kinds >> row->kind & 1) != 0 &&
+		range->is_covered = tn_count(state_at(utilization, found->outer).pool) > 0;
+	range->is_shown = range->is_shown && (query->kinds >> row->kind & 1) != 0 &&
 	    utilization->rows.n < query->limit &&
 	    (query->ocn[0] == '\0' || strcmp(row->ocn, query->ocn) == 0);
 	if (range->is_shown) {
@@ -193,8 +187,7 @@ static void
 count_blank(struct utilization *utilization, struct range *range)
 {
 	const unsigned len = tn_count(range->row.prefix);
-	const unsigned digits = range->digits != 0 ? range->digits :
-						     range->longest;
+	const unsigned digits = range->digits != 0 ? range->digits : range->longest;
 	const uint64_t unit = numbering_space(digits > len ? digits : len);
 	const uint64_t blank = numbering_space(len) - range->occupied;
 
@@ -203,10 +196,8 @@ count_blank(struct utilization *utilization, struct range *range)
 		range->available += blank;
 	else if (range->status == NUMBER_UNALLOCATED)
 		range->unallocated += blank;
-	if (utilization->query->kinds == 1 << UTILIZATION_CARRIER &&
-	    range->holder[0] != '\0')
-		(void)utilization_add(&utilization->rows, range->holder,
-		    NUMBER_ALLOCATED,
+	if (utilization->query->kinds == 1 << UTILIZATION_CARRIER && range->holder[0] != '\0')
+		(void)utilization_add(&utilization->rows, range->holder, NUMBER_ALLOCATED,
 		    digits == 0 ? UTILIZATION_UNKNOWN : blank / unit);
 	for (size_t i = 0; i < UTILIZATION_STATUSES && digits != 0; i++) {
 		range->row.counts[i] += range->uncounted[i] / unit;
@@ -217,8 +208,7 @@ count_blank(struct utilization *utilization, struct range *range)
 static void
 fill_row(struct utilization_row *row, const struct range *range)
 {
-	const uint64_t space = numbering_space(tn_count(range->row.prefix)) -
-	    range->unallocated;
+	const uint64_t space = numbering_space(tn_count(range->row.prefix)) - range->unallocated;
 
 	*row = range->row;
 	for (size_t i = 0; i < UTILIZATION_STATUSES; i++) {
@@ -227,8 +217,7 @@ fill_row(struct utilization_row *row, const struct range *range)
 	}
 	sum_size(row);
 	if (space > 0)
-		row->available_percent = (unsigned)(range->available * 100 /
-		    space);
+		row->available_percent = (unsigned)(range->available * 100 / space);
 }
 
 static void
@@ -259,16 +248,14 @@ leave_range(struct utilization *utilization)
 /* --- the walk */
 
 static struct utilization_rows
-walk_ranges(const struct image_version *version,
-    const struct utilization_query *query)
+walk_ranges(const struct image_version *version, const struct utilization_query *query)
 {
 	struct utilization utilization = { .query = query };
 	struct tally_range found = { .prefix = query->prefix };
 
 	utilization.subtree = utilization.stack;
 	image_states_init(&utilization.states, version);
-	if (tn_count(query->after.tn) > 0 &&
-	    tn_compare(query->after.tn, query->prefix) >= 0) {
+	if (tn_count(query->after.tn) > 0 && tn_compare(query->after.tn, query->prefix) >= 0) {
 		found.prefix = query->after.tn;
 		found.is_block = query->after.is_block;
 	} else if (tn_count(query->prefix) > 0 && query->ocn[0] == '\0') {
@@ -276,10 +263,8 @@ walk_ranges(const struct image_version *version,
 		enter_range(&utilization, &found);
 	}
 	while ((utilization.rows.n < query->limit || utilization.n_open > 0) &&
-	    tally_next(version, &found) &&
-	    tn_is_prefix(query->prefix, found.prefix)) {
-		while (!tn_is_prefix(utilization.subtree->row.prefix,
-		    found.prefix))
+	    tally_next(version, &found) && tn_is_prefix(query->prefix, found.prefix)) {
+		while (!tn_is_prefix(utilization.subtree->row.prefix, found.prefix))
 			leave_range(&utilization);
 		enter_range(&utilization, &found);
 	}
@@ -290,8 +275,7 @@ walk_ranges(const struct image_version *version,
 }
 
 struct utilization_rows
-utilization_of_ranges(const struct image_version *version,
-    const struct utilization_query *query)
+utilization_of_ranges(const struct image_version *version, const struct utilization_query *query)
 {
 	require(query->kinds < 1 << UTILIZATION_CARRIER);
 	return walk_ranges(version, query);
@@ -300,8 +284,8 @@ utilization_of_ranges(const struct image_version *version,
 static void
 add_assigned(void *rows, const char *ocn, const struct tally *tally)
 {
-	struct utilization_row *row = utilization_add(rows, ocn,
-	    NUMBER_ASSIGNED, tally->n_assigned);
+	struct utilization_row *row =
+	    utilization_add(rows, ocn, NUMBER_ASSIGNED, tally->n_assigned);
 
 	row->n_ported += tally->n_ported;
 }
@@ -309,10 +293,9 @@ add_assigned(void *rows, const char *ocn, const struct tally *tally)
 struct utilization_rows
 utilization_of_carriers(const struct image_version *version, struct tn prefix)
 {
-	const struct utilization_query query = { .prefix = prefix,
-		.kinds = 1 << UTILIZATION_CARRIER,
-		.ocn = "",
-		.limit = SIZE_MAX };
+	const struct utilization_query query = {
+		.prefix = prefix, .kinds = 1 << UTILIZATION_CARRIER, .ocn = "", .limit = SIZE_MAX
+	};
 	struct utilization_rows rows = walk_ranges(version, &query);
 
 	tally_carriers(version, prefix, add_assigned, &rows);

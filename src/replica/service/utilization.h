@@ -24,7 +24,7 @@ enum { UTILIZATION_STATUSES = NUMBER_ASSIGNED + 1 };
 struct utilization_row {
 	enum utilization_kind kind;
 	struct tn prefix;
-	char ocn[OCN_TEXT]; /* the carrier, or the holder of the block; or "" */
+	char ocn[OCN_TEXT];                    /* the carrier, or the holder of the block; or "" */
 	uint64_t counts[UTILIZATION_STATUSES]; /* by enum number_status */
 	uint64_t size; /* their sum, without invalid and unallocated numbers */
 	uint64_t n_ported;
@@ -48,21 +48,19 @@ struct utilization_query {
 };
 
 /* Count pools and blocks. @return their rows, in dialling order. */
-struct utilization_rows utilization_of_ranges(const struct image_version
-						  *version,
-    const struct utilization_query *query);
+struct utilization_rows utilization_of_ranges(
+    const struct image_version *version, const struct utilization_query *query);
 
 /* Count the carriers' assigned and allocated numbers. The image does not know
  * who released the aging ones.
  * @param prefix only these numbers; may be empty.
  * @return their rows, sorted by OCN. */
-struct utilization_rows utilization_of_carriers(const struct image_version
-						    *version,
-    struct tn prefix);
+struct utilization_rows utilization_of_carriers(
+    const struct image_version *version, struct tn prefix);
 
 /* Add numbers to the row of a carrier, which is made if need be.
  * @return that row, valid until the next call. */
-struct utilization_row *utilization_add(struct utilization_rows *carriers,
-    const char *ocn, enum number_status status, uint64_t n);
+struct utilization_row *utilization_add(
+    struct utilization_rows *carriers, const char *ocn, enum number_status status, uint64_t n);
 
 #endif

@@ -35,9 +35,8 @@ set_address(struct bootstrap_server *out, const struct net_address *address)
 /* Use the name servers from the options, or default to ns1 at our own
  * address. */
 static enum status
-set_servers(struct bootstrap_server *servers, size_t *n,
-    const struct conf *conf, const struct init_options *options,
-    struct reason *reason)
+set_servers(struct bootstrap_server *servers, size_t *n, const struct conf *conf,
+    const struct init_options *options, struct reason *reason)
 {
 	static const char ns1[] = "ns1";
 
@@ -49,16 +48,13 @@ set_servers(struct bootstrap_server *servers, size_t *n,
 	}
 	if (*n > 0)
 		return OK;
-	if (conf->n_dns == 0 ||
-	    !registrar_address_is_specified(&conf->dns[0])) {
+	if (conf->n_dns == 0 || !registrar_address_is_specified(&conf->dns[0])) {
 		reason_set(reason,
-		    "the zone needs the address of its name server: give --ns "
-		    "NAME=ADDRESS");
+		    "the zone needs the address of its name server: give --ns NAME=ADDRESS");
 		return ERR_BAD_VALUE;
 	}
 	*n = 1;
-	enum status status = dname_parse(&servers[0].name, ns1, sizeof ns1 - 1,
-	    &options->zone);
+	enum status status = dname_parse(&servers[0].name, ns1, sizeof ns1 - 1, &options->zone);
 	if (status != OK)
 		return status;
 	return set_address(&servers[0], &conf->dns[0]);
@@ -67,7 +63,7 @@ set_servers(struct bootstrap_server *servers, size_t *n,
 /* The authority's key, for its file and its record. */
 struct authority {
 	struct key_file key;
-	struct hash own_key; /* by which other registrars know this one */
+	struct hash own_key;                /* by which other registrars know this one */
 	uint8_t backup_key[BACKUP_KEY_LEN]; /* public */
 	struct wrapping_key wrapping_key;
 	uint8_t sealed[KEY_SECRET_MAX + SEAL_EXTRA];
@@ -79,30 +75,27 @@ make_authority(struct authority *out, const struct cluster_secrets *secrets)
 {
 	out->key.algorithm = MAC_SHA256;
 	key_file_generate(&out->key);
-	out->sealed_len = secret_seal(out->sealed, out->key.secret,
-	    out->key.len, secrets);
-	return dname_parse(&out->key.name, authority_name,
-	    sizeof authority_name - 1, NULL);
+	out->sealed_len = secret_seal(out->sealed, out->key.secret, out->key.len, secrets);
+	return dname_parse(&out->key.name, authority_name, sizeof authority_name - 1, NULL);
 }
 
 static enum status
-save_authority(const struct state_dir *dir, const struct authority *authority,
-    struct reason *reason)
+save_authority(
+    const struct state_dir *dir, const struct authority *authority, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
 	char text[KEY_FILE_MAX];
 
 	size_t len = key_file_format(text, &authority->key);
-	enum status status = file_replace(&file_ops_system,
-	    state_dir_file(path, dir, "authority.key"), text, len, reason);
+	enum status status = file_replace(
+	    &file_ops_system, state_dir_file(path, dir, "authority.key"), text, len, reason);
 	sec_wipe(text, sizeof text);
 	return status;
 }
 
 static enum status
 build_request(struct submission *submission, const struct conf *conf,
-    const struct init_options *options, const struct authority *authority,
-    struct reason *reason)
+    const struct init_options *options, const struct authority *authority, struct reason *reason)
 {
 	struct bootstrap_server servers[INIT_NS_MAX] = { 0 };
 	struct bootstrap bootstrap = {
@@ -121,17 +114,14 @@ build_request(struct submission *submission, const struct conf *conf,
 	};
 
 	memcpy(bootstrap.backup_key, authority->backup_key, BACKUP_KEY_LEN);
-	memcpy(bootstrap.member.wrapping_key, authority->wrapping_key.public,
-	    WRAPPING_KEY_LEN);
-	enum status status = set_servers(servers, &bootstrap.n_servers, conf,
-	    options, reason);
+	memcpy(bootstrap.member.wrapping_key, authority->wrapping_key.public, WRAPPING_KEY_LEN);
+	enum status status = set_servers(servers, &bootstrap.n_servers, conf, options, reason);
 	const struct net_address *own = conf_advertised(conf);
 	if (status == OK && own != NULL)
 		status = registrar_address_pack(&bootstrap.member.peer, own);
 	if (status != OK)
 		return status;
-	status = bootstrap_request(&submission->arena, &submission->request,
-	    &bootstrap, reason);
+	status = bootstrap_request(&submission->arena, &submission->request, &bootstrap, reason);
 	sec_random(&submission->request.id, sizeof submission->request.id);
 	return status;
 }
@@ -153,15 +143,13 @@ decide_first_slot(const struct conf *conf, const struct state_dir *dir,
 }
 
 static enum status
-make_own_key(const struct state_dir *dir, struct hash *out,
-    struct reason *reason)
+make_own_key(const struct state_dir *dir, struct hash *out, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
 	struct tls tls;
 
 	state_dir_file(path, dir, "tls.pem");
-	enum status status = tls_file_make(path, dir->identity.registrar,
-	    reason);
+	enum status status = tls_file_make(path, dir->identity.registrar, reason);
 	if (status == OK)
 		status = tls_open(&tls, path, TLS_FOR_PEERS, reason);
 	if (status != OK)
@@ -173,8 +161,8 @@ make_own_key(const struct state_dir *dir, struct hash *out,
 
 /* Make the files that an engine opens. */
 static enum status
-make_files(struct state_dir *dir, struct authority *authority,
-    size_t segment_len, struct reason *reason)
+make_files(
+    struct state_dir *dir, struct authority *authority, size_t segment_len, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
 	struct cluster_secrets secrets;
@@ -187,20 +175,18 @@ make_files(struct state_dir *dir, struct authority *authority,
 	};
 
 	secrets_generate(&secrets);
-	enum status status = secrets_save(&secrets,
-	    state_dir_file(path, dir, "secrets"), reason);
+	enum status status = secrets_save(&secrets, state_dir_file(path, dir, "secrets"), reason);
 	if (status == OK)
 		status = make_authority(authority, &secrets);
 	if (status == OK)
 		status = save_authority(dir, authority, reason);
 	if (status == OK)
-		status = envelope_key_create(authority->backup_key,
-		    state_dir_file(path, dir, "backup.key"), reason);
+		status = envelope_key_create(
+		    authority->backup_key, state_dir_file(path, dir, "backup.key"), reason);
 	if (status == OK)
 		status = make_own_key(dir, &authority->own_key, reason);
 	if (status == OK)
-		status = state_dir_wrapping_key(&authority->wrapping_key, dir,
-		    reason);
+		status = state_dir_wrapping_key(&authority->wrapping_key, dir, reason);
 	if (status == OK)
 		status = journal_create(&journal, reason);
 	sec_wipe(&secrets, sizeof secrets);
@@ -208,26 +194,22 @@ make_files(struct state_dir *dir, struct authority *authority,
 }
 
 enum status
-init_cluster(const struct conf *conf, const struct init_options *options,
-    struct reason *reason)
+init_cluster(const struct conf *conf, const struct init_options *options, struct reason *reason)
 {
 	struct identity identity = { .id = FIRST_ID, .zone = options->zone };
 	struct submission submission = { 0 };
 	struct state_dir dir;
 	struct authority authority;
 
-	snprintf(identity.registrar, sizeof identity.registrar, "%s",
-	    conf->registrar);
+	snprintf(identity.registrar, sizeof identity.registrar, "%s", conf->registrar);
 	sec_random(identity.cluster, sizeof identity.cluster);
-	enum status status = state_dir_create(&dir, conf->state, &identity,
-	    reason);
+	enum status status = state_dir_create(&dir, conf->state, &identity, reason);
 	if (status != OK)
 		return status;
 	arena_init(&submission.arena);
 	status = make_files(&dir, &authority, conf->segment_bytes, reason);
 	if (status == OK)
-		status = build_request(&submission, conf, options, &authority,
-		    reason);
+		status = build_request(&submission, conf, options, &authority, reason);
 	if (status == OK)
 		status = decide_first_slot(conf, &dir, &submission, reason);
 	if (status == OK)

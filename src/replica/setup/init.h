@@ -36,7 +36,7 @@ struct init_options {
  * state is left: as state_dir_create; ERR_BAD_VALUE: invalid options; ERR_IO,
  * ERR_FULL; with reason.
  */
-MUST_CHECK enum status init_cluster(const struct conf *conf,
-    const struct init_options *options, struct reason *reason);
+MUST_CHECK enum status init_cluster(
+    const struct conf *conf, const struct init_options *options, struct reason *reason);
 
 #endif

@@ -30,8 +30,8 @@ enum {
 };
 
 /* Files that an unfinished join leaves for the next attempt. */
-static const char *const kept_files[] = { "tls.pem", "snapshot",
-	"snapshot.fetched", "snapshot.fetched.new", NULL };
+static const char *const kept_files[] = { "tls.pem", "snapshot", "snapshot.fetched",
+	"snapshot.fetched.new", NULL };
 
 struct joining {
 	const struct conf *conf;
@@ -53,13 +53,11 @@ on_step(const struct joining *joining, const char *what)
 }
 
 static enum status
-check_conf(const struct conf *conf, const struct invitation *invitation,
-    struct reason *reason)
+check_conf(const struct conf *conf, const struct invitation *invitation, struct reason *reason)
 {
 	if (strcasecmp(conf->registrar, invitation->name) != 0) {
 		reason_set(reason,
-		    "the invitation is for registrar '%s', the configuration "
-		    "says '%s'",
+		    "the invitation is for registrar '%s', the configuration says '%s'",
 		    invitation->name, conf->registrar);
 		return ERR_BAD_VALUE;
 	}
@@ -67,8 +65,8 @@ check_conf(const struct conf *conf, const struct invitation *invitation,
 	if (own != NULL && registrar_address_is_specified(own))
 		return OK;
 	reason_set(reason,
-	    "the configuration has no address that peers can reach: "
-	    "set listen.peer to such an address, or set advertise");
+	    "the configuration has no address that peers can reach: set listen.peer to such an "
+	    "address, or set advertise");
 	return ERR_BAD_VALUE;
 }
 
@@ -80,20 +78,17 @@ open_directory(struct joining *joining, struct reason *reason)
 {
 	const struct conf *conf = joining->conf;
 	const struct invitation *invitation = &joining->options->invitation;
-	struct identity identity = { .id = invitation->id,
-		.zone = invitation->zone };
+	struct identity identity = { .id = invitation->id, .zone = invitation->zone };
 	char fetched[STATE_FILE_MAX];
 	char adopted[STATE_FILE_MAX];
 
-	snprintf(identity.registrar, sizeof identity.registrar, "%s",
-	    conf->registrar);
+	snprintf(identity.registrar, sizeof identity.registrar, "%s", conf->registrar);
 	memcpy(identity.cluster, invitation->cluster, sizeof identity.cluster);
-	enum status status = state_dir_resume(&joining->dir, conf->state,
-	    &identity, kept_files, reason);
+	enum status status =
+	    state_dir_resume(&joining->dir, conf->state, &identity, kept_files, reason);
 	joining->is_known = status == OK;
 	if (status == ERR_NOT_FOUND)
-		return state_dir_create(&joining->dir, conf->state, &identity,
-		    reason);
+		return state_dir_create(&joining->dir, conf->state, &identity, reason);
 	if (status != OK)
 		return status;
 	/* An engine may already have adopted the fetched snapshot. */
@@ -117,8 +112,8 @@ leave_directory(struct joining *joining)
 /* Check that e164d can listen on these addresses. Ignore permission errors:
  * unlike this user, e164d may be allowed to bind ports below 1024. */
 static enum status
-try_listen(enum net_transport transport, const struct net_address *addresses,
-    size_t n, struct reason *reason)
+try_listen(enum net_transport transport, const struct net_address *addresses, size_t n,
+    struct reason *reason)
 {
 	enum status status = OK;
 
@@ -143,8 +138,7 @@ try_addresses(const struct conf *conf, struct reason *reason)
 	if (status == OK)
 		status = try_listen(NET_TCP, conf->tls, conf->n_tls, reason);
 	if (status == OK)
-		status = try_listen(NET_TCP, conf->https, conf->n_https,
-		    reason);
+		status = try_listen(NET_TCP, conf->https, conf->n_https, reason);
 	return status;
 }
 
@@ -172,17 +166,15 @@ make_directory(struct joining *joining, struct reason *reason)
 /* Connect to the registrar that made the invitation.
  * @param id ours; 0: we have none yet. */
 static enum status
-open_rpc(struct joining *joining, uint32_t id, enum peer_frame type,
-    struct blob request, struct reason *reason)
+open_rpc(struct joining *joining, uint32_t id, enum peer_frame type, struct blob request,
+    struct reason *reason)
 {
 	const struct invitation *invitation = &joining->options->invitation;
 	struct peer_self self = { .tls = &joining->tls, .registrar = id };
 	struct peer_target target = { .key = invitation->key };
-	const struct stream_rpc how = { .self = &self,
-		.target = &target,
-		.type = type,
-		.request = request,
-		.stop = -1 };
+	const struct stream_rpc how = {
+		.self = &self, .target = &target, .type = type, .request = request, .stop = -1
+	};
 
 	memcpy(self.cluster, invitation->cluster, sizeof self.cluster);
 	registrar_address_unpack(&target.address, &invitation->address);
@@ -191,27 +183,23 @@ open_rpc(struct joining *joining, uint32_t id, enum peer_frame type,
 
 /* Make the record of this registrar for the cluster. */
 static enum status
-fill_record(struct registrar_record *out, const struct joining *joining,
-    struct reason *reason)
+fill_record(struct registrar_record *out, const struct joining *joining, struct reason *reason)
 {
 	const struct join_options *options = joining->options;
 	struct wrapping_key key;
 
-	enum status status = state_dir_wrapping_key(&key, &joining->dir,
-	    reason);
+	enum status status = state_dir_wrapping_key(&key, &joining->dir, reason);
 	if (status != OK)
 		return status;
 	*out = (struct registrar_record){
-		.state = options->is_learner ? REGISTRAR_SYNCING :
-					       REGISTRAR_JOINING,
+		.state = options->is_learner ? REGISTRAR_SYNCING : REGISTRAR_JOINING,
 		.id = options->invitation.id,
 		.key = tls_own_key(&joining->tls),
 		.server_name = options->server_name,
 	};
 	memcpy(out->wrapping_key, key.public, WRAPPING_KEY_LEN);
 	sec_wipe(&key, sizeof key);
-	status = registrar_address_pack(&out->peer,
-	    conf_advertised(joining->conf));
+	status = registrar_address_pack(&out->peer, conf_advertised(joining->conf));
 	if (status == OK && options->server_name.len > 0)
 		status = registrar_address_pack(&out->server, &options->server);
 	out->server.port = 0;
@@ -229,16 +217,15 @@ receive_welcome(struct joining *joining, struct reason *reason)
 		return status;
 	if (type == PEER_END)
 		return pull_end_error(body, reason);
-	return type == PEER_WELCOME ? welcome_read(&joining->welcome, body) :
-				      ERR_MALFORMED;
+	return type == PEER_WELCOME ? welcome_read(&joining->welcome, body) : ERR_MALFORMED;
 }
 
 /* Whether a failure means that the cluster has not stored our key. */
 static bool
 is_rejected(enum status status)
 {
-	return status == ERR_REFUSED || status == ERR_NOT_RUNNING ||
-	    status == ERR_NOT_OURS || status == ERR_NEWER || status == ERR_BUSY;
+	return status == ERR_REFUSED || status == ERR_NOT_RUNNING || status == ERR_NOT_OURS ||
+	    status == ERR_NEWER || status == ERR_BUSY;
 }
 
 static enum status
@@ -255,14 +242,11 @@ present_invitation(struct joining *joining, struct reason *reason)
 	if (status != OK)
 		return status;
 	join_write(&w, &join);
-	status = open_rpc(joining, 0, PEER_JOIN,
-	    (struct blob){ request, writer_len(&w) }, reason);
+	status = open_rpc(joining, 0, PEER_JOIN, (struct blob){ request, writer_len(&w) }, reason);
 	if (status == ERR_NOT_RUNNING || status == ERR_TIMED_OUT) {
 		const struct reason why = *reason;
 		reason_set(reason,
-		    "the registrar that made the invitation cannot be reached: "
-		    "%.300s",
-		    why.text);
+		    "the registrar that made the invitation cannot be reached: %.300s", why.text);
 	}
 	if (status == OK)
 		status = receive_welcome(joining, reason);
@@ -275,15 +259,13 @@ present_invitation(struct joining *joining, struct reason *reason)
 /* Request the snapshot on the invitation's connection. If that has broken,
  * reconnect as a member. */
 static enum status
-request_snapshot(void *arg, struct blob request, struct stream **out,
-    struct reason *reason)
+request_snapshot(void *arg, struct blob request, struct stream **out, struct reason *reason)
 {
 	struct joining *joining = arg;
 
 	enum status status = joining->stream != NULL ?
 	    stream_send(joining->stream, PEER_PULL, request) :
-	    open_rpc(joining, joining->options->invitation.id, PEER_PULL,
-		request, reason);
+	    open_rpc(joining, joining->options->invitation.id, PEER_PULL, request, reason);
 	*out = joining->stream;
 	return status;
 }
@@ -303,9 +285,8 @@ on_progress(void *arg, uint64_t n, uint64_t of)
 static bool
 may_retry(enum status status)
 {
-	return status == ERR_CLOSED || status == ERR_TIMED_OUT ||
-	    status == ERR_NOT_RUNNING || status == ERR_BUSY ||
-	    status == ERR_NOT_FOUND || status == ERR_REFUSED;
+	return status == ERR_CLOSED || status == ERR_TIMED_OUT || status == ERR_NOT_RUNNING ||
+	    status == ERR_BUSY || status == ERR_NOT_FOUND || status == ERR_REFUSED;
 }
 
 static enum status
@@ -349,8 +330,8 @@ make_files(const struct joining *joining, struct reason *reason)
 
 	memcpy(secrets.seal_key, given, SEAL_KEY_LEN);
 	memcpy(secrets.pepper, given + SEAL_KEY_LEN, PEPPER_LEN);
-	enum status status = secrets_save(&secrets,
-	    state_dir_file(path, &joining->dir, "secrets"), reason);
+	enum status status =
+	    secrets_save(&secrets, state_dir_file(path, &joining->dir, "secrets"), reason);
 	sec_wipe(&secrets, sizeof secrets);
 	return status == OK ? journal_create(&journal, reason) : status;
 }
@@ -365,16 +346,13 @@ make_state(struct joining *joining, struct reason *reason)
 	struct engine *engine = NULL;
 	char path[STATE_FILE_MAX];
 
-	enum status status = offline_open(&engine, &config, &joining->dir,
-	    reason);
+	enum status status = offline_open(&engine, &config, &joining->dir, reason);
 	if (status == OK)
 		engine_close(engine);
-	if (status == ERR_CORRUPT || status == ERR_MALFORMED ||
-	    status == ERR_DIVERGED) {
+	if (status == ERR_CORRUPT || status == ERR_MALFORMED || status == ERR_DIVERGED) {
 		/* Fetch it again next time. */
 		(void)unlink(state_dir_file(path, &joining->dir, "snapshot"));
-		(void)unlink(state_dir_file(path, &joining->dir,
-		    "snapshot.fetched"));
+		(void)unlink(state_dir_file(path, &joining->dir, "snapshot.fetched"));
 	}
 	return status;
 }
@@ -394,8 +372,7 @@ join_in_directory(struct joining *joining, struct reason *reason)
 		return status;
 	stream_close(joining->stream); /* unblock other joins */
 	joining->stream = NULL;
-	on_step(joining,
-	    "snapshot received; building the store and image from it");
+	on_step(joining, "snapshot received; building the store and image from it");
 	status = make_files(joining, reason);
 	if (status == OK)
 		status = make_state(joining, reason);
@@ -403,8 +380,7 @@ join_in_directory(struct joining *joining, struct reason *reason)
 }
 
 enum status
-join_cluster(const struct conf *conf, const struct join_options *options,
-    struct reason *reason)
+join_cluster(const struct conf *conf, const struct join_options *options, struct reason *reason)
 {
 	struct joining joining = { .conf = conf, .options = options };
 
@@ -417,12 +393,11 @@ join_cluster(const struct conf *conf, const struct join_options *options,
 	stream_close(joining.stream);
 	sec_wipe(&joining.welcome, sizeof joining.welcome);
 	tls_close(&joining.tls);
-	bool may_continue = joining.is_known && status != OK &&
-	    status != ERR_REFUSED && status != ERR_STALE && status != ERR_NEWER;
+	bool may_continue = joining.is_known && status != OK && status != ERR_REFUSED &&
+	    status != ERR_STALE && status != ERR_NEWER;
 	if (may_continue) {
 		const struct reason why = *reason;
-		reason_set(reason,
-		    "%.350s; run the same command again to continue",
+		reason_set(reason, "%.350s; run the same command again to continue",
 		    why.text[0] != '\0' ? why.text : status_text(status));
 	}
 	leave_directory(&joining);

@@ -35,7 +35,7 @@ struct join_options {
  * the configuration does not match the invitation; ERR_REFUSED: the invitation
  * is no longer valid; as state_dir_create and stream_open; with reason.
  */
-MUST_CHECK enum status join_cluster(const struct conf *conf,
-    const struct join_options *options, struct reason *reason);
+MUST_CHECK enum status join_cluster(
+    const struct conf *conf, const struct join_options *options, struct reason *reason);
 
 #endif

@@ -31,8 +31,8 @@ offline_config(const struct conf *conf)
 }
 
 enum status
-offline_open(struct engine **out, const struct engine_config *config,
-    const struct state_dir *dir, struct reason *reason)
+offline_open(struct engine **out, const struct engine_config *config, const struct state_dir *dir,
+    struct reason *reason)
 {
 	struct state_dir own = *dir;
 
@@ -60,14 +60,12 @@ await_store(struct engine *engine, struct reason *reason)
 	engine_status(engine, &now);
 	enum status status = store_wait_briefly(store, now.slot_applied);
 	if (status != OK)
-		reason_set(reason, "the store cannot be written: %s",
-		    status_text(status));
+		reason_set(reason, "the store cannot be written: %s", status_text(status));
 	return status;
 }
 
 enum status
-offline_decide(struct engine *engine, struct submission *submission,
-    struct reason *reason)
+offline_decide(struct engine *engine, struct submission *submission, struct reason *reason)
 {
 	enum status status = await_store(engine, reason);
 	if (status != OK)
@@ -89,16 +87,15 @@ offline_decide(struct engine *engine, struct submission *submission,
 }
 
 enum status
-offline_decide_own(struct engine *engine, struct submission *submission,
-    struct reason *reason)
+offline_decide_own(struct engine *engine, struct submission *submission, struct reason *reason)
 {
 	struct request *request = &submission->request;
 
 	/* The rules allow more on the bootstrap channel. */
 	request->channel = CHANNEL_BOOTSTRAP;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
-	snprintf(request->actor.registrar, sizeof request->actor.registrar,
-	    "%s", engine_identity(engine)->registrar);
+	snprintf(request->actor.registrar, sizeof request->actor.registrar, "%s",
+	    engine_identity(engine)->registrar);
 	sec_random(&request->id, sizeof request->id);
 	return offline_decide(engine, submission, reason);
 }

@@ -17,20 +17,19 @@ struct engine_config offline_config(const struct conf *conf);
 
 /* Open an engine. The lock of the directory stays the caller's.
  * @return as engine_open_dir, with reason. */
-MUST_CHECK enum status offline_open(struct engine **out,
-    const struct engine_config *config, const struct state_dir *dir,
-    struct reason *reason);
+MUST_CHECK enum status offline_open(struct engine **out, const struct engine_config *config,
+    const struct state_dir *dir, struct reason *reason);
 
 /*
  * Decide one request, without other registrars.
  * @return OK: it is done and durable; ERR_REFUSED; others: it was not decided,
  * or the disk failed afterwards; with reason.
  */
-MUST_CHECK enum status offline_decide(struct engine *engine,
-    struct submission *submission, struct reason *reason);
+MUST_CHECK enum status offline_decide(
+    struct engine *engine, struct submission *submission, struct reason *reason);
 
 /* The same for a request of the registrar itself: sets its actor and id. */
-MUST_CHECK enum status offline_decide_own(struct engine *engine,
-    struct submission *submission, struct reason *reason);
+MUST_CHECK enum status offline_decide_own(
+    struct engine *engine, struct submission *submission, struct reason *reason);
 
 #endif

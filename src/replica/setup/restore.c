@@ -40,20 +40,19 @@ make_directory(struct restoring *restoring, struct blob content)
 
 	require(content.len < sizeof text); /* snapshot_file.c has checked it */
 	memcpy(text, content.data, content.len);
-	enum status status = identity_read(&identity, text, content.len,
-	    restoring->options->path, reason);
+	enum status status =
+	    identity_read(&identity, text, content.len, restoring->options->path, reason);
 	if (status != OK)
 		return status;
 	if (strcmp(identity.registrar, conf->registrar) != 0) {
 		reason_set(reason,
-		    "registrar '%s' has made the backup, and the configuration "
-		    "says '%s': use the first name in the configuration",
+		    "registrar '%s' has made the backup, and the configuration says '%s': use the "
+		    "first name in the configuration",
 		    identity.registrar, conf->registrar);
 		return ERR_NOT_OURS;
 	}
 	identity_leave_cluster(&identity);
-	status = state_dir_create(&restoring->dir, conf->state, &identity,
-	    reason);
+	status = state_dir_create(&restoring->dir, conf->state, &identity, reason);
 	restoring->has_dir = status == OK;
 	const struct journal_config journal = { .directory = conf->state,
 		.files = &file_ops_system,
@@ -71,9 +70,8 @@ on_file(void *arg, const char *name, struct blob content)
 
 	if (!restoring->has_dir) /* the identity comes first */
 		return make_directory(restoring, content);
-	return file_replace(&file_ops_system,
-	    state_dir_file(path, &restoring->dir, name), content.data,
-	    content.len, restoring->reason);
+	return file_replace(&file_ops_system, state_dir_file(path, &restoring->dir, name),
+	    content.data, content.len, restoring->reason);
 }
 
 /* --- the state */
@@ -105,8 +103,7 @@ write_state(struct restoring *restoring)
 	struct reason *reason = restoring->reason;
 	char directory[STATE_FILE_MAX];
 	const struct store_config config = {
-		.directory = state_dir_file(directory, &restoring->dir,
-		    "store"),
+		.directory = state_dir_file(directory, &restoring->dir, "store"),
 		.cache_len = (size_t)engine.cache_bytes,
 		.remove = on_remove,
 		.fatal = engine.fatal,
@@ -117,14 +114,14 @@ write_state(struct restoring *restoring)
 	enum status status = store_open(&source.store, &config, reason);
 	if (status != OK)
 		return status;
-	status = rebuild_fill(source.store, restoring->options->path,
-	    restoring->options->key, reason);
+	status =
+	    rebuild_fill(source.store, restoring->options->path, restoring->options->key, reason);
 	if (status == OK)
 		status = store_load(source.store, on_node, restoring, reason);
 	restoring->slot = store_last_slot(source.store);
 	if (status == OK)
-		status = slot_bump_store(source, &restoring->dir,
-		    &restoring->options->known, &restoring->bump, reason);
+		status = slot_bump_store(
+		    source, &restoring->dir, &restoring->options->known, &restoring->bump, reason);
 	store_close(source.store);
 	return status;
 }
@@ -136,30 +133,25 @@ continue_alone(struct restoring *restoring, struct restore_result *out)
 {
 	struct engine_config config = offline_config(restoring->conf);
 	struct reason *reason = restoring->reason;
-	const struct slot_gap gap = { restoring->slot,
-		restoring->slot + restoring->bump + 1 };
+	const struct slot_gap gap = { restoring->slot, restoring->slot + restoring->bump + 1 };
 	struct engine *engine = NULL;
 	struct engine_status now;
 	unsigned n_removed = 0;
 
 	config.is_sole_voter = true;
-	enum status status = offline_open(&engine, &config, &restoring->dir,
-	    reason);
+	enum status status = offline_open(&engine, &config, &restoring->dir, reason);
 	if (status != OK)
 		return status;
-	if (engine_members(engine)->n > 1 &&
-	    !restoring->options->are_others_lost) {
+	if (engine_members(engine)->n > 1 && !restoring->options->are_others_lost) {
 		reason_set(reason,
-		    "the backup is of a cluster of %u registrars. If one of "
-		    "the others has its state, join it instead: two registries "
-		    "would give out the same numbers. If all are lost, add "
-		    "--as-only-member",
+		    "the backup is of a cluster of %u registrars. If one of the others has its "
+		    "state, join it instead: two registries would give out the same numbers. If "
+		    "all are lost, add --as-only-member",
 		    engine_members(engine)->n);
 		status = ERR_REFUSED;
 	}
 	if (status == OK)
-		status = recover_as_sole_member(engine, gap, restoring->bump,
-		    &n_removed, reason);
+		status = recover_as_sole_member(engine, gap, restoring->bump, &n_removed, reason);
 	if (status == OK)
 		status = stale_ports_end(&restoring->ports, engine, reason);
 	engine_status(engine, &now);
@@ -172,17 +164,13 @@ enum status
 restore_alone(const struct conf *conf, const struct restore_options *options,
     struct restore_result *out, struct reason *reason)
 {
-	struct restoring restoring = {
-		.conf = conf, .options = options, .reason = reason
-	};
+	struct restoring restoring = { .conf = conf, .options = options, .reason = reason };
 	struct snapshot_sink sink = { .file = on_file, .arg = &restoring };
 
 	arena_init(&restoring.ports.arena);
-	enum status status = backup_file_read(options->path, options->key,
-	    &sink, reason);
+	enum status status = backup_file_read(options->path, options->key, &sink, reason);
 	if (status == OK && !restoring.has_dir) {
-		reason_set(reason, "%.300s is a snapshot, not a backup",
-		    options->path);
+		reason_set(reason, "%.300s is a snapshot, not a backup", options->path);
 		status = ERR_CORRUPT;
 	}
 	if (status == OK)

@@ -27,8 +27,8 @@ struct restore_options {
 	/* Called before the final step, which allows e164d to start. So even
 	 * after a crash, a state that can start reflects everything this
 	 * callback did. */
-	void (*made)(void *arg, const struct restore_result *result,
-	    const struct stale_ports *ended);
+	void (*made)(
+	    void *arg, const struct restore_result *result, const struct stale_ports *ended);
 	void *arg; /* of both */
 };
 
@@ -40,8 +40,7 @@ struct restore_options {
  * another key; ERR_REFUSED: the backup names other registrars, which may be
  * alive; as state_dir_create, backup_file_read and engine_open; with reason.
  */
-MUST_CHECK enum status restore_alone(const struct conf *conf,
-    const struct restore_options *options, struct restore_result *out,
-    struct reason *reason);
+MUST_CHECK enum status restore_alone(const struct conf *conf, const struct restore_options *options,
+    struct restore_result *out, struct reason *reason);
 
 #endif

@@ -31,8 +31,8 @@ struct known_serials {
 };
 
 /* The number of slots to skip after a position. @param now_ms wall clock. */
-uint32_t slot_bump_size(const struct store_position *at,
-    const struct known_serials *known, uint64_t now_ms);
+uint32_t slot_bump_size(
+    const struct store_position *at, const struct known_serials *known, uint64_t now_ms);
 
 /*
  * Bump the slot number of a store that has no other writer. Its state is saved
@@ -44,8 +44,7 @@ uint32_t slot_bump_size(const struct store_position *at,
  * @param bump out: how far the caller must increase the serial.
  * @return OK: durable; as snapshot_save.
  */
-MUST_CHECK enum status slot_bump_store(struct snapshot_source source,
-    const struct state_dir *dir, const struct known_serials *known,
-    uint32_t *bump, struct reason *reason);
+MUST_CHECK enum status slot_bump_store(struct snapshot_source source, const struct state_dir *dir,
+    const struct known_serials *known, uint32_t *bump, struct reason *reason);
 
 #endif

@@ -10,20 +10,17 @@
 enum { CODES_MAX = 250 }; /* in one request */
 
 void
-stale_ports_add(struct stale_ports *ports, struct blob owner,
-    const struct node *node)
+stale_ports_add(struct stale_ports *ports, struct blob owner, const struct node *node)
 {
 	struct port_order order;
 	struct code_record code;
 	struct blob number;
 
 	if (owner_is_at_or_below(owner, order_subtree) &&
-	    order_read(&order, &ports->arena, node->rrsets) &&
-	    !order.is_porting) {
+	    order_read(&order, &ports->arena, node->rrsets) && !order.is_porting) {
 		const struct stale_order stale = { ports->orders, order };
 		ports->orders = arena_copy(&ports->arena, &stale, sizeof stale);
-	} else if (pin_number(&number, owner) &&
-	    code_read(&code, node->rrsets) == OK) {
+	} else if (pin_number(&number, owner) && code_read(&code, node->rrsets) == OK) {
 		struct stale_code stale = { .next = ports->codes,
 			.number = subject_of(number),
 			.until_ms = code.until_ms };
@@ -33,11 +30,9 @@ stale_ports_add(struct stale_ports *ports, struct blob owner,
 }
 
 static enum status
-decide(struct engine *engine, const struct request_rr *changes, size_t n,
-    struct reason *reason)
+decide(struct engine *engine, const struct request_rr *changes, size_t n, struct reason *reason)
 {
-	struct submission submission = { .request = { .changes = changes,
-					     .n_changes = n } };
+	struct submission submission = { .request = { .changes = changes, .n_changes = n } };
 
 	arena_init(&submission.arena);
 	enum status status = offline_decide_own(engine, &submission, reason);
@@ -46,8 +41,7 @@ decide(struct engine *engine, const struct request_rr *changes, size_t n,
 }
 
 static enum status
-cancel_order(struct engine *engine, const struct action *id,
-    struct reason *reason)
+cancel_order(struct engine *engine, const struct action *id, struct reason *reason)
 {
 	const struct blob owner = blob_of_text("\5_port");
 	char text[4 + ACTION_TEXT] = { 2 + ACTION_TEXT, 'i', 'd', '=' };
@@ -61,8 +55,7 @@ cancel_order(struct engine *engine, const struct action *id,
 }
 
 static enum status
-void_codes(struct engine *engine, const struct stale_code *code,
-    struct reason *reason)
+void_codes(struct engine *engine, const struct stale_code *code, struct reason *reason)
 {
 	struct request_rr changes[CODES_MAX];
 	enum status status = OK;
@@ -72,12 +65,10 @@ void_codes(struct engine *engine, const struct stale_code *code,
 	while (code != NULL && status == OK) {
 		size_t n = 0;
 		for (; code != NULL && n < CODES_MAX; code = code->next) {
-			const struct owner owner = subject_owner(code->number,
-			    "_code", "");
+			const struct owner owner = subject_owner(code->number, "_code", "");
 			changes[n++] = (struct request_rr){ .type = TYPE_TXT,
 				.rclass = CLASS_ANY,
-				.owner = arena_copy_blob(&arena,
-				    owner_blob(&owner)) };
+				.owner = arena_copy_blob(&arena, owner_blob(&owner)) };
 		}
 		status = decide(engine, changes, n, reason);
 		arena_reset(&arena);
@@ -87,13 +78,12 @@ void_codes(struct engine *engine, const struct stale_code *code,
 }
 
 enum status
-stale_ports_end(const struct stale_ports *ports, struct engine *engine,
-    struct reason *reason)
+stale_ports_end(const struct stale_ports *ports, struct engine *engine, struct reason *reason)
 {
 	enum status status = OK;
 
-	for (const struct stale_order *stale = ports->orders;
-	     stale != NULL && status == OK; stale = stale->next)
+	for (const struct stale_order *stale = ports->orders; stale != NULL && status == OK;
+	     stale = stale->next)
 		status = cancel_order(engine, &stale->order.id, reason);
 	return status == OK ? void_codes(engine, ports->codes, reason) : status;
 }

@@ -31,12 +31,11 @@ struct stale_ports {
 };
 
 /* Add the order or port code at a name of the backup, if it has one. */
-void stale_ports_add(struct stale_ports *ports, struct blob owner,
-    const struct node *node);
+void stale_ports_add(struct stale_ports *ports, struct blob owner, const struct node *node);
 
 /* Cancel the orders and void the codes. These are ordinary requests, so the
  * carriers get events. @return as offline_decide. */
-MUST_CHECK enum status stale_ports_end(const struct stale_ports *ports,
-    struct engine *engine, struct reason *reason);
+MUST_CHECK enum status stale_ports_end(
+    const struct stale_ports *ports, struct engine *engine, struct reason *reason);
 
 #endif

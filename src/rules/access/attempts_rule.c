@@ -16,14 +16,12 @@
 
 /* The records of a name as the write set has them now. */
 static enum status
-records_now(struct blob *out, struct validation *validation,
-    struct write_set_name *name)
+records_now(struct blob *out, struct validation *validation, struct write_set_name *name)
 {
 	struct node node;
 
 	write_set_decode(&validation->write_set, name);
-	enum status status = write_set_encode(&node, &validation->write_set,
-	    name);
+	enum status status = write_set_encode(&node, &validation->write_set, name);
 	*out = node.rrsets;
 	return status;
 }
@@ -47,13 +45,12 @@ limit_of(struct validation *validation)
 	    write_set_peek(&validation->write_set, owner_blob(&owner));
 
 	/* lock_rule_actor has read that name if the actor is a carrier */
-	return carrier == NULL ? GUESSES_ALLOWANCE :
-				 guesses_limit(carrier->before.rrsets);
+	return carrier == NULL ? GUESSES_ALLOWANCE : guesses_limit(carrier->before.rrsets);
 }
 
 static enum status
-put(struct validation *validation, struct write_set_name *name, uint16_t type,
-    const uint8_t *rdata, size_t len)
+put(struct validation *validation, struct write_set_name *name, uint16_t type, const uint8_t *rdata,
+    size_t len)
 {
 	const struct record record = { .type = type,
 		.rdata = { arena_copy(validation->arena, rdata, len), len } };
@@ -68,8 +65,7 @@ oldest_attempts(struct write_set_rrset *set)
 	struct write_set_record **oldest = &set->records;
 	uint64_t oldest_ms = UINT64_MAX;
 
-	for (struct write_set_record **at = &set->records; *at != NULL;
-	     at = &(*at)->next) {
+	for (struct write_set_record **at = &set->records; *at != NULL; at = &(*at)->next) {
 		struct attempts_record attempts;
 		if (attempts_decode(&attempts, (*at)->rdata) != OK)
 			return at;
@@ -89,8 +85,7 @@ put_attempts(struct validation *validation, struct write_set_name *name,
 {
 	uint8_t rdata[ATTEMPTS_RDATA_LEN];
 	struct write_set *write_set = &validation->write_set;
-	struct write_set_rrset *set = write_set_find(write_set, name,
-	    TYPE_ATTEMPTS_RECORD);
+	struct write_set_rrset *set = write_set_find(write_set, name, TYPE_ATTEMPTS_RECORD);
 
 	for (struct write_set_record **at = set == NULL ? NULL : &set->records;
 	     at != NULL && *at != NULL;) {
@@ -112,8 +107,8 @@ put_attempts(struct validation *validation, struct write_set_name *name,
 }
 
 static enum status
-put_guesses(struct validation *validation, struct write_set_name *name,
-    const struct guesses_record *record)
+put_guesses(
+    struct validation *validation, struct write_set_name *name, const struct guesses_record *record)
 {
 	uint8_t rdata[GUESSES_RDATA_LEN];
 
@@ -128,12 +123,10 @@ commit_counters(struct validation *validation, struct write_set_name *name)
 {
 	struct kept_attempts **at = &validation->kept_attempts;
 
-	while (*at != NULL &&
-	    owner_compare((*at)->attempts->owner, name->owner) < 0)
+	while (*at != NULL && owner_compare((*at)->attempts->owner, name->owner) < 0)
 		at = &(*at)->next;
 	if (*at == NULL || (*at)->attempts != name) {
-		struct kept_attempts *new = arena_alloc(validation->arena,
-		    sizeof *new);
+		struct kept_attempts *new = arena_alloc(validation->arena, sizeof *new);
 		new->attempts = name;
 		new->next = *at;
 		*at = new;
@@ -144,11 +137,10 @@ commit_counters(struct validation *validation, struct write_set_name *name)
 /* --- backoff */
 
 enum status
-attempts_rule_refuse(struct validation *validation,
-    const struct pin_result *result)
+attempts_rule_refuse(struct validation *validation, const struct pin_result *result)
 {
-	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_WRONG,
-	    result->number, "%s", error_code_text(ERROR_CODE_PIN_WRONG));
+	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_WRONG, result->number, "%s",
+	    error_code_text(ERROR_CODE_PIN_WRONG));
 }
 
 static unsigned long long
@@ -160,8 +152,7 @@ seconds_until(const struct validation *validation, uint64_t until_ms)
 /* Refuse if the OCN is in backoff for its failed attempts across all
  * numbers. */
 static enum status
-check_ocn_backoff(struct validation *validation,
-    const struct pin_result *result)
+check_ocn_backoff(struct validation *validation, const struct pin_result *result)
 {
 	const char *ocn = validation->request->actor.ocn;
 	struct guesses_record record;
@@ -177,16 +168,15 @@ check_ocn_backoff(struct validation *validation,
 	uint64_t until_ms = guesses_until_ms(&record, limit_of(validation));
 	if (validation->env->now_ms >= until_ms)
 		return OK;
-	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_LOCKED,
-	    result->number,
-	    "%s gave %u wrong PINs today, at all numbers together; try again "
-	    "in %llu s, or port with a code",
+	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_LOCKED, result->number,
+	    "%s gave %u wrong PINs today, at all numbers together; try again in %llu s, or port "
+	    "with a code",
 	    ocn, (unsigned)record.wrong, seconds_until(validation, until_ms));
 }
 
 enum status
-attempts_rule_backoff(struct validation *validation,
-    const struct pin_result *result, struct write_set_name *attempts)
+attempts_rule_backoff(
+    struct validation *validation, const struct pin_result *result, struct write_set_name *attempts)
 {
 	struct attempts_record record;
 	struct blob records;
@@ -194,24 +184,21 @@ attempts_rule_backoff(struct validation *validation,
 	enum status status = records_now(&records, validation, attempts);
 	if (status != OK)
 		return status;
-	attempts_find(&record, records, validation->request->actor.ocn,
-	    validation->env->now_ms);
+	attempts_find(&record, records, validation->request->actor.ocn, validation->env->now_ms);
 	uint64_t until_ms = attempts_until_ms(&record);
 	bool must_wait = validation->env->now_ms < until_ms;
 	/* Reporting the backoff would reveal that a port code exists. */
 	if (result->outcome == PIN_IS_CODE)
-		return must_wait ? attempts_rule_refuse(validation, result) :
-				   OK;
+		return must_wait ? attempts_rule_refuse(validation, result) : OK;
 	if (!must_wait)
 		return check_ocn_backoff(validation, result);
-	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_LOCKED,
-	    result->number, "%u wrong PINs; try again in %llu s",
-	    (unsigned)record.wrong, seconds_until(validation, until_ms));
+	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_LOCKED, result->number,
+	    "%u wrong PINs; try again in %llu s", (unsigned)record.wrong,
+	    seconds_until(validation, until_ms));
 }
 
 enum status
-attempts_rule_was_in_backoff(bool *out, struct validation *validation,
-    struct blob number)
+attempts_rule_was_in_backoff(bool *out, struct validation *validation, struct blob number)
 {
 	uint64_t now_ms = validation->env->now_ms;
 	struct guesses_record guesses;
@@ -223,12 +210,10 @@ attempts_rule_was_in_backoff(bool *out, struct validation *validation,
 	if (validation->request->actor.role != ROLE_CARRIER)
 		return OK;
 	attempts_owner(&owner, number);
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&name, &validation->write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
-	attempts_find(&attempts, name->before.rrsets,
-	    validation->request->actor.ocn, now_ms);
+	attempts_find(&attempts, name->before.rrsets, validation->request->actor.ocn, now_ms);
 	*out = now_ms < attempts_until_ms(&attempts);
 	if (*out)
 		return OK;
@@ -243,8 +228,7 @@ attempts_rule_was_in_backoff(bool *out, struct validation *validation,
 /* --- counting */
 
 enum status
-attempts_rule_right(struct validation *validation,
-    struct write_set_name *attempts)
+attempts_rule_right(struct validation *validation, struct write_set_name *attempts)
 {
 	struct attempts_record none = { .wrong = 0 };
 
@@ -254,8 +238,8 @@ attempts_rule_right(struct validation *validation,
 
 /* Add a failed attempt to the OCN's counter at a name. */
 static enum status
-count_attempt(struct validation *validation, struct write_set_name *name,
-    struct attempts_record *record)
+count_attempt(
+    struct validation *validation, struct write_set_name *name, struct attempts_record *record)
 {
 	record->wrong += record->wrong < UINT32_MAX;
 	record->last_ms = validation->env->now_ms;
@@ -264,8 +248,8 @@ count_attempt(struct validation *validation, struct write_set_name *name,
 }
 
 enum status
-attempts_rule_shared(bool *is_barred, struct validation *validation,
-    const struct pin_result *result)
+attempts_rule_shared(
+    bool *is_barred, struct validation *validation, const struct pin_result *result)
 {
 	const uint64_t now_ms = validation->env->now_ms;
 	struct attempts_record record;
@@ -277,8 +261,7 @@ attempts_rule_shared(bool *is_barred, struct validation *validation,
 	if (result->outcome == PIN_IS_CODE || result->verifier == 0)
 		return OK;
 	shared_attempts_owner(&owner, result->verifier);
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&name, &validation->write_set, owner_blob(&owner));
 	if (status == OK)
 		status = records_now(&records, validation, name);
 	if (status != OK)
@@ -293,8 +276,7 @@ attempts_rule_shared(bool *is_barred, struct validation *validation,
 }
 
 enum status
-attempts_rule_forget(struct validation *validation,
-    const struct write_set_name *pin)
+attempts_rule_forget(struct validation *validation, const struct write_set_name *pin)
 {
 	struct write_set_name *name;
 	struct pin_record verifier;
@@ -303,8 +285,7 @@ attempts_rule_forget(struct validation *validation,
 	if (pin_read(&verifier, pin->before.rrsets) != OK)
 		return OK;
 	shared_attempts_owner(&owner, pin_id(&verifier));
-	enum status status = write_set_lookup(&name, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_lookup(&name, &validation->write_set, owner_blob(&owner));
 	if (status == OK && name != NULL)
 		write_set_clear(&validation->write_set, name);
 	return status;
@@ -334,8 +315,8 @@ count_guess(struct validation *validation)
 }
 
 enum status
-attempts_rule_wrong(struct validation *validation,
-    const struct pin_result *result, struct write_set_name *attempts)
+attempts_rule_wrong(
+    struct validation *validation, const struct pin_result *result, struct write_set_name *attempts)
 {
 	struct attempts_record record;
 	struct blob records;
@@ -343,21 +324,19 @@ attempts_rule_wrong(struct validation *validation,
 	enum status status = records_now(&records, validation, attempts);
 	if (status != OK)
 		return status;
-	attempts_find(&record, records, validation->request->actor.ocn,
-	    validation->env->now_ms);
+	attempts_find(&record, records, validation->request->actor.ocn, validation->env->now_ms);
 	status = count_attempt(validation, attempts, &record);
 	if (status == OK && result->outcome != PIN_IS_CODE)
 		status = count_guess(validation);
 	if (status == OK && result->outcome != PIN_IS_CODE &&
 	    (record.wrong == 1 || record.wrong >= ATTEMPTS_ALLOWANCE))
-		status = events_wrong_pin(validation, result->number,
-		    record.wrong);
+		status = events_wrong_pin(validation, result->number, record.wrong);
 	return status == OK ? attempts_rule_refuse(validation, result) : status;
 }
 
 enum status
-attempts_rule_unauthenticated(struct validation *validation,
-    const struct pin_result *result, struct write_set_name *attempts)
+attempts_rule_unauthenticated(
+    struct validation *validation, const struct pin_result *result, struct write_set_name *attempts)
 {
 	uint64_t now_ms = validation->env->now_ms;
 	struct attempts_record record;
@@ -376,8 +355,7 @@ attempts_rule_unauthenticated(struct validation *validation,
 	if (status == OK)
 		status = commit_counters(validation, attempts);
 	if (status == OK)
-		status = events_wrong_pin(validation, result->number,
-		    record.wrong);
+		status = events_wrong_pin(validation, result->number, record.wrong);
 	return status == OK ? attempts_rule_refuse(validation, result) : status;
 }
 
@@ -392,19 +370,15 @@ attempts_rule_port(struct validation *validation, struct blob number)
 	struct blob records;
 
 	attempts_owner(&owner, number);
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&name, &validation->write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
-	attempts_find(&attempts, name->before.rrsets,
-	    validation->request->actor.ocn, now_ms);
+	attempts_find(&attempts, name->before.rrsets, validation->request->actor.ocn, now_ms);
 	status = guesses_name(&name, validation);
 	if (status == OK)
 		status = records_now(&records, validation, name);
 	if (status != OK)
 		return status;
 	guesses_find(&guesses, records, now_ms);
-	return guesses_refund(&guesses, &attempts) ?
-	    put_guesses(validation, name, &guesses) :
-	    OK;
+	return guesses_refund(&guesses, &attempts) ? put_guesses(validation, name, &guesses) : OK;
 }

@@ -34,18 +34,18 @@ MUST_CHECK enum status attempts_rule_backoff(struct validation *validation,
  * @param is_barred out: the OCN is in backoff there, so treat the PIN as wrong.
  * @return see validation.h.
  */
-MUST_CHECK enum status attempts_rule_shared(bool *is_barred,
-    struct validation *validation, const struct pin_result *result);
+MUST_CHECK enum status attempts_rule_shared(
+    bool *is_barred, struct validation *validation, const struct pin_result *result);
 
 /* Delete the counters of a PIN that a number loses.
  * @param pin the number's name at pin_owner. @return see validation.h. */
-MUST_CHECK enum status attempts_rule_forget(struct validation *validation,
-    const struct write_set_name *pin);
+MUST_CHECK enum status attempts_rule_forget(
+    struct validation *validation, const struct write_set_name *pin);
 
 /* The PIN or port code is correct: reset the OCN's counter at this number.
  * @return see validation.h. */
-MUST_CHECK enum status attempts_rule_right(struct validation *validation,
-    struct write_set_name *attempts);
+MUST_CHECK enum status attempts_rule_right(
+    struct validation *validation, struct write_set_name *attempts);
 
 /* Count a failed attempt.
  * @return ERR_REFUSED; see validation.h. */
@@ -58,8 +58,7 @@ MUST_CHECK enum status attempts_rule_wrong(struct validation *validation,
  * no backoff here, because the handlers count per client (subscriber_queue.h).
  * @return ERR_REFUSED; see validation.h.
  */
-MUST_CHECK enum status attempts_rule_unauthenticated(struct validation
-							 *validation,
+MUST_CHECK enum status attempts_rule_unauthenticated(struct validation *validation,
     const struct pin_result *result, struct write_set_name *attempts);
 
 /*
@@ -68,16 +67,15 @@ MUST_CHECK enum status attempts_rule_unauthenticated(struct validation
  * refused, the counter at the number would remain and could be refunded again.
  * @return see validation.h.
  */
-MUST_CHECK enum status attempts_rule_port(struct validation *validation,
-    struct blob number);
+MUST_CHECK enum status attempts_rule_port(struct validation *validation, struct blob number);
 
 /* Whether the OCN was already in backoff for this number's PIN before the
  * request. @return see validation.h. */
-MUST_CHECK enum status attempts_rule_was_in_backoff(bool *out,
-    struct validation *validation, struct blob number);
+MUST_CHECK enum status attempts_rule_was_in_backoff(
+    bool *out, struct validation *validation, struct blob number);
 
 /* Refuse a wrong PIN or port code. @return ERR_REFUSED. */
-MUST_CHECK enum status attempts_rule_refuse(struct validation *validation,
-    const struct pin_result *result);
+MUST_CHECK enum status attempts_rule_refuse(
+    struct validation *validation, const struct pin_result *result);
 
 #endif

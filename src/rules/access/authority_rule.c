@@ -10,19 +10,16 @@
 
 /* Check that the new holder is a known carrier. */
 static enum status
-check_carrier(struct validation *validation, const struct write_set_name *name,
-    struct blob ocn)
+check_carrier(struct validation *validation, const struct write_set_name *name, struct blob ocn)
 {
 	struct write_set_name *carrier;
 
-	enum status status = holder_get_carrier(&carrier,
-	    &validation->write_set, ocn);
+	enum status status = holder_get_carrier(&carrier, &validation->write_set, ocn);
 	if (status != OK || write_set_has_explicit(carrier))
 		return status;
-	return validation_violation(validation, name->change,
-	    ERROR_CODE_UNKNOWN_OCN, name->owner,
-	    "no carrier has the OCN %.*s; 'e164ctl carrier add' makes one",
-	    (int)ocn.len, (const char *)ocn.data);
+	return validation_violation(validation, name->change, ERROR_CODE_UNKNOWN_OCN, name->owner,
+	    "no carrier has the OCN %.*s; 'e164ctl carrier add' makes one", (int)ocn.len,
+	    (const char *)ocn.data);
 }
 
 static enum status
@@ -33,16 +30,14 @@ check_given(struct validation *validation, struct write_set_name *name)
 
 	if (!attribute_now(name, ATTRIBUTE_OCN, &ocn) || !ocn_is_valid(ocn))
 		return OK;
-	enum status status = holder_find(&before, &validation->write_set, name,
-	    BEFORE);
+	enum status status = holder_find(&before, &validation->write_set, name, BEFORE);
 	if (status != OK || blob_equal(before.ocn, ocn))
 		return status;
 	if (name->losing.len > 0 && !name->is_holder_known)
-		return validation_violation(validation, name->change,
-		    ERROR_CODE_NOT_HOLDER, name->owner,
-		    "%.*s holds it: to change that, name the holder (the "
-		    "prerequisite _has; in an import the column 'from', or "
-		    "--take-over)",
+		return validation_violation(validation, name->change, ERROR_CODE_NOT_HOLDER,
+		    name->owner,
+		    "%.*s holds it: to change that, name the holder (the prerequisite _has; in an "
+		    "import the column 'from', or --take-over)",
 		    (int)before.ocn.len, (const char *)before.ocn.data);
 	return check_carrier(validation, name, ocn);
 }
@@ -60,16 +55,14 @@ check_name(struct validation *validation, struct write_set_name *name)
 		/* a prefix of any length can be delegated */
 		if (write_set_has_type(name, TYPE_NS))
 			return check_given(validation, name);
-		status = numbering_rule_length(validation, name->change,
-		    subject);
+		status = numbering_rule_length(validation, name->change, subject);
 		return status == OK ? check_given(validation, name) : status;
 	case NAME_WHOIS_NUMBER:
 		subject.data += whois_subtree.len;
 		subject.len -= whois_subtree.len;
 		return numbering_rule_length(validation, name->change, subject);
 	case NAME_OCN:
-		if (attribute_now(name, ATTRIBUTE_SUCCESSOR, &ocn) &&
-		    ocn_is_valid(ocn))
+		if (attribute_now(name, ATTRIBUTE_SUCCESSOR, &ocn) && ocn_is_valid(ocn))
 			return check_carrier(validation, name, ocn);
 		return OK;
 	default:
@@ -80,12 +73,11 @@ check_name(struct validation *validation, struct write_set_name *name)
 enum status
 authority_check(struct validation *validation)
 {
-	if (validation->request->actor.role != ROLE_AUTHORITY ||
-	    validation_forces(validation))
+	if (validation->request->actor.role != ROLE_AUTHORITY || validation_forces(validation))
 		return OK;
 	/* Names loaded during the loop are prepended, so it skips them. */
-	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
 		if (!name->is_targeted || !write_set_has_explicit(name))
 			continue;
 		enum status status = check_name(validation, name);

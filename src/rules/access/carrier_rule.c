@@ -18,23 +18,21 @@
 #include <string.h>
 
 static enum status
-refuse_foreign(struct validation *validation, size_t at, struct blob owner,
-    const struct holder *holder)
+refuse_foreign(
+    struct validation *validation, size_t at, struct blob owner, const struct holder *holder)
 {
 	if (holder->is_reserved)
 		return reservation_refuse(validation, at, owner, holder->by);
 	if (holder->ages && holder->ocn.len == 0)
 		return aging_refuse(validation, at, owner);
 	if (holder->ocn.len == 0)
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_NOT_ALLOCATED, owner, "nobody holds it");
-	return validation_refuse_name(validation, at, ERROR_CODE_NOT_HOLDER,
-	    owner, "%.*s holds it%s", (int)holder->ocn.len,
-	    (const char *)holder->ocn.data,
-	    holder->is_own ? "" :
-		write_set_class(holder->by)->kind == NAME_BLOCK ?
-			     ", by a block" :
-			     ", by a shorter number");
+		return validation_refuse_name(
+		    validation, at, ERROR_CODE_NOT_ALLOCATED, owner, "nobody holds it");
+	return validation_refuse_name(validation, at, ERROR_CODE_NOT_HOLDER, owner,
+	    "%.*s holds it%s", (int)holder->ocn.len, (const char *)holder->ocn.data,
+	    holder->is_own                                      ? "" :
+		write_set_class(holder->by)->kind == NAME_BLOCK ? ", by a block" :
+								  ", by a shorter number");
 }
 
 /* The number or block that a name below w describes. */
@@ -42,8 +40,7 @@ static struct blob
 whois_subject(struct blob owner)
 {
 	require(owner_is_at_or_below(owner, whois_subtree));
-	return (struct blob){ owner.data + whois_subtree.len,
-		owner.len - whois_subtree.len };
+	return (struct blob){ owner.data + whois_subtree.len, owner.len - whois_subtree.len };
 }
 
 enum status
@@ -53,19 +50,15 @@ carrier_may_test(struct validation *validation, size_t at)
 	struct holder holder;
 
 	if (name_classify(owner).kind == NAME_OTHER)
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_RESERVED_NAME, owner,
+		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
 		    "below w there are only numbers");
 	if (validation->request->actor.role != ROLE_CARRIER)
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_NOT_AUTHORISED, owner,
+		return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORISED, owner,
 		    "only its holder tests whois data");
 	struct write_set_name *subject;
-	enum status status = write_set_get(&subject, &validation->write_set,
-	    whois_subject(owner));
+	enum status status = write_set_get(&subject, &validation->write_set, whois_subject(owner));
 	if (status == OK)
-		status = holder_find(&holder, &validation->write_set, subject,
-		    BEFORE);
+		status = holder_find(&holder, &validation->write_set, subject, BEFORE);
 	if (status == OK)
 		status = aging_find_last(&holder, validation, subject);
 	if (status != OK || validation_acts_for(validation, holder.ocn))
@@ -81,8 +74,7 @@ permit_block(struct validation *validation, size_t at)
 	struct blob owner = validation->request->changes[at].owner;
 	struct holder holder;
 
-	enum status status = holder_find_at(&holder, &validation->write_set,
-	    owner, BEFORE);
+	enum status status = holder_find_at(&holder, &validation->write_set, owner, BEFORE);
 	if (status != OK || holder.ocn.len == 0 ||
 	    write_set_class(holder.by)->kind == NAME_NUMBER ||
 	    numbering_of(holder.by, BEFORE).kind == NUMBERING_EXTENSION ||
@@ -113,16 +105,13 @@ permit_name(struct validation *validation, size_t at)
 		/* a key that a successor made would outlive the succession */
 		if (class.kind == NAME_KEY ?
 			blob_is(validation_ocn(validation), class.ocn) :
-			validation_acts_for(validation,
-			    blob_of_text(class.ocn)))
+			validation_acts_for(validation, blob_of_text(class.ocn)))
 			return OK;
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_NOT_AUTHORISED, owner,
+		return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORISED, owner,
 		    "only administrators of %s write there",
 		    class.ocn[0] != '\0' ? class.ocn : "the authority");
 	case NAME_POOL:
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_NOT_AUTHORISED, owner,
+		return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORISED, owner,
 		    "only the authority opens and closes pools");
 	case NAME_APEX:
 	case NAME_OTHER:
@@ -131,8 +120,8 @@ permit_name(struct validation *validation, size_t at)
 	case NAME_FORCE:
 		break;
 	}
-	return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORISED,
-	    owner, "a carrier writes at numbers, blocks and its own OCN");
+	return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORISED, owner,
+	    "a carrier writes at numbers, blocks and its own OCN");
 }
 
 enum status
@@ -155,36 +144,32 @@ carrier_permit(struct validation *validation)
 /* @param ocn holder of `other`; empty if the records there are the
  * authority's. */
 static enum status
-refuse_overlap(struct validation *validation, const struct write_set_name *name,
-    struct blob other, struct blob ocn)
+refuse_overlap(struct validation *validation, const struct write_set_name *name, struct blob other,
+    struct blob ocn)
 {
 	if (ocn.len == 0)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_OVERLAP, name->owner,
-		    "the authority has records at %s",
+		return validation_refuse_name(validation, name->change, ERROR_CODE_OVERLAP,
+		    name->owner, "the authority has records at %s",
 		    validation_name(validation, other));
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_OVERLAP, name->owner, "%.*s holds %s", (int)ocn.len,
-	    (const char *)ocn.data, validation_name(validation, other));
+	return validation_refuse_name(validation, name->change, ERROR_CODE_OVERLAP, name->owner,
+	    "%.*s holds %s", (int)ocn.len, (const char *)ocn.data,
+	    validation_name(validation, other));
 }
 
 /* Read a name below as the write set has it, without adding it to the write
  * set: there may be very many. */
 static enum status
-peek_below(struct write_set_name *out, struct validation *validation,
-    struct blob owner)
+peek_below(struct write_set_name *out, struct validation *validation, struct blob owner)
 {
 	const struct view *view = validation->env->view;
-	const struct write_set_name
-	    *name = write_set_peek(&validation->write_set, owner);
+	const struct write_set_name *name = write_set_peek(&validation->write_set, owner);
 
 	if (name != NULL) {
 		*out = *name;
 		return OK;
 	}
 	*out = (struct write_set_name){ .owner = owner };
-	enum status status = view->get(view->arg, owner, validation->arena,
-	    &out->before);
+	enum status status = view->get(view->arg, owner, validation->arena, &out->before);
 	out->now = out->before;
 	return status;
 }
@@ -193,32 +178,25 @@ peek_below(struct write_set_name *out, struct validation *validation,
  * unless it inherits a holder from a smaller block, which is checked
  * separately. */
 static enum status
-check_unheld(struct validation *validation, struct write_set_name *subtree,
-    struct blob owner)
+check_unheld(struct validation *validation, struct write_set_name *subtree, struct blob owner)
 {
 	struct holder holder;
 
-	enum status status = holder_find_at(&holder, &validation->write_set,
-	    owner, NOW);
+	enum status status = holder_find_at(&holder, &validation->write_set, owner, NOW);
 	if (status != OK ||
-	    (holder.ocn.len > 0 &&
-		write_set_digits(holder.by).len >
-		    write_set_digits(subtree).len))
+	    (holder.ocn.len > 0 && write_set_digits(holder.by).len > write_set_digits(subtree).len))
 		return status;
-	return refuse_overlap(validation, subtree, owner,
-	    (struct blob){ .data = NULL });
+	return refuse_overlap(validation, subtree, owner, (struct blob){ .data = NULL });
 }
 
 /* An aging name below `subtree` blocks all carriers except its last holder. */
 static enum status
-check_aging_below(struct validation *validation, struct write_set_name *subtree,
-    struct blob owner)
+check_aging_below(struct validation *validation, struct write_set_name *subtree, struct blob owner)
 {
 	struct write_set_name *name;
 	struct holder last;
 
-	enum status status = validation_charge(validation, subtree->change,
-	    WORK_PRIVATE_NAME);
+	enum status status = validation_charge(validation, subtree->change, WORK_PRIVATE_NAME);
 	if (status == OK)
 		status = write_set_get(&name, &validation->write_set, owner);
 	if (status == OK)
@@ -231,8 +209,7 @@ check_aging_below(struct validation *validation, struct write_set_name *subtree,
 }
 
 static enum status
-check_one_below(struct validation *validation, struct write_set_name *subtree,
-    struct blob owner)
+check_one_below(struct validation *validation, struct write_set_name *subtree, struct blob owner)
 {
 	struct write_set_name name;
 	struct blob ocn;
@@ -245,31 +222,25 @@ check_one_below(struct validation *validation, struct write_set_name *subtree,
 	    attribute_now(&name, ATTRIBUTE_AGING_UNTIL, &ocn))
 		return check_aging_below(validation, subtree, owner);
 	if (attribute_now(&name, ATTRIBUTE_RESERVED, &ocn))
-		return reservation_refuse(validation, subtree->change,
-		    subtree->owner, &name);
+		return reservation_refuse(validation, subtree->change, subtree->owner, &name);
 	if (!attribute_now(&name, ATTRIBUTE_OCN, &ocn))
-		return kind == NAME_NUMBER ?
-		    check_unheld(validation, subtree, owner) :
-		    OK;
+		return kind == NAME_NUMBER ? check_unheld(validation, subtree, owner) : OK;
 	return validation_acts_for(validation, ocn) ?
 	    OK :
 	    refuse_overlap(validation, subtree, owner, ocn);
 }
 
 enum status
-carrier_check_overlap(struct validation *validation,
-    struct write_set_name *name)
+carrier_check_overlap(struct validation *validation, struct write_set_name *name)
 {
 	const struct view *view = validation->env->view;
 	struct blob digits = write_set_digits(name);
 	struct owner at = { .len = 0 };
 
 	while (view->next_below(view->arg, digits, owner_blob(&at), &at)) {
-		enum status status = validation_charge(validation, name->change,
-		    1);
+		enum status status = validation_charge(validation, name->change, 1);
 		if (status == OK)
-			status = check_one_below(validation, name,
-			    owner_blob(&at));
+			status = check_one_below(validation, name, owner_blob(&at));
 		if (status != OK)
 			return status;
 	}
@@ -277,13 +248,11 @@ carrier_check_overlap(struct validation *validation,
 }
 
 enum status
-carrier_check_available(struct validation *validation,
-    struct write_set_name *name)
+carrier_check_available(struct validation *validation, struct write_set_name *name)
 {
 	if (name->before.rrsets.len > 0)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_ALLOCATED, name->owner,
-		    "the authority has records there");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_ALLOCATED,
+		    name->owner, "the authority has records there");
 	enum status status = pool_rule_allocate(validation, name);
 	return status == OK ? carrier_check_overlap(validation, name) : status;
 }
@@ -297,8 +266,7 @@ check_own(struct validation *validation, struct write_set_name *name)
 	if (!write_set_has_explicit(name) || holder_is_explicit_now(name))
 		return OK;
 	/* the request may have released the block that gave the holder */
-	enum status status = holder_find(&holder, &validation->write_set, name,
-	    NOW);
+	enum status status = holder_find(&holder, &validation->write_set, name, NOW);
 	if (status != OK || validation_acts_for(validation, holder.ocn))
 		return status;
 	return refuse_foreign(validation, name->change, name->owner, &holder);
@@ -311,8 +279,7 @@ check_detached(struct validation *validation, struct write_set_name *name)
 {
 	struct holder around;
 
-	enum status status = holder_find_around(&around, &validation->write_set,
-	    name, NOW);
+	enum status status = holder_find_around(&around, &validation->write_set, name, NOW);
 	if (status != OK || validation_acts_for(validation, around.ocn))
 		return status;
 	if (around.by == NULL)
@@ -331,8 +298,7 @@ was_extension(const struct holder *before)
 
 /* Check a name that the request takes from its holder. */
 static enum status
-check_move(struct validation *validation, struct write_set_name *name,
-    const struct holder *loser)
+check_move(struct validation *validation, struct write_set_name *name, const struct holder *loser)
 {
 	struct holder around;
 
@@ -340,19 +306,15 @@ check_move(struct validation *validation, struct write_set_name *name,
 	    validation_pin_result(validation, name->owner) != NULL)
 		return lock_rule_port(validation, name);
 	if (!name->is_renamed || !validation_acts_for(validation, loser->ocn))
-		return refuse_foreign(validation, name->change, name->owner,
-		    loser);
+		return refuse_foreign(validation, name->change, name->owner, loser);
 	const enum numbering_kind kind = numbering_of(name, BEFORE).kind;
 	if (kind == NUMBERING_ALLOCATION || kind == NUMBERING_ASSIGNMENT)
 		return OK;
-	enum status status = holder_find_around(&around, &validation->write_set,
-	    name, NOW);
+	enum status status = holder_find_around(&around, &validation->write_set, name, NOW);
 	if (status != OK || !holder_is(&around, loser->ocn))
 		return status;
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_IN_USE, name->owner,
-	    "it belongs to %s: write the new OCN there, or run 'e164ctl "
-	    "carrier merge'",
+	return validation_refuse_name(validation, name->change, ERROR_CODE_IN_USE, name->owner,
+	    "it belongs to %s: write the new OCN there, or run 'e164ctl carrier merge'",
 	    validation_name(validation, around.by->owner));
 }
 
@@ -363,19 +325,15 @@ check_held(struct validation *validation, struct write_set_name *name)
 	struct blob ocn = { .len = 0 };
 	struct holder holder;
 
-	enum status status = holder_find(&holder, &validation->write_set, name,
-	    BEFORE);
+	enum status status = holder_find(&holder, &validation->write_set, name, BEFORE);
 	if (status == OK && write_set_has_explicit(name))
-		status = numbering_rule_length(validation, name->change,
-		    name->owner);
+		status = numbering_rule_length(validation, name->change, name->owner);
 	if (status != OK)
 		return status;
-	bool is_new = attribute_now(name, ATTRIBUTE_OCN, &ocn) &&
-	    !holder_is(&holder, ocn);
+	bool is_new = attribute_now(name, ATTRIBUTE_OCN, &ocn) && !holder_is(&holder, ocn);
 	if (is_new && !validation_acts_for(validation, ocn))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_FOREIGN_OCN, name->owner, "%s",
-		    error_code_text(ERROR_CODE_FOREIGN_OCN));
+		return validation_refuse_name(validation, name->change, ERROR_CODE_FOREIGN_OCN,
+		    name->owner, "%s", error_code_text(ERROR_CODE_FOREIGN_OCN));
 	if (is_new && holder.ocn.len == 0 && !holder.is_reserved)
 		return carrier_check_available(validation, name);
 	if (name->is_new_fact && was_extension(&holder) &&
@@ -387,8 +345,7 @@ check_held(struct validation *validation, struct write_set_name *name)
 	if (is_new && holder.ocn.len > 0)
 		return OK; /* it follows the name around it, which is checked */
 	if (!validation_acts_for(validation, holder.ocn))
-		return refuse_foreign(validation, name->change, name->owner,
-		    &holder);
+		return refuse_foreign(validation, name->change, name->owner, &holder);
 	return check_own(validation, name);
 }
 
@@ -400,8 +357,7 @@ check_whois(struct validation *validation, struct write_set_name *name)
 	struct blob subject = whois_subject(name->owner);
 	struct holder holder;
 
-	enum status status = holder_find_at(&holder, &validation->write_set,
-	    subject, NOW);
+	enum status status = holder_find_at(&holder, &validation->write_set, subject, NOW);
 	if (status != OK)
 		return status;
 	if (validation_acts_for(validation, holder.ocn))
@@ -411,8 +367,7 @@ check_whois(struct validation *validation, struct write_set_name *name)
 	if (!write_set_has_explicit(name)) {
 		/* a carrier that releases a number may also delete its whois
 		 * data */
-		status = holder_find_at(&holder, &validation->write_set,
-		    subject, BEFORE);
+		status = holder_find_at(&holder, &validation->write_set, subject, BEFORE);
 		if (status != OK || validation_acts_for(validation, holder.ocn))
 			return status;
 	}
@@ -426,8 +381,7 @@ ensure_own(struct validation *validation, const struct write_set_name *name)
 {
 	struct blob ocn;
 
-	ensure(!attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
-	    validation_acts_for(validation, ocn));
+	ensure(!attribute_now(name, ATTRIBUTE_OCN, &ocn) || validation_acts_for(validation, ocn));
 }
 
 static enum status
@@ -455,16 +409,13 @@ enum status
 carrier_check(struct validation *validation)
 {
 	/* carrier_permit has authorized a subscriber */
-	if (validation_is_privileged(validation) ||
-	    subscriber_rule_is_subscriber(validation))
+	if (validation_is_privileged(validation) || subscriber_rule_is_subscriber(validation))
 		return OK;
 	/* Names loaded during the loop are prepended, so it skips them. No
 	 * change targets them. */
-	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
-		enum status status = name->is_targeted ?
-		    check_name(validation, name) :
-		    OK;
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
+		enum status status = name->is_targeted ? check_name(validation, name) : OK;
 		if (status != OK)
 			return status;
 	}

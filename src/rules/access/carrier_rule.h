@@ -30,8 +30,7 @@
  * @param at index of the prerequisite.
  * @return see validation.h.
  */
-MUST_CHECK enum status carrier_may_test(struct validation *validation,
-    size_t at);
+MUST_CHECK enum status carrier_may_test(struct validation *validation, size_t at);
 
 /*
  * Before the changes are applied, check each name on its own: carriers may
@@ -50,14 +49,14 @@ MUST_CHECK enum status carrier_check(struct validation *validation);
 
 /* Check that the client may allocate a number or block that nobody holds, and
  * that is neither aging nor reserved. @return see validation.h. */
-MUST_CHECK enum status carrier_check_available(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status carrier_check_available(
+    struct validation *validation, struct write_set_name *name);
 
 /*
  * Refuse if others hold anything below an unallocated number or block.
  * @return see validation.h.
  */
-MUST_CHECK enum status carrier_check_overlap(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status carrier_check_overlap(
+    struct validation *validation, struct write_set_name *name);
 
 #endif

@@ -36,8 +36,7 @@ loses_value(const struct write_set_name *carrier, enum attribute_id id)
 
 /* @param i the index in `defaults`. */
 static enum status
-count_change(struct validation *validation,
-    const struct write_set_name *carrier, size_t i)
+count_change(struct validation *validation, const struct write_set_name *carrier, size_t i)
 {
 	struct write_set *write_set = &validation->write_set;
 	const uint64_t now_ms = validation->env->now_ms;
@@ -48,12 +47,10 @@ count_change(struct validation *validation,
 
 	owner_set(&owner, blob_of_text("\11_registry\11_defaults"));
 	ensure(owner_push(&owner, ocn.data, ocn.len) == OK);
-	enum status status = write_set_get(&name, write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&name, write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
-	const struct write_set_rrset *old = write_set_find(write_set, name,
-	    TYPE_DEFAULT_CHANGES);
+	const struct write_set_rrset *old = write_set_find(write_set, name, TYPE_DEFAULT_CHANGES);
 	uint8_t *rdata = arena_alloc(validation->arena, RECORD_LEN);
 	if (old != NULL && old->records->rdata.len == RECORD_LEN)
 		memcpy(rdata, old->records->rdata.data, RECORD_LEN);
@@ -61,17 +58,17 @@ count_change(struct validation *validation,
 	struct reader r = reader_make(times, TIME_LEN);
 	const uint64_t oldest_ms = read_u64(&r);
 	if (oldest_ms != 0 && now_ms < oldest_ms + WINDOW_MS)
-		return validation_refuse_name(validation, carrier->change,
-		    ERROR_CODE_DEFAULT_LIMIT, carrier->owner,
-		    "the default %s has changed %d times in 24 hours: wait "
-		    "until %s, or ask the authority",
+		return validation_refuse_name(validation, carrier->change, ERROR_CODE_DEFAULT_LIMIT,
+		    carrier->owner,
+		    "the default %s has changed %d times in 24 hours: wait until %s, or ask the "
+		    "authority",
 		    defaults[i].text, DEFAULT_CHANGES_MAX,
 		    time_format(text, oldest_ms + WINDOW_MS));
 	memmove(times, times + TIME_LEN, TIMES_LEN - TIME_LEN);
 	put_u64(times + TIMES_LEN - TIME_LEN, now_ms);
 	write_set_clear(write_set, name);
-	return write_set_put(write_set, name,
-	    &(struct record){ TYPE_DEFAULT_CHANGES, 0, { rdata, RECORD_LEN } });
+	return write_set_put(
+	    write_set, name, &(struct record){ TYPE_DEFAULT_CHANGES, 0, { rdata, RECORD_LEN } });
 }
 
 enum status
@@ -81,10 +78,9 @@ default_rule_apply(struct validation *validation)
 
 	if (validation_is_privileged(validation))
 		return OK;
-	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
-		if (!name->is_written ||
-		    write_set_class(name)->kind != NAME_OCN)
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
+		if (!name->is_written || write_set_class(name)->kind != NAME_OCN)
 			continue;
 		for (size_t i = 0; i < N_DEFAULTS && status == OK; i++) {
 			if (loses_value(name, defaults[i].id))

@@ -22,22 +22,19 @@ key_rule_actor(struct validation *validation)
 
 	if (actor->key.len == 0) {
 		/* subscribers have no key: see check_role */
-		if (request->channel != CHANNEL_UPDATE ||
-		    actor->role == ROLE_NONE)
+		if (request->channel != CHANNEL_UPDATE || actor->role == ROLE_NONE)
 			return OK;
-		return validation_refuse(validation, 0,
-		    ERROR_CODE_NOT_AUTHORISED, "an update without a key");
+		return validation_refuse(
+		    validation, 0, ERROR_CODE_NOT_AUTHORISED, "an update without a key");
 	}
 	if (key_owner(&owner, &actor->key) != OK)
-		return validation_refuse(validation, 0, ERROR_CODE_KEY_UNKNOWN,
-		    "no such key");
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner_blob(&owner));
+		return validation_refuse(validation, 0, ERROR_CODE_KEY_UNKNOWN, "no such key");
+	enum status status = write_set_get(&name, &validation->write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
-	if (key_read(&key, name->before.rrsets) == OK &&
-	    key.state == KEY_ACTIVE && key.version == actor->key_version &&
-	    key.role == actor->role && strcmp(key.ocn, actor->ocn) == 0 &&
+	if (key_read(&key, name->before.rrsets) == OK && key.state == KEY_ACTIVE &&
+	    key.version == actor->key_version && key.role == actor->role &&
+	    strcmp(key.ocn, actor->ocn) == 0 &&
 	    (key.until_ms == 0 || validation->env->now_ms < key.until_ms)) {
 		validation->may = key.may;
 		validation->key = name;
@@ -68,8 +65,7 @@ name_labels(struct blob owner)
 
 /* Get the key's private name. NULL if that would be too long. */
 static enum status
-record_of(struct write_set_name **out, struct validation *validation,
-    struct blob owner)
+record_of(struct write_set_name **out, struct validation *validation, struct blob owner)
 {
 	const struct blob name = name_labels(owner);
 	struct owner to;
@@ -86,8 +82,7 @@ record_of(struct write_set_name **out, struct validation *validation,
 
 /* Read the record as it is in the write set now. */
 static enum status
-read_now(struct key_record *out, struct validation *validation,
-    struct write_set_name *name)
+read_now(struct key_record *out, struct validation *validation, struct write_set_name *name)
 {
 	const struct write_set_rrset *set =
 	    write_set_find(&validation->write_set, name, TYPE_KEY_RECORD);
@@ -98,8 +93,7 @@ read_now(struct key_record *out, struct validation *validation,
 }
 
 static enum status
-put(struct validation *validation, struct write_set_name *name, size_t at,
-    struct key_record *key)
+put(struct validation *validation, struct write_set_name *name, size_t at, struct key_record *key)
 {
 	uint8_t *rdata = arena_alloc(validation->arena, KEY_RDATA_MAX);
 	const struct record record = { .type = TYPE_KEY_RECORD,
@@ -112,8 +106,8 @@ put(struct validation *validation, struct write_set_name *name, size_t at,
 }
 
 static enum status
-revoke_key(struct validation *validation, struct write_set_name *name,
-    size_t at, struct key_record *key)
+revoke_key(
+    struct validation *validation, struct write_set_name *name, size_t at, struct key_record *key)
 {
 	key->state = KEY_REVOKED;
 	key->sealed = (struct blob){ .data = NULL };
@@ -137,19 +131,17 @@ name_text(struct validation *validation, struct blob owner)
 /* Find out whether a key was created by `ancestor`, directly or indirectly. No
  * chain is longer than the OCN's list of key names. */
 static enum status
-descends(bool *out, struct validation *validation,
-    const struct write_set_name *name, const struct write_set_name *ancestor)
+descends(bool *out, struct validation *validation, const struct write_set_name *name,
+    const struct write_set_name *ancestor)
 {
 	struct write_set_name *creator;
 	struct key_record key;
 
 	*out = false;
 	for (size_t i = 0; i < RRSET_RECORDS_MAX && !*out; i++) {
-		if (key_read(&key, name->before.rrsets) != OK ||
-		    key.creator.len == 0)
+		if (key_read(&key, name->before.rrsets) != OK || key.creator.len == 0)
 			break;
-		enum status status = write_set_get(&creator,
-		    &validation->write_set, key.creator);
+		enum status status = write_set_get(&creator, &validation->write_set, key.creator);
 		if (status != OK)
 			return status;
 		*out = creator == ancestor;
@@ -161,27 +153,22 @@ descends(bool *out, struct validation *validation,
 /* The key that signed the request if it has the same OCN as `key`, or both have
  * none. Only then can one descend from the other. Otherwise NULL. */
 static const struct write_set_name *
-related_signer(const struct validation *validation,
-    const struct key_record *key)
+related_signer(const struct validation *validation, const struct key_record *key)
 {
-	return strcmp(validation->request->actor.ocn, key->ocn) == 0 ?
-	    validation->key :
-	    NULL;
+	return strcmp(validation->request->actor.ocn, key->ocn) == 0 ? validation->key : NULL;
 }
 
 /* Add a key that has a creator to the OCN's list. Key names are never
  * deleted, so their number is limited. */
 static enum status
-list_name(struct validation *validation, size_t at, const char *ocn,
-    struct blob key)
+list_name(struct validation *validation, size_t at, const char *ocn, struct blob key)
 {
 	uint8_t *rdata = arena_alloc(validation->arena, OWNER_MAX + 1);
 	struct write_set_name *list;
 	struct owner owner;
 
 	key_list_owner(&owner, ocn);
-	enum status status = write_set_get(&list, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&list, &validation->write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
 	const struct record record = { .type = TYPE_KEY_NAME_RECORD,
@@ -209,22 +196,19 @@ ends_in_ocn(struct blob owner, const char *ocn)
 
 /* Revoke a key. @param key its current record. */
 static enum status
-change_delete(struct validation *validation, size_t at,
-    struct write_set_name *name, struct key_record *key)
+change_delete(
+    struct validation *validation, size_t at, struct write_set_name *name, struct key_record *key)
 {
 	const struct write_set_name *actor = related_signer(validation, key);
 	bool is_ancestor = false;
 
-	enum status status = actor == NULL ?
-	    OK :
-	    descends(&is_ancestor, validation, actor, name);
+	enum status status = actor == NULL ? OK : descends(&is_ancestor, validation, actor, name);
 	if (status != OK)
 		return status;
 	if (is_ancestor)
-		return validation_refuse(validation, at,
-		    ERROR_CODE_NOT_AUTHORISED,
-		    "this key descends from %s, so it cannot revoke or rotate "
-		    "it: use another key, or ask the authority",
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		    "this key descends from %s, so it cannot revoke or rotate it: use another key, "
+		    "or ask the authority",
 		    name_text(validation, name->owner));
 	return revoke_key(validation, name, at, key);
 }
@@ -232,8 +216,8 @@ change_delete(struct validation *validation, size_t at,
 /* Whoever rotates a key knows its new secret, so that key must not outlive the
  * rotating one. */
 static enum status
-permit_rotation(struct validation *validation, size_t at,
-    const struct write_set_name *name, const struct write_set_name *actor)
+permit_rotation(struct validation *validation, size_t at, const struct write_set_name *name,
+    const struct write_set_name *actor)
 {
 	bool is_descendant;
 
@@ -243,8 +227,8 @@ permit_rotation(struct validation *validation, size_t at,
 	if (status != OK || is_descendant)
 		return status;
 	return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
-	    "a key rotates only itself and its descendants: revoke %s, and "
-	    "add it again in a second message",
+	    "a key rotates only itself and its descendants: revoke %s, and add it again in a "
+	    "second message",
 	    name_text(validation, name->owner));
 }
 
@@ -255,29 +239,26 @@ permit_rotation(struct validation *validation, size_t at,
  * @param key has the version, role, OCN and default rights.
  */
 static enum status
-change_add(struct validation *validation, size_t at,
-    struct write_set_name *name, struct key_record *key)
+change_add(
+    struct validation *validation, size_t at, struct write_set_name *name, struct key_record *key)
 {
 	const struct write_set_name *actor = related_signer(validation, key);
 	struct key_record from;
 	enum status status = OK;
 
 	if (key_decode(&from, validation->request->changes[at].rdata) != OK)
-		return validation_refuse(validation, at,
-		    ERROR_CODE_INVALID_VALUE, "no key");
+		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE, "no key");
 	key->state = KEY_ACTIVE;
 	key->algorithm = from.algorithm;
 	key->sealed = from.sealed;
 	key->made_ms = validation->env->now_ms;
-	if (key_read(&from, name->before.rrsets) == OK &&
-	    from.state == KEY_ACTIVE) {
+	if (key_read(&from, name->before.rrsets) == OK && from.state == KEY_ACTIVE) {
 		key->may = from.may;
 		key->until_ms = from.until_ms;
 		key->user = from.user;
 		key->creator = from.creator;
 		status = permit_rotation(validation, at, name, actor);
-	} else if (actor != NULL &&
-	    key_read(&from, actor->before.rrsets) == OK) {
+	} else if (actor != NULL && key_read(&from, actor->before.rrsets) == OK) {
 		key->until_ms = from.until_ms;
 		key->creator = actor->owner;
 		status = list_name(validation, at, key->ocn, name->owner);
@@ -299,8 +280,8 @@ is_same_domain(struct blob a, struct blob b)
 /* Change a setting of a key that this request has added. @param key its current
  * record. */
 static enum status
-change_setting(struct validation *validation, size_t at,
-    struct write_set_name *name, struct key_record *key)
+change_setting(
+    struct validation *validation, size_t at, struct write_set_name *name, struct key_record *key)
 {
 	const struct write_set_name *actor = related_signer(validation, key);
 	const struct blob old_user = key->user;
@@ -308,22 +289,18 @@ change_setting(struct validation *validation, size_t at,
 
 	if (!key_apply_setting(key, validation->request->changes[at].rdata) ||
 	    (key->until_ms != 0 && key->until_ms <= validation->env->now_ms))
-		return validation_refuse(validation, at,
-		    ERROR_CODE_INVALID_VALUE, KEY_SETTINGS_TEXT);
+		return validation_refuse(
+		    validation, at, ERROR_CODE_INVALID_VALUE, KEY_SETTINGS_TEXT);
 	if (actor != NULL && key_read(&own, actor->before.rrsets) == OK &&
 	    !key_is_within(key, &own))
-		return validation_refuse(validation, at,
-		    ERROR_CODE_NOT_AUTHORISED,
-		    "a key cannot grant more rights or a later expiry than it "
-		    "has itself");
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		    "a key cannot grant more rights or a later expiry than it has itself");
 	/* or a carrier could claim the employees of another */
 	if (!validation_is_privileged(validation) && key->user.len > 0 &&
-	    !blob_equal(key->user, old_user) &&
-	    !is_same_domain(key->user, own.user))
-		return validation_refuse(validation, at,
-		    ERROR_CODE_NOT_AUTHORISED,
-		    "a carrier's key names users only in the e-mail domain of "
-		    "its own user; ask the authority for this key");
+	    !blob_equal(key->user, old_user) && !is_same_domain(key->user, own.user))
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		    "a carrier's key names users only in the e-mail domain of its own user; ask "
+		    "the authority for this key");
 	return put(validation, name, at, key);
 }
 
@@ -340,22 +317,18 @@ key_rule_change(struct validation *validation, size_t at)
 	const struct blob role = account_label(rr->owner);
 	memcpy(key.ocn, class.ocn, sizeof key.ocn);
 	if (key.ocn[0] == '\0' &&
-	    (!key_set_role(&key,
-		 (struct blob){ role.data + 1, role.len - 1 }) ||
+	    (!key_set_role(&key, (struct blob){ role.data + 1, role.len - 1 }) ||
 		key.role == ROLE_CARRIER))
-		return validation_refuse(validation, at,
-		    ERROR_CODE_INVALID_VALUE,
+		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
 		    "expected an OCN, _authority, _reader or _transfer");
 	enum status status = record_of(&name, validation, rr->owner);
 	if (status != OK)
 		return status;
 	if (name == NULL)
-		return validation_refuse(validation, at,
-		    ERROR_CODE_INVALID_VALUE,
-		    "the name of the key is too long");
+		return validation_refuse(
+		    validation, at, ERROR_CODE_INVALID_VALUE, "the name of the key is too long");
 	bool is_there = read_now(&old, validation, name) == OK;
-	bool is_its = is_there && old.role == key.role &&
-	    strcmp(old.ocn, class.ocn) == 0;
+	bool is_its = is_there && old.role == key.role && strcmp(old.ocn, class.ocn) == 0;
 	bool is_active = is_there && old.state == KEY_ACTIVE;
 	if (rr->rclass != CLASS_IN)
 		return is_active && is_its ?
@@ -367,21 +340,17 @@ key_rule_change(struct validation *validation, size_t at)
 		return is_active && is_its && name->is_written ?
 		    change_setting(validation, at, name, &old) :
 		    validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
-			"may=, until= and user= follow the key's new secret in "
-			"the same message");
+			"may=, until= and user= follow the key's new secret in the same message");
 	/* only the authority gives a name to another OCN: another carrier's key
 	 * must not come back as ours */
 	const bool is_privileged = validation_is_privileged(validation);
-	if (is_active || (is_there && !is_its && !is_privileged) ||
-	    old.version == UINT32_MAX)
+	if (is_active || (is_there && !is_its && !is_privileged) || old.version == UINT32_MAX)
 		return validation_refuse(validation, at, ERROR_CODE_KEY_EXISTS,
 		    "a key of that name exists, or had another owner");
 	if (!is_there && !is_privileged && !ends_in_ocn(rr->owner, class.ocn))
-		return validation_refuse(validation, at,
-		    ERROR_CODE_NOT_AUTHORISED,
-		    "the names of keys that %s makes end in .%s, for example "
-		    "admin.%s",
-		    class.ocn, class.ocn, class.ocn);
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		    "the names of keys that %s makes end in .%s, for example admin.%s", class.ocn,
+		    class.ocn, class.ocn);
 	key.version = old.version + 1;
 	return change_add(validation, at, name, &key);
 }
@@ -411,43 +380,36 @@ report_revoked(struct validation *validation, struct blob owner)
  * the creator is revoked. @param n_revoked incremented in that case.
  */
 static enum status
-follow_creator(size_t *n_revoked, struct validation *validation, size_t at,
-    struct blob owner)
+follow_creator(size_t *n_revoked, struct validation *validation, size_t at, struct blob owner)
 {
 	struct write_set_name *name;
 	struct write_set_name *creator_name;
 	struct key_record key;
 	struct key_record creator;
 
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner);
-	if (status != OK || read_now(&key, validation, name) != OK ||
-	    key.state != KEY_ACTIVE || key.creator.len == 0)
+	enum status status = write_set_get(&name, &validation->write_set, owner);
+	if (status != OK || read_now(&key, validation, name) != OK || key.state != KEY_ACTIVE ||
+	    key.creator.len == 0)
 		return status;
-	status = write_set_get(&creator_name, &validation->write_set,
-	    key.creator);
+	status = write_set_get(&creator_name, &validation->write_set, key.creator);
 	if (status != OK || read_now(&creator, validation, creator_name) != OK)
 		return status;
 	if (creator.state == KEY_ACTIVE)
 		return key_is_within(&key, &creator) ?
 		    OK :
 		    validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
-			"%s would have more rights or a later expiry than its "
-			"creator %s: limit or revoke it in the same message",
-			name_text(validation, owner),
-			name_text(validation, key.creator));
+			"%s would have more rights or a later expiry than its creator %s: limit or "
+			"revoke it in the same message",
+			name_text(validation, owner), name_text(validation, key.creator));
 	if (name->is_written)
-		return validation_refuse(validation, at,
-		    ERROR_CODE_INVALID_VALUE,
-		    "%s would be revoked at once with its creator %s; to "
-		    "replace a secret, rotate the key",
-		    name_text(validation, owner),
-		    name_text(validation, key.creator));
+		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
+		    "%s would be revoked at once with its creator %s; to replace a secret, rotate "
+		    "the key",
+		    name_text(validation, owner), name_text(validation, key.creator));
 	if (creator_name == validation->key && !validation->forces)
-		return validation_refuse(validation, at,
-		    ERROR_CODE_NOT_AUTHORISED,
-		    "this key would revoke itself and the keys that it made, "
-		    "such as %s: rotate it, or force this (_force)",
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		    "this key would revoke itself and the keys that it made, such as %s: rotate "
+		    "it, or force this (_force)",
 		    name_text(validation, owner));
 	++*n_revoked;
 	report_revoked(validation, owner);
@@ -467,8 +429,7 @@ follow_creators(struct validation *validation, size_t at, const char *ocn)
 	size_t n_revoked = 1;
 
 	key_list_owner(&owner, ocn);
-	enum status status = write_set_get(&list, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&list, &validation->write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
 	const struct write_set_rrset *set =
@@ -481,8 +442,7 @@ follow_creators(struct validation *validation, size_t at, const char *ocn)
 		     entry != NULL && status == OK; entry = entry->next) {
 			struct blob key = key_list_decode(entry->rdata);
 			if (key.len > 0)
-				status = follow_creator(&n_revoked, validation,
-				    at, key);
+				status = follow_creator(&n_revoked, validation, at, key);
 		}
 	}
 	return status;
@@ -500,8 +460,7 @@ index_user(struct validation *validation, const struct write_set_name *name,
 	if (key->state != KEY_ACTIVE || key->user.len == 0)
 		return OK;
 	key_user_owner(&owner, key->user);
-	enum status status = write_set_get(&entry, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&entry, &validation->write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
 	if (moment == BEFORE) {
@@ -509,10 +468,9 @@ index_user(struct validation *validation, const struct write_set_name *name,
 		return OK;
 	}
 	if (write_set_has_type(entry, TYPE_KEY_NAME_RECORD))
-		return validation_refuse(validation, name->change,
-		    ERROR_CODE_KEY_EXISTS,
-		    "another key has the user %.*s: revoke it first",
-		    (int)key->user.len, (const char *)key->user.data);
+		return validation_refuse(validation, name->change, ERROR_CODE_KEY_EXISTS,
+		    "another key has the user %.*s: revoke it first", (int)key->user.len,
+		    (const char *)key->user.data);
 	uint8_t *rdata = arena_alloc(validation->arena, OWNER_MAX + 1);
 	const struct record record = { .type = TYPE_KEY_NAME_RECORD,
 		.rdata = { rdata, key_list_encode(rdata, name->owner) } };
@@ -529,13 +487,10 @@ index_users(struct validation *validation)
 	for (enum moment moment = BEFORE; moment <= NOW; moment++) {
 		for (struct write_set_name *name = validation->write_set.names;
 		     name != NULL && status == OK; name = name->next) {
-			if (name->is_written &&
-			    owner_is_at_or_below(name->owner, key_subtree()) &&
-			    (moment == NOW ?
-				    read_now(&key, validation, name) :
-				    key_read(&key, name->before.rrsets)) == OK)
-				status = index_user(validation, name, &key,
-				    moment);
+			if (name->is_written && owner_is_at_or_below(name->owner, key_subtree()) &&
+			    (moment == NOW ? read_now(&key, validation, name) :
+					     key_read(&key, name->before.rrsets)) == OK)
+				status = index_user(validation, name, &key, moment);
 		}
 	}
 	return status;
@@ -551,12 +506,10 @@ key_rule_cascade(struct validation *validation)
 	/* names loaded during the loop are prepended, so it skips them */
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
-		if (name->is_written &&
-		    owner_is_at_or_below(name->owner, key_subtree()) &&
+		if (name->is_written && owner_is_at_or_below(name->owner, key_subtree()) &&
 		    read_now(&key, validation, name) == OK) {
 			has_keys = true;
-			status = follow_creators(validation, name->change,
-			    key.ocn);
+			status = follow_creators(validation, name->change, key.ocn);
 		}
 	}
 	return status == OK && has_keys ? index_users(validation) : status;
@@ -572,16 +525,13 @@ is_step(const struct write_set_name *name, const struct key_record *now)
 		return now->state == KEY_ACTIVE && now->version == 1;
 	if (key_read(&old, name->before.rrsets) != OK)
 		return false;
-	bool is_next = now->state == KEY_ACTIVE && old.version < UINT32_MAX &&
-	    now->version == old.version + 1;
+	bool is_next =
+	    now->state == KEY_ACTIVE && old.version < UINT32_MAX && now->version == old.version + 1;
 	if (old.state == KEY_REVOKED)
 		return is_next;
-	bool is_same_owner = now->role == old.role &&
-	    strcmp(now->ocn, old.ocn) == 0;
-	bool is_revoked = now->state == KEY_REVOKED &&
-	    now->version == old.version;
-	return is_same_owner &&
-	    (is_next || is_revoked || key_is_resealed(&old, now));
+	bool is_same_owner = now->role == old.role && strcmp(now->ocn, old.ocn) == 0;
+	bool is_revoked = now->state == KEY_REVOKED && now->version == old.version;
+	return is_same_owner && (is_next || is_revoked || key_is_resealed(&old, now));
 }
 
 static enum status
@@ -592,13 +542,10 @@ check_record(struct validation *validation, const struct write_set_name *name)
 	if (blob_equal(name->before.rrsets, name->now.rrsets))
 		return OK;
 	if (key_read(&now, name->now.rrsets) != OK)
-		return validation_refuse(validation, name->change,
-		    ERROR_CODE_INVALID_VALUE,
-		    "a key's name has one key record, which is revoked but "
-		    "never deleted");
+		return validation_refuse(validation, name->change, ERROR_CODE_INVALID_VALUE,
+		    "a key's name has one key record, which is revoked but never deleted");
 	if (!is_step(name, &now))
-		return validation_refuse(validation, name->change,
-		    ERROR_CODE_KEY_EXISTS,
+		return validation_refuse(validation, name->change, ERROR_CODE_KEY_EXISTS,
 		    "the key was changed by somebody else meanwhile");
 	return OK;
 }
@@ -606,10 +553,9 @@ check_record(struct validation *validation, const struct write_set_name *name)
 enum status
 key_rule_records(struct validation *validation)
 {
-	for (const struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
-		if (!name->is_written ||
-		    !owner_is_at_or_below(name->owner, key_subtree()))
+	for (const struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
+		if (!name->is_written || !owner_is_at_or_below(name->owner, key_subtree()))
 			continue;
 		enum status status = check_record(validation, name);
 		if (status != OK)

@@ -39,8 +39,7 @@ MUST_CHECK enum status key_rule_actor(struct validation *validation);
  * prescan_check has passed the change.
  * @return see validation.h.
  */
-MUST_CHECK enum status key_rule_change(struct validation *validation,
-    size_t at);
+MUST_CHECK enum status key_rule_change(struct validation *validation, size_t at);
 
 /*
  * Revoke the descendants of the keys that the request revokes, and name them in

@@ -13,11 +13,9 @@
 #include <string.h>
 
 static enum status
-refuse(struct validation *validation, size_t at, struct blob owner,
-    const char *why)
+refuse(struct validation *validation, size_t at, struct blob owner, const char *why)
 {
-	return validation_refuse_name(validation, at, ERROR_CODE_LOCKED, owner,
-	    "%s", why);
+	return validation_refuse_name(validation, at, ERROR_CODE_LOCKED, owner, "%s", why);
 }
 
 bool
@@ -39,36 +37,31 @@ has_lock(struct blob rrsets, const char *wanted)
 	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
 		return false;
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (attribute_is(rdata, ATTRIBUTE_LOCK, &value) &&
-		    blob_is(value, wanted))
+		if (attribute_is(rdata, ATTRIBUTE_LOCK, &value) && blob_is(value, wanted))
 			return true;
 	}
 	return false;
 }
 
 enum status
-lock_rule_add(struct validation *validation, struct write_set_name *name,
-    size_t at, struct blob value)
+lock_rule_add(
+    struct validation *validation, struct write_set_name *name, size_t at, struct blob value)
 {
 	/* refuse even with _force: an unknown lock would protect nothing */
 	if (!blob_is(value, "port") && !blob_is(value, "all"))
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_INVALID_VALUE, name->owner,
+		return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE, name->owner,
 		    "a lock is lock=port or lock=all");
-	if (blob_is(value, "port") &&
-	    write_set_class(name)->kind != NAME_NUMBER)
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_INVALID_VALUE, name->owner,
+	if (blob_is(value, "port") && write_set_class(name)->kind != NAME_NUMBER)
+		return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE, name->owner,
 		    "lock=port is for numbers, not for blocks");
 	if (validation_is_privileged(validation))
 		return OK;
 	if (!blob_is(value, "port"))
-		return refuse(validation, at, name->owner,
-		    "only the authority sets lock=all");
+		return refuse(validation, at, name->owner, "only the authority sets lock=all");
 	if (validation_has_pin(validation, name->owner))
 		return OK;
-	return refuse(validation, at, name->owner,
-	    "its subscriber locks it, so this needs the number's PIN");
+	return refuse(
+	    validation, at, name->owner, "its subscriber locks it, so this needs the number's PIN");
 }
 
 static enum status
@@ -80,8 +73,7 @@ is_carrier_frozen(bool *out, struct validation *validation, struct blob ocn)
 	if (!ocn_is_valid(ocn))
 		return OK;
 	const struct owner owner = ocn_owner(ocn);
-	enum status status = write_set_get(&carrier, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&carrier, &validation->write_set, owner_blob(&owner));
 	*out = status == OK && has_lock(carrier->before.rrsets, "all");
 	return status;
 }
@@ -91,12 +83,11 @@ lock_rule_actor(struct validation *validation)
 {
 	bool is_locked;
 
-	enum status status = is_carrier_frozen(&is_locked, validation,
-	    validation_ocn(validation));
+	enum status status = is_carrier_frozen(&is_locked, validation, validation_ocn(validation));
 	if (status != OK || !is_locked)
 		return status;
-	return validation_refuse(validation, 0, ERROR_CODE_LOCKED,
-	    "the authority has frozen this carrier");
+	return validation_refuse(
+	    validation, 0, ERROR_CODE_LOCKED, "the authority has frozen this carrier");
 }
 
 /* Whether the authority has frozen a number or block: directly, through its
@@ -107,8 +98,7 @@ is_frozen(bool *out, struct validation *validation, struct write_set_name *name)
 	struct lineage lineage;
 
 	*out = has_lock(write_set_before(name), "all");
-	enum status status = lineage_find(&lineage, &validation->write_set,
-	    name, BEFORE);
+	enum status status = lineage_find(&lineage, &validation->write_set, name, BEFORE);
 	if (status != OK || lineage.carrier == NULL)
 		return status;
 	*out = *out || has_lock(lineage.carrier->before.rrsets, "all");
@@ -123,8 +113,7 @@ lock_rule_frozen(struct validation *validation, size_t at, struct blob owner)
 	struct write_set_name *name;
 	bool is_locked;
 
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner);
+	enum status status = write_set_get(&name, &validation->write_set, owner);
 	if (status == OK)
 		status = is_frozen(&is_locked, validation, name);
 	if (status != OK || !is_locked)
@@ -154,8 +143,7 @@ lock_rule_check(struct validation *validation)
 			break;
 		case NAME_PIN:
 		case NAME_CODE:
-			status = lock_rule_frozen(validation, i,
-			    owner_parent(owner));
+			status = lock_rule_frozen(validation, i, owner_parent(owner));
 			break;
 		default:
 			break;
@@ -173,26 +161,23 @@ lock_rule_check_inside(struct validation *validation)
 
 	if (validation_is_privileged(validation))
 		return OK;
-	for (struct write_set_name *name = write_set->names; name != NULL;
-	     name = name->next) {
+	for (struct write_set_name *name = write_set->names; name != NULL; name = name->next) {
 		struct holder before;
 		struct holder now;
-		if (name->is_targeted ||
-		    !(name->is_written || name->is_followed))
+		if (name->is_targeted || !(name->is_written || name->is_followed))
 			continue;
 		const enum name_kind kind = write_set_class(name)->kind;
 		if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||
 		    !has_lock(name->before.rrsets, "all"))
 			continue;
-		enum status status = holder_find(&before, write_set, name,
-		    BEFORE);
+		enum status status = holder_find(&before, write_set, name, BEFORE);
 		if (status == OK)
 			status = holder_find(&now, write_set, name, NOW);
 		if (status != OK)
 			return status;
 		if (!holder_same(&before, &now) || before.is_own != now.is_own)
-			return refuse(validation, name->change, name->owner,
-			    "the authority has frozen it");
+			return refuse(
+			    validation, name->change, name->owner, "the authority has frozen it");
 	}
 	return OK;
 }
@@ -200,13 +185,11 @@ lock_rule_check_inside(struct validation *validation)
 bool
 lock_rule_is_port_locked(const struct write_set_name *number)
 {
-	return number->before_release.len == 0 &&
-	    has_lock(number->before.rrsets, "port");
+	return number->before_release.len == 0 && has_lock(number->before.rrsets, "port");
 }
 
 bool
-lock_rule_has(const struct write_set_name *name, const char *lock,
-    enum moment moment)
+lock_rule_has(const struct write_set_name *name, const char *lock, enum moment moment)
 {
 	struct blob value;
 
@@ -214,8 +197,7 @@ lock_rule_has(const struct write_set_name *name, const char *lock,
 		return has_lock(write_set_before(name), lock);
 	if (!name->is_decoded)
 		return has_lock(name->now.rrsets, lock);
-	for (const struct write_set_rrset *set = name->sets; set != NULL;
-	     set = set->next) {
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next) {
 		for (const struct write_set_record *one = set->records;
 		     set->type == TYPE_TXT && one != NULL; one = one->next) {
 			if (attribute_is(one->rdata, ATTRIBUTE_LOCK, &value) &&
@@ -229,8 +211,7 @@ lock_rule_has(const struct write_set_name *name, const char *lock,
 bool
 lock_rule_adds(const struct write_set_name *number, const char *lock)
 {
-	return lock_rule_has(number, lock, NOW) &&
-	    !lock_rule_has(number, lock, BEFORE);
+	return lock_rule_has(number, lock, NOW) && !lock_rule_has(number, lock, BEFORE);
 }
 
 bool
@@ -241,16 +222,13 @@ lock_rule_is_added(const struct write_set_name *number)
 
 /* Whether the holder agrees to the port of a locked number, or still has to. */
 static bool
-is_by_holder(const struct validation *validation,
-    const struct write_set_name *name)
+is_by_holder(const struct validation *validation, const struct write_set_name *name)
 {
 	const struct port_order *order = validation->order;
 
 	if (validation->is_stored_port)
-		return order->proof == ORDER_UNPROVEN ||
-		    order->proof == ORDER_BY_APPROVAL ||
-		    (order->proof == ORDER_BY_CODE && !order->ends_with_pin &&
-			name->is_in_order);
+		return order->proof == ORDER_UNPROVEN || order->proof == ORDER_BY_APPROVAL ||
+		    (order->proof == ORDER_BY_CODE && !order->ends_with_pin && name->is_in_order);
 	return validation_has_code(validation, name->owner) &&
 	    name->code_maker != CODE_BY_SUBSCRIBER;
 }
@@ -259,11 +237,10 @@ enum status
 lock_rule_port(struct validation *validation, const struct write_set_name *name)
 {
 	if (has_lock(write_set_before(name), "all"))
-		return refuse(validation, name->change, name->owner,
-		    "the authority has frozen it");
+		return refuse(validation, name->change, name->owner, "the authority has frozen it");
 	if (!lock_rule_is_port_locked(name) || is_by_holder(validation, name))
 		return OK;
 	return refuse(validation, name->change, name->owner,
-	    "it is locked: it ports only with a port code that its holder "
-	    "gives out for this number");
+	    "it is locked: it ports only with a port code that its holder gives out for this "
+	    "number");
 }

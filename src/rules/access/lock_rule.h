@@ -28,8 +28,8 @@
  * @param at index of the change. @param value of lock=, valid.
  * @return see validation.h.
  */
-MUST_CHECK enum status lock_rule_add(struct validation *validation,
-    struct write_set_name *name, size_t at, struct blob value);
+MUST_CHECK enum status lock_rule_add(
+    struct validation *validation, struct write_set_name *name, size_t at, struct blob value);
 
 /* Refuse the request of a frozen carrier. @return see validation.h. */
 MUST_CHECK enum status lock_rule_actor(struct validation *validation);
@@ -48,8 +48,7 @@ MUST_CHECK enum status lock_rule_check(struct validation *validation);
 bool lock_rule_is_port_locked(const struct write_set_name *number);
 
 /* Whether a name itself has a lock: "port" or "all". It may have both. */
-bool lock_rule_has(const struct write_set_name *name, const char *lock,
-    enum moment moment);
+bool lock_rule_has(const struct write_set_name *name, const char *lock, enum moment moment);
 
 /* Whether a number has a lock now that it did not have before the request. */
 bool lock_rule_is_added(const struct write_set_name *number);
@@ -59,15 +58,15 @@ bool lock_rule_adds(const struct write_set_name *number, const char *lock);
 
 /* Refuse if the authority has frozen a number or block.
  * @param at index of the change. @return see validation.h. */
-MUST_CHECK enum status lock_rule_frozen(struct validation *validation,
-    size_t at, struct blob owner);
+MUST_CHECK enum status lock_rule_frozen(
+    struct validation *validation, size_t at, struct blob owner);
 
 /*
  * Check that no lock prevents a carrier's port.
  * @return see validation.h.
  */
-MUST_CHECK enum status lock_rule_port(struct validation *validation,
-    const struct write_set_name *name);
+MUST_CHECK enum status lock_rule_port(
+    struct validation *validation, const struct write_set_name *name);
 
 /* After kept_routes_apply: refuse a carrier's request if a frozen extension or
  * part of a block would go along with the name around it. */

@@ -24,8 +24,8 @@
  * @param name_of builds that name: pin_owner or attempts_owner.
  */
 static enum status
-private_name(struct write_set_name **out, struct validation *validation,
-    struct blob number, void (*name_of)(struct owner *out, struct blob number))
+private_name(struct write_set_name **out, struct validation *validation, struct blob number,
+    void (*name_of)(struct owner *out, struct blob number))
 {
 	struct owner owner;
 
@@ -49,18 +49,16 @@ check_stale(struct validation *validation, const struct pin_result *result)
 
 	if (result->outcome == PIN_IS_CODE || result->outcome == PIN_SKIPPED)
 		return OK;
-	enum status status = private_name(&name, validation, result->number,
-	    pin_owner);
+	enum status status = private_name(&name, validation, result->number, pin_owner);
 	if (status == OK && pin_read(&pin, name->before.rrsets) == OK)
 		id = pin_id(&pin);
 	if (status == OK && result->outcome == PIN_NOT_CHECKED)
-		status = attempts_rule_was_in_backoff(&is_good, validation,
-		    result->number);
+		status = attempts_rule_was_in_backoff(&is_good, validation, result->number);
 	if (status != OK || (is_good && id == result->verifier))
 		return status;
 	validation->out->validated = VALIDATED_STALE;
-	return validation_refuse_name(validation, 0, ERROR_CODE_PIN_WRONG,
-	    result->number, "its PIN has to be checked again");
+	return validation_refuse_name(
+	    validation, 0, ERROR_CODE_PIN_WRONG, result->number, "its PIN has to be checked again");
 }
 
 /* The result of one PIN or port code. */
@@ -76,77 +74,67 @@ struct pin_test {
  * every number.
  */
 static enum status
-try_code(struct pin_test *out, struct validation *validation,
-    const struct pin_result *result)
+try_code(struct pin_test *out, struct validation *validation, const struct pin_result *result)
 {
 	struct write_set_name *number;
 	struct code_record code;
 
-	enum status status = private_name(&out->attempts, validation,
-	    result->number, pin_owner);
+	enum status status = private_name(&out->attempts, validation, result->number, pin_owner);
 	if (status != OK)
 		return status;
 	out->counts = code_read(&code, out->attempts->before.rrsets) == OK &&
 	    validation->env->now_ms < code.until_ms;
 	out->is_good = out->counts && code.id == result->verifier;
 	if (out->is_good &&
-	    (status = write_set_get(&number, &validation->write_set,
-		 result->number)) == OK)
+	    (status = write_set_get(&number, &validation->write_set, result->number)) == OK)
 		number->code_maker = (uint8_t)code.maker;
 	return status;
 }
 
 static enum status
-try_pin(struct pin_test *out, struct validation *validation,
-    const struct pin_result *result)
+try_pin(struct pin_test *out, struct validation *validation, const struct pin_result *result)
 {
 	struct holder holder;
 
 	out->is_good = result->outcome == PIN_IS_RIGHT && result->verifier != 0;
-	enum status status = holder_find_at(&holder, &validation->write_set,
-	    result->number, BEFORE);
+	enum status status =
+	    holder_find_at(&holder, &validation->write_set, result->number, BEFORE);
 	if (status != OK)
 		return status;
 	out->counts = holder.ocn.len > 0 || (holder.ages && holder.is_own);
-	return private_name(&out->attempts, validation, result->number,
-	    attempts_owner);
+	return private_name(&out->attempts, validation, result->number, attempts_owner);
 }
 
 /* @param is_barred see attempts_rule_shared. */
 static enum status
-check_pin_result(bool *is_barred, struct validation *validation,
-    const struct pin_result *result)
+check_pin_result(bool *is_barred, struct validation *validation, const struct pin_result *result)
 {
 	struct pin_test test;
 
 	if (result->outcome == PIN_SKIPPED)
-		return validation_refuse_name(validation, 0, ERROR_CODE_LIMIT,
-		    result->number,
-		    "too many of the numbers got their PINs separately: "
-		    "name fewer, or use a port code");
-	enum status status = result->outcome == PIN_IS_CODE ?
-	    try_code(&test, validation, result) :
-	    try_pin(&test, validation, result);
+		return validation_refuse_name(validation, 0, ERROR_CODE_LIMIT, result->number,
+		    "too many of the numbers got their PINs separately: name fewer, or use a port "
+		    "code");
+	enum status status = result->outcome == PIN_IS_CODE ? try_code(&test, validation, result) :
+							      try_pin(&test, validation, result);
 	if (status != OK)
 		return status;
 	/* the authority needs no PIN, and its wrong ones are not counted */
 	if (validation_is_privileged(validation))
-		return test.is_good ? OK :
-				      attempts_rule_refuse(validation, result);
+		return test.is_good ? OK : attempts_rule_refuse(validation, result);
 	if (!test.counts)
 		return attempts_rule_refuse(validation, result);
 	if (subscriber_rule_is_subscriber(validation))
-		return test.is_good ? OK :
-				      attempts_rule_unauthenticated(validation,
-					  result, test.attempts);
+		return test.is_good ?
+		    OK :
+		    attempts_rule_unauthenticated(validation, result, test.attempts);
 	status = attempts_rule_backoff(validation, result, test.attempts);
 	if (status == OK)
 		status = attempts_rule_shared(is_barred, validation, result);
 	if (status != OK)
 		return status;
-	return test.is_good && !*is_barred ?
-	    attempts_rule_right(validation, test.attempts) :
-	    attempts_rule_wrong(validation, result, test.attempts);
+	return test.is_good && !*is_barred ? attempts_rule_right(validation, test.attempts) :
+					     attempts_rule_wrong(validation, result, test.attempts);
 }
 
 /* All wrong PINs are counted, but the client gets the error of the first. */
@@ -159,8 +147,7 @@ pin_rule_results(struct validation *validation)
 
 	/* check before anything is counted, because the request is retried */
 	for (size_t i = 0; i < request->n_pin_results; i++) {
-		enum status status = check_stale(validation,
-		    &request->pin_results[i]);
+		enum status status = check_stale(validation, &request->pin_results[i]);
 		if (status != OK)
 			return status;
 	}
@@ -171,8 +158,8 @@ pin_rule_results(struct validation *validation)
 		enum error_code error_code = out->error_code;
 		struct reason reason = out->reason;
 		struct subject subject = out->subject;
-		enum status status = check_pin_result(&is_barred, validation,
-		    &request->pin_results[i]);
+		enum status status =
+		    check_pin_result(&is_barred, validation, &request->pin_results[i]);
 		if (status != OK && status != ERR_REFUSED)
 			return status;
 		if (first == OK) {
@@ -201,9 +188,8 @@ code_begin(struct validation *validation, const struct request_rr *rr)
 	if (subscriber_rule_is_subscriber(validation))
 		code.maker = CODE_BY_SUBSCRIBER;
 	else
-		code.maker = validation_is_privileged(validation) ?
-		    CODE_BY_AUTHORITY :
-		    CODE_BY_HOLDER;
+		code.maker =
+		    validation_is_privileged(validation) ? CODE_BY_AUTHORITY : CODE_BY_HOLDER;
 	code_encode(rdata, &code);
 	return (struct blob){ rdata, CODE_RDATA_LEN };
 }
@@ -227,8 +213,7 @@ void_code(struct validation *validation, struct blob number, bool is_any)
 	struct owner owner;
 
 	pin_owner(&owner, number);
-	enum status status = write_set_lookup(&pin, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_lookup(&pin, &validation->write_set, owner_blob(&owner));
 	if (status != OK || pin == NULL)
 		return status;
 	const struct write_set_rrset *set =
@@ -261,13 +246,10 @@ pin_rule_change(struct validation *validation, size_t at)
 	enum status status = private_name(&pin, validation, number, pin_owner);
 	if (status != OK)
 		return status;
-	struct pin_change *change = arena_alloc(validation->arena,
-	    sizeof *change);
-	*change = (struct pin_change){ .next = validation->pins,
-		.number = number,
-		.pin = pin,
-		.type = type,
-		.at = at };
+	struct pin_change *change = arena_alloc(validation->arena, sizeof *change);
+	*change = (struct pin_change){
+		.next = validation->pins, .number = number, .pin = pin, .type = type, .at = at
+	};
 	validation->pins = change;
 	if (is_code)
 		remove_code(write_set, pin);
@@ -293,43 +275,35 @@ check_change(struct validation *validation, const struct pin_change *change)
 	struct holder holder;
 
 	bool is_set = write_set_has_type(change->pin, change->type);
-	enum status status = write_set_get(&number, &validation->write_set,
-	    change->number);
+	enum status status = write_set_get(&number, &validation->write_set, change->number);
 	if (status == OK)
-		status = holder_find(&holder, &validation->write_set, number,
-		    NOW);
+		status = holder_find(&holder, &validation->write_set, number, NOW);
 	if (status == OK)
 		status = aging_find_last(&holder, validation, number);
 	/* a carrier that releases a number may delete its PIN, too */
 	if (status == OK && !is_set && holder.ocn.len == 0)
-		status = holder_find(&holder, &validation->write_set, number,
-		    BEFORE);
+		status = holder_find(&holder, &validation->write_set, number, BEFORE);
 	if (status != OK)
 		return status;
 	if (is_set && holder.ocn.len == 0)
-		return validation_refuse_name(validation, change->at,
-		    ERROR_CODE_NOT_ALLOCATED, change->number,
-		    "nobody holds it, so it has no PIN and no port code");
+		return validation_refuse_name(validation, change->at, ERROR_CODE_NOT_ALLOCATED,
+		    change->number, "nobody holds it, so it has no PIN and no port code");
 	bool is_subscriber = subscriber_rule_is_subscriber(validation);
 	if (is_subscriber && is_set && change->type == TYPE_CODE_RECORD &&
 	    (lock_rule_is_port_locked(number) || lock_rule_is_added(number)))
-		return validation_refuse_name(validation, change->at,
-		    ERROR_CODE_LOCKED, change->number,
-		    "while it is locked its carrier gives out port codes");
+		return validation_refuse_name(validation, change->at, ERROR_CODE_LOCKED,
+		    change->number, "while it is locked its carrier gives out port codes");
 	if (!validation_is_privileged(validation) && !is_subscriber &&
 	    !validation_acts_for(validation, holder.ocn))
-		return validation_refuse_name(validation, change->at,
-		    ERROR_CODE_NOT_HOLDER, change->number,
-		    "only its holder sets its PIN and port code");
+		return validation_refuse_name(validation, change->at, ERROR_CODE_NOT_HOLDER,
+		    change->number, "only its holder sets its PIN and port code");
 	if (is_set)
-		status = numbering_rule_length(validation, change->at,
-		    change->number);
-	if (status == OK && is_set &&
-	    numbering_of(number, NOW).kind != NUMBERING_ASSIGNMENT)
-		return validation_refuse_name(validation, change->at,
-		    ERROR_CODE_INVALID_VALUE, change->number,
-		    "blocks and extensions have no PIN or port code: name each "
-		    "of the subscriber's numbers");
+		status = numbering_rule_length(validation, change->at, change->number);
+	if (status == OK && is_set && numbering_of(number, NOW).kind != NUMBERING_ASSIGNMENT)
+		return validation_refuse_name(validation, change->at, ERROR_CODE_INVALID_VALUE,
+		    change->number,
+		    "blocks and extensions have no PIN or port code: name each of the subscriber's "
+		    "numbers");
 	if (status != OK || change->type == TYPE_CODE_RECORD)
 		return status;
 	status = void_code(validation, change->number, false);
@@ -340,8 +314,7 @@ check_change(struct validation *validation, const struct pin_change *change)
 	if (status != OK || !is_set)
 		return status;
 	/* the counters refer to the old PIN */
-	status = private_name(&attempts, validation, change->number,
-	    attempts_owner);
+	status = private_name(&attempts, validation, change->number, attempts_owner);
 	if (status == OK)
 		write_set_clear(&validation->write_set, attempts);
 	return status;
@@ -353,8 +326,8 @@ pin_rule_check(struct validation *validation)
 	enum status status = OK;
 	struct blob date;
 
-	for (const struct pin_change *change = validation->pins;
-	     change != NULL && status == OK; change = change->next)
+	for (const struct pin_change *change = validation->pins; change != NULL && status == OK;
+	     change = change->next)
 		status = check_change(validation, change);
 	/* Compare the records, so that an undo or an import counts, too. */
 	for (struct write_set_name *name = validation->write_set.names;
@@ -363,12 +336,11 @@ pin_rule_check(struct validation *validation)
 		    (write_set_class(name)->kind != NAME_NUMBER &&
 			write_set_class(name)->kind != NAME_BLOCK))
 			continue;
-		bool is_reinstated = attribute_in(name->before.rrsets,
-					 ATTRIBUTE_AGING_UNTIL, &date) &&
+		bool is_reinstated =
+		    attribute_in(name->before.rrsets, ATTRIBUTE_AGING_UNTIL, &date) &&
 		    !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date);
 		if (is_reinstated || lock_rule_is_added(name))
-			status = void_code(validation, name->owner,
-			    is_reinstated);
+			status = void_code(validation, name->owner, is_reinstated);
 	}
 	return status;
 }
@@ -376,31 +348,27 @@ pin_rule_check(struct validation *validation)
 enum status
 pin_rule_void(struct validation *validation, struct blob number)
 {
-	static const uint16_t types[] = { TYPE_PIN_RECORD, TYPE_CODE_RECORD,
-		TYPE_ACCOUNT_RECORD };
+	static const uint16_t types[] = { TYPE_PIN_RECORD, TYPE_CODE_RECORD, TYPE_ACCOUNT_RECORD };
 	struct write_set_name *pin;
 	struct write_set_name *attempts;
 	struct owner owner;
 
 	attempts_owner(&owner, number);
-	enum status status = write_set_lookup(&attempts, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status =
+	    write_set_lookup(&attempts, &validation->write_set, owner_blob(&owner));
 	if (status == OK && attempts != NULL)
 		write_set_clear(&validation->write_set, attempts);
 	pin_owner(&owner, number);
 	if (status == OK)
-		status = write_set_lookup(&pin, &validation->write_set,
-		    owner_blob(&owner));
+		status = write_set_lookup(&pin, &validation->write_set, owner_blob(&owner));
 	if (status != OK || pin == NULL)
 		return status;
-	write_set_remove_type(&validation->write_set, pin,
-	    TYPE_ATTEMPTS_RECORD);
+	write_set_remove_type(&validation->write_set, pin, TYPE_ATTEMPTS_RECORD);
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		const struct write_set_rrset *set =
 		    write_set_find(&validation->write_set, pin, types[i]);
 		if (set != NULL && !set->records->is_added)
-			write_set_remove_type(&validation->write_set, pin,
-			    types[i]);
+			write_set_remove_type(&validation->write_set, pin, types[i]);
 	}
 	status = attempts_rule_forget(validation, pin);
 	return status == OK ? sign_out_rule_forget(validation, pin) : status;
@@ -409,8 +377,7 @@ pin_rule_void(struct validation *validation, struct blob number)
 enum status
 pin_rule_port(struct validation *validation, struct blob number)
 {
-	const struct pin_result *result = validation_pin_result(validation,
-	    number);
+	const struct pin_result *result = validation_pin_result(validation, number);
 
 	enum status status = pin_rule_void(validation, number);
 	if (status != OK || result == NULL || result->outcome != PIN_IS_RIGHT ||

@@ -38,8 +38,7 @@ MUST_CHECK enum status pin_rule_results(struct validation *validation);
  * Apply a change at _pin.N or _code.N. prescan_check has passed it.
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_change(struct validation *validation,
-    size_t at);
+MUST_CHECK enum status pin_rule_change(struct validation *validation, size_t at);
 
 /*
  * After all changes, check that only the holder has set PINs and codes. Reset
@@ -54,26 +53,22 @@ MUST_CHECK enum status pin_rule_check(struct validation *validation);
  * attempts_rule_port if its PIN was presented.
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_port(struct validation *validation,
-    struct blob number);
+MUST_CHECK enum status pin_rule_port(struct validation *validation, struct blob number);
 
 /*
  * Void the PIN, the port code and the counters of a number that changes holder.
  * Those that this request sets remain.
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_void(struct validation *validation,
-    struct blob number);
+MUST_CHECK enum status pin_rule_void(struct validation *validation, struct blob number);
 
 /* Remove the port code that an order has used. @return see validation.h. */
-MUST_CHECK enum status pin_rule_spend_code(struct validation *validation,
-    struct blob number);
+MUST_CHECK enum status pin_rule_spend_code(struct validation *validation, struct blob number);
 
 /*
  * Remove all private records of a number that is released.
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_remove_all(struct validation *validation,
-    struct blob number);
+MUST_CHECK enum status pin_rule_remove_all(struct validation *validation, struct blob number);
 
 #endif

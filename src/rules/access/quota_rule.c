@@ -19,8 +19,7 @@
 static struct blob
 whois_subject(struct blob owner)
 {
-	return (struct blob){ owner.data + whois_subtree.len,
-		owner.len - whois_subtree.len };
+	return (struct blob){ owner.data + whois_subtree.len, owner.len - whois_subtree.len };
 }
 
 /* Charge whois data to the holder's account. There is no account if the data
@@ -34,12 +33,10 @@ set_account(struct validation *validation, struct write_set_name *whois)
 	write_set_remove_type(write_set, whois, TYPE_ACCOUNT_RECORD);
 	if (!write_set_has_explicit(whois))
 		return OK;
-	enum status status = holder_find_at(&holder, write_set,
-	    whois_subject(whois->owner), NOW);
+	enum status status = holder_find_at(&holder, write_set, whois_subject(whois->owner), NOW);
 	if (status != OK || !ocn_is_valid(holder.ocn))
 		return status;
-	const struct record account = { .type = TYPE_ACCOUNT_RECORD,
-		.rdata = holder.ocn };
+	const struct record account = { .type = TYPE_ACCOUNT_RECORD, .rdata = holder.ocn };
 	return write_set_put(write_set, whois, &account);
 }
 
@@ -49,10 +46,8 @@ quota_rule_port(struct validation *validation, struct blob number)
 	const struct owner owner = owner_join(whois_subtree, number);
 	struct write_set_name *whois;
 
-	enum status status = write_set_lookup(&whois, &validation->write_set,
-	    owner_blob(&owner));
-	return status == OK && whois != NULL ? set_account(validation, whois) :
-					       status;
+	enum status status = write_set_lookup(&whois, &validation->write_set, owner_blob(&owner));
+	return status == OK && whois != NULL ? set_account(validation, whois) : status;
 }
 
 /* --- limits of one name */
@@ -80,13 +75,11 @@ data_len(const struct write_set_name *name, bool *is_added)
 	size_t len = 0;
 
 	*is_added = false;
-	for (const struct write_set_rrset *set = name->sets; set != NULL;
-	     set = set->next) {
-		if (set->type == TYPE_ACCOUNT_RECORD ||
-		    set->type == TYPE_NUMBERING)
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next) {
+		if (set->type == TYPE_ACCOUNT_RECORD || set->type == TYPE_NUMBERING)
 			continue;
-		for (const struct write_set_record *record = set->records;
-		     record != NULL; record = record->next) {
+		for (const struct write_set_record *record = set->records; record != NULL;
+		     record = record->next) {
 			len += record->rdata.len;
 			*is_added = *is_added || record->is_added;
 		}
@@ -113,35 +106,29 @@ data_len_before(const struct write_set_name *name)
 /* Refuse too much data at a name. A port leaves room for the records that it
  * keeps, because the losing carrier may add them after the order. */
 static enum status
-check_size(struct validation *validation, struct write_set_name *name,
-    size_t len)
+check_size(struct validation *validation, struct write_set_name *name, size_t len)
 {
 	const enum name_kind kind = write_set_class(name)->kind;
-	const struct write_set_rrset
-	    *set = write_set_find(&validation->write_set, name, TYPE_TXT);
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_TXT);
 	size_t n = 0;
 
 	if (kind == NAME_NUMBER && set != NULL) {
-		for (const struct write_set_record *one = set->records;
-		     one != NULL; one = one->next) {
-			if (!attribute_record_has(TYPE_TXT, one->rdata,
-				SURVIVES_PORT))
+		for (const struct write_set_record *one = set->records; one != NULL;
+		     one = one->next) {
+			if (!attribute_record_has(TYPE_TXT, one->rdata, SURVIVES_PORT))
 				n++;
 			else if (!one->is_added)
 				len -= one->rdata.len;
 		}
 	}
 	if (name->is_replaced && n > RRSET_RECORDS_MAX - PORT_KEPT_MAX)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_LIMIT, name->owner,
-		    "a port sets at most %d attributes",
+		return validation_refuse_name(validation, name->change, ERROR_CODE_LIMIT,
+		    name->owner, "a port sets at most %d attributes",
 		    RRSET_RECORDS_MAX - PORT_KEPT_MAX);
 	if (len <= data_max(kind))
 		return OK;
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_LIMIT, name->owner,
-	    "%zu bytes of data, but the limit there is %zu", len,
-	    data_max(kind));
+	return validation_refuse_name(validation, name->change, ERROR_CODE_LIMIT, name->owner,
+	    "%zu bytes of data, but the limit there is %zu", len, data_max(kind));
 }
 
 /* --- the carrier's quota */
@@ -155,8 +142,7 @@ find_quota(unsigned *percent, struct validation *validation, const char *ocn)
 	struct blob value;
 
 	*percent = 0;
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&name, &validation->write_set, owner_blob(&owner));
 	if (status == OK && attribute_now(name, ATTRIBUTE_QUOTA, &value))
 		(void)quota_read(percent, value);
 	return status;
@@ -173,9 +159,8 @@ struct growth {
  * @param max the default quota.
  * @param whole what `quota=` is a percentage of. */
 static enum status
-check_quota(struct validation *validation, const char *ocn,
-    const struct growth *growth, const char *what, uint64_t used, uint64_t max,
-    uint64_t whole)
+check_quota(struct validation *validation, const char *ocn, const struct growth *growth,
+    const char *what, uint64_t used, uint64_t max, uint64_t whole)
 {
 	unsigned percent;
 
@@ -190,34 +175,31 @@ check_quota(struct validation *validation, const char *ocn,
 	if (used / (growth->bytes > 0 ? 1 : QUOTA_REPLACE) <= max)
 		return OK;
 	return validation_refuse(validation, growth->at, ERROR_CODE_QUOTA,
-	    "the records of %s use %llu MiB of %s, which exceeds its quota; "
-	    "delete something, or ask the authority for a larger quota "
-	    "(released numbers count while they are aging)",
+	    "the records of %s use %llu MiB of %s, which exceeds its quota; delete something, or "
+	    "ask the authority for a larger quota (released numbers count while they are aging)",
 	    ocn, (unsigned long long)(used >> 20), what);
 }
 
 /* Refuse if the carrier's recent changes exceed its history quota. */
 static enum status
-check_history(struct validation *validation, const char *ocn, size_t at,
-    const struct carrier_usage *usage)
+check_history(
+    struct validation *validation, const char *ocn, size_t at, const struct carrier_usage *usage)
 {
 	unsigned percent;
 
 	/* An order that the quota has admitted must not fail when it is due. */
-	if (validation->is_stored_port &&
-	    validation->command->verb != VERB_ORDER)
+	if (validation->is_stored_port && validation->command->verb != VERB_ORDER)
 		return OK;
 	if (usage->history_bytes <= usage->disk_free / 100)
 		return OK;
 	enum status status = find_quota(&percent, validation, ocn);
-	uint64_t max = percent > 0 ? usage->disk_free / 100 * percent :
-				     usage->disk_free / QUOTA_HISTORY;
+	uint64_t max =
+	    percent > 0 ? usage->disk_free / 100 * percent : usage->disk_free / QUOTA_HISTORY;
 	if (status != OK || usage->history_bytes <= max)
 		return status;
 	return validation_refuse(validation, at, ERROR_CODE_QUOTA,
-	    "the changes of %s have added %llu KiB to the history in a day, "
-	    "which exceeds its quota; wait for an hour, or ask the authority "
-	    "for a larger quota",
+	    "the changes of %s have added %llu KiB to the history in a day, which exceeds its "
+	    "quota; wait for an hour, or ask the authority for a larger quota",
 	    ocn, (unsigned long long)(usage->history_bytes >> 10));
 }
 
@@ -235,15 +217,14 @@ quota_rule_history(struct validation *validation)
 }
 
 static enum status
-check_growth(struct validation *validation, const char *ocn,
-    const struct growth *public, const struct growth *private)
+check_growth(struct validation *validation, const char *ocn, const struct growth *public,
+    const struct growth *private)
 {
 	const struct quotas_view *quotas = &validation->env->quotas;
 	struct carrier_usage usage;
 	enum status status = OK;
 
-	if (quotas->find == NULL ||
-	    validation->request->actor.role != ROLE_CARRIER ||
+	if (quotas->find == NULL || validation->request->actor.role != ROLE_CARRIER ||
 	    (!public->is_added && !private->is_added))
 		return OK;
 	quotas->find(quotas->arg, ocn, &usage);
@@ -251,9 +232,8 @@ check_growth(struct validation *validation, const char *ocn,
 	const struct growth both = { .bytes = public->bytes + private->bytes,
 		.at = private->is_added ? private->at : public->at };
 	if (public->is_added)
-		status = check_quota(validation, ocn, public, "memory",
-		    usage.image_bytes, usage.image_free * QUOTA_IMAGE,
-		    usage.image_max);
+		status = check_quota(validation, ocn, public, "memory", usage.image_bytes,
+		    usage.image_free * QUOTA_IMAGE, usage.image_max);
 	if (status != OK)
 		return status;
 	status = check_quota(validation, ocn, &both, "disk", usage.disk_bytes,
@@ -262,9 +242,8 @@ check_growth(struct validation *validation, const char *ocn,
 		status = check_history(validation, ocn, both.at, &usage);
 	if (status == ERR_REFUSED && usage.disk_of != NULL) {
 		const struct reason reason = validation->out->reason;
-		reason_set(&validation->out->reason,
-		    "registrar %s has little disk space: %s", usage.disk_of,
-		    reason.text);
+		reason_set(&validation->out->reason, "registrar %s has little disk space: %s",
+		    usage.disk_of, reason.text);
 	}
 	return status;
 }
@@ -278,8 +257,7 @@ is_released(const struct write_set_name *name)
 {
 	struct blob date;
 
-	return name->before.rrsets.len > 0 &&
-	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date);
+	return name->before.rrsets.len > 0 && attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date);
 }
 
 /* Port codes are charged to the carrier that issues them. They are small and
@@ -303,18 +281,16 @@ quota_rule_apply(struct validation *validation)
 	struct growth private = { .is_added = gives_code(validation) };
 
 	/* Names loaded during the loop are prepended, so it skips them. */
-	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
 		if (!name->is_written ||
-		    (!name->is_targeted && !name->is_reverted &&
-			!name->gets_private_data) ||
+		    (!name->is_targeted && !name->is_reverted && !name->gets_private_data) ||
 		    is_released(name))
 			continue;
 		enum name_kind kind = write_set_class(name)->kind;
 		bool is_whois = kind == NAME_WHOIS_NUMBER;
-		enum status status = is_whois && name->is_targeted ?
-		    set_account(validation, name) :
-		    OK;
+		enum status status =
+		    is_whois && name->is_targeted ? set_account(validation, name) : OK;
 		if (status != OK)
 			return status;
 		if (validation_is_privileged(validation))
@@ -326,21 +302,19 @@ quota_rule_apply(struct validation *validation)
 			return status;
 		struct growth *growth = is_whois ? &private : &public;
 		growth->bytes += (int64_t)len - (int64_t)data_len_before(name);
-		growth->is_added = growth->is_added || is_added ||
-		    name->before_release.len > 0;
+		growth->is_added = growth->is_added || is_added || name->before_release.len > 0;
 		if (is_added)
 			growth->at = name->change;
 	}
 	/* the quota was checked before the first part */
 	if (validation->order != NULL && validation->order->is_porting)
 		return OK;
-	enum status status = check_growth(validation,
-	    validation->request->actor.ocn, &public, &private);
+	enum status status =
+	    check_growth(validation, validation->request->actor.ocn, &public, &private);
 	if (status != OK || validation->predecessor == NULL)
 		return status;
 	/* the records are charged to the OCN that they name */
-	return check_growth(validation, validation->predecessor, &public,
-	    &private);
+	return check_growth(validation, validation->predecessor, &public, &private);
 }
 
 /* Whether a request makes events that it could repeat without adding data. */
@@ -349,18 +323,16 @@ is_repeatable(const struct validation *validation)
 {
 	for (size_t i = 0; i < validation->events.n; i++) {
 		const enum event_kind kind = validation->events.all[i].kind;
-		if (kind == EVENT_PIN_SET || kind == EVENT_KEY_MADE ||
-		    kind == EVENT_PORT_POSTPONED)
+		if (kind == EVENT_PIN_SET || kind == EVENT_KEY_MADE || kind == EVENT_PORT_POSTPONED)
 			return true;
 	}
 	/* a new TTL */
-	for (const struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
+	for (const struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
 		if (name->now.rrsets.len == name->before.rrsets.len &&
 		    (name->is_targeted || name->is_reverted) &&
 		    owner_scope(name->owner) != SCOPE_PRIVATE &&
-		    !blob_equal(name->now.rrsets, name->before.rrsets) &&
-		    !is_released(name))
+		    !blob_equal(name->now.rrsets, name->before.rrsets) && !is_released(name))
 			return true;
 	}
 	return false;
@@ -369,8 +341,7 @@ is_repeatable(const struct validation *validation)
 enum status
 quota_rule_events(struct validation *validation)
 {
-	if (validation->request->actor.role != ROLE_CARRIER ||
-	    !is_repeatable(validation))
+	if (validation->request->actor.role != ROLE_CARRIER || !is_repeatable(validation))
 		return OK;
 	return quota_rule_history(validation);
 }

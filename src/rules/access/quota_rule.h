@@ -68,7 +68,6 @@ MUST_CHECK enum status quota_rule_apply(struct validation *validation);
  * Charge the whois data of a ported number to its new holder.
  * @return see validation.h.
  */
-MUST_CHECK enum status quota_rule_port(struct validation *validation,
-    struct blob number);
+MUST_CHECK enum status quota_rule_port(struct validation *validation, struct blob number);
 
 #endif

@@ -13,8 +13,7 @@ end_session(struct validation *validation, struct owner owner, uint64_t version)
 	struct write_set_name *name;
 	struct sign_outs list;
 
-	const enum status status = write_set_get(&name, &validation->write_set,
-	    owner_blob(&owner));
+	const enum status status = write_set_get(&name, &validation->write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
 	sign_outs_read(&list, name->before.rrsets);
@@ -34,43 +33,35 @@ sign_out_rule_apply(struct validation *validation)
 	struct pin_record pin;
 	struct owner owner;
 
-	if (request->n_changes != 1 ||
-	    request->changes[0].rdata.len != sizeof(uint64_t) ||
+	if (request->n_changes != 1 || request->changes[0].rdata.len != sizeof(uint64_t) ||
 	    (validation->key == NULL &&
-		(request->n_pin_results != 1 ||
-		    result->outcome != PIN_IS_RIGHT)))
-		return validation_refuse(validation, 0,
-		    ERROR_CODE_NOT_AUTHORISED,
+		(request->n_pin_results != 1 || result->outcome != PIN_IS_RIGHT)))
+		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
 		    "a sign-out ends one session of a key or a subscriber");
 	if (validation->key != NULL)
-		return end_session(validation,
-		    sign_outs_key_owner(validation->key->owner),
+		return end_session(validation, sign_outs_key_owner(validation->key->owner),
 		    request->actor.key_version);
 	pin_owner(&owner, result->number);
-	const enum status status = write_set_get(&name, &validation->write_set,
-	    owner_blob(&owner));
+	const enum status status = write_set_get(&name, &validation->write_set, owner_blob(&owner));
 	/* a former PIN must not displace the sign-outs of the current one */
 	if (status != OK || pin_read(&pin, name->before.rrsets) != OK ||
 	    pin_id(&pin) != result->verifier)
 		return status;
-	return end_session(validation,
-	    owner_join(subscriber_sign_outs_subtree, result->number),
-	    result->verifier);
+	return end_session(
+	    validation, owner_join(subscriber_sign_outs_subtree, result->number), result->verifier);
 }
 
 enum status
-sign_out_rule_forget(struct validation *validation,
-    const struct write_set_name *pin)
+sign_out_rule_forget(struct validation *validation, const struct write_set_name *pin)
 {
 	struct write_set_name *name;
 	struct blob number;
 
 	if (pin->before.rrsets.len == 0 || !pin_number(&number, pin->owner))
 		return OK;
-	const struct owner owner = owner_join(subscriber_sign_outs_subtree,
-	    number);
-	const enum status status = write_set_lookup(&name,
-	    &validation->write_set, owner_blob(&owner));
+	const struct owner owner = owner_join(subscriber_sign_outs_subtree, number);
+	const enum status status =
+	    write_set_lookup(&name, &validation->write_set, owner_blob(&owner));
 	if (status == OK && name != NULL)
 		write_set_clear(&validation->write_set, name);
 	return status;

@@ -15,7 +15,7 @@ MUST_CHECK enum status sign_out_rule_apply(struct validation *validation);
 
 /* Delete the sign-outs of a number whose PIN ends, as its sessions do.
  * @param pin the name that has the verifier. @return OK; errors of the view. */
-MUST_CHECK enum status sign_out_rule_forget(struct validation *validation,
-    const struct write_set_name *pin);
+MUST_CHECK enum status sign_out_rule_forget(
+    struct validation *validation, const struct write_set_name *pin);
 
 #endif

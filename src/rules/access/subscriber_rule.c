@@ -14,8 +14,7 @@ subscriber_rule_is_subscriber(const struct validation *validation)
 
 	return request->actor.role == ROLE_NONE &&
 	    (request->channel == CHANNEL_LINK ||
-		(request->channel == CHANNEL_UPDATE &&
-		    request->n_pin_results > 0));
+		(request->channel == CHANNEL_UPDATE && request->n_pin_results > 0));
 }
 
 /* Whether the change adds or deletes a value of this attribute. */
@@ -36,8 +35,7 @@ subscriber_rule_allows(const struct request_rr *rr, struct blob *number)
 	*number = rr->owner;
 	switch (kind) {
 	case NAME_NUMBER:
-		return rr->rclass == CLASS_IN &&
-		    is_attribute(rr, ATTRIBUTE_LOCK);
+		return rr->rclass == CLASS_IN && is_attribute(rr, ATTRIBUTE_LOCK);
 	case NAME_WHOIS_NUMBER:
 		number->data += whois_subtree.len;
 		number->len -= whois_subtree.len;
@@ -51,8 +49,7 @@ subscriber_rule_allows(const struct request_rr *rr, struct blob *number)
 	case NAME_PORT:
 		*number = owner_parent(rr->owner);
 		return blob_is(rr->rdata, "\6cancel") ||
-		    (rr->rdata.len > 4 &&
-			memcmp(rr->rdata.data + 1, "id=", 3) == 0);
+		    (rr->rdata.len > 4 && memcmp(rr->rdata.data + 1, "id=", 3) == 0);
 	default:
 		return false;
 	}
@@ -66,11 +63,9 @@ subscriber_rule_permit(struct validation *validation)
 	for (size_t i = 0; i < request->n_changes; i++) {
 		const struct request_rr *rr = &request->changes[i];
 		struct blob number;
-		if (!subscriber_rule_allows(rr, &number) ||
-		    !validation_has_pin(validation, number))
-			return validation_refuse_name(validation, i,
-			    ERROR_CODE_NOT_AUTHORISED, rr->owner,
-			    SUBSCRIBER_RULE_TEXT);
+		if (!subscriber_rule_allows(rr, &number) || !validation_has_pin(validation, number))
+			return validation_refuse_name(validation, i, ERROR_CODE_NOT_AUTHORISED,
+			    rr->owner, SUBSCRIBER_RULE_TEXT);
 	}
 	return OK;
 }

@@ -11,8 +11,8 @@
 
 #include "rules/validation.h"
 
-#define SUBSCRIBER_RULE_TEXT                                                   \
-	"a subscriber shows the PIN of one number, and sets a new PIN, a "     \
+#define SUBSCRIBER_RULE_TEXT                                                                       \
+	"a subscriber shows the PIN of one number, and sets a new PIN, a "                         \
 	"port code, lock=port, and contact= below w"
 
 /* Whether a subscriber may make this change. Any thread may call it.

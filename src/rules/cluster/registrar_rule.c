@@ -30,20 +30,17 @@ is_step(enum registrar_state from, enum registrar_state to)
 
 /* Read the record as it is in the write set now, if it is the only one. */
 static bool
-read_now(struct validation *validation, struct write_set_name *name,
-    struct registrar_record *out)
+read_now(struct validation *validation, struct write_set_name *name, struct registrar_record *out)
 {
 	const struct write_set_rrset *set =
 	    write_set_find(&validation->write_set, name, TYPE_REGISTRAR_RECORD);
 
-	return set != NULL && set->count == 1 && name->sets == set &&
-	    set->next == NULL &&
+	return set != NULL && set->count == 1 && name->sets == set && set->next == NULL &&
 	    registrar_decode(out, set->records->rdata) == OK;
 }
 
 static enum status
-put(struct validation *validation, struct write_set_name *name,
-    struct registrar_record *now)
+put(struct validation *validation, struct write_set_name *name, struct registrar_record *now)
 {
 	uint8_t *rdata = arena_alloc(validation->arena, REGISTRAR_RDATA_MAX);
 
@@ -57,21 +54,17 @@ put(struct validation *validation, struct write_set_name *name,
 }
 
 static enum status
-refuse(struct validation *validation, const struct write_set_name *name,
-    const char *why)
+refuse(struct validation *validation, const struct write_set_name *name, const char *why)
 {
-	return validation_refuse(validation, name->change,
-	    ERROR_CODE_MEMBERSHIP, "%s", why);
+	return validation_refuse(validation, name->change, ERROR_CODE_MEMBERSHIP, "%s", why);
 }
 
 /* Whether another registrar has used the same invitation. A joining registrar
  * keeps the key that it was admitted with. */
 static bool
-is_other_newcomer(const struct registrar_record *old,
-    const struct registrar_record *now)
+is_other_newcomer(const struct registrar_record *old, const struct registrar_record *now)
 {
-	bool is_newcomer = old->state == REGISTRAR_JOINING ||
-	    old->state == REGISTRAR_SYNCING;
+	bool is_newcomer = old->state == REGISTRAR_JOINING || old->state == REGISTRAR_SYNCING;
 
 	return is_newcomer && now->state != REGISTRAR_REMOVED &&
 	    memcmp(&old->key, &now->key, sizeof old->key) != 0;
@@ -79,8 +72,8 @@ is_other_newcomer(const struct registrar_record *old,
 
 /* Why the cluster does not allow the transition, or NULL. */
 static const char *
-step_error(const struct registrar_table *table,
-    const struct registrar_record *old, const struct registrar_record *now)
+step_error(const struct registrar_table *table, const struct registrar_record *old,
+    const struct registrar_record *now)
 {
 	unsigned voters = registrar_count(table, REGISTRAR_VOTER);
 	bool was_voter = old->state == REGISTRAR_VOTER;
@@ -100,12 +93,10 @@ step_error(const struct registrar_table *table,
 	if (was_voter && !is_voter && voters == 1)
 		return "the last voter cannot be removed";
 	/* or it would fetch a snapshot and then wait forever */
-	if (old->state == REGISTRAR_INVITED &&
-	    now->state == REGISTRAR_JOINING &&
-	    voters + registrar_count(table, REGISTRAR_JOINING) >=
-		REGISTRAR_VOTERS_MAX)
-		return "the cluster has as many voters as it can have: remove "
-		       "one, or join with --learner";
+	if (old->state == REGISTRAR_INVITED && now->state == REGISTRAR_JOINING &&
+	    voters + registrar_count(table, REGISTRAR_JOINING) >= REGISTRAR_VOTERS_MAX)
+		return "the cluster has as many voters as it can have: remove one, or join with "
+		       "--learner";
 	if (!was_voter && is_voter && voters == REGISTRAR_VOTERS_MAX)
 		return "the cluster has as many voters as it can have";
 	return NULL;
@@ -121,8 +112,7 @@ check_step(struct validation *validation, const struct write_set_name *name,
 
 	if (table == NULL)
 		return refuse(validation, name, "there is no cluster here");
-	if (name->before.rrsets.len > 0 &&
-	    registrar_read(&old, name->before.rrsets) != OK)
+	if (name->before.rrsets.len > 0 && registrar_read(&old, name->before.rrsets) != OK)
 		return ERR_CORRUPT;
 	const char *error = step_error(table, &old, now);
 	return error == NULL ? OK : refuse(validation, name, error);
@@ -134,22 +124,19 @@ registrar_rule_apply(struct validation *validation)
 	struct write_set_name *changed = NULL;
 	struct registrar_record now;
 
-	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
-		if (!name->is_written ||
-		    !owner_is_at_or_below(name->owner, registrar_subtree()))
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
+		if (!name->is_written || !owner_is_at_or_below(name->owner, registrar_subtree()))
 			continue;
 		if (changed != NULL)
-			return refuse(validation, name,
-			    "one registrar at a time");
+			return refuse(validation, name, "one registrar at a time");
 		changed = name;
 	}
 	if (changed == NULL)
 		return OK;
 	if (!read_now(validation, changed, &now))
 		return refuse(validation, changed,
-		    "a registrar's name has one "
-		    "registrar record, which is never deleted");
+		    "a registrar's name has one registrar record, which is never deleted");
 	enum status status = OK;
 	if (validation->request->channel != CHANNEL_BOOTSTRAP)
 		status = check_step(validation, changed, &now);

@@ -20,34 +20,28 @@ check_renewal(struct validation *validation, const struct write_set_name *name)
 	if (members != NULL && secrets_read(&now, name->now.rrsets) &&
 	    now.members_slot == members->slot)
 		return OK;
-	return validation_refuse(validation, name->change,
-	    ERROR_CODE_MEMBERSHIP,
+	return validation_refuse(validation, name->change, ERROR_CODE_MEMBERSHIP,
 	    "the members have changed meanwhile: renew the secrets again");
 }
 
 /* Read the secrets from the view: secrets_owner must not be added to a write
  * set that is already sorted. */
 static enum status
-check_sealed(struct validation *validation, const struct write_set_name *name,
-    struct blob sealed)
+check_sealed(struct validation *validation, const struct write_set_name *name, struct blob sealed)
 {
 	const struct view *view = validation->env->view;
 	struct secrets_record secrets;
 	struct node node;
 
-	enum status status = view->get(view->arg, secrets_owner,
-	    validation->arena, &node);
+	enum status status = view->get(view->arg, secrets_owner, validation->arena, &node);
 	if (status != OK)
 		return status;
 	if (!secrets_read(&secrets, node.rrsets))
 		return ERR_CORRUPT; /* the semantic check rules this out */
-	if (secrets.version == 0 ||
-	    secrets.version == secrets_version_of(sealed))
+	if (secrets.version == 0 || secrets.version == secrets_version_of(sealed))
 		return OK;
-	return validation_refuse(validation, name->change,
-	    ERROR_CODE_OLD_SECRETS,
-	    "the key was not sealed with the cluster's newest secrets: try "
-	    "again");
+	return validation_refuse(validation, name->change, ERROR_CODE_OLD_SECRETS,
+	    "the key was not sealed with the cluster's newest secrets: try again");
 }
 
 static enum status
@@ -57,31 +51,25 @@ check_tsig_key(struct validation *validation, const struct write_set_name *name)
 	struct key_record now;
 
 	if (key_read(&now, name->now.rrsets) != OK || now.state != KEY_ACTIVE ||
-	    (key_read(&old, name->before.rrsets) == OK &&
-		blob_equal(old.sealed, now.sealed)))
+	    (key_read(&old, name->before.rrsets) == OK && blob_equal(old.sealed, now.sealed)))
 		return OK;
 	return check_sealed(validation, name, now.sealed);
 }
 
 static enum status
-check_dnssec_keys(struct validation *validation,
-    const struct write_set_name *name)
+check_dnssec_keys(struct validation *validation, const struct write_set_name *name)
 {
 	enum status status = OK;
 	struct signing old;
 	struct signing now;
 
-	if (!signing_read(&old, name->before.rrsets) ||
-	    !signing_read(&now, name->now.rrsets))
+	if (!signing_read(&old, name->before.rrsets) || !signing_read(&now, name->now.rrsets))
 		return OK; /* model/semantic_check.h refuses that */
 	for (unsigned i = 0; i < now.n_keys && status == OK; i++) {
-		const struct blob sealed = { now.keys[i].sealed,
-			SIGNING_SEALED_LEN };
+		const struct blob sealed = { now.keys[i].sealed, SIGNING_SEALED_LEN };
 		bool is_new = true;
 		for (unsigned k = 0; k < old.n_keys; k++)
-			is_new = is_new &&
-			    memcmp(old.keys[k].sealed, sealed.data,
-				sealed.len) != 0;
+			is_new = is_new && memcmp(old.keys[k].sealed, sealed.data, sealed.len) != 0;
 		if (is_new)
 			status = check_sealed(validation, name, sealed);
 	}

@@ -22,20 +22,16 @@ ds_error(struct validation *validation, struct write_set_name *name)
 	if (!name->is_targeted || !write_set_has_type(name, TYPE_DS))
 		return NULL;
 	bool is_added = false;
-	const struct write_set_rrset
-	    *set = write_set_find(&validation->write_set, name, TYPE_DS);
-	for (const struct write_set_record *record =
-		 set != NULL ? set->records : NULL;
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_DS);
+	for (const struct write_set_record *record = set != NULL ? set->records : NULL;
 	     record != NULL; record = record->next)
 		is_added = is_added || record->is_added;
 	if (is_added && name->owner.len == 0)
 		return "the DS of the zone belongs in the parent zone";
 	if (is_added && blob_equal(name->owner, whois_subtree))
 		return "DS: the answers below this name are not signed";
-	if (!write_set_has_type(name, TYPE_NS) &&
-	    (is_added || had_type(name, TYPE_NS)))
-		return "DS is allowed only beside NS: add and delete them "
-		       "together";
+	if (!write_set_has_type(name, TYPE_NS) && (is_added || had_type(name, TYPE_NS)))
+		return "DS is allowed only beside NS: add and delete them together";
 	return NULL;
 }
 
@@ -46,20 +42,18 @@ check_whois_cut(struct validation *validation)
 {
 	struct write_set_name *name;
 
-	enum status status = write_set_get(&name, &validation->write_set,
-	    whois_subtree);
+	enum status status = write_set_get(&name, &validation->write_set, whois_subtree);
 	if (status != OK || write_set_has_type(name, TYPE_NS))
 		return status;
-	return validation_refuse_name(validation,
-	    name->is_targeted ? name->change : 0, ERROR_CODE_DNSSEC,
-	    name->owner,
-	    "needs an NS record in a signed zone, or resolvers reject the "
-	    "answers below it: add one first");
+	return validation_refuse_name(validation, name->is_targeted ? name->change : 0,
+	    ERROR_CODE_DNSSEC, name->owner,
+	    "needs an NS record in a signed zone, or resolvers reject the answers below it: add "
+	    "one first");
 }
 
 static enum status
-put(struct validation *validation, struct write_set_name *apex, uint16_t type,
-    const uint8_t *rdata, size_t len)
+put(struct validation *validation, struct write_set_name *apex, uint16_t type, const uint8_t *rdata,
+    size_t len)
 {
 	const struct record record = { .type = type,
 		.ttl = SIGNING_KEY_TTL_S,
@@ -78,8 +72,8 @@ publish_keys(struct validation *validation, const struct signing *signing)
 	uint8_t ds[SIGNING_DS_LEN];
 	struct write_set_name *apex;
 
-	enum status status = write_set_get(&apex, &validation->write_set,
-	    (struct blob){ .data = NULL });
+	enum status status =
+	    write_set_get(&apex, &validation->write_set, (struct blob){ .data = NULL });
 	if (status != OK)
 		return status;
 	write_set_remove_type(&validation->write_set, apex, TYPE_DNSKEY);
@@ -89,45 +83,35 @@ publish_keys(struct validation *validation, const struct signing *signing)
 		const struct signing_key *key = &signing->keys[i];
 		signing_dnskey(dnskey, key);
 		signing_ds(ds, key);
-		status = put(validation, apex, TYPE_DNSKEY, dnskey,
-		    sizeof dnskey);
+		status = put(validation, apex, TYPE_DNSKEY, dnskey, sizeof dnskey);
 		if (status != OK || key != rollover_parent_key(signing))
 			continue;
 		status = put(validation, apex, TYPE_CDS, ds, sizeof ds);
 		if (status == OK)
-			status = put(validation, apex, TYPE_CDNSKEY, dnskey,
-			    sizeof dnskey);
+			status = put(validation, apex, TYPE_CDNSKEY, dnskey, sizeof dnskey);
 	}
 	if (status != OK || !signing->is_going_insecure)
 		return status;
 	status = put(validation, apex, TYPE_CDS, no_ds, sizeof no_ds);
-	return status != OK ?
-	    status :
-	    put(validation, apex, TYPE_CDNSKEY, no_key, sizeof no_key);
+	return status != OK ? status : put(validation, apex, TYPE_CDNSKEY, no_key, sizeof no_key);
 }
 
 /* Execute the request's command, and replace it with the new signing state. */
 static enum status
-execute_command(struct validation *validation, struct write_set_name *name,
-    struct signing *signing)
+execute_command(struct validation *validation, struct write_set_name *name, struct signing *signing)
 {
 	const struct request_rr *rr = &validation->request->changes[0];
 	struct signing_command command;
 	struct reason reason;
 
 	if (validation->request->n_changes != 1 || rr->rclass != CLASS_IN ||
-	    rr->type != TYPE_SIGNING_COMMAND ||
-	    !signing_command_read(&command, rr->rdata))
-		return validation_refuse(validation, name->change,
-		    ERROR_CODE_DNSSEC,
+	    rr->type != TYPE_SIGNING_COMMAND || !signing_command_read(&command, rr->rdata))
+		return validation_refuse(validation, name->change, ERROR_CODE_DNSSEC,
 		    "only 'e164ctl dnssec' changes the keys of the zone");
-	if (rollover_apply(signing, &command,
-		signing_tick_at(validation->env->now_ms), &reason) != OK)
-		return validation_refuse(validation, 0, ERROR_CODE_DNSSEC, "%s",
-		    reason.text);
-	enum status status = command.verb == SIGNING_ENABLE ?
-	    check_whois_cut(validation) :
-	    OK;
+	if (rollover_apply(signing, &command, signing_tick_at(validation->env->now_ms), &reason) !=
+	    OK)
+		return validation_refuse(validation, 0, ERROR_CODE_DNSSEC, "%s", reason.text);
+	enum status status = command.verb == SIGNING_ENABLE ? check_whois_cut(validation) : OK;
 	if (status != OK)
 		return status;
 	write_set_clear(&validation->write_set, name);
@@ -146,27 +130,21 @@ signing_rule_apply(struct validation *validation)
 	bool is_concerned = false;
 	bool loses_cut = false;
 
-	for (name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	for (name = validation->write_set.names; name != NULL; name = name->next) {
 		const char *error = ds_error(validation, name);
 		if (error != NULL)
 			return validation_refuse_name(validation, name->change,
-			    ERROR_CODE_TYPE_NOT_ALLOWED, name->owner, "%s",
-			    error);
+			    ERROR_CODE_TYPE_NOT_ALLOWED, name->owner, "%s", error);
 		if (name->is_targeted &&
-		    (name->owner.len == 0 ||
-			blob_equal(name->owner, signing_owner)))
+		    (name->owner.len == 0 || blob_equal(name->owner, signing_owner)))
 			is_concerned = true;
-		if (name->is_targeted &&
-		    blob_equal(name->owner, whois_subtree) &&
-		    had_type(name, TYPE_NS) &&
-		    !write_set_has_type(name, TYPE_NS))
+		if (name->is_targeted && blob_equal(name->owner, whois_subtree) &&
+		    had_type(name, TYPE_NS) && !write_set_has_type(name, TYPE_NS))
 			loses_cut = true;
 	}
 	if (!is_concerned && !loses_cut)
 		return OK;
-	enum status status = write_set_get(&name, &validation->write_set,
-	    signing_owner);
+	enum status status = write_set_get(&name, &validation->write_set, signing_owner);
 	if (status != OK)
 		return status;
 	if (!signing_read(&signing, name->before.rrsets))

@@ -44,14 +44,11 @@ set_ocn(char out[OCN_TEXT], struct blob ocn)
 
 /* Add an event. @param class NULL: it is about no number. */
 static struct history_event *
-add(struct deriving *deriving, enum event_kind kind,
-    const struct name_class *class, struct blob to)
+add(struct deriving *deriving, enum event_kind kind, const struct name_class *class, struct blob to)
 {
-	struct event_node *node = arena_alloc(deriving->write_set->arena,
-	    sizeof *node);
+	struct event_node *node = arena_alloc(deriving->write_set->arena, sizeof *node);
 
-	*node = (struct event_node){ .next = deriving->list,
-		.event = { .kind = kind } };
+	*node = (struct event_node){ .next = deriving->list, .event = { .kind = kind } };
 	if (class != NULL) {
 		node->event.number = class->tn;
 		node->event.is_block = class->kind == NAME_BLOCK;
@@ -86,8 +83,7 @@ has_word(struct blob rest, struct blob word)
 {
 	while (rest.len > 0) {
 		const uint8_t *comma = memchr(rest.data, ',', rest.len);
-		size_t len = comma == NULL ? rest.len :
-					     (size_t)(comma - rest.data);
+		size_t len = comma == NULL ? rest.len : (size_t)(comma - rest.data);
 		if (blob_equal((struct blob){ rest.data, len }, word))
 			return true;
 		len += comma != NULL;
@@ -101,8 +97,7 @@ static bool
 is_word(struct blob text)
 {
 	for (size_t i = 0; i < text.len; i++) {
-		if (text.data[i] <= ' ' || text.data[i] > '~' ||
-		    text.data[i] == ',')
+		if (text.data[i] <= ' ' || text.data[i] > '~' || text.data[i] == ',')
 			return false;
 	}
 	return text.len > 0;
@@ -125,8 +120,7 @@ add_word(struct words *words, struct blob word)
 static bool
 has_event_of_its_own(enum attribute_id id)
 {
-	return id == ATTRIBUTE_OCN || id == ATTRIBUTE_LOCK ||
-	    id == ATTRIBUTE_AGING_UNTIL;
+	return id == ATTRIBUTE_OCN || id == ATTRIBUTE_LOCK || id == ATTRIBUTE_AGING_UNTIL;
 }
 
 /* Add the names of attributes and types that differ. */
@@ -142,22 +136,18 @@ add_differences(struct words *words, struct blob records)
 			continue; /* the registry's own */
 		if (rrset.type != TYPE_TXT) {
 			/* other types are rare: one word for all of them */
-			add_word(words,
-			    blob_of_text(mnemonic != NULL ? mnemonic :
-							    "other"));
+			add_word(words, blob_of_text(mnemonic != NULL ? mnemonic : "other"));
 			continue;
 		}
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 			struct attribute attribute;
-			const bool is_attribute = attribute_read(&attribute,
-			    rdata);
+			const bool is_attribute = attribute_read(&attribute, rdata);
 			if (is_attribute && has_event_of_its_own(attribute.id))
 				continue;
 			/* no change may be left without an event */
 			add_word(words,
-			    is_attribute && is_word(attribute.name) ?
-				attribute.name :
-				blob_of_text("other"));
+			    is_attribute && is_word(attribute.name) ? attribute.name :
+								      blob_of_text("other"));
 		}
 	}
 }
@@ -168,9 +158,8 @@ rdatas_of(const struct node *node, uint16_t type)
 {
 	struct rrset rrset;
 
-	return rrset_find(node->rrsets, type, &rrset) ?
-	    rrset.rdatas :
-	    (struct blob){ .data = NULL };
+	return rrset_find(node->rrsets, type, &rrset) ? rrset.rdatas :
+							(struct blob){ .data = NULL };
 }
 
 /* Whether an RRset has a record, with any TTL. */
@@ -188,9 +177,8 @@ has_rdata(struct blob rdatas, struct blob wanted)
 
 /* Add events for the locks that one node has and the other lacks. */
 static void
-add_locks(struct deriving *deriving, struct write_set_name *name,
-    struct blob ocn, enum event_kind kind, const struct node *one,
-    const struct node *other)
+add_locks(struct deriving *deriving, struct write_set_name *name, struct blob ocn,
+    enum event_kind kind, const struct node *one, const struct node *other)
 {
 	struct blob rest = rdatas_of(one, TYPE_TXT);
 	struct blob rdata;
@@ -199,8 +187,7 @@ add_locks(struct deriving *deriving, struct write_set_name *name,
 	while (rrset_next_rdata(&rest, &rdata)) {
 		if (attribute_is(rdata, ATTRIBUTE_LOCK, &value) &&
 		    !has_rdata(rdatas_of(other, TYPE_TXT), rdata))
-			add(deriving, kind, write_set_class(name), ocn)
-			    ->detail = value;
+			add(deriving, kind, write_set_class(name), ocn)->detail = value;
 	}
 }
 
@@ -210,8 +197,8 @@ add_locks(struct deriving *deriving, struct write_set_name *name,
  * change may escape the history, and an undo finds changes by their events.
  */
 static void
-add_changes(struct deriving *deriving, struct write_set_name *name,
-    struct blob ocn, bool must_report)
+add_changes(
+    struct deriving *deriving, struct write_set_name *name, struct blob ocn, bool must_report)
 {
 	const struct event_node *last = deriving->list;
 	struct arena *arena = deriving->write_set->arena;
@@ -219,23 +206,20 @@ add_changes(struct deriving *deriving, struct write_set_name *name,
 	struct blob removed;
 	struct blob added;
 
-	rrsets_diff(arena, name->before.rrsets, name->now.rrsets, &removed,
-	    &added);
-	add_locks(deriving, name, ocn, EVENT_UNLOCKED, &name->before,
-	    &name->now);
+	rrsets_diff(arena, name->before.rrsets, name->now.rrsets, &removed, &added);
+	add_locks(deriving, name, ocn, EVENT_UNLOCKED, &name->before, &name->now);
 	add_locks(deriving, name, ocn, EVENT_LOCKED, &name->now, &name->before);
 	add_differences(&words, removed);
 	add_differences(&words, added);
 	if (must_report && words.len == 0 && deriving->list == last) {
 		struct rrset rrset;
 		bool is_ttl = rrset_find(added, TYPE_TXT, &rrset) &&
-		    blob_equal(rdatas_of(&name->before, TYPE_TXT),
-			rdatas_of(&name->now, TYPE_TXT));
+		    blob_equal(rdatas_of(&name->before, TYPE_TXT), rdatas_of(&name->now, TYPE_TXT));
 		add_word(&words, blob_of_text(is_ttl ? "ttl" : "other"));
 	}
 	if (words.len > 0)
-		add(deriving, EVENT_CHANGED, write_set_class(name), ocn)
-		    ->detail = words_blob(&words);
+		add(deriving, EVENT_CHANGED, write_set_class(name), ocn)->detail =
+		    words_blob(&words);
 }
 
 /* --- numbers and blocks */
@@ -252,8 +236,7 @@ can_be_held(const struct name_class *class)
  * a dishonest leader has put aging-until= beside it.
  */
 static enum status
-find_aged(struct blob *out, struct write_set *write_set,
-    const struct write_set_name *name)
+find_aged(struct blob *out, struct write_set *write_set, const struct write_set_name *name)
 {
 	struct write_set_name *saved;
 	struct owner owner;
@@ -265,8 +248,7 @@ find_aged(struct blob *out, struct write_set *write_set,
 	    date.len != DATE_LEN)
 		return OK;
 	aging_owner(&owner, name->owner, date);
-	enum status status = write_set_get(&saved, write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&saved, write_set, owner_blob(&owner));
 	if (status == OK)
 		*out = saved->before.rrsets;
 	return status;
@@ -294,12 +276,10 @@ counts_as_allocated(const struct write_set_name *name)
  * name sees the event too.
  */
 static enum status
-derive_numbering(struct deriving *deriving, struct write_set_name *name,
-    struct blob ocn)
+derive_numbering(struct deriving *deriving, struct write_set_name *name, struct blob ocn)
 {
 	const bool is_block = name->class.kind == NAME_BLOCK;
-	const struct numbering old = numbering_in(name->before.rrsets,
-	    is_block);
+	const struct numbering old = numbering_in(name->before.rrsets, is_block);
 	const struct numbering new = numbering_in(name->now.rrsets, is_block);
 	struct holder around = { .by = NULL };
 	enum status status = OK;
@@ -310,8 +290,7 @@ derive_numbering(struct deriving *deriving, struct write_set_name *name,
 	if (old.kind != new.kind || old.digits.min != new.digits.min ||
 	    old.digits.max != new.digits.max) {
 		add_word(&words, blob_of_text("digits"));
-		status = holder_find_around(&around, deriving->write_set, name,
-		    BEFORE);
+		status = holder_find_around(&around, deriving->write_set, name, BEFORE);
 	}
 	if (ocn.len > 0 && !blob_equal(old.list, new.list))
 		add_word(&words, blob_of_text("list"));
@@ -319,8 +298,7 @@ derive_numbering(struct deriving *deriving, struct write_set_name *name,
 		add_word(&words, blob_of_text("origin"));
 	if (words.len == 0)
 		return status;
-	struct history_event *event = add(deriving, EVENT_CHANGED, &name->class,
-	    ocn);
+	struct history_event *event = add(deriving, EVENT_CHANGED, &name->class, ocn);
 	event->detail = words_blob(&words);
 	if (!holder_is(&around, ocn))
 		set_ocn(event->from, around.ocn);
@@ -329,17 +307,14 @@ derive_numbering(struct deriving *deriving, struct write_set_name *name,
 
 /* The event of a name that is given up, or whose holder changes. */
 static enum event_kind
-kind_of_move(struct write_set_name *name, const struct holder *before,
-    const struct holder *now)
+kind_of_move(struct write_set_name *name, const struct holder *before, const struct holder *now)
 {
 	if (before->ocn.len == 0 && now->is_own)
 		return EVENT_ALLOCATED;
 	/* the end of aging is a release too, to the enclosing block */
-	if (before->ocn.len == 0 || now->ocn.len == 0 ||
-	    (before->is_own && !now->is_own))
+	if (before->ocn.len == 0 || now->ocn.len == 0 || (before->is_own && !now->is_own))
 		return EVENT_RELEASED;
-	if (name->class.kind == NAME_BLOCK &&
-	    numbering_of(name, NOW).kind != NUMBERING_EXTENSION)
+	if (name->class.kind == NAME_BLOCK && numbering_of(name, NOW).kind != NUMBERING_EXTENSION)
 		return EVENT_TRANSFERRED;
 	return EVENT_PORTED;
 }
@@ -352,8 +327,7 @@ derive_number(struct deriving *deriving, struct write_set_name *name)
 	struct holder before;
 	struct holder now;
 
-	enum status status = holder_find(&before, deriving->write_set, name,
-	    BEFORE);
+	enum status status = holder_find(&before, deriving->write_set, name, BEFORE);
 	if (status == OK)
 		status = holder_find(&now, deriving->write_set, name, NOW);
 	if (status == OK && before.is_own)
@@ -369,8 +343,8 @@ derive_number(struct deriving *deriving, struct write_set_name *name)
 	if (before.ocn.len + now.ocn.len == 0)
 		return OK;
 	if (holder_same(&before, &now) && (now.is_own || !before.is_own)) {
-		add_changes(deriving, name, now.ocn,
-		    !counts_as_allocated(name) && deriving->list == last);
+		add_changes(
+		    deriving, name, now.ocn, !counts_as_allocated(name) && deriving->list == last);
 		if (!counts_as_allocated(name))
 			return OK;
 	} else {
@@ -378,14 +352,11 @@ derive_number(struct deriving *deriving, struct write_set_name *name)
 	}
 	/* it stays in service in its block, but may have lost its lock */
 	if (kind == EVENT_RELEASED && holder_same(&before, &now))
-		add_locks(deriving, name, now.ocn, EVENT_UNLOCKED,
-		    &name->before, &name->now);
-	struct history_event *event = add(deriving, kind, &name->class,
-	    now.ocn);
+		add_locks(deriving, name, now.ocn, EVENT_UNLOCKED, &name->before, &name->now);
+	struct history_event *event = add(deriving, kind, &name->class, now.ocn);
 	set_ocn(event->from, before.ocn);
 	if (kind == EVENT_RELEASED)
-		(void)attribute_now(name, ATTRIBUTE_AGING_UNTIL,
-		    &event->detail);
+		(void)attribute_now(name, ATTRIBUTE_AGING_UNTIL, &event->detail);
 	return OK;
 }
 
@@ -399,8 +370,8 @@ derive_block(struct deriving *deriving, struct write_set_name *name)
 
 	enum status status = derive_number(deriving, name);
 	for (struct event_node *at = deriving->list; at != last; at = at->next)
-		at->event.has_prefix = numbering_has_prefix(&old, n) ||
-		    numbering_has_prefix(&new, n);
+		at->event.has_prefix =
+		    numbering_has_prefix(&old, n) || numbering_has_prefix(&new, n);
 	return status;
 }
 
@@ -411,8 +382,7 @@ derive_block(struct deriving *deriving, struct write_set_name *name)
  * Otherwise the event about the holder explains why records are gone.
  */
 static enum status
-find_recipient(struct blob *ocn, bool *is_steady, struct write_set *write_set,
-    struct blob number)
+find_recipient(struct blob *ocn, bool *is_steady, struct write_set *write_set, struct blob number)
 {
 	struct blob aged = { .data = NULL };
 	struct holder before;
@@ -439,8 +409,7 @@ derive_whois(struct deriving *deriving, struct write_set_name *name)
 	struct blob ocn;
 	bool is_steady;
 
-	enum status status = find_recipient(&ocn, &is_steady,
-	    deriving->write_set, subject);
+	enum status status = find_recipient(&ocn, &is_steady, deriving->write_set, subject);
 	if (status == OK && is_steady)
 		add_changes(deriving, name, ocn, false);
 	return status;
@@ -452,8 +421,7 @@ derive_whois(struct deriving *deriving, struct write_set_name *name)
  * until now.
  */
 static enum status
-derive_aged(struct deriving *deriving, const struct write_set_name *saved,
-    struct blob number)
+derive_aged(struct deriving *deriving, const struct write_set_name *saved, struct blob number)
 {
 	struct blob ocn = { .data = NULL };
 	struct write_set_name *name;
@@ -464,16 +432,15 @@ derive_aged(struct deriving *deriving, const struct write_set_name *saved,
 	    attribute_in(name->before.rrsets, ATTRIBUTE_AGING_UNTIL, &date) &&
 	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date) &&
 	    attribute_before(saved, ATTRIBUTE_OCN, &ocn))
-		add(deriving, EVENT_CHANGED, write_set_class(name), ocn)
-		    ->detail = blob_of_text("aging");
+		add(deriving, EVENT_CHANGED, write_set_class(name), ocn)->detail =
+		    blob_of_text("aging");
 	return status;
 }
 
 /* --- PINs, codes and keys */
 
 static enum status
-derive_secrets(struct deriving *deriving, const struct write_set_name *name,
-    struct blob number)
+derive_secrets(struct deriving *deriving, const struct write_set_name *name, struct blob number)
 {
 	static const struct {
 		uint16_t type;
@@ -489,15 +456,14 @@ derive_secrets(struct deriving *deriving, const struct write_set_name *name,
 		bool is_steady;
 		if (blob_equal(now, rdatas_of(&name->before, secrets[i].type)))
 			continue;
-		enum status status = find_recipient(&ocn, &is_steady,
-		    deriving->write_set, number);
+		enum status status = find_recipient(&ocn, &is_steady, deriving->write_set, number);
 		if (status != OK)
 			return status;
 		if (now.len > 0)
 			add(deriving, secrets[i].set, &class, ocn);
 		else if (is_steady)
-			add(deriving, EVENT_CHANGED, &class, ocn)
-			    ->detail = blob_of_text(secrets[i].word);
+			add(deriving, EVENT_CHANGED, &class, ocn)->detail =
+			    blob_of_text(secrets[i].word);
 	}
 	return OK;
 }
@@ -510,24 +476,18 @@ derive_key(struct deriving *deriving, const struct write_set_name *name)
 	struct key_record now;
 	struct dname key;
 
-	if (key_read(&now, name->now.rrsets) != OK ||
-	    !key_name(&key, name->owner))
+	if (key_read(&now, name->now.rrsets) != OK || !key_name(&key, name->owner))
 		return;
 	dname_format(text, sizeof text, &key);
 	size_t len = strnlen(text, DETAIL_CAP) - 1; /* no last dot */
-	const struct blob detail = {
-		arena_copy(deriving->write_set->arena, text, len), len
-	};
+	const struct blob detail = { arena_copy(deriving->write_set->arena, text, len), len };
 	const bool was_there = key_read(&before, name->before.rrsets) == OK;
-	enum event_kind kind = now.state == KEY_ACTIVE ? EVENT_KEY_MADE :
-							 EVENT_KEY_REVOKED;
+	enum event_kind kind = now.state == KEY_ACTIVE ? EVENT_KEY_MADE : EVENT_KEY_REVOKED;
 	if (was_there && key_is_resealed(&before, &now))
 		kind = EVENT_KEY_RESEALED;
 	add(deriving, kind, NULL, blob_of_text(now.ocn))->detail = detail;
-	if (was_there && before.state == KEY_ACTIVE &&
-	    strcmp(before.ocn, now.ocn) != 0)
-		add(deriving, EVENT_KEY_REVOKED, NULL, blob_of_text(before.ocn))
-		    ->detail = detail;
+	if (was_there && before.state == KEY_ACTIVE && strcmp(before.ocn, now.ocn) != 0)
+		add(deriving, EVENT_KEY_REVOKED, NULL, blob_of_text(before.ocn))->detail = detail;
 }
 
 /* No carrier is named, so only the authority sees this event. */
@@ -538,10 +498,8 @@ derive_low_pool(struct deriving *deriving, const struct write_set_name *name)
 	struct blob n_available;
 
 	if (name->before.rrsets.len == 0 &&
-	    low_pool_read(&pool.tn, &n_available, name->owner,
-		name->now.rrsets))
-		add(deriving, EVENT_POOL_LOW, &pool, blob_of_text(""))
-		    ->detail = n_available;
+	    low_pool_read(&pool.tn, &n_available, name->owner, name->now.rrsets))
+		add(deriving, EVENT_POOL_LOW, &pool, blob_of_text(""))->detail = n_available;
 }
 
 /* --- the whole transaction */
@@ -568,8 +526,7 @@ compare(const void *a, const void *b)
 
 /* Add the words of an event to those of another one about the same number. */
 static void
-merge(struct arena *arena, struct history_event *into,
-    const struct history_event *event)
+merge(struct arena *arena, struct history_event *into, const struct history_event *event)
 {
 	struct words words = words_begin(arena);
 	struct blob details[] = { into->detail, event->detail };
@@ -578,9 +535,7 @@ merge(struct arena *arena, struct history_event *into,
 		struct blob rest = details[i];
 		while (rest.len > 0) {
 			const uint8_t *comma = memchr(rest.data, ',', rest.len);
-			size_t len = comma == NULL ?
-			    rest.len :
-			    (size_t)(comma - rest.data);
+			size_t len = comma == NULL ? rest.len : (size_t)(comma - rest.data);
 			add_word(&words, (struct blob){ rest.data, len });
 			len += comma != NULL;
 			rest = (struct blob){ rest.data + len, rest.len - len };
@@ -597,23 +552,19 @@ merge(struct arena *arena, struct history_event *into,
  * contact or a removed PIN.
  */
 static bool
-says_enough(const struct history_event *first,
-    const struct history_event *changed)
+says_enough(const struct history_event *first, const struct history_event *changed)
 {
-	if (changed->from[0] != '\0' &&
-	    !history_event_concerns(first, changed->from))
+	if (changed->from[0] != '\0' && !history_event_concerns(first, changed->from))
 		return false;
-	return first->kind != EVENT_ALLOCATED ||
-	    history_event_was_available(first) ||
-	    (!history_event_names(changed, "contact") &&
-		!history_event_names(changed, "pin"));
+	return first->kind != EVENT_ALLOCATED || history_event_was_available(first) ||
+	    (!history_event_names(changed, "contact") && !history_event_names(changed, "pin"));
 }
 
 /* Append an event to the sorted array, or merge it into the last one.
  * @return the new length. */
 static size_t
-append(struct arena *arena, struct history_event *events, size_t n,
-    const struct history_event *event)
+append(
+    struct arena *arena, struct history_event *events, size_t n, const struct history_event *event)
 {
 	struct history_event *last = n > 0 ? &events[n - 1] : NULL;
 	bool is_same = last != NULL && history_event_same_name(last, event);
@@ -700,21 +651,18 @@ events_derive(struct history_events *out, struct write_set *write_set,
 /* --- the leader */
 
 enum status
-events_wrong_pin(struct validation *validation, struct blob number,
-    uint32_t attempts)
+events_wrong_pin(struct validation *validation, struct blob number, uint32_t attempts)
 {
-	struct deriving deriving = { &validation->write_set,
-		validation->wrong_pins };
+	struct deriving deriving = { &validation->write_set, validation->wrong_pins };
 	const struct name_class class = name_classify(number);
 	uint8_t *digits = arena_alloc(validation->arena, DIGITS_MAX);
 	struct holder holder;
 
-	enum status status = holder_find_at(&holder, &validation->write_set,
-	    number, BEFORE);
+	enum status status = holder_find_at(&holder, &validation->write_set, number, BEFORE);
 	if (status != OK)
 		return status;
-	add(&deriving, EVENT_PIN_WRONG, &class, holder.ocn)
-	    ->detail = digits_of_number(digits, attempts);
+	add(&deriving, EVENT_PIN_WRONG, &class, holder.ocn)->detail =
+	    digits_of_number(digits, attempts);
 	validation->wrong_pins = deriving.list;
 	return OK;
 }
@@ -722,9 +670,8 @@ events_wrong_pin(struct validation *validation, struct blob number,
 struct blob
 events_of(struct validation *validation, bool is_done)
 {
-	const struct history_events list = is_done ?
-	    validation->events :
-	    sort_events(validation->arena, validation->wrong_pins);
+	const struct history_events list =
+	    is_done ? validation->events : sort_events(validation->arena, validation->wrong_pins);
 
 	return events_encode(validation->arena, list.all, list.n);
 }

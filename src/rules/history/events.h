@@ -24,9 +24,8 @@
  * @param changed the names whose records differ, in owner order.
  * @return OK; the error of the view.
  */
-MUST_CHECK enum status events_derive(struct history_events *out,
-    struct write_set *write_set, struct write_set_name *const *changed,
-    size_t n_changed);
+MUST_CHECK enum status events_derive(struct history_events *out, struct write_set *write_set,
+    struct write_set_name *const *changed, size_t n_changed);
 
 /*
  * Notify the holder of wrong PINs. The event is committed although the request
@@ -35,8 +34,8 @@ MUST_CHECK enum status events_derive(struct history_events *out,
  * @param attempts consecutive failed attempts.
  * @return see validation.h.
  */
-MUST_CHECK enum status events_wrong_pin(struct validation *validation,
-    struct blob number, uint32_t attempts);
+MUST_CHECK enum status events_wrong_pin(
+    struct validation *validation, struct blob number, uint32_t attempts);
 
 /*
  * After all rules: derive the events of the request, and add how each port was

@@ -29,8 +29,7 @@ is_notified(const struct history_event *event)
 
 /* The name stays out of the write set, whose size counts as work. */
 static enum status
-get_before(struct node *out, const struct write_set *write_set,
-    struct blob owner)
+get_before(struct node *out, const struct write_set *write_set, struct blob owner)
 {
 	const struct write_set_name *name = write_set_peek(write_set, owner);
 	const struct view *view = write_set->view;
@@ -57,20 +56,18 @@ find_recipients(struct recipients *out, const struct write_set *write_set,
 	}
 	if (status != OK)
 		return status;
-	const struct name_change *change = transaction_change_of(transaction,
-	    owner_blob(&whois));
+	const struct name_change *change = transaction_change_of(transaction, owner_blob(&whois));
 	struct blob after = before.rrsets;
 	if (change != NULL)
-		status = rrsets_patch(write_set->arena, &after, before.rrsets,
-		    change->removed, change->added);
+		status = rrsets_patch(
+		    write_set->arena, &after, before.rrsets, change->removed, change->added);
 	if (status == OK)
 		recipients_read(out, log.rrsets, before.rrsets, after);
 	return status;
 }
 
 enum status
-notices_address(struct transaction *transaction, bool *is_hidden,
-    const struct write_set *write_set)
+notices_address(struct transaction *transaction, bool *is_hidden, const struct write_set *write_set)
 {
 	struct arena *arena = write_set->arena;
 	struct number_recipients *list = NULL;
@@ -84,16 +81,14 @@ notices_address(struct transaction *transaction, bool *is_hidden,
 	transaction->recipients = (struct blob){ .len = 0 };
 	if (transaction->events.len == 0)
 		return OK;
-	uint8_t *events = arena_copy(arena, transaction->events.data,
-	    transaction->events.len);
+	uint8_t *events = arena_copy(arena, transaction->events.data, transaction->events.len);
 	events_begin(&reader, transaction->events);
 	while (events_next(&reader, &event)) {
 		if (!is_notified(&event))
 			continue;
-		*is_hidden |= event.kind == EVENT_PIN_WRONG ||
-		    history_event_is_port_news(event.kind);
-		const enum status status = find_recipients(&found, write_set,
-		    transaction, &event);
+		*is_hidden |=
+		    event.kind == EVENT_PIN_WRONG || history_event_is_port_news(event.kind);
+		const enum status status = find_recipients(&found, write_set, transaction, &event);
 		if (status != OK)
 			return status;
 		if (found.n == 0)

@@ -20,9 +20,8 @@ name_of(struct validation *validation, const struct history_event *event)
 
 	owner[len] = 1;
 	owner[len + 1] = '*';
-	const struct write_set_name *name = write_set_peek(&validation
-								->write_set,
-	    (struct blob){ owner, len + (event->is_block ? 2 : 0) });
+	const struct write_set_name *name = write_set_peek(
+	    &validation->write_set, (struct blob){ owner, len + (event->is_block ? 2 : 0) });
 	return name;
 }
 
@@ -30,12 +29,10 @@ name_of(struct validation *validation, const struct history_event *event)
  * A port without _port is an order too, with the id of its action. A renaming
  * that was sent as an order carries it as a receipt. */
 static void
-describe_port(struct validation *validation, const struct write_set_name *name,
-    struct history_event *event)
+describe_port(
+    struct validation *validation, const struct write_set_name *name, struct history_event *event)
 {
-	const struct write_set_name *number = name->ported_with != NULL ?
-	    name->ported_with :
-	    name;
+	const struct write_set_name *number = name->ported_with != NULL ? name->ported_with : name;
 	struct port_order order = { .id = action_of(&validation->request->id),
 		.created_ms = validation->env->now_ms };
 
@@ -44,13 +41,11 @@ describe_port(struct validation *validation, const struct write_set_name *name,
 	} else {
 		memcpy(order.from, event->from, sizeof order.from);
 		memcpy(order.to, event->to, sizeof order.to);
-		order.proof = orders_proof(validation, number->owner,
-		    blob_of_text(event->from));
+		order.proof = orders_proof(validation, number->owner, blob_of_text(event->from));
 	}
 	order.state = ORDER_COMPLETED;
 	event->was_unassigned = order.proof == ORDER_BY_TIMER &&
-	    numbering_in(name->before.rrsets, event->is_block).kind ==
-		NUMBERING_NONE;
+	    numbering_in(name->before.rrsets, event->is_block).kind == NUMBERING_NONE;
 	if (event->kind == EVENT_RENAMED)
 		event->detail.len = 0;
 	else if (number->is_reverted)
@@ -73,15 +68,13 @@ add_order_steps(struct validation *validation)
 		n += note->order.n_numbers;
 	if (n == 0)
 		return;
-	struct history_event *all = arena_alloc(validation->arena,
-	    (n + events->n) * sizeof *all);
+	struct history_event *all = arena_alloc(validation->arena, (n + events->n) * sizeof *all);
 	memcpy(all + n, events->all, events->n * sizeof *all);
 	*events = (struct history_events){ all, n + events->n };
 	for (note = validation->order_notes; note != NULL; note = note->next) {
 		const struct port_order *order = &note->order;
 		struct history_event event = { .kind = note->kind,
-			.detail = blob_of_text(note->kind ==
-				    EVENT_PORT_CONFIRMED ?
+			.detail = blob_of_text(note->kind == EVENT_PORT_CONFIRMED ?
 				order_proof_names[order->proof] :
 				order->reason),
 			.order = order_encode(validation->arena, order) };
@@ -97,8 +90,8 @@ add_order_steps(struct validation *validation)
 /* Add what the records do not show about a port or transfer: whether it is a
  * renaming, or else its proof. */
 static enum status
-describe_move(struct validation *validation, const struct write_set_name *name,
-    struct history_event *event)
+describe_move(
+    struct validation *validation, const struct write_set_name *name, struct history_event *event)
 {
 	bool is_renamed = false;
 	enum status status = OK;
@@ -123,25 +116,23 @@ complete_events(struct validation *validation, bool is_dated)
 	enum status status = OK;
 
 	if (is_dated && n > 0)
-		events->all = memcpy(arena_alloc(validation->arena,
-					 2 * n * sizeof *events->all),
+		events->all = memcpy(arena_alloc(validation->arena, 2 * n * sizeof *events->all),
 		    events->all, n * sizeof *events->all);
 	for (size_t i = 0; i < n && status == OK; i++) {
 		struct history_event *event = &events->all[i];
 		const struct write_set_name *name = name_of(validation, event);
 		if (name == NULL)
 			continue;
-		const bool is_move = event->kind == EVENT_PORTED ||
-		    event->kind == EVENT_TRANSFERRED;
+		const bool is_move =
+		    event->kind == EVENT_PORTED || event->kind == EVENT_TRANSFERRED;
 		if (is_move)
 			status = describe_move(validation, name, event);
 		else
-			event->is_kept = name->has_kept_values &&
-			    !name->is_targeted && !name->is_reverted;
+			event->is_kept =
+			    name->has_kept_values && !name->is_targeted && !name->is_reverted;
 		if (name->ported_with != NULL)
 			name = name->ported_with;
-		if (name->since.len == 0 ||
-		    !(is_move || history_event_was_available(event)))
+		if (name->since.len == 0 || !(is_move || history_event_was_available(event)))
 			continue;
 		struct history_event *dated = &events->all[events->n++];
 		*dated = *event;
@@ -157,13 +148,12 @@ enum status
 events_collect(struct validation *validation)
 {
 	struct write_set *write_set = &validation->write_set;
-	struct write_set_name **changed = arena_alloc(validation->arena,
-	    write_set->n_names * sizeof(struct write_set_name *));
+	struct write_set_name **changed =
+	    arena_alloc(validation->arena, write_set->n_names * sizeof(struct write_set_name *));
 	bool is_dated = false;
 	size_t n = 0;
 
-	for (struct write_set_name *name = write_set->names; name != NULL;
-	     name = name->next) {
+	for (struct write_set_name *name = write_set->names; name != NULL; name = name->next) {
 		/* keep only the encoded records, as the other registrars see
 		 * them */
 		name->is_decoded = false;
@@ -172,8 +162,7 @@ events_collect(struct validation *validation)
 		if (!blob_equal(name->before.rrsets, name->now.rrsets))
 			changed[n++] = name;
 	}
-	enum status status = events_derive(&validation->events, write_set,
-	    changed, n);
+	enum status status = events_derive(&validation->events, write_set, changed, n);
 	if (status == OK)
 		status = complete_events(validation, is_dated);
 	if (status == OK)
@@ -186,49 +175,42 @@ events_permit(struct validation *validation)
 {
 	const struct history_events *events = &validation->events;
 	const struct request *request = validation->request;
-	const bool is_undo = request->n_changes > 0 &&
-	    name_classify(request->changes[0].owner).kind == NAME_UNDO;
+	const bool is_undo =
+	    request->n_changes > 0 && name_classify(request->changes[0].owner).kind == NAME_UNDO;
 	const bool may_port = validation->may == KEY_MAY_PORT;
 	const struct history_event *first = NULL; /* of this number */
 
-	for (size_t i = 0; i < events->n && validation->may != KEY_MAY_ALL;
-	     i++) {
+	for (size_t i = 0; i < events->n && validation->may != KEY_MAY_ALL; i++) {
 		const struct history_event *event = &events->all[i];
 		if (first == NULL || !history_event_same_name(first, event))
 			first = event;
 		/* this undoes the first edit of a number in its block */
-		if (event->kind == EVENT_RELEASED && is_undo &&
-		    strcmp(event->from, event->to) == 0)
+		if (event->kind == EVENT_RELEASED && is_undo && strcmp(event->from, event->to) == 0)
 			continue;
 		switch (event->kind) {
 		case EVENT_PIN_SET:
-			if (may_port ||
-			    (history_event_was_available(first) && !is_undo))
+			if (may_port || (history_event_was_available(first) && !is_undo))
 				break;
-			return validation_refuse(validation, 0,
-			    ERROR_CODE_NOT_AUTHORISED,
-			    "this key changes numbers; it sets a PIN only when "
-			    "it allocates an available one, because a PIN "
-			    "ports the number");
+			return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+			    "this key changes numbers; it sets a PIN only when it allocates an "
+			    "available one, because a PIN ports the number");
 		case EVENT_PORTED:
 		case EVENT_PORT_CANCELLED:
 		case EVENT_CODE_GIVEN:
 			if (may_port)
 				break;
-			return validation_refuse(validation, 0,
-			    ERROR_CODE_NOT_AUTHORISED,
-			    "this key changes numbers; it may not port them or "
-			    "give out port codes");
+			return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+			    "this key changes numbers; it may not port them or give out port "
+			    "codes");
 		case EVENT_TRANSFERRED:
 		case EVENT_RENAMED:
 		case EVENT_RELEASED:
 		case EVENT_UNLOCKED:
 		case EVENT_KEY_MADE:
 		case EVENT_KEY_REVOKED:
-			return validation_refuse(validation, 0,
-			    ERROR_CODE_NOT_AUTHORISED,
-			    "this key changes numbers; it may not release, "
-			    "rename or unlock them, or make and revoke keys");
+			return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+			    "this key changes numbers; it may not release, rename or unlock them, "
+			    "or make and revoke keys");
 		default:
 			break;
 		}

@@ -22,8 +22,7 @@ enum {
 bool
 undo_is_wanted(const struct request *request)
 {
-	return request->n_changes > 0 &&
-	    name_classify(request->changes[0].owner).kind == NAME_UNDO;
+	return request->n_changes > 0 && name_classify(request->changes[0].owner).kind == NAME_UNDO;
 }
 
 /* --- what belongs to a number or block */
@@ -35,11 +34,9 @@ is_at_or_inside(struct blob subject, struct blob subtree)
 	struct blob digits = subtree;
 
 	if (name_classify(subtree).kind != NAME_BLOCK)
-		return subject.len > 0 &&
-		    owner_is_at_or_below(subject, subtree);
+		return subject.len > 0 && owner_is_at_or_below(subject, subtree);
 	digits.len -= LABEL_ONE;
-	return subject.len > digits.len &&
-	    owner_is_at_or_below(subject, digits);
+	return subject.len > digits.len && owner_is_at_or_below(subject, digits);
 }
 
 /* --- reading the history */
@@ -55,8 +52,8 @@ refuse_unknown(struct undo *undo)
 	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO, "%s",
 	    validation_is_privileged(undo->validation) ?
 		"there is no such change of a number or block" :
-		"there is no such change, or somebody else made it; the "
-		"authority can undo what others did");
+		"there is no such change, or somebody else made it; the authority can undo what "
+		"others did");
 }
 
 /* Whether a change may affect such records. `revert` decides exactly. */
@@ -70,8 +67,7 @@ is_explicit(const struct name_change *change)
 /* Whether a transaction changed the number or block.
  * @param or_inside also if it changed one inside it. */
 static bool
-changes_subject(const struct transaction *transaction, struct blob wanted,
-    bool or_inside)
+changes_subject(const struct transaction *transaction, struct blob wanted, bool or_inside)
 {
 	struct owner space;
 
@@ -94,8 +90,7 @@ match_slot(struct undo_walk *walk, const struct undo_slot *slot)
 		if (!changes_subject(transaction, walk->subtree, true))
 			continue;
 		walk->found = slot->slot;
-		walk->is_inside = !changes_subject(transaction, walk->subtree,
-		    false);
+		walk->is_inside = !changes_subject(transaction, walk->subtree, false);
 		walk->undo->action = action_of(&transaction->cached_reply.id);
 	}
 	return OK;
@@ -105,15 +100,12 @@ match_slot(struct undo_walk *walk, const struct undo_slot *slot)
 static enum status
 read_last(struct undo *undo, struct blob subtree)
 {
-	struct undo_walk walk = {
-		.undo = undo, .visit = match_slot, .subtree = subtree
-	};
+	struct undo_walk walk = { .undo = undo, .visit = match_slot, .subtree = subtree };
 	const struct tn number = name_classify(subtree).tn;
 	struct holder holder;
 
 	/* the search time would reveal the age of the change */
-	enum status status = holder_find_at(&holder,
-	    &undo->validation->write_set, subtree, BEFORE);
+	enum status status = holder_find_at(&holder, &undo->validation->write_set, subtree, BEFORE);
 	if (status != OK)
 		return status;
 	if (holder.ocn.len > 0 && !validation_is_privileged(undo->validation) &&
@@ -121,19 +113,15 @@ read_last(struct undo *undo, struct blob subtree)
 		return refuse_unknown(undo);
 	status = undo_walk_back(&walk, &number, 1);
 	/* the client may mean that change, or the last one of the block */
-	if (status == OK && walk.is_inside &&
-	    name_classify(subtree).kind == NAME_BLOCK) {
+	if (status == OK && walk.is_inside && name_classify(subtree).kind == NAME_BLOCK) {
 		/* the numbers inside may be those of other carriers */
-		if (holder.ocn.len == 0 &&
-		    !validation_is_privileged(undo->validation))
+		if (holder.ocn.len == 0 && !validation_is_privileged(undo->validation))
 			return refuse_unknown(undo);
 		return undo_refuse(undo,
-		    "the last change was inside the block, not of the block "
-		    "itself: name the action id that the history shows");
+		    "the last change was inside the block, not of the block itself: name the "
+		    "action id that the history shows");
 	}
-	return status == OK && walk.found != 0 ?
-	    undo_read_action(undo, walk.found) :
-	    status;
+	return status == OK && walk.found != 0 ? undo_read_action(undo, walk.found) : status;
 }
 
 /* --- parsing the request */
@@ -148,11 +136,10 @@ read_text(struct undo *undo, const struct request_rr *rr)
 
 	if (!undo->is_whole && blob_is(text, "last"))
 		return read_last(undo, owner_parent(rr->owner));
-	if (undo->is_whole && text.len > ACTION_TEXT &&
-	    text.data[ACTION_TEXT - 1] == ' ') {
+	if (undo->is_whole && text.len > ACTION_TEXT && text.data[ACTION_TEXT - 1] == ' ') {
 		size_t at = ACTION_TEXT;
-		while (at < text.len && text.data[at] >= '0' &&
-		    text.data[at] <= '9' && slot < UINT64_MAX / 100)
+		while (at < text.len && text.data[at] >= '0' && text.data[at] <= '9' &&
+		    slot < UINT64_MAX / 100)
 			slot = slot * 10 + (uint64_t)(text.data[at++] - '0');
 		if (at == text.len)
 			id.len = ACTION_TEXT - 1;
@@ -160,11 +147,9 @@ read_text(struct undo *undo, const struct request_rr *rr)
 	undo->is_part = slot != 0;
 	if (!action_parse(&undo->action, id))
 		return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO,
-		    "expected an action id%s",
-		    undo->is_whole ? "" : ", or 'last'");
-	return slot < undo->validation->env->slot ?
-	    undo_read_action(undo, slot) :
-	    refuse_unknown(undo);
+		    "expected an action id%s", undo->is_whole ? "" : ", or 'last'");
+	return slot < undo->validation->env->slot ? undo_read_action(undo, slot) :
+						    refuse_unknown(undo);
 }
 
 /* --- the names */
@@ -176,8 +161,7 @@ add_name(struct undone **out, struct undo *undo, struct blob owner, size_t at)
 	struct validation *validation = undo->validation;
 	struct write_set_name *name;
 
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner);
+	enum status status = write_set_get(&name, &validation->write_set, owner);
 	if (status != OK)
 		return status;
 	*out = name->undone;
@@ -206,8 +190,7 @@ is_meant(const struct undo *undo, const struct transaction *transaction)
 	return action_equal(&action, &undo->action) &&
 	    (validation_is_privileged(undo->validation) ||
 		(transaction->actor.role == ROLE_CARRIER &&
-		    validation_acts_for(undo->validation,
-			blob_of_text(transaction->actor.ocn))));
+		    validation_acts_for(undo->validation, blob_of_text(transaction->actor.ocn))));
 }
 
 /* A number that orders the transactions of all slots; never 0. */
@@ -220,17 +203,15 @@ position_of(const struct undo_slot *slot, size_t i)
 /* Add the subjects that the action changed in a slot, at or inside the name of
  * change `at`. Counts them in *n. */
 static enum status
-add_subjects(size_t *n, struct undo *undo, const struct undo_slot *slot,
-    size_t at)
+add_subjects(size_t *n, struct undo *undo, const struct undo_slot *slot, size_t at)
 {
-	const struct blob subtree =
-	    owner_parent(undo->validation->request->changes[at].owner);
+	const struct blob subtree = owner_parent(undo->validation->request->changes[at].owner);
 	struct owner space;
 
 	for (size_t i = 0; i < slot->n_transactions; i++) {
 		const struct transaction *transaction = &slot->transactions[i];
-		enum status status = validation_charge(undo->validation, at,
-		    transaction->n_changes / NAMES_A_WORK);
+		enum status status =
+		    validation_charge(undo->validation, at, transaction->n_changes / NAMES_A_WORK);
 		if (status != OK)
 			return status;
 		if (!is_meant(undo, transaction))
@@ -240,8 +221,7 @@ add_subjects(size_t *n, struct undo *undo, const struct undo_slot *slot,
 			struct blob subject = subject_name(&space, owner);
 			struct undone *undone;
 			if (subject.len == 0 ||
-			    (!undo->is_whole &&
-				!is_at_or_inside(subject, subtree)) ||
+			    (!undo->is_whole && !is_at_or_inside(subject, subtree)) ||
 			    !is_explicit(&transaction->changes[k]))
 				continue;
 			status = add_name(&undone, undo, subject, at);
@@ -263,8 +243,7 @@ add_names(struct undo *undo)
 {
 	enum status status = OK;
 
-	for (size_t at = 0;
-	     at < undo->validation->request->n_changes && status == OK; at++) {
+	for (size_t at = 0; at < undo->validation->request->n_changes && status == OK; at++) {
 		size_t n = 0;
 		for (size_t i = 0; i < undo->n_slots && status == OK; i++)
 			status = add_subjects(&n, undo, &undo->slots[i], at);
@@ -280,8 +259,7 @@ add_names(struct undo *undo)
 static struct undone *
 find_subject(const struct undo *undo, struct blob subject)
 {
-	const struct write_set_name
-	    *name = write_set_peek(&undo->validation->write_set, subject);
+	const struct write_set_name *name = write_set_peek(&undo->validation->write_set, subject);
 
 	return name == NULL ? NULL : name->undone;
 }
@@ -289,39 +267,34 @@ find_subject(const struct undo *undo, struct blob subject)
 /* Revert one change, if its name belongs to a subject that is undone.
  * @return also ERR_DIVERGED: it does not lead to the records reached so far. */
 static enum status
-revert(struct undo *undo, const struct name_change *change, uint64_t position,
-    bool is_of_action)
+revert(struct undo *undo, const struct name_change *change, uint64_t position, bool is_of_action)
 {
 	struct owner space;
-	struct undone *subject = find_subject(undo,
-	    subject_name(&space, change->owner));
+	struct undone *subject = find_subject(undo, subject_name(&space, change->owner));
 	struct arena *arena = undo->validation->arena;
 	struct node before = { 0 };
 	struct undone *undone;
 
 	if (subject == NULL || position < subject->first)
 		return OK;
-	enum status status = add_name(&undone, undo, change->owner,
-	    subject->name->change);
+	enum status status = add_name(&undone, undo, change->owner, subject->name->change);
 	if (status != OK)
 		return status;
 	undone->subject = subject;
-	status = rrsets_patch(arena, &before.rrsets,
-	    undo_records(change->owner, undone->node.rrsets),
-	    undo_records(change->owner, change->added),
-	    undo_records(change->owner, change->removed));
+	status =
+	    rrsets_patch(arena, &before.rrsets, undo_records(change->owner, undone->node.rrsets),
+		undo_records(change->owner, change->added),
+		undo_records(change->owner, change->removed));
 	if (status != OK)
 		return ERR_DIVERGED;
 	/* copy it: it may point into the changeset, which is freed */
-	before.rrsets.data = arena_copy(arena, before.rrsets.data,
-	    before.rrsets.len);
+	before.rrsets.data = arena_copy(arena, before.rrsets.data, before.rrsets.len);
 	if (position > subject->last) {
 		if (subject->kept_at == position &&
 		    blob_equal(undone->unkept.rrsets, undone->node.rrsets))
 			undone->unkept = before;
 		undone->after = before;
-	} else if (!blob_equal(before.rrsets,
-		       undo_records(change->owner, undone->node.rrsets))) {
+	} else if (!blob_equal(before.rrsets, undo_records(change->owner, undone->node.rrsets))) {
 		subject->is_changed |= is_of_action;
 		/* between two requests of the action */
 		subject->is_changed_since |= !is_of_action;
@@ -332,8 +305,8 @@ revert(struct undo *undo, const struct name_change *change, uint64_t position,
 
 /* Note what the events of a transaction say about the subjects. */
 static void
-note_events(struct undo *undo, const struct transaction *transaction,
-    uint64_t position, bool is_of_action)
+note_events(
+    struct undo *undo, const struct transaction *transaction, uint64_t position, bool is_of_action)
 {
 	const struct action action = action_of(&transaction->cached_reply.id);
 	const struct action own = action_of(&undo->validation->request->id);
@@ -342,20 +315,18 @@ note_events(struct undo *undo, const struct transaction *transaction,
 
 	events_begin(&reader, transaction->events);
 	while (events_next(&reader, &event)) {
-		const struct owner owner = subject_owner(
-		    (struct subject){ event.number, event.is_block }, "", "");
+		const struct owner owner =
+		    subject_owner((struct subject){ event.number, event.is_block }, "", "");
 		struct undone *subject = find_subject(undo, owner_blob(&owner));
 		if (subject == NULL || history_event_is_order_step(event.kind))
 			continue;
 		if (event.is_kept)
 			subject->kept_at = position;
 		if (event.is_kept && position > subject->last)
-			subject->is_kept_by_others |= !action_equal(&action,
-			    &own);
+			subject->is_kept_by_others |= !action_equal(&action, &own);
 		if (!is_of_action)
 			continue;
-		subject->is_moved |= event.kind == EVENT_PORTED ||
-		    event.kind == EVENT_TRANSFERRED;
+		subject->is_moved |= event.kind == EVENT_PORTED || event.kind == EVENT_TRANSFERRED;
 		subject->is_renamed |= event.kind == EVENT_RENAMED;
 		subject->is_edited |= !event.is_kept;
 		if (position == subject->first && event.from[0] != '\0' &&
@@ -373,12 +344,10 @@ revert_slot(struct undo *undo, const struct undo_slot *slot)
 	for (size_t i = slot->n_transactions; i-- > 0 && status == OK;) {
 		const struct transaction *transaction = &slot->transactions[i];
 		const bool is_of_action = is_meant(undo, transaction);
-		note_events(undo, transaction, position_of(slot, i),
-		    is_of_action);
-		for (size_t k = 0; k < transaction->n_changes && status == OK;
-		     k++)
-			status = revert(undo, &transaction->changes[k],
-			    position_of(slot, i), is_of_action);
+		note_events(undo, transaction, position_of(slot, i), is_of_action);
+		for (size_t k = 0; k < transaction->n_changes && status == OK; k++)
+			status = revert(
+			    undo, &transaction->changes[k], position_of(slot, i), is_of_action);
 	}
 	return status;
 }
@@ -403,8 +372,7 @@ revert_later_slot(struct undo_walk *walk, const struct undo_slot *slot)
 
 	enum status status = revert_action(undo, slot->slot);
 	/* the walk ends before the action's first slot, so one is left */
-	if (status != OK ||
-	    undo->slots[undo->n_slots_left - 1].slot == slot->slot)
+	if (status != OK || undo->slots[undo->n_slots_left - 1].slot == slot->slot)
 		return status;
 	return revert_slot(undo, slot);
 }
@@ -412,16 +380,15 @@ revert_later_slot(struct undo_walk *walk, const struct undo_slot *slot)
 static enum status
 find_earlier_records(struct undo *undo)
 {
-	struct undo_walk walk = { .undo = undo,
-		.visit = revert_later_slot,
-		.after = undo->slots[0].slot };
+	struct undo_walk walk = {
+		.undo = undo, .visit = revert_later_slot, .after = undo->slots[0].slot
+	};
 	size_t n = 0;
 	size_t i = 0;
 
 	for (struct undone *one = undo->names; one != NULL; one = one->next)
 		n++;
-	struct tn *numbers = arena_alloc(undo->validation->arena,
-	    n * sizeof *numbers);
+	struct tn *numbers = arena_alloc(undo->validation->arena, n * sizeof *numbers);
 	for (struct undone *one = undo->names; one != NULL; one = one->next)
 		numbers[i++] = subject_of(one->name->owner).tn;
 	undo->n_slots_left = undo->n_slots;
@@ -429,19 +396,16 @@ find_earlier_records(struct undo *undo)
 	if (status == OK)
 		status = revert_action(undo, 0);
 	if (status == ERR_DIVERGED)
-		return undo_refuse(undo,
-		    "the changes since do not lead to the present records");
+		return undo_refuse(undo, "the changes since do not lead to the present records");
 	if (status != OK)
 		return status;
 	for (struct undone *one = undo->names; one != NULL; one = one->next) {
 		/* A later change that was reverted does not count. Nor do kept
 		 * values, if the undo takes the name from their carrier, or has
 		 * kept them itself while it reverted a later slot. */
-		if ((!one->subject->is_moved &&
-			one->subject->is_kept_by_others) ||
+		if ((!one->subject->is_moved && one->subject->is_kept_by_others) ||
 		    !blob_equal(one->unkept.rrsets, one->after.rrsets))
-			one->subject->is_changed_since |= undo_differs(one,
-			    &one->after);
+			one->subject->is_changed_since |= undo_differs(one, &one->after);
 		one->subject->has_effect |= undo_differs(one, &one->node);
 	}
 	return OK;
@@ -453,19 +417,17 @@ undo_apply(struct validation *validation)
 	const struct request *request = validation->request;
 	const struct request_rr *first = &request->changes[0];
 	struct undo undo = { .validation = validation,
-		.bytes_left = validation_is_privileged(validation) ?
-		    UNDO_BYTES_MAX :
-		    UNDO_CARRIER_BYTES_MAX,
+		.bytes_left =
+		    validation_is_privileged(validation) ? UNDO_BYTES_MAX : UNDO_CARRIER_BYTES_MAX,
 		.is_whole = tn_count(name_classify(first->owner).tn) == 0 };
 
 	require(undo_is_wanted(request));
 	if (validation->env->history.changeset == NULL)
-		return validation_refuse(validation, 0, ERROR_CODE_UNDO,
-		    "no history is available here");
+		return validation_refuse(
+		    validation, 0, ERROR_CODE_UNDO, "no history is available here");
 	for (size_t i = 1; i < request->n_changes; i++) {
 		const struct request_rr *rr = &request->changes[i];
-		if (undo.is_whole ||
-		    name_classify(rr->owner).kind != NAME_UNDO ||
+		if (undo.is_whole || name_classify(rr->owner).kind != NAME_UNDO ||
 		    tn_count(name_classify(rr->owner).tn) == 0 ||
 		    !blob_equal(rr->rdata, first->rdata))
 			return validation_refuse(validation, i, ERROR_CODE_UNDO,

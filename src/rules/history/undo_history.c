@@ -9,14 +9,13 @@ enum {
 	SLOT_BYTES = 1024,
 	NAME_BYTES = 64,
 	ROW_BYTES = 2048, /* the same for a row of the index */
-	FEW_SLOTS = 16, /* of an action: cheaper to read than to narrow down */
+	FEW_SLOTS = 16,   /* of an action: cheaper to read than to narrow down */
 };
 
 enum status
 undo_refuse(struct undo *undo, const char *text)
 {
-	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO, "%s",
-	    text);
+	return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO, "%s", text);
 }
 
 /* Read the changeset of out->slot. @param arena holds the transactions. */
@@ -31,21 +30,17 @@ read_slot(struct undo *undo, struct undo_slot *out, struct arena *arena)
 		*out = undo->newest;
 		return OK;
 	}
-	enum status status = history->changeset(history->arg, out->slot, arena,
-	    &value);
+	enum status status = history->changeset(history->arg, out->slot, arena, &value);
 	if (status == ERR_NOT_FOUND)
-		return undo_refuse(undo,
-		    "the change is older than the retention period");
+		return undo_refuse(undo, "the change is older than the retention period");
 	if (status == ERR_BUSY || status == ERR_FULL)
-		return undo_refuse(undo,
-		    "the store cannot be read now: try again later");
+		return undo_refuse(undo, "the store cannot be read now: try again later");
 	/* The state is still intact, so the leader continues. */
 	if (status != OK ||
-	    changeset_decode(arena, &header, &out->transactions,
-		&out->n_transactions, value) != OK)
+	    changeset_decode(arena, &header, &out->transactions, &out->n_transactions, value) != OK)
 		return undo_refuse(undo,
-		    "the leader's store cannot be read: its operator must "
-		    "check its log and its disk");
+		    "the leader's store cannot be read: its operator must check its log and its "
+		    "disk");
 	size_t cost = SLOT_BYTES;
 	for (size_t i = 0; i < out->n_transactions; i++)
 		cost += NAME_BYTES * out->transactions[i].n_changes;
@@ -61,7 +56,7 @@ read_slot(struct undo *undo, struct undo_slot *out, struct arena *arena)
 /* The slots of an action, while narrow() selects from them. */
 struct selection {
 	const uint64_t *slots;
-	size_t n_left; /* the first ones, which the index has not reached */
+	size_t n_left;      /* the first ones, which the index has not reached */
 	uint64_t *selected; /* grows downward */
 };
 
@@ -70,8 +65,7 @@ select_slot(void *arg, uint64_t slot)
 {
 	struct selection *selection = arg;
 
-	while (selection->n_left > 0 &&
-	    selection->slots[selection->n_left - 1] >= slot) {
+	while (selection->n_left > 0 && selection->slots[selection->n_left - 1] >= slot) {
 		if (selection->slots[--selection->n_left] == slot)
 			*--selection->selected = slot;
 	}
@@ -85,8 +79,7 @@ narrow(struct undo *undo, uint64_t **slots, size_t *n)
 	const struct validation *validation = undo->validation;
 	const struct request *request = validation->request;
 	const struct history_view *history = &validation->env->history;
-	struct tn *numbers = arena_alloc(validation->arena,
-	    request->n_changes * sizeof *numbers);
+	struct tn *numbers = arena_alloc(validation->arena, request->n_changes * sizeof *numbers);
 	uint64_t *const end = *slots + *n;
 	struct selection selection = { *slots, *n, end };
 
@@ -117,8 +110,7 @@ undo_read_action(struct undo *undo, uint64_t slot)
 	size_t n = 1;
 
 	if (slot == 0)
-		status = history->find_action(history->arg, &undo->action,
-		    arena, &slots, &n);
+		status = history->find_action(history->arg, &undo->action, arena, &slots, &n);
 	if (status == OK && n > FEW_SLOTS && !undo->is_whole)
 		status = narrow(undo, &slots, &n);
 	if (status != OK)
@@ -143,8 +135,7 @@ walk_slot(void *arg, uint64_t number)
 		return true;
 	arena_reset(&walk->arena);
 	const bool is_newest = walk->subtree.len > 0 && undo->newest.slot == 0;
-	walk->status = read_slot(undo, &slot,
-	    is_newest ? undo->validation->arena : &walk->arena);
+	walk->status = read_slot(undo, &slot, is_newest ? undo->validation->arena : &walk->arena);
 	if (is_newest)
 		undo->newest = slot;
 	if (walk->status == OK)
@@ -153,8 +144,7 @@ walk_slot(void *arg, uint64_t number)
 }
 
 enum status
-undo_walk_back(struct undo_walk *walk, const struct tn *numbers,
-    size_t n_numbers)
+undo_walk_back(struct undo_walk *walk, const struct tn *numbers, size_t n_numbers)
 {
 	struct undo *undo = walk->undo;
 	const struct rules_env *env = undo->validation->env;
@@ -191,13 +181,11 @@ mark_moves(struct write_set *write_set, struct blob events)
 
 	events_begin(&reader, events);
 	while (events_next(&reader, &event)) {
-		if (event.kind != EVENT_PORTED &&
-		    event.kind != EVENT_TRANSFERRED)
+		if (event.kind != EVENT_PORTED && event.kind != EVENT_TRANSFERRED)
 			continue;
-		const struct owner owner = subject_owner(
-		    (struct subject){ event.number, event.is_block }, "", "");
-		enum status status = write_set_get(&name, write_set,
-		    owner_blob(&owner));
+		const struct owner owner =
+		    subject_owner((struct subject){ event.number, event.is_block }, "", "");
+		enum status status = write_set_get(&name, write_set, owner_blob(&owner));
 		if (status != OK)
 			return status;
 		name->is_moved_back = true;
@@ -216,8 +204,7 @@ mark_slot(struct undo_walk *walk, const struct undo_slot *slot)
 		const struct transaction *one = &slot->transactions[i];
 		const struct action action = action_of(&one->cached_reply.id);
 		if (action_equal(&action, &own))
-			status = mark_moves(&validation->write_set,
-			    one->events);
+			status = mark_moves(&validation->write_set, one->events);
 	}
 	return status;
 }
@@ -228,8 +215,7 @@ take_own_slot(struct undo *undo, uint64_t slot)
 {
 	for (size_t i = 0; i < undo->n_own_slots; i++) {
 		if (undo->own_slots[i] == slot) {
-			undo->own_slots[i] =
-			    undo->own_slots[--undo->n_own_slots];
+			undo->own_slots[i] = undo->own_slots[--undo->n_own_slots];
 			return true;
 		}
 	}
@@ -249,8 +235,8 @@ undo_has_moved(bool *out, struct undo *undo, struct write_set_name *name)
 	enum status status = OK;
 
 	if (!undo->has_own_slots)
-		status = history->find_action(history->arg, &own,
-		    validation->arena, &undo->own_slots, &undo->n_own_slots);
+		status = history->find_action(
+		    history->arg, &own, validation->arena, &undo->own_slots, &undo->n_own_slots);
 	undo->has_own_slots = true;
 	if (status == OK && undo->n_own_slots > 0 && !name->is_moved_back)
 		status = undo_walk_back(&walk, &write_set_class(name)->tn, 1);

@@ -17,8 +17,8 @@ struct undo_slot {
 struct undo {
 	struct validation *validation;
 	struct action action;
-	bool is_whole; /* all that the action changed, not only some names */
-	bool is_part;  /* of that, one slot; it may have changed no number */
+	bool is_whole;           /* all that the action changed, not only some names */
+	bool is_part;            /* of that, one slot; it may have changed no number */
 	struct undo_slot *slots; /* of the action, ascending */
 	size_t n_slots;
 	size_t n_slots_left; /* the first ones, which are not reverted yet */
@@ -36,8 +36,7 @@ struct undo {
 struct undo_walk {
 	struct undo *undo;
 	bool (*selects)(struct undo *undo, uint64_t slot); /* NULL: all */
-	enum status (*visit)(struct undo_walk *walk,
-	    const struct undo_slot *slot);
+	enum status (*visit)(struct undo_walk *walk, const struct undo_slot *slot);
 	uint64_t after;      /* it ends before this slot */
 	struct blob subtree; /* whose last change is sought; or empty */
 	uint64_t found;      /* a slot; ends the walk */
@@ -58,12 +57,11 @@ MUST_CHECK enum status undo_read_action(struct undo *undo, uint64_t slot);
 
 /* Visit the slots that may have changed the numbers.
  * @return what `visit` returned; see validation.h. */
-MUST_CHECK enum status undo_walk_back(struct undo_walk *walk,
-    const struct tn *numbers, size_t n_numbers);
+MUST_CHECK enum status undo_walk_back(
+    struct undo_walk *walk, const struct tn *numbers, size_t n_numbers);
 
 /* Find out whether an earlier request of the same undo has ported or
  * transferred a name of the write set. @return see validation.h. */
-MUST_CHECK enum status undo_has_moved(bool *out, struct undo *undo,
-    struct write_set_name *name);
+MUST_CHECK enum status undo_has_moved(bool *out, struct undo *undo, struct write_set_name *name);
 
 #endif

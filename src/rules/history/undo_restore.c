@@ -31,8 +31,8 @@ undo_records(struct blob owner, struct blob records)
 	return (struct blob){ records.data, len };
 }
 
-_Static_assert(TYPE_CODE_RECORD > TYPE_PIN_RECORD &&
-	(int)TYPE_ATTEMPTS_RECORD > (int)TYPE_PIN_RECORD,
+_Static_assert(
+    TYPE_CODE_RECORD > TYPE_PIN_RECORD && (int)TYPE_ATTEMPTS_RECORD > (int)TYPE_PIN_RECORD,
     "codes and counts stand behind the PIN");
 
 bool
@@ -55,8 +55,7 @@ check_holder(struct validation *validation, const struct undone *subject)
 	struct write_set_name *name = subject->name;
 	struct holder holder;
 
-	enum status status = holder_find(&holder, &validation->write_set, name,
-	    BEFORE);
+	enum status status = holder_find(&holder, &validation->write_set, name, BEFORE);
 	if (status == OK)
 		status = aging_find_last(&holder, validation, name);
 	if (status == OK && holder.ages)
@@ -64,20 +63,18 @@ check_holder(struct validation *validation, const struct undone *subject)
 	if (status != OK)
 		return status;
 	if (holder.is_reserved)
-		return reservation_refuse(validation, name->change, name->owner,
-		    holder.by);
+		return reservation_refuse(validation, name->change, name->owner, holder.by);
 	if (validation_acts_for(validation, holder.ocn))
 		return lock_rule_frozen(validation, name->change, name->owner);
 	if (holder.ages)
 		return aging_refuse(validation, name->change, name->owner);
 	if (holder.ocn.len > 0)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_HOLDER, name->owner, "%.*s holds it now",
-		    (int)holder.ocn.len, (const char *)holder.ocn.data);
+		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_HOLDER,
+		    name->owner, "%.*s holds it now", (int)holder.ocn.len,
+		    (const char *)holder.ocn.data);
 	if (subject->node.rrsets.len == 0)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_ALLOCATED, name->owner,
-		    "nobody holds it now");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_ALLOCATED,
+		    name->owner, "nobody holds it now");
 	return carrier_check_overlap(validation, name);
 }
 
@@ -92,14 +89,13 @@ leave(struct undo *undo, const struct undone *subject, enum undo_fate fate)
 	if (fate != UNDO_REFUSED)
 		return OK;
 	if (!undo->is_whole)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_UNDO, name->owner, "it has changed since");
+		return validation_refuse_name(
+		    validation, name->change, ERROR_CODE_UNDO, name->owner, "it has changed since");
 	validation_warn(validation, WARNING_CODE_CHANGED_SINCE, name->owner,
 	    "it has changed since, and stays as it is");
 	reason_set(&validation->out->reason,
-	    "numbers that have changed since, and stay as they are: %u, such "
-	    "as %s",
-	    (unsigned)n, validation_name(validation, name->owner));
+	    "numbers that have changed since, and stay as they are: %u, such as %s", (unsigned)n,
+	    validation_name(validation, name->owner));
 	return OK;
 }
 
@@ -117,20 +113,18 @@ decide(struct undo *undo, struct undone *subject)
 	if (!subject->is_changed)
 		return OK;
 	if (subject->is_changed_since && !validation_forces(validation)) {
-		const bool is_released = was_empty &&
-		    attribute_before(name, ATTRIBUTE_AGING_UNTIL, &value);
+		const bool is_released =
+		    was_empty && attribute_before(name, ATTRIBUTE_AGING_UNTIL, &value);
 		return leave(undo, subject,
-		    subject->has_effect && !is_released ? UNDO_REFUSED :
-							  UNDO_UNCHANGED);
+		    subject->has_effect && !is_released ? UNDO_REFUSED : UNDO_UNCHANGED);
 	}
-	enum status status = holder_find_around(&around, &validation->write_set,
-	    name, BEFORE);
+	enum status status = holder_find_around(&around, &validation->write_set, name, BEFORE);
 	if (status != OK)
 		return status;
 	const bool is_held = attribute_before(name, ATTRIBUTE_OCN, &value);
 	/* a number of a block goes back to its holder, and stays reachable */
-	const bool is_covered = around.ocn.len > 0 ||
-	    (subject->holder[0] != '\0' && name->class.kind == NAME_NUMBER);
+	const bool is_covered =
+	    around.ocn.len > 0 || (subject->holder[0] != '\0' && name->class.kind == NAME_NUMBER);
 	subject->fate = REVERTED;
 	if (was_empty && is_held && !is_covered && !around.is_reserved)
 		subject->fate = RELEASED;
@@ -142,17 +136,14 @@ decide(struct undo *undo, struct undone *subject)
 		fate = UNDO_ADDED;
 	subject->counted = fate;
 	validation->out->undone[fate]++;
-	return validation_is_privileged(validation) ?
-	    OK :
-	    check_holder(validation, subject);
+	return validation_is_privileged(validation) ? OK : check_holder(validation, subject);
 }
 
 /* --- the changes */
 
 /* Replace the records of a name, leaving out a PIN. */
 static void
-write_records(struct undo *undo, struct write_set_name *name,
-    struct blob rrsets)
+write_records(struct undo *undo, struct write_set_name *name, struct blob rrsets)
 {
 	struct write_set *write_set = &undo->validation->write_set;
 	struct rrset rrset;
@@ -163,10 +154,8 @@ write_records(struct undo *undo, struct write_set_name *name,
 		if (rrset.type == TYPE_PIN_RECORD)
 			continue;
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			const struct record record = { rrset.type, rrset.ttl,
-				rdata };
-			enum status status = write_set_put(write_set, name,
-			    &record);
+			const struct record record = { rrset.type, rrset.ttl, rdata };
+			enum status status = write_set_put(write_set, name, &record);
 			ensure(status == OK); /* they were there before */
 		}
 	}
@@ -210,13 +199,11 @@ check_dependent(struct undo *undo, struct undone *subject)
 	if (subject->fate != REVERTED || !is_dependent(subject->name))
 		return OK;
 	while (status == OK && around.by != NULL && is_dependent(around.by))
-		status = holder_find_around(&around,
-		    &undo->validation->write_set, around.by, NOW);
+		status = holder_find_around(&around, &undo->validation->write_set, around.by, NOW);
 	if (status != OK)
 		return status;
 	(void)holder_read_explicit(&own, subject->name, NOW);
-	const bool is_extension = numbering_of(subject->name, NOW).kind ==
-	    NUMBERING_EXTENSION;
+	const bool is_extension = numbering_of(subject->name, NOW).kind == NUMBERING_EXTENSION;
 	if (around.by != NULL && holder_same(&own, &around) &&
 	    is_extension == (around.by->class.kind == NAME_NUMBER))
 		return OK;
@@ -228,23 +215,20 @@ check_dependent(struct undo *undo, struct undone *subject)
 static enum status
 check_kept(struct undo *undo, struct undone *subject)
 {
-	static const uint64_t categories[] = { CATEGORY_CALL_ROUTE,
-		CATEGORY_LRN };
+	static const uint64_t categories[] = { CATEGORY_CALL_ROUTE, CATEGORY_LRN };
 	struct write_set *write_set = &undo->validation->write_set;
 	struct lineage before;
 	struct lineage now;
 
-	if (subject->fate != REVERTED || subject->kept_at == 0 ||
-	    subject->is_edited || subject->is_changed_since)
+	if (subject->fate != REVERTED || subject->kept_at == 0 || subject->is_edited ||
+	    subject->is_changed_since)
 		return OK;
-	enum status status = lineage_find(&before, write_set, subject->name,
-	    BEFORE);
+	enum status status = lineage_find(&before, write_set, subject->name, BEFORE);
 	if (status == OK)
 		status = lineage_find(&now, write_set, subject->name, NOW);
 	for (size_t i = 0; i < 2 && status == OK; i++) {
 		if (lineage_source(&before, categories[i]) == subject->name &&
-		    !blob_equal(lineage_records(&before, categories[i],
-				    write_set->arena),
+		    !blob_equal(lineage_records(&before, categories[i], write_set->arena),
 			lineage_records(&now, categories[i], write_set->arena)))
 			return take_back(undo, subject);
 	}
@@ -257,8 +241,8 @@ write_attached(struct undo *undo, struct undone *undone)
 {
 	if (undone != undone->subject && undone->subject->fate == REVERTED &&
 	    undo_differs(undone, &undone->node))
-		write_records(undo, undone->name,
-		    undo_records(undone->name->owner, undone->node.rrsets));
+		write_records(
+		    undo, undone->name, undo_records(undone->name->owner, undone->node.rrsets));
 	return OK;
 }
 
@@ -282,42 +266,37 @@ restore_holder(struct undo *undo, struct undone *subject)
 	struct holder before;
 	struct holder now;
 
-	if (subject->fate != REVERTED || earlier.len == 0 ||
-	    name->class.kind != NAME_NUMBER || holder_is_explicit_now(name) ||
-	    numbering_of(name, BEFORE).kind == NUMBERING_EXTENSION)
+	if (subject->fate != REVERTED || earlier.len == 0 || name->class.kind != NAME_NUMBER ||
+	    holder_is_explicit_now(name) || numbering_of(name, BEFORE).kind == NUMBERING_EXTENSION)
 		return OK;
-	enum status status = holder_find_around(&before, write_set, name,
-	    BEFORE);
+	enum status status = holder_find_around(&before, write_set, name, BEFORE);
 	if (status == OK)
 		status = holder_find_around(&now, write_set, name, NOW);
 	if (status == OK)
-		status = holder_is_successor(&is_merged, write_set, earlier,
-		    now.ocn);
+		status = holder_is_successor(&is_merged, write_set, earlier, now.ocn);
 	if (status != OK || holder_is(&now, earlier) || is_merged)
 		return status;
 	/* it had that holder only through an earlier request of the action */
-	if (holder_is(&before, earlier) &&
-	    (is_undone(&before) || is_undone(&now)))
+	if (holder_is(&before, earlier) && (is_undone(&before) || is_undone(&now)))
 		return OK;
 	/* A forced undo of an assignment ends it, even if the block is gone. An
 	 * earlier undo without force may have released the block. */
-	if (now.ocn.len == 0 && validation_forces(undo->validation) &&
-	    !subject->is_moved && !subject->is_renamed)
+	if (now.ocn.len == 0 && validation_forces(undo->validation) && !subject->is_moved &&
+	    !subject->is_renamed)
 		return OK;
 	return numbering_rule_assign(undo->validation, name, earlier);
 }
 
 /* An extension that is newer than the action shares the fate of its number. */
 static enum status
-follow_number(struct validation *validation, struct write_set_name *extension,
-    struct write_set_name *number)
+follow_number(
+    struct validation *validation, struct write_set_name *extension, struct write_set_name *number)
 {
 	struct holder outer = { .by = NULL };
 	struct holder own = { .by = NULL };
 
 	if (!holder_read_explicit(&own, extension, NOW) ||
-	    (holder_read_explicit(&outer, number, NOW) &&
-		holder_same(&own, &outer)))
+	    (holder_read_explicit(&outer, number, NOW) && holder_same(&own, &outer)))
 		return OK;
 	extension->is_reverted = true;
 	if (own.ocn.len > 0 && outer.ocn.len > 0)
@@ -337,27 +316,22 @@ follow_holder(struct undo *undo, struct undone *subject)
 
 	if (subject->fate != REVERTED)
 		return OK;
-	name->is_renamed = subject->is_renamed && !subject->is_moved &&
-	    !subject->is_changed_since;
+	name->is_renamed = subject->is_renamed && !subject->is_moved && !subject->is_changed_since;
 	if (name->class.kind != NAME_NUMBER)
 		return OK;
-	enum status status = holder_find(&before, &validation->write_set, name,
-	    BEFORE);
+	enum status status = holder_find(&before, &validation->write_set, name, BEFORE);
 	if (status == OK)
 		status = holder_find(&now, &validation->write_set, name, NOW);
 	if (status == OK)
 		status = aging_find_last(&now, validation, name);
 	if (status == OK)
-		status = numbering_each_extension(validation, name,
-		    follow_number);
+		status = numbering_each_extension(validation, name, follow_number);
 	if (status == OK && !before.is_own &&
 	    (now.ocn.len > 0 || numbering_of(name, NOW).digits.max != 0) &&
 	    numbering_of(name, NOW).kind == NUMBERING_ASSIGNMENT)
 		status = numbering_rule_nesting(validation, name);
 	if (status != OK ||
-	    (now.is_own &&
-		(before.ocn.len == 0 || holder_same(&before, &now) ||
-		    name->is_renamed)))
+	    (now.is_own && (before.ocn.len == 0 || holder_same(&before, &now) || name->is_renamed)))
 		return status;
 	return pin_rule_void(validation, name->owner);
 }
@@ -374,8 +348,7 @@ release(struct undo *undo, struct undone *subject)
 
 	if (subject->fate != RELEASED)
 		return OK;
-	enum status status = holder_find_around(&around, &validation->write_set,
-	    name, NOW);
+	enum status status = holder_find_around(&around, &validation->write_set, name, NOW);
 	if (status != OK)
 		return status;
 	if (validation_is_privileged(validation) && around.ocn.len > 0) {
@@ -391,8 +364,7 @@ release(struct undo *undo, struct undone *subject)
 	status = release_apply(validation, name);
 	if (status == OK && validation_forces(validation) &&
 	    attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
-		status = release_end_aging(validation, name, name->change,
-		    date);
+		status = release_end_aging(validation, name, name->change, date);
 	return status;
 }
 
@@ -402,8 +374,7 @@ check_allocation(struct undo *undo, struct undone *subject)
 {
 	struct write_set_name *name = subject->name;
 
-	if (subject->fate != REVERTED ||
-	    numbering_of(name, NOW).kind != NUMBERING_ALLOCATION ||
+	if (subject->fate != REVERTED || numbering_of(name, NOW).kind != NUMBERING_ALLOCATION ||
 	    numbering_of(name, BEFORE).kind == NUMBERING_ALLOCATION)
 		return OK;
 	return numbering_rule_nesting(undo->validation, name);
@@ -415,14 +386,13 @@ enum status
 undo_restore(struct undo *undo)
 {
 	/* each step is done at all names before the next one */
-	static step_fn *const steps[] = { decide, write_subject,
-		check_dependent, check_kept, write_attached, restore_holder,
-		follow_holder, release, check_allocation };
+	static step_fn *const steps[] = { decide, write_subject, check_dependent, check_kept,
+		write_attached, restore_holder, follow_holder, release, check_allocation };
 	enum status status = OK;
 
 	for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
-		for (struct undone *undone = undo->names;
-		     undone != NULL && status == OK; undone = undone->next)
+		for (struct undone *undone = undo->names; undone != NULL && status == OK;
+		     undone = undone->next)
 			status = steps[i](undo, undone);
 	}
 	return status;

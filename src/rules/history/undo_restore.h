@@ -17,9 +17,9 @@ struct undone {
 	struct node after;      /* the records that the action left */
 	struct node unkept;     /* the present ones, before values were kept */
 	/* only of a subject: */
-	uint64_t first;   /* positions of the action's transactions that */
-	uint64_t last;    /* changed it */
-	uint64_t kept_at; /* the earliest one so far that only kept values */
+	uint64_t first;        /* positions of the action's transactions that */
+	uint64_t last;         /* changed it */
+	uint64_t kept_at;      /* the earliest one so far that only kept values */
 	char holder[OCN_TEXT]; /* before the action, if an event names it */
 	bool is_changed;       /* by the action */
 	bool is_changed_since;

@@ -40,16 +40,14 @@ may_be_renaming(struct write_set *write_set, const struct history_event *event)
 {
 	bool are_merged;
 
-	return (event->kind == EVENT_PORTED ||
-		   event->kind == EVENT_TRANSFERRED) &&
-	    holder_are_merged(&are_merged, write_set, blob_of_text(event->from),
-		blob_of_text(event->to)) == OK &&
+	return (event->kind == EVENT_PORTED || event->kind == EVENT_TRANSFERRED) &&
+	    holder_are_merged(
+		&are_merged, write_set, blob_of_text(event->from), blob_of_text(event->to)) == OK &&
 	    are_merged;
 }
 
 static bool
-are_same_events(struct write_set *write_set, struct blob ours,
-    struct blob theirs)
+are_same_events(struct write_set *write_set, struct blob ours, struct blob theirs)
 {
 	struct event_reader a;
 	struct event_reader b;
@@ -67,8 +65,7 @@ are_same_events(struct write_set *write_set, struct blob ours,
 			x.kind = EVENT_RENAMED;
 		if (x.kind == EVENT_PORTED)
 			x.detail = y.detail; /* how the port was authorized */
-		if (!history_event_equal_but_number(&x, &y) ||
-		    tn_compare(x.number, y.number) != 0)
+		if (!history_event_equal_but_number(&x, &y) || tn_compare(x.number, y.number) != 0)
 			return false;
 	}
 	return !next_derived(&b, &y);
@@ -76,8 +73,7 @@ are_same_events(struct write_set *write_set, struct blob ours,
 
 /* @return as verify_transaction. */
 static const char *
-verify_recipients(const struct write_set *write_set,
-    const struct transaction *theirs)
+verify_recipients(const struct write_set *write_set, const struct transaction *theirs)
 {
 	struct transaction ours = *theirs;
 	bool is_hidden;
@@ -95,12 +91,11 @@ verify_recipients(const struct write_set *write_set,
  * applied to this table.
  * @return NULL if the transaction is valid, else an error message. */
 static const char *
-verify_transaction(struct write_set *write_set,
-    struct registrar_table *registrars, uint64_t slot,
+verify_transaction(struct write_set *write_set, struct registrar_table *registrars, uint64_t slot,
     const struct transaction *transaction)
 {
-	struct write_set_name **names = arena_alloc(write_set->arena,
-	    transaction->n_changes * sizeof(struct write_set_name *));
+	struct write_set_name **names =
+	    arena_alloc(write_set->arena, transaction->n_changes * sizeof(struct write_set_name *));
 	struct history_events events;
 
 	for (size_t i = 0; i < transaction->n_changes; i++) {
@@ -108,25 +103,19 @@ verify_transaction(struct write_set *write_set,
 		if (write_set_get(&names[i], write_set, change->owner) != OK)
 			return unreadable;
 		struct write_set_name *name = names[i];
-		if (rrsets_patch(write_set->arena, &name->now.rrsets,
-			name->before.rrsets, change->removed,
-			change->added) != OK)
+		if (rrsets_patch(write_set->arena, &name->now.rrsets, name->before.rrsets,
+			change->removed, change->added) != OK)
 			return "a change does not fit the records";
-		const char *error = semantic_check(name->owner, &name->before,
-		    &name->now);
+		const char *error = semantic_check(name->owner, &name->before, &name->now);
 		if (error != NULL)
 			return error;
-		if (registrars != NULL &&
-		    owner_is_at_or_below(name->owner, registrar_subtree()) &&
-		    !registrar_table_step(registrars, name->owner,
-			name->now.rrsets, slot))
+		if (registrars != NULL && owner_is_at_or_below(name->owner, registrar_subtree()) &&
+		    !registrar_table_step(registrars, name->owner, name->now.rrsets, slot))
 			return "the cluster could not go on after it";
 	}
-	if (events_derive(&events, write_set, names, transaction->n_changes) !=
-	    OK)
+	if (events_derive(&events, write_set, names, transaction->n_changes) != OK)
 		return unreadable;
-	if (!are_same_events(write_set,
-		events_encode(write_set->arena, events.all, events.n),
+	if (!are_same_events(write_set, events_encode(write_set->arena, events.all, events.n),
 		transaction->events))
 		return "its events do not follow from its changes";
 	const char *error = verify_recipients(write_set, transaction);
@@ -151,12 +140,9 @@ verify_transactions(struct arena *arena, const struct verify_env *env,
 	write_set_init(&write_set, arena, env->view, n_changes);
 	for (size_t i = 0; i < n_transactions && error == NULL; i++) {
 		if (registrars == NULL && env->registrars != NULL &&
-		    transaction_changes_below(&transactions[i],
-			registrar_subtree()))
-			registrars = arena_copy(arena, env->registrars,
-			    sizeof *registrars);
-		error = verify_transaction(&write_set, registrars, env->slot,
-		    &transactions[i]);
+		    transaction_changes_below(&transactions[i], registrar_subtree()))
+			registrars = arena_copy(arena, env->registrars, sizeof *registrars);
+		error = verify_transaction(&write_set, registrars, env->slot, &transactions[i]);
 	}
 	if (error == NULL)
 		debug_check(write_set_check_invariants(&write_set));

@@ -25,8 +25,7 @@ struct verify_env {
  * leave.
  * @return NULL if they are valid; otherwise what is wrong with them.
  */
-const char *verify_transactions(struct arena *arena,
-    const struct verify_env *env, const struct transaction *transactions,
-    size_t n_transactions);
+const char *verify_transactions(struct arena *arena, const struct verify_env *env,
+    const struct transaction *transactions, size_t n_transactions);
 
 #endif

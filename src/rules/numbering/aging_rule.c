@@ -21,17 +21,15 @@ aging_records(struct write_set_name **out, struct validation *validation,
 	struct owner owner;
 
 	if (date.len != DATE_LEN) /* stored before dates were checked */
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_AGING, name->owner,
-		    "its aging-until= is not a date; the authority can delete "
-		    "it");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_AGING,
+		    name->owner, "its aging-until= is not a date; the authority can delete it");
 	aging_owner(&owner, name->owner, date);
 	return write_set_get(out, &validation->write_set, owner_blob(&owner));
 }
 
 static enum status
-begin_extension(struct validation *validation, struct write_set_name *name,
-    struct write_set_name *number)
+begin_extension(
+    struct validation *validation, struct write_set_name *name, struct write_set_name *number)
 {
 	struct blob date;
 	struct blob ocn;
@@ -43,25 +41,21 @@ begin_extension(struct validation *validation, struct write_set_name *name,
 }
 
 enum status
-aging_begin(struct validation *validation, struct write_set_name *name,
-    struct blob date)
+aging_begin(struct validation *validation, struct write_set_name *name, struct blob date)
 {
 	struct write_set_name *saved;
 	struct blob value;
 
 	/* only a dishonest registrar writes aging-until= beside a holder */
 	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &value))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_AGING, name->owner,
-		    "it has a holder and aging-until=; the authority can "
-		    "delete the latter");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_AGING,
+		    name->owner,
+		    "it has a holder and aging-until=; the authority can delete the latter");
 	/* carrier_check does not see the saved records */
-	if (!validation_is_privileged(validation) &&
-	    attribute_now(name, ATTRIBUTE_OCN, &value) &&
+	if (!validation_is_privileged(validation) && attribute_now(name, ATTRIBUTE_OCN, &value) &&
 	    !validation_acts_for(validation, value))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_FOREIGN_OCN, name->owner, "%s",
-		    error_code_text(ERROR_CODE_FOREIGN_OCN));
+		return validation_refuse_name(validation, name->change, ERROR_CODE_FOREIGN_OCN,
+		    name->owner, "%s", error_code_text(ERROR_CODE_FOREIGN_OCN));
 	enum status status = aging_records(&saved, validation, name, date);
 	if (status != OK)
 		return status;
@@ -73,17 +67,13 @@ aging_begin(struct validation *validation, struct write_set_name *name,
 	name->sets = NULL;
 	name->is_written = true;
 	if (saved->sets == NULL) /* the leader must be able to find it */
-		status = attribute_put(&validation->write_set, saved,
-		    ATTRIBUTE_AGING_UNTIL, date);
+		status = attribute_put(&validation->write_set, saved, ATTRIBUTE_AGING_UNTIL, date);
 	if (status == OK)
-		status = attribute_put(&validation->write_set, name,
-		    ATTRIBUTE_AGING_UNTIL, date);
+		status = attribute_put(&validation->write_set, name, ATTRIBUTE_AGING_UNTIL, date);
 	if (status == OK)
-		status = numbering_put(&validation->write_set, name,
-		    &numbering);
+		status = numbering_put(&validation->write_set, name, &numbering);
 	if (status == OK)
-		status = numbering_each_extension(validation, name,
-		    begin_extension);
+		status = numbering_each_extension(validation, name, begin_extension);
 	return status;
 }
 
@@ -93,15 +83,12 @@ mark_old(struct write_set_name *name)
 {
 	struct blob date;
 
-	for (struct write_set_rrset *set = name->sets, *next; set != NULL;
-	     set = next) {
+	for (struct write_set_rrset *set = name->sets, *next; set != NULL; set = next) {
 		next = set->next; /* unlinking its last record drops set */
-		for (struct write_set_record **at = &set->records;
-		     *at != NULL;) {
+		for (struct write_set_record **at = &set->records; *at != NULL;) {
 			(*at)->is_added = false;
 			if (set->type == TYPE_TXT &&
-			    attribute_is((*at)->rdata, ATTRIBUTE_AGING_UNTIL,
-				&date))
+			    attribute_is((*at)->rdata, ATTRIBUTE_AGING_UNTIL, &date))
 				write_set_unlink(name, set, at);
 			else
 				at = &(*at)->next;
@@ -110,8 +97,8 @@ mark_old(struct write_set_name *name)
 }
 
 static enum status
-cancel_extension(struct validation *validation, struct write_set_name *name,
-    struct write_set_name *number)
+cancel_extension(
+    struct validation *validation, struct write_set_name *name, struct write_set_name *number)
 {
 	struct blob date;
 
@@ -146,14 +133,12 @@ aging_cancel(struct validation *validation, struct write_set_name *name)
 }
 
 enum status
-aging_find_last(struct holder *holder, struct validation *validation,
-    struct write_set_name *name)
+aging_find_last(struct holder *holder, struct validation *validation, struct write_set_name *name)
 {
 	struct write_set_name *saved;
 	struct blob date;
 
-	if (!holder->ages || !holder->is_own ||
-	    !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
+	if (!holder->ages || !holder->is_own || !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
 		return OK;
 	enum status status = aging_records(&saved, validation, name, date);
 	if (status == OK)
@@ -186,38 +171,31 @@ aging_refuse(struct validation *validation, size_t at, struct blob owner)
 	struct blob date;
 
 	if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||
-	    holder_find_at(&holder, &validation->write_set, owner, NOW) != OK ||
-	    !holder.ages ||
+	    holder_find_at(&holder, &validation->write_set, owner, NOW) != OK || !holder.ages ||
 	    !attribute_now(holder.by, ATTRIBUTE_AGING_UNTIL, &date))
-		return validation_refuse_name(validation, at, ERROR_CODE_AGING,
-		    owner, "%s", error_code_text(ERROR_CODE_AGING));
+		return validation_refuse_name(validation, at, ERROR_CODE_AGING, owner, "%s",
+		    error_code_text(ERROR_CODE_AGING));
 	return validation_refuse_name(validation, at, ERROR_CODE_AGING, owner,
-	    "%s was released, and is aging until %.*s; its last holder can "
-	    "reinstate it",
-	    holder.is_own ? "it" :
-			    validation_name(validation, holder.by->owner),
-	    (int)date.len, (const char *)date.data);
+	    "%s was released, and is aging until %.*s; its last holder can reinstate it",
+	    holder.is_own ? "it" : validation_name(validation, holder.by->owner), (int)date.len,
+	    (const char *)date.data);
 }
 
 enum status
-aging_permit(struct validation *validation, struct write_set_name *name,
-    bool is_ocn)
+aging_permit(struct validation *validation, struct write_set_name *name, bool is_ocn)
 {
 	struct holder holder;
 
 	/* only ocn= gives a holder to a name in an aging block */
 	if (!is_ocn && !attribute_now(name, ATTRIBUTE_AGING_UNTIL, &holder.ocn))
 		return OK;
-	enum status status = holder_find(&holder, &validation->write_set, name,
-	    NOW);
+	enum status status = holder_find(&holder, &validation->write_set, name, NOW);
 	if (status != OK || !holder.ages)
 		return status;
 	bool may_port = is_ocn &&
 	    (validation_forces(validation) || validation->is_sync ||
 		(holder.is_own &&
-		    (name->is_in_order ||
-			validation_pin_result(validation, name->owner) !=
-			    NULL)));
+		    (name->is_in_order || validation_pin_result(validation, name->owner) != NULL)));
 	if (!may_port)
 		return aging_refuse(validation, name->change, name->owner);
 	return holder.is_own ? aging_cancel(validation, name) : OK;

@@ -19,16 +19,15 @@
  * @param date the day on which the aging period ends.
  * @return see validation.h.
  */
-MUST_CHECK enum status aging_begin(struct validation *validation,
-    struct write_set_name *name, struct blob date);
+MUST_CHECK enum status aging_begin(
+    struct validation *validation, struct write_set_name *name, struct blob date);
 
 /*
  * Move the saved records back to an aging name. Later rules treat them as if
  * they had been there before the request.
  * @return see validation.h.
  */
-MUST_CHECK enum status aging_cancel(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status aging_cancel(struct validation *validation, struct write_set_name *name);
 
 /*
  * Find the last holder of a name.
@@ -36,8 +35,8 @@ MUST_CHECK enum status aging_cancel(struct validation *validation,
  * becomes its last holder.
  * @return see validation.h.
  */
-MUST_CHECK enum status aging_find_last(struct holder *holder,
-    struct validation *validation, struct write_set_name *name);
+MUST_CHECK enum status aging_find_last(
+    struct holder *holder, struct validation *validation, struct write_set_name *name);
 
 /*
  * Check that a number or block is not aging before its records change. A
@@ -46,25 +45,22 @@ MUST_CHECK enum status aging_find_last(struct holder *holder,
  * @param is_ocn the change adds an ocn=.
  * @return see validation.h.
  */
-MUST_CHECK enum status aging_permit(struct validation *validation,
-    struct write_set_name *name, bool is_ocn);
+MUST_CHECK enum status aging_permit(
+    struct validation *validation, struct write_set_name *name, bool is_ocn);
 
 /*
  * Get the private name that holds the records of an aging name.
  * @param date value of its aging-until=.
  * @return see validation.h.
  */
-MUST_CHECK enum status aging_records(struct write_set_name **out,
-    struct validation *validation, const struct write_set_name *name,
-    struct blob date);
+MUST_CHECK enum status aging_records(struct write_set_name **out, struct validation *validation,
+    const struct write_set_name *name, struct blob date);
 
 /* Remove the saved records and the aging-until= of an aging name. @return see
  * validation.h. */
-MUST_CHECK enum status aging_drop(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status aging_drop(struct validation *validation, struct write_set_name *name);
 
 /* Refuse a change because the name or an enclosing block is aging. */
-MUST_CHECK enum status aging_refuse(struct validation *validation, size_t at,
-    struct blob owner);
+MUST_CHECK enum status aging_refuse(struct validation *validation, size_t at, struct blob owner);
 
 #endif

@@ -65,8 +65,7 @@ pattern_step(const char *pattern, uint32_t states, unsigned digit)
 		if (pattern[i] == '*') {
 			states |= 1u << (i + 1);
 			next |= 1u << i;
-		} else if (pattern[i] == '?' ||
-		    pattern[i] == (char)('0' + digit)) {
+		} else if (pattern[i] == '?' || pattern[i] == (char)('0' + digit)) {
 			next |= 1u << (i + 1);
 		}
 	}
@@ -83,8 +82,7 @@ pattern_can_end(const char *pattern, uint32_t states, unsigned n)
 	for (size_t i = strlen(pattern) + 1; i-- > 0;) {
 		has_asterisk |= pattern[i] == '*';
 		n_fixed += pattern[i] != '*' && pattern[i] != '\0';
-		if ((states >> i & 1) != 0 &&
-		    (n == n_fixed || (n > n_fixed && has_asterisk)))
+		if ((states >> i & 1) != 0 && (n == n_fixed || (n > n_fixed && has_asterisk)))
 			return true;
 	}
 	return false;
@@ -100,8 +98,8 @@ records_at(struct search *search, struct owner owner)
 
 	arena_reset(search->work);
 	if (search->status == OK)
-		search->status = search->view->get(search->view->arg,
-		    owner_blob(&owner), search->work, &node);
+		search->status =
+		    search->view->get(search->view->arg, owner_blob(&owner), search->work, &node);
 	return search->status == OK ? node.rrsets : (struct blob){ .len = 0 };
 }
 
@@ -123,8 +121,7 @@ has_inner_pool(struct search *search, struct tn prefix)
 		struct name_class class;
 		at.bytes[at.len - 1]--; /* just before the first */
 		do {
-			if (!view->next_below(view->arg, pool_subtree,
-				owner_blob(&at), &at))
+			if (!view->next_below(view->arg, pool_subtree, owner_blob(&at), &at))
 				return false;
 			class = name_classify(owner_blob(&at));
 		} while (class.kind != NAME_POOL);
@@ -137,19 +134,16 @@ has_inner_pool(struct search *search, struct tn prefix)
 static void
 read_pool(struct search *search, struct area *area)
 {
-	const struct blob records = records_at(search,
-	    pool_owner(area->prefix));
+	const struct blob records = records_at(search, pool_owner(area->prefix));
 	struct digits_range range;
 	struct blob value;
 
 	if (records.len > 0)
-		area->is_open = attribute_in(records, ATTRIBUTE_POOL, &value) &&
-		    pool_is_open(value);
-	if (attribute_in(records, ATTRIBUTE_DIGITS, &value) &&
-	    pool_digits_read(&range, value))
+		area->is_open =
+		    attribute_in(records, ATTRIBUTE_POOL, &value) && pool_is_open(value);
+	if (attribute_in(records, ATTRIBUTE_DIGITS, &value) && pool_digits_read(&range, value))
 		area->digits = range;
-	if (attribute_in(records, ATTRIBUTE_BLOCK, &value) &&
-	    digits_range_read(&range, value))
+	if (attribute_in(records, ATTRIBUTE_BLOCK, &value) && digits_range_read(&range, value))
 		area->block_min = range.min;
 	area->has_pools = has_inner_pool(search, area->prefix);
 }
@@ -167,17 +161,15 @@ read_names(struct search *search, struct area *area)
 		area->place = IN_USE;
 		return;
 	}
-	area->has_names = search->view->next_below(search->view->arg,
-	    owner_blob(&number), (struct blob){ .len = 0 }, &below);
+	area->has_names = search->view->next_below(
+	    search->view->arg, owner_blob(&number), (struct blob){ .len = 0 }, &below);
 	records = records_at(search, name_of(area->prefix, true));
 	if (!holder_is_explicit_in(records))
 		return;
 	/* A search of pools does not enter the holder's blocks. */
-	const bool is_own = query->holder != NULL &&
-	    attribute_in(records, ATTRIBUTE_OCN, &ocn) &&
+	const bool is_own = query->holder != NULL && attribute_in(records, ATTRIBUTE_OCN, &ocn) &&
 	    blob_is(ocn, query->holder) &&
-	    (area->place == IN_OWN_BLOCK ||
-		tn_is_prefix(area->prefix, query->prefix));
+	    (area->place == IN_OWN_BLOCK || tn_is_prefix(area->prefix, query->prefix));
 	const struct numbering block = numbering_in(records, true);
 	area->place = is_own ? IN_OWN_BLOCK : IN_OTHER_BLOCK;
 	area->has_pools = false; /* they do not apply in an allocation */
@@ -197,8 +189,8 @@ static void
 read_orders(struct search *search, struct area *area)
 {
 	const struct owner index = order_index_owner(area->prefix);
-	const enum status status = search->view->walk_private(search->view->arg,
-	    owner_blob(&index), stop_at_order, search);
+	const enum status status = search->view->walk_private(
+	    search->view->arg, owner_blob(&index), stop_at_order, search);
 
 	search->n_steps += STORE_STEPS;
 	area->has_orders = status == ERR_EXISTS;
@@ -240,13 +232,11 @@ result_digits(struct search *search, const struct area *area)
 	search->has_open = true;
 	if (digits == 0 && range.max != 0)
 		digits = range.min > least ? range.min : least;
-	if (digits < least || digits < range.min ||
-	    (range.max != 0 && digits > range.max))
+	if (digits < least || digits < range.min || (range.max != 0 && digits > range.max))
 		return 0;
 	search->has_length = true;
 	digits -= search->zeros;
-	if (search->zeros > 0 && area->place == IN_NO_BLOCK &&
-	    digits < area->block_min) {
+	if (search->zeros > 0 && area->place == IN_NO_BLOCK && digits < area->block_min) {
 		search->block_min = area->block_min;
 		return 0;
 	}
@@ -263,20 +253,16 @@ is_empty(struct search *search, const struct area *area)
 	const unsigned n = tn_count(area->prefix);
 	struct owner at = { .len = 0 };
 
-	if (area->has_pools ||
-	    (area->has_orders && area->place == IN_OWN_BLOCK) ||
+	if (area->has_pools || (area->has_orders && area->place == IN_OWN_BLOCK) ||
 	    records_at(search, name).len > 0)
 		return false;
 	while (area->has_names &&
-	    view->next_below(view->arg, owner_blob(&name), owner_blob(&at),
-		&at)) {
+	    view->next_below(view->arg, owner_blob(&name), owner_blob(&at), &at)) {
 		const struct name_class class = name_classify(owner_blob(&at));
 		search->n_steps++;
 		if (class.kind != NAME_BLOCK)
 			return false;
-		const struct numbering block = numbering_in(records_at(search,
-								at),
-		    true);
+		const struct numbering block = numbering_in(records_at(search, at), true);
 		if (block.kind != NUMBERING_NONE &&
 		    (search->zeros > 0 || tn_count(class.tn) > n ||
 			!numbering_has_prefix(&block, n)))
@@ -294,11 +280,10 @@ visit(struct search *search, const struct area *area)
 	const unsigned n = tn_count(area->prefix);
 	const unsigned digits = result_digits(search, area);
 
-	if (area->place == IN_USE || area->place == IN_OTHER_BLOCK ||
-	    area->states == 0)
+	if (area->place == IN_USE || area->place == IN_OTHER_BLOCK || area->states == 0)
 		return false;
-	const bool can_match = digits >= n &&
-	    pattern_can_end(search->pattern, area->states, digits - n);
+	const bool can_match =
+	    digits >= n && pattern_can_end(search->pattern, area->states, digits - n);
 	if (can_match && digits == n && is_empty(search, area)) {
 		search->out->numbers[search->out->n++] = area->prefix;
 		return false;
@@ -321,15 +306,13 @@ walk(struct search *search, const struct area *area)
 	const unsigned n = tn_count(area->prefix);
 	unsigned digit = 0;
 
-	if (tn_count(query->after) > 0 &&
-	    tn_is_prefix(query->after, area->prefix))
+	if (tn_count(query->after) > 0 && tn_is_prefix(query->after, area->prefix))
 		return true;
 	if (tn_is_prefix(area->prefix, query->after))
 		digit = tn_digit(query->after, n);
 	if (!visit(search, area)) {
 		if (search->out->n < query->count &&
-		    (query->steps_max == 0 ||
-			search->n_steps < query->steps_max))
+		    (query->steps_max == 0 || search->n_steps < query->steps_max))
 			return search->status == OK;
 		search->out->last = area->prefix;
 		return false;
@@ -352,26 +335,19 @@ check_query(const struct search *search, struct reason *reason)
 	const unsigned len = tn_count(query->prefix);
 	const size_t n_valid = strspn(search->pattern, "0123456789?*");
 
-	if (query->digits > TN_DIGITS_MAX ||
-	    (query->digits > 0 && query->digits < len))
-		reason_set(reason,
-		    "numbers that begin with these %u digits "
-		    "have %u to 15, not %u",
+	if (query->digits > TN_DIGITS_MAX || (query->digits > 0 && query->digits < len))
+		reason_set(reason, "numbers that begin with these %u digits have %u to 15, not %u",
 		    len, len, query->digits);
 	else if (query->count == 0 || query->count > AVAILABLE_NUMBERS_MAX)
-		reason_set(reason, "1 to %d numbers can be found at a time",
-		    AVAILABLE_NUMBERS_MAX);
-	else if (query->size > 0 &&
-	    (search->zeros > 4 || query->size != sizes[search->zeros]))
+		reason_set(reason, "1 to %d numbers can be found at a time", AVAILABLE_NUMBERS_MAX);
+	else if (query->size > 0 && (search->zeros > 4 || query->size != sizes[search->zeros]))
 		reason_set(reason, "the size is 1, 10, 100, 1000 or 10000");
 	else if (n_valid == 0 || n_valid > AVAILABLE_PATTERN_MAX ||
 	    search->pattern[n_valid] != '\0')
-		reason_set(reason,
-		    "a pattern has 1 to %d digits, '?' and '*', such as *7777",
+		reason_set(reason, "a pattern has 1 to %d digits, '?' and '*', such as *7777",
 		    AVAILABLE_PATTERN_MAX);
 	else if (len == 0 ||
-	    (tn_count(query->after) > 0 &&
-		!tn_is_prefix(query->prefix, query->after) &&
+	    (tn_count(query->after) > 0 && !tn_is_prefix(query->prefix, query->after) &&
 		!tn_is_prefix(query->after, query->prefix)))
 		reason_set(reason, "the cursor does not belong to the prefix");
 	else
@@ -381,44 +357,39 @@ check_query(const struct search *search, struct reason *reason)
 
 /* Explain why nothing was found. @param area that of the query. */
 static void
-explain_none(const struct search *search, const struct area *area,
-    struct reason *reason)
+explain_none(const struct search *search, const struct area *area, struct reason *reason)
 {
 	const bool is_whole = tn_count(search->query->after) == 0;
 	char prefix[TN_TEXT_MAX];
 
 	(void)tn_format(prefix, area->prefix);
 	if (is_whole && !search->has_open)
-		reason_set(reason, "no pool is open at %s, around or below it",
-		    prefix);
+		reason_set(reason, "no pool is open at %s, around or below it", prefix);
 	else if (area->place == IN_USE || area->place == IN_OTHER_BLOCK)
 		reason_set(reason,
-		    "%s is unavailable: it or an enclosing block is held, "
-		    "aging, reserved or delegated",
+		    "%s is unavailable: it or an enclosing block is held, aging, reserved or "
+		    "delegated",
 		    prefix);
 	else if (is_whole && !search->has_length)
 		reason_set(reason,
-		    "no pool or block at %s has numbers of a suitable length: "
-		    "check the prefix, the digits and the size",
+		    "no pool or block at %s has numbers of a suitable length: check the prefix, "
+		    "the digits and the size",
 		    prefix);
 	else if (search->block_min > 0)
 		reason_set(reason,
-		    "a carrier's block begins with at least %u digits at %s: "
-		    "ask for a smaller size",
+		    "a carrier's block begins with at least %u digits at %s: ask for a smaller "
+		    "size",
 		    search->block_min, prefix);
 	else
 		reason_set(reason, "no %s%s is available in %s at %s",
 		    search->query->pattern != NULL ? "such " : "",
 		    search->zeros > 0 ? "block" : "number",
-		    area->place == IN_OWN_BLOCK ? "the block" :
-						  "the open pools",
-		    prefix);
+		    area->place == IN_OWN_BLOCK ? "the block" : "the open pools", prefix);
 }
 
 enum status
-available_numbers_find(struct available_numbers *out, struct arena *arena,
-    struct arena *work, const struct view *view,
-    const struct available_numbers_query *query, struct reason *reason)
+available_numbers_find(struct available_numbers *out, struct arena *arena, struct arena *work,
+    const struct view *view, const struct available_numbers_query *query, struct reason *reason)
 {
 	struct search search = { .view = view,
 		.work = work,
@@ -432,16 +403,14 @@ available_numbers_find(struct available_numbers *out, struct arena *arena,
 	enum status status = check_query(&search, reason);
 	if (status != OK)
 		return status;
-	out->numbers = arena_alloc(arena,
-	    query->count * sizeof out->numbers[0]);
+	out->numbers = arena_alloc(arena, query->count * sizeof out->numbers[0]);
 	struct owner book;
 	owner_set(&book, order_book_owner);
 	struct area area = { .states = 1,
 		.block_min = BLOCK_DIGITS_DEFAULT,
 		.has_pools = true,
 		.has_names = true,
-		.has_orders = query->holder != NULL &&
-		    records_at(&search, book).len > 0 };
+		.has_orders = query->holder != NULL && records_at(&search, book).len > 0 };
 	for (unsigned i = 0; i < tn_count(query->prefix); i++)
 		area = enter(&search, area, tn_digit(query->prefix, i));
 	(void)walk(&search, &area);

@@ -65,8 +65,8 @@ struct available_numbers {
  * @return OK with at least one result, or with out->last; ERR_NOT_FOUND;
  * ERR_BAD_VALUE if the query is out of range; an error of the view.
  */
-MUST_CHECK enum status available_numbers_find(struct available_numbers *out,
-    struct arena *arena, struct arena *work, const struct view *view,
-    const struct available_numbers_query *query, struct reason *reason);
+MUST_CHECK enum status available_numbers_find(struct available_numbers *out, struct arena *arena,
+    struct arena *work, const struct view *view, const struct available_numbers_query *query,
+    struct reason *reason);
 
 #endif

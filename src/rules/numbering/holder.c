@@ -14,24 +14,21 @@
 enum { FIRST_TTL_S = 300 }; /* of a TXT RRset that the registry creates */
 
 bool
-attribute_before(const struct write_set_name *name, enum attribute_id id,
-    struct blob *value)
+attribute_before(const struct write_set_name *name, enum attribute_id id, struct blob *value)
 {
 	return attribute_in(write_set_before(name), id, value);
 }
 
 bool
-attribute_now(const struct write_set_name *name, enum attribute_id id,
-    struct blob *value)
+attribute_now(const struct write_set_name *name, enum attribute_id id, struct blob *value)
 {
 	if (!name->is_decoded)
 		return attribute_in(name->now.rrsets, id, value);
-	for (const struct write_set_rrset *set = name->sets; set != NULL;
-	     set = set->next) {
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next) {
 		if (set->type != TYPE_TXT)
 			continue;
-		for (const struct write_set_record *record = set->records;
-		     record != NULL; record = record->next) {
+		for (const struct write_set_record *record = set->records; record != NULL;
+		     record = record->next) {
 			if (attribute_is(record->rdata, id, value))
 				return true;
 		}
@@ -40,8 +37,8 @@ attribute_now(const struct write_set_name *name, enum attribute_id id,
 }
 
 bool
-attribute_at(const struct write_set_name *name, enum moment moment,
-    enum attribute_id id, struct blob *value)
+attribute_at(
+    const struct write_set_name *name, enum moment moment, enum attribute_id id, struct blob *value)
 {
 	if (moment == BEFORE)
 		return attribute_before(name, id, value);
@@ -53,8 +50,7 @@ attribute_at(const struct write_set_name *name, enum moment moment,
 static uint32_t
 ttl_for(struct write_set *write_set, struct write_set_name *name, uint16_t type)
 {
-	const struct write_set_rrset *set = write_set_find(write_set, name,
-	    type);
+	const struct write_set_rrset *set = write_set_find(write_set, name, type);
 
 	if (type == TYPE_NUMBERING)
 		return 0;
@@ -66,8 +62,8 @@ ttl_for(struct write_set *write_set, struct write_set_name *name, uint16_t type)
 }
 
 enum status
-attribute_put(struct write_set *write_set, struct write_set_name *name,
-    enum attribute_id id, struct blob value)
+attribute_put(struct write_set *write_set, struct write_set_name *name, enum attribute_id id,
+    struct blob value)
 {
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 	const size_t len = attribute_write(rdata, id, value);
@@ -79,19 +75,16 @@ attribute_put(struct write_set *write_set, struct write_set_name *name,
 }
 
 enum status
-record_carry(struct write_set *write_set, struct write_set_name *name,
-    uint16_t type, struct blob rdata)
+record_carry(
+    struct write_set *write_set, struct write_set_name *name, uint16_t type, struct blob rdata)
 {
-	const struct record record = { type, ttl_for(write_set, name, type),
-		rdata };
+	const struct record record = { type, ttl_for(write_set, name, type), rdata };
 
 	enum status status = write_set_put(write_set, name, &record);
 	if (status != OK)
 		return status;
-	const struct write_set_rrset *set = write_set_find(write_set, name,
-	    type);
-	for (struct write_set_record *one = set->records; one != NULL;
-	     one = one->next) {
+	const struct write_set_rrset *set = write_set_find(write_set, name, type);
+	for (struct write_set_record *one = set->records; one != NULL; one = one->next) {
 		if (one->rdata.data == rdata.data)
 			one->is_added = false;
 	}
@@ -104,9 +97,8 @@ numbering_of(struct write_set_name *name, enum moment moment)
 	const bool is_block = write_set_class(name)->kind == NAME_BLOCK;
 
 	if (moment == BEFORE || !name->is_decoded) {
-		const struct blob rrsets = moment == BEFORE ?
-		    write_set_before(name) :
-		    name->now.rrsets;
+		const struct blob rrsets =
+		    moment == BEFORE ? write_set_before(name) : name->now.rrsets;
 		if (rrsets.len == 0)
 			return (struct numbering){ .kind = NUMBERING_NONE };
 		if (name->numbering_input != rrsets.data)
@@ -114,8 +106,7 @@ numbering_of(struct write_set_name *name, enum moment moment)
 		name->numbering_input = rrsets.data;
 		return name->numbering;
 	}
-	for (const struct write_set_rrset *set = name->sets; set != NULL;
-	     set = set->next) {
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next) {
 		if (set->type != TYPE_NUMBERING)
 			continue;
 		const struct blob rdata = set->records->rdata;
@@ -130,8 +121,8 @@ numbering_of(struct write_set_name *name, enum moment moment)
 }
 
 enum status
-numbering_put(struct write_set *write_set, struct write_set_name *name,
-    const struct numbering *numbering)
+numbering_put(
+    struct write_set *write_set, struct write_set_name *name, const struct numbering *numbering)
 {
 	uint8_t bytes[NUMBERING_RDATA_MAX];
 	const struct blob rdata = { bytes, numbering_write(bytes, numbering) };
@@ -139,13 +130,12 @@ numbering_put(struct write_set *write_set, struct write_set_name *name,
 	write_set_remove_type(write_set, name, TYPE_NUMBERING);
 	if (rdata.len == 0)
 		return OK;
-	return record_carry(write_set, name, TYPE_NUMBERING,
-	    arena_copy_blob(write_set->arena, rdata));
+	return record_carry(
+	    write_set, name, TYPE_NUMBERING, arena_copy_blob(write_set->arena, rdata));
 }
 
 void
-attribute_remove(struct write_set *write_set, struct write_set_name *name,
-    enum attribute_id id)
+attribute_remove(struct write_set *write_set, struct write_set_name *name, enum attribute_id id)
 {
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 	struct blob value;
@@ -176,16 +166,14 @@ holder_is_explicit_now(const struct write_set_name *name)
 }
 
 bool
-holder_read_explicit(struct holder *out, const struct write_set_name *name,
-    enum moment moment)
+holder_read_explicit(struct holder *out, const struct write_set_name *name, enum moment moment)
 {
 	struct blob value;
 
 	if (attribute_at(name, moment, ATTRIBUTE_OCN, &out->ocn))
 		return true;
 	out->ages = attribute_at(name, moment, ATTRIBUTE_AGING_UNTIL, &value);
-	out->is_reserved = !out->ages &&
-	    attribute_at(name, moment, ATTRIBUTE_RESERVED, &value);
+	out->is_reserved = !out->ages && attribute_at(name, moment, ATTRIBUTE_RESERVED, &value);
 	return out->ages || out->is_reserved;
 }
 
@@ -231,18 +219,15 @@ find_parent_at(struct write_set_name **out, struct write_set *write_set,
 		number = name;
 	if (block == NULL && (prefixes >> prefix_position(n, true) & 1) != 0)
 		status = write_set_get_prefix(&block, write_set, name, n, true);
-	if (status == OK && number == NULL &&
-	    (prefixes >> prefix_position(n, false) & 1) != 0)
-		status = write_set_get_prefix(&number, write_set, name, n,
-		    false);
+	if (status == OK && number == NULL && (prefixes >> prefix_position(n, false) & 1) != 0)
+		status = write_set_get_prefix(&number, write_set, name, n, false);
 	if (status != OK)
 		return status;
 	if (block != NULL && block != name && !has_records(block, moment))
 		block = NULL;
 	if (number != NULL && number != name && !has_extensions(number, moment))
 		number = NULL;
-	const bool is_number_inner = block == NULL ||
-	    (number != NULL && has_prefix(block, moment));
+	const bool is_number_inner = block == NULL || (number != NULL && has_prefix(block, moment));
 	struct write_set_name *inner = is_number_inner ? number : block;
 	struct write_set_name *outer = is_number_inner ? block : number;
 	if (outer != name)
@@ -268,15 +253,13 @@ holder_find_parent(struct write_set_name **out, struct write_set *write_set,
 	if (last != NULL && write_set_class(last)->kind == NAME_BLOCK) {
 		const unsigned n = tn_count(last->class.tn);
 		const uint32_t from_n = UINT32_MAX << prefix_position(n, false);
-		if (n < count &&
-		    (prefixes & from_n) == 1u << prefix_position(n, true) &&
+		if (n < count && (prefixes & from_n) == 1u << prefix_position(n, true) &&
 		    has_records(last, moment)) {
 			*out = last;
 			return OK;
 		}
 	}
-	while (prefixes >> prefix_position(1, false) != 0 && status == OK &&
-	    *out == NULL) {
+	while (prefixes >> prefix_position(1, false) != 0 && status == OK && *out == NULL) {
 		const unsigned n = (31 - (unsigned)__builtin_clz(prefixes)) / 2;
 		prefixes &= ~(3u << prefix_position(n, false));
 		status = find_parent_at(out, write_set, name, n, moment);
@@ -285,29 +268,27 @@ holder_find_parent(struct write_set_name **out, struct write_set *write_set,
 }
 
 enum status
-holder_find(struct holder *out, struct write_set *write_set,
-    struct write_set_name *name, enum moment moment)
+holder_find(struct holder *out, struct write_set *write_set, struct write_set_name *name,
+    enum moment moment)
 {
 	const enum name_kind kind = write_set_class(name)->kind;
 
 	require(kind == NAME_NUMBER || kind == NAME_BLOCK);
 	*out = (struct holder){ .is_own = true, .by = name };
-	if (has_records(name, moment) &&
-	    holder_read_explicit(out, name, moment))
+	if (has_records(name, moment) && holder_read_explicit(out, name, moment))
 		return OK;
 	return holder_find_around(out, write_set, name, moment);
 }
 
 enum status
-holder_find_around(struct holder *out, struct write_set *write_set,
-    struct write_set_name *name, enum moment moment)
+holder_find_around(struct holder *out, struct write_set *write_set, struct write_set_name *name,
+    enum moment moment)
 {
 	enum status status;
 
 	*out = (struct holder){ .by = name };
 	do
-		status = holder_find_parent(&out->by, write_set, out->by,
-		    moment);
+		status = holder_find_parent(&out->by, write_set, out->by, moment);
 	while (out->by != NULL && !holder_read_explicit(out, out->by, moment));
 	return status;
 }
@@ -334,8 +315,8 @@ holder_find_digits(struct digits_range *out, struct write_set *write_set,
 }
 
 enum status
-holder_is_shadowed(bool *out, struct write_set *write_set,
-    struct write_set_name *name, enum moment moment)
+holder_is_shadowed(
+    bool *out, struct write_set *write_set, struct write_set_name *name, enum moment moment)
 {
 	struct write_set_name *at;
 
@@ -361,30 +342,25 @@ holder_is_shadowed(bool *out, struct write_set *write_set,
 }
 
 enum status
-holder_get_carrier(struct write_set_name **out, struct write_set *write_set,
-    struct blob ocn)
+holder_get_carrier(struct write_set_name **out, struct write_set *write_set, struct blob ocn)
 {
-	const size_t n = sizeof write_set->carriers /
-	    sizeof *write_set->carriers;
+	const size_t n = sizeof write_set->carriers / sizeof *write_set->carriers;
 
 	require(ocn.len > 0);
-	struct write_set_name **recent = &write_set
-					      ->carriers[mix_bytes(0, ocn) % n];
+	struct write_set_name **recent = &write_set->carriers[mix_bytes(0, ocn) % n];
 	if (*recent != NULL && blob_is(ocn, write_set_class(*recent)->ocn)) {
 		*out = *recent;
 		return OK;
 	}
 	const struct owner owner = ocn_owner(ocn);
-	const enum status status = write_set_get(out, write_set,
-	    owner_blob(&owner));
+	const enum status status = write_set_get(out, write_set, owner_blob(&owner));
 	if (status == OK)
 		*recent = *out;
 	return status;
 }
 
 enum status
-holder_is_successor(bool *out, struct write_set *write_set, struct blob from,
-    struct blob to)
+holder_is_successor(bool *out, struct write_set *write_set, struct blob from, struct blob to)
 {
 	struct write_set_name *carrier;
 	struct blob successor;
@@ -393,15 +369,13 @@ holder_is_successor(bool *out, struct write_set *write_set, struct blob from,
 	if (!ocn_is_valid(from) || to.len == 0)
 		return OK;
 	enum status status = holder_get_carrier(&carrier, write_set, from);
-	*out = status == OK &&
-	    attribute_now(carrier, ATTRIBUTE_SUCCESSOR, &successor) &&
+	*out = status == OK && attribute_now(carrier, ATTRIBUTE_SUCCESSOR, &successor) &&
 	    blob_equal(successor, to);
 	return status;
 }
 
 enum status
-holder_are_merged(bool *out, struct write_set *write_set, struct blob a,
-    struct blob b)
+holder_are_merged(bool *out, struct write_set *write_set, struct blob a, struct blob b)
 {
 	enum status status = holder_is_successor(out, write_set, a, b);
 
@@ -411,14 +385,13 @@ holder_are_merged(bool *out, struct write_set *write_set, struct blob a,
 }
 
 enum status
-holder_find_at(struct holder *out, struct write_set *write_set,
-    struct blob owner, enum moment moment)
+holder_find_at(
+    struct holder *out, struct write_set *write_set, struct blob owner, enum moment moment)
 {
 	struct write_set_name *name;
 
 	enum status status = write_set_get(&name, write_set, owner);
-	return status == OK ? holder_find(out, write_set, name, moment) :
-			      status;
+	return status == OK ? holder_find(out, write_set, name, moment) : status;
 }
 
 bool

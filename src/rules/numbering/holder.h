@@ -26,23 +26,21 @@ struct holder {
  * Find the value of an attribute among the explicit records as they are now.
  * @return false, with value unchanged, if there is none.
  */
-bool attribute_now(const struct write_set_name *name, enum attribute_id id,
-    struct blob *value);
+bool attribute_now(const struct write_set_name *name, enum attribute_id id, struct blob *value);
 
 /* The same among the records before the request. Records that the request has
  * reinstated count as if they had been there. */
-bool attribute_before(const struct write_set_name *name, enum attribute_id id,
-    struct blob *value);
+bool attribute_before(const struct write_set_name *name, enum attribute_id id, struct blob *value);
 
 /* Either of the two. */
-bool attribute_at(const struct write_set_name *name, enum moment moment,
-    enum attribute_id id, struct blob *value);
+bool attribute_at(const struct write_set_name *name, enum moment moment, enum attribute_id id,
+    struct blob *value);
 
 /* Add a record that the registry carries over from another name. It does not
  * count as the request's, so no quota can refuse it.
  * @param rdata is not copied. @return as write_set_put. */
-MUST_CHECK enum status record_carry(struct write_set *write_set,
-    struct write_set_name *name, uint16_t type, struct blob rdata);
+MUST_CHECK enum status record_carry(
+    struct write_set *write_set, struct write_set_name *name, uint16_t type, struct blob rdata);
 
 /* Records with the flag SURVIVES_PORT count against no limit after a port. */
 enum { PORT_KEPT_MAX = 3 }; /* records of a name: cnam= and two locks */
@@ -52,17 +50,17 @@ enum { PORT_KEPT_MAX = 3 }; /* records of a name: cnam= and two locks */
 struct numbering numbering_of(struct write_set_name *name, enum moment moment);
 
 /* Replace the numbering record. @return as write_set_put. */
-MUST_CHECK enum status numbering_put(struct write_set *write_set,
-    struct write_set_name *name, const struct numbering *numbering);
+MUST_CHECK enum status numbering_put(
+    struct write_set *write_set, struct write_set_name *name, const struct numbering *numbering);
 
 /* Add an attribute, with the TTL of the name's other TXT records.
  * @return as write_set_put. */
-MUST_CHECK enum status attribute_put(struct write_set *write_set,
-    struct write_set_name *name, enum attribute_id id, struct blob value);
+MUST_CHECK enum status attribute_put(struct write_set *write_set, struct write_set_name *name,
+    enum attribute_id id, struct blob value);
 
 /* Remove a single-valued attribute, if the name has it. */
-void attribute_remove(struct write_set *write_set, struct write_set_name *name,
-    enum attribute_id id);
+void attribute_remove(
+    struct write_set *write_set, struct write_set_name *name, enum attribute_id id);
 
 /* Whether the records have ocn=, aging-until= or reserved=, which make a number
  * or block unavailable. Any thread may call it. */
@@ -73,8 +71,8 @@ bool holder_is_explicit_now(const struct write_set_name *name);
 
 /* Read the ocn=, aging-until= or reserved= of the name itself.
  * @return false if it has none. */
-bool holder_read_explicit(struct holder *out, const struct write_set_name *name,
-    enum moment moment);
+bool holder_read_explicit(
+    struct holder *out, const struct write_set_name *name, enum moment moment);
 
 /*
  * Find the innermost name with records around a number or block: a block, or a
@@ -82,9 +80,8 @@ bool holder_read_explicit(struct holder *out, const struct write_set_name *name,
  * @param out NULL if there is none.
  * @return as holder_find.
  */
-MUST_CHECK enum status holder_find_parent(struct write_set_name **out,
-    struct write_set *write_set, struct write_set_name *name,
-    enum moment moment);
+MUST_CHECK enum status holder_find_parent(struct write_set_name **out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment);
 
 /*
  * Find the holder of a number or block: its own ocn=, else that of the
@@ -94,18 +91,16 @@ MUST_CHECK enum status holder_find_parent(struct write_set_name **out,
  * @return OK, even if nobody holds it; ERR_IO or ERR_CORRUPT if the view
  * failed.
  */
-MUST_CHECK enum status holder_find(struct holder *out,
-    struct write_set *write_set, struct write_set_name *name,
-    enum moment moment);
+MUST_CHECK enum status holder_find(struct holder *out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment);
 
 /* The same, but consider only the enclosing names. */
-MUST_CHECK enum status holder_find_around(struct holder *out,
-    struct write_set *write_set, struct write_set_name *name,
-    enum moment moment);
+MUST_CHECK enum status holder_find_around(struct holder *out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment);
 
 /* Find the holder by the owner name. */
-MUST_CHECK enum status holder_find_at(struct holder *out,
-    struct write_set *write_set, struct blob owner, enum moment moment);
+MUST_CHECK enum status holder_find_at(
+    struct holder *out, struct write_set *write_set, struct blob owner, enum moment moment);
 
 /* Whether the same carrier holds both, or nobody holds either. */
 bool holder_same(const struct holder *a, const struct holder *b);
@@ -122,29 +117,27 @@ struct owner ocn_owner(struct blob ocn);
  * @param out max is 0 if nothing defines them.
  * @return as holder_find.
  */
-MUST_CHECK enum status holder_find_digits(struct digits_range *out,
-    struct write_set *write_set, struct write_set_name *name,
-    enum moment moment);
+MUST_CHECK enum status holder_find_digits(struct digits_range *out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment);
 
 /* Find out whether a name without records lies below a number that hides the
  * wildcard around both (RFC 4592 3.3.1). That happens only where no allocation
  * gives lengths, as in a plain ENUM zone. @return as holder_find. */
-MUST_CHECK enum status holder_is_shadowed(bool *out,
-    struct write_set *write_set, struct write_set_name *name,
-    enum moment moment);
+MUST_CHECK enum status holder_is_shadowed(
+    bool *out, struct write_set *write_set, struct write_set_name *name, enum moment moment);
 
 /* Find out whether carrier `to` is the successor of `from`. Either may be
  * empty. @return as holder_find. */
-MUST_CHECK enum status holder_is_successor(bool *out,
-    struct write_set *write_set, struct blob from, struct blob to);
+MUST_CHECK enum status holder_is_successor(
+    bool *out, struct write_set *write_set, struct blob from, struct blob to);
 
 /* The same in either direction, because an undo reverses a renaming. */
-MUST_CHECK enum status holder_are_merged(bool *out, struct write_set *write_set,
-    struct blob a, struct blob b);
+MUST_CHECK enum status holder_are_merged(
+    bool *out, struct write_set *write_set, struct blob a, struct blob b);
 
 /* Get the name of a carrier. @param ocn a valid one.
  * @return as write_set_get. */
-MUST_CHECK enum status holder_get_carrier(struct write_set_name **out,
-    struct write_set *write_set, struct blob ocn);
+MUST_CHECK enum status holder_get_carrier(
+    struct write_set_name **out, struct write_set *write_set, struct blob ocn);
 
 #endif

@@ -10,14 +10,12 @@
 #include "model/scope.h"
 
 bool
-vacancy_has(const struct view *view, struct subject subject,
-    const struct number_state *state)
+vacancy_has(const struct view *view, struct subject subject, const struct number_state *state)
 {
 	struct owner below;
 
 	if (subject.is_block || state->records.len > 0 ||
-	    (state->status != NUMBER_ALLOCATED &&
-		state->status != NUMBER_AVAILABLE &&
+	    (state->status != NUMBER_ALLOCATED && state->status != NUMBER_AVAILABLE &&
 		state->status != NUMBER_UNALLOCATED) ||
 	    view->is_delegated(view->arg, subject.tn))
 		return false;
@@ -30,15 +28,13 @@ vacancy_has(const struct view *view, struct subject subject,
 	if (tn_count(subject.tn) == state->digits.max)
 		return true;
 	const struct owner owner = subject_owner(subject, "", "");
-	return !view->next_below(view->arg, owner_blob(&owner),
-	    (struct blob){ .len = 0 }, &below);
+	return !view->next_below(view->arg, owner_blob(&owner), (struct blob){ .len = 0 }, &below);
 }
 
 bool
 vacancy_may_warn(enum warning_code code)
 {
-	return code == WARNING_CODE_NO_ROUTE ||
-	    code == WARNING_CODE_FOREIGN_LRN;
+	return code == WARNING_CODE_NO_ROUTE || code == WARNING_CODE_FOREIGN_LRN;
 }
 
 bool
@@ -51,18 +47,15 @@ vacancy_accepts(const struct request_rr *rr, uint64_t now_ms)
 	enum error_code error_code;
 	uint64_t since_ms;
 
-	if ((kind != NAME_NUMBER && kind != NAME_WHOIS_NUMBER) ||
-	    rr->rclass != CLASS_IN || rr->type != TYPE_TXT ||
-	    !attribute_read(&attribute, rr->rdata))
+	if ((kind != NAME_NUMBER && kind != NAME_WHOIS_NUMBER) || rr->rclass != CLASS_IN ||
+	    rr->type != TYPE_TXT || !attribute_read(&attribute, rr->rdata))
 		return false;
-	if (attribute.id == ATTRIBUTE_LRN &&
-	    !lrn_fits(attribute.value, class.tn))
+	if (attribute.id == ATTRIBUTE_LRN && !lrn_fits(attribute.value, class.tn))
 		return false;
 	/* note_since in change.c */
 	const bool is_past = attribute.id == ATTRIBUTE_SINCE &&
 	    date_parse(&since_ms, attribute.value) && since_ms <= now_ms;
 	/* change_rule_text */
 	return (is_past || attribute_has(attribute.id, CHECKED_ALONE)) &&
-	    attribute_check(&attribute, kind, &error_code, &reason) == OK &&
-	    reason.text[0] == '\0';
+	    attribute_check(&attribute, kind, &error_code, &reason) == OK && reason.text[0] == '\0';
 }

@@ -32,8 +32,7 @@
 /* Whether a subject is a vacant number: it has a valid length and no records,
  * is neither delegated, aging nor reserved, and neither extends a stored number
  * nor could be extended by one. @param state its state in the view. */
-bool vacancy_has(const struct view *view, struct subject subject,
-    const struct number_state *state);
+bool vacancy_has(const struct view *view, struct subject subject, const struct number_state *state);
 
 /* Whether such a request can draw this warning. */
 bool vacancy_may_warn(enum warning_code code);

@@ -35,8 +35,7 @@ struct keeper {
 static bool
 must_stop(const struct keeper *keeper)
 {
-	return keeper->n_bytes > KEPT_BYTES_MAX &&
-	    !keeper->validation->out->is_dry;
+	return keeper->n_bytes > KEPT_BYTES_MAX && !keeper->validation->out->is_dry;
 }
 
 /* --- one name */
@@ -51,8 +50,7 @@ is_keepable(struct write_set_name *name, const struct record *record)
 		return write_set_class(name)->kind == NAME_BLOCK;
 	if (record->type == TYPE_TXT)
 		return !attribute_is(record->rdata, ATTRIBUTE_OCN, &ocn);
-	return record->type == TYPE_NAPTR || record->type == TYPE_CERT ||
-	    record->type == TYPE_URI;
+	return record->type == TYPE_NAPTR || record->type == TYPE_CERT || record->type == TYPE_URI;
 }
 
 /* Add a category to a list if the name would lose its records. */
@@ -81,8 +79,7 @@ note_loss(struct kept **list, struct arena *arena, const struct lineage *before,
 }
 
 static struct kept *
-find_losses(struct arena *arena, const struct lineage *before,
-    const struct lineage *now)
+find_losses(struct arena *arena, const struct lineage *before, const struct lineage *now)
 {
 	struct kept *list = NULL;
 	struct record record;
@@ -90,13 +87,11 @@ find_losses(struct arena *arena, const struct lineage *before,
 	note_loss(&list, arena, before, now, CATEGORY_CALL_ROUTE);
 	note_loss(&list, arena, before, now, CATEGORY_LRN);
 	for (size_t i = 0; i < before->n; i++) {
-		struct record_cursor at = record_cursor_make(before->names[i],
-		    BEFORE);
+		struct record_cursor at = record_cursor_make(before->names[i], BEFORE);
 		while (record_cursor_next(&at, &record)) {
 			if (is_keepable(now->names[0], &record))
 				note_loss(&list, arena, before, now,
-				    inherit_category(record.type,
-					record.rdata));
+				    inherit_category(record.type, record.rdata));
 		}
 	}
 	return list;
@@ -106,8 +101,7 @@ find_losses(struct arena *arena, const struct lineage *before,
  * an RRset, so those that do not fit are left out.
  * @return whether any did fit. */
 static bool
-write_records(struct write_set *write_set, struct write_set_name *name,
-    struct blob rrsets)
+write_records(struct write_set *write_set, struct write_set_name *name, struct blob rrsets)
 {
 	bool is_written = false;
 	struct rrset rrset;
@@ -115,8 +109,7 @@ write_records(struct write_set *write_set, struct write_set_name *name,
 
 	while (rrset_next(&rrsets, &rrset)) {
 		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			if (record_carry(write_set, name, rrset.type, rdata) ==
-			    OK)
+			if (record_carry(write_set, name, rrset.type, rdata) == OK)
 				is_written = true;
 		}
 	}
@@ -125,13 +118,11 @@ write_records(struct write_set *write_set, struct write_set_name *name,
 }
 
 static enum status
-make_sub_block(struct keeper *keeper, struct write_set_name *name,
-    struct blob ocn)
+make_sub_block(struct keeper *keeper, struct write_set_name *name, struct blob ocn)
 {
 	const struct numbering old = numbering_of(name, BEFORE);
 	struct numbering sub_block = { .kind = NUMBERING_SUB_BLOCK };
-	uint8_t *rdata = arena_alloc(keeper->write_set->arena,
-	    ATTRIBUTE_RDATA_MAX);
+	uint8_t *rdata = arena_alloc(keeper->write_set->arena, ATTRIBUTE_RDATA_MAX);
 
 	attribute_remove(keeper->write_set, name, ATTRIBUTE_OCN);
 	enum status status = record_carry(keeper->write_set, name, TYPE_TXT,
@@ -147,8 +138,7 @@ make_sub_block(struct keeper *keeper, struct write_set_name *name,
 static enum status
 keep_block(struct keeper *keeper, struct write_set_name *name, struct blob ocn)
 {
-	validation_warn(keeper->validation, WARNING_CODE_SUB_BLOCK_STAYS,
-	    name->owner,
+	validation_warn(keeper->validation, WARNING_CODE_SUB_BLOCK_STAYS, name->owner,
 	    "it stays as a sub-block, so that its numbers keep their values");
 	return make_sub_block(keeper, name, ocn);
 }
@@ -161,8 +151,7 @@ write_losses(struct keeper *keeper, const struct kept *losses, struct blob ocn)
 	struct write_set_name *name;
 	bool is_moved = false;
 
-	enum status status = write_set_get(&name, keeper->write_set,
-	    losses->owner);
+	enum status status = write_set_get(&name, keeper->write_set, losses->owner);
 	/* what a name inherits half way through an undo was never its route */
 	if (status == OK && undo != NULL)
 		status = undo_has_moved(&is_moved, undo, name);
@@ -170,16 +159,13 @@ write_losses(struct keeper *keeper, const struct kept *losses, struct blob ocn)
 		return status;
 	const bool is_withdrawn = !write_set_has_explicit(name);
 	const bool can_go_ahead = !is_withdrawn && !name->is_reverted &&
-	    holder_is_explicit_in(name->before.rrsets) &&
-	    name->before_release.len == 0;
+	    holder_is_explicit_in(name->before.rrsets) && name->before_release.len == 0;
 	if (is_withdrawn)
 		status = keep_block(keeper, name, ocn);
 	for (; losses != NULL; losses = losses->next) {
-		const struct kept kept = { keeper->batch, name->owner,
-			losses->category,
+		const struct kept kept = { keeper->batch, name->owner, losses->category,
 			arena_copy_blob(arena, losses->rrsets) };
-		if (!write_records(keeper->write_set, name, kept.rrsets) ||
-		    !can_go_ahead)
+		if (!write_records(keeper->write_set, name, kept.rrsets) || !can_go_ahead)
 			continue;
 		keeper->batch = arena_copy(arena, &kept, sizeof kept);
 		keeper->n_bytes += NAME_COST + kept.rrsets.len;
@@ -195,11 +181,9 @@ keep_values(struct keeper *keeper, struct write_set_name *name)
 	struct lineage before;
 	struct lineage now;
 
-	if (!holder_is_explicit_now(name) &&
-	    !(name->is_reallocated && name->is_removed))
+	if (!holder_is_explicit_now(name) && !(name->is_reallocated && name->is_removed))
 		return OK;
-	enum status status = lineage_find(&before, keeper->write_set, name,
-	    BEFORE);
+	enum status status = lineage_find(&before, keeper->write_set, name, BEFORE);
 	if (status != OK || before.ocn.len == 0)
 		return status;
 	status = lineage_find(&now, keeper->write_set, name, NOW);
@@ -207,17 +191,14 @@ keep_values(struct keeper *keeper, struct write_set_name *name)
 		return status;
 	const bool is_same = blob_equal(before.ocn, now.ocn);
 	if (!is_same && write_set_class(name)->kind == NAME_BLOCK)
-		status = holder_is_successor(&is_renamed, keeper->write_set,
-		    before.ocn, now.ocn);
+		status = holder_is_successor(&is_renamed, keeper->write_set, before.ocn, now.ocn);
 	if (status != OK || (!is_same && !is_renamed))
 		return status;
-	name->stays_behind = is_same && name->before.rrsets.len > 0 &&
-	    !before.is_ported && now.is_ported &&
-	    numbering_of(name, NOW).kind == NUMBERING_ASSIGNMENT;
+	name->stays_behind = is_same && name->before.rrsets.len > 0 && !before.is_ported &&
+	    now.is_ported && numbering_of(name, NOW).kind == NUMBERING_ASSIGNMENT;
 	if (keeper->n_bytes > KEPT_BYTES_MAX && !name->is_written)
 		return OK;
-	const struct kept *losses = find_losses(&keeper->scratch, &before,
-	    &now);
+	const struct kept *losses = find_losses(&keeper->scratch, &before, &now);
 	return losses == NULL ? OK : write_losses(keeper, losses, now.ocn);
 }
 
@@ -228,8 +209,7 @@ keep_values(struct keeper *keeper, struct write_set_name *name)
  * one.
  */
 static enum status
-end_sub_block(struct keeper *keeper, struct write_set_name *name,
-    const struct holder *around)
+end_sub_block(struct keeper *keeper, struct write_set_name *name, const struct holder *around)
 {
 	const struct numbering old = numbering_of(name, BEFORE);
 	const unsigned n = tn_count(name->class.tn);
@@ -237,15 +217,12 @@ end_sub_block(struct keeper *keeper, struct write_set_name *name,
 
 	struct record_cursor at = record_cursor_make(name, NOW);
 	for (struct record record; record_cursor_next(&at, &record);) {
-		if (!attribute_record_has(record.type, record.rdata,
-			ANNOTATION))
-			write_set_remove(keeper->write_set, name, record.type,
-			    record.rdata);
+		if (!attribute_record_has(record.type, record.rdata, ANNOTATION))
+			write_set_remove(keeper->write_set, name, record.type, record.rdata);
 	}
 	if (!write_set_has_explicit(name) || !numbering_has_prefix(&old, n))
 		return OK;
-	enum status status = holder_find_digits(&digits, keeper->write_set,
-	    name, NOW);
+	enum status status = holder_find_digits(&digits, keeper->write_set, name, NOW);
 	if (status != OK)
 		return status;
 	if (around->ocn.len > 0 && digits.min <= n && n <= digits.max) {
@@ -265,12 +242,10 @@ follow_allocation(struct keeper *keeper, struct write_set_name *name)
 	struct holder around;
 
 	(void)attribute_now(name, ATTRIBUTE_OCN, &ocn);
-	enum status status = holder_find_around(&around, keeper->write_set,
-	    name, NOW);
+	enum status status = holder_find_around(&around, keeper->write_set, name, NOW);
 	if (status != OK || holder_is(&around, ocn))
 		return status;
-	status = holder_is_successor(&name->is_renamed, keeper->write_set, ocn,
-	    around.ocn);
+	status = holder_is_successor(&name->is_renamed, keeper->write_set, ocn, around.ocn);
 	if (status == OK && name->is_renamed) {
 		name->ported_with = around.by;
 		return make_sub_block(keeper, name, around.ocn);
@@ -280,8 +255,8 @@ follow_allocation(struct keeper *keeper, struct write_set_name *name)
 
 /* Find the innermost reallocated block at or around a name, or NULL. */
 static enum status
-find_reallocated(struct write_set_name **out, const struct keeper *keeper,
-    struct write_set_name *name)
+find_reallocated(
+    struct write_set_name **out, const struct keeper *keeper, struct write_set_name *name)
 {
 	const uint32_t prefixes = write_set_prefixes(keeper->write_set, name);
 
@@ -289,8 +264,7 @@ find_reallocated(struct write_set_name **out, const struct keeper *keeper,
 		if ((keeper->lengths >> n & 1) == 0 ||
 		    (prefixes >> prefix_position(n, true) & 1) == 0)
 			continue;
-		enum status status = write_set_get_prefix(out,
-		    keeper->write_set, name, n, true);
+		enum status status = write_set_get_prefix(out, keeper->write_set, name, n, true);
 		if (status != OK || (*out)->is_reallocated)
 			return status;
 	}
@@ -357,8 +331,7 @@ visit(struct keeper *keeper, struct block_walk *walk, struct blob owner)
 		status = write_set_get(&name, keeper->write_set, owner);
 	} else if (name == NULL) {
 		name = &copy;
-		status = view->get(view->arg, owner, &keeper->scratch,
-		    &copy.before);
+		status = view->get(view->arg, owner, &keeper->scratch, &copy.before);
 		copy.now = copy.before;
 		if (status == OK && is_third_party(walk, name))
 			return OK;
@@ -382,8 +355,7 @@ walk_block(struct keeper *keeper, struct write_set_name *block)
 	struct block_walk walk = { .block = block };
 	struct owner at = { .len = 0 };
 
-	enum status status = holder_find(&walk.before, keeper->write_set, block,
-	    BEFORE);
+	enum status status = holder_find(&walk.before, keeper->write_set, block, BEFORE);
 	if (status == OK)
 		status = holder_find(&walk.now, keeper->write_set, block, NOW);
 	if (status == OK) /* the prefix itself may be one of its numbers */
@@ -391,19 +363,16 @@ walk_block(struct keeper *keeper, struct write_set_name *block)
 	while (status == OK && !must_stop(keeper) &&
 	    view->next_below(view->arg, digits, owner_blob(&at), &at)) {
 		if (!validation_is_privileged(validation))
-			status = validation_charge(validation, block->change,
-			    1);
+			status = validation_charge(validation, block->change, 1);
 		if (status == OK)
 			status = visit(keeper, &walk, owner_blob(&at));
 	}
 	if (walk.before.ocn.len == 0) /* they were taken from a pool */
 		walk.before.ocn = blob_of_text("the same carrier");
 	if (status == OK && walk.n_staying > 0)
-		validation_warn_count(validation, WARNING_CODE_NUMBERS_STAY,
-		    block->owner, walk.n_staying,
-		    "%" PRIu64 " assigned %s with %.*s", walk.n_staying,
-		    walk.n_staying == 1 ? "number stays" : "numbers stay",
-		    (int)walk.before.ocn.len,
+		validation_warn_count(validation, WARNING_CODE_NUMBERS_STAY, block->owner,
+		    walk.n_staying, "%" PRIu64 " assigned %s with %.*s", walk.n_staying,
+		    walk.n_staying == 1 ? "number stays" : "numbers stay", (int)walk.before.ocn.len,
 		    (const char *)walk.before.ocn.data);
 	return status;
 }
@@ -414,17 +383,14 @@ walk_block(struct keeper *keeper, struct write_set_name *block)
 static enum status
 note_reallocation(struct keeper *keeper, struct write_set_name *block)
 {
-	const bool was_allocation = numbering_of(block, BEFORE).kind ==
-	    NUMBERING_ALLOCATION;
-	const bool is_allocation = numbering_of(block, NOW).kind ==
-	    NUMBERING_ALLOCATION;
+	const bool was_allocation = numbering_of(block, BEFORE).kind == NUMBERING_ALLOCATION;
+	const bool is_allocation = numbering_of(block, NOW).kind == NUMBERING_ALLOCATION;
 	struct holder before;
 	struct holder now;
 
 	if (!was_allocation && !is_allocation)
 		return OK;
-	enum status status = holder_find(&before, keeper->write_set, block,
-	    BEFORE);
+	enum status status = holder_find(&before, keeper->write_set, block, BEFORE);
 	if (status == OK)
 		status = holder_find(&now, keeper->write_set, block, NOW);
 	if (status != OK || (is_allocation && holder_same(&before, &now)))
@@ -443,23 +409,18 @@ write_batch_only(struct keeper *keeper)
 
 	/* events_permit will not see the request that the batch prepares */
 	if (validation->may != KEY_MAY_ALL)
-		return validation_refuse(validation, 0,
-		    ERROR_CODE_NOT_AUTHORISED,
-		    "this key changes numbers; it may not release or rename "
-		    "blocks");
-	write_set_init(keeper->write_set, validation->arena,
-	    validation->env->view, 0);
+		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+		    "this key changes numbers; it may not release or rename blocks");
+	write_set_init(keeper->write_set, validation->arena, validation->env->view, 0);
 	validation->pins = NULL;
 	validation->order_notes = NULL;
 	validation->serial = validation->env->view->serial;
 	*out = (struct outcome){ .error_code = ERROR_CODE_NONE,
 		.is_dry = out->is_dry,
 		.transaction = out->transaction };
-	for (const struct kept *kept = keeper->batch; kept != NULL;
-	     kept = kept->next) {
+	for (const struct kept *kept = keeper->batch; kept != NULL; kept = kept->next) {
 		struct write_set_name *name;
-		enum status status = write_set_get(&name, keeper->write_set,
-		    kept->owner);
+		enum status status = write_set_get(&name, keeper->write_set, kept->owner);
 		if (status != OK)
 			return status;
 		(void)write_records(keeper->write_set, name, kept->rrsets);
@@ -470,21 +431,18 @@ write_batch_only(struct keeper *keeper)
 static enum status
 keep_routes(struct validation *validation)
 {
-	struct keeper keeper = { .validation = validation,
-		.write_set = &validation->write_set };
+	struct keeper keeper = { .validation = validation, .write_set = &validation->write_set };
 	struct write_set_name *first = validation->write_set.names;
 	struct write_set_name *name;
 	enum status status = OK;
 
 	for (name = first; name != NULL && status == OK; name = name->next) {
-		if (name->is_written &&
-		    write_set_class(name)->kind == NAME_BLOCK)
+		if (name->is_written && write_set_class(name)->kind == NAME_BLOCK)
 			status = note_reallocation(&keeper, name);
 	}
 	arena_init(&keeper.scratch);
 	for (name = first; name != NULL && status == OK; name = name->next) {
-		if (!name->is_written ||
-		    (keeper.lengths == 0 && !name->is_renamed))
+		if (!name->is_written || (keeper.lengths == 0 && !name->is_renamed))
 			continue;
 		const enum name_kind kind = write_set_class(name)->kind;
 		if (kind == NAME_NUMBER || kind == NAME_BLOCK)
@@ -499,11 +457,8 @@ keep_routes(struct validation *validation)
 		return write_batch_only(&keeper);
 	if (status != OK || name == NULL)
 		return status;
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_KEEP_ROUTES, name->owner,
-	    "%s: send this request with the prerequisite _force "
-	    "\"keep-routes\", "
-	    "then try again",
+	return validation_refuse_name(validation, name->change, ERROR_CODE_KEEP_ROUTES, name->owner,
+	    "%s: send this request with the prerequisite _force \"keep-routes\", then try again",
 	    error_code_text(ERROR_CODE_KEEP_ROUTES));
 }
 
@@ -521,13 +476,12 @@ kept_routes_apply(struct validation *validation)
 
 	/* To the other rules, a reinstated block has always been there. But its
 	 * numbers keep the routes that they had while it was aging. */
-	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
 		if (name->before_release.len == 0 ||
 		    numbering_of(name, BEFORE).kind != NUMBERING_ALLOCATION)
 			continue;
-		const struct reinstated one = { list, name,
-			name->before_release };
+		const struct reinstated one = { list, name, name->before_release };
 		list = arena_copy(validation->arena, &one, sizeof one);
 		name->before_release.len = 0;
 	}

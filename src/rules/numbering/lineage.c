@@ -11,22 +11,20 @@
 
 /* Note how the outermost name of a carrier relates to the holder around it. */
 static void
-note_border(struct lineage *lineage, struct write_set_name *outermost,
-    struct blob around)
+note_border(struct lineage *lineage, struct write_set_name *outermost, struct blob around)
 {
-	const struct numbering numbering = numbering_of(outermost,
-	    lineage->moment);
+	const struct numbering numbering = numbering_of(outermost, lineage->moment);
 
 	if (numbering.kind == NUMBERING_ASSIGNMENT)
-		lineage->is_ported = numbering_is_ported(lineage->ocn, around,
-		    !blob_equal(numbering.origin, lineage->ocn));
+		lineage->is_ported = numbering_is_ported(
+		    lineage->ocn, around, !blob_equal(numbering.origin, lineage->ocn));
 	else
 		lineage->is_pooled = around.len > 0;
 }
 
 enum status
-lineage_find(struct lineage *out, struct write_set *write_set,
-    struct write_set_name *name, enum moment moment)
+lineage_find(struct lineage *out, struct write_set *write_set, struct write_set_name *name,
+    enum moment moment)
 {
 	struct write_set_name *outermost = NULL; /* that names the holder */
 	struct blob around = { .len = 0 };
@@ -38,8 +36,7 @@ lineage_find(struct lineage *out, struct write_set *write_set,
 		ensure(out->n < LINEAGE_MAX);
 		out->names[out->n++] = name;
 		if (holder_read_explicit(&holder, name, moment)) {
-			if (outermost != NULL &&
-			    !holder_is(&holder, out->ocn)) {
+			if (outermost != NULL && !holder_is(&holder, out->ocn)) {
 				around = holder.ocn;
 				break;
 			}
@@ -47,8 +44,7 @@ lineage_find(struct lineage *out, struct write_set *write_set,
 			out->ocn = holder.ocn;
 			n_inherited = out->n;
 		}
-		enum status status = holder_find_parent(&name, write_set, name,
-		    moment);
+		enum status status = holder_find_parent(&name, write_set, name, moment);
 		if (status != OK)
 			return status;
 	}
@@ -56,8 +52,8 @@ lineage_find(struct lineage *out, struct write_set *write_set,
 		out->n = n_inherited;
 	if (out->ocn.len == 0 && out->n > 1) {
 		bool is_shadowed;
-		enum status status = holder_is_shadowed(&is_shadowed, write_set,
-		    out->names[0], moment);
+		enum status status =
+		    holder_is_shadowed(&is_shadowed, write_set, out->names[0], moment);
 		if (is_shadowed)
 			out->n = 1;
 		return status;
@@ -82,20 +78,15 @@ is_in_category(const struct record *record, uint64_t category)
 
 /* Find the carrier's default for a category, if it has one that applies. */
 static bool
-find_default(struct blob *value, const struct lineage *lineage,
-    uint64_t category)
+find_default(struct blob *value, const struct lineage *lineage, uint64_t category)
 {
 	if (lineage->carrier == NULL)
 		return false;
 	if (category == CATEGORY_CALL_ROUTE)
-		return attribute_at(lineage->carrier, lineage->moment,
-		    ATTRIBUTE_PORT_ROUTE, value);
-	return category == CATEGORY_LRN &&
-	    (lineage->is_ported || lineage->is_pooled) &&
-	    attribute_at(lineage->carrier, lineage->moment, ATTRIBUTE_PORT_LRN,
-		value) &&
-	    lrn_is_valid(*value) &&
-	    lrn_fits(*value, write_set_class(lineage->names[0])->tn);
+		return attribute_at(lineage->carrier, lineage->moment, ATTRIBUTE_PORT_ROUTE, value);
+	return category == CATEGORY_LRN && (lineage->is_ported || lineage->is_pooled) &&
+	    attribute_at(lineage->carrier, lineage->moment, ATTRIBUTE_PORT_LRN, value) &&
+	    lrn_is_valid(*value) && lrn_fits(*value, write_set_class(lineage->names[0])->tn);
 }
 
 const struct write_set_name *
@@ -106,19 +97,16 @@ lineage_source(const struct lineage *lineage, uint64_t category)
 
 	for (size_t i = 0; i < lineage->n; i++) {
 		const struct write_set_name *name = lineage->names[i];
-		struct record_cursor at = record_cursor_make(name,
-		    lineage->moment);
+		struct record_cursor at = record_cursor_make(name, lineage->moment);
 		while (record_cursor_next(&at, &record)) {
 			if (is_in_category(&record, category))
 				return name;
 		}
 		if ((category & CATEGORY_ROUTE_BIT) != 0 &&
-		    attribute_at(name, lineage->moment, ATTRIBUTE_ROUTE,
-			&value))
+		    attribute_at(name, lineage->moment, ATTRIBUTE_ROUTE, &value))
 			return NULL;
 	}
-	return find_default(&value, lineage, category) ? lineage->carrier :
-							 NULL;
+	return find_default(&value, lineage, category) ? lineage->carrier : NULL;
 }
 
 bool
@@ -133,15 +121,13 @@ lineage_is_default(const struct lineage *lineage, uint64_t category)
 struct blob
 lineage_lrn(const struct lineage *lineage)
 {
-	const struct write_set_name *source = lineage_source(lineage,
-	    CATEGORY_LRN);
+	const struct write_set_name *source = lineage_source(lineage, CATEGORY_LRN);
 	struct blob lrn = { .len = 0 };
 
 	if (source == lineage->carrier)
 		(void)find_default(&lrn, lineage, CATEGORY_LRN);
 	else if (source != NULL)
-		(void)attribute_at(source, lineage->moment, ATTRIBUTE_LRN,
-		    &lrn);
+		(void)attribute_at(source, lineage->moment, ATTRIBUTE_LRN, &lrn);
 	return lrn;
 }
 
@@ -154,8 +140,8 @@ lineage_has_route(const struct lineage *lineage)
 
 /* Make the records of a default. @return their count, at most 2. */
 static size_t
-make_default(struct record *out, const struct lineage *lineage,
-    uint64_t category, struct arena *arena)
+make_default(
+    struct record *out, const struct lineage *lineage, uint64_t category, struct arena *arena)
 {
 	uint8_t *naptr = arena_alloc(arena, ROUTE_RDATA_MAX);
 	struct blob value;
@@ -171,17 +157,14 @@ make_default(struct record *out, const struct lineage *lineage,
 		return 1;
 	}
 	uint8_t *text = arena_alloc(arena, ATTRIBUTE_RDATA_MAX);
-	out[0].rdata.len = lrn_naptr(naptr, value,
-	    write_set_class(lineage->names[0])->tn);
+	out[0].rdata.len = lrn_naptr(naptr, value, write_set_class(lineage->names[0])->tn);
 	out[1] = (struct record){ .type = TYPE_TXT,
-		.rdata = {
-		    text, attribute_write(text, ATTRIBUTE_LRN, value) } };
+		.rdata = { text, attribute_write(text, ATTRIBUTE_LRN, value) } };
 	return 2;
 }
 
 struct blob
-lineage_records(const struct lineage *lineage, uint64_t category,
-    struct arena *arena)
+lineage_records(const struct lineage *lineage, uint64_t category, struct arena *arena)
 {
 	enum { RECORDS_MAX = 2 * RRSET_RECORDS_MAX }; /* NAPTR and TXT */
 	const struct write_set_name *source = lineage_source(lineage, category);
@@ -194,10 +177,8 @@ lineage_records(const struct lineage *lineage, uint64_t category,
 	if (source == lineage->carrier) {
 		n = make_default(records, lineage, category, arena);
 	} else {
-		struct record_cursor at = record_cursor_make(source,
-		    lineage->moment);
-		while (n < RECORDS_MAX &&
-		    record_cursor_next(&at, &records[n])) {
+		struct record_cursor at = record_cursor_make(source, lineage->moment);
+		while (n < RECORDS_MAX && record_cursor_next(&at, &records[n])) {
 			if (is_in_category(&records[n], category))
 				records[n++].ttl = 0;
 		}

@@ -20,19 +20,17 @@ struct lineage {
 	struct write_set_name *names[LINEAGE_MAX];
 	size_t n;
 	struct write_set_name *carrier; /* has the defaults; or NULL */
-	bool is_ported; /* assigned, and not allocated to its holder */
-	bool is_pooled; /* its carrier's block is inside another carrier's */
+	bool is_ported;                 /* assigned, and not allocated to its holder */
+	bool is_pooled;                 /* its carrier's block is inside another carrier's */
 };
 
 /* Find the lineage of a number or block. @return as holder_find. */
-MUST_CHECK enum status lineage_find(struct lineage *out,
-    struct write_set *write_set, struct write_set_name *name,
-    enum moment moment);
+MUST_CHECK enum status lineage_find(struct lineage *out, struct write_set *write_set,
+    struct write_set_name *name, enum moment moment);
 
 /* The name that supplies the records of a category: one of lineage->names, or
  * lineage->carrier for a default. NULL: none are served. */
-const struct write_set_name *lineage_source(const struct lineage *lineage,
-    uint64_t category);
+const struct write_set_name *lineage_source(const struct lineage *lineage, uint64_t category);
 
 /* Whether the carrier's default supplies the records of a category. */
 bool lineage_is_default(const struct lineage *lineage, uint64_t category);
@@ -45,7 +43,6 @@ bool lineage_has_route(const struct lineage *lineage);
 
 /* The records of a category that are served, with TTL 0.
  * @return in arena, encoded as in model/rrset.h. */
-struct blob lineage_records(const struct lineage *lineage, uint64_t category,
-    struct arena *arena);
+struct blob lineage_records(const struct lineage *lineage, uint64_t category, struct arena *arena);
 
 #endif

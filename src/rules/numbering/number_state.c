@@ -14,8 +14,8 @@
 /* What a name passes on to the names directly inside it. */
 struct surroundings {
 	const struct write_set_name *name; /* NULL: there is none */
-	struct number_state state; /* only the members that find_facts sets */
-	struct blob origin;        /* of state.assignment */
+	struct number_state state;         /* only the members that find_facts sets */
+	struct blob origin;                /* of state.assignment */
 };
 
 /* The validation of an empty request. */
@@ -70,8 +70,8 @@ enter_fact(struct number_state *state, struct blob *origin, struct tn tn,
 
 /* @param name may be NULL. @param out unchanged after an error. */
 static enum status
-find_surroundings(struct surroundings *out, struct write_set *write_set,
-    struct write_set_name *name)
+find_surroundings(
+    struct surroundings *out, struct write_set *write_set, struct write_set_name *name)
 {
 	struct surroundings found = { .name = name };
 	struct write_set_name *chain[LINEAGE_MAX];
@@ -91,14 +91,12 @@ find_surroundings(struct surroundings *out, struct write_set *write_set,
 		const struct numbering numbering = numbering_of(name, BEFORE);
 		struct blob ocn = { .len = 0 };
 		(void)attribute_before(name, ATTRIBUTE_OCN, &ocn);
-		enter_fact(&found.state, &found.origin, name->class.tn,
-		    &numbering, ocn);
+		enter_fact(&found.state, &found.origin, name->class.tn, &numbering, ocn);
 		if (numbering.digits.max != 0)
 			found.state.digits = numbering.digits;
 		if (numbering.kind == NUMBERING_ALLOCATION ||
 		    numbering.kind == NUMBERING_SUB_BLOCK) {
-			found.state.block = (struct subject){ name->class.tn,
-				true };
+			found.state.block = (struct subject){ name->class.tn, true };
 			found.state.block_holder = ocn;
 		}
 	}
@@ -109,15 +107,13 @@ find_surroundings(struct surroundings *out, struct write_set *write_set,
 
 /* Begin a state with what is stored at the name and around it. */
 static enum status
-find_facts(struct number_state *out, struct number_reader *reader,
-    struct write_set_name *name)
+find_facts(struct number_state *out, struct number_reader *reader, struct write_set_name *name)
 {
 	struct write_set *write_set = &reader->validation.write_set;
 	struct blob ocn = { .len = 0 };
 	struct write_set_name *parent;
 
-	enum status status = holder_find_parent(&parent, write_set, name,
-	    BEFORE);
+	enum status status = holder_find_parent(&parent, write_set, name, BEFORE);
 	if (status == OK && parent != reader->last.name)
 		status = find_surroundings(&reader->last, write_set, parent);
 	if (status != OK)
@@ -138,8 +134,7 @@ find_facts(struct number_state *out, struct number_reader *reader,
 }
 
 static enum status
-find_routes(struct number_state *out, struct write_set *write_set,
-    struct write_set_name *name)
+find_routes(struct number_state *out, struct write_set *write_set, struct write_set_name *name)
 {
 	struct lineage lineage;
 
@@ -152,32 +147,27 @@ find_routes(struct number_state *out, struct write_set *write_set,
 	if (!out->has_own_lrn)
 		out->lrn = lineage_lrn(&lineage);
 	out->has_route = out->lrn.len > 0 || lineage_has_route(&lineage);
-	out->is_default_route = out->has_route &&
-	    lineage_is_default(&lineage, CATEGORY_CALL_ROUTE);
-	out->is_default_lrn = !out->has_own_lrn &&
-	    lineage_is_default(&lineage, CATEGORY_LRN);
+	out->is_default_route = out->has_route && lineage_is_default(&lineage, CATEGORY_CALL_ROUTE);
+	out->is_default_lrn = !out->has_own_lrn && lineage_is_default(&lineage, CATEGORY_LRN);
 	return OK;
 }
 
 /* Find the status of a name that no carrier holds. */
 static enum status
-find_unheld_status(struct number_state *out, struct validation *validation,
-    struct write_set_name *name)
+find_unheld_status(
+    struct number_state *out, struct validation *validation, struct write_set_name *name)
 {
 	const struct view *view = validation->env->view;
 	struct holder holder;
 
-	enum status status = holder_find(&holder, &validation->write_set, name,
-	    BEFORE);
+	enum status status = holder_find(&holder, &validation->write_set, name, BEFORE);
 	out->status = NUMBER_UNALLOCATED;
 	if (holder.ages) {
 		out->status = NUMBER_AGING;
-		(void)attribute_before(holder.by, ATTRIBUTE_AGING_UNTIL,
-		    &out->aging_until);
+		(void)attribute_before(holder.by, ATTRIBUTE_AGING_UNTIL, &out->aging_until);
 	} else if (holder.is_reserved) {
 		out->status = NUMBER_RESERVED;
-		(void)attribute_before(holder.by, ATTRIBUTE_RESERVED,
-		    &out->reserved);
+		(void)attribute_before(holder.by, ATTRIBUTE_RESERVED, &out->reserved);
 	} else if (status == OK && tn_count(out->pool) > 0 &&
 	    !view->is_delegated(view->arg, name->class.tn)) {
 		validation->work = 0;
@@ -191,17 +181,14 @@ find_unheld_status(struct number_state *out, struct validation *validation,
 }
 
 static enum status
-find_state(struct number_state *out, struct number_reader *reader,
-    struct write_set_name *name)
+find_state(struct number_state *out, struct number_reader *reader, struct write_set_name *name)
 {
 	struct write_set *write_set = &reader->validation.write_set;
 
 	enum status status = find_facts(out, reader, name);
 	if (status == OK)
-		status = pool_lookup_open(&out->pool, write_set,
-		    write_set_class(name)->tn);
-	if (status != OK ||
-	    (out->records.len == 0 && !numbering_rule_fits(name, out->digits)))
+		status = pool_lookup_open(&out->pool, write_set, write_set_class(name)->tn);
+	if (status != OK || (out->records.len == 0 && !numbering_rule_fits(name, out->digits)))
 		return status;
 	status = find_routes(out, write_set, name);
 	if (status == OK && out->holder.len == 0)
@@ -213,19 +200,16 @@ find_state(struct number_state *out, struct number_reader *reader,
 }
 
 enum status
-number_state_find(struct number_state *out, struct number_reader *reader,
-    struct subject subject)
+number_state_find(struct number_state *out, struct number_reader *reader, struct subject subject)
 {
 	struct write_set *write_set = &reader->validation.write_set;
 	const struct view *view = write_set->view;
 	const unsigned n_digits = tn_count(subject.tn);
 	struct write_set_name *name;
 
-	if (!subject.is_block && n_digits == reader->unassigned.n_digits &&
-	    n_digits > 0 &&
+	if (!subject.is_block && n_digits == reader->unassigned.n_digits && n_digits > 0 &&
 	    tn_is_prefix(reader->unassigned.innermost, subject.tn) &&
-	    view->prefixes(view->arg, subject.tn) ==
-		reader->unassigned.prefixes) {
+	    view->prefixes(view->arg, subject.tn) == reader->unassigned.prefixes) {
 		*out = reader->unassigned.state;
 		return pool_lookup_open(&out->pool, write_set, subject.tn);
 	}
@@ -233,8 +217,7 @@ number_state_find(struct number_state *out, struct number_reader *reader,
 	if (n_digits == 0)
 		return OK;
 	const struct owner owner = subject_owner(subject, "", "");
-	enum status status = write_set_get(&name, write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&name, write_set, owner_blob(&owner));
 	if (status == OK)
 		status = find_state(out, reader, name);
 	if (status != OK || subject.is_block || out->status != NUMBER_ALLOCATED)

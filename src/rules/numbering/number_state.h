@@ -36,8 +36,7 @@ struct number_state {
 	/* That allocation, or the reserved or aging block in its place. It is a
 	 * number if a carrier took that by itself. */
 	struct subject allocation;
-	struct subject
-	    block; /* the innermost allocation or sub-block around it */
+	struct subject block; /* the innermost allocation or sub-block around it */
 	struct blob block_holder;
 	struct tn assignment; /* itself, or the number whose extension it is */
 	bool is_ported;       /* assigned, and not allocated to its holder */
@@ -60,8 +59,7 @@ struct number_state {
 static inline bool
 number_is_held(const struct number_state *state)
 {
-	return state->status == NUMBER_ALLOCATED ||
-	    state->status == NUMBER_ASSIGNED;
+	return state->status == NUMBER_ALLOCATED || state->status == NUMBER_ASSIGNED;
 }
 
 /* Caches the blocks, pools and carriers of a view that does not change. */
@@ -72,16 +70,15 @@ struct number_reader;
  * @param arena holds it and all its states, and grows with each look-up. For a
  * long list, reset it and make a new reader every thousand numbers or so.
  */
-struct number_reader *number_reader_make(struct arena *arena,
-    const struct view *view);
+struct number_reader *number_reader_make(struct arena *arena, const struct view *view);
 
 /*
  * Find the state of a number or block.
  * @return OK; ERR_IO or ERR_CORRUPT if the view failed, which that of an image
  * never does.
  */
-MUST_CHECK enum status number_state_find(struct number_state *out,
-    struct number_reader *reader, struct subject subject);
+MUST_CHECK enum status number_state_find(
+    struct number_state *out, struct number_reader *reader, struct subject subject);
 
 /* The name of a status in the API, such as "assigned". */
 const char *number_status_name(enum number_status status);

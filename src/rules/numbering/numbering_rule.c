@@ -22,9 +22,8 @@ numbering_rule_give(struct validation *validation, struct write_set_name *name,
 	const char *error = NULL;
 
 	if (!validation_is_privileged(validation))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_AUTHORISED, name->owner,
-		    "only the authority writes digits=, list= and origin=");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_AUTHORISED,
+		    name->owner, "only the authority writes digits=, list= and origin=");
 	write_set_decode(&validation->write_set, name);
 	name->is_written = true;
 	if (id == ATTRIBUTE_LIST) {
@@ -40,17 +39,16 @@ numbering_rule_give(struct validation *validation, struct write_set_name *name,
 		error = "digits= is a length up to 15, such as 11 or 10-13";
 	} else if (count > name->given.digits.max ||
 	    (class->kind == NAME_NUMBER && count < name->given.digits.min)) {
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_LENGTH, name->owner,
-		    "it does not fit digits=%.*s, which counts the whole "
-		    "number "
-		    "with its country code",
+		return validation_refuse_name(validation, name->change, ERROR_CODE_LENGTH,
+		    name->owner,
+		    "it does not fit digits=%.*s, which counts the whole number with its country "
+		    "code",
 		    (int)value.len, (const char *)value.data);
 	}
 	if (error == NULL)
 		return OK;
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_INVALID_VALUE, name->owner, "%s", error);
+	return validation_refuse_name(
+	    validation, name->change, ERROR_CODE_INVALID_VALUE, name->owner, "%s", error);
 }
 
 /* --- the record of one name */
@@ -69,16 +67,14 @@ struct settling {
 /* Find the holder around a name. Extensions are skipped, because they have yet
  * to follow a port of their number. */
 static enum status
-find_around(struct holder *out, struct write_set *write_set,
-    struct write_set_name *name)
+find_around(struct holder *out, struct write_set *write_set, struct write_set_name *name)
 {
 	enum status status;
 
 	out->by = name;
 	do
 		status = holder_find_around(out, write_set, out->by, NOW);
-	while (out->by != NULL &&
-	    numbering_of(out->by, NOW).kind == NUMBERING_EXTENSION);
+	while (out->by != NULL && numbering_of(out->by, NOW).kind == NUMBERING_EXTENSION);
 	return status;
 }
 
@@ -88,25 +84,20 @@ gets_value(const struct settling *s)
 {
 	struct write_set_name *name = s->name;
 	const bool may_annotate = validation_is_privileged(s->validation) &&
-	    s->around.by->class.kind == NAME_BLOCK &&
-	    write_set_class(name)->kind == NAME_BLOCK;
+	    s->around.by->class.kind == NAME_BLOCK && write_set_class(name)->kind == NAME_BLOCK;
 
-	if (write_set_has_type(name, TYPE_NS) ||
-	    write_set_has_type(name, TYPE_CNAME))
+	if (write_set_has_type(name, TYPE_NS) || write_set_has_type(name, TYPE_CNAME))
 		return false;
-	for (const struct write_set_rrset *set = name->sets; set != NULL;
-	     set = set->next) {
-		for (const struct write_set_record *one = set->records;
-		     one != NULL; one = one->next) {
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next) {
+		for (const struct write_set_record *one = set->records; one != NULL;
+		     one = one->next) {
 			if (one->is_added &&
 			    !(may_annotate &&
-				attribute_record_has(set->type, one->rdata,
-				    ANNOTATION)))
+				attribute_record_has(set->type, one->rdata, ANNOTATION)))
 				return true;
 		}
 	}
-	return name->gets_private_data || name->given.digits.max != 0 ||
-	    name->given.list.len > 0;
+	return name->gets_private_data || name->given.digits.max != 0 || name->given.list.len > 0;
 }
 
 /* Note whether the request takes the name from another carrier. */
@@ -117,8 +108,7 @@ note_move(const struct settling *s)
 
 	name->losing = (struct blob){ .len = 0 };
 	name->is_renamed = false;
-	if (s->ocn.len == 0 || s->before.ocn.len == 0 ||
-	    holder_is(&s->before, s->ocn))
+	if (s->ocn.len == 0 || s->before.ocn.len == 0 || holder_is(&s->before, s->ocn))
 		return OK;
 	/* it only follows the name around it */
 	if (holder_is(&s->around, s->ocn) &&
@@ -127,8 +117,8 @@ note_move(const struct settling *s)
 	name->losing = s->before.ocn;
 	if (validation_pin_result(s->validation, name->owner) != NULL)
 		return OK;
-	return holder_is_successor(&name->is_renamed, &s->validation->write_set,
-	    name->losing, s->ocn);
+	return holder_is_successor(
+	    &name->is_renamed, &s->validation->write_set, name->losing, s->ocn);
 }
 
 /* Whether the name is imported as aging, like the name around it. */
@@ -148,12 +138,10 @@ states_sub_block(const struct settling *s)
 	const struct given_numbering *given = &s->name->given;
 
 	if (given->has_ocn || given->list.len > 0 ||
-	    given->digits.min != tn_count(s->name->class.tn) ||
-	    !holder_is(&s->around, s->ocn))
+	    given->digits.min != tn_count(s->name->class.tn) || !holder_is(&s->around, s->ocn))
 		return false;
 	return s->old.kind == NUMBERING_SUB_BLOCK ||
-	    (s->old.kind == NUMBERING_NONE &&
-		s->around.by->class.kind == NAME_BLOCK);
+	    (s->old.kind == NUMBERING_NONE && s->around.by->class.kind == NAME_BLOCK);
 }
 
 static enum numbering_kind
@@ -161,13 +149,12 @@ kind_of(const struct settling *s)
 {
 	struct write_set_name *name = s->name;
 	const bool is_block = write_set_class(name)->kind == NAME_BLOCK;
-	const bool is_stated = is_block &&
-	    (name->given.digits.max != 0 || name->given.list.len > 0);
+	const bool is_stated =
+	    is_block && (name->given.digits.max != 0 || name->given.list.len > 0);
 	const bool is_at_home = holder_is(&s->around, s->ocn);
 
 	if (is_stated)
-		return states_sub_block(s) ? NUMBERING_SUB_BLOCK :
-					     NUMBERING_ALLOCATION;
+		return states_sub_block(s) ? NUMBERING_SUB_BLOCK : NUMBERING_ALLOCATION;
 	if (s->old.kind != NUMBERING_NONE &&
 	    (name->losing.len == 0 || (name->is_renamed && is_at_home)))
 		return s->old.kind;
@@ -193,22 +180,17 @@ find_outer_digits(struct digits_range *out, const struct settling *s)
 	struct write_set *write_set = &s->validation->write_set;
 	struct digits_range outer_pool;
 
-	enum status status = pool_lookup_digits(out, write_set,
-	    s->name->class.tn);
+	enum status status = pool_lookup_digits(out, write_set, s->name->class.tn);
 	if (status != OK)
 		return status;
 	const bool is_enclosed = s->around.by != NULL;
-	struct write_set_name *outer = is_enclosed ? s->around.by :
-						     s->before.by;
+	struct write_set_name *outer = is_enclosed ? s->around.by : s->before.by;
 	if (outer == NULL)
 		return OK;
-	status = pool_lookup_digits(&outer_pool, write_set,
-	    write_set_class(outer)->tn);
-	if (status != OK || out->min != outer_pool.min ||
-	    out->max != outer_pool.max)
+	status = pool_lookup_digits(&outer_pool, write_set, write_set_class(outer)->tn);
+	if (status != OK || out->min != outer_pool.min || out->max != outer_pool.max)
 		return status;
-	return holder_find_digits(out, write_set, outer,
-	    is_enclosed ? NOW : BEFORE);
+	return holder_find_digits(out, write_set, outer, is_enclosed ? NOW : BEFORE);
 }
 
 static enum status
@@ -222,8 +204,7 @@ settle_allocation(struct numbering *out, const struct settling *s)
 	if (out->digits.max == 0)
 		out->digits = before.digits;
 	/* only a length that was stated for it makes the prefix a number */
-	if (out->digits.max != 0 &&
-	    (out->digits.min == count || out->digits.max == count)) {
+	if (out->digits.max != 0 && (out->digits.min == count || out->digits.max == count)) {
 		out->digits.min = count;
 		if (zone_admits_subject(s->validation->env->apex,
 			(struct subject){ .tn = s->name->class.tn }, NULL))
@@ -251,8 +232,7 @@ settle_assignment(struct numbering *out, const struct settling *s)
 	enum status status = OK;
 
 	if (digits.max == 0 && is_new)
-		status = holder_find_digits(&digits, &s->validation->write_set,
-		    name, NOW);
+		status = holder_find_digits(&digits, &s->validation->write_set, name, NOW);
 	else if (digits.max == 0)
 		digits = s->old.digits;
 	if (count >= digits.min && count < digits.max)
@@ -267,8 +247,7 @@ settle_assignment(struct numbering *out, const struct settling *s)
 		out->is_by_port = out->list.len == 0;
 	else if (out->list.len > 0 && was_held)
 		out->is_edited = s->old.is_edited || s->old.list.len == 0 ||
-		    !(s->validation->is_import || name->is_renamed ||
-			name->given.has_list);
+		    !(s->validation->is_import || name->is_renamed || name->given.has_list);
 
 	out->origin = s->old.origin;
 	if (blob_is(name->given.origin, "none"))
@@ -295,9 +274,8 @@ settling_begin(struct settling *s)
 	enum status status = holder_find(&s->before, write_set, name, BEFORE);
 	if (status == OK)
 		status = find_around(&s->around, write_set, name);
-	if (status != OK || attribute_now(name, ATTRIBUTE_OCN, &s->ocn) ||
-	    s->around.ocn.len == 0 || holder_is_explicit_now(name) ||
-	    !gets_value(s))
+	if (status != OK || attribute_now(name, ATTRIBUTE_OCN, &s->ocn) || s->around.ocn.len == 0 ||
+	    holder_is_explicit_now(name) || !gets_value(s))
 		return status;
 	s->ocn = s->around.ocn;
 	s->is_ocn_implied = true;
@@ -305,8 +283,7 @@ settling_begin(struct settling *s)
 }
 
 enum status
-numbering_rule_settle(struct validation *validation,
-    struct write_set_name *name)
+numbering_rule_settle(struct validation *validation, struct write_set_name *name)
 {
 	struct settling s = { .validation = validation, .name = name };
 	struct numbering now = { .kind = NUMBERING_NONE };
@@ -321,9 +298,8 @@ numbering_rule_settle(struct validation *validation,
 		now.kind = kind_of(&s);
 	else if (name->given.digits.max != 0 || name->given.list.len > 0 ||
 	    name->given.origin.len > 0)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_ALLOCATED, name->owner,
-		    "digits=, list= and origin= need ocn= or reserved=");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_ALLOCATED,
+		    name->owner, "digits=, list= and origin= need ocn= or reserved=");
 	if (name->given.has_list)
 		now.list = name->given.list;
 	else if (name->is_renamed || blob_equal(s.before.ocn, s.ocn))
@@ -335,28 +311,23 @@ numbering_rule_settle(struct validation *validation,
 	else if (now.kind == NUMBERING_ASSIGNMENT)
 		status = settle_assignment(&now, &s);
 	else if (now.kind == NUMBERING_SUB_BLOCK)
-		now.digits = name->given.digits.max != 0 ? name->given.digits :
-							   s.old.digits;
-	name->is_new_fact = now.kind != s.old.kind ||
-	    now.digits.max > s.old.digits.max ||
-	    now.digits.min > s.old.digits.min ||
-	    (s.ocn.len > 0 && s.before.ocn.len == 0);
+		now.digits = name->given.digits.max != 0 ? name->given.digits : s.old.digits;
+	name->is_new_fact = now.kind != s.old.kind || now.digits.max > s.old.digits.max ||
+	    now.digits.min > s.old.digits.min || (s.ocn.len > 0 && s.before.ocn.len == 0);
 	if (status != OK)
 		return status;
 	return numbering_put(&validation->write_set, name, &now);
 }
 
 enum status
-numbering_rule_assign(struct validation *validation,
-    struct write_set_name *number, struct blob ocn)
+numbering_rule_assign(struct validation *validation, struct write_set_name *number, struct blob ocn)
 {
 	struct write_set *write_set = &validation->write_set;
 	const unsigned count = tn_count(write_set_class(number)->tn);
 	struct numbering assignment = { .kind = NUMBERING_ASSIGNMENT };
 	struct digits_range digits;
 
-	enum status status = holder_find_digits(&digits, write_set, number,
-	    BEFORE);
+	enum status status = holder_find_digits(&digits, write_set, number, BEFORE);
 	if (status == OK)
 		status = attribute_put(write_set, number, ATTRIBUTE_OCN, ocn);
 	if (status != OK)
@@ -411,14 +382,12 @@ numbering_rule_apply(struct validation *validation)
 	enum status status = OK;
 	uint64_t depths = 0;
 
-	for (const struct pin_change *change = validation->pins;
-	     change != NULL && status == OK; change = change->next) {
+	for (const struct pin_change *change = validation->pins; change != NULL && status == OK;
+	     change = change->next) {
 		if (write_set_has_type(change->pin, change->type))
-			status = note_private_data(write_set, change->number,
-			    change->at);
+			status = note_private_data(write_set, change->number, change->at);
 	}
-	for (name = write_set->names; name != NULL && status == OK;
-	     name = name->next) {
+	for (name = write_set->names; name != NULL && status == OK; name = name->next) {
 		if (name->is_targeted && name->is_written &&
 		    write_set_class(name)->kind == NAME_WHOIS_NUMBER &&
 		    write_set_has_explicit(name))
@@ -432,11 +401,9 @@ numbering_rule_apply(struct validation *validation)
 	for (unsigned depth = 1; depths >> depth != 0; depth++) {
 		if ((depths >> depth & 1) == 0)
 			continue;
-		for (name = write_set->names; name != NULL && status == OK;
-		     name = name->next) {
+		for (name = write_set->names; name != NULL && status == OK; name = name->next) {
 			if (depth_of(name) == depth)
-				status = numbering_rule_settle(validation,
-				    name);
+				status = numbering_rule_settle(validation, name);
 		}
 	}
 	return status;
@@ -457,8 +424,7 @@ numbering_rule_fits(struct write_set_name *name, struct digits_range digits)
 }
 
 enum status
-numbering_rule_length(struct validation *validation, size_t at,
-    struct blob owner)
+numbering_rule_length(struct validation *validation, size_t at, struct blob owner)
 {
 	struct write_set *write_set = &validation->write_set;
 	struct holder around = { .by = NULL };
@@ -473,8 +439,7 @@ numbering_rule_length(struct validation *validation, size_t at,
 	/* digits= overrules a pool, but not the allocation of a number */
 	if (name->given.digits.max != 0) {
 		if (write_set_class(name)->kind == NAME_NUMBER)
-			status = holder_find_around(&around, write_set, name,
-			    NOW);
+			status = holder_find_around(&around, write_set, name, NOW);
 		if (status != OK || around.ocn.len == 0)
 			return status;
 	}
@@ -484,23 +449,23 @@ numbering_rule_length(struct validation *validation, size_t at,
 	if (digits.max == 0)
 		digits = (struct digits_range){ 1, TN_DIGITS_MAX };
 	if (digits.min == digits.max)
-		return validation_violation(validation, at, ERROR_CODE_LENGTH,
-		    owner, "numbers there have %u digits", digits.max);
+		return validation_violation(validation, at, ERROR_CODE_LENGTH, owner,
+		    "numbers there have %u digits", digits.max);
 	return validation_violation(validation, at, ERROR_CODE_LENGTH, owner,
 	    "numbers there have %u to %u digits", digits.min, digits.max);
 }
 
 /* Refuse an allocation without lengths. If it is forced, any length fits. */
 static enum status
-demand_length(struct validation *validation, struct write_set_name *name,
-    struct numbering numbering)
+demand_length(
+    struct validation *validation, struct write_set_name *name, struct numbering numbering)
 {
 	const unsigned count = tn_count(write_set_class(name)->tn);
 
-	enum status status = validation_violation(validation, name->change,
-	    ERROR_CODE_LENGTH, name->owner,
-	    "a block needs the length of its numbers: add digits=, such as "
-	    "digits=11, here or at a pool");
+	enum status status =
+	    validation_violation(validation, name->change, ERROR_CODE_LENGTH, name->owner,
+		"a block needs the length of its numbers: add digits=, such as digits=11, here or "
+		"at a pool");
 	numbering.digits.min = count < TN_DIGITS_MAX ? count + 1 : count;
 	numbering.digits.max = TN_DIGITS_MAX;
 	if (status != OK)
@@ -512,8 +477,7 @@ demand_length(struct validation *validation, struct write_set_name *name,
 
 /* @param least shorter numbers count only if they have extensions. */
 static enum status
-check_above(struct validation *validation, struct write_set_name *name,
-    unsigned least)
+check_above(struct validation *validation, struct write_set_name *name, unsigned least)
 {
 	struct write_set *write_set = &validation->write_set;
 	const uint32_t prefixes = write_set_prefixes(write_set, name);
@@ -528,23 +492,19 @@ check_above(struct validation *validation, struct write_set_name *name,
 		struct write_set_name *number;
 		if ((prefixes >> prefix_position(n, false) & 1) == 0)
 			continue;
-		enum status status = write_set_get_prefix(&number, write_set,
-		    name, n, false);
+		enum status status = write_set_get_prefix(&number, write_set, name, n, false);
 		if (status != OK)
 			return status;
 		const struct numbering above = numbering_of(number, NOW);
-		if (above.kind != NUMBERING_ASSIGNMENT ||
-		    (above.digits.max == 0 && n < least))
+		if (above.kind != NUMBERING_ASSIGNMENT || (above.digits.max == 0 && n < least))
 			continue;
 		if (attribute_now(number, ATTRIBUTE_RESERVED, &why)) {
 			if (validation_is_privileged(validation))
 				continue;
-			return reservation_refuse(validation, name->change,
-			    name->owner, number);
+			return reservation_refuse(validation, name->change, name->owner, number);
 		}
-		return validation_violation(validation, name->change,
-		    ERROR_CODE_OVERLAP, name->owner,
-		    "it extends the number %s, and moves only with that",
+		return validation_violation(validation, name->change, ERROR_CODE_OVERLAP,
+		    name->owner, "it extends the number %s, and moves only with that",
 		    validation_name(validation, number->owner));
 	}
 	return OK;
@@ -560,53 +520,45 @@ next_below(struct write_set_name **out, struct validation *validation,
 	*out = NULL;
 	while (view->next_below(view->arg, name->owner, owner_blob(at), at)) {
 		const enum name_kind kind = name_classify(owner_blob(at)).kind;
-		enum status status = validation_charge(validation, name->change,
-		    1);
+		enum status status = validation_charge(validation, name->change, 1);
 		if (status != OK)
 			return status;
 		if (kind == NAME_NUMBER || kind == NAME_BLOCK)
-			return write_set_get(out, &validation->write_set,
-			    owner_blob(at));
+			return write_set_get(out, &validation->write_set, owner_blob(at));
 	}
 	return OK;
 }
 
 enum status
-numbering_rule_nesting(struct validation *validation,
-    struct write_set_name *name)
+numbering_rule_nesting(struct validation *validation, struct write_set_name *name)
 {
 	const unsigned count = tn_count(write_set_class(name)->tn);
 	struct owner at = { .len = 0 };
 	struct write_set_name *below;
 	struct digits_range digits;
 
-	enum status status = holder_find_digits(&digits, &validation->write_set,
-	    name, NOW);
+	enum status status = holder_find_digits(&digits, &validation->write_set, name, NOW);
 	unsigned least = digits.min;
 	if (status == OK && name->class.kind == NAME_BLOCK) {
 		/* the authority's plan may overlap a number; a carrier may
 		 * not */
-		status = pool_lookup_digits(&digits, &validation->write_set,
-		    name->class.tn);
-		least = validation_is_privileged(validation) ? count + 1 :
-							       digits.min;
+		status = pool_lookup_digits(&digits, &validation->write_set, name->class.tn);
+		least = validation_is_privileged(validation) ? count + 1 : digits.min;
 	}
 	if (status == OK)
 		status = check_above(validation, name, least);
 	if (status != OK || name->class.kind == NAME_BLOCK ||
 	    (count == digits.max && numbering_of(name, NOW).digits.max == 0))
 		return status;
-	while ((status = next_below(&below, validation, name, &at)) == OK &&
-	    below != NULL) {
+	while ((status = next_below(&below, validation, name, &at)) == OK && below != NULL) {
 		const struct numbering numbering = numbering_of(below, NOW);
-		if (numbering.kind == NUMBERING_NONE ||
-		    numbering.kind == NUMBERING_EXTENSION ||
+		if (numbering.kind == NUMBERING_NONE || numbering.kind == NUMBERING_EXTENSION ||
 		    numbering_has_prefix(&numbering, count))
 			continue;
-		return validation_violation(validation, name->change,
-		    ERROR_CODE_OVERLAP, name->owner,
-		    "%s is in use, and would become its extension: check "
-		    "whether a digit is missing",
+		return validation_violation(validation, name->change, ERROR_CODE_OVERLAP,
+		    name->owner,
+		    "%s is in use, and would become its extension: check whether a digit is "
+		    "missing",
 		    validation_name(validation, below->owner));
 	}
 	return status;
@@ -622,14 +574,11 @@ check_name(struct validation *validation, struct write_set_name *name)
 		return OK;
 	const struct numbering numbering = numbering_of(name, NOW);
 	if (attribute_now(name, ATTRIBUTE_RESERVED, &value) &&
-	    (numbering.kind == NUMBERING_ALLOCATION ||
-		numbering.digits.max == 0))
+	    (numbering.kind == NUMBERING_ALLOCATION || numbering.digits.max == 0))
 		return check_above(validation, name, TN_DIGITS_MAX + 1);
-	if (numbering.kind == NUMBERING_ALLOCATION ||
-	    numbering.kind == NUMBERING_ASSIGNMENT)
+	if (numbering.kind == NUMBERING_ALLOCATION || numbering.kind == NUMBERING_ASSIGNMENT)
 		status = numbering_rule_nesting(validation, name);
-	if (status == OK && numbering.kind == NUMBERING_ALLOCATION &&
-	    numbering.digits.max == 0 &&
+	if (status == OK && numbering.kind == NUMBERING_ALLOCATION && numbering.digits.max == 0 &&
 	    attribute_now(name, ATTRIBUTE_OCN, &value))
 		return demand_length(validation, name, numbering);
 	return status;
@@ -642,31 +591,27 @@ numbering_rule_check(struct validation *validation)
 }
 
 enum status
-numbering_each_extension(struct validation *validation,
-    struct write_set_name *number,
-    enum status (*visit)(struct validation *validation,
-	struct write_set_name *extension, struct write_set_name *number))
+numbering_each_extension(struct validation *validation, struct write_set_name *number,
+    enum status (*visit)(struct validation *validation, struct write_set_name *extension,
+	struct write_set_name *number))
 {
 	const struct numbering numbering = numbering_of(number, BEFORE);
 	struct owner at = { .len = 0 };
 	struct write_set_name *below;
 	enum status status;
 
-	if (numbering.kind != NUMBERING_ASSIGNMENT ||
-	    numbering.digits.max == 0 || validation->skips_extensions)
+	if (numbering.kind != NUMBERING_ASSIGNMENT || numbering.digits.max == 0 ||
+	    validation->skips_extensions)
 		return OK;
-	while ((status = next_below(&below, validation, number, &at)) == OK &&
-	    below != NULL) {
-		const enum numbering_kind kind = numbering_of(below, BEFORE)
-						     .kind;
+	while ((status = next_below(&below, validation, number, &at)) == OK && below != NULL) {
+		const enum numbering_kind kind = numbering_of(below, BEFORE).kind;
 		if (kind == NUMBERING_ASSIGNMENT) /* the authority forced it */
 			owner_subtree_end(&at, below->owner.len);
 		if (kind != NUMBERING_EXTENSION)
 			continue;
 		if (!below->is_targeted)
 			below->change = number->change;
-		status = validation_charge(validation, number->change,
-		    WORK_PRIVATE_NAME);
+		status = validation_charge(validation, number->change, WORK_PRIVATE_NAME);
 		if (status == OK)
 			status = visit(validation, below, number);
 		if (status != OK)
@@ -680,8 +625,7 @@ numbering_each_extension(struct validation *validation,
 /* Check that a sub-block lies in a block of its carrier, and an extension below
  * a number of its carrier. */
 static enum status
-check_dependent(struct validation *validation, struct write_set_name *name,
-    enum name_kind wanted)
+check_dependent(struct validation *validation, struct write_set_name *name, enum name_kind wanted)
 {
 	struct blob ocn = { .len = 0 };
 	struct holder around;
@@ -689,25 +633,22 @@ check_dependent(struct validation *validation, struct write_set_name *name,
 	(void)attribute_now(name, ATTRIBUTE_OCN, &ocn);
 	enum status status = find_around(&around, &validation->write_set, name);
 	if (status != OK ||
-	    (around.by != NULL && around.by->class.kind == wanted &&
-		blob_equal(around.ocn, ocn)))
+	    (around.by != NULL && around.by->class.kind == wanted && blob_equal(around.ocn, ocn)))
 		return status;
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_NOT_ALLOCATED, name->owner,
-	    "its carrier would not hold the number or block around it");
+	return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_ALLOCATED,
+	    name->owner, "its carrier would not hold the number or block around it");
 }
 
 static enum status
-check_still_fits(struct validation *validation,
-    struct write_set_name *extension, struct write_set_name *number)
+check_still_fits(
+    struct validation *validation, struct write_set_name *extension, struct write_set_name *number)
 {
 	const struct digits_range digits = numbering_of(number, NOW).digits;
 
 	if (numbering_of(extension, NOW).kind != NUMBERING_EXTENSION ||
 	    (digits.max != 0 && numbering_rule_fits(extension, digits)))
 		return OK;
-	return validation_refuse_name(validation, number->change,
-	    ERROR_CODE_LENGTH, number->owner,
+	return validation_refuse_name(validation, number->change, ERROR_CODE_LENGTH, number->owner,
 	    "its extension %s would be too long: release that first",
 	    validation_name(validation, extension->owner));
 }
@@ -720,16 +661,14 @@ check_dependents_at(struct validation *validation, struct write_set_name *name)
 	const bool is_new = name->is_new_fact || name->is_removed;
 
 	if (now.kind == NUMBERING_EXTENSION && lock_rule_adds(name, "port"))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_INVALID_VALUE, name->owner,
-		    "it is an extension: lock the number that it extends");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_INVALID_VALUE,
+		    name->owner, "it is an extension: lock the number that it extends");
 	if (now.kind == NUMBERING_EXTENSION && is_new)
 		return check_dependent(validation, name, NAME_NUMBER);
 	if (now.kind == NUMBERING_SUB_BLOCK && is_new)
 		return check_dependent(validation, name, NAME_BLOCK);
 	if (now.digits.max < old.digits.max)
-		return numbering_each_extension(validation, name,
-		    check_still_fits);
+		return numbering_each_extension(validation, name, check_still_fits);
 	return OK;
 }
 

@@ -30,31 +30,30 @@ MUST_CHECK enum status numbering_rule_give(struct validation *validation,
 MUST_CHECK enum status numbering_rule_apply(struct validation *validation);
 
 /* The same for one name, at once. It may be repeated. */
-MUST_CHECK enum status numbering_rule_settle(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status numbering_rule_settle(
+    struct validation *validation, struct write_set_name *name);
 
 /* Assign an unassigned number to a carrier that its block no longer gives it.
  * It keeps the lengths that it had. */
-MUST_CHECK enum status numbering_rule_assign(struct validation *validation,
-    struct write_set_name *number, struct blob ocn);
+MUST_CHECK enum status numbering_rule_assign(
+    struct validation *validation, struct write_set_name *number, struct blob ocn);
 
 /* Whether a number has one of these lengths, or a block has such numbers.
  * @param digits max 0: any length. */
-bool numbering_rule_fits(struct write_set_name *name,
-    struct digits_range digits);
+bool numbering_rule_fits(struct write_set_name *name, struct digits_range digits);
 
 /*
  * Check the length of a number or block before it gets its first records, whois
  * data, PIN or port code.
  * @param at index of the change.
  */
-MUST_CHECK enum status numbering_rule_length(struct validation *validation,
-    size_t at, struct blob owner);
+MUST_CHECK enum status numbering_rule_length(
+    struct validation *validation, size_t at, struct blob owner);
 
 /* Check that a new assignment or allocation is not inside an assignment, and
  * that a new assignment has none inside it: one port would take both. */
-MUST_CHECK enum status numbering_rule_nesting(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status numbering_rule_nesting(
+    struct validation *validation, struct write_set_name *name);
 
 /* After the request is authorized: check the nesting of its new facts, and that
  * each new allocation has a length. */
@@ -62,13 +61,12 @@ MUST_CHECK enum status numbering_rule_check(struct validation *validation);
 
 /* After kept_routes_apply: check that no sub-block or extension is left without
  * its allocation or assignment. Force does not overrule this. */
-MUST_CHECK enum status numbering_rule_check_dependents(struct validation
-	*validation);
+MUST_CHECK enum status numbering_rule_check_dependents(struct validation *validation);
 
 /* Visit the extensions that an assignment had before the request. */
 MUST_CHECK enum status numbering_each_extension(struct validation *validation,
     struct write_set_name *number,
-    enum status (*visit)(struct validation *validation,
-	struct write_set_name *extension, struct write_set_name *number));
+    enum status (*visit)(struct validation *validation, struct write_set_name *extension,
+	struct write_set_name *number));
 
 #endif

@@ -23,8 +23,7 @@ prefixes_in(const struct view *view)
 		static const char before[] = "///////////////";
 		owner_set(&at, pool_subtree);
 		if (owner_push(&at, before, n) != OK ||
-		    !view->next_below(view->arg, pool_subtree, owner_blob(&at),
-			&at))
+		    !view->next_below(view->arg, pool_subtree, owner_blob(&at), &at))
 			break;
 		n = at.bytes[pool_subtree.len];
 		if (n <= TN_DIGITS_MAX)
@@ -43,8 +42,7 @@ pool_lookup_lengths(struct write_set *write_set)
 }
 
 enum status
-pool_lookup_name(struct write_set_name **out, struct write_set *write_set,
-    struct tn prefix)
+pool_lookup_name(struct write_set_name **out, struct write_set *write_set, struct tn prefix)
 {
 	struct write_set_pool *last = &write_set->pools[tn_count(prefix)];
 	enum status status = OK;
@@ -52,8 +50,7 @@ pool_lookup_name(struct write_set_name **out, struct write_set *write_set,
 	if (last->name == NULL || last->prefix.packed != prefix.packed) {
 		const struct owner owner = pool_owner(prefix);
 		*last = (struct write_set_pool){ .prefix = prefix };
-		status = write_set_get(&last->name, write_set,
-		    owner_blob(&owner));
+		status = write_set_get(&last->name, write_set, owner_blob(&owner));
 	}
 	*out = last->name;
 	return status;
@@ -61,22 +58,19 @@ pool_lookup_name(struct write_set_name **out, struct write_set *write_set,
 
 /* Find an attribute of a pool, as the request leaves it. */
 static bool
-pool_has(const struct write_set_name *pool, enum attribute_id id,
-    struct blob *value)
+pool_has(const struct write_set_name *pool, enum attribute_id id, struct blob *value)
 {
 	struct record_cursor at = record_cursor_make(pool, NOW);
 
 	for (struct record record; record_cursor_next(&at, &record);) {
-		if (record.type == TYPE_TXT &&
-		    attribute_is(record.rdata, id, value))
+		if (record.type == TYPE_TXT && attribute_is(record.rdata, id, value))
 			return true;
 	}
 	return false;
 }
 
 enum status
-pool_lookup_digits(struct digits_range *out, struct write_set *write_set,
-    struct tn prefix)
+pool_lookup_digits(struct digits_range *out, struct write_set *write_set, struct tn prefix)
 {
 	const uint32_t lengths = pool_lookup_lengths(write_set);
 
@@ -86,11 +80,9 @@ pool_lookup_digits(struct digits_range *out, struct write_set *write_set,
 		struct blob value;
 		if ((lengths >> n & 1) == 0)
 			continue;
-		enum status status = pool_lookup_name(&pool, write_set,
-		    tn_prefix(prefix, n));
+		enum status status = pool_lookup_name(&pool, write_set, tn_prefix(prefix, n));
 		if (status != OK ||
-		    (pool_has(pool, ATTRIBUTE_DIGITS, &value) &&
-			pool_digits_read(out, value)))
+		    (pool_has(pool, ATTRIBUTE_DIGITS, &value) && pool_digits_read(out, value)))
 			return status;
 	}
 	return OK;
@@ -107,12 +99,10 @@ pool_lookup_open(struct tn *out, struct write_set *write_set, struct tn prefix)
 		struct blob value;
 		if ((lengths >> n & 1) == 0)
 			continue;
-		enum status status = pool_lookup_name(&pool, write_set,
-		    tn_prefix(prefix, n));
+		enum status status = pool_lookup_name(&pool, write_set, tn_prefix(prefix, n));
 		if (status != OK)
 			return status;
-		if (pool_has(pool, ATTRIBUTE_POOL, &value) &&
-		    pool_is_open(value))
+		if (pool_has(pool, ATTRIBUTE_POOL, &value) && pool_is_open(value))
 			*out = tn_prefix(prefix, n);
 		if (write_set_has_explicit(pool))
 			break;

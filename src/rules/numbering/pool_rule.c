@@ -21,23 +21,22 @@ pool_find(struct pool *out, struct validation *validation, struct tn tn)
 	bool has_block = false;
 	bool has_aging = false;
 
-	*out = (struct pool){ .block = { BLOCK_DIGITS_DEFAULT, 0 },
-		.aging_days = AGING_DAYS_DEFAULT };
+	*out =
+	    (struct pool){ .block = { BLOCK_DIGITS_DEFAULT, 0 }, .aging_days = AGING_DAYS_DEFAULT };
 	for (unsigned n = tn_count(tn); n > 0; n--) {
 		if ((pool_lookup_lengths(&validation->write_set) >> n & 1) == 0)
 			continue;
 		struct write_set_name *pool;
 		struct blob value;
-		enum status status = pool_lookup_name(&pool,
-		    &validation->write_set, tn_prefix(tn, n));
+		enum status status =
+		    pool_lookup_name(&pool, &validation->write_set, tn_prefix(tn, n));
 		if (status != OK)
 			return status;
 		if (!write_set_has_explicit(pool))
 			continue;
 		if (!has_block && attribute_now(pool, ATTRIBUTE_BLOCK, &value))
 			has_block = digits_range_read(&out->block, value);
-		if (out->consent_hours == 0 &&
-		    attribute_now(pool, ATTRIBUTE_CONSENT, &value))
+		if (out->consent_hours == 0 && attribute_now(pool, ATTRIBUTE_CONSENT, &value))
 			(void)consent_hours_read(&out->consent_hours, value);
 		if (!has_aging && attribute_now(pool, ATTRIBUTE_AGING, &value))
 			has_aging = aging_days_read(&out->aging_days, value);
@@ -58,11 +57,9 @@ visit_inner_pools(struct validation *validation, struct tn outer,
 		struct owner at = pool_owner(first);
 		at.bytes[at.len - 1]--; /* just before the first */
 		while (status == OK &&
-		    view->next_below(view->arg, pool_subtree, owner_blob(&at),
-			&at)) {
+		    view->next_below(view->arg, pool_subtree, owner_blob(&at), &at)) {
 			const struct tn tn = name_classify(owner_blob(&at)).tn;
-			if (tn_count(tn) != tn_count(first) ||
-			    !tn_is_prefix(outer, tn))
+			if (tn_count(tn) != tn_count(first) || !tn_is_prefix(outer, tn))
 				break;
 			status = visit(validation, tn, arg);
 		}
@@ -79,24 +76,20 @@ check_pool(struct validation *validation, struct tn prefix, void *arg)
 	struct digits_range digits;
 	struct blob value;
 
-	enum status status = pool_lookup_name(&pool, &validation->write_set,
-	    prefix);
-	if (status != OK || !attribute_now(pool, ATTRIBUTE_POOL, &value) ||
-	    !pool_is_open(value))
+	enum status status = pool_lookup_name(&pool, &validation->write_set, prefix);
+	if (status != OK || !attribute_now(pool, ATTRIBUTE_POOL, &value) || !pool_is_open(value))
 		return status;
 	status = pool_lookup_digits(&digits, &validation->write_set, prefix);
 	if (status != OK || digits.max >= tn_count(prefix))
 		return status;
 	if (digits.max != 0)
-		return validation_violation(validation, written->change,
-		    ERROR_CODE_LENGTH, pool->owner,
-		    "no number of %u digits fits: digits= counts the whole "
-		    "number, with its country code",
+		return validation_violation(validation, written->change, ERROR_CODE_LENGTH,
+		    pool->owner,
+		    "no number of %u digits fits: digits= counts the whole number, with its "
+		    "country code",
 		    digits.max);
-	return validation_violation(validation, written->change,
-	    ERROR_CODE_LENGTH, pool->owner,
-	    "an open pool needs the length of its numbers: "
-	    "add digits=, such as digits=11");
+	return validation_violation(validation, written->change, ERROR_CODE_LENGTH, pool->owner,
+	    "an open pool needs the length of its numbers: add digits=, such as digits=11");
 }
 
 enum status
@@ -108,16 +101,14 @@ pool_rule_check_pools(struct validation *validation)
 	     name != NULL && status == OK; name = name->next) {
 		struct blob before = { .len = 0 };
 		struct blob now = { .len = 0 };
-		if (!name->is_written ||
-		    write_set_class(name)->kind != NAME_POOL)
+		if (!name->is_written || write_set_class(name)->kind != NAME_POOL)
 			continue;
 		const struct tn prefix = write_set_class(name)->tn;
 		status = check_pool(validation, prefix, name);
 		(void)attribute_before(name, ATTRIBUTE_DIGITS, &before);
 		(void)attribute_now(name, ATTRIBUTE_DIGITS, &now);
 		if (status == OK && !blob_equal(before, now))
-			status = visit_inner_pools(validation, prefix,
-			    check_pool, name);
+			status = visit_inner_pools(validation, prefix, check_pool, name);
 	}
 	return status;
 }
@@ -129,14 +120,12 @@ check_open(struct validation *validation, struct tn prefix, void *arg)
 	const struct write_set_name *name = arg;
 	struct tn open;
 
-	enum status status = pool_lookup_open(&open, &validation->write_set,
-	    prefix);
+	enum status status = pool_lookup_open(&open, &validation->write_set, prefix);
 	if (status != OK || tn_count(open) > 0)
 		return status;
 	const bool is_inner = tn_count(prefix) > tn_count(name->class.tn);
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_NO_POOL, name->owner, "%s",
-	    is_inner ? "a pool inside it is closed" : "in no open pool");
+	return validation_refuse_name(validation, name->change, ERROR_CODE_NO_POOL, name->owner,
+	    "%s", is_inner ? "a pool inside it is closed" : "in no open pool");
 }
 
 enum status
@@ -151,13 +140,11 @@ pool_rule_allocate(struct validation *validation, struct write_set_name *name)
 	require(is_block || class->kind == NAME_NUMBER);
 	enum status status = check_open(validation, class->tn, name);
 	if (status == OK && is_block)
-		status = visit_inner_pools(validation, class->tn, check_open,
-		    name);
+		status = visit_inner_pools(validation, class->tn, check_open, name);
 	if (status == OK)
 		status = pool_find(&pool, validation, class->tn);
 	if (status == OK)
-		status = pool_lookup_digits(&digits, &validation->write_set,
-		    class->tn);
+		status = pool_lookup_digits(&digits, &validation->write_set, class->tn);
 	if (status != OK)
 		return status;
 	unsigned min = pool.block.min;
@@ -166,11 +153,9 @@ pool_rule_allocate(struct validation *validation, struct write_set_name *name)
 		min = BLOCK_DIGITS_DEFAULT;
 	if (count >= min || (!is_block && digits.max != 0))
 		return OK;
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_LENGTH, name->owner,
-	    is_block ?
-		"a carrier's block begins with at least %u digits there" :
-		"a number has at least %u digits there",
+	return validation_refuse_name(validation, name->change, ERROR_CODE_LENGTH, name->owner,
+	    is_block ? "a carrier's block begins with at least %u digits there" :
+		       "a number has at least %u digits there",
 	    min);
 }
 
@@ -185,13 +170,11 @@ pool_rule_aging(unsigned *days, struct validation *validation, struct tn tn)
 }
 
 enum status
-pool_rule_consent(unsigned *hours, struct validation *validation,
-    struct write_set_name *name)
+pool_rule_consent(unsigned *hours, struct validation *validation, struct write_set_name *name)
 {
 	struct pool pool;
 
-	enum status status = pool_find(&pool, validation,
-	    write_set_class(name)->tn);
+	enum status status = pool_find(&pool, validation, write_set_class(name)->tn);
 	*hours = pool.consent_hours;
 	return status;
 }

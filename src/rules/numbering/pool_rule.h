@@ -40,24 +40,24 @@ uint32_t pool_lookup_lengths(struct write_set *write_set);
  * prefix.
  * @return as write_set_get.
  */
-MUST_CHECK enum status pool_lookup_name(struct write_set_name **out,
-    struct write_set *write_set, struct tn prefix);
+MUST_CHECK enum status pool_lookup_name(
+    struct write_set_name **out, struct write_set *write_set, struct tn prefix);
 
 /*
  * Find the length of the numbers that begin with a prefix.
  * @param out max is 0 if no pool defines it.
  * @return OK; ERR_IO or ERR_CORRUPT if the view failed.
  */
-MUST_CHECK enum status pool_lookup_digits(struct digits_range *out,
-    struct write_set *write_set, struct tn prefix);
+MUST_CHECK enum status pool_lookup_digits(
+    struct digits_range *out, struct write_set *write_set, struct tn prefix);
 
 /*
  * Find the innermost pool of a prefix.
  * @param out has no digits if there is none, or it is closed.
  * @return as pool_lookup_digits.
  */
-MUST_CHECK enum status pool_lookup_open(struct tn *out,
-    struct write_set *write_set, struct tn prefix);
+MUST_CHECK enum status pool_lookup_open(
+    struct tn *out, struct write_set *write_set, struct tn prefix);
 
 enum { BLOCK_DIGITS_DEFAULT = 7 }; /* if no pool has block= */
 
@@ -67,8 +67,8 @@ enum { BLOCK_DIGITS_DEFAULT = 7 }; /* if no pool has block= */
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
  * @return see validation.h.
  */
-MUST_CHECK enum status pool_rule_allocate(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status pool_rule_allocate(
+    struct validation *validation, struct write_set_name *name);
 
 /*
  * Check that the request leaves no open pool without digits=, its own or that
@@ -81,12 +81,11 @@ MUST_CHECK enum status pool_rule_check_pools(struct validation *validation);
 
 /* Find the aging period of a number or block, in days; 0: it is available as
  * soon as it is released. @return see validation.h. */
-MUST_CHECK enum status pool_rule_aging(unsigned *days,
-    struct validation *validation, struct tn tn);
+MUST_CHECK enum status pool_rule_aging(unsigned *days, struct validation *validation, struct tn tn);
 
 /* Find the hours after which silence confirms the port of a number;
  * 0: never. @return see validation.h. */
-MUST_CHECK enum status pool_rule_consent(unsigned *hours,
-    struct validation *validation, struct write_set_name *name);
+MUST_CHECK enum status pool_rule_consent(
+    unsigned *hours, struct validation *validation, struct write_set_name *name);
 
 #endif

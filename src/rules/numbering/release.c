@@ -26,16 +26,13 @@ is_other_number(struct write_set_name *name, struct blob below)
 {
 	const struct name_class *class = write_set_class(name);
 
-	require(below.len > name->owner.len &&
-	    owner_is_at_or_below(below, name->owner));
+	require(below.len > name->owner.len && owner_is_at_or_below(below, name->owner));
 	if (class->kind != NAME_NUMBER)
 		return false;
 	uint8_t label_len = below.data[name->owner.len];
 	uint8_t first = below.data[name->owner.len + 1];
 	return label_len == 1 &&
-	    (first == '*' ||
-		(first >= '0' && first <= '9' &&
-		    tn_count(class->tn) < TN_DIGITS_MAX));
+	    (first == '*' || (first >= '0' && first <= '9' && tn_count(class->tn) < TN_DIGITS_MAX));
 }
 
 enum status
@@ -47,16 +44,14 @@ release_each_below(struct validation *validation, struct write_set_name *name,
 
 	while (view->next_below(view->arg, name->owner, owner_blob(&at), &at)) {
 		struct write_set_name *below;
-		enum status status = validation_charge(validation, name->change,
-		    1);
+		enum status status = validation_charge(validation, name->change, 1);
 		if (status != OK)
 			return status;
 		if (is_other_number(name, owner_blob(&at))) {
 			owner_subtree_end(&at, name->owner.len + LABEL_ONE);
 			continue;
 		}
-		status = write_set_get(&below, &validation->write_set,
-		    owner_blob(&at));
+		status = write_set_get(&below, &validation->write_set, owner_blob(&at));
 		if (status != OK)
 			return status;
 		visit(validation, below);
@@ -78,8 +73,7 @@ clear_private(struct validation *validation, struct write_set_name *name)
 
 	if (write_set_class(name)->kind == NAME_BLOCK)
 		return OK;
-	enum status status = write_set_get(&whois, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&whois, &validation->write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
 	clear(validation, whois);
@@ -89,8 +83,7 @@ clear_private(struct validation *validation, struct write_set_name *name)
 /* Remove a name with all its data and extensions.
  * @param number unused; it makes this a visitor of extensions. */
 static enum status
-forget(struct validation *validation, struct write_set_name *name,
-    struct write_set_name *number)
+forget(struct validation *validation, struct write_set_name *name, struct write_set_name *number)
 {
 	(void)number;
 	name->is_removed = true;
@@ -114,13 +107,11 @@ release_remove(struct validation *validation, struct write_set_name *name)
 static bool
 is_undo(const struct validation *validation)
 {
-	return name_classify(validation->request->changes[0].owner).kind ==
-	    NAME_UNDO;
+	return name_classify(validation->request->changes[0].owner).kind == NAME_UNDO;
 }
 
 static enum status
-put_last_release(struct write_set *write_set, struct write_set_name *name,
-    struct blob rdata)
+put_last_release(struct write_set *write_set, struct write_set_name *name, struct blob rdata)
 {
 	const struct record record = { .type = TYPE_LAST_RELEASE,
 		.rdata = arena_copy_blob(write_set->arena, rdata) };
@@ -137,16 +128,14 @@ note_block_length(struct write_set *write_set, unsigned n)
 	struct node now;
 	uint8_t rdata[2];
 
-	enum status status = write_set_get(&name, write_set,
-	    last_release_subtree);
+	enum status status = write_set_get(&name, write_set, last_release_subtree);
 	if (status != OK)
 		return status;
 	write_set_decode(write_set, name);
 	if ((status = write_set_encode(&now, write_set, name)) != OK)
 		return status;
 	put_u16(rdata, (uint16_t)(last_release_lengths(now.rrsets) | 1u << n));
-	return put_last_release(write_set, name,
-	    (struct blob){ rdata, sizeof rdata });
+	return put_last_release(write_set, name, (struct blob){ rdata, sizeof rdata });
 }
 
 /* Record the day on which an assignment or allocation ends. Sub-blocks and
@@ -155,8 +144,7 @@ note_block_length(struct write_set *write_set, unsigned n)
 static enum status
 note_release(struct validation *validation, struct write_set_name *name)
 {
-	const struct owner owner = owner_join(last_release_subtree,
-	    name->owner);
+	const struct owner owner = owner_join(last_release_subtree, name->owner);
 	const enum numbering_kind kind = numbering_of(name, NOW).kind;
 	struct write_set *write_set = &validation->write_set;
 	struct write_set_name *last;
@@ -166,13 +154,11 @@ note_release(struct validation *validation, struct write_set_name *name)
 	    (validation_forces(validation) && is_undo(validation)))
 		return OK;
 	date_format(today, validation->env->now_ms);
-	enum status status = write_set_get(&last, write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&last, write_set, owner_blob(&owner));
 	if (status == OK)
 		status = put_last_release(write_set, last, blob_of_text(today));
 	if (status == OK && kind == NUMBERING_ALLOCATION)
-		status = note_block_length(write_set,
-		    tn_count(write_set_class(name)->tn));
+		status = note_block_length(write_set, tn_count(write_set_class(name)->tn));
 	return status;
 }
 
@@ -184,8 +170,7 @@ age(struct validation *validation, struct write_set_name *name)
 	unsigned days;
 	bool must_age;
 
-	enum status status = pool_rule_aging(&days, validation,
-	    write_set_class(name)->tn);
+	enum status status = pool_rule_aging(&days, validation, write_set_class(name)->tn);
 	if (status == OK)
 		status = orders_has(&must_age, validation, name);
 	if (status != OK)
@@ -204,8 +189,8 @@ static bool
 may_end_calls(const struct validation *validation, struct write_set_name *block)
 {
 	return validation->forces || validation->is_sync ||
-	    (validation_is_privileged(validation) &&
-		numbering_of(block, NOW).list.len > 0 && is_undo(validation));
+	    (validation_is_privileged(validation) && numbering_of(block, NOW).list.len > 0 &&
+		is_undo(validation));
 }
 
 static enum status
@@ -214,19 +199,17 @@ withdraw(struct validation *validation, struct write_set_name *block)
 	struct lineage lineage;
 	struct holder around;
 
-	enum status status = lineage_find(&lineage, &validation->write_set,
-	    block, NOW);
+	enum status status = lineage_find(&lineage, &validation->write_set, block, NOW);
 	if (status == OK)
-		status = holder_find_around(&around, &validation->write_set,
-		    block, NOW);
+		status = holder_find_around(&around, &validation->write_set, block, NOW);
 	if (status != OK)
 		return status;
 	if (!holder_is(&around, lineage.ocn) && lineage_has_route(&lineage) &&
 	    !may_end_calls(validation, block))
-		return validation_refuse_name(validation, block->change,
-		    ERROR_CODE_IN_USE, block->owner,
-		    "it routes calls: force the release if intended (--force, "
-		    "or the prerequisite _force)");
+		return validation_refuse_name(validation, block->change, ERROR_CODE_IN_USE,
+		    block->owner,
+		    "it routes calls: force the release if intended (--force, or the prerequisite "
+		    "_force)");
 	if (around.ocn.len > 0 || around.is_reserved)
 		return forget(validation, block, NULL);
 	return age(validation, block);
@@ -234,17 +217,13 @@ withdraw(struct validation *validation, struct write_set_name *block)
 
 /* Release a name that the client may release. */
 static enum status
-release(struct validation *validation, struct write_set_name *name,
-    const struct holder *holder)
+release(struct validation *validation, struct write_set_name *name, const struct holder *holder)
 {
-	enum status status = numbering_rule_length(validation, name->change,
-	    name->owner);
+	enum status status = numbering_rule_length(validation, name->change, name->owner);
 
 	/* an unassigned number may have had a subscriber, so it ages too */
-	if (status == OK && !holder->is_own &&
-	    write_set_class(name)->kind == NAME_NUMBER)
-		status = attribute_put(&validation->write_set, name,
-		    ATTRIBUTE_OCN, holder->ocn);
+	if (status == OK && !holder->is_own && write_set_class(name)->kind == NAME_NUMBER)
+		status = attribute_put(&validation->write_set, name, ATTRIBUTE_OCN, holder->ocn);
 	if (status == OK)
 		status = numbering_rule_settle(validation, name);
 	if (status == OK)
@@ -256,13 +235,10 @@ release(struct validation *validation, struct write_set_name *name,
 		return age(validation, name);
 	if (kind == NUMBERING_ALLOCATION)
 		return withdraw(validation, name);
-	if (holder->is_own ||
-	    (validation_is_privileged(validation) &&
-		name->before.rrsets.len > 0))
+	if (holder->is_own || (validation_is_privileged(validation) && name->before.rrsets.len > 0))
 		return forget(validation, name, NULL);
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_NOT_ALLOCATED, name->owner,
-	    "it is only a part of %s: release that, or a range of numbers",
+	return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_ALLOCATED,
+	    name->owner, "it is only a part of %s: release that, or a range of numbers",
 	    validation_name(validation, holder->by->owner));
 }
 
@@ -274,16 +250,15 @@ release_apply(struct validation *validation, struct write_set_name *name)
 	struct holder now;
 
 	require(kind == NAME_NUMBER || kind == NAME_BLOCK);
-	enum status status = holder_find(&before, &validation->write_set, name,
-	    BEFORE);
+	enum status status = holder_find(&before, &validation->write_set, name, BEFORE);
 	if (status == OK)
 		status = holder_find(&now, &validation->write_set, name, NOW);
 	if (status != OK)
 		return status;
 	if (now.ages)
 		return aging_refuse(validation, name->change, name->owner);
-	bool is_its = validation_is_privileged(validation) ||
-	    validation_acts_for(validation, before.ocn);
+	bool is_its =
+	    validation_is_privileged(validation) || validation_acts_for(validation, before.ocn);
 	if (!is_its) {
 		/* Delete nothing below a name that the carrier did not hold.
 		 * carrier_check validates the name itself. */
@@ -293,15 +268,14 @@ release_apply(struct validation *validation, struct write_set_name *name)
 	if (now.ocn.len > 0)
 		return release(validation, name, &now);
 	if (!write_set_has_explicit(name) && !validation_forces(validation))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_ALLOCATED, name->owner, "nobody holds it");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_ALLOCATED,
+		    name->owner, "nobody holds it");
 	return forget(validation, name, NULL); /* the authority's records */
 }
 
 /* Rename a reinstated name if its block was renamed while it aged. */
 static enum status
-follow_merger(struct validation *validation, struct write_set_name *name,
-    struct blob ocn)
+follow_merger(struct validation *validation, struct write_set_name *name, struct blob ocn)
 {
 	struct write_set *write_set = &validation->write_set;
 	bool is_merged = false;
@@ -309,11 +283,9 @@ follow_merger(struct validation *validation, struct write_set_name *name,
 
 	enum status status = holder_find_around(&around, write_set, name, NOW);
 	if (status == OK)
-		status = holder_is_successor(&is_merged, write_set, ocn,
-		    around.ocn);
+		status = holder_is_successor(&is_merged, write_set, ocn, around.ocn);
 	if (!is_merged ||
-	    (!validation_is_privileged(validation) &&
-		!validation_acts_for(validation, around.ocn)))
+	    (!validation_is_privileged(validation) && !validation_acts_for(validation, around.ocn)))
 		return status;
 	name->is_holder_known = true;
 	attribute_remove(write_set, name, ATTRIBUTE_OCN);
@@ -325,50 +297,38 @@ release_reinstate(struct validation *validation, struct write_set_name *name)
 {
 	struct holder last;
 
-	enum status status = holder_find(&last, &validation->write_set, name,
-	    NOW);
+	enum status status = holder_find(&last, &validation->write_set, name, NOW);
 	if (status != OK)
 		return status;
 	if (!last.ages || !last.is_own)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_ALLOCATED, name->owner,
-		    "it is not aging, so there is nothing to reinstate");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_ALLOCATED,
+		    name->owner, "it is not aging, so there is nothing to reinstate");
 	if (numbering_of(name, NOW).kind == NUMBERING_EXTENSION)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_AGING, name->owner,
-		    "it is an extension: reinstate its number");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_AGING,
+		    name->owner, "it is an extension: reinstate its number");
 	status = aging_find_last(&last, validation, name);
 	if (status != OK)
 		return status;
-	if (!validation_is_privileged(validation) &&
-	    !validation_acts_for(validation, last.ocn))
+	if (!validation_is_privileged(validation) && !validation_acts_for(validation, last.ocn))
 		return aging_refuse(validation, name->change, name->owner);
 	status = aging_cancel(validation, name);
-	return status == OK ? follow_merger(validation, name, last.ocn) :
-			      status;
+	return status == OK ? follow_merger(validation, name, last.ocn) : status;
 }
 
 enum status
-release_import_aging(struct validation *validation, struct write_set_name *name,
-    struct blob date)
+release_import_aging(struct validation *validation, struct write_set_name *name, struct blob date)
 {
 	struct blob until;
 
 	if (!date_is_valid(date)) /* the aging would never end */
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_INVALID_VALUE, name->owner,
-		    "aging-until= is the day on which aging ends, such as "
-		    "2027-02-18");
-	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &until) &&
-	    blob_equal(until, date))
+		return validation_refuse_name(validation, name->change, ERROR_CODE_INVALID_VALUE,
+		    name->owner, "aging-until= is the day on which aging ends, such as 2027-02-18");
+	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &until) && blob_equal(until, date))
 		return OK;
-	if (validation_is_privileged(validation) &&
-	    !write_set_has_explicit(name))
+	if (validation_is_privileged(validation) && !write_set_has_explicit(name))
 		return aging_begin(validation, name, date);
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_AGING, name->owner,
-	    "only the registry writes aging-until=; a release begins with "
-	    "status=released");
+	return validation_refuse_name(validation, name->change, ERROR_CODE_AGING, name->owner,
+	    "only the registry writes aging-until=; a release begins with status=released");
 }
 
 /* Let a name age until tomorrow. */
@@ -379,25 +339,21 @@ prolong(struct validation *validation, struct write_set_name *name)
 
 	date_format(date, validation->env->now_ms + DAY_MS);
 	enum status status = aging_cancel(validation, name);
-	return status != OK ? status :
-			      aging_begin(validation, name, blob_of_text(date));
+	return status != OK ? status : aging_begin(validation, name, blob_of_text(date));
 }
 
 enum status
-release_end_aging(struct validation *validation, struct write_set_name *name,
-    size_t at, struct blob date)
+release_end_aging(
+    struct validation *validation, struct write_set_name *name, size_t at, struct blob date)
 {
 	char today[DATE_TEXT];
 	struct blob until;
 
 	date_format(today, validation->env->now_ms);
-	if (!attribute_now(name, ATTRIBUTE_AGING_UNTIL, &until) ||
-	    !blob_equal(until, date))
+	if (!attribute_now(name, ATTRIBUTE_AGING_UNTIL, &until) || !blob_equal(until, date))
 		return OK; /* deleting what is absent succeeds */
-	bool is_over = !date_is_valid(date) ||
-	    memcmp(date.data, today, DATE_LEN) <= 0;
-	if (!validation_is_privileged(validation) ||
-	    (!is_over && !validation->forces))
+	bool is_over = !date_is_valid(date) || memcmp(date.data, today, DATE_LEN) <= 0;
+	if (!validation_is_privileged(validation) || (!is_over && !validation->forces))
 		return aging_refuse(validation, at, name->owner);
 	bool must_age;
 	enum status status = orders_has(&must_age, validation, name);
@@ -412,22 +368,17 @@ release_return(struct validation *validation, struct write_set_name *name)
 	struct holder around;
 
 	if (!validation_is_privileged(validation))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_AUTHORISED, name->owner,
-		    "only the authority writes status=returned; a carrier "
-		    "writes status=released");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_AUTHORISED,
+		    name->owner,
+		    "only the authority writes status=returned; a carrier writes status=released");
 	if (!write_set_has_explicit(name))
 		return OK;
-	enum status status = holder_find_around(&around, &validation->write_set,
-	    name, NOW);
+	enum status status = holder_find_around(&around, &validation->write_set, name, NOW);
 	if (status != OK)
 		return status;
-	if (around.ocn.len == 0 && !validation->is_sync &&
-	    !validation_forces(validation))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_IN_USE, name->owner,
-		    "it has no block to return to: release it, or "
-		    "force its removal");
+	if (around.ocn.len == 0 && !validation->is_sync && !validation_forces(validation))
+		return validation_refuse_name(validation, name->change, ERROR_CODE_IN_USE,
+		    name->owner, "it has no block to return to: release it, or force its removal");
 	struct blob ocn;
 	if (attribute_now(name, ATTRIBUTE_OCN, &ocn) &&
 	    (status = note_release(validation, name)) != OK)

@@ -26,8 +26,7 @@
  * @param name of kind NAME_NUMBER or NAME_BLOCK.
  * @return see validation.h.
  */
-MUST_CHECK enum status release_apply(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status release_apply(struct validation *validation, struct write_set_name *name);
 
 /*
  * Remove a number or block with its private data, without aging:
@@ -35,18 +34,17 @@ MUST_CHECK enum status release_apply(struct validation *validation,
  * unless a block takes the name back. A name without records is left alone.
  * @return see validation.h.
  */
-MUST_CHECK enum status release_return(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status release_return(struct validation *validation, struct write_set_name *name);
 
 /* Reinstate a released name: `status=reinstated`. Its last holder and the
  * authority may do so while it ages. @return see validation.h. */
-MUST_CHECK enum status release_reinstate(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status release_reinstate(
+    struct validation *validation, struct write_set_name *name);
 
 /* Age a name until a given day: the authority imports `aging-until=DATE` from
  * the zone of another registry. @return see validation.h. */
-MUST_CHECK enum status release_import_aging(struct validation *validation,
-    struct write_set_name *name, struct blob date);
+MUST_CHECK enum status release_import_aging(
+    struct validation *validation, struct write_set_name *name, struct blob date);
 
 /*
  * End the aging period: a delete of `aging-until=DATE`. This deletes all data
@@ -55,8 +53,8 @@ MUST_CHECK enum status release_import_aging(struct validation *validation,
  * @param at index of the change.
  * @return see validation.h.
  */
-MUST_CHECK enum status release_end_aging(struct validation *validation,
-    struct write_set_name *name, size_t at, struct blob date);
+MUST_CHECK enum status release_end_aging(
+    struct validation *validation, struct write_set_name *name, size_t at, struct blob date);
 
 /*
  * Call visit for each name that belongs to `name`, as above, and has or had
@@ -69,7 +67,6 @@ MUST_CHECK enum status release_each_below(struct validation *validation,
 
 /* Remove a name with all its data and extensions, unconditionally.
  * @return see validation.h. */
-MUST_CHECK enum status release_remove(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status release_remove(struct validation *validation, struct write_set_name *name);
 
 #endif

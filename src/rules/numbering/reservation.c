@@ -10,19 +10,16 @@ reservation_permit(struct validation *validation, struct write_set_name *name)
 	struct holder holder;
 
 	if (!validation_is_privileged(validation))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_AUTHORISED, name->owner,
-		    "only the authority reserves numbers");
-	enum status status = holder_find(&holder, &validation->write_set, name,
-	    NOW);
+		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_AUTHORISED,
+		    name->owner, "only the authority reserves numbers");
+	enum status status = holder_find(&holder, &validation->write_set, name, NOW);
 	if (status != OK || holder.ocn.len == 0)
 		return status;
 	/* an export lists a block before the reserved names in it */
 	if (!holder.is_own && (validation->forces || validation->is_import))
 		return OK;
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_IN_USE, name->owner, "%.*s holds it%s",
-	    (int)holder.ocn.len, (const char *)holder.ocn.data,
+	return validation_refuse_name(validation, name->change, ERROR_CODE_IN_USE, name->owner,
+	    "%.*s holds it%s", (int)holder.ocn.len, (const char *)holder.ocn.data,
 	    holder.is_own ? ": release it first" :
 			    " by a block: force the reservation if intended");
 }
@@ -34,17 +31,15 @@ reservation_refuse(struct validation *validation, size_t at, struct blob owner,
 	struct blob why = blob_of_text("");
 
 	(void)attribute_before(reserved, ATTRIBUTE_RESERVED, &why);
-	return validation_refuse_name(validation, at, ERROR_CODE_RESERVED,
-	    owner, "the authority has reserved %s (%.*s)",
-	    blob_equal(owner, reserved->owner) ?
-		"it" :
-		validation_name(validation, reserved->owner),
+	return validation_refuse_name(validation, at, ERROR_CODE_RESERVED, owner,
+	    "the authority has reserved %s (%.*s)",
+	    blob_equal(owner, reserved->owner) ? "it" :
+						 validation_name(validation, reserved->owner),
 	    (int)why.len, (const char *)why.data);
 }
 
 enum status
-reservation_check_around(struct validation *validation,
-    struct write_set_name *name)
+reservation_check_around(struct validation *validation, struct write_set_name *name)
 {
 	struct holder around = { .by = name };
 	enum status status;
@@ -52,13 +47,11 @@ reservation_check_around(struct validation *validation,
 	if (validation_is_privileged(validation))
 		return OK;
 	do
-		status = holder_find_around(&around, &validation->write_set,
-		    around.by, BEFORE);
+		status = holder_find_around(&around, &validation->write_set, around.by, BEFORE);
 	while (status == OK && around.ages);
 	if (status != OK || !around.is_reserved)
 		return status;
-	return reservation_refuse(validation, name->change, name->owner,
-	    around.by);
+	return reservation_refuse(validation, name->change, name->owner, around.by);
 }
 
 /* The reason that other attributes imply, or NULL. */
@@ -67,8 +60,7 @@ implied_reason(const struct write_set_name *name, enum moment moment)
 {
 	struct blob value;
 
-	if (attribute_at(name, moment, ATTRIBUTE_STATUS, &value) &&
-	    blob_is(value, "reserved"))
+	if (attribute_at(name, moment, ATTRIBUTE_STATUS, &value) && blob_is(value, "reserved"))
 		return "by status";
 	if (lock_rule_has(name, "all", moment))
 		return "by lock";
@@ -82,21 +74,18 @@ imply_at(struct validation *validation, struct write_set_name *name)
 	struct holder holder;
 	struct blob why;
 
-	if (!validation_is_privileged(validation) ||
-	    attribute_now(name, ATTRIBUTE_OCN, &why))
+	if (!validation_is_privileged(validation) || attribute_now(name, ATTRIBUTE_OCN, &why))
 		return OK;
 	const char *before = implied_reason(name, BEFORE);
 	const char *now = implied_reason(name, NOW);
 	if (before == now)
 		return OK;
-	if (before != NULL && attribute_now(name, ATTRIBUTE_RESERVED, &why) &&
-	    blob_is(why, before))
+	if (before != NULL && attribute_now(name, ATTRIBUTE_RESERVED, &why) && blob_is(why, before))
 		attribute_remove(write_set, name, ATTRIBUTE_RESERVED);
 	enum status status = holder_find(&holder, write_set, name, NOW);
 	if (status != OK || now == NULL || holder.by != NULL)
 		return status;
-	return attribute_put(write_set, name, ATTRIBUTE_RESERVED,
-	    blob_of_text(now));
+	return attribute_put(write_set, name, ATTRIBUTE_RESERVED, blob_of_text(now));
 }
 
 enum status

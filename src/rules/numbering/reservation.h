@@ -12,18 +12,18 @@
 
 /* Check that the request may add reserved= to a number or block.
  * @return see validation.h. */
-MUST_CHECK enum status reservation_permit(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status reservation_permit(
+    struct validation *validation, struct write_set_name *name);
 
 /* Refuse a change at `owner` because of a reserved name.
  * @param at index of the change. @return ERR_REFUSED. */
-MUST_CHECK enum status reservation_refuse(struct validation *validation,
-    size_t at, struct blob owner, const struct write_set_name *reserved);
+MUST_CHECK enum status reservation_refuse(struct validation *validation, size_t at,
+    struct blob owner, const struct write_set_name *reserved);
 
 /* Refuse to give a name back to a carrier inside a reserved block, unless the
  * authority asks. @return see validation.h. */
-MUST_CHECK enum status reservation_check_around(struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status reservation_check_around(
+    struct validation *validation, struct write_set_name *name);
 
 /*
  * Reserve each written name without a holder while it has lock=all or

@@ -7,14 +7,12 @@
 #include "rules/porting/order_command.h"
 
 enum status
-cancel_link_rule_prepare(struct validation *validation,
-    struct port_order *order)
+cancel_link_rule_prepare(struct validation *validation, struct port_order *order)
 {
 	struct secrets_record record;
 	struct write_set_name *name;
 
-	enum status status = write_set_get(&name, &validation->write_set,
-	    secrets_owner);
+	enum status status = write_set_get(&name, &validation->write_set, secrets_owner);
 	if (status == OK && secrets_read(&record, name->before.rrsets))
 		order->secrets_version = record.version;
 	return status;
@@ -32,12 +30,11 @@ read_id(struct action *out, const struct request *request)
 		return false;
 	for (size_t i = 0; i < request->n_changes; i++) {
 		if (!order_command_has(&rrs[i]) || rrs[i].type != TYPE_TXT ||
-		    rrs[i].rclass != CLASS_IN ||
-		    !blob_equal(rrs[i].rdata, rrs[0].rdata))
+		    rrs[i].rclass != CLASS_IN || !blob_equal(rrs[i].rdata, rrs[0].rdata))
 			return false;
 	}
-	return attribute_read(&pair, rrs[0].rdata) &&
-	    blob_is(pair.name, "id") && action_parse(out, pair.value);
+	return attribute_read(&pair, rrs[0].rdata) && blob_is(pair.name, "id") &&
+	    action_parse(out, pair.value);
 }
 
 static bool
@@ -62,20 +59,19 @@ cancel_link_rule_apply(struct validation *validation)
 	size_t n = 0;
 
 	if (!read_id(&id, request))
-		return validation_refuse(validation, 0,
-		    ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
 		    "a link only takes numbers out of one order");
 	const enum status status = order_load(&order, &source, &id);
 	if (status != OK && status != ERR_NOT_FOUND)
 		return status;
-	struct subject *numbers = arena_alloc(validation->arena,
-	    ORDER_NUMBERS_MAX * sizeof *numbers);
+	struct subject *numbers =
+	    arena_alloc(validation->arena, ORDER_NUMBERS_MAX * sizeof *numbers);
 	for (size_t i = 0; status == OK && i < order.n_numbers; i++) {
 		if (is_named(request, order.numbers[i]))
 			numbers[n++] = order.numbers[i];
 	}
 	if (n == 0 || !order_has_links(&order))
-		return validation_refuse(validation, 0, ERROR_CODE_ORDER_STATE,
-		    "the order can no longer be cancelled");
+		return validation_refuse(
+		    validation, 0, ERROR_CODE_ORDER_STATE, "the order can no longer be cancelled");
 	return orders_take_out(validation, &order, numbers, n, "");
 }

@@ -13,8 +13,8 @@
 #include "rules/validation.h"
 
 /* Give a new order the version of the secrets that its links will use. */
-MUST_CHECK enum status cancel_link_rule_prepare(struct validation *validation,
-    struct port_order *order);
+MUST_CHECK enum status cancel_link_rule_prepare(
+    struct validation *validation, struct port_order *order);
 
 /* Take the numbers of such a request out of their order. */
 MUST_CHECK enum status cancel_link_rule_apply(struct validation *validation);

@@ -27,18 +27,15 @@ get_now(void *arg, struct blob owner, struct arena *arena, struct node *out)
 
 /* Add a record to a name. */
 static enum status
-add(struct validation *validation, struct owner owner, uint16_t type,
-    struct blob rdata)
+add(struct validation *validation, struct owner owner, uint16_t type, struct blob rdata)
 {
 	struct write_set_name *name;
 
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&name, &validation->write_set, owner_blob(&owner));
 	return status != OK ?
 	    status :
 	    write_set_put(&validation->write_set, name,
-		&(struct record){
-		    type, 0, arena_copy_blob(validation->arena, rdata) });
+		&(struct record){ type, 0, arena_copy_blob(validation->arena, rdata) });
 }
 
 /* Replace the records of a name by one, or by none if rdata is empty. */
@@ -47,26 +44,21 @@ set(struct validation *validation, struct owner owner, struct blob rdata)
 {
 	struct write_set_name *name;
 
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&name, &validation->write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
 	write_set_clear(&validation->write_set, name);
-	return rdata.len == 0 ?
-	    OK :
-	    add(validation, owner, TYPE_ORDER_RECORD, rdata);
+	return rdata.len == 0 ? OK : add(validation, owner, TYPE_ORDER_RECORD, rdata);
 }
 
 struct order_source
 orders_source(struct validation *validation)
 {
-	return (struct order_source){ &validation->write_set, get_now,
-		validation->arena };
+	return (struct order_source){ &validation->write_set, get_now, validation->arena };
 }
 
 enum status
-orders_find(struct port_order *out, struct validation *validation,
-    struct write_set_name *name)
+orders_find(struct port_order *out, struct validation *validation, struct write_set_name *name)
 {
 	const struct order_source source = orders_source(validation);
 
@@ -76,8 +68,7 @@ orders_find(struct port_order *out, struct validation *validation,
 }
 
 enum status
-orders_has(bool *out, struct validation *validation,
-    struct write_set_name *name)
+orders_has(bool *out, struct validation *validation, struct write_set_name *name)
 {
 	struct write_set_name *index;
 
@@ -85,8 +76,7 @@ orders_has(bool *out, struct validation *validation,
 	if (write_set_class(name)->kind != NAME_NUMBER)
 		return OK;
 	const struct owner owner = order_index_owner(name->class.tn);
-	enum status status = write_set_lookup(&index, &validation->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_lookup(&index, &validation->write_set, owner_blob(&owner));
 	*out = status == OK && index != NULL && write_set_has_explicit(index);
 	return status;
 }
@@ -98,12 +88,10 @@ orders_book(struct order_book *out, struct validation *validation)
 {
 	struct node node = { .rrsets.len = 0 };
 
-	enum status status = get_now(&validation->write_set, order_book_owner,
-	    NULL, &node);
+	enum status status = get_now(&validation->write_set, order_book_owner, NULL, &node);
 	*out = order_book_read(node.rrsets);
 	out->uptime_ms = order_book_uptime(out, validation->env->now_ms);
-	if (node.rrsets.len > 0 &&
-	    validation->env->now_ms > out->time_ms + ORDER_LONG_GAP_MS)
+	if (node.rrsets.len > 0 && validation->env->now_ms > out->time_ms + ORDER_LONG_GAP_MS)
 		out->resumed_ms = validation->env->now_ms;
 	out->time_ms = validation->env->now_ms;
 	return status;
@@ -113,16 +101,14 @@ enum status
 orders_save_book(struct validation *validation, const struct order_book *book)
 {
 	return set(validation, owner_join(order_book_owner, nothing),
-	    order_book_has_open(book) ?
-		order_book_encode(validation->arena, book) :
-		nothing);
+	    order_book_has_open(book) ? order_book_encode(validation->arena, book) : nothing);
 }
 
 /* Add an open order to the totals and the lists and start its timers, or do the
  * opposite. */
 static enum status
-account_for(struct validation *validation, struct order_book *book,
-    const struct port_order *order, bool adds)
+account_for(struct validation *validation, struct order_book *book, const struct port_order *order,
+    bool adds)
 {
 	const struct blob mark = adds ? blob_of_text("1") : nothing;
 	const uint64_t sign = adds ? 1 : UINT64_MAX; /* modulo 2^64 */
@@ -130,31 +116,23 @@ account_for(struct validation *validation, struct order_book *book,
 	book->n_open[order->state] += sign;
 	book->n_porting += sign * order->is_porting;
 	enum status status = set(validation,
-	    order_timer_owner(order_due_subtree, order_deadline_ms(order),
-		&order->id),
-	    mark);
-	for (enum order_side side = 0; side < ORDER_SIDES && status == OK;
-	     side++) {
-		const struct owner list = order_list_owner(order->state, side,
-		    side == SIDE_IN ? order->to : order->from);
-		status = set(validation,
-		    order_listed_owner(&list, order->created_ms, &order->id),
-		    mark);
+	    order_timer_owner(order_due_subtree, order_deadline_ms(order), &order->id), mark);
+	for (enum order_side side = 0; side < ORDER_SIDES && status == OK; side++) {
+		const struct owner list =
+		    order_list_owner(order->state, side, side == SIDE_IN ? order->to : order->from);
+		status =
+		    set(validation, order_listed_owner(&list, order->created_ms, &order->id), mark);
 	}
-	if (status != OK || order->state != ORDER_PENDING ||
-	    order->consent_ms == 0)
+	if (status != OK || order->state != ORDER_PENDING || order->consent_ms == 0)
 		return status;
 	return set(validation,
-	    order_timer_owner(order_consent_subtree, order->consent_ms,
-		&order->id),
-	    mark);
+	    order_timer_owner(order_consent_subtree, order->consent_ms, &order->id), mark);
 }
 
 /* --- one order */
 
 enum status
-orders_save_entry(struct validation *validation, struct tn number,
-    const struct order_entry *entry)
+orders_save_entry(struct validation *validation, struct tn number, const struct order_entry *entry)
 {
 	uint8_t rdata[ACTION_LEN + 1];
 
@@ -162,21 +140,18 @@ orders_save_entry(struct validation *validation, struct tn number,
 		return set(validation, order_index_owner(number), nothing);
 	memcpy(rdata, entry->id.bytes, ACTION_LEN);
 	rdata[ACTION_LEN] = entry->has_late_pin;
-	return set(validation, order_index_owner(number),
-	    (struct blob){ rdata, sizeof rdata });
+	return set(validation, order_index_owner(number), (struct blob){ rdata, sizeof rdata });
 }
 
 static enum status
-index_numbers(struct validation *validation, const struct port_order *order,
-    bool is_open)
+index_numbers(struct validation *validation, const struct port_order *order, bool is_open)
 {
 	const struct order_entry entry = { .id = order->id };
-	enum status status = validation_charge(validation, 0,
-	    order->n_numbers * WORK_PRIVATE_NAME);
+	enum status status = validation_charge(validation, 0, order->n_numbers * WORK_PRIVATE_NAME);
 
 	for (size_t i = 0; i < order->n_numbers && status == OK; i++)
-		status = orders_save_entry(validation, order->numbers[i].tn,
-		    is_open ? &entry : NULL);
+		status =
+		    orders_save_entry(validation, order->numbers[i].tn, is_open ? &entry : NULL);
 	return status;
 }
 
@@ -184,8 +159,8 @@ enum status
 orders_refuse_porting(struct validation *validation)
 {
 	return validation_refuse(validation, 0, ERROR_CODE_ORDER_STATE,
-	    "the port has begun: its order and its numbers cannot be changed "
-	    "until it is completed");
+	    "the port has begun: its order and its numbers cannot be changed until it is "
+	    "completed");
 }
 
 enum status
@@ -204,17 +179,14 @@ orders_save(struct validation *validation, const struct port_order *order)
 	if (was_open && old.is_porting && !validation_is_privileged(validation))
 		return orders_refuse_porting(validation);
 	if (!is_open) {
-		const struct closed_order closed = { validation->closed_orders,
-			order->id };
-		validation->closed_orders = arena_copy(validation->arena,
-		    &closed, sizeof closed);
+		const struct closed_order closed = { validation->closed_orders, order->id };
+		validation->closed_orders = arena_copy(validation->arena, &closed, sizeof closed);
 	}
 	status = orders_book(&book, validation);
 	if (status == OK)
 		status = validation_charge(validation, 0, order->n_numbers);
 	if (status == OK)
-		status = claims_count(validation, was_open ? &old : NULL,
-		    order);
+		status = claims_count(validation, was_open ? &old : NULL, order);
 	if (status == OK && was_open)
 		status = account_for(validation, &book, &old, false);
 	if (status == OK && is_open)
@@ -222,30 +194,25 @@ orders_save(struct validation *validation, const struct port_order *order)
 	if (status == OK && is_open != was_open)
 		status = index_numbers(validation, order, is_open);
 	if (status == OK)
-		status = set(validation, owner,
-		    is_open ? order_encode(validation->arena, order) : nothing);
+		status = set(
+		    validation, owner, is_open ? order_encode(validation->arena, order) : nothing);
 	if (status == OK)
 		status = is_open ?
 		    add(validation, owner, TYPE_ORDER_NUMBERS,
 			order_encode_numbers(validation->arena, order)) :
-		    set(validation,
-			order_owner(order_values_subtree, &order->id), nothing);
+		    set(validation, order_owner(order_values_subtree, &order->id), nothing);
 	return status == OK ? orders_save_book(validation, &book) : status;
 }
 
 void
-orders_note(struct validation *validation, const struct port_order *order,
-    enum event_kind kind)
+orders_note(struct validation *validation, const struct port_order *order, enum event_kind kind)
 {
-	const struct order_note note = { validation->order_notes, kind,
-		*order };
+	const struct order_note note = { validation->order_notes, kind, *order };
 
-	validation->order_notes = arena_copy(validation->arena, &note,
-	    sizeof note);
+	validation->order_notes = arena_copy(validation->arena, &note, sizeof note);
 }
 
-_Static_assert(EVENT_PORT_FAILED - EVENT_PORT_PENDING == ORDER_FAILED,
-    "an event for each state");
+_Static_assert(EVENT_PORT_FAILED - EVENT_PORT_PENDING == ORDER_FAILED, "an event for each state");
 
 /* Who gives an order its state, if that ends it without a port. */
 static enum order_party
@@ -268,24 +235,23 @@ ending_party(struct validation *validation, const struct port_order *order)
 
 /* Give a state to an order, or to the numbers that leave one. */
 static enum status
-note_state(struct validation *validation, struct port_order *order,
-    enum order_state state, const char *reason)
+note_state(struct validation *validation, struct port_order *order, enum order_state state,
+    const char *reason)
 {
 	require(strlen(reason) <= ORDER_REASON_MAX);
 	memcpy(order->reason, reason, strlen(reason) + 1);
 	order->state = state;
 	order->ended_by = ending_party(validation, order);
 	if (state != ORDER_COMPLETED) /* the port has its own events */
-		orders_note(validation, order,
-		    (enum event_kind)(EVENT_PORT_PENDING + (int)state));
+		orders_note(validation, order, (enum event_kind)(EVENT_PORT_PENDING + (int)state));
 	if (order->ended_by == PARTY_SUBSCRIBER)
 		return claims_decline(validation, order);
 	return OK;
 }
 
 enum status
-orders_enter(struct validation *validation, struct port_order *order,
-    enum order_state state, const char *reason)
+orders_enter(struct validation *validation, struct port_order *order, enum order_state state,
+    const char *reason)
 {
 	const enum status status = note_state(validation, order, state, reason);
 
@@ -293,8 +259,8 @@ orders_enter(struct validation *validation, struct port_order *order,
 }
 
 enum status
-orders_take_out(struct validation *validation, struct port_order *order,
-    struct subject *numbers, size_t n, const char *reason)
+orders_take_out(struct validation *validation, struct port_order *order, struct subject *numbers,
+    size_t n, const char *reason)
 {
 	struct port_order part = *order;
 	size_t n_kept = 0;
@@ -302,12 +268,10 @@ orders_take_out(struct validation *validation, struct port_order *order,
 	require(n > 0);
 	if (n == order->n_numbers)
 		return orders_enter(validation, order, ORDER_CANCELLED, reason);
-	struct subject *kept = arena_alloc(validation->arena,
-	    order->n_numbers * sizeof *kept);
+	struct subject *kept = arena_alloc(validation->arena, order->n_numbers * sizeof *kept);
 	for (size_t i = 0; i < order->n_numbers; i++) {
 		size_t k = 0;
-		while (k < n &&
-		    tn_compare(numbers[k].tn, order->numbers[i].tn) != 0)
+		while (k < n && tn_compare(numbers[k].tn, order->numbers[i].tn) != 0)
 			k++;
 		if (k == n)
 			kept[n_kept++] = order->numbers[i];
@@ -317,16 +281,14 @@ orders_take_out(struct validation *validation, struct port_order *order,
 	part.numbers = numbers;
 	part.size = part.n_numbers = n;
 	part.is_partial = true;
-	enum status status = note_state(validation, &part, ORDER_CANCELLED,
-	    reason);
+	enum status status = note_state(validation, &part, ORDER_CANCELLED, reason);
 	if (status == OK)
 		status = index_numbers(validation, &part, false);
 	return status == OK ? orders_save(validation, order) : status;
 }
 
 enum status
-orders_complete(struct validation *validation, struct port_order order,
-    size_t n)
+orders_complete(struct validation *validation, struct port_order order, size_t n)
 {
 	struct port_order part = order;
 
@@ -343,11 +305,10 @@ orders_complete(struct validation *validation, struct port_order order,
 /* --- the changes of its port */
 
 enum status
-orders_save_port(struct validation *validation, const struct port_order *order,
-    const struct request *port)
+orders_save_port(
+    struct validation *validation, const struct port_order *order, const struct request *port)
 {
-	const struct owner owner = order_owner(order_values_subtree,
-	    &order->id);
+	const struct owner owner = order_owner(order_values_subtree, &order->id);
 	struct request packed = *port;
 	struct blob rest;
 
@@ -355,48 +316,41 @@ orders_save_port(struct validation *validation, const struct port_order *order,
 	if (request_encode(validation->arena, &rest, &packed) != OK ||
 	    rest.len > CHUNKS_MAX * CHUNK_LEN)
 		return validation_refuse(validation, 0, ERROR_CODE_TOO_LARGE,
-		    "the values of an order have at most %d bytes: order fewer "
-		    "numbers at once",
+		    "the values of an order have at most %d bytes: order fewer numbers at once",
 		    CHUNKS_MAX * CHUNK_LEN);
-	enum status status = add(validation, owner, TYPE_ACCOUNT_RECORD,
-	    blob_of_text(order->to));
+	enum status status = add(validation, owner, TYPE_ACCOUNT_RECORD, blob_of_text(order->to));
 	for (uint8_t i = 0; rest.len > 0 && status == OK; i++) {
 		const size_t len = rest.len < CHUNK_LEN ? rest.len : CHUNK_LEN;
 		uint8_t *chunk = arena_alloc(validation->arena, 1 + len);
 		chunk[0] = i;
 		memcpy(chunk + 1, rest.data, len);
 		rest = (struct blob){ rest.data + len, rest.len - len };
-		status = add(validation, owner, TYPE_ORDER_RECORD,
-		    (struct blob){ chunk, 1 + len });
+		status = add(validation, owner, TYPE_ORDER_RECORD, (struct blob){ chunk, 1 + len });
 	}
 	return status;
 }
 
 enum status
-orders_load_port(struct request *out, struct validation *validation,
-    const struct port_order *order)
+orders_load_port(struct request *out, struct validation *validation, const struct port_order *order)
 {
-	const struct owner owner = order_owner(order_values_subtree,
-	    &order->id);
+	const struct owner owner = order_owner(order_values_subtree, &order->id);
 	struct rrset chunks = { .count = 0 };
 	struct reason reason;
 	struct blob chunk;
 	struct node node;
 
-	enum status status = get_now(&validation->write_set, owner_blob(&owner),
-	    NULL, &node);
+	enum status status = get_now(&validation->write_set, owner_blob(&owner), NULL, &node);
 	if (status != OK)
 		return status;
-	struct writer w = writer_make(arena_alloc(validation->arena,
-					  node.rrsets.len),
-	    node.rrsets.len);
+	struct writer w =
+	    writer_make(arena_alloc(validation->arena, node.rrsets.len), node.rrsets.len);
 	(void)rrset_find(node.rrsets, TYPE_ORDER_RECORD, &chunks);
 	while (rrset_next_rdata(&chunks.rdatas, &chunk) && chunk.len > 0)
 		write_bytes(&w, chunk.data + 1, chunk.len - 1);
-	if (request_decode(validation->arena, out,
-		(struct blob){ w.start, writer_len(&w) }, &reason) == OK &&
+	if (request_decode(
+		validation->arena, out, (struct blob){ w.start, writer_len(&w) }, &reason) == OK &&
 	    orders_unpack_values(out, validation->arena, order))
 		return OK;
-	return validation_refuse(validation, 0, ERROR_CODE_FORMAT,
-	    "the values of the order cannot be read");
+	return validation_refuse(
+	    validation, 0, ERROR_CODE_FORMAT, "the values of the order cannot be read");
 }

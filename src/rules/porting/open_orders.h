@@ -28,56 +28,53 @@ struct closed_order {
 struct order_source orders_source(struct validation *validation);
 
 /* Read the book, with its uptime advanced to the slot's time; write it. */
-MUST_CHECK enum status orders_book(struct order_book *out,
-    struct validation *validation);
-MUST_CHECK enum status orders_save_book(struct validation *validation,
-    const struct order_book *book);
+MUST_CHECK enum status orders_book(struct order_book *out, struct validation *validation);
+MUST_CHECK enum status orders_save_book(
+    struct validation *validation, const struct order_book *book);
 
 /* Find the open order of a number.
  * @return also ERR_NOT_FOUND. */
-MUST_CHECK enum status orders_find(struct port_order *out,
-    struct validation *validation, struct write_set_name *name);
+MUST_CHECK enum status orders_find(
+    struct port_order *out, struct validation *validation, struct write_set_name *name);
 
 /* Find out whether a name is a number with an open order. */
-MUST_CHECK enum status orders_has(bool *out, struct validation *validation,
-    struct write_set_name *name);
+MUST_CHECK enum status orders_has(
+    bool *out, struct validation *validation, struct write_set_name *name);
 
 /* Write the record of an ordered number. @param entry NULL: remove it. */
-MUST_CHECK enum status orders_save_entry(struct validation *validation,
-    struct tn number, const struct order_entry *entry);
+MUST_CHECK enum status orders_save_entry(
+    struct validation *validation, struct tn number, const struct order_entry *entry);
 
 /* Store a new or changed order with its timers, or remove a closed one. */
-MUST_CHECK enum status orders_save(struct validation *validation,
-    const struct port_order *order);
+MUST_CHECK enum status orders_save(struct validation *validation, const struct port_order *order);
 
 /* Have a step reported to both carriers. */
-void orders_note(struct validation *validation, const struct port_order *order,
-    enum event_kind kind);
+void orders_note(
+    struct validation *validation, const struct port_order *order, enum event_kind kind);
 
 /* Give an order a state, save it, and note that step. @param reason or "". */
-MUST_CHECK enum status orders_enter(struct validation *validation,
-    struct port_order *order, enum order_state state, const char *reason);
+MUST_CHECK enum status orders_enter(struct validation *validation, struct port_order *order,
+    enum order_state state, const char *reason);
 
 /* Cancel an open order for some of its numbers. It goes on with the others.
  * @param numbers in the arena; distinct, and at least one. */
-MUST_CHECK enum status orders_take_out(struct validation *validation,
-    struct port_order *order, struct subject *numbers, size_t n,
-    const char *reason);
+MUST_CHECK enum status orders_take_out(struct validation *validation, struct port_order *order,
+    struct subject *numbers, size_t n, const char *reason);
 
 /* Note that the first n numbers of an order are ported. The last ones close
  * it. */
-MUST_CHECK enum status orders_complete(struct validation *validation,
-    struct port_order order, size_t n);
+MUST_CHECK enum status orders_complete(
+    struct validation *validation, struct port_order order, size_t n);
 
 /* Refuse a request that would disturb a port in parts. */
 MUST_CHECK enum status orders_refuse_porting(struct validation *validation);
 
 /* Store the changes of an order's port, or load them into a request, without
  * those of numbers that have left the order. */
-MUST_CHECK enum status orders_save_port(struct validation *validation,
-    const struct port_order *order, const struct request *port);
-MUST_CHECK enum status orders_load_port(struct request *out,
-    struct validation *validation, const struct port_order *order);
+MUST_CHECK enum status orders_save_port(
+    struct validation *validation, const struct port_order *order, const struct request *port);
+MUST_CHECK enum status orders_load_port(
+    struct request *out, struct validation *validation, const struct port_order *order);
 
 /* --- order_values.c */
 
@@ -86,32 +83,30 @@ MUST_CHECK enum status orders_load_port(struct request *out,
 struct blob orders_number_of(struct blob owner);
 
 /* Remove the changes of a port that only repeat those of its first number. */
-void orders_pack_values(struct request *port, struct arena *arena,
-    const struct port_order *order);
+void orders_pack_values(struct request *port, struct arena *arena, const struct port_order *order);
 
 /* Restore them, for the numbers that the order has now.
  * @return false: the port is malformed. */
-bool orders_unpack_values(struct request *port, struct arena *arena,
-    const struct port_order *order);
+bool orders_unpack_values(
+    struct request *port, struct arena *arena, const struct port_order *order);
 
 /* --- order_conflicts.c */
 
 /* Take the numbers of a new order out of weaker ones, and likewise the numbers
  * above and below them. Any other open order of these refuses it. */
-MUST_CHECK enum status orders_supersede(struct validation *validation,
-    const struct port_order *new);
+MUST_CHECK enum status orders_supersede(
+    struct validation *validation, const struct port_order *new);
 
 /* Take the numbers whose PINs the request has out of an order. */
-MUST_CHECK enum status orders_cancel_by_pin(struct validation *validation,
-    struct port_order *order);
+MUST_CHECK enum status orders_cancel_by_pin(
+    struct validation *validation, struct port_order *order);
 
 /* How the request is entitled to port a name from its holder. */
-enum order_proof orders_proof(struct validation *validation, struct blob owner,
-    struct blob from);
+enum order_proof orders_proof(struct validation *validation, struct blob owner, struct blob from);
 
 /* Find out whether a holder is the carrier `old`, apart from a renaming. */
-MUST_CHECK enum status orders_is_same_carrier(bool *out,
-    struct validation *validation, struct blob old, struct blob holder);
+MUST_CHECK enum status orders_is_same_carrier(
+    bool *out, struct validation *validation, struct blob old, struct blob holder);
 
 /* Before kept_routes_apply: assign the ordered numbers of a block that is
  * transferred or withdrawn, so that they stay with the losing carrier. */

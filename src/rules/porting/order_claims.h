@@ -19,16 +19,16 @@
 
 /* Count a change of an order against its gaining carrier, and refuse a new
  * claim above that carrier's limit. @param old NULL: the order is new. */
-MUST_CHECK enum status claims_count(struct validation *validation,
-    const struct port_order *old, const struct port_order *now);
+MUST_CHECK enum status claims_count(
+    struct validation *validation, const struct port_order *old, const struct port_order *now);
 
 /* Remember that the subscribers of all its numbers have stopped an order. */
-MUST_CHECK enum status claims_decline(struct validation *validation,
-    const struct port_order *order);
+MUST_CHECK enum status claims_decline(
+    struct validation *validation, const struct port_order *order);
 
 /* Find out whether a subscriber of a new order has recently stopped one of the
  * same gaining carrier. */
-MUST_CHECK enum status claims_is_declined(bool *out,
-    struct validation *validation, const struct port_order *order);
+MUST_CHECK enum status claims_is_declined(
+    bool *out, struct validation *validation, const struct port_order *order);
 
 #endif

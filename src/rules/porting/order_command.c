@@ -7,9 +7,8 @@
 
 #include <string.h>
 
-static const char grammar[] = "expected one of TXT \"order\", \"approve\", "
-			      "\"reject=REASON\", \"cancel\", "
-			      "\"postpone=TIME\" and \"activate\"";
+static const char grammar[] = "expected one of TXT \"order\", \"approve\", \"reject=REASON\", "
+			      "\"cancel\", \"postpone=TIME\" and \"activate\"";
 
 /* The functions that read a value return NULL, or what is wrong. */
 
@@ -20,8 +19,7 @@ read_time(uint64_t *out, struct blob value)
 
 	memcpy(text, value.data, value.len);
 	/* 0 would stand for no due time, and port at once */
-	return strlen(text) == value.len && rfc3339_parse(out, text) &&
-		*out != 0 ?
+	return strlen(text) == value.len && rfc3339_parse(out, text) && *out != 0 ?
 	    NULL :
 	    RFC3339_EXPECTED;
 }
@@ -29,16 +27,16 @@ read_time(uint64_t *out, struct blob value)
 static const char *
 read_reason(struct order_command *out, struct blob value)
 {
-	static const char *const reasons[] = { "subscriber-declined",
-		"data-mismatch", "not-in-service", "suspected-fraud", "other" };
+	static const char *const reasons[] = { "subscriber-declined", "data-mismatch",
+		"not-in-service", "suspected-fraud", "other" };
 
 	for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++) {
 		out->reason = reasons[i];
 		if (blob_is(value, out->reason))
 			return NULL;
 	}
-	return "the reason of a rejection is subscriber-declined, "
-	       "data-mismatch, not-in-service, suspected-fraud or other";
+	return "the reason of a rejection is subscriber-declined, data-mismatch, not-in-service, "
+	       "suspected-fraud or other";
 }
 
 static const char *
@@ -47,16 +45,14 @@ read_text(struct blob *out, struct blob value)
 	if (out->len > 0)
 		return "a step has one note, and an order one claimant";
 	if (!order_text_is_valid(value))
-		return "a note or a claimant's field is a line of at most 200 "
-		       "bytes of UTF-8";
+		return "a note or a claimant's field is a line of at most 200 bytes of UTF-8";
 	*out = value;
 	return NULL;
 }
 
 /* @param verb out: the step that the attribute belongs to, if to only one. */
 static const char *
-read_attribute(struct order_command *out, enum order_verb *verb,
-    struct attribute pair)
+read_attribute(struct order_command *out, enum order_verb *verb, struct attribute pair)
 {
 	struct port_order *given = &out->given;
 
@@ -87,10 +83,9 @@ read_attribute(struct order_command *out, enum order_verb *verb,
 			return read_text(&out->claimant[i], pair.value);
 	}
 	if (!blob_is(pair.name, "reference"))
-		return "an order has due=, activation=, reference=, note=, "
-		       "claimant=, claimant-account= and claimant-zip=";
-	if (pair.value.len > ORDER_REFERENCE_MAX ||
-	    !utf8_is_text(pair.value.data, pair.value.len))
+		return "an order has due=, activation=, reference=, note=, claimant=, "
+		       "claimant-account= and claimant-zip=";
+	if (pair.value.len > ORDER_REFERENCE_MAX || !utf8_is_text(pair.value.data, pair.value.len))
 		return "a reference has at most 64 bytes of UTF-8";
 	memcpy(given->reference, pair.value.data, pair.value.len);
 	given->reference[pair.value.len] = '\0';
@@ -149,19 +144,16 @@ order_command_read(struct order_command *out, struct validation *validation)
 			out->number = owner_parent(rr->owner);
 		error = blob_equal(out->number, owner_parent(rr->owner)) ?
 		    read_record(out, rr) :
-		    "a message has one order: put all records of _port at one "
-		    "of its numbers";
+		    "a message has one order: put all records of _port at one of its numbers";
 		if (error != NULL)
-			return validation_refuse(validation, i,
-			    ERROR_CODE_INVALID_VALUE, "%s", error);
+			return validation_refuse(
+			    validation, i, ERROR_CODE_INVALID_VALUE, "%s", error);
 	}
 	if (out->note.text.len > 0) {
 		out->note.action = action_of(&request->id);
 		out->note.time_ms = validation->env->now_ms;
-		out->note.by = blob_of_text(request->actor.role ==
-			    ROLE_CARRIER ?
-			request->actor.ocn :
-			"authority");
+		out->note.by = blob_of_text(
+		    request->actor.role == ROLE_CARRIER ? request->actor.ocn : "authority");
 	}
 	if (n > 0 && out->verb == VERB_NONE)
 		error = grammar;
@@ -169,7 +161,7 @@ order_command_read(struct order_command *out, struct validation *validation)
 		error = "the registry chooses the id of a new order";
 	else if (out->verb > VERB_ORDER && n < request->n_changes)
 		error = "a step of an order has a message of its own";
-	return error == NULL ? OK :
-			       validation_refuse(validation, 0,
-				   ERROR_CODE_INVALID_VALUE, "%s", error);
+	return error == NULL ?
+	    OK :
+	    validation_refuse(validation, 0, ERROR_CODE_INVALID_VALUE, "%s", error);
 }

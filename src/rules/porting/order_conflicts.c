@@ -14,11 +14,10 @@
 
 /* The refusal names no carrier: who is winning a customer is confidential. */
 static enum status
-refuse_ordered(struct validation *validation, size_t at,
-    const struct write_set_name *number)
+refuse_ordered(struct validation *validation, size_t at, const struct write_set_name *number)
 {
-	return validation_refuse_name(validation, at, ERROR_CODE_ORDER_OPEN,
-	    number->owner, "%s", error_code_text(ERROR_CODE_ORDER_OPEN));
+	return validation_refuse_name(validation, at, ERROR_CODE_ORDER_OPEN, number->owner, "%s",
+	    error_code_text(ERROR_CODE_ORDER_OPEN));
 }
 
 /* Whether a new assignment or sub-block could get in the way of an order. The
@@ -33,13 +32,11 @@ is_new_use(const struct validation *validation, struct write_set_name *name)
 }
 
 enum status
-orders_is_same_carrier(bool *out, struct validation *validation,
-    struct blob old, struct blob holder)
+orders_is_same_carrier(
+    bool *out, struct validation *validation, struct blob old, struct blob holder)
 {
 	*out = blob_equal(old, holder);
-	return *out ?
-	    OK :
-	    holder_are_merged(out, &validation->write_set, old, holder);
+	return *out ? OK : holder_are_merged(out, &validation->write_set, old, holder);
 }
 
 /* --- an ordered number is in use */
@@ -47,8 +44,7 @@ orders_is_same_carrier(bool *out, struct validation *validation,
 struct ordered_walk {
 	struct validation *validation;
 	struct write_set_name *name;
-	enum status (*visit)(const struct ordered_walk *walk,
-	    struct write_set_name *number);
+	enum status (*visit)(const struct ordered_walk *walk, struct write_set_name *number);
 	unsigned *n_kept; /* for keep_number */
 	/* for supersede_nested: */
 	const struct port_order *new;
@@ -67,8 +63,7 @@ visit_index(void *arg, struct blob index)
 
 	if (name_classify(owner).kind != NAME_NUMBER)
 		return OK;
-	enum status status = validation_charge(validation, walk->name->change,
-	    1);
+	enum status status = validation_charge(validation, walk->name->change, 1);
 	if (status == OK)
 		status = write_set_get(&number, &validation->write_set, owner);
 	if (status == OK && number != walk->name)
@@ -81,11 +76,9 @@ static enum status
 each_ordered(struct ordered_walk walk)
 {
 	const struct view *view = walk.validation->env->view;
-	const struct owner subtree =
-	    order_index_owner(write_set_class(walk.name)->tn);
+	const struct owner subtree = order_index_owner(write_set_class(walk.name)->tn);
 
-	return view->walk_private(view->arg, owner_blob(&subtree), visit_index,
-	    &walk);
+	return view->walk_private(view->arg, owner_blob(&subtree), visit_index, &walk);
 }
 
 static enum status
@@ -104,17 +97,14 @@ each_nested(struct ordered_walk walk)
 	const unsigned count = tn_count(write_set_class(name)->tn);
 	struct digits_range digits;
 
-	enum status status = holder_find_digits(&digits, &validation->write_set,
-	    name, NOW);
+	enum status status = holder_find_digits(&digits, &validation->write_set, name, NOW);
 	if (status != OK || digits.min == digits.max)
 		return status;
 	const bool is_block = name->class.kind == NAME_BLOCK;
-	for (unsigned n = digits.min; n < count + is_block && status == OK;
-	     n++) {
+	for (unsigned n = digits.min; n < count + is_block && status == OK; n++) {
 		struct write_set_name *above;
 		bool is_ordered = false;
-		status = write_set_get_prefix(&above, &validation->write_set,
-		    name, n, false);
+		status = write_set_get_prefix(&above, &validation->write_set, name, n, false);
 		if (status == OK)
 			status = orders_has(&is_ordered, validation, above);
 		if (is_ordered)
@@ -127,20 +117,17 @@ each_nested(struct ordered_walk walk)
 
 /* Find the carrier that loses a name, other than by a renaming; or none. */
 static enum status
-find_loser(struct blob *out, struct validation *validation,
-    struct write_set_name *name)
+find_loser(struct blob *out, struct validation *validation, struct write_set_name *name)
 {
 	struct holder before;
 	struct holder now;
 	bool is_same = true;
 
-	enum status status = holder_find(&before, &validation->write_set, name,
-	    BEFORE);
+	enum status status = holder_find(&before, &validation->write_set, name, BEFORE);
 	if (status == OK)
 		status = holder_find(&now, &validation->write_set, name, NOW);
 	if (status == OK)
-		status = orders_is_same_carrier(&is_same, validation,
-		    before.ocn, now.ocn);
+		status = orders_is_same_carrier(&is_same, validation, before.ocn, now.ocn);
 	*out = is_same ? blob_of_text("") : before.ocn;
 	return status;
 }
@@ -154,8 +141,7 @@ keep_number(const struct ordered_walk *walk, struct write_set_name *number)
 	if (holder_is_explicit_now(number))
 		return OK;
 	enum status status = find_loser(&loser, walk->validation, number);
-	if (status != OK || loser.len == 0 || number->is_removed ||
-	    number->is_reverted)
+	if (status != OK || loser.len == 0 || number->is_removed || number->is_reverted)
 		return status;
 	number->change = walk->name->change;
 	++*walk->n_kept;
@@ -172,24 +158,20 @@ orders_keep_numbers(struct validation *validation)
 		struct order_book book;
 		struct blob loser;
 		unsigned n = 0;
-		if (!name->is_written ||
-		    write_set_class(name)->kind != NAME_BLOCK)
+		if (!name->is_written || write_set_class(name)->kind != NAME_BLOCK)
 			continue;
 		status = orders_book(&book, validation);
 		if (status != OK || !order_book_has_open(&book))
 			break;
 		status = find_loser(&loser, validation, name);
 		if (status == OK && loser.len > 0)
-			status = each_ordered((struct ordered_walk){
-			    .validation = validation,
+			status = each_ordered((struct ordered_walk){ .validation = validation,
 			    .name = name,
 			    .visit = keep_number,
 			    .n_kept = &n });
 		if (status == OK && n > 0)
-			validation_warn_count(validation,
-			    WARNING_CODE_NUMBERS_STAY, name->owner, n,
-			    "%u ordered %s with %.*s", n,
-			    n == 1 ? "number stays" : "numbers stay",
+			validation_warn_count(validation, WARNING_CODE_NUMBERS_STAY, name->owner, n,
+			    "%u ordered %s with %.*s", n, n == 1 ? "number stays" : "numbers stay",
 			    (int)loser.len, (const char *)loser.data);
 	}
 	return status;
@@ -208,14 +190,12 @@ check_unused(struct validation *validation)
 		bool is_ordered = false;
 		if (rr->rclass != CLASS_NONE || rr->type != TYPE_ANY)
 			continue;
-		struct write_set_name
-		    *name = write_set_peek(&validation->write_set, rr->owner);
+		struct write_set_name *name = write_set_peek(&validation->write_set, rr->owner);
 		if (name != NULL && name->losing.len == 0)
 			status = orders_has(&is_ordered, validation, name);
 		if (is_ordered)
-			return validation_refuse_name(validation, i,
-			    ERROR_CODE_PREREQ_NAME_IN_USE, rr->owner,
-			    "it is in use: an open port order names it");
+			return validation_refuse_name(validation, i, ERROR_CODE_PREREQ_NAME_IN_USE,
+			    rr->owner, "it is in use: an open port order names it");
 	}
 	return status;
 }
@@ -235,8 +215,8 @@ struct conflict {
 /* Find the order of a number, and add it to a list.
  * @return also ERR_NOT_FOUND. */
 static enum status
-conflict_find(struct conflict **out, struct order_entry *entry,
-    struct conflict **list, struct validation *validation, struct tn number)
+conflict_find(struct conflict **out, struct order_entry *entry, struct conflict **list,
+    struct validation *validation, struct tn number)
 {
 	const struct order_source source = orders_source(validation);
 	struct conflict found = { .next = *list };
@@ -250,8 +230,8 @@ conflict_find(struct conflict **out, struct order_entry *entry,
 	}
 	if ((status = order_load(&found.order, &source, &entry->id)) != OK)
 		return status;
-	found.leaving = arena_alloc(validation->arena,
-	    found.order.n_numbers * sizeof *found.leaving);
+	found.leaving =
+	    arena_alloc(validation->arena, found.order.n_numbers * sizeof *found.leaving);
 	*out = *list = arena_copy(validation->arena, &found, sizeof found);
 	return OK;
 }
@@ -265,24 +245,21 @@ conflict_add(struct conflict *conflict, struct tn number)
 	}
 	/* a dishonest registrar can index more numbers than an order has */
 	if (conflict->n_leaving < conflict->order.n_numbers)
-		conflict->leaving[conflict->n_leaving++] = (struct subject){
-			.tn = number
-		};
+		conflict->leaving[conflict->n_leaving++] = (struct subject){ .tn = number };
 }
 
 static enum status
-conflicts_settle(struct conflict *list, struct validation *validation,
-    const char *reason)
+conflicts_settle(struct conflict *list, struct validation *validation, const char *reason)
 {
 	enum status status = OK;
 
 	for (; list != NULL && status == OK; list = list->next) {
 		if (list->has_failed)
-			status = orders_enter(validation, &list->order,
-			    ORDER_FAILED, error_code_id(ERROR_CODE_NOT_HOLDER));
+			status = orders_enter(validation, &list->order, ORDER_FAILED,
+			    error_code_id(ERROR_CODE_NOT_HOLDER));
 		else if (list->n_leaving > 0)
-			status = orders_take_out(validation, &list->order,
-			    list->leaving, list->n_leaving, reason);
+			status = orders_take_out(
+			    validation, &list->order, list->leaving, list->n_leaving, reason);
 	}
 	return status;
 }
@@ -293,15 +270,12 @@ check_pin_stops(struct validation *validation, const struct port_order *order,
     const struct order_entry *entry, struct blob number)
 {
 	if (order_strength(order) == STRENGTH_AUTHORITY)
-		return validation_refuse_name(validation, 0,
-		    ERROR_CODE_ORDER_STATE, number,
+		return validation_refuse_name(validation, 0, ERROR_CODE_ORDER_STATE, number,
 		    "the authority has ordered this port: ask it to cancel");
 	if (entry->has_late_pin)
-		return validation_refuse_name(validation, 0,
-		    ERROR_CODE_ORDER_STATE, number,
-		    "a PIN that was issued after the order cannot stop it: use "
-		    "the link in your warning, or ask one of the carriers or "
-		    "the authority");
+		return validation_refuse_name(validation, 0, ERROR_CODE_ORDER_STATE, number,
+		    "a PIN that was issued after the order cannot stop it: use the link in your "
+		    "warning, or ask one of the carriers or the authority");
 	return OK;
 }
 
@@ -309,8 +283,7 @@ enum status
 orders_cancel_by_pin(struct validation *validation, struct port_order *order)
 {
 	const struct order_source source = orders_source(validation);
-	struct subject *own = arena_alloc(validation->arena,
-	    order->n_numbers * sizeof *own);
+	struct subject *own = arena_alloc(validation->arena, order->n_numbers * sizeof *own);
 	struct order_entry entry;
 	size_t n = 0;
 
@@ -319,18 +292,16 @@ orders_cancel_by_pin(struct validation *validation, struct port_order *order)
 		const struct owner owner = subject_owner(number, "", "");
 		if (!validation_has_pin(validation, owner_blob(&owner)))
 			continue;
-		enum status status = order_entry_load(&entry, &source,
-		    number.tn);
+		enum status status = order_entry_load(&entry, &source, number.tn);
 		if (status == OK)
-			status = check_pin_stops(validation, order, &entry,
-			    owner_blob(&owner));
+			status = check_pin_stops(validation, order, &entry, owner_blob(&owner));
 		if (status != OK && status != ERR_NOT_FOUND)
 			return status;
 		own[n++] = number;
 	}
 	if (n == 0)
-		return validation_refuse(validation, 0, ERROR_CODE_NO_ORDER,
-		    "%s", error_code_text(ERROR_CODE_NO_ORDER));
+		return validation_refuse(
+		    validation, 0, ERROR_CODE_NO_ORDER, "%s", error_code_text(ERROR_CODE_NO_ORDER));
 	return orders_take_out(validation, order, own, n, "");
 }
 
@@ -341,34 +312,30 @@ orders_proof(struct validation *validation, struct blob owner, struct blob from)
 {
 	if (validation_is_privileged(validation))
 		return ORDER_BY_AUTHORITY;
-	const struct pin_result *result = validation_pin_result(validation,
-	    owner);
+	const struct pin_result *result = validation_pin_result(validation, owner);
 	if (result != NULL)
-		return result->outcome == PIN_IS_CODE ? ORDER_BY_CODE :
-							ORDER_BY_PIN;
-	return validation_acts_for(validation, from) ? ORDER_BY_SUCCESSOR :
-						       ORDER_UNPROVEN;
+		return result->outcome == PIN_IS_CODE ? ORDER_BY_CODE : ORDER_BY_PIN;
+	return validation_acts_for(validation, from) ? ORDER_BY_SUCCESSOR : ORDER_UNPROVEN;
 }
 
 static bool
-displaces(const struct port_order *new, const struct port_order *old,
-    const struct order_entry *entry)
+displaces(
+    const struct port_order *new, const struct port_order *old, const struct order_entry *entry)
 {
 	enum order_strength strength = order_strength(new);
 
 	if (strength == STRENGTH_SUBSCRIBER && entry->has_late_pin)
 		strength = STRENGTH_HOLDER;
 	/* The losing carrier knows the PIN too, and could park an order. */
-	if (strength == STRENGTH_SUBSCRIBER &&
-	    (new->state == ORDER_COMPLETED || new->is_porting))
+	if (strength == STRENGTH_SUBSCRIBER && (new->state == ORDER_COMPLETED || new->is_porting))
 		return strength >= order_strength(old);
 	return strength > order_strength(old);
 }
 
 /* @param new needs only its losing carrier, its proof and its state. */
 static enum status
-supersede(struct conflict **list, struct validation *validation,
-    struct write_set_name *name, const struct port_order *new)
+supersede(struct conflict **list, struct validation *validation, struct write_set_name *name,
+    const struct port_order *new)
 {
 	const struct tn number = write_set_class(name)->tn;
 	struct order_entry entry;
@@ -377,10 +344,8 @@ supersede(struct conflict **list, struct validation *validation,
 	bool is_current;
 
 	/* one subscriber's code does not strengthen the other numbers */
-	own.ends_with_pin = new->proof == ORDER_BY_PIN ||
-	    name->code_maker == CODE_BY_SUBSCRIBER;
-	enum status status = conflict_find(&old, &entry, list, validation,
-	    number);
+	own.ends_with_pin = new->proof == ORDER_BY_PIN || name->code_maker == CODE_BY_SUBSCRIBER;
+	enum status status = conflict_find(&old, &entry, list, validation, number);
 	if (status == OK)
 		status = orders_is_same_carrier(&is_current, validation,
 		    blob_of_text(old->order.from), blob_of_text(new->from));
@@ -406,8 +371,7 @@ displace_nested(const struct ordered_walk *walk, struct write_set_name *number)
 	bool may_compete = true;
 
 	own.ends_with_pin = false;
-	enum status status = conflict_find(&old, &entry, walk->list,
-	    walk->validation, tn);
+	enum status status = conflict_find(&old, &entry, walk->list, walk->validation, tn);
 	if (status == OK && own.proof != ORDER_BY_AUTHORITY)
 		status = orders_is_same_carrier(&may_compete, walk->validation,
 		    blob_of_text(old->order.from), blob_of_text(own.from));
@@ -421,8 +385,8 @@ displace_nested(const struct ordered_walk *walk, struct write_set_name *number)
 
 /* As supersede, for the ordered numbers above and below a name. */
 static enum status
-supersede_nested(struct conflict **list, struct validation *validation,
-    struct write_set_name *name, const struct port_order *new)
+supersede_nested(struct conflict **list, struct validation *validation, struct write_set_name *name,
+    const struct port_order *new)
 {
 	return each_nested((struct ordered_walk){ .validation = validation,
 	    .name = name,
@@ -438,10 +402,9 @@ orders_supersede(struct validation *validation, const struct port_order *new)
 	struct write_set_name *name;
 
 	for (size_t i = 0; i < new->n_numbers; i++) {
-		const struct owner owner = subject_owner(new->numbers[i], "",
-		    "");
-		enum status status = write_set_get(&name,
-		    &validation->write_set, owner_blob(&owner));
+		const struct owner owner = subject_owner(new->numbers[i], "", "");
+		enum status status =
+		    write_set_get(&name, &validation->write_set, owner_blob(&owner));
 		if (status == OK)
 			status = supersede(&list, validation, name, new);
 		if (status == OK)
@@ -457,21 +420,19 @@ orders_supersede(struct validation *validation, const struct port_order *new)
 /* A port is an order that completes at once. So is a carrier's undo of one, but
  * it has no proof. */
 static enum status
-follow_port(struct conflict **list, struct validation *validation,
-    struct write_set_name *name)
+follow_port(struct conflict **list, struct validation *validation, struct write_set_name *name)
 {
 	struct port_order new = { .state = ORDER_COMPLETED };
 	struct holder before;
 	struct holder now;
 
-	enum status status = holder_find(&before, &validation->write_set, name,
-	    BEFORE);
+	enum status status = holder_find(&before, &validation->write_set, name, BEFORE);
 	if (status == OK)
 		status = holder_find(&now, &validation->write_set, name, NOW);
 	if (status == OK) /* an undo can return it to a former holder's aging */
 		status = aging_find_last(&now, validation, name);
-	if (status != OK || !ocn_is_valid(before.ocn) ||
-	    !ocn_is_valid(now.ocn) || holder_same(&before, &now))
+	if (status != OK || !ocn_is_valid(before.ocn) || !ocn_is_valid(now.ocn) ||
+	    holder_same(&before, &now))
 		return status;
 	ocn_copy(new.from, before.ocn);
 	if (name->is_ordered)
@@ -484,14 +445,12 @@ follow_port(struct conflict **list, struct validation *validation,
 
 /* lock=port stops every order but those of the holder and the authority. */
 static enum status
-follow_lock(struct conflict **list, struct validation *validation,
-    struct write_set_name *name)
+follow_lock(struct conflict **list, struct validation *validation, struct write_set_name *name)
 {
 	struct order_entry entry;
 	struct conflict *open;
 
-	enum status status = conflict_find(&open, &entry, list, validation,
-	    name->class.tn);
+	enum status status = conflict_find(&open, &entry, list, validation, name->class.tn);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
 	const enum order_strength strength = order_strength(&open->order);
@@ -505,15 +464,13 @@ follow_lock(struct conflict **list, struct validation *validation,
 
 /* The PIN of a number was replaced or removed. */
 static enum status
-follow_pin(struct conflict **list, struct validation *validation,
-    struct tn number)
+follow_pin(struct conflict **list, struct validation *validation, struct tn number)
 {
 	const enum role role = validation->request->actor.role;
 	struct order_entry entry;
 	struct conflict *open;
 
-	enum status status = conflict_find(&open, &entry, list, validation,
-	    number);
+	enum status status = conflict_find(&open, &entry, list, validation, number);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
 	if (open->order.ends_with_pin)
@@ -527,8 +484,8 @@ follow_pin(struct conflict **list, struct validation *validation,
 static bool
 has_other_pin(struct validation *validation, struct write_set_name *pin)
 {
-	const struct write_set_rrset
-	    *now = write_set_find(&validation->write_set, pin, TYPE_PIN_RECORD);
+	const struct write_set_rrset *now =
+	    write_set_find(&validation->write_set, pin, TYPE_PIN_RECORD);
 	struct blob before;
 
 	if (rrset_only(pin->before.rrsets, TYPE_PIN_RECORD, &before) != OK)
@@ -546,8 +503,7 @@ is_written_number(struct write_set_name *name)
 static bool
 gets_lock(struct write_set_name *name)
 {
-	return is_written_number(name) && !name->is_ordered &&
-	    lock_rule_adds(name, "port");
+	return is_written_number(name) && !name->is_ordered && lock_rule_adds(name, "port");
 }
 
 /* Whether a number may have changed its holder in a way that competes
@@ -559,18 +515,15 @@ may_be_ported(struct validation *validation, struct write_set_name *name)
 		return false;
 	if (name->is_ordered)
 		return true;
-	return !validation_is_privileged(validation) &&
-	    (name->is_reverted || gets_lock(name));
+	return !validation_is_privileged(validation) && (name->is_reverted || gets_lock(name));
 }
 
 /* Whether the name holds the PIN of a number, and that PIN changes. */
 static bool
-changes_pin(struct blob *number, struct validation *validation,
-    struct write_set_name *name)
+changes_pin(struct blob *number, struct validation *validation, struct write_set_name *name)
 {
 	return name->is_written && pin_number(number, name->owner) &&
-	    name_classify(*number).kind == NAME_NUMBER &&
-	    has_other_pin(validation, name);
+	    name_classify(*number).kind == NAME_NUMBER && has_other_pin(validation, name);
 }
 
 static bool
@@ -578,11 +531,10 @@ concerns_orders(struct validation *validation)
 {
 	struct blob number;
 
-	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
 		if (may_be_ported(validation, name) || gets_lock(name) ||
-		    is_new_use(validation, name) ||
-		    changes_pin(&number, validation, name))
+		    is_new_use(validation, name) || changes_pin(&number, validation, name))
 			return true;
 	}
 	return false;
@@ -617,9 +569,7 @@ orders_follow(struct validation *validation)
 	for (name = first; name != NULL && status == OK; name = name->next) {
 		if (is_new_use(validation, name))
 			status = each_nested((struct ordered_walk){
-			    .validation = validation,
-			    .name = name,
-			    .visit = refuse_nested });
+			    .validation = validation, .name = name, .visit = refuse_nested });
 		if (status == OK && gets_lock(name))
 			status = follow_lock(&locks, validation, name);
 	}
@@ -627,8 +577,7 @@ orders_follow(struct validation *validation)
 		status = conflicts_settle(locks, validation, "locked");
 	for (name = first; name != NULL && status == OK; name = name->next) {
 		if (changes_pin(&number, validation, name))
-			status = follow_pin(&pins, validation,
-			    name_classify(number).tn);
+			status = follow_pin(&pins, validation, name_classify(number).tn);
 	}
 	if (status == OK)
 		status = conflicts_settle(pins, validation, "pin-changed");

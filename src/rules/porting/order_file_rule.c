@@ -10,14 +10,12 @@
 
 /* Replace the record of a type at a name. Empty rdata clears the name. */
 static enum status
-put(struct validation *validation, struct owner owner, uint16_t type,
-    struct blob rdata)
+put(struct validation *validation, struct owner owner, uint16_t type, struct blob rdata)
 {
 	struct write_set *write_set = &validation->write_set;
 	struct write_set_name *name;
 
-	enum status status = write_set_get(&name, write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&name, write_set, owner_blob(&owner));
 	if (status != OK)
 		return status;
 	if (rdata.len == 0) {
@@ -26,14 +24,12 @@ put(struct validation *validation, struct owner owner, uint16_t type,
 	}
 	write_set_remove_type(write_set, name, type);
 	return write_set_put(write_set, name,
-	    &(struct record){
-		type, 0, arena_copy_blob(validation->arena, rdata) });
+	    &(struct record){ type, 0, arena_copy_blob(validation->arena, rdata) });
 }
 
 /* Write a file, and start its timer if its order is closed. */
 static enum status
-save(struct validation *validation, const struct action *id,
-    struct order_file *file)
+save(struct validation *validation, const struct action *id, struct order_file *file)
 {
 	const struct order_source source = orders_source(validation);
 	struct port_order open;
@@ -41,33 +37,29 @@ save(struct validation *validation, const struct action *id,
 	enum status status = order_load(&open, &source, id);
 	if (status == ERR_NOT_FOUND) {
 		if (file->erase_ms == 0)
-			file->erase_ms = validation->env->now_ms +
-			    (uint64_t)ORDER_FILE_DAYS * DAY_MS;
-		status = put(validation,
-		    order_timer_owner(order_erase_subtree, file->erase_ms, id),
+			file->erase_ms =
+			    validation->env->now_ms + (uint64_t)ORDER_FILE_DAYS * DAY_MS;
+		status = put(validation, order_timer_owner(order_erase_subtree, file->erase_ms, id),
 		    TYPE_ORDER_RECORD, blob_of_text("1"));
 	}
 	if (status != OK)
 		return status;
-	return put(validation, order_owner(order_file_subtree, id),
-	    TYPE_ORDER_RECORD, order_file_encode(validation->arena, file));
+	return put(validation, order_owner(order_file_subtree, id), TYPE_ORDER_RECORD,
+	    order_file_encode(validation->arena, file));
 }
 
 static enum status
-erase_if_due(struct validation *validation, const struct action *id,
-    const struct order_file *file)
+erase_if_due(struct validation *validation, const struct action *id, const struct order_file *file)
 {
 	const struct blob nothing = { .len = 0 };
 
 	if (file->erase_ms == 0 || file->erase_ms > validation->env->now_ms)
 		return OK;
 	enum status status = put(validation,
-	    order_timer_owner(order_erase_subtree, file->erase_ms, id),
-	    TYPE_ORDER_RECORD, nothing);
+	    order_timer_owner(order_erase_subtree, file->erase_ms, id), TYPE_ORDER_RECORD, nothing);
 	if (status != OK)
 		return status;
-	return put(validation, order_owner(order_file_subtree, id),
-	    TYPE_ORDER_RECORD, nothing);
+	return put(validation, order_owner(order_file_subtree, id), TYPE_ORDER_RECORD, nothing);
 }
 
 static enum status
@@ -86,13 +78,12 @@ file_command(struct validation *validation, const struct order_command *command)
 	/* otherwise another losing carrier could read the first order's file */
 	if (command->verb == VERB_ORDER && status == OK)
 		return validation_refuse(validation, 0, ERROR_CODE_ORDER_OPEN,
-		    "this action has made an order already: send the next one "
-		    "with an idempotency key of its own");
+		    "this action has made an order already: send the next one with an idempotency "
+		    "key of its own");
 	/* A full file must not fail a step. Keep the first and latest notes. */
 	if (has_text && file.n_notes == ORDER_NOTES_MAX) {
 		file.n_notes--;
-		memmove(&file.notes[1], &file.notes[2],
-		    (file.n_notes - 1) * sizeof file.notes[0]);
+		memmove(&file.notes[1], &file.notes[2], (file.n_notes - 1) * sizeof file.notes[0]);
 	}
 	if (has_text)
 		file.notes[file.n_notes++] = command->note;
@@ -105,8 +96,8 @@ file_command(struct validation *validation, const struct order_command *command)
 	if (!has_text)
 		return OK;
 	file.from = blob_of_text(order->from);
-	status = put(validation, order_owner(order_file_subtree, &order->id),
-	    TYPE_ACCOUNT_RECORD, blob_of_text(order->to));
+	status = put(validation, order_owner(order_file_subtree, &order->id), TYPE_ACCOUNT_RECORD,
+	    blob_of_text(order->to));
 	return status == OK ? save(validation, &order->id, &file) : status;
 }
 

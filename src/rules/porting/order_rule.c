@@ -23,8 +23,7 @@ enum { HOUR_MS = 3600 * 1000 };
 /* --- the names of an order */
 
 static enum status
-name_at(struct write_set_name **out, struct validation *validation,
-    struct subject subject)
+name_at(struct write_set_name **out, struct validation *validation, struct subject subject)
 {
 	const struct owner owner = subject_owner(subject, "", "");
 
@@ -33,11 +32,9 @@ name_at(struct write_set_name **out, struct validation *validation,
 
 /* Find the holder of a name, or its last one while it ages. */
 static enum status
-find_loser(struct holder *out, struct validation *validation,
-    struct write_set_name *name)
+find_loser(struct holder *out, struct validation *validation, struct write_set_name *name)
 {
-	enum status status = holder_find(out, &validation->write_set, name,
-	    BEFORE);
+	enum status status = holder_find(out, &validation->write_set, name, BEFORE);
 
 	return status == OK ? aging_find_last(out, validation, name) : status;
 }
@@ -48,21 +45,20 @@ find_loser(struct holder *out, struct validation *validation,
 static enum status
 finish(struct validation *validation, apply_fn *apply)
 {
-	struct request *rest = arena_copy(validation->arena,
-	    validation->request, sizeof *rest);
+	struct request *rest = arena_copy(validation->arena, validation->request, sizeof *rest);
 
 	rest->n_changes = 0;
 	validation->request = rest;
-	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next)
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next)
 		name->change = 0;
 	return apply(validation);
 }
 
 /* Give an order a state, and finish the request. */
 static enum status
-finish_in(struct validation *validation, struct port_order *order,
-    enum order_state state, const char *reason, apply_fn *apply)
+finish_in(struct validation *validation, struct port_order *order, enum order_state state,
+    const char *reason, apply_fn *apply)
 {
 	enum status status = orders_enter(validation, order, state, reason);
 
@@ -72,13 +68,11 @@ finish_in(struct validation *validation, struct port_order *order,
 /* Complete an order, or fail it if the rules refuse its port. The request must
  * not have written anything yet. */
 static enum status
-complete(struct validation *validation, struct port_order *order,
-    apply_fn *apply)
+complete(struct validation *validation, struct port_order *order, apply_fn *apply)
 {
 	struct outcome refusal;
 
-	enum status status = stored_port_run(&refusal, validation, order,
-	    apply);
+	enum status status = stored_port_run(&refusal, validation, order, apply);
 	if (status == ERR_TOO_LONG) {
 		order->is_porting = true;
 		status = orders_save(validation, order);
@@ -89,12 +83,10 @@ complete(struct validation *validation, struct port_order *order,
 		 * gaining carrier. */
 		if (!validation_is_privileged(validation) &&
 		    !blob_is(validation_ocn(validation), order->to))
-			reason_set(&refusal.reason, "%s",
-			    error_code_text(refusal.error_code));
-		validation_warn_refusal(validation, WARNING_CODE_PORT_FAILED,
-		    &refusal);
-		return finish_in(validation, order, ORDER_FAILED,
-		    error_code_id(refusal.error_code), apply);
+			reason_set(&refusal.reason, "%s", error_code_text(refusal.error_code));
+		validation_warn_refusal(validation, WARNING_CODE_PORT_FAILED, &refusal);
+		return finish_in(
+		    validation, order, ORDER_FAILED, error_code_id(refusal.error_code), apply);
 	}
 	return status;
 }
@@ -102,8 +94,7 @@ complete(struct validation *validation, struct port_order *order,
 static bool
 is_ready(const struct validation *validation, const struct port_order *order)
 {
-	return order->proof != ORDER_UNPROVEN &&
-	    (!order->is_manual || order->is_porting) &&
+	return order->proof != ORDER_UNPROVEN && (!order->is_manual || order->is_porting) &&
 	    order->due_ms <= validation->env->now_ms;
 }
 
@@ -111,38 +102,35 @@ is_ready(const struct validation *validation, const struct port_order *order)
 
 /* Refuse an order of a block or of an extension. */
 static enum status
-check_portable(struct validation *validation, struct write_set_name *name,
-    const struct holder *holder)
+check_portable(
+    struct validation *validation, struct write_set_name *name, const struct holder *holder)
 {
 	enum numbering_kind kind = NUMBERING_NONE;
 
 	if (holder->by != NULL)
 		kind = numbering_of(holder->by, BEFORE).kind;
-	if (kind == NUMBERING_EXTENSION ||
-	    (kind == NUMBERING_ASSIGNMENT && !holder->is_own))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_OVERLAP, name->owner,
-		    "it is an extension: order the number that it extends");
+	if (kind == NUMBERING_EXTENSION || (kind == NUMBERING_ASSIGNMENT && !holder->is_own))
+		return validation_refuse_name(validation, name->change, ERROR_CODE_OVERLAP,
+		    name->owner, "it is an extension: order the number that it extends");
 	if (write_set_class(name)->kind == NAME_BLOCK)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_INVALID_VALUE, name->owner,
-		    "a block is not ported: order its numbers, or ask the "
-		    "authority to transfer it");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_INVALID_VALUE,
+		    name->owner,
+		    "a block is not ported: order its numbers, or ask the authority to transfer "
+		    "it");
 	return OK;
 }
 
 /* Add a name to a new order. @param at index of its change. */
 static enum status
-add_number(struct port_order *order, struct validation *validation, size_t at,
-    struct blob to)
+add_number(struct port_order *order, struct validation *validation, size_t at, struct blob to)
 {
 	struct write_set_name *name;
 	enum error_code code = ERROR_CODE_NOT_HOLDER;
 	const char *error = NULL;
 	struct holder holder;
 
-	enum status status = write_set_get(&name, &validation->write_set,
-	    validation->request->changes[at].owner);
+	enum status status =
+	    write_set_get(&name, &validation->write_set, validation->request->changes[at].owner);
 	if (status == OK)
 		status = find_loser(&holder, validation, name);
 	if (status != OK)
@@ -150,12 +138,10 @@ add_number(struct port_order *order, struct validation *validation, size_t at,
 	name->change = at;
 	if ((status = check_portable(validation, name, &holder)) != OK)
 		return status;
-	const enum order_proof proof = orders_proof(validation, name->owner,
-	    holder.ocn);
+	const enum order_proof proof = orders_proof(validation, name->owner, holder.ocn);
 	if (holder.ages && (proof == ORDER_UNPROVEN || holder.ocn.len == 0))
 		return aging_refuse(validation, at, name->owner);
-	if (order->n_numbers == 0 && ocn_is_valid(holder.ocn) &&
-	    ocn_is_valid(to)) {
+	if (order->n_numbers == 0 && ocn_is_valid(holder.ocn) && ocn_is_valid(to)) {
 		ocn_copy(order->from, holder.ocn);
 		ocn_copy(order->to, to);
 		order->proof = proof;
@@ -164,29 +150,24 @@ add_number(struct port_order *order, struct validation *validation, size_t at,
 		code = ERROR_CODE_NOT_ALLOCATED;
 		error = "nobody holds it, so there is nothing to port";
 	} else if (!ocn_is_valid(to) || !blob_is(to, order->to) ||
-	    (proof != ORDER_BY_AUTHORITY &&
-		!validation_acts_for(validation, to))) {
+	    (proof != ORDER_BY_AUTHORITY && !validation_acts_for(validation, to))) {
 		code = ERROR_CODE_FOREIGN_OCN;
 		error = "its ocn= must be that of the gaining carrier";
 	} else if (blob_equal(holder.ocn, to)) {
 		code = ERROR_CODE_IN_USE;
 		error = "the gaining carrier holds it already";
 	} else if (!blob_is(holder.ocn, order->from)) {
-		error = "it has another holder: an order moves the numbers of "
-			"one carrier";
+		error = "it has another holder: an order moves the numbers of one carrier";
 	} else if (proof != order->proof) {
-		error = "the numbers of an order all have a PIN, or all a port "
-			"code, or none has";
-	} else if (proof == ORDER_BY_AUTHORITY && !name->is_holder_known &&
-	    !validation->forces) {
+		error = "the numbers of an order all have a PIN, or all a port code, or none has";
+	} else if (proof == ORDER_BY_AUTHORITY && !name->is_holder_known && !validation->forces) {
 		error = "name its holder in the prerequisite _has";
 	} else if (order->n_numbers == ORDER_NUMBERS_MAX) {
 		code = ERROR_CODE_TOO_LARGE;
 		error = "an order has at most 1000 numbers";
 	}
 	if (error != NULL)
-		return validation_refuse_name(validation, at, code, name->owner,
-		    "%s", error);
+		return validation_refuse_name(validation, at, code, name->owner, "%s", error);
 	if (!name->is_in_order)
 		order->numbers[order->n_numbers++] = subject_of(name->owner);
 	name->is_in_order = true;
@@ -201,21 +182,18 @@ read_numbers(struct port_order *order, struct validation *validation)
 	enum status status = OK;
 	struct blob to;
 
-	order->numbers = arena_alloc(validation->arena,
-	    request->n_changes * sizeof *order->numbers);
+	order->numbers =
+	    arena_alloc(validation->arena, request->n_changes * sizeof *order->numbers);
 	for (size_t i = 0; i < request->n_changes && status == OK; i++) {
 		const struct request_rr *rr = &request->changes[i];
 		const enum name_kind kind = name_classify(rr->owner).kind;
-		if ((kind == NAME_NUMBER || kind == NAME_BLOCK) &&
-		    rr->type == TYPE_TXT && rr->rclass == CLASS_IN &&
-		    attribute_is(rr->rdata, ATTRIBUTE_OCN, &to))
+		if ((kind == NAME_NUMBER || kind == NAME_BLOCK) && rr->type == TYPE_TXT &&
+		    rr->rclass == CLASS_IN && attribute_is(rr->rdata, ATTRIBUTE_OCN, &to))
 			status = add_number(order, validation, i, to);
 	}
 	if (status == OK && order->n_numbers == 0)
-		return validation_refuse(validation, 0,
-		    ERROR_CODE_INVALID_VALUE,
-		    "an order adds the gaining carrier's ocn= to each of its "
-		    "numbers");
+		return validation_refuse(validation, 0, ERROR_CODE_INVALID_VALUE,
+		    "an order adds the gaining carrier's ocn= to each of its numbers");
 	return status == OK ? stored_port_check_changes(validation) : status;
 }
 
@@ -242,8 +220,7 @@ claim(struct port_order *order, unsigned *hours, struct validation *validation,
 
 /* Refuse an order whose port would be refused now, and pass its warnings on. */
 static enum status
-check_port(struct validation *validation, struct port_order *order,
-    apply_fn *apply)
+check_port(struct validation *validation, struct port_order *order, apply_fn *apply)
 {
 	struct outcome *out = validation->out;
 	struct write_set_name *name;
@@ -251,15 +228,12 @@ check_port(struct validation *validation, struct port_order *order,
 	struct outcome checked;
 
 	order->ends_with_pin = order->proof == ORDER_BY_PIN;
-	for (size_t i = 0;
-	     i < order->n_numbers && order->proof == ORDER_BY_CODE; i++) {
-		if ((status = name_at(&name, validation, order->numbers[i])) !=
-		    OK)
+	for (size_t i = 0; i < order->n_numbers && order->proof == ORDER_BY_CODE; i++) {
+		if ((status = name_at(&name, validation, order->numbers[i])) != OK)
 			return status;
 		order->ends_with_pin |= name->code_maker == CODE_BY_SUBSCRIBER;
 	}
-	status = stored_port_check(&checked, validation, *order,
-	    validation->request, apply);
+	status = stored_port_check(&checked, validation, *order, validation->request, apply);
 	if (status == ERR_REFUSED) {
 		*out = checked;
 		return status;
@@ -275,23 +249,18 @@ enum { DUE_LATE_MINUTES = 5 };
 static enum status
 check_due(struct validation *validation, const struct port_order *order)
 {
-	const uint64_t last_ms = order->created_ms +
-	    (uint64_t)ORDER_DUE_DAYS * DAY_MS;
+	const uint64_t last_ms = order->created_ms + (uint64_t)ORDER_DUE_DAYS * DAY_MS;
 	char text[TIME_TEXT];
 
 	/* A mistyped day or zone must not port at once. */
-	if (order->due_ms != 0 &&
-	    order->due_ms + DUE_LATE_MINUTES * 60 * 1000 < order->created_ms)
-		return validation_refuse(validation, 0,
-		    ERROR_CODE_INVALID_VALUE,
-		    "the due time %s is in the past: correct it, or "
-		    "leave it out",
+	if (order->due_ms != 0 && order->due_ms + DUE_LATE_MINUTES * 60 * 1000 < order->created_ms)
+		return validation_refuse(validation, 0, ERROR_CODE_INVALID_VALUE,
+		    "the due time %s is in the past: correct it, or leave it out",
 		    time_format(text, order->due_ms));
 	if (order->due_ms <= last_ms)
 		return OK;
 	return validation_refuse(validation, 0, ERROR_CODE_INVALID_VALUE,
-	    "an order is due at most %d days after it was made: choose a time "
-	    "until %s",
+	    "an order is due at most %d days after it was made: choose a time until %s",
 	    ORDER_DUE_DAYS, time_format(text, last_ms));
 }
 
@@ -306,8 +275,8 @@ check_id(struct validation *validation, const struct action *id)
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
 	return validation_refuse(validation, 0, ERROR_CODE_ORDER_OPEN,
-	    "this action has an open order already: send the next one as a "
-	    "new request, with an idempotency key of its own");
+	    "this action has an open order already: send the next one as a new request, with an "
+	    "idempotency key of its own");
 }
 
 /* Only a port can wait: a renaming has no order that could be stored. */
@@ -318,14 +287,13 @@ check_scheduled(struct validation *validation, const struct port_order *order)
 	enum status status = OK;
 
 	if (order->proof == ORDER_BY_AUTHORITY)
-		status = holder_is_successor(&is_renaming,
-		    &validation->write_set, blob_of_text(order->from),
-		    blob_of_text(order->to));
+		status = holder_is_successor(&is_renaming, &validation->write_set,
+		    blob_of_text(order->from), blob_of_text(order->to));
 	if (status != OK || !is_renaming)
 		return status;
 	return validation_refuse(validation, 0, ERROR_CODE_INVALID_VALUE,
-	    "a move between merged carriers is a renaming, which takes effect "
-	    "at once: leave out the due time and the activation");
+	    "a move between merged carriers is a renaming, which takes effect at once: leave out "
+	    "the due time and the activation");
 }
 
 static enum status
@@ -346,12 +314,10 @@ create(struct validation *validation, struct port_order *order, apply_fn *apply)
 	const bool is_pending = order->proof == ORDER_UNPROVEN;
 	order->confirmed_ms = is_pending ? 0 : order->created_ms;
 	if (is_ready(validation, order) && !validation->needs_parts) {
-		validation->order = arena_copy(validation->arena, order,
-		    sizeof *order);
+		validation->order = arena_copy(validation->arena, order, sizeof *order);
 		return apply(validation);
 	}
-	const struct request port = stored_port_request(order,
-	    validation->request);
+	const struct request port = stored_port_request(order, validation->request);
 	order->size = order->n_numbers;
 	status = check_scheduled(validation, order);
 	if (status == OK)
@@ -376,15 +342,15 @@ create(struct validation *validation, struct port_order *order, apply_fn *apply)
 		return status;
 	if (is_pending && hours > 0 && !is_declined)
 		order->consent_ms = book.uptime_ms + (uint64_t)hours * HOUR_MS;
-	return finish_in(validation, order,
-	    is_pending ? ORDER_PENDING : ORDER_CONFIRMED, "", apply);
+	return finish_in(
+	    validation, order, is_pending ? ORDER_PENDING : ORDER_CONFIRMED, "", apply);
 }
 
 /* --- timers */
 
 static enum status
-confirm(struct validation *validation, struct port_order *order,
-    enum order_proof proof, apply_fn *apply)
+confirm(struct validation *validation, struct port_order *order, enum order_proof proof,
+    apply_fn *apply)
 {
 	order->proof = proof;
 	order->confirmed_ms = validation->env->now_ms;
@@ -398,14 +364,12 @@ confirm(struct validation *validation, struct port_order *order,
 /* Find out whether a lock or a freeze keeps silence from confirming an order. A
  * frozen carrier cannot object. */
 static enum status
-find_lock(bool *out, struct validation *validation, struct port_order order,
-    apply_fn *apply)
+find_lock(bool *out, struct validation *validation, struct port_order order, apply_fn *apply)
 {
 	struct outcome checked;
 
 	order.proof = ORDER_BY_TIMER;
-	enum status status = stored_port_check(&checked, validation, order,
-	    NULL, apply);
+	enum status status = stored_port_check(&checked, validation, order, NULL, apply);
 	*out = status == ERR_REFUSED && checked.error_code == ERROR_CODE_LOCKED;
 	return status == ERR_REFUSED ? OK : status;
 }
@@ -424,14 +388,12 @@ tick(struct validation *validation, struct port_order *order, apply_fn *apply)
 		return is_ready(validation, order) ?
 		    complete(validation, order, apply) :
 		    finish_in(validation, order, ORDER_EXPIRED, "", apply);
-	if (order == NULL || order->state != ORDER_PENDING ||
-	    order->consent_ms == 0 || order->consent_ms > book.uptime_ms) {
+	if (order == NULL || order->state != ORDER_PENDING || order->consent_ms == 0 ||
+	    order->consent_ms > book.uptime_ms) {
 		status = orders_save_book(validation, &book);
-	} else if ((status = find_lock(&is_locked, validation, *order,
-			apply)) == OK) {
+	} else if ((status = find_lock(&is_locked, validation, *order, apply)) == OK) {
 		if (!is_locked)
-			return confirm(validation, order, ORDER_BY_TIMER,
-			    apply);
+			return confirm(validation, order, ORDER_BY_TIMER, apply);
 		order->consent_ms = book.uptime_ms + HOUR_MS;
 		status = orders_save(validation, order);
 	}
@@ -442,72 +404,60 @@ tick(struct validation *validation, struct port_order *order, apply_fn *apply)
 
 /* @return also ERR_NOT_FOUND. */
 static enum status
-find_order(struct port_order *out, struct validation *validation,
-    const struct order_command *command)
+find_order(
+    struct port_order *out, struct validation *validation, const struct order_command *command)
 {
 	const struct order_source source = orders_source(validation);
 	struct write_set_name *name;
 
 	if (command->number.len == 0)
-		return command->has_id ?
-		    order_load(out, &source, &command->given.id) :
-		    ERR_NOT_FOUND;
-	enum status status = write_set_get(&name, &validation->write_set,
-	    command->number);
+		return command->has_id ? order_load(out, &source, &command->given.id) :
+					 ERR_NOT_FOUND;
+	enum status status = write_set_get(&name, &validation->write_set, command->number);
 	if (status == OK)
 		status = orders_find(out, validation, name);
-	return status == OK && command->has_id &&
-		!action_equal(&out->id, &command->given.id) ?
+	return status == OK && command->has_id && !action_equal(&out->id, &command->given.id) ?
 	    ERR_NOT_FOUND :
 	    status;
 }
 
 /* @return also ERR_NOT_FOUND: the client may not know of the order. */
 static enum status
-permit_step(struct validation *validation, const struct port_order *order,
-    enum order_verb verb)
+permit_step(struct validation *validation, const struct port_order *order, enum order_verb verb)
 {
 	const bool is_answer = verb == VERB_APPROVE || verb == VERB_REJECT;
-	const bool gains = validation_acts_for(validation,
-	    blob_of_text(order->to));
-	const bool loses = validation_acts_for(validation,
-	    blob_of_text(order->from));
+	const bool gains = validation_acts_for(validation, blob_of_text(order->to));
+	const bool loses = validation_acts_for(validation, blob_of_text(order->from));
 
-	if (validation->request->actor.role == ROLE_CARRIER &&
-	    !(is_answer ? loses : gains))
+	if (validation->request->actor.role == ROLE_CARRIER && !(is_answer ? loses : gains))
 		return !gains && !loses ?
 		    ERR_NOT_FOUND :
-		    validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
-			"%s",
-			is_answer ? "only the losing carrier approves or "
-				    "rejects an order" :
-				    "only the gaining carrier cancels, "
-				    "postpones or activates an order");
+		    validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED, "%s",
+			is_answer ?
+			    "only the losing carrier approves or rejects an order" :
+			    "only the gaining carrier cancels, postpones or activates an order");
 	if (order->is_porting && verb != VERB_CANCEL)
 		return orders_refuse_porting(validation);
 	if (is_answer && order->state != ORDER_PENDING)
-		return validation_refuse(validation, 0, ERROR_CODE_ORDER_STATE,
-		    "the order is confirmed already");
+		return validation_refuse(
+		    validation, 0, ERROR_CODE_ORDER_STATE, "the order is confirmed already");
 	return OK;
 }
 
 static enum status
-postpone(struct validation *validation, struct port_order *order,
-    uint64_t due_ms, apply_fn *apply)
+postpone(struct validation *validation, struct port_order *order, uint64_t due_ms, apply_fn *apply)
 {
 	const uint64_t now_ms = validation->env->now_ms;
 	const uint64_t old_ms = order->due_ms > now_ms ? order->due_ms : now_ms;
 	char text[TIME_TEXT];
 
 	if (due_ms <= old_ms)
-		return validation_refuse(validation, 0,
-		    ERROR_CODE_INVALID_VALUE,
+		return validation_refuse(validation, 0, ERROR_CODE_INVALID_VALUE,
 		    "an order is only postponed: choose a time after %s",
 		    time_format(text, old_ms));
 	if (order->n_postponed >= ORDER_POSTPONEMENTS_MAX)
 		return validation_refuse(validation, 0, ERROR_CODE_ORDER_STATE,
-		    "the order was postponed %d times already: keep its due "
-		    "time, or cancel it",
+		    "the order was postponed %d times already: keep its due time, or cancel it",
 		    ORDER_POSTPONEMENTS_MAX);
 	order->n_postponed++;
 	order->due_ms = due_ms;
@@ -519,45 +469,38 @@ postpone(struct validation *validation, struct port_order *order,
 }
 
 static enum status
-activate(struct validation *validation, struct port_order *order,
-    apply_fn *apply)
+activate(struct validation *validation, struct port_order *order, apply_fn *apply)
 {
 	char text[TIME_TEXT];
 
 	if (order->state != ORDER_CONFIRMED || !order->is_manual)
-		return validation_refuse(validation, 0, ERROR_CODE_ORDER_STATE,
-		    "%s",
-		    order->is_manual ?
-			"the order is not confirmed yet" :
-			"the order is automatic: the registry activates it");
+		return validation_refuse(validation, 0, ERROR_CODE_ORDER_STATE, "%s",
+		    order->is_manual ? "the order is not confirmed yet" :
+				       "the order is automatic: the registry activates it");
 	if (order->due_ms > validation->env->now_ms)
 		return validation_refuse(validation, 0, ERROR_CODE_ORDER_STATE,
-		    "the order is not due until %s",
-		    time_format(text, order->due_ms));
+		    "the order is not due until %s", time_format(text, order->due_ms));
 	return complete(validation, order, apply);
 }
 
 static enum status
-take_step(struct validation *validation, struct order_command *command,
-    apply_fn *apply)
+take_step(struct validation *validation, struct order_command *command, apply_fn *apply)
 {
 	struct port_order order;
 
 	enum status status = find_order(&order, validation, command);
 	/* Otherwise orders could use up the quota of those who answer them. */
 	if (status == OK) {
-		const struct request port = stored_port_request(&order,
-		    validation->request);
+		const struct request port = stored_port_request(&order, validation->request);
 		validation->out->account = account_of_request(&port);
 	}
-	if (command->verb == VERB_TICK &&
-	    (status == OK || status == ERR_NOT_FOUND))
+	if (command->verb == VERB_TICK && (status == OK || status == ERR_NOT_FOUND))
 		return tick(validation, status == OK ? &order : NULL, apply);
 	if (status == OK)
 		status = permit_step(validation, &order, command->verb);
 	if (status == ERR_NOT_FOUND)
-		return validation_refuse(validation, 0, ERROR_CODE_NO_ORDER,
-		    "%s", error_code_text(ERROR_CODE_NO_ORDER));
+		return validation_refuse(
+		    validation, 0, ERROR_CODE_NO_ORDER, "%s", error_code_text(ERROR_CODE_NO_ORDER));
 	if (status != OK)
 		return status;
 	command->given.id = order.id;
@@ -567,20 +510,16 @@ take_step(struct validation *validation, struct order_command *command,
 	case VERB_APPROVE:
 		return confirm(validation, &order, ORDER_BY_APPROVAL, apply);
 	case VERB_REJECT:
-		return finish_in(validation, &order, ORDER_REJECTED,
-		    command->reason, apply);
+		return finish_in(validation, &order, ORDER_REJECTED, command->reason, apply);
 	case VERB_CANCEL:
 		if (validation->request->channel == CHANNEL_BOOTSTRAP)
-			return finish_in(validation, &order, ORDER_CANCELLED,
-			    "restored", apply);
+			return finish_in(validation, &order, ORDER_CANCELLED, "restored", apply);
 		if (!subscriber_rule_is_subscriber(validation))
-			return finish_in(validation, &order, ORDER_CANCELLED,
-			    "", apply);
+			return finish_in(validation, &order, ORDER_CANCELLED, "", apply);
 		status = orders_cancel_by_pin(validation, &order);
 		return status == OK ? finish(validation, apply) : status;
 	case VERB_POSTPONE:
-		return postpone(validation, &order, command->given.due_ms,
-		    apply);
+		return postpone(validation, &order, command->given.due_ms, apply);
 	default:
 		return activate(validation, &order, apply);
 	}
@@ -603,15 +542,11 @@ order_rule_apply(struct validation *validation, apply_fn *apply)
 	if (subscriber_rule_is_subscriber(validation))
 		status = subscriber_rule_permit(validation);
 	else if (validation->may > KEY_MAY_PORT)
-		return validation_refuse(validation, 0,
-		    ERROR_CODE_NOT_AUTHORISED,
-		    "this key changes numbers; it may not port them or act on "
-		    "orders");
-	else if (command.verb == VERB_TICK &&
-	    request->actor.role != ROLE_REGISTRAR)
-		return validation_refuse(validation, 0,
-		    ERROR_CODE_NOT_AUTHORISED,
-		    "only the registry runs the timers");
+		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+		    "this key changes numbers; it may not port them or act on orders");
+	else if (command.verb == VERB_TICK && request->actor.role != ROLE_REGISTRAR)
+		return validation_refuse(
+		    validation, 0, ERROR_CODE_NOT_AUTHORISED, "only the registry runs the timers");
 	if (status != OK)
 		return status;
 	validation->command = &command;

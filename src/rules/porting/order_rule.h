@@ -24,7 +24,6 @@ typedef enum status apply_fn(struct validation *validation);
  * and finish the validation.
  * @return see validation.h.
  */
-MUST_CHECK enum status order_rule_apply(struct validation *validation,
-    apply_fn *apply);
+MUST_CHECK enum status order_rule_apply(struct validation *validation, apply_fn *apply);
 
 #endif

@@ -21,8 +21,8 @@ orders_number_of(struct blob owner)
 {
 	switch (name_classify(owner).kind) {
 	case NAME_WHOIS_NUMBER:
-		return (struct blob){ owner.data + whois_subtree.len,
-			owner.len - whois_subtree.len };
+		return (
+		    struct blob){ owner.data + whois_subtree.len, owner.len - whois_subtree.len };
 	case NAME_PIN:
 	case NAME_PORT:
 		return owner_parent(owner);
@@ -34,8 +34,7 @@ orders_number_of(struct blob owner)
 /* Group the changes by number, and leave out all others.
  * @return an array that parallels `numbers`. */
 static struct number_values *
-group(struct arena *arena, const struct request *port,
-    const struct subject *numbers, size_t n)
+group(struct arena *arena, const struct request *port, const struct subject *numbers, size_t n)
 {
 	struct number_values *groups = arena_alloc(arena, n * sizeof *groups);
 	size_t at = 0; /* the changes mostly follow the order of the numbers */
@@ -43,8 +42,7 @@ group(struct arena *arena, const struct request *port,
 	for (size_t i = port->n_changes; i-- > 0;) {
 		const struct request_rr *rr = &port->changes[i];
 		const enum name_kind kind = name_classify(rr->owner).kind;
-		const struct name_class number =
-		    name_classify(orders_number_of(rr->owner));
+		const struct name_class number = name_classify(orders_number_of(rr->owner));
 		size_t k = 0;
 		if (kind == NAME_PORT || number.kind != NAME_NUMBER)
 			continue;
@@ -52,8 +50,7 @@ group(struct arena *arena, const struct request *port,
 			at = (at + n - 1) % n;
 		if (k == n)
 			continue;
-		struct value **list = kind == NAME_PIN ? &groups[at].pins :
-							 &groups[at].values;
+		struct value **list = kind == NAME_PIN ? &groups[at].pins : &groups[at].values;
 		const struct value value = { *list, *rr };
 		*list = arena_copy(arena, &value, sizeof value);
 	}
@@ -66,8 +63,7 @@ are_same(const struct value *a, const struct value *b)
 	for (; a != NULL && b != NULL; a = a->next, b = b->next) {
 		if (owner_scope(a->rr.owner) != owner_scope(b->rr.owner) ||
 		    a->rr.type != b->rr.type || a->rr.rclass != b->rr.rclass ||
-		    a->rr.ttl != b->rr.ttl ||
-		    !blob_equal(a->rr.rdata, b->rr.rdata))
+		    a->rr.ttl != b->rr.ttl || !blob_equal(a->rr.rdata, b->rr.rdata))
 			return false;
 	}
 	return a == b;
@@ -83,13 +79,10 @@ append(struct request_rr *changes, size_t n, const struct value *list)
 }
 
 void
-orders_pack_values(struct request *port, struct arena *arena,
-    const struct port_order *order)
+orders_pack_values(struct request *port, struct arena *arena, const struct port_order *order)
 {
-	const struct number_values *groups = group(arena, port, order->numbers,
-	    order->n_numbers);
-	struct request_rr *changes = arena_alloc(arena,
-	    port->n_changes * sizeof *changes);
+	const struct number_values *groups = group(arena, port, order->numbers, order->n_numbers);
+	struct request_rr *changes = arena_alloc(arena, port->n_changes * sizeof *changes);
 	size_t n = 0;
 
 	for (size_t i = 0; i < order->n_numbers; i++) {
@@ -103,12 +96,11 @@ orders_pack_values(struct request *port, struct arena *arena,
 
 /* Append the changes of another number as those of this one. */
 static size_t
-append_as(struct request_rr *changes, size_t n, const struct value *list,
-    struct arena *arena, struct subject number)
+append_as(struct request_rr *changes, size_t n, const struct value *list, struct arena *arena,
+    struct subject number)
 {
 	const struct owner public = subject_owner(number, "", "");
-	const struct owner owner = owner_join(whois_subtree,
-	    owner_blob(&public));
+	const struct owner owner = owner_join(whois_subtree, owner_blob(&public));
 	const struct blob whois = arena_copy_blob(arena, owner_blob(&owner));
 
 	for (; list != NULL; list = list->next, n++) {
@@ -121,8 +113,7 @@ append_as(struct request_rr *changes, size_t n, const struct value *list,
 }
 
 bool
-orders_unpack_values(struct request *port, struct arena *arena,
-    const struct port_order *order)
+orders_unpack_values(struct request *port, struct arena *arena, const struct port_order *order)
 {
 	size_t n_shared = 0;
 	size_t n_copies = 0;
@@ -132,22 +123,20 @@ orders_unpack_values(struct request *port, struct arena *arena,
 		return false;
 	const struct subject first = subject_at(port->changes[0].owner);
 	const struct value *shared = group(arena, port, &first, 1)->values;
-	const struct number_values *groups = group(arena, port, order->numbers,
-	    order->n_numbers);
+	const struct number_values *groups = group(arena, port, order->numbers, order->n_numbers);
 	for (const struct value *one = shared; one != NULL; one = one->next)
 		n_shared++;
 	for (size_t i = 0; i < order->n_numbers; i++)
 		n_copies += groups[i].values == NULL ? n_shared : 0;
 	if (n_shared == 0 || port->n_changes + n_copies > REQUEST_RRS_MAX)
 		return false;
-	struct request_rr *changes = arena_alloc(arena,
-	    (port->n_changes + n_copies) * sizeof *changes);
+	struct request_rr *changes =
+	    arena_alloc(arena, (port->n_changes + n_copies) * sizeof *changes);
 	for (size_t i = 0; i < order->n_numbers; i++) {
 		if (groups[i].values != NULL)
 			n = append(changes, n, groups[i].values);
 		else
-			n = append_as(changes, n, shared, arena,
-			    order->numbers[i]);
+			n = append_as(changes, n, shared, arena, order->numbers[i]);
 		n = append(changes, n, groups[i].pins);
 	}
 	port->changes = changes;

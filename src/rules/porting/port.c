@@ -39,8 +39,7 @@ is_losers_value(uint16_t type, struct blob rdata)
 static bool
 ends_at_transfer(uint16_t type, struct blob rdata)
 {
-	return type != TYPE_NUMBERING &&
-	    !attribute_record_has(type, rdata, ANNOTATION);
+	return type != TYPE_NUMBERING && !attribute_record_has(type, rdata, ANNOTATION);
 }
 
 /* Remove records, except those that the request added. */
@@ -49,11 +48,9 @@ drop_old(struct validation *validation, struct write_set_name *name,
     bool (*ends)(uint16_t type, struct blob rdata))
 {
 	write_set_decode(&validation->write_set, name);
-	for (struct write_set_rrset *set = name->sets, *next; set != NULL;
-	     set = next) {
+	for (struct write_set_rrset *set = name->sets, *next; set != NULL; set = next) {
 		next = set->next; /* unlinking its last record drops set */
-		for (struct write_set_record **at = &set->records;
-		     *at != NULL;) {
+		for (struct write_set_record **at = &set->records; *at != NULL;) {
 			if (!(*at)->is_added && ends(set->type, (*at)->rdata))
 				write_set_unlink(name, set, at);
 			else
@@ -84,8 +81,8 @@ drop_whois(struct validation *validation, struct blob number)
 	const struct owner owner = owner_join(whois_subtree, number);
 	struct write_set_name *whois;
 
-	const enum status status = write_set_get(&whois, &validation->write_set,
-	    owner_blob(&owner));
+	const enum status status =
+	    write_set_get(&whois, &validation->write_set, owner_blob(&owner));
 	if (status == OK) {
 		write_set_clear(&validation->write_set, whois);
 		whois->is_replaced = true;
@@ -95,8 +92,8 @@ drop_whois(struct validation *validation, struct blob number)
 
 /* @param number the name itself, or the number that it extends. */
 static enum status
-drop_values(struct validation *validation, struct write_set_name *name,
-    struct write_set_name *number)
+drop_values(
+    struct validation *validation, struct write_set_name *name, struct write_set_name *number)
 {
 	enum status status = OK;
 	struct blob ocn;
@@ -106,8 +103,8 @@ drop_values(struct validation *validation, struct write_set_name *name,
 	name->is_replaced = true;
 	drop_old(validation, name, is_losers_value);
 	if (name != number)
-		status = validation_charge(validation, number->change,
-		    name->before.rrsets.len / BYTES_A_WORK);
+		status = validation_charge(
+		    validation, number->change, name->before.rrsets.len / BYTES_A_WORK);
 	if (status != OK || write_set_class(name)->kind != NAME_NUMBER)
 		return status;
 	return drop_whois(validation, name->owner);
@@ -123,13 +120,11 @@ prepare_number(struct validation *validation, struct write_set_name *name)
 	if (name->class.kind != NAME_NUMBER || !name->given.has_ocn ||
 	    !attribute_now(name, ATTRIBUTE_OCN, &ocn))
 		return OK;
-	enum status status = holder_find(&before, &validation->write_set, name,
-	    BEFORE);
+	enum status status = holder_find(&before, &validation->write_set, name, BEFORE);
 	if (status != OK || before.ocn.len == 0 || holder_is(&before, ocn))
 		return status;
 	if (validation_pin_result(validation, name->owner) == NULL)
-		status = holder_is_successor(&is_renamed,
-		    &validation->write_set, before.ocn, ocn);
+		status = holder_is_successor(&is_renamed, &validation->write_set, before.ocn, ocn);
 	if (status != OK || is_renamed)
 		return status;
 	status = drop_values(validation, name, name);
@@ -147,10 +142,8 @@ hide_whois(struct validation *validation, struct blob whois)
 		whois.len - whois_subtree.len };
 	struct holder holder;
 
-	const enum status status = holder_find_at(&holder,
-	    &validation->write_set, number, BEFORE);
-	if (status != OK || holder.by == NULL ||
-	    validation_acts_for(validation, holder.ocn))
+	const enum status status = holder_find_at(&holder, &validation->write_set, number, BEFORE);
+	if (status != OK || holder.by == NULL || validation_acts_for(validation, holder.ocn))
 		return status;
 	return drop_whois(validation, number);
 }
@@ -162,8 +155,7 @@ port_prepare(struct validation *validation)
 
 	if (validation->is_import)
 		return OK;
-	enum status status = validation_each_written(validation,
-	    prepare_number);
+	enum status status = validation_each_written(validation, prepare_number);
 	for (size_t i = 0; i < request->n_changes && status == OK; i++) {
 		const struct blob owner = request->changes[i].owner;
 		if (request->actor.role == ROLE_CARRIER &&
@@ -174,18 +166,16 @@ port_prepare(struct validation *validation)
 }
 
 enum status
-port_move_extension(struct validation *validation, struct write_set_name *name,
-    struct write_set_name *number)
+port_move_extension(
+    struct validation *validation, struct write_set_name *name, struct write_set_name *number)
 {
 	uint8_t rdata[ATTRIBUTE_RDATA_MAX];
 	enum status status = OK;
 	struct blob ocn;
 
 	if (!validation_is_privileged(validation))
-		status = lock_rule_frozen(validation, number->change,
-		    name->owner);
-	if (status != OK || name->losing.len > 0 ||
-	    !attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
+		status = lock_rule_frozen(validation, number->change, name->owner);
+	if (status != OK || name->losing.len > 0 || !attribute_now(name, ATTRIBUTE_OCN, &ocn) ||
 	    !attribute_now(number, ATTRIBUTE_OCN, &ocn))
 		return status;
 	name->ported_with = number;
@@ -205,19 +195,15 @@ move_number(struct validation *validation, struct write_set_name *name)
 	enum status status = quota_rule_port(validation, name->owner);
 
 	if (status == OK)
-		status = numbering_each_extension(validation, name,
-		    port_move_extension);
+		status = numbering_each_extension(validation, name, port_move_extension);
 	if (status != OK || name->is_renamed)
 		return status;
 	name->is_ordered = !validation->is_import && !name->is_removed;
 	/* the authority may have imported a file that is older than a port */
-	if (validation_is_privileged(validation) && !name->is_returned &&
-	    !validation->is_sync && validation->order == NULL &&
-	    name->before.rrsets.len > 0)
-		validation_warn(validation, WARNING_CODE_HOLDER_CHANGED,
-		    name->owner,
-		    "%.*s held it: it goes to another carrier, and its PIN is "
-		    "void",
+	if (validation_is_privileged(validation) && !name->is_returned && !validation->is_sync &&
+	    validation->order == NULL && name->before.rrsets.len > 0)
+		validation_warn(validation, WARNING_CODE_HOLDER_CHANGED, name->owner,
+		    "%.*s held it: it goes to another carrier, and its PIN is void",
 		    (int)name->losing.len, (const char *)name->losing.data);
 	return pin_rule_port(validation, name->owner);
 }

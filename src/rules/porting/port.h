@@ -34,7 +34,7 @@ MUST_CHECK enum status port_apply(struct validation *validation);
 
 /* Give an extension to the carrier that its number has now.
  * @return see validation.h. */
-MUST_CHECK enum status port_move_extension(struct validation *validation,
-    struct write_set_name *name, struct write_set_name *number);
+MUST_CHECK enum status port_move_extension(
+    struct validation *validation, struct write_set_name *name, struct write_set_name *number);
 
 #endif

@@ -29,8 +29,7 @@ static bool
 is_dry_run(const struct request *request)
 {
 	for (size_t i = 0; i < request->n_prereqs; i++) {
-		if (name_classify(request->prereqs[i].owner).kind ==
-		    NAME_DRY_RUN)
+		if (name_classify(request->prereqs[i].owner).kind == NAME_DRY_RUN)
 			return true;
 	}
 	return false;
@@ -49,8 +48,7 @@ find_number(struct blob *out, const struct request *request, struct tn named)
 		const struct request_rr *rr = &request->changes[i];
 		const struct name_class class = name_classify(rr->owner);
 		is_port |= order_command_has(rr);
-		if (class.kind == NAME_NUMBER && rr->type == TYPE_TXT &&
-		    rr->rclass == CLASS_IN &&
+		if (class.kind == NAME_NUMBER && rr->type == TYPE_TXT && rr->rclass == CLASS_IN &&
 		    attribute_is(rr->rdata, ATTRIBUTE_OCN, &ocn) &&
 		    (out->len == 0 || tn_compare(class.tn, named) == 0))
 			*out = rr->owner;
@@ -59,8 +57,7 @@ find_number(struct blob *out, const struct request *request, struct tn named)
 }
 
 static void
-append_event(struct arena *arena, struct blob *events,
-    const struct history_event *event)
+append_event(struct arena *arena, struct blob *events, const struct history_event *event)
 {
 	const struct blob run = events_encode(arena, event, 1);
 	uint8_t *all = arena_alloc(arena, events->len + run.len);
@@ -72,24 +69,20 @@ append_event(struct arena *arena, struct blob *events,
 }
 
 enum status
-refused_port_record(const struct validation *refused,
-    const struct request *request)
+refused_port_record(const struct validation *refused, const struct request *request)
 {
 	struct outcome *out = refused->out;
 	struct outcome unused = { .error_code = ERROR_CODE_NONE };
 	/* the request's own write set has half of its changes */
-	struct validation clean = { .arena = refused->arena,
-		.env = refused->env,
-		.request = request,
-		.out = &unused };
+	struct validation clean = {
+		.arena = refused->arena, .env = refused->env, .request = request, .out = &unused
+	};
 	struct write_set_name *name;
 	struct holder holder;
 	struct blob number;
 
-	if (out->validated != VALIDATED ||
-	    request->actor.role != ROLE_CARRIER ||
-	    refused->may > KEY_MAY_PORT || !may_be_holders_doing(out) ||
-	    is_dry_run(request) ||
+	if (out->validated != VALIDATED || request->actor.role != ROLE_CARRIER ||
+	    refused->may > KEY_MAY_PORT || !may_be_holders_doing(out) || is_dry_run(request) ||
 	    !find_number(&number, request, out->subject.tn))
 		return OK;
 	write_set_init(&clean.write_set, clean.arena, clean.env->view, 1);
@@ -102,8 +95,7 @@ refused_port_record(const struct validation *refused,
 		status = aging_find_last(&holder, &clean, name);
 	if (status != OK)
 		return status == ERR_REFUSED ? OK : status;
-	if (!ocn_is_valid(holder.ocn) ||
-	    validation_acts_for(&clean, holder.ocn))
+	if (!ocn_is_valid(holder.ocn) || validation_acts_for(&clean, holder.ocn))
 		return OK;
 	struct history_event event = { .kind = EVENT_PORT_REFUSED,
 		.number = write_set_class(name)->tn,

@@ -15,7 +15,7 @@
  * @param request as its client sent it.
  * @return OK; the error of the view.
  */
-MUST_CHECK enum status refused_port_record(const struct validation *refused,
-    const struct request *request);
+MUST_CHECK enum status refused_port_record(
+    const struct validation *refused, const struct request *request);
 
 #endif

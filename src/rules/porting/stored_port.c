@@ -29,22 +29,19 @@ stored_port_check_changes(struct validation *validation)
 
 	for (size_t i = 0; i < request->n_changes; i++) {
 		const struct request_rr *rr = &request->changes[i];
-		const struct write_set_name
-		    *name = write_set_peek(&validation->write_set,
-			orders_number_of(rr->owner));
-		if (order_command_has(rr) &&
-		    orders_number_of(rr->owner).len == 0)
+		const struct write_set_name *name =
+		    write_set_peek(&validation->write_set, orders_number_of(rr->owner));
+		if (order_command_has(rr) && orders_number_of(rr->owner).len == 0)
 			continue;
 		if (name == NULL || !name->is_in_order ||
 		    (rr->type == TYPE_TXT && rr->rclass == CLASS_IN &&
 			attribute_read(&value, rr->rdata) &&
-			(attribute_is_release(&value) ||
-			    attribute_is_return(&value) ||
+			(attribute_is_release(&value) || attribute_is_return(&value) ||
 			    attribute_is_reinstate(&value))))
-			return validation_refuse_name(validation, i,
-			    ERROR_CODE_INVALID_VALUE, rr->owner,
-			    "an order adds ocn= to each of its numbers, and "
-			    "changes only their values and PINs");
+			return validation_refuse_name(validation, i, ERROR_CODE_INVALID_VALUE,
+			    rr->owner,
+			    "an order adds ocn= to each of its numbers, and changes only their "
+			    "values and PINs");
 	}
 	return OK;
 }
@@ -59,8 +56,7 @@ struct trial {
 };
 
 static void
-trial_begin(struct trial *out, const struct validation *validation,
-    const struct port_order *order)
+trial_begin(struct trial *out, const struct validation *validation, const struct port_order *order)
 {
 	out->outcome = *validation->out;
 	out->validation = (struct validation){ .arena = validation->arena,
@@ -74,13 +70,12 @@ trial_begin(struct trial *out, const struct validation *validation,
 		.order = arena_copy(validation->arena, order, sizeof *order),
 		.is_stored_port = true,
 		.order_notes = validation->order_notes };
-	write_set_init(&out->validation.write_set, validation->arena,
-	    validation->env->view, order->n_numbers);
+	write_set_init(
+	    &out->validation.write_set, validation->arena, validation->env->view, order->n_numbers);
 }
 
 struct request
-stored_port_request(const struct port_order *order,
-    const struct request *changes)
+stored_port_request(const struct port_order *order, const struct request *changes)
 {
 	struct request port = { .channel = CHANNEL_UPDATE,
 		.actor.role = ROLE_AUTHORITY,
@@ -95,8 +90,7 @@ stored_port_request(const struct port_order *order,
 }
 
 static enum status
-get_carrier(struct write_set_name **out, struct validation *validation,
-    struct blob ocn)
+get_carrier(struct write_set_name **out, struct validation *validation, struct blob ocn)
 {
 	const struct owner owner = ocn_owner(ocn);
 
@@ -109,17 +103,16 @@ stored_port_prepare(struct validation *validation, struct port_order *order)
 	struct write_set_name *carrier;
 	struct blob successor;
 
-	const enum status status = get_carrier(&carrier, validation,
-	    blob_of_text(order->to));
-	order->keeps_ocn = status == OK &&
-	    attribute_before(carrier, ATTRIBUTE_SUCCESSOR, &successor);
+	const enum status status = get_carrier(&carrier, validation, blob_of_text(order->to));
+	order->keeps_ocn =
+	    status == OK && attribute_before(carrier, ATTRIBUTE_SUCCESSOR, &successor);
 	order->is_porting = validation->needs_parts;
 	return status;
 }
 
 static bool
-keeps_default(const struct write_set_name *old,
-    const struct write_set_name *new, enum attribute_id id)
+keeps_default(
+    const struct write_set_name *old, const struct write_set_name *new, enum attribute_id id)
 {
 	struct blob a;
 	struct blob b;
@@ -141,17 +134,14 @@ find_gainer(struct blob *out, struct validation *validation)
 
 	*out = blob_of_text(order->to);
 	enum status status = get_carrier(&old, validation, *out);
-	if (status != OK || order->keeps_ocn ||
-	    lock_rule_has(old, "all", BEFORE) ||
-	    !attribute_before(old, ATTRIBUTE_SUCCESSOR, &successor) ||
-	    !ocn_is_valid(successor))
+	if (status != OK || order->keeps_ocn || lock_rule_has(old, "all", BEFORE) ||
+	    !attribute_before(old, ATTRIBUTE_SUCCESSOR, &successor) || !ocn_is_valid(successor))
 		return status;
-	status = orders_is_same_carrier(&is_loser, validation,
-	    blob_of_text(order->from), successor);
+	status =
+	    orders_is_same_carrier(&is_loser, validation, blob_of_text(order->from), successor);
 	if (status == OK)
 		status = get_carrier(&new, validation, successor);
-	if (status == OK && !is_loser &&
-	    keeps_default(old, new, ATTRIBUTE_PORT_ROUTE) &&
+	if (status == OK && !is_loser && keeps_default(old, new, ATTRIBUTE_PORT_ROUTE) &&
 	    keeps_default(old, new, ATTRIBUTE_PORT_LRN))
 		*out = successor;
 	return status;
@@ -173,11 +163,10 @@ load(struct request *out, struct validation *validation)
 		return status;
 	ocn_copy(order.to, ocn);
 	const size_t len = attribute_write(rdata, ATTRIBUTE_OCN, ocn);
-	struct request_rr *changes = arena_copy(validation->arena,
-	    stored.changes, stored.n_changes * sizeof *changes);
+	struct request_rr *changes =
+	    arena_copy(validation->arena, stored.changes, stored.n_changes * sizeof *changes);
 	for (size_t i = 0; i < stored.n_changes; i++) {
-		if (changes[i].type == TYPE_TXT &&
-		    changes[i].rclass == CLASS_IN &&
+		if (changes[i].type == TYPE_TXT && changes[i].rclass == CLASS_IN &&
 		    attribute_is(changes[i].rdata, ATTRIBUTE_OCN, &ocn))
 			changes[i].rdata = (struct blob){ rdata, len };
 	}
@@ -193,8 +182,8 @@ trial_run(struct trial *trial, const struct request *changes, apply_fn *apply)
 	struct validation *validation = &trial->validation;
 	const struct port_order *order = validation->order;
 	struct request *port = arena_alloc(validation->arena, sizeof *port);
-	struct pin_result *proofs = arena_alloc(validation->arena,
-	    order->n_numbers * sizeof *proofs);
+	struct pin_result *proofs =
+	    arena_alloc(validation->arena, order->n_numbers * sizeof *proofs);
 
 	*port = *changes;
 	port->pin_results = proofs;
@@ -204,28 +193,24 @@ trial_run(struct trial *trial, const struct request *changes, apply_fn *apply)
 		struct write_set_name *name;
 		struct holder holder;
 		bool is_losers = false;
-		const struct owner owner = subject_owner(order->numbers[i], "",
-		    "");
-		enum status status = write_set_get(&name,
-		    &validation->write_set, owner_blob(&owner));
+		const struct owner owner = subject_owner(order->numbers[i], "", "");
+		enum status status =
+		    write_set_get(&name, &validation->write_set, owner_blob(&owner));
 		if (status == OK)
-			status = holder_find(&holder, &validation->write_set,
-			    name, BEFORE);
+			status = holder_find(&holder, &validation->write_set, name, BEFORE);
 		if (status == OK)
 			status = aging_find_last(&holder, validation, name);
 		if (status == OK)
-			status = orders_is_same_carrier(&is_losers, validation,
-			    blob_of_text(order->from), holder.ocn);
+			status = orders_is_same_carrier(
+			    &is_losers, validation, blob_of_text(order->from), holder.ocn);
 		if (status != OK)
 			return status;
 		if (!is_losers || blob_is(holder.ocn, order->to))
-			return validation_refuse_name(validation, 0,
-			    ERROR_CODE_NOT_HOLDER, name->owner,
-			    "%s no longer holds it", order->from);
+			return validation_refuse_name(validation, 0, ERROR_CODE_NOT_HOLDER,
+			    name->owner, "%s no longer holds it", order->from);
 		name->is_in_order = name->is_holder_known = true;
 		proofs[i] = (struct pin_result){ name->owner, 1,
-			order->proof == ORDER_BY_PIN ? PIN_IS_RIGHT :
-						       PIN_IS_CODE };
+			order->proof == ORDER_BY_PIN ? PIN_IS_RIGHT : PIN_IS_CODE };
 	}
 	/* what is stored may come from a dishonest registrar */
 	enum status status = prescan_check(validation);
@@ -239,13 +224,12 @@ trial_run(struct trial *trial, const struct request *changes, apply_fn *apply)
 static bool
 is_too_large(enum status status, const struct outcome *outcome)
 {
-	return status == ERR_REFUSED &&
-	    outcome->error_code == ERROR_CODE_TOO_LARGE;
+	return status == ERR_REFUSED && outcome->error_code == ERROR_CODE_TOO_LARGE;
 }
 
 enum status
-stored_port_check(struct outcome *out, struct validation *validation,
-    struct port_order order, const struct request *changes, apply_fn *apply)
+stored_port_check(struct outcome *out, struct validation *validation, struct port_order order,
+    const struct request *changes, apply_fn *apply)
 {
 	enum status status = OK;
 	struct trial trial;
@@ -289,8 +273,8 @@ trial_adopt(struct validation *validation, const struct trial *trial)
 
 /* Port the first n numbers of an order. */
 static enum status
-try_part(struct trial *trial, const struct validation *validation,
-    const struct port_order *order, size_t n, apply_fn *apply)
+try_part(struct trial *trial, const struct validation *validation, const struct port_order *order,
+    size_t n, apply_fn *apply)
 {
 	struct port_order part = *order;
 	struct request port;
@@ -306,8 +290,8 @@ try_part(struct trial *trial, const struct validation *validation,
 
 /* Remove an extension. ERR_CLOSED ends the walk: the changeset is full. */
 static enum status
-shed_extension(struct validation *validation, struct write_set_name *extension,
-    struct write_set_name *number)
+shed_extension(
+    struct validation *validation, struct write_set_name *extension, struct write_set_name *number)
 {
 	enum status status = OK;
 
@@ -316,11 +300,8 @@ shed_extension(struct validation *validation, struct write_set_name *extension,
 		status = lock_rule_frozen(validation, 0, extension->owner);
 	if (status == OK)
 		status = release_remove(validation, extension);
-	validation->shed_bytes += extension->before.rrsets.len +
-	    SHED_PRIVATE_BYTES;
-	return status == OK && validation->shed_bytes > SHED_BYTES ?
-	    ERR_CLOSED :
-	    status;
+	validation->shed_bytes += extension->before.rrsets.len + SHED_PRIVATE_BYTES;
+	return status == OK && validation->shed_bytes > SHED_BYTES ? ERR_CLOSED : status;
 }
 
 /* Remove some extensions of an order's first number. */
@@ -333,16 +314,13 @@ try_shedding(struct trial *trial, const struct validation *validation,
 	struct write_set_name *number;
 
 	trial_begin(trial, validation, order);
-	enum status status = write_set_get(&number, &shedding->write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&number, &shedding->write_set, owner_blob(&owner));
 	if (status == OK)
-		status = numbering_each_extension(shedding, number,
-		    shed_extension);
+		status = numbering_each_extension(shedding, number, shed_extension);
 	if (status != OK && status != ERR_CLOSED)
 		return status;
 	if (shedding->shed_bytes == 0)
-		return validation_refuse_name(shedding, 0, ERROR_CODE_TOO_LARGE,
-		    number->owner,
+		return validation_refuse_name(shedding, 0, ERROR_CODE_TOO_LARGE, number->owner,
 		    "the authority has too many records below it");
 	return apply(shedding);
 }
@@ -358,16 +336,14 @@ stored_port_run(struct outcome *refusal, struct validation *validation,
 	if (order->is_porting && n > PART_NUMBERS)
 		n = PART_NUMBERS;
 	status = try_part(&trial, validation, order, n, apply);
-	while (order->is_porting && n > 1 &&
-	    is_too_large(status, &trial.outcome)) {
+	while (order->is_porting && n > 1 && is_too_large(status, &trial.outcome)) {
 		n = (n + PART_DIVISOR - 1) / PART_DIVISOR;
 		status = try_part(&trial, validation, order, n, apply);
 	}
 	if (is_too_large(status, &trial.outcome)) {
 		struct port_order checked = *order;
 		checked.n_numbers = n;
-		status = stored_port_check(refusal, validation, checked, NULL,
-		    apply);
+		status = stored_port_check(refusal, validation, checked, NULL, apply);
 		if (status != OK || !order->is_porting)
 			return status == OK ? ERR_TOO_LONG : status;
 		status = try_shedding(&trial, validation, order, apply);
@@ -390,15 +366,13 @@ guard_number(struct validation *validation, struct blob owner)
 
 	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
 		return OK;
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner);
+	enum status status = write_set_get(&name, &validation->write_set, owner);
 	while (status == OK && name != NULL) {
 		status = orders_find(&order, validation, name);
 		if (status == OK && order.is_porting)
 			return orders_refuse_porting(validation);
 		if (status == OK || status == ERR_NOT_FOUND)
-			status = holder_find_parent(&name,
-			    &validation->write_set, name, BEFORE);
+			status = holder_find_parent(&name, &validation->write_set, name, BEFORE);
 	}
 	return status;
 }
@@ -416,11 +390,10 @@ stored_port_guard(struct validation *validation)
 	for (const struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
 		if (name->is_targeted || name->is_reverted)
-			status = guard_number(validation,
-			    orders_number_of(name->owner));
+			status = guard_number(validation, orders_number_of(name->owner));
 	}
-	for (const struct pin_change *change = validation->pins;
-	     change != NULL && status == OK; change = change->next)
+	for (const struct pin_change *change = validation->pins; change != NULL && status == OK;
+	     change = change->next)
 		status = guard_number(validation, change->number);
 	return status;
 }

@@ -25,21 +25,18 @@
 MUST_CHECK enum status stored_port_check_changes(struct validation *validation);
 
 /* The port of an order, as its gaining carrier would send it. */
-struct request stored_port_request(const struct port_order *order,
-    const struct request *changes);
+struct request stored_port_request(const struct port_order *order, const struct request *changes);
 
 /* Set keeps_ocn and is_porting of a new order. */
-MUST_CHECK enum status stored_port_prepare(struct validation *validation,
-    struct port_order *order);
+MUST_CHECK enum status stored_port_prepare(struct validation *validation, struct port_order *order);
 
 /*
  * Find out whether the rules would accept a port now, whatever its size.
  * @param out gets the refusal or the warnings, and the request does not.
  * @param changes NULL: the stored ones.
  */
-MUST_CHECK enum status stored_port_check(struct outcome *out,
-    struct validation *validation, struct port_order order,
-    const struct request *changes, apply_fn *apply);
+MUST_CHECK enum status stored_port_check(struct outcome *out, struct validation *validation,
+    struct port_order order, const struct request *changes, apply_fn *apply);
 
 /*
  * Make the request the port of an order, or its next part. The request must not
@@ -47,9 +44,8 @@ MUST_CHECK enum status stored_port_check(struct outcome *out,
  * @param refusal gets a refusal, and the request does not.
  * @return also ERR_TOO_LONG: the port is valid, but needs is_porting.
  */
-MUST_CHECK enum status stored_port_run(struct outcome *refusal,
-    struct validation *validation, const struct port_order *order,
-    apply_fn *apply);
+MUST_CHECK enum status stored_port_run(struct outcome *refusal, struct validation *validation,
+    const struct port_order *order, apply_fn *apply);
 
 /* After the request's changes are authorized: refuse those at numbers that wait
  * for their part. */

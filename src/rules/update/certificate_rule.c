@@ -33,42 +33,36 @@ check_scope(struct validation *validation, struct write_set_name *name,
 	struct holder holder;
 
 	if (class->kind == NAME_OCN) {
-		if (certificate_names_carrier(certificate,
-			blob_of_text(class->ocn)))
+		if (certificate_names_carrier(certificate, blob_of_text(class->ocn)))
 			return OK;
-		return validation_violation(validation, name->change,
-		    ERROR_CODE_INVALID_VALUE, name->owner,
-		    "the certificate's TNAuthList does not name carrier %s",
+		return validation_violation(validation, name->change, ERROR_CODE_INVALID_VALUE,
+		    name->owner, "the certificate's TNAuthList does not name carrier %s",
 		    class->ocn);
 	}
 	const struct owner owner = subject_owner(subject, "", "");
-	const enum status status = holder_find_at(&holder,
-	    &validation->write_set, owner_blob(&owner), NOW);
-	if (status != OK ||
-	    certificate_names_carrier(certificate, holder.ocn) ||
+	const enum status status =
+	    holder_find_at(&holder, &validation->write_set, owner_blob(&owner), NOW);
+	if (status != OK || certificate_names_carrier(certificate, holder.ocn) ||
 	    certificate_names_number(certificate, subject))
 		return status;
-	return validation_violation(validation, name->change,
-	    ERROR_CODE_INVALID_VALUE, name->owner,
+	return validation_violation(validation, name->change, ERROR_CODE_INVALID_VALUE, name->owner,
 	    "the certificate's TNAuthList names neither %s nor its carrier",
 	    subject.is_block ? "a number of this block" : "this number");
 }
 
 /* @param last the certificate read last; a range has the same at each name. */
 static enum status
-check_record(struct validation *validation, struct write_set_name *name,
-    struct blob rdata, struct certificate *last)
+check_record(struct validation *validation, struct write_set_name *name, struct blob rdata,
+    struct certificate *last)
 {
 	const struct rules_env *env = validation->env;
 
-	if (last->der.len == 0 ||
-	    !blob_equal(last->der, cert_data(rdata, CERT_PKIX))) {
-		const enum status status = validation_charge(validation,
-		    name->change, WORK_CERTIFICATE);
+	if (last->der.len == 0 || !blob_equal(last->der, cert_data(rdata, CERT_PKIX))) {
+		const enum status status =
+		    validation_charge(validation, name->change, WORK_CERTIFICATE);
 		if (status != OK)
 			return status;
-		const char *error = env->read_certificate(last,
-		    validation->arena, rdata);
+		const char *error = env->read_certificate(last, validation->arena, rdata);
 		/* force does not help: the bytes may be a private key */
 		if (error != NULL)
 			return validation_refuse_name(validation, name->change,
@@ -76,9 +70,8 @@ check_record(struct validation *validation, struct write_set_name *name,
 	}
 	/* a certificate may expire while its order waits */
 	if (last->expires_ms <= env->now_ms && !validation->is_stored_port)
-		return validation_violation(validation, name->change,
-		    ERROR_CODE_INVALID_VALUE, name->owner,
-		    "the certificate has expired");
+		return validation_violation(validation, name->change, ERROR_CODE_INVALID_VALUE,
+		    name->owner, "the certificate has expired");
 	return check_scope(validation, name, last);
 }
 
@@ -97,8 +90,7 @@ was_stored(const struct write_set_name *name, struct blob rdata)
  * accepted order is exempt, or that holder could stop it by storing a copy.
  */
 static enum status
-check_move(struct validation *validation, struct write_set_name *name,
-    struct blob rdata)
+check_move(struct validation *validation, struct write_set_name *name, struct blob rdata)
 {
 	struct write_set *write_set = &validation->write_set;
 	struct write_set_name *at = name;
@@ -112,8 +104,7 @@ check_move(struct validation *validation, struct write_set_name *name,
 	status = holder_find(&now, write_set, name, NOW);
 	if (status != OK || holder_same(&before, &now))
 		return status;
-	status = holder_is_successor(&is_renamed, write_set, before.ocn,
-	    now.ocn);
+	status = holder_is_successor(&is_renamed, write_set, before.ocn, now.ocn);
 	while (status == OK && at != NULL && !was_stored(at, rdata))
 		status = holder_find_parent(&at, write_set, at, BEFORE);
 	if (status != OK || is_renamed || at == NULL)
@@ -122,26 +113,22 @@ check_move(struct validation *validation, struct write_set_name *name,
 	status = holder_find(&before, write_set, at, BEFORE);
 	if (status != OK || holder_same(&before, &now))
 		return status;
-	return validation_violation(validation, name->change,
-	    ERROR_CODE_INVALID_VALUE, name->owner,
-	    "the previous holder could still sign with this certificate; "
-	    "leave it out");
+	return validation_violation(validation, name->change, ERROR_CODE_INVALID_VALUE, name->owner,
+	    "the previous holder could still sign with this certificate; leave it out");
 }
 
 static enum status
-check_name(struct validation *validation, struct write_set_name *name,
-    struct certificate *last)
+check_name(struct validation *validation, struct write_set_name *name, struct certificate *last)
 {
 	const enum name_kind kind = write_set_class(name)->kind;
-	const struct write_set_rrset
-	    *set = write_set_find(&validation->write_set, name, TYPE_CERT);
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_CERT);
 	const bool can_move = kind == NAME_NUMBER || kind == NAME_BLOCK;
 	enum status status = OK;
 
 	if (!can_move && kind != NAME_WHOIS_NUMBER && kind != NAME_OCN)
 		return OK;
-	for (const struct write_set_record *record = set->records;
-	     record != NULL && status == OK; record = record->next) {
+	for (const struct write_set_record *record = set->records; record != NULL && status == OK;
+	     record = record->next) {
 		if (!record->is_added)
 			continue;
 		if (can_move && !is_link(record->rdata))
@@ -149,13 +136,11 @@ check_name(struct validation *validation, struct write_set_name *name,
 		if (status != OK || was_stored(name, record->rdata))
 			continue;
 		if (kind == NAME_OCN && set->count > CARRIER_CERTIFICATES_MAX)
-			return validation_refuse_name(validation, name->change,
-			    ERROR_CODE_LIMIT, name->owner,
-			    "a carrier has at most %d certificates; remove one",
+			return validation_refuse_name(validation, name->change, ERROR_CODE_LIMIT,
+			    name->owner, "a carrier has at most %d certificates; remove one",
 			    CARRIER_CERTIFICATES_MAX);
 		if (!is_link(record->rdata))
-			status = check_record(validation, name, record->rdata,
-			    last);
+			status = check_record(validation, name, record->rdata, last);
 	}
 	return status;
 }
@@ -170,8 +155,7 @@ certificate_rule_check(struct validation *validation)
 		return OK;
 	for (struct write_set_name *name = validation->write_set.names;
 	     name != NULL && status == OK; name = name->next) {
-		if (name->is_written && !name->is_reverted &&
-		    write_set_has_type(name, TYPE_CERT))
+		if (name->is_written && !name->is_reverted && write_set_has_type(name, TYPE_CERT))
 			status = check_name(validation, name, &last);
 	}
 	return status;

@@ -29,8 +29,7 @@ static bool
 has_other_than_cname(struct validation *validation, struct write_set_name *name)
 {
 	write_set_decode(&validation->write_set, name);
-	for (const struct write_set_rrset *set = name->sets; set != NULL;
-	     set = set->next) {
+	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next) {
 		if (set->type != TYPE_CNAME)
 			return true;
 	}
@@ -40,8 +39,7 @@ has_other_than_cname(struct validation *validation, struct write_set_name *name)
 /* Store a record of the request. All of them pass here, so no TTL in the zone
  * exceeds its limit (model/ttl.h). */
 static enum status
-put(struct validation *validation, struct write_set_name *name, size_t at,
-    struct blob rdata)
+put(struct validation *validation, struct write_set_name *name, size_t at, struct blob rdata)
 {
 	struct request_rr rr = validation->request->changes[at];
 
@@ -51,18 +49,14 @@ put(struct validation *validation, struct write_set_name *name, size_t at,
 		rr.ttl = 0; /* RFC 2181 8 */
 	const char *limit = ttl_lower(validation->arena, &rr);
 	if (limit != NULL)
-		validation_warn_change(validation, WARNING_CODE_TTL_LOWERED, at,
-		    "lowered: %s", limit);
-	const struct record record = {
-		.type = rr.type, .ttl = rr.ttl, .rdata = rr.rdata
-	};
-	enum status status = write_set_put(&validation->write_set, name,
-	    &record);
+		validation_warn_change(
+		    validation, WARNING_CODE_TTL_LOWERED, at, "lowered: %s", limit);
+	const struct record record = { .type = rr.type, .ttl = rr.ttl, .rdata = rr.rdata };
+	enum status status = write_set_put(&validation->write_set, name, &record);
 	if (status != ERR_FULL)
 		return status;
-	return validation_refuse_name(validation, at, ERROR_CODE_LIMIT,
-	    rr.owner, "more than %d records of a type, or %d types",
-	    RRSET_RECORDS_MAX, NODE_TYPES_MAX);
+	return validation_refuse_name(validation, at, ERROR_CODE_LIMIT, rr.owner,
+	    "more than %d records of a type, or %d types", RRSET_RECORDS_MAX, NODE_TYPES_MAX);
 }
 
 /*
@@ -75,8 +69,8 @@ add_soa(struct validation *validation, struct write_set_name *name, size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 	uint32_t serial = soa_serial(rr->rdata);
-	bool is_bootstrap = validation->request->channel == CHANNEL_BOOTSTRAP &&
-	    name->owner.len == 0;
+	bool is_bootstrap =
+	    validation->request->channel == CHANNEL_BOOTSTRAP && name->owner.len == 0;
 
 	if (write_set_find(&validation->write_set, name, TYPE_SOA) == NULL) {
 		if (!is_bootstrap)
@@ -92,25 +86,22 @@ add_soa(struct validation *validation, struct write_set_name *name, size_t at)
 		validation->out->serial_wanted = serial;
 	}
 	write_set_remove_type(&validation->write_set, name, TYPE_SOA);
-	return put(validation, name, at,
-	    soa_without_serial(validation->arena, rr->rdata));
+	return put(validation, name, at, soa_without_serial(validation->arena, rr->rdata));
 }
 
 /* Remove the old values of an attribute. The request may add several to a
  * list. */
 static void
-replace_attribute(struct validation *validation, struct write_set_name *name,
-    const struct attribute *attribute)
+replace_attribute(
+    struct validation *validation, struct write_set_name *name, const struct attribute *attribute)
 {
-	struct write_set_rrset *set = write_set_find(&validation->write_set,
-	    name, TYPE_TXT);
+	struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_TXT);
 
 	if (set == NULL)
 		return;
 	for (struct write_set_record **at = &set->records; *at != NULL;) {
 		struct attribute old;
-		if (attribute_read(&old, (*at)->rdata) &&
-		    attribute_same_name(&old, attribute) &&
+		if (attribute_read(&old, (*at)->rdata) && attribute_same_name(&old, attribute) &&
 		    (attribute_is_single(attribute->id) || !(*at)->is_added))
 			write_set_unlink(name, set, at);
 		else
@@ -128,22 +119,18 @@ is_number_or_block(struct write_set_name *name)
 
 /* Keep since= for the event of the new holder (events.h). */
 static enum status
-note_since(struct validation *validation, struct write_set_name *name,
-    struct blob date)
+note_since(struct validation *validation, struct write_set_name *name, struct blob date)
 {
 	const uint64_t now_ms = validation->env->now_ms;
 	const uint64_t east_ms = 14 * DAY_MS / 24; /* days begin at UTC+14 */
 	uint64_t since_ms;
 
 	if (!validation_is_privileged(validation))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_NOT_AUTHORISED, name->owner,
-		    "only the authority writes since=");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_AUTHORISED,
+		    name->owner, "only the authority writes since=");
 	if (!date_parse(&since_ms, date) || since_ms > now_ms + east_ms)
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_INVALID_VALUE, name->owner,
-		    "since= is a day such as 2021-02-18, and not in the "
-		    "future");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_INVALID_VALUE,
+		    name->owner, "since= is a day such as 2021-02-18, and not in the future");
 	if (since_ms + DAY_MS <= now_ms) /* today, the slot's time is better */
 		name->since = date;
 	return OK;
@@ -157,16 +144,15 @@ reserve(struct validation *validation, struct write_set_name *name)
 	struct blob date;
 
 	if (status == OK && attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date))
-		status = release_end_aging(validation, name, name->change,
-		    date);
+		status = release_end_aging(validation, name, name->change, date);
 	return status;
 }
 
 /* Apply an attribute that has side effects on a number or block.
  * @param is_done out: true if the caller must not store the record. */
 static enum status
-apply_side_effects(bool *is_done, struct validation *validation,
-    struct write_set_name *name, const struct attribute *attribute)
+apply_side_effects(bool *is_done, struct validation *validation, struct write_set_name *name,
+    const struct attribute *attribute)
 {
 	*is_done = true;
 	if (attribute_is_release(attribute))
@@ -179,27 +165,22 @@ apply_side_effects(bool *is_done, struct validation *validation,
 		return note_since(validation, name, attribute->value);
 	if (attribute->id == ATTRIBUTE_AGING_UNTIL)
 		return release_import_aging(validation, name, attribute->value);
-	if (attribute->id == ATTRIBUTE_DIGITS ||
-	    attribute->id == ATTRIBUTE_LIST ||
+	if (attribute->id == ATTRIBUTE_DIGITS || attribute->id == ATTRIBUTE_LIST ||
 	    attribute->id == ATTRIBUTE_ORIGIN)
-		return numbering_rule_give(validation, name, attribute->id,
-		    attribute->value);
+		return numbering_rule_give(validation, name, attribute->id, attribute->value);
 	*is_done = false;
 	name->given.has_ocn |= attribute->id == ATTRIBUTE_OCN;
 	if (attribute->id == ATTRIBUTE_RESERVED)
 		return reserve(validation, name);
-	enum status status = aging_permit(validation, name,
-	    attribute->id == ATTRIBUTE_OCN);
+	enum status status = aging_permit(validation, name, attribute->id == ATTRIBUTE_OCN);
 	if (status != OK)
 		return status;
 	switch (attribute->id) {
 	case ATTRIBUTE_OCN:
-		attribute_remove(&validation->write_set, name,
-		    ATTRIBUTE_RESERVED);
+		attribute_remove(&validation->write_set, name, ATTRIBUTE_RESERVED);
 		return OK;
 	case ATTRIBUTE_LOCK:
-		return lock_rule_add(validation, name, name->change,
-		    attribute->value);
+		return lock_rule_add(validation, name, name->change, attribute->value);
 	default:
 		return OK;
 	}
@@ -218,21 +199,17 @@ add_text(struct validation *validation, struct write_set_name *name, size_t at)
 		return status;
 	if (attribute_read(&attribute, rr->rdata)) {
 		if (is_number_or_block(name))
-			status = apply_side_effects(&is_done, validation, name,
-			    &attribute);
+			status = apply_side_effects(&is_done, validation, name, &attribute);
 		else if (attribute.id == ATTRIBUTE_LOCK)
-			status = lock_rule_add(validation, name, at,
-			    attribute.value);
+			status = lock_rule_add(validation, name, at, attribute.value);
 		if (status != OK || is_done)
 			return status;
 		if (attribute_is_single(attribute.id) ||
-		    (attribute.id == ATTRIBUTE_CONTACT &&
-			write_set_class(name)->kind != NAME_OCN))
+		    (attribute.id == ATTRIBUTE_CONTACT && write_set_class(name)->kind != NAME_OCN))
 			replace_attribute(validation, name, &attribute);
 	}
 	return put(validation, name, at,
-	    attribute_normalise(validation->arena, rr->rdata,
-		write_set_class(name)->kind));
+	    attribute_normalise(validation->arena, rr->rdata, write_set_class(name)->kind));
 }
 
 /*
@@ -241,13 +218,12 @@ add_text(struct validation *validation, struct write_set_name *name, size_t at)
  * there it is refused.
  */
 static enum status
-add_beside_cname(struct validation *validation, struct write_set_name *name,
-    size_t at)
+add_beside_cname(struct validation *validation, struct write_set_name *name, size_t at)
 {
 	if (!validation->is_import)
 		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_CNAME_CONFLICT,
-	    name->owner, "%s", error_code_text(ERROR_CODE_CNAME_CONFLICT));
+	return validation_refuse_name(validation, at, ERROR_CODE_CNAME_CONFLICT, name->owner, "%s",
+	    error_code_text(ERROR_CODE_CNAME_CONFLICT));
 }
 
 static enum status
@@ -271,8 +247,7 @@ add(struct validation *validation, struct write_set_name *name, size_t at)
 		return add_beside_cname(validation, name, at);
 	if (rr->type == TYPE_SOA)
 		return add_soa(validation, name, at);
-	if (rr->type == TYPE_TXT &&
-	    attribute_is_required_at(write_set_class(name)->kind))
+	if (rr->type == TYPE_TXT && attribute_is_required_at(write_set_class(name)->kind))
 		return add_text(validation, name, at);
 	return put(validation, name, at, rr->rdata);
 }
@@ -282,8 +257,8 @@ add(struct validation *validation, struct write_set_name *name, size_t at)
  * block, and what only the authority sets for a carrier.
  */
 static bool
-is_protected(const struct validation *validation, struct write_set_name *name,
-    uint16_t type, struct blob rdata)
+is_protected(const struct validation *validation, struct write_set_name *name, uint16_t type,
+    struct blob rdata)
 {
 	enum name_kind kind = write_set_class(name)->kind;
 	struct blob value;
@@ -299,20 +274,17 @@ is_protected(const struct validation *validation, struct write_set_name *name,
 /* RFC 2136 3.4.2.3, class ANY with a type: delete an RRset, but not SOA or NS
  * at the apex. */
 static void
-delete_type(struct validation *validation, struct write_set_name *name,
-    uint16_t type)
+delete_type(struct validation *validation, struct write_set_name *name, uint16_t type)
 {
 	bool is_apex = name->owner.len == 0;
 
-	if (type == TYPE_NUMBERING ||
-	    (is_apex && (type == TYPE_SOA || type == TYPE_NS)))
+	if (type == TYPE_NUMBERING || (is_apex && (type == TYPE_SOA || type == TYPE_NS)))
 		return;
 	if (type != TYPE_TXT) {
 		write_set_remove_type(&validation->write_set, name, type);
 		return;
 	}
-	struct write_set_rrset *set = write_set_find(&validation->write_set,
-	    name, type);
+	struct write_set_rrset *set = write_set_find(&validation->write_set, name, type);
 	if (set == NULL)
 		return;
 	for (struct write_set_record **at = &set->records; *at != NULL;) {
@@ -338,19 +310,16 @@ delete_name(struct validation *validation, struct write_set_name *name)
 
 /* Delete the NAPTR records for SIP, or else all except the route. */
 static void
-delete_naptrs(struct validation *validation, struct write_set_name *name,
-    bool is_sip)
+delete_naptrs(struct validation *validation, struct write_set_name *name, bool is_sip)
 {
-	struct write_set_rrset *set = write_set_find(&validation->write_set,
-	    name, TYPE_NAPTR);
+	struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
 	char text[ROUTE_TEXT_MAX];
 	struct naptr naptr;
 
 	if (set == NULL)
 		return;
 	for (struct write_set_record **at = &set->records; *at != NULL;) {
-		if (is_sip ? naptr_read(&naptr, (*at)->rdata) &&
-			    naptr.services.len == 7 &&
+		if (is_sip ? naptr_read(&naptr, (*at)->rdata) && naptr.services.len == 7 &&
 			    dns_equal(naptr.services.data, "E2U+sip", 7) :
 			     !route_template_exact(text, (*at)->rdata))
 			write_set_unlink(name, set, at);
@@ -365,18 +334,15 @@ delete_naptrs(struct validation *validation, struct write_set_name *name,
  * also delete the NAPTR records that the API shows under these names.
  */
 static void
-delete_attribute(struct validation *validation, struct write_set_name *name,
-    struct blob text)
+delete_attribute(struct validation *validation, struct write_set_name *name, struct blob text)
 {
-	struct write_set_rrset *set = write_set_find(&validation->write_set,
-	    name, TYPE_TXT);
+	struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_TXT);
 	const struct attribute wanted = { .name = text };
 	struct attribute old;
 
 	for (struct write_set_record **at = set == NULL ? NULL : &set->records;
 	     at != NULL && *at != NULL;) {
-		if (attribute_read(&old, (*at)->rdata) &&
-		    attribute_same_name(&old, &wanted) &&
+		if (attribute_read(&old, (*at)->rdata) && attribute_same_name(&old, &wanted) &&
 		    old.id != ATTRIBUTE_LOCK &&
 		    !is_protected(validation, name, TYPE_TXT, (*at)->rdata))
 			write_set_unlink(name, set, at);
@@ -392,30 +358,28 @@ delete_attribute(struct validation *validation, struct write_set_name *name,
 /* RFC 2136 3.4.2.4, class NONE: delete one record, but not the SOA or the last
  * NS of the apex. */
 static void
-delete_record(struct validation *validation, struct write_set_name *name,
-    const struct request_rr *rr)
+delete_record(
+    struct validation *validation, struct write_set_name *name, const struct request_rr *rr)
 {
 	bool is_apex = name->owner.len == 0;
 
-	if (rr->type == TYPE_SOA ||
-	    is_protected(validation, name, rr->type, rr->rdata))
+	if (rr->type == TYPE_SOA || is_protected(validation, name, rr->type, rr->rdata))
 		return;
 	if (is_apex && rr->type == TYPE_NS) {
-		struct write_set_rrset *set =
-		    write_set_find(&validation->write_set, name, TYPE_NS);
+		struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_NS);
 		if (set != NULL && set->count == 1)
 			return;
 	}
-	bool is_attribute = rr->type == TYPE_TXT &&
-	    attribute_is_required_at(write_set_class(name)->kind);
+	bool is_attribute =
+	    rr->type == TYPE_TXT && attribute_is_required_at(write_set_class(name)->kind);
 	/* no attribute's name contains '=' */
 	if (is_attribute && rr->rdata.data[0] == rr->rdata.len - 1)
-		delete_attribute(validation, name,
-		    (struct blob){ rr->rdata.data + 1, rr->rdata.len - 1 });
+		delete_attribute(
+		    validation, name, (struct blob){ rr->rdata.data + 1, rr->rdata.len - 1 });
 	write_set_remove(&validation->write_set, name, rr->type,
-	    is_attribute ? attribute_normalise(validation->arena, rr->rdata,
-			       write_set_class(name)->kind) :
-			   rr->rdata);
+	    is_attribute ?
+		attribute_normalise(validation->arena, rr->rdata, write_set_class(name)->kind) :
+		rr->rdata);
 }
 
 /* Whether this request has released the name, so that nothing is left there. */
@@ -429,8 +393,7 @@ is_released(const struct write_set_name *name)
 }
 
 static enum status
-apply_delete(struct validation *validation, struct write_set_name *name,
-    size_t at)
+apply_delete(struct validation *validation, struct write_set_name *name, size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 	struct blob date;
@@ -445,8 +408,8 @@ apply_delete(struct validation *validation, struct write_set_name *name,
 		if (status != OK)
 			return status;
 		if (rr->type == TYPE_TXT && blob_is(rr->rdata, "\4list"))
-			return numbering_rule_give(validation, name,
-			    ATTRIBUTE_LIST, (struct blob){ .len = 0 });
+			return numbering_rule_give(
+			    validation, name, ATTRIBUTE_LIST, (struct blob){ .len = 0 });
 	}
 	if (rr->rclass == CLASS_NONE)
 		delete_record(validation, name, rr);
@@ -470,8 +433,7 @@ apply_one(struct validation *validation, size_t at)
 		return kind == NAME_KEY ? key_rule_change(validation, at) :
 					  pin_rule_change(validation, at);
 	}
-	enum status status = write_set_get(&name, &validation->write_set,
-	    rr->owner);
+	enum status status = write_set_get(&name, &validation->write_set, rr->owner);
 	if (status != OK)
 		return status;
 	name->change = at;
@@ -493,17 +455,13 @@ is_about_holder(bool *out, struct validation *validation, size_t at)
 	*out = false;
 	if (rr->rclass != CLASS_IN || rr->type != TYPE_TXT ||
 	    !attribute_read(&attribute, rr->rdata) ||
-	    (attribute.id != ATTRIBUTE_OCN &&
-		!attribute_is_release(&attribute) &&
-		!attribute_is_return(&attribute) &&
-		!attribute_is_reinstate(&attribute)) ||
+	    (attribute.id != ATTRIBUTE_OCN && !attribute_is_release(&attribute) &&
+		!attribute_is_return(&attribute) && !attribute_is_reinstate(&attribute)) ||
 	    owner_scope(rr->owner) != SCOPE_PUBLIC)
 		return OK;
-	enum status status = write_set_get(&name, &validation->write_set,
-	    rr->owner);
+	enum status status = write_set_get(&name, &validation->write_set, rr->owner);
 	/* a CNAME may have to be deleted first */
-	*out = status == OK && is_number_or_block(name) &&
-	    !write_set_has_type(name, TYPE_CNAME);
+	*out = status == OK && is_number_or_block(name) && !write_set_has_type(name, TYPE_CNAME);
 	return status;
 }
 
@@ -513,8 +471,8 @@ static void
 ensure_apex(const struct write_set *write_set)
 {
 	static const uint16_t kept[] = { TYPE_SOA, TYPE_NS };
-	const struct write_set_name *apex = write_set_peek(write_set,
-	    (struct blob){ .data = NULL });
+	const struct write_set_name *apex =
+	    write_set_peek(write_set, (struct blob){ .data = NULL });
 	struct rrset rrset;
 
 	for (size_t i = 0; apex != NULL && i < 2; i++)
@@ -533,8 +491,7 @@ change_apply(struct validation *validation)
 
 	/* changes of the holder come first: the other changes depend on them */
 	for (size_t i = 0; i < n; i++) {
-		enum status status = is_about_holder(&is_done[i], validation,
-		    i);
+		enum status status = is_about_holder(&is_done[i], validation, i);
 		if (status == OK && is_done[i])
 			status = apply_one(validation, i);
 		if (status != OK)

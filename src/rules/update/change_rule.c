@@ -38,8 +38,7 @@ is_elsewhere(uint16_t type)
 }
 
 static enum status
-check_naptr(struct validation *validation, struct write_set_name *name,
-    size_t at)
+check_naptr(struct validation *validation, struct write_set_name *name, size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 	const struct name_class *class = write_set_class(name);
@@ -47,35 +46,27 @@ check_naptr(struct validation *validation, struct write_set_name *name,
 	size_t steps = 0;
 
 	require(class->kind == NAME_BLOCK || class->kind == NAME_NUMBER);
-	if (class->kind == NAME_NUMBER &&
-	    naptr_check_number(rr->rdata, class->tn, &reason) != OK)
-		return validation_violation(validation, at,
-		    ERROR_CODE_INVALID_VALUE, rr->owner, "NAPTR: %s",
-		    reason.text);
+	if (class->kind == NAME_NUMBER && naptr_check_number(rr->rdata, class->tn, &reason) != OK)
+		return validation_violation(
+		    validation, at, ERROR_CODE_INVALID_VALUE, rr->owner, "NAPTR: %s", reason.text);
 	enum status status = OK;
 	struct digits_range digits = numbering_of(name, BEFORE).digits;
 	if (class->kind == NAME_NUMBER && digits.max == 0)
-		status = holder_find_digits(&digits, &validation->write_set,
-		    name, NOW);
+		status = holder_find_digits(&digits, &validation->write_set, name, NOW);
 	const unsigned count = tn_count(class->tn);
 	if (status != OK ||
-	    (class->kind == NAME_NUMBER &&
-		(count < digits.min || count >= digits.max)))
+	    (class->kind == NAME_NUMBER && (count < digits.min || count >= digits.max)))
 		return status;
-	bool is_good = naptr_check_block(rr->rdata, class->tn, &steps,
-			   &reason) == OK;
+	bool is_good = naptr_check_block(rr->rdata, class->tn, &steps, &reason) == OK;
 	status = validation_charge(validation, at, steps / WORK_PATTERN_STEPS);
 	if (status != OK || is_good)
 		return status;
-	return validation_violation(validation, at, ERROR_CODE_INVALID_VALUE,
-	    rr->owner, "NAPTR%s: %s",
-	    class->kind == NAME_NUMBER ? ", for its extensions" : "",
-	    reason.text);
+	return validation_violation(validation, at, ERROR_CODE_INVALID_VALUE, rr->owner,
+	    "NAPTR%s: %s", class->kind == NAME_NUMBER ? ", for its extensions" : "", reason.text);
 }
 
 enum status
-change_rule_type(struct validation *validation, struct write_set_name *name,
-    size_t at)
+change_rule_type(struct validation *validation, struct write_set_name *name, size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 	enum name_kind kind = write_set_class(name)->kind;
@@ -85,36 +76,30 @@ change_rule_type(struct validation *validation, struct write_set_name *name,
 	/* RFC 4592 4.2 leaves a wildcard NS undefined, and the records derived
 	 * from it would delegate numbers inside the block. */
 	if (rr->type == TYPE_NS && kind == NAME_BLOCK)
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner,
-		    "a block cannot be delegated by a wildcard; write NS at "
-		    "its prefix");
+		return validation_refuse_name(validation, at, ERROR_CODE_TYPE_NOT_ALLOWED,
+		    rr->owner, "a block cannot be delegated by a wildcard; write NS at its prefix");
 	/* The numbers of a block would inherit its LOC. Force does not help:
 	 * what secondaries have copied cannot be made private again. */
 	if (rr->type == TYPE_LOC && (kind == NAME_NUMBER || kind == NAME_BLOCK))
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner,
-		    "a position is subscriber data; write LOC at the whois "
-		    "name, which has the label w after the digits");
+		return validation_refuse_name(validation, at, ERROR_CODE_TYPE_NOT_ALLOWED,
+		    rr->owner,
+		    "a position is subscriber data; write LOC at the whois name, which has the "
+		    "label w after the digits");
 	for (size_t i = 0; i < TYPES_IN_ROW && types_at[kind][i] != 0; i++) {
 		if (types_at[kind][i] == rr->type)
-			return rr->type == TYPE_NAPTR ?
-			    check_naptr(validation, name, at) :
-			    OK;
+			return rr->type == TYPE_NAPTR ? check_naptr(validation, name, at) : OK;
 	}
 	if (validation_is_privileged(validation) && is_elsewhere(rr->type)) {
 		validation_warn_change(validation, WARNING_CODE_REDIRECTED, at,
-		    "%s: others answer for this name, or another name does",
-		    type_name(rr->type));
+		    "%s: others answer for this name, or another name does", type_name(rr->type));
 		return OK;
 	}
-	return validation_violation(validation, at, ERROR_CODE_TYPE_NOT_ALLOWED,
-	    rr->owner, "%s is not allowed at such a name", type_name(rr->type));
+	return validation_violation(validation, at, ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner,
+	    "%s is not allowed at such a name", type_name(rr->type));
 }
 
 enum status
-change_rule_text(struct validation *validation, struct write_set_name *name,
-    size_t at)
+change_rule_text(struct validation *validation, struct write_set_name *name, size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 	struct attribute attribute;
@@ -123,27 +108,23 @@ change_rule_text(struct validation *validation, struct write_set_name *name,
 
 	require(rr->type == TYPE_TXT);
 	if (!attribute_read(&attribute, rr->rdata))
-		return validation_violation(validation, at,
-		    ERROR_CODE_UNKNOWN_ATTRIBUTE, rr->owner,
+		return validation_violation(validation, at, ERROR_CODE_UNKNOWN_ATTRIBUTE, rr->owner,
 		    "TXT is one string attribute=value");
-	enum status status = attribute_check(&attribute,
-	    write_set_class(name)->kind, &error_code, &reason);
+	enum status status =
+	    attribute_check(&attribute, write_set_class(name)->kind, &error_code, &reason);
 	if (status != OK && attribute_has(attribute.id, NEVER_FORCED))
-		return validation_refuse_name(validation, at, error_code,
-		    rr->owner, "%s", reason.text);
+		return validation_refuse_name(
+		    validation, at, error_code, rr->owner, "%s", reason.text);
 	if (status != OK)
-		return validation_violation(validation, at, error_code,
-		    rr->owner, "%s", reason.text);
+		return validation_violation(
+		    validation, at, error_code, rr->owner, "%s", reason.text);
 	/* lock_rule_add decides about locks */
-	if (attribute_has(attribute.id, AUTHORITY_ONLY) &&
-	    attribute.id != ATTRIBUTE_LOCK &&
+	if (attribute_has(attribute.id, AUTHORITY_ONLY) && attribute.id != ATTRIBUTE_LOCK &&
 	    !validation_is_privileged(validation))
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_NOT_AUTHORISED, rr->owner,
-		    "only the authority sets a carrier's %.*s=",
-		    (int)attribute.name.len, (const char *)attribute.name.data);
+		return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORISED, rr->owner,
+		    "only the authority sets a carrier's %.*s=", (int)attribute.name.len,
+		    (const char *)attribute.name.data);
 	if (reason.text[0] != '\0')
-		validation_warn_change(validation, WARNING_CODE_LONG_VALUE, at,
-		    "%s", reason.text);
+		validation_warn_change(validation, WARNING_CODE_LONG_VALUE, at, "%s", reason.text);
 	return OK;
 }

@@ -14,15 +14,15 @@
  * @param at index of the change.
  * @return see validation.h.
  */
-MUST_CHECK enum status change_rule_type(struct validation *validation,
-    struct write_set_name *name, size_t at);
+MUST_CHECK enum status change_rule_type(
+    struct validation *validation, struct write_set_name *name, size_t at);
 
 /*
  * Check the attribute in a TXT record: that it exists, belongs at such a name,
  * and has a valid value.
  * @return see validation.h.
  */
-MUST_CHECK enum status change_rule_text(struct validation *validation,
-    struct write_set_name *name, size_t at);
+MUST_CHECK enum status change_rule_text(
+    struct validation *validation, struct write_set_name *name, size_t at);
 
 #endif

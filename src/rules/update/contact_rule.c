@@ -30,8 +30,7 @@ struct draft {
 
 /* @return false: there are more than fit. */
 static bool
-read_contacts(struct contacts *out, const struct write_set_name *whois,
-    enum moment moment)
+read_contacts(struct contacts *out, const struct write_set_name *whois, enum moment moment)
 {
 	struct record_cursor cursor = record_cursor_make(whois, moment);
 	struct record record;
@@ -67,11 +66,9 @@ load(struct draft *out, struct write_set *write_set, struct tn number)
 
 	out->id = contact_log_id(number);
 	const struct owner owner = contact_log_owner(number);
-	enum status status = write_set_get(&out->name, write_set,
-	    owner_blob(&owner));
+	enum status status = write_set_get(&out->name, write_set, owner_blob(&owner));
 	if (status == OK)
-		status = write_set_lookup(&order, write_set,
-		    owner_blob(&index));
+		status = write_set_lookup(&order, write_set, owner_blob(&index));
 	if (status != OK)
 		return status;
 	out->is_ordered = order != NULL && write_set_has_explicit(order);
@@ -82,16 +79,14 @@ load(struct draft *out, struct write_set *write_set, struct tn number)
 static enum status
 put(struct write_set *write_set, struct write_set_name *name, struct blob rdata)
 {
-	return write_set_put(write_set, name,
-	    &(struct record){ TYPE_ORDER_RECORD, 0, rdata });
+	return write_set_put(write_set, name, &(struct record){ TYPE_ORDER_RECORD, 0, rdata });
 }
 
 static enum status
-get_timer(struct write_set_name **out, struct write_set *write_set,
-    const struct draft *draft, uint64_t time_ms)
+get_timer(struct write_set_name **out, struct write_set *write_set, const struct draft *draft,
+    uint64_t time_ms)
 {
-	const struct owner owner = order_timer_owner(contact_timer_subtree,
-	    time_ms, &draft->id);
+	const struct owner owner = order_timer_owner(contact_timer_subtree, time_ms, &draft->id);
 
 	return write_set_get(out, write_set, owner_blob(&owner));
 }
@@ -135,11 +130,10 @@ save(struct validation *validation, const struct draft *draft)
 	uint8_t *time = arena_alloc(validation->arena, sizeof next_ms);
 	put_u64(time, next_ms);
 	write_set_remove_type(write_set, draft->name, TYPE_ORDER_RECORD);
-	status = put(write_set, draft->name,
-	    (struct blob){ time, sizeof next_ms });
+	status = put(write_set, draft->name, (struct blob){ time, sizeof next_ms });
 	for (size_t i = 0; i < log->n && status == OK; i++)
-		status = put(write_set, draft->name,
-		    contact_encode(validation->arena, &log->at[i]));
+		status =
+		    put(write_set, draft->name, contact_encode(validation->arena, &log->at[i]));
 	if (status == OK)
 		status = get_timer(&timer, write_set, draft, next_ms);
 	return status == OK ? put(write_set, timer, blob_of_text("1")) : status;
@@ -196,8 +190,7 @@ is_given_up(const struct write_set_name *number)
 		return false;
 	if (number->is_removed || !write_set_has_explicit(number))
 		return true;
-	return is_aging(number, BEFORE) && number->before_release.len == 0 &&
-	    !number->is_reverted;
+	return is_aging(number, BEFORE) && number->before_release.len == 0 && !number->is_reverted;
 }
 
 static enum status
@@ -212,9 +205,8 @@ log_change(struct validation *validation, struct write_set_name *whois)
 
 	read_contacts(&before, whois, BEFORE);
 	if (!read_contacts(&now, whois, NOW))
-		return validation_refuse_name(validation, whois->change,
-		    ERROR_CODE_LIMIT, whois->owner,
-		    "a number has at most %d contacts", CONTACTS_MAX);
+		return validation_refuse_name(validation, whois->change, ERROR_CODE_LIMIT,
+		    whois->owner, "a number has at most %d contacts", CONTACTS_MAX);
 	bool is_same = before.n == now.n;
 	for (size_t i = 0; i < now.n && is_same; i++)
 		is_same = has_contact(&before, now.at[i]);
@@ -257,8 +249,7 @@ prune(struct validation *validation, struct tn number, bool is_all)
 	if (is_all)
 		draft.log.n = 0;
 	for (size_t i = draft.log.n; i > 0 && !draft.is_ordered; i--) {
-		if (contact_expiry_ms(&draft.log.at[i - 1]) <=
-		    validation->env->now_ms)
+		if (contact_expiry_ms(&draft.log.at[i - 1]) <= validation->env->now_ms)
 			forget(&draft.log, i - 1);
 	}
 	return save(validation, &draft);
@@ -293,11 +284,10 @@ contact_rule_apply(struct validation *validation)
 	if (command != NULL && command->verb == VERB_TICK &&
 	    contact_log_number(&number, &command->given.id))
 		status = prune(validation, number, false);
-	for (const struct order_note *note = validation->order_notes;
-	     note != NULL; note = note->next) {
+	for (const struct order_note *note = validation->order_notes; note != NULL;
+	     note = note->next) {
 		const struct port_order *order = &note->order;
-		if (command == NULL || command->verb != VERB_ORDER ||
-		    !order_has_links(order))
+		if (command == NULL || command->verb != VERB_ORDER || !order_has_links(order))
 			continue;
 		for (size_t i = 0; i < order->n_numbers && status == OK; i++)
 			status = backdate(validation, order->numbers[i].tn);

@@ -22,22 +22,19 @@ has_cut(const struct write_set_name *name)
 }
 
 static enum status
-refuse_held(struct validation *validation, const struct write_set_name *cut,
-    struct blob held)
+refuse_held(struct validation *validation, const struct write_set_name *cut, struct blob held)
 {
-	return validation_refuse_name(validation, cut->change,
-	    ERROR_CODE_DELEGATED, cut->owner, "cannot be delegated, %s is held",
-	    validation_name(validation, held));
+	return validation_refuse_name(validation, cut->change, ERROR_CODE_DELEGATED, cut->owner,
+	    "cannot be delegated, %s is held", validation_name(validation, held));
 }
 
 /* Refuse if the request itself leaves something held at or below the cut. */
 static enum status
 check_request(struct validation *validation, const struct write_set_name *cut)
 {
-	for (const struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
-		if (owner_is_at_or_below(name->owner, cut->owner) &&
-		    holder_is_explicit_now(name))
+	for (const struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
+		if (owner_is_at_or_below(name->owner, cut->owner) && holder_is_explicit_now(name))
 			return refuse_held(validation, cut, name->owner);
 	}
 	return OK;
@@ -51,16 +48,12 @@ check_below(struct validation *validation, const struct write_set_name *cut)
 	struct owner at = { .len = 0 };
 
 	enum status status = check_request(validation, cut);
-	while (status == OK &&
-	    view->next_below(view->arg, cut->owner, owner_blob(&at), &at)) {
+	while (status == OK && view->next_below(view->arg, cut->owner, owner_blob(&at), &at)) {
 		struct node node;
 		status = validation_charge(validation, cut->change, 1);
-		if (status != OK ||
-		    write_set_peek(&validation->write_set, owner_blob(&at)) !=
-			NULL)
+		if (status != OK || write_set_peek(&validation->write_set, owner_blob(&at)) != NULL)
 			continue;
-		status = view->get(view->arg, owner_blob(&at),
-		    validation->arena, &node);
+		status = view->get(view->arg, owner_blob(&at), validation->arena, &node);
 		if (status == OK && holder_is_explicit_in(node.rrsets))
 			return refuse_held(validation, cut, owner_blob(&at));
 	}
@@ -72,8 +65,7 @@ static bool
 is_reverted(const struct validation *validation, struct blob digits)
 {
 	for (; digits.len > 0; digits.len -= DIGIT_LABEL_LEN) {
-		const struct write_set_name
-		    *name = write_set_peek(&validation->write_set, digits);
+		const struct write_set_name *name = write_set_peek(&validation->write_set, digits);
 		if (name != NULL && had_cut(name) && !has_cut(name))
 			return true;
 	}
@@ -81,11 +73,9 @@ is_reverted(const struct validation *validation, struct blob digits)
 }
 
 static enum status
-refuse_delegated(struct validation *validation,
-    const struct write_set_name *name)
+refuse_delegated(struct validation *validation, const struct write_set_name *name)
 {
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_DELEGATED, name->owner,
+	return validation_refuse_name(validation, name->change, ERROR_CODE_DELEGATED, name->owner,
 	    "is delegated to another registry");
 }
 
@@ -117,16 +107,15 @@ check_name(struct validation *validation, struct write_set_name *name)
 		return refuse_delegated(validation, name);
 	if (has_cut(name) && !had_cut(name))
 		return check_below(validation, name);
-	bool is_new = holder_is_explicit_now(name) &&
-	    !holder_is_explicit_in(name->before.rrsets);
+	bool is_new = holder_is_explicit_now(name) && !holder_is_explicit_in(name->before.rrsets);
 	return is_new ? check_above(validation, name) : OK;
 }
 
 enum status
 delegation_check(struct validation *validation)
 {
-	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
 		if (!name->is_targeted)
 			continue;
 		enum status status = check_name(validation, name);

@@ -13,29 +13,26 @@
 
 /* Add a record that the registry generates. */
 static enum status
-put(struct validation *validation, struct write_set_name *name, uint16_t type,
-    uint32_t ttl, const uint8_t *rdata, size_t len)
+put(struct validation *validation, struct write_set_name *name, uint16_t type, uint32_t ttl,
+    const uint8_t *rdata, size_t len)
 {
 	const struct record record = { .type = type,
 		.ttl = ttl,
 		.rdata = { arena_copy(validation->arena, rdata, len), len } };
 
-	enum status status = write_set_put(&validation->write_set, name,
-	    &record);
+	enum status status = write_set_put(&validation->write_set, name, &record);
 	if (status != ERR_FULL)
 		return status;
-	return validation_refuse_name(validation, name->change,
-	    ERROR_CODE_LIMIT, name->owner,
+	return validation_refuse_name(validation, name->change, ERROR_CODE_LIMIT, name->owner,
 	    "no space for the record that goes with an attribute");
 }
 
 /* The TTL of an RRset, or `otherwise` if there is none. */
 static uint32_t
-ttl_of(struct validation *validation, struct write_set_name *name,
-    uint16_t type, uint32_t otherwise)
+ttl_of(
+    struct validation *validation, struct write_set_name *name, uint16_t type, uint32_t otherwise)
 {
-	const struct write_set_rrset
-	    *set = write_set_find(&validation->write_set, name, type);
+	const struct write_set_rrset *set = write_set_find(&validation->write_set, name, type);
 
 	return set == NULL ? otherwise : set->ttl;
 }
@@ -60,8 +57,7 @@ follow_lrn(struct validation *validation, struct write_set_name *name)
 	struct blob before = { .data = NULL };
 	struct blob now = { .data = NULL };
 
-	if (!attribute_before(name, ATTRIBUTE_LRN, &before) ||
-	    !lrn_is_valid(before))
+	if (!attribute_before(name, ATTRIBUTE_LRN, &before) || !lrn_is_valid(before))
 		before.len = 0;
 	if (!attribute_now(name, ATTRIBUTE_LRN, &now) || !lrn_is_valid(now))
 		now.len = 0;
@@ -71,16 +67,14 @@ follow_lrn(struct validation *validation, struct write_set_name *name)
 	if (now.len == 0)
 		return OK;
 	if (!lrn_fits(now, tn))
-		return validation_refuse_name(validation, name->change,
-		    ERROR_CODE_INVALID_VALUE, name->owner,
-		    "it has no whole country code: give lrn= with + and one");
+		return validation_refuse_name(validation, name->change, ERROR_CODE_INVALID_VALUE,
+		    name->owner, "it has no whole country code: give lrn= with + and one");
 	size_t len = lrn_naptr(rdata, now, tn);
-	const struct write_set_rrset
-	    *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
+	const struct write_set_rrset *set =
+	    write_set_find(&validation->write_set, name, TYPE_NAPTR);
 	if (has_record(set, (struct blob){ rdata, len }))
 		return OK;
-	uint32_t ttl = ttl_of(validation, name, TYPE_NAPTR,
-	    ttl_of(validation, name, TYPE_TXT, 0));
+	uint32_t ttl = ttl_of(validation, name, TYPE_NAPTR, ttl_of(validation, name, TYPE_TXT, 0));
 	return put(validation, name, TYPE_NAPTR, ttl, rdata, len);
 }
 
@@ -88,8 +82,8 @@ follow_lrn(struct validation *validation, struct write_set_name *name)
 static enum status
 check_naptr_set(struct validation *validation, struct write_set_name *name)
 {
-	const struct write_set_rrset
-	    *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
+	const struct write_set_rrset *set =
+	    write_set_find(&validation->write_set, name, TYPE_NAPTR);
 	bool is_added = false;
 	size_t n = 0;
 
@@ -99,16 +93,16 @@ check_naptr_set(struct validation *validation, struct write_set_name *name)
 	struct blob rdatas[RRSET_RECORDS_MAX];
 	struct reason reason = { "" };
 	ensure(set->count <= RRSET_RECORDS_MAX);
-	for (const struct write_set_record *record = set->records;
-	     record != NULL; record = record->next) {
+	for (const struct write_set_record *record = set->records; record != NULL;
+	     record = record->next) {
 		rdatas[n++] = record->rdata;
 		is_added = is_added || record->is_added;
 	}
 	size_t name_len = name->owner.len + validation->env->apex->len;
 	if (!is_added || naptr_check_set(rdatas, n, name_len, &reason) == OK)
 		return OK;
-	return validation_violation(validation, name->change,
-	    ERROR_CODE_INVALID_VALUE, name->owner, "%s", reason.text);
+	return validation_violation(
+	    validation, name->change, ERROR_CODE_INVALID_VALUE, name->owner, "%s", reason.text);
 }
 
 static enum status

@@ -38,13 +38,10 @@ prereq_permit(struct validation *validation)
 	for (size_t i = 0; i < request->n_prereqs; i++) {
 		struct blob owner = request->prereqs[i].owner;
 		enum scope scope = owner_scope(owner);
-		if (scope == SCOPE_PRIVATE &&
-		    !validation_is_internal(validation))
-			return validation_refuse_name(validation, i,
-			    ERROR_CODE_RESERVED_NAME, owner,
-			    "only the registry itself tests this name");
-		if (scope != SCOPE_WHOIS ||
-		    validation_is_privileged(validation))
+		if (scope == SCOPE_PRIVATE && !validation_is_internal(validation))
+			return validation_refuse_name(validation, i, ERROR_CODE_RESERVED_NAME,
+			    owner, "only the registry itself tests this name");
+		if (scope != SCOPE_WHOIS || validation_is_privileged(validation))
 			continue;
 		enum status status = carrier_may_test(validation, i);
 		if (status != OK)
@@ -61,9 +58,9 @@ fail(struct validation *validation, size_t at, enum error_code error_code)
 	const struct request_rr *rr = &validation->request->prereqs[at];
 	const char *type = rdata_mnemonic(rr->type);
 
-	const enum status status = validation_refuse_name(validation, at,
-	    error_code, rr->owner, "%s%s%s", type == NULL ? "" : type,
-	    type == NULL ? "" : ": ", error_code_text(error_code));
+	const enum status status =
+	    validation_refuse_name(validation, at, error_code, rr->owner, "%s%s%s",
+		type == NULL ? "" : type, type == NULL ? "" : ": ", error_code_text(error_code));
 	if (name_classify(rr->owner).kind == NAME_HAS)
 		validation->out->subject = subject_at(owner_parent(rr->owner));
 	return status;
@@ -75,8 +72,7 @@ fail(struct validation *validation, size_t at, enum error_code error_code)
  * has read. Pseudo-names such as _pin have none.
  */
 static enum status
-records_at(struct validation *validation, struct blob owner,
-    struct blob *records)
+records_at(struct validation *validation, struct blob owner, struct blob *records)
 {
 	const struct view *view = validation->env->view;
 	struct write_set_name *name;
@@ -85,8 +81,7 @@ records_at(struct validation *validation, struct blob owner,
 	*records = (struct blob){ .data = NULL };
 	if (owner_scope(owner) == SCOPE_UPDATE_ONLY)
 		return OK;
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner);
+	enum status status = write_set_get(&name, &validation->write_set, owner);
 	if (status != OK)
 		return status;
 	*records = name->before.rrsets;
@@ -117,8 +112,7 @@ check_presence(struct validation *validation, size_t at)
 		is_there = rrset_find(records, rr->type, &rrset);
 	} else if (owner_scope(rr->owner) != SCOPE_UPDATE_ONLY) {
 		/* An aging or reserved name counts as empty. */
-		status = write_set_get(&name, &validation->write_set,
-		    rr->owner);
+		status = write_set_get(&name, &validation->write_set, rr->owner);
 		is_there = status == OK && name->before.rrsets.len > 0 &&
 		    !attribute_before(name, ATTRIBUTE_AGING_UNTIL, &value) &&
 		    !attribute_before(name, ATTRIBUTE_RESERVED, &value);
@@ -130,11 +124,9 @@ check_presence(struct validation *validation, size_t at)
 		return OK;
 	if (rr->type == TYPE_ANY)
 		return fail(validation, at,
-		    wanted ? ERROR_CODE_PREREQ_NAME_MISSING :
-			     ERROR_CODE_PREREQ_NAME_IN_USE);
+		    wanted ? ERROR_CODE_PREREQ_NAME_MISSING : ERROR_CODE_PREREQ_NAME_IN_USE);
 	return fail(validation, at,
-	    wanted ? ERROR_CODE_PREREQ_RRSET_MISSING :
-		     ERROR_CODE_PREREQ_RRSET_EXISTS);
+	    wanted ? ERROR_CODE_PREREQ_RRSET_MISSING : ERROR_CODE_PREREQ_RRSET_EXISTS);
 }
 
 /* Note that the client has named the holder of a number or block in the
@@ -147,8 +139,7 @@ note_holder(struct validation *validation, const struct request_rr *rr)
 
 	if (!attribute_is(rr->rdata, ATTRIBUTE_OCN, &ocn))
 		return OK;
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner_parent(rr->owner));
+	enum status status = write_set_get(&name, &validation->write_set, owner_parent(rr->owner));
 	if (status == OK)
 		name->is_holder_known = true;
 	return status;
@@ -157,8 +148,8 @@ note_holder(struct validation *validation, const struct request_rr *rr)
 /* Load the private records of a number, if the client may read them. Otherwise
  * it could test guesses at whois data. */
 static enum status
-load_private(struct etag_private *out, bool *may_read,
-    struct validation *validation, struct write_set_name *name)
+load_private(struct etag_private *out, bool *may_read, struct validation *validation,
+    struct write_set_name *name)
 {
 	struct write_set *write_set = &validation->write_set;
 	const struct name_class *class = write_set_class(name);
@@ -170,8 +161,7 @@ load_private(struct etag_private *out, bool *may_read,
 
 	enum status status = holder_find(&holder, write_set, name, BEFORE);
 	*may_read = status == OK &&
-	    (validation_is_privileged(validation) ||
-		validation_acts_for(validation, holder.ocn) ||
+	    (validation_is_privileged(validation) || validation_acts_for(validation, holder.ocn) ||
 		(subscriber_rule_is_subscriber(validation) &&
 		    validation_has_pin(validation, name->owner)));
 	if (!*may_read)
@@ -181,8 +171,7 @@ load_private(struct etag_private *out, bool *may_read,
 	if (status == OK)
 		status = write_set_get(&pin, write_set, owner_blob(&owner));
 	if (status == OK)
-		*out = (struct etag_private){ whois->before.rrsets,
-			pin->before.rrsets };
+		*out = (struct etag_private){ whois->before.rrsets, pin->before.rrsets };
 	return status;
 }
 
@@ -191,8 +180,7 @@ static enum status
 check_etag(struct validation *validation, size_t at, struct blob tag)
 {
 	const struct view *view = validation->env->view;
-	struct blob owner = owner_parent(validation->request->prereqs[at]
-					     .owner);
+	struct blob owner = owner_parent(validation->request->prereqs[at].owner);
 	const enum name_kind kind = name_classify(owner).kind;
 	struct etag_private private;
 	struct write_set_name *name;
@@ -202,18 +190,16 @@ check_etag(struct validation *validation, size_t at, struct blob tag)
 
 	if (kind != NAME_NUMBER && kind != NAME_BLOCK)
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner);
+	enum status status = write_set_get(&name, &validation->write_set, owner);
 	if (status == OK)
 		status = load_private(&private, &may_read, validation, name);
 	if (status != OK)
 		return status;
 	view->get_answer(view->arg, owner, validation->arena, &answer);
-	if (etag_is_listed(tag,
-		etag_format(text, &answer, may_read ? &private : NULL)))
+	if (etag_is_listed(tag, etag_format(text, &answer, may_read ? &private : NULL)))
 		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_ETAG, owner,
-	    "%s", error_code_text(ERROR_CODE_ETAG));
+	return validation_refuse_name(
+	    validation, at, ERROR_CODE_ETAG, owner, "%s", error_code_text(ERROR_CODE_ETAG));
 }
 
 /* Test `_has.N TXT "attribute=value"`. */
@@ -229,8 +215,7 @@ check_has(struct validation *validation, size_t at)
 	if (rr->type == TYPE_TXT && attribute_read(&wanted, rr->rdata) &&
 	    blob_is(wanted.name, "etag"))
 		return check_etag(validation, at, wanted.value);
-	enum status status = records_at(validation, owner_parent(rr->owner),
-	    &records);
+	enum status status = records_at(validation, owner_parent(rr->owner), &records);
 	if (status != OK)
 		return status;
 	if (rr->type != TYPE_TXT || !rrset_find(records, TYPE_TXT, &rrset))
@@ -257,12 +242,9 @@ check_force_name(struct validation *validation, size_t at, bool is_yes)
 	struct holder holder;
 	struct blob ocn = { .len = 0 };
 
-	if (!is_yes &&
-	    (rr->type != TYPE_TXT ||
-		!attribute_is(rr->rdata, ATTRIBUTE_OCN, &ocn)))
+	if (!is_yes && (rr->type != TYPE_TXT || !attribute_is(rr->rdata, ATTRIBUTE_OCN, &ocn)))
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
-	enum status status = write_set_get(&name, &validation->write_set,
-	    owner_parent(rr->owner));
+	enum status status = write_set_get(&name, &validation->write_set, owner_parent(rr->owner));
 	if (status != OK)
 		return status;
 	enum name_kind kind = write_set_class(name)->kind;
@@ -277,8 +259,8 @@ check_force_name(struct validation *validation, size_t at, bool is_yes)
 /* Get the set for a prerequisite's name and type, creating it on first use.
  * NULL if no such RRset exists. */
 static enum status
-set_begin(struct prereq_set **out, struct validation *validation,
-    struct write_set_name *name, size_t at)
+set_begin(
+    struct prereq_set **out, struct validation *validation, struct write_set_name *name, size_t at)
 {
 	uint16_t type = validation->request->prereqs[at].type;
 	struct prereq_set *set = name->prereqs;
@@ -309,30 +291,26 @@ check_pseudo(struct validation *validation, size_t at)
 	static const uint8_t YES[] = { 1, '1' }; /* TXT "1" */
 	const struct request_rr *rr = &validation->request->prereqs[at];
 	struct blob label = owner_last_label(rr->owner);
-	bool is_yes = rr->type == TYPE_TXT &&
-	    blob_equal(rr->rdata, (struct blob){ YES, sizeof YES });
+	bool is_yes =
+	    rr->type == TYPE_TXT && blob_equal(rr->rdata, (struct blob){ YES, sizeof YES });
 
 	if (label.len == 4 && memcmp(label.data, "_has", 4) == 0)
 		return check_has(validation, at);
-	if (rr->owner.len > 1 + label.len && label.len == 6 &&
-	    memcmp(label.data, "_force", 6) == 0)
+	if (rr->owner.len > 1 + label.len && label.len == 6 && memcmp(label.data, "_force", 6) == 0)
 		return check_force_name(validation, at, is_yes);
 	const enum name_kind kind = name_classify(rr->owner).kind;
 	if (is_yes && kind == NAME_DRY_RUN)
 		validation->out->is_dry = true;
 	else if (is_yes && kind == NAME_FORCE)
 		validation->forces = true;
-	else if (kind == NAME_FORCE && rr->type == TYPE_TXT &&
-	    blob_is(rr->rdata, "\6import") &&
+	else if (kind == NAME_FORCE && rr->type == TYPE_TXT && blob_is(rr->rdata, "\6import") &&
 	    validation_is_privileged(validation))
 		validation->is_import = true;
-	else if (kind == NAME_FORCE && rr->type == TYPE_TXT &&
-	    blob_is(rr->rdata, "\4sync") &&
+	else if (kind == NAME_FORCE && rr->type == TYPE_TXT && blob_is(rr->rdata, "\4sync") &&
 	    validation_is_privileged(validation))
 		validation->is_import = validation->is_sync = true;
 	else if (kind == NAME_FORCE && rr->type == TYPE_TXT &&
-	    blob_is(rr->rdata, "\13keep-routes") &&
-	    validation->request->n_pin_results == 0)
+	    blob_is(rr->rdata, "\13keep-routes") && validation->request->n_pin_results == 0)
 		validation->only_keeps_routes = true;
 	else
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
@@ -351,24 +329,21 @@ check_value(struct validation *validation, size_t at)
 	require(rr->rclass == CLASS_IN);
 	if (owner_scope(rr->owner) == SCOPE_UPDATE_ONLY)
 		return check_pseudo(validation, at);
-	enum status status = write_set_get(&name, &validation->write_set,
-	    rr->owner);
+	enum status status = write_set_get(&name, &validation->write_set, rr->owner);
 	if (status == OK)
 		status = set_begin(&set, validation, name, at);
 	if (status != OK)
 		return status;
 	if (set == NULL ||
-	    (rr->type == TYPE_SOA &&
-		soa_serial(rr->rdata) != validation->env->view->serial))
+	    (rr->type == TYPE_SOA && soa_serial(rr->rdata) != validation->env->view->serial))
 		return fail(validation, at, ERROR_CODE_PREREQ_RRSET_MISSING);
 	struct blob rest = set->rrset.rdatas;
 	struct blob wanted = rr->rdata; /* in its stored form */
 	if (rr->type == TYPE_SOA)
 		wanted = soa_without_serial(validation->arena, wanted);
-	else if (rr->type == TYPE_TXT &&
-	    attribute_is_required_at(write_set_class(name)->kind))
-		wanted = attribute_normalise(validation->arena, wanted,
-		    write_set_class(name)->kind);
+	else if (rr->type == TYPE_TXT && attribute_is_required_at(write_set_class(name)->kind))
+		wanted =
+		    attribute_normalise(validation->arena, wanted, write_set_class(name)->kind);
 	struct blob rdata;
 	for (unsigned i = 0; rrset_next_rdata(&rest, &rdata); i++) {
 		if (!rdata_equal(rr->type, rdata, wanted))
@@ -391,12 +366,10 @@ prereq_check(struct validation *validation)
 
 	/* RFC 2136 3.2.5 tests those without a value first */
 	for (size_t i = 0; i < request->n_prereqs; i++) {
-		const char *error = request_rr_error(&request->prereqs[i],
-		    SECTION_PREREQ);
+		const char *error = request_rr_error(&request->prereqs[i], SECTION_PREREQ);
 		if (error != NULL)
-			return validation_refuse(validation, i,
-			    ERROR_CODE_FORMAT, "prerequisite %zu: %s", i + 1,
-			    error);
+			return validation_refuse(
+			    validation, i, ERROR_CODE_FORMAT, "prerequisite %zu: %s", i + 1, error);
 		if (request->prereqs[i].rclass == CLASS_IN)
 			continue;
 		enum status status = check_presence(validation, i);
@@ -412,13 +385,11 @@ prereq_check(struct validation *validation)
 	}
 	/* RFC 2136 3.2.3: the RRsets must be equal, so no record may be left
 	 * that no prerequisite named */
-	for (const struct write_set_name *name = validation->write_set.names;
-	     name != NULL; name = name->next) {
-		for (const struct prereq_set *set = name->prereqs; set != NULL;
-		     set = set->next) {
+	for (const struct write_set_name *name = validation->write_set.names; name != NULL;
+	     name = name->next) {
+		for (const struct prereq_set *set = name->prereqs; set != NULL; set = set->next) {
 			if (set->n_named != set->rrset.count)
-				return fail(validation, set->at,
-				    ERROR_CODE_PREREQ_RRSET_MISSING);
+				return fail(validation, set->at, ERROR_CODE_PREREQ_RRSET_MISSING);
 		}
 	}
 	return OK;

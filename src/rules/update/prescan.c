@@ -26,11 +26,11 @@ type_error(uint16_t type)
 	case TYPE_DNSKEY:
 	case TYPE_CDS:
 	case TYPE_CDNSKEY:
-		return "the registry makes these records from its keys: see "
-		       "'e164ctl dnssec status'";
+		return "the registry makes these records from its keys: see 'e164ctl dnssec "
+		       "status'";
 	case TYPE_DNAME:
-		return "DNAME is not supported: DNS would disagree with the "
-		       "API and the port list about the numbers below it";
+		return "DNAME is not supported: DNS would disagree with the API and the port list "
+		       "about the numbers below it";
 	default:
 		return NULL;
 	}
@@ -42,20 +42,17 @@ check_type(struct validation *validation, size_t at)
 	const struct request_rr *rr = &validation->request->changes[at];
 
 	if (rr->type == TYPE_NUMBERING)
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner,
-		    "the registry keeps type %d for itself", TYPE_NUMBERING);
+		return validation_refuse_name(validation, at, ERROR_CODE_TYPE_NOT_ALLOWED,
+		    rr->owner, "the registry keeps type %d for itself", TYPE_NUMBERING);
 	if (rr->rclass != CLASS_IN)
 		return OK;
 	if (rr->rdata.len > RDATA_SENT_MAX)
-		return validation_refuse_name(validation, at, ERROR_CODE_LIMIT,
-		    rr->owner,
-		    "a record of %zu bytes does not fit into any message",
-		    rr->rdata.len);
+		return validation_refuse_name(validation, at, ERROR_CODE_LIMIT, rr->owner,
+		    "a record of %zu bytes does not fit into any message", rr->rdata.len);
 	const char *error = type_error(rr->type);
 	if (error != NULL)
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner, "%s", error);
+		return validation_refuse_name(
+		    validation, at, ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner, "%s", error);
 	error = transfer_rule_error(rr->type, rr->rdata);
 	/* change_rule.c refuses it at a block, with advice */
 	if (rr->type == TYPE_NS && rr->owner.len > 0 &&
@@ -64,19 +61,16 @@ check_type(struct validation *validation, size_t at)
 		error = "not at a wildcard (RFC 4592 4.2)";
 	if (error == NULL)
 		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE,
-	    rr->owner, "%s: %s; a secondary would refuse the whole zone",
-	    rdata_mnemonic(rr->type) != NULL ? rdata_mnemonic(rr->type) :
-					       "record",
-	    error);
+	return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE, rr->owner,
+	    "%s: %s; a secondary would refuse the whole zone",
+	    rdata_mnemonic(rr->type) != NULL ? rdata_mnemonic(rr->type) : "record", error);
 }
 
 /* Whether the change deletes a PIN, code or key without naming it. */
 static bool
 deletes_all(const struct request_rr *rr)
 {
-	return rr->rclass == CLASS_ANY &&
-	    (rr->type == TYPE_TXT || rr->type == TYPE_ANY);
+	return rr->rclass == CLASS_ANY && (rr->type == TYPE_TXT || rr->type == TYPE_ANY);
 }
 
 /* A PIN arrives as the verifier that the handler derived from it. */
@@ -91,8 +85,8 @@ check_pin(struct validation *validation, size_t at)
 		return OK;
 	if (deletes_all(rr))
 		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_PIN_INVALID,
-	    rr->owner, "one TXT string is added, or all are deleted");
+	return validation_refuse_name(validation, at, ERROR_CODE_PIN_INVALID, rr->owner,
+	    "one TXT string is added, or all are deleted");
 }
 
 /* A port code arrives as a hash; its TTL is its lifetime. */
@@ -103,16 +97,12 @@ check_code(struct validation *validation, size_t at)
 	struct code_record code;
 
 	if (rr->rclass == CLASS_IN && rr->type == TYPE_CODE_RECORD &&
-	    code_decode(&code, rr->rdata) == OK && rr->ttl > 0 &&
-	    rr->ttl <= CODE_TTL_MAX)
+	    code_decode(&code, rr->rdata) == OK && rr->ttl > 0 && rr->ttl <= CODE_TTL_MAX)
 		return OK;
 	if (deletes_all(rr))
 		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_PIN_INVALID,
-	    rr->owner,
-	    "one TXT string is added, with a TTL of 1 to %d, or all are "
-	    "deleted",
-	    CODE_TTL_MAX);
+	return validation_refuse_name(validation, at, ERROR_CODE_PIN_INVALID, rr->owner,
+	    "one TXT string is added, with a TTL of 1 to %d, or all are deleted", CODE_TTL_MAX);
 }
 
 /* An undo is one TXT string; undo_apply reads it. */
@@ -121,12 +111,10 @@ check_undo(struct validation *validation, size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 
-	if (undo_is_wanted(validation->request) && rr->rclass == CLASS_IN &&
-	    rr->type == TYPE_TXT && rr->rdata.len > 1 &&
-	    rr->rdata.data[0] == rr->rdata.len - 1)
+	if (undo_is_wanted(validation->request) && rr->rclass == CLASS_IN && rr->type == TYPE_TXT &&
+	    rr->rdata.len > 1 && rr->rdata.data[0] == rr->rdata.len - 1)
 		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_UNDO,
-	    rr->owner,
+	return validation_refuse_name(validation, at, ERROR_CODE_UNDO, rr->owner,
 	    "an undo has a message of its own, and adds TXT \"ACTION_ID\"");
 }
 
@@ -140,13 +128,12 @@ check_key(struct validation *validation, size_t at)
 	if (rr->rclass == CLASS_IN && rr->type == TYPE_KEY_RECORD &&
 	    key_decode(&key, rr->rdata) == OK && key.state == KEY_ACTIVE)
 		return OK;
-	if (rr->rclass == CLASS_IN && rr->type == TYPE_TXT &&
-	    key_is_setting(rr->rdata))
+	if (rr->rclass == CLASS_IN && rr->type == TYPE_TXT && key_is_setting(rr->rdata))
 		return OK;
 	if (deletes_all(rr))
 		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE,
-	    rr->owner, "TXT \"algorithm:secret\" is added, or all are deleted");
+	return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE, rr->owner,
+	    "TXT \"algorithm:secret\" is added, or all are deleted");
 }
 
 static enum status
@@ -157,8 +144,8 @@ check_digits(struct validation *validation, size_t at)
 
 	if (zone_admits_owner(validation->env->apex, owner, &why))
 		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_OUTSIDE_ZONE,
-	    owner, "%s", why.text);
+	return validation_refuse_name(
+	    validation, at, ERROR_CODE_OUTSIDE_ZONE, owner, "%s", why.text);
 }
 
 /* Only numbers have subscriber data. */
@@ -172,12 +159,11 @@ check_whois(struct validation *validation, size_t at)
 	if (name_classify(owner).kind == NAME_WHOIS_NUMBER)
 		return OK;
 	if (name_classify(public).kind == NAME_BLOCK)
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_RESERVED_NAME, public,
-		    "a block has no subscriber: set subscriber data at its "
-		    "numbers, or at a range FIRST..LAST");
-	return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME,
-	    owner, "only numbers have subscriber data");
+		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, public,
+		    "a block has no subscriber: set subscriber data at its numbers, or at a range "
+		    "FIRST..LAST");
+	return validation_refuse_name(
+	    validation, at, ERROR_CODE_RESERVED_NAME, owner, "only numbers have subscriber data");
 }
 
 static enum status
@@ -191,17 +177,14 @@ check_name(struct validation *validation, size_t at)
 		if (rr->rclass != CLASS_IN || !owner_means_secret(owner))
 			return OK;
 		/* everybody could read the secret there */
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_RESERVED_NAME, owner,
-		    "no PIN or key belongs at such a name: check the number or "
-		    "OCN in it");
+		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
+		    "no PIN or key belongs at such a name: check the number or OCN in it");
 	case SCOPE_WHOIS:
 		return check_whois(validation, at);
 	case SCOPE_PRIVATE:
 		if (validation_is_internal(validation))
 			return OK;
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_RESERVED_NAME, owner,
+		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
 		    "the registry keeps that name for itself");
 	case SCOPE_UPDATE_ONLY:
 		if (name_classify(owner).kind == NAME_PIN)
@@ -214,8 +197,7 @@ check_name(struct validation *validation, size_t at)
 			return OK; /* order_command_read checks it */
 		if (name_classify(owner).kind == NAME_UNDO)
 			return check_undo(validation, at);
-		return validation_refuse_name(validation, at,
-		    ERROR_CODE_RESERVED_NAME, owner,
+		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
 		    "nothing is stored at such a name");
 	}
 	never("a scope without a rule");
@@ -227,16 +209,14 @@ prescan_check(struct validation *validation)
 	const struct request *request = validation->request;
 
 	for (size_t i = 0; i < request->n_changes; i++) {
-		const char *error = request_rr_error(&request->changes[i],
-		    SECTION_UPDATE);
+		const char *error = request_rr_error(&request->changes[i], SECTION_UPDATE);
 		if (error != NULL)
-			return validation_refuse(validation, i,
-			    ERROR_CODE_FORMAT, "change %zu: %s", i + 1, error);
+			return validation_refuse(
+			    validation, i, ERROR_CODE_FORMAT, "change %zu: %s", i + 1, error);
 		enum status status = check_type(validation, i);
 		if (status == OK &&
 		    (i == 0 ||
-			!blob_equal(request->changes[i].owner,
-			    request->changes[i - 1].owner)))
+			!blob_equal(request->changes[i].owner, request->changes[i - 1].owner)))
 			status = check_digits(validation, i);
 		if (status == OK)
 			status = check_name(validation, i);

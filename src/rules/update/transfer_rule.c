@@ -50,9 +50,7 @@ dnskey_error(struct blob rdata)
 	require(rdata.len >= 4);
 	uint8_t algorithm = rdata.data[3];
 
-	return algorithm == PRIVATE_DNS || algorithm == PRIVATE_OID ?
-	    "a private algorithm" :
-	    NULL;
+	return algorithm == PRIVATE_DNS || algorithm == PRIVATE_OID ? "a private algorithm" : NULL;
 }
 
 static const char *
@@ -108,9 +106,7 @@ highest_reference(struct blob replacement)
 		if (replacement.data[i] != '\\')
 			continue;
 		uint8_t c = replacement.data[++i];
-		unsigned group = c == '0' ? 10 :
-		    c > '0' && c <= '9'   ? (unsigned)(c - '0') :
-					    0;
+		unsigned group = c == '0' ? 10 : c > '0' && c <= '9' ? (unsigned)(c - '0') : 0;
 		highest = group > highest ? group : highest;
 	}
 	return highest;
@@ -132,11 +128,9 @@ naptr_error(struct blob rdata)
 	struct blob rest = { naptr.regexp.data + 1, naptr.regexp.len - 1 };
 	if (memchr(naptr.regexp.data, '\0', naptr.regexp.len) != NULL)
 		return "a NUL in the regexp";
-	if ((delimiter >= '0' && delimiter <= '9') || delimiter == '\\' ||
-	    delimiter == 'i')
+	if ((delimiter >= '0' && delimiter <= '9') || delimiter == '\\' || delimiter == 'i')
 		return "a digit, \\ or i as delimiter of the regexp";
-	if (!next_field(&pattern, &rest, delimiter) ||
-	    !next_field(&replacement, &rest, delimiter))
+	if (!next_field(&pattern, &rest, delimiter) || !next_field(&replacement, &rest, delimiter))
 		return "the regexp needs 3 delimiters";
 	for (size_t i = 0; i < rest.len; i++) {
 		if (rest.data[i] != 'i')
@@ -152,14 +146,12 @@ naptr_error(struct blob rdata)
 			if (pattern.data[i + 1] != delimiter)
 				text[len++] = '\\';
 			else if (strchr("!/#", delimiter) == NULL)
-				return "an escaped delimiter other than !, / "
-				       "or # in the pattern";
+				return "an escaped delimiter other than !, / or # in the pattern";
 			i++;
 		}
 		text[len++] = pattern.data[i];
 	}
-	if (len == 0 ||
-	    ere_compile(&ere, (struct blob){ text, len }, NULL) != OK)
+	if (len == 0 || ere_compile(&ere, (struct blob){ text, len }, NULL) != OK)
 		return "the pattern is not a regular expression";
 	return highest_reference(replacement) > ere.n_groups ?
 	    "the replacement refers to a group that the pattern lacks" :
@@ -287,8 +279,8 @@ svcb_error(struct blob rdata)
 	enum { PRIORITY_LEN = 2 };
 
 	require(rdata.len > PRIORITY_LEN);
-	size_t front = PRIORITY_LEN +
-	    dname_check(rdata.data + PRIORITY_LEN, rdata.len - PRIORITY_LEN);
+	size_t front =
+	    PRIORITY_LEN + dname_check(rdata.data + PRIORITY_LEN, rdata.len - PRIORITY_LEN);
 	struct blob params = { rdata.data + front, rdata.len - front };
 	struct reader r = reader_make(params.data, params.len);
 	struct blob value;
@@ -317,8 +309,8 @@ is_assigned(uint16_t type)
 	enum { ASSIGNED_MAX = 511, TYPE_TA = 32768, TYPE_DLV = 32769 };
 	enum { TYPE_ALIAS = 65401, TYPE_LUA = 65402 };
 
-	return type <= ASSIGNED_MAX || type == TYPE_TA || type == TYPE_DLV ||
-	    type == TYPE_ALIAS || type == TYPE_LUA;
+	return type <= ASSIGNED_MAX || type == TYPE_TA || type == TYPE_DLV || type == TYPE_ALIAS ||
+	    type == TYPE_LUA;
 }
 
 const char *

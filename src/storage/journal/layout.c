@@ -19,8 +19,8 @@ enum {
 	HEADER_JOURNAL_START = 2,
 };
 
-static_assert((int)HEADER_CHECKSUM_AT + (int)HASH_LEN == (int)HEADER_LEN,
-    "the checksum ends the header");
+static_assert(
+    (int)HEADER_CHECKSUM_AT + (int)HASH_LEN == (int)HEADER_LEN, "the checksum ends the header");
 static_assert((int)HEADER_USED < (int)HEADER_CHECKSUM_AT, "header too small");
 
 static const char *const magics[] = {
@@ -31,8 +31,7 @@ static const char *const magics[] = {
 bool
 is_zero(const uint8_t *data, size_t len)
 {
-	return len == 0 ||
-	    (data[0] == 0 && memcmp(data, data + 1, len - 1) == 0);
+	return len == 0 || (data[0] == 0 && memcmp(data, data + 1, len - 1) == 0);
 }
 
 static void
@@ -114,22 +113,19 @@ read_state(struct reader *r, struct header *header)
 static bool
 is_at_end(const struct journal_state *state)
 {
-	return state->sequence == UINT64_MAX ||
-	    state->incarnation == UINT64_MAX ||
+	return state->sequence == UINT64_MAX || state->incarnation == UINT64_MAX ||
 	    state->applied_slot == UINT64_MAX;
 }
 
 void
-header_explain_format(struct reason *reason, const char *path,
-    const uint8_t *data)
+header_explain_format(struct reason *reason, const char *path, const uint8_t *data)
 {
-	reason_set_format(reason, path, get_u32(data + MAGIC_LEN),
-	    JOURNAL_FORMAT);
+	reason_set_format(reason, path, get_u32(data + MAGIC_LEN), JOURNAL_FORMAT);
 }
 
 enum status
-header_decode(struct header *out, const uint8_t *data, enum header_kind kind,
-    uint32_t registrar, const struct hash_ops *hash)
+header_decode(struct header *out, const uint8_t *data, enum header_kind kind, uint32_t registrar,
+    const struct hash_ops *hash)
 {
 	struct reader r = reader_make(data, HEADER_CHECKSUM_AT);
 	struct header header = { .kind = kind };
@@ -137,8 +133,7 @@ header_decode(struct header *out, const uint8_t *data, enum header_kind kind,
 	if (is_zero(data, HEADER_LEN))
 		return ERR_NOT_FOUND;
 	hash->blake2b(&header.checksum, data, HEADER_CHECKSUM_AT);
-	if (memcmp(header.checksum.bytes, data + HEADER_CHECKSUM_AT,
-		HASH_LEN) != 0)
+	if (memcmp(header.checksum.bytes, data + HEADER_CHECKSUM_AT, HASH_LEN) != 0)
 		return ERR_CORRUPT;
 	if (memcmp(reader_advance(&r, MAGIC_LEN), magics[kind], MAGIC_LEN) != 0)
 		return ERR_CORRUPT;
@@ -216,9 +211,8 @@ write_entry(struct writer *w, const struct entry *entry)
 }
 
 void
-record_encode(uint8_t *out, const struct entry *entries, unsigned n,
-    uint64_t sequence, const struct hash *before, struct hash *chain,
-    const struct hash_ops *hash)
+record_encode(uint8_t *out, const struct entry *entries, unsigned n, uint64_t sequence,
+    const struct hash *before, struct hash *chain, const struct hash_ops *hash)
 {
 	size_t len = record_len(entries, n);
 	size_t padded = record_padded(len);
@@ -241,21 +235,20 @@ record_encode(uint8_t *out, const struct entry *entries, unsigned n,
 size_t
 record_peek(const uint8_t *data, uint64_t sequence)
 {
-	struct reader r = reader_make(data + HASH_LEN,
-	    RECORD_HEAD_LEN - HASH_LEN);
+	struct reader r = reader_make(data + HASH_LEN, RECORD_HEAD_LEN - HASH_LEN);
 	size_t len = read_u32(&r);
 	unsigned n = read_u16(&r);
 	unsigned zero = read_u16(&r);
 
-	if (read_u64(&r) != sequence || zero != 0 || n == 0 ||
-	    n > RECORD_ENTRIES_MAX || len <= RECORD_HEAD_LEN)
+	if (read_u64(&r) != sequence || zero != 0 || n == 0 || n > RECORD_ENTRIES_MAX ||
+	    len <= RECORD_HEAD_LEN)
 		return 0;
 	return len;
 }
 
 bool
-record_check(uint8_t *data, size_t len, const struct hash *before,
-    struct hash *chain, const struct hash_ops *hash)
+record_check(uint8_t *data, size_t len, const struct hash *before, struct hash *chain,
+    const struct hash_ops *hash)
 {
 	struct hash got;
 
@@ -300,8 +293,8 @@ entry_next(struct reader *entries, struct entry *out)
 	size_t len = read_u32(entries);
 	const uint8_t *data = reader_advance(entries, len);
 	unsigned kind = head >> 24;
-	if (entries->bad || (head & 0xffffff) != 0 ||
-	    kind < ENTRY_INCARNATION || kind > ENTRY_CHOSEN)
+	if (entries->bad || (head & 0xffffff) != 0 || kind < ENTRY_INCARNATION ||
+	    kind > ENTRY_CHOSEN)
 		return ERR_MALFORMED;
 	*out = (struct entry){ .kind = (enum entry_kind)kind };
 	struct reader fields = reader_make(data, len);
@@ -309,8 +302,7 @@ entry_next(struct reader *entries, struct entry *out)
 }
 
 static enum status
-apply_accepted(struct journal_state *state, const struct entry *entry,
-    struct location at)
+apply_accepted(struct journal_state *state, const struct entry *entry, struct location at)
 {
 	/* one undecided slot at a time, and invariant P2 */
 	if (entry->slot != state->applied_slot + 1 ||
@@ -325,13 +317,13 @@ apply_accepted(struct journal_state *state, const struct entry *entry,
 }
 
 static enum status
-apply_chosen(struct journal_state *state, const struct entry *entry,
-    struct location at, struct location *chosen)
+apply_chosen(struct journal_state *state, const struct entry *entry, struct location at,
+    struct location *chosen)
 {
 	if (entry->slot != state->applied_slot + 1)
 		return ERR_CORRUPT;
-	bool is_accepted = state->is_accepted &&
-	    memcmp(&state->accepted_hash, &entry->hash, HASH_LEN) == 0;
+	bool is_accepted =
+	    state->is_accepted && memcmp(&state->accepted_hash, &entry->hash, HASH_LEN) == 0;
 	if (!is_accepted && entry->value.len == 0)
 		return ERR_CORRUPT;
 	*chosen = entry->value.len > 0 ? at : state->accepted_at;
@@ -342,8 +334,8 @@ apply_chosen(struct journal_state *state, const struct entry *entry,
 }
 
 enum status
-state_apply(struct journal_state *state, const struct entry *entry,
-    struct location at, struct location *chosen)
+state_apply(struct journal_state *state, const struct entry *entry, struct location at,
+    struct location *chosen)
 {
 	/* as in is_at_end */
 	if (entry->incarnation == UINT64_MAX || entry->slot == UINT64_MAX)

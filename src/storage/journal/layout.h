@@ -135,21 +135,19 @@ struct entry {
 };
 
 /* Encode a header. @param out HEADER_LEN bytes. */
-void header_encode(uint8_t *out, struct header *header,
-    const struct hash_ops *hash);
+void header_encode(uint8_t *out, struct header *header, const struct hash_ops *hash);
 
 /*
  * Decode and check HEADER_LEN bytes.
  * @return OK; ERR_NOT_FOUND: only zeroes; ERR_CORRUPT; ERR_NEWER: of another
  * format; ERR_NOT_OURS: of another registrar.
  */
-MUST_CHECK enum status header_decode(struct header *out, const uint8_t *data,
-    enum header_kind kind, uint32_t registrar, const struct hash_ops *hash);
+MUST_CHECK enum status header_decode(struct header *out, const uint8_t *data, enum header_kind kind,
+    uint32_t registrar, const struct hash_ops *hash);
 
 /* Explain why header_decode has returned ERR_NEWER for these bytes of a
  * file. */
-void header_explain_format(struct reason *reason, const char *path,
-    const uint8_t *data);
+void header_explain_format(struct reason *reason, const char *path, const uint8_t *data);
 
 /* Bytes of a record of these entries, without padding. */
 size_t record_len(const struct entry *entries, unsigned n);
@@ -161,9 +159,8 @@ size_t record_padded(size_t len);
  * Encode a record with its padding. @param out record_padded(record_len) bytes.
  * @param before chain of the record before. @param chain out: of this one.
  */
-void record_encode(uint8_t *out, const struct entry *entries, unsigned n,
-    uint64_t sequence, const struct hash *before, struct hash *chain,
-    const struct hash_ops *hash);
+void record_encode(uint8_t *out, const struct entry *entries, unsigned n, uint64_t sequence,
+    const struct hash *before, struct hash *chain, const struct hash_ops *hash);
 
 /*
  * Get the length of a record from its first RECORD_HEAD_LEN bytes.
@@ -176,8 +173,8 @@ size_t record_peek(const uint8_t *data, uint64_t sequence);
  * @param data `len` bytes; modified temporarily.
  * @param before chain of the previous record. @param chain out: of this one.
  */
-bool record_check(uint8_t *data, size_t len, const struct hash *before,
-    struct hash *chain, const struct hash_ops *hash);
+bool record_check(uint8_t *data, size_t len, const struct hash *before, struct hash *chain,
+    const struct hash_ops *hash);
 
 /*
  * Read the next entry of a record.
@@ -191,8 +188,8 @@ MUST_CHECK enum status entry_next(struct reader *entries, struct entry *out);
  * @param chosen out: for a CHOSEN entry, the location of the chosen value.
  * @return OK; ERR_CORRUPT: the entry contradicts the state.
  */
-MUST_CHECK enum status state_apply(struct journal_state *state,
-    const struct entry *entry, struct location at, struct location *chosen);
+MUST_CHECK enum status state_apply(struct journal_state *state, const struct entry *entry,
+    struct location at, struct location *chosen);
 
 /* Whether all bytes are zero. */
 bool is_zero(const uint8_t *data, size_t len);

@@ -26,8 +26,7 @@ mark_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config)
 
 /* Read both halves. Bytes missing from a short file read as zero. */
 static enum status
-read_halves(uint8_t *halves, const struct journal_config *config,
-    struct reason *reason)
+read_halves(uint8_t *halves, const struct journal_config *config, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 	size_t got = 0;
@@ -36,16 +35,15 @@ read_halves(uint8_t *halves, const struct journal_config *config,
 	memset(halves, 0, MARK_LEN);
 	if (fd < 0 && errno == ENOENT) {
 		reason_set(reason,
-		    "%s is missing: nothing says how far the journal must "
-		    "reach, "
-		    "so this registrar's state counts as lost",
+		    "%s is missing: nothing says how far the journal must reach, so this "
+		    "registrar's state counts as lost",
 		    path);
 		return ERR_STATE_LOST;
 	}
 	if (fd < 0)
 		return file_error(reason, "open", path);
-	enum status status = file_read_at(config->files, fd, path, halves,
-	    MARK_LEN, 0, &got, reason);
+	enum status status =
+	    file_read_at(config->files, fd, path, halves, MARK_LEN, 0, &got, reason);
 	(void)config->files->close(fd);
 	return status;
 }
@@ -53,15 +51,15 @@ read_halves(uint8_t *halves, const struct journal_config *config,
 /* Explain why neither half is usable. @param found the result of decoding each
  * half. */
 static enum status
-explain(const struct journal_config *config, const enum status found[2],
-    const uint8_t *halves, struct reason *reason)
+explain(const struct journal_config *config, const enum status found[2], const uint8_t *halves,
+    struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 
 	mark_path(path, config);
 	if (found[0] == ERR_NEWER || found[1] == ERR_NEWER) {
-		header_explain_format(reason, path,
-		    found[0] == ERR_NEWER ? halves : halves + MARK_HALF);
+		header_explain_format(
+		    reason, path, found[0] == ERR_NEWER ? halves : halves + MARK_HALF);
 		return ERR_NEWER;
 	}
 	if (found[0] == ERR_NOT_OURS || found[1] == ERR_NOT_OURS) {
@@ -69,16 +67,15 @@ explain(const struct journal_config *config, const enum status found[2],
 		return ERR_NOT_OURS;
 	}
 	reason_set(reason,
-	    "both halves of %s are corrupt: nothing says how far the journal "
-	    "must reach, so this registrar's state counts as lost",
+	    "both halves of %s are corrupt: nothing says how far the journal must reach, so this "
+	    "registrar's state counts as lost",
 	    path);
 	return ERR_STATE_LOST;
 }
 
 /* Whether the record in a half is complete, rather than torn. */
 static bool
-is_complete(const struct header *header, uint8_t *record,
-    const struct hash_ops *hash)
+is_complete(const struct header *header, uint8_t *record, const struct hash_ops *hash)
 {
 	struct hash chain;
 
@@ -87,15 +84,14 @@ is_complete(const struct header *header, uint8_t *record,
 	if (header->held_len > MARK_HELD_MAX ||
 	    record_peek(record, header->state.sequence) != header->held_len)
 		return false;
-	return record_check(record, header->held_len, &header->before, &chain,
-		   hash) &&
+	return record_check(record, header->held_len, &header->before, &chain, hash) &&
 	    memcmp(&chain, &header->state.chain, sizeof chain) == 0;
 }
 
 /* Choose the newer half. */
 static enum status
-choose(struct header *out, uint8_t **held, uint8_t *halves,
-    const struct journal_config *config, struct reason *reason)
+choose(struct header *out, uint8_t **held, uint8_t *halves, const struct journal_config *config,
+    struct reason *reason)
 {
 	struct header headers[2];
 	enum status found[2];
@@ -103,15 +99,12 @@ choose(struct header *out, uint8_t **held, uint8_t *halves,
 
 	for (int i = 0; i < 2; i++) {
 		uint8_t *half = halves + i * MARK_HALF;
-		found[i] = header_decode(&headers[i], half, HEADER_MARK,
-		    config->registrar, config->hash);
-		if (found[i] == OK &&
-		    !is_complete(&headers[i], half + HEADER_LEN, config->hash))
+		found[i] =
+		    header_decode(&headers[i], half, HEADER_MARK, config->registrar, config->hash);
+		if (found[i] == OK && !is_complete(&headers[i], half + HEADER_LEN, config->hash))
 			found[i] = ERR_CORRUPT;
 		if (found[i] == OK &&
-		    (newest < 0 ||
-			headers[i].state.sequence >
-			    headers[newest].state.sequence))
+		    (newest < 0 || headers[i].state.sequence > headers[newest].state.sequence))
 			newest = i;
 	}
 	if (newest < 0 || found[0] == ERR_NEWER || found[1] == ERR_NEWER)
@@ -126,8 +119,8 @@ choose(struct header *out, uint8_t **held, uint8_t *halves,
 }
 
 enum status
-mark_load(struct header *out, uint8_t **held,
-    const struct journal_config *config, struct reason *reason)
+mark_load(
+    struct header *out, uint8_t **held, const struct journal_config *config, struct reason *reason)
 {
 	uint8_t *halves = xmalloc(MARK_LEN);
 
@@ -140,8 +133,7 @@ mark_load(struct header *out, uint8_t **held,
 }
 
 enum status
-mark_create(const struct journal_config *config, const struct header *header,
-    struct reason *reason)
+mark_create(const struct journal_config *config, const struct header *header, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 	struct header copy = *header;
@@ -150,8 +142,8 @@ mark_create(const struct journal_config *config, const struct header *header,
 	memset(halves, 0, MARK_LEN);
 	header_encode(halves, &copy, config->hash);
 	memcpy(halves + MARK_HALF, halves, HEADER_LEN);
-	enum status status = file_replace(config->files,
-	    mark_path(path, config), halves, MARK_LEN, reason);
+	enum status status =
+	    file_replace(config->files, mark_path(path, config), halves, MARK_LEN, reason);
 	free(halves);
 	return status;
 }
@@ -171,9 +163,8 @@ mark_open(int *fd, const struct journal_config *config, struct reason *reason)
 }
 
 enum status
-mark_put(int fd, const struct journal_config *config,
-    const struct header *header, const uint8_t *record, uint8_t *buffer,
-    struct reason *reason)
+mark_put(int fd, const struct journal_config *config, const struct header *header,
+    const uint8_t *record, uint8_t *buffer, struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 	struct header copy = *header;
@@ -188,29 +179,24 @@ mark_put(int fd, const struct journal_config *config,
 }
 
 enum status
-mark_wipe(int fd, const struct journal_config *config, uint64_t sequence,
-    uint8_t *buffer, struct reason *reason)
-{
-	char path[JOURNAL_PATH_CAP];
-
-	memset(buffer, 0, MARK_HELD_MAX);
-	return file_write_at(config->files, fd, mark_path(path, config), buffer,
-	    MARK_HELD_MAX, (sequence & 1) * MARK_HALF + HEADER_LEN, reason);
-}
-
-enum status
-mark_write(int fd, const struct journal_config *config,
-    const struct header *header, const uint8_t *record, uint8_t *buffer,
+mark_wipe(int fd, const struct journal_config *config, uint64_t sequence, uint8_t *buffer,
     struct reason *reason)
 {
 	char path[JOURNAL_PATH_CAP];
 
-	enum status status = mark_put(fd, config, header, record, buffer,
-	    reason);
+	memset(buffer, 0, MARK_HELD_MAX);
+	return file_write_at(config->files, fd, mark_path(path, config), buffer, MARK_HELD_MAX,
+	    (sequence & 1) * MARK_HALF + HEADER_LEN, reason);
+}
+
+enum status
+mark_write(int fd, const struct journal_config *config, const struct header *header,
+    const uint8_t *record, uint8_t *buffer, struct reason *reason)
+{
+	char path[JOURNAL_PATH_CAP];
+
+	enum status status = mark_put(fd, config, header, record, buffer, reason);
 	if (status != OK)
 		return status;
-	return file_sync(config->files, fd, mark_path(path, config), reason) ==
-		OK ?
-	    OK :
-	    ERR_IO;
+	return file_sync(config->files, fd, mark_path(path, config), reason) == OK ? OK : ERR_IO;
 }

@@ -22,21 +22,18 @@ run_round(void *arg)
 	if (store->has_failed)
 		return;
 	int error = env->memp_trickle(env, TRICKLE_PERCENT, &n_written);
-	checkpointer->n_quiet = slot == checkpointer->slot ?
-	    checkpointer->n_quiet + 1 :
-	    0;
+	checkpointer->n_quiet = slot == checkpointer->slot ? checkpointer->n_quiet + 1 : 0;
 	checkpointer->slot = slot;
 	/* When the store has been idle for a while, a checkpoint disturbs
 	 * nobody and leaves the next start nothing to recover. The thresholds
 	 * 0, 0 mean: if anything was written since the last checkpoint. */
 	bool is_now = checkpointer->n_quiet == QUIET_ROUNDS;
 	if (error == 0)
-		error = env->txn_checkpoint(env, is_now ? 0 : CHECKPOINT_KB,
-		    is_now ? 0 : CHECKPOINT_MIN, 0);
+		error = env->txn_checkpoint(
+		    env, is_now ? 0 : CHECKPOINT_KB, is_now ? 0 : CHECKPOINT_MIN, 0);
 	if (error != 0)
 		env_fail(store, error, "make a checkpoint");
-	work_queue_schedule(checkpointer->queue, &checkpointer->job,
-	    CHECKPOINTER_MS);
+	work_queue_schedule(checkpointer->queue, &checkpointer->job, CHECKPOINTER_MS);
 }
 
 void
@@ -45,8 +42,6 @@ checkpointer_start(struct store *store)
 	struct checkpointer *checkpointer = &store->checkpointer;
 
 	checkpointer->queue = work_queue_create("checkpoint", WORK_BACKGROUND);
-	checkpointer->job = (struct work_item){ .run = run_round,
-		.arg = store };
-	work_queue_schedule(checkpointer->queue, &checkpointer->job,
-	    CHECKPOINTER_MS);
+	checkpointer->job = (struct work_item){ .run = run_round, .arg = store };
+	work_queue_schedule(checkpointer->queue, &checkpointer->job, CHECKPOINTER_MS);
 }

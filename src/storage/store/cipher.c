@@ -19,8 +19,7 @@ cipher_rotate(struct cipher *cipher)
 {
 	require(cipher->previous.tag == 0);
 	cipher->previous = cipher->current;
-	cipher->current.tag = (uint8_t)((cipher->previous.tag + 1) |
-	    CIPHER_TAG_MIN);
+	cipher->current.tag = (uint8_t)((cipher->previous.tag + 1) | CIPHER_TAG_MIN);
 	sec_random(cipher->current.secret, SEC_KEY_LEN);
 	sec_random(&cipher->nonce, sizeof cipher->nonce);
 }
@@ -40,11 +39,10 @@ cipher_load(struct cipher *out, const char *directory, struct reason *reason)
 	struct hash sum;
 	size_t len = 0;
 
-	enum status status = file_load(keys_path(path, directory), &file,
-	    sizeof file, &len, reason);
+	enum status status =
+	    file_load(keys_path(path, directory), &file, sizeof file, &len, reason);
 	hash_ops_sodium.blake2b(&sum, file.keys, sizeof file.keys);
-	if (status == OK && len == sizeof file &&
-	    sec_equal(&sum, &file.sum, sizeof sum)) {
+	if (status == OK && len == sizeof file && sec_equal(&sum, &file.sum, sizeof sum)) {
 		out->current = file.keys[0];
 		out->previous = file.keys[1];
 		sec_random(&out->nonce, sizeof out->nonce);
@@ -57,8 +55,7 @@ cipher_load(struct cipher *out, const char *directory, struct reason *reason)
 }
 
 enum status
-cipher_save(const struct cipher *cipher, const char *directory,
-    struct reason *reason)
+cipher_save(const struct cipher *cipher, const char *directory, struct reason *reason)
 {
 	char path[PATH_MAX];
 	struct keys_file file = {
@@ -66,8 +63,8 @@ cipher_save(const struct cipher *cipher, const char *directory,
 	};
 
 	hash_ops_sodium.blake2b(&file.sum, file.keys, sizeof file.keys);
-	enum status status = file_replace(&file_ops_system,
-	    keys_path(path, directory), &file, sizeof file, reason);
+	enum status status =
+	    file_replace(&file_ops_system, keys_path(path, directory), &file, sizeof file, reason);
 	sec_wipe(&file, sizeof file);
 	return status;
 }
@@ -78,13 +75,12 @@ cipher_encrypt(struct cipher *cipher, uint8_t *value, size_t len)
 	require(cipher->current.tag != 0 && len > CIPHER_HEADER_LEN);
 	value[0] = cipher->current.tag;
 	put_u64(value + 1, cipher->nonce++);
-	sec_stream_xor(value + CIPHER_HEADER_LEN, len - CIPHER_HEADER_LEN,
-	    value + 1, cipher->current.secret);
+	sec_stream_xor(
+	    value + CIPHER_HEADER_LEN, len - CIPHER_HEADER_LEN, value + 1, cipher->current.secret);
 }
 
 bool
-cipher_decrypt(const struct cipher *cipher, uint8_t *value, size_t len,
-    struct blob *out)
+cipher_decrypt(const struct cipher *cipher, uint8_t *value, size_t len, struct blob *out)
 {
 	const struct value_key *key = &cipher->current;
 

@@ -34,7 +34,7 @@ struct value_key {
 struct cipher {
 	struct value_key current;
 	struct value_key previous; /* only during an erasure */
-	uint64_t nonce; /* counts from a random start, so it is never saved */
+	uint64_t nonce;            /* counts from a random start, so it is never saved */
 };
 
 /* Generate a new current key. There must be no previous one. */
@@ -42,12 +42,12 @@ void cipher_rotate(struct cipher *cipher);
 
 /* Read KEYS. @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_BUSY, ERR_IO with
  * reason. */
-MUST_CHECK enum status cipher_load(struct cipher *out, const char *directory,
-    struct reason *reason);
+MUST_CHECK enum status cipher_load(
+    struct cipher *out, const char *directory, struct reason *reason);
 
 /* Replace KEYS atomically and durably. @return as file_replace. */
-MUST_CHECK enum status cipher_save(const struct cipher *cipher,
-    const char *directory, struct reason *reason);
+MUST_CHECK enum status cipher_save(
+    const struct cipher *cipher, const char *directory, struct reason *reason);
 
 /* Encrypt a value in place with the current key. Only the thread that writes to
  * the databases. @param value CIPHER_HEADER_LEN unused bytes, then the data.
@@ -56,7 +56,7 @@ void cipher_encrypt(struct cipher *cipher, uint8_t *value, size_t len);
 
 /* Decrypt a value in place. @param out the data, within the value.
  * @return false: the value has no data, or its key is unknown. */
-MUST_CHECK bool cipher_decrypt(const struct cipher *cipher, uint8_t *value,
-    size_t len, struct blob *out);
+MUST_CHECK bool cipher_decrypt(
+    const struct cipher *cipher, uint8_t *value, size_t len, struct blob *out);
 
 #endif

@@ -54,8 +54,7 @@ read_text(struct reader *r, char *out, size_t max)
 }
 
 static DBT
-make_key(uint8_t buffer[KEY_MAX], const char *subject,
-    const struct statistics_key *key)
+make_key(uint8_t buffer[KEY_MAX], const char *subject, const struct statistics_key *key)
 {
 	struct writer w = writer_make(buffer, KEY_MAX);
 
@@ -78,8 +77,7 @@ make_key(uint8_t buffer[KEY_MAX], const char *subject,
 
 /* @return 0; DB_NOTFOUND: the key is not one of the query; DB_VERIFY_BAD. */
 static int
-read_key(struct statistics_key *out, const DBT *key,
-    const struct statistics_query *query)
+read_key(struct statistics_key *out, const DBT *key, const struct statistics_query *query)
 {
 	struct reader r = reader_make(key->data, key->size);
 	char subject[OCN_TEXT] = "";
@@ -94,8 +92,7 @@ read_key(struct statistics_key *out, const DBT *key,
 	read_text(&r, out->reason, ORDER_REASON_MAX);
 	out->outcome = read_u8(&r);
 	out->ended_by = read_u8(&r);
-	if (!reader_done(&r) || out->outcome > STATISTICS_REFUSED ||
-	    out->ended_by >= ORDER_PARTIES)
+	if (!reader_done(&r) || out->outcome > STATISTICS_REFUSED || out->ended_by >= ORDER_PARTIES)
 		return DB_VERIFY_BAD;
 	return 0;
 }
@@ -118,15 +115,12 @@ get_counts(uint64_t out[STATISTICS_COLUMNS], struct update *update, DBT key)
 {
 	struct store *store = update->store;
 	uint8_t data[VALUE_MAX];
-	DBT value = {
-		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
-	};
+	DBT value = { .data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM };
 
 	if (update->error != 0)
 		return;
 	pthread_rwlock_rdlock(&store->pages);
-	const int error = store->meta->get(store->meta, update->txn, &key,
-	    &value, 0);
+	const int error = store->meta->get(store->meta, update->txn, &key, &value, 0);
 	pthread_rwlock_unlock(&store->pages);
 	if (error != DB_NOTFOUND)
 		update->error = error != 0 ? error : read_counts(out, &value);
@@ -143,8 +137,7 @@ recall(void *update, const struct statistics_key *key)
 }
 
 static void
-put_copy(struct update *update, const char *subject,
-    const struct statistics_row *row)
+put_copy(struct update *update, const char *subject, const struct statistics_row *row)
 {
 	struct store *store = update->store;
 	uint64_t counts[STATISTICS_COLUMNS] = { 0 };
@@ -163,8 +156,7 @@ put_copy(struct update *update, const char *subject,
 	if (update->n_rows++ % PUTS_AT_ONCE == 0)
 		space_wait(store);
 	pthread_rwlock_wrlock(&store->pages);
-	update->error = store->meta->put(store->meta, update->txn, &key, &value,
-	    0);
+	update->error = store->meta->put(store->meta, update->txn, &key, &value, 0);
 	pthread_rwlock_unlock(&store->pages);
 }
 
@@ -205,21 +197,18 @@ counters_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 /* Read rows from a key on. Under `pages`.
  * @return 0: there are ROWS_AT_ONCE + 1; DB_NOTFOUND: fewer; an error. */
 static int
-read_rows(struct statistics_row *rows, size_t *n, DB *db, DBT *key,
-    const struct statistics_query *query)
+read_rows(
+    struct statistics_row *rows, size_t *n, DB *db, DBT *key, const struct statistics_query *query)
 {
 	uint8_t data[VALUE_MAX + POSITION_LEN]; /* any value of the file fits */
-	DBT value = {
-		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
-	};
+	DBT value = { .data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM };
 	DBC *cursor;
 
 	int error = db->cursor(db, NULL, &cursor, 0);
 	if (error != 0)
 		return error;
 	while (error == 0 && *n <= ROWS_AT_ONCE) {
-		error = cursor->get(cursor, key, &value,
-		    *n == 0 ? DB_SET_RANGE : DB_NEXT);
+		error = cursor->get(cursor, key, &value, *n == 0 ? DB_SET_RANGE : DB_NEXT);
 		if (error == 0)
 			error = read_key(&rows[*n].key, key, query);
 		if (error == 0)
@@ -231,8 +220,8 @@ read_rows(struct statistics_row *rows, size_t *n, DB *db, DBT *key,
 }
 
 int
-counters_read(struct store *store, const struct statistics_query *query,
-    statistics_visit_fn *visit, void *arg)
+counters_read(struct store *store, const struct statistics_query *query, statistics_visit_fn *visit,
+    void *arg)
 {
 	const struct statistics_key first = { .table = (uint8_t)query->table,
 		.day = query->first_day };

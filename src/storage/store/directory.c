@@ -36,8 +36,8 @@ static const char broken_name[] = "BROKEN";
 static const char closed_name[] = "CLOSED";
 
 enum {
-	FORMAT_CAP = 64,  /* bytes of the file, with NUL */
-	CLOSED_CAP = 256, /* the same */
+	FORMAT_CAP = 64,                               /* bytes of the file, with NUL */
+	CLOSED_CAP = 256,                              /* the same */
 	FILE_PATH_CAP = STORE_PATH_CAP + NAME_MAX + 2, /* bytes with NUL */
 };
 
@@ -57,20 +57,17 @@ check_empty(struct store *store, struct reason *reason)
 	DIR *directory = opendir(store->directory);
 
 	if (directory == NULL) {
-		reason_set(reason, "cannot open %s: %s", store->directory,
-		    strerror(errno));
+		reason_set(reason, "cannot open %s: %s", store->directory, strerror(errno));
 		return errno == ENOTDIR ? ERR_NOT_OURS : ERR_IO;
 	}
 	for (struct dirent *e = readdir(directory); e != NULL && status == OK;
 	     e = readdir(directory)) {
-		if (strcmp(e->d_name, ".") == 0 ||
-		    strcmp(e->d_name, "..") == 0 ||
+		if (strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0 ||
 		    strcmp(e->d_name, "FORMAT.new") == 0)
 			continue;
 		reason_set(reason,
-		    "%s is not a store of this program: it has a file %s, but "
-		    "no file FORMAT; move it away, and the store is rebuilt "
-		    "from the journal",
+		    "%s is not a store of this program: it has a file %s, but no file FORMAT; move "
+		    "it away, and the store is rebuilt from the journal",
 		    store->directory, e->d_name);
 		status = ERR_NOT_OURS;
 	}
@@ -106,8 +103,7 @@ directory_mark_broken(const struct store *store)
 	char path[FILE_PATH_CAP];
 
 	running_marker_remove(store);
-	int fd = open(file_path(path, store, broken_name),
-	    O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+	int fd = open(file_path(path, store, broken_name), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
 	if (fd >= 0)
 		close(fd);
 }
@@ -134,10 +130,9 @@ describe(char out[CLOSED_CAP], const struct store *store)
 		struct stat info;
 		if (stat(file_path(path, store, names[i]), &info) != 0)
 			return false;
-		len += (size_t)snprintf(out + len, CLOSED_CAP - len,
-		    "%s %ju %jd %jd.%09ld\n", names[i], (uintmax_t)info.st_ino,
-		    (intmax_t)info.st_size, (intmax_t)info.st_ctim.tv_sec,
-		    info.st_ctim.tv_nsec);
+		len += (size_t)snprintf(out + len, CLOSED_CAP - len, "%s %ju %jd %jd.%09ld\n",
+		    names[i], (uintmax_t)info.st_ino, (intmax_t)info.st_size,
+		    (intmax_t)info.st_ctim.tv_sec, info.st_ctim.tv_nsec);
 		ensure(len < CLOSED_CAP);
 	}
 	return true;
@@ -151,31 +146,28 @@ directory_mark_closed(const struct store *store)
 	struct reason unused;
 
 	if (describe(text, store) &&
-	    file_replace(&file_ops_system, file_path(path, store, closed_name),
-		text, strlen(text), &unused) != OK)
+	    file_replace(&file_ops_system, file_path(path, store, closed_name), text, strlen(text),
+		&unused) != OK)
 		(void)unlink(path);
 }
 
 enum status
-directory_unmark_closed(bool *is_complete, const struct store *store,
-    struct reason *reason)
+directory_unmark_closed(bool *is_complete, const struct store *store, struct reason *reason)
 {
 	char path[FILE_PATH_CAP];
 	char text[CLOSED_CAP] = "";
 	char wanted[CLOSED_CAP];
 	size_t len = 0;
 
-	enum status status = file_load(file_path(path, store, closed_name),
-	    text, sizeof text - 1, &len, reason);
-	*is_complete = status == OK && describe(wanted, store) &&
-	    strcmp(text, wanted) == 0;
+	enum status status =
+	    file_load(file_path(path, store, closed_name), text, sizeof text - 1, &len, reason);
+	*is_complete = status == OK && describe(wanted, store) && strcmp(text, wanted) == 0;
 	if (status == ERR_NOT_FOUND)
 		return OK;
 	/* The store now counts as open. If the read failed, the file may not
 	 * exist at all. */
 	if (unlink(path) != 0)
-		return errno == ENOENT ? OK :
-					 file_error(reason, "remove", path);
+		return errno == ENOENT ? OK : file_error(reason, "remove", path);
 	return file_sync_directory(&file_ops_system, store->directory, reason);
 }
 
@@ -185,8 +177,7 @@ is_database(const char *name)
 {
 	const char *dot = strrchr(name, '.');
 
-	return dot != NULL &&
-	    (strcmp(dot, ".db") == 0 || strncmp(name, "log.", 4) == 0);
+	return dot != NULL && (strcmp(dot, ".db") == 0 || strncmp(name, "log.", 4) == 0);
 }
 
 /* Remove the databases, their log and their keys, and BROKEN last. */
@@ -204,8 +195,7 @@ remove_databases(struct store *store, struct reason *reason)
 		struct dirent *e = readdir(directory);
 		if (e == NULL)
 			break;
-		if ((is_database(e->d_name) ||
-			strcmp(e->d_name, CIPHER_FILE) == 0) &&
+		if ((is_database(e->d_name) || strcmp(e->d_name, CIPHER_FILE) == 0) &&
 		    unlink(file_path(path, store, e->d_name)) != 0)
 			error = errno;
 	}
@@ -214,8 +204,7 @@ remove_databases(struct store *store, struct reason *reason)
 	if (error == 0 && unlink(file_path(path, store, broken_name)) != 0)
 		error = errno;
 	if (error == 0)
-		return file_sync_directory(&file_ops_system, store->directory,
-		    reason);
+		return file_sync_directory(&file_ops_system, store->directory, reason);
 	reason_set(reason, "cannot remove %s: %s", path, strerror(error));
 	return ERR_IO;
 }
@@ -226,8 +215,7 @@ directory_reset(struct store *store, const char *why, struct reason *reason)
 	struct reason words;
 
 	reason_set(&words, "%s", why);
-	enum status status = store->config.remove(store->config.arg, words.text,
-	    reason);
+	enum status status = store->config.remove(store->config.arg, words.text, reason);
 	if (status != OK)
 		return status;
 	/* so that the next store_open finishes an interrupted removal */
@@ -242,9 +230,8 @@ directory_reset_broken(struct store *store, struct reason *reason)
 
 	if (file_is_missing(file_path(path, store, broken_name)))
 		return OK;
-	return directory_reset(store,
-	    "the previous run found the store corrupt, or failed to write it",
-	    reason);
+	return directory_reset(
+	    store, "the previous run found the store corrupt, or failed to write it", reason);
 }
 
 enum status
@@ -257,16 +244,13 @@ directory_open(struct store *store, struct reason *reason)
 	if (mkdir(store->directory, 0700) != 0 && errno != EEXIST)
 		return file_error(reason, "make", store->directory);
 	file_path(path, store, "FORMAT");
-	enum status status = file_load(path, text, sizeof text - 1, &len,
-	    reason);
+	enum status status = file_load(path, text, sizeof text - 1, &len, reason);
 	if (status == ERR_NOT_FOUND) {
 		status = check_empty(store, reason);
 		if (status != OK)
 			return status;
-		len = (size_t)snprintf(text, sizeof text, "%s%d\n",
-		    format_prefix, STORE_FORMAT);
-		status = file_replace(&file_ops_system, path, text, len,
-		    reason);
+		len = (size_t)snprintf(text, sizeof text, "%s%d\n", format_prefix, STORE_FORMAT);
+		status = file_replace(&file_ops_system, path, text, len, reason);
 	}
 	if (status != OK)
 		return status == ERR_TOO_LONG ? ERR_NOT_OURS : status;
@@ -338,17 +322,15 @@ path_of(char out[PATH_CAP], const struct store *store, const char *name)
 static bool
 is_changed_after(const struct stat *info, const struct timespec *time)
 {
-	return info->st_ctim.tv_sec != time->tv_sec ?
-	    info->st_ctim.tv_sec > time->tv_sec :
-	    info->st_ctim.tv_nsec > time->tv_nsec;
+	return info->st_ctim.tv_sec != time->tv_sec ? info->st_ctim.tv_sec > time->tv_sec :
+						      info->st_ctim.tv_nsec > time->tv_nsec;
 }
 
 /* Format the content of RUNNING. @param written time of the last write; NULL:
  * any.
  * @return false: a database changed later, or a lookup failed. */
 static bool
-describe_running(char out[TEXT_CAP], const struct store *store,
-    const struct timespec *written)
+describe_running(char out[TEXT_CAP], const struct store *store, const struct timespec *written)
 {
 	char path[PATH_CAP];
 	char boot[BOOT_CAP] = "";
@@ -359,14 +341,12 @@ describe_running(char out[TEXT_CAP], const struct store *store,
 
 	if (stat(path_of(path, store, "records.db"), &records) != 0 ||
 	    stat(path_of(path, store, "meta.db"), &meta) != 0 ||
-	    file_load(boot_path, boot, sizeof boot - 1, &len, &unused) != OK ||
-	    len == 0)
+	    file_load(boot_path, boot, sizeof boot - 1, &len, &unused) != OK || len == 0)
 		return false;
 	snprintf(out, TEXT_CAP, "%ju %ju %ju %s", (uintmax_t)records.st_dev,
 	    (uintmax_t)records.st_ino, (uintmax_t)meta.st_ino, boot);
 	return written == NULL ||
-	    !(is_changed_after(&records, written) ||
-		is_changed_after(&meta, written));
+	    !(is_changed_after(&records, written) || is_changed_after(&meta, written));
 }
 
 bool
@@ -382,8 +362,7 @@ running_marker_is_valid(const struct store *store)
 	path_of(path, store, running_name);
 	return stat(path, &info) == 0 &&
 	    file_load(path, text, sizeof text - 1, &len, &unused) == OK &&
-	    describe_running(wanted, store, &info.st_mtim) &&
-	    strcmp(text, wanted) == 0;
+	    describe_running(wanted, store, &info.st_mtim) && strcmp(text, wanted) == 0;
 }
 
 /* Set the time of the file. Under lock. @return false: that failed. */
@@ -408,11 +387,8 @@ running_marker_create(const struct store *store)
 	path_of(final, store, running_name);
 	pthread_mutex_lock(&lock);
 	if (holder == NULL) {
-		holder_fd = open(path,
-		    O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW,
-		    0600);
-		if (holder_fd >= 0 &&
-		    write(holder_fd, text, strlen(text)) > 0 && set_time() &&
+		holder_fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
+		if (holder_fd >= 0 && write(holder_fd, text, strlen(text)) > 0 && set_time() &&
 		    rename(path, final) == 0)
 			holder = store;
 		else if (holder_fd >= 0)

@@ -26,8 +26,8 @@ static char head_name[] = "events";
 /* Append the pending entries, starting at index `at` of a slot. Under
  * `lock`. */
 static int
-read_pending(struct history_row *row, struct arena *arena,
-    const struct batch *batch, uint64_t slot, uint16_t at)
+read_pending(struct history_row *row, struct arena *arena, const struct batch *batch, uint64_t slot,
+    uint16_t at)
 {
 	size_t low = 0;
 	size_t high = batch != NULL ? batch->n_events : 0;
@@ -41,13 +41,10 @@ read_pending(struct history_row *row, struct arena *arena,
 		else
 			high = middle;
 	}
-	for (size_t len = 0;
-	     low < end && row->n < HISTORY_ROW_ENTRIES && len < STORE_PAGE;
-	     low++) {
+	for (size_t len = 0; low < end && row->n < HISTORY_ROW_ENTRIES && len < STORE_PAGE; low++) {
 		const struct history_encoded *one = &batch->events[low];
 		struct history_entry *entry = &row->entries[row->n++];
-		if (!history_entry_decode(entry,
-			arena_copy_blob(arena, one->bytes)))
+		if (!history_entry_decode(entry, arena_copy_blob(arena, one->bytes)))
 			return DB_VERIFY_BAD;
 		entry->slot = one->slot;
 		entry->at = one->at;
@@ -59,8 +56,8 @@ read_pending(struct history_row *row, struct arena *arena,
 /* Read some entries, as history_rows_read does. A batch is retired only once
  * the database has all its events, so none can slip between the two. */
 static int
-read_row(struct history_row *row, struct arena *arena, struct store *store,
-    uint64_t slot, uint16_t at)
+read_row(
+    struct history_row *row, struct arena *arena, struct store *store, uint64_t slot, uint16_t at)
 {
 	pthread_rwlock_rdlock(&store->pages);
 	int error = history_rows_read(row, arena, store->events, slot, at);
@@ -68,8 +65,7 @@ read_row(struct history_row *row, struct arena *arena, struct store *store,
 		pthread_mutex_lock(&store->lock);
 		error = read_pending(row, arena, store->writing, slot, at);
 		if (error == DB_NOTFOUND)
-			error = read_pending(row, arena, store->filling, slot,
-			    at);
+			error = read_pending(row, arena, store->filling, slot, at);
 		pthread_mutex_unlock(&store->lock);
 	}
 	pthread_rwlock_unlock(&store->pages);
@@ -79,8 +75,7 @@ read_row(struct history_row *row, struct arena *arena, struct store *store,
 /* Read the entries of the slots from first to last. `visit` runs without a
  * lock, so it may be slow. */
 static int
-read_slots(struct store *store, uint64_t first, uint64_t last,
-    history_visit_fn *visit, void *arg)
+read_slots(struct store *store, uint64_t first, uint64_t last, history_visit_fn *visit, void *arg)
 {
 	struct history_row *row = xmalloc(sizeof *row);
 	uint64_t slot = first;
@@ -107,8 +102,7 @@ read_slots(struct store *store, uint64_t first, uint64_t last,
 static enum status
 read_status(struct store *store, int error, struct reason *reason)
 {
-	enum status status = env_read_status(store, error, "read events",
-	    reason);
+	enum status status = env_read_status(store, error, "read events", reason);
 
 	if (status == ERR_CORRUPT)
 		directory_mark_broken(store);
@@ -121,8 +115,7 @@ store_statistics(struct store *store, const struct statistics_query *query,
 {
 	struct reason unused;
 
-	return read_status(store, counters_read(store, query, visit, arg),
-	    &unused);
+	return read_status(store, counters_read(store, query, visit, arg), &unused);
 }
 
 uint64_t
@@ -135,20 +128,17 @@ store_last_slot(struct store *store)
 }
 
 enum status
-store_events_after(struct store *store, uint64_t slot, history_visit_fn *visit,
-    void *arg)
+store_events_after(struct store *store, uint64_t slot, history_visit_fn *visit, void *arg)
 {
 	const uint64_t last = store_last_slot(store);
 	struct reason unused;
 
-	return read_status(store,
-	    slot < last ? read_slots(store, slot + 1, last, visit, arg) : 0,
-	    &unused);
+	return read_status(
+	    store, slot < last ? read_slots(store, slot + 1, last, visit, arg) : 0, &unused);
 }
 
 enum status
-store_slots_of_number(struct store *store, struct slots *out,
-    const struct slots_query *query)
+store_slots_of_number(struct store *store, struct slots *out, const struct slots_query *query)
 {
 	struct reason unused;
 
@@ -157,8 +147,7 @@ store_slots_of_number(struct store *store, struct slots *out,
 }
 
 enum status
-store_slots_of_topics(struct store *store, struct slots *out,
-    const struct topic_query *query)
+store_slots_of_topics(struct store *store, struct slots *out, const struct topic_query *query)
 {
 	struct reason unused;
 
@@ -167,13 +156,13 @@ store_slots_of_topics(struct store *store, struct slots *out,
 }
 
 enum status
-store_find_action(struct store *store, const struct action *action,
-    struct arena *arena, uint64_t **slots, size_t *n)
+store_find_action(struct store *store, const struct action *action, struct arena *arena,
+    uint64_t **slots, size_t *n)
 {
 	struct slots found;
 
-	enum status status = store_slots_of_number(store, &found,
-	    &(struct slots_query){ .action = action, .ocn = "" });
+	enum status status = store_slots_of_number(
+	    store, &found, &(struct slots_query){ .action = action, .ocn = "" });
 	*n = found.n;
 	*slots = arena_copy(arena, found.at, found.n * sizeof *found.at);
 	free(found.at);
@@ -217,8 +206,7 @@ store_find_slots(struct store *store, const struct history_query *query)
 	enum status status = ERR_TOO_LONG;
 	if (error != E2BIG)
 		status = read_status(store, error, &unused);
-	while (status == OK && found.n > 0 &&
-	    query->visit(query->arg, found.at[found.n - 1]))
+	while (status == OK && found.n > 0 && query->visit(query->arg, found.at[found.n - 1]))
 		found.n--;
 	free(found.at);
 	return status;
@@ -230,16 +218,12 @@ void
 batch_add_events(struct batch *batch, const struct history_entry *entry)
 {
 	if (batch->n_events == batch->cap_events) {
-		batch->cap_events = batch->cap_events == 0 ?
-		    64 :
-		    batch->cap_events * 2;
-		batch->events = xrealloc(batch->events,
-		    batch->cap_events * sizeof *batch->events);
+		batch->cap_events = batch->cap_events == 0 ? 64 : batch->cap_events * 2;
+		batch->events = xrealloc(batch->events, batch->cap_events * sizeof *batch->events);
 	}
 	const struct blob bytes = history_entry_encode(&batch->arena, entry);
-	batch->events[batch->n_events++] = (struct history_encoded){
-		entry->slot, entry->at, bytes
-	};
+	batch->events[batch->n_events++] =
+	    (struct history_encoded){ entry->slot, entry->at, bytes };
 	batch->len += bytes.len + EVENT_EXTRA;
 	history_index_note(&batch->index, entry);
 }
@@ -272,8 +256,7 @@ events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 			len += batch->events[i + n++].bytes.len;
 		space_wait(store);
 		pthread_rwlock_wrlock(&store->pages);
-		error = history_rows_append(store->events, txn,
-		    batch->events + i, n);
+		error = history_rows_append(store->events, txn, batch->events + i, n);
 		pthread_rwlock_unlock(&store->pages);
 		i += n;
 	}
@@ -288,9 +271,7 @@ events_open(struct store *store)
 {
 	uint8_t data[HEAD_LEN] = { 0 };
 	DBT key = { .data = head_name, .size = sizeof head_name - 1 };
-	DBT value = {
-		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
-	};
+	DBT value = { .data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM };
 	uint64_t last_slot = 0;
 
 	int error = store->meta->get(store->meta, NULL, &key, &value, 0);
@@ -334,6 +315,5 @@ events_check_pages(struct store *store, struct reason *reason)
 
 	if (error == 0)
 		error = check_pages(store, store->meta);
-	return read_status(store,
-	    error != 0 ? error : check_pages(store, store->index), reason);
+	return read_status(store, error != 0 ? error : check_pages(store, store->index), reason);
 }

@@ -8,8 +8,7 @@
 enum { ROWS_PER_PAUSE = 256 };
 
 enum status
-store_expire(struct store *store, uint64_t slot, uint64_t keep_len,
-    struct reason *reason)
+store_expire(struct store *store, uint64_t slot, uint64_t keep_len, struct reason *reason)
 {
 	struct store_position at;
 	int error = 0;
@@ -25,9 +24,8 @@ store_expire(struct store *store, uint64_t slot, uint64_t keep_len,
 		writer_pause(store, &at);
 		if (store->has_failed)
 			error = DB_NOTFOUND;
-		for (int i = 0; i < ROWS_PER_PAUSE && error == 0 &&
-		     store_changes_len(store) > keep_len;
-		     i++)
+		for (int i = 0;
+		     i < ROWS_PER_PAUSE && error == 0 && store_changes_len(store) > keep_len; i++)
 			error = changes_delete_first(store, slot, at.slot);
 		if (error != 0 && error != DB_NOTFOUND)
 			env_fail(store, error, "remove old changes");

@@ -38,8 +38,7 @@ number_of(struct tn tn)
 {
 	unsigned n = tn_count(tn);
 
-	return (uint64_t)n << 60 |
-	    (tn.packed << 4 >> 4) >> 4 * (TN_DIGITS_MAX - n);
+	return (uint64_t)n << 60 | (tn.packed << 4 >> 4) >> 4 * (TN_DIGITS_MAX - n);
 }
 
 static uint64_t
@@ -68,8 +67,7 @@ is_before(const struct index_entry *a, const struct index_entry *b)
 
 /* How many of n sorted entries are before `item`. */
 static size_t
-count_before(const struct index_entry *at, size_t n,
-    const struct index_entry *item)
+count_before(const struct index_entry *at, size_t n, const struct index_entry *item)
 {
 	size_t low = 0;
 
@@ -85,8 +83,7 @@ count_before(const struct index_entry *at, size_t n,
 
 /* Merge sorted entries into n others, which have space behind them. */
 static void
-merge(struct index_entry *at, size_t n, const struct index_entry *more,
-    size_t n_more)
+merge(struct index_entry *at, size_t n, const struct index_entry *more, size_t n_more)
 {
 	for (size_t end = n + n_more; n_more > 0;) {
 		if (n > 0 && is_before(&more[n_more - 1], &at[n - 1]))
@@ -132,8 +129,7 @@ copy_sorted(struct index_entry **out, const struct index_entries *list)
 	size_t n = 0;
 
 	for (size_t end = list->n; end > 0; end -= run_before(end))
-		merge(at, list->n - end, list->at + end - run_before(end),
-		    run_before(end));
+		merge(at, list->n - end, list->at + end - run_before(end), run_before(end));
 	for (size_t i = 0; i < list->n; i++) {
 		if (n == 0 || is_before(&at[n - 1], &at[i]))
 			at[n++] = at[i];
@@ -150,18 +146,16 @@ history_index_clear(struct index_entries *list)
 }
 
 static void
-note_action(struct index_entries *list, const struct action *action,
-    uint64_t slot)
+note_action(struct index_entries *list, const struct action *action, uint64_t slot)
 {
 	add(list,
-	    (struct index_entry){ .number = number_of_action(action),
-		.mark = slot * MARKS + WEIGHT_HOLDER });
+	    (struct index_entry){
+		.number = number_of_action(action), .mark = slot * MARKS + WEIGHT_HOLDER });
 }
 
 /* A block that includes its prefix is also found by that number. */
 static void
-note_event(struct index_entries *list, const struct history_event *event,
-    struct index_entry item)
+note_event(struct index_entries *list, const struct history_event *event, struct index_entry item)
 {
 	if (!event->is_block || event->has_prefix)
 		add(list, item);
@@ -187,14 +181,12 @@ note_topic(struct topics *topics, unsigned topic, uint32_t from, uint32_t to)
 		if (topics->seen[key % SEEN_TOPICS] == key)
 			continue;
 		topics->seen[key % SEEN_TOPICS] = key;
-		add(&topics->entries,
-		    topic_entry(carriers[i], topic, topics->slot));
+		add(&topics->entries, topic_entry(carriers[i], topic, topics->slot));
 	}
 }
 
 void
-history_index_note(struct index_entries *list,
-    const struct history_entry *entry)
+history_index_note(struct index_entries *list, const struct history_entry *entry)
 {
 	struct topics topics = { .slot = entry->slot };
 	struct action last = entry->action;
@@ -207,18 +199,15 @@ history_index_note(struct index_entries *list,
 		const uint32_t from = ocn_hash(event.from);
 		struct index_entry item = { .number = number_of(event.number),
 			.tag = ocn_hash(event.to),
-			.mark = entry->slot * MARKS +
-			    history_event_weight(event.kind) };
+			.mark = entry->slot * MARKS + history_event_weight(event.kind) };
 		if (event.has_recipients)
 			note_topic(&topics, TOPIC_RECIPIENTS, from, item.tag);
 		if ((int)event.kind < TOPIC_RECIPIENTS)
 			note_topic(&topics, event.kind, from, item.tag);
 		if (event.order.len > 0 &&
-		    memcmp(event.order.data, entry->action.bytes, ACTION_LEN) ==
-			0)
+		    memcmp(event.order.data, entry->action.bytes, ACTION_LEN) == 0)
 			note_topic(&topics, TOPIC_NEW_ORDER, from, item.tag);
-		if (event.order.len > 0 &&
-		    memcmp(event.order.data, last.bytes, ACTION_LEN) != 0) {
+		if (event.order.len > 0 && memcmp(event.order.data, last.bytes, ACTION_LEN) != 0) {
 			memcpy(last.bytes, event.order.data, ACTION_LEN);
 			note_action(list, &last, entry->slot);
 		}
@@ -239,8 +228,8 @@ history_index_note(struct index_entries *list,
 }
 
 void
-history_index_note_changes(struct index_entries *list, uint64_t slot,
-    const struct transaction *transaction)
+history_index_note_changes(
+    struct index_entries *list, uint64_t slot, const struct transaction *transaction)
 {
 	struct index_entry item = { .tag = TAG_CHANGE, .mark = slot * MARKS };
 	struct index_entries with_event = { .n = 0 };
@@ -257,8 +246,7 @@ history_index_note_changes(struct index_entries *list, uint64_t slot,
 	}
 	const size_t n = copy_sorted(&known, &with_event);
 	for (size_t i = 0; i < transaction->n_changes; i++) {
-		const struct blob name = subject_name(&space,
-		    transaction->changes[i].owner);
+		const struct blob name = subject_name(&space, transaction->changes[i].owner);
 		if (name.len == 0)
 			continue;
 		item.number = number_of(subject_of(name).tn);
@@ -280,24 +268,18 @@ make_key(uint8_t buffer[KEY_LEN], struct index_entry item)
 	put_u64(buffer, item.number);
 	put_u32(buffer + 8, item.tag);
 	put_u64(buffer + 12, item.mark);
-	return (DBT){ .data = buffer,
-		.size = KEY_LEN,
-		.ulen = KEY_LEN,
-		.flags = DB_DBT_USERMEM };
+	return (DBT){ .data = buffer, .size = KEY_LEN, .ulen = KEY_LEN, .flags = DB_DBT_USERMEM };
 }
 
 /* Read the row in which an entry belongs, or the row before that. It is empty
  * if there is none. Under `pages`. */
 static int
-get_row(struct row *out, DB *db, DB_TXN *txn, struct index_entry wanted,
-    bool is_previous)
+get_row(struct row *out, DB *db, DB_TXN *txn, struct index_entry wanted, bool is_previous)
 {
 	uint8_t buffer[KEY_LEN];
 	uint8_t data[ROW_MAX];
 	DBT key = make_key(buffer, wanted);
-	DBT value = {
-		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
-	};
+	DBT value = { .data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM };
 	struct index_entry item = { 0 };
 	DBC *cursor;
 
@@ -327,8 +309,7 @@ get_row(struct row *out, DB *db, DB_TXN *txn, struct index_entry wanted,
 		item.mark ^= read_varint(&r);
 		out->at[out->n++] = item;
 	}
-	if (r.bad || reader_left(&r) > 0 ||
-	    is_before(&out->key, &wanted) != is_previous)
+	if (r.bad || reader_left(&r) > 0 || is_before(&out->key, &wanted) != is_previous)
 		return DB_VERIFY_BAD;
 	return 0;
 }
@@ -360,8 +341,8 @@ put_row(DB *db, DB_TXN *txn, const struct row *row)
 }
 
 int
-history_index_write(struct store *store, DB_TXN *txn,
-    const struct index_entries *list, uint64_t slot)
+history_index_write(
+    struct store *store, DB_TXN *txn, const struct index_entries *list, uint64_t slot)
 {
 	uint8_t data[8];
 	DBT key = { .data = position_key, .size = sizeof position_key };
@@ -381,8 +362,7 @@ history_index_write(struct store *store, DB_TXN *txn,
 			space_wait(store);
 		pthread_rwlock_wrlock(&store->pages);
 		error = get_row(row, store->index, txn, sorted[i], false);
-		while (i < n && i - from < INSERTS_AT_ONCE &&
-		    !is_before(&row->key, &sorted[i]))
+		while (i < n && i - from < INSERTS_AT_ONCE && !is_before(&row->key, &sorted[i]))
 			i++;
 		merge(row->at, row->n, sorted + from, i - from);
 		row->n += i - from;
@@ -400,9 +380,7 @@ history_index_check(struct store *store)
 {
 	uint8_t data[8] = { 0 };
 	DBT key = { .data = position_key, .size = sizeof position_key };
-	DBT value = {
-		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
-	};
+	DBT value = { .data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM };
 
 	int error = store->index->get(store->index, NULL, &key, &value, 0);
 	if (error != 0 && error != DB_NOTFOUND)
@@ -430,8 +408,7 @@ struct search {
 
 /* As get_row, but not under `pages`. */
 static int
-read_row(struct row *out, struct store *store, struct index_entry wanted,
-    bool is_previous)
+read_row(struct row *out, struct store *store, struct index_entry wanted, bool is_previous)
 {
 	pthread_rwlock_rdlock(&store->pages);
 	const int error = get_row(out, store->index, NULL, wanted, is_previous);
@@ -441,11 +418,10 @@ read_row(struct row *out, struct store *store, struct index_entry wanted,
 
 /* Collect the slots of a range from n sorted entries. */
 static void
-collect(struct search *search, const struct range *range,
-    const struct index_entry *at, size_t n)
+collect(struct search *search, const struct range *range, const struct index_entry *at, size_t n)
 {
-	for (size_t i = count_before(at, n, &range->low);
-	     i < n && is_before(&at[i], &range->end); i++) {
+	for (size_t i = count_before(at, n, &range->low); i < n && is_before(&at[i], &range->end);
+	     i++) {
 		const uint64_t slot = at[i].mark / MARKS;
 		if (slot <= search->after || slot == search->last_found ||
 		    at[i].mark % MARKS < search->lightest)
@@ -461,8 +437,7 @@ search_pending(struct search *search, const struct index_entries *list)
 	for (size_t end = list->n; end > 0; end -= run_before(end)) {
 		const size_t n = run_before(end);
 		for (size_t i = 0; i < search->n_ranges; i++)
-			collect(search, &search->ranges[i], list->at + end - n,
-			    n);
+			collect(search, &search->ranges[i], list->at + end - n, n);
 	}
 }
 
@@ -524,30 +499,24 @@ range_of_events(uint64_t number, bool is_block, const char *ocn)
 	const uint32_t tag = ocn_hash(ocn) + (is_block ? TAG_BLOCK : 0);
 	const uint32_t n_tags = ocn[0] == '\0' ? TAG_BLOCK : 1;
 
-	return (struct range){ { number, tag, 0 },
-		{ number, tag + n_tags, 0 } };
+	return (struct range){ { number, tag, 0 }, { number, tag + n_tags, 0 } };
 }
 
 int
-history_index_find_events(struct store *store, struct slots *out,
-    const struct slots_query *query)
+history_index_find_events(struct store *store, struct slots *out, const struct slots_query *query)
 {
 	const unsigned n = tn_count(query->number);
 	struct range ranges[TN_DIGITS_MAX];
-	struct search search = { .ranges = ranges,
-		.n_ranges = n,
-		.lightest = query->lightest,
-		.rows_max = SIZE_MAX };
+	struct search search = {
+		.ranges = ranges, .n_ranges = n, .lightest = query->lightest, .rows_max = SIZE_MAX
+	};
 
 	for (unsigned len = 1; len <= n; len++) {
-		const uint64_t number = number_of(tn_prefix(query->number,
-		    len));
-		ranges[len - 1] = range_of_events(number,
-		    len < n || query->is_block, query->ocn);
+		const uint64_t number = number_of(tn_prefix(query->number, len));
+		ranges[len - 1] = range_of_events(number, len < n || query->is_block, query->ocn);
 	}
 	if (query->action != NULL) {
-		ranges[0] = range_of_events(number_of_action(query->action),
-		    false, query->ocn);
+		ranges[0] = range_of_events(number_of_action(query->action), false, query->ocn);
 		search.n_ranges = 1;
 	}
 	return find(out, &search, store);
@@ -561,8 +530,7 @@ range_of_digits(struct tn tn, unsigned len)
 	const unsigned bits = 4 * (len - n);
 	const uint64_t low = (uint64_t)len << 60 | tn_nibbles(tn, n) << bits;
 
-	return (struct range){ .low.number = low,
-		.end.number = low + (UINT64_C(1) << bits) };
+	return (struct range){ .low.number = low, .end.number = low + (UINT64_C(1) << bits) };
 }
 
 static int
@@ -575,16 +543,14 @@ compare_ranges(const void *left, const void *right)
 }
 
 int
-history_index_find_changes(struct store *store, struct slots *out,
-    const struct history_query *query)
+history_index_find_changes(
+    struct store *store, struct slots *out, const struct history_query *query)
 {
-	const size_t cap = query->n_numbers *
-		(query->with_longer ? TN_DIGITS_MAX + 1 : 1) +
-	    1;
+	const size_t cap = query->n_numbers * (query->with_longer ? TN_DIGITS_MAX + 1 : 1) + 1;
 	struct range *ranges = xcalloc(cap, sizeof *ranges);
-	struct search search = { .ranges = ranges,
-		.after = query->after,
-		.rows_max = query->rows_max };
+	struct search search = {
+		.ranges = ranges, .after = query->after, .rows_max = query->rows_max
+	};
 	size_t n = 0;
 
 	for (size_t i = 0; i < query->n_numbers; i++) {
@@ -614,17 +580,14 @@ struct topic_search {
 	struct slots found;       /* the best first */
 	uint32_t carrier;         /* and topic that are being searched */
 	unsigned topic;
-	struct row
-	    row; /* the last one read: a carrier's topics often share it */
+	struct row row; /* the last one read: a carrier's topics often share it */
 };
 
 static struct range
 range_of_topic(const struct topic_search *search)
 {
-	return (struct range){ topic_entry(search->carrier, search->topic,
-				   search->query.low),
-		topic_entry(search->carrier, search->topic,
-		    search->query.high + 1) };
+	return (struct range){ topic_entry(search->carrier, search->topic, search->query.low),
+		topic_entry(search->carrier, search->topic, search->query.high + 1) };
 }
 
 /* Add a slot to those found. @return false: there are enough better ones. */
@@ -637,8 +600,7 @@ keep_slot(struct topic_search *search, uint64_t slot)
 
 	if (slot < query->low || slot > query->high)
 		return false;
-	while (i > 0 &&
-	    (query->wants_last ? at[i - 1] < slot : at[i - 1] > slot))
+	while (i > 0 && (query->wants_last ? at[i - 1] < slot : at[i - 1] > slot))
 		i--;
 	if (i > 0 && at[i - 1] == slot)
 		return true;
@@ -646,14 +608,12 @@ keep_slot(struct topic_search *search, uint64_t slot)
 	memmove(at + i + 1, at + i, (search->found.n - 1 - i) * sizeof *at);
 	at[i] = slot;
 	if (search->found.n == TOPIC_SLOTS)
-		*(query->wants_last ? &query->low :
-				      &query->high) = at[TOPIC_SLOTS - 1];
+		*(query->wants_last ? &query->low : &query->high) = at[TOPIC_SLOTS - 1];
 	return true;
 }
 
 static void
-collect_topic(struct topic_search *search, const struct index_entry *at,
-    size_t n)
+collect_topic(struct topic_search *search, const struct index_entry *at, size_t n)
 {
 	const struct range range = range_of_topic(search);
 	size_t low = count_before(at, n, &range.low);
@@ -670,13 +630,11 @@ static int
 search_topic_pending(struct topic_search *search, struct store *store)
 {
 	pthread_mutex_lock(&store->lock);
-	const struct batch *batches[] = { store->filling, store->writing,
-		NULL };
+	const struct batch *batches[] = { store->filling, store->writing, NULL };
 	for (size_t i = 0; batches[i] != NULL; i++) {
 		const struct index_entries *list = &batches[i]->index;
 		for (size_t end = list->n; end > 0; end -= run_before(end))
-			collect_topic(search, list->at + end - run_before(end),
-			    run_before(end));
+			collect_topic(search, list->at + end - run_before(end), run_before(end));
 	}
 	pthread_mutex_unlock(&store->lock);
 	return 0;
@@ -691,18 +649,15 @@ search_topic_rows(struct topic_search *search, struct store *store)
 	struct row *row = &search->row;
 	int error = 0;
 
-	if (row->n == 0 || is_before(&from, &row->at[0]) ||
-	    is_before(&row->key, &from))
+	if (row->n == 0 || is_before(&from, &row->at[0]) || is_before(&row->key, &from))
 		error = read_row(row, store, from, false);
 	while (error == 0 && row->n > 0) {
 		collect_topic(search, row->at, row->n);
 		range = range_of_topic(search);
 		from = wants_last ? row->at[0] : row->key;
-		if (wants_last ? !is_before(&range.low, &from) :
-				 !is_before(&from, &range.end))
+		if (wants_last ? !is_before(&range.low, &from) : !is_before(&from, &range.end))
 			break;
-		if (is_before(&row->key, &from) ||
-		    (!wants_last && ++from.mark == 0))
+		if (is_before(&row->key, &from) || (!wants_last && ++from.mark == 0))
 			return DB_VERIFY_BAD;
 		error = read_row(row, store, from, wants_last);
 	}
@@ -728,8 +683,7 @@ each_topic(struct topic_search *search, struct store *store,
 
 /* The batches come first, as in `find`. */
 int
-history_index_find_topics(struct store *store, struct slots *out,
-    const struct topic_query *query)
+history_index_find_topics(struct store *store, struct slots *out, const struct topic_query *query)
 {
 	struct topic_search *search = xcalloc(1, sizeof *search);
 	uint64_t best[TOPIC_SLOTS];

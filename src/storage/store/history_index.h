@@ -52,19 +52,18 @@ struct index_entries {
 };
 
 /* Add the action and the events of a history entry. */
-void history_index_note(struct index_entries *list,
-    const struct history_entry *entry);
+void history_index_note(struct index_entries *list, const struct history_entry *entry);
 
 /* Add the numbers and blocks that a transaction changes without an event. */
-void history_index_note_changes(struct index_entries *list, uint64_t slot,
-    const struct transaction *transaction);
+void history_index_note_changes(
+    struct index_entries *list, uint64_t slot, const struct transaction *transaction);
 
 /* Free the entries, and leave the list empty. */
 void history_index_clear(struct index_entries *list);
 
 /* Insert the entries of a batch that ends at `slot`. The writer calls this. */
-int history_index_write(struct store *store, DB_TXN *txn,
-    const struct index_entries *list, uint64_t slot);
+int history_index_write(
+    struct store *store, DB_TXN *txn, const struct index_entries *list, uint64_t slot);
 
 /* Check that the index has reached exactly the store's position.
  * @return also DB_VERIFY_BAD: the file is older or newer. */
@@ -72,16 +71,16 @@ int history_index_check(struct store *store);
 
 /* Find the slots of a query, including pending ones. Any thread.
  * @param out the caller frees it, also on failure. */
-int history_index_find_events(struct store *store, struct slots *out,
-    const struct slots_query *query);
+int history_index_find_events(
+    struct store *store, struct slots *out, const struct slots_query *query);
 
 /* The same for carriers and topics. It reads a few rows for each pair. */
-int history_index_find_topics(struct store *store, struct slots *out,
-    const struct topic_query *query);
+int history_index_find_topics(
+    struct store *store, struct slots *out, const struct topic_query *query);
 
 /* The same for an undo; the query's callback is not called.
  * @return also E2BIG: it needs more than rows_max rows. */
-int history_index_find_changes(struct store *store, struct slots *out,
-    const struct history_query *query);
+int history_index_find_changes(
+    struct store *store, struct slots *out, const struct history_query *query);
 
 #endif

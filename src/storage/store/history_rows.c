@@ -65,11 +65,9 @@ unpack_entry(struct row *row, struct arena *arena, struct reader *r)
 	uint64_t back = read_varint(r);
 	uint64_t n_shared = read_varint(r);
 	uint64_t n_own = read_varint(r);
-	if (r->bad || row->n == HISTORY_ROW_ENTRIES || back > row->n ||
-	    n_own > reader_left(r))
+	if (r->bad || row->n == HISTORY_ROW_ENTRIES || back > row->n || n_own > reader_left(r))
 		return false;
-	const struct blob *like = back > 0 ? &row->items[row->n - back].bytes :
-					     NULL;
+	const struct blob *like = back > 0 ? &row->items[row->n - back].bytes : NULL;
 	if (n_shared > (like != NULL ? like->len - TIME_LEN : 0))
 		return false;
 	item.bytes.len = TIME_LEN + n_shared + n_own;
@@ -93,8 +91,7 @@ unpack(struct row *row, struct arena *arena, struct blob value)
 	const uint8_t layout = read_u8(&r);
 	if (!r.bad && layout == LAYOUT_LONG) {
 		item.at = read_u16(&key);
-		item.bytes = arena_copy_blob(arena,
-		    (struct blob){ r.pos, reader_left(&r) });
+		item.bytes = arena_copy_blob(arena, (struct blob){ r.pos, reader_left(&r) });
 		row->items[row->n++] = item;
 		return true;
 	}
@@ -113,9 +110,7 @@ unpack(struct row *row, struct arena *arena, struct blob value)
 static int
 get_row(struct row *row, struct arena *arena, DBC *cursor, uint32_t step)
 {
-	DBT key = { .data = row->key,
-		.ulen = sizeof row->key,
-		.flags = DB_DBT_USERMEM };
+	DBT key = { .data = row->key, .ulen = sizeof row->key, .flags = DB_DBT_USERMEM };
 	DBT value = { .flags = DB_DBT_MALLOC };
 
 	row->n = 0;
@@ -131,8 +126,7 @@ get_row(struct row *row, struct arena *arena, DBC *cursor, uint32_t step)
 
 /* Get the first row with an entry at or after this position. */
 static int
-seek_row(struct row *row, struct arena *arena, DBC *cursor, uint64_t slot,
-    uint16_t at)
+seek_row(struct row *row, struct arena *arena, DBC *cursor, uint64_t slot, uint16_t at)
 {
 	DBT key = { .data = row->key,
 		.size = sizeof row->key,
@@ -143,19 +137,16 @@ seek_row(struct row *row, struct arena *arena, DBC *cursor, uint64_t slot,
 	write_key(row->key, slot, (uint16_t)(at + 1));
 	int error = cursor->get(cursor, &key, &nothing, DB_SET_RANGE);
 	if (error == 0 || error == DB_NOTFOUND)
-		error = get_row(row, arena, cursor,
-		    error == 0 ? DB_PREV : DB_LAST);
+		error = get_row(row, arena, cursor, error == 0 ? DB_PREV : DB_LAST);
 	if (error == DB_NOTFOUND) /* no row starts before it */
 		error = get_row(row, arena, cursor, DB_FIRST);
-	while (error == 0 &&
-	    (row->n == 0 || is_before(&row->items[row->n - 1], slot, at)))
+	while (error == 0 && (row->n == 0 || is_before(&row->items[row->n - 1], slot, at)))
 		error = get_row(row, arena, cursor, DB_NEXT);
 	return error;
 }
 
 int
-history_rows_read(struct history_row *out, struct arena *arena, DB *db,
-    uint64_t slot, uint16_t at)
+history_rows_read(struct history_row *out, struct arena *arena, DB *db, uint64_t slot, uint16_t at)
 {
 	struct row row;
 	DBC *cursor;
@@ -213,15 +204,13 @@ count_shared(struct blob a, struct blob b)
 static bool
 pack_entry(struct row *row, const struct item *item)
 {
-	struct writer w = writer_make(row->packed + row->len,
-	    ROW_LEN - row->len);
+	struct writer w = writer_make(row->packed + row->len, ROW_LEN - row->len);
 	const struct item last = last_of(row);
 	size_t n_shared = 0;
 	unsigned back = 0;
 
 	for (unsigned i = 1; i <= row->n && i <= COMPARED_MAX; i++) {
-		size_t n = count_shared(row->items[row->n - i].bytes,
-		    item->bytes);
+		size_t n = count_shared(row->items[row->n - i].bytes, item->bytes);
 		if (n > n_shared) {
 			n_shared = n;
 			back = i;
@@ -235,8 +224,7 @@ pack_entry(struct row *row, const struct item *item)
 	write_varint(&w, n_shared);
 	write_varint(&w, n_own);
 	write_bytes(&w, item->bytes.data + TIME_LEN + n_shared, n_own);
-	if (w.bad || row->n == HISTORY_ROW_ENTRIES ||
-	    item->bytes.len > ENTRY_LEN)
+	if (w.bad || row->n == HISTORY_ROW_ENTRIES || item->bytes.len > ENTRY_LEN)
 		return false;
 	row->len += writer_len(&w);
 	row->items[row->n++] = *item;
@@ -274,8 +262,7 @@ begin_row(struct row *row, const struct item *first)
 
 /* Top up the last row, so that infrequent events are packed just as well. */
 int
-history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *entries,
-    size_t n)
+history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *entries, size_t n)
 {
 	bool is_changed = false;
 	struct arena arena;
@@ -292,8 +279,8 @@ history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *entries,
 		error = 0;
 	for (size_t i = 0; i < n && error == 0; i++) {
 		struct reader r = reader_make(entries[i].bytes.data, TIME_LEN);
-		const struct item item = { entries[i].slot, entries[i].at,
-			read_u64(&r), entries[i].bytes };
+		const struct item item = { entries[i].slot, entries[i].at, read_u64(&r),
+			entries[i].bytes };
 		if (!pack_entry(&row, &item)) {
 			if (is_changed)
 				error = put_row(db, txn, &row, &arena);

@@ -40,8 +40,7 @@ struct history_encoded {
 };
 
 /* Append entries, in ascending order. */
-int history_rows_append(DB *db, DB_TXN *txn,
-    const struct history_encoded *entries, size_t n);
+int history_rows_append(DB *db, DB_TXN *txn, const struct history_encoded *entries, size_t n);
 
 /* Find the slot of the last entry. @param slot out; 0: there is none. */
 int history_rows_last(DB *db, uint64_t *slot);
@@ -51,7 +50,7 @@ int history_rows_last(DB *db, uint64_t *slot);
  * @param out at least one entry; their events are in `arena`.
  * @return DB_NOTFOUND: there are no more.
  */
-int history_rows_read(struct history_row *out, struct arena *arena, DB *db,
-    uint64_t slot, uint16_t at);
+int history_rows_read(
+    struct history_row *out, struct arena *arena, DB *db, uint64_t slot, uint16_t at);
 
 #endif

@@ -20,8 +20,8 @@
  * @param next out: the first stored name from there on; len 0: none.
  * @return 0 or a Berkeley DB error. */
 static int
-cursor_get(const struct store *store, DBC *cursor, struct blob owner,
-    struct arena *arena, struct node *out, struct owner *next)
+cursor_get(const struct store *store, DBC *cursor, struct blob owner, struct arena *arena,
+    struct node *out, struct owner *next)
 {
 	struct node_row row;
 
@@ -31,16 +31,14 @@ cursor_get(const struct store *store, DBC *cursor, struct blob owner,
 	const bool has_entry = node_row_seek(&row, owner);
 	*next = has_entry ? row.owner : row.key;
 	if (has_entry && blob_equal(owner_blob(next), owner))
-		return value_decode(&store->cipher, owner, row.value, row.len,
-		    arena, out);
+		return value_decode(&store->cipher, owner, row.value, row.len, arena, out);
 	return row.rest.bad ? DB_VERIFY_BAD : 0;
 }
 
 /* Apply the changes of a name that the database does not have yet, oldest
  * first. Under lock. */
 static enum status
-add_pending(struct store *store, struct blob owner, struct arena *arena,
-    struct node *node)
+add_pending(struct store *store, struct blob owner, struct arena *arena, struct node *node)
 {
 	struct pending_name *name = NULL;
 	enum status status = OK;
@@ -54,8 +52,7 @@ add_pending(struct store *store, struct blob owner, struct arena *arena,
 		status = pending_apply(name, arena, node);
 	/* the result may point into a batch, which will be emptied */
 	if (node->rrsets.len > 0)
-		node->rrsets.data = arena_copy(arena, node->rrsets.data,
-		    node->rrsets.len);
+		node->rrsets.data = arena_copy(arena, node->rrsets.data, node->rrsets.len);
 	return status;
 }
 
@@ -76,8 +73,7 @@ store_read_begin(struct store_reader **out, struct store *store)
 	reader->store = store;
 	/* this stops changes from moving from a batch to the databases */
 	pthread_rwlock_rdlock(&store->pages);
-	int error = store->records->cursor(store->records, NULL,
-	    &reader->cursor, DB_CURSOR_BULK);
+	int error = store->records->cursor(store->records, NULL, &reader->cursor, DB_CURSOR_BULK);
 	enum status status = env_status(store, error, "read names", &reason);
 	if (status == OK) {
 		*out = reader;
@@ -88,17 +84,14 @@ store_read_begin(struct store_reader **out, struct store *store)
 }
 
 enum status
-store_read(struct store_reader *reader, struct blob owner, struct arena *arena,
-    struct node *out)
+store_read(struct store_reader *reader, struct blob owner, struct arena *arena, struct node *out)
 {
 	struct store *store = reader->store;
 	struct node node = { 0 };
 	struct reason reason;
 
-	int error = cursor_get(store, reader->cursor, owner, arena, &node,
-	    &reader->next);
-	enum status status = env_read_status(store, error, "read a name",
-	    &reason);
+	int error = cursor_get(store, reader->cursor, owner, arena, &node, &reader->next);
+	enum status status = env_read_status(store, error, "read a name", &reason);
 	if (status != OK)
 		return status;
 	pthread_mutex_lock(&store->lock);
@@ -133,18 +126,15 @@ static bool
 gap_has(const struct gap *gap, struct blob owner)
 {
 	return owner_compare(owner, owner_blob(&gap->from)) >= 0 &&
-	    (gap->to.len == 0 ||
-		owner_compare(owner, owner_blob(&gap->to)) < 0);
+	    (gap->to.len == 0 || owner_compare(owner, owner_blob(&gap->to)) < 0);
 }
 
 /* Whether a batch changes a whois or private name. Under lock.
  * @param batch may be NULL. */
 static bool
-is_pending(const struct store *store, const struct batch *batch,
-    struct blob owner)
+is_pending(const struct store *store, const struct batch *batch, struct blob owner)
 {
-	return batch != NULL && batch->has_private &&
-	    batch_find(batch, owner, store->seed) != NULL;
+	return batch != NULL && batch->has_private && batch_find(batch, owner, store->seed) != NULL;
 }
 
 /* Whether a name lies in a cached gap and has no pending changes. */
@@ -156,8 +146,7 @@ is_known_absent(struct store *store, struct blob owner)
 	pthread_mutex_lock(&store->lock);
 	for (unsigned i = 0; i < store->n_gaps && !is_absent; i++)
 		is_absent = gap_has(&store->gaps[i], owner);
-	is_absent = is_absent && !store->has_failed &&
-	    !is_pending(store, store->filling, owner) &&
+	is_absent = is_absent && !store->has_failed && !is_pending(store, store->filling, owner) &&
 	    !is_pending(store, store->writing, owner);
 	pthread_mutex_unlock(&store->lock);
 	return is_absent;
@@ -176,8 +165,8 @@ cache_gap(struct store_reader *reader, struct blob owner)
 		return;
 	pthread_mutex_lock(&store->lock);
 	unsigned i = 0;
-	while (i < store->n_gaps &&
-	    !blob_equal(owner_blob(&store->gaps[i].to), owner_blob(&gap.to)))
+	while (
+	    i < store->n_gaps && !blob_equal(owner_blob(&store->gaps[i].to), owner_blob(&gap.to)))
 		i++;
 	if (i == GAPS_MAX)
 		i = store->n_gaps = 0; /* full: start again */
@@ -189,8 +178,7 @@ cache_gap(struct store_reader *reader, struct blob owner)
 }
 
 enum status
-store_get(struct store *store, struct blob owner, struct arena *arena,
-    struct node *out)
+store_get(struct store *store, struct blob owner, struct arena *arena, struct node *out)
 {
 	const bool is_private = owner_scope(owner) != SCOPE_PUBLIC;
 	struct store_reader *reader = NULL;

@@ -9,7 +9,7 @@
 #include <string.h>
 
 enum {
-	ENTRY_HEAD_MAX = 3 + 3, /* bytes; a value has less than 2 MiB */
+	ENTRY_HEAD_MAX = 3 + 3,           /* bytes; a value has less than 2 MiB */
 	SPLIT_LEN = NODE_ROW_LEN * 3 / 4, /* leaves new rows space to grow */
 };
 
@@ -26,8 +26,7 @@ node_row_init(struct node_row *row, struct blob key, void *data, size_t len)
 }
 
 int
-node_row_find(struct node_row *out, DBC *cursor, struct blob owner,
-    struct arena *arena)
+node_row_find(struct node_row *out, DBC *cursor, struct blob owner, struct arena *arena)
 {
 	struct owner last;
 
@@ -41,8 +40,8 @@ node_row_find(struct node_row *out, DBC *cursor, struct blob owner,
 		.dlen = NODE_ROW_LEN + 1,
 		.flags = DB_DBT_USERMEM | DB_DBT_PARTIAL };
 	int error = cursor->get(cursor, &key, &value, DB_SET_RANGE);
-	*out = (struct node_row){ .is_end = error == DB_NOTFOUND,
-		.rest = reader_make(value.data, 0) };
+	*out =
+	    (struct node_row){ .is_end = error == DB_NOTFOUND, .rest = reader_make(value.data, 0) };
 	if (error == DB_BUFFER_SMALL)
 		return DB_VERIFY_BAD;
 	if (error != 0)
@@ -82,11 +81,9 @@ node_row_next(struct node_row *row)
 	const size_t shared = read_u8(r);
 	const size_t len = (size_t)read_varint(r);
 	const uint8_t *value = reader_advance(r, len);
-	if (kept > row->owner.len || kept + n > OWNER_MAX ||
-	    shared > row->len || shared + len == 0 ||
-	    (shared > 0 &&
-		(shared + len > sizeof row->joined ||
-		    row->value[0] >= CIPHER_TAG_MIN)))
+	if (kept > row->owner.len || kept + n > OWNER_MAX || shared > row->len ||
+	    shared + len == 0 ||
+	    (shared > 0 && (shared + len > sizeof row->joined || row->value[0] >= CIPHER_TAG_MIN)))
 		r->bad = true;
 	if (r->bad)
 		return false;
@@ -99,8 +96,7 @@ node_row_next(struct node_row *row)
 	} else {
 		row->value = (uint8_t *)(uintptr_t)value; /* it is writable */
 	}
-	r->bad = reader_left(r) == 0 &&
-	    !blob_equal(owner_blob(&row->owner), owner_blob(&row->key));
+	r->bad = reader_left(r) == 0 && !blob_equal(owner_blob(&row->owner), owner_blob(&row->key));
 	return !r->bad;
 }
 
@@ -117,8 +113,8 @@ node_row_seek(struct node_row *row, struct blob owner)
 /* --- writing */
 
 void
-node_entries_add(struct node_entries *entries, struct arena *arena,
-    struct blob owner, struct blob value)
+node_entries_add(
+    struct node_entries *entries, struct arena *arena, struct blob owner, struct blob value)
 {
 	if (entries->n == entries->cap) {
 		const struct node_entry *old = entries->at;
@@ -151,8 +147,7 @@ find_shared(const struct node_entry *before, const struct node_entry *entry)
 {
 	struct shared out = { common_len(before->owner, entry->owner), 0 };
 
-	if (entry->value.data[0] < CIPHER_TAG_MIN &&
-	    entry->value.len <= NODE_ROW_SHARING_MAX)
+	if (entry->value.data[0] < CIPHER_TAG_MIN && entry->value.len <= NODE_ROW_SHARING_MAX)
 		out.value = common_len(before->value, entry->value);
 	return out;
 }
@@ -161,13 +156,11 @@ find_shared(const struct node_entry *before, const struct node_entry *entry)
 static size_t
 entry_len(const struct node_entry *entry, struct shared shared)
 {
-	return ENTRY_HEAD_MAX + entry->owner.len - shared.owner +
-	    entry->value.len - shared.value;
+	return ENTRY_HEAD_MAX + entry->owner.len - shared.owner + entry->value.len - shared.value;
 }
 
 static void
-write_entry(struct writer *w, const struct node_entry *entry,
-    struct shared shared)
+write_entry(struct writer *w, const struct node_entry *entry, struct shared shared)
 {
 	const size_t n = entry->owner.len - shared.owner;
 	const size_t len = entry->value.len - shared.value;
@@ -207,10 +200,9 @@ make_rows(const struct node_entries *entries, struct arena *arena)
 		do {
 			write_entry(&w, &at[i], shared[i]);
 		} while (++i < entries->n && writer_len(&w) * n_rows < total &&
-		    writer_len(&w) + entry_len(&at[i], shared[i]) <=
-			NODE_ROW_LEN);
-		node_entries_add(&rows, arena, at[i - 1].owner,
-		    (struct blob){ w.start, writer_len(&w) });
+		    writer_len(&w) + entry_len(&at[i], shared[i]) <= NODE_ROW_LEN);
+		node_entries_add(
+		    &rows, arena, at[i - 1].owner, (struct blob){ w.start, writer_len(&w) });
 	}
 	return rows;
 }
@@ -219,8 +211,7 @@ make_rows(const struct node_entries *entries, struct arena *arena)
 static DBT
 input_of(struct blob blob)
 {
-	return (DBT){ .data = (void *)(uintptr_t)blob.data,
-		.size = (uint32_t)blob.len };
+	return (DBT){ .data = (void *)(uintptr_t)blob.data, .size = (uint32_t)blob.len };
 }
 
 /*
@@ -229,8 +220,7 @@ input_of(struct blob blob)
  * five are written first, and then those in between.
  */
 int
-node_entries_put(const struct node_entries *entries, DBC *cursor, bool is_end,
-    struct arena *arena)
+node_entries_put(const struct node_entries *entries, DBC *cursor, bool is_end, struct arena *arena)
 {
 	const struct node_entries rows = make_rows(entries, arena);
 	int error = 0;
@@ -240,8 +230,7 @@ node_entries_put(const struct node_entries *entries, DBC *cursor, bool is_end,
 			DBT key = input_of(rows.at[i].owner);
 			DBT value = input_of(rows.at[i].value);
 			if (turn == (is_end ? 0 : i % 5 % 2))
-				error = cursor->put(cursor, &key, &value,
-				    DB_KEYLAST);
+				error = cursor->put(cursor, &key, &value, DB_KEYLAST);
 		}
 	}
 	return error;

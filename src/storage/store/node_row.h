@@ -49,16 +49,14 @@ struct node_entries {
 };
 
 /* Position an iterator before the first entry. @param data is not copied. */
-void node_row_init(struct node_row *row, struct blob key, void *data,
-    size_t len);
+void node_row_init(struct node_row *row, struct blob key, void *data, size_t len);
 
 /*
  * Read the row in which an owner belongs: the first whose key is not less.
  * The long row of another owner is not read, and appears to have no entries.
  * @param arena receives its data.
  */
-int node_row_find(struct node_row *out, DBC *cursor, struct blob owner,
-    struct arena *arena);
+int node_row_find(struct node_row *out, DBC *cursor, struct blob owner, struct arena *arena);
 
 /* Go to the next entry. @return false: there is none, or rest.bad is set. */
 bool node_row_next(struct node_row *row);
@@ -67,12 +65,12 @@ bool node_row_next(struct node_row *row);
 bool node_row_seek(struct node_row *row, struct blob owner);
 
 /* Append an entry. @param owner, value are not copied. */
-void node_entries_add(struct node_entries *entries, struct arena *arena,
-    struct blob owner, struct blob value);
+void node_entries_add(
+    struct node_entries *entries, struct arena *arena, struct blob owner, struct blob value);
 
 /* Write entries as rows of about equal length. No other row may have names
  * between them. @param is_end no row follows them. */
-int node_entries_put(const struct node_entries *entries, DBC *cursor,
-    bool is_end, struct arena *arena);
+int node_entries_put(
+    const struct node_entries *entries, DBC *cursor, bool is_end, struct arena *arena);
 
 #endif

@@ -74,8 +74,7 @@ ported_rrsets(uint8_t *out, const struct ported *ported)
 		write_attribute(&w, ATTRIBUTE_OCN, ported->ocn);
 	}
 	write_rrset_head(&w, TYPE_NAPTR, ported->ttl, 1);
-	write_rdata(&w, naptr,
-	    lrn_naptr(naptr, ported->lrn, name_classify(ported->owner).tn));
+	write_rdata(&w, naptr, lrn_naptr(naptr, ported->lrn, name_classify(ported->owner).tn));
 	if (ported->numbering.len > 0) {
 		write_rrset_head(&w, TYPE_NUMBERING, 0, 1);
 		write_rdata(&w, ported->numbering.data, ported->numbering.len);
@@ -94,8 +93,8 @@ is_ported(struct ported *out, struct blob rrsets)
 
 	if (!rrset_find(rrsets, TYPE_TXT, &texts) ||
 	    !attribute_in(rrsets, ATTRIBUTE_LRN, &out->lrn) ||
-	    !attribute_in(rrsets, ATTRIBUTE_OCN, &out->ocn) ||
-	    !lrn_is_valid(out->lrn) || !ocn_is_valid(out->ocn))
+	    !attribute_in(rrsets, ATTRIBUTE_OCN, &out->ocn) || !lrn_is_valid(out->lrn) ||
+	    !ocn_is_valid(out->ocn))
 		return false;
 	out->ttl = texts.ttl;
 	if (rrset_find(rrsets, TYPE_NUMBERING, &numbering))
@@ -105,8 +104,7 @@ is_ported(struct ported *out, struct blob rrsets)
 }
 
 struct blob
-value_make(struct cipher *cipher, struct blob owner, const struct node *node,
-    struct arena *arena)
+value_make(struct cipher *cipher, struct blob owner, const struct node *node, struct arena *arena)
 {
 	const size_t cap = CIPHER_HEADER_LEN + node->rrsets.len;
 	struct writer w = writer_make(arena_alloc(arena, cap), cap);
@@ -133,8 +131,8 @@ value_make(struct cipher *cipher, struct blob owner, const struct node *node,
 }
 
 int
-value_decode(const struct cipher *cipher, struct blob owner, uint8_t *value,
-    size_t len, struct arena *arena, struct node *out)
+value_decode(const struct cipher *cipher, struct blob owner, uint8_t *value, size_t len,
+    struct arena *arena, struct node *out)
 {
 	struct reader r = reader_make(value, len);
 	const uint8_t form = read_u8(&r);
@@ -151,8 +149,8 @@ value_decode(const struct cipher *cipher, struct blob owner, uint8_t *value,
 	ported.ocn.len = read_u8(&r);
 	ported.ocn.data = reader_advance(&r, ported.ocn.len);
 	ported.lrn = (struct blob){ r.pos, reader_left(&r) };
-	if (r.bad || ported.numbering.len > NUMBERING_RDATA_MAX ||
-	    !ocn_is_valid(ported.ocn) || !lrn_is_valid(ported.lrn))
+	if (r.bad || ported.numbering.len > NUMBERING_RDATA_MAX || !ocn_is_valid(ported.ocn) ||
+	    !lrn_is_valid(ported.lrn))
 		return DB_VERIFY_BAD;
 	out->rrsets = ported_rrsets(arena_alloc(arena, PORTED_MAX), &ported);
 	return 0;

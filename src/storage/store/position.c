@@ -13,12 +13,10 @@
 
 enum { LANES = 4 };
 
-static_assert(sizeof((struct digest *)0)->lane == (size_t)LANES * 8,
-    "four lanes of 64 bits");
+static_assert(sizeof((struct digest *)0)->lane == (size_t)LANES * 8, "four lanes of 64 bits");
 
 void
-position_encode(uint8_t out[POSITION_LEN],
-    const struct store_position *position, uint64_t sum)
+position_encode(uint8_t out[POSITION_LEN], const struct store_position *position, uint64_t sum)
 {
 	struct writer w = writer_make(out, POSITION_LEN);
 
@@ -33,8 +31,7 @@ position_encode(uint8_t out[POSITION_LEN],
 }
 
 bool
-position_decode(struct store_position *out, uint64_t *sum, const void *data,
-    size_t len)
+position_decode(struct store_position *out, uint64_t *sum, const void *data, size_t len)
 {
 	struct reader r = reader_make(data, len);
 	struct store_position position = { 0 };

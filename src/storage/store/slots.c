@@ -21,10 +21,7 @@ delete_later(DB *db, DB_TXN *txn, uint64_t time_ms, uint64_t *first)
 	uint8_t data[TIME_KEY_LEN] = { 0 };
 	DBC *cursor = NULL;
 	DBT value = { .flags = DB_DBT_USERMEM };
-	DBT key = { .data = data,
-		.size = 8,
-		.ulen = sizeof data,
-		.flags = DB_DBT_USERMEM };
+	DBT key = { .data = data, .size = 8, .ulen = sizeof data, .flags = DB_DBT_USERMEM };
 
 	put_u64(data, time_ms + 1);
 	int error = db->cursor(db, txn, &cursor, 0);
@@ -49,9 +46,7 @@ slot_put(struct store *store, DB_TXN *txn, const struct pending_slot *slot)
 
 	/* If the clock stepped back, redate the future slots to this time. */
 	uint64_t first = slot->slot;
-	int error = slot->is_rewind ?
-	    delete_later(store->times, txn, slot->time_ms, &first) :
-	    0;
+	int error = slot->is_rewind ? delete_later(store->times, txn, slot->time_ms, &first) : 0;
 	put_u64(time_key, slot->time_ms);
 	put_u64(time_key + 8, first);
 	if (error == 0)
@@ -73,10 +68,7 @@ stored_slot_at(struct store *store, uint64_t time_ms, uint64_t *slot)
 	uint8_t data[TIME_KEY_LEN] = { 0 };
 	DBC *cursor = NULL;
 	DBT value = { .flags = DB_DBT_USERMEM };
-	DBT key = { .data = data,
-		.size = 8,
-		.ulen = sizeof data,
-		.flags = DB_DBT_USERMEM };
+	DBT key = { .data = data, .size = 8, .ulen = sizeof data, .flags = DB_DBT_USERMEM };
 
 	put_u64(data, time_ms);
 	int error = db->cursor(db, NULL, &cursor, 0);
@@ -124,21 +116,17 @@ stored_slot_of_serial(struct store *store, uint32_t serial, uint64_t *slot)
 	uint8_t key_data[4];
 	uint8_t data[8];
 	DBT key = { .data = key_data, .size = sizeof key_data };
-	DBT value = {
-		.data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM
-	};
+	DBT value = { .data = data, .ulen = sizeof data, .flags = DB_DBT_USERMEM };
 
 	put_u32(key_data, serial);
-	if (db->get(db, NULL, &key, &value, 0) != 0 ||
-	    value.size != sizeof data)
+	if (db->get(db, NULL, &key, &value, 0) != 0 || value.size != sizeof data)
 		return false;
 	*slot = get_u64(data);
 	return true;
 }
 
 static bool
-pending_slot_of_serial(const struct batch *batch, uint32_t serial,
-    uint64_t *slot)
+pending_slot_of_serial(const struct batch *batch, uint32_t serial, uint64_t *slot)
 {
 	if (batch == NULL)
 		return false;

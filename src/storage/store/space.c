@@ -38,8 +38,7 @@ pause_for_space(void)
 static bool
 wait_for_space(void)
 {
-	if ((errno != ENOSPC && errno != EDQUOT && errno != EMFILE &&
-		errno != ENFILE) ||
+	if ((errno != ENOSPC && errno != EDQUOT && errno != EMFILE && errno != ENFILE) ||
 	    atomic_load(&n_may_wait) == 0)
 		return false;
 	pause_for_space();
@@ -53,8 +52,7 @@ blocking_open(const char *path, int flags, ...)
 	int fd;
 
 	va_start(args, flags);
-	const mode_t mode = va_arg(args,
-	    mode_t); /* Berkeley DB always passes it */
+	const mode_t mode = va_arg(args, mode_t); /* Berkeley DB always passes it */
 	va_end(args);
 	do
 		fd = open(path, flags, mode);
@@ -124,9 +122,8 @@ space_wait(const struct store *store)
 	struct statvfs disk;
 
 	/* an unlimited file system reports 0 blocks */
-	while (atomic_load(&n_may_wait) > 0 &&
-	    statvfs(store->directory, &disk) == 0 && disk.f_blocks > 0 &&
-	    (uint64_t)disk.f_bavail * disk.f_frsize < WRITE_SPACE)
+	while (atomic_load(&n_may_wait) > 0 && statvfs(store->directory, &disk) == 0 &&
+	    disk.f_blocks > 0 && (uint64_t)disk.f_bavail * disk.f_frsize < WRITE_SPACE)
 		pause_for_space();
 }
 

@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Static_assert(sizeof(struct statistics_key) ==
-	7 + 2 * OCN_TEXT + ORDER_REASON_MAX + 3 + ACTION_LEN,
+_Static_assert(
+    sizeof(struct statistics_key) == 7 + 2 * OCN_TEXT + ORDER_REASON_MAX + 3 + ACTION_LEN,
     "keys are hashed and compared as bytes");
 
 struct statistics_entry {
@@ -35,8 +35,7 @@ probe(const struct statistics *statistics, const struct statistics_key *key)
 	const struct blob bytes = { (const uint8_t *)key, sizeof *key };
 
 	for (uint64_t i = mix_bytes(0, bytes);; i++) {
-		struct statistics_entry **at = statistics->entries +
-		    (i & (statistics->cap - 1));
+		struct statistics_entry **at = statistics->entries + (i & (statistics->cap - 1));
 		if (*at == NULL || memcmp(&(*at)->row.key, key, bytes.len) == 0)
 			return at;
 	}
@@ -51,8 +50,7 @@ entry_at(struct statistics *statistics, const struct statistics_key *key)
 
 	if (statistics->n >= cap / 2) {
 		statistics->cap = cap == 0 ? 64 : 2 * cap;
-		statistics->entries = xcalloc(statistics->cap,
-		    sizeof(struct statistics_entry *));
+		statistics->entries = xcalloc(statistics->cap, sizeof(struct statistics_entry *));
 		for (size_t i = 0; i < cap; i++) {
 			if (old[i] != NULL)
 				*probe(statistics, &old[i]->row.key) = old[i];
@@ -86,13 +84,12 @@ compare_entries(const void *left, const void *right)
 static bool
 is_wanted(const struct statistics_query *query, const char *a, const char *b)
 {
-	return query == NULL || query->subject[0] == '\0' ||
-	    strcmp(query->subject, a) == 0 || strcmp(query->subject, b) == 0;
+	return query == NULL || query->subject[0] == '\0' || strcmp(query->subject, a) == 0 ||
+	    strcmp(query->subject, b) == 0;
 }
 
 void
-statistics_drain(struct statistics *statistics, statistics_visit_fn *visit,
-    void *arg)
+statistics_drain(struct statistics *statistics, statistics_visit_fn *visit, void *arg)
 {
 	const struct statistics_query *query = statistics->query;
 	struct statistics_entry **entries = statistics->entries;
@@ -103,14 +100,11 @@ statistics_drain(struct statistics *statistics, statistics_visit_fn *visit,
 			entries[n++] = entries[i];
 	}
 	if (n > 0)
-		qsort(entries, n, sizeof(struct statistics_entry *),
-		    compare_entries);
+		qsort(entries, n, sizeof(struct statistics_entry *), compare_entries);
 	for (size_t i = 0; i < n; i++) {
 		const struct statistics_row *row = &entries[i]->row;
-		if (visit != NULL &&
-		    (query == NULL || query->table == row->key.table) &&
-		    is_wanted(query, row->key.subject, row->key.gaining) &&
-		    !visit(arg, row))
+		if (visit != NULL && (query == NULL || query->table == row->key.table) &&
+		    is_wanted(query, row->key.subject, row->key.gaining) && !visit(arg, row))
 			visit = NULL;
 		free(entries[i]);
 	}
@@ -121,11 +115,9 @@ statistics_drain(struct statistics *statistics, statistics_visit_fn *visit,
 /* --- counting */
 
 static void
-count(const struct run *run, enum statistics_table table, const char *subject,
-    unsigned column)
+count(const struct run *run, enum statistics_table table, const char *subject, unsigned column)
 {
-	struct statistics_key key = { .day = run->day,
-		.table = (uint8_t)table };
+	struct statistics_key key = { .day = run->day, .table = (uint8_t)table };
 
 	if (subject[0] == '\0')
 		return;
@@ -134,8 +126,7 @@ count(const struct run *run, enum statistics_table table, const char *subject,
 }
 
 static struct statistics_entry *
-port_entry(const struct run *run, unsigned outcome, enum order_party party,
-    struct blob reason)
+port_entry(const struct run *run, unsigned outcome, enum order_party party, struct blob reason)
 {
 	struct statistics_key key = { .day = run->day,
 		.table = STATISTICS_PORTS,
@@ -161,8 +152,8 @@ port_entry(const struct run *run, unsigned outcome, enum order_party party,
  * @param may_return it can occur again later.
  */
 static bool
-is_repeated(struct statistics *statistics, struct statistics_key *key,
-    struct action id, bool may_return)
+is_repeated(
+    struct statistics *statistics, struct statistics_key *key, struct action id, bool may_return)
 {
 	struct statistics_key seen = *key;
 	uint64_t latest = (uint64_t)key->day + 1;
@@ -189,8 +180,8 @@ is_repeated(struct statistics *statistics, struct statistics_key *key,
 static void
 count_refusal(struct run run)
 {
-	struct statistics_entry *entry = port_entry(&run, STATISTICS_REFUSED,
-	    PARTY_REGISTRY, run.event.detail);
+	struct statistics_entry *entry =
+	    port_entry(&run, STATISTICS_REFUSED, PARTY_REGISTRY, run.event.detail);
 	struct statistics_key key = entry->row.key;
 	struct action number = { { 0 } };
 
@@ -214,30 +205,25 @@ count_end(const struct run *run, const struct port_order *order)
 	const enum statistics_table totals = STATISTICS_PORT_TOTALS;
 	const struct history_event *event = &run->event;
 	const enum order_party party = order->ended_by;
-	const bool is_unanswered = order->state == ORDER_EXPIRED &&
-	    order->proof == ORDER_UNPROVEN;
+	const bool is_unanswered = order->state == ORDER_EXPIRED && order->proof == ORDER_UNPROVEN;
 	struct blob reason = event->detail;
 
 	if (order->state == ORDER_EXPIRED)
-		reason = blob_of_text(is_unanswered ? "unanswered" :
-						      "not-activated");
-	struct statistics_entry *entry = port_entry(run, order->state, party,
-	    reason);
+		reason = blob_of_text(is_unanswered ? "unanswered" : "not-activated");
+	struct statistics_entry *entry = port_entry(run, order->state, party, reason);
 	struct statistics_key key = entry->row.key;
 	if (memcmp(&entry->last, &order->id, sizeof order->id) != 0) {
 		entry->last = order->id;
 		entry->row.counts[PORTS_ORDERS]++;
-		if (is_repeated(run->statistics, &key, order->id,
-			order->is_partial))
-			entry_at(run->statistics, &key)
-			    ->row.counts[PORTS_ORDERS]--;
+		if (is_repeated(run->statistics, &key, order->id, order->is_partial))
+			entry_at(run->statistics, &key)->row.counts[PORTS_ORDERS]--;
 	}
 	entry->row.counts[PORTS_NUMBERS] += run->n;
 	if (party == PARTY_LOSING)
 		count(run, STATISTICS_ACTIVITY, event->from, ACTIVITY_REJECTED);
 	/* The holder knows the PIN, and a rival may be its accomplice. */
-	if (party == PARTY_LOSING || party == PARTY_SUBSCRIBER ||
-	    party == PARTY_RIVAL || is_unanswered) {
+	if (party == PARTY_LOSING || party == PARTY_SUBSCRIBER || party == PARTY_RIVAL ||
+	    is_unanswered) {
 		count(run, STATISTICS_ACTIVITY, event->from, ACTIVITY_STOPPED);
 		count(run, totals, event->from, TOTAL_STOPPED);
 	}
@@ -277,8 +263,7 @@ count_run(const struct run *run)
 	if (event->kind == EVENT_PORT_REFUSED)
 		count_refusal(*run);
 	else if (event->kind != EVENT_RENAMED && event->order.len > 0 &&
-	    order_decode(&order, event->order) &&
-	    order.state >= ORDER_OPEN_STATES)
+	    order_decode(&order, event->order) && order.state >= ORDER_OPEN_STATES)
 		count_end(run, &order);
 }
 
@@ -303,16 +288,14 @@ count_growth(struct run run)
 		digits[n] = '\0';
 		if (only > 0 ? n == only : n <= GROWTH_DIGITS)
 			count(&run, STATISTICS_GROWTH, digits,
-			    event->is_block ? GROWTH_BLOCK_SPACE :
-					      GROWTH_NUMBERS);
+			    event->is_block ? GROWTH_BLOCK_SPACE : GROWTH_NUMBERS);
 	}
 }
 
 void
 statistics_add(struct statistics *statistics, const struct history_entry *entry)
 {
-	struct run run = { .statistics = statistics,
-		.day = (uint32_t)(entry->time_ms / DAY_MS) };
+	struct run run = { .statistics = statistics, .day = (uint32_t)(entry->time_ms / DAY_MS) };
 	struct event_reader events;
 
 	if (statistics->query != NULL && run.day < statistics->query->first_day)
@@ -325,9 +308,7 @@ statistics_add(struct statistics *statistics, const struct history_entry *entry)
 			if (entry->role == ROLE_CARRIER)
 				count_growth(run);
 		}
-		if (run.n > 0 &&
-		    (events.n_left == 0 ||
-			run.event.kind == EVENT_PORT_REFUSED)) {
+		if (run.n > 0 && (events.n_left == 0 || run.event.kind == EVENT_PORT_REFUSED)) {
 			count_run(&run);
 			run.n = 0;
 		}
@@ -335,22 +316,18 @@ statistics_add(struct statistics *statistics, const struct history_entry *entry)
 }
 
 void
-statistics_add_name(struct statistics *statistics, struct blob owner,
-    struct blob rrsets, int sign)
+statistics_add_name(struct statistics *statistics, struct blob owner, struct blob rrsets, int sign)
 {
 	struct owner subject;
 	struct blob date;
 	struct blob ocn;
 	char text[OCN_TEXT];
 
-	if (!owner_is_at_or_below(owner, aging_subtree) ||
-	    !aging_read(&subject, &date, owner) ||
+	if (!owner_is_at_or_below(owner, aging_subtree) || !aging_read(&subject, &date, owner) ||
 	    !attribute_in(rrsets, ATTRIBUTE_OCN, &ocn) || !ocn_is_valid(ocn))
 		return;
 	const struct name_class class = name_classify(owner_blob(&subject));
-	const struct run run = { .statistics = statistics,
-		.n = (uint64_t)sign };
-	if (class.kind == NAME_NUMBER &&
-	    tn_is_prefix(statistics->prefix, class.tn))
+	const struct run run = { .statistics = statistics, .n = (uint64_t)sign };
+	if (class.kind == NAME_NUMBER && tn_is_prefix(statistics->prefix, class.tn))
 		count(&run, STATISTICS_AGING, ocn_copy(text, ocn), 0);
 }

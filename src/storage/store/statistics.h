@@ -21,7 +21,7 @@ enum statistics_table {
 	STATISTICS_PORT_TOTALS, /* likewise */
 	STATISTICS_PORTS,       /* by day, both carriers and outcome */
 	STATISTICS_GROWTH,      /* by day and prefix */
-	STATISTICS_AGING, /* by last holder; one column: its aging numbers */
+	STATISTICS_AGING,       /* by last holder; one column: its aging numbers */
 	/* By a key of STATISTICS_PORTS without its day, and an id. One column:
 	 * the day on which it counts, plus one. */
 	STATISTICS_SEEN,
@@ -54,8 +54,8 @@ enum {
 };
 
 enum {
-	STATISTICS_COLUMNS = 7, /* at most */
-	GROWTH_DIGITS = 7,      /* longer prefixes have no stored rows */
+	STATISTICS_COLUMNS = 7,            /* at most */
+	GROWTH_DIGITS = 7,                 /* longer prefixes have no stored rows */
 	STATISTICS_REFUSED = ORDER_STATES, /* an outcome */
 };
 
@@ -101,18 +101,16 @@ struct statistics {
 };
 
 /* Count the events of an entry. Entries must come in the history's order. */
-void statistics_add(struct statistics *statistics,
-    const struct history_entry *entry);
+void statistics_add(struct statistics *statistics, const struct history_entry *entry);
 
 /* Count a stored name, if it is the private name of an aging number.
  * @param sign 1, or -1 to subtract it. */
-void statistics_add_name(struct statistics *statistics, struct blob owner,
-    struct blob rrsets, int sign);
+void statistics_add_name(
+    struct statistics *statistics, struct blob owner, struct blob rrsets, int sign);
 
 /* Visit the rows, sorted by table and day, and free them. Those of
  * STATISTICS_SEEN replace earlier counts; all others add to them.
  * @param visit may be NULL. */
-void statistics_drain(struct statistics *statistics, statistics_visit_fn *visit,
-    void *arg);
+void statistics_drain(struct statistics *statistics, statistics_visit_fn *visit, void *arg);
 
 #endif

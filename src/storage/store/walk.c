@@ -69,8 +69,7 @@ read_bulk(struct walk *walk, DBT *value)
 	int error = db->cursor(db, NULL, &cursor, DB_CURSOR_BULK);
 	if (error != 0)
 		return error;
-	error = cursor->get(cursor, &key, value,
-	    DB_SET_RANGE | DB_MULTIPLE_KEY);
+	error = cursor->get(cursor, &key, value, DB_SET_RANGE | DB_MULTIPLE_KEY);
 	int closed = cursor->close(cursor);
 	return error != 0 ? error : closed;
 }
@@ -82,17 +81,15 @@ decode_row(struct walk *walk, struct node_row *row, struct found ***end)
 {
 	while (node_row_next(row)) {
 		const struct blob owner = owner_blob(&row->owner);
-		if (owner_compare(owner, owner_blob(&walk->next)) <
-		    walk->next_extra)
+		if (owner_compare(owner, owner_blob(&walk->next)) < walk->next_extra)
 			continue;
 		walk->is_over = !owner_is_at_or_below(owner, walk->subtree);
 		if (walk->is_over)
 			break;
 		struct found *found = arena_alloc(&walk->arena, sizeof *found);
-		*found = (struct found){ .owner = arena_copy_blob(&walk->arena,
-					     owner) };
-		int error = value_decode(&walk->store->cipher, owner,
-		    row->value, row->len, &walk->arena, &found->node);
+		*found = (struct found){ .owner = arena_copy_blob(&walk->arena, owner) };
+		int error = value_decode(
+		    &walk->store->cipher, owner, row->value, row->len, &walk->arena, &found->node);
 		if (error != 0)
 			return error;
 		**end = found;
@@ -120,8 +117,7 @@ decode_bulk(struct walk *walk, DBT *value)
 		DB_MULTIPLE_KEY_NEXT(at, value, key, key_len, data, data_len);
 		if (at == NULL)
 			break;
-		node_row_init(&row, (struct blob){ key, key_len }, data,
-		    data_len);
+		node_row_init(&row, (struct blob){ key, key_len }, data, data_len);
 		const int error = decode_row(walk, &row, &end);
 		if (error != 0)
 			return error;
@@ -170,8 +166,7 @@ read_piece(struct walk *walk, struct store_position *at)
 }
 
 static enum status
-walk_all(struct walk *walk, store_walk_fn *each, void *arg,
-    struct reason *reason)
+walk_all(struct walk *walk, store_walk_fn *each, void *arg, struct reason *reason)
 {
 	struct store *store = walk->store;
 	enum status status = OK;
@@ -188,14 +183,13 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 		if (error == DB_NOTFOUND && !store->has_failed)
 			walk->is_over = true;
 		else
-			status = env_read_status(store, error, "read all names",
-			    reason);
+			status = env_read_status(store, error, "read all names", reason);
 		if (status == ERR_CORRUPT)
 			directory_mark_broken(store);
 		if (status == OK && walk->piece != NULL)
 			status = walk->piece(arg, &at);
-		for (const struct found *found = walk->found;
-		     found != NULL && status == OK; found = found->next)
+		for (const struct found *found = walk->found; found != NULL && status == OK;
+		     found = found->next)
 			status = each(arg, found->owner, &found->node);
 		if (!walk->is_over && walk->buffer_len < BULK_LEN)
 			resize_buffer(walk, walk->buffer_len * 2);
@@ -206,16 +200,15 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg,
 }
 
 enum status
-store_walk(struct store *store, struct blob subtree, store_walk_fn *each,
-    void *arg, struct reason *reason)
+store_walk(
+    struct store *store, struct blob subtree, store_walk_fn *each, void *arg, struct reason *reason)
 {
-	return store_walk_after(store, subtree, (struct blob){ .len = 0 }, each,
-	    arg, reason);
+	return store_walk_after(store, subtree, (struct blob){ .len = 0 }, each, arg, reason);
 }
 
 enum status
-store_walk_after(struct store *store, struct blob subtree, struct blob after,
-    store_walk_fn *each, void *arg, struct reason *reason)
+store_walk_after(struct store *store, struct blob subtree, struct blob after, store_walk_fn *each,
+    void *arg, struct reason *reason)
 {
 	struct walk walk = { .store = store, .subtree = subtree };
 
@@ -225,14 +218,13 @@ store_walk_after(struct store *store, struct blob subtree, struct blob after,
 }
 
 size_t
-store_pending_below(struct store *store, struct blob subtree,
-    struct arena *arena, struct blob **out)
+store_pending_below(
+    struct store *store, struct blob subtree, struct arena *arena, struct blob **out)
 {
 	pthread_mutex_lock(&store->lock);
 	const struct batch *writing = store->writing;
 	const struct batch *filling = store->filling;
-	size_t max = filling->n_names +
-	    (writing == NULL ? 0 : writing->n_names);
+	size_t max = filling->n_names + (writing == NULL ? 0 : writing->n_names);
 	/* not in the arena: a request may ask for thousands of blocks */
 	struct blob *names = xmalloc((max + 1) * sizeof *names);
 	size_t n = batch_list(filling, subtree, arena, names);
@@ -271,8 +263,7 @@ store_walk_owners(struct store *store, struct blob subtree,
 
 	arena_init(&arena);
 	const size_t n = store_pending_below(store, subtree, &arena, &pending);
-	enum status status = store_walk(store, subtree, visit_owner, &walk,
-	    &unused);
+	enum status status = store_walk(store, subtree, visit_owner, &walk, &unused);
 	for (size_t i = 0; i < n && status == OK; i++)
 		status = each(arg, pending[i]);
 	arena_fini(&arena);
@@ -280,8 +271,7 @@ store_walk_owners(struct store *store, struct blob subtree,
 }
 
 enum status
-store_dump(struct store *store, const struct store_dump *dump,
-    struct reason *reason)
+store_dump(struct store *store, const struct store_dump *dump, struct reason *reason)
 {
 	struct walk walk = { .store = store, .piece = dump->piece };
 
@@ -296,8 +286,7 @@ store_dump(struct store *store, const struct store_dump *dump,
 }
 
 enum status
-store_load(struct store *store, store_walk_fn *each, void *arg,
-    struct reason *reason)
+store_load(struct store *store, store_walk_fn *each, void *arg, struct reason *reason)
 {
 	struct load load = { .sum = 0 };
 	struct walk walk = { .store = store, .load = &load };
@@ -307,9 +296,7 @@ store_load(struct store *store, store_walk_fn *each, void *arg,
 	store->load = NULL;
 	pthread_rwlock_unlock(&store->pages);
 	if (status == OK && !load.is_valid) {
-		reason_set(reason,
-		    "store %.300s: records.db and meta.db do not belong "
-		    "together",
+		reason_set(reason, "store %.300s: records.db and meta.db do not belong together",
 		    store->directory);
 		status = ERR_CORRUPT;
 	}

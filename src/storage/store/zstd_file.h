@@ -28,13 +28,12 @@ struct zstd_file_reader;
  * @param header_len bytes of the header that zstd_file_finish will write.
  * @return OK; ERR_IO, ERR_FULL, ERR_BUSY with reason.
  */
-MUST_CHECK enum status zstd_file_create(struct zstd_file_writer **out,
-    const struct file_ops *files, const char *path, size_t header_len,
-    struct reason *reason);
+MUST_CHECK enum status zstd_file_create(struct zstd_file_writer **out, const struct file_ops *files,
+    const char *path, size_t header_len, struct reason *reason);
 
 /* Add data. @return OK; ERR_IO, ERR_FULL with reason. */
-MUST_CHECK enum status zstd_file_write(struct zstd_file_writer *file,
-    const void *data, size_t len, struct reason *reason);
+MUST_CHECK enum status zstd_file_write(
+    struct zstd_file_writer *file, const void *data, size_t len, struct reason *reason);
 
 /*
  * Write the header, sync the file and rename it into place. Always frees
@@ -42,16 +41,15 @@ MUST_CHECK enum status zstd_file_write(struct zstd_file_writer *file,
  * @param len out: size of the file.
  * @return OK: durable; ERR_IO, ERR_FULL, ERR_BUSY with reason: it is removed.
  */
-MUST_CHECK enum status zstd_file_finish(struct zstd_file_writer *file,
-    const void *header, uint64_t *len, struct reason *reason);
+MUST_CHECK enum status zstd_file_finish(
+    struct zstd_file_writer *file, const void *header, uint64_t *len, struct reason *reason);
 
 /* Remove an unfinished file, and free `file`. */
 void zstd_file_discard(struct zstd_file_writer *file);
 
 /* End the current zstd frame, so that zstd_file_resume can continue from here.
  * @return as zstd_file_write. */
-MUST_CHECK enum status zstd_file_flush(struct zstd_file_writer *file,
-    struct reason *reason);
+MUST_CHECK enum status zstd_file_flush(struct zstd_file_writer *file, struct reason *reason);
 
 /* Keep the unfinished file for zstd_file_resume, and free `file`. */
 void zstd_file_suspend(struct zstd_file_writer *file);
@@ -63,35 +61,33 @@ void zstd_file_suspend(struct zstd_file_writer *file);
  * @return OK; ERR_NOT_FOUND: no such file, or no complete frame; ERR_BUSY,
  * ERR_IO; with reason.
  */
-MUST_CHECK enum status zstd_file_resume(struct zstd_file_writer **out,
-    const struct file_ops *files, const char *path, size_t header_len,
-    struct reason *reason);
+MUST_CHECK enum status zstd_file_resume(struct zstd_file_writer **out, const struct file_ops *files,
+    const char *path, size_t header_len, struct reason *reason);
 
 /*
  * Read the header of a file.
  * @param len bytes that it must have.
  * @return OK; ERR_NOT_FOUND, ERR_CORRUPT, ERR_BUSY, ERR_IO with reason.
  */
-MUST_CHECK enum status zstd_file_read_header(const struct file_ops *files,
-    const char *path, void *header, size_t len, struct reason *reason);
+MUST_CHECK enum status zstd_file_read_header(const struct file_ops *files, const char *path,
+    void *header, size_t len, struct reason *reason);
 
 /* Open a file for reading. @return OK; ERR_NOT_FOUND, ERR_BUSY, ERR_IO with
  * reason. */
-MUST_CHECK enum status zstd_file_open(struct zstd_file_reader **out,
-    const struct file_ops *files, const char *path, struct reason *reason);
+MUST_CHECK enum status zstd_file_open(struct zstd_file_reader **out, const struct file_ops *files,
+    const char *path, struct reason *reason);
 
 /* The same for an unfinished file. @param header_len as in zstd_file_create. */
 MUST_CHECK enum status zstd_file_open_unfinished(struct zstd_file_reader **out,
-    const struct file_ops *files, const char *path, size_t header_len,
-    struct reason *reason);
+    const struct file_ops *files, const char *path, size_t header_len, struct reason *reason);
 
 /*
  * Read the next bytes.
  * @param got out: less than `len` only at the end.
  * @return OK; ERR_CORRUPT, ERR_IO with reason.
  */
-MUST_CHECK enum status zstd_file_read(struct zstd_file_reader *file, void *data,
-    size_t len, size_t *got, struct reason *reason);
+MUST_CHECK enum status zstd_file_read(
+    struct zstd_file_reader *file, void *data, size_t len, size_t *got, struct reason *reason);
 
 /* Close the file, and free `file`. */
 void zstd_file_close(struct zstd_file_reader *file);

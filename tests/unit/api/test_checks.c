@@ -30,12 +30,9 @@ set_up(void **state)
 		struct registrar *row = &f.cluster.members.rows[i];
 		snprintf(row->name, sizeof row->name, "r%u", i + 1);
 		row->record.state = REGISTRAR_VOTER;
-		f.cluster.peers[i].is_connected = f.cluster.peers[i]
-						      .is_current = true;
+		f.cluster.peers[i].is_connected = f.cluster.peers[i].is_current = true;
 		if (i > 0)
-			f.software[i] = (struct software){
-				.version = PACKAGE_VERSION
-			};
+			f.software[i] = (struct software){ .version = PACKAGE_VERSION };
 	}
 	return 0;
 }
@@ -46,8 +43,7 @@ assert_only(enum health_check check, enum health_level level, const char *words)
 {
 	health_evaluate(findings, &f);
 	for (unsigned i = 0; i < HEALTH_CHECKS; i++)
-		assert_int_equal(findings[i].level,
-		    i == check ? level : HEALTH_OK);
+		assert_int_equal(findings[i].level, i == check ? level : HEALTH_OK);
 	assert_non_null(strstr(findings[check].text.text, words));
 }
 
@@ -122,14 +118,12 @@ health_evaluate__no_voter_to_spare__says_so(void **state)
 	f.status.quorum = 11;
 	f.cluster.members.n = 21;
 	for (unsigned i = 3; i < 21; i++) {
-		f.cluster.members.rows[i].record.state = i < 20 ?
-		    REGISTRAR_VOTER :
-		    REGISTRAR_LEARNER;
+		f.cluster.members.rows[i].record.state =
+		    i < 20 ? REGISTRAR_VOTER : REGISTRAR_LEARNER;
 		f.cluster.peers[i].is_connected = i < 13;
 	}
 	assert_only(HEALTH_CHECK_registrars, HEALTH_WARNING, "no answer");
-	assert_null(strstr(findings[HEALTH_CHECK_registrars].text.text,
-	    "next loss"));
+	assert_null(strstr(findings[HEALTH_CHECK_registrars].text.text, "next loss"));
 	f.cluster.peers[2].lag_ms = 5000;
 	assert_only(HEALTH_CHECK_registrars, HEALTH_CRITICAL,
 	    "only 11 of 20 voters work, so the next loss");
@@ -146,8 +140,7 @@ health_evaluate__no_leader__critical_after_an_election(void **state)
 	f.status.leaderless_s = 3;
 	assert_only(HEALTH_CHECK_majority, HEALTH_CRITICAL, "no changes");
 	strcpy(f.status.unheard_leader, "r2");
-	assert_only(HEALTH_CHECK_majority, HEALTH_CRITICAL,
-	    "link between r1 and the leader r2");
+	assert_only(HEALTH_CHECK_majority, HEALTH_CRITICAL, "link between r1 and the leader r2");
 }
 
 /* Rule: a disk that hangs or fails is critical, although the last word of the
@@ -235,15 +228,13 @@ health_evaluate__other_registrars__named(void **state)
 {
 	(void)state;
 	f.cluster.peers[1].lag_ms = 5000;
-	assert_only(HEALTH_CHECK_registrars, HEALTH_WARNING,
-	    "r2 is 5 s behind:");
+	assert_only(HEALTH_CHECK_registrars, HEALTH_WARNING, "r2 is 5 s behind:");
 	f.cluster.peers[1].is_current = f.cluster.peers[2].is_connected = false;
 	f.cluster.members.rows[2].record.state = REGISTRAR_INVITED;
 	assert_only(HEALTH_CHECK_registrars, HEALTH_OK, "");
 	f.software[1] = (struct software){ .version = "99.0" };
 	f.software[2] = (struct software){ .version = "" };
-	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING,
-	    PACKAGE_VERSION ", r2 runs 99.0:");
+	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING, PACKAGE_VERSION ", r2 runs 99.0:");
 }
 
 /* Rule: a registrar that is cut off does not blame a secondary for having the
@@ -252,9 +243,8 @@ static void
 health_evaluate__secondary_ahead__only_with_a_majority(void **state)
 {
 	(void)state;
-	f.secondaries[f.n_secondaries++] = (struct engine_secondary){
-		.address = "192.0.2.1@53", .state = "newer"
-	};
+	f.secondaries[f.n_secondaries++] =
+	    (struct engine_secondary){ .address = "192.0.2.1@53", .state = "newer" };
 	assert_only(HEALTH_CHECK_secondaries, HEALTH_CRITICAL, "ahead");
 	f.status.has_quorum = false;
 	assert_only(HEALTH_CHECK_majority, HEALTH_WARNING, "");
@@ -316,8 +306,7 @@ main(void)
 		TEST(health_evaluate__cannot_write__critical),
 		TEST(health_evaluate__large_disk__warns_late),
 		TEST(health_evaluate__large_snapshot__warns_early),
-		TEST(
-		    health_evaluate__signing_clock_stands__warns_then_critical),
+		TEST(health_evaluate__signing_clock_stands__warns_then_critical),
 		TEST(health_evaluate__slot_ahead__critical),
 		TEST(health_evaluate__clock_jumped__critical),
 		TEST(health_evaluate__other_registrars__named),

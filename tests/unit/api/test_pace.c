@@ -12,8 +12,7 @@ static size_t
 settle(struct pace *pace, unsigned round_trip_ms, size_t rate)
 {
 	for (unsigned i = 0; i < 20; i++)
-		pace_on_commit(pace, pace->window,
-		    round_trip_ms + pace->window / rate);
+		pace_on_commit(pace, pace->window, round_trip_ms + pace->window / rate);
 	return pace->window / rate;
 }
 
@@ -63,8 +62,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(pace_on_commit__rate_changes__same_delay),
-		cmocka_unit_test(
-		    pace_on_commit__distant_registrars__link_is_used),
+		cmocka_unit_test(pace_on_commit__distant_registrars__link_is_used),
 		cmocka_unit_test(pace_on_commit__outliers__window_survives),
 	};
 

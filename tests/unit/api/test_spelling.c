@@ -39,24 +39,20 @@ check(const struct row *row, bool is_named)
 {
 	for (; row->text != NULL; row++) {
 		struct country home = { .code = "" };
-		struct dial_plan plan = {
-			.find = find_entry, .home = home_country, .arg = &home
-		};
+		struct dial_plan plan = { .find = find_entry, .home = home_country, .arg = &home };
 		struct reason reason = { "" };
 		char parts[200] = "";
 		struct subject part;
 		struct range range;
-		assert_int_equal(phone_country_named(is_named ? &plan.country :
-								&home,
-				     row->country),
+		assert_int_equal(
+		    phone_country_named(is_named ? &plan.country : &home, row->country),
 		    row->country[0] != '\0');
-		const enum status status = spelling_parse(&range,
-		    blob_of_text(row->text), &plan, &reason);
+		const enum status status =
+		    spelling_parse(&range, blob_of_text(row->text), &plan, &reason);
 		while (status == OK && range_next(&range, &part))
 			subject_format(parts + strlen(parts), part);
 		if (strcmp(parts, row->parts) != 0)
-			fail_msg("%s %s: %s%s", row->country, row->text, parts,
-			    reason.text);
+			fail_msg("%s %s: %s%s", row->country, row->text, parts, reason.text);
 		assert_true(status == OK || reason.text[0] != '\0');
 	}
 }
@@ -162,8 +158,8 @@ check_list(bool has_columns, const char *text, const char *expected)
 	struct arena arena;
 
 	arena_init(&arena);
-	for (const struct list_item *item = spelling_parse_list(&arena,
-		 blob_of_text(text), has_columns ? LIST_MIXED : LIST_NUMBERS,
+	for (const struct list_item *item = spelling_parse_list(&arena, blob_of_text(text),
+		 has_columns ? LIST_MIXED : LIST_NUMBERS,
 		 &(struct dial_plan){ .find = find_entry });
 	     item != NULL; item = item->next) {
 		if (item->error != NULL)
@@ -171,8 +167,8 @@ check_list(bool has_columns, const char *text, const char *expected)
 		else
 			range_format(found + strlen(found), item->range);
 		for (size_t i = 0; i < item->n_cells; i++)
-			snprintf(found + strlen(found), 40, "[%.*s]",
-			    (int)item->cells[i].len, item->cells[i].data);
+			snprintf(found + strlen(found), 40, "[%.*s]", (int)item->cells[i].len,
+			    item->cells[i].data);
 	}
 	arena_fini(&arena);
 	assert_string_equal(found, expected);
@@ -269,10 +265,9 @@ spelling_parse__range_lacks_a_digit__refused(void **state)
 static void
 spelling_format__any_number__same_digits_in_groups(void **state)
 {
-	static const char *const texts[] = { "+1 201 555 0123",
-		"+44 20 7946 0123", "+39 06 123 4567", "+44 20 7946*",
-		"+1 201 555*", "+1 201 555", "+44*", "+44", "+4", "+39 000",
-		"+999123", "+1 23456789012345*" };
+	static const char *const texts[] = { "+1 201 555 0123", "+44 20 7946 0123",
+		"+39 06 123 4567", "+44 20 7946*", "+1 201 555*", "+1 201 555", "+44*", "+44", "+4",
+		"+39 000", "+999123", "+1 23456789012345*" };
 	char text[PHONE_TEXT];
 	struct subject subject;
 	struct range range;
@@ -280,9 +275,7 @@ spelling_format__any_number__same_digits_in_groups(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		assert_int_equal(spelling_parse(&range, blob_of_text(texts[i]),
-				     &(struct dial_plan){
-					 .lengths = UINT32_MAX },
-				     NULL),
+				     &(struct dial_plan){ .lengths = UINT32_MAX }, NULL),
 		    OK);
 		assert_true(range_next(&range, &subject));
 		assert_string_equal(spelling_format(text, subject), texts[i]);
@@ -308,12 +301,10 @@ static void
 spelling_parse__bare_digits__same_as_with_a_blank(void **state)
 {
 	static const char *const texts[] = { "12015550123456789012345678",
-		"+12015550123456789012345678", "+49030555123", "004930555123",
-		"030555123", "1201555*", "1201+5550123", "12015550123.0" };
+		"+12015550123456789012345678", "+49030555123", "004930555123", "030555123",
+		"1201555*", "1201+5550123", "12015550123.0" };
 	struct country home;
-	const struct dial_plan plan = {
-		.find = find_entry, .home = home_country, .arg = &home
-	};
+	const struct dial_plan plan = { .find = find_entry, .home = home_country, .arg = &home };
 
 	(void)state;
 	assert_true(phone_country_named(&home, "DE"));
@@ -322,18 +313,13 @@ spelling_parse__bare_digits__same_as_with_a_blank(void **state)
 			struct reason why[2] = { { "" }, { "" } };
 			struct range got[2];
 			char text[PHONE_TEXT];
-			snprintf(text, sizeof text, "%.*s ", (int)len,
-			    texts[i]);
+			snprintf(text, sizeof text, "%.*s ", (int)len, texts[i]);
 			const struct blob bare = { (const uint8_t *)text, len };
-			assert_int_equal(spelling_parse(&got[0], bare, &plan,
-					     &why[0]),
-			    spelling_parse(&got[1], blob_of_text(text), &plan,
-				&why[1]));
+			assert_int_equal(spelling_parse(&got[0], bare, &plan, &why[0]),
+			    spelling_parse(&got[1], blob_of_text(text), &plan, &why[1]));
 			assert_string_equal(why[0].text, why[1].text);
-			assert_int_equal(got[0].first.packed,
-			    got[1].first.packed);
-			assert_int_equal(got[0].last.packed,
-			    got[1].last.packed);
+			assert_int_equal(got[0].first.packed, got[1].first.packed);
+			assert_int_equal(got[0].last.packed, got[1].last.packed);
 			assert_int_equal(got[0].is_block, got[1].is_block);
 		}
 	}
@@ -343,21 +329,16 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    phone_lengths__prefix__longer_numbers_of_its_country),
+		cmocka_unit_test(phone_lengths__prefix__longer_numbers_of_its_country),
 		cmocka_unit_test(spelling_parse__international__number),
 		cmocka_unit_test(spelling_parse__national__number),
-		cmocka_unit_test(
-		    spelling_parse__in_the_registrys_country__clear_or_refused),
-		cmocka_unit_test(
-		    spelling_parse_list__blanks__no_number_is_cut_or_dropped),
-		cmocka_unit_test(
-		    spelling_parse__bare_digits__same_as_with_a_blank),
+		cmocka_unit_test(spelling_parse__in_the_registrys_country__clear_or_refused),
+		cmocka_unit_test(spelling_parse_list__blanks__no_number_is_cut_or_dropped),
+		cmocka_unit_test(spelling_parse__bare_digits__same_as_with_a_blank),
 		cmocka_unit_test(spelling_parse__block__prefix),
 		cmocka_unit_test(spelling_parse__range__fewest_parts),
 		cmocka_unit_test(spelling_parse__range_lacks_a_digit__refused),
-		cmocka_unit_test(
-		    spelling_format__any_number__same_digits_in_groups),
+		cmocka_unit_test(spelling_format__any_number__same_digits_in_groups),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

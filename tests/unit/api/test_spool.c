@@ -28,15 +28,12 @@ port_row(struct arena *arena, unsigned i)
 {
 	const struct owner name = subject_owner(subject_of_row(i), "", "");
 	const struct owner has = subject_owner(subject_of_row(i), "_has", "");
-	struct row row = { .name = arena_copy_blob(arena, owner_blob(&name)),
-		.at = { i + 2, 1 } };
+	struct row row = { .name = arena_copy_blob(arena, owner_blob(&name)), .at = { i + 2, 1 } };
 	char lrn[SUBJECT_TEXT];
 
 	snprintf(lrn, sizeof lrn, "+1202555%04u", i % 50);
-	row_add_attribute(&row, arena, owner_blob(&has), 0, ATTRIBUTE_OCN,
-	    blob_of_text("A"));
-	row_add_attribute(&row, arena, row.name, ROW_TTL, ATTRIBUTE_LRN,
-	    blob_of_text(lrn));
+	row_add_attribute(&row, arena, owner_blob(&has), 0, ATTRIBUTE_OCN, blob_of_text("A"));
+	row_add_attribute(&row, arena, row.name, ROW_TTL, ATTRIBUTE_LRN, blob_of_text(lrn));
 	return row;
 }
 
@@ -55,12 +52,11 @@ varied_row(struct arena *arena, unsigned i)
 	row.range_digits = i % 13;
 	row.from = blob_of_text(i % 3 == 0 ? "B" : "");
 	row_add(&row, arena,
-	    (struct request_rr){
-		owner_blob(&whois), TYPE_LOC, CLASS_ANY, 0, { zeros, 0 } },
+	    (struct request_rr){ owner_blob(&whois), TYPE_LOC, CLASS_ANY, 0, { zeros, 0 } },
 	    (struct position){ 0, 0 });
 	row_add(&row, arena,
-	    (struct request_rr){ row.name, TYPE_CERT, CLASS_IN, i % 3,
-		{ zeros, i % sizeof zeros } },
+	    (struct request_rr){
+		row.name, TYPE_CERT, CLASS_IN, i % 3, { zeros, i % sizeof zeros } },
 	    (struct position){ i + i % 4, i % 9 });
 	return row;
 }
@@ -68,21 +64,18 @@ varied_row(struct arena *arena, unsigned i)
 static void
 assert_rows_equal(const struct row *a, const struct row *b)
 {
-	assert_true(blob_equal(a->name, b->name) &&
-	    blob_equal(a->from, b->from));
+	assert_true(blob_equal(a->name, b->name) && blob_equal(a->from, b->from));
 	assert_true(a->at.line == b->at.line && a->at.column == b->at.column);
-	assert_true(a->digits.min == b->digits.min &&
-	    a->digits.max == b->digits.max);
+	assert_true(a->digits.min == b->digits.min && a->digits.max == b->digits.max);
 	assert_int_equal(a->range_digits, b->range_digits);
 	assert_int_equal(a->is_delete, b->is_delete);
 	assert_int_equal(a->n, b->n);
 	for (size_t i = 0; i < a->n; i++) {
 		const struct row_record *x = &a->records[i];
 		const struct row_record *y = &b->records[i];
-		assert_true(x->at.line == y->at.line &&
-		    x->at.column == y->at.column);
-		assert_true(x->rr.type == y->rr.type &&
-		    x->rr.rclass == y->rr.rclass && x->rr.ttl == y->rr.ttl);
+		assert_true(x->at.line == y->at.line && x->at.column == y->at.column);
+		assert_true(x->rr.type == y->rr.type && x->rr.rclass == y->rr.rclass &&
+		    x->rr.ttl == y->rr.ttl);
 		assert_true(blob_equal(x->rr.owner, y->rr.owner));
 		assert_true(blob_equal(x->rr.rdata, y->rr.rdata));
 	}
@@ -106,8 +99,7 @@ static uint64_t round_trip(struct row (*make)(struct arena *arena, unsigned i))
 	assert_true(spool_seal(&spool));
 	for (unsigned i = 0; i < N_ROWS; i++) {
 		const struct row row = make(&arena, i);
-		assert_int_equal(spool_get(&spool, &arena, &got, &offset),
-		    i % 256);
+		assert_int_equal(spool_get(&spool, &arena, &got, &offset), i % 256);
 		assert_rows_equal(&got, &row);
 		arena_reset(&arena);
 	}
@@ -160,8 +152,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(spool_get__any_row__as_it_was_added),
 		cmocka_unit_test(spool_add__port_list__records_are_shared),
-		cmocka_unit_test(
-		    spool_repeat__other_number__same_as_its_own_row),
+		cmocka_unit_test(spool_repeat__other_number__same_as_its_own_row),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -25,19 +25,16 @@ date_format__times__their_day(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++)
-		assert_string_equal(date_format(text, table[i].time_ms),
-		    table[i].text);
+		assert_string_equal(date_format(text, table[i].time_ms), table[i].text);
 }
 
 static void
 date_is_valid__texts__days_that_exist(void **state)
 {
-	static const char *const good[] = { "1970-01-01", "2028-02-29",
-		"9999-12-31" };
-	static const char *const bad[] = { "", "2027-02-29", "2100-02-29",
-		"2027-13-01", "2027-00-01", "2027-01-00", "2027-04-31",
-		"2027-1-01", "2027-01-01 ", "1969-12-31", "2027/01/01",
-		"20270101", "2027-0a-01" };
+	static const char *const good[] = { "1970-01-01", "2028-02-29", "9999-12-31" };
+	static const char *const bad[] = { "", "2027-02-29", "2100-02-29", "2027-13-01",
+		"2027-00-01", "2027-01-00", "2027-04-31", "2027-1-01", "2027-01-01 ", "1969-12-31",
+		"2027/01/01", "20270101", "2027-0a-01" };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof good / sizeof good[0]; i++)

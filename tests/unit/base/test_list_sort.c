@@ -36,16 +36,15 @@ list_sort__any_length__sorted_and_stable(void **state)
 				.position = i,
 				.next = i + 1 < n ? &items[i + 1] : NULL };
 		}
-		const struct item *item = list_sort(first,
-		    offsetof(struct item, next), compare_keys);
+		const struct item *item =
+		    list_sort(first, offsetof(struct item, next), compare_keys);
 		int count = 0;
 		for (; item != NULL; item = item->next, count++) {
 			const struct item *next = item->next;
 			if (next == NULL)
 				continue;
 			assert_true(item->key < next->key ||
-			    (item->key == next->key &&
-				item->position < next->position));
+			    (item->key == next->key && item->position < next->position));
 		}
 		assert_int_equal(count, n);
 	}
@@ -61,8 +60,7 @@ list_sorter_add__stale_links__sorted_and_stable(void **state)
 		.compare = compare_keys };
 
 	(void)state;
-	assert_null(list_sorter_end(&(struct list_sorter){
-	    .next = sorter.next }));
+	assert_null(list_sorter_end(&(struct list_sorter){ .next = sorter.next }));
 	for (int i = 0; i < 7; i++) {
 		items[i] = (struct item){ .key = -(i % 3), .next = items };
 		list_sorter_add(&sorter, &items[i]);
@@ -78,8 +76,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(list_sort__any_length__sorted_and_stable),
-		cmocka_unit_test(
-		    list_sorter_add__stale_links__sorted_and_stable),
+		cmocka_unit_test(list_sorter_add__stale_links__sorted_and_stable),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -18,8 +18,8 @@ shown(const char *text)
 static void
 utf8_printable_length__controls__0(void **state)
 {
-	static const char *const bad[] = { "\033[2J", "\n", "\177", "\302\200",
-		"\302\2332J", "\302\237",
+	static const char *const bad[] = { "\033[2J", "\n", "\177", "\302\200", "\302\2332J",
+		"\302\237",
 		("\233"
 		 "2J") };
 
@@ -32,8 +32,8 @@ utf8_printable_length__controls__0(void **state)
 static void
 utf8_printable_length__directions_and_line_ends__0(void **state)
 {
-	static const char *const bad[] = { "\342\200\250", "\342\200\252",
-		"\342\200\256", "\342\201\246", "\342\201\251" };
+	static const char *const bad[] = { "\342\200\250", "\342\200\252", "\342\200\256",
+		"\342\201\246", "\342\201\251" };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++)
@@ -69,10 +69,8 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(utf8_printable_length__controls__0),
-		cmocka_unit_test(
-		    utf8_printable_length__directions_and_line_ends__0),
-		cmocka_unit_test(
-		    utf8_printable_length__letters__as_long_as_they_are),
+		cmocka_unit_test(utf8_printable_length__directions_and_line_ends__0),
+		cmocka_unit_test(utf8_printable_length__letters__as_long_as_they_are),
 		cmocka_unit_test(reason_set__text_from_outside__only_shown),
 	};
 

@@ -32,13 +32,11 @@ await_turn(struct link *link, enum tls_result result)
 }
 
 void
-raw_peer_begin(struct link *link, const struct tls *tls,
-    const struct net_address *address)
+raw_peer_begin(struct link *link, const struct tls *tls, const struct net_address *address)
 {
 	int fd = -1;
 
-	if (link_dial(&fd, address) != OK ||
-	    link_open(link, fd, tls, TLS_CLIENT) != OK)
+	if (link_dial(&fd, address) != OK || link_open(link, fd, tls, TLS_CLIENT) != OK)
 		never("a connection");
 	link->max = PEER_BODY_MAX;
 	await(link, POLLOUT);
@@ -58,8 +56,7 @@ raw_peer_handshake(struct link *link)
 }
 
 void
-raw_peer_connect(struct link *link, const struct tls *tls,
-    const struct net_address *address)
+raw_peer_connect(struct link *link, const struct tls *tls, const struct net_address *address)
 {
 	raw_peer_begin(link, tls, address);
 	(void)raw_peer_handshake(link);
@@ -89,8 +86,7 @@ raw_peer_read(struct link *link, void *data, size_t len)
 
 	while (len > 0) {
 		size_t got = 0;
-		enum tls_result result = link->tls->ops->read(link->session, at,
-		    len, &got);
+		enum tls_result result = link->tls->ops->read(link->session, at, len, &got);
 		at += got;
 		len -= got;
 		if (result != TLS_DONE && !await_turn(link, result))
@@ -102,8 +98,7 @@ raw_peer_read(struct link *link, void *data, size_t len)
 void
 raw_peer_greet(struct link *link, uint32_t registrar, enum peer_purpose purpose)
 {
-	struct greeting greeting = { .registrar = registrar,
-		.purpose = purpose };
+	struct greeting greeting = { .registrar = registrar, .purpose = purpose };
 	uint8_t frame[PEER_HEAD + GREETING_MAX];
 
 	memcpy(greeting.cluster, peer_end_cluster, sizeof greeting.cluster);

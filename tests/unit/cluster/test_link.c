@@ -20,9 +20,7 @@ void *__wrap_realloc(void *data, size_t len);
 static void
 inspect(void *data)
 {
-	if (data != NULL &&
-	    memmem(data, malloc_usable_size(data), secret, strlen(secret)) !=
-		NULL)
+	if (data != NULL && memmem(data, malloc_usable_size(data), secret, strlen(secret)) != NULL)
 		n_leaks++;
 }
 
@@ -41,8 +39,7 @@ __wrap_realloc(void *data, size_t len)
 }
 
 static enum tls_result
-write_all(struct tls_session *session, const void *data, size_t len,
-    size_t *put)
+write_all(struct tls_session *session, const void *data, size_t len, size_t *put)
 {
 	(void)session;
 	(void)data;
@@ -120,10 +117,9 @@ link_next__forged_wrapper__refused(void **state)
 		{ 0, 100, ERR_MALFORMED }, /* without the padding */
 		{ 0, 5, ERR_MALFORMED },   /* without a header inside */
 		{ 8, LONG + 2, ERR_TOO_LONG }, { 8, LONG + 1, ERR_MALFORMED },
-		{ 8, LONG - 1, ERR_MALFORMED },
-		{ 12, 0x01030000, ERR_MALFORMED }, /* nested */
-		{ 16, LONG, ERR_MALFORMED },       /* data beyond the end */
-		{ 20, 0, ERR_MALFORMED },          /* not zstd */
+		{ 8, LONG - 1, ERR_MALFORMED }, { 12, 0x01030000, ERR_MALFORMED }, /* nested */
+		{ 16, LONG, ERR_MALFORMED }, /* data beyond the end */
+		{ 20, 0, ERR_MALFORMED },    /* not zstd */
 	};
 
 	(void)state;
@@ -133,8 +129,7 @@ link_next__forged_wrapper__refused(void **state)
 		struct blob body;
 		link.max = LONG + 1;
 		put_u32(link.in.data + edits[i].at, edits[i].value);
-		assert_int_equal(link_next(&link, &type, &body),
-		    edits[i].status);
+		assert_int_equal(link_next(&link, &type, &body), edits[i].status);
 		link_close(&link);
 	}
 }

@@ -23,8 +23,7 @@ struct seen {
 
 /* Receive to the end, and count. */
 static void
-receive_all(void *arg, enum status status, struct stream *stream,
-    const struct reason *reason)
+receive_all(void *arg, enum status status, struct stream *stream, const struct reason *reason)
 {
 	struct seen *seen = arg;
 	enum peer_frame type = PEER_NODES;
@@ -50,8 +49,7 @@ receive_all(void *arg, enum status status, struct stream *stream,
 }
 
 static void
-give_pieces(struct peer_end *end, struct stream *stream,
-    const struct peer_rpc *call)
+give_pieces(struct peer_end *end, struct stream *stream, const struct peer_rpc *call)
 {
 	static uint8_t piece[PIECE];
 	enum status status = OK;
@@ -61,8 +59,7 @@ give_pieces(struct peer_end *end, struct stream *stream,
 	assert_true(blob_equal(call->request, BLOB("all")));
 	for (unsigned i = 0; status == OK && i < PIECES; i++) {
 		memset(piece, (int)i, PIECE);
-		status = stream_send(stream, PEER_NODES,
-		    (struct blob){ piece, PIECE });
+		status = stream_send(stream, PEER_NODES, (struct blob){ piece, PIECE });
 	}
 	if (status == OK)
 		status = stream_send(stream, PEER_END, (struct blob){ 0 });
@@ -81,12 +78,11 @@ peers_start_rpc__pull__all_received(void **state)
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_pieces;
 	peer_ends_meet(ends, 2);
-	assert_int_equal(peers_start_rpc(ends[0].peers, 3, PEER_PULL,
-			     BLOB("all"), receive_all, &seen),
+	assert_int_equal(
+	    peers_start_rpc(ends[0].peers, 3, PEER_PULL, BLOB("all"), receive_all, &seen),
 	    ERR_NOT_FOUND);
-	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL,
-			     BLOB("all"), receive_all, &seen),
-	    OK);
+	assert_int_equal(
+	    peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"), receive_all, &seen), OK);
 	peer_end_wait(&ends[0], &seen.n_done, 1);
 	assert_int_equal(seen.opened, OK);
 	assert_int_equal(seen.last, OK);
@@ -97,8 +93,7 @@ peers_start_rpc__pull__all_received(void **state)
 
 /* Sends until it is told to end. */
 static void
-give_for_ever(struct peer_end *end, struct stream *stream,
-    const struct peer_rpc *call)
+give_for_ever(struct peer_end *end, struct stream *stream, const struct peer_rpc *call)
 {
 	static const uint8_t piece[PIECE];
 	enum status status = OK;
@@ -109,15 +104,13 @@ give_for_ever(struct peer_end *end, struct stream *stream,
 	pthread_cond_broadcast(&end->changed);
 	pthread_mutex_unlock(&end->mutex);
 	while (status == OK)
-		status = stream_send(stream, PEER_NODES,
-		    (struct blob){ piece, PIECE });
+		status = stream_send(stream, PEER_NODES, (struct blob){ piece, PIECE });
 	assert_int_equal(status, ERR_CLOSED);
 }
 
 /* Receives one frame, then nothing until the end. */
 static void
-receive_nothing(void *arg, enum status status, struct stream *stream,
-    const struct reason *reason)
+receive_nothing(void *arg, enum status status, struct stream *stream, const struct reason *reason)
 {
 	struct seen *seen = arg;
 	enum peer_frame type = PEER_NODES;
@@ -146,13 +139,10 @@ peers_close__serving__ends(void **state)
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_for_ever;
 	peer_ends_meet(ends, 2);
-	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL,
-			     BLOB("all"), receive_nothing, &seen),
-	    OK);
+	assert_int_equal(
+	    peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"), receive_nothing, &seen), OK);
 	peer_end_wait(&ends[0], &seen.n_done, 1);
-	assert_int_equal(peers_send(ends[1].peers, 1, PEER_PAXOS, BLOB("x"),
-			     PEER_DROPPABLE),
-	    OK);
+	assert_int_equal(peers_send(ends[1].peers, 1, PEER_PAXOS, BLOB("x"), PEER_DROPPABLE), OK);
 	peer_end_wait(&ends[0], &ends[0].n_received, 1);
 	peer_end_stop(&ends[1]);
 	assert_int_equal(ends[1].n_served, 1);
@@ -174,9 +164,8 @@ peers_close__calling__ends(void **state)
 	peer_ends_open(ends, 2);
 	ends[1].serve = give_for_ever;
 	peer_ends_meet(ends, 2);
-	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL,
-			     BLOB("all"), receive_all, &seen),
-	    OK);
+	assert_int_equal(
+	    peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"), receive_all, &seen), OK);
 	peer_end_wait(&ends[1], &ends[1].n_begun, 1);
 	peer_end_stop(&ends[0]);
 	assert_int_equal(seen.n_done, 1);
@@ -187,8 +176,7 @@ peers_close__calling__ends(void **state)
 
 /* Says nothing until it is told to end. */
 static void
-keep_waiting(struct peer_end *end, struct stream *stream,
-    const struct peer_rpc *call)
+keep_waiting(struct peer_end *end, struct stream *stream, const struct peer_rpc *call)
 {
 	enum peer_frame type = PEER_NODES;
 	struct blob body = { 0 };
@@ -216,20 +204,19 @@ peers_start_rpc__too_many__busy(void **state)
 	peer_ends_meet(ends, 2);
 	for (unsigned i = 0; i < PEERS_RPCS_MAX; i++) {
 		seen[i].end = &ends[0];
-		assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL,
-				     BLOB("all"), receive_all, &seen[i]),
+		assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"),
+				     receive_all, &seen[i]),
 		    OK);
 		peer_end_wait(&ends[1], &ends[1].n_begun, i + 1);
 	}
-	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL,
-			     BLOB("all"), receive_all, &seen[PEERS_RPCS_MAX]),
+	assert_int_equal(peers_start_rpc(ends[0].peers, 2, PEER_PULL, BLOB("all"), receive_all,
+			     &seen[PEERS_RPCS_MAX]),
 	    ERR_BUSY);
 	struct peer_self self = { .tls = &ends[0].tls, .registrar = 1 };
 	memcpy(self.cluster, peer_end_cluster, sizeof self.cluster);
-	struct stream_rpc call = { .self = &self,
-		.type = PEER_PULL,
-		.target = &ends[1].entry.target,
-		.stop = -1 };
+	struct stream_rpc call = {
+		.self = &self, .type = PEER_PULL, .target = &ends[1].entry.target, .stop = -1
+	};
 	assert_int_equal(stream_open(&stream, &call, &reason), ERR_BUSY);
 	peer_ends_close(ends, 2);
 }

@@ -8,12 +8,10 @@
 #include "unit/cluster/peer_end.h"
 
 static void
-answer_joiner(struct peer_end *end, struct stream *stream,
-    const struct peer_rpc *call)
+answer_joiner(struct peer_end *end, struct stream *stream, const struct peer_rpc *call)
 {
 	assert_int_equal(call->type, PEER_JOIN);
-	assert_memory_equal(&call->key, &end[1].entry.target.key,
-	    sizeof call->key);
+	assert_memory_equal(&call->key, &end[1].entry.target.key, sizeof call->key);
 	assert_int_equal(stream_send(stream, PEER_WELCOME, call->request), OK);
 }
 
@@ -32,10 +30,9 @@ stream_open__unknown_client__may_join_only(void **state)
 	ends[0].serve = answer_joiner;
 	struct peer_self self = { .tls = &ends[1].tls };
 	memcpy(self.cluster, peer_end_cluster, sizeof self.cluster);
-	struct stream_rpc call = { .self = &self,
-		.type = PEER_PULL,
-		.target = &ends[0].entry.target,
-		.stop = -1 };
+	struct stream_rpc call = {
+		.self = &self, .type = PEER_PULL, .target = &ends[0].entry.target, .stop = -1
+	};
 	assert_int_equal(stream_open(&stream, &call, &reason), ERR_REFUSED);
 	assert_string_not_equal(reason.text, "");
 	call.type = PEER_JOIN;

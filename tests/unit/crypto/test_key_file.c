@@ -31,9 +31,7 @@ key_file_parse__what_we_write__the_same(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof algorithms / sizeof algorithms[0]; i++) {
 		memset(&in, 0, sizeof in);
-		assert_int_equal(dname_parse(&in.name, "a\\\"b.1510.example.",
-				     18, NULL),
-		    OK);
+		assert_int_equal(dname_parse(&in.name, "a\\\"b.1510.example.", 18, NULL), OK);
 		in.algorithm = algorithms[i];
 		key_file_generate(&in);
 		assert_int_equal(in.len, mac_len(algorithms[i]));
@@ -90,23 +88,16 @@ key_file_parse__broken__refused(void **state)
 		{ "key \"a {", ERR_MALFORMED },
 		{ "key \"a\" { algorithm hmac-sha256; };", ERR_MALFORMED },
 		{ "key \"a\" { secret \"AAEC\"; };", ERR_MALFORMED },
-		{ "key \"a\" { algorithm hmac-md5; secret \"AAEC\"; };",
-		    ERR_UNSUPPORTED },
-		{ "key \"a\" { algorithm hmac-sha256; secret \"?\"; };",
+		{ "key \"a\" { algorithm hmac-md5; secret \"AAEC\"; };", ERR_UNSUPPORTED },
+		{ "key \"a\" { algorithm hmac-sha256; secret \"?\"; };", ERR_MALFORMED },
+		{ "key \"a\" { algorithm hmac-sha256; secret \"\"; };", ERR_MALFORMED },
+		{ "key \"a..b\" { algorithm hmac-sha256; secret \"AAEC\"; };", ERR_MALFORMED },
+		{ "key \".\" { algorithm hmac-sha256; secret \"AAEC\"; };", ERR_MALFORMED },
+		{ "key \"a\" { algorithm hmac-sha256; secret \"AAEC\"; }", ERR_MALFORMED },
+		{ "key \"a\" { algorithm hmac-sha256; secret \"AAEC\"; }; key \"b\" { algorithm "
+		  "hmac-sha256; secret \"AAEC\"; };",
 		    ERR_MALFORMED },
-		{ "key \"a\" { algorithm hmac-sha256; secret \"\"; };",
-		    ERR_MALFORMED },
-		{ "key \"a..b\" { algorithm hmac-sha256; secret \"AAEC\"; };",
-		    ERR_MALFORMED },
-		{ "key \".\" { algorithm hmac-sha256; secret \"AAEC\"; };",
-		    ERR_MALFORMED },
-		{ "key \"a\" { algorithm hmac-sha256; secret \"AAEC\"; }",
-		    ERR_MALFORMED },
-		{ "key \"a\" { algorithm hmac-sha256; secret \"AAEC\"; }; "
-		  "key \"b\" { algorithm hmac-sha256; secret \"AAEC\"; };",
-		    ERR_MALFORMED },
-		{ "key \"a\" { algorithm hmac-sha256; secret \"AAEC\"; "
-		  "secret \"AAEC\"; };",
+		{ "key \"a\" { algorithm hmac-sha256; secret \"AAEC\"; secret \"AAEC\"; };",
 		    ERR_MALFORMED },
 		{ "a.key. hmac-sha256 AAEC", ERR_MALFORMED },
 		/* 65 bytes */

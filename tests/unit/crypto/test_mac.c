@@ -18,21 +18,16 @@ struct vector {
 
 static const char jefe[] = "Jefe";
 static const char what[] = "what do ya want for nothing?";
-static const char big[] =
-    "Test Using Larger Than Block-Size Key - Hash Key First";
+static const char big[] = "Test Using Larger Than Block-Size Key - Hash Key First";
 static const char bigger[] =
-    "This is a test using a larger than block-size key and a larger than "
-    "block-size data. The key needs to be hashed before being used by the "
-    "HMAC algorithm.";
+    "This is a test using a larger than block-size key and a larger than block-size data. The key "
+    "needs to be hashed before being used by the HMAC algorithm.";
 
 /* RFC 4231 4.2, 4.3, 4.4, 4.7, 4.8; RFC 2202 3 for SHA-1. */
 static const struct vector vectors[] = {
-	{ MAC_SHA1, 20, "\x0b", "Hi There", 0,
-	    "b617318655057264e28bc0b6fb378c8ef146be00" },
-	{ MAC_SHA1, 0, jefe, what, 0,
-	    "effcdf6ae5eb2fa2d27416d5f184df9c259a7c79" },
-	{ MAC_SHA1, 80, "\xaa", big, 0,
-	    "aa4ae5e15272d00e95705637ce8a3b55ed402112" },
+	{ MAC_SHA1, 20, "\x0b", "Hi There", 0, "b617318655057264e28bc0b6fb378c8ef146be00" },
+	{ MAC_SHA1, 0, jefe, what, 0, "effcdf6ae5eb2fa2d27416d5f184df9c259a7c79" },
+	{ MAC_SHA1, 80, "\xaa", big, 0, "aa4ae5e15272d00e95705637ce8a3b55ed402112" },
 	{ MAC_SHA224, 20, "\x0b", "Hi There", 0,
 	    "896fb1128abbdf196832107cd49df33f47b4b1169912ba4f53684b22" },
 	{ MAC_SHA256, 20, "\x0b", "Hi There", 0,
@@ -127,8 +122,8 @@ mac_compute__vectors__known(void **state)
 		else
 			memcpy(data, v->data, len);
 		for (size_t cut = 0; cut <= len; cut++) {
-			const struct blob pieces[] = { { data, cut },
-				{ NULL, 0 }, { data + cut, len - cut } };
+			const struct blob pieces[] = { { data, cut }, { NULL, 0 },
+				{ data + cut, len - cut } };
 			size_t n = mac_ops_openssl.compute(key, mac, pieces, 3);
 			assert_int_equal(n, mac_len(v->algorithm));
 			to_hex(hex, mac, n);

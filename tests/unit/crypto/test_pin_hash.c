@@ -24,14 +24,11 @@ setup(void **state)
 }
 
 static bool
-check(const struct pin_record *verifier, struct blob pin,
-    const struct cluster_secrets *by)
+check(const struct pin_record *verifier, struct blob pin, const struct cluster_secrets *by)
 {
 	bool is_right = true;
 
-	assert_int_equal(pin_verifier_check(&is_right, verifier, pin, by,
-			     hasher),
-	    OK);
+	assert_int_equal(pin_verifier_check(&is_right, verifier, pin, by, hasher), OK);
 	return is_right;
 }
 
@@ -45,9 +42,7 @@ pin_verifier_check__right_and_wrong(void **state)
 	struct pin_record again;
 
 	(void)state;
-	assert_int_equal(pin_verifier_make(&verifier, BLOB("493821"), &secrets,
-			     hasher),
-	    OK);
+	assert_int_equal(pin_verifier_make(&verifier, BLOB("493821"), &secrets, hasher), OK);
 	assert_int_equal(verifier.memory_kib, 19456);
 	assert_int_equal(verifier.passes, 2);
 	assert_true(check(&verifier, BLOB("493821"), &secrets));
@@ -55,9 +50,7 @@ pin_verifier_check__right_and_wrong(void **state)
 	assert_false(check(&verifier, BLOB("49382"), &secrets));
 	other.pepper[0] ^= 1;
 	assert_false(check(&verifier, BLOB("493821"), &other));
-	assert_int_equal(pin_verifier_make(&again, BLOB("493821"), &secrets,
-			     hasher),
-	    OK);
+	assert_int_equal(pin_verifier_make(&again, BLOB("493821"), &secrets, hasher), OK);
 	assert_memory_not_equal(again.salt, verifier.salt, PIN_SALT_LEN);
 	assert_memory_not_equal(again.hash, verifier.hash, PIN_HASH_LEN);
 }
@@ -69,13 +62,9 @@ pin_verifier_make__ten_characters__long(void **state)
 	struct pin_record verifier;
 
 	(void)state;
-	assert_int_equal(pin_verifier_make(&verifier, BLOB("493821773"),
-			     &secrets, hasher),
-	    OK);
+	assert_int_equal(pin_verifier_make(&verifier, BLOB("493821773"), &secrets, hasher), OK);
 	assert_false(pin_is_long(&verifier));
-	assert_int_equal(pin_verifier_make(&verifier, BLOB("4938217730"),
-			     &secrets, hasher),
-	    OK);
+	assert_int_equal(pin_verifier_make(&verifier, BLOB("4938217730"), &secrets, hasher), OK);
 	assert_true(pin_is_long(&verifier));
 	assert_true(check(&verifier, BLOB("4938217730"), &secrets));
 }
@@ -98,13 +87,11 @@ pin_verifier_check__too_costly__corrupt(void **state)
 	bool is_right = false;
 
 	(void)state;
-	assert_int_equal(pin_verifier_check(&is_right, &verifier,
-			     BLOB("493821"), &secrets, hasher),
+	assert_int_equal(pin_verifier_check(&is_right, &verifier, BLOB("493821"), &secrets, hasher),
 	    ERR_CORRUPT);
 	verifier.memory_kib = 1024;
 	verifier.passes = PIN_PASSES_MAX + 1;
-	assert_int_equal(pin_verifier_check(&is_right, &verifier,
-			     BLOB("493821"), &secrets, hasher),
+	assert_int_equal(pin_verifier_check(&is_right, &verifier, BLOB("493821"), &secrets, hasher),
 	    ERR_CORRUPT);
 	assert_false(is_right);
 }
@@ -134,15 +121,12 @@ hasher_run__own_process__same_and_survived(void **state)
 	struct pin_record verifier;
 
 	(void)state;
-	assert_int_equal(pin_verifier_make(&verifier, BLOB("493821"), &secrets,
-			     NULL),
-	    OK);
+	assert_int_equal(pin_verifier_make(&verifier, BLOB("493821"), &secrets, NULL), OK);
 	hasher = hasher_create();
 	assert_non_null(hasher);
 	assert_true(check(&verifier, BLOB("493821"), &secrets));
 	assert_false(check(&verifier, BLOB("493822"), &secrets));
-	assert_int_equal(sched_getscheduler(hasher_process(hasher)),
-	    sched_getscheduler(0));
+	assert_int_equal(sched_getscheduler(hasher_process(hasher)), sched_getscheduler(0));
 	assert_int_equal(kill(hasher_process(hasher), SIGSTOP), 0);
 	assert_true(check(&verifier, BLOB("493821"), &secrets));
 	assert_int_equal(kill(hasher_process(hasher), SIGKILL), 0);
@@ -165,18 +149,15 @@ key_secret_parse__forms(void **state)
 	struct key_file file;
 
 	(void)state;
-	assert_int_equal(parse(&file, "hmac-sha512:MDEyMzQ1Njc4OTAxMjM0NQ=="),
-	    OK);
+	assert_int_equal(parse(&file, "hmac-sha512:MDEyMzQ1Njc4OTAxMjM0NQ=="), OK);
 	assert_int_equal(file.algorithm, MAC_SHA512);
 	assert_int_equal(file.len, 16);
 	assert_memory_equal(file.secret, "0123456789012345", 16);
-	assert_int_equal(parse(&file, "hmac-sha512:MDEyMzQ1Njc4OTAxMjM0"),
-	    ERR_MALFORMED);
+	assert_int_equal(parse(&file, "hmac-sha512:MDEyMzQ1Njc4OTAxMjM0"), ERR_MALFORMED);
 	assert_int_equal(parse(&file, "hmac-sha512"), ERR_MALFORMED);
 	assert_int_equal(parse(&file, ""), ERR_MALFORMED);
 	assert_int_equal(parse(&file, "hmac-sha512:***"), ERR_MALFORMED);
-	assert_int_equal(parse(&file, "hmac-rot13:MDEyMzQ1Njc4OTAxMjM0NQ=="),
-	    ERR_UNSUPPORTED);
+	assert_int_equal(parse(&file, "hmac-rot13:MDEyMzQ1Njc4OTAxMjM0NQ=="), ERR_UNSUPPORTED);
 }
 
 int

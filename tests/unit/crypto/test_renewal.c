@@ -41,8 +41,7 @@ teardown(void **state)
 static bool
 adopt(struct cluster_secrets *known, const struct wrapping_key *key)
 {
-	return renewal_adopt(known, &record,
-	    (struct blob){ wrapped, sizeof wrapped }, key);
+	return renewal_adopt(known, &record, (struct blob){ wrapped, sizeof wrapped }, key);
 }
 
 static void
@@ -71,11 +70,9 @@ renewal_adopt__not_a_member__reads_nothing(void **state)
 	renew();
 	assert_true(secret_reseal(sealed, was, &member));
 	assert_false(adopt(&other, &other_key));
-	assert_int_equal(secret_open(opened, sealed, sizeof sealed, &other),
-	    ERR_CORRUPT);
+	assert_int_equal(secret_open(opened, sealed, sizeof sealed, &other), ERR_CORRUPT);
 	assert_int_equal(secret_open(opened, old, sizeof old, &member), OK);
-	assert_int_equal(secret_open(opened, sealed, sizeof sealed, &member),
-	    OK);
+	assert_int_equal(secret_open(opened, sealed, sizeof sealed, &member), OK);
 	assert_memory_equal(opened, "tsig", 4);
 }
 
@@ -89,16 +86,12 @@ pin_verifier_check__older_pepper__right(void **state)
 
 	(void)state;
 	renew();
-	assert_int_equal(pin_verifier_make(&pin, BLOB("493821"), &member, NULL),
-	    OK);
+	assert_int_equal(pin_verifier_make(&pin, BLOB("493821"), &member, NULL), OK);
 	renew();
-	assert_int_equal(pin_verifier_check(&is_right, &pin, BLOB("493821"),
-			     &other, NULL),
-	    ERR_CORRUPT);
+	assert_int_equal(
+	    pin_verifier_check(&is_right, &pin, BLOB("493821"), &other, NULL), ERR_CORRUPT);
 	assert_true(adopt(&other, &member_key));
-	assert_int_equal(pin_verifier_check(&is_right, &pin, BLOB("493821"),
-			     &other, NULL),
-	    OK);
+	assert_int_equal(pin_verifier_check(&is_right, &pin, BLOB("493821"), &other, NULL), OK);
 	assert_true(is_right);
 }
 
@@ -106,17 +99,13 @@ pin_verifier_check__older_pepper__right(void **state)
 static void
 renewal_adopt__planted_version__ignored(void **state)
 {
-	uint8_t plain[2][4 + SEAL_KEY_LEN + PEPPER_LEN] = { { 0, 0, 0, 1 },
-		{ 0, 0, 0, 2 } };
+	uint8_t plain[2][4 + SEAL_KEY_LEN + PEPPER_LEN] = { { 0, 0, 0, 1 }, { 0, 0, 0, 2 } };
 	uint8_t list[sizeof plain + SEAL_EXTRA];
 	const struct cluster_secrets thief = { .version = 1 };
 
 	(void)state;
-	record = (struct secrets_record){
-		.version = 1,
-		.list = { list,
-		    secret_seal(list, (uint8_t *)plain, sizeof plain, &thief) }
-	};
+	record = (struct secrets_record){ .version = 1,
+		.list = { list, secret_seal(list, (uint8_t *)plain, sizeof plain, &thief) } };
 	assert_true(renewal_wrap(wrapped, &thief, member_key.public));
 	assert_true(adopt(&member, &member_key));
 	assert_null(secrets_find(&member, 2));

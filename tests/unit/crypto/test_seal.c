@@ -65,8 +65,7 @@ secrets_load__any_byte_changed__corrupt(void **state)
 		file = fopen(path, "w");
 		assert_int_equal(fwrite(text, 1, len, file), len);
 		fclose(file);
-		assert_int_equal(secrets_load(&loaded, path, NULL),
-		    ERR_CORRUPT);
+		assert_int_equal(secrets_load(&loaded, path, NULL), ERR_CORRUPT);
 		text[i] ^= 1;
 	}
 }
@@ -115,8 +114,7 @@ secret_open__changed_or_other_key__corrupt(void **state)
 	assert_int_equal(secret_open(opened, sealed, len, &other), ERR_CORRUPT);
 	for (size_t i = 0; i < len; i++) {
 		sealed[i] ^= 0x80;
-		assert_int_equal(secret_open(opened, sealed, len, &ours),
-		    ERR_CORRUPT);
+		assert_int_equal(secret_open(opened, sealed, len, &ours), ERR_CORRUPT);
 		sealed[i] ^= 0x80;
 	}
 	for (size_t i = 0; i < len; i++)
@@ -127,14 +125,12 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(secrets_load__saved__same,
-		    setup, teardown),
+		cmocka_unit_test_setup_teardown(secrets_load__saved__same, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 		    secrets_load__any_byte_changed__corrupt, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 		    secrets_load__readable_by_others__corrupt, setup, teardown),
-		cmocka_unit_test_setup_teardown(
-		    secrets_load__no_file__not_found, setup, teardown),
+		cmocka_unit_test_setup_teardown(secrets_load__no_file__not_found, setup, teardown),
 		cmocka_unit_test(secret_open__changed_or_other_key__corrupt),
 	};
 

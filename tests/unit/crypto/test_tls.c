@@ -76,18 +76,15 @@ tls_open__bad_file__refused(void **state)
 
 	(void)state;
 	snprintf(other, sizeof other, "%s/other.pem", dir.path);
-	assert_int_equal(tls_open(&tls, other, TLS_FOR_PEERS, &reason),
-	    ERR_NOT_FOUND);
+	assert_int_equal(tls_open(&tls, other, TLS_FOR_PEERS, &reason), ERR_NOT_FOUND);
 	assert_string_not_equal(reason.text, "");
 	assert_int_equal(tls_file_make(other, "r1", &reason), OK);
 	assert_int_equal(chmod(other, 0640), 0);
-	assert_int_equal(tls_open(&tls, other, TLS_FOR_PEERS, &reason),
-	    ERR_CORRUPT);
+	assert_int_equal(tls_open(&tls, other, TLS_FOR_PEERS, &reason), ERR_CORRUPT);
 	assert_non_null(strstr(reason.text, "other users can read"));
 	assert_int_equal(chmod(other, 0600), 0);
 	assert_int_equal(truncate(other, 300), 0); /* no certificate */
-	assert_int_equal(tls_open(&tls, other, TLS_FOR_PEERS, &reason),
-	    ERR_CORRUPT);
+	assert_int_equal(tls_open(&tls, other, TLS_FOR_PEERS, &reason), ERR_CORRUPT);
 }
 
 /* Let both sides take turns until both are done, or one has failed. */
@@ -115,14 +112,12 @@ struct pair {
 static void
 connect_pair(struct pair *pair, enum tls_use client, enum tls_use server)
 {
-	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0,
-			     pair->fds),
-	    0);
+	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, pair->fds), 0);
 	pair->tls[0] = open_tls(0, client);
 	pair->tls[1] = open_tls(1, server);
 	for (int i = 0; i < 2; i++)
-		pair->sessions[i] = pair->tls[i].ops->open(pair->tls[i].context,
-		    pair->fds[i], i == 0 ? TLS_CLIENT : TLS_SERVER);
+		pair->sessions[i] = pair->tls[i].ops->open(
+		    pair->tls[i].context, pair->fds[i], i == 0 ? TLS_CLIENT : TLS_SERVER);
 }
 
 static void
@@ -156,14 +151,11 @@ tls_open__two_peers__know_each_other(void **state)
 		assert_true(ops->peer_key(pair.sessions[i], &key));
 		assert_memory_equal(&key, &own, sizeof key);
 	}
-	assert_int_equal(ops->read(pair.sessions[1], text, 16, &n),
-	    TLS_WANT_READ);
-	assert_int_equal(ops->write(pair.sessions[0], "hello", 5, &n),
-	    TLS_DONE);
+	assert_int_equal(ops->read(pair.sessions[1], text, 16, &n), TLS_WANT_READ);
+	assert_int_equal(ops->write(pair.sessions[0], "hello", 5, &n), TLS_DONE);
 	assert_int_equal(ops->read(pair.sessions[1], text, 3, &n), TLS_DONE);
 	assert_true(ops->has_more(pair.sessions[1]));
-	assert_int_equal(ops->read(pair.sessions[1], text + 3, 13, &n),
-	    TLS_DONE);
+	assert_int_equal(ops->read(pair.sessions[1], text + 3, 13, &n), TLS_DONE);
 	assert_string_equal(text, "hello");
 	ops->finish(pair.sessions[0]);
 	assert_int_equal(ops->read(pair.sessions[1], text, 16, &n), TLS_ENDED);
@@ -192,8 +184,8 @@ tls_pin_format__key__base64(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof key.bytes; i++)
 		key.bytes[i] = (uint8_t)i;
-	assert_string_equal(tls_pin_format(text, &key),
-	    "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=");
+	assert_string_equal(
+	    tls_pin_format(text, &key), "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=");
 }
 
 int

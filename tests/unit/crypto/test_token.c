@@ -5,8 +5,6 @@
 
 #include "crypto/crypto.h"
 
-
-
 #include <string.h>
 
 enum { NOW_S = 1800000000 };
@@ -62,8 +60,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(token_verify__renewed__until_twelve_hours),
-		cmocka_unit_test(
-		    token_verify__altered_or_other_secrets__refused),
+		cmocka_unit_test(token_verify__altered_or_other_secrets__refused),
 	};
 
 	if (sec_init() != OK)

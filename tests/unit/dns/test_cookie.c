@@ -11,8 +11,7 @@
 
 static const char secret[] = "e5e973e5a6b2a43f48e7dc849e37bfcf";
 static const char client_a[] = "c6336464"; /* 198.51.100.100 */
-static const char cookie_a[] =
-    "2464c4abcf10c957010000005cf79f111f8130c3eee29480";
+static const char cookie_a[] = "2464c4abcf10c957010000005cf79f111f8130c3eee29480";
 enum { TIME_A = 1559731985 };
 
 static struct cookie answer;
@@ -40,8 +39,8 @@ ask(const char *key, const char *option, const char *address, uint64_t now_s)
 	cookie_keys_make(&keys, &unused, 1);
 	from_hex(keys.of_day[0], key);
 	from_hex(keys.of_day[1], key);
-	cookie_answer(&answer, &keys, from_hex(bytes[0], option),
-	    from_hex(bytes[1], address), now_s);
+	cookie_answer(
+	    &answer, &keys, from_hex(bytes[0], option), from_hex(bytes[1], address), now_s);
 	return answer.kind;
 }
 
@@ -50,37 +49,29 @@ assert_answer(const char *hex)
 {
 	uint8_t bytes[COOKIE_LEN];
 
-	assert_memory_equal(answer.bytes, from_hex(bytes, hex).data,
-	    COOKIE_LEN);
+	assert_memory_equal(answer.bytes, from_hex(bytes, hex).data, COOKIE_LEN);
 }
 
 /* RFC 9018 A.1 to A.4. */
 static void
 cookie_answer__examples_of_the_rfc__same_bytes(void **state)
 {
-	static const char reserved[] =
-	    "fc93fc62807ddb8601abcdef5cf78f71a314227b6679ebf5";
+	static const char reserved[] = "fc93fc62807ddb8601abcdef5cf78f71a314227b6679ebf5";
 	static const char ipv6[] = "20010db80220000159ded0f4876982b8";
-	static const char old[] =
-	    "22681ab97d52c298010000005cf7c57926556bd0934c72f8";
+	static const char old[] = "22681ab97d52c298010000005cf7c57926556bd0934c72f8";
 
 	(void)state;
-	assert_int_equal(ask(secret, "2464c4abcf10c957", client_a, TIME_A),
-	    COOKIE_FIRST);
+	assert_int_equal(ask(secret, "2464c4abcf10c957", client_a, TIME_A), COOKIE_FIRST);
 	assert_answer(cookie_a);
-	assert_int_equal(ask(secret, cookie_a, client_a, 1559734385),
-	    COOKIE_VALID);
+	assert_int_equal(ask(secret, cookie_a, client_a, 1559734385), COOKIE_VALID);
 	assert_answer("2464c4abcf10c957010000005cf7a871d4a564a1442aca77");
-	assert_int_equal(ask(secret, reserved, "cb0071cb", 1559727985),
-	    COOKIE_VALID);
+	assert_int_equal(ask(secret, reserved, "cb0071cb", 1559727985), COOKIE_VALID);
 	(void)ask(secret, reserved, "cb0071cb", 1559734700);
 	assert_answer("fc93fc62807ddb86010000005cf7a9acf73a7810aca2381e");
-	assert_int_equal(ask("dd3bdf9344b678b185a6f5cb60fca715", old, ipv6,
-			     1559741961),
-	    COOKIE_VALID);
-	assert_int_equal(ask("445536bcd2513298075a5d379663c962", old, ipv6,
-			     1559741961),
-	    COOKIE_INVALID);
+	assert_int_equal(
+	    ask("dd3bdf9344b678b185a6f5cb60fca715", old, ipv6, 1559741961), COOKIE_VALID);
+	assert_int_equal(
+	    ask("445536bcd2513298075a5d379663c962", old, ipv6, 1559741961), COOKIE_INVALID);
 	assert_answer("22681ab97d52c298010000005cf7c609a6bb79d16625507a");
 }
 
@@ -89,17 +80,12 @@ static void
 cookie_answer__age__valid_for_an_hour(void **state)
 {
 	(void)state;
-	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A - 301),
-	    COOKIE_INVALID);
-	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A - 300),
-	    COOKIE_VALID);
-	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A + 1800),
-	    COOKIE_VALID);
+	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A - 301), COOKIE_INVALID);
+	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A - 300), COOKIE_VALID);
+	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A + 1800), COOKIE_VALID);
 	assert_answer(cookie_a);
-	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A + 3600),
-	    COOKIE_VALID);
-	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A + 3601),
-	    COOKIE_INVALID);
+	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A + 3600), COOKIE_VALID);
+	assert_int_equal(ask(secret, cookie_a, client_a, TIME_A + 3601), COOKIE_INVALID);
 }
 
 /* Rule: every digit of the cookie counts, and so does the address. */
@@ -112,11 +98,9 @@ cookie_answer__anything_changed__invalid(void **state)
 	for (size_t i = 0; i < sizeof cookie_a - 1; i++) {
 		memcpy(changed, cookie_a, sizeof changed);
 		changed[i] = changed[i] == '0' ? '1' : '0';
-		assert_int_equal(ask(secret, changed, client_a, TIME_A),
-		    COOKIE_INVALID);
+		assert_int_equal(ask(secret, changed, client_a, TIME_A), COOKIE_INVALID);
 	}
-	assert_int_equal(ask(secret, cookie_a, "c6336465", TIME_A),
-	    COOKIE_INVALID);
+	assert_int_equal(ask(secret, cookie_a, "c6336465", TIME_A), COOKIE_INVALID);
 }
 
 /* RFC 7873 5.2.2: the lengths 8 and 16 to 40 are right. */
@@ -158,37 +142,27 @@ cookie_keys_make__midnight__cookies_stay_valid(void **state)
 	struct cookie_keys keys[2];
 
 	(void)state;
-	for (uint64_t made_s = midnight_s - 3900; made_s < midnight_s + 600;
-	     made_s += 100) {
-		const struct cookie made = answer_of_cluster(1,
-		    blob_of_text("a client"), made_s);
+	for (uint64_t made_s = midnight_s - 3900; made_s < midnight_s + 600; made_s += 100) {
+		const struct cookie made = answer_of_cluster(1, blob_of_text("a client"), made_s);
 		const struct blob option = { made.bytes, COOKIE_LEN };
-		assert_int_equal(answer_of_cluster(1, option, made_s - 300)
-				     .kind,
-		    COOKIE_VALID);
-		assert_int_equal(answer_of_cluster(1, option, made_s + 3600)
-				     .kind,
-		    COOKIE_VALID);
-		assert_int_equal(answer_of_cluster(2, option, made_s).kind,
-		    COOKIE_INVALID);
+		assert_int_equal(answer_of_cluster(1, option, made_s - 300).kind, COOKIE_VALID);
+		assert_int_equal(answer_of_cluster(1, option, made_s + 3600).kind, COOKIE_VALID);
+		assert_int_equal(answer_of_cluster(2, option, made_s).kind, COOKIE_INVALID);
 	}
 	cookie_keys_make(&keys[0], &secrets, 20000);
 	cookie_keys_make(&keys[1], &secrets, 20002);
-	assert_memory_not_equal(keys[0].of_day[0], keys[1].of_day[0],
-	    COOKIE_KEY_LEN);
+	assert_memory_not_equal(keys[0].of_day[0], keys[1].of_day[0], COOKIE_KEY_LEN);
 }
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    cookie_answer__examples_of_the_rfc__same_bytes),
+		cmocka_unit_test(cookie_answer__examples_of_the_rfc__same_bytes),
 		cmocka_unit_test(cookie_answer__age__valid_for_an_hour),
 		cmocka_unit_test(cookie_answer__anything_changed__invalid),
 		cmocka_unit_test(cookie_answer__lengths__checked),
-		cmocka_unit_test(
-		    cookie_keys_make__midnight__cookies_stay_valid),
+		cmocka_unit_test(cookie_keys_make__midnight__cookies_stay_valid),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

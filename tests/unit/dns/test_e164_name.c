@@ -89,8 +89,7 @@ e164_name_read__other_labels__stops_there(void **state)
 		struct tn tn = { 77 };
 		char digits[TN_DIGITS_MAX + 1];
 		const uint8_t *owner = (const uint8_t *)cases[i].owner;
-		assert_int_equal(e164_name_read(&tn, owner, cases[i].len),
-		    cases[i].used);
+		assert_int_equal(e164_name_read(&tn, owner, cases[i].len), cases[i].used);
 		(void)tn_digits(digits, tn);
 		assert_string_equal(digits, cases[i].digits);
 	}

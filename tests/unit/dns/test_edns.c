@@ -54,16 +54,13 @@ edns_write__badvers_and_error__bytes(void **state)
 
 	(void)state;
 	struct writer w = writer_make(out, sizeof out);
-	edns_write(&w, &query, RCODE_BADVERS, EDNS_ERROR_NONE,
-	    (struct blob){ 0 });
+	edns_write(&w, &query, RCODE_BADVERS, EDNS_ERROR_NONE, (struct blob){ 0 });
 	assert_int_equal(writer_len(&w), EDNS_LEN);
 	assert_memory_equal(out, "\0\0\51\4\320\1\0\200\0\0\0", EDNS_LEN);
 	w = writer_make(out, sizeof out);
-	edns_write(&w, &query, RCODE_REFUSED, EDNS_ERROR_PROHIBITED,
-	    (struct blob){ 0 });
+	edns_write(&w, &query, RCODE_REFUSED, EDNS_ERROR_PROHIBITED, (struct blob){ 0 });
 	assert_false(w.bad);
-	assert_memory_equal(out, "\0\0\51\4\320\0\0\200\0\0\6\0\17\0\2\0\22",
-	    sizeof out);
+	assert_memory_equal(out, "\0\0\51\4\320\0\0\200\0\0\6\0\17\0\2\0\22", sizeof out);
 }
 
 /* Rule: names of codes come from the one table. */
@@ -97,8 +94,7 @@ edns_pad__any_length__block_or_limit(void **state)
 		edns_write(&w, &query, 0, EDNS_ERROR_NONE, (struct blob){ 0 });
 		edns_pad(&w, EDNS_PAD_BLOCK - EDNS_LEN - 3); /* wants most */
 		assert_false(w.bad);
-		assert_int_equal(writer_len(&w),
-		    others < EDNS_OPTION_HEAD ? EDNS_LEN : space);
+		assert_int_equal(writer_len(&w), others < EDNS_OPTION_HEAD ? EDNS_LEN : space);
 	}
 }
 
@@ -110,8 +106,7 @@ main(void)
 		cmocka_unit_test(edns_read__small_size__512),
 		cmocka_unit_test(edns_read__options__lengths_checked),
 		cmocka_unit_test(edns_write__badvers_and_error__bytes),
-		cmocka_unit_test(
-		    rcode_mnemonic__known_and_unknown__name_or_null),
+		cmocka_unit_test(rcode_mnemonic__known_and_unknown__name_or_null),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -42,8 +42,7 @@ dname_read__uncompressed__same_bytes(void **state)
 	size_t offset = 2;
 
 	(void)state;
-	assert_int_equal(dname_read(&name, message, sizeof message, &offset),
-	    OK);
+	assert_int_equal(dname_read(&name, message, sizeof message, &offset), OK);
 	assert_int_equal(name.len, 9);
 	assert_memory_equal(name.bytes, "\3Foo\3bar\0", 9);
 	assert_int_equal(offset, 11);
@@ -61,8 +60,7 @@ dname_read__pointer_to_pointer__expanded(void **state)
 	size_t offset = 10;
 
 	(void)state;
-	assert_int_equal(dname_read(&name, message, sizeof message, &offset),
-	    OK);
+	assert_int_equal(dname_read(&name, message, sizeof message, &offset), OK);
 	assert_int_equal(name.len, 10);
 	assert_memory_equal(name.bytes, "\1x\2ab\3com\0", 10);
 	assert_int_equal(offset, 14);
@@ -100,9 +98,8 @@ dname_read__not_well_formed__malformed_and_untouched(void **state)
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct dname name = { .len = 77 };
 		size_t offset = cases[i].offset;
-		assert_int_equal(dname_read(&name,
-				     (const uint8_t *)cases[i].message,
-				     cases[i].len, &offset),
+		assert_int_equal(
+		    dname_read(&name, (const uint8_t *)cases[i].message, cases[i].len, &offset),
 		    ERR_MALFORMED);
 		assert_int_equal(name.len, 77);
 		assert_int_equal(offset, cases[i].offset);
@@ -141,8 +138,7 @@ dname_read__255_and_256_bytes__ok_and_malformed(void **state)
 	assert_int_equal(name.len, 255);
 	offset = 0;
 	assert_int_equal(long_name(message, 256), 256);
-	assert_int_equal(dname_read(&name, message, 256, &offset),
-	    ERR_MALFORMED);
+	assert_int_equal(dname_read(&name, message, 256, &offset), ERR_MALFORMED);
 
 	assert_int_equal(long_name(message, 253), 253);
 	memcpy(message + 253, "\1x\xc0\0\2xx\xc0\0", 9);
@@ -150,8 +146,7 @@ dname_read__255_and_256_bytes__ok_and_malformed(void **state)
 	assert_int_equal(dname_read(&name, message, 262, &offset), OK);
 	assert_int_equal(name.len, 255);
 	assert_int_equal(offset, 257);
-	assert_int_equal(dname_read(&name, message, 262, &offset),
-	    ERR_MALFORMED);
+	assert_int_equal(dname_read(&name, message, 262, &offset), ERR_MALFORMED);
 }
 
 /* Rule: no message makes it read outside or loop. */
@@ -248,15 +243,14 @@ dname_parse__no_origin__absolute(void **state)
 static void
 dname_parse__broken__malformed(void **state)
 {
-	static const char *const texts[] = { "", "..", ".a", "a..b", "a..",
-		"\\", "a\\", "\\1", "\\12", "\\12x", "\\256", "\\999." };
+	static const char *const texts[] = { "", "..", ".a", "a..b", "a..", "\\", "a\\", "\\1",
+		"\\12", "\\12x", "\\256", "\\999." };
 	struct dname name = { .len = 77 };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		assert_int_equal(dname_parse(&name, texts[i], strlen(texts[i]),
-				     NULL),
-		    ERR_MALFORMED);
+		assert_int_equal(
+		    dname_parse(&name, texts[i], strlen(texts[i]), NULL), ERR_MALFORMED);
 		assert_int_equal(name.len, 77);
 	}
 }
@@ -276,11 +270,9 @@ dname_parse__limits__too_long_above(void **state)
 	/* 3 * 64 + 1 + 61 + root */
 	assert_int_equal(dname_parse(&name, text, 192 + 61, NULL), OK);
 	assert_int_equal(name.len, 255);
-	assert_int_equal(dname_parse(&name, text, 192 + 62, NULL),
-	    ERR_TOO_LONG);
+	assert_int_equal(dname_parse(&name, text, 192 + 62, NULL), ERR_TOO_LONG);
 	/* 3 * 64 + 1 + 48 + 14 of the apex */
-	assert_int_equal(dname_parse(&name, text, 192 + 49, &apex),
-	    ERR_TOO_LONG);
+	assert_int_equal(dname_parse(&name, text, 192 + 49, &apex), ERR_TOO_LONG);
 	assert_int_equal(dname_parse(&name, text, 192 + 48, &apex), OK);
 	assert_int_equal(name.len, 255);
 }
@@ -295,8 +287,7 @@ random_name(struct random *random, uint32_t max_labels)
 		uint32_t len = 1 + random_below(random, 8);
 		name.bytes[name.len++] = (uint8_t)len;
 		for (; len > 0; len--)
-			name.bytes[name.len++] = (uint8_t)random_below(random,
-			    256);
+			name.bytes[name.len++] = (uint8_t)random_below(random, 256);
 	}
 	name.bytes[name.len++] = 0;
 	return name;
@@ -316,8 +307,7 @@ dname_format__any_bytes__reads_back(void **state)
 		(void)dname_format(text, sizeof text, &name);
 		for (const char *p = text; *p != '\0'; p++)
 			assert_true(*p > ' ' && *p < 0x7f);
-		assert_int_equal(dname_parse(&back, text, strlen(text), NULL),
-		    OK);
+		assert_int_equal(dname_parse(&back, text, strlen(text), NULL), OK);
 		assert_int_equal(back.len, name.len);
 		assert_memory_equal(back.bytes, name.bytes, name.len);
 	}
@@ -337,8 +327,7 @@ dname_format__little_space__truncated(void **state)
 			name.bytes[i] = 0xff;
 	}
 	/* 250 bytes escaped, four dots */
-	assert_int_equal(strlen(dname_format(text, sizeof text, &name)),
-	    4 * 250 + 4);
+	assert_int_equal(strlen(dname_format(text, sizeof text, &name)), 4 * 250 + 4);
 	struct dname foo = name_of("foo.bar.");
 	assert_string_equal(dname_format(text, 6, &foo), "foo.b");
 	assert_string_equal(dname_format(text, 1, &foo), "");
@@ -353,8 +342,8 @@ dname_format__unusual_characters__escaped(void **state)
 	char text[NAME_TEXT_MAX];
 
 	(void)state;
-	assert_string_equal(dname_format(text, sizeof text, &name),
-	    "-_*/\\091\\123.\\032\\126z\\.\\\\.");
+	assert_string_equal(
+	    dname_format(text, sizeof text, &name), "-_*/\\091\\123.\\032\\126z\\.\\\\.");
 }
 
 /* Rule: RFC 4343: only A-Z and a-z are alike. */
@@ -368,10 +357,8 @@ dname_equal__case__only_ascii_letters(void **state)
 	assert_true(dname_equal(&a, &b));
 	for (unsigned c = 0; c < 256; c++) {
 		struct dname x = { .len = 3, .bytes = { 1, (uint8_t)c, 0 } };
-		struct dname y = { .len = 3,
-			.bytes = { 1, (uint8_t)(c ^ 0x20), 0 } };
-		bool is_letter = (c >= 'A' && c <= 'Z') ||
-		    (c >= 'a' && c <= 'z');
+		struct dname y = { .len = 3, .bytes = { 1, (uint8_t)(c ^ 0x20), 0 } };
+		bool is_letter = (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z');
 		assert_int_equal(dname_equal(&x, &y), is_letter);
 	}
 	struct dname longer = name_of("foo.example.x.");
@@ -404,8 +391,8 @@ owner_from_dname__names_of_the_zone__apex_first(void **state)
 static void
 owner_from_dname__other_names__not_found(void **state)
 {
-	static const char *const texts[] = { ".", "example.", "164.example.",
-		"xe164.example.", "e164.example.com.", "e164.exampla.",
+	static const char *const texts[] = { ".", "example.", "164.example.", "xe164.example.",
+		"e164.example.com.", "e164.exampla.",
 		/* a label that ends in the bytes of the apex */
 		"a\\004e164\\007example.", "e164\\007example." };
 	struct owner owner = { .len = 77 };
@@ -413,8 +400,7 @@ owner_from_dname__other_names__not_found(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		struct dname name = name_of(texts[i]);
-		assert_int_equal(owner_from_dname(&owner, &name, &apex),
-		    ERR_NOT_FOUND);
+		assert_int_equal(owner_from_dname(&owner, &name, &apex), ERR_NOT_FOUND);
 		assert_int_equal(owner.len, 77);
 	}
 }
@@ -438,13 +424,10 @@ owner_to_dname__random_names__lower_case_of_it(void **state)
 		struct dname back;
 		assert_int_equal(owner_from_dname(&owner, &name, zone), OK);
 		assert_true(owner_is_valid(owner_blob(&owner)));
-		assert_int_equal(owner_to_dname(&back, owner_blob(&owner),
-				     zone),
-		    OK);
+		assert_int_equal(owner_to_dname(&back, owner_blob(&owner), zone), OK);
 		assert_true(dname_equal(&name, &back));
 		for (size_t k = 0; k < back.len; k++)
-			assert_int_equal(back.bytes[k],
-			    dns_lower(back.bytes[k]));
+			assert_int_equal(back.bytes[k], dns_lower(back.bytes[k]));
 	}
 }
 
@@ -558,9 +541,8 @@ owner_is_at_or_below__random_pairs__as_by_labels(void **state)
 		struct dname y;
 		assert_int_equal(owner_to_dname(&x, owner_blob(&a), &apex), OK);
 		assert_int_equal(owner_to_dname(&y, owner_blob(&b), &apex), OK);
-		assert_int_equal(owner_is_at_or_below(owner_blob(&a),
-				     owner_blob(&b)),
-		    is_suffix(&x, &y));
+		assert_int_equal(
+		    owner_is_at_or_below(owner_blob(&a), owner_blob(&b)), is_suffix(&x, &y));
 	}
 }
 
@@ -595,15 +577,13 @@ owner_compare__random_triples__below_stays_together(void **state)
 static void
 owner_compare__numbers__dialling_order(void **state)
 {
-	static const char *const names[] = { "", "1", "0.1", "1.1", "2.1",
-		"0.2.1", "2" };
+	static const char *const names[] = { "", "1", "0.1", "1.1", "2.1", "0.2.1", "2" };
 	struct owner last = owner_of("e164.example.");
 
 	(void)state;
 	for (size_t i = 1; i < sizeof names / sizeof names[0]; i++) {
 		struct owner owner = owner_of(names[i]);
-		assert_true(owner_compare(owner_blob(&last),
-				owner_blob(&owner)) < 0);
+		assert_true(owner_compare(owner_blob(&last), owner_blob(&owner)) < 0);
 		last = owner;
 	}
 }
@@ -675,14 +655,11 @@ owner_format__owners__text_with_apex(void **state)
 	char text[NAME_TEXT_MAX];
 
 	(void)state;
-	assert_string_equal(owner_format(text, sizeof text, owner_blob(&owner),
-				&apex),
-	    "3.2.1.e164.example.");
-	assert_string_equal(owner_format(text, sizeof text,
-				(struct blob){ NULL, 0 }, &apex),
-	    "e164.example.");
-	assert_string_equal(owner_format(text, 4, owner_blob(&owner), &apex),
-	    "3.2");
+	assert_string_equal(
+	    owner_format(text, sizeof text, owner_blob(&owner), &apex), "3.2.1.e164.example.");
+	assert_string_equal(
+	    owner_format(text, sizeof text, (struct blob){ NULL, 0 }, &apex), "e164.example.");
+	assert_string_equal(owner_format(text, 4, owner_blob(&owner), &apex), "3.2");
 }
 
 /* --- zones of a country ------------------------------------------------- */
@@ -725,18 +702,12 @@ owner_from_dname__zone_of_a_country__whole_numbers(void **state)
 		struct dname back;
 		struct owner owner;
 		struct owner wanted;
-		assert_int_equal(dname_parse(&name, rows[i].name,
-				     strlen(rows[i].name), &zone),
-		    OK);
+		assert_int_equal(dname_parse(&name, rows[i].name, strlen(rows[i].name), &zone), OK);
 		below_root = name_of(rows[i].owner);
-		assert_int_equal(owner_from_dname(&wanted, &below_root, &root),
-		    OK);
+		assert_int_equal(owner_from_dname(&wanted, &below_root, &root), OK);
 		assert_int_equal(owner_from_dname(&owner, &name, &zone), OK);
-		assert_true(blob_equal(owner_blob(&owner),
-		    owner_blob(&wanted)));
-		assert_int_equal(owner_to_dname(&back, owner_blob(&owner),
-				     &zone),
-		    OK);
+		assert_true(blob_equal(owner_blob(&owner), owner_blob(&wanted)));
+		assert_int_equal(owner_to_dname(&back, owner_blob(&owner), &zone), OK);
 		assert_true(dname_equal(&back, &name));
 	}
 }
@@ -745,8 +716,8 @@ owner_from_dname__zone_of_a_country__whole_numbers(void **state)
 static void
 owner_to_dname__other_countries__not_found(void **state)
 {
-	static const char *const names[] = { "4.", "2.4.", "0.2.4.", "1.2.4.",
-		"2.1.", "0.2.4.w.", "*.2.4." };
+	static const char *const names[] = { "4.", "2.4.", "0.2.4.", "1.2.4.", "2.1.", "0.2.4.w.",
+		"*.2.4." };
 	struct dname zone = national();
 
 	(void)state;
@@ -755,9 +726,7 @@ owner_to_dname__other_countries__not_found(void **state)
 		struct dname out;
 		struct owner owner;
 		assert_int_equal(owner_from_dname(&owner, &name, &root), OK);
-		assert_int_equal(owner_to_dname(&out, owner_blob(&owner),
-				     &zone),
-		    ERR_NOT_FOUND);
+		assert_int_equal(owner_to_dname(&out, owner_blob(&owner), &zone), ERR_NOT_FOUND);
 	}
 }
 
@@ -772,8 +741,7 @@ apex_set_digits__others__bad_value(void **state)
 	assert_int_equal(apex_set_digits(&zone, "42"), ERR_BAD_VALUE);
 	assert_int_equal(apex_set_digits(&zone, "024"), ERR_BAD_VALUE);
 	assert_int_equal(apex_set_digits(&zone, "1420"), ERR_BAD_VALUE);
-	assert_int_equal(apex_set_digits(&zone, "4200000000000000000"),
-	    ERR_BAD_VALUE);
+	assert_int_equal(apex_set_digits(&zone, "4200000000000000000"), ERR_BAD_VALUE);
 	assert_string_equal(apex_digits(digits, &zone), "");
 	assert_int_equal(apex_set_digits(&zone, "420"), OK);
 	assert_string_equal(apex_digits(digits, &zone), "420");
@@ -785,10 +753,8 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(dname_read__uncompressed__same_bytes),
 		cmocka_unit_test(dname_read__pointer_to_pointer__expanded),
-		cmocka_unit_test(
-		    dname_read__not_well_formed__malformed_and_untouched),
-		cmocka_unit_test(
-		    dname_read__255_and_256_bytes__ok_and_malformed),
+		cmocka_unit_test(dname_read__not_well_formed__malformed_and_untouched),
+		cmocka_unit_test(dname_read__255_and_256_bytes__ok_and_malformed),
 		cmocka_unit_test(dname_read__random_messages__ends_within),
 		cmocka_unit_test(dname_check__good_and_bad__length_or_0),
 		cmocka_unit_test(dname_parse__texts__wire_form),
@@ -799,26 +765,20 @@ main(void)
 		cmocka_unit_test(dname_format__little_space__truncated),
 		cmocka_unit_test(dname_format__unusual_characters__escaped),
 		cmocka_unit_test(dname_equal__case__only_ascii_letters),
-		cmocka_unit_test(
-		    owner_from_dname__names_of_the_zone__apex_first),
+		cmocka_unit_test(owner_from_dname__names_of_the_zone__apex_first),
 		cmocka_unit_test(owner_from_dname__other_names__not_found),
-		cmocka_unit_test(
-		    owner_to_dname__random_names__lower_case_of_it),
-		cmocka_unit_test(
-		    owner_to_dname__too_long_for_the_apex__too_long),
+		cmocka_unit_test(owner_to_dname__random_names__lower_case_of_it),
+		cmocka_unit_test(owner_to_dname__too_long_for_the_apex__too_long),
 		cmocka_unit_test(owner_subtree_end__name__behind_all_below_it),
 		cmocka_unit_test(owner_is_valid__foreign_bytes__checked),
-		cmocka_unit_test(
-		    owner_is_at_or_below__random_pairs__as_by_labels),
-		cmocka_unit_test(
-		    owner_compare__random_triples__below_stays_together),
+		cmocka_unit_test(owner_is_at_or_below__random_pairs__as_by_labels),
+		cmocka_unit_test(owner_compare__random_triples__below_stays_together),
 		cmocka_unit_test(owner_compare__numbers__dialling_order),
 		cmocka_unit_test(owner_parent__each_name__without_last_label),
 		cmocka_unit_test(owner_push__limits__refused_and_unchanged),
 		cmocka_unit_test(owner_set__any_owner__copy),
 		cmocka_unit_test(owner_format__owners__text_with_apex),
-		cmocka_unit_test(
-		    owner_from_dname__zone_of_a_country__whole_numbers),
+		cmocka_unit_test(owner_from_dname__zone_of_a_country__whole_numbers),
 		cmocka_unit_test(owner_to_dname__other_countries__not_found),
 		cmocka_unit_test(apex_set_digits__others__bad_value),
 	};

@@ -22,8 +22,8 @@ static const struct row rows[] = {
 
 enum { N_ROWS = sizeof rows / sizeof rows[0] };
 
-static const uint8_t loc_sample[16] = { 0, 0x12, 0x16, 0x13, 0x80, 0, 0, 0,
-	0x80, 0, 0, 0, 0, 0x98, 0x96, 0x80 };
+static const uint8_t loc_sample[16] = { 0, 0x12, 0x16, 0x13, 0x80, 0, 0, 0, 0x80, 0, 0, 0, 0, 0x98,
+	0x96, 0x80 };
 
 static enum status
 check(uint16_t type, struct blob rdata)
@@ -92,8 +92,7 @@ rdata_check__every_layout__smallest_ok_and_truncations_refused(void **state)
 		assert_int_equal(check(rows[i].type, rdata), OK);
 		while (rdata.len > 0) {
 			rdata.len--;
-			assert_int_equal(check(rows[i].type, rdata),
-			    ERR_MALFORMED);
+			assert_int_equal(check(rows[i].type, rdata), ERR_MALFORMED);
 		}
 	}
 }
@@ -108,12 +107,10 @@ rdata_check__every_layout__byte_behind_refused(void **state)
 	for (size_t i = 0; i < N_ROWS; i++) {
 		const char *layout = rows[i].layout;
 		struct blob rdata = smallest_rdata(bytes, layout);
-		bool takes_rest = strchr("xXU", layout[strlen(layout) - 1]) !=
-		    NULL;
+		bool takes_rest = strchr("xXU", layout[strlen(layout) - 1]) != NULL;
 		bytes[rdata.len] = 1;
 		rdata.len++;
-		assert_int_equal(check(rows[i].type, rdata),
-		    takes_rest ? OK : ERR_MALFORMED);
+		assert_int_equal(check(rows[i].type, rdata), takes_rest ? OK : ERR_MALFORMED);
 	}
 }
 
@@ -164,8 +161,7 @@ rdata_layout__every_row__as_in_the_table(void **state)
 	(void)state;
 	for (size_t i = 0; i < N_ROWS; i++) {
 		assert_string_equal(rdata_layout(rows[i].type), rows[i].layout);
-		assert_string_equal(rdata_mnemonic(rows[i].type),
-		    rows[i].mnemonic);
+		assert_string_equal(rdata_mnemonic(rows[i].type), rows[i].mnemonic);
 		assert_false(rdata_is_meta(rows[i].type));
 		if (i > 0)
 			assert_true(rows[i].type > rows[i - 1].type);
@@ -183,12 +179,11 @@ rdata_is_meta__every_type__never_storable(void **state)
 {
 	(void)state;
 	for (unsigned type = 0; type <= 65535; type++) {
-		bool is_meta = type == 0 || type == 41 || type == 65535 ||
-		    (type >= 128 && type <= 255);
+		bool is_meta =
+		    type == 0 || type == 41 || type == 65535 || (type >= 128 && type <= 255);
 		assert_int_equal(rdata_is_meta((uint16_t)type), is_meta);
 		if (is_meta)
-			assert_int_equal(check((uint16_t)type, BLOB("x")),
-			    ERR_MALFORMED);
+			assert_int_equal(check((uint16_t)type, BLOB("x")), ERR_MALFORMED);
 	}
 }
 
@@ -202,8 +197,7 @@ rdata_check__unknown_type__any_bytes(void **state)
 	assert_int_equal(check(65280, BLOB("")), OK);
 	assert_int_equal(check(65280, BLOB("\xff\0\1")), OK);
 	assert_int_equal(check(65280, (struct blob){ zeros, RDATA_MAX }), OK);
-	assert_int_equal(check(65280, (struct blob){ zeros, RDATA_MAX + 1 }),
-	    ERR_MALFORMED);
+	assert_int_equal(check(65280, (struct blob){ zeros, RDATA_MAX + 1 }), ERR_MALFORMED);
 }
 
 /* Rule: the reason names type and offset. */
@@ -213,12 +207,10 @@ rdata_check__malformed__reason_says_where(void **state)
 	struct reason reason = { "" };
 
 	(void)state;
-	assert_int_equal(rdata_check(TYPE_MX, BLOB("\0\5\3abc"), &reason),
-	    ERR_MALFORMED);
+	assert_int_equal(rdata_check(TYPE_MX, BLOB("\0\5\3abc"), &reason), ERR_MALFORMED);
 	assert_non_null(strstr(reason.text, "MX"));
 	assert_non_null(strstr(reason.text, "byte 2"));
-	assert_int_equal(rdata_check(TYPE_ANY, BLOB(""), &reason),
-	    ERR_MALFORMED);
+	assert_int_equal(rdata_check(TYPE_ANY, BLOB(""), &reason), ERR_MALFORMED);
 	assert_non_null(strstr(reason.text, "255"));
 }
 
@@ -245,8 +237,7 @@ rdata_check__odd_values__as_their_rfcs_say(void **state)
 		    BYTES("\0\144\0\12\1u\7E2U+sip"
 			  "\16!^.*$!sip:a@b!"),
 		    ERR_MALFORMED },
-		{ TYPE_NAPTR, BYTES("\0\144\0\12\1u\0\0\xc0\0"),
-		    ERR_MALFORMED },
+		{ TYPE_NAPTR, BYTES("\0\144\0\12\1u\0\0\xc0\0"), ERR_MALFORMED },
 		/* RFC 4398 2: empty certificate */
 		{ TYPE_CERT, BYTES("\0\4\0\0\0"), OK },
 		/* RFC 7553 4.4: a target is never empty */
@@ -273,8 +264,7 @@ rdata_check__odd_values__as_their_rfcs_say(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		print_message("case %zu\n", i);
-		assert_int_equal(check(cases[i].type, cases[i].rdata),
-		    cases[i].status);
+		assert_int_equal(check(cases[i].type, cases[i].rdata), cases[i].status);
 	}
 }
 
@@ -319,13 +309,11 @@ rdata_check__random_bytes__ends(void **state)
 	for (unsigned i = 0; i < 100000; i++) {
 		size_t len = random_below(&random, sizeof bytes + 1);
 		for (size_t k = 0; k < len; k++)
-			bytes[k] = (uint8_t)random_below(&random,
-			    k % 2 == 0 ? 4 : 256);
+			bytes[k] = (uint8_t)random_below(&random, k % 2 == 0 ? 4 : 256);
 		const struct row *row = &rows[random_below(&random, N_ROWS)];
 		uint8_t *exact = test_malloc(len + 1);
 		memcpy(exact, bytes, len);
-		enum status status = check(row->type,
-		    (struct blob){ exact, len });
+		enum status status = check(row->type, (struct blob){ exact, len });
 		assert_true(status == OK || status == ERR_MALFORMED);
 		test_free(exact);
 	}
@@ -361,10 +349,8 @@ rdata_read__compressed__expanded_or_refused(void **state)
 		    BYTES("\1m\1a\2bc\0\1r\1m\1a\2bc\0"
 			  "11112222333344445555") },
 		/* RFC 3597 4: receivers expand these, too */
-		{ TYPE_SRV, BYTES(NAMES "\0\1\0\2\0\3\xc0\2"),
-		    BYTES("\0\1\0\2\0\3\2bc\0") },
-		{ TYPE_NAPTR, BYTES(NAMES "\0\1\0\2\0\0\0\xc0\2"),
-		    BYTES("\0\1\0\2\0\0\0\2bc\0") },
+		{ TYPE_SRV, BYTES(NAMES "\0\1\0\2\0\3\xc0\2"), BYTES("\0\1\0\2\0\3\2bc\0") },
+		{ TYPE_NAPTR, BYTES(NAMES "\0\1\0\2\0\0\0\xc0\2"), BYTES("\0\1\0\2\0\0\0\2bc\0") },
 		{ TYPE_TXT, BYTES(NAMES "\2\xc0\0"), BYTES("\2\xc0\0") },
 		{ 65280, BYTES(NAMES "\xc0\0"), BYTES("\xc0\0") },
 		/* RFC 9460 2.2: never compressed */
@@ -387,9 +373,9 @@ rdata_read__compressed__expanded_or_refused(void **state)
 		size_t start = sizeof NAMES - 1;
 		size_t len = 77;
 		print_message("case %zu\n", i);
-		enum status status = rdata_read(out, sizeof out, &len,
-		    cases[i].type, cases[i].message.data, cases[i].message.len,
-		    start, cases[i].message.len - start);
+		enum status status =
+		    rdata_read(out, sizeof out, &len, cases[i].type, cases[i].message.data,
+			cases[i].message.len, start, cases[i].message.len - start);
 		if (cases[i].expected.len == 0) {
 			assert_int_equal(status, ERR_MALFORMED);
 			assert_int_equal(len, 77);
@@ -410,18 +396,13 @@ rdata_read__name_ends_behind_rdata__malformed(void **state)
 	size_t len;
 
 	(void)state;
-	assert_int_equal(rdata_read(out, sizeof out, &len, TYPE_NS, message, 6,
-			     0, 6),
-	    OK);
-	assert_int_equal(rdata_read(out, sizeof out, &len, TYPE_NS, message, 6,
-			     0, 5),
-	    ERR_MALFORMED);
-	assert_int_equal(rdata_read(out, sizeof out, &len, TYPE_NS, message, 6,
-			     0, 7),
-	    ERR_MALFORMED);
-	assert_int_equal(rdata_read(out, sizeof out, &len, TYPE_NS, message, 6,
-			     7, 0),
-	    ERR_MALFORMED);
+	assert_int_equal(rdata_read(out, sizeof out, &len, TYPE_NS, message, 6, 0, 6), OK);
+	assert_int_equal(
+	    rdata_read(out, sizeof out, &len, TYPE_NS, message, 6, 0, 5), ERR_MALFORMED);
+	assert_int_equal(
+	    rdata_read(out, sizeof out, &len, TYPE_NS, message, 6, 0, 7), ERR_MALFORMED);
+	assert_int_equal(
+	    rdata_read(out, sizeof out, &len, TYPE_NS, message, 6, 7, 0), ERR_MALFORMED);
 }
 
 /* Rule: too little space is told, not overrun. */
@@ -434,11 +415,9 @@ rdata_read__little_space__no_space(void **state)
 
 	(void)state;
 	for (size_t cap = 0; cap < 8; cap++)
-		assert_int_equal(rdata_read(out, cap, &len, TYPE_MX, message,
-				     12, 8, 4),
+		assert_int_equal(rdata_read(out, cap, &len, TYPE_MX, message, 12, 8, 4),
 		    cap < 8 ? ERR_NO_SPACE : OK);
-	assert_int_equal(rdata_read(out, 8, &len, TYPE_MX, message, 12, 8, 4),
-	    OK);
+	assert_int_equal(rdata_read(out, 8, &len, TYPE_MX, message, 12, 8, 4), OK);
 }
 
 /* Rule: uncompressed rdata of every type reads as itself. */
@@ -452,8 +431,8 @@ rdata_read__every_layout__same_bytes(void **state)
 	for (size_t i = 0; i < N_ROWS; i++) {
 		struct blob rdata = smallest_rdata(bytes, rows[i].layout);
 		size_t len = 0;
-		assert_int_equal(rdata_read(out, sizeof out, &len, rows[i].type,
-				     rdata.data, rdata.len, 0, rdata.len),
+		assert_int_equal(rdata_read(out, sizeof out, &len, rows[i].type, rdata.data,
+				     rdata.len, 0, rdata.len),
 		    OK);
 		assert_int_equal(len, rdata.len);
 		assert_memory_equal(out, rdata.data, len);
@@ -482,10 +461,10 @@ rdata_equal__case_differs__only_in_names(void **state)
 		{ TYPE_TXT, BYTES("\3abc"), BYTES("\3ABC"), false },
 		{ TYPE_TXT, BYTES("\3abc"), BYTES("\3abc"), true },
 		{ TYPE_TXT, BYTES("\1a\1b"), BYTES("\3a\1b"), false },
-		{ TYPE_NAPTR, BYTES("\0\1\0\1\1u\3abc\0\1x\0"),
-		    BYTES("\0\1\0\1\1u\3abc\0\1X\0"), true },
-		{ TYPE_NAPTR, BYTES("\0\1\0\1\1u\3abc\0\1x\0"),
-		    BYTES("\0\1\0\1\1u\3abC\0\1x\0"), false },
+		{ TYPE_NAPTR, BYTES("\0\1\0\1\1u\3abc\0\1x\0"), BYTES("\0\1\0\1\1u\3abc\0\1X\0"),
+		    true },
+		{ TYPE_NAPTR, BYTES("\0\1\0\1\1u\3abc\0\1x\0"), BYTES("\0\1\0\1\1u\3abC\0\1x\0"),
+		    false },
 		{ TYPE_SOA,
 		    BYTES("\1A\0\1b\0"
 			  "11112222333344445555"),
@@ -525,20 +504,17 @@ rdata_equal__string_lengths_differ_like_case__not_equal(void **state)
 	a[4] = 'A'; /* flags of 65 bytes, service and regexp empty, root */
 	memcpy(b, a, sizeof b);
 	b[4] = 'a'; /* of 97 bytes */
-	assert_false(rdata_equal(TYPE_NAPTR, (struct blob){ a, 4 + 1 + 65 + 3 },
-	    (struct blob){ b, 4 + 1 + 65 + 3 }));
+	assert_false(rdata_equal(
+	    TYPE_NAPTR, (struct blob){ a, 4 + 1 + 65 + 3 }, (struct blob){ b, 4 + 1 + 65 + 3 }));
 }
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    rdata_check__every_layout__smallest_ok_and_truncations_refused),
-		cmocka_unit_test(
-		    rdata_check__every_layout__byte_behind_refused),
-		cmocka_unit_test(
-		    rdata_next_field__every_layout__all_letters_in_order),
+		cmocka_unit_test(rdata_check__every_layout__smallest_ok_and_truncations_refused),
+		cmocka_unit_test(rdata_check__every_layout__byte_behind_refused),
+		cmocka_unit_test(rdata_next_field__every_layout__all_letters_in_order),
 		cmocka_unit_test(rdata_next_field__malformed__stops_not_done),
 		cmocka_unit_test(rdata_layout__every_row__as_in_the_table),
 		cmocka_unit_test(rdata_is_meta__every_type__never_storable),
@@ -552,8 +528,7 @@ main(void)
 		cmocka_unit_test(rdata_read__little_space__no_space),
 		cmocka_unit_test(rdata_read__every_layout__same_bytes),
 		cmocka_unit_test(rdata_equal__case_differs__only_in_names),
-		cmocka_unit_test(
-		    rdata_equal__string_lengths_differ_like_case__not_equal),
+		cmocka_unit_test(rdata_equal__string_lengths_differ_like_case__not_equal),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -106,9 +106,8 @@ reply_commit__soa__both_names(void **state)
 	packet_put(&rdata, "SERLREFRRETREXPIMINI", 20);
 	size_t len = put(0, SOA, &rdata);
 	assert_true(reply_commit(&r, SECTION_ANSWER, SOA, 1, len));
-	assert_memory_equal(out + start + 10,
-	    "\0\52\6update\xc0\x0c\12hostmaster\xc0\x0cSERLREFRRETREXPIMINI",
-	    44);
+	assert_memory_equal(
+	    out + start + 10, "\0\52\6update\xc0\x0c\12hostmaster\xc0\x0cSERLREFRRETREXPIMINI", 44);
 }
 
 /* RFC 3597 4: no other type is touched. */
@@ -202,8 +201,7 @@ reply_suffix__compressed_name__follows(void **state)
 	assert_int_equal(reply_suffix(&r, target, 1), target + 2);
 	assert_int_equal(reply_suffix(&r, target, 2), QUESTION);
 	assert_int_equal(reply_suffix(&r, target, 3), QUESTION + 5);
-	assert_true(reply_names_equal(&r, QUESTION,
-	    reply_suffix(&r, target, 2)));
+	assert_true(reply_names_equal(&r, QUESTION, reply_suffix(&r, target, 2)));
 	assert_false(reply_names_equal(&r, QUESTION, target));
 }
 
@@ -223,8 +221,7 @@ reply_finish__full_answer__opt_without_error(void **state)
 	assert_true(reply_commit(&r, SECTION_ANSWER, TXT, 1, len));
 	len = reply_finish(&r, RCODE_NOERROR, EDNS_ERROR_PROHIBITED);
 	assert_int_equal(len, 512);
-	assert_memory_equal(out + 512 - EDNS_LEN, "\0\0\51\4\320\0\0\0\0\0\0",
-	    EDNS_LEN);
+	assert_memory_equal(out + 512 - EDNS_LEN, "\0\0\51\4\320\0\0\0\0\0\0", EDNS_LEN);
 }
 
 int
@@ -237,8 +234,7 @@ main(void)
 		cmocka_unit_test(reply_commit__txt__as_it_is),
 		cmocka_unit_test(reply_commit__over_the_limit__nothing_added),
 		cmocka_unit_test(reply_commit__behind_16k__no_pointer_to_it),
-		cmocka_unit_test(
-		    reply_truncate__after_records__question_and_opt),
+		cmocka_unit_test(reply_truncate__after_records__question_and_opt),
 		cmocka_unit_test(reply_suffix__compressed_name__follows),
 		cmocka_unit_test(reply_finish__full_answer__opt_without_error),
 	};

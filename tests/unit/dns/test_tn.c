@@ -31,22 +31,19 @@ tn_parse__digits__packed_as_drawn(void **state)
 	(void)state;
 	assert_int_equal(tn_of("1").packed, UINT64_C(0x1100000000000000));
 	assert_int_equal(tn_of("120").packed, UINT64_C(0x3120000000000000));
-	assert_int_equal(tn_of("123456789012345").packed,
-	    UINT64_C(0xf123456789012345));
+	assert_int_equal(tn_of("123456789012345").packed, UINT64_C(0xf123456789012345));
 }
 
 /* Rule: '+' in front, and what people put between digits, say nothing. */
 static void
 tn_parse__plus_and_separators__same_number(void **state)
 {
-	static const char *const texts[] = { "12015550123", "+12015550123",
-		"+1 (201) 555-0123", "1.201.555.0123", "+1(201)5550123",
-		"1 - 201 - 555 - 0123" };
+	static const char *const texts[] = { "12015550123", "+12015550123", "+1 (201) 555-0123",
+		"1.201.555.0123", "+1(201)5550123", "1 - 201 - 555 - 0123" };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
-		assert_int_equal(tn_of(texts[i]).packed,
-		    tn_of("12015550123").packed);
+		assert_int_equal(tn_of(texts[i]).packed, tn_of("12015550123").packed);
 }
 
 /* Rule: E.164 6.1: 15 digits at most; separators do not count. */
@@ -58,8 +55,7 @@ tn_parse__15_digits__ok_16_too_long(void **state)
 
 	(void)state;
 	assert_int_equal(tn_count(tn_of("+123-456-789-012-345")), 15);
-	assert_int_equal(tn_parse(&tn, "1234567890123456", 16, &reason),
-	    ERR_TOO_LONG);
+	assert_int_equal(tn_parse(&tn, "1234567890123456", 16, &reason), ERR_TOO_LONG);
 	assert_non_null(strstr(reason.text, "15"));
 	assert_int_equal(tn.packed, 77);
 }
@@ -68,9 +64,8 @@ tn_parse__15_digits__ok_16_too_long(void **state)
 static void
 tn_parse__no_number__malformed(void **state)
 {
-	static const char *const texts[] = { "", "+", "++1", "1+", "1+2", "a",
-		"12a", "-1", "1-", "1_2", "1\n2", " ", "()", "\xc2\xb2", "1*",
-		"030", "+49 (0)30" };
+	static const char *const texts[] = { "", "+", "++1", "1+", "1+2", "a", "12a", "-1", "1-",
+		"1_2", "1\n2", " ", "()", "\xc2\xb2", "1*", "030", "+49 (0)30" };
 	struct tn tn = { 77 };
 
 	(void)state;
@@ -102,8 +97,7 @@ tn_format__any_number__reads_back(void **state)
 	struct random random = random_make(1);
 
 	(void)state;
-	assert_string_equal(tn_format(text, tn_of("12015550123")),
-	    "+12015550123");
+	assert_string_equal(tn_format(text, tn_of("12015550123")), "+12015550123");
 	for (unsigned i = 0; i < ROUNDS; i++) {
 		struct tn tn = { 0 };
 		unsigned n = 1 + random_below(&random, TN_DIGITS_MAX);
@@ -174,12 +168,8 @@ tn_compare__random_pairs__as_strings(void **state)
 		struct tn a = few_digits(&random, a_text);
 		struct tn b = few_digits(&random, b_text);
 		int order = strcmp(a_text, b_text);
-		assert_int_equal(tn_compare(a, b),
-		    order < 0     ? -1 :
-			order > 0 ? 1 :
-				    0);
-		assert_int_equal(tn_is_prefix(a, b),
-		    strncmp(a_text, b_text, strlen(a_text)) == 0);
+		assert_int_equal(tn_compare(a, b), order < 0 ? -1 : order > 0 ? 1 : 0);
+		assert_int_equal(tn_is_prefix(a, b), strncmp(a_text, b_text, strlen(a_text)) == 0);
 	}
 }
 
@@ -228,16 +218,13 @@ e164_name_read__any_byte_anywhere__digits_before_it(void **state)
 		for (size_t i = 0; i < sizeof name; i++)
 			name[i] = (uint8_t)(i % 2 == 0 ? 1 : '0' + i / 2 % 10);
 		name[k / 256] = (uint8_t)k;
-		while (name[len] == 1 && name[len + 1] >= '0' &&
-		    name[len + 1] <= '9' &&
+		while (name[len] == 1 && name[len + 1] >= '0' && name[len + 1] <= '9' &&
 		    tn_push(&expected, (unsigned)(name[len + 1] - '0')))
 			len += 2;
-		assert_int_equal(e164_name_read(&found, name, sizeof name),
-		    len);
+		assert_int_equal(e164_name_read(&found, name, sizeof name), len);
 		assert_int_equal(found.packed, expected.packed);
 		if (len > 0)
-			assert_int_equal(e164_name_read(&found, name, len - 1),
-			    len - 2);
+			assert_int_equal(e164_name_read(&found, name, len - 1), len - 2);
 	}
 }
 
@@ -257,8 +244,7 @@ main(void)
 		cmocka_unit_test(tn_compare__random_pairs__as_strings),
 		cmocka_unit_test(tn_is_prefix__limits__empty_and_15),
 		cmocka_unit_test(tn_prefix__each_length__first_digits),
-		cmocka_unit_test(
-		    e164_name_read__any_byte_anywhere__digits_before_it),
+		cmocka_unit_test(e164_name_read__any_byte_anywhere__digits_before_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

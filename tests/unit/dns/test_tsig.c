@@ -16,8 +16,7 @@ enum {
 };
 
 static struct packet p;
-static const struct tsig_env env = { .mac = &mac_ops_openssl,
-	.mac_min = TSIG_MAC_MIN };
+static const struct tsig_env env = { .mac = &mac_ops_openssl, .mac_min = TSIG_MAC_MIN };
 
 /* A message and what is read of it. */
 struct fixture {
@@ -48,8 +47,7 @@ load(struct fixture *f, const char *hex)
 {
 	f->len = strlen(hex) / 2;
 	for (size_t i = 0; i < f->len; i++)
-		f->bytes[i] = (uint8_t)(digit(hex[2 * i]) << 4 |
-		    digit(hex[2 * i + 1]));
+		f->bytes[i] = (uint8_t)(digit(hex[2 * i]) << 4 | digit(hex[2 * i + 1]));
 	parse(f);
 }
 
@@ -68,8 +66,7 @@ make_key(struct tsig_key *key, enum mac_algorithm algorithm)
 static void
 check(struct fixture *f)
 {
-	assert_int_equal(tsig_check(&f->state, &env, &f->m, &f->tsig, &f->key),
-	    OK);
+	assert_int_equal(tsig_check(&f->state, &env, &f->m, &f->tsig, &f->key), OK);
 }
 
 /* The message with its MAC cut to len bytes, everything else as it was. */
@@ -80,8 +77,8 @@ cut_mac(struct fixture *f, size_t len)
 	size_t cut = f->tsig.mac.len - len;
 	size_t rdlen = f->m.tsig;
 
-	memmove(f->bytes + at + len, f->bytes + at + f->tsig.mac.len,
-	    f->len - at - f->tsig.mac.len);
+	memmove(
+	    f->bytes + at + len, f->bytes + at + f->tsig.mac.len, f->len - at - f->tsig.mac.len);
 	put_u16(f->bytes + at - 2, (uint16_t)len);
 	/* RDLENGTH stands in front of the algorithm's name */
 	rdlen = at - 10 - f->tsig.algorithm.len - 2;
@@ -146,14 +143,12 @@ tsig_read__broken__malformed(void **state)
 	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
 		uint8_t *byte = p.bytes + at + 13 + wrong[i];
 		*byte ^= 1;
-		assert_int_equal(tsig_read(&tsig, p.bytes, p.len, at),
-		    ERR_MALFORMED);
+		assert_int_equal(tsig_read(&tsig, p.bytes, p.len, at), ERR_MALFORMED);
 		*byte ^= 1;
 	}
 	assert_int_equal(tsig_read(&tsig, p.bytes, p.len, at), OK);
 	for (size_t len = at; len < p.len; len++)
-		assert_int_equal(tsig_read(&tsig, p.bytes, len, at),
-		    ERR_MALFORMED);
+		assert_int_equal(tsig_read(&tsig, p.bytes, len, at), ERR_MALFORMED);
 }
 
 /* RFC 8945 5.3.2: an error comes with the query's names and no MAC. */
@@ -172,9 +167,7 @@ tsig_write_error__badkey__unsigned(void **state)
 	tsig_write_error(&w, &query, RCODE_BADKEY);
 	assert_false(w.bad);
 	assert_int_equal(out[11], 1); /* ARCOUNT */
-	assert_int_equal(tsig_read(&answer, out, writer_len(&w),
-			     MESSAGE_HEADER),
-	    OK);
+	assert_int_equal(tsig_read(&answer, out, writer_len(&w), MESSAGE_HEADER), OK);
 	assert_int_equal(answer.mac.len, 0);
 	assert_int_equal(answer.error, RCODE_BADKEY);
 	assert_int_equal(answer.time_signed_s, 1700000000u);
@@ -240,17 +233,14 @@ tsig_check__others_requests__good(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < DNSPYTHON + CAPTURED; i++) {
-		const struct row *row = i < DNSPYTHON ?
-		    &dnspython[i] :
-		    &captured[i - DNSPYTHON];
+		const struct row *row = i < DNSPYTHON ? &dnspython[i] : &captured[i - DNSPYTHON];
 		load(&f, row->query);
 		make_key(&f.key, row->algorithm);
 		check(&f);
 		assert_int_equal(f.state.error, RCODE_NOERROR);
 		assert_ptr_equal(f.state.key, &f.key);
 		assert_int_equal(f.state.mac_full_len, mac_len(row->algorithm));
-		assert_memory_equal(f.state.mac, f.tsig.mac.data,
-		    f.state.mac_full_len);
+		assert_memory_equal(f.state.mac, f.tsig.mac.data, f.state.mac_full_len);
 		assert_true(tsig_check_time(&f.state, f.tsig.time_signed_s));
 		mac_ops_openssl.release(f.key.mac);
 	}
@@ -273,15 +263,13 @@ tsig_sign_reply__as_dnspython__same_mac(void **state)
 		check(&f);
 		struct writer w = answer_to(&f, have.bytes, CAP);
 		size_t before = writer_len(&w);
-		assert_int_equal(tsig_sign_reply(&w, &env, &f.state, T + 5),
-		    OK);
+		assert_int_equal(tsig_sign_reply(&w, &env, &f.state, T + 5), OK);
 		have.len = writer_len(&w);
 		assert_true(have.len - before <= tsig_space(&f.state));
 		parse(&have);
 		assert_int_equal(have.m.counts[SECTION_ADDITIONAL], 1);
 		assert_int_equal(have.tsig.mac.len, want.tsig.mac.len);
-		assert_memory_equal(have.tsig.mac.data, want.tsig.mac.data,
-		    want.tsig.mac.len);
+		assert_memory_equal(have.tsig.mac.data, want.tsig.mac.data, want.tsig.mac.len);
 		assert_int_equal(have.tsig.time_signed_s, T + 5);
 		assert_int_equal(have.tsig.error, 0);
 		mac_ops_openssl.release(f.key.mac);
@@ -306,17 +294,15 @@ tsig_sign_next__as_dnspython__same_mac(void **state)
 	for (size_t i = 0; i < 2; i++) {
 		load(&want, messages[i]);
 		struct writer w = answer_to(&f, have.bytes, CAP);
-		enum status status = i == 0 ?
-		    tsig_sign_reply(&w, &env, &f.state, T + 5) :
-		    tsig_sign_next(&w, &env, &f.state, T + 5);
+		enum status status = i == 0 ? tsig_sign_reply(&w, &env, &f.state, T + 5) :
+					      tsig_sign_next(&w, &env, &f.state, T + 5);
 		assert_int_equal(status, OK);
 		have.len = writer_len(&w);
 		parse(&have);
 		assert_memory_equal(have.tsig.mac.data, want.tsig.mac.data, 32);
 		if (i == 0)
-			assert_int_equal(tsig_check_reply(&client, &env,
-					     &have.m, &have.tsig, T + 5),
-			    OK);
+			assert_int_equal(
+			    tsig_check_reply(&client, &env, &have.m, &have.tsig, T + 5), OK);
 	}
 	mac_ops_openssl.release(f.key.mac);
 }
@@ -401,8 +387,7 @@ tsig_check__other_secret__badsig(void **state)
 	load(&f, query_sha256);
 	make_key(&f.key, MAC_SHA256);
 	mac_ops_openssl.release(f.key.mac);
-	f.key.mac = mac_ops_openssl.prepare(MAC_SHA256,
-	    (const uint8_t *)"other", 5);
+	f.key.mac = mac_ops_openssl.prepare(MAC_SHA256, (const uint8_t *)"other", 5);
 	check(&f);
 	assert_int_equal(f.state.error, TSIG_BADSIG);
 	assert_int_equal(f.state.mac_full_len, 0);
@@ -440,14 +425,12 @@ tsig_check__truncated_mac__by_length(void **state)
 		load(&f, cases[i].row->query);
 		make_key(&f.key, cases[i].row->algorithm);
 		cut_mac(&f, cases[i].len);
-		assert_int_equal(tsig_check(&f.state, &env, &f.m, &f.tsig,
-				     &f.key),
-		    cases[i].status);
+		assert_int_equal(
+		    tsig_check(&f.state, &env, &f.m, &f.tsig, &f.key), cases[i].status);
 		if (cases[i].status == OK) {
 			assert_int_equal(f.state.error, cases[i].error);
 			assert_int_equal(f.state.mac_len, cases[i].len);
-			assert_int_equal(f.state.mac_full_len,
-			    mac_len(cases[i].row->algorithm));
+			assert_int_equal(f.state.mac_full_len, mac_len(cases[i].row->algorithm));
 		}
 		mac_ops_openssl.release(f.key.mac);
 	}
@@ -463,8 +446,7 @@ tsig_check__mac_too_long__malformed(void **state)
 	load(&f, query_sha512);
 	make_key(&f.key, MAC_SHA256);
 	memcpy(f.tsig.algorithm.bytes, "\013hmac-sha256", 13);
-	assert_int_equal(tsig_check(&f.state, &env, &f.m, &f.tsig, &f.key),
-	    ERR_MALFORMED);
+	assert_int_equal(tsig_check(&f.state, &env, &f.m, &f.tsig, &f.key), ERR_MALFORMED);
 	mac_ops_openssl.release(f.key.mac);
 }
 
@@ -511,11 +493,9 @@ tsig_check_time__edges__fudge(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-		struct tsig_state s = { .fudge_s = cases[i].fudge_s,
-			.time_signed_s = T };
-		assert_int_equal(tsig_check_time(&s,
-				     (uint64_t)(T + cases[i].late_s)),
-		    cases[i].is_good);
+		struct tsig_state s = { .fudge_s = cases[i].fudge_s, .time_signed_s = T };
+		assert_int_equal(
+		    tsig_check_time(&s, (uint64_t)(T + cases[i].late_s)), cases[i].is_good);
 		assert_int_equal(s.error, cases[i].is_good ? 0 : RCODE_BADTIME);
 	}
 }
@@ -557,18 +537,14 @@ tsig_sign_reply__badtime__other_data(void **state)
 	check(&f);
 	assert_false(tsig_check_time(&f.state, T + ((uint64_t)1 << 32)));
 	w = answer_to(&f, have.bytes, CAP);
-	assert_int_equal(tsig_sign_reply(&w, &env, &f.state,
-			     T + ((uint64_t)1 << 32)),
-	    OK);
+	assert_int_equal(tsig_sign_reply(&w, &env, &f.state, T + ((uint64_t)1 << 32)), OK);
 	have.len = writer_len(&w);
 	parse(&have);
 	assert_int_equal(have.tsig.error, RCODE_BADTIME);
 	assert_int_equal(have.tsig.time_signed_s, T);
 	assert_int_equal(have.tsig.other.len, 6);
 	assert_memory_equal(have.tsig.other.data, time, 6);
-	assert_int_equal(tsig_check_reply(&client, &env, &have.m, &have.tsig,
-			     T),
-	    OK);
+	assert_int_equal(tsig_check_reply(&client, &env, &have.m, &have.tsig, T), OK);
 	mac_ops_openssl.release(f.key.mac);
 }
 
@@ -593,11 +569,8 @@ tsig_sign_reply__truncated_request__mac_as_it_came(void **state)
 	assert_int_equal(have.tsig.mac.len, 32);
 	struct tsig_state whole = client;
 	whole.mac_len = 32;
-	assert_int_equal(tsig_check_reply(&whole, &env, &have.m, &have.tsig, T),
-	    ERR_REFUSED);
-	assert_int_equal(tsig_check_reply(&client, &env, &have.m, &have.tsig,
-			     T),
-	    OK);
+	assert_int_equal(tsig_check_reply(&whole, &env, &have.m, &have.tsig, T), ERR_REFUSED);
+	assert_int_equal(tsig_check_reply(&client, &env, &have.m, &have.tsig, T), OK);
 	mac_ops_openssl.release(f.key.mac);
 }
 
@@ -637,28 +610,22 @@ tsig_check_reply__others__refused(void **state)
 	make_key(&f.key, MAC_SHA256);
 	check(&f);
 	client = f.state;
-	assert_int_equal(tsig_check_reply(&client, &env, &reply.m, &reply.tsig,
-			     T + 5),
-	    OK);
+	assert_int_equal(tsig_check_reply(&client, &env, &reply.m, &reply.tsig, T + 5), OK);
 	client = f.state;
-	assert_int_equal(tsig_check_reply(&client, &env, &reply.m, &reply.tsig,
-			     T + 306),
-	    ERR_REFUSED);
+	assert_int_equal(
+	    tsig_check_reply(&client, &env, &reply.m, &reply.tsig, T + 306), ERR_REFUSED);
 	client = f.state;
 	client.mac[0] ^= 1; /* the answer to another request */
-	assert_int_equal(tsig_check_reply(&client, &env, &reply.m, &reply.tsig,
-			     T + 5),
-	    ERR_REFUSED);
+	assert_int_equal(
+	    tsig_check_reply(&client, &env, &reply.m, &reply.tsig, T + 5), ERR_REFUSED);
 	client = f.state;
 	reply.tsig.key.bytes[1] = 'x';
-	assert_int_equal(tsig_check_reply(&client, &env, &reply.m, &reply.tsig,
-			     T + 5),
-	    ERR_REFUSED);
+	assert_int_equal(
+	    tsig_check_reply(&client, &env, &reply.m, &reply.tsig, T + 5), ERR_REFUSED);
 	reply.tsig.key.bytes[1] = 'k';
 	reply.tsig.mac.len = 0; /* BADKEY, BADSIG: nobody signed it */
-	assert_int_equal(tsig_check_reply(&client, &env, &reply.m, &reply.tsig,
-			     T + 5),
-	    ERR_REFUSED);
+	assert_int_equal(
+	    tsig_check_reply(&client, &env, &reply.m, &reply.tsig, T + 5), ERR_REFUSED);
 	mac_ops_openssl.release(f.key.mac);
 }
 
@@ -682,8 +649,7 @@ main(void)
 		cmocka_unit_test(tsig_check_time__truncated_and_late__badtime),
 		cmocka_unit_test(tsig_sign_reply__as_dnspython__same_mac),
 		cmocka_unit_test(tsig_sign_reply__badtime__other_data),
-		cmocka_unit_test(
-		    tsig_sign_reply__truncated_request__mac_as_it_came),
+		cmocka_unit_test(tsig_sign_reply__truncated_request__mac_as_it_came),
 		cmocka_unit_test(tsig_sign_reply__no_space__message_unchanged),
 		cmocka_unit_test(tsig_sign_next__as_dnspython__same_mac),
 		cmocka_unit_test(tsig_check_reply__others__refused),

@@ -14,16 +14,13 @@ struct row {
 };
 
 static const struct row rows[] = {
-#define EVENT(code, id, level, from, text, meaning, action)                    \
-	{ id, text, meaning, action },
+#define EVENT(code, id, level, from, text, meaning, action) { id, text, meaning, action },
 #include "base/sys/log.def"
 #undef EVENT
-#define ERROR_CODE(code, id, rcode, text, meaning, action)                     \
-	{ id, text, meaning, action },
+#define ERROR_CODE(code, id, rcode, text, meaning, action) { id, text, meaning, action },
 #include "model/error_code.def"
 #undef ERROR_CODE
-#define WARNING_CODE(code, id, text, meaning, action)                          \
-	{ id, text, meaning, action },
+#define WARNING_CODE(code, id, text, meaning, action) { id, text, meaning, action },
 #include "model/warning_code.def"
 #undef WARNING_CODE
 };
@@ -39,9 +36,7 @@ ids__every_row__short_and_unique(void **state)
 	for (size_t i = 0; i < ROWS; i++) {
 		size_t len = strlen(rows[i].id);
 		assert_in_range(len, 3, 21);
-		assert_int_equal(len,
-		    strspn(rows[i].id,
-			"abcdefghijklmnopqrstuvwxyz0123456789-"));
+		assert_int_equal(len, strspn(rows[i].id, "abcdefghijklmnopqrstuvwxyz0123456789-"));
 		for (size_t j = 0; j < i; j++)
 			assert_string_not_equal(rows[i].id, rows[j].id);
 	}
@@ -76,8 +71,7 @@ fields__every_text__closed(void **state)
 	for (size_t i = 0; i < ROWS; i++) {
 		const char *c = rows[i].text;
 		while ((c = strchr(c, '{')) != NULL) {
-			size_t len = strspn(c + 1,
-			    "abcdefghijklmnopqrstuvwxyz_");
+			size_t len = strspn(c + 1, "abcdefghijklmnopqrstuvwxyz_");
 			assert_true(len > 0);
 			assert_int_equal(c[1 + len], '}');
 			c += len;
@@ -98,11 +92,8 @@ spelling_distance__words__steps(void **state)
 	assert_int_equal(spelling_distance("kitten", 6, "sitting", 7), 3);
 	assert_int_equal(spelling_distance("", 0, "ready", 5), 5);
 	memset(word, 'x', SPELLING_MAX + 1);
-	assert_int_equal(spelling_distance(word, SPELLING_MAX + 1, "x", 1),
-	    SPELLING_MAX);
-	assert_int_equal(spelling_distance(word, SPELLING_MAX, word,
-			     SPELLING_MAX),
-	    0);
+	assert_int_equal(spelling_distance(word, SPELLING_MAX + 1, "x", 1), SPELLING_MAX);
+	assert_int_equal(spelling_distance(word, SPELLING_MAX, word, SPELLING_MAX), 0);
 }
 
 int

@@ -21,8 +21,7 @@ warning_limit_allows__same_code__three(void **state)
 	FILE *out = fmemopen(text, sizeof text, "w");
 	warning_limit_summarize(&limit, out);
 	fclose(out);
-	assert_string_equal(text,
-	    "note: a: 10 in all; see 'e164ctl explain a'\n");
+	assert_string_equal(text, "note: a: 10 in all; see 'e164ctl explain a'\n");
 }
 
 /* Warnings of more codes than there is space for are not printed. */

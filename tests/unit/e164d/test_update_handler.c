@@ -57,12 +57,10 @@ finish(struct submission *submission)
 	submission->done(submission);
 }
 
-void __wrap_engine_thread_submit(struct engine_thread *arg,
-    struct submission *submission);
+void __wrap_engine_thread_submit(struct engine_thread *arg, struct submission *submission);
 
 void
-__wrap_engine_thread_submit(struct engine_thread *arg,
-    struct submission *submission)
+__wrap_engine_thread_submit(struct engine_thread *arg, struct submission *submission)
 {
 	(void)arg;
 	seen = submission->request;
@@ -118,12 +116,12 @@ nothing(void *arg)
 }
 
 static size_t
-answer(void *arg, const struct net_origin *origin, const uint8_t *in,
-    size_t in_len, uint8_t *out, size_t cap)
+answer(void *arg, const struct net_origin *origin, const uint8_t *in, size_t in_len, uint8_t *out,
+    size_t cap)
 {
 	(void)arg;
-	return update_handler_accept(handler, keyring, origin, in, in_len, out,
-	    cap, &(struct tsig_state){ .key = NULL });
+	return update_handler_accept(
+	    handler, keyring, origin, in, in_len, out, cap, &(struct tsig_state){ .key = NULL });
 }
 
 static void
@@ -156,15 +154,14 @@ static const struct net_service service = { .thread_start = thread_start,
 static void
 make_keys(void)
 {
-	struct keyring_key entry = { .version = 3,
-		.role = ROLE_CARRIER,
-		.ocn = "1510",
-		.only_reads = only_reads };
+	struct keyring_key entry = {
+		.version = 3, .role = ROLE_CARRIER, .ocn = "1510", .only_reads = only_reads
+	};
 
 	assert_int_equal(dname_parse(&key.name, "k.", 2, NULL), OK);
 	key.algorithm = MAC_SHA256;
-	key.mac = mac_ops_openssl.prepare(MAC_SHA256,
-	    (const uint8_t *)"a secret of many bytes", 22);
+	key.mac =
+	    mac_ops_openssl.prepare(MAC_SHA256, (const uint8_t *)"a secret of many bytes", 22);
 	entry.tsig = key;
 	entry.tsig.mac = mac_ops_openssl.hold(key.mac);
 	keyring = keyring_create(&mac_ops_openssl, NULL);
@@ -191,17 +188,13 @@ setup(void **state)
 	env.reader = work_queue_create("update", WORK_NORMAL);
 	memset(&counters, 0, sizeof counters);
 	handler = update_handler_create(&env, &counters);
-	assert_int_equal(net_address_parse(&address, "127.0.0.1@1", &reason),
-	    OK);
+	assert_int_equal(net_address_parse(&address, "127.0.0.1@1", &reason), OK);
 	memset((uint8_t *)&address.storage + 2, 0, 2); /* any port */
-	assert_int_equal(net_start(&net, &address, 1, 1, &service, &limits,
-			     &reason),
-	    OK);
+	assert_int_equal(net_start(&net, &address, 1, 1, &service, &limits, &reason), OK);
 	address = net_bound(net, 0);
 	client = socket(AF_INET, SOCK_DGRAM, 0);
 	setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
-	return connect(client, (struct sockaddr *)&address.storage,
-	    address.len);
+	return connect(client, (struct sockaddr *)&address.storage, address.len);
 }
 
 static int
@@ -231,8 +224,7 @@ begin_update(void)
 	packet_name(&p, "e164.example.");
 	packet_u16(&p, TYPE_SOA);
 	packet_u16(&p, CLASS_IN);
-	packet_record(&p, 2, "a.e164.example.", TYPE_TXT, CLASS_IN, 60, "\1x",
-	    2);
+	packet_record(&p, 2, "a.e164.example.", TYPE_TXT, CLASS_IN, 60, "\1x", 2);
 }
 
 /* Sign the UPDATE at that time, and send it. */
@@ -242,9 +234,7 @@ sign_and_send(uint64_t time_s)
 	packet_opt(&p, 1232, 0, NULL, 0);
 	struct writer w = writer_make(p.bytes, sizeof p.bytes);
 	w.pos += p.len;
-	assert_int_equal(tsig_sign_request(&w, &env.tsig, &key, &request_state,
-			     time_s),
-	    OK);
+	assert_int_equal(tsig_sign_request(&w, &env.tsig, &key, &request_state, time_s), OK);
 	ssize_t len = (ssize_t)writer_len(&w);
 	assert_int_equal(send(client, p.bytes, (size_t)len, 0), len);
 }
@@ -295,8 +285,8 @@ expect(uint16_t rcode, uint16_t error)
 	assert_int_equal(tsig_read(&tsig, in, (size_t)len, m.tsig), OK);
 	assert_int_equal(tsig.error, error);
 	/* a BADTIME has the time that the client signed */
-	assert_int_equal(tsig_check_reply(&request_state, &env.tsig, &m, &tsig,
-			     request_state.time_signed_s),
+	assert_int_equal(
+	    tsig_check_reply(&request_state, &env.tsig, &m, &tsig, request_state.time_signed_s),
 	    OK);
 	return (struct blob){ in, (size_t)len };
 }
@@ -348,8 +338,7 @@ update_handler__repeat__first_result(void **state)
 	writer.error_code = ERROR_CODE_LIMIT;
 	writer.validated = VALIDATED_REPEAT;
 	send_update();
-	assert_true(has_words(expect(RCODE_REFUSED, 0),
-	    error_code_text(ERROR_CODE_LIMIT)));
+	assert_true(has_words(expect(RCODE_REFUSED, 0), error_code_text(ERROR_CODE_LIMIT)));
 	assert_int_equal(counter_read(&counters.repeated), 1);
 }
 
@@ -382,8 +371,7 @@ update_handler__signed_at_0__badtime(void **state)
 static void
 update_handler__not_decided__servfail(void **state)
 {
-	static const enum status failures[] = { ERR_FULL, ERR_BUSY,
-		ERR_NO_QUORUM, ERR_CLOSED };
+	static const enum status failures[] = { ERR_FULL, ERR_BUSY, ERR_NO_QUORUM, ERR_CLOSED };
 
 	(void)state;
 	writer.reason = "/var/lib/e164d is full";
@@ -446,8 +434,7 @@ has_no_space(void)
 	do {
 		ssize_t len = recv(client, in, sizeof in, 0);
 		assert_true(len > 0);
-		found = found ||
-		    has_words((struct blob){ in, (size_t)len }, words);
+		found = found || has_words((struct blob){ in, (size_t)len }, words);
 	} while (in[1] != 0);
 	return found;
 }
@@ -502,8 +489,7 @@ update_handler__bad_signature__not_handed_in(void **state)
 
 	(void)state;
 	memset(&seen, 0, sizeof seen);
-	key.mac = mac_ops_openssl.prepare(MAC_SHA256,
-	    (const uint8_t *)"another", 7);
+	key.mac = mac_ops_openssl.prepare(MAC_SHA256, (const uint8_t *)"another", 7);
 	send_update();
 	assert_true(recv(client, in, sizeof in, 0) > 0);
 	assert_int_equal(in[3] & 0xf, RCODE_NOTAUTH);

@@ -21,14 +21,14 @@ check_fail(const char *kind, const char *what, const char *file, int line)
 }
 
 /* The call must fail an assertion. */
-#define ASSERT_BROKEN(call)                                                    \
-	do {                                                                   \
-		is_broken_expected = true;                                     \
-		if (setjmp(broken_jump) == 0) {                                \
-			call;                                                  \
-			fail_msg("no assertion failed");                       \
-		}                                                              \
-		is_broken_expected = false;                                    \
+#define ASSERT_BROKEN(call)                                                                        \
+	do {                                                                                       \
+		is_broken_expected = true;                                                         \
+		if (setjmp(broken_jump) == 0) {                                                    \
+			call;                                                                      \
+			fail_msg("no assertion failed");                                           \
+		}                                                                                  \
+		is_broken_expected = false;                                                        \
 	} while (0)
 
 #endif

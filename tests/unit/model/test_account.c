@@ -6,12 +6,9 @@
 #include "model/rrset.h"
 #include "dns/rdata.h"
 
-#define RECORD(t, text)                                                        \
-	{                                                                      \
-		.type = (t), .rdata = {                                        \
-			(const uint8_t *)(text),                               \
-			sizeof(text) - 1                                       \
-		}                                                              \
+#define RECORD(t, text)                                                                            \
+	{                                                                                          \
+		.type = (t), .rdata = {(const uint8_t *)(text), sizeof(text) - 1 }                 \
 	}
 
 /* The record that names the account counts, else ocn=; readers see neither more
@@ -21,8 +18,7 @@ account__found_and_hidden(void **state)
 {
 	static const struct record zip = RECORD(TYPE_TXT, "\11zip=07605");
 	static const struct record ocn = RECORD(TYPE_TXT, "\10ocn=5678");
-	static const struct record account = RECORD(TYPE_ACCOUNT_RECORD,
-	    "1510");
+	static const struct record account = RECORD(TYPE_ACCOUNT_RECORD, "1510");
 	const struct record all[] = { zip, ocn, account };
 	struct blob rrsets;
 	struct blob without;

@@ -53,14 +53,12 @@ attribute_check__every_kind_of_value__as_in_the_table(void **state)
 		struct reason reason = { "" };
 
 		memcpy(rdata + 1, row->text, rdata[0]);
-		assert_true(attribute_read(&attribute,
-		    (struct blob){ rdata, 1u + rdata[0] }));
-		enum status status = attribute_check(&attribute, row->kind,
-		    &error_code, &reason);
+		assert_true(attribute_read(&attribute, (struct blob){ rdata, 1u + rdata[0] }));
+		enum status status = attribute_check(&attribute, row->kind, &error_code, &reason);
 		if ((status == OK) != (row->error_code == ERROR_CODE_NONE) ||
 		    (status != OK && error_code != row->error_code))
-			fail_msg("%s: status %d, error code %d: %s", row->text,
-			    status, error_code, reason.text);
+			fail_msg("%s: status %d, error code %d: %s", row->text, status, error_code,
+			    reason.text);
 	}
 }
 
@@ -68,8 +66,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    attribute_check__every_kind_of_value__as_in_the_table),
+		cmocka_unit_test(attribute_check__every_kind_of_value__as_in_the_table),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -12,12 +12,12 @@
 
 #define TXT_A BYTES("\0\20\0\0\0\74\0\1\0\2\1a")
 #define TXT_B BYTES("\0\20\0\0\0\74\0\1\0\2\1b")
-#define OWNER_1                                                                \
-	BYTES("\1"                                                             \
+#define OWNER_1                                                                                    \
+	BYTES("\1"                                                                                 \
 	      "1")
-#define OWNER_12                                                               \
-	BYTES("\1"                                                             \
-	      "1\1"                                                            \
+#define OWNER_12                                                                                   \
+	BYTES("\1"                                                                                 \
+	      "1\1"                                                                                \
 	      "2")
 #define OWNER_PRIVATE BYTES("\11_registry\3pin")
 
@@ -81,16 +81,13 @@ tear_down(void **state)
 }
 
 static struct blob
-encode(void **state, const struct transaction *transactions,
-    size_t n_transactions)
+encode(void **state, const struct transaction *transactions, size_t n_transactions)
 {
 	struct blob out = { 0 };
 
-	changeset_check_invariants(&sample_header, transactions,
-	    n_transactions);
-	assert_int_equal(changeset_encode(*state, &out, &sample_header,
-			     transactions, n_transactions),
-	    OK);
+	changeset_check_invariants(&sample_header, transactions, n_transactions);
+	assert_int_equal(
+	    changeset_encode(*state, &out, &sample_header, transactions, n_transactions), OK);
 	return out;
 }
 
@@ -101,8 +98,7 @@ decode(void **state, struct blob data)
 	const struct transaction *transactions = NULL;
 	size_t n_transactions = 0;
 
-	return changeset_decode(*state, &header, &transactions, &n_transactions,
-	    data);
+	return changeset_decode(*state, &header, &transactions, &n_transactions, data);
 }
 
 static void
@@ -114,25 +110,20 @@ assert_blob(struct blob got, struct blob expected)
 }
 
 static void
-assert_same_transaction(const struct transaction *got,
-    const struct transaction *expected)
+assert_same_transaction(const struct transaction *got, const struct transaction *expected)
 {
 	assert_int_equal(got->channel, expected->channel);
 	assert_int_equal(got->actor.role, expected->actor.role);
 	assert_string_equal(got->actor.ocn, expected->actor.ocn);
 	assert_int_equal(got->actor.key.len, expected->actor.key.len);
-	assert_memory_equal(got->actor.key.bytes, expected->actor.key.bytes,
-	    DNAME_MAX);
+	assert_memory_equal(got->actor.key.bytes, expected->actor.key.bytes, DNAME_MAX);
 	assert_int_equal(got->actor.key_version, expected->actor.key_version);
 	assert_string_equal(got->actor.registrar, expected->actor.registrar);
 	assert_int_equal(got->actor.uid, expected->actor.uid);
-	assert_memory_equal(got->cached_reply.id.bytes,
-	    expected->cached_reply.id.bytes, HASH_LEN);
-	assert_int_equal(got->cached_reply.time_signed_s,
-	    expected->cached_reply.time_signed_s);
+	assert_memory_equal(got->cached_reply.id.bytes, expected->cached_reply.id.bytes, HASH_LEN);
+	assert_int_equal(got->cached_reply.time_signed_s, expected->cached_reply.time_signed_s);
 	assert_int_equal(got->cached_reply.rcode, expected->cached_reply.rcode);
-	assert_int_equal(got->cached_reply.error_code,
-	    expected->cached_reply.error_code);
+	assert_int_equal(got->cached_reply.error_code, expected->cached_reply.error_code);
 	assert_int_equal(got->n_changes, expected->n_changes);
 	for (size_t i = 0; i < got->n_changes; i++) {
 		const struct name_change *a = &got->changes[i];
@@ -152,14 +143,12 @@ changeset_decode__encoded__same_fields(void **state)
 	const struct transaction *transactions = NULL;
 	size_t n_transactions = 0;
 
-	assert_int_equal(changeset_decode(*state, &header, &transactions,
-			     &n_transactions, data),
-	    OK);
+	assert_int_equal(
+	    changeset_decode(*state, &header, &transactions, &n_transactions, data), OK);
 	assert_int_equal(header.slot, sample_header.slot);
 	assert_int_equal(header.time_ms, sample_header.time_ms);
 	assert_int_equal(header.serial, sample_header.serial);
-	assert_memory_equal(&header.previous, &sample_header.previous,
-	    sizeof header.previous);
+	assert_memory_equal(&header.previous, &sample_header.previous, sizeof header.previous);
 	assert_true(digest_equal(&header.before, &sample_header.before));
 	assert_int_equal(n_transactions, 2);
 	assert_same_transaction(&transactions[0], &sample_transactions[0]);
@@ -200,8 +189,7 @@ changeset_encode__transaction__as_drawn(void **state)
 	strcpy(transaction.actor.registrar, "r2");
 	transaction.actor.uid = 258;
 	struct blob data = encode(state, &transaction, 1);
-	assert_int_equal(data.len,
-	    TRANSACTION_AT + transaction_len(&transaction));
+	assert_int_equal(data.len, TRANSACTION_AT + transaction_len(&transaction));
 	data.data += TRANSACTION_AT;
 	data.len -= TRANSACTION_AT;
 	assert_blob(data,
@@ -237,12 +225,8 @@ static struct transaction
 eventful_transaction(void **state)
 {
 	const struct history_event events[] = {
-		{ .kind = EVENT_ALLOCATED,
-		    .number = tn_of_nibbles(0x12015, 5),
-		    .to = "1510" },
-		{ .kind = EVENT_ALLOCATED,
-		    .number = tn_of_nibbles(0x12016, 5),
-		    .to = "1510" },
+		{ .kind = EVENT_ALLOCATED, .number = tn_of_nibbles(0x12015, 5), .to = "1510" },
+		{ .kind = EVENT_ALLOCATED, .number = tn_of_nibbles(0x12016, 5), .to = "1510" },
 		{ .kind = EVENT_PORTED,
 		    .number = tn_of_nibbles(0x1201, 4),
 		    .is_block = true,
@@ -270,11 +254,9 @@ changeset_encode__events__as_drawn(void **state)
 	size_t n_transactions = 0;
 
 	assert_int_equal(data.data[1], 5); /* version */
-	assert_int_equal(data.len,
-	    TRANSACTION_AT + transaction_len(&transaction));
-	assert_int_equal(changeset_decode(*state, &header, &transactions,
-			     &n_transactions, data),
-	    OK);
+	assert_int_equal(data.len, TRANSACTION_AT + transaction_len(&transaction));
+	assert_int_equal(
+	    changeset_decode(*state, &header, &transactions, &n_transactions, data), OK);
 	assert_same_transaction(&transactions[0], &transaction);
 	assert_blob(transactions[0].events, transaction.events);
 	data.data += plain_len;
@@ -302,14 +284,11 @@ transaction_len__any_transaction__exact(void **state)
 	struct blob both = encode(state, sample_transactions, 2);
 	struct transaction transaction = sample_transactions[0];
 
-	assert_int_equal(one.len,
-	    TRANSACTION_AT + transaction_len(&sample_transactions[0]));
-	assert_int_equal(both.len,
-	    one.len + transaction_len(&sample_transactions[1]));
+	assert_int_equal(one.len, TRANSACTION_AT + transaction_len(&sample_transactions[0]));
+	assert_int_equal(both.len, one.len + transaction_len(&sample_transactions[1]));
 	transaction.n_changes--;
 	assert_int_equal(transaction_len(&sample_transactions[0]),
-	    transaction_len(&transaction) +
-		name_change_len(&sample_changes[3]));
+	    transaction_len(&transaction) + name_change_len(&sample_changes[3]));
 }
 
 /* Rule: no truncation and no byte behind is accepted. */
@@ -323,13 +302,11 @@ changeset_decode__each_truncation__malformed(void **state)
 		/* exact space, so that the sanitizer sees a byte too far */
 		uint8_t *cut = test_malloc(len + 1);
 		memcpy(cut, data.data, len);
-		assert_int_equal(decode(state, (struct blob){ cut, len }),
-		    ERR_MALFORMED);
+		assert_int_equal(decode(state, (struct blob){ cut, len }), ERR_MALFORMED);
 		test_free(cut);
 	}
 	memcpy(longer, data.data, data.len);
-	assert_int_equal(decode(state, (struct blob){ longer, data.len + 1 }),
-	    ERR_MALFORMED);
+	assert_int_equal(decode(state, (struct blob){ longer, data.len + 1 }), ERR_MALFORMED);
 }
 
 /* Flip each bit of a changeset. */
@@ -347,12 +324,11 @@ flip_bits(void **state, const struct transaction *sample, size_t n)
 		struct blob again = { 0 };
 		size_t n_transactions = 0;
 		bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
-		if (changeset_decode(*state, &header, &transactions,
-			&n_transactions, flipped) == OK) {
+		if (changeset_decode(*state, &header, &transactions, &n_transactions, flipped) ==
+		    OK) {
 			accepted++;
-			assert_int_equal(changeset_encode(*state, &again,
-					     &header, transactions,
-					     n_transactions),
+			assert_int_equal(
+			    changeset_encode(*state, &again, &header, transactions, n_transactions),
 			    OK);
 			assert_blob(again, flipped);
 		}
@@ -380,12 +356,10 @@ changeset_decode__other_version__refused(void **state)
 	uint8_t *bytes = arena_copy(*state, data.data, data.len);
 
 	bytes[1]++;
-	assert_int_equal(decode(state, (struct blob){ bytes, data.len }),
-	    ERR_NEWER);
+	assert_int_equal(decode(state, (struct blob){ bytes, data.len }), ERR_NEWER);
 	assert_int_equal(decode(state, (struct blob){ bytes, 2 }), ERR_NEWER);
 	bytes[1] -= 2;
-	assert_int_equal(decode(state, (struct blob){ bytes, data.len }),
-	    ERR_NEWER);
+	assert_int_equal(decode(state, (struct blob){ bytes, data.len }), ERR_NEWER);
 }
 
 struct patch {
@@ -394,9 +368,9 @@ struct patch {
 	size_t len;
 };
 
-#define PATCH(at, text)                                                        \
-	{                                                                      \
-		at, text, sizeof text - 1                                      \
+#define PATCH(at, text)                                                                            \
+	{                                                                                          \
+		at, text, sizeof text - 1                                                          \
 	}
 
 /* Rule: values that validation never produces are refused. The offsets are
@@ -418,13 +392,12 @@ changeset_decode__bad_values__malformed(void **state)
 	static const struct patch patches[] = {
 		PATCH(TRANSACTION_CHANNEL_AT, "\5"), /* no such channel */
 		PATCH(ACTOR, "\5"),                  /* no such role */
-		PATCH(ACTOR, "\1"),    /* an OCN, but no carrier */
-		PATCH(ACTOR + 2, "a"), /* lower case */
+		PATCH(ACTOR, "\1"),                  /* an OCN, but no carrier */
+		PATCH(ACTOR + 2, "a"),               /* lower case */
 		PATCH(ACTOR + 5, "\0"),
-		PATCH(ACTOR + 7, "\4"),     /* no name */
-		PATCH(ACTOR + 7, "\2ab\0"), /* ends early */
-		PATCH(CACHED_REPLY + HASH_LEN + 8,
-		    "\20\0"), /* RCODE of 13 bits */
+		PATCH(ACTOR + 7, "\4"),                      /* no name */
+		PATCH(ACTOR + 7, "\2ab\0"),                  /* ends early */
+		PATCH(CACHED_REPLY + HASH_LEN + 8, "\20\0"), /* RCODE of 13 bits */
 		PATCH(COUNT, "\0\0\0\1"),
 		PATCH(COUNT, "\0\0\0\3"),
 		PATCH(COUNT, "\377\377\377\377"),
@@ -448,9 +421,7 @@ changeset_decode__bad_values__malformed(void **state)
 		uint8_t *bytes = arena_copy(*state, data.data, data.len);
 		print_message("patch %zu\n", i);
 		memcpy(bytes + patches[i].at, patches[i].bytes, patches[i].len);
-		assert_int_equal(decode(state,
-				     (struct blob){ bytes, data.len }),
-		    ERR_MALFORMED);
+		assert_int_equal(decode(state, (struct blob){ bytes, data.len }), ERR_MALFORMED);
 	}
 }
 
@@ -474,8 +445,7 @@ decode_with_owner(void **state, const char *owner, uint8_t len)
 {
 	enum { BEHIND_OWNER = 4 + 4 + 12 };
 	uint8_t *harmless = arena_alloc(*state, len);
-	struct name_change change = { .owner = { harmless, len },
-		.added = TXT_A };
+	struct name_change change = { .owner = { harmless, len }, .added = TXT_A };
 	struct transaction transaction = sample_transactions[1];
 
 	harmless[0] = (uint8_t)(len - 1);
@@ -512,23 +482,21 @@ static void
 changeset_encode__limits__too_long_above(void **state)
 {
 	struct arena *arena = *state;
-	struct transaction *transactions = arena_alloc(arena,
-	    (CHANGESET_TRANSACTIONS_MAX + 1) * sizeof *transactions);
+	struct transaction *transactions =
+	    arena_alloc(arena, (CHANGESET_TRANSACTIONS_MAX + 1) * sizeof *transactions);
 	struct blob out = { NULL, 77 };
 
 	for (size_t i = 0; i <= CHANGESET_TRANSACTIONS_MAX; i++)
 		transactions[i] = sample_transactions[1];
-	assert_int_equal(changeset_encode(arena, &out, &sample_header,
-			     transactions, CHANGESET_TRANSACTIONS_MAX + 1),
+	assert_int_equal(changeset_encode(arena, &out, &sample_header, transactions,
+			     CHANGESET_TRANSACTIONS_MAX + 1),
 	    ERR_TOO_LONG);
 	assert_int_equal(out.len, 77);
 	out = encode(state, transactions, CHANGESET_TRANSACTIONS_MAX);
 	assert_int_equal(decode(state, out), OK);
-	assert_int_equal(decode(state, with_one_more_transaction(state, out)),
-	    ERR_MALFORMED);
+	assert_int_equal(decode(state, with_one_more_transaction(state, out)), ERR_MALFORMED);
 	out = encode(state, transactions, CHANGESET_TRANSACTIONS_MAX - 1);
-	assert_int_equal(decode(state, with_one_more_transaction(state, out)),
-	    OK);
+	assert_int_equal(decode(state, with_one_more_transaction(state, out)), OK);
 }
 
 /* Rule: exactly CHANGESET_MAX bytes fit. */
@@ -537,8 +505,7 @@ changeset_encode__4_mib__ok_one_more_too_long(void **state)
 {
 	enum { FULL = 8 + 2 + RDATA_MAX, N = 63 };
 	struct arena *arena = *state;
-	struct name_change *changes = arena_alloc(arena,
-	    (N + 1) * sizeof *changes);
+	struct name_change *changes = arena_alloc(arena, (N + 1) * sizeof *changes);
 	struct transaction transaction = sample_transactions[1];
 	struct blob out = { NULL, 77 };
 
@@ -554,28 +521,24 @@ changeset_encode__4_mib__ok_one_more_too_long(void **state)
 	}
 	transaction.changes = changes;
 	transaction.n_changes = N + 1;
-	size_t over = TRANSACTION_AT + transaction_len(&transaction) -
-	    CHANGESET_MAX;
+	size_t over = TRANSACTION_AT + transaction_len(&transaction) - CHANGESET_MAX;
 	uint8_t *last = arena_copy(arena, changes[N].added.data, FULL);
 	for (size_t more = 0; more < 2; more++) {
 		size_t len = RDATA_MAX - over + more;
 		put_u16(last + 8, (uint16_t)len);
 		changes[N].added = (struct blob){ last, 10 + len };
-		assert_int_equal(changeset_encode(arena, &out, &sample_header,
-				     &transaction, 1),
+		assert_int_equal(changeset_encode(arena, &out, &sample_header, &transaction, 1),
 		    more == 0 ? OK : ERR_TOO_LONG);
 	}
 	assert_int_equal(out.len, CHANGESET_MAX);
 	assert_int_equal(decode(state, out), OK);
-	assert_int_equal(decode(state, with_one_more_transaction(state, out)),
-	    ERR_MALFORMED);
+	assert_int_equal(decode(state, with_one_more_transaction(state, out)), ERR_MALFORMED);
 }
 
 static void
 assert_transaction_broken(struct transaction transaction)
 {
-	ASSERT_BROKEN(changeset_check_invariants(&sample_header, &transaction,
-	    1));
+	ASSERT_BROKEN(changeset_check_invariants(&sample_header, &transaction, 1));
 }
 
 /* Rule: the invariants in changeset.h are asserted. */
@@ -584,24 +547,18 @@ changeset_check_invariants__each_broken__fails(void **state)
 {
 	static const struct name_change changes[][2] = {
 		{ { OWNER_12, TXT_A, TXT_B }, { OWNER_1, TXT_A, TXT_B } },
-		{ { BYTES("\4_pin"), TXT_A, TXT_B },
-		    { BYTES("\4_pix"), TXT_A, TXT_B } },
-		{ { OWNER_1, TXT_A, TXT_B },
-		    { OWNER_12, BYTES(""), BYTES("") } },
+		{ { BYTES("\4_pin"), TXT_A, TXT_B }, { BYTES("\4_pix"), TXT_A, TXT_B } },
+		{ { OWNER_1, TXT_A, TXT_B }, { OWNER_12, BYTES(""), BYTES("") } },
 		{ { OWNER_1, TXT_A, TXT_B }, { OWNER_12, TXT_A, BYTES("x") } },
 	};
-	static const struct changeset_header header = {
-		.proposer = BYTES("r 1")
-	};
+	static const struct changeset_header header = { .proposer = BYTES("r 1") };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++)
-		assert_transaction_broken((struct transaction){
-		    .changes = changes[i], .n_changes = 2 });
-	assert_transaction_broken((struct transaction){
-	    .actor.role = ROLE_CARRIER });
-	assert_transaction_broken((struct transaction){
-	    .cached_reply.rcode = 4096 });
+		assert_transaction_broken(
+		    (struct transaction){ .changes = changes[i], .n_changes = 2 });
+	assert_transaction_broken((struct transaction){ .actor.role = ROLE_CARRIER });
+	assert_transaction_broken((struct transaction){ .cached_reply.rcode = 4096 });
 	assert_transaction_broken((struct transaction){ .events = BYTES("x") });
 	ASSERT_BROKEN(changeset_check_invariants(&header, NULL, 0));
 }
@@ -618,8 +575,7 @@ main(void)
 		FIXTURE(changeset_encode__events__as_drawn),
 		FIXTURE(transaction_len__any_transaction__exact),
 		FIXTURE(changeset_decode__each_truncation__malformed),
-		FIXTURE(
-		    changeset_decode__each_bit_flipped__refused_or_canonical),
+		FIXTURE(changeset_decode__each_bit_flipped__refused_or_canonical),
 		FIXTURE(changeset_decode__other_version__refused),
 		FIXTURE(changeset_decode__bad_values__malformed),
 		FIXTURE(changeset_decode__pseudo_name__malformed),

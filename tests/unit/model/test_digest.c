@@ -13,12 +13,12 @@
 #define TXT_AB BYTES("\0\20\0\0\0\74\0\2\0\2\1a\0\2\1b")
 #define TXT_A_TTL_1 BYTES("\0\20\0\0\0\1\0\1\0\2\1a")
 #define SPF_A BYTES("\0\143\0\0\0\74\0\1\0\2\1a")
-#define OWNER_1                                                                \
-	BYTES("\1"                                                             \
+#define OWNER_1                                                                                    \
+	BYTES("\1"                                                                                 \
 	      "1")
-#define OWNER_12                                                               \
-	BYTES("\1"                                                             \
-	      "1\1"                                                            \
+#define OWNER_12                                                                                   \
+	BYTES("\1"                                                                                 \
+	      "1\1"                                                                                \
 	      "2")
 
 static size_t longest; /* bytes hashed in one call */
@@ -82,8 +82,7 @@ digest_change__other_order__same(void **state)
 	(void)state;
 	assert_digest(change_of(change_of(zero, &b), &a), both);
 	assert_digest(change_of(zero, &ab), both);
-	assert_digest(change_of(change_of(zero, &a), &a_to_b),
-	    change_of(zero, &b));
+	assert_digest(change_of(change_of(zero, &a), &a_to_b), change_of(zero, &b));
 }
 
 /* M6: the digest of a node is the sum of its changes. What it inherits does not
@@ -93,8 +92,7 @@ digest_node__same_records__as_the_changes(void **state)
 {
 	static const struct name_change first = { OWNER_1, BYTES(""), TXT_A };
 	static const struct name_change second = { OWNER_1, BYTES(""), TXT_B };
-	static const struct node node = { .rrsets = TXT_AB,
-		.inherited = SPF_A };
+	static const struct node node = { .rrsets = TXT_AB, .inherited = SPF_A };
 	struct digest scratch = zero;
 
 	(void)state;
@@ -152,10 +150,8 @@ digest_change__long_rdata__every_byte_counts(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof lens / sizeof lens[0]; i++) {
-		struct name_change x = { .owner = OWNER_1,
-			.added = big_rrset(a, lens[i], 1) };
-		struct name_change y = { .owner = OWNER_1,
-			.added = big_rrset(b, lens[i], 2) };
+		struct name_change x = { .owner = OWNER_1, .added = big_rrset(a, lens[i], 1) };
+		struct name_change y = { .owner = OWNER_1, .added = big_rrset(b, lens[i], 2) };
 		struct digest dx = change_of(zero, &x);
 		struct digest dy = change_of(zero, &y);
 		assert_false(digest_equal(&dx, &dy));
@@ -194,8 +190,7 @@ main(void)
 		cmocka_unit_test(digest_change__in_and_out__as_before),
 		cmocka_unit_test(digest_change__other_order__same),
 		cmocka_unit_test(digest_node__same_records__as_the_changes),
-		cmocka_unit_test(
-		    digest_change__one_thing_differs__other_digest),
+		cmocka_unit_test(digest_change__one_thing_differs__other_digest),
 		cmocka_unit_test(digest_change__long_rdata__every_byte_counts),
 		cmocka_unit_test(digest_change__one_record__lanes_of_its_hash),
 	};

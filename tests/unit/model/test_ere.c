@@ -71,9 +71,8 @@ ere_search__table__as_posix(void **state)
 		uint8_t want[4] = { (uint8_t)row->begin, (uint8_t)row->end,
 			(uint8_t)row->group_begin, (uint8_t)row->group_end };
 		if (memcmp(match.at, want, 4) != 0)
-			fail_msg("%s on %s: %u-%u, \\1 %u-%u", row->pattern,
-			    row->subject, match.at[0], match.at[1], match.at[2],
-			    match.at[3]);
+			fail_msg("%s on %s: %u-%u, \\1 %u-%u", row->pattern, row->subject,
+			    match.at[0], match.at[1], match.at[2], match.at[3]);
 	}
 }
 
@@ -82,14 +81,12 @@ ere_search__table__as_posix(void **state)
 static void
 ere_compile__doubtful_pattern__refused(void **state)
 {
-	static const char *const patterns[] = { "*1", "+1", "?1", "{2}", "^*",
-		"1**", "1*+", "1{2}{3}", "()", "(1|)", "|1", "1|", "", "(1",
-		"1)", "[1", "[]", "[a", "[z-a]", "[[:foo:]]", "[[.a.]]",
-		"[[=a=]]", "\\1", "\\d", "1\\", "1{", "1{2", "1{2,1}", "1{,2}",
-		"1{65}", "((((((((((1))))))))))", "[a-f-1]", "[+--]", "[--9]",
-		"[[:digit:]-9]", "[+0-9-]+", "[0-9[:alpha:]-]", "[0-9[-]",
-		"[0-9[-a]", "[[-a]", "(((1{64}){64}){64})",
-		"1{60}2{60}3{60}4{60}5{60}" };
+	static const char *const patterns[] = { "*1", "+1", "?1", "{2}", "^*", "1**", "1*+",
+		"1{2}{3}", "()", "(1|)", "|1", "1|", "", "(1", "1)", "[1", "[]", "[a", "[z-a]",
+		"[[:foo:]]", "[[.a.]]", "[[=a=]]", "\\1", "\\d", "1\\", "1{", "1{2", "1{2,1}",
+		"1{,2}", "1{65}", "((((((((((1))))))))))", "[a-f-1]", "[+--]", "[--9]",
+		"[[:digit:]-9]", "[+0-9-]+", "[0-9[:alpha:]-]", "[0-9[-]", "[0-9[-a]", "[[-a]",
+		"(((1{64}){64}){64})", "1{60}2{60}3{60}4{60}5{60}" };
 	struct reason reason;
 	struct ere ere;
 
@@ -106,16 +103,15 @@ ere_compile__doubtful_pattern__refused(void **state)
 static void
 ere_search__hostile_pattern__ends(void **state)
 {
-	static const char *const patterns[] = { "^(1*)*$", "^(1|1|1|11)*x$",
-		"^((1*)*)*x$", "^(1?){20}1{20}$", "((1+)+)+$" };
+	static const char *const patterns[] = { "^(1*)*$", "^(1|1|1|11)*x$", "^((1*)*)*x$",
+		"^(1?){20}1{20}$", "((1+)+)+$" };
 	struct ere ere;
 	struct ere_match match;
 
 	(void)state;
 	for (size_t i = 0; i < sizeof patterns / sizeof patterns[0]; i++) {
 		/* allowed: the group is between the two repetitions */
-		assert_int_equal(ere_compile(&ere, blob(patterns[i]), NULL),
-		    OK);
+		assert_int_equal(ere_compile(&ere, blob(patterns[i]), NULL), OK);
 		for (unsigned n = 0; n < 1000; n++)
 			(void)ere_search(&match, &ere,
 			    blob("1111111111111111111111111111111111111111111"
@@ -137,11 +133,9 @@ ere_compile__random_bytes__bounded(void **state)
 		char pattern[16];
 		for (size_t i = 0; i < sizeof pattern; i++) {
 			seed = seed * 1664525 + 1013904223;
-			pattern[i] =
-			    letters[(seed >> 16) % (sizeof letters - 1)];
+			pattern[i] = letters[(seed >> 16) % (sizeof letters - 1)];
 		}
-		struct blob text = { (const uint8_t *)pattern,
-			1 + (seed >> 8) % sizeof pattern };
+		struct blob text = { (const uint8_t *)pattern, 1 + (seed >> 8) % sizeof pattern };
 		if (ere_compile(&ere, text, NULL) != OK)
 			continue;
 		assert_in_range(ere.n, 1, ERE_PROGRAM_MAX);

@@ -15,8 +15,7 @@ error_code_text__every_row__as_in_the_table(void **state)
 		uint16_t rcode;
 		const char *text;
 	} rows[] = {
-#define ERROR_CODE(code, id, rcode, text, meaning, action)                     \
-	{ ERROR_CODE_##code, id, rcode, text },
+#define ERROR_CODE(code, id, rcode, text, meaning, action) { ERROR_CODE_##code, id, rcode, text },
 #include "model/error_code.def"
 #undef ERROR_CODE
 	};
@@ -24,12 +23,9 @@ error_code_text__every_row__as_in_the_table(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		assert_int_equal(rows[i].error_code, i);
-		assert_string_equal(error_code_id(rows[i].error_code),
-		    rows[i].id);
-		assert_string_equal(error_code_text(rows[i].error_code),
-		    rows[i].text);
-		assert_int_equal(error_code_rcode(rows[i].error_code),
-		    rows[i].rcode);
+		assert_string_equal(error_code_id(rows[i].error_code), rows[i].id);
+		assert_string_equal(error_code_text(rows[i].error_code), rows[i].text);
+		assert_int_equal(error_code_rcode(rows[i].error_code), rows[i].rcode);
 	}
 }
 
@@ -51,8 +47,7 @@ static void
 error_code_text__no_error_code__words_and_refused(void **state)
 {
 	(void)state;
-	assert_string_equal(error_code_id((enum error_code)ERROR_CODE_COUNT),
-	    "unknown");
+	assert_string_equal(error_code_id((enum error_code)ERROR_CODE_COUNT), "unknown");
 	assert_string_not_equal(error_code_text((enum error_code)65535), "");
 	assert_int_equal(error_code_rcode((enum error_code)65535), 5);
 }
@@ -63,8 +58,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(error_code_text__every_row__as_in_the_table),
 		cmocka_unit_test(error_code_rcode__every_row__refusal_but_none),
-		cmocka_unit_test(
-		    error_code_text__no_error_code__words_and_refused),
+		cmocka_unit_test(error_code_text__no_error_code__words_and_refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

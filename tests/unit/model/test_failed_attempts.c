@@ -11,30 +11,27 @@ enum { MINUTE_MS = 60 * 1000, DAY_MS = 24 * 60 * MINUTE_MS };
 static void
 attempts_decode__foreign_bytes__checked(void **state)
 {
-	const struct attempts_record sample_attempts = { .ocn = "15AB",
-		.wrong = 7,
-		.last_ms = UINT64_C(0x0102030405060708) };
+	const struct attempts_record sample_attempts = {
+		.ocn = "15AB", .wrong = 7, .last_ms = UINT64_C(0x0102030405060708)
+	};
 	uint8_t bytes[ATTEMPTS_RDATA_LEN + 1] = { 0 };
 	struct attempts_record attempts;
 
 	(void)state;
 	attempts_encode(bytes, &sample_attempts);
-	assert_int_equal(attempts_decode(&attempts,
-			     (struct blob){ bytes, ATTEMPTS_RDATA_LEN }),
-	    OK);
+	assert_int_equal(
+	    attempts_decode(&attempts, (struct blob){ bytes, ATTEMPTS_RDATA_LEN }), OK);
 	assert_string_equal(attempts.ocn, "15AB");
 	assert_int_equal(attempts.wrong, 7);
 	assert_true(attempts.last_ms == sample_attempts.last_ms);
 	for (size_t len = 0; len <= ATTEMPTS_RDATA_LEN + 1; len++) {
 		if (len != ATTEMPTS_RDATA_LEN)
-			assert_int_equal(attempts_decode(&attempts,
-					     (struct blob){ bytes, len }),
-			    ERR_MALFORMED);
+			assert_int_equal(
+			    attempts_decode(&attempts, (struct blob){ bytes, len }), ERR_MALFORMED);
 	}
 	bytes[0] = 2;
-	assert_int_equal(attempts_decode(&attempts,
-			     (struct blob){ bytes, ATTEMPTS_RDATA_LEN }),
-	    ERR_NEWER);
+	assert_int_equal(
+	    attempts_decode(&attempts, (struct blob){ bytes, ATTEMPTS_RDATA_LEN }), ERR_NEWER);
 }
 
 static const unsigned usual = GUESSES_ALLOWANCE;
@@ -44,22 +41,19 @@ static const unsigned usual = GUESSES_ALLOWANCE;
 static void
 attempts_until_ms__more_and_more__doubles(void **state)
 {
-	static const uint64_t minutes[] = { 1, 2, 4, 8, 16, 32, 64, 128, 256,
-		512, 1024, 1440, 1440 };
+	static const uint64_t minutes[] = { 1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 1440,
+		1440 };
 	struct attempts_record attempts = { .ocn = "1510", .last_ms = 1000 };
 
 	(void)state;
-	for (attempts.wrong = 0; attempts.wrong <= ATTEMPTS_ALLOWANCE;
-	     attempts.wrong++)
+	for (attempts.wrong = 0; attempts.wrong <= ATTEMPTS_ALLOWANCE; attempts.wrong++)
 		assert_true(attempts_until_ms(&attempts) == 0);
 	for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
 		attempts.wrong = (uint32_t)(ATTEMPTS_ALLOWANCE + 1 + i);
-		assert_true(attempts_until_ms(&attempts) ==
-		    1000 + minutes[i] * 60000);
+		assert_true(attempts_until_ms(&attempts) == 1000 + minutes[i] * 60000);
 	}
 	attempts.wrong = UINT32_MAX;
-	assert_true(attempts_until_ms(&attempts) ==
-	    1000 + UINT64_C(1440) * 60000);
+	assert_true(attempts_until_ms(&attempts) == 1000 + UINT64_C(1440) * 60000);
 }
 
 /* The daily allowance is what an honest carrier needs: 100 wrong PINs. Beyond
@@ -75,8 +69,8 @@ guesses_until_ms__too_many__backoff(void **state)
 	assert_true(guesses_until_ms(&guesses, usual) == 0);
 	for (size_t i = 0; i < sizeof minutes / sizeof minutes[0]; i++) {
 		guesses.wrong++;
-		assert_true(guesses_until_ms(&guesses, usual) ==
-		    guesses.last_ms + minutes[i] * MINUTE_MS);
+		assert_true(
+		    guesses_until_ms(&guesses, usual) == guesses.last_ms + minutes[i] * MINUTE_MS);
 	}
 	guesses.last_ms = 3 * (uint64_t)DAY_MS - 1;
 	assert_true(guesses_until_ms(&guesses, usual) == 3 * (uint64_t)DAY_MS);
@@ -87,8 +81,7 @@ static void
 guesses_refund__wrong_pin_of_today__one_back(void **state)
 {
 	struct guesses_record guesses = { .day = 2, .wrong = 9 };
-	struct attempts_record attempts = { .wrong = 3,
-		.last_ms = 2 * DAY_MS - 1 };
+	struct attempts_record attempts = { .wrong = 3, .last_ms = 2 * DAY_MS - 1 };
 
 	(void)state;
 	assert_false(guesses_refund(&guesses, &attempts));
@@ -101,9 +94,7 @@ guesses_refund__wrong_pin_of_today__one_back(void **state)
 static void
 guesses_find__another_day__none(void **state)
 {
-	const struct guesses_record today = {
-		.day = 1, .wrong = 7, .last_ms = DAY_MS + 5
-	};
+	const struct guesses_record today = { .day = 1, .wrong = 7, .last_ms = DAY_MS + 5 };
 	uint8_t rdata[GUESSES_RDATA_LEN];
 	const struct record record = { .type = TYPE_GUESSES_RECORD,
 		.rdata = { rdata, sizeof rdata } };
@@ -122,13 +113,10 @@ guesses_find__another_day__none(void **state)
 	assert_int_equal(found.wrong, 0);
 	assert_int_equal(found.day, 2);
 	for (size_t len = 0; len < sizeof rdata; len++)
-		assert_int_equal(guesses_decode(&found,
-				     (struct blob){ rdata, len }),
-		    ERR_MALFORMED);
+		assert_int_equal(
+		    guesses_decode(&found, (struct blob){ rdata, len }), ERR_MALFORMED);
 	rdata[0]++;
-	assert_int_equal(guesses_decode(&found,
-			     (struct blob){ rdata, sizeof rdata }),
-	    ERR_NEWER);
+	assert_int_equal(guesses_decode(&found, (struct blob){ rdata, sizeof rdata }), ERR_NEWER);
 	arena_fini(&arena);
 }
 

@@ -51,8 +51,7 @@ name_of(const char *text)
 }
 
 static void
-put(struct keyring *keyring, const char *name, uint32_t version,
-    struct mac_key *mac)
+put(struct keyring *keyring, const char *name, uint32_t version, struct mac_key *mac)
 {
 	struct keyring_key key = {
 		.tsig = { .name = name_of(name), .mac = mac },
@@ -186,8 +185,7 @@ main(void)
 		cmocka_unit_test(keyring_find__many__each_found),
 		cmocka_unit_test(keyring_find__no_keyring__none),
 		cmocka_unit_test(keyring_put__same_name__replaced),
-		cmocka_unit_test(
-		    keyring_create__from_another__old_one_unchanged),
+		cmocka_unit_test(keyring_create__from_another__old_one_unchanged),
 		cmocka_unit_test(keyring_actor__carrier__all_of_it),
 	};
 

@@ -24,8 +24,8 @@ write_string(struct writer *w, const char *text)
 
 /* rdata in a static buffer. */
 static struct blob
-naptr(unsigned order, unsigned preference, const char *flags,
-    const char *services, const char *regexp, const char *replacement)
+naptr(unsigned order, unsigned preference, const char *flags, const char *services,
+    const char *regexp, const char *replacement)
 {
 	static uint8_t bytes[4][1024];
 	static unsigned turn;
@@ -68,10 +68,8 @@ naptr_check_number__good__ok(void **state)
 		{ "E2U+sip", "!^(.*)$!sip:\\1@example.com!" },
 		{ "E2U+sip", "!^\\+1202(.*)$!sip:\\1@[2001:db8::1]!" },
 		{ "E2U+pstn:tel", "!^.*$!tel:+12025550123;npdi!" },
-		{ "E2U+pstn:tel",
-		    "!^.*$!tel:+1-202-555-0123;npdi;rn=+12025550199!" },
-		{ "E2U+pstn:tel",
-		    "!^(.*)$!tel:\\1;npdi;rn=d2701;rn-context=+7!" },
+		{ "E2U+pstn:tel", "!^.*$!tel:+1-202-555-0123;npdi;rn=+12025550199!" },
+		{ "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi;rn=d2701;rn-context=+7!" },
 		{ "E2U+pstn:sip",
 		    "!^.*$!sip:+12025550123;npdi;rn=+1202@"
 		    "gw.example.com;user=phone!" },
@@ -86,11 +84,9 @@ naptr_check_number__good__ok(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		reason.text[0] = '\0';
-		if (naptr_check_number(naptr(100, 10, "u", rows[i].services,
-					   rows[i].regexp, ""),
+		if (naptr_check_number(naptr(100, 10, "u", rows[i].services, rows[i].regexp, ""),
 			number("+12025550123"), &reason) != OK)
-			fail_msg("%s %s: %s", rows[i].services, rows[i].regexp,
-			    reason.text);
+			fail_msg("%s %s: %s", rows[i].services, rows[i].regexp, reason.text);
 	}
 }
 
@@ -127,8 +123,7 @@ naptr_check_number__bad__refused_with_reason(void **state)
 		{ "E2U+voice:tel", "!^.*$!tel:12025550123!" },
 		{ "E2U+pstn:tel", "!^.*$!tel:+12025550123!" },
 		{ "E2U+pstn:tel", "!^.*$!tel:+12025550123;npdi;rn=12!" },
-		{ "E2U+pstn:tel",
-		    "!^.*$!tel:+12025550123;npdi;rn=+12;rn=+13!" },
+		{ "E2U+pstn:tel", "!^.*$!tel:+12025550123;npdi;rn=+12;rn=+13!" },
 		{ "E2U+pstn:tel", "!^.*$!tel:+12025550123;npdi;rn=!" },
 		{ "E2U+email:mailto", "!^.*$!mailto:bob!" },
 		{ "E2U+web:http", "!^.*$!http:example.com!" },
@@ -139,11 +134,9 @@ naptr_check_number__bad__refused_with_reason(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		reason.text[0] = '\0';
-		if (naptr_check_number(naptr(100, 10, "u", rows[i].services,
-					   rows[i].regexp, ""),
+		if (naptr_check_number(naptr(100, 10, "u", rows[i].services, rows[i].regexp, ""),
 			number("+12025550123"), &reason) != ERR_BAD_VALUE)
-			fail_msg("accepted: %s %s", rows[i].services,
-			    rows[i].regexp);
+			fail_msg("accepted: %s %s", rows[i].services, rows[i].regexp);
 		assert_string_not_equal(reason.text, "");
 	}
 }
@@ -169,10 +162,8 @@ naptr_check_number__reader_trips__told_why(void **state)
 		{ "u", "E2U+sip", "/^.*$/sip:a@b.c/", "delimiter is not !" },
 		{ "u", "E2U+sip", "!^.*$!sip:a\\!b@c!", "! inside a field" },
 		/* Kamailio: 6 groups, of which \0 to \5 are kept */
-		{ "u", "E2U+sip", "!^(.)(.)(.)(.)(.)(.)(.*)$!sip:\\1@b.c!",
-		    "more than 6 groups" },
-		{ "u", "E2U+sip", "!^(.)(.)(.)(.)(.)(.*)$!sip:\\6@b.c!",
-		    "\\6 to \\9" },
+		{ "u", "E2U+sip", "!^(.)(.)(.)(.)(.)(.)(.*)$!sip:\\1@b.c!", "more than 6 groups" },
+		{ "u", "E2U+sip", "!^(.)(.)(.)(.)(.)(.*)$!sip:\\6@b.c!", "\\6 to \\9" },
 		/* Asterisk: e2u+ or E2U+, nothing mixed; Yate: E2U+ alone */
 		{ "u", "E2u+sip", "!^.*$!sip:a@b.c!", "does not begin with" },
 		{ "u", "e2u+sip", "!^.*$!sip:a@b.c!", "does not begin with" },
@@ -181,22 +172,19 @@ naptr_check_number__reader_trips__told_why(void **state)
 		{ "u", "E2U+sip", "!^.*$!sip:a@b.c!i", "flags behind" },
 		{ "u", "E2U+sip", "!^.*$!sip:a@b.c", "not 3 delimiters" },
 		/* Asterisk: what does not match ends the whole look-up */
-		{ "u", "E2U+sip", "!^\\+44(.*)$!sip:\\1@b.c!",
-		    "does not match" },
+		{ "u", "E2U+sip", "!^\\+44(.*)$!sip:\\1@b.c!", "does not match" },
 		/* Asterisk: another flag, or none, does as well */
 		{ "s", "E2U+sip", "!^.*$!sip:a@b.c!", "flags are not" },
 		{ "", "", "", "flags are not" },
 		/* Kamailio, Asterisk: a group that took no part */
-		{ "u", "E2U+sip", "!^\\+1(44)?(.*)$!sip:\\1\\2@b.c!",
-		    "takes no part" },
+		{ "u", "E2U+sip", "!^\\+1(44)?(.*)$!sip:\\1\\2@b.c!", "takes no part" },
 		/* FreeSWITCH: text of the record, split at spaces, quotes */
 		{ "u", "E2U+sip", "!^.*$!sip:a .b@b.c!", "without space" },
 		{ "u", "E2U+sip", "!^.*$!sip:'a'@b.c!", "quotation mark" },
 		{ "u", "E2U+sip", "!^.*$!sip:\"a\"@b.c!", "quotation mark" },
 		/* FreeSWITCH: PCRE takes the first alternative, POSIX the
 		 * longest */
-		{ "u", "E2U+sip", "!^\\+(1|12)(.*)$!sip:\\2@b.c!",
-		    "alternatives" },
+		{ "u", "E2U+sip", "!^\\+(1|12)(.*)$!sip:\\2@b.c!", "alternatives" },
 		/* FreeSWITCH: \12 is group 12, $1 is a group too */
 		{ "u", "E2U+sip", "!^(.*)$!sip:\\12@b.c!", "digit behind" },
 		{ "u", "E2U+sip", "!^(.*)$!sip:$1\\1@b.c!", ", & $" },
@@ -210,16 +198,12 @@ naptr_check_number__reader_trips__told_why(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		reason.text[0] = '\0';
-		enum status status = naptr_check_number(naptr(100, 10,
-							    cases[i].flags,
-							    cases[i].services,
-							    cases[i].regexp,
-							    ""),
+		enum status status = naptr_check_number(
+		    naptr(100, 10, cases[i].flags, cases[i].services, cases[i].regexp, ""),
 		    number("+12025550123"), &reason);
-		if (status != ERR_BAD_VALUE ||
-		    strstr(reason.text, cases[i].words) == NULL)
-			fail_msg("%s: '%s' is not '%s'", cases[i].regexp,
-			    reason.text, cases[i].words);
+		if (status != ERR_BAD_VALUE || strstr(reason.text, cases[i].words) == NULL)
+			fail_msg(
+			    "%s: '%s' is not '%s'", cases[i].regexp, reason.text, cases[i].words);
 	}
 }
 
@@ -237,10 +221,9 @@ naptr_check_number__nobody_trips__accepted(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
-		assert_int_equal(naptr_check_number(naptr(100, 10, "u",
-							cases[i].services,
-							cases[i].regexp, ""),
-				     number("+12025550123"), NULL),
+		assert_int_equal(
+		    naptr_check_number(naptr(100, 10, "u", cases[i].services, cases[i].regexp, ""),
+			number("+12025550123"), NULL),
 		    OK);
 }
 
@@ -251,20 +234,16 @@ naptr_check_number__non_terminal__refused(void **state)
 	struct tn tn = number("+12025550123");
 
 	(void)state;
-	assert_int_equal(naptr_check_number(naptr(100, 10, "", "", "", "other"),
-			     tn, NULL),
-	    ERR_BAD_VALUE);
-	assert_int_equal(naptr_check_number(naptr(100, 10, "u", "E2U+sip",
-						"!^.*$!sip:a@b.c!", "other"),
-			     tn, NULL),
-	    ERR_BAD_VALUE);
-	assert_int_equal(naptr_check_number(naptr(100, 10, "s", "E2U+sip",
-						"!^.*$!sip:a@b.c!", ""),
-			     tn, NULL),
+	assert_int_equal(
+	    naptr_check_number(naptr(100, 10, "", "", "", "other"), tn, NULL), ERR_BAD_VALUE);
+	assert_int_equal(naptr_check_number(
+			     naptr(100, 10, "u", "E2U+sip", "!^.*$!sip:a@b.c!", "other"), tn, NULL),
 	    ERR_BAD_VALUE);
 	assert_int_equal(
-	    naptr_check_number((struct blob){ (const uint8_t *)"\0\1\0\1", 4 },
-		tn, NULL),
+	    naptr_check_number(naptr(100, 10, "s", "E2U+sip", "!^.*$!sip:a@b.c!", ""), tn, NULL),
+	    ERR_BAD_VALUE);
+	assert_int_equal(
+	    naptr_check_number((struct blob){ (const uint8_t *)"\0\1\0\1", 4 }, tn, NULL),
 	    ERR_BAD_VALUE);
 }
 
@@ -276,8 +255,7 @@ apply_to(char uri[NAPTR_URI_MAX + 1], struct blob regexp, const char *text)
 	size_t len = 0;
 
 	assert_int_equal(naptr_rule_make(&rule, regexp, NULL), OK);
-	enum status status = naptr_rule_apply((uint8_t *)uri, &len, &rule,
-	    number(text), NULL);
+	enum status status = naptr_rule_apply((uint8_t *)uri, &len, &rule, number(text), NULL);
 	uri[len] = '\0';
 	return status;
 }
@@ -316,8 +294,8 @@ check_block(const char *services, const char *regexp, const char *prefix)
 {
 	size_t steps = 0;
 
-	return naptr_check_block(naptr(100, 10, "u", services, regexp, ""),
-	    number(prefix), &steps, NULL);
+	return naptr_check_block(
+	    naptr(100, 10, "u", services, regexp, ""), number(prefix), &steps, NULL);
 }
 
 /* At a block there must be a length at which all three numbers match, and no
@@ -328,26 +306,18 @@ naptr_check_block__lengths__one_must_fit(void **state)
 	static const char prefix[] = "+1202555";
 
 	(void)state;
-	assert_int_equal(check_block("E2U+sip", "!^.*$!sip:a@example.com!",
-			     prefix),
-	    OK);
-	assert_int_equal(check_block("E2U+sip",
-			     "!^\\+1202555([0-9]{4})$!sip:\\1@example.com!",
-			     prefix),
-	    OK);
-	assert_int_equal(check_block("E2U+sip",
-			     "!^\\+1202555([0-8]{4})$!sip:\\1@example.com!",
-			     prefix),
+	assert_int_equal(check_block("E2U+sip", "!^.*$!sip:a@example.com!", prefix), OK);
+	assert_int_equal(
+	    check_block("E2U+sip", "!^\\+1202555([0-9]{4})$!sip:\\1@example.com!", prefix), OK);
+	assert_int_equal(
+	    check_block("E2U+sip", "!^\\+1202555([0-8]{4})$!sip:\\1@example.com!", prefix),
 	    ERR_BAD_VALUE);
-	assert_int_equal(check_block("E2U+voice:tel", "!^.*$!tel:+12025550123!",
-			     prefix),
-	    ERR_BAD_VALUE);
-	assert_int_equal(check_block("E2U+sip",
-			     "!^\\+44(.*)$!sip:\\1@example.com!", prefix),
-	    ERR_BAD_VALUE);
-	assert_int_equal(check_block("E2U+sip", "!^.*$!sip:a@example.com!",
-			     "+123456789012345"),
-	    OK);
+	assert_int_equal(
+	    check_block("E2U+voice:tel", "!^.*$!tel:+12025550123!", prefix), ERR_BAD_VALUE);
+	assert_int_equal(
+	    check_block("E2U+sip", "!^\\+44(.*)$!sip:\\1@example.com!", prefix), ERR_BAD_VALUE);
+	assert_int_equal(
+	    check_block("E2U+sip", "!^.*$!sip:a@example.com!", "+123456789012345"), OK);
 }
 
 /* RFC 5483 4.3: no two with the same order and preference; one datagram. */
@@ -382,8 +352,7 @@ naptr_check_set__sip_of_another_type__behind_sip(void **state)
 
 	(void)state;
 	set[0] = naptr(100, 20, "u", "E2U+sip", "!^.*$!sip:a@b.c!", "");
-	set[1] = naptr(100, 10, "u", "E2U+voicemsg:sip", "!^.*$!sip:b@b.c!",
-	    "");
+	set[1] = naptr(100, 10, "u", "E2U+voicemsg:sip", "!^.*$!sip:b@b.c!", "");
 	assert_int_equal(naptr_check_set(set, 2, 40, &reason), ERR_BAD_VALUE);
 	assert_non_null(strstr(reason.text, "E2U+voicemsg:sip"));
 	set[2] = naptr(100, 5, "u", "E2U+sip", "!^.*$!sip:c@b.c!", "");
@@ -402,15 +371,12 @@ lrn_naptr__number_and_block__pass_the_rules(void **state)
 	size_t steps = 0;
 
 	(void)state;
-	struct blob made = { rdata,
-		lrn_naptr(rdata, blob("+123456789012345"), tn) };
+	struct blob made = { rdata, lrn_naptr(rdata, blob("+123456789012345"), tn) };
 	assert_int_equal(naptr_check_number(made, tn, NULL), OK);
 	assert_true(naptr_read(&out, made));
 	assert_int_equal(apply_to(uri, out.regexp, "+123456789012345"), OK);
-	assert_string_equal(uri,
-	    "tel:+123456789012345;npdi;rn=+123456789012345");
-	assert_int_equal(naptr_check_block(made, number("+1202"), &steps, NULL),
-	    OK);
+	assert_string_equal(uri, "tel:+123456789012345;npdi;rn=+123456789012345");
+	assert_int_equal(naptr_check_block(made, number("+1202"), &steps, NULL), OK);
 	assert_false(lrn_is_valid(blob("12")));
 	assert_false(lrn_is_valid(blob("1234567890123456")));
 	assert_false(lrn_is_valid(blob("+12")));
@@ -420,8 +386,8 @@ lrn_naptr__number_and_block__pass_the_rules(void **state)
 static void
 lrn_naptr__national__country_is_context(void **state)
 {
-	static const char *const rows[][2] = { { "+79391234567", "7" },
-		{ "+4930123456", "49" }, { "+420212345678", "420" } };
+	static const char *const rows[][2] = { { "+79391234567", "7" }, { "+4930123456", "49" },
+		{ "+420212345678", "420" } };
 	const struct blob lrn = blob("D27010123456789");
 	uint8_t rdata[LRN_RDATA_MAX];
 	char uri[NAPTR_URI_MAX + 1];
@@ -452,12 +418,10 @@ main(void)
 		cmocka_unit_test(naptr_check_number__nobody_trips__accepted),
 		cmocka_unit_test(naptr_check_number__non_terminal__refused),
 		cmocka_unit_test(naptr_rule_apply__expansion_too_long__refused),
-		cmocka_unit_test(
-		    naptr_rule_apply__groups_and_escapes__filled_in),
+		cmocka_unit_test(naptr_rule_apply__groups_and_escapes__filled_in),
 		cmocka_unit_test(naptr_check_block__lengths__one_must_fit),
 		cmocka_unit_test(naptr_check_set__twins_or_too_big__refused),
-		cmocka_unit_test(
-		    naptr_check_set__sip_of_another_type__behind_sip),
+		cmocka_unit_test(naptr_check_set__sip_of_another_type__behind_sip),
 		cmocka_unit_test(lrn_naptr__number_and_block__pass_the_rules),
 		cmocka_unit_test(lrn_naptr__national__country_is_context),
 	};

@@ -23,8 +23,7 @@ node_write__sample__as_drawn(void **state)
 	(void)state;
 	node_write(&w, BLOB(OWNER), &sample);
 	assert_int_equal(writer_len(&w), node_len(BLOB(OWNER), &sample));
-	assert_true(blob_equal((struct blob){ data, writer_len(&w) },
-	    BLOB(WRITTEN)));
+	assert_true(blob_equal((struct blob){ data, writer_len(&w) }, BLOB(WRITTEN)));
 }
 
 /* Rule: nodes are read one after another to the end, and inherit nothing. */

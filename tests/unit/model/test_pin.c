@@ -9,10 +9,9 @@
 
 #include <string.h>
 
-static const struct pin_record sample = { .memory_kib = 19456,
-	.passes = 2,
-	.salt = { 1, 2, 3, 4, 5, 6, 7, 8, 9 },
-	.hash = { 11, 12 } };
+static const struct pin_record sample = {
+	.memory_kib = 19456, .passes = 2, .salt = { 1, 2, 3, 4, 5, 6, 7, 8, 9 }, .hash = { 11, 12 }
+};
 
 /* 6 to 64 printable characters; a space is none. */
 static void
@@ -29,10 +28,8 @@ pin_is_valid__lengths_and_characters__6_to_64(void **state)
 	assert_false(pin_is_valid(BLOB("493 821")));
 	assert_false(pin_is_valid(BLOB("49382\x7f")));
 	assert_false(pin_is_valid(BLOB("49382\xc3\xa4")));
-	assert_true(pin_is_valid((struct blob){
-	    (const uint8_t *)longest, 64 }));
-	assert_false(pin_is_valid((struct blob){
-	    (const uint8_t *)longest, 65 }));
+	assert_true(pin_is_valid((struct blob){ (const uint8_t *)longest, 64 }));
+	assert_false(pin_is_valid((struct blob){ (const uint8_t *)longest, 65 }));
 }
 
 /* An encoded verifier reads back. A byte more or less, another layout, and 0
@@ -45,9 +42,7 @@ pin_decode__foreign_bytes__checked(void **state)
 
 	(void)state;
 	pin_encode(bytes, &sample);
-	assert_int_equal(pin_decode(&pin,
-			     (struct blob){ bytes, PIN_RDATA_LEN }),
-	    OK);
+	assert_int_equal(pin_decode(&pin, (struct blob){ bytes, PIN_RDATA_LEN }), OK);
 	assert_memory_equal(pin.salt, sample.salt, sizeof pin.salt);
 	assert_memory_equal(pin.hash, sample.hash, sizeof pin.hash);
 	assert_int_equal(pin.memory_kib, 19456);
@@ -55,19 +50,14 @@ pin_decode__foreign_bytes__checked(void **state)
 	assert_true(pin_id(&pin) == UINT64_C(0x0102030405060708));
 	for (size_t len = 0; len <= PIN_RDATA_LEN + 1; len++) {
 		if (len != PIN_RDATA_LEN)
-			assert_int_equal(pin_decode(&pin,
-					     (struct blob){ bytes, len }),
-			    ERR_MALFORMED);
+			assert_int_equal(
+			    pin_decode(&pin, (struct blob){ bytes, len }), ERR_MALFORMED);
 	}
 	bytes[0] = 2;
-	assert_int_equal(pin_decode(&pin,
-			     (struct blob){ bytes, PIN_RDATA_LEN }),
-	    ERR_NEWER);
+	assert_int_equal(pin_decode(&pin, (struct blob){ bytes, PIN_RDATA_LEN }), ERR_NEWER);
 	bytes[0] = 1;
 	memset(bytes + 9, 0, 8);
-	assert_int_equal(pin_decode(&pin,
-			     (struct blob){ bytes, PIN_RDATA_LEN }),
-	    ERR_MALFORMED);
+	assert_int_equal(pin_decode(&pin, (struct blob){ bytes, PIN_RDATA_LEN }), ERR_MALFORMED);
 }
 
 /* A port code is "OCN:CODE". */
@@ -77,9 +67,8 @@ code_parse__forms__parsed(void **state)
 	static const char *const bad[] = { "", "5678", "5678:",
 		"5678:1234567890"
 		"12345",
-		":1234567890123456", "56789012345678901:1234567890123456",
-		"ab12:1234567890123456", "5678 1234567890123456",
-		"5678:12345678 0123456", "1234567890123456",
+		":1234567890123456", "56789012345678901:1234567890123456", "ab12:1234567890123456",
+		"5678 1234567890123456", "5678:12345678 0123456", "1234567890123456",
 		"5678:"
 		"1234567890123456789012345678901234567890123456789012345678901"
 		"2345" };
@@ -100,29 +89,23 @@ code_parse__forms__parsed(void **state)
 static void
 code_decode__foreign_bytes__checked(void **state)
 {
-	const struct code_record sample_code = {
-		.until_ms = UINT64_C(0x0102030405060708), .id = 9
-	};
+	const struct code_record sample_code = { .until_ms = UINT64_C(0x0102030405060708),
+		.id = 9 };
 	uint8_t bytes[CODE_RDATA_LEN + 1] = { 0 };
 	struct code_record code;
 
 	(void)state;
 	code_encode(bytes, &sample_code);
-	assert_int_equal(code_decode(&code,
-			     (struct blob){ bytes, CODE_RDATA_LEN }),
-	    OK);
+	assert_int_equal(code_decode(&code, (struct blob){ bytes, CODE_RDATA_LEN }), OK);
 	assert_true(code.until_ms == sample_code.until_ms);
 	assert_true(code.id == 9);
 	for (size_t len = 0; len <= CODE_RDATA_LEN + 1; len++) {
 		if (len != CODE_RDATA_LEN)
-			assert_int_equal(code_decode(&code,
-					     (struct blob){ bytes, len }),
-			    ERR_MALFORMED);
+			assert_int_equal(
+			    code_decode(&code, (struct blob){ bytes, len }), ERR_MALFORMED);
 	}
 	bytes[0]++;
-	assert_int_equal(code_decode(&code,
-			     (struct blob){ bytes, CODE_RDATA_LEN }),
-	    ERR_NEWER);
+	assert_int_equal(code_decode(&code, (struct blob){ bytes, CODE_RDATA_LEN }), ERR_NEWER);
 }
 
 /* Names of the longest number fit, and are private. */
@@ -159,15 +142,13 @@ pin_owner__15_digits__fits(void **state)
 static void
 pin_weakness__common_or_with_the_number__refused(void **state)
 {
-	static const char *const yes[] = { "111111", "121212", "12312312",
-		"123456", "456789012", "987654", "109876", "abcdef", "159753",
-		"QWERTY", "123456789x", "Password123", "password123456",
-		"1q2w3e4r5t", "1234554321", "4938249382", "!!iloveyou",
-		"admin12345", "2015550147", "550147", "x+1(201)555-0147x",
-		"my-pin-is-555-0147", "7410555102" };
-	static const char *const no[] = { "493821", "112358", "123457",
-		"121213", "fresh-pin-7", "4938217730", "50147x9",
-		"dragon-eats-7-pears" };
+	static const char *const yes[] = { "111111", "121212", "12312312", "123456", "456789012",
+		"987654", "109876", "abcdef", "159753", "QWERTY", "123456789x", "Password123",
+		"password123456", "1q2w3e4r5t", "1234554321", "4938249382", "!!iloveyou",
+		"admin12345", "2015550147", "550147", "x+1(201)555-0147x", "my-pin-is-555-0147",
+		"7410555102" };
+	static const char *const no[] = { "493821", "112358", "123457", "121213", "fresh-pin-7",
+		"4938217730", "50147x9", "dragon-eats-7-pears" };
 	const struct tn number = tn_of_nibbles(0x12015550147, 11);
 
 	(void)state;
@@ -182,8 +163,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(pin_is_valid__lengths_and_characters__6_to_64),
-		cmocka_unit_test(
-		    pin_weakness__common_or_with_the_number__refused),
+		cmocka_unit_test(pin_weakness__common_or_with_the_number__refused),
 		cmocka_unit_test(pin_decode__foreign_bytes__checked),
 		cmocka_unit_test(code_parse__forms__parsed),
 		cmocka_unit_test(code_decode__foreign_bytes__checked),

@@ -9,23 +9,22 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PEM(text)                                                              \
-	"-----BEGIN CERTIFICATE-----\n" text "\n-----END CERTIFICATE-----\n"
+#define PEM(text) "-----BEGIN CERTIFICATE-----\n" text "\n-----END CERTIFICATE-----\n"
 
 /* Convert a text, and compare the result with a string literal. */
-#define ASSERT_RDATA(convert, text, rdata)                                     \
-	do {                                                                   \
-		uint8_t made[RDATA_VALUE_MAX];                                 \
-		struct writer out = writer_make(made, sizeof made);            \
-		assert_null(convert(&out, text));                              \
-		assert_int_equal(writer_len(&out), sizeof rdata - 1);          \
-		assert_memory_equal(made, rdata, sizeof rdata - 1);            \
+#define ASSERT_RDATA(convert, text, rdata)                                                         \
+	do {                                                                                       \
+		uint8_t made[RDATA_VALUE_MAX];                                                     \
+		struct writer out = writer_make(made, sizeof made);                                \
+		assert_null(convert(&out, text));                                                  \
+		assert_int_equal(writer_len(&out), sizeof rdata - 1);                              \
+		assert_memory_equal(made, rdata, sizeof rdata - 1);                                \
 	} while (0)
 
 /* No proper prefix of a valid text is valid, unless only white space is cut. */
 static void
-assert_prefixes_refused(const char *(*convert)(struct writer *, const char *),
-    const char *text, size_t len)
+assert_prefixes_refused(
+    const char *(*convert)(struct writer *, const char *), const char *text, size_t len)
 {
 	uint8_t bytes[RDATA_VALUE_MAX];
 
@@ -50,9 +49,8 @@ naptr_from_text__escapes__decoded(void **state)
 static void
 naptr_from_text__malformed__refused(void **state)
 {
-	static const char *const texts[] = { "65536 1 u a b .", "1 -1 u a b .",
-		"1 1 u a \\256 .", "1 1 u a b example.", "1 1 u a b . .",
-		"1 1 \"u\"\"a\" b ." };
+	static const char *const texts[] = { "65536 1 u a b .", "1 -1 u a b .", "1 1 u a \\256 .",
+		"1 1 u a b example.", "1 1 u a b . .", "1 1 \"u\"\"a\" b ." };
 	uint8_t bytes[RDATA_VALUE_MAX];
 	char text[300];
 
@@ -75,8 +73,7 @@ cert_from_text__pem_or_url__one_certificate(void **state)
 	(void)state;
 	ASSERT_RDATA(cert_from_text, PEM("YWJj\r\n/w=="), "\0\1\0\0\0abc\377");
 	ASSERT_RDATA(cert_from_text, "https://a", "\0\4\0\0\0https://a");
-	assert_prefixes_refused(cert_from_text, PEM("YWJj"),
-	    strlen(PEM("YWJj")) - 1);
+	assert_prefixes_refused(cert_from_text, PEM("YWJj"), strlen(PEM("YWJj")) - 1);
 	assert_non_null(cert_from_text(&w, PEM("YWJj") PEM("YWJj")));
 	assert_non_null(cert_from_text(&w, PEM("YW*j")));
 	assert_non_null(cert_from_text(&w, "https://a b"));

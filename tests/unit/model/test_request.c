@@ -9,13 +9,13 @@
 #include "unit/blob.h"
 #include "unit/model/broken.h"
 
-#define OWNER_12                                                               \
-	BYTES("\1"                                                             \
-	      "1\1"                                                            \
+#define OWNER_12                                                                                   \
+	BYTES("\1"                                                                                 \
+	      "1\1"                                                                                \
 	      "2")
-#define OWNER_HAS                                                              \
-	BYTES("\1"                                                             \
-	      "1\1"                                                            \
+#define OWNER_HAS                                                                                  \
+	BYTES("\1"                                                                                 \
+	      "1\1"                                                                                \
 	      "2\4_has")
 
 static const struct request_rr sample_prereqs[] = {
@@ -91,8 +91,7 @@ assert_blob(struct blob got, struct blob expected)
 }
 
 static void
-assert_same_rrs(const struct request_rr *got, const struct request_rr *expected,
-    size_t n)
+assert_same_rrs(const struct request_rr *got, const struct request_rr *expected, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
 		assert_blob(got[i].owner, expected[i].owner);
@@ -109,9 +108,7 @@ request_decode__encoded__same_fields(void **state)
 {
 	struct request got;
 
-	assert_int_equal(request_decode(*state, &got, encode(state, &sample),
-			     NULL),
-	    OK);
+	assert_int_equal(request_decode(*state, &got, encode(state, &sample), NULL), OK);
 	assert_int_equal(got.channel, CHANNEL_UPDATE);
 	assert_int_equal(got.actor.role, ROLE_CARRIER);
 	assert_string_equal(got.actor.ocn, "1510");
@@ -190,15 +187,13 @@ request_decode__each_truncation__malformed(void **state)
 		struct request got;
 		uint8_t *cut = test_malloc(len + 1);
 		memcpy(cut, data.data, len);
-		assert_int_equal(request_decode(*state, &got,
-				     (struct blob){ cut, len }, &reason),
+		assert_int_equal(request_decode(*state, &got, (struct blob){ cut, len }, &reason),
 		    ERR_MALFORMED);
 		assert_string_not_equal(reason.text, "");
 		test_free(cut);
 	}
 	memcpy(longer, data.data, data.len);
-	assert_int_equal(decode(state, (struct blob){ longer, data.len + 1 }),
-	    ERR_MALFORMED);
+	assert_int_equal(decode(state, (struct blob){ longer, data.len + 1 }), ERR_MALFORMED);
 }
 
 /* M4: after a flipped bit the bytes are refused, or decode to another request
@@ -235,31 +230,22 @@ request_decode__class_and_data__as_rfc_2136(void **state)
 {
 	static const struct rr_case cases[] = {
 		{ { OWNER_12, TYPE_TXT, CLASS_IN, 0, BYTES("\1x") }, OK, OK },
-		{ { OWNER_12, TYPE_TXT, CLASS_IN, 0, BYTES("\2x") },
-		    ERR_MALFORMED, ERR_MALFORMED },
-		{ { OWNER_12, TYPE_TXT, CLASS_IN, 0, BYTES("") }, ERR_MALFORMED,
+		{ { OWNER_12, TYPE_TXT, CLASS_IN, 0, BYTES("\2x") }, ERR_MALFORMED, ERR_MALFORMED },
+		{ { OWNER_12, TYPE_TXT, CLASS_IN, 0, BYTES("") }, ERR_MALFORMED, ERR_MALFORMED },
+		{ { OWNER_12, TYPE_ANY, CLASS_IN, 0, BYTES("") }, ERR_MALFORMED, ERR_MALFORMED },
+		{ { OWNER_12, TYPE_TXT, CLASS_NONE, 0, BYTES("\1x") }, ERR_MALFORMED, OK },
+		{ { OWNER_12, TYPE_TXT, CLASS_NONE, 0, BYTES("\2x") }, ERR_MALFORMED,
 		    ERR_MALFORMED },
-		{ { OWNER_12, TYPE_ANY, CLASS_IN, 0, BYTES("") }, ERR_MALFORMED,
-		    ERR_MALFORMED },
-		{ { OWNER_12, TYPE_TXT, CLASS_NONE, 0, BYTES("\1x") },
-		    ERR_MALFORMED, OK },
-		{ { OWNER_12, TYPE_TXT, CLASS_NONE, 0, BYTES("\2x") },
-		    ERR_MALFORMED, ERR_MALFORMED },
-		{ { OWNER_12, TYPE_TXT, CLASS_NONE, 0, BYTES("") }, OK,
-		    ERR_MALFORMED },
-		{ { OWNER_12, TYPE_ANY, CLASS_NONE, 0, BYTES("") }, OK,
-		    ERR_MALFORMED },
+		{ { OWNER_12, TYPE_TXT, CLASS_NONE, 0, BYTES("") }, OK, ERR_MALFORMED },
+		{ { OWNER_12, TYPE_ANY, CLASS_NONE, 0, BYTES("") }, OK, ERR_MALFORMED },
 		{ { OWNER_12, TYPE_ANY, CLASS_ANY, 0, BYTES("") }, OK, OK },
-		{ { OWNER_12, TYPE_ANY, CLASS_ANY, 0, BYTES("x") },
-		    ERR_MALFORMED, ERR_MALFORMED },
-		{ { OWNER_12, TYPE_TXT, CLASS_CH, 0, BYTES("\1x") },
-		    ERR_MALFORMED, ERR_MALFORMED },
-		{ { OWNER_12, TYPE_TXT, 0, 0, BYTES("") }, ERR_MALFORMED,
+		{ { OWNER_12, TYPE_ANY, CLASS_ANY, 0, BYTES("x") }, ERR_MALFORMED, ERR_MALFORMED },
+		{ { OWNER_12, TYPE_TXT, CLASS_CH, 0, BYTES("\1x") }, ERR_MALFORMED, ERR_MALFORMED },
+		{ { OWNER_12, TYPE_TXT, 0, 0, BYTES("") }, ERR_MALFORMED, ERR_MALFORMED },
+		{ { BYTES("\1A"), TYPE_ANY, CLASS_ANY, 0, BYTES("") }, ERR_MALFORMED,
 		    ERR_MALFORMED },
-		{ { BYTES("\1A"), TYPE_ANY, CLASS_ANY, 0, BYTES("") },
-		    ERR_MALFORMED, ERR_MALFORMED },
-		{ { BYTES("\2a"), TYPE_ANY, CLASS_ANY, 0, BYTES("") },
-		    ERR_MALFORMED, ERR_MALFORMED },
+		{ { BYTES("\2a"), TYPE_ANY, CLASS_ANY, 0, BYTES("") }, ERR_MALFORMED,
+		    ERR_MALFORMED },
 	};
 
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -268,13 +254,11 @@ request_decode__class_and_data__as_rfc_2136(void **state)
 		request.n_prereqs = 1;
 		request.prereqs = &cases[i].rr;
 		request.n_changes = 0;
-		assert_int_equal(decode(state, encode(state, &request)),
-		    cases[i].as_prereq);
+		assert_int_equal(decode(state, encode(state, &request)), cases[i].as_prereq);
 		request.n_prereqs = 0;
 		request.n_changes = 1;
 		request.changes = &cases[i].rr;
-		assert_int_equal(decode(state, encode(state, &request)),
-		    cases[i].as_change);
+		assert_int_equal(decode(state, encode(state, &request)), cases[i].as_change);
 	}
 }
 
@@ -304,9 +288,7 @@ request_decode__bad_head__malformed(void **state)
 		uint8_t *bytes = arena_copy(*state, data.data, data.len);
 		print_message("case %zu\n", i);
 		bytes[cases[i].at] = cases[i].value;
-		assert_int_equal(decode(state,
-				     (struct blob){ bytes, data.len }),
-		    ERR_MALFORMED);
+		assert_int_equal(decode(state, (struct blob){ bytes, data.len }), ERR_MALFORMED);
 	}
 }
 
@@ -316,8 +298,7 @@ request_encode__lines__65535_ok_more_too_long(void **state)
 {
 	struct arena *arena = *state;
 	struct request request = sample;
-	struct request_rr *rrs = arena_alloc(arena,
-	    (REQUEST_RRS_MAX + 1) * sizeof *rrs);
+	struct request_rr *rrs = arena_alloc(arena, (REQUEST_RRS_MAX + 1) * sizeof *rrs);
 	struct blob out = { NULL, 77 };
 
 	for (size_t i = 0; i <= REQUEST_RRS_MAX; i++)
@@ -349,8 +330,7 @@ request_encode__2_mib__ok_one_more_too_long(void **state)
 	request.changes = rrs;
 	request.n_changes = N;
 	for (size_t i = 0; i < N; i++)
-		rrs[i] = (struct request_rr){ OWNER_12, 65280, CLASS_IN, 0,
-			{ zeros, RDATA_MAX } };
+		rrs[i] = (struct request_rr){ OWNER_12, 65280, CLASS_IN, 0, { zeros, RDATA_MAX } };
 	size_t over = request_len(&request) - REQUEST_BYTES_MAX;
 	rrs[N - 1].rdata.len -= over - 1;
 	assert_int_equal(request_encode(arena, &out, &request), ERR_TOO_LONG);

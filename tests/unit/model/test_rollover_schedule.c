@@ -71,11 +71,9 @@ make_history(struct random *random)
 			up = i + random_below(random, 1440);
 		for (unsigned n = 0; i >= up && n < 60; n++)
 			assert_int_equal(give(SIGNING_TICK, START + i), OK);
-		if (i >= up && i >= wish &&
-		    give(SIGNING_ROLL, START + i) == OK) {
+		if (i >= up && i >= wish && give(SIGNING_ROLL, START + i) == OK) {
 			wish = i + random_below(random, 6000);
-			delay = random_below(random, 2) *
-			    random_below(random, 4000);
+			delay = random_below(random, 2) * random_below(random, 4000);
 		}
 		const struct signing_key *key = rollover_parent_key(&signing);
 		if (i >= up && key != NULL && key->tag != ds &&
@@ -84,9 +82,7 @@ make_history(struct random *random)
 			assert_int_equal(give(SIGNING_DS_SEEN, START + i), OK);
 		}
 		history[i] = (struct moment){ { signing.keys[0].tag, last_tag },
-			{ rollover_key(&signing,
-			      signing.clock - (SIGNING_ROUND - 1))
-				->tag,
+			{ rollover_key(&signing, signing.clock - (SIGNING_ROUND - 1))->tag,
 			    rollover_key(&signing, signing.clock)->tag },
 			ds };
 	}
@@ -107,8 +103,7 @@ roll__outages_and_old_caches__chain_whole(void **state)
 			const struct moment *now = &history[i];
 			assert_true(old->signers[0] >= now->published[0]);
 			assert_true(now->signers[1] <= old->published[1]);
-			assert_true(history[i - DS_AGE].ds >=
-			    now->published[0]);
+			assert_true(history[i - DS_AGE].ds >= now->published[0]);
 			assert_true(now->ds <= old->published[1]);
 		}
 	}
@@ -211,13 +206,12 @@ inception__key_sets_change__rises(void **state)
 			now += random_below(&random, 400);
 			catch_up(now);
 		} else {
-			(void)give(SIGNING_RESIGN + random_below(&random, 7),
-			    now);
+			(void)give(SIGNING_RESIGN + random_below(&random, 7), now);
 		}
 		if (signing.n_keys == 0)
 			continue;
-		assert_in_range(signing.inception_s,
-		    last_s + (key_sets() != last_sets), now * SIGNING_TICK_S);
+		assert_in_range(
+		    signing.inception_s, last_s + (key_sets() != last_sets), now * SIGNING_TICK_S);
 		last_s = signing.inception_s;
 		last_sets = key_sets();
 	}

@@ -45,8 +45,7 @@ build(void **state, const struct record *records, size_t n)
 	return out;
 }
 
-#define BUILD(state, records)                                                  \
-	build(state, records, sizeof records / sizeof records[0])
+#define BUILD(state, records) build(state, records, sizeof records / sizeof records[0])
 
 static void
 assert_blob(struct blob got, struct blob expected)
@@ -299,8 +298,7 @@ rrsets_check__foreign_bytes__malformed(void **state)
 
 	(void)state;
 	assert_int_equal(rrsets_check(BLOB("")), OK);
-	assert_int_equal(rrsets_check(BLOB("\0\20\177\377\377\377\0\1\0\2\1a")),
-	    OK);
+	assert_int_equal(rrsets_check(BLOB("\0\20\177\377\377\377\0\1\0\2\1a")), OK);
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		print_message("case %zu\n", i);
 		assert_int_equal(rrsets_check(cases[i]), ERR_MALFORMED);
@@ -327,8 +325,7 @@ rrsets_check__caps__100_ok_101_malformed(void **state)
 	last = build(state, txt + 100, 1);
 	bytes = arena_alloc(&f->arena, rest.len + last.len);
 	memcpy(bytes, rest.data, rest.len);
-	memcpy(bytes + rest.len, last.data + RRSET_HEAD_LEN,
-	    last.len - RRSET_HEAD_LEN);
+	memcpy(bytes + rest.len, last.data + RRSET_HEAD_LEN, last.len - RRSET_HEAD_LEN);
 	bytes[7] = 101;
 	rest = (struct blob){ bytes, rest.len + last.len - RRSET_HEAD_LEN };
 	assert_int_equal(rrsets_check(rest), ERR_MALFORMED);
@@ -345,9 +342,8 @@ rrsets_check__each_truncation__malformed(void **state)
 	assert_true(rrset_next(&rest, &first));
 	for (size_t len = 1; len < rrsets.len; len++) {
 		bool is_whole = len == rrsets.len - rest.len;
-		assert_int_equal(rrsets_check((struct blob){
-				     rrsets.data, len }),
-		    is_whole ? OK : ERR_MALFORMED);
+		assert_int_equal(
+		    rrsets_check((struct blob){ rrsets.data, len }), is_whole ? OK : ERR_MALFORMED);
 	}
 }
 
@@ -367,11 +363,8 @@ rrsets_check__each_bit_flipped__ends(void **state)
 		bytes[bit / 8] ^= (uint8_t)(1u << bit % 8);
 		struct blob flipped = { bytes, rrsets.len };
 		if (rrsets_check(flipped) == OK) {
-			rrsets_diff(&f->arena, rrsets, flipped, &removed,
-			    &added);
-			assert_int_equal(rrsets_patch(&f->arena, &out, rrsets,
-					     removed, added),
-			    OK);
+			rrsets_diff(&f->arena, rrsets, flipped, &removed, &added);
+			assert_int_equal(rrsets_patch(&f->arena, &out, rrsets, removed, added), OK);
 			assert_blob(out, flipped);
 		}
 		test_free(bytes);
@@ -423,16 +416,11 @@ rrsets_diff__random_sets__patch_gives_after(void **state)
 		rrsets_diff(&f->arena, before, after, &removed, &added);
 		assert_int_equal(rrsets_check(removed), OK);
 		assert_int_equal(rrsets_check(added), OK);
-		assert_int_equal(rrsets_patch(&f->arena, &out, before, removed,
-				     added),
-		    OK);
+		assert_int_equal(rrsets_patch(&f->arena, &out, before, removed, added), OK);
 		assert_blob(out, after);
-		assert_int_equal(removed.len + added.len == 0,
-		    blob_equal(before, after));
+		assert_int_equal(removed.len + added.len == 0, blob_equal(before, after));
 		/* and back */
-		assert_int_equal(rrsets_patch(&f->arena, &out, after, added,
-				     removed),
-		    OK);
+		assert_int_equal(rrsets_patch(&f->arena, &out, after, added, removed), OK);
 		assert_blob(out, before);
 		arena_reset(&f->arena);
 	}
@@ -498,8 +486,7 @@ rrsets_diff__one_record_differs__only_that(void **state)
 	struct blob removed;
 	struct blob added;
 
-	rrsets_diff(&f->arena, BUILD(state, old), BUILD(state, new), &removed,
-	    &added);
+	rrsets_diff(&f->arena, BUILD(state, old), BUILD(state, new), &removed, &added);
 	assert_blob(removed, BLOB("\0\20\0\0\0\74\0\1\0\2\1b"));
 	assert_blob(added, BLOB("\0\20\0\0\0\74\0\1\0\2\1c"));
 }
@@ -518,8 +505,7 @@ struct patch_case {
 #define TXT_A_TTL_1 BYTES("\0\20\0\0\0\1\0\1\0\2\1a")
 #define TXT_B_TTL_1 BYTES("\0\20\0\0\0\1\0\1\0\2\1b")
 #define TXT_AB_TTL_1 BYTES("\0\20\0\0\0\1\0\2\0\2\1a\0\2\1b")
-#define NS_AND_TXT_A                                                           \
-	BYTES("\0\2\0\0\0\1\0\1\0\5\3ns1\0\0\20\0\0\0\74\0\1\0\2\1a")
+#define NS_AND_TXT_A BYTES("\0\2\0\0\0\1\0\1\0\5\3ns1\0\0\20\0\0\0\74\0\1\0\2\1a")
 #define NS_LOWER BYTES("\0\2\0\0\0\1\0\1\0\5\3ns1\0")
 #define NS_UPPER BYTES("\0\2\0\0\0\1\0\1\0\5\3NS1\0")
 
@@ -548,8 +534,8 @@ rrsets_patch__state_differs__diverged(void **state)
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct blob out = { NULL, 77 };
 		print_message("case %zu\n", i);
-		assert_int_equal(rrsets_patch(&f->arena, &out, cases[i].before,
-				     cases[i].removed, cases[i].added),
+		assert_int_equal(rrsets_patch(&f->arena, &out, cases[i].before, cases[i].removed,
+				     cases[i].added),
 		    ERR_DIVERGED);
 		assert_int_equal(out.len, 77);
 	}
@@ -564,22 +550,14 @@ rrsets_patch__whole_sets__replaced(void **state)
 	struct patch_case c = { TXT_A, TXT_A, TXT_B_TTL_1 };
 	struct blob out;
 
-	assert_int_equal(rrsets_patch(&f->arena, &out, c.before, c.removed,
-			     c.added),
-	    OK);
+	assert_int_equal(rrsets_patch(&f->arena, &out, c.before, c.removed, c.added), OK);
 	assert_blob(out, c.added);
-	assert_int_equal(rrsets_patch(&f->arena, &out, c.before, c.removed,
-			     BLOB("")),
-	    OK);
+	assert_int_equal(rrsets_patch(&f->arena, &out, c.before, c.removed, BLOB("")), OK);
 	assert_int_equal(out.len, 0);
 	c = (struct patch_case){ NS_LOWER, NS_LOWER, NS_UPPER };
-	assert_int_equal(rrsets_patch(&f->arena, &out, c.before, c.removed,
-			     c.added),
-	    OK);
+	assert_int_equal(rrsets_patch(&f->arena, &out, c.before, c.removed, c.added), OK);
 	assert_blob(out, c.added);
-	assert_int_equal(rrsets_patch(&f->arena, &out, c.before, c.removed,
-			     c.before),
-	    OK);
+	assert_int_equal(rrsets_patch(&f->arena, &out, c.before, c.removed, c.before), OK);
 	assert_blob(out, c.before);
 }
 
@@ -592,14 +570,14 @@ rrsets_patch__caps__full(void **state)
 	const struct record *types = many_records(state, 101, 1000, 1);
 	struct blob out;
 
-	assert_int_equal(rrsets_patch(&f->arena, &out, build(state, txt, 99),
-			     BLOB(""), build(state, txt + 99, 1)),
+	assert_int_equal(rrsets_patch(&f->arena, &out, build(state, txt, 99), BLOB(""),
+			     build(state, txt + 99, 1)),
 	    OK);
-	assert_int_equal(rrsets_patch(&f->arena, &out, build(state, txt, 100),
-			     BLOB(""), build(state, txt + 100, 1)),
+	assert_int_equal(rrsets_patch(&f->arena, &out, build(state, txt, 100), BLOB(""),
+			     build(state, txt + 100, 1)),
 	    ERR_FULL);
-	assert_int_equal(rrsets_patch(&f->arena, &out, build(state, types, 100),
-			     BLOB(""), build(state, types + 100, 1)),
+	assert_int_equal(rrsets_patch(&f->arena, &out, build(state, types, 100), BLOB(""),
+			     build(state, types + 100, 1)),
 	    ERR_FULL);
 }
 
@@ -626,8 +604,7 @@ node_served__own_and_inherited__merged(void **state)
 
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		print_message("case %zu\n", i);
-		assert_blob(node_served(&f->arena, &cases[i].node),
-		    cases[i].served);
+		assert_blob(node_served(&f->arena, &cases[i].node), cases[i].served);
 	}
 }
 

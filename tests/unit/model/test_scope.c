@@ -103,8 +103,7 @@ owner_of(const char *text)
 	struct owner owner;
 
 	if (text[0] != '\0')
-		assert_int_equal(dname_parse(&name, text, strlen(text), &apex),
-		    OK);
+		assert_int_equal(dname_parse(&name, text, strlen(text), &apex), OK);
 	assert_int_equal(owner_from_dname(&owner, &name, &apex), OK);
 	return owner;
 }
@@ -139,8 +138,7 @@ owner_scope__every_row__as_name_classify(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
 		struct owner owner = owner_of(cases[i].name);
-		assert_int_equal(owner_scope(owner_blob(&owner)),
-		    cases[i].scope);
+		assert_int_equal(owner_scope(owner_blob(&owner)), cases[i].scope);
 	}
 }
 
@@ -148,9 +146,8 @@ owner_scope__every_row__as_name_classify(void **state)
 static void
 owner_scope__random_labels__as_name_classify(void **state)
 {
-	static const char *const labels[] = { "1", "2", "*", "w", "_has",
-		"_pin", "_code", "_ocn", "_pool", "_registry", "1510", "12",
-		"a" };
+	static const char *const labels[] = { "1", "2", "*", "w", "_has", "_pin", "_code", "_ocn",
+		"_pool", "_registry", "1510", "12", "a" };
 	enum { N_LABELS = sizeof labels / sizeof labels[0] };
 	struct random random = random_make(4);
 
@@ -158,11 +155,8 @@ owner_scope__random_labels__as_name_classify(void **state)
 	for (unsigned i = 0; i < 20000; i++) {
 		struct owner owner = { 0 };
 		for (uint32_t n = random_below(&random, 6); n > 0; n--) {
-			const char
-			    *label = labels[random_below(&random, N_LABELS)];
-			assert_int_equal(owner_push(&owner, label,
-					     strlen(label)),
-			    OK);
+			const char *label = labels[random_below(&random, N_LABELS)];
+			assert_int_equal(owner_push(&owner, label, strlen(label)), OK);
 		}
 		struct blob blob = owner_blob(&owner);
 		assert_int_equal(owner_scope(blob), name_classify(blob).scope);

@@ -60,8 +60,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(sign_outs_add__more_than_fit__none_comes_back),
 		cmocka_unit_test(sign_outs_add__in_a_loop__one_a_second),
-		cmocka_unit_test(
-		    sign_outs_add__a_day_later__drops_only_the_expired),
+		cmocka_unit_test(sign_outs_add__a_day_later__drops_only_the_expired),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

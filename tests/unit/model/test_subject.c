@@ -12,8 +12,7 @@
 static const struct dname zone = { .bytes = "\4e164\7example", .len = 14 };
 
 static void
-assert_name(const char *text, const char *label, const char *top,
-    const char *expected)
+assert_name(const char *text, const char *label, const char *top, const char *expected)
 {
 	struct subject subject;
 	struct dname found;
@@ -43,14 +42,12 @@ subject_parse__what_people_type__one_title(void **state)
 	char text[SUBJECT_TEXT];
 
 	(void)state;
-	assert_int_equal(subject_parse(&subject, "+1 (201) 555-0123",
-			     strlen("+1 (201) 555-0123"), NULL),
-	    OK);
+	assert_int_equal(
+	    subject_parse(&subject, "+1 (201) 555-0123", strlen("+1 (201) 555-0123"), NULL), OK);
 	assert_false(subject.is_block);
 	assert_string_equal(subject_format(text, subject), "+12015550123");
-	assert_int_equal(subject_parse(&subject, "123456789012345*",
-			     strlen("123456789012345*"), NULL),
-	    OK);
+	assert_int_equal(
+	    subject_parse(&subject, "123456789012345*", strlen("123456789012345*"), NULL), OK);
 	assert_true(subject.is_block);
 	assert_string_equal(subject_format(text, subject), "+123456789012345*");
 }
@@ -58,16 +55,13 @@ subject_parse__what_people_type__one_title(void **state)
 static void
 subject_parse__neither_number_nor_prefix__reason(void **state)
 {
-	static const char *const bad[] = { "", "*", "x", "12a", "1*2", "12**",
-		"1234567890123456" };
+	static const char *const bad[] = { "", "*", "x", "12a", "1*2", "12**", "1234567890123456" };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		struct subject subject;
 		struct reason reason = { "" };
-		assert_int_not_equal(subject_parse(&subject, bad[i],
-					 strlen(bad[i]), &reason),
-		    OK);
+		assert_int_not_equal(subject_parse(&subject, bad[i], strlen(bad[i]), &reason), OK);
 		assert_true(reason.text[0] != '\0');
 	}
 }
@@ -76,11 +70,9 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    subject_owner__number_and_block__names_of_the_zone),
+		cmocka_unit_test(subject_owner__number_and_block__names_of_the_zone),
 		cmocka_unit_test(subject_parse__what_people_type__one_title),
-		cmocka_unit_test(
-		    subject_parse__neither_number_nor_prefix__reason),
+		cmocka_unit_test(subject_parse__neither_number_nor_prefix__reason),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

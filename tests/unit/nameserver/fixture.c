@@ -55,13 +55,11 @@ name_of(struct dname *out, const char *text, const struct dname *apex)
 	if (strcmp(text, "@") == 0)
 		*out = *apex;
 	else
-		assert_int_equal(dname_parse(out, text, strlen(text), apex),
-		    OK);
+		assert_int_equal(dname_parse(out, text, strlen(text), apex), OK);
 }
 
 static void
-put_field(struct packet *p, char layout, const char *token,
-    const struct dname *apex)
+put_field(struct packet *p, char layout, const char *token, const struct dname *apex)
 {
 	struct dname name;
 	uint8_t address[16];
@@ -78,9 +76,7 @@ put_field(struct packet *p, char layout, const char *token,
 		break;
 	case 'a':
 	case 'q':
-		assert_int_equal(inet_pton(layout == 'a' ? AF_INET : AF_INET6,
-				     token, address),
-		    1);
+		assert_int_equal(inet_pton(layout == 'a' ? AF_INET : AF_INET6, token, address), 1);
 		packet_put(p, address, layout == 'a' ? 4 : 16);
 		break;
 	case 'N':
@@ -151,11 +147,8 @@ fixture_image(const char *const *lines, size_t n, const struct dname *apex)
 		struct node node = { 0 };
 		name_of(&name, first, apex);
 		assert_int_equal(owner_from_dname(&owner, &name, apex), OK);
-		assert_int_equal(rrsets_build(&arena, &node.rrsets, records,
-				     n_records),
-		    OK);
-		assert_int_equal(image_load(image, owner_blob(&owner), &node),
-		    OK);
+		assert_int_equal(rrsets_build(&arena, &node.rrsets, records, n_records), OK);
+		assert_int_equal(image_load(image, owner_blob(&owner), &node), OK);
 	}
 	(void)image_commit(image, 1, 2026);
 	arena_fini(&arena);
@@ -182,8 +175,7 @@ say(const char *format, ...)
 	va_list args;
 
 	va_start(args, format);
-	int n = vsnprintf(text + text_len, sizeof text - text_len, format,
-	    args);
+	int n = vsnprintf(text + text_len, sizeof text - text_len, format, args);
 	va_end(args);
 	assert_true(n >= 0 && (size_t)n < sizeof text - text_len);
 	text_len += (size_t)n;
@@ -207,8 +199,7 @@ say_string(const uint8_t *p)
 }
 
 static void
-say_rdata(const uint8_t *message, size_t len, uint16_t type, size_t at,
-    size_t end)
+say_rdata(const uint8_t *message, size_t len, uint16_t type, size_t at, size_t end)
 {
 	const char *layout = rdata_layout(type);
 	char address[INET6_ADDRSTRLEN];
@@ -228,18 +219,16 @@ say_rdata(const uint8_t *message, size_t len, uint16_t type, size_t at,
 			break;
 		case '4':
 			say("%" PRIu32,
-			    (uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 |
-				(uint32_t)p[2] << 8 | p[3]);
+			    (uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 | (uint32_t)p[2] << 8 |
+				p[3]);
 			at += 4;
 			break;
 		case 'a':
-			say("%s",
-			    inet_ntop(AF_INET, p, address, sizeof address));
+			say("%s", inet_ntop(AF_INET, p, address, sizeof address));
 			at += 4;
 			break;
 		case 'q':
-			say("%s",
-			    inet_ntop(AF_INET6, p, address, sizeof address));
+			say("%s", inet_ntop(AF_INET6, p, address, sizeof address));
 			at += 16;
 			break;
 		case 'N':
@@ -296,9 +285,7 @@ say_record(const uint8_t *message, size_t len, size_t at, const char *section)
 	say("%s ", section);
 	say_name(message, len, &owner);
 	const char *mnemonic = rdata_mnemonic(type);
-	say(" %u %s%s ",
-	    (unsigned)(fixed[4] << 24 | fixed[5] << 16 | fixed[6] << 8 |
-		fixed[7]),
+	say(" %u %s%s ", (unsigned)(fixed[4] << 24 | fixed[5] << 16 | fixed[6] << 8 | fixed[7]),
 	    fixed[3] == 1 ? "" : "(class) ",
 	    mnemonic != NULL      ? mnemonic :
 		type == TYPE_TSIG ? "TSIG" :
@@ -314,14 +301,12 @@ say_header(const uint8_t *message, unsigned extended)
 	static const struct {
 		unsigned bit;
 		const char *name;
-	} flags[] = { { FLAG_AA, " aa" }, { FLAG_TC, " tc" },
-		{ FLAG_RD, " rd" }, { FLAG_RA, " ra" }, { 0x40, " z" },
-		{ FLAG_AD, " ad" }, { FLAG_CD, " cd" } };
+	} flags[] = { { FLAG_AA, " aa" }, { FLAG_TC, " tc" }, { FLAG_RD, " rd" },
+		{ FLAG_RA, " ra" }, { 0x40, " z" }, { FLAG_AD, " ad" }, { FLAG_CD, " cd" } };
 	unsigned bits = (unsigned)(message[2] << 8 | message[3]);
 
 	assert_true((bits & FLAG_QR) != 0);
-	say("%s",
-	    rcode_mnemonic((uint16_t)(extended << 4 | (bits & FLAG_RCODE))));
+	say("%s", rcode_mnemonic((uint16_t)(extended << 4 | (bits & FLAG_RCODE))));
 	for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
 		if ((bits & flags[i].bit) != 0)
 			say("%s", flags[i].name);
@@ -357,8 +342,7 @@ fixture_print(const uint8_t *message, size_t len)
 	}
 	for (unsigned section = 1; section < 4; section++) {
 		const uint8_t *count = message + 4 + 2 * section;
-		for (unsigned n = (unsigned)(count[0] << 8 | count[1]); n > 0;
-		     n--)
+		for (unsigned n = (unsigned)(count[0] << 8 | count[1]); n > 0; n--)
 			at = say_record(message, len, at, names[section]);
 	}
 	assert_int_equal(at, len);

@@ -16,8 +16,7 @@ enum { ANSWER_TEXT_CAP = 400 * 1024 };
  * together. Owners and names are relative to apex unless they end in a dot;
  * "@" is the apex. Fails the test on a bad line.
  */
-struct image *fixture_image(const char *const *lines, size_t n,
-    const struct dname *apex);
+struct image *fixture_image(const char *const *lines, size_t n, const struct dname *apex);
 
 /* Give it back. */
 void fixture_destroy(struct image *image);

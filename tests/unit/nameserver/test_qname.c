@@ -63,10 +63,8 @@ query_name_make__almost_numbers__digits_end(void **state)
 		{ "/.9.1.e164.example.", 0x2190000000000000u },
 		{ ":.9.1.e164.example.", 0x2190000000000000u },
 		{ "123.1.e164.example.", 0x1100000000000000u },
-		{ "5.4.3.2.1.0.9.8.7.6.5.4.3.2.1.e164.example.",
-		    0xf123456789012345u },
-		{ "6.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1.e164.example.",
-		    0xf123456789012345u },
+		{ "5.4.3.2.1.0.9.8.7.6.5.4.3.2.1.e164.example.", 0xf123456789012345u },
+		{ "6.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1.e164.example.", 0xf123456789012345u },
 	};
 
 	(void)state;
@@ -81,9 +79,8 @@ query_name_make__almost_numbers__digits_end(void **state)
 static void
 query_name_make__outside__false(void **state)
 {
-	static const char *const names[] = { ".", "example.", "164.example.",
-		"xe164.example.", "e164.example.org.", "e165.example.",
-		"1.e164.exampl." };
+	static const char *const names[] = { ".", "example.", "164.example.", "xe164.example.",
+		"e164.example.org.", "e165.example.", "1.e164.exampl." };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
@@ -106,32 +103,24 @@ query_name_make__random_names__as_the_slow_way(void **state)
 		unsigned n = (random >> 16) % 20;
 		for (unsigned i = 0; i < n; i++) {
 			random = random * 1103515245u + 12345u;
-			unsigned len = (random >> 28) > 2 ?
-			    1 :
-			    1 + (random >> 16) % 9;
+			unsigned len = (random >> 28) > 2 ? 1 : 1 + (random >> 16) % 9;
 			packet_u8(&p, len);
 			for (; len > 0; len--) {
 				random = random * 1103515245u + 12345u;
-				packet_u8(&p,
-				    (unsigned char)
-					letters[(random >> 16) % 14]);
+				packet_u8(&p, (unsigned char)letters[(random >> 16) % 14]);
 			}
 		}
-		packet_name(&p,
-		    (random & 0x10000) != 0 ? "e164.example." :
-					      "E164.exAMPLE.");
+		packet_name(&p, (random & 0x10000) != 0 ? "e164.example." : "E164.exAMPLE.");
 		struct dname dname;
 		struct owner owner;
 		struct qname qname;
 		size_t offset = 0;
-		assert_int_equal(dname_read(&dname, p.bytes, p.len, &offset),
-		    OK);
+		assert_int_equal(dname_read(&dname, p.bytes, p.len, &offset), OK);
 		assert_int_equal(owner_from_dname(&owner, &dname, &apex), OK);
 		qname_make(&qname, owner_blob(&owner));
 		assert_true(query_name_make(&name, p.bytes, p.len, &apex));
 		assert_int_equal(name.qname.owner.len, owner.len);
-		assert_memory_equal(name.qname.owner.data, owner.bytes,
-		    owner.len);
+		assert_memory_equal(name.qname.owner.data, owner.bytes, owner.len);
 		assert_int_equal(name.qname.n_labels, qname.n_labels);
 		assert_int_equal(name.qname.n_digits, qname.n_digits);
 		assert_true(name.qname.tn.packed == qname.tn.packed);
@@ -162,8 +151,7 @@ main(void)
 		cmocka_unit_test(query_name_make__in_zone__owner_and_number),
 		cmocka_unit_test(query_name_make__almost_numbers__digits_end),
 		cmocka_unit_test(query_name_make__outside__false),
-		cmocka_unit_test(
-		    query_name_make__random_names__as_the_slow_way),
+		cmocka_unit_test(query_name_make__random_names__as_the_slow_way),
 		cmocka_unit_test(query_name_is_whois__names__w_alone),
 	};
 

@@ -11,14 +11,14 @@
 
 #include <stdlib.h>
 
-#define SOA_RDATA                                                              \
-	"update.e164.example. hostmaster.e164.example. 2026 7200 900 864000 "  \
+#define SOA_RDATA                                                                                  \
+	"update.e164.example. hostmaster.e164.example. 2026 7200 900 864000 "                      \
 	"60\n"
 #define SOA_NEGATIVE "NS e164.example. 60 SOA " SOA_RDATA
 #define NODATA "NOERROR aa\n" SOA_NEGATIVE
 #define NXDOMAIN "NXDOMAIN aa\n" SOA_NEGATIVE
-#define NS1_ADDRESSES                                                          \
-	"AR ns1.e164.example. 300 A 192.0.2.1\n"                               \
+#define NS1_ADDRESSES                                                                              \
+	"AR ns1.e164.example. 300 A 192.0.2.1\n"                                                   \
 	"AR ns1.e164.example. 300 AAAA 2001:db8::1\n"
 
 static struct query_env env;
@@ -35,8 +35,7 @@ setup(void **state)
 	assert_int_equal(dname_parse(&env.apex, "e164.example.", 13, NULL), OK);
 	strcpy(env.version_bind, "e164d");
 	strcpy(env.id_server, "r1");
-	image = fixture_image(zone_lines,
-	    sizeof zone_lines / sizeof zone_lines[0], &env.apex);
+	image = fixture_image(zone_lines, sizeof zone_lines / sizeof zone_lines[0], &env.apex);
 	return 0;
 }
 
@@ -56,8 +55,7 @@ send_over(enum query_transport transport)
 
 	memset(out, 0xaa, sizeof out);
 	const struct query_view view = { .version = image_current(image) };
-	out_len = query_answer(&env, &view, transport, p.bytes, p.len, out, cap,
-	    &result);
+	out_len = query_answer(&env, &view, transport, p.bytes, p.len, out, cap, &result);
 	if (out_len == 0)
 		return "";
 	assert_memory_equal(out, p.bytes, 2); /* the ID */
@@ -97,8 +95,7 @@ static void
 ask_rows(const struct row *rows, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
-		assert_string_equal(ask(rows[i].name, rows[i].type),
-		    rows[i].answer);
+		assert_string_equal(ask(rows[i].name, rows[i].type), rows[i].answer);
 }
 
 #define ASK_ROWS(rows) ask_rows(rows, sizeof rows / sizeof rows[0])
@@ -114,8 +111,8 @@ query_answer__exact_name__rrset(void **state)
 		    "NOERROR aa\n"
 		    "AN 5.5.1.e164.example. 300 NAPTR 100 10 \"u\" \"E2U+sip\" "
 		    "\"!^.*$!sip:155@a.example!\" .\n"
-		    "AN 5.5.1.e164.example. 300 NAPTR 100 20 \"u\" \"E2U+tel\" "
-		    "\"!^.*$!tel:+155!\" .\n" },
+		    "AN 5.5.1.e164.example. 300 NAPTR 100 20 \"u\" \"E2U+tel\" \"!^.*$!tel:+155!\" "
+		    ".\n" },
 		{ "5.5.1", TYPE_TXT,
 		    "NOERROR aa\n"
 		    "AN 5.5.1.e164.example. 600 TXT \"ocn=1510\"\n"
@@ -127,8 +124,7 @@ query_answer__exact_name__rrset(void **state)
 		    "NOERROR aa\n"
 		    "AN mail.e164.example. 300 MX 10 ns1.e164.example.\n"
 		    "AN mail.e164.example. 300 MX 20 mx.other.example.\n" },
-		{ "ns1", TYPE_A,
-		    "NOERROR aa\nAN ns1.e164.example. 300 A 192.0.2.1\n" },
+		{ "ns1", TYPE_A, "NOERROR aa\nAN ns1.e164.example. 300 A 192.0.2.1\n" },
 	};
 
 	(void)state;
@@ -170,9 +166,7 @@ static void
 query_answer__block__wildcard(void **state)
 {
 	static const struct row rows[] = {
-		{ "3.9.1", TYPE_TXT,
-		    "NOERROR aa\nAN 3.9.1.e164.example. 300 TXT "
-		    "\"ocn=2000\"\n" },
+		{ "3.9.1", TYPE_TXT, "NOERROR aa\nAN 3.9.1.e164.example. 300 TXT \"ocn=2000\"\n" },
 		{ "1.2.3.4.5.6.9.1", TYPE_TXT,
 		    "NOERROR aa\n"
 		    "AN 1.2.3.4.5.6.9.1.e164.example. 300 TXT \"ocn=2000\"\n" },
@@ -181,23 +175,17 @@ query_answer__block__wildcard(void **state)
 		    "AN x.y.3.9.1.e164.example. 300 TXT \"ocn=2000\"\n" },
 		{ "3.9.1", TYPE_NAPTR,
 		    "NOERROR aa\n"
-		    "AN 3.9.1.e164.example. 300 NAPTR 100 10 \"u\" "
-		    "\"E2U+sip\" \"!^.*$!sip:block@b.example!\" .\n" },
+		    "AN 3.9.1.e164.example. 300 NAPTR 100 10 \"u\" \"E2U+sip\" "
+		    "\"!^.*$!sip:block@b.example!\" .\n" },
 		{ "3.9.1", TYPE_A, NODATA },
-		{ "*.9.1", TYPE_TXT,
-		    "NOERROR aa\nAN *.9.1.e164.example. 300 TXT "
-		    "\"ocn=2000\"\n" },
+		{ "*.9.1", TYPE_TXT, "NOERROR aa\nAN *.9.1.e164.example. 300 TXT \"ocn=2000\"\n" },
 		{ "9.1", TYPE_TXT, NODATA },
-		{ "7.9.1", TYPE_TXT,
-		    "NOERROR aa\nAN 7.9.1.e164.example. 300 TXT "
-		    "\"ocn=2000\"\n" },
+		{ "7.9.1", TYPE_TXT, "NOERROR aa\nAN 7.9.1.e164.example. 300 TXT \"ocn=2000\"\n" },
 		{ "8.7.9.1", TYPE_TXT,
-		    "NOERROR aa\nAN 8.7.9.1.e164.example. 300 TXT "
-		    "\"ocn=2000\"\n" },
+		    "NOERROR aa\nAN 8.7.9.1.e164.example. 300 TXT \"ocn=2000\"\n" },
 		{ "8.7.7.9.1", TYPE_TXT, NXDOMAIN },
 		{ "7.7.9.1", TYPE_TXT,
-		    "NOERROR aa\nAN 7.7.9.1.e164.example. 300 TXT "
-		    "\"ocn=3000\"\n" },
+		    "NOERROR aa\nAN 7.7.9.1.e164.example. 300 TXT \"ocn=3000\"\n" },
 		{ "7.7.9.1", TYPE_NAPTR, NODATA },
 	};
 
@@ -239,12 +227,10 @@ query_answer__cname__followed(void **state)
 		    "AN 5.5.1.e164.example. 600 TXT \"cnam=ACME\"\n" },
 		{ "alias", TYPE_A,
 		    "NOERROR aa\n"
-		    "AN alias.e164.example. 300 CNAME "
-		    "5.5.1.e164.example.\n" SOA_NEGATIVE },
+		    "AN alias.e164.example. 300 CNAME 5.5.1.e164.example.\n" SOA_NEGATIVE },
 		{ "dead", TYPE_A,
 		    "NXDOMAIN aa\n"
-		    "AN dead.e164.example. 300 CNAME "
-		    "nothing.e164.example.\n" SOA_NEGATIVE },
+		    "AN dead.e164.example. 300 CNAME nothing.e164.example.\n" SOA_NEGATIVE },
 		{ "toblock", TYPE_TXT,
 		    "NOERROR aa\n"
 		    "AN toblock.e164.example. 300 CNAME 3.9.1.e164.example.\n"
@@ -262,8 +248,7 @@ query_answer__cname__followed(void **state)
 		    "NS sub.e164.example. 600 NS ns.other.example.\n"
 		    "NS sub.e164.example. 600 NS ns1.e164.example.\n"
 		    "AR ns.sub.e164.example. 600 A 192.0.2.2\n"
-		    "AR ns.sub.e164.example. 600 AAAA "
-		    "2001:db8::2\n" NS1_ADDRESSES },
+		    "AR ns.sub.e164.example. 600 AAAA 2001:db8::2\n" NS1_ADDRESSES },
 	};
 
 	(void)state;
@@ -281,8 +266,7 @@ query_answer__cname_to_nowhere__alias_alone(void **state)
 		    "AN out.e164.example. 300 CNAME www.example.org.\n" },
 		{ "towhois", TYPE_TXT,
 		    "NOERROR aa\n"
-		    "AN towhois.e164.example. 300 CNAME "
-		    "5.5.1.w.e164.example.\n" },
+		    "AN towhois.e164.example. 300 CNAME 5.5.1.w.e164.example.\n" },
 		{ "self", TYPE_TXT,
 		    "NOERROR aa\n"
 		    "AN self.e164.example. 300 CNAME self.e164.example.\n" },
@@ -293,8 +277,7 @@ query_answer__cname_to_nowhere__alias_alone(void **state)
 		{ "y.turn", TYPE_TXT,
 		    "NOERROR aa\n"
 		    "AN y.turn.e164.example. 300 CNAME x.turn.e164.example.\n"
-		    "AN x.turn.e164.example. 300 CNAME "
-		    "x.turn.e164.example.\n" },
+		    "AN x.turn.e164.example. 300 CNAME x.turn.e164.example.\n" },
 	};
 
 	(void)state;
@@ -361,13 +344,11 @@ static void
 query_answer__apex__soa_and_ns(void **state)
 {
 	static const struct row rows[] = {
-		{ "@", TYPE_SOA,
-		    "NOERROR aa\nAN e164.example. 3600 SOA " SOA_RDATA },
+		{ "@", TYPE_SOA, "NOERROR aa\nAN e164.example. 3600 SOA " SOA_RDATA },
 		{ "@", TYPE_NS,
 		    "NOERROR aa\n"
 		    "AN e164.example. 3600 NS ns1.e164.example.\n"
-		    "AN e164.example. 3600 NS "
-		    "ns2.other.example.\n" NS1_ADDRESSES },
+		    "AN e164.example. 3600 NS ns2.other.example.\n" NS1_ADDRESSES },
 	};
 
 	(void)state;
@@ -379,14 +360,11 @@ static void
 query_answer__whois_zone__soa_and_ns_only(void **state)
 {
 	static const struct row rows[] = {
-		{ "w", TYPE_SOA,
-		    "NOERROR aa\nAN w.e164.example. 3600 SOA " SOA_RDATA },
+		{ "w", TYPE_SOA, "NOERROR aa\nAN w.e164.example. 3600 SOA " SOA_RDATA },
 		{ "w", TYPE_NS,
 		    "NOERROR aa\n"
-		    "AN w.e164.example. 3600 NS "
-		    "ns1.e164.example.\n" NS1_ADDRESSES },
-		{ "w", TYPE_TXT,
-		    "NOERROR aa\nNS w.e164.example. 60 SOA " SOA_RDATA },
+		    "AN w.e164.example. 3600 NS ns1.e164.example.\n" NS1_ADDRESSES },
+		{ "w", TYPE_TXT, "NOERROR aa\nNS w.e164.example. 60 SOA " SOA_RDATA },
 		{ "w", TYPE_DS, NODATA },
 		{ "1.w", TYPE_TXT, "REFUSED\n" }, /* one label is enough */
 		{ "*.w", TYPE_ANY, "REFUSED\n" },
@@ -431,10 +409,9 @@ query_answer__apex_inside_a_label__refused(void **state)
 static void
 query_answer__any__one_rrset(void **state)
 {
-	static const char txt[] =
-	    "NOERROR aa\n"
-	    "AN 5.5.1.e164.example. 600 TXT \"ocn=1510\"\n"
-	    "AN 5.5.1.e164.example. 600 TXT \"cnam=ACME\"\n";
+	static const char txt[] = "NOERROR aa\n"
+				  "AN 5.5.1.e164.example. 600 TXT \"ocn=1510\"\n"
+				  "AN 5.5.1.e164.example. 600 TXT \"cnam=ACME\"\n";
 
 	(void)state;
 	assert_string_equal(ask("5.5.1", TYPE_ANY), txt);
@@ -442,8 +419,8 @@ query_answer__any__one_rrset(void **state)
 	assert_string_equal(ask("alias", TYPE_ANY),
 	    "NOERROR aa\n"
 	    "AN alias.e164.example. 300 CNAME 5.5.1.e164.example.\n");
-	assert_string_equal(ask("3.9.1", TYPE_ANY),
-	    "NOERROR aa\nAN 3.9.1.e164.example. 300 TXT \"ocn=2000\"\n");
+	assert_string_equal(
+	    ask("3.9.1", TYPE_ANY), "NOERROR aa\nAN 3.9.1.e164.example. 300 TXT \"ocn=2000\"\n");
 	assert_string_equal(ask("ent", TYPE_ANY), NODATA);
 }
 
@@ -539,8 +516,8 @@ query_answer__other_additional__ignored(void **state)
 	(void)state;
 	query_for("ns1", TYPE_A);
 	packet_record(&p, 3, "a.", TYPE_TXT, 1, 60, "\1x", 2);
-	assert_string_equal(send_over(QUERY_UDP),
-	    "NOERROR aa\nAN ns1.e164.example. 300 A 192.0.2.1\n");
+	assert_string_equal(
+	    send_over(QUERY_UDP), "NOERROR aa\nAN ns1.e164.example. 300 A 192.0.2.1\n");
 }
 
 /* QTYPEs that are no types. AXFR and IXFR need a key over both. */
@@ -573,8 +550,8 @@ query_answer__tsig__badkey(void **state)
 	query_for("5.5.1", TYPE_TXT);
 	packet_opt(&p, 1232, 0, NULL, 0);
 	packet_tsig(&p, "Key.example.");
-	assert_string_equal(send_over(QUERY_UDP),
-	    "NOTAUTH\nOPT 1232 0 -\nAR Key.example. 0 (class) TSIG \n");
+	assert_string_equal(
+	    send_over(QUERY_UDP), "NOTAUTH\nOPT 1232 0 -\nAR Key.example. 0 (class) TSIG \n");
 	assert_memory_equal(out + out_len - 4, "\0\21\0\0", 4);
 	assert_int_equal(result.rcode, 9);
 	query_for("5.5.1", TYPE_TXT);
@@ -592,13 +569,10 @@ query_answer__no_version__servfail(void **state)
 	query_for("5.5.1", TYPE_TXT);
 	packet_opt(&p, 1232, 0, NULL, 0);
 	const struct query_view nothing = { .version = NULL };
-	out_len = query_answer(&env, &nothing, QUERY_UDP, p.bytes, p.len, out,
-	    4096, &result);
-	assert_string_equal(fixture_print(out, out_len),
-	    "SERVFAIL\nOPT 1232 0 - EDE 14\n");
+	out_len = query_answer(&env, &nothing, QUERY_UDP, p.bytes, p.len, out, 4096, &result);
+	assert_string_equal(fixture_print(out, out_len), "SERVFAIL\nOPT 1232 0 - EDE 14\n");
 	query_for("www.example.org.", TYPE_TXT);
-	out_len = query_answer(&env, &nothing, QUERY_UDP, p.bytes, p.len, out,
-	    4096, &result);
+	out_len = query_answer(&env, &nothing, QUERY_UDP, p.bytes, p.len, out, 4096, &result);
 	assert_string_equal(fixture_print(out, out_len), "REFUSED\n");
 }
 
@@ -615,8 +589,7 @@ query_answer__empty_image__servfail(void **state)
 	assert_int_equal(image_create(&empty, region, 1 << 20), OK);
 	query_for("5.5.1", TYPE_TXT);
 	const struct query_view view = { .version = image_current(empty) };
-	out_len = query_answer(&env, &view, QUERY_UDP, p.bytes, p.len, out,
-	    4096, &result);
+	out_len = query_answer(&env, &view, QUERY_UDP, p.bytes, p.len, out, 4096, &result);
 	assert_int_equal(out[3] & 0x0f, 2);
 	assert_int_equal(out[2] & 0x04, 0);
 	image_destroy(empty);
@@ -660,8 +633,7 @@ query_answer__refused_with_edns__extended_error(void **state)
 		unsigned type;
 		const char *answer;
 	} rows[] = {
-		{ "www.example.org.", TYPE_A,
-		    "REFUSED\nOPT 1232 0 - EDE 20\n" },
+		{ "www.example.org.", TYPE_A, "REFUSED\nOPT 1232 0 - EDE 20\n" },
 		{ "5.5.1.w", TYPE_A, "REFUSED\nOPT 1232 0 - EDE 18\n" },
 		{ "@", TYPE_AXFR, "REFUSED\nOPT 1232 0 - EDE 18\n" },
 		{ "@", TYPE_MAILB, "NOTIMP\nOPT 1232 0 - EDE 21\n" },
@@ -691,8 +663,7 @@ query_answer__size_limits__tc(void **state)
 	for (unsigned size = 512; size < len; size += 7) {
 		query_for("five", TYPE_TXT);
 		packet_opt(&p, size, 0, NULL, 0);
-		assert_string_equal(send_over(QUERY_UDP),
-		    "NOERROR aa tc\nOPT 1232 0 -\n");
+		assert_string_equal(send_over(QUERY_UDP), "NOERROR aa tc\nOPT 1232 0 -\n");
 	}
 	query_for("five", TYPE_TXT);
 	packet_opt(&p, (unsigned)len, 0, NULL, 0);
@@ -708,15 +679,15 @@ query_answer__size_limits__tc(void **state)
 static void
 query_answer__all_names__within_limit(void **state)
 {
-	static const unsigned types[] = { TYPE_A, TYPE_NS, TYPE_SOA, TYPE_TXT,
-		TYPE_NAPTR, TYPE_ANY, TYPE_DS, TYPE_MX };
+	static const unsigned types[] = { TYPE_A, TYPE_NS, TYPE_SOA, TYPE_TXT, TYPE_NAPTR, TYPE_ANY,
+		TYPE_DS, TYPE_MX };
 	static const unsigned sizes[] = { 0, 512, 700, 1232, 65535 };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof zone_lines / sizeof zone_lines[0]; i++) {
 		char name[100];
-		snprintf(name, sizeof name, "%.*s",
-		    (int)strcspn(zone_lines[i], " "), zone_lines[i]);
+		snprintf(
+		    name, sizeof name, "%.*s", (int)strcspn(zone_lines[i], " "), zone_lines[i]);
 		for (size_t t = 0; t < 8; t++) {
 			for (size_t s = 0; s < 5; s++) {
 				query_for(name, types[t]);
@@ -724,8 +695,7 @@ query_answer__all_names__within_limit(void **state)
 					packet_opt(&p, sizes[s], 0, NULL, 0);
 				send_over(QUERY_UDP);
 				size_t max = sizes[s] == 0 ? 512 : sizes[s];
-				assert_in_range(out_len, 12,
-				    max < 1232 ? max : 1232);
+				assert_in_range(out_len, 12, max < 1232 ? max : 1232);
 			}
 		}
 	}
@@ -768,8 +738,7 @@ query_answer__helpful_address_does_not_fit__left_out(void **state)
 	assert_int_equal(out[9], 10);
 	assert_in_range(out[11], 2, 1 + 2 * 9 - 1);
 	/* what must be there stands first */
-	assert_non_null(strstr(text,
-	    "AR ns.mixed.e164.example. 600 A 192.0.2.20\nAR h1."));
+	assert_non_null(strstr(text, "AR ns.mixed.e164.example. 600 A 192.0.2.20\nAR h1."));
 	send_over(QUERY_TCP);
 	assert_int_equal(out[11], 1 + 2 * 9);
 }
@@ -783,8 +752,8 @@ query_answer__classes__in_any_and_others(void **state)
 	(void)state;
 	query_for("ns1", TYPE_A);
 	p.bytes[p.len - 1] = CLASS_ANY;
-	assert_string_equal(send_over(QUERY_UDP),
-	    "NOERROR\nAN ns1.e164.example. 300 A 192.0.2.1\n");
+	assert_string_equal(
+	    send_over(QUERY_UDP), "NOERROR\nAN ns1.e164.example. 300 A 192.0.2.1\n");
 	query_for("ns1", TYPE_A);
 	p.bytes[p.len - 1] = 4; /* Hesiod */
 	assert_string_equal(send_over(QUERY_UDP), "REFUSED\n");
@@ -809,14 +778,13 @@ query_answer__chaos__by_setting(void **state)
 	    "NOERROR aa\nAN Version.Bind. 0 (class) TXT \"e164d\"\n");
 	assert_string_equal(ask_chaos("version.server.", TYPE_ANY),
 	    "NOERROR aa\nAN version.server. 0 (class) TXT \"e164d\"\n");
-	assert_string_equal(ask_chaos("id.server.", TYPE_TXT),
-	    "NOERROR aa\nAN id.server. 0 (class) TXT \"r1\"\n");
+	assert_string_equal(
+	    ask_chaos("id.server.", TYPE_TXT), "NOERROR aa\nAN id.server. 0 (class) TXT \"r1\"\n");
 	assert_string_equal(ask_chaos("hostname.bind.", TYPE_TXT),
 	    "NOERROR aa\nAN hostname.bind. 0 (class) TXT \"r1\"\n");
 	assert_string_equal(ask_chaos("id.server.", TYPE_A), "NOERROR aa\n");
 	assert_string_equal(ask_chaos("authors.bind.", TYPE_TXT), "REFUSED\n");
-	assert_string_equal(ask_chaos("5.5.1.e164.example.", TYPE_TXT),
-	    "REFUSED\n");
+	assert_string_equal(ask_chaos("5.5.1.e164.example.", TYPE_TXT), "REFUSED\n");
 	struct query_env saved = env;
 	env.version_bind[0] = '\0';
 	env.id_server[0] = '\0';
@@ -855,8 +823,7 @@ main(void)
 		cmocka_unit_test(query_answer__exact_name__rrset),
 		cmocka_unit_test(query_answer__negative__soa_with_minimum),
 		cmocka_unit_test(query_answer__block__wildcard),
-		cmocka_unit_test(
-		    query_answer__names_that_are_not_served__dns_rules),
+		cmocka_unit_test(query_answer__names_that_are_not_served__dns_rules),
 		cmocka_unit_test(query_answer__cname__followed),
 		cmocka_unit_test(query_answer__cname_to_nowhere__alias_alone),
 		cmocka_unit_test(query_answer__chain_of_17__16_followed),
@@ -878,14 +845,12 @@ main(void)
 		cmocka_unit_test(query_answer__empty_image__servfail),
 		cmocka_unit_test(query_answer__edns_version_1__badvers),
 		cmocka_unit_test(query_answer__edns_flags__as_they_should),
-		cmocka_unit_test(
-		    query_answer__refused_with_edns__extended_error),
+		cmocka_unit_test(query_answer__refused_with_edns__extended_error),
 		cmocka_unit_test(query_answer__size_limits__tc),
 		cmocka_unit_test(query_answer__all_names__within_limit),
 		cmocka_unit_test(query_answer__glue_does_not_fit__tc),
 		cmocka_unit_test(query_answer__glue_of_14_servers__all),
-		cmocka_unit_test(
-		    query_answer__helpful_address_does_not_fit__left_out),
+		cmocka_unit_test(query_answer__helpful_address_does_not_fit__left_out),
 		cmocka_unit_test(query_answer__classes__in_any_and_others),
 		cmocka_unit_test(query_answer__chaos__by_setting),
 		cmocka_unit_test(query_answer__result__for_the_counters),

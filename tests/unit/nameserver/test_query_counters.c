@@ -52,8 +52,8 @@ query_counter_name__all__differ(void **state)
 	for (int i = 0; i < QUERY_COUNTERS; i++) {
 		enum query_counter a = (enum query_counter)i;
 		for (int j = 0; j < i; j++)
-			assert_string_not_equal(query_counter_name(a),
-			    query_counter_name((enum query_counter)j));
+			assert_string_not_equal(
+			    query_counter_name(a), query_counter_name((enum query_counter)j));
 	}
 }
 

@@ -58,8 +58,8 @@ __wrap_aligned_alloc(size_t align, size_t len)
 static void
 query_answer__100000_mixed_queries__no_allocation(void **state)
 {
-	static const unsigned types[] = { TYPE_A, TYPE_NS, TYPE_SOA, TYPE_TXT,
-		TYPE_NAPTR, TYPE_ANY, TYPE_DS, TYPE_MX, TYPE_AXFR, 65535, 0 };
+	static const unsigned types[] = { TYPE_A, TYPE_NS, TYPE_SOA, TYPE_TXT, TYPE_NAPTR, TYPE_ANY,
+		TYPE_DS, TYPE_MX, TYPE_AXFR, 65535, 0 };
 	enum { NAMES = sizeof zone_lines / sizeof zone_lines[0] };
 	enum { TYPES = sizeof types / sizeof types[0] };
 	static struct query_env env;
@@ -75,9 +75,8 @@ query_answer__100000_mixed_queries__no_allocation(void **state)
 	struct image *image = fixture_image(zone_lines, NAMES, &env.apex);
 	for (size_t i = 0; i < NAMES; i++) {
 		char name[300];
-		snprintf(name, sizeof name, "%s%.*s.e164.example.",
-		    i % 3 == 0 ? "7." : "", (int)strcspn(zone_lines[i], " "),
-		    zone_lines[i]);
+		snprintf(name, sizeof name, "%s%.*s.e164.example.", i % 3 == 0 ? "7." : "",
+		    (int)strcspn(zone_lines[i], " "), zone_lines[i]);
 		packet_query(&packets[i], name, types[i % TYPES]);
 		if (i % 2 == 0)
 			packet_opt(&packets[i], 1232, 0, NULL, 0);
@@ -93,10 +92,9 @@ query_answer__100000_mixed_queries__no_allocation(void **state)
 	const struct query_view view = { .version = image_current(image) };
 	for (size_t i = 0; i < QUERIES; i++) {
 		const struct packet *p = &packets[i % NAMES];
-		enum query_transport transport = i % 5 == 0 ? QUERY_TCP :
-							      QUERY_UDP;
-		size_t len = query_answer(&env, &view, transport, p->bytes,
-		    p->len, out, sizeof out, &result);
+		enum query_transport transport = i % 5 == 0 ? QUERY_TCP : QUERY_UDP;
+		size_t len = query_answer(
+		    &env, &view, transport, p->bytes, p->len, out, sizeof out, &result);
 		query_count(&counters, transport, &result, len);
 		answered += len > 0;
 	}
@@ -106,9 +104,8 @@ query_answer__100000_mixed_queries__no_allocation(void **state)
 		counter_read(&counters.counters[QUERY_COUNTER_tcp]),
 	    QUERIES);
 	/* the mix is one: every kind of answer is in it */
-	static const enum query_counter kinds[] = { QUERY_COUNTER_noerror,
-		QUERY_COUNTER_nxdomain, QUERY_COUNTER_formerr,
-		QUERY_COUNTER_refused, QUERY_COUNTER_notauth,
+	static const enum query_counter kinds[] = { QUERY_COUNTER_noerror, QUERY_COUNTER_nxdomain,
+		QUERY_COUNTER_formerr, QUERY_COUNTER_refused, QUERY_COUNTER_notauth,
 		QUERY_COUNTER_truncated };
 	for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++)
 		assert_true(counter_read(&counters.counters[kinds[i]]) > 0);
@@ -119,8 +116,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    query_answer__100000_mixed_queries__no_allocation),
+		cmocka_unit_test(query_answer__100000_mixed_queries__no_allocation),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -39,12 +39,10 @@ put_key(const char *name, enum role role, const char *ocn)
 {
 	struct keyring_key key = { .version = 1, .role = role };
 
-	assert_int_equal(dname_parse(&key.tsig.name, name, strlen(name), NULL),
-	    OK);
+	assert_int_equal(dname_parse(&key.tsig.name, name, strlen(name), NULL), OK);
 	snprintf(key.ocn, sizeof key.ocn, "%s", ocn);
 	key.tsig.algorithm = MAC_SHA256;
-	key.tsig.mac = mac_ops_openssl.prepare(MAC_SHA256, secret,
-	    sizeof secret);
+	key.tsig.mac = mac_ops_openssl.prepare(MAC_SHA256, secret, sizeof secret);
 	keyring_put(keyring, &key);
 }
 
@@ -53,8 +51,7 @@ setup(void **state)
 {
 	(void)state;
 	assert_int_equal(dname_parse(&env.apex, "e164.example.", 13, NULL), OK);
-	env.tsig = (struct tsig_env){ .mac = &mac_ops_openssl,
-		.mac_min = TSIG_MAC_MIN };
+	env.tsig = (struct tsig_env){ .mac = &mac_ops_openssl, .mac_min = TSIG_MAC_MIN };
 	image = fixture_image(lines, sizeof lines / sizeof lines[0], &env.apex);
 	keyring = keyring_create(&mac_ops_openssl, NULL);
 	put_key("a.1510.", ROLE_CARRIER, "1510");
@@ -83,21 +80,17 @@ sign(const char *name, uint64_t time_s)
 	struct writer w = writer_make(p.bytes, sizeof p.bytes);
 
 	w.pos += p.len;
-	assert_int_equal(dname_parse(&client.name, name, strlen(name), NULL),
-	    OK);
-	assert_int_equal(tsig_sign_request(&w, &env.tsig, &client,
-			     &state_of_client, time_s),
-	    OK);
+	assert_int_equal(dname_parse(&client.name, name, strlen(name), NULL), OK);
+	assert_int_equal(tsig_sign_request(&w, &env.tsig, &client, &state_of_client, time_s), OK);
 	p.len = writer_len(&w);
 }
 
 static void
 answer(const struct whois *whois, enum query_transport transport)
 {
-	const struct query_view view = { .version = image_current(image),
-		.keyring = keyring,
-		.now_s = NOW_S,
-		.whois = whois };
+	const struct query_view view = {
+		.version = image_current(image), .keyring = keyring, .now_s = NOW_S, .whois = whois
+	};
 
 	memset(out, 0xaa, sizeof out);
 	out_len = query_answer(&env, &view, transport, p.bytes, p.len, out,
@@ -114,9 +107,7 @@ check_signed(uint64_t now_s)
 	assert_int_equal(message_parse(&m, out, out_len), OK);
 	assert_true(m.tsig > 0);
 	assert_int_equal(tsig_read(&tsig, out, out_len, m.tsig), OK);
-	assert_int_equal(tsig_check_reply(&state_of_client, &env.tsig, &m,
-			     &tsig, now_s),
-	    OK);
+	assert_int_equal(tsig_check_reply(&state_of_client, &env.tsig, &m, &tsig, now_s), OK);
 	return tsig;
 }
 
@@ -240,12 +231,12 @@ query_answer__whois__holder_and_authority(void **state)
 	static const struct {
 		const char *key;
 		uint16_t rcode;
-	} rows[] = { { "a.1510.", RCODE_NOERROR },
-		{ "authority.", RCODE_NOERROR }, { "b.5678.", RCODE_REFUSED } };
+	} rows[] = { { "a.1510.", RCODE_NOERROR }, { "authority.", RCODE_NOERROR },
+		{ "b.5678.", RCODE_REFUSED } };
 	struct arena arena;
-	struct record record = { .type = TYPE_TXT,
-		.ttl = 300,
-		.rdata = { (const uint8_t *)"\tzip=07605", 10 } };
+	struct record record = {
+		.type = TYPE_TXT, .ttl = 300, .rdata = { (const uint8_t *)"\tzip=07605", 10 }
+	};
 	struct whois whois = { .exists = true, .holder = "1510" };
 
 	(void)state;
@@ -256,8 +247,7 @@ query_answer__whois__holder_and_authority(void **state)
 		assert_true(result.wants_whois);
 		assert_int_equal(out_len, 0);
 		assert_int_equal(result.whois_owner.len, 8);
-		assert_memory_equal(result.whois_owner.bytes,
-		    "\1w\0011\0015\0015", 8);
+		assert_memory_equal(result.whois_owner.bytes, "\1w\0011\0015\0015", 8);
 		answer(&whois, QUERY_UDP);
 		assert_false(result.wants_whois);
 		assert_int_equal(result.rcode, rows[i].rcode);
@@ -279,8 +269,7 @@ query_answer__whois_nothing__negative(void **state)
 	ask("a.1510.", "5.5.1.w.e164.example.", TYPE_TXT);
 	answer(&whois, QUERY_UDP);
 	assert_int_equal(result.rcode, RCODE_NOERROR);
-	assert_non_null(strstr(fixture_print(out, out_len),
-	    "NS w.e164.example. 60 SOA "));
+	assert_non_null(strstr(fixture_print(out, out_len), "NS w.e164.example. 60 SOA "));
 	whois.exists = false;
 	answer(&whois, QUERY_TCP);
 	assert_int_equal(result.rcode, RCODE_NXDOMAIN);
@@ -288,8 +277,7 @@ query_answer__whois_nothing__negative(void **state)
 
 /* A transfer query for name, with the client's SOA if type is IXFR. */
 static void
-ask_transfer(const char *key_name, const char *name, unsigned type,
-    enum query_transport transport)
+ask_transfer(const char *key_name, const char *name, unsigned type, enum query_transport transport)
 {
 	struct packet rdata = { .len = 0 };
 
@@ -300,8 +288,7 @@ ask_transfer(const char *key_name, const char *name, unsigned type,
 		packet_u32(&rdata, 77);
 		for (int i = 0; i < 4; i++)
 			packet_u32(&rdata, 0);
-		packet_record(&p, 2, name, TYPE_SOA, CLASS_IN, 0, rdata.bytes,
-		    rdata.len);
+		packet_record(&p, 2, name, TYPE_SOA, CLASS_IN, 0, rdata.bytes, rdata.len);
 	}
 	if (key_name != NULL)
 		sign(key_name, NOW_S);
@@ -327,20 +314,16 @@ query_answer__transfer__by_key(void **state)
 		{ "a.1510.", zone, TYPE_AXFR, QUERY_TCP, RCODE_REFUSED, false },
 		{ "transfer.", zone, TYPE_AXFR, QUERY_TCP, 0, true },
 		{ "authority.", zone, TYPE_IXFR, QUERY_TCP, 0, true },
-		{ "transfer.", zone, TYPE_AXFR, QUERY_UDP, RCODE_FORMERR,
-		    false },
-		{ "transfer.", "w.e164.example.", TYPE_AXFR, QUERY_TCP,
-		    RCODE_NOTAUTH, false },
-		{ "transfer.", "example.", TYPE_AXFR, QUERY_TCP, RCODE_NOTAUTH,
-		    false },
+		{ "transfer.", zone, TYPE_AXFR, QUERY_UDP, RCODE_FORMERR, false },
+		{ "transfer.", "w.e164.example.", TYPE_AXFR, QUERY_TCP, RCODE_NOTAUTH, false },
+		{ "transfer.", "example.", TYPE_AXFR, QUERY_TCP, RCODE_NOTAUTH, false },
 		{ NULL, zone, TYPE_IXFR, QUERY_UDP, RCODE_REFUSED, false },
 		{ "a.1510.", own, TYPE_AXFR, QUERY_TCP, RCODE_REFUSED, false },
 	};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		ask_transfer(rows[i].key, rows[i].name, rows[i].type,
-		    rows[i].transport);
+		ask_transfer(rows[i].key, rows[i].name, rows[i].type, rows[i].transport);
 		assert_int_equal(result.wants_transfer, rows[i].is_transfer);
 		assert_int_equal(result.rcode, rows[i].rcode);
 		assert_int_equal(out_len == 0, rows[i].is_transfer);
@@ -356,8 +339,7 @@ query_answer__ixfr_over_udp__soa(void **state)
 	(void)state;
 	ask_transfer("transfer.", "e164.example.", TYPE_IXFR, QUERY_UDP);
 	check_signed(NOW_S);
-	assert_non_null(strstr(fixture_print(out, out_len),
-	    "AN e164.example. 3600 SOA "));
+	assert_non_null(strstr(fixture_print(out, out_len), "AN e164.example. 3600 SOA "));
 	assert_int_equal(out[7], 1);
 }
 
@@ -369,8 +351,7 @@ query_answer__ixfr_without_soa__formerr(void **state)
 	ask("transfer.", "e164.example.", TYPE_IXFR);
 	assert_int_equal(result.rcode, RCODE_FORMERR);
 	packet_query(&p, "e164.example.", TYPE_IXFR);
-	packet_record(&p, 2, "e164.example.", TYPE_SOA, CLASS_IN, 0, "short",
-	    5);
+	packet_record(&p, 2, "e164.example.", TYPE_SOA, CLASS_IN, 0, "short", 5);
 	sign("transfer.", NOW_S);
 	answer(NULL, QUERY_TCP);
 	assert_int_equal(result.rcode, RCODE_FORMERR);

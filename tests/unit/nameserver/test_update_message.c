@@ -109,8 +109,7 @@ update_read__zone_not_ours__notauth(void **state)
 		begin("e164.example.", TYPE_SOA, classes[i]);
 		assert_refused(ERROR_CODE_NOT_OUR_ZONE);
 	}
-	assert_int_equal(error_code_rcode(ERROR_CODE_NOT_OUR_ZONE),
-	    RCODE_NOTAUTH);
+	assert_int_equal(error_code_rcode(ERROR_CODE_NOT_OUR_ZONE), RCODE_NOTAUTH);
 }
 
 /* The zone and the whois zone are accepted, in any case; also without
@@ -118,8 +117,8 @@ update_read__zone_not_ours__notauth(void **state)
 static void
 update_read__our_zones__accepted(void **state)
 {
-	static const char *const zones[] = { "e164.example.", "E164.Example.",
-		"w.e164.example.", "W.E164.EXAMPLE." };
+	static const char *const zones[] = { "e164.example.", "E164.Example.", "w.e164.example.",
+		"W.E164.EXAMPLE." };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof zones / sizeof zones[0]; i++) {
@@ -138,16 +137,13 @@ update_read__name_outside__notzone(void **state)
 	(void)state;
 	for (unsigned section = PREREQ; section <= CHANGE; section++) {
 		begin_plain();
-		packet_record(&packet, section, "1.example.", TYPE_TXT,
-		    CLASS_ANY, 0, NULL, 0);
+		packet_record(&packet, section, "1.example.", TYPE_TXT, CLASS_ANY, 0, NULL, 0);
 		assert_refused(ERROR_CODE_OUTSIDE_ZONE);
 		begin("w.e164.example.", TYPE_SOA, CLASS_IN);
-		packet_record(&packet, section, "1.e164.example.", TYPE_TXT,
-		    CLASS_ANY, 0, NULL, 0);
+		packet_record(&packet, section, "1.e164.example.", TYPE_TXT, CLASS_ANY, 0, NULL, 0);
 		assert_refused(ERROR_CODE_OUTSIDE_ZONE);
 	}
-	assert_int_equal(error_code_rcode(ERROR_CODE_OUTSIDE_ZONE),
-	    RCODE_NOTZONE);
+	assert_int_equal(error_code_rcode(ERROR_CODE_OUTSIDE_ZONE), RCODE_NOTZONE);
 }
 
 /* Zone Z accepts the names below w too; owners are in lower case. */
@@ -156,12 +152,9 @@ update_read__names__owners_in_lower_case(void **state)
 {
 	(void)state;
 	begin_plain();
-	packet_record(&packet, PREREQ, "e164.example.", TYPE_ANY, CLASS_ANY, 0,
-	    NULL, 0);
-	packet_record(&packet, CHANGE, "HoSt.E164.example.", TYPE_TXT, CLASS_IN,
-	    60, "\1x", 2);
-	packet_record(&packet, CHANGE, "2.1.w.e164.example.", TYPE_TXT,
-	    CLASS_IN, 60, "\1x", 2);
+	packet_record(&packet, PREREQ, "e164.example.", TYPE_ANY, CLASS_ANY, 0, NULL, 0);
+	packet_record(&packet, CHANGE, "HoSt.E164.example.", TYPE_TXT, CLASS_IN, 60, "\1x", 2);
+	packet_record(&packet, CHANGE, "2.1.w.e164.example.", TYPE_TXT, CLASS_IN, 60, "\1x", 2);
 	assert_int_equal(read_packet(), OK);
 	assert_int_equal(request.n_prereqs, 1);
 	assert_int_equal(request.n_changes, 2);
@@ -176,16 +169,11 @@ update_read__records__in_order_and_whole(void **state)
 {
 	(void)state;
 	begin_plain();
-	packet_record(&packet, PREREQ, "a.e164.example.", TYPE_TXT, CLASS_IN, 0,
-	    "\1p", 2);
-	packet_record(&packet, PREREQ, "a.e164.example.", TYPE_A, CLASS_NONE, 0,
-	    NULL, 0);
-	packet_record(&packet, CHANGE, "a.e164.example.", TYPE_A, CLASS_IN, 300,
-	    "\300\0\2\1", 4);
-	packet_record(&packet, CHANGE, "b.e164.example.", TYPE_ANY, CLASS_ANY,
-	    0, NULL, 0);
-	packet_record(&packet, CHANGE, "b.e164.example.", TYPE_TXT, CLASS_NONE,
-	    0, "\1q", 2);
+	packet_record(&packet, PREREQ, "a.e164.example.", TYPE_TXT, CLASS_IN, 0, "\1p", 2);
+	packet_record(&packet, PREREQ, "a.e164.example.", TYPE_A, CLASS_NONE, 0, NULL, 0);
+	packet_record(&packet, CHANGE, "a.e164.example.", TYPE_A, CLASS_IN, 300, "\300\0\2\1", 4);
+	packet_record(&packet, CHANGE, "b.e164.example.", TYPE_ANY, CLASS_ANY, 0, NULL, 0);
+	packet_record(&packet, CHANGE, "b.e164.example.", TYPE_TXT, CLASS_NONE, 0, "\1q", 2);
 	assert_int_equal(read_packet(), OK);
 	assert_int_equal(request.n_prereqs, 2);
 	assert_int_equal(request.n_changes, 3);
@@ -198,8 +186,7 @@ update_read__records__in_order_and_whole(void **state)
 	assert_int_equal(request.changes[2].rclass, CLASS_NONE);
 	assert_memory_equal(request.changes[2].rdata.data, "\1q", 2);
 	/* a name that comes again in a row is kept once */
-	assert_ptr_equal(request.changes[1].owner.data,
-	    request.changes[2].owner.data);
+	assert_ptr_equal(request.changes[1].owner.data, request.changes[2].owner.data);
 }
 
 /* RFC 3597 4: compressed names in rdata are written out. */
@@ -211,8 +198,8 @@ update_read__compressed_rdata__expanded(void **state)
 
 	(void)state;
 	begin_plain();
-	packet_record(&packet, CHANGE, "a.e164.example.", TYPE_MX, CLASS_IN, 60,
-	    rdata, sizeof rdata);
+	packet_record(
+	    &packet, CHANGE, "a.e164.example.", TYPE_MX, CLASS_IN, 60, rdata, sizeof rdata);
 	assert_int_equal(read_packet(), OK);
 	assert_int_equal(request.changes[0].rdata.len, sizeof whole);
 	assert_memory_equal(request.changes[0].rdata.data, whole, sizeof whole);
@@ -266,8 +253,8 @@ update_read__form__formerr(void **state)
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const struct form *row = &rows[i];
 		begin_plain();
-		packet_record(&packet, row->section, "a.e164.example.",
-		    row->type, row->class_, row->ttl, row->rdata, row->len);
+		packet_record(&packet, row->section, "a.e164.example.", row->type, row->class_,
+		    row->ttl, row->rdata, row->len);
 		assert_refused(ERROR_CODE_FORMAT);
 	}
 }
@@ -277,18 +264,16 @@ update_read__form__formerr(void **state)
 static void
 update_read__pseudo_name_not_text__refused(void **state)
 {
-	static const char *const names[] = { "_pin.2.1.e164.example.",
-		"_has.2.1.e164.example.", "_code.2.1.e164.example." };
+	static const char *const names[] = { "_pin.2.1.e164.example.", "_has.2.1.e164.example.",
+		"_code.2.1.e164.example." };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		begin_plain();
-		packet_record(&packet, CHANGE, names[i], 65282, CLASS_IN, 0,
-		    "x", 1);
+		packet_record(&packet, CHANGE, names[i], 65282, CLASS_IN, 0, "x", 1);
 		assert_refused(ERROR_CODE_RESERVED_NAME);
 		begin_plain();
-		packet_record(&packet, CHANGE, names[i], TYPE_TXT, CLASS_IN, 0,
-		    "\1x", 2);
+		packet_record(&packet, CHANGE, names[i], TYPE_TXT, CLASS_IN, 0, "\1x", 2);
 		assert_int_equal(read_packet(), OK);
 	}
 }
@@ -304,8 +289,7 @@ update_read__expands_without_end__refused(void **state)
 	(void)state;
 	memset(label, 'x', 63);
 	label[63] = '\0';
-	snprintf(name, sizeof name, "%s.%s.%.63s.%.40s.e164.example.", label,
-	    label, label, label);
+	snprintf(name, sizeof name, "%s.%s.%.63s.%.40s.e164.example.", label, label, label, label);
 	begin_plain();
 	size_t at = packet.len;
 	packet_record(&packet, CHANGE, name, TYPE_TXT, CLASS_ANY, 0, NULL, 0);
@@ -330,8 +314,8 @@ static void
 update_reply__refused__reason_for_edns(void **state)
 {
 	static const char text[] = "not the holder";
-	static const struct update_answer refused = { RCODE_REFUSED,
-		ERROR_CODE_NOT_HOLDER, text, NULL };
+	static const struct update_answer refused = { RCODE_REFUSED, ERROR_CODE_NOT_HOLDER, text,
+		NULL };
 	static const struct update_answer done = { .text = "" };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message m;
@@ -351,8 +335,7 @@ update_reply__refused__reason_for_edns(void **state)
 	packet_opt(&packet, 1232, 0, NULL, 0);
 	assert_int_equal(message_parse(&m, packet.bytes, packet.len), OK);
 	size_t len = update_reply(&m, &refused, out, sizeof out, 100);
-	assert_int_equal(len,
-	    plain + EDNS_LEN + EDNS_ERROR_LEN + sizeof text - 1);
+	assert_int_equal(len, plain + EDNS_LEN + EDNS_ERROR_LEN + sizeof text - 1);
 	assert_memory_equal(out + len - sizeof text + 1, text, sizeof text - 1);
 	assert_int_equal(out[len - sizeof text], EDNS_ERROR_PROHIBITED);
 	len = update_reply(&m, &done, out, sizeof out, 100);
@@ -365,8 +348,7 @@ static void
 update_reply__small_client__text_truncated(void **state)
 {
 	char text[600];
-	const struct update_answer answer = { RCODE_SERVFAIL,
-		ERROR_CODE_NOT_DECIDED, text, NULL };
+	const struct update_answer answer = { RCODE_SERVFAIL, ERROR_CODE_NOT_DECIDED, text, NULL };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message m;
 

@@ -11,23 +11,23 @@
 
 #include <string.h>
 
-#define N                                                                      \
-	BLOB("\1"                                                              \
-	     "1\1"                                                             \
-	     "2\1"                                                             \
+#define N                                                                                          \
+	BLOB("\1"                                                                                  \
+	     "1\1"                                                                                 \
+	     "2\1"                                                                                 \
 	     "3")
-#define PIN_N                                                                  \
-	BLOB("\1"                                                              \
-	     "1\1"                                                             \
-	     "2\1"                                                             \
+#define PIN_N                                                                                      \
+	BLOB("\1"                                                                                  \
+	     "1\1"                                                                                 \
+	     "2\1"                                                                                 \
 	     "3\4_pin")
-#define CODE_N                                                                 \
-	BLOB("\1"                                                              \
-	     "1\1"                                                             \
-	     "2\1"                                                             \
+#define CODE_N                                                                                     \
+	BLOB("\1"                                                                                  \
+	     "1\1"                                                                                 \
+	     "2\1"                                                                                 \
 	     "3\5_code")
-#define KEY_NAME                                                               \
-	BLOB("\4_ocn\4"                                                        \
+#define KEY_NAME                                                                                   \
+	BLOB("\4_ocn\4"                                                                            \
 	     "1510\4_key\1x")
 
 static struct arena arena;
@@ -60,15 +60,13 @@ update_extract_pins__none__untouched(void **state)
 		{ PIN_N, TYPE_TXT, CLASS_NONE, 0, BLOB("") },
 		{ PIN_N, TYPE_TXT, CLASS_ANY, 0, BLOB("") },
 	};
-	struct request request = { .prereqs = rrs,
-		.n_prereqs = 3,
-		.changes = rrs + 2,
-		.n_changes = 1 };
+	struct request request = {
+		.prereqs = rrs, .n_prereqs = 3, .changes = rrs + 2, .n_changes = 1
+	};
 	struct update_pins *pins = NULL;
 
 	(void)state;
-	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
-	    OK);
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), OK);
 	assert_null(pins);
 	assert_ptr_equal(request.prereqs, rrs);
 	assert_int_equal(request.n_pin_results, 0);
@@ -92,14 +90,11 @@ update_extract_pins__prerequisite__becomes_result(void **state)
 			 "493\3"
 			 "821") },
 	};
-	struct request request = {
-		.actor.role = ROLE_CARRIER, .prereqs = rrs, .n_prereqs = 4
-	};
+	struct request request = { .actor.role = ROLE_CARRIER, .prereqs = rrs, .n_prereqs = 4 };
 	struct update_pins *pins = NULL;
 
 	(void)state;
-	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
-	    OK);
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), OK);
 	assert_int_equal(request.n_prereqs, 1);
 	assert_int_equal(request.prereqs[0].type, TYPE_ANY);
 	assert_int_equal(request.n_pin_results, 3);
@@ -112,9 +107,7 @@ update_extract_pins__prerequisite__becomes_result(void **state)
 	/* without a key it is too short: anybody could guess it */
 	struct request of_subscriber = { .prereqs = rrs, .n_prereqs = 1 };
 	struct update_pins *short_ones = NULL;
-	assert_int_equal(update_extract_pins(&arena, &of_subscriber,
-			     &short_ones, &refusal),
-	    OK);
+	assert_int_equal(update_extract_pins(&arena, &of_subscriber, &short_ones, &refusal), OK);
 	assert_int_equal(short_ones->pins[0].pin.len, 0);
 	assert_int_equal(pins->pins[1].pin.len, 0);
 	assert_int_equal(pins->pins[2].pin.len, 0);
@@ -137,8 +130,7 @@ update_extract_pins__change__becomes_record(void **state)
 	struct update_pins *pins = NULL;
 
 	(void)state;
-	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
-	    OK);
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), OK);
 	assert_int_equal(request.n_changes, 3);
 	assert_int_equal(request.changes[0].type, TYPE_TXT);
 	assert_int_equal(request.changes[1].type, TYPE_PIN_RECORD);
@@ -172,15 +164,13 @@ update_extract_pins__port_code__with_its_ocn(void **state)
 		.n_prereqs = 1,
 		.changes = rrs + 1,
 		.n_changes = 1 };
-	struct request both = { .prereqs = rrs,
-		.n_prereqs = 1,
-		.changes = rrs + 2,
-		.n_changes = 1 };
+	struct request both = {
+		.prereqs = rrs, .n_prereqs = 1, .changes = rrs + 2, .n_changes = 1
+	};
 	struct update_pins *pins = NULL;
 
 	(void)state;
-	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
-	    OK);
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), OK);
 	assert_int_equal(pins->n, 2);
 	assert_false(pins->is_private);
 	assert_int_equal(request.n_prereqs, 0);
@@ -191,17 +181,14 @@ update_extract_pins__port_code__with_its_ocn(void **state)
 	assert_int_equal(request.changes[0].ttl, 3600);
 	for (size_t i = 0; i < 2; i++) {
 		assert_int_equal(pins->pins[i].class.kind, NAME_CODE);
-		assert_true(blob_equal(pins->pins[i].pin,
-		    BLOB("0123456789ABCDEF")));
+		assert_true(blob_equal(pins->pins[i].pin, BLOB("0123456789ABCDEF")));
 	}
 	assert_string_equal(pins->pins[0].class.ocn, "5678");
 	assert_string_equal(pins->pins[1].class.ocn, "9ABC");
-	assert_int_equal(update_extract_pins(&arena, &both, &pins, &refusal),
-	    OK);
+	assert_int_equal(update_extract_pins(&arena, &both, &pins, &refusal), OK);
 	assert_true(pins->is_private);
 	request.changes = rrs; /* without an OCN */
-	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
-	    ERR_REFUSED);
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), ERR_REFUSED);
 	assert_int_equal(refusal.error_code, ERROR_CODE_PIN_INVALID);
 	assert_non_null(strstr(refusal.reason.text, "OCN:"));
 }
@@ -220,29 +207,25 @@ update_extract_pins__bad_ones__refused(void **state)
 		rrs[i] = (struct request_rr){ PIN_N, TYPE_TXT, CLASS_IN, 0,
 			BLOB("\5"
 			     "49382") };
-	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
-	    ERR_REFUSED);
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), ERR_REFUSED);
 	assert_int_equal(refusal.error_code, ERROR_CODE_PIN_INVALID);
 	assert_non_null(strstr(refusal.reason.text, "+123: "));
 	request.changes = rrs;
 	rrs[0] = (struct request_rr){ PIN_N, TYPE_TXT, CLASS_NONE, 0,
 		BLOB("\6"
 		     "493821") };
-	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
-	    ERR_REFUSED);
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), ERR_REFUSED);
 	assert_int_equal(refusal.error_code, ERROR_CODE_PIN_INVALID);
 	/* a PIN that is repeated for the next number would count once */
 	for (size_t i = 2; i < 17; i += 2)
 		rrs[i].rdata = rrs[0].rdata;
 	request = (struct request){ .prereqs = rrs + 1, .n_prereqs = 16 };
 	request.actor.role = ROLE_CARRIER;
-	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
-	    OK);
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), OK);
 	rrs[0].rclass = CLASS_IN;
 	request = (struct request){ .prereqs = rrs, .n_prereqs = 17 };
 	request.actor.role = ROLE_CARRIER;
-	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal),
-	    ERR_REFUSED);
+	assert_int_equal(update_extract_pins(&arena, &request, &pins, &refusal), ERR_REFUSED);
 	assert_int_equal(refusal.error_code, ERROR_CODE_LIMIT);
 }
 

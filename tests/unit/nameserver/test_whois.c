@@ -67,12 +67,11 @@ fake_get(void *arg, struct blob owner, struct arena *space, struct node *out)
 		memcpy(rdata + 1, lines[i].text, rdata[0]);
 		if (i == 0) /* another holder for each move to come */
 			rdata[rdata[0]] = (uint8_t)('0' + n_moves);
-		struct record record = { .type = TYPE_TXT,
-			.ttl = 300,
-			.rdata = { rdata, rdata[0] + 1u } };
-		return rrsets_build(space,
-		    lines[i].is_derived ? &out->inherited : &out->rrsets,
-		    &record, 1);
+		struct record record = {
+			.type = TYPE_TXT, .ttl = 300, .rdata = { rdata, rdata[0] + 1u }
+		};
+		return rrsets_build(
+		    space, lines[i].is_derived ? &out->inherited : &out->rrsets, &record, 1);
 	}
 	return OK;
 }
@@ -89,8 +88,7 @@ fake_exists(void *arg, struct blob owner, bool *out)
 	return OK;
 }
 
-static const struct whois_source source = { .get = fake_get,
-	.exists = fake_exists };
+static const struct whois_source source = { .get = fake_get, .exists = fake_exists };
 
 static struct whois
 find(const char *name)
@@ -98,17 +96,14 @@ find(const char *name)
 	struct owner owner = owner_of(name);
 	struct whois whois;
 
-	assert_int_equal(whois_find(&whois, &arena, &source,
-			     owner_blob(&owner)),
-	    OK);
+	assert_int_equal(whois_find(&whois, &arena, &source, owner_blob(&owner)), OK);
 	return whois;
 }
 
 static bool
 has_text(const struct whois *whois, const char *text)
 {
-	return memmem(whois->rrsets.data, whois->rrsets.len, text,
-		   strlen(text)) != NULL;
+	return memmem(whois->rrsets.data, whois->rrsets.len, text, strlen(text)) != NULL;
 }
 
 static void
@@ -177,9 +172,7 @@ whois_find__changes_hands__one_moment(void **state)
 	whois = find("w 1 5 5");
 	assert_string_equal(whois.holder, "1510");
 	n_moves = 9;
-	assert_int_equal(whois_find(&whois, &arena, &source,
-			     owner_blob(&owner)),
-	    ERR_BUSY);
+	assert_int_equal(whois_find(&whois, &arena, &source, owner_blob(&owner)), ERR_BUSY);
 	n_moves = 0;
 }
 
@@ -223,8 +216,7 @@ whois_may_read__roles__holder_and_authority(void **state)
 		struct keyring_key key = { .role = rows[i].role };
 		struct whois whois = { .exists = true };
 		snprintf(key.ocn, sizeof key.ocn, "%s", rows[i].ocn);
-		snprintf(whois.holder, sizeof whois.holder, "%s",
-		    rows[i].holder);
+		snprintf(whois.holder, sizeof whois.holder, "%s", rows[i].holder);
 		assert_int_equal(whois_may_read(&key, &whois), rows[i].may);
 	}
 }

@@ -5,8 +5,8 @@
 #define UNIT_NAMESERVER_ZONE_LINES_H
 
 /* 100 bytes of text. */
-#define TEXT_100                                                               \
-	"0123456789012345678901234567890123456789012345678901234567890"        \
+#define TEXT_100                                                                                   \
+	"0123456789012345678901234567890123456789012345678901234567890"                            \
 	"123456789012345678901234567890123456789"
 
 static const char *const zone_lines[] = {
@@ -17,14 +17,12 @@ static const char *const zone_lines[] = {
 	"ns1 300 AAAA 2001:db8::1",
 	"w 3600 NS ns1",
 	/* numbers: +155 is one, below +19 is a block with +1977 in it */
-	"5.5.1 300 NAPTR 100 10 \"u\" \"E2U+sip\" \"!^.*$!sip:155@a.example!\" "
-	".",
+	"5.5.1 300 NAPTR 100 10 \"u\" \"E2U+sip\" \"!^.*$!sip:155@a.example!\" .",
 	"5.5.1 300 NAPTR 100 20 \"u\" \"E2U+tel\" \"!^.*$!tel:+155!\" .",
 	"5.5.1 600 TXT \"ocn=1510\"",
 	"5.5.1 600 TXT \"cnam=ACME\"",
 	"*.9.1 300 TXT \"ocn=2000\"",
-	"*.9.1 300 NAPTR 100 10 \"u\" \"E2U+sip\" "
-	"\"!^.*$!sip:block@b.example!\" .",
+	"*.9.1 300 NAPTR 100 10 \"u\" \"E2U+sip\" \"!^.*$!sip:block@b.example!\" .",
 	"7.7.9.1 300 TXT \"ocn=3000\"",
 	"1510._ocn 3600 TXT \"name=Carrier\"",
 	"a.ent 300 TXT \"below\"",

@@ -208,15 +208,12 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    clients_enter__per_address__refused_for_that_one),
-		cmocka_unit_test(
-		    clients_enter__slots_for_known__unknown_refused),
+		cmocka_unit_test(clients_enter__per_address__refused_for_that_one),
+		cmocka_unit_test(clients_enter__slots_for_known__unknown_refused),
 		cmocka_unit_test(clients_enter__all__full),
 		cmocka_unit_test(client_key_of__addresses__networks),
 		cmocka_unit_test(clients_leave__any_order__counts_right),
-		cmocka_unit_test(
-		    clients_enter__many_networks_of_a_customer__refused),
+		cmocka_unit_test(clients_enter__many_networks_of_a_customer__refused),
 		cmocka_unit_test(pool_get__limit__null_until_put_back),
 	};
 

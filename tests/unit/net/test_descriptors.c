@@ -48,11 +48,9 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    descriptors_for_clients__soft_limit_low__raised),
+		cmocka_unit_test(descriptors_for_clients__soft_limit_low__raised),
 		/* last, as a hard limit cannot be raised again */
-		cmocka_unit_test(
-		    descriptors_for_clients__hard_limit_low__fewer),
+		cmocka_unit_test(descriptors_for_clients__hard_limit_low__fewer),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -22,8 +22,8 @@ static struct conn *conn;
 
 /* 'B' detaches the connection; 'D' defers the answer; others are echoed. */
 static size_t
-answer(void *arg, const struct net_origin *origin, const uint8_t *in,
-    size_t len, uint8_t *out, size_t cap)
+answer(void *arg, const struct net_origin *origin, const uint8_t *in, size_t len, uint8_t *out,
+    size_t cap)
 {
 	(void)arg;
 	(void)cap;
@@ -50,10 +50,9 @@ batch(void *arg)
 static const struct net_service service = {
 	.batch_begin = batch, .batch_end = batch, .answer = answer
 };
-static const struct net_limits limits = { .tcp_clients = 10,
-	.tcp_idle_ms = 1000,
-	.tcp_message_ms = 500,
-	.tcp_write_ms = 300 };
+static const struct net_limits limits = {
+	.tcp_clients = 10, .tcp_idle_ms = 1000, .tcp_message_ms = 500, .tcp_write_ms = 300
+};
 
 static int
 setup(void **state)
@@ -63,9 +62,7 @@ setup(void **state)
 
 	(void)state;
 	detached = other = NULL;
-	assert_int_equal(tcp_init(&tcp, &service, &tickets, &limits, NULL,
-			     &counters),
-	    OK);
+	assert_int_equal(tcp_init(&tcp, &service, &tickets, &limits, NULL, &counters), OK);
 	assert_int_equal(tickets_init(&tickets, NULL), OK);
 	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, fds), 0);
 	for (int i = 0; i < 2; i++)

@@ -43,8 +43,8 @@ nothing(void *arg)
 }
 
 static size_t
-answer(void *arg, const struct net_origin *origin, const uint8_t *in,
-    size_t len, uint8_t *out, size_t cap)
+answer(void *arg, const struct net_origin *origin, const uint8_t *in, size_t len, uint8_t *out,
+    size_t cap)
 {
 	(void)arg;
 	if (len > cap || len == 0)
@@ -96,8 +96,7 @@ __wrap_event_add(struct event *event, const struct timeval *timeout)
 	int type = 0;
 	socklen_t len = sizeof type;
 
-	if (getsockopt(event_get_fd(event), SOL_SOCKET, SO_TYPE, &type, &len) ==
-		0 &&
+	if (getsockopt(event_get_fd(event), SOL_SOCKET, SO_TYPE, &type, &len) == 0 &&
 	    type == SOCK_DGRAM && atomic_exchange(&has_no_memory, false))
 		return -1;
 	return __real_event_add(event, timeout);
@@ -107,8 +106,7 @@ static bool
 can_bind(const struct net_address *address, int type)
 {
 	int fd = socket(address->storage.ss_family, type, 0);
-	bool can = bind(fd, (const struct sockaddr *)&address->storage,
-		       address->len) == 0;
+	bool can = bind(fd, (const struct sockaddr *)&address->storage, address->len) == 0;
 
 	close(fd);
 	return can;
@@ -125,14 +123,10 @@ free_address(const char *host)
 
 	do {
 		uint16_t random = 0;
-		assert_int_equal(getrandom(&random, sizeof random, 0),
-		    sizeof random);
-		snprintf(text, sizeof text, "%s@%u", host,
-		    10000u + random % 20000u);
-		assert_int_equal(net_address_parse(&address, text, &reason),
-		    OK);
-	} while (!can_bind(&address, SOCK_STREAM) ||
-	    !can_bind(&address, SOCK_DGRAM));
+		assert_int_equal(getrandom(&random, sizeof random, 0), sizeof random);
+		snprintf(text, sizeof text, "%s@%u", host, 10000u + random % 20000u);
+		assert_int_equal(net_address_parse(&address, text, &reason), OK);
+	} while (!can_bind(&address, SOCK_STREAM) || !can_bind(&address, SOCK_DGRAM));
 	return address;
 }
 
@@ -142,9 +136,7 @@ start(const struct net_address *address, unsigned threads)
 	struct net *net = NULL;
 	struct reason reason = { "" };
 
-	assert_int_equal(net_start(&net, address, 1, threads, &service,
-			     &defaults, &reason),
-	    OK);
+	assert_int_equal(net_start(&net, address, 1, threads, &service, &defaults, &reason), OK);
 	return net;
 }
 
@@ -156,9 +148,7 @@ dial(const struct net_address *address, int type)
 	int fd = socket(address->storage.ss_family, type, 0);
 	assert_true(fd >= 0);
 	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-	assert_int_equal(connect(fd, (const struct sockaddr *)&address->storage,
-			     address->len),
-	    0);
+	assert_int_equal(connect(fd, (const struct sockaddr *)&address->storage, address->len), 0);
 	return fd;
 }
 
@@ -186,8 +176,7 @@ crowd_send(struct crowd *crowd, const struct net_address *address)
 		for (int n = 0; n < QUERIES; n++) {
 			assert_int_equal(send(crowd->udp[i], "u", 1, 0), 1);
 			assert_int_equal(send(crowd->tcp[i], "\0\1t", 3, 0), 3);
-			assert_int_equal(send(crowd->late[i], "\0\1l", 3, 0),
-			    3);
+			assert_int_equal(send(crowd->late[i], "\0\1l", 3, 0), 3);
 		}
 	}
 }
@@ -206,18 +195,14 @@ crowd_read(struct crowd *crowd, bool is_end)
 			assert_int_equal(recv(crowd->udp[i], got, 1, 0), 1);
 		close(crowd->udp[i]);
 		for (int n = 0; n < 2; n++) {
-			assert_int_equal(recv(conns[n], got,
-					     (size_t)3 * QUERIES, MSG_WAITALL),
-			    3 * QUERIES);
+			assert_int_equal(
+			    recv(conns[n], got, (size_t)3 * QUERIES, MSG_WAITALL), 3 * QUERIES);
 			if (is_end)
 				assert_int_equal(recv(conns[n], got, 1, 0), 0);
 			else
-				assert_int_equal(send(conns[n], "\0\1t", 3, 0),
-				    3);
+				assert_int_equal(send(conns[n], "\0\1t", 3, 0), 3);
 			if (!is_end)
-				assert_int_equal(recv(conns[n], got, 3,
-						     MSG_WAITALL),
-				    3);
+				assert_int_equal(recv(conns[n], got, 3, MSG_WAITALL), 3);
 			close(conns[n]);
 		}
 	}
@@ -284,8 +269,8 @@ change(void *arg)
 {
 	struct change_order *order = arg;
 
-	order->status = net_change(order->net, order->addresses, order->n,
-	    &defaults, &order->reason);
+	order->status =
+	    net_change(order->net, order->addresses, order->n, &defaults, &order->reason);
 	return NULL;
 }
 
@@ -334,8 +319,7 @@ net_change__other_address__nothing_lost(void **state)
 static void
 net_change__one_more__both_answer(void **state)
 {
-	struct net_address both[2] = { free_address("127.0.0.1"),
-		free_address("::1") };
+	struct net_address both[2] = { free_address("127.0.0.1"), free_address("::1") };
 	struct net *net = start(&both[0], 3);
 	struct reason reason;
 	uint8_t got[1];
@@ -360,19 +344,16 @@ static void
 net_change__address_in_use__as_it_was(void **state)
 {
 	struct net_address good = free_address("127.0.0.1");
-	struct net_address wanted[3] = { free_address("127.0.0.1"),
-		free_address("127.0.0.1"), good };
+	struct net_address wanted[3] = { free_address("127.0.0.1"), free_address("127.0.0.1"),
+		good };
 	struct net *net = start(&good, 2);
 	struct reason reason = { "" };
 	uint8_t got[1];
 
 	(void)state;
 	int other = socket(AF_INET, SOCK_DGRAM, 0);
-	assert_int_equal(bind(other, (struct sockaddr *)&wanted[1].storage,
-			     wanted[1].len),
-	    0);
-	assert_int_equal(net_change(net, wanted, 3, &defaults, &reason),
-	    ERR_EXISTS);
+	assert_int_equal(bind(other, (struct sockaddr *)&wanted[1].storage, wanted[1].len), 0);
+	assert_int_equal(net_change(net, wanted, 3, &defaults, &reason), ERR_EXISTS);
 	assert_non_null(strstr(reason.text, "cannot listen on 127.0.0.1:"));
 	int fd = dial(&good, SOCK_DGRAM);
 	assert_int_equal(send(fd, "x", 1, 0), 1);
@@ -380,9 +361,7 @@ net_change__address_in_use__as_it_was(void **state)
 	close(fd);
 	/* the first was opened and is free again */
 	int again = socket(AF_INET, SOCK_DGRAM, 0);
-	assert_int_equal(bind(again, (struct sockaddr *)&wanted[0].storage,
-			     wanted[0].len),
-	    0);
+	assert_int_equal(bind(again, (struct sockaddr *)&wanted[0].storage, wanted[0].len), 0);
 	close(again);
 	close(other);
 	net_stop(net);
@@ -438,14 +417,11 @@ net_change__all_addresses_and_back__answered(void **state)
 	struct reason reason;
 
 	(void)state;
-	((struct sockaddr_in *)&all.storage)
-	    ->sin_addr.s_addr = htonl(INADDR_ANY);
+	((struct sockaddr_in *)&all.storage)->sin_addr.s_addr = htonl(INADDR_ANY);
 	for (unsigned i = 0; i < 3; i++) {
-		assert_int_equal(net_change(net, &all, 1, &defaults, &reason),
-		    OK);
+		assert_int_equal(net_change(net, &all, 1, &defaults, &reason), OK);
 		ask(&one);
-		assert_int_equal(net_change(net, &one, 1, &defaults, &reason),
-		    OK);
+		assert_int_equal(net_change(net, &one, 1, &defaults, &reason), OK);
 		ask(&one);
 	}
 	net_stop(net);
@@ -514,9 +490,7 @@ thread_destroy__never_started__client_dropped(void **state)
 	assert_int_equal(thread_create(&thread, &config, &reason), OK);
 	assert_int_equal(thread_listen(thread, &address, &reason), OK);
 	int fd = socket(AF_INET, SOCK_STREAM, 0);
-	assert_int_equal(connect(fd, (struct sockaddr *)&address.storage,
-			     address.len),
-	    0);
+	assert_int_equal(connect(fd, (struct sockaddr *)&address.storage, address.len), 0);
 	thread_destroy(thread);
 	assert_int_equal(clients_open(clients), 0);
 	close(fd);
@@ -533,10 +507,8 @@ main(void)
 		cmocka_unit_test(net_change__one_more__both_answer),
 		cmocka_unit_test(net_change__address_in_use__as_it_was),
 		cmocka_unit_test(net_change__all_addresses_and_back__answered),
-		cmocka_unit_test(
-		    net_change__thread_without_memory__changed_and_said),
-		cmocka_unit_test(
-		    net_change__back_while_one_is_detached__answered),
+		cmocka_unit_test(net_change__thread_without_memory__changed_and_said),
+		cmocka_unit_test(net_change__back_while_one_is_detached__answered),
 		cmocka_unit_test(clients_limit__smaller_and_larger__counted_on),
 		cmocka_unit_test(thread_destroy__never_started__client_dropped),
 	};

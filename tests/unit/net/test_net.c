@@ -89,8 +89,7 @@ wake(void *arg)
 
 /* 'D': given back at once; 'H': kept until 'R' comes, or the end. */
 static size_t
-defer(struct seen *s, const struct net_origin *origin, const uint8_t *in,
-    size_t len, uint8_t *out)
+defer(struct seen *s, const struct net_origin *origin, const uint8_t *in, size_t len, uint8_t *out)
 {
 	struct deferred *later = calloc(1, sizeof *later);
 
@@ -152,13 +151,12 @@ tick(void *arg)
 }
 
 static size_t
-answer(void *arg, const struct net_origin *origin, const uint8_t *in,
-    size_t len, uint8_t *out, size_t cap)
+answer(void *arg, const struct net_origin *origin, const uint8_t *in, size_t len, uint8_t *out,
+    size_t cap)
 {
 	struct seen *s = arg;
 
-	s->is_wrong = s->is_wrong || !s->is_in_batch ||
-	    (len > cap && in[0] != 'L');
+	s->is_wrong = s->is_wrong || !s->is_in_batch || (len > cap && in[0] != 'L');
 	s->answers++;
 	if (len == 0 || in[0] == 'n')
 		return 0;
@@ -212,8 +210,7 @@ start(const char *host, unsigned threads, const struct net_limits *limits)
 	/* before there are threads: await_held must not see the last test's */
 	for (unsigned i = 0; i < THREADS_MAX; i++)
 		seen[i] = (struct seen){ 0 };
-	enum status status = net_start(&net, &address, 1, threads, &service,
-	    limits, &reason);
+	enum status status = net_start(&net, &address, 1, threads, &service, limits, &reason);
 	if (status != OK)
 		print_error("%s\n", reason.text);
 	assert_int_equal(status, OK);
@@ -239,9 +236,7 @@ dial(const struct net_address *address, int type)
 	int fd = socket(address->storage.ss_family, type, 0);
 	assert_true(fd >= 0);
 	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof limit);
-	assert_int_equal(connect(fd, (const struct sockaddr *)&address->storage,
-			     address->len),
-	    0);
+	assert_int_equal(connect(fd, (const struct sockaddr *)&address->storage, address->len), 0);
 	return fd;
 }
 
@@ -313,8 +308,7 @@ static bool
 can_bind(const struct net_address *address)
 {
 	int fd = socket(address->storage.ss_family, SOCK_DGRAM, 0);
-	bool can = bind(fd, (const struct sockaddr *)&address->storage,
-		       address->len) == 0;
+	bool can = bind(fd, (const struct sockaddr *)&address->storage, address->len) == 0;
 
 	close(fd);
 	return can;
@@ -334,9 +328,8 @@ net_start__ipv6__port_free_for_ipv4(void **state)
 
 	(void)state;
 	if (!can_bind(&local)) {
-		assert_int_equal(net_start(&net, &local, 1, 1, &service,
-				     &defaults, &reason),
-		    ERR_IO);
+		assert_int_equal(
+		    net_start(&net, &local, 1, 1, &service, &defaults, &reason), ERR_IO);
 		assert_non_null(strstr(reason.text, "::1"));
 		return;
 	}
@@ -368,12 +361,10 @@ net_start__address_in_use__exists(void **state)
 	char text[NET_ADDRESS_TEXT];
 
 	(void)state;
-	assert_int_equal(net_start(&second, &address, 1, 1, &service, &defaults,
-			     &reason),
-	    ERR_EXISTS);
+	assert_int_equal(
+	    net_start(&second, &address, 1, 1, &service, &defaults, &reason), ERR_EXISTS);
 	assert_null(second);
-	assert_non_null(strstr(reason.text,
-	    net_address_format(text, sizeof text, &address)));
+	assert_non_null(strstr(reason.text, net_address_format(text, sizeof text, &address)));
 	stop(net, 1);
 }
 
@@ -382,15 +373,12 @@ net_start__address_in_use__exists(void **state)
 static void
 net_start__address_not_there_yet__starts(void **state)
 {
-	const struct net_address addresses[] = { any_port("192.0.2.1"),
-		any_port("127.0.0.1") };
+	const struct net_address addresses[] = { any_port("192.0.2.1"), any_port("127.0.0.1") };
 	struct net *net = NULL;
 	struct reason reason = { "" };
 
 	(void)state;
-	assert_int_equal(net_start(&net, addresses, 2, 2, &service, &defaults,
-			     &reason),
-	    OK);
+	assert_int_equal(net_start(&net, addresses, 2, 2, &service, &defaults, &reason), OK);
 	stop(net, 2);
 }
 
@@ -493,8 +481,7 @@ net__clients_hang_up_or_reset__none_left(void **state)
 		int fd = dial(&address, SOCK_STREAM);
 		assert_int_equal(send(fd, "\0\1a\0", 4, 0), 4);
 		if (i % 2 == 0)
-			setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset,
-			    sizeof reset);
+			setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof reset);
 		close(fd);
 	}
 	/* once this one is answered it counts; the others go with the turns
@@ -536,10 +523,8 @@ net__no_descriptors__accept_waits(void **state)
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &none), 0);
 	while (n_fill < 64 && (fill[n_fill] = dup(first)) >= 0)
 		n_fill++;
-	assert_int_equal(connect(second,
-			     (const struct sockaddr *)&address.storage,
-			     address.len),
-	    0);
+	assert_int_equal(
+	    connect(second, (const struct sockaddr *)&address.storage, address.len), 0);
 	for (int i = 0; i < 20; i++) {
 		assert_int_equal(send(first, "\0\1a", 3, 0), 3);
 		read_all(first, got, 3);
@@ -566,8 +551,7 @@ send_framed(int fd, const char *text)
 	frame[0] = 0;
 	frame[1] = (uint8_t)len;
 	memcpy(frame + 2, text, len);
-	assert_int_equal(send(fd, frame, len + 2, MSG_NOSIGNAL),
-	    (ssize_t)len + 2);
+	assert_int_equal(send(fd, frame, len + 2, MSG_NOSIGNAL), (ssize_t)len + 2);
 }
 
 static void
@@ -798,8 +782,7 @@ main(void)
 		cmocka_unit_test(net_start__address_not_there_yet__starts),
 		cmocka_unit_test(net__per_address_limit__third_closed),
 		cmocka_unit_test(net__short_limits__clients_ended),
-		cmocka_unit_test(
-		    net__flood_that_does_not_read__others_answered),
+		cmocka_unit_test(net__flood_that_does_not_read__others_answered),
 		cmocka_unit_test(net__clients_hang_up_or_reset__none_left),
 		cmocka_unit_test(net__no_descriptors__accept_waits),
 		LATER(net_reply__udp_and_tcp__to_who_asked),

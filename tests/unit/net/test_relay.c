@@ -22,11 +22,9 @@ static struct temp_dir dir;
 static struct tls tls; /* of both ends */
 
 bool __real_unauth_table_may_handshake(struct unauth_table *unauth_table,
-    const struct unauth_conn *unauth, enum unauth_class class_,
-    uint64_t now_ms);
+    const struct unauth_conn *unauth, enum unauth_class class_, uint64_t now_ms);
 bool __wrap_unauth_table_may_handshake(struct unauth_table *unauth_table,
-    const struct unauth_conn *unauth, enum unauth_class class_,
-    uint64_t now_ms);
+    const struct unauth_conn *unauth, enum unauth_class class_, uint64_t now_ms);
 
 /* For the limit on handshakes, time stands still. */
 bool
@@ -34,8 +32,7 @@ __wrap_unauth_table_may_handshake(struct unauth_table *unauth_table,
     const struct unauth_conn *unauth, enum unauth_class class_, uint64_t now_ms)
 {
 	(void)now_ms;
-	return __real_unauth_table_may_handshake(unauth_table, unauth, class_,
-	    0);
+	return __real_unauth_table_may_handshake(unauth_table, unauth, class_, 0);
 }
 
 static void *
@@ -52,8 +49,8 @@ nothing(void *arg)
 }
 
 static size_t
-answer(void *arg, const struct net_origin *origin, const uint8_t *in,
-    size_t len, uint8_t *out, size_t cap)
+answer(void *arg, const struct net_origin *origin, const uint8_t *in, size_t len, uint8_t *out,
+    size_t cap)
 {
 	char who[NET_ADDRESS_TEXT];
 
@@ -77,15 +74,13 @@ static const struct net_service service = { .thread_start = thread_start,
 static struct net *
 start(const struct net_limits *limits)
 {
-	struct sockaddr_in in4 = { .sin_family = AF_INET,
-		.sin_addr = { htonl(INADDR_LOOPBACK) } };
+	struct sockaddr_in in4 = { .sin_family = AF_INET, .sin_addr = { htonl(INADDR_LOOPBACK) } };
 	struct net_address any = { .len = sizeof in4 };
 	struct net *net = NULL;
 	struct reason reason = { "" };
 
 	memcpy(&any.storage, &in4, sizeof in4);
-	assert_int_equal(net_start(&net, &any, 1, 2, &service, limits, &reason),
-	    OK);
+	assert_int_equal(net_start(&net, &any, 1, 2, &service, limits, &reason), OK);
 	assert_int_equal(net_start_tls(net, &any, 1, &tls, &reason), OK);
 	return net;
 }
@@ -192,8 +187,7 @@ net_start_tls__idle__ended(void **state)
 	(void)state;
 	dial(&link, net);
 	assert_false(raw_peer_read(&link, &byte, 1));
-	assert_int_equal(tls.ops->read(link.session, &byte, 1, &got),
-	    TLS_ENDED);
+	assert_int_equal(tls.ops->read(link.session, &byte, 1, &got), TLS_ENDED);
 	link_close(&link);
 	net_stop(net);
 }
@@ -257,8 +251,7 @@ net_start_tls__many_handshakes__only_unknown_refused(void **state)
 		if (i > UNAUTH_HANDSHAKES)
 			net_trust(net, &address, 1);
 		raw_peer_begin(&link, &tls, &address);
-		assert_int_equal(raw_peer_handshake(&link),
-		    i != UNAUTH_HANDSHAKES);
+		assert_int_equal(raw_peer_handshake(&link), i != UNAUTH_HANDSHAKES);
 		link_close(&link);
 	}
 	net_stop(net);
@@ -318,8 +311,7 @@ net_start_tls__many_refused__few_descriptors(void **state)
 	net_trust(net, &own, 1); /* unknown clients get fewer handshakes */
 	for (int i = 0; i < N; i++)
 		dial(&links[i], net);
-	assert_in_range(open_files(), before + N,
-	    before + N + FOR_ONE * UNAUTH_MAX + OTHERS);
+	assert_in_range(open_files(), before + N, before + N + FOR_ONE * UNAUTH_MAX + OTHERS);
 	for (int i = 0; i < N; i++)
 		link_close(&links[i]);
 	free(links);
@@ -334,8 +326,7 @@ main(void)
 		cmocka_unit_test(net_start_tls__many_long__all_answered),
 		cmocka_unit_test(net_start_tls__half_closed__answered),
 		cmocka_unit_test(net_start_tls__idle__ended),
-		cmocka_unit_test(
-		    net_start_tls__many_handshakes__only_unknown_refused),
+		cmocka_unit_test(net_start_tls__many_handshakes__only_unknown_refused),
 		cmocka_unit_test(net_stop__tls_client__answered),
 		cmocka_unit_test(net_start_tls__silent_clients__harmless),
 		cmocka_unit_test(net_start_tls__many_refused__few_descriptors),

@@ -21,8 +21,8 @@ enum { LARGE = 60000 };
 static unsigned batches;
 
 static size_t
-answer(void *arg, const struct net_origin *origin, const uint8_t *in,
-    size_t len, uint8_t *out, size_t cap)
+answer(void *arg, const struct net_origin *origin, const uint8_t *in, size_t len, uint8_t *out,
+    size_t cap)
 {
 	(void)arg;
 	assert_int_equal(net_origin_transport(origin), NET_TCP);
@@ -336,8 +336,7 @@ conn_turn__crawling_reader__ends(void **state)
 		want = conn_turn(peer.conn, now);
 	}
 	assert_int_equal(want, WANT_CLOSE);
-	assert_in_range(now, WRITE_MS * TCP_DRAIN_FACTOR,
-	    WRITE_MS * (TCP_DRAIN_FACTOR + 4));
+	assert_in_range(now, WRITE_MS * TCP_DRAIN_FACTOR, WRITE_MS * (TCP_DRAIN_FACTOR + 4));
 	hang_up(&peer);
 }
 
@@ -358,8 +357,7 @@ conn_turn__more_than_a_turn__ready_again(void **state)
 	assert_ptr_equal(tcp.lists[LIST_READY].first, peer.conn);
 	assert_null(tcp_expired(&tcp, 1000000));
 	assert_int_equal(conn_turn(peer.conn, 2), WANT_READ);
-	assert_int_equal(counter_read(&counters.received),
-	    TCP_TURN_MESSAGES + 10);
+	assert_int_equal(counter_read(&counters.received), TCP_TURN_MESSAGES + 10);
 	hang_up(&peer);
 }
 
@@ -383,8 +381,7 @@ conn_turn__service_ends_it__rest_in_next_turn(void **state)
 	tcp.service = &slow;
 	say(&peer, "\0\1n\0\1e\0\1e", 9);
 	for (unsigned n = 1; n <= 3; n++) {
-		assert_int_equal(conn_turn(peer.conn, n),
-		    n < 3 ? WANT_TURN : WANT_READ);
+		assert_int_equal(conn_turn(peer.conn, n), n < 3 ? WANT_TURN : WANT_READ);
 		assert_int_equal(counter_read(&counters.received), n);
 		assert_int_equal(counter_read(&counters.sent), n - 1);
 	}
@@ -498,9 +495,7 @@ tcp_longest_unfinished__half_messages__oldest(void **state)
 	say(&a, "\0", 1);
 	assert_int_equal(conn_turn(a.conn, 20), WANT_READ);
 	assert_null(tcp_longest_unfinished(&tcp, false, 9 + MESSAGE_MS / 10));
-	assert_ptr_equal(tcp_longest_unfinished(&tcp, false,
-			     10 + MESSAGE_MS / 10),
-	    b.conn);
+	assert_ptr_equal(tcp_longest_unfinished(&tcp, false, 10 + MESSAGE_MS / 10), b.conn);
 	hang_up(&a);
 	hang_up(&b);
 }

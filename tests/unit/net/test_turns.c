@@ -38,8 +38,8 @@ nothing(void *arg)
 /* A message over TCP takes a millisecond. While the second is answered, a
  * client sends one over UDP. */
 static size_t
-answer(void *arg, const struct net_origin *origin, const uint8_t *in,
-    size_t len, uint8_t *out, size_t cap)
+answer(void *arg, const struct net_origin *origin, const uint8_t *in, size_t len, uint8_t *out,
+    size_t cap)
 {
 	(void)arg;
 	(void)cap;
@@ -73,9 +73,7 @@ connect_client(int type)
 	int fd = socket(AF_INET, type, 0);
 
 	assert_true(fd >= 0);
-	assert_int_equal(connect(fd, (struct sockaddr *)&address.storage,
-			     address.len),
-	    0);
+	assert_int_equal(connect(fd, (struct sockaddr *)&address.storage, address.len), 0);
 	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof timeout);
 	return fd;
 }
@@ -93,12 +91,9 @@ thread__slow_tcp_messages__udp_between(void **state)
 
 	(void)state;
 	sem_init(&are_all_here, 0, 0);
-	assert_int_equal(net_address_parse(&address, "127.0.0.1@1", &reason),
-	    OK);
+	assert_int_equal(net_address_parse(&address, "127.0.0.1@1", &reason), OK);
 	memset((uint8_t *)&address.storage + 2, 0, 2); /* any port */
-	assert_int_equal(net_start(&net, &address, 1, 1, &service, &limits,
-			     &reason),
-	    OK);
+	assert_int_equal(net_start(&net, &address, 1, 1, &service, &limits, &reason), OK);
 	address = net_bound(net, 0);
 	udp = connect_client(SOCK_DGRAM);
 	for (int i = 0; i < CLIENTS; i++) {
@@ -140,8 +135,7 @@ udp_turn__service_ends_it__one_batch(void **state)
 		.sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
 	address.len = sizeof *any;
 	assert_int_equal(bind(fd, (struct sockaddr *)any, address.len), 0);
-	assert_int_equal(getsockname(fd, (struct sockaddr *)any, &address.len),
-	    0);
+	assert_int_equal(getsockname(fd, (struct sockaddr *)any, &address.len), 0);
 	udp = connect_client(SOCK_DGRAM);
 	for (int i = 0; i < UDP_BATCH + 1; i++)
 		assert_int_equal(send(udp, "u", 1, 0), 1);

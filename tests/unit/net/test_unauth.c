@@ -25,8 +25,7 @@ unauth_table_victim__slots_left__none(void **state)
 		assert_null(unauth_table_victim(&unauth_table, UNAUTH_SILENT));
 		enter(&one[i], 1, UNAUTH_SILENT);
 	}
-	assert_ptr_equal(unauth_table_victim(&unauth_table, UNAUTH_SILENT),
-	    &one[0]);
+	assert_ptr_equal(unauth_table_victim(&unauth_table, UNAUTH_SILENT), &one[0]);
 	/* silent connections use no slots of those that have sent data */
 	assert_null(unauth_table_victim(&unauth_table, UNAUTH_SPEAKING));
 	unauth_table_leave(&unauth_table, &one[7]);
@@ -44,8 +43,7 @@ unauth_table_victim__one_network_has_most__its_oldest(void **state)
 	enter(&one[1], 2, UNAUTH_SPEAKING);
 	for (unsigned i = 2; i < UNAUTH_MAX; i++)
 		enter(&one[i], 3, UNAUTH_SPEAKING);
-	assert_ptr_equal(unauth_table_victim(&unauth_table, UNAUTH_SPEAKING),
-	    &one[2]);
+	assert_ptr_equal(unauth_table_victim(&unauth_table, UNAUTH_SPEAKING), &one[2]);
 }
 
 /* Rule: an attacker gains nothing by using another /64 of its /48 each time. */
@@ -60,8 +58,7 @@ unauth_table_victim__many_networks_of_one_site__its_oldest(void **state)
 		one[i].key = (struct client_key){ { 3, [6] = (uint8_t)i } };
 		unauth_table_enter(&unauth_table, &one[i], UNAUTH_SPEAKING);
 	}
-	assert_ptr_equal(unauth_table_victim(&unauth_table, UNAUTH_SPEAKING),
-	    &one[2]);
+	assert_ptr_equal(unauth_table_victim(&unauth_table, UNAUTH_SPEAKING), &one[2]);
 }
 
 /* Try n handshakes from one /48, each from another /56. @return how many may
@@ -74,8 +71,7 @@ handshake(uint8_t site, enum unauth_class class_, uint64_t now_ms, unsigned n)
 
 	for (unsigned i = 0; i < n; i++) {
 		unauth.key.bytes[6] = (uint8_t)i;
-		n_begun += unauth_table_may_handshake(&unauth_table, &unauth,
-		    class_, now_ms);
+		n_begun += unauth_table_may_handshake(&unauth_table, &unauth, class_, now_ms);
 	}
 	return n_begun;
 }
@@ -87,12 +83,9 @@ unauth_table_may_handshake__one_network_floods__others_served(void **state)
 {
 	(void)state;
 	unauth_table_init(&unauth_table);
-	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 5000, 9999),
-	    UNAUTH_HANDSHAKES);
-	assert_int_equal(handshake(2, UNAUTH_SPEAKING, 5999, 99),
-	    UNAUTH_SITE_HANDSHAKES);
-	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 6000, 9999),
-	    UNAUTH_HANDSHAKES);
+	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 5000, 9999), UNAUTH_HANDSHAKES);
+	assert_int_equal(handshake(2, UNAUTH_SPEAKING, 5999, 99), UNAUTH_SITE_HANDSHAKES);
+	assert_int_equal(handshake(1, UNAUTH_SPEAKING, 6000, 9999), UNAUTH_HANDSHAKES);
 }
 
 /* Rule: unknown clients share one limit, and expected clients have their
@@ -107,8 +100,8 @@ unauth_table_may_handshake__many_networks_flood__expected_served(void **state)
 	for (uint8_t site = 1; site < 200; site++)
 		n += handshake(site, UNAUTH_SPEAKING, 5000, 10);
 	assert_int_equal(n, 2 * UNAUTH_HANDSHAKES);
-	assert_int_equal(handshake(1, UNAUTH_EXPECTED, 5000, 9999),
-	    UNAUTH_EXPECTED_FACTOR * UNAUTH_HANDSHAKES);
+	assert_int_equal(
+	    handshake(1, UNAUTH_EXPECTED, 5000, 9999), UNAUTH_EXPECTED_FACTOR * UNAUTH_HANDSHAKES);
 }
 
 int
@@ -116,14 +109,10 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(unauth_table_victim__slots_left__none),
-		cmocka_unit_test(
-		    unauth_table_may_handshake__one_network_floods__others_served),
-		cmocka_unit_test(
-		    unauth_table_may_handshake__many_networks_flood__expected_served),
-		cmocka_unit_test(
-		    unauth_table_victim__one_network_has_most__its_oldest),
-		cmocka_unit_test(
-		    unauth_table_victim__many_networks_of_one_site__its_oldest),
+		cmocka_unit_test(unauth_table_may_handshake__one_network_floods__others_served),
+		cmocka_unit_test(unauth_table_may_handshake__many_networks_flood__expected_served),
+		cmocka_unit_test(unauth_table_victim__one_network_has_most__its_oldest),
+		cmocka_unit_test(unauth_table_victim__many_networks_of_one_site__its_oldest),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

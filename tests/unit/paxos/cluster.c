@@ -8,8 +8,7 @@
 
 #include <stdlib.h>
 
-static void run_event(struct cluster *cluster, struct registrar *r,
-    struct paxos_event event);
+static void run_event(struct cluster *cluster, struct registrar *r, struct paxos_event event);
 
 __attribute__((format(printf, 2, 3))) static void
 tell(struct cluster *cluster, const char *format, ...)
@@ -17,8 +16,8 @@ tell(struct cluster *cluster, const char *format, ...)
 	va_list args;
 
 	va_start(args, format);
-	int n = vsnprintf(cluster->story + cluster->len,
-	    CLUSTER_STORY_CAP - cluster->len, format, args);
+	int n = vsnprintf(
+	    cluster->story + cluster->len, CLUSTER_STORY_CAP - cluster->len, format, args);
 	va_end(args);
 	assert_true(n >= 0 && (size_t)n < CLUSTER_STORY_CAP - cluster->len);
 	cluster->len += (size_t)n;
@@ -44,18 +43,16 @@ write_down(struct registrar *r, const struct paxos_output *out)
 		const struct paxos_write *w = &out->writes[i];
 		switch (w->kind) {
 		case PAXOS_WRITE_PROMISE:
-			assert_true(ballot_compare(w->ballot,
-					r->disk.promised) > 0);
+			assert_true(ballot_compare(w->ballot, r->disk.promised) > 0);
 			r->disk.promised = w->ballot;
 			break;
 		case PAXOS_WRITE_ACCEPTED:
 			assert_int_equal(w->slot, r->disk.applied_slot + 1);
 			memcpy(r->accepted, w->value.data, w->value.len);
 			r->disk.promised = w->ballot;
-			r->disk.accepted = (struct accepted){ true, w->slot,
-				w->ballot, w->hash, r->state.digest, 0,
-				{ (const uint8_t *)r->accepted,
-				    w->value.len } };
+			r->disk.accepted =
+			    (struct accepted){ true, w->slot, w->ballot, w->hash, r->state.digest,
+				    0, { (const uint8_t *)r->accepted, w->value.len } };
 			break;
 		case PAXOS_WRITE_CHOSEN:
 			assert_int_equal(w->slot, r->disk.applied_slot + 1);
@@ -88,8 +85,7 @@ kind_text(enum paxos_message_kind kind)
 }
 
 static void
-tell_writes(struct cluster *cluster, const struct registrar *r,
-    const struct paxos_output *out)
+tell_writes(struct cluster *cluster, const struct registrar *r, const struct paxos_output *out)
 {
 	for (unsigned i = 0; i < out->n_writes; i++) {
 		const struct paxos_write *w = &out->writes[i];
@@ -100,10 +96,10 @@ tell_writes(struct cluster *cluster, const struct registrar *r,
 		if (w->kind == PAXOS_WRITE_PROMISE)
 			tell(cluster, "promised ");
 		else
-			tell(cluster, "accepted slot %llu \"%.*s\" in ", slot,
-			    (int)w->value.len, (const char *)w->value.data);
-		tell(cluster, "%llu.%u\n", (unsigned long long)w->ballot.round,
-		    w->ballot.registrar);
+			tell(cluster, "accepted slot %llu \"%.*s\" in ", slot, (int)w->value.len,
+			    (const char *)w->value.data);
+		tell(
+		    cluster, "%llu.%u\n", (unsigned long long)w->ballot.round, w->ballot.registrar);
 	}
 }
 
@@ -113,24 +109,19 @@ tell_message(struct cluster *cluster, const struct paxos_message *m)
 	unsigned long long slot = m->slot;
 
 	tell(cluster, ": %s", kind_text(m->kind));
-	if (m->ballot.round != 0 && m->kind != PAXOS_CHOSEN &&
-	    m->kind != PAXOS_PREVOTE_GRANTED)
-		tell(cluster, " %llu.%u", (unsigned long long)m->ballot.round,
-		    m->ballot.registrar);
+	if (m->ballot.round != 0 && m->kind != PAXOS_CHOSEN && m->kind != PAXOS_PREVOTE_GRANTED)
+		tell(cluster, " %llu.%u", (unsigned long long)m->ballot.round, m->ballot.registrar);
 	if (m->kind == PAXOS_PROMISE)
 		tell(cluster, ", applied %llu", slot);
 	else if (m->kind >= PAXOS_ACCEPT && m->kind != PAXOS_REFUSED &&
 	    m->kind != PAXOS_STEPPED_DOWN)
 		tell(cluster, ", slot %llu", slot);
 	if (m->value.len > 0)
-		tell(cluster, " \"%.*s\"", (int)m->value.len,
-		    (const char *)m->value.data);
+		tell(cluster, " \"%.*s\"", (int)m->value.len, (const char *)m->value.data);
 	if (m->accepted.is_set)
-		tell(cluster, ", accepted \"%.*s\" in %llu.%u",
-		    (int)m->accepted.value.len,
+		tell(cluster, ", accepted \"%.*s\" in %llu.%u", (int)m->accepted.value.len,
 		    (const char *)m->accepted.value.data,
-		    (unsigned long long)m->accepted.ballot.round,
-		    m->accepted.ballot.registrar);
+		    (unsigned long long)m->accepted.ballot.round, m->accepted.ballot.registrar);
 	tell(cluster, "\n");
 }
 
@@ -154,19 +145,15 @@ static void
 post(struct cluster *cluster, const struct paxos_output *out)
 {
 	for (unsigned i = 0; i < out->n_sends; i++) {
-		const struct paxos_message
-		    *m = &out->messages[out->sends[i].message];
+		const struct paxos_message *m = &out->messages[out->sends[i].message];
 		uint32_t to = out->sends[i].to;
 		assert_true(cluster->n_letters < CLUSTER_LETTERS);
 		struct letter *letter = &cluster->letters[cluster->n_letters++];
-		*letter = (struct letter){
-			.message = *m, .to = to, .at_ms = cluster->now_ms + 1
-		};
+		*letter = (struct letter){ .message = *m, .to = to, .at_ms = cluster->now_ms + 1 };
 		if (m->value.len > 0)
 			memcpy(letter->value, m->value.data, m->value.len);
 		if (m->accepted.is_set)
-			memcpy(letter->reported, m->accepted.value.data,
-			    m->accepted.value.len);
+			memcpy(letter->reported, m->accepted.value.data, m->accepted.value.len);
 	}
 }
 
@@ -207,8 +194,8 @@ change_members(struct paxos_membership *now, const char *text, uint64_t slot)
 
 /* @param text of the value that is chosen. */
 static void
-apply(struct cluster *cluster, struct registrar *r, uint64_t slot,
-    const struct hash *hash, const char *text)
+apply(struct cluster *cluster, struct registrar *r, uint64_t slot, const struct hash *hash,
+    const char *text)
 {
 	struct page *page = &r->log[slot];
 	struct page *first = &cluster->chosen[slot];
@@ -220,22 +207,20 @@ apply(struct cluster *cluster, struct registrar *r, uint64_t slot,
 		*first = *page;
 	/* P5 */
 	assert_memory_equal(&first->hash, hash, sizeof *hash);
-	r->state = (struct paxos_state){ .slot = slot,
-		.hash = *hash,
-		.digest = mix(&r->state.digest, text, strlen(text)) };
-	tell(cluster, "%u applies slot %llu \"%s\"\n", r->px.registrar,
-	    (unsigned long long)slot, text);
+	r->state = (struct paxos_state){
+		.slot = slot, .hash = *hash, .digest = mix(&r->state.digest, text, strlen(text))
+	};
+	tell(cluster, "%u applies slot %llu \"%s\"\n", r->px.registrar, (unsigned long long)slot,
+	    text);
 	struct paxos_membership *now = &r->membership;
 	bool is_changed = change_members(now, text, slot);
 	run_event(cluster, r,
-	    (struct paxos_event){ .kind = PAXOS_APPLIED,
-		.state = r->state,
-		.membership = is_changed ? now : NULL });
+	    (struct paxos_event){
+		.kind = PAXOS_APPLIED, .state = r->state, .membership = is_changed ? now : NULL });
 }
 
 static void
-run_event(struct cluster *cluster, struct registrar *r,
-    struct paxos_event event)
+run_event(struct cluster *cluster, struct registrar *r, struct paxos_event event)
 {
 	struct paxos_output out;
 	char text[CLUSTER_VALUE_MAX + 1] = "";
@@ -264,8 +249,7 @@ run_event(struct cluster *cluster, struct registrar *r,
 		run_event(cluster, r, persisted);
 	}
 	if (out.n_chosen > 0)
-		apply(cluster, r, out.chosen[0].slot, &out.chosen[0].hash,
-		    text);
+		apply(cluster, r, out.chosen[0].slot, &out.chosen[0].hash, text);
 	if (out.is_again)
 		run_event(cluster, r, event);
 }
@@ -292,16 +276,14 @@ cluster_start(struct cluster *cluster, uint32_t registrar)
 		const struct page *page = &r->log[slot];
 		r->state = (struct paxos_state){ .slot = slot,
 			.hash = page->hash,
-			.digest = mix(&r->state.digest, page->text,
-			    strlen(page->text)) };
+			.digest = mix(&r->state.digest, page->text, strlen(page->text)) };
 		change_members(&r->membership, page->text, slot);
 	}
 	start.state = r->state;
 	r->px = (struct paxos){ 0 };
 	r->is_up = true;
 	r->pull_ms = 0;
-	run_event(cluster, r,
-	    (struct paxos_event){ .kind = PAXOS_START, .start = &start });
+	run_event(cluster, r, (struct paxos_event){ .kind = PAXOS_START, .start = &start });
 }
 
 void
@@ -362,8 +344,7 @@ deliver(struct cluster *cluster, struct letter letter)
 		return;
 	m->value.data = (const uint8_t *)letter.value;
 	m->accepted.value.data = (const uint8_t *)letter.reported;
-	run_event(cluster, r,
-	    (struct paxos_event){ .kind = PAXOS_RECEIVE, .message = m });
+	run_event(cluster, r, (struct paxos_event){ .kind = PAXOS_RECEIVE, .message = m });
 }
 
 /* Fetch all missing values from the first peer that has the next slot. */
@@ -373,8 +354,7 @@ pull(struct cluster *cluster, struct registrar *r)
 	r->pull_ms = 0;
 	for (unsigned i = 1; i <= CLUSTER_MAX; i++) {
 		const struct registrar *peer = &cluster->registrars[i];
-		if (!peer->is_up || peer->is_frozen ||
-		    cluster->is_cut[i][r->px.registrar])
+		if (!peer->is_up || peer->is_frozen || cluster->is_cut[i][r->px.registrar])
 			continue;
 		while (peer->state.slot > r->state.slot) {
 			uint64_t slot = r->state.slot + 1;
@@ -383,8 +363,7 @@ pull(struct cluster *cluster, struct registrar *r)
 			    (struct paxos_event){ .kind = PAXOS_LEARNT,
 				.slot = slot,
 				.hash = page->hash,
-				.value = { (const uint8_t *)page->text,
-				    strlen(page->text) } });
+				.value = { (const uint8_t *)page->text, strlen(page->text) } });
 		}
 	}
 }
@@ -395,8 +374,8 @@ run_1_ms(struct cluster *cluster)
 	cluster->now_ms++;
 	for (unsigned n = cluster->n_letters; n > 0; n--) {
 		struct letter letter = cluster->letters[0];
-		memmove(cluster->letters, cluster->letters + 1,
-		    --cluster->n_letters * sizeof letter);
+		memmove(
+		    cluster->letters, cluster->letters + 1, --cluster->n_letters * sizeof letter);
 		deliver(cluster, letter);
 	}
 	for (uint32_t i = 1; i <= CLUSTER_MAX; i++) {
@@ -408,8 +387,7 @@ run_1_ms(struct cluster *cluster)
 		if (r->pull_ms != 0 && r->pull_ms <= now_ms && !r->cannot_pull)
 			pull(cluster, r);
 		if (r->deadline_ms <= now_ms)
-			run_event(cluster, r,
-			    (struct paxos_event){ .kind = PAXOS_TIMEOUT });
+			run_event(cluster, r, (struct paxos_event){ .kind = PAXOS_TIMEOUT });
 	}
 }
 
@@ -446,8 +424,7 @@ void
 cluster_yield(struct cluster *cluster, uint32_t registrar, uint32_t successor)
 {
 	run_event(cluster, &cluster->registrars[registrar],
-	    (struct paxos_event){
-		.kind = PAXOS_TRANSFER_LEADERSHIP, .successor = successor });
+	    (struct paxos_event){ .kind = PAXOS_TRANSFER_LEADERSHIP, .successor = successor });
 }
 
 void

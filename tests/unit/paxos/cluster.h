@@ -89,12 +89,10 @@ void cluster_run(struct cluster *cluster, uint64_t ms);
 void cluster_run_until_ready(struct cluster *cluster, uint32_t registrar);
 
 /* Give the registrar a value for the next slot. */
-void cluster_submit(struct cluster *cluster, uint32_t registrar,
-    const char *text);
+void cluster_submit(struct cluster *cluster, uint32_t registrar, const char *text);
 
 /* The registrar transfers leadership. @param successor 0: any. */
-void cluster_yield(struct cluster *cluster, uint32_t registrar,
-    uint32_t successor);
+void cluster_yield(struct cluster *cluster, uint32_t registrar, uint32_t successor);
 
 /* Tell from here on. */
 void cluster_forget(struct cluster *cluster);

@@ -44,8 +44,7 @@ receive(struct paxos_message m)
 	}
 	m.membership_slot = five.slot;
 	m.wall_ms = WALL_MS;
-	return step((struct paxos_event){
-	    .kind = PAXOS_RECEIVE, .message = &m });
+	return step((struct paxos_event){ .kind = PAXOS_RECEIVE, .message = &m });
 }
 
 const struct paxos_peer_record saved = {
@@ -55,8 +54,7 @@ const struct paxos_peer_record saved = {
 };
 
 void
-start_in(const struct paxos_membership *membership,
-    const struct paxos_durable *durable)
+start_in(const struct paxos_membership *membership, const struct paxos_durable *durable)
 {
 	const struct paxos_start word = {
 		.durable = durable,
@@ -73,9 +71,7 @@ start_in(const struct paxos_membership *membership,
 
 	memset(&at, 0, sizeof at);
 	at.now_ms = 5000;
-	assert_int_equal(step((struct paxos_event){
-			     .kind = PAXOS_START, .start = &word }),
-	    OK);
+	assert_int_equal(step((struct paxos_event){ .kind = PAXOS_START, .start = &word }), OK);
 }
 
 const struct paxos_durable disk = {
@@ -89,9 +85,8 @@ const struct paxos_durable disk = {
 void
 meet(uint32_t from)
 {
-	assert_int_equal(receive((struct paxos_message){ .from = from,
-			     .kind = PAXOS_REMEMBER,
-			     .nonce = NONCE }),
+	assert_int_equal(
+	    receive((struct paxos_message){ .from = from, .kind = PAXOS_REMEMBER, .nonce = NONCE }),
 	    OK);
 }
 
@@ -141,16 +136,14 @@ waits_for(enum paxos_message_kind kind)
 void
 persist(void)
 {
-	assert_int_equal(step((struct paxos_event){ .kind = PAXOS_PERSISTED,
-			     .write_seq = at.px.last_seq }),
-	    OK);
+	assert_int_equal(
+	    step((struct paxos_event){ .kind = PAXOS_PERSISTED, .write_seq = at.px.last_seq }), OK);
 }
 
 void
 time_out(void)
 {
-	assert_int_equal(step((struct paxos_event){ .kind = PAXOS_TIMEOUT }),
-	    OK);
+	assert_int_equal(step((struct paxos_event){ .kind = PAXOS_TIMEOUT }), OK);
 }
 
 void
@@ -201,9 +194,7 @@ propose(const char *text)
 void
 answer(uint32_t from, enum paxos_message_kind kind)
 {
-	assert_int_equal(receive((struct paxos_message){ .from = from,
-			     .kind = kind,
-			     .ballot = at.px.ballot,
-			     .slot = 8 }),
+	assert_int_equal(receive((struct paxos_message){
+			     .from = from, .kind = kind, .ballot = at.px.ballot, .slot = 8 }),
 	    OK);
 }

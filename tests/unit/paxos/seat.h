@@ -36,8 +36,7 @@ enum status step(struct paxos_event event);
 enum status receive(struct paxos_message m);
 
 /* Start from a disk. */
-void start_in(const struct paxos_membership *membership,
-    const struct paxos_durable *durable);
+void start_in(const struct paxos_membership *membership, const struct paxos_durable *durable);
 
 /* A peer answers HELLO, and remembers nothing. */
 void meet(uint32_t from);

@@ -456,27 +456,18 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    paxos_step__first_leader__prevote_prepare_propose),
-		cmocka_unit_test(
-		    paxos_step__leader_dies_undecided__value_is_proposed_again),
-		cmocka_unit_test(
-		    paxos_step__leader_steps_down__next_voter_campaigns),
+		cmocka_unit_test(paxos_step__first_leader__prevote_prepare_propose),
+		cmocka_unit_test(paxos_step__leader_dies_undecided__value_is_proposed_again),
+		cmocka_unit_test(paxos_step__leader_steps_down__next_voter_campaigns),
 		cmocka_unit_test(paxos_step__successor_is_dead__another_leads),
 		cmocka_unit_test(paxos_step__leader_names_successor__it_leads),
-		cmocka_unit_test(
-		    paxos_step__candidate_cannot_catch_up__another_leads),
-		cmocka_unit_test(
-		    paxos_step__three_candidates__highest_ballot_leads),
+		cmocka_unit_test(paxos_step__candidate_cannot_catch_up__another_leads),
+		cmocka_unit_test(paxos_step__three_candidates__highest_ballot_leads),
 		cmocka_unit_test(paxos_step__back_after_a_pause__catches_up),
-		cmocka_unit_test(
-		    paxos_step__voter_added__promises_of_the_new_quorum),
-		cmocka_unit_test(
-		    paxos_step__leader_removed__steps_down_when_settled),
-		cmocka_unit_test(
-		    paxos_step__leader_partitioned__its_value_gives_way),
-		cmocka_unit_test(
-		    paxos_step__old_promises_after_a_change__do_not_lead),
+		cmocka_unit_test(paxos_step__voter_added__promises_of_the_new_quorum),
+		cmocka_unit_test(paxos_step__leader_removed__steps_down_when_settled),
+		cmocka_unit_test(paxos_step__leader_partitioned__its_value_gives_way),
+		cmocka_unit_test(paxos_step__old_promises_after_a_change__do_not_lead),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

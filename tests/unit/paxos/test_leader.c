@@ -60,9 +60,7 @@ paxos_step__slot_learnt__prepare_waits_for_it(void **state)
 			     .hash = eight.hash,
 			     .value = { (const uint8_t *)"b", 1 } }),
 	    OK);
-	assert_int_equal(step((struct paxos_event){
-			     .kind = PAXOS_APPLIED, .state = eight }),
-	    OK);
+	assert_int_equal(step((struct paxos_event){ .kind = PAXOS_APPLIED, .state = eight }), OK);
 	assert_int_equal(sent(PAXOS_PREPARE).slot, 8);
 	assert_true(at.px.last_seq > at.px.persisted);
 	assert_int_equal(waits_for(PAXOS_PREPARE), at.px.last_seq);
@@ -74,9 +72,7 @@ static void
 paxos_step__candidate_removed__no_ballot(void **state)
 {
 	const struct paxos_state eight = { .slot = 8, .hash = { { 'b' } } };
-	const struct paxos_membership without = {
-		.slot = 8, .voters = { 2, 3, 4 }, .n_voters = 3
-	};
+	const struct paxos_membership without = { .slot = 8, .voters = { 2, 3, 4 }, .n_voters = 3 };
 
 	(void)state;
 	at.now_ms = at.px.next_ms;
@@ -87,9 +83,8 @@ paxos_step__candidate_removed__no_ballot(void **state)
 			     .hash = eight.hash,
 			     .value = { (const uint8_t *)"b", 1 } }),
 	    OK);
-	assert_int_equal(step((struct paxos_event){ .kind = PAXOS_APPLIED,
-			     .state = eight,
-			     .membership = &without }),
+	assert_int_equal(step((struct paxos_event){
+			     .kind = PAXOS_APPLIED, .state = eight, .membership = &without }),
 	    OK);
 	for (uint32_t from = 2; from <= 3; from++)
 		assert_int_equal(receive((struct paxos_message){ .from = from,
@@ -180,9 +175,7 @@ paxos_step__quorum_differs__diverged(void **state)
 static void
 paxos_step__alone_then_joined__heartbeats(void **state)
 {
-	struct paxos_membership now = {
-		.slot = 3, .voters = { SELF }, .n_voters = 1
-	};
+	struct paxos_membership now = { .slot = 3, .voters = { SELF }, .n_voters = 1 };
 
 	(void)state;
 	start_in(&now, &disk);
@@ -209,16 +202,13 @@ static void
 paxos_step__leader_steps_down__others_come_first(void **state)
 {
 	const struct paxos_event yield = { .kind = PAXOS_TRANSFER_LEADERSHIP };
-	const struct paxos_membership alone = {
-		.slot = 3, .voters = { SELF }, .n_voters = 1
-	};
+	const struct paxos_membership alone = { .slot = 3, .voters = { SELF }, .n_voters = 1 };
 
 	(void)state;
 	lead();
 	assert_int_equal(step(yield), OK);
 	assert_int_equal(paxos_leader(&at.px), 0);
-	assert_true(at.out.deadline_ms >=
-	    at.now_ms + (uint64_t)3 * PAXOS_ELECTION_MS);
+	assert_true(at.out.deadline_ms >= at.now_ms + (uint64_t)3 * PAXOS_ELECTION_MS);
 	set_up(state);
 	start_in(&alone, &disk);
 	persist();
@@ -232,15 +222,13 @@ paxos_step__partial_promise__waits_for_it(void **state)
 {
 	(void)state;
 	lead();
-	assert_int_equal(receive((struct paxos_message){ .from = 4,
-			     .kind = PAXOS_REFUSED,
-			     .ballot = { 40, 3 } }),
+	assert_int_equal(receive((struct paxos_message){
+			     .from = 4, .kind = PAXOS_REFUSED, .ballot = { 40, 3 } }),
 	    OK);
 	for (int i = 0; i < 10; i++) {
 		at.now_ms = at.px.next_ms;
-		assert_int_equal(step((struct paxos_event){
-				     .kind = PAXOS_PARTIAL, .from = 2 }),
-		    OK);
+		assert_int_equal(
+		    step((struct paxos_event){ .kind = PAXOS_PARTIAL, .from = 2 }), OK);
 		time_out();
 		assert_int_equal(at.px.role, PAXOS_PREPARING);
 	}
@@ -258,9 +246,8 @@ paxos_step__leader_refused__prepares_above(void **state)
 {
 	(void)state;
 	lead();
-	assert_int_equal(receive((struct paxos_message){ .from = 4,
-			     .kind = PAXOS_REFUSED,
-			     .ballot = { 40, 3 } }),
+	assert_int_equal(receive((struct paxos_message){
+			     .from = 4, .kind = PAXOS_REFUSED, .ballot = { 40, 3 } }),
 	    OK);
 	assert_int_equal(at.px.role, PAXOS_PREPARING);
 	assert_int_equal(sent(PAXOS_PREPARE).ballot.round, 41);
@@ -278,8 +265,8 @@ paxos_step__disk_was_slow__patient_leader(void **state)
 	persist();
 	answer(2, PAXOS_ACCEPTED);
 	answer(3, PAXOS_ACCEPTED);
-	assert_int_equal(step((struct paxos_event){ .kind = PAXOS_APPLIED,
-			     .state = { .slot = 8, .hash = { { 'a' } } } }),
+	assert_int_equal(step((struct paxos_event){
+			     .kind = PAXOS_APPLIED, .state = { .slot = 8, .hash = { { 'a' } } } }),
 	    OK);
 	propose("b");
 	assert_int_equal(waits_for(PAXOS_HEARTBEAT), 0);
@@ -314,9 +301,7 @@ paxos_step__busy_for_long__leads_on(void **state)
 	set_up(state);
 	lead();
 	at.now_ms += PAXOS_ELECTION_MS;
-	assert_int_equal(receive((struct paxos_message){
-			     .from = 4, .kind = PAXOS_PREVOTE }),
-	    OK);
+	assert_int_equal(receive((struct paxos_message){ .from = 4, .kind = PAXOS_PREVOTE }), OK);
 	assert_int_equal(step(busy), OK);
 	assert_true(is_sent(PAXOS_HEARTBEAT));
 	assert_false(paxos_ready(&at.px));
@@ -328,9 +313,8 @@ paxos_step__slow_promise__others_have_a_window(void **state)
 {
 	(void)state;
 	lead();
-	assert_int_equal(receive((struct paxos_message){ .from = 4,
-			     .kind = PAXOS_REFUSED,
-			     .ballot = { 40, 3 } }),
+	assert_int_equal(receive((struct paxos_message){
+			     .from = 4, .kind = PAXOS_REFUSED, .ballot = { 40, 3 } }),
 	    OK);
 	at.now_ms += PAXOS_ELECTION_MS;
 	persist();
@@ -349,9 +333,8 @@ paxos_step__leader_unheard__steps_down(void **state)
 		assert_int_equal(at.px.role, PAXOS_LEADER);
 		at.now_ms = at.px.next_ms;
 		for (uint32_t from = 2; from <= 5; from++)
-			assert_int_equal(receive((struct paxos_message){
-					     .from = from,
-					     .kind = PAXOS_PREVOTE }),
+			assert_int_equal(
+			    receive((struct paxos_message){ .from = from, .kind = PAXOS_PREVOTE }),
 			    OK);
 		time_out();
 	}
@@ -373,9 +356,8 @@ paxos_step__report_for_another_state__ignored(void **state)
 
 	(void)state;
 	lead();
-	assert_int_equal(receive((struct paxos_message){ .from = 4,
-			     .kind = PAXOS_REFUSED,
-			     .ballot = { 40, 3 } }),
+	assert_int_equal(receive((struct paxos_message){
+			     .from = 4, .kind = PAXOS_REFUSED, .ballot = { 40, 3 } }),
 	    OK);
 	persist();
 	promise.ballot = at.px.ballot;
@@ -409,10 +391,8 @@ paxos_step__another_claims_to_lead__not_followed(void **state)
 	assert_int_equal(hear(4, 12), OK);
 	assert_int_equal(paxos_leader(&at.px), 5);
 	at.now_ms += PAXOS_ELECTION_MS; /* 5 is silent, and 4 a candidate */
-	assert_int_equal(receive((struct paxos_message){ .from = 4,
-			     .kind = PAXOS_PREPARE,
-			     .ballot = { 13, 4 },
-			     .slot = 7 }),
+	assert_int_equal(receive((struct paxos_message){
+			     .from = 4, .kind = PAXOS_PREPARE, .ballot = { 13, 4 }, .slot = 7 }),
 	    OK);
 	assert_true(is_sent(PAXOS_PROMISE));
 	assert_int_equal(hear(5, 14), OK);
@@ -433,9 +413,8 @@ paxos_step__another_claims_to_lead__not_followed(void **state)
 static void
 refuse(uint32_t from, uint64_t round)
 {
-	assert_int_equal(receive((struct paxos_message){ .from = from,
-			     .kind = PAXOS_REFUSED,
-			     .ballot = { round, 5 } }),
+	assert_int_equal(receive((struct paxos_message){
+			     .from = from, .kind = PAXOS_REFUSED, .ballot = { round, 5 } }),
 	    OK);
 }
 
@@ -501,10 +480,8 @@ paxos_step__leader_decides_nothing__replaced(void **state)
 	assert_int_equal(receive(ask), OK);
 	assert_true(is_sent(PAXOS_PREVOTE_GRANTED));
 	assert_int_equal(hear(5, 11), OK);
-	assert_int_equal(receive((struct paxos_message){ .from = 2,
-			     .kind = PAXOS_PREPARE,
-			     .ballot = { 12, 2 },
-			     .slot = 7 }),
+	assert_int_equal(receive((struct paxos_message){
+			     .from = 2, .kind = PAXOS_PREPARE, .ballot = { 12, 2 }, .slot = 7 }),
 	    OK);
 	assert_true(is_sent(PAXOS_PROMISE));
 }
@@ -535,20 +512,18 @@ paxos_step__report_from_the_future__promise_not_counted(void **state)
 	(void)state;
 	hold_prevote();
 	persist();
-	assert_int_equal(receive((struct paxos_message){ .from = 3,
-			     .kind = PAXOS_PROMISE,
-			     .ballot = at.px.ballot,
-			     .slot = applied.slot }),
+	assert_int_equal(
+	    receive((struct paxos_message){
+		.from = 3, .kind = PAXOS_PROMISE, .ballot = at.px.ballot, .slot = applied.slot }),
 	    OK);
 	for (int i = 0; i < 10; i++) {
 		at.now_ms += PAXOS_HEARTBEAT_MS;
 		assert_int_equal(receive(promise_from_the_future(2)), OK);
 		assert_int_equal(at.px.role, PAXOS_PREPARING);
 	}
-	assert_int_equal(receive((struct paxos_message){ .from = 4,
-			     .kind = PAXOS_PROMISE,
-			     .ballot = at.px.ballot,
-			     .slot = applied.slot }),
+	assert_int_equal(
+	    receive((struct paxos_message){
+		.from = 4, .kind = PAXOS_PROMISE, .ballot = at.px.ballot, .slot = applied.slot }),
 	    OK);
 	assert_int_equal(at.px.role, PAXOS_LEADER);
 	assert_false(is_sent(PAXOS_ACCEPT));
@@ -564,8 +539,7 @@ paxos_step__two_report_from_the_future__proposed(void **state)
 	persist();
 	for (uint32_t from = 2; from <= 3; from++)
 		assert_int_equal(receive(promise_from_the_future(from)), OK);
-	assert_int_equal(receive(promise_from_the_future(6)),
-	    OK); /* no voter */
+	assert_int_equal(receive(promise_from_the_future(6)), OK); /* no voter */
 	assert_int_equal(at.px.role, PAXOS_PREPARING);
 	assert_int_equal(receive(promise_from_the_future(2)), OK);
 	assert_int_equal(sent(PAXOS_ACCEPT).hash.bytes[0], 'v');
@@ -576,19 +550,16 @@ paxos_step__two_report_from_the_future__proposed(void **state)
 static void
 paxos_step__promised_then_started__asked_again(void **state)
 {
-	struct paxos_message m = {
-		.from = 2, .kind = PAXOS_PROMISE, .slot = applied.slot
-	};
+	struct paxos_message m = { .from = 2, .kind = PAXOS_PROMISE, .slot = applied.slot };
 
 	(void)state;
 	hold_prevote();
 	persist();
 	m.ballot = at.px.ballot;
 	assert_int_equal(receive(m), OK);
-	assert_int_equal(receive((struct paxos_message){ .from = 2,
-			     .kind = PAXOS_HELLO,
-			     .run = { .incarnation = 2 },
-			     .nonce = 7 }),
+	assert_int_equal(
+	    receive((struct paxos_message){
+		.from = 2, .kind = PAXOS_HELLO, .run = { .incarnation = 2 }, .nonce = 7 }),
 	    OK);
 	m.from = 3;
 	assert_int_equal(receive(m), OK);
@@ -611,8 +582,7 @@ paxos_step__clock_off__does_not_lead(void **state)
 		time_out();
 		assert_true(is_sent(PAXOS_PREVOTE));
 		for (uint32_t from = 2; from <= 3; from++)
-			assert_int_equal(receive((struct paxos_message){
-					     .from = from,
+			assert_int_equal(receive((struct paxos_message){ .from = from,
 					     .kind = PAXOS_PREVOTE_GRANTED,
 					     .nonce = at.px.prevote_nonce }),
 			    OK);
@@ -630,9 +600,8 @@ paxos_clock_ms__own_clock_jumps__the_others_count(void **state)
 	uint64_t right = paxos_clock_ms(&at.px, at.now_ms, WALL_MS);
 
 	for (int i = -1; i <= 1; i++)
-		assert_int_equal(paxos_clock_ms(&at.px, at.now_ms,
-				     WALL_MS + (uint64_t)(i * 3600000)),
-		    right);
+		assert_int_equal(
+		    paxos_clock_ms(&at.px, at.now_ms, WALL_MS + (uint64_t)(i * 3600000)), right);
 }
 
 /* Rule: times of slots never fall, so a leader whose clock has jumped must not
@@ -665,8 +634,7 @@ paxos_step__clock_jumps_ahead__value_refused(void **state)
 static void
 paxos_step__no_quorum_heard__value_refused(void **state)
 {
-	struct paxos_event submit = { .kind = PAXOS_SUBMIT,
-		.value = { (const uint8_t *)"a", 1 } };
+	struct paxos_event submit = { .kind = PAXOS_SUBMIT, .value = { (const uint8_t *)"a", 1 } };
 
 	(void)state;
 	lead();

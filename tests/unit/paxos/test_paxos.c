@@ -28,8 +28,7 @@ tell(struct story *story, const char *format, ...)
 	va_list args;
 
 	va_start(args, format);
-	int n = vsnprintf(story->text + story->len, STORY_CAP - story->len,
-	    format, args);
+	int n = vsnprintf(story->text + story->len, STORY_CAP - story->len, format, args);
 	va_end(args);
 	assert_true(n >= 0 && (size_t)n < STORY_CAP - story->len);
 	story->len += (size_t)n;
@@ -46,9 +45,8 @@ tell_write(struct story *story, const struct paxos_write *w)
 		tell(story, " promise %llu.%u", round, w->ballot.registrar);
 		break;
 	case PAXOS_WRITE_ACCEPTED:
-		tell(story, " accepted s%llu %llu.%u %.*s#%u", slot, round,
-		    w->ballot.registrar, (int)w->value.len,
-		    (const char *)w->value.data, w->hash.bytes[0]);
+		tell(story, " accepted s%llu %llu.%u %.*s#%u", slot, round, w->ballot.registrar,
+		    (int)w->value.len, (const char *)w->value.data, w->hash.bytes[0]);
 		break;
 	case PAXOS_WRITE_CHOSEN:
 		tell(story, " chosen-record s%llu#%u", slot, w->hash.bytes[0]);
@@ -63,8 +61,7 @@ apply(struct paxos *px, struct paxos_output *out)
 	const struct paxos_event applied = {
 		.kind = PAXOS_APPLIED,
 		.now_ms = px->now_ms,
-		.state = { .slot = out->chosen[0].slot,
-		    .hash = out->chosen[0].hash },
+		.state = { .slot = out->chosen[0].slot, .hash = out->chosen[0].hash },
 	};
 
 	return paxos_step(px, &applied, out);
@@ -73,8 +70,7 @@ apply(struct paxos *px, struct paxos_output *out)
 static enum status
 step(struct story *story, const char *name, const struct paxos_event *event)
 {
-	static const char *const roles[] = { "follower", "candidate",
-		"preparing", "leader" };
+	static const char *const roles[] = { "follower", "candidate", "preparing", "leader" };
 	enum status status = paxos_step(&story->px, event, &story->out);
 
 	tell(story, "%s ->", name);
@@ -85,15 +81,13 @@ step(struct story *story, const char *name, const struct paxos_event *event)
 	for (unsigned i = 0; i < story->out.n_writes; i++)
 		tell_write(story, &story->out.writes[i]);
 	for (unsigned i = 0; i < story->out.n_chosen; i++)
-		tell(story, " CHOSEN s%llu %.*s",
-		    (unsigned long long)story->out.chosen[i].slot,
+		tell(story, " CHOSEN s%llu %.*s", (unsigned long long)story->out.chosen[i].slot,
 		    (int)story->out.chosen[i].value.len,
 		    (const char *)story->out.chosen[i].value.data);
 	story->n_chosen = story->out.n_chosen;
 	if (story->n_chosen > 0)
 		status = apply(&story->px, &story->out);
-	tell(story, "; %s%s\n", roles[story->px.role],
-	    paxos_ready(&story->px) ? ", ready" : "");
+	tell(story, "; %s%s\n", roles[story->px.role], paxos_ready(&story->px) ? ", ready" : "");
 	return status;
 }
 
@@ -107,8 +101,7 @@ start(struct story *story, const struct paxos_durable *durable)
 	const struct paxos_start word = {
 		.durable = durable,
 		.membership = &alone,
-		.state = { .slot = durable->applied_slot,
-		    .hash = durable->applied_hash },
+		.state = { .slot = durable->applied_slot, .hash = durable->applied_hash },
 		.space = { story->space[0], story->space[1] },
 		.space_len = SPACE,
 		.nonce = 1,
@@ -116,8 +109,7 @@ start(struct story *story, const struct paxos_durable *durable)
 	};
 
 	return step(story, "start",
-	    &(struct paxos_event){
-		.kind = PAXOS_START, .now_ms = 1000, .start = &word });
+	    &(struct paxos_event){ .kind = PAXOS_START, .now_ms = 1000, .start = &word });
 }
 
 static enum status
@@ -134,16 +126,15 @@ static enum status
 persisted(struct story *story, uint64_t write_seq)
 {
 	return step(story, "persisted",
-	    &(struct paxos_event){ .kind = PAXOS_PERSISTED,
-		.now_ms = 3000,
-		.write_seq = write_seq });
+	    &(struct paxos_event){
+		.kind = PAXOS_PERSISTED, .now_ms = 3000, .write_seq = write_seq });
 }
 
 static enum status
 timeout(struct story *story, uint64_t now_ms)
 {
-	return step(story, "timeout",
-	    &(struct paxos_event){ .kind = PAXOS_TIMEOUT, .now_ms = now_ms });
+	return step(
+	    story, "timeout", &(struct paxos_event){ .kind = PAXOS_TIMEOUT, .now_ms = now_ms });
 }
 
 static const struct paxos_durable fresh = { .registrar = 7, .incarnation = 1 };
@@ -208,8 +199,7 @@ paxos_step__restart_with_accepted__re_proposal(void **state)
 	    "persisted -> accepted s42 6.7 old#111; leader\n"
 	    "submit -> busy, try again\n"
 	    "persisted -> CHOSEN s42 old; leader, ready\n"
-	    "submit -> chosen-record s42#111 accepted s43 6.7 new#110; "
-	    "leader\n");
+	    "submit -> chosen-record s42#111 accepted s43 6.7 new#110; leader\n");
 }
 
 /* P8: a promise or vote counts only when its write is durable. */
@@ -297,21 +287,15 @@ paxos_step__impossible_state__bad_value(void **state)
 		{ .registrar = 1,
 		    .promised = { 5, 1 },
 		    .applied_slot = 3,
-		    .accepted = { .is_set = true,
-			.slot = 5,
-			.ballot = { 5, 1 } } },
+		    .accepted = { .is_set = true, .slot = 5, .ballot = { 5, 1 } } },
 		{ .registrar = 1,
 		    .promised = { 5, 1 },
 		    .applied_slot = 3,
-		    .accepted = { .is_set = true,
-			.slot = 3,
-			.ballot = { 5, 1 } } },
+		    .accepted = { .is_set = true, .slot = 3, .ballot = { 5, 1 } } },
 		{ .registrar = 1,
 		    .promised = { 5, 1 },
 		    .applied_slot = 3,
-		    .accepted = { .is_set = true,
-			.slot = 4,
-			.ballot = { 5, 2 } } },
+		    .accepted = { .is_set = true, .slot = 4, .ballot = { 5, 2 } } },
 		{ .registrar = 1,
 		    .promised = { 5, 1 },
 		    .applied_slot = 3,
@@ -334,15 +318,13 @@ paxos_step__impossible_state__bad_value(void **state)
 static void
 ballot_compare__pairs__total_order(void **state)
 {
-	static const struct ballot order[] = { { 0, 0 }, { 0, 1 }, { 1, 0 },
-		{ 1, 5 }, { 2, 1 } };
+	static const struct ballot order[] = { { 0, 0 }, { 0, 1 }, { 1, 0 }, { 1, 5 }, { 2, 1 } };
 	int n = sizeof order / sizeof order[0];
 
 	(void)state;
 	for (int i = 0; i < n; i++) {
 		for (int j = 0; j < n; j++)
-			assert_int_equal(ballot_compare(order[i], order[j]),
-			    i < j ? -1 : i > j);
+			assert_int_equal(ballot_compare(order[i], order[j]), i < j ? -1 : i > j);
 	}
 }
 
@@ -358,8 +340,8 @@ write_down(struct paxos_durable *disk, const struct paxos_output *out)
 			break;
 		case PAXOS_WRITE_ACCEPTED:
 			assert_int_equal(w->slot, disk->applied_slot + 1);
-			disk->accepted = (struct accepted){ true, w->slot,
-				w->ballot, w->hash, { { 0 } }, 0, w->value };
+			disk->accepted = (struct accepted){ true, w->slot, w->ballot, w->hash,
+				{ { 0 } }, 0, w->value };
 			break;
 		case PAXOS_WRITE_CHOSEN:
 			disk->applied_slot = w->slot;
@@ -380,8 +362,7 @@ live(struct paxos_durable *disk, char *chosen, unsigned *seed)
 	uint8_t kept[SPACE];
 
 	if (disk->accepted.is_set) {
-		memcpy(kept, disk->accepted.value.data,
-		    disk->accepted.value.len);
+		memcpy(kept, disk->accepted.value.data, disk->accepted.value.len);
 		disk->accepted.value.data = kept;
 	}
 	assert_int_equal(start(&story, disk), OK);
@@ -401,8 +382,7 @@ live(struct paxos_durable *disk, char *chosen, unsigned *seed)
 			break; /* after it */
 		story.len = 0;
 		if (story.out.n_writes > 0) {
-			assert_int_equal(persisted(&story, story.px.last_seq),
-			    OK);
+			assert_int_equal(persisted(&story, story.px.last_seq), OK);
 			continue;
 		}
 		assert_true(paxos_ready(&story.px));
@@ -411,8 +391,7 @@ live(struct paxos_durable *disk, char *chosen, unsigned *seed)
 	}
 	if (disk->accepted.is_set) {
 		static uint8_t platter[SPACE];
-		memcpy(platter, disk->accepted.value.data,
-		    disk->accepted.value.len);
+		memcpy(platter, disk->accepted.value.data, disk->accepted.value.len);
 		disk->accepted.value.data = platter;
 	}
 }
@@ -486,16 +465,13 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(ballot_compare__pairs__total_order),
 		cmocka_unit_test(paxos_step__first_run__golden),
-		cmocka_unit_test(
-		    paxos_step__restart_with_accepted__re_proposal),
-		cmocka_unit_test(
-		    paxos_step__older_token__never_before_persisted),
+		cmocka_unit_test(paxos_step__restart_with_accepted__re_proposal),
+		cmocka_unit_test(paxos_step__older_token__never_before_persisted),
 		cmocka_unit_test(paxos_step__repeated_persisted__chosen_once),
 		cmocka_unit_test(paxos_step__submit_while_undecided__busy),
 		cmocka_unit_test(paxos_step__restart__ballot_above_all),
 		cmocka_unit_test(paxos_step__impossible_state__bad_value),
-		cmocka_unit_test(
-		    paxos_step__crash_anywhere__chosen_never_changes),
+		cmocka_unit_test(paxos_step__crash_anywhere__chosen_never_changes),
 		cmocka_unit_test(paxos_step__caller_bug__aborts),
 	};
 

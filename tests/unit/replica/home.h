@@ -39,13 +39,9 @@ home_make(uint32_t serial)
 		.n_dns = 1,
 		.image_bytes = (uint64_t)1 << 30,
 		.segment_bytes = 6 << 20 };
-	snprintf(conf.state, sizeof conf.state, "%s",
-	    temp_dir_file(path, &dir, "r1"));
-	assert_int_equal(net_address_parse(&conf.dns[0], "127.0.0.1@5300",
-			     NULL),
-	    OK);
-	assert_int_equal(dname_parse(&options.zone, "e164.example.", 13, NULL),
-	    OK);
+	snprintf(conf.state, sizeof conf.state, "%s", temp_dir_file(path, &dir, "r1"));
+	assert_int_equal(net_address_parse(&conf.dns[0], "127.0.0.1@5300", NULL), OK);
+	assert_int_equal(dname_parse(&options.zone, "e164.example.", 13, NULL), OK);
 	if (init_cluster(&conf, &options, &reason) != OK)
 		fail_msg("%s", reason.text);
 }

@@ -43,11 +43,9 @@ struct leader {
 static struct blob
 subject(struct leader *leader, unsigned i)
 {
-	uint8_t owner[] = { 1, (uint8_t)('1' + i / 10), 1,
-		(uint8_t)('0' + i % 10) };
+	uint8_t owner[] = { 1, (uint8_t)('1' + i / 10), 1, (uint8_t)('0' + i % 10) };
 
-	return (struct blob){ arena_copy(&leader->arena, owner, sizeof owner),
-		sizeof owner };
+	return (struct blob){ arena_copy(&leader->arena, owner, sizeof owner), sizeof owner };
 }
 
 static void
@@ -67,30 +65,23 @@ open_store(struct leader *leader)
 static void
 change(struct leader *leader, const unsigned *which, unsigned n, bool is_added)
 {
-	static const uint8_t rdata[] = { 8, 'o', 'c', 'n', '=', '1', '5', '1',
-		'0' };
-	const struct record record = {
-		.type = 16, .ttl = 300, .rdata = { rdata, sizeof rdata }
-	};
+	static const uint8_t rdata[] = { 8, 'o', 'c', 'n', '=', '1', '5', '1', '0' };
+	const struct record record = { .type = 16, .ttl = 300, .rdata = { rdata, sizeof rdata } };
 	struct store_position at = store_position(leader->replica.store);
 	struct name_change changes[N_AGING] = { 0 };
-	const struct transaction transaction = { .changes = changes,
-		.n_changes = n };
+	const struct transaction transaction = { .changes = changes, .n_changes = n };
 	struct blob rrsets;
 
 	assert_int_equal(rrsets_build(&leader->arena, &rrsets, &record, 1), OK);
 	for (unsigned i = 0; i < n; i++) {
 		struct owner owner;
-		aging_owner(&owner, subject(leader, which[i]),
-		    blob_of_text("2020-01-31"));
-		changes[i].owner = (struct blob){ arena_copy(&leader->arena,
-						      owner.bytes, owner.len),
-			owner.len };
+		aging_owner(&owner, subject(leader, which[i]), blob_of_text("2020-01-31"));
+		changes[i].owner =
+		    (struct blob){ arena_copy(&leader->arena, owner.bytes, owner.len), owner.len };
 		*(is_added ? &changes[i].added : &changes[i].removed) = rrsets;
 	}
 	at.slot++;
-	store_submit(leader->replica.store, &at, (struct blob){ .len = 0 },
-	    &transaction, 1);
+	store_submit(leader->replica.store, &at, (struct blob){ .len = 0 }, &transaction, 1);
 	store_close(leader->replica.store);
 	open_store(leader);
 }
@@ -136,17 +127,15 @@ run(struct leader *leader, const bool refused[N_AGING])
 	for (leader->n_requests = 0;; leader->n_requests++) {
 		unsigned which[N_AGING];
 		bool is_refused = false;
-		assert_int_equal(aging_expiry_next(&leader->ending,
-				     &leader->replica, &self, &next),
-		    OK);
+		assert_int_equal(
+		    aging_expiry_next(&leader->ending, &leader->replica, &self, &next), OK);
 		leader->ending.next_ms = 0; /* no pause */
 		if (next == NULL)
 			return;
 		unsigned n = (unsigned)next->request.n_changes;
 		assert_in_range(n, 1, N_AGING);
 		for (unsigned i = 0; i < n; i++) {
-			const uint8_t *owner = next->request.changes[i]
-						   .owner.data;
+			const uint8_t *owner = next->request.changes[i].owner.data;
 			which[i] = (owner[1] - '1') * 10u + owner[3] - '0';
 			is_refused = is_refused || refused[which[i]];
 		}
@@ -185,8 +174,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(refused__some__all_others_end,
-		    setup, teardown),
+		cmocka_unit_test_setup_teardown(refused__some__all_others_end, setup, teardown),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

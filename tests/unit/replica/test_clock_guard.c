@@ -57,8 +57,7 @@ clock_guard_update__jump__not_followed(void **state)
 	(void)state;
 	start(0);
 	for (int way = -1; way <= 1; way += 2) {
-		assert_int_equal(update(way * (step_ms + 1), false).jump_ms,
-		    way * (step_ms + 1));
+		assert_int_equal(update(way * (step_ms + 1), false).jump_ms, way * (step_ms + 1));
 		clock_pass(CLOCK_PROBATION_MS);
 		assert_false(update(way * YEAR_MS, false).is_trusted);
 		assert_int_equal(fake_pinned_ms, 0);
@@ -111,8 +110,7 @@ main(void)
 		cmocka_unit_test(clock_guard_state__after_start__probation),
 		cmocka_unit_test(clock_guard_update__jump__not_followed),
 		cmocka_unit_test(clock_guard_update__others_agree__followed),
-		cmocka_unit_test(
-		    clock_guard_update__started_in_the_history__followed),
+		cmocka_unit_test(clock_guard_update__started_in_the_history__followed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -53,9 +53,8 @@ feed(struct consensus *consensus, const struct paxos_event *event)
 	struct reason reason = { "" };
 
 	answer = 0;
-	enum status status = event == NULL ?
-	    consensus_retry(consensus, &chosen, &reason) :
-	    consensus_receive(consensus, event, &chosen, &reason);
+	enum status status = event == NULL ? consensus_retry(consensus, &chosen, &reason) :
+					     consensus_receive(consensus, event, &chosen, &reason);
 	assert_int_equal(status, OK);
 	return chosen;
 }
@@ -75,8 +74,7 @@ receive(struct consensus *consensus, struct paxos_message message)
 
 /* Start registrar 3 in the cluster of these voters and this learner. */
 static void
-start(struct consensus *consensus, struct fixture *f,
-    const struct paxos_membership *membership)
+start(struct consensus *consensus, struct fixture *f, const struct paxos_membership *membership)
 {
 	static struct file_ops files;
 	static uint8_t space[2 * VALUE_MAX];
@@ -97,8 +95,7 @@ start(struct consensus *consensus, struct fixture *f,
 		.nonce = 7,
 		.hash = &hash_ops_sodium,
 	};
-	*consensus = (struct consensus){ .journal = f->journal,
-		.send = on_send };
+	*consensus = (struct consensus){ .journal = f->journal, .send = on_send };
 	event.start = &with;
 	assert_null(feed(consensus, &event));
 }
@@ -107,18 +104,15 @@ start(struct consensus *consensus, struct fixture *f,
 static void
 start_voter(struct consensus *consensus, struct fixture *f)
 {
-	start(consensus, f,
-	    &(struct paxos_membership){ .voters = { 1, 3 }, .n_voters = 2 });
-	receive(consensus,
-	    (struct paxos_message){ .kind = PAXOS_REMEMBER, .nonce = nonce });
+	start(consensus, f, &(struct paxos_membership){ .voters = { 1, 3 }, .n_voters = 2 });
+	receive(consensus, (struct paxos_message){ .kind = PAXOS_REMEMBER, .nonce = nonce });
 	assert_true(consensus->px.may_vote);
 }
 
 static struct paxos_message
 prepare(uint64_t round)
 {
-	return (struct paxos_message){ .kind = PAXOS_PREPARE,
-		.ballot = { round, 1 } };
+	return (struct paxos_message){ .kind = PAXOS_PREPARE, .ballot = { round, 1 } };
 }
 
 /* P8, E13: a promise that the full disk did not take is not sent; it is when
@@ -157,10 +151,8 @@ consensus_receive__disk_full__fetched_value_kept(void **state)
 	struct reason reason;
 
 	start(&consensus, f,
-	    &(struct paxos_membership){ .voters = { 1 },
-		.n_voters = 1,
-		.learners = { 3 },
-		.n_learners = 1 });
+	    &(struct paxos_membership){
+		.voters = { 1 }, .n_voters = 1, .learners = { 3 }, .n_learners = 1 });
 	struct blob wanted = slot_value(1, &event.hash);
 	memcpy(value, wanted.data, wanted.len);
 	event.slot = 1;
@@ -173,9 +165,7 @@ consensus_receive__disk_full__fetched_value_kept(void **state)
 	assert_non_null(chosen);
 	assert_memory_equal(chosen->value.data, wanted.data, wanted.len);
 	const struct paxos_state now = { .slot = 1, .hash = event.hash };
-	assert_int_equal(consensus_applied(&consensus, &now, NULL, &chosen,
-			     &reason),
-	    OK);
+	assert_int_equal(consensus_applied(&consensus, &now, NULL, &chosen, &reason), OK);
 	assert_null(chosen);
 	fixture_expect_slot(f, 1);
 }
@@ -201,9 +191,7 @@ consensus_receive__sync_failed__silent_for_good(void **state)
 int
 main(void)
 {
-#define TEST(function)                                                         \
-	cmocka_unit_test_setup_teardown(function, fixture_set_up,              \
-	    fixture_tear_down)
+#define TEST(function) cmocka_unit_test_setup_teardown(function, fixture_set_up, fixture_tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(consensus_receive__disk_full__promise_waits_for_space),
 		TEST(consensus_receive__disk_full__fetched_value_kept),

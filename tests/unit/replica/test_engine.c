@@ -121,14 +121,11 @@ make_add(struct submission *submission, const char *digits, const char *text)
 	rdata[0] = (uint8_t)strlen(text);
 	memcpy(rdata + 1, text, rdata[0]);
 	struct request_rr rr = {
-		.owner = { arena_copy(&submission->arena, owner.bytes,
-			       owner.len),
-		    owner.len },
+		.owner = { arena_copy(&submission->arena, owner.bytes, owner.len), owner.len },
 		.type = TYPE_TXT,
 		.rclass = CLASS_IN,
 		.ttl = 300,
-		.rdata = { arena_copy(&submission->arena, rdata, rdata[0] + 1u),
-		    rdata[0] + 1u },
+		.rdata = { arena_copy(&submission->arena, rdata, rdata[0] + 1u), rdata[0] + 1u },
 	};
 	submission->request = (struct request){
 		.channel = CHANNEL_CONTROL,
@@ -277,16 +274,14 @@ make_bulk(struct submission *submission, unsigned n, const char *text)
 	char digits[24];
 
 	make_add(submission, "1", text);
-	struct request_rr *all = arena_alloc(&submission->arena,
-	    n * sizeof *all);
+	struct request_rr *all = arena_alloc(&submission->arena, n * sizeof *all);
 	for (unsigned i = 0; i < n; i++) {
 		struct owner owner = { 0 };
 		snprintf(digits, sizeof digits, "1201555%04u", i);
 		for (const char *c = digits; *c != '\0'; c++)
 			assert_int_equal(owner_push(&owner, c, 1), OK);
 		all[i] = submission->request.changes[0];
-		all[i].owner.data = arena_copy(&submission->arena, owner.bytes,
-		    owner.len);
+		all[i].owner.data = arena_copy(&submission->arena, owner.bytes, owner.len);
 		all[i].owner.len = owner.len;
 	}
 	submission->request.changes = all;
@@ -306,8 +301,7 @@ engine_run__much_work__several_slots(void **state)
 	SLOW_TEST();
 	struct engine *engine = open_engine();
 	for (unsigned i = 0; i < REQUESTS; i++) {
-		make_bulk(&all[i], N,
-		    "ocn=1510"); /* only the first one changes anything */
+		make_bulk(&all[i], N, "ocn=1510"); /* only the first one changes anything */
 		engine_submit(engine, &all[i]);
 	}
 	while (!engine_is_idle(engine))
@@ -391,8 +385,7 @@ engine_run__number_released__whois_data_gone(void **state)
 		add_number(engine, numbers[i], "ocn=1510");
 		add_number(engine, whois, "name=x");
 		if (i == 0)
-			store_wait(engine_store(engine),
-			    status_of(engine).slot_applied);
+			store_wait(engine_store(engine), status_of(engine).slot_applied);
 		make_add(&submission, numbers[i], "status=released");
 		submit_and_fini(engine, &submission);
 	}
@@ -403,9 +396,8 @@ engine_run__number_released__whois_data_gone(void **state)
 		assert_int_equal(owner_push(&owner, "w", 1), OK);
 		for (const char *c = numbers[i]; *c != '\0'; c++)
 			assert_int_equal(owner_push(&owner, c, 1), OK);
-		assert_int_equal(store_get(engine_store(engine),
-				     owner_blob(&owner), &arena, &node),
-		    OK);
+		assert_int_equal(
+		    store_get(engine_store(engine), owner_blob(&owner), &arena, &node), OK);
 		assert_int_equal(node.rrsets.len, 0);
 	}
 	arena_fini(&arena);
@@ -430,8 +422,7 @@ engine_open__killed_while_adding__all_answered_there(void **state)
 			struct engine *engine = open_engine();
 			for (unsigned i = 0;; i++) {
 				char digits[16];
-				snprintf(digits, sizeof digits, "1%03u%07u",
-				    round, i);
+				snprintf(digits, sizeof digits, "1%03u%07u", round, i);
 				add_number(engine, digits, "ocn=1510");
 				if (write(pipe_fds[1], ".", 1) != 1)
 					_exit(1);
@@ -440,8 +431,7 @@ engine_open__killed_while_adding__all_answered_there(void **state)
 		close(pipe_fds[1]);
 		uint64_t answered = 0;
 		char byte;
-		while (answered < 30 + 17 * round &&
-		    read(pipe_fds[0], &byte, 1) == 1)
+		while (answered < 30 + 17 * round && read(pipe_fds[0], &byte, 1) == 1)
 			answered++;
 		kill(child, SIGKILL);
 		while (read(pipe_fds[0], &byte, 1) == 1)
@@ -546,8 +536,7 @@ engine_run__first_change__store_known_or_read(void **state)
 	int wait_status = 0;
 	assert_int_equal(waitpid(pid, &wait_status, 0), pid);
 	assert_int_equal(wait_status, 0);
-	assert_int_equal(unlink(temp_dir_file(path, &dir, "r1/store/RUNNING")),
-	    0);
+	assert_int_equal(unlink(temp_dir_file(path, &dir, "r1/store/RUNNING")), 0);
 	engine = open_engine();
 	assert_int_equal(n_made + n_read, 0);
 	add_number(engine, "12015550125", "ocn=1510");
@@ -592,8 +581,7 @@ engine_open__zone_cache_changed__made_of_the_store(void **state)
 
 /* Add or remove a text in the whois data of a number. */
 static void
-change_whois(struct engine *engine, const char *digits, const char *text,
-    uint16_t rclass)
+change_whois(struct engine *engine, const char *digits, const char *text, uint16_t rclass)
 {
 	struct submission submission;
 	char labels[24];
@@ -634,13 +622,11 @@ engine_open__killed_after_changes__image_from_file_and_journal(void **state)
 	pid_t pid = fork();
 	if (pid == 0) {
 		engine = open_engine();
-		change_whois(engine, "12015550123", "assignee=A. Person",
-		    CLASS_IN);
+		change_whois(engine, "12015550123", "assignee=A. Person", CLASS_IN);
 		change_whois(engine, "12015550123", "zip=07030", CLASS_NONE);
 		add_number(engine, "12015550124", "ocn=1510");
 		change_whois(engine, "12015550124", "zip=07031", CLASS_IN);
-		store_wait(engine_store(engine),
-		    status_of(engine).slot_applied);
+		store_wait(engine_store(engine), status_of(engine).slot_applied);
 		add_number(engine, "12015550125", "ocn=1510");
 		_exit(0);
 	}
@@ -671,14 +657,13 @@ engine_open__zone_cache_of_another_history__made_of_the_store(void **state)
 	char path[2 * TEMP_PATH_MAX];
 
 	(void)state;
-	snprintf(command, sizeof command, "cd %s && cp -a r1 other",
-	    temp_dir_file(path, &dir, "."));
+	snprintf(
+	    command, sizeof command, "cd %s && cp -a r1 other", temp_dir_file(path, &dir, "."));
 	assert_int_equal(system(command), 0);
 	struct engine *engine = open_engine();
 	add_number(engine, "12015550123", "ocn=1510");
 	engine_close(engine);
-	snprintf(command, sizeof command, "cd %s && mv r1 gone && mv other r1",
-	    path);
+	snprintf(command, sizeof command, "cd %s && mv r1 gone && mv other r1", path);
 	assert_int_equal(system(command), 0);
 	engine = open_engine();
 	add_number(engine, "12015550124", "ocn=1510");
@@ -734,9 +719,8 @@ wait_for_writer(struct engine *engine)
 	siginfo_t info;
 
 	if (engine->zone_cache.writer != 0)
-		assert_int_equal(waitid(P_PID, (id_t)engine->zone_cache.writer,
-				     &info, WEXITED | WNOWAIT),
-		    0);
+		assert_int_equal(
+		    waitid(P_PID, (id_t)engine->zone_cache.writer, &info, WEXITED | WNOWAIT), 0);
 	engine_run(engine);
 }
 
@@ -819,9 +803,7 @@ engine_open__zone_cache_ahead_of_the_store__made_of_the_store(void **state)
 	(void)state;
 	SLOW_TEST();
 	kill_after(write_ahead);
-	assert_int_equal(rename(temp_dir_file(from, &dir, "r1/image.new"),
-			     image_path(path)),
-	    0);
+	assert_int_equal(rename(temp_dir_file(from, &dir, "r1/image.new"), image_path(path)), 0);
 	struct engine *engine = open_engine();
 	assert_int_equal(n_made, 1);
 	assert_true(status_of(engine).usage.records > 2 * BULK);
@@ -971,8 +953,7 @@ engine_run__bulk_waits_for_store__only_control_socket_pauses(void **state)
 	struct engine *engine = open_engine();
 	make_add(&import, "12025550123", "ocn=1510");
 	make_add(&update, "12025550124", "ocn=1510");
-	update.request
-	    .channel = CHANNEL_UPDATE; /* it has no key, and is refused */
+	update.request.channel = CHANNEL_UPDATE; /* it has no key, and is refused */
 	engine_submit(engine, &import);
 	engine_submit(engine, &update);
 	is_bulk_waiting = true;
@@ -1029,15 +1010,12 @@ engine_submit__image_full__refused_in_words(void **state)
 	conf.image_bytes = 2 << 20;
 	struct engine *engine = open_engine();
 	last->status = OK;
-	for (unsigned round = 0; round < ROUNDS && last->status == OK;
-	     round++) {
+	for (unsigned round = 0; round < ROUNDS && last->status == OK; round++) {
 		for (unsigned i = 0; i < N; i++) {
 			char digits[16];
 			char text[201];
-			snprintf(digits, sizeof digits, "1201%07u",
-			    round * N + i);
-			snprintf(text, sizeof text, "x-note=%0190u",
-			    round * N + i);
+			snprintf(digits, sizeof digits, "1201%07u", round * N + i);
+			snprintf(text, sizeof text, "x-note=%0190u", round * N + i);
 			make_add(&all[i], digits, text);
 			engine_submit(engine, &all[i]);
 		}
@@ -1057,8 +1035,7 @@ engine_submit__image_full__refused_in_words(void **state)
 
 /* Make a value for the next slot that removes a record where there is none. */
 static struct blob
-make_poison(struct arena *arena, const struct engine_status *now,
-    const struct hash *previous)
+make_poison(struct arena *arena, const struct engine_status *now, const struct hash *previous)
 {
 	static const uint8_t rdata[] = { 1, 'x' };
 	const struct record record = {
@@ -1078,9 +1055,7 @@ make_poison(struct arena *arena, const struct engine_status *now,
 	struct blob value;
 
 	assert_int_equal(rrsets_build(arena, &change.removed, &record, 1), OK);
-	assert_int_equal(changeset_encode(arena, &value, &header, &transaction,
-			     1),
-	    OK);
+	assert_int_equal(changeset_encode(arena, &value, &header, &transaction, 1), OK);
 	return value;
 }
 
@@ -1104,8 +1079,8 @@ engine_open__chosen_slot_not_applicable__state_before_it(void **state)
 	const struct engine_status now = status_of(engine);
 	engine_close(engine);
 	arena_init(&arena);
-	assert_int_equal(journal_open(&journal, &config, &arena,
-			     now.slot_applied, NULL, NULL, &durable, &reason),
+	assert_int_equal(journal_open(&journal, &config, &arena, now.slot_applied, NULL, NULL,
+			     &durable, &reason),
 	    OK);
 	struct paxos_write writes[] = {
 		{ .kind = PAXOS_WRITE_ACCEPTED,
@@ -1114,8 +1089,7 @@ engine_open__chosen_slot_not_applicable__state_before_it(void **state)
 		    .value = make_poison(&arena, &now, &durable.applied_hash) },
 		{ .kind = PAXOS_WRITE_CHOSEN, .slot = now.slot_applied + 1 },
 	};
-	hash_ops_sodium.blake2b(&writes[0].hash, writes[0].value.data,
-	    writes[0].value.len);
+	hash_ops_sodium.blake2b(&writes[0].hash, writes[0].value.data, writes[0].value.len);
 	writes[1].hash = writes[0].hash;
 	assert_int_equal(journal_append(journal, writes, 2, &reason), OK);
 	journal_close(journal);
@@ -1123,16 +1097,14 @@ engine_open__chosen_slot_not_applicable__state_before_it(void **state)
 
 	for (int i = 0; i < 2; i++) {
 		engine = open_engine();
-		assert_int_equal(status_of(engine).slot_applied,
-		    now.slot_applied);
+		assert_int_equal(status_of(engine).slot_applied, now.slot_applied);
 		assert_true(is_there(engine, "12015550123"));
 		engine_tick(engine);
 		make_add(&submission, "12015550124", "ocn=1510");
 		engine_submit(engine, &submission);
 		engine_run(engine);
 		assert_int_equal(submission.status, ERR_FULL);
-		assert_non_null(strstr(submission.outcome.reason.text,
-		    "cannot be applied"));
+		assert_non_null(strstr(submission.outcome.reason.text, "cannot be applied"));
 		arena_fini(&submission.arena);
 		engine_close(engine);
 	}
@@ -1150,8 +1122,7 @@ engine_open__no_first_slot__refused(void **state)
 
 	(void)state;
 	config.state = temp_dir_file(path, &dir, "half");
-	assert_int_equal(state_dir_create(&state_dir, path, &identity, &reason),
-	    OK);
+	assert_int_equal(state_dir_create(&state_dir, path, &identity, &reason), OK);
 	state_dir_close(&state_dir);
 	assert_int_not_equal(engine_open(&engine, &config, &reason), OK);
 	assert_null(engine);
@@ -1161,8 +1132,7 @@ engine_open__no_first_slot__refused(void **state)
 /* Sign and submit a request that adds a text at a number. @return its
  * submission. */
 static uint16_t
-send_signed(struct engine *engine, const char *digits, uint64_t signed_s,
-    uint64_t *slot)
+send_signed(struct engine *engine, const char *digits, uint64_t signed_s, uint64_t *slot)
 {
 	struct submission submission;
 
@@ -1243,10 +1213,8 @@ engine_load_reply_cache__from_snapshot__earlier_slots_too(void **state)
 	uint64_t now_s = (uint64_t)time(NULL);
 	assert_int_equal(send_signed(engine, "123", now_s, &first), 0);
 	add_number(engine, "125", "ocn=1510");
-	const struct snapshot_source source = { .store = engine_store(engine),
-		.slot = first + 1 };
-	assert_int_equal(snapshot_save(&source,
-			     state_dir_file(path, &engine->dir, "snapshot"),
+	const struct snapshot_source source = { .store = engine_store(engine), .slot = first + 1 };
+	assert_int_equal(snapshot_save(&source, state_dir_file(path, &engine->dir, "snapshot"),
 			     NULL, NULL, &reason),
 	    OK);
 	engine_close(engine);
@@ -1339,10 +1307,9 @@ change_key(struct engine *engine, const struct dname *name, enum key_act act)
 {
 	static const uint8_t secret[32] = { 7 };
 	uint8_t sealed[sizeof secret + SEAL_EXTRA];
-	struct key_record key = { .role = ROLE_CARRIER,
-		.ocn = "1510",
-		.algorithm = MAC_SHA256,
-		.made_ms = 1 };
+	struct key_record key = {
+		.role = ROLE_CARRIER, .ocn = "1510", .algorithm = MAC_SHA256, .made_ms = 1
+	};
 	struct submission submission;
 	struct owner owner;
 	struct node before;
@@ -1350,15 +1317,13 @@ change_key(struct engine *engine, const struct dname *name, enum key_act act)
 
 	make_add(&submission, "1", "x");
 	key.sealed.data = sealed;
-	key.sealed.len = secret_seal(sealed, secret, sizeof secret,
-	    engine_secrets(engine));
+	key.sealed.len = secret_seal(sealed, secret, sizeof secret, engine_secrets(engine));
 	assert_int_equal(key_owner(&owner, name), OK);
-	assert_int_equal(store_get(engine_store(engine), owner_blob(&owner),
-			     &submission.arena, &before),
-	    OK);
+	assert_int_equal(
+	    store_get(engine_store(engine), owner_blob(&owner), &submission.arena, &before), OK);
 	if (act == KEY_ADD) {
-		status = key_add_request(&submission.arena, &submission.request,
-		    name, &key, before.rrsets);
+		status = key_add_request(
+		    &submission.arena, &submission.request, name, &key, before.rrsets);
 	} else {
 		assert_int_equal(key_read(&key, before.rrsets), OK);
 		key.version += act == KEY_ROTATE;
@@ -1366,8 +1331,8 @@ change_key(struct engine *engine, const struct dname *name, enum key_act act)
 			key.state = KEY_REVOKED;
 			key.sealed.len = 0;
 		}
-		status = key_replace_request(&submission.arena,
-		    &submission.request, name, &key, before.rrsets);
+		status = key_replace_request(
+		    &submission.arena, &submission.request, name, &key, before.rrsets);
 	}
 	assert_int_equal(status, OK);
 	engine_submit(engine, &submission);
@@ -1381,8 +1346,7 @@ change_key(struct engine *engine, const struct dname *name, enum key_act act)
 static uint32_t
 version_of(const struct engine *engine, const struct dname *name)
 {
-	const struct keyring_key *key = keyring_find(engine_keyring(engine),
-	    name);
+	const struct keyring_key *key = keyring_find(engine_keyring(engine), name);
 
 	return key == NULL ? 0 : key->version;
 }
@@ -1412,8 +1376,7 @@ engine_keyring__keys_change__followed(void **state)
 	engine_close(engine);
 	engine = open_engine();
 	assert_int_equal(version_of(engine, &name), 2);
-	assert_int_equal(keyring_find(engine_keyring(engine), &name)->role,
-	    ROLE_CARRIER);
+	assert_int_equal(keyring_find(engine_keyring(engine), &name)->role, ROLE_CARRIER);
 	assert_int_equal(version_of(engine, &authority), 1);
 	change_key(engine, &name, KEY_REVOKE);
 	assert_int_equal(version_of(engine, &name), 0);
@@ -1426,8 +1389,7 @@ engine_keyring__keys_change__followed(void **state)
 
 /* Make a change of the carrier 1510, signed with a key of change_key. */
 static void
-make_carrier_add(struct submission *submission, const struct dname *key,
-    const char *digits)
+make_carrier_add(struct submission *submission, const struct dname *key, const char *digits)
 {
 	make_add(submission, digits, "cnam=ACME");
 	submission->request.channel = CHANNEL_UPDATE;
@@ -1441,8 +1403,7 @@ make_carrier_add(struct submission *submission, const struct dname *key,
 static uint64_t
 history_bytes(const struct engine *engine)
 {
-	return history_quota_usage(engine->batch.history_quota,
-	    account_of_carrier("1510"))
+	return history_quota_usage(engine->batch.history_quota, account_of_carrier("1510"))
 	    .history_bytes;
 }
 
@@ -1511,12 +1472,10 @@ batch_fill__reply_cache_full__only_repeats_pass(void **state)
 	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
 	change_key(engine, &key, KEY_ADD);
 	add_number(engine, "12345", "ocn=1510");
-	engine->batch.replica->reply_cache
-	    .max = engine->batch.replica->reply_cache.n + 1;
+	engine->batch.replica->reply_cache.max = engine->batch.replica->reply_cache.n + 1;
 	for (size_t i = 0; i < 3; i++) {
 		make_carrier_add(&all[i], &key, "12345");
-		memset(&all[i].request.id, i < 2 ? 1 : 2,
-		    sizeof all[i].request.id);
+		memset(&all[i].request.id, i < 2 ? 1 : 2, sizeof all[i].request.id);
 		all[i].request.time_signed_s = now_s;
 		all[i].request.fudge_s = FUDGE_MAX_S;
 		engine_submit(engine, &all[i]);
@@ -1524,8 +1483,8 @@ batch_fill__reply_cache_full__only_repeats_pass(void **state)
 			engine_run(engine);
 		assert_int_equal(all[i].status, OK);
 		assert_int_equal(all[i].slot, all[0].slot);
-		assert_int_equal(all[i].outcome.error_code,
-		    i < 2 ? ERROR_CODE_NONE : ERROR_CODE_THROTTLED);
+		assert_int_equal(
+		    all[i].outcome.error_code, i < 2 ? ERROR_CODE_NONE : ERROR_CODE_THROTTLED);
 		arena_fini(&all[i].arena);
 	}
 	engine_close(engine);
@@ -1552,8 +1511,7 @@ engine_run__carrier_paused__its_requests_wait(void **state)
 	add_number(engine, "12346", "ocn=1510");
 	for (size_t i = 0; i < 3; i++) {
 		make_carrier_add(&all[i], &key, digits[i]);
-		memset(&all[i].request.id, i < 2 ? 1 : 2,
-		    sizeof all[i].request.id);
+		memset(&all[i].request.id, i < 2 ? 1 : 2, sizeof all[i].request.id);
 		all[i].request.time_signed_s = now_s;
 		all[i].request.fudge_s = FUDGE_MAX_S;
 	}
@@ -1606,22 +1564,16 @@ main(void)
 		CASE(engine_open__closed_before__image_from_its_file),
 		CASE(engine_run__first_change__store_known_or_read),
 		CASE(engine_open__zone_cache_changed__made_of_the_store),
-		CASE(
-		    engine_open__killed_after_changes__image_from_file_and_journal),
-		CASE(
-		    engine_open__zone_cache_of_another_history__made_of_the_store),
-		CASE(
-		    engine_open__killed_in_bulk_changes__image_from_file_and_journal),
-		CASE(
-		    engine_open__zone_cache_ahead_of_the_store__made_of_the_store),
+		CASE(engine_open__killed_after_changes__image_from_file_and_journal),
+		CASE(engine_open__zone_cache_of_another_history__made_of_the_store),
+		CASE(engine_open__killed_in_bulk_changes__image_from_file_and_journal),
+		CASE(engine_open__zone_cache_ahead_of_the_store__made_of_the_store),
 		CASE(engine_tick__image_expired__waiting_file_removed),
 		CASE(engine_run__many_changes__cache_replaced_after_the_store),
 		CASE(zone_cache_is_due__during_an_import__later),
 		CASE(engine_run__cache_writer_fails__old_cache_stays),
-		CASE(
-		    engine_run__store_catches_up_meanwhile__request_not_forgotten),
-		CASE(
-		    engine_run__bulk_waits_for_store__only_control_socket_pauses),
+		CASE(engine_run__store_catches_up_meanwhile__request_not_forgotten),
+		CASE(engine_run__bulk_waits_for_store__only_control_socket_pauses),
 		CASE(engine_open__killed_while_adding__all_answered_there),
 		CASE(engine_submit__disk_nearly_full__refused),
 		CASE(engine_submit__image_full__refused_in_words),

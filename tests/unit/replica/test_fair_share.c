@@ -15,16 +15,14 @@ static struct submission submissions[6];
 static void
 fill(struct queue *queue)
 {
-	static const char *const ocns[] = { "5678", "5678", "1510", "5678",
-		"1510", "" };
+	static const char *const ocns[] = { "5678", "5678", "1510", "5678", "1510", "" };
 
 	*queue = (struct queue){ .n = 0 };
 	memset(submissions, 0, sizeof submissions);
 	for (size_t i = 0; i < 6; i++) {
 		struct actor *actor = &submissions[i].request.actor;
 		memcpy(actor->ocn, ocns[i], strlen(ocns[i]) + 1);
-		actor->role = ocns[i][0] == '\0' ? ROLE_AUTHORITY :
-						   ROLE_CARRIER;
+		actor->role = ocns[i][0] == '\0' ? ROLE_AUTHORITY : ROLE_CARRIER;
 		queue_append(queue, &submissions[i]);
 	}
 }
@@ -41,9 +39,8 @@ expect(const struct fair_share *fair_share, uint64_t now_ms, const char *order)
 	fill(&queue);
 	for (; *order != '|'; order++) {
 		const unsigned at = (unsigned)(*order - '0');
-		assert_ptr_equal(fair_share_pop(fair_share, &queue, &aside,
-				     now_ms),
-		    &submissions[at]);
+		assert_ptr_equal(
+		    fair_share_pop(fair_share, &queue, &aside, now_ms), &submissions[at]);
 		/* none is looked at twice */
 		assert_int_equal(aside.n, at - n++);
 	}
@@ -59,9 +56,7 @@ expect(const struct fair_share *fair_share, uint64_t now_ms, const char *order)
 static void
 fair_share_pop__much_time__others_first(void **state)
 {
-	enum {
-		FREE_MS = FAIR_SHARE_BURST_MS / FAIR_SHARE_DIVISOR
-	}; /* of validation */
+	enum { FREE_MS = FAIR_SHARE_BURST_MS / FAIR_SHARE_DIVISOR }; /* of validation */
 	struct fair_share fair_share = { .accounts = { { .paid_ms = 0 } } };
 	const struct actor one = { .role = ROLE_CARRIER, .ocn = "5678" };
 	const struct actor two = { .role = ROLE_CARRIER, .ocn = "1510" };
@@ -72,8 +67,7 @@ fair_share_pop__much_time__others_first(void **state)
 	for (unsigned i = 0; i < FREE_MS; i++)
 		fair_share_charge(&fair_share, account_of_actor(&one), 1, 1000);
 	fair_share_charge(&fair_share, account_of_actor(&two), 0, 1000);
-	fair_share_charge(&fair_share, account_of_actor(&authority), 100000,
-	    1000);
+	fair_share_charge(&fair_share, account_of_actor(&authority), 100000, 1000);
 	expect(&fair_share, 1000, "012345|");
 	fair_share_charge(&fair_share, account_of_actor(&one), 1, 1000);
 	expect(&fair_share, 1000, "245|013");
@@ -82,10 +76,8 @@ fair_share_pop__much_time__others_first(void **state)
 	expect(&fair_share, 2000, "0135|24");
 	fair_share_charge(&fair_share, account_of_actor(&one), 100000, 3000);
 	expect(&fair_share, 3000, "5|01234");
-	expect(&fair_share, 2000 + FAIR_SHARE_DEBT_MS - FAIR_SHARE_BURST_MS,
-	    "245|013");
-	expect(&fair_share, 3000 + FAIR_SHARE_DEBT_MS - FAIR_SHARE_BURST_MS,
-	    "012345|");
+	expect(&fair_share, 2000 + FAIR_SHARE_DEBT_MS - FAIR_SHARE_BURST_MS, "245|013");
+	expect(&fair_share, 3000 + FAIR_SHARE_DEBT_MS - FAIR_SHARE_BURST_MS, "012345|");
 }
 
 /* Rule: with more carriers than fit, the one with the least debt is
@@ -101,8 +93,7 @@ fair_share_charge__many__least_forgotten(void **state)
 	memcpy(actor.ocn, "A000", 5);
 	for (unsigned i = 1; i < FAIR_SHARE_ACCOUNTS_MAX; i++) {
 		actor.ocn[3] = (char)('A' + i);
-		fair_share_charge(&fair_share, account_of_actor(&actor), 1001,
-		    1);
+		fair_share_charge(&fair_share, account_of_actor(&actor), 1001, 1);
 	}
 	expect(&fair_share, 100, "245|013");
 	actor.ocn[3] = 'Z';
@@ -111,11 +102,9 @@ fair_share_charge__many__least_forgotten(void **state)
 }
 
 static bool
-is_paused(const struct fair_share *fair_share, const struct actor *actor,
-    uint64_t now_ms)
+is_paused(const struct fair_share *fair_share, const struct actor *actor, uint64_t now_ms)
 {
-	return fair_share_resume_ms(fair_share, account_of_actor(actor)) >
-	    now_ms;
+	return fair_share_resume_ms(fair_share, account_of_actor(actor)) > now_ms;
 }
 
 /* Rule: slow requests pause a carrier that is over its budget, but only while
@@ -130,31 +119,24 @@ fair_share_charge__slow_requests__only_beside_others(void **state)
 
 	(void)state;
 	while (now_ms < 60000) {
-		fair_share_charge(&fair_share, account_of_actor(&one), 100,
-		    now_ms += 100);
+		fair_share_charge(&fair_share, account_of_actor(&one), 100, now_ms += 100);
 		assert_false(is_paused(&fair_share, &one, now_ms));
 	}
-	fair_share_charge(&fair_share, account_of_actor(&two), 200,
-	    now_ms += 200);
+	fair_share_charge(&fair_share, account_of_actor(&two), 200, now_ms += 200);
 	assert_false(is_paused(&fair_share, &two, now_ms));
-	fair_share_charge(&fair_share, account_of_actor(&one),
-	    FAIR_SHARE_SLOW_MS - 1, now_ms);
+	fair_share_charge(&fair_share, account_of_actor(&one), FAIR_SHARE_SLOW_MS - 1, now_ms);
 	assert_false(is_paused(&fair_share, &one, now_ms));
-	fair_share_charge(&fair_share, account_of_actor(&one), 100,
-	    now_ms += 100);
+	fair_share_charge(&fair_share, account_of_actor(&one), 100, now_ms += 100);
 	assert_true(is_paused(&fair_share, &one, now_ms + 299));
 	assert_false(is_paused(&fair_share, &two, now_ms));
 	assert_false(is_paused(&fair_share, &one, now_ms + 300));
 	now_ms += FAIR_SHARE_OTHERS_MS;
-	fair_share_charge(&fair_share, account_of_actor(&one), 100,
-	    now_ms += 100);
+	fair_share_charge(&fair_share, account_of_actor(&one), 100, now_ms += 100);
 	assert_false(is_paused(&fair_share, &one, now_ms));
 	/* however slow the machine is, a pause is short */
 	fair_share_charge(&fair_share, account_of_actor(&two), 0, now_ms);
-	fair_share_charge(&fair_share, account_of_actor(&one), 3000,
-	    now_ms += 3000);
-	assert_int_equal(fair_share_resume_ms(&fair_share,
-			     account_of_actor(&one)),
+	fair_share_charge(&fair_share, account_of_actor(&one), 3000, now_ms += 3000);
+	assert_int_equal(fair_share_resume_ms(&fair_share, account_of_actor(&one)),
 	    now_ms + FAIR_SHARE_PAUSE_MS);
 }
 
@@ -164,8 +146,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(fair_share_pop__much_time__others_first),
 		cmocka_unit_test(fair_share_charge__many__least_forgotten),
-		cmocka_unit_test(
-		    fair_share_charge__slow_requests__only_beside_others),
+		cmocka_unit_test(fair_share_charge__slow_requests__only_beside_others),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

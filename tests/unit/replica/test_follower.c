@@ -24,15 +24,14 @@ enum { MAIL_MAX = 64 };
 struct member {
 	struct engine *engine;
 	char state[TEMP_PATH_MAX * 2];
-	struct paxos_message
-	    mail[MAIL_MAX]; /* without values, as r2 never votes */
+	struct paxos_message mail[MAIL_MAX]; /* without values, as r2 never votes */
 	unsigned n_mail;
 	uint64_t tag; /* of the last forwarded request */
 	unsigned n_forwarded;
 	uint32_t asked; /* the last registrar that was asked for changesets */
 	unsigned n_asked;
 	enum engine_membership_state membership_state; /* last reported */
-	bool is_slow; /* time passes whenever it says busy */
+	bool is_slow;                                  /* time passes whenever it says busy */
 };
 
 static struct member r1;
@@ -56,8 +55,7 @@ on_forward(void *arg, uint32_t to, uint64_t tag, const struct request *request)
 	struct member *node = arg;
 
 	assert_int_equal(to, 1);
-	assert_int_not_equal(request->time_signed_s,
-	    0); /* signed, so that its reply is cached */
+	assert_int_not_equal(request->time_signed_s, 0); /* signed, so that its reply is cached */
 	node->tag = tag;
 	node->n_forwarded++;
 	return OK;
@@ -96,9 +94,7 @@ applied_value(uint64_t slot)
 {
 	struct blob value;
 
-	assert_int_equal(store_changeset(engine_store(r1.engine), slot,
-			     &slots_arena, &value),
-	    OK);
+	assert_int_equal(store_changeset(engine_store(r1.engine), slot, &slots_arena, &value), OK);
 	return value;
 }
 
@@ -165,8 +161,7 @@ step_of(uint32_t id, enum registrar_state state)
 		uint8_t rdata[REGISTRAR_RDATA_MAX];
 		const struct record record = { .type = TYPE_REGISTRAR_RECORD,
 			.rdata = { rdata,
-			    registrar_encode(rdata,
-				&registrar_find(&table, name)->record) } };
+			    registrar_encode(rdata, &registrar_find(&table, name)->record) } };
 		assert_int_equal(rrsets_build(&arena, &before, &record, 1), OK);
 	}
 	how.before = before;
@@ -200,15 +195,13 @@ make_r2(void)
 
 	identity.id = 2;
 	snprintf(identity.registrar, sizeof identity.registrar, "r2");
-	assert_int_equal(state_dir_create(&made, r2.state, &identity, &reason),
-	    OK);
+	assert_int_equal(state_dir_create(&made, r2.state, &identity, &reason), OK);
 	assert_int_equal(secrets_save(engine_secrets(r1.engine),
 			     state_dir_file(path, &made, "secrets"), &reason),
 	    OK);
 	assert_int_equal(journal_create(&journal, &reason), OK);
 	assert_int_equal(state_dir_finish(&made, &reason), OK);
-	assert_int_equal(engine_open_dir(&r2.engine, &config, &made, &reason),
-	    OK);
+	assert_int_equal(engine_open_dir(&r2.engine, &config, &made, &reason), OK);
 }
 
 static struct engine_status
@@ -226,11 +219,8 @@ catch_up(void)
 {
 	uint64_t last = status_of(r1.engine).slot_applied;
 
-	for (uint64_t slot = status_of(r2.engine).slot_applied + 1;
-	     slot <= last; slot++)
-		assert_int_equal(engine_on_changeset(r2.engine, 1,
-				     applied_value(slot)),
-		    OK);
+	for (uint64_t slot = status_of(r2.engine).slot_applied + 1; slot <= last; slot++)
+		assert_int_equal(engine_on_changeset(r2.engine, 1, applied_value(slot)), OK);
 }
 
 static int
@@ -293,13 +283,9 @@ talk(void)
 		r1.n_mail = 0;
 		r2.n_mail = 0;
 		for (unsigned i = 0; i < one.n_mail; i++)
-			assert_int_equal(engine_on_message(r2.engine,
-					     &one.mail[i]),
-			    OK);
+			assert_int_equal(engine_on_message(r2.engine, &one.mail[i]), OK);
 		for (unsigned i = 0; i < two.n_mail; i++)
-			assert_int_equal(engine_on_message(r1.engine,
-					     &two.mail[i]),
-			    OK);
+			assert_int_equal(engine_on_message(r1.engine, &two.mail[i]), OK);
 	}
 }
 
@@ -444,8 +430,7 @@ accept_clock(uint64_t off_ms)
 	clock_guard_accept(&r1.engine->clock_guard);
 	engine_tick(r1.engine);
 	if (engine_lacks_reply_cache(r1.engine))
-		assert_int_equal(engine_load_reply_cache(r1.engine, &reason),
-		    OK);
+		assert_int_equal(engine_load_reply_cache(r1.engine, &reason), OK);
 	engine_run(r1.engine);
 	store_wait(engine_store(r1.engine), status_of(r1.engine).slot_applied);
 }
@@ -469,8 +454,7 @@ expires_after_rewind(uint64_t off_ms)
 		.should_stop = never_stop };
 
 	accept_clock(0 - 10 * trim.retention_ms);
-	assert_true(status_of(r1.engine).time_ms <
-	    fake_clock_ms - trim.retention_ms);
+	assert_true(status_of(r1.engine).time_ms < fake_clock_ms - trim.retention_ms);
 	accept_clock(off_ms);
 	while (trim_step(&trim, &reason) == OK)
 		continue;
@@ -523,8 +507,7 @@ engine_tick__own_clock_jumps__cluster_time_stays(void **state)
 	assert_false(is_slot_blamed);
 	assert_int_equal(jumped_ms, 0); /* nothing expires */
 	assert_int_equal(signed_s, cluster_ms / 1000);
-	assert_int_equal(r2.engine->clock_ms,
-	    cluster_ms); /* nothing ages early */
+	assert_int_equal(r2.engine->clock_ms, cluster_ms); /* nothing ages early */
 }
 
 /* Rule: each turn decides something, even if the process did not run for
@@ -558,8 +541,7 @@ engine_run__long_validation__heard_meanwhile(void **state)
 		rrs[i] = request.changes[0];
 		for (unsigned at = 0; at < 4; at++) {
 			owners[i][2 * at] = 1;
-			owners[i][2 * at + 1] = (uint8_t)('a' +
-			    (i >> (4 * at) & 15));
+			owners[i][2 * at + 1] = (uint8_t)('a' + (i >> (4 * at) & 15));
 		}
 		rrs[i].owner = (struct blob){ owners[i], sizeof owners[i] };
 	}
@@ -598,16 +580,12 @@ engine_on_changeset__not_the_next__refused(void **state)
 	struct submission *there = submit(r1.engine, add_number());
 	struct submission *more = submit(r1.engine, add_number());
 	uint64_t at = status_of(r2.engine).slot_applied;
-	assert_int_equal(engine_on_changeset(r2.engine, 1,
-			     applied_value(at + 2)),
-	    ERR_STALE);
-	assert_int_equal(engine_on_changeset(r2.engine, 1, applied_value(at)),
-	    OK);
+	assert_int_equal(engine_on_changeset(r2.engine, 1, applied_value(at + 2)), ERR_STALE);
+	assert_int_equal(engine_on_changeset(r2.engine, 1, applied_value(at)), OK);
 	assert_in_range(applied_value(at + 1).len, 1, sizeof spoilt);
 	memcpy(spoilt, applied_value(at + 1).data, applied_value(at + 1).len);
-	assert_int_equal(engine_on_changeset(r2.engine, 1,
-			     (struct blob){
-				 spoilt, applied_value(at + 1).len - 1 }),
+	assert_int_equal(engine_on_changeset(
+			     r2.engine, 1, (struct blob){ spoilt, applied_value(at + 1).len - 1 }),
 	    ERR_MALFORMED);
 	assert_int_equal(status_of(r2.engine).slot_applied, at);
 	catch_up();
@@ -616,8 +594,7 @@ engine_on_changeset__not_the_next__refused(void **state)
 	forget(more);
 }
 
-static struct blob make_value(struct arena *arena,
-    struct blob *(*side)(struct name_change *));
+static struct blob make_value(struct arena *arena, struct blob *(*side)(struct name_change *));
 static struct blob *removed(struct name_change *change);
 
 /* Rule: a changeset that does not follow from this registrar's state is
@@ -636,13 +613,11 @@ engine_on_changeset__of_another_state__refused(void **state)
 	assert_in_range(value.len, 1, sizeof other);
 	memcpy(other, value.data, value.len);
 	other[24] ^= 1; /* the hash of the slot before */
-	assert_int_equal(engine_on_changeset(r2.engine, 1,
-			     (struct blob){ other, value.len }),
-	    ERR_DIVERGED);
+	assert_int_equal(
+	    engine_on_changeset(r2.engine, 1, (struct blob){ other, value.len }), ERR_DIVERGED);
 	arena_init(&arena);
-	assert_int_equal(engine_on_changeset(r2.engine, 1,
-			     make_value(&arena, removed)),
-	    ERR_DIVERGED);
+	assert_int_equal(
+	    engine_on_changeset(r2.engine, 1, make_value(&arena, removed)), ERR_DIVERGED);
 	arena_fini(&arena);
 	catch_up();
 	assert_int_equal(status_of(r2.engine).slot_applied, at + 1);
@@ -709,8 +684,8 @@ word_of_r2(enum paxos_message_kind kind)
 
 /* Make a value for r2's next slot, from r2's state. */
 static struct blob
-value_with(struct arena *arena, struct transaction transaction,
-    uint64_t time_ms, const char *proposer)
+value_with(
+    struct arena *arena, struct transaction transaction, uint64_t time_ms, const char *proposer)
 {
 	const struct engine_status now = status_of(r2.engine);
 	struct changeset_header header = { .slot = now.slot_applied + 1,
@@ -721,24 +696,18 @@ value_with(struct arena *arena, struct transaction transaction,
 	struct blob value;
 
 	transaction.channel = CHANNEL_CONTROL;
-	transaction.actor = (struct actor){ .role = ROLE_AUTHORITY,
-		.registrar = "r1" };
+	transaction.actor = (struct actor){ .role = ROLE_AUTHORITY, .registrar = "r1" };
 	const struct blob last = applied_value(now.slot_applied);
 	hash_ops_sodium.blake2b(&header.previous, last.data, last.len);
-	assert_int_equal(changeset_encode(arena, &value, &header, &transaction,
-			     1),
-	    OK);
+	assert_int_equal(changeset_encode(arena, &value, &header, &transaction, 1), OK);
 	return value;
 }
 
 static struct blob
-value_of(struct arena *arena, const struct name_change *change,
-    uint64_t time_ms)
+value_of(struct arena *arena, const struct name_change *change, uint64_t time_ms)
 {
 	return value_with(arena,
-	    (struct transaction){
-		.changes = change, .n_changes = change != NULL },
-	    time_ms, "r1");
+	    (struct transaction){ .changes = change, .n_changes = change != NULL }, time_ms, "r1");
 }
 
 /* Make a value that removes a number that does not exist, or adds a name. */
@@ -746,9 +715,7 @@ static struct blob
 make_value(struct arena *arena, struct blob *(*side)(struct name_change *))
 {
 	const struct request_rr *rr = add_number().changes;
-	const struct record record = {
-		.type = rr->type, .ttl = rr->ttl, .rdata = rr->rdata
-	};
+	const struct record record = { .type = rr->type, .ttl = rr->ttl, .rdata = rr->rdata };
 	struct name_change change = { .owner = rr->owner };
 
 	assert_int_equal(rrsets_build(arena, side(&change), &record, 1), OK);
@@ -776,9 +743,7 @@ removed_private(struct name_change *change)
 
 	owner = (struct owner){ 0 };
 	for (size_t i = 0; i < 3; i++)
-		assert_int_equal(owner_push(&owner, labels[i],
-				     strlen(labels[i])),
-		    OK);
+		assert_int_equal(owner_push(&owner, labels[i], strlen(labels[i])), OK);
 	change->owner = owner_blob(&owner);
 	return &change->removed;
 }
@@ -796,8 +761,7 @@ answer_to(struct paxos_message m)
 	hash_ops_sodium.blake2b(&m.applied_hash, last.data, last.len);
 	m.wall_ms = clock_wall_ms();
 	hash_ops_sodium.blake2b(&m.hash, m.value.data, m.value.len);
-	hash_ops_sodium.blake2b(&m.accepted.hash, m.accepted.value.data,
-	    m.accepted.value.len);
+	hash_ops_sodium.blake2b(&m.accepted.hash, m.accepted.value.data, m.accepted.value.len);
 	r2.n_mail = 0;
 	assert_int_equal(engine_on_message(r2.engine, &m), OK);
 	return r2.n_mail > 0 ? r2.mail[0].kind : 0;
@@ -855,12 +819,9 @@ static struct transaction
 silent_transaction(struct arena *arena)
 {
 	const struct name_change change = { .owner = blob_of_text("\0011\0012"),
-		.added = {
-		    (const uint8_t *)"\0\20\0\0\0\74\0\1\0\11\10ocn=5678",
-		    19 } };
+		.added = { (const uint8_t *)"\0\20\0\0\0\74\0\1\0\11\10ocn=5678", 19 } };
 
-	return (struct transaction){ .changes = arena_copy(arena, &change,
-					 sizeof change),
+	return (struct transaction){ .changes = arena_copy(arena, &change, sizeof change),
 		.n_changes = 1 };
 }
 
@@ -878,8 +839,7 @@ engine_on_message__events_omitted__not_accepted(void **state)
 	struct transaction transaction = silent_transaction(&arena);
 	struct blob value = value_with(&arena, transaction, 0, "r3");
 	assert_int_equal(answer_to(accept_of(value)), PAXOS_DIFFERS);
-	assert_int_equal(engine_on_changeset(r2.engine, 3, value),
-	    ERR_DIVERGED);
+	assert_int_equal(engine_on_changeset(r2.engine, 3, value), ERR_DIVERGED);
 	assert_true(tn_push(&event.number, 1) && tn_push(&event.number, 2));
 	transaction.events = events_encode(&arena, &event, 1);
 	value = value_with(&arena, transaction, 0, "r3");
@@ -907,9 +867,7 @@ engine_on_message__value_behind_a_confirmation__checked(void **state)
 	m.slot = ++header.slot;
 	m.run = (struct paxos_run){ .incarnation = 100, .nonce = 1 };
 	const struct transaction transaction = silent_transaction(&arena);
-	assert_int_equal(changeset_encode(&arena, &m.value, &header,
-			     &transaction, 1),
-	    OK);
+	assert_int_equal(changeset_encode(&arena, &m.value, &header, &transaction, 1), OK);
 	hash_ops_sodium.blake2b(&m.hash, m.value.data, m.value.len);
 	r2.n_mail = 0;
 	assert_int_equal(engine_on_message(r2.engine, &m), OK);
@@ -929,9 +887,8 @@ engine_on_message__false_proposer__not_accepted(void **state)
 	meet_three();
 	arena_init(&arena);
 	for (size_t i = 0; i < 4; i++)
-		assert_int_equal(answer_to(accept_of(value_with(&arena,
-				     (struct transaction){ .n_changes = 0 }, 0,
-				     names[i]))),
+		assert_int_equal(answer_to(accept_of(value_with(
+				     &arena, (struct transaction){ .n_changes = 0 }, 0, names[i]))),
 		    i < 3 ? PAXOS_DIFFERS : PAXOS_ACCEPTED);
 	arena_fini(&arena);
 }
@@ -954,10 +911,9 @@ engine_on_message__promise_of_such_a_value__not_counted(void **state)
 	m.from = 4;
 	(void)answer_to(m);
 	const struct paxos_message prepare = word_of_r2(PAXOS_PREPARE);
-	m = (struct paxos_message){ .kind = PAXOS_PROMISE,
-		.from = 3,
-		.ballot = prepare.ballot,
-		.slot = prepare.slot };
+	m = (struct paxos_message){
+		.kind = PAXOS_PROMISE, .from = 3, .ballot = prepare.ballot, .slot = prepare.slot
+	};
 	(void)answer_to(m);
 	arena_init(&arena);
 	m.from = 4;
@@ -1102,9 +1058,7 @@ engine_tick__one_slot_does_not_arrive__ages_at_both_ends(void **state)
 static void
 engine_tick__proposal_does_not_arrive__ages(void **state)
 {
-	struct paxos_message beat = {
-		.kind = PAXOS_HEARTBEAT, .from = 3, .ballot = { 100, 3 }
-	};
+	struct paxos_message beat = { .kind = PAXOS_HEARTBEAT, .from = 3, .ballot = { 100, 3 } };
 
 	(void)state;
 	meet_three();
@@ -1182,12 +1136,8 @@ engine_on_changeset__disk_low__ignored_until_there_is_space(void **state)
 	const uint64_t slot = status_of(r2.engine).slot_applied;
 	r2.engine->monitor.low_disk_bytes = UINT64_MAX;
 	engine_run(r2.engine);
-	assert_int_equal(engine_on_changeset(r2.engine, 1,
-			     (struct blob){ bad, sizeof bad }),
-	    OK);
-	assert_int_equal(engine_on_changeset(r2.engine, 1,
-			     applied_value(slot + 1)),
-	    OK);
+	assert_int_equal(engine_on_changeset(r2.engine, 1, (struct blob){ bad, sizeof bad }), OK);
+	assert_int_equal(engine_on_changeset(r2.engine, 1, applied_value(slot + 1)), OK);
 	assert_int_equal(status_of(r2.engine).slot_applied, slot);
 	r2.engine->monitor.low_disk_bytes = 0;
 	engine_run(r2.engine);
@@ -1234,8 +1184,7 @@ engine_on_removed__word_of_a_quorum__removed(void **state)
 	assert_string_equal(status_of(r2.engine).role, "removed");
 	engine_close(r2.engine);
 	r2.engine = NULL;
-	assert_int_equal(engine_open(&r2.engine, &config, &reason),
-	    ERR_REFUSED);
+	assert_int_equal(engine_open(&r2.engine, &config, &reason), ERR_REFUSED);
 	assert_non_null(strstr(reason.text, "was removed"));
 }
 
@@ -1356,21 +1305,17 @@ engine_open__state_was_lost__follows_only(void **state)
 	(void)answer_to((struct paxos_message){ .kind = PAXOS_REMEMBER,
 	    .from = 3,
 	    .slot = status_of(r2.engine).slot_applied + 2,
-	    .proof = proof_of_vote(&r2.engine->consensus.px,
-		(struct ballot){ 0 }, status_of(r2.engine).slot_applied + 2),
+	    .proof = proof_of_vote(&r2.engine->consensus.px, (struct ballot){ 0 },
+		status_of(r2.engine).slot_applied + 2),
 	    .nonce = r2_nonce });
 	for (int i = 0; i < 2; i++) {
 		assert_int_not_equal(answer_to((struct paxos_message){
-					 .kind = PAXOS_PREPARE,
-					 .from = 3,
-					 .ballot = { 1000, 3 } }),
+					 .kind = PAXOS_PREPARE, .from = 3, .ballot = { 1000, 3 } }),
 		    PAXOS_PROMISE);
 		assert_false(status_of(r2.engine).is_handshake_done);
-		assert_non_null(strstr(status_of(r2.engine).problem,
-		    "r3 remembers more"));
-		(void)answer_to((struct paxos_message){ .kind = PAXOS_HEARTBEAT,
-		    .from = 3,
-		    .ballot = { 1000, 3 } });
+		assert_non_null(strstr(status_of(r2.engine).problem, "r3 remembers more"));
+		(void)answer_to((struct paxos_message){
+		    .kind = PAXOS_HEARTBEAT, .from = 3, .ballot = { 1000, 3 } });
 		assert_string_equal(status_of(r2.engine).leader, "r3");
 		engine_close(r2.engine);
 		assert_int_equal(engine_open(&r2.engine, &config, &reason), OK);
@@ -1389,9 +1334,9 @@ add_key(const char *text)
 {
 	static const uint8_t secret[32];
 	uint8_t sealed[sizeof secret + SEAL_EXTRA];
-	struct key_record key = { .role = ROLE_TRANSFER,
-		.algorithm = MAC_SHA256,
-		.sealed = { sealed, sizeof sealed } };
+	struct key_record key = {
+		.role = ROLE_TRANSFER, .algorithm = MAC_SHA256, .sealed = { sealed, sizeof sealed }
+	};
 	struct request request = { .channel = CHANNEL_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" } };
 	struct dname name;
@@ -1400,9 +1345,8 @@ add_key(const char *text)
 	arena_init(&arena);
 	secret_seal(sealed, secret, sizeof secret, engine_secrets(r1.engine));
 	assert_int_equal(dname_parse(&name, text, strlen(text), NULL), OK);
-	assert_int_equal(key_add_request(&arena, &request, &name, &key,
-			     (struct blob){ .data = NULL }),
-	    OK);
+	assert_int_equal(
+	    key_add_request(&arena, &request, &name, &key, (struct blob){ .data = NULL }), OK);
 	struct submission *submission = submit(r1.engine, request);
 	arena_fini(&arena);
 	return submission;
@@ -1461,8 +1405,7 @@ join_as_voter(void)
 	join();
 	for (int i = 0; i < 20; i++) {
 		clock_pass(250);
-		engine_tick(
-		    r1.engine); /* makes it a voter when it has caught up */
+		engine_tick(r1.engine); /* makes it a voter when it has caught up */
 		engine_run(r1.engine);
 		engine_run(r2.engine);
 		catch_up();
@@ -1496,14 +1439,12 @@ recover_alone__ended_before_new_cluster__nothing_decided(void **state)
 	/* where recover writes the new identity */
 	snprintf(path, sizeof path, "%s/identity.new", r1.state);
 	assert_int_equal(mkdir(path, 0700), 0);
-	assert_int_equal(recover_alone(&conf, &zone, &none, &done, &reason),
-	    ERR_IO);
+	assert_int_equal(recover_alone(&conf, &zone, &none, &done, &reason), ERR_IO);
 	assert_int_equal(rmdir(path), 0);
 	assert_int_equal(engine_open(&r1.engine, &config, &reason), OK);
 	assert_int_equal(status_of(r1.engine).slot_applied, slot);
 	engine_close(r1.engine);
-	assert_int_equal(recover_alone(&conf, &zone, &none, &done, &reason),
-	    OK);
+	assert_int_equal(recover_alone(&conf, &zone, &none, &done, &reason), OK);
 	assert_int_equal(done.n_removed, 1);
 	assert_int_equal(engine_open(&r1.engine, &config, &reason), OK);
 	/* The value has neither its old slot nor its old serial. */
@@ -1511,10 +1452,8 @@ recover_alone__ended_before_new_cluster__nothing_decided(void **state)
 	assert_true(moved > slot + SLOT_BUMP_MIN);
 	/* after it: the serial, and the removal of r2 */
 	assert_int_equal(status_of(r1.engine).slot_applied, moved + 2);
-	assert_int_equal(status_of(r1.engine).serial,
-	    serial + moved - slot + 1);
-	assert_false(store_slot_of_serial(engine_store(r1.engine), serial + 1,
-	    &slot));
+	assert_int_equal(status_of(r1.engine).serial, serial + moved - slot + 1);
+	assert_false(store_slot_of_serial(engine_store(r1.engine), serial + 1, &slot));
 	forget(asked);
 }
 
@@ -1523,8 +1462,7 @@ recover_alone__ended_before_new_cluster__nothing_decided(void **state)
 static void
 recover_alone__invitation_accepted__decided(void **state)
 {
-	const struct registrar_record now = { .state = REGISTRAR_INVITED,
-		.id = 3 };
+	const struct registrar_record now = { .state = REGISTRAR_INVITED, .id = 3 };
 	struct request request = { .channel = CHANNEL_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" } };
 	const struct known_serials none = { .n = 0 };
@@ -1535,10 +1473,9 @@ recover_alone__invitation_accepted__decided(void **state)
 	(void)state;
 	join_as_voter();
 	const struct dname zone = engine_identity(r1.engine)->zone;
-	const struct registrar_step how = { .table = engine_members(r1.engine),
-		.name = "r3",
-		.apex = &zone,
-		.now = &now };
+	const struct registrar_step how = {
+		.table = engine_members(r1.engine), .name = "r3", .apex = &zone, .now = &now
+	};
 	arena_init(&arena);
 	assert_int_equal(registrar_request(&arena, &request, &how), OK);
 	struct submission *asked = submit(r1.engine, request);
@@ -1546,8 +1483,7 @@ recover_alone__invitation_accepted__decided(void **state)
 	engine_run(r1.engine);
 	assert_int_equal(asked->status, ERR_NO_QUORUM);
 	engine_close(r1.engine);
-	assert_int_equal(recover_alone(&conf, &zone, &none, &done, &reason),
-	    OK);
+	assert_int_equal(recover_alone(&conf, &zone, &none, &done, &reason), OK);
 	assert_int_equal(done.n_removed, 2);
 	assert_int_equal(engine_open(&r1.engine, &config, &reason), OK);
 	forget(asked);
@@ -1562,18 +1498,14 @@ accepts_all(const char *owner, const struct record *records, size_t n)
 	struct name_change change = { .owner = blob_of_text(owner) };
 	struct node node;
 
-	assert_int_equal(store_get(engine_store(r2.engine), change.owner,
-			     &slots_arena, &node),
-	    OK);
+	assert_int_equal(store_get(engine_store(r2.engine), change.owner, &slots_arena, &node), OK);
 	change.removed = node.rrsets;
-	assert_int_equal(rrsets_build(&slots_arena, &change.added, records, n),
-	    OK);
-	const struct history_event made = { .kind = EVENT_KEY_MADE,
-		.detail = blob_of_text("k") };
+	assert_int_equal(rrsets_build(&slots_arena, &change.added, records, n), OK);
+	const struct history_event made = { .kind = EVENT_KEY_MADE, .detail = blob_of_text("k") };
 	const struct transaction transaction = { .changes = &change,
 		.n_changes = 1,
-		.events = events_encode(&slots_arena, &made,
-		    n > 0 && records[0].type == TYPE_KEY_RECORD) };
+		.events = events_encode(
+		    &slots_arena, &made, n > 0 && records[0].type == TYPE_KEY_RECORD) };
 	const struct paxos_message accept = { .kind = PAXOS_ACCEPT,
 		.from = 3,
 		.ballot = { status_of(r2.engine).round + 1, 3 },
@@ -1612,8 +1544,7 @@ accepts_key(uint32_t version, bool has_alias)
 		.sealed = blob_of_text("sealed") };
 	uint8_t rdata[KEY_RDATA_MAX];
 	const struct record records[] = {
-		{ .type = TYPE_KEY_RECORD,
-		    .rdata = { rdata, key_encode(rdata, &key) } },
+		{ .type = TYPE_KEY_RECORD, .rdata = { rdata, key_encode(rdata, &key) } },
 		{ .type = TYPE_CNAME, .rdata = { (const uint8_t *)"", 1 } },
 	};
 
@@ -1649,11 +1580,9 @@ engine_on_changeset__dated_ahead__needs_more_voters(void **state)
 	(void)state;
 	meet_three();
 	uint64_t at = status_of(r2.engine).slot_applied;
-	struct blob value = value_of(&slots_arena, NULL,
-	    clock_wall_ms() + 3600000);
+	struct blob value = value_of(&slots_arena, NULL, clock_wall_ms() + 3600000);
 	for (int i = 0; i < 3; i++)
-		assert_int_equal(engine_on_changeset(r2.engine, 3, value),
-		    ERR_STALE);
+		assert_int_equal(engine_on_changeset(r2.engine, 3, value), ERR_STALE);
 	assert_int_equal(engine_on_changeset(r2.engine, 4, value), OK);
 	assert_int_equal(status_of(r2.engine).slot_applied, at + 1);
 }
@@ -1723,8 +1652,7 @@ main(void)
 		CASE(engine_tick__proposal_does_not_arrive__ages),
 		CASE(engine_status__prevote_refused__names_the_leader),
 		CASE(engine_run__forwarded_and_disk_low__result_awaited),
-		CASE(
-		    engine_on_changeset__disk_low__ignored_until_there_is_space),
+		CASE(engine_on_changeset__disk_low__ignored_until_there_is_space),
 		CASE(engine_tick__no_others_and_disk_low__never_expires),
 		CASE(engine_on_removed__word_of_a_quorum__removed),
 		CASE(engine_on_removed__one_of_three_gone__removed),
@@ -1736,8 +1664,7 @@ main(void)
 		CASE(engine_run__key_added_and_other_silent__answered_in_time),
 		CASE(recover_alone__ended_before_new_cluster__nothing_decided),
 		CASE(recover_alone__invitation_accepted__decided),
-		CASE(
-		    engine_on_message__value_leaves_invalid_state__not_accepted),
+		CASE(engine_on_message__value_leaves_invalid_state__not_accepted),
 		CASE(engine_on_changeset__dated_ahead__needs_more_voters),
 		CASE(engine_may_fetch_snapshot__one_voter_claims_slots__no),
 		CASE(engine_on_message__witness_poses_as_old_version__ignored),

@@ -28,11 +28,9 @@ teardown(void **state)
 
 /* Send a request without effect, on a full disk. @return false: throttled. */
 static bool
-waste(struct history_quota *quota, const struct request *request,
-    uint64_t account, size_t len)
+waste(struct history_quota *quota, const struct request *request, uint64_t account, size_t len)
 {
-	const struct outcome outcome = { .account = account,
-		.transaction.events.len = len };
+	const struct outcome outcome = { .account = account, .transaction.events.len = len };
 
 	if (history_quota_throttles(quota, request, &outcome, 0))
 		return false;
@@ -50,12 +48,9 @@ history_quota_usage__time_passes__less(void **state)
 	assert_true(waste(*state, &carrier, one, LARGE));
 	uint64_t bytes = history_quota_usage(*state, one).history_bytes;
 	assert_true(bytes >= LARGE);
-	assert_int_equal(history_quota_usage(*state, account_of_carrier("5678"))
-			     .history_bytes,
-	    0);
+	assert_int_equal(history_quota_usage(*state, account_of_carrier("5678")).history_bytes, 0);
 	history_quota_advance(*state, 24 * HOUR_MS);
-	assert_in_range(history_quota_usage(*state, one).history_bytes,
-	    bytes / 3, bytes / 2);
+	assert_in_range(history_quota_usage(*state, one).history_bytes, bytes / 3, bytes / 2);
 }
 
 /* Rule: a carrier's refusals are limited, and do not stop its changes. */
@@ -63,8 +58,7 @@ static void
 history_quota_throttles__many_refusals__only_those(void **state)
 {
 	const uint64_t one = account_of_carrier("1510");
-	const struct outcome change = { .account = one,
-		.transaction.n_changes = 1 };
+	const struct outcome change = { .account = one, .transaction.n_changes = 1 };
 
 	assert_true(waste(*state, &carrier, one, LARGE));
 	assert_false(waste(*state, &carrier, one, 0));
@@ -83,12 +77,9 @@ history_quota_throttles__many_numbers__bounded(void **state)
 	unsigned n = 0;
 
 	for (unsigned i = 0; i < 4 * ENTRIES; i++)
-		n += waste(*state, &subscriber, first ^ i,
-		    HISTORY_QUOTA_SUBSCRIBER);
+		n += waste(*state, &subscriber, first ^ i, HISTORY_QUOTA_SUBSCRIBER);
 	assert_int_equal(n, ENTRIES);
-	assert_int_equal(history_quota_usage(*state, account_of_carrier("1510"))
-			     .wasted_bytes,
-	    0);
+	assert_int_equal(history_quota_usage(*state, account_of_carrier("1510")).wasted_bytes, 0);
 }
 
 /* Rule: a carrier's usage does not reveal the contacts of another's number. */
@@ -101,12 +92,10 @@ history_quota_charge__hidden_recipients__free(void **state)
 
 	history_quota_charge(*state, &carrier, &outcome);
 	history_quota_commit(*state);
-	assert_true(history_quota_usage(*state, outcome.account).wasted_bytes <
-	    LARGE);
+	assert_true(history_quota_usage(*state, outcome.account).wasted_bytes < LARGE);
 	outcome.has_hidden_recipients = false;
 	history_quota_charge(*state, &carrier, &outcome);
-	assert_true(history_quota_usage(*state, outcome.account).wasted_bytes >
-	    LARGE);
+	assert_true(history_quota_usage(*state, outcome.account).wasted_bytes > LARGE);
 }
 
 int

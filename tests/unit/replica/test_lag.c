@@ -48,8 +48,8 @@ lag_age_ms__history_thinned_out__close(void **state)
 	for (uint64_t slot = 1; slot <= last; slot++)
 		lag_note(&lag, slot, slot * 1000);
 	for (uint64_t age_s = 1; age_s < last; age_s++)
-		assert_in_range(lag_age_ms(&lag, last - age_s - 1, last * 1000),
-		    age_s * 800, age_s * 1000);
+		assert_in_range(
+		    lag_age_ms(&lag, last - age_s - 1, last * 1000), age_s * 800, age_s * 1000);
 }
 
 int

@@ -27,8 +27,7 @@ monitor_is_low__around_the_mark__one_change(void **state)
 	(void)state;
 	for (unsigned i = 0; i < 100; i++) {
 		bool was_low = is_low;
-		is_low = monitor_is_low(was_low, 750 + i % 5,
-		    was_low ? 700 : 800);
+		is_low = monitor_is_low(was_low, 750 + i % 5, was_low ? 700 : 800);
 		n_changes += is_low != was_low;
 	}
 	assert_int_equal(n_changes, 1);
@@ -49,8 +48,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    monitor_is_low__too_little__low_until_an_eighth_more),
+		cmocka_unit_test(monitor_is_low__too_little__low_until_an_eighth_more),
 		cmocka_unit_test(monitor_is_low__around_the_mark__one_change),
 		cmocka_unit_test(monitor_is_low__need_changes__counts),
 	};

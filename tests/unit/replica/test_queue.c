@@ -86,8 +86,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(queue_push_all__two__older_in_front),
-		cmocka_unit_test(
-		    queue_remove_tag__each_position__others_in_order),
+		cmocka_unit_test(queue_remove_tag__each_position__others_in_order),
 		cmocka_unit_test(queue_push__popped__first_again),
 	};
 

@@ -61,8 +61,7 @@ static void
 run_once(void)
 {
 	const struct engine_config config = home_config();
-	struct trim trim = { .engine = home_open(&config),
-		.should_stop = never_stop };
+	struct trim trim = { .engine = home_open(&config), .should_stop = never_stop };
 
 	assert_int_equal(store_last_slot(engine_store(trim.engine)), LAST);
 	while (trim_step(&trim, &reason) == OK)
@@ -82,8 +81,7 @@ setup(void **state)
 	for (uint32_t slot = 2; slot <= LAST; slot++) {
 		const char name[] = { (char)('a' + slot), '\0' };
 		home_add_long(engine, name, 1);
-		while (journal_end_segment(engine_journal(engine), slot - 1,
-			   &reason) == ERR_BUSY)
+		while (journal_end_segment(engine_journal(engine), slot - 1, &reason) == ERR_BUSY)
 			sched_yield();
 	}
 	engine_close(engine);
@@ -121,10 +119,9 @@ rebuild_store__old_store_and_no_snapshot__store_kept(void **state)
 {
 	const struct engine_config config = home_config();
 	char path[STATE_FILE_MAX];
-	const struct store_config store_config = { .directory = state_file(path,
-						       "store"),
-		.remove = never_remove,
-		.fatal = on_fatal };
+	const struct store_config store_config = {
+		.directory = state_file(path, "store"), .remove = never_remove, .fatal = on_fatal
+	};
 	struct engine *engine = NULL;
 	struct store *store = NULL;
 
@@ -133,8 +130,7 @@ rebuild_store__old_store_and_no_snapshot__store_kept(void **state)
 	move("store", "new");
 	move("old", "store");
 	move("snapshot", "lost");
-	assert_int_equal(engine_open(&engine, &config, &reason),
-	    ERR_STATE_LOST);
+	assert_int_equal(engine_open(&engine, &config, &reason), ERR_STATE_LOST);
 	assert_int_equal(store_open(&store, &store_config, &reason), OK);
 	assert_int_equal(store_position(store).slot, 1);
 	store_close(store);
@@ -152,6 +148,5 @@ main(void)
 		TEST(rebuild_store__old_store_and_no_snapshot__store_kept),
 	};
 
-	return cmocka_run_group_tests_name("storage/rebuild", tests, NULL,
-	    NULL);
+	return cmocka_run_group_tests_name("storage/rebuild", tests, NULL, NULL);
 }

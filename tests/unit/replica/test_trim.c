@@ -42,10 +42,8 @@ uint64_t __wrap_clock_wall_ms(void);
 bool __wrap_space_is_enough(const struct store *store);
 __typeof__(rename) __real_rename, __wrap_rename;
 __typeof__(unlink) __real_unlink, __wrap_unlink;
-__typeof__(store_secure_erase) __real_store_secure_erase,
-    __wrap_store_secure_erase;
-__typeof__(store_changes_len) __real_store_changes_len,
-    __wrap_store_changes_len;
+__typeof__(store_secure_erase) __real_store_secure_erase, __wrap_store_secure_erase;
+__typeof__(store_changes_len) __real_store_changes_len, __wrap_store_changes_len;
 
 uint64_t
 __wrap_clock_wall_ms(void)
@@ -76,8 +74,8 @@ __wrap_unlink(const char *path)
 }
 
 enum status
-__wrap_store_secure_erase(struct store *store, bool (*should_stop)(void *arg),
-    void *arg, struct reason *why)
+__wrap_store_secure_erase(
+    struct store *store, bool (*should_stop)(void *arg), void *arg, struct reason *why)
 {
 	kill_point();
 	n_erased++;
@@ -189,8 +187,7 @@ break_store(void)
 {
 	char path[STATE_FILE_MAX];
 
-	int fd = open(state_file(path, "store/BROKEN"), O_WRONLY | O_CREAT,
-	    0600);
+	int fd = open(state_file(path, "store/BROKEN"), O_WRONLY | O_CREAT, 0600);
 	assert_true(fd >= 0);
 	close(fd);
 }
@@ -214,11 +211,9 @@ trim_step__long_journal__store_made_again(void **state)
 	trim.retention_bytes = 0;
 	/* a request of the last hour may be repeated */
 	assert_int_equal(trim_after(0), 1);
-	assert_int_equal(access(state_file(path, "journal/00000001.seg"), F_OK),
-	    -1);
-	assert_int_equal(snapshot_file_read_header(&header,
-			     state_file(path, "snapshot"), &reason),
-	    OK);
+	assert_int_equal(access(state_file(path, "journal/00000001.seg"), F_OK), -1);
+	assert_int_equal(
+	    snapshot_file_read_header(&header, state_file(path, "snapshot"), &reason), OK);
 	assert_int_equal(header.at.slot, 1 + NAMES);
 	add_much(engine, NAMES);
 	engine_status(engine, &before);
@@ -243,9 +238,8 @@ expect_purged(uint64_t slot)
 	assert_int_equal(store_first_slot(engine_store(trim.engine)), slot + 1);
 	journal_extent(engine_journal(trim.engine), 0, &extent);
 	assert_true(extent.after_slot >= slot);
-	assert_int_equal(snapshot_file_read_header(&header,
-			     state_file(path, "snapshot"), &reason),
-	    OK);
+	assert_int_equal(
+	    snapshot_file_read_header(&header, state_file(path, "snapshot"), &reason), OK);
 	assert_int_equal(header.first_retained, slot + 1);
 	assert_true(file_is_missing(state_file(path, "snapshot.new")));
 	assert_true(file_is_missing(state_file(path, "image")));

@@ -10,10 +10,9 @@
 static void
 voter_disks_smallest__zero_old_or_no_voter__ignored(void **state)
 {
-	struct paxos_membership membership = { .voters = { 1, 2, 3, 4 },
-		.n_voters = 4,
-		.learners = { 5 },
-		.n_learners = 1 };
+	struct paxos_membership membership = {
+		.voters = { 1, 2, 3, 4 }, .n_voters = 4, .learners = { 5 }, .n_learners = 1
+	};
 	struct voter_disks disks = { .voters = { { .registrar = 0 } } };
 
 	(void)state;
@@ -22,25 +21,18 @@ voter_disks_smallest__zero_old_or_no_voter__ignored(void **state)
 	voter_disks_note(&disks, &membership, 3, 900, 1);
 	voter_disks_note(&disks, &membership, 4, 500, 0);
 	voter_disks_note(&disks, &membership, 5, 100, 1);
-	assert_int_equal(voter_disks_smallest(&disks, &membership, 1)
-			     ->registrar,
-	    4);
-	assert_int_equal(voter_disks_smallest(&disks, &membership,
-			     VOTER_DISKS_VALID_MS)
-			     ->registrar,
-	    3);
+	assert_int_equal(voter_disks_smallest(&disks, &membership, 1)->registrar, 4);
+	assert_int_equal(
+	    voter_disks_smallest(&disks, &membership, VOTER_DISKS_VALID_MS)->registrar, 3);
 	membership.voters[3] = 5;
-	assert_int_equal(voter_disks_smallest(&disks, &membership, 1)
-			     ->registrar,
-	    3);
+	assert_int_equal(voter_disks_smallest(&disks, &membership, 1)->registrar, 3);
 }
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    voter_disks_smallest__zero_old_or_no_voter__ignored),
+		cmocka_unit_test(voter_disks_smallest__zero_old_or_no_voter__ignored),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -46,8 +46,7 @@ fake_view_get(const struct fake_view *fake, struct blob owner)
 {
 	size_t at = lower_bound(fake, owner);
 
-	return is_at(fake, at, owner) ? fake->names[at].node :
-					(struct node){ 0 };
+	return is_at(fake, at, owner) ? fake->names[at].node : (struct node){ 0 };
 }
 
 static enum status
@@ -65,8 +64,7 @@ get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 
 /* Make the same change in the image, if there is one. */
 static void
-apply_to_image(struct fake_view *fake, struct blob owner, struct blob before,
-    struct blob after)
+apply_to_image(struct fake_view *fake, struct blob owner, struct blob before, struct blob after)
 {
 	const struct name_change change = { owner, before, after };
 
@@ -80,12 +78,10 @@ version_of(struct fake_view *fake)
 	enum { REGION = 64 << 20 };
 
 	if (fake->image == NULL) {
-		require(image_create(&fake->image, malloc(REGION), REGION) ==
-		    OK);
+		require(image_create(&fake->image, malloc(REGION), REGION) == OK);
 		image_begin(fake->image);
 		for (size_t i = 0; i < fake->n; i++)
-			apply_to_image(fake, fake->names[i].owner,
-			    (struct blob){ .data = NULL },
+			apply_to_image(fake, fake->names[i].owner, (struct blob){ .data = NULL },
 			    fake->names[i].node.rrsets);
 	}
 	return image_candidate(fake->image);
@@ -116,12 +112,10 @@ next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 
 	if (is_at(fake, at, from))
 		at++;
-	while (at < fake->n &&
-	    owner_is_at_or_below(fake->names[at].owner, subtree) &&
+	while (at < fake->n && owner_is_at_or_below(fake->names[at].owner, subtree) &&
 	    owner_scope(fake->names[at].owner) != SCOPE_PUBLIC)
 		at++;
-	if (at >= fake->n ||
-	    !owner_is_at_or_below(fake->names[at].owner, subtree))
+	if (at >= fake->n || !owner_is_at_or_below(fake->names[at].owner, subtree))
 		return false;
 	fake->n_walked++;
 	owner_set(out, fake->names[at].owner);
@@ -136,13 +130,11 @@ prefixes(void *arg, struct tn digits)
 
 	for (unsigned n = 0; n <= tn_count(digits); n++) {
 		struct owner owner;
-		owner.len = (uint8_t)e164_name_write(owner.bytes,
-		    tn_prefix(digits, n));
+		owner.len = (uint8_t)e164_name_write(owner.bytes, tn_prefix(digits, n));
 		if (fake_view_get(fake, owner_blob(&owner)).rrsets.len > 0)
 			out |= 1u << prefix_position(n, false);
 		require(owner_push(&owner, "*", 1) == OK);
-		if (fake->n_asterisks > 0 &&
-		    fake_view_get(fake, owner_blob(&owner)).rrsets.len > 0)
+		if (fake->n_asterisks > 0 && fake_view_get(fake, owner_blob(&owner)).rrsets.len > 0)
 			out |= 1u << prefix_position(n, true);
 	}
 	return out;
@@ -155,8 +147,7 @@ is_delegated(void *arg, struct tn digits)
 
 	for (unsigned n = 1; n <= tn_count(digits); n++) {
 		struct owner owner;
-		owner.len = (uint8_t)e164_name_write(owner.bytes,
-		    tn_prefix(digits, n));
+		owner.len = (uint8_t)e164_name_write(owner.bytes, tn_prefix(digits, n));
 		struct node node = fake_view_get(fake, owner_blob(&owner));
 		if (rrsets_have_cut(node.rrsets))
 			return true;
@@ -165,8 +156,8 @@ is_delegated(void *arg, struct tn digits)
 }
 
 static enum status
-walk_private(void *arg, struct blob subtree,
-    enum status (*each)(void *each_arg, struct blob owner), void *each_arg)
+walk_private(void *arg, struct blob subtree, enum status (*each)(void *each_arg, struct blob owner),
+    void *each_arg)
 {
 	struct fake_view *fake = arg;
 
@@ -218,28 +209,23 @@ insert(struct fake_view *fake, size_t at, struct blob owner)
 {
 	if (fake->n == fake->cap) {
 		fake->cap = fake->cap == 0 ? 64 : fake->cap * 2;
-		fake->names = realloc(fake->names,
-		    fake->cap * sizeof *fake->names);
+		fake->names = realloc(fake->names, fake->cap * sizeof *fake->names);
 		require(fake->names != NULL);
 	}
-	memmove(&fake->names[at + 1], &fake->names[at],
-	    (fake->n - at) * sizeof *fake->names);
+	memmove(&fake->names[at + 1], &fake->names[at], (fake->n - at) * sizeof *fake->names);
 	fake->n++;
 	fake->n_asterisks += is_asterisk(owner);
-	fake->names[at].owner = (struct blob){
-		arena_copy(&fake->arena, owner.data, owner.len), owner.len
-	};
+	fake->names[at].owner =
+	    (struct blob){ arena_copy(&fake->arena, owner.data, owner.len), owner.len };
 }
 
 void
-fake_view_put(struct fake_view *fake, struct blob owner,
-    const struct node *node)
+fake_view_put(struct fake_view *fake, struct blob owner, const struct node *node)
 {
 	size_t at = lower_bound(fake, owner);
 	bool is_there = is_at(fake, at, owner);
 
-	apply_to_image(fake, owner, fake_view_get(fake, owner).rrsets,
-	    node->rrsets);
+	apply_to_image(fake, owner, fake_view_get(fake, owner).rrsets, node->rrsets);
 	if (node->rrsets.len == 0) {
 		if (!is_there)
 			return;
@@ -251,9 +237,8 @@ fake_view_put(struct fake_view *fake, struct blob owner,
 	}
 	if (!is_there)
 		insert(fake, at, owner);
-	fake->names[at].node = (struct node){
-		.rrsets = arena_copy_blob(&fake->arena, node->rrsets)
-	};
+	fake->names[at].node =
+	    (struct node){ .rrsets = arena_copy_blob(&fake->arena, node->rrsets) };
 }
 
 void
@@ -262,10 +247,9 @@ fake_view_apply(struct fake_view *fake, const struct transaction *transaction)
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
 		struct node node = fake_view_get(fake, change->owner);
-		require(i == 0 ||
-		    owner_compare(change[-1].owner, change->owner) < 0);
-		enum status status = rrsets_patch(&fake->arena, &node.rrsets,
-		    node.rrsets, change->removed, change->added);
+		require(i == 0 || owner_compare(change[-1].owner, change->owner) < 0);
+		enum status status = rrsets_patch(
+		    &fake->arena, &node.rrsets, node.rrsets, change->removed, change->added);
 		require(status == OK);
 		fake_view_put(fake, change->owner, &node);
 	}

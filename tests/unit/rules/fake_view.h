@@ -19,8 +19,8 @@ struct fake_name {
 };
 
 struct fake_view {
-	struct view view;   /* pass this to the rules; its arg is the struct */
-	struct arena arena; /* all memory, until fini */
+	struct view view;        /* pass this to the rules; its arg is the struct */
+	struct arena arena;      /* all memory, until fini */
 	struct fake_name *names; /* owner order, all scopes */
 	size_t n;
 	size_t cap;
@@ -45,15 +45,12 @@ void fake_view_fini(struct fake_view *fake);
 struct node fake_view_get(const struct fake_view *fake, struct blob owner);
 
 /* The same with what the name inherits, as a real image finds it. */
-struct node fake_view_served(struct fake_view *fake, struct blob owner,
-    struct arena *arena);
+struct node fake_view_served(struct fake_view *fake, struct blob owner, struct arena *arena);
 
 /* Store a copy of a node; rrsets.len 0 removes it. */
-void fake_view_put(struct fake_view *fake, struct blob owner,
-    const struct node *node);
+void fake_view_put(struct fake_view *fake, struct blob owner, const struct node *node);
 
 /* Apply a transaction. One that does not fit the state fails the test. */
-void fake_view_apply(struct fake_view *fake,
-    const struct transaction *transaction);
+void fake_view_apply(struct fake_view *fake, const struct transaction *transaction);
 
 #endif

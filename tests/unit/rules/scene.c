@@ -19,8 +19,7 @@
 
 /* Activate a key, and sign the following requests with it. */
 void
-scene_use_key(struct scene *scene, const char *name, enum role role,
-    const char *ocn)
+scene_use_key(struct scene *scene, const char *name, enum role role, const char *ocn)
 {
 	struct actor *actor = &scene->request.actor;
 	uint8_t rdata[KEY_RDATA_MAX];
@@ -143,8 +142,8 @@ scene_as(struct scene *scene, const char *ocn)
 }
 
 static struct node
-private_node(struct scene *scene, const char *number,
-    void (*name_of)(struct owner *out, struct blob number))
+private_node(
+    struct scene *scene, const char *number, void (*name_of)(struct owner *out, struct blob number))
 {
 	struct owner owner;
 
@@ -153,12 +152,10 @@ private_node(struct scene *scene, const char *number,
 }
 
 static void
-add_pin_result(struct scene *scene, const char *number, uint64_t verifier,
-    enum pin_outcome outcome)
+add_pin_result(struct scene *scene, const char *number, uint64_t verifier, enum pin_outcome outcome)
 {
 	require(scene->request.n_pin_results < REQUEST_PIN_RESULTS_MAX);
-	scene
-	    ->pin_results[scene->request.n_pin_results++] = (struct pin_result){
+	scene->pin_results[scene->request.n_pin_results++] = (struct pin_result){
 		.number = scene_owner(scene, number),
 		.verifier = verifier,
 		.outcome = outcome,
@@ -171,8 +168,7 @@ scene_pin(struct scene *scene, const char *number, bool is_right)
 	struct node node = private_node(scene, number, pin_owner);
 	struct pin_record pin;
 
-	add_pin_result(scene, number,
-	    pin_read(&pin, node.rrsets) == OK ? pin_id(&pin) : 0,
+	add_pin_result(scene, number, pin_read(&pin, node.rrsets) == OK ? pin_id(&pin) : 0,
 	    is_right ? PIN_IS_RIGHT : PIN_IS_WRONG);
 }
 
@@ -183,8 +179,7 @@ scene_code(struct scene *scene, const char *number, uint64_t id)
 }
 
 void
-scene_set_code(struct scene *scene, const char *number, uint64_t id,
-    uint32_t ttl)
+scene_set_code(struct scene *scene, const char *number, uint64_t id, uint32_t ttl)
 {
 	const struct code_record code = { .id = id };
 	uint8_t rdata[CODE_RDATA_LEN];
@@ -193,8 +188,7 @@ scene_set_code(struct scene *scene, const char *number, uint64_t id,
 	code_encode(rdata, &code);
 	snprintf(name, sizeof name, "_code.%s", number);
 	scene_change(scene, name, CLASS_IN, TYPE_CODE_RECORD, ttl,
-	    (struct blob){
-		arena_copy(&scene->arena, rdata, sizeof rdata), sizeof rdata });
+	    (struct blob){ arena_copy(&scene->arena, rdata, sizeof rdata), sizeof rdata });
 }
 
 void
@@ -209,8 +203,7 @@ scene_set_pin(struct scene *scene, const char *number, uint8_t fill)
 	pin_encode(rdata, &pin);
 	snprintf(name, sizeof name, "_pin.%s", number);
 	scene_change(scene, name, CLASS_IN, TYPE_PIN_RECORD, 0,
-	    (struct blob){
-		arena_copy(&scene->arena, rdata, sizeof rdata), sizeof rdata });
+	    (struct blob){ arena_copy(&scene->arena, rdata, sizeof rdata), sizeof rdata });
 }
 
 void
@@ -231,8 +224,7 @@ scene_add_key(struct scene *scene, const char *name, const char *ocn)
 }
 
 bool
-scene_has_key(struct scene *scene, const char *name, const char *ocn,
-    uint32_t version)
+scene_has_key(struct scene *scene, const char *name, const char *ocn, uint32_t version)
 {
 	struct dname dname;
 	struct owner owner;
@@ -242,8 +234,7 @@ scene_has_key(struct scene *scene, const char *name, const char *ocn,
 	require(key_owner(&owner, &dname) == OK);
 	struct node node = fake_view_get(&scene->fake, owner_blob(&owner));
 	return key_read(&key, node.rrsets) == OK && key.version == version &&
-	    key.state == KEY_ACTIVE && key.role == ROLE_CARRIER &&
-	    strcmp(key.ocn, ocn) == 0;
+	    key.state == KEY_ACTIVE && key.role == ROLE_CARRIER && strcmp(key.ocn, ocn) == 0;
 }
 
 bool
@@ -296,17 +287,14 @@ scene_owner(struct scene *scene, const char *name)
 		return (struct blob){ .data = (const uint8_t *)"", .len = 0 };
 	require(dname_parse(&dname, name, strlen(name), &scene->apex) == OK);
 	require(owner_from_dname(&owner, &dname, &scene->apex) == OK);
-	return (struct blob){ arena_copy(&scene->arena, owner.bytes, owner.len),
-		owner.len };
+	return (struct blob){ arena_copy(&scene->arena, owner.bytes, owner.len), owner.len };
 }
 
 static struct blob
 kept(struct scene *scene, const struct writer *w)
 {
 	require(!w->bad);
-	return (struct blob){ arena_copy(&scene->arena, w->start,
-				  writer_len(w)),
-		writer_len(w) };
+	return (struct blob){ arena_copy(&scene->arena, w->start, writer_len(w)), writer_len(w) };
 }
 
 static void
@@ -368,8 +356,7 @@ scene_soa(struct scene *scene, const char *mname, uint32_t serial)
 }
 
 struct blob
-scene_naptr(struct scene *scene, unsigned preference, const char *services,
-    const char *regexp)
+scene_naptr(struct scene *scene, unsigned preference, const char *services, const char *regexp)
 {
 	uint8_t bytes[800];
 	struct writer w = writer_make(bytes, sizeof bytes);
@@ -384,42 +371,36 @@ scene_naptr(struct scene *scene, unsigned preference, const char *services,
 }
 
 void
-scene_prereq(struct scene *scene, const char *name, uint16_t rclass,
-    uint16_t type, struct blob rdata)
+scene_prereq(
+    struct scene *scene, const char *name, uint16_t rclass, uint16_t type, struct blob rdata)
 {
 	require(scene->request.n_prereqs < SCENE_LINES_MAX);
 	scene->prereqs[scene->request.n_prereqs++] = (struct request_rr){
-		.owner = scene_owner(scene, name),
-		.rclass = rclass,
-		.type = type,
-		.rdata = rdata
+		.owner = scene_owner(scene, name), .rclass = rclass, .type = type, .rdata = rdata
 	};
 }
 
 void
 scene_force(struct scene *scene)
 {
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 }
 
 void
-scene_change(struct scene *scene, const char *name, uint16_t rclass,
-    uint16_t type, uint32_t ttl, struct blob rdata)
+scene_change(struct scene *scene, const char *name, uint16_t rclass, uint16_t type, uint32_t ttl,
+    struct blob rdata)
 {
 	require(scene->request.n_changes < SCENE_LINES_MAX);
-	scene->changes[scene->request.n_changes++] = (struct request_rr){
-		.owner = scene_owner(scene, name),
-		.rclass = rclass,
-		.type = type,
-		.ttl = ttl,
-		.rdata = rdata
-	};
+	scene->changes[scene->request.n_changes++] =
+	    (struct request_rr){ .owner = scene_owner(scene, name),
+		    .rclass = rclass,
+		    .type = type,
+		    .ttl = ttl,
+		    .rdata = rdata };
 }
 
 void
-scene_add(struct scene *scene, const char *name, uint16_t type,
-    struct blob rdata)
+scene_add(struct scene *scene, const char *name, uint16_t type, struct blob rdata)
 {
 	scene_change(scene, name, CLASS_IN, type, 300, rdata);
 }
@@ -443,8 +424,7 @@ scene_delete_type(struct scene *scene, const char *name, uint16_t type)
 }
 
 void
-scene_delete(struct scene *scene, const char *name, uint16_t type,
-    struct blob rdata)
+scene_delete(struct scene *scene, const char *name, uint16_t type, struct blob rdata)
 {
 	scene_change(scene, name, CLASS_NONE, type, 0, rdata);
 }
@@ -482,8 +462,7 @@ is_wanted(struct tn number, const struct history_query *query)
 }
 
 static bool
-matches(const struct transaction *transaction,
-    const struct history_query *query)
+matches(const struct transaction *transaction, const struct history_query *query)
 {
 	struct event_reader reader;
 	struct history_event event;
@@ -495,8 +474,7 @@ matches(const struct transaction *transaction,
 			return true;
 	}
 	for (size_t i = 0; i < transaction->n_changes; i++) {
-		const struct blob name = subject_name(&space,
-		    transaction->changes[i].owner);
+		const struct blob name = subject_name(&space, transaction->changes[i].owner);
 		if (name.len > 0 && is_wanted(subject_of(name).tn, query))
 			return true;
 	}
@@ -528,15 +506,14 @@ find_slots(void *arg, const struct history_query *query)
 {
 	struct scene *scene = arg;
 
-	if (scene->has_huge_blocks && query->with_longer &&
-	    query->n_numbers > 0)
+	if (scene->has_huge_blocks && query->with_longer && query->n_numbers > 0)
 		return ERR_TOO_LONG;
 	for (size_t slot = scene->n_slots; slot > query->after; slot--) {
 		struct changeset_header header;
 		const struct transaction *transactions;
 		size_t n_transactions;
-		if ((changeset_decode(&scene->arena, &header, &transactions,
-			 &n_transactions, scene->slots[slot - 1]) != OK ||
+		if ((changeset_decode(&scene->arena, &header, &transactions, &n_transactions,
+			 scene->slots[slot - 1]) != OK ||
 			matches(&transactions[0], query)) &&
 		    !query->visit(query->arg, slot))
 			break;
@@ -545,8 +522,8 @@ find_slots(void *arg, const struct history_query *query)
 }
 
 static enum status
-find_action(void *arg, const struct action *action, struct arena *arena,
-    uint64_t **slots, size_t *n)
+find_action(
+    void *arg, const struct action *action, struct arena *arena, uint64_t **slots, size_t *n)
 {
 	const struct scene *scene = arg;
 
@@ -566,11 +543,9 @@ retain_history(struct scene *scene)
 {
 	const struct changeset_header header = { .slot = scene->n_slots + 1 };
 
-	scene->slots = realloc(scene->slots,
-	    (scene->n_slots + 1) * sizeof *scene->slots);
+	scene->slots = realloc(scene->slots, (scene->n_slots + 1) * sizeof *scene->slots);
 	require(scene->slots != NULL);
-	require(changeset_encode(&scene->history,
-		    &scene->slots[scene->n_slots++], &header,
+	require(changeset_encode(&scene->history, &scene->slots[scene->n_slots++], &header,
 		    &scene->out.transaction, 1) == OK);
 }
 
@@ -587,8 +562,7 @@ force(struct scene *scene)
 		if (name_classify(request->prereqs[i].owner).kind == NAME_FORCE)
 			return;
 	}
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 }
 
 uint16_t
@@ -608,24 +582,21 @@ scene_send(struct scene *scene)
 		    .find_slots = find_slots,
 		    .find_action = find_action },
 		.reply_cache = scene->reply_cache,
-		.quotas = { &scene->usage,
-		    scene->has_usage ? find_usage : NULL },
+		.quotas = { &scene->usage, scene->has_usage ? find_usage : NULL },
 		.registrars = &registrars };
 
 	for (size_t i = 0; i < scene->fake.n; i++) {
 		const struct fake_name *name = &scene->fake.names[i];
 		if (owner_is_at_or_below(name->owner, registrar_subtree()))
-			require(registrar_table_apply(&registrars, name->owner,
-				    name->node.rrsets) == OK);
+			require(registrar_table_apply(
+				    &registrars, name->owner, name->node.rrsets) == OK);
 	}
 
-	require(rules_validate(&scene->arena, &env, &scene->request,
-		    &scene->out) == OK);
+	require(rules_validate(&scene->arena, &env, &scene->request, &scene->out) == OK);
 	outcome_check_invariants(&scene->out, &scene->request);
 	/* the other registrars accept whatever the rules produce */
 	const char *error = verify_transactions(&scene->arena,
-	    &(struct verify_env){ .view = &scene->fake.view },
-	    &scene->out.transaction, 1);
+	    &(struct verify_env){ .view = &scene->fake.view }, &scene->out.transaction, 1);
 	require(error == NULL);
 	retain_history(scene);
 	fake_view_apply(&scene->fake, &scene->out.transaction);
@@ -644,8 +615,8 @@ scene_expect(struct scene *scene, int rcode, enum error_code error_code)
 
 	if (got != rcode || scene->out.error_code != error_code)
 		fail_msg("rcode %d error code %s (%s), not %d %s", got,
-		    error_code_id(scene->out.error_code),
-		    scene->out.reason.text, rcode, error_code_id(error_code));
+		    error_code_id(scene->out.error_code), scene->out.reason.text, rcode,
+		    error_code_id(error_code));
 }
 
 void
@@ -657,22 +628,20 @@ scene_done(struct scene *scene)
 static struct blob
 served_at(struct scene *scene, const char *name)
 {
-	const struct node node = fake_view_served(&scene->fake,
-	    scene_owner(scene, name), &scene->arena);
+	const struct node node =
+	    fake_view_served(&scene->fake, scene_owner(scene, name), &scene->arena);
 
 	return node_served(&scene->arena, &node);
 }
 
 static bool
-find_served(struct scene *scene, const char *name, uint16_t type,
-    struct rrset *out)
+find_served(struct scene *scene, const char *name, uint16_t type, struct rrset *out)
 {
 	return rrset_find(served_at(scene, name), type, out);
 }
 
 bool
-scene_has(struct scene *scene, const char *name, uint16_t type,
-    struct blob rdata)
+scene_has(struct scene *scene, const char *name, uint16_t type, struct blob rdata)
 {
 	struct rrset rrset;
 	struct blob at;
@@ -709,8 +678,7 @@ scene_is_empty(struct scene *scene, const char *name)
 uint32_t
 scene_ttl(struct scene *scene, const char *name, uint16_t type)
 {
-	struct node node = fake_view_get(&scene->fake,
-	    scene_owner(scene, name));
+	struct node node = fake_view_get(&scene->fake, scene_owner(scene, name));
 	struct rrset rrset;
 
 	return rrset_find(node.rrsets, type, &rrset) ? rrset.ttl : 0;

@@ -18,15 +18,7 @@ enum { SCENE_LINES_MAX = 8192 };
 static const struct blob none = { .data = NULL };
 
 /* RCODEs, as nsupdate prints them. */
-enum {
-	NOERROR,
-	FORMERR,
-	NXDOMAIN = 3,
-	REFUSED = 5,
-	YXDOMAIN,
-	YXRRSET,
-	NXRRSET
-};
+enum { NOERROR, FORMERR, NXDOMAIN = 3, REFUSED = 5, YXDOMAIN, YXRRSET, NXRRSET };
 
 struct scene {
 	struct fake_view fake;
@@ -70,8 +62,7 @@ int scene_setup_lengths(void **state);
 /* From now on as the authority, or as a carrier's administrator. */
 void scene_as_authority(struct scene *scene);
 void scene_as(struct scene *scene, const char *ocn);
-void scene_use_key(struct scene *scene, const char *name, enum role role,
-    const char *ocn);
+void scene_use_key(struct scene *scene, const char *name, enum role role, const char *ocn);
 
 /* The PIN of a number, right or wrong, against the verifier that is there. */
 void scene_pin(struct scene *scene, const char *number, bool is_right);
@@ -81,20 +72,17 @@ void scene_set_pin(struct scene *scene, const char *number, uint8_t fill);
 
 /* A port code by its id: shown, and given out for as long as ttl says. */
 void scene_code(struct scene *scene, const char *number, uint64_t id);
-void scene_set_code(struct scene *scene, const char *number, uint64_t id,
-    uint32_t ttl);
+void scene_set_code(struct scene *scene, const char *number, uint64_t id, uint32_t ttl);
 
 /* A key of an OCN: add it (as the handler makes it), and look at it. */
 void scene_add_key(struct scene *scene, const char *name, const char *ocn);
-bool scene_has_key(struct scene *scene, const char *name, const char *ocn,
-    uint32_t version);
+bool scene_has_key(struct scene *scene, const char *name, const char *ocn, uint32_t version);
 
 /* Whether a number has a PIN. */
 bool scene_has_pin(struct scene *scene, const char *number);
 
 /* Wrong PINs counted for a number and an OCN. */
-unsigned scene_attempts(struct scene *scene, const char *number,
-    const char *ocn);
+unsigned scene_attempts(struct scene *scene, const char *number, const char *ocn);
 
 /* Give all memory back. */
 void scene_destroy(struct scene *scene);
@@ -110,22 +98,21 @@ struct blob scene_txt(struct scene *scene, const char *text);
 struct blob scene_a(struct scene *scene, const char *four_bytes);
 struct blob scene_name(struct scene *scene, const char *name);
 struct blob scene_soa(struct scene *scene, const char *mname, uint32_t serial);
-struct blob scene_naptr(struct scene *scene, unsigned preference,
-    const char *services, const char *regexp);
+struct blob scene_naptr(
+    struct scene *scene, unsigned preference, const char *services, const char *regexp);
 
 /* Lines of the request. */
 void scene_force(struct scene *scene); /* the prerequisite _force */
-void scene_prereq(struct scene *scene, const char *name, uint16_t rclass,
-    uint16_t type, struct blob rdata);
-void scene_change(struct scene *scene, const char *name, uint16_t rclass,
-    uint16_t type, uint32_t ttl, struct blob rdata);
-void scene_add(struct scene *scene, const char *name, uint16_t type,
-    struct blob rdata); /* TTL 300 */
+void scene_prereq(
+    struct scene *scene, const char *name, uint16_t rclass, uint16_t type, struct blob rdata);
+void scene_change(struct scene *scene, const char *name, uint16_t rclass, uint16_t type,
+    uint32_t ttl, struct blob rdata);
+void scene_add(
+    struct scene *scene, const char *name, uint16_t type, struct blob rdata); /* TTL 300 */
 void scene_add_txt(struct scene *scene, const char *name, const char *text);
 void scene_delete_name(struct scene *scene, const char *name);
 void scene_delete_type(struct scene *scene, const char *name, uint16_t type);
-void scene_delete(struct scene *scene, const char *name, uint16_t type,
-    struct blob rdata);
+void scene_delete(struct scene *scene, const char *name, uint16_t type, struct blob rdata);
 
 /* Validate, apply (with the serial), and begin the next request. @return
  * rcode. */
@@ -139,8 +126,7 @@ void scene_expect(struct scene *scene, int rcode, enum error_code error_code);
 void scene_done(struct scene *scene);
 
 /* Look at a name: has it this record, and how many of a type? */
-bool scene_has(struct scene *scene, const char *name, uint16_t type,
-    struct blob rdata);
+bool scene_has(struct scene *scene, const char *name, uint16_t type, struct blob rdata);
 bool scene_has_txt(struct scene *scene, const char *name, const char *text);
 unsigned scene_count(struct scene *scene, const char *name, uint16_t type);
 bool scene_is_empty(struct scene *scene, const char *name);

@@ -96,9 +96,7 @@ release__pools_say_how_long__innermost_counts(void **state)
 	scene_as_authority(scene);
 	scene_add_txt(scene, "12._pool", "aging=ten");
 	scene_send(scene);
-	assert_int_equal(scene->out.n_warnings > 0 ||
-		scene->out.rcode == REFUSED,
-	    1);
+	assert_int_equal(scene->out.n_warnings > 0 || scene->out.rcode == REFUSED, 1);
 }
 
 /* All is as it was. Refused for others, and for a number that is not aging. */
@@ -134,8 +132,7 @@ reinstate__by_the_last_holder__as_it_was(void **state)
 static void
 aging__changes__refused(void **state)
 {
-	static const char *const texts[] = { "ocn=1510", "ocn=5678", "cnam=X",
-		"status=assigned" };
+	static const char *const texts[] = { "ocn=1510", "ocn=5678", "cnam=X", "status=assigned" };
 	static const char *const ocns[] = { "1510", "5678", "" };
 	struct scene *scene = *state;
 
@@ -155,8 +152,7 @@ aging__changes__refused(void **state)
 		scene_add(scene, "3.2.1", TYPE_NAPTR,
 		    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
 		scene_expect(scene, REFUSED, ERROR_CODE_AGING);
-		scene_delete(scene, "3.2.1", TYPE_TXT,
-		    scene_txt(scene, "aging-until=" UNTIL));
+		scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "aging-until=" UNTIL));
 		scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 	}
 	assert_true(scene_has_txt(scene, "3.2.1", "aging-until=" UNTIL));
@@ -199,8 +195,8 @@ aging__port_with_pin__as_if_in_use(void **state)
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 1);
 	scene_pin(scene, "3.2.1", true);
-	scene_add(scene, "3.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 20, "E2U+sip", "!^.*$!sip:new@b.test!"));
+	scene_add(
+	    scene, "3.2.1", TYPE_NAPTR, scene_naptr(scene, 20, "E2U+sip", "!^.*$!sip:new@b.test!"));
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "3.2.1", "ocn=5678"));
@@ -238,8 +234,8 @@ aging__in_a_block__then_the_blocks(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_add(scene, "*.5.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
+	scene_add(
+	    scene, "*.5.2.1", TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
 	scene_set_pin(scene, "1.5.2.1", 9);
 	scene_done(scene);
 	release(scene, "1.5.2.1");
@@ -280,8 +276,7 @@ end__on_the_day__all_goes(void **state)
 	assert_true(scene_is_empty(scene, "3.2.1.w"));
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	assert_false(has_saved_records(scene, "3.2.1"));
-	end_aging(scene, "3.2.1",
-	    "aging-until=" UNTIL); /* again: nothing to do */
+	end_aging(scene, "3.2.1", "aging-until=" UNTIL); /* again: nothing to do */
 	assert_int_equal(scene->out.rcode, NOERROR);
 	scene_as(scene, "5678");
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
@@ -297,8 +292,7 @@ end__early__authority_forces(void **state)
 	release(scene, "3.2.1");
 	scene_as_authority(scene);
 	scene_force(scene);
-	scene_delete(scene, "3.2.1", TYPE_TXT,
-	    scene_txt(scene, "aging-until=" UNTIL));
+	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "aging-until=" UNTIL));
 	scene_done(scene);
 	assert_true(scene_is_empty(scene, "3.2.1"));
 }
@@ -317,8 +311,7 @@ aging__block__numbers_inside_and_blocks_around(void **state)
 		scene_as(scene, i == 0 ? "1510" : "5678");
 		scene_add_txt(scene, "1.5.2.1", "ocn=1510");
 		assert_int_equal(scene_send(scene), REFUSED);
-		scene_add_txt(scene, "*.1.5.2.1",
-		    i == 0 ? "ocn=1510" : "ocn=5678");
+		scene_add_txt(scene, "*.1.5.2.1", i == 0 ? "ocn=1510" : "ocn=5678");
 		scene_expect(scene, REFUSED, ERROR_CODE_AGING);
 		scene_add_txt(scene, "1.5.2.1", "cnam=X");
 		scene_expect(scene, REFUSED, ERROR_CODE_AGING);
@@ -348,8 +341,8 @@ release__block_in_use__refused(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_add(scene, "*.5.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
+	scene_add(
+	    scene, "*.5.2.1", TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
 	scene_add_txt(scene, "1.5.2.1", "cnam=BOB");
 	scene_done(scene);
 	release(scene, "1.5.2.1");
@@ -470,8 +463,7 @@ static void
 aging__imported_without_a_day__refused(void **state)
 {
 	static const char *const texts[] = { "aging-until=tomorrow",
-		"aging-until=", "aging-until=2027-02-30",
-		"aging-until=2027-2-3" };
+		"aging-until=", "aging-until=2027-02-30", "aging-until=2027-2-3" };
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
@@ -533,17 +525,14 @@ release__with_deletes__ages(void **state)
 static void
 aging__stored_without_a_day__can_be_deleted(void **state)
 {
-	static const char *const texts[] = { "aging-until=tomorrow",
-		"aging-until=2027-02-30" };
+	static const char *const texts[] = { "aging-until=tomorrow", "aging-until=2027-02-30" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < 2; i++) {
 		const struct record record = { .type = TYPE_TXT,
 			.rdata = scene_txt(scene, texts[i]) };
 		struct node node = { 0 };
-		assert_int_equal(rrsets_build(&scene->arena, &node.rrsets,
-				     &record, 1),
-		    OK);
+		assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &record, 1), OK);
 		fake_view_put(&scene->fake, scene_owner(scene, "9.2.1"), &node);
 		scene_as(scene, "1510");
 		scene_add_txt(scene, "9.2.1", "status=reinstated");
@@ -583,8 +572,7 @@ release__holder_and_aging__refused(void **state)
 	};
 	struct node node = { 0 };
 
-	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, records, 2),
-	    OK);
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, records, 2), OK);
 	fake_view_put(&scene->fake, scene_owner(scene, "3.2.1"), &node);
 	scene_add_txt(scene, "3.2.1", "status=released");
 	scene_expect(scene, REFUSED, ERROR_CODE_AGING);

@@ -18,16 +18,15 @@ setup(void **state)
 static void
 force(struct scene *scene)
 {
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 }
 
 /* The checks for mistakes of carriers apply to the authority, too. */
 static void
 authority__mistakes__refused_unless_forced(void **state)
 {
-	static const char *const texts[] = { "status=sold", "lrn=xyz",
-		"ocn=Deutsche Telekom AG", "colour=red", "no attribute" };
+	static const char *const texts[] = { "status=sold", "lrn=xyz", "ocn=Deutsche Telekom AG",
+		"colour=red", "no attribute" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
@@ -66,16 +65,13 @@ authority__ports_a_number__names_its_holder(void **state)
 	scene_done(scene);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
-	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "ocn=5678"));
+	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=5678"));
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_expect(scene, NXRRSET, ERROR_CODE_PREREQ_RRSET_MISSING);
-	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "ocn=1510"));
+	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_done(scene);
-	scene_prereq(scene, "_has.7.5.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "ocn=1510"));
+	scene_prereq(scene, "_has.7.5.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
 	scene_add_txt(scene, "7.5.2.1", "ocn=5678");
 	scene_done(scene);
 	force(scene);
@@ -105,8 +101,8 @@ authority__force_at_a_number__only_from_this_holder(void **state)
 	scene_add_txt(scene, "5678._ocn", "name=Two");
 	scene_done(scene);
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		scene_prereq(scene, rows[i].prereq, CLASS_IN, TYPE_TXT,
-		    scene_txt(scene, rows[i].from));
+		scene_prereq(
+		    scene, rows[i].prereq, CLASS_IN, TYPE_TXT, scene_txt(scene, rows[i].from));
 		scene_add_txt(scene, rows[i].name, "ocn=5678");
 		if ((int)scene_send(scene) != rows[i].rcode)
 			fail_msg("row %zu: %s", i, scene->out.reason.text);
@@ -150,8 +146,7 @@ ttl__above_its_limit__lowered(void **state)
 			force(scene);
 		scene_change(scene, rows[i].name, CLASS_IN, type, WEEK, rdata);
 		scene_done(scene);
-		assert_int_equal(scene_ttl(scene, rows[i].name, type),
-		    rows[i].ttl);
+		assert_int_equal(scene_ttl(scene, rows[i].name, type), rows[i].ttl);
 		assert_true(rows[i].ttl == WEEK || scene->out.n_warnings > 0);
 	}
 	/* ocn=, which the registry has added with the TTL of the address */

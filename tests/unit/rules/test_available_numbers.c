@@ -32,8 +32,7 @@ tn(const char *text)
 /* Search, and compare with the numbers as text: "120 121", or the reason.
  * @return where the search stopped. */
 static struct tn
-expect_of(struct scene *scene, struct available_numbers_query order,
-    const char *want)
+expect_of(struct scene *scene, struct available_numbers_query order, const char *want)
 {
 	struct available_numbers found = { .n = 0 };
 	struct reason reason = { "" };
@@ -44,13 +43,13 @@ expect_of(struct scene *scene, struct available_numbers_query order,
 
 	arena_init(&arena);
 	arena_init(&work);
-	enum status status = available_numbers_find(&found, &arena, &work,
-	    &scene->fake.view, &order, &reason);
+	enum status status =
+	    available_numbers_find(&found, &arena, &work, &scene->fake.view, &order, &reason);
 	assert_true((status == OK) == (found.n + tn_count(found.last) > 0));
 	for (size_t i = 0; i < found.n; i++) {
 		(void)tn_digits(number, found.numbers[i]);
-		snprintf(text + strlen(text), sizeof text - strlen(text),
-		    "%s%s", i > 0 ? " " : "", number);
+		snprintf(text + strlen(text), sizeof text - strlen(text), "%s%s", i > 0 ? " " : "",
+		    number);
 	}
 	arena_fini(&work);
 	arena_fini(&arena);
@@ -61,8 +60,7 @@ expect_of(struct scene *scene, struct available_numbers_query order,
 }
 
 static void
-expect(struct scene *scene, const char *prefix, unsigned digits, size_t count,
-    const char *want)
+expect(struct scene *scene, const char *prefix, unsigned digits, size_t count, const char *want)
 {
 	(void)expect_of(scene,
 	    (struct available_numbers_query){
@@ -125,11 +123,9 @@ available_numbers_find__block_with_holder__passed(void **state)
 	    "1200 1201 1202 1203 1204 1205 1206 1207 "
 	    "1208 1209 1220 1221");
 	expect(scene, "121", 4, 5,
-	    "+121 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or delegated");
+	    "+121 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 	expect(scene, "1213", 5, 5,
-	    "+1213 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or delegated");
+	    "+1213 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
 /* A block that nobody holds (a location) occupies nothing. */
@@ -166,8 +162,7 @@ available_numbers_find__shorter_number_held__passed(void **state)
 	put(scene, "1.2.1", "cnam=X");
 	expect(scene, "12", 4, 2, "1210 1211");
 	expect(scene, "120", 5, 2,
-	    "+120 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or delegated");
+	    "+120 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
 /* Delegated numbers are not available. */
@@ -180,8 +175,7 @@ available_numbers_find__delegated__passed(void **state)
 	assert_int_equal(scene_send(scene), NOERROR);
 	expect(scene, "12", 4, 2, "1210 1211");
 	expect(scene, "1205", 5, 2,
-	    "+1205 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or delegated");
+	    "+1205 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
 /* Inside a pool, around one, around several, and where there is none. */
@@ -196,15 +190,12 @@ available_numbers_find__pools__at_around_below(void **state)
 	expect(scene, "1", 3, 100, "120 121 122 123 124 126 127 128 129 139");
 	expect(scene, "13", 4, 2, "1390 1391");
 	expect(scene, "14", 4, 2, "no pool is open at +14, around or below it");
-	scene_delete(scene, "12._pool", TYPE_TXT,
-	    scene_txt(scene, "pool=open"));
+	scene_delete(scene, "12._pool", TYPE_TXT, scene_txt(scene, "pool=open"));
 	assert_int_equal(scene_send(scene), NOERROR);
 	expect(scene, "12", 5, 2, "12550 12551");
-	expect(scene, "128", 4, 2,
-	    "no pool is open at +128, around or below it");
+	expect(scene, "128", 4, 2, "no pool is open at +128, around or below it");
 	put(scene, "12._pool", "pool=closed");
-	expect(scene, "128", 4, 2,
-	    "no pool is open at +128, around or below it");
+	expect(scene, "128", 4, 2, "no pool is open at +128, around or below it");
 }
 
 /* The authority may store a digits= that no number can have: it is ignored. */
@@ -233,19 +224,16 @@ available_numbers_find__full__said(void **state)
 		name[0] = d;
 		put(scene, name, "ocn=1510");
 	}
-	expect(scene, "12", 3, 1,
-	    "no number is available in the open pools at +12");
+	expect(scene, "12", 3, 1, "no number is available in the open pools at +12");
 	expect(scene, "125", 3, 1,
-	    "+125 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or delegated");
+	    "+125 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
 /* Numbers of 15 digits, the most there are. */
 static void
 available_numbers_find__15_digits__found(void **state)
 {
-	expect(*state, "12999999999999", 15, 2,
-	    "129999999999990 129999999999991");
+	expect(*state, "12999999999999", 15, 2, "129999999999990 129999999999991");
 	expect(*state, "129999999999999", 15, 2, "129999999999999");
 }
 
@@ -271,9 +259,8 @@ available_numbers_find__out_of_range__refused(void **state)
 		struct available_numbers_query order = orders[i];
 		order.prefix = tn("12");
 		reason.text[0] = '\0';
-		assert_int_equal(available_numbers_find(&found, &scene->arena,
-				     &scene->arena, &scene->fake.view, &order,
-				     &reason),
+		assert_int_equal(available_numbers_find(&found, &scene->arena, &scene->arena,
+				     &scene->fake.view, &order, &reason),
 		    ERR_BAD_VALUE);
 		assert_true(reason.text[0] != '\0');
 	}
@@ -293,8 +280,8 @@ available_numbers_find__view_fails__its_status(void **state)
 
 	arena_init(&work);
 	scene->fake.fail = ERR_IO;
-	assert_int_equal(available_numbers_find(&found, &scene->arena, &work,
-			     &scene->fake.view, &order, &reason),
+	assert_int_equal(available_numbers_find(
+			     &found, &scene->arena, &work, &scene->fake.view, &order, &reason),
 	    ERR_IO);
 	arena_fini(&work);
 }
@@ -315,8 +302,7 @@ available_numbers_find__pattern__whole_prefix(void **state)
 	order.pattern = "?2*3*3?";
 	(void)expect_of(*state, order, "12330 12331");
 	order.pattern = "2*";
-	(void)expect_of(*state, order,
-	    "no such number is available in the open pools at +12");
+	(void)expect_of(*state, order, "no such number is available in the open pools at +12");
 }
 
 /* A block is available if it is empty, and as small as its pool demands. */
@@ -334,8 +320,7 @@ available_numbers_find__size__empty_blocks(void **state)
 	(void)expect_of(*state, order, "121 123");
 	order.size = 1000;
 	(void)expect_of(*state, order,
-	    "a carrier's block begins with at least 3 digits at +12: ask for "
-	    "a smaller size");
+	    "a carrier's block begins with at least 3 digits at +12: ask for a smaller size");
 }
 
 /* Only its holder finds numbers in a block: those without any values. */
@@ -352,8 +337,7 @@ available_numbers_find__own_block__unused(void **state)
 	(void)expect_of(*state, order, "1211 1213");
 	order.holder = "5678";
 	(void)expect_of(*state, order,
-	    "+121 is unavailable: it or an enclosing block is held, aging, "
-	    "reserved or delegated");
+	    "+121 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
 static void
@@ -370,8 +354,8 @@ available_numbers_find__digits_not_given__least_of_the_pool(void **state)
 
 	put(scene, "0.0.0.2.1", "ocn=1510");
 	expect(scene, "12", 0, 1,
-	    "no pool or block at +12 has numbers of a suitable length: "
-	    "check the prefix, the digits and the size");
+	    "no pool or block at +12 has numbers of a suitable length: check the prefix, the "
+	    "digits and the size");
 	put(scene, "12._pool", "digits=4-6");
 	expect(scene, "12", 0, 1, "1201");
 	expect(scene, "12", 5, 1, "12001");
@@ -384,9 +368,7 @@ available_numbers_find__nested_pools__agrees_with_number_state(void **state)
 {
 	struct scene *scene = *state;
 
-	struct available_numbers_query query = {
-		.prefix = tn("1"), .count = 1, .steps_max = 1
-	};
+	struct available_numbers_query query = { .prefix = tn("1"), .count = 1, .steps_max = 1 };
 	struct available_numbers found;
 	struct number_state number;
 	struct reason reason;
@@ -406,23 +388,20 @@ available_numbers_find__nested_pools__agrees_with_number_state(void **state)
 	scene_add_txt(scene, "*.2.5.2.1", "digits=4");
 	put(scene, "*.2.5.2.1", "ocn=1510");
 	arena_init(&work);
-	while (available_numbers_find(&found, &scene->arena, &work,
-		   &scene->fake.view, &query, &reason) == OK) {
+	while (available_numbers_find(
+		   &found, &scene->arena, &work, &scene->fake.view, &query, &reason) == OK) {
 		(void)tn_digits(digits, found.last);
 		is_found[atoi(digits) % 14000] = found.n > 0;
 		query.after = found.last;
 	}
 	arena_fini(&work);
-	struct number_reader *reader = number_reader_make(&scene->arena,
-	    &scene->fake.view);
+	struct number_reader *reader = number_reader_make(&scene->arena, &scene->fake.view);
 	for (unsigned i = 1; i < 14000; i++) {
 		snprintf(digits, sizeof digits, "%u", i);
-		assert_int_equal(number_state_find(&number, reader,
-				     (struct subject){ .tn = tn(digits) }),
-		    OK);
+		assert_int_equal(
+		    number_state_find(&number, reader, (struct subject){ .tn = tn(digits) }), OK);
 		if (is_found[i] != (number.status == NUMBER_AVAILABLE))
-			fail_msg("%u is %s", i,
-			    number_status_name(number.status));
+			fail_msg("%u is %s", i, number_status_name(number.status));
 	}
 	assert_true(is_found[12130] && !is_found[1210]);
 }
@@ -476,10 +455,8 @@ main(void)
 		TEST(available_numbers_find__15_digits__found),
 		TEST(available_numbers_find__out_of_range__refused),
 		TEST(available_numbers_find__view_fails__its_status),
-		TEST(
-		    available_numbers_find__digits_not_given__least_of_the_pool),
-		TEST(
-		    available_numbers_find__nested_pools__agrees_with_number_state),
+		TEST(available_numbers_find__digits_not_given__least_of_the_pool),
+		TEST(available_numbers_find__nested_pools__agrees_with_number_state),
 		TEST(available_numbers_find__own_block__nothing_in_use),
 	};
 #undef TEST

@@ -73,8 +73,7 @@ allocate__digits_and_block_of_the_pool__kept(void **state)
 		{ "*.7.1", "ocn=1510", ERROR_CODE_LENGTH },
 		{ "*.2.7.1", "ocn=1510", ERROR_CODE_NONE },
 		{ "5.2.7.1", "cnam=A", ERROR_CODE_NONE },
-		{ "1.1.5.2.7.1", "cnam=A",
-		    ERROR_CODE_LENGTH }, /* in its block */
+		{ "1.1.5.2.7.1", "cnam=A", ERROR_CODE_LENGTH }, /* in its block */
 		{ "1.1.5.2.7.1.w", "zip=1", ERROR_CODE_LENGTH },
 		{ "*.1.5.2.7.1", "ocn=1510", ERROR_CODE_LENGTH },
 		/* inside this pool another one says something else */
@@ -110,9 +109,8 @@ allocate__digits_and_block_of_the_pool__kept(void **state)
 	scene_as(scene, "1510");
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		scene_add_txt(scene, rows[i].name, rows[i].text);
-		scene_expect(scene,
-		    rows[i].error_code == ERROR_CODE_NONE ? 0 : REFUSED,
-		    rows[i].error_code);
+		scene_expect(
+		    scene, rows[i].error_code == ERROR_CODE_NONE ? 0 : REFUSED, rows[i].error_code);
 	}
 	scene_set_pin(scene, "1.1.5.2.7.1", 3);
 	scene_expect(scene, REFUSED, ERROR_CODE_LENGTH);
@@ -385,12 +383,10 @@ ttl__of_a_carrier__900_s_at_most(void **state)
 
 	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 900, text);
 	scene_done(scene);
-	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 3600,
-	    scene_txt(scene, "cnam=B"));
+	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 3600, scene_txt(scene, "cnam=B"));
 	scene_done(scene);
 	assert_int_equal(scene_ttl(scene, "3.2.1", TYPE_TXT), 900);
-	scene_change(scene, "1510._ocn", CLASS_IN, TYPE_TXT, 86400,
-	    scene_txt(scene, "name=A"));
+	scene_change(scene, "1510._ocn", CLASS_IN, TYPE_TXT, 86400, scene_txt(scene, "name=A"));
 	scene_done(scene);
 }
 
@@ -438,8 +434,7 @@ attribute__not_holder_or_invalid__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
 	scene_add(scene, "3.2.1", TYPE_CNAME, scene_name(scene, "ns1"));
 	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
-	scene_add(scene, "3.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 20, "E2U+sip", "!^.*$!nonsense!"));
+	scene_add(scene, "3.2.1", TYPE_NAPTR, scene_naptr(scene, 20, "E2U+sip", "!^.*$!nonsense!"));
 	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 }
 
@@ -447,8 +442,8 @@ attribute__not_holder_or_invalid__refused(void **state)
 static void
 names_of_the_authority__refused(void **state)
 {
-	static const char *const names[] = { "@", "ns1", "new", "77._pool",
-		"x.3.2.1", "5678._ocn", "_ocn", "w" };
+	static const char *const names[] = { "@", "ns1", "new", "77._pool", "x.3.2.1", "5678._ocn",
+		"_ocn", "w" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
@@ -476,20 +471,16 @@ has__holder_is_tested(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "ocn=1510"));
+	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
 	scene_add_txt(scene, "3.2.1", "cnam=NEW");
 	scene_done(scene);
-	scene_prereq(scene, "_has.4.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "ocn=1510"));
+	scene_prereq(scene, "_has.4.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
 	scene_add_txt(scene, "3.2.1", "cnam=OTHER");
 	scene_expect(scene, NXRRSET, ERROR_CODE_PREREQ_RRSET_MISSING);
 	/* a block has a holder, too */
-	scene_prereq(scene, "_has.*.5.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "ocn=1510"));
+	scene_prereq(scene, "_has.*.5.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
 	scene_done(scene);
-	scene_prereq(scene, "_has.*.6.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "ocn=1510"));
+	scene_prereq(scene, "_has.*.6.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
 	scene_expect(scene, NXRRSET, ERROR_CODE_PREREQ_RRSET_MISSING);
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=NEW"));
 }
@@ -527,8 +518,7 @@ whois__holder_only(void **state)
 
 	scene_add_txt(scene, "3.2.1.w", "assignee=Columbia University");
 	scene_done(scene);
-	assert_true(scene_has_txt(scene, "3.2.1.w",
-	    "assignee=Columbia University"));
+	assert_true(scene_has_txt(scene, "3.2.1.w", "assignee=Columbia University"));
 	/* they change nothing public */
 	assert_false(scene->out.is_public);
 	scene_add_txt(scene, "4.2.1.w", "zip=07605");
@@ -677,8 +667,8 @@ keys__of_others__refused(void **state)
 static void
 keys__name_without_own_ocn__refused(void **state)
 {
-	static const char *const names[] = { "second", "transfer", "admin.5678",
-		"1510.second", "x1510" };
+	static const char *const names[] = { "second", "transfer", "admin.5678", "1510.second",
+		"x1510" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
@@ -702,16 +692,14 @@ bulk__one_refused__nothing_done(void **state)
 	char name[32];
 
 	for (unsigned i = 0; i < 1000; i++) {
-		snprintf(name, sizeof name, "%u.%u.%u.7.2.1", i % 10,
-		    i / 10 % 10, i / 100);
+		snprintf(name, sizeof name, "%u.%u.%u.7.2.1", i % 10, i / 10 % 10, i / 100);
 		scene_add_txt(scene, name, "ocn=1510");
 	}
 	scene_add_txt(scene, "4.2.1", "ocn=1510");
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	assert_true(scene_is_empty(scene, "0.0.0.7.2.1"));
 	for (unsigned i = 0; i < 1000; i++) {
-		snprintf(name, sizeof name, "%u.%u.%u.7.2.1", i % 10,
-		    i / 10 % 10, i / 100);
+		snprintf(name, sizeof name, "%u.%u.%u.7.2.1", i % 10, i / 10 % 10, i / 100);
 		scene_add_txt(scene, name, "ocn=1510");
 	}
 	scene_done(scene);
@@ -725,25 +713,21 @@ dry_run__validated__nothing_changed(void **state)
 	struct scene *scene = *state;
 	uint32_t serial = scene->fake.view.serial;
 
-	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
 	scene_done(scene);
 	assert_true(scene->out.is_dry);
 	assert_true(scene_is_empty(scene, "9.2.1"));
 	assert_int_equal(scene->fake.view.serial, serial);
-	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 	scene_add_txt(scene, "4.2.1", "ocn=1510");
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
-	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "2"));
+	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT, scene_txt(scene, "2"));
 	scene_add_txt(scene, "9.2.1", "ocn=1510");
 	scene_expect(scene, NXRRSET, ERROR_CODE_PREREQ_RRSET_MISSING);
 	/* an SOA's serial, too */
 	scene_as_authority(scene);
-	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "update", 77));
 	scene_done(scene);
 	assert_int_equal(scene->fake.view.serial, serial);
@@ -755,12 +739,10 @@ force__by_a_carrier__overrules_nothing(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 	scene_add_txt(scene, "3.2.1", "cnam=A");
 	scene_done(scene);
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 	scene_add_txt(scene, "4.2.1", "cnam=A");
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
@@ -839,8 +821,8 @@ allocate_block__around_authoritys_number__refused(void **state)
 static void
 allocate__below_a_delegation__refused(void **state)
 {
-	static const char *const names[] = { "1.9.2.1", "*.9.2.1",
-		"*.1.1.9.2.1", "1.3.5.2.1" /* in an own block */ };
+	static const char *const names[] = { "1.9.2.1", "*.9.2.1", "*.1.1.9.2.1",
+		"1.3.5.2.1" /* in an own block */ };
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
@@ -888,8 +870,7 @@ block_in_own_block__gets_ocn(void **state)
 	scene_as_authority(scene);
 	scene_add_txt(scene, "*.2.5.2.1", "location=NEWARK NJ");
 	scene_done(scene);
-	struct node node = fake_view_get(&scene->fake,
-	    scene_owner(scene, "*.2.5.2.1"));
+	struct node node = fake_view_get(&scene->fake, scene_owner(scene, "*.2.5.2.1"));
 	assert_false(holder_is_explicit_in(node.rrsets));
 }
 
@@ -910,8 +891,7 @@ whois__foreign_ocn_among_them__holder_writes(void **state)
 int
 main(void)
 {
-#define TEST(f)                                                                \
-	cmocka_unit_test_setup_teardown(f, scene_setup_lengths, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_lengths, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(allocate__available_number_in_pool__held),
 		TEST(allocate__allocated__yxdomain),

@@ -69,18 +69,17 @@ names_after(struct scene *scene, unsigned days)
 static void
 contact__unreachable__refused_even_by_force(void **state)
 {
-	static const char *const wrong[] = { "", "jo", "jo@example", "@a.net",
-		"jo@a..net", "jo.@a.net", "Jo <jo@a.net>", "a@a.net,b@a.net",
-		"=?x?q?a?=@a.net", "jo@b\303\274.net", "2015550100", "+1201",
-		"+44 (0)20 7946 0000", "+0201555010", "+1234567890123456" };
+	static const char *const wrong[] = { "", "jo", "jo@example", "@a.net", "jo@a..net",
+		"jo.@a.net", "Jo <jo@a.net>", "a@a.net,b@a.net", "=?x?q?a?=@a.net",
+		"jo@b\303\274.net", "2015550100", "+1201", "+44 (0)20 7946 0000", "+0201555010",
+		"+1234567890123456" };
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
 	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
 		add_contact(scene, wrong[i]);
 		assert_int_not_equal(scene_send(scene), NOERROR);
-		assert_int_equal(scene->out.error_code,
-		    ERROR_CODE_INVALID_VALUE);
+		assert_int_equal(scene->out.error_code, ERROR_CODE_INVALID_VALUE);
 	}
 }
 
@@ -90,12 +89,10 @@ contact__any_spelling__normalised(void **state)
 	struct scene *scene = *state;
 
 	set_contact(scene, "O'Hara@Example.NET");
-	assert_true(scene_has_txt(scene, "3.2.1.w",
-	    "contact=O'Hara@example.net"));
+	assert_true(scene_has_txt(scene, "3.2.1.w", "contact=O'Hara@example.net"));
 	set_contact(scene, "+1 (201) 555-0100");
 	assert_true(scene_has_txt(scene, "3.2.1.w", "contact=+12015550100"));
-	scene_delete(scene, "3.2.1.w", TYPE_TXT,
-	    scene_txt(scene, "contact=+1 201 555 0100"));
+	scene_delete(scene, "3.2.1.w", TYPE_TXT, scene_txt(scene, "contact=+1 201 555 0100"));
 	scene_done(scene);
 	assert_false(scene_has_txt(scene, "3.2.1.w", "contact=+12015550100"));
 }
@@ -224,17 +221,13 @@ log__clock_went_back__contact_precedes_order(void **state)
 	set_contact(scene, "b@example.net");
 	scene->now_ms -= 1000;
 	order(scene);
-	assert_int_equal(view->get(view->arg, owner_blob(&owner), &scene->arena,
-			     &node),
-	    OK);
+	assert_int_equal(view->get(view->arg, owner_blob(&owner), &scene->arena, &node), OK);
 	contact_log_read(&log, node.rrsets);
 	assert_int_equal(log.n, 2);
 	assert_true(contact_is_warned_at(&log.at[1], scene->now_ms));
 }
 
-#define TEST(name)                                                             \
-	cmocka_unit_test_setup_teardown(name, scene_setup_carriers,            \
-	    scene_teardown)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, scene_setup_carriers, scene_teardown)
 
 int
 main(void)

@@ -13,8 +13,7 @@ set_route(struct scene *scene, unsigned host)
 {
 	char text[64];
 
-	snprintf(text, sizeof text, "port-route=sip:{number}@h%u.example",
-	    host);
+	snprintf(text, sizeof text, "port-route=sip:{number}@h%u.example", host);
 	scene_add_txt(scene, "1510._ocn", text);
 }
 
@@ -102,11 +101,8 @@ default__invalid_for_some_numbers__not_served(void **state)
 
 	scene_as_authority(scene);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		const struct record record = { TYPE_TXT, 300,
-			scene_txt(scene, texts[i]) };
-		assert_int_equal(rrsets_build(&scene->arena, &rrsets, &record,
-				     1),
-		    OK);
+		const struct record record = { TYPE_TXT, 300, scene_txt(scene, texts[i]) };
+		assert_int_equal(rrsets_build(&scene->arena, &rrsets, &record, 1), OK);
 		assert_false(carrier_defaults_read(&defaults, rrsets));
 		scene_force(scene);
 		scene_add_txt(scene, "1510._ocn", texts[i]);
@@ -117,8 +113,7 @@ default__invalid_for_some_numbers__not_served(void **state)
 int
 main(void)
 {
-#define TEST(f)                                                                \
-	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(default__fifth_change__waits_a_day_after_the_first),
 		TEST(default__deleted_and_set_again__counts),

@@ -27,16 +27,15 @@ static void
 expect(struct scene *scene, int rcode)
 {
 	assert_int_equal(scene_send(scene), rcode);
-	assert_int_equal(scene->out.error_code,
-	    rcode == REFUSED ? ERROR_CODE_DELEGATED : ERROR_CODE_NONE);
+	assert_int_equal(
+	    scene->out.error_code, rcode == REFUSED ? ERROR_CODE_DELEGATED : ERROR_CODE_NONE);
 }
 
 /* Nothing is held below a delegation, not even for the authority. */
 static void
 allocate__below_a_delegation__refused(void **state)
 {
-	static const char *const names[] = { "7.2.1", "2.1", "*.7.2.1",
-		"*.2.1" };
+	static const char *const names[] = { "7.2.1", "2.1", "*.7.2.1", "*.2.1" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {

@@ -26,9 +26,8 @@ static void
 add_field(char *text, const char *name, struct blob value)
 {
 	if (name != NULL && value.len > 0)
-		sprintf(text + strlen(text), " %s%s%.*s", name,
-		    name[0] != '\0' ? "=" : "", (int)value.len,
-		    (const char *)value.data);
+		sprintf(text + strlen(text), " %s%s%.*s", name, name[0] != '\0' ? "=" : "",
+		    (int)value.len, (const char *)value.data);
 }
 
 /* Events of the last request: "ported 123 from=1510 to=5678 proof=pin; ...". */
@@ -45,10 +44,8 @@ events(struct scene *scene)
 		char digits[TN_DIGITS_MAX + 2];
 		strcat(text, text[0] != '\0' ? "; " : "");
 		strcat(text, kinds[event.kind].name);
-		strcpy(digits + tn_digits(digits, event.number),
-		    event.is_block ? "*" : "");
-		add_field(text, event.kind == EVENT_POOL_LOW ? "pool" : "",
-		    blob_of_text(digits));
+		strcpy(digits + tn_digits(digits, event.number), event.is_block ? "*" : "");
+		add_field(text, event.kind == EVENT_POOL_LOW ? "pool" : "", blob_of_text(digits));
 		if (kinds[event.kind].shown & SHOW_FROM)
 			add_field(text, "from", blob_of_text(event.from));
 		if (kinds[event.kind].shown & SHOW_TO)
@@ -183,12 +180,10 @@ lock__stored_with_odd_bytes__printable(void **state)
 	struct node node = { 0 };
 	const struct record records[] = {
 		{ .type = TYPE_TXT, .rdata = scene_txt(scene, "ocn=1510") },
-		{ .type = TYPE_TXT,
-		    .rdata = scene_txt(scene, "lock=\303\274\1") },
+		{ .type = TYPE_TXT, .rdata = scene_txt(scene, "lock=\303\274\1") },
 	};
 
-	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, records, 2),
-	    OK);
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, records, 2), OK);
 	fake_view_put(&scene->fake, scene_owner(scene, "8.2.1"), &node);
 	scene_as_authority(scene);
 	scene_delete(scene, "8.2.1", TYPE_TXT, records[1].rdata);
@@ -199,8 +194,8 @@ lock__stored_with_odd_bytes__printable(void **state)
 static const char *
 verify(struct scene *scene, const struct transaction *transactions, size_t n)
 {
-	return verify_transactions(&scene->arena,
-	    &(struct verify_env){ .view = &scene->fake.view }, transactions, n);
+	return verify_transactions(
+	    &scene->arena, &(struct verify_env){ .view = &scene->fake.view }, transactions, n);
 }
 
 /* A transaction that adds one record to a name, with these events. */
@@ -214,12 +209,10 @@ transaction_adding(struct scene *scene, const char *name, const char *text,
 	struct name_change *change = arena_alloc(&scene->arena, sizeof *change);
 
 	change->owner = scene_owner(scene, name);
-	assert_int_equal(rrsets_build(&scene->arena, &change->added, &record,
-			     1),
-	    OK);
-	return (struct transaction){ .changes = change,
-		.n_changes = 1,
-		.events = events_encode(&scene->arena, events, n) };
+	assert_int_equal(rrsets_build(&scene->arena, &change->added, &record, 1), OK);
+	return (struct transaction){
+		.changes = change, .n_changes = 1, .events = events_encode(&scene->arena, events, n)
+	};
 }
 
 static struct tn
@@ -233,16 +226,14 @@ static void
 verify__block_or_key_without_event__fault(void **state)
 {
 	struct scene *scene = *state;
-	struct transaction silent = transaction_adding(scene, "*.5.2.1",
-	    "x-more=1", NULL, 0);
+	struct transaction silent = transaction_adding(scene, "*.5.2.1", "x-more=1", NULL, 0);
 
 	assert_non_null(verify(scene, &silent, 1));
 	scene_add_key(scene, "jo.1510", "1510");
 	scene_done(scene);
 	silent = scene->out.transaction;
 	for (size_t i = 0; i < silent.n_changes; i++)
-		fake_view_put(&scene->fake, silent.changes[i].owner,
-		    &(struct node){ 0 });
+		fake_view_put(&scene->fake, silent.changes[i].owner, &(struct node){ 0 });
 	assert_null(verify(scene, &silent, 1));
 	silent.events.len = 0;
 	assert_non_null(verify(scene, &silent, 1));
@@ -254,10 +245,9 @@ verify__events_differ__fault(void **state)
 {
 	struct scene *scene = *state;
 	const struct tn tn = tn_at(scene, "1.5.2.1");
-	const struct history_event ported = { EVENT_PORTED, tn, false, "1510",
-		"5678", blob_of_text("pin") };
-	const struct history_event wrong = { EVENT_PIN_WRONG, tn,
-		.to = "1510" };
+	const struct history_event ported = { EVENT_PORTED, tn, false, "1510", "5678",
+		blob_of_text("pin") };
+	const struct history_event wrong = { EVENT_PIN_WRONG, tn, .to = "1510" };
 	const struct {
 		struct history_event events[2];
 		size_t n;
@@ -267,23 +257,18 @@ verify__events_differ__fault(void **state)
 		{ { ported, wrong }, 2, true },
 		{ { ported }, 0, false },
 		{ { wrong }, 1, false },
-		{ { { EVENT_RENAMED, tn, .from = "1510", .to = "5678" } }, 1,
-		    false },
+		{ { { EVENT_RENAMED, tn, .from = "1510", .to = "5678" } }, 1, false },
 		{ { ported, ported }, 2, false },
-		{ { { EVENT_PORTED, tn, .from = "9999", .to = "5678" } }, 1,
+		{ { { EVENT_PORTED, tn, .from = "9999", .to = "5678" } }, 1, false },
+		{ { { EVENT_ALLOCATED, tn, .from = "1510", .to = "5678" } }, 1, false },
+		{ { { EVENT_PORTED, tn_at(scene, "2.5.2.1"), .from = "1510", .to = "5678" } }, 1,
 		    false },
-		{ { { EVENT_ALLOCATED, tn, .from = "1510", .to = "5678" } }, 1,
-		    false },
-		{ { { EVENT_PORTED, tn_at(scene, "2.5.2.1"), .from = "1510",
-		      .to = "5678" } },
-		    1, false },
 	};
 
 	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
-		const struct transaction transaction = transaction_adding(scene,
-		    "1.5.2.1", "ocn=5678", table[i].events, table[i].n);
-		assert_int_equal(verify(scene, &transaction, 1) == NULL,
-		    table[i].is_good);
+		const struct transaction transaction =
+		    transaction_adding(scene, "1.5.2.1", "ocn=5678", table[i].events, table[i].n);
+		assert_int_equal(verify(scene, &transaction, 1) == NULL, table[i].is_good);
 	}
 }
 
@@ -292,10 +277,10 @@ static void
 verify__block_of_an_earlier_transaction__has_a_holder(void **state)
 {
 	struct scene *scene = *state;
-	const struct history_event block = { EVENT_ALLOCATED,
-		tn_at(scene, "8.2.1"), .is_block = true, .to = "1510" };
-	const struct history_event number = { EVENT_PORTED,
-		tn_at(scene, "1.8.2.1"), .from = "1510", .to = "5678" };
+	const struct history_event block = { EVENT_ALLOCATED, tn_at(scene, "8.2.1"),
+		.is_block = true, .to = "1510" };
+	const struct history_event number = { EVENT_PORTED, tn_at(scene, "1.8.2.1"), .from = "1510",
+		.to = "5678" };
 	const struct transaction transactions[] = {
 		transaction_adding(scene, "*.8.2.1", "ocn=1510", &block, 1),
 		transaction_adding(scene, "1.8.2.1", "ocn=5678", &number, 1),
@@ -311,15 +296,11 @@ plant(struct scene *scene, const char *name, const char *a, const char *b)
 {
 	const struct record records[] = {
 		{ .type = TYPE_TXT, .ttl = 300, .rdata = scene_txt(scene, a) },
-		{ .type = TYPE_TXT,
-		    .ttl = 300,
-		    .rdata = scene_txt(scene, b != NULL ? b : a) },
+		{ .type = TYPE_TXT, .ttl = 300, .rdata = scene_txt(scene, b != NULL ? b : a) },
 	};
 	struct node node = { 0 };
 
-	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, records,
-			     b != NULL ? 2 : 1),
-	    OK);
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, records, b != NULL ? 2 : 1), OK);
 	fake_view_put(&scene->fake, scene_owner(scene, name), &node);
 }
 
@@ -327,13 +308,13 @@ plant(struct scene *scene, const char *name, const char *a, const char *b)
 static void
 verify__odd_record_without_event__fault(void **state)
 {
-	static const char *const texts[] = { "ocn=5678",
-		"aging-until=2030-01-01", "no attribute", "a b=c" };
+	static const char *const texts[] = { "ocn=5678", "aging-until=2030-01-01", "no attribute",
+		"a b=c" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		const struct transaction transaction = transaction_adding(scene,
-		    "3.2.1", texts[i], NULL, 0);
+		const struct transaction transaction =
+		    transaction_adding(scene, "3.2.1", texts[i], NULL, 0);
 		assert_non_null(verify(scene, &transaction, 1));
 	}
 }
@@ -343,11 +324,10 @@ static void
 verify__lock_in_capitals__locked(void **state)
 {
 	struct scene *scene = *state;
-	const struct history_event locked = { EVENT_LOCKED,
-		tn_at(scene, "3.2.1"), .to = "1510",
+	const struct history_event locked = { EVENT_LOCKED, tn_at(scene, "3.2.1"), .to = "1510",
 		.detail = blob_of_text("all") };
-	const struct transaction transaction = transaction_adding(scene,
-	    "3.2.1", "LOCK=all", &locked, 1);
+	const struct transaction transaction =
+	    transaction_adding(scene, "3.2.1", "LOCK=all", &locked, 1);
 
 	assert_null(verify(scene, &transaction, 1));
 }
@@ -358,13 +338,13 @@ static void
 verify__forged_aging__still_ported(void **state)
 {
 	struct scene *scene = *state;
-	const struct history_event ported = { EVENT_PORTED,
-		tn_at(scene, "8.2.1"), .from = "5678", .to = "1510" };
+	const struct history_event ported = { EVENT_PORTED, tn_at(scene, "8.2.1"), .from = "5678",
+		.to = "1510" };
 
 	plant(scene, "8.2.1", "ocn=5678", "aging-until=2030-01-01");
 	plant(scene, "128.2030-01-01._aging._registry", "ocn=1510", NULL);
-	const struct transaction transaction = transaction_adding(scene,
-	    "8.2.1", "ocn=1510", &ported, 1);
+	const struct transaction transaction =
+	    transaction_adding(scene, "8.2.1", "ocn=1510", &ported, 1);
 	assert_null(verify(scene, &transaction, 1));
 }
 
@@ -375,8 +355,7 @@ lock__other_ttl__not_unlocked(void **state)
 	struct scene *scene = *state;
 
 	plant(scene, "8.2.1", "ocn=1510", "lock=port");
-	scene_change(scene, "8.2.1", CLASS_IN, TYPE_TXT, 77,
-	    scene_txt(scene, "ocn=1510"));
+	scene_change(scene, "8.2.1", CLASS_IN, TYPE_TXT, 77, scene_txt(scene, "ocn=1510"));
 	expect(scene, "changed 128 what=ttl");
 }
 
@@ -386,9 +365,7 @@ use_limited_key(struct scene *scene)
 	scene_add_key(scene, "desk.1510", "1510");
 	scene_add_txt(scene, "desk.1510._key.1510._ocn", "may=change");
 	scene_done(scene);
-	assert_int_equal(dname_parse(&scene->request.actor.key, "desk.1510.",
-			     10, NULL),
-	    OK);
+	assert_int_equal(dname_parse(&scene->request.actor.key, "desk.1510.", 10, NULL), OK);
 }
 
 static void
@@ -398,8 +375,7 @@ lock__removed_by_limited_key__refused(void **state)
 
 	plant(scene, "8.2.1", "ocn=1510", "lock=port");
 	use_limited_key(scene);
-	scene_change(scene, "8.2.1", CLASS_IN, TYPE_TXT, 77,
-	    scene_txt(scene, "cnam=NEW"));
+	scene_change(scene, "8.2.1", CLASS_IN, TYPE_TXT, 77, scene_txt(scene, "cnam=NEW"));
 	expect(scene, "changed 128 what=cnam");
 	scene_delete(scene, "8.2.1", TYPE_TXT, scene_txt(scene, "lock=port"));
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
@@ -433,8 +409,7 @@ actor__any__named(void **state)
 		const char *by;
 	} table[] = {
 		{ { .role = ROLE_AUTHORITY }, EVENT_LOCKED, "authority" },
-		{ { .role = ROLE_CARRIER, .ocn = "1510" }, EVENT_LOCKED,
-		    "1510" },
+		{ { .role = ROLE_CARRIER, .ocn = "1510" }, EVENT_LOCKED, "1510" },
 		{ { .role = ROLE_NONE }, EVENT_LOCKED, "subscriber" },
 		{ { .role = ROLE_NONE }, EVENT_PIN_WRONG, "anonymous" },
 		{ { .role = ROLE_REGISTRAR }, EVENT_RELEASED, "registry" },
@@ -442,11 +417,9 @@ actor__any__named(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
-		struct history_entry entry = { .slot = 1,
-			.role = table[i].actor.role };
+		struct history_entry entry = { .slot = 1, .role = table[i].actor.role };
 		memcpy(entry.ocn, table[i].actor.ocn, sizeof entry.ocn);
-		assert_string_equal(history_entry_actor(&entry, table[i].kind),
-		    table[i].by);
+		assert_string_equal(history_entry_actor(&entry, table[i].kind), table[i].by);
 	}
 }
 
@@ -472,13 +445,9 @@ merger__done_and_undone__renamed(void **state)
 	scene_done(scene);
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_add_txt(scene, "*.5.2.1", "ocn=5678");
-	expect(scene,
-	    "renamed 123 from=1510 to=5678; "
-	    "renamed 125* from=1510 to=5678");
+	expect(scene, "renamed 123 from=1510 to=5678; renamed 125* from=1510 to=5678");
 	scene_add_txt(scene, "_undo", scene_action(scene, scene->n_slots));
-	expect(scene,
-	    "renamed 123 from=5678 to=1510; "
-	    "renamed 125* from=5678 to=1510");
+	expect(scene, "renamed 123 from=5678 to=1510; renamed 125* from=5678 to=1510");
 	assert_true(scene_has_pin(scene, "3.2.1"));
 }
 
@@ -489,9 +458,8 @@ verify__lengths_take_a_number__loser_is_told(void **state)
 {
 	struct scene *scene = *state;
 
-	struct history_event event = { EVENT_CHANGED, tn_at(scene, "1.5.2.1"),
-		.is_block = true, .has_prefix = true, .to = "5678",
-		.detail = blob_of_text("digits") };
+	struct history_event event = { EVENT_CHANGED, tn_at(scene, "1.5.2.1"), .is_block = true,
+		.has_prefix = true, .to = "5678", .detail = blob_of_text("digits") };
 	const struct blob owner = scene_owner(scene, "*.1.5.2.1");
 
 	scene_as_authority(scene);
@@ -515,9 +483,7 @@ verify__lengths_take_a_number__loser_is_told(void **state)
 int
 main(void)
 {
-#define TEST(name)                                                             \
-	cmocka_unit_test_setup_teardown(name, scene_setup_carriers,            \
-	    scene_teardown)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(number__life__told_to_both),
 		TEST(number__ported_out_of_block__block_holder_is_from),

@@ -24,8 +24,7 @@ setup(void **state)
 	scene_add_txt(scene, "1201._pool", "digits=11");
 	scene_add_txt(scene, block, "ocn=1510");
 	scene_add_txt(scene, block, "x-site=1");
-	scene_add(scene, block, TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", GATEWAY));
+	scene_add(scene, block, TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", GATEWAY));
 	scene_done(scene);
 	scene_as(scene, "1510");
 	*state = scene;
@@ -35,8 +34,7 @@ setup(void **state)
 static bool
 has_gateway(struct scene *scene, const char *name)
 {
-	return scene_has(scene, name, TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", GATEWAY));
+	return scene_has(scene, name, TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", GATEWAY));
 }
 
 /* Rule: a number with a caller's name keeps the route of its block, and follows
@@ -53,8 +51,7 @@ inherit__other_category__block_answers(void **state)
 	assert_true(scene_has_txt(scene, number, "cnam=BOB"));
 	assert_int_equal(scene_count(scene, number, TYPE_TXT), 3);
 	scene_delete_type(scene, block, TYPE_NAPTR);
-	scene_add(scene, block, TYPE_NAPTR,
-	    scene_naptr(scene, 20, "E2U+sip", DESK));
+	scene_add(scene, block, TYPE_NAPTR, scene_naptr(scene, 20, "E2U+sip", DESK));
 	scene_done(scene);
 	assert_false(has_gateway(scene, number));
 	assert_int_equal(scene_count(scene, number, TYPE_NAPTR), 1);
@@ -68,13 +65,11 @@ inherit__own_route__replaces_calls_only(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_add(scene, number, TYPE_NAPTR,
-	    scene_naptr(scene, 30, "E2U+sms:tel", SMS));
+	scene_add(scene, number, TYPE_NAPTR, scene_naptr(scene, 30, "E2U+sms:tel", SMS));
 	scene_done(scene);
 	assert_true(has_gateway(scene, number));
 	assert_int_equal(scene_count(scene, number, TYPE_NAPTR), 2);
-	scene_add(scene, number, TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", DESK));
+	scene_add(scene, number, TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", DESK));
 	scene_done(scene);
 	assert_false(has_gateway(scene, number));
 	scene_delete_type(scene, number, TYPE_NAPTR);
@@ -126,14 +121,11 @@ inherit__own_naptr_hides_call_route__needs_force(void **state)
 	scene_add_txt(scene, "*.7.6.5.5.1.0.2.1", "cnam=WEST");
 	scene_done(scene);
 	for (size_t i = 0; i < 2; i++) {
-		scene_add(scene, names[i], TYPE_NAPTR,
-		    scene_naptr(scene, 10, "E2U+sms:tel", SMS));
+		scene_add(scene, names[i], TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sms:tel", SMS));
 		scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
-		assert_non_null(strstr(scene->out.reason.text,
-		    "would hide the call route"));
+		assert_non_null(strstr(scene->out.reason.text, "would hide the call route"));
 		scene_force(scene);
-		scene_add(scene, names[i], TYPE_NAPTR,
-		    scene_naptr(scene, 10, "E2U+sms:tel", SMS));
+		scene_add(scene, names[i], TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sms:tel", SMS));
 		scene_done(scene);
 		assert_false(has_gateway(scene, names[i]));
 		assert_int_equal(scene_count(scene, names[i], TYPE_NAPTR), 1);
@@ -150,20 +142,16 @@ inherit__route_hidden_indirectly__needs_force(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, number, "route=own");
-	scene_add(scene, number, TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sms:tel", SMS));
+	scene_add(scene, number, TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sms:tel", SMS));
 	scene_done(scene);
 	scene_delete(scene, number, TYPE_TXT, scene_txt(scene, "route=own"));
 	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
-	const struct record route = { TYPE_NAPTR, 300,
-		scene_naptr(scene, 30, "E2U+sip", DESK) };
+	const struct record route = { TYPE_NAPTR, 300, scene_naptr(scene, 30, "E2U+sip", DESK) };
 	struct node node = { 0 };
-	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &route, 1),
-	    OK);
-	fake_view_put(&scene->fake, scene_owner(scene, "*.7.6.5.5.1.0.2.1"),
-	    &node);
-	scene_add(scene, "1.0.0.7.6.5.5.1.0.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 30, "E2U+sms:tel", SMS));
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &route, 1), OK);
+	fake_view_put(&scene->fake, scene_owner(scene, "*.7.6.5.5.1.0.2.1"), &node);
+	scene_add(
+	    scene, "1.0.0.7.6.5.5.1.0.2.1", TYPE_NAPTR, scene_naptr(scene, 30, "E2U+sms:tel", SMS));
 	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
 }
 
@@ -174,16 +162,14 @@ inherit__same_preference__own_wins(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_add(scene, number, TYPE_NAPTR,
-	    scene_naptr(scene, 30, "E2U+sms:tel", SMS));
+	scene_add(scene, number, TYPE_NAPTR, scene_naptr(scene, 30, "E2U+sms:tel", SMS));
 	scene_done(scene);
-	scene_add(scene, block, TYPE_NAPTR,
-	    scene_naptr(scene, 30, "E2U+sip", DESK));
+	scene_add(scene, block, TYPE_NAPTR, scene_naptr(scene, 30, "E2U+sip", DESK));
 	scene_done(scene);
 	assert_int_equal(scene_count(scene, number, TYPE_NAPTR), 2);
 	assert_true(has_gateway(scene, number));
-	assert_true(scene_has(scene, number, TYPE_NAPTR,
-	    scene_naptr(scene, 30, "E2U+sms:tel", SMS)));
+	assert_true(
+	    scene_has(scene, number, TYPE_NAPTR, scene_naptr(scene, 30, "E2U+sms:tel", SMS)));
 }
 
 /* Rule: DNS has one TTL for own and inherited records of a type, the lower one;
@@ -199,11 +185,10 @@ inherit__block_has_lower_ttl__served_with_it(void **state)
 	scene_add_txt(scene, block, "x-site=2");
 	scene->changes[scene->request.n_changes - 1].ttl = 60;
 	scene_done(scene);
-	const struct node node = fake_view_served(&scene->fake,
-	    scene_owner(scene, number), &scene->arena);
+	const struct node node =
+	    fake_view_served(&scene->fake, scene_owner(scene, number), &scene->arena);
 	struct rrset served;
-	assert_true(rrset_find(node_served(&scene->arena, &node), TYPE_TXT,
-	    &served));
+	assert_true(rrset_find(node_served(&scene->arena, &node), TYPE_TXT, &served));
 	assert_int_equal(served.ttl, 60);
 	assert_int_equal(scene_ttl(scene, number, TYPE_TXT), 300);
 }
@@ -284,21 +269,19 @@ inherit__block_changes__one_name(void **state)
 	char name[64];
 
 	for (unsigned n = 0; n < NUMBERS; n++) {
-		snprintf(name, sizeof name, "%u.%u.%u.0.6.5.5.1.0.2.1", n % 10,
-		    n / 10 % 10, n / 100);
+		snprintf(
+		    name, sizeof name, "%u.%u.%u.0.6.5.5.1.0.2.1", n % 10, n / 10 % 10, n / 100);
 		scene_add_txt(scene, name, "cnam=BOB");
 	}
 	scene_done(scene);
 	scene_delete_type(scene, block, TYPE_NAPTR);
-	scene_add(scene, block, TYPE_NAPTR,
-	    scene_naptr(scene, 20, "E2U+sip", DESK));
+	scene_add(scene, block, TYPE_NAPTR, scene_naptr(scene, 20, "E2U+sip", DESK));
 	scene->fake.n_gets = 0;
 	scene->fake.n_walked = 0;
 	scene_done(scene);
 	assert_int_equal(scene->out.transaction.n_changes, 1);
 	assert_in_range(scene->fake.n_gets + scene->fake.n_walked, 1, 30);
-	assert_true(scene_has(scene, name, TYPE_NAPTR,
-	    scene_naptr(scene, 20, "E2U+sip", DESK)));
+	assert_true(scene_has(scene, name, TYPE_NAPTR, scene_naptr(scene, 20, "E2U+sip", DESK)));
 }
 
 static void

@@ -24,19 +24,19 @@ check_fail(const char *kind, const char *what, const char *file, int line)
 }
 
 /* Assert that `check` passes, and fails while `field` has the wrong value. */
-#define ASSERT_DETECTS(check, field, wrong)                                    \
-	do {                                                                   \
-		static unsigned char saved[32];                                \
-		_Static_assert(sizeof(field) <= sizeof saved, "it fits");      \
-		check;                                                         \
-		memcpy(saved, &(field), sizeof(field));                        \
-		(field) = (wrong);                                             \
-		is_failure_expected = true;                                    \
-		if (setjmp(on_failure) == 0) {                                 \
-			check;                                                 \
-			fail_msg("not detected: %s", #field);                  \
-		}                                                              \
-		memcpy(&(field), saved, sizeof(field));                        \
+#define ASSERT_DETECTS(check, field, wrong)                                                        \
+	do {                                                                                       \
+		static unsigned char saved[32];                                                    \
+		_Static_assert(sizeof(field) <= sizeof saved, "it fits");                          \
+		check;                                                                             \
+		memcpy(saved, &(field), sizeof(field));                                            \
+		(field) = (wrong);                                                                 \
+		is_failure_expected = true;                                                        \
+		if (setjmp(on_failure) == 0) {                                                     \
+			check;                                                                     \
+			fail_msg("not detected: %s", #field);                                      \
+		}                                                                                  \
+		memcpy(&(field), saved, sizeof(field));                                            \
 	} while (0)
 
 /* Static, because longjmp may clobber local variables. */
@@ -52,8 +52,7 @@ setup(void **state)
 {
 	scene_setup_carriers(state);
 	scene = *state;
-	env = (struct rules_env){ .view = &scene->fake.view,
-		.apex = &scene->apex };
+	env = (struct rules_env){ .view = &scene->fake.view, .apex = &scene->apex };
 	out = (struct outcome){ .error_code = ERROR_CODE_NONE };
 	validation = (struct validation){ .arena = &scene->arena,
 		.env = &env,
@@ -61,8 +60,7 @@ setup(void **state)
 		.out = &out,
 		.serial = env.view->serial };
 	write_set_init(&validation.write_set, &scene->arena, env.view, 1);
-	require(write_set_get(&name, &validation.write_set,
-		    scene_owner(scene, "3.2.1")) == OK);
+	require(write_set_get(&name, &validation.write_set, scene_owner(scene, "3.2.1")) == OK);
 	write_set_decode(&validation.write_set, name);
 	return 0;
 }
@@ -75,8 +73,7 @@ write_set_check_invariants__broken__detected(void **state)
 	ASSERT_DETECTS(CHECK, validation.write_set.n_buckets, 3);
 	ASSERT_DETECTS(CHECK, validation.write_set.n_names, 2);
 	ASSERT_DETECTS(CHECK, name->hash, name->hash + 1);
-	ASSERT_DETECTS(CHECK, name->sets->count,
-	    (uint16_t)(name->sets->count + 1));
+	ASSERT_DETECTS(CHECK, name->sets->count, (uint16_t)(name->sets->count + 1));
 	ASSERT_DETECTS(CHECK, name->now.rrsets.len, 0);
 #undef CHECK
 }
@@ -107,9 +104,7 @@ outcome_check_invariants__broken__detected(void **state)
 {
 	(void)state;
 	scene_add_txt(scene, "3.2.1", "cnam=OTHER");
-	assert_int_equal(rules_validate(&scene->arena, &env, &scene->request,
-			     &out),
-	    OK);
+	assert_int_equal(rules_validate(&scene->arena, &env, &scene->request, &out), OK);
 	assert_int_equal(out.transaction.n_changes, 1);
 #define CHECK outcome_check_invariants(&out, &scene->request)
 	ASSERT_DETECTS(CHECK, out.error_code, ERROR_CODE_LIMIT);

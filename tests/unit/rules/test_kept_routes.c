@@ -43,11 +43,9 @@ state_of(struct scene *scene, const char *digits)
 {
 	struct number_state state;
 
-	assert_int_equal(number_state_find(&state,
-			     number_reader_make(&scene->arena,
-				 &scene->fake.view),
-			     subject_of(scene_owner(scene,
-				 name(scene, digits)))),
+	assert_int_equal(
+	    number_state_find(&state, number_reader_make(&scene->arena, &scene->fake.view),
+		subject_of(scene_owner(scene, name(scene, digits)))),
 	    OK);
 	return state;
 }
@@ -62,15 +60,14 @@ served(struct scene *scene, const char *digits)
 	struct blob lrn = blob_of_text("");
 	struct node node;
 
-	scene->fake.view.get_answer(&scene->fake,
-	    scene_owner(scene, name(scene, digits)), &scene->arena, &node);
+	scene->fake.view.get_answer(
+	    &scene->fake, scene_owner(scene, name(scene, digits)), &scene->arena, &node);
 	const struct blob records = node_served(&scene->arena, &node);
 	(void)attribute_in(records, ATTRIBUTE_OCN, &ocn);
 	(void)attribute_in(records, ATTRIBUTE_LRN, &lrn);
-	assert_true(blob_equal(ocn, state.holder) &&
-	    blob_equal(lrn, state.lrn));
-	snprintf(out, 64, "%.*s %.*s", (int)ocn.len, (const char *)ocn.data,
-	    (int)lrn.len, (const char *)lrn.data);
+	assert_true(blob_equal(ocn, state.holder) && blob_equal(lrn, state.lrn));
+	snprintf(out, 64, "%.*s %.*s", (int)ocn.len, (const char *)ocn.data, (int)lrn.len,
+	    (const char *)lrn.data);
 	return out;
 }
 
@@ -106,8 +103,7 @@ static void
 transfer__assignment__stays_with_its_values(void **state)
 {
 	struct scene *scene = *state;
-	const struct blob sms = scene_naptr(scene, 20, "E2U+sms:tel",
-	    "!^(.*)$!tel:\\1!");
+	const struct blob sms = scene_naptr(scene, 20, "E2U+sms:tel", "!^(.*)$!tel:\\1!");
 
 	scene_add(scene, name(scene, "12*"), TYPE_NAPTR, sms);
 	scene_set_pin(scene, name(scene, "120002"), 7);
@@ -198,8 +194,7 @@ join__part_with_other_values__stays_as_a_sub_block(void **state)
 	add(scene, "13*", "status=returned");
 	put(scene, "12*", "status=returned");
 	assert_string_equal(served(scene, "120002"), "A A01");
-	assert_int_equal(state_of(scene, "12*").stored.kind,
-	    NUMBERING_SUB_BLOCK);
+	assert_int_equal(state_of(scene, "12*").stored.kind, NUMBERING_SUB_BLOCK);
 	assert_int_equal(state_of(scene, "13*").records.len, 0);
 	put(scene, "12*", "status=released");
 	assert_string_equal(served(scene, "120002"), "A ");
@@ -237,8 +232,7 @@ transfer__too_many_numbers__passes_after_batches(void **state)
 	add(scene, "12*", "ocn=B");
 	scene_expect(scene, REFUSED, ERROR_CODE_KEEP_ROUTES);
 	scene_force(scene);
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "keep-routes"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "keep-routes"));
 	put(scene, "12*", "ocn=B");
 	assert_string_equal(served(scene, "129999"), "A A01");
 	put(scene, "12*", "ocn=B");

@@ -19,8 +19,7 @@ setup(void **state)
 	struct scene *scene = scene_create();
 
 	scene->request.channel = CHANNEL_CONTROL;
-	scene->request.actor = (struct actor){ .role = ROLE_AUTHORITY,
-		.registrar = "r1" };
+	scene->request.actor = (struct actor){ .role = ROLE_AUTHORITY, .registrar = "r1" };
 	*state = scene;
 	return 0;
 }
@@ -76,14 +75,12 @@ send_lines(struct scene *scene, const struct request *lines)
 }
 
 static void
-add_key(struct scene *scene, const struct dname *key_name,
-    struct key_record *key)
+add_key(struct scene *scene, const struct dname *key_name, struct key_record *key)
 {
 	struct request lines;
 
-	assert_int_equal(key_add_request(&scene->arena, &lines, key_name, key,
-			     records_of(scene, key_name)),
-	    OK);
+	assert_int_equal(
+	    key_add_request(&scene->arena, &lines, key_name, key, records_of(scene, key_name)), OK);
 	assert_int_equal(send_lines(scene, &lines), NOERROR);
 }
 
@@ -106,26 +103,21 @@ key_decode__round_trip_and_corruption__checked(void **state)
 	assert_int_equal(out.made_ms, key.made_ms);
 	assert_int_equal(out.sealed.len, 13);
 	for (size_t cut = 0; cut < len; cut++)
-		assert_int_equal(key_decode(&out, (struct blob){ rdata, cut }),
-		    ERR_MALFORMED);
-	assert_int_equal(key_decode(&out, (struct blob){ rdata, len + 1 }),
-	    ERR_MALFORMED);
+		assert_int_equal(key_decode(&out, (struct blob){ rdata, cut }), ERR_MALFORMED);
+	assert_int_equal(key_decode(&out, (struct blob){ rdata, len + 1 }), ERR_MALFORMED);
 	static const struct {
 		size_t at;
 		uint8_t value;
 		enum status status;
-	} rows[] = { { 0, 2, ERR_NEWER }, { 0, 0, ERR_MALFORMED },
-		{ 4, 0, ERR_MALFORMED }, { 5, 0, ERR_MALFORMED },
-		{ 5, KEY_REVOKED, ERR_MALFORMED }, { 6, 0, ERR_MALFORMED },
-		{ 6, ROLE_AUTHORITY, ERR_MALFORMED },
-		{ 6, ROLE_REGISTRAR, ERR_MALFORMED }, { 7, 0, ERR_MALFORMED },
-		{ 7, 9, ERR_MALFORMED }, { 8, 'a', ERR_MALFORMED },
+	} rows[] = { { 0, 2, ERR_NEWER }, { 0, 0, ERR_MALFORMED }, { 4, 0, ERR_MALFORMED },
+		{ 5, 0, ERR_MALFORMED }, { 5, KEY_REVOKED, ERR_MALFORMED }, { 6, 0, ERR_MALFORMED },
+		{ 6, ROLE_AUTHORITY, ERR_MALFORMED }, { 6, ROLE_REGISTRAR, ERR_MALFORMED },
+		{ 7, 0, ERR_MALFORMED }, { 7, 9, ERR_MALFORMED }, { 8, 'a', ERR_MALFORMED },
 		{ 8, 0, ERR_MALFORMED } };
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		uint8_t was = rdata[rows[i].at];
 		rdata[rows[i].at] = rows[i].value;
-		if (key_decode(&out, (struct blob){ rdata, len }) !=
-		    rows[i].status)
+		if (key_decode(&out, (struct blob){ rdata, len }) != rows[i].status)
 			fail_msg("row %zu", i);
 		rdata[rows[i].at] = was;
 	}
@@ -174,8 +166,8 @@ key__life__versions_only_go_up(void **state)
 	assert_false(scene->out.is_public);
 	assert_int_equal(key_read(&key, records_of(scene, &key_name)), OK);
 	assert_int_equal(key.version, 1);
-	assert_int_equal(key_add_request(&scene->arena, &lines, &key_name, &key,
-			     records_of(scene, &key_name)),
+	assert_int_equal(
+	    key_add_request(&scene->arena, &lines, &key_name, &key, records_of(scene, &key_name)),
 	    ERR_EXISTS);
 	assert_int_equal(revoke_key(scene, "admin.1510", "1510"), NOERROR);
 	assert_int_equal(key_read(&key, records_of(scene, &key_name)), OK);
@@ -201,12 +193,8 @@ key__two_adds__one_wins(void **state)
 	struct request others;
 
 	other.sealed = (struct blob){ (const uint8_t *)"other", 5 };
-	assert_int_equal(key_add_request(&scene->arena, &lines, &key_name, &key,
-			     before),
-	    OK);
-	assert_int_equal(key_add_request(&scene->arena, &others, &key_name,
-			     &other, before),
-	    OK);
+	assert_int_equal(key_add_request(&scene->arena, &lines, &key_name, &key, before), OK);
+	assert_int_equal(key_add_request(&scene->arena, &others, &key_name, &other, before), OK);
 	assert_int_equal(send_lines(scene, &lines), NOERROR);
 	assert_int_equal(send_lines(scene, &others), YXDOMAIN);
 	others.n_prereqs = 0;
@@ -233,12 +221,9 @@ key__version_skipped__refused(void **state)
 		key.version = versions[i];
 		key.state = KEY_ACTIVE;
 		written.len = key_encode(rdata, &key);
-		scene_delete_type(scene, "admin._key._registry",
-		    TYPE_KEY_RECORD);
-		scene_change(scene, "admin._key._registry", CLASS_IN,
-		    TYPE_KEY_RECORD, 0, written);
-		assert_int_equal(scene_send(scene),
-		    versions[i] == 2 ? NOERROR : REFUSED);
+		scene_delete_type(scene, "admin._key._registry", TYPE_KEY_RECORD);
+		scene_change(scene, "admin._key._registry", CLASS_IN, TYPE_KEY_RECORD, 0, written);
+		assert_int_equal(scene_send(scene), versions[i] == 2 ? NOERROR : REFUSED);
 	}
 }
 
@@ -274,8 +259,7 @@ key__other_owner_while_active__refused(void **state)
 	memcpy(key.ocn, "5678", 5);
 	written.len = key_encode(rdata, &key);
 	scene_delete_type(scene, "admin._key._registry", TYPE_KEY_RECORD);
-	scene_change(scene, "admin._key._registry", CLASS_IN, TYPE_KEY_RECORD,
-	    0, written);
+	scene_change(scene, "admin._key._registry", CLASS_IN, TYPE_KEY_RECORD, 0, written);
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.error_code, ERROR_CODE_KEY_EXISTS);
 }
@@ -291,19 +275,16 @@ key_add_request__invalid__bad_value(void **state)
 	struct key_record key = carrier();
 
 	key.ocn[0] = '\0';
-	assert_int_equal(key_add_request(&scene->arena, &lines, &key_name, &key,
-			     nothing),
-	    ERR_BAD_VALUE);
+	assert_int_equal(
+	    key_add_request(&scene->arena, &lines, &key_name, &key, nothing), ERR_BAD_VALUE);
 	key = carrier();
 	key.role = ROLE_REGISTRAR;
-	assert_int_equal(key_add_request(&scene->arena, &lines, &key_name, &key,
-			     nothing),
-	    ERR_BAD_VALUE);
+	assert_int_equal(
+	    key_add_request(&scene->arena, &lines, &key_name, &key, nothing), ERR_BAD_VALUE);
 	key = carrier();
 	key.sealed.len = 0;
-	assert_int_equal(key_add_request(&scene->arena, &lines, &key_name, &key,
-			     nothing),
-	    ERR_BAD_VALUE);
+	assert_int_equal(
+	    key_add_request(&scene->arena, &lines, &key_name, &key, nothing), ERR_BAD_VALUE);
 }
 
 /* --- keys that make keys; all of the OCN 1510 */
@@ -347,8 +328,7 @@ line(struct scene *scene, const char *key, const char *limit)
 }
 
 static void
-make(struct scene *scene, const char *creator, const char *key,
-    const char *limit)
+make(struct scene *scene, const char *creator, const char *key, const char *limit)
 {
 	sign_with(scene, creator);
 	scene_add_key(scene, key, "1510");
@@ -389,8 +369,7 @@ limits__of_a_new_key__within_its_creators(void **state)
 	struct scene *scene = *state;
 
 	assert_int_equal(key_of(scene, "robot.1510").may, KEY_MAY_CHANGE);
-	assert_int_equal(key_of(scene, "robot.1510").until_ms,
-	    11 * DAY_MS - 1000);
+	assert_int_equal(key_of(scene, "robot.1510").until_ms, 11 * DAY_MS - 1000);
 	sign_with(scene, "intern.1510");
 	scene_add_key(scene, "new.1510", "1510");
 	line(scene, "new.1510", "until=1970-01-12");
@@ -418,8 +397,7 @@ revoke__a_key__its_descendants_too(void **state)
 
 	line(scene, "intern.1510", NULL);
 	scene_done(scene);
-	assert_string_equal(scene->out.reason.text,
-	    "also revoked: billing.1510, robot.1510");
+	assert_string_equal(scene->out.reason.text, "also revoked: billing.1510, robot.1510");
 	assert_false(is_active(scene, "billing.1510"));
 	assert_false(is_active(scene, "robot.1510"));
 	assert_true(is_active(scene, "other.1510"));
@@ -498,8 +476,7 @@ rotate__a_key__keeps_creator_limits_and_descendants(void **state)
 	rotate(scene, "robot.1510");
 	scene_done(scene);
 	assert_true(is_active(scene, "billing.1510"));
-	assert_int_equal(key_of(scene, "intern.1510").until_ms,
-	    11 * DAY_MS - 1000);
+	assert_int_equal(key_of(scene, "intern.1510").until_ms, 11 * DAY_MS - 1000);
 	assert_int_equal(key_of(scene, "robot.1510").may, KEY_MAY_CHANGE);
 	sign_with(scene, "billing.1510");
 	rotate(scene, "billing.1510");
@@ -529,8 +506,7 @@ rotate__other_limits__between_creator_and_descendants(void **state)
 	rotate(scene, "intern.1510");
 	line(scene, "intern.1510", "until=1970-01-12");
 	scene_done(scene);
-	assert_int_equal(key_of(scene, "intern.1510").until_ms,
-	    12 * DAY_MS - 1000);
+	assert_int_equal(key_of(scene, "intern.1510").until_ms, 12 * DAY_MS - 1000);
 }
 
 /* A name that is used again is another key, with other relatives. */
@@ -592,8 +568,8 @@ add_role_key(struct scene *scene, const char *key, const char *role)
 	record.version = 1;
 	record.state = KEY_ACTIVE;
 	snprintf(owner, sizeof owner, "%s._key._%s._ocn", key, role);
-	scene_add(scene, owner, TYPE_KEY_RECORD,
-	    (struct blob){ rdata, key_encode(rdata, &record) });
+	scene_add(
+	    scene, owner, TYPE_KEY_RECORD, (struct blob){ rdata, key_encode(rdata, &record) });
 }
 
 /* The authority's keys descend from each other as those of a carrier do. */
@@ -665,8 +641,7 @@ user__of_an_active_key__refused_for_another(void **state)
 static struct bootstrap_server
 server(const char *text, const char *address, uint8_t len)
 {
-	struct bootstrap_server out = { .name = name(text),
-		.address.len = len };
+	struct bootstrap_server out = { .name = name(text), .address.len = len };
 
 	memcpy(out.address.bytes, address, len);
 	return out;
@@ -697,9 +672,7 @@ bootstrap_request__two_servers__whole_zone(void **state)
 	/* a zone that has nothing at all */
 	require(key_owner(&owner, &key_name) == OK);
 	fake_view_put(&scene->fake, owner_blob(&owner), &(struct node){ 0 });
-	assert_int_equal(bootstrap_request(&scene->arena, &scene->request,
-			     &bootstrap, NULL),
-	    OK);
+	assert_int_equal(bootstrap_request(&scene->arena, &scene->request, &bootstrap, NULL), OK);
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene->fake.view.serial, 4000000000u);
 	assert_int_equal(scene->out.n_warnings, 0);
@@ -710,21 +683,16 @@ bootstrap_request__two_servers__whole_zone(void **state)
 	assert_int_equal(scene_count(scene, "update", TYPE_AAAA), 1);
 	assert_int_equal(scene_count(scene, "ns1", TYPE_A), 1);
 	assert_int_equal(scene_count(scene, "ns1", TYPE_AAAA), 1);
-	assert_int_equal(scene_count(scene, "authority._key._registry",
-			     TYPE_KEY_RECORD),
-	    1);
-	assert_int_equal(scene_count(scene, "r1._registrar._registry",
-			     TYPE_REGISTRAR_RECORD),
-	    1);
+	assert_int_equal(scene_count(scene, "authority._key._registry", TYPE_KEY_RECORD), 1);
+	assert_int_equal(scene_count(scene, "r1._registrar._registry", TYPE_REGISTRAR_RECORD), 1);
 }
 
 /* Options that make no zone. */
 static void
 bootstrap_request__bad_options__bad_value(void **state)
 {
-	static const char *const names[] = { "w.e164.example.",
-		"x.w.e164.example.", "_registry.e164.example.",
-		"1.2.e164.example.", "_pin.e164.example.",
+	static const char *const names[] = { "w.e164.example.", "x.w.e164.example.",
+		"_registry.e164.example.", "1.2.e164.example.", "_pin.e164.example.",
 		"1510._ocn.e164.example." };
 	struct scene *scene = *state;
 	struct dname key_name = name("authority.");
@@ -744,42 +712,31 @@ bootstrap_request__bad_options__bad_value(void **state)
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		one.name = name(names[i]);
 		reason.text[0] = '\0';
-		if (bootstrap_request(&scene->arena, &out, &bootstrap,
-			&reason) != ERR_BAD_VALUE)
+		if (bootstrap_request(&scene->arena, &out, &bootstrap, &reason) != ERR_BAD_VALUE)
 			fail_msg("accepted: %s", names[i]);
 		assert_string_not_equal(reason.text, "");
 	}
 	one = server("ns1.e164.example.", "abcd", 4);
 	one.address.len = 5;
-	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap,
-			     NULL),
-	    ERR_BAD_VALUE);
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL), ERR_BAD_VALUE);
 	one.address.len = 4;
 	bootstrap.serial = 0;
-	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap,
-			     NULL),
-	    ERR_BAD_VALUE);
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL), ERR_BAD_VALUE);
 	bootstrap.serial = 1;
 	bootstrap.n_servers = 0;
-	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap,
-			     NULL),
-	    ERR_BAD_VALUE);
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL), ERR_BAD_VALUE);
 	bootstrap.n_servers = 1;
 	bootstrap.registrar = "";
-	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap,
-			     NULL),
-	    ERR_BAD_VALUE);
+	assert_int_equal(bootstrap_request(&scene->arena, &out, &bootstrap, NULL), ERR_BAD_VALUE);
 }
 
 int
 main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
-#define FAMILY(f)                                                              \
-	cmocka_unit_test_setup_teardown(f, setup_family, scene_teardown)
+#define FAMILY(f) cmocka_unit_test_setup_teardown(f, setup_family, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    key_decode__round_trip_and_corruption__checked),
+		cmocka_unit_test(key_decode__round_trip_and_corruption__checked),
 		cmocka_unit_test(key_owner__name__both_ways),
 		TEST(key__life__versions_only_go_up),
 		TEST(key__two_adds__one_wins),

@@ -188,20 +188,17 @@ lock_all__carrier__keys_and_numbers(void **state)
 	scene_add_txt(scene, "1510._ocn", "successor=5678");
 	scene_done(scene);
 	scene_as(scene, "5678"); /* its delete leaves the lock */
-	scene_delete(scene, "1510._ocn", TYPE_TXT,
-	    scene_txt(scene, "lock=all"));
+	scene_delete(scene, "1510._ocn", TYPE_TXT, scene_txt(scene, "lock=all"));
 	scene_done(scene);
 	scene_as(scene, "1510");
 	expect_frozen(scene, "3.2.1", "3.2.1.w");
-	scene_delete(scene, "1510._ocn", TYPE_TXT,
-	    scene_txt(scene, "lock=all"));
+	scene_delete(scene, "1510._ocn", TYPE_TXT, scene_txt(scene, "lock=all"));
 	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_pin(scene, "3.2.1", true);
 	port(scene, "5678", "ocn=5678");
 	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
 	scene_as_authority(scene);
-	scene_delete(scene, "1510._ocn", TYPE_TXT,
-	    scene_txt(scene, "lock=all"));
+	scene_delete(scene, "1510._ocn", TYPE_TXT, scene_txt(scene, "lock=all"));
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "3.2.1", "cnam=X");
@@ -213,8 +210,7 @@ lock_all__carrier__keys_and_numbers(void **state)
 static void
 lock__unknown__refused_for_the_authority(void **state)
 {
-	static const char *const texts[] = { "lock=some",
-		"lock=", "lock=\303\274", "LOCK=Port" };
+	static const char *const texts[] = { "lock=some", "lock=", "lock=\303\274", "LOCK=Port" };
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
@@ -227,8 +223,7 @@ lock__unknown__refused_for_the_authority(void **state)
 int
 main(void)
 {
-#define TEST(f)                                                                \
-	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(lock_port__without_pin__refused),
 		TEST(lock_port__port__by_code_only),

@@ -17,16 +17,14 @@ lrn_at(struct scene *scene, const char *lrn)
 	uint8_t *rdata = arena_alloc(&scene->arena, LRN_RDATA_MAX);
 	struct blob value = { (const uint8_t *)lrn, strlen(lrn) };
 
-	return (struct blob){ rdata,
-		lrn_naptr(rdata, value,
-		    name_classify(blob_of_text("\0011")).tn) };
+	return (
+	    struct blob){ rdata, lrn_naptr(rdata, value, name_classify(blob_of_text("\0011")).tn) };
 }
 
 static struct blob
 sip(struct scene *scene, unsigned preference)
 {
-	return scene_naptr(scene, preference, "E2U+sip",
-	    "!^.*$!sip:a@example.com!");
+	return scene_naptr(scene, preference, "E2U+sip", "!^.*$!sip:a@example.com!");
 }
 
 /* Adding a single-valued attribute replaces its old value; contact is a list;
@@ -71,10 +69,8 @@ attribute__in_capitals__kept_in_lower_case(void **state)
 	assert_true(scene_has_txt(scene, "3.2.1", "x-mine=A"));
 	assert_true(scene_has_txt(scene, "host", "OCN=1510"));
 	/* prerequisites and deletes name the same records in capitals */
-	scene_prereq(scene, "3.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "OCN=1510"));
-	scene_prereq(scene, "3.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "X-MINE=A"));
+	scene_prereq(scene, "3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "OCN=1510"));
+	scene_prereq(scene, "3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "X-MINE=A"));
 	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "X-MINE=A"));
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 1);
@@ -136,14 +132,12 @@ attribute__table__authority_warned(void **state)
 		scene_add_txt(scene, rows[i].name, rows[i].text);
 		assert_int_equal(scene_send(scene), NOERROR);
 		if (scene->out.n_warnings != rows[i].warnings)
-			fail_msg("row %zu, %s: %zu warnings", i, rows[i].text,
-			    scene->out.n_warnings);
+			fail_msg(
+			    "row %zu, %s: %zu warnings", i, rows[i].text, scene->out.n_warnings);
 		if (!scene_has_txt(scene, rows[i].name, rows[i].text))
 			fail_msg("row %zu, %s: not there", i, rows[i].text);
 		if (rows[i].warnings > 0)
-			assert_string_not_equal(scene->out.warnings[0]
-						    .reason.text,
-			    "");
+			assert_string_not_equal(scene->out.warnings[0].reason.text, "");
 	}
 }
 
@@ -181,15 +175,14 @@ attribute__many_warnings__counted(void **state)
 	char name[32];
 
 	for (unsigned i = 0; i < OUTCOME_WARNINGS_LISTED + 5; i++) {
-		snprintf(name, sizeof name, "%u.%u.%u.%u.5", i % 10,
-		    i / 10 % 10, i / 100 % 10, i / 1000);
+		snprintf(name, sizeof name, "%u.%u.%u.%u.5", i % 10, i / 10 % 10, i / 100 % 10,
+		    i / 1000);
 		scene_add_txt(scene, name, "ocn=bad");
 	}
 	scene_add_txt(scene, name, "cnam=LONGER THAN A DISPLAY");
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene->out.n_warnings, OUTCOME_WARNINGS_LISTED + 2);
-	const struct warning
-	    *last = &scene->out.warnings[OUTCOME_WARNINGS_LISTED - 1];
+	const struct warning *last = &scene->out.warnings[OUTCOME_WARNINGS_LISTED - 1];
 	assert_int_equal(last->change, OUTCOME_WARNINGS_LISTED - 1);
 	assert_string_equal(subject_format(name, last->subject), "+50999");
 	assert_int_equal(last[1].code, WARNING_CODE_FORCED);
@@ -230,13 +223,11 @@ naptr__outside_the_rules__authority_warned(void **state)
 	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:b@example.com!"));
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene->out.n_warnings, 1); /* same preference */
-	scene_add(scene, "*.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!nonsense!"));
+	scene_add(scene, "*.2.1", TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", "!^.*$!nonsense!"));
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene->out.n_warnings, 1);
 	/* at other names it is just a record */
-	scene_add(scene, "host", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "x", "!y!z!"));
+	scene_add(scene, "host", TYPE_NAPTR, scene_naptr(scene, 10, "x", "!y!z!"));
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene->out.n_warnings, 0);
 	/* but none that stops secondaries */
@@ -275,8 +266,7 @@ holder__every_delete__stays(void **state)
 static void
 ocn__at_no_number__deleted(void **state)
 {
-	static const char *const names[] = { "host", "1510._ocn", "12._pool",
-		"3.2.1.w" };
+	static const char *const names[] = { "host", "1510._ocn", "12._pool", "3.2.1.w" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
@@ -414,19 +404,16 @@ lrn__comes_changes_goes__naptr_follows(void **state)
 		scene_add_txt(scene, name, "lrn=12345");
 		assert_int_equal(scene_send(scene), NOERROR);
 		assert_int_equal(scene->out.n_warnings, 0);
-		assert_true(scene_has(scene, name, TYPE_NAPTR,
-		    lrn_at(scene, "12345")));
+		assert_true(scene_has(scene, name, TYPE_NAPTR, lrn_at(scene, "12345")));
 		assert_int_equal(scene_ttl(scene, name, TYPE_NAPTR), 300);
 		scene_add_txt(scene, name, "lrn=54321");
 		assert_int_equal(scene_send(scene), NOERROR);
 		assert_int_equal(scene_count(scene, name, TYPE_NAPTR), 1);
-		assert_true(scene_has(scene, name, TYPE_NAPTR,
-		    lrn_at(scene, "54321")));
+		assert_true(scene_has(scene, name, TYPE_NAPTR, lrn_at(scene, "54321")));
 		scene_delete_type(scene, name, TYPE_NAPTR);
 		assert_int_equal(scene_send(scene), NOERROR);
 		assert_int_equal(scene_count(scene, name, TYPE_NAPTR), 1);
-		scene_delete(scene, name, TYPE_TXT,
-		    scene_txt(scene, "lrn=54321"));
+		scene_delete(scene, name, TYPE_TXT, scene_txt(scene, "lrn=54321"));
 		assert_int_equal(scene_send(scene), NOERROR);
 		assert_true(scene_is_empty(scene, name));
 	}
@@ -446,8 +433,7 @@ lrn__naptr_deleted_inside_block__no_ocn(void **state)
 	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
-	struct node node = fake_view_get(&scene->fake,
-	    scene_owner(scene, "3.2.1"));
+	struct node node = fake_view_get(&scene->fake, scene_owner(scene, "3.2.1"));
 	assert_false(holder_is_explicit_in(node.rrsets));
 }
 
@@ -532,12 +518,12 @@ attribute__deleted_by_name__goes(void **state)
 static void
 add_three_naptrs(struct scene *scene)
 {
-	scene_add(scene, "7.7.7", TYPE_NAPTR,
-	    scene_naptr(scene, 20, "E2U+sip", "!^.*$!sip:b@a.test!"));
-	scene_add(scene, "7.7.7", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@a.test!"));
-	scene_add(scene, "7.7.7", TYPE_NAPTR,
-	    scene_naptr(scene, 5, "E2U+sms:tel", "!^.*$!tel:+123!"));
+	scene_add(
+	    scene, "7.7.7", TYPE_NAPTR, scene_naptr(scene, 20, "E2U+sip", "!^.*$!sip:b@a.test!"));
+	scene_add(
+	    scene, "7.7.7", TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@a.test!"));
+	scene_add(
+	    scene, "7.7.7", TYPE_NAPTR, scene_naptr(scene, 5, "E2U+sms:tel", "!^.*$!tel:+123!"));
 }
 
 static void
@@ -548,13 +534,13 @@ naptr__deleted_by_name__the_others_stay(void **state)
 	add_three_naptrs(scene);
 	delete_by_name(scene, "7.7.7", "route");
 	assert_int_equal(scene_count(scene, "7.7.7", TYPE_NAPTR), 1);
-	assert_true(scene_has(scene, "7.7.7", TYPE_NAPTR,
-	    scene_naptr(scene, 5, "E2U+sms:tel", "!^.*$!tel:+123!")));
+	assert_true(scene_has(
+	    scene, "7.7.7", TYPE_NAPTR, scene_naptr(scene, 5, "E2U+sms:tel", "!^.*$!tel:+123!")));
 	add_three_naptrs(scene);
 	delete_by_name(scene, "7.7.7", "naptr");
 	assert_int_equal(scene_count(scene, "7.7.7", TYPE_NAPTR), 1);
-	assert_true(scene_has(scene, "7.7.7", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@a.test!")));
+	assert_true(scene_has(
+	    scene, "7.7.7", TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@a.test!")));
 }
 
 static void
@@ -579,21 +565,17 @@ read_etag(char *out, struct scene *scene, bool is_private)
 	struct node answer;
 	struct node whois;
 
-	view->get_answer(view->arg, scene_owner(scene, "7.7.7"), &scene->arena,
-	    &answer);
-	assert_int_equal(view->get(view->arg, scene_owner(scene, "7.7.7.w"),
-			     &scene->arena, &whois),
-	    OK);
+	view->get_answer(view->arg, scene_owner(scene, "7.7.7"), &scene->arena, &answer);
+	assert_int_equal(
+	    view->get(view->arg, scene_owner(scene, "7.7.7.w"), &scene->arena, &whois), OK);
 	const struct etag_private private = { .whois = whois.rrsets };
-	etag_format(stpcpy(out, "etag="), &answer,
-	    is_private ? &private : NULL);
+	etag_format(stpcpy(out, "etag="), &answer, is_private ? &private : NULL);
 }
 
 static void
 expect_etag(struct scene *scene, const char *text, bool is_current)
 {
-	scene_prereq(scene, "_has.7.7.7", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, text));
+	scene_prereq(scene, "_has.7.7.7", CLASS_IN, TYPE_TXT, scene_txt(scene, text));
 	if (is_current)
 		scene_done(scene);
 	else
@@ -617,8 +599,7 @@ etag__change__only_for_those_who_see_it(void **state)
 	scene_as(scene, "1510");
 	expect_etag(scene, private, true);
 	scene_add_txt(scene, "7.7.7.w", "zip=1");
-	scene_change(scene, "7.7.7", CLASS_IN, TYPE_TXT, 60,
-	    scene_txt(scene, "ocn=1510"));
+	scene_change(scene, "7.7.7", CLASS_IN, TYPE_TXT, 60, scene_txt(scene, "ocn=1510"));
 	scene_done(scene);
 	expect_etag(scene, private, false);
 	expect_etag(scene, public, true);

@@ -92,11 +92,10 @@ add_ocn(struct story *story, unsigned i, bool is_block)
 	char text[16];
 
 	if (ocn == NULL) {
-		scene_prereq(scene,
-		    name_for(story, is_block ? "_force.*." : "_force.", i, ""),
+		scene_prereq(scene, name_for(story, is_block ? "_force.*." : "_force.", i, ""),
 		    CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
-	} else if (!is_block && tn_count(story->proven) == 0 &&
-	    scene_has_pin(scene, name) && below(story, 4) > 0) {
+	} else if (!is_block && tn_count(story->proven) == 0 && scene_has_pin(scene, name) &&
+	    below(story, 4) > 0) {
 		scene_pin(scene, name, true);
 		story->proven = subject_for(i, false).tn;
 		note(story, name, "shows PIN");
@@ -111,14 +110,12 @@ add_ocn(struct story *story, unsigned i, bool is_block)
 static void
 add_change(struct story *story, unsigned i, bool is_block)
 {
-	static const char *const by_all[] = { "ocn", "ocn", "ocn", "ocn", "ocn",
-		"pin", "pin", "whois", "route", "delete", "cnam=X", "lrn=111",
-		"lrn=222", "route=own", "status=released", "status=released",
-		"status=released", "status=reinstated" };
-	static const char *const by_authority[] = { "digits=3", "digits=4",
-		"digits=5", "digits=3-5", "digits=4-5", "list=plan",
-		"status=returned", "reserved=x", "location=X", "lock=all",
-		"origin=AAAA", "aging-until=1970-01-01", "expire" };
+	static const char *const by_all[] = { "ocn", "ocn", "ocn", "ocn", "ocn", "pin", "pin",
+		"whois", "route", "delete", "cnam=X", "lrn=111", "lrn=222", "route=own",
+		"status=released", "status=released", "status=released", "status=reinstated" };
+	static const char *const by_authority[] = { "digits=3", "digits=4", "digits=5",
+		"digits=3-5", "digits=4-5", "list=plan", "status=returned", "reserved=x",
+		"location=X", "lock=all", "origin=AAAA", "aging-until=1970-01-01", "expire" };
 	const char *name = name_for(story, is_block ? "*." : "", i, "");
 	const char *text = PICK(story, by_all);
 	struct scene *scene = story->scene;
@@ -141,8 +138,7 @@ add_change(struct story *story, unsigned i, bool is_block)
 	} else if (strcmp(text, "delete") == 0) {
 		scene_delete_name(scene, name);
 	} else if (strcmp(text, "expire") == 0) {
-		scene_delete(scene, name, TYPE_TXT,
-		    scene_txt(scene, "aging-until=1970-01-01"));
+		scene_delete(scene, name, TYPE_TXT, scene_txt(scene, "aging-until=1970-01-01"));
 	} else {
 		scene_add_txt(scene, name, text);
 	}
@@ -168,8 +164,7 @@ choose_actor(struct story *story, struct blob holder)
 	story->actor = NULL;
 	scene_as_authority(scene);
 	if (is_sync)
-		scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-		    scene_txt(scene, "sync"));
+		scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "sync"));
 	note(story, "as", is_sync ? "sync" : "authority");
 }
 
@@ -189,8 +184,7 @@ make_request(struct story *story)
 	story->proven = (struct tn){ 0 };
 	story->is_undo = story->n_accepted > 0 && below(story, 8) == 0;
 	if (story->is_undo) {
-		const size_t undone =
-		    story->accepted[below(story, story->n_accepted)];
+		const size_t undone = story->accepted[below(story, story->n_accepted)];
 		scene_add_txt(scene, "_undo", scene_action(scene, undone));
 		snprintf(slot, sizeof slot, "%zu", undone);
 		note(story, "undo", slot);
@@ -211,16 +205,15 @@ make_request(struct story *story)
 /* --- checks */
 
 static void
-expect(struct story *story, struct subject subject, bool holds,
-    const char *rule)
+expect(struct story *story, struct subject subject, bool holds, const char *rule)
 {
 	char text[SUBJECT_TEXT];
 
 	if (holds || story->has_failed)
 		return;
 	story->has_failed = true;
-	fprintf(stderr, "SEED=%u: %s violates %s%s\n\n", story->seed,
-	    subject_format(text, subject), rule, story->log);
+	fprintf(stderr, "SEED=%u: %s violates %s%s\n\n", story->seed, subject_format(text, subject),
+	    rule, story->log);
 }
 
 static struct blob
@@ -243,11 +236,9 @@ check_answer(struct story *story, unsigned i)
 	struct node node;
 
 	/* a wildcard also matches names of other lengths */
-	if (state->status == NUMBER_INVALID ||
-	    tn_count(subject.tn) > state->digits.max)
+	if (state->status == NUMBER_INVALID || tn_count(subject.tn) > state->digits.max)
 		return;
-	scene->fake.view.get_answer(&scene->fake, owner_blob(&owner),
-	    &scene->arena, &node);
+	scene->fake.view.get_answer(&scene->fake, owner_blob(&owner), &scene->arena, &node);
 	const struct blob answer = node_served(&scene->arena, &node);
 	EXPECT(blob_equal(state->holder, value_in(answer, ATTRIBUTE_OCN)));
 	EXPECT(blob_equal(state->lrn, value_in(answer, ATTRIBUTE_LRN)));
@@ -265,8 +256,7 @@ anchor_of(const struct story *story, unsigned i)
 		const struct number_state *at = story->states[i];
 		if (at[false].stored.digits.max != 0 &&
 		    (at[true].stored.kind != NUMBERING_ALLOCATION ||
-			at[true].stored.digits.min ==
-			    at[false].stored.digits.min))
+			at[true].stored.digits.min == at[false].stored.digits.min))
 			return &at[false];
 		if (at[true].stored.kind == NUMBERING_ALLOCATION &&
 		    at[false].stored.kind != NUMBERING_EXTENSION)
@@ -277,19 +267,16 @@ anchor_of(const struct story *story, unsigned i)
 
 /* The carrier that holds a name, or that may reinstate it. */
 static struct blob
-last_holder(struct story *story, struct subject subject,
-    const struct number_state *state)
+last_holder(struct story *story, struct subject subject, const struct number_state *state)
 {
-	const struct blob date = value_in(state->records,
-	    ATTRIBUTE_AGING_UNTIL);
+	const struct blob date = value_in(state->records, ATTRIBUTE_AGING_UNTIL);
 	const struct owner owner = subject_owner(subject, "", "");
 	struct owner saved;
 
 	if (date.len == 0)
 		return state->holder;
 	aging_owner(&saved, owner_blob(&owner), date);
-	const struct node node = fake_view_get(&story->scene->fake,
-	    owner_blob(&saved));
+	const struct node node = fake_view_get(&story->scene->fake, owner_blob(&saved));
 	EXPECT(node.rrsets.len > 0);
 	return value_in(node.rrsets, ATTRIBUTE_OCN);
 }
@@ -303,21 +290,19 @@ check_record(struct story *story, unsigned i, bool is_block)
 	const enum numbering_kind kind = state->stored.kind;
 	const unsigned count = tn_count(subject.tn);
 
-	EXPECT((kind != NUMBERING_NONE) ==
-	    holder_is_explicit_in(state->records));
+	EXPECT((kind != NUMBERING_NONE) == holder_is_explicit_in(state->records));
 	if (kind == NUMBERING_ALLOCATION && state->holder.len > 0)
 		EXPECT(state->stored.digits.min >= count);
 	if (kind == NUMBERING_SUB_BLOCK) {
 		if (numbering_has_prefix(&state->stored, count))
 			anchor = anchor_of(story, i / 2);
 		EXPECT(anchor->stored.kind == NUMBERING_ALLOCATION);
-		EXPECT(state->holder.len > 0 &&
-		    blob_equal(anchor->holder, state->holder));
+		EXPECT(state->holder.len > 0 && blob_equal(anchor->holder, state->holder));
 	}
 	if (kind == NUMBERING_EXTENSION) {
 		EXPECT(anchor->stored.kind == NUMBERING_ASSIGNMENT);
-		EXPECT(anchor->status == state->status &&
-		    blob_equal(anchor->holder, state->holder));
+		EXPECT(
+		    anchor->status == state->status && blob_equal(anchor->holder, state->holder));
 		EXPECT(count + is_block <= anchor->stored.digits.max);
 	}
 	if (is_block)
@@ -339,13 +324,12 @@ acts_for(const struct story *story, struct blob ocn)
 
 /* Check what a carrier's request did to a name. */
 static void
-check_rights(struct story *story, struct subject subject,
-    const struct number_state *old, const struct number_state *new)
+check_rights(struct story *story, struct subject subject, const struct number_state *old,
+    const struct number_state *new)
 {
-	const bool is_proven = tn_count(story->proven) > 0 &&
-	    tn_is_prefix(story->proven, subject.tn);
-	const bool is_frozen = blob_is(value_in(old->records, ATTRIBUTE_LOCK),
-	    "all");
+	const bool is_proven =
+	    tn_count(story->proven) > 0 && tn_is_prefix(story->proven, subject.tn);
+	const bool is_frozen = blob_is(value_in(old->records, ATTRIBUTE_LOCK), "all");
 
 	if (old->status == NUMBER_RESERVED)
 		EXPECT(new->holder.len == 0);
@@ -363,15 +347,13 @@ check_rights(struct story *story, struct subject subject,
 	} else if (new->stored.kind != NUMBERING_NONE) {
 		/* a block that joins its successor's may stay as a sub-block */
 		EXPECT(acts_for(story, last_holder(story, subject, new)) ||
-		    (new->stored.kind == NUMBERING_SUB_BLOCK &&
-			story->actor == carriers[1] &&
+		    (new->stored.kind == NUMBERING_SUB_BLOCK && story->actor == carriers[1] &&
 			blob_is(new->holder, carriers[2])));
 		/* an extension does not outlive its number in another's
 		 * block */
 		if (old->stored.kind != NUMBERING_ASSIGNMENT &&
 		    new->stored.kind == NUMBERING_ASSIGNMENT)
-			EXPECT(old->status != NUMBER_ASSIGNED ||
-			    new->allocated_to.len == 0 ||
+			EXPECT(old->status != NUMBER_ASSIGNED || new->allocated_to.len == 0 ||
 			    acts_for(story, new->allocated_to));
 	}
 }
@@ -379,8 +361,8 @@ check_rights(struct story *story, struct subject subject,
 static void
 check_all(struct story *story)
 {
-	struct number_reader *reader = number_reader_make(&story->scene->arena,
-	    &story->scene->fake.view);
+	struct number_reader *reader =
+	    number_reader_make(&story->scene->arena, &story->scene->fake.view);
 
 	for (unsigned k = 2 * FIRST; k < 2 * NODES; k++) {
 		const struct subject subject = subject_for(k / 2, k % 2);
@@ -402,8 +384,7 @@ check_all(struct story *story)
 static void
 begin(struct story *story)
 {
-	static const char *const lengths[] = { "digits=4", "digits=3-5",
-		"digits=4-5" };
+	static const char *const lengths[] = { "digits=4", "digits=3-5", "digits=4-5" };
 	const char *digits = PICK(story, lengths);
 	const char *aging = below(story, 2) == 0 ? "aging=0" : "aging=9";
 	struct scene *scene = story->scene;
@@ -426,17 +407,14 @@ begin(struct story *story)
 static bool
 play(unsigned seed, unsigned *n_accepted)
 {
-	struct story story = { .scene = scene_create(),
-		.random = random_make(seed),
-		.seed = seed };
+	struct story story = { .scene = scene_create(), .random = random_make(seed), .seed = seed };
 	struct scene *scene = story.scene;
 
 	begin(&story);
 	for (unsigned n = 0; n < REQUESTS && !story.has_failed; n++) {
 		const size_t len = strlen(story.log);
 		make_request(&story);
-		if (scene_send(scene) != NOERROR ||
-		    scene->out.transaction.n_changes == 0) {
+		if (scene_send(scene) != NOERROR || scene->out.transaction.n_changes == 0) {
 			story.log[len] = '\0';
 			continue;
 		}

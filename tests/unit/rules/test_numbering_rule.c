@@ -23,8 +23,7 @@ set(struct scene *scene, const char *name, const char *text)
 }
 
 static void
-refused(struct scene *scene, const char *name, const char *text,
-    enum error_code error_code)
+refused(struct scene *scene, const char *name, const char *text, enum error_code error_code)
 {
 	scene_add_txt(scene, name, text);
 	scene_expect(scene, REFUSED, error_code);
@@ -44,8 +43,7 @@ move(struct scene *scene, const char *name, const char *ocn)
 static struct numbering
 fact(struct scene *scene, const char *name)
 {
-	const struct node node = fake_view_get(&scene->fake,
-	    scene_owner(scene, name));
+	const struct node node = fake_view_get(&scene->fake, scene_owner(scene, name));
 
 	return numbering_in(node.rrsets, name[0] == '*');
 }
@@ -138,8 +136,7 @@ kind__below_an_assignment__extension(void **state)
 	assert_int_equal(fact(scene, behind).kind, NUMBERING_EXTENSION);
 	scene_set_pin(scene, extension, 1);
 	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
-	scene_prereq(scene, "_force.2.1.7.5.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_force.2.1.7.5.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 	refused(scene, extension, "ocn=5678", ERROR_CODE_OVERLAP);
 }
 
@@ -239,8 +236,7 @@ static void
 give__attributes__authority_only(void **state)
 {
 	struct scene *scene = *state;
-	static const char *const texts[] = { "digits=5", "list=plan",
-		"origin=1510" };
+	static const char *const texts[] = { "digits=5", "list=plan", "origin=1510" };
 
 	for (size_t i = 0; i < 3; i++) {
 		scene_as(scene, "1510");
@@ -318,8 +314,7 @@ nesting__assignment_above_a_fact__refused(void **state)
 	refused(scene, "2.7.5.2.1", "cnam=A", ERROR_CODE_OVERLAP);
 	refused(scene, "*.2.1.7.5.2.1", "list=plan", ERROR_CODE_OVERLAP);
 	/* a reserved number would cut them off from their block */
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "import"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "import"));
 	refused(scene, number, "reserved=x", ERROR_CODE_OVERLAP);
 }
 
@@ -437,13 +432,10 @@ keep_routes__key_that_may_only_change__refused(void **state)
 	struct node node = fake_view_get(&scene->fake, owner_blob(&owner));
 	assert_int_equal(key_read(&key, node.rrsets), OK);
 	key.may = KEY_MAY_CHANGE;
-	const struct record record = { TYPE_KEY_RECORD, 0,
-		{ rdata, key_encode(rdata, &key) } };
-	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &record, 1),
-	    OK);
+	const struct record record = { TYPE_KEY_RECORD, 0, { rdata, key_encode(rdata, &key) } };
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &record, 1), OK);
 	fake_view_put(&scene->fake, owner_blob(&owner), &node);
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "keep-routes"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "keep-routes"));
 	refused(scene, block, "status=released", ERROR_CODE_NOT_AUTHORISED);
 }
 
@@ -471,8 +463,7 @@ main(void)
 		TEST(release__frozen_name_inside__refused),
 		TEST(transfer__frozen_sub_block_of_one_number__still_frozen),
 		TEST(transfer__plain_sub_block_of_one_number__ends),
-		TEST(
-		    release__annotated_sub_block_of_one_number__follows_or_ends),
+		TEST(release__annotated_sub_block_of_one_number__follows_or_ends),
 		TEST(keep_routes__key_that_may_only_change__refused),
 	};
 #undef TEST

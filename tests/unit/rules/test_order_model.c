@@ -19,11 +19,11 @@
 #define HOUR (60 * MINUTE)
 #define DAY (24 * HOUR)
 #define BIT(i) (1u << (i))
-#define EACH_NAME(i, set)                                                      \
-	for (unsigned i = 0; i < NAMES; i++)                                   \
+#define EACH_NAME(i, set)                                                                          \
+	for (unsigned i = 0; i < NAMES; i++)                                                       \
 		if (((set)&BIT(i)) != 0)
-#define EACH_ORDER(o)                                                          \
-	for (struct order *o = model.orders; o < model.orders + NAMES; o++)    \
+#define EACH_ORDER(o)                                                                              \
+	for (struct order *o = model.orders; o < model.orders + NAMES; o++)                        \
 		if (o->names != 0)
 
 enum { GAMES = 20, STEPS = 500, PENDING_MAX = 3, LOG_TEXT = 256 };
@@ -56,7 +56,7 @@ struct name {
 	uint64_t code, code_until_ms; /* the latter is 0 once it is void */
 	unsigned code_maker;
 	uint64_t declined_until_ms[CARRIERS];
-	size_t port_slot; /* of its last change, if that can be undone */
+	size_t port_slot;          /* of its last change, if that can be undone */
 	unsigned porter, previous; /* of that port */
 };
 
@@ -99,23 +99,20 @@ acts_for(unsigned who, unsigned carrier)
 }
 
 static void
-log_event(char *log, enum event_kind kind, const char *id, const char *from,
-    const char *to, struct blob detail, enum order_party ended_by)
+log_event(char *log, enum event_kind kind, const char *id, const char *from, const char *to,
+    struct blob detail, enum order_party ended_by)
 {
-	snprintf(log + strlen(log), LOG_TEXT - strlen(log),
-	    "[%d %s %s>%s %.*s %d]", kind, id, from, to, (int)detail.len,
-	    (const char *)detail.data, ended_by);
+	snprintf(log + strlen(log), LOG_TEXT - strlen(log), "[%d %s %s>%s %.*s %d]", kind, id, from,
+	    to, (int)detail.len, (const char *)detail.data, ended_by);
 }
 
 static void
-report(const struct order *o, enum event_kind kind, const char *detail,
-    enum order_party ended_by)
+report(const struct order *o, enum event_kind kind, const char *detail, enum order_party ended_by)
 {
 	EACH_NAME(i, o->names)
 		log_event(model.events[i], kind, scene_action(scene, o->slot),
-		    ocns[kind == EVENT_PORTED ? before.names[i].holder :
-						o->from],
-		    ocns[o->to], blob_of_text(detail), ended_by);
+		    ocns[kind == EVENT_PORTED ? before.names[i].holder : o->from], ocns[o->to],
+		    blob_of_text(detail), ended_by);
 }
 
 static unsigned
@@ -123,8 +120,7 @@ strength(const struct order *o)
 {
 	if (o->proof == ORDER_UNPROVEN || o->proof == ORDER_BY_TIMER)
 		return 0;
-	return o->proof == ORDER_BY_AUTHORITY ? 3 :
-						1 + (unsigned)o->is_from_pin;
+	return o->proof == ORDER_BY_AUTHORITY ? 3 : 1 + (unsigned)o->is_from_pin;
 }
 
 static enum order_party
@@ -152,9 +148,7 @@ end(struct order *o, enum event_kind kind, const char *why, unsigned names)
 	report(&part, kind, why, party_of(o, kind));
 	EACH_NAME(i, part.names) {
 		if (actor == SUBSCRIBER)
-			model.names[i].declined_until_ms[o->to] = scene
-								      ->now_ms +
-			    30 * DAY;
+			model.names[i].declined_until_ms[o->to] = scene->now_ms + 30 * DAY;
 		if (strength(o) > 0)
 			continue;
 		const size_t at = model.n_closed_claims++;
@@ -188,8 +182,7 @@ order_of(unsigned i)
 static bool
 is_frozen(unsigned i)
 {
-	return model.names[i].is_frozen ||
-	    model.is_frozen[model.names[i].holder];
+	return model.names[i].is_frozen || model.is_frozen[model.names[i].holder];
 }
 
 /* Why the port of an order would be refused now, or NULL. */
@@ -202,11 +195,9 @@ obstacle(const struct order *o, enum order_proof proof)
 			return "not-holder";
 	}
 	EACH_NAME(i, proof == ORDER_BY_AUTHORITY ? 0 : o->names) {
-		const bool heeds_lock = proof == ORDER_BY_TIMER ||
-		    o->is_from_pin;
+		const bool heeds_lock = proof == ORDER_BY_TIMER || o->is_from_pin;
 		if (is_frozen(i) || model.is_frozen[o->to] ||
-		    (heeds_lock && model.names[i].is_locked &&
-			!model.names[i].ages))
+		    (heeds_lock && model.names[i].is_locked && !model.names[i].ages))
 			return "locked";
 	}
 	return NULL;
@@ -235,8 +226,7 @@ port(struct order *o)
 static bool
 is_ready(const struct order *o)
 {
-	return o->proof != ORDER_UNPROVEN && !o->is_manual &&
-	    o->due_ms <= scene->now_ms;
+	return o->proof != ORDER_UNPROVEN && !o->is_manual && o->due_ms <= scene->now_ms;
 }
 
 static void
@@ -259,10 +249,8 @@ make_way(const struct order *new)
 		if (!is_same_carrier(old->from, new->from))
 			end(old, EVENT_PORT_FAILED, "not-holder", ALL);
 		EACH_NAME(i, old->names & new->names) {
-			const bool is_late = new->is_from_pin &&
-			    (old->late_pins & BIT(i)) != 0;
-			const bool wins_tie = new->is_from_pin &&
-			    !is_late &&is_ready(new);
+			const bool is_late = new->is_from_pin && (old->late_pins & BIT(i)) != 0;
+			const bool wins_tie = new->is_from_pin && !is_late &&is_ready(new);
 			if (strength(new) - is_late + wins_tie <= strength(old))
 				return false;
 		}
@@ -358,8 +346,7 @@ protect(unsigned i, bool is_lock)
 	if (o == NULL)
 		return true;
 	if (o->is_from_pin || (is_lock && strength(o) == 0)) {
-		end(o, EVENT_PORT_CANCELLED, is_lock ? "locked" : "pin-changed",
-		    BIT(i));
+		end(o, EVENT_PORT_CANCELLED, is_lock ? "locked" : "pin-changed", BIT(i));
 		return actor == AUTHORITY || can_pin_stop(o, i);
 	}
 	if (!is_lock && actor < CARRIERS)
@@ -379,9 +366,9 @@ run_timers(struct order *o)
 
 	if (is_ready(o))
 		port(o);
-	else if (is_pending ? now_ms >= o->made_ms + 30 * DAY :
-			      now_ms >= o->due_ms + 30 * DAY &&
-		    now_ms >= o->confirmed_ms + 30 * DAY)
+	else if (is_pending ?
+		now_ms >= o->made_ms + 30 * DAY :
+		now_ms >= o->due_ms + 30 * DAY && now_ms >= o->confirmed_ms + 30 * DAY)
 		end(o, EVENT_PORT_EXPIRED, "", ALL);
 	else if (!is_pending || o->consent_ms == 0 || uptime_ms < o->consent_ms)
 		return false;
@@ -394,11 +381,11 @@ run_timers(struct order *o)
 
 /* --- comparing */
 
-#define AGREE(condition, format, ...)                                          \
-	do {                                                                   \
-		if (!(condition))                                              \
-			fail_msg("SEED=%u, slot %zu: " format, (unsigned)seed, \
-			    scene->n_slots, __VA_ARGS__);                      \
+#define AGREE(condition, format, ...)                                                              \
+	do {                                                                                       \
+		if (!(condition))                                                                  \
+			fail_msg("SEED=%u, slot %zu: " format, (unsigned)seed, scene->n_slots,     \
+			    __VA_ARGS__);                                                          \
 	} while (0)
 
 static struct blob
@@ -424,18 +411,15 @@ compare_events(unsigned i)
 
 	events_begin(&reader, scene->out.transaction.events);
 	while (events_next(&reader, &event)) {
-		if (tn_compare(event.number, subject.tn) != 0 ||
-		    !order_decode(&order, event.order))
+		if (tn_compare(event.number, subject.tn) != 0 || !order_decode(&order, event.order))
 			continue;
-		log_event(log, event.kind, action_format(id, &order.id),
-		    event.from, event.to, event.detail, order.ended_by);
+		log_event(log, event.kind, action_format(id, &order.id), event.from, event.to,
+		    event.detail, order.ended_by);
 		seen_kinds |= BIT(event.kind);
-		seen_proofs |= order.state == ORDER_COMPLETED ?
-		    BIT(order.proof) :
-		    0;
+		seen_proofs |= order.state == ORDER_COMPLETED ? BIT(order.proof) : 0;
 	}
-	AGREE(strcmp(log, model.events[i]) == 0, "%s has events %s, not %s",
-	    plan[i].owner, log, model.events[i]);
+	AGREE(strcmp(log, model.events[i]) == 0, "%s has events %s, not %s", plan[i].owner, log,
+	    model.events[i]);
 	model.events[i][0] = '\0';
 }
 
@@ -452,35 +436,28 @@ compare_name(unsigned i)
 		owner = owner_blob(&saved);
 	}
 	if (!name->is_assigned) {
-		AGREE(scene_is_empty(scene, plan[i].owner), "%s is assigned",
-		    plan[i].owner);
+		AGREE(scene_is_empty(scene, plan[i].owner), "%s is assigned", plan[i].owner);
 		owner = scene_owner(scene, block);
 	}
-	AGREE(stored_value(owner, ATTRIBUTE_OCN, &value) &&
-		blob_is(value, ocns[name->holder]),
+	AGREE(stored_value(owner, ATTRIBUTE_OCN, &value) && blob_is(value, ocns[name->holder]),
 	    "holder of %s", plan[i].owner);
 	AGREE(ages == name->ages, "aging of %s", plan[i].owner);
-	AGREE(scene_has_pin(scene, plan[i].owner) == name->has_pin, "PIN of %s",
-	    plan[i].owner);
+	AGREE(scene_has_pin(scene, plan[i].owner) == name->has_pin, "PIN of %s", plan[i].owner);
 }
 
 static void
 compare_orders(void)
 {
-	const struct order_source source = { &scene->fake, scene->fake.view.get,
-		&scene->arena };
-	struct order_book book = order_book_read(fake_view_get(&scene->fake,
-	    order_book_owner)
-						     .rrsets);
+	const struct order_source source = { &scene->fake, scene->fake.view.get, &scene->arena };
+	struct order_book book =
+	    order_book_read(fake_view_get(&scene->fake, order_book_owner).rrsets);
 	struct port_order real;
 
 	EACH_ORDER(o) {
 		book.n_open[o->proof != ORDER_UNPROVEN]--;
 		EACH_NAME(i, o->names)
-			AGREE(order_find(&real, &source,
-				  subject_of(owner_of(i)).tn) == OK &&
-				get_u32(real.id.bytes + 4) == o->slot &&
-				real.proof == o->proof &&
+			AGREE(order_find(&real, &source, subject_of(owner_of(i)).tn) == OK &&
+				get_u32(real.id.bytes + 4) == o->slot && real.proof == o->proof &&
 				real.due_ms == o->due_ms,
 			    "order of %s", plan[i].owner);
 	}
@@ -526,8 +503,7 @@ static void
 trace(const char *owner, const char *text)
 {
 	if (getenv("SEED") != NULL)
-		printf("slot %zu, actor %u: %s %s\n", scene->n_slots + 1, actor,
-		    owner, text);
+		printf("slot %zu, actor %u: %s %s\n", scene->n_slots + 1, actor, owner, text);
 }
 
 static void
@@ -544,11 +520,8 @@ static void
 become(unsigned who)
 {
 	actor = who;
-	scene->request.channel = who == LEADER ? CHANNEL_CONTROL :
-						 CHANNEL_UPDATE;
-	scene->request.actor = (struct actor){
-		.role = who == LEADER ? ROLE_REGISTRAR : ROLE_NONE
-	};
+	scene->request.channel = who == LEADER ? CHANNEL_CONTROL : CHANNEL_UPDATE;
+	scene->request.actor = (struct actor){ .role = who == LEADER ? ROLE_REGISTRAR : ROLE_NONE };
 	if (who < CARRIERS)
 		scene_as(scene, ocns[who]);
 	else if (who == AUTHORITY)
@@ -561,8 +534,7 @@ become_mostly(unsigned who, unsigned i)
 {
 	if (roll(3) == 0)
 		who = roll(2) == 0 ? SUBSCRIBER : roll(SUBSCRIBER);
-	become(who == SUBSCRIBER && !model.names[i].has_pin ? roll(CARRIERS) :
-							      who);
+	become(who == SUBSCRIBER && !model.names[i].has_pin ? roll(CARRIERS) : who);
 	if (actor == SUBSCRIBER)
 		scene_pin(scene, plan[i].owner, true);
 }
@@ -572,15 +544,14 @@ may_edit(unsigned i, bool heeds_freeze)
 {
 	return actor == AUTHORITY ||
 	    (!(heeds_freeze && is_frozen(i)) &&
-		(actor == SUBSCRIBER ||
-		    acts_for(actor, model.names[i].holder)));
+		(actor == SUBSCRIBER || acts_for(actor, model.names[i].holder)));
 }
 
 static uint64_t
 put_time(const char *owner, const char *attribute)
 {
-	static const uint64_t spans_ms[] = { 0, 10 * MINUTE, HOUR, 3 * HOUR,
-		7 * DAY, 90 * DAY, 90 * DAY + 1000 };
+	static const uint64_t spans_ms[] = { 0, 10 * MINUTE, HOUR, 3 * HOUR, 7 * DAY, 90 * DAY,
+		90 * DAY + 1000 };
 	const uint64_t time_ms = scene->now_ms + spans_ms[roll(7)];
 	char text[RFC3339_TEXT];
 
@@ -634,8 +605,7 @@ play_order(unsigned first)
 	EACH_NAME(i, new.names)
 		put(plan[i].owner, join("ocn=", ocns[new.to]), true);
 	/* without _port, it is a plain port by UPDATE */
-	if (scene->request.n_pin_results != 1 || new.from == new.to ||
-	    roll(4) != 0) {
+	if (scene->request.n_pin_results != 1 || new.from == new.to || roll(4) != 0) {
 		put("_port", "order", true);
 		if (roll(2) == 0)
 			new.due_ms = put_time("_port", "due=");
@@ -677,8 +647,7 @@ play_step(unsigned i)
 
 	become_mostly(party, i);
 	if (actor != SUBSCRIBER && roll(2) == 0)
-		put(at = "_port", join("id=", scene_action(scene, o->slot)),
-		    true);
+		put(at = "_port", join("id=", scene_action(scene, o->slot)), true);
 	if (verb == APPROVE) {
 		put(at, "approve", true);
 		confirm(o, ORDER_BY_APPROVAL);
@@ -688,8 +657,7 @@ play_step(unsigned i)
 	} else if (verb == CANCEL) {
 		put(at, "cancel", true);
 		fits = actor != SUBSCRIBER || can_pin_stop(o, i);
-		end(o, EVENT_PORT_CANCELLED, "",
-		    actor == SUBSCRIBER ? BIT(i) : ALL);
+		end(o, EVENT_PORT_CANCELLED, "", actor == SUBSCRIBER ? BIT(i) : ALL);
 	} else if (verb == POSTPONE) {
 		o->due_ms = put_time(at, "postpone=");
 		fits = o->due_ms > old.due_ms && o->due_ms > scene->now_ms &&
@@ -722,15 +690,12 @@ play_secret(unsigned i)
 		name->code_maker = actor;
 		name->code_until_ms = scene->now_ms + DAY;
 		scene_set_code(scene, plan[i].owner, name->code, DAY / 1000);
-		is_allowed &= actor != SUBSCRIBER || !name->is_locked ||
-		    name->ages;
+		is_allowed &= actor != SUBSCRIBER || !name->is_locked || name->ages;
 	} else {
-		name->has_pin = !name->has_pin || actor == SUBSCRIBER ||
-		    roll(4) != 0;
+		name->has_pin = !name->has_pin || actor == SUBSCRIBER || roll(4) != 0;
 		trace(plan[i].owner, name->has_pin ? "new PIN" : "no PIN");
 		if (name->has_pin)
-			scene_set_pin(scene, plan[i].owner,
-			    (uint8_t)(1 + pins[i]++ % 128));
+			scene_set_pin(scene, plan[i].owner, (uint8_t)(1 + pins[i]++ % 128));
 		else
 			scene_delete_name(scene, join("_pin.", plan[i].owner));
 		protect(i, false);
@@ -789,17 +754,14 @@ play_release(unsigned i)
 	char now[RFC3339_TEXT], text[32];
 	struct blob date;
 
-	if (is_ordered &&
-	    stored_value(owner_of(i), ATTRIBUTE_AGING_UNTIL, &date)) {
+	if (is_ordered && stored_value(owner_of(i), ATTRIBUTE_AGING_UNTIL, &date)) {
 		become(LEADER);
 		snprintf(text, sizeof text, "aging-until=%.10s", date.data);
 		put(plan[i].owner, text, false);
-		submit(memcmp(date.data, rfc3339_format(now, scene->now_ms),
-			   date.len) <= 0);
+		submit(memcmp(date.data, rfc3339_format(now, scene->now_ms), date.len) <= 0);
 	} else if (name->ages || is_ordered || plan[i].has_aging) {
 		become(name->holder);
-		put(plan[i].owner,
-		    name->ages ? "status=reinstated" : "status=released", true);
+		put(plan[i].owner, name->ages ? "status=reinstated" : "status=released", true);
 		if (name->ages)
 			name->code_until_ms = 0;
 		name->is_assigned = true;
@@ -817,12 +779,9 @@ play_undo(unsigned i)
 
 	if (name->port_slot == 0 || (INSIDE & BIT(i)) != 0 || name->has_pin)
 		return;
-	become(name->porter == name->holder && order_of(i) != NULL &&
-		    roll(2) == 0 ?
-		name->holder :
-		AUTHORITY);
-	put(join("_undo.", plan[i].owner), scene_action(scene, name->port_slot),
-	    true);
+	become(name->porter == name->holder && order_of(i) != NULL && roll(2) == 0 ? name->holder :
+										     AUTHORITY);
+	put(join("_undo.", plan[i].owner), scene_action(scene, name->port_slot), true);
 	name->holder = name->previous;
 	name->code_until_ms = 0;
 	name->port_slot = 0;
@@ -851,17 +810,16 @@ play_transfer(unsigned n)
 static size_t
 next_timer(void)
 {
-	const struct order_book book = order_book_read(
-	    fake_view_get(&scene->fake, order_book_owner).rrsets);
+	const struct order_book book =
+	    order_book_read(fake_view_get(&scene->fake, order_book_owner).rrsets);
 	struct action id;
 	uint64_t time_ms;
 
 	for (size_t i = 0; i < scene->fake.n; i++) {
 		const struct blob owner = scene->fake.names[i].owner;
 		if (order_timer_read(&time_ms, &id, owner) &&
-		    time_ms <= (owner_is_at_or_below(owner, order_due_subtree) ?
-				       scene->now_ms :
-				       book.uptime_ms))
+		    time_ms <= (owner_is_at_or_below(owner, order_due_subtree) ? scene->now_ms :
+										 book.uptime_ms))
 			return get_u32(id.bytes + 4);
 	}
 	return 0;
@@ -894,8 +852,7 @@ set_clock(uint64_t now_ms)
 static void
 play_time(unsigned n)
 {
-	static const uint64_t gaps_ms[] = { 10 * MINUTE + 1000, 3 * HOUR,
-		7 * DAY, 30 * DAY };
+	static const uint64_t gaps_ms[] = { 10 * MINUTE + 1000, 3 * HOUR, 7 * DAY, 30 * DAY };
 
 	if (n == 0)
 		set_clock(scene->now_ms - gaps_ms[roll(2)]);
@@ -911,9 +868,8 @@ static void
 begin_game(void)
 {
 	static const char *const records[][2] = { { "1._pool", "pool=open" },
-		{ "1._pool", "digits=5" }, { "1._pool", "block=3" },
-		{ "12._pool", "aging=0" }, { "12._pool", "consent=1" },
-		{ "13._pool", "aging=2" }, { "13._pool", "consent=2" },
+		{ "1._pool", "digits=5" }, { "1._pool", "block=3" }, { "12._pool", "aging=0" },
+		{ "12._pool", "consent=1" }, { "13._pool", "aging=2" }, { "13._pool", "consent=2" },
 		{ "1002._ocn", "successor=1003" } };
 
 	scene = scene_create();
@@ -937,15 +893,14 @@ begin_game(void)
 static void
 end_game(void)
 {
-	const struct blob subtrees[] = { order_book_owner, order_subtree,
-		order_values_subtree, order_index_subtree, order_due_subtree,
-		order_consent_subtree, order_lists_subtree };
+	const struct blob subtrees[] = { order_book_owner, order_subtree, order_values_subtree,
+		order_index_subtree, order_due_subtree, order_consent_subtree,
+		order_lists_subtree };
 
 	set_clock(scene->now_ms + 121 * DAY);
 	for (size_t i = 0; i < scene->fake.n; i++) {
 		for (size_t j = 0; j < sizeof subtrees / sizeof *subtrees; j++)
-			AGREE(!owner_is_at_or_below(scene->fake.names[i].owner,
-				  subtrees[j]),
+			AGREE(!owner_is_at_or_below(scene->fake.names[i].owner, subtrees[j]),
 			    "a record is left in subtree %zu", j);
 	}
 	scene_destroy(scene);
@@ -954,10 +909,9 @@ end_game(void)
 static void
 orders__random_steps__as_the_model(void **state)
 {
-	static void (*const plays[])(unsigned) = { play_order, play_order,
-		play_order, play_step, play_step, play_step, play_secret,
-		play_secret, play_theft, play_lock, play_freeze, play_release,
-		play_undo, play_transfer, play_time, play_time };
+	static void (*const plays[])(unsigned) = { play_order, play_order, play_order, play_step,
+		play_step, play_step, play_secret, play_secret, play_theft, play_lock, play_freeze,
+		play_release, play_undo, play_transfer, play_time, play_time };
 	const char *one = getenv("SEED");
 	const char *last = one != NULL ? one : getenv("GAMES");
 	const uint64_t n = last != NULL ? strtoull(last, NULL, 10) : GAMES;

@@ -62,8 +62,8 @@ decode__encoded__same_but_not_if_cut(void **state)
 	struct blob data = order_encode(&scene->arena, &in);
 	struct port_order out;
 
-	assert_memory_equal(data.data + ACTION_LEN,
-	    "\3\2\5\2\1\3\4\5\6\7\10\0041510\0045678\1r\6locked", 30);
+	assert_memory_equal(
+	    data.data + ACTION_LEN, "\3\2\5\2\1\3\4\5\6\7\10\0041510\0045678\1r\6locked", 30);
 	assert_true(order_decode(&out, data));
 	assert_true(blob_equal(order_encode(&scene->arena, &out), data));
 	while (data.len-- > 0)
@@ -88,11 +88,10 @@ static void
 order__malformed_or_more_than_a_port__refused(void **state)
 {
 	static const char *const records[][2] = { { "_port", "approve" },
-		{ "_port", "due=1970-01-01T00:00:00Z" },
-		{ "_port", "due=1970-01-05" }, { "_port", "due=friday" },
-		{ "_port", "activation=soon" }, { "_port", "reference=\377" },
-		{ "_port", "note=\377" }, { "_port", "claimant=a\nb" },
-		{ "_port", "" }, { "_port.3.2.1", "order" },
+		{ "_port", "due=1970-01-01T00:00:00Z" }, { "_port", "due=1970-01-05" },
+		{ "_port", "due=friday" }, { "_port", "activation=soon" },
+		{ "_port", "reference=\377" }, { "_port", "note=\377" },
+		{ "_port", "claimant=a\nb" }, { "_port", "" }, { "_port.3.2.1", "order" },
 		{ "4.2.1", "cnam=OTHER" }, { "3.2.1", "status=released" },
 		{ "5678._ocn", "name=Two" } };
 	struct scene *scene = *state;
@@ -151,8 +150,7 @@ refusals__expired__do_not_pile_up(void **state)
 		scene_done(scene);
 	}
 	for (size_t i = 0; i < scene->fake.n; i++)
-		n += owner_is_at_or_below(scene->fake.names[i].owner,
-		    order_declined_subtree);
+		n += owner_is_at_or_below(scene->fake.names[i].owner, order_declined_subtree);
 	assert_int_equal(n, 2);
 }
 
@@ -184,16 +182,14 @@ order__1000_numbers__ported_but_no_more(void **state)
 	for (unsigned n = 1001; n >= 1000; n--) {
 		order(scene, "3.2.1");
 		for (unsigned i = 0; i < n - 1; i++) {
-			snprintf(name, sizeof name, "%u.%u.%u.9.2.1", i % 10,
-			    i / 10 % 10, i / 100);
+			snprintf(name, sizeof name, "%u.%u.%u.9.2.1", i % 10, i / 10 % 10, i / 100);
 			scene_add_txt(scene, name, "ocn=5678");
 			scene_add(scene, name, TYPE_NAPTR,
-			    scene_naptr(scene, 10, "E2U+sip",
-				"!^.*$!sip:a@example.net!"));
+			    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@example.net!"));
 		}
 		(void)scene_send(scene);
-		assert_int_equal(scene->out.error_code,
-		    n > 1000 ? ERROR_CODE_TOO_LARGE : ERROR_CODE_NONE);
+		assert_int_equal(
+		    scene->out.error_code, n > 1000 ? ERROR_CODE_TOO_LARGE : ERROR_CODE_NONE);
 	}
 	set(scene, "1510", "_port.3.2.1", "approve");
 	assert_true(scene_has_txt(scene, name, "ocn=5678"));
@@ -217,8 +213,8 @@ port__no_route__defaults_or_warning(void **state)
 	scene_done(scene);
 	set(scene, "1510", "_port.1.5.2.1", "approve");
 	assert_true(scene_has_txt(scene, "1.5.2.1", "lrn=+12015551111"));
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR),
-	    scene_count(scene, "1.5.2.1", TYPE_NAPTR));
+	assert_int_equal(
+	    scene_count(scene, "3.2.1", TYPE_NAPTR), scene_count(scene, "1.5.2.1", TYPE_NAPTR));
 }
 
 /* This is how the victim stops a thief who has made a code with the PIN. */
@@ -367,8 +363,7 @@ static void
 damage(struct scene *scene, struct blob owner)
 {
 	const struct node node = fake_view_get(&scene->fake, owner);
-	uint8_t *bytes = arena_copy(&scene->arena, node.rrsets.data,
-	    node.rrsets.len);
+	uint8_t *bytes = arena_copy(&scene->arena, node.rrsets.data, node.rrsets.len);
 	const struct node bad = { .rrsets = { bytes, node.rrsets.len } };
 	struct rrset rrset;
 	struct blob rdata;
@@ -406,20 +401,15 @@ steps__damaged_records__valid_transactions(void **state)
 	damage(scene, owner_blob(&file));
 	damage(scene, owner_blob(&owner));
 	damage(scene, owner_blob(&values));
-	assert_true(order_read(&stored, &scene->arena,
-	    fake_view_get(&scene->fake, owner_blob(&owner)).rrsets));
+	assert_true(order_read(
+	    &stored, &scene->arena, fake_view_get(&scene->fake, owner_blob(&owner)).rrsets));
 	for (int i = 0; i < 2; i++) {
 		stored.due_ms = i == 0 ? UINT64_MAX : 0;
 		memcpy(stored.reason, i == 0 ? "\0" : "\303\244", 2);
-		struct record records[] = {
-			{ TYPE_ORDER_RECORD, 0,
-			    order_encode(&scene->arena, &stored) },
-			{ TYPE_ORDER_NUMBERS, 0,
-			    order_encode_numbers(&scene->arena, &stored) }
-		};
-		assert_int_equal(rrsets_build(&scene->arena, &node.rrsets,
-				     records, 2),
-		    OK);
+		struct record records[] = { { TYPE_ORDER_RECORD, 0,
+						order_encode(&scene->arena, &stored) },
+			{ TYPE_ORDER_NUMBERS, 0, order_encode_numbers(&scene->arena, &stored) } };
+		assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, records, 2), OK);
 		fake_view_put(&scene->fake, owner_blob(&owner), &node);
 		try_steps(scene);
 	}
@@ -444,8 +434,8 @@ ordered_number__block_leaves__order_completes(void **state)
 {
 	struct scene *scene = *state;
 
-	static const char *const ways[] = { "ocn=9999", "ocn=5678",
-		"status=released", "status=returned" };
+	static const char *const ways[] = { "ocn=9999", "ocn=5678", "status=released",
+		"status=returned" };
 	char name[] = "_port.0.9.2.1";
 	const char *number = name + 6;
 
@@ -482,8 +472,7 @@ ordered_number__name_above_or_below__refused(void **state)
 {
 	struct scene *scene = *state;
 
-	static const char *const names[] = { "1.9.2.1", "3.2.1.9.2.1",
-		"*.2.1.9.2.1" };
+	static const char *const names[] = { "1.9.2.1", "3.2.1.9.2.1", "*.2.1.9.2.1" };
 
 	allocate(scene, "digits=4-6");
 	order(scene, "2.1.9.2.1");
@@ -569,8 +558,7 @@ link__order_of_the_authority__refused(void **state)
 int
 main(void)
 {
-#define TEST(f)                                                                \
-	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(decode__encoded__same_but_not_if_cut),
 		TEST(timer_owner__later__sorts_behind),

@@ -68,8 +68,8 @@ whois__guess_without_an_order__same_refusal(void **state)
 	set(scene, "1510", "1.5.2.1.w", "zip=1");
 	scene_as(scene, "5678");
 	for (int i = 0; i < 2; i++) {
-		scene_delete(scene, "1.5.2.1.w", TYPE_TXT,
-		    scene_txt(scene, i == 0 ? "zip=1" : "zip=2"));
+		scene_delete(
+		    scene, "1.5.2.1.w", TYPE_TXT, scene_txt(scene, i == 0 ? "zip=1" : "zip=2"));
 		pad(scene, "1.5.2.1.w", 'g', 100, 1);
 		scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
 	}
@@ -95,8 +95,7 @@ order__values_of_some_numbers_differ__each_gets_its_own(void **state)
 }
 
 static void
-port__successor_is_older_or_routes_elsewhere__to_the_ordering_carrier(void *
-	*state)
+port__successor_is_older_or_routes_elsewhere__to_the_ordering_carrier(void **state)
 {
 	struct scene *scene = *state;
 
@@ -115,8 +114,7 @@ port__successor_is_older_or_routes_elsewhere__to_the_ordering_carrier(void *
 static void
 port__extensions_exceed_a_changeset__closed_then_completed(void **state)
 {
-	static const char *const tricks[][2] = { { "1.9.2.1",
-						     "status=released" },
+	static const char *const tricks[][2] = { { "1.9.2.1", "status=released" },
 		{ "1.9.2.1.w", "zip=1" }, { "9.9.9.9.1.9.2.1", "cnam=MORE" } };
 	struct scene *scene = *state;
 	char name[32];
@@ -126,8 +124,8 @@ port__extensions_exceed_a_changeset__closed_then_completed(void **state)
 	set(scene, NULL, "1.9.2.1", "ocn=1510");
 	scene_as(scene, "1510");
 	for (int i = 0; i < 2000; i++) {
-		snprintf(name, sizeof name, "%d.%d.%d.%d.1.9.2.1", i % 10,
-		    i / 10 % 10, i / 100 % 10, i / 1000);
+		snprintf(name, sizeof name, "%d.%d.%d.%d.1.9.2.1", i % 10, i / 10 % 10,
+		    i / 100 % 10, i / 1000);
 		pad(scene, name, 'l', 12, 240);
 		if (i % 500 == 499)
 			scene_done(scene);
@@ -158,18 +156,14 @@ port__extensions_exceed_a_changeset__closed_then_completed(void **state)
 int
 main(void)
 {
-#define TEST(f)                                                                \
-	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(
-		    port__number_filled_after_the_order__replaced_until_undone),
+		TEST(port__number_filled_after_the_order__replaced_until_undone),
 		TEST(order__no_room_for_a_caller_name__refused),
 		TEST(whois__guess_without_an_order__same_refusal),
 		TEST(order__values_of_some_numbers_differ__each_gets_its_own),
-		TEST(
-		    port__successor_is_older_or_routes_elsewhere__to_the_ordering_carrier),
-		TEST(
-		    port__extensions_exceed_a_changeset__closed_then_completed),
+		TEST(port__successor_is_older_or_routes_elsewhere__to_the_ordering_carrier),
+		TEST(port__extensions_exceed_a_changeset__closed_then_completed),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -110,8 +110,7 @@ port__with_new_naptr_and_pin__kept(void **state)
 	scene_pin(scene, "3.2.1", true);
 	scene_set_pin(scene, "3.2.1", 11);
 	scene_add(scene, "3.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip",
-		"!^.*$!sip:123@gaining.example!"));
+	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:123@gaining.example!"));
 	scene_add_txt(scene, "3.2.1.w", "zip=07605");
 	scene_add_txt(scene, "3.2.1", "ocn=5678");
 	scene_done(scene);
@@ -183,8 +182,8 @@ attempts__pause__doubles(void **state)
 	for (unsigned i = 0; i < 14; i++) {
 		scene_pin(scene, "3.2.1", false);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-		assert_int_equal(scene_attempts(scene, "3.2.1", "5678"),
-		    ATTEMPTS_ALLOWANCE + i + 1);
+		assert_int_equal(
+		    scene_attempts(scene, "3.2.1", "5678"), ATTEMPTS_ALLOWANCE + i + 1);
 		scene->now_ms += pause_s * 1000 - 1;
 		scene_pin(scene, "3.2.1", true);
 		scene_add_txt(scene, "3.2.1", "ocn=5678");
@@ -259,8 +258,8 @@ guess_everywhere(struct scene *scene, unsigned n)
 		name_number(number, i);
 		scene_pin(scene, number, false);
 		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-		assert_int_equal(scene->out.guesses.wrong,
-		    i + 1 == GUESSES_ALLOWANCE ? GUESSES_ALLOWANCE : 0);
+		assert_int_equal(
+		    scene->out.guesses.wrong, i + 1 == GUESSES_ALLOWANCE ? GUESSES_ALLOWANCE : 0);
 	}
 }
 
@@ -310,15 +309,13 @@ guesses__limit_of_the_carrier__counts(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	for (int is_own = 0; is_own <= 1; is_own++) {
 		scene_as_authority(scene);
-		scene_add_txt(scene, is_own ? "5678._ocn" : "1510._ocn",
-		    "guesses=1000");
+		scene_add_txt(scene, is_own ? "5678._ocn" : "1510._ocn", "guesses=1000");
 		scene_done(scene);
 		scene_as(scene, "5678");
 		scene_pin(scene, "3.2.1", true);
 		assert_int_equal(scene_send(scene), is_own ? NOERROR : REFUSED);
 	}
-	scene_delete(scene, "5678._ocn", TYPE_TXT,
-	    scene_txt(scene, "guesses=1000"));
+	scene_delete(scene, "5678._ocn", TYPE_TXT, scene_txt(scene, "guesses=1000"));
 	scene_delete_name(scene, "5678._ocn");
 	(void)scene_send(scene);
 	assert_true(scene_has_txt(scene, "5678._ocn", "guesses=1000"));
@@ -341,8 +338,7 @@ guesses__many_ports__earn_nothing(void **state)
 			scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 		}
 		scene_pin(scene, "3.2.1", true);
-		scene_add_txt(scene, "3.2.1",
-		    i % 2 == 0 ? "ocn=5678" : "ocn=1510");
+		scene_add_txt(scene, "3.2.1", i % 2 == 0 ? "ocn=5678" : "ocn=1510");
 		scene_done(scene);
 	}
 	scene_set_pin(scene, "3.2.1", 9);
@@ -399,8 +395,7 @@ attempts__many_in_one_message__all_count(void **state)
 	scene_pin(scene, "3.2.1", false);
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 3);
-	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 	scene_pin(scene, "3.2.1", false);
 	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
 	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 4);
@@ -445,8 +440,7 @@ pin_result__not_checked__waits_or_again(void **state)
 	(void)scene_send(scene);
 	assert_int_equal(scene->out.validated, VALIDATED_STALE);
 	assert_int_equal(scene->out.transaction.n_changes, 0);
-	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"),
-	    ATTEMPTS_ALLOWANCE + 1);
+	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), ATTEMPTS_ALLOWANCE + 1);
 }
 
 /* A PIN result for a verifier that is no more is void, and nothing counts. */
@@ -486,8 +480,7 @@ transfer__number_with_pin__stays(void **state)
 	scene_add_txt(scene, "*.5.2.1", "ocn=5678");
 	scene_done(scene);
 	assert_int_equal(scene->out.n_warnings, 1);
-	assert_int_equal(scene->out.warnings[0].code,
-	    WARNING_CODE_NUMBERS_STAY);
+	assert_int_equal(scene->out.warnings[0].code, WARNING_CODE_NUMBERS_STAY);
 	assert_true(scene_has_txt(scene, "2.5.2.1", "ocn=1510"));
 	assert_true(scene_has_pin(scene, "2.5.2.1"));
 	assert_true(scene_has_txt(scene, "2.5.2.1.w", "assignee=Two"));
@@ -708,8 +701,7 @@ code__given_out__holder_only(void **state)
 int
 main(void)
 {
-#define TEST(f)                                                                \
-	cmocka_unit_test_setup_teardown(f, scene_setup_lengths, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_lengths, scene_teardown)
 #define CODE(f) cmocka_unit_test_setup_teardown(f, setup_codes, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(pin__set__holder_only),

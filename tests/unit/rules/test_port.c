@@ -60,8 +60,7 @@ static void
 port__number_and_more__refused(void **state)
 {
 	struct scene *scene = *state;
-	static const char *const names[] = { "3.7.5.2.1", "1.8.5.2.1",
-		"*.7.5.2.1", "*.5.2.1" };
+	static const char *const names[] = { "3.7.5.2.1", "1.8.5.2.1", "*.7.5.2.1", "*.5.2.1" };
 
 	scene_set_code(scene, "*.7.5.2.1", CODE, DAY);
 	assert_int_equal(scene_send(scene), REFUSED);
@@ -126,8 +125,7 @@ port__by_import__warns_of_numbers_that_stay(void **state)
 	struct scene *scene = *state;
 
 	scene_force(scene);
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "import"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "import"));
 	set(scene, "*.7.5.2.1", "ocn=5678");
 	assert_int_equal(scene->out.n_warnings, 1);
 	assert_true(scene_has_txt(scene, "1.7.5.2.1", "ocn=1510"));

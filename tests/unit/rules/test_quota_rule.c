@@ -68,8 +68,7 @@ limit__too_much_from_before__can_be_deleted(void **state)
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "3.2.1.w", "zip=07605");
 	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
-	scene_delete(scene, "3.2.1.w", TYPE_TXT,
-	    scene_txt(scene, "assignee=Jo"));
+	scene_delete(scene, "3.2.1.w", TYPE_TXT, scene_txt(scene, "assignee=Jo"));
 	scene_done(scene);
 	scene_delete_type(scene, "3.2.1.w", TYPE_CERT);
 	scene_done(scene);
@@ -79,8 +78,7 @@ limit__too_much_from_before__can_be_deleted(void **state)
 static void
 assert_account(struct scene *scene, const char *name, const char *ocn)
 {
-	struct node node = fake_view_get(&scene->fake,
-	    scene_owner(scene, name));
+	struct node node = fake_view_get(&scene->fake, scene_owner(scene, name));
 	struct blob account;
 
 	if (ocn == NULL) {
@@ -204,8 +202,7 @@ quota__much_history__has_to_wait(void **state)
 	struct scene *scene = *state;
 
 	scene->has_usage = true;
-	scene->usage = (struct carrier_usage){ .disk_free = 160 * MIB,
-		.history_bytes = 10 * MIB };
+	scene->usage = (struct carrier_usage){ .disk_free = 160 * MIB, .history_bytes = 10 * MIB };
 	scene_add_txt(scene, "3.2.1", "cnam=A");
 	scene_done(scene);
 	scene->usage.history_bytes++;
@@ -225,8 +222,7 @@ static void
 use_up_history(struct scene *scene)
 {
 	scene->has_usage = true;
-	scene->usage = (struct carrier_usage){ .disk_free = MIB,
-		.history_bytes = MIB };
+	scene->usage = (struct carrier_usage){ .disk_free = MIB, .history_bytes = MIB };
 }
 
 /* These add no data, but each makes an event. */
@@ -240,8 +236,7 @@ quota__much_history__no_pin_key_or_ttl(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene_add_key(scene, "more.1510", "1510");
 	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 77,
-	    scene_txt(scene, "ocn=1510"));
+	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 77, scene_txt(scene, "ocn=1510"));
 	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 }
 
@@ -282,8 +277,7 @@ account__wrong_pin__not_the_subscriber(void **state)
 	for (int is_right = 0; is_right < 2; is_right++) {
 		scene_pin(scene, "3.2.1", is_right);
 		scene_send(scene);
-		assert_int_equal(account_is_subscriber(scene->out.account),
-		    is_right);
+		assert_int_equal(account_is_subscriber(scene->out.account), is_right);
 	}
 }
 
@@ -300,9 +294,9 @@ quota__given_by_the_authority__counts(void **state)
 	scene_done(scene);
 	scene_as(scene, "1510");
 	scene->has_usage = true;
-	scene->usage = (struct carrier_usage){ .image_bytes = 89 * MIB,
-		.image_free = MIB,
-		.image_max = 100 * MIB };
+	scene->usage = (struct carrier_usage){
+		.image_bytes = 89 * MIB, .image_free = MIB, .image_max = 100 * MIB
+	};
 	scene_add_txt(scene, "7.2.1", "ocn=1510");
 	scene_done(scene);
 	scene->usage.image_bytes = 91 * MIB;
@@ -392,8 +386,7 @@ account__no_space_for_it__refused(void **state)
 
 	scene_as_authority(scene);
 	for (unsigned i = 0; i < NODE_TYPES_MAX; i++)
-		scene_add(scene, "1.5.2.1.w", (uint16_t)(1000 + i),
-		    blob_of_text("x"));
+		scene_add(scene, "1.5.2.1.w", (uint16_t)(1000 + i), blob_of_text("x"));
 	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
 }
 
@@ -407,8 +400,7 @@ account__port_code__giver_pays_until_it_is_used(void **state)
 	scene_done(scene);
 	assert_account(scene, "1.5.2.1._pin._registry", "1510");
 	scene->has_usage = true;
-	scene->usage = (struct carrier_usage){ .disk_bytes = MIB,
-		.disk_free = MIB };
+	scene->usage = (struct carrier_usage){ .disk_bytes = MIB, .disk_free = MIB };
 	scene_set_code(scene, "2.5.2.1", 77, 3600);
 	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
 	scene->has_usage = false;
@@ -422,8 +414,7 @@ account__port_code__giver_pays_until_it_is_used(void **state)
 int
 main(void)
 {
-#define TEST(f)                                                                \
-	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(limit__number_and_whois__four_kib),
 		TEST(limit__too_much_from_before__can_be_deleted),

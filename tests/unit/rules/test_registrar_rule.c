@@ -24,9 +24,7 @@ record(uint32_t id, enum registrar_state state)
 	char name[] = "ns0.e164.example.";
 
 	name[2] = (char)('0' + id);
-	assert_int_equal(dname_parse(&out.server_name, name, strlen(name),
-			     NULL),
-	    OK);
+	assert_int_equal(dname_parse(&out.server_name, name, strlen(name), NULL), OK);
 	return out;
 }
 
@@ -74,9 +72,8 @@ table_of(struct scene *scene)
 		struct node node = node_of(scene, name);
 		assert_int_equal(registrar_owner(&owner, name), OK);
 		if (node.rrsets.len > 0)
-			assert_int_equal(registrar_table_apply(&table,
-					     owner_blob(&owner), node.rrsets),
-			    OK);
+			assert_int_equal(
+			    registrar_table_apply(&table, owner_blob(&owner), node.rrsets), OK);
 	}
 	return table;
 }
@@ -94,9 +91,7 @@ step(struct scene *scene, const char *name, struct registrar_record now)
 		.now = &now,
 	};
 
-	assert_int_equal(registrar_request(&scene->arena, &scene->request,
-			     &how),
-	    OK);
+	assert_int_equal(registrar_request(&scene->arena, &scene->request, &how), OK);
 	scene->request.channel = CHANNEL_CONTROL;
 	return scene_send(scene);
 }
@@ -128,21 +123,15 @@ registrar_decode__round_trip_and_corruption__checked(void **state)
 	in.slot = 77;
 	in.changed_ms = 0x123456789abu;
 	const size_t len = registrar_encode(rdata, &in);
-	assert_int_equal(registrar_decode(&out, (struct blob){ rdata, len }),
-	    OK);
+	assert_int_equal(registrar_decode(&out, (struct blob){ rdata, len }), OK);
 	assert_int_equal(out.changed_ms, in.changed_ms);
 	assert_int_equal(out.slot, 77);
 	assert_int_equal(out.peer.port, 7300);
 	assert_true(dname_equal(&out.server_name, &in.server_name));
-	assert_int_equal(registrar_decode(&out,
-			     (struct blob){ rdata, len - 1 }),
-	    ERR_MALFORMED);
-	assert_int_equal(registrar_decode(&out,
-			     (struct blob){ rdata, len + 1 }),
-	    ERR_MALFORMED);
+	assert_int_equal(registrar_decode(&out, (struct blob){ rdata, len - 1 }), ERR_MALFORMED);
+	assert_int_equal(registrar_decode(&out, (struct blob){ rdata, len + 1 }), ERR_MALFORMED);
 	rdata[0] = 2;
-	assert_int_equal(registrar_decode(&out, (struct blob){ rdata, len }),
-	    ERR_NEWER);
+	assert_int_equal(registrar_decode(&out, (struct blob){ rdata, len }), ERR_NEWER);
 	assert_int_equal(registrar_owner(&owner, ""), ERR_BAD_VALUE);
 	assert_int_equal(registrar_owner(&owner, "r1"), OK);
 	assert_int_equal(owner_scope(owner_blob(&owner)), SCOPE_PRIVATE);
@@ -223,12 +212,9 @@ registrar_rule__cluster_full__invited_anew(void **state)
 	begin_cluster(scene);
 	for (unsigned id = 2; id <= REGISTRARS_MAX; id++) {
 		snprintf(name, sizeof name, "r%u", id);
-		assert_int_equal(step(scene, name,
-				     record(id, REGISTRAR_INVITED)),
-		    0);
+		assert_int_equal(step(scene, name, record(id, REGISTRAR_INVITED)), 0);
 	}
-	const struct registrar_record next = record(REGISTRARS_MAX + 1,
-	    REGISTRAR_INVITED);
+	const struct registrar_record next = record(REGISTRARS_MAX + 1, REGISTRAR_INVITED);
 	assert_int_equal(step(scene, "one-more", next), 5);
 	assert_int_equal(step(scene, name, next), 0);
 }
@@ -244,12 +230,9 @@ registrar_rule__21st_voter__cannot_join(void **state)
 	begin_cluster(scene);
 	for (unsigned id = 2; id <= 21; id++) {
 		snprintf(name, sizeof name, "r%u", id);
-		assert_int_equal(step(scene, name,
-				     record(id, REGISTRAR_INVITED)),
-		    0);
-		assert_int_equal(step(scene, name,
-				     record(id, REGISTRAR_JOINING)),
-		    id <= 20 ? 0 : 5);
+		assert_int_equal(step(scene, name, record(id, REGISTRAR_INVITED)), 0);
+		assert_int_equal(
+		    step(scene, name, record(id, REGISTRAR_JOINING)), id <= 20 ? 0 : 5);
 	}
 	assert_int_equal(step(scene, name, record(21, REGISTRAR_SYNCING)), 0);
 }
@@ -288,7 +271,7 @@ registrar_rule__key_of_newcomer_changed__refused(void **state)
 	assert_int_equal(step(scene, "r2", other), 5);
 	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 0);
 	assert_int_equal(step(scene, "r2", other), 0); /* its own matter now */
-	other.wrapping_key[0] = 1; /* a thief would read the next secrets */
+	other.wrapping_key[0] = 1;                     /* a thief would read the next secrets */
 	assert_int_equal(step(scene, "r2", other), 5);
 }
 
@@ -335,10 +318,8 @@ main(void)
 {
 #define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    registrar_decode__round_trip_and_corruption__checked),
-		cmocka_unit_test(
-		    registrar_address_equal__unused_bytes_differ__equal),
+		cmocka_unit_test(registrar_decode__round_trip_and_corruption__checked),
+		cmocka_unit_test(registrar_address_equal__unused_bytes_differ__equal),
 		TEST(registrar_request__life__zone_follows),
 		TEST(registrar_request__shared_address__stays),
 		TEST(registrar_rule__id_again__refused),

@@ -14,8 +14,7 @@
 static const char *
 inside(char *out, size_t cap, unsigned i, const char *subtree)
 {
-	snprintf(out, cap, "%u.%u.%u.%u.%s", i % 10, i / 10 % 10, i / 100 % 10,
-	    i / 1000, subtree);
+	snprintf(out, cap, "%u.%u.%u.%u.%s", i % 10, i / 10 % 10, i / 100 % 10, i / 1000, subtree);
 	return out;
 }
 
@@ -27,10 +26,8 @@ fill(struct scene *scene, unsigned n)
 
 	scene_as(scene, "5678");
 	for (unsigned i = 0; i < n; i++) {
-		scene_add_txt(scene, inside(name, sizeof name, i, "6.2.1"),
-		    "ocn=5678");
-		scene_add_txt(scene, inside(name, sizeof name, i, "6.2.1.w"),
-		    "zip=07605");
+		scene_add_txt(scene, inside(name, sizeof name, i, "6.2.1"), "ocn=5678");
+		scene_add_txt(scene, inside(name, sizeof name, i, "6.2.1.w"), "zip=07605");
 	}
 	scene_done(scene);
 	scene_as(scene, "1510");
@@ -86,8 +83,7 @@ release__short_number__longer_ones_stay(void **state)
 	scene_as(scene, "1510");
 	scene_add_txt(scene, "2.1", "status=released");
 	scene_done(scene);
-	assert_true(scene_is_empty(scene, "2.1") ||
-	    !scene_has_txt(scene, "2.1", "ocn=1510"));
+	assert_true(scene_is_empty(scene, "2.1") || !scene_has_txt(scene, "2.1", "ocn=1510"));
 	assert_true(scene_is_empty(scene, "_sip.2.1"));
 	assert_true(scene_is_empty(scene, "z.2.1"));
 	assert_true(scene_has_txt(scene, "*.7.2.1", "location=NEWARK NJ"));
@@ -128,8 +124,7 @@ port__records_older_than_the_block__routing_goes(void **state)
 	const char *regexp = "!^.*$!sip:a@example.net!";
 
 	scene_as_authority(scene);
-	scene_add(scene, "1.9.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", regexp));
+	scene_add(scene, "1.9.2.1", TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", regexp));
 	scene_add_txt(scene, "1.9.2.1", "cnam=ONE");
 	scene_done(scene);
 	scene_add_txt(scene, "*.9.2.1", "ocn=1510");
@@ -245,10 +240,8 @@ release__own_block_again_and_again__one_walk(void **state)
 
 	scene_as_authority(scene);
 	for (unsigned i = 0; i < 2000; i++) {
-		scene_add_txt(scene, inside(name, sizeof name, i, "5.2.1"),
-		    "ocn=5678");
-		scene_add_txt(scene, inside(name, sizeof name, i, "5.2.1.w"),
-		    "zip=07605");
+		scene_add_txt(scene, inside(name, sizeof name, i, "5.2.1"), "ocn=5678");
+		scene_add_txt(scene, inside(name, sizeof name, i, "5.2.1.w"), "zip=07605");
 	}
 	scene_done(scene);
 	scene_as(scene, "1510");
@@ -269,16 +262,15 @@ static void
 naptr__long_patterns_at_a_block__too_large(void **state)
 {
 	struct scene *scene = *state;
-	struct blob rdata = scene_naptr(scene, 10, "E2U+sip",
-	    "!(1?){20}1{20}|.!sip:a@example.net!");
+	struct blob rdata =
+	    scene_naptr(scene, 10, "E2U+sip", "!(1?){20}1{20}|.!sip:a@example.net!");
 
 	scene_add(scene, "*.5.2.1", TYPE_NAPTR, rdata);
 	scene_done(scene);
 	for (unsigned i = 0; i < 1300; i++)
 		scene_add(scene, "*.5.2.1", TYPE_NAPTR, rdata);
 	scene_expect(scene, REFUSED, ERROR_CODE_TOO_LARGE);
-	rdata = scene_naptr(scene, 10, "E2U+sip",
-	    "!^\\+125(.*)$!sip:\\1@example.net!");
+	rdata = scene_naptr(scene, 10, "E2U+sip", "!^\\+125(.*)$!sip:\\1@example.net!");
 	for (unsigned i = 0; i < 1300; i++)
 		scene_add(scene, "*.5.2.1", TYPE_NAPTR, rdata);
 	scene_delete_type(scene, "*.5.2.1", TYPE_NAPTR);
@@ -291,9 +283,7 @@ static void
 release__wrong_pins_of_others_inside__done(void **state)
 {
 	enum { N = WORK_MAX / WORK_PRIVATE_NAME + 1 };
-	const struct attempts_record attempts = {
-		.ocn = "5678", .wrong = 1, .last_ms = 1000000
-	};
+	const struct attempts_record attempts = { .ocn = "5678", .wrong = 1, .last_ms = 1000000 };
 	uint8_t rdata[ATTEMPTS_RDATA_LEN];
 	const struct record record = { .type = TYPE_ATTEMPTS_RECORD,
 		.rdata = { rdata, sizeof rdata } };
@@ -301,16 +291,14 @@ release__wrong_pins_of_others_inside__done(void **state)
 	struct node node = { 0 };
 
 	attempts_encode(rdata, &attempts);
-	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &record, 1),
-	    OK);
+	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &record, 1), OK);
 	for (unsigned i = 0; i < N; i++) {
 		struct owner owner;
 		char name[64];
 		char below[16];
 		snprintf(below, sizeof below, "%u.5.2.1", i / 10000);
-		attempts_owner(&owner,
-		    scene_owner(scene,
-			inside(name, sizeof name, i % 10000, below)));
+		attempts_owner(
+		    &owner, scene_owner(scene, inside(name, sizeof name, i % 10000, below)));
 		fake_view_put(&scene->fake, owner_blob(&owner), &node);
 	}
 	assert_int_equal(scene_attempts(scene, "0.0.0.0.0.5.2.1", "5678"), 1);
@@ -444,22 +432,22 @@ release__many__no_quadratic_work(void **state)
 	enum { N = 2000 };
 
 	for (unsigned i = 0; i < N; i++) {
-		snprintf(name, sizeof name, "%u.%u.%u.%u.7.2.1", i % 10,
-		    i / 10 % 10, i / 100 % 10, i / 1000);
+		snprintf(name, sizeof name, "%u.%u.%u.%u.7.2.1", i % 10, i / 10 % 10, i / 100 % 10,
+		    i / 1000);
 		scene_add_txt(scene, name, "ocn=1510");
 	}
 	scene_done(scene);
 	size_t n_gets = scene->fake.n_gets;
 	scene_as_authority(scene);
 	for (unsigned i = 0; i < N; i++) {
-		snprintf(name, sizeof name, "x.%u.%u.%u.%u.7.2.1", i % 10,
-		    i / 10 % 10, i / 100 % 10, i / 1000);
+		snprintf(name, sizeof name, "x.%u.%u.%u.%u.7.2.1", i % 10, i / 10 % 10,
+		    i / 100 % 10, i / 1000);
 		scene_add_txt(scene, name, "below");
 	}
 	scene_done(scene);
 	for (unsigned i = 0; i < N; i++) {
-		snprintf(name, sizeof name, "%u.%u.%u.%u.7.2.1", i % 10,
-		    i / 10 % 10, i / 100 % 10, i / 1000);
+		snprintf(name, sizeof name, "%u.%u.%u.%u.7.2.1", i % 10, i / 10 % 10, i / 100 % 10,
+		    i / 1000);
 		scene_add_txt(scene, name, "status=released");
 	}
 	scene_done(scene);
@@ -471,10 +459,8 @@ release__many__no_quadratic_work(void **state)
 int
 main(void)
 {
-#define TEST(f)                                                                \
-	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
-#define WITH_LENGTHS(f)                                                        \
-	cmocka_unit_test_setup_teardown(f, scene_setup_lengths, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define WITH_LENGTHS(f) cmocka_unit_test_setup_teardown(f, scene_setup_lengths, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(foreign_names__many_lines__no_walk),
 		TEST(release__short_number__longer_ones_stay),

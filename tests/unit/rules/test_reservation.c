@@ -11,8 +11,7 @@ set(struct scene *scene, const char *name, const char *text)
 }
 
 static void
-refused(struct scene *scene, const char *name, const char *text,
-    enum error_code error_code)
+refused(struct scene *scene, const char *name, const char *text, enum error_code error_code)
 {
 	scene_add_txt(scene, name, text);
 	scene_expect(scene, REFUSED, error_code);
@@ -96,8 +95,8 @@ reserved__around_aging__not_reinstated(void **state)
 	set(scene, "*.9.2.1", "reserved=x");
 	scene_as(scene, "1510");
 	refused(scene, "1.9.2.1", "status=reinstated", ERROR_CODE_RESERVED);
-	scene_change(scene, "_undo", CLASS_IN, TYPE_TXT, 0,
-	    scene_txt(scene, scene_action(scene, release)));
+	scene_change(
+	    scene, "_undo", CLASS_IN, TYPE_TXT, 0, scene_txt(scene, scene_action(scene, release)));
 	scene_expect(scene, REFUSED, ERROR_CODE_RESERVED);
 }
 
@@ -132,8 +131,7 @@ lock__beside_port_lock__reserves(void **state)
 int
 main(void)
 {
-#define TEST(f)                                                                \
-	cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(reserved__carrier__refused),
 		TEST(reserved__assigned__ends),

@@ -134,13 +134,11 @@ prereq__soa__serial_of_the_zone(void **state)
 	struct scene *scene = *state;
 	uint32_t serial = scene->fake.view.serial;
 
-	scene_prereq(scene, "@", CLASS_IN, TYPE_SOA,
-	    scene_soa(scene, "update", serial));
+	scene_prereq(scene, "@", CLASS_IN, TYPE_SOA, scene_soa(scene, "update", serial));
 	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene->fake.view.serial, serial + 1);
-	scene_prereq(scene, "@", CLASS_IN, TYPE_SOA,
-	    scene_soa(scene, "update", serial));
+	scene_prereq(scene, "@", CLASS_IN, TYPE_SOA, scene_soa(scene, "update", serial));
 	assert_int_equal(scene_send(scene), NXRRSET);
 }
 
@@ -150,20 +148,15 @@ prereq__has__one_string_of_the_number(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "ocn=1510"));
-	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "CNAM=ACME"));
+	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
+	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "CNAM=ACME"));
 	assert_int_equal(scene_send(scene), NOERROR);
-	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "ocn=1511"));
+	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1511"));
 	assert_int_equal(scene_send(scene), NXRRSET);
-	scene_prereq(scene, "_has.4.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "ocn=1510"));
+	scene_prereq(scene, "_has.4.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
 	assert_int_equal(scene_send(scene), NXRRSET);
 	/* no PIN is set: answered like a wrong one */
-	scene_prereq(scene, "_pin.3.2.1", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "493821"));
+	scene_prereq(scene, "_pin.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "493821"));
 	assert_int_equal(scene_send(scene), NXRRSET);
 }
 
@@ -176,11 +169,9 @@ prereq__ttl_or_rdata__formerr(void **state)
 	scene_prereq(scene, "ns1", CLASS_ANY, TYPE_A, none);
 	scene->prereqs[0].ttl = 1;
 	assert_int_equal(scene_send(scene), FORMERR);
-	scene_prereq(scene, "ns1", CLASS_ANY, TYPE_A,
-	    scene_a(scene, "\1\2\3\4"));
+	scene_prereq(scene, "ns1", CLASS_ANY, TYPE_A, scene_a(scene, "\1\2\3\4"));
 	assert_int_equal(scene_send(scene), FORMERR);
-	scene_prereq(scene, "ns1", CLASS_NONE, TYPE_A,
-	    scene_a(scene, "\1\2\3\4"));
+	scene_prereq(scene, "ns1", CLASS_NONE, TYPE_A, scene_a(scene, "\1\2\3\4"));
 	assert_int_equal(scene_send(scene), FORMERR);
 }
 
@@ -232,15 +223,13 @@ prescan__forms__table_of_3_4_1(void **state)
 static void
 prescan__types_not_allowed__refused_with_reason(void **state)
 {
-	static const uint16_t types[] = { TYPE_RRSIG, TYPE_NSEC, TYPE_NSEC3,
-		TYPE_NSEC3PARAM };
+	static const uint16_t types[] = { TYPE_RRSIG, TYPE_NSEC, TYPE_NSEC3, TYPE_NSEC3PARAM };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
 		scene_add(scene, "host", types[i], scene_name(scene, "x"));
 		assert_int_equal(scene_send(scene), REFUSED);
-		assert_int_equal(scene->out.error_code,
-		    ERROR_CODE_TYPE_NOT_ALLOWED);
+		assert_int_equal(scene->out.error_code, ERROR_CODE_TYPE_NOT_ALLOWED);
 		assert_string_not_equal(scene->out.reason.text, "");
 	}
 }
@@ -255,8 +244,7 @@ prescan__record_longer_than_messages__refused(void **state)
 
 	scene_add(scene, "host", 65280, (struct blob){ bytes, RDATA_SENT_MAX });
 	assert_int_equal(scene_send(scene), NOERROR);
-	scene_add(scene, "host", 65280,
-	    (struct blob){ bytes, RDATA_SENT_MAX + 1 });
+	scene_add(scene, "host", 65280, (struct blob){ bytes, RDATA_SENT_MAX + 1 });
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
 }
@@ -265,20 +253,18 @@ prescan__record_longer_than_messages__refused(void **state)
 static void
 prescan__reserved_names__refused(void **state)
 {
-	static const char *const names[] = { "x._registry", "_registry",
-		"_has.3.2.1", "_has", "_pin", "_dryrun", "_force", "x.w",
-		"_x.3.2.1.w",
+	static const char *const names[] = { "x._registry", "_registry", "_has.3.2.1", "_has",
+		"_pin", "_dryrun", "_force", "x.w", "_x.3.2.1.w",
 		/* slips, at which secrets would be public */
-		"_pin.0.9.8.7.6.5.4.3.2.1.0.9.8.7.6.5", "_pin.x.3.2.1",
-		"_code.host", "k._key.15-10._ocn", "k._key.1510" };
+		"_pin.0.9.8.7.6.5.4.3.2.1.0.9.8.7.6.5", "_pin.x.3.2.1", "_code.host",
+		"k._key.15-10._ocn", "k._key.1510" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		scene_add_txt(scene, names[i], "x-a=b");
 		if (scene_send(scene) != REFUSED)
 			fail_msg("accepted: %s", names[i]);
-		assert_int_equal(scene->out.error_code,
-		    ERROR_CODE_RESERVED_NAME);
+		assert_int_equal(scene->out.error_code, ERROR_CODE_RESERVED_NAME);
 	}
 	scene->request.channel = CHANNEL_CONTROL;
 	scene_add_txt(scene, "x._registry", "x-a=b");
@@ -295,15 +281,13 @@ update__add_equal__ttl_of_the_rrset(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_change(scene, "ns1", CLASS_IN, TYPE_A, 60,
-	    scene_a(scene, "\1\2\3\4"));
+	scene_change(scene, "ns1", CLASS_IN, TYPE_A, 60, scene_a(scene, "\1\2\3\4"));
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene_count(scene, "ns1", TYPE_A), 2);
 	assert_int_equal(scene_ttl(scene, "ns1", TYPE_A), 60);
 	assert_true(scene->out.is_public);
 	/* RFC 2181 8: the top bit makes it 0 */
-	scene_change(scene, "ns1", CLASS_IN, TYPE_A, 0x80000001u,
-	    scene_a(scene, "\1\2\3\4"));
+	scene_change(scene, "ns1", CLASS_IN, TYPE_A, 0x80000001u, scene_a(scene, "\1\2\3\4"));
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene_ttl(scene, "ns1", TYPE_A), 0);
 }
@@ -341,8 +325,7 @@ update__cname__alone_or_not_at_all(void **state)
 	scene_add(scene, "alias", TYPE_CNAME, scene_name(scene, "other"));
 	assert_int_equal(scene_send(scene), NOERROR);
 	assert_int_equal(scene_count(scene, "alias", TYPE_CNAME), 1);
-	assert_true(scene_has(scene, "alias", TYPE_CNAME,
-	    scene_name(scene, "other")));
+	assert_true(scene_has(scene, "alias", TYPE_CNAME, scene_name(scene, "other")));
 	/* in one message, in its order */
 	scene_delete_name(scene, "alias");
 	scene_add(scene, "alias", TYPE_A, scene_a(scene, "\1\1\1\1"));
@@ -357,15 +340,13 @@ update__beside_cname_in_import__refused(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "import"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "import"));
 	scene_add(scene, "alias", TYPE_A, scene_a(scene, "\1\2\3\4"));
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.error_code, ERROR_CODE_CNAME_CONFLICT);
 	assert_string_equal(scene->out.reason.text,
 	    "alias.e164.example.: a CNAME cannot stand beside other records");
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "import"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "import"));
 	scene_add(scene, "ns1", TYPE_CNAME, scene_name(scene, "alias"));
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.error_code, ERROR_CODE_CNAME_CONFLICT);
@@ -422,13 +403,11 @@ update__soa__ttl_and_minimum_lowered(void **state)
 {
 	struct scene *scene = *state;
 
-	scene_change(scene, "@", CLASS_IN, TYPE_SOA, 86400,
-	    soa_with_minimum(scene, 1000, 86400));
+	scene_change(scene, "@", CLASS_IN, TYPE_SOA, 86400, soa_with_minimum(scene, 1000, 86400));
 	scene_done(scene);
 	assert_int_equal(scene->out.n_warnings, 1);
 	assert_int_equal(scene_ttl(scene, "@", TYPE_SOA), 900);
-	assert_true(scene_has(scene, "@", TYPE_SOA,
-	    soa_with_minimum(scene, 0, 900)));
+	assert_true(scene_has(scene, "@", TYPE_SOA, soa_with_minimum(scene, 0, 900)));
 }
 
 /* R2: 3.4.2.3, 3.4.2.4: SOA and last NS of the apex are never deleted. */
@@ -518,18 +497,14 @@ static void
 rules_validate__view_fails__status_passed_on(void **state)
 {
 	struct scene *scene = *state;
-	const struct rules_env env = { .view = &scene->fake.view,
-		.apex = &scene->apex };
+	const struct rules_env env = { .view = &scene->fake.view, .apex = &scene->apex };
 
 	scene_add_txt(scene, "4.2.1", "ocn=1510");
 	scene->fake.fail = ERR_IO;
-	assert_int_equal(rules_validate(&scene->arena, &env, &scene->request,
-			     &scene->out),
-	    ERR_IO);
+	assert_int_equal(rules_validate(&scene->arena, &env, &scene->request, &scene->out), ERR_IO);
 	scene->fake.fail = ERR_CORRUPT;
-	assert_int_equal(rules_validate(&scene->arena, &env, &scene->request,
-			     &scene->out),
-	    ERR_CORRUPT);
+	assert_int_equal(
+	    rules_validate(&scene->arena, &env, &scene->request, &scene->out), ERR_CORRUPT);
 }
 
 /* 100 records an RRset. */
@@ -561,8 +536,7 @@ rules_validate__101_types__refused(void **state)
 	struct scene *scene = *state;
 
 	for (unsigned i = 0; i < 101; i++)
-		scene_add(scene, "host", (uint16_t)(1000 + i),
-		    scene_a(scene, "\1\1\1\1"));
+		scene_add(scene, "host", (uint16_t)(1000 + i), scene_a(scene, "\1\1\1\1"));
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
 }
@@ -578,8 +552,7 @@ rules_validate__name_too_long__refused(void **state)
 	uint16_t rcode = NOERROR;
 
 	for (; rcode == NOERROR && type < 1000 + NODE_TYPES_MAX; type++) {
-		scene_add(scene, "host", type,
-		    (struct blob){ rdata, sizeof rdata });
+		scene_add(scene, "host", type, (struct blob){ rdata, sizeof rdata });
 		rcode = scene_send(scene);
 	}
 	assert_int_equal(rcode, REFUSED);
@@ -598,8 +571,7 @@ rules_validate__rrset_too_long__refused(void **state)
 	struct scene *scene = *state;
 
 	for (unsigned i = 0; i < 3; i++) {
-		scene_add(scene, "host", 1000,
-		    (struct blob){ rdatas[i], sizeof rdatas[i] });
+		scene_add(scene, "host", 1000, (struct blob){ rdatas[i], sizeof rdatas[i] });
 		assert_int_equal(scene_send(scene), i < 2 ? NOERROR : REFUSED);
 	}
 	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
@@ -616,8 +588,7 @@ rules_validate__changes_too_large__refused(void **state)
 	for (uint8_t i = 0; i < 80; i++) {
 		snprintf(name, sizeof name, "host%u", i);
 		rdatas[i][0] = i; /* equal records would be written once */
-		scene_add(scene, name, 65400,
-		    (struct blob){ rdatas[i], sizeof rdatas[i] });
+		scene_add(scene, name, 65400, (struct blob){ rdatas[i], sizeof rdatas[i] });
 	}
 	assert_int_equal(scene_send(scene), REFUSED);
 	assert_int_equal(scene->out.error_code, ERROR_CODE_TOO_LARGE);
@@ -686,24 +657,20 @@ rules_validate__time_signed__within_fudge(void **state)
 		if (scene_send(scene) != rows[i].rcode)
 			fail_msg("row %zu: %d", i, scene->out.rcode);
 		bool is_late = rows[i].rcode != NOERROR;
-		assert_int_equal(scene->out.validated,
-		    is_late ? VALIDATED_DROPPED : VALIDATED);
-		assert_int_equal(scene->out.error_code,
-		    is_late ? ERROR_CODE_BAD_TIME : ERROR_CODE_NONE);
+		assert_int_equal(scene->out.validated, is_late ? VALIDATED_DROPPED : VALIDATED);
+		assert_int_equal(
+		    scene->out.error_code, is_late ? ERROR_CODE_BAD_TIME : ERROR_CODE_NONE);
 	}
 }
 
 static bool
-find_refused(void *arg, const struct cached_reply *wanted,
-    struct cached_reply *out, uint64_t *slot)
+find_refused(void *arg, const struct cached_reply *wanted, struct cached_reply *out, uint64_t *slot)
 {
 	(void)arg;
 	if (wanted->id.bytes[0] != 42)
 		return false;
 	*out = *wanted;
-	out->error_code = (uint16_t)(wanted->id.bytes[1] == 0 ?
-		ERROR_CODE_NONE :
-		ERROR_CODE_LIMIT);
+	out->error_code = (uint16_t)(wanted->id.bytes[1] == 0 ? ERROR_CODE_NONE : ERROR_CODE_LIMIT);
 	out->rcode = error_code_rcode((enum error_code)out->error_code);
 	*slot = 77;
 	return true;
@@ -748,8 +715,7 @@ rules_validate__bulk__all_or_nothing(void **state)
 	char name[32];
 
 	for (unsigned i = 0; i < 1000; i++) {
-		snprintf(name, sizeof name, "%u.%u.%u.5", i % 10, i / 10 % 10,
-		    i / 100);
+		snprintf(name, sizeof name, "%u.%u.%u.5", i % 10, i / 10 % 10, i / 100);
 		scene_add_txt(scene, name, "ocn=1510");
 	}
 	scene_add(scene, "x._registry", TYPE_A, none);
@@ -757,8 +723,7 @@ rules_validate__bulk__all_or_nothing(void **state)
 	assert_int_equal(scene->out.at, 1000);
 	assert_true(scene_is_empty(scene, "0.0.0.5"));
 	for (unsigned i = 0; i < 1000; i++) {
-		snprintf(name, sizeof name, "%u.%u.%u.5", i % 10, i / 10 % 10,
-		    i / 100);
+		snprintf(name, sizeof name, "%u.%u.%u.5", i % 10, i / 10 % 10, i / 100);
 		scene_add_txt(scene, name, "ocn=1510");
 	}
 	assert_int_equal(scene_send(scene), NOERROR);
@@ -782,8 +747,7 @@ rules_validate__refused_after_warnings__names_number(void **state)
 	assert_non_null(strstr(scene->out.warnings[0].reason.text, "+500: "));
 	char number[SUBJECT_TEXT];
 	assert_string_equal(subject_format(number, scene->out.subject), "+59*");
-	assert_ptr_equal(strstr(scene->out.reason.text, "+59*: "),
-	    scene->out.reason.text);
+	assert_ptr_equal(strstr(scene->out.reason.text, "+59*: "), scene->out.reason.text);
 }
 
 /* RFC 1982 3.2, and 0 is skipped. */

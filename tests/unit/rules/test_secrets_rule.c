@@ -10,22 +10,18 @@
 #include "unit/rules/scene.h"
 
 static void
-send_changes(struct scene *scene, const struct request *made,
-    enum error_code error_code)
+send_changes(struct scene *scene, const struct request *made, enum error_code error_code)
 {
 	for (size_t i = 0; i < made->n_changes; i++)
 		scene->changes[scene->request.n_changes++] = made->changes[i];
 	scene->request.channel = CHANNEL_CONTROL;
-	scene_expect(scene, error_code == ERROR_CODE_NONE ? NOERROR : REFUSED,
-	    error_code);
+	scene_expect(scene, error_code == ERROR_CODE_NONE ? NOERROR : REFUSED, error_code);
 }
 
 static void
-renew(struct scene *scene, uint32_t version, uint64_t members_slot,
-    enum error_code error_code)
+renew(struct scene *scene, uint32_t version, uint64_t members_slot, enum error_code error_code)
 {
-	const struct secrets_record record = { version, members_slot,
-		BLOB("list") };
+	const struct secrets_record record = { version, members_slot, BLOB("list") };
 	struct request made = { .n_changes = 0 };
 
 	secrets_put_record(&scene->arena, &made, &record);
@@ -55,8 +51,7 @@ secrets_require__renewed_meanwhile__refused(void **state)
 }
 
 static void
-put_key(struct scene *scene, uint32_t version, uint8_t sealed_with,
-    enum error_code error_code)
+put_key(struct scene *scene, uint32_t version, uint8_t sealed_with, enum error_code error_code)
 {
 	const uint8_t sealed[] = { 0, 0, 0, sealed_with };
 	const struct key_record key = { .version = version,
@@ -67,15 +62,12 @@ put_key(struct scene *scene, uint32_t version, uint8_t sealed_with,
 	const struct dname name = { .len = 3, .bytes = "\1k" };
 	struct request made;
 
-	assert_int_equal(key_replace_request(&scene->arena, &made, &name, &key,
-			     none),
-	    OK);
+	assert_int_equal(key_replace_request(&scene->arena, &made, &name, &key, none), OK);
 	send_changes(scene, &made, error_code);
 }
 
 static void
-order(struct scene *scene, enum signing_verb verb, uint8_t sealed_with,
-    enum error_code error_code)
+order(struct scene *scene, enum signing_verb verb, uint8_t sealed_with, enum error_code error_code)
 {
 	const struct signing_command order = { .verb = verb,
 		.key.sealed = { 0, 0, 0, sealed_with } };

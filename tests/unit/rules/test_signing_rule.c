@@ -19,8 +19,8 @@ give(struct scene *scene, enum signing_verb verb)
 
 	order.key.public[0] = (uint8_t)verb;
 	signing_request(&scene->arena, &made, &order);
-	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_COMMAND,
-	    0, made.changes[0].rdata);
+	scene_change(
+	    scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_COMMAND, 0, made.changes[0].rdata);
 	return scene_send(scene);
 }
 

@@ -249,8 +249,7 @@ subscriber__aging__gets_a_code(void **state)
 static void
 subscriber__tests_whois_data__refused(void **state)
 {
-	static const char *const names[] = { "3.2.1.w", "1.5.2.1.w",
-		"9.2.1.w" };
+	static const char *const names[] = { "3.2.1.w", "1.5.2.1.w", "9.2.1.w" };
 	struct scene *scene = *state;
 
 	for (size_t i = 0; i < 6; i++) {

@@ -7,9 +7,9 @@
 #include "dns/rdata.h"
 #include "rules/update/transfer_rule.h"
 
-#define DATA(text)                                                             \
-	{                                                                      \
-		(const uint8_t *)text, sizeof text - 1                         \
+#define DATA(text)                                                                                 \
+	{                                                                                          \
+		(const uint8_t *)text, sizeof text - 1                                             \
 	}
 #define NAPTR(len, regexp) DATA("\0\1\0\1\1u\0" len regexp "\0")
 
@@ -24,8 +24,7 @@ transfer_rule_error__each_rule__told(void **state)
 	} rows[] = {
 		{ TYPE_CERT, DATA("\0\1\0\0\0a"), DATA("\0\1\0\0\0") },
 		{ TYPE_NAPTR, NAPTR("\5", "!a!b!"), NAPTR("\4", "!a!b") },
-		{ TYPE_NAPTR, NAPTR("\11", "/(a)/\\1/i"),
-		    NAPTR("\11", "/(a)/\\2/i") },
+		{ TYPE_NAPTR, NAPTR("\11", "/(a)/\\1/i"), NAPTR("\11", "/(a)/\\2/i") },
 		{ TYPE_NAPTR, NAPTR("\0", ""), NAPTR("\5", "!(!b!") },
 		{ TYPE_DS,
 		    DATA("\0\1\10\1"
@@ -38,22 +37,18 @@ transfer_rule_error__each_rule__told(void **state)
 		    DATA("\1\1"
 			 "x") },
 		{ TYPE_DNSKEY, DATA("\1\0\3\15x"), DATA("\1\0\3\375x") },
-		{ TYPE_SVCB, DATA("\0\1\0\0\3\0\2\1\273"),
-		    DATA("\0\1\0\0\3\0\1x") },
-		{ TYPE_HTTPS, DATA("\0\0\1a\0"),
-		    DATA("\0\0\1a\0\0\3\0\2\1\273") },
+		{ TYPE_SVCB, DATA("\0\1\0\0\3\0\2\1\273"), DATA("\0\1\0\0\3\0\1x") },
+		{ TYPE_HTTPS, DATA("\0\0\1a\0"), DATA("\0\0\1a\0\0\3\0\2\1\273") },
 		{ 65400, DATA("x"), DATA("") },
 		{ 1000, DATA("x"), DATA("") },
 	};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		const char *fault = transfer_rule_error(rows[i].type,
-		    rows[i].good);
+		const char *fault = transfer_rule_error(rows[i].type, rows[i].good);
 		if (fault != NULL)
 			fail_msg("row %zu: %s", i, fault);
-		if (rows[i].bad.len > 0 &&
-		    transfer_rule_error(rows[i].type, rows[i].bad) == NULL)
+		if (rows[i].bad.len > 0 && transfer_rule_error(rows[i].type, rows[i].bad) == NULL)
 			fail_msg("row %zu: accepted", i);
 	}
 	/* X25: secondaries check its data, the registry does not know it */

@@ -22,8 +22,8 @@ setup(void **state)
 static void
 undo(struct scene *scene, const char *name, size_t slot)
 {
-	scene_change(scene, name, CLASS_IN, TYPE_TXT, 0,
-	    scene_txt(scene, scene_action(scene, slot)));
+	scene_change(
+	    scene, name, CLASS_IN, TYPE_TXT, 0, scene_txt(scene, scene_action(scene, slot)));
 }
 
 static void
@@ -40,8 +40,7 @@ undo__edit__as_before(void **state)
 	struct scene *scene = *state;
 
 	scene_delete_name(scene, "3.2.1");
-	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 60,
-	    scene_txt(scene, "cnam=NEW"));
+	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 60, scene_txt(scene, "cnam=NEW"));
 	scene_done(scene);
 	undo(scene, "_undo.3.2.1", scene->n_slots);
 	scene_done(scene);
@@ -65,8 +64,7 @@ undo__last__found(void **state)
 	scene_as(scene, "5678");
 	set(scene, "4.2.1", "cnam=OTHER");
 	scene_as(scene, "1510");
-	scene_change(scene, "_undo.3.2.1", CLASS_IN, TYPE_TXT, 0,
-	    scene_txt(scene, "last"));
+	scene_change(scene, "_undo.3.2.1", CLASS_IN, TYPE_TXT, 0, scene_txt(scene, "last"));
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
 	assert_true(scene_has_txt(scene, "4.2.1", "cnam=OTHER"));
@@ -86,8 +84,7 @@ undo__changed_since__refused_unless_forced(void **state)
 	scene_as_authority(scene);
 	undo(scene, "_undo.3.2.1", slot);
 	scene_expect(scene, REFUSED, ERROR_CODE_UNDO);
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 	undo(scene, "_undo.3.2.1", slot);
 	scene_done(scene);
 	assert_true(scene_has_txt(scene, "3.2.1", "cnam=ACME"));
@@ -140,8 +137,7 @@ undo__port_by_the_authority__pin_stays_void(void **state)
 	struct scene *scene = *state;
 
 	scene_as_authority(scene);
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
 	set(scene, "3.2.1", "ocn=5678");
 	assert_false(scene_has_pin(scene, "3.2.1"));
 	undo(scene, "_undo.3.2.1", scene->n_slots);
@@ -238,8 +234,7 @@ undo__part_of_import__later_slots_not_read(void **state)
 	char text[64];
 
 	import(scene, "9.2.1", "ocn=1510");
-	snprintf(text, sizeof text, "%s %zu",
-	    scene_action(scene, scene->n_slots), scene->n_slots);
+	snprintf(text, sizeof text, "%s %zu", scene_action(scene, scene->n_slots), scene->n_slots);
 	for (unsigned i = 0; i < 20; i++)
 		set(scene, "7.5.2.1", i % 2 ? "cnam=B" : "cnam=C");
 	scene_as_authority(scene);
@@ -376,8 +371,8 @@ undo__many_lines_for_a_large_slot__refused(void **state)
 
 	SLOW_TEST();
 	for (unsigned i = 0; i < 2000; i++) {
-		snprintf(name, sizeof name, "%u.%u.%u.%u.5.2.1.w", i % 10,
-		    i / 10 % 10, i / 100 % 10, i / 1000);
+		snprintf(name, sizeof name, "%u.%u.%u.%u.5.2.1.w", i % 10, i / 10 % 10,
+		    i / 100 % 10, i / 1000);
 		scene_add_txt(scene, name, "zip=07605");
 	}
 	scene_done(scene);
@@ -451,8 +446,7 @@ undo__last__only_ttl_changed(void **state)
 	struct scene *scene = *state;
 
 	set(scene, "7.5.2.1", "ocn=1510");
-	scene_change(scene, "7.5.2.1", CLASS_IN, TYPE_TXT, 77,
-	    scene_txt(scene, "ocn=1510"));
+	scene_change(scene, "7.5.2.1", CLASS_IN, TYPE_TXT, 77, scene_txt(scene, "ocn=1510"));
 	scene_done(scene);
 	set(scene, "_undo.7.5.2.1", "last");
 	assert_int_equal(scene_ttl(scene, "7.5.2.1", TYPE_TXT), 300);
@@ -511,8 +505,8 @@ undo__port_after_block_moved__earlier_holder(void **state)
 {
 	struct scene *scene = *state;
 
-	static const char *const ways[] = { "ocn=9999", "ocn=5678",
-		"status=returned", "status=released" };
+	static const char *const ways[] = { "ocn=9999", "ocn=5678", "status=returned",
+		"status=released" };
 	char name[] = "0.9.2.1";
 
 	(void)force(scene, "5678._ocn", "port-lrn=+1260");
@@ -592,8 +586,7 @@ undo__reinstated_block__keeps_its_lengths(void **state)
 	set(scene, "*.9.2.1", "status=reinstated");
 	set(scene, "_undo.*.9.2.1", "last");
 	set(scene, "*.9.2.1", "status=reinstated");
-	assert_true(blob_equal(fake_view_get(&scene->fake, owner).rrsets,
-	    before.rrsets));
+	assert_true(blob_equal(fake_view_get(&scene->fake, owner).rrsets, before.rrsets));
 }
 
 static void

@@ -53,38 +53,31 @@ find(struct scene *scene, const char *number)
 	const struct view *view = &scene->fake.view;
 	struct number_state state;
 
-	assert_int_equal(number_state_find(&state,
-			     number_reader_make(&scene->arena, view), subject),
-	    OK);
-	return (struct vacancy){ vacancy_has(view, subject, &state),
-		state.holder };
+	assert_int_equal(
+	    number_state_find(&state, number_reader_make(&scene->arena, view), subject), OK);
+	return (struct vacancy){ vacancy_has(view, subject, &state), state.holder };
 }
 
 /* Give a number to 5678 in a dry run, as an import does. @param holder the
  * carrier that it may be ported from. @return the RCODE. */
 static uint16_t
-rehearse(struct scene *scene, const char *number, struct blob holder,
-    bool is_sync)
+rehearse(struct scene *scene, const char *number, struct blob holder, bool is_sync)
 {
 	char name[32];
 	char text[32];
 
 	scene->request.channel = CHANNEL_CONTROL;
-	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, "1"));
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT,
-	    scene_txt(scene, is_sync ? "sync" : "import"));
+	scene_prereq(scene, "_dryrun", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
+	scene_prereq(
+	    scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, is_sync ? "sync" : "import"));
 	if (holder.len > 0) {
 		snprintf(name, sizeof name, "_force.%s", number);
-		snprintf(text, sizeof text, "ocn=%.4s",
-		    (const char *)holder.data);
-		scene_prereq(scene, name, CLASS_IN, TYPE_TXT,
-		    scene_txt(scene, text));
+		snprintf(text, sizeof text, "ocn=%.4s", (const char *)holder.data);
+		scene_prereq(scene, name, CLASS_IN, TYPE_TXT, scene_txt(scene, text));
 	}
 	snprintf(name, sizeof name, "%s.w", number);
 	scene_add_txt(scene, number, "ocn=5678");
-	scene_add_txt(scene, number,
-	    is_sync ? "list=ports" : "lrn=+12012000000");
+	scene_add_txt(scene, number, is_sync ? "list=ports" : "lrn=+12012000000");
 	scene_add_txt(scene, number, "since=2019-03-01");
 	scene_add_txt(scene, name, "assignee=A");
 	return scene_send(scene);
@@ -108,14 +101,12 @@ vacancy_has__vacant__rules_accept(void **state)
 		}
 		number[len - 1] = '\0';
 		const struct vacancy vacancy = find(scene, number);
-		const bool is_refused = rehearse(scene, number, vacancy.holder,
-					    i % 3 == 0) != NOERROR;
+		const bool is_refused =
+		    rehearse(scene, number, vacancy.holder, i % 3 == 0) != NOERROR;
 		if (vacancy.is_vacant && is_refused)
 			fail_msg("%s: %s", number, scene->out.reason.text);
-		for (size_t k = 0;
-		     vacancy.is_vacant && k < scene->out.n_warnings; k++)
-			assert_true(vacancy_may_warn(scene->out.warnings[k]
-							 .code));
+		for (size_t k = 0; vacancy.is_vacant && k < scene->out.n_warnings; k++)
+			assert_true(vacancy_may_warn(scene->out.warnings[k].code));
 		n_vacant += vacancy.is_vacant;
 		n_refused += is_refused;
 	}
@@ -145,18 +136,15 @@ vacancy_has__kinds_of_names__only_plain_numbers(void **state)
 static void
 vacancy_has__one_reader__each_pool_counts(void **state)
 {
-	static const char *const numbers[] = { "2.2.2.4", "2.2.2.5",
-		"3.2.2.4" };
+	static const char *const numbers[] = { "2.2.2.4", "2.2.2.5", "3.2.2.4" };
 	struct scene *scene = *state;
 	const struct view *view = &scene->fake.view;
 	struct number_reader *reader = number_reader_make(&scene->arena, view);
 	struct number_state found;
 
 	for (size_t i = 0; i < 3; i++) {
-		const struct subject subject = subject_of(scene_owner(scene,
-		    numbers[i]));
-		assert_int_equal(number_state_find(&found, reader, subject),
-		    OK);
+		const struct subject subject = subject_of(scene_owner(scene, numbers[i]));
+		assert_int_equal(number_state_find(&found, reader, subject), OK);
 		assert_int_equal(vacancy_has(view, subject, &found), i == 1);
 	}
 }
@@ -178,16 +166,13 @@ number_state_find__neighbours__one_load(void **state)
 		{ "9.9.2.3", NUMBER_RESERVED, true },
 	};
 	struct scene *scene = *state;
-	struct number_reader *reader = number_reader_make(&scene->arena,
-	    &scene->fake.view);
+	struct number_reader *reader = number_reader_make(&scene->arena, &scene->fake.view);
 	struct number_state found;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const struct blob owner = scene_owner(scene, rows[i].number);
 		const size_t n_gets = scene->fake.n_gets;
-		assert_int_equal(number_state_find(&found, reader,
-				     subject_of(owner)),
-		    OK);
+		assert_int_equal(number_state_find(&found, reader, subject_of(owner)), OK);
 		assert_int_equal(found.status, rows[i].status);
 		assert_int_equal(scene->fake.n_gets > n_gets, rows[i].loads);
 	}
@@ -222,23 +207,20 @@ vacancy_accepts__changes__only_plain_attributes(void **state)
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		scene_add_txt(scene, rows[i].name, rows[i].text);
-		assert_int_equal(vacancy_accepts(&scene->changes[i],
-				     scene->now_ms),
-		    rows[i].is_plain);
+		assert_int_equal(
+		    vacancy_accepts(&scene->changes[i], scene->now_ms), rows[i].is_plain);
 	}
 
 	scene->changes[1].rclass = CLASS_NONE;
 	scene->changes[2].type = TYPE_URI;
 	for (size_t i = 1; i < 3; i++)
-		assert_false(vacancy_accepts(&scene->changes[i],
-		    scene->now_ms));
+		assert_false(vacancy_accepts(&scene->changes[i], scene->now_ms));
 }
 
 int
 main(void)
 {
-#define TEST(function)                                                         \
-	cmocka_unit_test_setup_teardown(function, setup, scene_teardown)
+#define TEST(function) cmocka_unit_test_setup_teardown(function, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(vacancy_has__vacant__rules_accept),
 		TEST(vacancy_has__kinds_of_names__only_plain_numbers),

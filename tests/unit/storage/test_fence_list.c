@@ -42,8 +42,7 @@ fence_list_save__loaded__same(void **state)
 static void
 fence_list_load__corrupt__said(void **state)
 {
-	static const char *const texts[] = { "3", "0\n", "3\n\n", "x\n",
-		"4294967296\n" };
+	static const char *const texts[] = { "3", "0\n", "3\n\n", "x\n", "4294967296\n" };
 	struct fence_list list;
 	struct temp_dir temp;
 	struct reason reason;
@@ -59,8 +58,7 @@ fence_list_load__corrupt__said(void **state)
 		assert_non_null(file);
 		fputs(texts[i], file);
 		fclose(file);
-		assert_int_equal(fence_list_load(&list, temp.path, &reason),
-		    ERR_CORRUPT);
+		assert_int_equal(fence_list_load(&list, temp.path, &reason), ERR_CORRUPT);
 		assert_non_null(strstr(reason.text, path));
 	}
 	temp_dir_remove(&temp);

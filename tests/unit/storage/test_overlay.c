@@ -11,8 +11,7 @@ name(char *text, int i)
 {
 	int len = snprintf(text, 16, "%06d", i);
 
-	return (struct blob){ .data = (const uint8_t *)text,
-		.len = (size_t)len };
+	return (struct blob){ .data = (const uint8_t *)text, .len = (size_t)len };
 }
 
 /* Rule: a name has the node that was put last; others are absent. */
@@ -28,10 +27,8 @@ overlay_put__many_names_twice__last_counts(void **state)
 	arena_init(&arena);
 	for (int round = 0; round < 2; round++) {
 		for (int i = 0; i < 1000; i++) {
-			int len = snprintf(data, sizeof data, "%d.%d", round,
-			    i);
-			node = (struct node){ .rrsets = { (const uint8_t *)data,
-						  (size_t)len } };
+			int len = snprintf(data, sizeof data, "%d.%d", round, i);
+			node = (struct node){ .rrsets = { (const uint8_t *)data, (size_t)len } };
 			overlay_put(&overlay, &arena, name(text, i), &node);
 		}
 	}
@@ -64,8 +61,7 @@ visit(void *arg, struct blob owner)
 	assert_int_equal(owner.data[0], 1);
 	visits->n_given++;
 	for (int i = 0; i < 10; i++)
-		overlay_cache(visits->overlay, visits->arena,
-		    name(text, visits->n_kept++), &node);
+		overlay_cache(visits->overlay, visits->arena, name(text, visits->n_kept++), &node);
 	return OK;
 }
 
@@ -83,12 +79,9 @@ overlay_walk__read_meanwhile__changed_ones(void **state)
 	arena_init(&arena);
 	for (int i = 0; i < 100; i++) {
 		uint8_t owner[2] = { 1, (uint8_t)i };
-		overlay_put(&overlay, &arena,
-		    (struct blob){ owner, sizeof owner }, &node);
+		overlay_put(&overlay, &arena, (struct blob){ owner, sizeof owner }, &node);
 	}
-	assert_int_equal(overlay_walk(&overlay, (struct blob){ 0 }, visit,
-			     &visits),
-	    OK);
+	assert_int_equal(overlay_walk(&overlay, (struct blob){ 0 }, visit, &visits), OK);
 	assert_int_equal(visits.n_given, 100);
 	assert_int_equal(overlay.n, 1100);
 	arena_fini(&arena);

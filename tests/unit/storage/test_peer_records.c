@@ -61,8 +61,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    peer_records_load__saved_or_corrupt__all_or_nothing),
+		cmocka_unit_test(peer_records_load__saved_or_corrupt__all_or_nothing),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -202,16 +202,14 @@ reply_cache__20000_a_second__memory_bounded(void **state)
 		reply_cache_advance(&reply_cache, (NOW_S + s) * 1000);
 		for (unsigned k = 0; k < RATE; k++) {
 			struct cached_reply cached_reply = make(i++, NOW_S + s);
-			reply_cache_add(&reply_cache, &cached_reply, &carrier,
-			    s);
+			reply_cache_add(&reply_cache, &cached_reply, &carrier, s);
 		}
 	}
 	/* 361 seconds of them */
 	assert_int_equal(reply_cache.n, 361 * RATE);
 	assert_true(reply_cache.bytes <= reply_cache.n * 24);
 	assert_true(reply_cache_has_space(&reply_cache, &carrier));
-	print_message("%zu replies in %zu MB\n", reply_cache.n,
-	    reply_cache.bytes / 1000000);
+	print_message("%zu replies in %zu MB\n", reply_cache.n, reply_cache.bytes / 1000000);
 	assert_true(has(i - 1, NOW_S + SECONDS - 1, SECONDS - 1));
 	assert_true(has(i - 361 * RATE, NOW_S + SECONDS - 361, SECONDS - 361));
 	assert_false(has(i - 361 * RATE - 1, NOW_S + SECONDS - 362, 0));
@@ -234,17 +232,14 @@ reply_cache_has_space__one_ocn_floods__space_for_others(void **state)
 	for (uint64_t s = 0; s < SECONDS; s++) {
 		reply_cache_advance(&reply_cache, (NOW_S + s) * 1000);
 		for (unsigned k = 0; k < RATE; k++) {
-			struct cached_reply cached_reply = make(i++,
-			    NOW_S + s + 300);
+			struct cached_reply cached_reply = make(i++, NOW_S + s + 300);
 			if (reply_cache_has_space(&reply_cache, &one))
-				reply_cache_add(&reply_cache, &cached_reply,
-				    &one, s);
+				reply_cache_add(&reply_cache, &cached_reply, &one, s);
 		}
 		assert_true(reply_cache_has_space(&reply_cache, &two));
 		assert_true(reply_cache_has_space(&reply_cache, &authority));
 	}
-	assert_in_range(reply_cache.n, reply_cache.max * 3 / 4,
-	    reply_cache.max * 4 / 5 + 1);
+	assert_in_range(reply_cache.n, reply_cache.max * 3 / 4, reply_cache.max * 4 / 5 + 1);
 	/* removed and expired cached replies give their space back */
 	while (reply_cache_has_space(&reply_cache, &one)) {
 		struct cached_reply cached_reply = make(i++, NOW_S + SECONDS);
@@ -253,11 +248,9 @@ reply_cache_has_space__one_ocn_floods__space_for_others(void **state)
 	struct cached_reply last = make(i++, NOW_S + SECONDS);
 	reply_cache_add(&reply_cache, &last, &one, 1);
 	reply_cache_remove(&reply_cache, &last);
-	reply_cache_advance(&reply_cache,
-	    (NOW_S + SECONDS + 10) * UINT64_C(1000));
+	reply_cache_advance(&reply_cache, (NOW_S + SECONDS + 10) * UINT64_C(1000));
 	assert_true(reply_cache_has_space(&reply_cache, &one));
-	reply_cache_advance(&reply_cache,
-	    (NOW_S + 2 * SECONDS) * UINT64_C(1000));
+	reply_cache_advance(&reply_cache, (NOW_S + 2 * SECONDS) * UINT64_C(1000));
 	assert_int_equal(reply_cache.n, 0);
 	for (uint32_t k = 0; k < 1 << 16; k++)
 		assert_int_equal(reply_cache.n_ocn[k], 0);

@@ -16,8 +16,7 @@ follow(uint64_t slot, uint32_t clock)
 {
 	const struct dname root = { .len = 1 };
 	const struct name_change change = { .owner = signing_owner };
-	const struct transaction transaction = { .changes = &change,
-		.n_changes = 1 };
+	const struct transaction transaction = { .changes = &change, .n_changes = 1 };
 	struct signing signing = { .n_keys = 1, .clock = clock };
 	struct overlay overlay = { 0 };
 	struct node node = { 0 };
@@ -25,10 +24,8 @@ follow(uint64_t slot, uint32_t clock)
 
 	arena_init(&arena);
 	sign_key_generate(&signing.keys[0], &root, &secrets);
-	const struct record record = { TYPE_SIGNING_RECORD, 0,
-		signing_encode(&arena, &signing) };
-	assert_int_equal(rrsets_build(&arena, &node.rrsets, &record, clock > 0),
-	    OK);
+	const struct record record = { TYPE_SIGNING_RECORD, 0, signing_encode(&arena, &signing) };
+	assert_int_equal(rrsets_build(&arena, &node.rrsets, &record, clock > 0), OK);
 	overlay_put(&overlay, &arena, signing_owner, &node);
 	signing_table_follow(&table, &transaction, 1, &overlay, slot);
 	arena_fini(&arena);

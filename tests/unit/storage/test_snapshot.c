@@ -50,8 +50,7 @@ put_one(void *arg, enum peer_frame type, struct blob body, struct reason *why)
 {
 	struct line *line = arg;
 
-	return line->n++ > 0 ? ERR_CLOSED :
-			       snapshot_file_put(line->file, type, body, why);
+	return line->n++ > 0 ? ERR_CLOSED : snapshot_file_put(line->file, type, body, why);
 }
 
 /* Make one attempt. @return whether the state is complete. */
@@ -94,8 +93,7 @@ snapshot_send__one_frame_each_time__complete(void **state)
 		home_add_long(engine, names[i], RECORDS);
 	while (!bring_one_frame(engine_store(engine), &rest)) {
 		/* a name before those that have come, and one after them */
-		if (rest.names != PULL_ALL_NAMES &&
-		    n < sizeof more / sizeof more[0])
+		if (rest.names != PULL_ALL_NAMES && n < sizeof more / sizeof more[0])
 			home_add_long(engine, more[n], RECORDS);
 		assert_in_range(n++, 0, 40);
 	}
@@ -140,23 +138,21 @@ static void
 add_events(struct store *store, struct store_position *at)
 {
 	static struct transaction transactions[EVENT_ENTRIES];
-	const struct changeset_header header = { .slot = ++at->slot,
-		.time_ms = ++at->time_ms,
-		.previous = at->hash };
+	const struct changeset_header header = {
+		.slot = ++at->slot, .time_ms = ++at->time_ms, .previous = at->hash
+	};
 	struct blob value;
 	char detail[32];
 
 	for (unsigned i = 0; i < EVENT_ENTRIES; i++) {
-		snprintf(detail, sizeof detail, "key.%u.%u.example",
-		    (unsigned)at->slot, i);
-		const struct history_event event = { .kind = EVENT_KEY_MADE,
-			.to = "1510",
-			.detail = blob_of_text(detail) };
+		snprintf(detail, sizeof detail, "key.%u.%u.example", (unsigned)at->slot, i);
+		const struct history_event event = {
+			.kind = EVENT_KEY_MADE, .to = "1510", .detail = blob_of_text(detail)
+		};
 		transactions[i].events = events_encode(&arena, &event, 1);
 	}
-	assert_int_equal(changeset_encode(&arena, &value, &header, transactions,
-			     EVENT_ENTRIES),
-	    OK);
+	assert_int_equal(
+	    changeset_encode(&arena, &value, &header, transactions, EVENT_ENTRIES), OK);
 	hash_ops_sodium.blake2b(&at->hash, value.data, value.len);
 	store_submit(store, at, value, transactions, EVENT_ENTRIES);
 }
@@ -194,8 +190,7 @@ snapshot_send__one_frame_each_time__same_events(void **state)
 	while (at.slot < EVENT_SLOTS)
 		add_events(sender, &at);
 	for (unsigned n = 0; !bring_one_frame(sender, &rest); n++) {
-		n_resumed += rest.events_slot > 0 &&
-		    rest.events_slot < EVENT_SLOTS;
+		n_resumed += rest.events_slot > 0 && rest.events_slot < EVENT_SLOTS;
 		if (rest.events_slot < EVENT_SLOTS)
 			add_events(sender, &at);
 		assert_in_range(n, 0, 40);
@@ -208,10 +203,8 @@ snapshot_send__one_frame_each_time__same_events(void **state)
 	for (uint64_t slot = 1; slot <= at.slot; slot++) {
 		struct blob sent;
 		struct blob got;
-		assert_int_equal(store_changeset(sender, slot, &arena, &sent),
-		    OK);
-		assert_int_equal(store_changeset(receiver, slot, &arena, &got),
-		    OK);
+		assert_int_equal(store_changeset(sender, slot, &arena, &sent), OK);
+		assert_int_equal(store_changeset(receiver, slot, &arena, &got), OK);
 		assert_true(blob_equal(got, sent));
 	}
 	store_close(receiver);
@@ -223,21 +216,18 @@ static void
 add_record(struct store *store, struct store_position *at)
 {
 	static const uint8_t owner[] = { 1, '1' };
-	static const uint8_t text[] = { 0, TYPE_TXT, 0, 0, 0, 60, 0, 1, 0, 2, 1,
-		'x' };
+	static const uint8_t text[] = { 0, TYPE_TXT, 0, 0, 0, 60, 0, 1, 0, 2, 1, 'x' };
 	const struct name_change change = { .owner = { owner, sizeof owner },
 		.added = { text, sizeof text } };
 	const struct transaction transaction = {
 		.actor.role = ROLE_AUTHORITY, .changes = &change, .n_changes = 1
 	};
-	const struct changeset_header header = { .slot = ++at->slot,
-		.time_ms = ++at->time_ms,
-		.previous = at->hash };
+	const struct changeset_header header = {
+		.slot = ++at->slot, .time_ms = ++at->time_ms, .previous = at->hash
+	};
 	struct blob value;
 
-	assert_int_equal(changeset_encode(&arena, &value, &header, &transaction,
-			     1),
-	    OK);
+	assert_int_equal(changeset_encode(&arena, &value, &header, &transaction, 1), OK);
 	hash_ops_sodium.blake2b(&at->hash, value.data, value.len);
 	digest_change(&at->digest, &hash_ops_sodium, &change);
 	store_submit(store, at, value, &transaction, 1);
@@ -303,8 +293,7 @@ snapshot_send__next_changeset_expired__not_found(void **state)
 		add_events(sender, &at);
 	store_wait(sender, 3);
 	assert_int_equal(store_expire(sender, 2, 0, &reason), OK);
-	assert_int_equal(snapshot_send(&source, put_one, &line, &reason),
-	    ERR_NOT_FOUND);
+	assert_int_equal(snapshot_send(&source, put_one, &line, &reason), ERR_NOT_FOUND);
 	store_close(sender);
 }
 
@@ -340,8 +329,7 @@ snapshot_send__other_has_more__busy(void **state)
 		.wanted = { .kind = PULL_STATE, .value = 1, .last_slot = 2 } };
 
 	(void)state;
-	assert_int_equal(snapshot_send(&source, put_one, &line, &reason),
-	    ERR_BUSY);
+	assert_int_equal(snapshot_send(&source, put_one, &line, &reason), ERR_BUSY);
 	assert_int_equal(line.n, 0);
 }
 
@@ -350,24 +338,18 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(
-		    rebuild_fill__names_include_a_change__history_has_it, setup,
-		    teardown),
+		    rebuild_fill__names_include_a_change__history_has_it, setup, teardown),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_send__next_changeset_expired__not_found, setup,
-		    teardown),
+		    snapshot_send__next_changeset_expired__not_found, setup, teardown),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_send__one_frame_each_time__same_events, setup,
-		    teardown),
+		    snapshot_send__one_frame_each_time__same_events, setup, teardown),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_send__one_frame_each_time__complete, setup,
-		    teardown),
+		    snapshot_send__one_frame_each_time__complete, setup, teardown),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_file_resume__all_but_its_name__whole, setup,
-		    teardown),
+		    snapshot_file_resume__all_but_its_name__whole, setup, teardown),
 		cmocka_unit_test_setup_teardown(
 		    snapshot_send__other_has_more__busy, setup, teardown),
 	};
 
-	return cmocka_run_group_tests_name("storage/snapshot", tests, NULL,
-	    NULL);
+	return cmocka_run_group_tests_name("storage/snapshot", tests, NULL, NULL);
 }

@@ -54,8 +54,7 @@ some_identity(void)
 	struct identity identity = { .registrar = "r1", .id = 7 };
 
 	memset(identity.cluster, 0xa5, sizeof identity.cluster);
-	assert_int_equal(dname_parse(&identity.zone, "e164.example.", 13, NULL),
-	    OK);
+	assert_int_equal(dname_parse(&identity.zone, "e164.example.", 13, NULL), OK);
 	return identity;
 }
 
@@ -65,8 +64,7 @@ make(void)
 	struct identity identity = some_identity();
 	struct state_dir state_dir;
 
-	assert_int_equal(state_dir_create(&state_dir, path, &identity, &reason),
-	    OK);
+	assert_int_equal(state_dir_create(&state_dir, path, &identity, &reason), OK);
 	assert_int_equal(state_dir_finish(&state_dir, &reason), OK);
 	state_dir_close(&state_dir);
 }
@@ -120,8 +118,7 @@ state_dir_open__created__same_identity(void **state)
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
 	assert_string_equal(opened.identity.registrar, "r1");
 	assert_int_equal(opened.identity.id, 7);
-	assert_memory_equal(opened.identity.cluster, identity.cluster,
-	    PEER_CLUSTER_LEN);
+	assert_memory_equal(opened.identity.cluster, identity.cluster, PEER_CLUSTER_LEN);
 	assert_true(dname_equal(&opened.identity.zone, &identity.zone));
 	assert_int_equal(stat(path, &info), 0);
 	assert_int_equal(info.st_mode & 0777, 0700);
@@ -138,8 +135,7 @@ state_dir_open__open_already__locked(void **state)
 	(void)state;
 	make();
 	assert_int_equal(state_dir_open(&first, path, "r1", &reason), OK);
-	assert_int_equal(state_dir_open(&second, path, "r1", &reason),
-	    ERR_LOCKED);
+	assert_int_equal(state_dir_open(&second, path, "r1", &reason), ERR_LOCKED);
 	snprintf(pid, sizeof pid, "process %ld", (long)getpid());
 	assert_non_null(strstr(reason.text, pid));
 	state_dir_close(&first);
@@ -154,12 +150,10 @@ state_dir_open__nothing_there__not_found(void **state)
 	struct state_dir opened;
 
 	(void)state;
-	assert_int_equal(state_dir_open(&opened, path, "r1", &reason),
-	    ERR_NOT_FOUND);
+	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), ERR_NOT_FOUND);
 	assert_non_null(strstr(reason.text, "init"));
 	assert_int_equal(mkdir(path, 0700), 0);
-	assert_int_equal(state_dir_open(&opened, path, "r1", &reason),
-	    ERR_NOT_FOUND);
+	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), ERR_NOT_FOUND);
 	assert_int_equal(entries(path), 0);
 }
 
@@ -175,10 +169,8 @@ state_dir_open__other_files__foreign_untouched(void **state)
 	assert_int_equal(mkdir(path, 0755), 0);
 	snprintf(file, sizeof file, "%s/thesis.tex", path);
 	fclose(fopen(file, "w"));
-	assert_int_equal(state_dir_open(&opened, path, "r1", &reason),
-	    ERR_NOT_OURS);
-	assert_int_equal(state_dir_create(&opened, path, &identity, &reason),
-	    ERR_NOT_OURS);
+	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), ERR_NOT_OURS);
+	assert_int_equal(state_dir_create(&opened, path, &identity, &reason), ERR_NOT_OURS);
 	assert_int_equal(entries(path), 1);
 	struct stat info;
 	assert_int_equal(stat(path, &info), 0);
@@ -194,8 +186,7 @@ state_dir_create__registrar_there__exists(void **state)
 
 	(void)state;
 	make();
-	assert_int_equal(state_dir_create(&opened, path, &identity, &reason),
-	    ERR_EXISTS);
+	assert_int_equal(state_dir_create(&opened, path, &identity, &reason), ERR_EXISTS);
 }
 
 /* Rule: a directory whose init broke off cannot be opened, and init can be
@@ -211,11 +202,9 @@ state_dir_open__unfinished__refused_until_made_again(void **state)
 	assert_int_equal(state_dir_create(&cut, path, &identity, &reason), OK);
 	state_dir_file(file, &cut, "left");
 	fclose(fopen(file, "w"));
-	assert_int_equal(state_dir_open(&opened, path, "r1", &reason),
-	    ERR_CORRUPT);
+	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), ERR_CORRUPT);
 	assert_non_null(strstr(reason.text, "did not finish"));
-	assert_int_equal(state_dir_create(&opened, path, &identity, &reason),
-	    ERR_LOCKED);
+	assert_int_equal(state_dir_create(&opened, path, &identity, &reason), ERR_LOCKED);
 	state_dir_close(&cut); /* as if the process had ended */
 	make();
 	assert_int_equal(access(file, F_OK), -1);
@@ -244,33 +233,24 @@ state_dir_resume__interrupted__named_files_there(void **state)
 	struct state_dir cut, opened;
 
 	(void)state;
-	assert_int_equal(state_dir_resume(&opened, path, &identity, kept,
-			     &reason),
-	    ERR_NOT_FOUND);
+	assert_int_equal(state_dir_resume(&opened, path, &identity, kept, &reason), ERR_NOT_FOUND);
 	assert_int_equal(state_dir_create(&cut, path, &identity, &reason), OK);
 	make_file("key");
 	make_file("other");
 	snprintf(file, sizeof file, "%s/sub", path);
 	assert_int_equal(mkdir(file, 0700), 0);
 	make_file("sub/key");
-	assert_int_equal(state_dir_resume(&opened, path, &identity, kept,
-			     &reason),
-	    ERR_LOCKED);
+	assert_int_equal(state_dir_resume(&opened, path, &identity, kept, &reason), ERR_LOCKED);
 	state_dir_close(&cut); /* as if the process had ended */
 	other.id++;
-	assert_int_equal(state_dir_resume(&opened, path, &other, kept, &reason),
-	    ERR_NOT_FOUND);
+	assert_int_equal(state_dir_resume(&opened, path, &other, kept, &reason), ERR_NOT_FOUND);
 	assert_int_equal(entries(path), 4);
-	assert_int_equal(state_dir_resume(&opened, path, &identity, kept,
-			     &reason),
-	    OK);
+	assert_int_equal(state_dir_resume(&opened, path, &identity, kept, &reason), OK);
 	assert_int_equal(entries(path), 2); /* identity.new, key */
 	assert_int_equal(opened.identity.id, identity.id);
 	assert_int_equal(state_dir_finish(&opened, &reason), OK);
 	state_dir_close(&opened);
-	assert_int_equal(state_dir_resume(&opened, path, &identity, kept,
-			     &reason),
-	    ERR_NOT_FOUND);
+	assert_int_equal(state_dir_resume(&opened, path, &identity, kept, &reason), ERR_NOT_FOUND);
 }
 
 /* Rule: a command does not empty a directory that another command finishes
@@ -284,19 +264,15 @@ state_dir_create__finished_meanwhile__state_stays(void **state)
 
 	(void)state;
 	for (int is_join = 0; is_join <= 1; is_join++) {
-		assert_int_equal(state_dir_create(&first, path, &identity,
-				     &reason),
-		    OK);
+		assert_int_equal(state_dir_create(&first, path, &identity, &reason), OK);
 		make_file("store");
 		rival = &first;
 		assert_int_equal(is_join ?
-			state_dir_resume(&second, path, &identity, kept,
-			    &reason) :
+			state_dir_resume(&second, path, &identity, kept, &reason) :
 			state_dir_create(&second, path, &identity, &reason),
 		    ERR_EXISTS);
 		assert_int_equal(entries(path), 2); /* identity, store */
-		assert_int_equal(state_dir_open(&second, path, "r1", &reason),
-		    OK);
+		assert_int_equal(state_dir_open(&second, path, "r1", &reason), OK);
 		state_dir_discard(&second);
 	}
 }
@@ -310,9 +286,7 @@ mkdir(const char *name, mode_t mode)
 		const struct identity identity = some_identity();
 		struct state_dir other;
 		is_overtaken = false;
-		assert_int_equal(state_dir_create(&other, path, &identity,
-				     &reason),
-		    OK);
+		assert_int_equal(state_dir_create(&other, path, &identity, &reason), OK);
 		make_file("store");
 		assert_int_equal(state_dir_finish(&other, &reason), OK);
 		state_dir_close(&other);
@@ -329,8 +303,7 @@ state_dir_create__made_meanwhile__state_stays(void **state)
 
 	(void)state;
 	is_overtaken = true;
-	assert_int_equal(state_dir_create(&late, path, &identity, &reason),
-	    ERR_EXISTS);
+	assert_int_equal(state_dir_create(&late, path, &identity, &reason), ERR_EXISTS);
 	assert_int_equal(entries(path), 2); /* identity, store */
 }
 
@@ -356,8 +329,7 @@ state_dir_open__other_registrar__foreign(void **state)
 
 	(void)state;
 	make();
-	assert_int_equal(state_dir_open(&opened, path, "r2", &reason),
-	    ERR_NOT_OURS);
+	assert_int_equal(state_dir_open(&opened, path, "r2", &reason), ERR_NOT_OURS);
 	assert_non_null(strstr(reason.text, "'r1'"));
 }
 
@@ -374,16 +346,12 @@ state_dir_open__any_byte_changed__refused(void **state)
 	for (size_t i = 0; i < len; i++) {
 		text[i] ^= 1;
 		write_identity(text, len);
-		assert_int_not_equal(state_dir_open(&opened, path, "r1",
-					 &reason),
-		    OK);
+		assert_int_not_equal(state_dir_open(&opened, path, "r1", &reason), OK);
 		text[i] ^= 1;
 	}
 	for (size_t i = 0; i < len; i++) {
 		write_identity(text, i);
-		assert_int_not_equal(state_dir_open(&opened, path, "r1",
-					 &reason),
-		    OK);
+		assert_int_not_equal(state_dir_open(&opened, path, "r1", &reason), OK);
 	}
 	write_identity(text, len);
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
@@ -400,8 +368,7 @@ state_dir_open__other_format__refused(void **state)
 	(void)state;
 	make();
 	write_identity(text, sizeof text - 1);
-	assert_int_equal(state_dir_open(&opened, path, "r1", &reason),
-	    ERR_NEWER);
+	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), ERR_NEWER);
 	assert_non_null(strstr(reason.text, "identity has format 2, but"));
 }
 
@@ -437,8 +404,7 @@ state_dir_mark_lost__opened_again__noted(void **state)
 	state_dir_mark_lost(&opened, "others remember more");
 	state_dir_close(&opened);
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), OK);
-	assert_string_equal(opened.identity.lost_vote_reason,
-	    "others remember more");
+	assert_string_equal(opened.identity.lost_vote_reason, "others remember more");
 	state_dir_close(&opened);
 }
 

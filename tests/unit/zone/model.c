@@ -63,10 +63,8 @@ list_records(struct record *out, size_t *n, struct blob rrsets)
 	struct blob rdata;
 
 	while (rrset_next(&rrsets, &rrset)) {
-		while (rrset.type != TYPE_NUMBERING &&
-		    rrset_next_rdata(&rrset.rdatas, &rdata))
-			out[(*n)++] = (struct record){ rrset.type, rrset.ttl,
-				rdata };
+		while (rrset.type != TYPE_NUMBERING && rrset_next_rdata(&rrset.rdatas, &rdata))
+			out[(*n)++] = (struct record){ rrset.type, rrset.ttl, rdata };
 	}
 }
 
@@ -77,14 +75,12 @@ layer_at(const struct model *m, struct blob owner)
 	struct rrset rrset;
 	size_t n = 0;
 
-	layer.fact = numbering_in(layer.own,
-	    name_classify(owner).kind == NAME_BLOCK);
+	layer.fact = numbering_in(layer.own, name_classify(owner).kind == NAME_BLOCK);
 	for (struct blob rest = layer.own; rrset_next(&rest, &rrset);)
 		layer.n_rrsets++;
 	if (!has_type(layer.own, TYPE_NUMBERING))
 		return layer;
-	struct record *records = arena_alloc(m->arena,
-	    layer.own.len * sizeof *records);
+	struct record *records = arena_alloc(m->arena, layer.own.len * sizeof *records);
 	list_records(records, &n, layer.own);
 	layer.own = node_of(m->arena, records, n).rrsets;
 	return layer;
@@ -140,8 +136,7 @@ needs_lrn(const struct model *m, struct blob holder)
 			return true;
 		outermost = m->layers[i].fact;
 	}
-	return outermost.kind == NUMBERING_ASSIGNMENT &&
-	    !blob_equal(outermost.origin, holder);
+	return outermost.kind == NUMBERING_ASSIGNMENT && !blob_equal(outermost.origin, holder);
 }
 
 /* --- merging */
@@ -159,8 +154,7 @@ category_of(char out[CATEGORY_MAX], uint16_t type, struct blob rdata)
 	} else if (type == TYPE_TXT) {
 		while (len < rdata.data[0] && text[len] != '=')
 			len++;
-		if (len == 0 || len == rdata.data[0] ||
-		    (len == 4 && memcmp(text, "lock", 4) == 0))
+		if (len == 0 || len == rdata.data[0] || (len == 4 && memcmp(text, "lock", 4) == 0))
 			len = rdata.data[0];
 	}
 	snprintf(out, CATEGORY_MAX, "%u %.*s", type, len, text);
@@ -179,8 +173,7 @@ is_overridden(struct blob own, uint16_t type, struct blob rdata)
 	struct blob mine;
 
 	category_of(category, type, rdata);
-	if (strncmp(category, "35 ", 3) == 0 &&
-	    attribute_in(own, ATTRIBUTE_ROUTE, &mine))
+	if (strncmp(category, "35 ", 3) == 0 && attribute_in(own, ATTRIBUTE_ROUTE, &mine))
 		return true;
 	while (rrset_next(&own, &rrset)) {
 		while (rrset_next_rdata(&rrset.rdatas, &mine)) {
@@ -198,8 +191,7 @@ is_overridden(struct blob own, uint16_t type, struct blob rdata)
 static struct blob
 inherited_from(const struct model *m, struct blob source, struct blob own)
 {
-	struct record *records = arena_alloc(m->arena,
-	    source.len * sizeof *records);
+	struct record *records = arena_alloc(m->arena, source.len * sizeof *records);
 	struct rrset rrset;
 	struct blob rdata;
 	size_t n = 0;
@@ -213,12 +205,10 @@ inherited_from(const struct model *m, struct blob source, struct blob own)
 			if (is_overridden(own, rrset.type, rdata))
 				continue;
 			records[n++] = (struct record){ rrset.type,
-				mine.ttl < rrset.ttl ? mine.ttl : rrset.ttl,
-				rdata };
+				mine.ttl < rrset.ttl ? mine.ttl : rrset.ttl, rdata };
 			len += RECORD_SENT_HEAD + rdata.len;
 		}
-		if (mine.count + n - first > RRSET_RECORDS_MAX ||
-		    len > RRSET_SENT_MAX)
+		if (mine.count + n - first > RRSET_RECORDS_MAX || len > RRSET_SENT_MAX)
 			n = first;
 	}
 	return node_of(m->arena, records, n).rrsets;
@@ -236,8 +226,8 @@ is_left_open(const struct model *m, const char *wanted)
 
 	for (size_t i = m->first_source; i < m->n_layers; i++) {
 		struct blob rest = m->layers[i].own;
-		if (attribute_in(rest, ATTRIBUTE_ROUTE, &rdata) ||
-		    rrsets_have_cut(rest) || has_type(rest, TYPE_CNAME))
+		if (attribute_in(rest, ATTRIBUTE_ROUTE, &rdata) || rrsets_have_cut(rest) ||
+		    has_type(rest, TYPE_CNAME))
 			return false;
 		while (rrset_next(&rest, &rrset)) {
 			while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
@@ -253,13 +243,11 @@ is_left_open(const struct model *m, const char *wanted)
 static void
 add_inherited(const struct model *m, struct node *node, struct record record)
 {
-	struct record *records = arena_alloc(m->arena,
-	    (node->inherited.len + 1) * sizeof *records);
+	struct record *records = arena_alloc(m->arena, (node->inherited.len + 1) * sizeof *records);
 	struct rrset rrset;
 	size_t n = 0;
 
-	if (rrset_find(node_served(m->arena, node), record.type, &rrset) &&
-	    rrset.ttl < record.ttl)
+	if (rrset_find(node_served(m->arena, node), record.type, &rrset) && rrset.ttl < record.ttl)
 		record.ttl = rrset.ttl;
 	list_records(records, &n, node->inherited);
 	records[n++] = record;
@@ -284,24 +272,20 @@ add_defaults(const struct model *m, struct node *node, struct tn tn)
 	const struct owner owner = owner_of(text);
 	const struct blob carrier = written(m, owner_blob(&owner));
 	struct record naptr = { TYPE_NAPTR, txt.ttl, { (uint8_t *)text, 0 } };
-	if (attribute_in(carrier, ATTRIBUTE_PORT_ROUTE, &value) &&
-	    !blob_is(value, "?") && is_left_open(m, "35 e2u+sip")) {
+	if (attribute_in(carrier, ATTRIBUTE_PORT_ROUTE, &value) && !blob_is(value, "?") &&
+	    is_left_open(m, "35 e2u+sip")) {
 		naptr.rdata.len = 1 +
-		    (size_t)snprintf(text, sizeof text,
-			"%c%c%c%c\1u\7E2U+sip%c!^.*$!%.*s!", 0, 100, 0, 10,
-			(int)value.len + 7, (int)value.len, value.data);
+		    (size_t)snprintf(text, sizeof text, "%c%c%c%c\1u\7E2U+sip%c!^.*$!%.*s!", 0, 100,
+			0, 10, (int)value.len + 7, (int)value.len, value.data);
 		add_inherited(m, node, naptr);
 	}
-	if (attribute_in(carrier, ATTRIBUTE_PORT_LRN, &value) &&
-	    !blob_is(value, "?") && is_left_open(m, "35 e2u+pstn") &&
-	    needs_lrn(m, holder) && lrn_fits(value, tn)) {
+	if (attribute_in(carrier, ATTRIBUTE_PORT_LRN, &value) && !blob_is(value, "?") &&
+	    is_left_open(m, "35 e2u+pstn") && needs_lrn(m, holder) && lrn_fits(value, tn)) {
 		naptr.rdata.len = lrn_naptr((uint8_t *)text, value, tn);
 		add_inherited(m, node, naptr);
-		snprintf(text, sizeof text, "lrn=%.*s", (int)value.len,
-		    value.data);
+		snprintf(text, sizeof text, "lrn=%.*s", (int)value.len, value.data);
 		add_inherited(m, node,
-		    (struct record){
-			TYPE_TXT, txt.ttl, record_txt(m->arena, text).rdata });
+		    (struct record){ TYPE_TXT, txt.ttl, record_txt(m->arena, text).rdata });
 	}
 }
 
@@ -381,16 +365,14 @@ model_served(const struct zone *zone, struct blob owner, struct arena *arena)
 
 	if (class.kind != NAME_NUMBER && class.kind != NAME_BLOCK)
 		return (struct node){ .rrsets = layer_at(&m, owner).own };
-	if (!zone_has_at_or_below(zone,
-		(struct blob){ owner.data, 2 * n_digits }))
+	if (!zone_has_at_or_below(zone, (struct blob){ owner.data, 2 * n_digits }))
 		return (struct node){ 0 };
 	for (unsigned n = 1;; n++) {
 		const struct blob prefix = { owner.data, 2 * n };
 		const struct layer number = layer_at(&m, prefix);
-		const struct layer block = layer_at(&m,
-		    asterisk_of(&m, prefix));
-		const bool has_prefix = numbering_has_prefix(&block.fact, n) &&
-		    !m.is_cut_off && !rrsets_have_cut(block.own);
+		const struct layer block = layer_at(&m, asterisk_of(&m, prefix));
+		const bool has_prefix = numbering_has_prefix(&block.fact, n) && !m.is_cut_off &&
+		    !rrsets_have_cut(block.own);
 		bool is_extended = false;
 		if (has_prefix)
 			enter(&m, block);
@@ -408,8 +390,8 @@ model_served(const struct zone *zone, struct blob owner, struct arena *arena)
 		if (block.own.len > 0 && !has_prefix)
 			enter(&m, block);
 		if (n == n_digits)
-			return serve(&m, class.tn,
-			    block.own.len > 0 && !(has_prefix && is_extended));
+			return serve(
+			    &m, class.tn, block.own.len > 0 && !(has_prefix && is_extended));
 		if (m.is_cut_off || rrsets_have_cut(block.own))
 			end_sources(&m);
 	}

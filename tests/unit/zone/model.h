@@ -9,7 +9,6 @@
 
 /* What the zone serves at exactly this name. @return in arena; empty if the
  * name has no records. */
-struct node model_served(const struct zone *zone, struct blob owner,
-    struct arena *arena);
+struct node model_served(const struct zone *zone, struct blob owner, struct arena *arena);
 
 #endif

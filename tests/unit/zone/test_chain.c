@@ -30,8 +30,7 @@ compare(const void *left, const void *right)
 	const struct owner *a = left;
 	const struct owner *b = right;
 
-	for (size_t at = 0; at < a->len && at < b->len;
-	     at += 1u + a->bytes[at]) {
+	for (size_t at = 0; at < a->len && at < b->len; at += 1u + a->bytes[at]) {
 		const struct blob x = { a->bytes + at + 1, a->bytes[at] };
 		const struct blob y = { b->bytes + at + 1, b->bytes[at] };
 		if (!blob_equal(x, y))
@@ -47,17 +46,13 @@ random_name(struct random *random, struct blob alphabet, unsigned depth)
 	uint8_t label[3];
 
 	for (unsigned n = 1 + random_below(random, depth); n > 0; n--) {
-		size_t len = random_below(random, depth) < 3 ?
-		    1 + random_below(random, 3) :
-		    1;
+		size_t len = random_below(random, depth) < 3 ? 1 + random_below(random, 3) : 1;
 		for (size_t i = 0; i < len; i++)
-			label[i] = alphabet.data[random_below(random,
-			    (uint32_t)alphabet.len)];
+			label[i] = alphabet.data[random_below(random, (uint32_t)alphabet.len)];
 		assert_int_equal(owner_push(&name.plain, label, len), OK);
 	}
 	name.owner = name.plain;
-	name.owner.len = (uint8_t)owner_add_digits(name.owner.bytes,
-	    name.owner.len, &apex);
+	name.owner.len = (uint8_t)owner_add_digits(name.owner.bytes, name.owner.len, &apex);
 	name.is_cut = name.is_cut && chain_may_occlude(owner_blob(&name.plain));
 	return name;
 }
@@ -67,16 +62,14 @@ is_occluded(const struct name *name)
 {
 	for (size_t i = 0; i < n_names; i++) {
 		if (names[i].is_cut && names[i].plain.len < name->plain.len &&
-		    owner_is_at_or_below(owner_blob(&name->plain),
-			owner_blob(&names[i].plain)))
+		    owner_is_at_or_below(owner_blob(&name->plain), owner_blob(&names[i].plain)))
 			return true;
 	}
 	return false;
 }
 
 static void
-check_name(const struct image_version *version, const struct name *name,
-    bool is_cut)
+check_name(const struct image_version *version, const struct name *name, bool is_cut)
 {
 	const struct blob owner = owner_blob(&name->owner);
 	struct blob previous = { .data = NULL };
@@ -89,8 +82,7 @@ check_name(const struct image_version *version, const struct name *name,
 	for (size_t i = 0; i < n_names; i++) {
 		const struct blob other = owner_blob(&names[i].owner);
 		int order = compare(&names[i], name);
-		assert_int_equal(chain_compare(&apex, other, owner) < 0,
-		    order < 0);
+		assert_int_equal(chain_compare(&apex, other, owner) < 0, order < 0);
 		if (order < 0 && !is_occluded(&names[i]))
 			previous = other;
 		if (order > 0 && !is_occluded(&names[i]) && next.len == 0)
@@ -107,10 +99,8 @@ load(struct image *image, struct arena *arena, const struct name *name)
 {
 	/* A block with NS passes nothing on: test_derived.c has derived
 	 * names. */
-	const bool has_ns = name->is_cut ||
-	    !chain_may_occlude(owner_blob(&name->owner));
-	const struct record record = { has_ns ? TYPE_NS : TYPE_TXT, 60,
-		BLOB("\0") };
+	const bool has_ns = name->is_cut || !chain_may_occlude(owner_blob(&name->owner));
+	const struct record record = { has_ns ? TYPE_NS : TYPE_TXT, 60, BLOB("\0") };
 	struct node node = { 0 };
 
 	assert_int_equal(rrsets_build(arena, &node.rrsets, &record, 1), OK);
@@ -121,8 +111,8 @@ load(struct image *image, struct arena *arena, const struct name *name)
 static void
 check_zones(void)
 {
-	const struct blob alphabets[] = { BLOB("01"), BLOB("0*a"),
-		BLOB("019_-"), BLOB("\0\377*5"), BLOB("7") };
+	const struct blob alphabets[] = { BLOB("01"), BLOB("0*a"), BLOB("019_-"), BLOB("\0\377*5"),
+		BLOB("7") };
 	void *region = calloc(1, REGION);
 	struct image *image;
 	struct arena arena;
@@ -136,10 +126,8 @@ check_zones(void)
 		assert_int_equal(image_create(&image, region, REGION), OK);
 		image_begin(image);
 		n_names = 0;
-		for (unsigned n = random_below(&random, NAMES_MAX); n > 0;
-		     n--) {
-			const struct name name = random_name(&random, alphabet,
-			    depth);
+		for (unsigned n = random_below(&random, NAMES_MAX); n > 0; n--) {
+			const struct name name = random_name(&random, alphabet, depth);
 			load(image, &arena, &name);
 		}
 		const struct image_version *version = image_commit(image, 1, 1);
@@ -147,10 +135,8 @@ check_zones(void)
 		for (size_t i = 0; i < n_names; i++)
 			check_name(version, &names[i], names[i].is_cut);
 		for (unsigned n = 0; n < 20; n++) {
-			const struct name name = random_name(&random, alphabet,
-			    depth);
-			check_name(version, &name,
-			    chain_is_cut(version, owner_blob(&name.owner)));
+			const struct name name = random_name(&random, alphabet, depth);
+			check_name(version, &name, chain_is_cut(version, owner_blob(&name.owner)));
 		}
 		image_destroy(image);
 		arena_fini(&arena);

@@ -54,14 +54,12 @@ push(struct owner *owner, const char *label)
 static struct owner
 random_owner(struct fixture *f)
 {
-	static const char *const tails[][2] = { { "*" }, { "*" }, { "*" },
-		{ "*" }, { "_tcp", "_sip" }, { "*", "x" }, { "*", "*" },
-		{ "!" }, { "a" } };
+	static const char *const tails[][2] = { { "*" }, { "*" }, { "*" }, { "*" },
+		{ "_tcp", "_sip" }, { "*", "x" }, { "*", "*" }, { "!" }, { "a" } };
 	struct owner owner = { .len = 0 };
 	const unsigned tail = pick(f, 20);
 
-	for (unsigned n = pick(f, 30) == 0 ? 0 : 1 + pick(f, f->depth); n > 0;
-	     n--)
+	for (unsigned n = pick(f, 30) == 0 ? 0 : 1 + pick(f, f->depth); n > 0; n--)
 		push(&owner, pick(f, f->depth) == 0 ? "9" : "1");
 	for (unsigned i = 0; tail < 9 && i < 2 && tails[tail][i] != NULL; i++)
 		push(&owner, tails[tail][i]);
@@ -72,12 +70,10 @@ static struct record
 naptr(struct fixture *f, const char *service, const char *regexp)
 {
 	char *rdata = arena_alloc(&f->arena, 100);
-	int len = snprintf(rdata, 100, "%c%c%c%c\1u%c%s%c%s", 0, 100, 0,
-	    10 + pick(f, 3), (int)strlen(service), service, (int)strlen(regexp),
-	    regexp);
+	int len = snprintf(rdata, 100, "%c%c%c%c\1u%c%s%c%s", 0, 100, 0, 10 + pick(f, 3),
+	    (int)strlen(service), service, (int)strlen(regexp), regexp);
 
-	return (struct record){ TYPE_NAPTR, 300,
-		{ (const uint8_t *)rdata, (size_t)len + 1 } };
+	return (struct record){ TYPE_NAPTR, 300, { (const uint8_t *)rdata, (size_t)len + 1 } };
 }
 
 /* Lengths are near that of the name, where they make a difference. */
@@ -105,8 +101,8 @@ random_carrier(struct fixture *f)
 {
 	static const char *const routes[] = { "port-route=sip:a@a.example",
 		"port-route=sip:b@b.example", "port-route=?", "name=A" };
-	static const char *const lrns[] = { "port-lrn=+12015559999",
-		"port-lrn=D123", "port-lrn=D123", "port-lrn=?" };
+	static const char *const lrns[] = { "port-lrn=+12015559999", "port-lrn=D123",
+		"port-lrn=D123", "port-lrn=?" };
 	struct record records[2];
 
 	records[0] = record_txt(&f->arena, routes[pick(f, 4)]);
@@ -117,12 +113,10 @@ random_carrier(struct fixture *f)
 static struct node
 random_node(struct fixture *f, struct owner owner)
 {
-	static const char *const holders[] = { "ocn=1510", "ocn=1510",
-		"ocn=1510ABCDEFGHIJKL", "ocn=1510ABCDEFGHIJKL",
-		"aging-until=2027-01-01", "location=X" };
-	static const char *const texts[] = { "cnam=A", "cnam=B", "x-a=1",
-		"X-A=2", "x-b=1", "route=own", "lrn=12015550000", "lock=port",
-		"lock=all" };
+	static const char *const holders[] = { "ocn=1510", "ocn=1510", "ocn=1510ABCDEFGHIJKL",
+		"ocn=1510ABCDEFGHIJKL", "aging-until=2027-01-01", "location=X" };
+	static const char *const texts[] = { "cnam=A", "cnam=B", "x-a=1", "X-A=2", "x-b=1",
+		"route=own", "lrn=12015550000", "lock=port", "lock=all" };
 	struct arena *arena = &f->arena;
 	struct record records[10];
 	size_t n = 0;
@@ -137,8 +131,7 @@ random_node(struct fixture *f, struct owner owner)
 	if (pick(f, 3) == 0)
 		records[n++] = naptr(f, "E2U+sip", "!^.*$!sip:+1111111@a!");
 	if (pick(f, 3) == 0)
-		records[n++] = naptr(f,
-		    pick(f, 2) == 0 ? "E2U+sms:tel" : "E2U+email:mailto",
+		records[n++] = naptr(f, pick(f, 2) == 0 ? "E2U+sms:tel" : "E2U+email:mailto",
 		    pick(f, 2) == 0 ? "!^.*$!tel:+11111!" : "!^.*$!tel:+2!");
 	if (pick(f, 8) == 0)
 		records[n++] = naptr(f, "E2U+pstn:tel", "!^.*$!tel:+3;npdi!");
@@ -158,8 +151,7 @@ static struct name_change
 change(struct fixture *f, struct owner owner, struct node after)
 {
 	const struct node before = zone_get(&f->zone, owner_blob(&owner));
-	const struct name_change out = change_of(&f->arena, owner_blob(&owner),
-	    &before, &after);
+	const struct name_change out = change_of(&f->arena, owner_blob(&owner), &before, &after);
 
 	assert_int_equal(image_apply(f->image, &out), OK);
 	zone_put(&f->zone, owner_blob(&owner), &after);
@@ -179,15 +171,13 @@ change_numbering(struct fixture *f, struct owner owner)
 	if (rrset_find(node.rrsets, TYPE_NUMBERING, &old))
 		node.rrsets.len -= RRSET_HEAD_LEN + old.rdatas.len;
 	node.inherited = node_of(&f->arena, &record, 1).rrsets;
-	return change(f, owner,
-	    (struct node){ .rrsets = node_served(&f->arena, &node) });
+	return change(f, owner, (struct node){ .rrsets = node_served(&f->arena, &node) });
 }
 
 static struct name_change
 random_change(struct fixture *f, unsigned slot)
 {
-	static const char *const carriers[] = { "1510._ocn",
-		"1510abcdefghijkl._ocn" };
+	static const char *const carriers[] = { "1510._ocn", "1510abcdefghijkl._ocn" };
 	struct owner owner = random_owner(f);
 
 	if (slot == 1 || pick(f, 30) == 0) {
@@ -215,38 +205,31 @@ serve_all(struct fixture *f, struct zone *out)
 	zone_init(&asked);
 	for (size_t i = 0; i < f->zone.n; i++) {
 		struct owner name = f->zone.names[i].owner;
-		for (;;
-		     name.len = (uint8_t)owner_parent(owner_blob(&name)).len) {
+		for (;; name.len = (uint8_t)owner_parent(owner_blob(&name)).len) {
 			struct owner asterisk = name;
 			push(&asterisk, "*");
-			zone_put(&asked, owner_blob(&name),
-			    &f->zone.names[i].node);
-			zone_put(&asked, owner_blob(&asterisk),
-			    &f->zone.names[i].node);
+			zone_put(&asked, owner_blob(&name), &f->zone.names[i].node);
+			zone_put(&asked, owner_blob(&asterisk), &f->zone.names[i].node);
 			if (name.len == 0)
 				break;
 		}
 	}
 	for (size_t i = 0; i < asked.n; i++) {
 		const struct blob owner = owner_blob(&asked.names[i].owner);
-		const struct node node = model_served(&f->zone, owner,
-		    &f->arena);
-		zone_put(out, owner,
-		    &(struct node){ .rrsets = node_served(&f->arena, &node) });
+		const struct node node = model_served(&f->zone, owner, &f->arena);
+		zone_put(out, owner, &(struct node){ .rrsets = node_served(&f->arena, &node) });
 	}
 	zone_fini(&asked);
 }
 
 /* A walk from any place gives the served names behind it, in owner order. */
 static void
-check_walk(struct fixture *f, const struct zone *served, struct blob top,
-    struct blob after)
+check_walk(struct fixture *f, const struct zone *served, struct blob top, struct blob after)
 {
 	struct image_walk walk;
 	struct node node;
 
-	image_walk_begin(&walk, image_current(f->image), WALK_SERVED, top,
-	    after);
+	image_walk_begin(&walk, image_current(f->image), WALK_SERVED, top, after);
 	for (size_t i = 0; i < served->n; i++) {
 		const struct blob owner = owner_blob(&served->names[i].owner);
 		if (owner.len == top.len || !owner_is_at_or_below(owner, top) ||
@@ -255,10 +238,10 @@ check_walk(struct fixture *f, const struct zone *served, struct blob top,
 		assert_true(image_walk_next(&walk));
 		assert_true(blob_equal(owner_blob(&walk.owner), owner));
 		image_node_read(&walk.node, &f->arena, &node);
-		assert_true(blob_equal(node.rrsets,
-		    model_served(&f->zone, owner, &f->arena).rrsets));
-		assert_true(blob_equal(node_served(&f->arena, &node),
-		    served->names[i].node.rrsets));
+		assert_true(
+		    blob_equal(node.rrsets, model_served(&f->zone, owner, &f->arena).rrsets));
+		assert_true(
+		    blob_equal(node_served(&f->arena, &node), served->names[i].node.rrsets));
 	}
 	assert_false(image_walk_next(&walk));
 }
@@ -282,8 +265,7 @@ check_chain(struct fixture *f, const struct zone *served, struct blob owner)
 			continue;
 		if (order < 0 && chain_compare(&apex, other, previous) > 0)
 			previous = other;
-		if (order > 0 &&
-		    (next.len == 0 || chain_compare(&apex, other, next) < 0))
+		if (order > 0 && (next.len == 0 || chain_compare(&apex, other, next) < 0))
 			next = other;
 	}
 	chain_previous(version, &apex, owner, &found);
@@ -321,17 +303,15 @@ check_rewind(struct fixture *f, unsigned from, unsigned to)
 		if (result == REWIND_PAUSE)
 			continue;
 		const struct blob owner = owner_blob(&name.owner);
-		assert_true(blob_equal(node_served(&f->arena, &name.before),
-		    zone_get(&zone, owner).rrsets));
-		zone_put(&zone, owner,
-		    &(struct node){
-			.rrsets = node_served(&f->arena, &name.after) });
+		assert_true(blob_equal(
+		    node_served(&f->arena, &name.before), zone_get(&zone, owner).rrsets));
+		zone_put(
+		    &zone, owner, &(struct node){ .rrsets = node_served(&f->arena, &name.after) });
 	}
 	assert_int_equal(zone.n, f->served[to].n);
 	for (size_t i = 0; i < zone.n; i++)
 		assert_true(blob_equal(zone.names[i].node.rrsets,
-		    zone_get(&f->served[to], owner_blob(&zone.names[i].owner))
-			.rrsets));
+		    zone_get(&f->served[to], owner_blob(&zone.names[i].owner)).rrsets));
 	zone_fini(&zone);
 	rewind_destroy(rewind);
 }
@@ -376,12 +356,11 @@ play_slot(struct fixture *f, unsigned slot)
 	for (unsigned i = 0; i < LOOKUPS; i++) {
 		const struct owner name = random_owner(f);
 		const struct owner top = random_owner(f);
-		assert_finds(image_current(f->image), &f->zone,
-		    owner_blob(&name));
+		assert_finds(image_current(f->image), &f->zone, owner_blob(&name));
 		assert_finds(old, &f->written[slot - 1], owner_blob(&name));
 		check_chain(f, &f->served[slot], owner_blob(&name));
-		check_walk(f, &f->served[slot],
-		    i % 2 == 0 ? apex : owner_blob(&top), owner_blob(&name));
+		check_walk(
+		    f, &f->served[slot], i % 2 == 0 ? apex : owner_blob(&top), owner_blob(&name));
 	}
 	check_rewind(f, slot - 1, slot);
 	check_rewind(f, pick(f, slot), slot);
@@ -424,12 +403,10 @@ default_lrn__wildcard_above_country__not_served(void **state)
 	change(&f, owner_of("b._ocn"), node_txt(&f.arena, "port-lrn=D123"));
 	change(&f, owner_of("*.9"), node_txt(&f.arena, "ocn=A"));
 	change(&f, owner_of("*.9.9"), node_txt(&f.arena, "ocn=B"));
-	image_get_answer(image_candidate(f.image), owner_blob(&number),
-	    &f.arena, &node);
+	image_get_answer(image_candidate(f.image), owner_blob(&number), &f.arena, &node);
 	assert_false(attribute_in(node.inherited, ATTRIBUTE_LRN, &lrn));
 	change(&f, owner_of("*.2.9.9"), node_txt(&f.arena, "ocn=B"));
-	image_get_answer(image_candidate(f.image), owner_blob(&number),
-	    &f.arena, &node);
+	image_get_answer(image_candidate(f.image), owner_blob(&number), &f.arena, &node);
 	assert_true(attribute_in(node.inherited, ATTRIBUTE_LRN, &lrn));
 	stop(&f);
 }
@@ -439,8 +416,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(derived__random_zones__as_the_model),
-		cmocka_unit_test(
-		    default_lrn__wildcard_above_country__not_served),
+		cmocka_unit_test(default_lrn__wildcard_above_country__not_served),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -38,9 +38,7 @@ node_of(const struct fixture *f)
 static unsigned
 n_keys(enum group group)
 {
-	return group == GROUP_NEAR ? KEY_SELF :
-	    group < GROUP_FAR      ? KEY_SELF + 1 :
-				     KEYS;
+	return group == GROUP_NEAR ? KEY_SELF : group < GROUP_FAR ? KEY_SELF + 1 : KEYS;
 }
 
 static void
@@ -52,8 +50,7 @@ assert_as_wanted(const struct fixture *f)
 	region_check_invariants(f->region);
 	for (enum group g = 0; g < GROUP_COUNT; g++)
 		for (unsigned key = 0; key < n_keys(g); key++)
-			assert_int_equal(digit_node_get(node, g, key),
-			    f->want[g][key]);
+			assert_int_equal(digit_node_get(node, g, key), f->want[g][key]);
 }
 
 static bool
@@ -68,16 +65,14 @@ wanted(const struct fixture *f, enum group group, unsigned first, unsigned last)
 static bool
 wanted_near(const struct fixture *f, unsigned first, unsigned last)
 {
-	return wanted(f, GROUP_NEAR, first, last) ||
-	    wanted(f, GROUP_WILDCARDS, first, last) ||
+	return wanted(f, GROUP_NEAR, first, last) || wanted(f, GROUP_WILDCARDS, first, last) ||
 	    wanted(f, GROUP_TRIES, first, last);
 }
 
 static bool
 wanted_far(const struct fixture *f, unsigned first, unsigned last)
 {
-	return wanted(f, GROUP_FAR, first, last) ||
-	    wanted(f, GROUP_CHILDREN, first, last);
+	return wanted(f, GROUP_FAR, first, last) || wanted(f, GROUP_CHILDREN, first, last);
 }
 
 static void
@@ -86,32 +81,27 @@ assert_exists_as_wanted(const struct fixture *f)
 	const struct digit_node *node = node_of(f);
 
 	for (unsigned d = 0; d < 1000; d++)
-		assert_int_equal(digit_node_exists(node, 3, d),
-		    wanted_far(f, d, d));
+		assert_int_equal(digit_node_exists(node, 3, d), wanted_far(f, d, d));
 	for (unsigned d = 0; d < 100; d++)
 		assert_int_equal(digit_node_exists(node, 2, d),
-		    wanted_near(f, 10 + d, 10 + d) ||
-			wanted_far(f, 10 * d, 10 * d + 9));
+		    wanted_near(f, 10 + d, 10 + d) || wanted_far(f, 10 * d, 10 * d + 9));
 	for (unsigned d = 0; d < 10; d++)
 		assert_int_equal(digit_node_exists(node, 1, d),
-		    wanted_near(f, d, d) ||
-			wanted_near(f, 10 + 10 * d, 19 + 10 * d) ||
+		    wanted_near(f, d, d) || wanted_near(f, 10 + 10 * d, 19 + 10 * d) ||
 			wanted_far(f, 100 * d, 100 * d + 99));
 }
 
 static void
 put(struct fixture *f, enum group group, unsigned key, uint32_t value)
 {
-	assert_int_equal(digit_node_put(f->region, &f->node, group, key, value),
-	    OK);
+	assert_int_equal(digit_node_put(f->region, &f->node, group, key, value), OK);
 	f->want[group][key] = value;
 }
 
 static void
 erase(struct fixture *f, enum group group, unsigned key)
 {
-	assert_int_equal(digit_node_remove(f->region, &f->node, group, key),
-	    OK);
+	assert_int_equal(digit_node_remove(f->region, &f->node, group, key), OK);
 	f->want[group][key] = 0;
 }
 
@@ -189,11 +179,9 @@ region_class__all_sizes__fit(void **state)
 		size_t space = (size_t)region_class_units(class) * REGION_UNIT;
 		assert_true(class >= last && class < REGION_CLASSES);
 		assert_true(space >= bytes);
-		assert_true(space < bytes + REGION_UNIT ||
-		    space - bytes <= bytes / 8);
-		assert_true(class == 0 ||
-		    (size_t)region_class_units(class - 1) * REGION_UNIT <
-			bytes);
+		assert_true(space < bytes + REGION_UNIT || space - bytes <= bytes / 8);
+		assert_true(
+		    class == 0 || (size_t)region_class_units(class - 1) * REGION_UNIT < bytes);
 		last = class;
 	}
 	/* the largest: 16 GiB are one block at most */
@@ -206,8 +194,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(digit_node_put__all_keys_of_a_group__found),
 		cmocka_unit_test(digit_node_exists__one_key__all_above_it),
-		cmocka_unit_test(
-		    digit_node_put__thousand_numbers__four_bytes_each),
+		cmocka_unit_test(digit_node_put__thousand_numbers__four_bytes_each),
 		cmocka_unit_test(region_class__all_sizes__fit),
 	};
 

@@ -64,8 +64,7 @@ put_txt(struct fixture *f, const char *name)
 static void
 put_ns(struct fixture *f, const char *name)
 {
-	struct record record = record_name(&f->arena, TYPE_NS,
-	    "ns.example.com.");
+	struct record record = record_name(&f->arena, TYPE_NS, "ns.example.com.");
 
 	put(f, name, &record, 1);
 }
@@ -91,11 +90,11 @@ find(struct fixture *f, const char *name, struct image_match *match)
 	return match->kind;
 }
 
-#define assert_found(f, name, want_kind, want_labels)                          \
-	do {                                                                   \
-		struct image_match match_;                                     \
-		assert_int_equal(find(f, name, &match_), want_kind);           \
-		assert_int_equal(match_.encloser_labels, want_labels);         \
+#define assert_found(f, name, want_kind, want_labels)                                              \
+	do {                                                                                       \
+		struct image_match match_;                                                         \
+		assert_int_equal(find(f, name, &match_), want_kind);                               \
+		assert_int_equal(match_.encloser_labels, want_labels);                             \
 	} while (0)
 
 /* V5: RFC 4592 2.2.1: the example zone and what it says of each query. */
@@ -165,8 +164,8 @@ image_find__rfc4592_in_numbers__same(void **state)
 static void
 image_find__block_beside_names__stays_whole(void **state)
 {
-	static const char *const DEEP[] = { "4.3.2.1", "5.4.3.2.1",
-		"6.5.4.3.2.1", "7.6.5.4.3.2.1" };
+	static const char *const DEEP[] = { "4.3.2.1", "5.4.3.2.1", "6.5.4.3.2.1",
+		"7.6.5.4.3.2.1" };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof DEEP / sizeof *DEEP; i++) {
@@ -183,8 +182,7 @@ image_find__block_beside_names__stays_whole(void **state)
 		assert_found(&f, "host.3.2.1", MATCH_WILDCARD, 3);
 		struct owner below = owner_of(DEEP[i]);
 		assert_int_equal(owner_push(&below, "0", 1), OK);
-		assert_finds(image_current(f.image), &f.zone,
-		    owner_blob(&below));
+		assert_finds(image_current(f.image), &f.zone, owner_blob(&below));
 		stop(&f);
 	}
 }
@@ -251,9 +249,8 @@ image_find__odd_names__found(void **state)
 {
 	static const char *const NAMES[] = { "5.4.3.2.1.0.9.8.7.6.5.4.3.2.1",
 		"4.3.2.1.0.9.8.7.6.5.4.3.2.1", "1", "2.1", "3.2.1",
-		"7.6.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1",
-		"*.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1", "12.3", "1.12.3",
-		"_sip._tcp.3.2.1", "1.2.a", "*.3.2.1.b" };
+		"7.6.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1", "*.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1", "12.3",
+		"1.12.3", "_sip._tcp.3.2.1", "1.2.a", "*.3.2.1.b" };
 
 	(void)state;
 	struct fixture f = start();
@@ -262,8 +259,7 @@ image_find__odd_names__found(void **state)
 	publish(&f);
 	for (size_t i = 0; i < sizeof NAMES / sizeof *NAMES; i++) {
 		struct owner owner = owner_of(NAMES[i]);
-		assert_found(&f, NAMES[i], MATCH_EXACT,
-		    owner_labels(owner_blob(&owner)));
+		assert_found(&f, NAMES[i], MATCH_EXACT, owner_labels(owner_blob(&owner)));
 	}
 	assert_found(&f, "9.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1", MATCH_WILDCARD, 15);
 	assert_found(&f, "6.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1", MATCH_EMPTY, 16);
@@ -287,8 +283,7 @@ image_prefixes__every_set_of_prefixes__as_put(void **state)
 		put_txt(&f, "_tcp.2.1");
 		for (unsigned n = 0; n <= TN_DIGITS_MAX; n++) {
 			char name[] = "*.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1";
-			memmove(name + 1, name + sizeof name - 1 - 2 * n,
-			    2 * (size_t)n + 1);
+			memmove(name + 1, name + sizeof name - 1 - 2 * n, 2 * (size_t)n + 1);
 			if ((set >> prefix_position(n, true) & 1) != 0)
 				put_txt(&f, name);
 			if ((set >> prefix_position(n, false) & 1) != 0)
@@ -297,8 +292,7 @@ image_prefixes__every_set_of_prefixes__as_put(void **state)
 		publish(&f);
 		const struct image_version *version = image_current(f.image);
 		assert_int_equal(image_prefixes(version, tn), set);
-		assert_int_equal(image_prefixes(version, tn_prefix(tn, 7)),
-		    set & 0xffff);
+		assert_int_equal(image_prefixes(version, tn_prefix(tn, 7)), set & 0xffff);
 		stop(&f);
 	}
 }
@@ -319,9 +313,7 @@ image_is_delegated__each_length__at_and_below(void **state)
 		publish(&f);
 		const struct image_version *version = image_current(f.image);
 		for (unsigned m = 1; m <= TN_DIGITS_MAX; m++)
-			assert_int_equal(image_is_delegated(version,
-					     tn_prefix(tn, m)),
-			    m >= n);
+			assert_int_equal(image_is_delegated(version, tn_prefix(tn, m)), m >= n);
 		stop(&f);
 	}
 }
@@ -358,9 +350,8 @@ image_emit__soa__serial_of_version(void **state)
 	const struct image_version *version = image_current(f.image);
 	assert_true(image_rrset(&match.node, TYPE_SOA, &rrset));
 	assert_int_equal(image_emit(&rrset, 12, out, sizeof out), 40);
-	static const uint8_t WANT[] = { 0xc0, 12, 0, 6, 0, 1, 0, 0, 14, 16, 0,
-		28, 2, 'n', 's', 0, 2, 'm', 'e', 0, 0, 0, 2026 >> 8,
-		2026 & 255 };
+	static const uint8_t WANT[] = { 0xc0, 12, 0, 6, 0, 1, 0, 0, 14, 16, 0, 28, 2, 'n', 's', 0,
+		2, 'm', 'e', 0, 0, 0, 2026 >> 8, 2026 & 255 };
 	assert_memory_equal(out, WANT, sizeof WANT);
 	struct node node;
 	image_get(version, (struct blob){ 0 }, &f.arena, &node);
@@ -376,14 +367,11 @@ image_emit__soa__serial_of_version(void **state)
 static void
 image_emit__number_in_records__byte_exact(void **state)
 {
-	static const char *const TEXTS[] = {
-		"!^.*$!sip:+12015550123@c.example!", "12015550123",
-		"0012015550123", "2015550123", "5550123", "550123",
-		"120155501234", "12015550123;ext=12015550123", "", "a=", "=b",
-		"cnam=", "cnam=12015550123", "x-y=2015550123",
-		"abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyz=long",
-		"tel:+12015550123;npdi;rn=+12015550123"
-	};
+	static const char *const TEXTS[] = { "!^.*$!sip:+12015550123@c.example!", "12015550123",
+		"0012015550123", "2015550123", "5550123", "550123", "120155501234",
+		"12015550123;ext=12015550123", "", "a=", "=b", "cnam=", "cnam=12015550123",
+		"x-y=2015550123", "abcdefghijklmnopqrstuvwxyzabcdefghijklmnopqrstuvwxyz=long",
+		"tel:+12015550123;npdi;rn=+12015550123" };
 	struct fixture f = start();
 	struct record records[40];
 	size_t n = 0;
@@ -425,14 +413,12 @@ image_load__numbers_of_one_carrier__small(void **state)
 	for (unsigned i = 0; i < NUMBERS; i++) {
 		char name[64];
 		char text[64];
-		snprintf(name, sizeof name, "%u.%u.%u.5.5.5.1.0.2", i % 10,
-		    i / 10 % 10, i / 100);
+		snprintf(name, sizeof name, "%u.%u.%u.5.5.5.1.0.2", i % 10, i / 10 % 10, i / 100);
 		struct record records[3];
 		records[0] = record_txt(&f.arena, "ocn=1510");
 		snprintf(text, sizeof text, "cnam=CALLER %06u", i * 997);
 		records[1] = record_txt(&f.arena, text);
-		snprintf(text, sizeof text,
-		    "!^.*$!sip:+201555%u%u%u@carrier1510.example!", i / 100,
+		snprintf(text, sizeof text, "!^.*$!sip:+201555%u%u%u@carrier1510.example!", i / 100,
 		    i / 10 % 10, i % 10);
 		records[2] = record_naptr(&f.arena, text);
 		put(&f, name, records, 3);
@@ -476,9 +462,8 @@ image_prefetch__each_length__arrives_at_data(void **state)
 	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
 		const char *name = longest + 2 * (TN_DIGITS_MAX - n);
 		if (find(&f, name, &match) == MATCH_EXACT)
-			assert_ptr_equal(batch[n - 1].at,
-			    ref_at(version_base(version),
-				data_of(version, name)));
+			assert_ptr_equal(
+			    batch[n - 1].at, ref_at(version_base(version), data_of(version, name)));
 		else
 			assert_null(batch[n - 1].at);
 	}

@@ -51,8 +51,8 @@ stop(struct fixture *f)
 static struct owner
 random_owner(uint64_t *seed)
 {
-	static const char *const LABELS[] = { "0", "1", "9", "*", "a", "ab",
-		"_tcp", "12", "!", "z", "-" };
+	static const char *const LABELS[] = { "0", "1", "9", "*", "a", "ab", "_tcp", "12", "!", "z",
+		"-" };
 	struct owner out = { 0 };
 	unsigned digits = dice(seed, 3) == 0 ? dice(seed, 18) : dice(seed, 6);
 
@@ -93,8 +93,7 @@ random_node(struct arena *arena, uint64_t *seed, struct blob owner)
 		records[n++] = record_txt(arena, text);
 	}
 	if (kind & 4) {
-		snprintf(text, sizeof text, "!^.*$!sip:+%s@c%u.example!",
-		    digits, dice(seed, 3));
+		snprintf(text, sizeof text, "!^.*$!sip:+%s@c%u.example!", digits, dice(seed, 3));
 		records[n++] = record_naptr(arena, text);
 	}
 	if (kind & 8 && dice(seed, 4) == 0)
@@ -114,10 +113,8 @@ random_change(struct fixture *f)
 {
 	struct owner owner = random_owner(&f->seed);
 	struct node before = zone_get(&f->zone, owner_blob(&owner));
-	struct node after = random_node(&f->arena, &f->seed,
-	    owner_blob(&owner));
-	struct name_change change = change_of(&f->arena, owner_blob(&owner),
-	    &before, &after);
+	struct node after = random_node(&f->arena, &f->seed, owner_blob(&owner));
+	struct name_change change = change_of(&f->arena, owner_blob(&owner), &before, &after);
 	enum status status = image_apply(f->image, &change);
 
 	if (status == OK)
@@ -190,8 +187,7 @@ image__random_changes__as_the_model(void **state)
 		assert_shows(image_current(f.image), &f.zone);
 		for (unsigned i = 0; i < 100; i++) {
 			struct owner owner = random_owner(&f.seed);
-			assert_finds(image_current(f.image), &f.zone,
-			    owner_blob(&owner));
+			assert_finds(image_current(f.image), &f.zone, owner_blob(&owner));
 		}
 		n_pins = random_pins(&f, held, n_pins);
 		for (unsigned i = 0; i < n_pins; i++) {
@@ -225,8 +221,7 @@ image_adopt__copied_memory__goes_on(void **state)
 		image_destroy(f.image);
 		free(f.region);
 		f.region = region;
-		assert_int_equal(image_adopt(&f.image, region, cap, memory.len),
-		    OK);
+		assert_int_equal(image_adopt(&f.image, region, cap, memory.len), OK);
 		assert_valid(f.image, image_current(f.image));
 		assert_shows(image_current(f.image), &f.zone);
 		size_t used = image_usage(f.image).used;
@@ -245,12 +240,10 @@ image_adopt__something_else__malformed(void **state)
 	struct image *other = NULL;
 
 	(void)state;
-	assert_int_equal(image_adopt(&other, f.region, CAP, len - 8),
-	    ERR_MALFORMED);
+	assert_int_equal(image_adopt(&other, f.region, CAP, len - 8), ERR_MALFORMED);
 	assert_int_equal(image_adopt(&other, f.region, CAP, 64), ERR_MALFORMED);
 	f.image->region.magic++;
-	assert_int_equal(image_adopt(&other, f.region, CAP, len),
-	    ERR_MALFORMED);
+	assert_int_equal(image_adopt(&other, f.region, CAP, len), ERR_MALFORMED);
 	assert_null(other);
 	stop(&f);
 }
@@ -275,15 +268,12 @@ image_next_below__random_tops__as_the_model(void **state)
 			after.len = 0;
 		for (size_t k = 0; k < f.zone.n && want == NULL; k++) {
 			struct blob name = owner_blob(&f.zone.names[k].owner);
-			if (name.len > top.len &&
-			    owner_is_at_or_below(name, owner_blob(&top)) &&
-			    (after.len == 0 ||
-				owner_compare(name, owner_blob(&after)) > 0))
+			if (name.len > top.len && owner_is_at_or_below(name, owner_blob(&top)) &&
+			    (after.len == 0 || owner_compare(name, owner_blob(&after)) > 0))
 				want = &f.zone.names[k];
 		}
-		assert_int_equal(image_next_below(image_current(f.image),
-				     owner_blob(&top), owner_blob(&after),
-				     &got),
+		assert_int_equal(image_next_below(image_current(f.image), owner_blob(&top),
+				     owner_blob(&after), &got),
 		    want != NULL);
 		if (want == NULL)
 			continue;
@@ -307,8 +297,7 @@ image_carrier__names_and_aging__counted(void **state)
 	(void)state;
 	assert_int_equal(image_largest_carrier(f.image).bytes, 0);
 	assert_int_equal(owner_push(&owner, "1", 1), OK);
-	struct name_change change = change_of(&f.arena, owner_blob(&owner),
-	    &none_, &node);
+	struct name_change change = change_of(&f.arena, owner_blob(&owner), &none_, &node);
 	image_begin(f.image);
 	assert_int_equal(image_apply(f.image, &change), OK);
 	image_commit(f.image, 1, 1);
@@ -344,17 +333,12 @@ image_apply__small_and_large_zone__same_cost(void **state)
 			snprintf(digits, sizeof digits, "1201%06u", i);
 			owner.len = 0;
 			for (unsigned d = 0; d < 10; d++)
-				assert_int_equal(owner_push(&owner, digits + d,
-						     1),
-				    OK);
-			assert_int_equal(image_load(f.image, owner_blob(&owner),
-					     &node),
-			    OK);
+				assert_int_equal(owner_push(&owner, digits + d, 1), OK);
+			assert_int_equal(image_load(f.image, owner_blob(&owner), &node), OK);
 		}
 		image_commit(f.image, 1, 1);
 		size_t before = image_usage(f.image).used;
-		struct name_change change = change_of(&f.arena,
-		    owner_blob(&owner), &node, &other);
+		struct name_change change = change_of(&f.arena, owner_blob(&owner), &node, &other);
 		image_begin(f.image);
 		assert_int_equal(image_apply(f.image, &change), OK);
 		image_commit(f.image, 2, 2);
@@ -384,8 +368,7 @@ image_release__all_names_removed__memory_back(void **state)
 		struct owner owner = f.zone.names[f.zone.n - 1].owner;
 		struct node before = f.zone.names[f.zone.n - 1].node;
 		struct node none = { 0 };
-		struct name_change change = change_of(&f.arena,
-		    owner_blob(&owner), &before, &none);
+		struct name_change change = change_of(&f.arena, owner_blob(&owner), &before, &none);
 		assert_int_equal(image_apply(f.image, &change), OK);
 		zone_put(&f.zone, owner_blob(&owner), &none);
 	}
@@ -433,8 +416,7 @@ image_apply__removed_not_there__diverged(void **state)
 
 	(void)state;
 	image_begin(f.image);
-	struct name_change change = change_of(&f.arena, owner_blob(&owner),
-	    &one, &two);
+	struct name_change change = change_of(&f.arena, owner_blob(&owner), &one, &two);
 	assert_int_equal(image_apply(f.image, &change), ERR_DIVERGED);
 	change = change_of(&f.arena, owner_blob(&owner), &none, &one);
 
@@ -460,11 +442,9 @@ image_load__names__counted_once(void **state)
 	(void)state;
 	cut_short.rrsets.len--;
 	image_begin(f.image);
-	assert_int_equal(image_load(f.image, owner_blob(&number), &cut_short),
-	    ERR_MALFORMED);
+	assert_int_equal(image_load(f.image, owner_blob(&number), &cut_short), ERR_MALFORMED);
 	assert_int_equal(image_load(f.image, owner_blob(&number), &node), OK);
-	assert_int_equal(image_load(f.image, owner_blob(&number), &node),
-	    ERR_EXISTS);
+	assert_int_equal(image_load(f.image, owner_blob(&number), &node), ERR_EXISTS);
 	assert_int_equal(image_load(f.image, owner_blob(&host), &node), OK);
 	assert_int_equal(image_load(f.image, owner_blob(&apex), &node), OK);
 	image_commit(f.image, 7, 9);
@@ -505,9 +485,7 @@ image_apply__region_full__as_before(void **state)
 			assert_int_equal(status, ERR_FULL);
 			struct node node = node_txt(&f.arena, "a=b");
 			struct owner owner = owner_of("7");
-			assert_int_equal(image_load(f.image, owner_blob(&owner),
-					     &node),
-			    ERR_FULL);
+			assert_int_equal(image_load(f.image, owner_blob(&owner), &node), ERR_FULL);
 			image_abort(f.image);
 			zone_fini(&f.zone);
 			f.zone = before;
@@ -518,8 +496,7 @@ image_apply__region_full__as_before(void **state)
 	assert_true(round > 3);
 	struct image *none = NULL;
 	uint64_t small[8];
-	assert_int_equal(image_create(&none, small, sizeof small),
-	    ERR_NO_SPACE);
+	assert_int_equal(image_create(&none, small, sizeof small), ERR_NO_SPACE);
 	stop(&f);
 }
 
@@ -559,10 +536,8 @@ image_release__candidate_open__later(void **state)
 	struct owner two = owner_of("4.2.1");
 	struct node none = { 0 };
 	struct node node = node_txt(&f.arena, "ocn=1510");
-	struct name_change add = change_of(&f.arena, owner_blob(&one), &none,
-	    &node);
-	struct name_change remove = change_of(&f.arena, owner_blob(&one), &node,
-	    &none);
+	struct name_change add = change_of(&f.arena, owner_blob(&one), &none, &node);
+	struct name_change remove = change_of(&f.arena, owner_blob(&one), &node, &none);
 
 	(void)state;
 	image_begin(f.image);
@@ -590,9 +565,7 @@ assert_corrupt(struct fixture *f, const char *what)
 {
 	struct reason reason = { 0 };
 
-	assert_int_equal(image_verify(f->image, image_current(f->image),
-			     &reason),
-	    ERR_CORRUPT);
+	assert_int_equal(image_verify(f->image, image_current(f->image), &reason), ERR_CORRUPT);
 	if (strstr(reason.text, what) == NULL)
 		fail_msg("said \"%s\", not \"%s\"", reason.text, what);
 }
@@ -622,11 +595,9 @@ image_verify__corruption__reported(void **state)
 	uint32_t value = 0;
 	assert_true(digit_node_entry(root, GROUP_NEAR, 0, &key, &value));
 	const uint8_t *values = NULL;
-	const struct template *form = data_template(version_base(version),
-	    value, &values);
-	uint32_t template_ref = (uint32_t)(((const uint8_t *)form -
-					       version_base(version)) /
-	    REGION_UNIT);
+	const struct template *form = data_template(version_base(version), value, &values);
+	uint32_t template_ref =
+	    (uint32_t)(((const uint8_t *)form - version_base(version)) / REGION_UNIT);
 	((struct template *)region_at(region, template_ref))->refcount++;
 	assert_corrupt(&f, "users of template");
 	((struct template *)region_at(region, template_ref))->refcount--;
@@ -683,13 +654,11 @@ image_check_invariants__corrupt_field__fails(void **state)
 	struct region *region = &f.image->region;
 	struct image_version *version = region_at(region, f.image->current);
 	struct digit_node *root = region_at(region, version->root);
-	struct template *template = region_at(region,
-	    digit_node_get(root, GROUP_NEAR, 1));
+	struct template *template = region_at(region, digit_node_get(root, GROUP_NEAR, 1));
 	struct carrier_usage *usage = region_at(region, template->usage);
-	void *const fields[] = { &region->log.first, &region->own_free[3],
-		&f.image->candidate, &version->self, &version->next,
-		&root->count[GROUP_NEAR], &root->at[GROUP_FAR], &root->end,
-		(uint64_t *)root + root->at[GROUP_NEAR], &template->hash,
+	void *const fields[] = { &region->log.first, &region->own_free[3], &f.image->candidate,
+		&version->self, &version->next, &root->count[GROUP_NEAR], &root->at[GROUP_FAR],
+		&root->end, (uint64_t *)root + root->at[GROUP_NEAR], &template->hash,
 		&template->values, usage->ocn };
 
 	for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
@@ -715,9 +684,8 @@ image_apply__random_replacing__bounded(void **state)
 	for (unsigned i = 0; i < NUMBERS + CHANGES; i++) {
 		char text[80];
 		uint32_t number = i < NUMBERS ? i : dice(&f.seed, NUMBERS);
-		snprintf(text, sizeof text, "%u%u%u%u%u%u%u", number % 10,
-		    number / 10 % 10, number / 100 % 10, number / 1000 % 10,
-		    number / 10000, 1, 2);
+		snprintf(text, sizeof text, "%u%u%u%u%u%u%u", number % 10, number / 10 % 10,
+		    number / 100 % 10, number / 1000 % 10, number / 10000, 1, 2);
 		struct owner owner = { 0 };
 		for (unsigned k = 7; k-- > 0;)
 			assert_int_equal(owner_push(&owner, text + k, 1), OK);
@@ -725,10 +693,9 @@ image_apply__random_replacing__bounded(void **state)
 		    "ABCDEFGHIJKLMNOPQRSTUVWXYZ1234");
 		struct node after = node_txt(&f.arena, text);
 		struct node before;
-		image_get(image_candidate(f.image), owner_blob(&owner),
-		    &f.arena, &before);
-		struct name_change change = change_of(&f.arena,
-		    owner_blob(&owner), &before, &after);
+		image_get(image_candidate(f.image), owner_blob(&owner), &f.arena, &before);
+		struct name_change change =
+		    change_of(&f.arena, owner_blob(&owner), &before, &after);
 		assert_int_equal(image_apply(f.image, &change), OK);
 		if (i % 100 == 99) {
 			image_commit(f.image, i, 1);

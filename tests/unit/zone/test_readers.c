@@ -40,8 +40,7 @@ number(unsigned i)
 {
 	char text[32];
 
-	snprintf(text, sizeof text, "%u.%u.%u.5.5.5.1", i % 10, i / 10 % 10,
-	    i / 100);
+	snprintf(text, sizeof text, "%u.%u.%u.5.5.5.1", i % 10, i / 10 % 10, i / 100);
 	return owner_of(text);
 }
 
@@ -52,8 +51,7 @@ enter(struct thread *thread)
 	struct stage *stage = thread->stage;
 
 	for (;;) {
-		const struct image_version
-		    *version = atomic_load(&stage->published);
+		const struct image_version *version = atomic_load(&stage->published);
 		/* The slot is read from what may go: so note it first. */
 		atomic_store(&stage->readers[thread->index].slot, 0);
 		if (atomic_load(&stage->published) == version)
@@ -76,8 +74,7 @@ read_once(struct thread *thread, const struct image_version *version)
 	struct image_rrset rrset;
 	uint8_t out[512];
 
-	atomic_store(&thread->stage->readers[thread->index].slot,
-	    image_slot(version));
+	atomic_store(&thread->stage->readers[thread->index].slot, image_slot(version));
 	qname_make(&qname, owner_blob(&owner));
 	image_find(version, &qname, &match);
 	if (match.kind != MATCH_EXACT)
@@ -127,8 +124,7 @@ change(struct image *image, struct arena *arena, uint64_t *seed)
 	snprintf(text, sizeof text, "cnam=%u", dice(seed, 1u << 20));
 	if (dice(seed, 8) != 0)
 		after = node_txt(arena, text);
-	struct name_change name_change = change_of(arena, owner_blob(&owner),
-	    &before, &after);
+	struct name_change name_change = change_of(arena, owner_blob(&owner), &before, &after);
 	assert_int_equal(image_apply(image, &name_change), OK);
 }
 
@@ -152,9 +148,7 @@ image__readers_beside_writer__no_race(void **state)
 	for (unsigned i = 0; i < READERS; i++) {
 		threads[i] = (struct thread){ &stage, i, i + 1, 0, false };
 		atomic_store(&stage.readers[i].slot, UINT64_MAX);
-		assert_int_equal(pthread_create(&ids[i], NULL, reader,
-				     &threads[i]),
-		    0);
+		assert_int_equal(pthread_create(&ids[i], NULL, reader, &threads[i]), 0);
 	}
 	uint64_t slot = 1;
 	for (; slot <= COMMITS; slot++) {
@@ -164,11 +158,9 @@ image__readers_beside_writer__no_race(void **state)
 		if (slot % 7 == 0) {
 			image_abort(image);
 		} else {
-			atomic_store(&stage.published,
-			    image_commit(image, slot, (uint32_t)slot));
-			image_release(image,
-			    oldest_in_use(&stage,
-				image_slot(image_current(image))));
+			atomic_store(&stage.published, image_commit(image, slot, (uint32_t)slot));
+			image_release(
+			    image, oldest_in_use(&stage, image_slot(image_current(image))));
 		}
 		arena_reset(&arena);
 		if (slot % 50 == 0)

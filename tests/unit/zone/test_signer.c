@@ -26,9 +26,9 @@ setup(void **state)
 	sign_key_generate(&key, &root, &secrets);
 	memset(sets, 0, sizeof sets);
 	cache = (struct signature_cache){ .sets = sets, .n_sets = SETS };
-	signer = (struct signer){ .ops = sign_ops_sodium(&env),
-		.hash = &hash_ops_sodium,
-		.cache = &cache };
+	signer = (struct signer){
+		.ops = sign_ops_sodium(&env), .hash = &hash_ops_sodium, .cache = &cache
+	};
 	return 0;
 }
 
@@ -42,14 +42,12 @@ sign(unsigned first, unsigned n, bool should_cache)
 	for (unsigned i = 0; i < n; i++) {
 		memcpy(data[i], key.public, SIGNING_PUBLIC_LEN);
 		put_u32(data[i] + SIGNING_PUBLIC_LEN, first + i);
-		jobs[i] = (struct sign_job){ .key = &key,
-			.data = { data[i], DATA_LEN },
-			.signature = signatures[i] };
+		jobs[i] = (struct sign_job){
+			.key = &key, .data = { data[i], DATA_LEN }, .signature = signatures[i]
+		};
 	}
 	memset(signatures, 0, sizeof signatures);
-	struct sign_batch batch = {
-		.jobs = jobs, .n = n, .should_cache = should_cache
-	};
+	struct sign_batch batch = { .jobs = jobs, .n = n, .should_cache = should_cache };
 	signer_look_up(&signer, &batch);
 	if (n == 1)
 		return signer_end(&signer, &batch);

@@ -47,8 +47,8 @@ tn_at(unsigned index)
 static struct node
 random_node(struct fact *fact, struct random *random, struct arena *arena)
 {
-	static const char *const texts[] = { "ocn=A", "ocn=B",
-		"aging-until=2027-01-01", "reserved=x", "location=X" };
+	static const char *const texts[] = { "ocn=A", "ocn=B", "aging-until=2027-01-01",
+		"reserved=x", "location=X" };
 	const unsigned which = random_below(random, 5);
 	const unsigned n = tn_count(fact->tn);
 	struct numbering numbering = { .kind = NUMBERING_ASSIGNMENT };
@@ -80,8 +80,7 @@ random_node(struct fact *fact, struct random *random, struct arena *arena)
 static enum status
 change(struct image *image, struct model *model, struct random *random)
 {
-	static const enum name_kind kinds[] = { NAME_POOL, NAME_BLOCK,
-		NAME_NUMBER };
+	static const enum name_kind kinds[] = { NAME_POOL, NAME_BLOCK, NAME_NUMBER };
 	const unsigned index = 2 + random_below(random, (2 << DEPTH) - 2);
 	const unsigned kind = random_below(random, 3);
 	struct fact *fact = &model->facts[3 * index + kind];
@@ -97,8 +96,7 @@ change(struct image *image, struct model *model, struct random *random)
 	if (random_below(random, 4) <= kind)
 		after = random_node(fact, random, &arena);
 	image_get(image_candidate(image), owner_blob(&owner), &arena, &before);
-	const struct name_change one = change_of(&arena, owner_blob(&owner),
-	    &before, &after);
+	const struct name_change one = change_of(&arena, owner_blob(&owner), &before, &after);
 	const enum status status = image_apply(image, &one);
 	arena_fini(&arena);
 	return status;
@@ -106,28 +104,24 @@ change(struct image *image, struct model *model, struct random *random)
 
 /* The last name of one of two kinds that applies before a name. */
 static const struct fact *
-around(const struct model *model, const struct fact *name, enum name_kind a,
-    enum name_kind b)
+around(const struct model *model, const struct fact *name, enum name_kind a, enum name_kind b)
 {
 	const struct fact *found = NULL;
 
-	for (const struct fact *at = model->facts;
-	     at < model->facts + NAMES_MAX; at++) {
-		if (at->is_counted && (at->kind == a || at->kind == b) &&
-		    at->rank < name->rank && tn_is_prefix(at->tn, name->tn) &&
-		    (found == NULL || found->rank < at->rank))
+	for (const struct fact *at = model->facts; at < model->facts + NAMES_MAX; at++) {
+		if (at->is_counted && (at->kind == a || at->kind == b) && at->rank < name->rank &&
+		    tn_is_prefix(at->tn, name->tn) && (found == NULL || found->rank < at->rank))
 			found = at;
 	}
 	return found;
 }
 
 static void
-count_slowly(struct pool_tally *ranges, struct tally carriers[2],
-    const struct model *model, const struct fact *number)
+count_slowly(struct pool_tally *ranges, struct tally carriers[2], const struct model *model,
+    const struct fact *number)
 {
 	const struct fact *range = around(model, number, NAME_POOL, NAME_BLOCK);
-	const struct fact *block = around(model, number, NAME_BLOCK,
-	    NAME_BLOCK);
+	const struct fact *block = around(model, number, NAME_BLOCK, NAME_BLOCK);
 	const struct fact *cover = number;
 	struct pool_tally *tally = &ranges[range ? range - model->facts : 0];
 	const unsigned n = tn_count(number->tn);
@@ -187,8 +181,7 @@ assert_tallies(const struct image_version *version, const struct model *model)
 		index = 3 * index + range.is_block;
 		assert_true(model->facts[index].is_counted);
 		range.tally.numbers.generation = 0;
-		assert_memory_equal(&range.tally, &ranges[index],
-		    sizeof range.tally);
+		assert_memory_equal(&range.tally, &ranges[index], sizeof range.tally);
 	}
 	assert_int_equal(n_ranges, 0);
 	tally_carriers(version, tn_at(1), add_carrier, carriers[1]);

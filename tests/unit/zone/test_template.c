@@ -21,21 +21,18 @@ number(uint64_t n)
 static struct template_parts
 split(struct arena *arena, uint64_t n, const char *regexp, const char *text)
 {
-	struct record records[] = { record_naptr(arena, regexp),
-		record_txt(arena, text) };
+	struct record records[] = { record_naptr(arena, regexp), record_txt(arena, text) };
 	struct node node = node_of(arena, records, 2);
 	struct template_parts parts;
 
-	assert_int_equal(template_split(arena, &parts, node.rrsets, number(n)),
-	    OK);
+	assert_int_equal(template_split(arena, &parts, node.rrsets, number(n)), OK);
 	return parts;
 }
 
 static bool
 same_template(struct template_parts a, struct template_parts b)
 {
-	return a.body.len == b.body.len &&
-	    memcmp(a.body.data, b.body.data, a.body.len) == 0;
+	return a.body.len == b.body.len && memcmp(a.body.data, b.body.data, a.body.len) == 0;
 }
 
 /* Rule: numbers that differ in the number itself, whole or national, and in
@@ -47,14 +44,13 @@ template_split__number_and_value__shared(void **state)
 
 	(void)state;
 	arena_init(&arena);
-	struct template_parts a = split(&arena, 12015550123,
-	    "!^.*$!sip:+12015550123;n=2015550123@c!", "cnam=ALICE");
-	struct template_parts b = split(&arena, 12015559876,
-	    "!^.*$!sip:+12015559876;n=2015559876@c!", "cnam=BOB BROWN");
+	struct template_parts a =
+	    split(&arena, 12015550123, "!^.*$!sip:+12015550123;n=2015550123@c!", "cnam=ALICE");
+	struct template_parts b =
+	    split(&arena, 12015559876, "!^.*$!sip:+12015559876;n=2015559876@c!", "cnam=BOB BROWN");
 	assert_true(same_template(a, b));
 	assert_int_equal(a.n_values, 1);
-	assert_int_equal(template_values_len(a.values.data, 1),
-	    strlen("ALICE"));
+	assert_int_equal(template_values_len(a.values.data, 1), strlen("ALICE"));
 	arena_fini(&arena);
 }
 
@@ -67,20 +63,16 @@ template_split__other_differences__apart(void **state)
 
 	(void)state;
 	arena_init(&arena);
-	struct template_parts a = split(&arena, 12015550123,
-	    "!^.*$!sip:+12015550123@c!", "ocn=1510");
+	struct template_parts a =
+	    split(&arena, 12015550123, "!^.*$!sip:+12015550123@c!", "ocn=1510");
 	assert_int_equal(a.n_values, 0);
-	assert_false(same_template(a,
-	    split(&arena, 12015550123, "!^.*$!sip:+12015550123@d!",
-		"ocn=1510")));
-	assert_false(same_template(a,
-	    split(&arena, 12015550123, "!^.*$!sip:+12015550123@c!",
-		"ocn=1511")));
-	assert_false(same_template(split(&arena, 12015550123,
-				       "!^.*$!sip:550123@c!", "a=b"),
+	assert_false(
+	    same_template(a, split(&arena, 12015550123, "!^.*$!sip:+12015550123@d!", "ocn=1510")));
+	assert_false(
+	    same_template(a, split(&arena, 12015550123, "!^.*$!sip:+12015550123@c!", "ocn=1511")));
+	assert_false(same_template(split(&arena, 12015550123, "!^.*$!sip:550123@c!", "a=b"),
 	    split(&arena, 12015550124, "!^.*$!sip:550124@c!", "a=b")));
-	assert_true(same_template(split(&arena, 12015550123,
-				      "!^.*$!sip:5550123@c!", "a=b"),
+	assert_true(same_template(split(&arena, 12015550123, "!^.*$!sip:5550123@c!", "a=b"),
 	    split(&arena, 12015550124, "!^.*$!sip:5550124@c!", "a=b")));
 	assert_true(same_template(split(&arena, 1234, "!^.*$!sip:1234!", "a=b"),
 	    split(&arena, 1235, "!^.*$!sip:1235!", "a=c")));
@@ -102,9 +94,8 @@ template_split__cut_short__malformed(void **state)
 	struct node node = node_txt(&arena, "cnam=ALICE");
 	for (size_t len = 1; len < node.rrsets.len; len++) {
 		struct blob cut = { node.rrsets.data, len };
-		assert_int_equal(template_split(&arena, &parts, cut,
-				     number(12015550123)),
-		    ERR_MALFORMED);
+		assert_int_equal(
+		    template_split(&arena, &parts, cut, number(12015550123)), ERR_MALFORMED);
 	}
 	arena_fini(&arena);
 }
@@ -120,12 +111,12 @@ write_back(struct arena *arena, struct record record)
 	struct template_parts parts;
 
 	assert_int_equal(template_split(arena, &parts, node.rrsets, tn), OK);
-	const struct template_rrset *entry = (const void *)(parts.body.data +
-	    sizeof(struct template) - TEMPLATE_HEAD);
+	const struct template_rrset *entry =
+	    (const void *)(parts.body.data + sizeof(struct template) - TEMPLATE_HEAD);
 	const uint8_t *pc = (const uint8_t *)entry + entry->bytecode;
 	const uint8_t *values = parts.values.data;
-	size_t len = entry->fixed - TEMPLATE_RECORD_HEAD +
-	    template_values_len(values, parts.n_values);
+	size_t len =
+	    entry->fixed - TEMPLATE_RECORD_HEAD + template_values_len(values, parts.n_values);
 	assert_int_equal(len, record.rdata.len);
 	uint8_t *out = arena_alloc(arena, len + 1);
 	out[len] = 0xa5;
@@ -135,9 +126,7 @@ write_back(struct arena *arena, struct record record)
 	assert_int_equal(out[len], 0xa5);
 	const uint8_t *end = parts.values.data + parts.values.len;
 	assert_ptr_equal(values, end);
-	assert_ptr_equal(template_skip_values(parts.values.data,
-			     parts.n_values),
-	    end);
+	assert_ptr_equal(template_skip_values(parts.values.data, parts.n_values), end);
 	return parts.values.len;
 }
 
@@ -145,8 +134,7 @@ write_back(struct arena *arena, struct record record)
 static void
 template_write__short_and_long__same(void **state)
 {
-	static const size_t LENS[] = { 0, 1, 122, 123, 124, 249, 250, 251, 256,
-		60000 };
+	static const size_t LENS[] = { 0, 1, 122, 123, 124, 249, 250, 251, 256, 60000 };
 	struct arena arena;
 
 	(void)state;
@@ -169,10 +157,7 @@ template_write__capitals__same_from_less(void **state)
 	for (size_t n = 1; n <= 200; n++) {
 		text[4 + n] = (char)(' ' + n * 37 % 64);
 		size_t kept = write_back(&arena, record_txt(&arena, text));
-		assert_int_equal(kept,
-		    n < 127     ? 1 + (n * 6 + 7) / 8 :
-			n < 128 ? 1 + n :
-				  3 + n);
+		assert_int_equal(kept, n < 127 ? 1 + (n * 6 + 7) / 8 : n < 128 ? 1 + n : 3 + n);
 		char *last = &text[4 + n];
 		char was = *last;
 		for (const char *c = "`az~\x1f\x7f\xff"; *c != '\0'; c++) {

@@ -38,8 +38,8 @@ static struct owner
 random_key(uint64_t *seed)
 {
 	static const char *const LABELS[] = { "a", "b", "ab", "*", "_tcp",
-		"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa",
-		"\xff", "z1", "z2" };
+		"aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", "\xff", "z1",
+		"z2" };
 	struct owner out = { 0 };
 	unsigned n = 1 + dice(seed, 5);
 
@@ -60,16 +60,13 @@ base_of(const struct fixture *f)
 static void
 assert_holds(const struct fixture *f, const struct owner *keys, size_t n)
 {
-	const struct leaf *leaf = trie_next(base_of(f), f->root,
-	    (struct blob){ 0 });
+	const struct leaf *leaf = trie_next(base_of(f), f->root, (struct blob){ 0 });
 
 	for (size_t i = 0; i < n; i++) {
 		assert_non_null(leaf);
 		assert_int_equal(leaf->len, keys[i].len);
 		assert_memory_equal(leaf->key, keys[i].bytes, leaf->len);
-		assert_ptr_equal(trie_get(base_of(f), f->root,
-				     owner_blob(&keys[i])),
-		    leaf);
+		assert_ptr_equal(trie_get(base_of(f), f->root, owner_blob(&keys[i])), leaf);
 		leaf = trie_next(base_of(f), f->root, leaf_key(leaf));
 	}
 	assert_null(leaf);
@@ -90,8 +87,7 @@ other__random_keys__as_sorted_array(void **state)
 		struct blob bytes = owner_blob(&key);
 		bool is_new = trie_get(base_of(&f), f.root, bytes) == NULL;
 		assert_int_equal(trie_put(f.region, &f.root, bytes, 1 + i), OK);
-		assert_int_equal(trie_get(base_of(&f), f.root, bytes)->data,
-		    1 + i);
+		assert_int_equal(trie_get(base_of(&f), f.root, bytes)->data, 1 + i);
 		if (is_new)
 			keys[n++] = key;
 	}
@@ -109,30 +105,24 @@ other__random_keys__as_sorted_array(void **state)
 			size_t len = 0;
 			for (size_t m = 0; m < bytes.len;) {
 				m += 1 + (size_t)bytes.data[m];
-				if (m <= other.len &&
-				    memcmp(other.data, bytes.data, m) == 0)
+				if (m <= other.len && memcmp(other.data, bytes.data, m) == 0)
 					len = m;
 			}
 			if (len > known)
 				known = len;
 		}
 		const struct leaf *exact = NULL;
-		assert_int_equal(trie_encloser(base_of(&f), f.root, bytes,
-				     &exact),
-		    known);
+		assert_int_equal(trie_encloser(base_of(&f), f.root, bytes, &exact), known);
 		assert_ptr_equal(exact, trie_get(base_of(&f), f.root, bytes));
 		const struct leaf *next = trie_next(base_of(&f), f.root, bytes);
 		if (behind == n)
 			assert_null(next);
 		else
-			assert_memory_equal(next->key, keys[behind].bytes,
-			    keys[behind].len);
+			assert_memory_equal(next->key, keys[behind].bytes, keys[behind].len);
 	}
 	while (n > 0) {
 		size_t i = dice(&f.seed, (uint32_t)n);
-		assert_int_equal(trie_remove(f.region, &f.root,
-				     owner_blob(&keys[i])),
-		    OK);
+		assert_int_equal(trie_remove(f.region, &f.root, owner_blob(&keys[i])), OK);
 		n--;
 		memmove(keys + i, keys + i + 1, (n - i) * sizeof *keys);
 		if (n % 100 == 0)
@@ -167,12 +157,9 @@ trie_put__many_hosts__shallow(void **state)
 	for (unsigned i = 0; i < MANY; i++) {
 		char text[32];
 		struct owner key = { 0 };
-		snprintf(text, sizeof text, "host-%08x",
-		    (unsigned)(i * 2654435761u));
+		snprintf(text, sizeof text, "host-%08x", (unsigned)(i * 2654435761u));
 		assert_int_equal(owner_push(&key, text, strlen(text)), OK);
-		assert_int_equal(trie_put(f.region, &f.root, owner_blob(&key),
-				     1),
-		    OK);
+		assert_int_equal(trie_put(f.region, &f.root, owner_blob(&key), 1), OK);
 	}
 	assert_in_range(depth_of(&f, f.root), 17, 48);
 	free(f.region);

@@ -111,8 +111,7 @@ check_name(struct checker *c, uint32_t ref, bool is_number)
 	check_data(c, ref);
 	if (c->is_bad)
 		return;
-	template_check_invariants(c->base,
-	    data_template(c->base, ref, &values));
+	template_check_invariants(c->base, data_template(c->base, ref, &values));
 	c->names++;
 	c->records += data_template(c->base, ref, &values)->n_records;
 	if (is_number)
@@ -128,8 +127,7 @@ is_wild(const struct leaf *leaf)
 }
 
 static void
-check_leaf(struct checker *c, uint32_t root, uint32_t ref,
-    const struct leaf **last, uint32_t *cuts)
+check_leaf(struct checker *c, uint32_t root, uint32_t ref, const struct leaf **last, uint32_t *cuts)
 {
 	const struct leaf *leaf = ref_at(c->base, ref);
 
@@ -139,8 +137,7 @@ check_leaf(struct checker *c, uint32_t root, uint32_t ref,
 		bad(c, "leaf key", ref);
 	else if (trie_get(c->base, root, leaf_key(leaf)) != leaf)
 		bad(c, "leaf not found by its key", ref);
-	else if (*last != NULL &&
-	    owner_compare(leaf_key(*last), leaf_key(leaf)) >= 0)
+	else if (*last != NULL && owner_compare(leaf_key(*last), leaf_key(leaf)) >= 0)
 		bad(c, "leaf out of order", ref);
 	*last = leaf;
 	check_name(c, leaf->data, false);
@@ -190,8 +187,7 @@ check_carriers(struct checker *c, uint32_t ref)
 
 	if ((ref & REF_MARK) != 0) {
 		if (claim(c, ref, LEAF_HEAD + (size_t)leaf->len, "leaf"))
-			claim(c, leaf->data, sizeof(struct carrier_defaults),
-			    "defaults");
+			claim(c, leaf->data, sizeof(struct carrier_defaults), "defaults");
 	} else if (claim(c, ref, sizeof *fork, "fork")) {
 		check_carriers(c, fork->child[0]);
 		check_carriers(c, fork->child[1]);
@@ -209,8 +205,7 @@ check_tallies(struct checker *c, uint32_t ref)
 		size_t len = sizeof(struct tally);
 		if (leaf->key[leaf->len - 1] == '!')
 			len = sizeof(struct pool_tally);
-		if (claim(c, ref, LEAF_HEAD + (size_t)leaf->len, "leaf") &&
-		    leaf->data != 1)
+		if (claim(c, ref, LEAF_HEAD + (size_t)leaf->len, "leaf") && leaf->data != 1)
 			claim(c, leaf->data, len, "tally");
 	} else if (claim(c, ref, sizeof *fork, "fork")) {
 		check_tallies(c, fork->child[0]);
@@ -260,8 +255,7 @@ check_node(struct checker *c, uint32_t ref, unsigned level)
 	for (enum group g = 0; g < GROUP_COUNT; g++) {
 		unsigned key = 0;
 		uint32_t value = 0;
-		for (unsigned i = 0;
-		     !c->is_bad && digit_node_entry(node, g, i, &key, &value);
+		for (unsigned i = 0; !c->is_bad && digit_node_entry(node, g, i, &key, &value);
 		     i++) {
 			if (digit_node_get(node, g, key) != value)
 				bad(c, "entry not found by its key", ref);
@@ -287,9 +281,7 @@ check_list(struct checker *c, const struct ref_list *refs)
 		if (entry.kind == REF_DATA)
 			check_data(c, entry.ref);
 		else
-			claim(c, entry.ref,
-			    (size_t)region_class_units(entry.class) *
-				REGION_UNIT,
+			claim(c, entry.ref, (size_t)region_class_units(entry.class) * REGION_UNIT,
 			    "retired block");
 	}
 }
@@ -349,14 +341,11 @@ check_templates(struct checker *c)
 		while (ref != 0 && !c->is_bad) {
 			const struct template *template = ref_at(c->base, ref);
 			n++;
-			claim(c, ref, TEMPLATE_HEAD + (size_t) template->len,
-			    "template");
-			if (!c->is_bad &&
-			    template->refcount != c->refcount[ref])
+			claim(c, ref, TEMPLATE_HEAD + (size_t) template->len, "template");
+			if (!c->is_bad && template->refcount != c->refcount[ref])
 				bad(c, "count of users of template", ref);
 			if (!c->is_bad)
-				count_bytes(c, ref,
-				    TEMPLATE_HEAD + (size_t) template->len);
+				count_bytes(c, ref, TEMPLATE_HEAD + (size_t) template->len);
 			ref = template->next;
 		}
 	}
@@ -373,8 +362,7 @@ check_usage_table(struct checker *c)
 	for (unsigned i = 0; i < USAGE_BUCKETS; i++) {
 		uint32_t ref = usage_table->buckets[i];
 		while (ref != 0 && !c->is_bad) {
-			const struct carrier_usage *usage = ref_at(c->base,
-			    ref);
+			const struct carrier_usage *usage = ref_at(c->base, ref);
 			claim(c, ref, sizeof *usage, "carrier");
 			if (!c->is_bad && usage->bytes != c->bytes[ref])
 				bad(c, "count of a carrier's bytes", ref);
@@ -395,8 +383,7 @@ account(struct checker *c)
 	check_free(c);
 	check_templates(c);
 	check_usage_table(c);
-	if (!c->is_bad &&
-	    (region->log.first != 0 || region->retired.first != 0))
+	if (!c->is_bad && (region->log.first != 0 || region->retired.first != 0))
 		bad(c, "list of a closed candidate", region->log.first);
 	for (uint32_t i = head; !c->is_bad && i < c->top; i++)
 		if (c->used[i] == 0)
@@ -404,8 +391,7 @@ account(struct checker *c)
 }
 
 enum status
-image_verify(const struct image *image, const struct image_version *version,
-    struct reason *reason)
+image_verify(const struct image *image, const struct image_version *version, struct reason *reason)
 {
 	struct arena arena;
 	struct checker c = {
@@ -414,8 +400,7 @@ image_verify(const struct image *image, const struct image_version *version,
 		.base = version_base(version),
 		.top = image->region.top,
 		.reason = reason,
-		.is_accounting = version == image_current(image) &&
-		    image->region.is_open == 0,
+		.is_accounting = version == image_current(image) && image->region.is_open == 0,
 	};
 
 	arena_init(&arena);

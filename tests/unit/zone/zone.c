@@ -74,8 +74,7 @@ lower(const struct zone *zone, struct blob owner)
 
 	while (low < high) {
 		size_t mid = (low + high) / 2;
-		if (owner_compare(owner_blob(&zone->names[mid].owner), owner) <
-		    0)
+		if (owner_compare(owner_blob(&zone->names[mid].owner), owner) < 0)
 			low = mid + 1;
 		else
 			high = mid;
@@ -88,8 +87,7 @@ index_of(const struct zone *zone, struct blob owner)
 {
 	size_t i = lower(zone, owner);
 
-	if (i < zone->n &&
-	    owner_compare(owner_blob(&zone->names[i].owner), owner) == 0)
+	if (i < zone->n && owner_compare(owner_blob(&zone->names[i].owner), owner) == 0)
 		return (long)i;
 	return -1;
 }
@@ -115,20 +113,17 @@ zone_put(struct zone *zone, struct blob owner, const struct node *node)
 			return;
 		}
 		zone->n--;
-		memmove(&zone->names[i], &zone->names[i + 1],
-		    (zone->n - i) * sizeof *zone->names);
+		memmove(&zone->names[i], &zone->names[i + 1], (zone->n - i) * sizeof *zone->names);
 		return;
 	}
 	if (node->rrsets.len == 0)
 		return;
 	if (zone->n == zone->cap) {
 		zone->cap = zone->cap == 0 ? 64 : 2 * zone->cap;
-		zone->names = realloc(zone->names,
-		    zone->cap * sizeof *zone->names);
+		zone->names = realloc(zone->names, zone->cap * sizeof *zone->names);
 		assert_non_null(zone->names);
 	}
-	memmove(&zone->names[i + 1], &zone->names[i],
-	    (zone->n - i) * sizeof *zone->names);
+	memmove(&zone->names[i + 1], &zone->names[i], (zone->n - i) * sizeof *zone->names);
 	owner_set(&zone->names[i].owner, owner);
 	zone->names[i].node = node_dup(node);
 	zone->n++;
@@ -139,8 +134,7 @@ zone_has_at_or_below(const struct zone *zone, struct blob owner)
 {
 	size_t i = lower(zone, owner);
 
-	return i < zone->n &&
-	    owner_is_at_or_below(owner_blob(&zone->names[i].owner), owner);
+	return i < zone->n && owner_is_at_or_below(owner_blob(&zone->names[i].owner), owner);
 }
 
 static struct blob
@@ -162,16 +156,14 @@ is_cut(const struct zone *zone, struct blob owner)
 
 /* Whether a name exists in the served zone. @param node out: its records. */
 static bool
-exists(const struct zone *zone, struct blob owner, struct arena *arena,
-    struct node *node)
+exists(const struct zone *zone, struct blob owner, struct arena *arena, struct node *node)
 {
 	*node = model_served(zone, owner, arena);
 	if (node->rrsets.len + node->inherited.len > 0)
 		return true;
 	/* a block that is written but not served does not count */
 	const size_t next = lower(zone, owner) + (index_of(zone, owner) >= 0);
-	return next < zone->n &&
-	    owner_is_at_or_below(owner_blob(&zone->names[next].owner), owner);
+	return next < zone->n && owner_is_at_or_below(owner_blob(&zone->names[next].owner), owner);
 }
 
 /* RFC 1034 4.3.2 and RFC 4592 over the served zone.
@@ -191,22 +183,17 @@ zone_find(const struct zone *zone, struct blob owner, struct arena *arena,
 	}
 	*encloser_labels = (unsigned)n;
 	if (exists(zone, owner, arena, node) || n == 0)
-		return node->rrsets.len + node->inherited.len > 0 ?
-		    MATCH_EXACT :
-		    MATCH_EMPTY;
+		return node->rrsets.len + node->inherited.len > 0 ? MATCH_EXACT : MATCH_EMPTY;
 	size_t known = n - 1;
-	while (known > 0 &&
-	    !exists(zone, first_labels(owner, known), arena, node))
+	while (known > 0 && !exists(zone, first_labels(owner, known), arena, node))
 		known--;
 	*encloser_labels = (unsigned)known;
 	struct owner wild;
 	owner_set(&wild, first_labels(owner, known));
 	*node = (struct node){ 0 };
-	if (owner_push(&wild, "*", 1) != OK ||
-	    !exists(zone, owner_blob(&wild), arena, node))
+	if (owner_push(&wild, "*", 1) != OK || !exists(zone, owner_blob(&wild), arena, node))
 		return MATCH_NONE;
-	return node->rrsets.len + node->inherited.len > 0 ? MATCH_WILDCARD :
-							    MATCH_EMPTY;
+	return node->rrsets.len + node->inherited.len > 0 ? MATCH_WILDCARD : MATCH_EMPTY;
 }
 
 struct owner
@@ -219,8 +206,7 @@ owner_of(const char *text)
 		const char *start = end;
 		while (start > text && start[-1] != '.')
 			start--;
-		assert_int_equal(owner_push(&out, start, (size_t)(end - start)),
-		    OK);
+		assert_int_equal(owner_push(&out, start, (size_t)(end - start)), OK);
 		end = start > text ? start - 1 : start;
 	}
 	return out;
@@ -247,8 +233,7 @@ record_naptr(struct arena *arena, const char *regexp)
 	memcpy(rdata, START, sizeof START - 1);
 	rdata[sizeof START - 1] = (uint8_t)len;
 	memcpy(rdata + sizeof START, regexp, len);
-	return (struct record){ TYPE_NAPTR, 3600,
-		{ rdata, sizeof START + len + 1 } };
+	return (struct record){ TYPE_NAPTR, 3600, { rdata, sizeof START + len + 1 } };
 }
 
 struct record
@@ -257,8 +242,8 @@ record_name(struct arena *arena, uint16_t type, const char *text)
 	struct dname name;
 
 	assert_int_equal(dname_parse(&name, text, strlen(text), NULL), OK);
-	return (struct record){ type, 86400,
-		{ arena_copy(arena, name.bytes, name.len), name.len } };
+	return (
+	    struct record){ type, 86400, { arena_copy(arena, name.bytes, name.len), name.len } };
 }
 
 struct record
@@ -295,8 +280,7 @@ record_numbering(struct arena *arena, struct numbering numbering)
 {
 	uint8_t *rdata = arena_alloc(arena, NUMBERING_RDATA_MAX);
 
-	return (struct record){ TYPE_NUMBERING, 0,
-		{ rdata, numbering_write(rdata, &numbering) } };
+	return (struct record){ TYPE_NUMBERING, 0, { rdata, numbering_write(rdata, &numbering) } };
 }
 
 struct node
@@ -317,22 +301,19 @@ node_txt(struct arena *arena, const char *text)
 }
 
 struct name_change
-change_of(struct arena *arena, struct blob owner, const struct node *before,
-    const struct node *after)
+change_of(
+    struct arena *arena, struct blob owner, const struct node *before, const struct node *after)
 {
 	struct name_change change = {
-		.owner = { arena_copy(arena, owner.data, owner.len),
-		    owner.len },
+		.owner = { arena_copy(arena, owner.data, owner.len), owner.len },
 	};
 
-	rrsets_diff(arena, before->rrsets, after->rrsets, &change.removed,
-	    &change.added);
+	rrsets_diff(arena, before->rrsets, after->rrsets, &change.removed, &change.added);
 	return change;
 }
 
 size_t
-emit_plain(const struct rrset *rrset, uint32_t serial, uint16_t offset,
-    uint8_t *out)
+emit_plain(const struct rrset *rrset, uint32_t serial, uint16_t offset, uint8_t *out)
 {
 	struct blob rdatas = rrset->rdatas;
 	struct blob rdata;
@@ -357,8 +338,7 @@ assert_same_node(const struct node *a, const struct node *b)
 {
 	assert_int_equal(a->rrsets.len, b->rrsets.len);
 	if (a->rrsets.len > 0)
-		assert_memory_equal(a->rrsets.data, b->rrsets.data,
-		    a->rrsets.len);
+		assert_memory_equal(a->rrsets.data, b->rrsets.data, a->rrsets.len);
 }
 
 void
@@ -374,26 +354,24 @@ assert_shows(const struct image_version *version, const struct zone *zone)
 	for (size_t i = 0; i < zone->n; i++) {
 		const struct zone_name *name = &zone->names[i];
 		if (name->owner.len > 0) {
-			assert_true(image_next_below(version,
-			    (struct blob){ 0 }, owner_blob(&at), &at));
+			assert_true(
+			    image_next_below(version, (struct blob){ 0 }, owner_blob(&at), &at));
 			assert_int_equal(at.len, name->owner.len);
-			assert_memory_equal(at.bytes, name->owner.bytes,
-			    at.len);
+			assert_memory_equal(at.bytes, name->owner.bytes, at.len);
 		}
 		image_get(version, owner_blob(&name->owner), &arena, &node);
 		assert_same_node(&node, &name->node);
 		arena_reset(&arena);
 	}
-	assert_false(image_next_below(version, (struct blob){ 0 },
-	    owner_blob(&at), &at));
+	assert_false(image_next_below(version, (struct blob){ 0 }, owner_blob(&at), &at));
 	arena_fini(&arena);
 }
 
 /* Check that an RRset has the records of the model: the own ones first, the
  * inherited ones in any order. */
 static void
-assert_same_rrset(const struct image_rrset *found, const struct rrset *served,
-    struct blob own, uint32_t serial)
+assert_same_rrset(
+    const struct image_rrset *found, const struct rrset *served, struct blob own, uint32_t serial)
 {
 	static uint8_t want[100000];
 	static uint8_t got[100000];
@@ -413,22 +391,21 @@ assert_same_rrset(const struct image_rrset *found, const struct rrset *served,
 	(void)emit_plain(served, serial, 12, want);
 	for (; at < len; at += 12u + get_u16(got + at + 10)) {
 		assert_memory_equal(got + at, want, 10);
-		assert_true(rrset_has_rdata(served,
-		    (struct blob){ got + at + 12, get_u16(got + at + 10) }));
+		assert_true(rrset_has_rdata(
+		    served, (struct blob){ got + at + 12, get_u16(got + at + 10) }));
 	}
 }
 
 static void
-assert_same_records(const struct image_node *found, const struct node *node,
-    uint32_t serial, struct arena *arena)
+assert_same_records(
+    const struct image_node *found, const struct node *node, uint32_t serial, struct arena *arena)
 {
 	struct image_rrset rrset;
 	struct rrset served;
 	uint32_t cursor = 0;
 	struct node read;
 
-	for (struct blob rest = node_served(arena, node);
-	     rrset_next(&rest, &served);) {
+	for (struct blob rest = node_served(arena, node); rrset_next(&rest, &served);) {
 		assert_true(image_rrset_next(found, &cursor, &rrset));
 		assert_same_rrset(&rrset, &served, node->rrsets, serial);
 		assert_true(image_rrset(found, served.type, &rrset));
@@ -442,8 +419,7 @@ assert_same_records(const struct image_node *found, const struct node *node,
 }
 
 void
-assert_finds(const struct image_version *version, const struct zone *zone,
-    struct blob owner)
+assert_finds(const struct image_version *version, const struct zone *zone, struct blob owner)
 {
 	struct qname qname;
 	struct image_match match;
@@ -454,8 +430,7 @@ assert_finds(const struct image_version *version, const struct zone *zone,
 	arena_init(&arena);
 	qname_make(&qname, owner);
 	image_find(version, &qname, &match);
-	assert_int_equal(match.kind,
-	    zone_find(zone, owner, &arena, &labels, &node));
+	assert_int_equal(match.kind, zone_find(zone, owner, &arena, &labels, &node));
 	assert_int_equal(match.encloser_labels, labels);
 	assert_same_records(&match.node, &node, zone->serial, &arena);
 	node = model_served(zone, owner, &arena);

@@ -52,28 +52,24 @@ struct record record_soa(struct arena *arena);
 struct record record_cert(struct arena *arena, uint8_t fill, size_t len);
 struct record record_numbering(struct arena *arena, struct numbering numbering);
 
-struct node node_of(struct arena *arena, const struct record *records,
-    size_t n);
+struct node node_of(struct arena *arena, const struct record *records, size_t n);
 
 /* A node with one TXT record. */
 struct node node_txt(struct arena *arena, const char *text);
 
 /* The change from before to after at owner. */
-struct name_change change_of(struct arena *arena, struct blob owner,
-    const struct node *before, const struct node *after);
+struct name_change change_of(
+    struct arena *arena, struct blob owner, const struct node *before, const struct node *after);
 
 /* The answer section's bytes of an RRset, made the slow way. */
-size_t emit_plain(const struct rrset *rrset, uint32_t serial, uint16_t offset,
-    uint8_t *out);
+size_t emit_plain(const struct rrset *rrset, uint32_t serial, uint16_t offset, uint8_t *out);
 
 /* version shows exactly zone: all names, all bytes, in order. */
 void assert_shows(const struct image_version *version, const struct zone *zone);
 /* A look-up gives what the model gives, records included. */
-void assert_finds(const struct image_version *version, const struct zone *zone,
-    struct blob owner);
+void assert_finds(const struct image_version *version, const struct zone *zone, struct blob owner);
 /* image_verify has nothing to say. */
-void assert_valid(const struct image *image,
-    const struct image_version *version);
+void assert_valid(const struct image *image, const struct image_version *version);
 
 /* Numbers for tests: xorshift. */
 uint32_t dice(uint64_t *seed, uint32_t below);

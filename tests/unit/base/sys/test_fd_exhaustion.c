@@ -41,8 +41,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(fd_exhaustion__many_failures__two_lines),
-		cmocka_unit_test(
-		    fd_exhaustion__successes_between_failures__goes_on),
+		cmocka_unit_test(fd_exhaustion__successes_between_failures__goes_on),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -123,17 +123,11 @@ file_write_at__short_counts__whole(void **state)
 	int fd = open(path, O_RDWR | O_CREAT, 0600);
 
 	(void)state;
-	assert_int_equal(file_write_at(&broken, fd, path, "0123456789", 10, 5,
-			     &reason),
-	    OK);
-	assert_int_equal(file_read_at(&broken, fd, path, back, 10, 5, &got,
-			     &reason),
-	    OK);
+	assert_int_equal(file_write_at(&broken, fd, path, "0123456789", 10, 5, &reason), OK);
+	assert_int_equal(file_read_at(&broken, fd, path, back, 10, 5, &got, &reason), OK);
 	assert_int_equal(got, 10);
 	assert_string_equal(back, "0123456789");
-	assert_int_equal(file_read_at(&broken, fd, path, back, 10, 11, &got,
-			     &reason),
-	    OK);
+	assert_int_equal(file_read_at(&broken, fd, path, back, 10, 11, &got, &reason), OK);
 	assert_int_equal(got, 4);
 	close(fd);
 }
@@ -150,13 +144,9 @@ file_write_at__interrupted__goes_on(void **state)
 	(void)state;
 	fail_errno = EINTR;
 	fail_at = 2;
-	assert_int_equal(file_write_at(&broken, fd, path, "abcdefg", 7, 0,
-			     &reason),
-	    OK);
+	assert_int_equal(file_write_at(&broken, fd, path, "abcdefg", 7, 0, &reason), OK);
 	fail_at = calls + 2;
-	assert_int_equal(file_read_at(&broken, fd, path, back, 7, 0, &got,
-			     &reason),
-	    OK);
+	assert_int_equal(file_read_at(&broken, fd, path, back, 7, 0, &got, &reason), OK);
 	assert_string_equal(back, "abcdefg");
 	close(fd);
 }
@@ -168,9 +158,8 @@ file_write_at__failures__status_and_words(void **state)
 	static const struct {
 		int error;
 		enum status status;
-	} rows[] = { { ENOSPC, ERR_FULL }, { EDQUOT, ERR_FULL },
-		{ EMFILE, ERR_BUSY }, { ENFILE, ERR_BUSY }, { EIO, ERR_IO },
-		{ EROFS, ERR_IO }, { ENOENT, ERR_IO } };
+	} rows[] = { { ENOSPC, ERR_FULL }, { EDQUOT, ERR_FULL }, { EMFILE, ERR_BUSY },
+		{ ENFILE, ERR_BUSY }, { EIO, ERR_IO }, { EROFS, ERR_IO }, { ENOENT, ERR_IO } };
 	int fd = open(path, O_RDWR | O_CREAT, 0600);
 
 	(void)state;
@@ -178,9 +167,8 @@ file_write_at__failures__status_and_words(void **state)
 		struct reason reason = { "" };
 		fail_errno = rows[i].error;
 		fail_at = calls + 1;
-		assert_int_equal(file_write_at(&broken, fd, path, "x", 1, 0,
-				     &reason),
-		    rows[i].status);
+		assert_int_equal(
+		    file_write_at(&broken, fd, path, "x", 1, 0, &reason), rows[i].status);
 		assert_non_null(strstr(reason.text, path));
 		assert_non_null(strstr(reason.text, strerror(rows[i].error)));
 	}
@@ -200,19 +188,15 @@ file_replace__each_call_fails__old_or_new(void **state)
 	for (int at = 1;; at++) {
 		char back[64] = "";
 		size_t len = 0;
-		assert_int_equal(file_replace(&file_ops_system, path, old,
-				     sizeof old, &reason),
-		    OK);
+		assert_int_equal(
+		    file_replace(&file_ops_system, path, old, sizeof old, &reason), OK);
 		calls = 0;
 		fail_at = at;
 		reason.text[0] = '\0';
-		enum status status = file_replace(&broken, path, new,
-		    sizeof new, &reason);
+		enum status status = file_replace(&broken, path, new, sizeof new, &reason);
 		bool is_over = calls < at;
 		fail_at = 0;
-		assert_int_equal(file_load(path, back, sizeof back, &len,
-				     &reason),
-		    OK);
+		assert_int_equal(file_load(path, back, sizeof back, &len, &reason), OK);
 		if (is_over) {
 			assert_int_equal(status, OK);
 			assert_string_equal(back, new);
@@ -239,8 +223,7 @@ file_replace__leftover_and_mode__as_asked(void **state)
 	(void)state;
 	snprintf(temporary, sizeof temporary, "%s.new", path);
 	assert_int_equal(symlink("/nonexistent", temporary), 0);
-	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason),
-	    OK);
+	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason), OK);
 	assert_int_equal(stat(path, &st), 0);
 	assert_int_equal(st.st_mode & 0777, 0600);
 	assert_int_equal(st.st_size, 1);
@@ -256,12 +239,9 @@ file_load__sizes__limits(void **state)
 	size_t len = 99;
 
 	(void)state;
-	assert_int_equal(file_load(path, back, sizeof back, &len, &reason),
-	    ERR_NOT_FOUND);
+	assert_int_equal(file_load(path, back, sizeof back, &len, &reason), ERR_NOT_FOUND);
 	assert_int_equal(len, 99);
-	assert_int_equal(file_replace(&file_ops_system, path, "12345678", 8,
-			     &reason),
-	    OK);
+	assert_int_equal(file_replace(&file_ops_system, path, "12345678", 8, &reason), OK);
 	assert_int_equal(file_load(path, back, sizeof back, &len, &reason), OK);
 	assert_int_equal(len, 8);
 	assert_int_equal(file_load(path, back, 7, &len, &reason), ERR_TOO_LONG);
@@ -275,12 +255,8 @@ file_sync_directory__missing__io(void **state)
 	struct reason reason = { "" };
 
 	(void)state;
-	assert_int_equal(file_sync_directory(&file_ops_system, dir.path,
-			     &reason),
-	    OK);
-	assert_int_equal(file_sync_directory(&file_ops_system, "/nonexistent/x",
-			     &reason),
-	    ERR_IO);
+	assert_int_equal(file_sync_directory(&file_ops_system, dir.path, &reason), OK);
+	assert_int_equal(file_sync_directory(&file_ops_system, "/nonexistent/x", &reason), ERR_IO);
 	assert_non_null(strstr(reason.text, "/nonexistent/x"));
 }
 
@@ -297,8 +273,7 @@ file_open_standard__closed__dev_null(void **state)
 		close(STDIN_FILENO);
 		close(STDERR_FILENO);
 		_exit(file_open_standard() && file_open_standard() &&
-			    open(path, O_RDWR | O_CREAT, 0600) >
-				STDERR_FILENO &&
+			    open(path, O_RDWR | O_CREAT, 0600) > STDERR_FILENO &&
 			    write(STDERR_FILENO, "x", 1) == 1 ?
 			42 :
 			1);
@@ -316,8 +291,7 @@ file_check_owner__others_may_write__refused(void **state)
 
 	(void)state;
 	assert_int_equal(file_check_owner(path, &reason), OK);
-	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason),
-	    OK);
+	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason), OK);
 	assert_int_equal(file_check_owner(path, &reason), OK);
 	assert_int_equal(chmod(path, 0620), 0);
 	assert_int_equal(file_check_owner(path, &reason), ERR_REFUSED);
@@ -333,8 +307,7 @@ file_check_owner__of_another_user__refused(void **state)
 	(void)state;
 	if (geteuid() != 0)
 		skip(); /* only root can give a file away */
-	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason),
-	    OK);
+	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason), OK);
 	assert_int_equal(chown(path, 12345, 12345), 0);
 	assert_int_equal(file_check_owner(path, &reason), ERR_REFUSED);
 	assert_non_null(strstr(reason.text, "belongs to user uid 12345"));
@@ -349,26 +322,20 @@ main(void)
 		cmocka_unit_test_setup_teardown(
 		    file_write_at__interrupted__goes_on, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    file_write_at__failures__status_and_words, set_up,
-		    tear_down),
+		    file_write_at__failures__status_and_words, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    file_replace__each_call_fails__old_or_new, set_up,
-		    tear_down),
+		    file_replace__each_call_fails__old_or_new, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    file_replace__leftover_and_mode__as_asked, set_up,
-		    tear_down),
-		cmocka_unit_test_setup_teardown(file_load__sizes__limits,
-		    set_up, tear_down),
+		    file_replace__leftover_and_mode__as_asked, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(file_load__sizes__limits, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 		    file_sync_directory__missing__io, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 		    file_open_standard__closed__dev_null, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    file_check_owner__others_may_write__refused, set_up,
-		    tear_down),
+		    file_check_owner__others_may_write__refused, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    file_check_owner__of_another_user__refused, set_up,
-		    tear_down),
+		    file_check_owner__of_another_user__refused, set_up, tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -15,20 +15,17 @@
 #include <unistd.h>
 
 static const struct log_style text = { .format = LOG_FORMAT_TEXT };
-static const struct log_style colour = { .format = LOG_FORMAT_TEXT,
-	.has_colour = true };
+static const struct log_style colour = { .format = LOG_FORMAT_TEXT, .has_colour = true };
 static const struct log_style keyvalue = { .format = LOG_FORMAT_KEYVALUE };
 static const struct log_style json = { .format = LOG_FORMAT_JSON };
-static const struct log_style journal = { .format = LOG_FORMAT_KEYVALUE,
-	.has_priority = true };
+static const struct log_style journal = { .format = LOG_FORMAT_KEYVALUE, .has_priority = true };
 
 /* The line for "a {word} and {n}" at 1.5 s after 1970. */
 static const char *
 line_of(const char *word, const struct log_style *style)
 {
 	static char out[LOG_LINE_CAP + 1];
-	const struct log_field fields[] = { log_text("word", word),
-		log_number("n", 42) };
+	const struct log_field fields[] = { log_text("word", word), log_number("n", 42) };
 	const struct log_line line = { .wall_ms = 1500,
 		.level = LOG_LEVEL_WARNING,
 		.id = "test",
@@ -47,8 +44,8 @@ static void
 log_line_write__text__sentence(void **state)
 {
 	(void)state;
-	assert_string_equal(line_of("b c", &text),
-	    "1970-01-01T00:00:01.500Z warning test: a b c and 42, {else}\n");
+	assert_string_equal(
+	    line_of("b c", &text), "1970-01-01T00:00:01.500Z warning test: a b c and 42, {else}\n");
 	assert_string_equal(line_of("b", &colour),
 	    "\033[2m1970-01-01T00:00:01.500Z\033[0m \033[33mwarning\033[0m "
 	    "test: a b and 42, {else}\n");
@@ -60,12 +57,11 @@ log_line_write__keyvalue__quoted_where_needed(void **state)
 {
 	(void)state;
 	assert_string_equal(line_of("b", &keyvalue),
-	    "time=1970-01-01T00:00:01.500Z level=warning event=test "
-	    "text=\"a b and 42, {else}\" word=b n=42\n");
+	    "time=1970-01-01T00:00:01.500Z level=warning event=test text=\"a b and 42, {else}\" "
+	    "word=b n=42\n");
 	assert_string_equal(line_of("x=\"y\"", &keyvalue),
-	    "time=1970-01-01T00:00:01.500Z level=warning event=test "
-	    "text=\"a x=\\\"y\\\" and 42, {else}\" word=\"x=\\\"y\\\"\" "
-	    "n=42\n");
+	    "time=1970-01-01T00:00:01.500Z level=warning event=test text=\"a x=\\\"y\\\" and 42, "
+	    "{else}\" word=\"x=\\\"y\\\"\" n=42\n");
 	assert_non_null(strstr(line_of("", &keyvalue), " word=\"\" n=42\n"));
 }
 
@@ -87,16 +83,14 @@ log_line_write__journal__priority_and_no_time(void **state)
 {
 	(void)state;
 	assert_string_equal(line_of("b", &journal),
-	    "<4>level=warning event=test text=\"a b and 42, {else}\" word=b "
-	    "n=42\n");
+	    "<4>level=warning event=test text=\"a b and 42, {else}\" word=b n=42\n");
 }
 
 /* Rule: a value cannot forge a line or move the cursor of a terminal. */
 static void
 log_line_write__control_characters__question_marks(void **state)
 {
-	static const struct log_style *const looks[] = { &text, &keyvalue,
-		&json };
+	static const struct log_style *const looks[] = { &text, &keyvalue, &json };
 
 	(void)state;
 	for (size_t i = 0; i < 3; i++) {
@@ -123,9 +117,8 @@ log_line_write__only_field__said_once(void **state)
 		.text = "{what}",
 		.fields = fields,
 		.n_fields = 1 };
-	static const char expected[] =
-	    "{\"time\":\"1970-01-01T00:00:00.000Z\","
-	    "\"level\":\"info\",\"event\":\"test\",\"text\":\"x\"}\n";
+	static const char expected[] = "{\"time\":\"1970-01-01T00:00:00.000Z\","
+				       "\"level\":\"info\",\"event\":\"test\",\"text\":\"x\"}\n";
 
 	(void)state;
 	size_t len = log_line_write(out, &line, &json);
@@ -140,8 +133,8 @@ static void
 log_line_write__long_value__truncated(void **state)
 {
 	static char quotes[6000];
-	static const struct log_style *const looks[] = { &text, &colour,
-		&keyvalue, &json, &journal };
+	static const struct log_style *const looks[] = { &text, &colour, &keyvalue, &json,
+		&journal };
 
 	(void)state;
 	memset(quotes, '"', sizeof quotes - 1);
@@ -168,13 +161,11 @@ log_line_write__many_fields__within_the_cap(void **state)
 	(void)state;
 	memset(value, 'x', sizeof value - 1);
 	for (size_t i = 0; i < 40; i++)
-		fields[i] = i < 10 ? log_text("key", value) :
-				     log_number("number", UINT64_MAX);
+		fields[i] = i < 10 ? log_text("key", value) : log_number("number", UINT64_MAX);
 	for (size_t i = 0; i < 2; i++) {
-		const struct log_line line = { .id = "test",
-			.text = "{key} ",
-			.fields = fields,
-			.n_fields = 40 };
+		const struct log_line line = {
+			.id = "test", .text = "{key} ", .fields = fields, .n_fields = 40
+		};
 		size_t len = log_line_write(out, &line, looks[i]);
 		assert_true(len <= LOG_LINE_CAP);
 		assert_int_equal(out[len - 1], '\n');
@@ -194,8 +185,7 @@ log_limit__many__burst_then_counted(void **state)
 		assert_true(log_limit_admit(&limit, 9, 5000));
 	for (unsigned i = 0; i < 7; i++)
 		assert_false(log_limit_admit(&limit, 9, 5001));
-	assert_int_equal(log_limit_end(&limit, 5000 + LOG_WINDOW_S * 1000 - 1),
-	    0);
+	assert_int_equal(log_limit_end(&limit, 5000 + LOG_WINDOW_S * 1000 - 1), 0);
 	assert_int_equal(log_limit_end(&limit, 5000 + LOG_WINDOW_S * 1000), 7);
 	assert_int_equal(log_limit_end(&limit, 5000 + LOG_WINDOW_S * 1000), 0);
 	assert_true(log_limit_admit(&limit, 9, 5000 + LOG_WINDOW_S * 1000));
@@ -301,8 +291,7 @@ main(void)
 		cmocka_unit_test(log_line_write__keyvalue__quoted_where_needed),
 		cmocka_unit_test(log_line_write__json__one_object),
 		cmocka_unit_test(log_line_write__journal__priority_and_no_time),
-		cmocka_unit_test(
-		    log_line_write__control_characters__question_marks),
+		cmocka_unit_test(log_line_write__control_characters__question_marks),
 		cmocka_unit_test(log_line_write__only_field__said_once),
 		cmocka_unit_test(log_line_write__long_value__truncated),
 		cmocka_unit_test(log_line_write__many_fields__within_the_cap),

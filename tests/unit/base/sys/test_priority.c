@@ -18,12 +18,9 @@ realtime_decide__flood__ordinary_until_calm(void **state)
 	assert_true(realtime_decide(&realtime, now_ms, cpu_ms));
 	assert_true(realtime_decide(&realtime, now_ms += 100, cpu_ms += 66));
 	for (unsigned i = 0; i < 30; i++)
-		assert_false(realtime_decide(&realtime, now_ms += 100,
-		    cpu_ms += 67));
-	assert_false(realtime_decide(&realtime, now_ms + REALTIME_PAUSE_MS - 1,
-	    cpu_ms));
-	assert_true(realtime_decide(&realtime, now_ms + REALTIME_PAUSE_MS,
-	    cpu_ms));
+		assert_false(realtime_decide(&realtime, now_ms += 100, cpu_ms += 67));
+	assert_false(realtime_decide(&realtime, now_ms + REALTIME_PAUSE_MS - 1, cpu_ms));
+	assert_true(realtime_decide(&realtime, now_ms + REALTIME_PAUSE_MS, cpu_ms));
 }
 
 /* Rule: threads that share a processor leave a third of it free together. */
@@ -35,10 +32,8 @@ realtime_decide__many_on_one_core__each_has_a_quota(void **state)
 	(void)state;
 	assert_true(realtime_decide(&realtime, 100, 4));
 	assert_false(realtime_decide(&realtime, 200, 4 + 5));
-	assert_false(realtime_decide(&realtime, 199 + 16 * REALTIME_PAUSE_MS,
-	    9));
-	assert_true(realtime_decide(&realtime, 200 + 16 * REALTIME_PAUSE_MS,
-	    9));
+	assert_false(realtime_decide(&realtime, 199 + 16 * REALTIME_PAUSE_MS, 9));
+	assert_true(realtime_decide(&realtime, 200 + 16 * REALTIME_PAUSE_MS, 9));
 }
 
 int
@@ -46,8 +41,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(realtime_decide__flood__ordinary_until_calm),
-		cmocka_unit_test(
-		    realtime_decide__many_on_one_core__each_has_a_quota),
+		cmocka_unit_test(realtime_decide__many_on_one_core__each_has_a_quota),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

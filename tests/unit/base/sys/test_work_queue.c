@@ -50,14 +50,11 @@ run_step(void *arg)
 }
 
 static struct work_item *
-make_step(struct step *step, struct work_queue *queue, uint64_t account,
-    char letter)
+make_step(struct step *step, struct work_queue *queue, uint64_t account, char letter)
 {
-	*step = (struct step){
-		.item = { .run = run_step, .arg = step, .account = account },
+	*step = (struct step){ .item = { .run = run_step, .arg = step, .account = account },
 		.queue = queue,
-		.letter = letter
-	};
+		.letter = letter };
 	return &step->item;
 }
 
@@ -66,8 +63,7 @@ run_gate(void *arg)
 {
 	struct gate *gate = arg;
 
-	(void)pthread_getname_np(pthread_self(), gate->thread_name,
-	    sizeof gate->thread_name);
+	(void)pthread_getname_np(pthread_self(), gate->thread_name, sizeof gate->thread_name);
 	gate->nice = getpriority(PRIO_PROCESS, 0);
 	sem_post(&gate->entered);
 	sem_wait(&gate->opened);
@@ -114,8 +110,7 @@ work_queue__many_of_one__other_next(void **state)
 	(void)state;
 	struct work_queue *queue = blocked_queue(&gate, WORK_NORMAL);
 	for (size_t i = 0; i < 7; i++)
-		work_queue_add(queue,
-		    make_step(&steps[i], queue, accounts[i], "abcdXMY"[i]));
+		work_queue_add(queue, make_step(&steps[i], queue, accounts[i], "abcdXMY"[i]));
 	assert_int_equal(work_queue_length(queue), 8);
 	finish(queue, &gate);
 	assert_string_equal(trace, "XMaYbcd");
@@ -131,8 +126,7 @@ work_queue__slow_jobs__fewer_turns(void **state)
 	(void)state;
 	struct work_queue *queue = blocked_queue(&gate, WORK_NORMAL);
 	for (size_t i = 0; i < 7; i++) {
-		work_queue_add(queue,
-		    make_step(&steps[i], queue, i < 2 ? 1 : 2, "XYabcde"[i]));
+		work_queue_add(queue, make_step(&steps[i], queue, i < 2 ? 1 : 2, "XYabcde"[i]));
 		steps[i].takes_ms = i < 2 ? 350 : 100;
 	}
 	finish(queue, &gate);
@@ -208,14 +202,12 @@ work_queue__others_block__still_served(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < N_QUEUES; i++)
-		queues[i] = work_queue_create(i % 2 ? "odd" : "even",
-		    WORK_NORMAL);
+		queues[i] = work_queue_create(i % 2 ? "odd" : "even", WORK_NORMAL);
 	for (size_t i = 0; i < N_QUEUES; i++)
 		work_queue_add(queues[i], make_gate(&gates[i]));
 	for (size_t i = 0; i < N_QUEUES; i++) {
 		sem_wait(&gates[i].entered);
-		assert_string_equal(gates[i].thread_name,
-		    i % 2 ? "odd" : "even");
+		assert_string_equal(gates[i].thread_name, i % 2 ? "odd" : "even");
 	}
 	for (size_t i = 0; i < N_QUEUES; i++)
 		finish(queues[i], &gates[i]);
@@ -248,8 +240,7 @@ work_queue_schedule__not_due__only_its_queue_waits(void **state)
 	struct gate gate;
 
 	(void)state;
-	work_queue_schedule(paused, make_step(&steps[0], paused, 1, 'a'),
-	    UINT_MAX);
+	work_queue_schedule(paused, make_step(&steps[0], paused, 1, 'a'), UINT_MAX);
 	work_queue_add(paused, make_step(&steps[1], paused, 2, 'b'));
 	finish(blocked_queue(&gate, WORK_NORMAL), &gate);
 	assert_int_equal(work_queue_length(paused), 2);
@@ -311,16 +302,13 @@ main(void)
 		cmocka_unit_test(work_queue__many_of_one__other_next),
 		cmocka_unit_test(work_queue__slow_jobs__fewer_turns),
 		cmocka_unit_test(work_queue_widen__one_blocks__others_run),
-		cmocka_unit_test(
-		    work_queue_yield__others_wait__keeps_its_place),
+		cmocka_unit_test(work_queue_yield__others_wait__keeps_its_place),
 		cmocka_unit_test(work_queue_add__twice__runs_once_more),
 		cmocka_unit_test(work_queue__others_block__still_served),
 		cmocka_unit_test(work_queue_schedule__worker_blocks__still_due),
-		cmocka_unit_test(
-		    work_queue_schedule__not_due__only_its_queue_waits),
+		cmocka_unit_test(work_queue_schedule__not_due__only_its_queue_waits),
 		cmocka_unit_test(work_queue_create__background__low_priority),
-		cmocka_unit_test(
-		    work_queue_destroy__job_runs__waits_for_it_alone),
+		cmocka_unit_test(work_queue_destroy__job_runs__waits_for_it_alone),
 	};
 
 	(void)alarm(HANG_S);

@@ -14,17 +14,13 @@
 static uint8_t space[8192];
 
 /* Every prefix of a body, and the body with a byte more, is malformed. */
-#define ASSERT_EXACT(read, out, body)                                          \
-	do {                                                                   \
-		for (size_t cut_ = 0; cut_ < (body).len; cut_++)               \
-			assert_int_equal(read(out,                             \
-					     (struct blob){                    \
-						 (body).data, cut_ }),         \
-			    ERR_MALFORMED);                                    \
-		assert_int_equal(read(out,                                     \
-				     (struct blob){                            \
-					 (body).data, (body).len + 1 }),       \
-		    ERR_MALFORMED);                                            \
+#define ASSERT_EXACT(read, out, body)                                                              \
+	do {                                                                                       \
+		for (size_t cut_ = 0; cut_ < (body).len; cut_++)                                   \
+			assert_int_equal(                                                          \
+			    read(out, (struct blob){ (body).data, cut_ }), ERR_MALFORMED);         \
+		assert_int_equal(                                                                  \
+		    read(out, (struct blob){ (body).data, (body).len + 1 }), ERR_MALFORMED);       \
 	} while (0)
 
 /* Rule: a forwarded request arrives as it was, with its tag. */
@@ -59,12 +55,10 @@ forward_read__written__same(void **state)
 	assert_int_equal(out.n_changes, 1);
 	assert_true(blob_equal(out.changes[0].rdata, changes[0].rdata));
 	body.len--;
-	assert_int_equal(forward_read(&arena, &tag, &out, body, &reason),
-	    ERR_MALFORMED);
+	assert_int_equal(forward_read(&arena, &tag, &out, body, &reason), ERR_MALFORMED);
 	assert_int_equal(tag, 77); /* so that the refusal finds its way */
 	body.len = 7;
-	assert_int_equal(forward_read(&arena, &tag, &out, body, &reason),
-	    ERR_MALFORMED);
+	assert_int_equal(forward_read(&arena, &tag, &out, body, &reason), ERR_MALFORMED);
 	assert_int_equal(tag, 0);
 	arena_fini(&arena);
 }
@@ -103,9 +97,9 @@ read_result(struct forward_result *out, struct blob body)
 static struct blob
 one_event(void)
 {
-	const struct history_event event = { .kind = EVENT_PORTED,
-		.number = tn_of_nibbles(0x12, 2),
-		.to = "1510" };
+	const struct history_event event = {
+		.kind = EVENT_PORTED, .number = tn_of_nibbles(0x12, 2), .to = "1510"
+	};
 
 	return events_encode(&results, &event, 1);
 }
@@ -134,8 +128,7 @@ forward_result_read__hostile__malformed(void **state)
 	const struct outcome outcomes[] = {
 		{ .subject = bad[0].subject },
 		{ .dry_events = events },
-		{ .is_dry = true,
-		    .dry_events = { events.data, events.len - 1 } },
+		{ .is_dry = true, .dry_events = { events.data, events.len - 1 } },
 		{ .warnings = many, .n_warnings = OUTCOME_WARNINGS_MAX + 1 },
 	};
 
@@ -177,9 +170,7 @@ forward_result_read__written__same(void **state)
 	for (size_t i = 0; i < OUTCOME_WARNINGS_MAX; i++) {
 		warnings[i].code = WARNING_CODE_NO_ROUTE;
 		warnings[i].count = 2 * i;
-		warnings[i].subject = (struct subject){
-			tn_of_nibbles(i % 10, 1), i % 2
-		};
+		warnings[i].subject = (struct subject){ tn_of_nibbles(i % 10, 1), i % 2 };
 		in.outcome.warnings[i].change = i;
 		memset(in.outcome.warnings[i].reason.text, 'w', REASON_CAP - 1);
 	}
@@ -201,9 +192,7 @@ forward_result_read__written__same(void **state)
 static void
 forward_result_read__failed__status(void **state)
 {
-	struct forward_result in = {
-		.tag = 5, .status = ERR_NOT_LEADER, .leader = 2
-	};
+	struct forward_result in = { .tag = 5, .status = ERR_NOT_LEADER, .leader = 2 };
 	static struct forward_result out;
 	struct writer w = writer_make(space, sizeof space);
 
@@ -222,9 +211,7 @@ forward_result_read__failed__status(void **state)
 static void
 pull_read__foreign__checked(void **state)
 {
-	struct pull in = {
-		.kind = PULL_SINCE_SLOT, .value = 41, .last_slot = 50
-	};
+	struct pull in = { .kind = PULL_SINCE_SLOT, .value = 41, .last_slot = 50 };
 	struct pull out = { .value = 0 };
 	struct writer w = writer_make(space, sizeof space);
 
@@ -249,19 +236,13 @@ pull_read__resumed_snapshot__checked(void **state)
 	static const struct pull cases[] = {
 		{ .kind = PULL_STATE },
 		{ .kind = PULL_STATE, .value = 7, .last_slot = 7 },
-		{ .kind = PULL_STATE,
-		    .value = 7,
-		    .last_slot = 9,
-		    .names = PULL_NAMES_TO },
+		{ .kind = PULL_STATE, .value = 7, .last_slot = 9, .names = PULL_NAMES_TO },
 		{ .kind = PULL_STATE,
 		    .value = 7,
 		    .last_slot = 9,
 		    .names = PULL_NAMES_TO,
 		    .last = { 4, "\1a\1b" } },
-		{ .kind = PULL_STATE,
-		    .value = 9,
-		    .last_slot = 9,
-		    .names = PULL_ALL_NAMES },
+		{ .kind = PULL_STATE, .value = 9, .last_slot = 9, .names = PULL_ALL_NAMES },
 	};
 	static const struct pull wrong[] = {
 		{ .kind = PULL_STATE, .last_slot = 7 },
@@ -285,15 +266,13 @@ pull_read__resumed_snapshot__checked(void **state)
 		const struct blob body = { space, writer_len(&w) };
 		assert_int_equal(pull_read(&out, body), OK);
 		pull_write(&same, &out);
-		assert_true(blob_equal(body,
-		    (struct blob){ again, writer_len(&same) }));
+		assert_true(blob_equal(body, (struct blob){ again, writer_len(&same) }));
 	}
 	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
 		struct writer w = writer_make(space, PULL_MAX);
 		pull_write(&w, &wrong[i]);
-		assert_int_equal(pull_read(&out,
-				     (struct blob){ space, writer_len(&w) }),
-		    ERR_MALFORMED);
+		assert_int_equal(
+		    pull_read(&out, (struct blob){ space, writer_len(&w) }), ERR_MALFORMED);
 	}
 }
 
@@ -382,8 +361,7 @@ invitation_parse__corrupt__refused(void **state)
 		char cut[INVITATION_TEXT];
 		memcpy(cut, text, len);
 		cut[len] = '\0';
-		assert_int_equal(invitation_parse(&out, cut, &reason),
-		    ERR_MALFORMED);
+		assert_int_equal(invitation_parse(&out, cut, &reason), ERR_MALFORMED);
 		assert_string_not_equal(reason.text, "");
 	}
 	struct reason reason = { "" };
@@ -393,8 +371,7 @@ invitation_parse__corrupt__refused(void **state)
 	text[5] = 'A';
 	assert_int_equal(invitation_parse(&out, text, &reason), ERR_NEWER);
 	/* any word may look like that */
-	assert_int_equal(invitation_parse(&out, "nonsense", &reason),
-	    ERR_NEWER);
+	assert_int_equal(invitation_parse(&out, "nonsense", &reason), ERR_NEWER);
 	assert_non_null(strstr(reason.text, "this is not an invitation"));
 }
 
@@ -404,9 +381,7 @@ join_read__foreign__checked(void **state)
 {
 	struct join in = { .secret = { 1, 2, 3 },
 		.name = "r4",
-		.record = { .state = REGISTRAR_JOINING,
-		    .id = 4,
-		    .peer = invitation.address } };
+		.record = { .state = REGISTRAR_JOINING, .id = 4, .peer = invitation.address } };
 	struct join out;
 	struct writer w = writer_make(space, sizeof space);
 
@@ -418,8 +393,7 @@ join_read__foreign__checked(void **state)
 	assert_string_equal(out.name, "r4");
 	assert_int_equal(out.record.id, 4);
 	for (size_t cut = 0; cut < body.len; cut++)
-		assert_int_equal(join_read(&out, (struct blob){ space, cut }),
-		    ERR_MALFORMED);
+		assert_int_equal(join_read(&out, (struct blob){ space, cut }), ERR_MALFORMED);
 	in.record.state = REGISTRAR_VOTER;
 	w = writer_make(space, sizeof space);
 	join_write(&w, &in);

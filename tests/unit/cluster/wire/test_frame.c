@@ -45,9 +45,8 @@ peer_head_read__foreign__refused(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof heads / sizeof heads[0]; i++)
-		assert_int_equal(peer_head_read(&head,
-				     (const uint8_t *)heads[i].bytes, 100),
-		    heads[i].status);
+		assert_int_equal(
+		    peer_head_read(&head, (const uint8_t *)heads[i].bytes, 100), heads[i].status);
 }
 
 /* Rule: a greeting has an exact length. Another version of the protocol, older
@@ -55,9 +54,9 @@ peer_head_read__foreign__refused(void **state)
 static void
 greeting_read__foreign__checked(void **state)
 {
-	struct greeting in = { .cluster = "0123456789abcde",
-		.registrar = 7,
-		.purpose = PEER_FOR_RPC };
+	struct greeting in = {
+		.cluster = "0123456789abcde", .registrar = 7, .purpose = PEER_FOR_RPC
+	};
 	struct greeting out = { .registrar = 0 };
 	uint8_t bytes[GREETING_MAX];
 	struct blob body = { bytes, GREETING_LEN };
@@ -75,9 +74,7 @@ greeting_read__foreign__checked(void **state)
 		bytes[20] = (uint8_t)(PEER_VERSION + other);
 		assert_int_equal(greeting_read(&out, body), ERR_NEWER);
 		assert_int_equal(out.version, PEER_VERSION + other);
-		assert_int_equal(greeting_read(&out,
-				     (struct blob){ bytes, 21 }),
-		    ERR_NEWER);
+		assert_int_equal(greeting_read(&out, (struct blob){ bytes, 21 }), ERR_NEWER);
 	}
 	greeting_write(bytes, &in);
 	bytes[21] = 3;
@@ -89,8 +86,7 @@ greeting_read__foreign__checked(void **state)
 static void
 greeting_read__hostile_version__refused(void **state)
 {
-	static const char harmful[] = { '\0', '\n', '\033', ' ', '|', '"', '%',
-		'\377' };
+	static const char harmful[] = { '\0', '\n', '\033', ' ', '|', '"', '%', '\377' };
 	const struct greeting in = { .purpose = PEER_FOR_RPC,
 		.software.version = "10.2.0~rc1+Debian-1234567890123" };
 	struct greeting out;
@@ -118,16 +114,13 @@ greeting_read__hostile_version__refused(void **state)
 static void
 refusal_read__each__as_told(void **state)
 {
-	static const enum status told[] = { ERR_NOT_OURS, ERR_REFUSED,
-		ERR_NEWER, ERR_BUSY };
+	static const enum status told[] = { ERR_NOT_OURS, ERR_REFUSED, ERR_NEWER, ERR_BUSY };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof told / sizeof told[0]; i++) {
 		uint8_t byte = (uint8_t)refusal_of(told[i]);
-		assert_int_equal(refusal_read((struct blob){ &byte, 1 }),
-		    told[i]);
-		assert_string_not_equal(refusal_text(told[i]),
-		    status_text(told[i]));
+		assert_int_equal(refusal_read((struct blob){ &byte, 1 }), told[i]);
+		assert_string_not_equal(refusal_text(told[i]), status_text(told[i]));
 	}
 	assert_int_equal(refusal_read(BLOB("\0")), ERR_MALFORMED);
 	assert_int_equal(refusal_read(BLOB("")), ERR_MALFORMED);

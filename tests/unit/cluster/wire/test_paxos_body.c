@@ -64,8 +64,7 @@ assert_same(const struct paxos_message *a, const struct paxos_message *b)
 	ASSERT_SAME(a, b, remembered);
 	ASSERT_SAME(a, b, accepted.is_set);
 	ASSERT_SAME(a, b, accepted.slot);
-	assert_int_equal(ballot_compare(a->accepted.ballot, b->accepted.ballot),
-	    0);
+	assert_int_equal(ballot_compare(a->accepted.ballot, b->accepted.ballot), 0);
 	ASSERT_SAME(a, b, accepted.hash);
 	ASSERT_SAME(a, b, accepted.digest);
 	assert_true(blob_equal(a->accepted.value, b->accepted.value));
@@ -82,8 +81,7 @@ consensus_read__each_kind__same(void **state)
 		struct paxos_message in = full((enum paxos_message_kind)kind);
 		struct paxos_message out;
 		if (kind == PAXOS_REMEMBER) {
-			in.remembered = (struct paxos_run){ 14, 15, 16,
-				{ { 17 } } };
+			in.remembered = (struct paxos_run){ 14, 15, 16, { { 17 } } };
 		}
 		if (kind == PAXOS_ACCEPT) {
 			in.value = BLOB("value");
@@ -113,9 +111,8 @@ consensus_read__foreign__refused(void **state)
 	struct blob body = written(&in);
 	assert_int_equal(body.len, CONSENSUS_HEAD);
 	for (size_t cut = 0; cut < body.len; cut++)
-		assert_int_equal(consensus_read(&out, 3,
-				     (struct blob){ space, cut }, &ops),
-		    ERR_MALFORMED);
+		assert_int_equal(
+		    consensus_read(&out, 3, (struct blob){ space, cut }, &ops), ERR_MALFORMED);
 	body.len++; /* a value */
 	assert_int_equal(consensus_read(&out, 3, body, &ops), ERR_MALFORMED);
 	body.len--;
@@ -131,8 +128,7 @@ consensus_read__foreign__refused(void **state)
 	space[1] = 0;
 	assert_int_equal(consensus_read(&out, 3, body, &ops), OK);
 	in.run.nonce = 0; /* every start draws one */
-	assert_int_equal(consensus_read(&out, 3, written(&in), &ops),
-	    ERR_MALFORMED);
+	assert_int_equal(consensus_read(&out, 3, written(&in), &ops), ERR_MALFORMED);
 }
 
 int

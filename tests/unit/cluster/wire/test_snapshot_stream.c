@@ -45,9 +45,9 @@ records(struct fixture *f, const char *text)
 
 	rdata[0] = (uint8_t)strlen(text);
 	memcpy(rdata + 1, text, strlen(text));
-	const struct record record = { .type = TYPE_TXT,
-		.ttl = 300,
-		.rdata = { rdata, strlen(text) + 1 } };
+	const struct record record = {
+		.type = TYPE_TXT, .ttl = 300, .rdata = { rdata, strlen(text) + 1 }
+	};
 	assert_int_equal(rrsets_build(&f->arena, &out, &record, 1), OK);
 	return out;
 }
@@ -83,33 +83,29 @@ add_state(struct fixture *f, uint64_t slot, const struct digest *digest)
 
 /* Names from, ... to - 1 with these records; NULL: not there. */
 static void
-add_names(struct fixture *f, uint64_t slot, unsigned from, unsigned to,
-    const char *const *texts)
+add_names(struct fixture *f, uint64_t slot, unsigned from, unsigned to, const char *const *texts)
 {
 	uint8_t *space = arena_alloc(&f->arena, 4096);
-	struct writer w = writer_make(space + SNAPSHOT_HEAD_MAX,
-	    4096 - SNAPSHOT_HEAD_MAX);
+	struct writer w = writer_make(space + SNAPSHOT_HEAD_MAX, 4096 - SNAPSHOT_HEAD_MAX);
 	struct owner last;
 
 	for (unsigned i = from; i < to; i++) {
-		const struct node node = { .rrsets = texts[i] == NULL ?
-			    (struct blob){ 0 } :
-			    records(f, texts[i]) };
+		const struct node node = { .rrsets = texts[i] == NULL ? (struct blob){ 0 } :
+									records(f, texts[i]) };
 		if (texts[i] != NULL)
 			node_write(&w, name(f, i), &node);
 	}
 	owner_set(&last, name(f, to - 1));
-	uint8_t *body = snapshot_head_write(space + SNAPSHOT_HEAD_MAX, slot,
-	    to == NAMES ? NULL : &last);
+	uint8_t *body =
+	    snapshot_head_write(space + SNAPSHOT_HEAD_MAX, slot, to == NAMES ? NULL : &last);
 	add(f, PEER_NODES,
-	    (struct blob){ body,
-		writer_len(&w) + (size_t)(space + SNAPSHOT_HEAD_MAX - body) });
+	    (struct blob){ body, writer_len(&w) + (size_t)(space + SNAPSHOT_HEAD_MAX - body) });
 }
 
 /* Two names change from one text to another. */
 static void
-add_slot(struct fixture *f, uint64_t slot, const unsigned names[2],
-    const char *before, const char *after)
+add_slot(struct fixture *f, uint64_t slot, const unsigned names[2], const char *before,
+    const char *after)
 {
 	struct name_change changes[2];
 	struct changeset_header header = {
@@ -123,14 +119,10 @@ add_slot(struct fixture *f, uint64_t slot, const unsigned names[2],
 	for (int i = 0; i < 2; i++)
 		changes[i] = (struct name_change){
 			.owner = name(f, names[i]),
-			.removed = before == NULL ? (struct blob){ 0 } :
-						    records(f, before),
-			.added = after == NULL ? (struct blob){ 0 } :
-						 records(f, after),
+			.removed = before == NULL ? (struct blob){ 0 } : records(f, before),
+			.added = after == NULL ? (struct blob){ 0 } : records(f, after),
 		};
-	assert_int_equal(changeset_encode(&f->arena, &value, &header,
-			     &transaction, 1),
-	    OK);
+	assert_int_equal(changeset_encode(&f->arena, &value, &header, &transaction, 1), OK);
 	hash_ops_sodium.blake2b(&f->hashes[slot], value.data, value.len);
 	add(f, PEER_CHANGESET, value);
 }
@@ -138,10 +130,8 @@ add_slot(struct fixture *f, uint64_t slot, const unsigned names[2],
 static int
 set_up(void **state)
 {
-	static const char *const before[NAMES] = { NULL, "o", "o", NULL, "o",
-		"o" };
-	static const char *const after[NAMES] = { "x", NULL, "o", "x", "o",
-		NULL };
+	static const char *const before[NAMES] = { NULL, "o", "o", NULL, "o", "o" };
+	static const char *const after[NAMES] = { "x", NULL, "o", "x", "o", NULL };
 	struct fixture *f = calloc(1, sizeof *f);
 	struct digest none = { { 0 } };
 
@@ -152,9 +142,8 @@ set_up(void **state)
 	arena_init(&f->kept);
 	arena_init(&f->passed);
 	for (unsigned i = 0; i < NAMES; i++) {
-		const struct node node = { .rrsets = after[i] == NULL ?
-			    (struct blob){ 0 } :
-			    records(f, after[i]) };
+		const struct node node = { .rrsets = after[i] == NULL ? (struct blob){ 0 } :
+									records(f, after[i]) };
 		digest_node(&f->digest, &hash_ops_sodium, name(f, i), &node);
 	}
 	memset(&f->hashes[1], 7, sizeof f->hashes[1]);
@@ -200,8 +189,7 @@ on_node(void *arg, struct blob owner, const struct node *node)
 }
 
 static enum status
-on_slot(void *arg, const struct changeset_header *header,
-    const struct snapshot_slot *slot)
+on_slot(void *arg, const struct changeset_header *header, const struct snapshot_slot *slot)
 {
 	struct fixture *f = arg;
 
@@ -209,8 +197,7 @@ on_slot(void *arg, const struct changeset_header *header,
 	assert_int_equal(header->slot, 1 + f->n_slots);
 	for (size_t i = 0; i < slot->n_transactions; i++) {
 		for (size_t k = 0; k < slot->missing[i].n_changes; k++)
-			owner_set(&f->changed[f->n_changes++],
-			    slot->missing[i].changes[k].owner);
+			owner_set(&f->changed[f->n_changes++], slot->missing[i].changes[k].owner);
 	}
 	return OK;
 }
@@ -222,11 +209,10 @@ receive_all(struct fixture *f, const struct snapshot_stream_sink *sink)
 	enum status status = OK;
 
 	arena_reset(&f->kept);
-	snapshot_stream_init(&f->parser, &hash_ops_sodium, sink, &f->kept,
-	    &f->passed);
+	snapshot_stream_init(&f->parser, &hash_ops_sodium, sink, &f->kept, &f->passed);
 	for (size_t i = 0; i < f->n && status == OK; i++)
-		status = snapshot_stream_feed(&f->parser, f->frames[i].type,
-		    f->frames[i].body, &f->reason);
+		status = snapshot_stream_feed(
+		    &f->parser, f->frames[i].type, f->frames[i].body, &f->reason);
 	return status;
 }
 
@@ -235,8 +221,7 @@ static void
 snapshot_stream_feed__ranges_of_three_slots__last_one(void **state)
 {
 	struct fixture *f = *state;
-	const struct snapshot_stream_sink sink = { f, on_begin, on_node,
-		on_slot, NULL, NULL };
+	const struct snapshot_stream_sink sink = { f, on_begin, on_node, on_slot, NULL, NULL };
 
 	assert_int_equal(receive_all(f, &sink), OK);
 	assert_int_equal(f->parser.phase, SNAPSHOT_DONE);
@@ -262,8 +247,7 @@ snapshot_stream_feed__frame_missing_or_moved__refused(void **state)
 	for (size_t i = 0; i < n; i++) {
 		memmove(f->frames + i, all + i + 1, (n - i - 1) * sizeof *all);
 		f->n = n - 1;
-		if (receive_all(f, NULL) == OK &&
-		    f->parser.phase == SNAPSHOT_DONE)
+		if (receive_all(f, NULL) == OK && f->parser.phase == SNAPSHOT_DONE)
 			fail_msg("frame %zu is not missed", i);
 		memcpy(f->frames, all, sizeof all);
 		memcpy(f->frames + i + 1, all + i, (n - i) * sizeof *all);
@@ -310,16 +294,14 @@ snapshot_stream_feed__other_digest__diverged(void **state)
 static void
 add_events(struct fixture *f, const unsigned (*positions)[2], size_t n)
 {
-	const struct history_event event = { .kind = EVENT_KEY_MADE,
-		.to = "1510" };
+	const struct history_event event = { .kind = EVENT_KEY_MADE, .to = "1510" };
 	struct writer w = writer_make(arena_alloc(&f->arena, 1024), 1024);
 
 	for (size_t i = 0; i < n; i++) {
 		const struct history_entry entry = { .slot = positions[i][0],
 			.at = (uint16_t)positions[i][1],
 			.events = events_encode(&f->arena, &event, 1) };
-		snapshot_event_write(&w, &entry,
-		    history_entry_encode(&f->arena, &entry));
+		snapshot_event_write(&w, &entry, history_entry_encode(&f->arena, &entry));
 	}
 	add(f, PEER_EVENTS, (struct blob){ w.start, writer_len(&w) });
 }
@@ -329,9 +311,8 @@ add_events(struct fixture *f, const unsigned (*positions)[2], size_t n)
 static void
 snapshot_stream_feed__events_out_of_order__refused(void **state)
 {
-	static const unsigned wrong[][2][2] = { { { 1, 1 }, { 1, 1 } },
-		{ { 1, 1 }, { 1, 0 } }, { { 0, 0 }, { 1, 0 } },
-		{ { 1, 0 }, { 2, 0 } } };
+	static const unsigned wrong[][2][2] = { { { 1, 1 }, { 1, 1 } }, { { 1, 1 }, { 1, 0 } },
+		{ { 0, 0 }, { 1, 0 } }, { { 1, 0 }, { 2, 0 } } };
 	static const unsigned right[][2] = { { 1, 0 }, { 1, 5 } };
 	struct fixture *f = *state;
 	struct pull rest;
@@ -382,8 +363,7 @@ snapshot_stream_remaining__after_each_frame__what_is_missing(void **state)
 		assert_int_equal(out.last_slot, rest[f->n].last_slot);
 		assert_int_equal(out.names, rest[f->n].names);
 		if (out.names == PULL_NAMES_TO)
-			assert_memory_equal(out.last.bytes,
-			    name(f, rest[f->n].last).data, 2);
+			assert_memory_equal(out.last.bytes, name(f, rest[f->n].last).data, 2);
 	}
 }
 
@@ -392,15 +372,13 @@ snapshot_stream_remaining__after_each_frame__what_is_missing(void **state)
 static void
 snapshot_stream_feed__went_on_later__last_slot(void **state)
 {
-	static const char *const after[NAMES] = { "x", NULL, "x", "x", "x",
-		NULL };
+	static const char *const after[NAMES] = { "x", NULL, "x", "x", "x", NULL };
 	struct fixture *f = *state;
 	struct digest digest = { { 0 } };
 
 	for (unsigned i = 0; i < NAMES; i++) {
-		const struct node node = { .rrsets = after[i] == NULL ?
-			    (struct blob){ 0 } :
-			    records(f, after[i]) };
+		const struct node node = { .rrsets = after[i] == NULL ? (struct blob){ 0 } :
+									records(f, after[i]) };
 		digest_node(&digest, &hash_ops_sodium, name(f, i), &node);
 	}
 	f->n--;
@@ -442,10 +420,8 @@ snapshot_stream_feed__retained_changeset_missing__refused(void **state)
 	for (size_t i = 2; i <= 5; i++) {
 		make_retained(f);
 		assert_int_equal(receive_all(f, NULL), OK);
-		memmove(f->frames + i, f->frames + i + 1,
-		    (--f->n - i) * sizeof f->frames[0]);
-		assert_int_equal(receive_all(f, NULL),
-		    i == 2 ? OK : ERR_MALFORMED);
+		memmove(f->frames + i, f->frames + i + 1, (--f->n - i) * sizeof f->frames[0]);
+		assert_int_equal(receive_all(f, NULL), i == 2 ? OK : ERR_MALFORMED);
 	}
 }
 
@@ -474,34 +450,25 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__retained_changeset_missing__refused,
-		    set_up, tear_down),
+		    snapshot_stream_feed__retained_changeset_missing__refused, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__retained_changeset_altered__refused,
-		    set_up, tear_down),
+		    snapshot_stream_feed__retained_changeset_altered__refused, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__ranges_of_three_slots__last_one,
-		    set_up, tear_down),
+		    snapshot_stream_feed__ranges_of_three_slots__last_one, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__frame_missing_or_moved__refused,
-		    set_up, tear_down),
+		    snapshot_stream_feed__frame_missing_or_moved__refused, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__each_bit_of_names_flipped__refused,
-		    set_up, tear_down),
+		    snapshot_stream_feed__each_bit_of_names_flipped__refused, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__other_digest__diverged, set_up,
+		    snapshot_stream_feed__other_digest__diverged, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+		    snapshot_stream_feed__events_out_of_order__refused, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+		    snapshot_stream_remaining__after_each_frame__what_is_missing, set_up,
 		    tear_down),
 		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__events_out_of_order__refused, set_up,
-		    tear_down),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_remaining__after_each_frame__what_is_missing,
-		    set_up, tear_down),
-		cmocka_unit_test_setup_teardown(
-		    snapshot_stream_feed__went_on_later__last_slot, set_up,
-		    tear_down),
+		    snapshot_stream_feed__went_on_later__last_slot, set_up, tear_down),
 	};
 
-	return cmocka_run_group_tests_name("cluster/snapshot_stream", tests,
-	    NULL, NULL);
+	return cmocka_run_group_tests_name("cluster/snapshot_stream", tests, NULL, NULL);
 }

@@ -37,17 +37,13 @@ print_row(FILE *out, const struct row *row)
 	char name[NAME_TEXT_MAX];
 	char type[TYPE_TEXT_MAX];
 
-	fprintf(out, "%" PRIu64 ":",
-	    row->n > 0 ? row->records[0].at.line : row->at.line);
+	fprintf(out, "%" PRIu64 ":", row->n > 0 ? row->records[0].at.line : row->at.line);
 	if (row->is_delete)
-		fprintf(out, " delete %s",
-		    owner_format(name, sizeof name, row->name, &root));
+		fprintf(out, " delete %s", owner_format(name, sizeof name, row->name, &root));
 	if (row_lengths(row).max != 0)
-		fprintf(out, " digits %s",
-		    digits_range_format(name, row_lengths(row)));
+		fprintf(out, " digits %s", digits_range_format(name, row_lengths(row)));
 	if (row->from.len > 0)
-		fprintf(out, " from %.*s", (int)row->from.len,
-		    (const char *)row->from.data);
+		fprintf(out, " from %.*s", (int)row->from.len, (const char *)row->from.data);
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
 		char ttl[16] = "delete";
@@ -57,8 +53,7 @@ print_row(FILE *out, const struct row *row)
 			(void)rdata_format(rdata_line, rr->type, rr->rdata);
 		fprintf(out, "%s %s %s %s %s", i > 0 ? " |" : "",
 		    owner_format(name, sizeof name, rr->owner, &root), ttl,
-		    type_format(type, rr->type),
-		    rr->rclass == CLASS_ANY ? "all" : rdata_line);
+		    type_format(type, rr->type), rr->rclass == CLASS_ANY ? "all" : rdata_line);
 	}
 	fputc('\n', out);
 }
@@ -66,14 +61,13 @@ print_row(FILE *out, const struct row *row)
 static void
 print_row_error(FILE *out, const struct row_error *error)
 {
-	fprintf(out, "%" PRIu64 ":%u! %s\n", error->at.line,
-	    (unsigned)error->at.column, error->reason.text);
+	fprintf(out, "%" PRIu64 ":%u! %s\n", error->at.line, (unsigned)error->at.column,
+	    error->reason.text);
 }
 
 /* Print a row or an error. @return whether reading may continue. */
 static bool
-print_result(FILE *out, enum status status, const struct row *row,
-    const struct row_error *error)
+print_result(FILE *out, enum status status, const struct row *row, const struct row_error *error)
 {
 	if (status == OK)
 		print_row(out, row);
@@ -91,8 +85,7 @@ read_csv(FILE *out, const char *name)
 	struct row_error error = { .path = name };
 	struct source source = { .path = NULL };
 	/* the tests write numbers of up to 7 digits for brevity */
-	const struct csv_options options = { .rows_max = 1000,
-		.dial_plan.lengths = 0xff };
+	const struct csv_options options = { .rows_max = 1000, .dial_plan.lengths = 0xff };
 	struct arena arena;
 	struct row row;
 
@@ -101,9 +94,8 @@ read_csv(FILE *out, const char *name)
 	    csv_read_header(&reader, &source, options, &error) != OK)
 		print_row_error(out, &error);
 	else
-		while (print_result(out,
-		    fixture_csv_row(&reader, &row, &arena, &error), &row,
-		    &error))
+		while (
+		    print_result(out, fixture_csv_row(&reader, &row, &arena, &error), &row, &error))
 			arena_reset(&arena);
 	source_close(&source);
 	arena_fini(&arena);
@@ -120,8 +112,7 @@ read_zone(FILE *out, const char *name)
 	if (zone_reader_open(&reader, name, &test_apex, &error.reason) != OK)
 		print_row_error(out, &error);
 	else
-		while (print_result(out,
-		    zone_reader_next(reader, &record, &error), &row, &error))
+		while (print_result(out, zone_reader_next(reader, &record, &error), &row, &error))
 			continue;
 	zone_reader_close(reader);
 }
@@ -149,8 +140,8 @@ fixture_expect(enum import_format format, const char *text, const char *want)
 }
 
 enum status
-fixture_csv_row(struct csv_reader *reader, struct row *out, struct arena *arena,
-    struct row_error *error)
+fixture_csv_row(
+    struct csv_reader *reader, struct row *out, struct arena *arena, struct row_error *error)
 {
 	struct subject subject;
 

@@ -27,11 +27,10 @@ void fixture_write(const char *name, const void *text, size_t len);
 char *fixture_read(enum import_format format, const char *name);
 
 /* Do the same with a text, and compare the result. */
-void fixture_expect(enum import_format format, const char *text,
-    const char *want);
+void fixture_expect(enum import_format format, const char *text, const char *want);
 
 /* Read the next subject of a CSV file, and make its row. */
-enum status fixture_csv_row(struct csv_reader *reader, struct row *out,
-    struct arena *arena, struct row_error *error);
+enum status fixture_csv_row(
+    struct csv_reader *reader, struct row *out, struct arena *arena, struct row_error *error);
 
 #endif

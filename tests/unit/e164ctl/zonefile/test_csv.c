@@ -17,16 +17,14 @@ static void
 csv_read__number__public_and_whois(void **state)
 {
 	(void)state;
-	fixture_expect(IMPORT_CSV,
-	    ALL "12,1510,sip:a@b.example,13,ACME,99,Jo,10027,New York\n",
+	fixture_expect(IMPORT_CSV, ALL "12,1510,sip:a@b.example,13,ACME,99,Jo,10027,New York\n",
 	    "2: 2.1. 300 TXT \"ocn=1510\""
 	    " | 2.1. delete TXT \"route\""
 	    " | 2.1. 300 TXT \"lrn=13\" | 2.1. 300 TXT \"cnam=ACME\""
 	    " | 2.1. 300 TXT \"otc=99\" | 2.1.w. 300 TXT \"assignee=Jo\""
 	    " | 2.1.w. 300 TXT \"zip=10027\""
 	    " | 2.1.w. 300 TXT \"location=New York\""
-	    " | 2.1. 300 NAPTR 100 10 \"u\" \"E2U+sip\" "
-	    "\"!^.*$!sip:a@b.example!\" ."
+	    " | 2.1. 300 NAPTR 100 10 \"u\" \"E2U+sip\" \"!^.*$!sip:a@b.example!\" ."
 	    "\nend\n");
 }
 
@@ -51,8 +49,7 @@ csv_read__no_ocn__needs_a_value(void **state)
 	    "2: *.0.2.1. 300 TXT \"location=Jersey\"\n"
 	    "3: 2.1.w. 300 TXT \"zip=1\"\n"
 	    "4:6! the row has neither an OCN nor any other value\n"
-	    "5:8! zip: a block has no subscriber: assign its numbers, with "
-	    "--assignments\nend\n");
+	    "5:8! zip: a block has no subscriber: assign its numbers, with --assignments\nend\n");
 }
 
 /* Columns may be missing or in another order. CRLF, a byte order mark, empty
@@ -61,8 +58,7 @@ static void
 csv_read_header__other_order__same_meaning(void **state)
 {
 	(void)state;
-	fixture_expect(IMPORT_CSV,
-	    "\xef\xbb\xbfocn,cnam,number\r\n1510,X,12\r\n\r\n1511,,13",
+	fixture_expect(IMPORT_CSV, "\xef\xbb\xbfocn,cnam,number\r\n1510,X,12\r\n\r\n1511,,13",
 	    "2: 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 TXT \"cnam=X\"\n"
 	    "4: 3.1. 300 TXT \"ocn=1511\"\nend\n");
 }
@@ -123,26 +119,20 @@ csv_read__bad_lines__said_and_passed(void **state)
 	    "3:1! the number is missing\n"
 	    "4:1! character 3 of the number, 'a', is not a digit\n"
 	    "5:1! a number has at most 15 digits\n"
-	    "6:4! ocn: '-' is not an OCN; expected 1 to 16 characters of "
-	    "0-9 and A-Z\n"
-	    "7:4! ocn: 'abcd' is not an OCN; expected 1 to 16 characters of "
-	    "0-9 and A-Z\n"
-	    "8:9! route: expected a sip: or sips: URI, or a regexp that "
-	    "begins with '!'\n"
+	    "6:4! ocn: '-' is not an OCN; expected 1 to 16 characters of 0-9 and A-Z\n"
+	    "7:4! ocn: 'abcd' is not an OCN; expected 1 to 16 characters of 0-9 and A-Z\n"
+	    "8:9! route: expected a sip: or sips: URI, or a regexp that begins with '!'\n"
 	    "9:9! route: a '!' in the URI: write it as %21\n"
 	    "10:9! route: the placeholders are {number} or \\1, {digits} "
 	    "and {last4}\n"
-	    "11:9! route: the URI has a blank or a character that is not "
-	    "ASCII: percent-encode it\n"
+	    "11:9! route: the URI has a blank or a character that is not ASCII: percent-encode it\n"
 	    "12:9! the closing quote is missing\n"
-	    "13:16! expected a separator or the end of the line after the "
-	    "closing quote\n"
-	    "14:6! a quote inside a field: enclose the field in quotes and "
-	    "write the quote twice\n"
+	    "13:16! expected a separator or the end of the line after the closing quote\n"
+	    "14:6! a quote inside a field: enclose the field in quotes and write the quote twice\n"
 	    "15:4! control characters are not allowed\n"
 	    "16:4! neither UTF-8 nor Windows-1252 text\n"
-	    "17:1! it begins with 0, which no country code does: write the "
-	    "number with its country code, or name the country\n"
+	    "17:1! it begins with 0, which no country code does: write the number with its country "
+	    "code, or name the country\n"
 	    "18: 3.1. 300 TXT \"ocn=1510\"\nend\n");
 }
 
@@ -152,15 +142,13 @@ csv_read_header__bad__no_rows(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV, "",
-	    "1:1! the file is empty; expected a first line such as "
-	    "number,ocn,route\n");
+	    "1:1! the file is empty; expected a first line such as number,ocn,route\n");
 	fixture_expect(IMPORT_CSV, "first,ocn\n",
-	    "1:1! the first line needs the column 'number', or both 'first' "
-	    "and 'last'\n");
+	    "1:1! the first line needs the column 'number', or both 'first' and 'last'\n");
 	fixture_expect(IMPORT_CSV, "number,cnam,Caller name\n",
 	    "1:13! the first line has two columns 'cnam'\n");
-	fixture_expect(IMPORT_CSV, "number,ocn,OCN\n",
-	    "1:12! the first line has two columns 'ocn'\n");
+	fixture_expect(
+	    IMPORT_CSV, "number,ocn,OCN\n", "1:12! the first line has two columns 'ocn'\n");
 }
 
 /* A character-string has at most 255 bytes, a line 64 KiB. */
@@ -178,15 +166,13 @@ csv_read__too_long__said(void **state)
 	    value, value);
 	fixture_write("in", text, strlen(text));
 	char *got = fixture_read(IMPORT_CSV, "in");
-	assert_non_null(strstr(got,
-	    "\n3:9! cnam: name and value are too long: at most 254 bytes "
-	    "together\nend\n"));
+	assert_non_null(strstr(
+	    got, "\n3:9! cnam: name and value are too long: at most 254 bytes together\nend\n"));
 	free(got);
 	int head = snprintf(text, sizeof text, "number,ocn,cnam\n12,1510,");
 	memset(text + head, 'x', 65 * 1024);
 	text[head + 65 * 1024] = '\0';
-	fixture_expect(IMPORT_CSV, text,
-	    "2:65539! the line is longer than 64 KiB\nend\n");
+	fixture_expect(IMPORT_CSV, text, "2:65539! the line is longer than 64 KiB\nend\n");
 }
 
 /* Spreadsheets write semicolons or tabs, Windows-1252, and headings as people
@@ -219,8 +205,7 @@ csv_read_header__sep_line__passed_over(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
-		fixture_expect(IMPORT_CSV, texts[i],
-		    "3: 2.1. 300 TXT \"ocn=1510\"\nend\n");
+		fixture_expect(IMPORT_CSV, texts[i], "3: 2.1. 300 TXT \"ocn=1510\"\nend\n");
 }
 
 /* `first` and `last` yield the fewest blocks, but only one error. A range in
@@ -242,14 +227,11 @@ csv_read__range__fewest_rows(void **state)
 	    "2: digits 5 *.1.9.9.9. 300 TXT \"ocn=1510\"\n"
 	    "3: digits 5 *.2.9.9.9. 300 TXT \"ocn=1510\"\n"
 	    "4:19! route: a '!' in the URI: write it as %21\n"
-	    "5:2! expected either 'number', or a number in both 'first' and "
-	    "'last'\n"
-	    "6:7! expected either 'number', or a number in both 'first' and "
-	    "'last'\n"
+	    "5:2! expected either 'number', or a number in both 'first' and 'last'\n"
+	    "6:7! expected either 'number', or a number in both 'first' and 'last'\n"
 	    "7: *.6.9.9.9. 300 TXT \"ocn=1510\"\n"
-	    "8:1! a range in 'number' is ambiguous: use the columns 'first' "
-	    "and 'last' for an allocation, or --assignments for numbers in "
-	    "use\nend\n");
+	    "8:1! a range in 'number' is ambiguous: use the columns 'first' and 'last' for an "
+	    "allocation, or --assignments for numbers in use\nend\n");
 }
 
 /* `digits` widens the lengths of a range, but adds no number outside it. */
@@ -266,11 +248,9 @@ csv_read__digits__fit_the_range(void **state)
 	    "2: digits 5-7 *.9.0.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "2: digits 5-7 *.1.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "3:15! digits: 'first' and 'last' have another length, 5\n"
-	    "4:15! digits: expected a length with the country code, such as 11 "
-	    "or 10-13\n"
-	    "5:1! the numbers have too few digits: check their country code, "
-	    "or "
-	    "give their length in the column 'digits'\nend\n");
+	    "4:15! digits: expected a length with the country code, such as 11 or 10-13\n"
+	    "5:1! the numbers have too few digits: check their country code, or give their length "
+	    "in the column 'digits'\nend\n");
 }
 
 /* A delete has no values, and `since` goes only with a holder. */
@@ -312,8 +292,8 @@ csv_read__lists_and_dashes__replace_or_remove(void **state)
 	    " | 2.1. 300 TXT \"x-a=-\"\n"
 	    "4:4! contact: expected a list\n"
 	    "5:4! contact: expected a string\n"
-	    "6:5! coordinates: expected latitude and longitude in degrees, "
-	    "such as [40.8615, -73.9882]\nend\n");
+	    "6:5! coordinates: expected latitude and longitude in degrees, such as [40.8615, "
+	    "-73.9882]\nend\n");
 }
 
 /* Read a file of at most three rows. @return the status that ends it. */
@@ -329,8 +309,7 @@ read_all(struct csv_reader *reader, const char *text)
 	assert_int_equal(source_open(&source, "in", &error.reason), OK);
 	arena_init(&arena);
 	enum status status = csv_read_header(reader, &source,
-	    (struct csv_options){
-		.assigns = true, .rows_max = 3, .dial_plan.lengths = 0xff },
+	    (struct csv_options){ .assigns = true, .rows_max = 3, .dial_plan.lengths = 0xff },
 	    &error);
 	while (status == OK)
 		status = fixture_csv_row(reader, &row, &arena, &error);
@@ -343,9 +322,8 @@ read_all(struct csv_reader *reader, const char *text)
 static void
 csv_read__cut_off__noted(void **state)
 {
-	static const char *const texts[] = { "number,ocn", "number,ocn\n",
-		"number,ocn\n12,1510", "number,ocn\n12,1510\r\n",
-		"number,ocn\n12,1510\n," };
+	static const char *const texts[] = { "number,ocn", "number,ocn\n", "number,ocn\n12,1510",
+		"number,ocn\n12,1510\r\n", "number,ocn\n12,1510\n," };
 	static struct csv_reader reader;
 
 	(void)state;
@@ -362,13 +340,10 @@ csv_read__too_many_rows__stops(void **state)
 	static struct csv_reader reader;
 
 	(void)state;
-	assert_int_equal(read_all(&reader, "number,ocn\n99901..99903,1510\n"),
-	    ERR_NOT_FOUND);
-	assert_int_equal(read_all(&reader, "number,ocn\n99900..99909,1510\n"),
-	    ERR_IO);
-	assert_int_equal(read_all(&reader,
-			     "number,ocn\n9990000000..9991000000,1510\n"),
-	    ERR_MALFORMED);
+	assert_int_equal(read_all(&reader, "number,ocn\n99901..99903,1510\n"), ERR_NOT_FOUND);
+	assert_int_equal(read_all(&reader, "number,ocn\n99900..99909,1510\n"), ERR_IO);
+	assert_int_equal(
+	    read_all(&reader, "number,ocn\n9990000000..9991000000,1510\n"), ERR_MALFORMED);
 }
 
 int

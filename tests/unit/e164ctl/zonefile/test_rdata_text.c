@@ -36,9 +36,7 @@ assert_reads_back(uint16_t type, struct blob rdata)
 	size_t len = rdata_format(text_out, type, rdata);
 
 	assert_int_equal(len, strlen(text_out));
-	assert_int_equal(rdata_parse(again, &len, type, text_out, &origin,
-			     NULL),
-	    OK);
+	assert_int_equal(rdata_parse(again, &len, type, text_out, &origin, NULL), OK);
 	assert_true(blob_equal((struct blob){ again, len }, rdata));
 }
 
@@ -80,8 +78,7 @@ static void
 rdata_format__all_types__reads_back(void **state)
 {
 	(void)state;
-	for (size_t i = 0; i < sizeof there_and_back / sizeof *there_and_back;
-	     i++) {
+	for (size_t i = 0; i < sizeof there_and_back / sizeof *there_and_back; i++) {
 		struct reason reason;
 		uint16_t type = 0;
 		size_t len = 0;
@@ -102,9 +99,7 @@ rdata_format__unknown_type__generic(void **state)
 	char type[TYPE_TEXT_MAX];
 
 	(void)state;
-	assert_int_equal(rdata_format(text_out, 65400,
-			     (struct blob){ data, 2 }),
-	    9);
+	assert_int_equal(rdata_format(text_out, 65400, (struct blob){ data, 2 }), 9);
 	assert_string_equal(text_out, "\\# 2 ab01");
 	rdata_format(text_out, 65400, (struct blob){ data, 0 });
 	assert_string_equal(text_out, "\\# 0");
@@ -136,18 +131,15 @@ rdata_format__all_bytes__read_back(void **state)
 static void
 rdata_parse__bad_text__malformed(void **state)
 {
-	static const char *const lines[] = { "A 1.2.3", "A", "A 1.2.3.4 5",
-		"AAAA 1.2.3.4", "MX 65537 a", "MX -1 a", "MX 1", "NS a..b",
-		"NS a\"b\"", "TXT", "TXT \\256", "TXT a\\1", "TXT k=\"v w\"",
-		"SOA a b 4294967297 1 1 1 1", "SOA a b 1 4294967297 1 1 1",
-		"SOA a b 1 8000w 1 1 1", "SOA a b 1 -1 1 1 1", "SSHFP 257 1 ab",
-		"SSHFP 1 1 abc", "DS 1 261 1 ab", "DS 1 2 3", "TLSA 259 1 1 ab",
-		"TLSA 3 1 1 zz", "CERT PGP 0 0 ***", "CERT 0 0 0 AAAA",
-		"CERT 65537 0 0 AAAA", "CAA x", "LOC 91 N 1 E 1m",
-		"LOC 52 61 N 4 E 1m", "LOC 4294967348 N 4 E 1m",
-		"LOC 52 N 4 E 1m junk", "SVCB 1 . port=70000",
-		"APL 1:1.2.3.4/300", "TYPE65400 ab", "TYPE9 \\# 2 ab",
-		"TYPE65400 \\# 1 a", "TYPE65400 \\# 65537 ab", "A \\# 3 aabbcc",
+	static const char *const lines[] = { "A 1.2.3", "A", "A 1.2.3.4 5", "AAAA 1.2.3.4",
+		"MX 65537 a", "MX -1 a", "MX 1", "NS a..b", "NS a\"b\"", "TXT", "TXT \\256",
+		"TXT a\\1", "TXT k=\"v w\"", "SOA a b 4294967297 1 1 1 1",
+		"SOA a b 1 4294967297 1 1 1", "SOA a b 1 8000w 1 1 1", "SOA a b 1 -1 1 1 1",
+		"SSHFP 257 1 ab", "SSHFP 1 1 abc", "DS 1 261 1 ab", "DS 1 2 3", "TLSA 259 1 1 ab",
+		"TLSA 3 1 1 zz", "CERT PGP 0 0 ***", "CERT 0 0 0 AAAA", "CERT 65537 0 0 AAAA",
+		"CAA x", "LOC 91 N 1 E 1m", "LOC 52 61 N 4 E 1m", "LOC 4294967348 N 4 E 1m",
+		"LOC 52 N 4 E 1m junk", "SVCB 1 . port=70000", "APL 1:1.2.3.4/300", "TYPE65400 ab",
+		"TYPE9 \\# 2 ab", "TYPE65400 \\# 1 a", "TYPE65400 \\# 65537 ab", "A \\# 3 aabbcc",
 		"A \\# 5 0102030405", "NAPTR \\# 2 0000" };
 
 	(void)state;

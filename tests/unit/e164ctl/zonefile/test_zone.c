@@ -114,10 +114,8 @@ zone_reader_next__private_name__refused(void **state)
 	expect("a._KEY._Registry 9 TXT x\n"
 	       " 9 TXT y\n"
 	       "a 9 TXT good\n",
-	    "1:1! a._KEY._Registry.e164.example.: the registry uses this name "
-	    "itself\n"
-	    "2:1! a._KEY._Registry.e164.example.: the registry uses this name "
-	    "itself\n"
+	    "1:1! a._KEY._Registry.e164.example.: the registry uses this name itself\n"
+	    "2:1! a._KEY._Registry.e164.example.: the registry uses this name itself\n"
 	    "3: a. 9 TXT \"good\"\nend\n");
 }
 
@@ -155,8 +153,7 @@ zone_reader_next__faults__said_and_passed(void **state)
 	    "11:1! nothing follows a '\\'\n"
 	    "12:1! control characters are not allowed\n"
 	    "13:1! other.example. is not in the zone e164.example.\n"
-	    "14:1! '$GENERATE' is not supported: expected $ORIGIN, $TTL or "
-	    "$INCLUDE\n"
+	    "14:1! '$GENERATE' is not supported: expected $ORIGIN, $TTL or $INCLUDE\n"
 	    "15:1! expected $ORIGIN and one name\n"
 	    "16:1! 'a..b' is not a domain name\n"
 	    "17: a. 1 TXT \"good\"\nend\n");
@@ -194,25 +191,23 @@ zone_reader_next__other_zone__ends(void **state)
 {
 	(void)state;
 	expect("$ORIGIN other.example.\n@ 1 SOA a b 1 2 3 4 5\nx 1 TXT y\n",
-	    "2:1! this is a file of the zone other.example., but the registry "
-	    "has the zone "
+	    "2:1! this is a file of the zone other.example., but the registry has the zone "
 	    "e164.example.\n");
 	expect("sub 1 SOA a b 1 2 3 4 5\n",
-	    "1:1! this is a file of the zone sub.e164.example., but the "
-	    "registry has the zone e164.example.\n");
+	    "1:1! this is a file of the zone sub.e164.example., but the registry has the zone "
+	    "e164.example.\n");
 }
 
 /* DNSSEC records and derived records are skipped and counted. */
 static void
 zone_reader_next__signed_and_derived__left_out(void **state)
 {
-	static const char text[] =
-	    "a 1 RRSIG A 8 2 1 20300101000000 20200101000000 1 z. AAAA\n"
-	    "a 1 NSEC b A\n"
-	    "a 1 TYPE46 \\# 1 00\n"
-	    "@ 1 DNSKEY 257 3 8 AAAA\n"
-	    "*.1 1 TXT \"ocn=1510\" ; derived\n"
-	    "*.2 1 TXT \"ocn=1510\" ; derived from\n";
+	static const char text[] = "a 1 RRSIG A 8 2 1 20300101000000 20200101000000 1 z. AAAA\n"
+				   "a 1 NSEC b A\n"
+				   "a 1 TYPE46 \\# 1 00\n"
+				   "@ 1 DNSKEY 257 3 8 AAAA\n"
+				   "*.1 1 TXT \"ocn=1510\" ; derived\n"
+				   "*.2 1 TXT \"ocn=1510\" ; derived from\n";
 	struct zone_reader *reader = NULL;
 	struct row_record record;
 	struct row_error error;
@@ -222,8 +217,7 @@ zone_reader_next__signed_and_derived__left_out(void **state)
 	assert_int_equal(zone_reader_open(&reader, "in", &test_apex, NULL), OK);
 	assert_int_equal(zone_reader_next(reader, &record, &error), OK);
 	assert_int_equal(record.at.line, 6);
-	assert_int_equal(zone_reader_next(reader, &record, &error),
-	    ERR_NOT_FOUND);
+	assert_int_equal(zone_reader_next(reader, &record, &error), ERR_NOT_FOUND);
 	assert_int_equal(zone_reader_signatures(reader), 4);
 	assert_int_equal(zone_reader_derived(reader), 1);
 	zone_reader_close(reader);
@@ -242,9 +236,7 @@ zone_reader_next__include__beside_and_bounded(void **state)
 	expect("$INCLUDE sub o\nb 1 TXT y\n$INCLUDE sub\n",
 	    "2: a.deep.o. 1 TXT \"x\"\n2: b. 1 TXT \"y\"\n"
 	    "2: a.deep. 1 TXT \"x\"\nend\n");
-	expect("$INCLUDE loop\n",
-	    "1:1! more than 64 files, or nested more "
-	    "than 8 deep\nend\n");
+	expect("$INCLUDE loop\n", "1:1! more than 64 files, or nested more than 8 deep\nend\n");
 	expect("$INCLUDE /etc/passwd\n$INCLUDE ../x\n$INCLUDE a/../../x\n"
 	       "$INCLUDE\n$INCLUDE nowhere\n",
 	    "1:1! '/etc/passwd' is not below the directory of this file\n"
@@ -283,10 +275,9 @@ zone_reader_next__many_includes__counted_when_opened(void **state)
 	fixture_write("many", many, sizeof many - 1);
 	fixture_write("in", "$INCLUDE many\nb 1 TXT y\n", 25 - 1);
 	char *got = fixture_read(IMPORT_ZONE, "in");
-	static const char tail[] =
-	    "64:1! more than 64 files, or nested more than 8 deep\n"
-	    "65:1! more than 64 files, or nested more than 8 deep\n"
-	    "2: b. 1 TXT \"y\"\nend\n";
+	static const char tail[] = "64:1! more than 64 files, or nested more than 8 deep\n"
+				   "65:1! more than 64 files, or nested more than 8 deep\n"
+				   "2: b. 1 TXT \"y\"\nend\n";
 	assert_true(strlen(got) > sizeof tail);
 	assert_string_equal(got + strlen(got) - (sizeof tail - 1), tail);
 	assert_int_equal(strncmp(got, "1: a. 1 TXT \"x\"\n1: a.", 20), 0);
@@ -332,22 +323,17 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(zone_reader_next__owners_and_ttls),
-		cmocka_unit_test(
-		    zone_reader_next__same_word_again__name_by_its_origin),
+		cmocka_unit_test(zone_reader_next__same_word_again__name_by_its_origin),
 		cmocka_unit_test(zone_reader_next__parentheses_and_quotes),
 		cmocka_unit_test(zone_reader_next__no_ttl__settled_or_said),
 		cmocka_unit_test(zone_reader_next__private_name__refused),
 		cmocka_unit_test(zone_reader_next__faults__said_and_passed),
-		cmocka_unit_test(
-		    zone_reader_next__open_parenthesis__said_where_it_opens),
+		cmocka_unit_test(zone_reader_next__open_parenthesis__said_where_it_opens),
 		cmocka_unit_test(zone_reader_next__other_zone__ends),
-		cmocka_unit_test(
-		    zone_reader_next__signed_and_derived__left_out),
-		cmocka_unit_test(
-		    zone_reader_next__blank_owner_after_include__name_before_it),
+		cmocka_unit_test(zone_reader_next__signed_and_derived__left_out),
+		cmocka_unit_test(zone_reader_next__blank_owner_after_include__name_before_it),
 		cmocka_unit_test(zone_reader_next__include__beside_and_bounded),
-		cmocka_unit_test(
-		    zone_reader_next__many_includes__counted_when_opened),
+		cmocka_unit_test(zone_reader_next__many_includes__counted_when_opened),
 		cmocka_unit_test(zone_reader_next__huge_record__fault),
 		cmocka_unit_test(zone_reader_next__bad_owner__not_inherited),
 		cmocka_unit_test(source_open__no_file__said),

@@ -14,8 +14,7 @@ push(struct entry_list *list, struct entry entry)
 {
 	if (list->n == list->cap) {
 		list->cap = list->cap == 0 ? 64 : 2 * list->cap;
-		list->list = realloc(list->list,
-		    list->cap * sizeof *list->list);
+		list->list = realloc(list->list, list->cap * sizeof *list->list);
 		assert_non_null(list->list);
 	}
 	list->list[list->n++] = entry;
@@ -46,11 +45,9 @@ read_record(const uint8_t *message, size_t len, struct message_rr *rr)
 
 	assert_int_equal(dname_read(&owner, message, len, &rr->owner), OK);
 	assert_int_equal(rr->rclass, CLASS_IN);
-	assert_int_equal(rdata_read(rdata, sizeof rdata, &n, rr->type, message,
-			     len, rr->rdata, rr->rdlen),
-	    OK);
-	struct entry entry = { .len = owner.len + 6 + n,
-		.is_soa = rr->type == TYPE_SOA };
+	assert_int_equal(
+	    rdata_read(rdata, sizeof rdata, &n, rr->type, message, len, rr->rdata, rr->rdlen), OK);
+	struct entry entry = { .len = owner.len + 6 + n, .is_soa = rr->type == TYPE_SOA };
 	entry.bytes = malloc(entry.len);
 	assert_non_null(entry.bytes);
 	struct writer w = writer_make(entry.bytes, entry.len);
@@ -72,8 +69,7 @@ secondary_receive(struct secondary *secondary, const uint8_t *bytes, size_t len)
 	struct message_rr rr;
 
 	assert_int_equal(message_parse(&m, bytes, len), OK);
-	assert_int_equal(m.flags & (FLAG_QR | FLAG_AA | FLAG_TC | FLAG_RCODE),
-	    FLAG_QR | FLAG_AA);
+	assert_int_equal(m.flags & (FLAG_QR | FLAG_AA | FLAG_TC | FLAG_RCODE), FLAG_QR | FLAG_AA);
 	assert_true(m.counts[SECTION_ANSWER] > 0);
 	assert_int_equal(m.counts[SECTION_AUTHORITY], 0);
 	assert_true(m.tsig > 0);
@@ -102,8 +98,7 @@ add(struct secondary *secondary, const struct entry *entry)
 	struct entry copy = *entry;
 
 	for (size_t i = 0; i < secondary->zone.n; i++)
-		assert_int_not_equal(compare(&secondary->zone.list[i], entry),
-		    0);
+		assert_int_not_equal(compare(&secondary->zone.list[i], entry), 0);
 	copy.bytes = malloc(copy.len);
 	assert_non_null(copy.bytes);
 	memcpy(copy.bytes, entry->bytes, copy.len);
@@ -197,6 +192,5 @@ secondary_assert_equal(struct secondary *a, struct secondary *b)
 	qsort(a->zone.list, a->zone.n, sizeof *a->zone.list, compare);
 	qsort(b->zone.list, b->zone.n, sizeof *b->zone.list, compare);
 	for (size_t i = 0; i < a->zone.n; i++)
-		assert_int_equal(compare(&a->zone.list[i], &b->zone.list[i]),
-		    0);
+		assert_int_equal(compare(&a->zone.list[i], &b->zone.list[i]), 0);
 }

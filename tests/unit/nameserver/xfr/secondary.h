@@ -36,8 +36,7 @@ struct secondary {
 void secondary_fini(struct secondary *secondary);
 
 /* One message comes in. */
-void secondary_receive(struct secondary *secondary, const uint8_t *message,
-    size_t len);
+void secondary_receive(struct secondary *secondary, const uint8_t *message, size_t len);
 
 /* That was the last one: apply them. */
 void secondary_apply(struct secondary *secondary);

@@ -40,8 +40,7 @@ notify_write__zone__question_and_soa(void **state)
 	struct message_rr rr;
 
 	(void)state;
-	size_t len = notify_write(out, ID, &world.apex,
-	    image_current(world.image));
+	size_t len = notify_write(out, ID, &world.apex, image_current(world.image));
 	assert_int_equal(message_parse(&m, out, len), OK);
 	assert_int_equal(m.id, ID);
 	assert_int_equal(m.flags, OPCODE_NOTIFY << 11 | FLAG_AA);
@@ -84,8 +83,7 @@ notify_is_answer__others__no(void **state)
 static void
 set_address(struct blob owner, uint16_t type, const char *bytes, size_t len)
 {
-	const struct record record = { type, 300,
-		{ (const uint8_t *)bytes, len } };
+	const struct record record = { type, 300, { (const uint8_t *)bytes, len } };
 
 	world_begin(&world);
 	world_set(&world, owner, &record, 1);
@@ -115,17 +113,15 @@ name_servers_find__not_the_registrars(void **state)
 	records[1] = (struct record){ .type = TYPE_NS, .ttl = 3600 };
 	assert_true(rrset_next_rdata(&rrset.rdatas, &records[1].rdata));
 	records[2] = (struct record){ TYPE_NS, 3600, { ns, sizeof ns } };
-	records[3] = (struct record){ TYPE_NS, 3600,
-		{ elsewhere, sizeof elsewhere } };
+	records[3] = (struct record){ TYPE_NS, 3600, { elsewhere, sizeof elsewhere } };
 	world_begin(&world);
 	world_set(&world, BLOB(""), records, 4);
 	world_end(&world);
 	set_address(BLOB("\6update"), TYPE_A, "\300\0\2\1", 4);
 	set_address(BLOB("\3ns1"), TYPE_A, "\300\0\2\1", 4);
 	set_address(BLOB("\3ns2"), TYPE_A, "\300\0\2\2", 4);
-	assert_int_equal(name_servers_find(found, 4, image_current(world.image),
-			     &world.apex, &arena),
-	    1);
+	assert_int_equal(
+	    name_servers_find(found, 4, image_current(world.image), &world.apex, &arena), 1);
 	assert_int_equal(found[0].len, 4);
 	assert_memory_equal(found[0].bytes, "\300\0\2\2", 4);
 	arena_fini(&arena);

@@ -31,8 +31,7 @@ sign(void *arg, const struct sign_job *jobs, size_t n)
 {
 	(void)arg;
 	for (size_t i = 0; i < n; i++) {
-		assert_memory_equal(jobs[i].data.data, jobs[i].key->public,
-		    SIGNING_PUBLIC_LEN);
+		assert_memory_equal(jobs[i].data.data, jobs[i].key->public, SIGNING_PUBLIC_LEN);
 		memset(jobs[i].signature, 0, RRSIG_SIGNATURE);
 		put_u64(jobs[i].signature, fnv_add(FNV_START, jobs[i].data));
 	}
@@ -46,9 +45,7 @@ transfer(struct secondary *to, uint16_t type)
 	static struct packet p;
 	const struct tsig_env env = { .mac = &mac_ops_openssl };
 	const struct xfr_source source = world_source(&world);
-	struct signer signer = {
-		.ops.sign = sign, .hash = &hash_ops_sodium, .cache = &cache
-	};
+	struct signer signer = { .ops.sign = sign, .hash = &hash_ops_sodium, .cache = &cache };
 	struct message m;
 	const struct xfr_config config = { .message = &m,
 		.apex = &world.apex,
@@ -79,8 +76,7 @@ transfer(struct secondary *to, uint16_t type)
 	arena_fini(&arena);
 	if (result == XFR_LAST)
 		secondary_apply(to);
-	n_signatures = counter_read(&signer.n_made) +
-	    counter_read(&signer.n_cached);
+	n_signatures = counter_read(&signer.n_made) + counter_read(&signer.n_cached);
 	return result;
 }
 
@@ -118,24 +114,21 @@ give_order(enum signing_verb verb, uint32_t n_ticks)
 	const struct blob before = signing_records();
 
 	put_u32(order.key.public, (uint32_t)world.slot);
-	if (rollover_apply(&signing, &order,
-		(signing.n_keys > 0 ? signing.clock : NOW) + n_ticks,
-		NULL) != OK)
+	if (rollover_apply(
+		&signing, &order, (signing.n_keys > 0 ? signing.clock : NOW) + n_ticks, NULL) != OK)
 		return;
 	const struct blob after = signing_records();
 	assert_true(signing_read(&signing, after));
 	if (blob_equal(before, after))
 		return;
 	change->owner = signing_owner;
-	rrsets_diff(&world.arena, before, after, &change->removed,
-	    &change->added);
+	rrsets_diff(&world.arena, before, after, &change->removed, &change->added);
 	world_begin(&world);
-	world.transactions[world.n_transactions++] = (struct transaction){
-		.channel = CHANNEL_CONTROL,
-		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" },
-		.changes = change,
-		.n_changes = 1
-	};
+	world.transactions[world.n_transactions++] =
+	    (struct transaction){ .channel = CHANNEL_CONTROL,
+		    .actor = { .role = ROLE_AUTHORITY, .registrar = "r1" },
+		    .changes = change,
+		    .n_changes = 1 };
 	world.is_public = true;
 	world_end(&world);
 }
@@ -186,19 +179,16 @@ static void
 change_at_random(struct random *random)
 {
 	static const char *const labels[] = { "0", "1", "1", "*", "a", "10" };
-	const struct blob texts[] = { BLOB("\1a"), BLOB("\10ocn=1510"),
-		BLOB("\10ocn=5678") };
+	const struct blob texts[] = { BLOB("\1a"), BLOB("\10ocn=1510"), BLOB("\10ocn=5678") };
 	const struct record records[] = { { TYPE_NS, 60, BLOB("\1A\0") },
 		{ TYPE_DS, 60, BLOB("\0\1\2\3x") },
-		{ TYPE_TXT, 60 + random_below(random, 2),
-		    texts[random_below(random, 3)] },
+		{ TYPE_TXT, 60 + random_below(random, 2), texts[random_below(random, 3)] },
 		{ TYPE_A, 60, BLOB("\1\2\3\4") } };
 	struct owner owner = { .len = 0 };
 
 	/* some are longer than the cell that chooses the bucket */
 	if (random_below(random, 4) == 0)
-		owner_set(&owner,
-		    BLOB("\0011\0012\0013\0014\0015\0016\0017\0018"));
+		owner_set(&owner, BLOB("\0011\0012\0013\0014\0015\0016\0017\0018"));
 	for (unsigned n = 1 + random_below(random, 3); n > 0; n--) {
 		const char *label = labels[random_below(random, 6)];
 		assert_int_equal(owner_push(&owner, label, strlen(label)), OK);
@@ -213,8 +203,8 @@ change_at_random(struct random *random)
 static void
 ixfr__random_changes__same_as_axfr(void **state)
 {
-	static const enum signing_verb verbs[] = { SIGNING_ROLL,
-		SIGNING_ROLL_NOW, SIGNING_DS_SEEN, SIGNING_DS_SEEN };
+	static const enum signing_verb verbs[] = { SIGNING_ROLL, SIGNING_ROLL_NOW, SIGNING_DS_SEEN,
+		SIGNING_DS_SEEN };
 	struct random random = random_make(1);
 	unsigned n_incremental = 0;
 

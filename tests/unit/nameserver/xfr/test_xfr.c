@@ -38,8 +38,7 @@ setup(void **state)
 	static const uint8_t bytes[32] = { 1, 2, 3 };
 
 	(void)state;
-	env = (struct tsig_env){ .mac = &mac_ops_openssl,
-		.mac_min = TSIG_MAC_MIN };
+	env = (struct tsig_env){ .mac = &mac_ops_openssl, .mac_min = TSIG_MAC_MIN };
 	assert_int_equal(dname_parse(&key.name, "transfer.", 9, NULL), OK);
 	key.algorithm = MAC_SHA256;
 	key.mac = mac_ops_openssl.prepare(MAC_SHA256, bytes, sizeof bytes);
@@ -93,9 +92,7 @@ transfer(struct secondary *to, uint16_t type)
 	m.edns.is_present = has_edns;
 	m.edns.has_padding = m.is_encrypted = is_padded;
 	config.message = &m;
-	config.tsig = (struct tsig_state){
-		.key = &key, .mac_len = 32, .mac_full_len = 32
-	};
+	config.tsig = (struct tsig_state){ .key = &key, .mac_len = 32, .mac_full_len = 32 };
 	config.is_incremental = type == TYPE_IXFR;
 	config.serial = to->serial;
 	struct xfr *xfr = xfr_create(&arena, &config);
@@ -107,9 +104,7 @@ transfer(struct secondary *to, uint16_t type)
 	while (result == XFR_WORKING || result == XFR_MESSAGE) {
 		world.bytes_read = 0;
 		result = xfr_step(xfr, NOW_S, out, &len);
-		longest_step = world.bytes_read > longest_step ?
-		    world.bytes_read :
-		    longest_step;
+		longest_step = world.bytes_read > longest_step ? world.bytes_read : longest_step;
 		n_pauses += result == XFR_WORKING;
 		if (result == XFR_WORKING || result == XFR_FAILED)
 			continue;
@@ -145,8 +140,7 @@ txt(char *buffer, const char *text, uint32_t ttl)
 
 	buffer[0] = (char)len;
 	memcpy(buffer + 1, text, len);
-	return (struct record){ TYPE_TXT, ttl,
-		{ (const uint8_t *)buffer, len + 1 } };
+	return (struct record){ TYPE_TXT, ttl, { (const uint8_t *)buffer, len + 1 } };
 }
 
 /* A slot with one TXT at a name. */
@@ -226,8 +220,7 @@ axfr__rrset_above_64_kib__record_by_record(void **state)
 	(void)state;
 	for (unsigned i = 0; i < RRSET_RECORDS_MAX; i++) {
 		memset(rdata[i], (int)i, sizeof rdata[i]);
-		records[i] = (struct record){ 65280, 300,
-			{ rdata[i], sizeof rdata[i] } };
+		records[i] = (struct record){ 65280, 300, { rdata[i], sizeof rdata[i] } };
 	}
 	set_txt(BLOB("\1a"), "before");
 	world_begin(&world);
@@ -369,19 +362,16 @@ ixfr__large_slots__a_few_in_a_step(void **state)
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
 	for (unsigned i = 0; i < RRSET_RECORDS_MAX; i++) {
 		memset(rdata[i], (int)i, sizeof rdata[i]);
-		records[i] = (struct record){ 65280, 300,
-			{ rdata[i], sizeof rdata[i] } };
+		records[i] = (struct record){ 65280, 300, { rdata[i], sizeof rdata[i] } };
 	}
 	for (; owner[1] <= 'z'; owner[1]++) {
 		world_begin(&world);
-		world_set(&world, (struct blob){ owner, sizeof owner }, records,
-		    RRSET_RECORDS_MAX);
+		world_set(&world, (struct blob){ owner, sizeof owner }, records, RRSET_RECORDS_MAX);
 		world_end(&world);
 	}
 	assert_int_equal(transfer(&secondary, TYPE_IXFR), XFR_LAST);
 	assert_int_equal(kind, XFR_CHANGES);
-	assert_in_range(longest_step, 1,
-	    DIFF_STEP_BYTES + world.values[world.slot].len);
+	assert_in_range(longest_step, 1, DIFF_STEP_BYTES + world.values[world.slot].len);
 	check_content();
 }
 
@@ -389,14 +379,13 @@ ixfr__large_slots__a_few_in_a_step(void **state)
 static void
 set_block(uint32_t ttl, struct digits_range digits)
 {
-	const struct numbering fact = { .kind = NUMBERING_ALLOCATION,
-		.digits = digits,
-		.list = BLOB("hidden-list") };
+	const struct numbering fact = {
+		.kind = NUMBERING_ALLOCATION, .digits = digits, .list = BLOB("hidden-list")
+	};
 	uint8_t rdata[NUMBERING_RDATA_MAX];
 	char buffer[256];
 	const struct record records[] = { txt(buffer, "ocn=1510", ttl),
-		{ TYPE_NUMBERING, 0,
-		    { rdata, numbering_write(rdata, &fact) } } };
+		{ TYPE_NUMBERING, 0, { rdata, numbering_write(rdata, &fact) } } };
 
 	world_begin(&world);
 	world_set(&world, BLOB("\0010\1*"), records, 2);
@@ -459,8 +448,7 @@ static void
 ixfr__large_block_changes__sliced_and_shared(void **state)
 {
 	struct secondary other = { .serial = 0 };
-	static const struct digits_range changes[] = { { 4, 5 }, { 5, 5 },
-		{ 5, 6 } };
+	static const struct digits_range changes[] = { { 4, 5 }, { 5, 5 }, { 5, 6 } };
 
 	(void)state;
 	SLOW_TEST();
@@ -606,14 +594,12 @@ change_at_random(struct random *random)
 
 	for (size_t i = 0; i < len; i += 2) {
 		owner[i] = 1;
-		owner[i + 1] = (uint8_t)("0123456789w*"[random_below(random,
-		    i == 0 ? 11 : 10)]);
+		owner[i + 1] = (uint8_t)("0123456789w*"[random_below(random, i == 0 ? 11 : 10)]);
 	}
 	for (unsigned i = 0; i < n; i++) {
 		char text[16];
 		snprintf(text, sizeof text, "t%u", random_below(random, 4));
-		records[i] = txt(buffers[i], text,
-		    300 + random_below(random, 2));
+		records[i] = txt(buffers[i], text, 300 + random_below(random, 2));
 	}
 	world_set(&world, (struct blob){ owner, len }, records, n);
 }
@@ -650,18 +636,16 @@ static void
 port_at_random(struct random *random)
 {
 	static const char *const ocns[] = { "ocn=1510", "ocn=5678", "x-a=1" };
-	static const uint64_t digits[] = { 0x120999000555123, 0x120000999909090,
-		0x129012345678909, 0x999999999999999 };
+	static const uint64_t digits[] = { 0x120999000555123, 0x120000999909090, 0x129012345678909,
+		0x999999999999999 };
 	char buffers[2][256];
 	struct record records[2];
 	const struct tn tn = tn_of_nibbles(digits[random_below(random, 4)], 15);
 	const unsigned len = 1 + random_below(random, 15);
-	const struct owner owner = numbers_owner(tn_prefix(tn, len),
-	    random_below(random, 2) == 0);
+	const struct owner owner = numbers_owner(tn_prefix(tn, len), random_below(random, 2) == 0);
 
 	records[0] = txt(buffers[0], ocns[random_below(random, 3)], 300);
-	records[1] = txt(buffers[1], "cnam=STAYS",
-	    300 + random_below(random, 2));
+	records[1] = txt(buffers[1], "cnam=STAYS", 300 + random_below(random, 2));
 	world_set(&world, owner_blob(&owner), records, random_below(random, 3));
 }
 
@@ -677,8 +661,7 @@ check_walk(struct tn prefix, struct tn from)
 	struct blob ocn;
 
 	numbers_begin(&walk, version,
-	    &(struct selection){
-		.holder = "1510", .prefix = prefix, .from = from });
+	    &(struct selection){ .holder = "1510", .prefix = prefix, .from = from });
 	while (image_next_below(version, BLOB(""), owner_blob(&at), &at)) {
 		image_get(version, owner_blob(&at), &world.arena, &node);
 		if (!attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) ||
@@ -687,8 +670,7 @@ check_walk(struct tn prefix, struct tn from)
 		    !tn_is_prefix(prefix, name_classify(owner_blob(&at)).tn))
 			continue;
 		assert_int_equal(numbers_next(&walk, &number), NUMBERS_FOUND);
-		const struct owner found = numbers_owner(number.tn,
-		    number.is_block);
+		const struct owner found = numbers_owner(number.tn, number.is_block);
 		assert_true(blob_equal(owner_blob(&found), owner_blob(&at)));
 	}
 	assert_int_equal(numbers_next(&walk, &number), NUMBERS_END);
@@ -707,8 +689,7 @@ numbers_walk__random_ports__as_every_name(void **state)
 		for (unsigned k = 0; k < WORLD_TRANSACTIONS; k++)
 			port_at_random(&random);
 		world_end(&world);
-		check_walk(tn_prefix(tn, i % 8),
-		    tn_prefix(tn, random_below(&random, 16)));
+		check_walk(tn_prefix(tn, i % 8), tn_prefix(tn, random_below(&random, 16)));
 	}
 }
 
@@ -718,8 +699,7 @@ hold(struct tn tn, bool is_block, const char *ocn, const char *other)
 {
 	const struct owner owner = numbers_owner(tn, is_block);
 	char buffers[2][256];
-	const struct record records[] = { txt(buffers[0], ocn, 300),
-		txt(buffers[1], other, 300) };
+	const struct record records[] = { txt(buffers[0], ocn, 300), txt(buffers[1], other, 300) };
 
 	world_begin(&world);
 	world_set(&world, owner_blob(&owner), records, 2);
@@ -733,8 +713,7 @@ has_acme(void *n_tests, struct blob rrsets, const char *holder)
 
 	(void)holder;
 	++*(unsigned *)n_tests;
-	return attribute_in(rrsets, ATTRIBUTE_CNAM, &cnam) &&
-	    blob_is(cnam, "ACME");
+	return attribute_in(rrsets, ATTRIBUTE_CNAM, &cnam) && blob_is(cnam, "ACME");
 }
 
 static bool
@@ -745,8 +724,7 @@ finds(const struct selection *selection, const struct image_number *wanted)
 
 	numbers_begin(&walk, image_current(world.image), selection);
 	while (numbers_find_next(&walk, &number)) {
-		if (tn_compare(number.tn, wanted->tn) == 0 &&
-		    number.is_block == wanted->is_block)
+		if (tn_compare(number.tn, wanted->tn) == 0 && number.is_block == wanted->is_block)
 			return selection->sieve == NULL || number.is_marked;
 	}
 	return false;
@@ -757,10 +735,9 @@ finds(const struct selection *selection, const struct image_number *wanted)
 static void
 numbers_walk__traits_and_sieve__miss_nothing(void **state)
 {
-	static const char *const ocns[] = { "ocn=1510", "ocn=1510", "ocn=5678",
-		"x-a=1" };
-	static const char *const others[] = { "lock=all", "cnam=ACME",
-		"cnam=OTHER", "x-b=1", "x-b=2", "x-b=3" };
+	static const char *const ocns[] = { "ocn=1510", "ocn=1510", "ocn=5678", "x-a=1" };
+	static const char *const others[] = { "lock=all", "cnam=ACME", "cnam=OTHER", "x-b=1",
+		"x-b=2", "x-b=3" };
 	static const uint64_t digits[] = { 0x1209990, 0x1209000, 0x9999999 };
 	static struct sieve sieve;
 	struct random random = random_make(9);
@@ -773,21 +750,16 @@ numbers_walk__traits_and_sieve__miss_nothing(void **state)
 	(void)state;
 	for (unsigned i = 0; i < 1000; i++) {
 		const struct tn tn = tn_of_nibbles(digits[i % 3], 7);
-		hold(tn_prefix(tn, 1 + random_below(&random, 7)),
-		    random_below(&random, 2) == 0,
-		    ocns[random_below(&random, 4)],
-		    others[random_below(&random, 6)]);
+		hold(tn_prefix(tn, 1 + random_below(&random, 7)), random_below(&random, 2) == 0,
+		    ocns[random_below(&random, 4)], others[random_below(&random, 6)]);
 		const struct image_version *now = image_current(world.image);
 		struct selection one = { .holder = "1510" };
 		sieve = (struct sieve){ .test = has_acme, .arg = &n_tests };
 		numbers_begin(&walk, now, &one);
 		while (numbers_find_next(&walk, &number)) {
-			const struct owner owner = numbers_owner(number.tn,
-			    number.is_block);
-			image_get_answer(now, owner_blob(&owner), &world.arena,
-			    &node);
-			const struct blob all = node_served(&world.arena,
-			    &node);
+			const struct owner owner = numbers_owner(number.tn, number.is_block);
+			image_get_answer(now, owner_blob(&owner), &world.arena, &node);
+			const struct blob all = node_served(&world.arena, &node);
 			one.from = number.tn;
 			one.sieve = NULL;
 			one.trait = TRAIT_BLOCK;
@@ -843,8 +815,7 @@ numbers_walk__mixed_carriers__reads_little(void **state)
 		(void)count_reads(one, 10);
 	}
 	hold(rare, false, "ocn=1199", "lock=port");
-	assert_in_range(count_reads((struct selection){ .holder = "1199" }, 1),
-	    1, 120);
+	assert_in_range(count_reads((struct selection){ .holder = "1199" }, 1), 1, 120);
 	assert_in_range(count_reads(locked, 1), 1, 120);
 	hold(rare, false, "ocn=1199", "x-a=1");
 	assert_int_equal(count_reads(locked, 0), 1);

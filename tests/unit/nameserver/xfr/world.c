@@ -8,9 +8,8 @@
 
 enum { REGION = 64 << 20 };
 
-static const uint8_t soa_rdata[] =
-    "\6update\4e164\7example\0\12hostmaster\4e164\7example\0"
-    "\0\0\0\0\0\0\34\40\0\0\3\204\0\15\57\0\0\0\0\74";
+static const uint8_t soa_rdata[] = "\6update\4e164\7example\0\12hostmaster\4e164\7example\0"
+				   "\0\0\0\0\0\0\34\40\0\0\3\204\0\15\57\0\0\0\0\74";
 static const uint8_t ns_rdata[] = "\3ns1\4e164\7example";
 
 static void *region;
@@ -25,8 +24,7 @@ world_init(struct world *world, uint32_t serial)
 
 	memset(world, 0, sizeof *world);
 	arena_init(&world->arena);
-	assert_int_equal(dname_parse(&world->apex, "e164.example.", 13, NULL),
-	    OK);
+	assert_int_equal(dname_parse(&world->apex, "e164.example.", 13, NULL), OK);
 	region = aligned_alloc(4096, REGION);
 	assert_non_null(region);
 	memset(region, 0, REGION);
@@ -54,8 +52,7 @@ world_begin(struct world *world)
 }
 
 void
-world_set(struct world *world, struct blob owner, const struct record *records,
-    size_t n)
+world_set(struct world *world, struct blob owner, const struct record *records, size_t n)
 {
 	struct arena *arena = &world->arena;
 	struct name_change *change = arena_alloc(arena, sizeof *change);
@@ -68,8 +65,7 @@ world_set(struct world *world, struct blob owner, const struct record *records,
 	if (n > 0)
 		assert_int_equal(rrsets_build(arena, &after, records, n), OK);
 	change->owner = owner;
-	rrsets_diff(arena, before.rrsets, after, &change->removed,
-	    &change->added);
+	rrsets_diff(arena, before.rrsets, after, &change->removed, &change->added);
 	if (change->removed.len == 0 && change->added.len == 0)
 		return;
 	if (owner_scope(owner) == SCOPE_PUBLIC) {
@@ -88,12 +84,10 @@ world_set(struct world *world, struct blob owner, const struct record *records,
 void
 world_end_at(struct world *world, uint32_t serial)
 {
-	struct changeset_header header = { .slot = ++world->slot,
-		.serial = serial };
+	struct changeset_header header = { .slot = ++world->slot, .serial = serial };
 
 	assert_true(world->slot < WORLD_SLOTS);
-	assert_int_equal(changeset_encode(&world->arena,
-			     &world->values[world->slot], &header,
+	assert_int_equal(changeset_encode(&world->arena, &world->values[world->slot], &header,
 			     world->transactions, world->n_transactions),
 	    OK);
 	world->serial = serial;
@@ -145,7 +139,5 @@ changeset(void *arg, uint64_t slot, struct arena *arena, struct blob *value)
 struct xfr_source
 world_source(struct world *world)
 {
-	return (struct xfr_source){
-		.arg = world, .slot_of = slot_of, .changeset = changeset
-	};
+	return (struct xfr_source){ .arg = world, .slot_of = slot_of, .changeset = changeset };
 }

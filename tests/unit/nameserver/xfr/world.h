@@ -17,7 +17,7 @@ enum { WORLD_SLOTS = 4096, WORLD_TRANSACTIONS = 8 };
 struct world {
 	struct dname apex;
 	struct image *image;
-	struct arena arena; /* for all that lives as long as the world */
+	struct arena arena;              /* for all that lives as long as the world */
 	struct blob values[WORLD_SLOTS]; /* by slot; len 0: trimmed */
 	uint32_t serials[WORLD_SLOTS];
 	uint64_t slot;
@@ -39,8 +39,7 @@ void world_fini(struct world *world);
 void world_begin(struct world *world);
 
 /* Add a transaction: `owner` (owner form) gets these records. NULL, 0: none. */
-void world_set(struct world *world, struct blob owner,
-    const struct record *records, size_t n);
+void world_set(struct world *world, struct blob owner, const struct record *records, size_t n);
 
 /* The slot is chosen. Its serial is one higher if the zone has changed. */
 void world_end(struct world *world);

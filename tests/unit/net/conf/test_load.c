@@ -70,9 +70,8 @@ conf_load__example__all_fields(void **state)
 	assert_string_equal(loaded.state, "/var/lib/e164d");
 	assert_string_equal(loaded.control, "/run/e164d/control.sock");
 	assert_int_equal(loaded.n_dns, 1);
-	assert_string_equal(net_address_format(text, sizeof text,
-				&loaded.dns[0]),
-	    "127.0.0.1:5300");
+	assert_string_equal(
+	    net_address_format(text, sizeof text, &loaded.dns[0]), "127.0.0.1:5300");
 	assert_int_equal(loaded.n_tls, 1);
 	assert_true(loaded.has_peer);
 	assert_int_equal(loaded.n_secondaries, 2);
@@ -112,8 +111,8 @@ static const struct {
 	/* all errors of a file at once, each with location, line and caret */
 	{ "registrar: r 1\nstat: /s\nlistn:\n  dns: [127.0.0.1@53]\n"
 	  "listen:\n  dns: [127.0.0.1@53]\n",
-	    "f:1:12: error: 'registrar': expected a name of letters, digits, "
-	    "'-' and '_', found 'r 1'\n"
+	    "f:1:12: error: 'registrar': expected a name of letters, digits, '-' and '_', found 'r "
+	    "1'\n"
 	    "    1 | registrar: r 1\n"
 	    "      |            ^^^\n"
 	    "f:2:1: error: unknown option 'stat'; did you mean 'state'?\n"
@@ -122,12 +121,11 @@ static const struct {
 	    "f:3:1: error: unknown option 'listn'; did you mean 'listen'?\n"
 	    "    3 | listn:\n"
 	    "      | ^^^^^\n"
-	    "f: error: 'state' is missing: directory with the state of "
-	    "the registrar\n" },
+	    "f: error: 'state' is missing: directory with the state of the registrar\n" },
 	/* a network with too many bits */
 	{ HEAD "allow-query: [10.0.0.0/33]\n",
-	    "f:5:15: error: 'allow-query': expected a list of networks such as "
-	    "[192.0.2.0/24], found '10.0.0.0/33'\n"
+	    "f:5:15: error: 'allow-query': expected a list of networks such as [192.0.2.0/24], "
+	    "found '10.0.0.0/33'\n"
 	    "    5 | allow-query: [10.0.0.0/33]\n"
 	    "      |               ^^^^^^^^^^^\n" },
 	/* an option of another cluster */
@@ -160,8 +158,7 @@ static const struct {
 	    "    5 | threads: [1]\n"
 	    "      |          ^\n" },
 	{ HEAD "threads: {a: 1}\n",
-	    "f:5:10: error: 'threads': expected a number, found a section of "
-	    "options\n"
+	    "f:5:10: error: 'threads': expected a number, found a section of options\n"
 	    "    5 | threads: {a: 1}\n"
 	    "      |          ^\n" },
 	{ HEAD "tcp: 5\n",
@@ -169,42 +166,36 @@ static const struct {
 	    "    5 | tcp: 5\n"
 	    "      |      ^\n" },
 	{ HEAD "secondaries: 127.0.0.1@5401\n",
-	    "f:5:14: error: 'secondaries': expected a list of addresses such "
-	    "as "
+	    "f:5:14: error: 'secondaries': expected a list of addresses such as "
 	    "[127.0.0.1:5401], found '127.0.0.1@5401'\n"
 	    "    5 | secondaries: 127.0.0.1@5401\n"
 	    "      |              ^^^^^^^^^^^^^^\n" },
 	{ HEAD "cache:\n",
-	    "f:5:1: error: 'cache': expected a size such as 48M or 2G, found "
-	    "nothing\n"
+	    "f:5:1: error: 'cache': expected a size such as 48M or 2G, found nothing\n"
 	    "    5 | cache:\n"
 	    "      | ^^^^^\n" },
 	{ "- a\n",
 	    "f:1:1: error: expected options such as 'registrar: r1'\n"
 	    "    1 | - a\n"
 	    "      | ^\n"
-	    "f: error: 'registrar' is missing: unique name of this "
-	    "registrar: letters, digits, '-' and '_'\n"
-	    "f: error: 'state' is missing: directory with the state of "
-	    "the registrar\n"
-	    "f: error: 'listen.dns' is missing: where to answer DNS over UDP "
-	    "and TCP\n" },
+	    "f: error: 'registrar' is missing: unique name of this registrar: letters, digits, '-' "
+	    "and '_'\n"
+	    "f: error: 'state' is missing: directory with the state of the registrar\n"
+	    "f: error: 'listen.dns' is missing: where to answer DNS over UDP and TCP\n" },
 	/* values outside of their limits */
 	{ HEAD "threads: 0\ncache: 48MB\nimage: 10M\n",
 	    "f:5:10: error: 'threads': expected 1 to 256, found '0'\n"
 	    "    5 | threads: 0\n"
 	    "      |          ^\n"
-	    "f:6:8: error: 'cache': expected a size such as 48M or 2G, found "
-	    "'48MB'\n"
+	    "f:6:8: error: 'cache': expected a size such as 48M or 2G, found '48MB'\n"
 	    "    6 | cache: 48MB\n"
 	    "      |        ^^^^\n"
 	    "f:7:8: error: 'image': expected 16M to 16G, found '10M'\n"
 	    "    7 | image: 10M\n"
 	    "      |        ^^^\n" },
 	{ HEAD "secondaries: [127.0.0.1@1 key other]\n",
-	    "f:5:15: error: 'secondaries': expected the name of a key after "
-	    "the "
-	    "address, found 'key other'\n"
+	    "f:5:15: error: 'secondaries': expected the name of a key after the address, found "
+	    "'key other'\n"
 	    "    5 | secondaries: [127.0.0.1@1 key other]\n"
 	    "      |               ^^^^^^^^^^^^^^^^^^^^^\n" },
 	{ HEAD "secondaries: [127.0.0.1@1, 127.0.0.1@1]\n",
@@ -212,9 +203,8 @@ static const struct {
 	    "    5 | secondaries: [127.0.0.1@1, 127.0.0.1@1]\n"
 	    "      |                            ^^^^^^^^^^^\n" },
 	{ HEAD "secondaries: ['127.0.0.1@1 a..b']\n",
-	    "f:5:15: error: 'secondaries': expected the name of a key after "
-	    "the "
-	    "address, found 'a..b'\n"
+	    "f:5:15: error: 'secondaries': expected the name of a key after the address, found "
+	    "'a..b'\n"
 	    "    5 | secondaries: ['127.0.0.1@1 a..b']\n"
 	    "      |               ^^^^^^^^^^^^^^^^^^\n" },
 	{ "registrar: r1\nstate: /s\nlisten: {dns: []}\n",
@@ -240,14 +230,12 @@ static const struct {
 	    "      |          ^\n" },
 	/* wrong syntax, bytes that are not text */
 	{ "registrar: r1\nlisten: [1, 2\nstate: 3\n",
-	    "f:3:6: error: while parsing a flow sequence: did not find "
-	    "expected "
-	    "',' or ']'\n"
+	    "f:3:6: error: while parsing a flow sequence: did not find expected ',' or ']'\n"
 	    "    3 | state: 3\n"
 	    "      |      ^\n" },
 	{ "listen:\n  dns: [127.0.0.1@53, ::1@53]\n",
-	    "f:2:23: error: while parsing a flow node: did not find expected "
-	    "node content; write an IPv6 address in quotes, as \"[::1]:53\"\n"
+	    "f:2:23: error: while parsing a flow node: did not find expected node content; write "
+	    "an IPv6 address in quotes, as \"[::1]:53\"\n"
 	    "    2 |   dns: [127.0.0.1@53, ::1@53]\n"
 	    "      |                       ^\n" },
 	{ "listen:\n\tdns: [127.0.0.1@53]\n",
@@ -260,8 +248,7 @@ static const struct {
 	    "      |        ^\n" },
 	/* the caret counts characters, not bytes */
 	{ HEAD "chaos: {id-server: \xc3\xb6\xc3\xb6, idserver: x}\n",
-	    "f:5:24: error: unknown option 'idserver'; did you mean "
-	    "'id-server'?\n"
+	    "f:5:24: error: unknown option 'idserver'; did you mean 'id-server'?\n"
 	    "    5 | chaos: {id-server: \xc3\xb6\xc3\xb6, idserver: x}\n"
 	    "      |                        ^^^^^^^^\n" },
 };
@@ -272,8 +259,7 @@ conf_load__bad_files__exact_words(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < sizeof bad_files / sizeof bad_files[0]; i++)
-		expect_said(bad_files[i].text, strlen(bad_files[i].text),
-		    bad_files[i].said);
+		expect_said(bad_files[i].text, strlen(bad_files[i].text), bad_files[i].said);
 }
 
 /* Rule: control characters are refused. */
@@ -322,8 +308,7 @@ conf_load__huge_and_full_of_faults__bounded(void **state)
 	free(said);
 	size_t len = 0;
 	for (int i = 0; i < 1000; i++)
-		len += (size_t)snprintf(text + len, sizeof text - len,
-		    "zz%d: 1\n", i);
+		len += (size_t)snprintf(text + len, sizeof text - len, "zz%d: 1\n", i);
 	said = NULL;
 	assert_int_equal(load_bytes(text, len, &said), ERR_MALFORMED);
 	assert_non_null(strstr(said, "f:50:1: error: unknown"));
@@ -341,12 +326,10 @@ conf_load__no_file__not_found(void **state)
 	FILE *errors = open_memstream(&said, &len);
 
 	(void)state;
-	assert_int_equal(conf_load(&loaded, "nowhere/f", errors),
-	    ERR_NOT_FOUND);
+	assert_int_equal(conf_load(&loaded, "nowhere/f", errors), ERR_NOT_FOUND);
 	fclose(errors);
-	assert_string_equal(said,
-	    "nowhere/f: error: cannot be opened: No such "
-	    "file or directory\n");
+	assert_string_equal(
+	    said, "nowhere/f: error: cannot be opened: No such file or directory\n");
 	free(said);
 }
 

@@ -17,8 +17,7 @@ option_table__all_rows__have_help_and_own_path(void **state)
 	for (size_t i = 0; i < option_table_len; i++) {
 		assert_true(strlen(option_table[i].help) > 0);
 		assert_true(strlen(option_table[i].path) < OPTION_PATH_MAX);
-		assert_ptr_equal(option_find(option_table[i].path),
-		    &option_table[i]);
+		assert_ptr_equal(option_find(option_table[i].path), &option_table[i]);
 	}
 }
 
@@ -93,27 +92,19 @@ value_set__sizes_and_times__units_and_limits(void **state)
 	value_set_defaults(&s);
 	assert_int_equal(value_set(&s, option_find("cache"), "2G", &why), OK);
 	assert_true(s.cache_bytes == UINT64_C(2) << 30);
-	assert_int_equal(value_set(&s, option_find("cache"), "2097152", &why),
-	    OK);
+	assert_int_equal(value_set(&s, option_find("cache"), "2097152", &why), OK);
 	assert_int_equal(s.cache_bytes, 2 << 20);
-	assert_int_equal(value_set(&s, option_find("tcp.idle"), "1500ms", &why),
-	    OK);
+	assert_int_equal(value_set(&s, option_find("tcp.idle"), "1500ms", &why), OK);
 	assert_int_equal(s.tcp.tcp_idle_ms, 1500);
-	assert_int_equal(value_set(&s, option_find("tcp.idle"), "2m", &why),
-	    OK);
+	assert_int_equal(value_set(&s, option_find("tcp.idle"), "2m", &why), OK);
 	assert_int_equal(s.tcp.tcp_idle_ms, 120000);
 
-	assert_int_equal(value_set(&s, option_find("tcp.idle"), "10", &why),
-	    ERR_BAD_VALUE);
-	assert_int_equal(value_set(&s, option_find("cache"), "512K", &why),
-	    ERR_BAD_VALUE);
-	assert_string_equal(why.text,
-	    "'cache': expected 1M to 64T, found '512K'");
-	assert_int_equal(value_set(&s, option_find("cache"),
-			     "99999999999999999999", &why),
-	    ERR_BAD_VALUE);
-	assert_int_equal(value_set(&s, option_find("cache"), "-1", &why),
-	    ERR_BAD_VALUE);
+	assert_int_equal(value_set(&s, option_find("tcp.idle"), "10", &why), ERR_BAD_VALUE);
+	assert_int_equal(value_set(&s, option_find("cache"), "512K", &why), ERR_BAD_VALUE);
+	assert_string_equal(why.text, "'cache': expected 1M to 64T, found '512K'");
+	assert_int_equal(
+	    value_set(&s, option_find("cache"), "99999999999999999999", &why), ERR_BAD_VALUE);
+	assert_int_equal(value_set(&s, option_find("cache"), "-1", &why), ERR_BAD_VALUE);
 	assert_int_equal(s.cache_bytes, 2 << 20);
 }
 
@@ -134,16 +125,13 @@ conf_apply__some_differ__by_the_table(void **state)
 	conf_apply(&now, &loaded, &applied, &waiting);
 	assert_int_equal(applied.n + waiting.n, 0);
 	for (size_t i = 0; i < option_table_len; i++) {
-		static const char *const values[] = { "yes", "other", "/other",
-			"127.0.0.1@4242", "17", "777M", "8M", "2s", "json",
-			"debug", "192.0.2.1", "7d",
+		static const char *const values[] = { "yes", "other", "/other", "127.0.0.1@4242",
+			"17", "777M", "8M", "2s", "json", "debug", "192.0.2.1", "7d",
 			"https://tiles.example/{z}/{x}/{y}.png" };
 		const struct option *option = &option_table[i];
 		bool is_set = false;
-		for (size_t v = 0;
-		     v < sizeof values / sizeof values[0] && !is_set; v++)
-			is_set = value_set(&loaded, option, values[v],
-				     &reason) == OK;
+		for (size_t v = 0; v < sizeof values / sizeof values[0] && !is_set; v++)
+			is_set = value_set(&loaded, option, values[v], &reason) == OK;
 		assert_true(is_set);
 		conf_apply(&now, &loaded, &applied, &waiting);
 		size_t n_before = waiting.n;
@@ -155,8 +143,7 @@ conf_apply__some_differ__by_the_table(void **state)
 			assert_int_equal(waiting.n, n_before);
 		} else {
 			assert_int_equal(applied.n, 0);
-			assert_string_equal(waiting.paths[waiting.n - 1],
-			    option->path);
+			assert_string_equal(waiting.paths[waiting.n - 1], option->path);
 		}
 	}
 	assert_int_equal(now.log_level, LOG_LEVEL_DEBUG);
@@ -178,8 +165,7 @@ conf_apply__secondaries__keys_count(void **state)
 	value_set_defaults(&now);
 	value_set_defaults(&loaded);
 	assert_int_equal(value_set(&now, option, "::1@53 a.key", &reason), OK);
-	assert_int_equal(value_set(&loaded, option, "::1@53 b.key", &reason),
-	    OK);
+	assert_int_equal(value_set(&loaded, option, "::1@53 b.key", &reason), OK);
 	conf_apply(&now, &loaded, &applied, &waiting);
 	assert_int_equal(applied.n, 1);
 	assert_string_equal(now.secondary_keys[0], "b.key");
@@ -189,12 +175,10 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    option_table__all_rows__have_help_and_own_path),
+		cmocka_unit_test(option_table__all_rows__have_help_and_own_path),
 		cmocka_unit_test(option_is_section__names__whole_ones_only),
 		cmocka_unit_test(option_suggest__misspelt__nearest),
-		cmocka_unit_test(
-		    value_set_defaults__nothing_given__as_in_the_table),
+		cmocka_unit_test(value_set_defaults__nothing_given__as_in_the_table),
 		cmocka_unit_test(value_set__sizes_and_times__units_and_limits),
 		cmocka_unit_test(conf_apply__some_differ__by_the_table),
 		cmocka_unit_test(conf_apply__secondaries__keys_count),

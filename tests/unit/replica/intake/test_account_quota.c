@@ -58,8 +58,7 @@ account_quotas_keep_half__many_networks__others_admitted(void **state)
 	(void)state;
 	account_quotas_keep_half(quotas);
 	do {
-		const uint64_t account = account_of_network((struct blob){
-		    host, sizeof host });
+		const uint64_t account = account_of_network((struct blob){ host, sizeof host });
 		while (account_quotas_acquire(quotas, account, 0))
 			continue;
 	} while (++host[6] != 0);
@@ -87,12 +86,9 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    account_quotas_keep_half__many_networks__others_admitted),
-		cmocka_unit_test(
-		    account_quotas__many_ocns_flood__others_admitted),
-		cmocka_unit_test(
-		    account_quotas__long_messages__limited_by_bytes),
+		cmocka_unit_test(account_quotas_keep_half__many_networks__others_admitted),
+		cmocka_unit_test(account_quotas__many_ocns_flood__others_admitted),
+		cmocka_unit_test(account_quotas__long_messages__limited_by_bytes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -26,15 +26,13 @@ static struct pin_record verifier; /* of the number; no passes: it has none */
 static char hashed[32];            /* the first character of each PIN */
 static void (*during_hash)(void);  /* called once */
 
-enum status __wrap_pin_verifier_check(bool *is_right,
-    const struct pin_record *against, struct blob pin,
-    const struct cluster_secrets *secrets, struct hasher *hasher);
+enum status __wrap_pin_verifier_check(bool *is_right, const struct pin_record *against,
+    struct blob pin, const struct cluster_secrets *secrets, struct hasher *hasher);
 
 /* Every PIN is right, if the number has one. */
 enum status
-__wrap_pin_verifier_check(bool *is_right, const struct pin_record *against,
-    struct blob pin, const struct cluster_secrets *secrets,
-    struct hasher *hasher)
+__wrap_pin_verifier_check(bool *is_right, const struct pin_record *against, struct blob pin,
+    const struct cluster_secrets *secrets, struct hasher *hasher)
 {
 	(void)secrets;
 	(void)hasher;
@@ -47,13 +45,12 @@ __wrap_pin_verifier_check(bool *is_right, const struct pin_record *against,
 	return OK;
 }
 
-enum status __wrap_service_get(struct service *arg, struct blob owner,
-    struct arena *arena, struct node *out);
+enum status __wrap_service_get(
+    struct service *arg, struct blob owner, struct arena *arena, struct node *out);
 
 /* The store has the verifier and a count of failed attempts. */
 enum status
-__wrap_service_get(struct service *arg, struct blob owner, struct arena *arena,
-    struct node *out)
+__wrap_service_get(struct service *arg, struct blob owner, struct arena *arena, struct node *out)
 {
 	uint8_t rdata[ATTEMPTS_RDATA_LEN];
 	const struct record record = { .type = TYPE_ATTEMPTS_RECORD,
@@ -87,12 +84,10 @@ count(unsigned *n)
 	pthread_mutex_unlock(&mutex);
 }
 
-void __wrap_engine_thread_submit(struct engine_thread *arg,
-    struct submission *submission);
+void __wrap_engine_thread_submit(struct engine_thread *arg, struct submission *submission);
 
 void
-__wrap_engine_thread_submit(struct engine_thread *arg,
-    struct submission *submission)
+__wrap_engine_thread_submit(struct engine_thread *arg, struct submission *submission)
 {
 	(void)arg;
 	(void)submission;
@@ -133,8 +128,7 @@ story_init(struct story *story, const char *ocn)
 {
 	*story = (struct story){
 		.pins = { .pins = story->pin, .n = 1 },
-		.submission = { .done = done,
-		    .request.actor.role = ROLE_CARRIER },
+		.submission = { .done = done, .request.actor.role = ROLE_CARRIER },
 		.job = { .submission = &story->submission,
 		    .pins = &story->pins,
 		    .account = account_of_carrier(ocn),
@@ -252,8 +246,7 @@ pin_worker_submit__late_or_abandoned__not_begun(void **state)
 	}
 	wait_for(STORIES);
 	assert_string_equal(hashed, "333");
-	assert_int_equal(stories[0].submission.outcome.error_code,
-	    ERROR_CODE_BUSY);
+	assert_int_equal(stories[0].submission.outcome.error_code, ERROR_CODE_BUSY);
 }
 
 static void
@@ -294,9 +287,7 @@ pin_worker_again__same_verifier__not_hashed(void **state)
 {
 	struct story *story = *state;
 
-	verifier = (struct pin_record){
-		.memory_kib = 8, .passes = 1, .salt = { 1 }
-	};
+	verifier = (struct pin_record){ .memory_kib = 8, .passes = 1, .salt = { 1 } };
 	pin_worker_submit(worker, &story->job);
 	wait_for(1);
 	assert_true(pin_worker_again(worker, &story->job));

@@ -108,11 +108,8 @@ subscriber_queue__flood__newest_first(void **state)
 		    i < SUBSCRIBER_JOBS_MAX ? NULL : jobs);
 	}
 	assert_int_equal(jobs[0].result, SUBSCRIBER_BUSY);
-	assert_int_equal(subscriber_queue_ask(queue, &jobs[5].client, 99),
-	    SUBSCRIBER_BUSY);
-	assert_ptr_equal(subscriber_queue_unchecked(queue,
-			     SUBSCRIBER_WAIT_MS + 2),
-	    &jobs[1]);
+	assert_int_equal(subscriber_queue_ask(queue, &jobs[5].client, 99), SUBSCRIBER_BUSY);
+	assert_ptr_equal(subscriber_queue_unchecked(queue, SUBSCRIBER_WAIT_MS + 2), &jobs[1]);
 	assert_null(subscriber_queue_unchecked(queue, SUBSCRIBER_WAIT_MS + 2));
 	for (unsigned i = SUBSCRIBER_JOBS_MAX; i > 1; i--)
 		assert_ptr_equal(subscriber_queue_next(queue), &jobs[i]);
@@ -129,8 +126,7 @@ subscriber_queue__dropped_unchecked__no_backoff(void **state)
 	for (unsigned i = 0; i < 2 * SUBSCRIBER_NETWORK_ATTEMPTS; i++) {
 		assert_null(subscriber_queue_add(queue, &job, now_ms));
 		now_ms += SUBSCRIBER_WAIT_MS + 1;
-		assert_ptr_equal(subscriber_queue_unchecked(queue, now_ms),
-		    &job);
+		assert_ptr_equal(subscriber_queue_unchecked(queue, now_ms), &job);
 		assert_int_equal(job.result, SUBSCRIBER_BUSY);
 	}
 	for (unsigned i = 0; i < SUBSCRIBER_ATTEMPTS; i++)

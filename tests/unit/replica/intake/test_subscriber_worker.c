@@ -12,13 +12,13 @@
 
 static unsigned n_checks;
 
-enum status __wrap_service_get(struct service *service, struct blob owner,
-    struct arena *arena, struct node *out);
+enum status __wrap_service_get(
+    struct service *service, struct blob owner, struct arena *arena, struct node *out);
 
 /* Each check ends here, before its hash. */
 enum status
-__wrap_service_get(struct service *service, struct blob owner,
-    struct arena *arena, struct node *out)
+__wrap_service_get(
+    struct service *service, struct blob owner, struct arena *arena, struct node *out)
 {
 	(void)service;
 	(void)owner;
@@ -46,8 +46,7 @@ subscriber_worker_submit__many_networks__ten_a_second(void **state)
 	(void)state;
 	assert_int_equal(sec_init(), OK);
 	assert_int_equal(sem_init(&is_done, 0, 0), 0);
-	struct subscriber_worker *worker = subscriber_worker_start(&service,
-	    NULL, NULL);
+	struct subscriber_worker *worker = subscriber_worker_start(&service, NULL, NULL);
 	const uint64_t begin_ms = clock_mono_ms();
 	for (uint8_t i = 0; n_checks < 4; i++) {
 		job = (struct subscriber_job){ .client = { { 0x20, i } },
@@ -67,8 +66,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    subscriber_worker_submit__many_networks__ten_a_second),
+		cmocka_unit_test(subscriber_worker_submit__many_networks__ten_a_second),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

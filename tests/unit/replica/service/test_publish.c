@@ -35,9 +35,9 @@ round_rrsets(struct arena *arena, uint32_t round)
 {
 	char text[32];
 	int len = snprintf(text + 1, sizeof text - 1, "%u", round);
-	struct record record = { .type = 16,
-		.ttl = round,
-		.rdata = { (const uint8_t *)text, (size_t)len + 1 } };
+	struct record record = {
+		.type = 16, .ttl = round, .rdata = { (const uint8_t *)text, (size_t)len + 1 }
+	};
 	struct blob out;
 
 	text[0] = (char)len;
@@ -137,11 +137,8 @@ publish_acquire__writer_beside__whole_versions(void **state)
 
 	put_round(f, 1);
 	for (size_t i = 0; i < READERS; i++)
-		assert_int_equal(pthread_create(&threads[i], NULL, reader_main,
-				     f),
-		    0);
-	for (uint32_t round = 2;
-	     round <= ROUNDS || atomic_load(&f->reads) < ROUNDS; round++)
+		assert_int_equal(pthread_create(&threads[i], NULL, reader_main, f), 0);
+	for (uint32_t round = 2; round <= ROUNDS || atomic_load(&f->reads) < ROUNDS; round++)
 		put_round(f, round);
 	atomic_store(&f->is_over, true);
 	for (size_t i = 0; i < READERS; i++)

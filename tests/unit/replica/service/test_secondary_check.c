@@ -19,8 +19,7 @@ secondary_check_update__lacks_a_serial__behind_after_a_minute(void **state)
 	assert_true(secondary_check_update(&check, 5, 5, 1));
 	assert_int_equal(check.state, SECONDARY_CURRENT);
 	for (uint32_t i = 1; i < 100; i++) /* always 3 behind */
-		assert_false(secondary_check_update(&check, 5 + i, 8 + i,
-		    i * 10000));
+		assert_false(secondary_check_update(&check, 5 + i, 8 + i, i * 10000));
 	assert_false(secondary_check_update(&check, 104, 200, 1000000));
 	assert_false(secondary_check_update(&check, 104, 201, 1029000));
 	assert_true(secondary_check_update(&check, 104, 202, 1031000));
@@ -68,8 +67,7 @@ secondary_check_ask__no_serial_for_a_minute__silent(void **state)
 /* Poll every 2 s while our serial is 9. @param there 0: no answer. @return the
  * seconds at which the secondary is reminded. */
 static const char *
-reminders(struct secondary_check *check, uint32_t there, unsigned from_s,
-    unsigned to_s)
+reminders(struct secondary_check *check, uint32_t there, unsigned from_s, unsigned to_s)
 {
 	static char text[256];
 	size_t len = 0;
@@ -77,8 +75,7 @@ reminders(struct secondary_check *check, uint32_t there, unsigned from_s,
 	text[0] = '\0';
 	for (unsigned s = from_s; s < to_s; s += 2) {
 		if (secondary_check_remind(check, s * 1000))
-			len += (size_t)snprintf(text + len, sizeof text - len,
-			    " %u", s - from_s);
+			len += (size_t)snprintf(text + len, sizeof text - len, " %u", s - from_s);
 		(void)secondary_check_ask(check, s * 1000);
 		if (there != 0)
 			(void)secondary_check_update(check, there, 9, s * 1000);
@@ -136,11 +133,9 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    secondary_check_update__lacks_a_serial__behind_after_a_minute),
+		cmocka_unit_test(secondary_check_update__lacks_a_serial__behind_after_a_minute),
 		cmocka_unit_test(secondary_check_update__newer_serial__newer),
-		cmocka_unit_test(
-		    secondary_check_ask__no_serial_for_a_minute__silent),
+		cmocka_unit_test(secondary_check_ask__no_serial_for_a_minute__silent),
 		cmocka_unit_test(secondary_check_remind__behind__backs_off),
 		cmocka_unit_test(soa_answer_read__other_messages__refused),
 	};

@@ -24,9 +24,8 @@ slot_bump_size__later_recovery__further(void **state)
 
 	(void)state;
 	for (uint64_t hours = 0; hours <= 48; hours += 24)
-		assert_int_equal(next_slot(1480 - 20 * hours,
-				     NOW_MS - hours * HOUR_MS,
-				     NOW_MS + HOUR_MS),
+		assert_int_equal(
+		    next_slot(1480 - 20 * hours, NOW_MS - hours * HOUR_MS, NOW_MS + HOUR_MS),
 		    first + 360000);
 }
 
@@ -35,20 +34,16 @@ slot_bump_size__later_recovery__further(void **state)
 static void
 slot_bump_size__any_clock__bounded(void **state)
 {
-	const struct store_position at = {
-		.slot = 77, .time_ms = NOW_MS, .serial = UINT32_MAX
-	};
+	const struct store_position at = { .slot = 77, .time_ms = NOW_MS, .serial = UINT32_MAX };
 	const struct known_serials known = { { 900000000, UINT32_MAX - 5 }, 2 };
 	const struct known_serials far = { { INT32_MAX - 1 }, 1 };
 
 	(void)state;
 	for (uint64_t ms = 0; ms < 3 * NOW_MS; ms += 97 * HOUR_MS) {
-		assert_in_range(slot_bump_size(&at, &none, ms), SLOT_BUMP_MIN,
-		    INT32_MAX);
-		assert_in_range(slot_bump_size(&at, &known, ms),
-		    900000000 + SLOT_BUMP_MIN, INT32_MAX);
-		assert_in_range(slot_bump_size(&at, &far, ms), SLOT_BUMP_MIN,
-		    INT32_MAX);
+		assert_in_range(slot_bump_size(&at, &none, ms), SLOT_BUMP_MIN, INT32_MAX);
+		assert_in_range(
+		    slot_bump_size(&at, &known, ms), 900000000 + SLOT_BUMP_MIN, INT32_MAX);
+		assert_in_range(slot_bump_size(&at, &far, ms), SLOT_BUMP_MIN, INT32_MAX);
 	}
 }
 

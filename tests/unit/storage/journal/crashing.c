@@ -126,8 +126,7 @@ roll_back(int fd, size_t len, off_t offset)
 
 	for (size_t i = 0; i < n_unsynced; i++) {
 		struct unsynced *u = &unsynced[i];
-		if (strcmp(u->path, paths[fd]) == 0 && u->offset >= begin &&
-		    u->offset < end)
+		if (strcmp(u->path, paths[fd]) == 0 && u->offset >= begin && u->offset < end)
 			u->is_given_up = false;
 	}
 }
@@ -253,8 +252,7 @@ crashing_lose(enum crashing_loss loss)
 		int fd = open(u->path, O_WRONLY);
 		if (fd < 0)
 			continue; /* renamed or removed since */
-		require(pwrite(fd, u->old, u->len, u->offset) ==
-		    (ssize_t)u->len);
+		require(pwrite(fd, u->old, u->len, u->offset) == (ssize_t)u->len);
 		close(fd);
 	}
 }

@@ -88,8 +88,7 @@ on_replay(void *arg, uint64_t slot, struct hash hash, struct blob value)
 		f->replayed_first = slot;
 	else if (slot != f->replayed_last + 1)
 		f->is_replay_wrong = true;
-	if (value.len != want.len ||
-	    memcmp(value.data, want.data, want.len) != 0 ||
+	if (value.len != want.len || memcmp(value.data, want.data, want.len) != 0 ||
 	    memcmp(&hash, &want_hash, sizeof hash) != 0)
 		f->is_replay_wrong = true;
 	f->replayed_last = slot;
@@ -102,8 +101,8 @@ fixture_open(struct fixture *f, uint64_t from_slot)
 {
 	f->n_replayed = 0;
 	f->is_replay_wrong = false;
-	enum status status = journal_open(&f->journal, &f->config, &f->arena,
-	    from_slot, on_replay, f, &f->durable, &f->reason);
+	enum status status = journal_open(
+	    &f->journal, &f->config, &f->arena, from_slot, on_replay, f, &f->durable, &f->reason);
 	if (status != OK)
 		f->journal = NULL;
 	assert_false(f->is_replay_wrong);
@@ -137,18 +136,15 @@ fixture_accept(struct fixture *f)
 	uint64_t slot = f->journal->state.applied_slot + 1;
 
 	if (f->journal->state.is_accepted) {
-		writes[n] = (struct paxos_write){ .kind = PAXOS_WRITE_CHOSEN,
-			.slot = slot };
+		writes[n] = (struct paxos_write){ .kind = PAXOS_WRITE_CHOSEN, .slot = slot };
 		(void)slot_value(slot, &writes[n].hash);
 		n++;
 		slot++;
 	}
-	writes[n] = (struct paxos_write){
-		.kind = PAXOS_WRITE_ACCEPTED, .slot = slot, .ballot = f->ballot
-	};
+	writes[n] =
+	    (struct paxos_write){ .kind = PAXOS_WRITE_ACCEPTED, .slot = slot, .ballot = f->ballot };
 	writes[n].value = slot_value(slot, &writes[n].hash);
-	enum status status = journal_append(f->journal, writes, n + 1,
-	    &f->reason);
+	enum status status = journal_append(f->journal, writes, n + 1, &f->reason);
 	if (status == OK)
 		f->accepted_slot = slot;
 	return status;
@@ -168,17 +164,15 @@ fixture_expect_slot(struct fixture *f, uint64_t slot)
 {
 	struct fixture seen = { .n_replayed = 0 };
 
-	assert_int_equal(journal_preview(&f->config, slot - 1, slot, on_replay,
-			     &seen, &f->reason),
-	    OK);
+	assert_int_equal(
+	    journal_preview(&f->config, slot - 1, slot, on_replay, &seen, &f->reason), OK);
 	assert_int_equal(seen.n_replayed, 1);
 	assert_int_equal(seen.replayed_last, slot);
 	assert_false(seen.is_replay_wrong);
 }
 
 char *
-fixture_path(char out[JOURNAL_PATH_CAP], const struct fixture *f,
-    const char *name)
+fixture_path(char out[JOURNAL_PATH_CAP], const struct fixture *f, const char *name)
 {
 	snprintf(out, JOURNAL_PATH_CAP, "%s/%s", f->dir.path, name);
 	return out;
@@ -219,8 +213,7 @@ image_file_free(struct image_file *file)
 }
 
 void
-file_put(const struct fixture *f, const char *name, uint64_t offset,
-    const void *data, size_t len)
+file_put(const struct fixture *f, const char *name, uint64_t offset, const void *data, size_t len)
 {
 	char path[JOURNAL_PATH_CAP];
 	int fd = open(fixture_path(path, f, name), O_WRONLY);
@@ -248,8 +241,7 @@ hash_files(const struct fixture *f, const char *below, struct hash *sum)
 	DIR *directory = opendir(fixture_path(path, f, below));
 
 	assert_non_null(directory);
-	for (struct dirent *e = readdir(directory); e != NULL;
-	     e = readdir(directory)) {
+	for (struct dirent *e = readdir(directory); e != NULL; e = readdir(directory)) {
 		char name[512];
 		struct hash hash[2];
 		if (e->d_name[0] == '.' || strcmp(e->d_name, "journal") == 0)

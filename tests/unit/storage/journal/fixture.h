@@ -65,8 +65,7 @@ void fixture_fill(struct fixture *f, uint64_t last);
 void fixture_expect_slot(struct fixture *f, uint64_t slot);
 
 /* Path of a file below the state directory. */
-char *fixture_path(char out[JOURNAL_PATH_CAP], const struct fixture *f,
-    const char *name);
+char *fixture_path(char out[JOURNAL_PATH_CAP], const struct fixture *f, const char *name);
 
 /* Read a file. To be given to image_file_free. */
 struct image_file image_file_load(const struct fixture *f, const char *name);
@@ -75,8 +74,8 @@ void image_file_free(struct image_file *file);
 
 /* Change one byte of a file; write several. */
 void file_flip(const struct fixture *f, const char *name, uint64_t offset);
-void file_put(const struct fixture *f, const char *name, uint64_t offset,
-    const void *data, size_t len);
+void file_put(
+    const struct fixture *f, const char *name, uint64_t offset, const void *data, size_t len);
 
 /* A hash over all files of the state directory. */
 struct hash directory_hash(const struct fixture *f);

@@ -27,9 +27,8 @@ run(struct fixture *f, uint64_t from_slot, unsigned steps)
 {
 	f->config.files = &crashing_files;
 	if (fixture_open(f, from_slot) == OK) {
-		f->accepted_slot = f->durable.accepted.is_set ?
-		    f->durable.accepted.slot :
-		    f->durable.applied_slot;
+		f->accepted_slot =
+		    f->durable.accepted.is_set ? f->durable.accepted.slot : f->durable.applied_slot;
 		bool is_alive = fixture_promise(f) == OK;
 		for (unsigned i = 0; i < steps && is_alive; i++)
 			is_alive = fixture_accept(f) == OK;
@@ -43,9 +42,8 @@ run(struct fixture *f, uint64_t from_slot, unsigned steps)
 static void
 wait_for_spare(struct fixture *f)
 {
-	assert_int_equal(spare_claim(&f->journal->spare,
-			     f->journal->current.number + 1, &f->reason),
-	    OK);
+	assert_int_equal(
+	    spare_claim(&f->journal->spare, f->journal->current.number + 1, &f->reason), OK);
 }
 
 /* Open the journal again. @return the last slot in it. */
@@ -56,8 +54,8 @@ last_there(struct fixture *f)
 
 	if (status != OK)
 		fail_msg("%s: %s", status_text(status), f->reason.text);
-	uint64_t last = f->durable.accepted.is_set ? f->durable.accepted.slot :
-						     f->durable.applied_slot;
+	uint64_t last =
+	    f->durable.accepted.is_set ? f->durable.accepted.slot : f->durable.applied_slot;
 	assert_int_equal(f->n_replayed, f->durable.applied_slot);
 	fixture_close(f);
 	return last;
@@ -114,9 +112,8 @@ journal_append__crash_upon_crash__acknowledged_is_there(void **state)
 		if (round % 16 == 0) {
 			crashing_lose(LOSE_SOME);
 			assert_true(last_there(f) >= acknowledged);
-			acknowledged = f->durable.accepted.is_set ?
-			    f->durable.accepted.slot :
-			    f->durable.applied_slot;
+			acknowledged = f->durable.accepted.is_set ? f->durable.accepted.slot :
+								    f->durable.applied_slot;
 			known = f->durable.applied_slot;
 		}
 	}
@@ -206,15 +203,12 @@ journal_open__power_lost_after_header__record_is_there(void **state)
 	assert_int_equal(fixture_open(f, 0), OK);
 	wait_for_spare(f);
 	crashing_die_at(SYNC); /* opened, written */
-	assert_int_equal(journal_begin_at(f->journal, 1, &hash, NULL,
-			     &f->reason),
-	    ERR_IO);
+	assert_int_equal(journal_begin_at(f->journal, 1, &hash, NULL, &f->reason), ERR_IO);
 	segment_path(path, &f->config, f->journal->current.number + 1, "");
 	fixture_close(f);
 	crashing_die_at(0);
 	int fd = files->open(path, O_WRONLY, 0);
-	assert_int_equal(files->pwrite(fd, zeroes, sizeof zeroes, HEADER_LEN),
-	    sizeof zeroes);
+	assert_int_equal(files->pwrite(fd, zeroes, sizeof zeroes, HEADER_LEN), sizeof zeroes);
 	assert_int_equal(files->close(fd), 0);
 	assert_int_equal(fixture_open(f, UINT64_MAX), OK);
 	assert_int_equal(fixture_promise(f), OK);
@@ -251,15 +245,12 @@ journal_append__failed_sync__final(void **state)
 int
 main(void)
 {
-#define TEST(function)                                                         \
-	cmocka_unit_test_setup_teardown(function, fixture_set_up,              \
-	    fixture_tear_down)
+#define TEST(function) cmocka_unit_test_setup_teardown(function, fixture_set_up, fixture_tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(journal_append__dead_at_each_call__acknowledged_is_there),
 		TEST(journal_append__crash_upon_crash__acknowledged_is_there),
 		TEST(journal_open__power_lost_after_kill__mark_not_ahead),
-		TEST(
-		    journal_open__power_lost_after_failed_sync__record_is_there),
+		TEST(journal_open__power_lost_after_failed_sync__record_is_there),
 		TEST(journal_open__power_lost_after_header__record_is_there),
 		TEST(journal_append__failed_sync__final),
 	};

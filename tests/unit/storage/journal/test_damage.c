@@ -13,8 +13,7 @@ enum { SLOTS = 60 }; /* a few segments */
 
 /* Expect that opening returns one of two codes, and changes nothing. */
 static void
-expect_refused(struct fixture *f, enum status a, enum status b,
-    const char *word)
+expect_refused(struct fixture *f, enum status a, enum status b, const char *word)
 {
 	struct hash before = directory_hash(f);
 
@@ -35,7 +34,7 @@ struct last_record {
 	struct image_file mark_before; /* the mark without it */
 	struct image_file mark;        /* the mark with it */
 	struct image_file segment;     /* the segment with it */
-	struct image_file previous; /* if it begins one: the segment before */
+	struct image_file previous;    /* if it begins one: the segment before */
 };
 
 /* Fill a journal, close it, and note where the last record is. */
@@ -59,16 +58,15 @@ fill_and_note(struct fixture *f, uint64_t last, bool is_in_new_segment)
 		image_file_free(&r.mark_before);
 	} while (true);
 	r.end = f->journal->offset;
-	snprintf(r.name, sizeof r.name, "journal/%s",
-	    segment_name(name, f->journal->current.number));
+	snprintf(
+	    r.name, sizeof r.name, "journal/%s", segment_name(name, f->journal->current.number));
 	uint32_t previous = f->journal->current.number - 1;
 	fixture_close(f);
 	r.segment = image_file_load(f, r.name);
 	r.mark = image_file_load(f, "mark");
 	if (r.begin == 0) {
 		char path[32];
-		snprintf(path, sizeof path, "journal/%s",
-		    segment_name(name, previous));
+		snprintf(path, sizeof path, "journal/%s", segment_name(name, previous));
 		r.previous = image_file_load(f, path);
 	}
 	return r;
@@ -187,11 +185,9 @@ journal_open__long_record_cut__state_lost(void **state)
 
 	f->config.segment_len = 4 * (size_t)MARK_HELD_MAX;
 	assert_int_equal(fixture_open(f, 0), OK);
-	for (size_t len = MARK_HELD_MAX - 200; len < MARK_HELD_MAX + 200;
-	     len += 100)
+	for (size_t len = MARK_HELD_MAX - 200; len < MARK_HELD_MAX + 200; len += 100)
 		accept_long(f, len);
-	snprintf(path, sizeof path, "journal/%s",
-	    segment_name(name, f->journal->current.number));
+	snprintf(path, sizeof path, "journal/%s", segment_name(name, f->journal->current.number));
 	uint64_t end = f->journal->offset;
 	fixture_close(f);
 	file_flip(f, path, end - 100);
@@ -212,14 +208,12 @@ journal_open__learnt_slot_cut__put_back_and_replayed(void **state)
 	fixture_fill(f, 5);
 	struct paxos_write before = { .kind = PAXOS_WRITE_CHOSEN, .slot = 5 };
 	(void)slot_value(5, &before.hash);
-	assert_int_equal(journal_append(f->journal, &before, 1, &f->reason),
-	    OK);
+	assert_int_equal(journal_append(f->journal, &before, 1, &f->reason), OK);
 	write.value = slot_value(6, &write.hash);
 	assert_int_equal(journal_append(f->journal, &write, 1, &f->reason), OK);
 	uint64_t end = f->journal->offset;
 	fixture_close(f);
-	file_put(f, "journal/00000001.seg", end - sizeof zeroes, zeroes,
-	    sizeof zeroes);
+	file_put(f, "journal/00000001.seg", end - sizeof zeroes, zeroes, sizeof zeroes);
 	struct hash old = directory_hash(f);
 	assert_int_equal(journal_check(&f->config, 0, NULL, &f->reason), OK);
 	struct hash new = directory_hash(f);
@@ -237,14 +231,13 @@ cut_everywhere(struct fixture *f, struct last_record *r)
 	uint64_t step = r->begin == 0 ? 61 : 1;
 
 	for (uint64_t at = r->begin; at <= r->end; at += step) {
-		bool is_complete = at > r->end - 8 &&
-		    is_zero(r->segment.data + at, (size_t)(r->end - at));
+		bool is_complete =
+		    at > r->end - 8 && is_zero(r->segment.data + at, (size_t)(r->end - at));
 		put_back(f, r, false);
 		cut_from(f, r, at);
 		arena_reset(&f->arena);
 		assert_int_equal(fixture_open(f, 0), OK);
-		assert_int_equal(f->durable.accepted.slot,
-		    is_complete ? last : last - 1);
+		assert_int_equal(f->durable.accepted.slot, is_complete ? last : last - 1);
 		assert_int_equal(f->n_replayed, f->durable.accepted.slot - 1);
 		/* and it goes on from there */
 		if (at % 7 == 0) {
@@ -253,8 +246,7 @@ cut_everywhere(struct fixture *f, struct last_record *r)
 			assert_int_equal(fixture_accept(f), OK);
 			fixture_close(f);
 			assert_int_equal(fixture_open(f, 0), OK);
-			assert_int_equal(f->durable.accepted.slot,
-			    f->accepted_slot);
+			assert_int_equal(f->durable.accepted.slot, f->accepted_slot);
 		}
 		fixture_close(f);
 	}
@@ -296,8 +288,7 @@ journal_open__hole_in_unacknowledged_record__cut(void **state)
 		file_put(f, r.name, at, zeroes, sizeof zeroes);
 		arena_reset(&f->arena);
 		assert_int_equal(fixture_open(f, 0), OK);
-		assert_int_equal(f->durable.accepted.slot,
-		    f->accepted_slot - 1);
+		assert_int_equal(f->durable.accepted.slot, f->accepted_slot - 1);
 		fixture_close(f);
 	}
 	free_note(&r);
@@ -325,8 +316,7 @@ static void
 journal_open__flip_in_middle__refused(void **state)
 {
 	struct fixture *f = *state;
-	static const char *const names[] = { "journal/00000001.seg",
-		"journal/00000002.seg" };
+	static const char *const names[] = { "journal/00000001.seg", "journal/00000002.seg" };
 
 	fixture_fill(f, SLOTS);
 	assert_true(f->journal->n_segments >= 3);
@@ -337,8 +327,7 @@ journal_open__flip_in_middle__refused(void **state)
 			bool is_padding = file.data[at] == 0;
 			if (!is_padding) {
 				file_flip(f, names[i], at);
-				expect_refused(f, ERR_CORRUPT, ERR_STATE_LOST,
-				    "segment 0000000");
+				expect_refused(f, ERR_CORRUPT, ERR_STATE_LOST, "segment 0000000");
 				image_file_restore(&file);
 			}
 			image_file_free(&file);
@@ -416,12 +405,10 @@ journal_open__segment_deleted__refused(void **state)
 	uint32_t n = f->journal->current.number;
 	fixture_close(f);
 	for (uint32_t i = 1; i <= n; i++) {
-		snprintf(name, sizeof name, "journal/%s",
-		    segment_name(last, i));
+		snprintf(name, sizeof name, "journal/%s", segment_name(last, i));
 		struct image_file file = image_file_load(f, name);
 		remove_name(f, name);
-		expect_refused(f, ERR_STATE_LOST, ERR_STATE_LOST,
-		    i < n ? "is missing" : "");
+		expect_refused(f, ERR_STATE_LOST, ERR_STATE_LOST, i < n ? "is missing" : "");
 		image_file_restore(&file);
 		image_file_free(&file);
 	}
@@ -630,10 +617,10 @@ journal_open__impossible_records__corrupt(void **state)
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		uint8_t data[256];
 		struct hash chain;
-		record_encode(data, &bad[i], 1, before.sequence + 1,
-		    &before.chain, &chain, f->config.hash);
-		file_put(f, "journal/00000001.seg", at, data,
-		    record_padded(record_len(&bad[i], 1)));
+		record_encode(
+		    data, &bad[i], 1, before.sequence + 1, &before.chain, &chain, f->config.hash);
+		file_put(
+		    f, "journal/00000001.seg", at, data, record_padded(record_len(&bad[i], 1)));
 		expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "contradicts");
 	}
 }
@@ -675,20 +662,16 @@ static void
 state_apply__largest_number__corrupt(void **state)
 {
 	struct journal_state at_start = { .applied_slot = UINT64_MAX - 1 };
-	const struct entry incarnation = { .kind = ENTRY_INCARNATION,
-		.incarnation = UINT64_MAX };
-	const struct entry accepted = { .kind = ENTRY_ACCEPTED,
-		.slot = UINT64_MAX };
-	const struct entry chosen = { .kind = ENTRY_CHOSEN,
-		.slot = UINT64_MAX,
-		.value = { (const uint8_t *)"v", 1 } };
+	const struct entry incarnation = { .kind = ENTRY_INCARNATION, .incarnation = UINT64_MAX };
+	const struct entry accepted = { .kind = ENTRY_ACCEPTED, .slot = UINT64_MAX };
+	const struct entry chosen = {
+		.kind = ENTRY_CHOSEN, .slot = UINT64_MAX, .value = { (const uint8_t *)"v", 1 }
+	};
 	struct location at = { 0 };
 
 	(void)state;
-	assert_int_equal(state_apply(&at_start, &incarnation, at, &at),
-	    ERR_CORRUPT);
-	assert_int_equal(state_apply(&at_start, &accepted, at, &at),
-	    ERR_CORRUPT);
+	assert_int_equal(state_apply(&at_start, &incarnation, at, &at), ERR_CORRUPT);
+	assert_int_equal(state_apply(&at_start, &accepted, at, &at), ERR_CORRUPT);
 	assert_int_equal(state_apply(&at_start, &chosen, at, &at), ERR_CORRUPT);
 }
 
@@ -700,8 +683,7 @@ header_decode__largest_number__corrupt(void **state)
 	uint8_t data[HEADER_LEN];
 	struct header headers[3] = {
 		{ .kind = HEADER_MARK, .state = { .incarnation = UINT64_MAX } },
-		{ .kind = HEADER_MARK,
-		    .state = { .applied_slot = UINT64_MAX } },
+		{ .kind = HEADER_MARK, .state = { .applied_slot = UINT64_MAX } },
 		{ .kind = HEADER_MARK, .state = { .sequence = UINT64_MAX } },
 	};
 	struct header out;
@@ -709,8 +691,8 @@ header_decode__largest_number__corrupt(void **state)
 	for (size_t i = 0; i < 3; i++) {
 		headers[i].registrar = TEST_REGISTRAR;
 		header_encode(data, &headers[i], f->config.hash);
-		assert_int_equal(header_decode(&out, data, HEADER_MARK,
-				     TEST_REGISTRAR, f->config.hash),
+		assert_int_equal(
+		    header_decode(&out, data, HEADER_MARK, TEST_REGISTRAR, f->config.hash),
 		    ERR_CORRUPT);
 	}
 }
@@ -724,8 +706,8 @@ journal_open__header_tells_other_value__corrupt(void **state)
 	struct last_record last = fill_and_note(f, SLOTS, true);
 	struct header header;
 
-	assert_int_equal(header_decode(&header, last.segment.data,
-			     HEADER_SEGMENT, TEST_REGISTRAR, f->config.hash),
+	assert_int_equal(header_decode(&header, last.segment.data, HEADER_SEGMENT, TEST_REGISTRAR,
+			     f->config.hash),
 	    OK);
 	assert_true(header.state.is_accepted);
 	header.state.accepted_at.offset ^= 8;
@@ -737,12 +719,9 @@ journal_open__header_tells_other_value__corrupt(void **state)
 int
 main(void)
 {
-#define TEST(function)                                                         \
-	cmocka_unit_test_setup_teardown(function, fixture_set_up,              \
-	    fixture_tear_down)
+#define TEST(function) cmocka_unit_test_setup_teardown(function, fixture_set_up, fixture_tear_down)
 	const struct CMUnitTest tests[] = {
-		TEST(
-		    journal_open__acknowledged_record_cut_everywhere__put_back),
+		TEST(journal_open__acknowledged_record_cut_everywhere__put_back),
 		TEST(journal_open__acknowledged_first_record_cut__state_lost),
 		TEST(journal_open__long_record_cut__state_lost),
 		TEST(journal_open__learnt_slot_cut__put_back_and_replayed),

@@ -35,8 +35,7 @@ journal_create__again__exists(void **state)
 	assert_int_equal(journal_create(&f->config, &f->reason), ERR_EXISTS);
 	struct hash after = directory_hash(f);
 	assert_memory_equal(&before, &after, sizeof before);
-	assert_int_equal(unlink(fixture_path(path, f, "journal/00000001.seg")),
-	    0);
+	assert_int_equal(unlink(fixture_path(path, f, "journal/00000001.seg")), 0);
 	assert_int_equal(journal_create(&f->config, &f->reason), ERR_EXISTS);
 }
 
@@ -50,8 +49,7 @@ journal_open__no_journal__not_found(void **state)
 	f->config.directory = "/nonexistent";
 	assert_int_equal(fixture_open(f, 0), ERR_NOT_FOUND);
 	f->config.directory = f->dir.path;
-	assert_int_equal(unlink(fixture_path(path, f, "journal/00000001.seg")),
-	    0);
+	assert_int_equal(unlink(fixture_path(path, f, "journal/00000001.seg")), 0);
 	assert_int_equal(fixture_open(f, 0), ERR_STATE_LOST);
 	assert_int_equal(unlink(fixture_path(path, f, "mark")), 0);
 	assert_int_equal(fixture_open(f, 0), ERR_NOT_FOUND);
@@ -76,8 +74,7 @@ journal_open__after_appends__all_there(void **state)
 	assert_int_equal(f->n_replayed, 4);
 	struct blob want = slot_value(5, &hash);
 	assert_int_equal(f->durable.accepted.value.len, want.len);
-	assert_memory_equal(f->durable.accepted.value.data, want.data,
-	    want.len);
+	assert_memory_equal(f->durable.accepted.value.data, want.data, want.len);
 	assert_memory_equal(&f->durable.accepted.hash, &hash, sizeof hash);
 	(void)slot_value(4, &hash);
 	assert_memory_equal(&f->durable.applied_hash, &hash, sizeof hash);
@@ -172,8 +169,8 @@ journal_open__replay_fails__nothing_changed(void **state)
 	fixture_fill(f, 6);
 	fixture_close(f);
 	struct hash before = directory_hash(f);
-	assert_int_equal(journal_open(&journal, &f->config, &f->arena, 0,
-			     refuse, NULL, &f->durable, &f->reason),
+	assert_int_equal(
+	    journal_open(&journal, &f->config, &f->arena, 0, refuse, NULL, &f->durable, &f->reason),
 	    ERR_DIVERGED);
 	struct hash after = directory_hash(f);
 	assert_memory_equal(&before, &after, sizeof before);
@@ -187,9 +184,8 @@ journal_preview__beyond_accepted__not_found(void **state)
 
 	fixture_fill(f, 3);
 	fixture_expect_slot(f, 3);
-	assert_int_equal(journal_preview(&f->config, 0, 4, refuse, NULL,
-			     &f->reason),
-	    ERR_NOT_FOUND);
+	assert_int_equal(
+	    journal_preview(&f->config, 0, 4, refuse, NULL, &f->reason), ERR_NOT_FOUND);
 }
 
 /* Rule: a value that was not accepted before is in the CHOSEN record. */
@@ -224,8 +220,7 @@ journal_append__larger_than_segment__too_long(void **state)
 		.value = { big, sizeof big } };
 
 	assert_int_equal(fixture_open(f, 0), OK);
-	assert_int_equal(journal_append(f->journal, &write, 1, &f->reason),
-	    ERR_TOO_LONG);
+	assert_int_equal(journal_append(f->journal, &write, 1, &f->reason), ERR_TOO_LONG);
 	assert_true(f->reason.text[0] != '\0');
 	assert_int_equal(fixture_promise(f), OK);
 }
@@ -254,8 +249,8 @@ journal_append__long_value__compressed(void **state)
 		struct blob value;
 		struct hash hash;
 		file_flip(f, "journal/00000001.seg", at.offset + i);
-		assert_true(value_read(&f->config, at, NULL, &f->arena, &value,
-				&hash, &f->reason) == ERR_CORRUPT ||
+		assert_true(value_read(&f->config, at, NULL, &f->arena, &value, &hash,
+				&f->reason) == ERR_CORRUPT ||
 		    blob_equal(value, write.value));
 		file_flip(f, "journal/00000001.seg", at.offset + i);
 	}
@@ -354,19 +349,16 @@ journal_append__every_length__read_back(void **state)
 		};
 		f->config.hash->blake2b(&writes[0].hash, bytes, len);
 		writes[1].hash = writes[0].hash;
-		assert_int_equal(journal_append(f->journal, writes, 2,
-				     &f->reason),
-		    OK);
+		assert_int_equal(journal_append(f->journal, writes, 2, &f->reason), OK);
 		slot++;
 		size_t got = SIZE_MAX;
-		assert_int_equal(journal_preview(&f->config, slot - 1, slot,
-				     note_len, &got, &f->reason),
-		    OK);
+		assert_int_equal(
+		    journal_preview(&f->config, slot - 1, slot, note_len, &got, &f->reason), OK);
 		assert_int_equal(got, len);
 	}
 	fixture_close(f);
-	assert_int_equal(journal_open(&f->journal, &f->config, &f->arena, slot,
-			     NULL, NULL, durable, &f->reason),
+	assert_int_equal(
+	    journal_open(&f->journal, &f->config, &f->arena, slot, NULL, NULL, durable, &f->reason),
 	    OK);
 	assert_int_equal(durable->applied_slot, slot);
 }
@@ -383,9 +375,7 @@ journal_create__modes__owner_only(void **state)
 	assert_int_equal(st.st_mode & 0077, 0);
 	assert_int_equal(stat(fixture_path(path, f, "journal"), &st), 0);
 	assert_int_equal(st.st_mode & 0777, 0700);
-	assert_int_equal(stat(fixture_path(path, f, "journal/00000001.seg"),
-			     &st),
-	    0);
+	assert_int_equal(stat(fixture_path(path, f, "journal/00000001.seg"), &st), 0);
 	assert_int_equal(st.st_mode & 0777, 0600);
 	assert_int_equal(st.st_size, TEST_SEGMENT_LEN);
 }
@@ -393,9 +383,7 @@ journal_create__modes__owner_only(void **state)
 int
 main(void)
 {
-#define TEST(function)                                                         \
-	cmocka_unit_test_setup_teardown(function, fixture_set_up,              \
-	    fixture_tear_down)
+#define TEST(function) cmocka_unit_test_setup_teardown(function, fixture_set_up, fixture_tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(journal_open__new__nothing_promised),
 		TEST(journal_create__again__exists),

@@ -22,8 +22,7 @@ prune_all(struct fixture *f, uint64_t snapshot_slot)
 	unsigned n = 0;
 	enum status status = OK;
 
-	while ((status = journal_prune(f->journal, snapshot_slot,
-		    &f->reason)) == OK)
+	while ((status = journal_prune(f->journal, snapshot_slot, &f->reason)) == OK)
 		n++;
 	assert_int_equal(status, ERR_NOT_FOUND);
 	return n;
@@ -37,9 +36,7 @@ after_slot(struct fixture *f)
 	uint64_t on_disk = 0;
 
 	journal_extent(f->journal, 0, &extent);
-	assert_int_equal(journal_check(&f->config, UINT64_MAX, &on_disk,
-			     &f->reason),
-	    OK);
+	assert_int_equal(journal_check(&f->config, UINT64_MAX, &on_disk, &f->reason), OK);
 	assert_int_equal(extent.after_slot, on_disk);
 	return on_disk;
 }
@@ -62,11 +59,8 @@ end_segment(struct fixture *f)
 {
 	const uint32_t number = f->journal->current.number;
 
-	enum status status = spare_claim(&f->journal->spare, number + 1,
-	    &f->reason);
-	return status != OK ?
-	    status :
-	    journal_end_segment(f->journal, number, &f->reason);
+	enum status status = spare_claim(&f->journal->spare, number + 1, &f->reason);
+	return status != OK ? status : journal_end_segment(f->journal, number, &f->reason);
 }
 
 /* J6: wherever the snapshot ends, the next slot stays. A start that needs a
@@ -126,9 +120,8 @@ journal_prune__directory_not_synced__nothing_deleted(void **state)
 	struct fixture *f = *state;
 
 	fixture_fill(f, SLOTS);
-	assert_int_equal(spare_claim(&f->journal->spare,
-			     f->journal->current.number + 1, &f->reason),
-	    OK);
+	assert_int_equal(
+	    spare_claim(&f->journal->spare, f->journal->current.number + 1, &f->reason), OK);
 	quick_files.fsync = fail_sync;
 	assert_int_equal(journal_prune(f->journal, SLOTS, &f->reason), ERR_IO);
 	assert_int_equal(after_slot(f), 0);
@@ -144,9 +137,8 @@ journal_prune__dead_at_each_call__nothing_missing(void **state)
 
 	fixture_fill(f, SLOTS);
 	for (unsigned at = 1; status != OK; at++) {
-		assert_int_equal(spare_claim(&f->journal->spare,
-				     f->journal->current.number + 1,
-				     &f->reason),
+		assert_int_equal(
+		    spare_claim(&f->journal->spare, f->journal->current.number + 1, &f->reason),
 		    OK);
 		f->journal->config.files = &crashing_files;
 		crashing_begin(at);
@@ -185,9 +177,7 @@ journal_end_segment__dead_at_each_call__nothing_lost(void **state)
 		assert_int_equal(fixture_open(f, UINT64_MAX), OK);
 		assert_int_equal(f->durable.applied_slot, before.applied_slot);
 		assert_true(f->durable.accepted.is_set);
-		assert_int_equal(ballot_compare(f->durable.promised,
-				     before.promised),
-		    0);
+		assert_int_equal(ballot_compare(f->durable.promised, before.promised), 0);
 	}
 }
 
@@ -205,11 +195,9 @@ journal_reset__behind__begins_there(void **state)
 	const struct ballot promised = f->journal->state.promised;
 	fixture_close(f);
 	(void)slot_value(slot, &hash);
-	assert_int_equal(journal_reset(&f->config, slot, &hash, &f->reason),
-	    OK);
+	assert_int_equal(journal_reset(&f->config, slot, &hash, &f->reason), OK);
 	/* the second time does nothing */
-	assert_int_equal(journal_reset(&f->config, slot, &hash, &f->reason),
-	    OK);
+	assert_int_equal(journal_reset(&f->config, slot, &hash, &f->reason), OK);
 	assert_int_equal(fixture_open(f, slot), OK);
 	assert_int_equal(f->durable.applied_slot, slot);
 	assert_memory_equal(&f->durable.applied_hash, &hash, sizeof hash);
@@ -246,16 +234,13 @@ journal_reset__dead_at_each_call__before_or_after(void **state)
 		f->config.files = &crashing_files;
 		crashing_begin(at);
 		crashing_die_at(at);
-		is_over = journal_reset(&f->config, slot, &hash, &f->reason) ==
-		    OK;
+		is_over = journal_reset(&f->config, slot, &hash, &f->reason) == OK;
 		f->config.files = &quick_files;
 		crashing_lose(LOSE_SOME);
 		assert_int_equal(fixture_open(f, UINT64_MAX), OK);
-		assert_true(f->durable.applied_slot == before ||
-		    f->durable.applied_slot == slot);
+		assert_true(f->durable.applied_slot == before || f->durable.applied_slot == slot);
 		before = f->durable.applied_slot;
-		assert_int_equal(ballot_compare(f->durable.promised, promised),
-		    0);
+		assert_int_equal(ballot_compare(f->durable.promised, promised), 0);
 		fixture_close(f);
 		assert_int_equal(fixture_open(f, before), OK);
 		fixture_close(f);
@@ -270,9 +255,9 @@ journal_reset__accepted_value__renumbered(void **state)
 {
 	struct fixture *f = *state;
 	struct journal_config config = f->config;
-	struct paxos_write write = { .kind = PAXOS_WRITE_ACCEPTED,
-		.slot = 1,
-		.ballot = { .round = 1, .registrar = 1 } };
+	struct paxos_write write = {
+		.kind = PAXOS_WRITE_ACCEPTED, .slot = 1, .ballot = { .round = 1, .registrar = 1 }
+	};
 	const struct transaction transaction = { .channel = CHANNEL_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" } };
 	struct changeset_header header = { .slot = 1, .time_ms = 77 };
@@ -280,9 +265,7 @@ journal_reset__accepted_value__renumbered(void **state)
 
 	assert_int_equal(fixture_open(f, 0), OK);
 	const struct hash hash = f->durable.applied_hash;
-	assert_int_equal(changeset_encode(&f->arena, &write.value, &header,
-			     &transaction, 1),
-	    OK);
+	assert_int_equal(changeset_encode(&f->arena, &write.value, &header, &transaction, 1), OK);
 	config.hash->blake2b(&write.hash, write.value.data, write.value.len);
 	assert_int_equal(journal_append(f->journal, &write, 1, &f->reason), OK);
 	config.files = &crashing_files;
@@ -296,9 +279,7 @@ journal_reset__accepted_value__renumbered(void **state)
 		crashing_lose(LOSE_SOME);
 		assert_int_equal(fixture_open(f, UINT64_MAX), OK);
 		assert_true(f->durable.accepted.is_set);
-		assert_int_equal(changeset_peek(&header,
-				     f->durable.accepted.value),
-		    OK);
+		assert_int_equal(changeset_peek(&header, f->durable.accepted.value), OK);
 		assert_int_equal(header.slot, f->durable.applied_slot + 1);
 		assert_int_equal(header.time_ms, 77);
 	}
@@ -315,8 +296,7 @@ journal_reset__accepted_value_applied__dropped(void **state)
 	fixture_fill(f, 3);
 	fixture_close(f);
 	(void)slot_value(3, &hash);
-	assert_int_equal(journal_reset(&f->config, SKIP_TO, &hash, &f->reason),
-	    OK);
+	assert_int_equal(journal_reset(&f->config, SKIP_TO, &hash, &f->reason), OK);
 	assert_int_equal(fixture_open(f, SKIP_TO), OK);
 	assert_false(f->durable.accepted.is_set);
 }
@@ -324,9 +304,7 @@ journal_reset__accepted_value_applied__dropped(void **state)
 int
 main(void)
 {
-#define TEST(function)                                                         \
-	cmocka_unit_test_setup_teardown(function, fixture_set_up,              \
-	    fixture_tear_down)
+#define TEST(function) cmocka_unit_test_setup_teardown(function, fixture_set_up, fixture_tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(journal_prune__any_snapshot__later_slots_stay),
 		TEST(journal_prune__undecided_value__stays),

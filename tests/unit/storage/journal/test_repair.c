@@ -42,9 +42,8 @@ journal_verify__flipped_bit__found(void **state)
 	fixture_fill(f, SLOTS);
 	const uint32_t current = f->journal->current.number;
 	const struct location last = f->journal->state.accepted_at;
-	const struct location places[] = { { 1, 40, 0 },
-		{ 2, HEADER_LEN + 33, 0 }, { current - 1, HEADER_LEN + 60, 0 },
-		last };
+	const struct location places[] = { { 1, 40, 0 }, { 2, HEADER_LEN + 33, 0 },
+		{ current - 1, HEADER_LEN + 60, 0 }, last };
 	for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
 		assert_int_equal(scrub(f), 0);
 		flip_segment(f, places[i].segment, places[i].offset);
@@ -118,11 +117,8 @@ journal_repair__records_corrupt__promise_and_vote_kept(void **state)
 	assert_int_equal(ballot_compare(f->durable.promised, had.promised), 0);
 	assert_true(f->durable.incarnation > had.incarnation);
 	assert_true(f->durable.accepted.is_set);
-	assert_int_equal(ballot_compare(f->durable.accepted.ballot,
-			     had.accepted_ballot),
-	    0);
-	assert_memory_equal(&f->durable.accepted.hash, &had.accepted_hash,
-	    HASH_LEN);
+	assert_int_equal(ballot_compare(f->durable.accepted.ballot, had.accepted_ballot), 0);
+	assert_memory_equal(&f->durable.accepted.hash, &had.accepted_hash, HASH_LEN);
 	fixture_path(path, f, "journal/corrupt/00000001.seg");
 	journal_remove_corrupt(f->journal, 1);
 	assert_int_equal(access(path, F_OK), 0);
@@ -182,8 +178,7 @@ journal_repair__old_mark__state_lost(void **state)
 	assert_int_equal(renew(f, 5, true), ERR_STATE_LOST);
 }
 
-#define TEST(name)                                                             \
-	cmocka_unit_test_setup_teardown(name, fixture_set_up, fixture_tear_down)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_set_up, fixture_tear_down)
 
 int
 main(void)

@@ -81,9 +81,9 @@ static const struct file_ops files = { .open = fake_open,
 static void
 spare_remaining__while_it_is_made__less_and_less(void **state)
 {
-	const struct journal_config config = { .directory = "/nowhere",
-		.files = &files,
-		.segment_len = SLICES * SLICE_LEN };
+	const struct journal_config config = {
+		.directory = "/nowhere", .files = &files, .segment_len = SLICES * SLICE_LEN
+	};
 	struct spare spare;
 	struct reason reason;
 
@@ -95,16 +95,14 @@ spare_remaining__while_it_is_made__less_and_less(void **state)
 	spare_want(&spare, NUMBER);
 	for (size_t i = 0; i < SLICES; i++) {
 		sem_wait(&arrived);
-		assert_int_equal(spare_remaining(&spare, NUMBER),
-		    (SLICES - i) * SLICE_LEN);
+		assert_int_equal(spare_remaining(&spare, NUMBER), (SLICES - i) * SLICE_LEN);
 		sem_post(&goes);
 	}
 	sem_post(&goes); /* the whole file is synced once more */
 	assert_int_equal(spare_claim(&spare, NUMBER, &reason), OK);
 	assert_int_equal(spare_remaining(&spare, NUMBER), 0);
 	/* the one after it has not been begun */
-	assert_int_equal(spare_remaining(&spare, NUMBER + 1),
-	    config.segment_len);
+	assert_int_equal(spare_remaining(&spare, NUMBER + 1), config.segment_len);
 	spare_stop(&spare);
 }
 
@@ -112,8 +110,7 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(
-		    spare_remaining__while_it_is_made__less_and_less),
+		cmocka_unit_test(spare_remaining__while_it_is_made__less_and_less),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -112,8 +112,7 @@ read_slot(uint64_t slot)
 	put_u64(mark, slot);
 	enum status status = store_changeset(store, slot, &own, &value);
 	if (status == OK &&
-	    (memcmp(value.data, mark, 8) != 0 ||
-		memcmp(value.data + value.len - 8, mark, 8) != 0))
+	    (memcmp(value.data, mark, 8) != 0 || memcmp(value.data + value.len - 8, mark, 8) != 0))
 		status = ERR_DIVERGED;
 	arena_fini(&own);
 	return status;
@@ -133,10 +132,7 @@ static void
 damage(uint64_t slot, size_t flip)
 {
 	uint8_t bytes[64];
-	DBT key = { .data = bytes,
-		.size = 8,
-		.ulen = sizeof bytes,
-		.flags = DB_DBT_USERMEM };
+	DBT key = { .data = bytes, .size = 8, .ulen = sizeof bytes, .flags = DB_DBT_USERMEM };
 	DBT value = { .flags = DB_DBT_MALLOC };
 	DB *db = store->changes;
 	DBC *cursor;
@@ -300,14 +296,11 @@ read_both_ends(void *arg)
 	unsigned *n_wrong = arg;
 	uint64_t last;
 
-	for (unsigned i = 0; (last = store_last_slot(store)) < RACE_SLOTS;
-	     i++) {
-		const uint64_t slot = i % 2 == 0 ? last :
-						   store_first_slot(store);
+	for (unsigned i = 0; (last = store_last_slot(store)) < RACE_SLOTS; i++) {
+		const uint64_t slot = i % 2 == 0 ? last : store_first_slot(store);
 		const enum status status = read_slot(slot);
 		if (status == ERR_NOT_FOUND)
-			*n_wrong += slot <= last &&
-			    slot >= store_first_slot(store);
+			*n_wrong += slot <= last && slot >= store_first_slot(store);
 		else
 			*n_wrong += status != OK;
 		*n_wrong += store_slot_after(store, slot) != slot + 1;
@@ -323,9 +316,7 @@ store_changeset__during_writes_and_expiry__no_hole(void **state)
 	pthread_t reader;
 
 	(void)state;
-	assert_int_equal(pthread_create(&reader, NULL, read_both_ends,
-			     &n_wrong),
-	    0);
+	assert_int_equal(pthread_create(&reader, NULL, read_both_ends, &n_wrong), 0);
 	while (at.slot < RACE_SLOTS) {
 		write_slots(20, 1000);
 		expire(at.slot - 1, 0);
@@ -342,12 +333,10 @@ enum { TRANSACTIONS = 1000 };
 static struct blob
 large_changeset(void)
 {
-	static const uint8_t txt[10 + 1024] = { 0, 16, 0, 0, 0, 60, 0, 1, 4,
-		0 };
+	static const uint8_t txt[10 + 1024] = { 0, 16, 0, 0, 0, 60, 0, 1, 4, 0 };
 	const struct name_change change = { .owner = blob_of_text("\1a"),
 		.added = { txt, sizeof txt } };
-	struct transaction *all = arena_alloc(&arena,
-	    TRANSACTIONS * sizeof *all);
+	struct transaction *all = arena_alloc(&arena, TRANSACTIONS * sizeof *all);
 	struct blob value;
 
 	for (uint16_t i = 0; i < TRANSACTIONS; i++)
@@ -355,9 +344,8 @@ large_changeset(void)
 			.cached_reply.error_code = i,
 			.changes = &change,
 			.n_changes = 1 };
-	assert_int_equal(changeset_encode(&arena, &value,
-			     &(struct changeset_header){ .slot = 1 }, all,
-			     TRANSACTIONS),
+	assert_int_equal(changeset_encode(&arena, &value, &(struct changeset_header){ .slot = 1 },
+			     all, TRANSACTIONS),
 	    OK);
 	return value;
 }
@@ -378,19 +366,15 @@ store_transactions__large_slot__only_its_part(void **state)
 	for (int is_stored = 0; is_stored < 2; is_stored++) {
 		for (size_t i = 0; i < TRANSACTIONS; i += 9) {
 			arena_init(&own);
-			assert_int_equal(store_transactions(store, 1, i, &own,
-					     &part),
-			    OK);
+			assert_int_equal(store_transactions(store, 1, i, &own, &part), OK);
 			assert_in_range(i, part.first, part.first + part.n - 1);
-			assert_int_equal(part.transactions[i - part.first]
-					     .cached_reply.error_code,
-			    i);
+			assert_int_equal(
+			    part.transactions[i - part.first].cached_reply.error_code, i);
 			assert_true(!is_stored || own.total < value.len / 4);
 			arena_fini(&own);
 		}
-		assert_int_equal(store_transactions(store, 1, TRANSACTIONS,
-				     &arena, &part),
-		    ERR_NOT_FOUND);
+		assert_int_equal(
+		    store_transactions(store, 1, TRANSACTIONS, &arena, &part), ERR_NOT_FOUND);
 		assert_int_equal(store_changeset(store, 1, &arena, &read), OK);
 		assert_true(blob_equal(read, value));
 		if (!is_stored)
@@ -398,8 +382,7 @@ store_transactions__large_slot__only_its_part(void **state)
 		reopen();
 	}
 	assert_int_equal(expire(1, 0), 2);
-	assert_int_equal(store_transactions(store, 1, 0, &arena, &part),
-	    ERR_NOT_FOUND);
+	assert_int_equal(store_transactions(store, 1, 0, &arena, &part), ERR_NOT_FOUND);
 }
 
 static void

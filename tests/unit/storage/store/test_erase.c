@@ -102,8 +102,7 @@ static struct blob
 txt(struct fixture *f, const char *mark)
 {
 	uint8_t rdata[1 + MARK_LEN] = { MARK_LEN };
-	struct record record = { .type = TYPE_TXT,
-		.rdata = { rdata, sizeof rdata } };
+	struct record record = { .type = TYPE_TXT, .rdata = { rdata, sizeof rdata } };
 	struct blob out = { NULL, 0 };
 
 	if (mark != NULL) {
@@ -116,8 +115,7 @@ txt(struct fixture *f, const char *mark)
 /* Write a slot that changes n names. Its changeset is the new mark, which is
  * too short for compression to hide it. */
 static void
-change(struct fixture *f, unsigned first, unsigned n, const char *before,
-    const char *after)
+change(struct fixture *f, unsigned first, unsigned n, const char *before, const char *after)
 {
 	struct name_change *all = arena_alloc(&f->arena, n * sizeof *all);
 
@@ -148,8 +146,7 @@ leave_residue(struct fixture *f, unsigned n)
 	change(f, f->n_names, n, NULL, former);
 	change(f, f->n_names, n, former, current);
 	f->n_names += n;
-	assert_int_equal(store_expire(f->store, f->at.slot - 1, 0, &f->reason),
-	    OK);
+	assert_int_equal(store_expire(f->store, f->at.slot - 1, 0, &f->reason), OK);
 }
 
 /* Search as an examiner would: try to decrypt at every offset. */
@@ -199,8 +196,7 @@ static enum status
 count_node(void *arg, struct blob owner, const struct node *node)
 {
 	(void)owner;
-	assert_non_null(memmem(node->rrsets.data, node->rrsets.len, current,
-	    MARK_LEN));
+	assert_non_null(memmem(node->rrsets.data, node->rrsets.len, current, MARK_LEN));
 	++*(unsigned *)arg;
 	return OK;
 }
@@ -218,9 +214,7 @@ expect_intact(struct fixture *f)
 	assert_int_equal(n, f->n_names);
 	assert_true(store_first_slot(f->store) <= f->at.slot);
 	for (uint64_t i = store_first_slot(f->store); i <= f->at.slot; i++) {
-		assert_int_equal(store_changeset(f->store, i, &f->arena,
-				     &value),
-		    OK);
+		assert_int_equal(store_changeset(f->store, i, &f->arena, &value), OK);
 		assert_true(blob_equal(value, blob_of_text(current)));
 	}
 }
@@ -239,9 +233,7 @@ static void
 expect_erasure(struct fixture *f)
 {
 	assert_true(is_recoverable(f));
-	assert_int_equal(store_secure_erase(f->store, write_meanwhile, f,
-			     &f->reason),
-	    OK);
+	assert_int_equal(store_secure_erase(f->store, write_meanwhile, f, &f->reason), OK);
 	assert_false(is_recoverable(f));
 	expect_intact(f);
 }
@@ -276,9 +268,7 @@ store_secure_erase__next_row_is_split__nothing_lost(void **state)
 
 	leave_residue(f, 2 * NAMES);
 	f->n_steps = 1;
-	assert_int_equal(store_secure_erase(f->store, split_rows_at_step, f,
-			     &f->reason),
-	    OK);
+	assert_int_equal(store_secure_erase(f->store, split_rows_at_step, f, &f->reason), OK);
 	expect_intact(f);
 }
 
@@ -306,8 +296,7 @@ store_secure_erase__killed__nothing_lost(void **state)
 		const pid_t pid = fork();
 		if (pid == 0)
 			_exit(open_it(f) != OK ||
-			    store_secure_erase(f->store, die_at_step, f,
-				&f->reason) != OK);
+			    store_secure_erase(f->store, die_at_step, f, &f->reason) != OK);
 		assert_int_equal(waitpid(pid, &wait_status, 0), pid);
 		assert_true(wait_status == 0 || WEXITSTATUS(wait_status) == 2);
 		expect_intact(f);
@@ -331,8 +320,7 @@ run_in_store(struct fixture *f, const char *command)
 static void
 store_open__wrong_keys__refused(void **state)
 {
-	static const char *const faults[] = { "cp ../stale KEYS",
-		"truncate -s 97 KEYS", "rm KEYS",
+	static const char *const faults[] = { "cp ../stale KEYS", "truncate -s 97 KEYS", "rm KEYS",
 		"cp ../good KEYS && mv meta.db .." };
 	struct fixture *f = *state;
 
@@ -355,11 +343,9 @@ store_verify__damage__found(void **state)
 {
 	static const char *const faults[] = {
 		"dd status=none conv=notrunc if=FORMAT of=KEYS",
-		"dd status=none conv=notrunc if=FORMAT of=time.db bs=200 "
-		"seek=1",
+		"dd status=none conv=notrunc if=FORMAT of=time.db bs=200 seek=1",
 		"dd status=none conv=notrunc if=FORMAT of=time.db seek=9",
-		("dd status=none conv=notrunc if=/dev/zero of=time.db seek=8 "
-		 "count=1"),
+		("dd status=none conv=notrunc if=/dev/zero of=time.db seek=8 count=1"),
 	};
 	struct fixture *f = *state;
 
@@ -370,11 +356,9 @@ store_verify__damage__found(void **state)
 	close(lowest_fd);
 	for (size_t i = 0; i < sizeof faults / sizeof faults[0]; i++) {
 		run_in_store(f, faults[i]);
-		assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason),
-		    ERR_CORRUPT);
+		assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason), ERR_CORRUPT);
 		run_in_store(f, "cp ../KEYS ../time.db .");
-		assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason),
-		    OK);
+		assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason), OK);
 	}
 	assert_int_equal(fcntl(lowest_fd + 4, F_GETFD), -1);
 }
@@ -382,8 +366,7 @@ store_verify__damage__found(void **state)
 int
 main(void)
 {
-#define TEST(function)                                                         \
-	cmocka_unit_test_setup_teardown(function, set_up, tear_down)
+#define TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(store_secure_erase__while_it_is_written__no_remains),
 		TEST(store_secure_erase__next_row_is_split__nothing_lost),

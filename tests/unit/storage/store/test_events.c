@@ -70,10 +70,9 @@ submit(struct fixture *f, uint64_t slot, const struct blob *events, size_t n)
 	if (store_last_slot(f->store) < at.slot)
 		store_submit(f->store, &at, (struct blob){ 0 }, NULL, 0);
 	for (size_t i = 0; i < n; i++)
-		transactions[i] = (struct transaction){
-			.actor = { .role = ROLE_CARRIER, .ocn = "1510" },
-			.events = events[i]
-		};
+		transactions[i] =
+		    (struct transaction){ .actor = { .role = ROLE_CARRIER, .ocn = "1510" },
+			    .events = events[i] };
 	at.slot = slot;
 	store_submit(f->store, &at, blob_of_text("value"), transactions, n);
 }
@@ -114,8 +113,7 @@ number(const char *digits)
 
 /* Encode the events of one or two numbers. */
 static struct blob
-events_of(struct fixture *f, const char *first, const char *second,
-    bool is_block)
+events_of(struct fixture *f, const char *first, const char *second, bool is_block)
 {
 	const struct history_event events[] = {
 		{ .kind = EVENT_ALLOCATED,
@@ -157,10 +155,9 @@ of_number(struct fixture *f, const char *digits, bool is_block)
 	struct slots slots;
 
 	f->found[0] = '\0';
-	assert_int_equal(store_slots_of_number(f->store, &slots,
-			     &(struct slots_query){ .number = number(digits),
-				 .is_block = is_block,
-				 .ocn = "" }),
+	assert_int_equal(
+	    store_slots_of_number(f->store, &slots,
+		&(struct slots_query){ .number = number(digits), .is_block = is_block, .ocn = "" }),
 	    OK);
 	for (size_t i = 0; i < slots.n; i++)
 		sprintf(f->found + strlen(f->found), "%d ", (int)slots.at[i]);
@@ -170,14 +167,12 @@ of_number(struct fixture *f, const char *digits, bool is_block)
 
 /* The number of slots that the index has for the number or block 77. */
 static size_t
-count_slots(struct fixture *f, bool is_block, const char *ocn,
-    enum event_weight lightest)
+count_slots(struct fixture *f, bool is_block, const char *ocn, enum event_weight lightest)
 {
 	struct slots slots;
 
 	assert_int_equal(store_slots_of_number(f->store, &slots,
-			     &(struct slots_query){
-				 number("77"), is_block, ocn, lightest, NULL }),
+			     &(struct slots_query){ number("77"), is_block, ocn, lightest, NULL }),
 	    OK);
 	free(slots.at);
 	return slots.n;
@@ -205,8 +200,7 @@ static void
 expect_some(struct fixture *f)
 {
 	assert_string_equal(of_number(f, "12015550001", false), "3 4 900 ");
-	assert_string_equal(of_number(f, "12015550002", false),
-	    "3 4 "); /* by its block */
+	assert_string_equal(of_number(f, "12015550002", false), "3 4 "); /* by its block */
 	assert_string_equal(of_number(f, "1201555", true), "3 ");
 	assert_string_equal(of_number(f, "1201555", false), "900 ");
 	assert_string_equal(of_number(f, "1201", false), "");
@@ -247,11 +241,10 @@ nth_entry(struct arena *arena, unsigned i)
 	char digits[16];
 
 	for (size_t k = 0; k < n; k++) {
-		snprintf(digits, sizeof digits, "1%03u%04u", i % 999,
-		    (unsigned)k);
-		events[k] = (struct history_event){ .number = number(digits),
-			.is_block = i % 7 == 0 && n == 1,
-			.to = "1510" };
+		snprintf(digits, sizeof digits, "1%03u%04u", i % 999, (unsigned)k);
+		events[k] = (struct history_event){
+			.number = number(digits), .is_block = i % 7 == 0 && n == 1, .to = "1510"
+		};
 		events[k].to[3] = (char)('0' + i % 10);
 	}
 	return (struct history_entry){ .slot = 1 + i / 3,
@@ -271,8 +264,8 @@ visit_nth(void *arg, const struct history_entry *entry)
 	arena_init(&arena);
 	struct history_entry wanted = nth_entry(&arena, (*i)++);
 	assert_true(entry->slot == wanted.slot && entry->at == wanted.at);
-	assert_true(blob_equal(history_entry_encode(&arena, entry),
-	    history_entry_encode(&arena, &wanted)));
+	assert_true(
+	    blob_equal(history_entry_encode(&arena, entry), history_entry_encode(&arena, &wanted)));
 	arena_fini(&arena);
 	return true;
 }
@@ -293,14 +286,12 @@ add__many_rows__all_found(void **state)
 			store_wait(f->store, 1 + i / 3);
 		arena_reset(&f->arena);
 	}
-	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read),
-	    OK);
+	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read), OK);
 	assert_int_equal(n_read, MANY);
 	store_close(f->store);
 	open_store(f);
 	n_read = 0;
-	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read),
-	    OK);
+	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read), OK);
 	assert_int_equal(n_read, MANY);
 	for (unsigned k = 0; k < 2 * 999; k += 5) {
 		char wanted[sizeof f->found] = "";
@@ -418,8 +409,8 @@ find_slots__scattered_numbers__few_rows(void **state)
 	}
 	for (unsigned slot = 1; slot <= NUMBERS; slot++) {
 		snprintf(digits, sizeof digits, "1%04u", slot * STEP % NUMBERS);
-		snprintf(wanted, sizeof wanted, "%u %u %u ", slot + 2 * NUMBERS,
-		    slot + NUMBERS, slot);
+		snprintf(
+		    wanted, sizeof wanted, "%u %u %u ", slot + 2 * NUMBERS, slot + NUMBERS, slot);
 		assert_string_equal(slots_of(f, digits, query), wanted);
 	}
 }
@@ -444,20 +435,16 @@ find_slots__change_without_event__found(void **state)
 	struct store_fill *fill = store_fill_begin(f->store);
 	struct blob value;
 
-	assert_int_equal(changeset_encode(&f->arena, &value, &header,
-			     &transaction, 1),
-	    OK);
+	assert_int_equal(changeset_encode(&f->arena, &value, &header, &transaction, 1), OK);
 	store_fill_changeset(fill, &header, value);
 	store_fill_end(fill, &(struct store_position){ .slot = 1 });
 	store_fill_finish(f->store);
-	store_submit(f->store, &(struct store_position){ .slot = 2 }, value,
-	    &transaction, 1);
+	store_submit(f->store, &(struct store_position){ .slot = 2 }, value, &transaction, 1);
 	for (unsigned i = 0; i < 2; i++) {
 		assert_string_equal(slots_of(f, "771", query), "2 1 ");
 		assert_string_equal(of_number(f, "771", false), "");
 		assert_int_equal(store_find_slots(f->store,
-				     &(struct history_query){
-					 .visit = visit_slot, .arg = f }),
+				     &(struct history_query){ .visit = visit_slot, .arg = f }),
 		    OK);
 		assert_string_equal(f->found, "2 1 ");
 		store_close(f->store);
@@ -507,8 +494,7 @@ static void
 open__file_lost_or_old__store_emptied(void **state)
 {
 	static const char *const harms[] = { "rm events.db", "rm index.db",
-		"truncate -s 100 events.db", "mv events.old events.db",
-		"mv index.old index.db" };
+		"truncate -s 100 events.db", "mv events.old events.db", "mv index.old index.db" };
 	struct fixture *f = *state;
 	char command[sizeof f->path + 128];
 
@@ -516,14 +502,12 @@ open__file_lost_or_old__store_emptied(void **state)
 		add_some(f);
 		store_close(f->store);
 		snprintf(command, sizeof command,
-		    "cd %s && cp events.db events.old && cp index.db index.old",
-		    f->path);
+		    "cd %s && cp events.db events.old && cp index.db index.old", f->path);
 		assert_int_equal(system(command), 0);
 		open_store(f);
 		add_others(f, 5);
 		store_close(f->store);
-		snprintf(command, sizeof command, "cd %s && %s", f->path,
-		    harms[i]);
+		snprintf(command, sizeof command, "cd %s && %s", f->path, harms[i]);
 		assert_int_equal(system(command), 0);
 		open_store(f);
 		assert_int_equal(f->n_removals, i + 1);
@@ -548,8 +532,7 @@ fill__many_rows__all_found(void **state)
 	store_fill_finish(f->store);
 	store_close(f->store);
 	open_store(f);
-	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read),
-	    OK);
+	assert_int_equal(store_events_after(f->store, 0, visit_nth, &n_read), OK);
 	assert_int_equal(n_read, MANY);
 	assert_string_equal(of_number(f, "10300007", false), "11 ");
 }
@@ -564,8 +547,7 @@ open__events_behind_position__store_emptied(void **state)
 	const struct history_entry entry = nth_entry(&f->arena, 3);
 
 	store_fill_events(fill, &entry);
-	store_fill_end(fill,
-	    &(struct store_position){ .slot = entry.slot - 1 });
+	store_fill_end(fill, &(struct store_position){ .slot = entry.slot - 1 });
 	store_fill_finish(f->store);
 	store_close(f->store);
 	open_store(f);
@@ -616,8 +598,8 @@ has_topic(const struct history_event *event, const struct topic_query *query)
 	if (event->order.len > 0 && event->order.data[0] == own_order.bytes[0])
 		topics |= 1u << TOPIC_NEW_ORDER;
 	for (size_t i = 0; i < query->n_ocns; i++)
-		concerns |= query->ocns[i][0] == '\0' ||
-		    history_event_concerns(event, query->ocns[i]);
+		concerns |=
+		    query->ocns[i][0] == '\0' || history_event_concerns(event, query->ocns[i]);
 	return concerns && (topics & query->topics) != 0;
 }
 
@@ -643,12 +625,9 @@ count_wrong_answers(struct fixture *f, const struct history_event *events)
 			if (has_topic(&events[slot], &query))
 				wanted[n++] = slot;
 		}
-		assert_int_equal(store_slots_of_topics(f->store, &found,
-				     &query),
-		    OK);
+		assert_int_equal(store_slots_of_topics(f->store, &found, &query), OK);
 		n_wrong += found.n != (n < TOPIC_SLOTS ? n : TOPIC_SLOTS) ||
-		    memcmp(found.at,
-			wanted + (query.wants_last ? n - found.n : 0),
+		    memcmp(found.at, wanted + (query.wants_last ? n - found.n : 0),
 			found.n * sizeof *wanted) != 0;
 		free(found.at);
 	}
@@ -671,10 +650,9 @@ slots_of_topics__random_queries__as_a_scan(void **state)
 		strcpy(event->from, parties[next_random(&seed, 3)]);
 		strcpy(event->to, parties[slot % 97 == 0 ? 3 : slot % 2]);
 		if (slot % 5 == 0)
-			event->order = (struct blob){ slot % 3 == 0 ?
-				    own_order.bytes :
-				    other_order.bytes,
-				ACTION_LEN };
+			event->order =
+			    (struct blob){ slot % 3 == 0 ? own_order.bytes : other_order.bytes,
+				    ACTION_LEN };
 		add_event(f, slot, *event);
 		if (slot % 250 == 0 && slot <= 1000)
 			store_wait(f->store, slot);
@@ -705,10 +683,9 @@ find_slots__any_number__all_newest_first(void **state)
 
 	for (uint64_t slot = 2; slot <= next; slot += 2)
 		add(f, slot, "77", NULL);
-	assert_int_equal(store_find_slots(f->store,
-			     &(struct history_query){ .after = 10,
-				 .visit = count_down,
-				 .arg = &next }),
+	assert_int_equal(
+	    store_find_slots(f->store,
+		&(struct history_query){ .after = 10, .visit = count_down, .arg = &next }),
 	    OK);
 	assert_int_equal(next, 10);
 }
@@ -722,15 +699,14 @@ add_counters(void *arg, const struct statistics_row *row)
 }
 
 static uint64_t
-counter(struct fixture *f, enum statistics_table table, unsigned column,
-    const char *subject, uint32_t first_day)
+counter(struct fixture *f, enum statistics_table table, unsigned column, const char *subject,
+    uint32_t first_day)
 {
 	const struct statistics_query query = { table, subject, first_day };
 	uint64_t sums[STATISTICS_COLUMNS] = { 0 };
 
 	store_wait(f->store, store_last_slot(f->store));
-	assert_int_equal(store_statistics(f->store, &query, add_counters, sums),
-	    OK);
+	assert_int_equal(store_statistics(f->store, &query, add_counters, sums), OK);
 	return sums[column];
 }
 
@@ -758,15 +734,11 @@ statistics__repeated_refusal__number_counts_once(void **state)
 	}
 	for (unsigned day = 0; day <= DAYS; day++) {
 		const char *who = subjects[day % 3];
-		assert_int_equal(counter(f, STATISTICS_PORTS, PORTS_ORDERS, who,
-				     day),
-		    2 * (DAYS - day));
-		assert_int_equal(counter(f, STATISTICS_PORTS, PORTS_NUMBERS,
-				     who, day),
-		    day < DAYS);
-		assert_int_equal(counter(f, STATISTICS_PORT_TOTALS,
-				     TOTAL_REFUSED, "L", day),
-		    day < DAYS);
+		assert_int_equal(
+		    counter(f, STATISTICS_PORTS, PORTS_ORDERS, who, day), 2 * (DAYS - day));
+		assert_int_equal(counter(f, STATISTICS_PORTS, PORTS_NUMBERS, who, day), day < DAYS);
+		assert_int_equal(
+		    counter(f, STATISTICS_PORT_TOTALS, TOTAL_REFUSED, "L", day), day < DAYS);
 	}
 	assert_int_equal(counter(f, STATISTICS_PORTS, PORTS_ORDERS, "T", 0), 0);
 }

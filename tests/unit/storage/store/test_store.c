@@ -126,12 +126,10 @@ name(struct fixture *f, const char *subtree, unsigned number)
 	struct owner owner = { 0 };
 
 	if (subtree != NULL)
-		assert_int_equal(owner_push(&owner, subtree, strlen(subtree)),
-		    OK);
+		assert_int_equal(owner_push(&owner, subtree, strlen(subtree)), OK);
 	int n = snprintf(label, sizeof label, "n%u", number);
 	assert_int_equal(owner_push(&owner, label, (size_t)n), OK);
-	return (struct blob){ arena_copy(&f->arena, owner.bytes, owner.len),
-		owner.len };
+	return (struct blob){ arena_copy(&f->arena, owner.bytes, owner.len), owner.len };
 }
 
 /* A TXT record with a number, `len` bytes long. */
@@ -139,9 +137,7 @@ static struct blob
 txt(struct fixture *f, uint64_t number, size_t len)
 {
 	uint8_t rdata[256] = { 0 };
-	struct record record = {
-		.type = TYPE_TXT, .ttl = 300, .rdata = { rdata, len }
-	};
+	struct record record = { .type = TYPE_TXT, .ttl = 300, .rdata = { rdata, len } };
 	struct blob out;
 
 	assert_in_range(len, 9, 256);
@@ -161,14 +157,13 @@ submit(struct fixture *f, const struct name_change *changes, size_t n)
 	f->at.serial = (uint32_t)(f->at.slot / 2 + 7);
 	memset(f->at.hash.bytes, (int)(f->at.slot & 0xff), HASH_LEN);
 	f->at.digest.lane[3] = f->at.slot;
-	store_submit(f->store, &f->at,
-	    (struct blob){ f->at.hash.bytes, HASH_LEN }, &transaction, 1);
+	store_submit(
+	    f->store, &f->at, (struct blob){ f->at.hash.bytes, HASH_LEN }, &transaction, 1);
 }
 
 /* Submit a slot that changes one name from `before` to `after`. */
 static void
-change(struct fixture *f, struct blob owner, struct blob before,
-    struct blob after)
+change(struct fixture *f, struct blob owner, struct blob before, struct blob after)
 {
 	struct name_change change = { .owner = owner };
 
@@ -259,15 +254,13 @@ store_get__while_writing__never_behind(void **state)
 		change(f, owners[k], values[turn % 4], values[(turn + 1) % 4]);
 		expect(f, owners[k], values[(turn + 1) % 4]);
 		unsigned other = (k + 7) % 40;
-		expect(f, owners[other],
-		    values[(turn + (i % 40 == 39 ? 1 : 0)) % 4]);
+		expect(f, owners[other], values[(turn + (i % 40 == 39 ? 1 : 0)) % 4]);
 	}
 }
 
 /* Expect that a reader returns what store_get returns. */
 static void
-expect_read(struct fixture *f, struct store_reader *reader, struct blob owner,
-    struct blob value)
+expect_read(struct fixture *f, struct store_reader *reader, struct blob owner, struct blob value)
 {
 	struct node node = { .rrsets = owner };
 
@@ -285,8 +278,7 @@ store_read__any_order__as_store_get(void **state)
 	enum { MANY = 60 };
 	struct fixture *f = *state;
 	struct store_reader *reader = NULL;
-	struct blob values[3] = { txt(f, 1, 20), txt(f, 2, 250),
-		txt(f, 3, 100) };
+	struct blob values[3] = { txt(f, 1, 20), txt(f, 2, 250), txt(f, 3, 100) };
 	struct blob owners[MANY];
 
 	assert_int_equal(open_it(f), OK);
@@ -299,8 +291,7 @@ store_read__any_order__as_store_get(void **state)
 	for (unsigned step = 1; step < MANY; step += 2) {
 		assert_int_equal(store_read_begin(&reader, f->store), OK);
 		for (unsigned n = 0, i = 0; n < MANY; n++) {
-			expect_read(f, reader, owners[i],
-			    i % 7 == 6 ? nothing : values[i % 3]);
+			expect_read(f, reader, owners[i], i % 7 == 6 ? nothing : values[i % 3]);
 			i = (i + step) % MANY;
 		}
 		store_read_end(reader);
@@ -389,8 +380,7 @@ store_get__large_node__whole(void **state)
 		uint8_t *rdata = arena_alloc(&f->arena, 256);
 		rdata[0] = 255;
 		memcpy(rdata + 1, &i, sizeof i);
-		records[i] = (struct record){ .type = (uint16_t)(65280 +
-						  i / RRSET_RECORDS_MAX),
+		records[i] = (struct record){ .type = (uint16_t)(65280 + i / RRSET_RECORDS_MAX),
 			.ttl = 300,
 			.rdata = { rdata, 256 } };
 	}
@@ -443,24 +433,18 @@ store_walk__tops__exactly_those_below(void **state)
 			i),
 		    nothing, txt(f, i, 256));
 	store_wait(f->store, f->at.slot);
-	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason),
-	    OK);
+	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason), OK);
 	assert_int_equal(seen.count, 9000);
 	assert_int_equal(owner_push(&subtree, "b", 1), OK);
 	seen = (struct seen){ .f = f };
-	assert_int_equal(store_walk(f->store, owner_blob(&subtree), see, &seen,
-			     &f->reason),
-	    OK);
+	assert_int_equal(store_walk(f->store, owner_blob(&subtree), see, &seen, &f->reason), OK);
 	assert_int_equal(seen.count, 3000);
 	assert_int_equal(owner_push(&subtree, "n1", 2), OK);
 	seen = (struct seen){ .f = f };
-	assert_int_equal(store_walk(f->store, owner_blob(&subtree), see, &seen,
-			     &f->reason),
-	    OK);
+	assert_int_equal(store_walk(f->store, owner_blob(&subtree), see, &seen, &f->reason), OK);
 	assert_int_equal(seen.count, 1);
 	seen = (struct seen){ .f = f, .stop_at = 5 };
-	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason),
-	    ERR_CLOSED);
+	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason), ERR_CLOSED);
 	assert_int_equal(seen.count, 5);
 }
 
@@ -481,21 +465,16 @@ store_pending_below__written_meanwhile__none_missed(void **state)
 		struct blob *waiting = NULL;
 		change(f, name(f, "a", round), nothing, txt(f, round, 20));
 		change(f, name(f, "b", round), nothing, txt(f, round, 20));
-		size_t n = store_pending_below(f->store, owner_blob(&subtree),
-		    &f->arena, &waiting);
+		size_t n = store_pending_below(f->store, owner_blob(&subtree), &f->arena, &waiting);
 		for (size_t i = 0; i < n; i++)
-			assert_true(owner_is_at_or_below(waiting[i],
-			    owner_blob(&subtree)));
-		assert_int_equal(store_walk(f->store, owner_blob(&subtree), see,
-				     &seen, &f->reason),
-		    OK);
+			assert_true(owner_is_at_or_below(waiting[i], owner_blob(&subtree)));
+		assert_int_equal(
+		    store_walk(f->store, owner_blob(&subtree), see, &seen, &f->reason), OK);
 		assert_in_range(seen.count, round - n, round);
 	}
 	store_wait(f->store, f->at.slot);
 	struct blob *none = NULL;
-	assert_int_equal(store_pending_below(f->store, owner_blob(&subtree),
-			     &f->arena, &none),
-	    0);
+	assert_int_equal(store_pending_below(f->store, owner_blob(&subtree), &f->arena, &none), 0);
 }
 
 /* Rule: slots are found by time and serial, whether written or waiting. */
@@ -595,8 +574,7 @@ store_submit__few_changes__gather_until_waited_for(void **state)
 static void
 add_numbers(struct fixture *f, unsigned first, unsigned step, size_t n)
 {
-	struct name_change *changes = arena_alloc(&f->arena,
-	    BATCH_DENSE * sizeof *changes);
+	struct name_change *changes = arena_alloc(&f->arena, BATCH_DENSE * sizeof *changes);
 
 	for (unsigned i = 0; i < BATCH_DENSE; i++) {
 		struct owner owner = { 0 };
@@ -605,9 +583,7 @@ add_numbers(struct fixture *f, unsigned first, unsigned step, size_t n)
 		for (const char *c = digits; *c != '\0'; c++)
 			assert_int_equal(owner_push(&owner, c, 1), OK);
 		changes[i] = (struct name_change){
-			.owner = { arena_copy(&f->arena, owner.bytes,
-				       owner.len),
-			    owner.len },
+			.owner = { arena_copy(&f->arena, owner.bytes, owner.len), owner.len },
 			.added = txt(f, i, 20),
 		};
 	}
@@ -627,12 +603,11 @@ store_has_bulk_pending__dense__after_a_small_batch(void **state)
 	writer_pause(f->store, &unused);
 	add_numbers(f, 10000000, 100, TRANSACTION_BULK);
 	add_numbers(f, 20000000, 1, TRANSACTION_BULK / 2);
-	const bool is_early = store_has_bulk_pending(f->store) ||
-	    batch_is_large(f->store, f->store->filling);
+	const bool is_early =
+	    store_has_bulk_pending(f->store) || batch_is_large(f->store, f->store->filling);
 	add_numbers(f, 30000000, 1, TRANSACTION_BULK);
 	const bool is_due = store_has_bulk_pending(f->store) &&
-	    batch_is_large(f->store, f->store->filling) &&
-	    !store_is_behind(f->store);
+	    batch_is_large(f->store, f->store->filling) && !store_is_behind(f->store);
 	writer_resume(f->store);
 	assert_false(is_early);
 	assert_true(is_due);
@@ -672,8 +647,7 @@ writer_write__some_names__wait_no_more(void **state)
 	for (unsigned i = 0; i < MANY; i++) {
 		const struct name_change change = { .owner = name(f, NULL, i),
 			.added = txt(f, i, 20) };
-		const struct transaction transaction = { .changes = &change,
-			.n_changes = 1 };
+		const struct transaction transaction = { .changes = &change, .n_changes = 1 };
 		batch_add(batch, &transaction, 0);
 	}
 	assert_true(batch->len > MANY);
@@ -759,8 +733,7 @@ store_open__in_use__locked(void **state)
 	struct store *other = NULL;
 
 	assert_int_equal(open_it(f), OK);
-	assert_int_equal(store_open(&other, &f->config, &f->reason),
-	    ERR_LOCKED);
+	assert_int_equal(store_open(&other, &f->config, &f->reason), ERR_LOCKED);
 	assert_non_null(strstr(f->reason.text, "in use"));
 	close_it(f);
 	assert_int_equal(open_it(f), OK);
@@ -780,15 +753,13 @@ store_open__corrupt_page__told(void **state)
 		change(f, name(f, NULL, i), nothing, txt(f, i, 200));
 	close_it(f);
 	assert_int_equal(open_it(f), OK);
-	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason),
-	    OK);
+	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason), OK);
 	assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason), OK);
 	snprintf(path, sizeof path, "%s/records.db", f->path);
 	int fd = open(path, O_WRONLY);
 	assert_int_equal(pwrite(fd, "damage", 6, 8192L * 3 + 4000), 6);
 	close(fd);
-	assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason),
-	    ERR_CORRUPT);
+	assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason), ERR_CORRUPT);
 	assert_non_null(strstr(f->reason.text, "offset 24576"));
 	close_it(f);
 	assert_int_equal(open_it(f), OK);
@@ -808,9 +779,7 @@ store_open__short_log__begins_again(void **state)
 		change(f, name(f, NULL, i), nothing, txt(f, i, 200));
 		close_it(f);
 		snprintf(command, sizeof command,
-		    i == 0 ? "cd %s && cp log.* older" :
-			     "cd %s && mv older log.*",
-		    f->path);
+		    i == 0 ? "cd %s && cp log.* older" : "cd %s && mv older log.*", f->path);
 		assert_int_equal(system(command), 0);
 	}
 #ifdef __SANITIZE_ADDRESS__
@@ -849,8 +818,7 @@ store_open__write_failed_before__begins_again(void **state)
 	assert_int_equal(WEXITSTATUS(wait_status), 9);
 	assert_int_equal(open_it(f), OK);
 	assert_int_equal(f->at.slot, 0);
-	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason),
-	    OK);
+	assert_int_equal(store_walk(f->store, nothing, see, &seen, &f->reason), OK);
 	assert_int_equal(seen.count, 0);
 	change(f, name(f, NULL, 1), nothing, txt(f, 1, 20));
 	close_it(f);
@@ -884,8 +852,7 @@ move_file(const struct fixture *f, const char *from, const char *to)
 static void
 store_open__database_missing__begins_again(void **state)
 {
-	static const char *const names[] = { "records.db", "meta.db", "time.db",
-		"serial.db" };
+	static const char *const names[] = { "records.db", "meta.db", "time.db", "serial.db" };
 	struct fixture *f = *state;
 
 	for (unsigned i = 0; i < sizeof names / sizeof names[0]; i++) {
@@ -930,21 +897,18 @@ store_load__older_records__corrupt(void **state)
 	struct seen seen = { .f = f };
 
 	fill(f);
-	snprintf(command, sizeof command, "cp %s/records.db %s/old", f->path,
-	    f->dir.path);
+	snprintf(command, sizeof command, "cp %s/records.db %s/old", f->path, f->dir.path);
 	assert_int_equal(system(command), 0);
 	assert_int_equal(open_it(f), OK);
 	assert_int_equal(store_load(f->store, see, &seen, &f->reason), OK);
 	assert_int_equal(seen.count, 200);
 	change(f, name(f, NULL, 7), txt(f, 7, 200), txt(f, 8, 200));
 	close_it(f);
-	snprintf(command, sizeof command, "cp %s/old %s/records.db",
-	    f->dir.path, f->path);
+	snprintf(command, sizeof command, "cp %s/old %s/records.db", f->dir.path, f->path);
 	assert_int_equal(system(command), 0);
 	assert_int_equal(open_it(f), OK);
 	seen.count = 0;
-	assert_int_equal(store_load(f->store, see, &seen, &f->reason),
-	    ERR_CORRUPT);
+	assert_int_equal(store_load(f->store, see, &seen, &f->reason), ERR_CORRUPT);
 	assert_non_null(strstr(f->reason.text, "records.db"));
 	close_it(f);
 	/* and so it begins again */
@@ -968,8 +932,7 @@ store_submit__come_and_go_together__what_is_left(void **state)
 		random = random * 6364136223846793005u + 1442695040888963407u;
 		unsigned k = (unsigned)(random >> 33) % MANY;
 		bool goes = now[k].len > 0 && random >> 62 < 2;
-		struct blob after = goes ? nothing :
-					   txt(f, i, 20 + (random >> 40) % 200);
+		struct blob after = goes ? nothing : txt(f, i, 20 + (random >> 40) % 200);
 		change(f, name(f, NULL, k), now[k], after);
 		now[k] = after;
 		if (i % CHANGES == CHANGES - 1)
@@ -1073,8 +1036,7 @@ static void
 load_and_write(struct fixture *f)
 {
 	char path[COMMAND_CAP];
-	const struct timespec long_ago[2] = { { .tv_sec = 1 },
-		{ .tv_sec = 1 } };
+	const struct timespec long_ago[2] = { { .tv_sec = 1 }, { .tv_sec = 1 } };
 
 	snprintf(path, sizeof path, "%s/RUNNING", f->path);
 	if (load(f) != OK || utimensat(AT_FDCWD, path, long_ago, 0) != 0 ||
@@ -1117,8 +1079,7 @@ store_is_complete__killed_then_touched_or_booted__not(void **state)
 	fill(f);
 	for (size_t i = 0; i < sizeof events / sizeof events[0]; i++) {
 		die_with_store(f, load_and_write);
-		snprintf(command, sizeof command, "cd %s && %s", f->path,
-		    events[i]);
+		snprintf(command, sizeof command, "cd %s && %s", f->path, events[i]);
 		assert_int_equal(system(command), 0);
 		assert_false(is_complete(f));
 	}
@@ -1282,28 +1243,19 @@ store_open__killed_anywhere__consistent(void **state)
 		before = f->at.slot;
 		assert_int_equal(f->at.digest.lane[3], f->at.slot);
 		struct checked checked = { .f = f };
-		assert_int_equal(store_walk(f->store, nothing, check_node,
-				     &checked, &f->reason),
-		    OK);
-		assert_int_equal(checked.count,
-		    f->at.slot < NAMES ? f->at.slot : NAMES);
+		assert_int_equal(
+		    store_walk(f->store, nothing, check_node, &checked, &f->reason), OK);
+		assert_int_equal(checked.count, f->at.slot < NAMES ? f->at.slot : NAMES);
 		uint64_t slot = 0;
-		assert_int_equal(store_slot_at(f->store, f->at.slot * 10,
-				     &slot),
-		    f->at.slot > 0);
+		assert_int_equal(store_slot_at(f->store, f->at.slot * 10, &slot), f->at.slot > 0);
 		assert_int_equal(slot, f->at.slot);
-		assert_false(store_slot_at(f->store, f->at.slot * 10 + 1,
-		    &slot));
+		assert_false(store_slot_at(f->store, f->at.slot * 10 + 1, &slot));
 		struct blob value;
 		for (slot = 1; slot <= f->at.slot; slot++) {
-			assert_int_equal(store_changeset(f->store, slot,
-					     &f->arena, &value),
-			    OK);
+			assert_int_equal(store_changeset(f->store, slot, &f->arena, &value), OK);
 			assert_int_equal(value.data[0], slot & 0xff);
 		}
-		assert_int_equal(store_changeset(f->store, slot, &f->arena,
-				     &value),
-		    ERR_NOT_FOUND);
+		assert_int_equal(store_changeset(f->store, slot, &f->arena, &value), ERR_NOT_FOUND);
 		close_it(f);
 	}
 	assert_true(before > 1000);
@@ -1380,9 +1332,7 @@ store_close__disk_full__valid_afterwards(void **state)
 	assert_int_equal(open_it(f), OK);
 	assert_in_range(f->at.slot, NAMES, NAMES + 1);
 	struct checked checked = { .f = f };
-	assert_int_equal(store_walk(f->store, nothing, check_node, &checked,
-			     &f->reason),
-	    OK);
+	assert_int_equal(store_walk(f->store, nothing, check_node, &checked, &f->reason), OK);
 	assert_int_equal(checked.count, NAMES);
 }
 
@@ -1409,8 +1359,7 @@ change_some(struct dump *dump)
 
 	for (unsigned i = 0; i < CHANGING; i++) {
 		uint64_t slot = f->at.slot + 1;
-		change(f, name(f, NULL, i * STRIDE), txt(f, dump->now[i], 250),
-		    txt(f, slot, 250));
+		change(f, name(f, NULL, i * STRIDE), txt(f, dump->now[i], 250), txt(f, slot, 250));
 		dump->now[i] = slot;
 	}
 	store_wait(f->store, f->at.slot);
@@ -1462,15 +1411,13 @@ store_dump__while_it_is_written__pieces_of_one_slot(void **state)
 	for (unsigned i = 0; i < MANY; i++) {
 		if (i % STRIDE == 0)
 			dump.now[i / STRIDE] = f->at.slot + 1;
-		change(f, name(f, NULL, i), nothing,
-		    txt(f, f->at.slot + 1, 250));
+		change(f, name(f, NULL, i), nothing, txt(f, f->at.slot + 1, 250));
 	}
 	store_wait(f->store, f->at.slot);
-	assert_int_equal(store_dump(f->store,
-			     &(struct store_dump){ .piece = on_piece,
-				 .each = on_dumped,
-				 .arg = &dump },
-			     &f->reason),
+	assert_int_equal(
+	    store_dump(f->store,
+		&(struct store_dump){ .piece = on_piece, .each = on_dumped, .arg = &dump },
+		&f->reason),
 	    OK);
 	assert_int_equal(dump.n_names, MANY);
 	assert_true(dump.n_pieces >= 3);
@@ -1479,12 +1426,11 @@ store_dump__while_it_is_written__pieces_of_one_slot(void **state)
 	owner_set(&after, name(f, NULL, 0));
 	dump.n_names = 0;
 	dump.is_changing = false;
-	assert_int_equal(store_dump(f->store,
-			     &(struct store_dump){ .after = &after,
-				 .piece = on_piece,
-				 .each = on_dumped,
-				 .arg = &dump },
-			     &f->reason),
+	assert_int_equal(
+	    store_dump(f->store,
+		&(struct store_dump){
+		    .after = &after, .piece = on_piece, .each = on_dumped, .arg = &dump },
+		&f->reason),
 	    OK);
 	assert_int_equal(dump.n_names, MANY - 1);
 }
@@ -1526,23 +1472,17 @@ store_load__while_it_is_written__adds_up(void **state)
 	for (unsigned i = 0; i < MANY; i++)
 		change(f, name(f, NULL, i), nothing, txt(f, i, 250));
 	close_it(f);
-	snprintf(command, sizeof command, "cp %s/records.db %s/old", f->path,
-	    f->dir.path);
+	snprintf(command, sizeof command, "cp %s/records.db %s/old", f->path, f->dir.path);
 	assert_int_equal(system(command), 0);
 	assert_int_equal(open_it(f), OK);
 	change(f, name(f, NULL, MANY), nothing, txt(f, 1, 200));
-	assert_int_equal(store_load(f->store, change_another, &changing,
-			     &f->reason),
-	    OK);
+	assert_int_equal(store_load(f->store, change_another, &changing, &f->reason), OK);
 	close_it(f);
 	assert_true(is_complete(f));
-	snprintf(command, sizeof command, "cp %s/old %s/records.db",
-	    f->dir.path, f->path);
+	snprintf(command, sizeof command, "cp %s/old %s/records.db", f->dir.path, f->path);
 	assert_int_equal(system(command), 0);
 	assert_int_equal(open_it(f), OK);
-	assert_int_equal(store_load(f->store, change_another, &changing,
-			     &f->reason),
-	    ERR_CORRUPT);
+	assert_int_equal(store_load(f->store, change_another, &changing, &f->reason), ERR_CORRUPT);
 }
 
 /* Rule: a store that was filled from a dump has the same nodes, and takes
@@ -1564,11 +1504,10 @@ store_fill__dump_of_another__same(void **state)
 	arena_init(&other.arena);
 	assert_int_equal(open_it(&other), OK);
 	dump.fill = store_fill_begin(other.store);
-	assert_int_equal(store_dump(f->store,
-			     &(struct store_dump){ .piece = on_piece,
-				 .each = on_dumped,
-				 .arg = &dump },
-			     &f->reason),
+	assert_int_equal(
+	    store_dump(f->store,
+		&(struct store_dump){ .piece = on_piece, .each = on_dumped, .arg = &dump },
+		&f->reason),
 	    OK);
 	store_fill_end(dump.fill, &f->at);
 	other.at = f->at;
@@ -1580,8 +1519,7 @@ store_fill__dump_of_another__same(void **state)
 	expect(&other, name(f, NULL, 2), v1);
 	expect(&other, name(f, NULL, 3), v2);
 	dump.fill = NULL;
-	assert_int_equal(store_load(other.store, on_dumped, &dump, &f->reason),
-	    OK);
+	assert_int_equal(store_load(other.store, on_dumped, &dump, &f->reason), OK);
 	close_it(&other);
 	arena_fini(&other.arena);
 }
@@ -1615,13 +1553,9 @@ ported(struct fixture *f, const char *lrn, const char *routed, uint32_t ttl)
 	const struct record records[] = {
 		{ TYPE_TXT, 300, blob_of_text("\10ocn=1510") },
 		{ TYPE_TXT, 300,
-		    { text,
-			attribute_write(text, ATTRIBUTE_LRN,
-			    blob_of_text(lrn)) } },
+		    { text, attribute_write(text, ATTRIBUTE_LRN, blob_of_text(lrn)) } },
 		{ TYPE_NAPTR, ttl,
-		    { naptr,
-			lrn_naptr(naptr, blob_of_text(routed),
-			    (struct tn){ 0 }) } },
+		    { naptr, lrn_naptr(naptr, blob_of_text(routed), (struct tn){ 0 }) } },
 	};
 	struct blob out;
 
@@ -1647,9 +1581,8 @@ value_make__ported_number__abbreviated(void **state)
 
 	assert_int_equal(open_it(f), OK);
 	for (unsigned i = 0; i < sizeof nodes / sizeof nodes[0]; i++) {
-		assert_int_equal(value_make(&f->store->cipher, name(f, NULL, i),
-				     &nodes[i], &f->arena)
-				     .len,
+		assert_int_equal(
+		    value_make(&f->store->cipher, name(f, NULL, i), &nodes[i], &f->arena).len,
 		    i == 0     ? 22 :
 			i == 4 ? 14 :
 				 CIPHER_HEADER_LEN + nodes[i].rrsets.len);
@@ -1664,29 +1597,23 @@ static void
 value_make__listed_number__abbreviated(void **state)
 {
 	static const uint8_t rdata[200] = "\3\0\0\0\0\5ports";
-	static const size_t lens[] = { 11, NUMBERING_RDATA_MAX, sizeof rdata,
-		0 };
+	static const size_t lens[] = { 11, NUMBERING_RDATA_MAX, sizeof rdata, 0 };
 	struct fixture *f = *state;
 	const char *lrn = "+12012000000";
 
 	assert_int_equal(open_it(f), OK);
 	for (unsigned i = 0; i < sizeof lens / sizeof lens[0]; i++) {
-		const struct record record = { TYPE_NUMBERING, 0,
-			{ rdata, lens[i] } };
+		const struct record record = { TYPE_NUMBERING, 0, { rdata, lens[i] } };
 		const struct blob owner = name(f, NULL, i);
 		struct node node = { 0 };
 		struct blob numbering;
-		assert_int_equal(rrsets_build(&f->arena, &numbering, &record,
-				     1),
+		assert_int_equal(rrsets_build(&f->arena, &numbering, &record, 1), OK);
+		assert_int_equal(rrsets_patch(&f->arena, &node.rrsets, ported(f, lrn, lrn, 300),
+				     nothing, numbering),
 		    OK);
-		assert_int_equal(rrsets_patch(&f->arena, &node.rrsets,
-				     ported(f, lrn, lrn, 300), nothing,
-				     numbering),
-		    OK);
-		const struct blob value = value_make(&f->store->cipher, owner,
-		    &node, &f->arena);
-		assert_int_equal(value.len,
-		    i < 2 ? 23 + lens[i] : CIPHER_HEADER_LEN + node.rrsets.len);
+		const struct blob value = value_make(&f->store->cipher, owner, &node, &f->arena);
+		assert_int_equal(
+		    value.len, i < 2 ? 23 + lens[i] : CIPHER_HEADER_LEN + node.rrsets.len);
 		change(f, owner, nothing, node.rrsets);
 		store_wait(f->store, f->at.slot);
 		expect(f, owner, node.rrsets);
@@ -1729,9 +1656,7 @@ random_rrsets(struct fixture *f, struct random *random)
 	const unsigned kind = random_below(random, 16);
 	const char *lrn = kind % 2 == 0 ? "+12012000000" : "+120120001";
 	const struct record record = { 1000, 300,
-		{ rdata,
-		    random_below(random,
-			kind == 15 ? sizeof rdata : NODE_ROW_LEN) } };
+		{ rdata, random_below(random, kind == 15 ? sizeof rdata : NODE_ROW_LEN) } };
 	struct blob out = nothing;
 
 	if (kind >= 12)
@@ -1760,38 +1685,33 @@ store_submit__random_changes__same_as_a_model(void **state)
 	assert_int_equal(open_it(f), OK);
 	for (unsigned i = 0; i < MODEL_NAMES; i++) {
 		char text[32];
-		snprintf(text, sizeof text, "%s\4%04u",
-		    i < MODEL_NAMES / 2 ? "" : "\11_registry", i);
-		model.owners[i] = arena_copy_blob(&f->arena,
-		    blob_of_text(text));
+		snprintf(
+		    text, sizeof text, "%s\4%04u", i < MODEL_NAMES / 2 ? "" : "\11_registry", i);
+		model.owners[i] = arena_copy_blob(&f->arena, blob_of_text(text));
 	}
 	for (unsigned round = 0; round < 24; round++) {
 		const unsigned from = random_below(&random, MODEL_NAMES);
 		for (unsigned i = from; i < MODEL_NAMES;
 		     i += 1 + random_below(&random, 1 + round % 3 * 9)) {
-			const struct blob new = round % 7 == 6 ?
-			    nothing :
-			    random_rrsets(f, &random);
+			const struct blob new =
+			    round % 7 == 6 ? nothing : random_rrsets(f, &random);
 			change(f, model.owners[i], model.rrsets[i], new);
 			model.rrsets[i] = new;
 		}
 		store_wait(f->store, f->at.slot);
 		if (round == 10)
-			assert_int_equal(store_secure_erase(f->store,
-					     never_stops, NULL, &f->reason),
-			    OK);
+			assert_int_equal(
+			    store_secure_erase(f->store, never_stops, NULL, &f->reason), OK);
 		for (unsigned i = 0; i < MODEL_NAMES; i++)
 			expect(f, model.owners[i], model.rrsets[i]);
 		model.next = from + 1;
-		assert_int_equal(store_walk_after(f->store, nothing,
-				     model.owners[from], model_expect, &model,
-				     &f->reason),
+		assert_int_equal(store_walk_after(f->store, nothing, model.owners[from],
+				     model_expect, &model, &f->reason),
 		    OK);
 		assert_false(model_has_next(&model));
 	}
 	model.next = 0;
-	assert_int_equal(store_load(f->store, model_expect, &model, &f->reason),
-	    OK);
+	assert_int_equal(store_load(f->store, model_expect, &model, &f->reason), OK);
 }
 
 /* Rule: a damaged row is refused, or still ends with the owner in its key. */
@@ -1810,8 +1730,7 @@ node_row_next__damaged__stays_in_bounds(void **state)
 		node_row_init(&row, key, data, sizeof data);
 		while (node_row_next(&row))
 			assert_true(row.len + row.owner.len < sizeof data);
-		assert_true(row.rest.bad ||
-		    blob_equal(owner_blob(&row.owner), key));
+		assert_true(row.rest.bad || blob_equal(owner_blob(&row.owner), key));
 		if (i == 0)
 			assert_memory_equal(row.value, "\1xz", 3);
 	}
@@ -1821,9 +1740,7 @@ node_row_next__damaged__stays_in_bounds(void **state)
 static void
 store_may_have_replies__row_is_extended__remembered(void **state)
 {
-	const struct transaction signed_one = {
-		.cached_reply.time_signed_s = 1
-	};
+	const struct transaction signed_one = { .cached_reply.time_signed_s = 1 };
 	struct fixture *f = *state;
 
 	assert_int_equal(open_it(f), OK);
@@ -1846,18 +1763,17 @@ decode_text(struct fixture *f, const char *text)
 	const struct cipher cipher = { .current.tag = CIPHER_TAG_MIN };
 	struct node node;
 
-	return value_decode(&cipher, nothing,
-	    arena_copy(&f->arena, text, strlen(text) + 1), strlen(text),
-	    &f->arena, &node);
+	return value_decode(&cipher, nothing, arena_copy(&f->arena, text, strlen(text) + 1),
+	    strlen(text), &f->arena, &node);
 }
 
 /* Rule: a value without records, or of an unknown form, is corruption. */
 static void
 value_decode__malformed__refused(void **state)
 {
-	static const char *const values[] = { "", "\1ttl", "\1ttl.\004151012",
-		"\1ttl.\0041510123x", "\1ttl.\00415101234567890123456",
-		"\2ttl.\0041510123", "\200no data.", "\201an unknown key" };
+	static const char *const values[] = { "", "\1ttl", "\1ttl.\004151012", "\1ttl.\0041510123x",
+		"\1ttl.\00415101234567890123456", "\2ttl.\0041510123", "\200no data.",
+		"\201an unknown key" };
 	struct fixture *f = *state;
 
 	assert_int_equal(decode_text(f, "\1ttl.\0041510123"), 0);
@@ -1871,9 +1787,7 @@ count_page_hits(struct fixture *f)
 {
 	DB_MPOOL_STAT *stat = NULL;
 
-	assert_int_equal(f->store->env->memp_stat(f->store->env, &stat, NULL,
-			     0),
-	    0);
+	assert_int_equal(f->store->env->memp_stat(f->store->env, &stat, NULL, 0), 0);
 	uintmax_t n = stat->st_cache_hit;
 	free(stat);
 	return n;
@@ -1918,14 +1832,13 @@ store_get__added_in_a_known_gap__found(void **state)
 	for (unsigned step = 0; step < 3 * NAMES; step++) {
 		const unsigned at = step * 37 % NAMES;
 		expect(f, name(f, "w", at), is_there[at] ? v1 : nothing);
-		change(f, name(f, "w", at), is_there[at] ? v1 : nothing,
-		    is_there[at] ? nothing : v1);
+		change(
+		    f, name(f, "w", at), is_there[at] ? v1 : nothing, is_there[at] ? nothing : v1);
 		is_there[at] = !is_there[at];
 		if (step % 7 == 0)
 			store_wait(f->store, f->at.slot);
 		for (unsigned i = at; i < at + NAMES; i++)
-			expect(f, name(f, "w", i % NAMES),
-			    is_there[i % NAMES] ? v1 : nothing);
+			expect(f, name(f, "w", i % NAMES), is_there[i % NAMES] ? v1 : nothing);
 	}
 }
 
@@ -1964,15 +1877,13 @@ store_get__failed_store_in_a_known_gap__io(void **state)
 #endif
 	store_tolerate_disk_errors(f->store);
 	env_fail(f->store, EIO, "write");
-	assert_int_equal(store_get(f->store, name(f, "w", 1), &f->arena, &node),
-	    ERR_IO);
+	assert_int_equal(store_get(f->store, name(f, "w", 1), &f->arena, &node), ERR_IO);
 }
 
 int
 main(void)
 {
-#define TEST(function)                                                         \
-	cmocka_unit_test_setup_teardown(function, set_up, tear_down)
+#define TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(store_open__new__empty),
 		TEST(store_get__pending_written_reopened__same),

@@ -56,13 +56,10 @@ write_pieces(off_t ends[PIECES])
 {
 	struct zstd_file_writer *file = NULL;
 
-	assert_int_equal(zstd_file_create(&file, &file_ops_system, path,
-			     HEADER_LEN, &reason),
-	    OK);
+	assert_int_equal(zstd_file_create(&file, &file_ops_system, path, HEADER_LEN, &reason), OK);
 	for (int i = 0; i < PIECES; i++) {
-		assert_int_equal(zstd_file_write(file, data + i * PIECE_LEN,
-				     PIECE_LEN, &reason),
-		    OK);
+		assert_int_equal(
+		    zstd_file_write(file, data + i * PIECE_LEN, PIECE_LEN, &reason), OK);
 		assert_int_equal(zstd_file_flush(file, &reason), OK);
 		ends[i] = length();
 	}
@@ -77,14 +74,11 @@ go_on(struct zstd_file_writer **file)
 	uint8_t got[sizeof data + 1];
 	size_t len = 0;
 
-	if (zstd_file_resume(file, &file_ops_system, path, HEADER_LEN,
-		&reason) == ERR_NOT_FOUND)
+	if (zstd_file_resume(file, &file_ops_system, path, HEADER_LEN, &reason) == ERR_NOT_FOUND)
 		return 0;
-	assert_int_equal(zstd_file_open_unfinished(&reader, &file_ops_system,
-			     path, HEADER_LEN, &reason),
-	    OK);
-	assert_int_equal(zstd_file_read(reader, got, sizeof got, &len, &reason),
-	    OK);
+	assert_int_equal(
+	    zstd_file_open_unfinished(&reader, &file_ops_system, path, HEADER_LEN, &reason), OK);
+	assert_int_equal(zstd_file_read(reader, got, sizeof got, &len, &reason), OK);
 	zstd_file_close(reader);
 	assert_int_equal(len % PIECE_LEN, 0);
 	assert_memory_equal(got, data, len);
@@ -101,20 +95,15 @@ finish(struct zstd_file_writer *file, int n)
 	uint64_t written;
 	size_t len = 0;
 
-	assert_int_equal(zstd_file_write(file, data + n * PIECE_LEN,
-			     (size_t)(PIECES - n) * PIECE_LEN, &reason),
+	assert_int_equal(
+	    zstd_file_write(file, data + n * PIECE_LEN, (size_t)(PIECES - n) * PIECE_LEN, &reason),
 	    OK);
-	assert_int_equal(zstd_file_finish(file, "label", &written, &reason),
-	    OK);
-	assert_int_equal(zstd_file_read_header(&file_ops_system, path, header,
-			     HEADER_LEN, &reason),
-	    OK);
+	assert_int_equal(zstd_file_finish(file, "label", &written, &reason), OK);
+	assert_int_equal(
+	    zstd_file_read_header(&file_ops_system, path, header, HEADER_LEN, &reason), OK);
 	assert_memory_equal(header, "label", HEADER_LEN);
-	assert_int_equal(zstd_file_open(&reader, &file_ops_system, path,
-			     &reason),
-	    OK);
-	assert_int_equal(zstd_file_read(reader, got, sizeof got, &len, &reason),
-	    OK);
+	assert_int_equal(zstd_file_open(&reader, &file_ops_system, path, &reason), OK);
+	assert_int_equal(zstd_file_read(reader, got, sizeof got, &len, &reason), OK);
 	zstd_file_close(reader);
 	assert_int_equal(len, sizeof data);
 	assert_memory_equal(got, data, sizeof data);
@@ -182,21 +171,13 @@ zstd_file_read__any_length__as_written(void **state)
 		uint64_t written;
 		size_t got = 0;
 		size_t piece = len < 7 ? 1 : len / 7;
-		assert_int_equal(zstd_file_create(&out, &file_ops_system, path,
-				     3, &reason),
-		    OK);
+		assert_int_equal(zstd_file_create(&out, &file_ops_system, path, 3, &reason), OK);
 		assert_int_equal(zstd_file_write(out, bytes, len, &reason), OK);
-		assert_int_equal(zstd_file_finish(out, "abc", &written,
-				     &reason),
-		    OK);
-		assert_int_equal(zstd_file_open(&in, &file_ops_system, path,
-				     &reason),
-		    OK);
+		assert_int_equal(zstd_file_finish(out, "abc", &written, &reason), OK);
+		assert_int_equal(zstd_file_open(&in, &file_ops_system, path, &reason), OK);
 		for (size_t at = 0; at <= len; at += piece) {
 			size_t want = len - at < piece ? len - at : piece;
-			assert_int_equal(zstd_file_read(in, back + at, piece,
-					     &got, &reason),
-			    OK);
+			assert_int_equal(zstd_file_read(in, back + at, piece, &got, &reason), OK);
 			assert_int_equal(got, want);
 		}
 		assert_memory_equal(back, bytes, len);
@@ -215,10 +196,8 @@ main(void)
 		cmocka_unit_test_setup_teardown(
 		    zstd_file_resume__truncated__last_flush, setup, teardown),
 		cmocka_unit_test_setup_teardown(
-		    zstd_file_resume__zeroes_in_a_piece__piece_before, setup,
-		    teardown),
+		    zstd_file_resume__zeroes_in_a_piece__piece_before, setup, teardown),
 	};
 
-	return cmocka_run_group_tests_name("storage/zstd_file", tests, NULL,
-	    NULL);
+	return cmocka_run_group_tests_name("storage/zstd_file", tests, NULL, NULL);
 }
