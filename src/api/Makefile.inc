@@ -19,14 +19,14 @@ src_libcsv_a_SOURCES = \
 	src/api/csv/csv_write.h \
 	src/api/csv/fields.c \
 	src/api/csv/fields.h \
-	src/api/csv/file_names.c \
-	src/api/csv/file_names.h \
 	src/api/csv/raw.c \
 	src/api/csv/raw.h \
 	src/api/csv/row.c \
 	src/api/csv/row.h \
 	src/api/csv/source.c \
 	src/api/csv/source.h \
+	src/api/csv/subject_index.c \
+	src/api/csv/subject_index.h \
 	src/api/csv/values.c \
 	src/api/csv/values.h
 

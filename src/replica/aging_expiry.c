@@ -88,7 +88,7 @@ note_aging(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-aging_expiry_next(struct aging_expiry *expiry, const struct replica *replica,
+aging_expiry_next(struct aging_expiry *expiry, const struct state_machine *machine,
     const struct identity *self, struct submission **out)
 {
 	struct reason reason = { "" };
@@ -107,7 +107,7 @@ aging_expiry_next(struct aging_expiry *expiry, const struct replica *replica,
 	};
 	found.changes = arena_alloc(found.arena, found.n_max * sizeof *found.changes);
 	date_format(found.today, clock_wall_ms());
-	enum status status = store_walk(replica->store, aging_subtree, note_aging, &found, &reason);
+	enum status status = store_walk(machine->store, aging_subtree, note_aging, &found, &reason);
 	if (status == ERR_CLOSED)
 		status = OK;
 	if (found.n < found.n_max)

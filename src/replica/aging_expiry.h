@@ -13,7 +13,7 @@
 
 #include "replica/submission.h"
 #include "storage/identity.h"
-#include "storage/replica.h"
+#include "storage/state_machine.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -35,7 +35,7 @@ struct aging_expiry {
  * @param out NULL: nothing is due.
  * @return OK; as store_walk: the store cannot be read.
  */
-MUST_CHECK enum status aging_expiry_next(struct aging_expiry *expiry, const struct replica *replica,
-    const struct identity *self, struct submission **out);
+MUST_CHECK enum status aging_expiry_next(struct aging_expiry *expiry,
+    const struct state_machine *machine, const struct identity *self, struct submission **out);
 
 #endif

@@ -9,7 +9,7 @@ enum status
 maintenance_find_due(struct engine *engine, struct queue *out)
 {
 	const struct identity *self = &engine->dir.identity;
-	const struct replica *replica = &engine->replica;
+	const struct state_machine *machine = &engine->machine;
 	const struct clock_state *clock = &engine->monitor.clock;
 	const bool is_leader = consensus_leader(&engine->consensus) == self->id;
 
@@ -18,16 +18,16 @@ maintenance_find_due(struct engine *engine, struct queue *out)
 		return OK;
 	const uint64_t now_ms = batch_time_ms(&engine->batch);
 	/* Any slot moves the time back, even one with an empty request. */
-	if (now_ms < replica->at.time_ms)
+	if (now_ms < machine->at.time_ms)
 		queue_append(out, submission_create_own(self->registrar));
-	struct submission *own = signing_clock_next(&engine->signing_clock, replica, self, now_ms);
+	struct submission *own = signing_clock_next(&engine->signing_clock, machine, self, now_ms);
 	if (own != NULL)
 		queue_append(out, own);
 	enum status status =
-	    order_timer_scan(&engine->order_timer, replica->store, now_ms, clock->is_trusted);
+	    order_timer_scan(&engine->order_timer, machine->store, now_ms, clock->is_trusted);
 	if (status != OK || !clock->is_trusted)
 		return status;
-	status = aging_expiry_next(&engine->aging_expiry, replica, self, &own);
+	status = aging_expiry_next(&engine->aging_expiry, machine, self, &own);
 	if (own != NULL)
 		queue_append(out, own);
 	return status;

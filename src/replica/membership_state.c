@@ -86,7 +86,7 @@ membership_state_on_removed(struct membership_state *membership_state,
 /* How long the zone may be served without contact with a quorum: the SOA's
  * EXPIRE. */
 static uint64_t
-expire_ms(const struct replica *replica)
+expire_ms(const struct state_machine *machine)
 {
 	struct arena arena;
 	struct node apex;
@@ -94,7 +94,7 @@ expire_ms(const struct replica *replica)
 	uint64_t ms = 0;
 
 	arena_init(&arena);
-	image_get(image_current(replica->image), (struct blob){ .data = NULL }, &arena, &apex);
+	image_get(image_current(machine->image), (struct blob){ .data = NULL }, &arena, &apex);
 	if (rrset_only(apex.rrsets, TYPE_SOA, &soa) == OK)
 		ms = (uint64_t)soa_expire(soa) * 1000;
 	arena_fini(&arena);
@@ -116,8 +116,8 @@ has_caught_up(struct membership_state *membership_state, const struct consensus 
 }
 
 static enum engine_membership_state
-find_membership_state(struct membership_state *membership_state, const struct replica *replica,
-    const struct consensus *consensus, uint32_t registrar)
+find_membership_state(struct membership_state *membership_state,
+    const struct state_machine *machine, const struct consensus *consensus, uint32_t registrar)
 {
 	struct peer_records *records = &membership_state->records;
 	uint64_t now_ms = clock_wall_ms();
@@ -128,32 +128,33 @@ find_membership_state(struct membership_state *membership_state, const struct re
 	if (records->quorum_ms != 0)
 		records->quorum_ms += wall_ms - membership_state->wall_ms;
 	membership_state->wall_ms = wall_ms;
-	if (membership_state_is_removed(membership_state, &replica->members, registrar))
+	if (membership_state_is_removed(membership_state, &machine->members, registrar))
 		return ENGINE_REMOVED;
 	/* A registrar without others is a quorum, even if it cannot write. */
-	if (has_caught_up(membership_state, consensus, replica->at.slot) ||
-	    replica->members.n == 1) {
+	if (has_caught_up(membership_state, consensus, machine->at.slot) ||
+	    machine->members.n == 1) {
 		records->quorum_ms = now_ms;
 		return ENGINE_CURRENT;
 	}
 	/* Without the file, the last slot is the last sign of a quorum. */
 	if (records->quorum_ms == 0)
-		records->quorum_ms = replica->at.time_ms < now_ms ? replica->at.time_ms : now_ms;
+		records->quorum_ms = machine->at.time_ms < now_ms ? machine->at.time_ms : now_ms;
 	/* A longer EXPIRE among the missing slots does not end the expiry. */
 	return membership_state->now == ENGINE_EXPIRED ||
-		now_ms > records->quorum_ms + expire_ms(replica) ?
+		now_ms > records->quorum_ms + expire_ms(machine) ?
 	    ENGINE_EXPIRED :
 	    ENGINE_CURRENT;
 }
 
 void
-membership_state_update(struct membership_state *membership_state, const struct replica *replica,
-    const struct consensus *consensus, uint32_t registrar, const struct engine_config *config)
+membership_state_update(struct membership_state *membership_state,
+    const struct state_machine *machine, const struct consensus *consensus, uint32_t registrar,
+    const struct engine_config *config)
 {
 	enum engine_membership_state before = membership_state->now;
 
 	membership_state->now =
-	    find_membership_state(membership_state, replica, consensus, registrar);
+	    find_membership_state(membership_state, machine, consensus, registrar);
 	if (membership_state->now != before && config->on_membership_state != NULL)
 		config->on_membership_state(config->arg, membership_state->now);
 }

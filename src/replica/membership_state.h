@@ -10,7 +10,7 @@
 #include "replica/consensus.h"
 #include "replica/engine.h"
 #include "storage/peer_records.h"
-#include "storage/replica.h"
+#include "storage/state_machine.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -54,7 +54,7 @@ bool membership_state_on_removed(struct membership_state *membership_state,
  * and then about once a second.
  */
 void membership_state_update(struct membership_state *membership_state,
-    const struct replica *replica, const struct consensus *consensus, uint32_t registrar,
+    const struct state_machine *machine, const struct consensus *consensus, uint32_t registrar,
     const struct engine_config *config);
 
 #endif

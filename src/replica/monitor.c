@@ -39,7 +39,7 @@ needed_bytes(const struct monitor *monitor)
 {
 	uint64_t low = monitor->low_disk_bytes;
 	uint64_t more = journal_bytes_needed(monitor->consensus->journal) +
-	    STORE_WRITES * (uint64_t)store_pending_len(monitor->replica->store) +
+	    STORE_WRITES * (uint64_t)store_pending_len(monitor->machine->store) +
 	    monitor->cache_bytes;
 
 	return more < UINT64_MAX - low ? low + more : UINT64_MAX;
@@ -109,7 +109,7 @@ begins(bool *is_so, bool now)
 void
 monitor_on_leader(struct monitor *monitor, uint32_t leader)
 {
-	const struct registrar_table *members = &monitor->replica->members;
+	const struct registrar_table *members = &monitor->machine->members;
 	const struct registrar *row = registrar_by_id(members, leader);
 
 	if (leader == monitor->leader || row == NULL || members->n == 1)
@@ -127,7 +127,7 @@ check_largest(struct monitor *monitor, const struct image_usage *usage)
 {
 	struct image_carrier *largest = &monitor->largest;
 
-	*largest = image_largest_carrier(monitor->replica->image);
+	*largest = image_largest_carrier(monitor->machine->image);
 	if (!begins(&monitor->is_largest_full,
 		largest->bytes / QUOTA_IMAGE > usage->max - usage->used ||
 		    largest->bytes + largest->private_bytes > monitor_space(monitor) / QUOTA_DISK))
@@ -145,7 +145,7 @@ static void
 check_clocks(struct monitor *monitor)
 {
 	const uint64_t cluster_ms = consensus_clock_ms(monitor->consensus);
-	const uint64_t slot_ms = monitor->replica->at.time_ms;
+	const uint64_t slot_ms = monitor->machine->at.time_ms;
 	const int64_t skew_ms = (int64_t)(cluster_ms - clock_wall_ms());
 
 	monitor->skew_ms = skew_ms;
@@ -171,10 +171,10 @@ void
 monitor_check(struct monitor *monitor, bool is_member)
 {
 	const struct consensus *consensus = monitor->consensus;
-	const struct image_usage usage = image_usage(monitor->replica->image);
+	const struct image_usage usage = image_usage(monitor->machine->image);
 
 	clock_guard_update(
-	    monitor->clock_guard, consensus_others_agree(consensus), monitor->replica->at.time_ms);
+	    monitor->clock_guard, consensus_others_agree(consensus), monitor->machine->at.time_ms);
 	monitor->clock = clock_guard_state(monitor->clock_guard);
 	check_clocks(monitor);
 	/* Without a leader, nobody can say that a proposal was abandoned. */

@@ -9,14 +9,14 @@
 #include "replica/catch_up.h"
 #include "replica/clock_guard.h"
 #include "replica/consensus.h"
-#include "storage/replica.h"
+#include "storage/state_machine.h"
 #include "storage/state_dir.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
 struct monitor {
-	const struct replica *replica;
+	const struct state_machine *machine;
 	const struct consensus *consensus;
 	const struct state_dir *dir;
 	struct clock_guard *clock_guard; /* each check updates it */

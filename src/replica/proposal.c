@@ -16,12 +16,13 @@
 #include <string.h>
 
 static void
-log_value(enum log_id id, const struct replica *replica, uint32_t from, struct log_field detail)
+log_value(
+    enum log_id id, const struct state_machine *machine, uint32_t from, struct log_field detail)
 {
-	const struct registrar *sender = registrar_by_id(&replica->members, from);
+	const struct registrar *sender = registrar_by_id(&machine->members, from);
 	const struct log_field fields[] = {
 		log_text("registrar", sender != NULL ? sender->name : "?"),
-		log_number("slot", replica->at.slot + 1),
+		log_number("slot", machine->at.slot + 1),
 		detail,
 	};
 
@@ -29,46 +30,46 @@ log_value(enum log_id id, const struct replica *replica, uint32_t from, struct l
 }
 
 enum status
-proposal_check_value(struct replica *replica, uint32_t from, uint64_t slot, struct blob value,
+proposal_check_value(struct state_machine *machine, uint32_t from, uint64_t slot, struct blob value,
     struct changeset_header *out)
 {
 	const char *error;
 
-	enum status status = replica_check_value(replica, slot, value, out, &error);
+	enum status status = state_machine_check_value(machine, slot, value, out, &error);
 	if (error != NULL)
-		log_value(LOG_VALUE_REFUSED, replica, from, log_text("reason", error));
+		log_value(LOG_VALUE_REFUSED, machine, from, log_text("reason", error));
 	return status;
 }
 
 /* Whether the proposer named in an ACCEPT for our next slot is plausible. */
 static bool
-is_plausible(const struct replica *replica, const struct paxos *px, const struct paxos_message *m,
-    struct blob proposer)
+is_plausible(const struct state_machine *machine, const struct paxos *px,
+    const struct paxos_message *m, struct blob proposer)
 {
 	const bool has_accepted = px->accepted.is_set && px->accepted.slot == m->slot;
 	char name[REGISTRAR_NAME_MAX + 1];
 
 	snprintf(name, sizeof name, "%.*s", (int)proposer.len, (const char *)proposer.data);
-	const struct registrar *named = registrar_find(&replica->members, name);
+	const struct registrar *named = registrar_find(&machine->members, name);
 	/* a leader accepts its own value before it sends it */
 	if (named == NULL || named->record.state != REGISTRAR_VOTER ||
 	    (named->record.id == px->registrar && !has_accepted)) {
-		log_value(LOG_VALUE_REFUSED, replica, m->from,
+		log_value(LOG_VALUE_REFUSED, machine, m->from,
 		    log_text("reason", "it names a false proposer"));
 		return false;
 	}
 	if (named->record.id != m->from &&
 	    !(has_accepted && memcmp(&px->accepted.hash, &m->hash, sizeof m->hash) == 0))
-		log_value(LOG_VALUE_RELAYED, replica, m->from, log_text("proposer", name));
+		log_value(LOG_VALUE_RELAYED, machine, m->from, log_text("proposer", name));
 	return true;
 }
 
 static enum status
-check_accept(struct replica *replica, const struct paxos *px, struct paxos_message *m)
+check_accept(struct state_machine *machine, const struct paxos *px, struct paxos_message *m)
 {
 	struct changeset_header header;
 
-	enum status status = proposal_check_value(replica, m->from, m->slot, m->value, &header);
+	enum status status = proposal_check_value(machine, m->from, m->slot, m->value, &header);
 	if (status != OK && status != ERR_DIVERGED)
 		return ERR_BAD_VALUE;
 	m->previous = header.previous;
@@ -76,25 +77,25 @@ check_accept(struct replica *replica, const struct paxos *px, struct paxos_messa
 	m->time_ms = header.time_ms;
 	/* Let Paxos answer DIFFERS, as to a value for another state. */
 	if (status == ERR_DIVERGED ||
-	    (m->slot == replica->at.slot + 1 && digest_equal(&header.before, &replica->at.digest) &&
-		!is_plausible(replica, px, m, header.proposer)))
+	    (m->slot == machine->at.slot + 1 && digest_equal(&header.before, &machine->at.digest) &&
+		!is_plausible(machine, px, m, header.proposer)))
 		m->digest.bytes[0] ^= 1;
 	return OK;
 }
 
 enum status
-proposal_check(struct replica *replica, const struct paxos *px, struct paxos_message *m)
+proposal_check(struct state_machine *machine, const struct paxos *px, struct paxos_message *m)
 {
 	struct changeset_header header = { .slot = 0 };
 
 	if (m->kind == PAXOS_ACCEPT)
-		return check_accept(replica, px, m);
+		return check_accept(machine, px, m);
 	if (!m->accepted.is_set)
 		return OK;
 	/* A PROMISE. Its value may have been chosen, so a registrar that cannot
 	 * re-propose it must not become the leader: ignore the promise. */
 	enum status status =
-	    proposal_check_value(replica, m->from, m->accepted.slot, m->accepted.value, &header);
+	    proposal_check_value(machine, m->from, m->accepted.slot, m->accepted.value, &header);
 	m->accepted.digest = digest_hash(&header.before);
 	m->accepted.time_ms = header.time_ms;
 	return status == OK || status == ERR_DIVERGED ? status : ERR_BAD_VALUE;

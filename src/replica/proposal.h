@@ -6,11 +6,11 @@
 #define REPLICA_PROPOSAL_H
 
 #include "paxos/paxos.h"
-#include "storage/replica.h"
+#include "storage/state_machine.h"
 
-/* Call replica_check_value and log any error. @param from the sender. */
-MUST_CHECK enum status proposal_check_value(struct replica *replica, uint32_t from, uint64_t slot,
-    struct blob value, struct changeset_header *out);
+/* Call state_machine_check_value and log any error. @param from the sender. */
+MUST_CHECK enum status proposal_check_value(struct state_machine *machine, uint32_t from,
+    uint64_t slot, struct blob value, struct changeset_header *out);
 
 /*
  * Check the values in a message, and set its fields that are read from them.
@@ -18,6 +18,6 @@ MUST_CHECK enum status proposal_check_value(struct replica *replica, uint32_t fr
  * @return OK; ERR_DIVERGED: ignore the message; ERR_BAD_VALUE.
  */
 MUST_CHECK enum status proposal_check(
-    struct replica *replica, const struct paxos *px, struct paxos_message *m);
+    struct state_machine *machine, const struct paxos *px, struct paxos_message *m);
 
 #endif

@@ -26,13 +26,13 @@ on_done(struct submission *submission)
 
 /* Make the request that turns a registrar's record into `now`. */
 static enum status
-make_request(struct submission **out, const struct replica *replica, const struct identity *self,
-    const struct registrar *row, const struct registrar_record *now)
+make_request(struct submission **out, const struct state_machine *machine,
+    const struct identity *self, const struct registrar *row, const struct registrar_record *now)
 {
 	struct submission *submission = xcalloc(1, sizeof *submission);
 	struct registrar_step step = {
 		.apex = &self->zone,
-		.table = &replica->members,
+		.table = &machine->members,
 		.name = row->name,
 		.now = now,
 	};
@@ -43,7 +43,7 @@ make_request(struct submission **out, const struct replica *replica, const struc
 	arena_init(&submission->arena);
 	enum status status = registrar_owner(&owner, row->name);
 	if (status == OK)
-		status = store_get(replica->store, owner_blob(&owner), &submission->arena, &node);
+		status = store_get(machine->store, owner_blob(&owner), &submission->arena, &node);
 	if (status == OK) {
 		step.before = node.rrsets;
 		status = registrar_request(&submission->arena, request, &step);
@@ -73,10 +73,10 @@ is_record_wrong(const struct reconfigure *reconfigure, const struct registrar *o
 /* The first new registrar that has caught up; NULL: none. */
 static const struct registrar *
 find_caught_up(
-    const struct replica *replica, const struct consensus *consensus, uint64_t caught_up_slot)
+    const struct state_machine *machine, const struct consensus *consensus, uint64_t caught_up_slot)
 {
-	for (unsigned i = 0; i < replica->members.n; i++) {
-		const struct registrar *row = &replica->members.rows[i];
+	for (unsigned i = 0; i < machine->members.n; i++) {
+		const struct registrar *row = &machine->members.rows[i];
 		const struct paxos_peer *peer = paxos_peer_find(&consensus->px, row->record.id);
 		if ((row->record.state == REGISTRAR_JOINING ||
 			row->record.state == REGISTRAR_SYNCING) &&
@@ -87,11 +87,11 @@ find_caught_up(
 }
 
 enum status
-reconfigure_next(struct reconfigure *reconfigure, const struct replica *replica,
+reconfigure_next(struct reconfigure *reconfigure, const struct state_machine *machine,
     const struct consensus *consensus, const struct identity *self, uint64_t caught_up_slot,
     struct submission **out)
 {
-	const struct registrar *row = registrar_by_id(&replica->members, self->id);
+	const struct registrar *row = registrar_by_id(&machine->members, self->id);
 	struct registrar_record now;
 
 	*out = NULL;
@@ -105,13 +105,13 @@ reconfigure_next(struct reconfigure *reconfigure, const struct replica *replica,
 		if (consensus_leader(consensus) != self->id ||
 		    !paxos_membership_is_committed(&consensus->px))
 			return OK;
-		row = find_caught_up(replica, consensus, caught_up_slot);
+		row = find_caught_up(machine, consensus, caught_up_slot);
 		if (row == NULL)
 			return OK;
 		now = row->record;
 		now.state = now.state == REGISTRAR_JOINING ? REGISTRAR_VOTER : REGISTRAR_LEARNER;
 	}
-	enum status status = make_request(out, replica, self, row, &now);
+	enum status status = make_request(out, machine, self, row, &now);
 	if (status != OK)
 		return status;
 	(*out)->done = on_done;

@@ -9,7 +9,7 @@
 
 #include "replica/consensus.h"
 #include "storage/identity.h"
-#include "storage/replica.h"
+#include "storage/state_machine.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -29,7 +29,7 @@ struct reconfigure {
  * @param out NULL: there is nothing to change. @return OK; as store_get.
  */
 MUST_CHECK enum status reconfigure_next(struct reconfigure *reconfigure,
-    const struct replica *replica, const struct consensus *consensus, const struct identity *self,
-    uint64_t caught_up_slot, struct submission **out);
+    const struct state_machine *machine, const struct consensus *consensus,
+    const struct identity *self, uint64_t caught_up_slot, struct submission **out);
 
 #endif

@@ -27,10 +27,10 @@ on_done(struct submission *submission)
 }
 
 struct submission *
-signing_clock_next(struct signing_clock *clock, const struct replica *replica,
+signing_clock_next(struct signing_clock *clock, const struct state_machine *machine,
     const struct identity *self, uint64_t now_ms)
 {
-	const struct signing *signing = signing_table_at(&replica->signing, replica->at.slot);
+	const struct signing *signing = signing_table_at(&machine->signing, machine->at.slot);
 	uint32_t now = signing_tick_at(now_ms);
 
 	if (signing == NULL || signing->clock == now || clock_mono_ms() < clock->next_ms)
@@ -45,7 +45,7 @@ signing_clock_next(struct signing_clock *clock, const struct replica *replica,
 	const struct signing_command order = { .verb = SIGNING_TICK,
 		.n_ticks = 1 +
 		    (uint32_t)((uint64_t)STEP_NAMES * SIGNING_ROUND /
-			(image_usage(replica->image).names + 1)) };
+			(image_usage(machine->image).names + 1)) };
 	struct submission *submission = submission_create_own(self->registrar);
 	struct request *request = &submission->request;
 	signing_request(&submission->arena, request, &order);

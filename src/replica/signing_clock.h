@@ -7,7 +7,7 @@
 
 #include "replica/submission.h"
 #include "storage/identity.h"
-#include "storage/replica.h"
+#include "storage/state_machine.h"
 
 #include <stdint.h>
 
@@ -22,7 +22,7 @@ struct signing_clock {
  * the leader.
  * @param now_ms the time of the next slot.
  */
-struct submission *signing_clock_next(struct signing_clock *clock, const struct replica *replica,
-    const struct identity *self, uint64_t now_ms);
+struct submission *signing_clock_next(struct signing_clock *clock,
+    const struct state_machine *machine, const struct identity *self, uint64_t now_ms);
 
 #endif

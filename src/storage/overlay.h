@@ -2,7 +2,7 @@
  * The overlay holds uncommitted changes on top of the store, and caches reads
  * from the store. It covers the whois and private names, which are not in the
  * image. It belongs to the candidate, the state that the next slot is building
- * (storage/replica.h). It lives in an arena and is freed with it. Runs on the
+ * (storage/state_machine.h). It lives in an arena and is freed with it. Runs on the
  * engine thread.
  */
 #ifndef STORAGE_OVERLAY_H

@@ -15,7 +15,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct replica;
+struct state_machine;
 struct state_dir;
 struct store;
 
@@ -29,10 +29,10 @@ struct corruption {
 /* The store keeps a pointer to it, and calls `fatal`. */
 struct rebuild {
 	const struct state_dir *dir;
-	struct replica *replica; /* gets the store and its position */
-	size_t cache_bytes;      /* of Berkeley DB; 0: its default */
-	size_t segment_len;      /* of the journal; 0: its default */
-	uint64_t low_disk_bytes; /* below this, delete the ballast */
+	struct state_machine *machine; /* gets the store and its position */
+	size_t cache_bytes;            /* of Berkeley DB; 0: its default */
+	size_t segment_len;            /* of the journal; 0: its default */
+	uint64_t low_disk_bytes;       /* below this, delete the ballast */
 	/* Reports the current step, for the log. */
 	void (*progress)(void *arg, const char *what);
 	/* The store has failed: must not return. */

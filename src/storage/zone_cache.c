@@ -20,7 +20,7 @@
 #include "crypto/seal.h"
 #include "model/changeset.h"
 #include "model/scope.h"
-#include "storage/replica.h"
+#include "storage/state_machine.h"
 #include "storage/state_dir.h"
 
 #include <errno.h>
@@ -112,7 +112,7 @@ static enum status
 read_memory(struct zone_cache *cache, int fd, const char *path, size_t len, struct hash *chain,
     struct reason *reason)
 {
-	uint8_t *region = cache->replica->region;
+	uint8_t *region = cache->machine->region;
 
 	for (size_t at = 0; at < len; at += PIECE_LEN) {
 		size_t want = len - at < PIECE_LEN ? len - at : PIECE_LEN;
@@ -169,7 +169,7 @@ static enum status
 read_file(struct zone_cache *cache, int fd, const char *path, struct store_position *at,
     struct reason *reason)
 {
-	struct replica *replica = cache->replica;
+	struct state_machine *machine = cache->machine;
 	uint8_t head[HEAD_LEN];
 	uint8_t wanted[HEAD_LEN];
 	struct hash chain = { { 0 } };
@@ -178,13 +178,13 @@ read_file(struct zone_cache *cache, int fd, const char *path, struct store_posit
 	enum status status = read_head(head, &len, fd, path, reason);
 	if (status != OK)
 		return status;
-	if (len > replica->region_len)
+	if (len > machine->region_len)
 		return ERR_NOT_FOUND; /* the image's limit was lowered */
 	/* A replay reads the store. If the store must be verified first, the
 	 * image is built from it in the same pass. */
 	*at = head_position(head);
-	if (at->slot >= replica->at.slot || !store_is_complete(replica->store))
-		*at = replica->at;
+	if (at->slot >= machine->at.slot || !store_is_complete(machine->store))
+		*at = machine->at;
 	/* Compare the header, except its hashes, before the expensive read. */
 	make_head(wanted, cache, at, (size_t)len, &chain);
 	if (memcmp(head, wanted, CHAIN_AT) != 0 ||
@@ -196,13 +196,13 @@ read_file(struct zone_cache *cache, int fd, const char *path, struct store_posit
 	make_head(wanted, cache, at, (size_t)len, &chain);
 	if (memcmp(head, wanted, sizeof head) != 0)
 		return ERR_CORRUPT;
-	return image_adopt(&replica->image, replica->region, replica->region_len, (size_t)len);
+	return image_adopt(&machine->image, machine->region, machine->region_len, (size_t)len);
 }
 
 bool
 zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 {
-	struct replica *replica = cache->replica;
+	struct state_machine *machine = cache->machine;
 	char path[STATE_FILE_MAX];
 	struct store_position at = { .slot = 0 };
 	struct reason reason = { "" };
@@ -214,12 +214,12 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 		return false;
 	enum status status = read_file(cache, fd, path, &at, &reason);
 	(void)close(fd);
-	if (status == OK && at.slot < replica->at.slot) {
-		status = image_replay(replica, journal, &at, &replayed, &reason);
+	if (status == OK && at.slot < machine->at.slot) {
+		status = image_replay(machine, journal, &at, &replayed, &reason);
 		if (status != OK) {
 			reason_set(&reason, "%s cannot be continued with the journal: %s", path,
 			    status_text(status));
-			image_destroy(replica->image);
+			image_destroy(machine->image);
 		}
 	}
 	if (status == OK) {
@@ -227,8 +227,8 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 		cache->replay_len = replayed;
 		return true;
 	}
-	replica->image = NULL;
-	(void)madvise(replica->region, replica->region_len, MADV_DONTNEED);
+	machine->image = NULL;
+	(void)madvise(machine->region, machine->region_len, MADV_DONTNEED);
 	if (status == ERR_NOT_FOUND)
 		return false;
 	if (reason.text[0] == '\0')
@@ -289,7 +289,7 @@ write_at(int fd, const uint8_t *data, size_t len, size_t offset)
 static int
 write_file(const struct zone_cache *cache, int fd, pid_t parent)
 {
-	const struct blob memory = image_memory(cache->replica->image);
+	const struct blob memory = image_memory(cache->machine->image);
 	struct hash chain = { { 0 } };
 	uint8_t head[HEAD_LEN];
 
@@ -303,7 +303,7 @@ write_file(const struct zone_cache *cache, int fd, pid_t parent)
 			return error;
 		add_piece(&chain, memory.data + at, len);
 	}
-	make_head(head, cache, &cache->replica->at, memory.len, &chain);
+	make_head(head, cache, &cache->machine->at, memory.len, &chain);
 	return write_at(fd, head, sizeof head, 0);
 }
 
@@ -354,7 +354,7 @@ create_file(struct zone_cache *cache)
 	char path[STATE_FILE_MAX];
 
 	zone_cache_cancel(cache);
-	cache->new_slot = cache->replica->at.slot;
+	cache->new_slot = cache->machine->at.slot;
 	cache->replay_len = 0;
 	cache->has_begun = true;
 	int fd = open(state_dir_file(path, cache->dir, "image.new"),
@@ -367,17 +367,17 @@ create_file(struct zone_cache *cache)
 void
 zone_cache_on_slot(struct zone_cache *cache, size_t len)
 {
-	cache->replay_len += len + cache->replica->n_changed * REPLAY_NAME_BYTES;
-	if (cache->replica->n_changed >= BULK_NAMES)
+	cache->replay_len += len + cache->machine->n_changed * REPLAY_NAME_BYTES;
+	if (cache->machine->n_changed >= BULK_NAMES)
 		cache->bulk_until_ms = clock_mono_ms() + BULK_MS;
 }
 
 bool
 zone_cache_is_due(const struct zone_cache *cache)
 {
-	if (cache->new_slot != 0 || cache->replica->next.is_open)
+	if (cache->new_slot != 0 || cache->machine->next.is_open)
 		return false;
-	const size_t len = image_memory(cache->replica->image).len;
+	const size_t len = image_memory(cache->machine->image).len;
 	/* Without a file, all of the image counts as changed. */
 	const bool has_none = cache->slot == 0 && !cache->has_begun;
 	const bool is_bulk = clock_mono_ms() < cache->bulk_until_ms;
@@ -438,7 +438,7 @@ zone_cache_step(struct zone_cache *cache)
 	if (cache->writer != 0)
 		reap_writer(cache);
 	if (cache->writer != 0 || cache->new_slot == 0 ||
-	    store_position(cache->replica->store).slot < cache->new_slot)
+	    store_position(cache->machine->store).slot < cache->new_slot)
 		return;
 	state_dir_file(from, cache->dir, "image.new");
 	state_dir_file(to, cache->dir, "image");
@@ -456,9 +456,9 @@ zone_cache_step(struct zone_cache *cache)
 void
 zone_cache_write(struct zone_cache *cache)
 {
-	struct replica *replica = cache->replica;
+	struct state_machine *machine = cache->machine;
 
-	if (cache->slot == replica->at.slot)
+	if (cache->slot == machine->at.slot)
 		return;
 	int fd = create_file(cache);
 	if (fd < 0)
@@ -467,7 +467,7 @@ zone_cache_write(struct zone_cache *cache)
 	(void)close(fd);
 	if (error != 0)
 		give_up(cache, strerror(error));
-	else if (store_wait_briefly(replica->store, replica->at.slot) == OK)
+	else if (store_wait_briefly(machine->store, machine->at.slot) == OK)
 		zone_cache_step(cache);
 }
 
@@ -489,7 +489,7 @@ struct private_change {
 };
 
 struct replay {
-	struct replica *replica;
+	struct state_machine *machine;
 	struct hash hash;              /* of the last slot that the image has */
 	uint64_t len;                  /* work so far, in bytes */
 	struct arena arena;            /* of one changeset */
@@ -499,11 +499,11 @@ struct replay {
 static enum status
 replay_change(struct replay *replay, const struct name_change *change)
 {
-	struct arena *arena = &replay->replica->next.arena;
+	struct arena *arena = &replay->machine->next.arena;
 
 	replay->len += REPLAY_NAME_BYTES;
 	if (owner_scope(change->owner) == SCOPE_PUBLIC)
-		return image_apply(replay->replica->image, change);
+		return image_apply(replay->machine->image, change);
 	struct private_change *saved = arena_alloc(arena, sizeof *saved);
 	*saved = (struct private_change){ replay->newest, *change };
 	saved->change.owner = arena_copy_blob(arena, change->owner);
@@ -538,26 +538,26 @@ on_slot(void *arg, uint64_t slot, struct hash hash, struct blob value)
 }
 
 enum status
-image_replay(struct replica *replica, const struct journal_config *journal,
+image_replay(struct state_machine *machine, const struct journal_config *journal,
     const struct store_position *from, uint64_t *len, struct reason *reason)
 {
-	struct replay replay = { .replica = replica, .hash = from->hash };
+	struct replay replay = { .machine = machine, .hash = from->hash };
 
 	arena_init(&replay.arena);
-	replica_begin(replica);
+	state_machine_begin(machine);
 	enum status status =
-	    journal_preview(journal, from->slot, replica->at.slot, on_slot, &replay, reason);
+	    journal_preview(journal, from->slot, machine->at.slot, on_slot, &replay, reason);
 	arena_fini(&replay.arena);
-	if (status == OK && memcmp(&replay.hash, &replica->at.hash, sizeof replay.hash) != 0)
+	if (status == OK && memcmp(&replay.hash, &machine->at.hash, sizeof replay.hash) != 0)
 		status = ERR_DIVERGED;
 	for (const struct private_change *saved = replay.newest; saved != NULL && status == OK;
 	     saved = saved->older)
-		status = replica_count_stored(replica, &saved->change);
+		status = state_machine_count_stored(machine, &saved->change);
 	if (status != OK) {
-		replica_abort(replica);
+		state_machine_abort(machine);
 		return status;
 	}
-	replica_commit_image(replica);
+	state_machine_commit_image(machine);
 	*len = replay.len;
 	return OK;
 }

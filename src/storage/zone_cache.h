@@ -28,7 +28,7 @@
 #include <sys/types.h>
 
 struct journal_config;
-struct replica;
+struct state_machine;
 struct state_dir;
 
 /* Bytes of changes that are never worth a fork: a start replays them within
@@ -36,10 +36,10 @@ struct state_dir;
 enum { ZONE_CACHE_SLACK_LEN = 4 << 20 };
 
 struct zone_cache {
-	struct replica *replica;     /* whose image it is */
-	const struct state_dir *dir; /* where the file is */
-	const uint8_t *key;          /* SEAL_KEY_LEN bytes: authenticates the file */
-	uint64_t slot;               /* of the file; 0: none, or unknown */
+	struct state_machine *machine; /* whose image it is */
+	const struct state_dir *dir;   /* where the file is */
+	const uint8_t *key;            /* SEAL_KEY_LEN bytes: authenticates the file */
+	uint64_t slot;                 /* of the file; 0: none, or unknown */
 	/* The work, in bytes, that startup would have to replay after the
 	 * newest file, complete or not. See REPLAY_NAME_BYTES. */
 	uint64_t replay_len;
@@ -49,7 +49,7 @@ struct zone_cache {
 	pid_t writer;           /* of image.new; 0: it has ended */
 };
 
-/* Load the file into the replica's region, and replay the journal up to the
+/* Load the file into the state machine's region, and replay the journal up to the
  * store's slot.
  * @return false: there is no usable file; the region is empty. */
 bool zone_cache_load(struct zone_cache *cache, const struct journal_config *journal);
@@ -84,21 +84,22 @@ bool zone_cache_is_corrupt(const char *path, const uint8_t *key);
 
 /* --- replay: catch a loaded image up with the store, at startup only */
 
-struct replica;
+struct state_machine;
 
 /* Replay work is measured in changeset bytes, plus this overhead for each
  * changed name. */
 enum { REPLAY_NAME_BYTES = 64 };
 
 /*
- * Replay the journal into the image, up to replica->at. Writes no file.
+ * Replay the journal into the image, up to machine->at. Writes no file.
  * @param from the image's position; its slot is below the store's.
  * @param len out: the work done, in bytes.
  * @return OK; otherwise the caller must discard the image. ERR_NOT_FOUND: the
  * journal starts too late; ERR_DIVERGED: the image is from another history; as
  * journal_preview, image_apply, store_get; with reason.
  */
-MUST_CHECK enum status image_replay(struct replica *replica, const struct journal_config *journal,
-    const struct store_position *from, uint64_t *len, struct reason *reason);
+MUST_CHECK enum status image_replay(struct state_machine *machine,
+    const struct journal_config *journal, const struct store_position *from, uint64_t *len,
+    struct reason *reason);
 
 #endif

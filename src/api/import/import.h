@@ -17,7 +17,7 @@
 #define API_IMPORT_IMPORT_H
 
 #include "api/csv/csv.h"
-#include "api/csv/file_names.h"
+#include "api/csv/subject_index.h"
 #include "api/csv/raw.h"
 #include "api/http/call.h"
 #include "api/import/spool.h"
@@ -72,7 +72,7 @@ struct import {
 	struct row soa; /* the apex's, in the call's arena; it is sent last */
 	struct spool rows;
 	struct offset_cache originals; /* rows, by their csv_write_key */
-	struct file_names names;       /* each with the offset of its row */
+	struct subject_index names;    /* each with the offset of its row */
 	bool has_deletes;
 	bool has_assignments;
 	/* OCN: [its name or null, line], or true if a zone file has its

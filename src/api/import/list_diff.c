@@ -137,7 +137,7 @@ content_of(struct merge *merge, const struct image_number *found)
 
 /* Whether the row of an entry would leave a name as it is. */
 static bool
-matches(struct planner *planner, struct content *content, struct file_name entry)
+matches(struct planner *planner, struct content *content, struct subject_entry entry)
 {
 	const struct import *import = planner->import;
 	const uint64_t original = 1 + spool_original(&import->rows, entry.value);
@@ -156,17 +156,17 @@ matches(struct planner *planner, struct content *content, struct file_name entry
 
 /* Note the rows before a key as differences.
  * @return the next row, if it has that key. */
-static struct file_name *
+static struct subject_entry *
 pass_rows(struct merge *merge, uint64_t key)
 {
-	const struct file_names *rows = &merge->planner->import->names;
+	const struct subject_index *rows = &merge->planner->import->names;
 
 	for (; merge->next_row < rows->n; merge->next_row++) {
-		struct file_name *row = &rows->names[merge->next_row];
+		struct subject_entry *row = &rows->entries[merge->next_row];
 		if (row->key >= key)
 			return row->key == key ? row : NULL;
-		if (file_name_is_block(row->key))
-			file_names_add(&merge->diff->blocks, *row);
+		if (subject_key_is_block(row->key))
+			subject_index_add(&merge->diff->blocks, *row);
 	}
 	return NULL;
 }
@@ -212,7 +212,7 @@ is_gone(struct planner *planner, const struct image_number *found, bool is_liste
 	if (state.status != NUMBER_AGING)
 		return is_listed;
 	return state.stored.kind == NUMBERING_ALLOCATION &&
-	    file_names_around(&planner->import->names, subject, around) > 0;
+	    subject_index_around(&planner->import->names, subject, around) > 0;
 }
 
 static void
@@ -221,7 +221,7 @@ merge_name(struct merge *merge, const struct image_number *found)
 	struct planner *planner = merge->planner;
 	struct import *import = planner->import;
 	const struct subject subject = { found->tn, found->is_block };
-	const uint64_t key = file_name_key_of(subject);
+	const uint64_t key = subject_key(subject);
 
 	if (key <= merge->last_key)
 		return;
@@ -230,7 +230,7 @@ merge_name(struct merge *merge, const struct image_number *found)
 	const struct numbering *stored = &content->stored;
 	if (stored->kind != NUMBERING_ALLOCATION && stored->kind != NUMBERING_ASSIGNMENT)
 		return;
-	struct file_name *entry = pass_rows(merge, key);
+	struct subject_entry *entry = pass_rows(merge, key);
 	if (content->is_listed && found->holder != NULL)
 		count_held(merge, subject, stored);
 	if (entry != NULL) {
@@ -243,9 +243,9 @@ merge_name(struct merge *merge, const struct image_number *found)
 				entry->value = UNCHANGED;
 		}
 	} else if (is_gone(planner, found, content->is_listed)) {
-		file_names_add(
+		subject_index_add(
 		    subject.is_block ? &merge->diff->gone_blocks : &merge->diff->gone_numbers,
-		    (struct file_name){ .key = key });
+		    (struct subject_entry){ .key = key });
 	} else if (merge->reports_unlisted && !subject.is_block && stored->list.len == 0) {
 		report_if_ported(planner, subject);
 	}
@@ -255,7 +255,7 @@ merge_name(struct merge *merge, const struct image_number *found)
 static bool
 merge_batch(struct merge *merge)
 {
-	const struct selection rest = { .from = file_name_subject(merge->last_key).tn };
+	const struct selection rest = { .from = subject_of_key(merge->last_key).tn };
 	struct numbers_walk walk;
 	struct image_number found;
 
@@ -274,13 +274,13 @@ merge_batch(struct merge *merge)
 }
 
 static void
-drop_unchanged(struct file_names *rows)
+drop_unchanged(struct subject_index *rows)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < rows->n; i++) {
-		if (rows->names[i].value != UNCHANGED)
-			rows->names[n++] = rows->names[i];
+		if (rows->entries[i].value != UNCHANGED)
+			rows->entries[n++] = rows->entries[i];
 	}
 	rows->n = n;
 }
@@ -307,7 +307,7 @@ list_diff_find(struct list_diff *out, struct planner *planner)
 void
 list_diff_clear(struct list_diff *diff)
 {
-	file_names_clear(&diff->blocks);
-	file_names_clear(&diff->gone_blocks);
-	file_names_clear(&diff->gone_numbers);
+	subject_index_clear(&diff->blocks);
+	subject_index_clear(&diff->gone_blocks);
+	subject_index_clear(&diff->gone_numbers);
 }

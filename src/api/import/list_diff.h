@@ -10,10 +10,10 @@
 
 /* All names are sorted. */
 struct list_diff {
-	struct file_names blocks; /* the rows of blocks that may differ */
+	struct subject_index blocks; /* the rows of blocks that may differ */
 	/* In the list, and not in the file: */
-	struct file_names gone_blocks;
-	struct file_names gone_numbers;
+	struct subject_index gone_blocks;
+	struct subject_index gone_numbers;
 	uint64_t n_held; /* numbers to which the list gives a holder so far */
 };
 

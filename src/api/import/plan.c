@@ -114,11 +114,11 @@ plan_row(struct planner *planner, struct row *row, bool is_last)
 
 struct plan {
 	struct planner planner;
-	struct file_names early; /* the rows of the first stage */
+	struct subject_index early; /* the rows of the first stage */
 };
 
 static void
-plan_early(void *arg, struct file_name name)
+plan_early(void *arg, struct subject_entry name)
 {
 	struct row row = planner_row(arg, name);
 
@@ -126,22 +126,22 @@ plan_early(void *arg, struct file_name name)
 }
 
 static void
-plan_other(void *arg, struct file_name name)
+plan_other(void *arg, struct subject_entry name)
 {
 	struct plan *plan = arg;
 	struct row row = planner_row(&plan->planner, name);
 
-	if (!row.is_delete && !file_names_has_entry(&plan->early, name))
+	if (!row.is_delete && !subject_index_has_entry(&plan->early, name))
 		plan_row(&plan->planner, &row, !plan->planner.import->has_deletes);
 }
 
 /* Whether an entry is the row of a block that leaves its holder. */
 static bool
-is_transfer(struct planner *planner, struct file_name name)
+is_transfer(struct planner *planner, struct subject_entry name)
 {
 	struct target target;
 
-	if (!file_name_is_block(name.key) || !planner_next_row(planner))
+	if (!subject_key_is_block(name.key) || !planner_next_row(planner))
 		return false;
 	const struct row row = planner_row(planner, name);
 	if (row.is_delete || name_classify(row.name).kind != NAME_BLOCK)
@@ -156,25 +156,25 @@ static void
 find_early(struct plan *plan)
 {
 	struct planner *planner = &plan->planner;
-	const struct file_names *names = &planner->import->names;
+	const struct subject_index *names = &planner->import->names;
 	struct blob ocn;
 
 	for (size_t i = 0; i < names->n;) {
-		if (!is_transfer(planner, names->names[i])) {
+		if (!is_transfer(planner, names->entries[i])) {
 			i++;
 			continue;
 		}
-		const struct tn tn = file_name_subject(names->names[i].key).tn;
-		const uint64_t number = file_name_key_of((struct subject){ tn, false });
-		if (i > 0 && names->names[i - 1].key == number)
+		const struct tn tn = subject_of_key(names->entries[i].key).tn;
+		const uint64_t number = subject_key((struct subject){ tn, false });
+		if (i > 0 && names->entries[i - 1].key == number)
 			i--;
 		for (; i < names->n && planner_next_row(planner) &&
-		     tn_is_prefix(tn, file_name_subject(names->names[i].key).tn);
+		     tn_is_prefix(tn, subject_of_key(names->entries[i].key).tn);
 		     i++) {
-			const struct row row = planner_row(planner, names->names[i]);
+			const struct row row = planner_row(planner, names->entries[i]);
 			if (!row.is_delete &&
 			    (row_ocn(&row, &ocn) != NULL || row.from.len > 0 || row_reserves(&row)))
-				file_names_add(&plan->early, names->names[i]);
+				subject_index_add(&plan->early, names->entries[i]);
 		}
 	}
 }
@@ -214,7 +214,7 @@ drop_block_lrn(struct planner *planner, const struct target *target)
 }
 
 static void
-plan_delete(void *arg, struct file_name name)
+plan_delete(void *arg, struct subject_entry name)
 {
 	struct planner *planner = arg;
 	struct import *import = planner->import;
@@ -266,5 +266,5 @@ import_plan(struct import *import)
 	if (import->has_deletes)
 		planner_visit(planner, &import->names, INNER_FIRST, plan_delete, planner);
 	planner_end(planner);
-	file_names_clear(&plan.early);
+	subject_index_clear(&plan.early);
 }

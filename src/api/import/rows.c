@@ -159,17 +159,17 @@ note_carrier(struct import *import, const struct row *row, struct blob ocn)
 static void
 add_row(struct import *import, struct arena *arena, const struct row *row)
 {
-	const uint64_t key = file_name_key(row->name);
+	const uint64_t key = subject_key_of_owner(row->name);
 	struct blob ocn = { .len = 0 };
 
 	if (!row->is_delete)
 		(void)row_ocn(row, &ocn);
 	if (!check_digits(import, row) || !check_holder(import, row, ocn))
 		return;
-	file_names_add(&import->names, (struct file_name){ key, import->rows.len });
+	subject_index_add(&import->names, (struct subject_entry){ key, import->rows.len });
 	spool_add(&import->rows, arena, row, 0);
 	import->has_deletes |= row->is_delete;
-	import->has_assignments |= ocn.len > 0 && !file_name_is_block(key);
+	import->has_assignments |= ocn.len > 0 && !subject_key_is_block(key);
 	if (!import_is_by_carrier(import)) {
 		note_carrier(import, row, ocn);
 	} else if (import->rows.records_len > CARRIER_SPOOL_MAX) {
@@ -189,8 +189,8 @@ repeat_row(struct import *import, struct subject number, uint64_t original)
 
 	if (!check_digits(import, &row))
 		return;
-	file_names_add(
-	    &import->names, (struct file_name){ file_name_key_of(number), import->rows.len });
+	subject_index_add(
+	    &import->names, (struct subject_entry){ subject_key(number), import->rows.len });
 	spool_repeat(&import->rows, original, number.tn, row.at.line);
 }
 
@@ -289,11 +289,11 @@ check_duplicate(struct import *import, struct arena *arena, uint64_t first_offse
 static void
 drop_duplicates(struct import *import, struct arena *arena)
 {
-	struct file_name *names = import->names.names;
+	struct subject_entry *names = import->names.entries;
 	size_t n = 0;
 
 	for (size_t i = 0; i < import->names.n;) {
-		const struct file_name first = names[i++];
+		const struct subject_entry first = names[i++];
 		bool agree = true;
 		for (; i < import->names.n && names[i].key == first.key; i++)
 			agree &= check_duplicate(import, arena, first.value, names[i].value);
@@ -351,7 +351,7 @@ import_read(struct import *import)
 	offset_cache_clear(&import->originals);
 	/* free the upload's disk space; closing it later does so too */
 	(void)!ftruncate(import->source.fd, 0);
-	file_names_sort(&import->names);
+	subject_index_sort(&import->names);
 	if (import_seal(import, &import->rows) && !import->options.is_raw)
 		check_csv(import, &arena);
 	import->n_total = import->names.n;
@@ -364,7 +364,7 @@ import_find_row(
 {
 	uint64_t offset;
 
-	if (!file_names_find(&import->names, file_name_key(owner), &offset))
+	if (!subject_index_find(&import->names, subject_key_of_owner(owner), &offset))
 		return false;
 	(void)spool_get(&import->rows, arena, out, &offset);
 	return true;

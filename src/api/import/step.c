@@ -111,7 +111,7 @@ target_is_certain(struct planner *planner, const struct target *target)
 	if (import_is_by_carrier(import) || import->options.is_raw || import->call->is_dry_run ||
 	    target->ocn.len == 0 ||
 	    !vacancy_has(&planner->sandbox.view, target->subject, &target->state) ||
-	    file_names_has_inside(&import->names, target->subject.tn))
+	    subject_index_has_inside(&import->names, target->subject.tn))
 		return false;
 	for (size_t i = 0; i < row->n; i++) {
 		if (!vacancy_accepts(&row->records[i].rr, now_ms))

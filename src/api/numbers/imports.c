@@ -59,7 +59,7 @@ run_passes(struct import *import)
 	if (import->is_stopped)
 		json_array_clear(import->new_carriers);
 	spool_close(&import->rows);
-	file_names_clear(&import->names);
+	subject_index_clear(&import->names);
 	import_flush(import, true);
 	if (import_seal(import, &import->steps) && !import->call->is_dry_run)
 		import_send(import);

@@ -11,7 +11,7 @@
 #include "api/routes.h"
 
 #include "api/csv/csv_write.h"
-#include "api/csv/file_names.h"
+#include "api/csv/subject_index.h"
 #include "nameserver/image_states.h"
 #include "nameserver/xfr/diff.h"
 #include "zone/walk.h"
@@ -45,9 +45,9 @@ struct table {
 	struct image_states now;
 	/* Only for a delta: */
 	struct past then;
-	bool has_new_default;      /* a default routing number has changed */
-	struct file_names changed; /* their own records differ */
-	struct file_names rows;    /* value: whether the name is listed now */
+	bool has_new_default;         /* a default routing number has changed */
+	struct subject_index changed; /* their own records differ */
+	struct subject_index rows;    /* value: whether the name is listed now */
 };
 
 typedef void visit_fn(struct table *table, struct subject subject);
@@ -210,7 +210,7 @@ revert_change(struct table *table, const struct name_change *change)
 	if ((class.kind != NAME_NUMBER && class.kind != NAME_BLOCK) ||
 	    (!tn_is_prefix(table->prefix, class.tn) && !tn_is_prefix(class.tn, table->prefix)))
 		return OK;
-	file_names_add(&table->changed, (struct file_name){ .key = file_name_key_of(subject) });
+	subject_index_add(&table->changed, (struct subject_entry){ .key = subject_key(subject) });
 	return rewind_change(table->then.rewind, change);
 }
 
@@ -262,16 +262,16 @@ compare(struct table *table, struct subject subject)
 	if (then.is_listed != now.is_listed || !blob_equal(then.ocn, now.ocn) ||
 	    !blob_equal(then.lrn, now.lrn) || then.digits.min != now.digits.min ||
 	    then.digits.max != now.digits.max || !blob_equal(then.reserved, now.reserved))
-		file_names_add(
-		    &table->rows, (struct file_name){ file_name_key_of(subject), now.is_listed });
+		subject_index_add(
+		    &table->rows, (struct subject_entry){ subject_key(subject), now.is_listed });
 }
 
 /* Get a name of a sorted list. @return false if it repeats the one before. */
 static bool
-name_at(struct subject *out, const struct file_names *list, size_t i)
+name_at(struct subject *out, const struct subject_index *list, size_t i)
 {
-	*out = file_name_subject(list->names[i].key);
-	return i == 0 || list->names[i - 1].key != list->names[i].key;
+	*out = subject_of_key(list->entries[i].key);
+	return i == 0 || list->entries[i - 1].key != list->entries[i].key;
 }
 
 /* A deletion names the earlier holder. Otherwise a repeated import would
@@ -304,11 +304,11 @@ may_enclose(const struct table *table, struct subject subject)
 static void
 write_delta(struct table *table)
 {
-	const struct file_names *rows = &table->rows;
+	const struct subject_index *rows = &table->rows;
 	struct subject subject;
 	struct tn top = { 0 };
 
-	file_names_sort(&table->changed);
+	subject_index_sort(&table->changed);
 	for (size_t i = 0; i < table->changed.n && http_list_poll(table->call) == OK; i++) {
 		if (name_at(&subject, &table->changed, i))
 			compare(table, subject); /* it may be gone */
@@ -318,11 +318,11 @@ write_delta(struct table *table)
 				visit_from(table, top, compare);
 		}
 	}
-	file_names_sort(&table->rows);
+	subject_index_sort(&table->rows);
 	for (size_t i = 0; i < rows->n && http_list_poll(table->call) == OK; i++) {
 		if (!name_at(&subject, rows, i))
 			continue;
-		if (rows->names[i].value != 0) {
+		if (rows->entries[i].value != 0) {
 			write_if_listed(table, subject);
 			continue;
 		}
@@ -366,8 +366,8 @@ reply_delta(struct table *table, uint64_t since)
 	rewind_destroy(then->rewind);
 	image_states_fini(&then->states);
 	arena_fini(&then->arena);
-	file_names_clear(&table->changed);
-	file_names_clear(&table->rows);
+	subject_index_clear(&table->changed);
+	subject_index_clear(&table->rows);
 }
 
 void

@@ -3,7 +3,7 @@
  */
 #include "e164ctl/zonefile/zone_convert.h"
 
-#include "api/csv/file_names.h"
+#include "api/csv/subject_index.h"
 #include "api/csv/raw.h"
 #include "base/quick_hash.h"
 #include "model/ttl.h"
@@ -26,7 +26,7 @@ zone_convert_path(const struct zone_conversion *zone, uint64_t *line)
 }
 
 static void
-write_record(FILE *out, struct zone_conversion *zone, struct file_names *blocks,
+write_record(FILE *out, struct zone_conversion *zone, struct subject_index *blocks,
     struct row_record record, struct row_error *where)
 {
 	struct arena arena;
@@ -42,17 +42,17 @@ write_record(FILE *out, struct zone_conversion *zone, struct file_names *blocks,
 		index++;
 	zone->paths[index] = where->path;
 	record.at.line |= index << PATH_SHIFT;
-	const uint64_t key = file_name_key(record.rr.owner);
-	if (key != 0 && file_name_is_block(key))
-		file_names_add(
-		    blocks, (struct file_name){ key, mix_bytes(record.rr.type, record.rr.rdata) });
+	const uint64_t key = subject_key_of_owner(record.rr.owner);
+	if (key != 0 && subject_key_is_block(key))
+		subject_index_add(blocks,
+		    (struct subject_entry){ key, mix_bytes(record.rr.type, record.rr.rdata) });
 	raw_write(out, &record);
 	arena_fini(&arena);
 }
 
 static enum status
 write_records(
-    FILE *out, struct zone_conversion *zone, struct file_names *blocks, struct reason *reason)
+    FILE *out, struct zone_conversion *zone, struct subject_index *blocks, struct reason *reason)
 {
 	struct owner name = { .len = 0 }; /* of the last records */
 	off_t name_start = 0;
@@ -99,21 +99,21 @@ finish(FILE *file, struct reason *reason)
 /* Count the wildcards that only repeat the wildcard one digit above them.
  * @param blocks an entry for each record of a wildcard, with its hash. */
 static uint64_t
-count_copies(struct file_names *blocks)
+count_copies(struct subject_index *blocks)
 {
 	uint64_t n = 0;
 
-	file_names_sort(blocks);
+	subject_index_sort(blocks);
 	for (size_t i = 0; i < blocks->n;) {
-		const uint64_t key = blocks->names[i].key;
-		struct subject above = file_name_subject(key);
+		const uint64_t key = blocks->entries[i].key;
+		struct subject above = subject_of_key(key);
 		bool is_copy = tn_count(above.tn) > 1;
 
 		if (is_copy)
 			above.tn = tn_prefix(above.tn, tn_count(above.tn) - 1);
-		for (; i < blocks->n && blocks->names[i].key == key; i++)
-			is_copy &= file_names_has_entry(blocks,
-			    (struct file_name){ file_name_key_of(above), blocks->names[i].value });
+		for (; i < blocks->n && blocks->entries[i].key == key; i++)
+			is_copy &= subject_index_has_entry(blocks,
+			    (struct subject_entry){ subject_key(above), blocks->entries[i].value });
 		n += is_copy;
 	}
 	return n;
@@ -123,7 +123,7 @@ enum status
 zone_convert(FILE **out, struct zone_conversion *zone, const char *path, const struct dname *apex,
     struct reason *reason)
 {
-	struct file_names blocks = { .n = 0 };
+	struct subject_index blocks = { .n = 0 };
 
 	enum status status = zone_reader_open(&zone->reader, path, apex, reason);
 	if (status != OK)
@@ -138,6 +138,6 @@ zone_convert(FILE **out, struct zone_conversion *zone, const char *path, const s
 	/* an export marks its derived records */
 	if (status == OK && !zone_reader_is_export(zone->reader))
 		zone->n_copies = count_copies(&blocks);
-	file_names_clear(&blocks);
+	subject_index_clear(&blocks);
 	return status;
 }

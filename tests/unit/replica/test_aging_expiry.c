@@ -34,7 +34,7 @@ struct leader {
 	struct temp_dir dir;
 	char path[2 * TEMP_PATH_MAX];
 	struct arena arena;
-	struct replica replica; /* only its store */
+	struct state_machine machine; /* only its store */
 	struct aging_expiry ending;
 	bool is_over[N_AGING];
 	unsigned n_requests;
@@ -57,7 +57,7 @@ open_store(struct leader *leader)
 		.fatal = on_fatal };
 	struct reason reason = { "" };
 
-	if (store_open(&leader->replica.store, &config, &reason) != OK)
+	if (store_open(&leader->machine.store, &config, &reason) != OK)
 		fail_msg("%s", reason.text);
 }
 
@@ -67,7 +67,7 @@ change(struct leader *leader, const unsigned *which, unsigned n, bool is_added)
 {
 	static const uint8_t rdata[] = { 8, 'o', 'c', 'n', '=', '1', '5', '1', '0' };
 	const struct record record = { .type = 16, .ttl = 300, .rdata = { rdata, sizeof rdata } };
-	struct store_position at = store_position(leader->replica.store);
+	struct store_position at = store_position(leader->machine.store);
 	struct name_change changes[N_AGING] = { 0 };
 	const struct transaction transaction = { .changes = changes, .n_changes = n };
 	struct blob rrsets;
@@ -81,8 +81,8 @@ change(struct leader *leader, const unsigned *which, unsigned n, bool is_added)
 		*(is_added ? &changes[i].added : &changes[i].removed) = rrsets;
 	}
 	at.slot++;
-	store_submit(leader->replica.store, &at, (struct blob){ .len = 0 }, &transaction, 1);
-	store_close(leader->replica.store);
+	store_submit(leader->machine.store, &at, (struct blob){ .len = 0 }, &transaction, 1);
+	store_close(leader->machine.store);
 	open_store(leader);
 }
 
@@ -109,7 +109,7 @@ teardown(void **state)
 {
 	struct leader *leader = *state;
 
-	store_close(leader->replica.store);
+	store_close(leader->machine.store);
 	temp_dir_remove(&leader->dir);
 	arena_fini(&leader->arena);
 	free(leader);
@@ -128,7 +128,7 @@ run(struct leader *leader, const bool refused[N_AGING])
 		unsigned which[N_AGING];
 		bool is_refused = false;
 		assert_int_equal(
-		    aging_expiry_next(&leader->ending, &leader->replica, &self, &next), OK);
+		    aging_expiry_next(&leader->ending, &leader->machine, &self, &next), OK);
 		leader->ending.next_ms = 0; /* no pause */
 		if (next == NULL)
 			return;

@@ -87,7 +87,7 @@ static void
 on_busy(void *arg)
 {
 	(void)arg;
-	if (crowded != NULL && crowded->replica->next.is_open) {
+	if (crowded != NULL && crowded->machine->next.is_open) {
 		crowded->bytes = CHANGESET_MAX;
 		crowded = NULL;
 	}
@@ -602,7 +602,7 @@ change_whois(struct engine *engine, const char *digits, const char *text, uint16
 static uint64_t
 private_bytes(const struct engine *engine)
 {
-	return image_carrier(engine->replica.image, "1510").private_bytes;
+	return image_carrier(engine->machine.image, "1510").private_bytes;
 }
 
 /* E5, E11: after a kill the image comes from its older file and the journal,
@@ -870,11 +870,11 @@ zone_cache_is_due__during_an_import__later(void **state)
 	(void)state;
 	struct engine *engine = open_engine();
 	struct zone_cache cache = engine->zone_cache;
-	const size_t len = image_memory(engine->replica.image).len;
-	engine->replica.n_changed = 1;
+	const size_t len = image_memory(engine->machine.image).len;
+	engine->machine.n_changed = 1;
 	zone_cache_on_slot(&cache, ZONE_CACHE_SLACK_LEN + len / 2);
 	assert_true(zone_cache_is_due(&cache));
-	engine->replica.n_changed = 1000;
+	engine->machine.n_changed = 1000;
 	zone_cache_on_slot(&cache, 0);
 	assert_int_not_equal(cache.bulk_until_ms, 0);
 	cache.bulk_until_ms = UINT64_MAX;
@@ -1472,7 +1472,7 @@ batch_fill__reply_cache_full__only_repeats_pass(void **state)
 	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
 	change_key(engine, &key, KEY_ADD);
 	add_number(engine, "12345", "ocn=1510");
-	engine->batch.replica->reply_cache.max = engine->batch.replica->reply_cache.n + 1;
+	engine->batch.machine->reply_cache.max = engine->batch.machine->reply_cache.n + 1;
 	for (size_t i = 0; i < 3; i++) {
 		make_carrier_add(&all[i], &key, "12345");
 		memset(&all[i].request.id, i < 2 ? 1 : 2, sizeof all[i].request.id);

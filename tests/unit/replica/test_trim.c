@@ -289,7 +289,7 @@ trim_step__killed_at_each_point__purge_completes(void **state)
 		assert_int_equal(trim_after(0), 3);
 		assert_int_equal(n_erased, !has_ended);
 		expect_purged(2);
-		assert_int_equal(engine->replica.at.slot, 3);
+		assert_int_equal(engine->machine.at.slot, 3);
 		engine_close(engine);
 		teardown(state);
 		setup(state);

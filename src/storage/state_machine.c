@@ -4,7 +4,7 @@
  * store_get merges in its pending changes, and the overlay adds those of the
  * candidate. Runs on the engine thread.
  */
-#include "storage/replica.h"
+#include "storage/state_machine.h"
 
 #include "base/check.h"
 #include "base/sys/memory.h"
@@ -25,10 +25,10 @@ enum { BULK_SLOT_LEN = 128 << 10 }; /* bytes; such slots come in series */
 /* --- setup and teardown */
 
 enum status
-replica_init(struct replica *replica, size_t len, struct reason *reason)
+state_machine_init(struct state_machine *machine, size_t len, struct reason *reason)
 {
-	arena_init(&replica->next.arena);
-	reply_cache_init(&replica->reply_cache);
+	arena_init(&machine->next.arena);
+	reply_cache_init(&machine->reply_cache);
 	void *region = mmap(
 	    NULL, len, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
 	if (region == MAP_FAILED) {
@@ -39,31 +39,31 @@ replica_init(struct replica *replica, size_t len, struct reason *reason)
 	/* Lookups are random accesses, so huge pages save 20% to 33% of their
 	 * time (bench_image). Not every kernel has them. */
 	(void)madvise(region, len, MADV_HUGEPAGE);
-	replica->region = region;
-	replica->region_len = len;
+	machine->region = region;
+	machine->region_len = len;
 	return OK;
 }
 
 void
-replica_fini(struct replica *replica)
+state_machine_fini(struct state_machine *machine)
 {
-	if (replica->store != NULL)
-		store_close(replica->store);
-	key_table_fini(&replica->keys);
-	signing_table_fini(&replica->signing);
-	renewal_forget(&replica->secrets.first);
-	if (replica->image != NULL)
-		image_destroy(replica->image);
-	if (replica->region != NULL)
-		munmap(replica->region, replica->region_len);
-	arena_fini(&replica->next.arena);
-	reply_cache_fini(&replica->reply_cache);
+	if (machine->store != NULL)
+		store_close(machine->store);
+	key_table_fini(&machine->keys);
+	signing_table_fini(&machine->signing);
+	renewal_forget(&machine->secrets.first);
+	if (machine->image != NULL)
+		image_destroy(machine->image);
+	if (machine->region != NULL)
+		munmap(machine->region, machine->region_len);
+	arena_fini(&machine->next.arena);
+	reply_cache_fini(&machine->reply_cache);
 }
 
 static enum status
-read_store(struct replica *replica, store_walk_fn *each, void *arg, struct reason *reason)
+read_store(struct state_machine *machine, store_walk_fn *each, void *arg, struct reason *reason)
 {
-	enum status status = store_load(replica->store, each, arg, reason);
+	enum status status = store_load(machine->store, each, arg, reason);
 
 	if (status == ERR_CORRUPT) {
 		const struct reason why = *reason;
@@ -89,12 +89,12 @@ check_node(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-replica_check_store(
-    struct replica *replica, bool (*should_stop)(void *arg), void *arg, struct reason *reason)
+state_machine_check_store(
+    struct state_machine *machine, bool (*should_stop)(void *arg), void *arg, struct reason *reason)
 {
 	struct check check = { should_stop, arg };
 
-	enum status status = read_store(replica, check_node, &check, reason);
+	enum status status = read_store(machine, check_node, &check, reason);
 	return status == ERR_CLOSED ? OK : status;
 }
 
@@ -120,25 +120,25 @@ load_node(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-replica_load_image(struct replica *replica, struct reason *reason)
+state_machine_load_image(struct state_machine *machine, struct reason *reason)
 {
-	enum status status = image_create(&replica->image, replica->region, replica->region_len);
+	enum status status = image_create(&machine->image, machine->region, machine->region_len);
 
 	if (status != OK) {
 		reason_set(
-		    reason, "the image has %zu bytes, which is too little", replica->region_len);
+		    reason, "the image has %zu bytes, which is too little", machine->region_len);
 		return status;
 	}
-	tally_enable(replica->image);
-	image_begin(replica->image);
-	status = read_store(replica, load_node, replica->image, reason);
+	tally_enable(machine->image);
+	image_begin(machine->image);
+	status = read_store(machine, load_node, machine->image, reason);
 	if (status == OK) {
-		image_commit(replica->image, replica->at.slot, replica->at.serial);
+		image_commit(machine->image, machine->at.slot, machine->at.serial);
 		return OK;
 	}
 	if (status == ERR_FULL)
-		replica_explain_full(replica, reason);
-	image_abort(replica->image);
+		state_machine_explain_full(machine, reason);
+	image_abort(machine->image);
 	return status;
 }
 
@@ -154,70 +154,70 @@ count_aging(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-replica_load_tables(struct replica *replica, struct reason *reason)
+state_machine_load_tables(struct state_machine *machine, struct reason *reason)
 {
 	enum status status =
-	    members_load(&replica->members, replica->store, replica->at.slot, reason);
+	    members_load(&machine->members, machine->store, machine->at.slot, reason);
 
 	if (status == OK)
-		status = secrets_table_load(&replica->secrets, replica->store, reason);
+		status = secrets_table_load(&machine->secrets, machine->store, reason);
 	if (status == OK)
-		status = key_table_load(&replica->keys, replica->store, replica->at.slot, reason);
+		status = key_table_load(&machine->keys, machine->store, machine->at.slot, reason);
 	if (status == OK)
-		status = signing_table_load(&replica->signing, replica->store, reason);
-	replica->n_aging = 0;
+		status = signing_table_load(&machine->signing, machine->store, reason);
+	machine->n_aging = 0;
 	if (status == OK)
 		status = store_walk(
-		    replica->store, aging_subtree, count_aging, &replica->n_aging, reason);
-	replica->has_tables = status == OK;
+		    machine->store, aging_subtree, count_aging, &machine->n_aging, reason);
+	machine->has_tables = status == OK;
 	return status;
 }
 
 struct paxos_state
-replica_state(const struct replica *replica)
+state_machine_paxos_state(const struct state_machine *machine)
 {
 	return (struct paxos_state){
-		.slot = replica->at.slot,
-		.hash = replica->at.hash,
-		.digest = digest_hash(&replica->at.digest),
-		.time_ms = replica->at.time_ms,
+		.slot = machine->at.slot,
+		.hash = machine->at.hash,
+		.digest = digest_hash(&machine->at.digest),
+		.time_ms = machine->at.time_ms,
 	};
 }
 
 void
-replica_release(struct replica *replica, uint64_t oldest_slot)
+state_machine_release(struct state_machine *machine, uint64_t oldest_slot)
 {
-	image_release(replica->image, oldest_slot);
-	key_table_release(&replica->keys, oldest_slot);
-	signing_table_release(&replica->signing, oldest_slot);
+	image_release(machine->image, oldest_slot);
+	key_table_release(&machine->keys, oldest_slot);
+	signing_table_release(&machine->signing, oldest_slot);
 }
 
 /* --- reading the candidate */
 
 void
-replica_begin(struct replica *replica)
+state_machine_begin(struct state_machine *machine)
 {
-	struct candidate *next = &replica->next;
+	struct candidate *next = &machine->next;
 
 	require(!next->is_open);
-	image_begin(replica->image);
+	image_begin(machine->image);
 	next->overlay = (struct overlay){ 0 };
 	next->accounts = NULL;
 	next->more_aging = 0;
-	next->digest = replica->at.digest;
-	next->serial = replica->at.serial;
-	next->time_ms = replica->at.time_ms;
+	next->digest = machine->at.digest;
+	next->serial = machine->at.serial;
+	next->time_ms = machine->at.time_ms;
 	next->is_open = true;
 }
 
 static enum status
-get_private(struct replica *replica, struct blob owner, struct arena *arena, struct node *out)
+get_private(struct state_machine *machine, struct blob owner, struct arena *arena, struct node *out)
 {
-	struct candidate *next = &replica->next;
+	struct candidate *next = &machine->next;
 
 	if (overlay_get(&next->overlay, owner, out))
 		return OK;
-	enum status status = store_get(replica->store, owner, arena, out);
+	enum status status = store_get(machine->store, owner, arena, out);
 	/* Cache it: every signed request reads its key's record. */
 	if (status == OK && out->rrsets.len > 0)
 		overlay_cache(&next->overlay, &next->arena, owner, out);
@@ -225,22 +225,23 @@ get_private(struct replica *replica, struct blob owner, struct arena *arena, str
 }
 
 enum status
-replica_get(struct replica *replica, struct blob owner, struct arena *arena, struct node *out)
+state_machine_get(
+    struct state_machine *machine, struct blob owner, struct arena *arena, struct node *out)
 {
-	require(replica->next.is_open);
+	require(machine->next.is_open);
 	if (owner_scope(owner) != SCOPE_PUBLIC)
-		return get_private(replica, owner, arena, out);
-	image_get(image_candidate(replica->image), owner, arena, out);
+		return get_private(machine, owner, arena, out);
+	image_get(image_candidate(machine->image), owner, arena, out);
 	return OK;
 }
 
 enum status
-replica_walk_private(struct replica *replica, struct blob subtree,
+state_machine_walk_private(struct state_machine *machine, struct blob subtree,
     enum status (*each)(void *arg, struct blob owner), void *arg)
 {
-	enum status status = store_walk_owners(replica->store, subtree, each, arg);
+	enum status status = store_walk_owners(machine->store, subtree, each, arg);
 
-	return status == OK ? overlay_walk(&replica->next.overlay, subtree, each, arg) : status;
+	return status == OK ? overlay_walk(&machine->next.overlay, subtree, each, arg) : status;
 }
 
 /* --- changing the candidate */
@@ -282,22 +283,22 @@ note_account(struct candidate *next, struct blob owner, const struct node *node,
 
 /* Update the accounts. If the image is full, new carriers are not counted. */
 static void
-count_accounts(struct replica *replica)
+count_accounts(struct state_machine *machine)
 {
-	for (const struct candidate_account *account = replica->next.accounts; account != NULL;
+	for (const struct candidate_account *account = machine->next.accounts; account != NULL;
 	     account = account->next)
 		(void)image_count_private(
-		    replica->image, account->ocn, account->bytes, account->aging);
-	replica->next.accounts = NULL;
+		    machine->image, account->ocn, account->bytes, account->aging);
+	machine->next.accounts = NULL;
 }
 
 static enum status
-change_private(struct replica *replica, const struct name_change *change)
+change_private(struct state_machine *machine, const struct name_change *change)
 {
-	struct candidate *next = &replica->next;
+	struct candidate *next = &machine->next;
 	struct node node;
 
-	enum status status = get_private(replica, change->owner, &next->arena, &node);
+	enum status status = get_private(machine, change->owner, &next->arena, &node);
 	if (status != OK)
 		return status;
 	const bool was_there = node.rrsets.len > 0;
@@ -313,29 +314,29 @@ change_private(struct replica *replica, const struct name_change *change)
 }
 
 enum status
-replica_change(struct replica *replica, const struct transaction *transaction)
+state_machine_change(struct state_machine *machine, const struct transaction *transaction)
 {
-	require(replica->next.is_open);
+	require(machine->next.is_open);
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
 		enum status status = owner_scope(change->owner) == SCOPE_PUBLIC ?
-		    image_apply(replica->image, change) :
-		    change_private(replica, change);
+		    image_apply(machine->image, change) :
+		    change_private(machine, change);
 		if (status != OK)
 			return status;
-		digest_change(&replica->next.digest, &hash_ops_sodium, change);
+		digest_change(&machine->next.digest, &hash_ops_sodium, change);
 	}
 	return OK;
 }
 
 void
-replica_commit(struct replica *replica, uint64_t slot, const struct hash *hash, struct blob value,
-    const struct transaction *transactions, size_t n_transactions)
+state_machine_commit(struct state_machine *machine, uint64_t slot, const struct hash *hash,
+    struct blob value, const struct transaction *transactions, size_t n_transactions)
 {
-	struct candidate *next = &replica->next;
+	struct candidate *next = &machine->next;
 
-	require(next->is_open && slot == replica->at.slot + 1);
-	replica->at = (struct store_position){
+	require(next->is_open && slot == machine->at.slot + 1);
+	machine->at = (struct store_position){
 		.slot = slot,
 		.time_ms = next->time_ms,
 		.serial = next->serial,
@@ -345,37 +346,37 @@ replica_commit(struct replica *replica, uint64_t slot, const struct hash *hash, 
 	next->is_open = false;
 	if (value.len >= BULK_SLOT_LEN)
 		memory_expect_bulk();
-	image_commit(replica->image, slot, next->serial);
-	count_accounts(replica);
-	replica->n_changed = 0;
+	image_commit(machine->image, slot, next->serial);
+	count_accounts(machine);
+	machine->n_changed = 0;
 	for (size_t i = 0; i < n_transactions; i++) {
-		replica->n_changed += transactions[i].n_changes;
-		if (replica->key_use != NULL && transactions[i].actor.key.len > 0)
-			key_use_note(replica->key_use, &transactions[i].actor.key, next->time_ms);
+		machine->n_changed += transactions[i].n_changes;
+		if (machine->key_use != NULL && transactions[i].actor.key.len > 0)
+			key_use_note(machine->key_use, &transactions[i].actor.key, next->time_ms);
 	}
 	/* before store_submit: a version in the store must be in the table
 	 * too */
-	if (replica->has_tables)
+	if (machine->has_tables)
 		secrets_table_follow(
-		    &replica->secrets, transactions, n_transactions, &next->overlay);
-	store_submit(replica->store, &replica->at, value, transactions, n_transactions);
-	if (!replica->has_tables)
+		    &machine->secrets, transactions, n_transactions, &next->overlay);
+	store_submit(machine->store, &machine->at, value, transactions, n_transactions);
+	if (!machine->has_tables)
 		return;
-	key_table_follow(&replica->keys, transactions, n_transactions, &next->overlay, slot);
-	replica->n_aging += (uint64_t)next->more_aging;
-	signing_table_follow(&replica->signing, transactions, n_transactions, &next->overlay, slot);
-	if (members_follow(&replica->members, transactions, n_transactions, &next->overlay))
-		replica->members_slot = slot;
+	key_table_follow(&machine->keys, transactions, n_transactions, &next->overlay, slot);
+	machine->n_aging += (uint64_t)next->more_aging;
+	signing_table_follow(&machine->signing, transactions, n_transactions, &next->overlay, slot);
+	if (members_follow(&machine->members, transactions, n_transactions, &next->overlay))
+		machine->members_slot = slot;
 }
 
 enum status
-replica_count_stored(struct replica *replica, const struct name_change *change)
+state_machine_count_stored(struct state_machine *machine, const struct name_change *change)
 {
-	struct candidate *next = &replica->next;
+	struct candidate *next = &machine->next;
 	const struct name_change back = { .removed = change->added, .added = change->removed };
 	struct node node;
 
-	enum status status = get_private(replica, change->owner, &next->arena, &node);
+	enum status status = get_private(machine, change->owner, &next->arena, &node);
 	if (status != OK)
 		return status;
 	note_account(next, change->owner, &node, 1);
@@ -388,32 +389,32 @@ replica_count_stored(struct replica *replica, const struct name_change *change)
 }
 
 void
-replica_commit_image(struct replica *replica)
+state_machine_commit_image(struct state_machine *machine)
 {
-	require(replica->next.is_open);
-	replica->next.is_open = false;
-	image_commit(replica->image, replica->at.slot, replica->at.serial);
-	image_release(replica->image, replica->at.slot);
-	count_accounts(replica);
-	arena_reset(&replica->next.arena);
+	require(machine->next.is_open);
+	machine->next.is_open = false;
+	image_commit(machine->image, machine->at.slot, machine->at.serial);
+	image_release(machine->image, machine->at.slot);
+	count_accounts(machine);
+	arena_reset(&machine->next.arena);
 }
 
 void
-replica_abort(struct replica *replica)
+state_machine_abort(struct state_machine *machine)
 {
-	require(replica->next.is_open);
-	image_abort(replica->image);
-	replica->next.is_open = false;
-	arena_reset(&replica->next.arena);
+	require(machine->next.is_open);
+	image_abort(machine->image);
+	machine->next.is_open = false;
+	arena_reset(&machine->next.arena);
 }
 
 /* --- changesets from peers and from the journal */
 
 static enum status
-check_follows(const struct replica *replica, uint64_t slot, const struct changeset_header *header,
-    struct reason *reason)
+check_follows(const struct state_machine *machine, uint64_t slot,
+    const struct changeset_header *header, struct reason *reason)
 {
-	const struct store_position *at = &replica->at;
+	const struct store_position *at = &machine->at;
 
 	if (header->slot == slot && slot == at->slot + 1 &&
 	    memcmp(&header->previous, &at->hash, sizeof at->hash) == 0 &&
@@ -427,10 +428,10 @@ check_follows(const struct replica *replica, uint64_t slot, const struct changes
 }
 
 enum status
-replica_apply(struct replica *replica, uint64_t slot, const struct hash *hash, struct blob value,
-    struct reason *reason)
+state_machine_apply(struct state_machine *machine, uint64_t slot, const struct hash *hash,
+    struct blob value, struct reason *reason)
 {
-	struct candidate *next = &replica->next;
+	struct candidate *next = &machine->next;
 	struct changeset_header header;
 	const struct transaction *transactions;
 	size_t n_transactions;
@@ -441,29 +442,29 @@ replica_apply(struct replica *replica, uint64_t slot, const struct hash *hash, s
 		reason_set(reason, "the changeset of slot %llu is %s", (unsigned long long)slot,
 		    status_text(status));
 	else
-		status = check_follows(replica, slot, &header, reason);
+		status = check_follows(machine, slot, &header, reason);
 	if (status != OK) {
 		arena_reset(&next->arena);
 		return status;
 	}
-	replica_begin(replica);
+	state_machine_begin(machine);
 	next->time_ms = header.time_ms;
 	next->serial = header.serial;
 	for (size_t i = 0; i < n_transactions && status == OK; i++)
-		status = replica_change(replica, &transactions[i]);
+		status = state_machine_change(machine, &transactions[i]);
 	if (status != OK) {
 		reason_set(reason, "the changeset of slot %llu cannot be applied: %s",
 		    (unsigned long long)slot, status_text(status));
 		if (status == ERR_FULL)
-			replica_explain_full(replica, reason);
-		replica_abort(replica);
+			state_machine_explain_full(machine, reason);
+		state_machine_abort(machine);
 		return status;
 	}
-	replica_commit(replica, slot, hash, value, transactions, n_transactions);
-	if (replica->has_tables) {
-		reply_cache_advance(&replica->reply_cache, header.time_ms);
+	state_machine_commit(machine, slot, hash, value, transactions, n_transactions);
+	if (machine->has_tables) {
+		reply_cache_advance(&machine->reply_cache, header.time_ms);
 		for (size_t i = 0; i < n_transactions; i++)
-			reply_cache_add(&replica->reply_cache, &transactions[i].cached_reply,
+			reply_cache_add(&machine->reply_cache, &transactions[i].cached_reply,
 			    &transactions[i].actor, slot);
 	}
 	arena_reset(&next->arena);
@@ -475,39 +476,39 @@ replica_apply(struct replica *replica, uint64_t slot, const struct hash *hash, s
 static enum status
 applied_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 {
-	const struct replica *replica = arg;
+	const struct state_machine *machine = arg;
 
 	if (owner_scope(owner) != SCOPE_PUBLIC)
-		return store_get(replica->store, owner, arena, out);
-	image_get(image_current(replica->image), owner, arena, out);
+		return store_get(machine->store, owner, arena, out);
+	image_get(image_current(machine->image), owner, arena, out);
 	return OK;
 }
 
 static bool
 applied_next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
 {
-	const struct replica *replica = arg;
+	const struct state_machine *machine = arg;
 
-	return image_next_below(image_current(replica->image), subtree, after, out);
+	return image_next_below(image_current(machine->image), subtree, after, out);
 }
 
 static uint32_t
 applied_prefixes(void *arg, struct tn digits)
 {
-	const struct replica *replica = arg;
+	const struct state_machine *machine = arg;
 
-	return image_prefixes(image_current(replica->image), digits);
+	return image_prefixes(image_current(machine->image), digits);
 }
 
 enum status
-replica_check_value(struct replica *replica, uint64_t slot, struct blob value,
+state_machine_check_value(struct state_machine *machine, uint64_t slot, struct blob value,
     struct changeset_header *out, const char **error)
 {
-	const struct view view = { .arg = replica,
+	const struct view view = { .arg = machine,
 		.get = applied_get,
 		.next_below = applied_next_below,
 		.prefixes = applied_prefixes };
-	const struct verify_env env = { &view, &replica->members, slot };
+	const struct verify_env env = { &view, &machine->members, slot };
 	const struct transaction *transactions;
 	size_t n_transactions;
 	struct arena arena;
@@ -517,17 +518,17 @@ replica_check_value(struct replica *replica, uint64_t slot, struct blob value,
 	enum status status = changeset_decode(&arena, out, &transactions, &n_transactions, value);
 	if (status == OK && out->slot != slot)
 		status = ERR_BAD_VALUE;
-	if (status == OK && slot == replica->at.slot + 1 &&
-	    digest_equal(&out->before, &replica->at.digest))
+	if (status == OK && slot == machine->at.slot + 1 &&
+	    digest_equal(&out->before, &machine->at.digest))
 		*error = verify_transactions(&arena, &env, transactions, n_transactions);
 	arena_fini(&arena);
 	return *error != NULL ? ERR_DIVERGED : status;
 }
 
 void
-replica_explain_full(const struct replica *replica, struct reason *reason)
+state_machine_explain_full(const struct state_machine *machine, struct reason *reason)
 {
-	const struct image_usage usage = image_usage(replica->image);
+	const struct image_usage usage = image_usage(machine->image);
 
 	reason_set(reason, "the image is full: %zu of %zu MiB are in use; %s", usage.used >> 20,
 	    usage.max >> 20,

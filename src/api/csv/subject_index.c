@@ -1,12 +1,12 @@
 /*
- * The index of an import file is a sorted array, because most files are already
+ * The index is a sorted array, because most files are already
  * in order.
  *
  * A key has 16 nibbles. Each digit of the number is stored as digit + 2. The
  * next nibble is 0 for the number itself, 1 for its block, and 15 for any other
  * name below it.
  */
-#include "api/csv/file_names.h"
+#include "api/csv/subject_index.h"
 
 #include "base/check.h"
 #include "base/xalloc.h"
@@ -55,7 +55,7 @@ key_of_owner(struct blob owner)
 }
 
 uint64_t
-file_name_key(struct blob owner)
+subject_key_of_owner(struct blob owner)
 {
 	uint64_t key = key_of_owner(owner);
 	struct tn tn;
@@ -66,13 +66,13 @@ file_name_key(struct blob owner)
 }
 
 uint64_t
-file_name_key_of(struct subject subject)
+subject_key(struct subject subject)
 {
 	return key_of(subject.tn, subject.is_block ? NIBBLE_BLOCK : 0);
 }
 
 struct subject
-file_name_subject(uint64_t key)
+subject_of_key(uint64_t key)
 {
 	struct subject subject = { .is_block = false };
 	unsigned i = 0;
@@ -88,7 +88,7 @@ file_name_subject(uint64_t key)
 }
 
 bool
-file_name_is_block(uint64_t key)
+subject_key_is_block(uint64_t key)
 {
 	while (key != 0 && (key & 15) == 0)
 		key >>= 4;
@@ -96,27 +96,27 @@ file_name_is_block(uint64_t key)
 }
 
 void
-file_names_clear(struct file_names *names)
+subject_index_clear(struct subject_index *index)
 {
-	free(names->names);
-	*names = (struct file_names){ .n = 0 };
+	free(index->entries);
+	*index = (struct subject_index){ .n = 0 };
 }
 
 void
-file_names_add(struct file_names *names, struct file_name entry)
+subject_index_add(struct subject_index *index, struct subject_entry entry)
 {
-	if (names->n == names->cap) {
-		names->cap = names->cap * 2 + 1024;
-		names->names = xrealloc(names->names, names->cap * sizeof *names->names);
+	if (index->n == index->cap) {
+		index->cap = index->cap * 2 + 1024;
+		index->entries = xrealloc(index->entries, index->cap * sizeof *index->entries);
 	}
-	names->names[names->n++] = entry;
+	index->entries[index->n++] = entry;
 }
 
 static int
 compare(const void *a, const void *b)
 {
-	const struct file_name *x = a;
-	const struct file_name *y = b;
+	const struct subject_entry *x = a;
+	const struct subject_entry *y = b;
 
 	if (x->key != y->key)
 		return x->key < y->key ? -1 : 1;
@@ -124,20 +124,20 @@ compare(const void *a, const void *b)
 }
 
 static void
-insertion_sort(struct file_name *names, size_t n)
+insertion_sort(struct subject_entry *entries, size_t n)
 {
 	for (size_t i = 1; i < n; i++) {
-		const struct file_name entry = names[i];
+		const struct subject_entry entry = entries[i];
 		size_t at = i;
-		for (; at > 0 && compare(&names[at - 1], &entry) > 0; at--)
-			names[at] = names[at - 1];
-		names[at] = entry;
+		for (; at > 0 && compare(&entries[at - 1], &entry) > 0; at--)
+			entries[at] = entries[at - 1];
+		entries[at] = entry;
 	}
 }
 
 /* Byte `depth` of an entry's key and value, the most significant first. */
 static uint8_t
-byte_at(struct file_name entry, unsigned depth)
+byte_at(struct subject_entry entry, unsigned depth)
 {
 	return (uint8_t)((depth < 8 ? entry.key : entry.value) >> (56 - depth % 8 * 8));
 }
@@ -148,24 +148,24 @@ byte_at(struct file_name entry, unsigned depth)
  * it takes linear time and needs no second array.
  */
 static void
-radix_sort(struct file_name *names, size_t n, unsigned depth)
+radix_sort(struct subject_entry *entries, size_t n, unsigned depth)
 {
 	size_t n_sorted = 1;
 
 	if (n <= FEW_ENTRIES) {
-		insertion_sort(names, n);
+		insertion_sort(entries, n);
 		return;
 	}
-	while (n_sorted < n && compare(&names[n_sorted - 1], &names[n_sorted]) <= 0)
+	while (n_sorted < n && compare(&entries[n_sorted - 1], &entries[n_sorted]) <= 0)
 		n_sorted++;
 	if (n_sorted == n)
 		return;
-	ensure(depth < sizeof *names);
+	ensure(depth < sizeof *entries);
 
 	size_t next[BUCKETS] = { 0 };
 	size_t end[BUCKETS] = { 0 };
 	for (size_t i = 0; i < n; i++)
-		end[byte_at(names[i], depth)]++;
+		end[byte_at(entries[i], depth)]++;
 	for (unsigned b = 1; b < BUCKETS; b++) {
 		next[b] = end[b - 1];
 		end[b] += end[b - 1];
@@ -173,39 +173,39 @@ radix_sort(struct file_name *names, size_t n, unsigned depth)
 	for (size_t b = 0, start = 0; b < BUCKETS; start = end[b++]) {
 		while (next[b] < end[b]) {
 			const size_t from = next[b];
-			const struct file_name entry = names[from];
+			const struct subject_entry entry = entries[from];
 			const size_t to = next[byte_at(entry, depth)]++;
-			names[from] = names[to];
-			names[to] = entry;
+			entries[from] = entries[to];
+			entries[to] = entry;
 		}
 		if (end[b] - start > 1)
-			radix_sort(names + start, end[b] - start, depth + 1);
+			radix_sort(entries + start, end[b] - start, depth + 1);
 	}
 }
 
 void
-file_names_sort(struct file_names *names)
+subject_index_sort(struct subject_index *index)
 {
-	radix_sort(names->names, names->n, 0);
+	radix_sort(index->entries, index->n, 0);
 }
 
 bool
-file_names_has_entry(const struct file_names *names, struct file_name entry)
+subject_index_has_entry(const struct subject_index *index, struct subject_entry entry)
 {
-	return names->n > 0 &&
-	    bsearch(&entry, names->names, names->n, sizeof entry, compare) != NULL;
+	return index->n > 0 &&
+	    bsearch(&entry, index->entries, index->n, sizeof entry, compare) != NULL;
 }
 
 /* The index of the first entry whose key is not less than this one. */
 static size_t
-lower_bound(const struct file_names *names, uint64_t key)
+lower_bound(const struct subject_index *index, uint64_t key)
 {
 	size_t from = 0;
-	size_t to = names->n;
+	size_t to = index->n;
 
 	while (from < to) {
 		size_t middle = from + (to - from) / 2;
-		if (names->names[middle].key < key)
+		if (index->entries[middle].key < key)
 			from = middle + 1;
 		else
 			to = middle;
@@ -214,33 +214,33 @@ lower_bound(const struct file_names *names, uint64_t key)
 }
 
 bool
-file_names_find(const struct file_names *names, uint64_t key, uint64_t *value)
+subject_index_find(const struct subject_index *index, uint64_t key, uint64_t *value)
 {
-	const size_t at = lower_bound(names, key);
+	const size_t at = lower_bound(index, key);
 
-	if (key == 0 || at == names->n || names->names[at].key != key)
+	if (key == 0 || at == index->n || index->entries[at].key != key)
 		return false;
-	*value = names->names[at].value;
+	*value = index->entries[at].value;
 	return true;
 }
 
 bool
-file_names_has_inside(const struct file_names *names, struct tn number)
+subject_index_has_inside(const struct subject_index *index, struct tn number)
 {
 	const uint64_t key = key_of(number, 0);
-	const size_t at = lower_bound(names, key + 1);
+	const size_t at = lower_bound(index, key + 1);
 
-	return at < names->n &&
-	    names->names[at].key <= (key | nibble(tn_count(number), NIBBLE_OTHER));
+	return at < index->n &&
+	    index->entries[at].key <= (key | nibble(tn_count(number), NIBBLE_OTHER));
 }
 
 unsigned
-file_names_around(const struct file_names *names, struct subject subject, uint64_t *out)
+subject_index_around(const struct subject_index *index, struct subject subject, uint64_t *out)
 {
 	unsigned found = 0;
 
 	for (unsigned n = tn_count(subject.tn) - subject.is_block; n > 0; n--)
-		found += file_names_find(
-		    names, key_of(tn_prefix(subject.tn, n), NIBBLE_BLOCK), &out[found]);
+		found += subject_index_find(
+		    index, key_of(tn_prefix(subject.tn, n), NIBBLE_BLOCK), &out[found]);
 	return found;
 }

@@ -2,15 +2,15 @@
  * This registrar's instance of the replicated state machine (Lamport 2001, 3).
  * Each slot of the log is applied once, in order.
  *
- *   replica_begin -> replica_change ... -> replica_commit   the next slot
- *                                       `> replica_abort    as before
+ *   begin -> change ... -> commit   the next slot
+ *                       `> abort    as before
  *
  * Between begin and commit the next state is a candidate, invisible to readers.
  * The leader builds a candidate while it validates requests; a follower builds
- * one from a changeset (replica_apply). Runs on the engine thread.
+ * one from a changeset (state_machine_apply). Runs on the engine thread.
  */
-#ifndef STORAGE_REPLICA_H
-#define STORAGE_REPLICA_H
+#ifndef STORAGE_STATE_MACHINE_H
+#define STORAGE_STATE_MACHINE_H
 
 #include "base/arena.h"
 #include "base/reason.h"
@@ -35,7 +35,7 @@ struct candidate_account;
 
 /* The uncommitted state after the next slot. */
 struct candidate {
-	/* overlay and transactions; the caller of replica_begin resets it at
+	/* overlay and transactions; the caller of state_machine_begin resets it at
 	 * the end */
 	struct arena arena;
 	struct overlay overlay;             /* whois and private names */
@@ -47,7 +47,7 @@ struct candidate {
 	bool is_open; /* between begin and commit or abort */
 };
 
-struct replica {
+struct state_machine {
 	struct store_position at; /* after the last applied slot */
 	struct image *image;      /* public names; versions for readers */
 	void *region;             /* the image's memory; owned */
@@ -55,7 +55,7 @@ struct replica {
 	struct store *store;      /* all names, on disk; lags a little */
 	struct candidate next;
 	size_t n_changed; /* names in the last applied slot */
-	/* Loaded from the store by replica_load_tables, then kept up to date
+	/* Loaded from the store by state_machine_load_tables, then kept up to date
 	 * with each slot. */
 	bool has_tables;
 	struct secrets_table secrets;
@@ -72,14 +72,16 @@ struct replica {
  * Reserve address space for the image.
  * @param len bytes. @return OK; ERR_NO_SPACE with reason.
  */
-MUST_CHECK enum status replica_init(struct replica *replica, size_t len, struct reason *reason);
+MUST_CHECK enum status state_machine_init(
+    struct state_machine *machine, size_t len, struct reason *reason);
 
 /* Flush the store and free everything. */
-void replica_fini(struct replica *replica);
+void state_machine_fini(struct state_machine *machine);
 
 /* Build the image from the store.
  * @return OK; as store_load; ERR_FULL; with reason. */
-MUST_CHECK enum status replica_load_image(struct replica *replica, struct reason *reason);
+MUST_CHECK enum status state_machine_load_image(
+    struct state_machine *machine, struct reason *reason);
 
 /*
  * Read the entire store and compare it with its digest, to detect silent
@@ -88,46 +90,47 @@ MUST_CHECK enum status replica_load_image(struct replica *replica, struct reason
  * @return OK; as store_load, with reason: end the process; the next start
  * rebuilds the store.
  */
-MUST_CHECK enum status replica_check_store(
-    struct replica *replica, bool (*should_stop)(void *arg), void *arg, struct reason *reason);
+MUST_CHECK enum status state_machine_check_store(struct state_machine *machine,
+    bool (*should_stop)(void *arg), void *arg, struct reason *reason);
 
 /* Load the tables of keys and members from the store. @return as store_walk. */
-MUST_CHECK enum status replica_load_tables(struct replica *replica, struct reason *reason);
+MUST_CHECK enum status state_machine_load_tables(
+    struct state_machine *machine, struct reason *reason);
 
 /* The applied state in the form that Paxos compares. */
-struct paxos_state replica_state(const struct replica *replica);
+struct paxos_state state_machine_paxos_state(const struct state_machine *machine);
 
 /* Free the versions before this slot, which have no readers left. */
-void replica_release(struct replica *replica, uint64_t oldest_slot);
+void state_machine_release(struct state_machine *machine, uint64_t oldest_slot);
 
 /* Begin the next state, with the time and serial of the present one. */
-void replica_begin(struct replica *replica);
+void state_machine_begin(struct state_machine *machine);
 
 /* Read a name in the candidate.
  * @return OK (no records: rrsets.len 0); as store_get. */
-MUST_CHECK enum status replica_get(
-    struct replica *replica, struct blob owner, struct arena *arena, struct node *out);
+MUST_CHECK enum status state_machine_get(
+    struct state_machine *machine, struct blob owner, struct arena *arena, struct node *out);
 
 /* Call `each` for all whois and private names of the candidate at or below
  * `subtree`. Names may repeat, and some may no longer have records. */
-MUST_CHECK enum status replica_walk_private(struct replica *replica, struct blob subtree,
-    enum status (*each)(void *arg, struct blob owner), void *arg);
+MUST_CHECK enum status state_machine_walk_private(struct state_machine *machine,
+    struct blob subtree, enum status (*each)(void *arg, struct blob owner), void *arg);
 
 /*
  * Change the candidate.
  * @return OK; ERR_FULL: the image has no space: abort; ERR_DIVERGED, ERR_IO,
  * ERR_CORRUPT: the state is corrupt: end the process.
  */
-MUST_CHECK enum status replica_change(
-    struct replica *replica, const struct transaction *transaction);
+MUST_CHECK enum status state_machine_change(
+    struct state_machine *machine, const struct transaction *transaction);
 
 /*
  * Commit the candidate as the state after `slot`.
  * @param hash of the slot's changeset.
- * @param transactions all that were passed to replica_change; copied for the
+ * @param transactions all that were passed to state_machine_change; copied for the
  * store.
  */
-void replica_commit(struct replica *replica, uint64_t slot, const struct hash *hash,
+void state_machine_commit(struct state_machine *machine, uint64_t slot, const struct hash *hash,
     struct blob value, const struct transaction *transactions, size_t n_transactions);
 
 /*
@@ -136,21 +139,21 @@ void replica_commit(struct replica *replica, uint64_t slot, const struct hash *h
  * @return OK; ERR_DIVERGED: it does not match the store's records; as
  * store_get.
  */
-MUST_CHECK enum status replica_count_stored(
-    struct replica *replica, const struct name_change *change);
+MUST_CHECK enum status state_machine_count_stored(
+    struct state_machine *machine, const struct name_change *change);
 
 /* Commit a candidate in which only the image has changed: it has caught up with
  * the store. No reader may use the image yet. */
-void replica_commit_image(struct replica *replica);
+void state_machine_commit_image(struct state_machine *machine);
 
 /* Discard the candidate. */
-void replica_abort(struct replica *replica);
+void state_machine_abort(struct state_machine *machine);
 
 /*
  * Apply a chosen changeset: begin, change, commit.
  * @return OK; anything else, with reason: the state is as before.
  */
-MUST_CHECK enum status replica_apply(struct replica *replica, uint64_t slot,
+MUST_CHECK enum status state_machine_apply(struct state_machine *machine, uint64_t slot,
     const struct hash *hash, struct blob value, struct reason *reason);
 
 /*
@@ -161,10 +164,10 @@ MUST_CHECK enum status replica_apply(struct replica *replica, uint64_t slot,
  * ERR_DIVERGED: it builds on our state but fails verify_transactions. Either
  * its proposer is lying, or its memory or ours is corrupt.
  */
-MUST_CHECK enum status replica_check_value(struct replica *replica, uint64_t slot,
+MUST_CHECK enum status state_machine_check_value(struct state_machine *machine, uint64_t slot,
     struct blob value, struct changeset_header *out, const char **error);
 
 /* Say how full the image is, and what the operator can do. */
-void replica_explain_full(const struct replica *replica, struct reason *reason);
+void state_machine_explain_full(const struct state_machine *machine, struct reason *reason);
 
 #endif
