@@ -37,7 +37,20 @@ nav:
       - Operate a cluster: operations.md
       - Troubleshoot: troubleshooting.md
   - Reference:
-      - HTTP API: api-reference.md
+      - HTTP API:
+          - Overview: api-reference.md
+          - Numbers: api-numbers.md
+          - Ports: api-ports.md
+          - Imports and downloads: api-files.md
+          - History and reports: api-history.md
+          - Numbering plan: api-plan.md
+          - Carriers: api-carriers.md
+          - Keys and sign-in: api-keys.md
+          - RDAP and static files: api-web.md
+          - Monitoring: api-monitoring.md
+          - Cluster and DNSSEC: api-cluster.md
+          - Maintenance: api-maintenance.md
+          - Schemas: api-schemas.md
       - DNS UPDATE: update.md
       - Port orders: porting.md
       - Attributes: attributes.md

@@ -5,7 +5,7 @@ import pathlib
 import re
 import unittest
 
-from documents import test_operations, test_reading, test_tutorials
+from documents import test_api_samples, test_operations, test_reading, test_tutorials
 from fixtures import api, fixture
 
 TOP = pathlib.Path(fixture.Options.top)
@@ -17,11 +17,11 @@ BLOCK = re.compile(r"(?ms)^ *```(\w*)\n(.*?)^ *```|(?<=\n\n)((?:    [^\n]*\n)+)"
 # For each language, the pages of which a test runs all blocks.
 TESTED = {
     "sh": (*test_tutorials.PAGES, "doc/update.md",
-           *(f"doc/{page}.md" for page in test_operations.PAGES)),
+           *(f"doc/{page}.md" for page in test_operations.PAGES), *test_api_samples.PAGES),
     "console": [f"doc/{page}.md" for page in test_reading.PAGES],
     "nsupdate": ["doc/update.md"],  # test_update_doc
     "csv": ["doc/csv.md"],  # test_csv
-    "text": ["doc/commands.md", "doc/api-reference.md"],  # test_manual, test_api
+    "text": ["doc/commands.md"],  # test_manual
     "yaml": PAGES,  # below
 }
 # The other blocks, by their first words.
