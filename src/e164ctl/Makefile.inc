@@ -39,8 +39,6 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/members.c \
 	src/e164ctl/monitoring.c \
 	src/e164ctl/my.c \
-	src/e164ctl/ns_option.c \
-	src/e164ctl/ns_option.h \
 	src/e164ctl/number_job.c \
 	src/e164ctl/number_job.h \
 	src/e164ctl/number_list.c \

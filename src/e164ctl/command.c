@@ -45,6 +45,8 @@ command_list(FILE *out)
 	fputs("\nOptions of all commands:\n"
 	      "  -c, --config FILE  act as the operator of this registrar, on its machine;\n"
 	      "                     the default is /etc/e164d/e164d.yaml\n"
+	      "  --state DIR        the same, for a registrar without a configuration file\n"
+	      "  --set NAME=VALUE   override a setting, as for e164d\n"
 	      "  -s, --server URL   use this registrar's API; of several, one that answers\n"
 	      "  -k, --key FILE     the key for --server, as 'key add' prints it\n"
 	      "  --cacert FILE      trust this private certificate\n"

@@ -156,7 +156,8 @@ on_line(void *arg, json_t *line)
 static void
 print_undo(const struct tool *tool, const char *action)
 {
-	static const char *const options[] = { "config", "server", "key", "cacert", "pin-sha256" };
+	static const char *const options[] = { "config", "state", "server", "key", "cacert",
+		"pin-sha256" };
 
 	fputs("to undo it: e164ctl", stderr);
 	for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {

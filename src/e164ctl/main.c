@@ -33,21 +33,39 @@ run(struct tool *tool, const struct command *command)
 	return EXIT_REFUSED;
 }
 
+static bool
+names_local_registrar(const struct tool *tool)
+{
+	return tool_flag(tool, "config") || tool_flag(tool, "state") || tool_flag(tool, "set");
+}
+
 /* Run a command for the registrar on this machine. */
 static int
 run_here(struct tool *tool, const struct command *command)
 {
-	const char *path = tool_value(tool, "config");
+	struct conf_source source = { .path = tool_value(tool, "config"),
+		.state = tool_value(tool, "state") };
+	const bool is_default = !names_local_registrar(tool);
+	const char *setting;
 
-	if (path == NULL && file_is_missing(CONF_DEFAULT_PATH))
+	while ((setting = tool_value_at(tool, "set", source.n_settings)) != NULL) {
+		if (source.n_settings == CONF_SETTINGS_MAX)
+			return tool_usage(tool, "--set: at most %d settings", CONF_SETTINGS_MAX);
+		source.settings[source.n_settings++] = setting;
+	}
+	if (is_default)
+		source.path = CONF_DEFAULT_PATH;
+	if (is_default && file_is_missing(CONF_DEFAULT_PATH))
 		return tool_usage(tool,
-		    "%s is missing, and the default, " CONF_DEFAULT_PATH ", does not exist%s",
-		    command->way == WAY_API ? "--server URL or --config FILE" : "--config FILE",
+		    "--state DIR%s is missing, and the default, " CONF_DEFAULT_PATH
+		    ", does not exist%s",
+		    command->way == WAY_API ? ", --server URL or --config FILE" :
+					      " or --config FILE",
 		    command->way == WAY_API ? "; see 'e164ctl help login'" : "");
 	struct conf *conf = xcalloc(1, sizeof *conf);
 	int code = EXIT_REFUSED;
 	tool->conf = conf;
-	if (conf_load(conf, path != NULL ? path : CONF_DEFAULT_PATH, stderr) == OK)
+	if (conf_load(conf, &source, stderr) == OK)
 		code = run(tool, command);
 	else if (command->run == run_reload)
 		fputs("nothing changed: the registrar keeps its configuration\n", stderr);
@@ -58,7 +76,7 @@ run_here(struct tool *tool, const struct command *command)
 static int
 dispatch(struct tool *tool, const struct command *command)
 {
-	const bool has_config = tool_flag(tool, "config");
+	const bool has_config = names_local_registrar(tool);
 
 	if (command->way == WAY_NOTHING)
 		return run(tool, command);
@@ -71,7 +89,8 @@ dispatch(struct tool *tool, const struct command *command)
 		return tool_usage(tool,
 		    "works only on the registrar's machine: use --config FILE instead of --server");
 	if (has_config)
-		return tool_usage(tool, "expected --config or --server, not both");
+		return tool_usage(tool, "expected %s or --server, not both",
+		    tool_flag(tool, "config") ? "--config" : "--state");
 	return run(tool, command);
 }
 

@@ -15,8 +15,8 @@
 #include <time.h>
 
 /* What every command takes. */
-static const char common[] =
-    "[--config FILE] [--server URL] [--key FILE] [--cacert FILE] [--pin-sha256 HASH]";
+static const char common[] = "[--config FILE] [--state DIR] [--set NAME=VALUE ...] "
+			     "[--server URL] [--key FILE] [--cacert FILE] [--pin-sha256 HASH]";
 
 enum option_kind { UNKNOWN, FLAG, VALUE, VALUES };
 

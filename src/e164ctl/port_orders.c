@@ -233,8 +233,8 @@ int
 run_port_list(const struct tool *tool)
 {
 	const bool is_open =
-	    tool->n_args == 0 && !tool_flag(tool, "state") && !tool_flag(tool, "all");
-	const char *const states[] = { is_open ? "pending" : tool_value(tool, "state"),
+	    tool->n_args == 0 && !tool_flag(tool, "status") && !tool_flag(tool, "all");
+	const char *const states[] = { is_open ? "pending" : tool_value(tool, "status"),
 		"confirmed" };
 	int code = EXIT_DONE;
 

@@ -2,6 +2,8 @@ EXTRA_DIST += src/e164d/README.md
 
 noinst_LIBRARIES += src/libe164d.a
 src_libe164d_a_SOURCES = \
+	src/e164d/arguments.c \
+	src/e164d/arguments.h \
 	src/e164d/deferred.h \
 	src/e164d/hooks.c \
 	src/e164d/hooks.h \

@@ -2,39 +2,24 @@
  * The e164d program: parses the command line, loads the configuration, and runs
  * the server.
  */
-#include "base/xalloc.h"
 #include "base/sys/clock.h"
 #include "base/sys/file.h"
 #include "base/sys/log.h"
 #include "base/sys/memory.h"
 #include "crypto/crypto.h"
 #include "crypto/tls.h"
+#include "e164d/arguments.h"
 #include "e164d/server.h"
+#include "storage/state_dir.h"
 
-#include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
-enum { EXIT_USAGE = 2 };
-
 /* Carries the clock offset across restart; see clock_pin. */
 #define CLOCK_VARIABLE "E164D_CLOCK_OFFSET"
-
-static const char usage_text[] =
-    "usage: e164d --config FILE [--check]\n"
-    "\n"
-    "Registrar of telephone numbers that speaks DNS. Runs in the foreground\n"
-    "and logs to stderr. Logs \"ready\" with its addresses when it serves.\n"
-    "\n"
-    "  -c, --config FILE  configuration file (YAML)\n"
-    "      --check        check the configuration and exit; 0 if it is valid\n"
-    "      --version      print the version\n"
-    "      --help         print this text\n"
-    "\n"
-    "Make a new registrar with 'e164ctl --config FILE init --zone ZONE'.\n";
 
 /* Refuse a state directory that belongs to another Unix user, who could not
  * read the files that this process creates in it. */
@@ -50,6 +35,43 @@ check_state_owner(const struct conf *conf, struct reason *reason)
 	if (status == OK && geteuid() == 0)
 		log_event(LOG_RUNS_AS_ROOT, NULL, 0);
 	return status;
+}
+
+/* A member of a cluster that has lost its disk must not come back as an empty registry. */
+static bool
+may_init(const struct conf *conf)
+{
+	if (!conf->has_peer && !conf->has_advertise)
+		return true;
+	fputs("e164d: --init cannot be used with listen.peer or advertise: after the loss of its "
+	      "state, "
+	      "the registrar would serve an empty registry. Leave it out; create a new cluster "
+	      "once, with 'e164ctl init'\n",
+	    stderr);
+	return false;
+}
+
+/* --init: create a registry, or check that the existing one has this zone. */
+static enum status
+init_if_new(const struct conf *conf, const struct init_options *options, struct reason *reason)
+{
+	char zone[NAME_TEXT_MAX];
+	struct state_dir dir;
+
+	enum status status = init_cluster(conf, options, reason);
+	if (status != ERR_EXISTS)
+		return status;
+	*reason = (struct reason){ "" };
+	status = state_dir_open(&dir, conf->state, conf->registrar, reason);
+	if (status != OK)
+		return status;
+	state_dir_close(&dir);
+	if (dname_equal(&dir.identity.zone, &options->zone))
+		return OK;
+	reason_set(reason,
+	    "%s has the zone %s: give that name to --init, or choose another directory",
+	    conf->state, dname_format(zone, sizeof zone, &dir.identity.zone));
+	return ERR_NOT_OURS;
 }
 
 /* Restart with the fetched state. This re-executes the program, because threads
@@ -91,24 +113,21 @@ check_files(const struct conf *conf, const char *config)
 }
 
 static int
-run(const char *config, int is_check, char **argv)
+run(struct conf *conf, const struct arguments *arguments, char **argv)
 {
-	struct conf *conf = xcalloc(1, sizeof *conf);
+	const char *config = conf_source_name(&arguments->source);
 	struct reason reason = { "" };
 
-	if (conf_load(conf, config, stderr) != OK) {
-		if (!is_check)
+	if (conf_load(conf, &arguments->source, stderr) != OK) {
+		if (!arguments->is_check)
 			log_reason(LOG_START_FAILED, "the configuration is not valid");
-		free(conf);
 		return EXIT_FAILURE;
 	}
-	if (is_check) {
-		int code = check_files(conf, config);
-		free(conf);
-		return code;
-	}
+	if (arguments->zone != NULL && !may_init(conf))
+		return EXIT_FAILURE;
+	if (arguments->is_check)
+		return check_files(conf, config);
 	if (sec_init() != OK) {
-		free(conf);
 		fputs("e164d: cannot start libsodium\n", stderr);
 		return EXIT_FAILURE;
 	}
@@ -121,13 +140,14 @@ run(const char *config, int is_check, char **argv)
 		log_text("registrar", conf->registrar), log_text("config", config) };
 	log_event(LOG_STARTING, LOG_FIELDS(fields));
 	enum status status = check_state_owner(conf, &reason);
+	if (status == OK && arguments->zone != NULL)
+		status = init_if_new(conf, &arguments->init, &reason);
 	bool must_restart = false;
 	if (status == OK)
-		status = server_run(conf, config, &must_restart, &reason);
+		status = server_run(conf, &arguments->source, &must_restart, &reason);
 	if (status != OK)
 		log_reason(
 		    LOG_START_FAILED, reason.text[0] != '\0' ? reason.text : status_text(status));
-	free(conf);
 	if (status == OK && must_restart)
 		return restart(argv);
 	return status == OK ? EXIT_SUCCESS : EXIT_FAILURE;
@@ -136,49 +156,14 @@ run(const char *config, int is_check, char **argv)
 int
 main(int argc, char **argv)
 {
-	enum { OPT_CHECK = 256, OPT_HELP, OPT_VERSION };
-	static const struct option options[] = {
-		{ "config", required_argument, NULL, 'c' },
-		{ "check", no_argument, NULL, OPT_CHECK },
-		{ "help", no_argument, NULL, OPT_HELP },
-		{ "version", no_argument, NULL, OPT_VERSION },
-		{ NULL, 0, NULL, 0 },
-	};
-	const char *config = NULL;
-	int is_check = 0;
-	int opt;
+	static struct arguments arguments;
+	static struct conf conf;
 
 	/* After restart, the kernel would call the process "exe". */
 	(void)prctl(PR_SET_NAME, "e164d");
 	memory_init();
 	if (!file_open_standard())
 		return EXIT_FAILURE;
-	while ((opt = getopt_long(argc, argv, "c:", options, NULL)) != -1) {
-		switch (opt) {
-		case 'c':
-			if (config != NULL) {
-				fputs("e164d: --config is given twice\n", stderr);
-				return EXIT_USAGE;
-			}
-			config = optarg;
-			break;
-		case OPT_CHECK:
-			is_check = 1;
-			break;
-		case OPT_HELP:
-			fputs(usage_text, stdout);
-			return EXIT_SUCCESS;
-		case OPT_VERSION:
-			puts(PACKAGE_STRING);
-			return EXIT_SUCCESS;
-		default:
-			fputs(usage_text, stderr);
-			return EXIT_USAGE;
-		}
-	}
-	if (config == NULL || optind != argc) {
-		fputs(usage_text, stderr);
-		return EXIT_USAGE;
-	}
-	return run(config, is_check, argv);
+	arguments_parse(&arguments, argc, argv);
+	return run(&conf, &arguments, argv);
 }

@@ -25,7 +25,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	FUZZ_CHECK(fd >= 0 && out != NULL);
 	FUZZ_CHECK(write(fd, data, len) == (ssize_t)len);
 	snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
-	enum status status = conf_load(&conf, path, out);
+	enum status status = conf_load(&conf, &(struct conf_source){ .path = path }, out);
 	FUZZ_CHECK(fclose(out) == 0);
 	FUZZ_CHECK((status == OK) == (said_len == 0));
 	for (size_t i = 0; i < said_len; i++)

@@ -268,7 +268,8 @@ serve(void *arg)
 	bool must_restart;
 
 	server_block_signals();
-	if (server_run(&registry->conf, registry->config, &must_restart, &reason) == OK)
+	if (server_run(&registry->conf, &(struct conf_source){ .path = registry->config },
+		&must_restart, &reason) == OK)
 		return NULL;
 	fprintf(stderr, "cannot start: %s\n", reason.text);
 	abort();
@@ -299,7 +300,8 @@ configure(struct registry *registry)
 	    "listen:\n  http: [%s@%d]\n  dns: [%s@%d]\n  control: %s\n",
 	    registry->dir.path, host, port, host, port + 1, registry->control.sun_path);
 	fclose(out);
-	FUZZ_CHECK(conf_load(&registry->conf, registry->config, stderr) == OK);
+	FUZZ_CHECK(conf_load(&registry->conf, &(struct conf_source){ .path = registry->config },
+		       stderr) == OK);
 	log_configure(registry->conf.log_format, registry->conf.log_level);
 }
 

@@ -1,5 +1,5 @@
 /*
- * The configuration of e164d and e164ctl, read from one YAML file. conf.def
+ * The configuration of e164d and e164ctl, from a YAML file and the command line. conf.def
  * lists all options; the parser, the checks and the manual are generated from
  * it.
  */
@@ -73,15 +73,29 @@ struct conf {
 	char id_server[256];    /* "": such queries are refused */
 };
 
+enum { CONF_SETTINGS_MAX = 64 };
+
+/* Where a configuration comes from. The command line overrides the file, and a later --set an
+ * earlier one. */
+struct conf_source {
+	const char *path;                        /* --config; NULL: a registrar on loopback */
+	const char *state;                       /* --state; may be NULL */
+	const char *settings[CONF_SETTINGS_MAX]; /* --set: NAME=VALUE, with the value in YAML */
+	size_t n_settings;
+};
+
 /*
- * Load and check a file. Prints all errors, not only the first. Each has its
+ * Load and check a configuration. Prints all errors, not only the first. Each has its
  * file, line and column, the line itself with a caret, and a suggestion if an
  * option is misspelt.
  * @param out changed only if the result is OK.
  * @param errors where to print, such as stderr.
  * @return OK; ERR_NOT_FOUND, ERR_MALFORMED, ERR_IO.
  */
-MUST_CHECK enum status conf_load(struct conf *out, const char *path, FILE *errors);
+MUST_CHECK enum status conf_load(struct conf *out, const struct conf_source *source, FILE *errors);
+
+/* What messages call a source: the path of its file, if it has one. */
+const char *conf_source_name(const struct conf_source *source);
 
 /* Count the cores on which the calling thread may run: 1 to 256. It is the
  * default of `threads`. Any thread. */

@@ -1,5 +1,5 @@
 /*
- * Loads the configuration file, and applies a reloaded one. libyaml builds a
+ * Loads the configuration, and applies a reloaded one. libyaml builds a
  * tree of keys and values with their locations; conf.def defines what they
  * mean. All errors are reported in one pass, unless the YAML syntax is wrong.
  *
@@ -26,6 +26,12 @@ enum {
 	SEEN_MAX = 64,         /* at least as many as options */
 };
 
+/* Takes the place of the file if there is none. */
+static const char builtin[] = "registrar: r1\n"
+			      "listen:\n"
+			      "  dns: [127.0.0.1:5300]\n"
+			      "  http: [127.0.0.1:8164]\n";
+
 struct loader {
 	struct conf conf;
 	struct diagnostics diagnostics;
@@ -33,6 +39,7 @@ struct loader {
 	size_t seen[SEEN_MAX]; /* line of each option; 0: none yet */
 	/* the same for sections, indexed by their first option */
 	size_t seen_section[SEEN_MAX];
+	const struct option *overridden; /* the text is only its value; NULL: the text is a file */
 };
 
 /* The location of a scalar, or the start of a section or list. */
@@ -115,16 +122,37 @@ load_option(struct loader *loader, const struct option *option, const yaml_node_
 		set_value(loader, option, key, value);
 		return;
 	}
-	if (value->type != YAML_SEQUENCE_NODE) {
+	/* On the command line, a list of one needs no brackets, and so no quotes. */
+	const bool is_single = loader->overridden != NULL && value->type == YAML_SCALAR_NODE;
+	if (value->type != YAML_SEQUENCE_NODE && !is_single) {
 		report_form(loader, option->path, option_expected(option->kind), key, value);
 		return;
 	}
-	if (option->kind == KIND_NETWORKS) /* even if the list is empty */
-		((struct network_acl *)(void *)((char *)&loader->conf + option->offset))->is_set =
-		    true;
+	value_clear_list(&loader->conf, option);
+	if (is_single) {
+		set_value(loader, option, key, value);
+		return;
+	}
 	for (const yaml_node_item_t *item = value->data.sequence.items.start;
 	     item < value->data.sequence.items.top; item++)
 		set_value(loader, option, key, yaml_document_get_node(&loader->document, *item));
+	if (option->min > 0 && value->data.sequence.items.start == value->data.sequence.items.top)
+		diagnostic_print(&loader->diagnostics,
+		    (struct location){ location_of(key).line, 1, 1 },
+		    "'%s': expected at least one address", option->path);
+}
+
+/* Report an unknown option. @param path NULL if the name cannot be part of one. */
+static void
+report_unknown(struct loader *loader, struct location location, const char *name, const char *path)
+{
+	char near[OPTION_PATH_MAX];
+
+	if (path != NULL && !option_is_section(path) && option_suggest(near, path))
+		diagnostic_print(&loader->diagnostics, location,
+		    "unknown option '%.60s'; did you mean '%s'?", name, near);
+	else
+		diagnostic_print(&loader->diagnostics, location, "unknown option '%.60s'", name);
 }
 
 /*
@@ -139,7 +167,6 @@ find_key(struct loader *loader, const char *section, const yaml_node_t *key, cha
     const struct option **option)
 {
 	const struct location location = location_of(key);
-	char near[OPTION_PATH_MAX];
 
 	if (key->type != YAML_SCALAR_NODE) {
 		diagnostic_print(&loader->diagnostics, location, "expected the name of an option");
@@ -150,10 +177,7 @@ find_key(struct loader *loader, const char *section, const yaml_node_t *key, cha
 	bool is_name = len < OPTION_PATH_MAX && strchr(text_of(key), '.') == NULL;
 	*option = is_name ? option_find(path) : NULL;
 	if (*option == NULL && !(is_name && option_is_section(path))) {
-		bool is_near = is_name && option_suggest(near, path);
-		diagnostic_print(&loader->diagnostics, location, "unknown option '%.60s'%s%s%s",
-		    text_of(key), is_near ? "; did you mean '" : "", is_near ? near : "",
-		    is_near ? "'?" : "");
+		report_unknown(loader, location, text_of(key), is_name ? path : NULL);
 		return false;
 	}
 	size_t *seen = *option != NULL ? &loader->seen[*option - option_table] :
@@ -200,10 +224,6 @@ check_required(struct loader *loader)
 			diagnostic_print(&loader->diagnostics, whole, "'%s' is missing: %s",
 			    option_table[i].path, option_table[i].help);
 	}
-	size_t dns = (size_t)(option_find("listen.dns") - option_table);
-	if (loader->seen[dns] != 0 && loader->conf.n_dns == 0 && loader->diagnostics.n == 0)
-		diagnostic_print(&loader->diagnostics, (struct location){ loader->seen[dns], 1, 1 },
-		    "'listen.dns': expected at least one address");
 }
 
 /* Report an error of YAML syntax. */
@@ -230,21 +250,36 @@ report_yaml_error(struct loader *loader, const yaml_parser_t *parser)
 	    is_colon ? "; write an IPv6 address in quotes, as \"[::1]:53\"" : "");
 }
 
+/* Set an option to a text that is not YAML. */
+static void
+set_literal(struct loader *loader, const struct option *option, const char *text)
+{
+	struct reason reason = { "" };
+
+	loader->seen[option - option_table] = 1;
+	if (value_set(&loader->conf, option, text, &reason) != OK)
+		diagnostic_print(&loader->diagnostics, (struct location){ 0 }, "%s", reason.text);
+}
+
 static void
 load_root(struct loader *loader)
 {
 	yaml_document_t *document = &loader->document;
 	const yaml_node_t *root = yaml_document_get_root_node(document);
 
-	if (root != NULL && root->type == YAML_MAPPING_NODE)
+	if (loader->overridden != NULL && root == NULL)
+		set_literal(loader, loader->overridden, "");
+	else if (loader->overridden != NULL)
+		load_option(loader, loader->overridden, root, root);
+	else if (root != NULL && root->type == YAML_MAPPING_NODE)
 		load_section(loader, "", root);
 	else if (root != NULL && !is_empty(root))
 		diagnostic_print(&loader->diagnostics, location_of(root),
 		    "expected options such as 'registrar: r1'");
-	check_required(loader);
 }
 
-static void
+/* @return false if the text has no YAML document that could be read. */
+static bool
 load_text(struct loader *loader)
 {
 	yaml_document_t *document = &loader->document;
@@ -252,12 +287,13 @@ load_text(struct loader *loader)
 
 	if (yaml_parser_initialize(&parser) == 0) {
 		diagnostic_print(&loader->diagnostics, (struct location){ 0 }, "not enough memory");
-		return;
+		return false;
 	}
 	yaml_parser_set_encoding(&parser, YAML_UTF8_ENCODING);
 	yaml_parser_set_input_string(
 	    &parser, (const unsigned char *)loader->diagnostics.text, loader->diagnostics.len);
-	bool is_good = yaml_parser_load(&parser, document) != 0;
+	const bool has_document = yaml_parser_load(&parser, document) != 0;
+	bool is_good = has_document;
 	if (is_good) {
 		load_root(loader);
 		yaml_document_delete(document);
@@ -273,6 +309,7 @@ load_text(struct loader *loader)
 		yaml_document_delete(document);
 	}
 	yaml_parser_delete(&parser);
+	return has_document;
 }
 
 /* Refuse characters that libyaml would accept, or reject with an unhelpful
@@ -343,32 +380,99 @@ fail:
 	return NULL;
 }
 
+/* Apply one --set. */
+static void
+load_setting(struct loader *loader, const char *setting)
+{
+	const char *equals = strchr(setting, '=');
+	char path[OPTION_PATH_MAX];
+
+	if (equals == NULL) {
+		diagnostic_print(&loader->diagnostics, (struct location){ 0 },
+		    "expected NAME=VALUE, found '%.60s'", setting);
+		return;
+	}
+	snprintf(path, sizeof path, "%.*s", (int)(equals - setting), setting);
+	loader->overridden = option_find(path);
+	if (loader->overridden == NULL) {
+		report_unknown(loader, (struct location){ 0 }, path, path);
+		return;
+	}
+	loader->seen[loader->overridden - option_table] = 1;
+	loader->diagnostics.text = equals + 1;
+	loader->diagnostics.len = strlen(equals + 1);
+	if (check_characters(loader))
+		(void)load_text(loader);
+}
+
+/* Without a file, the control socket is in the state directory, which needs no root. */
+static void
+place_socket(struct loader *loader)
+{
+	const struct option *control = option_find("listen.control");
+	char path[CONF_PATH_MAX + 16];
+
+	if (loader->seen[control - option_table] != 0)
+		return;
+	snprintf(path, sizeof path, "%s/control.sock", loader->conf.state);
+	if (value_set(&loader->conf, control, path, NULL) != OK)
+		diagnostic_print(&loader->diagnostics, (struct location){ 0 },
+		    "the path is too long for a socket in it: use a relative one, or --set "
+		    "listen.control=PATH");
+}
+
+static void
+load_command_line(struct loader *loader, const struct conf_source *source)
+{
+	const char *file = loader->diagnostics.path;
+
+	loader->diagnostics.path = "--set";
+	for (size_t i = 0; i < source->n_settings; i++)
+		load_setting(loader, source->settings[i]);
+	loader->diagnostics.path = "--state";
+	if (source->state != NULL)
+		set_literal(loader, option_find("state"), source->state);
+	if (source->path == NULL)
+		place_socket(loader);
+	loader->diagnostics.path = file;
+}
+
 enum status
-conf_load(struct conf *out, const char *path, FILE *errors)
+conf_load(struct conf *out, const struct conf_source *source, FILE *errors)
 {
 	enum status status = OK;
-	size_t len = 0;
-	char *text = read_file(path, &len, &status, errors);
-	const size_t bom = text != NULL && len >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
+	size_t len = strlen(builtin);
+	char *file = NULL;
 
-	if (text == NULL)
+	if (source->path != NULL && (file = read_file(source->path, &len, &status, errors)) == NULL)
 		return status;
+	const char *text = file != NULL ? file : builtin;
+	const size_t bom = len >= 3 && memcmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
 	struct loader *loader = xcalloc(1, sizeof *loader);
 	ensure(option_table_len <= SEEN_MAX);
-	loader->diagnostics = (struct diagnostics){
-		.path = path, .text = text + bom, .len = len - bom, .out = errors
-	};
+	loader->diagnostics = (struct diagnostics){ .path = conf_source_name(source),
+		.text = text + bom,
+		.len = len - bom,
+		.out = errors };
 	value_set_defaults(&loader->conf);
-	if (check_characters(loader))
-		load_text(loader);
+	if (check_characters(loader) && load_text(loader)) {
+		load_command_line(loader, source);
+		check_required(loader);
+	}
 	diagnostic_summary(&loader->diagnostics);
 	if (loader->diagnostics.n > 0)
 		status = ERR_MALFORMED;
 	else
 		*out = loader->conf;
 	free(loader);
-	free(text);
+	free(file);
 	return status;
+}
+
+const char *
+conf_source_name(const struct conf_source *source)
+{
+	return source->path != NULL ? source->path : "(command line)";
 }
 
 /* --- reloading */

@@ -304,6 +304,18 @@ set_switch(void *field, const struct option *option, const char *text, struct re
 	return OK;
 }
 
+void
+value_clear_list(struct conf *out, const struct option *option)
+{
+	if (option->kind == KIND_NETWORKS) {
+		struct network_acl *acl = (void *)((char *)out + option->offset);
+		memset(acl, 0, sizeof *acl);
+		acl->is_set = true;
+	} else {
+		memset((char *)out + option->companion, 0, sizeof(size_t));
+	}
+}
+
 enum status
 value_set(struct conf *out, const struct option *option, const char *text, struct reason *reason)
 {

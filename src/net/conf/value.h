@@ -19,6 +19,9 @@
 MUST_CHECK enum status value_set(
     struct conf *out, const struct option *option, const char *text, struct reason *reason);
 
+/* Set an option that is a list to the empty list. */
+void value_clear_list(struct conf *out, const struct option *option);
+
 /* Set all options to their defaults. Required ones become empty. */
 void value_set_defaults(struct conf *out);
 

@@ -156,7 +156,7 @@ reload_into(struct reload *reload, FILE *out, char **text)
 	struct conf *loaded = xcalloc(2, sizeof *loaded);
 	const uint64_t expiry_s = tls_expiry_s(reload->tls);
 
-	enum status status = conf_load(loaded, reload->config, out);
+	enum status status = conf_load(loaded, reload->source, out);
 	if (status != OK) {
 		fputs("nothing changed\n", out);
 		if (fflush(out) == 0)

@@ -13,8 +13,8 @@
 
 struct reload {
 	pthread_mutex_t mutex;
-	struct conf *conf;  /* the active one */
-	const char *config; /* path of the file */
+	struct conf *conf; /* the active one */
+	const struct conf_source *source;
 	struct net *net;
 	const struct tls *tls; /* not open without listen.tls */
 	/* Called after a successful reload. */

@@ -10,6 +10,7 @@
 #include "crypto/key_file.h"
 #include "crypto/renewal.h"
 #include "crypto/tls.h"
+#include "dns/tn.h"
 #include "model/bootstrap.h"
 #include "replica/setup/offline.h"
 #include "storage/journal/journal.h"
@@ -22,6 +23,55 @@
 enum { FIRST_ID = 1 }; /* of the registrar in its cluster */
 
 static const char authority_name[] = "authority.";
+
+enum status
+init_zone_parse(struct dname *out, const char *text, const char *prefix, struct reason *reason)
+{
+	char digits[APEX_DIGITS_CAP] = "";
+	char name[NAME_TEXT_MAX];
+	size_t n = 0;
+
+	if (dname_parse(out, text, strlen(text), NULL) != OK || out->len == 1) {
+		reason_set(reason,
+		    "'%.100s' is not a domain name; expected one such as e164.example", text);
+		return ERR_MALFORMED;
+	}
+	while (out->bytes[2 * n] == 1 && out->bytes[2 * n + 1] >= '0' &&
+	    out->bytes[2 * n + 1] <= '9' && n < sizeof digits - 1)
+		n++;
+	for (size_t i = 0; i < n; i++)
+		digits[i] = (char)out->bytes[2 * (n - 1 - i) + 1];
+	if (prefix != NULL && strcmp(prefix, digits) != 0) {
+		reason_set(reason, "the zone %s has %s%s, not those of '%.20s'",
+		    dname_format(name, sizeof name, out),
+		    n > 0 ? "the numbers of +" : "all numbers", digits, prefix);
+		return ERR_BAD_VALUE;
+	}
+	return apex_set_digits(out, digits);
+}
+
+enum status
+init_ns_parse(
+    struct init_ns *out, const char *text, const struct dname *zone, struct reason *reason)
+{
+	const char *equals = strchr(text, '=');
+
+	if (equals == NULL || equals == text) {
+		reason_set(reason, "expected NAME=ADDRESS, found '%.100s'", text);
+		return ERR_MALFORMED;
+	}
+	if (dname_parse(&out->name, text, (size_t)(equals - text), zone) != OK) {
+		reason_set(reason, "'%.*s' is not a domain name", (int)(equals - text), text);
+		return ERR_MALFORMED;
+	}
+	if (net_address_parse_host(&out->address, equals + 1, strlen(equals + 1))) {
+		net_address_set_port(&out->address, 53);
+	} else if (net_address_parse(&out->address, equals + 1, reason) != OK) {
+		reason_set(reason, "'%.100s' is not an IP address", equals + 1);
+		return ERR_MALFORMED;
+	}
+	return OK;
+}
 
 static enum status
 set_address(struct bootstrap_server *out, const struct net_address *address)

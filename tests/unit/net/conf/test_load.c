@@ -21,7 +21,7 @@ load_bytes(const void *text, size_t len, char **said)
 	assert_int_equal(fclose(file), 0);
 	FILE *errors = open_memstream(said, &said_len);
 	assert_non_null(errors);
-	enum status status = conf_load(&loaded, "f", errors);
+	enum status status = conf_load(&loaded, &(struct conf_source){ .path = "f" }, errors);
 	fclose(errors);
 	return status;
 }
@@ -326,7 +326,8 @@ conf_load__no_file__not_found(void **state)
 	FILE *errors = open_memstream(&said, &len);
 
 	(void)state;
-	assert_int_equal(conf_load(&loaded, "nowhere/f", errors), ERR_NOT_FOUND);
+	assert_int_equal(conf_load(&loaded, &(struct conf_source){ .path = "nowhere/f" }, errors),
+	    ERR_NOT_FOUND);
 	fclose(errors);
 	assert_string_equal(
 	    said, "nowhere/f: error: cannot be opened: No such file or directory\n");
