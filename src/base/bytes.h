@@ -47,7 +47,7 @@ blob_compare(struct blob a, struct blob b)
 	int order = common == 0 ? 0 : memcmp(a.data, b.data, common);
 	if (order != 0)
 		return order;
-	return a.len == b.len ? 0 : a.len < b.len ? -1 : 1;
+	return (a.len > b.len) - (a.len < b.len);
 }
 
 struct reader {

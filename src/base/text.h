@@ -40,8 +40,14 @@ utf8_length(const uint8_t *data, size_t left)
 
 	if (c < 0x80)
 		return 1;
-	size_t len = c < 0xc2 ? 0 : c < 0xe0 ? 2 : c < 0xf0 ? 3 : c < 0xf5 ? 4 : 0;
-	if (len == 0 || len > left)
+	if (c < 0xc2 || c >= 0xf5)
+		return 0;
+	size_t len = 4;
+	if (c < 0xe0)
+		len = 2;
+	else if (c < 0xf0)
+		len = 3;
+	if (len > left)
 		return 0;
 	for (size_t i = 1; i < len; i++) {
 		if ((data[i] & 0xc0) != 0x80)

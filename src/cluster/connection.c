@@ -238,6 +238,7 @@ connection_next(struct connection *connection)
 		connection->link.fd = -1; /* link_open has closed it */
 		return fail(connection, ERR_CLOSED, "no memory");
 	}
-	return connection->state == CONNECTION_HANDSHAKING ? handshake(connection) :
-							     next_frame(connection);
+	if (connection->state == CONNECTION_HANDSHAKING)
+		return handshake(connection);
+	return next_frame(connection);
 }

@@ -242,7 +242,10 @@ on_ready(int fd, short what, void *arg)
 		case CONNECTION_PARTIAL:
 			break;
 		case CONNECTION_FRAME:
-			is_ours = unauth->has_greeted ? on_request(unauth) : on_greeting(unauth);
+			if (unauth->has_greeted)
+				is_ours = on_request(unauth);
+			else
+				is_ours = on_greeting(unauth);
 			break;
 		case CONNECTION_FAILED:
 			if (unauth->status != ERR_CLOSED)

@@ -387,9 +387,9 @@ accept_any_certificate(X509_STORE_CTX *store, void *arg)
 static struct blob
 protocol_of(const struct context *context)
 {
-	return context->use == TLS_FOR_PEERS ?
-	    (struct blob){ peer_protocol, sizeof peer_protocol - 1 } :
-	    (struct blob){ dns_protocol, sizeof dns_protocol - 1 };
+	if (context->use == TLS_FOR_PEERS)
+		return (struct blob){ peer_protocol, sizeof peer_protocol - 1 };
+	return (struct blob){ dns_protocol, sizeof dns_protocol - 1 };
 }
 
 /* The server's ALPN callback: select our protocol, or fail (RFC 7301 3.2). */

@@ -130,9 +130,9 @@ tls_file_set_names(const char *path, const char *name, const char *others, struc
 	EVP_PKEY *key = PEM_read_bio_PrivateKey(in, NULL, NULL, NULL);
 	X509 *old = PEM_read_bio_X509(in, NULL, NULL, NULL);
 	/* a damaged file stays as it is, for tls_open to report */
-	X509 *next = key != NULL && old != NULL && X509_check_private_key(old, key) == 1 ?
-	    certify(key, name, others) :
-	    NULL;
+	X509 *next = NULL;
+	if (key != NULL && old != NULL && X509_check_private_key(old, key) == 1)
+		next = certify(key, name, others);
 	if (next != NULL && !has_same_names(old, next))
 		status = write_file(path, key, next, reason);
 	X509_free(next);

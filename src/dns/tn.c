@@ -120,7 +120,7 @@ tn_compare(struct tn a, struct tn b)
 	/* "1" and "10" differ only in their length */
 	unsigned m = tn_count(a);
 	unsigned n = tn_count(b);
-	return m == n ? 0 : m < n ? -1 : 1;
+	return (m > n) - (m < n);
 }
 
 /* --- owner names (RFC 6116 3.2) */

@@ -124,10 +124,10 @@ match_verb(const char *verb, int argc, char **argv)
 	if (space == NULL)
 		return argc >= 1 && strcmp(argv[0], verb) == 0 ? 1 : 0;
 	size_t len = (size_t)(space - verb);
-	return argc >= 2 && strlen(argv[0]) == len && strncmp(argv[0], verb, len) == 0 &&
-		strcmp(argv[1], space + 1) == 0 ?
-	    2 :
-	    0;
+	if (argc >= 2 && strlen(argv[0]) == len && strncmp(argv[0], verb, len) == 0 &&
+	    strcmp(argv[1], space + 1) == 0)
+		return 2;
+	return 0;
 }
 
 const struct command *

@@ -31,9 +31,9 @@ static char values[NAMES][VALUE_MAX];
 static const char *
 scalar_of(const yaml_node_t *node)
 {
-	return node->type == YAML_SCALAR_NODE && node->data.scalar.length < VALUE_MAX / 2 ?
-	    (const char *)node->data.scalar.value :
-	    NULL;
+	if (node->type != YAML_SCALAR_NODE || node->data.scalar.length >= VALUE_MAX / 2)
+		return NULL;
+	return (const char *)node->data.scalar.value;
 }
 
 /* @return the line of the first error, or 0. */

@@ -117,9 +117,11 @@ run_dnssec_ds(const struct tool *tool)
 	if (tool->n_args > 1 ||
 	    (word != NULL && strcmp(word, "seen") != 0 && strcmp(word, "none") != 0))
 		return tool_usage(tool, "expected seen, none or nothing");
-	int code = word == NULL ?
-	    rest_json(tool, &reply, "GET", NULL, NULL, "/v1/dnssec") :
-	    rest_json(tool, &reply, "POST", NULL, NULL, "/v1/dnssec/ds-%s", word);
+	int code;
+	if (word == NULL)
+		code = rest_json(tool, &reply, "GET", NULL, NULL, "/v1/dnssec");
+	else
+		code = rest_json(tool, &reply, "POST", NULL, NULL, "/v1/dnssec/ds-%s", word);
 	if (code == EXIT_DONE && word == NULL)
 		code = print_ds(reply);
 	else if (code == EXIT_DONE)

@@ -375,9 +375,13 @@ run_import(const struct tool *tool)
 
 	struct upload upload = { .path = is_stdin ? "(standard input)" : path,
 		.is_sync = tool_flag(tool, "sync") };
-	int code = is_zone                  ? open_zone(&file, tool, &upload) :
-	    (file = open_csv(path)) != NULL ? EXIT_DONE :
-					      EXIT_REFUSED;
+	int code;
+	if (is_zone) {
+		code = open_zone(&file, tool, &upload);
+	} else {
+		file = open_csv(path);
+		code = file != NULL ? EXIT_DONE : EXIT_REFUSED;
+	}
 	if (code == EXIT_DONE)
 		code = send_file(tool, &upload, file, is_zone);
 	if (file != NULL)

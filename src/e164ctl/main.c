@@ -82,9 +82,11 @@ dispatch(struct tool *tool, const struct command *command)
 		return run(tool, command);
 	if (command->way == WAY_API && !has_config && !tool_add_defaults(tool))
 		return EXIT_USAGE;
-	if (!tool_flag(tool, "server"))
-		return tool_flag(tool, "key") ? tool_usage(tool, "--key needs --server URL") :
-						run_here(tool, command);
+	if (!tool_flag(tool, "server")) {
+		if (tool_flag(tool, "key"))
+			return tool_usage(tool, "--key needs --server URL");
+		return run_here(tool, command);
+	}
 	if (command->way == WAY_CONFIG)
 		return tool_usage(tool,
 		    "works only on the registrar's machine: use --config FILE instead of --server");

@@ -25,9 +25,9 @@ level_of(const json_t *object)
 {
 	const json_t *level = json_object_get(object, "level");
 
-	return json_is_integer(level) && rest_number(object, "level") < HEALTH_CRITICAL ?
-	    (enum health_level)json_integer_value(level) :
-	    HEALTH_CRITICAL;
+	if (!json_is_integer(level) || rest_number(object, "level") >= HEALTH_CRITICAL)
+		return HEALTH_CRITICAL;
+	return (enum health_level)json_integer_value(level);
 }
 
 /* Print text on the line. Plugins put figures behind a '|'. */

@@ -155,9 +155,9 @@ begin_with_values(struct job *job)
 	if (!tool_flag(job->tool, "new-pin"))
 		return copy_pin(job, "new-pin-file", values_of(job), "pin");
 	json_object_set_new(values_of(job), "pin", json_string("random"));
-	return !tool_flag(job->tool, "new-pin-file") ?
-	    EXIT_DONE :
-	    tool_usage(job->tool, "expected --new-pin or --new-pin-file, not both");
+	if (tool_flag(job->tool, "new-pin-file"))
+		return tool_usage(job->tool, "expected --new-pin or --new-pin-file, not both");
+	return EXIT_DONE;
 }
 
 /* --- answers */
@@ -400,10 +400,10 @@ run_port_code(const struct tool *tool)
 int
 run_port_code_list(const struct tool *tool)
 {
-	return !tool_expect(tool, 0, 0, "no arguments") ?
-	    EXIT_USAGE :
-	    table_list_pages(
-		tool, "/v1/port-codes", NULL, "NUMBER=number,FOR=for,EXPIRES=expires,MADE BY=by");
+	if (!tool_expect(tool, 0, 0, "no arguments"))
+		return EXIT_USAGE;
+	return table_list_pages(
+	    tool, "/v1/port-codes", NULL, "NUMBER=number,FOR=for,EXPIRES=expires,MADE BY=by");
 }
 
 static void

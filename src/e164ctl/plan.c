@@ -93,9 +93,9 @@ run_pool_list(const struct tool *tool)
 int
 run_carrier_list(const struct tool *tool)
 {
-	return tool_expect(tool, 0, 0, "") ?
-	    table_list(tool, "/v1/carriers", NULL, CARRIER_COLUMNS) :
-	    EXIT_USAGE;
+	if (!tool_expect(tool, 0, 0, ""))
+		return EXIT_USAGE;
+	return table_list(tool, "/v1/carriers", NULL, CARRIER_COLUMNS);
 }
 
 /* Call the route of a carrier, and print it. @param body is consumed. */

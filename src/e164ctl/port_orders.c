@@ -246,8 +246,10 @@ run_port_list(const struct tool *tool)
 		json_t *query = json_pack("{ss*,ss*,ss*}", "state", states[i], "number",
 		    tool->args[0], "direction", tool_value(tool, "direction"));
 		json_t *part = NULL;
-		code = query == NULL ? tool_usage(tool, "an argument is not UTF-8") :
-				       rest_list(tool, "/v1/ports", query, &part);
+		if (query == NULL)
+			code = tool_usage(tool, "an argument is not UTF-8");
+		else
+			code = rest_list(tool, "/v1/ports", query, &part);
 		json_array_extend(orders, part);
 		json_decref(part);
 	}

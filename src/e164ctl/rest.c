@@ -97,10 +97,8 @@ add_url(const struct tool *tool, const char *text)
 		    tool_value(tool, "pin-sha256") == NULL;
 		len -= text[len - 1] == '/';
 		rest->is_direct[rest->n_urls] = is_loopback(host);
-		snprintf(rest->urls[rest->n_urls++], URL_MAX, "%s%.*s",
-		    has_scheme   ? "" :
-			is_plain ? "http://" :
-				   "https://",
+		const char *scheme = is_plain ? "http://" : "https://";
+		snprintf(rest->urls[rest->n_urls++], URL_MAX, "%s%.*s", has_scheme ? "" : scheme,
 		    (int)len, text);
 	}
 	curl_free(host);
@@ -366,9 +364,11 @@ on_data(char *bytes, size_t size, size_t len, void *arg)
 	transfer->is_delivered =
 	    is_good && (call->out != NULL || call->data != NULL || call->line != NULL);
 	if (is_good && (call->out != NULL || call->data != NULL)) {
-		transfer->is_stopped = call->out != NULL ?
-		    fwrite(bytes, 1, len, call->out) != len :
-		    !call->data(call->arg, (struct blob){ (const uint8_t *)bytes, len });
+		if (call->out != NULL)
+			transfer->is_stopped = fwrite(bytes, 1, len, call->out) != len;
+		else
+			transfer->is_stopped =
+			    !call->data(call->arg, (struct blob){ (const uint8_t *)bytes, len });
 		return transfer->is_stopped ? 0 : len;
 	}
 	if (transfer->len + len > TEXT_MAX)
@@ -511,10 +511,12 @@ try_servers(const struct tool *tool, struct rest_call *call)
 	if (rest->n_urls > 1 && !rest->has_probed)
 		probe_servers(tool);
 	SET(rest, HTTPHEADER, headers);
-	SET(rest, TIMEOUT_MS,
-	    call->timeout_ms > 0                 ? (long)call->timeout_ms :
-		is_short && rest->socket == NULL ? SILENCE_S * 1000L :
-						   0L);
+	long timeout_ms = 0; /* none */
+	if (call->timeout_ms > 0)
+		timeout_ms = (long)call->timeout_ms;
+	else if (is_short && rest->socket == NULL)
+		timeout_ms = SILENCE_S * 1000L;
+	SET(rest, TIMEOUT_MS, timeout_ms);
 	for (size_t i = 1; may_repeat; i++) {
 		code = attempt(tool, call, body, &may_repeat);
 		for (unsigned n = 1; n < BUSY_TRIES && is_account_busy(call); n++) {
@@ -603,9 +605,9 @@ rest_try(const struct tool *tool, json_t **answer, const char *method, json_t *b
 	if (code == EXIT_DONE)
 		return OK;
 	reason_set(reason, "%.500s", call.error);
-	return code == EXIT_NOT_RUNNING ? ERR_NOT_RUNNING :
-	    code == EXIT_NO_QUORUM      ? ERR_NO_QUORUM :
-					  ERR_REFUSED;
+	if (code == EXIT_NOT_RUNNING)
+		return ERR_NOT_RUNNING;
+	return code == EXIT_NO_QUORUM ? ERR_NO_QUORUM : ERR_REFUSED;
 }
 
 int

@@ -308,7 +308,9 @@ answer_update(struct query_thread *own, const uint8_t *in, size_t in_len, uint8_
 	if (len == 0 || own->client.rrl == NULL || net_origin_transport(own->origin) != NET_UDP)
 		return len;
 	bool is_valid = tsig.error == RCODE_NOERROR && tsig_check_time(&tsig, own->view.now_s);
-	return client_rrl(own, is_valid ? &tsig : NULL) == RRL_DROP ? 0 : len;
+	if (client_rrl(own, is_valid ? &tsig : NULL) == RRL_DROP)
+		return 0;
+	return len;
 }
 
 static size_t

@@ -262,8 +262,9 @@ update_handler_accept(struct update_handler *handler, const struct keyring *keyr
 		    refuse_unverified(handler, &arrival, NULL, ERROR_CODE_FORMAT,
 			error_code_text(ERROR_CODE_FORMAT)),
 		    out, cap);
-	return arrival.message.tsig == 0 ? on_unsigned(handler, &arrival) :
-					   on_signed(handler, keyring, &arrival);
+	if (arrival.message.tsig == 0)
+		return on_unsigned(handler, &arrival);
+	return on_signed(handler, keyring, &arrival);
 }
 
 static const struct update_answer bad_version = { .rcode = RCODE_BADVERS, .text = "" };
@@ -559,8 +560,10 @@ on_verified(struct update_handler *handler, const struct arrival *arrival, struc
 		refusal = &read_only; /* it would waste quota and a slot */
 	} else if (reserve_space(update, m)) {
 		copy_message(update, arrival, tsig);
-		refusal = m->len > UPDATE_SHORT_MAX ? read_later(update, arrival->origin) :
-						      read_now(update, arrival->origin);
+		if (m->len > UPDATE_SHORT_MAX)
+			refusal = read_later(update, arrival->origin);
+		else
+			refusal = read_now(update, arrival->origin);
 	}
 	if (refusal == NULL)
 		return 0;

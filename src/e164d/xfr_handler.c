@@ -322,7 +322,11 @@ wait_for_clients(const struct xfr_handler *handler, bool is_ready)
 		waiting[n] = t;
 		fds[n++] = (struct pollfd){ .fd = t->fd, .events = POLLOUT };
 	}
-	int timeout_ms = is_ready ? 0 : n > 1 ? TICK_MS : -1;
+	int timeout_ms = -1;
+	if (is_ready)
+		timeout_ms = 0;
+	else if (n > 1)
+		timeout_ms = TICK_MS;
 	if (poll(fds, n, timeout_ms) < 0)
 		return;
 	for (nfds_t i = 1; i < n; i++)

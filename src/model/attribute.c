@@ -425,13 +425,15 @@ value_error(enum value_kind kind, struct blob value)
 	case VALUE_ASCII:
 		return is_ascii(value) ? NULL : "printable ASCII";
 	case VALUE_LRN:
-		return lrn_is_valid(value) ?
-		    NULL :
-		    "a global routing number such as +12015550000, or a national one such as D2701";
+		if (!lrn_is_valid(value))
+			return "a global routing number such as +12015550000, or a national one "
+			       "such as D2701";
+		return NULL;
 	case VALUE_STATUS:
-		return is_status(value) ? NULL :
-					  "available, reserved, assigned, aging, administrative, "
-					  "released, reinstated or returned";
+		if (!is_status(value))
+			return "available, reserved, assigned, aging, administrative, "
+			       "released, reinstated or returned";
+		return NULL;
 	case VALUE_TEXT:
 		return utf8_is_text(value.data, value.len) ? NULL : "UTF-8 without control codes";
 	case VALUE_OPEN:
@@ -453,8 +455,9 @@ value_error(enum value_kind kind, struct blob value)
 	case VALUE_ROUTE:
 		return route_template_fits_all(value) ? NULL : "a URI like sip:{number}@host";
 	case VALUE_RANGE:
-		return pool_digits_read(&range, value) ? NULL :
-							 "a number of digits such as 11, or 10-13";
+		if (!pool_digits_read(&range, value))
+			return "a number of digits such as 11, or 10-13";
+		return NULL;
 	case VALUE_DAYS:
 		return aging_days_read(&n, value) ? NULL : "a number of days from 0 to 3650";
 	case VALUE_DATE:

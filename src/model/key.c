@@ -221,11 +221,12 @@ key_replace_request(struct arena *arena, struct request *out, const struct dname
 	if (rrset_only(before, TYPE_KEY_RECORD, &old) == OK)
 		old.data = arena_copy(arena, old.data, old.len);
 	/* RFC 2136 2.4.2: exactly this record; 2.4.5: no record at the name */
-	rrs[0] = old.len > 0 ?
-	    (struct request_rr){
-		    .owner = at, .type = TYPE_KEY_RECORD, .rclass = CLASS_IN, .rdata = old
-	    } :
-	    (struct request_rr){ .owner = at, .type = TYPE_ANY, .rclass = CLASS_NONE };
+	if (old.len > 0)
+		rrs[0] = (struct request_rr){
+			.owner = at, .type = TYPE_KEY_RECORD, .rclass = CLASS_IN, .rdata = old
+		};
+	else
+		rrs[0] = (struct request_rr){ .owner = at, .type = TYPE_ANY, .rclass = CLASS_NONE };
 	rrs[1] = (struct request_rr){ .owner = at, .type = TYPE_KEY_RECORD, .rclass = CLASS_ANY };
 	rrs[2] = (struct request_rr){ .owner = at,
 		.type = TYPE_KEY_RECORD,

@@ -319,10 +319,10 @@ naptr_check_number(struct blob rdata, struct tn number, struct reason *reason)
 {
 	struct checked checked;
 
-	return check_record(&checked, rdata, reason) == OK &&
-		check_uri(&checked, number, reason) == OK ?
-	    OK :
-	    ERR_BAD_VALUE;
+	if (check_record(&checked, rdata, reason) != OK ||
+	    check_uri(&checked, number, reason) != OK)
+		return ERR_BAD_VALUE;
+	return OK;
 }
 
 /* Check all three numbers of one length. @return OK: all match; ERR_NOT_FOUND:

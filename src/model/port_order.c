@@ -334,9 +334,9 @@ order_load(struct port_order *out, const struct order_source *source, const stru
 	enum status status = source->get(source->arg, owner_blob(&owner), source->arena, &node);
 	if (status != OK)
 		return status;
-	return order_read(out, source->arena, node.rrsets) && action_equal(&out->id, id) ?
-	    OK :
-	    ERR_NOT_FOUND;
+	if (!order_read(out, source->arena, node.rrsets) || !action_equal(&out->id, id))
+		return ERR_NOT_FOUND;
+	return OK;
 }
 
 enum status

@@ -125,9 +125,9 @@ cert_from_text(struct writer *out, const char *text)
 	if (strncmp(text, end, strlen(end)) != 0)
 		return "the certificate is not valid PEM";
 	text += strlen(end);
-	return text[strspn(text, spaces)] == '\0' ?
-	    NULL :
-	    "expected one certificate, without its chain or key";
+	if (text[strspn(text, spaces)] != '\0')
+		return "expected one certificate, without its chain or key";
+	return NULL;
 }
 
 /* --- LOC */

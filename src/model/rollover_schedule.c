@@ -244,9 +244,13 @@ execute(struct signing *signing, const struct signing_command *command, uint32_t
 		return enable(signing, &command->key, now);
 	case SIGNING_ROLL:
 	case SIGNING_ROLL_NOW:
-		return signing->is_going_insecure ? leaving : roll(signing, command, now);
+		if (signing->is_going_insecure)
+			return leaving;
+		return roll(signing, command, now);
 	case SIGNING_DS_SEEN:
-		return signing->is_going_insecure ? leaving : ds_seen(signing, now);
+		if (signing->is_going_insecure)
+			return leaving;
+		return ds_seen(signing, now);
 	case SIGNING_DISABLE:
 		signing->is_going_insecure = true;
 		return NULL;

@@ -275,8 +275,10 @@ cursor_make(struct blob rdatas)
 static int
 cursor_compare(const struct cursor *a, const struct cursor *b)
 {
+	if (!a->has && !b->has)
+		return 0;
 	if (!a->has || !b->has)
-		return a->has == b->has ? 0 : a->has ? -1 : 1;
+		return a->has ? -1 : 1;
 	return blob_compare(a->rdata, b->rdata);
 }
 

@@ -232,8 +232,11 @@ answer_node(struct answer *a, const struct image_match *match)
 	size_t start = a->reply->len;
 	uint32_t cursor = 0;
 	/* RFC 8482 4.1: ANY gets one RRset, the one with the lowest type */
-	bool found = a->qtype == TYPE_ANY ? image_rrset_next(&match->node, &cursor, &rrset) :
-					    image_rrset(&match->node, a->qtype, &rrset);
+	bool found;
+	if (a->qtype == TYPE_ANY)
+		found = image_rrset_next(&match->node, &cursor, &rrset);
+	else
+		found = image_rrset(&match->node, a->qtype, &rrset);
 	bool is_alias = !found && image_rrset(&match->node, TYPE_CNAME, &rrset);
 
 	/* RFC 4035 3.1.3.3: no closer name could have answered */

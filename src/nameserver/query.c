@@ -303,8 +303,11 @@ query_answer(const struct query_env *env, const struct query_view *view,
 		return 0;
 	signature.kind = SIGNATURE_NONE;
 	bool is_parsed = message_parse(&m, in, in_len) == OK;
-	struct verdict verdict = is_parsed ? classify_message(env, view, &m, &signature) :
-					     classify_malformed(view, &m, &is_parsed);
+	struct verdict verdict;
+	if (is_parsed)
+		verdict = classify_message(env, view, &m, &signature);
+	else
+		verdict = classify_malformed(view, &m, &is_parsed);
 	m.is_encrypted = transport == QUERY_TLS;
 	reply_init(&reply, &m, out, cap, answer_max(&m, transport));
 	if (m.edns.cookie != NULL || view->has_rrl_or_acl) {

@@ -148,9 +148,9 @@ read_rr(struct parser *parser, const struct message_rr *from, enum request_secti
 	    owner_scope(out->owner) == SCOPE_UPDATE_ONLY)
 		return refuse(parser, ERROR_CODE_RESERVED_NAME, section, at,
 		    "only TXT at _has, _pin and _code");
-	return request_rr_has_data(out, section) ?
-	    read_rdata(parser, from, section, at, &out->rdata) :
-	    OK;
+	if (!request_rr_has_data(out, section))
+		return OK;
+	return read_rdata(parser, from, section, at, &out->rdata);
 }
 
 /* Read a section. @param offset in: its first record; out: after the last. */

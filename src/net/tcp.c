@@ -373,9 +373,11 @@ settle(struct conn *conn, bool has_progress, uint64_t now_ms)
 		conn_list_move(conn, LIST_DEFERRED, now_ms);
 		return WANT_REPLY;
 	}
-	enum conn_list list = conn->in != NULL ? LIST_MESSAGE :
-	    is_deferred                        ? LIST_DEFERRED :
-						 LIST_IDLE;
+	enum conn_list list = LIST_IDLE;
+	if (conn->in != NULL)
+		list = LIST_MESSAGE;
+	else if (is_deferred)
+		list = LIST_DEFERRED;
 	/* only an answered message restarts the timeout */
 	if (has_progress || conn->list != list)
 		conn_list_move(conn, list, now_ms);

@@ -336,9 +336,9 @@ consensus_others_agree(const struct consensus *consensus)
 	const uint64_t now_ms = clock_mono_ms();
 	const uint64_t system_ms = now_ms + (uint64_t)clock_system_offset_ms();
 
-	return follows_leader_clock(consensus) ?
-	    paxos_clocks_agree(consensus_clock_ms(consensus), system_ms) :
-	    paxos_others_agree(&consensus->px, now_ms, system_ms);
+	if (follows_leader_clock(consensus))
+		return paxos_clocks_agree(consensus_clock_ms(consensus), system_ms);
+	return paxos_others_agree(&consensus->px, now_ms, system_ms);
 }
 
 /* --- connections */

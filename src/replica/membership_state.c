@@ -140,10 +140,10 @@ find_membership_state(struct membership_state *membership_state,
 	if (records->quorum_ms == 0)
 		records->quorum_ms = machine->at.time_ms < now_ms ? machine->at.time_ms : now_ms;
 	/* A longer EXPIRE among the missing slots does not end the expiry. */
-	return membership_state->now == ENGINE_EXPIRED ||
-		now_ms > records->quorum_ms + expire_ms(machine) ?
-	    ENGINE_EXPIRED :
-	    ENGINE_CURRENT;
+	if (membership_state->now == ENGINE_EXPIRED ||
+	    now_ms > records->quorum_ms + expire_ms(machine))
+		return ENGINE_EXPIRED;
+	return ENGINE_CURRENT;
 }
 
 void

@@ -113,10 +113,10 @@ load_node(void *arg, struct blob owner, const struct node *node)
 
 	if (owner_scope(owner) == SCOPE_PUBLIC)
 		return image_load(image, owner, node);
-	return account_find(&ocn, node->rrsets) ?
-	    image_count_private(
-		image, ocn, private_cost(owner, node), owner_is_at_or_below(owner, aging_subtree)) :
-	    OK;
+	if (!account_find(&ocn, node->rrsets))
+		return OK;
+	return image_count_private(
+	    image, ocn, private_cost(owner, node), owner_is_at_or_below(owner, aging_subtree));
 }
 
 enum status
@@ -319,9 +319,11 @@ state_machine_change(struct state_machine *machine, const struct transaction *tr
 	require(machine->next.is_open);
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
-		enum status status = owner_scope(change->owner) == SCOPE_PUBLIC ?
-		    image_apply(machine->image, change) :
-		    change_private(machine, change);
+		enum status status;
+		if (owner_scope(change->owner) == SCOPE_PUBLIC)
+			status = image_apply(machine->image, change);
+		else
+			status = change_private(machine, change);
 		if (status != OK)
 			return status;
 		digest_change(&machine->next.digest, &hash_ops_sodium, change);

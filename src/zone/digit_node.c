@@ -150,10 +150,19 @@ ranges_in(const struct digit_node *node, enum group group, unsigned first, unsig
 	return out;
 }
 
+/* How many three-digit keys share their first depth + 1 digits. */
+static unsigned
+keys_per_digit(unsigned depth)
+{
+	if (depth == 0)
+		return 100;
+	return depth == 1 ? 10 : 1;
+}
+
 unsigned
 digit_node_digits(const struct digit_node *node, unsigned depth, unsigned digits)
 {
-	const unsigned width = depth == 0 ? 100 : depth == 1 ? 10 : 1;
+	const unsigned width = keys_per_digit(depth);
 	unsigned out = 0;
 
 	for (enum group group = 0; group < GROUP_COUNT; group++) {

@@ -43,7 +43,11 @@ set(struct finder *f, enum image_match_kind kind, uint32_t data, size_t encloser
 static unsigned
 next_digits(const struct finder *f, unsigned depth)
 {
-	return tn_triple(f->qname->tn, f->used) / (depth == 1 ? 100u : depth == 2 ? 10u : 1u);
+	const unsigned triple = tn_triple(f->qname->tn, f->used);
+
+	if (depth == 1)
+		return triple / 100;
+	return depth == 2 ? triple / 10 : triple;
 }
 
 /* Look for a delegation at the next n digits. */
@@ -199,7 +203,11 @@ find_other(struct finder *f, unsigned depth)
 		known = 2; /* the name `*` is not in the trie, but in
 			    * WILDCARDS */
 	if (known == rest.len) {
-		uint32_t data = exact != NULL ? exact->data : is_asterisk(rest) ? asterisk : 0;
+		uint32_t data = 0;
+		if (exact != NULL)
+			data = exact->data;
+		else if (is_asterisk(rest))
+			data = asterisk;
 		set(f, data != 0 ? MATCH_EXACT : MATCH_EMPTY, data, f->qname->n_labels);
 	} else if (known == 0) {
 		find_wildcard(f, depth);
@@ -486,9 +494,11 @@ image_is_delegated(const struct image_version *version, struct tn tn)
 		for (unsigned depth = 1;
 		     node->cuts != 0 && depth <= DIGIT_NODE_SPAN && used + depth <= count;
 		     depth++) {
-			uint32_t data = depth == DIGIT_NODE_SPAN ?
-			    digit_node_get(node, GROUP_FAR, tn_triple(tn, used)) :
-			    digit_node_get(node, GROUP_NEAR, near_key(tn, used, depth));
+			uint32_t data;
+			if (depth == DIGIT_NODE_SPAN)
+				data = digit_node_get(node, GROUP_FAR, tn_triple(tn, used));
+			else
+				data = digit_node_get(node, GROUP_NEAR, near_key(tn, used, depth));
 			if (data_has_cut(base, data))
 				return true;
 		}

@@ -136,8 +136,11 @@ path_set(struct path *path, const struct tree_position *pos, uint32_t data)
 
 	if (pos->kind == POSITION_LEAF) {
 		value = digit_node_get(region_at(region, *ref), pos->group, pos->key);
-		enum status status = data != 0 ? trie_put(region, &value, pos->rest, data) :
-						 trie_remove(region, &value, pos->rest);
+		enum status status;
+		if (data != 0)
+			status = trie_put(region, &value, pos->rest, data);
+		else
+			status = trie_remove(region, &value, pos->rest);
 		if (status != OK)
 			return status;
 	}

@@ -92,9 +92,9 @@ prefix_get(const struct digit_node *node, enum group group, struct tn tn, unsign
 {
 	const unsigned depth = n % DIGIT_NODE_SPAN;
 
-	return node == NULL || node->count[group] == 0 ?
-	    0 :
-	    digit_node_get(node, group, near_key(tn, n - depth, depth));
+	if (node == NULL || node->count[group] == 0)
+		return 0;
+	return digit_node_get(node, group, near_key(tn, n - depth, depth));
 }
 
 /* Bit d is set if the prefix that is longer by digit d exists. */
@@ -106,7 +106,9 @@ prefix_digits(const struct digit_node *node, struct tn tn, unsigned n)
 
 	if (node == NULL)
 		return 0;
-	return digit_node_digits(node, depth, depth == 0 ? 0 : key - (depth == 2 ? 10 : 0));
+	if (depth == 0)
+		return digit_node_digits(node, 0, 0);
+	return digit_node_digits(node, depth, depth == 2 ? key - 10 : key);
 }
 
 /* The number at a position; empty if the name is not a number. */

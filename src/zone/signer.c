@@ -110,8 +110,11 @@ signer_end(struct signer *signer, struct sign_batch *batch)
 	*batch = (struct sign_batch){ .n = 0 };
 	if (due.n == 0)
 		return true;
-	bool is_made = due.work != NULL ? signer->ops.end(due.work) :
-					  signer->ops.sign(signer->ops.arg, due.jobs, due.n);
+	bool is_made;
+	if (due.work != NULL)
+		is_made = signer->ops.end(due.work);
+	else
+		is_made = signer->ops.sign(signer->ops.arg, due.jobs, due.n);
 	if (!is_made)
 		return false;
 	counter_add(&signer->n_made, due.n);

@@ -427,8 +427,11 @@ history_page_read(
 		low = query->cursor.slot;
 	if (query->is_newest_first && query->cursor.slot <= high)
 		high = query->cursor.slot - (query->cursor.slot > 0 && query->cursor.rank == 0);
-	enum status status = tn_count(query->number.tn) > 0 ? read_number(&reading, low, high) :
-							      read_all(&reading, low, high);
+	enum status status;
+	if (tn_count(query->number.tn) > 0)
+		status = read_number(&reading, low, high);
+	else
+		status = read_all(&reading, low, high);
 	for (size_t i = 0; i < out->n; i++) {
 		struct event_item *item = &out->items[i];
 		item->event.detail = blob_of_text(item->detail);

@@ -112,10 +112,12 @@ check_basic(struct http_call *call, const char *field)
 	char name[NAME_TEXT_MAX + KEY_FILE_MAX];
 	const char *secret = key_basic_parse(name, sizeof name, skip_scheme(field));
 
-	const bool is_accepted = http_value_is(field, "Basic") && secret != NULL ?
-	    http_authenticate_key(call, name, secret) :
-	    http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
-		"expected HTTP Basic with a key's name and secret, or a token from /v1/login");
+	bool is_accepted;
+	if (http_value_is(field, "Basic") && secret != NULL)
+		is_accepted = http_authenticate_key(call, name, secret);
+	else
+		is_accepted = http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
+		    "expected HTTP Basic with a key's name and secret, or a token from /v1/login");
 	sec_wipe(name, sizeof name);
 	return is_accepted;
 }

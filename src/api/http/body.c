@@ -188,9 +188,11 @@ parse_body(struct http_call *call)
 	const struct writer *text = &call->exchange->text;
 	json_error_t error;
 
-	call->body = call->exchange->body_len == 0 ?
-	    json_object() :
-	    json_loadb((const char *)text->start, writer_len(text), JSON_REJECT_DUPLICATES, &error);
+	if (call->exchange->body_len == 0)
+		call->body = json_object();
+	else
+		call->body = json_loadb(
+		    (const char *)text->start, writer_len(text), JSON_REJECT_DUPLICATES, &error);
 	/* error.text is not shown, because it may quote a PIN */
 	if (call->body == NULL)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,

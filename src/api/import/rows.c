@@ -336,9 +336,11 @@ import_read(struct import *import)
 	arena_init(&arena);
 	for (unsigned i = 1; import_goes_on(import); i++) {
 		arena_reset(&arena);
-		const enum status status = import->options.is_raw ?
-		    add_raw_row(import, &arena, &error) :
-		    add_csv_row(import, &arena, &error);
+		enum status status;
+		if (import->options.is_raw)
+			status = add_raw_row(import, &arena, &error);
+		else
+			status = add_csv_row(import, &arena, &error);
 		if (status == ERR_NOT_FOUND)
 			break;
 		if (status != OK) {

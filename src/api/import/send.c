@@ -131,7 +131,9 @@ submit(struct import *import, struct batch *batch, size_t span)
 	struct request *request = &submission->request;
 	const size_t left = batch->n - batch->next;
 
-	batch->span = !import_goes_on(import) ? 0 : span < left ? span : left;
+	batch->span = span < left ? span : left;
+	if (!import_goes_on(import))
+		batch->span = 0;
 	if (batch->span == 0)
 		return;
 	arena_reset(&submission->arena);

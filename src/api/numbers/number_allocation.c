@@ -52,9 +52,10 @@ choose(struct number_edit *edit, struct choice *choice)
 		window = window < AVAILABLE_NUMBERS_MAX / 8 ? 8 * window : AVAILABLE_NUMBERS_MAX;
 	choice->query.count = window;
 	const struct image_version *version = http_version_acquire(edit->call);
-	const enum status status = version == NULL ?
-	    ERR_BUSY :
-	    available_search(&found, edit->call, version, choice->query, &choice->shortage);
+	enum status status = ERR_BUSY;
+	if (version != NULL)
+		status =
+		    available_search(&found, edit->call, version, choice->query, &choice->shortage);
 	http_version_release(edit->call);
 	if (status != OK)
 		return status;

@@ -74,13 +74,12 @@ describe_contact(const char *text)
 {
 	if (strncmp(text, "mailto:", 7) == 0)
 		text += 7;
-	const bool is_email = strchr(text, '@') != NULL && strpbrk(text, " :") == NULL;
-
-	return json_pack("[s{}ss]",
-	    is_email           ? "email" :
-		text[0] == '+' ? "tel" :
-				 "note",
-	    "text", text);
+	const char *property = "note";
+	if (strchr(text, '@') != NULL && strpbrk(text, " :") == NULL)
+		property = "email";
+	else if (text[0] == '+')
+		property = "tel";
+	return json_pack("[s{}ss]", property, "text", text);
 }
 
 /* The carrier as an entity with a jCard (RFC 7095). */

@@ -16,9 +16,9 @@
 static enum status
 put_piece(void *call, struct blob piece)
 {
-	return !http_is_cancelled(call) && http_stream_write(call, piece.data, piece.len) ?
-	    OK :
-	    ERR_CLOSED;
+	if (http_is_cancelled(call) || !http_stream_write(call, piece.data, piece.len))
+		return ERR_CLOSED;
+	return OK;
 }
 
 void

@@ -183,6 +183,16 @@ warn_of_zone(json_t *out, const struct image_version *version, const struct dnam
 	add_warning(out, reason.text);
 }
 
+static const char *
+signing_state_name(const struct signing *signing)
+{
+	if (signing->n_keys == 0)
+		return "unsigned";
+	if (signing->is_going_insecure)
+		return "going-insecure";
+	return signing->n_keys == 2 ? "rolling" : "signed";
+}
+
 static void
 describe(json_t *out, struct service *service)
 {
@@ -194,11 +204,7 @@ describe(json_t *out, struct service *service)
 	service_status(service, &status);
 	service_dnssec(service, &now);
 	set_text(out, "zone", dname_format(zone, sizeof zone, &status.apex));
-	set_text(out, "state",
-	    signing->n_keys == 0           ? "unsigned" :
-		signing->is_going_insecure ? "going-insecure" :
-		signing->n_keys == 2       ? "rolling" :
-					     "signed");
+	set_text(out, "state", signing_state_name(signing));
 	json_object_set_new(out, "keys", json_array());
 	json_object_set_new(out, "warnings", json_array());
 	status_add_dnssec(out, &now);

@@ -142,9 +142,9 @@ find(struct http_call *call, struct pin_walk *walk, uint64_t since, struct reaso
 	if (walk->recent.n > 0)
 		qsort(walk->recent.all, walk->recent.n, sizeof(struct secret), compare);
 	pin_owner(&subtree, blob_of_text(""));
-	return status != OK ?
-	    status :
-	    service_walk(call->service, owner_blob(&subtree), visit_number, walk, reason);
+	if (status != OK)
+		return status;
+	return service_walk(call->service, owner_blob(&subtree), visit_number, walk, reason);
 }
 
 /* Delete some secrets. @return false: the stream has got the error. */

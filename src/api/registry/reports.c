@@ -170,9 +170,9 @@ exhaust_date(const struct report *report, const struct utilization_row *row, dou
 		return json_null();
 	const double left_ms =
 	    left == 0 ? 0 : (double)left / growth * (double)(now_ms - report->since_ms);
-	return left_ms > (double)(FORECAST_DAYS * DAY_MS) ?
-	    json_null() :
-	    json_string(date_format(date, now_ms + (uint64_t)left_ms));
+	if (left_ms > (double)(FORECAST_DAYS * DAY_MS))
+		return json_null();
+	return json_string(date_format(date, now_ms + (uint64_t)left_ms));
 }
 
 /* The percentage of the numbers that is assigned, rounded down. */

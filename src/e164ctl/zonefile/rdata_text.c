@@ -279,9 +279,11 @@ rdata_parse(uint8_t *out, size_t *out_len, uint16_t type, char *text, const stru
 	struct writer w = writer_make(out, RDATA_MAX);
 
 	text += strspn(text, " \t");
-	enum status status = strncmp(text, "\\# ", 3) == 0 ?
-	    parse_generic(&w, text + 3, reason) :
-	    parse_fields(&w, type, text, origin, reason);
+	enum status status;
+	if (strncmp(text, "\\# ", 3) == 0)
+		status = parse_generic(&w, text + 3, reason);
+	else
+		status = parse_fields(&w, type, text, origin, reason);
 	if (status != OK)
 		return status;
 	if (w.bad) {

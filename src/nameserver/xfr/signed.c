@@ -342,9 +342,11 @@ fill_stage(struct signed_xfr *xfr, struct pack *pack)
 {
 	if (xfr->stage == SIGNED_REMOVED || xfr->stage == SIGNED_ADDED)
 		return fill_pass(xfr, pack);
-	bool is_written = xfr->stage == SIGNED_OLD ?
-	    pack_soa(pack, &xfr->old_soa, xfr->old_zone.zone.serial) :
-	    pack_soa(pack, &xfr->soa, xfr->zone.serial);
+	bool is_written;
+	if (xfr->stage == SIGNED_OLD)
+		is_written = pack_soa(pack, &xfr->old_soa, xfr->old_zone.zone.serial);
+	else
+		is_written = pack_soa(pack, &xfr->soa, xfr->zone.serial);
 	return is_written ? FILL_DONE : FILL_FULL;
 }
 

@@ -374,7 +374,9 @@ conf_cores(void)
 	    CPU_COUNT(&allowed) :
 	    sysconf(_SC_NPROCESSORS_ONLN);
 
-	return n < 1 ? 1 : n > 256 ? 256 : (unsigned)n;
+	if (n < 1)
+		return 1;
+	return n > 256 ? 256 : (unsigned)n;
 }
 
 void

@@ -263,9 +263,12 @@ request_snapshot(void *arg, struct blob request, struct stream **out, struct rea
 {
 	struct joining *joining = arg;
 
-	enum status status = joining->stream != NULL ?
-	    stream_send(joining->stream, PEER_PULL, request) :
-	    open_rpc(joining, joining->options->invitation.id, PEER_PULL, request, reason);
+	enum status status;
+	if (joining->stream != NULL)
+		status = stream_send(joining->stream, PEER_PULL, request);
+	else
+		status =
+		    open_rpc(joining, joining->options->invitation.id, PEER_PULL, request, reason);
 	*out = joining->stream;
 	return status;
 }

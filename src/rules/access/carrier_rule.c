@@ -28,11 +28,13 @@ refuse_foreign(
 	if (holder->ocn.len == 0)
 		return validation_refuse_name(
 		    validation, at, ERROR_CODE_NOT_ALLOCATED, owner, "nobody holds it");
+	const char *how = ", by a shorter number";
+	if (holder->is_own)
+		how = "";
+	else if (write_set_class(holder->by)->kind == NAME_BLOCK)
+		how = ", by a block";
 	return validation_refuse_name(validation, at, ERROR_CODE_NOT_HOLDER, owner,
-	    "%.*s holds it%s", (int)holder->ocn.len, (const char *)holder->ocn.data,
-	    holder->is_own                                      ? "" :
-		write_set_class(holder->by)->kind == NAME_BLOCK ? ", by a block" :
-								  ", by a shorter number");
+	    "%.*s holds it%s", (int)holder->ocn.len, (const char *)holder->ocn.data, how);
 }
 
 /* The number or block that a name below w describes. */
@@ -225,9 +227,9 @@ check_one_below(struct validation *validation, struct write_set_name *subtree, s
 		return reservation_refuse(validation, subtree->change, subtree->owner, &name);
 	if (!attribute_now(&name, ATTRIBUTE_OCN, &ocn))
 		return kind == NAME_NUMBER ? check_unheld(validation, subtree, owner) : OK;
-	return validation_acts_for(validation, ocn) ?
-	    OK :
-	    refuse_overlap(validation, subtree, owner, ocn);
+	if (!validation_acts_for(validation, ocn))
+		return refuse_overlap(validation, subtree, owner, ocn);
+	return OK;
 }
 
 enum status
@@ -360,10 +362,11 @@ check_whois(struct validation *validation, struct write_set_name *name)
 	enum status status = holder_find_at(&holder, &validation->write_set, subject, NOW);
 	if (status != OK)
 		return status;
-	if (validation_acts_for(validation, holder.ocn))
-		return write_set_has_explicit(name) ?
-		    numbering_rule_length(validation, name->change, subject) :
-		    OK;
+	if (validation_acts_for(validation, holder.ocn)) {
+		if (!write_set_has_explicit(name))
+			return OK;
+		return numbering_rule_length(validation, name->change, subject);
+	}
 	if (!write_set_has_explicit(name)) {
 		/* a carrier that releases a number may also delete its whois
 		 * data */

@@ -330,17 +330,20 @@ key_rule_change(struct validation *validation, size_t at)
 	bool is_there = read_now(&old, validation, name) == OK;
 	bool is_its = is_there && old.role == key.role && strcmp(old.ocn, class.ocn) == 0;
 	bool is_active = is_there && old.state == KEY_ACTIVE;
-	if (rr->rclass != CLASS_IN)
-		return is_active && is_its ?
-		    change_delete(validation, at, name, &old) :
-		    validation_refuse(validation, at, ERROR_CODE_KEY_UNKNOWN,
-			"there is no active key %s with this OCN or role",
-			name_text(validation, name->owner));
-	if (rr->type == TYPE_TXT)
-		return is_active && is_its && name->is_written ?
-		    change_setting(validation, at, name, &old) :
-		    validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
-			"may=, until= and user= follow the key's new secret in the same message");
+	if (rr->rclass != CLASS_IN) {
+		if (!is_active || !is_its)
+			return validation_refuse(validation, at, ERROR_CODE_KEY_UNKNOWN,
+			    "there is no active key %s with this OCN or role",
+			    name_text(validation, name->owner));
+		return change_delete(validation, at, name, &old);
+	}
+	if (rr->type == TYPE_TXT) {
+		if (!is_active || !is_its || !name->is_written)
+			return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
+			    "may=, until= and user= follow the key's new secret in the same "
+			    "message");
+		return change_setting(validation, at, name, &old);
+	}
 	/* only the authority gives a name to another OCN: another carrier's key
 	 * must not come back as ours */
 	const bool is_privileged = validation_is_privileged(validation);
@@ -394,13 +397,15 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at, stru
 	status = write_set_get(&creator_name, &validation->write_set, key.creator);
 	if (status != OK || read_now(&creator, validation, creator_name) != OK)
 		return status;
-	if (creator.state == KEY_ACTIVE)
-		return key_is_within(&key, &creator) ?
-		    OK :
-		    validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
-			"%s would have more rights or a later expiry than its creator %s: limit or "
-			"revoke it in the same message",
-			name_text(validation, owner), name_text(validation, key.creator));
+	if (creator.state == KEY_ACTIVE) {
+		if (!key_is_within(&key, &creator))
+			return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+			    "%s would have more rights or a later expiry than its creator %s: "
+			    "limit or "
+			    "revoke it in the same message",
+			    name_text(validation, owner), name_text(validation, key.creator));
+		return OK;
+	}
 	if (name->is_written)
 		return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
 		    "%s would be revoked at once with its creator %s; to replace a secret, rotate "

@@ -115,8 +115,11 @@ check_pin_result(bool *is_barred, struct validation *validation, const struct pi
 		return validation_refuse_name(validation, 0, ERROR_CODE_LIMIT, result->number,
 		    "too many of the numbers got their PINs separately: name fewer, or use a port "
 		    "code");
-	enum status status = result->outcome == PIN_IS_CODE ? try_code(&test, validation, result) :
-							      try_pin(&test, validation, result);
+	enum status status;
+	if (result->outcome == PIN_IS_CODE)
+		status = try_code(&test, validation, result);
+	else
+		status = try_pin(&test, validation, result);
 	if (status != OK)
 		return status;
 	/* the authority needs no PIN, and its wrong ones are not counted */
@@ -124,17 +127,19 @@ check_pin_result(bool *is_barred, struct validation *validation, const struct pi
 		return test.is_good ? OK : attempts_rule_refuse(validation, result);
 	if (!test.counts)
 		return attempts_rule_refuse(validation, result);
-	if (subscriber_rule_is_subscriber(validation))
-		return test.is_good ?
-		    OK :
-		    attempts_rule_unauthenticated(validation, result, test.attempts);
+	if (subscriber_rule_is_subscriber(validation)) {
+		if (test.is_good)
+			return OK;
+		return attempts_rule_unauthenticated(validation, result, test.attempts);
+	}
 	status = attempts_rule_backoff(validation, result, test.attempts);
 	if (status == OK)
 		status = attempts_rule_shared(is_barred, validation, result);
 	if (status != OK)
 		return status;
-	return test.is_good && !*is_barred ? attempts_rule_right(validation, test.attempts) :
-					     attempts_rule_wrong(validation, result, test.attempts);
+	if (test.is_good && !*is_barred)
+		return attempts_rule_right(validation, test.attempts);
+	return attempts_rule_wrong(validation, result, test.attempts);
 }
 
 /* All wrong PINs are counted, but the client gets the error of the first. */
@@ -262,9 +267,9 @@ pin_rule_change(struct validation *validation, size_t at)
 	status = write_set_put(write_set, pin, &record);
 	const struct record account = { .type = TYPE_ACCOUNT_RECORD,
 		.rdata = blob_of_text(validation->request->actor.ocn) };
-	return status == OK && is_code && account.rdata.len > 0 ?
-	    write_set_put(write_set, pin, &account) :
-	    status;
+	if (status == OK && is_code && account.rdata.len > 0)
+		return write_set_put(write_set, pin, &account);
+	return status;
 }
 
 static enum status

@@ -148,8 +148,9 @@ read_text(struct undo *undo, const struct request_rr *rr)
 	if (!action_parse(&undo->action, id))
 		return validation_refuse(undo->validation, 0, ERROR_CODE_UNDO,
 		    "expected an action id%s", undo->is_whole ? "" : ", or 'last'");
-	return slot < undo->validation->env->slot ? undo_read_action(undo, slot) :
-						    refuse_unknown(undo);
+	if (slot >= undo->validation->env->slot)
+		return refuse_unknown(undo);
+	return undo_read_action(undo, slot);
 }
 
 /* --- the names */

@@ -32,10 +32,10 @@ add(struct validation *validation, struct owner owner, uint16_t type, struct blo
 	struct write_set_name *name;
 
 	enum status status = write_set_get(&name, &validation->write_set, owner_blob(&owner));
-	return status != OK ?
-	    status :
-	    write_set_put(&validation->write_set, name,
-		&(struct record){ type, 0, arena_copy_blob(validation->arena, rdata) });
+	if (status != OK)
+		return status;
+	return write_set_put(&validation->write_set, name,
+	    &(struct record){ type, 0, arena_copy_blob(validation->arena, rdata) });
 }
 
 /* Replace the records of a name by one, or by none if rdata is empty. */
@@ -196,11 +196,14 @@ orders_save(struct validation *validation, const struct port_order *order)
 	if (status == OK)
 		status = set(
 		    validation, owner, is_open ? order_encode(validation->arena, order) : nothing);
-	if (status == OK)
-		status = is_open ?
-		    add(validation, owner, TYPE_ORDER_NUMBERS,
-			order_encode_numbers(validation->arena, order)) :
-		    set(validation, order_owner(order_values_subtree, &order->id), nothing);
+	if (status == OK) {
+		if (is_open)
+			status = add(validation, owner, TYPE_ORDER_NUMBERS,
+			    order_encode_numbers(validation->arena, order));
+		else
+			status =
+			    set(validation, order_owner(order_values_subtree, &order->id), nothing);
+	}
 	return status == OK ? orders_save_book(validation, &book) : status;
 }
 

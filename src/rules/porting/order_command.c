@@ -19,9 +19,9 @@ read_time(uint64_t *out, struct blob value)
 
 	memcpy(text, value.data, value.len);
 	/* 0 would stand for no due time, and port at once */
-	return strlen(text) == value.len && rfc3339_parse(out, text) && *out != 0 ?
-	    NULL :
-	    RFC3339_EXPECTED;
+	if (strlen(text) != value.len || !rfc3339_parse(out, text) || *out == 0)
+		return RFC3339_EXPECTED;
+	return NULL;
 }
 
 static const char *
@@ -59,24 +59,28 @@ read_attribute(struct order_command *out, enum order_verb *verb, struct attribut
 	if (blob_is(pair.name, "id")) {
 		const bool is_second = out->has_id;
 		out->has_id = true;
-		return !is_second && action_parse(&given->id, pair.value) ?
-		    NULL :
-		    "expected the id of one order";
+		if (is_second || !action_parse(&given->id, pair.value))
+			return "expected the id of one order";
+		return NULL;
 	}
 	if (blob_is(pair.name, "note"))
 		return read_text(&out->note.text, pair.value);
-	*verb = blob_is(pair.name, "reject") ? VERB_REJECT :
-	    blob_is(pair.name, "postpone")   ? VERB_POSTPONE :
-					       VERB_ORDER;
-	if (*verb == VERB_REJECT)
+	if (blob_is(pair.name, "reject")) {
+		*verb = VERB_REJECT;
 		return read_reason(out, pair.value);
-	if (*verb == VERB_POSTPONE || blob_is(pair.name, "due"))
+	}
+	if (blob_is(pair.name, "postpone")) {
+		*verb = VERB_POSTPONE;
+		return read_time(&given->due_ms, pair.value);
+	}
+	*verb = VERB_ORDER;
+	if (blob_is(pair.name, "due"))
 		return read_time(&given->due_ms, pair.value);
 	if (blob_is(pair.name, "activation")) {
 		given->is_manual = blob_is(pair.value, "manual");
-		return given->is_manual || blob_is(pair.value, "automatic") ?
-		    NULL :
-		    "the activation is automatic or manual";
+		if (!given->is_manual && !blob_is(pair.value, "automatic"))
+			return "the activation is automatic or manual";
+		return NULL;
 	}
 	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {
 		if (blob_is(pair.name, claimant_fields[i].attribute))
@@ -116,9 +120,9 @@ read_record(struct order_command *out, const struct request_rr *rr)
 	}
 	if (out->verb == VERB_NONE)
 		out->verb = verb;
-	return error != NULL || verb == VERB_NONE || verb == out->verb ?
-	    error :
-	    "a message has one step of one order";
+	if (error == NULL && verb != VERB_NONE && verb != out->verb)
+		return "a message has one step of one order";
+	return error;
 }
 
 bool
@@ -142,9 +146,11 @@ order_command_read(struct order_command *out, struct validation *validation)
 			continue;
 		if (n++ == 0)
 			out->number = owner_parent(rr->owner);
-		error = blob_equal(out->number, owner_parent(rr->owner)) ?
-		    read_record(out, rr) :
-		    "a message has one order: put all records of _port at one of its numbers";
+		if (blob_equal(out->number, owner_parent(rr->owner)))
+			error = read_record(out, rr);
+		else
+			error = "a message has one order: put all records of _port at one of its "
+				"numbers";
 		if (error != NULL)
 			return validation_refuse(
 			    validation, i, ERROR_CODE_INVALID_VALUE, "%s", error);
@@ -161,7 +167,7 @@ order_command_read(struct order_command *out, struct validation *validation)
 		error = "the registry chooses the id of a new order";
 	else if (out->verb > VERB_ORDER && n < request->n_changes)
 		error = "a step of an order has a message of its own";
-	return error == NULL ?
-	    OK :
-	    validation_refuse(validation, 0, ERROR_CODE_INVALID_VALUE, "%s", error);
+	if (error != NULL)
+		return validation_refuse(validation, 0, ERROR_CODE_INVALID_VALUE, "%s", error);
+	return OK;
 }

@@ -384,10 +384,11 @@ tick(struct validation *validation, struct port_order *order, apply_fn *apply)
 	enum status status = orders_book(&book, validation);
 	if (status != OK)
 		return status;
-	if (order != NULL && order_deadline_ms(order) <= book.time_ms)
-		return is_ready(validation, order) ?
-		    complete(validation, order, apply) :
-		    finish_in(validation, order, ORDER_EXPIRED, "", apply);
+	if (order != NULL && order_deadline_ms(order) <= book.time_ms) {
+		if (is_ready(validation, order))
+			return complete(validation, order, apply);
+		return finish_in(validation, order, ORDER_EXPIRED, "", apply);
+	}
 	if (order == NULL || order->state != ORDER_PENDING || order->consent_ms == 0 ||
 	    order->consent_ms > book.uptime_ms) {
 		status = orders_save_book(validation, &book);
@@ -416,9 +417,9 @@ find_order(
 	enum status status = write_set_get(&name, &validation->write_set, command->number);
 	if (status == OK)
 		status = orders_find(out, validation, name);
-	return status == OK && command->has_id && !action_equal(&out->id, &command->given.id) ?
-	    ERR_NOT_FOUND :
-	    status;
+	if (status == OK && command->has_id && !action_equal(&out->id, &command->given.id))
+		return ERR_NOT_FOUND;
+	return status;
 }
 
 /* @return also ERR_NOT_FOUND: the client may not know of the order. */
@@ -429,13 +430,16 @@ permit_step(struct validation *validation, const struct port_order *order, enum 
 	const bool gains = validation_acts_for(validation, blob_of_text(order->to));
 	const bool loses = validation_acts_for(validation, blob_of_text(order->from));
 
-	if (validation->request->actor.role == ROLE_CARRIER && !(is_answer ? loses : gains))
-		return !gains && !loses ?
-		    ERR_NOT_FOUND :
-		    validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED, "%s",
-			is_answer ?
-			    "only the losing carrier approves or rejects an order" :
+	if (validation->request->actor.role == ROLE_CARRIER) {
+		if (!gains && !loses)
+			return ERR_NOT_FOUND;
+		if (is_answer && !loses)
+			return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+			    "only the losing carrier approves or rejects an order");
+		if (!is_answer && !gains)
+			return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
 			    "only the gaining carrier cancels, postpones or activates an order");
+	}
 	if (order->is_porting && verb != VERB_CANCEL)
 		return orders_refuse_porting(validation);
 	if (is_answer && order->state != ORDER_PENDING)

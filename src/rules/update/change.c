@@ -430,8 +430,9 @@ apply_one(struct validation *validation, size_t at)
 		const enum name_kind kind = name_classify(rr->owner).kind;
 		if (kind == NAME_PORT)
 			return OK;
-		return kind == NAME_KEY ? key_rule_change(validation, at) :
-					  pin_rule_change(validation, at);
+		if (kind == NAME_KEY)
+			return key_rule_change(validation, at);
+		return pin_rule_change(validation, at);
 	}
 	enum status status = write_set_get(&name, &validation->write_set, rr->owner);
 	if (status != OK)

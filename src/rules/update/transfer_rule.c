@@ -25,9 +25,9 @@ ds_error(struct blob rdata)
 	static const uint8_t lens[] = { 0, 20, 32, 32, 48 };
 
 	require(rdata.len >= 4);
-	return digest_fits(lens, sizeof lens, rdata.data[3], rdata.len - 4) ?
-	    NULL :
-	    "the digest has the wrong length for its type";
+	if (!digest_fits(lens, sizeof lens, rdata.data[3], rdata.len - 4))
+		return "the digest has the wrong length for its type";
+	return NULL;
 }
 
 /* RFC 4255 3.1, 6594: SHA-1, SHA-256. */
@@ -37,9 +37,9 @@ sshfp_error(struct blob rdata)
 	static const uint8_t lens[] = { 0, 20, 32 };
 
 	require(rdata.len >= 2);
-	return digest_fits(lens, sizeof lens, rdata.data[1], rdata.len - 2) ?
-	    NULL :
-	    "the fingerprint has the wrong length for its type";
+	if (!digest_fits(lens, sizeof lens, rdata.data[1], rdata.len - 2))
+		return "the fingerprint has the wrong length for its type";
+	return NULL;
 }
 
 static const char *
@@ -106,7 +106,9 @@ highest_reference(struct blob replacement)
 		if (replacement.data[i] != '\\')
 			continue;
 		uint8_t c = replacement.data[++i];
-		unsigned group = c == '0' ? 10 : c > '0' && c <= '9' ? (unsigned)(c - '0') : 0;
+		if (c < '0' || c > '9')
+			continue;
+		unsigned group = c == '0' ? 10 : (unsigned)(c - '0');
 		highest = group > highest ? group : highest;
 	}
 	return highest;
@@ -153,9 +155,9 @@ naptr_error(struct blob rdata)
 	}
 	if (len == 0 || ere_compile(&ere, (struct blob){ text, len }, NULL) != OK)
 		return "the pattern is not a regular expression";
-	return highest_reference(replacement) > ere.n_groups ?
-	    "the replacement refers to a group that the pattern lacks" :
-	    NULL;
+	if (highest_reference(replacement) > ere.n_groups)
+		return "the replacement refers to a group that the pattern lacks";
+	return NULL;
 }
 
 /* --- SVCB and HTTPS, RFC 9460 */
@@ -335,8 +337,8 @@ transfer_rule_error(uint16_t type, struct blob rdata)
 	case TYPE_HTTPS:
 		return svcb_error(rdata);
 	default:
-		return rdata_layout(type) == NULL && is_assigned(type) ?
-		    "a type whose data the registry cannot check" :
-		    NULL;
+		if (rdata_layout(type) == NULL && is_assigned(type))
+			return "a type whose data the registry cannot check";
+		return NULL;
 	}
 }

@@ -63,10 +63,12 @@ header_encode(uint8_t *out, struct header *header, const struct hash_ops *hash)
 	write_hash(&w, &header->previous);
 	write_u64(&w, state->incarnation);
 	write_ballot(&w, state->promised);
-	write_u32(&w,
-	    state->is_accepted           ? HEADER_ACCEPTED :
-		header->is_journal_start ? HEADER_JOURNAL_START :
-					   0);
+	uint32_t flags = 0;
+	if (state->is_accepted)
+		flags = HEADER_ACCEPTED;
+	else if (header->is_journal_start)
+		flags = HEADER_JOURNAL_START;
+	write_u32(&w, flags);
 	write_u64(&w, state->applied_slot);
 	write_hash(&w, &state->applied_hash);
 	if (state->is_accepted) {

@@ -322,8 +322,9 @@ path_of(char out[PATH_CAP], const struct store *store, const char *name)
 static bool
 is_changed_after(const struct stat *info, const struct timespec *time)
 {
-	return info->st_ctim.tv_sec != time->tv_sec ? info->st_ctim.tv_sec > time->tv_sec :
-						      info->st_ctim.tv_nsec > time->tv_nsec;
+	if (info->st_ctim.tv_sec != time->tv_sec)
+		return info->st_ctim.tv_sec > time->tv_sec;
+	return info->st_ctim.tv_nsec > time->tv_nsec;
 }
 
 /* Format the content of RUNNING. @param written time of the last write; NULL:
