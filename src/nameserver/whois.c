@@ -209,10 +209,10 @@ find_order(
 	memcpy(out->holder, order.from, sizeof out->holder);
 	memcpy(out->gainer, order.to, sizeof out->gainer);
 	out->exists = true;
-	out->rrsets = order_records(arena, &order, &file,
-	    order.state != ORDER_PENDING || order.consent_ms == 0 ?
-		0 :
-		book.time_ms + order.consent_ms - book.uptime_ms);
+	uint64_t consent_time_ms = 0;
+	if (order.state == ORDER_PENDING && order.consent_ms != 0)
+		consent_time_ms = book.time_ms + order.consent_ms - book.uptime_ms;
+	out->rrsets = order_records(arena, &order, &file, consent_time_ms);
 	return OK;
 }
 

@@ -164,9 +164,9 @@ on_entry(void *arg, const struct history_entry *entry)
 		if (event.kind >= EVENT_KINDS || !is_visible(reading, entry, &event))
 			continue;
 		reading->at.rank++;
-		if ((is_forward ? is_before(query->cursor, reading->at) :
-				  is_before(reading->at, query->cursor)) &&
-		    is_selected(query, entry, &event) &&
+		const bool is_past_cursor = is_forward ? is_before(query->cursor, reading->at) :
+							 is_before(reading->at, query->cursor);
+		if (is_past_cursor && is_selected(query, entry, &event) &&
 		    (query->select == NULL || query->select(query->select_arg, entry, &event)))
 			keep(reading, entry, &event);
 		if (is_forward && page->n + reading->n_found == reading->cap)

@@ -280,12 +280,13 @@ find_parts(struct undo_job *job)
 	if (job->n_parts > PARTS_MAX)
 		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/since",
 		    "more than %d requests: begin with a later time", PARTS_MAX);
-	return job->is_found || job->key.len > 0 ||
-	    http_refuse(call, 404, ERROR_CODE_NOT_FOUND, "/action_id",
-		"there is no such action, or it changed nothing%s",
-		call->actor.role == ROLE_AUTHORITY ?
-		    "" :
-		    ", or somebody else made it; the authority can undo what others did");
+	if (job->is_found || job->key.len > 0)
+		return true;
+	const char *hint = "";
+	if (call->actor.role != ROLE_AUTHORITY)
+		hint = ", or somebody else made it; the authority can undo what others did";
+	return http_refuse(call, 404, ERROR_CODE_NOT_FOUND, "/action_id",
+	    "there is no such action, or it changed nothing%s", hint);
 }
 
 /* --- undoing them */

@@ -281,9 +281,14 @@ find_field(const struct number_edit *edit, enum error_code error_code)
 	     record = record->next) {
 		const bool is_secret = record->label != NULL &&
 		    (strcmp(record->label, "_pin") == 0 || strcmp(record->label, "_code") == 0);
-		if (record->section == SECTION_PREREQ ? is_secret && is_proof :
-							(is_value && at-- == 0) ||
-			    (is_secret && error_code == ERROR_CODE_PIN_INVALID))
+		if (record->section == SECTION_PREREQ) {
+			if (is_secret && is_proof)
+				return record->field;
+			continue;
+		}
+		if (is_value && at-- == 0)
+			return record->field;
+		if (is_secret && error_code == ERROR_CODE_PIN_INVALID)
 			return record->field;
 	}
 	return NULL;

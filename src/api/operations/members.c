@@ -120,12 +120,12 @@ set_fence(struct http_call *call, bool is_fenced)
 	const struct registrar *row = find_member(call, read_cluster(call), call->args[0]);
 	struct reason reason = { "that is this registrar: run the command on the others" };
 
-	if (row != NULL)
-		reply_status(call,
-		    is_self(call, row) ?
-			ERR_BAD_VALUE :
-			cluster_fence(call->service->cluster, row->record.id, is_fenced, &reason),
-		    &reason);
+	if (row == NULL)
+		return;
+	enum status status = ERR_BAD_VALUE;
+	if (!is_self(call, row))
+		status = cluster_fence(call->service->cluster, row->record.id, is_fenced, &reason);
+	reply_status(call, status, &reason);
 }
 
 void

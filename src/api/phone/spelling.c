@@ -416,11 +416,13 @@ choose_for_number(const struct written *written, const struct dial_plan *home)
 	if (has_code && (lengths & 1) != 0 &&
 	    (country->trunk[0] != '\0' || (lengths >> strlen(country->code) & 1) == 0))
 		return INTERNATIONAL;
-	if (has_code)
+	if (has_code) {
 		snprintf(national, sizeof national, "%s%s", country->code, digits);
-	if (has_code ? !phone_is_valid(national) :
-		       !read_dialled(national, written, false, home, NULL))
+		if (!phone_is_valid(national))
+			return INTERNATIONAL;
+	} else if (!read_dialled(national, written, false, home, NULL)) {
 		return INTERNATIONAL;
+	}
 	const enum evidence here = weigh_number(home, national);
 	const enum evidence abroad = weigh_number(home, digits);
 	/* a typing error, a new area code, or an Italian 0 that was lost */

@@ -348,10 +348,13 @@ http_list_ports(struct http_call *call)
 	if (!read_listing(&listing, call))
 		return;
 	listing.items = json_array();
+	bool is_listed;
 	if (listing.state < ORDER_OPEN_STATES || listing.state == STATE_OPEN ||
-		    call->caller == CALLER_SUBSCRIBER ?
-		list_state(&listing, call) :
-		list_history(&listing, call))
+	    call->caller == CALLER_SUBSCRIBER)
+		is_listed = list_state(&listing, call);
+	else
+		is_listed = list_history(&listing, call);
+	if (is_listed)
 		http_reply(
 		    call, 200, json_pack("{sO,so*}", "items", listing.items, "next", listing.next));
 	json_decref(listing.items);

@@ -44,10 +44,10 @@ read_member(json_t *object, const struct attribute_member *member, struct blob r
 	struct attribute txt;
 	json_t *value;
 
-	if (!attribute_read(&txt, rdata) ||
-	    !blob_is(member->type == MEMBER_FLAG ? (struct blob){ rdata.data + 1, rdata.len - 1 } :
-						   txt.name,
-		member->attribute))
+	if (!attribute_read(&txt, rdata))
+		return;
+	const struct blob whole = { rdata.data + 1, rdata.len - 1 };
+	if (!blob_is(member->type == MEMBER_FLAG ? whole : txt.name, member->attribute))
 		return;
 	json_t *text = http_string(txt.value.data, txt.value.len);
 	if (member->type == MEMBER_FLAG)

@@ -401,8 +401,7 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at, stru
 		if (!key_is_within(&key, &creator))
 			return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
 			    "%s would have more rights or a later expiry than its creator %s: "
-			    "limit or "
-			    "revoke it in the same message",
+			    "limit or revoke it in the same message",
 			    name_text(validation, owner), name_text(validation, key.creator));
 		return OK;
 	}

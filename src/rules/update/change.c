@@ -319,9 +319,13 @@ delete_naptrs(struct validation *validation, struct write_set_name *name, bool i
 	if (set == NULL)
 		return;
 	for (struct write_set_record **at = &set->records; *at != NULL;) {
-		if (is_sip ? naptr_read(&naptr, (*at)->rdata) && naptr.services.len == 7 &&
-			    dns_equal(naptr.services.data, "E2U+sip", 7) :
-			     !route_template_exact(text, (*at)->rdata))
+		bool matches;
+		if (is_sip)
+			matches = naptr_read(&naptr, (*at)->rdata) && naptr.services.len == 7 &&
+			    dns_equal(naptr.services.data, "E2U+sip", 7);
+		else
+			matches = !route_template_exact(text, (*at)->rdata);
+		if (matches)
 			write_set_unlink(name, set, at);
 		else
 			at = &(*at)->next;

@@ -5,7 +5,7 @@
  * of the mark (the high-water mark file, see journal.h) begin with one.
  *
  *	   0   8  "e164djnl" in a segment, "e164dmrk" in the mark
- *	   8   4  format version, 2
+ *	   8   4  JOURNAL_FORMAT
  *	  12   4  registrar
  *	  16   4  number of the segment; in the mark, of the record's segment
  *	  20   4  length of the segment, bytes
