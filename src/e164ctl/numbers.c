@@ -1,7 +1,15 @@
 /*
  * The commands that change numbers: allocate, set, unset, lock, unlock,
  * reserve, release, reinstate, transfer, port-code and port. Each turns its
- * command line into a job (number_job.h).
+ * command line into a job (number_job.h), which makes the calls:
+ *
+ *	e164ctl set 12015550123 cnam=ACME --ttl 60
+ *	            numbers     words     option
+ *
+ *	PATCH /v1/numbers?ttl=60  {"numbers": [...], "set": {"fields": {"cnam": "ACME"}}}
+ *
+ * Functions that return an int return an exit code, and have printed the error. A command passes
+ * the code to job_finish even after an error, because that frees the job.
  */
 #include "e164ctl/answer.h"
 #include "e164ctl/certificates.h"
@@ -26,10 +34,18 @@ member_of(json_t *object, const char *name, json_t *empty)
 	return json_object_get(object, name);
 }
 
+/* What the call sets: the fields, and also PIN, locks and reservation. */
 static json_t *
 values_of(struct job *job)
 {
 	return member_of(job->body, "set", json_object());
+}
+
+/* The values by name, as text. The registrar knows what they mean. */
+static json_t *
+fields_of(struct job *job)
+{
+	return member_of(values_of(job), "fields", json_object());
 }
 
 /* Copy an option, if it is given, into a member of the body. */
@@ -40,18 +56,21 @@ copy_option(struct job *job, const char *option, const char *member)
 		json_object_set_new(job->body, member, json_string(tool_value(job->tool, option)));
 }
 
-static bool
-copy_integer(
-    const struct tool *tool, json_t *object, const char *option, uint64_t min, uint64_t max)
+/* Copy a numeric option, if it is given, into the member of the same name. */
+static int
+copy_integer(const struct tool *tool, json_t *object, const char *option, uint64_t min)
 {
 	uint64_t value = 0;
 
-	return !tool_flag(tool, option) ||
-	    (tool_integer(tool, option, &value, min, max) &&
-		json_object_set_new(object, option, json_integer((json_int_t)value)) == 0);
+	if (!tool_flag(tool, option))
+		return EXIT_DONE;
+	if (!tool_integer(tool, option, &value, min, INT32_MAX) ||
+	    json_object_set_new(object, option, json_integer((json_int_t)value)) != 0)
+		return EXIT_USAGE;
+	return EXIT_DONE;
 }
 
-/* Copy the PIN from the file that an option names. @return the exit code. */
+/* Copy the PIN from the file that an option names. */
 static int
 copy_pin(struct job *job, const char *option, json_t *object, const char *member)
 {
@@ -68,7 +87,8 @@ copy_pin(struct job *job, const char *option, json_t *object, const char *member
 	return status == OK ? EXIT_DONE : tool_fail(status, &reason);
 }
 
-/* Whether an argument is NAME or NAME=VALUE, and no part of the numbers. */
+/* Whether an argument is NAME or NAME=VALUE, and no part of the numbers. Those may have
+ * letters too: a URI such as tel:+12015550123, or the "to" of a range. */
 static bool
 is_name(const char *word)
 {
@@ -76,10 +96,11 @@ is_name(const char *word)
 	    strcmp(word, "to") != 0;
 }
 
-/* Find the end of the numbers, and read the options that all commands share.
- * @return the exit code. */
+enum arguments { ONLY_NUMBERS, NUMBERS_AND_WORDS };
+
+/* Find the end of the numbers, and read the options that all commands share. */
 static int
-begin(struct job *job, bool has_words)
+begin(struct job *job, enum arguments arguments)
 {
 	const struct tool *tool = job->tool;
 
@@ -88,22 +109,15 @@ begin(struct job *job, bool has_words)
 	job->is_dry_run = tool_flag(tool, "dry-run");
 	if (tool_flag(tool, "force"))
 		json_object_set_new(job->query, "force", json_true());
-	if (!copy_integer(tool, job->query, "ttl", 0, INT32_MAX))
+	if (copy_integer(tool, job->query, "ttl", 0) != EXIT_DONE)
 		return EXIT_USAGE;
 	job->words = tool->args;
-	while (*job->words != NULL && !(has_words && is_name(*job->words)))
+	while (*job->words != NULL && (arguments == ONLY_NUMBERS || !is_name(*job->words)))
 		job->words++;
 	if (job->words > tool->args || tool_flag(tool, "list"))
 		return EXIT_DONE;
 	return tool_usage(
 	    tool, "expected a number such as +12015550123, or a block such as '1201555*'");
-}
-
-/* The values by name, as text. The registrar knows what they mean. */
-static json_t *
-fields_of(struct job *job)
-{
-	return member_of(values_of(job), "fields", json_object());
 }
 
 /* Get a text, or the file in certificate=@FILE. @return NULL, with reason. */
@@ -116,7 +130,7 @@ load_value(const char *name, const char *text, struct reason *reason)
 	return certificates_load_first(text + 1, reason);
 }
 
-/* Add NAME=VALUE to the values. @return the exit code. */
+/* Add NAME=VALUE to the fields. A name that is repeated gets an array of its values. */
 static int
 read_value(struct job *job, char *word)
 {
@@ -134,9 +148,11 @@ read_value(struct job *job, char *word)
 	json_t *value = load_value(word, text, &reason);
 	if (json_is_string(earlier))
 		value = json_pack("[Oo]", earlier, value);
-	const int result = json_is_array(earlier) ?
-	    json_array_append_new(earlier, value) :
-	    json_object_set_new(fields_of(job), word, value);
+	int result; /* jansson fails if the value is NULL, or the name is not UTF-8 */
+	if (json_is_array(earlier))
+		result = json_array_append_new(earlier, value);
+	else
+		result = json_object_set_new(fields_of(job), word, value);
 	if (result != 0)
 		return tool_usage(job->tool, "%.100s: %s", word, reason.text);
 	return EXIT_DONE;
@@ -146,7 +162,7 @@ read_value(struct job *job, char *word)
 static int
 begin_with_values(struct job *job)
 {
-	int code = begin(job, true);
+	int code = begin(job, NUMBERS_AND_WORDS);
 
 	for (char **word = job->words; code == EXIT_DONE && *word != NULL; word++)
 		code = read_value(job, *word);
@@ -176,7 +192,22 @@ look_up(const struct job *job, const json_t *answer)
 	return number;
 }
 
-/* --- allocate, set, unset, lock, unlock */
+/* --- allocate, set, unset, lock, unlock, reserve */
+
+/* With --count, the only argument is a prefix, and the registrar chooses the numbers. */
+static int
+copy_quantity(struct job *job)
+{
+	const struct tool *tool = job->tool;
+
+	if (job->words != tool->args + 1 || tool_flag(tool, "list") || !tool_flag(tool, "count"))
+		return tool_usage(tool, "expected one prefix and --count N");
+	json_object_set_new(job->body, "prefix", json_string(tool->args[0]));
+	int code = copy_integer(tool, job->body, "count", 1);
+	if (code == EXIT_DONE)
+		code = copy_integer(tool, job->body, "size", 1);
+	return code;
+}
 
 int
 run_allocate(const struct tool *tool)
@@ -188,16 +219,9 @@ run_allocate(const struct tool *tool)
 	int code = begin_with_values(&job);
 	copy_option(&job, "ocn", "carrier");
 	copy_option(&job, "digits", "digits");
-	if (code != EXIT_DONE || (!tool_flag(tool, "count") && !tool_flag(tool, "size")))
-		return job_finish(&job, code);
-	if (job.words != tool->args + 1 || tool_flag(tool, "list") || !tool_flag(tool, "count"))
-		return job_finish(&job, tool_usage(tool, "expected one prefix and --count N"));
-	json_object_set_new(job.body, "prefix", json_string(tool->args[0]));
-	return job_finish(&job,
-	    copy_integer(tool, job.body, "count", 1, INT32_MAX) &&
-		    copy_integer(tool, job.body, "size", 1, INT32_MAX) ?
-		EXIT_DONE :
-		EXIT_USAGE);
+	if (code == EXIT_DONE && (tool_flag(tool, "count") || tool_flag(tool, "size")))
+		code = copy_quantity(&job);
+	return job_finish(&job, code);
 }
 
 static struct job
@@ -237,14 +261,13 @@ run_unset(const struct tool *tool)
 	struct job job = patch_job(tool, "changed");
 
 	job.print = print_unset;
-	int code = begin(&job, true);
+	int code = begin(&job, NUMBERS_AND_WORDS);
 	if (code == EXIT_DONE && *job.words == NULL)
 		code = tool_usage(tool, "expected a name, such as cnam");
 	for (char **word = job.words; code == EXIT_DONE && *word != NULL; word++) {
+		json_t *object = strcmp(*word, "pin") == 0 ? values_of(&job) : fields_of(&job);
 		if (strchr(*word, '=') != NULL ||
-		    json_object_set_new(
-			strcmp(*word, "pin") == 0 ? values_of(&job) : fields_of(&job), *word,
-			json_null()) != 0)
+		    json_object_set_new(object, *word, json_null()) != 0)
 			code = tool_usage(tool, "'%.100s': expected a name without a value", *word);
 	}
 	return job_finish(&job, code);
@@ -255,7 +278,7 @@ set_lock(const struct tool *tool, bool is_locked)
 {
 	struct job job = patch_job(tool, is_locked ? "locked" : "unlocked");
 
-	int code = begin(&job, false);
+	int code = begin(&job, ONLY_NUMBERS);
 	json_object_set_new(values_of(&job), "locks",
 	    json_pack("{sb}", tool_flag(tool, "all") ? "all" : "port", is_locked));
 	if (code == EXIT_DONE)
@@ -286,7 +309,7 @@ run_reserve(const struct tool *tool)
 		return tool_usage(
 		    tool, "expected either --reason with a text in UTF-8, or --cancel");
 	struct job job = patch_job(tool, cancels ? "without a reservation of its own" : "reserved");
-	const int code = begin(&job, false);
+	const int code = begin(&job, ONLY_NUMBERS);
 	json_object_set_new(values_of(&job), "reserved", value);
 	return job_finish(&job, code);
 }
@@ -326,7 +349,8 @@ run_release(const struct tool *tool)
 		.path = "/v1/numbers/release",
 		.print = print_release };
 
-	const int code = begin(&job, false);
+	const int code = begin(&job, ONLY_NUMBERS);
+	/* this route takes "force" in the body, not in the query */
 	if (json_object_del(job.query, "force") == 0)
 		json_object_set_new(job.body, "force", json_true());
 	return job_finish(&job, code);
@@ -340,7 +364,7 @@ run_reinstate(const struct tool *tool)
 		.path = "/v1/numbers/reinstate",
 		.done = "reinstated" };
 
-	return job_finish(&job, begin(&job, false));
+	return job_finish(&job, begin(&job, ONLY_NUMBERS));
 }
 
 /* --- transfer, port-code, port */
@@ -387,13 +411,13 @@ run_port_code(const struct tool *tool)
 		.done = cancels ? "without a port code" : "given a port code",
 		.print = cancels || tool_flag(tool, "dry-run") ? NULL : print_code };
 
-	int code = begin(&job, false);
+	int code = begin(&job, ONLY_NUMBERS);
 	copy_option(&job, "for", "for");
 	if (code == EXIT_DONE && cancels == tool_flag(tool, "for"))
 		code =
 		    tool_usage(tool, "expected --for with the gaining carrier's OCN, or --cancel");
-	if (code == EXIT_DONE && !copy_integer(tool, job.body, "hours", 1, INT32_MAX))
-		code = EXIT_USAGE;
+	if (code == EXIT_DONE)
+		code = copy_integer(tool, job.body, "hours", 1);
 	return job_finish(&job, code);
 }
 
@@ -419,7 +443,6 @@ print_port(const struct job *job, const json_t *order)
 		port_order_print_state(tool_flag(job->tool, "new-pin") ? stderr : stdout, order);
 }
 
-/* @return the exit code. */
 static int
 copy_due(struct job *job)
 {

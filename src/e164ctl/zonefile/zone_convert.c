@@ -1,10 +1,14 @@
 /*
- * Parses a zone file into a temporary file of raw records.
+ * Parses a zone file into a temporary file of raw records, in one pass.
+ *
+ * The pass also collects a hash of each wildcard record. A zone that was transferred from a
+ * registry has wildcards that the registry derived, and these would be imported as blocks of their
+ * own. count_copies finds them, so that the caller can warn.
  */
 #include "e164ctl/zonefile/zone_convert.h"
 
-#include "api/csv/subject_index.h"
 #include "api/csv/raw.h"
+#include "api/csv/subject_index.h"
 #include "base/quick_hash.h"
 #include "model/ttl.h"
 
@@ -13,8 +17,21 @@
 #include <string.h>
 #include <unistd.h>
 
-/* The line of a raw record has the index of its file above this bit. */
+/* A raw record has a line number but no path, and $INCLUDE brings in other files. So the bits of
+ * the line number from this one up are an index into zone->paths. */
 enum { PATH_SHIFT = 40 };
+
+/* Combine a path and a line into one number. zone_convert_path is the inverse. */
+static uint64_t
+pack_line(struct zone_conversion *zone, const char *path, uint64_t line)
+{
+	uint64_t index = 0;
+
+	while (zone->paths[index] != NULL && zone->paths[index] != path)
+		index++;
+	zone->paths[index] = path;
+	return line | index << PATH_SHIFT;
+}
 
 const char *
 zone_convert_path(const struct zone_conversion *zone, uint64_t *line)
@@ -25,12 +42,13 @@ zone_convert_path(const struct zone_conversion *zone, uint64_t *line)
 	return index <= ZONE_INCLUDES_MAX ? zone->paths[index] : NULL;
 }
 
+/* Write a record, and add it to `blocks` if it is a wildcard.
+ * @param where its position, for a warning. */
 static void
 write_record(FILE *out, struct zone_conversion *zone, struct subject_index *blocks,
     struct row_record record, struct row_error *where)
 {
 	struct arena arena;
-	uint64_t index = 0;
 
 	arena_init(&arena);
 	const char *limit = ttl_lower(&arena, &record.rr);
@@ -38,10 +56,7 @@ write_record(FILE *out, struct zone_conversion *zone, struct subject_index *bloc
 		reason_set(&where->reason, "lowered: %s", limit);
 		zone->report(zone->arg, where, true);
 	}
-	while (zone->paths[index] != NULL && zone->paths[index] != where->path)
-		index++;
-	zone->paths[index] = where->path;
-	record.at.line |= index << PATH_SHIFT;
+	record.at.line = pack_line(zone, where->path, record.at.line);
 	const uint64_t key = subject_key_of_owner(record.rr.owner);
 	if (key != 0 && subject_key_is_block(key))
 		subject_index_add(blocks,
@@ -50,25 +65,27 @@ write_record(FILE *out, struct zone_conversion *zone, struct subject_index *bloc
 	arena_fini(&arena);
 }
 
+/* Write all records. After a faulty one, seek back to the first record of its name, so that the
+ * next name overwrites them. */
 static enum status
 write_records(
     FILE *out, struct zone_conversion *zone, struct subject_index *blocks, struct reason *reason)
 {
 	struct owner name = { .len = 0 }; /* of the last records */
-	off_t name_start = 0;
-	bool is_faulty = false;
+	off_t name_start = 0;             /* their offset in `out` */
+	bool is_faulty = false;           /* one of them is */
 	struct row_record record;
-	struct row_error error;
+	struct row_error where; /* set for good records too */
 	enum status status;
 
-	while ((status = zone_reader_next(zone->reader, &record, &error)) == OK ||
+	while ((status = zone_reader_next(zone->reader, &record, &where)) == OK ||
 	    status == ERR_MALFORMED) {
 		if (status != OK)
-			zone->report(zone->arg, &error, false);
-		if (status != OK && error.owner.len == 0)
+			zone->report(zone->arg, &where, false);
+		if (status != OK && where.owner.len == 0)
 			continue;
-		if (!blob_equal(owner_blob(&error.owner), owner_blob(&name))) {
-			name = error.owner;
+		if (!blob_equal(owner_blob(&where.owner), owner_blob(&name))) {
+			name = where.owner;
 			name_start = ftello(out);
 			is_faulty = false;
 		}
@@ -76,24 +93,29 @@ write_records(
 		if (is_faulty)
 			(void)fseeko(out, name_start, SEEK_SET);
 		else
-			write_record(out, zone, blocks, record, &error);
+			write_record(out, zone, blocks, record, &where);
 	}
 	if (status == ERR_NOT_FOUND)
 		return OK;
 	reason_set(
-	    reason, "%.150s:%" PRIu64 ":1: %.300s", error.path, error.at.line, error.reason.text);
+	    reason, "%.150s:%" PRIu64 ":1: %.300s", where.path, where.at.line, where.reason.text);
 	return status;
 }
 
-/* End a temporary file at its position. @param file may be NULL. */
+static enum status
+write_error(struct reason *reason)
+{
+	reason_set(reason, "cannot write a temporary file: %s", strerror(errno));
+	return ERR_IO;
+}
+
+/* Flush the file, and cut off the records of a faulty name that nothing has overwritten. */
 static enum status
 finish(FILE *file, struct reason *reason)
 {
-	if (file != NULL && fflush(file) == 0 && !ferror(file) &&
-	    ftruncate(fileno(file), ftello(file)) == 0)
-		return OK;
-	reason_set(reason, "cannot write a temporary file: %s", strerror(errno));
-	return ERR_IO;
+	if (fflush(file) != 0 || ferror(file) || ftruncate(fileno(file), ftello(file)) != 0)
+		return write_error(reason);
+	return OK;
 }
 
 /* Count the wildcards that only repeat the wildcard one digit above them.
@@ -129,8 +151,9 @@ zone_convert(FILE **out, struct zone_conversion *zone, const char *path, const s
 	if (status != OK)
 		return status;
 	*out = tmpfile();
-	if (*out != NULL)
-		status = write_records(*out, zone, &blocks, reason);
+	if (*out == NULL)
+		return write_error(reason);
+	status = write_records(*out, zone, &blocks, reason);
 	if (status == OK)
 		status = finish(*out, reason);
 	zone->n_signatures = zone_reader_signatures(zone->reader);
