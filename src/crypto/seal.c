@@ -2,7 +2,7 @@
  * The secrets of a cluster, and the encryption of TSIG secrets with them. The
  * file is text, so that people can copy it by hand:
  *
- *	e164d secrets 1
+ *	e164d secrets <SECRETS_FORMAT>
  *	seal-key <base64>
  *	pepper <base64>
  *	check <base64 of BLAKE2b-256 over the lines before>
