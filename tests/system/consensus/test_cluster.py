@@ -10,7 +10,7 @@ import shutil
 import threading
 import unittest
 
-from fixtures import cluster_fixture, fixture, update_fixture as uf
+from fixtures import cluster_fixture, fixture, hosts, update_fixture as uf
 
 
 def owner(number):
@@ -483,9 +483,7 @@ class Clock(unittest.TestCase):
         one.stop()
         one.child = fixture.spawn(
             [fixture.program("e164d"), "--config", one.config], one.log,
-            env={**os.environ, "LD_PRELOAD": fixture.FAKETIME,
-                 "FAKETIME": "+3600", "FAKETIME_DONT_FAKE_MONOTONIC": "1",
-                 "FAKETIME_FORCE_MONOTONIC_FIX": "0"})
+            env={**os.environ, **hosts.Clock(3600).env})
         fixture.until("word of it", lambda: "event=clock-skew" in one.log_text())
         self.assertRegex(one.log_text(), "clock is 3[56][0-9]+ s ahead of")
         cluster.stop()

@@ -358,32 +358,22 @@ class Outages(unittest.TestCase):
         reports it."""
         cluster = cluster_fixture.Cluster(3)
         self.addCleanup(cluster.stop)
-        for one in cluster.members:
-            clock = pathlib.Path(one.directory, "clock")
-            clock.write_text("+0")
+        clocks = {one: hosts.Clock() for one in cluster.members}
+        for one, clock in clocks.items():
             one.stop()
             one.child = fixture.spawn(
                 [fixture.program("e164d"), "--config", one.config], one.log,
-                env={**os.environ, "LD_PRELOAD": fixture.FAKETIME,
-                     "FAKETIME_TIMESTAMP_FILE": str(clock),
-                     "FAKETIME_CACHE_DURATION": "1",
-                     "FAKETIME_DONT_FAKE_MONOTONIC": "1",
-                     "FAKETIME_FORCE_MONOTONIC_FIX": "0"})
+                env={**os.environ, **clock.env})
             turns(one)
         wrong = cluster.leader()
-
-        def set_clock(offset):
-            new = pathlib.Path(wrong.directory, "new")
-            new.write_text(offset)
-            new.rename(new.with_name("clock"))
-        set_clock("+30")
+        clocks[wrong].set(30)
         self.assertRegex(self.outage(wrong, clock=1), r"is \d\d s ahead of")
         for one in cluster.members:
             if one is not wrong:
                 turns(one)
-        set_clock("-3600")
+        clocks[wrong].set(-3600)
         self.assertRegex(self.outage(wrong, clock=2), r"jumped 3\d+ s back")
-        set_clock("+0")
+        clocks[wrong].set(0)
         turns(wrong)
 
     def test_signatures_old(self):

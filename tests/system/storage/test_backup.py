@@ -17,7 +17,7 @@ import dns.rdatatype
 import dns.tsigkeyring
 import dns.update
 
-from fixtures import cluster_fixture, fixture, journals, numbers_fixture
+from fixtures import cluster_fixture, fixture, hosts, journals, numbers_fixture
 from operations import test_monitoring
 
 A, B, C, D = "12015550101", "12015550102", "12015550103", "12015560007"
@@ -84,8 +84,7 @@ class Fixture(unittest.TestCase):
 
     def back_up_days_ago(self, days):
         return self.ctl("backup", self.backups, env={
-            **os.environ, "LD_PRELOAD": fixture.FAKETIME,
-            "FAKETIME": f"{-days:+}d"}).stdout.split(": good")[0]
+            **os.environ, **hosts.Clock(-days * 86400).env}).stdout.split(": good")[0]
 
     def slot(self):
         return self.registrar.status()["slot_applied"]
