@@ -77,6 +77,27 @@ class Contents(unittest.TestCase):
             self.assertTrue(os.access(f"{root}/{program}", os.X_OK), program)
 
 
+class WithoutApt(unittest.TestCase):
+    """contrib/packages, with a PATH that has only what the build needs."""
+
+    def test_it_names_only_what_is_missing(self):
+        directory = pathlib.Path(fixture.scratch())
+        for name in "autoconf", "automake", "awk", "cat", "g++", "gcc", "make", "pkg-config":
+            (directory / name).symlink_to(shutil.which(name))
+        if shutil.which("make", path="/usr/sbin"):
+            self.skipTest("bin and sbin are one directory")
+
+        def named(expect, **env):
+            said = fixture.run([f"{fixture.Options.top}/contrib/packages"], expect=expect,
+                               env={**os.environ, "PATH": directory, **env}).stderr
+            return re.findall(r"Debian: (.*)\)", said)
+        self.assertEqual(named(0), [])
+        self.assertIn("libldns-dev", named(1, PKG_CONFIG_LIBDIR=directory, PKG_CONFIG_PATH=""))
+        (directory / "make").unlink()
+        self.assertEqual(named(1, with_javascript=directory),
+                         ["make", "libjs-chart.js", "libjs-leaflet"])
+
+
 def quoted(path, pattern):
     """What the pattern's group finds in a file of the source, each time."""
     found = re.findall(pattern, pathlib.Path(fixture.Options.top, path).read_text())
@@ -88,16 +109,20 @@ class Debian13(unittest.TestCase):
     """Everything is built from the source, in a clean Debian 13."""
 
     def setUp(self):
-        chroot = debian_fixture.Chroot(debian_fixture.bootstrap("trixie"))
+        self.chroot = chroot = debian_fixture.Chroot(debian_fixture.bootstrap("trixie"))
         copy_source(f"{chroot.root}/srv/e164d")
         self.sh = lambda line, expect=0: chroot.sh(
             f"cd /srv/e164d; {line}", expect, 2 * debian_fixture.FETCH_S)
 
-    def test_the_tutorial_installs_it_and_the_quick_tests_pass(self):
+    def test_an_ordinary_user_follows_the_readme_and_the_tutorial(self):
+        """The tutorial reuses the build of the demo."""
         (install,) = quoted("doc/first-registry.md", INDENTED)
-        self.sh(f"export HOME=/root CFLAGS=-O0\n{install}"
-                "e164d --version; e164ctl --version")
-        self.sh("contrib/check")
+        user = debian_fixture.User(self.chroot)
+        self.sh("chown -R jo: .")
+        begin = "cd /srv/e164d; export CFLAGS=-O0 DEMO_BUILD=/srv/e164d/build\n"
+        self.assertGreater(user.sh(f"{begin}contrib/demo --once"), 0)
+        self.assertEqual(user.sh(f"{begin}{install}e164d --version; e164ctl --version"), 0)
+        self.assertGreater(user.sh("cd /srv/e164d; contrib/check"), 0)
 
     def test_packages_are_built_and_lintian_finds_no_error(self):
         build, install = quoted("doc/deploy.md", INDENTED)
