@@ -4,12 +4,13 @@ docs_dir: doc
 site_dir: html
 use_directory_urls: false
 theme:
-  name: mkdocs
-  nav_style: dark
-  navigation_depth: 3
-  highlightjs: false
+  name: material  # version 8 in Debian 12, and 9 in Debian 13
+  font: false
+  features: [content.code.copy, navigation.footer, navigation.tabs]
 extra_css: [site.css]
 markdown_extensions:
+  - pymdownx.highlight
+  - pymdownx.superfences
   - toc: {permalink: "#"}
 nav:
   - Home: index.md
