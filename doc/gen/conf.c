@@ -83,6 +83,7 @@ print_limits(const struct option *option)
 		printf("At most %" PRIu64 " bytes.\n", option->max);
 		break;
 	case KIND_ADDRESS:
+	case KIND_ENDPOINT:
 	case KIND_SWITCH:
 	case KIND_LOG_FORMAT:
 	case KIND_LOG_LEVEL:

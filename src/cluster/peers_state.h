@@ -37,6 +37,15 @@ enum address_source {
 	ADDRESS_SOURCES
 };
 
+/* Where one source says that a registrar is. */
+struct location {
+	struct peer *peer;
+	struct endpoint endpoint; /* under the peer's mutex; unset: not known */
+	struct resolved resolved; /* its last known addresses, which outlast a resolver's failure */
+	struct resolution *resolution; /* in progress; NULL: none */
+	struct event resolution_done;
+};
+
 /* One registrar of the cluster. */
 struct peer {
 	struct peers *peers;
@@ -45,17 +54,20 @@ struct peer {
 	uint32_t backoff_ms; /* current backoff */
 	uint64_t up_ms;      /* when it was connected */
 	uint64_t blocked_ms; /* its connections are refused until then */
-	enum status logged;  /* last logged failure; OK: none */
+	uint64_t logged;     /* failures logged since it was up: a bit for each status */
+	bool is_resolving;   /* dialing waits for the resolver, until redial fires */
+	unsigned n_tried;    /* addresses of the location being dialed */
+	struct location location[ADDRESS_SOURCES];
 	/* Written with both mutexes held, so one is enough to read it. */
 	struct peer_entry entry; /* registrar 0: unused */
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
-	struct net_address address[ADDRESS_SOURCES]; /* len 0: not known */
-	enum address_source dialled;                 /* the address being dialed */
-	bool has_new_address;                        /* overridden: dial at once */
-	struct connection *up[2];                    /* by enum tls_side; NULL: none */
-	struct connection *newest;                   /* of these; messages are sent over it */
-	struct software software;                    /* from the peer's last greeting */
+	struct endpoint reached;     /* the IP address of up[TLS_CLIENT] */
+	enum address_source dialled; /* the location being dialed */
+	bool has_new_address;        /* overridden: dial at once */
+	struct connection *up[2];    /* by enum tls_side; NULL: none */
+	struct connection *newest;   /* of these; messages are sent over it */
+	struct software software;    /* from the peer's last greeting */
 	uint64_t sent;
 	uint64_t dropped;
 };
@@ -115,6 +127,9 @@ void unauth_table_close(struct peers *peers);
  */
 struct peer *peer_find(
     struct peers *peers, uint32_t registrar, const struct hash *key, enum status *status);
+
+/* Whether the cluster or the operator knows the peer by a name. The caller holds its mutex. */
+bool peer_has_name(const struct peer *peer);
 
 /* Adopt a connection on which greetings have been exchanged.
  * @param software from the greeting of the other end. */

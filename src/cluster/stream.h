@@ -15,15 +15,16 @@
 #include "base/sys/tls.h"
 #include "cluster/wire/frame.h"
 #include "cluster/wire/greeting.h"
-#include "net/net.h"
+#include "net/resolver.h"
 
 #include <pthread.h>
 #include <stdbool.h>
 #include <stdint.h>
 
 enum {
-	STREAM_DIAL_MS = 5000,   /* connection, handshake and greeting */
-	STREAM_STALL_MS = 30000, /* without progress */
+	STREAM_RESOLVE_MS = 12000, /* allows for two dead servers in resolv.conf */
+	STREAM_DIAL_MS = 5000,     /* connection, handshake and greeting */
+	STREAM_STALL_MS = 30000,   /* without progress */
 };
 
 struct link;
@@ -42,7 +43,7 @@ void peer_self_greet(const struct peer_self *self, struct link *link, enum peer_
 
 /* The registrar to connect to. */
 struct peer_target {
-	struct net_address address;
+	struct endpoint address;
 	struct hash key; /* as tls_ops.peer_key gives it */
 };
 
@@ -60,9 +61,11 @@ struct stream_rpc {
 /*
  * Connect, check the other end's key, and send the request. For programs
  * without struct peers (e164ctl join); others use peers_start_rpc.
+ * The addresses of a name are tried in turn, until one has the key.
  * @param rpc only `stop` is retained.
  * @return OK: pass the stream to stream_close; ERR_NOT_RUNNING (no answer at
- * that address), ERR_NOT_OURS (another key or cluster), ERR_REFUSED (it does
+ * that address, or an unresolvable name),
+ * ERR_NOT_OURS (another key or cluster), ERR_REFUSED (it does
  * not know us), ERR_STALE (it says that we were removed from the cluster),
  * ERR_BUSY (it has too many streams), ERR_NEWER (another version),
  * ERR_TIMED_OUT, ERR_CLOSED, ERR_MALFORMED, ERR_IO; with reason.

@@ -186,24 +186,28 @@ enter(struct connection *unauth, enum unauth_class class_)
 	unauth_table_enter(unauth_table, &unauth->unauth, class_);
 }
 
+static bool
+is_among(const struct client_key *client, const struct resolved *resolved)
+{
+	for (unsigned i = 0; i < resolved->n; i++) {
+		const struct client_key key = client_key_of(&resolved->list[i].storage);
+		if (memcmp(&key, client, sizeof key) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* Whether the connection comes from the network of a known member. */
 static bool
 is_expected(const struct connection *unauth)
 {
-	bool is_known = false;
-
-	for (unsigned i = 0; i < PEERS_MAX && !is_known; i++) {
-		struct peer *peer = &unauth->peers->peer[i];
-		pthread_mutex_lock(&peer->mutex);
-		for (unsigned j = 0; j < ADDRESS_SOURCES; j++) {
-			const struct net_address *address = &peer->address[j];
-			struct client_key key = client_key_of(&address->storage);
-			is_known |=
-			    address->len > 0 && memcmp(&key, &unauth->unauth.key, sizeof key) == 0;
-		}
-		pthread_mutex_unlock(&peer->mutex);
+	for (unsigned i = 0; i < PEERS_MAX; i++) {
+		const struct peer *peer = &unauth->peers->peer[i];
+		for (unsigned j = 0; j < ADDRESS_SOURCES; j++)
+			if (is_among(&unauth->unauth.key, &peer->location[j].resolved))
+				return true;
 	}
-	return is_known;
+	return false;
 }
 
 /* The client has started its handshake. */

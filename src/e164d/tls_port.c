@@ -8,6 +8,7 @@
 
 #include "base/sys/log.h"
 #include "crypto/tls.h"
+#include "net/resolver.h"
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>
@@ -39,6 +40,16 @@ add_address(char names[TLS_NAMES_MAX], const struct net_address *address)
 		address->storage.ss_family, net_address_host(address).data, text, sizeof text));
 	if (net_address_is_loopback(address) && strstr(names, ":localhost") == NULL)
 		add_name(names, "DNS", "localhost");
+}
+
+static void
+add_endpoint(char names[TLS_NAMES_MAX], struct endpoint endpoint)
+{
+	char *dot = strrchr(endpoint.host, '.');
+
+	if (dot != NULL && dot[1] == '\0')
+		*dot = '\0';
+	add_name(names, endpoint_is_name(&endpoint) ? "DNS" : "IP", endpoint.host);
 }
 
 /* Append the address of a listener. A wildcard stands for all addresses that
@@ -80,8 +91,7 @@ update_names(const char *path, const struct conf *conf, const struct dname *zone
 	add_name(names, "DNS", host);
 	if (gethostname(host, sizeof host) == 0)
 		add_name(names, "DNS", host);
-	if (conf->has_advertise)
-		add_address(names, &conf->advertise);
+	add_endpoint(names, conf->advertise);
 	for (size_t i = 0; i < conf->n_https; i++)
 		add_listener(names, &conf->https[i]);
 	for (size_t i = 0; i < conf->n_tls; i++)

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-enum { REGISTRAR_LAYOUT = 1 };
+enum { REGISTRAR_LAYOUT = 2 };
 
 static const uint8_t subtree[] = "\11_registry\12_registrar";
 
@@ -32,8 +32,8 @@ registrar_owner(struct owner *out, const char *name)
 	return OK;
 }
 
-void
-registrar_address_write(struct writer *w, const struct registrar_address *address)
+static void
+write_address(struct writer *w, const struct registrar_address *address)
 {
 	write_u8(w, address->len);
 	write_bytes(w, address->bytes, sizeof address->bytes);
@@ -58,15 +58,15 @@ registrar_encode(uint8_t *out, const struct registrar_record *registrar)
 	write_u64(&w, registrar->slot);
 	write_u64(&w, registrar->changed_ms);
 	write_bytes(&w, registrar->key.bytes, HASH_LEN);
-	registrar_address_write(&w, &registrar->peer);
-	registrar_address_write(&w, &registrar->server);
+	write_address(&w, &registrar->server);
 	write_bytes(&w, registrar->wrapping_key, WRAPPING_KEY_LEN);
+	endpoint_write(&w, &registrar->peer);
 	write_bytes(&w, registrar->server_name.bytes, registrar->server_name.len);
 	return writer_len(&w);
 }
 
-bool
-registrar_address_read(struct reader *r, struct registrar_address *out)
+static bool
+read_address(struct reader *r, struct registrar_address *out)
 {
 	out->len = read_u8(r);
 	read_bytes(r, out->bytes, sizeof out->bytes);
@@ -80,12 +80,14 @@ read_fields(struct reader *r, struct registrar_record *out)
 	out->slot = read_u64(r);
 	out->changed_ms = read_u64(r);
 	read_bytes(r, out->key.bytes, HASH_LEN);
-	if (!registrar_address_read(r, &out->peer) || !registrar_address_read(r, &out->server))
+	if (!read_address(r, &out->server))
 		return false;
 	read_bytes(r, out->wrapping_key, WRAPPING_KEY_LEN);
+	if (!endpoint_read(r, &out->peer))
+		return false;
 	size_t len = reader_left(r);
-	if (r->bad || len == 0)
-		return !r->bad;
+	if (len == 0)
+		return true;
 	if (len > DNAME_MAX || dname_check(r->pos, len) != len)
 		return false;
 	out->server_name.len = (uint8_t)len;

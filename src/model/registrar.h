@@ -4,23 +4,24 @@
  * registrar remains until its name gets a new id, so that no id is reused. Any
  * thread may call these functions.
  *
- *	 0  1  layout, 1
+ *	 0  1  REGISTRAR_LAYOUT
  *	 1  1  state, enum registrar_state
  *	 2  4  id in the cluster, 1..
  *	 6  8  slot that wrote this record; set during validation
  *	14  8  time of that slot, ms since 1970
  *	22 32  hash of the key that it presents to its peers; while it is
  *	       invited, hash of the secret in the invitation
- *	54 19  address for its peers: 1 length, 16 address, 2 port
- *	73 19  address as a name server; the port is 0
- *	92 32  public wrapping key (model/secrets.h); never changes
- *     124  n  name as a name server, in wire form; n 0: not a name server
+ *	54 19  address as a name server: 1 length, 16 address, 2 port, which is 0
+ *	73 32  public wrapping key (model/secrets.h); never changes
+ *     105  m  endpoint for its peers (base/endpoint.h)
+ *	    n  name as a name server, in wire form; n 0: not a name server
  */
 #ifndef MODEL_REGISTRAR_H
 #define MODEL_REGISTRAR_H
 
 #include "base/arena.h"
 #include "base/bytes.h"
+#include "base/endpoint.h"
 #include "base/hash.h"
 #include "base/status.h"
 #include "dns/name.h"
@@ -32,7 +33,7 @@
 enum {
 	TYPE_REGISTRAR_RECORD = 65281, /* private use, RFC 6895 3.1 */
 	WRAPPING_KEY_LEN = 32,
-	REGISTRAR_RDATA_MAX = 124 + DNAME_MAX,
+	REGISTRAR_RDATA_MAX = 105 + ENDPOINT_WIRE_MAX + DNAME_MAX,
 	REGISTRARS_MAX = 44, /* in a cluster, without removed ones */
 	REGISTRAR_VOTERS_MAX = 20,
 };
@@ -59,7 +60,7 @@ struct registrar_record {
 	uint64_t changed_ms;
 	struct hash key;
 	uint8_t wrapping_key[WRAPPING_KEY_LEN];
-	struct registrar_address peer;
+	struct endpoint peer;
 	struct registrar_address server;
 	struct dname server_name; /* len 0: none */
 };
@@ -72,10 +73,6 @@ struct blob registrar_subtree(void);
  * @return OK; ERR_BAD_VALUE: the name is not 1 to 63 bytes long.
  */
 MUST_CHECK enum status registrar_owner(struct owner *out, const char *name);
-
-/* Write and read the 19 bytes of an address. @return false: malformed. */
-void registrar_address_write(struct writer *w, const struct registrar_address *address);
-bool registrar_address_read(struct reader *r, struct registrar_address *out);
 
 /* Whether host and port are the same. */
 bool registrar_address_equal(const struct registrar_address *a, const struct registrar_address *b);

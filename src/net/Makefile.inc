@@ -17,6 +17,8 @@ src_libnet_a_SOURCES = \
 	src/net/network.h \
 	src/net/relay.c \
 	src/net/relay.h \
+	src/net/resolver.c \
+	src/net/resolver.h \
 	src/net/sockets.c \
 	src/net/sockets.h \
 	src/net/tcp.c \

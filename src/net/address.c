@@ -59,8 +59,8 @@ net_address_host(const struct net_address *address)
 	return (struct blob){ bytes + offsetof(struct sockaddr_in, sin_addr), 4 };
 }
 
-enum status
-net_address_parse(struct net_address *out, const char *text, struct reason *reason)
+bool
+net_address_split(struct blob *out, uint16_t *port, const char *text, struct reason *reason)
 {
 	const char *at = strrchr(text, '@'); /* as Knot DNS and NSD write it */
 	const char *host = text;
@@ -75,14 +75,26 @@ net_address_parse(struct net_address *out, const char *text, struct reason *reas
 	if (at == NULL) {
 		reason_set(reason,
 		    "\"%s\": port is missing, write it as 127.0.0.1:5300 or [::1]:5300", text);
-		return ERR_MALFORMED;
+		return false;
 	}
-	uint16_t port = parse_port(at + 1);
-	if (port == 0) {
+	*port = parse_port(at + 1);
+	if (*port == 0) {
 		reason_set(reason, "\"%s\": the port must be 1 to 65535", text);
-		return ERR_MALFORMED;
+		return false;
 	}
-	if (!net_address_parse_host(out, host, (size_t)(end - host))) {
+	*out = (struct blob){ (const uint8_t *)host, (size_t)(end - host) };
+	return true;
+}
+
+enum status
+net_address_parse(struct net_address *out, const char *text, struct reason *reason)
+{
+	struct blob host;
+	uint16_t port = 0;
+
+	if (!net_address_split(&host, &port, text, reason))
+		return ERR_MALFORMED;
+	if (!net_address_parse_host(out, (const char *)host.data, host.len)) {
 		reason_set(reason, "\"%s\": not an IPv4 or IPv6 address", text);
 		return ERR_MALFORMED;
 	}

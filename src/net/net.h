@@ -173,6 +173,10 @@ void net_release(struct net_ticket *ticket);
 MUST_CHECK enum status net_address_parse(
     struct net_address *out, const char *text, struct reason *reason);
 
+/* Split such a text, without checking the host. @param out the host, within text.
+ * @return false with reason: no valid port. */
+bool net_address_split(struct blob *out, uint16_t *port, const char *text, struct reason *reason);
+
 /* Parse an address without a port. @return false, with out unchanged:
  * invalid. */
 bool net_address_parse_host(struct net_address *out, const char *text, size_t len);

@@ -36,7 +36,7 @@ membership_state_save(struct membership_state *membership_state, const struct co
 	records->n_contacts = 0;
 	for (unsigned i = 0; i < members->n; i++) {
 		const struct registrar_record *row = &members->rows[i].record;
-		if (row->id != dir->identity.id && row->peer.len != 0)
+		if (row->id != dir->identity.id && endpoint_is_set(&row->peer))
 			records->contacts[records->n_contacts++] =
 			    (struct peer_contact){ row->id, row->key, row->peer };
 	}

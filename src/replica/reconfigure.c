@@ -65,8 +65,8 @@ make_request(struct submission **out, const struct state_machine *machine,
 static bool
 is_record_wrong(const struct reconfigure *reconfigure, const struct registrar *own)
 {
-	return own != NULL && reconfigure->address.len != 0 &&
-	    (!registrar_address_equal(&reconfigure->address, &own->record.peer) ||
+	return own != NULL && endpoint_is_set(&reconfigure->address) &&
+	    (!endpoint_equal(&reconfigure->address, &own->record.peer) ||
 		memcmp(&reconfigure->key, &own->record.key, sizeof(struct hash)) != 0);
 }
 

@@ -17,9 +17,9 @@
 struct submission;
 
 struct reconfigure {
-	struct registrar_address address; /* of our peer port; len 0: none */
-	struct hash key;                  /* of our certificate */
-	bool is_pending;                  /* our request is pending */
+	struct endpoint address; /* of our peer port, if there is one */
+	struct hash key;         /* of our certificate */
+	bool is_pending;         /* our request is pending */
 };
 
 /*

@@ -16,8 +16,8 @@
 
 enum {
 	ROW_LEN = 80,
-	CONTACT_LEN = 55,
-	FILE_MAX = 14 + PAXOS_PEERS_MAX * ROW_LEN + REGISTRARS_MAX * CONTACT_LEN + HASH_LEN,
+	CONTACT_MAX = 36 + ENDPOINT_WIRE_MAX,
+	FILE_MAX = 14 + PAXOS_PEERS_MAX * ROW_LEN + REGISTRARS_MAX * CONTACT_MAX + HASH_LEN,
 };
 
 enum { FLAG_REMOVED = 1 };
@@ -54,10 +54,7 @@ read_rows(struct peer_records *out, struct blob data)
 		struct peer_contact *row = &out->contacts[i];
 		row->registrar = read_u32(&r);
 		read_bytes(&r, &row->key, sizeof row->key);
-		row->address.len = read_u8(&r);
-		read_bytes(&r, row->address.bytes, sizeof row->address.bytes);
-		row->address.port = read_u16(&r);
-		if (row->address.len != 4 && row->address.len != 16)
+		if (!endpoint_read(&r, &row->address) || !endpoint_is_set(&row->address))
 			return false;
 	}
 	return reader_done(&r);
@@ -115,9 +112,7 @@ peer_records_save(const struct peer_records *records, const struct state_dir *di
 		const struct peer_contact *row = &records->contacts[i];
 		write_u32(&w, row->registrar);
 		write_bytes(&w, &row->key, sizeof row->key);
-		write_u8(&w, row->address.len);
-		write_bytes(&w, row->address.bytes, sizeof row->address.bytes);
-		write_u16(&w, row->address.port);
+		endpoint_write(&w, &row->address);
 	}
 	hash_ops_sodium.blake2b(&sum, data, writer_len(&w));
 	write_bytes(&w, &sum, sizeof sum);

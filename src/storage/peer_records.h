@@ -13,7 +13,7 @@
  *	      48 16  proof of the start     64 16  proof of ballot and slot
  *	    1  number of contacts, each:
  *	       0  4  registrar               4 32  hash of its TLS key
- *	      36  1  length of its address  37 16  the address   53  2  port
+ *	      36  n  its endpoint (base/endpoint.h)
  *	   32  hash of all before
  *
  * Runs on the engine thread.
@@ -32,7 +32,7 @@
 struct peer_contact {
 	uint32_t registrar;
 	struct hash key;
-	struct registrar_address address;
+	struct endpoint address;
 };
 
 struct peer_records {

@@ -11,6 +11,7 @@
 #include "crypto/crypto.h"
 #include "model/bootstrap.h"
 #include "model/registrar.h"
+#include "net/resolver.h"
 #include "storage/members.h"
 
 #include <string.h>
@@ -51,18 +52,13 @@ describe_member(struct http_call *call, const struct registrar *row, const struc
 	const uint32_t id = row->record.id;
 	const struct software software = cluster_software(cluster, id);
 	const char *version = is_self(call, row) ? PACKAGE_VERSION : software.version;
-	char text[NET_ADDRESS_TEXT];
-	struct net_address address;
+	char text[ENDPOINT_TEXT];
+	struct endpoint address = row->record.peer;
 
-	if (row->record.peer.len > 0) {
-		registrar_address_unpack(&address, &row->record.peer);
-		/* another registrar may have moved since */
-		(void)cluster_address(cluster, id, &address);
-		net_address_format(text, sizeof text, &address);
-	}
+	(void)cluster_address(cluster, id, &address); /* it may have moved since */
 	return json_pack("{ss,sI,ss,ss*,so*,sb,sb,sb,sb,sI,sI}", "name", row->name, "id",
 	    JSON_INT(id), "state", registrar_state_name(row->record.state), "address",
-	    row->record.peer.len > 0 ? text : NULL, "version",
+	    endpoint_is_set(&address) ? endpoint_format(text, &address) : NULL, "version",
 	    version[0] != '\0' ? status_text_of(version) : NULL, "leader", peer->is_leader,
 	    "connected", peer->is_connected, "fenced", cluster_is_fenced(cluster, id), "current",
 	    peer->is_current, "slot_applied", JSON_INT(peer->applied_slot), "lag",
@@ -97,12 +93,12 @@ http_locate_member(struct http_call *call)
 {
 	const struct registrar *row = find_member(call, read_cluster(call), call->args[0]);
 	struct reason reason = { "" };
-	struct net_address address;
+	struct endpoint address;
 	const char *text = NULL;
 
 	if (row == NULL || !http_unpack(call, "{ss}", "address", &text))
 		return;
-	if (net_address_parse(&address, text, &reason) != OK) {
+	if (endpoint_parse(&address, text, &reason) != OK) {
 		http_fail(call, ERR_BAD_VALUE, &reason);
 		return;
 	}
@@ -217,7 +213,7 @@ invite_error(const struct registrar_table *members, const struct registrar *own,
 {
 	const struct registrar *old = registrar_find(members, name);
 
-	if (own == NULL || own->record.peer.len == 0)
+	if (own == NULL || !endpoint_is_set(&own->record.peer))
 		return "other registrars cannot reach this one: set listen.peer, restart, and try "
 		       "again";
 	/* a new invitation replaces one that was lost or not used */

@@ -10,7 +10,7 @@
 #include <string.h>
 
 enum {
-	INVITATION_HEAD = 105, /* bytes before the name */
+	INVITATION_HEAD = 86 + ENDPOINT_WIRE_MAX, /* most bytes before the name */
 	INVITATION_MAX = INVITATION_HEAD + REGISTRAR_NAME_MAX + DNAME_MAX + APEX_DIGITS_CAP,
 };
 
@@ -85,7 +85,7 @@ invitation_format(char out[INVITATION_TEXT], const struct invitation *invitation
 	write_u32(&w, invitation->id);
 	write_bytes(&w, invitation->secret, sizeof invitation->secret);
 	write_bytes(&w, &invitation->key, sizeof invitation->key);
-	registrar_address_write(&w, &invitation->address);
+	endpoint_write(&w, &invitation->address);
 	write_name(&w, invitation->name);
 	write_bytes(&w, invitation->zone.bytes, invitation->zone.len);
 	apex_digits(prefix, &invitation->zone);
@@ -132,7 +132,7 @@ read_invitation(struct reader *r, struct invitation *out)
 	out->id = read_u32(r);
 	read_bytes(r, out->secret, sizeof out->secret);
 	read_bytes(r, &out->key, sizeof out->key);
-	return registrar_address_read(r, &out->address) && out->id != 0 && out->address.len != 0 &&
+	return endpoint_read(r, &out->address) && out->id != 0 && endpoint_is_set(&out->address) &&
 	    read_name(r, out->name) && read_zone(r, &out->zone);
 }
 

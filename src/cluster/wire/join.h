@@ -9,8 +9,8 @@
  *	          17  4  id of the new registrar
  *	          21 32  secret of this invitation
  *	          53 32  hash of the inviting registrar's key
- *	          85 19  its address for peers, as in model/registrar.h
- *	         104  1  bytes of the new registrar's name, 105  the name
+ *	          85  n  its endpoint for peers (base/endpoint.h)
+ *	              1  bytes of the new registrar's name, then the name
  *	                 the apex of the zone, in wire form
  *	                 then the digits with which all numbers of the
  *	                 zone begin, as text
@@ -42,7 +42,7 @@
 
 enum {
 	INVITATION_SECRET_LEN = 32, /* bytes */
-	INVITATION_TEXT = 600,      /* maximum bytes, with NUL */
+	INVITATION_TEXT = 920,      /* maximum bytes, with NUL */
 	CLUSTER_SECRETS_LEN = 64,
 	JOIN_MAX = INVITATION_SECRET_LEN + 1 + REGISTRAR_NAME_MAX +
 	    REGISTRAR_RDATA_MAX, /* maximum bytes of a JOIN */
@@ -54,7 +54,7 @@ struct invitation {
 	uint32_t id;
 	uint8_t secret[INVITATION_SECRET_LEN];
 	struct hash key;
-	struct registrar_address address;
+	struct endpoint address;
 	char name[REGISTRAR_NAME_MAX + 1];
 	struct dname zone;
 };

@@ -6,6 +6,7 @@
 #ifndef NET_CONF_CONF_H
 #define NET_CONF_CONF_H
 
+#include "base/endpoint.h"
 #include "base/status.h"
 #include "base/sys/log.h"
 #include "net/net.h"
@@ -40,7 +41,7 @@ struct conf {
 	char console_tiles[256];    /* "": the map is only an outline */
 	struct net_address peer;
 	bool has_peer;
-	struct net_address advertise;
+	struct endpoint advertise;
 	bool has_advertise;
 	struct net_address secondaries[CONF_ADDRESSES_MAX];
 	char secondary_keys[CONF_ADDRESSES_MAX][256]; /* "": sign nothing */
@@ -102,8 +103,8 @@ const char *conf_source_name(const struct conf_source *source);
 unsigned conf_cores(void);
 
 /* Get the address at which other registrars reach this one: `advertise`, else
- * `listen.peer`. NULL: there is no listen.peer. */
-const struct net_address *conf_advertised(const struct conf *conf);
+ * `listen.peer`. It is unset if there is no listen.peer. */
+struct endpoint conf_advertised(const struct conf *conf);
 
 enum { CONF_CHANGES_MAX = 64 }; /* more than there are options */
 

@@ -519,6 +519,8 @@ is_same(const struct conf *a, const struct conf *b, const struct option *option)
 		return is_same_list(a, b, option);
 	if (is_text(option->kind))
 		return strcmp(field_a, field_b) == 0;
+	if (option->kind == KIND_ENDPOINT)
+		return endpoint_equal((const void *)field_a, (const void *)field_b);
 	if (option->kind == KIND_ADDRESS) {
 		bool has_a = *((const bool *)a + option->companion);
 		bool has_b = *((const bool *)b + option->companion);

@@ -14,6 +14,7 @@ enum option_kind {
 	KIND_PATH,        /* char[CONF_PATH_MAX] */
 	KIND_SOCKET,      /* the same, short enough for a Unix socket */
 	KIND_ADDRESS,     /* struct net_address, and a flag */
+	KIND_ENDPOINT,    /* struct endpoint, and a flag */
 	KIND_ADDRESSES,   /* list of struct net_address, and its length */
 	KIND_SECONDARIES, /* the same, each with an optional key name */
 	KIND_SOURCES,     /* as KIND_ADDRESSES, but without ports */

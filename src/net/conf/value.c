@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/text.h"
 #include "dns/name.h"
+#include "net/resolver.h"
 
 #include <inttypes.h>
 #include <sched.h>
@@ -162,6 +163,18 @@ parse_address(
 		return ERR_BAD_VALUE;
 	}
 	return OK;
+}
+
+static enum status
+set_endpoint(
+    struct endpoint *out, const struct option *option, const char *text, struct reason *reason)
+{
+	struct reason why = { "" };
+
+	if (endpoint_parse(out, text, &why) == OK)
+		return OK;
+	reason_set(reason, "'%s': %s", option->path, why.text);
+	return ERR_BAD_VALUE;
 }
 
 /* Append an address to a list that has *n items. */
@@ -334,6 +347,9 @@ value_set(struct conf *out, const struct option *option, const char *text, struc
 			*(bool *)companion = true;
 		return status;
 	}
+	case KIND_ENDPOINT:
+		*(bool *)companion = true;
+		return set_endpoint(field, option, text, reason);
 	case KIND_ADDRESSES:
 		return add_address(field, companion, option, text, reason);
 	case KIND_SECONDARIES:
@@ -358,12 +374,12 @@ value_set(struct conf *out, const struct option *option, const char *text, struc
 	never("a kind of option that is not in the schema");
 }
 
-const struct net_address *
+struct endpoint
 conf_advertised(const struct conf *conf)
 {
 	if (!conf->has_peer)
-		return NULL;
-	return conf->has_advertise ? &conf->advertise : &conf->peer;
+		return (struct endpoint){ .host = "" };
+	return conf->has_advertise ? conf->advertise : endpoint_from_address(&conf->peer);
 }
 
 unsigned

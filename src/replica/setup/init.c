@@ -160,15 +160,12 @@ build_request(struct submission *submission, const struct conf *conf,
 			    authority->sealed_len },
 		},
 		.registrar = conf->registrar,
-		.member = { .id = FIRST_ID, .key = authority->own_key },
+		.member = { .id = FIRST_ID, .key = authority->own_key, .peer = conf_advertised(conf), },
 	};
 
 	memcpy(bootstrap.backup_key, authority->backup_key, BACKUP_KEY_LEN);
 	memcpy(bootstrap.member.wrapping_key, authority->wrapping_key.public, WRAPPING_KEY_LEN);
 	enum status status = set_servers(servers, &bootstrap.n_servers, conf, options, reason);
-	const struct net_address *own = conf_advertised(conf);
-	if (status == OK && own != NULL)
-		status = registrar_address_pack(&bootstrap.member.peer, own);
 	if (status != OK)
 		return status;
 	status = bootstrap_request(&submission->arena, &submission->request, &bootstrap, reason);

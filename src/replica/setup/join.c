@@ -61,8 +61,8 @@ check_conf(const struct conf *conf, const struct invitation *invitation, struct 
 		    invitation->name, conf->registrar);
 		return ERR_BAD_VALUE;
 	}
-	const struct net_address *own = conf_advertised(conf);
-	if (own != NULL && registrar_address_is_specified(own))
+	const struct endpoint own = conf_advertised(conf);
+	if (endpoint_is_specified(&own))
 		return OK;
 	reason_set(reason,
 	    "the configuration has no address that peers can reach: set listen.peer to such an "
@@ -171,13 +171,13 @@ open_rpc(struct joining *joining, uint32_t id, enum peer_frame type, struct blob
 {
 	const struct invitation *invitation = &joining->options->invitation;
 	struct peer_self self = { .tls = &joining->tls, .registrar = id };
-	struct peer_target target = { .key = invitation->key };
+	const struct peer_target target = { .address = invitation->address,
+		.key = invitation->key };
 	const struct stream_rpc how = {
 		.self = &self, .target = &target, .type = type, .request = request, .stop = -1
 	};
 
 	memcpy(self.cluster, invitation->cluster, sizeof self.cluster);
-	registrar_address_unpack(&target.address, &invitation->address);
 	return stream_open(&joining->stream, &how, reason);
 }
 
@@ -195,12 +195,12 @@ fill_record(struct registrar_record *out, const struct joining *joining, struct 
 		.state = options->is_learner ? REGISTRAR_SYNCING : REGISTRAR_JOINING,
 		.id = options->invitation.id,
 		.key = tls_own_key(&joining->tls),
+		.peer = conf_advertised(joining->conf),
 		.server_name = options->server_name,
 	};
 	memcpy(out->wrapping_key, key.public, WRAPPING_KEY_LEN);
 	sec_wipe(&key, sizeof key);
-	status = registrar_address_pack(&out->peer, conf_advertised(joining->conf));
-	if (status == OK && options->server_name.len > 0)
+	if (options->server_name.len > 0)
 		status = registrar_address_pack(&out->server, &options->server);
 	out->server.port = 0;
 	return status;
@@ -246,7 +246,7 @@ present_invitation(struct joining *joining, struct reason *reason)
 	if (status == ERR_NOT_RUNNING || status == ERR_TIMED_OUT) {
 		const struct reason why = *reason;
 		reason_set(reason,
-		    "the registrar that made the invitation cannot be reached: %.300s", why.text);
+		    "the registrar that made the invitation cannot be reached: %.400s", why.text);
 	}
 	if (status == OK)
 		status = receive_welcome(joining, reason);

@@ -580,10 +580,10 @@ class StateDirectories(unittest.TestCase):
         registrar = self.prepared()
         path = os.path.join(registrar.state, "identity")
         text = open(path).read()
-        self.assertIn("e164d state 11\n", text)
+        self.assertIn("e164d state 12\n", text)
         write(registrar.state, "identity",
-              text.replace("e164d state 11\n", "e164d state 12\n"))
-        self.refused(registrar, "has format 12")
+              text.replace("e164d state 12\n", "e164d state 13\n"))
+        self.refused(registrar, "has format 13")
 
     def test_identity_damaged(self):
         registrar = self.prepared()

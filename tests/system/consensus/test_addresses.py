@@ -48,7 +48,7 @@ class Moved(unittest.TestCase):
         cluster = cluster_fixture.Cluster(1)
         first = cluster.members[0]
         for words, code, said in (
-                ("r2", 2, "expected NAME=ADDRESS:PORT"),
+                ("r2", 2, "expected NAME=HOST:PORT"),
                 ("r2=10.0.0.2", 2, "port is missing"),
                 ("r2=10.0.0.2:7300", 1, "no registrar of that name"),
                 ("r1=10.0.0.2:7300", 1, "other registrars")):

@@ -3,7 +3,9 @@
  */
 #include "unit/unit.h"
 
-#include "net/net.h"
+#include "net/resolver.h"
+
+#include <stdio.h>
 
 /* Rule: what is read is written the same. */
 static void
@@ -42,12 +44,56 @@ net_address_parse__bad__reason(void **state)
 	}
 }
 
+/* Rule: an endpoint has one spelling, which survives its encoding. */
+static void
+endpoint_parse__good__canonical(void **state)
+{
+	static const char *const texts[][2] = { { "R1@7300", "r1:7300" },
+		{ "0a_b-1.example.:1", "0a_b-1.example.:1" }, { "0:0::A@53", "[::a]:53" } };
+
+	(void)state;
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+		struct endpoint endpoint;
+		char text[ENDPOINT_TEXT];
+		uint8_t bytes[ENDPOINT_WIRE_MAX];
+		struct writer w = writer_make(bytes, sizeof bytes);
+		assert_int_equal(endpoint_parse(&endpoint, texts[i][0], NULL), OK);
+		endpoint_write(&w, &endpoint);
+		struct reader r = reader_make(bytes, writer_len(&w));
+		assert_true(endpoint_read(&r, &endpoint));
+		assert_string_equal(endpoint_format(text, &endpoint), texts[i][1]);
+		bytes[3] = '\n';
+		r = reader_make(bytes, writer_len(&w));
+		assert_false(endpoint_read(&r, &endpoint));
+	}
+}
+
+/* Rule: a mistyped address is no name, and names have the limits of DNS. */
+static void
+endpoint_parse__bad__refused(void **state)
+{
+	static const char *const texts[] = { "r1", "r1:0", ":1", ".:1", "a..b:1", "a b:1",
+		"10.0.0.256:1", "10.1:1", "[::g]:1" };
+	struct endpoint endpoint;
+	char text[2 * ENDPOINT_TEXT];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++)
+		assert_int_equal(endpoint_parse(&endpoint, texts[i], NULL), ERR_MALFORMED);
+	for (int last = 60; last < 64; last++) {
+		snprintf(text, sizeof text, "%063d.%063d.%063d.x%0*d:1", 0, 0, 0, last, 0);
+		assert_int_equal(endpoint_parse(&endpoint, text, NULL) == OK, last == 60);
+	}
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(net_address_parse__good__formats_back),
 		cmocka_unit_test(net_address_parse__bad__reason),
+		cmocka_unit_test(endpoint_parse__good__canonical),
+		cmocka_unit_test(endpoint_parse__bad__refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -18,7 +18,7 @@ record(uint32_t id, enum registrar_state state)
 		.state = state,
 		.id = id,
 		.key.bytes[0] = (uint8_t)id,
-		.peer = { { 127, 0, 0, 1 }, 4, 7300 },
+		.peer = { "r1.example.net", 7300 },
 		.server = { { 127, 0, 0, (uint8_t)id }, 4, 0 },
 	};
 	char name[] = "ns0.e164.example.";
@@ -130,7 +130,7 @@ registrar_decode__round_trip_and_corruption__checked(void **state)
 	assert_true(dname_equal(&out.server_name, &in.server_name));
 	assert_int_equal(registrar_decode(&out, (struct blob){ rdata, len - 1 }), ERR_MALFORMED);
 	assert_int_equal(registrar_decode(&out, (struct blob){ rdata, len + 1 }), ERR_MALFORMED);
-	rdata[0] = 2;
+	rdata[0]++;
 	assert_int_equal(registrar_decode(&out, (struct blob){ rdata, len }), ERR_NEWER);
 	assert_int_equal(registrar_owner(&owner, ""), ERR_BAD_VALUE);
 	assert_int_equal(registrar_owner(&owner, "r1"), OK);

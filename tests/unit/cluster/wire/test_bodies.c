@@ -315,7 +315,7 @@ static const struct invitation invitation = {
 	.id = 4,
 	.secret = { 0xfb, 0xff },
 	.key = { { 9 } },
-	.address = { { 127, 0, 0, 1 }, 4, 7300 },
+	.address = { "r1.example.net", 7300 },
 	.name = "r4",
 	.zone = { 6, "\4e164" },
 };
@@ -341,7 +341,7 @@ invitation_parse__carried__same(void **state)
 		ASSERT_SAME(&in, &out, id);
 		ASSERT_SAME(&in, &out, secret);
 		ASSERT_SAME(&in, &out, key);
-		assert_true(registrar_address_equal(&in.address, &out.address));
+		assert_true(endpoint_equal(&in.address, &out.address));
 		ASSERT_SAME(&in, &out, name);
 		ASSERT_SAME(&in, &out, zone);
 	}

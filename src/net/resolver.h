@@ -1,0 +1,50 @@
+/*
+ * Turns endpoints (base/endpoint.h) into socket addresses. Names go to getaddrinfo(3), so
+ * /etc/hosts and search domains apply as in any other program. Nothing is cached. Any thread may
+ * call these functions, and none of them blocks.
+ */
+#ifndef NET_RESOLVER_H
+#define NET_RESOLVER_H
+
+#include "base/endpoint.h"
+#include "net/net.h"
+
+enum { RESOLVED_MAX = 8 }; /* addresses of one name; further ones are ignored */
+
+/* The addresses of an endpoint, in the order in which to try them (RFC 6724). */
+struct resolved {
+	struct net_address list[RESOLVED_MAX];
+	unsigned n;
+};
+
+/* Read what net_address_parse reads, or the same with a host name, which is put in lower case.
+ * @return OK; ERR_MALFORMED with reason. */
+MUST_CHECK enum status endpoint_parse(
+    struct endpoint *out, const char *text, struct reason *reason);
+
+/* The endpoint of a socket address. */
+struct endpoint endpoint_from_address(const struct net_address *address);
+
+/* Whether the host is a name, which takes a resolution. */
+bool endpoint_is_name(const struct endpoint *endpoint);
+
+/* The address of a numeric endpoint; none for a name. */
+struct resolved endpoint_addresses(const struct endpoint *endpoint);
+
+/* One attempt to resolve a name. */
+struct resolution;
+
+/* Start to resolve an endpoint.
+ * @return for resolution_close; NULL with reason: out of threads or descriptors. */
+struct resolution *resolution_start(const struct endpoint *endpoint, struct reason *reason);
+
+/* A descriptor that becomes readable when the result is ready. */
+int resolution_fd(const struct resolution *resolution);
+
+/* Get the result. @return false with reason, and out unchanged: there is no address, or not yet. */
+bool resolution_result(struct resolution *resolution, struct resolved *out, struct reason *reason);
+
+/* Release a resolution, finished or not. */
+void resolution_close(struct resolution *resolution);
+
+#endif
