@@ -106,6 +106,17 @@ class Documents(unittest.TestCase):
             path.write_text(text if text == required else f"{required}\n{text}")
             fixture.run([fixture.program("e164d"), "--config", path, "--check"])
 
+    @fixture.slow
+    def test_the_site_is_highlighted_and_needs_no_other_host(self):
+        site = pathlib.Path(fixture.scratch())
+        fixture.run([fixture.tool("mkdocs"), "build", "--strict", "-f", TOP / "mkdocs.yml",
+                     "-d", site])
+        self.assertIn('<span class="nv">$API</span>', (site / "api-numbers.html").read_text())
+        for page in site.glob("*.html"):
+            self.assertEqual(
+                re.findall(r'<(?:link|script|img)[^>]*="(?:https?:)?//[^"]*', page.read_text()),
+                [], page.name)
+
     def test_quoted_commands_and_options_exist(self):
         """A quote may leave out 'e164ctl', or be only an option."""
         programs = {
