@@ -56,7 +56,7 @@ class HostNames(unittest.TestCase):
         self.r1.init()
         self.r1.start()
         invitation = self.r1.ctl("invite", "r2").stdout.strip()
-        self.assertIn("cannot resolve the name", self.r2.join(invitation, expect=1).stderr)
+        self.assertIn("cannot resolve the name", self.r2.join(invitation, expect=3).stderr)
         self.publish(r1="127.0.1.1", r2="127.0.1.2")
         self.r2.join(invitation)
         self.r2.start()
