@@ -160,9 +160,10 @@ build_request(struct submission *submission, const struct conf *conf,
 			    authority->sealed_len },
 		},
 		.registrar = conf->registrar,
-		.member = { .id = FIRST_ID, .key = authority->own_key, .peer = conf_advertised(conf), },
+		.member = { .id = FIRST_ID, .key = authority->own_key },
 	};
 
+	bootstrap.member.peer = conf_advertised(conf);
 	memcpy(bootstrap.backup_key, authority->backup_key, BACKUP_KEY_LEN);
 	memcpy(bootstrap.member.wrapping_key, authority->wrapping_key.public, WRAPPING_KEY_LEN);
 	enum status status = set_servers(servers, &bootstrap.n_servers, conf, options, reason);

@@ -69,8 +69,7 @@ class HostNames(unittest.TestCase):
             for one in ("::1", "127.0.0.1", address)))
 
     def assert_working(self):
-        for one in self.cluster.members:
-            one.ctl("wait", "--timeout", 30)
+        self.cluster.leader()
         self.r2.ctl("key", "add", "proof", "--role", "reader")
         self.cluster.settle()
 
