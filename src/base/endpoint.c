@@ -1,9 +1,8 @@
 /*
- * Compares, formats and encodes endpoints.
+ * Compares and encodes endpoints.
  */
 #include "base/endpoint.h"
 
-#include <stdio.h>
 #include <string.h>
 
 bool
@@ -23,15 +22,6 @@ bool
 endpoint_equal(const struct endpoint *a, const struct endpoint *b)
 {
 	return a->port == b->port && strcmp(a->host, b->host) == 0;
-}
-
-char *
-endpoint_format(char out[ENDPOINT_TEXT], const struct endpoint *endpoint)
-{
-	const bool is_ipv6 = strchr(endpoint->host, ':') != NULL;
-
-	snprintf(out, ENDPOINT_TEXT, is_ipv6 ? "[%s]:%u" : "%s:%u", endpoint->host, endpoint->port);
-	return out;
 }
 
 void

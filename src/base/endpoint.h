@@ -35,9 +35,6 @@ bool endpoint_is_specified(const struct endpoint *endpoint);
 /* Whether host and port are the same. */
 bool endpoint_equal(const struct endpoint *a, const struct endpoint *b);
 
-/* Write "r1.example.net:7300" or "[::1]:7300". @return out. */
-char *endpoint_format(char out[ENDPOINT_TEXT], const struct endpoint *endpoint);
-
 /* Write and read the layout above. @return false: malformed. */
 void endpoint_write(struct writer *w, const struct endpoint *endpoint);
 bool endpoint_read(struct reader *r, struct endpoint *out);

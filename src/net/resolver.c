@@ -13,6 +13,7 @@
 #include <ctype.h>
 #include <netdb.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -70,6 +71,15 @@ endpoint_parse(struct endpoint *out, const char *text, struct reason *reason)
 		return ERR_MALFORMED;
 	}
 	return OK;
+}
+
+char *
+endpoint_format(char out[ENDPOINT_TEXT], const struct endpoint *endpoint)
+{
+	const bool is_ipv6 = strchr(endpoint->host, ':') != NULL;
+
+	snprintf(out, ENDPOINT_TEXT, is_ipv6 ? "[%s]:%u" : "%s:%u", endpoint->host, endpoint->port);
+	return out;
 }
 
 struct endpoint

@@ -22,6 +22,9 @@ struct resolved {
 MUST_CHECK enum status endpoint_parse(
     struct endpoint *out, const char *text, struct reason *reason);
 
+/* Write "r1.example.net:7300" or "[::1]:7300". @return out. */
+char *endpoint_format(char out[ENDPOINT_TEXT], const struct endpoint *endpoint);
+
 /* The endpoint of a socket address. */
 struct endpoint endpoint_from_address(const struct net_address *address);
 
