@@ -27,10 +27,7 @@ const carrierText = ocn => `${carriers.get(ocn).name ?? ocn} (${ocn})`;
 
 // A field that suggests all carriers but one while a person types. chosenCarrier reads it.
 export function carrierField(label, except) {
-	const suggestions = [...carriers.keys()]
-		.filter(ocn => ocn !== except)
-		.map(carrierText)
-		.sort((a, b) => a.localeCompare(b));
+	const suggestions = [...carriers.keys()].filter(ocn => ocn !== except).map(carrierText);
 	return field({
 		label,
 		name: 'carrier',

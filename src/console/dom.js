@@ -294,30 +294,3 @@ export function ask(title, body, button, act, kind = 'main', no = t('Cancel')) {
 		</form>`,
 	);
 }
-
-// Arrow keys move among the buttons of a grid; Tab leaves it.
-export function arrows(grid) {
-	const all = [...grid.querySelectorAll('button')];
-	const go = to => {
-		all.forEach(b => (b.tabIndex = -1));
-		to.tabIndex = 0;
-	};
-	if (all.length)
-		go(
-			all.find(b => b.ariaPressed === 'true' && !b.disabled) ??
-				all.find(b => !b.disabled) ??
-				all[0],
-		);
-	grid.onkeydown = event => {
-		const columns = all.filter(b => b.offsetTop === all[0].offsetTop).length;
-		const step = { ArrowRight: 1, ArrowLeft: -1, ArrowDown: columns, ArrowUp: -columns }[
-			event.key
-		];
-		let at = all.indexOf(document.activeElement) + step;
-		while (all[at]?.disabled) at += step;
-		if (!step || !all[at]) return;
-		event.preventDefault();
-		go(all[at]);
-		all[at].focus();
-	};
-}

@@ -45,12 +45,24 @@ let sources; // loaded when the first map comes into view
 let previous; // the map of the page before
 
 // `onPick` gets the [latitude, longitude] that the person chooses. Returns the element, and a
-// function that moves the marker; null removes it.
+// function that moves the marker; null removes it. The map appears with the first position, or on
+// request.
 export function positionMap(onPick) {
 	let map, marker, point;
 
+	function reveal() {
+		$('.map-offer', element).hidden = true;
+		$('.map-view', element).hidden = false;
+	}
+
+	function onRequest() {
+		reveal();
+		$('.canvas', element).focus();
+	}
+
 	function show(to) {
 		point = to;
+		if (point) reveal();
 		if (!map) return;
 		if (!point) return marker.remove();
 		marker.setLatLng(point).addTo(map);
@@ -103,21 +115,25 @@ export function positionMap(onPick) {
 
 	const element = html`<div>
 		<h2>${t('Position')}</h2>
-		<div class="map">
-			<div class="canvas" tabindex="0" role="application" aria-label=${t('Map')}
-				aria-describedby="map-help"></div>
-			<div class="zoom">
-				<button aria-label=${t('Zoom in')} @click=${() => map?.zoomIn()}>+</button>
-				<button aria-label=${t('Zoom out')} @click=${() => map?.zoomOut()}>−</button>
+		<p class="map-offer">
+			<button class="plain" @click=${onRequest}>${t('Choose on a map')}</button></p>
+		<div class="map-view" hidden>
+			<div class="map">
+				<div class="canvas" tabindex="0" role="application" aria-label=${t('Map')}
+					aria-describedby="map-help"></div>
+				<div class="zoom">
+					<button aria-label=${t('Zoom in')} @click=${() => map?.zoomIn()}>+</button>
+					<button aria-label=${t('Zoom out')} @click=${() => map?.zoomOut()}>−</button>
+				</div>
 			</div>
+			<p class="hint" id="map-help">
+				${t('Click to set the position, or move the map with the arrow keys and press Enter.')}</p>
 		</div>
-		<p class="hint" id="map-help">
-			${t('Click to set the position, or move the map with the arrow keys and press Enter.')}</p>
 	</div>`.firstElementChild;
 	new IntersectionObserver((entries, observer) => {
 		if (!entries.some(one => one.isIntersecting)) return;
 		observer.disconnect();
 		(sources ??= load()).then(draw, fail);
-	}).observe(element);
+	}).observe($('.map-view', element));
 	return { element, show };
 }

@@ -1,12 +1,10 @@
-// A carrier allocates numbers, ranges and blocks; the authority also reserves them. For single
-// numbers, ten thousand are a square of hundreds, and a hundred is a square of numbers.
+// A carrier allocates numbers, ranges and blocks; the authority also reserves them.
 import * as api from './api.js';
 import { Problem } from './api.js';
 import { inBatches, reasonFor } from './batch.js';
 import { carrierField, chosenCarrier, contactLink, numberLink, paragraphs } from './components.js';
 import {
 	$,
-	arrows,
 	ask,
 	field,
 	figure,
@@ -14,7 +12,7 @@ import {
 	html,
 	present,
 	pressing,
-	say,
+	readInteger,
 	submitting,
 	table,
 	wrong,
@@ -31,38 +29,8 @@ import {
 	tel,
 } from './number-format.js';
 import { changeMany } from './page-number-list.js';
-import { carrierName, me, poolRule, readPools, registry } from './session.js';
+import { carrierName, me, readPools, registry } from './session.js';
 import { plural, t } from './text.js';
-
-const HUNDRED = Array.from({ length: 100 }, (_, i) => String(i).padStart(2, '0'));
-
-// Find ten thousand numbers that begin with some digits, and of which some are available. Returns
-// the digits that they share, and the available ones.
-async function readSquare(begin) {
-	const { items } = await api.get('available', { prefix: begin, limit: 1 });
-	const sample = items[0] ?? begin.padEnd(parseInt(poolRule(begin, 'digits')) + 1, '0');
-	const prefix = sample.slice(0, -4);
-	const search = {
-		prefix: begin.length > prefix.length ? begin : prefix,
-		digits: sample.length - 1,
-	};
-	// Whole hundreds need not be listed number by number. A pool may allow no such blocks.
-	const hundreds = await api.getAll('available', { ...search, size: 100 }).catch(() => []);
-	const all = hundreds.flatMap(block =>
-		HUNDRED.map(last => block.slice(0, prefix.length + 2) + last),
-	);
-	const rest =
-		search.prefix === prefix
-			? [...'0123456789']
-					.map(digit => prefix + digit)
-					.filter(one => hundreds.filter(block => block.startsWith(one)).length < 10)
-			: [search.prefix];
-	const found = await Promise.all(
-		rest.map(one => api.getAll('available', { ...search, prefix: one })),
-	);
-	all.push(...found.flat());
-	return { prefix, available: new Set(all.filter(n => n.length === sample.length)) };
-}
 
 async function allocateBatch(items) {
 	const numbers = items.map(item => item.number);
@@ -83,7 +51,7 @@ async function allocateBatch(items) {
 export async function allocate(query) {
 	const pools = (await readPools()).filter(one => one.open);
 	const modes = {
-		...(me.ocn && { numbers: [t('Single numbers'), squares] }),
+		...(me.ocn && { numbers: [t('Single numbers'), singles] }),
 		range: [t('A range'), () => rangeForm(false)],
 		blocks: [t('Thousands-blocks'), blocks],
 		...(!me.ocn && { reserve: [t('Reservation'), () => rangeForm(true)] }),
@@ -102,10 +70,7 @@ export async function allocate(query) {
 		</div>${body}`;
 }
 
-// ---- ranges and blocks
-
-const poolOptions = pools =>
-	pools.map(one => [one.prefix, `${spell(one.prefix)} ${one.location ?? ''}`]);
+// ---- ranges
 
 const holderFields = () => [
 	!me.ocn && carrierField(t('Carrier')),
@@ -215,175 +180,92 @@ function rangeForm(reserves) {
 		<div id="allocated"></div>`;
 }
 
-const BLOCKS_SHOWN = 40;
+// ---- available numbers and blocks
 
-async function blocks(pools) {
-	let latest; // the prefix that was asked for last
-	async function find(text) {
-		const prefix = (latest = text);
-		let [items, next, note] = [[], ''];
-		while (!items.length && next !== undefined)
-			({ items, next, note } = await api
-				.get('available', { prefix, size: 1000, limit: BLOCKS_SHOWN, cursor: next })
-				.catch(problem => ({ items: [], note: problem.message })));
-		if (prefix !== latest) return;
-		const box = block =>
-			html`<label><input type="checkbox" value=${block}> ${tel(block)}</label>`;
-		$('.offers', page).replaceChildren(...items.map(box));
-		$('#left', page).textContent = !items.length
-			? `${t('No whole thousand is available here.')} ${note ? api.sentence(note) : ''}`
-			: next
-				? t('These are the first available blocks. Type more digits to see others.')
-				: plural(items.length, '{n} block is available.', '{n} blocks are available.');
-	}
-	const send = submitting((values, form) => {
-		const numbers = [...form.querySelectorAll('.offers :checked')].map(box => box.value);
-		if (!numbers.length) throw new Problem(t('Select at least one block.'));
-		const what = plural(numbers.length, '{n} thousands-block', '{n} thousands-blocks');
-		return confirm([numbers], what, values, () => find(latest));
-	});
-	const onPool = ({ target }) => find(($('[name=begin]', page).value = spell(target.value)));
-	const page = html`<div>
-		<div class="row">
-			${field({ label: t('Pool'), name: 'pool', options: poolOptions(pools), '@change': onPool })}
-			${field({ label: t('Begins with'), name: 'begin', type: 'tel', value: spell(pools[0].prefix), '@input': ({ target }) => find(target.value) })}
-		</div>
-		<form novalidate @submit=${send}>
-			<p class="hint" id="left" role="status"></p>
-			<div class="offers" role="group" aria-label=${t('Available blocks')}></div>
-			${holderFields()}
-			${general()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
-		</form>
-		<div id="allocated"></div>
-	</div>`.firstElementChild;
-	await find(pools[0].prefix);
-	return page;
-}
+const OFFERS_MIN = 40; // that the list shows
 
-// ---- single numbers
+// A search with the list of what is available, in blocks of `size` numbers. "How many" selects the
+// first ones. `onSelection` gets the selected numbers or blocks.
+function offerList(pools, size, onSelection) {
+	let search = 0; // only the latest search may fill the list
 
-async function squares(pools) {
-	const selected = new Set();
-	let { prefix, available } = await readSquare(pools[0].prefix);
-	let at; // the hundred that is open
-
-	function availableIn(hundred) {
-		const like = new RegExp(
-			form.elements.end.value.replace(/[^\d?]/g, '').replaceAll('?', '.') + '$',
-		);
-		return HUNDRED.map(last => prefix + hundred + last).filter(
-			n => available.has(n) && like.test(n),
-		);
+	async function read(values, isCurrent) {
+		const count = readInteger(values, 'count') ?? 0;
+		const max = registry.limits.numbers_max;
+		if (count > max)
+			throw new Problem(t('Allocate at most {n} at a time.', { n: figure(max) }));
+		const end = values.end?.replace(/\s/g, '');
+		const query = { prefix: await parsePrefix(values.begin), pattern: end && `*${end}`, size };
+		const wanted = Math.max(count, OFFERS_MIN);
+		const items = [];
+		let page = {};
+		do {
+			const limit = Math.min(wanted - items.length, api.PAGE_MAX);
+			page = await api.get('available', { ...query, limit, cursor: page.next });
+			items.push(...page.items);
+		} while (page.next && items.length < Math.max(count, 1) && isCurrent());
+		return { ...page, items, count };
 	}
 
-	function drawHundreds() {
-		const left = HUNDRED.map(hundred => availableIn(hundred).length);
-		if (!left[Number(at)]) at = HUNDRED[Math.max(0, left.findIndex(Boolean))];
-		const cell = (hundred, i) => html`${i % 10 === 0 && html`<span>${hundred}00</span>`}
-			<button value=${hundred} aria-pressed=${hundred === at} disabled=${!left[i]}
-				data-available=${Math.ceil(left[i] / 25)}
-				aria-label=${t('{prefix}: {n} available', { prefix: spell(prefix + hundred), n: left[i] })}>
-				${left[i] || '·'}</button>`;
-		const heads = HUNDRED.slice(0, 10).map(hundred => html`<span>${hundred * 100}</span>`);
-		const total = left.reduce((a, b) => a + b);
-		$('.hundreds', page).replaceChildren(html`<span></span>`, ...heads, ...HUNDRED.map(cell));
-		$('#left', page).textContent = plural(
-			total,
-			'{n} number available in {block}, by hundreds.',
-			'{n} numbers available in {block}, by hundreds.',
-			{ block: spell(prefix + '*') },
-		);
-		arrows($('.hundreds', page));
-		drawSingles();
+	function summaryOf({ items, count, next, note }) {
+		const n = figure(items.length);
+		if (!items.length)
+			return `${t('Nothing is available here.')} ${note ? api.sentence(note) : ''}`;
+		if (items.length < count) return wrong(t('Only {n} available.', { n }));
+		if (next) return t('The first {n} available. Type more digits to see others.', { n });
+		return t('{n} available.', { n });
 	}
 
-	function drawSingles() {
-		const open = availableIn(at);
-		const cell = n => html`<button value=${n} aria-pressed=${selected.has(n)}
-			disabled=${!open.includes(n)} aria-label=${spell(n)}>${n.slice(-4)}</button>`;
-		$('#which', page).replaceChildren(tel(`${prefix}${at}*`));
-		$('.singles', page).replaceChildren(...HUNDRED.map(last => cell(prefix + at + last)));
-		arrows($('.singles', page));
-		drawBasket();
+	async function find() {
+		const own = ++search;
+		offers.inert = true;
+		onSelection([]);
+		const values = Object.fromEntries(new FormData(form));
+		const found = await read(values, () => own === search).catch(problem => ({
+			items: [],
+			problem,
+		}));
+		if (own !== search) return;
+		const box = (item, i) => html`<label>
+			<input type="checkbox" value=${item} checked=${i < found.count}> ${tel(item)}</label>`;
+		offers.replaceChildren(...found.items.map(box));
+		offers.inert = false;
+		const pool = pools.findLast(one => found.items[0]?.startsWith(one.prefix));
+		if (pool && !form.elements.pool.matches(':focus')) form.elements.pool.value = pool.prefix;
+		summary.replaceChildren(found.problem ? wrong(found.problem.message) : summaryOf(found));
+		onSelection(selected());
 	}
 
-	function drawBasket() {
-		const first = [...selected].slice(0, 4).map(spell).join(', ');
-		const more = selected.size > 4 && ', …';
-		const hint = t('Select numbers, or allocate a hundred in which all are available.');
-		$('.basket', page)
-			.replaceChildren(html`<button class="main" data-write data-off=${!selected.size}
-				@click=${allocator([...selected])}>
-					${selected.size ? plural(selected.size, 'Allocate {n} number', 'Allocate {n} numbers') : t('Allocate numbers')}</button>
-				<button data-write data-off=${availableIn(at).length < 100}
-					@click=${allocator(availableIn(at))}>
-					${t('Allocate the whole hundred')}</button>
-				<span class="hint">${first || hint}${more}</span>`);
+	const selected = () => [...offers.querySelectorAll(':checked')].map(box => box.value);
+
+	function onTick() {
+		form.elements.count.value = selected().length || '';
+		onSelection(selected());
 	}
 
-	const allocator = all =>
-		pressing(async () => {
-			const items = all.sort().map(number => ({ number }));
-			const { done } = await inBatches(t('Allocating numbers'), items, allocateBatch);
-			for (const gone of all) {
-				available.delete(gone);
-				selected.delete(gone);
-			}
-			drawHundreds();
-			showAllocated($('#allocated', page), items, done);
-		});
-
-	const move = submitting(async values => {
-		const begin = await parsePrefix(values.begin, 'begin');
-		const pool = pools.findLast(one => begin.startsWith(one.prefix));
-		if (!pool)
-			throw new Problem(
-				t('No open pool has these. Example: {prefix}', { prefix: spell(values.pool) }),
-				'begin',
-			);
-		form.elements.pool.value = pool.prefix;
-		({ prefix, available } = await readSquare(begin));
-		drawHundreds();
-	});
-
-	function onPool({ target }) {
-		form.elements.begin.value = spell(target.value);
-		form.requestSubmit();
+	function onInput({ target }) {
+		if (target.name === 'pool') form.elements.begin.value = spell(target.value);
+		find();
 	}
 
-	function onHundred({ detail: clicks, target, currentTarget }) {
-		if (!target.value) return;
-		at = target.value;
-		for (const button of currentTarget.querySelectorAll('button'))
-			button.ariaPressed = button === target;
-		drawSingles();
-		if (clicks) $('#which', page).scrollIntoView({ block: 'nearest' });
+	// Enter skips the rest of the list, which may have a thousand tab stops.
+	function onKey(event) {
+		if (event.key !== 'Enter' || !event.target.matches('input')) return;
+		event.preventDefault();
+		$('input, button', offers.nextElementSibling).focus();
 	}
 
-	function onSingle({ target }) {
-		if (!target.value) return;
-		if (!selected.delete(target.value)) selected.add(target.value);
-		target.ariaPressed = selected.has(target.value);
-		drawBasket();
-	}
-
-	function selectTen() {
-		const next = HUNDRED.slice(Number(at))
-			.flatMap(availableIn)
-			.filter(n => !selected.has(n));
-		const first = next.findIndex((n, i) => n.slice(-2) <= 90 && next[i + 9] - n === 9);
-		if (first < 0) return say(t('From this hundred on, no ten in a row are available.'));
-		for (const n of next.slice(first, first + 10)) selected.add(n);
-		at = next[first].slice(-4, -2);
-		drawHundreds();
+	// Search again, with nothing selected.
+	function reload() {
+		form.elements.count.value = '';
+		return find();
 	}
 
 	const fields = [
 		{
 			label: t('Pool'),
 			name: 'pool',
-			options: poolOptions(pools),
-			'@change': onPool,
+			options: pools.map(one => [one.prefix, `${spell(one.prefix)} ${one.location ?? ''}`]),
 		},
 		{
 			label: t('Begins with'),
@@ -391,38 +273,57 @@ async function squares(pools) {
 			type: 'tel',
 			size: 14,
 			value: spell(pools[0].prefix),
-			'@change': () => form.requestSubmit(),
-		},
-		{
-			label: t('Ends in'),
-			name: 'end',
-			size: 6,
-			maxlength: 4,
-			placeholder: t('any'),
 			'data-find': true,
-			'@input': drawHundreds,
 		},
+		!size && { label: t('Ends in'), name: 'end', size: 10, placeholder: t('00 or 7?7?') },
+		{ label: t('How many'), name: 'count', size: 6, inputmode: 'numeric' },
 	];
-	const page = html`<div>
-		<form class="row" @submit=${move}>
-			${fields.map(field)}<p class="hint">${t('A question mark stands for any digit: 7?7?')}</p>
+	const view = html`<form class="row" @input=${onInput} @keydown=${onKey}>
+			${fields.filter(Boolean).map(field)}</form>
+		<p class="hint" id="left" role="status"></p>
+		<div class="offers" role="group" aria-label=${t('Available')}
+			@change=${onTick} @keydown=${onKey}></div>`;
+	const [form, summary, offers] = view.children;
+	return { view, reload };
+}
+
+async function blocks(pools) {
+	let numbers;
+	const { view, reload } = offerList(pools, 1000, selected => (numbers = selected));
+	const send = submitting(values => {
+		if (!numbers.length) throw new Problem(t('Select at least one block.'));
+		const what = plural(numbers.length, '{n} thousands-block', '{n} thousands-blocks');
+		return confirm([numbers], what, values, reload);
+	});
+	await reload();
+	return html`${view}
+		<form novalidate @submit=${send}>
+			${holderFields()}
+			${general()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
 		</form>
-		<div class="squares">
-			<section><h2>${t('Hundreds')}</h2><p class="hint" id="left" role="status"></p>
-				<div class="hundreds" role="group" aria-label=${t('Hundreds')} @click=${onHundred}></div>
-			</section>
-			<section><h2 id="which"></h2>
-				<p class="hint">${t('Select the numbers that you want.')}
-					<button class="plain" @click=${selectTen}>${t('Select ten in a row')}</button></p>
-				<div class="singles" role="group" aria-label=${t('Numbers')} @click=${onSingle}></div>
-			</section>
-		</div>
-		<div class="basket buttons"></div>
-		<div id="allocated"></div>
-	</div>`.firstElementChild;
-	const form = $('form', page);
-	drawHundreds();
-	return page;
+		<div id="allocated"></div>`;
+}
+
+async function singles(pools) {
+	const rest = html`<div class="basket buttons"></div><div id="allocated"></div>`;
+	const [basket, result] = rest.children;
+	const { view, reload } = offerList(pools, undefined, drawBasket);
+
+	function drawBasket(numbers) {
+		const n = numbers.length;
+		const send = pressing(async () => {
+			const items = numbers.map(number => ({ number }));
+			const { done } = await inBatches(t('Allocating numbers'), items, allocateBatch);
+			await reload();
+			showAllocated(result, items, done);
+		});
+		basket.replaceChildren(html`<button class="main" data-write data-off=${!n} @click=${send}>
+				${n ? plural(n, 'Allocate {n} number', 'Allocate {n} numbers') : t('Allocate numbers')}</button>
+			<span class="hint" hidden=${n > 0}>${t('Say how many you need, or select them.')}</span>`);
+	}
+
+	await reload();
+	return [view, rest];
 }
 
 function showAllocated(place, items, done) {

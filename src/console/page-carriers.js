@@ -18,7 +18,6 @@ import {
 	$,
 	ask,
 	day,
-	dayEnd,
 	field,
 	figure,
 	general,
@@ -26,115 +25,19 @@ import {
 	readInteger,
 	refresh,
 	submitting,
-	table,
 } from './dom.js';
 import { readContacts } from './fields.js';
+import { createKey, keyList } from './keys.js';
 import * as session from './session.js';
 import { carrierName, me, readCarriers, registry } from './session.js';
+import { sortedTable } from './sorted-table.js';
 import { plural, t } from './text.js';
-
-const RIGHTS = {
-	all: t('Everything'),
-	port: t('Change and port'),
-	change: t('Change'),
-	read: t('Read'),
-};
-
-const ROLES = { authority: t('Everything'), reader: t('Read'), transfer: t('Transfer the zone') };
 
 const patch = (ocn, values) => api.change('PATCH', `carriers/${encodeURIComponent(ocn)}`, values);
 
 function readName(text) {
 	if (!text.trim()) throw new Problem(t('Write the name of the carrier.'), 'name');
 	return text.trim();
-}
-
-function createKey(label, ocn, values) {
-	const owner = ocn && { name: `${label}.${ocn.toLowerCase()}`, role: 'carrier', ocn };
-	return api
-		.change('POST', 'keys', { name: label, ...owner, ...values })
-		.catch(api.atField('label', 'name'));
-}
-
-function creator({ made_by: name, ocn }) {
-	if (name) return t('by {name}', { name: html`<bdi>${name}</bdi>` });
-	return ocn ? t('by the authority') : t('by the operator');
-}
-
-// The keys of a carrier, or without `ocn` of the authority, with buttons that revoke and add
-export function keyList(keys, ocn) {
-	const descendants = ({ name }) =>
-		keys.filter(key => key.made_by === name).flatMap(key => [key.name, ...descendants(key)]);
-	const consequence = names =>
-		names.length > 0
-			? t(
-					'It stops working at once, everywhere. So do the keys that were created with it: {names}. This cannot be undone.',
-					{ names: names.join(', ') },
-				)
-			: t('It stops working at once, everywhere. This cannot be undone.');
-	const revoke = key =>
-		!descendants(key).includes(me.name) &&
-		confirmButton({
-			verb: t('Revoke'),
-			object: key.name,
-			kind: 'danger',
-			needs: 'all',
-			text: consequence(descendants(key)),
-			act: () => api.change('DELETE', `keys/${key.name}`),
-			done: t('{name} is revoked.', key),
-		});
-	const cells = key => [
-		html`<bdi>${key.name}</bdi><div class="hint"><bdi>${key.user}</bdi></div>`,
-		RIGHTS[key.may] ?? ROLES[key.role],
-		key.expires ? day(key.expires) : t('Never'),
-		html`${day(key.created)}<div class="hint">${creator(key)}</div>`,
-		...(key.name === me.name
-			? [t('Now, by you'), '']
-			: [key.last_used ? day(key.last_used) : t('Not known'), revoke(key)]),
-	];
-	const addKey = () =>
-		ask(
-			t('Add a key'),
-			html`${[
-				{
-					label: t('Name'),
-					name: 'label',
-					hint: t('Who or what uses it. Example: billing'),
-				},
-				{
-					label: t('Rights'),
-					name: 'may',
-					options: Object.entries(ocn ? RIGHTS : ROLES),
-					value: ocn ? 'change' : 'reader',
-					hint: ocn && t('Only Everything releases numbers and adds keys.'),
-				},
-				{
-					label: t('Expires'),
-					name: 'expires',
-					type: 'date',
-					hint: t('Optional. The key works until this day ends.'),
-				},
-				{
-					label: t('Single sign-on user'),
-					name: 'user',
-					hint: t('Optional. Example: jo@example.org'),
-				},
-			].map(field)}`,
-			t('Add key'),
-			async ({ label, may, expires, user }) => {
-				const key = await createKey(label.trim(), ocn, {
-					[ocn ? 'may' : 'role']: may,
-					user: user.trim() || undefined,
-					expires: expires ? dayEnd(expires) : undefined,
-				});
-				refresh();
-				return shownKey(key, t('Anybody who has it can act with its rights.'));
-			},
-		);
-	return html`<h2>${t('Keys')}</h2>
-		<p class="hint">${t('Each administrator and each program has its own key.')}</p>
-		${table(t('Keys'), [t('Name'), t('Rights'), t('Expires'), t('Created'), t('Last used'), ''], keys, cells, t('No key yet.'))}
-		<p class="buttons"><button data-write="all" @click=${addKey}>${t('Add a key')}</button></p>`;
 }
 
 // ---- certificates
@@ -251,7 +154,7 @@ function mergers(ocn) {
 
 // ---- a carrier's page
 
-async function carrierPage(ocn, heading) {
+async function carrierPage(ocn, heading, keyName) {
 	const [{ name = ocn, contact = [], website, certificates = [], ...porting }, keys] =
 		await Promise.all([
 			api.get(`carriers/${ocn}`),
@@ -313,11 +216,12 @@ async function carrierPage(ocn, heading) {
 				${portFields}${general()}
 				<p class="buttons"><button class="main" data-write>${t('Save')}</button></p>
 			</form>
-			<section>${keyList(keys, ocn)}${certificateList(certificates, ocn)}${mergers(ocn)}</section>
+			<section>${keyList(keys, ocn, keyName)}${certificateList(certificates, ocn)}${mergers(ocn)}</section>
 		</div>`;
 }
 
-export const carrier = () => carrierPage(me.ocn, html`<h1>${t('Our carrier')}</h1>`);
+export const carrier = query =>
+	carrierPage(me.ocn, html`<h1>${t('Our carrier')}</h1>`, query.get('key'));
 
 // ---- the authority
 
@@ -384,13 +288,21 @@ export async function carriers(query) {
 			`${row.ocn} ${row.name}`.toLowerCase().includes(text.trim().toLowerCase()),
 		);
 		place.replaceChildren(
-			table(
-				t('Carriers'),
-				[t('OCN'), t('Name'), t('Contact'), t('Numbers'), t('State'), ''],
-				found,
-				cells,
-				all.length ? t('No carrier matches.') : t('No carrier yet.'),
-			),
+			sortedTable({
+				caption: t('Carriers'),
+				heads: [t('OCN'), t('Name'), t('Contact'), t('Numbers'), t('State'), ''],
+				items: found,
+				cellsOf: cells,
+				none: all.length ? t('No carrier matches.') : t('No carrier yet.'),
+				keys: [
+					row => row.ocn,
+					row => row.name,
+					null,
+					row => held.get(row.ocn) ?? 0,
+					row => !!row.frozen,
+				],
+				column: 1,
+			}),
 		);
 	}
 	function onInput({ target }) {

@@ -181,12 +181,13 @@ export async function changes(query) {
 	const to = dayIn(query, 'to');
 	const text = query.get('q')?.trim() ?? '';
 	const type = query.get('type') ?? '';
+	const isOldestFirst = query.get('order') === 'oldest';
 	const filter = {
 		...(await filterOf(text)),
 		type,
 		since: from && dayStart(from),
 		until: to && dayEnd(to),
-		order: 'newest',
+		order: isOldestFirst ? 'oldest' : 'newest',
 	};
 	const events = [];
 	let cursor; // null after the last page
@@ -205,6 +206,7 @@ export async function changes(query) {
 		while (cursor !== null) await readMore(api.PAGE_MAX);
 		const { number } = filter;
 		const own = events.filter(event => mayUndo(event) && (!number || event.number === number));
+		if (isOldestFirst) own.reverse(); // the newest must be undone first
 		const ids = [...new Set(own.map(event => event.action_id))];
 		const names = { text, time: minute(own.at(-1)?.time ?? api.now()) };
 		askUndo(
@@ -224,13 +226,22 @@ export async function changes(query) {
 	function draw() {
 		const heads = [t('Time'), t('Number'), t('What'), t('By'), ''];
 		const n = events.length;
+		const [part, more] = isOldestFirst
+			? [
+					plural(n, 'The first {n} change.', 'The first {n} changes.'),
+					t('Load newer changes'),
+				]
+			: [
+					plural(n, 'The latest {n} change.', 'The latest {n} changes.'),
+					t('Load older changes'),
+				];
 		const offersUndo = (filter.key || filter.number) && events.filter(mayUndo).length > 1;
 		place.replaceChildren(html`<p class="hint">
-				${cursor ? plural(n, 'The latest {n} change.', 'The latest {n} changes.') : plural(n, '{n} change.', '{n} changes.')}
+				${cursor ? part : plural(n, '{n} change.', '{n} changes.')}
 				${t('Old and new values are shown until the retention period ends.')}
 				${offersUndo && html`<button class="plain" data-write @click=${undoAll}>${t('Undo all of them')}</button>`}</p>
 			${table(t('Changes'), heads, events, cellsOf, t('No change in this period matches.'))}
-			${cursor && html`<p class="buttons"><button id="older" @click=${loadMore}>${t('Load older changes')}</button></p>`}`);
+			${cursor && html`<p class="buttons"><button id="older" @click=${loadMore}>${more}</button></p>`}`);
 	}
 
 	const search = submitting(async values => {
@@ -255,6 +266,15 @@ export async function changes(query) {
 		{ label: t('Kind'), name: 'type', options: TYPES, value: type },
 		{ label: t('From'), name: 'from', type: 'date', value: from },
 		{ label: t('Until'), name: 'to', type: 'date', value: to },
+		{
+			label: t('Order'),
+			name: 'order',
+			value: filter.order,
+			options: [
+				['newest', t('Newest first')],
+				['oldest', t('Oldest first')],
+			],
+		},
 	];
 	const page = html`<div class="tools"><h1>${t('Changes')}</h1>
 			<span class="right"><button @click=${save}>${t('Export')}</button></span></div>

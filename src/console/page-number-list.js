@@ -16,6 +16,7 @@ import {
 	saveFile,
 	say,
 	whenShown,
+	wrong,
 } from './dom.js';
 import { readDraft, writeDraft } from './drafts.js';
 import { readHistory } from './events.js';
@@ -35,7 +36,7 @@ import {
 } from './number-format.js';
 import { goPort } from './page-ports.js';
 import { agingDays, carrierName, carriers, me, registry } from './session.js';
-import { plural, t } from './text.js';
+import { comparing, plural, t } from './text.js';
 import { undoButton } from './undo.js';
 
 const FILTERS = {
@@ -48,7 +49,15 @@ const FILTERS = {
 	aging: [t('Aging'), { status: 'aging' }],
 	reserved: [t('Reserved'), { status: 'reserved' }],
 };
-const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '' };
+// The registrar lists by number. For any other order the page reads the whole list.
+const SORTS = {
+	down: [t('Highest first'), comparing(row => row.number, -1)],
+	name: [t('By name'), comparing(row => nameOf(row) || null)],
+	subscriber: [t('By subscriber'), comparing(row => row.subscriber?.assignee)],
+	route: [t('By route'), comparing(row => row.uri ?? row.properties?.route)],
+};
+const SORT_MAX = 10000; // numbers and blocks
+const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '', sort: '' };
 const PAGE_ROWS = 100;
 const TYPING_MS = 150;
 const SETTLE_MS = 300; // of scrolling
@@ -119,6 +128,11 @@ async function parameters() {
 		: { ...query, q: text };
 }
 
+// A part of a list is never sorted: it would pass for the beginning of the whole.
+function sortRows() {
+	if (list.sort && list.next === null) list.found.sort(SORTS[list.sort][1]);
+}
+
 let search = 0; // only the latest search may fill the list
 
 // Read until the list has so many numbers and blocks. A page of a search may be short or empty.
@@ -128,12 +142,16 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 	let [rows, cursor] = isNew ? [[], ''] : [list.found, list.next];
 	while (cursor !== null && countOf(rows) < wanted) {
 		const limit = Math.min(api.PAGE_MAX, Math.max(PAGE_ROWS, wanted - countOf(rows)));
-		const { items, next = null } = await api.get('numbers', { ...query, limit, cursor });
+		const page = await api.get('numbers', { ...query, limit, cursor });
+		const { items, next = null } = page;
 		const isUnlisted = !rows.length && !next && items.every(item => isBlock(item.number));
 		const typed = isUnlisted && query.q && (await searchedItem());
 		if (own !== search) return;
+		if (!cursor) list.assigned = page.total_assigned ?? 0;
+		if (list.sort && list.assigned <= SORT_MAX) wanted = Math.max(wanted, SORT_MAX);
 		for (const item of items) append(rows, item, isNew ? null : list.selected);
 		Object.assign(list, { query, typed, found: rows, next: (cursor = next) });
+		sortRows();
 		onPage?.();
 	}
 }
@@ -173,12 +191,17 @@ function changedCell(row) {
 	return cell;
 }
 
-function cellsOf(row) {
-	const { number, uri, properties: { cnam, location, route } = {} } = row;
-	const target = uri ?? route ?? (row.carrier ? t('No route') : '');
+function nameOf(row) {
+	const { cnam, location } = row.properties ?? {};
 	const holder = (row.carrier ?? row.last_carrier)?.ocn;
-	const ownName = cnam ?? (isBlock(number) ? location : '');
-	const name = row.reserved ?? (me.ocn ? ownName : holder && carrierName(holder));
+	const ownName = cnam ?? (isBlock(row.number) ? location : '');
+	return row.reserved ?? (me.ocn ? ownName : holder && carrierName(holder));
+}
+
+function cellsOf(row) {
+	const { number, uri, properties: { cnam, route } = {} } = row;
+	const target = uri ?? route ?? (row.carrier ? t('No route') : '');
+	const name = nameOf(row);
 	const subscriber = [row.subscriber?.assignee, row.subscriber?.zip].filter(Boolean).join(', ');
 	const title = row.parts
 		? tel(rangeOf(row.parts))
@@ -199,6 +222,7 @@ export async function numberList(query) {
 		field: TEXT_FIELDS.find(name => name === query.get('field')) ?? '',
 		kind: Object.hasOwn(FILTERS, query.get('kind')) ? query.get('kind') : 'all',
 		carrier: (!me.ocn && query.get('carrier')) || '',
+		sort: Object.hasOwn(SORTS, query.get('sort')) ? query.get('sort') : '',
 	};
 	if (changedFilters(filter).length) reset(filter);
 	const title = me.ocn ? t('Our numbers') : t('Numbers');
@@ -248,6 +272,7 @@ export async function numberList(query) {
 			if (list.selected.has(row.number)) list.selected.add(number);
 		}
 		list.found.splice(list.found.indexOf(row), 1, ...row.parts);
+		sortRows();
 		draw();
 	}
 
@@ -303,7 +328,7 @@ export async function numberList(query) {
 	}
 
 	function summary() {
-		const { selected, found, next, typed } = list;
+		const { selected, found, next, typed, assigned, sort } = list;
 		if (selected.size)
 			return sum.replaceChildren(
 				actions(),
@@ -319,6 +344,8 @@ export async function numberList(query) {
 			html`<span class="wrong">${t('This list is incomplete.')} ${failure.message}
 			${plain(t('Try again'), () => refresh())}</span>`;
 		sum.replaceChildren(html`<span>${(n > 0 || !(loading || failure)) && total}</span>
+				${!!next && assigned > 0 && html`<strong>${plural(assigned, '{n} assigned number in all', '{n} assigned numbers in all')}</strong>`}
+				${!!(next && sort) && !loading && !failure && wrong(t('Not sorted: narrow the list to {n} numbers or fewer.', { n: figure(SORT_MAX) }))}
 				${found.length > 0 && plain(t('Select all'), selectAll)}
 				${typed && numberLink(typed, t('Open {number}', { number: spell(typed) }))}
 				<span class="hint">${loading ? t('Loading …') : incomplete}</span>
@@ -356,9 +383,10 @@ export async function numberList(query) {
 	];
 	if (!me.ocn) {
 		const all = [...carriers.keys()].map(ocn => [ocn, `${carrierName(ocn)} (${ocn})`]);
-		all.sort((a, b) => a[1].localeCompare(b[1]));
 		choices.push(choice('carrier', t('Carrier'), [['', t('All carriers')], ...all]));
 	}
+	const sorts = Object.entries(SORTS).map(([value, [name]]) => [value, name]);
+	choices.push(choice('sort', t('Order'), [['', t('By number')], ...sorts]));
 	const link = (to, name) => html`<a class="button" href=${`#/${to}`}>${name}</a>`;
 	const page = html`<div class="tools">
 			<h1>${title}</h1>
@@ -404,7 +432,12 @@ const reset = filter =>
 
 // ---- the selected rows
 
-const selectedRows = () => list.found.filter(row => list.selected.has(row.number)).flatMap(partsOf);
+// In the registrar's order, a block before its numbers, however the list is sorted
+const selectedRows = () =>
+	list.found
+		.filter(row => list.selected.has(row.number))
+		.flatMap(partsOf)
+		.sort((a, b) => (a.number < b.number ? -1 : 1));
 const selectedNumbers = () => new Set(selectedRows().map(row => row.number));
 
 function actions() {

@@ -4,6 +4,7 @@ import { subjectOf } from './certificate.js';
 import { barChart, ringChart } from './chart.js';
 import { numberLink, state, who } from './components.js';
 import { day, figure, html, minute, table } from './dom.js';
+import { EXPIRY_DAYS } from './keys.js';
 import { live } from './live.js';
 import { spell } from './number-format.js';
 import { clusterHealth } from './page-cluster.js';
@@ -18,7 +19,6 @@ const ATTENTION_MS = 30 * 1000;
 const REPORT_MS = 5 * 60 * 1000;
 const PERIODS = [7, 30, 90]; // days
 const RECENT_DAYS = 7; // for failed ports and wrong PINs
-const EXPIRY_DAYS = 30; // of warning before a key or certificate expires
 const READ_MAX = 200; // items of one kind
 const SHOWN_MAX = 5;
 const POOLS_MAX = 8;
@@ -97,7 +97,7 @@ const keyRow = ({ name, expires }) => [
 	Date.parse(expires) < api.now()
 		? state('wrongly', t('Key expired'))
 		: state('aging', t('Key expires')),
-	html`<a href="#/carrier">${name}</a>`,
+	html`<a href=${`#/carrier?key=${encodeURIComponent(name)}`}>${name}</a>`,
 	day(expires),
 ];
 

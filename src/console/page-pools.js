@@ -1,9 +1,10 @@
 // The authority's pools: how full they are, and who holds their numbers.
 import * as api from './api.js';
 import { state, who } from './components.js';
-import { ask, facts, field, figure, html, readInteger, refresh, table } from './dom.js';
+import { ask, facts, field, figure, html, readInteger, refresh } from './dom.js';
 import { parsePrefix, sizeOf, spell, tel } from './number-format.js';
 import * as session from './session.js';
+import { sortedTable } from './sorted-table.js';
 import { language, plural, t } from './text.js';
 
 const patch = (prefix, values) => api.change('PATCH', `pools/${prefix}`, values);
@@ -168,16 +169,27 @@ export async function pools() {
 	const byPrefix = new Map(rows.map(row => [row.number, row]));
 	for (const { prefix } of all)
 		if (!byPrefix.has(prefix)) byPrefix.set(prefix, await utilizationOf(prefix));
-	const cells = one => [
-		...poolCells({ ...byPrefix.get(one.prefix), open: one.open }),
-		one.open ? t('Open') : t('Closed'),
-		toggleButton(one),
-	];
-	const none = t('No pool yet. Carriers allocate numbers from pools: open the first one.');
+	const list = sortedTable({
+		caption: t('Pools'),
+		heads: [...poolHeads(), t('State'), ''],
+		items: all.map(({ prefix, open }) => ({ ...byPrefix.get(prefix), prefix, open })),
+		cellsOf: row => [...poolCells(row), row.open ? t('Open') : t('Closed'), toggleButton(row)],
+		none: t('No pool yet. Carriers allocate numbers from pools: open the first one.'),
+		keys: [
+			row => row.prefix,
+			row => session.poolRule(row.prefix, 'location'),
+			row => (row.size ? heldOf(row) / row.size : null),
+			row => (row.open ? row.available : 0),
+			row => row.aging,
+			row => (row.available === 0 ? '' : row.exhaust_date),
+			row => !row.open,
+		],
+		column: 0,
+	});
 	return html`<div class="tools"><h1>${t('Pools')}</h1>
 			<button class="main" data-write @click=${openPool}>${t('Open a pool')}</button>
 		</div>
-		${table(t('Pools'), [...poolHeads(), t('State'), ''], all, cells, none)}
+		${list}
 		<p class="hint more" hidden=${!all.length}>
 			${t('The exhaust date assumes that carriers keep allocating at their recent rate.')}</p>`;
 }
@@ -189,8 +201,18 @@ export async function pool(query, prefix) {
 	holders.sort((a, b) => heldOf(b) - heldOf(a));
 	const location = session.poolRule(prefix, 'location');
 	const hours = session.poolRule(prefix, 'consent_hours');
-	const cells = one => [who(one.ocn), figure(heldOf(one)), usageBar(one.assigned, one.size)];
-	const heads = [t('Holder'), t('Numbers'), t('Utilization')];
+	const holderTable = sortedTable({
+		caption: t('Holders'),
+		heads: [t('Holder'), t('Numbers'), t('Utilization')],
+		items: holders,
+		cellsOf: one => [who(one.ocn), figure(heldOf(one)), usageBar(one.assigned, one.size)],
+		none: t('No carrier holds a number here yet.'),
+		keys: [
+			one => session.carrierName(one.ocn),
+			heldOf,
+			one => (one.size ? one.assigned / one.size : null),
+		],
+	});
 	const list = [
 		location && [t('Location'), html`<bdi>${location}</bdi>`],
 		[t('Held'), usageBar(heldOf(row), size)],
@@ -210,7 +232,5 @@ export async function pool(query, prefix) {
 			<button data-write hidden=${!own} @click=${() => editPool(own)}>
 				${t('Change settings')}</button>
 		</div>
-		<div class="beside">${facts(list)}<div>
-			${table(t('Holders'), heads, holders, cells, t('No carrier holds a number here yet.'))}
-		</div></div>`;
+		<div class="beside">${facts(list)}<div>${holderTable}</div></div>`;
 }

@@ -5,6 +5,7 @@ import { figure, html, table } from './dom.js';
 import { PROOFS, reasonOf } from './events.js';
 import { STATES } from './port-orders.js';
 import { carrierName } from './session.js';
+import { sortedTable } from './sorted-table.js';
 import { t } from './text.js';
 
 const SHOWN_MAX = 5;
@@ -92,9 +93,19 @@ export async function portReport(query) {
 		t('Numbers'),
 		t('Unassigned'),
 	];
+	const keys = [
+		row => carrierName(row.losing),
+		row => carrierName(row.gaining),
+		row => OUTCOMES[row.outcome][1],
+		row => PARTIES[row.ended_by],
+		null,
+		row => row.orders,
+		row => row.numbers,
+		row => row.unassigned,
+	];
 	rows.sort((a, b) => b.numbers - a.numbers);
 	return html`<h1>${title}</h1>
 		<p class="hint">${since ? t('Orders that ended since {since} (UTC).', { since }) : t('Orders that ended in the last 30 days.')}
 			${t('Unassigned numbers are counted only where silence ported them.')}</p>
-		${table(title, heads, rows, cellsOf, t('None in this period.'))}`;
+		${sortedTable({ caption: title, heads, items: rows, cellsOf, keys, none: t('None in this period.') })}`;
 }

@@ -1,7 +1,7 @@
 // The authority's settings: its name, logo and links, and its keys.
 import * as api from './api.js';
 import { $, field, general, html, refresh, refuse, submitting } from './dom.js';
-import { keyList } from './page-carriers.js';
+import { keyList } from './keys.js';
 import { readAuthority, registry } from './session.js';
 import { t } from './text.js';
 

@@ -1,12 +1,14 @@
 // A list of the API as a table that grows page by page, with actions on the selected rows.
 import * as api from './api.js';
 import { $, figure, html, pressing, table } from './dom.js';
+import { sortedTable } from './sorted-table.js';
 import { t } from './text.js';
 
 const PAGE = 100; // items
 
 // An action is { label, fits(item), act(items) }. With `compare` the list is sorted, so its other
-// pages are loaded by themselves once the first is shown.
+// pages are loaded by themselves once the first is shown. Only a complete list has a total, and
+// can be sorted by `keys` (sorted-table.js).
 export async function pagedTable({
 	path,
 	query,
@@ -15,6 +17,7 @@ export async function pagedTable({
 	heads,
 	cellsOf,
 	nameOf,
+	keys,
 	compare,
 	actions = [],
 }) {
@@ -74,13 +77,16 @@ export async function pagedTable({
 		const more = pressing(() =>
 			load(compare ? Infinity : PAGE).then(() => draw({ rows: items.length })),
 		);
+		const list = cursor
+			? table(caption, heads, items, row, none)
+			: sortedTable({ caption, heads, items, cellsOf: row, none, keys });
 		view.replaceChildren(html`<div class="tools" hidden=${!items.some(isSelectable)}>
 				<label class="choice"><input type="checkbox" name="all" @change=${selectAll}>
 					${t('Select all')}</label>
 				<span class="actions"></span>
 				<span class="hint" hidden=${!cursor}>${t('The list is not complete yet.')}</span>
 			</div>
-			${table(caption, heads, items, row, none)}
+			${list}
 			<p class="buttons" hidden=${!cursor || !!isLoading}>
 				<button @click=${more}>${t('Load more')}</button></p>`);
 		while ($('tbody', view)?.rows.length < rows) $('[data-more]', view).click();

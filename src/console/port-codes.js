@@ -62,6 +62,7 @@ export const openCodes = () =>
 			actorOf({ by: code.by === 'holder' ? me.ocn : code.by }),
 			minute(code.expires),
 		],
+		keys: [code => code.number, code => carrierName(code.for), null, code => code.expires],
 		nameOf: code => spell(code.number),
 		actions: [{ label: t('Cancel codes'), fits: () => true, act: cancel }],
 	});

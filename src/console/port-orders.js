@@ -8,7 +8,7 @@ import { PROOFS, REJECTIONS, actorOf, reasonOf } from './events.js';
 import { spell, tel } from './number-format.js';
 import { pagedTable } from './paged-table.js';
 import { claimantOf } from './port-claimant.js';
-import { actsFor, carriers, mayChange, me, registry } from './session.js';
+import { actsFor, carrierName, carriers, mayChange, me, registry } from './session.js';
 import { language, plural, t } from './text.js';
 
 const HOUR_MS = 3600 * 1000;
@@ -221,6 +221,15 @@ export const orderList = (query, areOpen) =>
 			stateOf(order),
 			outlookOf(order),
 			areOpen ? dueOf(order) : minute(order.created),
+		],
+		keys: [
+			order => order.numbers[0],
+			...(me.ocn
+				? [order => !actsFor(order.to)]
+				: [order => carrierName(order.from.ocn), order => carrierName(order.to.ocn)]),
+			order => STATES[order.state][1],
+			areOpen && deadlineOf,
+			order => (areOpen ? order.due : order.created),
 		],
 		nameOf: order => spell(order.numbers[0]),
 		compare: areOpen && me.ocn && byUrgency,

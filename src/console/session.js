@@ -4,7 +4,7 @@ import * as api from './api.js';
 import { Problem } from './api.js';
 import { ask, html } from './dom.js';
 import { claimDrafts, forgetDrafts } from './drafts.js';
-import { STAFF_LANGUAGES, language, t } from './text.js';
+import { STAFF_LANGUAGES, comparing, language, t } from './text.js';
 
 const RENEW_MS = 5 * 60 * 1000;
 
@@ -12,7 +12,7 @@ export let registry = null; // the answer of /v1/registry
 export let authority = {}; // the answer of /v1/authority
 export let me = null; // the answer of /v1/login
 export let pools = []; // outer ones first
-export let carriers = new Map(); // by OCN
+export let carriers = new Map(); // by OCN, in the order of their names
 let identity; // whose data this window holds
 let renewed = 0; // when the sign-in was last renewed
 let renewal; // the latest call that renews it
@@ -37,8 +37,9 @@ export async function readPools() {
 export const readAuthority = async () => (authority = await api.get('authority'));
 
 export async function readCarriers() {
-	carriers = new Map((await api.getAll('carriers')).map(one => [one.ocn, one]));
-	return [...carriers.values()];
+	const all = (await api.getAll('carriers')).sort(comparing(one => one.name ?? one.ocn));
+	carriers = new Map(all.map(one => [one.ocn, one]));
+	return all;
 }
 
 // A name in another script is isolated, so that it does not turn its sentence around.

@@ -52,3 +52,15 @@ export function plural(n, one, other, values) {
 	const text = forms[rules.select(n)] ?? forms.other;
 	return fill(text, { n: Number(n).toLocaleString(language), ...values });
 }
+
+const collator = new Intl.Collator(language);
+
+// Make the function that sorts items by a text or number; downward if `sign` is -1. Items without
+// one come last.
+export const comparing =
+	(keyOf, sign = 1) =>
+	(first, second) => {
+		const [a, b] = [keyOf(first), keyOf(second)];
+		if (a == null || b == null) return (a == null) - (b == null);
+		return sign * (typeof a === 'string' ? collator.compare(a, b) : a - b);
+	};

@@ -53,6 +53,15 @@ range_key(char out[KEY_MAX], struct tn prefix, bool is_block)
 	return (struct blob){ (const uint8_t *)out, len + 1 };
 }
 
+static struct blob
+carrier_key(char out[KEY_MAX], struct blob ocn)
+{
+	require(ocn.len <= OCN_MAX);
+	out[0] = MARK_CARRIER;
+	memcpy(out + 1, ocn.data, ocn.len);
+	return (struct blob){ (const uint8_t *)out, 1 + ocn.len };
+}
+
 static size_t
 tally_len(struct blob key)
 {
@@ -268,10 +277,7 @@ update_number(void *arg, const struct place *place, unsigned digits, const struc
 	if (update->is_pool || number->holder <= TEMPLATE_NOBODY)
 		return;
 	const struct blob ocn = blob_of_text(template_holder(number));
-	key[0] = MARK_CARRIER;
-	memcpy(key + 1, ocn.data, ocn.len);
-	struct tally *tally =
-	    own_tally(update->image, (struct blob){ (const uint8_t *)key, 1 + ocn.len });
+	struct tally *tally = own_tally(update->image, carrier_key(key, ocn));
 	if (tally != NULL)
 		add_status(tally, place, number, update->sign);
 }
@@ -514,4 +520,32 @@ tally_carriers(
 		if (tally->n_assigned > 0)
 			visit(arg, ocn, tally);
 	}
+}
+
+static void
+add_to_sum(void *arg, const char *ocn, const struct tally *tally)
+{
+	struct tally *sum = arg;
+
+	(void)ocn;
+	sum->n_assigned += tally->n_assigned;
+	sum->n_ported += tally->n_ported;
+}
+
+struct tally
+tally_of_carrier(const struct image_version *version, const char *ocn)
+{
+	const uint8_t *base = version_base(version);
+	struct tally sum = { .n_assigned = 0 };
+	char key[KEY_MAX];
+
+	if (ocn[0] == '\0') {
+		tally_carriers(version, (struct tn){ 0 }, add_to_sum, &sum);
+		return sum;
+	}
+	const struct leaf *leaf =
+	    trie_get(base, version->tallies, carrier_key(key, blob_of_text(ocn)));
+	if (leaf != NULL)
+		add_to_sum(&sum, ocn, ref_at(base, leaf->data));
+	return sum;
 }

@@ -80,6 +80,10 @@ void tally_of_prefix(
  * other names. */
 bool tally_is_whole_zone(const struct image_version *version, struct tn prefix);
 
+/* Count the assigned and ported numbers of a carrier, without reading them.
+ * @param ocn "": of all carriers. */
+struct tally tally_of_carrier(const struct image_version *version, const char *ocn);
+
 /* Visit the carriers that have assigned numbers.
  * @param prefix unless it is the whole zone, this reads all its numbers. */
 void tally_carriers(

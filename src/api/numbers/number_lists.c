@@ -11,6 +11,7 @@
 #include "api/numbers/number_scan.h"
 #include "api/routes.h"
 #include "model/pin.h"
+#include "zone/tally.h"
 
 #include <string.h>
 
@@ -30,7 +31,8 @@ struct page {
 	size_t n_items;
 	struct subject last; /* of the items, or that was examined */
 	size_t work;
-	struct arena arena; /* for one item */
+	uint32_t n_assigned; /* in the whole list; 0: none, or not known */
+	struct arena arena;  /* for one item */
 };
 
 /* Read `limit` and `cursor`. @return false: the call is refused. */
@@ -73,6 +75,8 @@ page_reply(struct page *page, enum status status, const struct reason *reason, c
 	json_text_close(&page->text, ']');
 	if (status == ERR_TOO_LONG)
 		json_text_string(&page->text, "next", cursor);
+	if (page->n_assigned > 0)
+		json_text_value(&page->text, "total_assigned", json_integer(page->n_assigned));
 	if (note != NULL)
 		json_text_string(&page->text, "note", note);
 	json_text_close(&page->text, '}');
@@ -115,6 +119,19 @@ add_number(struct number_scan *scan, const struct scan_item *item)
 	return status == ERR_REFUSED ? OK : status;
 }
 
+/* How many assigned numbers a scan will find; 0 if no tally counts them. */
+static uint32_t
+count_assigned(const struct number_scan *scan)
+{
+	if (tn_count(scan->last.tn) > 0 || tn_count(scan->prefix) > 0 || tn_count(scan->low) > 0 ||
+	    (scan->search != NULL && scan->search[0] != '\0') ||
+	    (scan->status != SCAN_STORED && scan->status != SCAN_ASSIGNED) ||
+	    (scan->only != ONLY_ANY && scan->only != ONLY_PORTED))
+		return 0;
+	const struct tally tally = tally_of_carrier(scan->version, scan->holder);
+	return scan->only == ONLY_PORTED ? tally.n_ported : tally.n_assigned;
+}
+
 static void
 reply_page(struct http_call *call)
 {
@@ -126,6 +143,7 @@ reply_page(struct http_call *call)
 		scan.work_max = PAGE_WORK_MAX;
 		scan.visit = add_number;
 		scan.arg = &page;
+		page.n_assigned = count_assigned(&scan);
 		const enum status status = number_scan_run(&scan);
 		if (!page_is_full(&page))
 			page.last = scan.last;

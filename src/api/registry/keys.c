@@ -315,9 +315,11 @@ void
 http_rotate_keys(struct http_call *call)
 {
 	const char *algorithm = NULL;
+	const char *expires = NULL;
 	json_t *names = NULL;
 
-	if (!http_unpack(call, "{so,s?s}", "names", &names, "algorithm", &algorithm))
+	if (!http_unpack(call, "{so,s?s,s?s}", "names", &names, "expires", &expires, "algorithm",
+		&algorithm))
 		return;
 	const size_t n = json_array_size(names);
 	if (n == 0 || n > UPDATE_PINS_MAX) {
@@ -339,6 +341,8 @@ http_rotate_keys(struct http_call *call)
 		}
 		add_change(call, &keys[i], NULL);
 		add_secret(call, &keys[i]);
+		if (!add_setting(call, &keys[i], "until", expires, "/expires"))
+			return;
 	}
 	http_change_submit_then(call, reply_rotated);
 }

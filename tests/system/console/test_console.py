@@ -52,6 +52,30 @@ class Routes(unittest.TestCase):
             self.assertEqual(
                 self.numbers(client, f"/v1/numbers?only={only}"), wanted)
 
+    def test_total_is_exact_or_absent(self):
+        operator = api.operator(self.registrar)
+        cursor = self.first.get("/v1/numbers?limit=1")["next"]
+        for client, query, total in (
+                (self.first, "status=assigned", 2), (self.second, "only=ported", 1),
+                (operator, "q=", 3), (operator, "carrier=1510", 2), (operator, "only=ported", 1),
+                (operator, "carrier=NONE", None),
+                *((self.first, other, None) for other in (
+                    "only=ported", "only=locked", "status=aging", "q=first", f"cursor={cursor}",
+                    "prefix=%2B1202", "range=%2B12015550001..%2B12015550005"))):
+            page = client.get(f"/v1/numbers?limit=1&{query}")
+            self.assertEqual(page.get("total_assigned"), total, query)
+
+    def test_rotation_extends_a_key_but_not_by_itself(self):
+        def rotation(year):
+            return "POST", "/v1/keys/rotate", {
+                "names": ["term.1510"], "expires": f"{year}-01-01T00:00:00Z"}
+        own = api.Client(self.registrar, 'key "%(name)s" { algorithm %(algorithm)s; '
+                         'secret "%(secret)s"; };' % self.first.ok("POST", "/v1/keys", {
+                             "name": "term.1510", "may": "all", "expires": "2090-01-01T00:00:00Z"}))
+        self.assertEqual(own.refusal(*rotation(2091))[0], 403)
+        self.assertEqual(self.first.refusal(*rotation(2001))[0], 422)
+        self.assertRegex(self.first.ok(*rotation(2091))["items"][0]["expires"], "^2091")
+
     def test_search_of_a_range_or_one_value(self):
         for query, wanted in (
                 ("range=12015550001..12015559999", ["+12015550001"]),
@@ -342,7 +366,9 @@ class Screens(ConsoleTest):
 
     def test_allocate(self):
         page = self.sign_in("1510", "allocate")
-        page.press("+1 201 556 20: 100 available", "Select ten in a row")
+        page.fill(begin="+1 201 556 20", end="7?", count="11")
+        page.sees("Only 10 available", "+1 201 556 2079")
+        page.fill(end="", count="10")
         self.screen("allocate", "Allocate 10 numbers")
         self.add(name_of("12015562003"), "ocn=5678", by="5678")
         page.press("Allocate 10 numbers")
@@ -352,7 +378,8 @@ class Screens(ConsoleTest):
         page.press("Change 9 numbers")
         page.sees("9 numbers changed")
         self.assertIn("new.example", self.answer("12015562009", "NAPTR"))
-        page.press("+1 201 556 21: 100 available", "Allocate the whole hundred")
+        page.fill(begin="201 556 21", count="100")
+        page.press("Allocate 100 numbers")
         page.sees("100 numbers allocated")
         self.assertIn("ocn=1510", self.answer("12015562177"))
 
@@ -483,9 +510,9 @@ class Screens(ConsoleTest):
         self.screen("keys", "Next or previous number")
         page.keys("Escape")
         page.open("allocate")
-        page.press("+1 201 556 40: 100 available")
-        page.keys("ArrowRight", "Enter", "Tab", "Tab", "ArrowDown", "Enter",
-                  "Tab", "Enter")
+        page.fill(begin="+1 201 556 41", end="1?")
+        page.sees("10 available.")
+        page.keys("Tab", "Tab", " ", "Enter", "Enter")
         page.sees("1 number allocated", "+1 201 556 4110")
 
     def test_hostile_names(self):
@@ -574,7 +601,8 @@ class Screens(ConsoleTest):
         page.fill(ocn="PRAG", name="Pražská")
         page.press("Add and create its first key", "Save admin.prag.key")
         self.sign_in(page.saved("admin.prag.key"), "allocate", registrar)
-        page.press("Select ten in a row", "Allocate 10 numbers", "Numbers")
+        page.fill(count="10")
+        page.press("Allocate 10 numbers", "Numbers")
         self.open_range("+420 222 330 000 – 009")
         page.press("+420 222 330 009")
         page.fill(cnam="NOVAK", assignee="Novák")
@@ -607,8 +635,8 @@ class Screens(ConsoleTest):
                 if (sent.push(options.headers) == 1) throw new TypeError();
                 return sent.length == 2 ? new Response('', { status: 503 }) : answer;
             })(fetch)""")
-        page.press("+1 201 556 80: 100 available", "+1 201 556 8000",
-                   "Allocate 1 number")
+        page.fill(begin="+1 201 556 80", count="1")
+        page.press("Allocate 1 number")
         page.sees("1 number allocated")
         sent = page.run("sent")
         self.assertEqual(len(sent), 3)
@@ -627,7 +655,11 @@ class Screens(ConsoleTest):
         self.registrar.ctl("import", self.file("gaps.csv", "number,ocn\n" + "".join(
             f"1908700{i:04},2207\n" for i in range(0, 1600, 2))))  # none are joined
         page = self.sign_in("2207")
-        page.sees("The first 100 numbers")
+        page.fill(sort="down")
+        page.until("the last of all pages", "window.r0?.innerText.includes('1598')")
+        total = page.run("parseInt(sum.innerText)")
+        page.fill(sort="")
+        page.sees("The first 100 numbers", f"{total} assigned numbers in all")
         page.run("document.querySelector('.list').scrollTop = 1e6")
         page.sees("The first 200 numbers")
         page.run("window.real = fetch; fetch = () => Promise.reject()")
@@ -639,6 +671,17 @@ class Screens(ConsoleTest):
         page.run("void (fetch = () => new Promise(() => {}))")
         page.open("numbers")
         self.screen("numbers-loading", "Loading")
+
+    def test_list_that_is_too_long_is_not_sorted(self):
+        page = self.sign_in("1510")
+        page.run("""window.fetch = (real => async (...call) => {
+            const answer = await real(...call);
+            return new Response((await answer.text()).replace(
+                /"total_assigned": */, '$&99'), answer);
+        })(fetch)""")
+        page.fill(sort="down")
+        page.sees("Not sorted", "The first 100")
+        self.assertIn("Block of 10,000", page.run("r0.innerText"))
 
     def test_size(self):
         """Half of the 300 kB of a page is left for libraries and data"""

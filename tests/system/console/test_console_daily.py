@@ -85,6 +85,9 @@ class Daily(ConsoleTest):
         self.screen("changes-values", "CHEN CLINIC → OOPS", "The latest")
         page.press("Load older changes")
         page.sees("150 changes.")
+        page.fill(order="oldest")
+        page.press("Show", "Load newer changes")
+        page.sees("150 changes.")
         rows = {row["number"]: row for row in self.export("changes.csv")}
         self.assertEqual(json.loads(rows["'+12015550123"]["changes"]),
                          {"cnam": ["CHEN CLINIC", "OOPS"]})

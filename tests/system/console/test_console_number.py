@@ -36,6 +36,9 @@ class NumberPage(ConsoleTest):
 
     def test_click_or_keyboard_sets_the_position(self):
         page = self.sign_in("1510", "numbers/12015550120")
+        page.sees("Choose on a map")
+        self.assertFalse(page.run("'L' in window || !!document.querySelector('.map').offsetHeight"))
+        page.press("Choose on a map")
         page.until("the outline", "!!document.querySelector('.map .outline')")
         page.fill(coordinates="40, -74", contact="jo@home.example, +1 201 555-0199")
         x, y = page.run("""(box => [box.x + box.width / 2, box.y + box.height / 2])(

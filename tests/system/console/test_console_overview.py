@@ -71,6 +71,37 @@ class Overview(ConsoleTest):
         page.press("+1 201 556 0004 and 1 more")
         page.sees("Approve", "0005")
 
+    def test_expiring_key_is_rotated_where_the_warning_leads(self):
+        soon = time.strftime("%FT%TZ", time.gmtime(time.time() + 9 * 86400))
+        for creator, name in (("9031", "own.9031"), ("authority", "given.9031")):
+            self.client(creator).ok("POST", "/v1/keys", {
+                "name": name, "ocn": "9031", "may": "port", "expires": soon})
+        page = self.sign_in("9031", "sign-in")
+        page.press("own.9031")
+        page.has_focus("[aria-label='Rotate own.9031']")
+        self.screen("keys-expiring", "Total: 3")
+        page.press("Rotate own.9031", "Rotate", "Save own.9031.key", "Done", "Rotate given.9031")
+        page.sees("Your key did not create given.9031")
+        page.fill(label="next")
+        page.press("Add key", "Save next.9031.key", "Done", "Overview")
+        page.sees("Key expires given.9031")
+        self.assertNotRegex(page.text(), "own.9031|next.9031")
+        for name in "own.9031", "next.9031":
+            self.keys[name] = page.saved(f"{name}.key")
+            self.assertEqual(self.client(name).get("/v1/login")["may"], "port")
+
+    def test_carriers_are_sorted_by_name_or_by_a_column(self):
+        def lists(ocns):
+            page.until(ocns, "[...document.querySelectorAll('td .code')]"
+                             f".map(one => one.innerText).join(' ').startsWith('{ocns}')")
+        page = self.sign_in("authority", "carriers")
+        lists("1510 5678 9031 071A 2207")
+        page.press("Sort by Numbers")
+        lists("9031 071A 2207 1510 5678")
+        page.keys("Enter")
+        lists("5678 1510")
+        self.screen("carriers-sorted", "Total: 5")
+
     def test_health_of_other_registrars_needs_no_click(self):
         _, second, third = self.cluster.members
         page = self.sign_in("authority", "sign-in")

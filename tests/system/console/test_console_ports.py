@@ -227,6 +227,10 @@ class Ports(ConsoleTest):
             self.order("2207", f"+16095557{i:03}")
         self.sign_in("2207", "ports").sees("Needs your answer")
         self.assertIn("557 0150", self.page.run("document.querySelector('td').innerText"))
+        self.page.press(*(f"Sort by {head}" for head in ("Direction", "Status", "Due", "Numbers")))
+        numbers = self.page.run("[...document.querySelectorAll('td a')].map(a => a.innerText)")
+        self.assertEqual(numbers, sorted(numbers))
+        self.page.sees(f"Total: {len(numbers)}")
 
     def test_authority_orders(self):
         page = self.sign_in("authority", "ports?view=new&n=16095550300")
