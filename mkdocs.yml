@@ -15,6 +15,7 @@ markdown_extensions:
 nav:
   - Home: index.md
   - Tutorials:
+      - Serve your own numbers: single-carrier.md
       - Your first registry: first-registry.md
       - A carrier's first day: first-day.md
       - Porting a number: first-port.md

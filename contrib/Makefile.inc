@@ -5,6 +5,7 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	contrib/prometheus/alerts.yml contrib/prometheus/prometheus.yml \
 	contrib/e164d.lua contrib/Containerfile \
 	contrib/sip/kamailio.cfg \
+	contrib/sip/own-numbers.cfg \
 	contrib/sip/redirect.cfg \
 	contrib/sip/verify.cfg \
 	contrib/notify/e164-notify.service.in \

@@ -318,7 +318,8 @@ send_file(const struct tool *tool, struct upload *upload, FILE *file, bool is_zo
 	const uint64_t start_ms = clock_mono_ms();
 	struct rest_call call = { .method = "POST",
 		.path = is_zone ? "/v1/imports/records" : "/v1/imports",
-		.query = json_pack("{ss*}", "sync", tool_value(tool, "sync")),
+		.query = json_pack(
+		    "{ss*,ss*}", "sync", tool_value(tool, "sync"), "ocn", tool_value(tool, "ocn")),
 		.upload = file,
 		.upload_type = is_zone ? "application/octet-stream" : "text/csv",
 		.line = on_line,
@@ -368,10 +369,10 @@ run_import(const struct tool *tool)
 		format = dot != NULL && strcasecmp(dot, ".csv") == 0 ? "csv" : "zone";
 	const bool is_zone = strcmp(format, "zone") == 0;
 	if (is_zone &&
-	    (tool_flag(tool, "sync") || tool_flag(tool, "country") ||
+	    (tool_flag(tool, "sync") || tool_flag(tool, "ocn") || tool_flag(tool, "country") ||
 		tool_flag(tool, "assignments")))
-		return tool_usage(
-		    tool, "--sync, --assignments and --country need a CSV file, not a zone file");
+		return tool_usage(tool,
+		    "--ocn, --sync, --assignments and --country need a CSV file, not a zone file");
 
 	struct upload upload = { .path = is_stdin ? "(standard input)" : path,
 		.is_sync = tool_flag(tool, "sync") };

@@ -7,6 +7,8 @@ src_libe164d_a_SOURCES = \
 	src/e164d/deferred.h \
 	src/e164d/hooks.c \
 	src/e164d/hooks.h \
+	src/e164d/imported_lines.c \
+	src/e164d/imported_lines.h \
 	src/e164d/internal.h \
 	src/e164d/periodic_jobs.c \
 	src/e164d/periodic_jobs.h \
@@ -16,10 +18,14 @@ src_libe164d_a_SOURCES = \
 	src/e164d/rate_limit.h \
 	src/e164d/server.c \
 	src/e164d/server.h \
+	src/e164d/startup_import.c \
+	src/e164d/startup_import.h \
 	src/e164d/tls_port.c \
 	src/e164d/tls_port.h \
 	src/e164d/update_handler.c \
 	src/e164d/update_handler.h \
+	src/e164d/welcome.c \
+	src/e164d/welcome.h \
 	src/e164d/whois_handler.c \
 	src/e164d/whois_handler.h \
 	src/e164d/xfr_handler.c \

@@ -22,9 +22,15 @@ static const char usage_text[] =
     "      --set NAME=VALUE   any setting of the file, as in log.level=debug\n"
     "      --init ZONE        create a registry if the directory has none\n"
     "      --ns NAME=ADDRESS  a name server of the new zone\n"
+    "      --import FILE      import a CSV file of numbers; at later starts, only\n"
+    "                         its new and edited lines\n"
+    "      --country CODE     the country of its national numbers, such as US\n"
+    "      --ocn OCN          their carrier, if the file names none; default LOCAL\n"
     "      --check            check the configuration and exit; 0 if it is valid\n"
     "      --version          print the version\n"
-    "      --help             print this text\n";
+    "      --help             print this text\n"
+    "\n"
+    "Example: e164d --state registry --init e164.example --import numbers.csv\n";
 
 static const struct option options[] = {
 	{ "config", required_argument, NULL, 'c' },
@@ -32,6 +38,9 @@ static const struct option options[] = {
 	{ "set", required_argument, NULL, 's' },
 	{ "init", required_argument, NULL, 'z' },
 	{ "ns", required_argument, NULL, 'n' },
+	{ "import", required_argument, NULL, 'i' },
+	{ "country", required_argument, NULL, 'y' },
+	{ "ocn", required_argument, NULL, 'o' },
 	{ "check", no_argument, NULL, 'C' },
 	{ "help", no_argument, NULL, 'h' },
 	{ "version", no_argument, NULL, 'V' },
@@ -88,6 +97,15 @@ take_option(struct arguments *out, int letter)
 	case 'n':
 		take_another(out->ns, &out->n_ns, INIT_NS_MAX, "--ns");
 		break;
+	case 'i':
+		take_once(&out->import, "--import");
+		break;
+	case 'y':
+		take_once(&out->country, "--country");
+		break;
+	case 'o':
+		take_once(&out->ocn, "--ocn");
+		break;
 	case 'C':
 		out->is_check = true;
 		break;
@@ -128,6 +146,10 @@ arguments_parse(struct arguments *out, int argc, char **argv)
 	if (optind != argc ||
 	    (source->path == NULL && source->state == NULL && source->n_settings == 0))
 		usage();
+	if (out->import == NULL && (out->country != NULL || out->ocn != NULL))
+		refuse(out->ocn != NULL ? "--ocn" : "--country", "needs --import FILE");
+	if (out->ocn == NULL)
+		out->ocn = "LOCAL";
 	if (out->zone != NULL)
 		parse_init(out);
 	else if (out->n_ns > 0)

@@ -16,6 +16,9 @@ struct arguments {
 	const char *ns[INIT_NS_MAX];
 	size_t n_ns;
 	struct init_options init; /* zone and ns, parsed */
+	const char *import;
+	const char *country;
+	const char *ocn;
 	bool is_check;
 };
 

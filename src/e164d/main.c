@@ -144,7 +144,7 @@ run(struct conf *conf, const struct arguments *arguments, char **argv)
 		status = init_if_new(conf, &arguments->init, &reason);
 	bool must_restart = false;
 	if (status == OK)
-		status = server_run(conf, &arguments->source, &must_restart, &reason);
+		status = server_run(conf, arguments, &must_restart, &reason);
 	if (status != OK)
 		log_reason(
 		    LOG_START_FAILED, reason.text[0] != '\0' ? reason.text : status_text(status));

@@ -11,7 +11,7 @@
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "net/conf/conf.h"
+#include "e164d/arguments.h"
 
 #include <stdbool.h>
 
@@ -20,13 +20,13 @@
  * reload the configuration. Call server_block_signals before creating any
  * thread.
  * @param conf modified by a reload.
- * @param source what a reload reads.
+ * @param arguments say what to import first, and what a reload reads.
  * @param must_restart out: true if the server stopped only because it fetched
  * the state from another registrar; the caller restarts the program.
  * @return OK after a clean stop; otherwise the reason why it could not start.
  */
-MUST_CHECK enum status server_run(
-    struct conf *conf, const struct conf_source *source, bool *must_restart, struct reason *reason);
+MUST_CHECK enum status server_run(struct conf *conf, const struct arguments *arguments,
+    bool *must_restart, struct reason *reason);
 
 /* Block the signals that server_run waits for. */
 void server_block_signals(void);

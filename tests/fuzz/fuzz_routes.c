@@ -268,7 +268,7 @@ serve(void *arg)
 	bool must_restart;
 
 	server_block_signals();
-	if (server_run(&registry->conf, &(struct conf_source){ .path = registry->config },
+	if (server_run(&registry->conf, &(struct arguments){ .source.path = registry->config },
 		&must_restart, &reason) == OK)
 		return NULL;
 	fprintf(stderr, "cannot start: %s\n", reason.text);

@@ -30,8 +30,9 @@ enum csv_column {
 struct csv_options {
 	const char *holder; /* for a file without the column ocn; may be NULL */
 	struct dial_plan dial_plan;
-	bool assigns;      /* a range in `number` stands for its numbers */
-	uint64_t rows_max; /* ranges can make a small file very large */
+	bool may_be_national; /* one carrier's own list: do not assume country codes */
+	bool assigns;         /* a range in `number` stands for its numbers */
+	uint64_t rows_max;    /* ranges can make a small file very large */
 };
 
 /* It owns no memory, and must not be copied. */

@@ -290,6 +290,25 @@ is_too_short(struct range range, const struct dial_plan *plan)
 	    spelling_fits(prefix, plan) && phone_lengths(&longer, range.first);
 }
 
+/*
+ * Whether a number was read with a country code that it probably lacks. Without a trunk prefix
+ * or a known country, nothing else tells (201) 555-0123 from the Egyptian +20 15 550123.
+ */
+static bool
+looks_national(struct range range, struct blob text, const struct dial_plan *plan)
+{
+	enum { NATIONAL_DIGITS_MAX = 10 };
+	char nanp[TN_DIGITS_MAX + 2] = "1";
+	char *digits = nanp + 1;
+
+	if (range.is_block || tn_digits(digits, range.first) > NATIONAL_DIGITS_MAX ||
+	    text.data[0] == '0' || memchr(text.data, '+', text.len) != NULL)
+		return false;
+	if (plan->country.code[0] != '\0' || plan->home(plan->arg).code[0] != '\0')
+		return false;
+	return !phone_is_valid(digits) || phone_is_valid(nanp);
+}
+
 /* Read the column `number`, or else `first` and `last`. */
 static enum status
 read_range(struct csv_reader *reader, struct row_error *error)
@@ -324,6 +343,10 @@ read_range(struct csv_reader *reader, struct row_error *error)
 		plan.lengths = UINT32_MAX;
 	if (spelling_parse(&range, text, &plan, &why) != OK)
 		return fail(error, reader, field, "%s", why.text);
+	if (reader->options.may_be_national && looks_national(range, text, &plan))
+		return fail(error, reader, field,
+		    "it looks like a national number: write + and the country code, or name the "
+		    "country");
 	if (first.len > 0 && is_too_short(range, known))
 		return fail(error, reader, field,
 		    "the numbers have too few digits: check their country code, or give their "

@@ -390,14 +390,6 @@ void http_change_collect(struct http_call *call);
 
 /* --- control_socket.c */
 
-/*
- * Listen on a Unix socket with mode 0600. Makes its directory if that is
- * missing, and replaces a socket that no process listens on.
- * @return OK; ERR_LOCKED if another process listens there; ERR_EXISTS if the
- * path is not a socket; ERR_IO. All but OK come with a reason.
- */
-MUST_CHECK enum status control_socket_open(int *out, const char *path, struct reason *reason);
-
 /* The user at the other end of a Unix socket; (uid_t)-1 if it is not known. */
 uid_t control_socket_uid(int fd);
 

@@ -308,12 +308,12 @@ http_server_listener(const struct http_server *server)
 }
 
 void
-http_server_accept(struct http_server *server)
+http_server_accept(struct http_server *server, int listener)
 {
 	/* the library wants an IP address */
 	const struct net_client client = { .address = { .storage.ss_family = AF_INET,
 					       .len = sizeof(struct sockaddr_in) } };
-	const int fd = accept4(server->listener, NULL, NULL, SOCK_CLOEXEC);
+	const int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
 
 	if (fd < 0) {
 		if (errno == EAGAIN || errno == EINTR || errno == ECONNABORTED)

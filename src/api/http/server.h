@@ -49,8 +49,13 @@ MUST_CHECK enum status http_server_start_socket(
 /* The listening Unix socket, to poll for input. */
 int http_server_listener(const struct http_server *server);
 
-/* Accept a client of the Unix socket, if one is waiting. */
-void http_server_accept(struct http_server *server);
+/* Listen at a Unix socket; the caller closes and unlinks it.
+ * @return as http_server_start_socket. */
+MUST_CHECK enum status control_socket_open(int *out, const char *path, struct reason *reason);
+
+/* Accept a client as the operator, if one is waiting.
+ * @param listener from http_server_listener or control_socket_open. */
+void http_server_accept(struct http_server *server, int listener);
 
 /* Apply a reloaded configuration. Any thread. */
 void http_server_configure(struct http_server *server, const struct conf *conf);

@@ -62,7 +62,7 @@ check_authority(struct planner *planner, const struct target *target)
 	    import->options.forces)
 		return true;
 	import_refuse(import, row, row->at, ERROR_CODE_NOT_ALLOCATED,
-	    "nobody holds it: name its carrier in a column 'ocn'");
+	    "nobody holds it: name its carrier in a column 'ocn', or with --ocn");
 	return false;
 }
 

@@ -40,7 +40,8 @@ open_file(struct import *import)
 {
 	const bool is_by_carrier = import_is_by_carrier(import);
 	struct csv_options options = {
-		.holder = is_by_carrier ? import->call->actor.ocn : NULL,
+		.holder = is_by_carrier ? import->call->actor.ocn : import->options.ocn,
+		.may_be_national = import->options.ocn != NULL,
 		.rows_max = is_by_carrier ? CARRIER_ROWS_MAX : UINT32_MAX,
 		.assigns = import->options.assigns,
 		.dial_plan = import->call->dial_plan,

@@ -40,6 +40,15 @@ read_options(struct import_options *out, struct http_call *call)
 		    LIST_NAME_MAX);
 	if (out->list != NULL) /* it must outlive the connection */
 		out->list = arena_copy(&call->arena, out->list, strlen(out->list) + 1);
+	const char *ocn = http_parameter(call, "ocn");
+	if (ocn != NULL && !ocn_is_valid(blob_of_text(ocn)))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "ocn: expected 1 to 16 characters of 0-9 and A-Z");
+	if (ocn != NULL && call->actor.role != ROLE_AUTHORITY && strcmp(ocn, call->actor.ocn) != 0)
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		    "ocn: a carrier imports only its own numbers");
+	if (ocn != NULL)
+		out->ocn = arena_copy(&call->arena, ocn, strlen(ocn) + 1);
 	/* a dry run shows all errors */
 	out->keeps_going = out->keeps_going || call->is_dry_run;
 	return true;

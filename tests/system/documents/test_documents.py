@@ -16,7 +16,7 @@ BLOCK = re.compile(r"(?ms)^ *```(\w*)\n(.*?)^ *```|(?<=\n\n)((?:    [^\n]*\n)+)"
 
 # For each language, the pages of which a test runs all blocks.
 TESTED = {
-    "sh": (*test_tutorials.PAGES, "doc/update.md",
+    "sh": (*test_tutorials.PAGES, test_tutorials.SINGLE_CARRIER, "doc/update.md",
            *(f"doc/{page}.md" for page in test_operations.PAGES), *test_api_samples.PAGES),
     "console": [f"doc/{page}.md" for page in test_reading.PAGES],
     "nsupdate": ["doc/update.md"],  # test_update_doc
@@ -26,6 +26,7 @@ TESTED = {
 }
 # The other blocks, by their first words.
 TESTED_SINGLY = [
+    ("doc/single-carrier.md", "contrib/demo numbers.csv"),  # test_one_command
     ("README.md", "contrib/demo"),  # contrib/check --all
     ("doc/first-registry.md", "contrib/packages"),  # test_packages
     ("doc/deploy.md", "apt-get update\n    apt-get build-dep"),

@@ -18,6 +18,8 @@ from http_api import test_api
 # In this order, on one registry
 PAGES = ("doc/first-registry.md", "README.md", "doc/first-day.md", "doc/api.md",
          "CONTRIBUTING.md", "zones/README.md", "doc/first-port.md")
+SINGLE_CARRIER = "doc/single-carrier.md"
+PORTS = ("5300", "8164", "5070", "5080", "5090")
 # A refusal fails the script. A busy machine may put off the check of a PIN.
 PRELUDE = """set -eu
 curl() { command curl -sS --fail --retry 5 --noproxy '*' "$@"; echo; }
@@ -32,16 +34,26 @@ nsupdate() {
 
 class Pages(unittest.TestCase):
     def test_commands_print_what_the_pages_say(self):
+        self.follow(PAGES)
+
+    @fixture.slow
+    def test_from_a_spreadsheet_to_a_call(self):
+        self.follow([SINGLE_CARRIER], 'e164d() { exec e164d "$@" --set '
+                    'listen.dns=127.0.0.1:5300 --set listen.http=127.0.0.1:8164; }\n')
+
+    def follow(self, pages, prelude=""):
         """A comment line is output of its block; '...' stands for any text."""
-        blocks = [block for page in PAGES
+        blocks = [block for page in pages
                   for block in re.findall(r"(?ms)^```sh\n(.*?)^```",
                                           test_api.source(page))]
-        port = fixture.free_ports(2)
-        script = re.sub(r"\b(5300|8164)\b",
-                        lambda found: str(port + (found[0] == "8164")),
-                        "echo NEXT-BLOCK\n".join(blocks))
+        port = fixture.free_ports(len(PORTS))
+        script = re.sub(rf"\b({'|'.join(PORTS)})\b",
+                        lambda found: str(port + PORTS.index(found[0])),
+                        prelude + "echo NEXT-BLOCK\n".join(blocks))
+        blocks = script.split("NEXT-BLOCK")
         directory = fixture.scratch()
-        os.symlink(f"{fixture.Options.top}/zones", f"{directory}/zones")
+        for name in "zones", "contrib":
+            os.symlink(f"{fixture.Options.top}/{name}", f"{directory}/{name}")
         with subprocess.Popen(
                 ["sh", "-c", PRELUDE + script], cwd=directory, text=True,
                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT,

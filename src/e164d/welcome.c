@@ -1,0 +1,100 @@
+/*
+ * Prints commands that can be pasted into another terminal, in any directory.
+ */
+#include "e164d/welcome.h"
+
+#include "api/phone/spelling.h"
+#include "e164d/startup_import.h"
+#include "model/subject.h"
+#include "replica/service/service.h"
+#include "zone/image.h"
+
+#include <netdb.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* The first number, or one in the first block. It has no digits if there is neither. */
+static struct tn
+find_example(struct publish *publish)
+{
+	const struct image_version *version = publish_acquire_shared(publish);
+	struct subject first = { 0 };
+	struct digits_range lengths;
+	struct owner name;
+
+	if (version == NULL)
+		return first.tn;
+	for (uint8_t digit = '1'; digit <= '9' && tn_count(first.tn) == 0; digit++) {
+		const uint8_t label[] = { 1, digit };
+		if (image_next_below(
+			version, (struct blob){ label, sizeof label }, blob_of_text(""), &name))
+			first = subject_at(owner_blob(&name));
+	}
+	publish_release_shared(publish, version);
+	if (first.is_block && phone_lengths(&lengths, first.tn)) {
+		while (tn_count(first.tn) < lengths.min)
+			(void)tn_push(&first.tn, 0);
+	}
+	return first.tn;
+}
+
+/* Print a path in full, quoted for the shell if necessary. */
+static void
+print_path(const char *before, const char *path)
+{
+	char full[PATH_MAX];
+
+	if (realpath(path, full) != NULL)
+		path = full;
+	const char *quote = strpbrk(path, " '&();") != NULL ? "\"" : "";
+	printf("%s%s%s%s", before, quote, path, quote);
+}
+
+static void
+print_dig(const struct net_address *server, const struct dname *zone, struct tn number)
+{
+	char host[NET_ADDRESS_TEXT] = "";
+	char name[NAME_TEXT_MAX];
+	uint8_t labels[E164_NAME_MAX];
+	const struct blob owner = { labels, e164_name_write(labels, number) };
+
+	(void)getnameinfo((const struct sockaddr *)&server->storage, server->len, host, sizeof host,
+	    NULL, 0, NI_NUMERICHOST);
+	printf("  DNS      dig @%s -p %u +short %s %s\n", host, (unsigned)net_address_port(server),
+	    owner_format(name, sizeof name, owner, zone), owner.len > 0 ? "NAPTR" : "SOA");
+}
+
+void
+welcome_print(struct service *service, const struct conf_source *source)
+{
+	const struct conf *conf = service->conf;
+	const struct dname *zone = &engine_identity(service->engine)->zone;
+	const struct tn number = find_example(service->publish);
+	char text[PATH_MAX];
+
+	puts("\nThe registry is running. Try it in another terminal:\n");
+	print_dig(&conf->dns[0], zone, number);
+	if (conf->n_http + conf->n_https > 0) {
+		const char *scheme = conf->n_http > 0 ? "http" : "https";
+		char host[NET_ADDRESS_TEXT];
+		net_address_format(host, sizeof host, conf->n_http > 0 ? conf->http : conf->https);
+		if (conf->n_http > 0 && tn_count(number) > 0)
+			printf("  API      curl http://%s/v1/numbers/%s\n", host,
+			    tn_format(text, number));
+		printf("  Console  %s://%s/\n", scheme, host);
+		snprintf(text, sizeof text, "%s/authority.key", conf->state);
+		print_path("           sign in with the key file ", text);
+		putchar('\n');
+	}
+	print_path("  Manage   ", e164ctl_path(text));
+	if (source->path != NULL)
+		print_path(" --config ", source->path);
+	if (source->path == NULL || source->state != NULL)
+		print_path(" --state ", conf->state);
+	for (size_t i = 0; i < source->n_settings; i++) {
+		if (strstr(source->settings[i], "listen.control=") != NULL)
+			print_path(" --set listen.control=", conf->control);
+	}
+	puts(" list\n");
+	fflush(stdout);
+}
