@@ -432,10 +432,8 @@ class Rights(unittest.TestCase):
                           env={**os.environ, "SUDO_USER": "alice"})
 
     def as_nobody(self, *words, expect=0):
-        return fixture.run([fixture.tool("setpriv"), f"--reuid={NOBODY}",
-                            f"--regid={NOBODY}", "--clear-groups", self.program,
-                            "--config", self.registrar.config, *map(str, words)],
-                           expect=expect)
+        return fixture.run([self.program, "--config", self.registrar.config, *map(str, words)],
+                           user=NOBODY, group=NOBODY, extra_groups=[], expect=expect)
 
     @as_root
     def test_any_user_monitors_on_loopback(self):
