@@ -37,18 +37,22 @@ check_state_owner(const struct conf *conf, struct reason *reason)
 	return status;
 }
 
-/* A member of a cluster that has lost its disk must not come back as an empty registry. */
+/* A member of a cluster that has lost its disk must not come back as an empty registry, nor
+ * import an old file again. */
 static bool
-may_init(const struct conf *conf)
+check_cluster_options(const struct conf *conf, const struct arguments *arguments)
 {
 	if (!conf->has_peer && !conf->has_advertise)
 		return true;
-	fputs("e164d: --init cannot be used with listen.peer or advertise: after the loss of its "
-	      "state, "
-	      "the registrar would serve an empty registry. Leave it out; create a new cluster "
-	      "once, with 'e164ctl init'\n",
-	    stderr);
-	return false;
+	if (arguments->zone != NULL)
+		fputs("e164d: --init cannot be used with listen.peer or advertise: after the loss "
+		      "of its state, the registrar would serve an empty registry. Leave it out; "
+		      "create a new cluster once, with 'e164ctl init'\n",
+		    stderr);
+	if (arguments->import != NULL)
+		fputs(
+		    "e164d: --import cannot be used in a cluster: use 'e164ctl import'\n", stderr);
+	return arguments->zone == NULL && arguments->import == NULL;
 }
 
 /* --init: create a registry, or check that the existing one has this zone. */
@@ -123,7 +127,7 @@ run(struct conf *conf, const struct arguments *arguments, char **argv)
 			log_reason(LOG_START_FAILED, "the configuration is not valid");
 		return EXIT_FAILURE;
 	}
-	if (arguments->zone != NULL && !may_init(conf))
+	if (!check_cluster_options(conf, arguments))
 		return EXIT_FAILURE;
 	if (arguments->is_check)
 		return check_files(conf, config);

@@ -49,7 +49,8 @@ MUST_CHECK enum status http_server_start_socket(
 /* The listening Unix socket, to poll for input. */
 int http_server_listener(const struct http_server *server);
 
-/* Listen at a Unix socket; the caller closes and unlinks it.
+/* Listen on a Unix socket with mode 0600, which the caller closes and unlinks. Makes its
+ * directory if that is missing, and replaces a socket that no process listens on.
  * @return as http_server_start_socket. */
 MUST_CHECK enum status control_socket_open(int *out, const char *path, struct reason *reason);
 

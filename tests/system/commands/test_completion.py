@@ -57,7 +57,7 @@ class Bash(unittest.TestCase):
         self.assertEqual(self.complete("e164ctl", "-"),
                          ["--cacert", "--config", "--help", "--key",
                           "--pin-sha256", "--server",
-                          "--version"])
+                          "--set", "--state", "--version"])
         self.assertEqual(self.complete("e164d", "--ch"), ["--check"])
 
     def test_value(self):

@@ -93,7 +93,7 @@ class Pages(unittest.TestCase):
         text = plain(page("e164d.8"))
         options = re.findall(r"(?m)^  .*?--([a-z-]+)", fixture.run(
             [fixture.program("e164d"), "--help"]).stdout)
-        self.assertEqual(len(options), 4)
+        self.assertGreater(len(options), 4)
         for option in options:
             self.assertTrue(f"Fl -{option}" in text, option)
 

@@ -126,6 +126,7 @@ class OneCommand(unittest.TestCase):
                 ("--set listen.dns=", 1, "listen.dns"),
                 ("--set listen.dns=[", 1, "--set:"),
                 ("--set listen.peer=127.0.0.1:7300", 1, "e164ctl init"),
+                ("--set listen.peer=127.0.0.1:7300 --import f", 1, "e164ctl import"),
                 ("--country US", 2, "needs --import"),
                 ("--ns ns1", 2, "NAME=ADDRESS"),
                 ("--check", 0, "")):
