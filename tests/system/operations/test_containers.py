@@ -1,0 +1,150 @@
+"""The clusters of doc/containers.md, with the commands of that guide and of the
+files in contrib/containers. No real engine runs here: see container_fixture."""
+
+import ipaddress
+import json
+import pathlib
+import re
+import unittest
+
+import yaml
+
+from fixtures import fixture
+from fixtures.container_fixture import SAMPLES, Container, Engine, guide
+
+EXEC = re.compile(r"docker compose exec -T (\S+)|kubectl exec (?:-i )?(\S+) --")
+ENGINE_ONLY = ("docker compose up", "kubectl apply", "kubectl wait")
+
+
+def curl(*words):
+    return fixture.run([fixture.tool("curl"), "-fsik", "--noproxy", "*", *words],
+                       expect=None).stdout
+
+
+@fixture.slow
+class Containers(unittest.TestCase):
+    def follow(self, block):
+        for line in block:
+            if not line.startswith(ENGINE_ONLY):
+                self.assertRegex(line, EXEC)
+                fixture.run(["bash", "-o", "pipefail", "-c", EXEC.sub(
+                    lambda found: self.registrars[found[1] or found[2]].enter(), line)])
+
+    def assert_replicates(self, number):
+        first, *_ = everybody = self.registrars.values()
+        for one in everybody:
+            one.sh("e164ctl wait")
+        fixture.until("three voters", lambda: 3 * ["voter"] == [
+            peer["state"] for peer in json.loads(first.sh("e164ctl peers --json"))["items"]])
+        first.sh("sh -c 'cat >/tmp/n.csv; e164ctl import /tmp/n.csv'",
+                 input=f"number,ocn\n{number},1510\n")
+        for one in everybody:
+            fixture.until(f"{number} at {one.host}", lambda: "ocn=1510" in fixture.run(
+                [fixture.tool("dig"), f"@{one.ip}", "-p", "5300", "TXT",
+                 ".".join(reversed(number)) + ".e164.example"]).stdout)
+
+    def life_cycle(self, heading, is_ready):
+        """Found the cluster, change all addresses, and lose the founder's volume."""
+        found, rejoin = guide(heading)
+        first, second, _ = everybody = self.registrars.values()
+        for one in everybody:
+            one.start()
+        self.follow(found)
+        self.assert_replicates("12015550101")
+
+        for one in everybody:
+            self.assertEqual(one.stop(), 0)
+        for one in everybody:
+            one.start()
+        self.assert_replicates("12015550102")
+
+        first.stop()
+        first.new_volume()
+        first.start()
+        first.wait_for_log("join-waiting")
+        self.assertFalse(is_ready(first))
+        self.assertEqual(list(pathlib.Path(first.volume).rglob("identity")), [])
+        second.sh("e164ctl wait")
+        self.follow(rejoin)
+        self.assertTrue(is_ready(first))
+        self.assertIn("1510", first.sh("e164ctl show +12015550101"))
+        self.assert_replicates("12015550103")
+
+    def test_compose(self):
+        compose = yaml.safe_load((SAMPLES / "compose.yaml").read_text())
+        network, = compose["networks"]["default"]["ipam"]["config"]
+        engine = Engine(self, network["gateway"], ipaddress.ip_network(network["ip_range"]).hosts())
+        fixture.tool("caddy")
+        caddy = Container(engine, "caddy", compose["services"].pop("caddy")["command"], "/data", 0,
+                          env=["SITE=localhost"])
+        self.registrars = {
+            name: Container(engine, name, service["entrypoint"] + service["command"],
+                            service["volumes"][0].split(":")[1], uid=54321)
+            for name, service in compose["services"].items()}
+        caddy.start()
+        self.life_cycle("Compose", lambda one: "ok" in curl(f"https://{one.ip}:8443/healthz"))
+        self.registrars["r2"].stop()
+        for path, text in ("/", "<html"), ("/v1/numbers/+12015550103", "1510"):
+            fixture.until(f"{path} through Caddy", lambda: text in curl(
+                "--resolve", f"localhost:443:{caddy.ip}", f"https://localhost{path}"),
+                log=caddy.log)
+
+    def pods(self, *options):
+        """Make the StatefulSet's containers. Returns its readiness probe."""
+        stateful, peers, *_ = yaml.safe_load_all((SAMPLES / "statefulset.yaml").read_text())
+        spec = stateful["spec"]
+        self.assertEqual(spec["serviceName"], peers["metadata"]["name"])
+        self.assertTrue(peers["spec"]["publishNotReadyAddresses"])
+        container, = spec["template"]["spec"]["containers"]
+        context = spec["template"]["spec"]["securityContext"]
+        engine = Engine(self, "10.99.0.254", ipaddress.ip_network("10.99.0.0/25").hosts())
+        self.registrars = {
+            pod: Container(engine, f"{pod}.{spec['serviceName']}",
+                           [word.replace("$(POD)", pod) for word in container["command"]]
+                           + list(options), container["volumeMounts"][0]["mountPath"],
+                           context["runAsUser"], context["fsGroup"])
+            for pod in (f"{stateful['metadata']['name']}-{n}" for n in range(spec["replicas"]))}
+        return lambda one: "ok" in curl("{scheme}://{ip}:{port}{path}".format(
+            ip=one.ip, **container["readinessProbe"]["httpGet"]))
+
+    def test_stateful_set(self):
+        self.life_cycle("Kubernetes", self.pods())
+
+    def test_state_at_the_top_of_a_volume(self):
+        """It belongs to root and has lost+found. A used invitation, as a mounted
+        secret would keep it, starts nothing on a new volume; a restore does."""
+        state = "--set=state=/var/lib/e164d"
+        self.pods(state)
+        first, second, _ = self.registrars.values()
+        first.start()
+        first.wait_for_log("join-waiting")
+        self.assertEqual(first.stop(), 128 + 15)
+        first.start()
+        first.sh(f"e164ctl {state} --set registrar=e164d-0 init --zone e164.example")
+        first.sh("e164ctl wait")
+        first.stop()
+        first.start()
+        first.sh("e164ctl wait")
+        self.assertEqual(first.sh("stat -c %a /var/lib/e164d/authority.key"), "600\n")
+
+        invitation = first.sh("e164ctl invite e164d-1")
+        first.sh("e164ctl backup /tmp/backup")
+        files = first.sh("sh -c 'tar -c -C /tmp backup -C /var/lib/e164d backup.key | base64'")
+        second.start()
+        second.sh("tee /tmp/invitation", input=invitation)
+        second.sh("e164ctl wait")
+        second.stop()
+        second.new_volume()
+        second.start()
+        second.sh("tee /tmp/invitation", input=invitation, expect=None)
+        self.assertEqual(second.child.wait(fixture.PATIENCE), 1)
+        self.assertIn("e164ctl remove e164d-1", second.log.read_text())
+
+        first.stop()
+        first.new_volume()
+        first.start()
+        first.sh("sh -c 'base64 -d | tar -x -C /tmp'", input=files)
+        first.sh(f"e164ctl {state} --set registrar=e164d-0 backup restore /tmp/backup "
+                 "--as-only-member --private-key /tmp/backup.key")
+        first.sh("e164ctl wait")
+        self.assertTrue(pathlib.Path(first.volume, "lost+found").is_dir())
