@@ -29,6 +29,7 @@ nav:
       - Use the web console: console.md
   - For operators:
       - Deploy three registrars: deploy.md
+      - Run in containers: containers.md
       - Proxy and single sign-on: https.md
       - Migrate existing data: migration.md
       - Mergers and returned blocks: carrier-changes.md

@@ -4,6 +4,8 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	contrib/grafana/e164d.json contrib/prometheus/alerts-test.yml \
 	contrib/prometheus/alerts.yml contrib/prometheus/prometheus.yml \
 	contrib/e164d.lua contrib/Containerfile \
+	contrib/containers/Caddyfile contrib/containers/compose.yaml \
+	contrib/containers/e164d.yaml contrib/containers/statefulset.yaml \
 	contrib/sip/kamailio.cfg \
 	contrib/sip/own-numbers.cfg \
 	contrib/sip/redirect.cfg \

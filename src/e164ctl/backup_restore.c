@@ -15,6 +15,7 @@
 #include "model/key.h"
 #include "replica/setup/restore.h"
 #include "storage/state_dir.h"
+#include "storage/state_owner.h"
 
 #include <inttypes.h>
 #include <limits.h>
@@ -216,7 +217,7 @@ restore_lost(struct restore_job *job)
 	struct restore_result result;
 	size_t len = 0;
 
-	enum status status = file_check_owner(conf->state, &job->reason);
+	enum status status = state_owner_claim(conf->state, &job->reason);
 	if (status == OK)
 		status = check_newest(job);
 	if (status != OK)

@@ -3,8 +3,8 @@
  */
 #include "e164ctl/tool.h"
 
-#include "base/sys/file.h"
 #include "replica/setup/init.h"
+#include "storage/state_owner.h"
 
 #include <stdio.h>
 
@@ -35,7 +35,7 @@ run_init(const struct tool *tool)
 		if (init_ns_parse(&options.ns[options.n_ns++], ns, &options.zone, &reason) != OK)
 			return tool_usage(tool, "--ns: %s", reason.text);
 	}
-	status = file_check_owner(tool->conf->state, &reason);
+	status = state_owner_claim(tool->conf->state, &reason);
 	if (status == OK)
 		status = init_cluster(tool->conf, &options, &reason);
 	if (status != OK)

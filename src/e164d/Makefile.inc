@@ -5,6 +5,8 @@ src_libe164d_a_SOURCES = \
 	src/e164d/arguments.c \
 	src/e164d/arguments.h \
 	src/e164d/deferred.h \
+	src/e164d/first_join.c \
+	src/e164d/first_join.h \
 	src/e164d/hooks.c \
 	src/e164d/hooks.h \
 	src/e164d/imported_lines.c \

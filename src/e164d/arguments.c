@@ -26,6 +26,8 @@ static const char usage_text[] =
     "                         its new and edited lines\n"
     "      --country CODE     the country of its national numbers, such as US\n"
     "      --ocn OCN          their carrier, if the file names none; default LOCAL\n"
+    "      --join FILE        if the directory has no registry, wait for an\n"
+    "                         invitation in FILE, and join that cluster\n"
     "      --check            check the configuration and exit; 0 if it is valid\n"
     "      --version          print the version\n"
     "      --help             print this text\n"
@@ -41,6 +43,7 @@ static const struct option options[] = {
 	{ "import", required_argument, NULL, 'i' },
 	{ "country", required_argument, NULL, 'y' },
 	{ "ocn", required_argument, NULL, 'o' },
+	{ "join", required_argument, NULL, 'j' },
 	{ "check", no_argument, NULL, 'C' },
 	{ "help", no_argument, NULL, 'h' },
 	{ "version", no_argument, NULL, 'V' },
@@ -106,6 +109,9 @@ take_option(struct arguments *out, int letter)
 	case 'o':
 		take_once(&out->ocn, "--ocn");
 		break;
+	case 'j':
+		take_once(&out->invitation, "--join");
+		break;
 	case 'C':
 		out->is_check = true;
 		break;
@@ -150,6 +156,8 @@ arguments_parse(struct arguments *out, int argc, char **argv)
 		refuse(out->ocn != NULL ? "--ocn" : "--country", "needs --import FILE");
 	if (out->ocn == NULL)
 		out->ocn = "LOCAL";
+	if (out->invitation != NULL && (out->zone != NULL || out->import != NULL))
+		refuse("--join", "cannot be used with --init or --import");
 	if (out->zone != NULL)
 		parse_init(out);
 	else if (out->n_ns > 0)

@@ -19,6 +19,7 @@ struct arguments {
 	const char *import;
 	const char *country;
 	const char *ocn;
+	const char *invitation; /* --join: a path */
 	bool is_check;
 };
 

@@ -9,8 +9,10 @@
 #include "crypto/crypto.h"
 #include "crypto/tls.h"
 #include "e164d/arguments.h"
+#include "e164d/first_join.h"
 #include "e164d/server.h"
 #include "storage/state_dir.h"
+#include "storage/state_owner.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,22 +22,6 @@
 
 /* Carries the clock offset across restart; see clock_pin. */
 #define CLOCK_VARIABLE "E164D_CLOCK_OFFSET"
-
-/* Refuse a state directory that belongs to another Unix user, who could not
- * read the files that this process creates in it. */
-static enum status
-check_state_owner(const struct conf *conf, struct reason *reason)
-{
-	char identity[CONF_PATH_MAX + 16];
-
-	snprintf(identity, sizeof identity, "%s/identity", conf->state);
-	enum status status = file_check_owner(conf->state, reason);
-	if (status == OK)
-		status = file_check_owner(identity, reason);
-	if (status == OK && geteuid() == 0)
-		log_event(LOG_RUNS_AS_ROOT, NULL, 0);
-	return status;
-}
 
 /* A member of a cluster that has lost its disk must not come back as an empty registry, nor
  * import an old file again. */
@@ -143,7 +129,11 @@ run(struct conf *conf, const struct arguments *arguments, char **argv)
 	const struct log_field fields[] = { log_text("version", PACKAGE_VERSION),
 		log_text("registrar", conf->registrar), log_text("config", config) };
 	log_event(LOG_STARTING, LOG_FIELDS(fields));
-	enum status status = check_state_owner(conf, &reason);
+	enum status status = state_owner_claim(conf->state, &reason);
+	if (status == OK && geteuid() == 0)
+		log_event(LOG_RUNS_AS_ROOT, NULL, 0);
+	if (status == OK && arguments->invitation != NULL)
+		status = first_join(conf, arguments->invitation, &reason);
 	if (status == OK && arguments->zone != NULL)
 		status = init_if_new(conf, &arguments->init, &reason);
 	bool must_restart = false;

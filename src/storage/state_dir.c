@@ -34,18 +34,24 @@ state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir, const char
 	return out;
 }
 
+bool
+state_dir_is_content(const char *name)
+{
+	return strcmp(name, ".") != 0 && strcmp(name, "..") != 0 && strcmp(name, "lost+found") != 0;
+}
+
 static bool
 is_empty(const char *path)
 {
 	DIR *dir = opendir(path);
-	unsigned n = 0;
+	bool has_content = false;
 
 	if (dir == NULL)
 		return errno == ENOENT;
-	while (n < 3 && readdir(dir) != NULL)
-		n++;
+	for (const struct dirent *entry; !has_content && (entry = readdir(dir)) != NULL;)
+		has_content = state_dir_is_content(entry->d_name);
 	closedir(dir);
-	return n <= 2; /* . and .. */
+	return !has_content;
 }
 
 /* Find the process that has locked a directory (proc(5)). @return 0:
@@ -121,12 +127,8 @@ set_path(struct state_dir *dir, const char *path, struct reason *reason)
 static bool
 is_kept(const char *name, const char *const *kept)
 {
-	static const char *const always[] = { ".", "..", unfinished, NULL };
-
-	for (const char *const *at = always; *at != NULL; at++) {
-		if (strcmp(name, *at) == 0)
-			return true;
-	}
+	if (!state_dir_is_content(name) || strcmp(name, unfinished) == 0)
+		return true;
 	while (*kept != NULL && strcmp(name, *kept) != 0)
 		kept++;
 	return *kept != NULL;
@@ -165,6 +167,26 @@ remove_others(const struct state_dir *dir, const char *const *kept, struct reaso
 	return failed == 0 ? OK : ERR_IO;
 }
 
+bool
+state_dir_is_finished(const char *state)
+{
+	char path[STATE_FILE_MAX];
+
+	snprintf(path, sizeof path, "%s/identity", state);
+	return !file_is_missing(path);
+}
+
+void
+state_dir_wait_unlocked(const char *path)
+{
+	const int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+	if (fd < 0)
+		return;
+	(void)flock(fd, LOCK_EX);
+	close(fd);
+}
+
 /* If `identity` also exists, identity.new is just left over from replacing
  * it. */
 static bool
@@ -173,10 +195,7 @@ is_unfinished(const char *state)
 	char path[STATE_FILE_MAX];
 
 	snprintf(path, sizeof path, "%s/%s", state, unfinished);
-	if (access(path, F_OK) != 0)
-		return false;
-	snprintf(path, sizeof path, "%s/identity", state);
-	return file_is_missing(path);
+	return access(path, F_OK) == 0 && !state_dir_is_finished(state);
 }
 
 static enum status
@@ -191,7 +210,8 @@ make_directory(const char *path, struct reason *reason)
 	return error == ENOSPC ? ERR_FULL : ERR_IO;
 }
 
-/* Write the identity under its temporary name, durably. */
+/* Write the identity under its temporary name, durably. A volume that belongs to root keeps its
+ * mode (state_owner.h). */
 static enum status
 mark_unfinished(const struct state_dir *dir, struct reason *reason)
 {
@@ -203,7 +223,7 @@ mark_unfinished(const struct state_dir *dir, struct reason *reason)
 	int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	errno = fd >= 0 ? ENOSPC : errno; /* a short write sets none */
 	enum status status = fd >= 0 && write(fd, text, len) == (ssize_t)len &&
-		fdatasync(fd) == 0 && chmod(dir->path, 0700) == 0 ?
+		fdatasync(fd) == 0 && (chmod(dir->path, 0700) == 0 || errno == EPERM) ?
 	    OK :
 	    file_error(reason, "write", path);
 	if (fd >= 0)

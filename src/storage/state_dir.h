@@ -107,6 +107,15 @@ struct wrapping_key;
 MUST_CHECK enum status state_dir_wrapping_key(
     struct wrapping_key *out, const struct state_dir *dir, struct reason *reason);
 
+/* Whether a directory entry counts as content. Those of a new file system do not. */
+bool state_dir_is_content(const char *name);
+
+/* Whether init, join or restore has finished in this directory. */
+bool state_dir_is_finished(const char *state);
+
+/* Block until no process has the directory locked. */
+void state_dir_wait_unlocked(const char *path);
+
 /* The path of a file in the directory. @return out, STATE_FILE_MAX bytes. */
 char *state_dir_file(char out[STATE_FILE_MAX], const struct state_dir *dir, const char *name);
 

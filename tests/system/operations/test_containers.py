@@ -148,3 +148,10 @@ class Containers(unittest.TestCase):
                  "--as-only-member --private-key /tmp/backup.key")
         first.sh("e164ctl wait")
         self.assertTrue(pathlib.Path(first.volume, "lost+found").is_dir())
+
+    def test_join_excludes_init_and_import(self):
+        """After the loss of a volume, either would replace the cluster's data."""
+        for other in "--init=e164.example", "--import=numbers.csv":
+            self.assertIn("--join cannot", fixture.run(
+                [fixture.program("e164d"), "--state", fixture.scratch(), "--join=file", other],
+                expect=2).stderr)

@@ -8,7 +8,7 @@ import re
 import shutil
 import unittest
 
-from fixtures import debian_fixture, fixture
+from fixtures import container_fixture, debian_fixture, fixture
 
 CONF = "/etc/e164d/e164d.yaml"
 FILES = "find /etc /usr /var/lib /var/backups -name '*e164*' | sort"
@@ -359,15 +359,14 @@ class CleanRoot(unittest.TestCase):
         self.assertEqual(self.sh("systemctl list-units -q --all 'e164*'"), "")
 
     def test_container(self):
-        """The commands at the top of contrib/Containerfile work. The state
+        """The commands for one registrar in doc/containers.md work. The state
         outlives the container, also if that is killed."""
         podman = debian_fixture.Podman(self, self.original)
         self.sh = podman.sh
-        build, init, run, *others = (
-            line.replace("\\\n#", "") for line in quoted(
-                "contrib/Containerfile", r"(?m)^#   (podman (?:.*\\\n)*.*)"))
+        build, init, run, *others = sum(container_fixture.guide("One registrar"), [])
         podman.build(build)
         self.sh("\n".join([init, run, *others]))
+        self.assertIn("<html", self.sh("curl -fsSk --noproxy '*' https://127.0.0.1:8443/"))
         self.sh("printf 'number,ocn\\n12015550123,1510\\n' | podman exec -i "
                 "e164d sh -c 'cat >/tmp/n.csv; e164ctl import /tmp/n.csv'")
         for end, code in (("stop", "0\n"), ("kill", "137\n")):
@@ -376,7 +375,7 @@ class CleanRoot(unittest.TestCase):
             self.sh(f"podman rm e164d; {run}; podman exec e164d e164ctl wait")
             for how in ("+notcp", "+tcp"):
                 self.assertIn("ocn=1510", self.sh(
-                    f"dig @127.0.0.1 {how} "
+                    f"dig @127.0.0.1 -p 5300 {how} "
                     "3.2.1.0.5.5.5.1.0.2.1.e164.example TXT"))
         self.assertIn("last backup is", self.sh(
             "podman exec e164d e164ctl check"))

@@ -1,0 +1,69 @@
+/*
+ * Checks the owner and mode of a state directory before a program uses it. Single-threaded.
+ */
+#include "storage/state_owner.h"
+
+#include "base/sys/file.h"
+#include "storage/state_dir.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+static bool
+is_group_volume(const char *path)
+{
+	struct stat info;
+
+	return stat(path, &info) == 0 &&
+	    (info.st_mode & (S_ISGID | S_IWGRP | S_IWOTH)) == (S_ISGID | S_IWGRP) &&
+	    (info.st_uid == 0 || info.st_uid == geteuid()) &&
+	    (info.st_gid == getegid() || group_member(info.st_gid));
+}
+
+/* Remove the group's access to a directory and our entries in it. That also hides what is
+ * in subdirectories. After a failure, the code that loads a secret refuses it. */
+static void
+close_to_group(const char *path)
+{
+	DIR *dir = opendir(path);
+	struct stat info;
+
+	if (dir == NULL)
+		return;
+	for (const struct dirent *entry; (entry = readdir(dir)) != NULL;) {
+		if (state_dir_is_content(entry->d_name) &&
+		    fstatat(dirfd(dir), entry->d_name, &info, AT_SYMLINK_NOFOLLOW) == 0 &&
+		    info.st_uid == geteuid())
+			(void)fchmodat(dirfd(dir), entry->d_name,
+			    info.st_mode & (S_IRWXU | S_IRWXO), AT_SYMLINK_NOFOLLOW);
+	}
+	/* Last, so that the next start repeats an interrupted pass. */
+	(void)fchmod(dirfd(dir), 0700);
+	closedir(dir);
+}
+
+enum status
+state_owner_claim(const char *path, struct reason *reason)
+{
+	char identity[STATE_FILE_MAX];
+	char unfinished[STATE_FILE_MAX];
+	struct stat info;
+
+	snprintf(identity, sizeof identity, "%s/identity", path);
+	snprintf(unfinished, sizeof unfinished, "%s/identity.new", path);
+	const bool has_state = stat(identity, &info) == 0 || stat(unfinished, &info) == 0;
+	if (is_group_volume(path)) {
+		if (has_state && info.st_uid == geteuid())
+			close_to_group(path);
+	} else if (file_check_owner(path, reason) != OK) {
+		const struct reason why = *reason;
+		if (!has_state && access(path, W_OK) == 0 && geteuid() != 0)
+			reason_set(
+			    reason, "%.400s; or keep the state in a new subdirectory", why.text);
+		return ERR_REFUSED;
+	}
+	return file_check_owner(identity, reason);
+}

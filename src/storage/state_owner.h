@@ -1,0 +1,20 @@
+/*
+ * Which Unix user may use a state directory.
+ */
+#ifndef STORAGE_STATE_OWNER_H
+#define STORAGE_STATE_OWNER_H
+
+#include "base/reason.h"
+#include "base/status.h"
+
+/*
+ * Check that a state belongs to the user of this process, and that nobody else can write to it.
+ *
+ * The exception is a volume that was given to a group of this process, as by fsGroup in
+ * Kubernetes: a set-group-ID directory of root or this user, which the group can write to. Each
+ * mount opens its files to the group, so this function makes them private again.
+ * @return OK, also if the directory does not exist; ERR_REFUSED with reason.
+ */
+MUST_CHECK enum status state_owner_claim(const char *path, struct reason *reason);
+
+#endif
