@@ -29,6 +29,7 @@ static void
 close_to_group(const char *path)
 {
 	DIR *dir = opendir(path);
+	bool is_complete = true;
 	struct stat info;
 
 	if (dir == NULL)
@@ -36,12 +37,14 @@ close_to_group(const char *path)
 	for (const struct dirent *entry; (entry = readdir(dir)) != NULL;) {
 		if (state_dir_is_content(entry->d_name) &&
 		    fstatat(dirfd(dir), entry->d_name, &info, AT_SYMLINK_NOFOLLOW) == 0 &&
-		    info.st_uid == geteuid())
-			(void)fchmodat(dirfd(dir), entry->d_name,
-			    info.st_mode & (S_IRWXU | S_IRWXO), AT_SYMLINK_NOFOLLOW);
+		    info.st_uid == geteuid() && !S_ISLNK(info.st_mode) &&
+		    fchmodat(dirfd(dir), entry->d_name, info.st_mode & (S_IRWXU | S_IRWXO),
+			AT_SYMLINK_NOFOLLOW) != 0)
+			is_complete = false;
 	}
-	/* Last, so that the next start repeats an interrupted pass. */
-	(void)fchmod(dirfd(dir), 0700);
+	/* Last, so that the next start repeats an incomplete pass. */
+	if (is_complete)
+		(void)fchmod(dirfd(dir), 0700);
 	closedir(dir);
 }
 
