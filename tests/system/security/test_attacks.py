@@ -9,7 +9,7 @@ import threading
 import time
 import unittest
 
-from fixtures import api, cluster_fixture, fixture, journals, peer_fixture, update_fixture as uf
+from fixtures import api, certificate_fixture, cluster_fixture, fixture, journals, peer_fixture, update_fixture as uf
 
 LAST_ROUND = 2**63 - 2
 TEN_YEARS_MS = 10 * 365 * 86400 * 1000
@@ -144,8 +144,7 @@ class Attack(unittest.TestCase):
             for _ in range(20):
                 name = ".".join(reversed(str(next(numbers))))
                 made.add(name, 300, "TXT", f'"ocn={ocn}"')
-                made.add(name, 300, "TYPE37",
-                         "\\# 2900 0001000000" + os.urandom(2895).hex())
+                made.add(name, 300, "CERT", certificate_fixture.random_link(2900))
             return uf.send(leader.address, made, "tcp", timeout=fixture.PATIENCE)
 
         for count in range(300):

@@ -4,7 +4,7 @@ hostile program, each beside a carrier that goes on working."""
 import os
 import unittest
 
-from fixtures import fixture, journals, update_fixture
+from fixtures import certificate_fixture, fixture, journals, update_fixture
 from updates import test_rules
 
 PINS_IN_MESSAGE = 4  # so few that a busy machine has time to check them
@@ -83,8 +83,7 @@ class Fills(unittest.TestCase):
         for digits in range(first, first + count):
             made.add(owner(digits), 300, "TXT", f'"ocn={ocn}"')
             if data:
-                made.add(owner(digits), 300, "TYPE37", f"\\# {data} "
-                         f"0001000000{os.urandom(data - 5).hex()}")
+                made.add(owner(digits), 300, "CERT", certificate_fixture.random_link(data))
         return update_fixture.send(self.registrar.address, made, "tcp")
 
     def fill(self, first):
