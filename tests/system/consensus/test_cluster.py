@@ -6,7 +6,6 @@ import concurrent.futures
 import itertools
 import json
 import os
-import shutil
 import threading
 import unittest
 

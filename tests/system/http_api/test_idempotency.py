@@ -3,7 +3,7 @@
 import unittest
 import uuid
 
-from fixtures import api, cluster_fixture, fixture
+from fixtures import api, cluster_fixture
 
 
 def fresh():

@@ -1,7 +1,6 @@
 """DNS over TLS (RFC 7858) with stock clients: queries, transfers, and PINs from
 machines that are not the registrar's own."""
 
-import os
 import pathlib
 import socket
 import ssl

@@ -335,8 +335,8 @@ class Attack(unittest.TestCase):
             for change in part.changes if change.owner == owner][-1].added
         self.cluster.settle()
         slot = first.status()["slot_applied"] + 1
-        # model/registrar.h: the slot is at 6, the name at 124
-        new = (old[:6] + struct.pack("!Q", slot) + old[14:124] +
+        # model/registrar.h: the slot is at 6, the name after the endpoint
+        new = (old[:6] + struct.pack("!Q", slot) + old[14:108 + old[107]] +
                b"\5_undo\4e164\7example\0")
         change = bytes([len(owner)]) + owner + b"".join(
             struct.pack("!IHIHH", 10 + len(data), kind, ttl, 1, len(data)) +
