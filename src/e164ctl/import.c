@@ -233,7 +233,8 @@ print_advice(const struct tool *tool, const struct upload *upload, bool is_stopp
 		return;
 	fprintf(stderr, "e164ctl: %s; correct the file and run the same command again%s\n",
 	    has_changed ? "the import stopped there" : "nothing was imported",
-	    tool_flag(tool, "keep-going") || upload->is_sync || upload->counts[REFUSED] == 0 ?
+	    tool_flag(tool, "keep-going") || tool_flag(tool, "label") || upload->is_sync ||
+		    upload->counts[REFUSED] == 0 ?
 		"" :
 		", or skip such rows with --keep-going");
 	if (is_zone && !has_changed)
@@ -370,12 +371,15 @@ run_import(const struct tool *tool)
 	const bool is_zone = strcmp(format, "zone") == 0;
 	if (is_zone &&
 	    (tool_flag(tool, "sync") || tool_flag(tool, "ocn") || tool_flag(tool, "country") ||
-		tool_flag(tool, "assignments")))
+		tool_flag(tool, "assignments") || tool_flag(tool, "label")))
 		return tool_usage(tool,
-		    "--ocn, --sync, --assignments and --country need a CSV file, not a zone file");
+		    "--label, --ocn, --sync, --assignments and --country need a CSV file, not a "
+		    "zone file");
 
 	struct upload upload = { .path = is_stdin ? "(standard input)" : path,
 		.is_sync = tool_flag(tool, "sync") };
+	if (tool_flag(tool, "label"))
+		upload.path = tool_value(tool, "label");
 	int code;
 	if (is_zone) {
 		code = open_zone(&file, tool, &upload);

@@ -24,7 +24,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-enum { POLL_MS = 20, WORDS_MAX = 20 + 2 * CONF_SETTINGS_MAX };
+enum { POLL_MS = 20, WORDS_MAX = 22 + 2 * CONF_SETTINGS_MAX };
 
 const char *
 e164ctl_path(char out[PATH_MAX])
@@ -56,6 +56,7 @@ spawn(pid_t *out, const struct arguments *arguments, const char *state, const ch
 	const char *const options[][2] = { { "--config", arguments->source.path },
 		{ "--state", state }, { "--set", setting }, { "--format", "csv" },
 		{ "--country", arguments->country }, { "--ocn", arguments->ocn },
+		{ "--label", arguments->import },
 		{ "--", rest != NULL ? "-" : arguments->import } };
 	const char *words[WORDS_MAX] = { e164ctl_path(program), "import" };
 	char *argv[WORDS_MAX];

@@ -33,7 +33,7 @@ static const char *
 encode_uri(struct writer *out, unsigned *n_groups, struct blob text)
 {
 	if (!begins_with(text, "sip:") && !begins_with(text, "sips:"))
-		return "expected a sip: or sips: URI, or a regexp that begins with '!'";
+		return "expected a URI like sip:{number}@host, or a regexp that begins with '!'";
 	while (text.len > 0) {
 		const uint8_t c = text.data[0];
 		unsigned group = c == '\\' && begins_with(text, "\\1");

@@ -48,6 +48,7 @@ struct csv_reader {
 	struct source *source;
 	enum fields_form form;
 	size_t n_fields;
+	bool is_unnamed[FIELDS_MAX]; /* spreadsheets add such columns; they must be empty */
 	const struct field *columns[CSV_COLUMNS]; /* NULL: absent */
 	struct csv_value_column {
 		const char *name;

@@ -116,9 +116,26 @@ copy_name(char *out, struct blob text)
 	return out;
 }
 
+/* The columns that the registry does not know. One error names them together. */
+struct unknown_columns {
+	const struct field *first;
+	size_t n;
+	struct reason names;
+};
+
+static void
+note_unknown(struct unknown_columns *unknown, const struct field *field, const char *name)
+{
+	const struct reason before = unknown->names;
+
+	if (unknown->n++ == 0)
+		unknown->first = field;
+	reason_set(&unknown->names, "%s%s'%.40s'", before.text, unknown->n > 1 ? ", " : "", name);
+}
+
 static enum status
-fail_unknown(struct row_error *error, const struct csv_reader *reader, const struct field *field,
-    const char *name)
+fail_unknown(
+    struct row_error *error, const struct csv_reader *reader, const struct unknown_columns *unknown)
 {
 	char known[sizeof error->reason.text] = "";
 	struct writer w = writer_make((uint8_t *)known, sizeof known - 1);
@@ -131,15 +148,15 @@ fail_unknown(struct row_error *error, const struct csv_reader *reader, const str
 		write_bytes(&w, ", ", 2);
 		write_bytes(&w, t->name, strlen(t->name));
 	}
-	return fail(error, reader, field,
-	    "unknown column '%.40s': put # before its name to ignore it, convert the list with "
-	    "e164-plan, or use one of %sNAME",
-	    name, known + 2);
+	return fail(error, reader, unknown->first,
+	    "unknown column%s %.160s: put # before a name to ignore it, convert a regulator's list "
+	    "with e164-plan, or rename to one of %sNAME",
+	    unknown->n > 1 ? "s" : "", unknown->names.text, known + 2);
 }
 
 static enum status
-add_column(
-    struct csv_reader *reader, const struct field *field, const char *name, struct row_error *error)
+add_column(struct csv_reader *reader, const struct field *field, const char *name,
+    struct unknown_columns *unknown, struct row_error *error)
 {
 	const struct value_type *type = value_type_find(name);
 	bool is_repeated = false;
@@ -155,8 +172,10 @@ add_column(
 			is_repeated |= strcmp(reader->values[i].name, name) == 0;
 		reader->has_lrn |= strcmp(name, "lrn") == 0;
 		reader->values[reader->n_values++] = (struct csv_value_column){ name, type, field };
+	} else if (name[0] == '\0') {
+		reader->is_unnamed[field - reader->line.fields] = true;
 	} else if (name[0] != '#') {
-		return fail_unknown(error, reader, field, name);
+		note_unknown(unknown, field, name);
 	}
 	if (is_repeated)
 		return fail(error, reader, field, "the first line has two columns '%.40s'", name);
@@ -169,6 +188,7 @@ csv_read_header(struct csv_reader *out, struct source *source, struct csv_option
 {
 	const struct field **columns = out->columns;
 	char *name = out->names;
+	struct unknown_columns unknown = { 0 };
 
 	/* Excel reads the separator from a line such as "sep=;". Skip it: the
 	 * header line reveals the separator as well. */
@@ -190,9 +210,12 @@ csv_read_header(struct csv_reader *out, struct source *source, struct csv_option
 	out->n_fields = out->line.n;
 	for (size_t i = 0; i < out->n_fields && status == OK; i++) {
 		const struct field *field = &out->line.fields[i];
-		status = add_column(out, field, copy_name(name, trim(field->text)), error);
+		status =
+		    add_column(out, field, copy_name(name, trim(field->text)), &unknown, error);
 		name += field->text.len + 1;
 	}
+	if (unknown.n > 0)
+		return fail_unknown(error, out, &unknown);
 	if (status == OK &&
 	    ((columns[CSV_FIRST] == NULL) != (columns[CSV_LAST] == NULL) ||
 		(columns[CSV_FIRST] == NULL && columns[CSV_NUMBER] == NULL)))
@@ -347,6 +370,13 @@ read_range(struct csv_reader *reader, struct row_error *error)
 		return fail(error, reader, field,
 		    "it looks like a national number: write + and the country code, or name the "
 		    "country");
+	if (reader->options.may_be_national && !range.is_block &&
+	    (plan.lengths >> tn_count(range.first) & 1) == 0 &&
+	    !blob_is(text_of(reader->columns[CSV_ACTION]), "delete") &&
+	    spelling_lacks_digit(range.first, &plan))
+		return fail(error, reader, field,
+		    "the number has too few digits for its area: correct it, or give its length in "
+		    "the column 'digits'");
 	if (first.len > 0 && is_too_short(range, known))
 		return fail(error, reader, field,
 		    "the numbers have too few digits: check their country code, or give their "
@@ -400,6 +430,13 @@ read_line(struct csv_reader *reader, struct row_error *error)
 	if (line->n != reader->n_fields)
 		return fail(error, reader, &line->fields[line->n - 1],
 		    "the line has %zu fields, the first line %zu", line->n, reader->n_fields);
+	for (size_t i = 0; i < line->n; i++) {
+		if (reader->is_unnamed[i] && trim(line->fields[i].text).len > 0)
+			return fail(error, reader, &line->fields[i],
+			    "column %zu has no name in the first line: name it, or write # there "
+			    "to ignore it",
+			    i + 1);
+	}
 	status = check_columns(reader, error);
 	return status == OK ? read_range(reader, error) : status;
 }

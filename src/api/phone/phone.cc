@@ -122,6 +122,8 @@ phone_country_named(struct country *out, const char *name)
 		return strcmp(out->code, code) == 0;
 	for (char &c : region)
 		c = (char)toupper((unsigned char)c);
+	if (region == "UK") /* ISO 3166 reserves it for GB */
+		region = "GB";
 	return describe(out, region, util().GetCountryCodeForRegion(region));
 }
 

@@ -252,6 +252,21 @@ check_length(const struct dial_plan *plan, const char *digits, struct reason *re
 	return false;
 }
 
+bool
+spelling_lacks_digit(struct tn number, const struct dial_plan *plan)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	char longer[PHONE_TEXT];
+	struct country country;
+	const size_t n = tn_digits(digits, number);
+
+	if (!phone_country_of(&country, digits) || phone_length_mask(&country, true) >> n <= 1 ||
+	    pool_lengths(plan, digits) != 0)
+		return false;
+	snprintf(longer, sizeof longer, "%s0", digits);
+	return !phone_is_valid(digits) && phone_is_valid(longer);
+}
+
 /*
  * With a digit missing at both ends, a plan's range would give its blocks the
  * wrong length. Without a pool, a range may be longer than the library expects,
@@ -261,7 +276,6 @@ static bool
 check_range_end(const struct dial_plan *plan, struct tn end, struct reason *reason)
 {
 	char digits[TN_DIGITS_MAX + 1];
-	char longer[PHONE_TEXT];
 	struct country country;
 	const size_t n = tn_digits(digits, end);
 
@@ -269,8 +283,7 @@ check_range_end(const struct dial_plan *plan, struct tn end, struct reason *reas
 		return check_length(plan, digits, reason);
 	if (!phone_country_of(&country, digits) || phone_length_mask(&country, true) >> n <= 1)
 		return true;
-	snprintf(longer, sizeof longer, "%s0", digits);
-	if (phone_is_valid(digits) || !phone_is_valid(longer))
+	if (!spelling_lacks_digit(end, plan))
 		return check_length(plan, digits, reason);
 	reason_set(
 	    reason, "+%s has too few digits for its area, and no pool allows this length", digits);

@@ -46,6 +46,9 @@ MUST_CHECK enum status spelling_parse(
  * country; and whether a block is no longer than that. */
 bool spelling_fits(struct range range, const struct dial_plan *plan);
 
+/* Whether a number is one digit too short for its area, and no pool defines its length. */
+bool spelling_lacks_digit(struct tn number, const struct dial_plan *plan);
+
 /* Parse the first digits of numbers, with or without '*'.
  * @return as spelling_parse. */
 MUST_CHECK enum status spelling_parse_prefix(

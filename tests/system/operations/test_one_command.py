@@ -63,7 +63,25 @@ class OneCommand(unittest.TestCase):
         self.assertIn("differ from the last import", self.said(*IMPORT[:-1], "DE"))
         self.assertIn("has the zone e164.example", self.said("--init", "other.example"))
         self.sheet.write_text(SHEET + "wrong;sip:a@b.example\n")
-        self.assertIn(":52:1:", self.said(*IMPORT))
+        said = self.said(*IMPORT)
+        self.assertIn("numbers.csv:52:1:", said)
+        self.assertNotIn("--keep-going", said)  # e164d has no such option
+
+    def test_the_errors_lead_through_an_office_sheet(self):
+        """Some British numbers have nine digits, but none in London."""
+        words = *IMPORT[:-1], "uk"
+        self.sheet.write_text("Phone,SIP Server,#Notes,\n")
+        self.assertIn(":1:1: unknown columns 'phone', 'sip server':", self.said(*words))
+        good = ("Number,Route,,digits\n020 7946 0121,sip:a@b.example,,\n,,,\n"
+                "016977 2345,sip:a@b.example,,\n")
+        self.sheet.write_text(good + "020 7946 012,sip:a@b.example,,\n"
+                              "020 7946 0122,b.example,,\n020 7946 0123,sip:a@b.example,x,\n")
+        said = self.said(*words)
+        for error in ":5:1: .*too few", ":6:15: .*sip:{number}@", ":7:31: column 3", " 3 refused":
+            self.assertRegex(said, error)
+        self.sheet.write_text(good + "020 7946 099,sip:a@b.example,,11\n")
+        self.start(*words)
+        self.assertIn("3 added", self.log.read_text())
 
     def test_a_failed_import_is_repeated(self):
         self.assertRegex(self.said(*IMPORT[:-2]), "(?s)looks like a national.*--country")
@@ -115,6 +133,7 @@ class OneCommand(unittest.TestCase):
         demo = shutil.copy(f"{fixture.Options.top}/contrib/demo", self.dir / "contrib")
         self.command[:1] = "env", f"DEMO_BUILD={build}", "sh", demo, "numbers.csv"
         self.start("--country", "US")
+        self.assertIn(" --state 'my #1' ", self.log.read_text())
         self.assertIn("desk49@", self.ctl("show", "+12015550149"))
 
     def test_mistakes_create_nothing(self):

@@ -121,7 +121,7 @@ csv_read__bad_lines__said_and_passed(void **state)
 	    "5:1! a number has at most 15 digits\n"
 	    "6:4! ocn: '-' is not an OCN; expected 1 to 16 characters of 0-9 and A-Z\n"
 	    "7:4! ocn: 'abcd' is not an OCN; expected 1 to 16 characters of 0-9 and A-Z\n"
-	    "8:9! route: expected a sip: or sips: URI, or a regexp that begins with '!'\n"
+	    "8:9! route: expected a URI like sip:{number}@host, or a regexp that begins with '!'\n"
 	    "9:9! route: a '!' in the URI: write it as %21\n"
 	    "10:9! route: the placeholders are {number} or \\1, {digits} "
 	    "and {last4}\n"
