@@ -51,11 +51,10 @@ export function chosenCarrier(text, except) {
 			.map(matches => all.filter(matches))
 			.find(some => some.length) ?? [];
 	if (found.length === 1 && found[0] !== except) return found[0];
-	const why = !found.length
-		? t('No carrier has this name or OCN.')
-		: found.length > 1
-			? t('{n} carriers match. Choose one from the list.', { n: figure(found.length) })
-			: t('This carrier has the number now. Choose the new one.');
+	let why = t('This carrier has the number now. Choose the new one.');
+	if (!found.length) why = t('No carrier has this name or OCN.');
+	else if (found.length > 1)
+		why = t('{n} carriers match. Choose one from the list.', { n: figure(found.length) });
 	throw new Problem(why, 'carrier');
 }
 

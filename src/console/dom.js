@@ -100,7 +100,8 @@ export function field({
 	...more
 }) {
 	const id = `f${++ids}`;
-	const input = document.createElement(options ? 'select' : area ? 'textarea' : 'input');
+	const textTag = area ? 'textarea' : 'input';
+	const input = document.createElement(options ? 'select' : textTag);
 	if (options) input.append(...options.map(([one, text]) => new Option(text, one)));
 	else Object.assign(input, area ? { rows: area } : { type, autocomplete: 'off' });
 	Object.assign(input, { id, name }, value != null && { value });

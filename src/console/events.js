@@ -59,12 +59,11 @@ const WORDS = {
 	ported: e => t('Ported from {from} to {to}', e),
 	transferred: e => t('Transferred from {from} to {to}', e),
 	renamed: e => t('Carrier renamed from {from} to {to}', e),
-	released: e =>
-		!e.from
-			? t('Aging has ended')
-			: e.aging
-				? t('Released by {from}, aging until {aging}', e)
-				: t('Released by {from}', e),
+	released: e => {
+		if (!e.from) return t('Aging has ended');
+		if (e.aging) return t('Released by {from}, aging until {aging}', e);
+		return t('Released by {from}', e);
+	},
 	reserved: () => t('Reserved'),
 	unreserved: () => t('The reservation has ended'),
 	backdated: e => t('Held by {carrier} since {since}', e),

@@ -83,15 +83,33 @@ const holderFields = () => [
 	}),
 ];
 
+// The verb, the question and the result
+function wordsOf(reserved, names) {
+	if (reserved)
+		return [t('Reserve'), t('Reserve {numbers}?', names), t('Reserved: {numbers}', names)];
+	if (!names.carrier)
+		return [t('Allocate'), t('Allocate {numbers}?', names), t('Allocated: {numbers}', names)];
+	return [
+		t('Allocate'),
+		t('Allocate {numbers} to {carrier}?', names),
+		t('Allocated to {carrier}: {numbers}', names),
+	];
+}
+
+function effectOf(reserved, number) {
+	if (reserved) return t('No carrier can allocate them until the reservation ends.');
+	if (isBlock(number))
+		return t('The numbers of a block stay unassigned until they are given out.');
+	return t('Each number is assigned: it counts as in use.');
+}
+
 // Check an allocation or reservation, ask, and make it. Each of the `requests` is a list of numbers,
 // ranges or blocks. `what` names them all.
 async function confirm(requests, what, { carrier, route, reserved, digits }, onDone) {
 	const ocn = carrier === undefined ? undefined : chosenCarrier(carrier);
-	const set = reserved
-		? { reserved }
-		: route.trim()
-			? { properties: { route: route.trim() } }
-			: undefined;
+	let set;
+	if (reserved) set = { reserved };
+	else if (route.trim()) set = { properties: { route: route.trim() } };
 	const send = (numbers, query) =>
 		api.change(
 			reserved ? 'PATCH' : 'POST',
@@ -111,21 +129,9 @@ async function confirm(requests, what, { carrier, route, reserved, digits }, onD
 	const warnings = [];
 	for (const numbers of requests) warnings.push(...((await check(numbers)).warnings ?? []));
 	const names = { numbers: what, carrier: ocn && carrierName(ocn) };
-	const [verb, question, result] = reserved
-		? [t('Reserve'), t('Reserve {numbers}?', names), t('Reserved: {numbers}', names)]
-		: ocn
-			? [
-					t('Allocate'),
-					t('Allocate {numbers} to {carrier}?', names),
-					t('Allocated to {carrier}: {numbers}', names),
-				]
-			: [t('Allocate'), t('Allocate {numbers}?', names), t('Allocated: {numbers}', names)];
+	const [verb, question, result] = wordsOf(reserved, names);
 	const notes = [
-		reserved
-			? t('No carrier can allocate them until the reservation ends.')
-			: isBlock(requests[0][0])
-				? t('The numbers of a block stay unassigned until they are given out.')
-				: t('Each number is assigned: it counts as in use.'),
+		effectOf(reserved, requests[0][0]),
 		requests.length > 1 && splitNote(),
 		...api.warningsOf({ warnings }),
 	];

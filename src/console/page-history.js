@@ -80,18 +80,17 @@ async function answer(number, on) {
 	]);
 	const ocns = then.holders.map(one => one.ocn).filter((ocn, i, all) => ocn !== all[i - 1]);
 	const names = { number: tel(number), day: day(on) };
-	const heading = ocns.length
-		? t('{carriers} held {number} on {day}', {
-				...names,
-				carriers: ocns
-					.map(who)
-					.reduce((first, second) =>
-						t('{first}, then {second}', { first, second }).flat(),
-					),
-			})
-		: me.ocn
-			? t('The registry has no record that you held {number} on {day}', names)
-			: t('The registry has no record that anybody held {number} on {day}', names);
+	let heading;
+	if (ocns.length) {
+		const holders = ocns
+			.map(who)
+			.reduce((first, second) => t('{first}, then {second}', { first, second }).flat());
+		heading = t('{carriers} held {number} on {day}', { ...names, carriers: holders });
+	} else if (me.ocn) {
+		heading = t('The registry has no record that you held {number} on {day}', names);
+	} else {
+		heading = t('The registry has no record that anybody held {number} on {day}', names);
+	}
 	const cells = event => [minute(event.time), tel(event.number), inWords(event)];
 	const none = me.ocn
 		? t('Your carrier has never held this number.')

@@ -179,16 +179,15 @@ function preview(place, job, { result, lines }) {
 	);
 	const n = result.added + result.changed;
 	const isBlocked = !!result.stopped || (!!job.sync && lines.refused.length + held > 0);
-	const verb = job.sync
-		? plural(n + removed, 'Apply {n} difference', 'Apply {n} differences')
-		: removed
-			? plural(
-					n,
-					'Import {n} number and release {removed}',
-					'Import {n} numbers and release {removed}',
-					{ removed: figure(removed) },
-				)
-			: plural(n, 'Import {n} number', 'Import {n} numbers');
+	let verb = plural(n, 'Import {n} number', 'Import {n} numbers');
+	if (job.sync) verb = plural(n + removed, 'Apply {n} difference', 'Apply {n} differences');
+	else if (removed)
+		verb = plural(
+			n,
+			'Import {n} number and release {removed}',
+			'Import {n} numbers and release {removed}',
+			{ removed: figure(removed) },
+		);
 	function show(group) {
 		for (const button of $('.kinds', part).children)
 			button.ariaPressed = button.value === group;

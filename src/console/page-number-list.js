@@ -445,21 +445,21 @@ function actions() {
 	const button = (name, needs, act) =>
 		html`<button data-write=${needs} @click=${() => act(rows)}>${name}</button>`;
 	const all = status => rows.every(row => row.status === status);
-	const buttons = all('aging')
-		? button(
-				t('Reinstate'),
-				'change',
-				pressing(() => reinstateMany(rows)),
-			)
-		: all('reserved')
-			? !me.ocn && button(t('End reservation'), 'all', unreserveMany)
-			: [
-					button(t('Change'), 'change', changeMany),
-					me.ocn &&
-						all('assigned') &&
-						button(t('Port codes'), 'port', () => goPort('out', selectedNumbers())),
-					button(t('Release'), 'all', releaseMany),
-				];
+	let buttons;
+	if (all('aging')) {
+		const reinstate = pressing(() => reinstateMany(rows));
+		buttons = button(t('Reinstate'), 'change', reinstate);
+	} else if (all('reserved')) {
+		buttons = !me.ocn && button(t('End reservation'), 'all', unreserveMany);
+	} else {
+		buttons = [
+			button(t('Change'), 'change', changeMany),
+			me.ocn &&
+				all('assigned') &&
+				button(t('Port codes'), 'port', () => goPort('out', selectedNumbers())),
+			button(t('Release'), 'all', releaseMany),
+		];
+	}
 	return html`<strong>${plural(rows.length, '{n} number selected', '{n} numbers selected')}</strong>
 		${buttons}<button @click=${pressing(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`;
 }

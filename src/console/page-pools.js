@@ -48,7 +48,7 @@ export const poolCells = ({ open = true, ...row }) => [
 	html`<a href=${'#/pools/' + row.number.slice(1)}>${tel(row.number)}</a>`,
 	html`<bdi>${session.poolRule(row.number, 'location')}</bdi>`,
 	usageBar(heldOf(row), row.size),
-	row.available != null ? figure(row.available) : open ? t('Not known') : '0',
+	open && row.available == null ? t('Not known') : figure(row.available ?? 0),
 	figure(row.aging),
 	open && exhaustion(row),
 ];

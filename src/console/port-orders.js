@@ -55,9 +55,10 @@ export function deadlineOf(order) {
 
 function fromNow(time) {
 	const hours = Math.max(0, time - api.now()) / HOUR_MS;
-	const [n, unit] =
-		hours < 2 ? [hours * 60, 'minute'] : hours < 48 ? [hours, 'hour'] : [hours / 24, 'day'];
-	return new Intl.RelativeTimeFormat(language).format(Math.round(n), unit);
+	const format = (n, unit) => new Intl.RelativeTimeFormat(language).format(Math.round(n), unit);
+	if (hours < 2) return format(hours * 60, 'minute');
+	if (hours < 48) return format(hours, 'hour');
+	return format(hours / 24, 'day');
 }
 
 // What comes next, or why the order was closed
