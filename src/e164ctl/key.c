@@ -124,13 +124,15 @@ run_key_revoke(const struct tool *tool)
 }
 
 /* Rotate keys and print them. @param names is consumed.
+ * @param expires NULL: each keeps its expiry.
  * @param done if not NULL, gets each name with its new version. */
 static int
-rotate(const struct tool *tool, json_t *names, json_t *done)
+rotate(const struct tool *tool, json_t *names, const char *expires, json_t *done)
 {
 	json_t *answer = NULL;
 	int code = rest_json(tool, &answer, "POST", NULL,
-	    json_pack("{so,ss*}", "names", names, "algorithm", tool_value(tool, "algorithm")),
+	    json_pack("{so,ss*,ss*}", "names", names, "expires", expires, "algorithm",
+		tool_value(tool, "algorithm")),
 	    "/v1/keys/rotate");
 	const json_t *keys = json_object_get(answer, "items");
 
@@ -165,7 +167,7 @@ rotate_stale(const struct tool *tool, json_t *done, size_t *n_stale)
 		if (n_names == 0 || (n_names < UPDATE_PINS_MAX && i + 1 < n))
 			continue;
 		*n_stale += n_names;
-		const int result = rotate(tool, names, done);
+		const int result = rotate(tool, names, NULL, done);
 		names = json_array();
 		if (result != EXIT_DONE)
 			code = result;
@@ -199,14 +201,21 @@ int
 run_key_rotate(const struct tool *tool)
 {
 	const bool is_all = tool_flag(tool, "all");
+	char expires[RFC3339_TEXT];
 
-	if (!tool_expect(tool, !is_all, !is_all, "the name of a key, or --all"))
+	if (!tool_expect(tool, !is_all, !is_all, "the name of a key, or --all") ||
+	    !tool_time(tool, "expires", TOOL_EXPIRY, expires))
 		return EXIT_USAGE;
+	if (is_all && expires[0] != '\0')
+		return tool_usage(tool, "--expires needs the name of a key instead of --all");
 	if (is_all && tool_flag(tool, "key"))
 		return tool_usage(tool,
 		    "--all would also end the key in use: run it on a registrar's machine, without "
 		    "--server");
-	return is_all ? rotate_all(tool) : rotate(tool, json_pack("[s]", tool->args[0]), NULL);
+	if (is_all)
+		return rotate_all(tool);
+	return rotate(
+	    tool, json_pack("[s]", tool->args[0]), expires[0] != '\0' ? expires : NULL, NULL);
 }
 
 int

@@ -45,13 +45,16 @@ run_here(struct tool *tool, const struct command *command)
 {
 	struct conf_source source = { .path = tool_value(tool, "config"),
 		.state = tool_value(tool, "state") };
-	const bool is_default = !names_local_registrar(tool);
+	bool is_default = source.path == NULL && source.state == NULL;
 	const char *setting;
 
 	while ((setting = tool_value_at(tool, "set", source.n_settings)) != NULL) {
 		if (source.n_settings == CONF_SETTINGS_MAX)
 			return tool_usage(tool, "--set: at most %d settings", CONF_SETTINGS_MAX);
 		source.settings[source.n_settings++] = setting;
+		/* like --state: the default file could lead to another registrar's socket */
+		if (strncmp(setting, "state=", strlen("state=")) == 0)
+			is_default = false;
 	}
 	if (is_default)
 		source.path = CONF_DEFAULT_PATH;
@@ -92,7 +95,7 @@ dispatch(struct tool *tool, const struct command *command)
 		    "works only on the registrar's machine: use --config FILE instead of --server");
 	if (has_config)
 		return tool_usage(tool, "expected %s or --server, not both",
-		    tool_flag(tool, "config") ? "--config" : "--state");
+		    tool_flag(tool, "config") ? "--config" : "--state/--set");
 	return run(tool, command);
 }
 
