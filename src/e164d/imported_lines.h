@@ -4,6 +4,7 @@
  *
  * The file `imported` in the state directory is a series of line hashes: first that of the header
  * and the options, on which the meaning of all lines depends, then the others in ascending order.
+ * It is empty until the first import has succeeded.
  */
 #ifndef E164D_IMPORTED_LINES_H
 #define E164D_IMPORTED_LINES_H
@@ -31,12 +32,13 @@ MUST_CHECK enum status imported_lines_load(
     struct imported_lines *out, const char *path, struct reason *reason);
 
 /*
- * Hash the lines of a CSV file. The caller checks both files with ferror.
+ * Hash the lines of a CSV file. A mistake in its header is printed to stderr.
  * @param options a text that stands for the options of the import.
  * @param rest receives the file with the lines of `old` left empty, so that the others keep their
- * line numbers; may be NULL.
+ * line numbers, and is rewound; NULL if `old` is empty.
+ * @return OK; otherwise with reason.
  */
-void imported_lines_scan(struct imported_lines *out, FILE *csv, const char *options,
-    const struct imported_lines *old, FILE *rest);
+MUST_CHECK enum status imported_lines_scan(struct imported_lines *out, const char *path,
+    const char *options, const struct imported_lines *old, FILE *rest, struct reason *reason);
 
 #endif

@@ -10,6 +10,7 @@
 #include "e164d/imported_lines.h"
 #include "e164d/internal.h"
 #include "storage/state_dir.h"
+#include "zone/image.h"
 
 #include <jansson.h>
 
@@ -152,17 +153,49 @@ scan_file(struct imported_lines *now, FILE **rest, const struct arguments *argum
 	/* in memory: a container may have no /tmp */
 	if (old->n > 0 && (*rest = fdopen(memfd_create("import", MFD_CLOEXEC), "w+")) == NULL)
 		return file_error(reason, "copy", path);
-	FILE *csv = fopen(path, "re");
-	if (csv == NULL)
-		return file_error(reason, "open", path);
 	snprintf(options, sizeof options, "%s %s", arguments->ocn,
 	    arguments->country != NULL ? arguments->country : "");
-	imported_lines_scan(now, csv, options, old, *rest);
-	enum status status = OK;
-	if (ferror(csv) || (*rest != NULL && (fseek(*rest, 0, SEEK_SET) != 0 || ferror(*rest))))
-		status = file_error(reason, "read", path);
-	fclose(csv);
-	return status;
+	return imported_lines_scan(now, path, options, old, *rest, reason);
+}
+
+struct subject
+first_served_subject(struct publish *publish)
+{
+	const struct image_version *version = publish_acquire_shared(publish);
+	struct subject first = { 0 };
+	struct owner name;
+
+	if (version == NULL)
+		return first;
+	for (uint8_t digit = '1'; digit <= '9' && tn_count(first.tn) == 0; digit++) {
+		const uint8_t label[] = { 1, digit };
+		const struct blob subtree = { label, sizeof label };
+		struct owner after = { .len = 0 };
+		while (tn_count(first.tn) == 0 &&
+		    image_next_below(version, subtree, owner_blob(&after), &name)) {
+			first = subject_at(owner_blob(&name));
+			after = name;
+		}
+	}
+	publish_release_shared(publish, version);
+	return first;
+}
+
+/* Create the file `imported` before the first import, so that the numbers of an interrupted one
+ * are not mistaken for those of a restored backup. */
+static enum status
+begin_record(struct server *server, const char *path, struct reason *reason)
+{
+	if (!file_is_missing(path))
+		return OK;
+	if (tn_count(first_served_subject(server->service.publish).tn) == 0)
+		return file_replace(&file_ops_system, path, "", 0, reason);
+	reason_set(reason,
+	    "the registry has numbers but no record of --import, as after a restore: start without "
+	    "that option. To import all lines, overwriting later changes to their numbers, create "
+	    "the empty file %s",
+	    path);
+	return ERR_REFUSED;
 }
 
 static void
@@ -189,7 +222,9 @@ startup_import(struct server *server, const struct arguments *arguments, struct 
 	FILE *rest = NULL;
 
 	snprintf(path, sizeof path, "%s/imported", server->conf->state);
-	enum status status = imported_lines_load(&old, path, reason);
+	enum status status = begin_record(server, path, reason);
+	if (status == OK)
+		status = imported_lines_load(&old, path, reason);
 	if (status == OK)
 		status = scan_file(&now, &rest, arguments, &old, reason);
 	if (status != OK)
@@ -197,8 +232,7 @@ startup_import(struct server *server, const struct arguments *arguments, struct 
 	if (old.n > 0 && memcmp(old.hashes, now.hashes, sizeof *now.hashes) != 0) {
 		reason_set(reason,
 		    "the columns of %s, --country or --ocn differ from the last import. To import "
-		    "all its "
-		    "lines, overwriting later changes to their numbers, remove %s",
+		    "all its lines, overwriting later changes to their numbers, empty the file %s",
 		    arguments->import, path);
 		status = ERR_REFUSED;
 		goto done;

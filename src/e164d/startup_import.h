@@ -5,10 +5,15 @@
 #define E164D_STARTUP_IMPORT_H
 
 #include "e164d/arguments.h"
+#include "model/subject.h"
 
 #include <limits.h>
 
+struct publish;
 struct server;
+
+/* The first number or block of the zone. It has no digits if there is neither. */
+struct subject first_served_subject(struct publish *publish);
 
 /* Find the e164ctl that was built or installed with this program.
  * @return out, or the bare name for a search in PATH. */

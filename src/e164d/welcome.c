@@ -7,7 +7,6 @@
 #include "e164d/startup_import.h"
 #include "model/subject.h"
 #include "replica/service/service.h"
-#include "zone/image.h"
 
 #include <netdb.h>
 #include <stdlib.h>
@@ -17,20 +16,9 @@
 static struct tn
 find_example(struct publish *publish)
 {
-	const struct image_version *version = publish_acquire_shared(publish);
-	struct subject first = { 0 };
+	struct subject first = first_served_subject(publish);
 	struct digits_range lengths;
-	struct owner name;
 
-	if (version == NULL)
-		return first.tn;
-	for (uint8_t digit = '1'; digit <= '9' && tn_count(first.tn) == 0; digit++) {
-		const uint8_t label[] = { 1, digit };
-		if (image_next_below(
-			version, (struct blob){ label, sizeof label }, blob_of_text(""), &name))
-			first = subject_at(owner_blob(&name));
-	}
-	publish_release_shared(publish, version);
 	if (first.is_block && phone_lengths(&lengths, first.tn)) {
 		while (tn_count(first.tn) < lengths.min)
 			(void)tn_push(&first.tn, 0);

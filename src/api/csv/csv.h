@@ -94,4 +94,18 @@ MUST_CHECK enum status csv_make_row(struct csv_reader *reader, struct row *out,
  * line: the position and text of the other fields that are not ignored. */
 void csv_write_key(struct writer *w, const struct csv_reader *reader);
 
+/* The text of a line, apart from its quoting, separators, encoding and ignored columns. */
+struct csv_cells {
+	uint64_t line;
+	size_t n;
+	const char *names[FIELDS_MAX];
+	struct blob texts[FIELDS_MAX]; /* valid until the next line is read */
+};
+
+/* Get the cells of the last line that was read: at first, the header. */
+void csv_get_cells(const struct csv_reader *reader, struct csv_cells *out);
+
+/* Read the next line without interpreting its cells. @return as csv_read_subject. */
+MUST_CHECK enum status csv_read_cells(struct csv_reader *reader, struct row_error *error);
+
 #endif

@@ -419,8 +419,8 @@ next_subject(struct csv_reader *reader, struct subject *out)
 	return true;
 }
 
-static enum status
-read_line(struct csv_reader *reader, struct row_error *error)
+enum status
+csv_read_cells(struct csv_reader *reader, struct row_error *error)
 {
 	const struct fields_record *line = &reader->line;
 
@@ -437,7 +437,16 @@ read_line(struct csv_reader *reader, struct row_error *error)
 			    "to ignore it",
 			    i + 1);
 	}
-	status = check_columns(reader, error);
+	return OK;
+}
+
+static enum status
+read_line(struct csv_reader *reader, struct row_error *error)
+{
+	enum status status = csv_read_cells(reader, error);
+
+	if (status == OK)
+		status = check_columns(reader, error);
 	return status == OK ? read_range(reader, error) : status;
 }
 
@@ -594,4 +603,21 @@ csv_write_key(struct writer *w, const struct csv_reader *reader)
 	}
 	for (size_t i = 0; i < reader->n_values; i++)
 		write_field_key(w, reader->values[i].field);
+}
+
+void
+csv_get_cells(const struct csv_reader *reader, struct csv_cells *out)
+{
+	out->line = reader->line.line;
+	out->n = 0;
+	for (size_t i = 0; i < CSV_COLUMNS; i++) {
+		if (reader->columns[i] != NULL) {
+			out->names[out->n] = column_names[i];
+			out->texts[out->n++] = text_of(reader->columns[i]);
+		}
+	}
+	for (size_t i = 0; i < reader->n_values; i++) {
+		out->names[out->n] = reader->values[i].name;
+		out->texts[out->n++] = text_of(reader->values[i].field);
+	}
 }

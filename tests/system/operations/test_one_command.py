@@ -51,7 +51,8 @@ class OneCommand(unittest.TestCase):
     def test_a_restart_imports_edits_and_reverts_nothing(self):
         child = self.start(*IMPORT)
         self.ctl("set", "+12015550100", "route=sip:moved@pbx.example")
-        for sheet in SHEET, SHEET[1:].replace("\r", "").replace("desk7@", "edited@"):
+        resaved = re.sub(r"(.*);(.*)\r", r'"\2",#note,"\1"', SHEET[1:])
+        for sheet in SHEET, resaved, SHEET[1:].replace("\r", "").replace("desk7@", "edited@"):
             self.assertEqual(fixture.stop(child), 0)
             self.sheet.write_text(sheet)
             child = self.start(*IMPORT)
@@ -62,9 +63,9 @@ class OneCommand(unittest.TestCase):
         self.assertIn("does not release", self.log.read_text())
         self.assertIn("differ from the last import", self.said(*IMPORT[:-1], "DE"))
         self.assertIn("has the zone e164.example", self.said("--init", "other.example"))
-        self.sheet.write_text(SHEET + "wrong;sip:a@b.example\n")
+        self.sheet.write_text(SHEET + "wrong;sip:a@b.example\nshort\n")
         said = self.said(*IMPORT)
-        self.assertIn("numbers.csv:52:1:", said)
+        self.assertRegex(said, "(?s)numbers.csv:52:1:.*:53:1:")
         self.assertNotIn("--keep-going", said)  # e164d has no such option
 
     def test_the_errors_lead_through_an_office_sheet(self):
@@ -83,6 +84,34 @@ class OneCommand(unittest.TestCase):
         self.start(*words)
         self.assertIn("3 added", self.log.read_text())
 
+    def test_numbers_without_a_record_are_not_overwritten(self):
+        """A backup does not have the file `imported`."""
+        child = self.start(*IMPORT)
+        self.ctl("set", "+12015550100", "route=sip:moved@pbx.example")
+        fixture.stop(child)
+        record = self.dir / "my #1/imported"
+        record.unlink()
+        for _ in range(2):
+            self.assertIn("no record of --import", self.said(*IMPORT))
+        record.touch()
+        self.start(*IMPORT)
+        self.assertIn("0 added, 1 changed", self.log.read_text())
+
+    def test_a_setting_alone_goes_with_the_default_file(self):
+        if os.path.exists("/etc/e164d"):
+            self.skipTest("e164d is installed")
+        self.assertIn("/etc/e164d/e164d.yaml", fixture.run(
+            [fixture.program("e164ctl"), "--set", "registrar=r2", "status"], expect=2).stderr)
+
+    def test_a_rotation_sets_an_expiry_but_no_key_extends_its_own(self):
+        self.start(*IMPORT[:2])
+        self.ctl("key", "add", "k", "--role", "carrier", "--ocn", "1510", "--expires", "1h")
+        (self.dir / "key").write_text(self.ctl("key", "rotate", "k", "--expires", "48h"))
+        rotate = [fixture.program("e164ctl"), "-s", f"127.0.0.1:{self.port + 1}", "-k", "key",
+                  "key", "rotate", "k", "--expires"]
+        self.assertIn("later expiry", fixture.run([*rotate, "49h"], cwd=self.dir, expect=1).stderr)
+        fixture.run([*rotate, "47h"], cwd=self.dir)
+
     def test_a_failed_import_is_repeated(self):
         self.assertRegex(self.said(*IMPORT[:-2]), "(?s)looks like a national.*--country")
         self.sheet.write_text(SHEET + "wrong;sip:a@b.example\n")
@@ -99,6 +128,7 @@ class OneCommand(unittest.TestCase):
         (self.dir / "e164ctl").write_text("#!/bin/sh\nkill $PPID\nexec sleep 600\n")
         (self.dir / "e164ctl").chmod(0o755)
         self.assertIn("interrupted", self.said(*IMPORT))
+        self.assertEqual((self.dir / "my #1/imported").read_bytes(), b"")
         self.command[0] = real
         self.start(*IMPORT)
         self.assertIn("desk49@", self.ctl("show", "+12015550149"))
