@@ -296,7 +296,7 @@ class CleanRoot(unittest.TestCase):
 
     def back_up(self):
         self.assertRegex(self.unit("e164d-backup.timer",
-                                   "NextElapseUSecRealtime")[0], " 0[23]:")
+                                   "NextElapseUSecRealtime")[0], " 0[45]:")
         self.sh("systemctl start e164d-backup; "
                 "e164ctl backup verify /var/backups/e164d")
         self.assertIn("last backup is 0 h old", self.sh("e164ctl check"))
