@@ -653,7 +653,7 @@ class Screens(ConsoleTest):
 
     def test_long_list_is_loaded_page_by_page(self):
         self.registrar.ctl("import", self.file("gaps.csv", "number,ocn\n" + "".join(
-            f"1908700{i:04},2207\n" for i in range(0, 1600, 2))))  # none are joined
+            f"1989700{i:04},2207\n" for i in range(0, 1600, 2))))  # none are joined
         page = self.sign_in("2207")
         page.fill(sort="down")
         page.until("the last of all pages", "window.r0?.innerText.includes('1598')")
