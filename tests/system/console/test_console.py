@@ -2,6 +2,7 @@
 unauthenticated client, a subscriber, a carrier and the authority, and while
 things go wrong."""
 
+import json
 import pathlib
 import unittest
 import zlib
@@ -657,8 +658,11 @@ class Screens(ConsoleTest):
         page = self.sign_in("2207")
         page.fill(sort="down")
         page.until("the last of all pages", "window.r0?.innerText.includes('1598')")
-        total = page.run("parseInt(sum.innerText)")
         page.fill(sort="")
+        # Other tests give this carrier numbers, too, and blocks, which do not count.
+        listed = json.loads(self.registrar.ctl("list", "--ocn", "2207", "--json").stdout)
+        total = sum("*" not in item["number"] for item in listed["items"])
+        self.assertGreaterEqual(total, 800)
         page.sees("The first 100 numbers", f"{total} assigned numbers in all")
         page.run("document.querySelector('.list').scrollTop = 1e6")
         page.sees("The first 200 numbers")

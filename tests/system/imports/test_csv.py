@@ -209,7 +209,8 @@ class Lists(unittest.TestCase):
                          json.loads(as_json)["items"])
                 self.assertRegex(as_csv, r"^[a-z_,]+\n")
                 self.assertEqual(len(rows(as_csv)), len(items))
-                self.assertNotRegex(as_csv, r'[\n,]"?[=+0][A-Z1-9]')
+                # no formula, and no number that would lose its sign or its zero
+                self.assertNotRegex(as_csv, r'[\n,]"?([=+]|0\d+\b)')
         self.assertIn(",'=C()", self.ctl("ported", "--allocations").stdout)
 
     def test_format_is_never_ignored(self):
