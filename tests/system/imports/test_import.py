@@ -477,7 +477,7 @@ class Whois(unittest.TestCase):
                     f"sip:+{number}@sip.example", cnam=f"CALLER {i}",
                     assignee=f'"Müller, ""{i}"""', postcode=f"{i % 100000:05d}",
                     location=f'"Town {i % 5000}, NJ"'))
-        cls.done = cls.registrar.ctl("import", cls.path, timeout=3600)
+        cls.done = cls.registrar.ctl("import", cls.path, timeout=fixture.BULK_PATIENCE)
 
     @classmethod
     def tearDownClass(cls):
@@ -515,7 +515,7 @@ class Whois(unittest.TestCase):
             self.assertNotIn("assignee", text.read())
 
     def test_second_run_finds_all(self):
-        done = self.registrar.ctl("import", self.path, timeout=3600)
+        done = self.registrar.ctl("import", self.path, timeout=fixture.BULK_PATIENCE)
         self.assertEqual(rows_there(done), (self.count, self.count))
 
 

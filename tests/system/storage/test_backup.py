@@ -526,7 +526,7 @@ class Lost(Fixture):
                                  self.registrar.log + ".import")
         fixture.until("the import runs", lambda: self.registrar.status()["numbers"])
         self.back_up()
-        self.assertEqual(importer.wait(fixture.PATIENCE), 0)
+        self.assertEqual(importer.wait(fixture.BULK_PATIENCE), 0)
         whole = self.state()[1].splitlines()
         self.lose()
         self.restore(self.backups)

@@ -11,7 +11,6 @@ from fixtures.numbers_fixture import rows_of
 
 SHORT, LONG = 100_000, 1_000_000  # numbers
 KILLS = 3                         # during the import
-IMPORT_S = 600                    # it validates all rows before the first slot
 
 
 def started_with_file(rows):
@@ -38,7 +37,7 @@ class Crash(unittest.TestCase):
         try:
             fixture.until("the import begins",
                           lambda: client.poll() is not None or
-                          registrar.status()["slot_applied"] > before, IMPORT_S)
+                          registrar.status()["slot_applied"] > before, fixture.BULK_PATIENCE)
             # up to half a second into it
             try:
                 client.wait(rng.random() / 2)
@@ -72,7 +71,7 @@ class Crash(unittest.TestCase):
             for number, fields in found.items():
                 self.assertEqual(fields, wanted.get(number), number)
         self.assertGreater(interrupted, 0, "no import was interrupted")
-        registrar.ctl("import", path, timeout=IMPORT_S)
+        registrar.ctl("import", path, timeout=fixture.BULK_PATIENCE)
         registrar.kill()
         registrar.start()
         found = rows_of(registrar.export("csv", export))
@@ -95,7 +94,7 @@ class Crash(unittest.TestCase):
                                 registrar.config, "import", "--keep-going", path],
                                os.path.join(registrar.directory, "import.log"))
         fixture.until("half of the import",
-                      lambda: registrar.status()["numbers"] > SHORT, 300)
+                      lambda: registrar.status()["numbers"] > SHORT, fixture.BULK_PATIENCE)
         fixture.until("an image file", lambda: os.path.exists(image))
         served = registrar.status()["numbers"]
         registrar.kill()

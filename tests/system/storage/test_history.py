@@ -86,7 +86,8 @@ class History(unittest.TestCase):
         self.assertEqual(self.first.status()["slot_first"], 1)
         last = self.first.status()["slot_applied"]
         since = time.strftime("%Y-%m-%d", time.gmtime(time.time() - 3600))
-        told = self.first.ctl("history", "--raw", "--since", since, "--json").stdout
+        told = self.first.ctl("history", "--raw", "--since", since, "--json",
+                              timeout=fixture.BULK_PATIENCE).stdout
         slots = [json.loads(line)["slot"] for line in told.splitlines()]
         self.assertEqual(sorted(set(slots)), list(range(1, slots[-1] + 1)))
         self.assertGreaterEqual(slots[-1], last)
