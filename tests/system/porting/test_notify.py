@@ -10,6 +10,7 @@ import os
 import pathlib
 import random
 import runpy
+import signal
 import socket
 import socketserver
 import threading
@@ -317,6 +318,22 @@ class Notify(Events):
             self.command("--once", *hooks), expect=None).returncode == 0)
         self.assertEqual({to: len(got) for to, got in self.got.items() if got}, {
             "/good": 6, "/hangs": 6, **{to: 1 for to in failing + good}})
+
+    def test_stops_whichever_thread_gets_the_signal(self):
+        child = self.start()
+        self.code(self.allocate(contact=["jo@example.net"]))
+        fixture.until("the notice", lambda: self.got["jo@example.net"], child=child)
+        # Linux signals the whole process, but prefers the thread that is named.
+        _main, oldest, *_ = os.listdir(f"/proc/{child.pid}/task")
+        os.kill(int(oldest), signal.SIGTERM)
+        self.assertEqual(child.wait(fixture.PATIENCE), 0)
+
+    def test_interrupted_single_run_fails(self):
+        self.verdicts = {"jo@example.net": self.HANG}
+        self.code(self.allocate(contact=["jo@example.net"]))
+        child = self.start("--once")
+        fixture.until("the attempt", lambda: self.attempts["jo@example.net"], child=child)
+        self.assertEqual(fixture.stop(child), 1)
 
     def test_three_a_day(self):
         """Other messages do not hide a port."""
