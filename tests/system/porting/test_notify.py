@@ -24,6 +24,13 @@ from http_api.test_events import Events, in_days, name
 NOTIFY = os.path.join(fixture.Options.top, "contrib/notify/e164-notify")
 
 
+class Server(socketserver.ThreadingTCPServer):
+    daemon_threads = True
+    # All senders connect at once. If the backlog overflows, Linux may forget a
+    # connection whose client already waits for the SMTP greeting.
+    request_queue_size = socket.SOMAXCONN
+
+
 class Smtp(socketserver.StreamRequestHandler):
     def handle(self):
         self.wfile.write(b"220 hello\r\n")
@@ -68,8 +75,8 @@ class Notify(Events):
         self.smtp, self.url = self.serve(Smtp), "http://" + self.serve(Gateway)
 
     def serve(self, handler):
-        server = socketserver.ThreadingTCPServer((fixture.LOOPBACK, 0), handler)
-        server.test, server.daemon_threads = self, True
+        server = Server((fixture.LOOPBACK, 0), handler)
+        server.test = self
         server.handle_error = lambda *_: None  # the client was killed
         threading.Thread(target=server.serve_forever, args=(0.02,),
                          daemon=True).start()
