@@ -26,7 +26,7 @@ reinstateNumbers: |
 getCertificates: curl $API/v1/numbers/+12015920500/certificates
 readSpelling: curl "$API/v1/spelling?country=GB&text=020-7946-0100"
 readList: |
-  curl "$API/v1/spelling?country=US" --json '{"text": "(201) 555-0123, 201 556*"}'
+  curl "$API/v1/spelling?country=US" --json '{"text": "(201) 555-0123, +1 201 556*"}'
 
 # ports
 createPort: |
@@ -70,6 +70,8 @@ getReport: curl -u $AUTHORITY "$API/v1/reports/utilization?by=pool"
 
 # plan
 getRegistry: curl $API/v1/registry
+updateRegistry: |
+  curl -u $AUTHORITY -X PATCH $API/v1/registry --json '{"country": "US"}'
 listPools: curl $API/v1/pools
 updatePool: |
   curl -u $AUTHORITY -X PATCH $API/v1/pools/+1201593 \

@@ -152,3 +152,15 @@ spelling_distance(const char *a, size_t a_len, const char *b, size_t b_len)
 	}
 	return row[a_len % 3][b_len];
 }
+
+struct blob
+text_trim(struct blob text)
+{
+	while (text.len > 0 && text.data[0] == ' ') {
+		text.data++;
+		text.len--;
+	}
+	while (text.len > 0 && text.data[text.len - 1] == ' ')
+		text.len--;
+	return text;
+}

@@ -134,4 +134,7 @@ enum { SPELLING_MAX = 64 }; /* bytes; longer words are never suggested */
  */
 unsigned spelling_distance(const char *a, size_t a_len, const char *b, size_t b_len);
 
+/* Remove the blanks at both ends of a text. */
+struct blob text_trim(struct blob text);
+
 #endif

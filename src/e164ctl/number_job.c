@@ -239,6 +239,11 @@ read_and_call(struct job *job)
 		code = number_list_of_args(tool, job->numbers, (size_t)(job->words - tool->args));
 	if (code == EXIT_DONE && json_array_size(job->numbers) == 0)
 		code = tool_usage(tool, "the list has no numbers");
+	for (size_t i = 0; code == EXIT_DONE && i < json_array_size(job->numbers); i++) {
+		const char *warning = rest_text(json_array_get(job->numbers, i), "warning");
+		if (warning[0] != '\0')
+			answer_print_line(stderr, "warning:", warning);
+	}
 	return code == EXIT_DONE ? call_all(job) : code;
 }
 

@@ -15,7 +15,7 @@ struct arguments {
 	const char *zone; /* --init */
 	const char *ns[INIT_NS_MAX];
 	size_t n_ns;
-	struct init_options init; /* zone and ns, parsed */
+	struct init_options init; /* zone, ns and country, parsed */
 	const char *import;
 	const char *country;
 	const char *ocn;

@@ -38,7 +38,10 @@ check_cluster_options(const struct conf *conf, const struct arguments *arguments
 	if (arguments->import != NULL)
 		fputs(
 		    "e164d: --import cannot be used in a cluster: use 'e164ctl import'\n", stderr);
-	return arguments->zone == NULL && arguments->import == NULL;
+	if (arguments->country != NULL)
+		fputs("e164d: --country cannot be used in a cluster: use 'e164ctl country'\n",
+		    stderr);
+	return arguments->zone == NULL && arguments->import == NULL && arguments->country == NULL;
 }
 
 /* --init: create a registry, or check that the existing one has this zone. */

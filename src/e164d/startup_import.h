@@ -1,5 +1,5 @@
 /*
- * e164d --import. Main thread.
+ * e164d --country and --import. Main thread.
  */
 #ifndef E164D_STARTUP_IMPORT_H
 #define E164D_STARTUP_IMPORT_H
@@ -20,9 +20,10 @@ struct subject first_served_subject(struct publish *publish);
 const char *e164ctl_path(char out[PATH_MAX]);
 
 /*
- * Import the lines of the file that no earlier start has imported.
+ * Give a registry without numbers and blocks its country, and import the file as a sheet. Any other
+ * registry stays as it is, and the log names the commands that apply the options.
  * @param server running, but not yet accepting clients of the control socket.
- * @return OK: they are durable; otherwise with reason, and the next start tries them again.
+ * @return OK: all is durable; otherwise with reason: do not start.
  */
 MUST_CHECK enum status startup_import(
     struct server *server, const struct arguments *arguments, struct reason *reason);

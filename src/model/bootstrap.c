@@ -179,9 +179,9 @@ bootstrap_request(struct arena *arena, struct request *out, const struct bootstr
 	enum status status = check(&b, reason);
 	if (status != OK)
 		return status;
-	/* SOA, registrar, key (2), backup key, and the servers */
+	/* SOA, registrar, key (2), backup key, country, and the servers */
 	b.rrs =
-	    arena_alloc(arena, (5 + BOOTSTRAP_SERVER_RRS * bootstrap->n_servers) * sizeof *b.rrs);
+	    arena_alloc(arena, (6 + BOOTSTRAP_SERVER_RRS * bootstrap->n_servers) * sizeof *b.rrs);
 	status = explain(add_soa(&b), "zone name", reason);
 	for (size_t i = 0; status == OK && i < bootstrap->n_servers; i++)
 		b.n += bootstrap_server_rrs(
@@ -193,6 +193,8 @@ bootstrap_request(struct arena *arena, struct request *out, const struct bootstr
 	if (status != OK)
 		return status;
 	b.rrs[b.n++] = backup_key_change(arena_copy(arena, bootstrap->backup_key, BACKUP_KEY_LEN));
+	if (bootstrap->country[0] != '\0')
+		b.rrs[b.n++] = country_change(arena, bootstrap->country);
 	*out = (struct request){ .channel = CHANNEL_BOOTSTRAP };
 	out->actor.role = ROLE_REGISTRAR;
 	memcpy(out->actor.registrar, bootstrap->registrar, strlen(bootstrap->registrar));

@@ -6,6 +6,7 @@
  *	<server>   A, AAAA, if the name is in the zone
  *	update.Z   A, AAAA of all servers: clients send updates there
  *	w.Z        NS of all servers, which delegate the whois data
+ *	_country.Z TXT, if a country is given
  *	<key>._key._registry        the authority's key
  *	<name>._registrar._registry the first registrar
  *	_backup._registry           the public key for backups
@@ -18,6 +19,7 @@
 #include "base/status.h"
 #include "dns/name.h"
 #include "model/backup_key.h"
+#include "model/country.h"
 #include "model/key.h"
 #include "model/registrar.h"
 #include "model/request.h"
@@ -52,6 +54,7 @@ struct bootstrap {
 	/* id, key and peer address are set; its name server is servers[0] */
 	struct registrar_record member;
 	uint8_t backup_key[BACKUP_KEY_LEN];
+	char country[COUNTRY_TEXT]; /* "": none */
 };
 
 /*

@@ -18,7 +18,8 @@ enum {
 /*
  * Write the rdata of the NAPTR record for a template. The rules check the URI.
  * @param text a template, in which \1 is short for {number}; or a whole regular
- * expression, which begins with '!'.
+ * expression, which begins with '!'. A template may be in angle brackets, and its scheme in
+ * upper case.
  * @param out has space for ROUTE_RDATA_MAX bytes.
  * @return NULL; otherwise what is wrong with the template.
  */

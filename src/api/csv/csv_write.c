@@ -140,7 +140,7 @@ csv_write_token(struct csv_writer *writer, struct blob text)
 {
 	size_t n = 0;
 
-	while (n < text.len && (isalnum(text.data[n]) || is_among(text.data[n], "+-.")))
+	while (n < text.len && (isalnum(text.data[n]) || is_among(text.data[n], "+-.*")))
 		n++;
 	write_field(writer, text, n < text.len && csv_needs_apostrophe(text));
 }

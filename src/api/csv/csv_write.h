@@ -28,7 +28,7 @@ bool csv_needs_apostrophe(struct blob text);
 /* Write a field. Control characters become spaces, so a row is one line. */
 void csv_write_text(struct csv_writer *writer, struct blob text);
 
-/* The same, but a text of letters, digits, signs and dots gets no apostrophe:
+/* The same, but a text of letters, digits, signs, dots and stars gets no apostrophe:
  * a spreadsheet may reformat it, but it cannot be a harmful formula. */
 void csv_write_token(struct csv_writer *writer, struct blob text);
 

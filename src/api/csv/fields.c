@@ -15,51 +15,65 @@ struct fields_cursor {
 	struct row_error *error;
 	size_t used; /* bytes used in record->bytes */
 	int separator;
+	bool has_failed; /* error is set */
 };
 
-static enum status
-fields_fail(struct fields_cursor *cursor, uint64_t line, uint32_t column, const char *text)
+static struct position
+position_of(const struct source *source)
 {
-	*cursor->error = (struct row_error){ .path = cursor->source->path, .at = { line, column } };
+	return (struct position){ source->line, source->column };
+}
+
+/* Note the first error of a row. Reading goes on to the row's end, so that a later line of a quoted
+ * field never passes for a row. */
+static void
+fields_fail(struct fields_cursor *cursor, struct position at, const char *text)
+{
+	if (cursor->has_failed)
+		return;
+	cursor->has_failed = true;
+	*cursor->error = (struct row_error){ .path = cursor->source->path, .at = at };
 	reason_set(&cursor->error->reason, "%s", text);
-	return ERR_MALFORMED;
 }
 
-static enum status
-add_byte(struct fields_cursor *cursor, int c, uint64_t line, uint32_t column)
+static void
+add_byte(struct fields_cursor *cursor, int c, struct position at)
 {
+	cursor->record->has_control |= c < 0x20 || c == 0x7f;
 	if (cursor->used == FIELDS_RECORD_MAX)
-		return fields_fail(cursor, line, column, "the line is longer than 64 KiB");
-	if (c < 0x20 || c == 0x7f)
-		return fields_fail(cursor, line, column, "control characters are not allowed");
-	cursor->record->bytes[cursor->used++] = (uint8_t)c;
-	return OK;
+		fields_fail(cursor, at, "the line is longer than 64 KiB");
+	else
+		cursor->record->bytes[cursor->used++] = (uint8_t)c;
 }
 
-/* Read a quoted field whose opening quote has been read. */
-static enum status
+/* Read a field from its opening quote. @return false: it has no closing one. */
+static bool
 read_quoted(struct fields_cursor *cursor)
 {
 	struct source *source = cursor->source;
 	const uint64_t line = source->line;
-	const uint32_t column = source->column - 1;
 
+	(void)source_getc(source);
 	for (;;) {
-		uint64_t at_line = source->line;
-		uint32_t at_column = source->column;
-		int c = source_peek(source);
-		if (c < 0 || c == '\n')
-			return fields_fail(cursor, line, column, "the closing quote is missing");
-		(void)source_getc(source);
-		if (c == '"') {
-			if (source_peek(source) != '"')
-				return OK;
+		const struct position at = position_of(source);
+		const int c = source_getc(source);
+		if (c < 0)
+			return false;
+		if (c == '"' && source_peek(source) != '"')
+			break;
+		if (c == '"')
 			(void)source_getc(source);
-		}
-		enum status status = add_byte(cursor, c, at_line, at_column);
-		if (status != OK)
-			return status;
+		add_byte(cursor, c, at);
 	}
+	if (source_peek(source) == '\r')
+		(void)source_getc(source);
+	const int next = source_peek(source);
+	if (next < 0 || next == '\n' || next == cursor->separator)
+		return true;
+	fields_fail(cursor, position_of(source),
+	    "expected a separator or the end of the line after the closing quote");
+	/* in a later line, this is probably the opening quote of another field */
+	return source->line == line;
 }
 
 /* Fast path: copy a run of printable ASCII at once. Most files contain little
@@ -83,27 +97,28 @@ add_plain(struct fields_cursor *cursor)
 	source->column += (uint32_t)n;
 }
 
-static enum status
+static void
 read_plain(struct fields_cursor *cursor)
 {
 	struct source *source = cursor->source;
 
 	for (;;) {
 		add_plain(cursor);
-		int c = source_peek(source);
+		const int c = source_peek(source);
 		if (c < 0 || c == '\n' || c == cursor->separator)
-			return OK;
-		uint32_t column = source->column;
+			return;
+		const struct position at = position_of(source);
 		(void)source_getc(source);
 		if (c == '\r' && source_peek(source) == '\n')
-			return OK;
+			return;
+		if (c == '\r')
+			fields_fail(cursor, at,
+			    "a line ends with CR alone: save the file as \"CSV UTF-8\"");
 		if (c == '"')
-			return fields_fail(cursor, source->line, column,
+			fields_fail(cursor, at,
 			    "a quote inside a field: enclose the field in quotes and write the "
 			    "quote twice");
-		enum status status = add_byte(cursor, c, source->line, column);
-		if (status != OK)
-			return status;
+		add_byte(cursor, c, at);
 	}
 }
 
@@ -121,7 +136,7 @@ is_utf8(struct blob text)
 }
 
 /* Convert the last field from Windows-1252 to UTF-8, in place. */
-static enum status
+static void
 convert_field(struct fields_cursor *cursor, struct field *field)
 {
 	/* bytes 0x80 to 0x9f; 0: unassigned. All others are as in Latin-1. */
@@ -139,11 +154,11 @@ convert_field(struct fields_cursor *cursor, struct field *field)
 		if (c >= 0x80 && c < 0xa0)
 			c = special[c - 0x80];
 		if (c == 0)
-			return fields_fail(cursor, cursor->record->line, field->column,
-			    "neither UTF-8 nor Windows-1252 text");
+			fields_fail(cursor, field->at, "neither UTF-8 nor Windows-1252 text");
 		if (cursor->used + 3 > FIELDS_RECORD_MAX)
-			return fields_fail(cursor, cursor->record->line, field->column,
-			    "the line is longer than 64 KiB");
+			fields_fail(cursor, field->at, "the line is longer than 64 KiB");
+		if (cursor->has_failed)
+			return;
 		uint8_t *out = cursor->record->bytes + cursor->used;
 		if (c < 0x80) {
 			out[0] = (uint8_t)c;
@@ -161,65 +176,46 @@ convert_field(struct fields_cursor *cursor, struct field *field)
 	}
 	field->text.len = (size_t)(cursor->record->bytes + cursor->used - field->text.data);
 	cursor->record->is_latin1 = true;
-	return OK;
 }
 
-/* Read a field and its terminator.
- * @param is_last out: whether the row ends here. */
-static enum status
-read_field(struct fields_cursor *cursor, bool *is_last)
+/* Read a field, up to its terminator. @return as read_quoted, with the error. */
+static bool
+read_field(struct fields_cursor *cursor)
 {
 	struct fields_record *record = cursor->record;
-	struct source *source = cursor->source;
+	const struct position at = position_of(cursor->source);
 	const size_t start = cursor->used;
-	enum status status = OK;
 
-	if (record->n == FIELDS_MAX)
-		return fields_fail(cursor, source->line, source->column, "more than 256 fields");
-	struct field *field = &record->fields[record->n];
-	field->column = source->column;
-	if (source_peek(source) == '"') {
-		(void)source_getc(source);
-		status = read_quoted(cursor);
-		if (status == OK && source_peek(source) == '\r')
-			(void)source_getc(source);
-		int c = source_peek(source);
-		if (status == OK && c >= 0 && c != '\n' && c != cursor->separator)
-			return fields_fail(cursor, source->line, source->column,
-			    "expected a separator or the end of the line after the closing quote");
-	} else {
-		status = read_plain(cursor);
+	if (source_peek(cursor->source) == '"' && !read_quoted(cursor)) {
+		cursor->has_failed = false; /* this is the cause of any other error */
+		fields_fail(cursor, at, "the closing quote is missing");
+		return false;
 	}
-	if (status != OK)
-		return status;
-	field->text = (struct blob){ record->bytes + start, cursor->used - start };
-	record->n++;
-	*is_last = source_peek(source) != cursor->separator;
-	if (source_peek(source) != SOURCE_FAILED)
-		(void)source_getc(source);
-	return is_utf8(field->text) ? OK : convert_field(cursor, field);
+	read_plain(cursor);
+	if (record->n == FIELDS_MAX) {
+		fields_fail(cursor, at, "more than 256 fields");
+		return true;
+	}
+	struct field *field = &record->fields[record->n++];
+	*field = (struct field){ { record->bytes + start, cursor->used - start }, at };
+	if (!is_utf8(field->text))
+		convert_field(cursor, field);
+	return true;
 }
 
 static enum status
 read_record(struct fields_cursor *cursor)
 {
-	struct source *source = cursor->source;
-	bool is_last = false;
-
 	cursor->used = 0;
 	cursor->record->n = 0;
 	cursor->record->is_latin1 = false;
-	cursor->record->line = source->line;
-	while (!is_last) {
-		uint64_t line = source->line;
-		enum status status = read_field(cursor, &is_last);
-		if (status != OK) {
-			while (source->line == line && source_peek(source) >= 0)
-				(void)source_getc(source);
-			return status;
-		}
-	}
-	return OK;
+	cursor->record->has_control = false;
+	cursor->record->line = cursor->source->line;
+	do {
+		if (!read_field(cursor))
+			return ERR_IO;
+	} while (source_getc(cursor->source) == cursor->separator);
+	return cursor->has_failed ? ERR_MALFORMED : OK;
 }
 
 enum status

@@ -1,8 +1,7 @@
 /*
- * Splits lines into fields: CSV (RFC 4180). Text
- * that is not UTF-8 is read as Windows-1252, the superset of Latin-1 that
- * spreadsheets write. Control characters and rows longer than FIELDS_RECORD_MAX
- * are rejected.
+ * Splits a file into records and fields: CSV (RFC 4180). A quoted field may have
+ * line breaks. Text that is not UTF-8 is read as Windows-1252, the superset of
+ * Latin-1 that spreadsheets write.
  */
 #ifndef API_CSV_FIELDS_H
 #define API_CSV_FIELDS_H
@@ -28,14 +27,15 @@ enum fields_form {
 
 struct field {
 	struct blob text; /* without quotes */
-	uint32_t column;
+	struct position at;
 };
 
 struct fields_record {
 	uint64_t line;
 	struct field fields[FIELDS_MAX];
-	size_t n;       /* at least 1 */
-	bool is_latin1; /* was not UTF-8 and has been converted */
+	size_t n;         /* at least 1 */
+	bool is_latin1;   /* was not UTF-8 and has been converted */
+	bool has_control; /* a field has a line break, or another control character */
 	uint8_t bytes[FIELDS_RECORD_MAX];
 };
 
@@ -43,7 +43,8 @@ struct fields_record {
  * Read the next non-empty row.
  *
  * @return OK; ERR_NOT_FOUND at the end of the file; ERR_MALFORMED, after which
- * reading may continue; ERR_IO. The last two set error.
+ * reading may continue; ERR_IO, also if it is unknown where the next row
+ * begins. The last two set error.
  */
 MUST_CHECK enum status fields_read(struct fields_record *out, struct source *source,
     enum fields_form form, struct row_error *error);

@@ -40,6 +40,7 @@ struct row {
 	unsigned range_digits;      /* the length of `first` and `last`, or 0 */
 	struct blob from;           /* the holder that the file expects, or empty */
 	struct blob carrier;        /* the name of the row's carrier, or empty */
+	struct blob spelling;       /* of its number in the file, for errors; may be empty */
 	struct row_record *records;
 	size_t n;
 	size_t cap;

@@ -5,6 +5,7 @@
 #include "api/csv/values.h"
 
 #include "base/compiler.h"
+#include "base/text.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/rdata_value.h"
@@ -206,6 +207,23 @@ delete_value(struct value_sink *sink)
 	return true;
 }
 
+/* Describe the route that user@host or a bare host probably stands for.
+ * @return NULL: the text is neither. */
+static const char *
+advise_route(struct value_sink *sink, const char *text)
+{
+	const struct blob given = text_trim(blob_of_text(text));
+	const bool has_user = text[strcspn(text, ":@")] == '@';
+	char route[100];
+
+	const int len = snprintf(route, sizeof route, "sip:%s%.*s", has_user ? "" : "{number}@",
+	    (int)given.len, (const char *)given.data);
+	if ((size_t)len >= sizeof route || !route_template_fits_all(blob_of_text(route)))
+		return NULL;
+	snprintf(sink->advice, sizeof sink->advice, "it is not a SIP address: try '%s'", route);
+	return sink->advice;
+}
+
 /* Add the record for a value, or for an element of a list. */
 static bool
 add_record(struct value_sink *sink, json_t *json)
@@ -230,9 +248,11 @@ add_record(struct value_sink *sink, json_t *json)
 		return emit(sink, CLASS_IN, TYPE_CERT, &w, cert_from_text(&w, text));
 	if (form == FORM_NAPTRS)
 		return emit(sink, CLASS_IN, TYPE_NAPTR, &w, naptr_from_text(&w, text));
-	if (form == FORM_ROUTE && strcmp(text, "none") != 0)
-		return emit(
-		    sink, CLASS_IN, TYPE_NAPTR, &w, route_template_encode(&w, blob_of_text(text)));
+	if (form == FORM_ROUTE && strcmp(text, "none") != 0) {
+		const char *error = route_template_encode(&w, blob_of_text(text));
+		const char *advice = error != NULL ? advise_route(sink, text) : NULL;
+		return emit(sink, CLASS_IN, TYPE_NAPTR, &w, advice != NULL ? advice : error);
+	}
 	return emit_attribute(sink, form == FORM_ROUTE ? "own" : text);
 }
 

@@ -50,6 +50,7 @@ struct value_sink {
 	const struct value *value;
 	int element; /* of its array, or -1 */
 	const char *error;
+	char advice[256];    /* private: error may point here */
 	bool has_wrong_type; /* the error is about the JSON type */
 };
 

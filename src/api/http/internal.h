@@ -124,8 +124,6 @@ struct http_exchange {
 	struct token token; /* of the caller; began_s 0: it has none */
 	enum key_may may;   /* of the caller's key */
 	json_t *parameters;
-	bool knows_home;
-	struct country home; /* the registry's */
 	struct idempotency idempotency;
 	struct writer text;     /* of a JSON body */
 	uint64_t body_len;      /* bytes so far */

@@ -109,7 +109,7 @@ read_head(struct reader *r)
 void
 spool_add(struct spool *spool, struct arena *arena, const struct row *row, unsigned tag)
 {
-	size_t cap = HEAD_MAX + row->name.len + row->from.len;
+	size_t cap = HEAD_MAX + row->name.len + row->from.len + row->spelling.len;
 	struct blob rest = row->name;
 	struct tn tn = { 0 };
 
@@ -129,6 +129,7 @@ spool_add(struct spool *spool, struct arena *arena, const struct row *row, unsig
 	write_varint(&w, row->at.column);
 	write_blob(&w, rest);
 	write_blob(&w, row->from);
+	write_blob(&w, row->spelling);
 	write_varint(&w, row->n);
 	for (size_t i = 0; i < row->n; i++) {
 		struct writer whole = w;
@@ -207,6 +208,7 @@ spool_get(const struct spool *spool, struct arena *arena, struct row *out, uint6
 	const size_t len = e164_name_write(digits, head.number);
 	out->name = concatenate(arena, (struct blob){ digits, len }, read_blob(&r));
 	out->from = read_blob(&r);
+	out->spelling = read_blob(&r);
 	out->n = out->cap = read_varint(&r);
 	out->records = arena_alloc(arena, out->n * sizeof *out->records);
 	for (size_t i = 0; i < out->n; i++) {

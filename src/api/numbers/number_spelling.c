@@ -25,7 +25,7 @@ reply_grouped(struct http_call *call, const char *list)
 	char *rest;
 	size_t n = 0;
 
-	call->dial_plan.lengths = UINT32_MAX; /* they are only displayed */
+	call->dial_plan.is_unchecked = true; /* they are only displayed */
 	for (char *one = strtok_r(copy, ",", &rest); one != NULL;
 	     one = strtok_r(NULL, ",", &rest)) {
 		if (n == GROUPED_MAX) {
@@ -85,6 +85,9 @@ http_get_spelling(struct http_call *call)
 	json_t *answer = json_pack("{s[s],s[o]}", "numbers", range_format(plain, range),
 	    "formatted", describe_grouped(range));
 	json_object_update_new(answer, describe_extent(numbers));
+	if (call->warnings != NULL)
+		json_object_set(answer, "warning",
+		    json_object_get(json_array_get(call->warnings, 0), "message"));
 	http_reply(call, 200, answer);
 }
 
@@ -125,13 +128,18 @@ describe_item(const struct list_item *item, struct range numbers)
 	    http_string(item->text.data, item->text.len), "cells", cells, "error", item->error);
 	if (item->error != NULL)
 		return out;
-	if (range_size(item->range) > SPLIT_NUMBERS_MAX) {
+	if (range_size(item->spelling.range) > SPLIT_NUMBERS_MAX) {
 		json_object_set_new(out, "error",
 		    json_sprintf(
 			"a range has at most %d numbers: check its ends", SPLIT_NUMBERS_MAX));
 		return out;
 	}
-	json_object_set_new(out, "number", json_string(range_format(text, item->range)));
+	if (item->spelling.is_unknown) {
+		struct reason warning;
+		spelling_describe_unknown(&warning, item->spelling.range);
+		json_object_set_new(out, "warning", json_string(warning.text));
+	}
+	json_object_set_new(out, "number", json_string(range_format(text, item->spelling.range)));
 	json_object_update_new(out, describe_extent(numbers));
 	json_object_update_new(out, describe_parts(numbers));
 	return out;
@@ -140,13 +148,15 @@ describe_item(const struct list_item *item, struct range numbers)
 void
 http_read_list(struct http_call *call)
 {
+	const struct dial_plan *plan = http_dial_plan(call);
 	const char *text = NULL;
 	int has_columns = true;
 	int is_table = false;
 	size_t n_parts = 0;
 	bool is_good = true;
 
-	if (!http_unpack(
+	if (plan == NULL ||
+	    !http_unpack(
 		call, "{ss,s?b,s?b}", "text", &text, "columns", &has_columns, "table", &is_table))
 		return;
 	/* a few numbers' sessions must not occupy all workers for seconds */
@@ -160,9 +170,9 @@ http_read_list(struct http_call *call)
 		layout = LIST_TABLE;
 	json_t *items = json_array();
 	for (const struct list_item *item =
-		 spelling_parse_list(&call->arena, blob_of_text(text), layout, &call->dial_plan);
+		 spelling_parse_list(&call->arena, blob_of_text(text), layout, plan);
 	     item != NULL && is_good; item = item->next) {
-		struct range numbers = item->range;
+		struct range numbers = item->spelling.range;
 		is_good = item->error != NULL || http_block_to_range(call, &numbers);
 		json_t *described = describe_item(item, numbers);
 		n_parts += json_array_size(json_object_get(described, "parts"));

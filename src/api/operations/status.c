@@ -67,7 +67,7 @@ static json_t *
 describe_state(const struct engine_status *now)
 {
 	char zone[NAME_TEXT_MAX];
-	char digits[APEX_DIGITS_CAP];
+	char prefix[1 + APEX_DIGITS_CAP] = "+";
 	char cluster[2 * sizeof now->cluster + 1];
 	char hash[2 * HASH_LEN + 1];
 	char digest[4 * 16 + 1];
@@ -78,9 +78,10 @@ describe_state(const struct engine_status *now)
 		snprintf(digest + 16 * i, 17, "%016" PRIx64, now->digest.lane[i]);
 	for (size_t i = 0; i < HASH_LEN; i++)
 		snprintf(hash + 2 * i, 3, "%02x", now->hash.bytes[i]);
+	apex_digits(prefix + 1, &now->apex);
 	return json_pack("{ss,ss,ss,ss,ss,so,sb,sb,sb,sb,ss,so,ss,so,ss}", "registrar",
 	    now->registrar, "zone", dname_format(zone, sizeof zone, &now->apex), "prefix",
-	    apex_digits(digits, &now->apex), "role", now->role != NULL ? now->role : "", "leader",
+	    prefix[1] != '\0' ? prefix : "", "role", now->role != NULL ? now->role : "", "leader",
 	    now->leader, "problem", status_text_of(now->problem), "handshake_done",
 	    now->is_handshake_done, "membership_committed", now->is_membership_committed, "paused",
 	    now->is_paused, "expired", now->is_expired, "cluster", cluster, "registry",
@@ -108,9 +109,12 @@ http_get_status(struct http_call *call)
 	struct engine_counter counters[ENGINE_COUNTERS_MAX];
 	struct engine_status now = { .serial = 0 };
 	struct engine_dnssec dnssec;
+	struct country country;
 
 	service_status(call->service, &now);
 	json_t *out = describe_state(&now);
+	if (http_registry_country(call, &country))
+		json_object_set_new(out, "country", json_string(country.region));
 	json_object_set_new(out, "tls_pin", json_string(now.tls_pin));
 	json_object_set_new(out, "largest_carrier", json_string(now.largest.ocn));
 	set_number(out, "serial", now.serial);

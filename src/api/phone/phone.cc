@@ -119,7 +119,7 @@ phone_country_named(struct country *out, const char *name)
 	string region = name;
 
 	if (phone_country_of(out, code))
-		return strcmp(out->code, code) == 0;
+		return strcmp(out->code, code) == 0 && strcmp(out->region, "001") != 0;
 	for (char &c : region)
 		c = (char)toupper((unsigned char)c);
 	if (region == "UK") /* ISO 3166 reserves it for GB */

@@ -1,7 +1,8 @@
 /*
  * Lists of numbers, blocks and ranges (spelling.h): a pasted text, or the words
  * of a command line. Blanks occur both within and between numbers, so the
- * length decides where one ends. Any thread may call these functions.
+ * lengths of its country decide where one ends; the registry has no say in
+ * that. Any thread may call these functions.
  */
 #ifndef API_PHONE_SPELLING_LIST_H
 #define API_PHONE_SPELLING_LIST_H
@@ -22,8 +23,8 @@ struct list_item {
 	struct list_item *next;
 	size_t line; /* from 1 */
 	struct blob text;
-	const char *error; /* NULL: range is set */
-	struct range range;
+	const char *error; /* NULL: spelling is set */
+	struct spelling spelling;
 	struct blob *cells; /* the columns that follow it, such as a PIN */
 	size_t n_cells;
 };

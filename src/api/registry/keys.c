@@ -229,7 +229,7 @@ read_role(struct http_call *call, struct key_record *key, const char *role, cons
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/role",
 		    "expected authority, carrier, transfer or reader");
 	if (ocn == NULL && key->role == ROLE_CARRIER)
-		ocn = call->actor.ocn;
+		ocn = http_default_carrier(call);
 	if (ocn != NULL && (key->role != ROLE_CARRIER || !ocn_is_valid(blob_of_text(ocn))))
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/ocn",
 		    "a carrier's key, and no other, has an OCN: 1 to 16 characters of 0-9 and A-Z");

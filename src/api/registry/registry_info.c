@@ -1,6 +1,6 @@
 /*
- * GET /v1/registry: what a client needs to know of the registry as a whole,
- * and whether this registrar accepts changes now.
+ * /v1/registry: what a client needs to know of the registry as a whole, and
+ * whether this registrar accepts changes now. The authority sets the country.
  */
 #include "api/routes.h"
 
@@ -8,6 +8,7 @@
 #include "api/route_limits.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
+#include "model/country.h"
 #include "model/pin.h"
 #include "model/port_order.h"
 #include "model/range.h"
@@ -84,9 +85,12 @@ http_get_registry(struct http_call *call)
 	struct engine_status status;
 	struct node apex = { .rrsets.len = 0 };
 	struct blob soa = blob_of_text("");
-	const struct country country = call->dial_plan.home(call);
+	char sole[OCN_TEXT];
+	struct country country;
 	struct rrset rrset;
 
+	(void)http_registry_country(call, &country);
+	const bool has_sole = http_count_carriers(call, sole) == 1;
 	service_status(call->service, &status);
 	const struct image_version *version = http_version_acquire(call);
 	if (version != NULL)
@@ -99,10 +103,33 @@ http_get_registry(struct http_call *call)
 		http_refuse_no_zone(call);
 	else
 		http_reply(call, 200,
-		    json_pack("{so,so,ss*,ss*,so*,ss,so}", "fields", describe_fields(), "zone",
+		    json_pack("{so,so,ss*,ss*,ss*,so*,ss,so}", "fields", describe_fields(), "zone",
 			http_dname(&status.apex), "prefix", prefix[1] != '\0' ? prefix : NULL,
-			"country", country.code[0] != '\0' ? country.code : NULL, "contact",
-			describe_mailbox(soa), "changes", status.has_quorum ? changes : "no-quorum",
-			"limits", describe_limits()));
+			"country", country.code[0] != '\0' ? country.region : NULL, "sole_carrier",
+			has_sole ? sole : NULL, "contact", describe_mailbox(soa), "changes",
+			status.has_quorum ? changes : "no-quorum", "limits", describe_limits()));
 	http_version_release(call);
+}
+
+void
+http_update_registry(struct http_call *call)
+{
+	struct country country;
+	json_t *name;
+
+	if (!http_unpack(call, "{so}", "country", &name))
+		return;
+	const bool is_set = !json_is_null(name);
+	if (is_set &&
+	    (!json_is_string(name) || !phone_country_named(&country, json_string_value(name)))) {
+		http_refuse(
+		    call, 422, ERROR_CODE_INVALID_VALUE, "/country", PHONE_COUNTRY_EXPECTED);
+		return;
+	}
+	http_change_create(call);
+	http_change_add(call, SECTION_UPDATE,
+	    (struct request_rr){ .owner = country_owner, .type = TYPE_ANY, .rclass = CLASS_ANY });
+	if (is_set)
+		http_change_add(call, SECTION_UPDATE, country_change(&call->arena, country.region));
+	http_change_submit(call, json_pack("{ss*}", "country", is_set ? country.region : NULL));
 }

@@ -7,6 +7,7 @@
 #ifndef REPLICA_SETUP_INIT_H
 #define REPLICA_SETUP_INIT_H
 
+#include "api/phone/phone.h"
 #include "base/reason.h"
 #include "base/status.h"
 #include "dns/name.h"
@@ -24,7 +25,8 @@ struct init_ns {
 
 struct init_options {
 	struct dname zone;
-	uint32_t serial; /* of the first version; 0: 1 */
+	struct country country; /* may be empty */
+	uint32_t serial;        /* of the first version; 0: 1 */
 	struct init_ns ns[INIT_NS_MAX];
 	size_t n_ns; /* 0: ns1.<zone>, at the first listen.dns address */
 };

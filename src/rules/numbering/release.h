@@ -41,6 +41,15 @@ MUST_CHECK enum status release_return(struct validation *validation, struct writ
 MUST_CHECK enum status release_reinstate(
     struct validation *validation, struct write_set_name *name);
 
+/*
+ * Empty a name that is aging because its allocation was undone, before it is allocated again. Its
+ * last holder and the authority may correct their mistake at once; for others it keeps aging. Any
+ * other name is left alone.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status release_clear_undone(
+    struct validation *validation, struct write_set_name *name);
+
 /* Age a name until a given day: the authority imports `aging-until=DATE` from
  * the zone of another registry. @return see validation.h. */
 MUST_CHECK enum status release_import_aging(
