@@ -30,8 +30,8 @@ run_init(const struct tool *tool)
 	if (status != OK)
 		return tool_usage(
 		    tool, "--%s: %s", status == ERR_MALFORMED ? "zone" : "prefix", reason.text);
-	if (country != NULL && !phone_country_named(&options.country, country))
-		return tool_usage(tool, "--country: " PHONE_COUNTRY_EXPECTED);
+	if (country != NULL && !country_parse(options.country, country))
+		return tool_usage(tool, "--country: " COUNTRY_EXPECTED);
 	while ((ns = tool_value_at(tool, "ns", options.n_ns)) != NULL) {
 		if (options.n_ns == INIT_NS_MAX)
 			return tool_usage(tool, "--ns: at most %d name servers", INIT_NS_MAX);

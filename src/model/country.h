@@ -5,12 +5,20 @@
 #ifndef MODEL_COUNTRY_H
 #define MODEL_COUNTRY_H
 
-#include "base/arena.h"
-#include "model/request.h"
+#include <stdbool.h>
+
+struct arena;
+struct blob;
+struct request_rr;
+
+#define COUNTRY_EXPECTED "expected a country such as US, GB or DE"
 
 enum { COUNTRY_LEN = 2, COUNTRY_TEXT = COUNTRY_LEN + 1 }; /* letters; bytes with NUL */
 
 extern const struct blob country_owner;
+
+/* Read a code in either case. @return false: no country with a numbering plan has it. */
+bool country_parse(char out[COUNTRY_TEXT], const char *text);
 
 /* Make the change that adds the record, in arena. @param code COUNTRY_LEN capital letters. */
 struct request_rr country_change(struct arena *arena, const char *code);

@@ -216,6 +216,8 @@ advise_route(struct value_sink *sink, const char *text)
 	const bool has_user = text[strcspn(text, ":@")] == '@';
 	char route[100];
 
+	if (text[strspn(text, "0123456789- ")] == '\0') /* an extension, or a number */
+		return NULL;
 	const int len = snprintf(route, sizeof route, "sip:%s%.*s", has_user ? "" : "{number}@",
 	    (int)given.len, (const char *)given.data);
 	if ((size_t)len >= sizeof route || !route_template_fits_all(blob_of_text(route)))

@@ -4,6 +4,7 @@
  */
 extern "C" {
 #include "api/phone/phone.h"
+#include "model/country.h"
 }
 
 /* config.h may define this, and protobuf's headers would then differ from those
@@ -116,15 +117,12 @@ bool
 phone_country_named(struct country *out, const char *name)
 {
 	const char *code = name + (name[0] == '+');
-	string region = name;
+	char region[COUNTRY_TEXT];
 
 	if (phone_country_of(out, code))
 		return strcmp(out->code, code) == 0 && strcmp(out->region, "001") != 0;
-	for (char &c : region)
-		c = (char)toupper((unsigned char)c);
-	if (region == "UK") /* ISO 3166 reserves it for GB */
-		region = "GB";
-	return describe(out, region, util().GetCountryCodeForRegion(region));
+	return country_parse(region, name) &&
+	    describe(out, region, util().GetCountryCodeForRegion(region));
 }
 
 /* Unlike Parse, this never drops or rewrites digits. */

@@ -21,8 +21,6 @@ struct country {
 	char trunk[8];  /* what national callers dial first: "0", or "" */
 };
 
-#define PHONE_COUNTRY_EXPECTED "expected a country such as US, GB or DE"
-
 /* Find a country by "GB", "gb", "44" or "+44". @return false: unknown, or a global service. */
 bool phone_country_named(struct country *out, const char *name);
 

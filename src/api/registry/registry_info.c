@@ -114,22 +114,20 @@ http_get_registry(struct http_call *call)
 void
 http_update_registry(struct http_call *call)
 {
-	struct country country;
+	char country[COUNTRY_TEXT];
 	json_t *name;
 
 	if (!http_unpack(call, "{so}", "country", &name))
 		return;
 	const bool is_set = !json_is_null(name);
-	if (is_set &&
-	    (!json_is_string(name) || !phone_country_named(&country, json_string_value(name)))) {
-		http_refuse(
-		    call, 422, ERROR_CODE_INVALID_VALUE, "/country", PHONE_COUNTRY_EXPECTED);
+	if (is_set && (!json_is_string(name) || !country_parse(country, json_string_value(name)))) {
+		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/country", COUNTRY_EXPECTED);
 		return;
 	}
 	http_change_create(call);
 	http_change_add(call, SECTION_UPDATE,
 	    (struct request_rr){ .owner = country_owner, .type = TYPE_ANY, .rclass = CLASS_ANY });
 	if (is_set)
-		http_change_add(call, SECTION_UPDATE, country_change(&call->arena, country.region));
-	http_change_submit(call, json_pack("{ss*}", "country", is_set ? country.region : NULL));
+		http_change_add(call, SECTION_UPDATE, country_change(&call->arena, country));
+	http_change_submit(call, json_pack("{ss*}", "country", is_set ? country : NULL));
 }

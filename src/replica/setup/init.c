@@ -164,7 +164,7 @@ build_request(struct submission *submission, const struct conf *conf,
 	};
 
 	bootstrap.member.peer = conf_advertised(conf);
-	memcpy(bootstrap.country, options->country.region, COUNTRY_LEN);
+	memcpy(bootstrap.country, options->country, COUNTRY_TEXT);
 	memcpy(bootstrap.backup_key, authority->backup_key, BACKUP_KEY_LEN);
 	memcpy(bootstrap.member.wrapping_key, authority->wrapping_key.public, WRAPPING_KEY_LEN);
 	enum status status = set_servers(servers, &bootstrap.n_servers, conf, options, reason);

@@ -7,10 +7,10 @@
 #ifndef REPLICA_SETUP_INIT_H
 #define REPLICA_SETUP_INIT_H
 
-#include "api/phone/phone.h"
 #include "base/reason.h"
 #include "base/status.h"
 #include "dns/name.h"
+#include "model/country.h"
 #include "net/conf/conf.h"
 
 #include <stddef.h>
@@ -25,8 +25,8 @@ struct init_ns {
 
 struct init_options {
 	struct dname zone;
-	struct country country; /* may be empty */
-	uint32_t serial;        /* of the first version; 0: 1 */
+	char country[COUNTRY_TEXT]; /* may be empty */
+	uint32_t serial;            /* of the first version; 0: 1 */
 	struct init_ns ns[INIT_NS_MAX];
 	size_t n_ns; /* 0: ns1.<zone>, at the first listen.dns address */
 };

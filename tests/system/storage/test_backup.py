@@ -352,7 +352,6 @@ class Directory(Fixture):
         with open(f"{fixture.Options.top}/doc/disk-format.md") as text:
             section = text.read().split("## State directory")[1].split("## ")[0]
         listed = set(re.findall(r"(?m)^\| `([^`/]+)/?` \|", section))
-        listed.remove("imported")  # of e164d --import, which a cluster refuses
         self.assertLessEqual(len(listed), 16)
         cluster = cluster_fixture.Cluster(2)
         self.addCleanup(cluster.stop)

@@ -5,6 +5,7 @@
 #include "unit/unit.h"
 
 #include "api/phone/spelling_list.h"
+#include "model/country.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -27,29 +28,20 @@ find_entry(void *arg, struct tn number)
 	return (struct plan_entry){ .digits = { 0, 0 } };
 }
 
-static struct country
-home_country(void *country)
-{
-	return *(struct country *)country;
-}
-
-/* @param is_named the caller names the country; else it is the registry's. */
 static void
-check(const struct row *row, bool is_named)
+check(const struct row *row)
 {
 	for (; row->text != NULL; row++) {
-		struct country home = { .code = "" };
-		struct dial_plan plan = { .find = find_entry, .home = home_country, .arg = &home };
+		struct dial_plan plan = { .find = find_entry };
 		struct reason reason = { "" };
 		char parts[200] = "";
 		struct subject part;
-		struct range range;
+		struct spelling read;
 		assert_int_equal(
-		    phone_country_named(is_named ? &plan.country : &home, row->country),
-		    row->country[0] != '\0');
+		    phone_country_named(&plan.country, row->country), row->country[0] != '\0');
 		const enum status status =
-		    spelling_parse(&range, blob_of_text(row->text), &plan, &reason);
-		while (status == OK && range_next(&range, &part))
+		    spelling_parse(&read, blob_of_text(row->text), &plan, &reason);
+		while (status == OK && range_next(&read.range, &part))
 			subject_format(parts + strlen(parts), part);
 		if (strcmp(parts, row->parts) != 0)
 			fail_msg("%s %s: %s%s", row->country, row->text, parts, reason.text);
@@ -62,9 +54,9 @@ spelling_parse__international__number(void **state)
 {
 	static const struct row rows[] = {
 		{ "", "+49 (0)30 555123", "+4930555123" },
-		{ "", "0049 (0)30/555123", "+4930555123" },
-		{ "", "0044 (020) 7946 0101", "+442079460101" },
-		{ "", "+49030555123", "+4930555123" },
+		{ "", "0049 (0)30/555123", "" },
+		{ "", "0044 (020) 7946 0101", "" },
+		{ "", "+49030555123", "" },
 		{ "", "+39 06 1234567", "+39061234567" },
 		{ "", "+7 800 555-35-35", "+78005553535" },
 		{ "", "+1201555012", "" },
@@ -90,7 +82,7 @@ spelling_parse__international__number(void **state)
 	};
 
 	(void)state;
-	check(rows, true);
+	check(rows);
 }
 
 static void
@@ -100,7 +92,7 @@ spelling_parse__national__number(void **state)
 		{ "DE", "(030) 555123", "+4930555123" },
 		{ "49", "30 555123", "+4930555123" },
 		{ "DE", "0043 1 555123", "+431555123" },
-		{ "DE", "4930 555123", "" },
+		{ "DE", "4930 555123", "+4930555123" },
 		{ "DE", "030 (0)555123", "" },
 		{ "IT", "06 1234567", "+39061234567" },
 		{ "RU", "8 900 000-00-01", "+79000000001" },
@@ -120,34 +112,38 @@ spelling_parse__national__number(void **state)
 	};
 
 	(void)state;
-	check(rows, true);
+	check(rows);
 }
 
 static void
-spelling_parse__in_the_registrys_country__clear_or_refused(void **state)
+spelling_parse__without_a_plus__clear_or_refused(void **state)
 {
 	static const struct row rows[] = {
-		{ "US", "2125550101", "+12125550101" },
-		{ "US", "6463123456", "+16463123456" },
-		{ "US", "12125550101", "+12125550101" },
+		{ "US", "12015550123", "+12015550123" },
+		{ "US", "273 555 0100", "+12735550100" }, /* an unknown area code */
 		{ "US", "1212555010", "" },
-		{ "US", "442079460123", "+442079460123" },
-		{ "US", "212555*", "" },
-		{ "US", "44*", "+44*" },
-		{ "US", "212*", "" },
-		{ "IT", "212345678", "" },
-		{ "DE", "6912345*", "" },
-		{ "DE", "44207946*", "+44207946*" },
-		{ "DE", "030 555123", "+4930555123" },
-		{ "DE", "4930555123", "+4930555123" },
-		{ "DE", "030*", "+4930*" },
-		{ "NO", "47123456", "+4747123456" },
-		{ "RU", "8 900 000-00-01", "+79000000001" },
+		{ "US", "442079460123", "" },
+		{ "US", "00442079460123", "" },
+		{ "CA", "20455501255", "" },
+		{ "IT", "393 123 4567", "+393931234567" },
+		{ "IT", "393931234567", "+393931234567" },
+		{ "IT", "212345679", "" },
+		{ "IN", "9198765432", "+919198765432" },
+		{ "KZ", "7012345678", "+77012345678" },
+		{ "KZ", "87012345678", "+77012345678" },
+		{ "DE", "4921123456", "" },
+		{ "DE", "+49 030 23125100", "" },
+		{ "DE", "+49 30 231256 \u2013 67", "+493023125667" },
+		{ "GB", "496 0123", "" },
+		{ "AR", "011 15 2345-6789", "+5491123456789" },
+		{ "", "442079460123", "+442079460123" },
+		{ "", "44 20 7946 0123", "" },
+		{ "", "2015550123", "" },
 		{ 0 },
 	};
 
 	(void)state;
-	check(rows, false);
+	check(rows);
 }
 
 /* An error is written "!", and a further column in brackets. */
@@ -165,7 +161,7 @@ check_list(bool has_columns, const char *text, const char *expected)
 		if (item->error != NULL)
 			strcat(found, "!");
 		else
-			range_format(found + strlen(found), item->range);
+			range_format(found + strlen(found), item->spelling.range);
 		for (size_t i = 0; i < item->n_cells; i++)
 			snprintf(found + strlen(found), 40, "[%.*s]", (int)item->cells[i].len,
 			    item->cells[i].data);
@@ -179,34 +175,33 @@ spelling_parse_list__blanks__no_number_is_cut_or_dropped(void **state)
 {
 	(void)state;
 	check_list(false, "+1 201 592 0050 +1 201*", "+12015920050+1201*");
-	check_list(false, "3391234 3391235", "+3391234+3391235");
+	check_list(false, "+3391234 +3391235", "+3391234+3391235");
 	check_list(false, "+1 201 592 0050 7", "!");
-	check_list(false, "4930555123 4930*", "!");
+	check_list(false, "+4930555123 4930*", "!");
 	check_list(false, "4930123 4930124", "!");
 	check_list(false, "3391 3392", "!");
 	check_list(true, "+1 201 592 0050 - 0040", "!");
-	check_list(true, "# a\r\n3391234, 3391235", "+3391234+3391235");
+	check_list(true, "+12015920050 - +12015920059", "!");
+	check_list(false, "+12015920050 to +12015920059", "!");
+	check_list(true, "# a\r\n+3391234, +3391235", "+3391234+3391235");
 	check_list(true, "+1 201 592 0050 493821", "+12015920050[493821]");
-	check_list(true, "3391234;\"A, Inc\";;7", "+3391234[A, Inc][][7]");
+	check_list(true, "+3391234;\"A, Inc\";;7", "+3391234[A, Inc][][7]");
 }
 
 static void
-spelling_parse__block__prefix(void **state)
+spelling_parse__block__needs_a_plus(void **state)
 {
 	static const struct row rows[] = {
-		{ "GB", "020 7946*", "+44207946*" },
-		{ "GB", "0113*", "+44113*" },
-		{ "GB", "001201555*", "+1201555*" },
-		{ "GB", "0049*", "+49*" },
-		{ "US", "011 44 20*", "+4420*" },
+		{ "GB", "+44 (0)20 7946*", "+44207946*" },
 		{ "US", "1201555*", "+1201555*" },
-		{ "US", "201555*", "+1201555*" },
-		{ "AU", "0011 44 20*", "+4420*" },
-		{ "RU", "8 939*", "+7939*" },
-		{ "RU", "812 123*", "+7812123*" },
-		{ "HU", "06 30*", "+3630*" },
-		{ "IT", "06*", "+3906*" },
-		{ "", "0044 20*", "+4420*" },
+		{ "", "44207946*", "+44207946*" },
+		{ "GB", "020 7946*", "" },
+		{ "GB", "+44 020 7946*", "" },
+		{ "GB", "+44 (0)*", "" },
+		{ "GB", "001201555*", "" },
+		{ "US", "201555*", "" },
+		{ "IT", "393*", "" },
+		{ "", "0044 20*", "" },
 		{ "GB", "4420*", "" },
 		{ "GB", "0*", "" },
 		{ "GB", "00*", "" },
@@ -216,7 +211,7 @@ spelling_parse__block__prefix(void **state)
 	};
 
 	(void)state;
-	check(rows, true);
+	check(rows);
 }
 
 static void
@@ -228,13 +223,13 @@ spelling_parse__range__fewest_parts(void **state)
 		{ "", "+12015550123..+12015550123", "+12015550123" },
 		{ "", "999999999999990..999999999999999", "+99999999999999*" },
 		{ "GB", "020 7946 0000 .. 020 7946 0999", "+442079460*" },
-		{ "", "3391000..3391999", "+3391*" },
+		{ "", "+3391000..+3391999", "+3391*" },
 		{ "", "47580000000000..47589999999999", "+4758*" },
-		{ "", "+1 201 555 0130 \u2013 0139", "+1201555013*" },
-		{ "US", "201-555-0130-201-555-0139", "+1201555013*" },
-		{ "", "+49 30 23125 \u2013 100", "" },
-		{ "", "+49 30 1234500 - 99", "" },
-		{ "", "+49 30 1234500 to 99", "+493012345*" },
+		{ "", "+1 201 555 0130 \u2013 0139", "" },
+		{ "US", "201-555-0130-201-555-0139", "" },
+		{ "", "+49 30 23125 \u2013 100", "+493023125100" },
+		{ "", "+49 30 1234500 - 99", "+4930123450099" },
+		{ "", "+49 30 1234500 to 99", "" },
 		{ "", "12015550100..199", "" },
 		{ "", "12015550199..12015550100", "" },
 		{ "", "12015550100...12015550199", "" },
@@ -245,7 +240,7 @@ spelling_parse__range__fewest_parts(void **state)
 	};
 
 	(void)state;
-	check(rows, true);
+	check(rows);
 }
 
 static void
@@ -259,7 +254,7 @@ spelling_parse__range_lacks_a_digit__refused(void **state)
 	};
 
 	(void)state;
-	check(rows, true);
+	check(rows);
 }
 
 static void
@@ -270,14 +265,14 @@ spelling_format__any_number__same_digits_in_groups(void **state)
 		"+39 000", "+999123", "+1 23456789012345*" };
 	char text[PHONE_TEXT];
 	struct subject subject;
-	struct range range;
+	struct spelling read;
 
 	(void)state;
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		assert_int_equal(spelling_parse(&range, blob_of_text(texts[i]),
+		assert_int_equal(spelling_parse(&read, blob_of_text(texts[i]),
 				     &(struct dial_plan){ .lengths = UINT32_MAX }, NULL),
 		    OK);
-		assert_true(range_next(&range, &subject));
+		assert_true(range_next(&read.range, &subject));
 		assert_string_equal(spelling_format(text, subject), texts[i]);
 	}
 }
@@ -296,6 +291,26 @@ phone_lengths__prefix__longer_numbers_of_its_country(void **state)
 	assert_false(phone_lengths(&digits, tn_of_nibbles(0x999, 3)));
 }
 
+/* The rules have their own list of countries. */
+static void
+phone_country_of__any_code__can_be_stored(void **state)
+{
+	struct country country;
+	char stored[COUNTRY_TEXT];
+	char text[12];
+
+	(void)state;
+	for (int i = 100; i < 1000; i++) {
+		snprintf(text, sizeof text, "%d", i);
+		if (phone_country_of(&country, text) && strcmp(country.region, "001") != 0)
+			assert_true(country_parse(stored, country.region));
+	}
+	for (int i = 0; i < 26 * 26; i++) {
+		snprintf(text, sizeof text, "%c%c", 'a' + i / 26, 'A' + i % 26);
+		assert_int_equal(country_parse(stored, text), phone_country_named(&country, text));
+	}
+}
+
 /* A blank at the end keeps a text off the fast path. */
 static void
 spelling_parse__bare_digits__same_as_with_a_blank(void **state)
@@ -303,24 +318,23 @@ spelling_parse__bare_digits__same_as_with_a_blank(void **state)
 	static const char *const texts[] = { "12015550123456789012345678",
 		"+12015550123456789012345678", "+49030555123", "004930555123", "030555123",
 		"1201555*", "1201+5550123", "12015550123.0" };
-	struct country home;
-	const struct dial_plan plan = { .find = find_entry, .home = home_country, .arg = &home };
+	struct dial_plan plan = { .find = find_entry };
 
 	(void)state;
-	assert_true(phone_country_named(&home, "DE"));
+	assert_true(phone_country_named(&plan.country, "DE"));
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
 		for (size_t len = 0; len <= strlen(texts[i]); len++) {
 			struct reason why[2] = { { "" }, { "" } };
-			struct range got[2];
+			struct spelling got[2];
 			char text[PHONE_TEXT];
 			snprintf(text, sizeof text, "%.*s ", (int)len, texts[i]);
 			const struct blob bare = { (const uint8_t *)text, len };
 			assert_int_equal(spelling_parse(&got[0], bare, &plan, &why[0]),
 			    spelling_parse(&got[1], blob_of_text(text), &plan, &why[1]));
 			assert_string_equal(why[0].text, why[1].text);
-			assert_int_equal(got[0].first.packed, got[1].first.packed);
-			assert_int_equal(got[0].last.packed, got[1].last.packed);
-			assert_int_equal(got[0].is_block, got[1].is_block);
+			assert_int_equal(got[0].range.first.packed, got[1].range.first.packed);
+			assert_int_equal(got[0].range.last.packed, got[1].range.last.packed);
+			assert_int_equal(got[0].range.is_block, got[1].range.is_block);
 		}
 	}
 }
@@ -329,13 +343,14 @@ int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(phone_country_of__any_code__can_be_stored),
 		cmocka_unit_test(phone_lengths__prefix__longer_numbers_of_its_country),
 		cmocka_unit_test(spelling_parse__international__number),
 		cmocka_unit_test(spelling_parse__national__number),
-		cmocka_unit_test(spelling_parse__in_the_registrys_country__clear_or_refused),
+		cmocka_unit_test(spelling_parse__without_a_plus__clear_or_refused),
 		cmocka_unit_test(spelling_parse_list__blanks__no_number_is_cut_or_dropped),
 		cmocka_unit_test(spelling_parse__bare_digits__same_as_with_a_blank),
-		cmocka_unit_test(spelling_parse__block__prefix),
+		cmocka_unit_test(spelling_parse__block__needs_a_plus),
 		cmocka_unit_test(spelling_parse__range__fewest_parts),
 		cmocka_unit_test(spelling_parse__range_lacks_a_digit__refused),
 		cmocka_unit_test(spelling_format__any_number__same_digits_in_groups),

@@ -3,15 +3,16 @@
  */
 #include "unit/rules/scene.h"
 
-#include "rules/history/verify.h"
 #include "model/soa.h"
+#include "rules/history/verify.h"
 #include "unit/unit.h"
 
 #include "base/check.h"
 #include "dns/name.h"
+#include "model/failed_attempts.h"
 #include "model/key.h"
 #include "model/pin.h"
-#include "model/failed_attempts.h"
+#include "rules/numbering/number_state.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -549,6 +550,41 @@ retain_history(struct scene *scene)
 		    &scene->out.transaction, 1) == OK);
 }
 
+static bool
+adds(const struct request_rr *rr, enum attribute_id id)
+{
+	struct blob value;
+
+	return rr->rclass == CLASS_IN && rr->type == TYPE_TXT && rr->rdata.len > 0 &&
+	    attribute_is(rr->rdata, id, &value);
+}
+
+/* Most tests have short numbers of any length. State that for each new block without a length. */
+static void
+state_lengths(struct scene *scene)
+{
+	struct request *request = &scene->request;
+	struct number_reader *reader = number_reader_make(&scene->arena, &scene->fake.view);
+	struct number_state state;
+	char text[32];
+
+	for (size_t i = 0; i < request->n_changes; i++) {
+		if (adds(&request->changes[i], ATTRIBUTE_DIGITS))
+			return;
+	}
+	for (size_t i = 0; i < request->n_changes && request->n_changes < SCENE_LINES_MAX; i++) {
+		struct request_rr rr = request->changes[i];
+		if (name_classify(rr.owner).kind != NAME_BLOCK || !adds(&rr, ATTRIBUTE_OCN) ||
+		    number_state_find(&state, reader, subject_of(rr.owner)) != OK ||
+		    state.digits.max != 0)
+			continue;
+		const unsigned n = tn_count(subject_of(rr.owner).tn);
+		snprintf(text, sizeof text, "digits=%u-15", n < TN_DIGITS_MAX ? n + 1 : n);
+		rr.rdata = scene_txt(scene, text);
+		scene->changes[request->n_changes++] = rr;
+	}
+}
+
 /* The authority forces its requests, except in the tests about forcing. */
 static void
 force(struct scene *scene)
@@ -562,7 +598,8 @@ force(struct scene *scene)
 		if (name_classify(request->prereqs[i].owner).kind == NAME_FORCE)
 			return;
 	}
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
+	scene_force(scene);
+	state_lengths(scene);
 }
 
 uint16_t

@@ -122,6 +122,7 @@ ttl__above_its_limit__lowered(void **state)
 		uint32_t ttl;
 	} rows[] = {
 		{ "3.2.1", TYPE_TXT, "cnam=A", 900 },
+		{ "77._pool", TYPE_TXT, "digits=3-15", 86400 },
 		{ "*.7.7", TYPE_TXT, "ocn=1510", 900 },
 		{ "4.7.7", TYPE_A, "\1\2\3\4", 900 }, /* no glue */
 		{ "*", TYPE_TXT, "all", 900 },

@@ -186,7 +186,7 @@ digits__new_allocation__fixed_from_the_innermost(void **state)
 
 /* Outside pools, a carrier's block needs digits=. */
 static void
-digits__unknown__only_reserved_or_forced(void **state)
+digits__unknown__only_reserved(void **state)
 {
 	struct scene *scene = *state;
 
@@ -194,8 +194,7 @@ digits__unknown__only_reserved_or_forced(void **state)
 	set(scene, "*.9", "reserved=x");
 	refused(scene, "*.9", "ocn=1510", ERROR_CODE_LENGTH);
 	scene_force(scene);
-	set(scene, "*.9", "ocn=1510");
-	assert_true(has_digits(scene, "*.9", 2, 15));
+	refused(scene, "*.9", "ocn=1510", ERROR_CODE_LENGTH);
 }
 
 /* The allocation *.N with the length of N has the number N. */
@@ -450,7 +449,7 @@ main(void)
 		TEST(extension__written_during_a_port__gaining_carriers),
 		TEST(extension__imported_aging__extension),
 		TEST(digits__new_allocation__fixed_from_the_innermost),
-		TEST(digits__unknown__only_reserved_or_forced),
+		TEST(digits__unknown__only_reserved),
 		TEST(digits__length_of_the_prefix__one_number),
 		TEST(digits__too_few_for_an_extension__refused),
 		TEST(give__attributes__authority_only),

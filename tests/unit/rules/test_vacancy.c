@@ -19,9 +19,11 @@ setup(void **state)
 	scene_add_txt(scene, "1510._ocn", "lock=all");
 	scene_add_txt(scene, "5678._ocn", "lock=all");
 	scene_add_txt(scene, "*.1.1", "ocn=1510");
+	scene_add_txt(scene, "*.1.1", "digits=3-15");
 	scene_add_txt(scene, "*.1.1", "lock=all");
 	scene_add_txt(scene, "1.1.1.1", "ocn=1510");
 	scene_add_txt(scene, "*.1.2", "ocn=1510");
+	scene_add_txt(scene, "*.1.2", "digits=3-15");
 	scene_add_txt(scene, "*.1.1.2", "ocn=5678");
 	scene_add_txt(scene, "2.2", "ocn=1510");
 	scene_add(scene, "1.3", TYPE_NS, scene_name(scene, "ns.test."));

@@ -17,7 +17,7 @@ static void
 csv_read__number__public_and_whois(void **state)
 {
 	(void)state;
-	fixture_expect(IMPORT_CSV, ALL "12,1510,sip:a@b.example,13,ACME,99,Jo,10027,New York\n",
+	fixture_expect(IMPORT_CSV, ALL "+12,1510,sip:a@b.example,13,ACME,99,Jo,10027,New York\n",
 	    "2: 2.1. 300 TXT \"ocn=1510\""
 	    " | 2.1. delete TXT \"route\""
 	    " | 2.1. 300 TXT \"lrn=13\" | 2.1. 300 TXT \"cnam=ACME\""
@@ -45,11 +45,12 @@ csv_read__no_ocn__needs_a_value(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn,location,zip\n"
-	    "120*,,Jersey,\n12,,,1\n120*,,,\n120*,,,07605\n",
+	    "120*,,Jersey,\n+12,,,1\n120*,,,\n120*,,,07605\n",
 	    "2: *.0.2.1. 300 TXT \"location=Jersey\"\n"
 	    "3: 2.1.w. 300 TXT \"zip=1\"\n"
 	    "4:6! the row has neither an OCN nor any other value\n"
-	    "5:8! zip: a block has no subscriber: assign its numbers, with --assignments\nend\n");
+	    "5:8! zip: a block has no subscriber: to assign its numbers, write FIRST..LAST into "
+	    "'number', and use --assignments\nend\n");
 }
 
 /* Columns may be missing or in another order. CRLF, a byte order mark, empty
@@ -58,7 +59,7 @@ static void
 csv_read_header__other_order__same_meaning(void **state)
 {
 	(void)state;
-	fixture_expect(IMPORT_CSV, "\xef\xbb\xbfocn,cnam,number\r\n1510,X,12\r\n\r\n1511,,13",
+	fixture_expect(IMPORT_CSV, "\xef\xbb\xbfocn,cnam,number\r\n1510,X,+12\r\n\r\n1511,,+13",
 	    "2: 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 TXT \"cnam=X\"\n"
 	    "4: 3.1. 300 TXT \"ocn=1511\"\nend\n");
 }
@@ -70,9 +71,25 @@ csv_read__quoted__quotes_removed(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn,cnam\n"
-	    "\"12\",\"1510\",\"a,\"\"b\"\"\"\n",
+	    "\"+12\",\"1510\",\"a,\"\"b\"\"\"\n",
 	    "2: 2.1. 300 TXT \"ocn=1510\""
 	    " | 2.1. 300 TXT \"cnam=a,\\\"b\\\"\"\nend\n");
+}
+
+/* RFC 4180 2.6. No line of a quoted field passes for a row, even after an error. */
+static void
+csv_read__line_break_in_quotes__one_row(void **state)
+{
+	(void)state;
+	fixture_expect(IMPORT_CSV,
+	    "\"#a,b,\nc\";number;ocn\n"
+	    "\"x\r\n;+13;B\ty\";+12;A\n"
+	    "5\" disk;\"\n;+14;B\n\";A\n"
+	    "\"open;+15;A\n"
+	    ";+16;A\n",
+	    "4: 2.1. 300 TXT \"ocn=A\"\n"
+	    "5:2! a quote inside a field: enclose the field in quotes and write the quote twice\n"
+	    "8:1! the closing quote is missing\n");
 }
 
 /* \1 stands for the number; a value that begins with ! is the regexp. */
@@ -82,7 +99,7 @@ csv_read__naptr__uri_or_regexp(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn,route\n"
-	    "12,1510,sips:\\1@b\n13,1510,!^x$!sip:y!i\n",
+	    "+12,1510,sips:\\1@b\n+13,1510,!^x$!sip:y!i\n",
 	    "2: 2.1. 300 TXT \"ocn=1510\" | 2.1. delete TXT \"route\""
 	    " | 2.1. 300 NAPTR 100 10 \"u\" "
 	    "\"E2U+sip\" \"!^(.*)$!sips:\\\\1@b!\" .\n"
@@ -98,41 +115,42 @@ csv_read__bad_lines__said_and_passed(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn,route\n"
-	    "12,1510\n"
+	    "+12,1510\n"
 	    ",1510,\n"
 	    "12a,1510,\n"
 	    "1234567890123456,1510,\n"
-	    "12,-,\n"
-	    "12,abcd,\n"
-	    "12,1510,http://x\n"
-	    "12,1510,sip:a!b\n"
-	    "12,1510,sip:a\\2\n"
-	    "12,1510,sip:a b\n"
-	    "12,1510,\"sip:a\n"
-	    "12,1510,\"sip:a\"b\n"
-	    "12,15\"10,sip:a\n"
-	    "12,\x01,\n"
-	    "12,\x81,\n"
+	    "+12,-,\n"
+	    "+12,abcd,\n"
+	    "+12,1510,http://x\n"
+	    "+12,1510,sip:a!b\n"
+	    "+12,1510,sip:a\\2\n"
+	    "+12,1510,sip:a b\n"
+	    "+12,1510,\"sip:a\tb\"\n"
+	    "+12,1510,\"sip:a\"b\n"
+	    "+12,15\"10,sip:a\n"
+	    "+12,\x01,\n"
+	    "+12,\x81,\n"
 	    "030 555123,1510,\n"
-	    "13,1510,\n",
-	    "2:4! the line has 2 fields, the first line 3\n"
+	    "+13,1510,\n",
+	    "2:5! the line has 2 fields, the first line 3\n"
 	    "3:1! the number is missing\n"
-	    "4:1! character 3 of the number, 'a', is not a digit\n"
-	    "5:1! a number has at most 15 digits\n"
-	    "6:4! ocn: '-' is not an OCN; expected 1 to 16 characters of 0-9 and A-Z\n"
-	    "7:4! ocn: 'abcd' is not an OCN; expected 1 to 16 characters of 0-9 and A-Z\n"
-	    "8:9! route: expected a URI like sip:{number}@host, or a regexp that begins with '!'\n"
-	    "9:9! route: a '!' in the URI: write it as %21\n"
-	    "10:9! route: the placeholders are {number} or \\1, {digits} "
-	    "and {last4}\n"
-	    "11:9! route: the URI has a blank or a character that is not ASCII: percent-encode it\n"
-	    "12:9! the closing quote is missing\n"
-	    "13:16! expected a separator or the end of the line after the closing quote\n"
-	    "14:6! a quote inside a field: enclose the field in quotes and write the quote twice\n"
-	    "15:4! control characters are not allowed\n"
-	    "16:4! neither UTF-8 nor Windows-1252 text\n"
-	    "17:1! it begins with 0, which no country code does: write the number with its country "
-	    "code, or name the country\n"
+	    "4:1! '12a': character 3 of the number, 'a', is not a digit\n"
+	    "5:1! '1234567890123456': a number has at most 15 digits\n"
+	    "6:5! '-': ocn: expected an OCN: 1 to 16 characters of 0-9 and A-Z\n"
+	    "7:5! 'abcd': ocn: expected an OCN: 1 to 16 characters of 0-9 and A-Z\n"
+	    "8:10! 'http://x': route: expected a URI like sip:{number}@host, or a regexp that "
+	    "begins with '!'\n"
+	    "9:10! 'sip:a!b': route: a '!' in the URI: write it as %21\n"
+	    "10:10! 'sip:a\\2': route: the placeholders are {number} or \\1, {digits} and {last4}\n"
+	    "11:10! 'sip:a b': route: the URI has a blank or a character that is not ASCII: "
+	    "percent-encode it\n"
+	    "12:10! 'sip:a...': route: this column takes no line break or other control character\n"
+	    "13:17! expected a separator or the end of the line after the closing quote\n"
+	    "14:7! a quote inside a field: enclose the field in quotes and write the quote twice\n"
+	    "15:5! '...': ocn: this column takes no line break or other control character\n"
+	    "16:5! neither UTF-8 nor Windows-1252 text\n"
+	    "17:1! '030 555123': the registry has no country: write + and the country code, or "
+	    "name the country (--country)\n"
 	    "18: 3.1. 300 TXT \"ocn=1510\"\nend\n");
 }
 
@@ -161,15 +179,15 @@ csv_read__too_long__said(void **state)
 	(void)state;
 	memset(value, 'x', sizeof value);
 	snprintf(text, sizeof text,
-	    "number,ocn,cnam\n12,1510,%.250s\n"
-	    "12,1510,%.251s\n",
+	    "number,ocn,cnam\n+12,1510,%.250s\n"
+	    "+12,1510,%.251s\n",
 	    value, value);
 	fixture_write("in", text, strlen(text));
 	char *got = fixture_read(IMPORT_CSV, "in");
 	assert_non_null(strstr(
-	    got, "\n3:9! cnam: name and value are too long: at most 254 bytes together\nend\n"));
+	    got, "xx...': cnam: name and value are too long: at most 254 bytes together\nend\n"));
 	free(got);
-	int head = snprintf(text, sizeof text, "number,ocn,cnam\n12,1510,");
+	int head = snprintf(text, sizeof text, "number,ocn,cnam\n+12,1510,");
 	memset(text + head, 'x', 65 * 1024);
 	text[head + 65 * 1024] = '\0';
 	fixture_expect(IMPORT_CSV, text, "2:65539! the line is longer than 64 KiB\nend\n");
@@ -183,7 +201,7 @@ csv_read__from_a_spreadsheet__understood(void **state)
 	static const char *const texts[] = {
 		"Number ;OCN;#Remarks;CNAM\n+49 30 1;1510;a,b;M\xfc"
 		"ller \x80\n",
-		"\"number\"\tocn\t#\tcnam\n0049301\t1510\t\tM\xc3\xbcller "
+		"\"number\"\tocn\t#\tcnam\n+49301\t1510\t\tM\xc3\xbcller "
 		"\xe2\x82\xac\n",
 	};
 
@@ -199,8 +217,8 @@ static void
 csv_read_header__sep_line__passed_over(void **state)
 {
 	static const char *const texts[] = {
-		"sep=;\r\nnumber;ocn\r\n12;1510\r\n",
-		"\xef\xbb\xbf\"sep=,\"\nnumber,ocn\n12,1510\n",
+		"sep=;\r\nnumber;ocn\r\n+12;1510\r\n",
+		"\xef\xbb\xbf\"sep=,\"\nnumber,ocn\n+12,1510\n",
 	};
 
 	(void)state;
@@ -216,21 +234,22 @@ csv_read__range__fewest_rows(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,first,last,ocn,route\n"
-	    ",99909,99919,1510,\n"
-	    ",99920,99929,1510,\n"
-	    ",99930,99935,1510,sip:!\n"
-	    ",99940,,1510,\n"
-	    "99950,99950,99950,1510,\n"
+	    ",+99909,+99919,1510,\n"
+	    ",+99920,+99929,1510,\n"
+	    ",+99930,+99935,1510,sip:!\n"
+	    ",+99940,,1510,\n"
+	    "+99950,+99950,+99950,1510,\n"
 	    "9996*,,,1510,\n"
-	    "99970..99979,,,1510,\n",
+	    "+99970..+99979,,,1510,\n",
 	    "2: digits 5 *.9.0.9.9.9. 300 TXT \"ocn=1510\"\n"
 	    "2: digits 5 *.1.9.9.9. 300 TXT \"ocn=1510\"\n"
 	    "3: digits 5 *.2.9.9.9. 300 TXT \"ocn=1510\"\n"
-	    "4:19! route: a '!' in the URI: write it as %21\n"
+	    "4:21! 'sip:!': route: a '!' in the URI: write it as %21\n"
 	    "5:2! expected either 'number', or a number in both 'first' and 'last'\n"
-	    "6:7! expected either 'number', or a number in both 'first' and 'last'\n"
+	    "6:8! expected either 'number', or a number in both 'first' and 'last'\n"
 	    "7: *.6.9.9.9. 300 TXT \"ocn=1510\"\n"
-	    "8:1! a range in 'number' is ambiguous: use the columns 'first' and 'last' for an "
+	    "8:1! '+99970..+99979': a range in 'number' is ambiguous: use the columns 'first' and "
+	    "'last' for an "
 	    "allocation, or --assignments for numbers in use\nend\n");
 }
 
@@ -241,15 +260,16 @@ csv_read__digits__fit_the_range(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "first,last,ocn,digits\n"
-	    "99909,99919,A,4-7\n"
-	    "99920,99929,A,6\n"
-	    "99920,99929,A,16\n"
-	    "2125930001,2125930005,A,\n",
+	    "+99909,+99919,A,4-7\n"
+	    "+99920,+99929,A,6\n"
+	    "+99920,+99929,A,16\n"
+	    "+2125930001,+2125930005,A,\n",
 	    "2: digits 5-7 *.9.0.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "2: digits 5-7 *.1.9.9.9. 300 TXT \"ocn=A\"\n"
-	    "3:15! digits: 'first' and 'last' have another length, 5\n"
-	    "4:15! digits: expected a length with the country code, such as 11 or 10-13\n"
-	    "5:1! the numbers have too few digits: check their country code, or give their length "
+	    "3:17! digits: 'first' and 'last' have another length, 5\n"
+	    "4:17! '16': digits: expected a length with the country code, such as 11 or 10-13\n"
+	    "5:1! '+2125930001..+2125930005': the numbers have too few digits: check their country "
+	    "code, or give their length "
 	    "in the column 'digits'\nend\n");
 }
 
@@ -260,18 +280,18 @@ csv_read__action_and_since__read(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "action,number,ocn,since,reserved\n"
-	    "delete,12,1510,2020-01-31,\n"
-	    "set,12,1510,2020-01-31,\n"
-	    ",12,,2020-01-31,drama\n"
-	    "remove,12,,,\n"
-	    ",12,1510,31.1.2020,\n"
-	    ",12,1510,,drama\n",
+	    "delete,+12,1510,2020-01-31,\n"
+	    "set,+12,1510,2020-01-31,\n"
+	    ",+12,,2020-01-31,drama\n"
+	    "remove,+12,,,\n"
+	    ",+12,1510,31.1.2020,\n"
+	    ",+12,1510,,drama\n",
 	    "2: delete 2.1. 2.1. 300 TXT \"ocn=1510\"\n"
 	    "3: 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 TXT \"since=2020-01-31\"\n"
 	    "4: 2.1. 300 TXT \"reserved=drama\"\n"
-	    "5:1! action: 'remove' is neither set nor delete\n"
-	    "6:10! since: '31.1.2020' is not a date such as 2026-01-31\n"
-	    "7:11! a row has either 'ocn' or 'reserved', not both\nend\n");
+	    "5:1! 'remove': action: expected set or delete\n"
+	    "6:11! '31.1.2020': since: expected a date such as 2026-01-31\n"
+	    "7:12! a row has either 'ocn' or 'reserved', not both\nend\n");
 }
 
 /* A list replaces the old one, a dash removes, and an apostrophe escapes. */
@@ -281,18 +301,19 @@ csv_read__lists_and_dashes__replace_or_remove(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,contact,coordinates,x-a\n"
-	    "12,\"[\"\"a\"\",\"\"b\"\"]\",,\n"
-	    "12,[],-,'-\n"
-	    "12,[a,,\n"
-	    "12,[1],,\n"
-	    "12,,[1],\n",
+	    "+12,\"[\"\"a\"\",\"\"b\"\"]\",,\n"
+	    "+12,[],-,'-\n"
+	    "+12,[a,,\n"
+	    "+12,[1],,\n"
+	    "+12,,[1],\n",
 	    "2: 2.1.w. delete TXT \"contact\" | 2.1.w. 300 TXT \"contact=a\""
 	    " | 2.1.w. 300 TXT \"contact=b\"\n"
 	    "3: 2.1.w. delete TXT \"contact\" | 2.1.w. delete LOC all"
 	    " | 2.1. 300 TXT \"x-a=-\"\n"
-	    "4:4! contact: expected a list\n"
-	    "5:4! contact: expected a string\n"
-	    "6:5! coordinates: expected latitude and longitude in degrees, such as [40.8615, "
+	    "4:5! '[a': contact: expected a list\n"
+	    "5:5! '[1]': contact: expected a string\n"
+	    "6:6! '[1]': coordinates: expected latitude and longitude in degrees, such as "
+	    "[40.8615, "
 	    "-73.9882]\nend\n");
 }
 
@@ -322,8 +343,8 @@ read_all(struct csv_reader *reader, const char *text)
 static void
 csv_read__cut_off__noted(void **state)
 {
-	static const char *const texts[] = { "number,ocn", "number,ocn\n", "number,ocn\n12,1510",
-		"number,ocn\n12,1510\r\n", "number,ocn\n12,1510\n," };
+	static const char *const texts[] = { "number,ocn", "number,ocn\n", "number,ocn\n+12,1510",
+		"number,ocn\n+12,1510\r\n", "number,ocn\n+12,1510\n," };
 	static struct csv_reader reader;
 
 	(void)state;
@@ -340,8 +361,8 @@ csv_read__too_many_rows__stops(void **state)
 	static struct csv_reader reader;
 
 	(void)state;
-	assert_int_equal(read_all(&reader, "number,ocn\n99901..99903,1510\n"), ERR_NOT_FOUND);
-	assert_int_equal(read_all(&reader, "number,ocn\n99900..99909,1510\n"), ERR_IO);
+	assert_int_equal(read_all(&reader, "number,ocn\n+99901..+99903,1510\n"), ERR_NOT_FOUND);
+	assert_int_equal(read_all(&reader, "number,ocn\n+99900..+99909,1510\n"), ERR_IO);
 	assert_int_equal(
 	    read_all(&reader, "number,ocn\n9990000000..9991000000,1510\n"), ERR_MALFORMED);
 }
@@ -355,6 +376,7 @@ main(void)
 		cmocka_unit_test(csv_read__no_ocn__needs_a_value),
 		cmocka_unit_test(csv_read_header__other_order__same_meaning),
 		cmocka_unit_test(csv_read__quoted__quotes_removed),
+		cmocka_unit_test(csv_read__line_break_in_quotes__one_row),
 		cmocka_unit_test(csv_read__naptr__uri_or_regexp),
 		cmocka_unit_test(csv_read__bad_lines__said_and_passed),
 		cmocka_unit_test(csv_read_header__bad__no_rows),
