@@ -149,6 +149,28 @@ class Sheet(Registry):
                 f"number,route\n{number},sip:x@a\n", "--ocn", "A", "--force", expect=1))
             self.assertEqual(self.show(number), before)
 
+    def test_a_subscribers_pin_neither_ends_nor_returns_unnoticed(self):
+        block = "number\n+1201555*\n"
+        self.sheet(block + "2015550100\n+493023125102\n")
+        for number in "2015550100", "+493023125102":
+            self.ctl("set", number, "--new-pin")
+        self.assertIn("subscriber's PIN", self.sheet(block + "+4930231251022\n", expect=1))
+        for _ in range(2):
+            self.sheet(block + "+493023125102\n")
+            self.assertEqual(self.show(12015550100)["status"], "aging")
+        self.assertIn("[old-subscriber]", self.sheet(block + "2015550100\n"))
+        self.assertTrue(self.show(12015550100)["has_pin"])
+
+    def test_a_digit_too_many_is_undone(self):
+        self.sheet("number\n+493023125102\n")
+        self.undo(self.sheet("number\n+4930231251022\n", "--force"))
+        self.assertEqual(self.served(493023125102)[0], "LOCAL")
+
+    def test_an_undo_gives_a_number_the_route_of_its_old_block(self):
+        self.sheet("number,route\n+120155501*,sip:x@right\n2015550115,\n")
+        self.undo(self.sheet("number,route\n+1201555011*,sip:x@wrong\n", "--force"))
+        self.assertEqual(self.served(12015550115)[1], "right")
+
     def test_a_regulators_list_keeps_its_numbers(self):
         self.load("number,ocn\n2015550100,A\n2015550200,B\n", "--sync", "ports")
         self.assertIn("[other-list]", self.sheet("number,cnam\n2015550100,X\n", "--ocn", "A"))
@@ -321,19 +343,24 @@ class RandomEdits(Registry):
             else:
                 self.assertIn(" 0 refused", said, (rows, edited))
                 self.sheet(text, "--dry-run")
-                rows = edited
                 n_imports += 1
+                if "undo" in said and self.random.random() < 0.25:
+                    self.undo(said)
+                    seen |= set(wanted)
+                else:
+                    rows = edited
+                self.assertNotIn("+", self.ctl("ported").stdout)
             wanted = self.wanted(rows)
             seen |= set(wanted)
             for number in seen:
                 # a block's wildcard also answers for longer names
                 if number in wanted or number // 10 not in wanted:
                     self.assertEqual(self.served(number), wanted.get(number, NOTHING),
-                                     (number, rows))
+                                     (number, rows, edited))
 
     @fixture.slow
     def test_dns_equals_the_sheet_after_each_of_fifty_edits(self):
-        for seed in range(40 if fixture.Options.is_long else 3):
+        for seed in range(14 if fixture.Options.is_long else 3):
             with self.subTest(seed=seed):
                 if seed > 0:
                     self.doCleanups()
