@@ -64,7 +64,7 @@ export function summarize(warnings, describe, totals = {}) {
 // The warnings in the answer to a change, as sentences
 export const warningsOf = ({ warnings = [] }) => summarize(warnings, one => sentence(one.message));
 
-const BAD_NUMBER = t('This is not a valid number. Write it with its area code.');
+const BAD_NUMBER = t('This is not a valid number. Write it with + and country code.');
 export const ORDER_CLOSED = t(
 	'This order is no longer open. If your number has moved against your will, tell your carrier at once.',
 );

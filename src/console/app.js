@@ -2,7 +2,7 @@
 // shortcuts. README.md lists the modules.
 import { Problem } from './api.js';
 import { who } from './components.js';
-import { $, ask, html, pressing, say } from './dom.js';
+import { $, ask, html, pressing, readQuery, say } from './dom.js';
 import { spell } from './number-format.js';
 import { allocate } from './page-allocate.js';
 import { cancelLink } from './page-cancel.js';
@@ -25,7 +25,7 @@ import { authority, isStaff, me, registry } from './session.js';
 import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from './text.js';
 
 // address: title, page, who may see it, name in the header. An address that ends in a slash is
-// followed by digits.
+// followed by a number or block.
 const PAGES = new Map(
 	Object.entries({
 		'': [t('Who serves this number?'), lookup],
@@ -56,18 +56,20 @@ const WATCH_MS = 5000;
 const main = $('#main');
 // A reader's key gets the pages of the authority.
 const isFor = readers => isStaff() && ['staff', me.ocn ? 'carrier' : 'authority'].includes(readers);
-const searchPage = () => (me.ocn ? '#/numbers' : '#/holders');
+const searchPage = () => (session.ownOcn() ? '#/numbers' : '#/holders');
 let turn = 0; // only the page that was asked for last is shown
 
 async function show({ isNew = true, news } = {}) {
 	const own = ++turn;
-	let [, name = '', digits, query] =
-		/^#\/([a-z-]*)(?:\/(\d{1,15}\*?))?(?:\?(.*))?$/.exec(location.hash) ?? [];
+	let [, name = '', number, query] =
+		/^#\/([a-z-]*)(?:\/(\+\d{1,15}\*?))?(?:\?(.*))?$/.exec(
+			location.hash.replace(/%2B/i, '+'),
+		) ?? [];
 	// A mail program may cut a link short, or add punctuation.
 	const token = /^#\/cancel\b\/?([\w-]*)/.exec(location.hash)?.[1];
-	if (token !== undefined) [name, digits] = ['cancel'];
-	if (!PAGES.has(digits ? `${name}/` : name)) [name, digits] = [''];
-	let [title, page, readers] = PAGES.get(digits ? `${name}/` : name);
+	if (token !== undefined) [name, number] = ['cancel'];
+	if (!PAGES.has(number ? `${name}/` : name)) [name, number] = [''];
+	let [title, page, readers] = PAGES.get(number ? `${name}/` : name);
 	const slow = setTimeout(() => own === turn && isNew && fill('page', loading(title)), 120);
 	let look, body;
 	main.inert = true;
@@ -75,16 +77,15 @@ async function show({ isNew = true, news } = {}) {
 		await session.renew();
 		if (own !== turn) return;
 		if (isStaff() && (page === signIn || (readers && !isFor(readers))))
-			return location.replace('#/overview');
+			return location.replace(registry.sole_carrier ? '#/numbers' : '#/overview');
 		// The address stays, so its page comes after signing in.
 		if (readers && !isStaff())
-			[name, title, page, readers, digits] = ['sign-in', t('Sign in'), signIn];
-		const number = digits && `+${digits}`;
+			[name, title, page, readers, number] = ['sign-in', t('Sign in'), signIn];
 		look = `page ${number ? 'one' : name || 'home'}${readers ? '' : ' public'}`;
 		header(name);
 		watch();
 		document.title = `${number ? spell(number) : title} – ${authority.name ?? registry.zone}`;
-		body = await page(new URLSearchParams(query), number ?? token);
+		body = await page(readQuery(query), number ?? token);
 	} catch (error) {
 		if (!(error instanceof Problem)) reportError(error);
 		[look, body] = ['page', failed(title, error)];

@@ -75,6 +75,14 @@ export const dayEnd = date => new Date(new Date(`${date}T24:00`) - 1).toISOStrin
 // The day in UTC, as the API takes it: 2024-03-03
 export const isoDay = time => new Date(time).toISOString().slice(0, 10);
 
+// The address of a page. Unlike in a form's query, + stands for itself, because a number without it
+// may be another number.
+export function addressOf(page, values) {
+	const query = `${new URLSearchParams(values)}`.replaceAll('+', '%20').replaceAll('%2B', '+');
+	return `#/${page}${query && '?'}${query}`;
+}
+export const readQuery = (text = '') => new URLSearchParams(text.replaceAll('+', '%2B'));
+
 // Act once the page that is being made is in the window.
 export const whenShown = act => $('#main').addEventListener('shown', () => act(), { once: true });
 

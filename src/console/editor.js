@@ -14,7 +14,7 @@ import { plural, t } from './text.js';
 const HINTS = {
 	cnam: t('Telephones show 15 letters'),
 	route: t('sip: or sips:'),
-	lrn: t('LRN, if ported: with + and country code, or national'),
+	lrn: t('LRN, if ported: with + and country code'),
 	otc: t('OTC, if another one'),
 	contact: t('E-mail or phone for notices; commas between several'),
 	coordinates: t('Latitude, longitude'),

@@ -23,13 +23,16 @@ export const sizeOf = ({ number, digits }) => 10 ** (digits - digitsOf(number).l
 
 export const digitsOf = text => text.replace(/\D/g, '');
 
-// Have the registrar read a number, block or range, or refuse the text at a field.
-export async function parse(text, field) {
-	const { numbers } = await api.get('spelling', { text }).catch(problem => {
+// Have the registrar read a number, block or range, or refuse the text at a field. Returns the
+// `item`, and perhaps a `warning` to show before it is stored.
+export async function parseWithWarning(text, field) {
+	const { numbers, warning } = await api.get('spelling', { text }).catch(problem => {
 		throw problem instanceof api.Outage ? problem : new Problem(problem.message, field);
 	});
-	return numbers[0];
+	return { item: numbers[0], warning };
 }
+
+export const parse = async (text, field) => (await parseWithWarning(text, field)).item;
 
 // The first digits of numbers, with or without a star
 export const parsePrefix = (text, field) =>
@@ -120,18 +123,19 @@ export const follows = (next, item) => Number(edge(next, '0')) === Number(edge(i
 // The range of consecutive items
 export const rangeOf = items => `${edge(items[0], '0')}..${edge(items.at(-1), '9')}`;
 
-// +1 201 555 0123, +1 201 555* or +1 201 555 0130 – 0152
+// +1 201 555 0123, +1 201 555* or +1 201 555 0130..+1 201 555 0152
 export function spell(number) {
 	if (isBlock(number)) return `${group(number)}*`;
-	if (!isRange(number)) return group(number);
-	const [first, last] = number.split('..').map(group);
-	// A longer end could be taken for a national number.
-	const shared = last.replace(/(?<= )\d{1,4}$/, '');
-	return `${first} – ${first.startsWith(shared) && shared !== last ? last.slice(shared.length) : last}`;
+	return number.split('..').map(group).join('..');
 }
 
 // A number, block or range. The digits that a number shares with its block are grey.
 export function tel(number, block) {
+	if (isRange(number)) {
+		const [first, last] = number.split('..').map(end => tel(end));
+		return html`<span class="tel range" dir="ltr">${first}..<wbr>${last}</span>`
+			.firstElementChild;
+	}
 	const node = html`<span class="tel" dir="ltr"></span>`.firstElementChild;
 	function draw() {
 		const text = spell(number);
@@ -139,11 +143,11 @@ export function tel(number, block) {
 		const shared = at > 0 && html`<span class="shared">${text.slice(0, at)}</span>`;
 		node.replaceChildren(html`${shared}${text.slice(at)}`);
 	}
-	learnGrouping(number.split('..')[0])?.then(draw);
+	learnGrouping(number)?.then(draw);
 	draw();
 	return node;
 }
 
 // The address of a number's page, or of the list of a range
 export const numberAddress = number =>
-	isRange(number) ? `#/numbers?q=${encodeURIComponent(number)}` : `#/numbers/${number.slice(1)}`;
+	isRange(number) ? `#/numbers?q=${number}` : `#/numbers/${number}`;

@@ -21,15 +21,15 @@ import { LABELS } from './fields.js';
 import {
 	isBlock,
 	numbersOf,
-	parse,
 	parseList,
 	parsePrefix,
+	parseWithWarning,
 	spell,
 	splitNote,
 	tel,
 } from './number-format.js';
 import { changeMany } from './page-number-list.js';
-import { carrierName, me, readPools, registry } from './session.js';
+import { carrierName, me, ownOcn, readPools, registry } from './session.js';
 import { plural, t } from './text.js';
 
 async function allocateBatch(items) {
@@ -73,7 +73,7 @@ export async function allocate(query) {
 // ---- ranges
 
 const holderFields = () => [
-	!me.ocn && carrierField(t('Carrier')),
+	!ownOcn() && carrierField(t('Carrier')),
 	field({
 		label: LABELS.route,
 		name: 'route',
@@ -105,7 +105,7 @@ function effectOf(reserved, number) {
 
 // Check an allocation or reservation, ask, and make it. Each of the `requests` is a list of numbers,
 // ranges or blocks. `what` names them all.
-async function confirm(requests, what, { carrier, route, reserved, digits }, onDone) {
+async function confirm(requests, what, { carrier, route, reserved, digits, warning }, onDone) {
 	const ocn = carrier === undefined ? undefined : chosenCarrier(carrier);
 	let set;
 	if (reserved) set = { reserved };
@@ -131,6 +131,7 @@ async function confirm(requests, what, { carrier, route, reserved, digits }, onD
 	const names = { numbers: what, carrier: ocn && carrierName(ocn) };
 	const [verb, question, result] = wordsOf(reserved, names);
 	const notes = [
+		warning && wrong(api.sentence(warning)),
 		effectOf(reserved, requests[0][0]),
 		requests.length > 1 && splitNote(),
 		...api.warningsOf({ warnings }),
@@ -165,22 +166,22 @@ function rangeForm(reserves) {
 		const { first, last } = values;
 		if (reserves && !values.reserved.trim())
 			throw new Problem(t('Say why these numbers are reserved.'), 'reserved');
-		let item = await parse(first, 'first');
-		if (last.trim()) item = await parse(`${first} to ${last.trim()}`, 'last');
+		let { item, warning } = await parseWithWarning(first, 'first');
+		if (last.trim()) ({ item, warning } = await parseWithWarning(`${first}..${last}`, 'last'));
 		const [{ parts, error }] = isBlock(item) ? [{ parts: [item] }] : await parseList(item);
 		if (error) throw new Problem(api.sentence(error), 'last');
 		await confirm(
 			parts.map(part => [part]),
 			spell(item),
-			values,
+			{ ...values, warning },
 			() => form.reset(),
 		);
 	});
 	return html`<form novalidate @submit=${send}>
-			${field({ label: t('First number'), name: 'first', type: 'tel', 'data-find': true, hint: t('For a whole block, write its first digits and *') })}
-			${field({ label: t('Last number'), name: 'last', type: 'tel', hint: t('Its last digits are enough. Leave it empty for one number or block.') })}
+			${field({ label: t('First number'), name: 'first', type: 'tel', 'data-find': true, hint: t('For a whole block, write +, its first digits and *') })}
+			${field({ label: t('Last number'), name: 'last', type: 'tel', hint: t('Write it in full. Leave it empty for one number or block.') })}
 			${reserves ? field({ label: t('Reason'), name: 'reserved', hint: t('Everybody can read it.') }) : holderFields()}
-			${!reserves && !me.ocn && field({ label: t('Digits'), name: 'digits', hint: t('Optional: the length of a block’s numbers with the country code, such as 11 or 10-13') })}
+			${!reserves && !me.ocn && field({ label: t('Digits'), name: 'digits', hint: t('The length of a block’s numbers with the country code, such as 11 or 10-13. Optional inside a pool or block, or if the country has one length') })}
 			${general()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
 		</form>
 		<div id="allocated"></div>`;

@@ -4,6 +4,7 @@ import { Problem } from './api.js';
 import { numberLink, who } from './components.js';
 import {
 	$,
+	addressOf,
 	ask,
 	day,
 	dayEnd,
@@ -40,12 +41,12 @@ const dayIn = (query, name) =>
 // ---- who held a number
 
 export function holders(query) {
-	const asked = query.get('n')?.replace(/\D/g, '');
+	const asked = query.get('n');
 	const find = submitting(async ({ number: text, on }) => {
 		place.replaceChildren();
 		const number = await parseNumber(text, 'number');
 		if (!on || on > today()) throw new Problem(t('Choose today or an earlier day.'), 'on');
-		history.replaceState(null, '', `#/holders?n=${number.slice(1)}&on=${on}`);
+		history.replaceState(null, '', `#/holders?n=${number}&on=${on}`);
 		present(place, ...(await answer(number, on)));
 	});
 	const fields = [
@@ -54,7 +55,7 @@ export function holders(query) {
 			name: 'number',
 			type: 'tel',
 			'data-find': true,
-			value: asked && spell(`+${asked}`),
+			value: asked,
 		},
 		{ label: t('Day'), name: 'on', type: 'date', value: dayIn(query, 'on') || today() },
 	];
@@ -247,7 +248,7 @@ export async function changes(query) {
 		await filterOf(values.q.trim()); // a wrong number is refused at its field
 		if (values.to && values.to < values.from)
 			throw new Problem(t('The period ends before it begins.'), 'to');
-		history.replaceState(null, '', `#/changes?${new URLSearchParams(values)}`);
+		history.replaceState(null, '', addressOf('changes', values));
 		refresh();
 	});
 	const save = pressing(async () =>

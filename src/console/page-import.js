@@ -2,9 +2,10 @@
 // checks the file; the preview is its dry run.
 import * as api from './api.js';
 import { Problem } from './api.js';
-import { paragraphs } from './components.js';
+import { carrierField, chosenCarrier, paragraphs } from './components.js';
 import {
 	$,
+	ask,
 	field,
 	figure,
 	general,
@@ -18,7 +19,7 @@ import {
 import { tel } from './number-format.js';
 import { editList } from './page-history.js';
 import { goPort } from './page-ports.js';
-import { me, readCarriers } from './session.js';
+import { carriers, me, readCarriers } from './session.js';
 import { plural, t } from './text.js';
 import { undoButton } from './undo.js';
 
@@ -33,12 +34,25 @@ const GROUPS = {
 	refused: t('Refused'),
 };
 
+const HINTS = {
+	plain: t(
+		'The first line names the columns, as in an export: number, route, lrn, cnam, assignee and so on. Put # before the name of a column to ignore it. An empty cell leaves a value, and - removes it. The word delete in a column named action releases the number. Nothing is changed before you confirm.',
+	),
+	sheet: t(
+		'The first line names the columns: number, route, lrn, cnam, assignee and so on. Put # before the name of a column to ignore it. An empty cell removes a value, and deleting a row releases its number. Write a range in full, as FIRST..LAST. Nothing is changed before you confirm.',
+	),
+	sync: t(
+		'The first line names the columns. A row with first and last, or a block in number, is an allocation; one with a single number is an assignment. Each needs ocn or reserved. Nothing is changed before you confirm.',
+	),
+};
+
 export const importFile = () => filePage(false);
 export const syncFile = () => filePage(true);
 
 function filePage(isSync) {
 	let chosen; // the name and content of the file
-	const check = submitting(async ({ file, sync, assignments, take_over, force }, form) => {
+	const check = submitting(async (values, form) => {
+		const { file, sync, sheet, carrier, assignments, take_over, force } = values;
 		place.replaceChildren();
 		if (file.name) chosen = { name: file.name, csv: await readFile(file) };
 		if (!chosen) return;
@@ -47,31 +61,37 @@ function filePage(isSync) {
 		const job = {
 			csv: chosen.csv,
 			sync,
-			assignments: !!assignments,
+			sheet: !!sheet,
+			ocn: sheet && carrier && chosenCarrier(carrier),
+			assignments: !sheet && !!assignments,
 			take_over: !!take_over,
-			force: !!force,
+			force: !sheet && !!force,
 		};
 		form.inert = true; // the preview must be that of the options shown
 		const found = await run(job, true).finally(() => (form.inert = false));
 		present(place, chosen.name, preview(place, job, found));
 	});
+	const option = (name, label, onChange) => html`<p class="field"><label>
+		<input type="checkbox" name=${name} @change=${onChange}> ${label}</label></p>`;
+	function onSheet({ target: { checked, form } }) {
+		for (const part of form.querySelectorAll('[data-sheet]')) part.hidden = !checked;
+		for (const part of form.querySelectorAll('[data-no-sheet]')) part.hidden = checked;
+	}
 	const hint = isSync
-		? t(
-				'The first line names the columns. A row with first and last, or a block in number, is an allocation; one with a single number is an assignment. Each needs ocn or reserved. Nothing is changed before you confirm.',
-			)
-		: t(
-				'The first line names the columns, as in an export: number, route, lrn, cnam, assignee and so on. Put # before the name of a column to ignore it. An empty cell leaves a value, and - removes it. The word delete in a column named action releases the number. Nothing is changed before you confirm.',
-			);
-	const option = (name, label) =>
-		html`<p class="field"><label><input type="checkbox" name=${name}> ${label}</label></p>`;
+		? HINTS.sync
+		: html`<span data-no-sheet>${HINTS.plain}</span><span data-sheet hidden>${HINTS.sheet}</span>`;
+	const sheetFields = () => html`
+		${option('sheet', t('This is a carrier’s own sheet: the registry follows it'), onSheet)}
+		<div data-sheet hidden>${carriers.size > 1 && carrierField(t('Carrier, unless the file has the column ocn'))}</div>`;
 	const page = html`<h1>${isSync ? t('Sync a list') : t('Import numbers')}</h1>
 		${isSync && html`<p>${t('The registry follows the file: rows that have left it since the last sync are removed.')}</p>`}
 		<form @change=${check}>
 			${isSync && field({ label: t('Name of the list'), name: 'sync', hint: t('Use the same name for each version of the file. Example: plan') })}
+			${!isSync && !me.ocn && sheetFields()}
 			${field({ label: t('CSV file'), name: 'file', type: 'file', accept: '.csv,.txt', hint })}
-			${option('assignments', t('Ranges in the column number are assignments: each of their numbers is in use'))}
+			<div data-no-sheet>${option('assignments', t('Ranges in the column number are assignments: each of their numbers is in use'))}</div>
 			${!me.ocn && option('take_over', t('Port numbers and transfer blocks that another carrier holds to the carrier in the file'))}
-			${!me.ocn && option('force', t('Apply the file even if it looks incomplete or wrong'))}
+			<div data-no-sheet>${!me.ocn && option('force', t('Apply the file even if it looks incomplete or wrong'))}</div>
 			${general()}
 		</form>
 		<div id="preview"></div>`;
@@ -89,39 +109,48 @@ async function readFile(file) {
 	return new Blob([wide ? new TextDecoder(wide).decode(bytes) : bytes], { type: 'text/csv' });
 }
 
-// Import, or make a dry run. Returns the result, and the reported lines by group.
+// A sync or sheet is all or nothing: with skipped rows the registry would not match the file.
+const isWhole = job => !!job.sync || job.sheet;
+
+// Import, or make a dry run. Returns the result, and the reported lines by group. `loss` is the
+// registrar's objection to a sheet that the person may overrule.
 async function run({ csv, ...options }, isDryRun) {
 	const lines = Object.fromEntries([...Object.keys(GROUPS), 'warning'].map(group => [group, []]));
-	// A sync is all or nothing: with skipped rows the registry would not match the list.
-	const query = { ...options, keep_going: !options.sync, dry_run: isDryRun };
+	let loss;
+	const query = { ...options, keep_going: !isWhole(options), dry_run: isDryRun };
 	const result = await api
 		.stream('imports', csv, query, line => {
 			const { type, code, done, total } = line;
 			if (type === 'progress')
 				say(t('{done} of {total} …', { done: figure(done), total: figure(total) }));
+			else if (type === 'error' && code === 'sync-loss' && options.sheet && isDryRun)
+				loss = line;
 			else if (type === 'error') lines[code === 'not-holder' ? 'held' : 'refused'].push(line);
 			else lines[type === 'difference' ? code : type]?.push(line);
 		})
 		.finally(() => say(''));
 	lines.refused.sort((a, b) => a.line - b.line);
-	return { result, lines };
+	return { result, lines, loss };
 }
 
 function problemOf({ line, number, detail }) {
 	// The registrar names the options of e164ctl.
-	const text = detail.replace(/--(assignments|force|take-over)/, t('the option above'));
+	const text = detail.replace(
+		/--(assignments|force|take-over)|(?<=sheet with )--ocn/,
+		t('the option above'),
+	);
 	const problem = api.sentence(text, line && number);
 	return line ? t('Line {line}: {problem}', { line, problem }) : problem;
 }
 
-function warnings({ warning_counts: counts, new_carriers: carriers }, lines) {
-	const names = carriers.map(({ ocn, name }) => (name ? `${name} (${ocn})` : ocn)).join(', ');
+function warnings({ warning_counts: counts, new_carriers: added }, lines) {
+	const names = added.map(({ ocn, name }) => (name ? `${name} (${ocn})` : ocn)).join(', ');
 	return html`${names && html`<p>${t('New carriers: {names}', { names })}</p>`}
 		${paragraphs(api.summarize(lines.warning, problemOf, counts))}`;
 }
 
 function describe(line) {
-	if (line.code === 'removed') return t('Will be released or removed.');
+	if (line.code === 'removed') return t('Release or removal');
 	const edits = editList(line, line.code !== 'added');
 	return edits.length ? edits : problemOf(line);
 }
@@ -148,6 +177,8 @@ const portButton = ({ held }) =>
 async function apply(place, job) {
 	const { result, lines } = await run(job, false);
 	const failed = [...lines.refused, ...lines.held, ...lines.kept];
+	const replaced =
+		job.sheet && !result.stopped ? [...lines.changed, ...lines.ported, ...lines.removed] : [];
 	const [n, removed] = [result.added + result.changed, figure(result.removed)];
 	present(
 		place,
@@ -162,13 +193,24 @@ async function apply(place, job) {
 		html`${result.stopped && html`<p class="wrong">${t('An error stopped the import. Run it again to finish it.')}</p>`}
 			${warnings(result, lines)}
 			${failed.length > 0 && [html`<p><strong>${t('Not imported')}</strong></p>`, lineTable(t('Not imported'), failed)]}
+			${replaced.length > 0 && [html`<p><strong>${t('Replaced or removed')}</strong></p>`, lineTable(t('Replaced or removed'), replaced)]}
 			<p class="buttons"><a class="button" href="#/numbers">${t('Show the numbers')}</a>
 				${n + result.removed > 0 && undoButton([result.action_id])}${portButton(lines)}</p>`,
 	);
 	if (!me.ocn) readCarriers().catch(() => {}); // the file may have created some
 }
 
-function preview(place, job, { result, lines }) {
+const confirmLoss = (place, job, loss, removed) =>
+	ask(
+		t('Is this the whole sheet?'),
+		html`<p>${api.sentence(loss.detail.replace(/, then use --force$/, ''))}</p>
+			${removed.length > 0 && lineTable(GROUPS.removed, removed)}`,
+		t('Apply the sheet'),
+		() => apply(place, { ...job, force: true }),
+		'danger',
+	);
+
+function preview(place, job, { result, lines, loss }) {
 	const { ported = 0, removed } = result;
 	const [held, kept] = [lines.held.length, lines.kept.length];
 	// The registrar counts all lines, but lists only the first thousands.
@@ -178,9 +220,10 @@ function preview(place, job, { result, lines }) {
 		group => counts[group] || ['added', 'changed', 'refused'].includes(group),
 	);
 	const n = result.added + result.changed;
-	const isBlocked = !!result.stopped || (!!job.sync && lines.refused.length + held > 0);
+	const isBlocked =
+		(!!result.stopped && !loss) || (isWhole(job) && lines.refused.length + held > 0);
 	let verb = plural(n, 'Import {n} number', 'Import {n} numbers');
-	if (job.sync) verb = plural(n + removed, 'Apply {n} difference', 'Apply {n} differences');
+	if (isWhole(job)) verb = plural(n + removed, 'Apply {n} difference', 'Apply {n} differences');
 	else if (removed)
 		verb = plural(
 			n,
@@ -195,6 +238,7 @@ function preview(place, job, { result, lines }) {
 			lineTable(GROUPS[group], lines[group], t('The file has no such line.')),
 		);
 	}
+	const send = () => (loss ? confirmLoss(place, job, loss, lines.removed) : apply(place, job));
 	const groupButton = group => html`<button value=${group} @click=${() => show(group)}>
 		${GROUPS[group]} <b>${figure(counts[group])}</b></button>`;
 	const note = isBlocked
@@ -209,8 +253,8 @@ function preview(place, job, { result, lines }) {
 		<div class="kinds" role="group" aria-label=${t('Show lines')}>${groups.map(groupButton)}</div>
 		<div class="shown"></div>
 		<p class="basket buttons">
-			<button class="main" data-write data-off=${isBlocked || (!job.sync && !n && !removed)}
-				@click=${pressing(() => apply(place, job))}>${verb}</button>${portButton(lines)}
+			<button class="main" data-write data-off=${isBlocked || (!isWhole(job) && !n && !removed)}
+				@click=${pressing(send)}>${verb}</button>${portButton(lines)}
 		</p>
 		<p class="hint">${note}</p>
 	</div>`.firstElementChild;

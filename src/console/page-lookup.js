@@ -2,26 +2,28 @@
 import * as api from './api.js';
 import { contactLink, state } from './components.js';
 import { $, day, facts, field, html, submitting, whenShown } from './dom.js';
-import { lengthNote, parseNumber, spell, tel } from './number-format.js';
-import { isStaff, poolRule, pools } from './session.js';
+import { lengthNote, parseNumber, tel } from './number-format.js';
+import { countryNote, isStaff, poolRule, pools } from './session.js';
 import { t } from './text.js';
 
 export function lookup(query) {
-	const asked = query.get('q')?.replace(/\D/g, '');
+	const asked = query.get('q');
 	const find = submitting(async values => {
 		place.replaceChildren();
 		const number = await parseNumber(values.number);
-		history.replaceState(null, '', `#/?q=${number.slice(1)}`);
+		history.replaceState(null, '', `#/?q=${number}`);
 		place.replaceChildren(await answer(number));
 	});
 	const input = field({
 		label: t('Telephone number'),
 		name: 'number',
 		type: 'tel',
-		value: asked && spell(`+${asked}`),
-		hint: pools.length
-			? t('With area code, in any spelling. Example: {number}', { number: pools[0].example })
-			: t('With area code, in any spelling'),
+		value: asked,
+		hint: [
+			countryNote(),
+			' ',
+			pools[0] && t('Example: {number}', { number: pools[0].example }),
+		],
 		'data-find': true,
 		autofocus: !asked,
 	});
@@ -105,7 +107,7 @@ async function answer(number) {
 			],
 		isStaff() && [
 			t('Earlier'),
-			html`<a href=${`#/holders?n=${number.slice(1)}`}>${t('Who held this number?')}</a>`,
+			html`<a href=${`#/holders?n=${number}`}>${t('Who held this number?')}</a>`,
 		],
 	]);
 	return html`<h2><bdi>${name ?? nobody}</bdi></h2>

@@ -6,6 +6,7 @@ import { inBatches } from './batch.js';
 import { failures, numberLink, state } from './components.js';
 import {
 	$,
+	addressOf,
 	ask,
 	day,
 	field,
@@ -35,7 +36,7 @@ import {
 	tel,
 } from './number-format.js';
 import { goPort } from './page-ports.js';
-import { agingDays, carrierName, carriers, me, registry } from './session.js';
+import { agingDays, carrierName, carriers, me, ownOcn, registry } from './session.js';
 import { comparing, plural, t } from './text.js';
 import { undoButton } from './undo.js';
 
@@ -78,10 +79,11 @@ export function neighbors(number) {
 const changedFilters = other => Object.keys(NO_FILTER).filter(name => list[name] !== other[name]);
 
 // The address of the list with its filter
-export function listAddress() {
-	const query = new URLSearchParams(changedFilters(NO_FILTER).map(name => [name, list[name]]));
-	return `#/numbers${query.size ? '?' : ''}${query}`;
-}
+export const listAddress = () =>
+	addressOf(
+		'numbers',
+		changedFilters(NO_FILTER).map(name => [name, list[name]]),
+	);
 
 // ---- ranges: a row with `parts` stands for consecutive numbers or blocks with equal values
 
@@ -113,7 +115,7 @@ async function searchedItem() {
 	const { field, q } = list;
 	if (field || !digitsOf(q)) return;
 	return parse(q, 'q').catch(problem => {
-		if (!problem.field || isRange(q)) throw problem;
+		if (!problem.field || isRange(q) || isBlock(q)) throw problem;
 	});
 }
 
@@ -195,7 +197,7 @@ function nameOf(row) {
 	const { cnam, location } = row.properties ?? {};
 	const holder = (row.carrier ?? row.last_carrier)?.ocn;
 	const ownName = cnam ?? (isBlock(row.number) ? location : '');
-	return row.reserved ?? (me.ocn ? ownName : holder && carrierName(holder));
+	return row.reserved ?? (ownOcn() ? ownName : holder && carrierName(holder));
 }
 
 function cellsOf(row) {
@@ -208,7 +210,7 @@ function cellsOf(row) {
 		: html`<a tabindex="-1" href=${numberAddress(number)}>${tel(number, ownBlock(row))}</a>`;
 	return html`<span role="gridcell">${title}</span>
 		<span role="gridcell">
-			<bdi class=${me.ocn && (!cnam || inherits(row, 'cnam')) && 'shared'} title=${name}>${name}</bdi></span>
+			<bdi class=${ownOcn() && (!cnam || inherits(row, 'cnam')) && 'shared'} title=${name}>${name}</bdi></span>
 		<span role="gridcell"><bdi title=${subscriber}>${subscriber}</bdi></span>
 		<span role="gridcell" class=${route && !inherits(row, 'route') ? 'route' : 'route shared'}
 			title=${target}>${target}</span>
@@ -221,11 +223,11 @@ export async function numberList(query) {
 		q: query.get('q') ?? '',
 		field: TEXT_FIELDS.find(name => name === query.get('field')) ?? '',
 		kind: Object.hasOwn(FILTERS, query.get('kind')) ? query.get('kind') : 'all',
-		carrier: (!me.ocn && query.get('carrier')) || '',
+		carrier: (!ownOcn() && query.get('carrier')) || '',
 		sort: Object.hasOwn(SORTS, query.get('sort')) ? query.get('sort') : '',
 	};
 	if (changedFilters(filter).length) reset(filter);
-	const title = me.ocn ? t('Our numbers') : t('Numbers');
+	const title = ownOcn() ? t('Our numbers') : t('Numbers');
 	let failure = null;
 	// Read again as far as the current row and the selected ones.
 	const last = list.found.findLastIndex(row => list.selected.has(row.number));
@@ -245,7 +247,7 @@ export async function numberList(query) {
 		label: title,
 		heads: [
 			t('Number'),
-			me.ocn ? LABELS.cnam : t('Carrier'),
+			ownOcn() ? LABELS.cnam : t('Carrier'),
 			LABELS.assignee,
 			LABELS.route,
 			t('State'),
@@ -381,7 +383,7 @@ export async function numberList(query) {
 			...TEXT_FIELDS.map(name => [name, LABELS[name]]),
 		]),
 	];
-	if (!me.ocn) {
+	if (!ownOcn()) {
 		const all = [...carriers.keys()].map(ocn => [ocn, `${carrierName(ocn)} (${ocn})`]);
 		choices.push(choice('carrier', t('Carrier'), [['', t('All carriers')], ...all]));
 	}
@@ -630,7 +632,7 @@ async function exportCsv(selected) {
 	// A block of one number has `first` and `last` in place of `number`.
 	function numberOf(line, head) {
 		const cells = line.replace(/"[^"]*"/g, '').split(',');
-		return `+${/[\d*]+/.exec(cells[0] || `${cells[head.split(',').indexOf('first')]}*`)}`;
+		return (cells[0] || `${cells[head.split(',').indexOf('first')]}*`).replace("'", '');
 	}
 	const keep = (line, head) => !selected || selected.has(numberOf(line, head));
 	const { pieces, n, skipped } = await api.getCsv('numbers', await parameters(), keep);

@@ -39,7 +39,7 @@ import {
 	tel,
 } from './number-format.js';
 import { agingNote, listAddress, neighbors } from './page-number-list.js';
-import { actsFor, agingDays, carrierName, me, registry } from './session.js';
+import { actsFor, agingDays, carrierName, me, ownOcn, registry } from './session.js';
 import { plural, t } from './text.js';
 
 const USAGE_MAX = 500; // numbers of a block that are counted
@@ -143,7 +143,7 @@ function about(num, isOurs, history) {
 	if (!carrier) return t('No carrier holds this number.');
 	if (!isOurs)
 		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })}
-			<a hidden=${!isPortable(num)} href=${`#/ports?view=new&n=${number.slice(1)}`}>${t('Port it in')}</a>`;
+			<a hidden=${!isPortable(num)} href=${`#/ports?view=new&n=${number}`}>${t('Port it in')}</a>`;
 	const move = history.find(one => isMove(one) && one.to === carrier.ocn);
 	const values = { carrier: who(carrier.ocn), day: move && day(move.time) };
 	const yours = move ? t('Yours since {day}.', values) : t('Yours.');
@@ -192,7 +192,7 @@ function valuesIn(event, num, set) {
 function navigation(number) {
 	const { at, total, before, after } = neighbors(number) ?? {};
 	return html`<p class="back">
-		<a href=${listAddress()}>${me.ocn ? t('Our numbers') : t('Numbers')}</a>
+		<a href=${listAddress()}>${ownOcn() ? t('Our numbers') : t('Numbers')}</a>
 		${(before || after) && html`<span class="hint">${t('{n} of {total}', { n: figure(at + 1), total })}</span>`}
 		${before && html`<a data-key="k" href=${numberAddress(before)}>${t('Previous')}</a>`}
 		${after && html`<a data-key="j" href=${numberAddress(after)}>${t('Next')}</a>`}

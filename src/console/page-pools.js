@@ -45,7 +45,7 @@ export const poolHeads = () => [
 	t('Exhaust date'),
 ];
 export const poolCells = ({ open = true, ...row }) => [
-	html`<a href=${'#/pools/' + row.number.slice(1)}>${tel(row.number)}</a>`,
+	html`<a href=${'#/pools/' + row.number}>${tel(row.number)}</a>`,
 	html`<bdi>${session.poolRule(row.number, 'location')}</bdi>`,
 	usageBar(heldOf(row), row.size),
 	open && row.available == null ? t('Not known') : figure(row.available ?? 0),
@@ -92,7 +92,7 @@ const openPool = () =>
 				label: t('Prefix'),
 				name: 'prefix',
 				type: 'tel',
-				hint: t('All numbers that begin with it. Example: +1 201 557'),
+				hint: t('The first digits of its numbers, with +. Example: +1 201 557'),
 			}),
 			field({
 				label: t('Digits of a number'),

@@ -1,15 +1,16 @@
 // Ports. `id` in the address is one order; `view` is new, codes or new-codes; `state`, `direction`
 // and `n` filter the list of orders.
-import { field, html, refresh, submitting } from './dom.js';
+import { addressOf, field, html, refresh, submitting } from './dom.js';
 import { parseNumberOrBlock, spell } from './number-format.js';
 import { codeForm, openCodes } from './port-codes.js';
 import { orderForm } from './port-form.js';
 import { STATES, orderList, orderPage } from './port-orders.js';
-import { mayChange, me, readCarriers } from './session.js';
+import { mayChange, me, ownOcn, readCarriers } from './session.js';
 import { t } from './text.js';
 
 let handed = []; // numbers from another page: there may be too many for an address
 const kept = new Map(); // the forms keep their lists and results while one looks at other pages
+let keptFor; // the carrier that those forms do not ask for
 
 // Go to the form that ports these numbers 'in', or creates codes to port them 'out'.
 export function goPort(direction, numbers) {
@@ -45,8 +46,8 @@ async function listPage(query, number) {
 	const isOpen = name => ['open', 'pending', 'confirmed'].includes(name);
 	const tab = isOpen(state) ? 'open' : 'closed';
 	const find = submitting(async ({ number, ...values }) => {
-		if (number.trim()) values.n = (await parseNumberOrBlock(number, 'number')).slice(1);
-		history.replaceState(null, '', `#/ports?${new URLSearchParams(values)}`);
+		if (number.trim()) values.n = await parseNumberOrBlock(number, 'number');
+		history.replaceState(null, '', addressOf('ports', values));
 		refresh();
 	});
 	const states = Object.entries(STATES)
@@ -79,14 +80,14 @@ async function listPage(query, number) {
 }
 
 export async function ports(query) {
-	const numbers = query
-		.get('n')
-		?.match(/\d+\*?/g)
-		?.map(digits => `+${digits}`);
+	const typed = query.get('n')?.split(',').filter(Boolean);
+	const numbers = typed && (await Promise.all(typed.map(text => parseNumberOrBlock(text))));
 	const view = query.get('view');
 	if (query.get('id'))
 		return html`${back()}${await orderPage(query.get('id'), again => goPort('in', again))}`;
 	if (view?.startsWith('new')) await readCarriers();
+	if (keptFor !== ownOcn()) kept.clear();
+	keptFor = ownOcn();
 	if (view === 'new') return formPage(t('New port order'), orderForm, numbers);
 	if (view === 'new-codes' && me.ocn) return formPage(t('Create port codes'), codeForm, numbers);
 	if (view === 'codes' && me.ocn) return html`${head(view)}${await openCodes()}`;

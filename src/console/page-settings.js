@@ -1,8 +1,8 @@
-// The authority's settings: its name, logo and links, and its keys.
+// The authority's settings: its name, logo and links, the registry's country, and its keys.
 import * as api from './api.js';
 import { $, field, general, html, refresh, refuse, submitting } from './dom.js';
 import { keyList } from './keys.js';
-import { readAuthority, registry } from './session.js';
+import { countryNote, readAuthority, readRegistry, registry } from './session.js';
 import { t } from './text.js';
 
 const LOGO_HEIGHTS = [96, 64, 48, 32, 24]; // pixels; it is at most four times as wide
@@ -36,8 +36,27 @@ const FIELDS = [
 	{ label: t('Sign-out link'), name: 'sign_out_url', hint: t('Example: /oauth2/sign_out') },
 ];
 
+function countryForm() {
+	const save = submitting(async ({ country }) => {
+		await api.change('PATCH', 'registry', { country: country.trim().toUpperCase() || null });
+		refresh(t('The country is saved.'));
+	});
+	const input = field({
+		label: t('ISO code'),
+		name: 'country',
+		value: registry.country,
+		hint: t('Two letters, such as US or DE; empty for none. Stored numbers stay as they are.'),
+	});
+	return html`<form class="country" novalidate @submit=${save}>
+		<h2>${t('Country')}</h2>
+		<p class="field">${countryNote()}</p>
+		${input}${general()}
+		<p class="buttons"><button data-write>${t('Save the country')}</button></p>
+	</form>`;
+}
+
 export async function settings() {
-	const [saved, keys] = await Promise.all([readAuthority(), api.getAll('keys')]);
+	const [saved, keys] = await Promise.all([readAuthority(), api.getAll('keys'), readRegistry()]);
 	let logo;
 	function showLogo(url) {
 		logo = url;
@@ -86,7 +105,7 @@ export async function settings() {
 				${signOn}${general()}
 				<p class="buttons"><button class="main" data-write>${t('Save')}</button></p>
 			</form>
-			<section>${keyList(keys.filter(key => !key.ocn))}</section>
+			<section>${countryForm()}${keyList(keys.filter(key => !key.ocn))}</section>
 		</div>`;
 	const preview = $('#logo', page);
 	showLogo(saved.logo);

@@ -11,7 +11,7 @@ import { numbersOf, parseList, splitNote, tel } from './number-format.js';
 import { CLAIMANT } from './port-claimant.js';
 import { itemsOf, proofsOf } from './port-list.js';
 import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './port-orders.js';
-import { carrierName, carriers, me, registry } from './session.js';
+import { carrierName, carriers, me, ownOcn, registry } from './session.js';
 import { plural, t } from './text.js';
 
 const WRONG_PINS_MAX = 3; // in a row; then the column probably holds something else
@@ -235,7 +235,7 @@ function termsForm(onDone) {
 				route: 'sip:{number}@pbx.example',
 			}),
 		},
-		{ label: LABELS.lrn, name: 'lrn', hint: t('LRN: with + and country code, or national') },
+		{ label: LABELS.lrn, name: 'lrn', hint: t('LRN: with + and country code') },
 		{
 			label: t('Reference'),
 			name: 'reference',
@@ -274,6 +274,7 @@ function termsForm(onDone) {
 }
 
 export function orderForm(text) {
+	const own = ownOcn();
 	let refused = []; // by the check
 
 	function refusals() {
@@ -308,7 +309,7 @@ export function orderForm(text) {
 	});
 
 	const send = submitting(async ({ lines, column, carrier }) => {
-		const to = me.ocn ?? chosenCarrier(carrier);
+		const to = own ?? chosenCarrier(carrier);
 		const list = await parseList(lines, { table: true });
 		const hasColumns = list.some(line => line.cells.some(Boolean));
 		// Only the registrar can tell that a list has no secrets.
@@ -359,7 +360,7 @@ export function orderForm(text) {
 		spellcheck: 'false',
 		value: text || readDraft('port-order'),
 		hint: t(
-			'One number or range per line. You can paste a spreadsheet whose first column has the numbers.',
+			'One number or range (FIRST..LAST) per line. You can paste a spreadsheet whose first column has the numbers.',
 		),
 	});
 	const column = field({
@@ -375,7 +376,7 @@ export function orderForm(text) {
 	const { page, place } = formPage(
 		lead,
 		html`<form class="port" @submit=${send} @input=${outdate}>
-			${lines}${column}${!me.ocn && carrierField(t('New carrier'))}${general()}
+			${lines}${column}${!own && carrierField(t('New carrier'))}${general()}
 			<p class="buttons"><button class="main" data-write="port">${t('Check numbers')}</button></p>
 			<p class="hint">${t('A check places no order, and sends no PIN or port code.')}</p>
 		</form>`,

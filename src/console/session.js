@@ -26,6 +26,8 @@ otherTabs.onmessage = ({ data }) => {
 
 export const isStaff = () => !!me && me.role !== 'subscriber';
 export const mayChange = () => me.role !== 'reader' && me.may !== 'read';
+// The carrier that a form need not ask for: that of the key, or the only one in the registry
+export const ownOcn = () => me.ocn ?? registry.sole_carrier;
 // The authority acts for every carrier, and a successor for its predecessor.
 export const actsFor = ({ ocn }) => !me.ocn || [ocn, carriers.get(ocn)?.successor].includes(me.ocn);
 
@@ -34,10 +36,12 @@ export async function readPools() {
 	return pools;
 }
 
+export const readRegistry = async () => (registry = await api.get('registry'));
 export const readAuthority = async () => (authority = await api.get('authority'));
 
 export async function readCarriers() {
-	const all = (await api.getAll('carriers')).sort(comparing(one => one.name ?? one.ocn));
+	const [all] = await Promise.all([api.getAll('carriers'), readRegistry()]); // for `sole_carrier`
+	all.sort(comparing(one => one.name ?? one.ocn));
 	carriers = new Map(all.map(one => [one.ocn, one]));
 	return all;
 }
@@ -46,6 +50,13 @@ export async function readCarriers() {
 export function carrierName(ocn) {
 	const name = carriers.get(ocn)?.name ?? ocn;
 	return /[\u0590-\uffff]/.test(name) ? `\u2068${name}\u2069` : name;
+}
+
+// How the registrar reads a number without +
+export function countryNote() {
+	if (!registry.country) return t('Write numbers with + and country code.');
+	const country = new Intl.DisplayNames(language, { type: 'region' }).of(registry.country);
+	return t('Country for numbers without +: {country}.', { country });
 }
 
 // A rule for a number: that of the innermost pool that has it
@@ -59,7 +70,7 @@ export const agingDays = number =>
 export async function obstacle() {
 	if (!mayChange()) return t('This key is read-only.');
 	const [{ changes }, carrier] = await Promise.all([
-		api.get('registry'),
+		readRegistry(),
 		me.role === 'carrier' && api.get(`carriers/${me.ocn}`),
 	]);
 	if (carrier.frozen)

@@ -19,7 +19,7 @@ class Routes(unittest.TestCase):
         cls.registrar = fixture.Registrar()
         cls.registrar.init()
         cls.addClassCleanup(cls.registrar.start().stop)
-        cls.registrar.ctl("pool", "open", "1201", "--digits", "11")
+        cls.registrar.ctl("pool", "open", "+1201", "--digits", "11")
         cls.first, cls.second = (api.Client(cls.registrar, cls.registrar.ctl(
             "key", "add", f"admin.{ocn}", "--role", "carrier", "--ocn",
             ocn).stdout) for ocn in ("1510", "5678"))
@@ -121,7 +121,7 @@ class Screens(ConsoleTest):
         for name, number, *words in (
                 ("answer", "(201) 555-0123", "First Telephone", "Assigned",
                  "noc@first.example", "Hackensack", "+1 201 555*"),
-                ("aging", "001 201 555 0199", "Aging", "is aging until"),
+                ("aging", "011 1 201 555 0199", "Aging", "is aging until"),
                 ("available", "sip:+12015566001@host1", "can allocate it"),
                 ("wrong", "555-0105", "too few digits"),
                 ("letters", "4.930555123E9", "is not a digit"),
@@ -175,7 +175,7 @@ class Screens(ConsoleTest):
         page.fill(lines="201 555 0110", carrier="Harbour Mobile (5678)")
         page.press("Create codes")
         page.sees("can port 0 numbers", "It is locked")
-        page.open("numbers/12015550110")
+        page.open("numbers/+12015550110")
         page.press("Unlock +1 201 555 0110", "Unlock")
         page.sees("Unlocked.")
         self.assertNotIn("lock=port", self.answer("12015550110"))
@@ -193,7 +193,7 @@ class Screens(ConsoleTest):
             self.screen(f"sign-in-{name}", words)
         page.choose_file(self.add_key("audit.1510", "--may", "read"))
         page.sees("Needs attention")
-        page.open("numbers/12015550111")
+        page.open("numbers/+12015550111")
         self.screen("number-readonly", "This key is read-only.", "Release")
         self.assertTrue(page.run("document.querySelector('.danger').disabled"))
         self.assertEqual(page.run("localStorage.length + sessionStorage.length"
@@ -256,7 +256,7 @@ class Screens(ConsoleTest):
         page.press("Release", "Aging")
         self.lists(10)
         self.screen("numbers-aging", "Aging until")
-        self.open_range("+1 201 555 0280 – 0289")
+        self.open_range("+1 201 555 0280..+1 201 555 0289")
         page.press("+1 201 555 0281")
         self.screen("number-aging", "you can reinstate it")
         page.press("Reinstate")
@@ -265,7 +265,7 @@ class Screens(ConsoleTest):
         self.lists(9)
 
     def test_number_is_changed(self):
-        page = self.sign_in("1510", "numbers/12015550123")
+        page = self.sign_in("1510", "numbers/+12015550123")
         page.fill(cnam="CAFÉ CHEN", coordinates="40.8615, -73.9882")
         page.press("Save 2 changes")
         page.has_focus("[name=cnam][aria-invalid=true]")
@@ -304,7 +304,7 @@ class Screens(ConsoleTest):
         page.fill(otc="1234")
         page.press("Save 1 change")
         self.screen("number-block", "none → 1234", "All but ")
-        page.open("numbers/16095550001")
+        page.open("numbers/+16095550001")
         self.screen("number-foreign", "Harbour Mobile 5678 holds it")
 
     def certificate(self, name, ocn, days=90):
@@ -320,7 +320,7 @@ class Screens(ConsoleTest):
         return self.file(f"{name}.pem", text + key)
 
     def test_number_gets_a_certificate(self):
-        page = self.sign_in("1510", "numbers/12015557110")
+        page = self.sign_in("1510", "numbers/+12015557110")
         page.run("""{ const send = fetch; window.sent = '';
             window.fetch = (url, how) => (sent += how?.body, send(url, how)); }""")
         page.choose_file(self.keys["1510"])
@@ -339,7 +339,7 @@ class Screens(ConsoleTest):
         self.assertIn("CERT PKIX", self.answer("12015557110", "CERT"))
         self.assertIn("scope      +12015557100 and the next 9",
                       self.registrar.ctl("show", "12015557110").stdout)
-        page.open("numbers/12015557109")
+        page.open("numbers/+12015557109")
         page.fill(certificate="https://first.example/a.pem")
         page.press("Save 1 change")
         page.sees("7109 is saved")
@@ -379,13 +379,13 @@ class Screens(ConsoleTest):
         page.press("Change 9 numbers")
         page.sees("9 numbers changed")
         self.assertIn("new.example", self.answer("12015562009", "NAPTR"))
-        page.fill(begin="201 556 21", count="100")
+        page.fill(begin="+1 201 556 21", count="100")
         page.press("Allocate 100 numbers")
         page.sees("100 numbers allocated")
         self.assertIn("ocn=1510", self.answer("12015562177"))
 
     def test_ported_number_has_its_history(self):
-        page = self.sign_in("5678", "numbers/16095550144")
+        page = self.sign_in("5678", "numbers/+16095550144")
         page.press("Set PIN", "Set PIN")
         pin = self.secret()
         page.press("Done", "Port code")
@@ -401,7 +401,7 @@ class Screens(ConsoleTest):
         page.sees("Completed", "The code is wrong")
         page.press("Numbers", "Ported in")
         page.sees("From Harbour Mobile")
-        page.open("holders?n=16095550144&on=2020-03-03")
+        page.open("holders?n=+16095550144&on=2020-03-03")
         self.screen("holders-carrier", "no record that you held", "with its PIN")
 
         self.sign_in("authority")
@@ -419,10 +419,10 @@ class Screens(ConsoleTest):
         self.registrar.ctl("allocate", span, "--country", "US", "--ocn", "5678")
         self.addCleanup(self.registrar.ctl, "release", span, "--country", "US", "--force")
         page = self.sign_in("5678", "numbers?q=1973555")
-        self.screen("numbers-range", "+1 973 555 0130 – 0151", "22 numbers")
+        self.screen("numbers-range", "+1 973 555 0130..+1 973 555 0151", "22 numbers")
         page.press("Select all")
         page.sees("22 numbers selected")
-        self.open_range("+1 973 555 0130 – 0151")
+        self.open_range("+1 973 555 0130..+1 973 555 0151")
         page.sees("+1 973 555 0132", "22 numbers selected")
         page.press("Ports", "Create port codes")
         page.fill(lines=span, carrier="1510")
@@ -525,8 +525,8 @@ class Screens(ConsoleTest):
         self.screen("numbers-empty", "Your carrier has no numbers yet", HOSTILE)
         self.add(name_of("12015565000"), "ocn=EVIL", f"cnam={HOSTILE}")
         self.add(f"evil._ocn.{fixture.ZONE}.", "contact=javascript:alert(1)")
-        for address in ("numbers", "?q=12015565000", "holders?n=12015565000",
-                        "numbers/12015565000"):
+        for address in ("numbers", "?q=+12015565000", "holders?n=+12015565000",
+                        "numbers/+12015565000"):
             page.open(address)
             page.until("the name as text", "document.querySelector("
                        f"'main:not([inert])')?.innerText.includes('{HOSTILE}')")
@@ -575,7 +575,7 @@ class Screens(ConsoleTest):
         page.press("Undo all of them", "Undo")
         page.sees("4 changes undone")
         self.assertNotIn("ocn=9031", self.answer("12015567000"))
-        page.open("numbers/12015550105")
+        page.open("numbers/+12015550105")
         page.press("Freeze +1 201 555 0105", "Freeze")
         self.screen("number-frozen", "is frozen", "Unfreeze")
         self.assertIn("lock=all", self.answer("12015550105"))
@@ -604,7 +604,7 @@ class Screens(ConsoleTest):
         self.sign_in(page.saved("admin.prag.key"), "allocate", registrar)
         page.fill(count="10")
         page.press("Allocate 10 numbers", "Numbers")
-        self.open_range("+420 222 330 000 – 009")
+        self.open_range("+420 222 330 000..+420 222 330 009")
         page.press("+420 222 330 009")
         page.fill(cnam="NOVAK", assignee="Novák")
         page.press("Save 2 changes")
@@ -709,7 +709,7 @@ class Screens(ConsoleTest):
 class Failures(ConsoleTest):
     def test_no_majority(self):
         """Reading works, and the page says once why nothing else does"""
-        page = self.sign_in("1510", "numbers/12015550123")
+        page = self.sign_in("1510", "numbers/+12015550123")
         page.fill(cnam="WAITS")
         for one in self.cluster.members[1:]:
             one.kill()

@@ -31,8 +31,8 @@ class Daily(ConsoleTest):
         page = self.sign_in("1510", "numbers")
         for field, text, rows in (
                 ("zip", "55501", 2), ("", "MÜLLER", 3), ("", "192.0.2.7", 2),
-                ("", "201 555 0195 – 0204", 10), ("", "55501-1234", 2),
-                ("", "001 (201) 555-012", 10), ("", "2015550100-2015550104", 5),
+                ("", "201 555 0195..201 555 0204", 10), ("", "55501-1234", 2),
+                ("", "+1 (201) 555-012", 10), ("", "2015550100..2015550104", 5),
                 ("", "+12015557*", 3)):
             page.fill(field=field, q=text)
             self.lists(rows)
@@ -106,12 +106,12 @@ class Daily(ConsoleTest):
     def test_carrier_allocates_a_range_and_a_block(self):
         page = self.sign_in("1510", "allocate")
         page.press("A range")
-        page.fill(first="201 556 0000", last="0019")
+        page.fill(first="201 556 0000", last="201 556 0019")
         page.press("Continue")
         self.screen("allocate-range", "Not all of them are available")
-        page.fill(first="201 556 3005", last="3029", route="sip:a@pbx.example")
+        page.fill(first="201 556 3005", last="201 556 3029", route="sip:a@pbx.example")
         page.press("Continue")
-        self.screen("allocate-confirm", "Allocate +1 201 556 3005 – 3029?")
+        self.screen("allocate-confirm", "Allocate +1 201 556 3005..+1 201 556 3029?")
         page.press("Allocate")
         page.sees("Allocated: ")
         self.assertIn("pbx.example", self.answer("12015563029", "NAPTR"))
@@ -128,7 +128,7 @@ class Daily(ConsoleTest):
     def test_authority_assigns_and_reserves(self):
         page = self.sign_in("authority", "numbers")
         page.press("Allocate")
-        page.fill(first="201 556 8000", last="8199", carrier="quick")
+        page.fill(first="201 556 8000", last="201 556 8199", carrier="quick")
         page.press("Continue", "Allocate")
         self.screen("assign", "Allocated to Quick VoIP")
         page.press("Reservation")
@@ -151,11 +151,11 @@ class Daily(ConsoleTest):
         page = self.sign_in("authority", "sync")
         page.fill(sync="plan")
         page.choose_file(self.file(
-            "monday.csv", "number,ocn\n1908200*,2207\n1908201*,2207\n"))
+            "monday.csv", "number,ocn\n+1908200*,2207\n+1908201*,2207\n"))
         page.press("Apply 2 differences")
         page.sees("2 numbers imported")
         page.choose_file(self.file(
-            "tuesday.csv", "number,ocn\n1908200*,071A\n1908202*,2207\n"))
+            "tuesday.csv", "number,ocn\n+1908200*,071A\n+1908202*,2207\n"))
         self.screen("sync-limit", "the option above", "Nothing can be applied")
         self.tick("[name=force]")
         page.sees("Refused 0")

@@ -35,7 +35,7 @@ class NumberPage(ConsoleTest):
         self.assertNotIn("coordinates", str(self.client("5678").get(path)))
 
     def test_click_or_keyboard_sets_the_position(self):
-        page = self.sign_in("1510", "numbers/12015550120")
+        page = self.sign_in("1510", "numbers/+12015550120")
         page.sees("Choose on a map")
         self.assertFalse(page.run("'L' in window || !!document.querySelector('.map').offsetHeight"))
         page.press("Choose on a map")
@@ -63,7 +63,7 @@ class NumberPage(ConsoleTest):
     def test_port_order_is_shown_while_it_is_open(self):
         order = self.client("5678").ok(
             "POST", "/v1/ports", {"numbers": ["+12015550130"]})["id"]
-        page = self.sign_in("1510", "numbers/12015550130")
+        page = self.sign_in("1510", "numbers/+12015550130")
         self.screen("number-order", "A port to Harbour Mobile 5678 is waiting")
         self.assertEqual(page.run("document.querySelector('.open-order a').hash"),
                          f"#/ports?id={order}")
@@ -73,12 +73,12 @@ class NumberPage(ConsoleTest):
         self.assertNotIn("Open the port order", page.text())
 
     def test_edit_survives_and_still_notices_a_colleague(self):
-        page = self.sign_in("1510", "numbers/12015550140")
+        page = self.sign_in("1510", "numbers/+12015550140")
         page.fill(cnam="LATE")
         self.reload()
         page.sees("→ LATE")
         self.add(name_of("12015550140"), "cnam=FASTER", by="1510")
-        self.sign_in("1510", "numbers/12015550140")  # the cookie is gone
+        self.sign_in("1510", "numbers/+12015550140")  # the cookie is gone
         page.press("Save 1 change")
         page.sees("Somebody else has changed this to “FASTER”")
         page.press("Save 1 change")
@@ -86,13 +86,13 @@ class NumberPage(ConsoleTest):
         self.assertNotIn("LATE", page.run(STORED))
 
     def test_edit_is_private(self):
-        page = self.sign_in("1510", "numbers/12015550150")
+        page = self.sign_in("1510", "numbers/+12015550150")
         page.fill(assignee="Unsent")
         page.press("Set PIN")
         page.fill(pin=PIN)
         self.assertIn("Unsent", page.run(STORED))
         self.assertNotIn(PIN, page.run(STORED))
-        self.sign_in("authority", "numbers/12015550150").sees("Held by")
+        self.sign_in("authority", "numbers/+12015550150").sees("Held by")
         self.assertNotIn("Unsent", page.text() + page.run(STORED))
         page.fill(assignee="Unsent")
         page.press("Sign out")

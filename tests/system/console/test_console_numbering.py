@@ -14,29 +14,29 @@ class Numbering(ConsoleTest):
 
     def test_long_range_is_split_and_a_failed_part_is_named(self):
         page = self.sign_in("1510", "allocate?mode=range")
-        page.fill(first="201 556 3000", last="5009")
+        page.fill(first="201 556 3000", last="201 556 5009")
         page.press("Continue")
         self.screen("allocate-split", "is split into parts")
         self.add(name_of("12015564500"), "ocn=5678", by="5678")
         page.press("Allocate")
-        self.screen("allocate-part", "1,010 done, 1,000 not", "3000 – 3999 Done",
-                    "4000 – 4999 +1 201 556 4500: ", "5000 – 5009 Done")
+        self.screen("allocate-part", "1,010 done, 1,000 not", "3000..+1 201 556 3999 Done",
+                    "4000..+1 201 556 4999 +1 201 556 4500: ", "556 5009 Done")
         self.assertEqual(self.holders("12015563999", "12015564000", "12015565009",
                                       "12015565010"), ["1510", None, "1510", None])
         self.assertEqual(self.show("12015563500")["kind"], "assignment")
-        page.press("+1 201 556 3000 – 3999")
+        page.press("+1 201 556 3000..+1 201 556 3999")
         self.lists(1000)
         self.assertFalse(page.run("!!window.r1"), "pages of the list are joined")
 
     def test_what_is_in_use_is_not_given_out(self):
-        self.registrar.ctl("pool", "open", "1908300", "--digits", "11")
-        self.registrar.ctl("allocate", "19083000*", "--ocn", "1510")
+        self.registrar.ctl("pool", "open", "+1908300", "--digits", "11")
+        self.registrar.ctl("allocate", "+19083000*", "--ocn", "1510")
         self.registrar.ctl("set", "19083000100..19083000119", "assignee=Clinic")
         page = self.sign_in("1510", "allocate")
         page.fill(begin="+1 908 300 01", count="100")
         page.sees("Only 80 available")
         page.press("A range")
-        page.fill(first="908 300 0110", last="0129")
+        page.fill(first="908 300 0110", last="908 300 0129")
         page.press("Continue")
         page.sees("Not all of them are available")
 
@@ -54,12 +54,12 @@ class Numbering(ConsoleTest):
         self.assertEqual(self.holders("16095552029", "16095552030"), ["1510", "5678"])
 
     def test_assigned_numbers_stay_when_their_block_goes(self):
-        self.registrar.ctl("allocate", "1908400*", "--ocn", "1510", "route=sip:a@old.example")
+        self.registrar.ctl("allocate", "+1908400*", "--ocn", "1510", "route=sip:a@old.example")
         self.registrar.ctl("set", "19084000100..19084000111", "cnam=CLINIC")
-        page = self.sign_in("1510", "numbers/1908400*")
+        page = self.sign_in("1510", "numbers/+1908400*")
         page.sees("has 11 digits", "Release")
         self.assertNotRegex(page.text(), "Transfer|Subscriber|PIN|Port code")
-        self.sign_in("authority", "numbers/1908400*")
+        self.sign_in("authority", "numbers/+1908400*")
         page.press("Transfer")
         page.fill(carrier="5678")
         page.press("Continue")
@@ -78,12 +78,12 @@ class Numbering(ConsoleTest):
         self.assertIn("old.example", self.answer("19084000111", "NAPTR"))
 
     def test_default_route_survives_a_merger(self):
-        self.registrar.ctl("allocate", "1908500*", "--ocn", "9031")
+        self.registrar.ctl("allocate", "+1908500*", "--ocn", "9031")
         page = self.sign_in("9031", "carrier")
         page.fill(port_route="sip:{number}@quick.example")
         page.press("Save")
         page.sees("Saved.")
-        page.open("numbers/19085000001")
+        page.open("numbers/+19085000001")
         self.screen("number-unassigned", "It is not assigned", "The carrier’s default")
         self.sign_in("authority", "carriers?ocn=9031")
         page.press("Merge into another carrier")
@@ -99,9 +99,9 @@ class Numbering(ConsoleTest):
         page.fill(first="+1 908 600*", carrier="1510", digits="12")
         page.press("Continue", "Allocate")
         page.sees("Allocated to First Telephone")
-        self.visit("?q=190860000001")
+        self.visit("?q=+190860000001")
         self.screen("home-allocated", "First Telephone", "whether it is in use")
-        self.visit("?q=19086000001").sees("has 12 digits")
+        self.visit("?q=+19086000001").sees("has 12 digits")
 
     def test_import_reads_a_range_as_assignments_only_if_told(self):
         page = self.sign_in("1510", "import")
@@ -113,7 +113,7 @@ class Numbering(ConsoleTest):
         self.assertEqual(self.show("12015558019")["kind"], "assignment")
 
     def test_bulk_edit_asks_before_it_removes_the_last_route(self):
-        self.registrar.ctl("allocate", "12015569000..12015569004", "--ocn", "2207",
+        self.registrar.ctl("allocate", "+12015569000..+12015569004", "--ocn", "2207",
                            "route=sip:a@pbx.example")
         page = self.sign_in("2207", "numbers?q=12015569")
         page.press("Select all", "Change", "Change 5 numbers")

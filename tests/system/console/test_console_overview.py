@@ -27,7 +27,7 @@ class Overview(ConsoleTest):
     def test_each_role_sees_its_side_of_the_ports(self):
         page = self.sign_in("5678", "sign-in")
         self.screen("overview-quiet", "Nothing needs your attention", "No ports")
-        self.sign_in("authority", "pools/1201556")
+        self.sign_in("authority", "pools/+1201556")
         page.press("Change settings")
         page.fill(consent_hours="two days")
         page.press("Save settings")

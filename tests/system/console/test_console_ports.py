@@ -154,7 +154,7 @@ class Ports(ConsoleTest):
         self.screen("key-clerk", "Change and port")
 
     def test_a_claimant_goes_to_one_carrier_and_the_contact_to_the_number(self):
-        page = self.sign_in("9031", "ports?view=new&n=16095550570,12015550500")
+        page = self.sign_in("9031", "ports?view=new&n=+16095550570,+12015550500")
         page.press("Check numbers")
         page.fill(route=ROUTE, account="A-77", contact="ada@example.net")
         page.press("Place 2 orders")
@@ -167,7 +167,7 @@ class Ports(ConsoleTest):
 
     def test_due_time_is_local(self):
         self.new_browser(time_zone="Asia/Tokyo")
-        page = self.sign_in("1510", "ports?view=new&n=16095550200")
+        page = self.sign_in("1510", "ports?view=new&n=+16095550200")
         page.press("Check numbers")
         page.fill(when="later", route=ROUTE, reference=HOSTILE)
         page.press("Place 1 order")
@@ -185,7 +185,7 @@ class Ports(ConsoleTest):
         page.sees("1 can be ported")
 
     def test_many_are_answered_at_once(self):
-        self.registrar.ctl("pool", "open", "1201555", "--digits", "11", "--consent", "24")
+        self.registrar.ctl("pool", "open", "+1201555", "--digits", "11", "--consent", "24")
         orders = [self.order("9031", f"+1201555020{i}", f"+1201555021{i}",
                              activation="manual", reference=f"Ticket {i}")
                   for i in range(5)]
@@ -214,7 +214,7 @@ class Ports(ConsoleTest):
         self.screen("ports-authority", "Ready to activate", "Quick VoIP")
         page.fill(number="201 555 0213")
         page.press("Find")
-        page.until("one row", "location.hash.endsWith('n=12015550213')")
+        page.until("one row", "location.hash.endsWith('n=+12015550213')")
         self.tick("[name=all]")
         page.press("Cancel order (1)", "Cancel order")
         page.sees("No open orders")
@@ -233,7 +233,7 @@ class Ports(ConsoleTest):
         self.page.sees(f"Total: {len(numbers)}")
 
     def test_authority_orders(self):
-        page = self.sign_in("authority", "ports?view=new&n=16095550300")
+        page = self.sign_in("authority", "ports?view=new&n=+16095550300")
         page.fill(carrier="Quick")
         page.press("Check numbers")
         page.fill(route=ROUTE)

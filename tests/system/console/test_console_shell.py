@@ -109,7 +109,7 @@ class Shell(ProxyFixture, ConsoleTest):
 
     def test_language_and_time_zone_are_the_browsers(self):
         page = self.new_browser(time_zone="America/New_York", languages="it,de-CH,en")
-        self.visit("?q=12015550123")
+        self.visit("?q=+12015550123")
         self.screen("home-de", "Anmelden", "First Telephone")
         page.fill(language="fr")
         page.press("Se connecter")
