@@ -14,7 +14,7 @@ import time
 
 from fixtures import fixture
 from telephony import test_sip
-from telephony.test_sip import CARRIERS, NUMBER
+from telephony.test_sip import CARRIERS, DUESSELDORF, EMDEN, NUMBER, WITHOUT_PLUS
 
 PASSED, FAILED, UNCHECKED = "TN-Validation-Passed", "TN-Validation-Failed", "No-TN-Validation"
 VERIFIER, SWITCH, PHONE = "127.0.0.1", "127.0.0.20", "127.0.0.4"
@@ -29,21 +29,21 @@ class CallerId(test_sip.Kamailio):
     def setUp(self):
         self.start_registrar()
         self.files = pathlib.Path(self.directory)
-        self.by("1510", "allocate", "1201555*")
+        self.by("1510", "allocate", "+1201555*")
         self.by("5678", "allocate", CALLEE, f"route=sip:{{number}}@{VERIFIER}")
         for ocn in CARRIERS:
             self.store(ocn, self.certificate(ocn, ocn))
 
-    def start_verifier(self, timeout=fixture.PATIENCE // 4, pause=3600):
+    def start_verifier(self, *defines, timeout=fixture.PATIENCE // 4, pause=3600):
         self.start_kamailio("verify.cfg", f'REGISTRY="{self.registrar.url}"', f'SWITCH="{SWITCH}"',
-                            f"REGISTRY_TIMEOUT={timeout}", f"REGISTRY_PAUSE={pause}")
+                            f"REGISTRY_TIMEOUT={timeout}", f"REGISTRY_PAUSE={pause}", *defines)
 
-    def start(self, *signers, **how):
-        self.start_verifier(**how)
+    def start(self, *signers, defines=(), **how):
+        self.start_verifier(*defines, **how)
         self.serve(SWITCH, *self.sipp(test_sip.CALLED, SWITCH))
         for ocn in signers:
             self.start_kamailio("kamailio.cfg", f'SIGNING_KEY="{self.files}/{ocn}/stir.key"',
-                                address=CARRIERS[ocn])
+                                *defines, address=CARRIERS[ocn])
 
     def certificate(self, name, ocn):
         """Make NAME/stir.key with the page's commands, and return its certificate."""
@@ -98,6 +98,33 @@ class CallerId(test_sip.Kamailio):
         self.assertEqual(self.verstat(through="5678"), PASSED)
         self.assertEqual(self.verstat(through="1510", caller=NEIGHBOUR), PASSED)
 
+    def add_german_numbers(self):
+        """Return a signature for a call from Düsseldorf to Emden."""
+        self.registrar.ctl("import", self.write(
+            "german.csv", f"number,ocn,route\n{DUESSELDORF},1510,\n"
+                          f"{EMDEN},5678,sip:{{number}}@{VERIFIER}\n"))
+        return self.identity(caller=DUESSELDORF, dest={"tn": [EMDEN[1:]]})
+
+    def test_a_number_without_a_plus_is_neither_signed_nor_verified(self):
+        self.start("1510")
+        signed = self.add_german_numbers()
+        self.assertEqual(self.verstat(signed, caller=DUESSELDORF, callee=EMDEN), PASSED)
+        self.assertEqual(self.verstat(signed, caller=DUESSELDORF[1:], callee=EMDEN), UNCHECKED)
+        self.assertEqual(self.verstat(signed, caller=DUESSELDORF, callee=EMDEN[1:]), FAILED)
+        self.verstat(through="1510", caller=DUESSELDORF[1:])
+        self.assertNotIn("\nIdentity:", self.seen)
+
+    def test_with_the_setting_a_number_needs_no_plus(self):
+        self.start("1510", defines=[WITHOUT_PLUS])
+        signed = self.add_german_numbers()
+        bare = {"caller": DUESSELDORF[1:], "callee": EMDEN[1:]}
+        self.assertEqual(self.verstat(signed, **bare), PASSED)
+        self.assertIn(f"INVITE sip:{EMDEN}@", self.seen)
+        self.assertIn(f"{PAI}: <sip:{DUESSELDORF};", self.seen)
+        self.assertEqual(self.verstat(signed, caller=DUESSELDORF, callee=EMDEN), PASSED)
+        self.assertEqual(self.verstat(through="1510", **bare), PASSED)
+        self.assertEqual(self.verstat(through="1510", caller="021123456"), UNCHECKED)
+
     def test_a_rollover_fails_no_call(self):
         self.start("1510")
         old, new = self.files / "1510/stir.pem", self.certificate("new", "1510")
@@ -146,7 +173,7 @@ class CallerId(test_sip.Kamailio):
         self.assertEqual(self.verstat(good, f"{PAI}: <tel:{NUMBER}>", caller=NEIGHBOUR), FAILED)
         for nobody in "+12017770100", "+4930123456", "+00", f"{NUMBER}/certificates?":
             self.assertEqual(self.verstat(self.identity(caller=nobody), caller=nobody), UNCHECKED)
-            self.assertEqual(self.verstat(self.identity(), callee=CALLEE[1:]), PASSED)
+            self.assertEqual(self.verstat(self.identity()), PASSED)
         self.assertFalse(select.select([x5u], [], [], 0)[0])
 
     def test_the_senders_verstat_is_removed(self):
