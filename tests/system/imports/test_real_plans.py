@@ -36,9 +36,10 @@ def holders(registrar, numbers):
 
 def edges(plan):
     """The numbers on both sides of each end of a row; all have 11 digits."""
-    for row in csv.DictReader(plan.splitlines()):
+    for row in fixture.csv_rows(plan.splitlines()):
         ends = ([row["number"].rstrip("*")] if row.get("number") else
                 [row["first"], row["last"]])
+        ends = [end.removeprefix("+") for end in ends]
         first, last = int(ends[0].ljust(11, "0")), int(ends[-1].ljust(11, "9"))
         yield from map(str, (first - 1, first, last, last + 1))
 
@@ -80,9 +81,9 @@ class RealPlans(unittest.TestCase):
             paths = as_nanpa_files(*paths, self.directory)
         return convert(form, *paths, "--ids", self.directory / "ids").stdout
 
-    def registry(self, plan):
+    def registry(self, plan, *options):
         registrar = fixture.Registrar()
-        registrar.init()
+        registrar.init(*options)
         self.addCleanup(registrar.start().stop)
         sync(registrar, plan)
         return registrar
@@ -90,7 +91,7 @@ class RealPlans(unittest.TestCase):
     def check_answer(self, registrar, row):
         number = row["number"]
         by_dns = attributes(registrar, [number])[number]
-        by_api = api.Client(registrar).get(f"/v1/numbers/{number}")
+        by_api = api.Client(registrar).get(f"/v1/numbers/+{number}")
         carrier = by_api.get("carrier", {})
         self.assertEqual(by_dns.get("ocn"), carrier.get("ocn"), row)
         if row["status"] in AVAILABLE:
@@ -107,7 +108,7 @@ class RealPlans(unittest.TestCase):
         else:
             self.assertEqual(carrier.get("name"), row["carrier"], row)
 
-    def check_answers(self, folder):
+    def check_answers(self, folder, has_country=False):
         """DNS and the API give the right answers. Japan has no format, because
         its sample is not the regulator's file."""
         with open(folder / "answers.csv", encoding="utf-8") as text:
@@ -117,7 +118,8 @@ class RealPlans(unittest.TestCase):
         for name in sorted({row["file"] for row in rows}):
             with self.subTest(name):
                 plan = self.plan(*sorted(folder.glob(name)))
-                registrar = self.registry(plan)
+                options = ["--country", name[:2].upper()] if has_country else []
+                registrar = self.registry(plan, *options)
                 for row in rows:
                     if row["file"] == name:
                         self.check_answer(registrar, row)
@@ -130,12 +132,16 @@ class RealPlans(unittest.TestCase):
     def test_answers_of_more_samples(self):
         self.check_answers(PLANS / "more-samples")
 
+    def test_answers_in_a_registry_of_the_plans_country(self):
+        for folder in SAMPLES, PLANS / "more-samples":
+            self.check_answers(folder, has_country=True)
+
     def test_a_free_spanish_block_keeps_its_ported_numbers(self):
         plan = self.plan(*PLANS.glob("more-samples/es-libre-*"))
         registrar = self.registry(plan)
         _, first, last, *_ = edges(plan)
         registrar.ctl("import", "-", "--format", "csv", "--sync", "ports",
-                      input=f"number,ocn,carrier\n{first},GAINER,Gainer\n")
+                      input=f"number,ocn,carrier\n+{first},GAINER,Gainer\n")
         sync(registrar, plan)
         self.assertEqual(holders(registrar, [first, last]), {first: "GAINER"})
 
@@ -163,7 +169,7 @@ class RealPlans(unittest.TestCase):
             ports.update(dict.fromkeys(moving[::5] + [*before][::50], "GAINER"))
             registrar.ctl("import", "-", "--format", "csv", "--take-over",
                           input="number,ocn\n" +
-                          "".join(f"{one},GAINER\n" for one in ports))
+                          "".join(f"+{one},GAINER\n" for one in ports))
             # the fewer numbers, the more often each is asked for
             touched = set(edges(old)) ^ set(edges(plan)) | set(moving)
             self.sync_while_asking(registrar, plan,

@@ -83,7 +83,7 @@ class Samples(unittest.TestCase):
             self.dig(owner(PROTOTYPE), "NAPTR"),
             ['100 10 "u" "E2U+sip" '
              '"!^.*$!sip:+12015926696@sip.columbia.example!" .'])
-        shown = self.registrar.ctl("show", PROTOTYPE).stdout
+        shown = self.registrar.ctl("show", "+" + PROTOTYPE).stdout
         for text in ("assignee=Columbia University", "zip=07605",
                      "location=Leonia, NJ 07605, USA"):
             self.assertIn(text, shown)
@@ -110,16 +110,15 @@ class Samples(unittest.TestCase):
 
     def test_plan_zone(self):
         self.registrar.ctl("import", sample("plan.zone"))
-        for number, ocn in (("99929", "NAT1"), ("9992390", "CIT1"),
+        for number, ocn in (("9992900000", "NAT1"), ("9992390000", "CIT1"),
                             ("9992345000", "BIZ1"), ("9992345679", "BIZ1"),
-                            ("9992345678", "MOB1"), ("99923459", "BIZ1"),
-                            ("99923", "NAT1"), ("999234", "CIT1"),
-                            ("9992345", "CIT1")):
+                            ("9992345678", "MOB1"), ("9992345900", "BIZ1"),
+                            ("9992340000", "CIT1")):
             with self.subTest(number):
                 self.assertIn(f'"ocn={ocn}"', self.dig(owner(number), "TXT"))
         self.assertEqual(self.dig(owner("9998"), "TXT"), [])
         self.assertRegex(self.registrar.ctl("pool", "list").stdout,
                          r"^PREFIX.*\n\+9998 +yes.*\n$")
         self.assertIn("National Telephone",
-                      self.registrar.ctl("show", "99929").stdout)
+                      self.registrar.ctl("show", "+9992900000").stdout)
         self.goes_round("zone")
