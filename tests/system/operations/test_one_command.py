@@ -1,9 +1,10 @@
-"""e164d without a configuration file: --state, --set, --init and --import."""
+"""e164d without a configuration file: --state, --set, --init, --import and --country."""
 
 import os
 import pathlib
 import re
 import shutil
+import signal
 import unittest
 
 from fixtures import fixture
@@ -24,9 +25,9 @@ class OneCommand(unittest.TestCase):
             "--set", "ballast=0", "--set", f"listen.dns=127.0.0.1:{self.port}",
             "--set", f"listen.http=[127.0.0.1:{self.port + 1}]"]
 
-    def start(self, *words):
+    def start(self, *words, **how):
         self.log.write_text("")
-        child = fixture.spawn([*self.command, *words], self.log, cwd=self.dir)
+        child = fixture.spawn([*self.command, *words], self.log, cwd=self.dir, **how)
         self.addCleanup(fixture.stop, child)
         fixture.until("a socket", (self.dir / "my #1/control.sock").exists,
                       child=child, log=self.log)
@@ -40,6 +41,17 @@ class OneCommand(unittest.TestCase):
         return fixture.run([fixture.program("e164ctl"), "--state", "my #1", *words],
                            cwd=self.dir).stdout
 
+    def logged(self, text):
+        """The log, once it has the text."""
+        fixture.until(text, lambda: text in self.log.read_text(), log=self.log)
+        return self.log.read_text()
+
+    def paste(self, text, cwd=None):
+        """Run the import that a message advises."""
+        command, = re.findall(r'(?m)(?:run: |^  (?=cd ))([^"\n]* import [^"\n]*)', text)
+        fixture.run(["sh", "-c", command], cwd=cwd or self.dir, env={
+            **os.environ, "PATH": f"{fixture.Options.builddir}:{os.environ['PATH']}"})
+
     def test_the_printed_commands_work_anywhere(self):
         self.start("--init", "1.e164.arpa", "--import", "numbers.csv")
         printed = dict(re.findall(r"(?m)^  (\w+) +(.*)", self.log.read_text()))
@@ -48,54 +60,58 @@ class OneCommand(unittest.TestCase):
                                             env={**os.environ, "no_proxy": "*"}).stdout)
         self.assertIn(f"{self.dir}/my #1/authority.key", self.log.read_text())
 
-    def test_a_restart_imports_edits_and_reverts_nothing(self):
+    def test_no_file_prevents_a_restart_or_reverts_a_change(self):
         child = self.start(*IMPORT)
         self.ctl("set", "+12015550100", "route=sip:moved@pbx.example")
-        resaved = re.sub(r"(.*);(.*)\r", r'"\2",#note,"\1"', SHEET[1:])
-        for sheet in SHEET, resaved, SHEET[1:].replace("\r", "").replace("desk7@", "edited@"):
+        before = self.ctl("export", "--format", "csv")
+        for sheet in (SHEET, SHEET.replace("desk7@", "edited@"), SHEET.replace("\r", ";cnam\r"),
+                      SHEET + "wrong;sip:a@b.example\nshort\n", '\0"', "", None):
             self.assertEqual(fixture.stop(child), 0)
-            self.sheet.write_text(sheet)
+            self.sheet.unlink()
+            if sheet is not None:
+                self.sheet.write_text(sheet)
             child = self.start(*IMPORT)
-            self.assertIn("moved@", self.ctl("show", "+12015550100"))
-        self.assertIn("edited@", self.ctl("show", "+12015550107"))
+            self.assertEqual(self.ctl("export", "--format", "csv"), before)
         self.assertIn("in use", self.said(*IMPORT))
         fixture.stop(child)
-        self.assertIn("does not release", self.log.read_text())
-        self.assertIn("differ from the last import", self.said(*IMPORT[:-1], "DE"))
         self.assertIn("has the zone e164.example", self.said("--init", "other.example"))
-        self.sheet.write_text(SHEET + "wrong;sip:a@b.example\nshort\n")
-        said = self.said(*IMPORT)
-        self.assertRegex(said, "(?s)numbers.csv:52:1:.*:53:1:")
-        self.assertNotIn("--keep-going", said)  # e164d has no such option
+
+    def test_the_logged_command_applies_the_file(self):
+        """With two carriers, it needs --ocn."""
+        child = self.start(*IMPORT, "--ocn", "1510")
+        self.ctl("carrier", "add", "5678", "name=Other")
+        fixture.stop(child)
+        self.sheet.write_text(SHEET.replace("desk7@", "edited@"))
+        self.start(*IMPORT, "--ocn", "1510")
+        self.paste(self.logged("numbers.csv was not read"))
+        self.assertIn("edited@", self.ctl("show", "+12015550107"))
+
+    def test_the_country_is_only_set_while_there_are_no_numbers(self):
+        child = self.start(*IMPORT[:2], "--country", "DE")
+        self.assertIn("DE", self.ctl("country"))
+        fixture.stop(child)
+        fixture.stop(self.start(*IMPORT))
+        self.start(*IMPORT[:-1], "DE")
+        self.assertIn("US", self.ctl("country"))
+        self.assertIn("desk7@", self.ctl("show", "(201) 555-0107"))
+        self.assertRegex(self.logged("country"), "warn.*country")
 
     def test_the_errors_lead_through_an_office_sheet(self):
         """Some British numbers have nine digits, but none in London."""
         words = *IMPORT[:-1], "uk"
         self.sheet.write_text("Phone,SIP Server,#Notes,\n")
-        self.assertIn(":1:1: unknown columns 'phone', 'sip server':", self.said(*words))
+        self.assertIn(":1:1: unknown columns 'Phone', 'SIP Server':", self.said(*words))
         good = ("Number,Route,,digits\n020 7946 0121,sip:a@b.example,,\n,,,\n"
                 "016977 2345,sip:a@b.example,,\n")
         self.sheet.write_text(good + "020 7946 012,sip:a@b.example,,\n"
                               "020 7946 0122,b.example,,\n020 7946 0123,sip:a@b.example,x,\n")
         said = self.said(*words)
-        for error in ":5:1: .*too few", ":6:15: .*sip:{number}@", ":7:31: column 3", " 3 refused":
+        for error in (r":5:1: .*write \+44207946012", ":6:15: .*sip:{number}@",
+                      ":7:31: column 3", " 3 refused"):
             self.assertRegex(said, error)
-        self.sheet.write_text(good + "020 7946 099,sip:a@b.example,,11\n")
+        self.sheet.write_text(good + "+44 20 7946 099,sip:a@b.example,,11\n")
         self.start(*words)
         self.assertIn("3 added", self.log.read_text())
-
-    def test_numbers_without_a_record_are_not_overwritten(self):
-        """A backup does not have the file `imported`."""
-        child = self.start(*IMPORT)
-        self.ctl("set", "+12015550100", "route=sip:moved@pbx.example")
-        fixture.stop(child)
-        record = self.dir / "my #1/imported"
-        record.unlink()
-        for _ in range(2):
-            self.assertIn("no record of --import", self.said(*IMPORT))
-        record.touch()
-        self.start(*IMPORT)
-        self.assertIn("0 added, 1 changed", self.log.read_text())
 
     def test_a_setting_alone_goes_with_the_default_file(self):
         if os.path.exists("/etc/e164d"):
@@ -113,24 +129,34 @@ class OneCommand(unittest.TestCase):
         fixture.run([*rotate, "47h"], cwd=self.dir)
 
     def test_a_failed_import_is_repeated(self):
-        self.assertRegex(self.said(*IMPORT[:-2]), "(?s)looks like a national.*--country")
+        self.assertRegex(self.said(*IMPORT[:-2]), "(?s)numbers.csv:2:1:.*--country")
         self.sheet.write_text(SHEET + "wrong;sip:a@b.example\n")
-        self.assertIn("numbers.csv:52:1:", self.said(*IMPORT))
+        said = self.said(*IMPORT)
+        self.assertIn("numbers.csv:52:1:", said)
+        self.assertNotIn("--keep-going", said)  # e164d has no such option
         self.sheet.unlink()
-        self.assertIn("cannot open numbers.csv", self.said(*IMPORT))
+        self.assertIn("numbers.csv: No such file", self.said(*IMPORT))
         self.sheet.write_text(SHEET)
         self.start(*IMPORT, "--ocn", "1510")
         self.assertIn("1510", self.ctl("show", "+12015550149"))
 
-    def test_an_interrupted_import_is_repeated(self):
+    def test_an_interrupted_import_names_the_command_that_completes_it(self):
+        """It is interrupted after ten numbers."""
         real = self.command[0]
         self.command[0] = shutil.copy(real, self.dir)
-        (self.dir / "e164ctl").write_text("#!/bin/sh\nkill $PPID\nexec sleep 600\n")
+        self.sheet.write_text(SHEET.partition("(201) 555-0110")[0])
+        (self.dir / "e164ctl").write_text(
+            f'#!/bin/sh\n"{fixture.program("e164ctl")}" "$@" || exit\n'
+            'case $* in *--sheet*) kill $PPID; exec sleep 600 ;; esac\n')
         (self.dir / "e164ctl").chmod(0o755)
-        self.assertIn("interrupted", self.said(*IMPORT))
-        self.assertEqual((self.dir / "my #1/imported").read_bytes(), b"")
+        said = self.said(*IMPORT)
+        self.assertIn("interrupted", said)
+        shutil.copy(fixture.program("e164ctl"), self.dir)
         self.command[0] = real
+        self.sheet.write_text(SHEET)
         self.start(*IMPORT)
+        self.assertNotIn("+12015550149", self.ctl("list"))
+        self.paste(said)
         self.assertIn("desk49@", self.ctl("show", "+12015550149"))
 
     def test_a_carrier_cannot_import_for_another(self):
@@ -151,20 +177,58 @@ class OneCommand(unittest.TestCase):
         self.assertIn("log.level", said)
         self.assertNotIn("listen.dns", said)
 
-    def test_the_demo_passes_on_a_file_and_options(self):
+    def use_demo(self):
         """In a tree that has nothing to install or build."""
         build = self.dir / "build/demo"
         build.mkdir(parents=True)
         (build / "Makefile").write_text("all:\n")
-        (build / "e164d").symlink_to(self.command[0])
+        for name in "e164d", "e164ctl":
+            (build / name).symlink_to(fixture.program(name))
         (self.dir / "contrib").mkdir()
         for name in "configure", "contrib/packages":
             (self.dir / name).symlink_to(shutil.which("true"))
         demo = shutil.copy(f"{fixture.Options.top}/contrib/demo", self.dir / "contrib")
         self.command[:1] = "env", f"DEMO_BUILD={build}", "sh", demo, "numbers.csv"
-        self.start("--country", "US")
-        self.assertIn(" --state 'my #1' ", self.log.read_text())
+
+    def test_the_demo_serves_a_file_until_ctrl_c(self):
+        self.use_demo()
+        self.assertIn("numbers.csv:2:1:", self.said())
+        child = self.start("--country", "US", start_new_session=True,
+                           preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL))
+        self.assertIn(" --state 'my #1' ", self.logged("agrees with numbers.csv"))
         self.assertIn("desk49@", self.ctl("show", "+12015550149"))
+        os.killpg(child.pid, signal.SIGINT)
+        child.wait(fixture.PATIENCE)
+        self.assertRaises(ProcessLookupError, os.killpg, child.pid, 0)
+
+    def test_the_demo_run_again_only_shows_how_the_file_differs(self):
+        self.use_demo()
+        child = self.start("--country", "US", "--ocn", "1510")
+        self.ctl("carrier", "add", "5678", "name=Other")
+        for sheet, text in (('\0"', "numbers.csv:1"), (None, "No such file"),
+                            (SHEET.replace("desk7@", "edited@"), "edited@")):
+            fixture.stop(child)
+            self.sheet.unlink(missing_ok=True)
+            if sheet is not None:
+                self.sheet.write_text(sheet)
+            child = self.start("--country", "US", "--ocn", "1510")
+            report = self.logged("\n  cd ").partition("differs from it")[2]
+            self.assertIn(text, report)
+            self.assertIn("desk7@", self.ctl("show", "+12015550107"))
+        self.paste(report, cwd="/")
+        self.assertIn("edited@", self.ctl("show", "+12015550107"))
+
+    def test_the_demo_finds_the_registry_by_any_option(self):
+        self.use_demo()
+        (self.dir / "it's.yaml").write_text("registrar: r1\nlisten: {control: file.sock}\n")
+        for words in (("--config", "it's.yaml"), ("--config=it's.yaml",), ("-c", "it's.yaml"),
+                      ("--set", "listen.control=set.sock")):
+            self.log.write_text("")
+            child = fixture.spawn([*self.command, "--country", "US", *words], self.log,
+                                  cwd=self.dir)
+            self.addCleanup(fixture.stop, child)
+            self.paste(self.logged("\n  cd ").partition("agrees with")[2], cwd="/")
+            fixture.stop(child)
 
     def test_mistakes_create_nothing(self):
         for words, code, text in (
@@ -176,7 +240,8 @@ class OneCommand(unittest.TestCase):
                 ("--set listen.dns=[", 1, "--set:"),
                 ("--set listen.peer=127.0.0.1:7300", 1, "e164ctl init"),
                 ("--set listen.peer=127.0.0.1:7300 --import f", 1, "e164ctl import"),
-                ("--country US", 2, "needs --import"),
+                ("--ocn 1510", 2, "needs --import"),
+                ("--country XX", 2, "country"),
                 ("--ns ns1", 2, "NAME=ADDRESS"),
                 ("--check", 0, "")):
             with self.subTest(words):
