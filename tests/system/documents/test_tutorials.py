@@ -30,6 +30,20 @@ nsupdate() {
     done
 }
 """
+ON_TEST_PORTS = ('e164d() { exec e164d "$@" --set listen.dns=127.0.0.1:5300 '
+                 '--set listen.http=127.0.0.1:8164; }\n')
+# The output of `soffice --headless --convert-to csv` (7.4), which is not UTF-8.
+LIBREOFFICE = (
+    b'Number,Route,#Notes\n'
+    b'(201) 555-0100,sip:reception@pbx.example,"Front desk, ""main line""\n'
+    b'\n'
+    b'(201) 555-0199, the old one, is gone"\n'
+    b'2015550101,sip:{number}@pbx.example,\n'
+    b'201-555-0102,sip:{number}@pbx.example,Support; weekdays\n'
+    b',,\n'
+    b'(201) 555-0110..(201) 555-0119,sip:{number}@pbx.example,"Workshop\n'
+    b'#2 is in the caf\xe9"\n'
+    b'+44 20 7946 0123,sip:london@pbx.example,London\n')
 
 
 class Pages(unittest.TestCase):
@@ -38,11 +52,19 @@ class Pages(unittest.TestCase):
 
     @fixture.slow
     def test_from_a_spreadsheet_to_a_call(self):
-        self.follow([SINGLE_CARRIER], 'e164d() { exec e164d "$@" --set '
-                    'listen.dns=127.0.0.1:5300 --set listen.http=127.0.0.1:8164; }\n')
+        self.follow([SINGLE_CARRIER], ON_TEST_PORTS)
 
-    def follow(self, pages, prelude=""):
-        """A comment line is output of its block; '...' stands for any text."""
+    @fixture.slow
+    def test_from_libreoffice_to_a_call(self):
+        said = self.follow([SINGLE_CARRIER], ON_TEST_PORTS, LIBREOFFICE)
+        self.assertEqual(
+            re.findall(r"(?m)^(\+\S+) +LOCAL", said),
+            ["+12015550100", "+12015550101..+12015550102", "+12015550110..+12015550119",
+             "+442079460123"])
+
+    def follow(self, pages, prelude="", sheet=None):
+        """A comment line is output of its block; '...' stands for any text.
+        Returns all output."""
         blocks = [block for page in pages
                   for block in re.findall(r"(?ms)^```sh\n(.*?)^```",
                                           test_api.source(page))]
@@ -54,6 +76,8 @@ class Pages(unittest.TestCase):
         directory = fixture.scratch()
         for name in "zones", "contrib":
             os.symlink(f"{fixture.Options.top}/{name}", f"{directory}/{name}")
+        if sheet:
+            pathlib.Path(directory, "numbers.csv").write_bytes(sheet)
         with subprocess.Popen(
                 ["sh", "-c", PRELUDE + script], cwd=directory, text=True,
                 stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
@@ -72,6 +96,7 @@ class Pages(unittest.TestCase):
                 with self.subTest(line):
                     self.assertRegex(
                         output, ".*".join(map(re.escape, line.split("..."))))
+        return said
 
 
 class LossyProxy(http.server.BaseHTTPRequestHandler):
