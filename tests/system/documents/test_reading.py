@@ -43,10 +43,10 @@ class Page(unittest.TestCase):
     def test_every_command(self):
         """Each command prints what the page says. '...' stands for any lines."""
         registrar = fixture.Registrar()
-        registrar.init("--ns", "ns1=127.0.0.1")
+        registrar.init("--country", "US", "--ns", "ns1=127.0.0.1")
         registrar.start()
         registrar.hurry_hasher()
-        registrar.ctl("pool", "open", "1201592", "--digits", "11")
+        registrar.ctl("pool", "open", "+1201592", "--digits", "11")
         for name, *role in (("admin.1510", "carrier", "--ocn", "1510"),
                             ("secondary", "transfer")):
             with open(f"{registrar.directory}/{name}.key", "w") as out:
@@ -85,7 +85,7 @@ class Cluster(unittest.TestCase):
         first = cluster.members[0]
         key = uf.authority(first)
         number = "12015920017"
-        first.ctl("pool", "open", "1201592", "--digits", "11")
+        first.ctl("pool", "open", "+1201592", "--digits", "11")
         for ocn in ("1510", "5678", "1510"):
             made = uf.message(key)
             made.add(".".join(reversed(number)), 300, "TXT", f"ocn={ocn}")
