@@ -91,7 +91,7 @@ class Pages(unittest.TestCase):
 
     def test_options_of_e164d(self):
         text = plain(page("e164d.8"))
-        options = re.findall(r"(?m)^  .*?--([a-z-]+)", fixture.run(
+        options = re.findall(r"(?m)^  (?:-\w, | {4})--([a-z-]+)", fixture.run(
             [fixture.program("e164d"), "--help"]).stdout)
         self.assertGreater(len(options), 4)
         for option in options:
