@@ -137,7 +137,7 @@ class Client:
         if is_dry_run:
             path += ("&" if "?" in path else "?") + "dry_run=true"
         status, headers, text = self.fetch(path, step.actor, method, body, fields)
-        assert status < 500, text
+        assert status < 500 and "not-a-number" not in text, text
         if "ndjson" in headers["content-type"]:
             said = [json.loads(line) for line in text.splitlines()]
             last, warnings = said[-1], [line for line in said if line["type"] == "warning"]
