@@ -167,8 +167,8 @@ class Verbs(unittest.TestCase):
         path = write(self.directory, "nested.csv", numbers.CSV_HEADER +
                      numbers.csv_row("1243*", "OUT1") +
                      numbers.csv_row("124355*", "INN1") +
-                     numbers.csv_row("12435512", "NUM1") +
-                     numbers.csv_row("124366", "NUM2") +
+                     numbers.csv_row("+12435512", "NUM1") +
+                     numbers.csv_row("+124366", "NUM2") +
                      numbers.csv_row("1243677*", "INN2"))
         self.ctl("pool", "close", "1243", "--digits", "5-15")
         self.ctl("import", path)
@@ -176,7 +176,7 @@ class Verbs(unittest.TestCase):
                 "5513", "6", "66", "667", "677", "6771", "7", "70", "*",
                 "55*", "66*", "677*", "55123*")
         for number in ("1243" + end for end in ends):
-            shown = json.loads(self.ctl("show", number, "--json",
+            shown = json.loads(self.ctl("show", f"+{number}", "--json",
                                         expect=None).stdout)
             name = ".".join(reversed(number.rstrip("*"))) + "." + fixture.ZONE
             if number.endswith("*"):
@@ -196,14 +196,14 @@ class Verbs(unittest.TestCase):
                      '*.3.5.2.1 TXT "ocn=1510"\n'
                      "7.7.5.2.1 NS ns.other.example.\n")
         self.ctl("import", zone)
-        for number in ("12577", "12577100000", "1257700*"):
+        for number in ("+12577", "12577100000", "1257700*"):
             shown = self.ctl("show", number).stdout
             self.assertIn("answer from other servers: all numbers that begin with "
                       "+12577 are delegated",
                           shown)
             shown = json.loads(self.ctl("show", number, "--json").stdout)
             self.assertEqual(shown["delegated"], "+12577")
-        self.assertIn("in block +1253*", self.ctl("show", "125399").stdout)
+        self.assertIn("in block +1253*", self.ctl("show", "+125399").stdout)
         self.assertIn("no records",
                       self.ctl("show", "12580000000", expect=FAILED).stderr)
 
@@ -222,7 +222,7 @@ class Verbs(unittest.TestCase):
         letters = write(self.directory, "letters.zone", "$TTL 300\n"
                         'ab1c._ocn TXT "name=Other"\n1.2.9.9.9 TXT "ocn=AB1C"\n')
         self.ctl("import", letters)
-        shown = self.ctl("show", "99921").stdout
+        shown = self.ctl("show", "+99921").stdout
         self.assertIn("holder AB1C, Other", shown)
         self.assertIn("pool=open", self.ctl("show", "12015._pool").stdout)
         self.assertIn("127.0.0.1", self.ctl("show", "ns1").stdout)
@@ -345,6 +345,7 @@ class Verbs(unittest.TestCase):
         zone."""
         path = write(self.directory, "some.csv", numbers.CSV_HEADER + "".join(
             numbers.generate(500, 9)) + numbers.csv_row("4930*", "1510"))
+        self.ctl("pool", "close", "+4930", "--digits", "9-15")
         self.ctl("import", path)
         first = self.registrar.export(
             "zone", os.path.join(self.directory, "first.zone"))

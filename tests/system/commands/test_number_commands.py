@@ -34,14 +34,14 @@ class Commands(unittest.TestCase):
 
     def test_ranges_and_national_spellings(self):
         """The registrar reads them for every command."""
-        self.registrar.ctl("pool", "open", "020", "--country", "GB", "--digits", 12)
+        self.registrar.ctl("pool", "open", "+4420", "--digits", 12)
         span = "020 7946 0099..020 7946 0199"
         self.assertEqual(self.by("1510", "allocate --country GB", span).stdout,
                          "+442079460099..+442079460199 are allocated\n")
         self.assertEqual(self.shown("02079460150?country=GB&formatted=true")["formatted"],
                          "+44 20 7946 0150")
         self.assertEqual(self.by("1510", "show --country 44", span).stdout.count("ocn=1510"), 101)
-        self.assertIn("too few digits for its pool", self.by(
+        self.assertIn("too few digits for its block or pool", self.by(
             "1510", "release --force 44207946010..44207946019", expect=2).stderr)
         self.assertIn("not a range", self.by("1510", "history --country GB", span, expect=1).stderr)
         self.by("1510", "port-code --for 5678 --country GB", span)
@@ -60,13 +60,15 @@ class Commands(unittest.TestCase):
         self.registrar.ctl("reserve", "+1", "--reason", "typo", expect=2)
 
     def test_a_list_costs_bounded_work(self):
-        self.assertIn("too long", self.by("1510", "release --list -", expect=2,
-                                          input="2-2-2-2-2-2 2 2 2 2 2 2 2\n" * 400).stderr)
+        answer = api.operator(self.registrar).ok(
+            "POST", "/v1/spelling", {"text": "2 2 2 2 2 2 2 2\n" * 2600})
+        self.assertEqual([item["error"] for item in answer["items"]],
+                         ["the list is too long: divide it"])
 
     def test_pool_knows_its_length(self):
         """It is that of the country, or has to be given; it cannot be removed."""
         self.registrar.ctl("pool", "open", "1203556")
-        self.assertIn("11 digits", self.by("1510", "allocate 1203556003", expect=1).stderr)
+        self.assertIn("11 digits", self.by("1510", "allocate +1203556003", expect=1).stderr)
         self.assertIn("--digits", self.registrar.ctl("pool", "open", "4940", expect=1).stderr)
         self.registrar.ctl("pool", "open", "4940", "--digits", "10-13")
         self.registrar.ctl("pool", "open", "49401")

@@ -237,7 +237,7 @@ class Lists(Registry):
         def rows(who, words):
             return self.by(who, f"export --format csv {words}").splitlines()[1:]
         self.assertEqual([row.split(",")[0] for row in rows("5678", "12")],
-                         ["12015550002", "120155509*", "12015920002"])
+                         ["'+12015550002", "'+120155509*", "'+12015920002"])
         self.assertEqual(rows("5678", "12"), rows(None, "12 --ocn 5678"))
         self.assertIn("Bob", rows("5678", "--search anvil")[0])
         zone = self.by(None, "export --format zone --search Bob")
@@ -282,10 +282,10 @@ class Shapes(Registry):
 
     def test_an_extension_belongs_to_its_number(self):
         self.by(None, "pool open 4930 --digits 8-11")
-        self.by("1510", "allocate 49301234 assignee=Clinic")
-        self.by("1510", "set 4930123411 cnam=WARD")
-        self.assertIn("extension of +49301234\n", self.by("1510", "show 4930123422"))
-        self.assertIn("Clinic", self.by("1510", "list --search 4930123422"))
+        self.by("1510", "allocate +49301234 assignee=Clinic")
+        self.by("1510", "set +4930123411 cnam=WARD")
+        self.assertIn("extension of +49301234\n", self.by("1510", "show +4930123422"))
+        self.assertIn("Clinic", self.by("1510", "list --search +4930123422"))
         row, = self.api[None].get("/v1/reports/utilization?by=pool&prefix=49")["items"]
         self.assertEqual((row["assigned"], row["available"]), (1, 9999))
 

@@ -24,7 +24,7 @@ POOLS = (("12015", "11"), ("44207", "12"), ("494921", "12-13"), ("3314", "11"),
          ("39066", "11-12"), ("7812", "11"), ("55553", "12"), ("9191", "12"),
          ("8133", "11"), ("4202", "12"))
 # at the start of a line of e164ctl
-PRINTED = re.compile(r"^\+?\d(?: ?[\d.+*–])*", re.M)
+PRINTED = re.compile(r"^\+?\d(?: ?[\d.+*])*", re.M)
 
 
 class Country:
@@ -139,7 +139,7 @@ class Programs(ReadBackTest):
             self.doCleanups()
 
     def test_columns_of_a_table_are_never_numbers(self):
-        items = Country(self, *POOLS[0]).api.ok("POST", "/v1/spelling", {
+        items = Country(self, *POOLS[0]).api.ok("POST", "/v1/spelling?country=US", {
             "text": "201 555 0100 4938217730\n2015550101\tAcme, Inc.\t+12015550102",
             "table": True})["items"]
         self.assertEqual([(one["number"], *one["cells"]) for one in items], [

@@ -70,7 +70,7 @@ class Form(unittest.TestCase):
         load(self.registrar, page.split("```csv\n")[1].split("```")[0])
         text = export(self.registrar, "1201").stdout
         self.assertEqual(len(rows(text)), 10)
-        self.assertEqual(rows(text)[-1], {"number": "1201911*",
+        self.assertEqual(rows(text)[-1], {"number": "'+1201911*",
                                           "reserved": "emergency services"})
         self.changes_nothing(text)
         with open(f"{fixture.Options.top}/doc/attributes.md", encoding="utf-8") as values:
@@ -104,11 +104,11 @@ class Form(unittest.TestCase):
 4930100012*,,,A,,,
 ,49301000130,49301000130,,11,JOINED,
 49302*,,,A,9-12,,
-,493020002,493020002,,9-12,JOINED,
-493020002,,,B,,,
-493020001,,,B,,,
+,+493020002,+493020002,,9-12,JOINED,
++493020002,,,B,,,
++493020001,,,B,,,
 493020001*,,,,,EXTENSIONS,
-4930200012,,,,,DESK,
++4930200012,,,,,DESK,
 49303000001,,,A,,,
 49303000002,,,A,,,
 """)
@@ -168,7 +168,7 @@ class Form(unittest.TestCase):
         text = export(self.registrar, "+44").stdout
         block, number = rows(text)
         self.assertEqual((block["ocn"], block["digits"], number["number"]),
-                         ("'0123", "'12-13", "'442079460123"))
+                         ("'0123", "'12-13", "'+442079460123"))
         self.assertEqual([number[name] for name in values],
                          ["'" + one for one in changed] + kept)
         self.changes_nothing(text)

@@ -86,7 +86,7 @@ class Alone(Case):
     def test_no_nsec_from_a_wildcard(self):
         """RFC 4592, erratum 5119: only a name of the chain has an NSEC"""
         registrar = self.registrar()
-        df.update(registrar, ("add", "*.5", 300, "TXT", "ocn=1510"),
+        df.update(registrar, *df.allocation("*.5", 1510),
                   ("add", "1.1.5", 300, "TXT", "ocn=5678"))
         registrar.ctl("dnssec", "enable")
         for name in "*.5", "7.5", "1.7.5", "1.5", "*.1.5", "2.1.5", "1.1.5":
@@ -138,9 +138,8 @@ class Alone(Case):
                                    zone)
         self.assert_secure(validator, [(f"1.2.{zone}", 16)])
         df.fill(registrar, rng, 30)
-        for change in ("add", "0a", 300, "A", "127.0.0.9"), \
-                ("add", "*", 300, "TXT", "ocn=1510"):
-            self.assertEqual(df.update(registrar, change), "NOERROR")
+        for changes in [("add", "0a", 300, "A", "127.0.0.9")], df.allocation("*", 1510, "420"):
+            self.assertEqual(df.update(registrar, *changes), "NOERROR")
             df.verify(df.transfer(registrar.address,
                                   update_fixture.authority(registrar), zone), zone)
             self.assert_secure(validator, (df.random_question(rng, zone)

@@ -22,7 +22,7 @@ class National(unittest.TestCase):
         cls.registrar.init("--prefix", "420")
         cls.registrar.start()
         cls.addClassCleanup(cls.registrar.stop)
-        cls.registrar.ctl("pool", "open", "420", "--digits", "12")
+        cls.registrar.ctl("pool", "open", "+420", "--digits", "12")
         cls.key = f"{cls.registrar.directory}/1510.key"
         with open(cls.key, "w", encoding="utf-8") as out:
             out.write(cls.registrar.ctl("key", "add", "k.1510", "--role",
@@ -69,7 +69,7 @@ class National(unittest.TestCase):
             "reserve", "212", "345", "678", "--reason", "drama", "--dry-run").stdout)
 
     def test_other_countries_are_refused(self):
-        for number in ("+212522123456", "4912345678"):  # the first repeats a row
+        for number in ("+212522123456", "+4912345678"):  # the first repeats a row
             with self.subTest(number=number):
                 path = f"{self.registrar.directory}/other.csv"
                 with open(path, "w", encoding="utf-8") as out:
@@ -149,8 +149,8 @@ class National(unittest.TestCase):
                  "@" for line in done.stdout.splitlines()}
         self.assertEqual(found, wanted)
         held = self.as_carrier("export", "--format", "csv")
-        self.assertIn("\n'420212512345,1510,", held)
-        self.assertIn("\n4202125*,1510,", held)
+        self.assertIn("\n'+420212512345,1510,", held)
+        self.assertIn("\n'+4202125*,1510,", held)
 
     def test_restart(self):
         self.registrar.stop()

@@ -73,7 +73,7 @@ class Available(unittest.TestCase):
         for pool in ("331000", "3320000", "33300000"):
             self.ctl("pool", "open", pool, "--digits", len(pool) + 4)
             self.ctl("import", "-", "--format", "csv", input="number,ocn\n" +
-                     "".join(f"{pool}{i:04},1510\n" for i in range(3000)
+                     "".join(f"+{pool}{i:04},1510\n" for i in range(3000)
                              if i != 1999))
             self.assertEqual(self.available(pool, "--count", 2).stdout.split(),
                              [f"+{pool}1999", f"+{pool}3000"])

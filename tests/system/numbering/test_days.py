@@ -98,7 +98,7 @@ class Days(unittest.TestCase):
         done = self.by("5678", "port --list -", input=codes + "03O\n", expect=2)
         self.assertIn("-:3: ", done.stderr)
         self.by("5678", "port --list - --due 2020-01-01", input=codes, expect=2)
-        self.assertEqual(self.shown("4930555123", "holder"), "1510")
+        self.assertEqual(self.shown("+4930555123", "holder"), "1510")
         done = self.by("5678", "port --list -", input=codes)
         self.assertEqual(done.stdout,
                          "+49 30 555123 is ported\n+49 30 555124 is ported\n")
@@ -138,19 +138,19 @@ class Days(unittest.TestCase):
         self.assertEqual(self.shown("12015560042", "dials"), "sip:a@new.test")
 
     def test_extensions(self):
-        self.by("1510", f"allocate 4930555123 {ROUTE}")
+        self.by("1510", f"allocate +4930555123 {ROUTE}")
         self.assertEqual(self.shown("493055512312", "holder"), "1510")
         self.assertEqual(self.shown("493055512312", "dials"),
                          "sip:+493055512312@first.test")
-        done = self.by("1510", r"set 4930555123 route=!^\+4930555123$!sip:a@b.test!",
+        done = self.by("1510", r"set +4930555123 route=!^\+4930555123$!sip:a@b.test!",
                        expect=1)
         self.assertIn("for its extensions", done.stderr)
 
     def test_a_forced_release_is_undone(self):
         self.by("1510", f"allocate 4930555* {ROUTE}")
-        self.by("1510", "set 4930555123 493055512312 cnam=DESK")
+        self.by("1510", "set +4930555123 +493055512312 cnam=DESK")
         done = self.by("1510", "release 4930555* --force")
-        self.assertRegex(self.by("5678", "allocate 4930555999", expect=1).stderr,
+        self.assertRegex(self.by("5678", "allocate +4930555999", expect=1).stderr,
                          r"\+4930555\* was released, and is aging until 20")
         self.by("1510", re.search(r"undo [0-9a-f]{24}", done.stderr)[0])
         self.assertIn("@first.test", self.shown("493055512312", "dials"))
@@ -166,17 +166,17 @@ class Days(unittest.TestCase):
 
     def test_a_wrong_last_row_stops_the_first(self):
         rows = "number,ocn\n" + "".join(
-            f"1201{i:07d},1510\n" for i in range(2500)) + "12019,1510\n"
+            f"1201{i:07d},1510\n" for i in range(2500)) + "+12019,1510\n"
         for ocn in (None, "1510"):
             done = self.by(ocn, "import - --format csv", input=rows, expect=1)
             self.assertIn("numbers there have 11 digits", done.stderr)
             self.assertIsNone(self.shown("12010000000", "holder"))
         self.by(None, "import - --format csv --force --take-over", input=rows)
-        self.assertEqual(self.shown("12019", "holder"), "1510")
+        self.assertEqual(self.shown("+12019", "holder"), "1510")
 
     def test_a_dry_run_counts_each_row_once(self):
         done = self.by(None, "import - --format csv --dry-run --take-over", expect=1,
-                       input="number,ocn\n12015560001,5678\n12019,5678\n12015570001,5678\n")
+                       input="number,ocn\n12015560001,5678\n+12019,5678\n12015570001,5678\n")
         self.assertRegex(done.stdout, r"add +1  \+12015570001\n")
         self.assertRegex(done.stdout, r"another holder +1  \+12015560001\n")
         self.assertRegex(done.stdout, r"refuse +1\n")

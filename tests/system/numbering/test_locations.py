@@ -25,10 +25,11 @@ class Locations(unittest.TestCase):
     def setUpClass(cls):
         cls.directory = fixture.scratch()
         cls.files = {}
-        for form in "carriers", "locations":
+        for form, text in (("carriers", numbers.real_blocks_csv()),
+                           ("locations", numbers.convert("locations").stdout)):
             cls.files[form] = os.path.join(cls.directory, f"{form}.csv")
             with open(cls.files[form], "wb") as out:
-                out.write(numbers.convert(form).stdout.encode())
+                out.write(text.encode())
         cls.registrar = cls.import_in_order("carriers", "locations")
 
     @classmethod
@@ -115,10 +116,10 @@ class Locations(unittest.TestCase):
             for line in text.readlines()[1:]:
                 prefix, _, place = line.rstrip("\n").split(",", 2)
                 place = place.strip('"').replace('""', '"')
-                blocks.setdefault(prefix[:-1], set()).add(f"location={place}")
+                blocks.setdefault(prefix.strip("'+*"), set()).add(f"location={place}")
         model = numbers.Model()
         export = self.registrar.ctl("export", "--format", "csv", timeout=600).stdout
-        least = {row["number"][:-1]: int(row["digits"].split("-")[0])
+        least = {row["number"][1:-1]: int(row["digits"].split("-")[0])
                  for row in fixture.csv_rows(export.splitlines()) if row["digits"]}
         for prefix, records in self.with_inherited(blocks).items():
             shortest = next((least[prefix[:n]] for n in range(len(prefix), 0, -1)

@@ -174,6 +174,7 @@ class Amplifies(unittest.TestCase):
         self.addCleanup(registrar.stop)
         key = update_fixture.Key(registrar.ctl(
             "key", "add", "1510", "--role", "carrier", "--ocn", "1510").stdout)
+        registrar.ctl("pool", "close", "+120155", "--digits", 11)
         block = f"*.{owner(120155)}"
 
         def route(signer, host):
