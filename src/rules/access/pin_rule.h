@@ -46,7 +46,7 @@ MUST_CHECK enum status pin_rule_change(struct validation *validation, size_t at)
  * invalidate.
  * @return see validation.h.
  */
-MUST_CHECK enum status pin_rule_check(struct validation *validation);
+MUST_CHECK enum status pin_rule_settle(struct validation *validation);
 
 /*
  * Handle a number whose explicit ocn= changes: pin_rule_void, and
