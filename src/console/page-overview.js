@@ -123,7 +123,14 @@ const pinRow = ([{ number, time }]) => [
 	minute(time),
 ];
 
-function attention([requests, keys, { certificates = [] }, pins, ...failures]) {
+const lrnRow = lrn => [
+	state('wrongly', t('Routing number')),
+	html`<a href="#/carrier">${t('Your default {lrn} is outside your blocks', { lrn })}</a>`,
+	t('Calls may not reach you'),
+];
+
+function attention([requests, keys, carrier, pins, ...failures]) {
+	const { certificates = [] } = carrier;
 	const row = ([kind, what, when]) => html`<li>
 		${kind}<span>${what}</span><span class="hint">${when}</span></li>`;
 	const some = (items, rowOf, isCut, to, link) => [
@@ -141,6 +148,7 @@ function attention([requests, keys, { certificates = [] }, pins, ...failures]) {
 	const guessed = pins.items.filter(event => event.by !== me.ocn);
 	const n = urgent.length;
 	const rows = [
+		some(carrier.foreign_lrn ? [carrier.port_lrn] : [], lrnRow),
 		// The list has the newest first, so a part of it lacks the nearest deadlines.
 		requests.isCut
 			? some(

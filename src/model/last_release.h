@@ -7,8 +7,11 @@
  *	*.P._released._registry  the same
  *	_released._registry      0 2   bit n: some P has n digits
  *
- * The last one saves a look-up most of the prefixes of its number. Any thread
- * may call these functions.
+ * The last one saves a look-up most of the prefixes of its number.
+ *
+ * The assignments and allocations inside a released block stay in service, so
+ * its date does not count for them. One that is made later gets a copy.
+ * Any thread may call these functions.
  */
 #ifndef MODEL_LAST_RELEASE_H
 #define MODEL_LAST_RELEASE_H

@@ -1,7 +1,7 @@
 /*
  * Limits how often a carrier changes its default route and routing number
- * (model/carrier_defaults.h), because each change costs every secondary a full
- * zone transfer. Replacing or deleting a default counts. Setting one that is
+ * (model/carrier_defaults.h), because each change sends its numbers to every
+ * secondary and switch. Replacing or deleting a default counts. Setting one that is
  * absent does not, so the limit never leaves a carrier without a route.
  *
  * One record at <ocn>._defaults._registry has the slot times of the last

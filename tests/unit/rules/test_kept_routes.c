@@ -133,15 +133,16 @@ transfer__sub_block__ends_and_its_numbers_keep_its_route(void **state)
 }
 
 static void
-transfer__to_the_gaining_carrier__keeps_its_default(void **state)
+transfer__to_the_gaining_carrier__its_default_ends(void **state)
 {
 	struct scene *scene = *state;
 
 	put(scene, "120001", "ocn=B");
 	put(scene, "129*", "ocn=B");
 	put(scene, "12*", "ocn=B");
-	assert_string_equal(served(scene, "120001"), "B B00");
-	assert_string_equal(served(scene, "129000"), "B B00");
+	assert_int_equal(warned(scene, WARNING_CODE_NO_ROUTE), 10000 + 1000 + 1);
+	assert_string_equal(served(scene, "120001"), "B ");
+	assert_string_equal(served(scene, "129000"), "B ");
 	assert_false(state_of(scene, "120001").is_ported);
 }
 
@@ -257,6 +258,98 @@ lrn__held_by_another_carrier__warns(void **state)
 	assert_int_equal(warned(scene, WARNING_CODE_FOREIGN_LRN), 1);
 }
 
+/* The buyer's own number would otherwise go back to the network that it has left. */
+static void
+renaming__ported_to_the_buyer__keeps_its_default(void **state)
+{
+	struct scene *scene = *state;
+
+	put(scene, "13*", "ocn=A");
+	put(scene, "130001", "ocn=B");
+	scene_add_txt(scene, "A._ocn", "successor=B");
+	scene_done(scene);
+	put(scene, "13*", "ocn=B");
+	assert_string_equal(served(scene, "130001"), "B B00");
+}
+
+/* It does not help that the routing number itself is assigned, and stays. */
+static void
+default_lrn__its_block_is_lost__warns_once(void **state)
+{
+	static const char *const rows[][2] = { { "12*", "ocn=B" }, { "120*", "ocn=B" },
+		{ "12*", "status=released" } };
+
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		struct scene *scene = *state;
+		scene_add_txt(scene, "A._ocn", "port-lrn=+120001");
+		put(scene, "129*", "ocn=B");
+		assert_int_equal(warned(scene, WARNING_CODE_FOREIGN_LRN_DEFAULT), 0);
+		put(scene, rows[i][0], rows[i][1]);
+		assert_int_equal(warned(scene, WARNING_CODE_FOREIGN_LRN_DEFAULT), 1);
+		assert_int_equal(scene_teardown(state) + setup(state), 0);
+	}
+}
+
+static void
+reinstatement__block_has_moved__warns(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add_txt(scene, "A._ocn", "port-lrn=A00");
+	add(scene, "120002", "status=released");
+	put(scene, "120001", "status=released");
+	put(scene, "120002", "status=reinstated");
+	assert_int_equal(warned(scene, WARNING_CODE_BLOCK_GONE), 0);
+	put(scene, "12*", "ocn=B");
+	put(scene, "120001", "status=reinstated");
+	assert_int_equal(warned(scene, WARNING_CODE_BLOCK_GONE), 1);
+}
+
+static void
+add_pstn(struct scene *scene, unsigned preference, const char *rn)
+{
+	char regexp[80];
+
+	snprintf(regexp, sizeof regexp, "!^(.*)$!tel:\\1;npdi;rn=%s!", rn);
+	scene_add(scene, name(scene, "120001"), TYPE_NAPTR,
+	    scene_naptr(scene, preference, "E2U+pstn:tel", regexp));
+}
+
+static void
+lrn__beside_records_for_pstn__is_the_only_one(void **state)
+{
+	struct scene *scene = *state;
+
+	add_pstn(scene, 10, "\\1");
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+	scene->is_unforced = true;
+	add_pstn(scene, 100, "+12-0900");
+	add_pstn(scene, 10, "+12-0800");
+	scene_done(scene);
+	assert_true(blob_is(state_of(scene, "120001").lrn, "+120800"));
+	put(scene, "120001", "lrn=+120900");
+	assert_int_equal(scene_count(scene, name(scene, "120001"), TYPE_NAPTR), 1);
+	add_pstn(scene, 10, "+120800");
+	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+	for (int i = 0; i < 2; i++) {
+		scene_delete(scene, name(scene, "120001"), TYPE_TXT, scene_txt(scene, "lrn"));
+		scene_done(scene);
+		assert_int_equal(warned(scene, WARNING_CODE_LRN_REMAINS), 1);
+	}
+}
+
+static void
+lrn__from_a_sync__no_other_record_stops_it(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_add(scene, name(scene, "120001"), TYPE_NAPTR,
+	    scene_naptr(scene, 100, "E2U+sms:tel", "!^(.*)$!tel:\\1!"));
+	scene_done(scene);
+	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "sync"));
+	put(scene, "120001", "lrn=+120900");
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 
 int
@@ -265,7 +358,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(transfer__assignment__stays_with_its_values),
 		TEST(transfer__sub_block__ends_and_its_numbers_keep_its_route),
-		TEST(transfer__to_the_gaining_carrier__keeps_its_default),
+		TEST(transfer__to_the_gaining_carrier__its_default_ends),
 		TEST(transfer__allocation_of_one_number__assignment_stays),
 		TEST(withdrawal__assignment__outlives_the_block),
 		TEST(split__in_one_request__the_part_keeps_the_route),
@@ -273,6 +366,11 @@ main(void)
 		TEST(renaming__block_with_its_numbers__copies_nothing),
 		TEST(transfer__too_many_numbers__passes_after_batches),
 		TEST(lrn__held_by_another_carrier__warns),
+		TEST(renaming__ported_to_the_buyer__keeps_its_default),
+		TEST(default_lrn__its_block_is_lost__warns_once),
+		TEST(reinstatement__block_has_moved__warns),
+		TEST(lrn__beside_records_for_pstn__is_the_only_one),
+		TEST(lrn__from_a_sync__no_other_record_stops_it),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

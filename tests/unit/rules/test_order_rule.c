@@ -558,6 +558,18 @@ link__order_of_the_authority__refused(void **state)
 int
 main(void)
 {
+	/* So order_file_rule_apply runs after orders_follow. */
+	static void file__another_change_closed_its_order__erased(void **state)
+	{
+		struct scene *scene = *state;
+
+		order(scene, "3.2.1");
+		set(scene, "5678", "_port", "claimant=Ada");
+		const struct action id = action_of(&scene->request.id);
+		set(scene, NULL, "3.2.1", "ocn=9999");
+		assert_int_equal(files_after(scene, &id, ORDER_FILE_DAYS), 0);
+	}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(decode__encoded__same_but_not_if_cut),
@@ -576,6 +588,7 @@ main(void)
 		TEST(order__id_of_an_open_one__refused),
 		TEST(order__id_of_a_closed_one_with_a_file__refused),
 		TEST(file__30_days_after_the_order_closed__erased),
+		TEST(file__another_change_closed_its_order__erased),
 		TEST(undo__by_losing_carrier__order_completes),
 		TEST(steps__damaged_records__valid_transactions),
 		TEST(order__block_or_extension__refused),

@@ -1,6 +1,7 @@
 /* Reserved numbers and blocks. */
 #include "unit/unit.h"
 
+#include "model/numbering.h"
 #include "unit/rules/scene.h"
 
 static void
@@ -131,10 +132,22 @@ lock__beside_port_lock__reserves(void **state)
 int
 main(void)
 {
+	/* So reservation_imply runs before numbering_rule_apply. */
+	static void reserved__implied_by_a_lock__is_a_numbering_fact(void **state)
+	{
+		struct scene *scene = *state;
+
+		scene_as_authority(scene);
+		set(scene, "*.1.9.2.1", "lock=all");
+		assert_true(scene_has_txt(scene, "*.1.9.2.1", "reserved=by lock"));
+		assert_int_equal(scene_count(scene, "*.1.9.2.1", TYPE_NUMBERING), 1);
+	}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(reserved__carrier__refused),
 		TEST(reserved__assigned__ends),
+		TEST(reserved__implied_by_a_lock__is_a_numbering_fact),
 		TEST(reserved__in_held_block__no_holder),
 		TEST(reserved__around_aging__not_reinstated),
 		TEST(lock__no_holder__reserves),
