@@ -24,6 +24,18 @@ class Overview(ConsoleTest):
             document.querySelector('.bar-chart canvas'))?.data.datasets.map(
                 one => one.data.reduce((a, b) => a + b)).join() == '{totals}'""")
 
+    def test_routing_number_in_a_lost_block_needs_attention(self):
+        ctl = self.registrar.ctl
+        ctl("allocate", "+1201777*", "--ocn", "5678")
+        ctl("carrier", "set", "5678", "port_lrn=+12017770000")
+        self.addCleanup(self.client("5678").ok, "PATCH", "/v1/carriers/5678", {"port_lrn": None})
+        self.assertNotIn("foreign_lrn", self.client("5678").get("/v1/carriers/5678"))
+        for words in ("--dry-run",), ():
+            self.assertIn("[foreign-lrn-default]", ctl(
+                "transfer", "+1201777*", "--from", "5678", "--ocn", "1510", *words).stderr)
+        self.sign_in("5678", "overview")
+        self.screen("overview-lrn", "Your default +12017770000 is outside your blocks")
+
     def test_each_role_sees_its_side_of_the_ports(self):
         page = self.sign_in("5678", "sign-in")
         self.screen("overview-quiet", "Nothing needs your attention", "No ports")

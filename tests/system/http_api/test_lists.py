@@ -110,6 +110,25 @@ class Shortcuts(Registry):
         for number in "+120160*", "+12016011000", "+12016020001":
             self.assertNotIn("last_released", self.api["5678"].get(f"/v1/numbers/{number}"))
 
+    def test_a_number_that_stays_in_service_was_not_released(self):
+        boss = self.api[None]
+
+        def released_after(*ranges):
+            rows = "".join(f"+1201700{a:04},+1201700{b:04},1510\n" for a, b in ranges)
+            self.assertTrue(boss.ok("POST", "/v1/imports?sync=parts&force=true", "first,last,ocn\n"
+                                    + rows, {"Content-Type": "text/csv"})[-1]["ok"])
+            return [n for n in (1, 7000, 7001)
+                    if "last_released" in boss.get(f"/v1/numbers/+1201700{n:04}")]
+        released_after((0, 9999))
+        self.api["1510"].ok("POST", "/v1/numbers", {"numbers": ["+12017007000"]})
+        self.assertEqual(released_after((0, 4999), (5000, 9999)), [])
+        self.assertEqual(released_after((0, 9999)), [])
+        self.assertEqual(released_after((0, 4999)), [7001])
+        # its next allocation and assignment do not hide that
+        self.assertEqual(released_after((0, 7999)), [7001])
+        self.api["1510"].ok("POST", "/v1/numbers", {"numbers": ["+12017007001"]})
+        self.assertEqual(released_after((0, 7999)), [7001])
+
 
 class Lists(Registry):
     @classmethod

@@ -555,21 +555,22 @@ link__order_of_the_authority__refused(void **state)
 	scene_expect(scene, REFUSED, ERROR_CODE_ORDER_STATE);
 }
 
+/* So order_file_rule_apply runs after orders_follow. */
+static void
+file__another_change_closed_its_order__erased(void **state)
+{
+	struct scene *scene = *state;
+
+	order(scene, "3.2.1");
+	set(scene, "5678", "_port", "claimant=Ada");
+	const struct action id = action_of(&scene->request.id);
+	set(scene, NULL, "3.2.1", "ocn=9999");
+	assert_int_equal(files_after(scene, &id, ORDER_FILE_DAYS), 0);
+}
+
 int
 main(void)
 {
-	/* So order_file_rule_apply runs after orders_follow. */
-	static void file__another_change_closed_its_order__erased(void **state)
-	{
-		struct scene *scene = *state;
-
-		order(scene, "3.2.1");
-		set(scene, "5678", "_port", "claimant=Ada");
-		const struct action id = action_of(&scene->request.id);
-		set(scene, NULL, "3.2.1", "ocn=9999");
-		assert_int_equal(files_after(scene, &id, ORDER_FILE_DAYS), 0);
-	}
-
 #define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(decode__encoded__same_but_not_if_cut),

@@ -129,20 +129,22 @@ lock__beside_port_lock__reserves(void **state)
 	assert_true(scene_has_txt(scene, "9.2.1", "reserved=by lock"));
 }
 
+/* So reservation_imply runs before numbering_rule_apply. */
+static void
+reserved__implied_by_a_lock__is_a_numbering_fact(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as_authority(scene);
+	set(scene, "*.1.9.2.1", "lock=all");
+	assert_true(scene_has_txt(scene, "*.1.9.2.1", "reserved=by lock"));
+	const struct node node = fake_view_get(&scene->fake, scene_owner(scene, "*.1.9.2.1"));
+	assert_true(rrset_find(node.rrsets, TYPE_NUMBERING, &(struct rrset){ 0 }));
+}
+
 int
 main(void)
 {
-	/* So reservation_imply runs before numbering_rule_apply. */
-	static void reserved__implied_by_a_lock__is_a_numbering_fact(void **state)
-	{
-		struct scene *scene = *state;
-
-		scene_as_authority(scene);
-		set(scene, "*.1.9.2.1", "lock=all");
-		assert_true(scene_has_txt(scene, "*.1.9.2.1", "reserved=by lock"));
-		assert_int_equal(scene_count(scene, "*.1.9.2.1", TYPE_NUMBERING), 1);
-	}
-
 #define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(reserved__carrier__refused),

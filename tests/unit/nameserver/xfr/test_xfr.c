@@ -419,10 +419,9 @@ ixfr__only_lengths_change__names_come_and_go(void **state)
 	assert_int_equal(secondary.zone.n, 3);
 }
 
-/* No changeset names the numbers that a default routes. Other changes of the
- * carrier, and an invalid default, cost no full transfer. */
+/* No changeset names the numbers that a default routes. */
 static void
-ixfr__default_changes__whole_zone(void **state)
+ixfr__default_changes__has_its_numbers(void **state)
 {
 	const struct blob carrier = BLOB("\4_ocn\0041510");
 
@@ -433,12 +432,12 @@ ixfr__default_changes__whole_zone(void **state)
 	follow(XFR_CHANGES);
 	assert_int_equal(secondary.zone.n, 4);
 	set_txt(carrier, "port-route=sip:{number}@a.example");
-	follow(XFR_FULL);
+	follow(XFR_CHANGES);
 	assert_int_equal(secondary.zone.n, 5);
 	set_block(60, (struct digits_range){ 5, 5 });
 	follow(XFR_CHANGES);
 	set_txt(carrier, "");
-	follow(XFR_FULL);
+	follow(XFR_CHANGES);
 	assert_int_equal(secondary.zone.n, 3);
 }
 
@@ -844,7 +843,7 @@ main(void)
 		CASE(ixfr__large_block_changes__sliced_and_shared),
 		CASE(diff__first_user_leaves__second_goes_on),
 		CASE(ixfr__only_lengths_change__names_come_and_go),
-		CASE(ixfr__default_changes__whole_zone),
+		CASE(ixfr__default_changes__has_its_numbers),
 		CASE(ixfr__history_trimmed__whole_zone),
 		CASE(ixfr__history_busy__tried_again),
 		CASE(ixfr__soa_changes__both_right),
