@@ -1,0 +1,51 @@
+/*
+ * Looks up the pools that enclose a number or block (pool_rule.h). These
+ * functions probe only prefix lengths that some pool has, so they are cheap
+ * enough to run for every number. The engine thread calls this.
+ */
+#ifndef RULES_NUMBERING_POOL_LOOKUP_H
+#define RULES_NUMBERING_POOL_LOOKUP_H
+
+#include "dns/tn.h"
+#include "model/attribute.h"
+#include "rules/write_set.h"
+
+#include <stdint.h>
+
+/* Find the lengths of the prefixes of pools: bit n stands for n digits. */
+uint32_t pool_lookup_lengths(struct write_set *write_set);
+
+/*
+ * Get the name of the pool with this prefix, which may have no records. It is
+ * faster than write_set_get if the last call for this length had the same
+ * prefix.
+ * @return as write_set_get.
+ */
+MUST_CHECK enum status pool_lookup_name(
+    struct write_set_name **out, struct write_set *write_set, struct tn prefix);
+
+/*
+ * Find the length of the numbers that begin with a prefix.
+ * @param out max is 0 if no pool defines it.
+ * @return OK; ERR_IO or ERR_CORRUPT if the view failed.
+ */
+MUST_CHECK enum status pool_lookup_digits(
+    struct digits_range *out, struct write_set *write_set, struct tn prefix);
+
+/*
+ * Find the innermost pool of a prefix.
+ * @param out has no digits if there is none, or it is closed.
+ * @return as pool_lookup_digits.
+ */
+MUST_CHECK enum status pool_lookup_open(
+    struct tn *out, struct write_set *write_set, struct tn prefix);
+
+/*
+ * Find the utc-offset= of the innermost pool of a prefix that has one.
+ * @param minutes east of UTC; unchanged if no pool has one.
+ * @return as pool_lookup_digits.
+ */
+MUST_CHECK enum status pool_lookup_utc_offset(
+    int *minutes, struct write_set *write_set, struct tn prefix);
+
+#endif
