@@ -70,18 +70,45 @@ const settingFields = pool =>
 				'An unanswered port order counts as approved after this time. If empty: as in the pool around it, or never',
 			),
 		},
-	].map(one => field({ ...one, value: pool[one.name] }));
+		{
+			label: t('Days off'),
+			name: 'days_off',
+			hint: t(
+				'The consent period skips them. Examples: sat,sun or none. If empty: as in the pool around it',
+			),
+		},
+		{
+			label: t('Holidays'),
+			name: 'holidays',
+			area: 3,
+			value: pool.holidays?.join(', '),
+			hint: t('Examples: 2027-12-24, 2027-12-31 or none. If empty: as in the pool around it'),
+		},
+		{
+			label: t('UTC offset'),
+			name: 'utc_offset',
+			hint: t('When days begin. Example: -05:00. If empty: as in the pool around it'),
+		},
+	].map(one => field({ value: pool[one.name], ...one }));
+
+// The items of a typed list; null if there are none
+const itemsOf = text => text.toLowerCase().match(/[^\s,]+/g);
 
 const settingsOf = values => ({
 	location: values.location.trim() || null,
 	aging_days: readInteger(values, 'aging_days'),
 	consent_hours: readInteger(values, 'consent_hours'),
+	days_off: itemsOf(values.days_off)?.join() ?? null,
+	holidays: itemsOf(values.holidays),
+	utc_offset: values.utc_offset.trim() || null,
 });
 
 // Send only the settings that differ from those that the form began with.
 const changedSettings = (values, old) =>
 	Object.fromEntries(
-		Object.entries(settingsOf(values)).filter(([name, value]) => value !== (old[name] ?? null)),
+		Object.entries(settingsOf(values)).filter(
+			([name, value]) => JSON.stringify(value) !== JSON.stringify(old[name] ?? null),
+		),
 	);
 
 const openPool = () =>
@@ -194,6 +221,25 @@ export async function pools() {
 			${t('The exhaust date assumes that carriers keep allocating at their recent rate.')}</p>`;
 }
 
+const HOLIDAYS_SHOWN = 3;
+const holiday = new Intl.DateTimeFormat(language, { dateStyle: 'medium', timeZone: 'UTC' });
+
+// Only the next holidays are shown, so that a list that has run out is noticed.
+function calendarFacts(prefix) {
+	const daysOff = session.poolRule(prefix, 'days_off') ?? 'none';
+	const offset = session.poolRule(prefix, 'utc_offset');
+	const next = (session.poolRule(prefix, 'holidays') ?? [])
+		.filter(date => Date.parse(`${date}T23:59:59${offset ?? 'Z'}`) >= api.now())
+		.sort()
+		.slice(0, HOLIDAYS_SHOWN)
+		.map(date => html`<div>${holiday.format(new Date(date))}</div>`);
+	return [
+		[t('Days off'), daysOff === 'none' ? t('None') : daysOff.replaceAll(',', ', ')],
+		[t('Next holidays'), next.length ? html`${next}` : t('None')],
+		offset && [t('UTC offset'), offset],
+	];
+}
+
 export async function pool(query, prefix) {
 	const [all, row] = await Promise.all([session.readPools(), utilizationOf(prefix)]);
 	const own = all.find(one => one.prefix === prefix);
@@ -226,6 +272,7 @@ export async function pool(query, prefix) {
 			t('Consent period'),
 			hours ? plural(hours, '{n} hour', '{n} hours') : t('None: silence approves no port'),
 		],
+		...calendarFacts(prefix),
 	];
 	return html`<p class="back"><a href="#/pools">${t('Pools')}</a></p>
 		<div class="tools"><h1>${tel(`${prefix}*`)}</h1>

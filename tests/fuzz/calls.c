@@ -60,6 +60,9 @@ static const struct {
 	{ "certificate website logo help_url sign_on_url sign_out_url",
 	    "https://a.example/c|data:image/png;base64,AAAA" },
 	{ "address", "127.0.0.1|127.0.0.1@9|::1" },
+	{ "days_off", "sat,sun|none|mon,tue,wed,thu,fri,sat" },
+	{ "holidays", "=[]|=[\"1970-01-01\",\"9999-12-31\"]|=null" },
+	{ "utc_offset", "-12:00|+05:30|+14:00" },
 	{ "digits", "11|11|1-15|3-11|4|5-15|6-7|15" },
 	{ "count size limit ttl hours wait slot made_s block_digits aging_days consent_hours "
 	  "quota_percent guesses pending_limit",

@@ -8,6 +8,7 @@
 
 #include "dns/tn.h"
 #include "model/attribute.h"
+#include "model/calendar.h"
 #include "rules/write_set.h"
 
 #include <stdint.h>
@@ -47,5 +48,13 @@ MUST_CHECK enum status pool_lookup_open(
  */
 MUST_CHECK enum status pool_lookup_utc_offset(
     int *minutes, struct write_set *write_set, struct tn prefix);
+
+/*
+ * Find the calendar of a prefix. Its days off, its holidays and its offset each
+ * come from the innermost pool that has them.
+ * @return as pool_lookup_digits.
+ */
+MUST_CHECK enum status pool_lookup_calendar(
+    struct calendar *out, struct write_set *write_set, struct tn prefix);
 
 #endif

@@ -36,6 +36,21 @@ class Overview(ConsoleTest):
         self.sign_in("5678", "overview")
         self.screen("overview-lrn", "Your default +12017770000 is outside your blocks")
 
+    def test_a_pool_gets_days_off(self):
+        year = time.gmtime().tm_year + 2
+        page = self.sign_in("authority", "pools/+1201556")
+        page.press("Change settings")
+        page.fill(days_off="Sat, Sun", holidays=f"{year}-02-30", utc_offset="-05:00")
+        page.press("Save settings")
+        self.screen("pool-calendar-settings", f"not '{year}-02-30'")
+        page.fill(holidays=f"{year}-12-25, 2020-01-01 {year}-07-04")
+        page.press("Save settings")
+        self.screen("pool-calendar", "Days off sat, sun", "Next holidays Jul 4", "-05:00")
+        page.press("Change settings")
+        page.fill(days_off="", holidays="none", utc_offset="")
+        page.press("Save settings")
+        page.sees("Days off None", "Next holidays None")
+
     def test_each_role_sees_its_side_of_the_ports(self):
         page = self.sign_in("5678", "sign-in")
         self.screen("overview-quiet", "Nothing needs your attention", "No ports")

@@ -301,7 +301,7 @@ class Access(unittest.TestCase):
         self.assertEqual(self.anybody.get("/v1/pools?cursor=+1201"), {"items": [inner]})
         self.assertEqual(list(csv.reader(io.StringIO(self.anybody.get(
             "/v1/pools", {"Accept": "text/csv"}))))[1],
-            ["'+1201", "true", "11", "7", "90", 'New "Jersey"', ""])
+            ["'+1201", "true", "11", "7", "90", 'New "Jersey"', "", "", "", ""])
         for client, body, status in (
                 (self.first, {}, 403), (self.authority, {"open": False}, 404),
                 (self.authority, {"digits": 11}, 400),

@@ -1,0 +1,44 @@
+/*
+ * A pool's calendar says which days do not count towards a consent period,
+ * because porting laws count working days. Its offset from UTC is fixed: all
+ * registrars must compute the same deadline, whatever their time zone database.
+ * Any thread may call these functions.
+ */
+#ifndef MODEL_CALENDAR_H
+#define MODEL_CALENDAR_H
+
+#include "base/bytes.h"
+#include "model/rrset.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* In a zeroed calendar, every day is a working day. */
+struct calendar {
+	int utc_offset_minutes;
+	unsigned days_off; /* bit 0 is Monday */
+	size_t n_holidays;
+	uint32_t holidays[RRSET_RECORDS_MAX]; /* local days since 1970 */
+};
+
+/*
+ * Parse the value of days-off=: weekdays such as "sat,sun", or "none".
+ * @return false, with days_off unchanged, if it is invalid or has all seven.
+ */
+bool calendar_read_days_off(unsigned *days_off, struct blob value);
+
+/* Whether a value of holidays= is valid: a date, or "none". */
+bool calendar_holiday_is_valid(struct blob value);
+
+/* Add a value of holidays=. Anything but a date adds nothing. */
+void calendar_add_holiday(struct calendar *calendar, struct blob value);
+
+/*
+ * Find how much time elapses until working_ms have passed on working days.
+ * @param start_ms since 1970, in UTC.
+ */
+uint64_t calendar_elapsed_ms(
+    const struct calendar *calendar, uint64_t start_ms, uint64_t working_ms);
+
+#endif
