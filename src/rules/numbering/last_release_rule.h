@@ -1,6 +1,6 @@
 /*
- * Keeps the dates of model/last_release.h. Functions return as described in validation.h. The engine
- * thread calls this.
+ * Keeps the dates of model/last_release.h. Functions return as described in validation.h.
+ * The engine thread calls this.
  */
 #ifndef RULES_NUMBERING_LAST_RELEASE_RULE_H
 #define RULES_NUMBERING_LAST_RELEASE_RULE_H
