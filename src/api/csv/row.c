@@ -3,8 +3,10 @@
  */
 #include "api/csv/row.h"
 
+#include "base/text.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
+#include "model/inherit.h"
 
 #include <string.h>
 
@@ -72,6 +74,32 @@ row_has(const struct row *row, enum attribute_id id)
 			return true;
 	}
 	return false;
+}
+
+bool
+row_adds_category(const struct row *row, uint64_t category)
+{
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->rclass == CLASS_IN && inherit_category(rr->type, rr->rdata) == category)
+			return true;
+	}
+	return false;
+}
+
+struct blob
+row_since(uint64_t *out_ms, const struct row *row)
+{
+	struct blob date;
+
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->type == TYPE_TXT && attribute_is(rr->rdata, ATTRIBUTE_SINCE, &date) &&
+		    date_parse(out_ms, date))
+			return date;
+	}
+	*out_ms = 0;
+	return (struct blob){ .len = 0 };
 }
 
 bool

@@ -35,7 +35,7 @@ struct row_record {
 struct row {
 	struct blob name; /* the records belong to it, or to its whois name */
 	struct position at;
-	bool is_delete;             /* then it has no record but ocn= */
+	bool is_delete;             /* then it has no record but ocn= and since= */
 	struct digits_range digits; /* as the file states them; max 0: none */
 	unsigned range_digits;      /* the length of `first` and `last`, or 0 */
 	struct blob from;           /* the holder that the file expects, or empty */
@@ -65,6 +65,12 @@ void row_add_attribute(struct row *row, struct arena *arena, struct blob owner, 
 /* Whether a row adds this record; any value of this attribute. */
 bool row_adds(const struct row *row, uint16_t type, struct blob rdata);
 bool row_has(const struct row *row, enum attribute_id id);
+
+/* Whether a row adds a record of a category (model/inherit.h). */
+bool row_adds_category(const struct row *row, uint64_t category);
+
+/* Find the date of a row. @param out_ms as from date_parse; 0 if it has none. @return its text. */
+struct blob row_since(uint64_t *out_ms, const struct row *row);
 
 /* The lengths that a row gives its numbers: those that it states, or else that
  * of the range that it allocates or reserves. @return max 0: none. */

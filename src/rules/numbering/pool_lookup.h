@@ -57,4 +57,13 @@ MUST_CHECK enum status pool_lookup_utc_offset(
 MUST_CHECK enum status pool_lookup_calendar(
     struct calendar *out, struct write_set *write_set, struct tn prefix);
 
+/*
+ * Find the local time by which a since= is due: that of the pool's utc-offset=, or else of UTC+14,
+ * where a day begins first.
+ * @param out_ms to be compared with the result of date_parse.
+ * @return as pool_lookup_digits.
+ */
+MUST_CHECK enum status pool_lookup_local_time(
+    uint64_t *out_ms, struct write_set *write_set, struct tn prefix, uint64_t now_ms);
+
 #endif

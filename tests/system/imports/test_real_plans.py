@@ -5,11 +5,14 @@ answers in answers.csv."""
 
 import concurrent.futures
 import csv
+import datetime
 import os
 import pathlib
+import time
 import unittest
+import unittest.mock
 
-from fixtures import api, fixture, wire
+from fixtures import api, fixture, hosts, wire
 from fixtures.numbers_fixture import convert
 
 PLANS = pathlib.Path(os.environ.get(
@@ -48,13 +51,13 @@ def as_nanpa_files(path, directory):
     """The US sample is a third party's table. Rewrite it as a file of codes
     and one of blocks: that tests their nesting, but not NANPA's layout."""
     codes = [("State", "NPA-NXX", "Use", "OCN", "Company", "RateCenter",
-              "AssignDate")]
+              "AssignDate", "EffectiveDate")]
     blocks = [("State", "NPA", "NXX", "X", "Status", "OCN", "Assigned To",
                "Rate Center", "Date Assigned")]
     for row in csv.DictReader(path.read_text("utf-8").splitlines()):
         rest = "AS", row["ocn"], row["company-name"], row["rc"], ""
         if row["x"] == "A":
-            codes.append(("PR", f"{row['npa']}-{row['nxx']}", *rest))
+            codes.append(("PR", f"{row['npa']}-{row['nxx']}", *rest, ""))
         else:
             blocks.append(("PR", row["npa"], row["nxx"], row["x"], *rest))
     for name, delimiter, rows in ("codes", "\t", codes), ("blocks", ",", blocks):
@@ -183,6 +186,45 @@ class RealPlans(unittest.TestCase):
 
     def test_canada_is_followed(self):
         self.follow("ca")
+
+    def test_us_codes_move_on_their_day(self):
+        """Five versions of NANPA's file, each on its date and on some later days."""
+        files = {path.stem[-10:]: path for path in PLANS.glob("us-codes/*.txt")}
+        if not files:
+            self.skipTest("there is no folder us-codes")
+        days = {
+            "2021-09-08": {"928400": "2174", "907251": "6010", "509224": None},
+            "2021-12-10": {"928400": "2174", "907251": "724J"},
+            "2022-01-23": {"928400": "2174"},
+            "2022-01-24": {"928400": "965H"},
+            "2024-11-02": {"907740": "6872", "907999": "753H", "509224": "483E"},
+            "2024-11-11": {"907740": "6872"},
+            "2024-11-12": {"907740": "7785"},
+            "2025-04-05": {"907740": "7785", "205701": "072F", "907555": None},
+            "2026-05-10": {"907999": "321J"}}
+        clock = hosts.Clock()
+
+        def go_to(day):
+            evening = datetime.datetime.fromisoformat(f"{day}T23:00-09:00")
+            clock.set(int(evening.timestamp() - time.time()))
+
+        go_to(min(days))
+        registrar = fixture.Registrar()
+        self.enterContext(unittest.mock.patch.dict(os.environ, clock.env))
+        registrar.init()
+        self.addCleanup(registrar.start().stop)
+        boss = registrar.ctl("key", "add", "boss", "--role", "authority").stdout
+        api.Client(registrar, boss).ok("PATCH", "/v1/pools/+1", {"utc_offset": "-09:00"})
+        for day, codes in days.items():
+            registrar.stop()  # a running one ignores jumps of the clock
+            go_to(day)
+            registrar.start()
+            plan = convert("us", files[max(one for one in files if one <= day)]).stdout
+            done = sync(registrar, plan, "--force")  # the excerpts are mostly changes
+            found = holders(registrar, [f"1{code}0123" for code in codes])
+            self.assertEqual({code: found.get(f"1{code}0123") for code in codes}, codes,
+                             f"{day}: {done.stderr}")
+            sync(registrar, plan, "--dry-run")
 
     def test_half_a_file_is_refused(self):
         path = min(SAMPLES.glob("ru-*"))

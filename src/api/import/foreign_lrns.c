@@ -1,0 +1,103 @@
+/*
+ * Walks over the names of the sandbox, and then over those of the registry. Holder and routing
+ * number are part of a template (zone/template.h), so one name stands for all that share it.
+ */
+#include "api/import/foreign_lrns.h"
+
+#include "base/check.h"
+#include "zone/template.h"
+#include "zone/walk.h"
+
+struct search {
+	struct planner *planner;
+	struct tn from;                /* where the next batch begins */
+	struct offset_cache templates; /* the set of those that are checked */
+	json_t *reported;              /* the set of "LRN of OCN" */
+};
+
+static void
+check_state(struct search *search, struct blob name, const struct number_state *state)
+{
+	struct planner *planner = search->planner;
+	const struct blob lrn = state->lrn;
+	const struct blob ocn = state->holder;
+	struct row row = { .name = name };
+	char number[SUBJECT_TEXT];
+	struct blob holder;
+	struct reason key;
+	bool is_foreign;
+
+	if (!state->has_own_lrn || ocn.len == 0)
+		return;
+	ensure(
+	    number_lrn_is_foreign(&is_foreign, &holder, planner_reader(planner), lrn, ocn) == OK);
+	if (!is_foreign)
+		return;
+	reason_set(&key, "%.*s of %.*s", (int)lrn.len, (const char *)lrn.data, (int)ocn.len,
+	    (const char *)ocn.data);
+	if (json_object_get(search->reported, key.text) != NULL)
+		return;
+	json_object_set_new(search->reported, key.text, json_true());
+	if (holder.len == 0)
+		holder = blob_of_text("nobody");
+	(void)import_find_row(planner->import, &planner->arena, &row, name);
+	import_warn(planner->import, &row, WARNING_CODE_FOREIGN_LRN,
+	    "%s: %.*s holds the routing number %s: check it, and all numbers that have it",
+	    subject_format(number, subject_of(name)), (int)holder.len, (const char *)holder.data,
+	    key.text);
+}
+
+static void
+check_name(
+    struct search *search, const struct image_version *version, const struct image_number *found)
+{
+	struct planner *planner = search->planner;
+	/* another template may have this address in a later version */
+	const uint64_t id[] = { (uintptr_t)found->template, found->template->hash };
+	const struct blob key = { (const uint8_t *)id, sizeof id };
+	struct number_state state;
+	struct node node;
+	uint64_t unused;
+
+	if (offset_cache_get(&search->templates, key, &unused))
+		return;
+	const struct owner name = numbers_owner(found->tn, found->is_block);
+	planner_state(&state, planner, (struct subject){ found->tn, found->is_block });
+	check_state(search, owner_blob(&name), &state);
+	image_get(version, owner_blob(&name), &planner->arena, &node);
+	if (blob_equal(node.rrsets, state.records) && !template_has_digits(found->template))
+		offset_cache_put(&search->templates, key, 0);
+}
+
+/* @return false at the end. */
+static bool
+check_batch(struct search *search, const struct image_version *version)
+{
+	struct numbers_walk walk;
+	struct image_number found;
+
+	numbers_begin(&walk, version, &(struct selection){ .from = search->from });
+	for (unsigned n = 0; n < IMPORT_BATCH_ROWS; n++) {
+		if (!numbers_find_next(&walk, &found))
+			return false;
+		search->from = found.tn;
+		if (found.holder != NULL && (found.template->flags & TEMPLATE_HAS_LRN) != 0)
+			check_name(search, version, &found);
+	}
+	return true;
+}
+
+void
+foreign_lrns_warn(struct planner *planner)
+{
+	struct search search = { .planner = planner, .reported = json_object() };
+
+	while (
+	    planner_next_batch(planner) && check_batch(&search, sandbox_changes(&planner->sandbox)))
+		continue;
+	search.from = (struct tn){ 0 };
+	while (planner_next_batch(planner) && check_batch(&search, planner->sandbox.base))
+		continue;
+	offset_cache_clear(&search.templates);
+	json_decref(search.reported);
+}
