@@ -60,7 +60,7 @@ const WORDS = {
 	transferred: e => t('Transferred from {from} to {to}', e),
 	renamed: e => t('Carrier renamed from {from} to {to}', e),
 	released: e => {
-		if (!e.from) return t('Aging has ended');
+		if (!e.from) return e.aging ? t('Aging') : t('Aging has ended');
 		if (e.aging) return t('Released by {from}, aging until {aging}', e);
 		return t('Released by {from}', e);
 	},

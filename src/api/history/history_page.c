@@ -94,6 +94,15 @@ is_visible(const struct reading *reading, const struct history_entry *entry,
 }
 
 static bool
+is_number_selected(const struct event_query *query, const struct history_event *event)
+{
+	if (query->wants_facts)
+		return history_event_changes_fact(event) &&
+		    tn_is_prefix(event->number, query->number.tn);
+	return tn_count(query->number.tn) == 0 || is_about(event, query->number);
+}
+
+static bool
 is_selected(const struct event_query *query, const struct history_entry *entry,
     const struct history_event *event)
 {
@@ -105,7 +114,7 @@ is_selected(const struct event_query *query, const struct history_entry *entry,
 		(dname_equal(&query->key, &entry->key) &&
 		    (query->is_authority ||
 			(query->ocn[0] != '\0' && strcmp(query->ocn, entry->ocn) == 0)))) &&
-	    (tn_count(query->number.tn) == 0 || is_about(event, query->number));
+	    is_number_selected(query, event);
 }
 
 /* --- a scan */
@@ -396,8 +405,10 @@ read_number(struct reading *reading, uint64_t low, uint64_t high)
 		status = service_slots_of_number(reading->service, &slots,
 		    &(struct slots_query){ .number = query->number.tn,
 			.is_block = query->number.is_block,
+			.with_prefixes = query->wants_facts,
 			.ocn = query->is_authority ? query->carrier : query->ocn,
-			.lightest = lightest_of(query->kinds) });
+			.lightest =
+			    query->wants_facts ? WEIGHT_HOLDER : lightest_of(query->kinds) });
 	for (size_t i = 0; i < slots.n && status == OK; i++) {
 		const uint64_t slot = slots.at[query->is_newest_first ? slots.n - 1 - i : i];
 		if (slot < low || slot > high)

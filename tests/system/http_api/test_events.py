@@ -419,6 +419,47 @@ class Holders(Events):
         self.assertIn("ocn=" + self.at(number).body["carrier"]["ocn"],
                       self.texts(name(number)))
 
+    def holders(self, number, *days):
+        return [" ".join(one["ocn"] for one in self.at(number, day).body["holders"]) for day in days]
+
+    def test_an_extension_had_the_holder_of_its_number(self):
+        block, main = "*." + name("4930567"), "4930567810"
+        self.change(None, (block, "ocn=1510"), (block, "digits=10-12"))
+        self.change(None, (name(main), "ocn=5678"))
+        for extension in f"+{main}12", f"+{main}*":
+            then = self.at(extension, ocn="5678").body
+            self.assertEqual((then["status"], then["carrier"]["ocn"]), ("assigned", "5678"))
+            self.assertEqual(self.at(extension, ocn="1510").status, 403)
+
+    def test_lengths_count_as_they_were(self):
+        block, number = "*." + name("4930568"), "+493056881012"
+        self.change(None, (block, "ocn=1510"), (block, "digits=10"))
+        then = self.events(None, f"number={number}")[-1]["time"]
+        time.sleep(0.01)  # so that the times differ
+        self.change(None, (block, "digits=10-12"))
+        self.assertEqual(self.holders(number, then, "2099-01-01"), ["", "1510"])
+        self.assertEqual(self.at(number, then).body["status"], "invalid")
+
+    def test_a_date_counts_if_it_is_later_than_that_of_the_replaced_holder(self):
+        for prefix, since, holder in (("1205550", "2001-01-01", "1510"), ("1205551", "2007-12-26", "1510"),
+                                      ("1205552", "2015-06-01", "5678")):
+            block = "*." + name(prefix)
+            self.change(None, (block, "ocn=1510"), (block, "digits=11"), (block, "since=2007-12-26"))
+            self.change(None, (block, "ocn=5678"), (block, "since=" + since))
+            self.assertEqual(self.holders(f"+{prefix}0017", "2005-01-01", "2010-01-01", "2020-01-01", "2099-01-01"),
+                             ["", "1510", holder, "5678"], since)
+
+    def test_blocks_and_ports_have_their_own_dates(self):
+        """An undated plan voids no port's date, and a plan that comes second
+        still says who had the number before its port."""
+        undated, late = "*." + name("1206550"), "*." + name("1206551")
+        self.change(None, (undated, "ocn=1510"), (undated, "digits=11"))
+        for number in "12065500017", "12065510017":
+            self.change(None, (name(number), "ocn=5678"), (name(number), "since=2015-06-01"))
+        self.change(None, (late, "ocn=1510"), (late, "digits=11"), (late, "since=2007-12-26"))
+        self.assertEqual(self.holders("+12065500017", "2010-01-01", "2020-01-01"), ["", "5678"])
+        self.assertEqual(self.holders("+12065510017", "2010-01-01", "2020-01-01"), ["1510", "5678"])
+
     def test_the_allocation_of_one_number_is_in_its_history(self):
         number = "12045560017"
         block = "*." + name(number)

@@ -59,6 +59,23 @@ end_aging(struct scene *scene, const char *name, const char *text)
 	scene->request.channel = CHANNEL_UPDATE;
 }
 
+/* Otherwise the history would go on hiding the number from a later block. */
+static void
+end__outside_of_blocks__has_an_event(void **state)
+{
+	struct scene *scene = *state;
+	struct event_reader reader;
+	struct history_event event;
+
+	release(scene, "3.2.1");
+	scene->now_ms = 45 * day_ms;
+	end_aging(scene, "3.2.1", "aging-until=" UNTIL);
+	events_begin(&reader, scene->out.transaction.events);
+	assert_true(events_next(&reader, &event));
+	assert_int_equal(event.kind, EVENT_RELEASED);
+	assert_int_equal(strlen(event.from) + strlen(event.to) + event.detail.len, 0);
+}
+
 /* The zone shows the day and nothing else; PIN and whois data stay. */
 static void
 release__number__ages(void **state)
@@ -584,6 +601,7 @@ main(void)
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(release__number__ages),
+		TEST(end__outside_of_blocks__has_an_event),
 		TEST(release__pools_say_how_long__innermost_counts),
 		TEST(reinstate__by_the_last_holder__as_it_was),
 		TEST(aging__changes__refused),

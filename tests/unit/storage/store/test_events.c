@@ -172,7 +172,10 @@ count_slots(struct fixture *f, bool is_block, const char *ocn, enum event_weight
 	struct slots slots;
 
 	assert_int_equal(store_slots_of_number(f->store, &slots,
-			     &(struct slots_query){ number("77"), is_block, ocn, lightest, NULL }),
+			     &(struct slots_query){ .number = number("77"),
+				 .is_block = is_block,
+				 .ocn = ocn,
+				 .lightest = lightest }),
 	    OK);
 	free(slots.at);
 	return slots.n;
