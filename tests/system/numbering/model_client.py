@@ -27,6 +27,11 @@ def ocn_of(item, member="carrier"):
     return item.get(member, {}).get("ocn")
 
 
+def pstn_of(properties):
+    found = re.findall(r"^(\d+) .*;rn=(.*?)!", "\n".join(properties.get("naptr", ())), re.M)
+    return tuple(sorted((int(order), rn.replace("-", "")) for order, rn in found)) or None
+
+
 def fact_of(item, items):
     """Convert the schema Number. `items` are all that are listed, by name."""
     name, allocation = item["number"], item.get("allocation", {})
@@ -42,7 +47,7 @@ def fact_of(item, items):
         item["status"] if item["status"] in (AGING, RESERVED) else HELD,
         digits=digits_of(item.get("digits")) if kind == ALLOCATION else None,
         origin=ocn_of(allocation) if kind == ASSIGNMENT and allocation.get("number") == name else None,
-        route=own.get("route"), lrn=own.get("lrn"), cnam=own.get("cnam"),
+        route=own.get("route"), lrn=own.get("lrn"), cnam=own.get("cnam"), pstn=pstn_of(own),
         assignee=item.get("subscriber", {}).get("assignee"), has_pin=item.get("has_pin") or None,
         code=code and (code["for"], code["by"]),
         is_locked=locks.get("port") or None, is_frozen=locks.get("all") or None)
@@ -57,13 +62,15 @@ def queries_of(number):
 def answer_of(txt, naptr):
     """Convert two DNS responses."""
     texts = [record[3][1:].decode().split("=") for record in wire.sections(txt)[1][0]]
-    rules = b" ".join(record[3] for record in wire.sections(naptr)[1][0]).decode()
+    rules = b" ".join(sorted(record[3] for record in wire.sections(naptr)[1][0])).decode("latin-1")
     said, routes = dict(texts), re.findall("!(sip:.*?)!", rules.replace(r"\1", "{number}"))
-    assert re.findall(";rn=(.*?)!", rules) == [value for key, value in texts if key == "lrn"], \
-        f"TXT {texts} disagrees with NAPTR {rules!r}"
+    spelled = re.findall(";rn=(.*?)!", rules)  # only WritePstn uses separators
+    rns = [rn.replace("-", "") for rn in spelled]
+    assert [rn for rn in spelled if "-" not in rn] == [value for key, value in texts if key == "lrn"] and \
+        all(rn == said.get("lrn", rn) for rn in rns), f"TXT {texts} disagrees with NAPTR {rules!r}"
     state = HELD if "ocn" in said else AGING if "aging-until" in said else \
         RESERVED if "reserved" in said else None
-    return Answer(state, said.get("ocn"), " ".join(routes) or None, said.get("lrn"), said.get("cnam"))
+    return Answer(state, said.get("ocn"), " ".join(routes) or None, rns[0] if rns else None, said.get("cnam"))
 
 
 class Client:
@@ -161,6 +168,10 @@ class Client:
                 made.present(owner, "TXT", f'"{text}"')
             elif verb == "delete":
                 made.delete(owner, "TXT", *[f'"{text}"'] * bool(text))
+            elif verb == "add-naptr":
+                made.add(owner, 300, "NAPTR", text)
+            elif verb == "delete-naptr":
+                made.delete(owner, "NAPTR", text)
             elif verb == "route":
                 uri = text.replace("{number}", r"\\1")
                 made.add(owner, 300, "NAPTR", f'100 10 "u" "E2U+sip" "!^(.*)$!{uri}!" .')

@@ -3,9 +3,9 @@ steps meet. A story looks at the facts to choose steps that mostly succeed."""
 
 from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, EXTENSION, HELD, RESERVED, SUB_BLOCK,
                                    Pool, blocks_of, is_block)
-from numbering.model_steps import (AUTHORITY, SUBSCRIBER, Allocate, Decide, GiveCode, Merge, Port, Reinstate,
-                                   Release, Rename, Set, SetCarrier, SetPool, SyncPlan, SyncPorts, Transfer,
-                                   Undo)
+from numbering.model_steps import (AUTHORITY, FUTURE, SUBSCRIBER, Allocate, Decide, GiveCode, Merge, Port,
+                                   Reinstate, Release, Rename, Set, SetCarrier, SetPool, SyncPlan, SyncPorts,
+                                   Transfer, Undo, WritePstn)
 
 CARRIERS = "A", "B", "C", "D123456789ABCDEF"
 DESK = "desk"  # a key of A that may only change numbers
@@ -19,6 +19,7 @@ COMPANY = [VARIED + tail for tail in ("10", "101", "1011", "102", "11", "20")]
 FAVORITES = [*RUN[1:4], *RUN[-4:-2], FIXED + "100", *COMPANY[:3], COMPANY[-1]]
 NUMBERS = [FIXED + "000", *RUN, FIXED + "029", FIXED + "099", FIXED + "100", FIXED + "999", *COMPANY]
 WRONG_LENGTHS = [FIXED + "01", FIXED + "0100", VARIED + "1", VARIED + "10111"]
+DATES = "2007-12-26", "2015-06-01", "2024-03-01", FUTURE, FUTURE
 CUTS = 0, 9, 10, 11, 20, 22, 30, 100  # where the ranges of a plan begin
 
 
@@ -35,9 +36,11 @@ class Story:
             self.edit_numbers: 9, self.edit_block: 9, self.edit_extensions: 2, self.set_default: 4,
             self.port_by_authority: 6, self.port_with_code: 4, self.use_pin: 1.5, self.order: 3,
             self.decide: 3, self.release: 5, self.withdraw: 4, self.reinstate: 3, self.transfer: 7,
-            self.merge: 6, self.undo: 7, self.undo_old_port: 3, self.freeze: 1.5, self.toggle_pool: 1}
+            self.merge: 6, self.undo: 7, self.undo_old_port: 3, self.freeze: 1.5, self.toggle_pool: 1,
+            self.move_nested_blocks: 3, self.write_pstn: 6}
         # Each story has its own mix ("Swarm Testing", Groce et al., ISSTA 2012).
         self.weights = {kind: weight * self.pick([0, 1, 1, 3]) for kind, weight in weights.items()}
+        self.date_odds = self.pick([0, 0.2, 0.6])
 
     def steps(self, count):
         days = self.pick([0, 45, 45])
@@ -49,6 +52,10 @@ class Story:
             yield from episode()
         while len(self.history) < count:
             yield from self.chance.choices(list(self.weights), self.weights.values())[0]()
+
+    def new_defaults(self):
+        """The end of every story. The authority has no daily limit."""
+        return [SetCarrier(AUTHORITY, ocn, key, self.value(key)) for ocn in CARRIERS for key in ("route", "lrn")]
 
     # --- parts of steps
 
@@ -124,16 +131,27 @@ class Story:
         return rows
 
     def syncs(self, kind, rows, wrong_rows):
-        yield kind(AUTHORITY, rows, take_over=self.odds(0.15))
+        dates = {row: self.pick(DATES) for row in rows if self.odds(self.date_odds)}
+        yield kind(AUTHORITY, rows, take_over=self.odds(0.15), dates=dates)
         if self.odds(0.25):
             yield kind(AUTHORITY, wrong_rows())
-            yield self.pick([kind(AUTHORITY, rows)] * 2 + [Undo(AUTHORITY, len(self.history) - 1)])
+            yield self.pick([kind(AUTHORITY, rows, dates=dates)] * 2 + [Undo(AUTHORITY, len(self.history) - 1)])
         elif self.odds(0.3):
-            yield kind(AUTHORITY, rows)
+            yield kind(AUTHORITY, rows, dates=dates)
 
     def sync_plan(self):
         self.plan = self.next_plan()
         return self.syncs(SyncPlan, self.plan, self.next_plan)
+
+    def move_nested_blocks(self):
+        """A code and a block in it change hands in one file, in either order."""
+        blocks = self.chance.sample([FIXED + "*", FIXED + "0*", FIXED + "01*"], self.pick([2, 3]))
+        others = {selector: row for selector, row in self.plan.items() if not {*blocks_of(selector)} & {*blocks}}
+        for is_first in True, False:
+            self.plan = {**others, **{block: (self.pick(CARRIERS[:3]), None) for block in blocks}}
+            yield SyncPlan(AUTHORITY, self.plan)
+            if is_first:
+                yield from self.pick([self.take_numbers, self.port_by_authority, self.set_default])()
 
     def sync_ports(self):
         self.ports = self.next_ports()
@@ -174,6 +192,20 @@ class Story:
             yield from self.take(main, self.values())
         if self.facts.is_assigned(main):
             yield from self.edit(main + self.pick(["1", "11", "*"]), self.edits())
+
+    def write_pstn(self):
+        written = [name for name, fact in sorted(self.facts.names.items()) if fact.pstn]
+        name = self.pick([self.number(), self.one_of(ALLOCATION) or self.number(), *written])
+        if not (holder := self.holder(name)):
+            return
+        fact = self.facts.get(name)
+        if fact.pstn and self.odds(0.3):
+            yield WritePstn(self.mostly(holder), name, *self.pick(fact.pstn), deletes=True)
+            return
+        rn = self.mostly(self.odds(0.5) and fact.lrn or self.value("lrn"), [r"\1"])
+        yield WritePstn(self.mostly(holder), name, self.pick([5, 50, 200]), rn)
+        if rn.startswith("+") and self.odds(0.3):
+            yield from self.edit(name, {"lrn": self.pick([None, rn, self.value("lrn")])})
 
     def set_default(self):
         ocn, key = self.pick(CARRIERS[:3]), self.pick(["route", "lrn"])
