@@ -16,6 +16,7 @@ struct fields_cursor {
 	size_t used; /* bytes used in record->bytes */
 	int separator;
 	bool has_failed; /* error is set */
+	bool has_non_ascii;
 };
 
 static struct position
@@ -40,6 +41,7 @@ static void
 add_byte(struct fields_cursor *cursor, int c, struct position at)
 {
 	cursor->record->has_control |= c < 0x20 || c == 0x7f;
+	cursor->has_non_ascii |= c > 0x7f;
 	if (cursor->used == FIELDS_RECORD_MAX)
 		fields_fail(cursor, at, "the line is longer than 64 KiB");
 	else
@@ -198,7 +200,7 @@ read_field(struct fields_cursor *cursor)
 	}
 	struct field *field = &record->fields[record->n++];
 	*field = (struct field){ { record->bytes + start, cursor->used - start }, at };
-	if (!is_utf8(field->text))
+	if (cursor->has_non_ascii && !is_utf8(field->text))
 		convert_field(cursor, field);
 	return true;
 }
