@@ -286,9 +286,9 @@ csv_read__action_and_since__read(void **state)
 	    "remove,+12,,,\n"
 	    ",+12,1510,31.1.2020,\n"
 	    ",+12,1510,,drama\n",
-	    "2: delete 2.1. 2.1. 300 TXT \"ocn=1510\"\n"
+	    "2: delete 2.1. 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 TXT \"since=2020-01-31\"\n"
 	    "3: 2.1. 300 TXT \"ocn=1510\" | 2.1. 300 TXT \"since=2020-01-31\"\n"
-	    "4: 2.1. 300 TXT \"reserved=drama\"\n"
+	    "4: 2.1. 300 TXT \"reserved=drama\" | 2.1. 300 TXT \"since=2020-01-31\"\n"
 	    "5:1! 'remove': action: expected set or delete\n"
 	    "6:11! '31.1.2020': since: expected a date such as 2026-01-31\n"
 	    "7:12! a row has either 'ocn' or 'reserved', not both\nend\n");
