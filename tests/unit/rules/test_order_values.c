@@ -32,15 +32,15 @@ port__number_filled_after_the_order__replaced_until_undone(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	pad(scene, "1.5.2.1", 'g', 96, 24);
+	pad(scene, "1.5.2.1", 'g', 89, 27);
 	pad(scene, "1.5.2.1.w", 'g', 90, 1);
 	set(scene, "5678", "_port", "order");
-	pad(scene, "1.5.2.1", 'l', 98, 1);
+	pad(scene, "1.5.2.1", 'l', 89, 1);
 	pad(scene, "1.5.2.1.w", 'l', 100, 1);
 	set(scene, "1510", "1.5.2.1", "cnam=A RATHER LONG CALLER NAME");
 	set(scene, "1510", "_port.1.5.2.1", "approve");
 	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
-	assert_int_equal(scene_count(scene, "1.5.2.1", TYPE_TXT), 98);
+	assert_int_equal(scene_count(scene, "1.5.2.1", TYPE_TXT), 91);
 	assert_int_equal(scene_count(scene, "1.5.2.1.w", TYPE_TXT), 90);
 	set(scene, NULL, "_undo.1.5.2.1", "last");
 	assert_true(scene_has_txt(scene, "1.5.2.1", "x-l0=0"));
@@ -57,6 +57,20 @@ order__no_room_for_a_caller_name__refused(void **state)
 	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
 	pad(scene, "1.5.2.1", 'g', 99, 1);
 	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
+}
+
+static void
+number__filled_by_its_holder__room_for_the_authority(void **state)
+{
+	struct scene *scene = *state;
+
+	scene_as(scene, "1510");
+	pad(scene, "1.5.2.1", 'l', 90, 1);
+	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
+	pad(scene, "1.5.2.1", 'l', 89, 1);
+	set(scene, "1510", "1.5.2.1", "cnam=FULL");
+	set(scene, NULL, "1.5.2.1", "lrn=+1259");
+	set(scene, NULL, "1.5.2.1", "lock=all");
 }
 
 /* A full RRset would show whether the deleted value was there. */
@@ -160,6 +174,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(port__number_filled_after_the_order__replaced_until_undone),
 		TEST(order__no_room_for_a_caller_name__refused),
+		TEST(number__filled_by_its_holder__room_for_the_authority),
 		TEST(whois__guess_without_an_order__same_refusal),
 		TEST(order__values_of_some_numbers_differ__each_gets_its_own),
 		TEST(port__successor_is_older_or_routes_elsewhere__to_the_ordering_carrier),
