@@ -449,6 +449,25 @@ class Holders(Events):
             self.assertEqual(self.holders(f"+{prefix}0017", "2005-01-01", "2010-01-01", "2020-01-01", "2099-01-01"),
                              ["", "1510", holder, "5678"], since)
 
+    def test_an_undo_takes_back_the_date_as_well(self):
+        outer, inner = "*." + name("1207550"), "*." + name("12075500")
+        self.change(None, (outer, "ocn=1510"), (outer, "digits=11"), (outer, "since=2010-01-01"))
+        for block, text in (inner, "+12075500*"), (outer, "+1207550*"):
+            self.change(None, (block, "ocn=5678"), (block, "since=2015-01-01"))
+            self.assertEqual(self.holders("+12075500017", "2020-01-01"), ["5678"])
+            self.registrar.ctl("undo", text, "--force")
+            self.assertEqual(self.holders("+12075500017", "2020-01-01"), ["1510"])
+        self.change(None, (outer, "ocn=5678"), (outer, "since=2021-01-01"))
+        self.assertEqual(self.holders("+12075500017", "2020-01-01", "2022-01-01"), ["1510", "5678"])
+
+    def test_an_aging_block_that_returns_with_its_old_date_keeps_its_past(self):
+        block = "*." + name("1208550")
+        self.registrar.ctl("pool", "open", "1208", "--aging", "45")
+        self.change(None, (block, "ocn=1510"), (block, "since=2010-01-01"))
+        self.change(None, (block, "status=released"))
+        self.change(None, (block, "ocn=5678"), (block, "since=2010-01-01"))
+        self.assertEqual(self.holders("+12085500017", "2020-01-01", "2099-01-01"), ["1510", "5678"])
+
     def test_blocks_and_ports_have_their_own_dates(self):
         """An undated plan voids no port's date, and a plan that comes second
         still says who had the number before its port."""
