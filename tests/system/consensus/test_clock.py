@@ -123,6 +123,7 @@ class Alone(Base):
     def test_restarts_itself(self):
         """It keeps its time, as after it has fetched or repaired its state."""
         self.restart(self.members)
+        self.first.ctl("pool", "open", "13")  # follows the first tick, which adopts any time
         self.clock.set(YEAR)
         self.checks_turn(2, self.members)
         n_starts = self.first.log_text().count("event=ready")
