@@ -114,19 +114,19 @@ class Shortcuts(Registry):
         boss = self.api[None]
 
         def released_after(*ranges):
-            rows = "".join(f"+1201700{a:04},+1201700{b:04},1510\n" for a, b in ranges)
+            rows = "".join(f"+1201400{a:04},+1201400{b:04},1510\n" for a, b in ranges)
             self.assertTrue(boss.ok("POST", "/v1/imports?sync=parts&force=true", "first,last,ocn\n"
                                     + rows, {"Content-Type": "text/csv"})[-1]["ok"])
             return [n for n in (1, 7000, 7001)
-                    if "last_released" in boss.get(f"/v1/numbers/+1201700{n:04}")]
+                    if "last_released" in boss.get(f"/v1/numbers/+1201400{n:04}")]
         released_after((0, 9999))
-        self.api["1510"].ok("POST", "/v1/numbers", {"numbers": ["+12017007000"]})
+        self.api["1510"].ok("POST", "/v1/numbers", {"numbers": ["+12014007000"]})
         self.assertEqual(released_after((0, 4999), (5000, 9999)), [])
         self.assertEqual(released_after((0, 9999)), [])
         self.assertEqual(released_after((0, 4999)), [7001])
         # its next allocation and assignment do not hide that
         self.assertEqual(released_after((0, 7999)), [7001])
-        self.api["1510"].ok("POST", "/v1/numbers", {"numbers": ["+12017007001"]})
+        self.api["1510"].ok("POST", "/v1/numbers", {"numbers": ["+12014007001"]})
         self.assertEqual(released_after((0, 7999)), [7001])
 
 
