@@ -6,7 +6,7 @@
  * Records that are stored but not published (model/scope.h) count against the
  * disk quota of one carrier, called their account (rules/access/quota_rule.h). Whois
  * data and port codes (model/pin.h) name their account in a record that clients
- * never see:
+ * never see. Its type is higher than any that they can write, so it sorts last:
  *
  *	0 n  OCN
  *
@@ -18,6 +18,7 @@
 
 #include "base/bytes.h"
 #include "dns/tn.h"
+#include "model/private_type.h"
 
 #include <stdbool.h>
 
@@ -56,10 +57,6 @@ uint64_t account_of_request(const struct request *request);
 
 /* Whether an account is that of a subscriber. */
 bool account_is_subscriber(uint64_t account);
-
-/* Private use, RFC 6895 3.1. Higher than any type that clients can write at
- * whois names, so it sorts last. */
-enum { TYPE_ACCOUNT_RECORD = 65287 };
 
 /*
  * Find the account of a name.

@@ -7,12 +7,12 @@
 #define MODEL_BACKUP_KEY_H
 
 #include "base/bytes.h"
+#include "model/private_type.h"
 #include "model/request.h"
 
 #include <stdint.h>
 
 enum {
-	TYPE_BACKUP_KEY = 65299, /* private use, RFC 6895 3.1 */
 	BACKUP_KEY_LEN = 32,
 };
 

@@ -31,14 +31,13 @@
 #include "base/bytes.h"
 #include "base/status.h"
 #include "dns/name.h"
+#include "model/private_type.h"
 #include "model/scope.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
 enum {
-	TYPE_ATTEMPTS_RECORD = 65283, /* private use, RFC 6895 3.1 */
-	TYPE_GUESSES_RECORD = 65288,
 	ATTEMPTS_RDATA_LEN = 29,
 	GUESSES_RDATA_LEN = 17,
 	ATTEMPTS_ALLOWANCE = 5, /* wrong PINs at one number before the backoff starts */

@@ -32,6 +32,7 @@
 #include "base/status.h"
 #include "dns/name.h"
 #include "dns/tsig.h"
+#include "model/private_type.h"
 #include "model/request.h"
 #include "model/rrset.h"
 #include "model/sign_outs.h"
@@ -41,8 +42,6 @@
 #include <stdint.h>
 
 enum {
-	TYPE_KEY_RECORD = 65280, /* private use, RFC 6895 3.1 */
-	TYPE_KEY_NAME_RECORD = 65284,
 	KEY_SEALED_MAX = 128, /* bytes */
 	KEY_USER_MAX = LABEL_MAX,
 	KEY_RDATA_MAX = 34 + KEY_SEALED_MAX + 10 + KEY_USER_MAX + OWNER_MAX,

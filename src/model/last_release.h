@@ -17,8 +17,7 @@
 #define MODEL_LAST_RELEASE_H
 
 #include "base/bytes.h"
-
-enum { TYPE_LAST_RELEASE = 65310 }; /* private use, RFC 6895 3.1 */
+#include "model/private_type.h"
 
 /* _released._registry. */
 extern const struct blob last_release_subtree;

@@ -32,14 +32,13 @@
 #include "base/status.h"
 #include "dns/name.h"
 #include "dns/tn.h"
+#include "model/private_type.h"
 #include "model/scope.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
 enum {
-	TYPE_PIN_RECORD = 65282, /* private use, RFC 6895 3.1 */
-	TYPE_CODE_RECORD = 65285,
 	PIN_MIN = 6, /* characters */
 	PIN_MAX = 64,
 	/* The shortest PIN that a subscriber may use without a key. An attacker

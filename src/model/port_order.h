@@ -33,13 +33,12 @@
 #define MODEL_PORT_ORDER_H
 
 #include "model/action.h"
+#include "model/private_type.h"
 #include "model/rrset.h"
 #include "model/scope.h"
 #include "model/subject.h"
 
 enum {
-	TYPE_ORDER_RECORD = 65286, /* private use, RFC 6895 3.1 */
-	TYPE_ORDER_NUMBERS = 65289,
 	ORDER_NUMBERS_MAX = 1000,
 	ORDER_REFERENCE_MAX = 64, /* bytes of UTF-8 */
 	ORDER_REASON_MAX = 32,

@@ -25,13 +25,13 @@
 #include "base/hash.h"
 #include "base/status.h"
 #include "dns/name.h"
+#include "model/private_type.h"
 #include "model/request.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
 enum {
-	TYPE_REGISTRAR_RECORD = 65281, /* private use, RFC 6895 3.1 */
 	WRAPPING_KEY_LEN = 32,
 	REGISTRAR_RDATA_MAX = 105 + ENDPOINT_WIRE_MAX + DNAME_MAX,
 	REGISTRARS_MAX = 44, /* in a cluster, without removed ones */

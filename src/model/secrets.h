@@ -24,14 +24,13 @@
 
 #include "base/arena.h"
 #include "base/bytes.h"
+#include "model/private_type.h"
 #include "model/request.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
 enum {
-	TYPE_SECRETS_RECORD = 65296, /* private use, RFC 6895 3.1 */
-	TYPE_WRAPPED_KEY = 65297,
 	WRAPPED_KEY_LEN = 80,
 };
 

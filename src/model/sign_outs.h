@@ -19,12 +19,12 @@
 
 #include "base/bytes.h"
 #include "dns/name.h"
+#include "model/private_type.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
 enum {
-	TYPE_SIGN_OUTS = 65290, /* private use, RFC 6895 3.1 */
 	SIGN_OUTS_MAX = 32,
 	SIGN_OUTS_RDATA_MAX = 16 + 8 * SIGN_OUTS_MAX,
 	SIGN_OUT_KEPT_S = 24 * 3600, /* from the sign-in */

@@ -37,14 +37,13 @@
 #include "base/bytes.h"
 #include "base/reason.h"
 #include "base/status.h"
+#include "model/private_type.h"
 #include "model/request.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
 enum {
-	TYPE_SIGNING_RECORD = 65292, /* private use, RFC 6895 3.1 */
-	TYPE_SIGNING_COMMAND = 65293,
 	SIGNING_ALGORITHM = 15, /* Ed25519, RFC 8080 */
 	SIGNING_PUBLIC_LEN = 32,
 	SIGNING_DIGEST_LEN = 32, /* SHA-256, RFC 4509 */

@@ -12,9 +12,8 @@
 #define MODEL_SLOT_GAP_H
 
 #include "base/arena.h"
+#include "model/private_type.h"
 #include "model/request.h"
-
-enum { TYPE_SLOT_GAP = 65298 }; /* private use, RFC 6895 3.1 */
 
 struct slot_gap {
 	uint64_t before;

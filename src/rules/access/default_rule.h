@@ -13,11 +13,11 @@
 #ifndef RULES_ACCESS_DEFAULT_RULE_H
 #define RULES_ACCESS_DEFAULT_RULE_H
 
+#include "model/private_type.h"
 #include "rules/validation.h"
 
 enum {
-	TYPE_DEFAULT_CHANGES = 65301, /* private use, RFC 6895 3.1 */
-	DEFAULT_CHANGES_MAX = 4,      /* of each default in any 24 hours */
+	DEFAULT_CHANGES_MAX = 4, /* of each default in any 24 hours */
 };
 
 /* Count the request's changes of defaults, and refuse it above the limit. The
