@@ -125,6 +125,13 @@ registrar_read(struct registrar_record *out, struct blob rrsets)
 	return registrar_decode(out, rdata);
 }
 
+bool
+registrar_may_join(const struct registrar_record *record, uint64_t now_ms)
+{
+	return record->state == REGISTRAR_INVITED &&
+	    now_ms < record->changed_ms + INVITATION_LIFETIME_H * UINT64_C(3600000);
+}
+
 /* --- the table */
 
 /* The last label of a registrar's owner is its name. */

@@ -36,6 +36,7 @@ enum {
 	REGISTRAR_RDATA_MAX = 105 + ENDPOINT_WIRE_MAX + DNAME_MAX,
 	REGISTRARS_MAX = 44, /* in a cluster, without removed ones */
 	REGISTRAR_VOTERS_MAX = 20,
+	INVITATION_LIFETIME_H = 24,
 };
 
 enum registrar_state {
@@ -89,6 +90,10 @@ MUST_CHECK enum status registrar_decode(struct registrar_record *out, struct blo
 /* Find and decode the registrar record. @param rrsets records at its owner.
  * @return as registrar_decode; ERR_MALFORMED also if there is none. */
 MUST_CHECK enum status registrar_read(struct registrar_record *out, struct blob rrsets);
+
+/* Whether the record is an invitation that is neither used nor expired.
+ * @param now_ms since 1970. */
+bool registrar_may_join(const struct registrar_record *record, uint64_t now_ms);
 
 /* A member of the cluster. */
 struct registrar {

@@ -261,6 +261,25 @@ check_registrars(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
+check_invitations(const struct health_sample *f, struct reason *text)
+{
+	const struct registrar_table *members = &f->cluster.members;
+	struct reason names = { "" };
+
+	for (unsigned i = 0; i < members->n; i++) {
+		if (registrar_may_join(&members->rows[i].record, f->wall_ms))
+			list_add(&names, members->rows[i].name);
+	}
+	if (names.text[0] == '\0' || is_removed(f))
+		return HEALTH_OK;
+	reason_set(text,
+	    "whoever has the open invitation of %.300s can join and read all data: use it, or "
+	    "withdraw it with 'e164ctl remove NAME'",
+	    names.text);
+	return HEALTH_WARNING;
+}
+
+static enum health_level
 check_versions(const struct health_sample *f, struct reason *text)
 {
 	struct reason others = { "" };

@@ -219,12 +219,12 @@ invite_error(const struct registrar_table *members, const struct registrar *own,
 	/* a new invitation replaces one that was lost or not used */
 	if (old != NULL && old->record.state != REGISTRAR_INVITED)
 		return "a registrar of that name exists; remove it first, or choose another name";
-	/* any other open invitation may still become a voter */
+	/* any other invitation keeps a voter's place until it is removed */
 	unsigned n_voters = registrar_count(members, REGISTRAR_VOTER) +
 	    registrar_count(members, REGISTRAR_JOINING) +
 	    registrar_count(members, REGISTRAR_INVITED) - (old != NULL);
 	if (!is_learner && n_voters >= REGISTRAR_VOTERS_MAX)
-		return "a cluster has at most 20 voters, open invitations included: remove a voter "
+		return "a cluster has at most 20 voters, invitations included: remove a voter "
 		       "or an unused invitation ('e164ctl peers' lists them), or invite and join "
 		       "with --learner";
 	return NULL;

@@ -59,21 +59,25 @@ refuse(struct validation *validation, const struct write_set_name *name, const c
 	return validation_refuse(validation, name->change, ERROR_CODE_MEMBERSHIP, "%s", why);
 }
 
+static bool
+is_newcomer(const struct registrar_record *record)
+{
+	return record->state == REGISTRAR_JOINING || record->state == REGISTRAR_SYNCING;
+}
+
 /* Whether another registrar has used the same invitation. A joining registrar
  * keeps the key that it was admitted with. */
 static bool
 is_other_newcomer(const struct registrar_record *old, const struct registrar_record *now)
 {
-	bool is_newcomer = old->state == REGISTRAR_JOINING || old->state == REGISTRAR_SYNCING;
-
-	return is_newcomer && now->state != REGISTRAR_REMOVED &&
+	return is_newcomer(old) && now->state != REGISTRAR_REMOVED &&
 	    memcmp(&old->key, &now->key, sizeof old->key) != 0;
 }
 
 /* Why the cluster does not allow the transition, or NULL. */
 static const char *
 step_error(const struct registrar_table *table, const struct registrar_record *old,
-    const struct registrar_record *now)
+    const struct registrar_record *now, uint64_t now_ms)
 {
 	unsigned voters = registrar_count(table, REGISTRAR_VOTER);
 	bool was_voter = old->state == REGISTRAR_VOTER;
@@ -84,6 +88,8 @@ step_error(const struct registrar_table *table, const struct registrar_record *o
 		return "that is not the registrar's next step";
 	if (now->state != REGISTRAR_INVITED && now->id != old->id)
 		return "another registrar has that name now";
+	if (is_newcomer(now) && !is_newcomer(old) && !registrar_may_join(old, now_ms))
+		return "the invitation has expired; invite the registrar again";
 	if (is_other_newcomer(old, now))
 		return "it joined with another key";
 	if (now->state == REGISTRAR_INVITED && now->id <= table->last_id)
@@ -114,7 +120,7 @@ check_step(struct validation *validation, const struct write_set_name *name,
 		return refuse(validation, name, "there is no cluster here");
 	if (name->before.rrsets.len > 0 && registrar_read(&old, name->before.rrsets) != OK)
 		return ERR_CORRUPT;
-	const char *error = step_error(table, &old, now);
+	const char *error = step_error(table, &old, now, validation->env->now_ms);
 	return error == NULL ? OK : refuse(validation, name, error);
 }
 

@@ -230,11 +230,25 @@ health_evaluate__other_registrars__named(void **state)
 	f.cluster.peers[1].lag_ms = 5000;
 	assert_only(HEALTH_CHECK_registrars, HEALTH_WARNING, "r2 is 5 s behind:");
 	f.cluster.peers[1].is_current = f.cluster.peers[2].is_connected = false;
-	f.cluster.members.rows[2].record.state = REGISTRAR_INVITED;
+	f.cluster.members.rows[2].record.state = REGISTRAR_JOINING;
 	assert_only(HEALTH_CHECK_registrars, HEALTH_OK, "");
 	f.software[1] = (struct software){ .version = "99.0" };
 	f.software[2] = (struct software){ .version = "" };
 	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING, PACKAGE_VERSION ", r2 runs 99.0:");
+}
+
+/* Rule: an invitation is reported for as long as it works. */
+static void
+health_evaluate__open_invitation__named(void **state)
+{
+	struct registrar_record *record = &f.cluster.members.rows[2].record;
+
+	(void)state;
+	record->state = REGISTRAR_INVITED;
+	record->changed_ms = f.wall_ms;
+	assert_only(HEALTH_CHECK_invitations, HEALTH_WARNING, "invitation of r3 ");
+	f.wall_ms += 24 * 3600 * 1000;
+	assert_only(HEALTH_CHECK_invitations, HEALTH_OK, "");
 }
 
 /* Rule: a registrar that is cut off does not blame a secondary for having the
@@ -310,6 +324,7 @@ main(void)
 		TEST(health_evaluate__slot_ahead__critical),
 		TEST(health_evaluate__clock_jumped__critical),
 		TEST(health_evaluate__other_registrars__named),
+		TEST(health_evaluate__open_invitation__named),
 		TEST(health_evaluate__secondary_ahead__only_with_a_majority),
 		TEST(health_evaluate__near_limits__warn_first),
 		TEST(health_evaluate__timer_without_backup__warns),

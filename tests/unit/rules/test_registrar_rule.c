@@ -313,6 +313,28 @@ registrar_rule__deleted_or_two__refused(void **state)
 	assert_int_equal(scene_send(scene), 5);
 }
 
+/* Rule: an invitation works for 24 hours. A join that began in time may finish later, and an
+ * expired invitation can be replaced or removed. */
+static void
+registrar_rule__invitation_expired__refused(void **state)
+{
+	struct scene *scene = *state;
+
+	begin_cluster(scene);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(scene, "r3", record(3, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(scene, "r4", record(4, REGISTRAR_INVITED)), 0);
+	scene->now_ms += 23 * 3600 * 1000;
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
+	scene->now_ms += 3600 * 1000;
+	assert_int_equal(step(scene, "r3", record(3, REGISTRAR_JOINING)), REFUSED);
+	assert_int_equal(step(scene, "r3", record(3, REGISTRAR_SYNCING)), REFUSED);
+	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 0);
+	assert_int_equal(step(scene, "r4", record(4, REGISTRAR_REMOVED)), 0);
+	assert_int_equal(step(scene, "r3", record(5, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(scene, "r3", record(5, REGISTRAR_JOINING)), 0);
+}
+
 int
 main(void)
 {
@@ -322,6 +344,7 @@ main(void)
 		cmocka_unit_test(registrar_address_equal__unused_bytes_differ__equal),
 		TEST(registrar_request__life__zone_follows),
 		TEST(registrar_request__shared_address__stays),
+		TEST(registrar_rule__invitation_expired__refused),
 		TEST(registrar_rule__id_again__refused),
 		TEST(registrar_rule__cluster_full__invited_anew),
 		TEST(registrar_rule__step_left_out__refused),
