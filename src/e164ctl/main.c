@@ -5,6 +5,7 @@
 #include "e164ctl/command.h"
 
 #include "base/sys/file.h"
+#include "base/sys/memory.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "e164ctl/rest.h"
@@ -20,6 +21,7 @@
 static int
 run(struct tool *tool, const struct command *command)
 {
+	memory_forbid_dumps();
 	if (sec_init() != OK) {
 		fputs("e164ctl: libsodium cannot be initialized\n", stderr);
 		return EXIT_REFUSED;

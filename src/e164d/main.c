@@ -159,6 +159,7 @@ main(int argc, char **argv)
 	/* After restart, the kernel would call the process "exe". */
 	(void)prctl(PR_SET_NAME, "e164d");
 	memory_init();
+	memory_forbid_dumps();
 	if (!file_open_standard())
 		return EXIT_FAILURE;
 	arguments_parse(&arguments, argc, argv);

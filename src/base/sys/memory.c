@@ -1,9 +1,10 @@
 /*
- * Tunes malloc, because glibc rarely returns freed memory by itself.
+ * Tunes malloc, because glibc rarely returns freed memory by itself, and disables core dumps.
  */
 #include "base/sys/memory.h"
 
 #include <malloc.h>
+#include <sys/resource.h>
 
 enum {
 	KEPT_MAX = 1 << 20, /* bytes */
@@ -32,4 +33,12 @@ memory_trim(void)
 {
 	memory_init();
 	malloc_trim(0);
+}
+
+/* Linux ignores a limit of 0 if core_pattern is a pipe, but treats 1 as "never" (fs/coredump.c),
+ * and one byte is too small for a file. The call fails only if the hard limit is 0 already. */
+void
+memory_forbid_dumps(void)
+{
+	(void)setrlimit(RLIMIT_CORE, &(struct rlimit){ 1, 1 });
 }

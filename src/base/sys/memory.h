@@ -1,5 +1,5 @@
 /*
- * Returns freed heap memory to the kernel.
+ * Returns freed heap memory to the kernel, and keeps memory out of core dumps.
  */
 #ifndef BASE_SYS_MEMORY_H
 #define BASE_SYS_MEMORY_H
@@ -15,5 +15,9 @@ void memory_expect_bulk(void);
 /* Trim the heap, where the C library supports it (glibc). This costs about 1 ms
  * per 100 MB, so call it when idle. Thread-safe. */
 void memory_trim(void);
+
+/* Disable core dumps of this process and its children, because their memory holds secrets and
+ * subscriber data. A debugger can still attach. */
+void memory_forbid_dumps(void);
 
 #endif

@@ -8,6 +8,7 @@ import os
 import pathlib
 import pty
 import re
+import resource
 import select
 import shutil
 import signal
@@ -238,6 +239,14 @@ class Threads(unittest.TestCase):
             threads = int(re.search(r"Threads:\s+(\d+)", text.read())[1])
         self.assertGreater(threads, 64)
         registrar.stop()
+
+
+class CoreDumps(unittest.TestCase):
+    def test_no_core_dump(self):
+        """Memory holds secrets, so the limit is too small for any dump, and final."""
+        registrar = pair(self, "")
+        self.assertLessEqual(
+            set(resource.prlimit(registrar.child.pid, resource.RLIMIT_CORE)), {0, 1})
 
 
 class Reload(unittest.TestCase):
