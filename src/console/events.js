@@ -33,7 +33,7 @@ const REASONS = {
 	superseded: t('another order replaced it'),
 	'pin-changed': t('the PIN was changed'),
 	locked: t('a number was locked'),
-	restored: t('the registry was restored from a backup'),
+	restored: t('the registry was restored after an outage'),
 	'not-holder': t('a number has another holder'),
 };
 export const reasonOf = ({ reason }) =>

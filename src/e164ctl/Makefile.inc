@@ -28,6 +28,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/defaults.c \
 	src/e164ctl/dnssec.c \
 	src/e164ctl/explain.c \
+	src/e164ctl/ended_ports.c \
+	src/e164ctl/ended_ports.h \
 	src/e164ctl/export.c \
 	src/e164ctl/export.h \
 	src/e164ctl/history.c \

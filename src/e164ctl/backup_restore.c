@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "crypto/crypto.h"
 #include "dns/rdata.h"
+#include "e164ctl/ended_ports.h"
 #include "e164ctl/rest.h"
 #include "e164ctl/soa_probe.h"
 #include "model/backup_key.h"
@@ -138,33 +139,6 @@ write_note(const struct restore_job *job, uint32_t serial)
 		    reason.text, serial, path);
 }
 
-static void
-print_ended(const struct stale_ports *ended)
-{
-	char number[SUBJECT_TEXT];
-	char time[TIME_TEXT];
-	char id[ACTION_TEXT];
-
-	if (ended->orders == NULL && ended->codes == NULL)
-		return;
-	puts("These orders and port codes may have been cancelled or used since the backup.\nThe "
-	     "restore has ended them. Ask the carriers to repeat those that they need.\n");
-	for (const struct stale_order *stale = ended->orders; stale != NULL; stale = stale->next) {
-		const struct port_order *order = &stale->order;
-		action_format(id, &order->id);
-		printf("order %s from %s to %s, was %s:", id, order->from, order->to,
-		    order_state_names[order->state]);
-		for (size_t i = 0; i < order->n_numbers; i++)
-			printf(" %s", subject_format(number, order->numbers[i]));
-		putchar('\n');
-	}
-	for (const struct stale_code *code = ended->codes; code != NULL; code = code->next)
-		printf("port code of %s for %s, was valid until %s\n",
-		    subject_format(number, code->number), code->ocn,
-		    time_format(time, code->until_ms));
-	putchar('\n');
-}
-
 /* Once the state is finished, the command does not make it again. So write the
  * note and warn the operator before that. */
 static void
@@ -174,7 +148,7 @@ on_made(void *arg, const struct restore_result *result, const struct stale_ports
 	char time[TIME_TEXT];
 
 	write_note(job, result->serial);
-	print_ended(ended);
+	ended_ports_print(ended);
 	fflush(job->to_check);
 	printf("Keys and PINs are as they were at %s. Check them before you let\ne164d serve "
 	       "others. A key that was revoked or rotated since works again with\nits old secret. "

@@ -21,7 +21,7 @@ struct restoring {
 	const struct conf *conf;
 	const struct restore_options *options;
 	struct reason *reason;
-	struct stale_ports ports;
+	struct recovery recovery;
 	uint64_t slot; /* the last one of the backup */
 	uint32_t bump; /* number of slots skipped */
 	struct state_dir dir;
@@ -91,7 +91,6 @@ on_node(void *arg, struct blob owner, const struct node *node)
 {
 	struct restoring *restoring = arg;
 
-	stale_ports_add(&restoring->ports, owner, node);
 	restoring->options->each(restoring->options->arg, owner, node);
 	return OK;
 }
@@ -136,7 +135,6 @@ continue_alone(struct restoring *restoring, struct restore_result *out)
 	const struct slot_gap gap = { restoring->slot, restoring->slot + restoring->bump + 1 };
 	struct engine *engine = NULL;
 	struct engine_status now;
-	unsigned n_removed = 0;
 
 	config.is_sole_voter = true;
 	enum status status = offline_open(&engine, &config, &restoring->dir, reason);
@@ -151,9 +149,8 @@ continue_alone(struct restoring *restoring, struct restore_result *out)
 		status = ERR_REFUSED;
 	}
 	if (status == OK)
-		status = recover_as_sole_member(engine, gap, restoring->bump, &n_removed, reason);
-	if (status == OK)
-		status = stale_ports_end(&restoring->ports, engine, reason);
+		status = recover_as_sole_member(
+		    engine, gap, restoring->bump, &restoring->recovery, reason);
 	engine_status(engine, &now);
 	*out = (struct restore_result){ now.slot_applied, now.serial };
 	engine_close(engine);
@@ -167,7 +164,7 @@ restore_alone(const struct conf *conf, const struct restore_options *options,
 	struct restoring restoring = { .conf = conf, .options = options, .reason = reason };
 	struct snapshot_sink sink = { .file = on_file, .arg = &restoring };
 
-	arena_init(&restoring.ports.arena);
+	arena_init(&restoring.recovery.ended.arena);
 	enum status status = backup_file_read(options->path, options->key, &sink, reason);
 	if (status == OK && !restoring.has_dir) {
 		reason_set(reason, "%.300s is a snapshot, not a backup", options->path);
@@ -178,13 +175,13 @@ restore_alone(const struct conf *conf, const struct restore_options *options,
 	if (status == OK)
 		status = continue_alone(&restoring, out);
 	if (status == OK) {
-		options->made(options->arg, out, &restoring.ports);
+		options->made(options->arg, out, &restoring.recovery.ended);
 		status = state_dir_finish(&restoring.dir, reason);
 	}
 	if (status == OK)
 		state_dir_close(&restoring.dir);
 	else if (restoring.has_dir)
 		state_dir_discard(&restoring.dir);
-	arena_fini(&restoring.ports.arena);
+	arena_fini(&restoring.recovery.ended.arena);
 	return status;
 }

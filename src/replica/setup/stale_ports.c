@@ -1,4 +1,4 @@
-/* Collects a backup's open orders and port codes, and ends them. */
+/* Collects the open orders and port codes, and ends them. */
 #include "replica/setup/stale_ports.h"
 
 #include "dns/rdata.h"
@@ -9,9 +9,10 @@
 
 enum { CODES_MAX = 250 }; /* in one request */
 
-void
-stale_ports_add(struct stale_ports *ports, struct blob owner, const struct node *node)
+static enum status
+collect(void *arg, struct blob owner, const struct node *node)
 {
+	struct stale_ports *ports = arg;
 	struct port_order order;
 	struct code_record code;
 	struct blob number;
@@ -27,6 +28,7 @@ stale_ports_add(struct stale_ports *ports, struct blob owner, const struct node 
 		memcpy(stale.ocn, code.ocn, sizeof stale.ocn);
 		ports->codes = arena_copy(&ports->arena, &stale, sizeof stale);
 	}
+	return OK;
 }
 
 static enum status
@@ -78,10 +80,21 @@ void_codes(struct engine *engine, const struct stale_code *code, struct reason *
 }
 
 enum status
-stale_ports_end(const struct stale_ports *ports, struct engine *engine, struct reason *reason)
+stale_ports_end(struct stale_ports *ports, struct engine *engine, struct reason *reason)
 {
-	enum status status = OK;
+	struct store *store = engine_store(engine);
+	struct engine_status now;
 
+	engine_status(engine, &now);
+	/* a walk sees only what has been written */
+	enum status status = store_wait_briefly(store, now.slot_applied);
+	if (status != OK) {
+		reason_set(reason, "cannot write the store: %s", status_text(status));
+		return status;
+	}
+	status = store_walk(store, order_subtree, collect, ports, reason);
+	if (status == OK)
+		status = store_walk(store, pin_subtree, collect, ports, reason);
 	for (const struct stale_order *stale = ports->orders; stale != NULL && status == OK;
 	     stale = stale->next)
 		status = cancel_order(engine, &stale->order.id, reason);

@@ -1,7 +1,7 @@
 /*
- * The open orders and port codes of a backup. Each may have been cancelled or
- * used since, so a restore ends them before e164d can start. A port in parts
- * that has begun goes on, or its numbers would be split between two carriers.
+ * The open orders and port codes of a state that has lost recent changes. Each may have been
+ * cancelled or used in those, so a restore or a recovery ends them before e164d can start. A port
+ * in parts that has begun goes on, or its numbers would be split between two carriers.
  * Offline, one thread.
  */
 #ifndef REPLICA_SETUP_STALE_PORTS_H
@@ -30,12 +30,9 @@ struct stale_ports {
 	struct stale_code *codes;
 };
 
-/* Add the order or port code at a name of the backup, if it has one. */
-void stale_ports_add(struct stale_ports *ports, struct blob owner, const struct node *node);
-
-/* Cancel the orders and void the codes. These are ordinary requests, so the
- * carriers get events. @return as offline_decide. */
+/* Cancel the orders, void the codes, and list both in `ports`. These are ordinary requests, so the
+ * carriers get events. @return as store_walk and offline_decide. */
 MUST_CHECK enum status stale_ports_end(
-    const struct stale_ports *ports, struct engine *engine, struct reason *reason);
+    struct stale_ports *ports, struct engine *engine, struct reason *reason);
 
 #endif

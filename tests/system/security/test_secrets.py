@@ -68,12 +68,12 @@ class Secrets(unittest.TestCase):
             found.append(uf.send(registrar.address, made).rcode == "NOERROR")
         return found
 
-    def check(self, registrar):
+    def check(self, registrar, has_codes=True):
         """It has the keys, the peppers of A and B, and the key of DNSSEC."""
         self.cluster.leader()
         self.cluster.settle()
         for number in A, B:
-            self.assertEqual(self.accepts(registrar, number), [True, True])
+            self.assertEqual(self.accepts(registrar, number), [True, has_codes])
         answer = test_cookies.ask(registrar, dns.message.make_query(
             fixture.ZONE, "SOA", want_dnssec=True))
         self.assertIn(dns.rdatatype.RRSIG,
@@ -173,7 +173,7 @@ class Secrets(unittest.TestCase):
         shutil.rmtree(os.path.join(down.state, "store"))
         down.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n")
         down.start()
-        self.check(down)
+        self.check(down, has_codes=False)
 
     def test_edited_key_file(self):
         """Rule: a registrar that cannot open its wrapped key says so, and does

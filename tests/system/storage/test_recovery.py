@@ -33,6 +33,12 @@ class Recovery(test_backup.Fixture):
         self.registrar.start()
         return said
 
+    def recover(self):
+        self.registrar.stop()
+        said = self.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n").stdout
+        self.registrar.start()
+        return said
+
     def test_restore_cancels_and_lists_orders(self):
         """The carrier can repeat them, even if it was at its limit."""
         self.ctl("carrier", "set", "5678", "pending_limit=2")
@@ -91,11 +97,19 @@ class Recovery(test_backup.Fixture):
         self.assertRegex(told, f'(?s)"history-lost", "lost_after": {slot}.*port-cancelled')
         self.assertIn("has lost recent changes", told)
 
+    def test_recover_ends_and_lists_orders_and_codes(self):
+        """The lost registrars may have decided their cancellation."""
+        order, code = self.order(A), self.code(B)
+        self.assertRegex(self.recover(), rf"order {order} .*\nport code of \+{B}")
+        now = self.loser.get(f"/v1/ports/{order}")
+        self.assertEqual((now["state"], now["reason"]), ("cancelled", "restored"))
+        self.assertEqual(self.gainer.refusal("POST", "/v1/ports", {
+            "numbers": [f"+{B}"], "code": code})[1], "pin-wrong")
+        self.assertEqual(self.recover(), "")
+
     def test_recover_tells_a_follower_that_was_ahead(self):
         slot = self.slot()
-        self.registrar.stop()
-        self.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n")
-        self.registrar.start()
+        self.recover()
         self.ctl("history", "--since", slot)
         self.assertIn(f"after slot {slot} is lost",
                       self.ctl("history", "--since", slot + 1, expect=1).stderr)

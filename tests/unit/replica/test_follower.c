@@ -1440,11 +1440,13 @@ recover_alone__ended_before_new_cluster__nothing_decided(void **state)
 	snprintf(path, sizeof path, "%s/identity.new", r1.state);
 	assert_int_equal(mkdir(path, 0700), 0);
 	assert_int_equal(recover_alone(&conf, &zone, &none, &done, &reason), ERR_IO);
+	arena_fini(&done.ended.arena);
 	assert_int_equal(rmdir(path), 0);
 	assert_int_equal(engine_open(&r1.engine, &config, &reason), OK);
 	assert_int_equal(status_of(r1.engine).slot_applied, slot);
 	engine_close(r1.engine);
 	assert_int_equal(recover_alone(&conf, &zone, &none, &done, &reason), OK);
+	arena_fini(&done.ended.arena);
 	assert_int_equal(done.n_removed, 1);
 	assert_int_equal(engine_open(&r1.engine, &config, &reason), OK);
 	/* The value has neither its old slot nor its old serial. */
@@ -1484,6 +1486,7 @@ recover_alone__invitation_accepted__decided(void **state)
 	assert_int_equal(asked->status, ERR_NO_QUORUM);
 	engine_close(r1.engine);
 	assert_int_equal(recover_alone(&conf, &zone, &none, &done, &reason), OK);
+	arena_fini(&done.ended.arena);
 	assert_int_equal(done.n_removed, 2);
 	assert_int_equal(engine_open(&r1.engine, &config, &reason), OK);
 	forget(asked);

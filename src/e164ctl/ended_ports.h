@@ -1,0 +1,10 @@
+/* The report of the orders and port codes that `backup restore` or `recover` has ended. */
+#ifndef E164CTL_ENDED_PORTS_H
+#define E164CTL_ENDED_PORTS_H
+
+#include "replica/setup/stale_ports.h"
+
+/* Print the report on standard output, unless it is empty. */
+void ended_ports_print(const struct stale_ports *ended);
+
+#endif
