@@ -30,7 +30,7 @@ enum {
 	SUBSCRIBER_ATTEMPTS = 5,
 	SUBSCRIBER_NETWORK_ATTEMPTS = 50,
 	SUBSCRIBER_FLOOD_RATE = 20,
-	SUBSCRIBER_WAIT_MS = 1000, /* then a job is dropped, to leave an UPDATE time to finish */
+	SUBSCRIBER_WAIT_MS = 1000, /* then a job is dropped, and its client may retry */
 	SUBSCRIBER_JOBS_MAX = 64,  /* queued jobs; at most one per client */
 };
 

@@ -1,5 +1,5 @@
 /*
- * Checks the PINs of unauthenticated clients, for sign-ins and UPDATEs. It has
+ * Checks the PINs of unauthenticated clients that want to sign in. It has
  * its own queue (replica/intake/subscriber_queue.h) and hashing process, so
  * that these clients cannot delay a carrier. It checks ten PINs a second; at
  * that rate, brute force against three registrars finds one random 10-digit PIN

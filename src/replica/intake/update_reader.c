@@ -13,13 +13,13 @@
 
 enum { SUBSCRIBER_SECRETS_MAX = 3 }; /* the PIN, a new one, and a port code */
 
-/* Whether an unsigned request has only records that a subscriber may send. */
+/* Whether a request has only records that a subscriber may send. */
 static bool
 is_for_subscribers(const struct request *request, const struct update_pins *pins)
 {
 	struct blob number;
 
-	if (request->n_pin_results > 1 || pins->n > SUBSCRIBER_SECRETS_MAX)
+	if (request->n_pin_results != 1 || pins->n > SUBSCRIBER_SECRETS_MAX)
 		return false;
 	for (size_t i = 0; i < request->n_prereqs; i++) {
 		const struct blob owner = request->prereqs[i].owner;
@@ -48,8 +48,8 @@ sets_short_pin(const struct update_pins *pins)
 	return false;
 }
 
-/* Check an unsigned message. If it cannot succeed, refuse it before its PIN
- * costs a hash. */
+/* Check the request of a subscriber's session. If it cannot succeed, refuse it before it costs a
+ * hash or a slot. */
 static enum status
 check_subscriber(struct update_reading *reading)
 {
@@ -58,9 +58,7 @@ check_subscriber(struct update_reading *reading)
 	struct update_refusal *refusal = &reading->refusal;
 	const char *text = NULL;
 
-	if (request->n_pin_results == 0) {
-		refusal->error_code = ERROR_CODE_NOT_SIGNED;
-	} else if (!is_for_subscribers(request, pins)) {
+	if (!is_for_subscribers(request, pins)) {
 		refusal->error_code = ERROR_CODE_NOT_AUTHORISED;
 		text = SUBSCRIBER_RULE_TEXT;
 	} else if (sets_short_pin(pins)) {

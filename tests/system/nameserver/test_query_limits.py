@@ -104,13 +104,12 @@ class Closed(Clients):
                 [ANSWERED, anonymous], question)
 
     def test_no_way_around(self):
-        """Neither a PIN nor an invalid key opens the public records."""
-        number, pin = self.allocate()
+        """Neither an UPDATE nor an invalid key opens the public records."""
         other = test_subscriber.name(self.allocate()[0])
         self.configure("allow-query: []")
         forged = query(other, "TXT")
         forged.use_tsig(dns.tsig.Key("nobody", b"x" * 32))
-        probe = test_subscriber.update(number, pin)
+        probe = uf.message()
         probe.present(other, "TXT", "ocn=5678")
         for made in (query(other, "ANY", "ANY"),
                      query(fixture.ZONE, "AXFR"), query(f"w.{fixture.ZONE}", "NS"),

@@ -126,7 +126,7 @@ class Client:
     # --- writing
 
     def take(self, step):
-        if step.update() and (self.prefers_update or not step.call()):
+        if step.actor != SUBSCRIBER and step.update() and (self.prefers_update or not step.call()):
             result = self.update(step)
         else:
             result = self.call(step)

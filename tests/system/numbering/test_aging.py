@@ -1,5 +1,4 @@
-"""Released numbers age, and become available on their day; what a subscriber
-does without a key."""
+"""Released numbers age, and become available on their day."""
 
 import time
 import unittest
@@ -21,7 +20,7 @@ class Aging(unittest.TestCase):
         cls.registrar.init("--ns", "ns1=127.0.0.1")
         cls.registrar.start().hurry_hasher()
         cls.registrar.ctl("pool", "open", "1201", "--digits", "11")
-        cls.files = {"subscriber": ""}
+        cls.files = {}
         for ocn in ("1510", "5678"):
             cls.files[ocn] = f"{cls.registrar.directory}/{ocn}.key"
             with open(cls.files[ocn], "w") as out:
@@ -88,35 +87,6 @@ class Aging(unittest.TestCase):
                                 "@127.0.0.1", "-p", str(self.registrar.port),
                                 whois, "TXT"])
             self.assertEqual("assignee=Jo" in done.stdout, readable, ocn)
-
-    def test_subscriber_without_a_key(self):
-        """Locks the number with its PIN, which a thief then cannot use."""
-        number = name("12015550310")
-        shown = f'prereq yxrrset _pin.{number} TXT "{PIN}"'
-        lock = f'update add {number} 300 TXT "lock=port"'
-        self.assertEqual(self.update(
-            "1510", f'update add {number} 300 TXT "ocn=1510"',
-            f'update add _pin.{number} 0 TXT "{PIN}"'), "NOERROR")
-        self.assertEqual(self.update("subscriber", lock), "REFUSED")
-        self.assertEqual(self.update(
-            "subscriber", shown.replace(PIN, "1234567890a"), lock), "NXRRSET")
-        self.assertEqual(self.update("subscriber", shown, lock), "NOERROR")
-        port = f'update add {number} 300 TXT "ocn=5678"'
-        self.assertEqual(self.update("5678", shown, port), "REFUSED")
-        self.assertEqual(self.update(
-            "subscriber", shown, f'update add _pin.{number} 0 TXT "new-{PIN}"'),
-            "NOERROR")
-        self.assertEqual(self.update("subscriber", shown, lock), "NXRRSET")
-
-    def test_subscriber_tests_whois_data(self):
-        """Only holders do. The registrar refuses, and goes on."""
-        number = name("12015550311")
-        whois = number.replace(f"{fixture.ZONE}.", f"w.{fixture.ZONE}.")
-        for shown in (), (f'prereq yxrrset _pin.{number} TXT "0000000000"',):
-            self.assertEqual(self.update(
-                "subscriber", *shown, f"prereq nxdomain {whois}"), "REFUSED")
-        self.assertEqual(self.update(
-            "1510", f'update add {number} 300 TXT "ocn=1510"'), "NOERROR")
 
 
 class Leaders(unittest.TestCase):

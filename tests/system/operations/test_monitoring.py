@@ -18,7 +18,6 @@ import dns.rcode
 import dns.rrset
 
 from fixtures import api, cluster_fixture, fixture, hosts, update_fixture
-from porting import test_subscriber
 
 CONTRIB = pathlib.Path(fixture.Options.top, "contrib")
 NOBODY = 65534
@@ -225,14 +224,17 @@ class Pins(unittest.TestCase):
         def as_carrier(pin):
             made = update_fixture.message(taker)
             made.present(f"_pin.{name}", "TXT", pin)
-            return made
-        for sender, make in (("carrier", as_carrier), ("subscriber", lambda pin:
-                             test_subscriber.update(number, pin))):
-            rcodes = [update_fixture.send(registrar.address, make(pin), "tcp").rcode
-                      for pin in [right] + [f"wrong-pin-{n}" for n in range(9)]]
-            wanted = [rcodes.count(one)
-                      for one in ("NOERROR", "NXRRSET", "REFUSED")]
-            self.assertNotIn(0, wanted, rcodes)
+            return update_fixture.send(registrar.address, made, "tcp").rcode
+
+        def as_subscriber(pin):
+            return api.Client(registrar).call(
+                "POST", "/v1/login", {"number": number, "pin": pin}).status
+        for sender, present, results in (
+                ("carrier", as_carrier, ("NOERROR", "NXRRSET", "REFUSED")),
+                ("subscriber", as_subscriber, (200, 401, 429))):
+            got = [present(pin) for pin in [right] + [f"wrong-pin-{n}" for n in range(9)]]
+            wanted = [got.count(one) for one in results]
+            self.assertNotIn(0, wanted, got)
             found = metrics(registrar)
             self.assertEqual(
                 [found[f'e164d_{sender}_pin_checks_total{{result="{result}"}}']

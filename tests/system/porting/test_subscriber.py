@@ -1,5 +1,5 @@
 """The subscriber of a number reads and changes it with the PIN and no key, after
-a sign-in or by UPDATE. Guessing stops only the guesser, and nobody learns what
+a sign-in. Guessing stops only the guesser, and nobody learns what
 is another's."""
 
 import http.client
@@ -17,14 +17,6 @@ WRONG = "7150382946"
 
 def name(number, top=""):
     return ".".join([*reversed(number), *top, fixture.ZONE, ""])
-
-
-def update(number, pin, text="contact=jo@example.org"):
-    made = uf.message()
-    made.id = 1
-    made.present(f"_pin.{name(number)}", "TXT", pin)
-    made.add(name(number, "w"), 300, "TXT", text)
-    return made
 
 
 class Subscribers(test_rules.Carriers):
@@ -59,11 +51,13 @@ class Subscribers(test_rules.Carriers):
     def client(self):
         return f"127.1.{next(self.count)}.1"
 
-    def sign_in(self, number, pin, client=None):
+    def anonymous(self, client=None):
         source = client or self.client(), 0
         return api.Client(self.registrar, connect=lambda: http.client.HTTPConnection(
-            fixture.LOOPBACK, self.registrar.http_port, fixture.PATIENCE, source)).call(
-                "POST", "/v1/login", {"number": number, "pin": pin})
+            fixture.LOOPBACK, self.registrar.http_port, fixture.PATIENCE, source))
+
+    def sign_in(self, number, pin, client=None):
+        return self.anonymous(client).call("POST", "/v1/login", {"number": number, "pin": pin})
 
     def subscriber(self, number, pin):
         token = self.sign_in(number, pin).body["token"]
@@ -144,7 +138,6 @@ class Pin(Subscribers):
                 break
         self.assertEqual((answer.status, answer.body.get("code")), (429, "throttled"))
         self.assertGreater(i, 50)
-        fixture.until("the same by UPDATE", lambda: "too many changes" in self.ask(update(number, pin)).reason)
         self.assertIn("[throttled]", self.my(number, pin, "contact=a@example.org", expect=1))
         self.my(*self.allocate(), "contact=jo@example.org")
         code = self.new_code(number)
@@ -182,38 +175,37 @@ class Pin(Subscribers):
         self.assertIn(("pin-set", "1510"), self.events(number, pin))
 
     def test_guesser_stops_only_itself(self):
-        """Sign-ins and UPDATEs share the allowance, and the sixth attempt is
-        not looked at. The holder hears of it once."""
+        """The sixth attempt is not looked at. The holder hears of it once."""
         def reports():
             return len(self.carrier().get(
                 f"/v1/events?number={number}&type=pin-wrong")["items"])
 
         number, pin = self.allocate()
         guesser = self.client()
-        self.send(update(number, WRONG), guesser)
-        for _ in range(4):
+        for _ in range(5):
             self.assertEqual(self.sign_in(number, WRONG, guesser).status, 401)
         self.assertEqual(self.sign_in(number, pin, guesser).status, 429)
-        self.assertEqual(self.ask(update(number, pin), guesser).rcode, "REFUSED")
         fixture.until("the holder hears of it", reports)
         slot = self.registrar.status()["slot_applied"]
         for _ in range(3):
-            self.assertEqual(self.send(update(number, WRONG)).rcode, "NXRRSET")
+            self.assertEqual(self.sign_in(number, WRONG).status, 401)
         self.assertEqual(self.registrar.status()["slot_applied"], slot)
-        self.assertEqual(self.send(update(number, pin)).rcode, "NOERROR")
+        self.assertEqual(self.sign_in(number, pin).status, 200)
         self.assertEqual(reports(), 1)
 
-    def test_refused_unseen(self):
-        """With a line that is not for subscribers, a PIN is neither checked
-        nor counted. A short PIN is no sign-in, even if it is right."""
+    def test_pin_signs_no_update(self):
+        """The PIN of an unsigned UPDATE is neither checked nor counted."""
         number, pin = self.allocate()
         client = self.client()
-        short = update(number, pin)
-        short.add(f"_pin.{name(number)}", 0, "TXT", "493821")
         for guess in (pin, *[WRONG] * 5):
-            for made in (short, update(number, guess, "zip=07030")):
-                self.assertEqual(self.ask(made, client).rcode, "REFUSED")
+            made = uf.message()
+            made.present(f"_pin.{name(number)}", "TXT", guess)
+            made.add(name(number), 300, "TXT", "lock=port")
+            self.assertEqual(self.ask(made, client).rcode, "REFUSED")
         self.assertEqual(self.sign_in(number, pin, client).status, 200)
+
+    def test_short_pin_is_no_sign_in(self):
+        number, _ = self.allocate()
         self.change(number, {"pin": "493821"})
         self.assertEqual(self.sign_in(number, "493821").status, 401)
 
@@ -233,22 +225,14 @@ class Others(Subscribers):
     def test_anonymous_client(self):
         """A wrong PIN, the PIN of another number, no PIN set, no number: one
         answer. Each takes a turn, so none is quicker."""
-        own, pin = self.allocate()
+        _, pin = self.allocate()
         self.carrier().ok("POST", "/v1/numbers", {"numbers": ["12015930001"]})
         numbers = (self.allocate()[0], "12015930001", "12015930002")
-        seen = set()
-        for number in numbers:
-            digits = b"".join(b"\1" + d.encode() for d in reversed(number))
-            seen.add((repr(self.sign_in(number, pin)[:2]),
-                      self.send(update(number, pin)).data.replace(digits, b"")))
-        self.assertEqual(len(seen), 1)
-        made = update(own, pin)
-        made.add(name(numbers[0], "w"), 300, "TXT", "contact=thief@example.net")
-        self.assertEqual(self.ask(made).rcode, "REFUSED")
+        self.assertEqual(len({repr(self.sign_in(number, pin)[:2]) for number in numbers}), 1)
 
     def test_subscriber_has_one_number(self):
         """No route tells the subscriber of another number's subscriber, or
-        makes a change that an UPDATE with the PIN would not."""
+        makes a change that the PIN does not permit."""
         own, pin = self.allocate()
         other, _ = self.allocate()
         self.change(other, {"subscriber": {"assignee": "Neighbor"}})

@@ -15,7 +15,7 @@ from fixtures import api, fixture, journals, peer_fixture, update_fixture as uf
 from nameserver import test_transfer
 from porting import test_subscriber
 from updates import test_keys
-from porting.test_subscriber import WRONG, name, update
+from porting.test_subscriber import WRONG, name
 
 
 class Threats(test_subscriber.Subscribers):
@@ -90,11 +90,11 @@ class Threats(test_subscriber.Subscribers):
         number, pin = self.allocate()
         began = time.monotonic()
         with concurrent.futures.ThreadPoolExecutor(40) as bots:
-            answers = bots.map(lambda i: self.ask(update(number, WRONG), f"127.66.{i}.1").rcode,
-                               range(40))
+            answers = bots.map(lambda i: self.anonymous(f"127.66.{i}.1").call_once(
+                "POST", "/v1/login", {"number": number, "pin": WRONG}).status, range(40))
             port = bots.submit(self.carrier("5678").call_once, "POST", "/v1/ports",
                                {"numbers": [number], "pin": pin})
-            checked = list(answers).count("NXRRSET")
+            checked = list(answers).count(401)
             self.assertLessEqual(checked, 2 + 10 * (time.monotonic() - began))
         self.assertEqual(port.result().status, 201)
 

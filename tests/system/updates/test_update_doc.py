@@ -16,8 +16,7 @@ class Lines(unittest.TestCase):
         registrar = fixture.Registrar()
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
-        files = {"authority": f"{registrar.state}/authority.key",
-                 "subscriber": ""}  # it has none
+        files = {"authority": f"{registrar.state}/authority.key"}
         for ocn in ("1510", "5678"):
             files[ocn] = f"{registrar.directory}/admin.{ocn}.key"
             with open(files[ocn], "w") as out:
