@@ -2,6 +2,7 @@
 #include "rules/history/notices.h"
 
 #include "model/event.h"
+#include "model/port_order.h"
 #include "model/recipients.h"
 
 /* Hidden recipients are charged to nobody, so they get little space. */
@@ -56,6 +57,16 @@ find_recipients(struct recipients *out, const struct write_set *write_set,
 	}
 	if (status != OK)
 		return status;
+	/* A first contact is told only of an open order, whose warning it has missed. */
+	if (event->kind == EVENT_CHANGED &&
+	    !attribute_in(before.rrsets, ATTRIBUTE_CONTACT, &(struct blob){ .len = 0 })) {
+		const struct owner index = order_index_owner(event->number);
+		struct node order;
+		out->n = 0;
+		status = get_before(&order, write_set, owner_blob(&index));
+		if (status != OK || order.rrsets.len == 0)
+			return status;
+	}
 	const struct name_change *change = transaction_change_of(transaction, owner_blob(&whois));
 	struct blob after = before.rrsets;
 	if (change != NULL)
