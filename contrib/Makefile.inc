@@ -36,6 +36,10 @@ CLEANFILES += $(UNITS)
 EXTRA_DIST += contrib/e164d.service.in contrib/e164d.sysusers \
 	contrib/e164d.tmpfiles contrib/e164d-backup.service.in
 dist_doc_DATA = contrib/e164d.yaml
+# e164-notify finds its texts relative to itself.
+noticesdir = $(bindir)/../share/e164d
+dist_notices_DATA = contrib/notify/notices-de.ini \
+	contrib/notify/notices-en.ini contrib/notify/notices-fr.ini
 contrib/e164d.service: contrib/e164d.service.in Makefile
 	$(place)
 contrib/e164d-backup.service: contrib/e164d-backup.service.in Makefile

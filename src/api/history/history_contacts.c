@@ -175,6 +175,20 @@ add_contact(json_t *event, const char *list, struct blob address)
 		(const char *)address.data, address.len));
 }
 
+/* Say whether an order is open now. If the notifier had to ask, an import of
+ * contacts would delay the warnings behind it by a request for each number. */
+static enum status
+add_ordered(json_t *event, struct http_call *call, struct tn number)
+{
+	const struct order_source source = port_source(call);
+	struct order_entry entry;
+
+	const enum status status = order_entry_load(&entry, &source, number);
+	if (status == OK)
+		json_object_set_new(event, "ordered", json_true());
+	return status == ERR_NOT_FOUND ? OK : status;
+}
+
 enum status
 history_contacts_add(struct history_values *values, json_t *event, const struct event_item *item)
 {
@@ -188,6 +202,8 @@ history_contacts_add(struct history_values *values, json_t *event, const struct 
 	enum status status = find_recipients(&own, values, item);
 	if (status == OK && is_warning)
 		status = note_extension_contacts(extensions, values, item);
+	if (status == OK && kind == EVENT_CHANGED)
+		status = add_ordered(event, values->call, item->event.number);
 	for (size_t i = 0; i < own.n; i++) {
 		const struct recipient *one = &own.at[i];
 		const struct blob address = one->contact.address;

@@ -62,6 +62,7 @@ class Contents(unittest.TestCase):
             "e164d": ("usr/sbin/e164d", CONF[1:],
                       "usr/share/man/man5/e164d.conf.5.gz",
                       "usr/share/doc/e164d/history.md",
+                      "usr/share/e164d/notices-en.ini",
                       "usr/share/doc/e164d/examples/sip/kamailio.cfg",
                       "lib/systemd/system/e164d-backup.timer")}
         self.assertEqual(set(packages), set(wanted))

@@ -15,6 +15,7 @@ import socket
 import socketserver
 import threading
 import time
+import unittest
 import urllib.request
 from unittest import mock
 
@@ -58,6 +59,56 @@ class Gateway(http.server.BaseHTTPRequestHandler):
             self.server.test.got[to].append((self.headers, body))
         self.send_response_only(status)
         self.end_headers()
+
+
+class Turns(unittest.TestCase):
+    """The order of delivery with one thread. Carrier 5678 causes a flood about
+    its own numbers, and then orders a number of 1510."""
+
+    WARNING = {"id": "warning", "type": "port-pending", "number": "+1", "from": "1510",
+               "to": "5678", "port": "last"}
+
+    def sent(self, notices, refused=()):
+        """The ids of the events, as they are tried. notices: address and event."""
+        def send(_, address, notice):
+            sent.append(notice["event"])
+            if address in refused:
+                raise notify["Refused"]
+
+        notify, sent = runpy.run_path(NOTIFY)["main"].__globals__, []
+        notify.update(SENDERS_MAX=1, CHANNELS={"mail": send}, log=lambda _: None,
+                      time=mock.Mock(time=lambda: 1e9))
+        outbox = notify["Outbox"](mock.Mock(dry_run=False, state=fixture.scratch()))
+        self.addCleanup(outbox.db.close)
+        outbox.add("subscribers", [("mail", address, {"event": event["id"]}, [event])
+                                   for address, event in notices],
+                   "1-0", [event for _, event in notices])
+        notify["start"](outbox.dispatch)
+        outbox.drain()
+        outbox.stop()
+        return sent
+
+    def flood(self, addresses):
+        return [(address, {"id": f"flood {i}", "type": "pin-set", "number": f"+2{i}",
+                           "carrier": "5678", "time": ""})
+                for i, address in enumerate(addresses)]
+
+    def test_a_flood_delays_a_warning_by_one_notice(self):
+        for addresses in "abcdefgh", ["al"] * 8, ["jo"] * 8:
+            for refused in (), addresses:
+                with self.subTest(addresses=addresses, refused=refused):
+                    sent = self.sent([*self.flood(addresses), ("jo", self.WARNING)], refused)
+                    self.assertEqual((sent.index("warning"), len(sent)), (1, 9))
+
+    def test_dropped_notices_of_ended_orders_cost_no_turns(self):
+        ended = [("jo", {**self.WARNING, "id": i, "port": i, "type": "port-cancelled"})
+                 for i in range(30)]
+        sent = self.sent([*self.flood(["jo"] * 30), *ended, ("jo", self.WARNING)])
+        self.assertEqual(sent.index("warning"), 2 * 6 + 1)
+
+    def test_news_of_one_number_stays_in_order(self):
+        sent = self.sent([*self.flood(["jo"] * 8), ("jo", {**self.WARNING, "number": "+27"})])
+        self.assertEqual(sent[:4], ["flood 0", "flood 7", "flood 1", "warning"])
 
 
 class Notify(Events):
@@ -205,6 +256,52 @@ class Notify(Events):
         self.assertEqual([one.split()[-1] for one in self.subjects("jo@example.net")],
                          ["more)", *[number, "cancelled"] * 3, number])
 
+    def test_a_first_contact_hears_only_of_an_open_order(self):
+        quiet, ordered = self.allocate(), self.allocate()
+        self.order([ordered])
+        for number in quiet, ordered:
+            self.patch(number, subscriber={"contact": ["jo@example.net"]})
+        fixture.run(self.command("--once"))
+        mail, = self.got["jo@example.net"]
+        self.assertRegex(mail.get_content(), rf"(?s)\{ordered}.*ordered")
+
+    def test_a_notice_has_no_free_text_of_a_carrier(self):
+        self.change("1510", ("1510._ocn", "contact=https://keep.example/pin"))
+        self.order([self.allocate(contact=["jo@example.net"])])
+        fixture.run(self.command("--once"))
+        self.assertNotIn("keep.example", self.got["jo@example.net"][0].get_content())
+
+    def test_translations_are_complete_and_have_the_link(self):
+        read = runpy.run_path(NOTIFY)["read_texts"]
+        english = pathlib.Path(NOTIFY).with_name("notices-en.ini")
+        self.order([self.allocate(contact=["jo@example.net"])])
+        for language, verb in ("de", "öffnen Sie"), ("fr", "ouvrez"):
+            path = english.with_stem(f"notices-{language}")
+            self.assertEqual(read(path).keys(), read(english).keys())
+            self.dir = pathlib.Path(fixture.scratch())
+            fixture.run(self.command("--once", "--texts", path, "--console", "https://a.example"))
+            self.assertIn(f"{verb} https://a.example/#/cancel/",
+                          " ".join(self.got["jo@example.net"][-1].get_content().split()))
+
+    def test_edited_texts_are_checked_at_the_start(self):
+        path = self.dir / "texts"
+        command = self.command("--once", "--texts", path)
+        for text, problem in (
+                ("text = x", "expected an INI file"),
+                ("[portd]\ntext = x", "[portd] text: unknown entry"),
+                ("[ported]\ntext =", "expected one paragraph"),
+                ("[ported]\ntext = {contacts}", "unknown placeholder {contacts}"),
+                ("[ported]\ntext = {number", "a brace"),
+                ("[port-pending]\ntext = {number}", "{cancel} is missing"),
+                ("[phrases]\nmonths = May", "expected 12 names")):
+            path.write_text(text)
+            self.assertIn(problem, fixture.run(command, expect=1).stderr)
+        path.write_text("[code-given]\nsubject = 100%\n  {number}")
+        number = self.allocate(contact=["jo@example.net"])
+        self.code(number)
+        fixture.run(command)
+        self.assertEqual(self.subjects("jo@example.net"), [f"100% {number}"])
+
     def test_the_authoritys_order_offers_no_cancellation(self):
         number = self.allocate(contact=["jo@example.net"])
         self.registrar.ctl("port", number, "--from", "1510", "--ocn", "5678", "--manual")
@@ -294,7 +391,7 @@ class Notify(Events):
         self.assertEqual(self.got["/in"][0][0]["Authorization"], "Basic am86dHVsaXAv")
 
     def test_name_of_a_carrier_adds_no_header(self):
-        self.change("5678", ("5678._ocn", "name==?utf-8?q?=0D=0AX:_1?="))
+        self.change(None, ("5678._ocn", "name==?utf-8?q?=0D=0AX:_1?="))
         number = self.allocate(contact=["jo@example.net"])
         self.port(number)
         fixture.run(self.command("--once"))
