@@ -30,6 +30,19 @@ services:
     command: ["--set=registrar=r3", "--set=advertise=r3:7300"]
     volumes: ["r3:/var/lib/e164d", "backups:/var/backups/e164d"]
     ports: ["5303:5300", "5303:5300/udp"]
+  # Warns subscribers of port orders. Enter your sender address and mail relay.
+  notify:
+    <<: *registrar
+    entrypoint:
+      - e164-notify
+      - --socket=/var/lib/e164d/control.sock
+      - --state=/var/lib/e164-notify
+    command:
+      - --console=https://${SITE:-localhost}
+      - --mail-from=registry@example.net
+      - --smtp=mail.example.net
+    volumes: ["notify:/var/lib/e164-notify", "r1:/var/lib/e164d:ro"]
+    depends_on: [r1]
   caddy:
     image: docker.io/library/caddy:2
     command: [caddy, run, --config, /etc/caddy/Caddyfile]
@@ -44,6 +57,7 @@ volumes:
   r2:
   r3:
   backups:
+  notify:
   caddy:
 
 networks:

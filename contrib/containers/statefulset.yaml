@@ -15,6 +15,7 @@ spec:
   template:
     metadata:
       labels: {app: e164d}
+      annotations: {kubectl.kubernetes.io/default-container: e164d}
     spec:
       terminationGracePeriodSeconds: 120
       automountServiceAccountToken: false
@@ -35,7 +36,7 @@ spec:
                   matchLabels: {app: e164d}
       containers:
         - name: e164d
-          image: registry.example/e164d  # where you pushed it
+          image: &image registry.example/e164d  # where you pushed it
           command:
             - e164d
             - --config=/etc/e164d/e164d.yaml
@@ -44,7 +45,7 @@ spec:
             - --set=listen.peer=0.0.0.0:7300
             - --set=threads=2
             - --join=/tmp/invitation
-          env:
+          env: &env
             - name: POD
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
@@ -56,12 +57,37 @@ spec:
             timeoutSeconds: 5
           resources:
             requests: {cpu: 250m, memory: 512Mi}
-          securityContext:
+          securityContext: &confined
             readOnlyRootFilesystem: true
             allowPrivilegeEscalation: false
             capabilities: {drop: [ALL]}
           volumeMounts:
             - {name: state, mountPath: /var/lib/e164d}
+            - {name: tmp, mountPath: /tmp}
+        # Warns subscribers of port orders. It idles in all pods but the first,
+        # since each would send every notice.
+        - name: notify
+          image: *image
+          command:
+            - sh
+            - -c
+            - |
+              [ "$POD" != e164d-0 ] || exec "$0" "$@"
+              trap 'exit 0' TERM
+              echo "$0 runs in e164d-0"
+              sleep infinity & wait
+            - e164-notify
+            - --socket=/var/lib/e164d/control.sock
+            - --state=/var/lib/e164-notify
+          args:  # enter your own
+            - --console=https://registry.example.net
+            - --mail-from=registry@example.net
+            - --smtp=mail.example.net
+          env: *env
+          securityContext: *confined
+          volumeMounts:
+            - {name: notify, mountPath: /var/lib/e164-notify}
+            - {name: state, mountPath: /var/lib/e164d, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: tmp, emptyDir: {}}
@@ -72,6 +98,12 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests: {storage: 20Gi}
+    - metadata:
+        name: notify
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 1Gi}
 ---
 # The names by which the registrars find each other, also before they are ready.
 apiVersion: v1

@@ -70,6 +70,15 @@ class Containers(unittest.TestCase):
         self.assertIn("1510", first.sh("e164ctl show +12015550101"))
         self.assert_replicates("12015550103")
 
+    def assert_warns(self, notifier, registrar):
+        """There is no mail relay, so the warning stays in the queue."""
+        notifier.start("following events", beside=registrar)
+        registrar.sh("e164ctl set +12015550101 contact=jo@example.org")
+        registrar.sh("e164ctl key add admin.5678 --role carrier --ocn 5678")
+        registrar.sh("e164ctl port +12015550101 --from 1510 --ocn 5678 --manual")
+        notifier.wait_for_log("mail for event")
+        self.assertEqual(notifier.stop(), 0)
+
     def test_compose(self):
         compose = yaml.safe_load((SAMPLES / "compose.yaml").read_text())
         network, = compose["networks"]["default"]["ipam"]["config"]
@@ -81,8 +90,10 @@ class Containers(unittest.TestCase):
             name: Container(engine, name, service["entrypoint"] + service["command"],
                             service["volumes"][0].split(":")[1], uid=54321)
             for name, service in compose["services"].items()}
+        notifier = self.registrars.pop("notify")
         caddy.start()
         self.life_cycle("Compose", lambda one: "ok" in curl(f"https://{one.ip}:8443/healthz"))
+        self.assert_warns(notifier, self.registrars["r1"])
         self.registrars["r2"].stop()
         for path, text in ("/", "<html"), ("/v1/numbers/+12015550103", "1510"):
             fixture.until(f"{path} through Caddy", lambda: text in curl(
@@ -95,7 +106,7 @@ class Containers(unittest.TestCase):
         spec = stateful["spec"]
         self.assertEqual(spec["serviceName"], peers["metadata"]["name"])
         self.assertTrue(peers["spec"]["publishNotReadyAddresses"])
-        container, = spec["template"]["spec"]["containers"]
+        container, notify = spec["template"]["spec"]["containers"]
         context = spec["template"]["spec"]["securityContext"]
         engine = Engine(self, "10.99.0.254", ipaddress.ip_network("10.99.0.0/25").hosts())
         self.registrars = {
@@ -104,11 +115,20 @@ class Containers(unittest.TestCase):
                            + list(options), container["volumeMounts"][0]["mountPath"],
                            context["runAsUser"], context["fsGroup"])
             for pod in (f"{stateful['metadata']['name']}-{n}" for n in range(spec["replicas"]))}
+        self.notifiers = [
+            Container(engine, f"notify.{pod}", notify["command"] + notify["args"],
+                      notify["volumeMounts"][0]["mountPath"], context["runAsUser"],
+                      context["fsGroup"], env=[f"POD={pod}"])
+            for pod in self.registrars]
         return lambda one: "ok" in curl("{scheme}://{ip}:{port}{path}".format(
             ip=one.ip, **container["readinessProbe"]["httpGet"]))
 
     def test_stateful_set(self):
         self.life_cycle("Kubernetes", self.pods())
+        active, idle, _ = self.notifiers
+        self.assert_warns(active, self.registrars["e164d-0"])
+        idle.start("runs in e164d-0")
+        self.assertEqual(idle.stop(), 0)
 
     def test_state_at_the_top_of_a_volume(self):
         """It belongs to root and has lost+found. A used invitation, as a mounted
