@@ -85,10 +85,16 @@ const WORDS = {
 	'key-resealed': e => t('Key {name} re-encrypted', e),
 	'key-revoked': e => t('Key {name} revoked', e),
 	'pool-low': () => t('The pool has few available numbers left'),
+	'carrier-changed': e => t('Carrier {carrier} changed', e),
+	'pool-changed': () => t('Pool changed'),
+	'zone-changed': e => t('Records of {name} changed', e),
+	'member-changed': e => t('Registrar {name} changed', e),
+	'registry-changed': () => t('Registry changed'),
 };
 
 function detailsOf(event) {
-	const { type, proof, due } = event;
+	const { type, proof, due, what } = event;
+	if (type.endsWith('-changed')) return what;
 	if (type === 'ported') return [PROOFS[proof]];
 	if (/^port-(pending|confirmed|postponed)/.test(type))
 		return [PROOFS[proof], due && t('due {time}', { time: minute(due) })];

@@ -71,6 +71,7 @@ function certificateList(certificates, ocn) {
 		confirmButton({
 			verb: t('Remove'),
 			object: subjectOf(one),
+			needs: 'all',
 			kind: 'danger',
 			text: t(
 				'Its expiry date is {day}. Once it is removed, calls signed with it are not verified.',
@@ -83,7 +84,7 @@ function certificateList(certificates, ocn) {
 		<p class="hint">${t('They verify calls from all numbers of this carrier. Add the next one before you remove the old one.')}</p>
 		${certificateTable(certificates, remove)}
 		<p class="buttons">
-			<button data-write @click=${() => addCertificate(ocn)}>${t('Add a certificate')}</button>
+			<button data-write="all" @click=${() => addCertificate(ocn)}>${t('Add a certificate')}</button>
 		</p>`;
 }
 
@@ -163,7 +164,7 @@ async function carrierPage(ocn, heading, keyName) {
 		]);
 	const save = submitting(async values => {
 		const answer = await patch(ocn, {
-			name: readName(values.name),
+			...(!me.ocn && { name: readName(values.name) }),
 			contact: readContacts(values.contact),
 			website: values.website.trim() || null,
 			port_route: values.port_route.trim() || null,
@@ -174,7 +175,14 @@ async function carrierPage(ocn, heading, keyName) {
 		report(t('Saved. Everybody sees it now.'), answer);
 	});
 	const fields = [
-		{ label: t('Name'), name: 'name', value: name, dir: 'auto' },
+		{
+			label: t('Name'),
+			name: 'name',
+			value: name,
+			dir: 'auto',
+			hint: me.ocn && t('The authority sets it.'),
+			disabled: !!me.ocn,
+		},
 		{
 			label: t('Contacts'),
 			name: 'contact',
@@ -214,7 +222,7 @@ async function carrierPage(ocn, heading, keyName) {
 				${fields.map(field)}
 				<h2>${t('Routing and porting')}</h2>
 				${portFields}${general()}
-				<p class="buttons"><button class="main" data-write>${t('Save')}</button></p>
+				<p class="buttons"><button class="main" data-write="all">${t('Save')}</button></p>
 			</form>
 			<section>${keyList(keys, ocn, keyName)}${certificateList(certificates, ocn)}${mergers(ocn)}</section>
 		</div>`;

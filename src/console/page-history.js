@@ -171,7 +171,8 @@ function cellsOf(event) {
 		number ? numberLink(number) : pool && spell(pool),
 		[(type !== 'changed' || edits.length < (event.what?.length ?? 1)) && inWords(event), edits],
 		html`<bdi title=${event.action_id}>${actorOf(event)}</bdi>`,
-		mayUndo(event) &&
+		number &&
+			mayUndo(event) &&
 			html`<button class="plain" data-write @click=${() => askUndoEvent(event)}>${t('Undo')}</button>`,
 	];
 }

@@ -48,12 +48,14 @@ print_event(json_t *event)
 		"key", "registrar", "port", "action_id" };
 	const struct terminal out = terminal_of(stdout);
 	json_t *changes = json_object_get(event, "changes");
+	const bool is_carrier = strcmp(rest_text(event, "type"), "carrier-changed") == 0;
+	const char *subject = rest_text(event, is_carrier ? "carrier" : "number");
 
 	terminal_put(&out, STYLE_DIM, rest_text(event, "time"));
 	printf("  slot %" PRIu64 "  ", rest_number(event, "slot"));
 	terminal_put(&out, STYLE_TITLE, rest_text(event, "type"));
-	fputs(json_object_get(event, "number") != NULL ? "  " : "", stdout);
-	terminal_put(&out, STYLE_VALUE, rest_text(event, "number"));
+	fputs(subject[0] != '\0' ? "  " : "", stdout);
+	terminal_put(&out, STYLE_VALUE, subject);
 	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
 		if (json_object_get(event, members[i]) == NULL)
 			continue;

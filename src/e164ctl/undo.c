@@ -4,6 +4,7 @@
  */
 #include "e164ctl/rest.h"
 
+#include "e164ctl/terminal.h"
 #include "model/action.h"
 
 #include <inttypes.h>
@@ -42,14 +43,34 @@ read_arguments(const struct tool *tool)
 	return body;
 }
 
+static void
+print_text(const char *prefix, const char *text)
+{
+	const struct terminal errors = terminal_of(stderr);
+
+	fputs(prefix, stderr);
+	terminal_plain(&errors, text);
+	putc('\n', stderr);
+}
+
+/* Print an error or warning, and below it the commands that set the change back. */
 static bool
 print_line(void *arg, json_t *line)
 {
 	const char *type = rest_text(line, "type");
+	const size_t n_updates = json_array_size(json_object_get(line, "updates"));
 
 	(void)arg;
-	if (strcmp(type, "progress") != 0)
-		fprintf(stderr, "%s: %s\n", type, rest_text(line, "detail"));
+	if (strcmp(type, "progress") == 0)
+		return true;
+	fputs(type, stderr);
+	print_text(": ", rest_text(line, "detail"));
+	if (json_object_get(line, "command") != NULL)
+		print_text("  To set it back, run:\n    ", rest_text(line, "command"));
+	if (n_updates > 0)
+		fputs("  To set it back, send this with nsupdate:\n", stderr);
+	for (size_t i = 0; i < n_updates; i++)
+		print_text("    ", rest_text_at(line, "updates", i));
 	return true;
 }
 

@@ -24,6 +24,17 @@ enum { SUBTREE_LEN = sizeof subtree - 1 };
 
 static const struct dname root = { .len = 1, .bytes = { 0 } };
 
+char *
+key_format(char out[NAME_TEXT_MAX], const struct dname *name)
+{
+	const size_t len = strnlen(dname_format(out, NAME_TEXT_MAX, name), UINT8_MAX + 1) - 1;
+
+	out[len] = '\0';
+	for (size_t i = 0; i < len; i++)
+		out[i] = (char)dns_lower((uint8_t)out[i]);
+	return out;
+}
+
 struct blob
 key_subtree(void)
 {

@@ -55,7 +55,7 @@ enum key_state {
 /* A key may have fewer permissions than its role. Higher values allow less. */
 enum key_may {
 	KEY_MAY_ALL = 0,
-	KEY_MAY_PORT = 1,   /* no release, renaming, unlock or key */
+	KEY_MAY_PORT = 1,   /* no release, renaming, unlock, key or carrier's record */
 	KEY_MAY_CHANGE = 2, /* nor a port, port code or later PIN */
 	KEY_MAY_READ = 3,
 };
@@ -113,6 +113,10 @@ MUST_CHECK enum status key_owner(struct owner *out, const struct dname *name);
  * @return false: the owner is not below _key._registry.
  */
 bool key_name(struct dname *out, struct blob owner);
+
+/* Write the name of a key as events have it: in lower case, without the last
+ * dot, and cut off at 255 characters. @return out. */
+char *key_format(char out[NAME_TEXT_MAX], const struct dname *name);
 
 /* The owner _key._registry, below which all key records are. */
 struct blob key_subtree(void);

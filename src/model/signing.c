@@ -124,6 +124,20 @@ signing_encode(struct arena *arena, const struct signing *signing)
 	return (struct blob){ w.start, len };
 }
 
+bool
+signing_is_tick(struct arena *arena, struct blob before, struct blob after)
+{
+	struct signing old;
+	struct signing new;
+
+	if (!signing_read(&old, before) || !signing_read(&new, after) || old.n_keys == 0 ||
+	    new.n_keys == 0 || new.clock < old.clock)
+		return false;
+	old.clock = new.clock;
+	old.inception_s = new.inception_s;
+	return blob_equal(signing_encode(arena, &old), signing_encode(arena, &new));
+}
+
 void
 signing_request(struct arena *arena, struct request *request, const struct signing_command *command)
 {

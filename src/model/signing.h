@@ -118,6 +118,10 @@ MUST_CHECK bool signing_read(struct signing *out, struct blob rrsets);
 /* Encode a state that has keys. @return rdata in arena. */
 struct blob signing_encode(struct arena *arena, const struct signing *signing);
 
+/* Whether two versions of the records at signing_owner differ only in that the
+ * signing clock has advanced. @param arena for scratch. */
+bool signing_is_tick(struct arena *arena, struct blob before, struct blob after);
+
 /* Make a command the request's only change, allocated in arena. */
 void signing_request(
     struct arena *arena, struct request *request, const struct signing_command *command);

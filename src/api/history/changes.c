@@ -105,18 +105,11 @@ signing_in_words(struct arena *arena, struct blob records)
 static bool
 is_tick(struct arena *arena, const struct transaction *transaction)
 {
-	struct signing before;
-	struct signing after;
+	const struct name_change *change = transaction->changes;
 
-	if (transaction->actor.role != ROLE_REGISTRAR || transaction->n_changes != 1 ||
-	    !blob_equal(transaction->changes[0].owner, signing_owner) ||
-	    !signing_read(&before, transaction->changes[0].removed) ||
-	    !signing_read(&after, transaction->changes[0].added) || before.n_keys == 0 ||
-	    after.n_keys == 0 || after.clock < before.clock)
-		return false;
-	before.clock = after.clock;
-	before.inception_s = after.inception_s;
-	return blob_equal(signing_encode(arena, &before), signing_encode(arena, &after));
+	return transaction->actor.role == ROLE_REGISTRAR && transaction->n_changes == 1 &&
+	    blob_equal(change->owner, signing_owner) &&
+	    signing_is_tick(arena, change->removed, change->added);
 }
 
 /* @return false: nothing is left to show. */

@@ -3,6 +3,7 @@
  * Event, in JSON or CSV.
  */
 #include "api/history/history.h"
+#include "api/history/setting_values.h"
 #include "api/http/fields.h"
 #include "api/routes.h"
 
@@ -44,6 +45,7 @@ struct listing {
 	struct history_paging paging;
 	struct event_query query;
 	bool is_for_notices;
+	struct dname apex;
 };
 
 /* --- one event */
@@ -55,7 +57,7 @@ describe_detail(const struct event_item *item)
 
 	if (kind == EVENT_PIN_WRONG || kind == EVENT_POOL_LOW)
 		return json_integer(strtoll(item->detail, NULL, 10));
-	if (kind != EVENT_CHANGED)
+	if (kind != EVENT_CHANGED && !history_event_is_setting(kind))
 		return json_string(item->detail);
 	json_t *words = json_array();
 	for (const char *word = item->detail; *word != '\0';) {
@@ -106,8 +108,9 @@ actor_of(const struct event_item *item)
 /* Only the carrier that acted and the authority see the action and the key;
  * keys are often named after people. */
 static json_t *
-describe(const struct event_item *item, const struct event_query *query)
+describe(const struct event_item *item, const struct listing *listing)
 {
+	const struct event_query *query = &listing->query;
 	const struct history_entry *entry = &item->entry;
 	const struct history_event *event = &item->event;
 	const int shown = kinds[event->kind].shown;
@@ -119,6 +122,10 @@ describe(const struct event_item *item, const struct event_query *query)
 	if (tn_count(event->number) > 0)
 		set_text(out, event->kind == EVENT_POOL_LOW ? "pool" : "number",
 		    subject_format(text, (struct subject){ event->number, event->is_block }));
+	if (event->kind == EVENT_POOL_CHANGED)
+		set_text(out, "pool", setting_format(text, event->owner, &listing->apex));
+	if (event->kind == EVENT_ZONE_CHANGED || event->kind == EVENT_MEMBER_CHANGED)
+		set_text(out, "name", setting_format(text, event->owner, &listing->apex));
 	if (shown & SHOW_FROM)
 		set_text(out, "from", event->from);
 	set_text(out, shown & SHOW_TO ? "to" : "carrier", event->to);
@@ -157,7 +164,7 @@ reply_csv(struct http_call *call)
 	while (page.has_more && status == OK && http_list_poll(call) == OK) {
 		status = history_page_read(&page, call->service, query);
 		for (size_t k = 0; k < page.n && status == OK; k++) {
-			json_t *event = describe(&page.items[k], query);
+			json_t *event = describe(&page.items[k], call->state);
 			history_values_add(&values, event, &page.items[k]);
 			csv_write_object(file, columns, event);
 			json_decref(event);
@@ -227,9 +234,9 @@ read_notices(struct listing *listing, struct http_call *call)
 	if (!listing->is_for_notices)
 		return true;
 	listing->query.select = may_have_notice;
-	listing->query.topics = 1u << TOPIC_RECIPIENTS;
+	listing->query.topics = EVENT_BIT(TOPIC_RECIPIENTS);
 	for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
-		listing->query.topics |= (uint32_t)is_always_read(kind) << kind;
+		listing->query.topics |= (uint64_t)is_always_read(kind) << kind;
 	if (call->caller != CALLER_OPERATOR)
 		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
 		    "notices: only the operator reads contacts, on the control socket");
@@ -246,7 +253,10 @@ read_listing(struct listing *out, struct http_call *call)
 	struct event_query *query = &out->query;
 	unsigned kind = EVENT_KINDS;
 	unsigned order = 0;
+	struct engine_status now;
 
+	service_status(call->service, &now);
+	out->apex = now.apex;
 	*query = (struct event_query){ .until_ms = 0 };
 	if (!history_paging_read(&out->paging, call) || !read_reader(query, call) ||
 	    !read_notices(out, call) || !http_parameter_word(call, "type", &kind, kind_names) ||
@@ -264,7 +274,7 @@ read_listing(struct listing *out, struct http_call *call)
 		    "key: expected the name of a key, such as admin.1510");
 	read_as_successor(query, call);
 	query->until_ms += http_parameter(call, "until") != NULL; /* inclusive */
-	query->kinds = kind == EVENT_KINDS ? 0 : 1u << kind;
+	query->kinds = kind == EVENT_KINDS ? 0 : EVENT_BIT(kind);
 	query->is_newest_first = order == 1;
 	query->limit = out->paging.limit;
 	query->cursor = out->paging.cursor;
@@ -305,7 +315,7 @@ write_items(struct json_text *text, struct history_page *page, struct http_call 
 		}
 		if (listing->is_for_notices && has_no_notice(&values, item))
 			continue;
-		json_t *event = describe(item, &listing->query);
+		json_t *event = describe(item, listing);
 		if (!listing->is_for_notices)
 			history_values_add(&values, event, item);
 		status = history_contacts_add(&values, event, item);

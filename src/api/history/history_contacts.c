@@ -48,7 +48,7 @@ find_in_log(struct recipients *out, struct history_values *values, const struct 
 		return status;
 	const struct event_query releases = { .is_authority = true,
 		.number.tn = item->event.number,
-		.kinds = 1 << EVENT_RELEASED,
+		.kinds = EVENT_BIT(EVENT_RELEASED),
 		.select = is_number_release,
 		.cursor.slot = item->entry.slot,
 		.last = service_history_last(service),

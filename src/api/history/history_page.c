@@ -140,6 +140,7 @@ keep(struct reading *reading, const struct history_entry *entry, const struct hi
 	item->event = *event;
 	copy_text(item->detail, event->detail);
 	copy_text(item->order, event->order);
+	owner_set(&item->owner, event->owner);
 	copy_text(item->proposer, entry->proposer);
 }
 
@@ -309,7 +310,7 @@ read_all(struct reading *reading, uint64_t low, uint64_t high)
 	struct topic_query search = {
 		.ocns = query->n_parties > 0 ? query->parties : &ocn,
 		.n_ocns = query->n_parties > 0 ? query->n_parties : 1,
-		.topics = query->kinds != 0 ? query->kinds : (1u << EVENT_KINDS) - 1,
+		.topics = query->kinds != 0 ? query->kinds : EVENT_ALL_KINDS,
 		.low = low,
 		.high = high,
 		.wants_last = query->is_newest_first,
@@ -380,7 +381,7 @@ find_subscriber(struct reading *reading)
 }
 
 static enum event_weight
-lightest_of(uint32_t kinds)
+lightest_of(uint64_t kinds)
 {
 	enum event_weight lightest = kinds == 0 ? WEIGHT_LOW : WEIGHT_HOLDER;
 
@@ -447,6 +448,7 @@ history_page_read(
 		struct event_item *item = &out->items[i];
 		item->event.detail = blob_of_text(item->detail);
 		item->event.order.data = (const uint8_t *)item->order;
+		item->event.owner = owner_blob(&item->owner);
 	}
 	if (out->n == reading.cap) {
 		out->n = query->limit;

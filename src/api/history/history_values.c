@@ -4,6 +4,7 @@
  */
 #include "api/history/history.h"
 
+#include "api/history/setting_values.h"
 #include "api/numbers/number_lookup.h"
 #include "replica/engine.h"
 
@@ -15,16 +16,13 @@ enum {
 
 /* --- changesets */
 
-/* Find the transaction of an event. It is valid until the next call.
- * @return NULL: the store does not have it, or cannot read it. */
-static const struct transaction *
-find_transaction(struct history_values *values, const struct event_item *item)
+const struct transaction *
+history_values_transaction(struct history_values *values, uint64_t slot, size_t at)
 {
 	struct changeset_part *part = &values->part;
-	const size_t at = item->entry.at;
 
-	if (values->slot != item->entry.slot || at < part->first || at >= part->first + part->n) {
-		values->slot = item->entry.slot;
+	if (values->slot != slot || at < part->first || at >= part->first + part->n) {
+		values->slot = slot;
 		arena_reset(&values->arena);
 		if (store_transactions(engine_store(values->call->service->engine), values->slot,
 			at, &values->arena, part) != OK)
@@ -53,7 +51,8 @@ bool
 history_values_recipients(
     struct recipients *out, struct history_values *values, const struct event_item *item)
 {
-	const struct transaction *transaction = find_transaction(values, item);
+	const struct transaction *transaction =
+	    history_values_transaction(values, item->entry.slot, item->entry.at);
 
 	return transaction != NULL && !item->event.is_block &&
 	    recipients_find(out, transaction->recipients, item->event.number);
@@ -153,20 +152,52 @@ add_subscriber(json_t *changes, struct history_values *values, const struct even
 		    json_pack("[o?o?]", list_contacts(&all, false), list_contacts(&all, true)));
 }
 
+static void
+add_setting(json_t *changes, const struct name_change *change)
+{
+	if (change != NULL)
+		json_object_update_new(
+		    changes, setting_changes(change->owner, change->removed, change->added));
+}
+
+/* Add the records by which the authority delegates or redirects a number. */
+static void
+add_delegation(json_t *changes, struct name_change change)
+{
+	static const char *const types[] = { "NS", "DS", "CNAME" };
+	json_t *all = setting_changes(change.owner, change.removed, change.added);
+
+	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
+		if (json_object_get(all, types[i]) != NULL)
+			json_object_set(changes, types[i], json_object_get(all, types[i]));
+	}
+	json_decref(all);
+}
+
 void
 history_values_add(struct history_values *values, json_t *event, const struct event_item *item)
 {
 	const enum event_kind kind = item->event.kind;
-	const struct transaction *transaction;
+	const bool is_setting = history_event_is_setting(kind);
 
-	if (tn_count(item->event.number) == 0 ||
-	    (kind != EVENT_CHANGED && !(EVENT_HOLDER_KINDS >> kind & 1)) ||
-	    (transaction = find_transaction(values, item)) == NULL)
+	if (!is_setting && kind != EVENT_CHANGED && !(EVENT_HOLDER_KINDS & EVENT_BIT(kind)))
+		return;
+	const struct transaction *transaction =
+	    history_values_transaction(values, item->entry.slot, item->entry.at);
+	if (transaction == NULL)
 		return;
 	json_t *changes = json_object();
-	add_pairs(changes, change_of(transaction, &item->event, ""));
-	if (sees_subscriber(values->call, item))
-		add_subscriber(changes, values, item, change_of(transaction, &item->event, "w"));
+	if (is_setting) {
+		add_setting(changes, transaction_change_of(transaction, item->event.owner));
+	} else {
+		const struct name_change change = change_of(transaction, &item->event, "");
+		add_pairs(changes, change);
+		if (kind == EVENT_CHANGED && item->event.to[0] == '\0')
+			add_delegation(changes, change);
+		if (sees_subscriber(values->call, item))
+			add_subscriber(
+			    changes, values, item, change_of(transaction, &item->event, "w"));
+	}
 	if (json_object_size(changes) > 0)
 		json_object_set(event, "changes", changes);
 	json_decref(changes);

@@ -2,10 +2,14 @@
  * POST /v1/undo. The history names the slots of an action, or of all actions of
  * a key. Each slot is undone by one request (rules/history/undo.h), the newest first,
  * so that an undo is about as much work as the action was. The rules decide
- * what the caller may undo. Runs on a thread of its own.
+ * what the caller may undo. At the end it lists what no undo reverts
+ * (undo_leftovers.h). Runs on a thread of its own.
  */
 #include "api/routes.h"
 
+#include "api/history/undo_advice.h"
+#include "api/history/undo_keys.h"
+#include "api/history/undo_leftovers.h"
 #include "api/http/warning.h"
 #include "base/rfc3339.h"
 #include "base/sys/clock.h"
@@ -39,7 +43,8 @@ struct undo_job {
 	struct action own; /* of the undo itself */
 	/* What to undo: an action, the actions of a key, or the last change. */
 	struct action action;
-	struct dname key; /* len 0: none */
+	bool is_by_key;
+	struct undo_keys keys;
 	uint64_t since_ms;
 	bool is_last;
 	bool has_number; /* only call->subject */
@@ -49,6 +54,9 @@ struct undo_job {
 	bool is_found;      /* the caller may know of the action */
 	struct part *parts; /* oldest first */
 	size_t n_parts;
+	struct position *sources; /* slot and index of the transactions that may have leftovers */
+	size_t n_sources;
+	struct leftovers leftovers;
 	uint64_t total; /* numbers */
 	uint64_t counts[UNDO_FATES];
 	bool has_failed;
@@ -76,13 +84,14 @@ read_body(struct undo_job *job)
 	    (action == NULL && is_last != (number != NULL)))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "expected 'action_id', or 'key' and 'since', or 'number' and 'last'");
+	job->is_by_key = key != NULL;
 	job->is_last = is_last;
 	job->is_forced = is_forced;
 	job->has_number = number != NULL;
 	if (action != NULL && !action_parse(&job->action, blob_of_text(action)))
 		return http_refuse(call, 404, ERROR_CODE_NOT_FOUND, "/action_id",
 		    "there is no such action: an id has %d hex digits", ACTION_TEXT - 1);
-	if (key != NULL && dname_parse(&job->key, key, strlen(key), NULL) != OK)
+	if (key != NULL && dname_parse(&job->keys.named, key, strlen(key), NULL) != OK)
 		return http_refuse(
 		    call, 400, ERROR_CODE_FORMAT, "/key", "expected the name of a key");
 	struct period period = { 0 };
@@ -93,6 +102,13 @@ read_body(struct undo_job *job)
 }
 
 /* --- finding the parts */
+
+/* Make room for one more item in an array of n. */
+static void *
+make_room(void *items, size_t n, size_t size)
+{
+	return n % 1024 == 0 ? xrealloc(items, (n + 1024) * size) : items;
+}
 
 /* Count the numbers and blocks that an entry has changed. */
 static uint32_t
@@ -129,8 +145,7 @@ find_order(const struct undo_job *job, const struct action *id)
 static void
 add_order(struct undo_job *job, const struct action *id)
 {
-	if (job->n_orders % 1024 == 0)
-		job->orders = xrealloc(job->orders, (job->n_orders + 1024) * sizeof *job->orders);
+	job->orders = make_room(job->orders, job->n_orders, sizeof *job->orders);
 	job->orders[job->n_orders++] = *id;
 }
 
@@ -181,18 +196,42 @@ has_order_step(const struct history_entry *entry)
 }
 
 static bool
-is_wanted(const struct undo_job *job, const struct history_entry *entry)
+is_wanted(struct undo_job *job, const struct history_entry *entry)
 {
 	const struct actor *actor = &job->call->actor;
+	const bool may_undo = actor->role == ROLE_AUTHORITY ||
+	    (actor->role == ROLE_CARRIER && strcmp(actor->ocn, entry->ocn) == 0);
+	bool is_meant = action_equal(&entry->action, &job->action);
 
-	if (actor->role != ROLE_AUTHORITY &&
-	    (actor->role != ROLE_CARRIER || strcmp(actor->ocn, entry->ocn) != 0))
-		return false;
-	if (job->key.len == 0)
-		return action_equal(&entry->action, &job->action);
 	/* a key may undo its own actions, and repeat that call */
-	return entry->time_ms >= job->since_ms && dname_equal(&entry->key, &job->key) &&
-	    !action_equal(&entry->action, &job->own);
+	if (job->is_by_key)
+		is_meant = entry->time_ms >= job->since_ms &&
+		    undo_keys_follow(&job->keys, entry, may_undo) &&
+		    !action_equal(&entry->action, &job->own);
+	return is_meant && may_undo;
+}
+
+static bool
+follow_keys(void *arg, const struct history_entry *entry)
+{
+	struct undo_job *job = arg;
+
+	(void)is_wanted(job, entry);
+	return !http_is_cancelled(job->call);
+}
+
+static bool
+has_setting(const struct history_entry *entry)
+{
+	struct event_reader reader;
+	struct history_event event;
+
+	for (events_begin(&reader, entry->events); events_next(&reader, &event);
+	     events_skip_run(&reader)) {
+		if (history_event_is_setting(event.kind))
+			return true;
+	}
+	return false;
 }
 
 static bool
@@ -201,13 +240,17 @@ add_entry(void *arg, const struct history_entry *entry)
 	struct undo_job *job = arg;
 
 	if (entry->slot > job->last_slot || job->n_parts > PARTS_MAX ||
-	    http_is_cancelled(job->call))
+	    job->n_sources > PARTS_MAX || http_is_cancelled(job->call))
 		return false;
 	const bool is_own = is_wanted(job, entry);
 	if (!follow_orders(job, entry, is_own) && !is_own)
 		return true;
 	const uint32_t n = count_numbers(entry);
 	job->is_found = true;
+	if (job->is_by_key || (!job->has_number && has_setting(entry))) {
+		job->sources = make_room(job->sources, job->n_sources, sizeof *job->sources);
+		job->sources[job->n_sources++] = (struct position){ entry->slot, entry->at };
+	}
 	if (n == 0 && has_order_step(entry))
 		return true;
 	/* only the authority changes numbers without events */
@@ -220,8 +263,7 @@ add_entry(void *arg, const struct history_entry *entry)
 			return true;
 		}
 	}
-	if (job->n_parts % 1024 == 0)
-		job->parts = xrealloc(job->parts, (job->n_parts + 1024) * sizeof *job->parts);
+	job->parts = make_room(job->parts, job->n_parts, sizeof *job->parts);
 	job->parts[job->n_parts++] = (struct part){ entry->slot, entry->action, n };
 	return true;
 }
@@ -261,7 +303,10 @@ find_actions_of_key(struct undo_job *job)
 	if (slot < now.slot_readable)
 		slot = 1;
 	job->last_slot = UINT64_MAX;
-	return service_events_after(service, slot - 1, add_entry, job);
+	undo_keys_begin_pass(&job->keys);
+	const enum status status = service_events_after(service, slot - 1, follow_keys, job);
+	undo_keys_begin_pass(&job->keys);
+	return status == OK ? service_events_after(service, slot - 1, add_entry, job) : status;
 }
 
 /* @return false: the call is refused. */
@@ -272,15 +317,15 @@ find_parts(struct undo_job *job)
 
 	job->own = http_action(call);
 	/* a search by key reads the whole history since its time */
-	if (job->key.len > 0 && !http_bulk_claim(call))
+	if (job->is_by_key && !http_bulk_claim(call))
 		return false;
-	enum status status = job->key.len > 0 ? find_actions_of_key(job) : find_action(job);
+	enum status status = job->is_by_key ? find_actions_of_key(job) : find_action(job);
 	if (status != OK || http_is_cancelled(call))
 		return http_fail(call, status != OK ? status : ERR_CLOSED, NULL);
-	if (job->n_parts > PARTS_MAX)
+	if (job->n_parts > PARTS_MAX || job->n_sources > PARTS_MAX)
 		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/since",
 		    "more than %d requests: begin with a later time", PARTS_MAX);
-	if (job->is_found || job->key.len > 0)
+	if (job->is_found || job->is_by_key)
 		return true;
 	const char *hint = "";
 	if (call->actor.role != ROLE_AUTHORITY)
@@ -320,6 +365,33 @@ report_orders(struct undo_job *job)
 	}
 }
 
+/* Leftovers fail the undo, except that of one action with numbers, such as an import. */
+static void
+report_leftovers(struct undo_job *job)
+{
+	const bool is_error = job->is_by_key || job->total == 0;
+	json_t *lines = leftovers_list(&job->leftovers);
+	const char *name;
+	json_t *item;
+
+	json_object_foreach(job->keys.working, name, item)
+	{
+		json_array_append_new(lines, advice_for_new_key(name));
+	}
+	for (size_t i = 0; i < json_array_size(lines); i++) {
+		json_t *line = json_pack("{ss,ss}", "type", is_error ? "error" : "warning", "code",
+		    warning_code_id(WARNING_CODE_NOT_REVERTED));
+		json_object_update(line, json_array_get(lines, i));
+		http_stream_json(job->call, line);
+		job->has_failed |= is_error;
+	}
+	json_decref(lines);
+	if (job->leftovers.is_incomplete)
+		report_error(job, NULL, ERROR_CODE_UNDO,
+		    "some changes are older than the retention period, too many or unreadable, so "
+		    "more settings, keys, PINs or port codes may differ: check the history");
+}
+
 /* An undo that has found nothing to revert fails. */
 static void
 report_no_effect(struct undo_job *job)
@@ -328,10 +400,10 @@ report_no_effect(struct undo_job *job)
 
 	for (size_t i = 0; i < UNDO_FATES; i++)
 		n += job->counts[i];
-	if (job->has_failed || (job->key.len > 0 ? job->is_found : n > 0))
+	if (job->has_failed || (job->is_by_key ? job->is_found : n > 0))
 		return;
 	report_error(job, NULL, ERROR_CODE_NOT_FOUND,
-	    job->key.len > 0 ?
+	    job->is_by_key ?
 		"found no action of this key since then: check its name and the time" :
 		"nothing to undo: only numbers and blocks are reverted; change pools, carriers and "
 		"keys with their own commands");
@@ -450,6 +522,7 @@ undo_parts(struct undo_job *job, const struct part *parts, size_t n)
 			return;
 	}
 	report_orders(job);
+	report_leftovers(job);
 	report_no_effect(job);
 	write_result(job);
 }
@@ -482,6 +555,10 @@ undo_actions(struct undo_job *job)
 {
 	if (!http_action_begin(job->call) || !find_parts(job))
 		return;
+	/* first, because the undo's own changesets may displace old ones */
+	leftovers_init(&job->leftovers, job->call, job->is_by_key ? &job->keys.named : NULL);
+	for (size_t i = 0; i < job->n_sources && !http_is_cancelled(job->call); i++)
+		leftovers_add(&job->leftovers, job->sources[i].slot, job->sources[i].rank);
 	if (job->has_number) {
 		/* the id of an order stands for its port */
 		if (job->n_parts > 0)
@@ -491,6 +568,7 @@ undo_actions(struct undo_job *job)
 	} else {
 		undo_parts(job, job->parts, job->n_parts);
 	}
+	leftovers_fini(&job->leftovers);
 }
 
 void
@@ -505,5 +583,7 @@ http_undo(struct http_call *call)
 	else
 		undo_actions(&job);
 	free(job.parts);
+	free(job.sources);
+	undo_keys_fini(&job.keys);
 	free(job.orders);
 }

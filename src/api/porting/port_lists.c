@@ -286,8 +286,9 @@ list_history(struct listing *listing, struct http_call *call)
 		ocns[i] = listing->reader.ocns[i];
 	struct event_query query = { .is_authority = n_ocns != 1,
 		.number = call->subject,
-		.kinds = 1u << EVENT_PORTED | 1u << EVENT_PORT_PENDING | 1u << EVENT_PORT_CONFIRMED,
-		.topics = 1u << TOPIC_NEW_ORDER,
+		.kinds = EVENT_BIT(EVENT_PORTED) | EVENT_BIT(EVENT_PORT_PENDING) |
+		    EVENT_BIT(EVENT_PORT_CONFIRMED),
+		.topics = EVENT_BIT(TOPIC_NEW_ORDER),
 		.parties = ocns,
 		.n_parties = n_ocns,
 		.select = begins_order,

@@ -86,7 +86,7 @@ find_carrier_slots(struct recount *recount, struct store *store, uint64_t after)
 {
 	struct topic_query query = { .ocns = &recount->statistics.query->subject,
 		.n_ocns = 1,
-		.topics = (1u << EVENT_KINDS) - 1,
+		.topics = EVENT_ALL_KINDS,
 		.low = after + 1,
 		.high = store_last_slot(store),
 		.wants_last = true };

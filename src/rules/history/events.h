@@ -1,9 +1,9 @@
 /*
  * Derives the events of a transaction (model/event.h): what it did to numbers,
- * blocks and keys. They depend only on the records before and after it, so the
- * leader and every other registrar derive the same ones (verify.h). The leader
- * adds what no record shows: wrong PINs, since=, how a port was authorized,
- * and whether a move between merged carriers was a renaming.
+ * blocks, keys and settings. They depend only on the records before and after
+ * it, so the leader and every other registrar derive the same ones (verify.h).
+ * The leader adds what no record shows: wrong PINs, since=, how a port was
+ * authorized, and whether a move between merged carriers was a renaming.
  * The engine thread calls this.
  *
  * A transaction has at most one event of each kind for a number. A number that

@@ -175,7 +175,7 @@ find_slots_of_any(struct store *store, const struct history_query *query)
 	const char *const anybody = "";
 	struct topic_query all = { .ocns = &anybody,
 		.n_ocns = 1,
-		.topics = UINT32_MAX,
+		.topics = EVENT_ALL_KINDS | EVENT_BIT(TOPIC_NO_EVENT),
 		.low = query->after + 1,
 		.high = store_last_slot(store),
 		.wants_last = true };

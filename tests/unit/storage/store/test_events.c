@@ -595,11 +595,11 @@ next_random(unsigned *seed, unsigned n)
 static bool
 has_topic(const struct history_event *event, const struct topic_query *query)
 {
-	uint32_t topics = 1u << event->kind;
+	uint64_t topics = EVENT_BIT(event->kind);
 	bool concerns = false;
 
 	if (event->order.len > 0 && event->order.data[0] == own_order.bytes[0])
-		topics |= 1u << TOPIC_NEW_ORDER;
+		topics |= EVENT_BIT(TOPIC_NEW_ORDER);
 	for (size_t i = 0; i < query->n_ocns; i++)
 		concerns |=
 		    query->ocns[i][0] == '\0' || history_event_concerns(event, query->ocns[i]);
@@ -620,7 +620,7 @@ count_wrong_answers(struct fixture *f, const struct history_event *events)
 		query.ocns = parties + next_random(&seed, 4);
 		query.n_ocns = 1 + next_random(&seed, 2);
 		query.topics = next_random(&seed, 16);
-		query.topics |= next_random(&seed, 2) << TOPIC_NEW_ORDER;
+		query.topics |= (uint64_t)next_random(&seed, 2) << TOPIC_NEW_ORDER;
 		query.low = 1 + next_random(&seed, TOPIC_TEST_SLOTS / 2);
 		query.high = next_random(&seed, TOPIC_TEST_SLOTS);
 		size_t n = 0;

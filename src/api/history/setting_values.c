@@ -1,0 +1,242 @@
+/*
+ * Turns the records of a setting into text. e164d does not link ldns, so rdata
+ * with fields other than numbers, addresses, names and strings has the generic
+ * form of RFC 3597 5.
+ */
+#include "api/history/setting_values.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "model/registrar.h"
+#include "model/rrset.h"
+#include "model/setting.h"
+#include "model/signing.h"
+#include "net/resolver.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+char *
+setting_format(char out[NAME_TEXT_MAX], struct blob owner, const struct dname *apex)
+{
+	const struct name_class class = name_classify(owner);
+
+	if (class.kind == NAME_OCN)
+		return ocn_copy(out, blob_of_text(class.ocn));
+	if (class.kind == NAME_POOL)
+		return tn_format(out, class.tn);
+	owner_format(out, NAME_TEXT_MAX, owner, apex);
+	if (owner_is_at_or_below(owner, registrar_subtree()))
+		out[strcspn(out, ".")] = '\0';
+	return out;
+}
+
+/* --- rdata (RFC 1035 5.1) */
+
+static void
+print_string(FILE *out, const uint8_t *text, size_t len)
+{
+	fputs(" \"", out);
+	for (size_t i = 0; i < len; i++) {
+		if (text[i] < ' ' || text[i] > '~' || text[i] == '"' || text[i] == '\\')
+			fprintf(out, "\\%03u", text[i]);
+		else
+			putc(text[i], out);
+	}
+	putc('"', out);
+}
+
+static void
+print_field(FILE *out, struct rdata_field field)
+{
+	const uint8_t *data = field.data.data;
+	const size_t len = field.data.len;
+	struct reader r = reader_make(data, len);
+	struct dname name = { .len = (uint8_t)len };
+	char text[NAME_TEXT_MAX];
+
+	switch (field.letter) {
+	case '2':
+	case '4':
+		fprintf(out, " %u", len == 2 ? read_u16(&r) : read_u32(&r));
+		break;
+	case 'a':
+	case 'q':
+		fprintf(
+		    out, " %s", inet_ntop(len == 4 ? AF_INET : AF_INET6, data, text, sizeof text));
+		break;
+	case 'N':
+	case 'n':
+		memcpy(name.bytes, data, len);
+		fprintf(out, " %s", dname_format(text, sizeof text, &name));
+		break;
+	case 'U':
+		print_string(out, data, len);
+		break;
+	default:
+		for (size_t at = 0; at < len; at += 1u + data[at])
+			print_string(out, data + at + 1, data[at]);
+	}
+}
+
+/* Print each field after a space. */
+static void
+print_rdata(FILE *out, uint16_t type, struct blob rdata)
+{
+	struct rdata_walk walk = rdata_walk_make(type, rdata);
+	struct rdata_field field;
+
+	if (walk.layout[strspn(walk.layout, "24aqNnUst")] == '\0') {
+		while (rdata_next_field(&walk, &field))
+			print_field(out, field);
+		return;
+	}
+	fprintf(out, " \\# %zu ", rdata.len);
+	for (size_t i = 0; i < rdata.len; i++)
+		fprintf(out, "%02x", rdata.data[i]);
+}
+
+/* --- values */
+
+static void
+add_value(json_t *values, struct blob field, struct blob value, const char *record)
+{
+	const char *name = (const char *)field.data;
+
+	if (json_object_getn(values, name, field.len) == NULL)
+		json_object_setn_new(values, name, field.len, json_object());
+	json_object_setn_new(json_object_getn(values, name, field.len), (const char *)value.data,
+	    value.len, json_string(record));
+}
+
+static void
+add_record(json_t *values, enum name_kind kind, const struct rrset *rrset, struct blob rdata)
+{
+	const char *type = rdata_mnemonic(rrset->type);
+	char unknown[sizeof "TYPE65535"];
+	struct attribute attribute;
+	char *record;
+	size_t len;
+
+	snprintf(unknown, sizeof unknown, "TYPE%u", rrset->type);
+	if (type == NULL)
+		type = unknown;
+	FILE *out = open_memstream(&record, &len);
+	ensure(out != NULL);
+	const int head_len = fprintf(out, "%u %s", rrset->ttl, type);
+	print_rdata(out, rrset->type, rdata);
+	fclose(out);
+	if (setting_attribute(&attribute, kind, rrset->type, rdata))
+		add_value(values, attribute.name, attribute.value, record);
+	else
+		add_value(values, blob_of_text(type), blob_of_text(record + head_len + 1), record);
+	free(record);
+}
+
+static void
+add_private(json_t *values, const char *field, const char *value)
+{
+	add_value(values, blob_of_text(field), blob_of_text(value), "");
+}
+
+static void
+add_member(json_t *values, struct blob rrsets)
+{
+	struct registrar_record member;
+	char text[ENDPOINT_TEXT];
+
+	if (registrar_read(&member, rrsets) != OK || member.state == REGISTRAR_REMOVED)
+		return;
+	add_private(values, "state", registrar_state_name(member.state));
+	if (endpoint_is_set(&member.peer))
+		add_private(values, "address", endpoint_format(text, &member.peer));
+}
+
+static void
+add_signing(json_t *values, struct blob rrsets)
+{
+	struct signing signing;
+	char text[sizeof "65535, DS seen"];
+
+	if (!signing_read(&signing, rrsets) || signing.n_keys == 0)
+		return;
+	if (!signing.is_going_insecure)
+		add_private(values, "dnssec", "enabled");
+	for (unsigned i = 0; i < signing.n_keys; i++) {
+		snprintf(text, sizeof text, "%u%s", signing.keys[i].tag,
+		    signing.keys[i].seen != 0 ? ", DS seen" : "");
+		add_private(values, "DNSKEY", text);
+	}
+}
+
+json_t *
+setting_values(struct blob owner, struct blob rrsets)
+{
+	const struct name_class class = name_classify(owner);
+	json_t *values = json_object();
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (owner_is_at_or_below(owner, registrar_subtree()))
+		add_member(values, rrsets);
+	if (blob_equal(owner, signing_owner))
+		add_signing(values, rrsets);
+	while (class.scope == SCOPE_PUBLIC && rrset_next(&rrsets, &rrset)) {
+		while (rrset_next_rdata(&rrset.rdatas, &rdata))
+			add_record(values, class.kind, &rrset, rdata);
+	}
+	return values;
+}
+
+bool
+setting_field_is_single(const char *field)
+{
+	for (enum attribute_id id = 0; id < ATTRIBUTE_COUNT; id++) {
+		if (strcmp(field, attribute_name(id)) == 0)
+			return attribute_is_single(id);
+	}
+	/* only record types are in upper case */
+	return field[0] >= 'a' || strcmp(field, "SOA") == 0 || strcmp(field, "CNAME") == 0;
+}
+
+/* Set one side of each pair to the values that only `ours` has. */
+static void
+add_side(json_t *changes, size_t side, json_t *ours, const json_t *theirs)
+{
+	const char *field;
+	const char *value;
+	json_t *values;
+	json_t *record;
+
+	json_object_foreach(ours, field, values)
+	{
+		json_t *list = json_array();
+		json_object_foreach(values, value, record)
+		{
+			if (json_object_get(json_object_get(theirs, field), value) == NULL)
+				json_array_append_new(list, json_string(value));
+		}
+		if (json_array_size(list) > 0) {
+			json_object_update_missing_new(changes, json_pack("{s[nn]}", field));
+			json_array_set(json_object_get(changes, field), side,
+			    setting_field_is_single(field) ? json_array_get(list, 0) : list);
+		}
+		json_decref(list);
+	}
+}
+
+json_t *
+setting_changes(struct blob owner, struct blob removed, struct blob added)
+{
+	json_t *old = setting_values(owner, removed);
+	json_t *new = setting_values(owner, added);
+	json_t *changes = json_object();
+
+	add_side(changes, 0, old, new);
+	add_side(changes, 1, new, old);
+	json_decref(old);
+	json_decref(new);
+	return changes;
+}

@@ -1,0 +1,36 @@
+/*
+ * The keys whose actions an undo by key reverts. A thief can make keys with a
+ * stolen one, and act with those. So the undo also covers the keys that the
+ * named key has made or rotated, and theirs, if they have been revoked since. A
+ * key that still works may be an honest one, and is only reported.
+ *
+ * That takes two passes over the history: the first finds the keys that still
+ * work. Only the thread of the undo uses this.
+ */
+#ifndef API_HISTORY_UNDO_KEYS_H
+#define API_HISTORY_UNDO_KEYS_H
+
+#include "model/history_entry.h"
+
+#include <jansson.h>
+
+/* Zero it, and set `named`. Both objects map the name of a key, as events have
+ * it, to the position of the entry that made it. */
+struct undo_keys {
+	struct dname named;
+	json_t *covered; /* at this point of the pass */
+	json_t *working; /* the result of the first pass */
+};
+
+/* Begin the first or the second pass. */
+void undo_keys_begin_pass(struct undo_keys *keys);
+
+/* Take the next entry of the period.
+ * @param is_visible the caller may know which key made it.
+ * @return whether it is visible, and a covered key made it. */
+bool undo_keys_follow(struct undo_keys *keys, const struct history_entry *entry, bool is_visible);
+
+/* Free what the passes have allocated. */
+void undo_keys_fini(struct undo_keys *keys);
+
+#endif

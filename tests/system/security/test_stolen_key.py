@@ -1,0 +1,316 @@
+"""A thief does all that a stolen key may do, and the operator follows "When a carrier's key was
+stolen" in doc/operations.md. Every change is on record, and nothing is left unnamed."""
+
+import base64
+import datetime
+import json
+import os
+import re
+import shlex
+import unittest
+
+from fixtures import api, certificate_fixture as cf, cluster_fixture, fixture, update_fixture as uf
+
+Z = f"{fixture.ZONE}."
+PIN = "tulip-49380"
+THIEF = "sip:{number}@thief.example"
+
+# The registry's bookkeeping, which follows from changes that have events, or affects no call
+WITHOUT_EVENT = re.compile(
+    r"(^|\.)_(keys|user|out|pinout|attempts|guesses|defaults|aging|released|contacts|forget|low|"
+    r"order|orders|ordered|values|due|consent|open|file|erase|pending|declined)\._registry\."
+    r"|\._secrets\._registry\.")
+
+# Calls that change nothing that registrars share, or only with the operator's rights
+NOT_FOR_THIEVES = {"/v1/spelling", "/v1/cancellation", "/v1/login"}
+
+
+def own(i):
+    return f"+120155501{i:02}"
+
+
+def rival(i):
+    return f"+120155601{i:02}"
+
+
+def name_of(number):
+    return ".".join(reversed(number[1:])) + f".{Z}"
+
+
+class Theft(unittest.TestCase):
+    def setUp(self):
+        self.one = cluster_fixture.registrar("r1")
+        self.one.init()
+        self.addCleanup(self.one.start().stop)
+        self.operator = api.operator(self.one)
+        self.one.ctl("pool", "open", "+1201", "--aging", 0, "--consent", 24)
+        self.carriers = {}
+        for ocn, block in ("1510", "+1201555*"), ("5678", "+1201556*"), ("4321", "+1201557*"):
+            self.carriers[ocn] = self.client(
+                self.add_key(f"admin.{ocn}", "--role", "carrier", "--ocn", ocn))
+            self.one.ctl("carrier", "set", ocn, f"name=Joe's {ocn}", "contact=a@a.example",
+                         "contact=b@a.example", f"port_route=sip:{{number}}@{ocn}.example")
+            self.one.ctl("allocate", block, "--ocn", ocn)
+
+    def add_key(self, name, *words):
+        path = os.path.join(self.one.directory, f"{name}.key")
+        with open(path, "w") as out:
+            out.write(self.one.ctl("key", "add", name, *words).stdout)
+        return path
+
+    def client(self, key_file):
+        return api.Client(self.one, uf.Key.of_file(key_file))
+
+    def steal(self, *words):
+        self.since = datetime.datetime.now(datetime.timezone.utc).strftime("%FT%TZ")
+        self.key_file = self.add_key("lost.1510", *words)
+        return self.client(self.key_file)
+
+    def undo(self):
+        return self.one.ctl("undo", "--by", "lost.1510", "--since", self.since, expect=None)
+
+    def follow_advice(self, done):
+        """Run what an undo has printed. Returns whether there was anything."""
+        commands = re.findall(r"^    e164ctl (.*)", done.stderr, re.M)
+        updates = re.findall(r"^    (update .*)", done.stderr, re.M)
+        for command in commands:
+            self.one.ctl(*shlex.split(command))
+        if updates:
+            sent = uf.nsupdate(self.one, updates, words=["-v"])
+            self.assertEqual(uf.rcode_of(sent), "NOERROR", (updates, sent.stdout))
+        return bool(commands or updates)
+
+
+class EachKey(Theft):
+    def setUp(self):
+        super().setUp()
+        for ocn, number in ("1510", own), ("5678", rival):
+            self.carriers[ocn].ok("PATCH", "/v1/numbers", {
+                "numbers": [f"{number(0)}..{number(19)}"],
+                "set": {"pin": PIN, "subscriber": {"contact": ["jo@example.net"]}}})
+        admin = self.carriers["1510"]
+        admin.ok("PATCH", "/v1/carriers/1510", {"certificates": [cf.make("1510")]})
+        admin.ok("POST", "/v1/port-codes", {"numbers": [own(4), own(14)], "for": "5678"})
+        self.one.ctl("lock", own(8))
+        self.one.ctl("pool", "open", "+1202")
+        self.one.ctl("allocate", "+12025550100", "--ocn", "1510")
+        self.one.ctl("release", "+12025550100")
+        self.orders = [self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(i)]})["id"]
+                       for i in (5, 15)]
+        for name in "shop", "clerk", "till":
+            self.add_key(f"{name}.1510", "--role", "carrier", "--ocn", "1510", "--may", "change")
+        self.one.ctl("carrier", "set", "4321", "successor=1510")
+        self.one.ctl("carrier", "add", "9999", "name=Idle", "contact=idle@a.example")
+        self.one.ctl("invite", "r2")
+        for i in 7, 17:
+            admin.ok("PATCH", f"/v1/numbers/{own(i)}", {"properties": {"cnam": "HONEST"}})
+
+    def calls(self, is_authority):
+        routed = {"properties": {"route": THIEF}}
+        holder = {"carrier": "1510"} if is_authority else {}
+        proof = {"from": "5678", "to": "1510"} if is_authority else {"pin": PIN}
+        return [
+            ("PATCH", f"/v1/numbers/{own(0)}", routed),
+            ("PATCH", f"/v1/numbers/{own(1)}", {"pin": "thief-38217"}),
+            ("PATCH", f"/v1/numbers/{own(8)}", {"locks": {"port": False}}),
+            ("PATCH", "/v1/numbers", {"numbers": ["+1201555*"], "set": routed}),
+            ("POST", "/v1/numbers", {"numbers": ["+12015920000"], **holder}),
+            ("POST", "/v1/numbers/release", {"numbers": [own(2)]}),
+            ("POST", "/v1/numbers/reinstate", {"numbers": ["+12025550100"]}),
+            ("POST", "/v1/port-codes", {"numbers": [own(3)], "for": "5678"}),
+            ("DELETE", f"/v1/port-codes/{own(4)}", None),
+            ("POST", "/v1/ports", {"numbers": [rival(0)], **proof}),
+            ("POST", f"/v1/ports/{self.orders[0]}/approve", {}),
+            ("POST", "/v1/undo", {"number": own(7), "last": True}),
+            ("POST", "/v1/imports", f"number,ocn,route\n{own(6)},1510,{THIEF}\n",
+             {"Content-Type": "text/csv"}),
+            ("POST", "/v1/imports/records", b"\0\0\0\0\0\0\0\1\0\0\1\54\0\1\0\4\4\3www\300\0\2\1",
+             {"Content-Type": "application/octet-stream"}),
+            ("PATCH", "/v1/carriers/1510", {
+                "port_route": THIEF, "port_lrn": "+12015550000", "website": "https://thief.example",
+                "contact": ["a@a.example", "$(thief)'@a.example"],
+                "certificates": [cf.make("1510")]}),
+            ("POST", "/v1/carriers/4321/merge", None),
+            ("POST", "/v1/carriers/6666", {"name": "Thief"}),
+            ("POST", "/v1/transfers", {"numbers": ["+1201556*"], "from": "5678", "ocn": "6666"}),
+            ("DELETE", "/v1/carriers/9999", None),
+            ("PATCH", "/v1/pools/1201", {"consent_hours": 1}),
+            ("PATCH", "/v1/pools/1203", {"open": True}),
+            ("PATCH", "/v1/authority", {"sign_on_url": "https://thief.example"}),
+            ("PATCH", "/v1/registry", {"country": "GB"}),
+            ("POST", "/v1/keys", {"name": "spare.1510", "role": "carrier", "ocn": "1510"}),
+            ("POST", "/v1/keys/rotate", {"names": ["shop.1510"]}),
+            ("DELETE", "/v1/keys/clerk.1510", None),
+            ("POST", "/v1/secrets/renew", None),
+            ("POST", "/v1/pins/void?since=1", None),
+            ("DELETE", "/v1/members/r2", None),
+            ("PUT", "/v1/name-server", {"name": "ns9", "address": "192.0.2.66"}),
+            ("POST", "/v1/dnssec/enable", None),
+            ("PUT", "/v1/leader", {"name": "r1"}),
+            ("PATCH", "/v1/members/r2", {"address": "192.0.2.66:7300"}),
+            ("PATCH", "/v1/carriers/5678", {"frozen": True, "name": "Gone", "successor": "6666"})]
+
+    def updates(self):
+        secret = base64.b64encode(bytes(range(32))).decode()
+        return [
+            f'add {name_of(own(10))} 60 NAPTR 10 10 "u" "E2U+sip" "!^.*$!sip:x@thief.example!" .',
+            f'add {name_of(own(16)).replace(Z, "w." + Z)} 60 TXT "contact=thief@example.net"',
+            f'add _pin.{name_of(own(11))} 0 TXT "thief-38217"',
+            f'add {name_of(own(12))} 60 TXT "status=released"',
+            f'add _code.{name_of(own(13))} 86400 TXT "5678:D04RTZ8VBN1HC7KQ2M9X"',
+            f"delete _code.{name_of(own(14))} TXT",
+            f'add _port.{name_of(own(15))} 0 TXT "approve"',
+            f'add _undo.{name_of(own(17))} 0 TXT "last"',
+            f'add {name_of(own(18))} 60 TXT "lock=port"',
+            f'add other.1510._key.1510._ocn.{Z} 0 TXT "hmac-sha256:{secret}"',
+            f"delete till.1510._key.1510._ocn.{Z} TXT",
+            f'add 1510._ocn.{Z} 3600 TXT "port-route=sip:{{number}}@thief2.example"',
+            f'add 1510._ocn.{Z} 3600 TXT "x-note=caf\\195\\169"',
+            f'add 1201._pool.{Z} 3600 TXT "holidays=2099-01-01"',
+            f"add {name_of('+1204')} 60 NS ns.thief.example.",
+            f"add {Z} 3600 NS ns.thief.example.",
+            f"add update.{Z} 3600 AAAA 2001:db8::66"]
+
+    def state(self):
+        """DNS and all rights, as a set of lines."""
+        lines = {line for line in self.one.ctl("export", "--format", "zone").stdout.splitlines()
+                 if not re.search(r"^;|\sSOA\s", line)}
+        lines |= set(self.one.ctl("export", "--format", "csv").stdout.splitlines())
+        for path, members in (("keys", "name role ocn may"), ("port-codes", "number numbers for"),
+                              ("members", "name state")):
+            lines |= {json.dumps([path, *map(item.get, members.split())])
+                      for item in self.operator.get(f"/v1/{path}")["items"]}
+        for number in *map(own, range(20)), *map(rival, range(20)):
+            lines.add(f"{number} {self.operator.get(f'/v1/numbers/{number}').get('has_pin')}")
+        return lines
+
+    def assert_on_record(self):
+        """Each changed name has an event of its request."""
+        events = self.operator.get("/v1/events?limit=1000")["items"]
+        for request in self.operator.get("/v1/changes?cursor=1-0&limit=1000")["items"]:
+            named = set()
+            for event in (one for one in events if one["slot"] == request["slot"]):
+                named |= {event.get("number")} | {{
+                    "carrier-changed": f"{event.get('carrier')}._ocn.{Z}",
+                    "pool-changed": f"{event.get('pool', '')[1:]}._pool.{Z}",
+                    "zone-changed": event.get("name"),
+                    "member-changed": f"{event.get('name')}._registrar._registry.{Z}",
+                    "registry-changed": f"_{event.get('what', [''])[0].split('-')[0]}._registry.{Z}",
+                }.get(event["type"], f"{event.get('name')}._key._registry.{Z}")}
+            for name in request["names"]:
+                if not WITHOUT_EVENT.search(name["name"]):
+                    self.assertIn(name.get("number", name["name"]), named, request["slot"])
+
+    def play(self, *words):
+        """Returns the calls and updates that were refused, and the last undo."""
+        before = self.state()
+        thief = self.steal(*words)
+        refused = [line for line in self.updates() if uf.rcode_of(
+            uf.nsupdate(self.one, [f"update {line}"], self.key_file)) != "NOERROR"]
+        refused += [call[1] for call in self.calls("authority" in words)
+                    if thief.call(*call).status >= 300]
+        self.one.ctl("key", "revoke", "lost.1510")
+        for _ in range(4):
+            done = self.undo()
+            if done.returncode == 0 or not self.follow_advice(done):
+                break
+        self.assertEqual(self.state(), before, done.stderr)
+        self.assert_on_record()
+        return refused, done
+
+    def test_the_thief_tries_every_route(self):
+        with open(os.path.join(os.path.dirname(__file__), "../../../src/api/routes.def")) as table:
+            routes = re.findall(r'^ROUTE\("(\w+)", "(.*?)", (\w+)', table.read(), re.M)
+        tried = "\n".join(f"{call[0]} {call[1].split('?')[0]}" for call in self.calls(True))
+        for method, path, right in routes:
+            if method != "GET" and right != "OPERATOR" and path not in NOT_FOR_THIEVES:
+                self.assertRegex(tried, f"(?m)^{method} {re.sub('{.*?}', '[^/]+', path)}$")
+
+    def test_authority(self):
+        refused, done = self.play("--role", "authority")
+        self.assertEqual(refused, ["/v1/members/r2"])
+        # the zone stays signed until the parent has withdrawn its DS
+        self.assertRegex(done.stderr, r"^error: DNSKEY was unset, and is now \d+\n$")
+
+    def test_carrier_with_all_rights(self):
+        refused, done = self.play("--role", "carrier", "--ocn", "1510")
+        self.assertNotIn("/v1/carriers/1510", refused)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    @fixture.slow
+    def test_porting_clerk(self):
+        refused, done = self.play("--role", "carrier", "--ocn", "1510", "--may", "port")
+        self.assertNotIn("/v1/ports", refused)
+        self.assertEqual(len([one for one in refused if re.search(r" 1510._ocn|s/1510", one)]), 3)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    @fixture.slow
+    def test_key_that_changes_numbers(self):
+        refused, done = self.play("--role", "carrier", "--ocn", "1510", "--may", "change")
+        self.assertNotIn("/v1/numbers", refused)
+        self.assertEqual(done.returncode, 0, done.stderr)
+
+    @fixture.slow
+    def test_carrier_that_reads(self):
+        self.play("--role", "carrier", "--ocn", "1510", "--may", "read")
+
+    @fixture.slow
+    def test_reader(self):
+        self.play("--role", "reader")
+
+    @fixture.slow
+    def test_transfer(self):
+        self.play("--role", "transfer")
+
+
+class Leftovers(Theft):
+    def setUp(self):
+        super().setUp()
+        self.thief = self.steal("--role", "carrier", "--ocn", "1510")
+
+    def carrier(self):
+        return self.operator.get("/v1/carriers/1510")
+
+    def test_keys_of_the_thief_are_covered(self):
+        """Also one that the thief has revoked, which `key revoke` does not name."""
+        before = self.carrier()
+        made = self.one.remote(self.key_file, "key", "add", "spare.1510", "--role", "carrier",
+                               "--ocn", "1510")
+        for i, one in enumerate((self.thief, api.Client(self.one, uf.Key(made.stdout)))):
+            one.ok("PATCH", "/v1/carriers/1510", {"port_route": f"sip:{{number}}@t{i}.example"})
+            one.ok("PATCH", f"/v1/numbers/{own(0)}", {"properties": {"cnam": f"THIEF {i}"}})
+        self.thief.ok("DELETE", "/v1/keys/spare.1510")
+        honest = self.client(self.add_key("spare.1510", "--role", "carrier", "--ocn", "1510"))
+        honest.ok("PATCH", f"/v1/numbers/{own(1)}", {"properties": {"cnam": "HONEST"}})
+        self.assertTrue(self.follow_advice(self.undo()))
+        self.assertEqual(self.carrier(), before)
+        self.assertNotIn("THIEF", self.one.ctl("show", own(0)).stdout)
+        self.assertIn("HONEST", self.one.ctl("show", own(1)).stdout)
+        self.assertEqual(self.undo().returncode, 0)
+
+    def test_advice_spares_what_others_have_set_since(self):
+        self.thief.ok("PATCH", "/v1/carriers/1510", {"port_route": THIEF, "contact": ["t@t.example"]})
+        self.one.ctl("carrier", "set", "1510", "frozen=yes", "port_route=sip:{number}@new.example",
+                     "contact=t@t.example", "contact=c@a.example")
+        done = self.undo()
+        self.assertEqual(done.returncode, 1)
+        self.assertRegex(done.stderr, r"was sip:{number}@1510.example, .*somebody else")
+        self.follow_advice(done)
+        self.assertEqual([self.carrier()[name] for name in ("frozen", "port_route", "contact")], [
+            True, "sip:{number}@new.example", ["a@a.example", "b@a.example", "c@a.example"]])
+
+    def test_only_the_carrier_and_the_authority_see_its_event(self):
+        self.thief.ok("PATCH", "/v1/carriers/1510", {"port_route": THIEF})
+        path = "/v1/events?type=carrier-changed&carrier=1510&order=newest"
+        event = self.carriers["1510"].get(path)["items"][0]
+        self.assertEqual([event[name] for name in ("key", "what", "changes")], [
+            "lost.1510", ["port-route"], {"port-route": ["sip:{number}@1510.example", THIEF]}])
+        self.assertEqual(self.carriers["5678"].get(path)["items"], [])
+        self.assertIn("carrier set 1510", self.one.ctl("undo", event["action_id"], expect=1).stderr)
+
+    def test_only_the_authority_changes_a_name(self):
+        self.thief.ok("PATCH", "/v1/carriers/1510", {"name": "Joe's 1510"})
+        for name in "Your bank", None:
+            self.assertEqual(self.thief.refusal("PATCH", "/v1/carriers/1510", {"name": name})[0], 403)
+        self.assertEqual(uf.rcode_of(uf.nsupdate(
+            self.one, [f"update delete 1510._ocn.{Z} TXT"], self.key_file)), "REFUSED")
