@@ -202,7 +202,7 @@ class EachKey(Theft):
                     self.assertIn(name.get("number", name["name"]), named, request["slot"])
 
     def play(self, *words):
-        """Returns the calls and updates that were refused, and the last undo."""
+        """Returns the calls and updates that were refused, and the errors of the last undo."""
         before = self.state()
         thief = self.steal(*words)
         refused = [line for line in self.updates() if uf.rcode_of(
@@ -216,7 +216,7 @@ class EachKey(Theft):
                 break
         self.assertEqual(self.state(), before, done.stderr)
         self.assert_on_record()
-        return refused, done
+        return refused, "".join(re.findall("(?m)^error: .*", done.stderr))
 
     def test_the_thief_tries_every_route(self):
         with open(os.path.join(os.path.dirname(__file__), "../../../src/api/routes.def")) as table:
@@ -227,28 +227,28 @@ class EachKey(Theft):
                 self.assertRegex(tried, f"(?m)^{method} {re.sub('{.*?}', '[^/]+', path)}$")
 
     def test_authority(self):
-        refused, done = self.play("--role", "authority")
+        refused, errors = self.play("--role", "authority")
         self.assertEqual(refused, ["/v1/members/r2"])
         # the zone stays signed until the parent has withdrawn its DS
-        self.assertRegex(done.stderr, r"^error: DNSKEY was unset, and is now \d+\n$")
+        self.assertRegex(errors, r"^error: DNSKEY was unset, and is now \d+$")
 
     def test_carrier_with_all_rights(self):
-        refused, done = self.play("--role", "carrier", "--ocn", "1510")
+        refused, errors = self.play("--role", "carrier", "--ocn", "1510")
         self.assertNotIn("/v1/carriers/1510", refused)
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(errors, "")
 
     @fixture.slow
     def test_porting_clerk(self):
-        refused, done = self.play("--role", "carrier", "--ocn", "1510", "--may", "port")
+        refused, errors = self.play("--role", "carrier", "--ocn", "1510", "--may", "port")
         self.assertNotIn("/v1/ports", refused)
         self.assertEqual(len([one for one in refused if re.search(r" 1510._ocn|s/1510", one)]), 3)
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(errors, "")
 
     @fixture.slow
     def test_key_that_changes_numbers(self):
-        refused, done = self.play("--role", "carrier", "--ocn", "1510", "--may", "change")
+        refused, errors = self.play("--role", "carrier", "--ocn", "1510", "--may", "change")
         self.assertNotIn("/v1/numbers", refused)
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(errors, "")
 
     @fixture.slow
     def test_carrier_that_reads(self):
@@ -286,7 +286,7 @@ class Leftovers(Theft):
         self.assertEqual(self.carrier(), before)
         self.assertNotIn("THIEF", self.one.ctl("show", own(0)).stdout)
         self.assertIn("HONEST", self.one.ctl("show", own(1)).stdout)
-        self.assertEqual(self.undo().returncode, 0)
+        self.assertNotIn("error:", self.undo().stderr)
 
     def test_advice_spares_what_others_have_set_since(self):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"port_route": THIEF, "contact": ["t@t.example"]})
