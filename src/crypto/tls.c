@@ -13,6 +13,7 @@
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
+#include "crypto/x509.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -384,6 +385,43 @@ accept_any_certificate(X509_STORE_CTX *store, void *arg)
 	return 1;
 }
 
+/* Whether the body of a Certificate message (RFC 8446 4.4.2) is like a
+ * registrar's: one certificate with a P-256 key, and no context or extensions. */
+static bool
+is_registrar_chain(const uint8_t *body, size_t len)
+{
+	struct reader r = reader_make(body, len);
+	const uint8_t context_len = read_u8(&r);
+
+	(void)reader_advance(&r, 3); /* the length of the list, which OpenSSL checks */
+	size_t der_len = (size_t)read_u8(&r) << 16;
+	der_len |= read_u16(&r);
+	const struct blob der = { reader_advance(&r, der_len), der_len };
+	return context_len == 0 && read_u16(&r) == 0 && reader_done(&r) &&
+	    x509_check_key(der) == NULL;
+}
+
+/*
+ * Keep slow keys from OpenSSL's parser, on which anybody who reaches the peer
+ * port could otherwise spend seconds per handshake. Only the message callback
+ * runs before that parser, and it cannot fail. So it zeroes the message, and
+ * OpenSSL ends the handshake with a decode error.
+ */
+static void
+screen_certificates(
+    int is_sent, int version, int type, const void *data, size_t len, SSL *ssl, void *arg)
+{
+	uint8_t *message = (uint8_t *)(uintptr_t)data;
+	const size_t head = SSL3_HM_HEADER_LENGTH;
+
+	(void)version;
+	(void)ssl;
+	(void)arg;
+	if (!is_sent && type == SSL3_RT_HANDSHAKE && len > head &&
+	    message[0] == SSL3_MT_CERTIFICATE && !is_registrar_chain(message + head, len - head))
+		memset(message + head, 0, len - head);
+}
+
 static struct blob
 protocol_of(const struct context *context)
 {
@@ -435,6 +473,10 @@ set_up(struct context *context)
 	if (is_peer) {
 		SSL_CTX_set_verify(ssl, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
 		SSL_CTX_set_cert_verify_callback(ssl, accept_any_certificate, NULL);
+		SSL_CTX_set_msg_callback(ssl, screen_certificates);
+#ifdef SSL_OP_NO_RX_CERTIFICATE_COMPRESSION /* it would hide them from the callback */
+		SSL_CTX_set_options(ssl, SSL_OP_NO_RX_CERTIFICATE_COMPRESSION);
+#endif
 		/* or an attacker could present a key that is slow to verify */
 		char algorithms[] = "ECDSA+SHA256";
 		if (SSL_CTX_set1_client_sigalgs_list(ssl, algorithms) != 1)

@@ -15,17 +15,20 @@
 enum {
 	TAG_STRING = V_ASN1_IA5STRING,
 	TAG_SEQUENCE = V_ASN1_CONSTRUCTED | V_ASN1_SEQUENCE,
+	TAG_VERSION = V_ASN1_CONSTRUCTED | V_ASN1_CONTEXT_SPECIFIC,
 	TAG_SPC = V_ASN1_CONSTRUCTED | V_ASN1_CONTEXT_SPECIFIC,
 	TAG_RANGE,
 	TAG_ONE,
 	ENTRY_LEN_MIN = 5, /* two headers and a character */
 };
 
-/* Consume the next element if it has this tag and is not empty. */
+static const char NOT_X509[] = "this is not an X.509 certificate";
+
+/* Consume the next element if it has this tag and a definite length. */
 static bool
 take(struct blob *rest, uint8_t tag, struct blob *content)
 {
-	enum { FAILED = 0x80 };
+	enum { FAILED = 0x80, INDEFINITE = 0x01 };
 	const uint8_t *at = rest->data;
 	long len = 0;
 	int number;
@@ -34,8 +37,10 @@ take(struct blob *rest, uint8_t tag, struct blob *content)
 	if (rest->len == 0 || *at != tag)
 		return false;
 	const int flags = ASN1_get_object(&at, &len, &number, &class, (long)rest->len);
-	if ((flags & FAILED) != 0 || len == 0)
+	if ((flags & (FAILED | INDEFINITE)) != 0) {
+		ERR_clear_error();
 		return false;
+	}
 	*content = (struct blob){ at, (size_t)len };
 	rest->len -= (size_t)(at + len - rest->data);
 	rest->data = at + len;
@@ -48,7 +53,7 @@ take_number(struct blob *rest, struct tn *out)
 {
 	struct blob text;
 
-	if (!take(rest, TAG_STRING, &text))
+	if (!take(rest, TAG_STRING, &text) || text.len == 0)
 		return false;
 	for (size_t i = 0; i < text.len; i++) {
 		const unsigned digit = (unsigned)(text.data[i] - '0');
@@ -67,7 +72,7 @@ take_entry(struct blob *list, struct certificate_scope *out)
 
 	*out = (struct certificate_scope){ .count = 0 };
 	if (take(list, TAG_SPC, &entry))
-		return take(&entry, TAG_STRING, &out->ocn) && entry.len == 0;
+		return take(&entry, TAG_STRING, &out->ocn) && out->ocn.len > 0 && entry.len == 0;
 	out->count = 1;
 	if (take(list, TAG_ONE, &entry))
 		return take_number(&entry, &out->first) && entry.len == 0;
@@ -141,20 +146,47 @@ read_subject(struct arena *arena, const X509 *x509)
 }
 
 const char *
+x509_check_key(struct blob der)
+{
+	/* after the serial number: signature, issuer, validity, subject and key (RFC 5280 4.1) */
+	enum { SEQUENCES = 5 };
+	/* id-ecPublicKey and secp256r1 (RFC 5480 2.1.1) */
+	static const char p256[] = "\x06\x07\x2a\x86\x48\xce\x3d\x02\x01"
+				   "\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07";
+	struct blob body;
+	struct blob field;
+	struct blob algorithm;
+
+	if (!take(&der, TAG_SEQUENCE, &field) || !take(&field, TAG_SEQUENCE, &body))
+		return NOT_X509;
+	(void)take(&body, TAG_VERSION, &field);
+	bool is_read = take(&body, V_ASN1_INTEGER, &field);
+	for (size_t i = 0; i < SEQUENCES && is_read; i++)
+		is_read = take(&body, TAG_SEQUENCE, &field);
+	if (!is_read || !take(&field, TAG_SEQUENCE, &algorithm))
+		return NOT_X509;
+	if (!blob_is(algorithm, p256))
+		return "the certificate's key must be on the named curve P-256 (prime256v1)";
+	return NULL;
+}
+
+const char *
 x509_read(struct certificate *out, struct arena *arena, struct blob rdata)
 {
 	const struct blob der = cert_data(rdata, CERT_PKIX);
 	const uint8_t *end = der.data;
-	const char *error = NULL;
 
 	*out = (struct certificate){ .der = der };
 	if (der.len == 0)
 		return "expected a certificate (PKIX) or an https URL (IPKIX)";
+	const char *error = x509_check_key(der);
+	if (error != NULL)
+		return error;
 	X509 *x509 = d2i_X509(NULL, &end, (long)der.len);
 	if (x509 == NULL || end != der.data + der.len || X509_get0_pubkey(x509) == NULL ||
 	    !read_time(&out->not_before_ms, X509_get0_notBefore(x509)) ||
 	    !read_time(&out->expires_ms, X509_get0_notAfter(x509)))
-		error = "this is not an X.509 certificate";
+		error = NOT_X509;
 	else if (!read_scope(out, arena, x509))
 		error = "the certificate has no valid TNAuthList (RFC 8226)";
 	else

@@ -5,7 +5,7 @@ import ssl
 import unittest
 
 from fixtures import api, fixture, update_fixture
-from fixtures.certificate_fixture import DAY, make, record
+from fixtures.certificate_fixture import DAY, OTHER_KEYS, make, record
 
 JUNK = ssl.DER_cert_to_PEM_cert(bytes(range(100)))
 INVALID = (422, "invalid-value")
@@ -60,6 +60,7 @@ class Certificates(unittest.TestCase):
         padded = ssl.DER_cert_to_PEM_cert(ssl.PEM_cert_to_DER_cert(make(number)) + b"key")
         for reason, pems in {
                 "not an X.509": [JUNK, padded],
+                "P-256": [make(number, key=key) for key in OTHER_KEYS],
                 "has expired": [make(number, end=-60)],
                 "no valid TNAuthList": [make(), make(b""), make(b"\x80\x041510"),
                                         make(number, b"\xa2\x7f\x16"), make((number, 0)),
