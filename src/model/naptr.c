@@ -315,14 +315,15 @@ check_uri(const struct checked *checked, struct tn number, struct reason *reason
 }
 
 enum status
-naptr_check_number(struct blob rdata, struct tn number, struct reason *reason)
+naptr_check_number(struct blob rdata, struct tn number, size_t *steps, struct reason *reason)
 {
 	struct checked checked;
 
-	if (check_record(&checked, rdata, reason) != OK ||
-	    check_uri(&checked, number, reason) != OK)
+	if (check_record(&checked, rdata, reason) != OK)
 		return ERR_BAD_VALUE;
-	return OK;
+	if (steps != NULL && !checked.rule.matches_all)
+		*steps += checked.rule.compiled.n;
+	return check_uri(&checked, number, reason) == OK ? OK : ERR_BAD_VALUE;
 }
 
 /* Check all three numbers of one length. @return OK: all match; ERR_NOT_FOUND:

@@ -56,10 +56,11 @@ bool naptr_uri(char out[NAPTR_URI_MAX + 1], const struct naptr *naptr, struct tn
 
 /*
  * Check a record at a number.
+ * @param steps as in naptr_check_block, or NULL.
  * @return OK; ERR_BAD_VALUE with reason.
  */
 MUST_CHECK enum status naptr_check_number(
-    struct blob rdata, struct tn number, struct reason *reason);
+    struct blob rdata, struct tn number, size_t *steps, struct reason *reason);
 
 /*
  * Check a record at a block. The registry does not know the length of the

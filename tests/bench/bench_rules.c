@@ -101,7 +101,7 @@ bench_naptr(const char *what, const char *regexp)
 		abort();
 	uint64_t start = now_ns();
 	for (unsigned i = 0; i < ROUNDS; i++) {
-		if (naptr_check_number(rdata, tn, NULL) != OK)
+		if (naptr_check_number(rdata, tn, NULL, NULL) != OK)
 			never(scene->out.reason.text);
 	}
 	printf(

@@ -77,7 +77,7 @@ try_rule(struct blob rdata, struct tn number)
 	if (rdata_check(TYPE_NAPTR, rdata, NULL) != OK)
 		return;
 	FUZZ_CHECK(is_read);
-	enum status good = naptr_check_number(rdata, number, &reason);
+	enum status good = naptr_check_number(rdata, number, NULL, &reason);
 	FUZZ_CHECK(good == OK || reason.text[0] != '\0');
 	reason.text[0] = '\0';
 	good = naptr_check_block(rdata, number, &steps, &reason);

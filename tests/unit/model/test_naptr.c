@@ -85,7 +85,7 @@ naptr_check_number__good__ok(void **state)
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		reason.text[0] = '\0';
 		if (naptr_check_number(naptr(100, 10, "u", rows[i].services, rows[i].regexp, ""),
-			number("+12025550123"), &reason) != OK)
+			number("+12025550123"), NULL, &reason) != OK)
 			fail_msg("%s %s: %s", rows[i].services, rows[i].regexp, reason.text);
 	}
 }
@@ -135,7 +135,7 @@ naptr_check_number__bad__refused_with_reason(void **state)
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		reason.text[0] = '\0';
 		if (naptr_check_number(naptr(100, 10, "u", rows[i].services, rows[i].regexp, ""),
-			number("+12025550123"), &reason) != ERR_BAD_VALUE)
+			number("+12025550123"), NULL, &reason) != ERR_BAD_VALUE)
 			fail_msg("accepted: %s %s", rows[i].services, rows[i].regexp);
 		assert_string_not_equal(reason.text, "");
 	}
@@ -200,7 +200,7 @@ naptr_check_number__reader_trips__told_why(void **state)
 		reason.text[0] = '\0';
 		enum status status = naptr_check_number(
 		    naptr(100, 10, cases[i].flags, cases[i].services, cases[i].regexp, ""),
-		    number("+12025550123"), &reason);
+		    number("+12025550123"), NULL, &reason);
 		if (status != ERR_BAD_VALUE || strstr(reason.text, cases[i].words) == NULL)
 			fail_msg(
 			    "%s: '%s' is not '%s'", cases[i].regexp, reason.text, cases[i].words);
@@ -223,7 +223,7 @@ naptr_check_number__nobody_trips__accepted(void **state)
 	for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++)
 		assert_int_equal(
 		    naptr_check_number(naptr(100, 10, "u", cases[i].services, cases[i].regexp, ""),
-			number("+12025550123"), NULL),
+			number("+12025550123"), NULL, NULL),
 		    OK);
 }
 
@@ -235,15 +235,16 @@ naptr_check_number__non_terminal__refused(void **state)
 
 	(void)state;
 	assert_int_equal(
-	    naptr_check_number(naptr(100, 10, "", "", "", "other"), tn, NULL), ERR_BAD_VALUE);
-	assert_int_equal(naptr_check_number(
-			     naptr(100, 10, "u", "E2U+sip", "!^.*$!sip:a@b.c!", "other"), tn, NULL),
+	    naptr_check_number(naptr(100, 10, "", "", "", "other"), tn, NULL, NULL), ERR_BAD_VALUE);
+	assert_int_equal(
+	    naptr_check_number(
+		naptr(100, 10, "u", "E2U+sip", "!^.*$!sip:a@b.c!", "other"), tn, NULL, NULL),
+	    ERR_BAD_VALUE);
+	assert_int_equal(naptr_check_number(naptr(100, 10, "s", "E2U+sip", "!^.*$!sip:a@b.c!", ""),
+			     tn, NULL, NULL),
 	    ERR_BAD_VALUE);
 	assert_int_equal(
-	    naptr_check_number(naptr(100, 10, "s", "E2U+sip", "!^.*$!sip:a@b.c!", ""), tn, NULL),
-	    ERR_BAD_VALUE);
-	assert_int_equal(
-	    naptr_check_number((struct blob){ (const uint8_t *)"\0\1\0\1", 4 }, tn, NULL),
+	    naptr_check_number((struct blob){ (const uint8_t *)"\0\1\0\1", 4 }, tn, NULL, NULL),
 	    ERR_BAD_VALUE);
 }
 
@@ -372,7 +373,7 @@ lrn_naptr__number_and_block__pass_the_rules(void **state)
 
 	(void)state;
 	struct blob made = { rdata, lrn_naptr(rdata, blob("+123456789012345"), tn) };
-	assert_int_equal(naptr_check_number(made, tn, NULL), OK);
+	assert_int_equal(naptr_check_number(made, tn, NULL, NULL), OK);
 	assert_true(naptr_read(&out, made));
 	assert_int_equal(apply_to(uri, out.regexp, "+123456789012345"), OK);
 	assert_string_equal(uri, "tel:+123456789012345;npdi;rn=+123456789012345");
@@ -397,7 +398,7 @@ lrn_naptr__national__country_is_context(void **state)
 	for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
 		const struct tn tn = number(rows[i][0]);
 		struct blob made = { rdata, lrn_naptr(rdata, lrn, tn) };
-		assert_int_equal(naptr_check_number(made, tn, NULL), OK);
+		assert_int_equal(naptr_check_number(made, tn, NULL, NULL), OK);
 		assert_true(naptr_read(&out, made));
 		assert_int_equal(apply_to(uri, out.regexp, rows[i][0]), OK);
 		assert_string_equal(strrchr(uri, '+') + 1, rows[i][1]);
