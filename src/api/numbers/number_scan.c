@@ -24,6 +24,8 @@
 /* Units of work. A name that is skipped unread counts as one. */
 enum { WORK_SIEVE = 2, WORK_WHOIS = 10, WORK_STORED = 40, WORK_READ = 100 };
 
+enum { MARKS_MAX = 30 }; /* combining marks in a row, as in UAX #15, section 13 */
+
 /* A seek in the store costs as much as so many reads of missing names. */
 enum { WHOIS_MISSES_MAX = 4096 };
 
@@ -88,13 +90,39 @@ merge_turkish_i(utf8proc_int32_t c, void *arg)
 	return c == 0x130 || c == 0x131 ? 'i' : c;
 }
 
+/* Normalization sorts each run of combining marks, in quadratic time. */
+static bool
+has_too_many_marks(struct blob text)
+{
+	unsigned n_marks = 0;
+
+	for (size_t at = 0; at < text.len && n_marks <= MARKS_MAX;) {
+		utf8proc_int32_t c;
+		const utf8proc_ssize_t len =
+		    utf8proc_iterate(text.data + at, (utf8proc_ssize_t)(text.len - at), &c);
+		if (len <= 0)
+			break;
+		at += (size_t)len;
+		/* some extenders have no combining class until they are decomposed */
+		const utf8proc_property_t *property = utf8proc_get_property(c);
+		if (property->combining_class != 0 ||
+		    property->boundclass == UTF8PROC_BOUNDCLASS_EXTEND)
+			n_marks++;
+		else
+			n_marks = 0;
+	}
+	return n_marks > MARKS_MAX;
+}
+
 /* Fold case, and normalize to NFKC (Unicode 3.13, caseless matching).
- * @return a string that the caller frees; NULL: no memory, or not UTF-8. */
+ * @return a string that the caller frees; NULL: no memory, not UTF-8, or too many marks. */
 static char *
 fold(struct blob text)
 {
 	utf8proc_uint8_t *folded = NULL;
 
+	if (has_too_many_marks(text))
+		return NULL;
 	(void)utf8proc_map_custom(text.data, (utf8proc_ssize_t)text.len, &folded,
 	    UTF8PROC_CASEFOLD | UTF8PROC_COMPAT | UTF8PROC_COMPOSE, merge_turkish_i, NULL);
 	return (char *)folded;
@@ -531,6 +559,9 @@ fold_search(struct number_scan *scan)
 {
 	if (scan->search == NULL)
 		return true;
+	if (has_too_many_marks(blob_of_text(scan->search)))
+		return http_refuse(scan->call, 400, ERROR_CODE_FORMAT, NULL,
+		    "q: expected at most %d combining marks in a row", MARKS_MAX);
 	char *folded = fold(blob_of_text(scan->search));
 	if (folded == NULL) { /* out of memory: parameters are UTF-8 */
 		http_fail(scan->call, ERR_FULL, NULL);
