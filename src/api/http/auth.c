@@ -168,9 +168,7 @@ http_subscriber_check(struct http_call *call)
 		status = http_subscriber_signed_out(&is_ended, call);
 	if (status == OK && !is_ended)
 		return true;
-	if (exchange->response != NULL)
-		MHD_destroy_response(exchange->response);
-	exchange->response = NULL;
+	http_answer_drop(exchange);
 	return status == OK ? refuse_token(call) : http_fail(call, status, NULL);
 }
 

@@ -108,6 +108,10 @@ stream_read(void *arg, uint64_t position, char *out, size_t cap)
 		MHD_suspend_connection(exchange->mhd);
 	}
 	pthread_mutex_unlock(&exchange->mutex);
+	/* The client may begin its next import as soon as it sees the end. Any
+	 * sooner, and it could leave many buffers unread. */
+	if (len < 0)
+		http_bulk_release(exchange);
 	return len;
 }
 
@@ -199,8 +203,6 @@ http_stream_abort(struct http_call *call)
 void
 http_stream_end(struct http_exchange *exchange)
 {
-	/* The client may begin its next import as soon as it sees the end. */
-	http_bulk_release(exchange);
 	pthread_mutex_lock(&exchange->mutex);
 	exchange->stream.is_ended = true;
 	stream_feed(exchange);

@@ -9,6 +9,7 @@
 #include "base/rfc3339.h"
 #include "base/xalloc.h"
 #include "crypto/crypto.h"
+#include "replica/intake/account_quota.h"
 #include "replica/intake/update_report.h"
 
 #include <inttypes.h>
@@ -88,6 +89,40 @@ http_bulk_release(struct http_exchange *exchange)
 }
 
 void
+http_exchange_trim(struct http_exchange *exchange)
+{
+	struct http_call *call = &exchange->call;
+
+	http_change_destroy(call->change);
+	call->change = NULL;
+	if (exchange->text.start != NULL)
+		sec_wipe(exchange->text.start, writer_len(&exchange->text));
+	exchange->text.start = NULL;
+	json_decref(exchange->parameters);
+	json_decref(call->body);
+	json_decref(call->warnings);
+	exchange->parameters = call->body = call->warnings = NULL;
+	arena_fini(&call->arena);
+	arena_init(&call->arena);
+}
+
+void
+http_answer_drop(struct http_exchange *exchange)
+{
+	if (exchange->unread != NULL) {
+		pthread_mutex_lock(&exchange->server->mutex);
+		account_quotas_release(
+		    exchange->unread, exchange->call.account, exchange->answer_len);
+		pthread_mutex_unlock(&exchange->server->mutex);
+	}
+	if (exchange->response != NULL)
+		MHD_destroy_response(exchange->response);
+	exchange->response = NULL;
+	exchange->unread = NULL;
+	exchange->answer_len = 0;
+}
+
+void
 http_exchange_release(struct http_exchange *exchange)
 {
 	struct http_server *server = exchange->server;
@@ -97,19 +132,12 @@ http_exchange_release(struct http_exchange *exchange)
 		return;
 	http_bulk_release(exchange);
 	http_connection_refund(exchange);
-	http_change_destroy(call->change);
-	if (exchange->response != NULL)
-		MHD_destroy_response(exchange->response);
-	if (exchange->text.start != NULL)
-		sec_wipe(exchange->text.start, writer_len(&exchange->text));
+	http_exchange_trim(exchange);
+	http_answer_drop(exchange);
 	if (call->upload != NULL)
 		(void)fclose(call->upload);
 	free(exchange->stream.bytes);
 	sec_wipe(&exchange->idempotency, sizeof exchange->idempotency);
-	json_decref(exchange->parameters);
-	json_decref(call->body);
-	json_decref(call->warnings);
-	arena_fini(&call->arena);
 	pthread_cond_destroy(&exchange->changed);
 	pthread_mutex_destroy(&exchange->mutex);
 	free(exchange);
@@ -451,6 +479,7 @@ http_reply_bytes(struct http_call *call, unsigned status, const char *type, stru
 	http_respond(call, status, type,
 	    MHD_create_response_from_buffer(
 		body.len, (void *)(uintptr_t)body.data, MHD_RESPMEM_MUST_COPY));
+	call->exchange->answer_len = body.len;
 }
 
 void
@@ -467,6 +496,7 @@ http_reply(struct http_call *call, unsigned status, json_t *body)
 	json_decref(body);
 	http_respond(call, status, status < 400 ? "application/json" : "application/problem+json",
 	    MHD_create_response_from_buffer_with_free_callback(len, text, sec_free));
+	call->exchange->answer_len = len;
 }
 
 bool

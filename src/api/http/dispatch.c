@@ -299,6 +299,11 @@ http_dispatch(void *arg, struct MHD_Connection *mhd, const char *path, const cha
 	if (!http_advance(exchange))
 		return MHD_YES;
 	ensure(exchange->response != NULL); /* the route has answered */
+	/* the client decides how long the rest takes, and parsed JSON can be 70 times its text */
+	if (exchange->stream.bytes == NULL) {
+		http_exchange_trim(exchange);
+		http_unread_charge(exchange);
+	}
 	if (!http_turn_await(exchange))
 		return MHD_YES;
 	http_select_answer(call);

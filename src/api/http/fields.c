@@ -202,8 +202,7 @@ static void
 replace_answer(
     struct http_call *call, unsigned status, enum error_code error_code, const char *text)
 {
-	MHD_destroy_response(call->exchange->response);
-	call->exchange->response = NULL;
+	http_answer_drop(call->exchange);
 	http_refuse(call, status, error_code, NULL, "%s", text);
 }
 

@@ -24,6 +24,9 @@ enum {
 	HTTP_CALLS_MAX = 1024,
 	HTTP_TURN_BUCKETS = 1021,     /* accounts that collide share turns */
 	HTTP_SOCKET_CLIENTS_MAX = 32, /* connections to the Unix socket */
+	/* Bytes of large answers that clients have yet to read; see unread.c. */
+	HTTP_KEY_UNREAD_MAX = 256 << 20,
+	HTTP_PUBLIC_UNREAD_MAX = 64 << 20,
 };
 
 /* Whether framing.c has its workarounds for libmicrohttpd before 1.0. */
@@ -68,6 +71,9 @@ struct http_server {
 	char proxy_user_header[sizeof((struct conf *)NULL)->proxy_user_header];
 	/* Calls in progress, by enum http_caller; the operator has no limit */
 	struct account_quotas *quotas[CALLER_OPERATOR];
+	/* Large answers, for callers with and without a key */
+	struct account_quotas *key_unread;
+	struct account_quotas *public_unread;
 	struct refusal_log logged;
 	STAILQ_HEAD(, http_arrival) arrivals;
 	LIST_HEAD(, http_exchange) waiting; /* for a slot */
@@ -163,6 +169,8 @@ struct http_exchange {
 
 	unsigned status;
 	struct MHD_Response *response; /* NULL: there is no answer yet */
+	size_t answer_len;             /* bytes that its body takes on the heap */
+	struct account_quotas *unread; /* where they are charged, or NULL */
 	pthread_mutex_t mutex;         /* for the members below */
 	pthread_cond_t changed;
 	struct http_stream stream;
@@ -318,6 +326,13 @@ struct http_exchange *http_exchange_create(struct http_server *server, struct MH
 /* End the call's http_bulk_claim, if it has one. */
 void http_bulk_release(struct http_exchange *exchange);
 
+/* Wipe and free the request and the route's working memory, including the arena.
+ * The route must have returned. This may be repeated. */
+void http_exchange_trim(struct http_exchange *exchange);
+
+/* Free and refund the answer, if there is one. Another can then be set. */
+void http_answer_drop(struct http_exchange *exchange);
+
 /* Drop a reference. The last one frees the call, and returns its quota. */
 void http_exchange_release(struct http_exchange *exchange);
 
@@ -379,6 +394,12 @@ bool http_turn_await(struct http_exchange *exchange);
 
 /* Resume the calls whose turn it is, before each run of the library. */
 void http_turn_begin_round(struct http_server *server);
+
+/* --- unread.c, on the HTTP thread */
+
+/* Charge a large answer to its account until http_answer_drop, or replace it
+ * with 429. This may be repeated. */
+void http_unread_charge(struct http_exchange *exchange);
 
 /* --- submit.c */
 

@@ -80,9 +80,7 @@ refuse(struct http_exchange *exchange)
 {
 	struct http_call *call = &exchange->call;
 
-	if (exchange->response != NULL)
-		MHD_destroy_response(exchange->response);
-	exchange->response = NULL;
+	http_answer_drop(exchange);
 	http_refuse_revoked(call);
 	if (call->upload != NULL)
 		(void)fclose(call->upload);
@@ -109,7 +107,7 @@ static void
 end_call(struct http_exchange *exchange)
 {
 	if (exchange->is_answered) {
-		if (exchange->stream.bytes != NULL)
+		if (exchange->stream.bytes != NULL || exchange->unread != NULL)
 			(void)shutdown(exchange->connection->fd, SHUT_RDWR);
 		http_connection_disown(exchange);
 		http_revocation_forget(exchange);

@@ -266,6 +266,8 @@ http_server_start(struct http_server **out, const struct http_env *env, struct r
 		    kind == CALLER_KEY ? HTTP_CALLS_MAX : server->evictable.max, 0);
 	account_quotas_keep_half(server->quotas[CALLER_ANONYMOUS]);
 	account_quotas_keep_half(server->quotas[CALLER_SUBSCRIBER]);
+	server->key_unread = account_quotas_create(SIZE_MAX, HTTP_KEY_UNREAD_MAX);
+	server->public_unread = account_quotas_create(SIZE_MAX, HTTP_PUBLIC_UNREAD_MAX);
 	struct relay_config config = { .addresses = conf->http,
 		.n = conf->n_http,
 		.is_http = true,
@@ -386,6 +388,8 @@ http_server_stop(struct http_server *server)
 		close(server->wakeup);
 	for (enum http_caller kind = 0; kind < CALLER_OPERATOR; kind++)
 		account_quotas_destroy(server->quotas[kind]);
+	account_quotas_destroy(server->key_unread);
+	account_quotas_destroy(server->public_unread);
 	publish_unregister(server->reader);
 	pthread_mutex_destroy(&server->mutex);
 	free(server);

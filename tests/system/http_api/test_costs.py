@@ -1,0 +1,103 @@
+"""A small input cannot cost a registrar much time or memory."""
+
+import json
+import pathlib
+import socket
+import ssl
+import unittest
+
+from fixtures import api, certificate_fixture, cluster_fixture, fixture, peer_fixture
+
+LARGE = {"text": "+12012000000..+12012999999\n" * 49}  # its answer has over 1.5 MB
+
+
+class Costs(unittest.TestCase):
+    def setUp(self):
+        self.registrar = cluster_fixture.registrar("r1")
+        self.registrar.init()
+        self.registrar.start()
+        self.addCleanup(self.registrar.stop)
+        self.registrar.ctl("pool", "open", "+1201", "--digits", 11)
+        self.public = api.Client(self.registrar)
+        self.carrier = self.add_key("k.1510")
+        self.carrier.ok("POST", "/v1/numbers", {"numbers": ["+12015550100"]})
+
+    def add_key(self, name):
+        return api.Client(self.registrar, self.registrar.ctl(
+            "key", "add", name, "--role", "carrier", "--ocn", name[-4:]).stdout)
+
+    def ask(self, client, source=fixture.LOOPBACK):
+        """A large answer, with its body unread."""
+        own = client.connect()
+        own.sock = socket.socket()
+        own.sock.settimeout(fixture.PATIENCE)
+        # or loopback would buffer all of it
+        own.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 536)
+        own.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
+        own.sock.bind((source, 0))
+        own.sock.connect((own.host, own.port))
+        own.request("POST", "/v1/spelling", json.dumps(LARGE),
+                    {**client.headers, "Connection": "close"})
+        answer = own.getresponse()
+        self.addCleanup(answer.close)
+        return answer
+
+    def fill(self, client, sources):
+        """Read large answers slowly, until one is refused."""
+        held = []
+        for source in sources:
+            answer = self.ask(client, source)
+            if answer.status != 200:
+                self.assertEqual((answer.status, json.load(answer)["code"]), (429, "busy"))
+                return held
+            held.append(answer)
+            for one in held:  # against the idle timeout
+                one.read(8192)
+        self.fail("all answers are held")
+
+    @fixture.slow
+    def test_slow_readers_without_a_key_share_one_limit(self):
+        held = self.fill(self.public, [f"127.0.{i}.1" for i in range(70)])
+        self.public.get("/v1/numbers/+12015550100")
+        self.assertEqual(self.ask(self.carrier).status, 200)
+        for one in held:
+            one.close()
+        fixture.until("the memory is free", lambda: self.ask(self.public).status == 200)
+
+    @fixture.slow
+    def test_a_slow_reader_uses_up_only_its_own_share(self):
+        self.fill(self.add_key("stolen.1510"), [fixture.LOOPBACK] * 90)
+        self.carrier.ok("POST", "/v1/numbers", {"numbers": ["+12015550101"]})
+        self.assertEqual(self.ask(self.add_key("k.5678")).status, 200)
+        self.registrar.ctl("key", "revoke", "stolen.1510")
+        fixture.until("the share is free", lambda: self.ask(self.carrier).status == 200)
+
+    def test_a_search_with_endless_combining_marks_is_refused(self):
+        for mark in "%CC%81", "%E0%BD%B3", "%EF%BE%9E":  # the last two decompose into marks
+            self.assertEqual([self.carrier.call("GET", f"/v1/numbers?q={text}").status
+                              for text in (f"a{mark * 30}" * 2, f"a{mark * 31}")], [200, 400])
+
+    def test_patterns_at_numbers_count_as_work(self):
+        def allocate(pattern):
+            records = [f'{i} 1 "u" "E2U+sip" "!{pattern}!sip:a.example!" .' for i in range(20)]
+            return self.carrier.call("POST", "/v1/numbers?dry_run=true", {
+                "numbers": [f"+1201666{2 * i:04}" for i in range(1000)],
+                "set": {"properties": {"naptr": records}}})
+        self.assertIn("too much work", allocate("^(.*){24}$").body.get("detail", ""))
+        self.assertLess(allocate("^.1(.*)$").status, 300)
+
+    def test_a_peer_presents_one_certificate_with_a_p256_key(self):
+        """Anything else ends the handshake before it is parsed."""
+        own = pathlib.Path(self.registrar.state, "tls.pem").read_text()
+        other = fixture.run([
+            fixture.tool("openssl"), "req", "-x509", "-newkey", "ec", "-nodes", "-subj", "/CN=x",
+            "-pkeyopt", "ec_paramgen_curve:P-256", "-pkeyopt", "ec_param_enc:explicit",
+            "-keyout", "-"]).stdout
+        path = pathlib.Path(self.registrar.directory, "client.pem")
+        for text in own + certificate_fixture.make(), other:
+            path.write_text(text)
+            context = peer_fixture.tls_context(self.registrar, ssl.PROTOCOL_TLS_CLIENT)
+            context.load_cert_chain(path)
+            with context.wrap_socket(socket.create_connection(
+                    (fixture.LOOPBACK, self.registrar.peer_port), fixture.PATIENCE)) as line:
+                self.assertRaisesRegex(ssl.SSLError, "DECODE_ERROR", line.recv, 1)
