@@ -255,6 +255,7 @@ conns_admit(struct thread *thread, int fd, const struct sockaddr_storage *client
 	}
 	struct conn *conn = tcp_open(&thread->tcp, fd, &key, relayed, thread->now_ms);
 	counter_add(&thread->counters.tcp.accepted, 1);
+	conn->client = *client;
 	conn->want = WANT_CLOSE; /* no event is pending yet */
 	if (!wait_for(thread, conn, WANT_READ)) {
 		close_conn(conn);

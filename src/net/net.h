@@ -105,8 +105,7 @@ bool net_origin_is_tls(const struct net_origin *origin);
  * addresses. Costs a system call. */
 bool net_origin_is_private(const struct net_origin *origin);
 
-/* Get the client's IP address. Over TCP it costs a system call.
- * @return its 4 or 16 bytes; 0: the client is gone. */
+/* Get the client's IP address. @return its 4 or 16 bytes. */
 size_t net_origin_host(const struct net_origin *origin, uint8_t out[16]);
 
 /* The key under which connection limits count the client (net/clients.h). */
@@ -116,8 +115,7 @@ struct client_key net_origin_client(const struct net_origin *origin);
  * the reserved TCP slots (net/clients.h). Only inside answer(). */
 void net_origin_trust(const struct net_origin *origin);
 
-/* The client's address for a log line. @return out; "unknown" if the client is
- * gone. */
+/* The client's address for a log line. @return out. */
 char *net_origin_format(char *out, size_t cap, const struct net_origin *origin);
 
 /*
@@ -158,9 +156,7 @@ void net_post(struct net_ticket *ticket);
  */
 void net_reply(struct net_ticket *ticket, const uint8_t *out, size_t len);
 
-/* The client's address for a log line, before net_reply, on the ticket's
- * thread.
- * @return out; "unknown" if the client is gone. */
+/* The client's address for a log line, even if it is gone. @return out. */
 char *net_ticket_format(char *out, size_t cap, const struct net_ticket *ticket);
 
 /* Free a ticket that is not posted, on its thread. */

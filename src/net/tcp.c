@@ -92,18 +92,6 @@ tcp_open(struct tcp *tcp, int fd, const struct client_key *key, const struct net
 	return conn;
 }
 
-bool
-conn_client(const struct conn *conn, struct sockaddr_storage *out)
-{
-	socklen_t len = sizeof *out;
-
-	if (conn->relayed != NULL) {
-		*out = conn->relayed->address.storage;
-		return true;
-	}
-	return getpeername(conn->fd, (struct sockaddr *)out, &len) == 0;
-}
-
 void
 tcp_close(struct conn *conn)
 {

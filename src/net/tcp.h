@@ -73,8 +73,10 @@ struct conn {
 	struct client_key key;
 	bool is_known; /* the client was known when it connected, or has signed
 	                * a message since */
-	/* The client, if it came through net/relay.h; else NULL: the
-	 * socket knows it. */
+	/* The caller sets it. getpeername would fail after a reset, and so let a
+	 * client keep its address out of the log. */
+	struct sockaddr_storage client;
+	/* The client, if it came through net/relay.h; else NULL. */
 	struct net_client *relayed;
 	/* Written by ticket.c: */
 	unsigned n_tickets;
@@ -132,9 +134,6 @@ void tcp_fini(struct tcp *tcp);
  */
 struct conn *tcp_open(struct tcp *tcp, int fd, const struct client_key *key,
     const struct net_client *relayed, uint64_t now_ms);
-
-/* The client's address. @return false: the client is gone. */
-bool conn_client(const struct conn *conn, struct sockaddr_storage *out);
 
 /* Close the socket and free the connection. If answers may be deferred,
  * tickets_forget comes first. */

@@ -32,6 +32,7 @@ struct net_ticket {
 	struct conn *conn;
 	struct net_ticket *prev;
 	struct net_ticket *next;
+	struct net_address client;
 	struct udp_target target; /* UDP */
 };
 
@@ -183,6 +184,18 @@ ticket_detach(struct net_ticket *ticket)
 
 /* --- defer, answer, release */
 
+static struct net_address
+client_of(const struct net_origin *origin)
+{
+	struct net_address client = { .len = sizeof client.storage };
+
+	if (origin->transport == NET_TCP)
+		client.storage = origin->conn->client;
+	else
+		memcpy(&client.storage, origin->header->msg_name, origin->header->msg_namelen);
+	return client;
+}
+
 struct net_ticket *
 net_defer(const struct net_origin *origin, void *arg)
 {
@@ -195,6 +208,7 @@ net_defer(const struct net_origin *origin, void *arg)
 	ticket->tickets = tickets;
 	ticket->arg = arg;
 	ticket->transport = origin->transport;
+	ticket->client = client_of(origin);
 	if (origin->transport == NET_TCP) {
 		attach(ticket, origin->conn);
 	} else {
@@ -262,17 +276,6 @@ net_origin_transport(const struct net_origin *origin)
 	return origin->transport;
 }
 
-/* The client's address. @return false: the client is gone. */
-static bool
-client_of(const struct net_origin *origin, struct sockaddr_storage *out)
-{
-	*out = (struct sockaddr_storage){ .ss_family = AF_UNSPEC };
-	if (origin->transport == NET_TCP)
-		return conn_client(origin->conn, out);
-	memcpy(out, origin->header->msg_name, origin->header->msg_namelen);
-	return true;
-}
-
 bool
 net_origin_is_tls(const struct net_origin *origin)
 {
@@ -283,12 +286,12 @@ net_origin_is_tls(const struct net_origin *origin)
 bool
 net_origin_is_private(const struct net_origin *origin)
 {
-	struct net_address client = { .len = 0 };
+	const struct net_address client = client_of(origin);
 	struct net_address own = { .len = sizeof own.storage };
 
 	if (origin->transport == NET_TCP && origin->conn->relayed != NULL)
 		return origin->conn->relayed->is_tls;
-	if (!client_of(origin, &client.storage) || !net_address_is_loopback(&client))
+	if (!net_address_is_loopback(&client))
 		return false;
 	if (origin->transport == NET_UDP && udp_arrived_at(&own.storage, origin->header))
 		return net_address_is_loopback(&own);
@@ -299,11 +302,9 @@ net_origin_is_private(const struct net_origin *origin)
 size_t
 net_origin_host(const struct net_origin *origin, uint8_t out[16])
 {
-	struct net_address client;
-
-	if (!client_of(origin, &client.storage))
-		return 0;
+	const struct net_address client = client_of(origin);
 	const struct blob host = net_address_host(&client);
+
 	memcpy(out, host.data, host.len);
 	return host.len;
 }
@@ -311,24 +312,20 @@ net_origin_host(const struct net_origin *origin, uint8_t out[16])
 struct client_key
 net_origin_client(const struct net_origin *origin)
 {
-	struct sockaddr_storage client;
-
 	if (origin->transport == NET_TCP)
 		return origin->conn->key;
-	(void)client_of(origin, &client);
-	return client_key_of(&client);
+	const struct net_address client = client_of(origin);
+	return client_key_of(&client.storage);
 }
 
 void
 net_origin_trust(const struct net_origin *origin)
 {
 	struct clients *clients = origin->tickets->clients;
-	struct sockaddr_storage client;
 
-	if (clients == NULL || (origin->conn != NULL && origin->conn->is_known) ||
-	    !client_of(origin, &client))
+	if (clients == NULL || (origin->conn != NULL && origin->conn->is_known))
 		return;
-	const struct client_key key = client_key_of(&client);
+	const struct client_key key = net_origin_client(origin);
 	clients_remember(clients, &key, clock_mono_ms() + CLIENTS_KNOWN_MS);
 	if (origin->conn != NULL)
 		origin->conn->is_known = true;
@@ -337,25 +334,13 @@ net_origin_trust(const struct net_origin *origin)
 char *
 net_ticket_format(char *out, size_t cap, const struct net_ticket *ticket)
 {
-	struct net_address address = { .len = sizeof address.storage };
-
-	if (ticket->transport == NET_UDP) {
-		address.storage = ticket->target.name;
-		address.len = ticket->target.name_len;
-	} else if (ticket->conn == NULL || !conn_client(ticket->conn, &address.storage)) {
-		snprintf(out, cap, "unknown");
-		return out;
-	}
-	return net_address_format(out, cap, &address);
+	return net_address_format(out, cap, &ticket->client);
 }
 
 char *
 net_origin_format(char *out, size_t cap, const struct net_origin *origin)
 {
-	struct net_address address = { .len = sizeof address.storage };
+	const struct net_address client = client_of(origin);
 
-	if (client_of(origin, &address.storage))
-		return net_address_format(out, cap, &address);
-	snprintf(out, cap, "unknown");
-	return out;
+	return net_address_format(out, cap, &client);
 }
