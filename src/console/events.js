@@ -109,8 +109,9 @@ export function inWords(event) {
 	return (WORDS[event.type]?.(named) ?? event.type) + (details && ` (${details})`);
 }
 
-export const actorOf = ({ key, by }) =>
+export const actorOf = ({ key, user, by }) =>
 	key ??
+	user ??
 	{
 		subscriber: t('the subscriber'),
 		authority: t('the authority'),

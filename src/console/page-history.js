@@ -171,6 +171,7 @@ function cellsOf(event) {
 		number ? numberLink(number) : pool && spell(pool),
 		[(type !== 'changed' || edits.length < (event.what?.length ?? 1)) && inWords(event), edits],
 		html`<bdi title=${event.action_id}>${actorOf(event)}</bdi>`,
+		event.registrar,
 		number &&
 			mayUndo(event) &&
 			html`<button class="plain" data-write @click=${() => askUndoEvent(event)}>${t('Undo')}</button>`,
@@ -225,7 +226,7 @@ export async function changes(query) {
 	});
 
 	function draw() {
-		const heads = [t('Time'), t('Number'), t('What'), t('By'), ''];
+		const heads = [t('Time'), t('Number'), t('What'), t('By'), t('Registrar'), ''];
 		const n = events.length;
 		const [part, more] = isOldestFirst
 			? [

@@ -45,7 +45,7 @@ print_event(json_t *event)
 {
 	static const char *const members[] = { "from", "to", "proof", "reason", "due", "activation",
 		"aging", "since", "what", "lock", "attempts", "name", "pool", "available", "by",
-		"key", "registrar", "port", "action_id" };
+		"key", "user", "registrar", "leader", "port", "action_id" };
 	const struct terminal out = terminal_of(stdout);
 	json_t *changes = json_object_get(event, "changes");
 	const bool is_carrier = strcmp(rest_text(event, "type"), "carrier-changed") == 0;

@@ -24,31 +24,59 @@ history_entry_make(struct history_entry *out, uint64_t slot, uint64_t time_ms,
 		.time_ms = time_ms,
 		.role = transaction->actor.role,
 		.key = transaction->actor.key,
+		.origin = actor_origin(&transaction->actor),
 		.proposer = transaction->proposer,
 		.events = transaction->events,
 		.action = action_of(&transaction->cached_reply.id) };
 	memcpy(out->ocn, transaction->actor.ocn, sizeof out->ocn);
 }
 
+static void
+write_text(struct writer *w, const char *text)
+{
+	const size_t len = strlen(text);
+
+	write_u8(w, (uint8_t)len);
+	write_bytes(w, text, len);
+}
+
 struct blob
 history_entry_encode(struct arena *arena, const struct history_entry *entry)
 {
-	size_t ocn_len = strlen(entry->ocn);
-	size_t len = 8 + 1 + 1 + ocn_len + 1 + entry->key.len + 1 + entry->proposer.len +
-	    entry->events.len + ACTION_LEN;
+	size_t len = 8 + 1 + 1 + strlen(entry->ocn) + 1 + entry->key.len + 1 +
+	    strlen(entry->origin.registrar) + 1 + strlen(entry->origin.user) + 1 +
+	    entry->proposer.len + entry->events.len + ACTION_LEN;
 	struct writer w = writer_make(arena_alloc(arena, len), len);
 
 	write_u64(&w, entry->time_ms);
 	write_u8(&w, (uint8_t)entry->role);
-	write_u8(&w, (uint8_t)ocn_len);
-	write_bytes(&w, entry->ocn, ocn_len);
+	write_text(&w, entry->ocn);
 	write_u8(&w, entry->key.len);
 	write_bytes(&w, entry->key.bytes, entry->key.len);
+	write_text(&w, entry->origin.registrar);
+	write_text(&w, entry->origin.user);
 	actor_write_registrar(&w, entry->proposer);
 	write_bytes(&w, entry->events.data, entry->events.len);
 	write_bytes(&w, entry->action.bytes, ACTION_LEN);
 	ensure(!w.bad && writer_len(&w) == len);
 	return (struct blob){ w.start, len };
+}
+
+/* @return false unless it is printable ASCII, and fits with its NUL. */
+static bool
+read_text(struct reader *r, char *out, size_t cap)
+{
+	const size_t len = read_u8(r);
+
+	if (len >= cap)
+		return false;
+	read_bytes(r, out, len);
+	out[len] = '\0';
+	for (size_t i = 0; i < len; i++) {
+		if (out[i] < ' ' || out[i] > '~')
+			return false;
+	}
+	return !r->bad;
 }
 
 bool
@@ -58,15 +86,14 @@ history_entry_decode(struct history_entry *out, struct blob data)
 	struct history_entry entry = { .time_ms = read_u64(&r) };
 
 	entry.role = (enum role)read_u8(&r);
-	size_t ocn_len = read_u8(&r);
-	if (entry.role > ROLE_REGISTRAR || ocn_len > OCN_MAX)
+	if (entry.role > ROLE_REGISTRAR || !read_text(&r, entry.ocn, OCN_MAX + 1))
 		return false;
-	read_bytes(&r, entry.ocn, ocn_len);
 	entry.key.len = read_u8(&r);
 	read_bytes(&r, entry.key.bytes, entry.key.len);
-	if (!actor_read_registrar(&r, &entry.proposer) || reader_left(&r) < ACTION_LEN ||
-	    strlen(entry.ocn) != ocn_len ||
-	    (ocn_len > 0 && !ocn_is_valid(blob_of_text(entry.ocn))) ||
+	if (!read_text(&r, entry.origin.registrar, sizeof entry.origin.registrar) ||
+	    !read_text(&r, entry.origin.user, sizeof entry.origin.user) ||
+	    !actor_read_registrar(&r, &entry.proposer) || reader_left(&r) < ACTION_LEN ||
+	    (entry.ocn[0] != '\0' && !ocn_is_valid(blob_of_text(entry.ocn))) ||
 	    (entry.key.len > 0 && dname_check(entry.key.bytes, entry.key.len) != entry.key.len))
 		return false;
 	entry.events.len = reader_left(&r) - ACTION_LEN;

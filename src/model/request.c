@@ -12,6 +12,8 @@
 #include "model/attribute.h"
 #include "model/scope.h"
 
+#include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 enum {
@@ -391,6 +393,45 @@ actor_set_local_user(struct actor *actor, const char *person, const char *regist
 	if (n > 0)
 		actor->registrar[n++] = '@';
 	memcpy(actor->registrar + n, registrar, len + 1);
+}
+
+/* Split "person@registrar". @return the registrar, in the actor. */
+static const char *
+split_person(char person[REGISTRAR_NAME_MAX + 1], const struct actor *actor)
+{
+	const char *at = strrchr(actor->registrar, '@');
+	const size_t len = at != NULL ? (size_t)(at - actor->registrar) : 0;
+
+	memcpy(person, actor->registrar, len);
+	person[len] = '\0';
+	return at != NULL ? at + 1 : actor->registrar;
+}
+
+void
+actor_set_registrar(struct actor *actor, const char *registrar)
+{
+	char person[REGISTRAR_NAME_MAX + 1];
+
+	(void)split_person(person, actor);
+	actor_set_local_user(actor, person, registrar);
+}
+
+struct actor_origin
+actor_origin(const struct actor *actor)
+{
+	struct actor_origin out = { .user = "" };
+	char person[REGISTRAR_NAME_MAX + 1];
+	const char *registrar = split_person(person, actor);
+
+	memcpy(out.registrar, registrar, strlen(registrar));
+	/* only the control socket has the authority's role without a key */
+	if (actor->role != ROLE_AUTHORITY || actor->key.len > 0)
+		return out;
+	if (person[0] != '\0')
+		snprintf(out.user, sizeof out.user, "%s (uid %" PRIu32 ")", person, actor->uid);
+	else
+		snprintf(out.user, sizeof out.user, "uid %" PRIu32, actor->uid);
+	return out;
 }
 
 size_t

@@ -45,7 +45,15 @@ enum {
 	REQUEST_PIN_RESULTS_MAX = 1000,      /* PINs and port codes of one message */
 };
 
-/* The sender: a TSIG key, or a local user of the control socket. */
+/* Where a request entered the cluster. */
+struct actor_origin {
+	char registrar[REGISTRAR_NAME_MAX + 1];
+	/* of its control socket: "alice (uid 0)" or "uid 0"; else "" */
+	char user[REGISTRAR_NAME_MAX + sizeof " (uid 4294967295)"];
+};
+
+/* The sender: a TSIG key, or a local user of the control socket. The leader
+ * fills in the registrar that admitted the request. */
 struct actor {
 	enum role role;
 	char ocn[OCN_TEXT];                     /* of a carrier; else "" */
@@ -61,6 +69,12 @@ struct actor {
  * field does not allow become '?'.
  */
 void actor_set_local_user(struct actor *actor, const char *person, const char *registrar);
+
+/* Replace the name of the registrar, and keep that of a local user. */
+void actor_set_registrar(struct actor *actor, const char *registrar);
+
+/* Describe where an actor's request entered the cluster. */
+struct actor_origin actor_origin(const struct actor *actor);
 
 /* One record of a prerequisite or update section. Its class (IN, ANY or NONE)
  * determines its meaning (RFC 2136 2.4, 2.5). */

@@ -88,8 +88,8 @@ note_aging(void *arg, struct blob owner, const struct node *node)
 }
 
 enum status
-aging_expiry_next(struct aging_expiry *expiry, const struct state_machine *machine,
-    const struct identity *self, struct submission **out)
+aging_expiry_next(
+    struct aging_expiry *expiry, const struct state_machine *machine, struct submission **out)
 {
 	struct reason reason = { "" };
 
@@ -100,7 +100,7 @@ aging_expiry_next(struct aging_expiry *expiry, const struct state_machine *machi
 		expiry->refused.len = 0;
 	if (expiry->n_max == 0 || expiry->n_max > ENDED_MAX)
 		expiry->n_max = ENDED_MAX;
-	struct submission *submission = submission_create_own(self->registrar);
+	struct submission *submission = submission_create_own();
 	struct request *request = &submission->request;
 	struct found found = {
 		.expiry = expiry, .arena = &submission->arena, .n_max = expiry->n_max

@@ -12,7 +12,6 @@
 #define REPLICA_AGING_EXPIRY_H
 
 #include "replica/submission.h"
-#include "storage/identity.h"
 #include "storage/state_machine.h"
 
 #include <stdbool.h>
@@ -35,7 +34,7 @@ struct aging_expiry {
  * @param out NULL: nothing is due.
  * @return OK; as store_walk: the store cannot be read.
  */
-MUST_CHECK enum status aging_expiry_next(struct aging_expiry *expiry,
-    const struct state_machine *machine, const struct identity *self, struct submission **out);
+MUST_CHECK enum status aging_expiry_next(
+    struct aging_expiry *expiry, const struct state_machine *machine, struct submission **out);
 
 #endif

@@ -19,15 +19,15 @@ maintenance_find_due(struct engine *engine, struct queue *out)
 	const uint64_t now_ms = batch_time_ms(&engine->batch);
 	/* Any slot moves the time back, even one with an empty request. */
 	if (now_ms < machine->at.time_ms)
-		queue_append(out, submission_create_own(self->registrar));
-	struct submission *own = signing_clock_next(&engine->signing_clock, machine, self, now_ms);
+		queue_append(out, submission_create_own());
+	struct submission *own = signing_clock_next(&engine->signing_clock, machine, now_ms);
 	if (own != NULL)
 		queue_append(out, own);
 	enum status status =
 	    order_timer_scan(&engine->order_timer, machine->store, now_ms, clock->is_trusted);
 	if (status != OK || !clock->is_trusted)
 		return status;
-	status = aging_expiry_next(&engine->aging_expiry, machine, self, &own);
+	status = aging_expiry_next(&engine->aging_expiry, machine, &own);
 	if (own != NULL)
 		queue_append(out, own);
 	return status;

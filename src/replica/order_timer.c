@@ -123,10 +123,9 @@ on_done(struct submission *submission)
 
 /* Queue a tick. @param id NULL: it only advances the uptime. */
 static void
-add_tick(
-    struct order_timer *timer, const char *registrar, const struct action *id, struct queue *out)
+add_tick(struct order_timer *timer, const struct action *id, struct queue *out)
 {
-	struct submission *submission = submission_create_own(registrar);
+	struct submission *submission = submission_create_own();
 	struct request_rr *changes = arena_alloc(&submission->arena, 2 * sizeof *changes);
 	char text[4 + ACTION_TEXT] = { 2 + ACTION_TEXT, 'i', 'd', '=' };
 
@@ -151,8 +150,7 @@ get_stored(void *store, struct blob owner, struct arena *arena, struct node *out
 }
 
 void
-order_timer_next(
-    struct order_timer *timer, struct store *store, const char *registrar, struct queue *out)
+order_timer_next(struct order_timer *timer, struct store *store, struct queue *out)
 {
 	uint64_t n_numbers = 0;
 	struct port_order order;
@@ -162,7 +160,7 @@ order_timer_next(
 	if (!order_timer_is_ready(timer))
 		return;
 	if (timer->wants_heartbeat)
-		add_tick(timer, registrar, NULL, out);
+		add_tick(timer, NULL, out);
 	timer->wants_heartbeat = false;
 	arena_init(&arena);
 	while (timer->next < timer->n_due && timer->n_in_flight < IN_FLIGHT_MAX &&
@@ -171,7 +169,7 @@ order_timer_next(
 		/* the tick of a closed order erases its file */
 		if (order_load(&order, &source, id) == OK)
 			n_numbers += order.size;
-		add_tick(timer, registrar, id, out);
+		add_tick(timer, id, out);
 	}
 	arena_fini(&arena);
 }

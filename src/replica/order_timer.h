@@ -40,7 +40,6 @@ bool order_timer_is_ready(const struct order_timer *timer);
 
 /* Build the next requests. @param out receives them; the caller submits
  * them. */
-void order_timer_next(
-    struct order_timer *timer, struct store *store, const char *registrar, struct queue *out);
+void order_timer_next(struct order_timer *timer, struct store *store, struct queue *out);
 
 #endif

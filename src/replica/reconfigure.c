@@ -55,7 +55,6 @@ make_request(struct submission **out, const struct state_machine *machine,
 	}
 	request->channel = CHANNEL_CONTROL;
 	request->actor.role = ROLE_REGISTRAR;
-	snprintf(request->actor.registrar, sizeof request->actor.registrar, "%s", self->registrar);
 	sec_random(&request->id, sizeof request->id);
 	*out = submission;
 	return OK;

@@ -27,8 +27,8 @@ on_done(struct submission *submission)
 }
 
 struct submission *
-signing_clock_next(struct signing_clock *clock, const struct state_machine *machine,
-    const struct identity *self, uint64_t now_ms)
+signing_clock_next(
+    struct signing_clock *clock, const struct state_machine *machine, uint64_t now_ms)
 {
 	const struct signing *signing = signing_table_at(&machine->signing, machine->at.slot);
 	uint32_t now = signing_tick_at(now_ms);
@@ -46,7 +46,7 @@ signing_clock_next(struct signing_clock *clock, const struct state_machine *mach
 		.n_ticks = 1 +
 		    (uint32_t)((uint64_t)STEP_NAMES * SIGNING_ROUND /
 			(image_usage(machine->image).names + 1)) };
-	struct submission *submission = submission_create_own(self->registrar);
+	struct submission *submission = submission_create_own();
 	struct request *request = &submission->request;
 	signing_request(&submission->arena, request, &order);
 	submission->done = on_done;

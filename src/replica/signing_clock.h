@@ -6,7 +6,6 @@
 #define REPLICA_SIGNING_CLOCK_H
 
 #include "replica/submission.h"
-#include "storage/identity.h"
 #include "storage/state_machine.h"
 
 #include <stdint.h>
@@ -22,7 +21,7 @@ struct signing_clock {
  * the leader.
  * @param now_ms the time of the next slot.
  */
-struct submission *signing_clock_next(struct signing_clock *clock,
-    const struct state_machine *machine, const struct identity *self, uint64_t now_ms);
+struct submission *signing_clock_next(
+    struct signing_clock *clock, const struct state_machine *machine, uint64_t now_ms);
 
 #endif

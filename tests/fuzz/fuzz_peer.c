@@ -77,7 +77,7 @@ try_result(struct blob body)
 	if (forward_result_read(&arena, &result, body) == OK) {
 		const struct blob written = forward_result_write(&arena, &result);
 		/* up to the events and texts */
-		FUZZ_CHECK(memcmp(written.data, body.data, 124) == 0);
+		FUZZ_CHECK(memcmp(written.data, body.data, 132) == 0);
 		(void)error_code_text(result.outcome.error_code);
 		(void)status_text(result.status);
 		(void)subject_format(number, result.outcome.subject);

@@ -137,17 +137,15 @@ hide_secrets(struct arena *arena, struct name_change *change)
 static json_t *
 describe_actor(const struct actor *actor)
 {
-	const char *at = strrchr(actor->registrar, '@');
+	const struct actor_origin origin = actor_origin(actor);
 	char key[NAME_TEXT_MAX];
 
 	if (actor->key.len > 0)
 		return json_sprintf("key %s", dname_format(key, sizeof key, &actor->key));
 	if (actor->role == ROLE_REGISTRAR)
-		return json_sprintf("registrar %s", actor->registrar);
-	if (at != NULL)
-		return json_sprintf("%.*s (uid %" PRIu32 ") at %s", (int)(at - actor->registrar),
-		    actor->registrar, actor->uid, at + 1);
-	return json_sprintf("uid %" PRIu32 " at %s", actor->uid, actor->registrar);
+		return json_sprintf("registrar %s", origin.registrar);
+	return json_sprintf(
+	    "%s at %s", origin.user[0] != '\0' ? origin.user : "no key", origin.registrar);
 }
 
 /* Add the number or block that a name is about, and which of its data it

@@ -37,9 +37,9 @@ static const char kind_names[] =
     ;
 
 static const char *const columns[] = { "id", "slot", "time", "type", "number", "from", "to",
-	"carrier", "by", "key", "registrar", "action_id", "proof", "aging", "what", "lock",
-	"attempts", "name", "pool", "available", "since", "port", "due", "activation", "reason",
-	"changes", NULL };
+	"carrier", "by", "key", "user", "registrar", "leader", "action_id", "proof", "aging",
+	"what", "lock", "attempts", "name", "pool", "available", "since", "port", "due",
+	"activation", "reason", "changes", NULL };
 
 struct listing {
 	struct history_paging paging;
@@ -93,20 +93,18 @@ add_order(json_t *out, const struct history_event *event)
 
 /* If a third carrier's request ends an order, the event does not name that
  * carrier: who is winning a customer is confidential. */
-static const char *
-actor_of(const struct event_item *item)
+static bool
+hides_actor(const struct event_item *item)
 {
 	const enum event_kind kind = item->event.kind;
 
-	if ((kind == EVENT_PORT_CANCELLED || kind == EVENT_PORT_FAILED) &&
+	return (kind == EVENT_PORT_CANCELLED || kind == EVENT_PORT_FAILED) &&
 	    item->detail[0] != '\0' && item->entry.ocn[0] != '\0' &&
-	    !history_event_concerns(&item->event, item->entry.ocn))
-		return "registry";
-	return history_entry_actor(&item->entry, kind);
+	    !history_event_concerns(&item->event, item->entry.ocn);
 }
 
-/* Only the carrier that acted and the authority see the action and the key;
- * keys are often named after people. */
+/* Only the carrier that acted and the authority see the action, the key and
+ * the user; keys are often named after people. */
 static json_t *
 describe(const struct event_item *item, const struct listing *listing)
 {
@@ -132,16 +130,23 @@ describe(const struct event_item *item, const struct listing *listing)
 	if (kinds[event->kind].detail != NULL && item->detail[0] != '\0')
 		json_object_set_new(out, kinds[event->kind].detail, describe_detail(item));
 	add_order(out, event);
-	set_text(out, "by", actor_of(item));
+	set_text(
+	    out, "by", hides_actor(item) ? "registry" : history_entry_actor(entry, event->kind));
 	if (query->is_authority || (query->ocn[0] != '\0' && strcmp(query->ocn, entry->ocn) == 0)) {
 		if (entry->key.len > 1) {
 			dname_format(text, sizeof text, &entry->key);
 			text[strlen(text) - 1] = '\0'; /* the dot of the root */
 			set_text(out, "key", text);
 		}
+		set_text(out, "user", entry->origin.user);
 		set_text(out, "action_id", action_format(text, &entry->action));
 	}
-	set_text(out, "registrar", item->proposer);
+	/* a registrar would give away the carrier that runs it */
+	if (query->is_authority || !hides_actor(item)) {
+		set_text(out, "registrar", entry->origin.registrar);
+		if (strcmp(item->proposer, entry->origin.registrar) != 0)
+			set_text(out, "leader", item->proposer);
+	}
 	return out;
 }
 

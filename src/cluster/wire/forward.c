@@ -11,7 +11,7 @@
 
 /* Upper bounds in bytes. */
 enum {
-	RESULT_HEAD_MAX = 124 + REASON_LEN_MAX, /* without warnings and events */
+	RESULT_HEAD_MAX = 132 + REASON_LEN_MAX, /* without warnings and events */
 	WARNING_LEN_MAX = 23 + REASON_LEN_MAX,
 };
 
@@ -74,6 +74,7 @@ write_outcome(struct writer *w, const struct outcome *outcome)
 	for (size_t i = 0; i < UNDO_FATES; i++)
 		write_u32(w, outcome->undone[i]);
 	write_subject(w, outcome->subject);
+	write_u64(w, outcome->event_kinds);
 	write_u32(w, (uint32_t)outcome->dry_events.len);
 	if (outcome->dry_events.len > 0)
 		write_bytes(w, outcome->dry_events.data, outcome->dry_events.len);
@@ -166,7 +167,10 @@ read_outcome(struct arena *arena, struct reader *r, struct outcome *out)
 	out->validated = (enum validated)validated;
 	out->is_dry = is_dry == 1;
 	out->error_code = (enum error_code)error_code; /* error_code_row checks the range */
-	if (!read_subject(r, &out->subject) || !read_events(r, out))
+	if (!read_subject(r, &out->subject))
+		return ERR_MALFORMED;
+	out->event_kinds = read_u64(r);
+	if (!read_events(r, out))
 		return ERR_MALFORMED;
 	reason_read(r, &out->reason);
 	if (out->n_warnings > 0)

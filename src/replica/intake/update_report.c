@@ -6,7 +6,10 @@
 #include "base/counter.h"
 #include "base/sys/clock.h"
 #include "dns/message.h"
+#include "model/action.h"
+#include "model/event.h"
 
+#include <stdio.h>
 #include <string.h>
 
 enum { LOG_MAX = 4000 }; /* lines of an event in LOG_WINDOW_S */
@@ -119,4 +122,64 @@ update_count_result(
 	if (outcome->validated != VALIDATED_REPEAT)
 		*logged = answer.text; /* a repeat was logged before */
 	return answer;
+}
+
+/* --- accepted changes */
+
+static bool
+made_audited_event(const struct outcome *outcome, enum event_kind kind)
+{
+	return (outcome->event_kinds >> kind & 1) != 0 &&
+	    (history_event_is_port_news(kind) || kind == EVENT_CODE_GIVEN ||
+		kind == EVENT_TRANSFERRED || kind == EVENT_RENAMED || kind == EVENT_KEY_MADE ||
+		kind == EVENT_KEY_REVOKED);
+}
+
+bool
+update_is_audited(const struct submission *submission)
+{
+	const struct outcome *outcome = &submission->outcome;
+
+	if (submission->status != OK || outcome->rcode != RCODE_NOERROR)
+		return false;
+	for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
+		if (made_audited_event(outcome, kind))
+			return true;
+	}
+	return outcome->validated == VALIDATED_REPEAT;
+}
+
+void
+update_log_accepted(const struct submission *submission, const char *client)
+{
+	static const char *const names[] = {
+#define EVENT(id, name, ...) name,
+#include "model/event.def"
+#undef EVENT
+	};
+	const struct outcome *outcome = &submission->outcome;
+	const bool is_repeat = outcome->validated == VALIDATED_REPEAT;
+	const struct actor *actor = &submission->request.actor;
+	const struct actor_origin origin = actor_origin(actor);
+	const struct action action = action_of(&submission->request.id);
+	char key[NAME_TEXT_MAX] = "no key";
+	char id[ACTION_TEXT];
+	char events[256] = "";
+
+	if (actor->key.len > 0)
+		dname_format(key, sizeof key, &actor->key);
+	for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++) {
+		const size_t len = strlen(events);
+		if (made_audited_event(outcome, kind))
+			snprintf(events + len, sizeof events - len, "%s%s", len > 0 ? "," : "",
+			    names[kind]);
+	}
+	const struct log_field fields[] = {
+		log_text("key", origin.user[0] != '\0' ? origin.user : key),
+		log_text("client", client),
+		log_text("events", events),
+		log_number("slot", is_repeat ? outcome->slot : submission->slot),
+		log_text("action", action_format(id, &action)),
+	};
+	log_event(is_repeat ? LOG_CHANGE_REPEATED : LOG_CHANGE_ACCEPTED, LOG_FIELDS(fields));
 }

@@ -42,4 +42,12 @@ struct update_answer update_count_refusal(
 struct update_answer update_count_result(
     struct update_counters *counters, const struct submission *submission, const char **logged);
 
+/* Whether the engine has accepted a request whose sender belongs in the log: a
+ * port, an approval, a change of a key, or a repeat, which may be any of them. */
+bool update_is_audited(const struct submission *submission);
+
+/* Log such a request. Only repeats are rate-limited, so that a thief cannot hide
+ * one change behind others. Any thread. */
+void update_log_accepted(const struct submission *submission, const char *client);
+
 #endif

@@ -162,8 +162,6 @@ decide_join(struct cluster *cluster, const struct join *join, const struct prese
 		return status;
 	request->channel = CHANNEL_CONTROL;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
-	snprintf(request->actor.registrar, sizeof request->actor.registrar, "%s",
-	    cluster->service->conf->registrar);
 	sec_random(&request->id, sizeof request->id);
 	sem_init(&own->is_done, 0, 0);
 	submission->done = on_decided;

@@ -94,8 +94,6 @@ offline_decide_own(struct engine *engine, struct submission *submission, struct 
 	/* The rules allow more on the bootstrap channel. */
 	request->channel = CHANNEL_BOOTSTRAP;
 	request->actor = (struct actor){ .role = ROLE_REGISTRAR };
-	snprintf(request->actor.registrar, sizeof request->actor.registrar, "%s",
-	    engine_identity(engine)->registrar);
 	sec_random(&request->id, sizeof request->id);
 	return offline_decide(engine, submission, reason);
 }

@@ -571,7 +571,7 @@ class Screens(ConsoleTest):
         page.press("Changes")
         page.fill(q="admin.9031")
         page.press("Show")
-        self.screen("changes", "Allocated by Quick VoIP", "none → YOUR BANK")
+        self.screen("changes", "Allocated by Quick VoIP", "none → YOUR BANK", "admin.9031 r1")
         page.press("Undo all of them", "Undo")
         page.sees("4 changes undone")
         self.assertNotIn("ocn=9031", self.answer("12015567000"))

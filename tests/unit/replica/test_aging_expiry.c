@@ -121,14 +121,12 @@ teardown(void **state)
 static void
 run(struct leader *leader, const bool refused[N_AGING])
 {
-	static const struct identity self = { .registrar = "r1" };
 	struct submission *next;
 
 	for (leader->n_requests = 0;; leader->n_requests++) {
 		unsigned which[N_AGING];
 		bool is_refused = false;
-		assert_int_equal(
-		    aging_expiry_next(&leader->ending, &leader->machine, &self, &next), OK);
+		assert_int_equal(aging_expiry_next(&leader->ending, &leader->machine, &next), OK);
 		leader->ending.next_ms = 0; /* no pause */
 		if (next == NULL)
 			return;

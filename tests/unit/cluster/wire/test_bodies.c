@@ -75,6 +75,7 @@ assert_same_outcome(const struct outcome *a, const struct outcome *b)
 	ASSERT_SAME(a, b, reason);
 	ASSERT_SAME(a, b, subject.tn);
 	ASSERT_SAME(a, b, n_warnings);
+	ASSERT_SAME(a, b, event_kinds);
 	assert_true(blob_equal(a->dry_events, b->dry_events));
 	for (size_t i = 0; i < a->n_warnings; i++) {
 		ASSERT_SAME(a, b, warnings[i].code);
@@ -165,6 +166,7 @@ forward_result_read__written__same(void **state)
 
 	(void)state;
 	in.outcome.warnings = warnings;
+	in.outcome.event_kinds = UINT64_C(1) << 40 | 2;
 	in.outcome.dry_events = one_event();
 	in.outcome.subject.tn = tn_of_nibbles(0x49, 2);
 	for (size_t i = 0; i < OUTCOME_WARNINGS_MAX; i++) {
