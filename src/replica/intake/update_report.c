@@ -132,7 +132,7 @@ made_audited_event(const struct outcome *outcome, enum event_kind kind)
 	return (outcome->event_kinds >> kind & 1) != 0 &&
 	    (history_event_is_port_news(kind) || kind == EVENT_CODE_GIVEN ||
 		kind == EVENT_TRANSFERRED || kind == EVENT_RENAMED || kind == EVENT_KEY_MADE ||
-		kind == EVENT_KEY_REVOKED);
+		kind == EVENT_KEY_REVOKED || kind == EVENT_CARRIER_CHANGED);
 }
 
 bool
