@@ -7,13 +7,12 @@
 
 #include "base/check.h"
 #include "base/reason.h"
+#include "base/text.h"
 #include "dns/name.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/scope.h"
 
-#include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
 
 enum {
@@ -427,10 +426,14 @@ actor_origin(const struct actor *actor)
 	/* only the control socket has the authority's role without a key */
 	if (actor->role != ROLE_AUTHORITY || actor->key.len > 0)
 		return out;
-	if (person[0] != '\0')
-		snprintf(out.user, sizeof out.user, "%s (uid %" PRIu32 ")", person, actor->uid);
-	else
-		snprintf(out.user, sizeof out.user, "uid %" PRIu32, actor->uid);
+	const bool has_person = person[0] != '\0';
+	uint8_t digits[DIGITS_MAX];
+	const struct blob parts[] = { blob_of_text(person),
+		blob_of_text(has_person ? " (uid " : "uid "), digits_of_number(digits, actor->uid),
+		blob_of_text(has_person ? ")" : "") };
+	struct writer w = writer_make((uint8_t *)out.user, sizeof out.user - 1);
+	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
+		write_bytes(&w, parts[i].data, parts[i].len);
 	return out;
 }
 

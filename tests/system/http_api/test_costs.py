@@ -73,7 +73,7 @@ class Costs(unittest.TestCase):
         fixture.until("the share is free", lambda: self.ask(self.carrier).status == 200)
 
     def test_a_search_with_endless_combining_marks_is_refused(self):
-        for mark in "%CC%81", "%E0%BD%B3", "%EF%BE%9E":  # the last two decompose into marks
+        for mark in "%cc%81", "%e0%bd%b3", "%ef%be%9e":  # the last two decompose into marks
             self.assertEqual([self.carrier.call("GET", f"/v1/numbers?q={text}").status
                               for text in (f"a{mark * 30}" * 2, f"a{mark * 31}")], [200, 400])
 

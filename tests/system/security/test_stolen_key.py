@@ -312,5 +312,6 @@ class Leftovers(Theft):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"name": "Joe's 1510"})
         for name in "Your bank", None:
             self.assertEqual(self.thief.refusal("PATCH", "/v1/carriers/1510", {"name": name})[0], 403)
-        self.assertEqual(uf.rcode_of(uf.nsupdate(
-            self.one, [f"update delete 1510._ocn.{Z} TXT"], self.key_file)), "REFUSED")
+        for line in f'add 1510._ocn.{Z} 3600 TXT "name=Your bank"', f"delete 1510._ocn.{Z} TXT":
+            uf.nsupdate(self.one, [f"update {line}"], self.key_file)
+            self.assertEqual(self.carrier()["name"], "Joe's 1510")

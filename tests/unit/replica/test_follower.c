@@ -731,7 +731,7 @@ removed(struct name_change *change)
 static struct blob *
 added(struct name_change *change)
 {
-	change->owner = blob_of_text("\3www"); /* it needs no event */
+	change->owner = blob_of_text("\1w\3www"); /* it needs no event */
 	return &change->added;
 }
 
@@ -1504,11 +1504,14 @@ accepts_all(const char *owner, const struct record *records, size_t n)
 	assert_int_equal(store_get(engine_store(r2.engine), change.owner, &slots_arena, &node), OK);
 	change.removed = node.rrsets;
 	assert_int_equal(rrsets_build(&slots_arena, &change.added, records, n), OK);
-	const struct history_event made = { .kind = EVENT_KEY_MADE, .detail = blob_of_text("k") };
+	struct history_event event = { .kind = EVENT_KEY_MADE, .detail = blob_of_text("k") };
+	if (n > 0 && records[0].type == TYPE_REGISTRAR_RECORD)
+		event = (struct history_event){ .kind = EVENT_MEMBER_CHANGED,
+			.owner = change.owner,
+			.detail = blob_of_text("learner") };
 	const struct transaction transaction = { .changes = &change,
 		.n_changes = 1,
-		.events = events_encode(
-		    &slots_arena, &made, n > 0 && records[0].type == TYPE_KEY_RECORD) };
+		.events = events_encode(&slots_arena, &event, n > 0) };
 	const struct paxos_message accept = { .kind = PAXOS_ACCEPT,
 		.from = 3,
 		.ballot = { status_of(r2.engine).round + 1, 3 },

@@ -386,7 +386,7 @@ ttl__of_a_carrier__900_s_at_most(void **state)
 	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 3600, scene_txt(scene, "cnam=B"));
 	scene_done(scene);
 	assert_int_equal(scene_ttl(scene, "3.2.1", TYPE_TXT), 900);
-	scene_change(scene, "1510._ocn", CLASS_IN, TYPE_TXT, 86400, scene_txt(scene, "name=A"));
+	scene_change(scene, "1510._ocn", CLASS_IN, TYPE_TXT, 86400, scene_txt(scene, "contact=A"));
 	scene_done(scene);
 }
 
@@ -559,11 +559,12 @@ ocn_information__own_only(void **state)
 	struct scene *scene = *state;
 
 	scene_add_txt(scene, "1510._ocn", "name=First Telephone");
+	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 	scene_add_txt(scene, "1510._OCN", "contact=noc@example.net");
 	scene_add_txt(scene, "1510._ocn", "contact=billing@example.net");
 	scene_done(scene);
 	assert_int_equal(scene_count(scene, "1510._ocn", TYPE_TXT), 3);
-	scene_add_txt(scene, "5678._ocn", "name=Second");
+	scene_add_txt(scene, "5678._ocn", "contact=noc@example.net");
 	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
 }
 

@@ -54,7 +54,6 @@ default__deleted_and_set_again__counts(void **state)
 		set_route(scene, host);
 		scene_done(scene);
 		scene_delete_type(scene, "1510._ocn", TYPE_TXT);
-		scene_add_txt(scene, "1510._ocn", "name=First");
 		if (host < 4)
 			scene_done(scene);
 	}
