@@ -184,6 +184,8 @@ setting_values(struct blob owner, struct blob rrsets)
 	if (blob_equal(owner, signing_owner))
 		add_signing(values, rrsets);
 	while (class.scope == SCOPE_PUBLIC && rrset_next(&rrsets, &rrset)) {
+		if (class.kind == NAME_APEX && signing_is_key_type(rrset.type))
+			continue; /* they follow from the record at signing_owner */
 		while (rrset_next_rdata(&rrset.rdatas, &rdata))
 			add_record(values, class.kind, &rrset, rdata);
 	}

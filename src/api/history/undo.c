@@ -38,6 +38,13 @@ struct part {
 	uint32_t n_numbers; /* that have events */
 };
 
+/* A transaction to pass to leftovers_add. */
+struct source {
+	uint64_t slot;
+	uint16_t at;
+	bool is_undone;
+};
+
 struct undo_job {
 	struct http_call *call;
 	struct action own; /* of the undo itself */
@@ -54,7 +61,7 @@ struct undo_job {
 	bool is_found;      /* the caller may know of the action */
 	struct part *parts; /* oldest first */
 	size_t n_parts;
-	struct position *sources; /* slot and index of the transactions that may have leftovers */
+	struct source *sources;
 	size_t n_sources;
 	struct leftovers leftovers;
 	uint64_t total; /* numbers */
@@ -64,6 +71,7 @@ struct undo_job {
 	/* The orders that the actions made or approved, and that stand: */
 	struct action *orders;
 	size_t n_orders;
+	json_t *codes; /* its keys are the numbers whose last port code is theirs */
 };
 
 static bool
@@ -149,6 +157,32 @@ add_order(struct undo_job *job, const struct action *id)
 	job->orders[job->n_orders++] = *id;
 }
 
+/* A port code approves an order in advance. Track the codes of the wanted
+ * actions, and add the orders that use one. */
+static void
+follow_codes(struct undo_job *job, const struct history_entry *entry, bool is_own)
+{
+	struct event_reader reader;
+	struct history_event event;
+	struct port_order order;
+	char number[TN_TEXT_MAX];
+
+	events_begin(&reader, entry->events);
+	while ((is_own || json_object_size(job->codes) > 0) && events_next(&reader, &event)) {
+		const bool is_use =
+		    (event.kind == EVENT_PORT_CONFIRMED || event.kind == EVENT_PORTED) &&
+		    order_decode(&order, event.order) && order.proof == ORDER_BY_CODE;
+		if (event.kind != EVENT_CODE_GIVEN && !is_use)
+			continue;
+		const bool was_own =
+		    json_object_del(job->codes, tn_format(number, event.number)) == 0;
+		if (!is_use && is_own)
+			json_object_set_new(job->codes, number, json_true());
+		if (is_use && was_own && find_order(job, &order.id) == job->n_orders)
+			add_order(job, &order.id);
+	}
+}
+
 /* Track the orders that the wanted actions make or approve: their ports are
  * later actions of others. @param is_own whether the entry is a wanted one.
  * @return whether it is such a port, and the caller may undo it. */
@@ -212,6 +246,16 @@ is_wanted(struct undo_job *job, const struct history_entry *entry)
 }
 
 static bool
+find_revocation(void *arg, const struct history_entry *entry)
+{
+	struct undo_job *job = arg;
+
+	if (entry->time_ms >= job->since_ms)
+		undo_keys_find_revocation(&job->keys, entry);
+	return !http_is_cancelled(job->call);
+}
+
+static bool
 follow_keys(void *arg, const struct history_entry *entry)
 {
 	struct undo_job *job = arg;
@@ -243,14 +287,19 @@ add_entry(void *arg, const struct history_entry *entry)
 	    job->n_sources > PARTS_MAX || http_is_cancelled(job->call))
 		return false;
 	const bool is_own = is_wanted(job, entry);
-	if (!follow_orders(job, entry, is_own) && !is_own)
+	if (job->is_by_key)
+		follow_codes(job, entry, is_own);
+	const bool is_undone = follow_orders(job, entry, is_own) || is_own;
+	if ((is_undone && job->is_by_key) ||
+	    ((is_undone || job->n_sources > 0) && !job->has_number && has_setting(entry))) {
+		job->sources = make_room(job->sources, job->n_sources, sizeof *job->sources);
+		job->sources[job->n_sources++] =
+		    (struct source){ entry->slot, entry->at, is_undone };
+	}
+	if (!is_undone)
 		return true;
 	const uint32_t n = count_numbers(entry);
 	job->is_found = true;
-	if (job->is_by_key || (!job->has_number && has_setting(entry))) {
-		job->sources = make_room(job->sources, job->n_sources, sizeof *job->sources);
-		job->sources[job->n_sources++] = (struct position){ entry->slot, entry->at };
-	}
 	if (n == 0 && has_order_step(entry))
 		return true;
 	/* only the authority changes numbers without events */
@@ -303,8 +352,10 @@ find_actions_of_key(struct undo_job *job)
 	if (slot < now.slot_readable)
 		slot = 1;
 	job->last_slot = UINT64_MAX;
+	enum status status = service_events_after(service, slot - 1, find_revocation, job);
 	undo_keys_begin_pass(&job->keys);
-	const enum status status = service_events_after(service, slot - 1, follow_keys, job);
+	if (status == OK)
+		status = service_events_after(service, slot - 1, follow_keys, job);
 	undo_keys_begin_pass(&job->keys);
 	return status == OK ? service_events_after(service, slot - 1, add_entry, job) : status;
 }
@@ -376,7 +427,8 @@ report_leftovers(struct undo_job *job)
 
 	json_object_foreach(job->keys.working, name, item)
 	{
-		json_array_append_new(lines, advice_for_new_key(name));
+		/* the newest first, because a revocation includes descendants */
+		json_array_insert_new(lines, 0, advice_for_new_key(name));
 	}
 	for (size_t i = 0; i < json_array_size(lines); i++) {
 		json_t *line = json_pack("{ss,ss}", "type", is_error ? "error" : "warning", "code",
@@ -386,6 +438,11 @@ report_leftovers(struct undo_job *job)
 		job->has_failed |= is_error;
 	}
 	json_decref(lines);
+	if (job->keys.has_replacement)
+		http_stream_json(job->call,
+		    http_warning_line(&(struct warning){ .code = WARNING_CODE_NOT_REVERTED,
+			.reason = { "the key was revoked and replaced; to undo the actions of the "
+				    "new key too, give a time after the revocation" } }));
 	if (job->leftovers.is_incomplete)
 		report_error(job, NULL, ERROR_CODE_UNDO,
 		    "some changes are older than the retention period, too many or unreadable, so "
@@ -558,7 +615,8 @@ undo_actions(struct undo_job *job)
 	/* first, because the undo's own changesets may displace old ones */
 	leftovers_init(&job->leftovers, job->call, job->is_by_key ? &job->keys.named : NULL);
 	for (size_t i = 0; i < job->n_sources && !http_is_cancelled(job->call); i++)
-		leftovers_add(&job->leftovers, job->sources[i].slot, job->sources[i].rank);
+		leftovers_add(&job->leftovers, job->sources[i].slot, job->sources[i].at,
+		    job->sources[i].is_undone);
 	if (job->has_number) {
 		/* the id of an order stands for its port */
 		if (job->n_parts > 0)
@@ -578,6 +636,7 @@ http_undo(struct http_call *call)
 
 	if (!read_body(&job))
 		return;
+	job.codes = json_object();
 	if (job.is_last)
 		undo_last(&job);
 	else
@@ -586,4 +645,5 @@ http_undo(struct http_call *call)
 	free(job.sources);
 	undo_keys_fini(&job.keys);
 	free(job.orders);
+	json_decref(job.codes);
 }

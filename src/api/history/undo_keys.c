@@ -3,6 +3,27 @@
 
 #include "model/key.h"
 
+static json_int_t
+position_of(const struct history_entry *entry)
+{
+	return (json_int_t)(entry->slot * CHANGESET_TRANSACTIONS_MAX + entry->at);
+}
+
+void
+undo_keys_find_revocation(struct undo_keys *keys, const struct history_entry *entry)
+{
+	char text[NAME_TEXT_MAX];
+	struct event_reader reader;
+	struct history_event event;
+
+	for (events_begin(&reader, entry->events); events_next(&reader, &event);
+	     events_skip_run(&reader)) {
+		if (event.kind == EVENT_KEY_REVOKED &&
+		    blob_is(event.detail, key_format(text, &keys->named)))
+			keys->revoked_at = position_of(entry);
+	}
+}
+
 void
 undo_keys_begin_pass(struct undo_keys *keys)
 {
@@ -14,16 +35,17 @@ undo_keys_begin_pass(struct undo_keys *keys)
 bool
 undo_keys_follow(struct undo_keys *keys, const struct history_entry *entry, bool is_visible)
 {
-	const json_int_t position =
-	    (json_int_t)(entry->slot * CHANGESET_TRANSACTIONS_MAX + entry->at);
+	const json_int_t position = position_of(entry);
 	bool is_covered = is_visible && dname_equal(&entry->key, &keys->named);
 	char text[NAME_TEXT_MAX];
 	struct event_reader reader;
 	struct history_event event;
 
-	if (!is_covered && json_object_size(keys->covered) == 0)
-		return false;
-	if (!is_covered && is_visible && entry->key.len > 0)
+	if (is_covered && keys->revoked_at != 0 && position > keys->revoked_at) {
+		keys->has_replacement = true;
+		is_covered = false;
+	}
+	if (!is_covered && is_visible && entry->key.len > 0 && json_object_size(keys->covered) > 0)
 		is_covered = json_object_get(keys->covered, key_format(text, &entry->key)) != NULL;
 	for (events_begin(&reader, entry->events); events_next(&reader, &event);
 	     events_skip_run(&reader)) {

@@ -37,14 +37,12 @@ leftovers_fini(struct leftovers *leftovers)
 
 /* Get a member of an object, and create it as an empty object if necessary. */
 static json_t *
-child(struct leftovers *leftovers, json_t *parent, struct blob name)
+child(json_t *parent, struct blob name)
 {
 	const char *key = name.len > 0 ? (const char *)name.data : "";
 
-	if (json_object_getn(parent, key, name.len) == NULL) {
+	if (json_object_getn(parent, key, name.len) == NULL)
 		json_object_setn_new_nocheck(parent, key, name.len, json_object());
-		leftovers->n++;
-	}
 	return json_object_getn(parent, key, name.len);
 }
 
@@ -57,51 +55,66 @@ set_first(json_t *object, const char *name, json_t *value)
 
 /* --- settings: {"fields": {FIELD: {VALUE: RECORD, or null if it is new}}, "ttls": {TYPE: TTL}} */
 
-/* Note the values that only one side of a change has. */
+/* Note a value that a transaction removes. A new one is forgotten, so that a
+ * flood of changes leaves nothing, and somebody else can set it for good. */
 static void
-note_values(
-    struct leftovers *leftovers, json_t *fields, json_t *side, const json_t *other, bool is_removed)
+note_removed(json_t *fields, const char *field, const char *value, json_t *record, bool is_undone)
 {
+	json_t *touched = json_object_get(fields, field);
+
+	if (json_is_null(json_object_get(touched, value))) {
+		json_object_del(touched, value);
+		if (json_object_size(touched) == 0)
+			json_object_del(fields, field);
+	} else if (is_undone && (touched == NULL || !setting_field_is_single(field))) {
+		set_first(child(fields, blob_of_text(field)), value, json_incref(record));
+	}
+}
+
+static void
+note_values(json_t *fields, const struct name_change *change, bool is_undone)
+{
+	json_t *removed = setting_values(change->owner, change->removed);
+	json_t *added = setting_values(change->owner, change->added);
 	const char *field;
 	const char *value;
 	json_t *values;
 	json_t *record;
 
-	json_object_foreach(side, field, values)
+	json_object_foreach(removed, field, values)
 	{
-		if (is_removed && setting_field_is_single(field) &&
-		    json_object_get(fields, field) != NULL)
-			continue;
 		json_object_foreach(values, value, record)
 		{
-			if (json_object_get(json_object_get(other, field), value) != NULL)
-				continue;
-			set_first(child(leftovers, fields, blob_of_text(field)), value,
-			    is_removed ? json_incref(record) : json_null());
-			leftovers->n += 1 + json_string_length(record) / UINT8_MAX;
+			/* on both sides, it has only another TTL */
+			if (json_object_del(json_object_get(added, field), value) != 0)
+				note_removed(fields, field, value, record, is_undone);
 		}
 	}
+	json_object_foreach(added, field, values)
+	{
+		json_object_foreach(values, value, record)
+		{
+			if (is_undone)
+				set_first(child(fields, blob_of_text(field)), value, json_null());
+		}
+	}
+	json_decref(removed);
+	json_decref(added);
 }
 
 static void
-note_setting(struct leftovers *leftovers, const struct name_change *change)
+note_setting(struct leftovers *leftovers, const struct name_change *change, bool is_undone)
 {
-	json_t *name = child(leftovers, leftovers->names, change->owner);
-	json_t *fields = child(leftovers, name, blob_of_text("fields"));
-	json_t *removed = setting_values(change->owner, change->removed);
-	json_t *added = setting_values(change->owner, change->added);
+	json_t *name = child(leftovers->names, change->owner);
 	struct rrset old;
 	struct rrset new;
 
-	note_values(leftovers, fields, removed, added, true);
-	note_values(leftovers, fields, added, removed, false);
-	json_decref(removed);
-	json_decref(added);
-	for (struct blob rest = change->removed; rrset_next(&rest, &old);) {
+	note_values(child(name, blob_of_text("fields")), change, is_undone);
+	for (struct blob rest = change->removed; is_undone && rrset_next(&rest, &old);) {
 		if (rrset_find(change->added, old.type, &new) && new.ttl != old.ttl &&
 		    rdata_mnemonic(old.type) != NULL)
-			set_first(child(leftovers, name, blob_of_text("ttls")),
-			    rdata_mnemonic(old.type), json_integer(old.ttl));
+			set_first(child(name, blob_of_text("ttls")), rdata_mnemonic(old.type),
+			    json_integer(old.ttl));
 	}
 }
 
@@ -140,7 +153,7 @@ list_setting(json_t *out, struct leftovers *leftovers, struct blob owner, const 
 
 	json_object_foreach(json_object_get(name, "fields"), difference.field, touched)
 	{
-		difference.present = child(leftovers, present, blob_of_text(difference.field));
+		difference.present = child(present, blob_of_text(difference.field));
 		difference.earlier = earlier_values(difference.field, touched, difference.present);
 		const char *value = json_object_iter_key(json_object_iter(difference.present));
 		difference.is_changed_since = setting_field_is_single(difference.field) &&
@@ -180,7 +193,7 @@ note_key(struct leftovers *leftovers, const struct name_change *change)
 	const bool was_active =
 	    key_read(&before, change->removed) == OK && before.state == KEY_ACTIVE;
 	if (!was_active || !key_is_resealed(&before, &after))
-		set_first(child(leftovers, leftovers->names, change->owner), "lost",
+		set_first(child(leftovers->names, change->owner), "lost",
 		    was_active ? advice_for_lost_key(&key, &before) : json_null());
 }
 
@@ -199,7 +212,7 @@ list_key(json_t *out, const json_t *name, struct blob rrsets)
 static void
 note_secrets(struct leftovers *leftovers, const struct name_change *change)
 {
-	json_t *name = child(leftovers, leftovers->names, change->owner);
+	json_t *name = child(leftovers->names, change->owner);
 	struct code_record code;
 	struct pin_record pin;
 
@@ -257,24 +270,30 @@ list_secrets(json_t *out, struct subject subject, const json_t *name, struct blo
 /* --- all names */
 
 void
-leftovers_add(struct leftovers *leftovers, uint64_t slot, size_t at)
+leftovers_add(struct leftovers *leftovers, uint64_t slot, size_t at, bool is_undone)
 {
 	const struct transaction *transaction =
 	    history_values_transaction(&leftovers->values, slot, at);
 	enum event_kind kind;
 	struct blob number;
 
-	if (transaction == NULL || leftovers->n > LEFTOVERS_MAX) {
+	if (transaction == NULL) {
 		leftovers->is_incomplete = true;
 		return;
 	}
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
-		if (setting_kind(&kind, change->owner))
-			note_setting(leftovers, change);
-		else if (leftovers->key != NULL && pin_number(&number, change->owner))
+		const bool is_setting = setting_kind(&kind, change->owner);
+		if (!is_setting && (!is_undone || leftovers->key == NULL))
+			continue;
+		if (json_object_size(leftovers->names) > LEFTOVERS_MAX &&
+		    (!is_setting || kind == EVENT_ZONE_CHANGED))
+			leftovers->is_incomplete = true;
+		else if (is_setting)
+			note_setting(leftovers, change, is_undone);
+		else if (pin_number(&number, change->owner))
 			note_secrets(leftovers, change);
-		else if (leftovers->key != NULL)
+		else
 			note_key(leftovers, change);
 	}
 }

@@ -9,22 +9,22 @@
 
 #include "api/history/history.h"
 
-enum { LEFTOVERS_MAX = 200000 }; /* names and values that are tracked */
+enum { LEFTOVERS_MAX = 200000 }; /* names; beyond it only carriers and pools are tracked */
 
 struct leftovers {
 	struct history_values values;
 	struct dname apex;
 	const struct dname *key; /* whose actions are undone; NULL: only settings count */
 	json_t *names;           /* by owner: what was there before the first change */
-	size_t n;                /* as LEFTOVERS_MAX counts */
 	bool is_incomplete;      /* a changeset has expired, or there are too many */
 };
 
 /* Begin with no leftovers. Call leftovers_fini afterwards. */
 void leftovers_init(struct leftovers *out, struct http_call *call, const struct dname *key);
 
-/* Read what transaction `at` of a slot has changed. Add the oldest first. */
-void leftovers_add(struct leftovers *leftovers, uint64_t slot, size_t at);
+/* Read what transaction `at` of a slot has changed. Add the oldest first.
+ * @param is_undone false: somebody else has changed a setting, and may have set it back. */
+void leftovers_add(struct leftovers *leftovers, uint64_t slot, size_t at, bool is_undone);
 
 /* Compare with the present state.
  * @return an array of the differences, as undo_advice.h describes them. */

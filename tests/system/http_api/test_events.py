@@ -251,7 +251,7 @@ class Pages(Events):
         self.change(None, (name("12015950002"), "ocn=9999"))
         self.assertEqual(self.events("5678", "carrier=9999"), [])
         self.change(None, ("9999._ocn", "successor=5678"))
-        self.assertEqual(len(self.events("5678", "carrier=9999")), 1)
+        self.assertEqual(len(self.events("5678", "carrier=9999&type=allocated")), 1)
 
 
 @fixture.slow

@@ -327,6 +327,7 @@ class Orders(unittest.TestCase):
         for number in one, two:
             self.assertIn("holder L", self.registrar.ctl("show", number).stdout)
         self.operator.ok("POST", path + "/cancel")
+        self.code([three], "U")  # the order has used up the first one
         self.registrar.ctl(*by_key)
 
     def order_in_parts(self, first):

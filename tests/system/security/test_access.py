@@ -311,7 +311,7 @@ class Access(unittest.TestCase):
     def test_carriers(self):
         path = "/v1/carriers/5678"
         self.registrar.ctl("carrier", "set", "5678", "contact=old@example.org",
-                           "website=https://old.example", "guesses=7")
+                           "website=https://old.example", "guesses=7", "name=Next")
         own = {"name": "Next", "contact": ["a@example.org", "b@example.org"],
                "website": "https://next.example"}
         self.second.ok("PATCH", path, own)

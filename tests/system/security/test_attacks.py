@@ -341,8 +341,9 @@ class Attack(unittest.TestCase):
         change = bytes([len(owner)]) + owner + b"".join(
             struct.pack("!IHIHH", 10 + len(data), kind, ttl, 1, len(data)) +
             data for data in (old, new))
+        event = b"\x1d\0\7address" + bytes([len(owner)]) + owner + b"\0\1\0"  # member-changed
         self.assertIn(peer_fixture.ACCEPTED,
-                      self.propose(int(time.time() * 1000), [change]))
+                      self.propose(int(time.time() * 1000), [change + event]))
         self.change()
         self.assertIn("stay in the zone", first.ctl("remove", "r3").stderr)
         self.assertNotIn("r3", first.ctl("peers").stdout)

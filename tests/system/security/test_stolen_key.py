@@ -299,6 +299,33 @@ class Leftovers(Theft):
         self.assertEqual([self.carrier()[name] for name in ("frozen", "port_route", "contact")], [
             True, "sip:{number}@new.example", ["a@a.example", "b@a.example", "c@a.example"]])
 
+    def test_ports_with_a_code_of_the_thief_are_covered(self):
+        orders = []
+        for i, issuer, more in ((0, self.thief, {}), (1, self.thief, {"activation": "manual"}),
+                                (2, self.carriers["1510"], {})):
+            code = issuer.ok("POST", "/v1/port-codes", {"numbers": [own(i)], "for": "5678"})["code"]
+            orders.append(self.carriers["5678"].ok(
+                "POST", "/v1/ports", {"numbers": [own(i)], "code": code, **more})["id"])
+        self.assertIn(f"the port order {orders[1]} stands", self.undo().stderr)
+        self.assertEqual([self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"]
+                          for i in range(3)], ["1510", "1510", "5678"])
+
+    def test_a_replacement_of_the_same_name_is_spared(self):
+        self.thief.ok("PATCH", f"/v1/numbers/{own(0)}", {"properties": {"cnam": "THIEF"}})
+        self.one.ctl("key", "revoke", "lost.1510")
+        new = self.client(self.add_key("lost.1510", "--role", "carrier", "--ocn", "1510"))
+        new.ok("PATCH", f"/v1/numbers/{own(1)}", {"properties": {"cnam": "HONEST"}})
+        new.ok("POST", "/v1/keys", {"name": "shop.1510", "role": "carrier", "ocn": "1510"})
+        self.assertRegex(self.undo().stderr, "^warning: the key was revoked and replaced.*\n$")
+        self.assertNotIn("THIEF", self.one.ctl("show", own(0)).stdout)
+        self.assertIn("HONEST", self.one.ctl("show", own(1)).stdout)
+
+    def test_a_value_that_somebody_has_set_again_stays(self):
+        self.thief.ok("PATCH", "/v1/carriers/1510", {"port_lrn": "+12015550000"})
+        for value in "", "+12015550000":
+            self.one.ctl("carrier", "set", "1510", f"port_lrn={value}")
+        self.assertEqual(self.undo().stderr, "")
+
     def test_only_the_carrier_and_the_authority_see_its_event(self):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"port_route": THIEF})
         path = "/v1/events?type=carrier-changed&carrier=1510&order=newest"

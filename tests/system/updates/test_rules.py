@@ -142,9 +142,9 @@ class Table(Carriers):
         self.assertEqual(go("1510", f"update add {number(base)}.w.{fixture.ZONE}."
                             ' 300 TXT "assignee=X"'), "REFUSED")
         self.assertEqual(go("1510", f"update add 1510._ocn.{fixture.ZONE}. 3600 "
-                            'TXT "name=First Telephone"'), "NOERROR")
+                            'TXT "contact=noc@example.net"'), "NOERROR")
         self.assertEqual(go("5678", f"update add 1510._ocn.{fixture.ZONE}. 3600 "
-                            'TXT "name=X"'), "REFUSED")
+                            'TXT "contact=X"'), "REFUSED")
         pool = f'update add 1{base % 1000}._pool.{fixture.ZONE}. 3600 TXT ' \
             '"pool=open"'
         self.assertEqual(go("1510", pool), "REFUSED")

@@ -245,7 +245,7 @@ class Undo(unittest.TestCase):
         action = action_of(self.registrar.ctl(
             "import", "-", "--format", "zone",
             input=f"4712._pool.{fixture.ZONE}. 3600 TXT digits=10\n"))
-        self.assertIn("only numbers and blocks",
+        self.assertIn("update delete 4712._pool",
                       self.registrar.ctl("undo", action, expect=1).stderr)
 
     def test_by_nsupdate(self):
