@@ -15,6 +15,7 @@
 #include "model/key.h"
 #include "model/pin.h"
 #include "model/signing.h"
+#include "storage/time_search.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -23,6 +24,7 @@ enum { SLOT_WORK = 1000, NAME_WORK = 200 }; /* as PAGE_WORK_MAX counts */
 
 struct listing {
 	struct history_paging paging;
+	uint64_t since_ms;
 	struct owner number; /* len 0: all names */
 	struct dname apex;
 	struct arena arena; /* for one slot */
@@ -272,6 +274,8 @@ add_slot(struct listing *listing, struct service *service)
 		status = changeset_decode(&listing->arena, &header, &transactions, &n, value);
 	if (status != OK)
 		return status;
+	if (header.time_ms < listing->since_ms)
+		n = 0;
 	while (cursor->rank < n && !is_full(listing))
 		add_request(listing, &header, &transactions[cursor->rank++]);
 	if (cursor->rank >= n)
@@ -280,26 +284,45 @@ add_slot(struct listing *listing, struct service *service)
 	return OK;
 }
 
+/* Find the slot from which to read. It has expired only if an event since that
+ * time has. @return false: the call is refused. */
+static bool
+find_since(
+    uint64_t *out, struct http_call *call, uint64_t since_ms, const struct engine_status *now)
+{
+	struct time_search search = { .since_ms = since_ms, .low = 1, .high = now->slot_applied };
+	struct time_run run;
+
+	const enum status status =
+	    time_search_next(&run, &search, engine_store(call->service->engine));
+	if (status != OK)
+		return http_fail(call, status, NULL);
+	*out = run.low;
+	if (*out < now->slot_readable && (run.first == 0 || run.first >= now->slot_readable))
+		*out = now->slot_readable;
+	return true;
+}
+
 static bool
 read_listing(struct listing *out, struct http_call *call)
 {
 	const char *number = http_parameter(call, "number");
 	struct engine_status now = { .serial = 0 };
-	uint64_t since_ms = 0;
 	uint64_t first = 1;
 
 	*out = (struct listing){ .items = NULL };
-	if (!history_paging_read(&out->paging, call) || !http_parameter_since(call, &since_ms) ||
+	if (!history_paging_read(&out->paging, call) ||
+	    !http_parameter_since(call, &out->since_ms) ||
 	    (number != NULL && !http_read_subject(call, number, NULL)))
 		return false;
 	out->number.len = (uint8_t)e164_name_write(out->number.bytes, call->subject.tn);
 	service_status(call->service, &now);
 	out->apex = now.apex;
-	if (since_ms != 0 && !service_slot_at(call->service, since_ms, &first))
-		first = now.slot_applied + 1;
+	if (out->since_ms != 0 && !find_since(&first, call, out->since_ms, &now))
+		return false;
 	/* these ask for what there is, rather than for all since a point */
 	if (first < now.slot_readable &&
-	    (number != NULL || (since_ms == 0 && !out->paging.has_cursor)))
+	    (number != NULL || (out->since_ms == 0 && !out->paging.has_cursor)))
 		first = now.slot_readable;
 	if (out->paging.cursor.slot < first)
 		out->paging.cursor = (struct position){ first, 0 };

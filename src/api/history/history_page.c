@@ -8,6 +8,7 @@
 #include "base/xalloc.h"
 #include "model/pin.h"
 #include "replica/engine.h"
+#include "storage/time_search.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -228,58 +229,6 @@ has_space(struct reading *reading)
 
 /* --- all numbers */
 
-static bool
-on_first_entry(void *arg, const struct history_entry *entry)
-{
-	*(struct mark *)arg = (struct mark){ entry->slot, entry->at, entry->time_ms };
-	return false;
-}
-
-/* Binary search for the last slot with events before a time, in the history
- * because those changesets may have expired.
- * @param slot in: the latest one to consider; out: 0 if there is none. */
-static enum status
-find_before(struct reading *reading, uint64_t time_ms, uint64_t *slot)
-{
-	enum status status = OK;
-
-	for (uint64_t low = 0; low < *slot && status == OK;) {
-		const uint64_t middle = low + (*slot - low) / 2;
-		struct mark first = { .slot = UINT64_MAX };
-		reading->page->work += SCAN_WORK;
-		status = service_events_after(reading->service, middle, on_first_entry, &first);
-		if (first.slot <= *slot && first.time_ms < time_ms)
-			low = first.slot;
-		else
-			*slot = middle;
-	}
-	return status;
-}
-
-/* Narrow a search to the times of the query. The index is asked first: it is
- * cheaper, and for a rare kind of event it leaves little to search. */
-static enum status
-narrow_to_period(struct reading *reading, struct store *store, struct topic_query *search)
-{
-	const struct event_query *query = reading->query;
-	struct topic_query last = *search;
-	struct slots slots;
-
-	last.wants_last = true;
-	enum status status = store_slots_of_topics(store, &slots, &last);
-	search->high = slots.n > 0 ? slots.at[slots.n - 1] : 0;
-	free(slots.at);
-	if (query->until_ms != 0 && status == OK)
-		status = find_before(reading, query->until_ms, &search->high);
-	if (query->since_ms != 0 && status == OK) {
-		uint64_t before = search->high;
-		status = find_before(reading, query->since_ms, &before);
-		if (search->low <= before)
-			search->low = before + 1;
-	}
-	return status;
-}
-
 /* Scan the slots that the index has found, and remove them from the search. */
 static enum status
 scan_slots(struct reading *reading, struct topic_query *search, const struct slots *slots)
@@ -302,6 +251,52 @@ scan_slots(struct reading *reading, struct topic_query *search, const struct slo
 }
 
 static enum status
+read_topics(struct reading *reading, struct store *store, struct topic_query search)
+{
+	struct slots slots = { .n = TOPIC_SLOTS };
+	enum status status = OK;
+
+	while (status == OK && slots.n == TOPIC_SLOTS && search.low <= search.high &&
+	    has_space(reading)) {
+		reading->page->work += INDEX_WORK;
+		status = store_slots_of_topics(store, &slots, &search);
+		if (status == OK)
+			status = scan_slots(reading, &search, &slots);
+		free(slots.at);
+	}
+	return status;
+}
+
+/* The same within the times of the query. The index is asked first: it is
+ * cheaper, and for a rare kind of event it leaves little to search. */
+static enum status
+read_period(struct reading *reading, struct store *store, struct topic_query search)
+{
+	struct time_search period = { .since_ms = reading->query->since_ms,
+		.until_ms = reading->query->until_ms,
+		.low = search.low,
+		.wants_last = search.wants_last };
+	struct topic_query last = search;
+	struct time_run run;
+	struct slots slots;
+
+	last.wants_last = true;
+	enum status status = store_slots_of_topics(store, &slots, &last);
+	period.high = slots.n > 0 ? slots.at[slots.n - 1] : 0;
+	free(slots.at);
+	while (status == OK && !reading->page->has_more) {
+		status = time_search_next(&run, &period, store);
+		if (status != OK || run.first == 0)
+			break;
+		search.low = run.first;
+		search.high = run.high;
+		status = read_topics(reading, store, search);
+	}
+	reading->page->work += period.n_reads * SCAN_WORK;
+	return status;
+}
+
+static enum status
 read_all(struct reading *reading, uint64_t low, uint64_t high)
 {
 	struct store *store = engine_store(reading->service->engine);
@@ -315,22 +310,12 @@ read_all(struct reading *reading, uint64_t low, uint64_t high)
 		.high = high,
 		.wants_last = query->is_newest_first,
 	};
-	struct slots slots = { .n = TOPIC_SLOTS };
-	enum status status = OK;
 
 	if (query->topics != 0)
 		search.topics = query->topics;
 	if (query->since_ms != 0 || query->until_ms != 0)
-		status = narrow_to_period(reading, store, &search);
-	while (status == OK && slots.n == TOPIC_SLOTS && search.low <= search.high &&
-	    has_space(reading)) {
-		reading->page->work += INDEX_WORK;
-		status = store_slots_of_topics(store, &slots, &search);
-		if (status == OK)
-			status = scan_slots(reading, &search, &slots);
-		free(slots.at);
-	}
-	return status;
+		return read_period(reading, store, search);
+	return read_topics(reading, store, search);
 }
 
 /* --- one number */

@@ -19,6 +19,7 @@
 #include "model/port_order.h"
 #include "replica/engine.h"
 #include "replica/trim.h"
+#include "storage/time_search.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -337,22 +338,39 @@ find_action(struct undo_job *job)
 	return status;
 }
 
+/* Find the first slot with events since a time; 0: none. Events that a wrong clock
+ * has dated in the future do not count if it was corrected before that time. */
+static enum status
+find_first_slot(uint64_t *out, struct store *store, uint64_t since_ms)
+{
+	struct time_search search = {
+		.since_ms = since_ms, .low = 1, .high = store_last_slot(store)
+	};
+	struct time_run run;
+	struct time_run next;
+
+	enum status status = time_search_next(&run, &search, store);
+	while (status == OK && run.first_ms > clock_wall_ms()) {
+		status = time_search_next(&next, &search, store);
+		if (next.low == run.high + 1)
+			break; /* no event from before that time follows */
+		run = next;
+	}
+	*out = run.first;
+	return status;
+}
+
 static enum status
 find_actions_of_key(struct undo_job *job)
 {
 	struct service *service = job->call->service;
-	struct engine_status now;
 	uint64_t slot;
 
-	if (!service_slot_at(service, job->since_ms, &slot))
-		return OK;
-	/* Times of expired slots may be unknown. Search all events then, so
-	 * that actions which are too old are reported and not overlooked. */
-	service_status(service, &now);
-	if (slot < now.slot_readable)
-		slot = 1;
+	enum status status = find_first_slot(&slot, engine_store(service->engine), job->since_ms);
+	if (status != OK || slot == 0)
+		return status;
 	job->last_slot = UINT64_MAX;
-	enum status status = service_events_after(service, slot - 1, find_revocation, job);
+	status = service_events_after(service, slot - 1, find_revocation, job);
 	undo_keys_begin_pass(&job->keys);
 	if (status == OK)
 		status = service_events_after(service, slot - 1, follow_keys, job);

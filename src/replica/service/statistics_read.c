@@ -7,6 +7,7 @@
 #include "base/text.h"
 #include "base/xalloc.h"
 #include "model/aging.h"
+#include "storage/time_search.h"
 
 #include <stdlib.h>
 
@@ -24,33 +25,6 @@ struct recount {
 	size_t n_slots;
 	bool has_skipped; /* the last read stopped before the end */
 };
-
-static bool
-note_time(void *time_ms, const struct history_entry *entry)
-{
-	*(uint64_t *)time_ms = entry->time_ms;
-	return false;
-}
-
-/* Find the last slot before a day. This is a binary search in the history,
- * which reaches further back than the index of times. */
-static enum status
-find_slot_before(uint64_t *out, struct store *store, uint32_t day)
-{
-	uint64_t high = store_last_slot(store);
-	enum status status = OK;
-
-	for (*out = 0; *out < high && status == OK;) {
-		const uint64_t middle = *out + (high - *out) / 2;
-		uint64_t time_ms = UINT64_MAX;
-		status = store_events_after(store, middle, note_time, &time_ms);
-		if (time_ms / DAY_MS < day)
-			*out = middle + 1;
-		else
-			high = middle;
-	}
-	return status;
-}
 
 static bool
 note_slot(void *arg, uint64_t slot)
@@ -114,10 +88,15 @@ count_history(struct recount *recount, struct store *store)
 		.rows_max = INDEX_ROWS_MAX,
 		.visit = note_slot,
 		.arg = recount };
+	struct time_search period = { .since_ms = (uint64_t)query->first_day * DAY_MS,
+		.low = 1,
+		.high = store_last_slot(store) };
+	struct time_run run;
 
-	enum status status = find_slot_before(&search.after, store, query->first_day);
+	enum status status = time_search_next(&run, &period, store);
 	if (status != OK)
 		return status;
+	search.after = run.low - 1;
 	/* Timing must not tell a carrier what others did with a number. */
 	if (query->subject[0] == '\0' || query->table == STATISTICS_GROWTH)
 		status = store_find_slots(store, &search);

@@ -215,7 +215,7 @@ store_find_slots(struct store *store, const struct history_query *query)
 /* --- writing */
 
 void
-batch_add_events(struct batch *batch, const struct history_entry *entry)
+batch_add_events(struct store *store, struct batch *batch, const struct history_entry *entry)
 {
 	if (batch->n_events == batch->cap_events) {
 		batch->cap_events = batch->cap_events == 0 ? 64 : batch->cap_events * 2;
@@ -226,6 +226,9 @@ batch_add_events(struct batch *batch, const struct history_entry *entry)
 	    (struct history_encoded){ entry->slot, entry->at, bytes };
 	batch->len += bytes.len + EVENT_EXTRA;
 	history_index_note(&batch->index, entry);
+	if (entry->time_ms < store->last_event_ms)
+		history_index_note_rewind(&batch->index, entry->slot);
+	store->last_event_ms = entry->time_ms;
 }
 
 static int
@@ -266,6 +269,13 @@ events_write(struct store *store, DB_TXN *txn, const struct batch *batch)
 
 /* --- opening and checking */
 
+static bool
+note_time(void *time_ms, const struct history_entry *entry)
+{
+	*(uint64_t *)time_ms = entry->time_ms;
+	return false;
+}
+
 int
 events_open(struct store *store)
 {
@@ -286,7 +296,9 @@ events_open(struct store *store)
 	struct reader r = reader_make(data, sizeof data);
 	if (read_u64(&r) != last_slot || last_slot > store->applied.slot)
 		return DB_VERIFY_BAD;
-	return history_index_check(store);
+	if (last_slot > 0)
+		error = read_slots(store, last_slot, last_slot, note_time, &store->last_event_ms);
+	return error != 0 ? error : history_index_check(store);
 }
 
 /* Berkeley DB verifies the checksum of each page that it reads. */

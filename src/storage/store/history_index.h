@@ -54,6 +54,9 @@ struct index_entries {
 /* Add the action and the events of a history entry. */
 void history_index_note(struct index_entries *list, const struct history_entry *entry);
 
+/* Add a slot whose history entries are dated before the previous ones. */
+void history_index_note_rewind(struct index_entries *list, uint64_t slot);
+
 /* Add the numbers and blocks that a transaction changes without an event. */
 void history_index_note_changes(
     struct index_entries *list, uint64_t slot, const struct transaction *transaction);

@@ -1,5 +1,6 @@
 """A wrong wall clock decides nothing irreversible, and is not for ever."""
 
+import itertools
 import json
 import os
 import signal
@@ -196,3 +197,42 @@ class Contacts(Base):
         self.restart(self.members)
         self.first.ctl("clock", "accept")
         fixture.until("its erasure", lambda: not is_remembered())
+
+
+class Search(Base):
+    size = 1
+
+    def allocate(self, offset, first):
+        """Restart with another clock, and allocate eight numbers one by one."""
+        self.clock.set(offset)
+        self.restart(self.members)
+        self.first.ctl("clock", "accept")
+        for i in range(first, first + 8):
+            api.Client(self.first, self.key).ok(
+                "POST", "/v1/numbers", {"numbers": [f"+120159201{i:02}"], "carrier": "1510"})
+
+    def test_a_period_has_all_events_that_are_dated_in_it(self):
+        def in_days(n):
+            return time.strftime("%FT%TZ", time.gmtime(time.time() + n * 86400))
+
+        self.first.ctl("carrier", "add", "1510")
+        for i, days in enumerate((365, 2, 400, 4, 6)):
+            self.allocate(days * 86400, 10 * i)
+        operator = api.operator(self.first)
+        events = operator.get("/v1/events?limit=1000")["items"]
+        times = [event["time"] for event in events]
+        self.assertEqual(sum(a > b for a, b in zip(times, times[1:])), 2)
+        for since, until in itertools.combinations(map(in_days, (-1, 1, 3, 5, 7, 380, 500)), 2):
+            wanted = [event for event in events if since <= event["time"] <= until]
+            for order, step in ("oldest", 1), ("newest", -1):
+                path = f"/v1/events?since={since}&until={until}&order={order}&limit=8"
+                pages = [operator.get(path)]
+                while pages[-1]["more"]:
+                    pages.append(operator.get(f"{path}&cursor={pages[-1]['next']}"))
+                self.assertEqual([one for page in pages for one in page["items"]], wanted[::step])
+        self.assertEqual(
+            {one["slot"] for one in operator.get(f"/v1/changes?since={in_days(5)}")["items"]
+             if one["names"]}, {event["slot"] for event in events if event["time"] > in_days(5)})
+        # those of day 365 were made before day 2, but those of day 400 perhaps after day 3
+        self.assertIn("to undo: 24;", self.first.ctl(
+            "undo", "--by", events[-1]["key"], "--since", in_days(3), "--dry-run").stdout)
