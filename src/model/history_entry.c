@@ -2,6 +2,7 @@
 #include "model/history_entry.h"
 
 #include "base/check.h"
+#include "base/quick_hash.h"
 #include "model/attribute.h"
 #include "model/request.h"
 
@@ -60,6 +61,16 @@ history_entry_encode(struct arena *arena, const struct history_entry *entry)
 	write_bytes(&w, entry->action.bytes, ACTION_LEN);
 	ensure(!w.bad && writer_len(&w) == len);
 	return (struct blob){ w.start, len };
+}
+
+uint64_t
+history_entry_sum(const struct history_entry *entry, struct blob encoded)
+{
+	uint8_t place[8 + 2];
+
+	put_u64(place, entry->slot);
+	put_u16(place + 8, entry->at);
+	return fnv_add(fnv_add(FNV_START, (struct blob){ place, sizeof place }), encoded);
 }
 
 /* @return false unless it is printable ASCII, and fits with its NUL. */

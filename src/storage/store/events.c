@@ -225,6 +225,7 @@ batch_add_events(struct store *store, struct batch *batch, const struct history_
 	batch->events[batch->n_events++] =
 	    (struct history_encoded){ entry->slot, entry->at, bytes };
 	batch->len += bytes.len + EVENT_EXTRA;
+	store->submitted.events_sum += history_entry_sum(entry, bytes);
 	history_index_note(&batch->index, entry);
 	if (entry->time_ms < store->last_event_ms)
 		history_index_note_rewind(&batch->index, entry->slot);
@@ -299,6 +300,43 @@ events_open(struct store *store)
 	if (last_slot > 0)
 		error = read_slots(store, last_slot, last_slot, note_time, &store->last_event_ms);
 	return error != 0 ? error : history_index_check(store);
+}
+
+struct summation {
+	uint64_t sum;
+	struct arena arena;
+	bool (*should_stop)(void *arg);
+	void *arg;
+	bool is_stopped;
+};
+
+static bool
+add_to_sum(void *arg, const struct history_entry *entry)
+{
+	struct summation *found = arg;
+
+	found->sum += history_entry_sum(entry, history_entry_encode(&found->arena, entry));
+	arena_reset(&found->arena);
+	found->is_stopped = found->should_stop != NULL && found->should_stop(found->arg);
+	return !found->is_stopped;
+}
+
+int
+events_verify(struct store *store, bool (*should_stop)(void *arg), void *arg)
+{
+	struct summation found = { .should_stop = should_stop, .arg = arg };
+
+	pthread_mutex_lock(&store->lock);
+	const struct store_position at = store->applied;
+	pthread_mutex_unlock(&store->lock);
+	arena_init(&found.arena);
+	const int error = read_slots(store, 1, at.slot, add_to_sum, &found);
+	arena_fini(&found.arena);
+	if (error != 0)
+		return error;
+	if (found.is_stopped)
+		return ECANCELED;
+	return found.sum == at.events_sum ? 0 : DB_VERIFY_BAD;
 }
 
 /* Berkeley DB verifies the checksum of each page that it reads. */

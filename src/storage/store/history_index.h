@@ -24,7 +24,8 @@
  *   value  for each entry, three varints (base/bytes.h): its number minus the
  *          previous one, and its tag and mark XOR the previous ones
  *
- * The key of one zero byte holds the slot that the index has reached (8 bytes).
+ * The key of one zero byte holds the slot that the index has reached (8 bytes),
+ * and the sum of the hashes of all entries up to that slot (8 bytes).
  * Functions return 0 or a Berkeley DB error. Not under `pages`.
  */
 #ifndef STORAGE_STORE_HISTORY_INDEX_H
@@ -71,6 +72,10 @@ int history_index_write(
 /* Check that the index has reached exactly the store's position.
  * @return also DB_VERIFY_BAD: the file is older or newer. */
 int history_index_check(struct store *store);
+
+/* Check that the entries add up to their sum. Any thread.
+ * @return also DB_VERIFY_BAD: they do not; ECANCELED: should_stop said so. */
+int history_index_verify(struct store *store, bool (*should_stop)(void *arg), void *arg);
 
 /* Find the slots of a query, including pending ones. Any thread.
  * @param out the caller frees it, also on failure. */

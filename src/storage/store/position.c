@@ -27,6 +27,7 @@ position_encode(uint8_t out[POSITION_LEN], const struct store_position *position
 	for (unsigned i = 0; i < LANES; i++)
 		write_u64(&w, position->digest.lane[i]);
 	write_u64(&w, sum);
+	write_u64(&w, position->events_sum);
 	ensure(!w.bad && writer_len(&w) == POSITION_LEN);
 }
 
@@ -43,6 +44,7 @@ position_decode(struct store_position *out, uint64_t *sum, const void *data, siz
 	for (unsigned i = 0; i < LANES; i++)
 		position.digest.lane[i] = read_u64(&r);
 	uint64_t found = read_u64(&r);
+	position.events_sum = read_u64(&r);
 	if (!reader_done(&r))
 		return false;
 	*out = position;

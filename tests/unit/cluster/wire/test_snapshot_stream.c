@@ -27,6 +27,7 @@ struct fixture {
 	struct frame frames[FRAMES_MAX];
 	size_t n;
 	struct digest digest; /* after slot 3 */
+	uint64_t events_sum;
 	struct hash hashes[8];
 	struct snapshot_stream parser;
 	struct reason reason;
@@ -73,6 +74,7 @@ add_state(struct fixture *f, uint64_t slot, const struct digest *digest)
 	const struct pull_state state = { .slot = slot,
 		.hash = f->hashes[slot],
 		.digest = digest_hash(digest),
+		.events_sum = f->events_sum,
 		.n_nodes = NAMES };
 	uint8_t *body = arena_alloc(&f->arena, PULL_STATE_LEN);
 	struct writer w = writer_make(body, PULL_STATE_LEN);
@@ -301,9 +303,30 @@ add_events(struct fixture *f, const unsigned (*positions)[2], size_t n)
 		const struct history_entry entry = { .slot = positions[i][0],
 			.at = (uint16_t)positions[i][1],
 			.events = events_encode(&f->arena, &event, 1) };
-		snapshot_event_write(&w, &entry, history_entry_encode(&f->arena, &entry));
+		const struct blob encoded = history_entry_encode(&f->arena, &entry);
+		snapshot_event_write(&w, &entry, encoded);
+		f->events_sum += history_entry_sum(&entry, encoded);
 	}
 	add(f, PEER_EVENTS, (struct blob){ w.start, writer_len(&w) });
+}
+
+/* Rule: a snapshot with a gap in its history is refused. */
+static void
+snapshot_stream_feed__event_missing__diverged(void **state)
+{
+	static const unsigned positions[][2] = { { 1, 0 }, { 1, 5 } };
+	struct fixture *f = *state;
+	const struct frame slots[] = { f->frames[4], f->frames[5] };
+
+	f->n = 4; /* all names */
+	add_events(f, positions, 2);
+	add(f, PEER_CHANGESET, slots[0].body);
+	add(f, PEER_CHANGESET, slots[1].body);
+	add_state(f, 3, &f->digest);
+	assert_int_equal(receive_all(f, NULL), OK);
+	f->frames[4].body.len /= 2;
+	assert_int_equal(receive_all(f, NULL), ERR_DIVERGED);
+	assert_non_null(strstr(f->reason.text, "history is incomplete"));
 }
 
 /* Rule: events come once, in order, in whole slots, and only those of slots
@@ -461,6 +484,8 @@ main(void)
 		    snapshot_stream_feed__each_bit_of_names_flipped__refused, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 		    snapshot_stream_feed__other_digest__diverged, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(
+		    snapshot_stream_feed__event_missing__diverged, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(
 		    snapshot_stream_feed__events_out_of_order__refused, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(

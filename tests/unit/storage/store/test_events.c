@@ -8,6 +8,7 @@
 #include "storage/store/internal.h"
 #include "unit/temp_dir.h"
 
+#include <fcntl.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -518,6 +519,77 @@ open__file_lost_or_old__store_emptied(void **state)
 	}
 }
 
+static enum status
+verify(struct fixture *f)
+{
+	struct reason reason;
+
+	return store_verify(f->store, NULL, NULL, &reason);
+}
+
+/* Write several pages of history, and verify it while it grows. */
+static void
+add_pages(struct fixture *f)
+{
+	for (unsigned slot = 1; slot <= 2000; slot++) {
+		const struct blob events = events_of(f, "12015550100", NULL, false);
+		submit(f, slot, &events, 1);
+		if (slot % 500 == 0)
+			store_wait(f->store, slot);
+		if (slot % 700 == 0)
+			assert_int_equal(verify(f), OK);
+	}
+	store_close(f->store);
+	open_store(f);
+	assert_int_equal(verify(f), OK);
+}
+
+/* Rule: a lost row of the events or the index is found, although every page has
+ * a valid checksum. */
+static void
+verify__row_lost__corrupt(void **state)
+{
+	struct fixture *f = *state;
+
+	add_pages(f);
+	DB *const databases[] = { f->store->events, f->store->index };
+	for (size_t i = 0; i < 2; i++) {
+		DB *db = databases[i];
+		DBT key = { .flags = DB_DBT_REALLOC };
+		DBT value = { .flags = DB_DBT_REALLOC };
+		DBC *cursor;
+		assert_int_equal(db->cursor(db, NULL, &cursor, 0), 0);
+		for (int row = 0; row < 3; row++)
+			assert_int_equal(cursor->get(cursor, &key, &value, DB_NEXT), 0);
+		assert_int_equal(cursor->close(cursor), 0);
+		assert_int_equal(db->del(db, NULL, &key, 0), 0);
+		assert_int_equal(verify(f), ERR_CORRUPT);
+		assert_int_equal(db->put(db, NULL, &key, &value, 0), 0);
+		assert_int_equal(verify(f), OK);
+		free(key.data);
+		free(value.data);
+	}
+}
+
+/* Rule: a zeroed page is corrupt, and the next opening begins again. */
+static void
+verify__zeroed_page__corrupt(void **state)
+{
+	static const uint8_t zeroes[INDEX_PAGE];
+	struct fixture *f = *state;
+	char path[sizeof f->path + 16];
+
+	add_pages(f);
+	snprintf(path, sizeof path, "%s/events.db", f->path);
+	const int fd = open(path, O_WRONLY);
+	assert_int_equal(pwrite(fd, zeroes, INDEX_PAGE, INDEX_PAGE), INDEX_PAGE);
+	close(fd);
+	assert_int_equal(verify(f), ERR_CORRUPT);
+	store_close(f->store);
+	open_store(f);
+	assert_int_equal(f->n_removals, 1);
+}
+
 /* Rule: a store that is filled from a snapshot has the same events. */
 static void
 fill__many_rows__all_found(void **state)
@@ -761,6 +833,8 @@ main(void)
 		TEST(find_slots__change_without_event__found),
 		TEST(of_number__events_of_others__not_read),
 		TEST(open__file_lost_or_old__store_emptied),
+		TEST(verify__row_lost__corrupt),
+		TEST(verify__zeroed_page__corrupt),
 		TEST(fill__many_rows__all_found),
 		TEST(open__events_behind_position__store_emptied),
 		TEST(fill__long_entry_of_any_time__read_again),
