@@ -246,27 +246,55 @@ key_secret_parse(struct key_file *out, const char *text, size_t len)
 
 /* --- files that only their owner may read */
 
+void
+vital_file_refuse_format(
+    struct reason *reason, const char *path, unsigned long found, unsigned long known)
+{
+	struct reason why;
+
+	reason_set_format(&why, path, found, known);
+	reason_set(
+	    reason, "%.300s. If no other version did, it is corrupt: " VITAL_FILE_ADVICE, why.text);
+}
+
 enum status
-private_file_load(
-    char *out, size_t cap, const char *path, const char *missing, struct reason *reason)
+private_file_check(const char *path, struct reason *reason)
 {
 	struct stat info;
-	size_t len = 0;
 
-	if (stat(path, &info) != 0) {
-		bool is_missing = errno == ENOENT;
-		reason_set(reason, "%s: %s%s%s", path, strerror(errno), is_missing ? "; " : "",
-		    is_missing ? missing : "");
-		return is_missing ? ERR_NOT_FOUND : ERR_IO;
-	}
-	if ((info.st_mode & 077) != 0) {
+	if (stat(path, &info) == 0 && (info.st_mode & 077) != 0) {
 		reason_set(reason,
 		    "other users can read %s (mode %03o): run 'chmod 600' on it, and replace the "
 		    "keys, because somebody may know them",
 		    path, (unsigned)info.st_mode & 0777u);
 		return ERR_CORRUPT;
 	}
-	enum status status = file_load(path, out, cap - 1, &len, reason);
+	return OK;
+}
+
+enum status
+file_load_or_advise(
+    const char *path, char *out, size_t cap, size_t *len, const char *advice, struct reason *reason)
+{
+	struct reason why = { "" };
+
+	enum status status = file_load(path, out, cap, len, &why);
+	if (status == ERR_NOT_FOUND || status == ERR_TOO_LONG || (status != OK && errno == EIO))
+		reason_set(reason, "%.300s; %s", why.text, advice);
+	else if (status != OK)
+		reason_set(reason, "%s", why.text);
+	return status;
+}
+
+enum status
+private_file_load(
+    char *out, size_t cap, const char *path, const char *advice, struct reason *reason)
+{
+	size_t len = 0;
+
+	enum status status = private_file_check(path, reason);
+	if (status == OK)
+		status = file_load_or_advise(path, out, cap - 1, &len, advice, reason);
 	if (status != OK)
 		return status;
 	out[len] = '\0';

@@ -59,15 +59,34 @@ MUST_CHECK enum status key_file_parse(
 
 /* --- files that only their owner may read */
 
+/* What to do if identity, secrets or tls.pem of a stopped registrar is damaged. */
+#define VITAL_FILE_ADVICE                                                                          \
+	"replace this registrar; if it has no peers, move its state directory aside, restore a "   \
+	"backup, copy this file into the old directory, and move that back"
+
+/* As reason_set_format, for such a file: a flipped bit can change its number. */
+void vital_file_refuse_format(
+    struct reason *reason, const char *path, unsigned long found, unsigned long known);
+
+/* Refuse a file that other users can read. @return OK; ERR_CORRUPT with reason. */
+MUST_CHECK enum status private_file_check(const char *path, struct reason *reason);
+
+/*
+ * Read a whole file, as file_load does.
+ * @param advice added to the reason if the content is lost: missing, too long, or EIO.
+ */
+MUST_CHECK enum status file_load_or_advise(const char *path, char *out, size_t cap, size_t *len,
+    const char *advice, struct reason *reason);
+
 /*
  * Read a whole file, but refuse one that other users can read.
  * @param out `cap` bytes; the text ends with a NUL. Wipe it after use.
- * @param missing advice for the reason, if the file does not exist.
+ * @param advice as in file_load_or_advise.
  * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (other users can read it);
  * ERR_TOO_LONG; ERR_BUSY, ERR_IO; with reason.
  */
 MUST_CHECK enum status private_file_load(
-    char *out, size_t cap, const char *path, const char *missing, struct reason *reason);
+    char *out, size_t cap, const char *path, const char *advice, struct reason *reason);
 
 /*
  * Decode the credentials of HTTP Basic (RFC 7617): "NAME:SECRET" in base64.

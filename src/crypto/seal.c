@@ -23,7 +23,6 @@
 #include <string.h>
 
 enum {
-	FILE_CAP = 512, /* bytes of the secrets file at most */
 	B64 = sodium_base64_VARIANT_ORIGINAL,
 };
 
@@ -59,20 +58,20 @@ secrets_find(const struct cluster_secrets *secrets, uint32_t version)
 }
 
 /* Write the text of the file. @return its length. */
-static size_t
-secrets_write(char text[FILE_CAP], const struct cluster_secrets *secrets)
+size_t
+secrets_write(char text[SECRETS_FILE_MAX], const struct cluster_secrets *secrets)
 {
 	char key[64], pepper[64], check[64];
 	uint8_t sum[32];
 
 	sodium_bin2base64(key, sizeof key, secrets->seal_key, SEAL_KEY_LEN, B64);
 	sodium_bin2base64(pepper, sizeof pepper, secrets->pepper, PEPPER_LEN, B64);
-	int len = snprintf(
-	    text, FILE_CAP, "%s%d\nseal-key %s\npepper %s\n", heading, SECRETS_FORMAT, key, pepper);
+	int len = snprintf(text, SECRETS_FILE_MAX, "%s%d\nseal-key %s\npepper %s\n", heading,
+	    SECRETS_FORMAT, key, pepper);
 	crypto_generichash(
 	    sum, sizeof sum, (const uint8_t *)text, (unsigned long long)len, NULL, 0);
 	sodium_bin2base64(check, sizeof check, sum, sizeof sum, B64);
-	len += snprintf(text + len, FILE_CAP - (size_t)len, "check %s\n", check);
+	len += snprintf(text + len, SECRETS_FILE_MAX - (size_t)len, "check %s\n", check);
 	sec_wipe(key, sizeof key);
 	sec_wipe(pepper, sizeof pepper);
 	return (size_t)len;
@@ -81,7 +80,7 @@ secrets_write(char text[FILE_CAP], const struct cluster_secrets *secrets)
 enum status
 secrets_save(const struct cluster_secrets *secrets, const char *path, struct reason *reason)
 {
-	char text[FILE_CAP];
+	char text[SECRETS_FILE_MAX];
 
 	size_t len = secrets_write(text, secrets);
 	enum status status = file_replace(&file_ops_system, path, text, len, reason);
@@ -126,23 +125,16 @@ read_line(const char **at, const char *word, uint8_t out[32])
 }
 
 enum status
-secrets_load(struct cluster_secrets *out, const char *path, struct reason *reason)
+secrets_parse(
+    struct cluster_secrets *out, const char *text, const char *path, struct reason *reason)
 {
-	char text[FILE_CAP];
 	struct cluster_secrets read = { .version = 0 };
 	uint8_t want[32], have[32];
 
-	enum status status = private_file_load(text, sizeof text, path,
-	    "without it the keys of the registry cannot be read: replace this registrar, or "
-	    "restore a backup if it has no peers",
-	    reason);
-	if (status != OK)
-		return status;
 	const char *at = text;
 	const unsigned long format = read_heading(&at);
 	if (format != 0 && format != SECRETS_FORMAT) {
-		sec_wipe(text, sizeof text);
-		reason_set_format(reason, path, format, SECRETS_FORMAT);
+		vital_file_refuse_format(reason, path, format, SECRETS_FORMAT);
 		return ERR_NEWER;
 	}
 	bool is_good = format != 0 && read_line(&at, "seal-key ", read.seal_key) &&
@@ -153,16 +145,24 @@ secrets_load(struct cluster_secrets *out, const char *path, struct reason *reaso
 		is_good = read_line(&at, "check ", want) && *at == '\0' &&
 		    sodium_memcmp(want, have, sizeof want) == 0;
 	}
-	sec_wipe(text, sizeof text);
 	if (is_good)
 		*out = read;
 	else
-		reason_set(reason,
-		    "%s is corrupt or not a file of secrets; replace this registrar, or restore a "
-		    "backup if it has no peers",
-		    path);
+		reason_set(reason, "%s is corrupt; " VITAL_FILE_ADVICE, path);
 	sec_wipe(&read, sizeof read);
 	return is_good ? OK : ERR_CORRUPT;
+}
+
+enum status
+secrets_load(struct cluster_secrets *out, const char *path, struct reason *reason)
+{
+	char text[SECRETS_FILE_MAX];
+
+	enum status status = private_file_load(text, sizeof text, path, VITAL_FILE_ADVICE, reason);
+	if (status == OK)
+		status = secrets_parse(out, text, path, reason);
+	sec_wipe(text, sizeof text);
+	return status;
 }
 
 size_t

@@ -18,7 +18,8 @@
 enum {
 	SEAL_KEY_LEN = 32,
 	PEPPER_LEN = 32,
-	SEAL_EXTRA = 40, /* bytes that sealing adds: nonce and tag */
+	SECRETS_FILE_MAX = 512, /* bytes, with NUL */
+	SEAL_EXTRA = 40,        /* bytes that sealing adds: nonce and tag */
 };
 
 /*
@@ -51,6 +52,13 @@ MUST_CHECK enum status secrets_save(
     const struct cluster_secrets *secrets, const char *path, struct reason *reason);
 MUST_CHECK enum status secrets_load(
     struct cluster_secrets *out, const char *path, struct reason *reason);
+
+/* Format the content of that file. @return its length. */
+size_t secrets_write(char text[SECRETS_FILE_MAX], const struct cluster_secrets *secrets);
+
+/* Parse it. @param path only for the reason. @return OK; ERR_CORRUPT, ERR_NEWER with reason. */
+MUST_CHECK enum status secrets_parse(
+    struct cluster_secrets *out, const char *text, const char *path, struct reason *reason);
 
 /*
  * Encrypt a secret with the newest version. The nonce starts with the version

@@ -501,18 +501,6 @@ set_up(struct context *context)
 	    SSL_CTX_set_min_proto_version(ssl, is_peer ? TLS1_3_VERSION : TLS1_2_VERSION) == 1;
 }
 
-/* Check the private half of a key against the public half that is stored with
- * it. SSL_CTX_check_private_key compares only public keys. */
-static bool
-is_pair(EVP_PKEY *key)
-{
-	EVP_PKEY_CTX *check = EVP_PKEY_CTX_new(key, NULL);
-
-	bool is_good = check != NULL && EVP_PKEY_pairwise_check(check) == 1;
-	EVP_PKEY_CTX_free(check);
-	return is_good;
-}
-
 /* Use the key and the certificate of a file. */
 static bool
 load_keys(struct context *context, const char *text)
@@ -521,7 +509,7 @@ load_keys(struct context *context, const char *text)
 	EVP_PKEY *key = PEM_read_bio_PrivateKey(in, NULL, NULL, NULL);
 	X509 *certificate = PEM_read_bio_X509(in, NULL, NULL, NULL);
 
-	bool is_good = key != NULL && certificate != NULL && is_pair(key) &&
+	bool is_good = key != NULL && certificate != NULL &&
 	    SSL_CTX_use_certificate(context->ssl, certificate) == 1 &&
 	    SSL_CTX_use_PrivateKey(context->ssl, key) == 1 &&
 	    SSL_CTX_check_private_key(context->ssl) == 1 &&
@@ -564,18 +552,16 @@ tls_open(struct tls *out, const char *path, enum tls_use use, struct reason *rea
 {
 	char text[TLS_FILE_MAX];
 
-	enum status status = private_file_load(text, sizeof text, path,
-	    "other registrars know this one by it: put it back, or replace this registrar", reason);
+	enum status status = private_file_load(text, sizeof text, path, VITAL_FILE_ADVICE, reason);
 	if (status != OK)
 		return status;
 	struct context *context = open_context(use);
-	bool is_good = load_keys(context, text);
+	struct hash secret;
+	bool is_good = tls_file_secret(&secret, text) && load_keys(context, text);
+	sec_wipe(&secret, sizeof secret);
 	sec_wipe(text, sizeof text);
 	if (!is_good) {
-		reason_set(reason,
-		    "%s is corrupt or does not have a private key with its certificate; replace "
-		    "this registrar, or remove the file if it has no peers",
-		    path);
+		reason_set(reason, "%s is corrupt; " VITAL_FILE_ADVICE, path);
 		close_context(context);
 		return ERR_CORRUPT;
 	}

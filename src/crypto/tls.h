@@ -14,7 +14,7 @@
 
 enum {
 	TLS_FILE_MAX = 8192,  /* bytes of a key file */
-	TLS_NAMES_MAX = 1024, /* bytes of `others` in tls_file_set_names */
+	TLS_NAMES_MAX = 1024, /* bytes of `others` in tls_file_certify */
 };
 
 enum tls_use {
@@ -30,14 +30,18 @@ enum tls_use {
 MUST_CHECK enum status tls_file_make(const char *path, const char *name, struct reason *reason);
 
 /*
- * Replace the certificate in a key file, unless it has these names already. The
+ * Replace the certificate in a key file, if it is corrupt or has other names. The
  * key stays.
+ * @param text out: the content of the file afterwards. Wipe it after use.
  * @param name as in tls_file_make.
- * @param others more names, each like ",DNS:localhost" or ",IP:192.0.2.1".
+ * @param others more names, each like ",DNS:localhost" or ",IP:192.0.2.1"; NULL: any will do.
  * @return OK; as tls_file_make and tls_open.
  */
-MUST_CHECK enum status tls_file_set_names(
-    const char *path, const char *name, const char *others, struct reason *reason);
+MUST_CHECK enum status tls_file_certify(char text[TLS_FILE_MAX], const char *path, const char *name,
+    const char *others, struct reason *reason);
+
+/* Get the private scalar from the content of a key file. @return false: the key is corrupt. */
+MUST_CHECK bool tls_file_secret(struct hash *out, const char *text);
 
 /*
  * Create a TLS context from the key file.

@@ -6,10 +6,12 @@
 #include "crypto/tls.h"
 
 #include "base/sys/file.h"
+#include "base/sys/log.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
 
 #include <openssl/bio.h>
+#include <openssl/core_names.h>
 #include <openssl/ec.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
@@ -118,28 +120,67 @@ has_same_names(const X509 *a, const X509 *b)
 		X509_EXTENSION_get_data(X509_get_ext(b, 0))) == 0;
 }
 
-enum status
-tls_file_set_names(const char *path, const char *name, const char *others, struct reason *reason)
+/* Read a key, and check its private half against the public half that is stored with it.
+ * @return NULL: it is corrupt. */
+static EVP_PKEY *
+read_key(BIO *in)
 {
-	char text[TLS_FILE_MAX];
+	EVP_PKEY *key = PEM_read_bio_PrivateKey(in, NULL, NULL, NULL);
+	EVP_PKEY_CTX *check = key != NULL ? EVP_PKEY_CTX_new(key, NULL) : NULL;
 
-	enum status status = private_file_load(text, sizeof text, path, "put it back", reason);
+	if (check == NULL || EVP_PKEY_pairwise_check(check) != 1) {
+		EVP_PKEY_free(key);
+		key = NULL;
+	}
+	EVP_PKEY_CTX_free(check);
+	return key;
+}
+
+bool
+tls_file_secret(struct hash *out, const char *text)
+{
+	BIO *in = BIO_new_mem_buf(text, -1);
+	EVP_PKEY *key = read_key(in);
+	BIGNUM *scalar = NULL;
+
+	const bool is_good = key != NULL &&
+	    EVP_PKEY_get_bn_param(key, OSSL_PKEY_PARAM_PRIV_KEY, &scalar) == 1 &&
+	    BN_bn2binpad(scalar, out->bytes, HASH_LEN) == HASH_LEN;
+	BN_clear_free(scalar);
+	EVP_PKEY_free(key);
+	BIO_free(in);
+	ERR_clear_error();
+	return is_good;
+}
+
+enum status
+tls_file_certify(char text[TLS_FILE_MAX], const char *path, const char *name, const char *others,
+    struct reason *reason)
+{
+	enum status status = private_file_load(text, TLS_FILE_MAX, path, VITAL_FILE_ADVICE, reason);
 	if (status != OK)
 		return status;
 	BIO *in = BIO_new_mem_buf(text, -1);
-	EVP_PKEY *key = PEM_read_bio_PrivateKey(in, NULL, NULL, NULL);
+	EVP_PKEY *key = read_key(in);
 	X509 *old = PEM_read_bio_X509(in, NULL, NULL, NULL);
-	/* a damaged file stays as it is, for tls_open to report */
-	X509 *next = NULL;
-	if (key != NULL && old != NULL && X509_check_private_key(old, key) == 1)
-		next = certify(key, name, others);
-	if (next != NULL && !has_same_names(old, next))
+	const char *names = others != NULL ? others : "";
+	X509 *next = key != NULL ? certify(key, name, names) : NULL;
+	const bool is_intact = key != NULL && old != NULL && X509_verify(old, key) == 1;
+	if (key == NULL) {
+		reason_set(reason, "%s is corrupt; " VITAL_FILE_ADVICE, path);
+		status = ERR_CORRUPT;
+	} else if (!is_intact || (others != NULL && next != NULL && !has_same_names(old, next))) {
 		status = write_file(path, key, next, reason);
+		if (status == OK)
+			status =
+			    private_file_load(text, TLS_FILE_MAX, path, VITAL_FILE_ADVICE, reason);
+	}
+	if (status == OK && !is_intact)
+		log_reason(LOG_CORRUPTION_REPAIRED, "the certificate in tls.pem was corrupt");
 	X509_free(next);
 	X509_free(old);
 	EVP_PKEY_free(key);
 	BIO_free(in);
 	ERR_clear_error();
-	sec_wipe(text, sizeof text);
 	return status;
 }

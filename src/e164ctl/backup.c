@@ -6,6 +6,7 @@
 #include "crypto/crypto.h"
 #include "e164ctl/rest.h"
 #include "model/backup_key.h"
+#include "storage/backup_verify.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -145,7 +146,7 @@ verify_all(const char *path, const struct envelope_key *key)
 	     backup = backup->next) {
 		enum status found = backup_read_header(backup, &reason);
 		if (found == OK)
-			found = backup_file_read(backup->path, key, NULL, &reason);
+			found = backup_verify(backup->path, key, &reason);
 		if (found == OK)
 			print_backup(backup);
 		else

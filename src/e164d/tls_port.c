@@ -16,7 +16,7 @@
 #include <string.h>
 #include <unistd.h>
 
-/* Append a name for tls_file_set_names, if it is valid and fits. */
+/* Append a name for tls_file_certify, if it is valid and fits. */
 static void
 add_name(char names[TLS_NAMES_MAX], const char *kind, const char *name)
 {
@@ -80,7 +80,7 @@ add_listener(char names[TLS_NAMES_MAX], const struct net_address *listener)
  * certificate. The zone's name gives all registrars one in common, which nginx
  * needs for its upstreams. A full disk must not prevent the start. */
 static void
-update_names(const char *path, const struct conf *conf, const struct dname *zone)
+update_names(struct vital_files *files, const struct conf *conf, const struct dname *zone)
 {
 	char names[TLS_NAMES_MAX] = "";
 	char host[NAME_TEXT_MAX];
@@ -96,7 +96,7 @@ update_names(const char *path, const struct conf *conf, const struct dname *zone
 		add_listener(names, &conf->https[i]);
 	for (size_t i = 0; i < conf->n_tls; i++)
 		add_listener(names, &conf->tls[i]);
-	if (tls_file_set_names(path, conf->registrar, names, &reason) != OK)
+	if (vital_files_load(files, names, &reason) != OK)
 		log_reason(LOG_CERTIFICATE_KEPT, reason.text);
 }
 
@@ -114,8 +114,8 @@ log_ready(const struct tls *tls, const struct conf *conf)
 }
 
 enum status
-tls_port_open(
-    struct tls *tls, const struct conf *conf, const struct dname *zone, struct reason *reason)
+tls_port_open(struct tls *tls, struct vital_files *files, const struct conf *conf,
+    const struct dname *zone, struct reason *reason)
 {
 	char path[CONF_PATH_MAX + 16];
 	struct tls_chain *chain = NULL;
@@ -123,12 +123,9 @@ tls_port_open(
 	if (conf->n_tls + conf->n_https == 0)
 		return OK;
 	snprintf(path, sizeof path, "%s/tls.pem", conf->state);
-	/* the operator may have removed the file to get a new key */
-	enum status status = tls_file_make(path, conf->registrar, reason);
-	if (status == OK && conf->tls_certificate[0] == '\0')
-		update_names(path, conf, zone);
-	if (status == OK)
-		status = tls_open(tls, path, TLS_FOR_DNS, reason);
+	if (conf->tls_certificate[0] == '\0')
+		update_names(files, conf, zone);
+	enum status status = tls_open(tls, path, TLS_FOR_DNS, reason);
 	if (status == OK)
 		status = tls_chain_load(&chain, conf->tls_certificate, conf->tls_key, reason);
 	if (status == OK)

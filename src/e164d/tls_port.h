@@ -11,15 +11,16 @@
 #include "dns/name.h"
 #include "net/conf/conf.h"
 #include "net/net.h"
+#include "storage/vital_files.h"
 
 /*
- * Load or generate the registrar's key, and load the operator's certificate
+ * Load the registrar's key, and load the operator's certificate
  * chain. Does nothing without listen.tls or listen.https.
  * @param tls initially zeroed; pass it to tls_port_close after net_stop.
- * @return OK; as tls_file_make, tls_open and tls_chain_load, with reason.
+ * @return OK; as tls_open and tls_chain_load, with reason.
  */
-MUST_CHECK enum status tls_port_open(
-    struct tls *tls, const struct conf *conf, const struct dname *zone, struct reason *reason);
+MUST_CHECK enum status tls_port_open(struct tls *tls, struct vital_files *files,
+    const struct conf *conf, const struct dname *zone, struct reason *reason);
 void tls_port_close(struct tls *tls);
 
 /* Start listening. Does nothing without listen.tls.

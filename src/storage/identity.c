@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "base/quick_hash.h"
 #include "crypto/crypto.h"
+#include "crypto/key_file.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -16,7 +17,7 @@
 enum {
 	/* Also covers the files of the state directory that have no version
 	 * of their own (doc/disk-format.md). */
-	STATE_FORMAT = 12,
+	STATE_FORMAT = 13,
 	CLUSTER_HEX_LEN = 2 * PEER_CLUSTER_LEN,
 	REGISTRY_ID_LEN = 8,
 };
@@ -122,13 +123,15 @@ identity_read(struct identity *out, char *text, size_t len, const char *path, st
 	text[len] = '\0';
 	if (strncmp(text, identity_word, word_len) != 0) {
 		reason_set(reason,
-		    "%s is not a file of e164d: the directory belongs to another program", path);
+		    "%s is not a file of e164d: the directory belongs to another program, or the "
+		    "file is corrupt. In that case, " VITAL_FILE_ADVICE,
+		    path);
 		return ERR_NOT_OURS;
 	}
 	char *at = NULL;
 	unsigned long version = strtoul(text + word_len, &at, 10);
 	if (version != 0 && version != STATE_FORMAT) {
-		reason_set_format(reason, path, version, STATE_FORMAT);
+		vital_file_refuse_format(reason, path, version, STATE_FORMAT);
 		return ERR_NEWER;
 	}
 	/* Formatting the result must reproduce the input exactly. */
@@ -137,9 +140,7 @@ identity_read(struct identity *out, char *text, size_t len, const char *path, st
 	memcpy(copy, text, len + 1);
 	if (*at != '\n' || !read_fields(out, copy + (at + 1 - text)) ||
 	    identity_write(again, out) != len || memcmp(again, text, len) != 0) {
-		reason_set(reason,
-		    "%s is corrupt; replace this registrar, or restore a backup if it has no peers",
-		    path);
+		reason_set(reason, "%s is corrupt; " VITAL_FILE_ADVICE, path);
 		return ERR_CORRUPT;
 	}
 	return OK;

@@ -16,12 +16,11 @@ secrets_table_open(struct secrets_table *table, const struct state_dir *dir, str
 	    secrets_load(&table->first, state_dir_file(path, dir, "secrets"), reason);
 	if (status != OK)
 		return status;
-	status = state_dir_wrapping_key(&table->key, dir, reason);
-	return status == ERR_NOT_FOUND ? OK : status; /* as in state_dir.h */
+	return state_dir_wrapping_key(&table->key, dir, reason);
 }
 
-static void
-adopt(struct secrets_table *table, const struct node *secrets, const struct node *own)
+bool
+secrets_table_adopt(struct secrets_table *table, const struct node *secrets, const struct node *own)
 {
 	struct secrets_record record;
 	struct blob wrapped;
@@ -30,9 +29,10 @@ adopt(struct secrets_table *table, const struct node *secrets, const struct node
 		wrapped = (struct blob){ .data = NULL };
 	if (secrets_read(&record, secrets->rrsets) &&
 	    renewal_adopt(&table->first, &record, wrapped, &table->key))
-		return;
+		return true;
 	const struct log_field fields[] = { log_number("version", record.version) };
 	log_event(LOG_SECRETS_UNREADABLE, LOG_FIELDS(fields));
+	return false;
 }
 
 enum status
@@ -47,7 +47,7 @@ secrets_table_load(struct secrets_table *table, struct store *store, struct reas
 	if (status == OK && secrets.rrsets.len > 0) {
 		status = store_get(store, owner_blob(&table->wrapped), &arena, &own);
 		if (status == OK)
-			adopt(table, &secrets, &own);
+			secrets_table_adopt(table, &secrets, &own);
 	}
 	arena_fini(&arena);
 	if (status != OK)
@@ -68,7 +68,7 @@ secrets_table_follow(struct secrets_table *table, const struct transaction *tran
 		(void)overlay_get(overlay, owner_blob(&table->wrapped), &own);
 		/* a join writes only a wrapped key */
 		if (overlay_get(overlay, secrets_owner, &secrets))
-			adopt(table, &secrets, &own);
+			secrets_table_adopt(table, &secrets, &own);
 		return;
 	}
 }

@@ -24,6 +24,11 @@ struct secrets_table {
 MUST_CHECK enum status secrets_table_open(
     struct secrets_table *table, const struct state_dir *dir, struct reason *reason);
 
+/* Adopt the versions in the node of secrets_owner. @param own the node of `wrapped`.
+ * @return false: they cannot be opened, which is logged. */
+bool secrets_table_adopt(
+    struct secrets_table *table, const struct node *secrets, const struct node *own);
+
 /* Adopt the versions that the store has. If they cannot be opened, that is
  * logged. @return OK; ERR_IO, ERR_CORRUPT with reason. */
 MUST_CHECK enum status secrets_table_load(

@@ -6,8 +6,8 @@
 
 #include "base/sys/file.h"
 #include "crypto/crypto.h"
+#include "crypto/key_file.h"
 #include "crypto/renewal.h"
-#include "crypto/seal.h"
 #include "crypto/tls.h"
 
 #include <dirent.h>
@@ -385,7 +385,7 @@ state_dir_open(
 		return ERR_CORRUPT;
 	}
 	state_dir_file(file, out, "identity");
-	status = file_load(file, text, sizeof text - 1, &len, reason);
+	status = file_load_or_advise(file, text, sizeof text - 1, &len, VITAL_FILE_ADVICE, reason);
 	if (status == ERR_NOT_FOUND && is_empty(path)) {
 		reason_set(reason,
 		    "%s holds no registrar's state: run 'e164ctl init' for a new cluster, or "
@@ -393,13 +393,13 @@ state_dir_open(
 		    path);
 		return ERR_NOT_FOUND;
 	}
-	if (status == ERR_NOT_FOUND || status == ERR_TOO_LONG) {
+	if ((status == ERR_NOT_FOUND || status == ERR_TOO_LONG) && state_dir_is_gone(out)) {
 		reason_set(
 		    reason, "%s is not a state directory: it has no identity file of e164d", path);
 		return ERR_NOT_OURS;
 	}
 	if (status != OK)
-		return status;
+		return status == ERR_NOT_FOUND ? ERR_CORRUPT : status;
 	status = identity_read(&out->identity, text, len, file, reason);
 	if (status != OK)
 		return status;
@@ -411,86 +411,74 @@ state_dir_open(
 	return lock_directory(out, reason);
 }
 
-enum status
-state_dir_verify(const char *path, struct reason *reason)
-{
-	char text[IDENTITY_CAP];
-	char file[STATE_FILE_MAX];
-	struct cluster_secrets secrets;
-	struct identity identity;
-	struct tls tls;
-	size_t len = 0;
-
-	snprintf(file, sizeof file, "%s/identity", path);
-	enum status status = file_load(file, text, sizeof text - 1, &len, reason);
-	if (status == OK)
-		status = identity_read(&identity, text, len, file, reason);
-	snprintf(file, sizeof file, "%s/secrets", path);
-	if (status == OK)
-		status = secrets_load(&secrets, file, reason);
-	sec_wipe(&secrets, sizeof secrets);
-	snprintf(file, sizeof file, "%s/tls.pem", path);
-	if (status != OK || access(file, F_OK) != 0)
-		return status;
-	status = tls_open(&tls, file, TLS_FOR_PEERS, reason);
-	if (status == OK)
-		tls_close(&tls);
-	return status;
-}
-
 void
-state_dir_mark_lost(const struct state_dir *dir, const char *why)
+state_dir_mark_lost(struct state_dir *dir, const char *why)
 {
-	struct state_dir marked = *dir; /* other threads read the original */
-	struct identity identity = dir->identity;
+	struct identity *identity = &dir->identity;
 	struct reason unused;
 
-	snprintf(identity.lost_vote_reason, sizeof identity.lost_vote_reason, "%.*s",
+	snprintf(identity->lost_vote_reason, sizeof identity->lost_vote_reason, "%.*s",
 	    (int)strcspn(why, "\n"), why);
-	(void)!state_dir_set_identity(&marked, &identity, &unused);
+	(void)!state_dir_set_identity(dir, identity, &unused);
 }
 
-/* Hash tls.pem up to the end of its key, with a prefix for domain separation.
- * The certificate that follows is reissued whenever its names change. */
 static enum status
-hash_own_key(struct hash *out, const struct state_dir *dir, const uint8_t prefix[PEER_CLUSTER_LEN],
-    struct reason *reason)
+load_own_key(struct hash *out, const struct state_dir *dir, struct reason *reason)
 {
-	uint8_t text[PEER_CLUSTER_LEN + 16 * 1024]; /* prefix and key */
+	char text[TLS_FILE_MAX];
 	char path[STATE_FILE_MAX];
-	size_t len = 0;
 
-	memcpy(text, prefix, PEER_CLUSTER_LEN);
-	enum status status = file_load(state_dir_file(path, dir, "tls.pem"),
-	    text + PEER_CLUSTER_LEN, sizeof text - PEER_CLUSTER_LEN - 1, &len, reason);
-	if (status == OK) {
-		char *pem = (char *)text + PEER_CLUSTER_LEN;
-		pem[len] = '\0';
-		const char *end = strstr(pem, "-----END PRIVATE KEY-----");
-		if (end != NULL)
-			len = (size_t)(end - pem);
-		hash_ops_sodium.blake2b(out, text, PEER_CLUSTER_LEN + len);
+	enum status status = private_file_load(
+	    text, sizeof text, state_dir_file(path, dir, "tls.pem"), VITAL_FILE_ADVICE, reason);
+	if (status == OK && !tls_file_secret(out, text)) {
+		reason_set(reason, "%s is corrupt; " VITAL_FILE_ADVICE, path);
+		status = ERR_CORRUPT;
 	}
 	sec_wipe(text, sizeof text);
 	return status;
 }
 
+/* Hash the private key, with a prefix for domain separation. */
+static void
+hash_own_key(struct hash *out, const struct hash *own, const uint8_t prefix[PEER_CLUSTER_LEN])
+{
+	uint8_t input[PEER_CLUSTER_LEN + HASH_LEN];
+
+	memcpy(input, prefix, PEER_CLUSTER_LEN);
+	memcpy(input + PEER_CLUSTER_LEN, own->bytes, HASH_LEN);
+	hash_ops_sodium.blake2b(out, input, sizeof input);
+	sec_wipe(input, sizeof input);
+}
+
 enum status
 state_dir_secret(struct hash *out, const struct state_dir *dir, struct reason *reason)
 {
-	return hash_own_key(out, dir, dir->identity.cluster, reason);
+	enum status status = load_own_key(out, dir, reason);
+	if (status == OK)
+		hash_own_key(out, out, dir->identity.cluster);
+	return status;
+}
+
+void
+state_dir_derive_wrapping_key(struct wrapping_key *out, const struct hash *own)
+{
+	static const uint8_t prefix[PEER_CLUSTER_LEN] = "e164d wrapping";
+	struct hash seed;
+
+	hash_own_key(&seed, own, prefix);
+	wrapping_key_derive(out, &seed);
+	sec_wipe(&seed, sizeof seed);
 }
 
 enum status
 state_dir_wrapping_key(struct wrapping_key *out, const struct state_dir *dir, struct reason *reason)
 {
-	static const uint8_t prefix[PEER_CLUSTER_LEN] = "e164d wrapping";
-	struct hash seed;
+	struct hash own;
 
-	enum status status = hash_own_key(&seed, dir, prefix, reason);
+	enum status status = load_own_key(&own, dir, reason);
 	if (status == OK)
-		wrapping_key_derive(out, &seed);
-	sec_wipe(&seed, sizeof seed);
+		state_dir_derive_wrapping_key(out, &own);
+	sec_wipe(&own, sizeof own);
 	return status;
 }
 

@@ -72,14 +72,6 @@ void state_dir_discard(struct state_dir *dir);
 MUST_CHECK enum status state_dir_open(
     struct state_dir *out, const char *path, const char *registrar, struct reason *reason);
 
-/*
- * Read the small files that every start needs: identity, secrets and, if there
- * is one, tls.pem. Any thread.
- * @return OK; ERR_BUSY: try again later; others: a start would fail; with
- * reason.
- */
-MUST_CHECK enum status state_dir_verify(const char *path, struct reason *reason);
-
 /* Unlock. */
 void state_dir_close(struct state_dir *dir);
 
@@ -88,14 +80,13 @@ void state_dir_close(struct state_dir *dir);
  * must not vote. Best effort: if the write fails, the other registrars still
  * know. Invariant: E8.
  */
-void state_dir_mark_lost(const struct state_dir *dir, const char *why);
+void state_dir_mark_lost(struct state_dir *dir, const char *why);
 
 /*
  * A secret that only this registrar has, the same at each start in one cluster:
  * with it the registrar recognises its own earlier messages (paxos.h). It is
  * derived from tls.pem.
- * @return OK; ERR_NOT_FOUND: the registrar has no key, as it never had others;
- * ERR_BUSY, ERR_IO with reason.
+ * @return OK; as tls_open.
  */
 MUST_CHECK enum status state_dir_secret(
     struct hash *out, const struct state_dir *dir, struct reason *reason);
@@ -106,6 +97,9 @@ struct wrapping_key;
  * survives a restore or recovery. @return as state_dir_secret. */
 MUST_CHECK enum status state_dir_wrapping_key(
     struct wrapping_key *out, const struct state_dir *dir, struct reason *reason);
+
+/* The same key, from the result of tls_file_secret. */
+void state_dir_derive_wrapping_key(struct wrapping_key *out, const struct hash *own);
 
 /* Whether a directory entry counts as content. Those of a new file system do not. */
 bool state_dir_is_content(const char *name);

@@ -581,10 +581,10 @@ class StateDirectories(unittest.TestCase):
         registrar = self.prepared()
         path = os.path.join(registrar.state, "identity")
         text = open(path).read()
-        self.assertIn("e164d state 12\n", text)
+        self.assertIn("e164d state 13\n", text)
         write(registrar.state, "identity",
-              text.replace("e164d state 12\n", "e164d state 13\n"))
-        self.refused(registrar, "has format 13")
+              text.replace("e164d state 13\n", "e164d state 14\n"))
+        self.refused(registrar, "has format 14")
 
     def test_identity_damaged(self):
         registrar = self.prepared()

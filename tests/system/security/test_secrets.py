@@ -5,6 +5,7 @@ import ctypes
 import ctypes.util
 import fcntl
 import os
+import pathlib
 import re
 import shutil
 import subprocess
@@ -19,6 +20,14 @@ from nameserver import test_cookies
 
 A, B, C = "12015550101", "12015550102", "12015550103"
 PIN, CODE = "correct-horse-7731", "7KQ2M9XD04RTZ8VBN1HC"
+DAMAGES = (
+    *(lambda path, old, at=at: path.write_bytes(old[:at] + bytes([old[at] ^ 2]) + old[at + 1:])
+      for at in (13, 14, 100)),  # the first two hit format numbers
+    lambda path, old: path.write_bytes(bytes(len(old))),
+    lambda path, old: path.write_bytes(old[:50]),
+    lambda path, old: path.unlink(),
+    lambda path, old: (path.unlink(), path.symlink_to("/proc/self/mem")),  # reads give EIO
+)
 
 
 def name_of(number):
@@ -175,17 +184,70 @@ class Secrets(unittest.TestCase):
         down.start()
         self.check(down, has_codes=False)
 
-    def test_edited_key_file(self):
+    def test_foreign_key_file(self):
         """Rule: a registrar that cannot open its wrapped key says so, and does
-        not replace the versions that it lacks."""
+        not replace the versions that it lacks. Its backups do not verify."""
         self.begin(1)
         self.r1.ctl("secrets", "renew")
         self.r1.stop()
-        with open(os.path.join(self.r1.state, "tls.pem"), "r+") as file:
-            text = file.read()
-            file.seek(0)
-            file.write("\n" + text)
+        other = fixture.Registrar()
+        other.init("--ns", "ns1=127.0.0.1")
+        shutil.copy(f"{other.state}/tls.pem", self.r1.state)
         self.r1.start()
         self.assertIn("secrets-unreadable", self.r1.log_text())
         self.assertIn("put that file back",
                       self.r1.ctl("secrets", "renew", expect=1).stderr)
+        self.assertIn("do not open", self.r1.ctl("backup", "verify", *self.back_up(),
+                                                 expect=1).stderr)
+
+    def back_up(self):
+        """The arguments that verify or restore a new backup of r1."""
+        backups = f"{self.r1.state}.backups"
+        shutil.rmtree(backups, ignore_errors=True)
+        self.r1.ctl("backup", backups)
+        return backups, "--private-key", self.r1.backup_key
+
+    def each_damage(self):
+        """Damage each vital file of r1 in each way; yield its path and former content."""
+        for name in "identity", "secrets", "tls.pem":
+            path = pathlib.Path(self.r1.state, name)
+            for damage in DAMAGES:
+                content = path.read_bytes()
+                damage(path, content)
+                yield path, content
+
+    @fixture.slow
+    def test_damaged_while_running(self):
+        """Rule: no damage reaches a backup, and a scrub or a stop repairs it."""
+        self.begin(2)
+        self.r1.ctl("secrets", "renew")
+        for path, content in self.each_damage():
+            self.r1.ctl("backup", "verify", *self.back_up())
+            self.assertRegex(self.r1.ctl("scrub").stdout, path.name + ".*repaired")
+            self.assertEqual(path.read_bytes(), content)
+        path.unlink()
+        self.r1.stop()
+        self.r1.start()
+        self.protect(A)
+
+    @fixture.slow
+    def test_damaged_while_stopped(self):
+        """Rule: the start makes no new key, and its advice loses nothing."""
+        self.begin(1)
+        r1, backup = self.r1, self.back_up()
+        r1.ctl("secrets", "renew")
+        self.protect(A)
+        r1.stop()
+        os.rename(r1.state, f"{r1.state}.old")
+        r1.ctl("backup", "restore", *backup)
+        os.rename(r1.state, f"{r1.state}.restored")
+        os.rename(f"{r1.state}.old", r1.state)
+        for path, _ in self.each_damage():
+            self.assertNotEqual(r1.launch().child.wait(fixture.PATIENCE), 0)
+            self.assertRegex(r1.log_text().splitlines()[-1], path.name + ".*copy this file")
+            path.unlink(missing_ok=True)
+            shutil.copy(f"{r1.state}.restored/{path.name}", path)
+        os.truncate(path, path.stat().st_size - 100)  # only the certificate
+        r1.start()
+        self.assertEqual(self.accepts(r1, A), [True, True])
+        self.protect(B)

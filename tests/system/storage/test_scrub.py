@@ -151,17 +151,6 @@ class Cluster(unittest.TestCase):
 
 @fixture.slow
 class Alone(unittest.TestCase):
-    def test_small_files(self):
-        """They cannot be repaired, and the next start would need them."""
-        one = cluster_fixture.Cluster(1).members[0]
-        for name in "identity", "secrets", "tls.pem":
-            flip(f"{one.state}/{name}", 100)
-            self.assertIn(name, one.ctl("scrub", expect=1).stdout)
-            self.assertEqual(check(one)[0], 2)
-            flip(f"{one.state}/{name}", 100)
-            self.assertIn("no corruption", one.ctl("scrub").stdout)
-        one.stop()
-
     def test_destroys_nothing(self):
         """The damaged segment goes, and the store has its changes."""
         one = fixture.Registrar()

@@ -12,6 +12,7 @@
 #include "model/key.h"
 #include "model/registrar.h"
 #include "crypto/crypto.h"
+#include "crypto/tls.h"
 #include "crypto/seal.h"
 #include "unit/fake_clock.h"
 
@@ -199,6 +200,7 @@ make_r2(void)
 	assert_int_equal(secrets_save(engine_secrets(r1.engine),
 			     state_dir_file(path, &made, "secrets"), &reason),
 	    OK);
+	assert_int_equal(tls_file_make(state_dir_file(path, &made, "tls.pem"), "r2", &reason), OK);
 	assert_int_equal(journal_create(&journal, &reason), OK);
 	assert_int_equal(state_dir_finish(&made, &reason), OK);
 	assert_int_equal(engine_open_dir(&r2.engine, &config, &made, &reason), OK);

@@ -1,0 +1,15 @@
+/* Checks that a backup can be restored, with all its keys. Any thread. */
+#ifndef STORAGE_BACKUP_VERIFY_H
+#define STORAGE_BACKUP_VERIFY_H
+
+#include "storage/backup_file.h"
+
+/*
+ * Read a backup, and open its secrets as a restored registrar would.
+ * @param key NULL: verify only the checksum.
+ * @return as backup_file_read.
+ */
+MUST_CHECK enum status backup_verify(
+    const char *path, const struct envelope_key *key, struct reason *reason);
+
+#endif

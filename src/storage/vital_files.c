@@ -1,0 +1,138 @@
+/*
+ * Compares the vital files with their copies in memory, and rewrites them. The
+ * mutex also orders the writes. Any thread.
+ */
+#include "storage/vital_files.h"
+
+#include "base/sys/file.h"
+#include "crypto/crypto.h"
+#include "crypto/key_file.h"
+#include "storage/snapshot_file.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+_Static_assert(
+    (int)IDENTITY_CAP <= (int)VITAL_FILE_MAX && (int)SECRETS_FILE_MAX <= (int)VITAL_FILE_MAX,
+    "each file fits");
+
+void
+vital_files_init(
+    struct vital_files *files, const struct state_dir *dir, const struct cluster_secrets *secrets)
+{
+	*files = (struct vital_files){ .dir = *dir, .secrets = secrets };
+	pthread_mutex_init(&files->mutex, NULL);
+}
+
+void
+vital_files_fini(struct vital_files *files)
+{
+	pthread_mutex_destroy(&files->mutex);
+	sec_wipe(files->tls, sizeof files->tls);
+}
+
+enum status
+vital_files_load(struct vital_files *files, const char *names, struct reason *reason)
+{
+	char path[STATE_FILE_MAX];
+	char text[TLS_FILE_MAX];
+
+	pthread_mutex_lock(&files->mutex);
+	enum status status = tls_file_certify(text, state_dir_file(path, &files->dir, "tls.pem"),
+	    files->dir.identity.registrar, names, reason);
+	if (status == OK)
+		snprintf(files->tls, sizeof files->tls, "%s", text);
+	pthread_mutex_unlock(&files->mutex);
+	sec_wipe(text, sizeof text);
+	return status;
+}
+
+void
+vital_files_mark_lost(struct vital_files *files, const char *why)
+{
+	pthread_mutex_lock(&files->mutex);
+	state_dir_mark_lost(&files->dir, why);
+	pthread_mutex_unlock(&files->mutex);
+}
+
+static size_t
+format_file(const struct vital_files *files, const char *name, char out[VITAL_FILE_MAX])
+{
+	if (strcmp(name, "identity") == 0)
+		return identity_write(out, &files->dir.identity);
+	if (strcmp(name, "secrets") == 0)
+		return secrets_write(out, files->secrets);
+	return (size_t)snprintf(out, VITAL_FILE_MAX, "%s", files->tls);
+}
+
+size_t
+vital_files_get(struct vital_files *files, const char *name, char out[VITAL_FILE_MAX])
+{
+	pthread_mutex_lock(&files->mutex);
+	const size_t len = format_file(files, name, out);
+	pthread_mutex_unlock(&files->mutex);
+	return len;
+}
+
+/* Whether the path still leads to the state that we have locked. */
+static bool
+is_in_place(const struct state_dir *dir)
+{
+	struct stat locked;
+	struct stat named;
+
+	return !state_dir_is_gone(dir) && fstat(dir->lock_fd, &locked) == 0 &&
+	    stat(dir->path, &named) == 0 && locked.st_dev == named.st_dev &&
+	    locked.st_ino == named.st_ino;
+}
+
+static enum status
+repair_file(
+    const struct vital_files *files, const char *name, struct reason *damage, struct reason *reason)
+{
+	char wanted[VITAL_FILE_MAX];
+	char found[VITAL_FILE_MAX];
+	char path[STATE_FILE_MAX];
+	size_t found_len = 0;
+
+	const size_t len = format_file(files, name, wanted);
+	enum status status = file_load(
+	    state_dir_file(path, &files->dir, name), found, sizeof found, &found_len, reason);
+	if (status == OK && (found_len != len || !sec_equal(found, wanted, len))) {
+		reason_set(reason, "%.300s is corrupt", path);
+		status = ERR_CORRUPT;
+	}
+	if (status == OK && strcmp(name, "identity") != 0)
+		status = private_file_check(path, reason);
+	if (status != OK && status != ERR_BUSY) {
+		*damage = *reason;
+		/* A crash must not leave identity.new alone: that marks a directory as
+		 * unfinished, and init would empty it. */
+		if (status == ERR_NOT_FOUND && mknod(path, S_IFREG | 0600, 0) != 0)
+			status = file_error(reason, "make", path);
+		else
+			status = file_replace(&file_ops_system, path, wanted, len, reason);
+	}
+	sec_wipe(wanted, sizeof wanted);
+	sec_wipe(found, sizeof found);
+	return status;
+}
+
+enum status
+vital_files_repair(struct vital_files *files, struct reason *damage, struct reason *reason)
+{
+	enum status status = OK;
+
+	pthread_mutex_lock(&files->mutex);
+	if (!is_in_place(&files->dir)) {
+		reason_set(reason, "the state in %.200s was removed or moved", files->dir.path);
+		status = ERR_NOT_FOUND;
+	} else if (files->tls[0] != '\0') {
+		for (const char *const *name = snapshot_files; *name != NULL && status == OK;
+		     name++)
+			status = repair_file(files, *name, damage, reason);
+	}
+	pthread_mutex_unlock(&files->mutex);
+	return status;
+}
