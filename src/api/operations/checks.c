@@ -192,6 +192,17 @@ check_scrub(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
+check_retention(const struct health_sample *f, struct reason *text)
+{
+	if (!f->is_purge_overdue)
+		return HEALTH_OK;
+	reason_set(text,
+	    "the purge of expired changes is failing or overdue, so personal data stays on disk: "
+	    "look for retention-failed in the log, and run 'e164ctl scrub'");
+	return HEALTH_WARNING;
+}
+
+static enum health_level
 check_clock(const struct health_sample *f, struct reason *text)
 {
 	long long skew_ms = llabs(f->status.skew_ms);

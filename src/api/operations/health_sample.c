@@ -8,6 +8,7 @@
 #include "base/sys/file.h"
 #include "base/xalloc.h"
 #include "crypto/tls.h"
+#include "replica/trim.h"
 #include "storage/state_dir.h"
 
 #include <stdio.h>
@@ -166,6 +167,7 @@ health_sample_gather(struct service *service, const char *state)
 	service_dnssec(service, &sample->dnssec);
 	sample->certificate_expiry_s = tls_expiry_s(&service->tls);
 	scrubber_report(service->scrubber, &sample->scrub);
+	sample->is_purge_overdue = trim_is_overdue(service->engine);
 	read_machine(sample, state);
 	read_backup(sample, state);
 	read_orders(sample, engine_store(service->engine));

@@ -20,6 +20,7 @@ struct health_sample {
 	struct engine_dnssec dnssec;
 	struct engine_cluster cluster;
 	struct scrub_report scrub;
+	bool is_purge_overdue;
 	/* per member; all zero for ourselves and for unconnected members */
 	struct software software[REGISTRARS_MAX];
 	uint32_t conf; /* our conf_fingerprint */

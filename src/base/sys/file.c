@@ -74,6 +74,15 @@ file_open_error(struct reason *reason, const char *path)
 	return is_missing ? ERR_NOT_FOUND : status;
 }
 
+enum status
+file_read_error(struct reason *reason, const char *path)
+{
+	bool is_bad_sector = errno == EIO;
+	enum status status = file_error(reason, "read", path);
+
+	return is_bad_sector ? ERR_CORRUPT : status;
+}
+
 bool
 file_is_missing(const char *path)
 {
@@ -92,7 +101,7 @@ file_read_at(const struct file_ops *ops, int fd, const char *path, void *data, s
 		if (n < 0 && errno == EINTR)
 			continue;
 		if (n < 0)
-			return file_error(reason, "read", path);
+			return file_read_error(reason, path);
 		if (n == 0)
 			break;
 		done += (size_t)n;

@@ -60,11 +60,15 @@ enum status file_error(struct reason *reason, const char *doing, const char *pat
  * @return ERR_NOT_FOUND: there is no such file; otherwise as file_error. */
 enum status file_open_error(struct reason *reason, const char *path);
 
+/* Like file_error, for a failed read.
+ * @return ERR_CORRUPT: the disk has lost the data (EIO); otherwise as file_error. */
+enum status file_read_error(struct reason *reason, const char *path);
+
 /*
  * Read or write `len` bytes at `offset`, continuing after short transfers.
  * @param path only for the reason.
  * @param got out: bytes read; less than `len` only at the end of the file.
- * @return OK; ERR_FULL, ERR_IO with reason.
+ * @return OK; as file_read_error or file_error.
  */
 MUST_CHECK enum status file_read_at(const struct file_ops *ops, int fd, const char *path,
     void *data, size_t len, uint64_t offset, size_t *got, struct reason *reason);
@@ -100,8 +104,8 @@ MUST_CHECK enum status file_replace(const struct file_ops *ops, const char *path
 /*
  * Read a small file whole.
  * @param cap space at `data`, bytes. @param len out: bytes read.
- * @return OK; ERR_NOT_FOUND, ERR_TOO_LONG (more than `cap`), ERR_BUSY, ERR_IO
- * with reason.
+ * @return OK; ERR_NOT_FOUND, ERR_TOO_LONG (more than `cap`) with reason; as
+ * file_read_error.
  */
 MUST_CHECK enum status file_load(
     const char *path, void *data, size_t cap, size_t *len, struct reason *reason);

@@ -45,7 +45,7 @@ read_halves(uint8_t *halves, const struct journal_config *config, struct reason 
 	enum status status =
 	    file_read_at(config->files, fd, path, halves, MARK_LEN, 0, &got, reason);
 	(void)config->files->close(fd);
-	return status;
+	return status == ERR_CORRUPT ? ERR_STATE_LOST : status;
 }
 
 /* Explain why neither half is usable. @param found the result of decoding each

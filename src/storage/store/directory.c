@@ -5,11 +5,9 @@
  *
  *   FORMAT   "e164d store N\n"; locked by the process that uses the store.
  *   KEYS     See cipher.h.
- *   BROKEN   Empty; a write has failed. Pages may be torn, or exist only in
- *            memory although the kernel considers them clean, so the
- *            databases are rebuilt from the journal. It is not synced: a
- *            power failure that loses it also clears the page cache, so
- *            the next start reads what is really on disk.
+ *   BROKEN   Empty; the databases must be rebuilt. They are corrupt, partly
+ *            removed or partly filled, or a write has failed, after which
+ *            pages may be torn or exist only in memory.
  *   CLOSED   The databases are complete and on disk. It records which files
  *            they are and when they last changed, and is removed before
  *            they are opened.
@@ -97,15 +95,17 @@ check_format(const char *path, const char *text, struct reason *reason)
 	return OK;
 }
 
-void
-directory_mark_broken(const struct store *store)
+enum status
+directory_mark_broken(const struct store *store, struct reason *reason)
 {
 	char path[FILE_PATH_CAP];
 
 	running_marker_remove(store);
 	int fd = open(file_path(path, store, broken_name), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-	if (fd >= 0)
-		close(fd);
+	if (fd < 0)
+		return file_error(reason, "create", path);
+	close(fd);
+	return file_sync_directory(&file_ops_system, store->directory, reason);
 }
 
 enum status
@@ -113,9 +113,13 @@ directory_unmark_broken(const struct store *store, struct reason *reason)
 {
 	char path[FILE_PATH_CAP];
 
-	if (unlink(file_path(path, store, broken_name)) == 0 || errno == ENOENT)
-		return OK;
-	return file_error(reason, "remove", path);
+	/* The removal must not reach the disk before the changes that it covers. */
+	enum status status = file_sync_directory(&file_ops_system, store->directory, reason);
+	if (status != OK)
+		return status;
+	if (unlink(file_path(path, store, broken_name)) != 0 && errno != ENOENT)
+		return file_error(reason, "remove", path);
+	return file_sync_directory(&file_ops_system, store->directory, reason);
 }
 
 /* Format the content of CLOSED. @return false: stat failed on a database. */
@@ -201,10 +205,8 @@ remove_databases(struct store *store, struct reason *reason)
 	}
 	if (directory != NULL)
 		closedir(directory);
-	if (error == 0 && unlink(file_path(path, store, broken_name)) != 0)
-		error = errno;
 	if (error == 0)
-		return file_sync_directory(&file_ops_system, store->directory, reason);
+		return directory_unmark_broken(store, reason);
 	reason_set(reason, "cannot remove %s: %s", path, strerror(error));
 	return ERR_IO;
 }
@@ -219,8 +221,8 @@ directory_reset(struct store *store, const char *why, struct reason *reason)
 	if (status != OK)
 		return status;
 	/* so that the next store_open finishes an interrupted removal */
-	directory_mark_broken(store);
-	return remove_databases(store, reason);
+	status = directory_mark_broken(store, reason);
+	return status == OK ? remove_databases(store, reason) : status;
 }
 
 enum status

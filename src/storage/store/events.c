@@ -102,11 +102,7 @@ read_slots(struct store *store, uint64_t first, uint64_t last, history_visit_fn 
 static enum status
 read_status(struct store *store, int error, struct reason *reason)
 {
-	enum status status = env_read_status(store, error, "read events", reason);
-
-	if (status == ERR_CORRUPT)
-		directory_mark_broken(store);
-	return status;
+	return env_read_status(store, error, "read events", reason);
 }
 
 enum status

@@ -184,8 +184,6 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg, struct reason *reaso
 			walk->is_over = true;
 		else
 			status = env_read_status(store, error, "read all names", reason);
-		if (status == ERR_CORRUPT)
-			directory_mark_broken(store);
 		if (status == OK && walk->piece != NULL)
 			status = walk->piece(arg, &at);
 		for (const struct found *found = walk->found; found != NULL && status == OK;
@@ -301,7 +299,7 @@ store_load(struct store *store, store_walk_fn *each, void *arg, struct reason *r
 		status = ERR_CORRUPT;
 	}
 	if (status == ERR_CORRUPT)
-		directory_mark_broken(store);
+		store_invalidate(store);
 	if (status == OK)
 		status = events_check_pages(store, reason);
 	if (status == OK && !store->is_complete) {

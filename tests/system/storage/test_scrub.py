@@ -34,6 +34,17 @@ def flip_middle(one, name):
     flip(path, os.path.getsize(path) // 2)
 
 
+def launch_unreadable(one, name, error="EIO"):
+    """Start it. Reads of this file fail, until the file is replaced."""
+    path, bad = f"{one.state}/{name}", f"{fixture.scratch()}/bad"
+    shutil.move(path, bad)
+    os.symlink(bad, path)
+    one.child = fixture.spawn(
+        ["strace", "-D", "-f", "-o", os.devnull, "-P", bad, "-e", "trace=read,pread64",
+         "-e", f"inject=read,pread64:error={error}", fixture.program("e164d"),
+         "--config", one.config], one.log, env={**os.environ, "LSAN_OPTIONS": "detect_leaks=0"})
+
+
 def check(one):
     """The level and the text of the check."""
     checks = json.loads(one.ctl("check", "--json", expect=None).stdout)
@@ -96,6 +107,21 @@ class Cluster(unittest.TestCase):
         flip_middle(self.one, "store/records.db")
         self.one.start()
         self.assert_repaired("00000002.seg")
+        self.assert_votes()
+
+    def test_unreadable(self):
+        """EIO is corruption. Another error changes nothing."""
+        self.one.stop()
+        for name in "store/time.db", "journal/00000002.seg":
+            launch_unreadable(self.one, name, "EACCES")
+            self.assertEqual(self.one.child.wait(fixture.PATIENCE), 1)
+            path = f"{self.one.state}/{name}"
+            shutil.move(os.readlink(path), path)
+            launch_unreadable(self.one, name)
+            self.one.ctl("wait")
+            self.assert_repaired("Input/output error")
+            self.one.stop()
+        self.one.start()
         self.assert_votes()
 
     def test_promise_may_be_lost(self):
@@ -188,4 +214,30 @@ class Alone(unittest.TestCase):
         one.start()
         self.assertEqual(one.status()["slot_first"], 1)
         self.assertRegex(one.ctl("key", "list").stdout, "(?s)flipme.*second")
+        one.stop()
+
+    def test_recover_names_loss(self):
+        """An intact store is enough, even if it is behind or the mark is lost."""
+        one, old = fixture.Registrar(), os.path.join(fixture.scratch(), "old")
+        one.init("--ns", "ns1=127.0.0.1")
+
+        def assert_recovers(loss):
+            done = one.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n")
+            self.assertRegex(done.stderr, loss)
+            one.start()
+
+        shutil.copytree(f"{one.state}/store", old)
+        one.start()
+        add_keys(one, "flipme", "second", "third")
+        one.stop()
+        flip_change(one, "flipme")
+        shutil.rmtree(f"{one.state}/store")
+        shutil.move(old, f"{one.state}/store")
+        assert_recovers(r"slots \d+ to \d+ are lost")
+        add_keys(one, "kept")
+        last = one.status()["slot_applied"]
+        one.stop()
+        os.truncate(f"{one.state}/mark", 0)
+        assert_recovers(f"any changes after slot {last} ")
+        self.assertIn("kept", one.ctl("key", "list").stdout)
         one.stop()

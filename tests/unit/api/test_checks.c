@@ -282,6 +282,9 @@ health_evaluate__near_limits__warn_first(void **state)
 	f.certificate_expiry_s = 1;
 	assert_only(HEALTH_CHECK_certificate, HEALTH_CRITICAL, "has expired");
 	f.certificate_expiry_s = 0;
+	f.is_purge_overdue = true;
+	assert_only(HEALTH_CHECK_retention, HEALTH_WARNING, "overdue");
+	f.is_purge_overdue = false;
 	f.status.reply_cache = 69;
 	assert_only(HEALTH_CHECK_reply_cache, HEALTH_OK, "");
 	f.status.reply_cache = 70;

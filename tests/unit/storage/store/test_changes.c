@@ -176,6 +176,7 @@ store_submit__small_batches__one_row(void **state)
 	}
 	const uint64_t len = store_changes_len(store);
 	store_invalidate(store);
+	assert_int_equal(store_verify(store, NULL, NULL, &(struct reason){ "" }), ERR_CORRUPT);
 	reopen();
 	write_slots(50, SMALL);
 	assert_int_equal(store_changes_len(store), len);
