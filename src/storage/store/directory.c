@@ -122,6 +122,22 @@ directory_unmark_broken(const struct store *store, struct reason *reason)
 	return file_sync_directory(&file_ops_system, store->directory, reason);
 }
 
+void
+store_invalidate(struct store *store)
+{
+	struct reason unused;
+
+	/* If this fails, the next run finds the corruption again. */
+	(void)!directory_mark_broken(store, &unused);
+	store->is_invalid = true;
+}
+
+bool
+store_is_invalid(const struct store *store)
+{
+	return store->is_invalid;
+}
+
 /* Format the content of CLOSED. @return false: stat failed on a database. */
 static bool
 describe(char out[CLOSED_CAP], const struct store *store)
