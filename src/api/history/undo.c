@@ -347,16 +347,11 @@ find_first_slot(uint64_t *out, struct store *store, uint64_t since_ms)
 		.since_ms = since_ms, .low = 1, .high = store_last_slot(store)
 	};
 	struct time_run run;
-	struct time_run next;
 
-	enum status status = time_search_next(&run, &search, store);
-	while (status == OK && run.first_ms > clock_wall_ms()) {
-		status = time_search_next(&next, &search, store);
-		if (next.low == run.high + 1)
-			break; /* no event from before that time follows */
-		run = next;
-	}
+	const enum status status = time_search_next(&run, &search, store);
 	*out = run.first;
+	if (run.first_ms > clock_wall_ms() && !store_slot_at(store, since_ms, out))
+		*out = 0;
 	return status;
 }
 

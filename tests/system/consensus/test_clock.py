@@ -236,3 +236,15 @@ class Search(Base):
         # those of day 365 were made before day 2, but those of day 400 perhaps after day 3
         self.assertIn("to undo: 24;", self.first.ctl(
             "undo", "--by", events[-1]["key"], "--since", in_days(3), "--dry-run").stdout)
+
+    def test_an_undo_spares_what_was_done_before_the_correction(self):
+        self.first.ctl("carrier", "add", "1510")
+        self.allocate(YEAR, 0)
+        self.clock.set(0)
+        self.restart(self.members)
+        self.first.ctl("clock", "accept")
+        self.checks_turn("ok", self.members)
+        self.allocate(2 * 86400, 10)
+        key = api.operator(self.first).get("/v1/events?order=newest")["items"][0]["key"]
+        tomorrow = time.strftime("%FT%TZ", time.gmtime(time.time() + 86400))
+        self.assertIn("undone: 8;", self.first.ctl("undo", "--by", key, "--since", tomorrow).stdout)

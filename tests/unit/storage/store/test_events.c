@@ -565,6 +565,7 @@ verify__row_lost__corrupt(void **state)
 		assert_int_equal(db->del(db, NULL, &key, 0), 0);
 		assert_int_equal(verify(f), ERR_CORRUPT);
 		assert_int_equal(db->put(db, NULL, &key, &value, 0), 0);
+		f->store->is_invalid = false;
 		assert_int_equal(verify(f), OK);
 		free(key.data);
 		free(value.data);
