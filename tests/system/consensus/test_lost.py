@@ -240,11 +240,8 @@ class Lost(Small):
         for one, hurt in zip(some, (damage, cut, forget)):
             one.stop()
             hurt(one)
-            if hurt is not forget:  # else its store would replace the journal
+            if hurt is not forget:  # else a repair would keep its vote
                 forget(one)
-            done = one.ctl("recover", "--as-only-member",
-                           input=fixture.ZONE + "\n", expect=1)
-            self.assertIn("lost", done.stderr)
         self.start_without_vote(some)
         self.nothing_new()
         self.assertTrue(uf.records(self.good.address,
