@@ -243,7 +243,7 @@ class Search(Base):
         self.clock.set(0)
         self.restart(self.members)
         self.first.ctl("clock", "accept")
-        self.checks_turn("ok", self.members)
+        self.checks_turn(0, self.members)
         self.allocate(2 * 86400, 10)
         key = api.operator(self.first).get("/v1/events?order=newest")["items"][0]["key"]
         tomorrow = time.strftime("%FT%TZ", time.gmtime(time.time() + 86400))
