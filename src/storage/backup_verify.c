@@ -1,10 +1,12 @@
 /*
  * Follows the chain of keys in a backup: tls.pem opens the registrar's wrapped
- * key, and that opens the renewed secrets. Any thread.
+ * key, and that opens the renewed secrets. The file secrets opens the TSIG keys
+ * of its version. Any thread.
  */
 #include "storage/backup_verify.h"
 
 #include "crypto/crypto.h"
+#include "model/key.h"
 #include "storage/secrets_table.h"
 #include "storage/vital_files.h"
 
@@ -14,6 +16,7 @@ struct chain {
 	struct secrets_table table;
 	bool has_secrets;
 	bool has_key;
+	bool has_wrong_secrets;
 	bool is_torn; /* a slot changed the two nodes while the backup was made */
 	struct node renewed;
 	struct node wrapped;
@@ -46,12 +49,29 @@ on_file(void *arg, const char *name, struct blob content)
 	return OK;
 }
 
+/* Whether the node is a key of these secrets' version that they do not open. */
+static bool
+fails_to_open(const struct cluster_secrets *secrets, struct blob owner, const struct node *node)
+{
+	uint8_t secret[KEY_SEALED_MAX];
+	struct key_record key;
+	struct dname name;
+
+	if (!key_name(&name, owner) || key_read(&key, node->rrsets) != OK ||
+	    key.state != KEY_ACTIVE || secrets_version_of(key.sealed) != secrets->version)
+		return false;
+	const enum status status = secret_open(secret, key.sealed.data, key.sealed.len, secrets);
+	sec_wipe(secret, sizeof secret);
+	return status != OK;
+}
+
 static enum status
 on_node(void *arg, struct blob owner, const struct node *node)
 {
 	struct chain *chain = arg;
 	struct node *kept = NULL;
 
+	chain->has_wrong_secrets |= fails_to_open(&chain->table.first, owner, node);
 	if (blob_equal(owner, secrets_owner))
 		kept = &chain->renewed;
 	else if (blob_equal(owner, owner_blob(&chain->table.wrapped)))
@@ -77,7 +97,7 @@ on_slot(void *arg, const struct changeset_header *header, const struct snapshot_
 static bool
 is_unbroken(struct chain *chain)
 {
-	if (!chain->has_secrets || !chain->has_key)
+	if (!chain->has_secrets || !chain->has_key || chain->has_wrong_secrets)
 		return false;
 	return chain->renewed.rrsets.len == 0 || chain->is_torn ||
 	    secrets_table_adopt(&chain->table, &chain->renewed, &chain->wrapped);

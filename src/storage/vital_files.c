@@ -8,6 +8,8 @@
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
 #include "storage/snapshot_file.h"
+#include "model/secrets.h"
+#include "storage/store/store.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -75,6 +77,25 @@ vital_files_get(struct vital_files *files, const char *name, char out[VITAL_FILE
 	return len;
 }
 
+bool
+vital_files_are_wrong(
+    struct store *store, const struct cluster_secrets *known, struct reason *reason)
+{
+	struct secrets_record record;
+	struct arena arena;
+	struct node node;
+
+	arena_init(&arena);
+	const bool are_wrong = store_get(store, secrets_owner, &arena, &node) == OK &&
+	    secrets_read(&record, node.rrsets) && secrets_find(known, record.version) == NULL;
+	arena_fini(&arena);
+	if (are_wrong)
+		reason_set(reason,
+		    "tls.pem does not open the cluster's secrets: take it from a backup made since "
+		    "this registrar last joined, or see 'e164ctl explain secrets-unreadable'");
+	return are_wrong;
+}
+
 /* Whether the path still leads to the state that we have locked. */
 static bool
 is_in_place(const struct state_dir *dir)
@@ -103,8 +124,11 @@ repair_file(
 		reason_set(reason, "%.300s is corrupt", path);
 		status = ERR_CORRUPT;
 	}
-	if (status == OK && strcmp(name, "identity") != 0)
-		status = private_file_check(path, reason);
+	if (status == OK && strcmp(name, "identity") != 0 &&
+	    private_file_check(path, reason) != OK) {
+		reason_set(reason, "other users had access to %.300s (replace the keys)", path);
+		status = ERR_CORRUPT;
+	}
 	if (status != OK && status != ERR_BUSY) {
 		*damage = *reason;
 		/* A crash must not leave identity.new alone: that marks a directory as

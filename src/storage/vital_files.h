@@ -50,4 +50,11 @@ size_t vital_files_get(struct vital_files *files, const char *name, char out[VIT
 MUST_CHECK enum status vital_files_repair(
     struct vital_files *files, struct reason *damage, struct reason *reason);
 
+struct store;
+
+/* Whether the store has renewed secrets that identity and tls.pem did not open.
+ * Sets reason only then. @param known the versions that they opened. */
+bool vital_files_are_wrong(
+    struct store *store, const struct cluster_secrets *known, struct reason *reason);
+
 #endif

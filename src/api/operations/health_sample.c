@@ -10,6 +10,7 @@
 #include "crypto/tls.h"
 #include "replica/trim.h"
 #include "storage/state_dir.h"
+#include "storage/vital_files.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -167,6 +168,9 @@ health_sample_gather(struct service *service, const char *state)
 	service_dnssec(service, &sample->dnssec);
 	sample->certificate_expiry_s = tls_expiry_s(&service->tls);
 	scrubber_report(service->scrubber, &sample->scrub);
+	if (vital_files_are_wrong(engine_store(service->engine), engine_secrets(service->engine),
+		&sample->scrub.text))
+		sample->scrub.result = SCRUB_AT_RISK;
 	sample->is_purge_overdue = trim_is_overdue(service->engine);
 	read_machine(sample, state);
 	read_backup(sample, state);

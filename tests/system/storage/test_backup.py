@@ -303,6 +303,17 @@ class Encryption(Fixture):
         for word in b"Ann Example", b"e164d secrets", b"PRIVATE KEY":
             self.assertNotIn(word, data)
 
+    def test_secrets_that_open_no_key_fail_the_verification(self):
+        self.begin()
+        other = fixture.Registrar()
+        other.init("--ns", "ns1=127.0.0.1")
+        self.registrar.stop()
+        shutil.copy(f"{other.state}/secrets", self.registrar.state)
+        self.registrar.start()
+        done = self.ctl("backup", "verify", self.back_up(), "--private-key",
+                        self.private_key, expect=1)
+        self.assertIn("do not open", done.stdout + done.stderr)
+
     def test_each_backup_names_the_key_that_it_needs(self):
         def key_id(path):
             with open(path, encoding="utf-8") as text:
