@@ -7,8 +7,8 @@
 #include "base/sys/file.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
-#include "storage/snapshot_file.h"
 #include "model/secrets.h"
+#include "storage/snapshot_file.h"
 #include "storage/store/store.h"
 
 #include <stdio.h>
