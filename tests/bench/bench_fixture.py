@@ -36,10 +36,7 @@ def transfer(address, query):
 def build_tool(where, name, *libraries):
     """Compile a program of this folder into a directory; its path."""
     source = os.path.join(os.path.dirname(__file__), name + ".c")
-    path = os.path.join(where, name)
-    fixture.run(os.environ.get("CC", "cc").split() +
-                ["-O2", "-w", "-o", path, source, *libraries, "-lm"])
-    return path
+    return fixture.compile_c(source, where, *libraries, "-lm")
 
 
 def tree(pid):

@@ -1,7 +1,7 @@
-"""State that is damaged, incomplete, or from another time: a table of what was
-done to it and what the registrar does then. Either everything that was
-acknowledged is served, or it does not start, says what is wrong, where, and
-what to do, and has changed nothing."""
+"""What test_damage_table.py leaves out: damage at the edges of the journal, to
+several files at once, and files from another time or registrar. Either
+everything that was acknowledged is served, or the registrar does not start,
+says what is wrong, where, and what to do, and has changed nothing."""
 
 import os
 import shutil
@@ -10,6 +10,7 @@ import unittest
 import unittest.mock
 
 from fixtures import fixture, numbers_fixture as numbers
+from fixtures.damage import copy, flip, put
 
 SEGMENT = "journal/00000001.seg"
 BLOCK = 4096  # bytes in front of a segment's records
@@ -27,9 +28,6 @@ class Case:
     def path(self, name):
         return os.path.join(self.state, name)
 
-    def size(self, name):
-        return os.path.getsize(self.path(name))
-
     def remove(self, name):
         path = self.path(name)
         if os.path.isdir(path):
@@ -38,16 +36,10 @@ class Case:
             os.remove(path)
 
     def put(self, name, offset, data):
-        with open(self.path(name), "r+b") as out:
-            out.seek(offset)
-            out.write(data)
+        put(self.path(name), offset, data)
 
     def flip(self, name, offset):
-        with open(self.path(name), "r+b") as file:
-            file.seek(offset)
-            byte = file.read(1)[0]
-            file.seek(offset)
-            file.write(bytes([byte ^ 0x10]))
+        flip(self.path(name), offset)
 
     def take(self, other, name):
         """A file or directory of another state instead of this one's."""
@@ -67,11 +59,6 @@ class Case:
         first, second = (int.from_bytes(text[at + 24:at + 32], "big")
                          for at in (0, HALF))
         return 0 if first > second else HALF
-
-
-def copy(source, target):
-    subprocess.run(["cp", "-a", "--sparse=always", source, target],
-                   check=True)
 
 
 def cut(count):
@@ -96,15 +83,10 @@ REFUSES = {
     "journal: cut by 4096 bytes": (shorten(4096), LOST),
     "journal: flip in the middle":
         (lambda c: c.flip(SEGMENT, (c.end() + BLOCK) // 2), BROKEN),
-    "journal: page of zeroes in the middle":
-        (lambda c: c.put(SEGMENT, c.end() // 2 // BLOCK * BLOCK,
-                         bytes(BLOCK)), BROKEN),
     "journal: first block zero":
         (lambda c: c.put(SEGMENT, 0, bytes(BLOCK)), ("00000001.seg",)),
     "journal: flip in the first block":
         (lambda c: c.flip(SEGMENT, 40), ("00000001.seg",)),
-    "journal: first segment deleted":
-        (lambda c: c.remove(SEGMENT), ("journal",)),
     "journal: empty":
         (lambda c: [c.remove("journal/" + name)
                     for name in os.listdir(c.path("journal"))],
@@ -131,21 +113,8 @@ REFUSES = {
     "store and journal damaged":
         (lambda c: (c.remove("store/records.db"),
                     c.flip(SEGMENT, (c.end() + BLOCK) // 2)), BROKEN),
-    "store: FORMAT deleted":
-        (lambda c: c.remove("store/FORMAT"), ("FORMAT", "move")),
     "secrets: of mode 644":
         (lambda c: os.chmod(c.path("secrets"), 0o644), ("chmod 600",)),
-    "secrets: deleted": (lambda c: c.remove("secrets"),
-                         ("secrets", "backup")),
-    "secrets: damaged": (lambda c: c.flip("secrets", 30),
-                         ("secrets", "backup")),
-    "secrets: empty": (lambda c: os.truncate(c.path("secrets"), 0),
-                       ("secrets", "backup")),
-    "identity: deleted": (lambda c: c.remove("identity"), ("identity",)),
-    "identity: damaged": (lambda c: c.flip("identity", 40),
-                          ("identity", "backup")),
-    "identity: empty": (lambda c: os.truncate(c.path("identity"), 0),
-                        ("identity",)),
     "all deleted": (lambda c: [c.remove(name)
                                for name in os.listdir(c.state)],
                     ("init",)),
@@ -159,38 +128,19 @@ SERVES = {
     "journal: cut by 1 byte": (shorten(1), ()),
     "journal: flip in the last record":
         (lambda c: c.flip(SEGMENT, c.end() - 5), ()),
-    "journal: spare deleted":
-        (lambda c: c.remove("journal/00000002.seg"), ()),
-    "journal: spare of another length":
-        (lambda c: os.truncate(c.path("journal/00000002.seg"), 5000), ()),
     "mark: newer half damaged":
         (lambda c: c.flip("mark", c.newer_half() + 200), ()),
     "mark: older half damaged":
         (lambda c: c.flip("mark", HALF - c.newer_half() + 200), ()),
     "store: deleted": (lambda c: c.remove("store"), ()),
-    **{f"store: {name} deleted":
-       (lambda c, name=name: c.remove("store/" + name), AGAIN)
-       for name in ("records.db", "meta.db", "time.db", "serial.db")},
-    "store: log deleted":
-        (lambda c: [c.remove("store/" + name)
-                    for name in os.listdir(c.path("store"))
-                    if name.startswith("log.")], ()),
     "store: log empty":
         (lambda c: [os.truncate(c.path("store/" + name), 0)
                     for name in os.listdir(c.path("store"))
                     if name.startswith("log.")], ()),
-    **{f"store: {name} damaged":
-       (lambda c, name=name: c.put("store/" + name,
-                                   c.size("store/" + name) // 2, b"x" * 600),
-        AGAIN) for name in ("records.db", "meta.db", "events.db",
-                            "index.db")},
-    "store: KEYS deleted": (lambda c: c.remove("store/KEYS"), AGAIN),
     "store: KEYS of another registrar":
         (lambda c: c.take(c.other, "store/KEYS"), AGAIN),
     "store: first page of records.db zero":
         (lambda c: c.put("store/records.db", 0, bytes(8192)), AGAIN),
-    "store: records.db cut":
-        (lambda c: os.truncate(c.path("store/records.db"), 3 * 8192), AGAIN),
     "store: records.db empty":
         (lambda c: os.truncate(c.path("store/records.db"), 0), AGAIN),
     "store: from an older time": (lambda c: c.take(c.older, "store"), ()),
@@ -198,15 +148,8 @@ SERVES = {
         (lambda c: c.take(c.older, "store/records.db"), AGAIN),
     "store: meta.db from an older time":
         (lambda c: c.take(c.older, "store/meta.db"), AGAIN),
-    "image: deleted": (lambda c: c.remove("image"), ()),
-    "image: flip": (lambda c: c.flip("image", c.size("image") // 2),
-                    ("zone-cache-ignored",)),
-    "image: cut": (lambda c: os.truncate(c.path("image"), 5000),
-                   ("zone-cache-ignored",)),
     "image: of another registrar": (lambda c: c.take(c.other, "image"), ()),
     "image: from an older time": (lambda c: c.take(c.older, "image"), ()),
-    "ballast: deleted": (lambda c: c.remove("ballast"), ()),
-    "authority.key: deleted": (lambda c: c.remove("authority.key"), ()),
 }
 
 
@@ -290,35 +233,6 @@ class Damage(unittest.TestCase):
                     self.assertIn(word, registrar.log_text())
                 registrar.stop()
                 self.clear(registrar)
-
-    def test_closed_whole(self):
-        """A disk that loses a page after a clean end: the start relies on the
-        store, and finds out by itself."""
-        registrar = self.case(lambda c: None)
-        registrar.start()
-        registrar.stop()
-        case = Case(registrar.state)
-        case.put("store/records.db", case.size("store/records.db") // 2,
-                 b"x" * 600)
-        with open(case.path("store/CLOSED"), "w") as out:
-            for name in ("records.db", "meta.db"):
-                info = os.stat(case.path("store/" + name))
-                out.write("%s %d %d %d.%09d\n" % (
-                    name, info.st_ino, info.st_size,
-                    *divmod(info.st_ctime_ns, 10**9)))
-        os.truncate(registrar.log, 0)
-        registrar.launch()
-        self.assertEqual(registrar.child.wait(fixture.PATIENCE), 1)
-        # the check in the background may be quicker than the rest of the start
-        self.assertIn("reading the journal", registrar.log_text())
-        self.assertNotIn("image from the store", registrar.log_text())
-        self.assertIn("checksum error", registrar.log_text())
-        registrar.start()
-        self.assertIn(*AGAIN, registrar.log_text())
-        path = os.path.join(registrar.directory, "export")
-        with open(registrar.export("zone", path)) as text:
-            self.assertEqual(text.read(), self.wanted)
-        registrar.stop()
 
     def test_refuses(self):
         """It does not start, says why, and has changed nothing."""
