@@ -5,14 +5,12 @@
 
 #include "base/check.h"
 #include "base/sys/file.h"
+#include "storage/checksum_file.h"
 #include "storage/state_dir.h"
 
-#include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
 
-/* Each line has up to ten digits. */
-enum { TEXT_CAP = REGISTRARS_MAX * 11 + 1 };
+enum { ID_LEN = 4, FILE_MAX = REGISTRARS_MAX * ID_LEN + HASH_LEN };
 
 bool
 fence_list_has(const struct fence_list *list, uint32_t registrar)
@@ -49,52 +47,37 @@ path_of(char out[STATE_FILE_MAX], const char *state)
 	return out;
 }
 
-/* Read the lines. @return false: one is not the id of a registrar. */
-static bool
-read_lines(struct fence_list *out, const char *at)
-{
-	while (*at != '\0') {
-		char *end;
-		unsigned long id = strtoul(at, &end, 10);
-		if (*end != '\n' || id == 0 || id > UINT32_MAX || out->n == REGISTRARS_MAX)
-			return false;
-		out->registrars[out->n++] = (uint32_t)id;
-		at = end + 1;
-	}
-	return true;
-}
-
 enum status
 fence_list_load(struct fence_list *out, const char *state, struct reason *reason)
 {
-	char text[TEXT_CAP] = "";
+	uint8_t data[FILE_MAX];
 	char path[STATE_FILE_MAX];
-	size_t len = 0;
+	struct blob ids;
 
 	*out = (struct fence_list){ .n = 0 };
-	enum status status = file_load(path_of(path, state), text, sizeof text - 1, &len, reason);
-	if (status == ERR_NOT_FOUND)
-		return OK;
-	if (status != ERR_TOO_LONG && status != OK)
-		return status;
-	if (status == OK && read_lines(out, text))
-		return OK;
-	reason_set(reason,
-	    "%s is corrupt: remove it, start again, and run 'e164ctl fence' for each registrar "
-	    "that was fenced",
-	    path);
-	return ERR_CORRUPT;
+	enum status status =
+	    checksum_file_load(&ids, path_of(path, state), data, sizeof data, reason);
+	if (status == ERR_CORRUPT)
+		reason_set(reason,
+		    "%s is corrupt: remove it, start again, and run 'e164ctl fence' for each "
+		    "registrar that was fenced",
+		    path);
+	if (status != OK)
+		return status == ERR_NOT_FOUND ? OK : status;
+	for (size_t at = 0; at + ID_LEN <= ids.len; at += ID_LEN)
+		out->registrars[out->n++] = get_u32(data + at);
+	return OK;
 }
 
 enum status
 fence_list_save(const struct fence_list *list, const char *state, struct reason *reason)
 {
-	char text[TEXT_CAP];
+	uint8_t data[FILE_MAX];
+	struct writer w = writer_make(data, sizeof data);
 	char path[STATE_FILE_MAX];
-	size_t len = 0;
 
 	for (size_t i = 0; i < list->n; i++)
-		len += (size_t)snprintf(
-		    text + len, sizeof text - len, "%" PRIu32 "\n", list->registrars[i]);
-	return file_replace(&file_ops_system, path_of(path, state), text, len, reason);
+		write_u32(&w, list->registrars[i]);
+	checksum_file_finish(&w, data);
+	return file_replace(&file_ops_system, path_of(path, state), data, writer_len(&w), reason);
 }

@@ -1,7 +1,8 @@
 /*
  * The registrars that the operator has fenced on this one with `e164ctl fence`.
- * The file <state>/fenced lists their ids, one per line. Ids are never reused,
- * so a line is harmless once its registrar has left the cluster. Any thread.
+ * The file <state>/fenced has their ids, 4 bytes each, and a checksum. Ids are
+ * never reused, so one is harmless once its registrar has left the cluster.
+ * Any thread.
  */
 #ifndef STORAGE_FENCE_LIST_H
 #define STORAGE_FENCE_LIST_H

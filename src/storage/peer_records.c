@@ -7,7 +7,7 @@
 
 #include "base/bytes.h"
 #include "base/sys/file.h"
-#include "crypto/crypto.h"
+#include "storage/checksum_file.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -65,20 +65,14 @@ peer_records_load(struct peer_records *out, const struct state_dir *dir, struct 
 {
 	uint8_t data[FILE_MAX];
 	char path[STATE_FILE_MAX];
-	struct hash sum;
-	size_t len = 0;
+	struct blob body;
 
 	*out = (struct peer_records){ .n = 0 };
-	enum status status =
-	    file_load(state_dir_file(path, dir, file_name), data, sizeof data, &len, reason);
+	enum status status = checksum_file_load(
+	    &body, state_dir_file(path, dir, file_name), data, sizeof data, reason);
 	if (status == ERR_BUSY)
 		return status;
-	if (status != OK || len < HASH_LEN)
-		return OK;
-	len -= HASH_LEN;
-	hash_ops_sodium.blake2b(&sum, data, len);
-	if (memcmp(&sum, data + len, sizeof sum) != 0 ||
-	    !read_rows(out, (struct blob){ data, len }))
+	if (status == OK && !read_rows(out, body))
 		*out = (struct peer_records){ .n = 0 };
 	return OK;
 }
@@ -90,7 +84,6 @@ peer_records_save(const struct peer_records *records, const struct state_dir *di
 	char path[STATE_FILE_MAX];
 	char fresh[STATE_FILE_MAX];
 	struct writer w = writer_make(data, sizeof data);
-	struct hash sum;
 
 	write_u64(&w, records->quorum_ms);
 	write_u8(&w, records->is_removed ? FLAG_REMOVED : 0);
@@ -114,8 +107,7 @@ peer_records_save(const struct peer_records *records, const struct state_dir *di
 		write_bytes(&w, &row->key, sizeof row->key);
 		endpoint_write(&w, &row->address);
 	}
-	hash_ops_sodium.blake2b(&sum, data, writer_len(&w));
-	write_bytes(&w, &sum, sizeof sum);
+	checksum_file_finish(&w, data);
 	state_dir_file(path, dir, file_name);
 	state_dir_file(fresh, dir, "memory.new");
 	int fd = open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);

@@ -5,9 +5,8 @@
 
 #include "base/bytes.h"
 #include "base/sys/file.h"
-#include "crypto/crypto.h"
+#include "storage/checksum_file.h"
 
-#include <string.h>
 #include <unistd.h>
 
 enum { BODY_LEN = 24 };
@@ -21,14 +20,11 @@ purge_file_load(const struct state_dir *dir)
 	char path[STATE_FILE_MAX];
 	struct purge purge = { .slot = 0 };
 	struct reason unused;
-	struct hash hash;
-	size_t len = 0;
+	struct blob body;
 
 	state_dir_file(path, dir, name);
-	if (file_load(path, data, sizeof data, &len, &unused) != OK || len != sizeof data)
-		return purge;
-	hash_ops_sodium.blake2b(&hash, data, BODY_LEN);
-	if (memcmp(data + BODY_LEN, hash.bytes, HASH_LEN) != 0)
+	if (checksum_file_load(&body, path, data, sizeof data, &unused) != OK ||
+	    body.len != BODY_LEN)
 		return purge;
 	struct reader r = reader_make(data, BODY_LEN);
 	purge.slot = read_u64(&r);
@@ -43,13 +39,11 @@ purge_file_save(const struct state_dir *dir, const struct purge *purge, struct r
 	uint8_t data[BODY_LEN + HASH_LEN];
 	struct writer w = writer_make(data, sizeof data);
 	char path[STATE_FILE_MAX];
-	struct hash hash;
 
 	write_u64(&w, purge->slot);
 	write_u64(&w, purge->began_ms);
 	write_u64(&w, purge->first_slot);
-	hash_ops_sodium.blake2b(&hash, data, BODY_LEN);
-	write_bytes(&w, hash.bytes, HASH_LEN);
+	checksum_file_finish(&w, data);
 	return file_replace(
 	    &file_ops_system, state_dir_file(path, dir, name), data, sizeof data, reason);
 }

@@ -49,7 +49,7 @@ file_path(char out[FILE_PATH_CAP], const struct store *store, const char *name)
 /* Check that the directory is empty, apart from the leftovers of an interrupted
  * directory_open. */
 static enum status
-check_empty(struct store *store, struct reason *reason)
+check_empty(const struct store *store, struct reason *reason)
 {
 	enum status status = OK;
 	DIR *directory = opendir(store->directory);
@@ -63,10 +63,8 @@ check_empty(struct store *store, struct reason *reason)
 		if (strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0 ||
 		    strcmp(e->d_name, "FORMAT.new") == 0)
 			continue;
-		reason_set(reason,
-		    "%s is not a store of this program: it has a file %s, but no file FORMAT; move "
-		    "it away, and the store is rebuilt from the journal",
-		    store->directory, e->d_name);
+		reason_set(
+		    reason, "%s has a file %s, but no file FORMAT", store->directory, e->d_name);
 		status = ERR_NOT_OURS;
 	}
 	closedir(directory);
@@ -80,7 +78,7 @@ check_format(const char *path, const char *text, struct reason *reason)
 	size_t prefix = sizeof format_prefix - 1;
 
 	if (strncmp(text, format_prefix, prefix) != 0) {
-		reason_set(reason, "%s is of another program", path);
+		reason_set(reason, "%s is corrupt, or of another program", path);
 		return ERR_NOT_OURS;
 	}
 	unsigned long version = strtoul(text + prefix, &end, 10);
@@ -252,16 +250,13 @@ directory_reset_broken(struct store *store, struct reason *reason)
 	    store, "the previous run found the store corrupt, or failed to write it", reason);
 }
 
-enum status
-directory_open(struct store *store, struct reason *reason)
+/* Check FORMAT, or create it in an empty directory. */
+static enum status
+open_format(const struct store *store, const char *path, struct reason *reason)
 {
-	char path[FILE_PATH_CAP];
 	char text[FORMAT_CAP] = "";
 	size_t len = 0;
 
-	if (mkdir(store->directory, 0700) != 0 && errno != EEXIST)
-		return file_error(reason, "make", store->directory);
-	file_path(path, store, "FORMAT");
 	enum status status = file_load(path, text, sizeof text - 1, &len, reason);
 	if (status == ERR_NOT_FOUND) {
 		status = check_empty(store, reason);
@@ -273,7 +268,24 @@ directory_open(struct store *store, struct reason *reason)
 	if (status != OK)
 		return status == ERR_TOO_LONG ? ERR_NOT_OURS : status;
 	text[len] = '\0';
-	status = check_format(path, text, reason);
+	return check_format(path, text, reason);
+}
+
+enum status
+directory_open(struct store *store, struct reason *reason)
+{
+	char path[FILE_PATH_CAP];
+
+	if (mkdir(store->directory, 0700) != 0 && errno != EEXIST)
+		return file_error(reason, "make", store->directory);
+	enum status status = open_format(store, file_path(path, store, "FORMAT"), reason);
+	/* The files may be another program's, so only the operator removes them. */
+	if (status == ERR_NOT_OURS || status == ERR_CORRUPT) {
+		const struct reason why = *reason;
+		reason_set(reason,
+		    "%.220s: move %.200s away, and the next start rebuilds the store", why.text,
+		    store->directory);
+	}
 	if (status != OK)
 		return status;
 	store->lock_fd = open(path, O_RDWR | O_CLOEXEC);

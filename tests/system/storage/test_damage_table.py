@@ -25,6 +25,14 @@ KINDS = "flip", "zeroes", "older", "truncation", "deletion", "EIO"
 NUMBERS = 900
 DAY = 86400
 ATTEMPTS = 5  # starts and remedies, until all must be well
+# What a remedy gives up, and what e164d(8) lists as undetectable.
+LOSSES = {
+    "restore": {"retained changes", "fence"},
+    "join": {"fence"},
+    "remove": {"fence"},
+    "fenced deletion": {"fence"},
+    "store/meta.db older": {"reports"},
+}
 
 
 def pages(path):
@@ -80,9 +88,9 @@ class Registry:
         self.one.ctl("backup", self.directory / "nightly")
         self.content = self.read(self.one)
         self.cluster.settle()
-        self.running_files = self.files()
+        running = self.list_files()
         self.cluster.stop()
-        self.stopped_files = self.files()
+        self.files = sorted(running | self.list_files())
         for member in self.cluster.members:
             damage.copy(member.state, self.directory / member.name)
 
@@ -92,10 +100,9 @@ class Registry:
             self.one.ctl("import", "-", "--format", "csv",
                          input=numbers.CSV_HEADER + "".join(rows[part::4]))
 
-    def files(self):
+    def list_files(self):
         state = pathlib.Path(self.one.state)
-        return sorted(str(path.relative_to(state)) for path in state.rglob("*")
-                      if path.is_file())
+        return {str(path.relative_to(state)) for path in state.rglob("*") if path.is_file()}
 
     def read(self, one):
         """What must survive, without the serial and the membership, which
@@ -104,15 +111,21 @@ class Registry:
             return one.ctl(*words).stdout.splitlines()
 
         def history(*words):
-            return [line for line in lines("history", *words) if "+1" in line]
+            return [line for line in lines("history", "--json", *words) if '"+1' in line]
+
+        def without_values(events):
+            return [event.partition(',"changes":')[0].rstrip("}") for event in events]
+
+        events = history("--since", "2000-01-01")
         signed = dns.query.tcp(dns.message.make_query(fixture.ZONE, "DNSKEY", want_dnssec=True),
                                fixture.LOOPBACK, fixture.PATIENCE, one.port)
         return {
             "zone": lines("export", "--format", "csv"),
-            "history": history("--since", "2000-01-01", "--format", "csv"),
-            "index": [line for number in ("1*", *self.numbers)
-                      for line in history(f"+{number}", "--format", "csv")],
-            "retained changes": history("--since", "2000-01-01", "--json"),
+            "history": without_values(events),
+            "index": without_values(event for number in self.numbers
+                                    for event in history(f"+{number}")),
+            "retained changes": events,
+            "fence": ["fenced" in one.ctl("peers").stdout],
             "reports": lines("report", "--by", "carrier", "--format", "csv"),
             "zone key": (signed.answer[:1], len(signed.answer)),
             "carrier key": ["1510" in one.remote(self.key, "whoami").stdout]}
@@ -188,7 +201,9 @@ class Operator:
     def follow(self, advice):
         """Apply the first remedy that the advice offers for this registry."""
         remedies = {"replace this|join (the cluster )?again": self.join} if self.has_peers else {
-            "e164ctl recover": self.recover, "restore (a|the newest) backup": self.restore}
+            r"/state/(?P<name>[\w.]+).*restore a backup, copy this file": self.copy_from_backup,
+            "e164ctl recover": self.recover,
+            "restore (a|the newest) backup": self.restore}
         remedies |= {r"(?P<path>/\S+) is corrupt: remove it": self.remove,
                      r"move (?P<path>/\S+) away": self.move_away,
                      "start again|event=fatal": self.restart}
@@ -218,6 +233,11 @@ class Operator:
         shutil.rmtree(one.state, ignore_errors=True)
         one.ctl("backup", "restore", backup or self.registry.directory / "nightly",
                 "--as-only-member", "--private-key", self.one.backup_key)
+
+    def copy_from_backup(self, name):
+        spare = self.registry.spare
+        self.restore(spare)
+        os.replace(f"{spare.state}/{name}", f"{self.one.state}/{name}")
 
     def join(self):
         peer = self.registry.peer
@@ -267,10 +287,10 @@ class Table:
             self.sector.set(path, at)
         return True
 
-    def assert_whole(self, registry, one, where, remedies):
+    def assert_whole(self, registry, one, where, causes):
         for part, found in registry.read(one).items():
-            if part == "retained changes" and "restore" in remedies:
-                continue  # a backup has none
+            if any(part in LOSSES.get(cause, ()) for cause in causes):
+                continue
             for line, wanted in itertools.zip_longest(found, registry.content[part]):
                 if line != wanted:
                     self.fail(f"{part} of {where}:\n{line}\nis not\n{wanted}\n{one.log_text()}")
@@ -278,6 +298,7 @@ class Table:
     def play(self, registry, name, kind):
         """One cell; its outcome."""
         one, operator = registry.one, Operator(registry)
+        cell = f"{name} {kind}"
         registry.reset()
         damage.conceal(one.state)
         if self.is_running:
@@ -286,12 +307,12 @@ class Table:
             return "not applicable"
         if self.is_running:
             operator.attend()
-            self.assert_whole(registry, one, "the running registrar", operator.remedies)
+            self.assert_whole(registry, one, "the running registrar", [cell, *operator.remedies])
             fixture.stop(one.child)
         elif name.endswith(".db"):
             damage.conceal(one.state)
         operator.attend()
-        self.assert_whole(registry, one, "the registrar", operator.remedies)
+        self.assert_whole(registry, one, "the registrar", [cell, *operator.remedies])
         operator.back_up()
         one.remote(registry.key, "allocate", "+12015550100")
         registry.cluster.settle()
@@ -308,9 +329,8 @@ class Table:
         # Berkeley DB does not free its memory after it has given up on a store.
         self.enterContext(unittest.mock.patch.dict(
             os.environ, self.sector.env, LSAN_OPTIONS="detect_leaks=0"))
-        files = registry.running_files if self.is_running else registry.stopped_files
         wanted = os.environ.get("CELLS", "" if fixture.Options.is_long else self.sample)
-        cells = [(name, kind) for name in files for kind in KINDS
+        cells = [(name, kind) for name in registry.files for kind in KINDS
                  if re.search(wanted, f"{name} {kind}")]
         self.assertTrue(cells)
         for name, kind in cells:

@@ -42,7 +42,7 @@ fence_list_save__loaded__same(void **state)
 static void
 fence_list_load__corrupt__said(void **state)
 {
-	static const char *const texts[] = { "3", "0\n", "3\n\n", "x\n", "4294967296\n" };
+	static const char *const texts[] = { "", "3", "long enough for an id and a checksum" };
 	struct fence_list list;
 	struct temp_dir temp;
 	struct reason reason;
