@@ -9,14 +9,7 @@ import shutil
 import unittest
 
 from fixtures import cluster_fixture, fixture
-
-
-def flip(path, offset):
-    with open(path, "r+b") as file:
-        file.seek(offset)
-        byte = file.read(1)[0]
-        file.seek(offset)
-        file.write(bytes([byte ^ 1]))
+from fixtures.damage import flip
 
 
 def flip_change(one, text):
