@@ -60,17 +60,14 @@ state_machine_fini(struct state_machine *machine)
 	reply_cache_fini(&machine->reply_cache);
 }
 
-static enum status
-read_store(struct state_machine *machine, store_walk_fn *each, void *arg, struct reason *reason)
+void
+state_machine_advise_rebuild(const struct state_machine *machine, struct reason *reason)
 {
-	enum status status = store_load(machine->store, each, arg, reason);
-
-	if (status == ERR_CORRUPT) {
-		const struct reason why = *reason;
-		reason_set(reason,
-		    "%.400s; start again: the store is then rebuilt from the journal", why.text);
-	}
-	return status;
+	if (machine->store == NULL || !store_is_invalid(machine->store))
+		return;
+	const struct reason why = *reason;
+	reason_set(
+	    reason, "%.400s; start again: the store is then rebuilt from the journal", why.text);
 }
 
 struct check {
@@ -94,7 +91,9 @@ state_machine_check_store(
 {
 	struct check check = { should_stop, arg };
 
-	enum status status = read_store(machine, check_node, &check, reason);
+	enum status status = store_load(machine->store, check_node, &check, reason);
+	if (status == ERR_CORRUPT)
+		state_machine_advise_rebuild(machine, reason);
 	return status == ERR_CLOSED ? OK : status;
 }
 
@@ -131,7 +130,7 @@ state_machine_load_image(struct state_machine *machine, struct reason *reason)
 	}
 	tally_enable(machine->image);
 	image_begin(machine->image);
-	status = read_store(machine, load_node, machine->image, reason);
+	status = store_load(machine->store, load_node, machine->image, reason);
 	if (status == OK) {
 		image_commit(machine->image, machine->at.slot, machine->at.serial);
 		return OK;

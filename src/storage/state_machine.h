@@ -93,6 +93,9 @@ MUST_CHECK enum status state_machine_load_image(
 MUST_CHECK enum status state_machine_check_store(struct state_machine *machine,
     bool (*should_stop)(void *arg), void *arg, struct reason *reason);
 
+/* If a read has found the store corrupt, add the remedy to a failure's reason. */
+void state_machine_advise_rebuild(const struct state_machine *machine, struct reason *reason);
+
 /* Load the tables of keys and members from the store. @return as store_walk. */
 MUST_CHECK enum status state_machine_load_tables(
     struct state_machine *machine, struct reason *reason);
