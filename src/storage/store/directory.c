@@ -246,8 +246,10 @@ directory_reset_broken(struct store *store, struct reason *reason)
 
 	if (file_is_missing(file_path(path, store, broken_name)))
 		return OK;
-	return directory_reset(
-	    store, "the previous run found the store corrupt, or failed to write it", reason);
+	return directory_reset(store,
+	    "store/BROKEN marks the store as corrupt (if you created that file, remove it to keep "
+	    "the store)",
+	    reason);
 }
 
 /* Check FORMAT, or create it in an empty directory. */
