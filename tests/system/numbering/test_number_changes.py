@@ -3,6 +3,9 @@
 import concurrent.futures
 import unittest
 
+import dns.message
+import dns.query
+
 from fixtures import api, certificate_fixture, fixture, update_fixture
 
 PIN = "tulip-4938"
@@ -47,6 +50,18 @@ class Changes(unittest.TestCase):
     def problem(self, client, *call):
         got = client.call(*call).body
         return tuple(got.get(name) for name in ("status", "code", "number", "field"))
+
+    def test_placeholders_work_for_clients_that_omit_the_plus(self):
+        self.registrar.ctl("carrier", "add", "PLUS")
+        self.registrar.ctl("allocate", "+12019870123", "--ocn", "PLUS")
+        for user, wanted in ("{digits}", "12019870123"), ("{digits}-{last4}", "12019870123-0123"):
+            self.registrar.ctl("set", "+12019870123", f"route=sip:{user}@a.example")
+            query = dns.message.make_query(f"3.2.1.0.7.8.9.1.0.2.1.{fixture.ZONE}", "NAPTR")
+            host, port = self.registrar.address
+            regexp = dns.query.tcp(query, host, port=port).answer[0][0].regexp.decode()
+            for dialed in "+12019870123", "12019870123":
+                self.assertEqual(fixture.run(["sed", "-E", "s" + regexp], input=dialed).stdout,
+                                 f"sip:{wanted}@a.example")
 
     def test_a_range_with_a_gap_changes_nothing(self):
         self.allocate("+12015587000..+12015587008")
