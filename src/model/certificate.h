@@ -20,7 +20,7 @@ enum {
 	CERT_PKIX = 1,
 	CERT_IPKIX = 4,
 	CERT_HEAD_LEN = 5,
-	CARRIER_CERTIFICATES_MAX = 2, /* enough for a rollover */
+	CARRIER_CERTIFICATES_MAX = 8, /* four keys, each in a rollover */
 };
 
 /* An entry of the TNAuthList: a carrier, or consecutive numbers. */

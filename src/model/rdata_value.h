@@ -10,7 +10,7 @@
 
 #include "base/bytes.h"
 
-enum { RDATA_VALUE_MAX = 4096 }; /* bytes; no carrier may store more at a name */
+enum { RDATA_VALUE_MAX = 4096 }; /* bytes; no carrier may store more at a number or block */
 
 /* From the six fields of a zone file (RFC 3403 4.1). ENUM has no use for a
  * replacement, so it must be ".". */

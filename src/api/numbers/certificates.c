@@ -154,8 +154,9 @@ expire_by(struct signers *signers, uint64_t time_ms)
 		signers->stale_ms = time_ms;
 }
 
+/* @param is_carrier the records are the holder's own, and count whatever their scope. */
 static void
-add_signers(struct signers *signers, struct http_call *call, struct blob rrsets)
+add_signers(struct signers *signers, struct http_call *call, struct blob rrsets, bool is_carrier)
 {
 	const uint64_t now_ms = signers->now_ms;
 	struct certificate one;
@@ -168,7 +169,7 @@ add_signers(struct signers *signers, struct http_call *call, struct blob rrsets)
 		return;
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		if (x509_read(&one, &call->arena, rdata) != NULL ||
-		    !(certificate_names_carrier(&one, signers->holder) ||
+		    !(is_carrier || certificate_names_carrier(&one, signers->holder) ||
 			certificate_names_number(&one, call->subject)))
 			continue;
 		expire_by(signers, one.not_before_ms);
@@ -200,10 +201,10 @@ reply_signers(struct http_call *call, const struct image_version *version)
 		signers.holder = state.holder;
 		signers.stale_ms += UINT64_C(1000) * ROUTE_TTL_MAX;
 		image_get_answer(version, owner_blob(&owner), &call->arena, &node);
-		add_signers(&signers, call, node_served(&call->arena, &node));
+		add_signers(&signers, call, node_served(&call->arena, &node), false);
 		owner = ocn_owner(state.holder);
 		image_get(version, owner_blob(&owner), &call->arena, &node);
-		add_signers(&signers, call, node.rrsets);
+		add_signers(&signers, call, node.rrsets, true);
 	}
 	image_states_fini(&states);
 	http_reply_bytes(call, 200, "application/x-pem-file",

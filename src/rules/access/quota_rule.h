@@ -9,7 +9,7 @@
  *
  *	a number     NUMBER_DATA_MAX, and WHOIS_DATA_MAX of whois data
  *	a block      BLOCK_DATA_MAX
- *	<ocn>._ocn   BLOCK_DATA_MAX
+ *	<ocn>._ocn   CARRIER_DATA_MAX
  *
  * The quota for a carrier's public records is QUOTA_IMAGE times the free space
  * in the image. So the largest carrier is refused first, some space always
@@ -36,6 +36,7 @@ enum {
 	/* Each port out of a block makes secondaries store several copies of
 	 * its records (zone/inheritance.h). */
 	BLOCK_DATA_MAX = 4096,
+	CARRIER_DATA_MAX = 20480, /* as much, and eight certificates of 2 KiB */
 	/* Four times the free memory, or 80% of the total for a sole
 	 * carrier. */
 	QUOTA_IMAGE = 4,

@@ -32,13 +32,9 @@ check_scope(struct validation *validation, struct write_set_name *name,
 	const struct subject subject = { class->tn, class->kind == NAME_BLOCK };
 	struct holder holder;
 
-	if (class->kind == NAME_OCN) {
-		if (certificate_names_carrier(certificate, blob_of_text(class->ocn)))
-			return OK;
-		return validation_violation(validation, name->change, ERROR_CODE_INVALID_VALUE,
-		    name->owner, "the certificate's TNAuthList does not name carrier %s",
-		    class->ocn);
-	}
+	/* a company signs under one code, and holds numbers under many OCNs */
+	if (class->kind == NAME_OCN)
+		return OK;
 	const struct owner owner = subject_owner(subject, "", "");
 	const enum status status =
 	    holder_find_at(&holder, &validation->write_set, owner_blob(&owner), NOW);

@@ -26,7 +26,7 @@ class Certificates(unittest.TestCase):
         cls.addClassCleanup(registrar.stop)
         registrar.ctl("pool", "open", "+1201", "--digits", "11-13")
         cls.api, cls.pem = {}, {}
-        for ocn in ("1510", "5678", "OLD", "ROLL"):
+        for ocn in ("1510", "5678", "OLD", "ROLL", "151A"):
             cls.api[ocn] = api.Client(registrar, registrar.ctl(
                 "key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
             cls.pem[ocn] = make(ocn)
@@ -203,6 +203,15 @@ class Certificates(unittest.TestCase):
         ctl("carrier", "set", "CTL", "certificate=")
         self.assertEqual(stored(), set())
 
+    def test_a_carrier_has_eight_large_ones_with_any_code(self):
+        number = "+12015550871"
+        self.allocate(number, ocn="151A")
+        pems = [make(*[f"999{i}"] * 200) for i in range(8)]  # of almost 2 kB each
+        self.api["151A"].ok("PATCH", "/v1/carriers/151A", {"certificates": pems})
+        self.api["151A"].ok("PATCH", "/v1/carriers/151A", self.public.get("/v1/carriers/151A"))
+        self.assertEqual(self.signers(number), "".join(pems))
+        self.assertEqual(self.add("151A._ocn", record(make("151A"))), "REFUSED")
+
     def test_a_carrier_rolls_over(self):
         number, path, own = "+12015550601", "/v1/carriers/ROLL", self.api["ROLL"]
         self.allocate(number, ocn="ROLL")
@@ -211,8 +220,7 @@ class Certificates(unittest.TestCase):
             own.ok("PATCH", path, {"certificates": [old, new]})
             self.assertEqual(self.signers(number), old)
             self.assertIn(self.max_age(number), range(1, 201))
-        self.assertEqual(self.add("ROLL._ocn", record(make("ROLL"))), "REFUSED")
-        for wrong in ([old, new, make("ROLL")], [make(number)], [JUNK], [old + new], [1], old,
+        for wrong in ([old] * 9, [JUNK], [old + new], [1], old,
                       ["https://a.example/c"]):
             self.assertEqual(own.refusal("PATCH", path, {"certificates": wrong}), INVALID)
         self.assertGreaterEqual(self.first.call("PATCH", path, {"certificates": []}).status, 400)
