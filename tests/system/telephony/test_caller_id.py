@@ -21,6 +21,7 @@ VERIFIER, SWITCH, PHONE = "127.0.0.1", "127.0.0.20", "127.0.0.4"
 NEIGHBOUR, CALLEE = "+12015550124", "+12016660100"
 X5U = "http://127.0.0.66/stir.pem"
 PAI = "P-Asserted-Identity"
+IDENTITIES = PAI, PAI.lower() + " ", "P-Preferred-Identity", "Remote-Party-ID"
 PAGE = pathlib.Path(fixture.Options.top, "doc/caller-id.md")
 
 
@@ -75,10 +76,9 @@ class CallerId(test_sip.Kamailio):
         self.inside(*self.sipp(steps, PHONE), "-s", CALLEE, "-m", "1", "-r", "1000", "-timeout",
                     str(fixture.PATIENCE // 2), "-timeout_error", CARRIERS.get(through, VERIFIER))
         self.seen = log.read_text()[before:]
-        lines = set(re.findall(r"(?im)^.*erstat.*", self.seen))
+        lines = set(re.findall(r"(?im)^.*(?:erstat|Validation).*", self.seen))
         self.assertEqual(len(lines), 1, lines)
-        return re.fullmatch(rf"{PAI}: <sip:[+\w]+;verstat=([\w-]+)@{VERIFIER};user=phone>",
-                            lines.pop())[1]
+        return re.fullmatch(r"X-Verstat: ([\w-]+)(;tn=\+\d+)?", lines.pop())[1]
 
     def test_only_the_current_holder_is_verified(self):
         self.start(*CARRIERS)
@@ -110,7 +110,7 @@ class CallerId(test_sip.Kamailio):
         signed = self.add_german_numbers()
         self.assertEqual(self.verstat(signed, caller=DUESSELDORF, callee=EMDEN), PASSED)
         self.assertEqual(self.verstat(signed, caller=DUESSELDORF[1:], callee=EMDEN), UNCHECKED)
-        self.assertEqual(self.verstat(signed, caller=DUESSELDORF, callee=EMDEN[1:]), FAILED)
+        self.assertEqual(self.verstat(signed, caller=DUESSELDORF, callee=EMDEN[1:]), UNCHECKED)
         self.verstat(through="1510", caller=DUESSELDORF[1:])
         self.assertNotIn("\nIdentity:", self.seen)
 
@@ -120,7 +120,7 @@ class CallerId(test_sip.Kamailio):
         bare = {"caller": DUESSELDORF[1:], "callee": EMDEN[1:]}
         self.assertEqual(self.verstat(signed, **bare), PASSED)
         self.assertIn(f"INVITE sip:{EMDEN}@", self.seen)
-        self.assertIn(f"{PAI}: <sip:{DUESSELDORF};", self.seen)
+        self.assertIn(f";tn={DUESSELDORF}\n", self.seen)
         self.assertEqual(self.verstat(signed, caller=DUESSELDORF, callee=EMDEN), PASSED)
         self.assertEqual(self.verstat(through="1510", **bare), PASSED)
         self.assertEqual(self.verstat(through="1510", caller="021123456"), UNCHECKED)
@@ -176,17 +176,74 @@ class CallerId(test_sip.Kamailio):
             self.assertEqual(self.verstat(self.identity()), PASSED)
         self.assertFalse(select.select([x5u], [], [], 0)[0])
 
-    def test_the_senders_verstat_is_removed(self):
+    def test_a_signed_call_has_one_current_date(self):
+        self.start("1510")
+        for fields in [], ["Date: Sat, 01 Jan 2000 00:00:00 GMT"]:
+            self.assertEqual(self.verstat(*fields, through="1510"), PASSED)
+            invite = self.seen[self.seen.index("INVITE sip:"):].partition("\n\n")[0]
+            self.assertEqual(invite.count("\nDate:"), 1)
+            self.assertNotIn("Jan 2000", invite)
+
+    def test_only_attestation_a_passes(self):
         self.start()
-        for forged in (f"<sip:{NUMBER};verstat={PASSED}@a.example;user=phone>",
-                       f"<sip:{NUMBER}@a.example;VerStat={PASSED}>",
-                       f"<sip:{NUMBER}@a.example>;verstat={PASSED}",
-                       f"<tel:{NUMBER};%76erstat={PASSED}>"):
+        for level in "B", "C", "", None, 0:
+            self.assertEqual(self.verstat(self.identity()), PASSED)
+            self.assertEqual(self.verstat(self.identity(attest=level)), UNCHECKED, level)
+
+    def test_every_identity_is_compared_and_kept(self):
+        self.start()
+        for name, (value, result) in zip(itertools.cycle(IDENTITIES), {
+                "<tel:+1-(201)-555.0123>": PASSED,
+                f"sip:%2B{NUMBER[1:]}@a.example": PASSED,
+                rf'"Lee, \"Ann\" <100%>" <sip:ann@a.example>, <tel:{NUMBER}>': PASSED,
+                f"<tel:{NUMBER}>, <tel:{NEIGHBOUR}>": FAILED,
+                f"<tel:{NEIGHBOUR}>, <tel:{NUMBER}>": FAILED,
+                f'"<tel:{NUMBER}>" <tel:{NEIGHBOUR}>': FAILED,
+                f"<tel:{NUMBER}>\n" + "X: x\n" * 110 + f"{PAI}: <tel:{NEIGHBOUR}>": FAILED,
+                f"<tel:{NUMBER}> <tel:{NEIGHBOUR}>": UNCHECKED,
+                f'"{"x" * 2100}" <sip:{NEIGHBOUR[2:]}@a.example>': UNCHECKED,
+                f"<sip:{NUMBER[2:]}@a.example>": UNCHECKED}.items()):
+            with self.subTest(value[:80]):
+                fields = f"{name}: {value}\nPrivacy: id"
+                self.assertEqual(self.verstat(self.identity(), fields), result)
+                self.assertIn(fields, self.seen)
+
+    def test_the_senders_verstat_is_removed_and_the_rest_stays(self):
+        self.start()
+        for address, claim in (
+                (f'"Ann" <sip:{NUMBER}|@a.example;user=phone>', f";verstat={PASSED}" * 2),
+                (f"<sip:{NUMBER}@a.example|>", f";VerStat={PASSED}"),
+                (f"<sip:{NUMBER}@a.example>|", f'; verstat = "{PASSED}"'),
+                (f"<tel:{NUMBER}|>", f"%3B%76e%52st%61t%3d{PASSED}")):
+            forged, clean = address.replace("|", claim), address.replace("|", "")
             with self.subTest(forged):
-                self.assertEqual(self.verstat(sender=forged), UNCHECKED)
-                self.assertEqual(self.verstat(*(f"{name}: {forged}" for name in (
-                    PAI, PAI.lower(), "P-Preferred-Identity", "Remote-Party-ID"))), UNCHECKED)
-                self.assertEqual(self.verstat(self.identity(), sender=forged), PASSED)
+                names = *IDENTITIES, "Diversion"
+                self.assertEqual(self.verstat(self.identity(), *(f"{name}: {forged}" for name in names),
+                                              sender=forged), PASSED)
+                for name in "From", *names:
+                    self.assertIn(f"{name}: {clean}", self.seen)
+        self.assertEqual(self.verstat(f"X-Verstat: {PASSED}", f"x-verstat : {PASSED};verstat=x",
+                                      callee=f"{CALLEE};verstat={PASSED}"), UNCHECKED)
+
+    def test_a_request_that_hides_a_result_is_refused(self):
+        self.start_verifier()
+        phone = test_sip.Party(self, PHONE)
+        for field in (f"X: x\rX-Verstat: {PASSED}",
+                      f"X: \0\r\n{PAI}: <tel:{NUMBER};verstat={PASSED}>",
+                      f"{PAI}: <tel:{NUMBER};verstat;verstat=x={PASSED}>"):
+            phone.request("INVITE", f"sip:{CALLEE}@{VERIFIER}", "call", "caller", None, field)
+            self.assertEqual(phone.status(), 400)
+
+    def test_a_result_within_a_call_is_removed(self):
+        self.start_verifier()
+        phone, switch = test_sip.Party(self, PHONE), test_sip.Party(self, SWITCH)
+        forged = f"tel:{NUMBER};verstat={PASSED}"
+        phone.request("UPDATE", f"sip:me@{SWITCH}", "call", "caller", "called",
+                      f"{PAI}: <{forged}>", f"X-Verstat: {PASSED}")
+        self.assertNotIn(PASSED, switch.receive())
+        switch.request("UPDATE", f"sip:me@{PHONE}", "call", "called", "caller")
+        phone.answer(phone.receive(), 200, forged)
+        self.assertIn(f"Contact: <tel:{NUMBER}>", switch.receive())
 
     def test_calls_go_on_while_the_registry_is_down(self):
         self.start(pause=0)
