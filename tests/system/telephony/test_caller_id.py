@@ -46,11 +46,12 @@ class CallerId(test_sip.Kamailio):
             self.start_kamailio("kamailio.cfg", f'SIGNING_KEY="{self.files}/{ocn}/stir.key"',
                                 *defines, address=CARRIERS[ocn])
 
-    def certificate(self, name, ocn):
+    def certificate(self, name, ocn, options=""):
         """Make NAME/stir.key with the page's commands, and return its certificate."""
         commands = re.search(r"(?s)```sh\n(.*?)```", PAGE.read_text())[1]
         (self.files / name).mkdir()
-        fixture.run(["sh", "-ec", commands.replace("1510", ocn)], cwd=self.files / name)
+        commands = commands.replace("1510", ocn).replace("-x509", f"-x509 {options}")
+        fixture.run(["sh", "-ec", commands], cwd=self.files / name)
         return self.files / name / "stir.pem"
 
     def store(self, ocn, *paths):
@@ -139,6 +140,14 @@ class CallerId(test_sip.Kamailio):
         self.assertEqual(self.verstat(by_old_key), FAILED)
         (self.files / "1510/stir.key").unlink()
         self.assertEqual(self.verstat(through="1510"), UNCHECKED)
+
+    def test_each_of_eight_large_certificates_verifies(self):
+        self.start()
+        keys, padding = "abcdefgh", "-addext nsComment=" + "x" * 1200
+        self.store("1510", *(self.certificate(key, "1510", padding) for key in keys))
+        for key in keys:
+            self.assertEqual(self.verstat(self.identity(key)), PASSED, key)
+        self.assertEqual(self.verstat(self.identity("5678")), FAILED)
 
     def test_forged_signatures_fail_and_x5u_is_never_fetched(self):
         self.start()
