@@ -140,9 +140,10 @@ async function call(method, path, query, body, headers, pauses) {
 	throw new Problem(message, fieldOf(problem.field), problem);
 }
 
+const BROKE_OFF = t('The answer of the registrar broke off.');
 const whole = body =>
 	body.catch(() => {
-		throw new Outage(t('The answer of the registrar broke off.'));
+		throw new Outage(BROKE_OFF);
 	});
 
 // The numbers that the registrar has grouped for reading, by their first digits
@@ -180,17 +181,19 @@ export const get = (path, query, headers) => read(path, query, headers).then(jso
 
 // A whole list as `pieces` of whole lines, because it may be too long for one string. `keep` gets
 // each row and the header, and selects the `n` rows. `skipped` counts the records that have no
-// column; it is null for a long list, because browsers cannot read a trailer.
+// column. A proxy can hide a cut, so only the end line shows that the list is complete.
 export async function getCsv(path, query, keep = () => true) {
-	const response = await read(path, query, { Accept: 'text/csv' });
+	const response = await read(path, { ...query, end: true }, { Accept: 'text/csv' });
 	const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-	const skipped = JSON.parse(response.headers.get('E164-Skipped'));
 	const pieces = [];
-	for (let rest = '', n = 0; ;) {
+	for (let rest = '', n = 0, end; ;) {
 		const { value, done } = await whole(reader.read());
-		if (done) return { pieces, n, skipped };
+		if (done && (!end || rest)) throw new Outage(BROKE_OFF);
+		if (done) return { pieces, n, skipped: Number(end[1]) };
 		const lines = (rest + value).split('\n');
 		rest = lines.pop();
+		end = lines.at(-1)?.match(/^#end skipped=(\d+)$/);
+		if (end) lines.pop();
 		if (lines.length && !pieces.length) pieces.push(`${lines.shift()}\n`);
 		const rows = lines.filter(line => keep(line, pieces[0]));
 		if (rows.length) pieces.push(`${rows.join('\n')}\n`);

@@ -637,9 +637,7 @@ async function exportCsv(selected) {
 	const keep = (line, head) => !selected || selected.has(numberOf(line, head));
 	const { pieces, n, skipped } = await api.getCsv('numbers', await parameters(), keep);
 	saveFile('numbers.csv', pieces);
-	const saved = plural(n, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.');
-	const caveat = t('CSV omits some kinds of records, such as locks.');
-	say(skipped === null ? `${saved} ${caveat}` : saved);
+	say(plural(n, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.'));
 	if (skipped)
 		ask(
 			t('CSV cannot hold every record'),

@@ -2,6 +2,9 @@
  * `export`: writes numbers as CSV, which the registrar makes, or records as a
  * zone file. The registrar sends those in the generic form of RFC 3597, because
  * it does not link ldns. `ported` writes the list of ported numbers.
+ *
+ * A proxy can hide that a list was cut off, so only its end line counts as proof
+ * that it is complete.
  */
 #include "e164ctl/export.h"
 
@@ -13,17 +16,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum {
-	GENERIC_LINE_MAX = NAME_TEXT_MAX + 2 * RDATA_MAX + 64,
-	OUTPUT_BYTES = 1024 * 1024,
-};
+enum { OUTPUT_BYTES = 1024 * 1024 };
 
 struct converter {
 	uint64_t n_records;
-	size_t len; /* of the line so far */
-	char line[GENERIC_LINE_MAX];
 	uint8_t rdata[RDATA_MAX];
 	char text[RDATA_TEXT_MAX];
+};
+
+struct download {
+	struct converter *converter; /* NULL: CSV */
+	bool has_ended;              /* the last line so far is the end line */
+	uint64_t n_skipped;
 };
 
 static unsigned
@@ -35,10 +39,9 @@ nibble(char c)
 /* Print "NAME TTL IN TYPE16 \# 2 0161" as "NAME TTL IN TXT "a"". A line of any
  * other form is printed as it is. */
 static void
-print_line(struct converter *converter)
+print_line(struct converter *converter, const char *line)
 {
-	char *line = converter->line;
-	char *at = strstr(line, " IN TYPE");
+	const char *at = strstr(line, " IN TYPE");
 	char mnemonic[TYPE_TEXT_MAX];
 	struct reason reason;
 	char *hex = NULL;
@@ -65,35 +68,54 @@ print_line(struct converter *converter)
 }
 
 static bool
-on_data(void *arg, struct blob bytes)
+read_end_line(struct download *download, const char *line)
 {
-	struct converter *converter = arg;
+	static const char csv_end[] = "#end skipped=";
+	char *rest;
 
-	for (size_t i = 0; i < bytes.len; i++) {
-		if (converter->len == GENERIC_LINE_MAX) {
-			fputs("e164ctl: the server's answer is no zone file\n", stderr);
-			return false;
-		}
-		converter->line[converter->len++] = (char)bytes.data[i];
-		if (bytes.data[i] != '\n')
-			continue;
-		converter->line[converter->len - 1] = '\0';
-		converter->len = 0;
-		print_line(converter);
-	}
-	return true;
+	if (download->converter != NULL)
+		return strcmp(line, ";end") == 0;
+	if (strncmp(line, csv_end, strlen(csv_end)) != 0)
+		return false;
+	download->n_skipped = strtoull(line + strlen(csv_end), &rest, 10);
+	return *rest == '\0';
 }
 
-int
-export_download(const struct tool *tool, struct rest_call *call)
+static bool
+on_line(void *arg, const char *line)
 {
-	int code = rest_run(tool, call);
+	struct download *download = arg;
 
+	download->has_ended = read_end_line(download, line);
+	if (download->has_ended)
+		return true;
+	if (download->converter != NULL)
+		print_line(download->converter, line);
+	else
+		puts(line);
+	return ferror(stdout) == 0;
+}
+
+static int
+print_list(const struct tool *tool, struct rest_call *call, struct download *download)
+{
+	if (call->query == NULL)
+		call->query = json_object();
+	json_object_set_new(call->query, "end", json_true());
+	call->accept = download->converter != NULL ? "text/dns" : "text/csv";
+	call->text_line = on_line;
+	call->arg = download;
+	int code = rest_run(tool, call);
+	call->arg = NULL;
+	if (code == EXIT_DONE && !download->has_ended) {
+		fputs("e164ctl: the list was cut off: run the command again\n", stderr);
+		code = EXIT_REFUSED;
+	}
 	json_decref(call->answer);
 	call->answer = NULL;
 	/* an open quote is a syntax error in CSV and in a zone file */
 	if (code != EXIT_DONE && call->status == 200)
-		fputs("\n\"e164ctl: the download was cut off here\n", stdout);
+		fputs("\"e164ctl: the download was cut off here\n", stdout);
 	if (fflush(stdout) != 0 || ferror(stdout) != 0) {
 		fputs("e164ctl: the output could not be written\n", stderr);
 		code = EXIT_REFUSED;
@@ -104,16 +126,26 @@ export_download(const struct tool *tool, struct rest_call *call)
 }
 
 int
+export_csv(const struct tool *tool, struct rest_call *call)
+{
+	struct download download = { .converter = NULL };
+	const int code = print_list(tool, call, &download);
+
+	if (code == EXIT_DONE && download.n_skipped > 0)
+		fprintf(stderr,
+		    "e164ctl: warning: %" PRIu64 " records of numbers have no column in CSV and "
+		    "were skipped; --format zone has the public ones\n",
+		    download.n_skipped);
+	return code;
+}
+
+int
 export_records(const struct tool *tool, json_t *query, uint64_t *n_records)
 {
 	struct converter *converter = xcalloc(1, sizeof *converter);
-	struct rest_call call = { .path = "/v1/records",
-		.query = query,
-		.accept = "text/dns",
-		.data = on_data,
-		.arg = converter };
+	struct rest_call call = { .path = "/v1/records", .query = query };
 
-	const int code = export_download(tool, &call);
+	const int code = print_list(tool, &call, &(struct download){ .converter = converter });
 	*n_records = converter->n_records;
 	free(converter);
 	return code;
@@ -143,32 +175,19 @@ run_export(const struct tool *tool)
 	const bool is_csv = format == NULL || strcmp(format, "csv") == 0;
 	uint64_t n_records;
 
-	struct rest_call call = { .path = "/v1/numbers",
-		.query = export_query(tool),
-		.accept = "text/csv",
-		.out = stdout };
+	struct rest_call call = { .path = "/v1/numbers", .query = export_query(tool) };
 	if (call.query == NULL)
 		return EXIT_USAGE;
 	(void)setvbuf(stdout, NULL, _IOFBF, OUTPUT_BYTES);
 	if (!is_csv)
 		return export_records(tool, call.query, &n_records);
-	const int code = export_download(tool, &call);
-	if (call.n_skipped > 0)
-		fprintf(stderr,
-		    "e164ctl: warning: %ld records of numbers have no column in CSV and were "
-		    "skipped; --format zone has the public ones\n",
-		    call.n_skipped);
-	else if (call.n_skipped < 0 && code == EXIT_DONE)
-		fputs("e164ctl: warning: records that have no column in CSV are skipped, and a "
-		      "proxy has dropped their count\n",
-		    stderr);
-	return code;
+	return export_csv(tool, &call);
 }
 
 int
 run_ported(const struct tool *tool)
 {
-	struct rest_call call = { .path = "/v1/ported", .accept = "text/csv", .out = stdout };
+	struct rest_call call = { .path = "/v1/ported" };
 	uint64_t since = 0;
 
 	if (!tool_integer(tool, "since", &since, 0, INT64_MAX) ||
@@ -178,7 +197,7 @@ run_ported(const struct tool *tool)
 		json_object_set_new(call.query, "allocations", json_string("true"));
 	if (tool_flag(tool, "since"))
 		json_object_set_new(call.query, "since", json_integer((json_int_t)since));
-	const int code = export_download(tool, &call);
+	const int code = export_csv(tool, &call);
 	if (code == EXIT_DONE)
 		fprintf(stderr, "as of slot %" PRIu64 "\n", call.slot);
 	return code;

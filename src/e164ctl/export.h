@@ -14,8 +14,9 @@ int export_records(const struct tool *tool, json_t *query, uint64_t *n_records);
  * @return NULL after printing an error. */
 json_t *export_query(const struct tool *tool);
 
-/* Make a call that prints a whole list to standard output. If it is cut off, a
- * last line makes the output invalid. @return the exit code. */
-int export_download(const struct tool *tool, struct rest_call *call);
+/* Print a whole list as CSV to standard output. If it is cut off, a last line
+ * makes the output invalid. @param call has a path, and may have a query.
+ * @return the exit code. */
+int export_csv(const struct tool *tool, struct rest_call *call);
 
 #endif

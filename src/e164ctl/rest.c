@@ -330,19 +330,31 @@ set_body(struct rest *rest, const struct rest_call *call, const char *body)
 /* --- the answer */
 
 static bool
+is_streamed(const struct rest_call *call)
+{
+	return call->out != NULL || call->data != NULL || call->text_line != NULL ||
+	    call->line != NULL;
+}
+
+static bool
 deliver_lines(struct transfer *transfer)
 {
 	const struct rest_call *call = transfer->call;
-	const char *start = transfer->text;
+	char *start = transfer->text;
 	const char *const last = transfer->text + transfer->len;
-	const char *end;
+	char *end;
 
 	while ((end = memchr(start, '\n', (size_t)(last - start))) != NULL) {
-		json_t *line = json_loadb(start, (size_t)(end - start), 0, NULL);
-		if (line == NULL)
-			return false;
-		transfer->is_stopped = !call->line(call->arg, line);
-		json_decref(line);
+		if (call->text_line != NULL) {
+			*end = '\0';
+			transfer->is_stopped = !call->text_line(call->arg, start);
+		} else {
+			json_t *line = json_loadb(start, (size_t)(end - start), 0, NULL);
+			if (line == NULL)
+				return false;
+			transfer->is_stopped = !call->line(call->arg, line);
+			json_decref(line);
+		}
 		if (transfer->is_stopped)
 			return false;
 		start = end + 1;
@@ -361,8 +373,7 @@ on_data(char *bytes, size_t size, size_t len, void *arg)
 	(void)size; /* always 1 */
 	(void)curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &call->status);
 	const bool is_good = call->status / 100 == 2;
-	transfer->is_delivered =
-	    is_good && (call->out != NULL || call->data != NULL || call->line != NULL);
+	transfer->is_delivered = is_good && is_streamed(call);
 	if (is_good && (call->out != NULL || call->data != NULL)) {
 		if (call->out != NULL)
 			transfer->is_stopped = fwrite(bytes, 1, len, call->out) != len;
@@ -428,6 +439,20 @@ explain_problem(const struct tool *tool, struct rest_call *call)
 	return strcmp(code, "not-decided") == 0 ? EXIT_NO_QUORUM : EXIT_REFUSED;
 }
 
+/* Whether a successful answer ends within a line or a JSON value. A proxy can
+ * hide such a cut from libcurl. */
+static bool
+is_cut_off(const struct transfer *transfer)
+{
+	char *type = NULL;
+
+	if (transfer->is_delivered)
+		return transfer->len > 0;
+	(void)curl_easy_getinfo(transfer->curl, CURLINFO_CONTENT_TYPE, &type);
+	return transfer->call->status == 200 && transfer->call->answer == NULL && type != NULL &&
+	    strstr(type, "application/json") == type;
+}
+
 /* @param may_repeat out: another registrar, or a later attempt, may succeed.
  * @return the exit code. */
 static int
@@ -441,20 +466,18 @@ attempt(const struct tool *tool, struct rest_call *call, const char *body, bool 
 	set_body(rest, call, body);
 	SET(rest, WRITEFUNCTION, on_data);
 	SET(rest, WRITEDATA, &transfer);
-	const CURLcode code = curl_easy_perform(rest->curl);
+	CURLcode code = curl_easy_perform(rest->curl);
 	(void)curl_easy_getinfo(rest->curl, CURLINFO_RESPONSE_CODE, &call->status);
 	if (curl_easy_header(rest->curl, "E164-Slot", 0, CURLH_HEADER, -1, &field) == CURLHE_OK)
 		call->slot = strtoull(field->value, NULL, 10);
 	if (call->slot > rest->slot)
 		rest->slot = call->slot;
-	call->n_skipped = -1;
-	if (curl_easy_header(rest->curl, "E164-Skipped", 0, CURLH_HEADER | CURLH_TRAILER, -1,
-		&field) == CURLHE_OK)
-		call->n_skipped = strtol(field->value, NULL, 10);
 	json_decref(call->answer);
-	call->answer = transfer.len == 0 ?
+	call->answer = transfer.len == 0 || transfer.is_delivered ?
 	    NULL :
 	    json_loadb(transfer.text, transfer.len, JSON_ALLOW_NUL, NULL);
+	if (code == CURLE_OK && is_cut_off(&transfer))
+		code = CURLE_PARTIAL_FILE;
 	sec_free(transfer.text);
 	call->error[0] = '\0';
 	*may_repeat = !transfer.is_delivered &&
@@ -502,7 +525,6 @@ try_servers(const struct tool *tool, struct rest_call *call)
 	struct rest *rest = tool->rest;
 	struct curl_slist *headers = make_headers(rest, call);
 	char *body = call->body == NULL ? NULL : json_dumps(call->body, 0);
-	const bool is_short = call->out == NULL && call->data == NULL && call->line == NULL;
 	bool may_repeat = true;
 	bool is_up = false;        /* some registrar has answered 503 */
 	bool is_undecided = false; /* for lack of a quorum */
@@ -514,7 +536,7 @@ try_servers(const struct tool *tool, struct rest_call *call)
 	long timeout_ms = 0; /* none */
 	if (call->timeout_ms > 0)
 		timeout_ms = (long)call->timeout_ms;
-	else if (is_short && rest->socket == NULL)
+	else if (!is_streamed(call) && rest->socket == NULL)
 		timeout_ms = SILENCE_S * 1000L;
 	SET(rest, TIMEOUT_MS, timeout_ms);
 	for (size_t i = 1; may_repeat; i++) {

@@ -36,15 +36,15 @@ struct rest_call {
 	 * it has arrived, the call is not repeated. */
 	FILE *out;
 	bool (*data)(void *arg, struct blob bytes);
-	rest_item_fn *line; /* for lines of JSON */
+	bool (*text_line)(void *arg, const char *line); /* without its newline */
+	rest_item_fn *line;                             /* for lines of JSON */
 	void *arg;
 
 	/* The result: */
 	long status;    /* of HTTP; 0: no answer */
 	json_t *answer; /* or the problem; may be NULL; the caller frees it */
 	char error[1200];
-	uint64_t slot;  /* the header field E164-Slot */
-	long n_skipped; /* the field E164-Skipped; -1: there is none */
+	uint64_t slot; /* the header field E164-Slot */
 };
 
 /* Make a call, with the country of --country. @return the exit code. */

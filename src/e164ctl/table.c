@@ -354,11 +354,9 @@ table_rows_equal(const char *spec, const json_t *a, const json_t *b)
 int
 table_download(const struct tool *tool, const char *path, json_t *query)
 {
-	struct rest_call call = {
-		.path = path, .query = query, .accept = "text/csv", .out = stdout
-	};
+	struct rest_call call = { .path = path, .query = query };
 
-	return export_download(tool, &call);
+	return export_csv(tool, &call);
 }
 
 int

@@ -35,6 +35,9 @@ struct relay_config {
 	 * and the proxy would take this server for dead. */
 	bool (*is_proxy)(void *arg, const struct net_address *address);
 	unsigned proxy_slots; /* unauth_table.max for all proxies together */
+	/* With is_http: for a stalled client to read the rest, once the HTTP
+	 * thread has closed its end. */
+	unsigned flush_s;
 	void *arg;
 };
 

@@ -99,9 +99,6 @@ stream_read(void *arg, uint64_t position, char *out, size_t cap)
 	} else if (stream->is_ended && stream->is_aborted) {
 		len = MHD_CONTENT_READER_END_WITH_ERROR;
 	} else if (stream->is_ended) {
-		if (stream->trailer != NULL)
-			(void)MHD_add_response_footer(
-			    exchange->response, stream->trailer_name, stream->trailer);
 		len = MHD_CONTENT_READER_END_OF_STREAM;
 	} else {
 		stream->is_starved = true;

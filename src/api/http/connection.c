@@ -172,6 +172,27 @@ http_connection_may_wait(struct http_exchange *exchange)
 	return exchange->server->listener >= 0 || charge_call(exchange);
 }
 
+/* The buffers of sockets and proxies drain in steps of megabytes, so a client
+ * that reads steadily can look idle for minutes. */
+void
+http_connection_begin_answer(struct http_exchange *exchange)
+{
+	exchange->is_download = exchange->is_held &&
+	    (exchange->stream.bytes != NULL || exchange->unread != NULL) &&
+	    strcmp(exchange->route->method, "GET") == 0;
+	if (exchange->is_download)
+		(void)MHD_set_connection_option(
+		    exchange->mhd, MHD_CONNECTION_OPTION_TIMEOUT, (unsigned)HTTP_LONG_IDLE_S);
+}
+
+void
+http_connection_end_answer(struct http_exchange *exchange)
+{
+	if (exchange->is_download)
+		(void)MHD_set_connection_option(
+		    exchange->mhd, MHD_CONNECTION_OPTION_TIMEOUT, (unsigned)HTTP_IDLE_S);
+}
+
 void
 http_connection_release(struct http_exchange *exchange)
 {

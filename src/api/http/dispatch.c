@@ -143,7 +143,9 @@ check_options(struct http_call *call)
 	(void)MHD_get_connection_values(
 	    call->exchange->mhd, MHD_GET_ARGUMENT_KIND, read_parameter, call);
 	return call->exchange->response == NULL && http_check_conditions(call) &&
-	    http_parameter_flag(call, "dry_run", &call->is_dry_run) && http_read_country(call) &&
+	    http_parameter_flag(call, "dry_run", &call->is_dry_run) &&
+	    http_parameter_flag(call, "end", &call->exchange->wants_end_line) &&
+	    http_read_country(call) &&
 	    (strstr(route->path, "{number}") == NULL ||
 		http_read_subject(call, call->args[0], NULL));
 }
@@ -250,6 +252,7 @@ answer(struct http_exchange *exchange)
 {
 	(void)http_revocation_check(exchange);
 	exchange->is_answered = true;
+	http_connection_begin_answer(exchange);
 	return MHD_queue_response(exchange->mhd, exchange->status, exchange->response);
 }
 
@@ -325,9 +328,11 @@ http_dispatch_end(
 	if (exchange->status >= 400 && !exchange->is_counted && exchange->route != NULL &&
 	    (exchange->route->right & GRANTS_TO_WRITE) && exchange->call.caller != CALLER_OPERATOR)
 		count_refusal(exchange);
-	/* the client's next call may arrive before the worker has let go */
-	if (code == MHD_REQUEST_TERMINATED_COMPLETED_OK)
+	if (code == MHD_REQUEST_TERMINATED_COMPLETED_OK) {
+		/* the client's next call may arrive before the worker has let go */
 		http_bulk_release(exchange);
+		http_connection_end_answer(exchange);
+	}
 	http_connection_release(exchange);
 	http_revocation_forget(exchange);
 	http_stream_cancel(exchange);

@@ -27,6 +27,9 @@ enum {
 	/* Bytes of large answers that clients have yet to read; see unread.c. */
 	HTTP_KEY_UNREAD_MAX = 256 << 20,
 	HTTP_PUBLIC_UNREAD_MAX = 64 << 20,
+	HTTP_IDLE_S = 10, /* without a byte in either direction */
+	/* The same during a download, and for the operator, who may use a pager */
+	HTTP_LONG_IDLE_S = 600,
 };
 
 /* Whether framing.c has its workarounds for libmicrohttpd before 1.0. */
@@ -99,9 +102,6 @@ struct http_stream {
 	bool is_starved; /* the connection is suspended until there is more */
 	bool is_ended;
 	bool is_aborted;
-	/* A field after the last chunk, or NULL. Read once it has ended. */
-	const char *trailer_name;
-	const char *trailer;
 };
 
 /* The accounts that a call in progress counts against. */
@@ -139,6 +139,8 @@ struct http_exchange {
 	bool is_browser;
 	const char *host; /* that the request names, or NULL */
 	bool is_http_1_0;
+	bool wants_end_line;    /* after a whole list */
+	bool is_download;       /* see http_connection_begin_answer */
 	bool is_head;           /* the method */
 	struct http_list *list; /* while one is open */
 	_Atomic bool is_bulk;   /* it is in the server's list */
@@ -194,6 +196,11 @@ bool http_connection_may_wait(struct http_exchange *exchange);
 
 /* Return the call's part of the quota, when its work has ended. Any thread. */
 void http_connection_refund(struct http_exchange *exchange);
+
+/* Extend the idle timeout while a caller with a key reads a large answer, and
+ * restore it once all of that is sent. */
+void http_connection_begin_answer(struct http_exchange *exchange);
+void http_connection_end_answer(struct http_exchange *exchange);
 
 /* Make the connection evictable again, when the call has ended. */
 void http_connection_release(struct http_exchange *exchange);

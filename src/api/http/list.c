@@ -3,11 +3,13 @@
  *
  * The beginning of a list is held back. A short list is therefore an ordinary
  * answer, and an early failure gets its status. A longer or slower list becomes
- * a stream, whose last chunk (RFC 9112 7.1) shows that it is complete.
+ * a stream. Its last chunk (RFC 9112 7.1) shows that it is complete, but some
+ * proxies add that chunk to a stream that was cut off. So a client can ask for
+ * an end line in the list itself.
  *
  * A stream occupies a thread, and usually keeps a version of the zone from
- * being freed. So it is cut off if the client reads too slowly, or if the image
- * grows too much meanwhile, as a zone transfer is.
+ * being freed. So it is cut off if the client stops reading (connection.c), or
+ * if the image grows too much meanwhile, as a zone transfer is.
  */
 #include "api/http/internal.h"
 
@@ -24,7 +26,6 @@ enum {
 	HELD_MS = 500,              /* and the time until then */
 	FLUSH_MS = 100,             /* between two flushes of a slow route */
 	PIECE = 64 * 1024,          /* bytes that are passed on at once */
-	DRAIN_MS = 60000,           /* for the client to empty the stream's buffer */
 	RETAINED_MAX = 512 << 20,   /* bytes by which the image may grow */
 	LIST_STREAMS_MAX = 100,     /* half of the threads of HTTP_LONG */
 };
@@ -35,6 +36,7 @@ struct http_list {
 	enum status status; /* once it is not OK, writes are discarded */
 	uint64_t begin_ms;  /* when the stream begins at the latest */
 	uint64_t flush_ms;
+	uint64_t n_skipped;
 	size_t image_max; /* bytes in use at which the list is cut off */
 	size_t held_len;
 	uint8_t *held;
@@ -47,13 +49,19 @@ is_streaming(const struct http_call *call)
 	return call->exchange->stream.bytes != NULL;
 }
 
-/* HTTP/1.0 has no chunks, so a part of a list would pass for the whole. There
- * are too many subscribers to give each a thread, and their PIN must be checked
- * after the last read. */
+/* HTTP/1.0 has no chunks, so only the end line tells a part of a list from the whole. */
+static bool
+can_show_end(const struct http_exchange *exchange)
+{
+	return !exchange->is_http_1_0 || exchange->wants_end_line;
+}
+
+/* There are too many subscribers to give each a thread, and their PIN must be
+ * checked after the last read. */
 static bool
 may_stream(const struct http_call *call)
 {
-	return call->exchange->mode == HTTP_LONG && !call->exchange->is_http_1_0 &&
+	return call->exchange->mode == HTTP_LONG && can_show_end(call->exchange) &&
 	    call->caller != CALLER_SUBSCRIBER;
 }
 
@@ -81,13 +89,10 @@ check_limits(const struct http_call *call)
 static enum status
 send_bytes(struct http_call *call, struct blob bytes)
 {
-	const uint64_t until_ms = clock_mono_ms() + DRAIN_MS;
 	enum status status;
 
 	while ((status = check_limits(call)) == OK && bytes.len > 0) {
-		/* the operator may use a pager */
-		if (!http_stream_offer(call->exchange, &bytes) ||
-		    (call->caller != CALLER_OPERATOR && clock_mono_ms() > until_ms))
+		if (!http_stream_offer(call->exchange, &bytes))
 			return ERR_CLOSED;
 	}
 	return status;
@@ -102,9 +107,9 @@ admit_stream(struct http_call *call)
 	if (call->caller == CALLER_SUBSCRIBER)
 		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
 		    "the list is too long: ask for a shorter period");
-	if (call->exchange->is_http_1_0) {
+	if (!can_show_end(call->exchange)) {
 		http_refuse(call, 426, ERROR_CODE_FORMAT, NULL,
-		    "a long list needs HTTP/1.1, also from a proxy: in nginx, set "
+		    "a long list needs end=true or HTTP/1.1, also from a proxy: in nginx, set "
 		    "proxy_http_version 1.1");
 		http_reply_header(call, "Upgrade", "HTTP/1.1");
 		return false;
@@ -195,6 +200,12 @@ http_list_close(struct http_call *call, enum status status, const struct reason 
 
 	if (list->status == OK)
 		list->status = status;
+	if (list->status == OK && exchange->wants_end_line) {
+		if (strcmp(list->type, "text/dns") == 0)
+			fputs(";end\n", list->file);
+		else
+			fprintf(list->file, "#end skipped=%" PRIu64 "\n", list->n_skipped);
+	}
 	(void)fclose(list->file);
 	if (is_streaming(call)) {
 		exchange->server->n_lists--;
@@ -212,16 +223,7 @@ http_list_close(struct http_call *call, enum status status, const struct reason 
 }
 
 void
-http_list_add_count(struct http_call *call, const char *name, uint64_t count)
+http_list_set_skipped(struct http_call *call, uint64_t n_records)
 {
-	struct http_stream *stream = &call->exchange->stream;
-	char text[24];
-	const int len = snprintf(text, sizeof text, "%" PRIu64, count);
-
-	if (is_streaming(call)) {
-		stream->trailer_name = name;
-		stream->trailer = arena_copy(&call->arena, text, (size_t)len + 1);
-	} else if (call->exchange->status == 200) {
-		http_reply_header(call, name, text);
-	}
+	call->exchange->list->n_skipped = n_records;
 }

@@ -35,8 +35,6 @@ enum {
 	 * pages for them, which framing.c relies on. */
 	BUFFER = 36 * 1024,
 	EVICTABLE_MAX = 2000,  /* connections of a class; see connection.c */
-	IDLE_S = 10,           /* without a byte in either direction */
-	SOCKET_IDLE_S = 600,   /* the same for the operator, who may use a pager */
 	ACCEPT_RETRY_MS = 100, /* after accept has failed */
 	PROXY_SLOTS_MIN = 256, /* concurrent handshakes of trusted proxies */
 	DRAIN_MS = 2000,       /* for clients to read the last answers */
@@ -173,8 +171,8 @@ start_daemon(struct http_server *server)
 	struct MHD_OptionItem options[] = {
 		{ MHD_OPTION_CONNECTION_LIMIT, CONNECTIONS_MAX, NULL },
 		{ MHD_OPTION_CONNECTION_MEMORY_LIMIT, BUFFER, NULL },
-		{ MHD_OPTION_CONNECTION_TIMEOUT, server->listener < 0 ? IDLE_S : SOCKET_IDLE_S,
-		    NULL },
+		{ MHD_OPTION_CONNECTION_TIMEOUT,
+		    server->listener < 0 ? HTTP_IDLE_S : HTTP_LONG_IDLE_S, NULL },
 		{ MHD_OPTION_STRICT_FOR_CLIENT, 1, NULL },
 		{ MHD_OPTION_END, 0, NULL },
 	};
@@ -271,6 +269,7 @@ http_server_start(struct http_server **out, const struct http_env *env, struct r
 	struct relay_config config = { .addresses = conf->http,
 		.n = conf->n_http,
 		.is_http = true,
+		.flush_s = HTTP_LONG_IDLE_S,
 		.clients = server->known,
 		.give = give,
 		.is_proxy = is_proxy,

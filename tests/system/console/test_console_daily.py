@@ -48,17 +48,17 @@ class Daily(ConsoleTest):
         answer = """window.real ??= fetch; void (fetch = async (path, options) =>
             options.headers.Accept !== 'text/csv' ? real(path, options) :
             new Response(new ReadableStream({start(body) {
-                for (const piece of ['num', 'ber\\n12', '3\\n456\\n'])
+                for (const piece of ['num', 'ber\\n12', '3\\n456\\n#e', '%s'])
                     body.enqueue(new TextEncoder().encode(piece));
                 setTimeout(() => body.%s());
             }})))"""
-        page.run(answer % "error")
-        page.press("Export")
-        page.sees("broke off")
-        page.keys("Escape")
-        page.run(answer % "close")
+        for cut in ("", "error"), ("", "close"), ("nd skipped=0,x\\n", "close"):
+            page.run(answer % cut)
+            page.press("Export")
+            page.sees("broke off")
+            page.keys("Escape")
+        page.run(answer % ("nd skipped=0\\n", "close"))
         self.assertEqual(self.export("numbers.csv"), [{"number": "123"}, {"number": "456"}])
-        page.sees("CSV omits some kinds of records")
         page.run("void (fetch = real)")
         page.fill(q="201 555 0195..201 555 0100")
         page.sees("ends before it begins")

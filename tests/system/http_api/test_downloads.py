@@ -2,9 +2,13 @@
 cut off never passes for complete."""
 
 import http.client
+import http.server
 import pathlib
 import socket
+import ssl
 import subprocess
+import threading
+import time
 import unittest
 
 from fixtures import api, fixture
@@ -19,7 +23,9 @@ CUT_OFF = http.client.IncompleteRead, ConnectionError
 class Downloads(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.registrar = fixture.Registrar(extra="image: 24M\n")
+        cls.https_port = fixture.free_port()
+        cls.registrar = fixture.Registrar(
+            extra=f"  https: [127.0.0.1@{cls.https_port}]\nimage: 24M\n")
         cls.registrar.init()
         cls.registrar.start()
         cls.addClassCleanup(cls.registrar.stop)
@@ -75,9 +81,56 @@ class Downloads(unittest.TestCase):
         # earlier numbers have the same columns, but do not match
         self.assertIn(",x-d\n", self.registrar.ctl("export", "--search", "a1234").stdout)
 
-    def test_skipped_records_are_counted_in_header_or_trailer(self):
+    def test_skipped_records_are_counted_in_short_and_long_lists(self):
         for words in [LAST], []:
             self.assertIn("warning: 1 records", self.registrar.ctl("export", *words).stderr)
+
+    def test_every_list_has_an_end_line_on_request(self):
+        for path in ("numbers", "ported", "events", "pools", "carriers", "keys",
+                     "reports/utilization", "records"):
+            accept, end = CSV, f"#end skipped={int(path == 'numbers')}\n"
+            if path == "records":
+                accept, end = {"Accept": "text/dns"}, ";end\n"
+            self.assertTrue(self.operator.get(f"/v1/{path}?end=true", accept).endswith(end), path)
+            self.assertFalse(self.operator.get(f"/v1/{path}", accept).endswith(end), path)
+
+    def test_e164ctl_sees_a_cut_that_a_proxy_hides(self):
+        class Proxy(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.wfile.write(f"HTTP/1.0 200 OK\r\nContent-Type: {self.headers['Accept']}"
+                                 f"\r\n\r\n{self.server.body}".encode())
+
+        def run(command, body):
+            proxy.body = body
+            return subprocess.run(
+                [fixture.program("e164ctl"), "--server", "%s:%d" % proxy.server_address,
+                 *command.split()], text=True, capture_output=True, check=False)
+
+        proxy = http.server.HTTPServer((fixture.LOOPBACK, 0), Proxy)
+        threading.Thread(target=proxy.serve_forever).start()
+        self.addCleanup(proxy.server_close)
+        self.addCleanup(proxy.shutdown)
+        for command in "export", "export --format zone", "ported", "pool list --format csv":
+            end = ";end" if "zone" in command else "#end skipped=0"
+            whole = run(command, f"row\n{end}\n")
+            self.assertEqual((whole.returncode, whole.stdout), (0, "row\n"), whole.stderr)
+            for cut in "", "row\n", f"row\n{end}", f"{end},cell\n", f"{end}\nrow\n":
+                self.assertEqual(run(command, cut).returncode, 1, (command, cut))
+        self.assertEqual(run("pool list --json", "").returncode, 1)
+
+    @fixture.slow
+    def test_a_download_outlasts_the_idle_timeout(self):
+        """Buffers on the way make a steady reader look like one that pauses."""
+        with socket.socket() as plain:
+            plain.settimeout(fixture.PATIENCE)
+            plain.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)
+            plain.connect((fixture.LOOPBACK, self.https_port))
+            with ssl._create_unverified_context().wrap_socket(plain) as own:
+                own.sendall("GET /v1/records?end=true HTTP/1.0\r\nHost: localhost\r\nAuthorization: "
+                            f"{self.carrier.headers['Authorization']}\r\n\r\n".encode())
+                time.sleep(13)
+                with own.makefile("rb") as answer:
+                    self.assertEqual(answer.read()[-6:], b"\n;end\n")
 
     def test_a_slow_reader_delays_only_its_own_lists(self):
         answer = self.begin(self.carrier)
