@@ -17,6 +17,26 @@ struct forwarding {
 	bool has_scheme;
 };
 
+/* Parse an entry of X-Forwarded-For. Some proxies append the client's port, or put an IPv6
+ * address in brackets. */
+static bool
+parse_client(struct net_address *out, const char *entry, size_t len)
+{
+	char text[NET_ADDRESS_TEXT] = "";
+	struct reason unused;
+
+	if (len > 2 && entry[0] == '[' && entry[len - 1] == ']')
+		return net_address_parse_host(out, entry + 1, len - 2);
+	if (net_address_parse_host(out, entry, len))
+		return true;
+	if (len < sizeof text)
+		memcpy(text, entry, len);
+	if (net_address_parse(out, text, &unused) != OK)
+		return false;
+	net_address_set_port(out, 0);
+	return true;
+}
+
 /*
  * Each proxy appends its own client to X-Forwarded-For. So the client is the
  * last entry that is not a trusted proxy, and whatever precedes that may be
@@ -29,7 +49,7 @@ read_clients(struct forwarding *forwarding, const char *list)
 
 	for (list += strspn(list, ", \t"); *list != '\0'; list += strspn(list, ", \t")) {
 		const size_t len = strcspn(list, ", \t");
-		if (!net_address_parse_host(&entry, list, len)) {
+		if (!parse_client(&entry, list, len)) {
 			forwarding->is_malformed = true;
 		} else if (!network_acl_has(forwarding->trusted, net_address_host(&entry))) {
 			forwarding->client = entry;
