@@ -9,14 +9,26 @@
 #include "base/sys/log.h"
 #include "crypto/tls.h"
 #include "net/resolver.h"
+#include "net/sockets.h"
 
 #include <arpa/inet.h>
-#include <ifaddrs.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
-/* Append a name for tls_file_certify, if it is valid and fits. */
+/* Whether the last name, which begins at offset `last`, also appears earlier. */
+static bool
+is_repeated(const char *names, size_t last)
+{
+	const size_t len = strlen(names + last);
+
+	for (size_t i = 0; i < last; i++) {
+		if (memcmp(names + i, names + last, len) == 0 && names[i + len] == ',')
+			return true;
+	}
+	return false;
+}
+
+/* Append a name for tls_file_certify, if it is valid, new, and fits. */
 static void
 add_name(char names[TLS_NAMES_MAX], const char *kind, const char *name)
 {
@@ -26,20 +38,9 @@ add_name(char names[TLS_NAMES_MAX], const char *kind, const char *name)
 
 	if (name[0] == '\0' || name[strspn(name, valid)] != '\0' ||
 	    (size_t)snprintf(names + len, TLS_NAMES_MAX - len, ",%s:%s", kind, name) >=
-		TLS_NAMES_MAX - len)
+		TLS_NAMES_MAX - len ||
+	    is_repeated(names, len))
 		names[len] = '\0';
-}
-
-static void
-add_address(char names[TLS_NAMES_MAX], const struct net_address *address)
-{
-	char text[INET6_ADDRSTRLEN];
-
-	add_name(names, "IP",
-	    inet_ntop(
-		address->storage.ss_family, net_address_host(address).data, text, sizeof text));
-	if (net_address_is_loopback(address) && strstr(names, ":localhost") == NULL)
-		add_name(names, "DNS", "localhost");
 }
 
 static void
@@ -52,33 +53,29 @@ add_endpoint(char names[TLS_NAMES_MAX], struct endpoint endpoint)
 	add_name(names, endpoint_is_name(&endpoint) ? "DNS" : "IP", endpoint.host);
 }
 
-/* Append the address of a listener. A wildcard stands for all addresses that
- * the machine has in its family. */
+/* Append the address of a listener. Either wildcard stands for 127.0.0.1 and ::1 alike, since a
+ * host without IPv6 drops [::] from its configuration. */
 static void
 add_listener(char names[TLS_NAMES_MAX], const struct net_address *listener)
 {
-	static const uint8_t any[16];
-	const struct blob host = net_address_host(listener);
-	struct ifaddrs *all = NULL;
+	char text[INET6_ADDRSTRLEN];
 
-	if (memcmp(host.data, any, host.len) != 0)
-		add_address(names, listener);
-	else if (getifaddrs(&all) != 0)
-		return;
-	for (struct ifaddrs *one = all; one != NULL; one = one->ifa_next) {
-		struct net_address address = *listener;
-		if (one->ifa_addr == NULL ||
-		    one->ifa_addr->sa_family != listener->storage.ss_family)
-			continue;
-		memcpy(&address.storage, one->ifa_addr, address.len);
-		add_address(names, &address);
+	if (sockets_is_wildcard(listener)) {
+		add_name(names, "IP", "127.0.0.1");
+		add_name(names, "IP", "::1");
+	} else {
+		add_name(names, "IP",
+		    inet_ntop(listener->storage.ss_family, net_address_host(listener).data, text,
+			sizeof text));
 	}
-	freeifaddrs(all);
+	if (sockets_is_wildcard(listener) || net_address_is_loopback(listener))
+		add_name(names, "DNS", "localhost");
 }
 
-/* Put the machine's name and the listeners' addresses into the self-signed
- * certificate. The zone's name gives all registrars one in common, which nginx
- * needs for its upstreams. A full disk must not prevent the start. */
+/* Put the configured names and addresses into the self-signed certificate. Those of the machine
+ * stay out: a container gets new ones at each start, and clients would refuse the new certificate.
+ * The zone's name gives all registrars one in common, which nginx needs for its upstreams. A full
+ * disk must not prevent the start. */
 static void
 update_names(struct vital_files *files, const struct conf *conf, const struct dname *zone)
 {
@@ -89,8 +86,6 @@ update_names(struct vital_files *files, const struct conf *conf, const struct dn
 	dname_format(host, sizeof host, zone);
 	host[strlen(host) - 1] = '\0'; /* the final dot */
 	add_name(names, "DNS", host);
-	if (gethostname(host, sizeof host) == 0)
-		add_name(names, "DNS", host);
 	add_endpoint(names, conf->advertise);
 	for (size_t i = 0; i < conf->n_https; i++)
 		add_listener(names, &conf->https[i]);
