@@ -372,6 +372,20 @@ check_secondaries(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
+check_name_servers(const struct health_sample *f, struct reason *text)
+{
+	char name[NAME_TEXT_MAX];
+
+	if (f->loopback_server.len == 0)
+		return HEALTH_OK;
+	reason_set(text,
+	    "the name server %.100s has a loopback address, which other machines cannot reach: "
+	    "run 'e164ctl ns NAME=ADDRESS' on its registrar, or else correct it with nsupdate",
+	    dname_format(name, sizeof name, &f->loopback_server));
+	return HEALTH_WARNING;
+}
+
+static enum health_level
 check_certificate(const struct health_sample *f, struct reason *text)
 {
 	uint64_t now_s = f->wall_ms / 1000;

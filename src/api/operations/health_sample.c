@@ -8,6 +8,7 @@
 #include "base/sys/file.h"
 #include "base/xalloc.h"
 #include "crypto/tls.h"
+#include "nameserver/xfr/notify.h"
 #include "replica/trim.h"
 #include "storage/state_dir.h"
 #include "storage/vital_files.h"
@@ -149,6 +150,20 @@ read_orders(struct health_sample *sample, struct store *store)
 	arena_fini(&search.arena);
 }
 
+static void
+read_name_servers(struct health_sample *sample, struct publish *publish)
+{
+	const struct image_version *version = publish_acquire_shared(publish);
+	struct arena arena;
+
+	if (version == NULL)
+		return;
+	arena_init(&arena);
+	name_servers_find_loopback(&sample->loopback_server, version, &sample->status.apex, &arena);
+	arena_fini(&arena);
+	publish_release_shared(publish, version);
+}
+
 struct health_sample *
 health_sample_gather(struct service *service, const char *state)
 {
@@ -172,6 +187,8 @@ health_sample_gather(struct service *service, const char *state)
 		&sample->scrub.text))
 		sample->scrub.result = SCRUB_AT_RISK;
 	sample->is_purge_overdue = trim_is_overdue(service->engine);
+	if (service->reload.serves_network)
+		read_name_servers(sample, service->publish);
 	read_machine(sample, state);
 	read_backup(sample, state);
 	read_orders(sample, engine_store(service->engine));

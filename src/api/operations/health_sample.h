@@ -26,6 +26,8 @@ struct health_sample {
 	uint32_t conf; /* our conf_fingerprint */
 	struct engine_secondary secondaries[ENGINE_SECONDARIES_MAX];
 	size_t n_secondaries;
+	/* a name server whose loopback address we serve to a network; len 0: none */
+	struct dname loopback_server;
 	struct engine_counter counters[ENGINE_COUNTERS_MAX];
 	size_t n_counters;
 	uint64_t disk_bytes; /* of the state directory's file system */

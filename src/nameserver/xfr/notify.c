@@ -123,3 +123,39 @@ name_servers_find(struct ns_address *out, size_t cap, const struct image_version
 		add_addresses(&all, &registrars, version, apex, rdata, arena);
 	return all.n;
 }
+
+bool
+host_is_loopback(struct blob host)
+{
+	static const uint8_t loopback6[16] = { [15] = 1 };
+
+	if (host.len == 4)
+		return host.data[0] == 127;
+	return blob_equal(host, (struct blob){ loopback6, sizeof loopback6 });
+}
+
+bool
+name_servers_find_loopback(struct dname *out, const struct image_version *version,
+    const struct dname *apex, struct arena *arena)
+{
+	struct ns_address list[RRSET_RECORDS_MAX];
+	struct node node;
+	struct rrset rrset;
+	struct blob name;
+
+	image_get(version, (struct blob){ .data = NULL }, arena, &node);
+	if (!rrset_find(node.rrsets, TYPE_NS, &rrset))
+		return false;
+	while (rrset_next_rdata(&rrset.rdatas, &name)) {
+		struct addresses found = { list, 0, RRSET_RECORDS_MAX };
+		add_addresses(&found, NULL, version, apex, name, arena);
+		for (size_t i = 0; i < found.n; i++) {
+			if (!host_is_loopback((struct blob){ list[i].bytes, list[i].len }))
+				continue;
+			out->len = (uint8_t)dname_check(name.data, name.len);
+			memcpy(out->bytes, name.data, out->len);
+			return true;
+		}
+	}
+	return false;
+}

@@ -46,6 +46,9 @@ struct ns_address {
 	uint8_t bytes[16];
 };
 
+/* Whether the data of an A or AAAA record is a loopback address. */
+bool host_is_loopback(struct blob host);
+
 /*
  * Find the addresses of the zone's other name servers (the notify set of RFC
  * 1996 2.1). Out-of-zone servers are omitted, because we have no addresses for
@@ -56,6 +59,11 @@ struct ns_address {
  * @return the number of addresses, all distinct.
  */
 size_t name_servers_find(struct ns_address *out, size_t cap, const struct image_version *version,
+    const struct dname *apex, struct arena *arena);
+
+/* Find a name server of the zone that has a loopback address. Any thread may call it.
+ * @param arena for temporary data. @return false: there is none, and `out` is unchanged. */
+bool name_servers_find_loopback(struct dname *out, const struct image_version *version,
     const struct dname *apex, struct arena *arena);
 
 #endif

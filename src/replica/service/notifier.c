@@ -180,10 +180,7 @@ update_list(struct notifier *notifier, const struct secondaries *configured,
 static bool
 is_loopback(const struct registrar_address *address)
 {
-	static const uint8_t loopback6[16] = { [15] = 1 };
-
-	return address->len == 4 ? address->bytes[0] == 127 :
-				   memcmp(address->bytes, loopback6, sizeof loopback6) == 0;
+	return host_is_loopback((struct blob){ address->bytes, address->len });
 }
 
 /* Find the address from which the kernel would send to a secondary. */

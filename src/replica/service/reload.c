@@ -20,10 +20,27 @@ enum {
 	ERROR_LINES = 10, /* errors in the file that are logged */
 };
 
+static bool
+is_all_loopback(const struct net_address *list, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (!net_address_is_loopback(&list[i]))
+			return false;
+	}
+	return true;
+}
+
+static bool
+serves_network(const struct conf *conf)
+{
+	return !is_all_loopback(conf->dns, conf->n_dns) || !is_all_loopback(conf->tls, conf->n_tls);
+}
+
 void
 reload_init(struct reload *reload, const struct reload *how)
 {
 	*reload = *how;
+	reload->serves_network = serves_network(reload->conf);
 	pthread_mutex_init(&reload->mutex, NULL);
 }
 
@@ -166,6 +183,7 @@ reload_into(struct reload *reload, FILE *out, char **text)
 	}
 	if (status == OK) {
 		conf_apply(reload->conf, loaded, &applied, &waiting);
+		reload->serves_network = serves_network(reload->conf);
 		if (tls_expiry_s(reload->tls) != expiry_s)
 			applied.paths[applied.n++] = "the certificate";
 		report_changes(out, &applied, &waiting);

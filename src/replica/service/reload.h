@@ -10,6 +10,7 @@
 #include "net/net.h"
 
 #include <pthread.h>
+#include <stdatomic.h>
 
 struct reload {
 	pthread_mutex_t mutex;
@@ -20,6 +21,8 @@ struct reload {
 	/* Called after a successful reload. */
 	void (*on_change)(void *arg, const struct conf *conf);
 	void *arg;
+	/* listen.dns or listen.tls goes beyond loopback. Any thread may read this. */
+	atomic_bool serves_network;
 };
 
 /* @param how everything but the mutex. Its pointers must outlive the reload. */
