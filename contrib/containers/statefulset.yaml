@@ -42,7 +42,7 @@ spec:
             - --config=/etc/e164d/e164d.yaml
             - --set=registrar=$(POD)
             - --set=advertise=$(POD).e164d-peers:7300
-            - --set=listen.peer=0.0.0.0:7300
+            - --set=listen.peer=[0.0.0.0:7300,"[::]:7300"]
             - --set=threads=2
             - --join=/tmp/invitation
           env: &env
@@ -123,6 +123,10 @@ kind: Service
 metadata:
   name: e164d
 spec:
+  # To publish it, uncomment both lines. The second keeps clients' addresses.
+  # type: LoadBalancer
+  # externalTrafficPolicy: Local
+  ipFamilyPolicy: PreferDualStack
   selector: {app: e164d}
   sessionAffinity: ClientIP
   ports:

@@ -82,7 +82,6 @@ print_limits(const struct option *option)
 	case KIND_TEXT:
 		printf("At most %" PRIu64 " bytes.\n", option->max);
 		break;
-	case KIND_ADDRESS:
 	case KIND_ENDPOINT:
 	case KIND_SWITCH:
 	case KIND_LOG_FORMAT:

@@ -81,9 +81,10 @@ struct fence {
 struct peers {
 	struct peer_self self;
 	struct peers_service service;
-	struct net_address bound;
+	struct net_address bound[NET_ADDRESSES_MAX];
 	struct event_base *base;
-	struct listener listener;
+	struct listener listeners[NET_ADDRESSES_MAX];
+	size_t n_listeners;
 	struct event wakeup_event;
 	int wakeup; /* signaled by other threads */
 	pthread_t thread;

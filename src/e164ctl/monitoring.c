@@ -9,6 +9,7 @@
 #include "api/operations/checks.h"
 #include "base/sys/clock.h"
 #include "e164ctl/soa_probe.h"
+#include "net/sockets.h"
 
 #include <string.h>
 
@@ -97,6 +98,9 @@ check_queries(json_t *reply, const struct conf *conf, uint64_t end_ms)
 	if (level_of(serving) != HEALTH_OK || dname_parse(&zone, name, strlen(name), NULL) != OK)
 		return;
 	for (size_t i = 0; i < conf->n_dns && problem == NULL; i++) {
+		const struct net_address own = sockets_own_address(&conf->dns[i]);
+		if (sockets_is_wildcard(&conf->dns[i]) && !sockets_is_local(&own))
+			continue; /* IPv6 is switched off */
 		if (!soa_probe(&serial, &conf->dns[i], &zone, end_ms))
 			problem =
 			    json_sprintf("queries get no answer at %s: reload e164d if listen.dns "

@@ -108,7 +108,7 @@ first_join(const struct conf *conf, const char *path, struct reason *reason)
 
 	if (state_dir_is_finished(conf->state))
 		return OK;
-	if (!conf->has_peer) {
+	if (conf->n_peer == 0) {
 		reason_set(reason, "--join needs the setting listen.peer");
 		return ERR_BAD_VALUE;
 	}

@@ -28,7 +28,7 @@
 static bool
 check_cluster_options(const struct conf *conf, const struct arguments *arguments)
 {
-	if (!conf->has_peer && !conf->has_advertise)
+	if (conf->n_peer == 0 && !conf->has_advertise)
 		return true;
 	if (arguments->zone != NULL)
 		fputs("e164d: --init cannot be used with listen.peer or advertise: after the loss "

@@ -4,6 +4,7 @@
  */
 #include "net/sockets.h"
 
+#include "base/check.h"
 #include "base/sys/log.h"
 
 #include <errno.h>
@@ -176,6 +177,17 @@ sockets_is_local(const struct net_address *address)
 	return is_local;
 }
 
+bool
+sockets_has_family(const struct net_address *address)
+{
+	int fd = socket(address->storage.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+	if (fd < 0)
+		return errno != EAFNOSUPPORT;
+	close(fd);
+	return true;
+}
+
 void
 sockets_warn(const struct net_address *address)
 {
@@ -210,6 +222,19 @@ sockets_is_wildcard(const struct net_address *address)
 	struct sockaddr_in in4;
 	memcpy(&in4, &address->storage, sizeof in4);
 	return in4.sin_addr.s_addr == htonl(INADDR_ANY);
+}
+
+struct net_address
+sockets_own_address(const struct net_address *listener)
+{
+	const char *host = listener->storage.ss_family == AF_INET6 ? "::1" : "127.0.0.1";
+	struct net_address own = *listener;
+
+	if (sockets_is_wildcard(listener)) {
+		ensure(net_address_parse_host(&own, host, strlen(host)));
+		net_address_set_port(&own, net_address_port(listener));
+	}
+	return own;
 }
 
 /* --- the limit on open files */

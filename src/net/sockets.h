@@ -59,12 +59,18 @@ void sockets_detach(int fd);
  */
 bool sockets_is_local(const struct net_address *address);
 
+/* Whether the kernel supports the family of an address. */
+bool sockets_has_family(const struct net_address *address);
+
 /* Log a warning if this machine does not have the address. */
 void sockets_warn(const struct net_address *address);
 
 /* Whether an address is 0.0.0.0 or ::, so that answers must name the address
  * that they are sent from. */
 bool sockets_is_wildcard(const struct net_address *address);
+
+/* Where this machine reaches its own listener: at loopback if the address is a wildcard. */
+struct net_address sockets_own_address(const struct net_address *listener);
 
 /*
  * --- file descriptors

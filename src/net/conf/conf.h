@@ -39,8 +39,8 @@ struct conf {
 	struct network_acl proxy_trusted;
 	char proxy_user_header[64]; /* "": no single sign-on */
 	char console_tiles[256];    /* "": the map is only an outline */
-	struct net_address peer;
-	bool has_peer;
+	struct net_address peer[CONF_ADDRESSES_MAX];
+	size_t n_peer;
 	struct endpoint advertise;
 	bool has_advertise;
 	struct net_address secondaries[CONF_ADDRESSES_MAX];

@@ -15,6 +15,7 @@
 #include "net/conf/diagnostic.h"
 #include "net/conf/schema.h"
 #include "net/conf/value.h"
+#include "net/sockets.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -122,8 +123,10 @@ load_option(struct loader *loader, const struct option *option, const yaml_node_
 		set_value(loader, option, key, value);
 		return;
 	}
-	/* On the command line, a list of one needs no brackets, and so no quotes. */
-	const bool is_single = loader->overridden != NULL && value->type == YAML_SCALAR_NODE;
+	/* On the command line, a list of one needs no brackets, and so no quotes. Nor does
+	 * listen.peer, which rarely has more. */
+	const bool is_single = value->type == YAML_SCALAR_NODE &&
+	    (loader->overridden != NULL || option->offset == offsetof(struct conf, peer));
 	if (value->type != YAML_SEQUENCE_NODE && !is_single) {
 		report_form(loader, option->path, option_expected(option->kind), key, value);
 		return;
@@ -437,6 +440,19 @@ load_command_line(struct loader *loader, const struct conf_source *source)
 	loader->diagnostics.path = file;
 }
 
+/* Remove [::] from a list of listeners if the kernel lacks IPv6, so that one configuration
+ * suits all hosts. The last address always stays, and fails when it is opened. */
+static void
+drop_unsupported(struct net_address *list, size_t *n)
+{
+	for (size_t i = *n; i > 0 && *n > 1; i--) {
+		if (sockets_is_wildcard(&list[i - 1]) && !sockets_has_family(&list[i - 1])) {
+			memmove(&list[i - 1], &list[i], (*n - i) * sizeof list[0]);
+			(*n)--;
+		}
+	}
+}
+
 enum status
 conf_load(struct conf *out, const struct conf_source *source, FILE *errors)
 {
@@ -458,6 +474,10 @@ conf_load(struct conf *out, const struct conf_source *source, FILE *errors)
 	if (check_characters(loader) && load_text(loader)) {
 		load_command_line(loader, source);
 		check_required(loader);
+		drop_unsupported(loader->conf.dns, &loader->conf.n_dns);
+		drop_unsupported(loader->conf.tls, &loader->conf.n_tls);
+		drop_unsupported(loader->conf.https, &loader->conf.n_https);
+		drop_unsupported(loader->conf.peer, &loader->conf.n_peer);
 	}
 	diagnostic_summary(&loader->diagnostics);
 	if (loader->diagnostics.n > 0)
@@ -521,12 +541,6 @@ is_same(const struct conf *a, const struct conf *b, const struct option *option)
 		return strcmp(field_a, field_b) == 0;
 	if (option->kind == KIND_ENDPOINT)
 		return endpoint_equal((const void *)field_a, (const void *)field_b);
-	if (option->kind == KIND_ADDRESS) {
-		bool has_a = *((const bool *)a + option->companion);
-		bool has_b = *((const bool *)b + option->companion);
-		return has_a == has_b &&
-		    (!has_a || net_address_equal((const void *)field_a, (const void *)field_b));
-	}
 	return memcmp(field_a, field_b, option_size(option->kind)) == 0;
 }
 

@@ -43,7 +43,6 @@ static const struct {
 	[KIND_NAME] = { "a name of letters, digits, '-' and '_'", SIZE_OF(registrar) },
 	[KIND_PATH] = { "a path", CONF_PATH_MAX },
 	[KIND_SOCKET] = { "a path", CONF_PATH_MAX },
-	[KIND_ADDRESS] = { "an address such as 127.0.0.1:7300", sizeof(struct net_address) },
 	[KIND_ENDPOINT] = { "a host and port such as r1.example.net:7300",
 	    sizeof(struct endpoint) },
 	[KIND_ADDRESSES] = { "a list of addresses such as [127.0.0.1:5300]", 0 },

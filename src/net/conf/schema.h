@@ -13,7 +13,6 @@ enum option_kind {
 	KIND_NAME,        /* char[64]: letters, digits, '-', '_' */
 	KIND_PATH,        /* char[CONF_PATH_MAX] */
 	KIND_SOCKET,      /* the same, short enough for a Unix socket */
-	KIND_ADDRESS,     /* struct net_address, and a flag */
 	KIND_ENDPOINT,    /* struct endpoint, and a flag */
 	KIND_ADDRESSES,   /* list of struct net_address, and its length */
 	KIND_SECONDARIES, /* the same, each with an optional key name */

@@ -341,12 +341,6 @@ value_set(struct conf *out, const struct option *option, const char *text, struc
 	case KIND_SOCKET:
 	case KIND_TEXT:
 		return set_text(field, option, text, reason);
-	case KIND_ADDRESS: {
-		enum status status = parse_address(field, option, text, reason);
-		if (status == OK)
-			*(bool *)companion = true;
-		return status;
-	}
 	case KIND_ENDPOINT:
 		*(bool *)companion = true;
 		return set_endpoint(field, option, text, reason);
@@ -377,9 +371,9 @@ value_set(struct conf *out, const struct option *option, const char *text, struc
 struct endpoint
 conf_advertised(const struct conf *conf)
 {
-	if (!conf->has_peer)
+	if (conf->n_peer == 0)
 		return (struct endpoint){ .host = "" };
-	return conf->has_advertise ? conf->advertise : endpoint_from_address(&conf->peer);
+	return conf->has_advertise ? conf->advertise : endpoint_from_address(&conf->peer[0]);
 }
 
 unsigned

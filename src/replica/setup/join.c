@@ -129,7 +129,7 @@ try_listen(enum net_transport transport, const struct net_address *addresses, si
 static enum status
 try_addresses(const struct conf *conf, struct reason *reason)
 {
-	enum status status = try_listen(NET_TCP, &conf->peer, 1, reason);
+	enum status status = try_listen(NET_TCP, conf->peer, conf->n_peer, reason);
 
 	if (status == OK)
 		status = try_listen(NET_UDP, conf->dns, conf->n_dns, reason);

@@ -73,7 +73,7 @@ conf_load__example__all_fields(void **state)
 	assert_string_equal(
 	    net_address_format(text, sizeof text, &loaded.dns[0]), "127.0.0.1:5300");
 	assert_int_equal(loaded.n_tls, 1);
-	assert_true(loaded.has_peer);
+	assert_int_equal(loaded.n_peer, 1);
 	assert_int_equal(loaded.n_secondaries, 2);
 	assert_string_equal(loaded.secondary_keys[0], "");
 	assert_string_equal(loaded.secondary_keys[1], "key.example");

@@ -78,7 +78,7 @@ value_set_defaults__nothing_given__as_in_the_table(void **state)
 	assert_int_equal(s.tcp.tcp_idle_ms, 10000);
 	assert_true(s.threads >= 1);
 	assert_int_equal(s.n_dns, 0);
-	assert_false(s.has_peer);
+	assert_int_equal(s.n_peer, 0);
 }
 
 /* Rule: a time needs a unit. Errors show limits with units. */
