@@ -120,6 +120,7 @@ getTiles: curl $API/tiles
 
 # monitoring
 getHealth: curl $API/healthz
+getReady: curl $API/readyz
 getStatus: curl -u $AUTHORITY $API/v1/status
 getChecks: curl -u $AUTHORITY $API/v1/checks
 getClusterChecks: curl -u $AUTHORITY $API/v1/cluster/checks

@@ -111,8 +111,14 @@ has_caught_up(struct membership_state *membership_state, const struct consensus 
 	uint64_t earlier = membership_state->missing_slot;
 
 	membership_state->missing_slot = has_leader ? consensus->newest_slot : 0;
-	return (has_leader && consensus->newest_slot <= applied_slot) ||
+	bool is_caught_up = (has_leader && consensus->newest_slot <= applied_slot) ||
 	    (earlier != 0 && earlier <= applied_slot);
+
+	if (!has_leader || earlier > applied_slot)
+		membership_state->is_keeping_up = false;
+	else if (is_caught_up)
+		membership_state->is_keeping_up = true;
+	return is_caught_up;
 }
 
 static enum engine_membership_state

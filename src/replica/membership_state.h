@@ -21,6 +21,7 @@ struct membership_state {
 	unsigned n_removed_by;
 	uint64_t wall_ms;      /* wall clock minus monotonic, at the last update */
 	uint64_t missing_slot; /* the leader's, at the last update; 0: none */
+	bool is_keeping_up;    /* has caught up, and no slot was missing at two updates since */
 	enum engine_membership_state now;
 };
 

@@ -532,3 +532,10 @@ health_evaluate(struct health_finding out[HEALTH_CHECKS], const struct health_sa
 		out[i].level = checks[i].run(sample, &out[i].text);
 	}
 }
+
+bool
+health_is_ready(const struct engine_status *status, uint64_t now_ms)
+{
+	return status->is_caught_up && !status->is_expired && status->problem[0] == '\0' &&
+	    now_ms < status->sampled_ms + STALL_MS;
+}

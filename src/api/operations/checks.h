@@ -31,4 +31,8 @@ struct health_finding {
 /* Run all checks. */
 void health_evaluate(struct health_finding out[HEALTH_CHECKS], const struct health_sample *sample);
 
+/* Whether the registrar has caught up with a leader and accepts changes. Any
+ * thread. @param now_ms monotonic; a stalled engine leaves an old status. */
+bool health_is_ready(const struct engine_status *status, uint64_t now_ms);
+
 #endif

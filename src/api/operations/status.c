@@ -115,6 +115,7 @@ http_get_status(struct http_call *call)
 	json_t *out = describe_state(&now);
 	if (http_registry_country(call, &country))
 		json_object_set_new(out, "country", json_string(country.region));
+	json_object_set_new(out, "ready", json_boolean(health_is_ready(&now, clock_mono_ms())));
 	json_object_set_new(out, "tls_pin", json_string(now.tls_pin));
 	json_object_set_new(out, "largest_carrier", json_string(now.largest.ocn));
 	set_number(out, "serial", now.serial);
@@ -142,6 +143,20 @@ http_get_status(struct http_call *call)
 	for (size_t i = 0; i < n; i++)
 		set_number(out, counters[i].name, counters[i].value);
 	http_reply(call, 200, out);
+}
+
+void
+http_get_ready(struct http_call *call)
+{
+	struct engine_status now;
+
+	service_status(call->service, &now);
+	if (health_is_ready(&now, clock_mono_ms()))
+		http_get_health(call);
+	else
+		http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
+		    "this registrar has not caught up with a leader, or accepts no changes: "
+		    "ask another");
 }
 
 /* --- checks and metrics */

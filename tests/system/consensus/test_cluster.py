@@ -9,7 +9,7 @@ import os
 import threading
 import unittest
 
-from fixtures import cluster_fixture, fixture, hosts, update_fixture as uf
+from fixtures import api, cluster_fixture, fixture, hosts, update_fixture as uf
 
 
 def owner(number):
@@ -40,6 +40,27 @@ class Case(unittest.TestCase):
 
     def holder(self, registrar, number):
         return uf.records(registrar.address, owner(number), "TXT")
+
+
+class Ready(Case):
+    def test_ready_means_caught_up_with_a_leader(self):
+        """A rolling restart must stop at a registrar that comes back cut off."""
+        *others, last = self.cluster.members
+        client, number = api.Client(last), next(self.fresh)
+        last.stop()
+        for one in others:
+            one.ctl("fence", last.name)
+        fixture.until("a change", lambda: self.allocate(others[0], number) in (
+            "NOERROR", "YXDOMAIN"))
+        last.start()
+        self.assertIn("quorum", last.ctl("wait", "--timeout", 0, expect=4).stderr)
+        self.assertEqual(client.call_once("GET", "/readyz").status, 503)
+        client.get("/healthz")
+        for one in others:
+            one.ctl("fence", last.name, "--undo")
+        last.ctl("wait")
+        self.assertTrue(self.holder(last, number))
+        client.get("/readyz")
 
 
 class Together(Case):
@@ -412,7 +433,7 @@ class Failures(Case):
             one.kill()
         fixture.until("silence", lambda: uf.rcode(last.address, "@", "SOA") ==
                       "SERVFAIL")
-        last.ctl("wait", "--timeout", 0, expect=4)
+        last.ctl("wait", "--serving", "--timeout", 0, expect=4)
         for one in others:
             one.start()
         fixture.until("answers", lambda: uf.rcode(last.address, "@", "SOA") ==

@@ -759,7 +759,8 @@ answer_to(struct paxos_message m)
 	const struct blob last = applied_value(now.slot_applied);
 
 	m.run = (struct paxos_run){ .incarnation = 100, .nonce = 1 };
-	m.applied_slot = now.slot_applied;
+	if (m.applied_slot == 0)
+		m.applied_slot = now.slot_applied;
 	hash_ops_sodium.blake2b(&m.applied_hash, last.data, last.len);
 	m.wall_ms = clock_wall_ms();
 	hash_ops_sodium.blake2b(&m.hash, m.value.data, m.value.len);
@@ -1054,6 +1055,27 @@ engine_tick__one_slot_does_not_arrive__ages_at_both_ends(void **state)
 	talk();
 	assert_int_equal(status_of(r2.engine).lag_ms, 0);
 	assert_int_equal(lag_at_leader_ms(), 0);
+}
+
+/* Rule: a slot in flight leaves a follower caught up; one that stays missing
+ * does not, although the leader is heard. */
+static void
+engine_status__slot_stays_missing__is_not_caught_up(void **state)
+{
+	(void)state;
+	meet_three();
+	struct paxos_message beat = { .kind = PAXOS_HEARTBEAT, .from = 3, .ballot = { 100, 3 } };
+
+	(void)answer_to(beat);
+	(void)answer_to(beat);
+	engine_tick(r2.engine);
+	beat.applied_slot = status_of(r2.engine).slot_applied + 1;
+	(void)answer_to(beat);
+	engine_tick(r2.engine);
+	assert_true(status_of(r2.engine).is_caught_up);
+	engine_tick(r2.engine);
+	assert_true(status_of(r2.engine).has_quorum);
+	assert_false(status_of(r2.engine).is_caught_up);
 }
 
 /* Rule: a proposal that never arrives ages, until a leader abandons it. */
@@ -1657,6 +1679,7 @@ main(void)
 		CASE(engine_run__refused_again_and_again__asked_less_often),
 		CASE(engine_run__forwarded_and_lost__given_up),
 		CASE(engine_tick__one_slot_does_not_arrive__ages_at_both_ends),
+		CASE(engine_status__slot_stays_missing__is_not_caught_up),
 		CASE(engine_tick__proposal_does_not_arrive__ages),
 		CASE(engine_status__prevote_refused__names_the_leader),
 		CASE(engine_run__forwarded_and_disk_low__result_awaited),
