@@ -51,6 +51,14 @@ spec:
                 fieldRef: {fieldPath: metadata.name}
           # No liveness probe: a restart does not help a registrar that is
           # waiting for an invitation or catching up.
+          # For the same reason, this probe never gives up. It stops a rollout
+          # at a registrar that has not caught up with a leader.
+          startupProbe:
+            httpGet: {scheme: HTTPS, port: 8443, path: /readyz}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 2147483647
+          # Not /readyz: DNS and reads must go on without a quorum.
           readinessProbe:
             httpGet: {scheme: HTTPS, port: 8443, path: /healthz}
             periodSeconds: 2

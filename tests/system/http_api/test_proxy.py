@@ -149,6 +149,40 @@ class Proxies(ProxyFixture, unittest.TestCase):
                 "PATCH", NUMBER, {"properties": {"cnam": "LAST"}}).status, 200)
         self.assertNotIn(None, server.keys)
 
+    def majority_is_preferred(self):
+        """Changes avoid a registrar that is cut off, and reads need no quorum."""
+        def cut_off(one, others):
+            for other in others:
+                other.ctl("fence", one.name)
+                self.addCleanup(other.ctl, "fence", one.name, "--undo")
+            fixture.until("no leader", lambda: not one.status()["ready"])
+
+        clients = [self.client(f"127.1.{i}.{i}", self.key) for i in range(1, 13)]
+        change = "PATCH", NUMBER, {"properties": {"cnam": "MAJORITY"}}
+        first, second, third = self.cluster.members
+        cut_off(third, [first, second])
+        fixture.until("all changes succeed", lambda: all(
+            one.call_once(*change).status == 200 for one in clients))
+        cut_off(second, [first])
+        for one in clients:
+            fixture.until("nobody is ready", lambda: status_of(one, "GET", "/readyz") == 503)
+        for one in clients[:3]:  # these outlast a round of probes
+            self.assertEqual(one.call_once(*change).status, 503)
+        for one in clients:
+            self.assertEqual(one.call_once("GET", NUMBER).status, 200)
+        self.clients_are_named()
+        for headers, status in (SESSION, 200), ({"X-Forwarded-User": PERSON}, 401):
+            self.assertEqual(self.client("127.2.0.1", None, headers).call_once(
+                "GET", "/v1/login").status, status)
+
+    def test_caddy_in_a_partition(self):
+        self.start_caddy()
+        self.majority_is_preferred()
+
+    def test_nginx_in_a_partition(self):
+        self.start_nginx()
+        self.majority_is_preferred()
+
     def test_caddy(self):
         self.start_caddy()
         self.check()

@@ -101,7 +101,7 @@ class Containers(unittest.TestCase):
                 log=caddy.log)
 
     def pods(self, *options):
-        """Make the StatefulSet's containers. Returns its readiness probe."""
+        """Make the StatefulSet's containers. Returns a function that probes one."""
         stateful, peers, *_ = yaml.safe_load_all((SAMPLES / "statefulset.yaml").read_text())
         spec = stateful["spec"]
         self.assertEqual(spec["serviceName"], peers["metadata"]["name"])
@@ -120,8 +120,9 @@ class Containers(unittest.TestCase):
                       notify["volumeMounts"][0]["mountPath"], context["runAsUser"],
                       context["fsGroup"], env=[f"POD={pod}"])
             for pod in self.registrars]
-        return lambda one: "ok" in curl("{scheme}://{ip}:{port}{path}".format(
-            ip=one.ip, **container["readinessProbe"]["httpGet"]))
+        return lambda one: all("ok" in curl("{scheme}://{ip}:{port}{path}".format(
+            ip=one.ip, **container[probe]["httpGet"]))
+            for probe in ("startupProbe", "readinessProbe"))
 
     def test_stateful_set(self):
         self.life_cycle("Kubernetes", self.pods())
