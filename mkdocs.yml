@@ -24,6 +24,7 @@ nav:
       - Look numbers up: reading.md
       - Follow history and events: history.md
       - Connect a SIP server: sip.md
+      - Connect Asterisk: asterisk.md
       - Verify who is calling: caller-id.md
       - Serve subscribers: subscribers.md
       - Use the web console: console.md

@@ -6,6 +6,7 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	contrib/e164d.lua contrib/Containerfile \
 	contrib/containers/Caddyfile contrib/containers/compose.yaml \
 	contrib/containers/e164d.yaml contrib/containers/statefulset.yaml \
+	contrib/sip/asterisk/extensions.conf contrib/sip/asterisk/pjsip.conf \
 	contrib/sip/kamailio.cfg \
 	contrib/sip/own-numbers.cfg \
 	contrib/sip/redirect.cfg \

@@ -17,6 +17,7 @@ BLOCK = re.compile(r"(?ms)^ *```(\w*)\n(.*?)^ *```|(?<=\n\n)((?:    [^\n]*\n)+)"
 # For each language, the pages of which a test runs all blocks.
 TESTED = {
     "sh": (*test_tutorials.PAGES, test_tutorials.SINGLE_CARRIER, "doc/update.md",
+           "doc/asterisk.md",  # test_asterisk
            "doc/containers.md",  # test_containers, test_packages
            *(f"doc/{page}.md" for page in test_operations.PAGES), *test_api_samples.PAGES),
     "console": [f"doc/{page}.md" for page in test_reading.PAGES],

@@ -25,8 +25,9 @@ IDENTITIES = PAI, PAI.lower() + " ", "P-Preferred-Identity", "Remote-Party-ID"
 PAGE = pathlib.Path(fixture.Options.top, "doc/caller-id.md")
 
 
-@fixture.slow
-class CallerId(test_sip.Kamailio):
+class Carriers(test_sip.Kamailio):
+    """Two carriers with certificates: one holds the caller, the other the callee."""
+
     def setUp(self):
         self.start_registrar()
         self.files = pathlib.Path(self.directory)
@@ -43,8 +44,11 @@ class CallerId(test_sip.Kamailio):
         self.start_verifier(*defines, **how)
         self.serve(SWITCH, *self.sipp(test_sip.CALLED, SWITCH))
         for ocn in signers:
-            self.start_kamailio("kamailio.cfg", f'SIGNING_KEY="{self.files}/{ocn}/stir.key"',
-                                *defines, address=CARRIERS[ocn])
+            self.start_signer(ocn, *defines)
+
+    def start_signer(self, ocn, *defines):
+        self.start_kamailio("kamailio.cfg", f'SIGNING_KEY="{self.files}/{ocn}/stir.key"',
+                            *defines, address=CARRIERS[ocn])
 
     def certificate(self, name, ocn, options=""):
         """Make NAME/stir.key with the page's commands, and return its certificate."""
@@ -65,6 +69,9 @@ class CallerId(test_sip.Kamailio):
                              json.dumps(claims), "-k", self.files / key / "stir.key"]).stdout.split()[-1]
         return f"Identity: {token};info=<{X5U}>;alg=ES256;ppt=shaken"
 
+
+@fixture.slow
+class CallerId(Carriers):
     def verstat(self, *fields, through=None, caller=NUMBER, sender=None, callee=CALLEE):
         """Complete a call, and return the only verstat that the switch saw."""
         steps = (test_sip.CALLER
