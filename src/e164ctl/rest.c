@@ -439,8 +439,8 @@ explain_problem(const struct tool *tool, struct rest_call *call)
 	return strcmp(code, "not-decided") == 0 ? EXIT_NO_QUORUM : EXIT_REFUSED;
 }
 
-/* Whether a successful answer ends within a line or a JSON value. A proxy can
- * hide such a cut from libcurl. */
+/* Whether a successful answer ends within its head, a line or a JSON value. A
+ * proxy can hide such a cut from libcurl. */
 static bool
 is_cut_off(const struct transfer *transfer)
 {
@@ -448,9 +448,12 @@ is_cut_off(const struct transfer *transfer)
 
 	if (transfer->is_delivered)
 		return transfer->len > 0;
+	if (transfer->call->status != 200 || transfer->call->answer != NULL)
+		return false;
+	if (transfer->len == 0)
+		return true; /* no call of e164ctl gets 200 without a body */
 	(void)curl_easy_getinfo(transfer->curl, CURLINFO_CONTENT_TYPE, &type);
-	return transfer->call->status == 200 && transfer->call->answer == NULL && type != NULL &&
-	    strstr(type, "application/json") == type;
+	return type != NULL && strstr(type, "application/json") == type;
 }
 
 /* @param may_repeat out: another registrar, or a later attempt, may succeed.

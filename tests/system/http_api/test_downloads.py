@@ -97,8 +97,10 @@ class Downloads(unittest.TestCase):
     def test_e164ctl_sees_a_cut_that_a_proxy_hides(self):
         class Proxy(http.server.BaseHTTPRequestHandler):
             def do_GET(self):
-                self.wfile.write(f"HTTP/1.0 200 OK\r\nContent-Type: {self.headers['Accept']}"
-                                 f"\r\n\r\n{self.server.body}".encode())
+                self.wfile.write(b"HTTP/1.0 200 OK\r\nServer: proxy\r\n")
+                if self.server.body is not None:
+                    self.wfile.write(f"Content-Type: {self.headers['Accept']}"
+                                     f"\r\n\r\n{self.server.body}".encode())
 
         def run(command, body):
             proxy.body = body
@@ -116,7 +118,8 @@ class Downloads(unittest.TestCase):
             self.assertEqual((whole.returncode, whole.stdout), (0, "row\n"), whole.stderr)
             for cut in "", "row\n", f"row\n{end}", f"{end},cell\n", f"{end}\nrow\n":
                 self.assertEqual(run(command, cut).returncode, 1, (command, cut))
-        self.assertEqual(run("pool list --json", "").returncode, 1)
+        for cut in None, "":
+            self.assertEqual(run("pool list --json", cut).returncode, 1)
 
     @fixture.slow
     def test_a_download_outlasts_the_idle_timeout(self):
