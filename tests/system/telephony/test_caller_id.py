@@ -2,6 +2,7 @@
 current holder. SIPp calls through a carrier's kamailio.cfg, which signs, and
 then verify.cfg, to another SIPp as the switch. Attackers skip the first proxy."""
 
+import functools
 import itertools
 import json
 import pathlib
@@ -202,7 +203,7 @@ class CallerId(Carriers):
 
     def test_only_attestation_a_passes(self):
         self.start()
-        for level in "B", "C", "", None, 0:
+        for level in "B", "C", "a", "", None, 0:
             self.assertEqual(self.verstat(self.identity()), PASSED)
             self.assertEqual(self.verstat(self.identity(attest=level)), UNCHECKED, level)
 
@@ -211,11 +212,13 @@ class CallerId(Carriers):
         for name, (value, result) in zip(itertools.cycle(IDENTITIES), {
                 "<tel:+1-(201)-555.0123>": PASSED,
                 f"sip:%2B{NUMBER[1:]}@a.example": PASSED,
-                rf'"Lee, \"Ann\" <100%>" <sip:ann@a.example>, <tel:{NUMBER}>': PASSED,
+                rf'"Lee, \"Ann\" <100%>" <sip:Anonymous@a.example>, <tel:{NUMBER}>': PASSED,
                 f"<tel:{NUMBER}>, <tel:{NEIGHBOUR}>": FAILED,
                 f"<tel:{NEIGHBOUR}>, <tel:{NUMBER}>": FAILED,
                 f'"<tel:{NUMBER}>" <tel:{NEIGHBOUR}>': FAILED,
                 f"<tel:{NUMBER}>\n" + "X: x\n" * 110 + f"{PAI}: <tel:{NEIGHBOUR}>": FAILED,
+                f"<tel:{NEIGHBOUR}>, <sip:1@a.example>": FAILED,
+                "<sip:IRS@a.example>": UNCHECKED,
                 f"<tel:{NUMBER}> <tel:{NEIGHBOUR}>": UNCHECKED,
                 f'"{"x" * 2100}" <sip:{NEIGHBOUR[2:]}@a.example>': UNCHECKED,
                 f"<sip:{NUMBER[2:]}@a.example>": UNCHECKED}.items()):
@@ -224,12 +227,36 @@ class CallerId(Carriers):
                 self.assertEqual(self.verstat(self.identity(), fields), result)
                 self.assertIn(fields, self.seen)
 
+    def test_the_compact_header_is_verified(self):
+        self.start()
+        for key, result in ("1510", PASSED), ("5678", FAILED):
+            self.assertEqual(self.verstat(self.identity(key).replace("Identity:", "y:")), result)
+
+    def test_the_called_party_is_not_a_caller(self):
+        self.start()
+        called = f"<tel:{NEIGHBOUR}>;party=called"
+        self.assertEqual(self.verstat(self.identity(), f"Remote-Party-ID: {called}"), PASSED)
+        self.assertNotIn(called, self.seen.partition("SIP/2.0 200")[0])
+        self.assertEqual(self.verstat(self.identity(), f"{PAI}: {called}"), FAILED)
+
+    def test_a_folded_verstat_is_removed_but_other_parameters_and_the_body_stay(self):
+        self.start_verifier()
+        phone, switch = test_sip.Party(self, PHONE), test_sip.Party(self, SWITCH)
+        kept, body = f"{PAI}: <tel:{NUMBER}>;x-verstat=abc", "s=;verstat=abc\0d"
+        phone.send = functools.partial(phone.send, body=body)
+        phone.request("UPDATE", f"sip:me@{SWITCH}", "call", "caller", "called",
+                      f"{kept};verstat=\r\n {PASSED};last")
+        seen = switch.receive()
+        self.assertIn(f"{kept};last", seen)
+        self.assertIn(body, seen)
+
     def test_the_senders_verstat_is_removed_and_the_rest_stays(self):
         self.start()
         for address, claim in (
                 (f'"Ann" <sip:{NUMBER}|@a.example;user=phone>', f";verstat={PASSED}" * 2),
                 (f"<sip:{NUMBER}@a.example|>", f";VerStat={PASSED}"),
                 (f"<sip:{NUMBER}@a.example>|", f'; verstat = "{PASSED}"'),
+                (f"<sip:{NUMBER}@a.example>|", ';verstat="TN Validation"'),
                 (f"<tel:{NUMBER}|>", f"%3B%76e%52st%61t%3d{PASSED}")):
             forged, clean = address.replace("|", claim), address.replace("|", "")
             with self.subTest(forged):
@@ -237,7 +264,7 @@ class CallerId(Carriers):
                 self.assertEqual(self.verstat(self.identity(), *(f"{name}: {forged}" for name in names),
                                               sender=forged), PASSED)
                 for name in "From", *names:
-                    self.assertIn(f"{name}: {clean}", self.seen)
+                    self.assertIn(f"{name.strip()}: {clean}", self.seen)
         self.assertEqual(self.verstat(f"X-Verstat: {PASSED}", f"x-verstat : {PASSED};verstat=x",
                                       callee=f"{CALLEE};verstat={PASSED}"), UNCHECKED)
 
