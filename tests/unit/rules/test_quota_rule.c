@@ -50,8 +50,8 @@ limit__number_and_whois__four_kib(void **state)
 	assert_false(fits(scene, "7.2.1.w", WHOIS_DATA_MAX + 1));
 	assert_true(fits(scene, "*.5.2.1", BLOCK_DATA_MAX - 100));
 	assert_false(fits(scene, "*.5.2.1", BLOCK_DATA_MAX));
-	assert_true(fits(scene, "1510._ocn", BLOCK_DATA_MAX - 100));
-	assert_false(fits(scene, "1510._ocn", BLOCK_DATA_MAX + 1));
+	assert_true(fits(scene, "1510._ocn", CARRIER_DATA_MAX - 100));
+	assert_false(fits(scene, "1510._ocn", CARRIER_DATA_MAX + 1));
 	scene_as_authority(scene);
 	assert_true(fits(scene, "7.2.1.w", 2 * WHOIS_DATA_MAX));
 }
