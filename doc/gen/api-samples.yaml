@@ -24,9 +24,9 @@ releaseNumbers: |
 reinstateNumbers: |
   curl -u $FIRST $API/v1/numbers/reinstate --json '{"numbers": ["+12015920509"]}'
 getCertificates: curl $API/v1/numbers/+12015920500/certificates
-readSpelling: curl "$API/v1/spelling?country=GB&text=020-7946-0100"
-readList: |
-  curl "$API/v1/spelling?country=US" --json '{"text": "(201) 555-0123, +1 201 556*"}'
+parseNumber: curl "$API/v1/parse?country=GB&text=020-7946-0100"
+parseList: |
+  curl "$API/v1/parse?country=US" --json '{"text": "(201) 555-0123, +1 201 556*"}'
 
 # ports
 createPort: |
@@ -97,7 +97,7 @@ removeCarrier: curl -u $AUTHORITY -X DELETE $API/v1/carriers/9012
 
 # keys
 createKey: |
-  curl -u $FIRST $API/v1/keys --json '{"name": "billing.1510", "may": "read"}'
+  curl -u $FIRST $API/v1/keys --json '{"name": "billing.1510", "scope": "read"}'
 listKeys: curl -u $FIRST $API/v1/keys
 rotateKeys: |
   curl -u $FIRST $API/v1/keys/rotate --json '{"names": ["billing.1510"]}'

@@ -128,7 +128,7 @@ print_metrics(void)
 	puts(".It Cm " name " Pq " #type);                                                         \
 	mdoc_text(help ".\n");
 #define VALUE(...)
-#define LABELLED(...)
+#define LABELED(...)
 #define COUNTED(...)
 #define BUCKETS(...)
 #define EACH(...)

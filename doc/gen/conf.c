@@ -1,9 +1,9 @@
 /*
- * The configuration (net/conf/conf.def) as mdoc.
+ * The configuration (conf/conf.def) as mdoc.
  */
 #include "doc/gen/gen.h"
 
-#include "net/conf/schema.h"
+#include "conf/schema.h"
 
 #include <ctype.h>
 #include <inttypes.h>

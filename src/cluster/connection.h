@@ -42,7 +42,7 @@ struct peer;
 struct peers;
 
 struct connection {
-	enum tls_side side; /* TLS_CLIENT: we dialled */
+	enum tls_side side; /* TLS_CLIENT: we dialed */
 	enum connection_state state;
 	struct event readable;
 	struct event writable;

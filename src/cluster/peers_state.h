@@ -49,7 +49,7 @@ struct location {
 /* One registrar of the cluster. */
 struct peer {
 	struct peers *peers;
-	struct connection *dialling; /* not greeted yet; NULL: none */
+	struct connection *dialing; /* not greeted yet; NULL: none */
 	struct event redial;
 	uint32_t backoff_ms; /* current backoff */
 	uint64_t up_ms;      /* when it was connected */
@@ -62,12 +62,12 @@ struct peer {
 	struct peer_entry entry; /* registrar 0: unused */
 	/* Under the mutex: */
 	pthread_mutex_t mutex;
-	struct endpoint reached;     /* the IP address of up[TLS_CLIENT] */
-	enum address_source dialled; /* the location being dialed */
-	bool has_new_address;        /* overridden: dial at once */
-	struct connection *up[2];    /* by enum tls_side; NULL: none */
-	struct connection *newest;   /* of these; messages are sent over it */
-	struct software software;    /* from the peer's last greeting */
+	struct endpoint reached;    /* the IP address of up[TLS_CLIENT] */
+	enum address_source dialed; /* the location being dialed */
+	bool has_new_address;       /* overridden: dial at once */
+	struct connection *up[2];   /* by enum tls_side; NULL: none */
+	struct connection *newest;  /* of these; messages are sent over it */
+	struct software software;   /* from the peer's last greeting */
 	uint64_t sent;
 	uint64_t dropped;
 };

@@ -95,7 +95,7 @@ function explain({ status, code, number, field, detail }, path) {
 	if (status === 429 || status >= 500)
 		return t('This is not possible right now. Try again later.');
 	if (status === 401) return t('You have to sign in for this.');
-	if (field === '/number' || (path === 'spelling' && status === 400)) return BAD_NUMBER;
+	if (field === '/number' || (path === 'parse' && status === 400)) return BAD_NUMBER;
 	return t('The registry has refused this ({code}). Ask your carrier.', { code });
 }
 

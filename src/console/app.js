@@ -129,7 +129,7 @@ function rights() {
 				t('Change every number'),
 				t('Open pools, create keys, freeze and undo'),
 			];
-	const granted = all.slice(0, session.mayChange() ? { change: 2, port: 3 }[me.may] : 1);
+	const granted = all.slice(0, session.mayChange() ? { change: 2, port: 3 }[me.scope] : 1);
 	ask(
 		t('Key {name}', me),
 		html`<p>${t('With this key you may:')}</p>
@@ -195,7 +195,7 @@ const LACKED_RIGHTS = { change: ['port', 'all'], port: ['all'] };
 function guardButtons() {
 	const isClosed = $('#notice').textContent !== '';
 	for (const button of document.querySelectorAll('[data-write]')) {
-		const lacksRight = LACKED_RIGHTS[me?.may]?.includes(button.dataset.write);
+		const lacksRight = LACKED_RIGHTS[me?.scope]?.includes(button.dataset.write);
 		button.disabled = isClosed || lacksRight || 'off' in button.dataset;
 		if (lacksRight) button.title = t('Your key may not do this.');
 	}

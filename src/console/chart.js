@@ -1,5 +1,5 @@
 // Charts, drawn by Chart.js, which is loaded with the first one. The legend is HTML: it has the
-// figures as text, and the style sheet gives it the colours that the canvas then takes.
+// figures as text, and the style sheet gives it the colors that the canvas then takes.
 import { $, figure, html } from './dom.js';
 import { t } from './text.js';
 
@@ -10,7 +10,7 @@ function redraw() {
 }
 matchMedia('(prefers-color-scheme: dark)').addEventListener('change', redraw);
 
-// `legend` is [[name, total]]. `configure` gets functions that return the current colours.
+// `legend` is [[name, total]]. `configure` gets functions that return the current colors.
 function chart(type, label, legend, configure) {
 	const item = ([name, total]) => html`<li><i></i>${name} <b>${figure(total)}</b></li>`;
 	const made = html`<div class=${`chart ${type}-chart`}>
@@ -18,7 +18,7 @@ function chart(type, label, legend, configure) {
 		<div><canvas role="img" aria-label=${label}></canvas></div>
 	</div>`.firstElementChild;
 	const canvas = $('canvas', made);
-	const colours = {
+	const colors = {
 		series: i => getComputedStyle(made.querySelectorAll('i')[i ?? 0]).color,
 		text: () => getComputedStyle(made).color,
 		line: () => getComputedStyle(made).borderColor,
@@ -29,9 +29,9 @@ function chart(type, label, legend, configure) {
 		Object.assign(defaults, { animation: false, maintainAspectRatio: false });
 		defaults.font.family = getComputedStyle(document.body).fontFamily;
 		defaults.plugins.legend.display = false;
-		if (canvas.isConnected) new window.Chart(canvas, { type, ...configure(colours) });
+		if (canvas.isConnected) new window.Chart(canvas, { type, ...configure(colors) });
 	}
-	// It has a size and colours only once it is in the page.
+	// It has a size and colors only once it is in the page.
 	const observer = new ResizeObserver(() => {
 		if (!made.isConnected) return;
 		observer.disconnect();
@@ -49,13 +49,13 @@ export const sum = values => values.reduce((total, value) => total + value, 0);
 export function barChart(label, labels, series) {
 	const legend = series.map(([name, values]) => [name, sum(values)]);
 	const size = value => figure(Math.abs(value));
-	return chart('bar', label, legend, ({ series: colour, text, line }) => ({
+	return chart('bar', label, legend, ({ series: color, text, line }) => ({
 		data: {
 			labels,
 			datasets: series.map(([name, values], i) => ({
 				label: name,
 				data: values.map(value => (i ? -value : value)),
-				backgroundColor: () => colour(i),
+				backgroundColor: () => color(i),
 			})),
 		},
 		options: {

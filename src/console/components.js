@@ -145,7 +145,7 @@ export const askCancelCode = (number, effect) =>
 		t('Cancel the code'),
 		() =>
 			change('DELETE', `port-codes/${number}`).then(() =>
-				refresh(t('The code is cancelled.')),
+				refresh(t('The code is canceled.')),
 			),
 		'main',
 		t('Back'),

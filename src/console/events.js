@@ -58,7 +58,7 @@ const WORDS = {
 	allocated: e => (e.isOwn ? t('Allocated by {to}', e) : t('Allocated to {to}', e)),
 	ported: e => t('Ported from {from} to {to}', e),
 	transferred: e => t('Transferred from {from} to {to}', e),
-	renamed: e => t('Carrier renamed from {from} to {to}', e),
+	merged: e => t('Carrier renamed from {from} to {to}', e),
 	released: e => {
 		if (!e.from) return e.aging ? t('Aging') : t('Aging has ended');
 		if (e.aging) return t('Released by {from}, aging until {aging}', e);
@@ -74,14 +74,14 @@ const WORDS = {
 	'port-confirmed': e => t('Port to {to} confirmed', e),
 	'port-postponed': e => t('Port to {to} postponed', e),
 	'port-rejected': e => t('Port to {to} rejected', e),
-	'port-cancelled': e => t('Port to {to} cancelled', e),
+	'port-canceled': e => t('Port to {to} canceled', e),
 	'port-expired': e => t('Port to {to} expired', e),
 	'port-refused': e => t('Port to {to} could not be ordered', e),
 	'port-failed': e => t('Port to {to} failed', e),
 	'pin-set': () => t('PIN changed'),
-	'code-given': () => t('Port code created'),
+	'port-code-issued': () => t('Port code created'),
 	'pin-wrong': e => plural(e.attempts, '{n} wrong PIN or code', '{n} wrong PINs or codes'),
-	'key-made': e => t('Key {name} created', e),
+	'key-created': e => t('Key {name} created', e),
 	'key-resealed': e => t('Key {name} re-encrypted', e),
 	'key-revoked': e => t('Key {name} revoked', e),
 	'pool-low': () => t('The pool has few available numbers left'),
@@ -121,4 +121,4 @@ export const actorOf = ({ key, user, by }) =>
 	carrierName(by);
 
 export const isMove = ({ type }) =>
-	['allocated', 'ported', 'transferred', 'renamed', 'released'].includes(type);
+	['allocated', 'ported', 'transferred', 'merged', 'released'].includes(type);

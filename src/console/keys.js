@@ -44,7 +44,7 @@ const addKey = (ocn, { note, rights, expires } = {}) =>
 				},
 				{
 					label: t('Rights'),
-					name: 'may',
+					name: 'scope',
 					options: Object.entries(ocn ? RIGHTS : ROLES),
 					value: rights ?? (ocn ? 'change' : 'reader'),
 					hint: ocn && t('Only Everything releases numbers and adds keys.'),
@@ -66,7 +66,7 @@ const addKey = (ocn, { note, rights, expires } = {}) =>
 		t('Add key'),
 		async ({ label, may, expires, user }) => {
 			const key = await createKey(label.trim(), ocn, {
-				[ocn ? 'may' : 'role']: may,
+				[ocn ? 'scope' : 'role']: may,
 				user: user.trim() || undefined,
 				expires: expires ? dayEnd(expires) : undefined,
 			});
@@ -91,13 +91,13 @@ async function askRotate(key, suggestion) {
 	try {
 		await rotate(undefined, { dry_run: true });
 	} catch (problem) {
-		if (problem.code !== 'not-authorised') throw problem;
+		if (problem.code !== 'not-authorized') throw problem;
 		return addKey(key.ocn, {
 			note: t(
 				'Your key did not create {name}, so it cannot change its secret. Add a key that replaces it, and revoke {name} once the new one is in use.',
 				key,
 			),
-			rights: key.may ?? key.role,
+			rights: key.scope ?? key.role,
 			expires: suggestion,
 		});
 	}
@@ -137,7 +137,7 @@ const explainRotation = key =>
 		]),
 	);
 
-const rightsOf = key => RIGHTS[key.may] ?? ROLES[key.role];
+const rightsOf = key => RIGHTS[key.scope] ?? ROLES[key.role];
 
 function expiryOf({ expires }) {
 	if (!expires) return t('Never');

@@ -26,7 +26,7 @@ export const digitsOf = text => text.replace(/\D/g, '');
 // Have the registrar read a number, block or range, or refuse the text at a field. Returns the
 // `item`, and perhaps a `warning` to show before it is stored.
 export async function parseWithWarning(text, field) {
-	const { numbers, warning } = await api.get('spelling', { text }).catch(problem => {
+	const { numbers, warning } = await api.get('parse', { text }).catch(problem => {
 		throw problem instanceof api.Outage ? problem : new Problem(problem.message, field);
 	});
 	return { item: numbers[0], warning };
@@ -46,7 +46,7 @@ const LIST_PIECE = /[^]{1,12000}[^\n]*/g; // whole lines for one request
 export async function parseList(list, layout) {
 	const all = [];
 	for (const [text] of list.matchAll(LIST_PIECE))
-		all.push(...(await api.post('spelling', { text, ...layout })).items);
+		all.push(...(await api.post('parse', { text, ...layout })).items);
 	return all;
 }
 
@@ -90,7 +90,7 @@ function learnGrouping(number) {
 		const numbers = [];
 		const send = async () => {
 			batch = null;
-			const { formatted = [] } = await api.get('spelling', { numbers }).catch(() => ({}));
+			const { formatted = [] } = await api.get('parse', { numbers }).catch(() => ({}));
 			for (const text of formatted) if (text.includes(' ')) models.set(shapeOf(text), text);
 		};
 		batch = { numbers, done: Promise.resolve().then(send) };

@@ -19,7 +19,7 @@ export async function cancelLink(_, token) {
 			<p>${api.ORDER_CLOSED}</p>${numbers}
 		</div>`;
 	if (!['pending', 'confirmed'].includes(order.state))
-		return html`<div><h1>${t('The port is cancelled.')}</h1>
+		return html`<div><h1>${t('The port is canceled.')}</h1>
 			<p>${t('This order will not move your number, but a newer one could: look for a later warning. If you did not ask for it, ask your carrier to lock the number and to replace any PIN.')}</p>
 			${numbers}
 		</div>`;

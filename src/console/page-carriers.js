@@ -167,8 +167,8 @@ async function carrierPage(ocn, heading, keyName) {
 			...(!me.ocn && { name: readName(values.name) }),
 			contact: readContacts(values.contact),
 			website: values.website.trim() || null,
-			port_route: values.port_route.trim() || null,
-			port_lrn: values.port_lrn.trim() || null,
+			default_route: values.default_route.trim() || null,
+			default_lrn: values.default_lrn.trim() || null,
 			...(!me.ocn && { pending_limit: readInteger(values, 'pending_limit') }),
 		});
 		await readCarriers();
@@ -195,14 +195,14 @@ async function carrierPage(ocn, heading, keyName) {
 	const portFields = [
 		{
 			label: t('Default route'),
-			name: 'port_route',
+			name: 'default_route',
 			hint: t('For all its numbers that have no other. Example: {route}', {
 				route: 'sip:{number}@gw.example',
 			}),
 		},
 		{
 			label: t('Default routing number'),
-			name: 'port_lrn',
+			name: 'default_lrn',
 			type: 'tel',
 			hint: t('For ported numbers, and for blocks inside another carrier’s'),
 		},
@@ -253,7 +253,7 @@ const addCarrier = () =>
 			await api.change('POST', `carriers/${encodeURIComponent(ocn)}`, {
 				name: readName(values.name),
 			});
-			const key = await createKey('admin', ocn, { may: 'all' });
+			const key = await createKey('admin', ocn, { scope: 'all' });
 			refresh();
 			return shownKey(key, t('The carrier signs in with it: send it securely.'));
 		},

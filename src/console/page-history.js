@@ -124,7 +124,7 @@ const TYPES = [
 	['allocated', t('Allocations')],
 	['ported', t('Ports')],
 	['transferred', t('Block transfers')],
-	['renamed', t('Mergers')],
+	['merged', t('Mergers')],
 	['released', t('Releases')],
 	['pin-wrong', t('Wrong PINs')],
 ];

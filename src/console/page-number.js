@@ -56,7 +56,7 @@ export async function numberPage(query, number) {
 	const isOurs = !!holder && actsFor(holder);
 	const makeEditor = isBlock(number) ? editor : editorWithMap;
 	const { form, set, map } = num.carrier && isOurs ? makeEditor(num, notes) : {};
-	const lastCode = num.port_code && history.find(one => one.type === 'code-given');
+	const lastCode = num.port_code && history.find(one => one.type === 'port-code-issued');
 	const detailOf = event =>
 		event === lastCode ? { button: cancelButton(num.port_code) } : valuesIn(event, num, set);
 	return html`${navigation(number)}

@@ -148,7 +148,7 @@ function attention([requests, keys, carrier, pins, ...failures]) {
 	const guessed = pins.items.filter(event => event.by !== me.ocn);
 	const n = urgent.length;
 	const rows = [
-		some(carrier.foreign_lrn ? [carrier.port_lrn] : [], lrnRow),
+		some(carrier.foreign_lrn ? [carrier.default_lrn] : [], lrnRow),
 		// The list has the newest first, so a part of it lacks the nearest deadlines.
 		requests.isCut
 			? some(

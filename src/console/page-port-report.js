@@ -34,7 +34,7 @@ export const SUSPICIONS = [
 		title: t('Possible obstruction'),
 		columns: { stopped: t('Stopped'), refused: t('Refused'), ported_out: t('Ported out') },
 		hint: t(
-			'Numbers that others asked for in vain. Stopped: rejected, unanswered, displaced, or cancelled in the subscriber’s name. Refused: a lock, a wrong PIN or the like prevented the order.',
+			'Numbers that others asked for in vain. Stopped: rejected, unanswered, displaced, or canceled in the subscriber’s name. Refused: a lock, a wrong PIN or the like prevented the order.',
 		),
 	},
 	{
@@ -46,7 +46,7 @@ export const SUSPICIONS = [
 			ported_in: t('Ported in'),
 		},
 		hint: t(
-			'Numbers that the carrier ordered. Disputed: rejected, or cancelled in the subscriber’s name. By silence: ported because the holder did not answer.',
+			'Numbers that the carrier ordered. Disputed: rejected, or canceled in the subscriber’s name. By silence: ported because the holder did not answer.',
 		),
 	},
 ];

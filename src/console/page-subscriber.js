@@ -141,7 +141,7 @@ function openOrder(order) {
 							'If you did not ask for it, somebody may know your PIN. Change it now, and lock your number.',
 						)
 					: t('If you did not ask for it, lock your number.');
-				return html`<p><strong>${t('The port is cancelled.')}</strong></p><p>${advice}</p>`;
+				return html`<p><strong>${t('The port is canceled.')}</strong></p><p>${advice}</p>`;
 			},
 			'main',
 			t('Back'),

@@ -39,10 +39,10 @@ function cancel(items) {
 		t('Cancel codes'),
 		async () => {
 			const one = ([{ number }]) => api.change('DELETE', `port-codes/${number}`);
-			const { done, failed } = await inBatches(t('Cancelling codes'), items, one, {
+			const { done, failed } = await inBatches(t('Canceling codes'), items, one, {
 				size: 1,
 			});
-			refresh(plural(done.length, '{n} code cancelled.', '{n} codes cancelled.'));
+			refresh(plural(done.length, '{n} code canceled.', '{n} codes canceled.'));
 			return failures(t('These codes are still open'), failed);
 		},
 		'danger',

@@ -57,7 +57,7 @@ async function check(item, to) {
 		if (!item.secret || problem instanceof Outage) throw problem;
 		// The proof may overcome this refusal.
 		item.doubt = problem.message;
-		item.losesRoute = !carriers.get(to)?.port_route;
+		item.losesRoute = !carriers.get(to)?.default_route;
 	});
 }
 
@@ -260,7 +260,7 @@ function termsForm(onDone) {
 		${fields.map(field)}${noteField()}${general()}
 		<p class="buttons"><button class="main" data-write="port"></button></p>
 	</form>`.firstElementChild;
-	return (checked, { port_route: route, port_lrn: lrn } = {}) => {
+	return (checked, { default_route: route, default_lrn: lrn } = {}) => {
 		[items, isWarned, areCodesTried] = [checked, false, false];
 		form.elements.route.placeholder = route ?? '';
 		form.elements.lrn.placeholder = lrn ?? '';

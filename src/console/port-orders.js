@@ -26,7 +26,7 @@ export const STATES = {
 	confirmed: ['available', t('Confirmed')],
 	completed: ['used', t('Completed')],
 	rejected: ['wrongly', t('Rejected')],
-	cancelled: ['none', t('Cancelled')],
+	canceled: ['none', t('Canceled')],
 	expired: ['none', t('Expired')],
 	failed: ['wrongly', t('Failed')],
 };
@@ -153,7 +153,7 @@ const STEPS = {
 		fits: maySteer,
 		title: n => plural(n, 'Cancel {n} order?', 'Cancel {n} orders?'),
 		text: t('The numbers stay where they are. A port code that was used stays spent.'),
-		done: n => plural(n, '{n} order cancelled.', '{n} orders cancelled.'),
+		done: n => plural(n, '{n} order canceled.', '{n} orders canceled.'),
 	},
 };
 

@@ -25,7 +25,7 @@ otherTabs.onmessage = ({ data }) => {
 };
 
 export const isStaff = () => !!me && me.role !== 'subscriber';
-export const mayChange = () => me.role !== 'reader' && me.may !== 'read';
+export const mayChange = () => me.role !== 'reader' && me.scope !== 'read';
 // The carrier that a form need not ask for: that of the key, or the only one in the registry
 export const ownOcn = () => me.ocn ?? registry.sole_carrier;
 // The authority acts for every carrier, and a successor for its predecessor.

@@ -26,7 +26,7 @@ async function load() {
 	return texts && fits ? [wanted, texts] : ['en', {}];
 }
 
-const [language, catalogue] = await load();
+const [language, catalog] = await load();
 export { language };
 document.documentElement.lang = language;
 
@@ -42,13 +42,13 @@ function fill(text, values) {
 
 // `text` is one literal sentence, in which {name} stands for `values.name`. The result is a string,
 // or a list for `html` if a value is a node.
-export const t = (text, values = {}) => fill(catalogue[text] || text, values);
+export const t = (text, values = {}) => fill(catalog[text] || text, values);
 
 const rules = new Intl.PluralRules(language);
 
 // The same for a sentence that depends on a count, {n}
 export function plural(n, one, other, values) {
-	const forms = catalogue[other] ?? { one, other };
+	const forms = catalog[other] ?? { one, other };
 	const text = forms[rules.select(n)] ?? forms.other;
 	return fill(text, { n: Number(n).toLocaleString(language), ...values });
 }

@@ -51,7 +51,7 @@ tn_count(struct tn tn)
 	return (unsigned)(tn.packed >> 60);
 }
 
-/* Digit i, counted from 0 in dialling order. */
+/* Digit i, counted from 0 in dialing order. */
 static inline unsigned
 tn_digit(struct tn tn, unsigned i)
 {
@@ -83,13 +83,13 @@ bool tn_is_prefix(struct tn prefix, struct tn tn);
 /* The first n digits of tn, which has at least n. */
 struct tn tn_prefix(struct tn tn, unsigned n);
 
-/* Compare in dialling order, a prefix first. @return -1, 0 or 1. */
+/* Compare in dialing order, a prefix first. @return -1, 0 or 1. */
 int tn_compare(struct tn a, struct tn b);
 
 /*
  * Conversion between numbers and owner names. RFC 6116 3.2 reverses the digits
  * and makes each a label. Owners (dns/name.h) reverse the labels again, so they
- * have the digits in dialling order: the owner of +12 is 01 '1' 01 '2'.
+ * have the digits in dialing order: the owner of +12 is 01 '1' 01 '2'.
  */
 
 enum { E164_NAME_MAX = 2 * TN_DIGITS_MAX }; /* bytes */

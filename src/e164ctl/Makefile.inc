@@ -40,7 +40,7 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/lists.c \
 	src/e164ctl/members.c \
 	src/e164ctl/monitoring.c \
-	src/e164ctl/my.c \
+	src/e164ctl/subscriber.c \
 	src/e164ctl/number_job.c \
 	src/e164ctl/number_job.h \
 	src/e164ctl/number_list.c \

@@ -94,7 +94,7 @@ on_name(void *arg, struct blob owner, const struct node *node)
 	    key.state != KEY_ACTIVE)
 		return;
 	fprintf(job->to_check, "key %s %s%s%s, made %s\n", dname_format(text, sizeof text, &name),
-	    key_role_name(key.role, key.may), key.ocn[0] != '\0' ? " " : "", key.ocn,
+	    key_role_name(key.role, key.scope), key.ocn[0] != '\0' ? " " : "", key.ocn,
 	    time_format(time, key.made_ms));
 }
 

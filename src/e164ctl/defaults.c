@@ -257,8 +257,8 @@ run_whoami(const struct tool *tool)
 	json_t *caller = json_pack("{ss*,ss*,sO*,sO*,sO*,sO*}", "server",
 	    tool->conf != NULL ? tool->conf->control : tool_value(tool, "server"), "key_file",
 	    tool_value(tool, "key"), "key", json_object_get(login, "name"), "role",
-	    json_object_get(login, "role"), "ocn", json_object_get(login, "ocn"), "may",
-	    json_object_get(login, "may"));
+	    json_object_get(login, "role"), "ocn", json_object_get(login, "ocn"), "scope",
+	    json_object_get(login, "scope"));
 	/* after a failure, it helps to see what was tried */
 	if (tool_flag(tool, "json"))
 		rest_print(caller);

@@ -14,7 +14,7 @@ ended_ports_print(const struct stale_ports *ended)
 
 	if (ended->orders == NULL && ended->codes == NULL)
 		return;
-	puts("These orders and port codes may have been cancelled or used in the lost changes,\n"
+	puts("These orders and port codes may have been canceled or used in the lost changes,\n"
 	     "so they were ended. Ask the carriers to repeat those that they need.\n");
 	for (const struct stale_order *stale = ended->orders; stale != NULL; stale = stale->next) {
 		const struct port_order *order = &stale->order;

@@ -136,7 +136,7 @@ print_json(const struct topic *topic)
 
 /* ------------------------------------------------------------------ asking */
 
-/* Find an id. Upper case and '_' are accepted, as in NOT_AUTHORISED. */
+/* Find an id. Upper case and '_' are accepted, as in NOT_AUTHORIZED. */
 static const struct topic *
 topic_find(const char *asked)
 {

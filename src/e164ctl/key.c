@@ -62,7 +62,7 @@ run_key_add(const struct tool *tool)
 {
 	const char *role = tool_value(tool, "role");
 	const char *ocn = tool_value(tool, "ocn");
-	const char *may = tool_value(tool, "may");
+	const char *scope = tool_value(tool, "scope");
 	char expires[RFC3339_TEXT];
 	struct key_record record;
 	json_t *key = NULL;
@@ -77,11 +77,11 @@ run_key_add(const struct tool *tool)
 		    "--ocn: '%.100s' is not an OCN; expected 1 to 16 characters of 0-9 and A-Z, "
 		    "such as 1510",
 		    ocn);
-	if (record.role == ROLE_CARRIER && may == NULL)
-		may = "all";
+	if (record.role == ROLE_CARRIER && scope == NULL)
+		scope = "all";
 	int code = rest_json(tool, &key, "POST", NULL,
 	    json_pack("{ss,ss,ss*,ss*,ss*,ss*,ss*}", "name", tool->args[0], "role", role, "ocn",
-		ocn, "may", may, "expires", expires[0] != '\0' ? expires : NULL, "user",
+		ocn, "scope", scope, "expires", expires[0] != '\0' ? expires : NULL, "user",
 		tool_value(tool, "user"), "algorithm", tool_value(tool, "algorithm")),
 	    "/v1/keys");
 	if (code == EXIT_DONE)
@@ -98,7 +98,8 @@ run_key_list(const struct tool *tool)
 	if (!tool_expect(tool, 0, 0, ""))
 		return EXIT_USAGE;
 	return table_list(tool, "/v1/keys", NULL,
-	    "NAME=name,ROLE=role,OCN=ocn,MAY=may,EXPIRES=expires,USER=user,MADE BY=made_by,LAST "
+	    "NAME=name,ROLE=role,OCN=ocn,SCOPE=scope,EXPIRES=expires,USER=user,MADE "
+	    "BY=made_by,LAST "
 	    "USED=last_used");
 }
 

@@ -65,7 +65,7 @@ send_piece(struct piece *piece, json_t *list)
 	if (body == NULL)
 		return tool_usage(tool, "the list is not UTF-8: convert it");
 	int code = rest_json(tool, &answer, "POST",
-	    json_pack("{sb}", "force", tool_flag(tool, "force")), body, "/v1/spelling");
+	    json_pack("{sb}", "force", tool_flag(tool, "force")), body, "/v1/parse");
 	json_t *items = json_object_get(answer, "items");
 	for (size_t i = 0; i < json_array_size(items); i++) {
 		if (!check_item(piece, json_array_get(items, i)))

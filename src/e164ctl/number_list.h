@@ -1,6 +1,6 @@
 /*
  * The numbers, blocks and ranges of a command. The registrar reads them (POST
- * /v1/spelling); a list is the JSON array of its items. Both functions append
+ * /v1/parse); a list is the JSON array of its items. Both functions append
  * to one, and return the exit code after printing any errors.
  */
 #ifndef E164CTL_NUMBER_LIST_H

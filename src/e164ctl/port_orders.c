@@ -7,7 +7,7 @@
 #include "e164ctl/answer.h"
 #include "e164ctl/table.h"
 #include "e164ctl/terminal.h"
-#include "model/order_file.h"
+#include "model/order_details.h"
 
 #include <string.h>
 

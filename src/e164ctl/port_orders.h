@@ -1,4 +1,4 @@
-/* What `port` and `my` share with the commands for port orders. */
+/* What `port` and `subscriber` share with the commands for port orders. */
 #ifndef E164CTL_PORT_ORDERS_H
 #define E164CTL_PORT_ORDERS_H
 

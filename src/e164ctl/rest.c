@@ -427,7 +427,7 @@ explain_problem(const struct tool *tool, struct rest_call *call)
 		    tool->rest->urls[tool->rest->current], call->status);
 	else if (call->status == 401 && tool->conf != NULL)
 		SET_ERROR(call, "only root and the user of e164d may do this: try sudo");
-	else if (call->status == 401 && strcmp(code, "not-authorised") == 0)
+	else if (call->status == 401 && strcmp(code, "not-authorized") == 0)
 		SET_ERROR(call, "this needs a key: use --key FILE, or 'e164ctl login'");
 	else
 		SET_ERROR(call, "%s%s [%s]", call->status < 500 ? "refused: " : "",

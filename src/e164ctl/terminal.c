@@ -1,5 +1,5 @@
 /*
- * Colours and safe text on a terminal.
+ * Colors and safe text on a terminal.
  */
 #include "e164ctl/terminal.h"
 
@@ -17,7 +17,7 @@ terminal_of(FILE *out)
 
 	return (struct terminal){
 		.out = out,
-		.has_colour = isatty(fileno(out)) == 1 &&
+		.has_color = isatty(fileno(out)) == 1 &&
 		    (no_color == NULL || no_color[0] == '\0') && term != NULL && term[0] != '\0' &&
 		    strcmp(term, "dumb") != 0,
 	};
@@ -48,9 +48,9 @@ terminal_put(const struct terminal *terminal, enum terminal_style style, const c
 		[STYLE_VALUE] = "\033[32m",
 	};
 
-	if (terminal->has_colour)
+	if (terminal->has_color)
 		fputs(codes[style], terminal->out);
 	terminal_plain(terminal, text);
-	if (terminal->has_colour)
+	if (terminal->has_color)
 		fputs("\033[0m", terminal->out);
 }

@@ -1,5 +1,5 @@
 /*
- * Colours and safe text. Colours are used only on a terminal that has them, and
+ * Colors and safe text. Colors are used only on a terminal that has them, and
  * not if NO_COLOR is set (no-color.org).
  */
 #ifndef E164CTL_TERMINAL_H
@@ -16,7 +16,7 @@ enum terminal_style {
 
 struct terminal {
 	FILE *out;
-	bool has_colour;
+	bool has_color;
 };
 
 /* How to write to standard output or standard error. */

@@ -6,12 +6,12 @@
 #define E164CTL_TOOL_H
 
 #include "base/reason.h"
-#include "base/status.h"
 #include "base/rfc3339.h"
+#include "base/status.h"
+#include "conf/conf.h"
 #include "dns/name.h"
 #include "dns/tn.h"
 #include "model/scope.h"
-#include "net/conf/conf.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -4,7 +4,7 @@
 #ifndef E164D_ARGUMENTS_H
 #define E164D_ARGUMENTS_H
 
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 #include "replica/setup/init.h"
 
 #include <stdbool.h>

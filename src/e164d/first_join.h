@@ -6,7 +6,7 @@
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 
 /*
  * Block until conf->state holds a registrar's state: wait for an invitation in a file and join

@@ -10,7 +10,7 @@
 #ifndef E164D_PERIODIC_JOBS_H
 #define E164D_PERIODIC_JOBS_H
 
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 #include "replica/service/service.h"
 
 struct trim_job;

@@ -8,8 +8,8 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "base/sys/tls.h"
+#include "conf/conf.h"
 #include "dns/name.h"
-#include "net/conf/conf.h"
 #include "net/net.h"
 #include "storage/vital_files.h"
 

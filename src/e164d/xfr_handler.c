@@ -66,7 +66,7 @@ struct xfr_handler {
 	struct service *service;
 	struct work_queue *work;
 	struct work_item job;
-	int wakeup; /* signalled when a transfer is queued */
+	int wakeup; /* signaled when a transfer is queued */
 	/* used by the job alone: */
 	struct transfer_list transfers;
 	struct diffs diffs;

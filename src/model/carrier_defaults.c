@@ -14,12 +14,13 @@ carrier_defaults_read(struct carrier_defaults *out, struct blob rrsets)
 	struct blob value;
 
 	memset(out, 0, sizeof *out);
-	if (attribute_in(rrsets, ATTRIBUTE_PORT_ROUTE, &value) && route_template_fits_all(value)) {
+	if (attribute_in(rrsets, ATTRIBUTE_DEFAULT_ROUTE, &value) &&
+	    route_template_fits_all(value)) {
 		struct writer w = writer_make(out->route, sizeof out->route);
 		ensure(route_template_encode(&w, value) == NULL);
 		out->route_len = (uint16_t)writer_len(&w);
 	}
-	if (attribute_in(rrsets, ATTRIBUTE_PORT_LRN, &value) && lrn_is_valid(value)) {
+	if (attribute_in(rrsets, ATTRIBUTE_DEFAULT_LRN, &value) && lrn_is_valid(value)) {
 		memcpy(out->lrn, value.data, value.len);
 		out->lrn_len = (uint8_t)value.len;
 		if (lrn_fits(value, any))

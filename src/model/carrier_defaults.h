@@ -1,5 +1,5 @@
 /*
- * A carrier's defaults: port-route= and port-lrn= at OCN._ocn, in the form in
+ * A carrier's defaults: default-route= and default-lrn= at OCN._ocn, in the form in
  * which its numbers serve them (zone/inheritance.h says which do). The rules
  * refuse an invalid default; should one be stored anyway, it counts as absent.
  * Any thread may call these functions.

@@ -77,7 +77,7 @@ contact_type_of(struct blob address)
 }
 
 struct blob
-contact_normalise(struct arena *arena, struct blob address)
+contact_normalize(struct arena *arena, struct blob address)
 {
 	struct tn phone;
 

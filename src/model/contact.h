@@ -51,7 +51,7 @@ enum contact_type contact_type_of(struct blob address);
  * Convert a mailbox's domain to lower case, or remove a number's separators.
  * @return bytes in arena; an invalid address is returned as it is.
  */
-struct blob contact_normalise(struct arena *arena, struct blob address);
+struct blob contact_normalize(struct arena *arena, struct blob address);
 
 /* The ID in the names of a number's log and timer. */
 struct action contact_log_id(struct tn number);

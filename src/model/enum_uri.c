@@ -278,7 +278,7 @@ authority_error(struct blob rest)
 
 /* Whether dial plans interpolate URIs of this scheme into their commands. */
 static bool
-is_dialled(struct blob scheme)
+is_dialed(struct blob scheme)
 {
 	return blob_is(scheme, "sip") || blob_is(scheme, "sips") || blob_is(scheme, "tel") ||
 	    blob_is(scheme, "iax") || blob_is(scheme, "h323");
@@ -298,8 +298,8 @@ scheme_error(struct blob scheme, struct blob rest, bool is_pstn, struct tn numbe
 {
 	if (rest.len == 0)
 		return "nothing after the scheme";
-	if (is_dialled(scheme) && !is_safe_to_dial(rest))
-		return "one of , & $ in a URI that is dialled: they mean something else in dial "
+	if (is_dialed(scheme) && !is_safe_to_dial(rest))
+		return "one of , & $ in a URI that is dialed: they mean something else in dial "
 		       "plans";
 	if (blob_is(scheme, "sip") || blob_is(scheme, "sips"))
 		return sip_error(rest, is_pstn);

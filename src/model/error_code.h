@@ -21,7 +21,7 @@ uint16_t error_code_rcode(enum error_code error_code);
 /* A static, human-readable message. Accepts unknown codes. */
 const char *error_code_text(enum error_code error_code);
 
-/* The id in logs and for `e164ctl explain`, such as "not-authorised". */
+/* The id in logs and for `e164ctl explain`, such as "not-authorized". */
 const char *error_code_id(enum error_code error_code);
 
 #endif

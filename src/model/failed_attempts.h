@@ -112,7 +112,7 @@ uint64_t attempts_backoff_ms(uint32_t too_many, uint64_t max_ms);
  */
 uint64_t attempts_until_ms(const struct attempts_record *attempts);
 
-/* An OCN's daily allowance of wrong PINs: its guesses= attribute, by default
+/* An OCN's daily allowance of wrong PINs: its pin-attempts-per-day= attribute, by default
  * GUESSES_ALLOWANCE.
  * @param carrier the records at <ocn>._ocn. */
 unsigned guesses_limit(struct blob carrier);

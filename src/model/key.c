@@ -139,7 +139,7 @@ is_valid(const struct key_record *key)
 	bool ocn_fits = key->role == ROLE_CARRIER ? ocn_is_valid(ocn) : ocn.len == 0;
 
 	return key->version > 0 && state_is_known(key->state) && role_has_key(key->role) &&
-	    ocn_fits && key->may <= KEY_MAY_READ && mac_len(key->algorithm) > 0 &&
+	    ocn_fits && key->scope <= KEY_SCOPE_READ && mac_len(key->algorithm) > 0 &&
 	    key->sealed.len <= KEY_SEALED_MAX &&
 	    (key->sealed.len > 0) == (key->state == KEY_ACTIVE) && is_user(key->user) &&
 	    (key->creator.len == 0 || is_key_owner(key->creator));
@@ -161,7 +161,7 @@ key_encode(uint8_t *out, const struct key_record *key)
 	if (key->sealed.len > 0)
 		memcpy(out + KEY_HEADER_LEN, key->sealed.data, key->sealed.len);
 	size_t len = KEY_HEADER_LEN + key->sealed.len;
-	out[len] = (uint8_t)key->may;
+	out[len] = (uint8_t)key->scope;
 	put_u64(out + len + 1, key->until_ms);
 	out[len + 9] = (uint8_t)key->user.len;
 	len += 10;
@@ -190,7 +190,7 @@ key_decode(struct key_record *out, struct blob rdata)
 	key.made_ms = read_u64(&r);
 	key.sealed.len = read_u16(&r);
 	key.sealed.data = reader_advance(&r, key.sealed.len);
-	key.may = (enum key_may)read_u8(&r);
+	key.scope = (enum key_scope)read_u8(&r);
 	key.until_ms = read_u64(&r);
 	key.user.len = read_u8(&r);
 	key.user.data = reader_advance(&r, key.user.len);
@@ -274,31 +274,31 @@ key_add_request(struct arena *arena, struct request *out, const struct dname *na
 }
 
 const char *
-key_may_name(enum key_may may)
+key_scope_name(enum key_scope scope)
 {
-	if (may == KEY_MAY_ALL)
+	if (scope == KEY_SCOPE_ALL)
 		return "all";
-	if (may == KEY_MAY_PORT)
+	if (scope == KEY_SCOPE_PORT)
 		return "port";
-	return may == KEY_MAY_CHANGE ? "change" : "read";
+	return scope == KEY_SCOPE_CHANGE ? "change" : "read";
 }
 
 static const struct {
 	const char *name;
 	enum role role;
-	enum key_may may;
+	enum key_scope scope;
 } roles[] = {
-	{ "reader", ROLE_AUTHORITY, KEY_MAY_READ },
-	{ "authority", ROLE_AUTHORITY, KEY_MAY_ALL },
-	{ "carrier", ROLE_CARRIER, KEY_MAY_ALL },
-	{ "transfer", ROLE_TRANSFER, KEY_MAY_ALL },
+	{ "reader", ROLE_AUTHORITY, KEY_SCOPE_READ },
+	{ "authority", ROLE_AUTHORITY, KEY_SCOPE_ALL },
+	{ "carrier", ROLE_CARRIER, KEY_SCOPE_ALL },
+	{ "transfer", ROLE_TRANSFER, KEY_SCOPE_ALL },
 };
 
 const char *
-key_role_name(enum role role, enum key_may may)
+key_role_name(enum role role, enum key_scope scope)
 {
 	for (size_t i = 0; i < sizeof roles / sizeof roles[0]; i++) {
-		if (roles[i].role == role && may >= roles[i].may)
+		if (roles[i].role == role && scope >= roles[i].scope)
 			return roles[i].name;
 	}
 	return "none";
@@ -310,7 +310,7 @@ key_set_role(struct key_record *key, struct blob name)
 	for (size_t i = 0; i < sizeof roles / sizeof roles[0]; i++) {
 		if (blob_is(name, roles[i].name)) {
 			key->role = roles[i].role;
-			key->may = roles[i].may;
+			key->scope = roles[i].scope;
 			return true;
 		}
 	}
@@ -334,7 +334,7 @@ key_is_setting(struct blob txt)
 {
 	struct blob value;
 
-	return value_after(&value, "may=", txt) || value_after(&value, "until=", txt) ||
+	return value_after(&value, "scope=", txt) || value_after(&value, "until=", txt) ||
 	    value_after(&value, "user=", txt);
 }
 
@@ -364,11 +364,11 @@ key_apply_setting(struct key_record *key, struct blob txt)
 		return read_expiry(&key->until_ms, value) && key->until_ms > 0;
 	if (value_after(&key->user, "user=", txt))
 		return is_user(key->user);
-	if (key->role != ROLE_CARRIER || !value_after(&value, "may=", txt))
+	if (key->role != ROLE_CARRIER || !value_after(&value, "scope=", txt))
 		return false;
-	for (enum key_may may = KEY_MAY_ALL; may <= KEY_MAY_READ; may++) {
-		if (blob_is(value, key_may_name(may))) {
-			key->may = may;
+	for (enum key_scope scope = KEY_SCOPE_ALL; scope <= KEY_SCOPE_READ; scope++) {
+		if (blob_is(value, key_scope_name(scope))) {
+			key->scope = scope;
 			return true;
 		}
 	}
@@ -378,7 +378,7 @@ key_apply_setting(struct key_record *key, struct blob txt)
 bool
 key_is_within(const struct key_record *key, const struct key_record *other)
 {
-	return key->may >= other->may &&
+	return key->scope >= other->scope &&
 	    (other->until_ms == 0 || (key->until_ms != 0 && key->until_ms <= other->until_ms));
 }
 

@@ -17,7 +17,7 @@
  *	24  8  creation time, ms since 1970
  *	32  2  length of the sealed secret, 0 if revoked
  *	34  n  sealed secret
- *	    1  enum key_may
+ *	    1  enum key_scope
  *	    8  expiry time, ms since 1970; 0: never
  *	    1  length of the user, 0..63
  *	    u  user: the name by which single sign-on knows its person
@@ -53,15 +53,15 @@ enum key_state {
 };
 
 /* A key may have fewer permissions than its role. Higher values allow less. */
-enum key_may {
-	KEY_MAY_ALL = 0,
-	KEY_MAY_PORT = 1,   /* no release, renaming, unlock, key or carrier's record */
-	KEY_MAY_CHANGE = 2, /* nor a port, port code or later PIN */
-	KEY_MAY_READ = 3,
+enum key_scope {
+	KEY_SCOPE_ALL = 0,
+	KEY_SCOPE_PORT = 1,   /* no release, renaming, unlock, key or carrier's record */
+	KEY_SCOPE_CHANGE = 2, /* nor a port, port code or later PIN */
+	KEY_SCOPE_READ = 3,
 };
 
 /* The name of a permission level: "all", "port", "change" or "read". */
-const char *key_may_name(enum key_may may);
+const char *key_scope_name(enum key_scope scope);
 
 struct key_record {
 	uint32_t version;
@@ -70,7 +70,7 @@ struct key_record {
 	enum mac_algorithm algorithm;
 	char ocn[OCN_TEXT]; /* of a carrier; else "" */
 	uint64_t made_ms;
-	enum key_may may;
+	enum key_scope scope;
 	uint64_t until_ms;   /* 0: it never expires */
 	struct blob sealed;  /* points into the rdata it was read from */
 	struct blob user;    /* so does this; len 0: none */
@@ -79,21 +79,21 @@ struct key_record {
 
 /* The name of a key's role: "authority", "carrier", "transfer", or "reader" for
  * an authority that may only read. */
-const char *key_role_name(enum role role, enum key_may may);
+const char *key_role_name(enum role role, enum key_scope scope);
 
 /* Set role and may from such a name. @return false: there is no such role. */
 bool key_set_role(struct key_record *key, struct blob name);
 
 #define KEY_SETTINGS_TEXT                                                                          \
-	"only a carrier's key has `may`: read, change, port or all; an "                           \
+	"only a carrier's key has `scope`: read, change, port or all; an "                         \
 	"expiry is a time in the future; a user has at most 63 bytes"
 
-/* Whether the rdata of a TXT record begins with "may=", "until=" or "user=". */
+/* Whether the rdata of a TXT record begins with "scope=", "until=" or "user=". */
 bool key_is_setting(struct blob txt);
 
 /*
  * Set a key's rights, expiry or user from the rdata of a TXT record, such as
- * "may=change", "until=2027-03-31", "until=2027-03-31T09:15:00Z" or
+ * "scope=change", "until=2027-03-31", "until=2027-03-31T09:15:00Z" or
  * "user=jo@example.org".
  * @return false: it is malformed.
  */
@@ -201,7 +201,7 @@ struct keyring_key {
 	enum role role;
 	char ocn[OCN_TEXT]; /* of a carrier; else "" */
 	uint64_t until_s;   /* expiry, since 1970; 0: never */
-	enum key_may may;
+	enum key_scope scope;
 	bool only_reads;
 	char user[KEY_USER_MAX + 1]; /* "": none */
 	struct sign_outs sign_outs;

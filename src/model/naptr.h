@@ -10,7 +10,7 @@
  *	pattern              at most 6 groups; no | if there are references
  *	replacement          \1 to \5, of groups that participate in the match,
  *	                     and not followed by a digit
- *	URI                  valid; no , & $ in one that is dialled
+ *	URI                  valid; no , & $ in one that is dialed
  *	RRset                distinct order and preference; 1232 octets
  *
  * Applying the rule to the number must produce a valid URI. Any thread may call

@@ -16,7 +16,7 @@ const struct blob order_subtree = PRIVATE("\6_order");
 const struct blob order_values_subtree = PRIVATE("\7_values");
 const struct blob order_index_subtree = PRIVATE("\10_ordered");
 const struct blob order_lists_subtree = PRIVATE("\5_open");
-const struct blob order_file_subtree = PRIVATE("\5_file");
+const struct blob order_details_subtree = PRIVATE("\5_file");
 const struct blob order_erase_subtree = PRIVATE("\6_erase");
 const struct blob order_due_subtree = PRIVATE("\4_due");
 const struct blob order_consent_subtree = PRIVATE("\10_consent");
@@ -24,8 +24,8 @@ const struct blob order_pending_subtree = PRIVATE("\10_pending");
 const struct blob order_declined_subtree = PRIVATE("\11_declined");
 #undef PRIVATE
 
-const char *const order_state_names[] = { "pending", "confirmed", "rejected", "cancelled",
-	"expired", "failed", "completed" };
+const char *const order_state_names[] = { "pending", "confirmed", "rejected", "canceled", "expired",
+	"failed", "completed" };
 const char *const order_proof_names[] = { NULL, "pin", "code", "approval", "timer", "authority",
 	"successor" };
 const char *const order_party_names[] = { NULL, "gaining", "losing", "subscriber", "authority",

@@ -57,7 +57,7 @@ enum order_state {
 	ORDER_PENDING,
 	ORDER_CONFIRMED,
 	ORDER_REJECTED,
-	ORDER_CANCELLED,
+	ORDER_CANCELED,
 	ORDER_EXPIRED,
 	ORDER_FAILED,
 	ORDER_COMPLETED,
@@ -153,7 +153,7 @@ extern const struct blob order_subtree;
 extern const struct blob order_values_subtree;
 extern const struct blob order_index_subtree;
 extern const struct blob order_lists_subtree;
-extern const struct blob order_file_subtree;
+extern const struct blob order_details_subtree;
 extern const struct blob order_erase_subtree;
 extern const struct blob order_due_subtree;
 extern const struct blob order_consent_subtree;

@@ -1,6 +1,6 @@
 /*
  * A route template is a SIP URI in which {number}, {digits} and {last4} stand
- * for the dialled number. It lets a client route calls without knowing NAPTR
+ * for the dialed number. It lets a client route calls without knowing NAPTR
  * records or regular expressions. Any thread may call these functions.
  */
 #ifndef MODEL_ROUTE_TEMPLATE_H

@@ -30,7 +30,7 @@ MUST_CHECK enum status subject_parse(
  * @return out. */
 char *subject_format(char *out, struct subject subject);
 
-/* Compare in dialling order, a number before the block with its digits.
+/* Compare in dialing order, a number before the block with its digits.
  * @return -1, 0 or 1. */
 static inline int
 subject_compare(struct subject a, struct subject b)

@@ -10,7 +10,7 @@
 #include "dns/rdata.h"
 #include "model/aging.h"
 #include "model/key.h"
-#include "model/order_file.h"
+#include "model/order_details.h"
 #include "model/scope.h"
 #include "nameserver/section.h"
 #include "rules/numbering/holder.h"
@@ -126,7 +126,7 @@ text_record(struct arena *arena, const char *prefix, struct blob text)
 
 /* Notes are numbered, because records have no order. @return how many. */
 static size_t
-file_records(struct record *out, struct arena *arena, const struct order_file *file)
+file_records(struct record *out, struct arena *arena, const struct order_details *file)
 {
 	struct reason prefix;
 	size_t n = 0;
@@ -148,7 +148,7 @@ file_records(struct record *out, struct arena *arena, const struct order_file *f
 /* Describe an order as TXT records `attribute=value`, which nobody caches.
  * @param consent_ms when silence confirms it; 0: never. */
 static struct blob
-order_records(struct arena *arena, const struct port_order *order, const struct order_file *file,
+order_records(struct arena *arena, const struct port_order *order, const struct order_details *file,
     uint64_t consent_ms)
 {
 	char id[ACTION_TEXT];
@@ -189,7 +189,7 @@ find_order(
 	const struct order_source orders = { source->arg, source->get, arena };
 	const struct name_class class = name_classify(owner);
 	struct port_order order;
-	struct order_file file;
+	struct order_details file;
 	struct node node;
 
 	memset(out, 0, sizeof *out);
@@ -202,7 +202,7 @@ find_order(
 		status = order_find(&order, &orders, class.tn);
 	if (status != OK)
 		return status == ERR_NOT_FOUND ? OK : status;
-	status = order_file_load(&file, &orders, &order.id);
+	status = order_details_load(&file, &orders, &order.id);
 	if (status != OK && status != ERR_NOT_FOUND)
 		return status;
 	const struct order_book book = order_book_read(node.rrsets);

@@ -32,15 +32,3 @@ src_libnet_a_SOURCES = \
 	src/net/udp.h \
 	src/net/unauth.c \
 	src/net/unauth.h
-
-noinst_LIBRARIES += src/libconf.a
-src_libconf_a_SOURCES = \
-	src/net/conf/conf.def \
-	src/net/conf/conf.h \
-	src/net/conf/diagnostic.c \
-	src/net/conf/diagnostic.h \
-	src/net/conf/load.c \
-	src/net/conf/schema.c \
-	src/net/conf/schema.h \
-	src/net/conf/value.c \
-	src/net/conf/value.h

@@ -126,7 +126,7 @@ is_protective(const struct request *request, const struct outcome *outcome)
 		return false;
 	events_begin(&events, outcome->transaction.events);
 	while (events_next(&events, &event)) {
-		if (event.kind == EVENT_LOCKED || event.kind == EVENT_PORT_CANCELLED)
+		if (event.kind == EVENT_LOCKED || event.kind == EVENT_PORT_CANCELED)
 			return true;
 	}
 	return request->n_changes == 1 && request->changes[0].rclass != CLASS_IN &&

@@ -92,7 +92,7 @@ order_timer_scan(struct order_timer *timer, struct store *store, uint64_t now_ms
 			status = scan_subtree(
 			    &scan, order_consent_subtree, order_book_uptime(&book, now_ms));
 	}
-	scan.targets = order_file_subtree;
+	scan.targets = order_details_subtree;
 	if (is_trusted && status == OK)
 		status = scan_subtree(&scan, order_erase_subtree, now_ms);
 	scan.targets = contact_log_subtree;

@@ -68,7 +68,7 @@ struct validation {
 	bool is_sync;
 	bool only_keeps_routes;           /* it has _force "keep-routes" (kept_routes.h) */
 	const struct write_set_name *key; /* the signing key, or NULL */
-	enum key_may may;                 /* rights of that key */
+	enum key_scope scope;             /* rights of that key */
 	const char *predecessor;          /* another OCN that the key acted for, or NULL */
 	/* The order whose port the request is; NULL for a port without
 	 * _port. */

@@ -59,7 +59,8 @@ fence_list_load(struct fence_list *out, const char *state, struct reason *reason
 	    checksum_file_load(&ids, path_of(path, state), data, sizeof data, reason);
 	if (status == ERR_CORRUPT)
 		reason_set(reason,
-		    "%s is corrupt: remove it, start again, and run 'e164ctl fence' for each "
+		    "%s is corrupt: remove it, start again, and run 'e164ctl member fence' for "
+		    "each "
 		    "registrar that was fenced",
 		    path);
 	if (status != OK)

@@ -1,5 +1,5 @@
 /*
- * The registrars that the operator has fenced on this one with `e164ctl fence`.
+ * The registrars that the operator has fenced on this one with `e164ctl member fence`.
  * The file <state>/fenced has their ids, 4 bytes each, and a checksum. Ids are
  * never reused, so one is harmless once its registrar has left the cluster.
  * Any thread.

@@ -80,9 +80,9 @@ update_key(
 		return;
 	entry.version = key.version;
 	entry.role = key.role;
-	entry.may = key.may;
+	entry.scope = key.scope;
 	memcpy(entry.user, key.user.data, key.user.len);
-	entry.only_reads = key.role == ROLE_TRANSFER || key.may == KEY_MAY_READ;
+	entry.only_reads = key.role == ROLE_TRANSFER || key.scope == KEY_SCOPE_READ;
 	memcpy(entry.ocn, key.ocn, sizeof entry.ocn);
 	entry.until_s = key.until_ms / 1000;
 	entry.tsig.algorithm = key.algorithm;

@@ -84,7 +84,7 @@ void state_dir_mark_lost(struct state_dir *dir, const char *why);
 
 /*
  * A secret that only this registrar has, the same at each start in one cluster:
- * with it the registrar recognises its own earlier messages (paxos.h). It is
+ * with it the registrar recognizes its own earlier messages (paxos.h). It is
  * derived from tls.pem.
  * @return OK; as tls_open.
  */

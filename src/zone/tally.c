@@ -220,7 +220,7 @@ struct update {
 	struct image *image;
 	int sign;
 	bool is_pool; /* which cannot change the carriers' tallies */
-	/* The last number's range, which its neighbours share: */
+	/* The last number's range, which its neighbors share: */
 	struct tn range;
 	bool is_block;
 	struct tally *tally;

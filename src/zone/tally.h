@@ -3,7 +3,7 @@
  * the utilization report need not read them. A range is a pool or an
  * allocation, and a number counts only in its innermost range.
  *
- * Each version has a trie (trie.h) of tallies. Its keys sort in dialling order,
+ * Each version has a trie (trie.h) of tallies. Its keys sort in dialing order,
  * a pool before the block with the same prefix:
  *
  *	1201!      pool       struct pool_tally
@@ -66,7 +66,7 @@ bool tally_begin_change(
     struct image *image, const struct tree_position *pos, uint32_t before, uint32_t after);
 void tally_end_change(struct image *image, const struct tree_position *pos, uint32_t after);
 
-/* Advance to the next range in dialling order.
+/* Advance to the next range in dialing order.
  * @param range in: only prefix and is_block matter, and it need not exist.
  * @return false at the end. */
 bool tally_next(const struct image_version *version, struct tally_range *range);

@@ -90,7 +90,7 @@ tests_bench_bench_journal_SOURCES = tests/bench/bench_journal.c
 EXTRA_PROGRAMS += tests/bench/bench_rules
 tests_bench_bench_rules_SOURCES = tests/bench/bench_rules.c \
 	tests/unit/rules/fake_view.c tests/unit/rules/fake_view.h \
-	tests/unit/rules/scene.c tests/unit/rules/scene.h
+	tests/unit/rules/fixture.c tests/unit/rules/fixture.h
 bench-rules: tests/bench/bench_rules
 	tests/bench/bench_rules
 .PHONY: bench-rules

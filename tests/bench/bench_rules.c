@@ -7,7 +7,7 @@
  */
 #include "base/check.h"
 #include "model/naptr.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -37,63 +37,64 @@ number_name(char *out, unsigned n, char *digits)
 }
 
 static void
-add_number(struct scene *scene, unsigned n)
+add_number(struct fixture *fixture, unsigned n)
 {
 	char name[32];
 	char digits[16];
 	char text[128];
 
 	number_name(name, n, digits);
-	scene_add_txt(scene, name, "ocn=1510");
+	fixture_add_txt(fixture, name, "ocn=1510");
 	snprintf(text, sizeof text, "cnam=ACME %u", n % 100000);
-	scene_add_txt(scene, name, text);
-	scene_add_txt(scene, name, "otc=CO-1");
+	fixture_add_txt(fixture, name, text);
+	fixture_add_txt(fixture, name, "otc=CO-1");
 	snprintf(text, sizeof text, "!^.*$!sip:+%s@gw%u.example.net!", digits, n % 10);
-	scene_add(scene, name, TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", text));
+	fixture_add(fixture, name, TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", text));
 	snprintf(text, sizeof text, "!^.*$!tel:+%s!", digits);
-	scene_add(scene, name, TYPE_NAPTR, scene_naptr(scene, 20, "E2U+voice:tel", text));
+	fixture_add(fixture, name, TYPE_NAPTR, fixture_naptr(fixture, 20, "E2U+voice:tel", text));
 }
 
 /* ns for each number of an import, numbers in random or rising order. */
 static void
 bench_import(const char *what, unsigned n, unsigned stride, const char *block)
 {
-	struct scene *scene = scene_create();
+	struct fixture *fixture = fixture_create();
 	uint64_t spent = 0;
 	uint64_t gets = 0;
 
-	scene_add_txt(scene, "1510._ocn", "name=One");
+	fixture_add_txt(fixture, "1510._ocn", "name=One");
 	if (block != NULL)
-		scene_add_txt(scene, block, "ocn=1510");
-	require(scene_send(scene) == 0);
+		fixture_add_txt(fixture, block, "ocn=1510");
+	require(fixture_send(fixture) == 0);
 	for (unsigned i = 0; i < n; i += BATCH) {
-		const struct rules_env env = { .view = &scene->fake.view, .apex = &scene->apex };
+		const struct rules_env env = { .view = &fixture->fake.view,
+			.apex = &fixture->apex };
 		for (unsigned j = 0; j < BATCH; j++)
-			add_number(scene, (unsigned)((uint64_t)(i + j) * stride % 10000000));
+			add_number(fixture, (unsigned)((uint64_t)(i + j) * stride % 10000000));
 		struct arena arena;
 		arena_init(&arena);
-		scene->fake.n_gets = 0;
+		fixture->fake.n_gets = 0;
 		uint64_t start = now_ns();
-		if (rules_validate(&arena, &env, &scene->request, &scene->out) != OK ||
-		    scene->out.rcode != 0)
-			never(scene->out.reason.text);
+		if (rules_validate(&arena, &env, &fixture->request, &fixture->out) != OK ||
+		    fixture->out.rcode != 0)
+			never(fixture->out.reason.text);
 		spent += now_ns() - start;
-		gets += scene->fake.n_gets;
-		fake_view_apply(&scene->fake, &scene->out.transaction);
-		scene_begin(scene);
+		gets += fixture->fake.n_gets;
+		fake_view_apply(&fixture->fake, &fixture->out.transaction);
+		fixture_begin(fixture);
 		arena_fini(&arena);
-		arena_reset(&scene->arena);
+		arena_reset(&fixture->arena);
 	}
 	printf("%-28s %6llu ns a number, %.1f look-ups\n", what, (unsigned long long)(spent / n),
 	    (double)gets / n);
-	scene_destroy(scene);
+	fixture_destroy(fixture);
 }
 
 static void
 bench_naptr(const char *what, const char *regexp)
 {
-	struct scene *scene = scene_create();
-	struct blob rdata = scene_naptr(scene, 10, "E2U+sip", regexp);
+	struct fixture *fixture = fixture_create();
+	struct blob rdata = fixture_naptr(fixture, 10, "E2U+sip", regexp);
 	struct tn tn;
 	enum { ROUNDS = 200000 };
 
@@ -102,11 +103,11 @@ bench_naptr(const char *what, const char *regexp)
 	uint64_t start = now_ns();
 	for (unsigned i = 0; i < ROUNDS; i++) {
 		if (naptr_check_number(rdata, tn, NULL, NULL) != OK)
-			never(scene->out.reason.text);
+			never(fixture->out.reason.text);
 	}
 	printf(
 	    "%-28s %6llu ns a record\n", what, (unsigned long long)((now_ns() - start) / ROUNDS));
-	scene_destroy(scene);
+	fixture_destroy(fixture);
 }
 
 int

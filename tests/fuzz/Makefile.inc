@@ -57,12 +57,12 @@ tests_fuzz_fuzz_request_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_update_SOURCES = tests/fuzz/fuzz_update.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_update_LDFLAGS = $(FUZZ_LINK)
 
-tests_fuzz_fuzz_query_SOURCES = tests/fuzz/fuzz_query.c tests/fuzz/scene.c \
-	tests/fuzz/scene.h $(FUZZ_COMMON)
+tests_fuzz_fuzz_query_SOURCES = tests/fuzz/fuzz_query.c tests/fuzz/fixture.c \
+	tests/fuzz/fixture.h $(FUZZ_COMMON)
 tests_fuzz_fuzz_query_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_notify_SOURCES = tests/fuzz/fuzz_notify.c \
-	tests/fuzz/scene.c tests/fuzz/scene.h $(FUZZ_COMMON)
+	tests/fuzz/fixture.c tests/fuzz/fixture.h $(FUZZ_COMMON)
 tests_fuzz_fuzz_notify_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_message_SOURCES = tests/fuzz/fuzz_message.c $(FUZZ_COMMON)
@@ -97,8 +97,8 @@ tests_fuzz_fuzz_naptr_LDFLAGS = $(FUZZ_LINK)
 
 
 # a system call for every few bytes
-tests_fuzz_fuzz_tcp_SOURCES = tests/fuzz/fuzz_tcp.c tests/fuzz/scene.c \
-	tests/fuzz/scene.h $(FUZZ_COMMON)
+tests_fuzz_fuzz_tcp_SOURCES = tests/fuzz/fuzz_tcp.c tests/fuzz/fixture.c \
+	tests/fuzz/fixture.h $(FUZZ_COMMON)
 tests_fuzz_fuzz_tcp_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=3000
 tests_fuzz_fuzz_tcp_LDFLAGS = $(FUZZ_LINK)
 
@@ -108,7 +108,7 @@ tests_fuzz_fuzz_peer_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_paxos_SOURCES = tests/fuzz/fuzz_paxos.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_paxos_LDFLAGS = $(FUZZ_LINK)
 
-tests_fuzz_fuzz_forward_SOURCES = tests/fuzz/fuzz_forward.c $(SCENE) \
+tests_fuzz_fuzz_forward_SOURCES = tests/fuzz/fuzz_forward.c $(FIXTURE) \
 	$(FUZZ_COMMON)
 tests_fuzz_fuzz_forward_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=2000
 tests_fuzz_fuzz_forward_LDFLAGS = $(FUZZ_LINK)

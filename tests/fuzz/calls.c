@@ -22,7 +22,7 @@ static const struct {
 	const char *names;
 	const char *values;
 } examples[] = {
-	{ "number range text lrn port_lrn",
+	{ "number range text lrn default_lrn",
 	    "+12015550100|+12015550100|+12015550101|+12015550102|+12015550103|"
 	    "+12015550104|+12015550200|+12015560001|+1201556*|+12015561*|"
 	    "+1201557*|+1201*|+120*|+12*|+1*|+120|+1|+1202|+1202*|+12025|"
@@ -51,7 +51,7 @@ static const struct {
 	{ "fields", "{route naptr lrn cnam assignee contact lock digits ocn" },
 	{ "locks", "{port all" },
 	{ "claimant", "{name account zip" },
-	{ "route port_route", "sip:{number}@a.example|tel:+12015550100|=null" },
+	{ "route default_route", "sip:{number}@a.example|tel:+12015550100|=null" },
 	{ "naptr", "[rule" },
 	{ "rule", "10 10 \"u\" \"E2U+sip\" \"!^(.*)$!sip:\\\\1@a.example!\" ." },
 	{ "contact", "[mail" },
@@ -65,7 +65,7 @@ static const struct {
 	{ "utc_offset", "-12:00|+05:30|+14:00" },
 	{ "digits", "11|11|1-15|3-11|4|5-15|6-7|15" },
 	{ "count size limit ttl hours wait slot made_s block_digits aging_days consent_hours "
-	  "quota_percent guesses pending_limit",
+	  "quota_percent pin_attempts_per_day pending_limit",
 	    "=0|=1|=1|=2|=7|=10|=15|=100" },
 	{ "dry_run force take_over keep_going assignments allocations brief last open frozen "
 	  "learner columns table port all",
@@ -433,7 +433,7 @@ LLVMFuzzerCustomMutator(uint8_t *data, size_t len, size_t cap, unsigned seed)
 	do
 		lines[n++] = strsep(&rest, "\n");
 	while (rest != NULL && *rest != '\0' && n < COUNT(lines));
-	/* keep a few neighbours, which may prepare the call or depend on it */
+	/* keep a few neighbors, which may prepare the call or depend on it */
 	const size_t at = below(n);
 	const size_t n_kept = below(LINES_KEPT);
 	for (size_t i = at > n_kept ? at - n_kept : 0; i < n && i <= at + n_kept; i++) {

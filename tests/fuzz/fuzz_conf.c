@@ -4,7 +4,7 @@
  */
 #include "fuzz/fuzz.h"
 
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 
 #include <fcntl.h>
 #include <stdio.h>

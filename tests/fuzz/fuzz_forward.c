@@ -7,7 +7,7 @@
 
 #include "cluster/wire/forward.h"
 #include "model/changeset.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
@@ -21,20 +21,20 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	uint64_t tag = 0;
 	size_t n = 0;
 
-	FUZZ_CHECK(scene_setup_carriers(&state) == 0);
-	struct scene *scene = state;
-	if (forward_read(
-		&scene->arena, &tag, &scene->request, (struct blob){ data, len }, &reason) != OK) {
+	FUZZ_CHECK(fixture_setup_carriers(&state) == 0);
+	struct fixture *fixture = state;
+	if (forward_read(&fixture->arena, &tag, &fixture->request, (struct blob){ data, len },
+		&reason) != OK) {
 		FUZZ_CHECK(reason.text[0] != '\0');
-	} else if (scene->request.channel != CHANNEL_BOOTSTRAP) {
+	} else if (fixture->request.channel != CHANNEL_BOOTSTRAP) {
 		/* checks and applies the transaction */
-		(void)scene_send(scene);
-		FUZZ_CHECK(changeset_encode(&scene->fake.arena, &value, &header,
-			       &scene->out.transaction, 1) == OK);
+		(void)fixture_send(fixture);
+		FUZZ_CHECK(changeset_encode(&fixture->fake.arena, &value, &header,
+			       &fixture->out.transaction, 1) == OK);
 		FUZZ_CHECK(
-		    changeset_decode(&scene->fake.arena, &read, &transactions, &n, value) == OK &&
+		    changeset_decode(&fixture->fake.arena, &read, &transactions, &n, value) == OK &&
 		    n == 1);
 	}
-	scene_destroy(scene);
+	fixture_destroy(fixture);
 	return 0;
 }

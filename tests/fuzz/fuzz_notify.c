@@ -6,7 +6,7 @@
 #include "fuzz/fuzz.h"
 
 #include "dns/message.h"
-#include "fuzz/scene.h"
+#include "fuzz/fixture.h"
 #include "nameserver/xfr/notify.h"
 
 enum { ID = 0x1234 };
@@ -18,9 +18,10 @@ check_ours(bool is_bare)
 	uint16_t rcode = 0;
 
 	size_t len = notify_write(
-	    ours, ID, &scene_env()->apex, is_bare ? scene_bare_version() : scene_version());
+	    ours, ID, &fixture_env()->apex, is_bare ? fixture_bare_version() : fixture_version());
 	FUZZ_CHECK((len == 0) == is_bare);
-	FUZZ_CHECK(!notify_is_answer(&rcode, ours, len, ID, &scene_env()->tsig, NULL, SCENE_NOW_S));
+	FUZZ_CHECK(
+	    !notify_is_answer(&rcode, ours, len, ID, &fixture_env()->tsig, NULL, FIXTURE_NOW_S));
 }
 
 int
@@ -34,7 +35,7 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 		return 0;
 	FUZZ_CHECK(dname_parse(&name, "transfer.", 9, NULL) == OK);
 	struct tsig_state state = {
-		.key = &keyring_find(scene_keyring(), &name)->tsig,
+		.key = &keyring_find(fixture_keyring(), &name)->tsig,
 		.mac_len = 32,
 		.mac_full_len = 32,
 	};
@@ -42,8 +43,8 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	check_ours((data[0] & 2) != 0);
 	data++;
 	len--;
-	if (!notify_is_answer(
-		&rcode, data, len, ID, &scene_env()->tsig, is_signed ? &state : NULL, SCENE_NOW_S))
+	if (!notify_is_answer(&rcode, data, len, ID, &fixture_env()->tsig,
+		is_signed ? &state : NULL, FIXTURE_NOW_S))
 		return 0;
 	FUZZ_CHECK(message_parse(&m, data, len) == OK);
 	FUZZ_CHECK(m.id == ID && rcode < 16);

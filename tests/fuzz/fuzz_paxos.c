@@ -22,7 +22,7 @@ enum {
 	ATTEMPTS = 400, /* timeouts until 1 must have decided something */
 };
 
-struct scene {
+struct fixture {
 	struct paxos px;
 	struct paxos_output out;
 	uint8_t space[2][SPACE];
@@ -46,7 +46,7 @@ static const struct hash_ops hash_ops = { quick_hash };
 
 /* Feed an event, and do what paxos.h asks of the caller. */
 static void
-feed(struct scene *s, struct paxos_event event)
+feed(struct fixture *s, struct paxos_event event)
 {
 	struct paxos_output *out = &s->out;
 	bool is_again;
@@ -95,7 +95,7 @@ near(uint8_t how, uint64_t base)
 
 /* Make a message of registrar 3 that decoding would accept. */
 static struct paxos_message
-lie(const struct scene *s, const uint8_t *b)
+lie(const struct fixture *s, const uint8_t *b)
 {
 	static const uint8_t values[] = "abcd";
 	const struct paxos *px = &s->px;
@@ -137,7 +137,7 @@ lie(const struct scene *s, const uint8_t *b)
 
 /* 2 answers all that it has got, with the state that 1 has. */
 static void
-answer_all(struct scene *s)
+answer_all(struct fixture *s)
 {
 	for (unsigned i = 0; i < s->n_mail; i++) {
 		const struct paxos_message *m = &s->mail[i];
@@ -183,7 +183,7 @@ answer_all(struct scene *s)
 }
 
 static void
-start(struct scene *s)
+start(struct fixture *s)
 {
 	const struct paxos_durable durable = {
 		.registrar = 1, .incarnation = 3, .promised = { 5, 2 }, .applied_slot = 7
@@ -204,7 +204,7 @@ start(struct scene *s)
 
 /* 3 is silent: 1 and 2 go on without it. */
 static void
-check_works(struct scene *s)
+check_works(struct fixture *s)
 {
 	static const uint8_t value[] = "z";
 	unsigned n_chosen = s->n_chosen;
@@ -229,10 +229,10 @@ check_works(struct scene *s)
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	static struct scene s;
+	static struct fixture s;
 	unsigned n = 0;
 
-	s = (struct scene){ .n_mail = 0 };
+	s = (struct fixture){ .n_mail = 0 };
 	start(&s);
 	answer_all(&s);
 	for (; len >= MESSAGE_LEN && n < MESSAGES_MAX; n++) {

@@ -5,7 +5,7 @@
  * size limit. A query may be dropped only where the rules say so.
  */
 #include "fuzz/fuzz.h"
-#include "fuzz/scene.h"
+#include "fuzz/fixture.h"
 
 #include "dns/message.h"
 #include "nameserver/dnssec_proof.h"
@@ -133,21 +133,21 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	struct query_view view = {
 		.client = &client,
 		.has_rrl_or_acl = client.rrl != NULL,
-		.keyring = (data[0] & 16) != 0 ? scene_keyring() : NULL,
-		.now_s = SCENE_NOW_S,
+		.keyring = (data[0] & 16) != 0 ? fixture_keyring() : NULL,
+		.now_s = FIXTURE_NOW_S,
 		.version = (data[0] & 4) != 0 ? NULL :
-		    (data[0] & 8) != 0        ? scene_bare_version() :
-						scene_version(),
+		    (data[0] & 8) != 0        ? fixture_bare_version() :
+						fixture_version(),
 	};
 	const struct whois *whois = (data[0] & 32) != 0 ? &found : &missing;
 	sign_view(&view);
 	data++;
 	len--;
-	size_t n = query_answer(scene_env(), &view, transport, data, len, out, cap, &result);
+	size_t n = query_answer(fixture_env(), &view, transport, data, len, out, cap, &result);
 	if (result.wants_whois) {
 		FUZZ_CHECK(n == 0 && view.keyring != NULL);
 		view.whois = whois;
-		n = query_answer(scene_env(), &view, transport, data, len, out, cap, &result);
+		n = query_answer(fixture_env(), &view, transport, data, len, out, cap, &result);
 		FUZZ_CHECK(!result.wants_whois);
 	}
 	if (result.wants_transfer) {

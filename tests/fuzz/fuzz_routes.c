@@ -63,9 +63,9 @@ static const char *const keys[][2] = {
 	{ "admin", "\"authority\"" },
 	{ "reader", "\"reader\"" },
 	{ "transfer", "\"transfer\"" },
-	{ "c.1510", "\"carrier\",\"ocn\":\"1510\",\"may\":\"all\"" },
-	{ "d.5678", "\"carrier\",\"ocn\":\"5678\",\"may\":\"all\"" },
-	{ "l.1510", "\"carrier\",\"ocn\":\"1510\",\"may\":\"read\"" },
+	{ "c.1510", "\"carrier\",\"ocn\":\"1510\",\"scope\":\"all\"" },
+	{ "d.5678", "\"carrier\",\"ocn\":\"5678\",\"scope\":\"all\"" },
+	{ "l.1510", "\"carrier\",\"ocn\":\"1510\",\"scope\":\"read\"" },
 };
 
 static const char *const first_calls[] = {

@@ -10,7 +10,7 @@
  * that does not read is closed.
  */
 #include "fuzz/fuzz.h"
-#include "fuzz/scene.h"
+#include "fuzz/fixture.h"
 
 #include "net/tcp.h"
 #include "net/ticket.h"
@@ -67,10 +67,10 @@ static struct tickets tickets;
 static size_t
 ask(const uint8_t *in, size_t in_len, uint8_t *out, size_t cap)
 {
-	const struct query_view view = { .version = scene_version() };
+	const struct query_view view = { .version = fixture_version() };
 	struct query_result result;
 
-	return query_answer(scene_env(), &view, QUERY_TCP, in, in_len, out, cap, &result);
+	return query_answer(fixture_env(), &view, QUERY_TCP, in, in_len, out, cap, &result);
 }
 
 /* The client must receive each answer. */

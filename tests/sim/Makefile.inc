@@ -16,7 +16,7 @@ SIM_SOURCES = \
 	tests/sim/truth.c tests/sim/truth.h \
 	tests/sim/value.c tests/sim/value.h \
 	tests/sim/world.c tests/sim/world.h \
-	tests/sim/zone.c tests/sim/zone.h $(SCENE) tests/unit/storage/journal/crashing.c \
+	tests/sim/zone.c tests/sim/zone.h $(FIXTURE) tests/unit/storage/journal/crashing.c \
 	tests/unit/storage/journal/crashing.h
 
 check_PROGRAMS += tests/sim/run tests/sim/mistakes

@@ -9,7 +9,7 @@
 #include "model/pin.h"
 #include "model/registrar.h"
 #include "model/signing.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -17,7 +17,7 @@
 enum { ATTRIBUTES = 4, LINES_MAX = 3, TICKS_BEHIND = 3 };
 
 static struct {
-	struct scene *scene; /* NULL: not made yet */
+	struct fixture *fixture; /* NULL: not made yet */
 	struct actor actors[CARRIERS + 1];
 	struct blob numbers[NUMBERS];
 	struct blob pins[NUMBERS]; /* _pin.N */
@@ -38,7 +38,7 @@ digits_owner(const char *in_front, const char *digits)
 	for (size_t i = strlen(digits); i > 0; i--)
 		at += (size_t)snprintf(
 		    name + at, sizeof name - at, "%c%s", digits[i - 1], i > 1 ? "." : "");
-	return scene_owner(fixed.scene, name);
+	return fixture_owner(fixed.fixture, name);
 }
 
 static void
@@ -58,9 +58,9 @@ make_names(void)
 	}
 	for (unsigned i = 0; i < ATTRIBUTES; i++) {
 		snprintf(text, sizeof text, "cnam=NAME %u", i);
-		fixed.attributes[i] = scene_txt(fixed.scene, text);
+		fixed.attributes[i] = fixture_txt(fixed.fixture, text);
 	}
-	fixed.released = scene_txt(fixed.scene, "status=released");
+	fixed.released = fixture_txt(fixed.fixture, "status=released");
 }
 
 static struct blob
@@ -69,24 +69,24 @@ order_of(enum signing_verb verb)
 	const struct signing_command order = { .verb = verb, .n_ticks = 1 };
 	struct request request;
 
-	signing_request(&fixed.scene->arena, &request, &order);
+	signing_request(&fixed.fixture->arena, &request, &order);
 	return request.changes[0].rdata;
 }
 
 static void
 sign_zone(void)
 {
-	struct scene *scene = fixed.scene;
-	const enum channel channel = scene->request.channel;
+	struct fixture *fixture = fixed.fixture;
+	const enum channel channel = fixture->request.channel;
 
-	scene->request.channel = CHANNEL_CONTROL;
-	scene->now_ms = EPOCH_MS - TICKS_BEHIND * SIGNING_TICK_S * 1000;
-	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns"));
-	require(scene_send(scene) == 0);
-	scene_change(scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_COMMAND, 0,
+	fixture->request.channel = CHANNEL_CONTROL;
+	fixture->now_ms = EPOCH_MS - TICKS_BEHIND * SIGNING_TICK_S * 1000;
+	fixture_add(fixture, "w", TYPE_NS, fixture_name(fixture, "ns"));
+	require(fixture_send(fixture) == 0);
+	fixture_change(fixture, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_COMMAND, 0,
 	    order_of(SIGNING_ENABLE));
-	require(scene_send(scene) == 0);
-	scene->request.channel = channel;
+	require(fixture_send(fixture) == 0);
+	fixture->request.channel = channel;
 	fixed.tick = order_of(SIGNING_TICK);
 }
 
@@ -95,31 +95,31 @@ make_fixed(void)
 {
 	char text[16];
 
-	fixed.scene = scene_create();
+	fixed.fixture = fixture_create();
 	make_names();
-	scene_add_txt(fixed.scene, "1201555._pool", "pool=open");
-	scene_add_txt(fixed.scene, "1201555._pool", "digits=11");
-	scene_add_txt(fixed.scene, "1201555._pool", "aging=0");
-	require(scene_send(fixed.scene) == 0);
+	fixture_add_txt(fixed.fixture, "1201555._pool", "pool=open");
+	fixture_add_txt(fixed.fixture, "1201555._pool", "digits=11");
+	fixture_add_txt(fixed.fixture, "1201555._pool", "aging=0");
+	require(fixture_send(fixed.fixture) == 0);
 	sign_zone();
 	fixed.actors[0] = (struct actor){ .role = ROLE_REGISTRAR, .registrar = "r1" };
 	for (unsigned i = 1; i <= CARRIERS; i++) {
 		snprintf(text, sizeof text, "100%u", i);
-		scene_as(fixed.scene, text);
-		fixed.actors[i] = fixed.scene->request.actor;
+		fixture_as(fixed.fixture, text);
+		fixed.actors[i] = fixed.fixture->request.actor;
 		snprintf(text, sizeof text, "ocn=100%u", i);
-		fixed.ocn[i] = scene_txt(fixed.scene, text);
+		fixed.ocn[i] = fixture_txt(fixed.fixture, text);
 	}
 }
 
 void
 op_zone(struct zone *out)
 {
-	if (fixed.scene == NULL)
+	if (fixed.fixture == NULL)
 		make_fixed();
-	const struct saved_zone zone = { .names = fixed.scene->fake.names,
-		.n = fixed.scene->fake.n,
-		.n_asterisks = fixed.scene->fake.n_asterisks,
+	const struct saved_zone zone = { .names = fixed.fixture->fake.names,
+		.n = fixed.fixture->fake.n,
+		.n_asterisks = fixed.fixture->fake.n_asterisks,
 		.at.serial = 1 };
 	zone_restore(out, &zone);
 }
@@ -248,7 +248,7 @@ op_make(struct op *op, struct arena *arena)
 const struct dname *
 op_apex(void)
 {
-	return &fixed.scene->apex;
+	return &fixed.fixture->apex;
 }
 
 unsigned

@@ -1,5 +1,5 @@
 /*
- * Blobs from string literals: BYTES initialises one, BLOB is one. The NUL at
+ * Blobs from string literals: BYTES initializes one, BLOB is one. The NUL at
  * the end of the literal is not in it.
  */
 #ifndef UNIT_BLOB_H

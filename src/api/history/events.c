@@ -98,7 +98,7 @@ hides_actor(const struct event_item *item)
 {
 	const enum event_kind kind = item->event.kind;
 
-	return (kind == EVENT_PORT_CANCELLED || kind == EVENT_PORT_FAILED) &&
+	return (kind == EVENT_PORT_CANCELED || kind == EVENT_PORT_FAILED) &&
 	    item->detail[0] != '\0' && item->entry.ocn[0] != '\0' &&
 	    !history_event_concerns(&item->event, item->entry.ocn);
 }
@@ -243,7 +243,7 @@ read_notices(struct listing *listing, struct http_call *call)
 	for (enum event_kind kind = 0; kind < EVENT_KINDS; kind++)
 		listing->query.topics |= (uint64_t)is_always_read(kind) << kind;
 	if (call->caller != CALLER_OPERATOR)
-		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORIZED, NULL,
 		    "notices: only the operator reads contacts, on the control socket");
 	return !http_accepts(call, "text/csv") ||
 	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,

@@ -88,7 +88,7 @@ is_visible(const struct reading *reading, const struct history_entry *entry,
 	    entry->at == reading->holder.at)
 		return false;
 	/* a carrier's port code outlives a new PIN */
-	if (event->kind == EVENT_CODE_GIVEN && entry->role != ROLE_NONE &&
+	if (event->kind == EVENT_PORT_CODE_ISSUED && entry->role != ROLE_NONE &&
 	    reading->current.time_ms < entry->time_ms + CODE_TTL_MAX * UINT64_C(1000))
 		return is_since(entry, reading->holder);
 	return is_since(entry, reading->current);

@@ -99,7 +99,7 @@ http_reply_number_at(struct http_call *call, const char *vacant)
 
 	if ((call->grants & GRANT_READ) == 0) {
 		http_refuse(call, call->caller == CALLER_ANONYMOUS ? 401 : 403,
-		    ERROR_CODE_NOT_AUTHORISED, NULL,
+		    ERROR_CODE_NOT_AUTHORIZED, NULL,
 		    "at: this needs the key of a carrier, the authority or a reader");
 		return;
 	}

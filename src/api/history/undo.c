@@ -173,7 +173,7 @@ follow_codes(struct undo_job *job, const struct history_entry *entry, bool is_ow
 		const bool is_use =
 		    (event.kind == EVENT_PORT_CONFIRMED || event.kind == EVENT_PORTED) &&
 		    order_decode(&order, event.order) && order.proof == ORDER_BY_CODE;
-		if (event.kind != EVENT_CODE_GIVEN && !is_use)
+		if (event.kind != EVENT_PORT_CODE_ISSUED && !is_use)
 			continue;
 		const bool was_own =
 		    json_object_del(job->codes, tn_format(number, event.number)) == 0;
@@ -253,7 +253,7 @@ find_revocation(void *arg, const struct history_entry *entry)
 
 	if (entry->time_ms >= job->since_ms)
 		undo_keys_find_revocation(&job->keys, entry);
-	return !http_is_cancelled(job->call);
+	return !http_is_canceled(job->call);
 }
 
 static bool
@@ -262,7 +262,7 @@ follow_keys(void *arg, const struct history_entry *entry)
 	struct undo_job *job = arg;
 
 	(void)is_wanted(job, entry);
-	return !http_is_cancelled(job->call);
+	return !http_is_canceled(job->call);
 }
 
 static bool
@@ -285,7 +285,7 @@ add_entry(void *arg, const struct history_entry *entry)
 	struct undo_job *job = arg;
 
 	if (entry->slot > job->last_slot || job->n_parts > PARTS_MAX ||
-	    job->n_sources > PARTS_MAX || http_is_cancelled(job->call))
+	    job->n_sources > PARTS_MAX || http_is_canceled(job->call))
 		return false;
 	const bool is_own = is_wanted(job, entry);
 	if (job->is_by_key)
@@ -384,7 +384,7 @@ find_parts(struct undo_job *job)
 	if (job->is_by_key && !http_bulk_claim(call))
 		return false;
 	enum status status = job->is_by_key ? find_actions_of_key(job) : find_action(job);
-	if (status != OK || http_is_cancelled(call))
+	if (status != OK || http_is_canceled(call))
 		return http_fail(call, status != OK ? status : ERR_CLOSED, NULL);
 	if (job->n_parts > PARTS_MAX || job->n_sources > PARTS_MAX)
 		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/since",
@@ -418,7 +418,7 @@ report_orders(struct undo_job *job)
 
 	if (job->has_order_step)
 		report_error(job, NULL, ERROR_CODE_ORDER_STATE,
-		    "an order that was postponed, rejected or cancelled stays so: the gaining "
+		    "an order that was postponed, rejected or canceled stays so: the gaining "
 		    "carrier can order again");
 	for (size_t i = 0; i < job->n_orders; i++) {
 		snprintf(text, sizeof text,
@@ -559,7 +559,7 @@ undo_part(struct undo_job *job, const struct part *part)
 	action_format(text, &part->action);
 	if (!job->has_number)
 		snprintf(text + ACTION_TEXT - 1, 1 + 20 + 1, " %" PRIu64, part->slot);
-	while (!http_is_cancelled(call) && clock_mono_ms() < end_ms) {
+	while (!http_is_canceled(call) && clock_mono_ms() < end_ms) {
 		if (send_undo(job, text) ||
 		    call->change->answer.error_code != ERROR_CODE_NOT_DECIDED) {
 			note_result(job, part->n_numbers);
@@ -627,7 +627,7 @@ undo_actions(struct undo_job *job)
 		return;
 	/* first, because the undo's own changesets may displace old ones */
 	leftovers_init(&job->leftovers, job->call, job->is_by_key ? &job->keys.named : NULL);
-	for (size_t i = 0; i < job->n_sources && !http_is_cancelled(job->call); i++)
+	for (size_t i = 0; i < job->n_sources && !http_is_canceled(job->call); i++)
 		leftovers_add(&job->leftovers, job->sources[i].slot, job->sources[i].at,
 		    job->sources[i].is_undone);
 	if (job->has_number) {

@@ -162,7 +162,7 @@ private_command(const struct setting_difference *difference)
 	if (strcmp(difference->field, "state") != 0)
 		return NULL;
 	setting_format(name, difference->owner, difference->apex);
-	return make_command(was_set ? "invite" : "remove", name, NULL);
+	return make_command(was_set ? "member invite" : "member remove", name, NULL);
 }
 
 /* Additions come first, because the apex never loses its last NS record. They
@@ -252,9 +252,9 @@ advice_for_lost_key(const struct dname *name, const struct key_record *key)
 	struct text options;
 	FILE *out = text_open(&options);
 
-	fprintf(out, " --role %s", key_role_name(key->role, key->may));
+	fprintf(out, " --role %s", key_role_name(key->role, key->scope));
 	if (key->role == ROLE_CARRIER)
-		fprintf(out, " --ocn %s --may %s", key->ocn, key_may_name(key->may));
+		fprintf(out, " --ocn %s --scope %s", key->ocn, key_scope_name(key->scope));
 	if (key->until_ms != 0)
 		fprintf(out, " --expires %s", time_format(text, key->until_ms));
 	if (key->user.len > 0) {

@@ -51,7 +51,7 @@ undo_keys_follow(struct undo_keys *keys, const struct history_entry *entry, bool
 	     events_skip_run(&reader)) {
 		const char *name = (const char *)event.detail.data;
 		const size_t len = event.detail.len;
-		if (event.kind != EVENT_KEY_MADE && event.kind != EVENT_KEY_REVOKED)
+		if (event.kind != EVENT_KEY_CREATED && event.kind != EVENT_KEY_REVOKED)
 			continue;
 		const json_t *works_since = json_object_getn(keys->working, name, len);
 		if (event.kind == EVENT_KEY_REVOKED || !is_covered)

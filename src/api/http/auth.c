@@ -65,7 +65,7 @@ accept_key(struct http_call *call, const struct keyring_key *key)
 	keyring_actor(&call->actor, key);
 	call->account = account_of_key(key);
 	call->only_reads = key->only_reads;
-	call->exchange->may = key->may;
+	call->exchange->scope = key->scope;
 	key_use_note(call->service->key_use, &key->tsig.name, clock_wall_ms());
 	return true;
 }
@@ -345,7 +345,7 @@ refuse_and_log(
 static unsigned
 find_grants(const struct http_call *call)
 {
-	const enum key_may may = call->exchange->may;
+	const enum key_scope scope = call->exchange->scope;
 	unsigned grants = GRANT_NOTHING;
 
 	if (call->is_local)
@@ -358,15 +358,15 @@ find_grants(const struct http_call *call)
 	if (call->actor.role == ROLE_TRANSFER)
 		return grants;
 	grants |= GRANT_READ;
-	if (may <= KEY_MAY_CHANGE)
+	if (scope <= KEY_SCOPE_CHANGE)
 		grants |= GRANT_CHANGE;
-	if (may <= KEY_MAY_PORT)
+	if (scope <= KEY_SCOPE_PORT)
 		grants |= GRANT_PORT;
-	if (may == KEY_MAY_ALL)
+	if (scope == KEY_SCOPE_ALL)
 		grants |= GRANT_ALL;
 	if (call->actor.role == ROLE_AUTHORITY)
 		grants |= GRANT_READER;
-	if (call->actor.role == ROLE_AUTHORITY && may == KEY_MAY_ALL)
+	if (call->actor.role == ROLE_AUTHORITY && scope == KEY_SCOPE_ALL)
 		grants |= GRANT_AUTHORITY;
 	return grants;
 }
@@ -392,10 +392,10 @@ describe_need(const struct http_call *call, enum http_right right)
 		return "this key may only read";
 	if (right & GRANT_PORT)
 		return "this key changes numbers; ports, orders and port codes need one with "
-		       "may=port or may=all";
+		       "scope=port or scope=all";
 	if (right & GRANT_ALL)
 		return "this key changes numbers; releases, mergers and changes of keys need one "
-		       "with may=all";
+		       "with scope=all";
 	return "this needs a key of the authority";
 }
 
@@ -414,8 +414,8 @@ http_authorize(struct http_call *call)
 	if ((call->grants & right) == 0) {
 		const char *need = describe_need(call, right);
 		if (call->caller == CALLER_ANONYMOUS)
-			return http_refuse(call, 401, ERROR_CODE_NOT_AUTHORISED, NULL, "%s", need);
-		return refuse_and_log(call, 403, ERROR_CODE_NOT_AUTHORISED, need);
+			return http_refuse(call, 401, ERROR_CODE_NOT_AUTHORIZED, NULL, "%s", need);
+		return refuse_and_log(call, 403, ERROR_CODE_NOT_AUTHORIZED, need);
 	}
 	if (call->caller == CALLER_ANONYMOUS && right != HTTP_MONITOR)
 		return true;
@@ -431,7 +431,7 @@ http_authorize_range(struct http_call *call, struct range range)
 	    (!range.is_block && range_size(range) == 1 &&
 		tn_compare(range.first, call->subscriber) == 0) ||
 	    http_refuse(
-		call, 403, ERROR_CODE_NOT_AUTHORISED, NULL, "a PIN works only for its own number");
+		call, 403, ERROR_CODE_NOT_AUTHORIZED, NULL, "a PIN works only for its own number");
 }
 
 bool

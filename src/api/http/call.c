@@ -183,7 +183,7 @@ http_is_stopping(const struct http_call *call)
 }
 
 bool
-http_is_cancelled(const struct http_call *call)
+http_is_canceled(const struct http_call *call)
 {
 	struct http_exchange *exchange = call->exchange;
 
@@ -572,7 +572,7 @@ http_status_of(enum error_code error_code)
 	switch (error_code) {
 	case ERROR_CODE_FORMAT:
 		return 400;
-	case ERROR_CODE_NOT_AUTHORISED:
+	case ERROR_CODE_NOT_AUTHORIZED:
 	case ERROR_CODE_NOT_HOLDER:
 	case ERROR_CODE_FOREIGN_OCN:
 	case ERROR_CODE_PIN_WRONG:

@@ -126,9 +126,9 @@ struct http_exchange {
 	bool may_keep_alive;           /* it is certain where the request ends */
 	bool is_held;                  /* see http_connection_hold */
 	struct http_charge charge;
-	bool is_counted;    /* its result is in the counters of UPDATE */
-	struct token token; /* of the caller; began_s 0: it has none */
-	enum key_may may;   /* of the caller's key */
+	bool is_counted;      /* its result is in the counters of UPDATE */
+	struct token token;   /* of the caller; began_s 0: it has none */
+	enum key_scope scope; /* of the caller's key */
 	json_t *parameters;
 	struct idempotency idempotency;
 	struct writer text;     /* of a JSON body */
@@ -371,7 +371,7 @@ bool http_stream_offer(struct http_exchange *exchange, struct blob *bytes);
 /* End the stream, after its route has returned. */
 void http_stream_end(struct http_exchange *exchange);
 
-/* Wake the writer of a stream, because the call is cancelled. */
+/* Wake the writer of a stream, because the call is canceled. */
 void http_stream_cancel(struct http_exchange *exchange);
 
 /* --- resume.c */

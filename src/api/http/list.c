@@ -79,7 +79,7 @@ check_limits(const struct http_call *call)
 {
 	const struct http_exchange *exchange = call->exchange;
 
-	if (http_is_cancelled(call))
+	if (http_is_canceled(call))
 		return ERR_CLOSED;
 	if (exchange->version != NULL && image_now(call).used > exchange->list->image_max)
 		return ERR_BUSY;

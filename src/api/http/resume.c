@@ -175,7 +175,7 @@ http_check_waiting(void *arg)
 	pthread_mutex_lock(&server->mutex);
 	for (struct http_exchange *at = LIST_FIRST(&server->waiting); at != NULL; at = next) {
 		next = LIST_NEXT(at, wait_entry);
-		at->call.is_wait_over = http_is_cancelled(&at->call) || now_ms >= at->wait_until_ms;
+		at->call.is_wait_over = http_is_canceled(&at->call) || now_ms >= at->wait_until_ms;
 		if (!at->call.is_wait_over && slot < at->wait_slot)
 			continue;
 		LIST_REMOVE(at, wait_entry);

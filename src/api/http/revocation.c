@@ -5,8 +5,8 @@
  *
  *	its body arrives   the rest is discarded, and the answer is 401
  *	it is in a queue   its route does not begin, and the answer is 401
- *	it reads or waits  it is cancelled, and the answer is 401
- *	it changes         it is cancelled, but keeps its answer: the change may
+ *	it reads or waits  it is canceled, and the answer is 401
+ *	it changes         it is canceled, but keeps its answer: the change may
  *	                   be durable. The leader checks the key of each request
  *	it streams         the connection is closed
  *
@@ -102,7 +102,7 @@ http_revocation_check(struct http_exchange *exchange)
 	return !exchange->is_revoked;
 }
 
-/* A call that is on another thread sees http_is_cancelled, and comes back. */
+/* A call that is on another thread sees http_is_canceled, and comes back. */
 static void
 end_call(struct http_exchange *exchange)
 {

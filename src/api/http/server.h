@@ -13,7 +13,7 @@
 #ifndef API_HTTP_SERVER_H
 #define API_HTTP_SERVER_H
 
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 #include "replica/service/service.h"
 
 struct http_route;

@@ -23,17 +23,17 @@ static json_t *
 describe_caller(const struct http_call *call)
 {
 	const struct actor *actor = &call->actor;
-	const enum key_may may = call->exchange->may;
+	const enum key_scope scope = call->exchange->scope;
 	char number[TN_TEXT_MAX];
 
 	if (call->caller == CALLER_OPERATOR)
-		return json_pack("{ss,ss}", "role", "operator", "may", "all");
+		return json_pack("{ss,ss}", "role", "operator", "scope", "all");
 	if (call->caller == CALLER_SUBSCRIBER)
 		return json_pack(
 		    "{ss,ss}", "role", "subscriber", "number", tn_format(number, call->subscriber));
-	return json_pack("{ss,so,ss*,ss}", "role", key_role_name(actor->role, may), "name",
-	    http_dname(&actor->key), "ocn", actor->ocn[0] != '\0' ? actor->ocn : NULL, "may",
-	    key_may_name(call->only_reads ? KEY_MAY_READ : may));
+	return json_pack("{ss,so,ss*,ss}", "role", key_role_name(actor->role, scope), "name",
+	    http_dname(&actor->key), "ocn", actor->ocn[0] != '\0' ? actor->ocn : NULL, "scope",
+	    key_scope_name(call->only_reads ? KEY_SCOPE_READ : scope));
 }
 
 /* @param is_shown false: only the cookie has the token. */

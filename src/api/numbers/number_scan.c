@@ -504,7 +504,7 @@ number_scan_sample(struct number_scan *scan)
 	return status;
 }
 
-/* Drop the punctuation of a number, and the zeros that are dialled before a
+/* Drop the punctuation of a number, and the zeros that are dialed before a
  * long one. */
 static void
 read_digits(char out[SUBJECT_TEXT], const char *text)

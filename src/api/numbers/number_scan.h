@@ -1,5 +1,5 @@
 /*
- * Goes through the stored numbers and blocks in dialling order, for lists and
+ * Goes through the stored numbers and blocks in dialing order, for lists and
  * exports.
  *
  * Public records are those of one version. Subscriber data come from the store,

@@ -1,5 +1,5 @@
 /*
- * The routes of /v1/spelling. They read what people write, so that no client
+ * The routes of /v1/parse. They read what people write, so that no client
  * needs a parser of its own.
  */
 #include "api/routes.h"

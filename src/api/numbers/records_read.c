@@ -231,7 +231,7 @@ read_name(struct zone_file *file, struct owner *out, const char *text)
 	return scope == SCOPE_PUBLIC ||
 	    (scope == SCOPE_WHOIS && file->call->actor.role == ROLE_AUTHORITY) ||
 	    http_refuse(
-		file->call, 403, ERROR_CODE_NOT_AUTHORISED, NULL, "that name is not public");
+		file->call, 403, ERROR_CODE_NOT_AUTHORIZED, NULL, "that name is not public");
 }
 
 void

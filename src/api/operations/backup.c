@@ -16,7 +16,7 @@
 static enum status
 put_piece(void *call, struct blob piece)
 {
-	if (http_is_cancelled(call) || !http_stream_write(call, piece.data, piece.len))
+	if (http_is_canceled(call) || !http_stream_write(call, piece.data, piece.len))
 		return ERR_CLOSED;
 	return OK;
 }

@@ -285,7 +285,7 @@ check_invitations(const struct health_sample *f, struct reason *text)
 		return HEALTH_OK;
 	reason_set(text,
 	    "whoever has the open invitation of %.300s can join and read all data: use it, or "
-	    "withdraw it with 'e164ctl remove NAME'",
+	    "withdraw it with 'e164ctl member remove NAME'",
 	    names.text);
 	return HEALTH_WARNING;
 }

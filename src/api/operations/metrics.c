@@ -157,8 +157,8 @@ metrics_format(const struct health_sample *f)
 	if (page.out == NULL)
 		check_fail("memory", "metrics", __FILE__, __LINE__);
 #define METRIC(name, type, help) put_head(&page, name, #type, help);
-#define LABELLED(label, text, x) put_value(&page, label, text, (double)(x));
-#define VALUE(x) LABELLED("", "", x)
+#define LABELED(label, text, x) put_value(&page, label, text, (double)(x));
+#define VALUE(x) LABELED("", "", x)
 #define COUNTED(label, text, name) put_counter(&page, f, label, text, name);
 #define BUCKETS(x, unit, min, max) put_buckets(&page, x, unit, min, max);
 #define EACH(labels, function) function(&page, f);

@@ -78,10 +78,10 @@ note_recent(void *recent, const struct history_entry *entry)
 
 	events_begin(&events, entry->events);
 	while (events_next(&events, &event)) {
-		if (event.kind == EVENT_PIN_SET || event.kind == EVENT_CODE_GIVEN)
+		if (event.kind == EVENT_PIN_SET || event.kind == EVENT_PORT_CODE_ISSUED)
 			append(recent,
 			    (struct secret){ .subject = { event.number, event.is_block },
-				.is_code = event.kind == EVENT_CODE_GIVEN });
+				.is_code = event.kind == EVENT_PORT_CODE_ISSUED });
 	}
 	return true;
 }

@@ -149,14 +149,14 @@ phone_is_valid(const char *digits)
 }
 
 /* The library keeps its exit codes private, and parses no prefixes. So find the
- * digits after which a complete foreign number can be dialled. */
+ * digits after which a complete foreign number can be dialed. */
 size_t
-phone_exit_code_len(const struct country *country, const char *dialled)
+phone_exit_code_len(const struct country *country, const char *dialed)
 {
-	for (size_t n = 1; n <= strlen(dialled) && n <= EXIT_CODE_MAX; n++) {
+	for (size_t n = 1; n <= strlen(dialed) && n <= EXIT_CODE_MAX; n++) {
 		PhoneNumber number;
 		util().ParseAndKeepRawInput(
-		    string(dialled, n) + "97226791234", country->region, &number);
+		    string(dialed, n) + "97226791234", country->region, &number);
 		if (number.country_code_source() == PhoneNumber::FROM_NUMBER_WITH_IDD &&
 		    number.country_code() == 972 && number.national_number() == 26791234)
 			return n;
@@ -165,12 +165,12 @@ phone_exit_code_len(const struct country *country, const char *dialled)
 }
 
 bool
-phone_read_national(char out[PHONE_TEXT], const struct country *country, const char *dialled)
+phone_read_national(char out[PHONE_TEXT], const struct country *country, const char *dialed)
 {
 	PhoneNumber number;
 	string national;
 
-	if (util().ParseAndKeepRawInput(dialled, country->region, &number) !=
+	if (util().ParseAndKeepRawInput(dialed, country->region, &number) !=
 		Util::NO_PARSING_ERROR ||
 	    number.country_code_source() == PhoneNumber::FROM_NUMBER_WITH_IDD)
 		return false;

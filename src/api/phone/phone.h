@@ -36,12 +36,12 @@ uint32_t phone_length_mask(const struct country *country, bool only_subscribers)
 bool phone_is_valid(const char *digits);
 
 /* The length of the international call prefix, such as 00 or 011, at the start
- * of what is dialled in a country; 0: there is none. */
-size_t phone_exit_code_len(const struct country *country, const char *dialled);
+ * of what is dialed in a country; 0: there is none. */
+size_t phone_exit_code_len(const struct country *country, const char *dialed);
 
-/* Convert a complete number as it is dialled in a country.
+/* Convert a complete number as it is dialed in a country.
  * @return false: the call is international, or the library cannot read it. */
-bool phone_read_national(char out[PHONE_TEXT], const struct country *country, const char *dialled);
+bool phone_read_national(char out[PHONE_TEXT], const struct country *country, const char *dialed);
 
 /* Group the digits of a number or prefix: "+44 20 7946 0123" (ITU-T E.123). */
 void phone_format(char out[PHONE_TEXT], const char *digits, bool is_prefix);

@@ -134,7 +134,7 @@ describe(const struct cancel_link *link, struct http_call *call)
 	enum order_state state = link->view.order.state;
 
 	if (link->has_ended)
-		state = ORDER_CANCELLED;
+		state = ORDER_CANCELED;
 	json_object_set_new(out, "state", json_string(order_state_names[state]));
 	if (!link->is_present || state >= ORDER_OPEN_STATES)
 		return out;

@@ -113,7 +113,7 @@ http_create_code(struct http_call *call)
 }
 
 static void
-reply_cancelled(struct http_call *call)
+reply_canceled(struct http_call *call)
 {
 	if (edit_is_accepted(call->state))
 		http_change_reply(call, 204, NULL);
@@ -136,7 +136,7 @@ http_cancel_code(struct http_call *call)
 		.label = "_code",
 		.type = TYPE_TXT,
 		.rclass = CLASS_ANY });
-	edit_submit(edit, reply_cancelled);
+	edit_submit(edit, reply_canceled);
 }
 
 /* --- ports */

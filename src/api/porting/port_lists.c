@@ -323,7 +323,7 @@ read_listing(struct listing *out, struct http_call *call)
 	*out = (struct listing){ .direction = SIDE_ANY, .state = STATE_ANY };
 	if (!http_parameter_word(call, "direction", &out->direction, "in out") ||
 	    !http_parameter_word(call, "state", &out->state,
-		"pending confirmed rejected cancelled expired failed completed open closed") ||
+		"pending confirmed rejected canceled expired failed completed open closed") ||
 	    !http_parameter_word(call, "brief", &out->is_brief, "false true") ||
 	    !http_parameter_limit(call, &out->limit) ||
 	    (number != NULL && !http_read_range(call, number, NULL, &out->wanted)))

@@ -286,11 +286,11 @@ enum status
 port_view_read_file(struct port_view *view, struct http_call *call)
 {
 	const struct order_source source = port_source(call);
-	struct order_file file;
+	struct order_details file;
 
 	if (call->actor.role != ROLE_CARRIER && call->actor.role != ROLE_AUTHORITY)
 		return OK;
-	enum status status = order_file_load(&file, &source, &view->order.id);
+	enum status status = order_details_load(&file, &source, &view->order.id);
 	if (status == OK && blob_is(file.from, view->order.from))
 		view->file = file;
 	return status == ERR_NOT_FOUND ? OK : status;
@@ -402,7 +402,7 @@ static void
 add_file(json_t *out, const struct port_view *view)
 {
 	const struct port_order *order = &view->order;
-	const struct order_file *file = &view->file;
+	const struct order_details *file = &view->file;
 	json_t *claimant = json_object();
 
 	for (size_t i = 0; i < CLAIMANT_FIELDS; i++) {

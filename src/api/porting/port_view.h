@@ -10,7 +10,7 @@
 
 #include "api/http/call.h"
 #include "model/event.h"
-#include "model/order_file.h"
+#include "model/order_details.h"
 #include "model/port_order.h"
 
 /* It lives in the arena of its call. */
@@ -41,7 +41,7 @@ struct port_view {
 	size_t n_removed;
 	struct subject *ported; /* those of all parts but the last */
 	size_t n_ported;
-	struct order_file file; /* empty before port_view_read_file */
+	struct order_details file; /* empty before port_view_read_file */
 };
 
 /* Find out what the caller may see. @return false: the call is refused. */

@@ -38,8 +38,8 @@ describe(struct http_call *call, const struct dname *name, const struct key_reco
 	struct dname creator;
 
 	return json_pack("{so,ss,ss*,ss*,so*,so*,so*,ss*,ss,so,sI}", "name", http_dname(name),
-	    "role", key_role_name(key->role, key->may), "ocn", is_carrier ? key->ocn : NULL, "may",
-	    is_carrier ? key_may_name(key->may) : NULL, "expires",
+	    "role", key_role_name(key->role, key->scope), "ocn", is_carrier ? key->ocn : NULL,
+	    "scope", is_carrier ? key_scope_name(key->scope) : NULL, "expires",
 	    key->until_ms == 0 ? NULL : http_time(key->until_ms), "user",
 	    key->user.len == 0 ? NULL : http_string(key->user.data, key->user.len), "made_by",
 	    key_name(&creator, key->creator) ? http_dname(&creator) : NULL,
@@ -102,7 +102,7 @@ list_key(void *arg, struct blob owner, const struct node *node)
 void
 http_list_keys(struct http_call *call)
 {
-	static const char *const columns[] = { "name", "role", "ocn", "may", "expires", "user",
+	static const char *const columns[] = { "name", "role", "ocn", "scope", "expires", "user",
 		"made_by", "last_used", "algorithm", "created", "version", NULL };
 	struct listing listing = { .is_full = false };
 	struct reason reason = { "" };
@@ -142,7 +142,7 @@ change_owner(const struct key *key)
 	char label[1 + OCN_TEXT];
 
 	snprintf(label, sizeof label, "%s%s", record->ocn[0] != '\0' ? "" : "_",
-	    record->ocn[0] != '\0' ? record->ocn : key_role_name(record->role, record->may));
+	    record->ocn[0] != '\0' ? record->ocn : key_role_name(record->role, record->scope));
 	const bool is_pushed = owner_push(&owner, "_ocn", 4) == OK &&
 	    owner_push(&owner, label, strlen(label)) == OK && owner_push(&owner, "_key", 4) == OK;
 	ensure(is_pushed && owner.len + key->owner.len - skip <= OWNER_MAX);
@@ -268,7 +268,7 @@ http_create_key(struct http_call *call)
 	const char *name = NULL;
 	const char *role = NULL;
 	const char *ocn = NULL;
-	const char *may = NULL;
+	const char *scope = NULL;
 	const char *expires = NULL;
 	const char *user = NULL;
 	const char *algorithm = NULL;
@@ -277,7 +277,8 @@ http_create_key(struct http_call *call)
 		.version = 1, .algorithm = MAC_SHA256, .made_ms = clock_wall_ms()
 	};
 	if (!http_unpack(call, "{ss,s?s,s?s,s?s,s?s,s?s,s?s}", "name", &name, "role", &role, "ocn",
-		&ocn, "may", &may, "expires", &expires, "user", &user, "algorithm", &algorithm) ||
+		&ocn, "scope", &scope, "expires", &expires, "user", &user, "algorithm",
+		&algorithm) ||
 	    !read_role(call, &key->record, role, ocn) || !read_algorithm(call, key, algorithm))
 		return;
 	if (!parse_name(key, name)) {
@@ -285,10 +286,10 @@ http_create_key(struct http_call *call)
 		    "expected a domain name of at most %d bytes", KEY_NAME_MAX);
 		return;
 	}
-	if (may == NULL && key->record.role == ROLE_CARRIER)
-		may = key_may_name(KEY_MAY_CHANGE);
+	if (scope == NULL && key->record.role == ROLE_CARRIER)
+		scope = key_scope_name(KEY_SCOPE_CHANGE);
 	add_secret(call, key);
-	if (!add_setting(call, key, "may", may, "/may") ||
+	if (!add_setting(call, key, "scope", scope, "/scope") ||
 	    !add_setting(call, key, "until", expires, "/expires") ||
 	    !add_setting(call, key, "user", user, "/user"))
 		return;
@@ -334,7 +335,7 @@ http_rotate_keys(struct http_call *call)
 			return;
 		/* the new secret would outlive the session */
 		if (call->is_session && dname_equal(&keys[i].name, &call->actor.key)) {
-			http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, "/names",
+			http_refuse(call, 403, ERROR_CODE_NOT_AUTHORIZED, "/names",
 			    "a session cannot rotate its own key: send the key's secret, or ask "
 			    "its creator");
 			return;

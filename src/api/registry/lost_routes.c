@@ -38,8 +38,8 @@ make_defaults(struct arena *arena, struct blob carrier, const char *route, const
 		enum attribute_id id;
 		const char *name;
 		const char *value;
-	} defaults[] = { { ATTRIBUTE_PORT_ROUTE, "port-route", route },
-		{ ATTRIBUTE_PORT_LRN, "port-lrn", lrn } };
+	} defaults[] = { { ATTRIBUTE_DEFAULT_ROUTE, "default-route", route },
+		{ ATTRIBUTE_DEFAULT_LRN, "default-lrn", lrn } };
 	struct record records[2];
 	struct blob rrsets;
 	size_t n = 0;

@@ -73,7 +73,7 @@ begin(struct merger *merger, const struct image_version *version)
 		    "successor=OCN'",
 		    call->args[0], call->args[0]);
 	if (call->actor.role != ROLE_AUTHORITY && !blob_is(successor, call->actor.ocn))
-		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORISED, NULL,
+		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORIZED, NULL,
 		    "only its successor and the authority merge a carrier");
 	ocn_copy(merger->rest.holder, old);
 	ocn_copy(merger->successor, successor);
@@ -156,7 +156,7 @@ rename_together(struct merger *merger, const struct held_name *names, size_t n)
 		if (http_change_decide(call))
 			break;
 		if (call->change->submission.status != ERR_BUSY || i == BUSY_ATTEMPTS ||
-		    http_is_cancelled(call))
+		    http_is_canceled(call))
 			return false;
 		duration_sleep(BUSY_PAUSE_MS);
 	}
@@ -218,7 +218,7 @@ rename_names(struct merger *merger, struct held_name *names, size_t n)
 			return false;
 		memmove(&names[i], &names[i + 1], (--n - i) * sizeof *names);
 	}
-	return !http_is_cancelled(call);
+	return !http_is_canceled(call);
 }
 
 /* @return false: give up. */

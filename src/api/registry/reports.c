@@ -100,17 +100,17 @@ sums_make(struct report *report, enum statistics_table table)
 }
 
 static bool
-is_cancelled(void *sums)
+is_canceled(void *sums)
 {
 	struct http_call *call = ((const struct sums *)sums)->report->call;
 
-	return http_is_cancelled(call) || http_list_poll(call) != OK;
+	return http_is_canceled(call) || http_list_poll(call) != OK;
 }
 
 static enum status
 sums_read(struct sums *sums, struct tn prefix, statistics_visit_fn *visit)
 {
-	const struct statistics_sink sink = { visit, is_cancelled, sums };
+	const struct statistics_sink sink = { visit, is_canceled, sums };
 
 	return statistics_read(sums->report->call->service, &sums->query, prefix, &sink);
 }

@@ -73,14 +73,14 @@ is_journal(void)
 static struct log_style
 style_of(enum log_format format)
 {
-	const char *no_colour = getenv("NO_COLOR");
+	const char *no_color = getenv("NO_COLOR");
 	bool is_terminal = isatty(STDERR_FILENO) == 1;
 
 	if (format == LOG_FORMAT_AUTO)
 		format = is_terminal ? LOG_FORMAT_TEXT : LOG_FORMAT_KEYVALUE;
 	return (struct log_style){
 		.format = format,
-		.has_colour = is_terminal && (no_colour == NULL || no_colour[0] == '\0'),
+		.has_color = is_terminal && (no_color == NULL || no_color[0] == '\0'),
 		.has_priority = !is_terminal && is_journal(),
 	};
 }

@@ -146,17 +146,17 @@ put_sentence(struct buffer *out, const struct log_line *line, bool is_quoted)
 static void
 put_text(struct buffer *out, const struct log_line *line, const struct log_style *style)
 {
-	static const char *const colours[LOG_LEVELS] = { "\033[1;31m", "\033[33m", "\033[32m",
+	static const char *const colors[LOG_LEVELS] = { "\033[1;31m", "\033[33m", "\033[32m",
 		"\033[36m" };
-	const char *plain = style->has_colour ? "\033[0m" : "";
+	const char *plain = style->has_color ? "\033[0m" : "";
 
 	if (!style->has_priority) {
-		put_word(out, style->has_colour ? "\033[2m" : "");
+		put_word(out, style->has_color ? "\033[2m" : "");
 		put_time(out, line->wall_ms);
 		put_word(out, plain);
 		put_word(out, " ");
 	}
-	put_word(out, style->has_colour ? colours[line->level] : "");
+	put_word(out, style->has_color ? colors[line->level] : "");
 	put_word(out, log_level_name(line->level));
 	put_word(out, plain);
 	put_word(out, " ");

@@ -29,7 +29,7 @@ struct log_line {
 /* How a line is formatted. */
 struct log_style {
 	enum log_format format; /* not AUTO */
-	bool has_colour;        /* in format TEXT */
+	bool has_color;         /* in format TEXT */
 	/* For systemd: the line begins with its priority, <N>, and has no time,
 	 * because the journal adds one. */
 	bool has_priority;

@@ -158,7 +158,8 @@ invitation_parse(struct invitation *out, const char *text, struct reason *reason
 	struct reader r = reader_make(bytes, n);
 	if (read_u8(&r) != PEER_VERSION || !read_invitation(&r, &invitation)) {
 		reason_set(reason,
-		    "this is not a complete invitation: copy all that 'e164ctl invite' printed");
+		    "this is not a complete invitation: copy all that 'e164ctl member invite' "
+		    "printed");
 		return ERR_MALFORMED;
 	}
 	*out = invitation;

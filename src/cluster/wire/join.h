@@ -1,5 +1,5 @@
 /*
- * Joining a cluster. `e164ctl invite` prints an invitation, which an operator
+ * Joining a cluster. `e164ctl member invite` prints an invitation, which an operator
  * carries to the new registrar. It says which registrar to connect to, and
  * allows the new one to join once.
  *

@@ -29,10 +29,10 @@
 #define REPLICA_INTAKE_PIN_WORKER_H
 
 #include "base/sys/work_queue.h"
+#include "conf/conf.h"
 #include "crypto/hasher.h"
 #include "crypto/seal.h"
 #include "nameserver/update_pins.h"
-#include "net/conf/conf.h"
 #include "replica/service/service.h"
 
 enum {

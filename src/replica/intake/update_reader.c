@@ -59,7 +59,7 @@ check_subscriber(struct update_reading *reading)
 	const char *text = NULL;
 
 	if (!is_for_subscribers(request, pins)) {
-		refusal->error_code = ERROR_CODE_NOT_AUTHORISED;
+		refusal->error_code = ERROR_CODE_NOT_AUTHORIZED;
 		text = SUBSCRIBER_RULE_TEXT;
 	} else if (sets_short_pin(pins)) {
 		refusal->error_code = ERROR_CODE_PIN_INVALID;
@@ -85,7 +85,7 @@ update_reading_admit(struct update_reading *reading)
 	bool is_subscriber = request->actor.role == ROLE_NONE;
 	if (!is_subscriber && request->channel != CHANNEL_SIGN_OUT &&
 	    request->actor.role != ROLE_CARRIER && request->actor.role != ROLE_AUTHORITY) {
-		refusal->error_code = ERROR_CODE_NOT_AUTHORISED;
+		refusal->error_code = ERROR_CODE_NOT_AUTHORIZED;
 		reason_set(&refusal->reason, "this key may change nothing");
 		return ERR_REFUSED;
 	}

@@ -130,8 +130,8 @@ static bool
 made_audited_event(const struct outcome *outcome, enum event_kind kind)
 {
 	return (outcome->event_kinds >> kind & 1) != 0 &&
-	    (history_event_is_port_news(kind) || kind == EVENT_CODE_GIVEN ||
-		kind == EVENT_TRANSFERRED || kind == EVENT_RENAMED || kind == EVENT_KEY_MADE ||
+	    (history_event_is_port_news(kind) || kind == EVENT_PORT_CODE_ISSUED ||
+		kind == EVENT_TRANSFERRED || kind == EVENT_MERGED || kind == EVENT_KEY_CREATED ||
 		kind == EVENT_KEY_REVOKED || kind == EVENT_CARRIER_CHANGED);
 }
 

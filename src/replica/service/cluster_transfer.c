@@ -85,7 +85,8 @@ choose_successor(const struct engine_cluster *view, uint32_t wanted, struct reas
 	}
 	if (wanted == 0)
 		reason_set(reason,
-		    "no other voter is up and has caught up: see 'e164ctl peers' on the leader");
+		    "no other voter is up and has caught up: see 'e164ctl member list' on the "
+		    "leader");
 	else if (registrar_by_id(&view->members, wanted) == NULL)
 		reason_set(reason, "that registrar has left the cluster");
 	return best;

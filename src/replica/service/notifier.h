@@ -9,8 +9,8 @@
 #define REPLICA_SERVICE_NOTIFIER_H
 
 #include "base/status.h"
+#include "conf/conf.h"
 #include "dns/tsig.h"
-#include "net/conf/conf.h"
 #include "replica/report.h"
 #include "replica/service/publish.h"
 

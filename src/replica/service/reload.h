@@ -6,7 +6,7 @@
 #define REPLICA_SERVICE_RELOAD_H
 
 #include "base/status.h"
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 #include "net/net.h"
 
 #include <pthread.h>

@@ -51,7 +51,7 @@ count_entry(void *arg, const struct history_entry *entry)
 		return false;
 	}
 	statistics_add(&recount->statistics, entry);
-	return !recount->sink->is_cancelled(recount->sink->arg);
+	return !recount->sink->is_canceled(recount->sink->arg);
 }
 
 /* Note the slots with a carrier's events. @return as store_find_slots. */
@@ -121,7 +121,7 @@ count_name(void *arg, struct blob owner, const struct node *node)
 	struct recount *recount = arg;
 
 	statistics_add_name(&recount->statistics, owner, node->rrsets, 1);
-	return recount->sink->is_cancelled(recount->sink->arg) ? ERR_CLOSED : OK;
+	return recount->sink->is_canceled(recount->sink->arg) ? ERR_CLOSED : OK;
 }
 
 enum status
@@ -140,7 +140,7 @@ statistics_read(struct service *service, const struct statistics_query *query, s
 		status = store_walk(store, aging_subtree, count_name, &recount, &unused);
 	else
 		status = count_history(&recount, store);
-	if (sink->is_cancelled(sink->arg))
+	if (sink->is_canceled(sink->arg))
 		status = ERR_CLOSED;
 	statistics_drain(&recount.statistics, status == OK ? sink->visit : NULL, sink->arg);
 	free(recount.slots);

@@ -7,7 +7,7 @@
 
 struct statistics_sink {
 	statistics_visit_fn *visit; /* in the order of days, without a lock */
-	bool (*is_cancelled)(void *arg);
+	bool (*is_canceled)(void *arg);
 	void *arg;
 };
 
@@ -16,7 +16,7 @@ struct statistics_sink {
  * changes may be missing.
  * @param prefix only these numbers. They have no stored counters, so unless it
  * is empty, this counts their events or aging names.
- * @return OK; ERR_CLOSED: cancelled; ERR_IO, ERR_CORRUPT.
+ * @return OK; ERR_CLOSED: canceled; ERR_IO, ERR_CORRUPT.
  */
 MUST_CHECK enum status statistics_read(struct service *service,
     const struct statistics_query *query, struct tn prefix, const struct statistics_sink *sink);

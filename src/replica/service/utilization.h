@@ -47,7 +47,7 @@ struct utilization_query {
 	size_t limit;         /* rows */
 };
 
-/* Count pools and blocks. @return their rows, in dialling order. */
+/* Count pools and blocks. @return their rows, in dialing order. */
 struct utilization_rows utilization_of_ranges(
     const struct image_version *version, const struct utilization_query *query);
 

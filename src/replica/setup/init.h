@@ -9,9 +9,9 @@
 
 #include "base/reason.h"
 #include "base/status.h"
+#include "conf/conf.h"
 #include "dns/name.h"
 #include "model/country.h"
-#include "net/conf/conf.h"
 
 #include <stddef.h>
 #include <stdint.h>

@@ -10,7 +10,7 @@
 #include "base/reason.h"
 #include "base/status.h"
 #include "cluster/wire/join.h"
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -5,7 +5,7 @@
 #ifndef REPLICA_SETUP_OFFLINE_H
 #define REPLICA_SETUP_OFFLINE_H
 
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 #include "replica/engine.h"
 
 /*

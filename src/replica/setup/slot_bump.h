@@ -18,7 +18,7 @@
 #ifndef REPLICA_SETUP_SLOT_BUMP_H
 #define REPLICA_SETUP_SLOT_BUMP_H
 
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 #include "storage/snapshot_send.h"
 #include "storage/state_dir.h"
 

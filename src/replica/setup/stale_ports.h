@@ -1,6 +1,6 @@
 /*
  * The open orders and port codes of a state that has lost recent changes. Each may have been
- * cancelled or used in those, so a restore or a recovery ends them before e164d can start. A port
+ * canceled or used in those, so a restore or a recovery ends them before e164d can start. A port
  * in parts that has begun goes on, or its numbers would be split between two carriers.
  * Offline, one thread.
  */

@@ -20,8 +20,8 @@ static const struct {
 	enum attribute_id id;
 	char text[16];
 } defaults[N_DEFAULTS] = {
-	{ ATTRIBUTE_PORT_ROUTE, "route" },
-	{ ATTRIBUTE_PORT_LRN, "routing number" },
+	{ ATTRIBUTE_DEFAULT_ROUTE, "route" },
+	{ ATTRIBUTE_DEFAULT_LRN, "routing number" },
 };
 
 static bool

@@ -7,8 +7,8 @@
  * One record at <ocn>._defaults._registry has the slot times of the last
  * changes, in milliseconds, oldest first; 0: none.
  *
- *	0   4 x 8  of port-route=
- *	32  4 x 8  of port-lrn=
+ *	0   4 x 8  of default-route=
+ *	32  4 x 8  of default-lrn=
  */
 #ifndef RULES_ACCESS_DEFAULT_RULE_H
 #define RULES_ACCESS_DEFAULT_RULE_H

@@ -25,7 +25,7 @@ key_rule_actor(struct validation *validation)
 		if (request->channel != CHANNEL_UPDATE || actor->role == ROLE_NONE)
 			return OK;
 		return validation_refuse(
-		    validation, 0, ERROR_CODE_NOT_AUTHORISED, "an update without a key");
+		    validation, 0, ERROR_CODE_NOT_AUTHORIZED, "an update without a key");
 	}
 	if (key_owner(&owner, &actor->key) != OK)
 		return validation_refuse(validation, 0, ERROR_CODE_KEY_UNKNOWN, "no such key");
@@ -36,7 +36,7 @@ key_rule_actor(struct validation *validation)
 	    key.version == actor->key_version && key.role == actor->role &&
 	    strcmp(key.ocn, actor->ocn) == 0 &&
 	    (key.until_ms == 0 || validation->env->now_ms < key.until_ms)) {
-		validation->may = key.may;
+		validation->scope = key.scope;
 		validation->key = name;
 		return OK;
 	}
@@ -206,7 +206,7 @@ change_delete(
 	if (status != OK)
 		return status;
 	if (is_ancestor)
-		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORIZED,
 		    "this key descends from %s, so it cannot revoke or rotate it: use another key, "
 		    "or ask the authority",
 		    name_text(validation, name->owner));
@@ -226,7 +226,7 @@ permit_rotation(struct validation *validation, size_t at, const struct write_set
 	enum status status = descends(&is_descendant, validation, name, actor);
 	if (status != OK || is_descendant)
 		return status;
-	return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+	return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORIZED,
 	    "a key rotates only itself and its descendants: revoke %s, and add it again in a "
 	    "second message",
 	    name_text(validation, name->owner));
@@ -253,7 +253,7 @@ change_add(
 	key->sealed = from.sealed;
 	key->made_ms = validation->env->now_ms;
 	if (key_read(&from, name->before.rrsets) == OK && from.state == KEY_ACTIVE) {
-		key->may = from.may;
+		key->scope = from.scope;
 		key->until_ms = from.until_ms;
 		key->user = from.user;
 		key->creator = from.creator;
@@ -293,12 +293,12 @@ change_setting(
 		    validation, at, ERROR_CODE_INVALID_VALUE, KEY_SETTINGS_TEXT);
 	if (actor != NULL && key_read(&own, actor->before.rrsets) == OK &&
 	    !key_is_within(key, &own))
-		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORIZED,
 		    "a key cannot grant more rights or a later expiry than it has itself");
 	/* or a carrier could claim the employees of another */
 	if (!validation_is_privileged(validation) && key->user.len > 0 &&
 	    !blob_equal(key->user, old_user) && !is_same_domain(key->user, own.user))
-		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORIZED,
 		    "a carrier's key names users only in the e-mail domain of its own user; ask "
 		    "the authority for this key");
 	return put(validation, name, at, key);
@@ -340,7 +340,7 @@ key_rule_change(struct validation *validation, size_t at)
 	if (rr->type == TYPE_TXT) {
 		if (!is_active || !is_its || !name->is_written)
 			return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
-			    "may=, until= and user= follow the key's new secret in the same "
+			    "scope=, until= and user= follow the key's new secret in the same "
 			    "message");
 		return change_setting(validation, at, name, &old);
 	}
@@ -351,7 +351,7 @@ key_rule_change(struct validation *validation, size_t at)
 		return validation_refuse(validation, at, ERROR_CODE_KEY_EXISTS,
 		    "a key of that name exists, or had another owner");
 	if (!is_there && !is_privileged && !ends_in_ocn(rr->owner, class.ocn))
-		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORIZED,
 		    "the names of keys that %s makes end in .%s, for example admin.%s", class.ocn,
 		    class.ocn, class.ocn);
 	key.version = old.version + 1;
@@ -399,7 +399,7 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at, stru
 		return status;
 	if (creator.state == KEY_ACTIVE) {
 		if (!key_is_within(&key, &creator))
-			return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+			return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORIZED,
 			    "%s would have more rights or a later expiry than its creator %s: "
 			    "limit or revoke it in the same message",
 			    name_text(validation, owner), name_text(validation, key.creator));
@@ -411,7 +411,7 @@ follow_creator(size_t *n_revoked, struct validation *validation, size_t at, stru
 		    "the key",
 		    name_text(validation, owner), name_text(validation, key.creator));
 	if (creator_name == validation->key && !validation->forces)
-		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, at, ERROR_CODE_NOT_AUTHORIZED,
 		    "this key would revoke itself and the keys that it made, such as %s: rotate "
 		    "it, or force this (_force)",
 		    name_text(validation, owner));

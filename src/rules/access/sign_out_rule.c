@@ -36,7 +36,7 @@ sign_out_rule_apply(struct validation *validation)
 	if (request->n_changes != 1 || request->changes[0].rdata.len != sizeof(uint64_t) ||
 	    (validation->key == NULL &&
 		(request->n_pin_results != 1 || result->outcome != PIN_IS_RIGHT)))
-		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORIZED,
 		    "a sign-out ends one session of a key or a subscriber");
 	if (validation->key != NULL)
 		return end_session(validation, sign_outs_key_owner(validation->key->owner),

@@ -64,7 +64,7 @@ subscriber_rule_permit(struct validation *validation)
 		const struct request_rr *rr = &request->changes[i];
 		struct blob number;
 		if (!subscriber_rule_allows(rr, &number) || !validation_has_pin(validation, number))
-			return validation_refuse_name(validation, i, ERROR_CODE_NOT_AUTHORISED,
+			return validation_refuse_name(validation, i, ERROR_CODE_NOT_AUTHORIZED,
 			    rr->owner, SUBSCRIBER_RULE_TEXT);
 	}
 	return OK;

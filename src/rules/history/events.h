@@ -45,7 +45,7 @@ MUST_CHECK enum status events_wrong_pin(
 MUST_CHECK enum status events_collect(struct validation *validation);
 
 /*
- * Refuse what a limited key may not do (enum key_may). Call it after
+ * Refuse what a limited key may not do (enum key_scope). Call it after
  * events_collect.
  * @return see validation.h.
  */

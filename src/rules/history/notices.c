@@ -18,7 +18,7 @@ is_notified(const struct history_event *event)
 		return history_event_names(event, "contact");
 	case EVENT_RELEASED:
 	case EVENT_PIN_SET:
-	case EVENT_CODE_GIVEN:
+	case EVENT_PORT_CODE_ISSUED:
 	case EVENT_LOCKED:
 	case EVENT_UNLOCKED:
 	case EVENT_PIN_WRONG:

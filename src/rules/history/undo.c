@@ -328,7 +328,7 @@ note_events(
 		if (!is_of_action)
 			continue;
 		subject->is_moved |= event.kind == EVENT_PORTED || event.kind == EVENT_TRANSFERRED;
-		subject->is_renamed |= event.kind == EVENT_RENAMED;
+		subject->is_renamed |= event.kind == EVENT_MERGED;
 		subject->is_edited |= !event.is_kept;
 		if (position == subject->first && event.from[0] != '\0' &&
 		    event.kind != EVENT_CHANGED)

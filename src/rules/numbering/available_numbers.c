@@ -1,5 +1,5 @@
 /*
- * Finds available numbers by a depth-first walk over the prefixes, in dialling
+ * Finds available numbers by a depth-first walk over the prefixes, in dialing
  * order. On the way down, each pool and allocation overrides what the outer
  * ones have said. The walk skips a prefix as soon as it can contain no result.
  *

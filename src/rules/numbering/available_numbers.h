@@ -50,7 +50,7 @@ struct available_numbers_query {
 };
 
 struct available_numbers {
-	struct tn *numbers; /* in the arena, in dialling order */
+	struct tn *numbers; /* in the arena, in dialing order */
 	size_t n;
 	/* Where the search stopped, because of `count` or `steps_max`. Empty:
 	 * it has covered the whole prefix. */

@@ -10,7 +10,7 @@ reservation_permit(struct validation *validation, struct write_set_name *name)
 	struct holder holder;
 
 	if (!validation_is_privileged(validation))
-		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_AUTHORIZED,
 		    name->owner, "only the authority reserves numbers");
 	enum status status = holder_find(&holder, &validation->write_set, name, NOW);
 	if (status != OK || holder.ocn.len == 0)

@@ -59,7 +59,7 @@ cancel_link_rule_apply(struct validation *validation)
 	size_t n = 0;
 
 	if (!read_id(&id, request))
-		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORISED,
+		return validation_refuse(validation, 0, ERROR_CODE_NOT_AUTHORIZED,
 		    "a link only takes numbers out of one order");
 	const enum status status = order_load(&order, &source, &id);
 	if (status != OK && status != ERR_NOT_FOUND)
@@ -72,6 +72,6 @@ cancel_link_rule_apply(struct validation *validation)
 	}
 	if (n == 0 || !order_has_links(&order))
 		return validation_refuse(
-		    validation, 0, ERROR_CODE_ORDER_STATE, "the order can no longer be cancelled");
+		    validation, 0, ERROR_CODE_ORDER_STATE, "the order can no longer be canceled");
 	return orders_take_out(validation, &order, numbers, n, "");
 }

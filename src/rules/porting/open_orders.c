@@ -270,7 +270,7 @@ orders_take_out(struct validation *validation, struct port_order *order, struct 
 
 	require(n > 0);
 	if (n == order->n_numbers)
-		return orders_enter(validation, order, ORDER_CANCELLED, reason);
+		return orders_enter(validation, order, ORDER_CANCELED, reason);
 	struct subject *kept = arena_alloc(validation->arena, order->n_numbers * sizeof *kept);
 	for (size_t i = 0; i < order->n_numbers; i++) {
 		size_t k = 0;
@@ -284,7 +284,7 @@ orders_take_out(struct validation *validation, struct port_order *order, struct 
 	part.numbers = numbers;
 	part.size = part.n_numbers = n;
 	part.is_partial = true;
-	enum status status = note_state(validation, &part, ORDER_CANCELLED, reason);
+	enum status status = note_state(validation, &part, ORDER_CANCELED, reason);
 	if (status == OK)
 		status = index_numbers(validation, &part, false);
 	return status == OK ? orders_save(validation, order) : status;

@@ -19,7 +19,7 @@
 #ifndef RULES_PORTING_ORDER_COMMAND_H
 #define RULES_PORTING_ORDER_COMMAND_H
 
-#include "model/order_file.h"
+#include "model/order_details.h"
 #include "rules/validation.h"
 
 enum order_verb {

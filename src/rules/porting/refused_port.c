@@ -82,7 +82,7 @@ refused_port_record(const struct validation *refused, const struct request *requ
 	struct blob number;
 
 	if (out->validated != VALIDATED || request->actor.role != ROLE_CARRIER ||
-	    refused->may > KEY_MAY_PORT || !may_be_holders_doing(out) || is_dry_run(request) ||
+	    refused->scope > KEY_SCOPE_PORT || !may_be_holders_doing(out) || is_dry_run(request) ||
 	    !find_number(&number, request, out->subject.tn))
 		return OK;
 	write_set_init(&clean.write_set, clean.arena, clean.env->view, 1);

@@ -64,7 +64,7 @@ trial_begin(struct trial *out, const struct validation *validation, const struct
 		.request = validation->request,
 		.out = &out->outcome,
 		.serial = validation->serial,
-		.may = KEY_MAY_ALL,
+		.scope = KEY_SCOPE_ALL,
 		.command = validation->command,
 		.forces = order->is_forced,
 		.order = arena_copy(validation->arena, order, sizeof *order),
@@ -141,8 +141,8 @@ find_gainer(struct blob *out, struct validation *validation)
 	    orders_is_same_carrier(&is_loser, validation, blob_of_text(order->from), successor);
 	if (status == OK)
 		status = get_carrier(&new, validation, successor);
-	if (status == OK && !is_loser && keeps_default(old, new, ATTRIBUTE_PORT_ROUTE) &&
-	    keeps_default(old, new, ATTRIBUTE_PORT_LRN))
+	if (status == OK && !is_loser && keeps_default(old, new, ATTRIBUTE_DEFAULT_ROUTE) &&
+	    keeps_default(old, new, ATTRIBUTE_DEFAULT_LRN))
 		*out = successor;
 	return status;
 }

@@ -123,7 +123,7 @@ change_rule_text(struct validation *validation, struct write_set_name *name, siz
 	/* lock_rule_add decides about locks */
 	if (attribute_has(attribute.id, AUTHORITY_ONLY) && attribute.id != ATTRIBUTE_LOCK &&
 	    !validation_is_privileged(validation))
-		return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORISED, rr->owner,
+		return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORIZED, rr->owner,
 		    "only the authority sets a carrier's %.*s=", (int)attribute.name.len,
 		    (const char *)attribute.name.data);
 	if (reason.text[0] != '\0')

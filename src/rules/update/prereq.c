@@ -343,7 +343,7 @@ check_value(struct validation *validation, size_t at)
 		wanted = soa_without_serial(validation->arena, wanted);
 	else if (rr->type == TYPE_TXT && attribute_is_required_at(write_set_class(name)->kind))
 		wanted =
-		    attribute_normalise(validation->arena, wanted, write_set_class(name)->kind);
+		    attribute_normalize(validation->arena, wanted, write_set_class(name)->kind);
 	struct blob rdata;
 	for (unsigned i = 0; rrset_next_rdata(&rest, &rdata); i++) {
 		if (!rdata_equal(rr->type, rdata, wanted))

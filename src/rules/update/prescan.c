@@ -11,7 +11,7 @@
 #include "model/pin.h"
 #include "model/zone_prefix.h"
 #include "rules/history/undo.h"
-#include "rules/update/transfer_rule.h"
+#include "rules/update/secondary_compat.h"
 
 /* Reason why nobody may add records of this type, or NULL. */
 static const char *
@@ -53,7 +53,7 @@ check_type(struct validation *validation, size_t at)
 	if (error != NULL)
 		return validation_refuse_name(
 		    validation, at, ERROR_CODE_TYPE_NOT_ALLOWED, rr->owner, "%s", error);
-	error = transfer_rule_error(rr->type, rr->rdata);
+	error = secondary_compat_error(rr->type, rr->rdata);
 	/* change_rule.c refuses it at a block, with advice */
 	if (rr->type == TYPE_NS && rr->owner.len > 0 &&
 	    name_classify(rr->owner).kind != NAME_BLOCK &&

@@ -139,7 +139,7 @@ class Verbs(unittest.TestCase):
 
     def test_explain(self):
         """Every id in a message can be asked for: offline, in any case, also
-        where no configuration is; a wrong one has its neighbours named."""
+        where no configuration is; a wrong one has its neighbors named."""
         explain = [fixture.program("e164ctl"), "explain"]
         path = write(self.directory, "cname.zone", "$TTL 300\n"
                      "web CNAME ns1\nweb A 192.0.2.1\n")
@@ -228,18 +228,18 @@ class Verbs(unittest.TestCase):
         self.assertIn("127.0.0.1", self.ctl("show", "ns1").stdout)
         self.ctl("pool", "close", "12015")
 
-    def test_colours_at_terminals_alone(self):
+    def test_colors_at_terminals_alone(self):
         """And not there with NO_COLOR, or when it cannot show them."""
-        path = write(self.directory, "colour.csv", numbers.CSV_HEADER +
+        path = write(self.directory, "color.csv", numbers.CSV_HEADER +
                      numbers.csv_row(NUMBER, "1510"))
         self.ctl("import", path)
         self.assertNotIn("\033", self.ctl("show", NUMBER).stdout)
-        for more, is_coloured in (({}, True), ({"NO_COLOR": "1"}, False),
+        for more, is_colored in (({}, True), ({"NO_COLOR": "1"}, False),
                                   ({"NO_COLOR": ""}, True),
                                   ({"TERM": "dumb"}, False)):
             with self.subTest(more):
                 shown = self.at_terminal(more, "show", NUMBER)
-                self.assertEqual("\033[" in shown, is_coloured)
+                self.assertEqual("\033[" in shown, is_colored)
                 self.assertIn("ocn=1510", shown)
 
     def test_a_person_sees_that_the_carrier_of_a_key_is_new(self):

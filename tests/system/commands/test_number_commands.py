@@ -61,7 +61,7 @@ class Commands(unittest.TestCase):
 
     def test_a_list_costs_bounded_work(self):
         answer = api.operator(self.registrar).ok(
-            "POST", "/v1/spelling", {"text": "2 2 2 2 2 2 2 2\n" * 2600})
+            "POST", "/v1/parse", {"text": "2 2 2 2 2 2 2 2\n" * 2600})
         self.assertEqual([item["error"] for item in answer["items"]],
                          ["the list is too long: divide it"])
 

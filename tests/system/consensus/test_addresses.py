@@ -30,8 +30,8 @@ class Moved(unittest.TestCase):
         for one in cluster.members:
             one.launch()  # the first one is told while the others are down
             fixture.until("e164d", lambda: one.ctl(
-                "peers", expect=None).returncode == 0)
-            said = one.ctl("peers", *(f"{other.name}={address}" for
+                "member", "list", expect=None).returncode == 0)
+            said = one.ctl("member", "list", *(f"{other.name}={address}" for
                                       other, address in now.items()
                                       if other is not one)).stdout
             for other, address in now.items():
@@ -52,7 +52,7 @@ class Moved(unittest.TestCase):
                 ("r2=10.0.0.2", 2, "port is missing"),
                 ("r2=10.0.0.2:7300", 1, "no registrar of that name"),
                 ("r1=10.0.0.2:7300", 1, "other registrars")):
-            done = first.ctl("peers", words, expect=code)
+            done = first.ctl("member", "list", words, expect=code)
             self.assertIn(said, done.stderr)
         cluster.stop()
 
@@ -72,9 +72,9 @@ class Translated(unittest.TestCase):
         first.start()
         new = cluster_fixture.registrar("r2")
         new.ctl("join", "--ns", "ns2=203.0.113.8", "--invitation",
-                first.ctl("invite", "r2").stdout.strip())
+                first.ctl("member", "invite", "r2").stdout.strip())
         new.start()
-        peers = json.loads(new.ctl("peers", "--json").stdout)["items"]
+        peers = json.loads(new.ctl("member", "list", "--json").stdout)["items"]
         self.assertEqual({peer["name"]: peer["address"] for peer in peers},
                          {"r1": f"{fixture.LOOPBACK}:{line.port}",
                           "r2": f"{fixture.LOOPBACK}:{new.peer_port}"})

@@ -49,7 +49,7 @@ class Ready(Case):
         client, number = api.Client(last), next(self.fresh)
         last.stop()
         for one in others:
-            one.ctl("fence", last.name)
+            one.ctl("member", "fence", last.name)
         fixture.until("a change", lambda: self.allocate(others[0], number) in (
             "NOERROR", "YXDOMAIN"))
         last.start()
@@ -57,7 +57,7 @@ class Ready(Case):
         self.assertEqual(client.call_once("GET", "/readyz").status, 503)
         client.get("/healthz")
         for one in others:
-            one.ctl("fence", last.name, "--undo")
+            one.ctl("member", "fence", last.name, "--undo")
         last.ctl("wait")
         self.assertTrue(self.holder(last, number))
         client.get("/readyz")
@@ -223,7 +223,7 @@ class Together(Case):
         def lags(registrar):
             """The last column of `peers`; "-" where it is not known."""
             return sorted(line.split()[-1] for line in
-                          registrar.ctl("peers").stdout.splitlines()[1:])
+                          registrar.ctl("member", "list").stdout.splitlines()[1:])
         fixture.until("word from all", lambda: lags(leader) == ["0", "0", "0"])
         for registrar in self.cluster.members:
             if registrar is not leader:
@@ -316,8 +316,8 @@ class Failures(Case):
     def test_1_link_to_leader_down(self):
         """`check` names the link, and does not blame the majority."""
         r1, r2, r3 = self.cluster.members
-        r1.ctl("fence", "r2")
-        self.addCleanup(r1.ctl, "fence", "r2", "--undo")
+        r1.ctl("member", "fence", "r2")
+        self.addCleanup(r1.ctl, "member", "fence", "r2", "--undo")
 
         def is_named():
             if r3.status()["leader"] != "r1":
@@ -402,7 +402,7 @@ class Failures(Case):
             writer.join()
         self.assertEqual(new.status()["voters"], 4)
         gone = self.cluster.members[1]
-        new.ctl("remove", gone.name)
+        new.ctl("member", "remove", gone.name)
         self.cluster.members.remove(gone)
         self.assertEqual(new.status()["voters"], 3)
         number = next(self.fresh)
@@ -529,7 +529,7 @@ class Newcomer(unittest.TestCase):
         self.assertEqual(answer(first), "NOERROR")
         new = cluster.add("r2")
         fixture.until("a voter", lambda: new.status()["role"] == "voter")
-        new.ctl("remove", first.name)
+        new.ctl("member", "remove", first.name)
         cluster.members.remove(first)
         self.assertIs(cluster.leader(), new)
         # the same bytes: validated again they would be refused, YXDOMAIN
@@ -597,8 +597,8 @@ class Invitation(unittest.TestCase):
     def test_used_or_wrong(self):
         cluster = cluster_fixture.Cluster(1)
         first = cluster.members[0]
-        invitation = first.ctl("invite", "r2").stdout.strip()
-        self.assertIn("invited", first.ctl("peers").stdout)
+        invitation = first.ctl("member", "invite", "r2").stdout.strip()
+        self.assertIn("invited", first.ctl("member", "list").stdout)
         other = cluster_fixture.registrar("r3")
         done = other.ctl("join", "--invitation", invitation, expect=1)
         self.assertIn("r2", done.stderr)
@@ -608,7 +608,7 @@ class Invitation(unittest.TestCase):
         done = again.ctl("join", "--invitation", invitation, expect=1)
         self.assertIn("used already", done.stderr)
         first.ctl("join", "--invitation", invitation[:-9], expect=2)
-        invitation = first.ctl("invite", "r3").stdout.strip()
+        invitation = first.ctl("member", "invite", "r3").stdout.strip()
         first.stop()
         done = other.ctl("join", "--invitation", invitation, expect=3)
         self.assertIn("made the invitation cannot be reached", done.stderr)
@@ -626,23 +626,23 @@ class Invitation(unittest.TestCase):
             self.assertIn(why, first.ctl("transfer-leadership", *words,
                                          expect=1).stderr)
         for number in (*range(3, 22), 21):
-            first.ctl("invite", f"r{number}")
+            first.ctl("member", "invite", f"r{number}")
         self.assertIn("at most 20 voters",
-                      first.ctl("invite", "r22", expect=1).stderr)
-        first.ctl("remove", "r21")
-        first.ctl("invite", "r22")
-        first.ctl("invite", "r23", "--learner")
+                      first.ctl("member", "invite", "r22", expect=1).stderr)
+        first.ctl("member", "remove", "r21")
+        first.ctl("member", "invite", "r22")
+        first.ctl("member", "invite", "r23", "--learner")
 
     def test_made_anew(self):
         """Who did not hear whether it was made asks again."""
         cluster = cluster_fixture.Cluster(1)
         first = cluster.members[0]
-        old, good = [first.ctl("invite", "r2").stdout.strip()
+        old, good = [first.ctl("member", "invite", "r2").stdout.strip()
                      for _ in range(2)]
         new = cluster_fixture.registrar("r2")
         done = new.ctl("join", "--invitation", old, expect=1)
         self.assertIn("invited again", done.stderr)
         new.ctl("join", "--invitation", good)
-        done = first.ctl("invite", "r2", expect=1)
+        done = first.ctl("member", "invite", "r2", expect=1)
         self.assertIn("remove it first", done.stderr)
         cluster.stop()

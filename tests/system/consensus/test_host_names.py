@@ -39,7 +39,7 @@ class Named(fixture.Registrar):
                                          "join", "--invitation", invitation), expect=expect)
 
     def addresses(self):
-        return [row["address"] for row in json.loads(self.ctl("peers", "--json").stdout)["items"]]
+        return [row["address"] for row in json.loads(self.ctl("member", "list", "--json").stdout)["items"]]
 
 
 class HostNames(unittest.TestCase):
@@ -55,7 +55,7 @@ class HostNames(unittest.TestCase):
         self.r2.move("127.0.1.2")
         self.r1.init()
         self.r1.start()
-        invitation = self.r1.ctl("invite", "r2").stdout.strip()
+        invitation = self.r1.ctl("member", "invite", "r2").stdout.strip()
         self.assertIn("cannot resolve the name", self.r2.join(invitation, expect=3).stderr)
         self.publish(r1="127.0.1.1", r2="127.0.1.2")
         self.r2.join(invitation)
@@ -111,7 +111,7 @@ class HostNames(unittest.TestCase):
         self.r2.move("127.0.2.2")
         self.publish(r9="127.0.2.2")
         other = self.r2.endpoint.replace("r2", "r9")
-        self.r1.ctl("peers", f"r2={other}")
+        self.r1.ctl("member", "list", f"r2={other}")
         self.r2.start()
         self.assert_working()
         self.assertEqual(self.r1.addresses()[1], other)

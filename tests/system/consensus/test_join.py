@@ -50,7 +50,7 @@ class Case(unittest.TestCase):
     def invite(cls, line):
         """Somebody new, and an invitation that leads through the relay."""
         new = cluster_fixture.registrar(next(cls.names))
-        text = cls.first.ctl("invite", new.name).stdout.strip()
+        text = cls.first.ctl("member", "invite", new.name).stdout.strip()
         return new, line.through(text)
 
     def check_good(self, new):
@@ -133,7 +133,7 @@ class Addresses(Case):
     def test_in_use(self):
         """Said before the invitation is used; nothing is left behind."""
         new = cluster_fixture.registrar(next(self.names))
-        invitation = self.first.ctl("invite", new.name).stdout.strip()
+        invitation = self.first.ctl("member", "invite", new.name).stdout.strip()
         words = ("join", "--learner", "--invitation", invitation)
         for port, kind in ((new.peer_port, socket.SOCK_STREAM),
                            (new.port, socket.SOCK_DGRAM)):
@@ -200,10 +200,10 @@ class Used(Case):
 
     def test_removed_meanwhile(self):
         new, words = self.interrupted("--learner")
-        self.first.ctl("remove", new.name)
+        self.first.ctl("member", "remove", new.name)
         done = new.ctl(*words, expect=1)
         self.assertIn("invite", done.stderr)
-        text = self.first.ctl("invite", new.name).stdout.strip()
+        text = self.first.ctl("member", "invite", new.name).stdout.strip()
         new.ctl("join", "--learner", "--invitation", text)
         self.check_good(new)
 
@@ -224,7 +224,7 @@ class Removed(unittest.TestCase):
     def test_told_when_it_is_back(self):
         first, second, gone = self.cluster.members
         gone.stop()
-        first.ctl("remove", gone.name)
+        first.ctl("member", "remove", gone.name)
         for one in (first, second):  # they let it in for some seconds else
             one.stop()
             one.start()
@@ -336,7 +336,7 @@ class Expiring(unittest.TestCase):
         self.addCleanup(line.close)
         new = cluster_fixture.registrar("r2")
         join = ["join", "--learner", "--invitation",
-                line.through(first.ctl("invite", "r2").stdout.strip())]
+                line.through(first.ctl("member", "invite", "r2").stdout.strip())]
         for minute in 20, 60, 100:
             line.is_held.clear()
             child = fixture.spawn([fixture.program("e164ctl"), "--config", new.config, *join], new.log)

@@ -206,7 +206,7 @@ class Lost(Small):
     def come_back(self, some):
         """As new ones."""
         for one in some:
-            self.good.ctl("remove", one.name)
+            self.good.ctl("member", "remove", one.name)
             self.cluster.members.remove(one)
         for number in range(6, 6 + len(some)):
             self.cluster.add(number)

@@ -573,9 +573,9 @@ class Changing(Nemesis):
         def is_gone():
             helper = self.random.choice([other for other in self.cluster.members
                                          if other is not one])
-            helper.ctl("remove", one.name, expect=None)
+            helper.ctl("member", "remove", one.name, expect=None)
             names = [row["name"] for row in
-                     json.loads(self.ask("peers", "--json"))["items"]]
+                     json.loads(self.ask("member", "list", "--json"))["items"]]
             return one.name not in names
         fixture.until(f"{one.name} is removed", is_gone, 60)
 
@@ -583,7 +583,7 @@ class Changing(Nemesis):
         """A new one, which may be killed before it is through."""
         new = hosts.Host(next(self.numbers))
         new.write_config(SMALL_DISK)
-        invitation = self.ask("invite", new.name).strip()
+        invitation = self.ask("member", "invite", new.name).strip()
         try:
             new.ctl("join", "--invitation", invitation, "--ns",
                     f"ns{new.number}={new.ip}",
@@ -756,11 +756,11 @@ class Accidents(Nemesis):
         """As doc/operations.md says: remove it, and let it join again."""
         self.played["replaced"] += 1
         other = self.random.choice(self.others(one))
-        other.ctl("remove", one.name)
+        other.ctl("member", "remove", one.name)
         fixture.stop(one.child)
         shutil.rmtree(one.state)
         one.ctl("join", "--invitation",
-                other.ctl("invite", one.name).stdout.strip(),
+                other.ctl("member", "invite", one.name).stdout.strip(),
                 "--ns", f"ns{one.number}={one.ip}")
         one.start()
 

@@ -59,14 +59,14 @@ class SlowDisks(unittest.TestCase):
 
         def keeps_leader(name):
             leader = cluster.leader()
-            invitation = first.ctl("invite", name).stdout.strip()
+            invitation = first.ctl("member", "invite", name).stdout.strip()
             new = cluster_fixture.registrar(name)
             new.ctl("join", "--invitation", invitation)
             new.launch()
             self.slow_down(new)
             new.ctl("wait", "--timeout", 60)
             fixture.until("a voter", lambda: new.status()["role"] == "voter")
-            first.ctl("remove", name)
+            first.ctl("member", "remove", name)
             new.kill()
             self.assertIn("event=disk-slow", leader.log_text())
             return cluster.leader() is leader

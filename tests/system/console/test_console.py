@@ -72,7 +72,7 @@ class Routes(unittest.TestCase):
                 "names": ["term.1510"], "expires": f"{year}-01-01T00:00:00Z"}
         own = api.Client(self.registrar, 'key "%(name)s" { algorithm %(algorithm)s; '
                          'secret "%(secret)s"; };' % self.first.ok("POST", "/v1/keys", {
-                             "name": "term.1510", "may": "all", "expires": "2090-01-01T00:00:00Z"}))
+                             "name": "term.1510", "scope": "all", "expires": "2090-01-01T00:00:00Z"}))
         self.assertEqual(own.refusal(*rotation(2091))[0], 403)
         self.assertEqual(self.first.refusal(*rotation(2001))[0], 422)
         self.assertRegex(self.first.ok(*rotation(2091))["items"][0]["expires"], "^2091")
@@ -163,7 +163,7 @@ class Screens(ConsoleTest):
         page.press("Get the code")
         self.screen("my-number-code", "Give it to Harbour Mobile")
         page.press("Done", "Cancel the code", "Cancel the code")
-        page.sees("The code is cancelled")
+        page.sees("The code is canceled")
         page.press("Lock this number", "Lock")
         self.screen("my-number-locked", "unlocks it when you ask")
         self.assertIn("lock=port", self.answer("12015550110"))
@@ -191,7 +191,7 @@ class Screens(ConsoleTest):
                 ("secret", key % "admin.1510.", "was revoked, has expired")):
             page.choose_file(self.file(f"{name}.key", text))
             self.screen(f"sign-in-{name}", words)
-        page.choose_file(self.add_key("audit.1510", "--may", "read"))
+        page.choose_file(self.add_key("audit.1510", "--scope", "read"))
         page.sees("Needs attention")
         page.open("numbers/+12015550111")
         self.screen("number-readonly", "This key is read-only.", "Release")
@@ -439,7 +439,7 @@ class Screens(ConsoleTest):
     def test_import_and_export(self):
         page = self.sign_in("1510", "import")
         path = self.file("december.csv", "\r\n".join((
-            "Number;cnam;assignee;#colour", '12015563000;"HOLM; ""FAX""";;red',
+            "Number;cnam;assignee;#color", '12015563000;"HOLM; ""FAX""";;red',
             "12015550250;=1+1;Jo;", "12015550251;-;-;", "12015550252;;;",
             "16095550031;MINE;;", "555-O1;LETTER;;", "19995550000;NO POOL;;")))
         page.choose_file(path)

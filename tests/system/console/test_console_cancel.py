@@ -31,5 +31,5 @@ class CancelPage(ConsoleTest):
         self.screen("cancel", "First Telephone (1510) has asked", "+1 609 555 0142")
         self.assertEqual(gainer.get(f"/v1/ports/{order}")["state"], "pending")
         page.press("Cancel the port")
-        self.screen("cancel-done", "The port is cancelled", "+1 609 555 0142")
-        self.assertEqual(gainer.get(f"/v1/ports/{order}")["state"], "cancelled")
+        self.screen("cancel-done", "The port is canceled", "+1 609 555 0142")
+        self.assertEqual(gainer.get(f"/v1/ports/{order}")["state"], "canceled")

@@ -69,7 +69,7 @@ class NumberPage(ConsoleTest):
                          f"#/ports?id={order}")
         self.client("5678").ok("POST", f"/v1/ports/{order}/cancel", {})
         self.reload()
-        page.sees("cancelled")
+        page.sees("canceled")
         self.assertNotIn("Open the port order", page.text())
 
     def test_edit_survives_and_still_notices_a_colleague(self):

@@ -80,7 +80,7 @@ class Numbering(ConsoleTest):
     def test_default_route_survives_a_merger(self):
         self.registrar.ctl("allocate", "+1908500*", "--ocn", "9031")
         page = self.sign_in("9031", "carrier")
-        page.fill(port_route="sip:{number}@quick.example")
+        page.fill(default_route="sip:{number}@quick.example")
         page.press("Save")
         page.sees("Saved.")
         page.open("numbers/+19085000001")

@@ -27,8 +27,8 @@ class Overview(ConsoleTest):
     def test_routing_number_in_a_lost_block_needs_attention(self):
         ctl = self.registrar.ctl
         ctl("allocate", "+1201777*", "--ocn", "5678")
-        ctl("carrier", "set", "5678", "port_lrn=+12017770000")
-        self.addCleanup(self.client("5678").ok, "PATCH", "/v1/carriers/5678", {"port_lrn": None})
+        ctl("carrier", "set", "5678", "default_lrn=+12017770000")
+        self.addCleanup(self.client("5678").ok, "PATCH", "/v1/carriers/5678", {"default_lrn": None})
         self.assertNotIn("foreign_lrn", self.client("5678").get("/v1/carriers/5678"))
         for words in ("--dry-run",), ():
             self.assertIn("[foreign-lrn-default]", ctl(
@@ -102,7 +102,7 @@ class Overview(ConsoleTest):
         soon = time.strftime("%FT%TZ", time.gmtime(time.time() + 9 * 86400))
         for creator, name in (("9031", "own.9031"), ("authority", "given.9031")):
             self.client(creator).ok("POST", "/v1/keys", {
-                "name": name, "ocn": "9031", "may": "port", "expires": soon})
+                "name": name, "ocn": "9031", "scope": "port", "expires": soon})
         page = self.sign_in("9031", "sign-in")
         page.press("own.9031")
         page.has_focus("[aria-label='Rotate own.9031']")
@@ -115,7 +115,7 @@ class Overview(ConsoleTest):
         self.assertNotRegex(page.text(), "own.9031|next.9031")
         for name in "own.9031", "next.9031":
             self.keys[name] = page.saved(f"{name}.key")
-            self.assertEqual(self.client(name).get("/v1/login")["may"], "port")
+            self.assertEqual(self.client(name).get("/v1/login")["scope"], "port")
 
     def test_carriers_are_sorted_by_name_or_by_a_column(self):
         def lists(ocns):

@@ -42,7 +42,7 @@ class Ports(ConsoleTest):
         self.tick('[aria-label$="0141"]')
         self.screen("ports-codes", "+1 609 555 0143", "First Telephone")
         page.press("Cancel codes (1)", "Cancel codes")
-        page.sees("1 code cancelled")
+        page.sees("1 code canceled")
         page.press("Create port codes", "Save as a file")
         codes = pathlib.Path(page.saved("port-codes.txt")).read_text()
         # the last code comes over the telephone
@@ -130,7 +130,7 @@ class Ports(ConsoleTest):
         for number, name in zip(numbers, ["Ada Lovelace"] * 11 + ["Somebody Else"]):
             self.client("1510").ok("PATCH", f"/v1/numbers/{number}",
                                    {"subscriber": {"assignee": name, "zip": "07030"}})
-        page = self.sign_in(self.add_key("clerk.5678", "--may", "port"),
+        page = self.sign_in(self.add_key("clerk.5678", "--scope", "port"),
                             "ports?view=new&n=" + ",".join(one[1:] for one in numbers))
         page.press("Check numbers")
         page.fill(route=ROUTE, name="A. Lovelace", account="A-77", note=HOSTILE)
@@ -138,7 +138,7 @@ class Ports(ConsoleTest):
         page.press("Place 1 order", "+1 201 555 0300 and 11 more")
         page.sees("Requested by", "A-77")
         self.assertNotIn("on record", page.text())
-        self.sign_in(self.add_key("clerk.1510", "--may", "port"), page.run("location.hash")[2:])
+        self.sign_in(self.add_key("clerk.1510", "--scope", "port"), page.run("location.hash")[2:])
         self.screen("ports-claimant", "A. Lovelace", "Ada Lovelace", HOSTILE, "first 10 of 12")
         page.press("Compare all")
         page.sees("Somebody Else")
@@ -185,7 +185,7 @@ class Ports(ConsoleTest):
         page.sees("1 can be ported")
 
     def test_many_are_answered_at_once(self):
-        self.registrar.ctl("pool", "open", "+1201555", "--digits", "11", "--consent", "24")
+        self.registrar.ctl("pool", "open", "+1201555", "--digits", "11", "--consent-hours", "24")
         orders = [self.order("9031", f"+1201555020{i}", f"+1201555021{i}",
                              activation="manual", reference=f"Ticket {i}")
                   for i in range(5)]
@@ -219,7 +219,7 @@ class Ports(ConsoleTest):
         page.press("Cancel order (1)", "Cancel order")
         page.sees("No open orders")
         self.assertEqual([self.read(one)["state"] for one in orders],
-                         ["rejected"] * 2 + ["completed"] + ["cancelled"] * 2)
+                         ["rejected"] * 2 + ["completed"] + ["canceled"] * 2)
 
     def test_most_urgent_order_comes_first_also_from_a_later_page(self):
         self.order("9031", "+12015570150")
@@ -253,8 +253,8 @@ class Ports(ConsoleTest):
         self.assertLess(page.run("document.querySelector('.alarm button')"
                                  ".getBoundingClientRect().bottom"), 660)
         page.press("Cancel the port", "Cancel the port")
-        self.screen("my-number-cancelled", "somebody may know your PIN")
-        self.assertEqual(self.read(order)["state"], "cancelled")
+        self.screen("my-number-canceled", "somebody may know your PIN")
+        self.assertEqual(self.read(order)["state"], "canceled")
 
     def test_subscriber_reads_german_and_french(self):
         self.set_pin("12015550121", "1510")

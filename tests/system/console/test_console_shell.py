@@ -24,7 +24,7 @@ class Shell(ProxyFixture, ConsoleTest):
         page.press("Sign in")
         self.screen("sign-in-wrong", "The name or secret is wrong")
         self.type_key("5678")
-        page.fill(port_route="sip:{number}@in.example", port_lrn="+1 609 555 0000")
+        page.fill(default_route="sip:{number}@in.example", default_lrn="+1 609 555 0000")
         page.call("Network.clearBrowserCookies")
         page.press("Save")
         self.screen("sign-in-again", "Nothing that you typed is lost")
@@ -37,7 +37,7 @@ class Shell(ProxyFixture, ConsoleTest):
         page.sees("Saved.")
         saved = api.Client(self.registrar).get("/v1/carriers/5678")
         self.assertEqual(
-            (saved["port_route"], saved["port_lrn"], saved["pending_limit"]),
+            (saved["default_route"], saved["default_lrn"], saved["pending_limit"]),
             ("sip:{number}@in.example", "+16095550000", 2500))
 
     def test_signing_out_clears_the_other_tabs(self):

@@ -33,7 +33,7 @@ class Samples(unittest.TestCase):
         self.addCleanup(self.cluster.stop)
         self.r1 = r1 = self.cluster.members[0]
         r1.hurry_hasher()
-        r1.ctl("pool", "open", "+1201592", "--digits", 11, "--consent", 72)
+        r1.ctl("pool", "open", "+1201592", "--digits", 11, "--consent-hours", 72)
         self.variables = {
             "PATH": os.environ["PATH"],
             "API": f"http://{fixture.LOOPBACK}:{r1.http_port}",

@@ -8,7 +8,7 @@ from fixtures import cluster_fixture, fixture
 
 PAGES = ("e164d.8", "e164ctl.8", "e164d.conf.5")
 TABLES = {"src/e164ctl/commands.def": r'^COMMAND\("([^"]+)"',
-          "src/net/conf/conf.def": r'^OPTION\("([^"]+)"',
+          "src/conf/conf.def": r'^OPTION\("([^"]+)"',
           "src/base/sys/log.def": r'^EVENT\(\w+, "([^"]+)"',
           "src/model/error_code.def": r'^ERROR_CODE\((?!NONE)\w+, "([^"]+)"',
           "src/nameserver/query.def": r"^QUERY_COUNTER\((\w+)",
@@ -77,7 +77,7 @@ class Pages(unittest.TestCase):
     def test_tables(self):
         """Every command, setting and counter has its entry."""
         self.assert_items("e164ctl.8", table("src/e164ctl/commands.def"))
-        self.assert_items("e164d.conf.5", table("src/net/conf/conf.def"))
+        self.assert_items("e164d.conf.5", table("src/conf/conf.def"))
         self.assert_items("e164ctl.8", ["query_" + name for name in
                                         table("src/nameserver/query.def")])
         self.assert_items("e164ctl.8", ["net_" + name for name in

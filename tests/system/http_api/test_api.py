@@ -90,20 +90,20 @@ class Calls(unittest.TestCase):
         self.expect(403, "not-holder", *patch, api.second, body)
         fixture.until("the refusal in the log", lambda: re.search(
             r"api\.5678.*not-holder", api.log_text()))
-        self.expect(401, "not-authorised", *patch, None, body)
+        self.expect(401, "not-authorized", *patch, None, body)
         stolen = "api.1510:" + api.second.split(":")[1]
         for key in (stolen, "api.1510:", "nobody:AAAA"):
             self.expect(401, "bad-signature", *patch, key, body)
-        reader = api.add_key("reader.1510", "1510", "--may", "read")
-        self.expect(403, "not-authorised", *patch, reader, body)
+        reader = api.add_key("reader.1510", "1510", "--scope", "read")
+        self.expect(403, "not-authorized", *patch, reader, body)
         self.assertIn("subscriber", api.show(number, reader))
         key = update_fixture.Key(api.ctl("key", "add", "secondary", "--role",
                                          "transfer").stdout)
         secondary = f"secondary:{key.secret}"
-        self.expect(403, "not-authorised", *patch, secondary, body)
+        self.expect(403, "not-authorized", *patch, secondary, body)
         self.assertNotIn("subscriber", api.show(number, secondary))
-        changer = api.add_key("changer.1510", "1510", "--may", "change")
-        self.expect(403, "not-authorised", "POST", "/v1/numbers/release",
+        changer = api.add_key("changer.1510", "1510", "--scope", "change")
+        self.expect(403, "not-authorized", "POST", "/v1/numbers/release",
                     changer, {"numbers": [number]})
         api.ctl("key", "revoke", "reader.1510")
         self.expect(401, "bad-signature", "GET", patch[1], reader)

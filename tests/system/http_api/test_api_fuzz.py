@@ -96,7 +96,7 @@ class Fuzzer:
             name = f"{role}{index}.{ocn}".lower()
             made = operator.ok("POST", "/v1/keys", {
                 "name": name, "role": role,
-                **({"ocn": ocn, "may": "all"} if ocn else {})})
+                **({"ocn": ocn, "scope": "all"} if ocn else {})})
             keys.append(api.Client(registrar, f"{name}:{made['secret']}"))
             if ocn:
                 operator.call("PATCH", f"/v1/carriers/{ocn}", {

@@ -106,7 +106,7 @@ class Attributes(unittest.TestCase):
         for number in "12015550601", "12015550602":
             self.assertEqual(self.shown(number, "properties")["lrn"], "+12015550000")
         self.assertIn("+12015550000", self.ctl(
-            "carrier", "set", "1510", f"port_lrn={lrn}", "--json").stdout)
+            "carrier", "set", "1510", f"default_lrn={lrn}", "--json").stdout)
         self.ctl("set", "12015550601", "lrn=1.2E11", expect=1)
 
     def test_location_follows_each_subject(self):

@@ -36,7 +36,7 @@ class Costs(unittest.TestCase):
         own.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
         own.sock.bind((source, 0))
         own.sock.connect((own.host, own.port))
-        own.request("POST", "/v1/spelling", json.dumps(LARGE),
+        own.request("POST", "/v1/parse", json.dumps(LARGE),
                     {**client.headers, "Connection": "close"})
         answer = own.getresponse()
         self.addCleanup(answer.close)

@@ -102,7 +102,7 @@ class Orders(Events):
             ("port-pending", "5678", first[:10], None),
             ("port-confirmed", "1510", first[:10], "approval"),
             ("port-postponed", "5678", second[:10], "approval"),
-            ("port-cancelled", "5678", second[:10], None)])
+            ("port-canceled", "5678", second[:10], None)])
         self.assertNotRegex(str(seen), "@|Jo|admin.1510")
         ids = [seen[0]["action_id"]] * 2 + [seen[2]["action_id"]] * 4
         rows = csv.DictReader(self.client("1510").get(
@@ -221,7 +221,7 @@ class Pages(Events):
             "route": [None, "sip:{number}@a.example"],
             "contact": [["a@example.org"], ["a@example.org", "b@example.org"]]})
         self.assertEqual([one["type"] for one in old],
-                         ["allocated", "changed", "code-given", "ported"])
+                         ["allocated", "changed", "port-code-issued", "ported"])
         self.assertEqual([one["type"] for one in new], ["ported", "changed"])
         self.assertNotRegex(json.dumps(old), "Next|c@example|admin.5678|contacts")
         self.assertNotRegex(json.dumps(new), "Jo|admin.1510")
@@ -242,7 +242,7 @@ class Pages(Events):
         other = self.allocate()
         events = own.get("/v1/events")["items"]
         self.assertEqual([(one["type"], one.get("changes")) for one in events], [
-            ("code-given", None), ("changed", None), ("pin-set", None),
+            ("port-code-issued", None), ("changed", None), ("pin-set", None),
             ("changed", {"contact": [None, ["jo@example.org"]]})])
         self.assertNotRegex(json.dumps(events), "admin|action_id")
         self.assertEqual(own.refusal("GET", f"/v1/events?number={other}")[0], 403)
@@ -296,7 +296,7 @@ class Timers(Events):
                 if line.startswith("e164d_port_orders")]
 
     def test_silence_is_counted_and_delay_is_measured(self):
-        self.change(None, ("1201._pool", "consent=1"))
+        self.change(None, ("1201._pool", "consent-hours=1"))
         silent, manual = self.allocate(), self.allocate()
         self.order([silent])
         self.order([manual], "activation=manual")

@@ -110,7 +110,7 @@ class Changes(unittest.TestCase):
             self.assertIn(why, self.ctl("carrier", "remove", "C", expect=1).stderr)
 
         self.ctl("carrier", "add", "C", "website=https://c.example",
-                 "port_route=sip:{number}@c.example")
+                 "default_route=sip:{number}@c.example")
         for do, why, undo in (
                 ("key add k.C --role carrier --ocn C", "has the key", "key revoke k.C"),
                 ("allocate +12016000000 --ocn C", "holds +12016000000", "release +12016000000"),

@@ -459,7 +459,7 @@ class Life(unittest.TestCase):
         self.addCleanup(cluster.stop)
         second = cluster.add("r2", "--learner")
         self.assertEqual(probes(second), {200})
-        cluster.members[0].ctl("remove", "r2")
+        cluster.members[0].ctl("member", "remove", "r2")
         fixture.until("SERVFAIL", lambda: dns.query.udp(
             dns.message.make_query(fixture.ZONE, "SOA"), fixture.LOOPBACK, fixture.PATIENCE,
             second.port).rcode() == dns.rcode.SERVFAIL)

@@ -79,7 +79,7 @@ class Shortcuts(Registry):
 
     def test_search_finds_defaults(self):
         self.api[None].ok("PATCH", "/v1/carriers/5678",
-                          {"port_route": "sip:{number}@usual.test", "port_lrn": "+12018887777"})
+                          {"default_route": "sip:{number}@usual.test", "default_lrn": "+12018887777"})
         for text in "usual.test", "8887777":
             self.assertIn("+12015550002", self.found(f"carrier=5678&q={text}"))
 
@@ -289,7 +289,7 @@ class Lists(Registry):
 
 class Shapes(Registry):
     def test_show_names_the_source_of_each_value(self):
-        self.by(None, "carrier set 5678 port_route=sip:{number}@second.test port_lrn=D01")
+        self.by(None, "carrier set 5678 default_route=sip:{number}@second.test default_lrn=D01")
         self.by("5678", "set 1201555095* lrn=D02")
         shown = self.by("5678", "show 12015550955")
         for line in ("status allocated", "in sub-block +1201555095*, 5678",
@@ -326,7 +326,7 @@ class Shapes(Registry):
             self.assertEqual(carrier.call("POST", "/v1/numbers?dry_run=true",
                                           {"numbers": [block]}).status, code)
 
-    def test_a_list_joins_equal_neighbours(self):
+    def test_a_list_joins_equal_neighbors(self):
         self.by("1510", "allocate 12016000095..12016000124 12016000126 assignee=Firm")
         self.by("1510", "set 12016000110 cnam=DESK")
         self.assertEqual([line.split()[0] for line in self.by("1510", "list 12016").splitlines()],

@@ -153,8 +153,8 @@ class Proxies(ProxyFixture, unittest.TestCase):
         """Changes avoid a registrar that is cut off, and reads need no quorum."""
         def cut_off(one, others):
             for other in others:
-                other.ctl("fence", one.name)
-                self.addCleanup(other.ctl, "fence", one.name, "--undo")
+                other.ctl("member", "fence", one.name)
+                self.addCleanup(other.ctl, "member", "fence", one.name, "--undo")
             fixture.until("no leader", lambda: not one.status()["ready"])
 
         clients = [self.client(f"127.1.{i}.{i}", self.key) for i in range(1, 13)]

@@ -76,7 +76,7 @@ class Country:
                     if re.sub(r"\D", "", row["number"]).startswith(area[1:])]
 
         listed = self.api.get(path)["items"]
-        spelled = self.api.get(f"/v1/spelling?text={quote(item)}")
+        spelled = self.api.get(f"/v1/parse?text={quote(item)}")
         return {
             "API number": [one["number"] for one in listed],
             "API formatted": [one["formatted"] for one in listed],
@@ -103,7 +103,7 @@ class Country:
             "API filter": lambda text, mark: patch(numbers(
                 self.api.get(f"/v1/numbers?range={quote(text)}")), mark),
             "API list": lambda text, mark: patch(numbers(
-                self.api.ok("POST", "/v1/spelling", {"text": text})), mark),
+                self.api.ok("POST", "/v1/parse", {"text": text})), mark),
             "argument": lambda text, mark: self.ctl("set", text, f"cnam={mark}"),
             "words": lambda text, mark: self.ctl("set", *text.split(), f"cnam={mark}"),
             "--list": lambda text, mark: self.ctl(
@@ -139,7 +139,7 @@ class Programs(ReadBackTest):
             self.doCleanups()
 
     def test_columns_of_a_table_are_never_numbers(self):
-        items = Country(self, *POOLS[0]).api.ok("POST", "/v1/spelling?country=US", {
+        items = Country(self, *POOLS[0]).api.ok("POST", "/v1/parse?country=US", {
             "text": "201 555 0100 4938217730\n2015550101\tAcme, Inc.\t+12015550102",
             "table": True})["items"]
         self.assertEqual([(one["number"], *one["cells"]) for one in items], [

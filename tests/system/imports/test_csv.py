@@ -200,7 +200,7 @@ class Lists(unittest.TestCase):
 
     def test_every_list_has_three_formats(self):
         for command in ("list", "available 1201", "key list", "pool list", "carrier list",
-                        "port list", "port-code list", "peers", "history", "report",
+                        "port list", "port-code list", "member list", "history", "report",
                         "report activity", "report ports"):
             with self.subTest(command):
                 _, as_csv, as_json = (self.ctl(*command.split(), "--format", form).stdout

@@ -446,7 +446,7 @@ class Time(Case):
         first = self.registrar()
         thief = cluster_fixture.registrar("r2")
         thief.ctl("join", "--invitation",
-                  first.ctl("invite", "r2").stdout.strip(),
+                  first.ctl("member", "invite", "r2").stdout.strip(),
                   "--ns", f"ns2={fixture.LOOPBACK}")
         self.addCleanup(thief.start().stop)
         old = df.ds_of(first)
@@ -454,7 +454,7 @@ class Time(Case):
         loot = f"{thief.directory}/loot"
         fixture.run(["cp", "-a", "--sparse=always", thief.state, loot])
         thief.start()
-        self.assertIn("dnssec roll", first.ctl("remove", "r2").stderr)
+        self.assertIn("dnssec roll", first.ctl("member", "remove", "r2").stderr)
         first.ctl("dnssec", "roll", "--now")
         self.turn(3 * HOUR, first)
         self.assertEqual([key["state"] for key in status(first)["keys"]],

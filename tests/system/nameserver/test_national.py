@@ -115,7 +115,7 @@ class National(unittest.TestCase):
         second = cluster_fixture.registrar("r2")
         second.zone = ZONE
         second.ctl("join", "--learner", "--invitation",
-                   self.registrar.ctl("invite", "r2").stdout.strip())
+                   self.registrar.ctl("member", "invite", "r2").stdout.strip())
         second.start()
         self.addCleanup(second.stop)
         chance = random.Random(1)

@@ -83,9 +83,9 @@ class Client:
         self.registrar.init("--ns", "ns1=127.0.0.1")
         self.registrar.start().hurry_hasher()
         self.keys = {AUTHORITY: update_fixture.authority(self.registrar), SUBSCRIBER: None}
-        for actor, ocn, may in *((ocn, ocn, "all") for ocn in CARRIERS), (DESK, "A", "change"):
+        for actor, ocn, scope in *((ocn, ocn, "all") for ocn in CARRIERS), (DESK, "A", "change"):
             self.keys[actor] = update_fixture.Key(self.registrar.ctl(
-                "key", "add", f"{may}.{ocn}", "--role", "carrier", "--ocn", ocn, "--may", may).stdout)
+                "key", "add", f"{scope}.{ocn}", "--role", "carrier", "--ocn", ocn, "--scope", scope).stdout)
         self.actions = []  # the id of each step
         self.stream = None
 
@@ -208,7 +208,7 @@ class Client:
                  for item in self.items("/v1/numbers" + query)}
         facts = Facts(
             {name[1:]: fact_of(item, items) for name, item in items.items()},
-            {item["ocn"]: Carrier(*map(item.get, ("port_route", "port_lrn", "successor")))
+            {item["ocn"]: Carrier(*map(item.get, ("default_route", "default_lrn", "successor")))
              for item in self.items("/v1/carriers")},
             {item["prefix"].lstrip("+"): Pool(item["open"], digits_of(item["digits"]), item["aging_days"])
              for item in self.items("/v1/pools")}, {*order_ids})

@@ -375,7 +375,7 @@ def an_order_completes_or_shows_in_the_report(feud, rows):
         pair = row["losing"], row["gaining"]
         if row["outcome"] == "refused":
             refused.add(pair)
-        elif pair in expected and row["outcome"] in ("rejected", "cancelled", "expired", "failed"):
+        elif pair in expected and row["outcome"] in ("rejected", "canceled", "expired", "failed"):
             shown[pair] += row["numbers"]
     assert shown == expected, f"the report has {shown}, but these did not move: {+expected}"
     assert refused >= set(feud.stopped), f"a right PIN was refused unseen: {set(feud.stopped) - refused}"
@@ -385,7 +385,7 @@ def no_carrier_makes_an_order_fail_or_ends_the_authoritys(feud):
     for order in feud.orders:
         shown = feud.registry.get(f"/v1/ports/{order.id}")
         assert shown["state"] != "failed", shown
-        if order.actor == AUTHORITY and shown["state"] == "cancelled":
+        if order.actor == AUTHORITY and shown["state"] == "canceled":
             assert shown["steps"][-1]["by"] in (order.gaining, "authority"), shown
 
 

@@ -110,7 +110,7 @@ class Country(unittest.TestCase):
         self.assertGreater(len(pools.get("/v1/pools?limit=1000")["items"]), 200)
 
         def read(client, texts, columns=False):
-            return client.ok("POST", "/v1/spelling",
+            return client.ok("POST", "/v1/parse",
                              {"text": "\n".join(texts), "columns": columns})["items"]
         for country, pairs in cases.items():
             texts = [text for text, _ in pairs]

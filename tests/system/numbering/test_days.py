@@ -47,7 +47,7 @@ class Days(unittest.TestCase):
         8 derived names."""
         count = 20000 if fixture.Options.is_long else 1500
         numbers = [f"89{n:06}0000000" for n in range(count)]
-        self.by(None, "pool open 89 --digits 15 --block 2")
+        self.by(None, "pool open 89 --digits 15 --block-digits 2")
         self.by("1510", f"allocate 89* {ROUTE}")
         self.by(None, "import - --format csv", timeout=600,
                 input="number,ocn\n" + "".join(f"{n},1510\n" for n in numbers))

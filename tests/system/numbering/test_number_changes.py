@@ -197,7 +197,7 @@ class Changes(unittest.TestCase):
             tag = etag(client)
             self.assertEqual(patch(client, tag, contact=[f"{i}@a.example"]), (200, None))
             self.assertEqual(patch(client, tag, contact=None), (412, "etag-mismatch"))
-        self.assertEqual(patch(subscriber, etag(subscriber), zip="1"), (403, "not-authorised"))
+        self.assertEqual(patch(subscriber, etag(subscriber), zip="1"), (403, "not-authorized"))
         self.assertEqual(patch(subscriber, etag(subscriber), contact=None), (200, None))
         self.assertEqual(etag(self.second), public)
         tag = etag(self.first)

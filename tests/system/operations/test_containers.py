@@ -35,7 +35,7 @@ class Containers(unittest.TestCase):
         for one in everybody:
             one.sh("e164ctl wait")
         fixture.until("three voters", lambda: 3 * ["voter"] == [
-            peer["state"] for peer in json.loads(first.sh("e164ctl peers --json"))["items"]])
+            peer["state"] for peer in json.loads(first.sh("e164ctl member list --json"))["items"]])
         first.sh("sh -c 'cat >/tmp/n.csv; e164ctl import /tmp/n.csv'",
                  input=f"number,ocn\n{number},1510\n")
         for one in everybody:
@@ -148,7 +148,7 @@ class Containers(unittest.TestCase):
         first.sh("e164ctl wait")
         self.assertEqual(first.sh("stat -c %a /var/lib/e164d/authority.key"), "600\n")
 
-        invitation = first.sh("e164ctl invite e164d-1")
+        invitation = first.sh("e164ctl member invite e164d-1")
         first.sh("e164ctl backup /tmp/backup")
         files = first.sh("sh -c 'tar -c -C /tmp backup -C /var/lib/e164d backup.key | base64'")
         second.start()
@@ -159,7 +159,7 @@ class Containers(unittest.TestCase):
         second.start()
         second.sh("tee /tmp/invitation", input=invitation, expect=None)
         self.assertEqual(second.child.wait(fixture.PATIENCE), 1)
-        self.assertIn("e164ctl remove e164d-1", second.log.read_text())
+        self.assertIn("e164ctl member remove e164d-1", second.log.read_text())
 
         first.stop()
         first.new_volume()

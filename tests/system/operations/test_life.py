@@ -425,7 +425,7 @@ class Log(unittest.TestCase):
         return text.decode()
 
     def test_terminal(self):
-        """For people: colours, unless NO_COLOR."""
+        """For people: colors, unless NO_COLOR."""
         text = self.terminal(NO_COLOR="")
         self.assertRegex(text, "\033\\[32minfo\033\\[0m ready: dns ")
         text = self.terminal(NO_COLOR="1")

@@ -441,7 +441,7 @@ class Rights(unittest.TestCase):
     def test_any_user_monitors_on_loopback(self):
         turns(self.registrar)
         for words in (["status"], ["check", "--timeout", fixture.PATIENCE],
-                      ["metrics"], ["peers"], ["wait"]):
+                      ["metrics"], ["member", "list"], ["wait"]):
             self.as_nobody(*words)
         self.assertIn("Secret Name",
                       self.registrar.ctl("show", "12015550123").stdout)

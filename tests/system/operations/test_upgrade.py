@@ -51,7 +51,7 @@ class SameProtocol(unittest.TestCase):
     def await_versions(self, *versions):
         r1 = self.cluster.members[0]
         fixture.until(f"versions {versions}", lambda: versions == tuple(
-            line.split()[4] for line in r1.ctl("peers").stdout.splitlines()[1:]),
+            line.split()[4] for line in r1.ctl("member", "list").stdout.splitlines()[1:]),
             30)
 
     @fixture.slow

@@ -28,7 +28,7 @@ class Link(unittest.TestCase):
         registrar.init()
         registrar.start()
         cls.addClassCleanup(registrar.stop)
-        registrar.ctl("pool", "open", "+1201", "--consent", 24, "--aging", 0)
+        registrar.ctl("pool", "open", "+1201", "--consent-hours", 24, "--aging", 0)
         cls.operator, cls.anybody = api.operator(registrar), api.Client(registrar)
         cls.loser, cls.gainer = (api.Client(registrar, registrar.ctl(
             "key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout) for ocn in "LG")
@@ -70,7 +70,7 @@ class Link(unittest.TestCase):
         self.assertEqual([self.operator.get(f"/v1/numbers/{one}")["carrier"]["ocn"]
                           for one in numbers], list("LGL"))
         self.assertEqual([self.read(tokens[one])["state"] for one in (JO, AL)],
-                         ["cancelled", "completed"])
+                         ["canceled", "completed"])
         self.assertEqual(self.anybody.refusal("POST", PATH, {"token": tokens[AL]}),
                          (409, "order-state"))
 
@@ -131,7 +131,7 @@ class Link(unittest.TestCase):
             order, tokens = self.order(self.number(JO))
             self.registrar.ctl("secrets", "renew")
             self.confirm(tokens[JO])
-            self.assertEqual(self.loser.get(f"/v1/ports/{order}")["state"], "cancelled")
+            self.assertEqual(self.loser.get(f"/v1/ports/{order}")["state"], "canceled")
 
     def test_one_link_cancels_a_thousand_numbers(self):
         numbers = "+12017770000..+12017770999"

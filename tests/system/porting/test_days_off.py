@@ -21,7 +21,7 @@ class DaysOff(unittest.TestCase):
         self.count = itertools.count(100)
         # At this offset it is about noon, so no day ends during a test.
         self.now = datetime.datetime.now(datetime.timezone.utc)
-        self.pool("+1201", "--consent", 24, "--utc-offset", f"{12 - self.now.hour:+03}:00")
+        self.pool("+1201", "--consent-hours", 24, "--utc-offset", f"{12 - self.now.hour:+03}:00")
 
     def pool(self, *words, **more):
         return self.registrar.ctl("pool", "open", *words, **more)
@@ -77,7 +77,7 @@ class DaysOff(unittest.TestCase):
 
     def test_the_period_that_ends_last_applies(self):
         self.pool("+1201555", "--days-off", self.weekdays(1, 2))
-        self.pool("+1201556", "--consent", 48)
+        self.pool("+1201556", "--consent-hours", 48)
         self.waits(self.order("+1201554", "+1201555", "+1201556"), 72)
 
     def test_days_begin_at_the_offset(self):

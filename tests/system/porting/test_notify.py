@@ -101,7 +101,7 @@ class Turns(unittest.TestCase):
                     self.assertEqual((sent.index("warning"), len(sent)), (1, 9))
 
     def test_dropped_notices_of_ended_orders_cost_no_turns(self):
-        ended = [("jo", {**self.WARNING, "id": i, "port": i, "type": "port-cancelled"})
+        ended = [("jo", {**self.WARNING, "id": i, "port": i, "type": "port-canceled"})
                  for i in range(30)]
         sent = self.sent([*self.flood(["jo"] * 30), *ended, ("jo", self.WARNING)])
         self.assertEqual(sent.index("warning"), 2 * 6 + 1)
@@ -254,7 +254,7 @@ class Notify(Events):
         self.order([number])
         fixture.run(self.command("--once"))
         self.assertEqual([one.split()[-1] for one in self.subjects("jo@example.net")],
-                         ["more)", *[number, "cancelled"] * 3, number])
+                         ["more)", *[number, "canceled"] * 3, number])
 
     def test_a_first_contact_hears_only_of_an_open_order(self):
         quiet, ordered = self.allocate(), self.allocate()
@@ -296,7 +296,7 @@ class Notify(Events):
                 ("[phrases]\nmonths = May", "expected 12 names")):
             path.write_text(text)
             self.assertIn(problem, fixture.run(command, expect=1).stderr)
-        path.write_text("[code-given]\nsubject = 100%\n  {number}")
+        path.write_text("[port-code-issued]\nsubject = 100%\n  {number}")
         number = self.allocate(contact=["jo@example.net"])
         self.code(number)
         fixture.run(command)

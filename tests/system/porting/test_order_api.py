@@ -25,7 +25,7 @@ class Orders(unittest.TestCase):
         cls.addClassCleanup(registrar.stop)
         registrar.hurry_hasher()
         cls.operator = api.operator(registrar)
-        registrar.ctl("pool", "open", "+1201", "--consent", 24)
+        registrar.ctl("pool", "open", "+1201", "--consent-hours", 24)
         cls.dir = pathlib.Path(registrar.directory)
         cls.loser, cls.gainer, cls.third = map(cls.carrier, "LGT")
 
@@ -100,7 +100,7 @@ class Orders(unittest.TestCase):
         subscriber.ok("POST", path + "/cancel")
         self.assertEqual(self.listed(subscriber, "&state=open"), [])
         self.assertIn("no open port order", ctl("port", "approve", numbers[0], expect=1).stderr)
-        self.assertIn("port-cancelled", ctl("port", "show", numbers[0]).stdout)
+        self.assertIn("port-canceled", ctl("port", "show", numbers[0]).stdout)
         second = self.order(numbers[:1], self.third)
         ctl("port", "approve", numbers[0])
         self.assertEqual([self.loser.get(one)["state"] for one in (path, second)],
@@ -119,12 +119,12 @@ class Orders(unittest.TestCase):
     def test_a_closed_pool_has_a_consent_period(self):
         self.registrar.ctl("pool", "open", "1305")
         self.loser.ok("POST", "/v1/numbers", {"numbers": ["+13055550100"]})
-        self.registrar.ctl("pool", "close", "1305", "--consent", 72)
+        self.registrar.ctl("pool", "close", "1305", "--consent-hours", 72)
         self.assertIn("consent_at", self.loser.get(self.order(["+13055550100"])))
 
     def test_a_clerk_ports_but_releases_nothing_and_makes_no_keys(self):
         loser, gainer = (api.Client(self.registrar, self.registrar.ctl(
-            "key", "add", f"clerk.{ocn}", "--role", "carrier", "--ocn", ocn, "--may", "port").stdout)
+            "key", "add", f"clerk.{ocn}", "--role", "carrier", "--ocn", ocn, "--scope", "port").stdout)
             for ocn in "LG")
         self.registrar.ctl("pool", "open", "1201643", "--digits", "11-12")
         loser.ok("POST", "/v1/numbers", {"numbers": ["+1201643*"]})
@@ -143,7 +143,7 @@ class Orders(unittest.TestCase):
             self.assertEqual(loser.refusal(*call)[0], 403, call)
 
     def test_an_order_is_approved_and_activated(self):
-        self.gainer.ok("PATCH", "/v1/carriers/G", {"port_route": "sip:{digits}@g.example"})
+        self.gainer.ok("PATCH", "/v1/carriers/G", {"default_route": "sip:{digits}@g.example"})
         body = {"numbers": self.numbers(2), "activation": "manual", "reference": "Müller 7"}
         dry = self.gainer.ok("POST", "/v1/ports?dry_run=true", body)
         call = "POST", "/v1/ports", body, {"Idempotency-Key": "order"}
@@ -191,7 +191,7 @@ class Orders(unittest.TestCase):
         self.registrar.ctl("carrier", "set", "OLD", "successor=NEW")
         self.assertEqual(new.refusal("POST", "/v1/ports", {"numbers": numbers, "due": in_days(1)})[0], 422)
         renaming = new.get(self.order(numbers, new))
-        self.assertEqual([step["type"] for step in renaming["steps"]], ["renamed"])
+        self.assertEqual([step["type"] for step in renaming["steps"]], ["merged"])
         self.assertEqual(self.listed(new), [path])
         self.assertEqual(new.ok("POST", path + "/approve")["state"], "completed")
 
@@ -217,7 +217,7 @@ class Orders(unittest.TestCase):
         self.assertEqual(own.get(path)["numbers"], numbers[1:])
         self.assertEqual(own.refusal("POST", path + "/approve")[0], 403)
         done = own.ok("POST", path + "/cancel")
-        self.assertEqual((done["state"], done["numbers"]), ("cancelled", numbers[1:]))
+        self.assertEqual((done["state"], done["numbers"]), ("canceled", numbers[1:]))
         self.assertEqual(self.listed(own), [path])
         self.assertEqual(self.listed(self.subscriber(numbers[1])), [])  # maybe another person
 
@@ -283,14 +283,14 @@ class Orders(unittest.TestCase):
         self.assertRegex(self.by("L", "port list --direction out"), order + ".* and 1 more +R7")
         due = in_days(3)
         self.assertIn(due, self.by("G", f"port postpone {order} --due {due}"))
-        self.assertIn("would be cancelled", self.by("G", f"port cancel {two} --dry-run"))
+        self.assertIn("would be canceled", self.by("G", f"port cancel {two} --dry-run"))
         self.by("T", f"port show {two}", expect=1)
         self.by("L", f"port reject {two} --reason data-mismatch")
         self.assertRegex(self.by("G", f"port show {one}"), "port-rejected +L +data-mismatch")
         self.assertNotIn(order, self.by("L", "port list"))
         pin = self.new_pin(one)
         self.by("G", f"port {one}")
-        self.assertIn(": cancelled", self.by("T", f"my {one} --cancel-port", input=pin))
+        self.assertIn(": canceled", self.by("T", f"subscriber {one} --cancel-port", input=pin))
         self.registrar.ctl("carrier", "set", "T", "pending_limit=1")
         self.by("T", f"port {one} {two}", expect=1)
 

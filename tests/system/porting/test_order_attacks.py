@@ -150,7 +150,7 @@ class Loser(Base):
         order = self.order(number, pin=PIN, activation="manual")
         self.ask("L", "POST", "/v1/undo", {"action_id": unlocked["action_id"]})
         self.ask("G", "POST", order + "/activate", {})
-        self.assertIn(self.state(order), ("completed", "cancelled"))
+        self.assertIn(self.state(order), ("completed", "canceled"))
 
     def test_one_subscriber_stops_no_other_number_of_an_order(self):
         own, other = self.number(pin=PIN), self.number(pin=PIN)
@@ -174,7 +174,7 @@ class Gainer(Base):
     def test_it_cannot_write_its_own_proof_or_rules(self):
         number = self.number()
         name = owner(number[1:])
-        for text in "proof=approval", "state=confirmed", "consent=1", "approve", "activate", "tick":
+        for text in "proof=approval", "state=confirmed", "consent-hours=1", "approve", "activate", "tick":
             self.assertNotEqual(self.send("G", ("add", name, "ocn=G"), ("add", "_port." + name, "order"),
                                           ("add", "_port." + name, text)).rcode, "NOERROR", text)
         for path, body in (("/v1/carriers/L", {"successor": "G"}), ("/v1/carriers/G", {"successor": "L"}),
@@ -227,7 +227,7 @@ class Gainer(Base):
             self.registry.jump(2 * DAY)
         self.assertEqual(len(self.links(number)), len(ids))
 
-    def test_it_cannot_repeat_an_order_that_the_subscriber_has_cancelled(self):
+    def test_it_cannot_repeat_an_order_that_the_subscriber_has_canceled(self):
         """Its second OCN can, but not without a new warning."""
         number = self.number()
         self.order(number)
@@ -247,7 +247,7 @@ class Gainer(Base):
         self.registry.pass_an_hour()
         self.assertEqual(self.holder(number), "L")
 
-    def test_it_cannot_renew_its_limit_by_cancelling(self):
+    def test_it_cannot_renew_its_limit_by_canceling(self):
         self.must(AUTHORITY, "PATCH", f"/v1/carriers/{self.registry.add_carrier('X')}", {"pending_limit": 1})
         self.must("X", "POST", self.order(self.number(), by="X") + "/cancel", {})
         self.registry.jump(6 * DAY)
@@ -291,7 +291,7 @@ class Gainer(Base):
         self.registry.pass_an_hour()
         self.registry.jump(79 * DAY)
         self.must(SUBSCRIBER, "POST", "/v1/cancellation", {"token": token})
-        self.assertEqual(self.state(order), "cancelled")
+        self.assertEqual(self.state(order), "canceled")
 
     def test_it_cannot_take_a_number_as_an_extension_of_an_unassigned_one(self):
         number = self.block() + "0001"

@@ -38,7 +38,7 @@ class Base(unittest.TestCase):
             "key", "add", f"k.{ocn}", "--role", "carrier", "--ocn", ocn).stdout)
             for ocn in "LGX"}
         self.keys["authority"] = uf.authority(first)
-        self.send("authority", [("1201._pool", "consent=1"),
+        self.send("authority", [("1201._pool", "consent-hours=1"),
                                 (f"*.{name(1201555)}", "ocn=L")])
         self.clock = hosts.Clock()
 

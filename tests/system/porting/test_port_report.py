@@ -72,8 +72,8 @@ class Report(unittest.TestCase):
             self.rows()  # the store counts the parts in separate batches
         self.order(c, by=self.third, pin=PIN)
         self.loser.ok("POST", path + "/approve")
-        rows = ["L G cancelled gaining 1 2 0", "L G cancelled rival superseded 1 1 0",
-                "L G cancelled subscriber 1 2 0", "L G completed approval 1 2 0",
+        rows = ["L G canceled gaining 1 2 0", "L G canceled rival superseded 1 1 0",
+                "L G canceled subscriber 1 2 0", "L G completed approval 1 2 0",
                 "L G rejected losing other 1 2 0", "L T completed pin 1 1 0"]
         self.assertEqual([self.rows(one) for one in (None, self.loser, self.gainer, self.third)],
                          [rows, rows, rows[:-1], rows[-1:]])
@@ -84,7 +84,7 @@ class Report(unittest.TestCase):
         self.assertEqual((day["rejected"], day["stopped"]), (2, 5))
         command = "report", "ports", f"+{self.prefix}"
         self.assertRegex(self.registrar.ctl(*command, "--by", "carrier").stdout, r"\nL +3 +5 +0 ")
-        self.assertIn("unassigned\nL,G,cancelled,gaining,,1,2,0\n",
+        self.assertIn("unassigned\nL,G,canceled,gaining,,1,2,0\n",
                       self.registrar.ctl(*command, "--format", "csv").stdout)
 
     def test_what_prevents_an_order_is_counted(self):

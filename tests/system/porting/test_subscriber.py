@@ -66,7 +66,7 @@ class Subscribers(test_rules.Carriers):
     def my(self, number, pin, *words, expect=0):
         """Again while the registrar is too busy to check the PIN."""
         done = fixture.until("a look at the PIN", lambda: "[busy]" not in (
-            got := self.registrar.remote(None, "my", number, *words, input=pin,
+            got := self.registrar.remote(None, "subscriber", number, *words, input=pin,
                                          expect=None)).stderr and got)
         self.assertEqual(done.returncode, expect, done.stderr)
         return (done.stderr if expect else done.stdout).strip()
@@ -119,12 +119,12 @@ class Pin(Subscribers):
                      ("PATCH", path, {"locks": {"port": True}})):
             self.assertEqual(subscriber.refusal(*call)[0], 401, call)
 
-    def test_code_seen_and_cancelled(self):
+    def test_code_seen_and_canceled(self):
         """The carrier's code outlives a new PIN, so the subscriber must see it."""
         number, _ = self.allocate()
         code = self.new_code(number)
         pin = self.new_pin(number)
-        self.assertIn(("code-given", "1510"), self.events(number, pin))
+        self.assertIn(("port-code-issued", "1510"), self.events(number, pin))
         self.my(number, pin, "--cancel-code")
         self.assertEqual(self.port(number, code), 403)
 
@@ -282,7 +282,7 @@ class Others(Subscribers):
             own = lambda client: repr([event for event in client.get(path)["items"]
                                        if event.get("number") == "+" + number])
             self.assertNotRegex(own(loser), "zip|admin.5678")
-            self.assertNotRegex(own(winner), "allocated|pin-set|code-given|admin.1510")
+            self.assertNotRegex(own(winner), "allocated|pin-set|port-code-issued|admin.1510")
         self.assertNotIn("subscriber", loser.get(f"/v1/numbers/{number}"))
 
     def test_undo_tells_no_carrier(self):

@@ -30,7 +30,7 @@ class Access(unittest.TestCase):
         cls.anybody = api.Client(cls.registrar)
         cls.authority = cls.client(cls.add(cls.operator, "boss", role="authority"))
         cls.first, cls.second = (
-            cls.client(cls.add(cls.operator, f"admin.{ocn}", ocn=ocn, may="all"))
+            cls.client(cls.add(cls.operator, f"admin.{ocn}", ocn=ocn, scope="all"))
             for ocn in ("1510", "5678"))
 
     @staticmethod
@@ -58,7 +58,7 @@ class Access(unittest.TestCase):
             login = self.sign_in(key).body
             bearer = {"Authorization": "Bearer " + login.pop("token")}
             self.assertEqual(login, {"role": "carrier", "name": "jo.1510",
-                                     "ocn": "1510", "may": "change"})
+                                     "ocn": "1510", "scope": "change"})
             self.assertIn("token", self.anybody.get("/v1/login", bearer))
             ended = self.first.ok(*end)
             self.assertEqual(self.who(bearer), 401)
@@ -100,7 +100,7 @@ class Access(unittest.TestCase):
 
     def test_carrier_names_users_of_its_own_domain(self):
         admin = self.client(self.add(self.authority, "it.5678", ocn="5678",
-                                     may="all", user="it@b.example"))
+                                     scope="all", user="it@b.example"))
         for maker, user in ((self.second, "x@b.example"), (admin, "x@a.example"),
                             (admin, "x@ab.example"), (admin, "b.example")):
             self.assertEqual(maker.refusal("POST", "/v1/keys", {
@@ -168,8 +168,8 @@ class Access(unittest.TestCase):
         self.authority.ok("PATCH", "/v1/numbers/+4940333", {"locks": {"port": True}})
         keys = {role: self.add(self.authority, f"only-{role}", role=role)
                 for role in ("transfer", "reader")}
-        keys.update({may: self.add(self.first, f"{may}.1510", may=may)
-                     for may in ("read", "change", "port", "all")})
+        keys.update({scope: self.add(self.first, f"{scope}.1510", scope=scope)
+                     for scope in ("read", "change", "port", "all")})
         for needed, verb, name, *rest in (
                 ("port", "add", "_pin.3.3.3.0.4.9.4", 0, "TXT", "7391826450"),
                 ("all", "delete", "3.3.3.0.4.9.4", "TXT", "lock=port"),
@@ -229,7 +229,7 @@ class Access(unittest.TestCase):
     # --- keys
 
     def test_key_has_no_more_than_its_maker(self):
-        made = self.add(self.first, "temp.1510", may="all",
+        made = self.add(self.first, "temp.1510", scope="all",
                         expires="2099-01-01T12:30:00+02:00")
         temp = self.client(made)
         child = self.add(temp, "child.1510")
@@ -242,7 +242,7 @@ class Access(unittest.TestCase):
             self.assertEqual(maker.refusal("POST", "/v1/keys", {
                 "name": "more.1510", **members})[0], 403, members)
         for members in ({"name": "a..b"}, {"name": "a." * 120}, {"role": "king"},
-                        {"ocn": "abcd"}, {"may": "most"}, {"user": "u" * 300},
+                        {"ocn": "abcd"}, {"scope": "most"}, {"user": "u" * 300},
                         {"expires": "soon"}, {"algorithm": "hmac-sha1"}):
             self.assertEqual(temp.refusal("POST", "/v1/keys", {
                 "name": "more.1510", **members})[0], 422, members)
@@ -253,7 +253,7 @@ class Access(unittest.TestCase):
                              {"revoked": ["temp.1510", "child.1510"]})
 
     def test_repeats_have_the_first_answer(self):
-        for call in (("POST", "/v1/keys", {"name": "twice.1510", "may": "all"}),
+        for call in (("POST", "/v1/keys", {"name": "twice.1510", "scope": "all"}),
                      ("POST", "/v1/keys/rotate", {"names": ["twice.1510"]}),
                      ("DELETE", "/v1/keys/twice.1510", None)):
             first, again = (self.first.ok(*call, {"Idempotency-Key": call[1]})
@@ -311,13 +311,13 @@ class Access(unittest.TestCase):
     def test_carriers(self):
         path = "/v1/carriers/5678"
         self.registrar.ctl("carrier", "set", "5678", "contact=old@example.org",
-                           "website=https://old.example", "guesses=7", "name=Next")
+                           "website=https://old.example", "pin_attempts_per_day=7", "name=Next")
         own = {"name": "Next", "contact": ["a@example.org", "b@example.org"],
                "website": "https://next.example"}
         self.second.ok("PATCH", path, own)
         self.assertEqual(self.anybody.get(path),
-                         {"ocn": "5678", "frozen": False, "guesses": 7, "certificates": [], **own})
-        for client, body in ((self.first, own), (self.second, {"guesses": None}),
+                         {"ocn": "5678", "frozen": False, "pin_attempts_per_day": 7, "certificates": [], **own})
+        for client, body in ((self.first, own), (self.second, {"pin_attempts_per_day": None}),
                              (self.second, {"frozen": False})):
             self.assertEqual(client.refusal("PATCH", path, body)[0], 403)
         for frozen, status in (("yes", 409), ("no", 200)):

@@ -11,7 +11,7 @@ from fixtures import api, fixture
 
 FIRST, SECOND, PIN = "+12015550101", "+12015550102", "tulip-49382177"
 LOCK = {"locks": {"port": True}}
-COSTLY = ("POST", "/v1/spelling?country=US", json.dumps({"text": "201 5 " * 600}))
+COSTLY = ("POST", "/v1/parse?country=US", json.dumps({"text": "201 5 " * 600}))
 
 
 def answered(connections, seconds=0):
@@ -66,7 +66,7 @@ class Accounts(unittest.TestCase):
         self.assertEqual(lock.getresponse().status, 200)
 
     def test_only_a_key_sends_a_long_list(self):
-        call = ("POST", "/v1/spelling", {"text": f"{FIRST}\n" * 400})
+        call = ("POST", "/v1/parse", {"text": f"{FIRST}\n" * 400})
         self.assertEqual(self.sign_in(FIRST).call(*call).status, 413)
         self.carrier.ok(*call)
 
@@ -76,8 +76,8 @@ class Accounts(unittest.TestCase):
                 own.sendall(b"POST %s HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n" % path
                             + b"1\r\n \r\n" * chunks + b'c\r\n{"text":"1"}\r\n0\r\n\r\n')
                 return own.recv(12)[9:]
-        self.assertEqual(answer(b"/v1/spelling", 200), b"200")
-        self.assertEqual(answer(b"/v1/spelling", 400), b"413")
+        self.assertEqual(answer(b"/v1/parse", 200), b"200")
+        self.assertEqual(answer(b"/v1/parse", 400), b"413")
         self.assertEqual(answer(b"/no/route", 400), b"404")
         with contextlib.suppress(ConnectionError):
             self.assertEqual(answer(b"/no/route", 600), b"")

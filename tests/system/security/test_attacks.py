@@ -60,9 +60,9 @@ class Attack(unittest.TestCase):
         first, second = self.sound
         fixture.until("the same slot", lambda: first.status()["slot_applied"] ==
                       second.status()["slot_applied"])
-        first.ctl("fence", "r2")
+        first.ctl("member", "fence", "r2")
         yield list(self.liar.lead().values())[0]
-        first.ctl("fence", "r2", "--undo")
+        first.ctl("member", "fence", "r2", "--undo")
 
     def while_lying(self, lie):
         """Call lie() again and again in the background, until the end."""
@@ -112,7 +112,7 @@ class Attack(unittest.TestCase):
         time.sleep(1)
         for _ in range(3):
             self.change()
-        self.sound[0].ctl("remove", "r3", timeout=60)
+        self.sound[0].ctl("member", "remove", "r3", timeout=60)
 
     def test_i_lead_by_election(self):
         """The others have promised it their votes, and it decides nothing."""
@@ -210,7 +210,7 @@ class Attack(unittest.TestCase):
             return any(said.kind == peer_fixture.PROMISE
                        for said in self.liar.hear(first))
         fixture.until("the promise", is_promised)
-        first.ctl("fence", "r3")
+        first.ctl("member", "fence", "r3")
         second.launch()
         self.change(60)
 
@@ -232,7 +232,7 @@ class Attack(unittest.TestCase):
             time.sleep(0.1)
         self.assertNotIn(peer_fixture.SNAPSHOT, source.asked)
         for one in self.sound:
-            one.ctl("fence", "r3")
+            one.ctl("member", "fence", "r3")
         self.change()
         for one in self.sound:
             one.ctl("wait")
@@ -345,8 +345,8 @@ class Attack(unittest.TestCase):
         self.assertIn(peer_fixture.ACCEPTED,
                       self.propose(int(time.time() * 1000), [change + event]))
         self.change()
-        self.assertIn("stay in the zone", first.ctl("remove", "r3").stderr)
-        self.assertNotIn("r3", first.ctl("peers").stdout)
+        self.assertIn("stay in the zone", first.ctl("member", "remove", "r3").stderr)
+        self.assertNotIn("r3", first.ctl("member", "list").stdout)
 
     def test_fence(self):
         """It works at once, without a majority, and after a restart."""
@@ -356,7 +356,7 @@ class Attack(unittest.TestCase):
         self.addCleanup(call.line.close)
         self.assertEqual(call.pull(peer_fixture.SINCE_SLOT)[-1][0], peer_fixture.END)
         second.stop()
-        first.ctl("fence", "r3")
+        first.ctl("member", "fence", "r3")
         fixture.until("the end of the line", lambda: not self.liar.say(
             first, peer_fixture.HELLO))
         # Over a call that stayed open, a thief would get the new keys.
@@ -365,12 +365,12 @@ class Attack(unittest.TestCase):
         first.stop()
         first.launch()
         second.start()
-        peers = json.loads(first.ctl("peers", "--json").stdout)["items"]
+        peers = json.loads(first.ctl("member", "list", "--json").stdout)["items"]
         self.assertEqual([one["name"] for one in peers if one["fenced"]], ["r3"])
         self.assertFalse(self.liar.say(first, peer_fixture.HELLO))
         self.assertTrue(self.liar.say(second, peer_fixture.HELLO))
         self.change()
-        first.ctl("fence", "r3", "--undo")
+        first.ctl("member", "fence", "r3", "--undo")
         fixture.until("the line", lambda: self.liar.say(first, peer_fixture.HELLO))
-        done = first.ctl("fence", "r1", expect=1)
+        done = first.ctl("member", "fence", "r1", expect=1)
         self.assertIn("on the others", done.stderr)

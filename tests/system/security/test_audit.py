@@ -98,7 +98,7 @@ class Audit(unittest.TestCase):
         for _ in range(2):
             client.ok("POST", "/v1/keys", {"name": "desk.1510"}, {"Idempotency-Key": "k" * 32})
         client.ok("DELETE", "/v1/keys/desk.1510")
-        for kind in ("key-made", "key-revoked"):
+        for kind in ("key-created", "key-revoked"):
             event, = client.get(f"/v1/events?type={kind}&key=admin.1510&wait=30")["items"]
             self.assert_logged(event, "admin.1510", fixture.LOOPBACK)
         self.assertRegex(self.r2.log_text(), "change-repeated.*admin.1510")
@@ -110,8 +110,8 @@ class Audit(unittest.TestCase):
         self.post("5678", "/v1/ports", number)
         code = self.post("1510", "/v1/port-codes", number, **{"for": "9999"})["code"]
         self.post("9999", "/v1/ports", number, code=code)
-        self.assertEqual(self.event(number, "port-cancelled")["registrar"], "r2")
-        self.assertNotIn("registrar", self.event(number, "port-cancelled", "5678"))
+        self.assertEqual(self.event(number, "port-canceled")["registrar"], "r2")
+        self.assertNotIn("registrar", self.event(number, "port-canceled", "5678"))
 
     def test_registrar_cannot_name_another(self):
         """The leader believes the connection, not the request."""

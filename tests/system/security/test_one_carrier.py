@@ -24,7 +24,7 @@ class Guesses(test_rules.Carriers):
         super().setUpClass()
         made = update_fixture.message(update_fixture.authority(cls.registrar))
         made.add(f"5678._ocn.{fixture.ZONE}.", 300, "TXT",
-                 f'"guesses={WRONG_A_DAY}"')
+                 f'"pin-attempts-per-day={WRONG_A_DAY}"')
         assert update_fixture.send(cls.registrar.address, made).rcode == "NOERROR"
 
     def send(self, ocn, lines, prereqs=()):

@@ -74,8 +74,8 @@ class Rights(unittest.TestCase):
         clients = {
             "nobody": api.Client(self.registrar), "loopback": api.Client(self.registrar),
             "subscriber": self.sign_in(number=OWN, pin=PIN),
-            **{may: self.carrier_key(may, "--may", may)
-               for may in ("read", "change", "port", "all")},
+            **{scope: self.carrier_key(scope, "--scope", scope)
+               for scope in ("read", "change", "port", "all")},
             **{role: self.key(f"a-{role}", role)
                for role in ("transfer", "reader", "authority")}}
         routes = re.findall(r'ROUTE\("(\w+)", "([^"]+)",\s+(?!ANYBODY)(\w+)', pathlib.Path(
@@ -113,10 +113,10 @@ class Rights(unittest.TestCase):
                          {"numbers": ["+130155501"], "carrier": "1510"})
         subscriber = self.sign_in(number=OWN, pin=PIN)
         for number in "+130155501", "+130155502":
-            subscriber.get(f"/v1/spelling?text={number}")
+            subscriber.get(f"/v1/parse?text={number}")
             self.assertEqual(api.Client(self.registrar).refusal(
                 "POST", "/v1/login", {"number": number, "pin": "1"}), (401, "pin-wrong"))
-        self.assertNotIn("count", subscriber.get("/v1/spelling?text=+1201555*"))
+        self.assertNotIn("count", subscriber.get("/v1/parse?text=+1201555*"))
 
     def upload_ends(self, thief, end):
         body = f"number,cnam\n{OTHER},STOLEN\n".encode()

@@ -168,7 +168,7 @@ class Secrets(unittest.TestCase):
         r1, _, down, stolen = self.cluster.members
         r1.ctl("dnssec", "enable")
         self.protect(A)
-        r1.ctl("remove", stolen.name)
+        r1.ctl("member", "remove", stolen.name)
         stolen.kill()
         self.cluster.leader()
         down.kill()

@@ -49,7 +49,7 @@ class Sessions(unittest.TestCase):
     def test_sign_out_ends_one_session_everywhere_and_for_good(self):
         callers = [self.key("audit", role="reader"), self.key("ns", role="transfer"),
                    self.key("boss", role="authority"), self.key("frozen", ocn="6666"),
-                   self.key("look", ocn="1510", may="read"), self.subscriber("+4930123")]
+                   self.key("look", ocn="1510", scope="read"), self.subscriber("+4930123")]
         self.first.ctl("carrier", "set", "6666", "frozen=yes")
         self.cluster.settle()
         kept, ended = [self.sign_in(one) for one in callers], []
@@ -109,7 +109,7 @@ class Sessions(unittest.TestCase):
             self.assertNotIn("Strict-Transport-Security", client.call("GET", LOGIN).headers)
 
     def test_session_cannot_obtain_the_secret_of_its_key(self):
-        for name, rights in (("jo.1510", {"ocn": "1510", "may": "all"}),
+        for name, rights in (("jo.1510", {"ocn": "1510", "scope": "all"}),
                              ("chief", {"role": "authority"})):
             user = f"{name}@example.org"
             key = self.key(name, user=user, **rights)

@@ -22,7 +22,7 @@ WITHOUT_EVENT = re.compile(
     r"|\._secrets\._registry\.")
 
 # Calls that change nothing that registrars share, or only with the operator's rights
-NOT_FOR_THIEVES = {"/v1/spelling", "/v1/cancellation", "/v1/login"}
+NOT_FOR_THIEVES = {"/v1/parse", "/v1/cancellation", "/v1/login"}
 
 
 def own(i):
@@ -43,13 +43,13 @@ class Theft(unittest.TestCase):
         self.one.init()
         self.addCleanup(self.one.start().stop)
         self.operator = api.operator(self.one)
-        self.one.ctl("pool", "open", "+1201", "--aging", 0, "--consent", 24)
+        self.one.ctl("pool", "open", "+1201", "--aging", 0, "--consent-hours", 24)
         self.carriers = {}
         for ocn, block in ("1510", "+1201555*"), ("5678", "+1201556*"), ("4321", "+1201557*"):
             self.carriers[ocn] = self.client(
                 self.add_key(f"admin.{ocn}", "--role", "carrier", "--ocn", ocn))
             self.one.ctl("carrier", "set", ocn, f"name=Joe's {ocn}", "contact=a@a.example",
-                         "contact=b@a.example", f"port_route=sip:{{number}}@{ocn}.example")
+                         "contact=b@a.example", f"default_route=sip:{{number}}@{ocn}.example")
             self.one.ctl("allocate", block, "--ocn", ocn)
 
     def add_key(self, name, *words):
@@ -98,10 +98,10 @@ class EachKey(Theft):
         self.orders = [self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(i)]})["id"]
                        for i in (5, 15)]
         for name in "shop", "clerk", "till":
-            self.add_key(f"{name}.1510", "--role", "carrier", "--ocn", "1510", "--may", "change")
+            self.add_key(f"{name}.1510", "--role", "carrier", "--ocn", "1510", "--scope", "change")
         self.one.ctl("carrier", "set", "4321", "successor=1510")
         self.one.ctl("carrier", "add", "9999", "name=Idle", "contact=idle@a.example")
-        self.one.ctl("invite", "r2")
+        self.one.ctl("member", "invite", "r2")
         for i in 7, 17:
             admin.ok("PATCH", f"/v1/numbers/{own(i)}", {"properties": {"cnam": "HONEST"}})
 
@@ -127,7 +127,7 @@ class EachKey(Theft):
             ("POST", "/v1/imports/records", b"\0\0\0\0\0\0\0\1\0\0\1\54\0\1\0\4\4\3www\300\0\2\1",
              {"Content-Type": "application/octet-stream"}),
             ("PATCH", "/v1/carriers/1510", {
-                "port_route": THIEF, "port_lrn": "+12015550000", "website": "https://thief.example",
+                "default_route": THIEF, "default_lrn": "+12015550000", "website": "https://thief.example",
                 "contact": ["a@a.example", "$(thief)'@a.example"],
                 "certificates": [cf.make("1510")]}),
             ("POST", "/v1/carriers/4321/merge", None),
@@ -164,7 +164,7 @@ class EachKey(Theft):
             f'add {name_of(own(18))} 60 TXT "lock=port"',
             f'add other.1510._key.1510._ocn.{Z} 0 TXT "hmac-sha256:{secret}"',
             f"delete till.1510._key.1510._ocn.{Z} TXT",
-            f'add 1510._ocn.{Z} 3600 TXT "port-route=sip:{{number}}@thief2.example"',
+            f'add 1510._ocn.{Z} 3600 TXT "default-route=sip:{{number}}@thief2.example"',
             f'add 1510._ocn.{Z} 3600 TXT "x-note=caf\\195\\169"',
             f'add 1201._pool.{Z} 3600 TXT "holidays=2099-01-01"',
             f"add {name_of('+1204')} 60 NS ns.thief.example.",
@@ -176,7 +176,7 @@ class EachKey(Theft):
         lines = {line for line in self.one.ctl("export", "--format", "zone").stdout.splitlines()
                  if not re.search(r"^;|\sSOA\s", line)}
         lines |= set(self.one.ctl("export", "--format", "csv").stdout.splitlines())
-        for path, members in (("keys", "name role ocn may"), ("port-codes", "number numbers for"),
+        for path, members in (("keys", "name role ocn scope"), ("port-codes", "number numbers for"),
                               ("members", "name state")):
             lines |= {json.dumps([path, *map(item.get, members.split())])
                       for item in self.operator.get(f"/v1/{path}")["items"]}
@@ -239,20 +239,20 @@ class EachKey(Theft):
 
     @fixture.slow
     def test_porting_clerk(self):
-        refused, errors = self.play("--role", "carrier", "--ocn", "1510", "--may", "port")
+        refused, errors = self.play("--role", "carrier", "--ocn", "1510", "--scope", "port")
         self.assertNotIn("/v1/ports", refused)
         self.assertEqual(len([one for one in refused if re.search(r" 1510._ocn|s/1510", one)]), 3)
         self.assertEqual(errors, "")
 
     @fixture.slow
     def test_key_that_changes_numbers(self):
-        refused, errors = self.play("--role", "carrier", "--ocn", "1510", "--may", "change")
+        refused, errors = self.play("--role", "carrier", "--ocn", "1510", "--scope", "change")
         self.assertNotIn("/v1/numbers", refused)
         self.assertEqual(errors, "")
 
     @fixture.slow
     def test_carrier_that_reads(self):
-        self.play("--role", "carrier", "--ocn", "1510", "--may", "read")
+        self.play("--role", "carrier", "--ocn", "1510", "--scope", "read")
 
     @fixture.slow
     def test_reader(self):
@@ -277,7 +277,7 @@ class Leftovers(Theft):
         made = self.one.remote(self.key_file, "key", "add", "spare.1510", "--role", "carrier",
                                "--ocn", "1510")
         for i, one in enumerate((self.thief, api.Client(self.one, uf.Key(made.stdout)))):
-            one.ok("PATCH", "/v1/carriers/1510", {"port_route": f"sip:{{number}}@t{i}.example"})
+            one.ok("PATCH", "/v1/carriers/1510", {"default_route": f"sip:{{number}}@t{i}.example"})
             one.ok("PATCH", f"/v1/numbers/{own(0)}", {"properties": {"cnam": f"THIEF {i}"}})
         self.thief.ok("DELETE", "/v1/keys/spare.1510")
         honest = self.client(self.add_key("spare.1510", "--role", "carrier", "--ocn", "1510"))
@@ -289,14 +289,14 @@ class Leftovers(Theft):
         self.assertNotIn("error:", self.undo().stderr)
 
     def test_advice_spares_what_others_have_set_since(self):
-        self.thief.ok("PATCH", "/v1/carriers/1510", {"port_route": THIEF, "contact": ["t@t.example"]})
-        self.one.ctl("carrier", "set", "1510", "frozen=yes", "port_route=sip:{number}@new.example",
+        self.thief.ok("PATCH", "/v1/carriers/1510", {"default_route": THIEF, "contact": ["t@t.example"]})
+        self.one.ctl("carrier", "set", "1510", "frozen=yes", "default_route=sip:{number}@new.example",
                      "contact=t@t.example", "contact=c@a.example")
         done = self.undo()
         self.assertEqual(done.returncode, 1)
         self.assertRegex(done.stderr, r"was sip:{number}@1510.example, .*somebody else")
         self.follow_advice(done)
-        self.assertEqual([self.carrier()[name] for name in ("frozen", "port_route", "contact")], [
+        self.assertEqual([self.carrier()[name] for name in ("frozen", "default_route", "contact")], [
             True, "sip:{number}@new.example", ["a@a.example", "b@a.example", "c@a.example"]])
 
     def test_ports_with_a_code_of_the_thief_are_covered(self):
@@ -321,17 +321,17 @@ class Leftovers(Theft):
         self.assertIn("HONEST", self.one.ctl("show", own(1)).stdout)
 
     def test_a_value_that_somebody_has_set_again_stays(self):
-        self.thief.ok("PATCH", "/v1/carriers/1510", {"port_lrn": "+12015550000"})
+        self.thief.ok("PATCH", "/v1/carriers/1510", {"default_lrn": "+12015550000"})
         for value in "", "+12015550000":
-            self.one.ctl("carrier", "set", "1510", f"port_lrn={value}")
+            self.one.ctl("carrier", "set", "1510", f"default_lrn={value}")
         self.assertEqual(self.undo().stderr, "")
 
     def test_only_the_carrier_and_the_authority_see_its_event(self):
-        self.thief.ok("PATCH", "/v1/carriers/1510", {"port_route": THIEF})
+        self.thief.ok("PATCH", "/v1/carriers/1510", {"default_route": THIEF})
         path = "/v1/events?type=carrier-changed&carrier=1510&order=newest"
         event = self.carriers["1510"].get(path)["items"][0]
         self.assertEqual([event[name] for name in ("key", "what", "changes")], [
-            "lost.1510", ["port-route"], {"port-route": ["sip:{number}@1510.example", THIEF]}])
+            "lost.1510", ["default-route"], {"default-route": ["sip:{number}@1510.example", THIEF]}])
         self.assertEqual(self.carriers["5678"].get(path)["items"], [])
         self.assertIn("carrier set 1510", self.one.ctl("undo", event["action_id"], expect=1).stderr)
 

@@ -380,7 +380,7 @@ class Directory(Fixture):
         self.begin(second, first)
         self.by("1510", "allocate", A)
         self.back_up()
-        self.ctl("fence", first.name)
+        self.ctl("member", "fence", first.name)
         cluster.stop()
         found = {*os.listdir(first.state), *os.listdir(second.state)}
         shutil.rmtree(second.state)

@@ -157,34 +157,34 @@ SERVES = {
 class Damage(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.home = fixture.Registrar(extra="ballast: 1M\n")
-        cls.home.init("--ns", "ns1=127.0.0.1")
-        cls.home.start()
+        cls.original = fixture.Registrar(extra="ballast: 1M\n")
+        cls.original.init("--ns", "ns1=127.0.0.1")
+        cls.original.start()
         rows = numbers.generate(NUMBERS, 7)
-        path = os.path.join(cls.home.directory, "numbers.csv")
+        path = os.path.join(cls.original.directory, "numbers.csv")
         for part in (rows[:NUMBERS // 2], rows[NUMBERS // 2:]):
             with open(path, "w") as out:
                 out.write(numbers.CSV_HEADER)
                 out.writelines(part)
-            cls.home.stop()
+            cls.original.stop()
             cls.older = os.path.join(fixture.scratch(), "state")
-            copy(cls.home.state, cls.older)
-            cls.home.start()
-            cls.home.ctl("import", path)
+            copy(cls.original.state, cls.older)
+            cls.original.start()
+            cls.original.ctl("import", path)
         fixture.until("the next segment", lambda: os.path.exists(os.path.join(
-            cls.home.state, "journal/00000002.seg")))
-        cls.home.ctl("key", "add", "k1", "--role", "transfer")
-        cls.serial = cls.home.status()["serial"]
-        with open(cls.home.export("zone", path)) as text:
+            cls.original.state, "journal/00000002.seg")))
+        cls.original.ctl("key", "add", "k1", "--role", "transfer")
+        cls.serial = cls.original.status()["serial"]
+        with open(cls.original.export("zone", path)) as text:
             cls.wanted = text.read()
-        cls.home.stop()
+        cls.original.stop()
         other = fixture.Registrar()
         other.init("--ns", "ns1=127.0.0.1")
         cls.other = other.state
 
     def case(self, damage):
         registrar = fixture.Registrar(extra="ballast: 1M\n")
-        copy(self.home.state, registrar.state)
+        copy(self.original.state, registrar.state)
         case = Case(registrar.state)
         case.older, case.other = self.older, self.other
         damage(case)

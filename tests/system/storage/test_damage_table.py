@@ -83,8 +83,8 @@ class Registry:
         self.one.start().ctl("secrets", "renew")
         self.load(rows[2::3])
         if size > 1:  # for the file `fenced`
-            self.one.ctl("invite", "r9", "--learner")
-            self.one.ctl("fence", "r9")
+            self.one.ctl("member", "invite", "r9", "--learner")
+            self.one.ctl("member", "fence", "r9")
         self.one.ctl("backup", self.directory / "nightly")
         self.content = self.read(self.one)
         self.cluster.settle()
@@ -125,7 +125,7 @@ class Registry:
             "index": without_values(event for number in self.numbers
                                     for event in history(f"+{number}")),
             "retained changes": events,
-            "fence": ["fenced" in one.ctl("peers").stdout],
+            "fence": ["fenced" in one.ctl("member", "list").stdout],
             "reports": lines("report", "--by", "carrier", "--format", "csv"),
             "zone key": (signed.answer[:1], len(signed.answer)),
             "carrier key": ["1510" in one.remote(self.key, "whoami").stdout]}
@@ -242,9 +242,9 @@ class Operator:
     def join(self):
         peer = self.registry.peer
         peer.ctl("wait")
-        peer.ctl("remove", self.one.name)
+        peer.ctl("member", "remove", self.one.name)
         shutil.rmtree(self.one.state)
-        self.one.ctl("join", "--invitation", peer.ctl("invite", self.one.name).stdout.strip())
+        self.one.ctl("join", "--invitation", peer.ctl("member", "invite", self.one.name).stdout.strip())
 
     def attend(self):
         for _ in range(ATTEMPTS):

@@ -50,7 +50,7 @@ class Recovery(test_backup.Fixture):
         for order in orders:
             now = self.loser.get(f"/v1/ports/{order}")
             self.assertEqual((now["state"], now["reason"], now["steps"][-1]["by"]),
-                             ("cancelled", "restored", "registry"))
+                             ("canceled", "restored", "registry"))
         self.order(A, B)
 
     def test_restore_voids_and_lists_codes(self):
@@ -94,7 +94,7 @@ class Recovery(test_backup.Fixture):
             "--since", str(page["items"][0]["slot"]), "--mail-from", "registry@example.org",
             "--carrier", "1510=noc@example.org",
             "--webhook", "https://hook.example/", self.registrar.config]).stdout
-        self.assertRegex(told, f'(?s)"history-lost", "lost_after": {slot}.*port-cancelled')
+        self.assertRegex(told, f'(?s)"history-lost", "lost_after": {slot}.*port-canceled')
         self.assertIn("has lost recent changes", told)
 
     def test_recover_ends_and_lists_orders_and_codes(self):
@@ -102,7 +102,7 @@ class Recovery(test_backup.Fixture):
         order, code = self.order(A), self.code(B)
         self.assertRegex(self.recover(), rf"order {order} .*\nport code of \+{B}")
         now = self.loser.get(f"/v1/ports/{order}")
-        self.assertEqual((now["state"], now["reason"]), ("cancelled", "restored"))
+        self.assertEqual((now["state"], now["reason"]), ("canceled", "restored"))
         self.assertEqual(self.gainer.refusal("POST", "/v1/ports", {
             "numbers": [f"+{B}"], "code": code})[1], "pin-wrong")
         self.assertEqual(self.recover(), "")
@@ -118,7 +118,7 @@ class Recovery(test_backup.Fixture):
         """The thief sets a PIN, and then changes it as the subscriber."""
         pin = "tulip-thief-4938"
         self.client("lost.1510").ok("PATCH", f"/v1/numbers/+{A}", {"pin": pin})
-        fixture.run([fixture.program("e164ctl"), "--server", self.registrar.url, "my", A,
+        fixture.run([fixture.program("e164ctl"), "--server", self.registrar.url, "subscriber", A,
                      "--pin-file", self.write(pin, "pin"), "--new-pin"])
         undo = "undo", "--by", "lost.1510", "--since", "1h"
         self.assertRegex(self.ctl(*undo, expect=1).stderr, f"(?s){A}.*incomplete.*PINs")

@@ -122,7 +122,7 @@ class Cluster(unittest.TestCase):
         self.one.stop()
         os.remove(f"{self.one.state}/mark")
         self.one.launch()
-        fixture.until("its warning", lambda: "e164ctl remove r3" in self.one.ctl(
+        fixture.until("its warning", lambda: "e164ctl member remove r3" in self.one.ctl(
             "check", expect=None).stdout)
         add_keys(self.first, "later")
         self.cluster.settle()
@@ -147,7 +147,7 @@ class Cluster(unittest.TestCase):
         self.assertFalse(os.path.exists(f"{state}/snapshot.fetched"))
         os.rmdir(f"{state}/identity.new")
         self.one.launch()
-        fixture.until("its warning", lambda: "e164ctl remove r3" in self.one.ctl(
+        fixture.until("its warning", lambda: "e164ctl member remove r3" in self.one.ctl(
             "check", expect=None).stdout)
 
     def test_after_recover(self):

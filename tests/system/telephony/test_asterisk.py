@@ -10,7 +10,7 @@ import uuid
 
 from fixtures import debian_fixture, fixture
 from telephony import test_caller_id, test_sip
-from telephony.test_caller_id import (CALLEE, FAILED, NEIGHBOUR, PAI, PASSED, PHONE, SWITCH,
+from telephony.test_caller_id import (CALLEE, FAILED, NEIGHBOR, PAI, PASSED, PHONE, SWITCH,
                                       UNCHECKED, VERIFIER)
 from telephony.test_sip import CARRIERS, GATEWAY, NUMBER, PREMIUM
 
@@ -152,12 +152,12 @@ class Asterisk(test_caller_id.Carriers):
                 (named, PASSED, sender, self.identity()),
                 (named, FAILED, sender, self.identity("5678")),
                 (named, UNCHECKED, sender, forged),
-                (f'"Al" {NEIGHBOUR}', UNCHECKED, f'"Al" <sip:{NEIGHBOUR}@a.example>'),
+                (f'"Al" {NEIGHBOR}', UNCHECKED, f'"Al" <sip:{NEIGHBOR}@a.example>'),
                 ('"Al" 201-555-0124', UNCHECKED, '"Al" <sip:201-555-0124@a.example>'),
-                (f'"Bo" {NEIGHBOUR}', UNCHECKED, "<sip:trunk@a.example>",
-                 f'{PAI}: "Bo" <sip:{NEIGHBOUR}@a.example>'),
-                (f'"Bo" {NEIGHBOUR}', UNCHECKED, "<sip:trunk@a.example>",
-                 f'Remote-Party-ID: "Bo" <sip:{NEIGHBOUR}@a.example>'),
+                (f'"Bo" {NEIGHBOR}', UNCHECKED, "<sip:trunk@a.example>",
+                 f'{PAI}: "Bo" <sip:{NEIGHBOR}@a.example>'),
+                (f'"Bo" {NEIGHBOR}', UNCHECKED, "<sip:trunk@a.example>",
+                 f'Remote-Party-ID: "Bo" <sip:{NEIGHBOR}@a.example>'),
                 ('"Anonymous" anonymous', PASSED, "<sip:anonymous@anonymous.invalid>",
                  f"{PAI}: {sender}", "Privacy: id", self.identity())):
             with self.subTest(fields):

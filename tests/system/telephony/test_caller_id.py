@@ -19,7 +19,7 @@ from telephony.test_sip import CARRIERS, DUESSELDORF, EMDEN, NUMBER, WITHOUT_PLU
 
 PASSED, FAILED, UNCHECKED = "TN-Validation-Passed", "TN-Validation-Failed", "No-TN-Validation"
 VERIFIER, SWITCH, PHONE = "127.0.0.1", "127.0.0.20", "127.0.0.4"
-NEIGHBOUR, CALLEE = "+12015550124", "+12016660100"
+NEIGHBOR, CALLEE = "+12015550124", "+12016660100"
 X5U = "http://127.0.0.66/stir.pem"
 PAI = "P-Asserted-Identity"
 IDENTITIES = PAI, PAI.lower() + " ", "P-Preferred-Identity", "Remote-Party-ID"
@@ -93,7 +93,7 @@ class CallerId(Carriers):
         self.start(*CARRIERS)
         self.assertEqual(self.verstat(through="1510"), PASSED)
         recorded = re.search(r"(?m)^Identity: .*", self.seen)[0]
-        self.assertEqual(self.verstat(recorded, caller=NEIGHBOUR), FAILED)
+        self.assertEqual(self.verstat(recorded, caller=NEIGHBOR), FAILED)
         self.assertEqual(self.verstat(recorded, callee="+12016660101"), FAILED)
         self.assertEqual(self.verstat(recorded, through="5678"), PASSED, "in transit")
         self.assertEqual(self.verstat(through="5678"), FAILED)
@@ -105,7 +105,7 @@ class CallerId(Carriers):
         self.by("5678", "port", NUMBER, "--code", code)
         self.assertEqual(self.verstat(through="1510"), FAILED)
         self.assertEqual(self.verstat(through="5678"), PASSED)
-        self.assertEqual(self.verstat(through="1510", caller=NEIGHBOUR), PASSED)
+        self.assertEqual(self.verstat(through="1510", caller=NEIGHBOR), PASSED)
 
     def add_german_numbers(self):
         """Return a signature for a call from Düsseldorf to Emden."""
@@ -180,14 +180,14 @@ class CallerId(Carriers):
                 # A worker keeps its variables from one call to the next.
                 self.assertEqual(self.verstat(good), PASSED)
                 self.assertEqual(self.verstat(field), FAILED)
-        spliced = self.identity("5678", NEIGHBOUR)
+        spliced = self.identity("5678", NEIGHBOR)
         for pair in itertools.permutations((good, spliced)):
             for names in itertools.product(("Identity", "IDENTITY ", "y", "Identity-Info"), repeat=2):
                 fields = [one.replace("Identity", name) for one, name in zip(pair, names)]
                 with self.subTest(names=names, good=pair.index(good)):
-                    self.assertNotEqual(self.verstat(*fields, caller=NEIGHBOUR), PASSED)
-        self.assertEqual(self.verstat(good, f"{PAI}: <tel:{NEIGHBOUR}>"), FAILED)
-        self.assertEqual(self.verstat(good, f"{PAI}: <tel:{NUMBER}>", caller=NEIGHBOUR), FAILED)
+                    self.assertNotEqual(self.verstat(*fields, caller=NEIGHBOR), PASSED)
+        self.assertEqual(self.verstat(good, f"{PAI}: <tel:{NEIGHBOR}>"), FAILED)
+        self.assertEqual(self.verstat(good, f"{PAI}: <tel:{NUMBER}>", caller=NEIGHBOR), FAILED)
         for nobody in "+12017770100", "+4930123456", "+00", f"{NUMBER}/certificates?":
             self.assertEqual(self.verstat(self.identity(caller=nobody), caller=nobody), UNCHECKED)
             self.assertEqual(self.verstat(self.identity()), PASSED)
@@ -213,14 +213,14 @@ class CallerId(Carriers):
                 "<tel:+1-(201)-555.0123>": PASSED,
                 f"sip:%2B{NUMBER[1:]}@a.example": PASSED,
                 rf'"Lee, \"Ann\" <100%>" <sip:Anonymous@a.example>, <tel:{NUMBER}>': PASSED,
-                f"<tel:{NUMBER}>, <tel:{NEIGHBOUR}>": FAILED,
-                f"<tel:{NEIGHBOUR}>, <tel:{NUMBER}>": FAILED,
-                f'"<tel:{NUMBER}>" <tel:{NEIGHBOUR}>': FAILED,
-                f"<tel:{NUMBER}>\n" + "X: x\n" * 110 + f"{PAI}: <tel:{NEIGHBOUR}>": FAILED,
-                f"<tel:{NEIGHBOUR}>, <sip:1@a.example>": FAILED,
+                f"<tel:{NUMBER}>, <tel:{NEIGHBOR}>": FAILED,
+                f"<tel:{NEIGHBOR}>, <tel:{NUMBER}>": FAILED,
+                f'"<tel:{NUMBER}>" <tel:{NEIGHBOR}>': FAILED,
+                f"<tel:{NUMBER}>\n" + "X: x\n" * 110 + f"{PAI}: <tel:{NEIGHBOR}>": FAILED,
+                f"<tel:{NEIGHBOR}>, <sip:1@a.example>": FAILED,
                 "<sip:IRS@a.example>": UNCHECKED,
-                f"<tel:{NUMBER}> <tel:{NEIGHBOUR}>": UNCHECKED,
-                f'"{"x" * 2100}" <sip:{NEIGHBOUR[2:]}@a.example>': UNCHECKED,
+                f"<tel:{NUMBER}> <tel:{NEIGHBOR}>": UNCHECKED,
+                f'"{"x" * 2100}" <sip:{NEIGHBOR[2:]}@a.example>': UNCHECKED,
                 f"<sip:{NUMBER[2:]}@a.example>": UNCHECKED}.items()):
             with self.subTest(value[:80]):
                 fields = f"{name}: {value}\nPrivacy: id"
@@ -234,7 +234,7 @@ class CallerId(Carriers):
 
     def test_the_called_party_is_not_a_caller(self):
         self.start()
-        called = f"<tel:{NEIGHBOUR}>;party=called"
+        called = f"<tel:{NEIGHBOR}>;party=called"
         self.assertEqual(self.verstat(self.identity(), f"Remote-Party-ID: {called}"), PASSED)
         self.assertNotIn(called, self.seen.partition("SIP/2.0 200")[0])
         self.assertEqual(self.verstat(self.identity(), f"{PAI}: {called}"), FAILED)

@@ -193,12 +193,12 @@ class Kamailio(unittest.TestCase):
             self.assertEqual(answer[:3], "302" if found[-1] else "404")
         return found
 
-    def dialled(self, *numbers):
+    def dialed(self, *numbers):
         return [[uri for uri, _ in found]
                 for found in self.contacts(*numbers)]
 
     def test_number_and_block(self):
-        """A number with records of its own, and two of its neighbours, for
+        """A number with records of its own, and two of its neighbors, for
         whom the block answers, also beside that number."""
         self.take('*.5.5.5.1.0.2.1 TXT "ocn=1510"\n'
                   '  NAPTR 100 10 "u" "E2U+sip" '
@@ -206,7 +206,7 @@ class Kamailio(unittest.TestCase):
                   '3.2.1.0.5.5.5.1.0.2.1 NAPTR 100 10 "u" "E2U+sip" '
                   '"!^.*$!sip:alice@example.com!" .\n')
         self.assertEqual(
-            self.dialled("+12015550123", "+12015550124", "+12015559999"),
+            self.dialed("+12015550123", "+12015550124", "+12015559999"),
             [["sip:alice@example.com"],
              ["sip:+12015550124@block.example.com"],
              ["sip:+12015559999@block.example.com"]])
@@ -215,7 +215,7 @@ class Kamailio(unittest.TestCase):
                 ("+12015550124", "sip:+12015550124@block.example.com")):
             self.assertIn(f"dials  {uri}\n",
                           self.registrar.ctl("show", number).stdout)
-        self.assertEqual(self.dialled("+12016660000"), [[]])
+        self.assertEqual(self.dialed("+12016660000"), [[]])
 
     def test_ported_number(self):
         """What other carriers need (pstn:tel with npdi and rn) is not taken
@@ -241,7 +241,7 @@ class Kamailio(unittest.TestCase):
         self.assertEqual(json.loads(self.registrar.ctl(
             "show", "+12015560121", "--json").stdout)["uri"], found[0][0])
 
-    def test_carriers_may_write_what_is_dialled(self):
+    def test_carriers_may_write_what_is_dialed(self):
         """Each rule by UPDATE with a carrier's key: it is taken, and then
         Kamailio dials, or refused, and the log says why."""
         self.registrar.ctl("pool", "open", "1201592")
@@ -268,4 +268,4 @@ class Kamailio(unittest.TestCase):
             self.assertIn("NAPTR: the delimiter is not !", log.read())
         self.assertEqual(list(taken.values()),
                          [RULES[i] for i in (0, 1, 2, 6)])
-        self.assertNotIn([], self.dialled(*taken))
+        self.assertNotIn([], self.dialed(*taken))

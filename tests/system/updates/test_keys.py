@@ -368,8 +368,8 @@ class Signed(unittest.TestCase):
     def test_limited_keys(self):
         """What each may do, also with a new secret."""
         number = "12015921977"
-        for name, *limits in (("clerk", "--may", "change"),
-                              ("look", "--may", "read")):
+        for name, *limits in (("clerk", "--scope", "change"),
+                              ("look", "--scope", "read")):
             made = self.registrar.ctl("key", "add", name, "--role", "carrier",
                                       "--ocn", "1510", *limits).stdout
             with open(f"{self.directory}/{name}", "w") as out:

@@ -39,7 +39,7 @@ class Forwarded(unittest.TestCase):
         self.assertEqual(answer.body["number"], "+12015550202")
 
     def test_a_dry_run_lists_more_revoked_keys_than_fit_a_message(self):
-        maker = self.first.ok("POST", "/v1/keys", {"name": "maker.1510", "may": "all"})
+        maker = self.first.ok("POST", "/v1/keys", {"name": "maker.1510", "scope": "all"})
         client = api.Client(self.follower, f"maker.1510:{maker['secret']}")
         names = [f"{i:060}.1510" for i in range(10)]
         for name in names:

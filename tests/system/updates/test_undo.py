@@ -37,11 +37,11 @@ class Joined(unittest.TestCase):
 
         third = cluster_fixture.registrar("r3")
         third.ctl("join", "--invitation",
-                  first.ctl("invite", "r3").stdout.strip())
+                  first.ctl("member", "invite", "r3").stdout.strip())
         cluster.members.append(third.start())
         assert_changes(third)
         fixture.until("a voter", lambda: third.status()["role"] == "voter")
-        third.ctl("remove", first.name)
+        third.ctl("member", "remove", first.name)
         cluster.members.remove(first)
         self.assertIs(cluster.leader(), third)
         first.stop()

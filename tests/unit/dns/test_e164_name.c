@@ -15,7 +15,7 @@ tn_of(const char *text)
 	return tn;
 }
 
-/* Rule: one label of one digit each, in dialling order. */
+/* Rule: one label of one digit each, in dialing order. */
 static void
 e164_name_write__a_number__one_label_each(void **state)
 {

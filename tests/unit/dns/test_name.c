@@ -573,9 +573,9 @@ owner_compare__random_triples__below_stays_together(void **state)
 	}
 }
 
-/* Rule: numbers sort in dialling order. */
+/* Rule: numbers sort in dialing order. */
 static void
-owner_compare__numbers__dialling_order(void **state)
+owner_compare__numbers__dialing_order(void **state)
 {
 	static const char *const names[] = { "", "1", "0.1", "1.1", "2.1", "0.2.1", "2" };
 	struct owner last = owner_of("e164.example.");
@@ -773,7 +773,7 @@ main(void)
 		cmocka_unit_test(owner_is_valid__foreign_bytes__checked),
 		cmocka_unit_test(owner_is_at_or_below__random_pairs__as_by_labels),
 		cmocka_unit_test(owner_compare__random_triples__below_stays_together),
-		cmocka_unit_test(owner_compare__numbers__dialling_order),
+		cmocka_unit_test(owner_compare__numbers__dialing_order),
 		cmocka_unit_test(owner_parent__each_name__without_last_label),
 		cmocka_unit_test(owner_push__limits__refused_and_unchanged),
 		cmocka_unit_test(owner_set__any_owner__copy),

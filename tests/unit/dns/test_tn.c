@@ -132,7 +132,7 @@ tn_push__15_digits__false_and_unchanged(void **state)
 	assert_int_equal(tn.packed, tn_of("999999999999999").packed);
 }
 
-/* Rule: tn_digit counts from the first dialled digit. */
+/* Rule: tn_digit counts from the first dialed digit. */
 static void
 tn_digit__each_place__the_digit(void **state)
 {

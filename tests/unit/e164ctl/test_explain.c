@@ -79,7 +79,7 @@ fields__every_text__closed(void **state)
 	}
 }
 
-/* Levenshtein distance, in which a swap of neighbours is one step. */
+/* Levenshtein distance, in which a swap of neighbors is one step. */
 static void
 spelling_distance__words__steps(void **state)
 {

@@ -52,7 +52,7 @@ static const struct transaction sample_transactions[] = {
 	    .cached_reply = { .id = { { 0x41 } },
 		.time_signed_s = 99,
 		.rcode = 5,
-		.error_code = ERROR_CODE_NOT_AUTHORISED },
+		.error_code = ERROR_CODE_NOT_AUTHORIZED },
 	    .changes = sample_changes,
 	    .n_changes = 4,
 	},

@@ -208,7 +208,7 @@ naptr_check_number__reader_trips__told_why(void **state)
 }
 
 /* Rule: the profile does not forbid more than it must: , & $ in a URI that is
- * not dialled, and alternatives without references, are allowed. */
+ * not dialed, and alternatives without references, are allowed. */
 static void
 naptr_check_number__nobody_trips__accepted(void **state)
 {

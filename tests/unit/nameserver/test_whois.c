@@ -199,7 +199,7 @@ whois_may_read__roles__holder_and_authority(void **state)
 		enum role role;
 		const char *ocn;
 		const char *holder;
-		bool may;
+		bool scope;
 	} rows[] = {
 		{ ROLE_AUTHORITY, "", "1510", true },
 		{ ROLE_AUTHORITY, "", "", true },
@@ -217,7 +217,7 @@ whois_may_read__roles__holder_and_authority(void **state)
 		struct whois whois = { .exists = true };
 		snprintf(key.ocn, sizeof key.ocn, "%s", rows[i].ocn);
 		snprintf(whois.holder, sizeof whois.holder, "%s", rows[i].holder);
-		assert_int_equal(whois_may_read(&key, &whois), rows[i].may);
+		assert_int_equal(whois_may_read(&key, &whois), rows[i].scope);
 	}
 }
 

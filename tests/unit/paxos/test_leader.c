@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "unit/paxos/seat.h"
+#include "unit/paxos/fixture.h"
 
 /* P5: a leader gives up its proposal when it learns that another value was
  * chosen. Values of later slots are ignored. */

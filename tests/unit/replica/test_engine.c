@@ -3,7 +3,7 @@
  * Uses real files in a temporary directory.
  */
 #include "unit/force.h"
-#include "unit/replica/home.h"
+#include "unit/replica/fixture.h"
 
 #include "replica/internal.h"
 #include "replica/trim.h"
@@ -52,7 +52,7 @@ static int
 setup(void **state)
 {
 	(void)state;
-	home_make(41);
+	fixture_make(41);
 	return 0;
 }
 
@@ -97,14 +97,14 @@ on_busy(void *arg)
 static struct engine *
 open_engine(void)
 {
-	struct engine_config config = home_config();
+	struct engine_config config = fixture_config();
 
 	config.progress = on_progress;
 	config.busy = on_busy;
 	n_made = 0;
 	n_read = 0;
 	n_busy = 0;
-	return home_open(&config);
+	return fixture_open(&config);
 }
 
 /* Make a submission that adds TXT text at the name of a number. */
@@ -975,14 +975,14 @@ engine_run__bulk_waits_for_store__only_control_socket_pauses(void **state)
 static void
 engine_submit__disk_nearly_full__refused(void **state)
 {
-	struct engine_config config = home_config();
+	struct engine_config config = fixture_config();
 	struct submission submission;
 	struct engine_status before;
 	struct engine_status after;
 
 	(void)state;
 	config.low_disk_bytes = UINT64_MAX;
-	struct engine *engine = home_open(&config);
+	struct engine *engine = fixture_open(&config);
 	engine_status(engine, &before);
 	make_add(&submission, "12125550100", "ocn=1510");
 	submission.done = on_done;
@@ -1115,7 +1115,7 @@ static void
 engine_open__no_first_slot__refused(void **state)
 {
 	struct identity identity = { .registrar = "r1", .id = 1 };
-	struct engine_config config = home_config();
+	struct engine_config config = fixture_config();
 	struct state_dir state_dir;
 	struct engine *engine = NULL;
 	char path[2 * TEMP_PATH_MAX];

@@ -3,7 +3,7 @@
  * forwards. The test carries their messages, so it can stop at any moment.
  */
 #include "unit/force.h"
-#include "unit/replica/home.h"
+#include "unit/replica/fixture.h"
 
 #include "replica/internal.h"
 #include "replica/trim.h"
@@ -232,11 +232,11 @@ setup(void **state)
 	memset(&r1, 0, sizeof r1);
 	memset(&r2, 0, sizeof r2);
 	arena_init(&slots_arena);
-	home_make(1);
+	fixture_make(1);
 	temp_dir_file(r1.state, &dir, "r1");
 	temp_dir_file(r2.state, &dir, "r2");
 	struct engine_config config = config_of(&r1, "r1");
-	r1.engine = home_open(&config);
+	r1.engine = fixture_open(&config);
 	return 0;
 }
 
@@ -661,7 +661,7 @@ join_three(void)
 	join();
 	engine_close(r1.engine);
 	config.is_sole_voter = true; /* the other two do not exist */
-	r1.engine = home_open(&config);
+	r1.engine = fixture_open(&config);
 	step(REGISTRAR_VOTER);
 	for (uint32_t id = 3; id <= 4; id++) {
 		step_of(id, REGISTRAR_INVITED);
@@ -1528,7 +1528,7 @@ accepts_all(const char *owner, const struct record *records, size_t n)
 	assert_int_equal(store_get(engine_store(r2.engine), change.owner, &slots_arena, &node), OK);
 	change.removed = node.rrsets;
 	assert_int_equal(rrsets_build(&slots_arena, &change.added, records, n), OK);
-	struct history_event event = { .kind = EVENT_KEY_MADE, .detail = blob_of_text("k") };
+	struct history_event event = { .kind = EVENT_KEY_CREATED, .detail = blob_of_text("k") };
 	if (n > 0 && records[0].type == TYPE_REGISTRAR_RECORD)
 		event = (struct history_event){ .kind = EVENT_MEMBER_CHANGED,
 			.owner = change.owner,

@@ -3,7 +3,7 @@
  * (J6). Each test begins with several segments and no snapshot. The directory
  * "old" is the store as it was at slot 1.
  */
-#include "unit/replica/home.h"
+#include "unit/replica/fixture.h"
 
 #include "base/sys/log.h"
 #include "replica/trim.h"
@@ -60,8 +60,8 @@ never_remove(void *arg, const char *why, struct reason *out)
 static void
 run_once(void)
 {
-	const struct engine_config config = home_config();
-	struct trim trim = { .engine = home_open(&config), .should_stop = never_stop };
+	const struct engine_config config = fixture_config();
+	struct trim trim = { .engine = fixture_open(&config), .should_stop = never_stop };
 
 	assert_int_equal(store_last_slot(engine_store(trim.engine)), LAST);
 	while (trim_step(&trim, &reason) == OK)
@@ -73,14 +73,14 @@ static int
 setup(void **state)
 {
 	(void)state;
-	home_make(1);
+	fixture_make(1);
 	move("store", "old");
 	conf.segment_bytes = 128 * 1024;
-	const struct engine_config config = home_config();
-	struct engine *engine = home_open(&config);
+	const struct engine_config config = fixture_config();
+	struct engine *engine = fixture_open(&config);
 	for (uint32_t slot = 2; slot <= LAST; slot++) {
 		const char name[] = { (char)('a' + slot), '\0' };
-		home_add_long(engine, name, 1);
+		fixture_add_long(engine, name, 1);
 		while (journal_end_segment(engine_journal(engine), slot - 1, &reason) == ERR_BUSY)
 			sched_yield();
 	}
@@ -117,7 +117,7 @@ rebuild_store__oldest_segment_lost__reported_and_repaired(void **state)
 static void
 rebuild_store__old_store_and_no_snapshot__store_kept(void **state)
 {
-	const struct engine_config config = home_config();
+	const struct engine_config config = fixture_config();
 	char path[STATE_FILE_MAX];
 	const struct store_config store_config = {
 		.directory = state_file(path, "store"), .remove = never_remove, .fatal = on_fatal

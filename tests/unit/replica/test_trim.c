@@ -2,7 +2,7 @@
  * replica/trim, storage/rebuild: old slots leave the journal and the store,
  * neither early nor late, and the store can still be rebuilt.
  */
-#include "unit/replica/home.h"
+#include "unit/replica/fixture.h"
 
 #include "storage/snapshot_file.h"
 #include "base/check.h"
@@ -98,7 +98,7 @@ setup(void **state)
 	now_ms = 20000 * DAY;
 	n_erased = 0;
 	is_disk_full = false;
-	home_make(1);
+	fixture_make(1);
 	return 0;
 }
 
@@ -120,10 +120,10 @@ never_ends(void *arg)
 static struct engine *
 open_engine(void)
 {
-	struct engine_config config = home_config();
+	struct engine_config config = fixture_config();
 
 	config.segment_len = SEGMENT_LEN;
-	trim = (struct trim){ .engine = home_open(&config),
+	trim = (struct trim){ .engine = fixture_open(&config),
 		.journal_bytes = 1 << 30,
 		.retention_bytes = 1 << 30,
 		.retention_ms = 100 * DAY,
@@ -137,7 +137,7 @@ add_much(struct engine *engine, unsigned number)
 	char name[16];
 
 	snprintf(name, sizeof name, "n%u", number);
-	home_add_long(engine, name, LONG_MAX);
+	fixture_add_long(engine, name, LONG_MAX);
 }
 
 /* Add a slot after some time. */
@@ -147,7 +147,7 @@ add_after(uint64_t delay_ms, const char *name)
 	struct store *store = engine_store(trim.engine);
 
 	now_ms += delay_ms;
-	home_add(trim.engine, name, 1, 250);
+	fixture_add(trim.engine, name, 1, 250);
 	store_wait(store, store_last_slot(store));
 }
 

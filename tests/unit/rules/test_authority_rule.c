@@ -3,22 +3,22 @@
  */
 #include "unit/unit.h"
 
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 static int
 setup(void **state)
 {
-	int failed = scene_setup_carriers(state);
+	int failed = fixture_setup_carriers(state);
 
-	((struct scene *)*state)->is_unforced = true;
-	scene_as_authority(*state);
+	((struct fixture *)*state)->is_unforced = true;
+	fixture_as_authority(*state);
 	return failed;
 }
 
 static void
-force(struct scene *scene)
+force(struct fixture *fixture)
 {
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "1"));
 }
 
 /* The checks for mistakes of carriers apply to the authority, too. */
@@ -26,18 +26,18 @@ static void
 authority__mistakes__refused_unless_forced(void **state)
 {
 	static const char *const texts[] = { "status=sold", "lrn=xyz", "ocn=Deutsche Telekom AG",
-		"colour=red", "no attribute" };
-	struct scene *scene = *state;
+		"color=red", "no attribute" };
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		scene_add_txt(scene, "3.2.1", texts[i]);
-		if (scene_send(scene) != REFUSED)
+		fixture_add_txt(fixture, "3.2.1", texts[i]);
+		if (fixture_send(fixture) != REFUSED)
 			fail_msg("accepted: %s", texts[i]);
-		assert_non_null(strstr(scene->out.reason.text, "--force"));
-		force(scene);
-		scene_add_txt(scene, "3.2.1", texts[i]);
-		scene_done(scene);
-		assert_true(scene->out.n_warnings > 0);
+		assert_non_null(strstr(fixture->out.reason.text, "--force"));
+		force(fixture);
+		fixture_add_txt(fixture, "3.2.1", texts[i]);
+		fixture_done(fixture);
+		assert_true(fixture->out.n_warnings > 0);
 	}
 }
 
@@ -45,13 +45,13 @@ authority__mistakes__refused_unless_forced(void **state)
 static void
 authority__unknown_ocn__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "9.2.1", "ocn=5679");
-	scene_expect(scene, REFUSED, ERROR_CODE_UNKNOWN_OCN);
-	scene_add_txt(scene, "5679._ocn", "name=New");
-	scene_add_txt(scene, "9.2.1", "ocn=5679");
-	scene_done(scene);
+	fixture_add_txt(fixture, "9.2.1", "ocn=5679");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_UNKNOWN_OCN);
+	fixture_add_txt(fixture, "5679._ocn", "name=New");
+	fixture_add_txt(fixture, "9.2.1", "ocn=5679");
+	fixture_done(fixture);
 }
 
 /* It names the holder that it ports a number from. In a block that is the
@@ -59,24 +59,25 @@ authority__unknown_ocn__refused(void **state)
 static void
 authority__ports_a_number__names_its_holder(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "5678._ocn", "name=Two");
-	scene_done(scene);
-	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
-	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=5678"));
-	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_expect(scene, NXRRSET, ERROR_CODE_PREREQ_RRSET_MISSING);
-	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
-	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_done(scene);
-	scene_prereq(scene, "_has.7.5.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
-	scene_add_txt(scene, "7.5.2.1", "ocn=5678");
-	scene_done(scene);
-	force(scene);
-	scene_add_txt(scene, "3.2.1", "ocn=1510");
-	scene_done(scene);
+	fixture_add_txt(fixture, "5678._ocn", "name=Two");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
+	fixture_prereq(fixture, "_has.3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=5678"));
+	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
+	fixture_expect(fixture, NXRRSET, ERROR_CODE_PREREQ_RRSET_MISSING);
+	fixture_prereq(fixture, "_has.3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
+	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
+	fixture_done(fixture);
+	fixture_prereq(
+	    fixture, "_has.7.5.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
+	fixture_add_txt(fixture, "7.5.2.1", "ocn=5678");
+	fixture_done(fixture);
+	force(fixture);
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
+	fixture_done(fixture);
 }
 
 /* `_force.N` names whom N may be ported from. It also holds if nobody has N. */
@@ -96,16 +97,16 @@ authority__force_at_a_number__only_from_this_holder(void **state)
 		{ "3.2.1", "_force.3.2.1", "1", NOERROR },
 		{ "7.7.7", "_force.7.7.7", "ocn=1510", NOERROR },
 	};
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "5678._ocn", "name=Two");
-	scene_done(scene);
+	fixture_add_txt(fixture, "5678._ocn", "name=Two");
+	fixture_done(fixture);
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		scene_prereq(
-		    scene, rows[i].prereq, CLASS_IN, TYPE_TXT, scene_txt(scene, rows[i].from));
-		scene_add_txt(scene, rows[i].name, "ocn=5678");
-		if ((int)scene_send(scene) != rows[i].rcode)
-			fail_msg("row %zu: %s", i, scene->out.reason.text);
+		fixture_prereq(fixture, rows[i].prereq, CLASS_IN, TYPE_TXT,
+		    fixture_txt(fixture, rows[i].from));
+		fixture_add_txt(fixture, rows[i].name, "ocn=5678");
+		if ((int)fixture_send(fixture) != rows[i].rcode)
+			fail_msg("row %zu: %s", i, fixture->out.reason.text);
 	}
 }
 
@@ -134,30 +135,30 @@ ttl__above_its_limit__lowered(void **state)
 		{ "1510._ocn", TYPE_TXT, "name=A", 86400 },
 		{ "3.2.1.w", TYPE_TXT, "zip=10027", 86400 },
 	};
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const uint16_t type = rows[i].type;
 		struct blob rdata = blob_of_text(rows[i].text);
 		if (type == TYPE_TXT)
-			rdata = scene_txt(scene, rows[i].text);
+			rdata = fixture_txt(fixture, rows[i].text);
 		else if (type != TYPE_DS && type != TYPE_A)
-			rdata = scene_name(scene, rows[i].text);
+			rdata = fixture_name(fixture, rows[i].text);
 		if (i > 0)
-			force(scene);
-		scene_change(scene, rows[i].name, CLASS_IN, type, WEEK, rdata);
-		scene_done(scene);
-		assert_int_equal(scene_ttl(scene, rows[i].name, type), rows[i].ttl);
-		assert_true(rows[i].ttl == WEEK || scene->out.n_warnings > 0);
+			force(fixture);
+		fixture_change(fixture, rows[i].name, CLASS_IN, type, WEEK, rdata);
+		fixture_done(fixture);
+		assert_int_equal(fixture_ttl(fixture, rows[i].name, type), rows[i].ttl);
+		assert_true(rows[i].ttl == WEEK || fixture->out.n_warnings > 0);
 	}
 	/* ocn=, which the registry has added with the TTL of the address */
-	assert_int_equal(scene_ttl(scene, "4.7.7", TYPE_TXT), 900);
+	assert_int_equal(fixture_ttl(fixture, "4.7.7", TYPE_TXT), 900);
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(authority__mistakes__refused_unless_forced),
 		TEST(authority__unknown_ocn__refused),

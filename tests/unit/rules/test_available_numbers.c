@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include "rules/numbering/available_numbers.h"
 #include "rules/numbering/number_state.h"
@@ -12,11 +12,11 @@
 static int
 setup(void **state)
 {
-	struct scene *scene = scene_create();
+	struct fixture *fixture = fixture_create();
 
-	scene_add_txt(scene, "12._pool", "pool=open");
-	assert_int_equal(scene_send(scene), NOERROR);
-	*state = scene;
+	fixture_add_txt(fixture, "12._pool", "pool=open");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	*state = fixture;
 	return 0;
 }
 
@@ -32,7 +32,7 @@ tn(const char *text)
 /* Search, and compare with the numbers as text: "120 121", or the reason.
  * @return where the search stopped. */
 static struct tn
-expect_of(struct scene *scene, struct available_numbers_query order, const char *want)
+expect_of(struct fixture *fixture, struct available_numbers_query order, const char *want)
 {
 	struct available_numbers found = { .n = 0 };
 	struct reason reason = { "" };
@@ -44,7 +44,7 @@ expect_of(struct scene *scene, struct available_numbers_query order, const char 
 	arena_init(&arena);
 	arena_init(&work);
 	enum status status =
-	    available_numbers_find(&found, &arena, &work, &scene->fake.view, &order, &reason);
+	    available_numbers_find(&found, &arena, &work, &fixture->fake.view, &order, &reason);
 	assert_true((status == OK) == (found.n + tn_count(found.last) > 0));
 	for (size_t i = 0; i < found.n; i++) {
 		(void)tn_digits(number, found.numbers[i]);
@@ -60,19 +60,19 @@ expect_of(struct scene *scene, struct available_numbers_query order, const char 
 }
 
 static void
-expect(struct scene *scene, const char *prefix, unsigned digits, size_t count, const char *want)
+expect(struct fixture *fixture, const char *prefix, unsigned digits, size_t count, const char *want)
 {
-	(void)expect_of(scene,
+	(void)expect_of(fixture,
 	    (struct available_numbers_query){
 		.prefix = tn(prefix), .digits = digits, .count = count },
 	    want);
 }
 
 static void
-put(struct scene *scene, const char *name, const char *text)
+put(struct fixture *fixture, const char *name, const char *text)
 {
-	scene_add_txt(scene, name, text);
-	assert_int_equal(scene_send(scene), NOERROR);
+	fixture_add_txt(fixture, name, text);
+	assert_int_equal(fixture_send(fixture), NOERROR);
 }
 
 /* A released number is not offered while it ages, nor one in an aging block. */
@@ -101,30 +101,30 @@ available_numbers_find__empty_pool__lowest(void **state)
 static void
 available_numbers_find__numbers__between_them(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "0.2.1", "ocn=1510");
-	put(scene, "3.2.1", "status=reserved");
-	scene_add(scene, "4.2.1", TYPE_A, scene_a(scene, "\1\2\3\4"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	put(scene, "9.2.1", "ocn=1510");
-	expect(scene, "12", 3, 100, "121 122 125 126 127 128");
+	put(fixture, "0.2.1", "ocn=1510");
+	put(fixture, "3.2.1", "status=reserved");
+	fixture_add(fixture, "4.2.1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	put(fixture, "9.2.1", "ocn=1510");
+	expect(fixture, "12", 3, 100, "121 122 125 126 127 128");
 }
 
 /* Nothing is available inside a held block, wherever the search begins. */
 static void
 available_numbers_find__block_with_holder__passed(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "*.1.2.1", "ocn=1510");
-	put(scene, "7.3.1.2.1", "ocn=1510"); /* in it: derived records */
-	expect(scene, "12", 4, 12,
+	put(fixture, "*.1.2.1", "ocn=1510");
+	put(fixture, "7.3.1.2.1", "ocn=1510"); /* in it: derived records */
+	expect(fixture, "12", 4, 12,
 	    "1200 1201 1202 1203 1204 1205 1206 1207 "
 	    "1208 1209 1220 1221");
-	expect(scene, "121", 4, 5,
+	expect(fixture, "121", 4, 5,
 	    "+121 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
-	expect(scene, "1213", 5, 5,
+	expect(fixture, "1213", 5, 5,
 	    "+1213 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
@@ -132,36 +132,36 @@ available_numbers_find__block_with_holder__passed(void **state)
 static void
 available_numbers_find__unheld_block__ignored(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "*.2.1", "location=Here");
-	put(scene, "0.2.1", "ocn=1510");
-	expect(scene, "12", 3, 2, "121 122");
+	put(fixture, "*.2.1", "location=Here");
+	put(fixture, "0.2.1", "ocn=1510");
+	expect(fixture, "12", 3, 2, "121 122");
 }
 
 /* A number that longer names begin with is not offered. */
 static void
 available_numbers_find__longer_names__not_offered(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "5.0.2.1", "ocn=1510");
-	put(scene, "*.1.2.1", "ocn=1510");
-	scene_add(scene, "_sip._tcp.2.2.1", TYPE_A, scene_a(scene, "\1\2\3\4"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	expect(scene, "12", 3, 2, "123 124");
+	put(fixture, "5.0.2.1", "ocn=1510");
+	put(fixture, "*.1.2.1", "ocn=1510");
+	fixture_add(fixture, "_sip._tcp.2.2.1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	expect(fixture, "12", 3, 2, "123 124");
 }
 
 /* Nor are numbers that begin with a held one. */
 static void
 available_numbers_find__shorter_number_held__passed(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "0.2.1", "ocn=1510");
-	put(scene, "1.2.1", "cnam=X");
-	expect(scene, "12", 4, 2, "1210 1211");
-	expect(scene, "120", 5, 2,
+	put(fixture, "0.2.1", "ocn=1510");
+	put(fixture, "1.2.1", "cnam=X");
+	expect(fixture, "12", 4, 2, "1210 1211");
+	expect(fixture, "120", 5, 2,
 	    "+120 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
@@ -169,12 +169,12 @@ available_numbers_find__shorter_number_held__passed(void **state)
 static void
 available_numbers_find__delegated__passed(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "0.2.1", TYPE_NS, scene_name(scene, "ns1"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	expect(scene, "12", 4, 2, "1210 1211");
-	expect(scene, "1205", 5, 2,
+	fixture_add(fixture, "0.2.1", TYPE_NS, fixture_name(fixture, "ns1"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	expect(fixture, "12", 4, 2, "1210 1211");
+	expect(fixture, "1205", 5, 2,
 	    "+1205 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
@@ -182,50 +182,50 @@ available_numbers_find__delegated__passed(void **state)
 static void
 available_numbers_find__pools__at_around_below(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "139._pool", "pool=open");
-	put(scene, "1255._pool", "pool=open"); /* inside 12 */
-	expect(scene, "128", 4, 2, "1280 1281");
-	expect(scene, "1", 3, 100, "120 121 122 123 124 126 127 128 129 139");
-	expect(scene, "13", 4, 2, "1390 1391");
-	expect(scene, "14", 4, 2, "no pool is open at +14, around or below it");
-	scene_delete(scene, "12._pool", TYPE_TXT, scene_txt(scene, "pool=open"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	expect(scene, "12", 5, 2, "12550 12551");
-	expect(scene, "128", 4, 2, "no pool is open at +128, around or below it");
-	put(scene, "12._pool", "pool=closed");
-	expect(scene, "128", 4, 2, "no pool is open at +128, around or below it");
+	put(fixture, "139._pool", "pool=open");
+	put(fixture, "1255._pool", "pool=open"); /* inside 12 */
+	expect(fixture, "128", 4, 2, "1280 1281");
+	expect(fixture, "1", 3, 100, "120 121 122 123 124 126 127 128 129 139");
+	expect(fixture, "13", 4, 2, "1390 1391");
+	expect(fixture, "14", 4, 2, "no pool is open at +14, around or below it");
+	fixture_delete(fixture, "12._pool", TYPE_TXT, fixture_txt(fixture, "pool=open"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	expect(fixture, "12", 5, 2, "12550 12551");
+	expect(fixture, "128", 4, 2, "no pool is open at +128, around or below it");
+	put(fixture, "12._pool", "pool=closed");
+	expect(fixture, "128", 4, 2, "no pool is open at +128, around or below it");
 }
 
 /* The authority may store a digits= that no number can have: it is ignored. */
 static void
 available_numbers_find__pool_says_16_digits__ignored(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "12._pool", "digits=4");
-	put(scene, "123._pool", "pool=open");
-	put(scene, "1234._pool", "pool=open");
-	put(scene, "123._pool", "digits=16");
-	put(scene, "1234._pool", "digits=10-16");
-	expect(scene, "123", 0, 1, "1230");
-	expect(scene, "1234", 0, 1, "1234");
+	put(fixture, "12._pool", "digits=4");
+	put(fixture, "123._pool", "pool=open");
+	put(fixture, "1234._pool", "pool=open");
+	put(fixture, "123._pool", "digits=16");
+	put(fixture, "1234._pool", "digits=10-16");
+	expect(fixture, "123", 0, 1, "1230");
+	expect(fixture, "1234", 0, 1, "1234");
 }
 
 /* A pool with nothing left says so. */
 static void
 available_numbers_find__full__said(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char name[] = "0.2.1";
 
 	for (char d = '0'; d <= '9'; d++) {
 		name[0] = d;
-		put(scene, name, "ocn=1510");
+		put(fixture, name, "ocn=1510");
 	}
-	expect(scene, "12", 3, 1, "no number is available in the open pools at +12");
-	expect(scene, "125", 3, 1,
+	expect(fixture, "12", 3, 1, "no number is available in the open pools at +12");
+	expect(fixture, "125", 3, 1,
 	    "+125 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
@@ -251,7 +251,7 @@ available_numbers_find__out_of_range__refused(void **state)
 		{ .digits = 5, .count = 1, .pattern = "" },
 		{ .digits = 5, .count = AVAILABLE_NUMBERS_MAX + 1 },
 	};
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	struct available_numbers found;
 	struct reason reason;
 
@@ -259,8 +259,8 @@ available_numbers_find__out_of_range__refused(void **state)
 		struct available_numbers_query order = orders[i];
 		order.prefix = tn("12");
 		reason.text[0] = '\0';
-		assert_int_equal(available_numbers_find(&found, &scene->arena, &scene->arena,
-				     &scene->fake.view, &order, &reason),
+		assert_int_equal(available_numbers_find(&found, &fixture->arena, &fixture->arena,
+				     &fixture->fake.view, &order, &reason),
 		    ERR_BAD_VALUE);
 		assert_true(reason.text[0] != '\0');
 	}
@@ -270,7 +270,7 @@ available_numbers_find__out_of_range__refused(void **state)
 static void
 available_numbers_find__view_fails__its_status(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	const struct available_numbers_query order = {
 		.prefix = tn("12"), .digits = 4, .count = 1
 	};
@@ -279,9 +279,9 @@ available_numbers_find__view_fails__its_status(void **state)
 	struct arena work;
 
 	arena_init(&work);
-	scene->fake.fail = ERR_IO;
+	fixture->fake.fail = ERR_IO;
 	assert_int_equal(available_numbers_find(
-			     &found, &scene->arena, &work, &scene->fake.view, &order, &reason),
+			     &found, &fixture->arena, &work, &fixture->fake.view, &order, &reason),
 	    ERR_IO);
 	arena_fini(&work);
 }
@@ -313,7 +313,7 @@ available_numbers_find__size__empty_blocks(void **state)
 		.prefix = tn("12"), .digits = 5, .count = 2, .size = 100
 	};
 
-	put(*state, "12._pool", "block=3");
+	put(*state, "12._pool", "block-digits=3");
 	put(*state, "9.9.0.2.1", "ocn=1510");
 	put(*state, "*.1.2.1", "location=Here");
 	put(*state, "*.5.2.2.1", "ocn=1510");
@@ -341,24 +341,24 @@ available_numbers_find__own_block__unused(void **state)
 }
 
 static void
-put_pool(struct scene *scene, const char *name, const char *digits)
+put_pool(struct fixture *fixture, const char *name, const char *digits)
 {
-	scene_add_txt(scene, name, "pool=open");
-	put(scene, name, digits);
+	fixture_add_txt(fixture, name, "pool=open");
+	put(fixture, name, digits);
 }
 
 static void
 available_numbers_find__digits_not_given__least_of_the_pool(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "0.0.0.2.1", "ocn=1510");
-	expect(scene, "12", 0, 1,
+	put(fixture, "0.0.0.2.1", "ocn=1510");
+	expect(fixture, "12", 0, 1,
 	    "no pool or block at +12 has numbers of a suitable length: check the prefix, the "
 	    "digits and the size");
-	put(scene, "12._pool", "digits=4-6");
-	expect(scene, "12", 0, 1, "1201");
-	expect(scene, "12", 5, 1, "12001");
+	put(fixture, "12._pool", "digits=4-6");
+	expect(fixture, "12", 0, 1, "1201");
+	expect(fixture, "12", 5, 1, "12001");
 }
 
 /* The search finds exactly the numbers whose state is available, even if it
@@ -366,7 +366,7 @@ available_numbers_find__digits_not_given__least_of_the_pool(void **state)
 static void
 available_numbers_find__nested_pools__agrees_with_number_state(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	struct available_numbers_query query = { .prefix = tn("1"), .count = 1, .steps_max = 1 };
 	struct available_numbers found;
@@ -376,26 +376,26 @@ available_numbers_find__nested_pools__agrees_with_number_state(void **state)
 	bool is_found[14000] = { false };
 	char digits[TN_DIGITS_MAX + 1];
 
-	put(scene, "12._pool", "digits=4");
-	put(scene, "121._pool", "pool=closed");
-	put_pool(scene, "1213._pool", "digits=5");
-	put_pool(scene, "122._pool", "digits=5");
-	put(scene, "126._pool", "aging=3");
-	put_pool(scene, "139._pool", "digits=4");
-	put(scene, "*.3.2.1", "ocn=1510");
-	put(scene, "*.4.2.1", "reserved=Later");
-	put(scene, "1.5.2.1", "ocn=1510");
-	scene_add_txt(scene, "*.2.5.2.1", "digits=4");
-	put(scene, "*.2.5.2.1", "ocn=1510");
+	put(fixture, "12._pool", "digits=4");
+	put(fixture, "121._pool", "pool=closed");
+	put_pool(fixture, "1213._pool", "digits=5");
+	put_pool(fixture, "122._pool", "digits=5");
+	put(fixture, "126._pool", "aging=3");
+	put_pool(fixture, "139._pool", "digits=4");
+	put(fixture, "*.3.2.1", "ocn=1510");
+	put(fixture, "*.4.2.1", "reserved=Later");
+	put(fixture, "1.5.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "*.2.5.2.1", "digits=4");
+	put(fixture, "*.2.5.2.1", "ocn=1510");
 	arena_init(&work);
 	while (available_numbers_find(
-		   &found, &scene->arena, &work, &scene->fake.view, &query, &reason) == OK) {
+		   &found, &fixture->arena, &work, &fixture->fake.view, &query, &reason) == OK) {
 		(void)tn_digits(digits, found.last);
 		is_found[atoi(digits) % 14000] = found.n > 0;
 		query.after = found.last;
 	}
 	arena_fini(&work);
-	struct number_reader *reader = number_reader_make(&scene->arena, &scene->fake.view);
+	struct number_reader *reader = number_reader_make(&fixture->arena, &fixture->fake.view);
 	for (unsigned i = 1; i < 14000; i++) {
 		snprintf(digits, sizeof digits, "%u", i);
 		assert_int_equal(
@@ -411,32 +411,32 @@ available_numbers_find__nested_pools__agrees_with_number_state(void **state)
 static void
 available_numbers_find__own_block__nothing_in_use(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	struct available_numbers_query query = {
 		.prefix = tn("131"), .count = 1, .holder = "1510"
 	};
 
-	scene_add_txt(scene, "*.1.3.1", "digits=5");
-	put(scene, "*.1.3.1", "ocn=1510");
-	scene_add_txt(scene, "*.2.3.1", "digits=3");
-	scene_set_pin(scene, "3.1.1.3.1", 7);
-	put(scene, "*.2.3.1", "ocn=1510");
-	scene_as(scene, "5678");
-	scene_add_txt(scene, "_port", "order");
-	put(scene, "0.0.1.3.1", "ocn=5678");
-	(void)expect_of(scene, query, "13101");
+	fixture_add_txt(fixture, "*.1.3.1", "digits=5");
+	put(fixture, "*.1.3.1", "ocn=1510");
+	fixture_add_txt(fixture, "*.2.3.1", "digits=3");
+	fixture_set_pin(fixture, "3.1.1.3.1", 7);
+	put(fixture, "*.2.3.1", "ocn=1510");
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "_port", "order");
+	put(fixture, "0.0.1.3.1", "ocn=5678");
+	(void)expect_of(fixture, query, "13101");
 	query.size = 10;
-	(void)expect_of(scene, query, "1312");
+	(void)expect_of(fixture, query, "1312");
 	query.size = 1;
 	query.prefix = tn("132");
-	(void)expect_of(scene, query, "132");
+	(void)expect_of(fixture, query, "132");
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(available_numbers_find__aging__passed),
 		TEST(available_numbers_find__empty_pool__lowest),

@@ -6,44 +6,44 @@
 #include "model/event.h"
 #include "model/recipients.h"
 #include "rules/history/verify.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include <stdio.h>
 
 static void
-add_contact(struct scene *scene, const char *address)
+add_contact(struct fixture *fixture, const char *address)
 {
 	char text[ATTRIBUTE_RDATA_MAX];
 
 	snprintf(text, sizeof text, "contact=%s", address);
-	scene_add_txt(scene, "3.2.1.w", text);
+	fixture_add_txt(fixture, "3.2.1.w", text);
 }
 
 static void
-set_contact(struct scene *scene, const char *address)
+set_contact(struct fixture *fixture, const char *address)
 {
-	scene_as(scene, "1510");
-	add_contact(scene, address);
-	scene_done(scene);
+	fixture_as(fixture, "1510");
+	add_contact(fixture, address);
+	fixture_done(fixture);
 }
 
 static void
-order(struct scene *scene)
+order(struct fixture *fixture)
 {
-	scene_as(scene, "5678");
-	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_add_txt(scene, "_port", "order");
-	scene_done(scene);
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
+	fixture_add_txt(fixture, "_port", "order");
+	fixture_done(fixture);
 }
 
 /* Count logs and their timers. */
 static size_t
-count_names(const struct scene *scene)
+count_names(const struct fixture *fixture)
 {
 	size_t n = 0;
 
-	for (size_t i = 0; i < scene->fake.n; i++) {
-		const struct blob owner = scene->fake.names[i].owner;
+	for (size_t i = 0; i < fixture->fake.n; i++) {
+		const struct blob owner = fixture->fake.names[i].owner;
 		n += owner_is_at_or_below(owner, contact_log_subtree) ||
 		    owner_is_at_or_below(owner, contact_timer_subtree);
 	}
@@ -51,19 +51,19 @@ count_names(const struct scene *scene)
 }
 
 static size_t
-names_after(struct scene *scene, unsigned days)
+names_after(struct fixture *fixture, unsigned days)
 {
 	const struct action id = contact_log_id(tn_of_nibbles(0x123, 3));
 	char text[3 + ACTION_TEXT] = "id=";
 
 	action_format(text + 3, &id);
-	scene->now_ms += (uint64_t)days * DAY_MS;
-	scene->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
-	scene->request.channel = CHANNEL_CONTROL;
-	scene_add_txt(scene, "_port", "tick");
-	scene_add_txt(scene, "_port", text);
-	scene_done(scene);
-	return count_names(scene);
+	fixture->now_ms += (uint64_t)days * DAY_MS;
+	fixture->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
+	fixture->request.channel = CHANNEL_CONTROL;
+	fixture_add_txt(fixture, "_port", "tick");
+	fixture_add_txt(fixture, "_port", text);
+	fixture_done(fixture);
+	return count_names(fixture);
 }
 
 static void
@@ -73,107 +73,108 @@ contact__unreachable__refused_even_by_force(void **state)
 		"jo.@a.net", "Jo <jo@a.net>", "a@a.net,b@a.net", "=?x?q?a?=@a.net",
 		"jo@b\303\274.net", "2015550100", "+1201", "+44 (0)20 7946 0000", "+0201555010",
 		"+1234567890123456" };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
+	fixture_as_authority(fixture);
 	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
-		add_contact(scene, wrong[i]);
-		assert_int_not_equal(scene_send(scene), NOERROR);
-		assert_int_equal(scene->out.error_code, ERROR_CODE_INVALID_VALUE);
+		add_contact(fixture, wrong[i]);
+		assert_int_not_equal(fixture_send(fixture), NOERROR);
+		assert_int_equal(fixture->out.error_code, ERROR_CODE_INVALID_VALUE);
 	}
 }
 
 static void
-contact__any_spelling__normalised(void **state)
+contact__any_spelling__normalized(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	set_contact(scene, "O'Hara@Example.NET");
-	assert_true(scene_has_txt(scene, "3.2.1.w", "contact=O'Hara@example.net"));
-	set_contact(scene, "+1 (201) 555-0100");
-	assert_true(scene_has_txt(scene, "3.2.1.w", "contact=+12015550100"));
-	scene_delete(scene, "3.2.1.w", TYPE_TXT, scene_txt(scene, "contact=+1 201 555 0100"));
-	scene_done(scene);
-	assert_false(scene_has_txt(scene, "3.2.1.w", "contact=+12015550100"));
+	set_contact(fixture, "O'Hara@Example.NET");
+	assert_true(fixture_has_txt(fixture, "3.2.1.w", "contact=O'Hara@example.net"));
+	set_contact(fixture, "+1 (201) 555-0100");
+	assert_true(fixture_has_txt(fixture, "3.2.1.w", "contact=+12015550100"));
+	fixture_delete(
+	    fixture, "3.2.1.w", TYPE_TXT, fixture_txt(fixture, "contact=+1 201 555 0100"));
+	fixture_done(fixture);
+	assert_false(fixture_has_txt(fixture, "3.2.1.w", "contact=+12015550100"));
 }
 
 static void
 contact__too_many__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char address[] = "a@example.net";
 
-	scene_as(scene, "1510");
+	fixture_as(fixture, "1510");
 	for (size_t i = 0; i <= CONTACTS_MAX; i++, address[0]++)
-		add_contact(scene, address);
-	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
+		add_contact(fixture, address);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
 }
 
 static void
 log__after_30_days__erased(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	set_contact(scene, "a@example.net");
-	assert_int_equal(count_names(scene), 0);
-	set_contact(scene, "b@example.net");
-	scene->now_ms += DAY_MS;
-	set_contact(scene, "c@example.net");
-	assert_int_equal(names_after(scene, CONTACT_DAYS - 1), 2);
-	assert_int_equal(names_after(scene, 1), 0);
+	set_contact(fixture, "a@example.net");
+	assert_int_equal(count_names(fixture), 0);
+	set_contact(fixture, "b@example.net");
+	fixture->now_ms += DAY_MS;
+	set_contact(fixture, "c@example.net");
+	assert_int_equal(names_after(fixture, CONTACT_DAYS - 1), 2);
+	assert_int_equal(names_after(fixture, 1), 0);
 }
 
 static void
 log__during_an_order__kept(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	set_contact(scene, "a@example.net");
-	set_contact(scene, "b@example.net");
-	order(scene);
-	assert_int_equal(names_after(scene, CONTACT_DAYS), 2);
+	set_contact(fixture, "a@example.net");
+	set_contact(fixture, "b@example.net");
+	order(fixture);
+	assert_int_equal(names_after(fixture, CONTACT_DAYS), 2);
 }
 
 static void
 log__number_released__erased(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	set_contact(scene, "a@example.net");
-	set_contact(scene, "b@example.net");
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_done(scene);
-	assert_int_equal(count_names(scene), 0);
+	set_contact(fixture, "a@example.net");
+	set_contact(fixture, "b@example.net");
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	fixture_done(fixture);
+	assert_int_equal(count_names(fixture), 0);
 }
 
 static void
 log__number_aging__kept(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, "123._pool", "aging=45");
-	scene_done(scene);
-	set_contact(scene, "a@example.net");
-	set_contact(scene, "b@example.net");
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_done(scene);
-	assert_int_equal(count_names(scene), 2);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "123._pool", "aging=45");
+	fixture_done(fixture);
+	set_contact(fixture, "a@example.net");
+	set_contact(fixture, "b@example.net");
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	fixture_done(fixture);
+	assert_int_equal(count_names(fixture), 2);
 }
 
 static void
 recipients__order__present_and_former_but_hidden(void **state)
 {
 	const struct tn number = tn_of_nibbles(0x123, 3);
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	struct recipients all;
 
-	set_contact(scene, "a@example.net");
-	set_contact(scene, "b@example.net");
-	assert_false(scene->out.has_hidden_recipients);
-	order(scene);
-	assert_true(scene->out.has_hidden_recipients);
-	struct blob encoded = scene->out.transaction.recipients;
+	set_contact(fixture, "a@example.net");
+	set_contact(fixture, "b@example.net");
+	assert_false(fixture->out.has_hidden_recipients);
+	order(fixture);
+	assert_true(fixture->out.has_hidden_recipients);
+	struct blob encoded = fixture->out.transaction.recipients;
 	assert_true(recipients_find(&all, encoded, number));
 	assert_int_equal(all.n, 2);
 	assert_true(blob_is(all.at[0].contact.address, "b@example.net"));
@@ -186,17 +187,17 @@ recipients__order__present_and_former_but_hidden(void **state)
 static void
 recipients__left_out__changeset_refused(void **state)
 {
-	struct scene *scene = *state;
-	const struct verify_env env = { .view = &scene->fake.view };
+	struct fixture *fixture = *state;
+	const struct verify_env env = { .view = &fixture->fake.view };
 
-	set_contact(scene, "a@example.net");
-	order(scene);
-	struct transaction honest = scene->out.transaction;
+	set_contact(fixture, "a@example.net");
+	order(fixture);
+	struct transaction honest = fixture->out.transaction;
 	honest.n_changes = 0; /* they are applied already */
-	assert_null(verify_transactions(&scene->arena, &env, &honest, 1));
+	assert_null(verify_transactions(&fixture->arena, &env, &honest, 1));
 	struct transaction forged = honest;
 	forged.recipients.len = 0;
-	assert_non_null(verify_transactions(&scene->arena, &env, &forged, 1));
+	assert_non_null(verify_transactions(&fixture->arena, &env, &forged, 1));
 
 	struct event_reader reader;
 	struct history_event event;
@@ -204,37 +205,37 @@ recipients__left_out__changeset_refused(void **state)
 	assert_true(events_next(&reader, &event));
 	event.has_recipients = false;
 	forged = honest;
-	forged.events = events_encode(&scene->arena, &event, 1);
-	assert_non_null(verify_transactions(&scene->arena, &env, &forged, 1));
+	forged.events = events_encode(&fixture->arena, &event, 1);
+	assert_non_null(verify_transactions(&fixture->arena, &env, &forged, 1));
 }
 
 static void
 log__clock_went_back__contact_precedes_order(void **state)
 {
 	const struct owner owner = contact_log_owner(tn_of_nibbles(0x123, 3));
-	struct scene *scene = *state;
-	const struct view *view = &scene->fake.view;
+	struct fixture *fixture = *state;
+	const struct view *view = &fixture->fake.view;
 	struct contact_log log;
 	struct node node;
 
-	set_contact(scene, "a@example.net");
-	set_contact(scene, "b@example.net");
-	scene->now_ms -= 1000;
-	order(scene);
-	assert_int_equal(view->get(view->arg, owner_blob(&owner), &scene->arena, &node), OK);
+	set_contact(fixture, "a@example.net");
+	set_contact(fixture, "b@example.net");
+	fixture->now_ms -= 1000;
+	order(fixture);
+	assert_int_equal(view->get(view->arg, owner_blob(&owner), &fixture->arena, &node), OK);
 	contact_log_read(&log, node.rrsets);
 	assert_int_equal(log.n, 2);
-	assert_true(contact_is_warned_at(&log.at[1], scene->now_ms));
+	assert_true(contact_is_warned_at(&log.at[1], fixture->now_ms));
 }
 
-#define TEST(name) cmocka_unit_test_setup_teardown(name, scene_setup_carriers, scene_teardown)
+#define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_setup_carriers, fixture_teardown)
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(contact__unreachable__refused_even_by_force),
-		TEST(contact__any_spelling__normalised),
+		TEST(contact__any_spelling__normalized),
 		TEST(contact__too_many__refused),
 		TEST(log__after_30_days__erased),
 		TEST(log__during_an_order__kept),

@@ -4,81 +4,81 @@
 #include "unit/unit.h"
 
 #include "model/carrier_defaults.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 enum { HOUR_MS = 3600 * 1000 };
 
 static void
-set_route(struct scene *scene, unsigned host)
+set_route(struct fixture *fixture, unsigned host)
 {
 	char text[64];
 
-	snprintf(text, sizeof text, "port-route=sip:{number}@h%u.example", host);
-	scene_add_txt(scene, "1510._ocn", text);
+	snprintf(text, sizeof text, "default-route=sip:{number}@h%u.example", host);
+	fixture_add_txt(fixture, "1510._ocn", text);
 }
 
 /* Set a default route, and change it four times, an hour apart. */
 static void
-use_up(struct scene *scene)
+use_up(struct fixture *fixture)
 {
 	for (unsigned host = 0; host <= 4; host++) {
-		scene->now_ms += HOUR_MS;
-		set_route(scene, host);
-		scene_done(scene);
+		fixture->now_ms += HOUR_MS;
+		set_route(fixture, host);
+		fixture_done(fixture);
 	}
 }
 
 static void
 default__fifth_change__waits_a_day_after_the_first(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	use_up(scene);
-	scene->now_ms += 21 * HOUR_MS - 1;
-	set_route(scene, 5);
-	scene_expect(scene, REFUSED, ERROR_CODE_DEFAULT_LIMIT);
-	scene->now_ms++;
-	set_route(scene, 5);
-	scene_done(scene);
-	set_route(scene, 6);
-	scene_force(scene);
-	scene_expect(scene, REFUSED, ERROR_CODE_DEFAULT_LIMIT);
+	use_up(fixture);
+	fixture->now_ms += 21 * HOUR_MS - 1;
+	set_route(fixture, 5);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_DEFAULT_LIMIT);
+	fixture->now_ms++;
+	set_route(fixture, 5);
+	fixture_done(fixture);
+	set_route(fixture, 6);
+	fixture_force(fixture);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_DEFAULT_LIMIT);
 }
 
 static void
 default__deleted_and_set_again__counts(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (unsigned host = 0; host <= 4; host++) {
-		set_route(scene, host);
-		scene_done(scene);
-		scene_delete_type(scene, "1510._ocn", TYPE_TXT);
+		set_route(fixture, host);
+		fixture_done(fixture);
+		fixture_delete_type(fixture, "1510._ocn", TYPE_TXT);
 		if (host < 4)
-			scene_done(scene);
+			fixture_done(fixture);
 	}
-	scene_expect(scene, REFUSED, ERROR_CODE_DEFAULT_LIMIT);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_DEFAULT_LIMIT);
 }
 
 /* The limit is for one default of one carrier, and not for the authority. */
 static void
 default__limit_reached__others_go_on(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	use_up(scene);
-	set_route(scene, 4);
-	scene_add_txt(scene, "1510._ocn", "port-lrn=D001");
-	scene_done(scene);
-	scene_add_txt(scene, "1510._ocn", "port-lrn=D002");
-	scene_done(scene);
-	scene_as(scene, "5678");
-	scene_add_txt(scene, "5678._ocn", "port-route=sip:a@b.example");
-	scene_done(scene);
-	scene_add_txt(scene, "5678._ocn", "port-route=sip:a@c.example");
-	scene_done(scene);
-	scene_as_authority(scene);
-	use_up(scene);
+	use_up(fixture);
+	set_route(fixture, 4);
+	fixture_add_txt(fixture, "1510._ocn", "default-lrn=D001");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "1510._ocn", "default-lrn=D002");
+	fixture_done(fixture);
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "5678._ocn", "default-route=sip:a@b.example");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "5678._ocn", "default-route=sip:a@c.example");
+	fixture_done(fixture);
+	fixture_as_authority(fixture);
+	use_up(fixture);
 }
 
 /* Not even force stores it, and the zone would not serve it. */
@@ -87,32 +87,32 @@ default__invalid_for_some_numbers__not_served(void **state)
 {
 	static const char *const texts[] = {
 		/* too long a URI, but only with 15 digits */
-		("port-route=sip:{number}{number}{number}{number}{number}"
+		("default-route=sip:{number}{number}{number}{number}{number}"
 		 "{number}{number}{number}{number}{number}{number}{number}"
 		 "{number}{number}{number}{number}@a.example"),
-		"port-route=!^\\+1(.*)$!sip:\\1@a.example!",
-		"port-route=",
-		"port-lrn=+12015550000123456789",
+		"default-route=!^\\+1(.*)$!sip:\\1@a.example!",
+		"default-route=",
+		"default-lrn=+12015550000123456789",
 	};
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	struct carrier_defaults defaults;
 	struct blob rrsets;
 
-	scene_as_authority(scene);
+	fixture_as_authority(fixture);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		const struct record record = { TYPE_TXT, 300, scene_txt(scene, texts[i]) };
-		assert_int_equal(rrsets_build(&scene->arena, &rrsets, &record, 1), OK);
+		const struct record record = { TYPE_TXT, 300, fixture_txt(fixture, texts[i]) };
+		assert_int_equal(rrsets_build(&fixture->arena, &rrsets, &record, 1), OK);
 		assert_false(carrier_defaults_read(&defaults, rrsets));
-		scene_force(scene);
-		scene_add_txt(scene, "1510._ocn", texts[i]);
-		scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+		fixture_force(fixture);
+		fixture_add_txt(fixture, "1510._ocn", texts[i]);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	}
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(default__fifth_change__waits_a_day_after_the_first),
 		TEST(default__deleted_and_set_again__counts),

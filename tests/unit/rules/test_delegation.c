@@ -3,32 +3,32 @@
  */
 #include "unit/unit.h"
 
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 /* Pool 1; 2.1 is delegated, with glue; 1510 holds 5.3.1 and *.4.1. */
 static int
 setup(void **state)
 {
-	struct scene *scene = scene_create();
+	struct fixture *fixture = fixture_create();
 
-	scene_add_txt(scene, "1._pool", "pool=open");
-	scene_add_txt(scene, "1._pool", "block=1");
-	scene_add_txt(scene, "1._pool", "aging=0");
-	scene_add(scene, "2.1", TYPE_NS, scene_name(scene, "ns.2.1"));
-	scene_add(scene, "ns.2.1", TYPE_A, scene_a(scene, "\1\2\3\4"));
-	scene_add_txt(scene, "5.3.1", "ocn=1510");
-	scene_add_txt(scene, "*.4.1", "ocn=1510");
-	assert_int_equal(scene_send(scene), NOERROR);
-	*state = scene;
+	fixture_add_txt(fixture, "1._pool", "pool=open");
+	fixture_add_txt(fixture, "1._pool", "block-digits=1");
+	fixture_add_txt(fixture, "1._pool", "aging=0");
+	fixture_add(fixture, "2.1", TYPE_NS, fixture_name(fixture, "ns.2.1"));
+	fixture_add(fixture, "ns.2.1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
+	fixture_add_txt(fixture, "5.3.1", "ocn=1510");
+	fixture_add_txt(fixture, "*.4.1", "ocn=1510");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	*state = fixture;
 	return 0;
 }
 
 static void
-expect(struct scene *scene, int rcode)
+expect(struct fixture *fixture, int rcode)
 {
-	assert_int_equal(scene_send(scene), rcode);
+	assert_int_equal(fixture_send(fixture), rcode);
 	assert_int_equal(
-	    scene->out.error_code, rcode == REFUSED ? ERROR_CODE_DELEGATED : ERROR_CODE_NONE);
+	    fixture->out.error_code, rcode == REFUSED ? ERROR_CODE_DELEGATED : ERROR_CODE_NONE);
 }
 
 /* Nothing is held below a delegation, not even for the authority. */
@@ -36,19 +36,19 @@ static void
 allocate__below_a_delegation__refused(void **state)
 {
 	static const char *const names[] = { "7.2.1", "2.1", "*.7.2.1", "*.2.1" };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-		scene_add_txt(scene, names[i], "ocn=1510");
-		expect(scene, REFUSED);
+		fixture_add_txt(fixture, names[i], "ocn=1510");
+		expect(fixture, REFUSED);
 	}
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "7.2.1", "ocn=1510");
-	expect(scene, REFUSED);
-	scene_add_txt(scene, "2.2", "x-a=1"); /* no pool: another rule */
-	assert_int_equal(scene_send(scene), REFUSED);
-	scene_add_txt(scene, "7.3.1", "ocn=1510");
-	expect(scene, NOERROR);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "7.2.1", "ocn=1510");
+	expect(fixture, REFUSED);
+	fixture_add_txt(fixture, "2.2", "x-a=1"); /* no pool: another rule */
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	fixture_add_txt(fixture, "7.3.1", "ocn=1510");
+	expect(fixture, NOERROR);
 }
 
 /* A prefix is not delegated while something below it is held: resolvers would
@@ -57,34 +57,34 @@ static void
 delegate__something_held_below__refused(void **state)
 {
 	static const char *const names[] = { "3.1", "5.3.1", "4.1", "1" };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-		scene_add(scene, names[i], TYPE_NS, scene_name(scene, "ns1"));
-		expect(scene, REFUSED);
+		fixture_add(fixture, names[i], TYPE_NS, fixture_name(fixture, "ns1"));
+		expect(fixture, REFUSED);
 	}
-	scene_add(scene, "6.1", TYPE_NS, scene_name(scene, "ns1"));
-	expect(scene, NOERROR);
+	fixture_add(fixture, "6.1", TYPE_NS, fixture_name(fixture, "ns1"));
+	expect(fixture, NOERROR);
 	/* one more name server for what is delegated */
-	scene_add(scene, "2.1", TYPE_NS, scene_name(scene, "ns1"));
-	expect(scene, NOERROR);
+	fixture_add(fixture, "2.1", TYPE_NS, fixture_name(fixture, "ns1"));
+	expect(fixture, NOERROR);
 }
 
 /* One message counts by its net effect, in whatever order it says things. */
 static void
 delegate__one_message__net_effect(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "7.1", TYPE_NS, scene_name(scene, "ns1"));
-	scene_add_txt(scene, "5.7.1", "ocn=1510");
-	expect(scene, REFUSED);
-	scene_delete_type(scene, "2.1", TYPE_NS);
-	scene_add_txt(scene, "5.2.1", "ocn=1510");
-	expect(scene, NOERROR);
-	scene_add_txt(scene, "5.3.1", "status=released");
-	scene_add(scene, "3.1", TYPE_NS, scene_name(scene, "ns1"));
-	expect(scene, NOERROR);
+	fixture_add(fixture, "7.1", TYPE_NS, fixture_name(fixture, "ns1"));
+	fixture_add_txt(fixture, "5.7.1", "ocn=1510");
+	expect(fixture, REFUSED);
+	fixture_delete_type(fixture, "2.1", TYPE_NS);
+	fixture_add_txt(fixture, "5.2.1", "ocn=1510");
+	expect(fixture, NOERROR);
+	fixture_add_txt(fixture, "5.3.1", "status=released");
+	fixture_add(fixture, "3.1", TYPE_NS, fixture_name(fixture, "ns1"));
+	expect(fixture, NOERROR);
 }
 
 /* The holder of a block around a delegation can neither write there nor end
@@ -92,51 +92,51 @@ delegate__one_message__net_effect(void **state)
 static void
 delegated__inside_a_block__holder_refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "7.4.1", TYPE_NS, scene_name(scene, "ns1"));
-	expect(scene, NOERROR);
-	scene_as(scene, "1510");
-	scene_delete_name(scene, "7.4.1");
-	expect(scene, REFUSED);
-	scene_delete_type(scene, "7.4.1", TYPE_NS);
-	expect(scene, REFUSED);
-	scene_add_txt(scene, "7.4.1", "status=released");
-	expect(scene, REFUSED);
-	scene_add_txt(scene, "7.4.1", "cnam=HIDDEN");
-	expect(scene, REFUSED);
-	scene_add_txt(scene, "*.4.1", "status=released");
-	expect(scene, NOERROR);
-	assert_int_equal(scene_count(scene, "7.4.1", TYPE_NS), 1);
+	fixture_add(fixture, "7.4.1", TYPE_NS, fixture_name(fixture, "ns1"));
+	expect(fixture, NOERROR);
+	fixture_as(fixture, "1510");
+	fixture_delete_name(fixture, "7.4.1");
+	expect(fixture, REFUSED);
+	fixture_delete_type(fixture, "7.4.1", TYPE_NS);
+	expect(fixture, REFUSED);
+	fixture_add_txt(fixture, "7.4.1", "status=released");
+	expect(fixture, REFUSED);
+	fixture_add_txt(fixture, "7.4.1", "cnam=HIDDEN");
+	expect(fixture, REFUSED);
+	fixture_add_txt(fixture, "*.4.1", "status=released");
+	expect(fixture, NOERROR);
+	assert_int_equal(fixture_count(fixture, "7.4.1", TYPE_NS), 1);
 }
 
-#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
+#define CASE(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 
 /* Aging reserves a number for its last holder, so it is not allowed either. */
 static void
 release__below_a_delegation__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "1.4.1", TYPE_NS, scene_name(scene, "ns1"));
-	scene_add_txt(scene, "1._pool", "aging=45");
-	expect(scene, NOERROR);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "2.1.4.1", "status=released");
-	expect(scene, REFUSED);
-	scene_add_txt(scene, "2.2.4.1", "status=released");
-	expect(scene, NOERROR);
+	fixture_add(fixture, "1.4.1", TYPE_NS, fixture_name(fixture, "ns1"));
+	fixture_add_txt(fixture, "1._pool", "aging=45");
+	expect(fixture, NOERROR);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "2.1.4.1", "status=released");
+	expect(fixture, REFUSED);
+	fixture_add_txt(fixture, "2.2.4.1", "status=released");
+	expect(fixture, NOERROR);
 }
 
 /* The API and the port list could not follow it. */
 static void
 dname__even_forced__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_force(scene);
-	scene_add(scene, "9.1", TYPE_DNAME, scene_name(scene, "8.1"));
-	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
+	fixture_force(fixture);
+	fixture_add(fixture, "9.1", TYPE_DNAME, fixture_name(fixture, "8.1"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
 }
 
 int

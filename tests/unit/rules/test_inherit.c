@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #define GATEWAY "!^(.*)$!sip:\\1@gw.example!"
 #define SMS "!^(.*)$!tel:\\1!"
@@ -18,23 +18,24 @@ static const char behind[] = "*.2.4.0.0.6.5.5.1.0.2.1";
 static int
 setup(void **state)
 {
-	struct scene *scene = scene_create();
+	struct fixture *fixture = fixture_create();
 
-	scene_add_txt(scene, "1201._pool", "pool=open");
-	scene_add_txt(scene, "1201._pool", "digits=11");
-	scene_add_txt(scene, block, "ocn=1510");
-	scene_add_txt(scene, block, "x-site=1");
-	scene_add(scene, block, TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", GATEWAY));
-	scene_done(scene);
-	scene_as(scene, "1510");
-	*state = scene;
+	fixture_add_txt(fixture, "1201._pool", "pool=open");
+	fixture_add_txt(fixture, "1201._pool", "digits=11");
+	fixture_add_txt(fixture, block, "ocn=1510");
+	fixture_add_txt(fixture, block, "x-site=1");
+	fixture_add(fixture, block, TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", GATEWAY));
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	*state = fixture;
 	return 0;
 }
 
 static bool
-has_gateway(struct scene *scene, const char *name)
+has_gateway(struct fixture *fixture, const char *name)
 {
-	return scene_has(scene, name, TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", GATEWAY));
+	return fixture_has(
+	    fixture, name, TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", GATEWAY));
 }
 
 /* Rule: a number with a caller's name keeps the route of its block, and follows
@@ -42,19 +43,19 @@ has_gateway(struct scene *scene, const char *name)
 static void
 inherit__other_category__block_answers(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, number, "cnam=BOB");
-	scene_done(scene);
-	assert_true(has_gateway(scene, number));
-	assert_true(scene_has_txt(scene, number, "x-site=1"));
-	assert_true(scene_has_txt(scene, number, "cnam=BOB"));
-	assert_int_equal(scene_count(scene, number, TYPE_TXT), 3);
-	scene_delete_type(scene, block, TYPE_NAPTR);
-	scene_add(scene, block, TYPE_NAPTR, scene_naptr(scene, 20, "E2U+sip", DESK));
-	scene_done(scene);
-	assert_false(has_gateway(scene, number));
-	assert_int_equal(scene_count(scene, number, TYPE_NAPTR), 1);
+	fixture_add_txt(fixture, number, "cnam=BOB");
+	fixture_done(fixture);
+	assert_true(has_gateway(fixture, number));
+	assert_true(fixture_has_txt(fixture, number, "x-site=1"));
+	assert_true(fixture_has_txt(fixture, number, "cnam=BOB"));
+	assert_int_equal(fixture_count(fixture, number, TYPE_TXT), 3);
+	fixture_delete_type(fixture, block, TYPE_NAPTR);
+	fixture_add(fixture, block, TYPE_NAPTR, fixture_naptr(fixture, 20, "E2U+sip", DESK));
+	fixture_done(fixture);
+	assert_false(has_gateway(fixture, number));
+	assert_int_equal(fixture_count(fixture, number, TYPE_NAPTR), 1);
 }
 
 /* Rule: own records take the place of the block's in the same category only,
@@ -63,22 +64,22 @@ inherit__other_category__block_answers(void **state)
 static void
 inherit__own_route__replaces_calls_only(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, number, TYPE_NAPTR, scene_naptr(scene, 30, "E2U+sms:tel", SMS));
-	scene_done(scene);
-	assert_true(has_gateway(scene, number));
-	assert_int_equal(scene_count(scene, number, TYPE_NAPTR), 2);
-	scene_add(scene, number, TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", DESK));
-	scene_done(scene);
-	assert_false(has_gateway(scene, number));
-	scene_delete_type(scene, number, TYPE_NAPTR);
-	scene_done(scene);
-	assert_true(has_gateway(scene, number));
-	scene_delete_type(scene, number, TYPE_NAPTR);
-	scene_done(scene);
-	assert_true(has_gateway(scene, number));
-	assert_int_equal(scene->out.transaction.n_changes, 0);
+	fixture_add(fixture, number, TYPE_NAPTR, fixture_naptr(fixture, 30, "E2U+sms:tel", SMS));
+	fixture_done(fixture);
+	assert_true(has_gateway(fixture, number));
+	assert_int_equal(fixture_count(fixture, number, TYPE_NAPTR), 2);
+	fixture_add(fixture, number, TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", DESK));
+	fixture_done(fixture);
+	assert_false(has_gateway(fixture, number));
+	fixture_delete_type(fixture, number, TYPE_NAPTR);
+	fixture_done(fixture);
+	assert_true(has_gateway(fixture, number));
+	fixture_delete_type(fixture, number, TYPE_NAPTR);
+	fixture_done(fixture);
+	assert_true(has_gateway(fixture, number));
+	assert_int_equal(fixture->out.transaction.n_changes, 0);
 }
 
 /* Rule: a block of longer numbers keeps its route when the number that is its
@@ -86,28 +87,28 @@ inherit__own_route__replaces_calls_only(void **state)
 static void
 inherit__longer_block_below_number__keeps_route(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, behind, "digits=12");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, number, "cnam=BOB");
-	scene_done(scene);
-	assert_true(has_gateway(scene, behind));
-	assert_false(scene_has_txt(scene, behind, "cnam=BOB"));
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, behind, "digits=12");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, number, "cnam=BOB");
+	fixture_done(fixture);
+	assert_true(has_gateway(fixture, behind));
+	assert_false(fixture_has_txt(fixture, behind, "cnam=BOB"));
 }
 
 /* Rule: route=own is no route from the block. */
 static void
 inherit__route_own__no_route(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, number, "route=own");
-	scene_done(scene);
-	assert_int_equal(scene_count(scene, number, TYPE_NAPTR), 0);
-	assert_true(scene_has_txt(scene, number, "x-site=1"));
+	fixture_add_txt(fixture, number, "route=own");
+	fixture_done(fixture);
+	assert_int_equal(fixture_count(fixture, number, TYPE_NAPTR), 0);
+	assert_true(fixture_has_txt(fixture, number, "x-site=1"));
 }
 
 /* Rule: editing a number does not break its call routing by accident. If the
@@ -115,22 +116,24 @@ inherit__route_own__no_route(void **state)
 static void
 inherit__own_naptr_hides_call_route__needs_force(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	static const char *const names[] = { number, "1.0.0.7.6.5.5.1.0.2.1" };
 
-	scene_add_txt(scene, "*.7.6.5.5.1.0.2.1", "cnam=WEST");
-	scene_done(scene);
+	fixture_add_txt(fixture, "*.7.6.5.5.1.0.2.1", "cnam=WEST");
+	fixture_done(fixture);
 	for (size_t i = 0; i < 2; i++) {
-		scene_add(scene, names[i], TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sms:tel", SMS));
-		scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
-		assert_non_null(strstr(scene->out.reason.text, "would hide the call route"));
-		scene_force(scene);
-		scene_add(scene, names[i], TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sms:tel", SMS));
-		scene_done(scene);
-		assert_false(has_gateway(scene, names[i]));
-		assert_int_equal(scene_count(scene, names[i], TYPE_NAPTR), 1);
-		scene_add_txt(scene, names[i], "cnam=ANN");
-		scene_done(scene);
+		fixture_add(
+		    fixture, names[i], TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sms:tel", SMS));
+		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+		assert_non_null(strstr(fixture->out.reason.text, "would hide the call route"));
+		fixture_force(fixture);
+		fixture_add(
+		    fixture, names[i], TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sms:tel", SMS));
+		fixture_done(fixture);
+		assert_false(has_gateway(fixture, names[i]));
+		assert_int_equal(fixture_count(fixture, names[i], TYPE_NAPTR), 1);
+		fixture_add_txt(fixture, names[i], "cnam=ANN");
+		fixture_done(fixture);
 	}
 }
 
@@ -139,20 +142,21 @@ inherit__own_naptr_hides_call_route__needs_force(void **state)
 static void
 inherit__route_hidden_indirectly__needs_force(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, number, "route=own");
-	scene_add(scene, number, TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sms:tel", SMS));
-	scene_done(scene);
-	scene_delete(scene, number, TYPE_TXT, scene_txt(scene, "route=own"));
-	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
-	const struct record route = { TYPE_NAPTR, 300, scene_naptr(scene, 30, "E2U+sip", DESK) };
+	fixture_add_txt(fixture, number, "route=own");
+	fixture_add(fixture, number, TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sms:tel", SMS));
+	fixture_done(fixture);
+	fixture_delete(fixture, number, TYPE_TXT, fixture_txt(fixture, "route=own"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	const struct record route = { TYPE_NAPTR, 300,
+		fixture_naptr(fixture, 30, "E2U+sip", DESK) };
 	struct node node = { 0 };
-	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &route, 1), OK);
-	fake_view_put(&scene->fake, scene_owner(scene, "*.7.6.5.5.1.0.2.1"), &node);
-	scene_add(
-	    scene, "1.0.0.7.6.5.5.1.0.2.1", TYPE_NAPTR, scene_naptr(scene, 30, "E2U+sms:tel", SMS));
-	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+	assert_int_equal(rrsets_build(&fixture->arena, &node.rrsets, &route, 1), OK);
+	fake_view_put(&fixture->fake, fixture_owner(fixture, "*.7.6.5.5.1.0.2.1"), &node);
+	fixture_add(fixture, "1.0.0.7.6.5.5.1.0.2.1", TYPE_NAPTR,
+	    fixture_naptr(fixture, 30, "E2U+sms:tel", SMS));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 }
 
 /* Rule: no answer has two NAPTR of one order and preference: the own one wins.
@@ -160,16 +164,16 @@ inherit__route_hidden_indirectly__needs_force(void **state)
 static void
 inherit__same_preference__own_wins(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, number, TYPE_NAPTR, scene_naptr(scene, 30, "E2U+sms:tel", SMS));
-	scene_done(scene);
-	scene_add(scene, block, TYPE_NAPTR, scene_naptr(scene, 30, "E2U+sip", DESK));
-	scene_done(scene);
-	assert_int_equal(scene_count(scene, number, TYPE_NAPTR), 2);
-	assert_true(has_gateway(scene, number));
-	assert_true(
-	    scene_has(scene, number, TYPE_NAPTR, scene_naptr(scene, 30, "E2U+sms:tel", SMS)));
+	fixture_add(fixture, number, TYPE_NAPTR, fixture_naptr(fixture, 30, "E2U+sms:tel", SMS));
+	fixture_done(fixture);
+	fixture_add(fixture, block, TYPE_NAPTR, fixture_naptr(fixture, 30, "E2U+sip", DESK));
+	fixture_done(fixture);
+	assert_int_equal(fixture_count(fixture, number, TYPE_NAPTR), 2);
+	assert_true(has_gateway(fixture, number));
+	assert_true(fixture_has(
+	    fixture, number, TYPE_NAPTR, fixture_naptr(fixture, 30, "E2U+sms:tel", SMS)));
 }
 
 /* Rule: DNS has one TTL for own and inherited records of a type, the lower one;
@@ -177,20 +181,20 @@ inherit__same_preference__own_wins(void **state)
 static void
 inherit__block_has_lower_ttl__served_with_it(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, number, "cnam=BOB");
-	scene_done(scene);
-	scene_delete_type(scene, block, TYPE_TXT);
-	scene_add_txt(scene, block, "x-site=2");
-	scene->changes[scene->request.n_changes - 1].ttl = 60;
-	scene_done(scene);
+	fixture_add_txt(fixture, number, "cnam=BOB");
+	fixture_done(fixture);
+	fixture_delete_type(fixture, block, TYPE_TXT);
+	fixture_add_txt(fixture, block, "x-site=2");
+	fixture->changes[fixture->request.n_changes - 1].ttl = 60;
+	fixture_done(fixture);
 	const struct node node =
-	    fake_view_served(&scene->fake, scene_owner(scene, number), &scene->arena);
+	    fake_view_served(&fixture->fake, fixture_owner(fixture, number), &fixture->arena);
 	struct rrset served;
-	assert_true(rrset_find(node_served(&scene->arena, &node), TYPE_TXT, &served));
+	assert_true(rrset_find(node_served(&fixture->arena, &node), TYPE_TXT, &served));
 	assert_int_equal(served.ttl, 60);
-	assert_int_equal(scene_ttl(scene, number, TYPE_TXT), 300);
+	assert_int_equal(fixture_ttl(fixture, number, TYPE_TXT), 300);
 }
 
 /* Rule: longer numbers than those of the block do not exist. Behind a number
@@ -198,35 +202,35 @@ inherit__block_has_lower_ttl__served_with_it(void **state)
 static void
 inherit__behind_a_number__by_length(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, number, "cnam=BOB");
-	scene_done(scene);
-	assert_true(scene_is_empty(scene, behind));
-	scene_as_authority(scene);
-	scene_add_txt(scene, block, "digits=11-13");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, number, "cnam=EVE");
-	scene_done(scene);
-	assert_true(has_gateway(scene, behind));
-	assert_false(scene_has_txt(scene, behind, "cnam=EVE"));
+	fixture_add_txt(fixture, number, "cnam=BOB");
+	fixture_done(fixture);
+	assert_true(fixture_is_empty(fixture, behind));
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, block, "digits=11-13");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, number, "cnam=EVE");
+	fixture_done(fixture);
+	assert_true(has_gateway(fixture, behind));
+	assert_false(fixture_has_txt(fixture, behind, "cnam=EVE"));
 }
 
 /* Rule: extensions follow a carrier's number. */
 static void
 inherit__extensions__follow_the_number(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, block, "digits=11-13");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, number, "cnam=ACME");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, behind, "cnam=ACME"));
-	assert_true(has_gateway(scene, behind));
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, block, "digits=11-13");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, number, "cnam=ACME");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, behind, "cnam=ACME"));
+	assert_true(has_gateway(fixture, behind));
 }
 
 /* Rule: a smaller block with only a caller's name keeps the larger one's route.
@@ -234,30 +238,30 @@ inherit__extensions__follow_the_number(void **state)
 static void
 inherit__smaller_block__keeps_route(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "*.7.6.5.5.1.0.2.1", "cnam=WEST");
-	scene_add_txt(scene, "1.0.0.7.6.5.5.1.0.2.1", "x-desk=1");
-	scene_done(scene);
-	assert_true(has_gateway(scene, "*.7.6.5.5.1.0.2.1"));
-	assert_true(has_gateway(scene, "1.0.0.7.6.5.5.1.0.2.1"));
-	assert_true(scene_has_txt(scene, "1.0.0.7.6.5.5.1.0.2.1", "cnam=WEST"));
+	fixture_add_txt(fixture, "*.7.6.5.5.1.0.2.1", "cnam=WEST");
+	fixture_add_txt(fixture, "1.0.0.7.6.5.5.1.0.2.1", "x-desk=1");
+	fixture_done(fixture);
+	assert_true(has_gateway(fixture, "*.7.6.5.5.1.0.2.1"));
+	assert_true(has_gateway(fixture, "1.0.0.7.6.5.5.1.0.2.1"));
+	assert_true(fixture_has_txt(fixture, "1.0.0.7.6.5.5.1.0.2.1", "cnam=WEST"));
 }
 
 /* Rule: a client may test what it has read. */
 static void
 prereq__inherited_records__are_there(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_prereq(scene, number, CLASS_ANY, TYPE_NAPTR, none);
-	scene_prereq(scene, number, CLASS_NONE, TYPE_ANY, none);
-	scene_add_txt(scene, number, "cnam=BOB");
-	scene_done(scene);
-	scene_prereq(scene, number, CLASS_ANY, TYPE_NAPTR, none);
-	scene_prereq(scene, number, CLASS_ANY, TYPE_ANY, none);
-	scene_delete_type(scene, number, TYPE_NAPTR);
-	scene_done(scene);
+	fixture_prereq(fixture, number, CLASS_ANY, TYPE_NAPTR, none);
+	fixture_prereq(fixture, number, CLASS_NONE, TYPE_ANY, none);
+	fixture_add_txt(fixture, number, "cnam=BOB");
+	fixture_done(fixture);
+	fixture_prereq(fixture, number, CLASS_ANY, TYPE_NAPTR, none);
+	fixture_prereq(fixture, number, CLASS_ANY, TYPE_ANY, none);
+	fixture_delete_type(fixture, number, TYPE_NAPTR);
+	fixture_done(fixture);
 }
 
 /* M12: a block changes at one name, and its numbers are not even read. */
@@ -265,33 +269,34 @@ static void
 inherit__block_changes__one_name(void **state)
 {
 	enum { NUMBERS = 1000 };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char name[64];
 
 	for (unsigned n = 0; n < NUMBERS; n++) {
 		snprintf(
 		    name, sizeof name, "%u.%u.%u.0.6.5.5.1.0.2.1", n % 10, n / 10 % 10, n / 100);
-		scene_add_txt(scene, name, "cnam=BOB");
+		fixture_add_txt(fixture, name, "cnam=BOB");
 	}
-	scene_done(scene);
-	scene_delete_type(scene, block, TYPE_NAPTR);
-	scene_add(scene, block, TYPE_NAPTR, scene_naptr(scene, 20, "E2U+sip", DESK));
-	scene->fake.n_gets = 0;
-	scene->fake.n_walked = 0;
-	scene_done(scene);
-	assert_int_equal(scene->out.transaction.n_changes, 1);
-	assert_in_range(scene->fake.n_gets + scene->fake.n_walked, 1, 30);
-	assert_true(scene_has(scene, name, TYPE_NAPTR, scene_naptr(scene, 20, "E2U+sip", DESK)));
+	fixture_done(fixture);
+	fixture_delete_type(fixture, block, TYPE_NAPTR);
+	fixture_add(fixture, block, TYPE_NAPTR, fixture_naptr(fixture, 20, "E2U+sip", DESK));
+	fixture->fake.n_gets = 0;
+	fixture->fake.n_walked = 0;
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.transaction.n_changes, 1);
+	assert_in_range(fixture->fake.n_gets + fixture->fake.n_walked, 1, 30);
+	assert_true(
+	    fixture_has(fixture, name, TYPE_NAPTR, fixture_naptr(fixture, 20, "E2U+sip", DESK)));
 }
 
 static void
-add_attributes(struct scene *scene, const char *name, char letter, unsigned n)
+add_attributes(struct fixture *fixture, const char *name, char letter, unsigned n)
 {
 	char text[32];
 
 	for (unsigned i = 0; i < n; i++) {
 		snprintf(text, sizeof text, "x-%c%u=1", letter, i);
-		scene_add_txt(scene, name, text);
+		fixture_add_txt(fixture, name, text);
 	}
 }
 
@@ -300,16 +305,16 @@ add_attributes(struct scene *scene, const char *name, char letter, unsigned n)
 static void
 inherit__too_many_together__type_not_inherited(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	add_attributes(scene, block, 'a', 48);
-	add_attributes(scene, number, 'b', 50);
-	scene_done(scene);
-	assert_int_equal(scene_count(scene, number, TYPE_TXT), 100);
-	add_attributes(scene, number, 'c', 1);
-	scene_done(scene);
-	assert_int_equal(scene_count(scene, number, TYPE_TXT), 1 + 51);
-	assert_true(has_gateway(scene, number));
+	add_attributes(fixture, block, 'a', 48);
+	add_attributes(fixture, number, 'b', 50);
+	fixture_done(fixture);
+	assert_int_equal(fixture_count(fixture, number, TYPE_TXT), 100);
+	add_attributes(fixture, number, 'c', 1);
+	fixture_done(fixture);
+	assert_int_equal(fixture_count(fixture, number, TYPE_TXT), 1 + 51);
+	assert_true(has_gateway(fixture, number));
 }
 
 /* R4: the names between a block and a ported number serve the block's records,
@@ -318,31 +323,31 @@ inherit__too_many_together__type_not_inherited(void **state)
 static void
 derived__number_in_block__levels_between(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	const char *prefix = number + 2;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, number, "ocn=7777");
-	scene_done(scene);
-	assert_int_equal(scene->out.transaction.n_changes, 1);
-	assert_false(has_gateway(scene, number));
-	assert_true(has_gateway(scene, "*.4.0.0.6.5.5.1.0.2.1"));
-	assert_true(has_gateway(scene, "*.0.6.5.5.1.0.2.1"));
-	assert_true(scene_is_empty(scene, prefix));
-	scene_add_txt(scene, block, "digits=10-11");
-	scene_done(scene);
-	assert_true(has_gateway(scene, prefix));
-	assert_true(scene_is_empty(scene, prefix + 2));
-	scene_delete_name(scene, prefix);
-	scene_delete_type(scene, "*.0.6.5.5.1.0.2.1", TYPE_NAPTR);
-	scene_done(scene);
-	assert_int_equal(scene->out.transaction.n_changes, 0);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, number, "ocn=7777");
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.transaction.n_changes, 1);
+	assert_false(has_gateway(fixture, number));
+	assert_true(has_gateway(fixture, "*.4.0.0.6.5.5.1.0.2.1"));
+	assert_true(has_gateway(fixture, "*.0.6.5.5.1.0.2.1"));
+	assert_true(fixture_is_empty(fixture, prefix));
+	fixture_add_txt(fixture, block, "digits=10-11");
+	fixture_done(fixture);
+	assert_true(has_gateway(fixture, prefix));
+	assert_true(fixture_is_empty(fixture, prefix + 2));
+	fixture_delete_name(fixture, prefix);
+	fixture_delete_type(fixture, "*.0.6.5.5.1.0.2.1", TYPE_NAPTR);
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.transaction.n_changes, 0);
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(inherit__other_category__block_answers),
 		TEST(inherit__own_route__replaces_calls_only),

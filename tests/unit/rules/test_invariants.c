@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "rules/validation.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include <setjmp.h>
 #include <string.h>
@@ -40,7 +40,7 @@ check_fail(const char *kind, const char *what, const char *file, int line)
 	} while (0)
 
 /* Static, because longjmp may clobber local variables. */
-static struct scene *scene;
+static struct fixture *fixture;
 static struct rules_env env;
 static struct outcome out;
 static struct validation validation;
@@ -50,17 +50,17 @@ static struct write_set_name *name;
 static int
 setup(void **state)
 {
-	scene_setup_carriers(state);
-	scene = *state;
-	env = (struct rules_env){ .view = &scene->fake.view, .apex = &scene->apex };
+	fixture_setup_carriers(state);
+	fixture = *state;
+	env = (struct rules_env){ .view = &fixture->fake.view, .apex = &fixture->apex };
 	out = (struct outcome){ .error_code = ERROR_CODE_NONE };
-	validation = (struct validation){ .arena = &scene->arena,
+	validation = (struct validation){ .arena = &fixture->arena,
 		.env = &env,
-		.request = &scene->request,
+		.request = &fixture->request,
 		.out = &out,
 		.serial = env.view->serial };
-	write_set_init(&validation.write_set, &scene->arena, env.view, 1);
-	require(write_set_get(&name, &validation.write_set, scene_owner(scene, "3.2.1")) == OK);
+	write_set_init(&validation.write_set, &fixture->arena, env.view, 1);
+	require(write_set_get(&name, &validation.write_set, fixture_owner(fixture, "3.2.1")) == OK);
 	write_set_decode(&validation.write_set, name);
 	return 0;
 }
@@ -103,10 +103,10 @@ static void
 outcome_check_invariants__broken__detected(void **state)
 {
 	(void)state;
-	scene_add_txt(scene, "3.2.1", "cnam=OTHER");
-	assert_int_equal(rules_validate(&scene->arena, &env, &scene->request, &out), OK);
+	fixture_add_txt(fixture, "3.2.1", "cnam=OTHER");
+	assert_int_equal(rules_validate(&fixture->arena, &env, &fixture->request, &out), OK);
 	assert_int_equal(out.transaction.n_changes, 1);
-#define CHECK outcome_check_invariants(&out, &scene->request)
+#define CHECK outcome_check_invariants(&out, &fixture->request)
 	ASSERT_DETECTS(CHECK, out.error_code, ERROR_CODE_LIMIT);
 	ASSERT_DETECTS(CHECK, out.transaction.cached_reply.rcode, REFUSED);
 	ASSERT_DETECTS(CHECK, out.is_dry, true);
@@ -119,7 +119,7 @@ outcome_check_invariants__broken__detected(void **state)
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(write_set_check_invariants__broken__detected),
 		TEST(validation_check_invariants__broken__detected),

@@ -5,7 +5,7 @@
 #include "rules/numbering/kept_routes.h"
 
 #include "rules/numbering/number_state.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 #include "unit/unit.h"
 
 #include <stdio.h>
@@ -13,10 +13,10 @@
 
 /* The name of "120001" or "12*". */
 static const char *
-name(struct scene *scene, const char *digits)
+name(struct fixture *fixture, const char *digits)
 {
 	const size_t n = strlen(digits);
-	char *out = arena_alloc(&scene->arena, 2 * n);
+	char *out = arena_alloc(&fixture->arena, 2 * n);
 
 	for (size_t i = 0; i < n; i++) {
 		out[2 * i] = digits[n - 1 - i];
@@ -26,43 +26,43 @@ name(struct scene *scene, const char *digits)
 }
 
 static void
-add(struct scene *scene, const char *digits, const char *text)
+add(struct fixture *fixture, const char *digits, const char *text)
 {
-	scene_add_txt(scene, name(scene, digits), text);
+	fixture_add_txt(fixture, name(fixture, digits), text);
 }
 
 static void
-put(struct scene *scene, const char *digits, const char *text)
+put(struct fixture *fixture, const char *digits, const char *text)
 {
-	add(scene, digits, text);
-	scene_done(scene);
+	add(fixture, digits, text);
+	fixture_done(fixture);
 }
 
 static struct number_state
-state_of(struct scene *scene, const char *digits)
+state_of(struct fixture *fixture, const char *digits)
 {
 	struct number_state state;
 
 	assert_int_equal(
-	    number_state_find(&state, number_reader_make(&scene->arena, &scene->fake.view),
-		subject_of(scene_owner(scene, name(scene, digits)))),
+	    number_state_find(&state, number_reader_make(&fixture->arena, &fixture->fake.view),
+		subject_of(fixture_owner(fixture, name(fixture, digits)))),
 	    OK);
 	return state;
 }
 
 /* "OCN LRN" as DNS serves them. The state of the number must agree. */
 static const char *
-served(struct scene *scene, const char *digits)
+served(struct fixture *fixture, const char *digits)
 {
-	const struct number_state state = state_of(scene, digits);
-	char *out = arena_alloc(&scene->arena, 64);
+	const struct number_state state = state_of(fixture, digits);
+	char *out = arena_alloc(&fixture->arena, 64);
 	struct blob ocn = blob_of_text("");
 	struct blob lrn = blob_of_text("");
 	struct node node;
 
-	scene->fake.view.get_answer(
-	    &scene->fake, scene_owner(scene, name(scene, digits)), &scene->arena, &node);
-	const struct blob records = node_served(&scene->arena, &node);
+	fixture->fake.view.get_answer(
+	    &fixture->fake, fixture_owner(fixture, name(fixture, digits)), &fixture->arena, &node);
+	const struct blob records = node_served(&fixture->arena, &node);
 	(void)attribute_in(records, ATTRIBUTE_OCN, &ocn);
 	(void)attribute_in(records, ATTRIBUTE_LRN, &lrn);
 	assert_true(blob_equal(ocn, state.holder) && blob_equal(lrn, state.lrn));
@@ -72,13 +72,13 @@ served(struct scene *scene, const char *digits)
 }
 
 static uint64_t
-warned(const struct scene *scene, enum warning_code code)
+warned(const struct fixture *fixture, enum warning_code code)
 {
 	uint64_t n = 0;
 
-	for (size_t i = 0; i < scene->out.n_warnings; i++) {
-		if (scene->out.warnings[i].code == code)
-			n += warning_weight(&scene->out.warnings[i]);
+	for (size_t i = 0; i < fixture->out.n_warnings; i++) {
+		if (fixture->out.warnings[i].code == code)
+			n += warning_weight(&fixture->out.warnings[i]);
 	}
 	return n;
 }
@@ -87,189 +87,189 @@ warned(const struct scene *scene, enum warning_code code)
 static int
 setup(void **state)
 {
-	struct scene *scene = scene_create();
+	struct fixture *fixture = fixture_create();
 
-	scene_add_txt(scene, "1._pool", "digits=6");
-	scene_add_txt(scene, "A._ocn", "name=A");
-	scene_add_txt(scene, "B._ocn", "port-lrn=B00");
-	add(scene, "12*", "ocn=A");
-	put(scene, "12*", "lrn=A01");
-	put(scene, "120001", "cnam=CLINIC");
-	*state = scene;
+	fixture_add_txt(fixture, "1._pool", "digits=6");
+	fixture_add_txt(fixture, "A._ocn", "name=A");
+	fixture_add_txt(fixture, "B._ocn", "default-lrn=B00");
+	add(fixture, "12*", "ocn=A");
+	put(fixture, "12*", "lrn=A01");
+	put(fixture, "120001", "cnam=CLINIC");
+	*state = fixture;
 	return 0;
 }
 
 static void
 transfer__assignment__stays_with_its_values(void **state)
 {
-	struct scene *scene = *state;
-	const struct blob sms = scene_naptr(scene, 20, "E2U+sms:tel", "!^(.*)$!tel:\\1!");
+	struct fixture *fixture = *state;
+	const struct blob sms = fixture_naptr(fixture, 20, "E2U+sms:tel", "!^(.*)$!tel:\\1!");
 
-	scene_add(scene, name(scene, "12*"), TYPE_NAPTR, sms);
-	scene_set_pin(scene, name(scene, "120002"), 7);
-	put(scene, "120003", "ocn=C");
-	put(scene, "12*", "ocn=B");
-	assert_int_equal(warned(scene, WARNING_CODE_NUMBERS_STAY), 2);
-	assert_int_equal(warned(scene, WARNING_CODE_NO_ROUTE), 10000);
-	assert_string_equal(served(scene, "120001"), "A A01");
-	assert_string_equal(served(scene, "120002"), "A A01");
-	assert_string_equal(served(scene, "120003"), "C ");
-	assert_string_equal(served(scene, "120004"), "B ");
-	assert_true(scene_has(scene, name(scene, "120001"), TYPE_NAPTR, sms));
-	assert_true(scene_has_pin(scene, name(scene, "120002")));
-	assert_true(state_of(scene, "120001").is_ported);
+	fixture_add(fixture, name(fixture, "12*"), TYPE_NAPTR, sms);
+	fixture_set_pin(fixture, name(fixture, "120002"), 7);
+	put(fixture, "120003", "ocn=C");
+	put(fixture, "12*", "ocn=B");
+	assert_int_equal(warned(fixture, WARNING_CODE_NUMBERS_STAY), 2);
+	assert_int_equal(warned(fixture, WARNING_CODE_NO_ROUTE), 10000);
+	assert_string_equal(served(fixture, "120001"), "A A01");
+	assert_string_equal(served(fixture, "120002"), "A A01");
+	assert_string_equal(served(fixture, "120003"), "C ");
+	assert_string_equal(served(fixture, "120004"), "B ");
+	assert_true(fixture_has(fixture, name(fixture, "120001"), TYPE_NAPTR, sms));
+	assert_true(fixture_has_pin(fixture, name(fixture, "120002")));
+	assert_true(state_of(fixture, "120001").is_ported);
 }
 
 static void
 transfer__sub_block__ends_and_its_numbers_keep_its_route(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "1200*", "lrn=A02");
-	put(scene, "120*", "ocn=B");
-	assert_string_equal(served(scene, "120001"), "A A02");
-	assert_string_equal(served(scene, "120002"), "B B00");
-	assert_int_equal(state_of(scene, "1200*").records.len, 0);
+	put(fixture, "1200*", "lrn=A02");
+	put(fixture, "120*", "ocn=B");
+	assert_string_equal(served(fixture, "120001"), "A A02");
+	assert_string_equal(served(fixture, "120002"), "B B00");
+	assert_int_equal(state_of(fixture, "1200*").records.len, 0);
 }
 
 static void
 transfer__to_the_gaining_carrier__its_default_ends(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "120001", "ocn=B");
-	put(scene, "129*", "ocn=B");
-	put(scene, "12*", "ocn=B");
-	assert_int_equal(warned(scene, WARNING_CODE_NO_ROUTE), 10000 + 1000 + 1);
-	assert_string_equal(served(scene, "120001"), "B ");
-	assert_string_equal(served(scene, "129000"), "B ");
-	assert_false(state_of(scene, "120001").is_ported);
+	put(fixture, "120001", "ocn=B");
+	put(fixture, "129*", "ocn=B");
+	put(fixture, "12*", "ocn=B");
+	assert_int_equal(warned(fixture, WARNING_CODE_NO_ROUTE), 10000 + 1000 + 1);
+	assert_string_equal(served(fixture, "120001"), "B ");
+	assert_string_equal(served(fixture, "129000"), "B ");
+	assert_false(state_of(fixture, "120001").is_ported);
 }
 
 static void
 transfer__allocation_of_one_number__assignment_stays(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	add(scene, "120001*", "digits=6");
-	put(scene, "120001*", "ocn=B");
-	assert_string_equal(served(scene, "120001"), "A A01");
-	put(scene, "120001", "status=returned");
-	assert_string_equal(served(scene, "120001"), "B B00");
+	add(fixture, "120001*", "digits=6");
+	put(fixture, "120001*", "ocn=B");
+	assert_string_equal(served(fixture, "120001"), "A A01");
+	put(fixture, "120001", "status=returned");
+	assert_string_equal(served(fixture, "120001"), "B B00");
 }
 
 static void
 withdrawal__assignment__outlives_the_block(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as(scene, "A");
-	add(scene, "12*", "status=released");
-	scene_expect(scene, REFUSED, ERROR_CODE_IN_USE);
-	scene_force(scene);
-	put(scene, "12*", "status=released");
-	assert_int_equal(warned(scene, WARNING_CODE_NUMBERS_STAY), 1);
-	assert_string_equal(served(scene, "120001"), "A A01");
-	assert_int_equal(state_of(scene, "120002").status, NUMBER_AGING);
+	fixture_as(fixture, "A");
+	add(fixture, "12*", "status=released");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_IN_USE);
+	fixture_force(fixture);
+	put(fixture, "12*", "status=released");
+	assert_int_equal(warned(fixture, WARNING_CODE_NUMBERS_STAY), 1);
+	assert_string_equal(served(fixture, "120001"), "A A01");
+	assert_int_equal(state_of(fixture, "120002").status, NUMBER_AGING);
 }
 
 static void
 split__in_one_request__the_part_keeps_the_route(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	add(scene, "12*", "status=returned");
-	put(scene, "120*", "ocn=A");
-	assert_string_equal(served(scene, "120002"), "A A01");
-	put(scene, "120*", "lrn=A02");
-	assert_string_equal(served(scene, "120001"), "A A02");
+	add(fixture, "12*", "status=returned");
+	put(fixture, "120*", "ocn=A");
+	assert_string_equal(served(fixture, "120002"), "A A01");
+	put(fixture, "120*", "lrn=A02");
+	assert_string_equal(served(fixture, "120001"), "A A02");
 }
 
 static void
 join__part_with_other_values__stays_as_a_sub_block(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "13*", "ocn=A");
-	put(scene, "1*", "ocn=A");
-	add(scene, "13*", "status=returned");
-	put(scene, "12*", "status=returned");
-	assert_string_equal(served(scene, "120002"), "A A01");
-	assert_int_equal(state_of(scene, "12*").stored.kind, NUMBERING_SUB_BLOCK);
-	assert_int_equal(state_of(scene, "13*").records.len, 0);
-	put(scene, "12*", "status=released");
-	assert_string_equal(served(scene, "120002"), "A ");
+	put(fixture, "13*", "ocn=A");
+	put(fixture, "1*", "ocn=A");
+	add(fixture, "13*", "status=returned");
+	put(fixture, "12*", "status=returned");
+	assert_string_equal(served(fixture, "120002"), "A A01");
+	assert_int_equal(state_of(fixture, "12*").stored.kind, NUMBERING_SUB_BLOCK);
+	assert_int_equal(state_of(fixture, "13*").records.len, 0);
+	put(fixture, "12*", "status=released");
+	assert_string_equal(served(fixture, "120002"), "A ");
 }
 
 static void
 renaming__block_with_its_numbers__copies_nothing(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "A._ocn", "successor=B");
-	add(scene, "120002", "cnam=LATER");
-	put(scene, "129*", "lrn=A02");
-	scene_as(scene, "B");
-	add(scene, "120001", "ocn=B");
-	put(scene, "12*", "ocn=B");
-	assert_string_equal(served(scene, "120001"), "B A01");
-	assert_false(state_of(scene, "120001").has_own_lrn);
-	assert_string_equal(served(scene, "120002"), "A A01");
-	assert_string_equal(served(scene, "129000"), "B A02");
+	fixture_add_txt(fixture, "A._ocn", "successor=B");
+	add(fixture, "120002", "cnam=LATER");
+	put(fixture, "129*", "lrn=A02");
+	fixture_as(fixture, "B");
+	add(fixture, "120001", "ocn=B");
+	put(fixture, "12*", "ocn=B");
+	assert_string_equal(served(fixture, "120001"), "B A01");
+	assert_false(state_of(fixture, "120001").has_own_lrn);
+	assert_string_equal(served(fixture, "120002"), "A A01");
+	assert_string_equal(served(fixture, "129000"), "B A02");
 }
 
 static void
 transfer__too_many_numbers__passes_after_batches(void **state)
 {
 	enum { COUNT = 8000 };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char digits[16];
 
 	for (unsigned i = 0; i < COUNT; i++) {
 		snprintf(digits, sizeof digits, "12%04u", i);
-		add(scene, digits, "ocn=A");
+		add(fixture, digits, "ocn=A");
 	}
-	scene_done(scene);
-	add(scene, "12*", "ocn=B");
-	scene_expect(scene, REFUSED, ERROR_CODE_KEEP_ROUTES);
-	scene_force(scene);
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "keep-routes"));
-	put(scene, "12*", "ocn=B");
-	assert_string_equal(served(scene, "129999"), "A A01");
-	put(scene, "12*", "ocn=B");
-	assert_int_equal(warned(scene, WARNING_CODE_NUMBERS_STAY), COUNT);
-	assert_string_equal(served(scene, "120000"), "A A01");
-	assert_string_equal(served(scene, "127999"), "A A01");
-	assert_string_equal(served(scene, "129999"), "B ");
+	fixture_done(fixture);
+	add(fixture, "12*", "ocn=B");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_KEEP_ROUTES);
+	fixture_force(fixture);
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "keep-routes"));
+	put(fixture, "12*", "ocn=B");
+	assert_string_equal(served(fixture, "129999"), "A A01");
+	put(fixture, "12*", "ocn=B");
+	assert_int_equal(warned(fixture, WARNING_CODE_NUMBERS_STAY), COUNT);
+	assert_string_equal(served(fixture, "120000"), "A A01");
+	assert_string_equal(served(fixture, "127999"), "A A01");
+	assert_string_equal(served(fixture, "129999"), "B ");
 }
 
 static void
 lrn__held_by_another_carrier__warns(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "13*", "ocn=B");
-	put(scene, "120001", "lrn=+120000");
-	assert_int_equal(warned(scene, WARNING_CODE_FOREIGN_LRN), 0);
-	put(scene, "120001", "lrn=+130000");
-	assert_int_equal(warned(scene, WARNING_CODE_FOREIGN_LRN), 1);
-	scene_add_txt(scene, "A._ocn", "port-lrn=+130000");
-	scene_done(scene);
-	assert_int_equal(warned(scene, WARNING_CODE_FOREIGN_LRN), 1);
+	put(fixture, "13*", "ocn=B");
+	put(fixture, "120001", "lrn=+120000");
+	assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN), 0);
+	put(fixture, "120001", "lrn=+130000");
+	assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN), 1);
+	fixture_add_txt(fixture, "A._ocn", "default-lrn=+130000");
+	fixture_done(fixture);
+	assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN), 1);
 }
 
 /* The buyer's own number would otherwise go back to the network that it has left. */
 static void
 renaming__ported_to_the_buyer__keeps_its_default(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	put(scene, "13*", "ocn=A");
-	put(scene, "130001", "ocn=B");
-	scene_add_txt(scene, "A._ocn", "successor=B");
-	scene_done(scene);
-	put(scene, "13*", "ocn=B");
-	assert_string_equal(served(scene, "130001"), "B B00");
+	put(fixture, "13*", "ocn=A");
+	put(fixture, "130001", "ocn=B");
+	fixture_add_txt(fixture, "A._ocn", "successor=B");
+	fixture_done(fixture);
+	put(fixture, "13*", "ocn=B");
+	assert_string_equal(served(fixture, "130001"), "B B00");
 }
 
 /* It does not help that the routing number itself is assigned, and stays. */
@@ -280,77 +280,78 @@ default_lrn__its_block_is_lost__warns_once(void **state)
 		{ "12*", "status=released" } };
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		struct scene *scene = *state;
-		scene_add_txt(scene, "A._ocn", "port-lrn=+120001");
-		put(scene, "129*", "ocn=B");
-		assert_int_equal(warned(scene, WARNING_CODE_FOREIGN_LRN_DEFAULT), 0);
-		put(scene, rows[i][0], rows[i][1]);
-		assert_int_equal(warned(scene, WARNING_CODE_FOREIGN_LRN_DEFAULT), 1);
-		assert_int_equal(scene_teardown(state) + setup(state), 0);
+		struct fixture *fixture = *state;
+		fixture_add_txt(fixture, "A._ocn", "default-lrn=+120001");
+		put(fixture, "129*", "ocn=B");
+		assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN_DEFAULT), 0);
+		put(fixture, rows[i][0], rows[i][1]);
+		assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN_DEFAULT), 1);
+		assert_int_equal(fixture_teardown(state) + setup(state), 0);
 	}
 }
 
 static void
 reinstatement__block_has_moved__warns(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "A._ocn", "port-lrn=A00");
-	add(scene, "120002", "status=released");
-	put(scene, "120001", "status=released");
-	put(scene, "120002", "status=reinstated");
-	assert_int_equal(warned(scene, WARNING_CODE_BLOCK_GONE), 0);
-	put(scene, "12*", "ocn=B");
-	put(scene, "120001", "status=reinstated");
-	assert_int_equal(warned(scene, WARNING_CODE_BLOCK_GONE), 1);
+	fixture_add_txt(fixture, "A._ocn", "default-lrn=A00");
+	add(fixture, "120002", "status=released");
+	put(fixture, "120001", "status=released");
+	put(fixture, "120002", "status=reinstated");
+	assert_int_equal(warned(fixture, WARNING_CODE_BLOCK_GONE), 0);
+	put(fixture, "12*", "ocn=B");
+	put(fixture, "120001", "status=reinstated");
+	assert_int_equal(warned(fixture, WARNING_CODE_BLOCK_GONE), 1);
 }
 
 static void
-add_pstn(struct scene *scene, unsigned preference, const char *rn)
+add_pstn(struct fixture *fixture, unsigned preference, const char *rn)
 {
 	char regexp[80];
 
 	snprintf(regexp, sizeof regexp, "!^(.*)$!tel:\\1;npdi;rn=%s!", rn);
-	scene_add(scene, name(scene, "120001"), TYPE_NAPTR,
-	    scene_naptr(scene, preference, "E2U+pstn:tel", regexp));
+	fixture_add(fixture, name(fixture, "120001"), TYPE_NAPTR,
+	    fixture_naptr(fixture, preference, "E2U+pstn:tel", regexp));
 }
 
 static void
 lrn__beside_records_for_pstn__is_the_only_one(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	add_pstn(scene, 10, "\\1");
-	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
-	scene->is_unforced = true;
-	add_pstn(scene, 100, "+12-0900");
-	add_pstn(scene, 10, "+12-0800");
-	scene_done(scene);
-	assert_true(blob_is(state_of(scene, "120001").lrn, "+120800"));
-	put(scene, "120001", "lrn=+120900");
-	assert_int_equal(scene_count(scene, name(scene, "120001"), TYPE_NAPTR), 1);
-	add_pstn(scene, 10, "+120800");
-	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+	add_pstn(fixture, 10, "\\1");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	fixture->is_unforced = true;
+	add_pstn(fixture, 100, "+12-0900");
+	add_pstn(fixture, 10, "+12-0800");
+	fixture_done(fixture);
+	assert_true(blob_is(state_of(fixture, "120001").lrn, "+120800"));
+	put(fixture, "120001", "lrn=+120900");
+	assert_int_equal(fixture_count(fixture, name(fixture, "120001"), TYPE_NAPTR), 1);
+	add_pstn(fixture, 10, "+120800");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	for (int i = 0; i < 2; i++) {
-		scene_delete(scene, name(scene, "120001"), TYPE_TXT, scene_txt(scene, "lrn"));
-		scene_done(scene);
-		assert_int_equal(warned(scene, WARNING_CODE_LRN_REMAINS), 1);
+		fixture_delete(
+		    fixture, name(fixture, "120001"), TYPE_TXT, fixture_txt(fixture, "lrn"));
+		fixture_done(fixture);
+		assert_int_equal(warned(fixture, WARNING_CODE_LRN_REMAINS), 1);
 	}
 }
 
 static void
 lrn__from_a_sync__no_other_record_stops_it(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, name(scene, "120001"), TYPE_NAPTR,
-	    scene_naptr(scene, 100, "E2U+sms:tel", "!^(.*)$!tel:\\1!"));
-	scene_done(scene);
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "sync"));
-	put(scene, "120001", "lrn=+120900");
+	fixture_add(fixture, name(fixture, "120001"), TYPE_NAPTR,
+	    fixture_naptr(fixture, 100, "E2U+sms:tel", "!^(.*)$!tel:\\1!"));
+	fixture_done(fixture);
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
+	put(fixture, "120001", "lrn=+120900");
 }
 
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 
 int
 main(void)

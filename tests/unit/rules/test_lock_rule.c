@@ -3,42 +3,42 @@
  */
 #include "unit/unit.h"
 
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 enum { CODE = 77, HOUR = 3600 };
 
 /* 1510's number 3.2.1, locked with its PIN. */
 static void
-lock_port(struct scene *scene)
+lock_port(struct fixture *fixture)
 {
-	scene_pin(scene, "3.2.1", true);
-	scene_add_txt(scene, "3.2.1", "lock=port");
-	scene_done(scene);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	fixture_done(fixture);
 }
 
 static void
-port(struct scene *scene, const char *ocn, const char *text)
+port(struct fixture *fixture, const char *ocn, const char *text)
 {
-	scene_as(scene, ocn);
-	scene_add_txt(scene, "3.2.1", text);
+	fixture_as(fixture, ocn);
+	fixture_add_txt(fixture, "3.2.1", text);
 }
 
 /* A carrier alone could keep a customer by it. */
 static void
 lock_port__without_pin__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "3.2.1", "lock=port");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	scene_done(scene);
-	scene_add_txt(scene, "*.5.2.1", "lock=port");
-	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
-	scene_add_txt(scene, "3.2.1", "lock=some");
-	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
-	lock_port(scene);
-	assert_true(scene_has_txt(scene, "3.2.1", "lock=port"));
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "*.5.2.1", "lock=port");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	fixture_add_txt(fixture, "3.2.1", "lock=some");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	lock_port(fixture);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "lock=port"));
 }
 
 /* A thief who knows the PIN gets nothing. A code of the holder ports it, and
@@ -46,163 +46,163 @@ lock_port__without_pin__refused(void **state)
 static void
 lock_port__port__by_code_only(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	lock_port(scene);
-	scene_pin(scene, "3.2.1", true);
-	port(scene, "5678", "ocn=5678");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_as(scene, "1510");
-	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	scene_done(scene);
-	scene_code(scene, "3.2.1", CODE);
-	port(scene, "5678", "ocn=5678");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "3.2.1", "ocn=5678"));
-	assert_true(scene_has_txt(scene, "3.2.1", "lock=port"));
+	lock_port(fixture);
+	fixture_pin(fixture, "3.2.1", true);
+	port(fixture, "5678", "ocn=5678");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_as(fixture, "1510");
+	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
+	fixture_done(fixture);
+	fixture_code(fixture, "3.2.1", CODE);
+	port(fixture, "5678", "ocn=5678");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=5678"));
+	assert_true(fixture_has_txt(fixture, "3.2.1", "lock=port"));
 }
 
 /* While the number ages, its subscriber ports it with the PIN alone. */
 static void
 lock_port__aging__pin_ports(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "aging=45");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	lock_port(scene);
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_done(scene);
-	scene_pin(scene, "3.2.1", true);
-	port(scene, "5678", "ocn=5678");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "3.2.1", "lock=port"));
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "12._pool", "aging=45");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	lock_port(fixture);
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	fixture_done(fixture);
+	fixture_pin(fixture, "3.2.1", true);
+	port(fixture, "5678", "ocn=5678");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "lock=port"));
 }
 
 /* Only a delete of its very text removes a lock: clients delete and add. */
 static void
 lock__deletes__only_by_its_text(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	lock_port(scene);
-	scene_delete_name(scene, "3.2.1");
-	scene_delete_type(scene, "3.2.1", TYPE_TXT);
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "3.2.1", "lock=port"));
-	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1510"));
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
-	scene_as(scene, "5678");
-	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "lock=port"));
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
-	scene_as(scene, "1510");
-	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "lock=port"));
-	scene_done(scene);
-	assert_false(scene_has_txt(scene, "3.2.1", "lock=port"));
+	lock_port(fixture);
+	fixture_delete_name(fixture, "3.2.1");
+	fixture_delete_type(fixture, "3.2.1", TYPE_TXT);
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "lock=port"));
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=1510"));
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_TXT), 2);
+	fixture_as(fixture, "5678");
+	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "lock=port"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
+	fixture_as(fixture, "1510");
+	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "lock=port"));
+	fixture_done(fixture);
+	assert_false(fixture_has_txt(fixture, "3.2.1", "lock=port"));
 }
 
 /* Send what a carrier may do to a number that nobody has frozen. */
 static void
-expect_frozen(struct scene *scene, const char *number, const char *whois)
+expect_frozen(struct fixture *fixture, const char *number, const char *whois)
 {
 	char pin[32];
 
-	scene_add_txt(scene, number, "cnam=X");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_add_txt(scene, number, "status=released");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_add_txt(scene, whois, "zip=1");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_set_pin(scene, number, 3);
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_set_code(scene, number, CODE, HOUR);
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
+	fixture_add_txt(fixture, number, "cnam=X");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_add_txt(fixture, number, "status=released");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_add_txt(fixture, whois, "zip=1");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_set_pin(fixture, number, 3);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_set_code(fixture, number, CODE, HOUR);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
 	snprintf(pin, sizeof pin, "_pin.%s", number);
-	scene_delete_type(scene, pin, TYPE_TXT);
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_delete(scene, number, TYPE_TXT, scene_txt(scene, "lock=all"));
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
+	fixture_delete_type(fixture, pin, TYPE_TXT);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_delete(fixture, number, TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
 }
 
 /* The authority freezes a number. */
 static void
 lock_all__number__only_the_authority(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "3.2.1", "lock=all");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	lock_port(scene);
-	scene_as_authority(scene);
-	scene_add_txt(scene, "3.2.1", "lock=all");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	expect_frozen(scene, "3.2.1", "3.2.1.w");
-	scene_pin(scene, "3.2.1", true);
-	port(scene, "5678", "ocn=5678");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_as_authority(scene);
-	scene_add_txt(scene, "3.2.1", "cnam=SEIZED");
-	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "lock=all"));
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "3.2.1", "cnam=X");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "3.2.1", "lock=port"));
+	fixture_add_txt(fixture, "3.2.1", "lock=all");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	lock_port(fixture);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "3.2.1", "lock=all");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	expect_frozen(fixture, "3.2.1", "3.2.1.w");
+	fixture_pin(fixture, "3.2.1", true);
+	port(fixture, "5678", "ocn=5678");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "3.2.1", "cnam=SEIZED");
+	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "3.2.1", "cnam=X");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "lock=port"));
 }
 
 /* At a block it counts for what its holder has inside, not for others. */
 static void
 lock_all__block__inherited(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "1.5.2.1", "cnam=ONE");
-	scene_done(scene);
-	scene_as_authority(scene);
-	scene_add_txt(scene, "2.5.2.1", "ocn=5678");
-	scene_add_txt(scene, "*.5.2.1", "lock=all");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	expect_frozen(scene, "1.5.2.1", "1.5.2.1.w");
-	expect_frozen(scene, "9.3.5.2.1", "9.3.5.2.1.w");
-	scene_add_txt(scene, "*.1.5.2.1", "cnam=PART");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_as(scene, "5678");
-	scene_add_txt(scene, "2.5.2.1", "cnam=TWO");
-	scene_done(scene);
+	fixture_add_txt(fixture, "1.5.2.1", "cnam=ONE");
+	fixture_done(fixture);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "2.5.2.1", "ocn=5678");
+	fixture_add_txt(fixture, "*.5.2.1", "lock=all");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	expect_frozen(fixture, "1.5.2.1", "1.5.2.1.w");
+	expect_frozen(fixture, "9.3.5.2.1", "9.3.5.2.1.w");
+	fixture_add_txt(fixture, "*.1.5.2.1", "cnam=PART");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "2.5.2.1", "cnam=TWO");
+	fixture_done(fixture);
 }
 
 /* A frozen carrier changes nothing, and its numbers do not move. */
 static void
 lock_all__carrier__keys_and_numbers(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "1510._ocn", "lock=all");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_as_authority(scene);
-	scene_add_txt(scene, "1510._ocn", "lock=all");
-	scene_add_txt(scene, "1510._ocn", "successor=5678");
-	scene_done(scene);
-	scene_as(scene, "5678"); /* its delete leaves the lock */
-	scene_delete(scene, "1510._ocn", TYPE_TXT, scene_txt(scene, "lock=all"));
-	scene_done(scene);
-	scene_as(scene, "1510");
-	expect_frozen(scene, "3.2.1", "3.2.1.w");
-	scene_delete(scene, "1510._ocn", TYPE_TXT, scene_txt(scene, "lock=all"));
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_pin(scene, "3.2.1", true);
-	port(scene, "5678", "ocn=5678");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_as_authority(scene);
-	scene_delete(scene, "1510._ocn", TYPE_TXT, scene_txt(scene, "lock=all"));
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "3.2.1", "cnam=X");
-	scene_done(scene);
+	fixture_add_txt(fixture, "1510._ocn", "lock=all");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "1510._ocn", "lock=all");
+	fixture_add_txt(fixture, "1510._ocn", "successor=5678");
+	fixture_done(fixture);
+	fixture_as(fixture, "5678"); /* its delete leaves the lock */
+	fixture_delete(fixture, "1510._ocn", TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	expect_frozen(fixture, "3.2.1", "3.2.1.w");
+	fixture_delete(fixture, "1510._ocn", TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_pin(fixture, "3.2.1", true);
+	port(fixture, "5678", "ocn=5678");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_as_authority(fixture);
+	fixture_delete(fixture, "1510._ocn", TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "3.2.1", "cnam=X");
+	fixture_done(fixture);
 }
 
 /* The authority reads only a warning about most bad values. A lock that nothing
@@ -211,19 +211,19 @@ static void
 lock__unknown__refused_for_the_authority(void **state)
 {
 	static const char *const texts[] = { "lock=some", "lock=", "lock=\303\274", "LOCK=Port" };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
+	fixture_as_authority(fixture);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		scene_add_txt(scene, "3.2.1", texts[i]);
-		scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+		fixture_add_txt(fixture, "3.2.1", texts[i]);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	}
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(lock_port__without_pin__refused),
 		TEST(lock_port__port__by_code_only),

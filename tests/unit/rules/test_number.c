@@ -5,16 +5,16 @@
 #include "unit/unit.h"
 
 #include "model/etag.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include "model/lrn.h"
 #include "rules/numbering/holder.h"
 #include "model/scope.h"
 
 static struct blob
-lrn_at(struct scene *scene, const char *lrn)
+lrn_at(struct fixture *fixture, const char *lrn)
 {
-	uint8_t *rdata = arena_alloc(&scene->arena, LRN_RDATA_MAX);
+	uint8_t *rdata = arena_alloc(&fixture->arena, LRN_RDATA_MAX);
 	struct blob value = { (const uint8_t *)lrn, strlen(lrn) };
 
 	return (
@@ -22,9 +22,9 @@ lrn_at(struct scene *scene, const char *lrn)
 }
 
 static struct blob
-sip(struct scene *scene, unsigned preference)
+sip(struct fixture *fixture, unsigned preference)
 {
-	return scene_naptr(scene, preference, "E2U+sip", "!^.*$!sip:a@example.com!");
+	return fixture_naptr(fixture, preference, "E2U+sip", "!^.*$!sip:a@example.com!");
 }
 
 /* Adding a single-valued attribute replaces its old value; contact is a list;
@@ -32,26 +32,26 @@ sip(struct scene *scene, unsigned preference)
 static void
 attribute__added__replaces_its_old_value(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "3.2.1", "cnam=A");
-	scene_add_txt(scene, "3.2.1", "x-mine=1");
-	scene_add_txt(scene, "1510._ocn", "contact=a");
-	scene_add_txt(scene, "1510._ocn", "name=Zo\303\253");
-	scene_add_txt(scene, "host", "cnam=A");
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_add_txt(scene, "3.2.1", "CNAM=B");
-	scene_add_txt(scene, "3.2.1", "x-mine=2");
-	scene_add_txt(scene, "1510._ocn", "contact=b");
-	scene_add_txt(scene, "1510._ocn", "name=Other");
-	scene_add_txt(scene, "host", "cnam=B");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, 0);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
-	assert_true(scene_has_txt(scene, "3.2.1", "cnam=B"));
-	assert_true(scene_has_txt(scene, "3.2.1", "x-mine=2"));
-	assert_int_equal(scene_count(scene, "1510._ocn", TYPE_TXT), 3);
-	assert_int_equal(scene_count(scene, "host", TYPE_TXT), 2);
+	fixture_add_txt(fixture, "3.2.1", "cnam=A");
+	fixture_add_txt(fixture, "3.2.1", "x-mine=1");
+	fixture_add_txt(fixture, "1510._ocn", "contact=a");
+	fixture_add_txt(fixture, "1510._ocn", "name=Zo\303\253");
+	fixture_add_txt(fixture, "host", "cnam=A");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_add_txt(fixture, "3.2.1", "CNAM=B");
+	fixture_add_txt(fixture, "3.2.1", "x-mine=2");
+	fixture_add_txt(fixture, "1510._ocn", "contact=b");
+	fixture_add_txt(fixture, "1510._ocn", "name=Other");
+	fixture_add_txt(fixture, "host", "cnam=B");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.n_warnings, 0);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_TXT), 2);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=B"));
+	assert_true(fixture_has_txt(fixture, "3.2.1", "x-mine=2"));
+	assert_int_equal(fixture_count(fixture, "1510._ocn", TYPE_TXT), 3);
+	assert_int_equal(fixture_count(fixture, "host", TYPE_TXT), 2);
 }
 
 /* The name of an attribute may be written in capitals, but is kept in lower
@@ -59,21 +59,21 @@ attribute__added__replaces_its_old_value(void **state)
 static void
 attribute__in_capitals__kept_in_lower_case(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "3.2.1", "OCN=1510");
-	scene_add_txt(scene, "3.2.1", "X-Mine=A");
-	scene_add_txt(scene, "host", "OCN=1510");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1510"));
-	assert_true(scene_has_txt(scene, "3.2.1", "x-mine=A"));
-	assert_true(scene_has_txt(scene, "host", "OCN=1510"));
+	fixture_add_txt(fixture, "3.2.1", "OCN=1510");
+	fixture_add_txt(fixture, "3.2.1", "X-Mine=A");
+	fixture_add_txt(fixture, "host", "OCN=1510");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=1510"));
+	assert_true(fixture_has_txt(fixture, "3.2.1", "x-mine=A"));
+	assert_true(fixture_has_txt(fixture, "host", "OCN=1510"));
 	/* prerequisites and deletes name the same records in capitals */
-	scene_prereq(scene, "3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "OCN=1510"));
-	scene_prereq(scene, "3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "X-MINE=A"));
-	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "X-MINE=A"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 1);
+	fixture_prereq(fixture, "3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "OCN=1510"));
+	fixture_prereq(fixture, "3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "X-MINE=A"));
+	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "X-MINE=A"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_TXT), 1);
 }
 
 struct row {
@@ -126,18 +126,18 @@ attribute__table__authority_warned(void **state)
 		{ "3.2.1", "=", 1 },
 		{ "host", "anything", 0 },
 	};
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		scene_add_txt(scene, rows[i].name, rows[i].text);
-		assert_int_equal(scene_send(scene), NOERROR);
-		if (scene->out.n_warnings != rows[i].warnings)
+		fixture_add_txt(fixture, rows[i].name, rows[i].text);
+		assert_int_equal(fixture_send(fixture), NOERROR);
+		if (fixture->out.n_warnings != rows[i].warnings)
 			fail_msg(
-			    "row %zu, %s: %zu warnings", i, rows[i].text, scene->out.n_warnings);
-		if (!scene_has_txt(scene, rows[i].name, rows[i].text))
+			    "row %zu, %s: %zu warnings", i, rows[i].text, fixture->out.n_warnings);
+		if (!fixture_has_txt(fixture, rows[i].name, rows[i].text))
 			fail_msg("row %zu, %s: not there", i, rows[i].text);
 		if (rows[i].warnings > 0)
-			assert_string_not_equal(scene->out.warnings[0].reason.text, "");
+			assert_string_not_equal(fixture->out.warnings[0].reason.text, "");
 	}
 }
 
@@ -145,25 +145,25 @@ attribute__table__authority_warned(void **state)
 static void
 pool__outer_length_deleted__violation(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "13._pool", "digits=7");
-	scene_add_txt(scene, "130._pool", "aging=1");
-	scene_add_txt(scene, "131._pool", "pool=open");
-	scene_add_txt(scene, "132._pool", "digits=8");
-	scene_add_txt(scene, "1321._pool", "pool=open");
-	scene_add_txt(scene, "13400._pool", "pool=open");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, 0);
+	fixture_add_txt(fixture, "13._pool", "digits=7");
+	fixture_add_txt(fixture, "130._pool", "aging=1");
+	fixture_add_txt(fixture, "131._pool", "pool=open");
+	fixture_add_txt(fixture, "132._pool", "digits=8");
+	fixture_add_txt(fixture, "1321._pool", "pool=open");
+	fixture_add_txt(fixture, "13400._pool", "pool=open");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.n_warnings, 0);
 
-	scene_delete_type(scene, "13._pool", TYPE_TXT);
-	scene_add_txt(scene, "13._pool", "digits=6");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, 0);
+	fixture_delete_type(fixture, "13._pool", TYPE_TXT);
+	fixture_add_txt(fixture, "13._pool", "digits=6");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.n_warnings, 0);
 
-	scene_delete_type(scene, "13._pool", TYPE_TXT);
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, 2); /* 131 and 13400 */
+	fixture_delete_type(fixture, "13._pool", TYPE_TXT);
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.n_warnings, 2); /* 131 and 13400 */
 }
 
 /* Each warning has a code and a subject. Beyond the limit, they are summarized
@@ -171,18 +171,18 @@ pool__outer_length_deleted__violation(void **state)
 static void
 attribute__many_warnings__counted(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char name[32];
 
 	for (unsigned i = 0; i < OUTCOME_WARNINGS_LISTED + 5; i++) {
 		snprintf(name, sizeof name, "%u.%u.%u.%u.5", i % 10, i / 10 % 10, i / 100 % 10,
 		    i / 1000);
-		scene_add_txt(scene, name, "ocn=bad");
+		fixture_add_txt(fixture, name, "ocn=bad");
 	}
-	scene_add_txt(scene, name, "cnam=LONGER THAN A DISPLAY");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, OUTCOME_WARNINGS_LISTED + 2);
-	const struct warning *last = &scene->out.warnings[OUTCOME_WARNINGS_LISTED - 1];
+	fixture_add_txt(fixture, name, "cnam=LONGER THAN A DISPLAY");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.n_warnings, OUTCOME_WARNINGS_LISTED + 2);
+	const struct warning *last = &fixture->out.warnings[OUTCOME_WARNINGS_LISTED - 1];
 	assert_int_equal(last->change, OUTCOME_WARNINGS_LISTED - 1);
 	assert_string_equal(subject_format(name, last->subject), "+50999");
 	assert_int_equal(last[1].code, WARNING_CODE_FORCED);
@@ -196,69 +196,70 @@ attribute__many_warnings__counted(void **state)
 static void
 type__at_registry_name__authority_warned(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "3.2.1", TYPE_A, scene_a(scene, "\1\2\3\4"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, 1);
-	scene_add(scene, "4.2.1", TYPE_CNAME, scene_name(scene, "3.2.1"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, 1);
-	assert_int_equal(scene_count(scene, "4.2.1", TYPE_CNAME), 1);
-	scene_add(scene, "*.2.1", TYPE_NS, scene_name(scene, "ns.other."));
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_TYPE_NOT_ALLOWED);
+	fixture_add(fixture, "3.2.1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.n_warnings, 1);
+	fixture_add(fixture, "4.2.1", TYPE_CNAME, fixture_name(fixture, "3.2.1"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.n_warnings, 1);
+	assert_int_equal(fixture_count(fixture, "4.2.1", TYPE_CNAME), 1);
+	fixture_add(fixture, "*.2.1", TYPE_NS, fixture_name(fixture, "ns.other."));
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_TYPE_NOT_ALLOWED);
 }
 
 /* A NAPTR outside the rules is a warning for the authority, too. */
 static void
 naptr__outside_the_rules__authority_warned(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "3.2.1", TYPE_NAPTR, sip(scene, 10));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, 0);
-	scene_add(scene, "3.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:b@example.com!"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, 1); /* same preference */
-	scene_add(scene, "*.2.1", TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", "!^.*$!nonsense!"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, 1);
+	fixture_add(fixture, "3.2.1", TYPE_NAPTR, sip(fixture, 10));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.n_warnings, 0);
+	fixture_add(fixture, "3.2.1", TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:b@example.com!"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.n_warnings, 1); /* same preference */
+	fixture_add(
+	    fixture, "*.2.1", TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!nonsense!"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.n_warnings, 1);
 	/* at other names it is just a record */
-	scene_add(scene, "host", TYPE_NAPTR, scene_naptr(scene, 10, "x", "!y!z!"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.n_warnings, 0);
+	fixture_add(fixture, "host", TYPE_NAPTR, fixture_naptr(fixture, 10, "x", "!y!z!"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.n_warnings, 0);
 	/* but none that stops secondaries */
-	scene_add(scene, "host", TYPE_NAPTR, scene_naptr(scene, 10, "x", "y"));
-	assert_int_equal(scene_send(scene), REFUSED);
+	fixture_add(fixture, "host", TYPE_NAPTR, fixture_naptr(fixture, 10, "x", "y"));
+	assert_int_equal(fixture_send(fixture), REFUSED);
 }
 
 /* R2: No form of delete removes the holder, silently. */
 static void
 holder__every_delete__stays(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "3.2.1", "ocn=1510");
-	scene_add_txt(scene, "3.2.1", "cnam=A");
-	scene_add_txt(scene, "*.5", "ocn=1510");
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_delete_name(scene, "3.2.1");
-	scene_delete_type(scene, "3.2.1", TYPE_TXT);
-	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "ocn=1510"));
-	scene_delete_name(scene, "*.5");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 1);
-	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1510"));
-	assert_true(scene_has_txt(scene, "*.5", "ocn=1510"));
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "3.2.1", "cnam=A");
+	fixture_add_txt(fixture, "*.5", "ocn=1510");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_delete_name(fixture, "3.2.1");
+	fixture_delete_type(fixture, "3.2.1", TYPE_TXT);
+	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
+	fixture_delete_name(fixture, "*.5");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_TXT), 1);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=1510"));
+	assert_true(fixture_has_txt(fixture, "*.5", "ocn=1510"));
 	/* delete and add in one message are a change */
-	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "ocn=1510"));
-	scene_add_txt(scene, "3.2.1", "ocn=1511");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 1);
-	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1511"));
+	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
+	fixture_add_txt(fixture, "3.2.1", "ocn=1511");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_TXT), 1);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=1511"));
 }
 
 /* At other names it holds nothing, so the authority can delete one that it put
@@ -267,15 +268,15 @@ static void
 ocn__at_no_number__deleted(void **state)
 {
 	static const char *const names[] = { "host", "1510._ocn", "12._pool", "3.2.1.w" };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-		scene_add_txt(scene, names[i], "ocn=1510");
-		assert_int_equal(scene_send(scene), NOERROR);
-		assert_true(scene_has_txt(scene, names[i], "ocn=1510"));
-		scene_delete_name(scene, names[i]);
-		assert_int_equal(scene_send(scene), NOERROR);
-		assert_true(scene_is_empty(scene, names[i]));
+		fixture_add_txt(fixture, names[i], "ocn=1510");
+		assert_int_equal(fixture_send(fixture), NOERROR);
+		assert_true(fixture_has_txt(fixture, names[i], "ocn=1510"));
+		fixture_delete_name(fixture, names[i]);
+		assert_int_equal(fixture_send(fixture), NOERROR);
+		assert_true(fixture_is_empty(fixture, names[i]));
 	}
 }
 
@@ -284,54 +285,54 @@ ocn__at_no_number__deleted(void **state)
 static void
 release__number__all_that_belongs_to_it(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "3.2.1", "ocn=1510");
-	scene_add(scene, "3.2.1", TYPE_NAPTR, sip(scene, 10));
-	scene_add_txt(scene, "3.2.1", "lrn=12345");
-	scene_add(scene, "_sip._tcp.3.2.1", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	scene_add_txt(scene, "3.2.1.w", "assignee=X");
-	scene_add_txt(scene, "4.3.2.1", "ocn=1511");
-	scene_add_txt(scene, "_x.4.3.2.1", "hello");
-	scene_add_txt(scene, "*.5.3.2.1", "ocn=1512");
-	scene_add(scene, "6.3.2.1", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_add_txt(scene, "3.2.1", "status=released");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_true(scene_is_empty(scene, "3.2.1"));
-	assert_true(scene_is_empty(scene, "_sip._tcp.3.2.1"));
-	assert_true(scene_is_empty(scene, "3.2.1.w"));
-	assert_false(scene_is_empty(scene, "6.3.2.1"));
-	assert_true(scene_has_txt(scene, "4.3.2.1", "ocn=1511"));
-	assert_true(scene_has_txt(scene, "_x.4.3.2.1", "hello"));
-	assert_true(scene_has_txt(scene, "*.5.3.2.1", "ocn=1512"));
-	scene->is_unforced = true;
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
+	fixture_add(fixture, "3.2.1", TYPE_NAPTR, sip(fixture, 10));
+	fixture_add_txt(fixture, "3.2.1", "lrn=12345");
+	fixture_add(fixture, "_sip._tcp.3.2.1", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	fixture_add_txt(fixture, "3.2.1.w", "assignee=X");
+	fixture_add_txt(fixture, "4.3.2.1", "ocn=1511");
+	fixture_add_txt(fixture, "_x.4.3.2.1", "hello");
+	fixture_add_txt(fixture, "*.5.3.2.1", "ocn=1512");
+	fixture_add(fixture, "6.3.2.1", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_true(fixture_is_empty(fixture, "3.2.1"));
+	assert_true(fixture_is_empty(fixture, "_sip._tcp.3.2.1"));
+	assert_true(fixture_is_empty(fixture, "3.2.1.w"));
+	assert_false(fixture_is_empty(fixture, "6.3.2.1"));
+	assert_true(fixture_has_txt(fixture, "4.3.2.1", "ocn=1511"));
+	assert_true(fixture_has_txt(fixture, "_x.4.3.2.1", "hello"));
+	assert_true(fixture_has_txt(fixture, "*.5.3.2.1", "ocn=1512"));
+	fixture->is_unforced = true;
 	/* nobody's number: a mistake, unless the authority forces it */
-	scene_add_txt(scene, "9.9.9", "status=released");
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
-	scene_force(scene);
-	scene_add_txt(scene, "9.9.9", "status=released");
-	scene_done(scene);
-	assert_int_equal(scene->out.transaction.n_changes, 0);
+	fixture_add_txt(fixture, "9.9.9", "status=released");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
+	fixture_force(fixture);
+	fixture_add_txt(fixture, "9.9.9", "status=released");
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.transaction.n_changes, 0);
 }
 
 /* A block's release keeps the numbers in it. */
 static void
 release__block__numbers_stay(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "*.2.1", "ocn=1510");
-	scene_add_txt(scene, "_x.*.2.1", "hello");
-	scene_add_txt(scene, "4.3.2.1", "ocn=1511");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_false(scene_is_empty(scene, "3.2.1"));
-	scene_add_txt(scene, "*.2.1", "status=released");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_true(scene_is_empty(scene, "*.2.1"));
-	assert_true(scene_is_empty(scene, "_x.*.2.1"));
-	assert_true(scene_is_empty(scene, "3.2.1"));
-	assert_true(scene_has_txt(scene, "4.3.2.1", "ocn=1511"));
+	fixture_add_txt(fixture, "*.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "_x.*.2.1", "hello");
+	fixture_add_txt(fixture, "4.3.2.1", "ocn=1511");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_false(fixture_is_empty(fixture, "3.2.1"));
+	fixture_add_txt(fixture, "*.2.1", "status=released");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_true(fixture_is_empty(fixture, "*.2.1"));
+	assert_true(fixture_is_empty(fixture, "_x.*.2.1"));
+	assert_true(fixture_is_empty(fixture, "3.2.1"));
+	assert_true(fixture_has_txt(fixture, "4.3.2.1", "ocn=1511"));
 }
 
 /* Released and reallocated in one message: only the new records remain. Changes
@@ -339,57 +340,57 @@ release__block__numbers_stay(void **state)
 static void
 release__then_add__only_the_new(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "3.2.1", "ocn=1510");
-	scene_add_txt(scene, "3.2.1", "cnam=A");
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_add_txt(scene, "_x.3.2.1", "before");
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_add_txt(scene, "3.2.1", "x-a=new");
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_add_txt(scene, "3.2.1", "ocn=1511");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
-	assert_true(scene_has_txt(scene, "3.2.1", "ocn=1511"));
-	assert_true(scene_has_txt(scene, "3.2.1", "x-a=new"));
-	assert_true(scene_is_empty(scene, "_x.3.2.1"));
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "3.2.1", "cnam=A");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_add_txt(fixture, "_x.3.2.1", "before");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_add_txt(fixture, "3.2.1", "x-a=new");
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	fixture_add_txt(fixture, "3.2.1", "ocn=1511");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_TXT), 2);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=1511"));
+	assert_true(fixture_has_txt(fixture, "3.2.1", "x-a=new"));
+	assert_true(fixture_is_empty(fixture, "_x.3.2.1"));
 }
 
 /* The losing carrier's NAPTR, CERT, URI go, consumer data stays. */
 static void
 port__ocn_changes__routing_of_the_loser_goes(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	const struct blob uri = { (const uint8_t *)"\0\1\0\1sip:a", 9 };
 	const struct blob cert = { (const uint8_t *)"\0\1\0\0\0x", 6 };
 
-	scene_add_txt(scene, "3.2.1", "ocn=1510");
-	scene_add_txt(scene, "3.2.1", "cnam=A");
-	scene_add_txt(scene, "3.2.1", "lrn=12345");
-	scene_add(scene, "3.2.1", TYPE_NAPTR, sip(scene, 10));
-	scene_add(scene, "3.2.1", TYPE_URI, uri);
-	scene_add(scene, "3.2.1", TYPE_CERT, cert);
-	scene_add(scene, "_sip.3.2.1", TYPE_URI, uri);
-	scene_add_txt(scene, "3.2.1.w", "assignee=X");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 2);
-	scene_add_txt(scene, "3.2.1", "ocn=1511");
-	scene_add(scene, "3.2.1", TYPE_URI, uri); /* the gaining one's too */
-	scene_add(scene, "3.2.1", TYPE_NAPTR, sip(scene, 20));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
-	assert_true(scene_has(scene, "3.2.1", TYPE_NAPTR, sip(scene, 20)));
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_URI), 1);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_CERT), 0);
-	assert_true(scene_is_empty(scene, "_sip.3.2.1"));
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_TXT), 2);
-	assert_true(scene_has_txt(scene, "3.2.1", "cnam=A"));
-	assert_false(scene_has_txt(scene, "3.2.1.w", "assignee=X"));
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "3.2.1", "cnam=A");
+	fixture_add_txt(fixture, "3.2.1", "lrn=12345");
+	fixture_add(fixture, "3.2.1", TYPE_NAPTR, sip(fixture, 10));
+	fixture_add(fixture, "3.2.1", TYPE_URI, uri);
+	fixture_add(fixture, "3.2.1", TYPE_CERT, cert);
+	fixture_add(fixture, "_sip.3.2.1", TYPE_URI, uri);
+	fixture_add_txt(fixture, "3.2.1.w", "assignee=X");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 2);
+	fixture_add_txt(fixture, "3.2.1", "ocn=1511");
+	fixture_add(fixture, "3.2.1", TYPE_URI, uri); /* the gaining one's too */
+	fixture_add(fixture, "3.2.1", TYPE_NAPTR, sip(fixture, 20));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 1);
+	assert_true(fixture_has(fixture, "3.2.1", TYPE_NAPTR, sip(fixture, 20)));
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_URI), 1);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_CERT), 0);
+	assert_true(fixture_is_empty(fixture, "_sip.3.2.1"));
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_TXT), 2);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=A"));
+	assert_false(fixture_has_txt(fixture, "3.2.1.w", "assignee=X"));
 	/* the same holder again is no port */
-	scene_add_txt(scene, "3.2.1", "ocn=1511");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
+	fixture_add_txt(fixture, "3.2.1", "ocn=1511");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 1);
 }
 
 /* The NAPTR of lrn= is added, changed, preserved and removed with it. */
@@ -397,25 +398,25 @@ static void
 lrn__comes_changes_goes__naptr_follows(void **state)
 {
 	static const char *const names[] = { "3.2.1", "*.2.1" };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < 2; i++) {
 		const char *name = names[i];
-		scene_add_txt(scene, name, "lrn=12345");
-		assert_int_equal(scene_send(scene), NOERROR);
-		assert_int_equal(scene->out.n_warnings, 0);
-		assert_true(scene_has(scene, name, TYPE_NAPTR, lrn_at(scene, "12345")));
-		assert_int_equal(scene_ttl(scene, name, TYPE_NAPTR), 300);
-		scene_add_txt(scene, name, "lrn=54321");
-		assert_int_equal(scene_send(scene), NOERROR);
-		assert_int_equal(scene_count(scene, name, TYPE_NAPTR), 1);
-		assert_true(scene_has(scene, name, TYPE_NAPTR, lrn_at(scene, "54321")));
-		scene_delete_type(scene, name, TYPE_NAPTR);
-		assert_int_equal(scene_send(scene), NOERROR);
-		assert_int_equal(scene_count(scene, name, TYPE_NAPTR), 1);
-		scene_delete(scene, name, TYPE_TXT, scene_txt(scene, "lrn=54321"));
-		assert_int_equal(scene_send(scene), NOERROR);
-		assert_true(scene_is_empty(scene, name));
+		fixture_add_txt(fixture, name, "lrn=12345");
+		assert_int_equal(fixture_send(fixture), NOERROR);
+		assert_int_equal(fixture->out.n_warnings, 0);
+		assert_true(fixture_has(fixture, name, TYPE_NAPTR, lrn_at(fixture, "12345")));
+		assert_int_equal(fixture_ttl(fixture, name, TYPE_NAPTR), 300);
+		fixture_add_txt(fixture, name, "lrn=54321");
+		assert_int_equal(fixture_send(fixture), NOERROR);
+		assert_int_equal(fixture_count(fixture, name, TYPE_NAPTR), 1);
+		assert_true(fixture_has(fixture, name, TYPE_NAPTR, lrn_at(fixture, "54321")));
+		fixture_delete_type(fixture, name, TYPE_NAPTR);
+		assert_int_equal(fixture_send(fixture), NOERROR);
+		assert_int_equal(fixture_count(fixture, name, TYPE_NAPTR), 1);
+		fixture_delete(fixture, name, TYPE_TXT, fixture_txt(fixture, "lrn=54321"));
+		assert_int_equal(fixture_send(fixture), NOERROR);
+		assert_true(fixture_is_empty(fixture, name));
 	}
 }
 
@@ -424,16 +425,16 @@ lrn__comes_changes_goes__naptr_follows(void **state)
 static void
 lrn__naptr_deleted_inside_block__no_ocn(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "3.2.1", "lrn=12345");
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_add_txt(scene, "*.2.1", "ocn=1510");
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "3.2.1", TYPE_NAPTR), 1);
-	struct node node = fake_view_get(&scene->fake, scene_owner(scene, "3.2.1"));
+	fixture_add_txt(fixture, "3.2.1", "lrn=12345");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_add_txt(fixture, "*.2.1", "ocn=1510");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_delete_type(fixture, "3.2.1", TYPE_NAPTR);
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 1);
+	struct node node = fake_view_get(&fixture->fake, fixture_owner(fixture, "3.2.1"));
 	assert_false(holder_is_explicit_in(node.rrsets));
 }
 
@@ -441,177 +442,177 @@ lrn__naptr_deleted_inside_block__no_ocn(void **state)
 static void
 block__number_without_ocn__gets_the_blocks(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "*.1", "ocn=1510");
-	scene_add_txt(scene, "*.2.1", "cnam=NO HOLDER HERE");
-	scene_add_txt(scene, "*.3.1", "ocn=1511");
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_change(scene, "4.2.1", CLASS_IN, TYPE_NAPTR, 60, sip(scene, 10));
-	scene_add_txt(scene, "4.3.1", "cnam=A");
-	scene_add_txt(scene, "5.3.1", "ocn=7777");
-	scene_add(scene, "6.3.1", TYPE_NS, scene_name(scene, "ns.other."));
-	scene_add(scene, "4.9", TYPE_NAPTR, sip(scene, 10));
-	scene_add(scene, "_sip.7.3.1", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_true(scene_has_txt(scene, "4.2.1", "ocn=1510"));
-	assert_int_equal(scene_ttl(scene, "4.2.1", TYPE_TXT), 60);
-	assert_true(scene_has_txt(scene, "4.3.1", "ocn=1511"));
-	assert_int_equal(scene_count(scene, "5.3.1", TYPE_TXT), 1);
-	assert_int_equal(scene_count(scene, "6.3.1", TYPE_TXT), 0);
-	assert_int_equal(scene_count(scene, "4.9", TYPE_TXT), 0);
-	assert_int_equal(scene_count(scene, "_sip.7.3.1", TYPE_TXT), 0);
+	fixture_add_txt(fixture, "*.1", "ocn=1510");
+	fixture_add_txt(fixture, "*.2.1", "cnam=NO HOLDER HERE");
+	fixture_add_txt(fixture, "*.3.1", "ocn=1511");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_change(fixture, "4.2.1", CLASS_IN, TYPE_NAPTR, 60, sip(fixture, 10));
+	fixture_add_txt(fixture, "4.3.1", "cnam=A");
+	fixture_add_txt(fixture, "5.3.1", "ocn=7777");
+	fixture_add(fixture, "6.3.1", TYPE_NS, fixture_name(fixture, "ns.other."));
+	fixture_add(fixture, "4.9", TYPE_NAPTR, sip(fixture, 10));
+	fixture_add(fixture, "_sip.7.3.1", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_true(fixture_has_txt(fixture, "4.2.1", "ocn=1510"));
+	assert_int_equal(fixture_ttl(fixture, "4.2.1", TYPE_TXT), 60);
+	assert_true(fixture_has_txt(fixture, "4.3.1", "ocn=1511"));
+	assert_int_equal(fixture_count(fixture, "5.3.1", TYPE_TXT), 1);
+	assert_int_equal(fixture_count(fixture, "6.3.1", TYPE_TXT), 0);
+	assert_int_equal(fixture_count(fixture, "4.9", TYPE_TXT), 0);
+	assert_int_equal(fixture_count(fixture, "_sip.7.3.1", TYPE_TXT), 0);
 }
 
 /* R6: Whois data is written, not public, and moves no serial. */
 static void
 whois__written__not_public(void **state)
 {
-	struct scene *scene = *state;
-	uint32_t serial = scene->fake.view.serial;
+	struct fixture *fixture = *state;
+	uint32_t serial = fixture->fake.view.serial;
 
-	scene_add_txt(scene, "3.2.1.w", "assignee=X");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.transaction.n_changes, 1);
-	assert_false(scene->out.is_public);
-	assert_int_equal(scene->fake.view.serial, serial);
+	fixture_add_txt(fixture, "3.2.1.w", "assignee=X");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.transaction.n_changes, 1);
+	assert_false(fixture->out.is_public);
+	assert_int_equal(fixture->fake.view.serial, serial);
 	/* the cut itself is public */
-	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns1"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_true(scene->out.is_public);
+	fixture_add(fixture, "w", TYPE_NS, fixture_name(fixture, "ns1"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_true(fixture->out.is_public);
 }
 
 static int
 setup(void **state)
 {
-	scene_setup(state);
-	scene_no_aging(*state);
+	fixture_setup(state);
+	fixture_no_aging(*state);
 	return 0;
 }
 
 static void
-delete_by_name(struct scene *scene, const char *name, const char *attribute)
+delete_by_name(struct fixture *fixture, const char *name, const char *attribute)
 {
-	scene_delete(scene, name, TYPE_TXT, scene_txt(scene, attribute));
-	scene_done(scene);
+	fixture_delete(fixture, name, TYPE_TXT, fixture_txt(fixture, attribute));
+	fixture_done(fixture);
 }
 
 /* The holder and the locks stay, as with a delete of the type. */
 static void
 attribute__deleted_by_name__goes(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "7.7.7", "ocn=1510");
-	scene_add_txt(scene, "7.7.7", "cnam=A");
-	scene_add_txt(scene, "7.7.7", "x-a=1");
-	scene_add_txt(scene, "7.7.7", "lock=all");
-	scene_done(scene);
-	delete_by_name(scene, "7.7.7", "CNAM");
-	delete_by_name(scene, "7.7.7", "ocn");
-	delete_by_name(scene, "7.7.7", "lock");
-	delete_by_name(scene, "7.7.7", "x-");
-	assert_false(scene_has_txt(scene, "7.7.7", "cnam=A"));
-	assert_int_equal(scene_count(scene, "7.7.7", TYPE_TXT), 3);
+	fixture_add_txt(fixture, "7.7.7", "ocn=1510");
+	fixture_add_txt(fixture, "7.7.7", "cnam=A");
+	fixture_add_txt(fixture, "7.7.7", "x-a=1");
+	fixture_add_txt(fixture, "7.7.7", "lock=all");
+	fixture_done(fixture);
+	delete_by_name(fixture, "7.7.7", "CNAM");
+	delete_by_name(fixture, "7.7.7", "ocn");
+	delete_by_name(fixture, "7.7.7", "lock");
+	delete_by_name(fixture, "7.7.7", "x-");
+	assert_false(fixture_has_txt(fixture, "7.7.7", "cnam=A"));
+	assert_int_equal(fixture_count(fixture, "7.7.7", TYPE_TXT), 3);
 }
 
 static void
-add_three_naptrs(struct scene *scene)
+add_three_naptrs(struct fixture *fixture)
 {
-	scene_add(
-	    scene, "7.7.7", TYPE_NAPTR, scene_naptr(scene, 20, "E2U+sip", "!^.*$!sip:b@a.test!"));
-	scene_add(
-	    scene, "7.7.7", TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@a.test!"));
-	scene_add(
-	    scene, "7.7.7", TYPE_NAPTR, scene_naptr(scene, 5, "E2U+sms:tel", "!^.*$!tel:+123!"));
+	fixture_add(fixture, "7.7.7", TYPE_NAPTR,
+	    fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:b@a.test!"));
+	fixture_add(fixture, "7.7.7", TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@a.test!"));
+	fixture_add(fixture, "7.7.7", TYPE_NAPTR,
+	    fixture_naptr(fixture, 5, "E2U+sms:tel", "!^.*$!tel:+123!"));
 }
 
 static void
 naptr__deleted_by_name__the_others_stay(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	add_three_naptrs(scene);
-	delete_by_name(scene, "7.7.7", "route");
-	assert_int_equal(scene_count(scene, "7.7.7", TYPE_NAPTR), 1);
-	assert_true(scene_has(
-	    scene, "7.7.7", TYPE_NAPTR, scene_naptr(scene, 5, "E2U+sms:tel", "!^.*$!tel:+123!")));
-	add_three_naptrs(scene);
-	delete_by_name(scene, "7.7.7", "naptr");
-	assert_int_equal(scene_count(scene, "7.7.7", TYPE_NAPTR), 1);
-	assert_true(scene_has(
-	    scene, "7.7.7", TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@a.test!")));
+	add_three_naptrs(fixture);
+	delete_by_name(fixture, "7.7.7", "route");
+	assert_int_equal(fixture_count(fixture, "7.7.7", TYPE_NAPTR), 1);
+	assert_true(fixture_has(fixture, "7.7.7", TYPE_NAPTR,
+	    fixture_naptr(fixture, 5, "E2U+sms:tel", "!^.*$!tel:+123!")));
+	add_three_naptrs(fixture);
+	delete_by_name(fixture, "7.7.7", "naptr");
+	assert_int_equal(fixture_count(fixture, "7.7.7", TYPE_NAPTR), 1);
+	assert_true(fixture_has(fixture, "7.7.7", TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@a.test!")));
 }
 
 static void
 contact__several_in_a_request__replace_the_old(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "7.7.7.w", "contact=a@a.net");
-	scene_done(scene);
-	scene_add_txt(scene, "7.7.7.w", "contact=b@a.net");
-	scene_add_txt(scene, "7.7.7.w", "contact=c@a.net");
-	scene_done(scene);
-	assert_false(scene_has_txt(scene, "7.7.7.w", "contact=a@a.net"));
-	assert_int_equal(scene_count(scene, "7.7.7.w", TYPE_TXT), 2);
+	fixture_add_txt(fixture, "7.7.7.w", "contact=a@a.net");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "7.7.7.w", "contact=b@a.net");
+	fixture_add_txt(fixture, "7.7.7.w", "contact=c@a.net");
+	fixture_done(fixture);
+	assert_false(fixture_has_txt(fixture, "7.7.7.w", "contact=a@a.net"));
+	assert_int_equal(fixture_count(fixture, "7.7.7.w", TYPE_TXT), 2);
 }
 
 /* Write "etag=TAG" for 7.7.7, which has no PIN. */
 static void
-read_etag(char *out, struct scene *scene, bool is_private)
+read_etag(char *out, struct fixture *fixture, bool is_private)
 {
-	const struct view *view = &scene->fake.view;
+	const struct view *view = &fixture->fake.view;
 	struct node answer;
 	struct node whois;
 
-	view->get_answer(view->arg, scene_owner(scene, "7.7.7"), &scene->arena, &answer);
+	view->get_answer(view->arg, fixture_owner(fixture, "7.7.7"), &fixture->arena, &answer);
 	assert_int_equal(
-	    view->get(view->arg, scene_owner(scene, "7.7.7.w"), &scene->arena, &whois), OK);
+	    view->get(view->arg, fixture_owner(fixture, "7.7.7.w"), &fixture->arena, &whois), OK);
 	const struct etag_private private = { .whois = whois.rrsets };
 	etag_format(stpcpy(out, "etag="), &answer, is_private ? &private : NULL);
 }
 
 static void
-expect_etag(struct scene *scene, const char *text, bool is_current)
+expect_etag(struct fixture *fixture, const char *text, bool is_current)
 {
-	scene_prereq(scene, "_has.7.7.7", CLASS_IN, TYPE_TXT, scene_txt(scene, text));
+	fixture_prereq(fixture, "_has.7.7.7", CLASS_IN, TYPE_TXT, fixture_txt(fixture, text));
 	if (is_current)
-		scene_done(scene);
+		fixture_done(fixture);
 	else
-		scene_expect(scene, NXRRSET, ERROR_CODE_ETAG);
+		fixture_expect(fixture, NXRRSET, ERROR_CODE_ETAG);
 }
 
 /* Nobody learns anything about private values from a tag or by testing one. */
 static void
 etag__change__only_for_those_who_see_it(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char public[8 + ETAG_TEXT];
 	char private[8 + ETAG_TEXT];
 
-	scene_add_txt(scene, "7.7.7", "ocn=1510");
-	scene_done(scene);
-	read_etag(public, scene, false);
-	read_etag(private, scene, true);
-	scene_as(scene, "5678");
-	expect_etag(scene, private, false);
-	scene_as(scene, "1510");
-	expect_etag(scene, private, true);
-	scene_add_txt(scene, "7.7.7.w", "zip=1");
-	scene_change(scene, "7.7.7", CLASS_IN, TYPE_TXT, 60, scene_txt(scene, "ocn=1510"));
-	scene_done(scene);
-	expect_etag(scene, private, false);
-	expect_etag(scene, public, true);
-	scene_add_txt(scene, "7.7.7", "cnam=A");
-	scene_done(scene);
-	expect_etag(scene, public, false);
+	fixture_add_txt(fixture, "7.7.7", "ocn=1510");
+	fixture_done(fixture);
+	read_etag(public, fixture, false);
+	read_etag(private, fixture, true);
+	fixture_as(fixture, "5678");
+	expect_etag(fixture, private, false);
+	fixture_as(fixture, "1510");
+	expect_etag(fixture, private, true);
+	fixture_add_txt(fixture, "7.7.7.w", "zip=1");
+	fixture_change(fixture, "7.7.7", CLASS_IN, TYPE_TXT, 60, fixture_txt(fixture, "ocn=1510"));
+	fixture_done(fixture);
+	expect_etag(fixture, private, false);
+	expect_etag(fixture, public, true);
+	fixture_add_txt(fixture, "7.7.7", "cnam=A");
+	fixture_done(fixture);
+	expect_etag(fixture, public, false);
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(attribute__added__replaces_its_old_value),
 		TEST(attribute__in_capitals__kept_in_lower_case),

@@ -13,7 +13,7 @@
 
 #include "thorough.h"
 #include "unit/random.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include "model/aging.h"
 #include "model/inherit.h"
@@ -31,7 +31,7 @@ enum { FIRST = 2, NODES = 32, REQUESTS = 60, LOG_CAP = 1 << 15 };
 static const char *const carriers[] = { "AAAA", "BBBB", "CCCC" };
 
 struct story {
-	struct scene *scene;
+	struct fixture *fixture;
 	struct random random;
 	unsigned seed;
 	const char *actor; /* an OCN; NULL: the authority */
@@ -64,7 +64,7 @@ subject_for(unsigned i, bool is_block)
 static const char *
 name_for(struct story *story, const char *front, unsigned i, const char *end)
 {
-	char *name = arena_alloc(&story->scene->arena, 32);
+	char *name = arena_alloc(&story->fixture->arena, 32);
 	size_t len = (size_t)snprintf(name, 32, "%s", front);
 
 	for (; i > 1; i /= 2)
@@ -87,23 +87,23 @@ static void
 add_ocn(struct story *story, unsigned i, bool is_block)
 {
 	const char *name = name_for(story, is_block ? "*." : "", i, "");
-	struct scene *scene = story->scene;
+	struct fixture *fixture = story->fixture;
 	const char *ocn = story->actor;
 	char text[16];
 
 	if (ocn == NULL) {
-		scene_prereq(scene, name_for(story, is_block ? "_force.*." : "_force.", i, ""),
-		    CLASS_IN, TYPE_TXT, scene_txt(scene, "1"));
-	} else if (!is_block && tn_count(story->proven) == 0 && scene_has_pin(scene, name) &&
+		fixture_prereq(fixture, name_for(story, is_block ? "_force.*." : "_force.", i, ""),
+		    CLASS_IN, TYPE_TXT, fixture_txt(fixture, "1"));
+	} else if (!is_block && tn_count(story->proven) == 0 && fixture_has_pin(fixture, name) &&
 	    below(story, 4) > 0) {
-		scene_pin(scene, name, true);
+		fixture_pin(fixture, name, true);
 		story->proven = subject_for(i, false).tn;
 		note(story, name, "shows PIN");
 	}
 	if (ocn == NULL || below(story, 6) == 0)
 		ocn = PICK(story, carriers);
 	snprintf(text, sizeof text, "ocn=%s", ocn);
-	scene_add_txt(scene, name, text);
+	fixture_add_txt(fixture, name, text);
 	note(story, name, text);
 }
 
@@ -118,7 +118,7 @@ add_change(struct story *story, unsigned i, bool is_block)
 		"location=X", "lock=all", "origin=AAAA", "aging-until=1970-01-01", "expire" };
 	const char *name = name_for(story, is_block ? "*." : "", i, "");
 	const char *text = PICK(story, by_all);
-	struct scene *scene = story->scene;
+	struct fixture *fixture = story->fixture;
 
 	if (story->actor == NULL && below(story, 5) < 2)
 		text = PICK(story, by_authority);
@@ -128,19 +128,20 @@ add_change(struct story *story, unsigned i, bool is_block)
 	}
 	if (strcmp(text, "pin") == 0) {
 		name = name_for(story, "", i, "");
-		scene_set_pin(scene, name, 1);
+		fixture_set_pin(fixture, name, 1);
 	} else if (strcmp(text, "whois") == 0 && story->actor != NULL) {
 		name = name_for(story, "", i, ".w");
-		scene_add_txt(scene, name, "zip=1");
+		fixture_add_txt(fixture, name, "zip=1");
 	} else if (strcmp(text, "route") == 0) {
-		scene_add(scene, name, TYPE_NAPTR,
-		    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
+		fixture_add(fixture, name, TYPE_NAPTR,
+		    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
 	} else if (strcmp(text, "delete") == 0) {
-		scene_delete_name(scene, name);
+		fixture_delete_name(fixture, name);
 	} else if (strcmp(text, "expire") == 0) {
-		scene_delete(scene, name, TYPE_TXT, scene_txt(scene, "aging-until=1970-01-01"));
+		fixture_delete(
+		    fixture, name, TYPE_TXT, fixture_txt(fixture, "aging-until=1970-01-01"));
 	} else {
-		scene_add_txt(scene, name, text);
+		fixture_add_txt(fixture, name, text);
 	}
 	note(story, name, text);
 }
@@ -149,22 +150,22 @@ add_change(struct story *story, unsigned i, bool is_block)
 static void
 choose_actor(struct story *story, struct blob holder)
 {
-	struct scene *scene = story->scene;
+	struct fixture *fixture = story->fixture;
 
 	story->actor = PICK(story, carriers);
 	if (holder.len > 0 && below(story, 3) > 0)
 		story->actor = carriers[holder.data[0] - 'A'];
 	if (below(story, 3) > 0) {
-		scene_as(scene, story->actor);
-		scene_force(scene);
+		fixture_as(fixture, story->actor);
+		fixture_force(fixture);
 		note(story, "as", story->actor);
 		return;
 	}
 	const bool is_sync = below(story, 2) == 0;
 	story->actor = NULL;
-	scene_as_authority(scene);
+	fixture_as_authority(fixture);
 	if (is_sync)
-		scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "sync"));
+		fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
 	note(story, "as", is_sync ? "sync" : "authority");
 }
 
@@ -172,20 +173,20 @@ choose_actor(struct story *story, struct blob holder)
 static void
 make_request(struct story *story)
 {
-	struct scene *scene = story->scene;
+	struct fixture *fixture = story->fixture;
 	unsigned i = (NODES / 2 + below(story, NODES / 4));
 	char slot[32];
 
 	i >>= below(story, 4);
 	bool is_block = i < 4 || (i < NODES / 2 && below(story, 2) == 0);
-	snprintf(slot, sizeof slot, "%zu", scene->n_slots + 1);
+	snprintf(slot, sizeof slot, "%zu", fixture->n_slots + 1);
 	note(story, "\nslot", slot);
 	choose_actor(story, story->states[i][is_block].holder);
 	story->proven = (struct tn){ 0 };
 	story->is_undo = story->n_accepted > 0 && below(story, 8) == 0;
 	if (story->is_undo) {
 		const size_t undone = story->accepted[below(story, story->n_accepted)];
-		scene_add_txt(scene, "_undo", scene_action(scene, undone));
+		fixture_add_txt(fixture, "_undo", fixture_action(fixture, undone));
 		snprintf(slot, sizeof slot, "%zu", undone);
 		note(story, "undo", slot);
 		return;
@@ -231,15 +232,15 @@ check_answer(struct story *story, unsigned i)
 	const struct number_state *state = &story->states[i][false];
 	const struct subject subject = subject_for(i, false);
 	const struct owner owner = subject_owner(subject, "", "");
-	struct scene *scene = story->scene;
+	struct fixture *fixture = story->fixture;
 	struct rrset naptrs;
 	struct node node;
 
 	/* a wildcard also matches names of other lengths */
 	if (state->status == NUMBER_INVALID || tn_count(subject.tn) > state->digits.max)
 		return;
-	scene->fake.view.get_answer(&scene->fake, owner_blob(&owner), &scene->arena, &node);
-	const struct blob answer = node_served(&scene->arena, &node);
+	fixture->fake.view.get_answer(&fixture->fake, owner_blob(&owner), &fixture->arena, &node);
+	const struct blob answer = node_served(&fixture->arena, &node);
 	EXPECT(blob_equal(state->holder, value_in(answer, ATTRIBUTE_OCN)));
 	EXPECT(blob_equal(state->lrn, value_in(answer, ATTRIBUTE_LRN)));
 	EXPECT(state->has_route == rrset_find(answer, TYPE_NAPTR, &naptrs));
@@ -276,7 +277,7 @@ last_holder(struct story *story, struct subject subject, const struct number_sta
 	if (date.len == 0)
 		return state->holder;
 	aging_owner(&saved, owner_blob(&owner), date);
-	const struct node node = fake_view_get(&story->scene->fake, owner_blob(&saved));
+	const struct node node = fake_view_get(&story->fixture->fake, owner_blob(&saved));
 	EXPECT(node.rrsets.len > 0);
 	return value_in(node.rrsets, ATTRIBUTE_OCN);
 }
@@ -309,9 +310,9 @@ check_record(struct story *story, unsigned i, bool is_block)
 		return;
 	if (kind == NUMBERING_ASSIGNMENT && state->holder.len > 0)
 		EXPECT(anchor_of(story, i / 2)->status != NUMBER_ASSIGNED);
-	if (scene_has_pin(story->scene, name_for(story, "", i, "")))
+	if (fixture_has_pin(story->fixture, name_for(story, "", i, "")))
 		EXPECT(kind == NUMBERING_ASSIGNMENT);
-	if (!scene_is_empty(story->scene, name_for(story, "", i, ".w")))
+	if (!fixture_is_empty(story->fixture, name_for(story, "", i, ".w")))
 		EXPECT(kind != NUMBERING_NONE);
 }
 
@@ -362,7 +363,7 @@ static void
 check_all(struct story *story)
 {
 	struct number_reader *reader =
-	    number_reader_make(&story->scene->arena, &story->scene->fake.view);
+	    number_reader_make(&story->fixture->arena, &story->fixture->fake.view);
 
 	for (unsigned k = 2 * FIRST; k < 2 * NODES; k++) {
 		const struct subject subject = subject_for(k / 2, k % 2);
@@ -387,18 +388,18 @@ begin(struct story *story)
 	static const char *const lengths[] = { "digits=4", "digits=3-5", "digits=4-5" };
 	const char *digits = PICK(story, lengths);
 	const char *aging = below(story, 2) == 0 ? "aging=0" : "aging=9";
-	struct scene *scene = story->scene;
+	struct fixture *fixture = story->fixture;
 
-	scene->is_unforced = true;
-	scene_add_txt(scene, "1._pool", "pool=open");
-	scene_add_txt(scene, "1._pool", "block=2");
-	scene_add_txt(scene, "1._pool", digits);
-	scene_add_txt(scene, "1._pool", aging);
-	scene_add_txt(scene, "AAAA._ocn", "port-lrn=999");
-	scene_add_txt(scene, "BBBB._ocn", "port-route=sip:b@b.test");
-	scene_add_txt(scene, "BBBB._ocn", "successor=CCCC");
-	scene_add_txt(scene, "CCCC._ocn", "port-lrn=888");
-	scene_done(scene);
+	fixture->is_unforced = true;
+	fixture_add_txt(fixture, "1._pool", "pool=open");
+	fixture_add_txt(fixture, "1._pool", "block-digits=2");
+	fixture_add_txt(fixture, "1._pool", digits);
+	fixture_add_txt(fixture, "1._pool", aging);
+	fixture_add_txt(fixture, "AAAA._ocn", "default-lrn=999");
+	fixture_add_txt(fixture, "BBBB._ocn", "default-route=sip:b@b.test");
+	fixture_add_txt(fixture, "BBBB._ocn", "successor=CCCC");
+	fixture_add_txt(fixture, "CCCC._ocn", "default-lrn=888");
+	fixture_done(fixture);
 	note(story, "\npool", digits);
 	note(story, "pool", aging);
 }
@@ -407,21 +408,23 @@ begin(struct story *story)
 static bool
 play(unsigned seed, unsigned *n_accepted)
 {
-	struct story story = { .scene = scene_create(), .random = random_make(seed), .seed = seed };
-	struct scene *scene = story.scene;
+	struct story story = {
+		.fixture = fixture_create(), .random = random_make(seed), .seed = seed
+	};
+	struct fixture *fixture = story.fixture;
 
 	begin(&story);
 	for (unsigned n = 0; n < REQUESTS && !story.has_failed; n++) {
 		const size_t len = strlen(story.log);
 		make_request(&story);
-		if (scene_send(scene) != NOERROR || scene->out.transaction.n_changes == 0) {
+		if (fixture_send(fixture) != NOERROR || fixture->out.transaction.n_changes == 0) {
 			story.log[len] = '\0';
 			continue;
 		}
-		story.accepted[story.n_accepted++] = scene->n_slots;
+		story.accepted[story.n_accepted++] = fixture->n_slots;
 		check_all(&story);
 	}
-	scene_destroy(scene);
+	fixture_destroy(fixture);
 	*n_accepted += story.n_accepted;
 	return !story.has_failed;
 }

@@ -2,7 +2,7 @@
  * States the rules of port orders (doc/porting.md) a second time, and plays
  * random steps against both, on a simulated clock. After each request they must
  * agree on its acceptance, the events, the holders and the open orders.
- * scene_send checks that followers accept each transaction.
+ * fixture_send checks that followers accept each transaction.
  *
  * SEED=N plays one game and prints its requests; GAMES=N plays more games.
  */
@@ -13,7 +13,7 @@
 #include "model/attribute.h"
 #include "model/port_order.h"
 #include "unit/random.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #define MINUTE UINT64_C(60000)
 #define HOUR (60 * MINUTE)
@@ -84,7 +84,7 @@ static struct model {
 	char events[NAMES][LOG_TEXT]; /* of this request */
 } model, before;
 
-static struct scene *scene;
+static struct fixture *fixture;
 static struct random dice;
 static uint64_t seed, uptime_ms;
 static unsigned actor;
@@ -110,7 +110,7 @@ static void
 report(const struct order *o, enum event_kind kind, const char *detail, enum order_party ended_by)
 {
 	EACH_NAME(i, o->names)
-		log_event(model.events[i], kind, scene_action(scene, o->slot),
+		log_event(model.events[i], kind, fixture_action(fixture, o->slot),
 		    ocns[kind == EVENT_PORTED ? before.names[i].holder : o->from], ocns[o->to],
 		    blob_of_text(detail), ended_by);
 }
@@ -148,12 +148,12 @@ end(struct order *o, enum event_kind kind, const char *why, unsigned names)
 	report(&part, kind, why, party_of(o, kind));
 	EACH_NAME(i, part.names) {
 		if (actor == SUBSCRIBER)
-			model.names[i].declined_until_ms[o->to] = scene->now_ms + 30 * DAY;
+			model.names[i].declined_until_ms[o->to] = fixture->now_ms + 30 * DAY;
 		if (strength(o) > 0)
 			continue;
 		const size_t at = model.n_closed_claims++;
 		model.closed_claims[at].carrier = o->to;
-		model.closed_claims[at].day = scene->now_ms / DAY;
+		model.closed_claims[at].day = fixture->now_ms / DAY;
 	}
 }
 
@@ -211,7 +211,7 @@ port(struct order *o)
 
 	EACH_NAME(i, set) {
 		struct name *name = &model.names[i];
-		name->port_slot = name->ages ? 0 : scene->n_slots + 1;
+		name->port_slot = name->ages ? 0 : fixture->n_slots + 1;
 		name->porter = actor;
 		name->previous = name->holder;
 		name->holder = o->to;
@@ -226,14 +226,14 @@ port(struct order *o)
 static bool
 is_ready(const struct order *o)
 {
-	return o->proof != ORDER_UNPROVEN && !o->is_manual && o->due_ms <= scene->now_ms;
+	return o->proof != ORDER_UNPROVEN && !o->is_manual && o->due_ms <= fixture->now_ms;
 }
 
 static void
 confirm(struct order *o, enum order_proof proof)
 {
 	o->proof = proof;
-	o->confirmed_ms = scene->now_ms;
+	o->confirmed_ms = fixture->now_ms;
 	report(o, EVENT_PORT_CONFIRMED, order_proof_names[proof], PARTY_NONE);
 	if (is_ready(o))
 		port(o);
@@ -254,7 +254,7 @@ make_way(const struct order *new)
 			if (strength(new) - is_late + wins_tie <= strength(old))
 				return false;
 		}
-		end(old, EVENT_PORT_CANCELLED, "superseded", new->names);
+		end(old, EVENT_PORT_CANCELED, "superseded", new->names);
 	}
 	return true;
 }
@@ -270,7 +270,7 @@ is_within_limit(unsigned carrier)
 	}
 	for (size_t i = 0; i < model.n_closed_claims; i++)
 		n += model.closed_claims[i].carrier == carrier &&
-		    scene->now_ms / DAY <= model.closed_claims[i].day + 7;
+		    fixture->now_ms / DAY <= model.closed_claims[i].day + 7;
 	return n <= PENDING_MAX;
 }
 
@@ -291,7 +291,7 @@ rename_all(struct order *o)
 		name->ages = false;
 		name->port_slot = 0;
 	}
-	report(o, EVENT_RENAMED, "", PARTY_NONE);
+	report(o, EVENT_MERGED, "", PARTY_NONE);
 	return true;
 }
 
@@ -317,7 +317,7 @@ static bool place(struct order new)
 		if (new.proof == ORDER_BY_CODE)
 			model.names[i].code_until_ms = 0;
 		has_consent &= plan[i].consent_hours > 0 &&
-		    scene->now_ms >= model.names[i].declined_until_ms[new.to];
+		    fixture->now_ms >= model.names[i].declined_until_ms[new.to];
 		if (plan[i].consent_hours > hours)
 			hours = plan[i].consent_hours;
 	}
@@ -346,7 +346,7 @@ protect(unsigned i, bool is_lock)
 	if (o == NULL)
 		return true;
 	if (o->is_from_pin || (is_lock && strength(o) == 0)) {
-		end(o, EVENT_PORT_CANCELLED, is_lock ? "locked" : "pin-changed", BIT(i));
+		end(o, EVENT_PORT_CANCELED, is_lock ? "locked" : "pin-changed", BIT(i));
 		return actor == AUTHORITY || can_pin_stop(o, i);
 	}
 	if (!is_lock && actor < CARRIERS)
@@ -360,7 +360,7 @@ protect(unsigned i, bool is_lock)
 static bool
 run_timers(struct order *o)
 {
-	const uint64_t now_ms = scene->now_ms;
+	const uint64_t now_ms = fixture->now_ms;
 	const bool is_pending = o->proof == ORDER_UNPROVEN;
 	const char *why = obstacle(o, ORDER_BY_TIMER);
 
@@ -384,20 +384,20 @@ run_timers(struct order *o)
 #define AGREE(condition, format, ...)                                                              \
 	do {                                                                                       \
 		if (!(condition))                                                                  \
-			fail_msg("SEED=%u, slot %zu: " format, (unsigned)seed, scene->n_slots,     \
+			fail_msg("SEED=%u, slot %zu: " format, (unsigned)seed, fixture->n_slots,   \
 			    __VA_ARGS__);                                                          \
 	} while (0)
 
 static struct blob
 owner_of(unsigned i)
 {
-	return scene_owner(scene, plan[i].owner);
+	return fixture_owner(fixture, plan[i].owner);
 }
 
 static bool
 stored_value(struct blob owner, enum attribute_id id, struct blob *out)
 {
-	return attribute_in(fake_view_get(&scene->fake, owner).rrsets, id, out);
+	return attribute_in(fake_view_get(&fixture->fake, owner).rrsets, id, out);
 }
 
 static void
@@ -409,7 +409,7 @@ compare_events(unsigned i)
 	struct history_event event;
 	struct port_order order;
 
-	events_begin(&reader, scene->out.transaction.events);
+	events_begin(&reader, fixture->out.transaction.events);
 	while (events_next(&reader, &event)) {
 		if (tn_compare(event.number, subject.tn) != 0 || !order_decode(&order, event.order))
 			continue;
@@ -436,21 +436,22 @@ compare_name(unsigned i)
 		owner = owner_blob(&saved);
 	}
 	if (!name->is_assigned) {
-		AGREE(scene_is_empty(scene, plan[i].owner), "%s is assigned", plan[i].owner);
-		owner = scene_owner(scene, block);
+		AGREE(fixture_is_empty(fixture, plan[i].owner), "%s is assigned", plan[i].owner);
+		owner = fixture_owner(fixture, block);
 	}
 	AGREE(stored_value(owner, ATTRIBUTE_OCN, &value) && blob_is(value, ocns[name->holder]),
 	    "holder of %s", plan[i].owner);
 	AGREE(ages == name->ages, "aging of %s", plan[i].owner);
-	AGREE(scene_has_pin(scene, plan[i].owner) == name->has_pin, "PIN of %s", plan[i].owner);
+	AGREE(fixture_has_pin(fixture, plan[i].owner) == name->has_pin, "PIN of %s", plan[i].owner);
 }
 
 static void
 compare_orders(void)
 {
-	const struct order_source source = { &scene->fake, scene->fake.view.get, &scene->arena };
+	const struct order_source source = { &fixture->fake, fixture->fake.view.get,
+		&fixture->arena };
 	struct order_book book =
-	    order_book_read(fake_view_get(&scene->fake, order_book_owner).rrsets);
+	    order_book_read(fake_view_get(&fixture->fake, order_book_owner).rrsets);
 	struct port_order real;
 
 	EACH_ORDER(o) {
@@ -469,8 +470,8 @@ static void
 submit(bool is_allowed)
 {
 	is_allowed &= !model.is_frozen[actor];
-	AGREE((scene_send(scene) == NOERROR) == is_allowed, "%s %s",
-	    is_allowed ? "refused:" : "accepted", scene->out.reason.text);
+	AGREE((fixture_send(fixture) == NOERROR) == is_allowed, "%s %s",
+	    is_allowed ? "refused:" : "accepted", fixture->out.reason.text);
 	if (!is_allowed)
 		model = before;
 	EACH_NAME(i, ALL) {
@@ -493,7 +494,7 @@ static const char *
 join(const char *a, const char *b)
 {
 	const size_t cap = strlen(a) + strlen(b) + 1;
-	char *text = arena_alloc(&scene->arena, cap);
+	char *text = arena_alloc(&fixture->arena, cap);
 
 	snprintf(text, cap, "%s%s", a, b);
 	return text;
@@ -503,7 +504,7 @@ static void
 trace(const char *owner, const char *text)
 {
 	if (getenv("SEED") != NULL)
-		printf("slot %zu, actor %u: %s %s\n", scene->n_slots + 1, actor, owner, text);
+		printf("slot %zu, actor %u: %s %s\n", fixture->n_slots + 1, actor, owner, text);
 }
 
 static void
@@ -511,21 +512,22 @@ put(const char *owner, const char *text, bool adds)
 {
 	trace(owner, adds ? text : join("delete ", text));
 	if (adds)
-		scene_add_txt(scene, owner, text);
+		fixture_add_txt(fixture, owner, text);
 	else
-		scene_delete(scene, owner, TYPE_TXT, scene_txt(scene, text));
+		fixture_delete(fixture, owner, TYPE_TXT, fixture_txt(fixture, text));
 }
 
 static void
 become(unsigned who)
 {
 	actor = who;
-	scene->request.channel = who == LEADER ? CHANNEL_CONTROL : CHANNEL_UPDATE;
-	scene->request.actor = (struct actor){ .role = who == LEADER ? ROLE_REGISTRAR : ROLE_NONE };
+	fixture->request.channel = who == LEADER ? CHANNEL_CONTROL : CHANNEL_UPDATE;
+	fixture->request.actor =
+	    (struct actor){ .role = who == LEADER ? ROLE_REGISTRAR : ROLE_NONE };
 	if (who < CARRIERS)
-		scene_as(scene, ocns[who]);
+		fixture_as(fixture, ocns[who]);
 	else if (who == AUTHORITY)
-		scene_as_authority(scene);
+		fixture_as_authority(fixture);
 }
 
 /* Act on a name as the likely actor, or as anybody. */
@@ -536,7 +538,7 @@ become_mostly(unsigned who, unsigned i)
 		who = roll(2) == 0 ? SUBSCRIBER : roll(SUBSCRIBER);
 	become(who == SUBSCRIBER && !model.names[i].has_pin ? roll(CARRIERS) : who);
 	if (actor == SUBSCRIBER)
-		scene_pin(scene, plan[i].owner, true);
+		fixture_pin(fixture, plan[i].owner, true);
 }
 
 static bool
@@ -552,7 +554,7 @@ put_time(const char *owner, const char *attribute)
 {
 	static const uint64_t spans_ms[] = { 0, 10 * MINUTE, HOUR, 3 * HOUR, 7 * DAY, 90 * DAY,
 		90 * DAY + 1000 };
-	const uint64_t time_ms = scene->now_ms + spans_ms[roll(7)];
+	const uint64_t time_ms = fixture->now_ms + spans_ms[roll(7)];
 	char text[RFC3339_TEXT];
 
 	put(owner, join(attribute, rfc3339_format(text, time_ms)), true);
@@ -568,7 +570,7 @@ prove(struct order *new, unsigned maker)
 
 	EACH_NAME(i, new->names) {
 		has_pins &= model.names[i].has_pin;
-		has_codes &= model.names[i].code_until_ms > scene->now_ms &&
+		has_codes &= model.names[i].code_until_ms > fixture->now_ms &&
 		    model.names[i].code_maker == maker;
 	}
 	EACH_NAME(i, has_pins || has_codes ? new->names : 0) {
@@ -576,9 +578,9 @@ prove(struct order *new, unsigned maker)
 		new->is_from_pin = !has_codes || maker == SUBSCRIBER;
 		trace(plan[i].owner, order_proof_names[new->proof]);
 		if (has_codes)
-			scene_code(scene, plan[i].owner, model.names[i].code);
+			fixture_code(fixture, plan[i].owner, model.names[i].code);
 		else
-			scene_pin(scene, plan[i].owner, true);
+			fixture_pin(fixture, plan[i].owner, true);
 	}
 }
 
@@ -589,8 +591,8 @@ play_order(unsigned first)
 	struct order new = { .names = BIT(first),
 		.from = model.names[first].holder,
 		.to = roll(CARRIERS),
-		.slot = scene->n_slots + 1,
-		.made_ms = scene->now_ms };
+		.slot = fixture->n_slots + 1,
+		.made_ms = fixture->now_ms };
 
 	EACH_NAME(i, ALL) {
 		if (roll(model.names[i].holder == new.from ? 5 : 80) == 0)
@@ -605,7 +607,7 @@ play_order(unsigned first)
 	EACH_NAME(i, new.names)
 		put(plan[i].owner, join("ocn=", ocns[new.to]), true);
 	/* without _port, it is a plain port by UPDATE */
-	if (scene->request.n_pin_results != 1 || new.from == new.to || roll(4) != 0) {
+	if (fixture->request.n_pin_results != 1 || new.from == new.to || roll(4) != 0) {
 		put("_port", "order", true);
 		if (roll(2) == 0)
 			new.due_ms = put_time("_port", "due=");
@@ -622,13 +624,13 @@ play_theft(unsigned i)
 	const struct name *name = &model.names[i];
 
 	become(0);
-	scene_as(scene, "6666");
+	fixture_as(fixture, "6666");
 	put(plan[i].owner, "ocn=6666", true);
 	if (name->code != 0 && name->code_until_ms == 0)
-		scene_code(scene, plan[i].owner, name->code);
+		fixture_code(fixture, plan[i].owner, name->code);
 	else if (name->has_pin)
-		scene_pin(scene, plan[i].owner, false);
-	if (scene->request.n_pin_results > 0)
+		fixture_pin(fixture, plan[i].owner, false);
+	if (fixture->request.n_pin_results > 0)
 		put("_port", "activation=manual", true);
 	submit(false);
 }
@@ -647,7 +649,7 @@ play_step(unsigned i)
 
 	become_mostly(party, i);
 	if (actor != SUBSCRIBER && roll(2) == 0)
-		put(at = "_port", join("id=", scene_action(scene, o->slot)), true);
+		put(at = "_port", join("id=", fixture_action(fixture, o->slot)), true);
 	if (verb == APPROVE) {
 		put(at, "approve", true);
 		confirm(o, ORDER_BY_APPROVAL);
@@ -657,15 +659,15 @@ play_step(unsigned i)
 	} else if (verb == CANCEL) {
 		put(at, "cancel", true);
 		fits = actor != SUBSCRIBER || can_pin_stop(o, i);
-		end(o, EVENT_PORT_CANCELLED, "", actor == SUBSCRIBER ? BIT(i) : ALL);
+		end(o, EVENT_PORT_CANCELED, "", actor == SUBSCRIBER ? BIT(i) : ALL);
 	} else if (verb == POSTPONE) {
 		o->due_ms = put_time(at, "postpone=");
-		fits = o->due_ms > old.due_ms && o->due_ms > scene->now_ms &&
+		fits = o->due_ms > old.due_ms && o->due_ms > fixture->now_ms &&
 		    o->due_ms <= o->made_ms + 90 * DAY && ++o->n_postponed <= 5;
 		report(o, EVENT_PORT_POSTPONED, "", PARTY_NONE);
 	} else {
 		put(at, "activate", true);
-		fits = !fits && o->is_manual && o->due_ms <= scene->now_ms;
+		fits = !fits && o->is_manual && o->due_ms <= fixture->now_ms;
 		if (fits)
 			port(o);
 	}
@@ -686,18 +688,18 @@ play_secret(unsigned i)
 	name->is_assigned = true;
 	if (roll(3) == 0) {
 		trace(plan[i].owner, "new code");
-		name->code = scene->n_slots;
+		name->code = fixture->n_slots;
 		name->code_maker = actor;
-		name->code_until_ms = scene->now_ms + DAY;
-		scene_set_code(scene, plan[i].owner, name->code, DAY / 1000);
+		name->code_until_ms = fixture->now_ms + DAY;
+		fixture_set_code(fixture, plan[i].owner, name->code, DAY / 1000);
 		is_allowed &= actor != SUBSCRIBER || !name->is_locked || name->ages;
 	} else {
 		name->has_pin = !name->has_pin || actor == SUBSCRIBER || roll(4) != 0;
 		trace(plan[i].owner, name->has_pin ? "new PIN" : "no PIN");
 		if (name->has_pin)
-			scene_set_pin(scene, plan[i].owner, (uint8_t)(1 + pins[i]++ % 128));
+			fixture_set_pin(fixture, plan[i].owner, (uint8_t)(1 + pins[i]++ % 128));
 		else
-			scene_delete_name(scene, join("_pin.", plan[i].owner));
+			fixture_delete_name(fixture, join("_pin.", plan[i].owner));
 		protect(i, false);
 	}
 	submit(is_allowed);
@@ -716,7 +718,7 @@ play_lock(unsigned i)
 	become(AUTHORITY);
 	if (name->is_locked && name->has_pin) {
 		become(roll(2) == 0 ? SUBSCRIBER : name->holder);
-		scene_pin(scene, plan[i].owner, true);
+		fixture_pin(fixture, plan[i].owner, true);
 	}
 	put(plan[i].owner, "lock=port", name->is_locked);
 	submit((!name->is_locked || protect(i, true)) && may_edit(i, true));
@@ -758,7 +760,7 @@ play_release(unsigned i)
 		become(LEADER);
 		snprintf(text, sizeof text, "aging-until=%.10s", date.data);
 		put(plan[i].owner, text, false);
-		submit(memcmp(date.data, rfc3339_format(now, scene->now_ms), date.len) <= 0);
+		submit(memcmp(date.data, rfc3339_format(now, fixture->now_ms), date.len) <= 0);
 	} else if (name->ages || is_ordered || plan[i].has_aging) {
 		become(name->holder);
 		put(plan[i].owner, name->ages ? "status=reinstated" : "status=released", true);
@@ -781,7 +783,7 @@ play_undo(unsigned i)
 		return;
 	become(name->porter == name->holder && order_of(i) != NULL && roll(2) == 0 ? name->holder :
 										     AUTHORITY);
-	put(join("_undo.", plan[i].owner), scene_action(scene, name->port_slot), true);
+	put(join("_undo.", plan[i].owner), fixture_action(fixture, name->port_slot), true);
 	name->holder = name->previous;
 	name->code_until_ms = 0;
 	name->port_slot = 0;
@@ -811,14 +813,14 @@ static size_t
 next_timer(void)
 {
 	const struct order_book book =
-	    order_book_read(fake_view_get(&scene->fake, order_book_owner).rrsets);
+	    order_book_read(fake_view_get(&fixture->fake, order_book_owner).rrsets);
 	struct action id;
 	uint64_t time_ms;
 
-	for (size_t i = 0; i < scene->fake.n; i++) {
-		const struct blob owner = scene->fake.names[i].owner;
+	for (size_t i = 0; i < fixture->fake.n; i++) {
+		const struct blob owner = fixture->fake.names[i].owner;
 		if (order_timer_read(&time_ms, &id, owner) &&
-		    time_ms <= (owner_is_at_or_below(owner, order_due_subtree) ? scene->now_ms :
+		    time_ms <= (owner_is_at_or_below(owner, order_due_subtree) ? fixture->now_ms :
 										 book.uptime_ms))
 			return get_u32(id.bytes + 4);
 	}
@@ -829,19 +831,19 @@ next_timer(void)
 static void
 set_clock(uint64_t now_ms)
 {
-	if (now_ms > scene->now_ms && now_ms <= scene->now_ms + 10 * MINUTE)
-		uptime_ms += now_ms - scene->now_ms;
-	scene->now_ms = now_ms;
+	if (now_ms > fixture->now_ms && now_ms <= fixture->now_ms + 10 * MINUTE)
+		uptime_ms += now_ms - fixture->now_ms;
+	fixture->now_ms = now_ms;
 	become(LEADER);
-	scene_add_txt(scene, "_port", "tick");
-	scene_done(scene);
+	fixture_add_txt(fixture, "_port", "tick");
+	fixture_done(fixture);
 	for (size_t slot; (slot = next_timer()) != 0;) {
 		bool is_due = false;
 		EACH_ORDER(o)
 			is_due |= o->slot == slot && run_timers(o);
 		AGREE(is_due, "early timer of order %zu", slot);
 		put("_port", "tick", true);
-		put("_port", join("id=", scene_action(scene, slot)), true);
+		put("_port", join("id=", fixture_action(fixture, slot)), true);
 		submit(true);
 	}
 	EACH_ORDER(o)
@@ -855,11 +857,11 @@ play_time(unsigned n)
 	static const uint64_t gaps_ms[] = { 10 * MINUTE + 1000, 3 * HOUR, 7 * DAY, 30 * DAY };
 
 	if (n == 0)
-		set_clock(scene->now_ms - gaps_ms[roll(2)]);
+		set_clock(fixture->now_ms - gaps_ms[roll(2)]);
 	if (n <= 2)
-		set_clock(scene->now_ms + gaps_ms[roll(4)]);
+		set_clock(fixture->now_ms + gaps_ms[roll(4)]);
 	for (; n > 1; n--)
-		set_clock(scene->now_ms + 10 * MINUTE);
+		set_clock(fixture->now_ms + 10 * MINUTE);
 }
 
 /* --- games */
@@ -868,19 +870,20 @@ static void
 begin_game(void)
 {
 	static const char *const records[][2] = { { "1._pool", "pool=open" },
-		{ "1._pool", "digits=5" }, { "1._pool", "block=3" }, { "12._pool", "aging=0" },
-		{ "12._pool", "consent=1" }, { "13._pool", "aging=2" }, { "13._pool", "consent=2" },
+		{ "1._pool", "digits=5" }, { "1._pool", "block-digits=3" },
+		{ "12._pool", "aging=0" }, { "12._pool", "consent-hours=1" },
+		{ "13._pool", "aging=2" }, { "13._pool", "consent-hours=2" },
 		{ "1002._ocn", "successor=1003" } };
 
-	scene = scene_create();
-	scene->now_ms = 20000 * DAY;
+	fixture = fixture_create();
+	fixture->now_ms = 20000 * DAY;
 	dice = random_make(seed);
 	memset(&model, 0, sizeof model);
 	become(AUTHORITY);
 	for (size_t i = 0; i < sizeof records / sizeof records[0]; i++)
 		put(records[i][0], records[i][1], true);
 	for (unsigned i = 0; i < CARRIERS; i++)
-		put(join(ocns[i], "._ocn"), "pending=3", true);
+		put(join(ocns[i], "._ocn"), "pending-limit=3", true);
 	EACH_NAME(i, ALL - INSIDE) {
 		put(plan[i].owner, "ocn=1000", true);
 		model.names[i].is_assigned = true;
@@ -897,13 +900,13 @@ end_game(void)
 		order_index_subtree, order_due_subtree, order_consent_subtree,
 		order_lists_subtree };
 
-	set_clock(scene->now_ms + 121 * DAY);
-	for (size_t i = 0; i < scene->fake.n; i++) {
+	set_clock(fixture->now_ms + 121 * DAY);
+	for (size_t i = 0; i < fixture->fake.n; i++) {
 		for (size_t j = 0; j < sizeof subtrees / sizeof *subtrees; j++)
-			AGREE(!owner_is_at_or_below(scene->fake.names[i].owner, subtrees[j]),
+			AGREE(!owner_is_at_or_below(fixture->fake.names[i].owner, subtrees[j]),
 			    "a record is left in subtree %zu", j);
 	}
-	scene_destroy(scene);
+	fixture_destroy(fixture);
 }
 
 static void

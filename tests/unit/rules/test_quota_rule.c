@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include "rules/access/quota_rule.h"
 #include "model/account.h"
@@ -14,9 +14,9 @@ enum { MIB = 1 << 20 };
 
 /* rdata of a certificate with so many bytes in all. */
 static struct blob
-cert(struct scene *scene, size_t len)
+cert(struct fixture *fixture, size_t len)
 {
-	uint8_t *data = arena_alloc(&scene->arena, len);
+	uint8_t *data = arena_alloc(&fixture->arena, len);
 
 	data[1] = 1; /* type PKIX */
 	return (struct blob){ data, len };
@@ -24,14 +24,14 @@ cert(struct scene *scene, size_t len)
 
 /* Add bytes at a name, and delete them again if that was allowed. */
 static int
-fits(struct scene *scene, const char *name, size_t len)
+fits(struct fixture *fixture, const char *name, size_t len)
 {
-	scene_add(scene, name, TYPE_CERT, cert(scene, len));
-	int rcode = scene_send(scene);
+	fixture_add(fixture, name, TYPE_CERT, cert(fixture, len));
+	int rcode = fixture_send(fixture);
 	if (rcode != NOERROR)
-		assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
-	scene_delete_type(scene, name, TYPE_CERT);
-	scene_done(scene);
+		assert_int_equal(fixture->out.error_code, ERROR_CODE_LIMIT);
+	fixture_delete_type(fixture, name, TYPE_CERT);
+	fixture_done(fixture);
 	return rcode == NOERROR;
 }
 
@@ -40,45 +40,45 @@ fits(struct scene *scene, const char *name, size_t len)
 static void
 limit__number_and_whois__four_kib(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "7.2.1", "ocn=1510"); /* 9 bytes */
-	scene_done(scene);
-	assert_true(fits(scene, "7.2.1", NUMBER_DATA_MAX - 9));
-	assert_false(fits(scene, "7.2.1", NUMBER_DATA_MAX - 8));
-	assert_true(fits(scene, "7.2.1.w", WHOIS_DATA_MAX));
-	assert_false(fits(scene, "7.2.1.w", WHOIS_DATA_MAX + 1));
-	assert_true(fits(scene, "*.5.2.1", BLOCK_DATA_MAX - 100));
-	assert_false(fits(scene, "*.5.2.1", BLOCK_DATA_MAX));
-	assert_true(fits(scene, "1510._ocn", CARRIER_DATA_MAX - 100));
-	assert_false(fits(scene, "1510._ocn", CARRIER_DATA_MAX + 1));
-	scene_as_authority(scene);
-	assert_true(fits(scene, "7.2.1.w", 2 * WHOIS_DATA_MAX));
+	fixture_add_txt(fixture, "7.2.1", "ocn=1510"); /* 9 bytes */
+	fixture_done(fixture);
+	assert_true(fits(fixture, "7.2.1", NUMBER_DATA_MAX - 9));
+	assert_false(fits(fixture, "7.2.1", NUMBER_DATA_MAX - 8));
+	assert_true(fits(fixture, "7.2.1.w", WHOIS_DATA_MAX));
+	assert_false(fits(fixture, "7.2.1.w", WHOIS_DATA_MAX + 1));
+	assert_true(fits(fixture, "*.5.2.1", BLOCK_DATA_MAX - 100));
+	assert_false(fits(fixture, "*.5.2.1", BLOCK_DATA_MAX));
+	assert_true(fits(fixture, "1510._ocn", BLOCK_DATA_MAX - 100));
+	assert_false(fits(fixture, "1510._ocn", BLOCK_DATA_MAX + 1));
+	fixture_as_authority(fixture);
+	assert_true(fits(fixture, "7.2.1.w", 2 * WHOIS_DATA_MAX));
 }
 
 /* A carrier that is already above the limit can still delete. */
 static void
 limit__too_much_from_before__can_be_deleted(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add(scene, "3.2.1.w", TYPE_CERT, cert(scene, 5000));
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "3.2.1.w", "zip=07605");
-	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
-	scene_delete(scene, "3.2.1.w", TYPE_TXT, scene_txt(scene, "assignee=Jo"));
-	scene_done(scene);
-	scene_delete_type(scene, "3.2.1.w", TYPE_CERT);
-	scene_done(scene);
-	assert_true(scene_is_empty(scene, "3.2.1.w"));
+	fixture_as_authority(fixture);
+	fixture_add(fixture, "3.2.1.w", TYPE_CERT, cert(fixture, 5000));
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "3.2.1.w", "zip=07605");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
+	fixture_delete(fixture, "3.2.1.w", TYPE_TXT, fixture_txt(fixture, "assignee=Jo"));
+	fixture_done(fixture);
+	fixture_delete_type(fixture, "3.2.1.w", TYPE_CERT);
+	fixture_done(fixture);
+	assert_true(fixture_is_empty(fixture, "3.2.1.w"));
 }
 
 static void
-assert_account(struct scene *scene, const char *name, const char *ocn)
+assert_account(struct fixture *fixture, const char *name, const char *ocn)
 {
-	struct node node = fake_view_get(&scene->fake, scene_owner(scene, name));
+	struct node node = fake_view_get(&fixture->fake, fixture_owner(fixture, name));
 	struct blob account;
 
 	if (ocn == NULL) {
@@ -94,27 +94,27 @@ assert_account(struct scene *scene, const char *name, const char *ocn)
 static void
 account__whois__holder_pays(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	assert_account(scene, "3.2.1.w", "1510");
-	scene_add_txt(scene, "1.5.2.1.w", "assignee=In Block");
-	scene_done(scene);
-	assert_account(scene, "1.5.2.1.w", "1510");
-	scene_as_authority(scene);
-	scene_add_txt(scene, "4.2.1.w", "assignee=Her");
-	scene_add_txt(scene, "9.2.1.w", "assignee=Nobody's");
-	scene_done(scene);
-	assert_account(scene, "4.2.1.w", "5678");
-	assert_account(scene, "9.2.1.w", NULL);
-	scene_as(scene, "5678");
-	scene_pin(scene, "3.2.1", true);
-	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_add_txt(scene, "3.2.1.w", "assignee=Ours");
-	scene_done(scene);
-	assert_account(scene, "3.2.1.w", "5678");
-	scene_delete_name(scene, "3.2.1.w");
-	scene_done(scene);
-	assert_true(scene_is_empty(scene, "3.2.1.w"));
+	assert_account(fixture, "3.2.1.w", "1510");
+	fixture_add_txt(fixture, "1.5.2.1.w", "assignee=In Block");
+	fixture_done(fixture);
+	assert_account(fixture, "1.5.2.1.w", "1510");
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "4.2.1.w", "assignee=Her");
+	fixture_add_txt(fixture, "9.2.1.w", "assignee=Nobody's");
+	fixture_done(fixture);
+	assert_account(fixture, "4.2.1.w", "5678");
+	assert_account(fixture, "9.2.1.w", NULL);
+	fixture_as(fixture, "5678");
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
+	fixture_add_txt(fixture, "3.2.1.w", "assignee=Ours");
+	fixture_done(fixture);
+	assert_account(fixture, "3.2.1.w", "5678");
+	fixture_delete_name(fixture, "3.2.1.w");
+	fixture_done(fixture);
+	assert_true(fixture_is_empty(fixture, "3.2.1.w"));
 }
 
 /* An aging number is charged to its last holder. Otherwise a carrier could
@@ -122,17 +122,17 @@ account__whois__holder_pays(void **state)
 static void
 account__aging__last_holder_pays(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	unsigned n = 0;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "aging=45");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_done(scene);
-	for (size_t i = 0; i < scene->fake.n; i++) {
-		const struct fake_name *name = &scene->fake.names[i];
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "12._pool", "aging=45");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	fixture_done(fixture);
+	for (size_t i = 0; i < fixture->fake.n; i++) {
+		const struct fake_name *name = &fixture->fake.names[i];
 		struct blob account;
 		if (!owner_is_at_or_below(name->owner, aging_subtree))
 			continue;
@@ -148,31 +148,31 @@ account__aging__last_holder_pays(void **state)
 static void
 quota__memory_used_up__nothing_more(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene->has_usage = true;
-	scene->usage = (struct carrier_usage){ .image_bytes = 80 * MIB,
+	fixture->has_usage = true;
+	fixture->usage = (struct carrier_usage){ .image_bytes = 80 * MIB,
 		.image_free = 20 * MIB,
 		.image_max = 100 * MIB,
 		.disk_free = MIB };
-	scene_add_txt(scene, "7.2.1", "ocn=1510");
-	scene_done(scene);
-	scene->usage.image_bytes++;
-	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_add_txt(scene, "3.2.1", "x-more=1");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_add_txt(scene, "3.2.1", "cnam=EMCA");
-	scene_done(scene);
-	scene_add_txt(scene, "3.2.1.w", "zip=07605");
-	scene_done(scene);
-	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
-	scene_done(scene);
-	scene_add_txt(scene, "7.2.1", "status=released");
-	scene_done(scene);
-	scene_as_authority(scene);
-	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_done(scene);
+	fixture_add_txt(fixture, "7.2.1", "ocn=1510");
+	fixture_done(fixture);
+	fixture->usage.image_bytes++;
+	fixture_add_txt(fixture, "8.2.1", "ocn=1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_add_txt(fixture, "3.2.1", "x-more=1");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_add_txt(fixture, "3.2.1", "cnam=EMCA");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "3.2.1.w", "zip=07605");
+	fixture_done(fixture);
+	fixture_delete_type(fixture, "3.2.1", TYPE_NAPTR);
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "7.2.1", "status=released");
+	fixture_done(fixture);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "8.2.1", "ocn=1510");
+	fixture_done(fixture);
 }
 
 /* The same for the disk, which has whois data, public records and aging
@@ -180,64 +180,65 @@ quota__memory_used_up__nothing_more(void **state)
 static void
 quota__disk_used_up__no_more_whois_data(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene->has_usage = true;
-	scene->usage = (struct carrier_usage){ .image_free = 100 * MIB,
+	fixture->has_usage = true;
+	fixture->usage = (struct carrier_usage){ .image_free = 100 * MIB,
 		.image_max = 100 * MIB,
 		.disk_bytes = 25 * MIB + 1,
 		.disk_free = 100 * MIB };
-	scene_add_txt(scene, "3.2.1.w", "zip=07605");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_add_txt(scene, "7.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_delete_name(scene, "3.2.1.w");
-	scene_done(scene);
+	fixture_add_txt(fixture, "3.2.1.w", "zip=07605");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_add_txt(fixture, "7.2.1", "ocn=1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_delete_name(fixture, "3.2.1.w");
+	fixture_done(fixture);
 }
 
 /* A carrier that has caused much history adds nothing, and can still delete. */
 static void
 quota__much_history__has_to_wait(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene->has_usage = true;
-	scene->usage = (struct carrier_usage){ .disk_free = 160 * MIB, .history_bytes = 10 * MIB };
-	scene_add_txt(scene, "3.2.1", "cnam=A");
-	scene_done(scene);
-	scene->usage.history_bytes++;
-	scene_add_txt(scene, "3.2.1", "cnam=B");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_delete_name(scene, "3.2.1.w");
-	scene_done(scene);
-	scene_as_authority(scene);
-	scene_add_txt(scene, "1510._ocn", "quota=10");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "3.2.1", "cnam=B");
-	scene_done(scene);
+	fixture->has_usage = true;
+	fixture->usage =
+	    (struct carrier_usage){ .disk_free = 160 * MIB, .history_bytes = 10 * MIB };
+	fixture_add_txt(fixture, "3.2.1", "cnam=A");
+	fixture_done(fixture);
+	fixture->usage.history_bytes++;
+	fixture_add_txt(fixture, "3.2.1", "cnam=B");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_delete_name(fixture, "3.2.1.w");
+	fixture_done(fixture);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "1510._ocn", "quota=10");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "3.2.1", "cnam=B");
+	fixture_done(fixture);
 }
 
 static void
-use_up_history(struct scene *scene)
+use_up_history(struct fixture *fixture)
 {
-	scene->has_usage = true;
-	scene->usage = (struct carrier_usage){ .disk_free = MIB, .history_bytes = MIB };
+	fixture->has_usage = true;
+	fixture->usage = (struct carrier_usage){ .disk_free = MIB, .history_bytes = MIB };
 }
 
 /* These add no data, but each makes an event. */
 static void
 quota__much_history__no_pin_key_or_ttl(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	use_up_history(scene);
-	scene_set_pin(scene, "3.2.1", 9);
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_add_key(scene, "more.1510", "1510");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_change(scene, "3.2.1", CLASS_IN, TYPE_TXT, 77, scene_txt(scene, "ocn=1510"));
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
+	use_up_history(fixture);
+	fixture_set_pin(fixture, "3.2.1", 9);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_add_key(fixture, "more.1510", "1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_change(fixture, "3.2.1", CLASS_IN, TYPE_TXT, 77, fixture_txt(fixture, "ocn=1510"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
 }
 
 /* An order's author pays for its steps, so it cannot use up the holder's quota.
@@ -245,39 +246,39 @@ quota__much_history__no_pin_key_or_ttl(void **state)
 static void
 quota__steps_of_an_order__author_pays(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as(scene, "5678");
-	scene_add_txt(scene, "_port", "order");
-	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_done(scene);
-	use_up_history(scene);
-	scene_add_txt(scene, "_port", "order");
-	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_add_txt(scene, "_port.3.2.1", "postpone=1970-02-01T00:00:00Z");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "_port.3.2.1", "cancel");
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
-	assert_int_equal(scene->out.account, account_of_carrier("1510"));
-	scene_add_txt(scene, "_port.3.2.1", "approve");
-	scene_done(scene);
-	assert_int_equal(scene->out.account, account_of_carrier("5678"));
-	assert_true(scene_has_txt(scene, "3.2.1", "ocn=5678"));
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "_port", "order");
+	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
+	fixture_done(fixture);
+	use_up_history(fixture);
+	fixture_add_txt(fixture, "_port", "order");
+	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_add_txt(fixture, "_port.3.2.1", "postpone=1970-02-01T00:00:00Z");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "_port.3.2.1", "cancel");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	assert_int_equal(fixture->out.account, account_of_carrier("1510"));
+	fixture_add_txt(fixture, "_port.3.2.1", "approve");
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.account, account_of_carrier("5678"));
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=5678"));
 }
 
 /* A guesser does not spend the subscriber's quota. */
 static void
 account__wrong_pin__not_the_subscriber(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene->request.actor = (struct actor){ .role = ROLE_NONE };
+	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
 	for (int is_right = 0; is_right < 2; is_right++) {
-		scene_pin(scene, "3.2.1", is_right);
-		scene_send(scene);
-		assert_int_equal(account_is_subscriber(scene->out.account), is_right);
+		fixture_pin(fixture, "3.2.1", is_right);
+		fixture_send(fixture);
+		assert_int_equal(account_is_subscriber(fixture->out.account), is_right);
 	}
 }
 
@@ -285,47 +286,47 @@ account__wrong_pin__not_the_subscriber(void **state)
 static void
 quota__given_by_the_authority__counts(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "1510._ocn", "quota=100");
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
-	scene_as_authority(scene);
-	scene_add_txt(scene, "1510._ocn", "quota=90");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene->has_usage = true;
-	scene->usage = (struct carrier_usage){
+	fixture_add_txt(fixture, "1510._ocn", "quota=100");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "1510._ocn", "quota=90");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture->has_usage = true;
+	fixture->usage = (struct carrier_usage){
 		.image_bytes = 89 * MIB, .image_free = MIB, .image_max = 100 * MIB
 	};
-	scene_add_txt(scene, "7.2.1", "ocn=1510");
-	scene_done(scene);
-	scene->usage.image_bytes = 91 * MIB;
-	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_as_authority(scene);
-	scene_add_txt(scene, "1510._ocn", "quota=5");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene->usage.image_bytes = 6 * MIB;
-	scene->usage.image_free = 90 * MIB;
-	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
+	fixture_add_txt(fixture, "7.2.1", "ocn=1510");
+	fixture_done(fixture);
+	fixture->usage.image_bytes = 91 * MIB;
+	fixture_add_txt(fixture, "8.2.1", "ocn=1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "1510._ocn", "quota=5");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture->usage.image_bytes = 6 * MIB;
+	fixture->usage.image_free = 90 * MIB;
+	fixture_add_txt(fixture, "8.2.1", "ocn=1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
 	/* no delete of the carrier removes it */
-	scene_delete_name(scene, "1510._ocn");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "1510._ocn", "quota=5"));
+	fixture_delete_name(fixture, "1510._ocn");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "1510._ocn", "quota=5"));
 }
 
 /* Enable aging, and put 1510 just above its memory quota. */
 static void
-use_up(struct scene *scene)
+use_up(struct fixture *fixture)
 {
-	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "aging=45");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene->has_usage = true;
-	scene->usage = (struct carrier_usage){ .image_bytes = 81 * MIB,
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "12._pool", "aging=45");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture->has_usage = true;
+	fixture->usage = (struct carrier_usage){ .image_bytes = 81 * MIB,
 		.image_free = 19 * MIB,
 		.image_max = 100 * MIB,
 		.disk_free = MIB };
@@ -336,29 +337,29 @@ use_up(struct scene *scene)
 static void
 quota__release__works_and_frees_nothing(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "7.2.1", "ocn=1510");
-	scene_done(scene);
-	use_up(scene);
-	scene_add_txt(scene, "7.2.1", "status=released");
-	scene_done(scene);
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_add_txt(scene, "8.2.1", "ocn=1510");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
+	fixture_add_txt(fixture, "7.2.1", "ocn=1510");
+	fixture_done(fixture);
+	use_up(fixture);
+	fixture_add_txt(fixture, "7.2.1", "status=released");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	fixture_add_txt(fixture, "8.2.1", "ocn=1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
 }
 
 /* Records that an undo brings back count like new ones. */
 static void
 quota__undo_of_a_delete__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	use_up(scene);
-	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
-	scene_done(scene);
-	scene_add_txt(scene, "_undo.3.2.1", "last");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
+	use_up(fixture);
+	fixture_delete_type(fixture, "3.2.1", TYPE_NAPTR);
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "_undo.3.2.1", "last");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
 }
 
 /* Equal records share their memory, so a carrier could fill it by replacing
@@ -366,55 +367,55 @@ quota__undo_of_a_delete__refused(void **state)
 static void
 quota__used_twice__nothing_replaced(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	use_up(scene);
-	scene->usage.image_free = 10 * MIB;
-	scene_add_txt(scene, "3.2.1", "cnam=EMCA");
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene_delete_type(scene, "3.2.1", TYPE_NAPTR);
-	scene_done(scene);
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_done(scene);
+	use_up(fixture);
+	fixture->usage.image_free = 10 * MIB;
+	fixture_add_txt(fixture, "3.2.1", "cnam=EMCA");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture_delete_type(fixture, "3.2.1", TYPE_NAPTR);
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	fixture_done(fixture);
 }
 
 /* A name without space for its account ends the request, not the leader. */
 static void
 account__no_space_for_it__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
+	fixture_as_authority(fixture);
 	for (unsigned i = 0; i < NODE_TYPES_MAX; i++)
-		scene_add(scene, "1.5.2.1.w", (uint16_t)(1000 + i), blob_of_text("x"));
-	scene_expect(scene, REFUSED, ERROR_CODE_LIMIT);
+		fixture_add(fixture, "1.5.2.1.w", (uint16_t)(1000 + i), blob_of_text("x"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
 }
 
 /* A block has millions of numbers, and each can have a port code. */
 static void
 account__port_code__giver_pays_until_it_is_used(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_set_code(scene, "1.5.2.1", 77, 3600);
-	scene_done(scene);
-	assert_account(scene, "1.5.2.1._pin._registry", "1510");
-	scene->has_usage = true;
-	scene->usage = (struct carrier_usage){ .disk_bytes = MIB, .disk_free = MIB };
-	scene_set_code(scene, "2.5.2.1", 77, 3600);
-	scene_expect(scene, REFUSED, ERROR_CODE_QUOTA);
-	scene->has_usage = false;
-	scene_as(scene, "5678");
-	scene_code(scene, "1.5.2.1", 77);
-	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	scene_done(scene);
-	assert_true(scene_is_empty(scene, "1.5.2.1._pin._registry"));
+	fixture_set_code(fixture, "1.5.2.1", 77, 3600);
+	fixture_done(fixture);
+	assert_account(fixture, "1.5.2.1._pin._registry", "1510");
+	fixture->has_usage = true;
+	fixture->usage = (struct carrier_usage){ .disk_bytes = MIB, .disk_free = MIB };
+	fixture_set_code(fixture, "2.5.2.1", 77, 3600);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
+	fixture->has_usage = false;
+	fixture_as(fixture, "5678");
+	fixture_code(fixture, "1.5.2.1", 77);
+	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
+	fixture_done(fixture);
+	assert_true(fixture_is_empty(fixture, "1.5.2.1._pin._registry"));
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(limit__number_and_whois__four_kib),
 		TEST(limit__too_much_from_before__can_be_deleted),

@@ -7,7 +7,7 @@
 #include "model/registrar.h"
 #include "model/scope.h"
 #include "model/semantic_check.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include <string.h>
 
@@ -52,24 +52,24 @@ registrar_address_equal__unused_bytes_differ__equal(void **state)
 }
 
 static struct node
-node_of(struct scene *scene, const char *name)
+node_of(struct fixture *fixture, const char *name)
 {
 	struct owner owner;
 
 	assert_int_equal(registrar_owner(&owner, name), OK);
-	return fake_view_get(&scene->fake, owner_blob(&owner));
+	return fake_view_get(&fixture->fake, owner_blob(&owner));
 }
 
-/* The table of the scene's zone, r1 to r4. */
+/* The table of the fixture's zone, r1 to r4. */
 static struct registrar_table
-table_of(struct scene *scene)
+table_of(struct fixture *fixture)
 {
 	struct registrar_table table = { .n = 0 };
 	char name[] = "r1";
 
 	for (; name[1] <= '4'; name[1]++) {
 		struct owner owner;
-		struct node node = node_of(scene, name);
+		struct node node = node_of(fixture, name);
 		assert_int_equal(registrar_owner(&owner, name), OK);
 		if (node.rrsets.len > 0)
 			assert_int_equal(
@@ -80,34 +80,34 @@ table_of(struct scene *scene)
 
 /* One step over the control socket. */
 static uint16_t
-step(struct scene *scene, const char *name, struct registrar_record now)
+step(struct fixture *fixture, const char *name, struct registrar_record now)
 {
-	struct registrar_table table = table_of(scene);
+	struct registrar_table table = table_of(fixture);
 	const struct registrar_step how = {
-		.apex = &scene->apex,
+		.apex = &fixture->apex,
 		.table = &table,
 		.name = name,
-		.before = node_of(scene, name).rrsets,
+		.before = node_of(fixture, name).rrsets,
 		.now = &now,
 	};
 
-	assert_int_equal(registrar_request(&scene->arena, &scene->request, &how), OK);
-	scene->request.channel = CHANNEL_CONTROL;
-	return scene_send(scene);
+	assert_int_equal(registrar_request(&fixture->arena, &fixture->request, &how), OK);
+	fixture->request.channel = CHANNEL_CONTROL;
+	return fixture_send(fixture);
 }
 
 /* The first registrar of a cluster, as init makes it. */
 static void
-begin_cluster(struct scene *scene)
+begin_cluster(struct fixture *fixture)
 {
 	const struct registrar_record first = record(1, REGISTRAR_VOTER);
 	uint8_t rdata[REGISTRAR_RDATA_MAX];
 
-	scene->request.channel = CHANNEL_BOOTSTRAP;
-	scene_add(scene, "r1._registrar._registry", TYPE_REGISTRAR_RECORD,
+	fixture->request.channel = CHANNEL_BOOTSTRAP;
+	fixture_add(fixture, "r1._registrar._registry", TYPE_REGISTRAR_RECORD,
 	    (struct blob){ rdata, registrar_encode(rdata, &first) });
-	scene_add(scene, "@", TYPE_NS, scene_name(scene, "ns1"));
-	assert_int_equal(scene_send(scene), 0);
+	fixture_add(fixture, "@", TYPE_NS, fixture_name(fixture, "ns1"));
+	assert_int_equal(fixture_send(fixture), 0);
 }
 
 /* Records read back; corrupt ones do not. */
@@ -141,26 +141,26 @@ registrar_decode__round_trip_and_corruption__checked(void **state)
 static void
 registrar_request__life__zone_follows(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	begin_cluster(scene);
-	unsigned before = scene_count(scene, "@", TYPE_NS);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
-	assert_int_equal(scene_count(scene, "@", TYPE_NS), before);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 0);
-	assert_int_equal(scene_count(scene, "@", TYPE_NS), before + 1);
-	assert_int_equal(scene_count(scene, "w", TYPE_NS), 1);
-	assert_int_equal(scene_count(scene, "ns2", TYPE_A), 1);
-	assert_int_equal(scene_count(scene, "update", TYPE_A), 1);
-	struct registrar_table table = table_of(scene);
+	begin_cluster(fixture);
+	unsigned before = fixture_count(fixture, "@", TYPE_NS);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_JOINING)), 0);
+	assert_int_equal(fixture_count(fixture, "@", TYPE_NS), before);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_VOTER)), 0);
+	assert_int_equal(fixture_count(fixture, "@", TYPE_NS), before + 1);
+	assert_int_equal(fixture_count(fixture, "w", TYPE_NS), 1);
+	assert_int_equal(fixture_count(fixture, "ns2", TYPE_A), 1);
+	assert_int_equal(fixture_count(fixture, "update", TYPE_A), 1);
+	struct registrar_table table = table_of(fixture);
 	assert_int_equal(registrar_count(&table, REGISTRAR_VOTER), 2);
 	assert_non_null(registrar_find(&table, "R2"));
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_REMOVED)), 0);
-	assert_int_equal(scene_count(scene, "@", TYPE_NS), before);
-	assert_int_equal(scene_count(scene, "ns2", TYPE_A), 0);
-	assert_int_equal(scene_count(scene, "update", TYPE_A), 0);
-	table = table_of(scene);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_REMOVED)), 0);
+	assert_int_equal(fixture_count(fixture, "@", TYPE_NS), before);
+	assert_int_equal(fixture_count(fixture, "ns2", TYPE_A), 0);
+	assert_int_equal(fixture_count(fixture, "update", TYPE_A), 0);
+	table = table_of(fixture);
 	assert_null(registrar_find(&table, "r2"));
 	assert_int_equal(table.last_id, 2);
 }
@@ -169,54 +169,54 @@ registrar_request__life__zone_follows(void **state)
 static void
 registrar_request__shared_address__stays(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	struct registrar_record two = record(2, REGISTRAR_INVITED);
 
-	begin_cluster(scene);
+	begin_cluster(fixture);
 	two.server.bytes[3] = 1; /* as r1 */
-	assert_int_equal(step(scene, "r2", two), 0);
+	assert_int_equal(step(fixture, "r2", two), 0);
 	two.state = REGISTRAR_SYNCING;
-	assert_int_equal(step(scene, "r2", two), 0);
+	assert_int_equal(step(fixture, "r2", two), 0);
 	two.state = REGISTRAR_LEARNER;
-	assert_int_equal(step(scene, "r2", two), 0);
-	assert_int_equal(scene_count(scene, "update", TYPE_A), 1);
+	assert_int_equal(step(fixture, "r2", two), 0);
+	assert_int_equal(fixture_count(fixture, "update", TYPE_A), 1);
 	two.state = REGISTRAR_REMOVED;
-	assert_int_equal(step(scene, "r2", two), 0);
-	assert_int_equal(scene_count(scene, "update", TYPE_A), 1);
-	assert_int_equal(scene_count(scene, "ns2", TYPE_A), 0);
+	assert_int_equal(step(fixture, "r2", two), 0);
+	assert_int_equal(fixture_count(fixture, "update", TYPE_A), 1);
+	assert_int_equal(fixture_count(fixture, "ns2", TYPE_A), 0);
 }
 
 /* R9: no id is ever used twice. */
 static void
 registrar_rule__id_again__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	begin_cluster(scene);
-	assert_int_equal(step(scene, "r2", record(1, REGISTRAR_INVITED)), 5);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_REMOVED)), 0);
-	assert_int_equal(step(scene, "r3", record(2, REGISTRAR_INVITED)), 5);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_MEMBERSHIP);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 5);
-	assert_int_equal(step(scene, "r2", record(3, REGISTRAR_INVITED)), 0);
+	begin_cluster(fixture);
+	assert_int_equal(step(fixture, "r2", record(1, REGISTRAR_INVITED)), 5);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_REMOVED)), 0);
+	assert_int_equal(step(fixture, "r3", record(2, REGISTRAR_INVITED)), 5);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_MEMBERSHIP);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 5);
+	assert_int_equal(step(fixture, "r2", record(3, REGISTRAR_INVITED)), 0);
 }
 
 /* An invitation may be made anew, also the last one that there is space for. */
 static void
 registrar_rule__cluster_full__invited_anew(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char name[16];
 
-	begin_cluster(scene);
+	begin_cluster(fixture);
 	for (unsigned id = 2; id <= REGISTRARS_MAX; id++) {
 		snprintf(name, sizeof name, "r%u", id);
-		assert_int_equal(step(scene, name, record(id, REGISTRAR_INVITED)), 0);
+		assert_int_equal(step(fixture, name, record(id, REGISTRAR_INVITED)), 0);
 	}
 	const struct registrar_record next = record(REGISTRARS_MAX + 1, REGISTRAR_INVITED);
-	assert_int_equal(step(scene, "one-more", next), 5);
-	assert_int_equal(step(scene, name, next), 0);
+	assert_int_equal(step(fixture, "one-more", next), 5);
+	assert_int_equal(step(fixture, name, next), 0);
 }
 
 /* Rule: a 21st voter is refused before it fetches the state. Registrars that
@@ -224,33 +224,33 @@ registrar_rule__cluster_full__invited_anew(void **state)
 static void
 registrar_rule__21st_voter__cannot_join(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char name[16];
 
-	begin_cluster(scene);
+	begin_cluster(fixture);
 	for (unsigned id = 2; id <= 21; id++) {
 		snprintf(name, sizeof name, "r%u", id);
-		assert_int_equal(step(scene, name, record(id, REGISTRAR_INVITED)), 0);
+		assert_int_equal(step(fixture, name, record(id, REGISTRAR_INVITED)), 0);
 		assert_int_equal(
-		    step(scene, name, record(id, REGISTRAR_JOINING)), id <= 20 ? 0 : 5);
+		    step(fixture, name, record(id, REGISTRAR_JOINING)), id <= 20 ? 0 : 5);
 	}
-	assert_int_equal(step(scene, name, record(21, REGISTRAR_SYNCING)), 0);
+	assert_int_equal(step(fixture, name, record(21, REGISTRAR_SYNCING)), 0);
 }
 
 /* R9: steps are taken one after the other, and the last voter stays. */
 static void
 registrar_rule__step_left_out__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	begin_cluster(scene);
-	assert_int_equal(step(scene, "r1", record(1, REGISTRAR_REMOVED)), 5);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 5);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 5);
-	assert_int_equal(step(scene, "r2", record(3, REGISTRAR_JOINING)), 5);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_LEARNER)), 5);
+	begin_cluster(fixture);
+	assert_int_equal(step(fixture, "r1", record(1, REGISTRAR_REMOVED)), 5);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_VOTER)), 5);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_VOTER)), 5);
+	assert_int_equal(step(fixture, "r2", record(3, REGISTRAR_JOINING)), 5);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_JOINING)), 0);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_LEARNER)), 5);
 }
 
 /* R9: an invitation is good for one key, also when two come with it at the same
@@ -258,21 +258,21 @@ registrar_rule__step_left_out__refused(void **state)
 static void
 registrar_rule__key_of_newcomer_changed__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	struct registrar_record other = record(2, REGISTRAR_JOINING);
 
-	begin_cluster(scene);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
+	begin_cluster(fixture);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_JOINING)), 0);
 	other.key.bytes[0] ^= 1;
-	assert_int_equal(step(scene, "r2", other), 5);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_MEMBERSHIP);
+	assert_int_equal(step(fixture, "r2", other), 5);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_MEMBERSHIP);
 	other.state = REGISTRAR_VOTER;
-	assert_int_equal(step(scene, "r2", other), 5);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 0);
-	assert_int_equal(step(scene, "r2", other), 0); /* its own matter now */
-	other.wrapping_key[0] = 1;                     /* a thief would read the next secrets */
-	assert_int_equal(step(scene, "r2", other), 5);
+	assert_int_equal(step(fixture, "r2", other), 5);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_VOTER)), 0);
+	assert_int_equal(step(fixture, "r2", other), 0); /* its own matter now */
+	other.wrapping_key[0] = 1;                       /* a thief would read the next secrets */
+	assert_int_equal(step(fixture, "r2", other), 5);
 }
 
 /* Rule: a leader that lies cannot swap a member's wrapping key by giving the
@@ -280,14 +280,14 @@ registrar_rule__key_of_newcomer_changed__refused(void **state)
 static void
 semantic_check__id_of_registrar_falls__fault(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	struct owner owner;
 
-	begin_cluster(scene);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
+	begin_cluster(fixture);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
 	assert_int_equal(registrar_owner(&owner, "r1"), OK);
-	const struct node low = node_of(scene, "r1");
-	const struct node high = node_of(scene, "r2");
+	const struct node low = node_of(fixture, "r1");
+	const struct node high = node_of(fixture, "r2");
 	assert_null(semantic_check(owner_blob(&owner), &low, &high));
 	assert_non_null(semantic_check(owner_blob(&owner), &high, &low));
 }
@@ -298,19 +298,19 @@ registrar_rule__deleted_or_two__refused(void **state)
 {
 	const struct registrar_record two = record(2, REGISTRAR_INVITED);
 	const struct registrar_record three = record(3, REGISTRAR_INVITED);
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	uint8_t rdata[2][REGISTRAR_RDATA_MAX];
 
-	begin_cluster(scene);
-	scene->request.channel = CHANNEL_CONTROL;
-	scene_delete_name(scene, "r1._registrar._registry");
-	assert_int_equal(scene_send(scene), 5);
-	scene->request.channel = CHANNEL_CONTROL;
-	scene_add(scene, "r2._registrar._registry", TYPE_REGISTRAR_RECORD,
+	begin_cluster(fixture);
+	fixture->request.channel = CHANNEL_CONTROL;
+	fixture_delete_name(fixture, "r1._registrar._registry");
+	assert_int_equal(fixture_send(fixture), 5);
+	fixture->request.channel = CHANNEL_CONTROL;
+	fixture_add(fixture, "r2._registrar._registry", TYPE_REGISTRAR_RECORD,
 	    (struct blob){ rdata[0], registrar_encode(rdata[0], &two) });
-	scene_add(scene, "r3._registrar._registry", TYPE_REGISTRAR_RECORD,
+	fixture_add(fixture, "r3._registrar._registry", TYPE_REGISTRAR_RECORD,
 	    (struct blob){ rdata[1], registrar_encode(rdata[1], &three) });
-	assert_int_equal(scene_send(scene), 5);
+	assert_int_equal(fixture_send(fixture), 5);
 }
 
 /* Rule: an invitation works for 24 hours. A join that began in time may finish later, and an
@@ -318,27 +318,27 @@ registrar_rule__deleted_or_two__refused(void **state)
 static void
 registrar_rule__invitation_expired__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	begin_cluster(scene);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_INVITED)), 0);
-	assert_int_equal(step(scene, "r3", record(3, REGISTRAR_INVITED)), 0);
-	assert_int_equal(step(scene, "r4", record(4, REGISTRAR_INVITED)), 0);
-	scene->now_ms += 23 * 3600 * 1000;
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_JOINING)), 0);
-	scene->now_ms += 3600 * 1000;
-	assert_int_equal(step(scene, "r3", record(3, REGISTRAR_JOINING)), REFUSED);
-	assert_int_equal(step(scene, "r3", record(3, REGISTRAR_SYNCING)), REFUSED);
-	assert_int_equal(step(scene, "r2", record(2, REGISTRAR_VOTER)), 0);
-	assert_int_equal(step(scene, "r4", record(4, REGISTRAR_REMOVED)), 0);
-	assert_int_equal(step(scene, "r3", record(5, REGISTRAR_INVITED)), 0);
-	assert_int_equal(step(scene, "r3", record(5, REGISTRAR_JOINING)), 0);
+	begin_cluster(fixture);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(fixture, "r3", record(3, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(fixture, "r4", record(4, REGISTRAR_INVITED)), 0);
+	fixture->now_ms += 23 * 3600 * 1000;
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_JOINING)), 0);
+	fixture->now_ms += 3600 * 1000;
+	assert_int_equal(step(fixture, "r3", record(3, REGISTRAR_JOINING)), REFUSED);
+	assert_int_equal(step(fixture, "r3", record(3, REGISTRAR_SYNCING)), REFUSED);
+	assert_int_equal(step(fixture, "r2", record(2, REGISTRAR_VOTER)), 0);
+	assert_int_equal(step(fixture, "r4", record(4, REGISTRAR_REMOVED)), 0);
+	assert_int_equal(step(fixture, "r3", record(5, REGISTRAR_INVITED)), 0);
+	assert_int_equal(step(fixture, "r3", record(5, REGISTRAR_JOINING)), 0);
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(registrar_decode__round_trip_and_corruption__checked),
 		cmocka_unit_test(registrar_address_equal__unused_bytes_differ__equal),

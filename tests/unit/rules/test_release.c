@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include "rules/validation.h"
 #include "model/pin.h"
@@ -20,17 +20,17 @@ inside(char *out, size_t cap, unsigned i, const char *subtree)
 
 /* n numbers of 5678 in its block, with records and whois data. */
 static void
-fill(struct scene *scene, unsigned n)
+fill(struct fixture *fixture, unsigned n)
 {
 	char name[64];
 
-	scene_as(scene, "5678");
+	fixture_as(fixture, "5678");
 	for (unsigned i = 0; i < n; i++) {
-		scene_add_txt(scene, inside(name, sizeof name, i, "6.2.1"), "ocn=5678");
-		scene_add_txt(scene, inside(name, sizeof name, i, "6.2.1.w"), "zip=07605");
+		fixture_add_txt(fixture, inside(name, sizeof name, i, "6.2.1"), "ocn=5678");
+		fixture_add_txt(fixture, inside(name, sizeof name, i, "6.2.1.w"), "zip=07605");
 	}
-	scene_done(scene);
-	scene_as(scene, "1510");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
 }
 
 /* M12. The holder is checked before the work. Lines that can only be refused
@@ -49,18 +49,18 @@ foreign_names__many_lines__no_walk(void **state)
 		{ "1", "status=released" },
 		{ "4.2.1", "status=released" },
 	};
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	fill(scene, 1000);
+	fill(fixture, 1000);
 	for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
-		size_t n_walked = scene->fake.n_walked;
-		size_t n_gets = scene->fake.n_gets;
+		size_t n_walked = fixture->fake.n_walked;
+		size_t n_gets = fixture->fake.n_gets;
 		for (unsigned j = 0; j < 500; j++)
-			scene_add_txt(scene, lines[i].name, lines[i].text);
-		assert_int_equal(scene_send(scene), REFUSED);
-		assert_true(scene->fake.n_walked - n_walked < 500 * 16);
+			fixture_add_txt(fixture, lines[i].name, lines[i].text);
+		assert_int_equal(fixture_send(fixture), REFUSED);
+		assert_true(fixture->fake.n_walked - n_walked < 500 * 16);
 		/* a name that does not exist is looked up for each line */
-		assert_true(scene->fake.n_gets - n_gets < 500 * 4);
+		assert_true(fixture->fake.n_gets - n_gets < 500 * 4);
 	}
 }
 
@@ -69,28 +69,29 @@ foreign_names__many_lines__no_walk(void **state)
 static void
 release__short_number__longer_ones_stay(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, "2.1", "ocn=1510"); /* it may */
-	scene_add_txt(scene, "_sip.2.1", "below");
-	scene_add_txt(scene, "z.2.1", "below");
-	scene_add_txt(scene, "*.7.2.1", "location=NEWARK NJ");
-	scene_add_txt(scene, "*.1.6.2.1", "location=NEWARK NJ");
-	scene_add_txt(scene, "9.9.2.1", "status=administrative");
-	scene_add_txt(scene, "x.9.9.2.1", "below");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "2.1", "status=released");
-	scene_done(scene);
-	assert_true(scene_is_empty(scene, "2.1") || !scene_has_txt(scene, "2.1", "ocn=1510"));
-	assert_true(scene_is_empty(scene, "_sip.2.1"));
-	assert_true(scene_is_empty(scene, "z.2.1"));
-	assert_true(scene_has_txt(scene, "*.7.2.1", "location=NEWARK NJ"));
-	assert_true(scene_has_txt(scene, "*.1.6.2.1", "location=NEWARK NJ"));
-	assert_true(scene_has_txt(scene, "9.9.2.1", "status=administrative"));
-	assert_true(scene_has_txt(scene, "x.9.9.2.1", "below"));
-	assert_true(scene_has_txt(scene, "4.2.1", "ocn=5678"));
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "2.1", "ocn=1510"); /* it may */
+	fixture_add_txt(fixture, "_sip.2.1", "below");
+	fixture_add_txt(fixture, "z.2.1", "below");
+	fixture_add_txt(fixture, "*.7.2.1", "location=NEWARK NJ");
+	fixture_add_txt(fixture, "*.1.6.2.1", "location=NEWARK NJ");
+	fixture_add_txt(fixture, "9.9.2.1", "status=administrative");
+	fixture_add_txt(fixture, "x.9.9.2.1", "below");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "2.1", "status=released");
+	fixture_done(fixture);
+	assert_true(
+	    fixture_is_empty(fixture, "2.1") || !fixture_has_txt(fixture, "2.1", "ocn=1510"));
+	assert_true(fixture_is_empty(fixture, "_sip.2.1"));
+	assert_true(fixture_is_empty(fixture, "z.2.1"));
+	assert_true(fixture_has_txt(fixture, "*.7.2.1", "location=NEWARK NJ"));
+	assert_true(fixture_has_txt(fixture, "*.1.6.2.1", "location=NEWARK NJ"));
+	assert_true(fixture_has_txt(fixture, "9.9.2.1", "status=administrative"));
+	assert_true(fixture_has_txt(fixture, "x.9.9.2.1", "below"));
+	assert_true(fixture_has_txt(fixture, "4.2.1", "ocn=5678"));
 }
 
 /* The same for a port: the routing of longer numbers is not the losing
@@ -98,21 +99,21 @@ release__short_number__longer_ones_stay(void **state)
 static void
 port__short_number__longer_ones_keep_routing(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, "2.1", "ocn=1510");
-	scene_add(scene, "_sip.2.1", TYPE_URI, scene_txt(scene, "aaaaaa"));
-	scene_add(scene, "9.9.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:99@example.net!"));
-	scene_add(scene, "*.7.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:7@example.net!"));
-	scene_done(scene);
-	scene_add_txt(scene, "2.1", "ocn=5678");
-	scene_done(scene);
-	assert_int_equal(scene_count(scene, "_sip.2.1", TYPE_URI), 0);
-	assert_int_equal(scene_count(scene, "9.9.2.1", TYPE_NAPTR), 1);
-	assert_int_equal(scene_count(scene, "*.7.2.1", TYPE_NAPTR), 1);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "2.1", "ocn=1510");
+	fixture_add(fixture, "_sip.2.1", TYPE_URI, fixture_txt(fixture, "aaaaaa"));
+	fixture_add(fixture, "9.9.2.1", TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:99@example.net!"));
+	fixture_add(fixture, "*.7.2.1", TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:7@example.net!"));
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "2.1", "ocn=5678");
+	fixture_done(fixture);
+	assert_int_equal(fixture_count(fixture, "_sip.2.1", TYPE_URI), 0);
+	assert_int_equal(fixture_count(fixture, "9.9.2.1", TYPE_NAPTR), 1);
+	assert_int_equal(fixture_count(fixture, "*.7.2.1", TYPE_NAPTR), 1);
 }
 
 /* Records that the authority wrote before there was a block around them are its
@@ -120,24 +121,24 @@ port__short_number__longer_ones_keep_routing(void **state)
 static void
 port__records_older_than_the_block__routing_goes(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	const char *regexp = "!^.*$!sip:a@example.net!";
 
-	scene_as_authority(scene);
-	scene_add(scene, "1.9.2.1", TYPE_NAPTR, scene_naptr(scene, 10, "E2U+sip", regexp));
-	scene_add_txt(scene, "1.9.2.1", "cnam=ONE");
-	scene_done(scene);
-	scene_add_txt(scene, "*.9.2.1", "ocn=1510");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_set_pin(scene, "1.9.2.1", 9);
-	scene_done(scene);
-	scene_as(scene, "5678");
-	scene_pin(scene, "1.9.2.1", true);
-	scene_add_txt(scene, "1.9.2.1", "ocn=5678");
-	scene_done(scene);
-	assert_int_equal(scene_count(scene, "1.9.2.1", TYPE_NAPTR), 0);
-	assert_true(scene_has_txt(scene, "1.9.2.1", "cnam=ONE"));
+	fixture_as_authority(fixture);
+	fixture_add(fixture, "1.9.2.1", TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", regexp));
+	fixture_add_txt(fixture, "1.9.2.1", "cnam=ONE");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_set_pin(fixture, "1.9.2.1", 9);
+	fixture_done(fixture);
+	fixture_as(fixture, "5678");
+	fixture_pin(fixture, "1.9.2.1", true);
+	fixture_add_txt(fixture, "1.9.2.1", "ocn=5678");
+	fixture_done(fixture);
+	assert_int_equal(fixture_count(fixture, "1.9.2.1", TYPE_NAPTR), 0);
+	assert_true(fixture_has_txt(fixture, "1.9.2.1", "cnam=ONE"));
 }
 
 /* The authority hears that routing goes, whoever wrote it: an ocn= that comes
@@ -145,44 +146,44 @@ port__records_older_than_the_block__routing_goes(void **state)
 static void
 port__part_of_a_block_by_the_authority__warned(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, "*.9.2.1", "ocn=1510");
-	scene_done(scene);
-	scene_add(scene, "*.1.9.2.1", TYPE_NAPTR,
-	    scene_naptr(scene, 10, "E2U+sip", "!^.*$!sip:a@example.net!"));
-	scene_done(scene);
-	assert_int_equal(scene->out.n_warnings, 0);
-	scene_add_txt(scene, "*.1.9.2.1", "ocn=5678");
-	scene_done(scene);
-	assert_int_equal(scene_count(scene, "*.1.9.2.1", TYPE_NAPTR), 0);
-	assert_int_equal(scene->out.n_warnings, 1);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
+	fixture_done(fixture);
+	fixture_add(fixture, "*.1.9.2.1", TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@example.net!"));
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.n_warnings, 0);
+	fixture_add_txt(fixture, "*.1.9.2.1", "ocn=5678");
+	fixture_done(fixture);
+	assert_int_equal(fixture_count(fixture, "*.1.9.2.1", TYPE_NAPTR), 0);
+	assert_int_equal(fixture->out.n_warnings, 1);
 	/* nothing was there */
-	scene_add_txt(scene, "*.2.9.2.1", "ocn=5678");
-	scene_done(scene);
-	assert_int_equal(scene->out.n_warnings, 0);
+	fixture_add_txt(fixture, "*.2.9.2.1", "ocn=5678");
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.n_warnings, 0);
 }
 
 /* Every kind of name below a released one. */
 static void
 release__written_below__only_its_own_go(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, "9.2.1", "ocn=1510");
-	scene_add_txt(scene, "!.9.2.1", "below");
-	scene_add_txt(scene, "1.9.2.1", "cnam=LONGER");
-	scene_add_txt(scene, "*.9.2.1", "cnam=BLOCK");
-	scene_add_txt(scene, "x.9.2.1", "below");
-	scene_done(scene);
-	scene_add_txt(scene, "9.2.1", "status=released");
-	scene_done(scene);
-	assert_true(scene_is_empty(scene, "!.9.2.1"));
-	assert_true(scene_is_empty(scene, "x.9.2.1"));
-	assert_true(scene_has_txt(scene, "1.9.2.1", "cnam=LONGER"));
-	assert_true(scene_has_txt(scene, "*.9.2.1", "cnam=BLOCK"));
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "9.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "!.9.2.1", "below");
+	fixture_add_txt(fixture, "1.9.2.1", "cnam=LONGER");
+	fixture_add_txt(fixture, "*.9.2.1", "cnam=BLOCK");
+	fixture_add_txt(fixture, "x.9.2.1", "below");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "9.2.1", "status=released");
+	fixture_done(fixture);
+	assert_true(fixture_is_empty(fixture, "!.9.2.1"));
+	assert_true(fixture_is_empty(fixture, "x.9.2.1"));
+	assert_true(fixture_has_txt(fixture, "1.9.2.1", "cnam=LONGER"));
+	assert_true(fixture_has_txt(fixture, "*.9.2.1", "cnam=BLOCK"));
 }
 
 /* Whois data inside a smaller block stay when it is released: the larger block
@@ -190,19 +191,19 @@ release__written_below__only_its_own_go(void **state)
 static void
 release__smaller_block__whois_data_stay(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "*.9.2.1", "ocn=1510");
-	scene_add_txt(scene, "*.1.9.2.1", "ocn=1510");
-	scene_done(scene);
-	scene_add_txt(scene, "1.1.9.2.1.w", "zip=2");
-	scene_add_txt(scene, "2.9.2.1.w", "zip=3");
-	scene_add_txt(scene, "*.1.9.2.1", "status=released");
-	scene_add_txt(scene, "2.1.9.2.1.w", "zip=4");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "1.1.9.2.1.w", "zip=2"));
-	assert_true(scene_has_txt(scene, "2.9.2.1.w", "zip=3"));
-	assert_true(scene_has_txt(scene, "2.1.9.2.1.w", "zip=4"));
+	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "*.1.9.2.1", "ocn=1510");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "1.1.9.2.1.w", "zip=2");
+	fixture_add_txt(fixture, "2.9.2.1.w", "zip=3");
+	fixture_add_txt(fixture, "*.1.9.2.1", "status=released");
+	fixture_add_txt(fixture, "2.1.9.2.1.w", "zip=4");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "1.1.9.2.1.w", "zip=2"));
+	assert_true(fixture_has_txt(fixture, "2.9.2.1.w", "zip=3"));
+	assert_true(fixture_has_txt(fixture, "2.1.9.2.1.w", "zip=4"));
 }
 
 /* M9. A block that goes in the message that writes inside it leaves nothing
@@ -211,23 +212,23 @@ static void
 release__block_with_new_names_inside__refused(void **state)
 {
 	static const char *const names[] = { "1.5.2.1", "*.1.5.2.1" };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < 2; i++) {
-		scene_add_txt(scene, names[i], "cnam=ONE");
-		scene_add_txt(scene, "*.5.2.1", "status=released");
-		scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
-		scene_add_txt(scene, "*.5.2.1", "status=released");
-		scene_add_txt(scene, names[i], "cnam=ONE");
-		scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
+		fixture_add_txt(fixture, names[i], "cnam=ONE");
+		fixture_add_txt(fixture, "*.5.2.1", "status=released");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
+		fixture_add_txt(fixture, "*.5.2.1", "status=released");
+		fixture_add_txt(fixture, names[i], "cnam=ONE");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	}
 	/* an assignment stays, but a sub-block ends with its block */
-	scene_add_txt(scene, names[0], "ocn=1510");
-	scene_add_txt(scene, "*.2.5.2.1", "ocn=1510");
-	scene_add_txt(scene, "*.5.2.1", "status=released");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, names[0], "ocn=1510"));
-	assert_true(scene_is_empty(scene, "*.2.5.2.1"));
+	fixture_add_txt(fixture, names[0], "ocn=1510");
+	fixture_add_txt(fixture, "*.2.5.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "*.5.2.1", "status=released");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, names[0], "ocn=1510"));
+	assert_true(fixture_is_empty(fixture, "*.2.5.2.1"));
 }
 
 /* M12. A request that releases a block over and over walks through it only
@@ -235,24 +236,24 @@ release__block_with_new_names_inside__refused(void **state)
 static void
 release__own_block_again_and_again__one_walk(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char name[64];
 
-	scene_as_authority(scene);
+	fixture_as_authority(fixture);
 	for (unsigned i = 0; i < 2000; i++) {
-		scene_add_txt(scene, inside(name, sizeof name, i, "5.2.1"), "ocn=5678");
-		scene_add_txt(scene, inside(name, sizeof name, i, "5.2.1.w"), "zip=07605");
+		fixture_add_txt(fixture, inside(name, sizeof name, i, "5.2.1"), "ocn=5678");
+		fixture_add_txt(fixture, inside(name, sizeof name, i, "5.2.1.w"), "zip=07605");
 	}
-	scene_done(scene);
-	scene_as(scene, "1510");
-	size_t n_walked = scene->fake.n_walked;
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	size_t n_walked = fixture->fake.n_walked;
 	for (unsigned i = 0; i < 2000; i++) {
-		scene_add_txt(scene, "*.5.2.1", "ocn=1510");
-		scene_add_txt(scene, "*.5.2.1", "status=released");
+		fixture_add_txt(fixture, "*.5.2.1", "ocn=1510");
+		fixture_add_txt(fixture, "*.5.2.1", "status=released");
 	}
-	scene_done(scene);
-	assert_true(scene->fake.n_walked - n_walked < 2 * 2000);
-	assert_true(scene_has_txt(scene, "0.0.0.0.5.2.1.w", "zip=07605"));
+	fixture_done(fixture);
+	assert_true(fixture->fake.n_walked - n_walked < 2 * 2000);
+	assert_true(fixture_has_txt(fixture, "0.0.0.0.5.2.1.w", "zip=07605"));
 }
 
 /* M12. Trying a pattern with numbers of every length costs as much as walking
@@ -261,20 +262,20 @@ release__own_block_again_and_again__one_walk(void **state)
 static void
 naptr__long_patterns_at_a_block__too_large(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	struct blob rdata =
-	    scene_naptr(scene, 10, "E2U+sip", "!(1?){20}1{20}|.!sip:a@example.net!");
+	    fixture_naptr(fixture, 10, "E2U+sip", "!(1?){20}1{20}|.!sip:a@example.net!");
 
-	scene_add(scene, "*.5.2.1", TYPE_NAPTR, rdata);
-	scene_done(scene);
+	fixture_add(fixture, "*.5.2.1", TYPE_NAPTR, rdata);
+	fixture_done(fixture);
 	for (unsigned i = 0; i < 1300; i++)
-		scene_add(scene, "*.5.2.1", TYPE_NAPTR, rdata);
-	scene_expect(scene, REFUSED, ERROR_CODE_TOO_LARGE);
-	rdata = scene_naptr(scene, 10, "E2U+sip", "!^\\+125(.*)$!sip:\\1@example.net!");
+		fixture_add(fixture, "*.5.2.1", TYPE_NAPTR, rdata);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_TOO_LARGE);
+	rdata = fixture_naptr(fixture, 10, "E2U+sip", "!^\\+125(.*)$!sip:\\1@example.net!");
 	for (unsigned i = 0; i < 1300; i++)
-		scene_add(scene, "*.5.2.1", TYPE_NAPTR, rdata);
-	scene_delete_type(scene, "*.5.2.1", TYPE_NAPTR);
-	scene_done(scene);
+		fixture_add(fixture, "*.5.2.1", TYPE_NAPTR, rdata);
+	fixture_delete_type(fixture, "*.5.2.1", TYPE_NAPTR);
+	fixture_done(fixture);
 }
 
 /* Anybody may be wrong about a PIN at any number of a block. That keeps its
@@ -287,24 +288,24 @@ release__wrong_pins_of_others_inside__done(void **state)
 	uint8_t rdata[ATTEMPTS_RDATA_LEN];
 	const struct record record = { .type = TYPE_ATTEMPTS_RECORD,
 		.rdata = { rdata, sizeof rdata } };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	struct node node = { 0 };
 
 	attempts_encode(rdata, &attempts);
-	assert_int_equal(rrsets_build(&scene->arena, &node.rrsets, &record, 1), OK);
+	assert_int_equal(rrsets_build(&fixture->arena, &node.rrsets, &record, 1), OK);
 	for (unsigned i = 0; i < N; i++) {
 		struct owner owner;
 		char name[64];
 		char below[16];
 		snprintf(below, sizeof below, "%u.5.2.1", i / 10000);
 		attempts_owner(
-		    &owner, scene_owner(scene, inside(name, sizeof name, i % 10000, below)));
-		fake_view_put(&scene->fake, owner_blob(&owner), &node);
+		    &owner, fixture_owner(fixture, inside(name, sizeof name, i % 10000, below)));
+		fake_view_put(&fixture->fake, owner_blob(&owner), &node);
 	}
-	assert_int_equal(scene_attempts(scene, "0.0.0.0.0.5.2.1", "5678"), 1);
-	scene_add_txt(scene, "*.5.2.1", "status=released");
-	scene_done(scene);
-	assert_true(scene_is_empty(scene, "*.5.2.1"));
+	assert_int_equal(fixture_attempts(fixture, "0.0.0.0.0.5.2.1", "5678"), 1);
+	fixture_add_txt(fixture, "*.5.2.1", "status=released");
+	fixture_done(fixture);
+	assert_true(fixture_is_empty(fixture, "*.5.2.1"));
 }
 
 /* Derived records: what a smaller block inside answers for does not change
@@ -312,85 +313,85 @@ release__wrong_pins_of_others_inside__done(void **state)
 static void
 derived__smaller_block_inside__passed_over(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	fill(scene, 1000);
-	scene_as_authority(scene);
-	scene_add_txt(scene, "*.2.1", "location=NEW JERSEY");
-	scene_done(scene);
-	size_t n_walked = scene->fake.n_walked;
-	scene_add_txt(scene, "*.2.1", "location=NEWARK NJ");
-	scene_done(scene);
-	assert_true(scene->fake.n_walked - n_walked < 100);
-	assert_true(scene_has_txt(scene, "6.2.1", "location=NEWARK NJ"));
-	assert_true(scene_has_txt(scene, "*.0.6.2.1", "ocn=5678"));
+	fill(fixture, 1000);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "*.2.1", "location=NEW JERSEY");
+	fixture_done(fixture);
+	size_t n_walked = fixture->fake.n_walked;
+	fixture_add_txt(fixture, "*.2.1", "location=NEWARK NJ");
+	fixture_done(fixture);
+	assert_true(fixture->fake.n_walked - n_walked < 100);
+	assert_true(fixture_has_txt(fixture, "6.2.1", "location=NEWARK NJ"));
+	assert_true(fixture_has_txt(fixture, "*.0.6.2.1", "ocn=5678"));
 }
 
 /* "release": everything at and below N and N.w, and all private data. */
 static void
 release__number__nothing_left(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as(scene, "5678");
-	scene_pin(scene, "3.2.1", false);
-	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_done(scene);
-	assert_true(scene_is_empty(scene, "3.2.1"));
-	assert_true(scene_is_empty(scene, "3.2.1.w"));
-	assert_false(scene_has_pin(scene, "3.2.1"));
-	assert_int_equal(scene_attempts(scene, "3.2.1", "5678"), 0);
+	fixture_as(fixture, "5678");
+	fixture_pin(fixture, "3.2.1", false);
+	fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	fixture_done(fixture);
+	assert_true(fixture_is_empty(fixture, "3.2.1"));
+	assert_true(fixture_is_empty(fixture, "3.2.1.w"));
+	assert_false(fixture_has_pin(fixture, "3.2.1"));
+	assert_int_equal(fixture_attempts(fixture, "3.2.1", "5678"), 0);
 	/* available again, and without the old PIN */
-	scene_as(scene, "5678");
-	scene_prereq(scene, "3.2.1", CLASS_NONE, TYPE_ANY, none);
-	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_done(scene);
-	assert_false(scene_has_pin(scene, "3.2.1"));
-	scene_add_txt(scene, "*.5.2.1", "status=released");
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
+	fixture_as(fixture, "5678");
+	fixture_prereq(fixture, "3.2.1", CLASS_NONE, TYPE_ANY, none);
+	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
+	fixture_done(fixture);
+	assert_false(fixture_has_pin(fixture, "3.2.1"));
+	fixture_add_txt(fixture, "*.5.2.1", "status=released");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* A PIN is deleted where the number is released, but not set there. */
 static void
 release__with_its_pin__nothing_left(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_delete_type(scene, "_pin.3.2.1", TYPE_TXT);
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_done(scene);
-	assert_false(scene_has_pin(scene, "3.2.1"));
-	scene_add_txt(scene, "3.2.1", "ocn=1510");
-	scene_done(scene);
-	scene_set_pin(scene, "3.2.1", 9);
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_ALLOCATED);
-	scene_delete_type(scene, "_pin.4.2.1", TYPE_TXT);
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
+	fixture_delete_type(fixture, "_pin.3.2.1", TYPE_TXT);
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	fixture_done(fixture);
+	assert_false(fixture_has_pin(fixture, "3.2.1"));
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
+	fixture_done(fixture);
+	fixture_set_pin(fixture, "3.2.1", 9);
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
+	fixture_delete_type(fixture, "_pin.4.2.1", TYPE_TXT);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
 /* A number inside a block falls back to the block: its holder's again. */
 static void
 release__inside_block__falls_back(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_set_pin(scene, "1.5.2.1", 9);
-	scene_done(scene);
-	scene_as(scene, "5678");
-	scene_pin(scene, "1.5.2.1", true);
-	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	scene_done(scene);
-	scene_add_txt(scene, "1.5.2.1", "status=released");
-	scene_done(scene);
-	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_HOLDER);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "1.5.2.1", "cnam=BACK");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=1510"));
+	fixture_set_pin(fixture, "1.5.2.1", 9);
+	fixture_done(fixture);
+	fixture_as(fixture, "5678");
+	fixture_pin(fixture, "1.5.2.1", true);
+	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "1.5.2.1", "status=released");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "1.5.2.1", "cnam=BACK");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "1.5.2.1", "ocn=1510"));
 }
 
 /* Releasing a block keeps its assignments with their private data, ported or
@@ -398,69 +399,69 @@ release__inside_block__falls_back(void **state)
 static void
 release__block__assignments_stay(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_set_pin(scene, "1.5.2.1", 9);
-	scene_set_pin(scene, "2.5.2.1", 9);
-	scene_add_txt(scene, "3.5.2.1.w", "assignee=Three");
-	scene_done(scene);
-	scene_as(scene, "5678");
-	scene_pin(scene, "1.5.2.1", true);
-	scene_add_txt(scene, "1.5.2.1", "ocn=5678");
-	scene_set_pin(scene, "1.5.2.1", 9);
-	scene_add_txt(scene, "1.5.2.1.w", "assignee=One");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "*.5.2.1", "status=released");
-	scene_done(scene);
-	assert_true(scene_is_empty(scene, "*.5.2.1"));
-	assert_true(scene_has_txt(scene, "1.5.2.1", "ocn=5678"));
-	assert_true(scene_has_pin(scene, "1.5.2.1"));
-	assert_true(scene_has_txt(scene, "1.5.2.1.w", "assignee=One"));
-	assert_true(scene_has_txt(scene, "2.5.2.1", "ocn=1510"));
-	assert_true(scene_has_pin(scene, "2.5.2.1"));
-	assert_true(scene_has_txt(scene, "3.5.2.1", "ocn=1510"));
-	assert_true(scene_has_txt(scene, "3.5.2.1.w", "assignee=Three"));
+	fixture_set_pin(fixture, "1.5.2.1", 9);
+	fixture_set_pin(fixture, "2.5.2.1", 9);
+	fixture_add_txt(fixture, "3.5.2.1.w", "assignee=Three");
+	fixture_done(fixture);
+	fixture_as(fixture, "5678");
+	fixture_pin(fixture, "1.5.2.1", true);
+	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
+	fixture_set_pin(fixture, "1.5.2.1", 9);
+	fixture_add_txt(fixture, "1.5.2.1.w", "assignee=One");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "*.5.2.1", "status=released");
+	fixture_done(fixture);
+	assert_true(fixture_is_empty(fixture, "*.5.2.1"));
+	assert_true(fixture_has_txt(fixture, "1.5.2.1", "ocn=5678"));
+	assert_true(fixture_has_pin(fixture, "1.5.2.1"));
+	assert_true(fixture_has_txt(fixture, "1.5.2.1.w", "assignee=One"));
+	assert_true(fixture_has_txt(fixture, "2.5.2.1", "ocn=1510"));
+	assert_true(fixture_has_pin(fixture, "2.5.2.1"));
+	assert_true(fixture_has_txt(fixture, "3.5.2.1", "ocn=1510"));
+	assert_true(fixture_has_txt(fixture, "3.5.2.1.w", "assignee=Three"));
 }
 
 /* Two thousand releases, and what belongs to them, in one request. */
 static void
 release__many__no_quadratic_work(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char name[32];
 	enum { N = 2000 };
 
 	for (unsigned i = 0; i < N; i++) {
 		snprintf(name, sizeof name, "%u.%u.%u.%u.7.2.1", i % 10, i / 10 % 10, i / 100 % 10,
 		    i / 1000);
-		scene_add_txt(scene, name, "ocn=1510");
+		fixture_add_txt(fixture, name, "ocn=1510");
 	}
-	scene_done(scene);
-	size_t n_gets = scene->fake.n_gets;
-	scene_as_authority(scene);
+	fixture_done(fixture);
+	size_t n_gets = fixture->fake.n_gets;
+	fixture_as_authority(fixture);
 	for (unsigned i = 0; i < N; i++) {
 		snprintf(name, sizeof name, "x.%u.%u.%u.%u.7.2.1", i % 10, i / 10 % 10,
 		    i / 100 % 10, i / 1000);
-		scene_add_txt(scene, name, "below");
+		fixture_add_txt(fixture, name, "below");
 	}
-	scene_done(scene);
+	fixture_done(fixture);
 	for (unsigned i = 0; i < N; i++) {
 		snprintf(name, sizeof name, "%u.%u.%u.%u.7.2.1", i % 10, i / 10 % 10, i / 100 % 10,
 		    i / 1000);
-		scene_add_txt(scene, name, "status=released");
+		fixture_add_txt(fixture, name, "status=released");
 	}
-	scene_done(scene);
-	assert_true(scene_is_empty(scene, "x.0.0.0.0.7.2.1"));
-	assert_true(scene_is_empty(scene, "0.0.0.0.7.2.1"));
-	assert_true(scene->fake.n_gets - n_gets < 30 * N);
+	fixture_done(fixture);
+	assert_true(fixture_is_empty(fixture, "x.0.0.0.0.7.2.1"));
+	assert_true(fixture_is_empty(fixture, "0.0.0.0.7.2.1"));
+	assert_true(fixture->fake.n_gets - n_gets < 30 * N);
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
-#define WITH_LENGTHS(f) cmocka_unit_test_setup_teardown(f, scene_setup_lengths, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
+#define WITH_LENGTHS(f) cmocka_unit_test_setup_teardown(f, fixture_setup_lengths, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(foreign_names__many_lines__no_walk),
 		TEST(release__short_number__longer_ones_stay),

@@ -2,59 +2,59 @@
 #include "unit/unit.h"
 
 #include "model/numbering.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 static void
-set(struct scene *scene, const char *name, const char *text)
+set(struct fixture *fixture, const char *name, const char *text)
 {
-	scene_add_txt(scene, name, text);
-	scene_done(scene);
+	fixture_add_txt(fixture, name, text);
+	fixture_done(fixture);
 }
 
 static void
-refused(struct scene *scene, const char *name, const char *text, enum error_code error_code)
+refused(struct fixture *fixture, const char *name, const char *text, enum error_code error_code)
 {
-	scene_add_txt(scene, name, text);
-	scene_expect(scene, REFUSED, error_code);
+	fixture_add_txt(fixture, name, text);
+	fixture_expect(fixture, REFUSED, error_code);
 }
 
 /* No carrier allocates at, inside or around it, or ends the reservation. */
 static void
 reserved__carrier__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	refused(scene, "*.1.9.2.1", "reserved=x", ERROR_CODE_NOT_AUTHORISED);
-	scene_as_authority(scene);
-	set(scene, "*.1.9.2.1", "reserved=x");
-	set(scene, "8.2.1", "reserved=x");
-	scene_as(scene, "1510");
-	refused(scene, "*.1.9.2.1", "ocn=1510", ERROR_CODE_RESERVED);
-	refused(scene, "1.1.9.2.1", "ocn=1510", ERROR_CODE_RESERVED);
-	refused(scene, "*.9.2.1", "ocn=1510", ERROR_CODE_RESERVED);
-	refused(scene, "1.8.2.1", "ocn=1510", ERROR_CODE_RESERVED);
-	refused(scene, "8.2.1", "status=released", ERROR_CODE_RESERVED);
-	scene_delete(scene, "8.2.1", TYPE_TXT, scene_txt(scene, "reserved"));
-	scene_expect(scene, REFUSED, ERROR_CODE_RESERVED);
-	set(scene, "2.9.2.1", "ocn=1510");
+	refused(fixture, "*.1.9.2.1", "reserved=x", ERROR_CODE_NOT_AUTHORIZED);
+	fixture_as_authority(fixture);
+	set(fixture, "*.1.9.2.1", "reserved=x");
+	set(fixture, "8.2.1", "reserved=x");
+	fixture_as(fixture, "1510");
+	refused(fixture, "*.1.9.2.1", "ocn=1510", ERROR_CODE_RESERVED);
+	refused(fixture, "1.1.9.2.1", "ocn=1510", ERROR_CODE_RESERVED);
+	refused(fixture, "*.9.2.1", "ocn=1510", ERROR_CODE_RESERVED);
+	refused(fixture, "1.8.2.1", "ocn=1510", ERROR_CODE_RESERVED);
+	refused(fixture, "8.2.1", "status=released", ERROR_CODE_RESERVED);
+	fixture_delete(fixture, "8.2.1", TYPE_TXT, fixture_txt(fixture, "reserved"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_RESERVED);
+	set(fixture, "2.9.2.1", "ocn=1510");
 }
 
 /* The authority's assignment ends it, and an undo brings it back. */
 static void
 reserved__assigned__ends(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene->is_unforced = true;
-	set(scene, "8.2.1", "reserved=x");
-	set(scene, "8.2.1", "ocn=1510");
-	assert_int_equal(scene_count(scene, "8.2.1", TYPE_TXT), 1);
-	refused(scene, "8.2.1", "reserved=x", ERROR_CODE_IN_USE);
-	scene_change(scene, "_undo", CLASS_IN, TYPE_TXT, 0,
-	    scene_txt(scene, scene_action(scene, scene->n_slots - 1)));
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "8.2.1", "reserved=x"));
+	fixture_as_authority(fixture);
+	fixture->is_unforced = true;
+	set(fixture, "8.2.1", "reserved=x");
+	set(fixture, "8.2.1", "ocn=1510");
+	assert_int_equal(fixture_count(fixture, "8.2.1", TYPE_TXT), 1);
+	refused(fixture, "8.2.1", "reserved=x", ERROR_CODE_IN_USE);
+	fixture_change(fixture, "_undo", CLASS_IN, TYPE_TXT, 0,
+	    fixture_txt(fixture, fixture_action(fixture, fixture->n_slots - 1)));
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "8.2.1", "reserved=x"));
 }
 
 /* Inside a carrier's block it needs force, and no transfer takes it along.
@@ -62,90 +62,90 @@ reserved__assigned__ends(void **state)
 static void
 reserved__in_held_block__no_holder(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	set(scene, "1.1.5.2.1.w", "assignee=Jo");
-	scene_as_authority(scene);
-	scene->is_unforced = true;
-	refused(scene, "*.1.5.2.1", "reserved=x", ERROR_CODE_IN_USE);
-	scene->is_unforced = false;
-	set(scene, "*.1.5.2.1", "reserved=x");
-	assert_true(scene_has_txt(scene, "1.1.5.2.1", "ocn=1510"));
-	assert_true(scene_has_txt(scene, "1.1.5.2.1.w", "assignee=Jo"));
-	set(scene, "2.1.5.2.1", "ocn=1510");
-	set(scene, "*.5.2.1", "ocn=5678");
-	assert_int_equal(scene_count(scene, "*.1.5.2.1", TYPE_TXT), 1);
-	assert_true(scene_has_txt(scene, "2.1.5.2.1", "ocn=1510"));
-	scene_as(scene, "5678");
-	refused(scene, "3.1.5.2.1", "cnam=X", ERROR_CODE_RESERVED);
+	set(fixture, "1.1.5.2.1.w", "assignee=Jo");
+	fixture_as_authority(fixture);
+	fixture->is_unforced = true;
+	refused(fixture, "*.1.5.2.1", "reserved=x", ERROR_CODE_IN_USE);
+	fixture->is_unforced = false;
+	set(fixture, "*.1.5.2.1", "reserved=x");
+	assert_true(fixture_has_txt(fixture, "1.1.5.2.1", "ocn=1510"));
+	assert_true(fixture_has_txt(fixture, "1.1.5.2.1.w", "assignee=Jo"));
+	set(fixture, "2.1.5.2.1", "ocn=1510");
+	set(fixture, "*.5.2.1", "ocn=5678");
+	assert_int_equal(fixture_count(fixture, "*.1.5.2.1", TYPE_TXT), 1);
+	assert_true(fixture_has_txt(fixture, "2.1.5.2.1", "ocn=1510"));
+	fixture_as(fixture, "5678");
+	refused(fixture, "3.1.5.2.1", "cnam=X", ERROR_CODE_RESERVED);
 }
 
 /* What ages in a block that was reserved later does not come back. */
 static void
 reserved__around_aging__not_reinstated(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	set(scene, "12._pool", "aging=45");
-	scene_as(scene, "1510");
-	set(scene, "1.9.2.1", "ocn=1510");
-	set(scene, "1.9.2.1", "status=released");
-	const size_t release = scene->n_slots;
-	scene_as_authority(scene);
-	set(scene, "*.9.2.1", "reserved=x");
-	scene_as(scene, "1510");
-	refused(scene, "1.9.2.1", "status=reinstated", ERROR_CODE_RESERVED);
-	scene_change(
-	    scene, "_undo", CLASS_IN, TYPE_TXT, 0, scene_txt(scene, scene_action(scene, release)));
-	scene_expect(scene, REFUSED, ERROR_CODE_RESERVED);
+	fixture_as_authority(fixture);
+	set(fixture, "12._pool", "aging=45");
+	fixture_as(fixture, "1510");
+	set(fixture, "1.9.2.1", "ocn=1510");
+	set(fixture, "1.9.2.1", "status=released");
+	const size_t release = fixture->n_slots;
+	fixture_as_authority(fixture);
+	set(fixture, "*.9.2.1", "reserved=x");
+	fixture_as(fixture, "1510");
+	refused(fixture, "1.9.2.1", "status=reinstated", ERROR_CODE_RESERVED);
+	fixture_change(fixture, "_undo", CLASS_IN, TYPE_TXT, 0,
+	    fixture_txt(fixture, fixture_action(fixture, release)));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_RESERVED);
 }
 
 /* A block without a holder is closed for as long as it is frozen. */
 static void
 lock__no_holder__reserves(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	set(scene, "*.9.2.1", "lock=all");
-	scene_as(scene, "1510");
-	refused(scene, "1.9.2.1", "ocn=1510", ERROR_CODE_RESERVED);
-	scene_as_authority(scene);
-	scene_delete(scene, "*.9.2.1", TYPE_TXT, scene_txt(scene, "lock=all"));
-	scene_done(scene);
-	assert_true(scene_is_empty(scene, "*.9.2.1"));
+	fixture_as_authority(fixture);
+	set(fixture, "*.9.2.1", "lock=all");
+	fixture_as(fixture, "1510");
+	refused(fixture, "1.9.2.1", "ocn=1510", ERROR_CODE_RESERVED);
+	fixture_as_authority(fixture);
+	fixture_delete(fixture, "*.9.2.1", TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_done(fixture);
+	assert_true(fixture_is_empty(fixture, "*.9.2.1"));
 }
 
 /* Another lock does not hide it. */
 static void
 lock__beside_port_lock__reserves(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	set(scene, "9.2.1", "lock=port");
-	set(scene, "9.2.1", "lock=all");
-	assert_true(scene_has_txt(scene, "9.2.1", "reserved=by lock"));
+	fixture_as_authority(fixture);
+	set(fixture, "9.2.1", "lock=port");
+	set(fixture, "9.2.1", "lock=all");
+	assert_true(fixture_has_txt(fixture, "9.2.1", "reserved=by lock"));
 }
 
 /* So reservation_imply runs before numbering_rule_apply. */
 static void
 reserved__implied_by_a_lock__is_a_numbering_fact(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	set(scene, "*.1.9.2.1", "lock=all");
-	assert_true(scene_has_txt(scene, "*.1.9.2.1", "reserved=by lock"));
-	const struct node node = fake_view_get(&scene->fake, scene_owner(scene, "*.1.9.2.1"));
+	fixture_as_authority(fixture);
+	set(fixture, "*.1.9.2.1", "lock=all");
+	assert_true(fixture_has_txt(fixture, "*.1.9.2.1", "reserved=by lock"));
+	const struct node node = fake_view_get(&fixture->fake, fixture_owner(fixture, "*.1.9.2.1"));
 	assert_true(rrset_find(node.rrsets, TYPE_NUMBERING, &(struct rrset){ 0 }));
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup_carriers, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(reserved__carrier__refused),
 		TEST(reserved__assigned__ends),

@@ -5,7 +5,7 @@
 #include "unit/unit.h"
 
 #include "model/soa.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include "base/check.h"
 #include "dns/name.h"
@@ -17,22 +17,22 @@ enum { SERIAL = 7 };
 static int
 setup(void **state)
 {
-	struct scene *scene = scene_create();
-	struct actor actor = scene->request.actor;
+	struct fixture *fixture = fixture_create();
+	struct actor actor = fixture->request.actor;
 
-	scene->request.channel = CHANNEL_BOOTSTRAP;
-	scene->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
-	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "update", SERIAL));
-	scene_add(scene, "@", TYPE_NS, scene_name(scene, "ns1"));
-	scene_add(scene, "ns1", TYPE_A, scene_a(scene, "\1\2\3\4"));
-	scene_add(scene, "ns1", TYPE_A, scene_a(scene, "\1\2\3\5"));
-	scene_add(scene, "alias", TYPE_CNAME, scene_name(scene, "ns1"));
-	scene_add_txt(scene, "3.2.1", "ocn=1510");
-	scene_add_txt(scene, "3.2.1", "cnam=ACME");
-	require(scene_send(scene) == 0);
-	scene->request.actor = actor;
-	scene->request.channel = CHANNEL_UPDATE;
-	*state = scene;
+	fixture->request.channel = CHANNEL_BOOTSTRAP;
+	fixture->request.actor = (struct actor){ .role = ROLE_REGISTRAR };
+	fixture_add(fixture, "@", TYPE_SOA, fixture_soa(fixture, "update", SERIAL));
+	fixture_add(fixture, "@", TYPE_NS, fixture_name(fixture, "ns1"));
+	fixture_add(fixture, "ns1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
+	fixture_add(fixture, "ns1", TYPE_A, fixture_a(fixture, "\1\2\3\5"));
+	fixture_add(fixture, "alias", TYPE_CNAME, fixture_name(fixture, "ns1"));
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "3.2.1", "cnam=ACME");
+	require(fixture_send(fixture) == 0);
+	fixture->request.actor = actor;
+	fixture->request.channel = CHANNEL_UPDATE;
+	*state = fixture;
 	return 0;
 }
 
@@ -40,10 +40,10 @@ setup(void **state)
 static void
 rules_validate__bootstrap__serial_as_given(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	assert_int_equal(scene->fake.view.serial, SERIAL);
-	assert_int_equal(scene_count(scene, "@", TYPE_SOA), 1);
+	assert_int_equal(fixture->fake.view.serial, SERIAL);
+	assert_int_equal(fixture_count(fixture, "@", TYPE_SOA), 1);
 }
 
 struct presence {
@@ -83,19 +83,19 @@ prereq__without_value__table_of_3_2(void **state)
 		{ "_pin.3.2.1", CLASS_NONE, TYPE_TXT, NOERROR },
 		{ "_key._registry", CLASS_ANY, TYPE_ANY, REFUSED },
 	};
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const struct presence *row = &rows[i];
-		scene_prereq(scene, row->name, row->rclass, row->type, none);
-		scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
-		int rcode = scene_send(scene);
+		fixture_prereq(fixture, row->name, row->rclass, row->type, none);
+		fixture_add(fixture, "new", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+		int rcode = fixture_send(fixture);
 		if (rcode != row->rcode)
 			fail_msg("row %zu: %d, not %d", i, rcode, row->rcode);
-		if (scene_is_empty(scene, "new") != (rcode != NOERROR))
+		if (fixture_is_empty(fixture, "new") != (rcode != NOERROR))
 			fail_msg("row %zu: all or nothing", i);
-		scene_delete_name(scene, "new");
-		assert_int_equal(scene_send(scene), NOERROR);
+		fixture_delete_name(fixture, "new");
+		assert_int_equal(fixture_send(fixture), NOERROR);
 	}
 }
 
@@ -103,76 +103,77 @@ prereq__without_value__table_of_3_2(void **state)
 static void
 prereq__with_value__whole_rrset(void **state)
 {
-	struct scene *scene = *state;
-	struct blob four = scene_a(scene, "\1\2\3\4");
-	struct blob five = scene_a(scene, "\1\2\3\5");
-	struct blob six = scene_a(scene, "\1\2\3\6");
+	struct fixture *fixture = *state;
+	struct blob four = fixture_a(fixture, "\1\2\3\4");
+	struct blob five = fixture_a(fixture, "\1\2\3\5");
+	struct blob six = fixture_a(fixture, "\1\2\3\6");
 
-	scene_prereq(scene, "ns1", CLASS_IN, TYPE_A, five);
-	scene_prereq(scene, "ns1", CLASS_IN, TYPE_A, four);
-	scene_prereq(scene, "ns1", CLASS_IN, TYPE_A, four);
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_prereq(scene, "ns1", CLASS_IN, TYPE_A, four);
-	assert_int_equal(scene_send(scene), NXRRSET);
-	scene_prereq(scene, "ns1", CLASS_IN, TYPE_A, four);
-	scene_prereq(scene, "ns1", CLASS_IN, TYPE_A, five);
-	scene_prereq(scene, "ns1", CLASS_IN, TYPE_A, six);
-	assert_int_equal(scene_send(scene), NXRRSET);
-	scene_prereq(scene, "nobody", CLASS_IN, TYPE_A, four);
-	assert_int_equal(scene_send(scene), NXRRSET);
+	fixture_prereq(fixture, "ns1", CLASS_IN, TYPE_A, five);
+	fixture_prereq(fixture, "ns1", CLASS_IN, TYPE_A, four);
+	fixture_prereq(fixture, "ns1", CLASS_IN, TYPE_A, four);
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_prereq(fixture, "ns1", CLASS_IN, TYPE_A, four);
+	assert_int_equal(fixture_send(fixture), NXRRSET);
+	fixture_prereq(fixture, "ns1", CLASS_IN, TYPE_A, four);
+	fixture_prereq(fixture, "ns1", CLASS_IN, TYPE_A, five);
+	fixture_prereq(fixture, "ns1", CLASS_IN, TYPE_A, six);
+	assert_int_equal(fixture_send(fixture), NXRRSET);
+	fixture_prereq(fixture, "nobody", CLASS_IN, TYPE_A, four);
+	assert_int_equal(fixture_send(fixture), NXRRSET);
 	/* names in rdata without case (1.1.1) */
-	scene_prereq(scene, "@", CLASS_IN, TYPE_NS, scene_name(scene, "NS1"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_prereq(scene, "ns1", CLASS_IN, TYPE_ANY, four);
-	assert_int_equal(scene_send(scene), FORMERR);
+	fixture_prereq(fixture, "@", CLASS_IN, TYPE_NS, fixture_name(fixture, "NS1"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_prereq(fixture, "ns1", CLASS_IN, TYPE_ANY, four);
+	assert_int_equal(fixture_send(fixture), FORMERR);
 }
 
 /* 5.7: the SOA as prerequisite is a lock on the version of the zone. */
 static void
 prereq__soa__serial_of_the_zone(void **state)
 {
-	struct scene *scene = *state;
-	uint32_t serial = scene->fake.view.serial;
+	struct fixture *fixture = *state;
+	uint32_t serial = fixture->fake.view.serial;
 
-	scene_prereq(scene, "@", CLASS_IN, TYPE_SOA, scene_soa(scene, "update", serial));
-	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->fake.view.serial, serial + 1);
-	scene_prereq(scene, "@", CLASS_IN, TYPE_SOA, scene_soa(scene, "update", serial));
-	assert_int_equal(scene_send(scene), NXRRSET);
+	fixture_prereq(fixture, "@", CLASS_IN, TYPE_SOA, fixture_soa(fixture, "update", serial));
+	fixture_add(fixture, "new", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->fake.view.serial, serial + 1);
+	fixture_prereq(fixture, "@", CLASS_IN, TYPE_SOA, fixture_soa(fixture, "update", serial));
+	assert_int_equal(fixture_send(fixture), NXRRSET);
 }
 
 /* _has.N is true when N has that one string. */
 static void
 prereq__has__one_string_of_the_number(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
-	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "CNAM=ACME"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_prereq(scene, "_has.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1511"));
-	assert_int_equal(scene_send(scene), NXRRSET);
-	scene_prereq(scene, "_has.4.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "ocn=1510"));
-	assert_int_equal(scene_send(scene), NXRRSET);
+	fixture_prereq(fixture, "_has.3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
+	fixture_prereq(
+	    fixture, "_has.3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "CNAM=ACME"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_prereq(fixture, "_has.3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=1511"));
+	assert_int_equal(fixture_send(fixture), NXRRSET);
+	fixture_prereq(fixture, "_has.4.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
+	assert_int_equal(fixture_send(fixture), NXRRSET);
 	/* no PIN is set: answered like a wrong one */
-	scene_prereq(scene, "_pin.3.2.1", CLASS_IN, TYPE_TXT, scene_txt(scene, "493821"));
-	assert_int_equal(scene_send(scene), NXRRSET);
+	fixture_prereq(fixture, "_pin.3.2.1", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "493821"));
+	assert_int_equal(fixture_send(fixture), NXRRSET);
 }
 
 /* 2.4: TTL must be zero; 2.4.1: no rdata. */
 static void
 prereq__ttl_or_rdata__formerr(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_prereq(scene, "ns1", CLASS_ANY, TYPE_A, none);
-	scene->prereqs[0].ttl = 1;
-	assert_int_equal(scene_send(scene), FORMERR);
-	scene_prereq(scene, "ns1", CLASS_ANY, TYPE_A, scene_a(scene, "\1\2\3\4"));
-	assert_int_equal(scene_send(scene), FORMERR);
-	scene_prereq(scene, "ns1", CLASS_NONE, TYPE_A, scene_a(scene, "\1\2\3\4"));
-	assert_int_equal(scene_send(scene), FORMERR);
+	fixture_prereq(fixture, "ns1", CLASS_ANY, TYPE_A, none);
+	fixture->prereqs[0].ttl = 1;
+	assert_int_equal(fixture_send(fixture), FORMERR);
+	fixture_prereq(fixture, "ns1", CLASS_ANY, TYPE_A, fixture_a(fixture, "\1\2\3\4"));
+	assert_int_equal(fixture_send(fixture), FORMERR);
+	fixture_prereq(fixture, "ns1", CLASS_NONE, TYPE_A, fixture_a(fixture, "\1\2\3\4"));
+	assert_int_equal(fixture_send(fixture), FORMERR);
 }
 
 struct form {
@@ -202,19 +203,19 @@ prescan__forms__table_of_3_4_1(void **state)
 		{ CLASS_NONE, TYPE_ANY, 0, true, FORMERR },
 		{ CLASS_CH, TYPE_A, 0, true, FORMERR },
 	};
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
 		const struct form *row = &rows[i];
 		char name[8];
 		snprintf(name, sizeof name, "n%zu", i);
-		scene_add(scene, name, TYPE_A, scene_a(scene, "\1\1\1\1"));
-		scene_change(scene, "host", row->rclass, row->type, row->ttl,
-		    row->has_rdata ? scene_a(scene, "\1\1\1\2") : none);
-		int rcode = scene_send(scene);
+		fixture_add(fixture, name, TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+		fixture_change(fixture, "host", row->rclass, row->type, row->ttl,
+		    row->has_rdata ? fixture_a(fixture, "\1\1\1\2") : none);
+		int rcode = fixture_send(fixture);
 		if (rcode != row->rcode)
 			fail_msg("row %zu: %d, not %d", i, rcode, row->rcode);
-		if (scene_is_empty(scene, name) != (rcode != NOERROR))
+		if (fixture_is_empty(fixture, name) != (rcode != NOERROR))
 			fail_msg("row %zu: all or nothing", i);
 	}
 }
@@ -224,13 +225,13 @@ static void
 prescan__types_not_allowed__refused_with_reason(void **state)
 {
 	static const uint16_t types[] = { TYPE_RRSIG, TYPE_NSEC, TYPE_NSEC3, TYPE_NSEC3PARAM };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
-		scene_add(scene, "host", types[i], scene_name(scene, "x"));
-		assert_int_equal(scene_send(scene), REFUSED);
-		assert_int_equal(scene->out.error_code, ERROR_CODE_TYPE_NOT_ALLOWED);
-		assert_string_not_equal(scene->out.reason.text, "");
+		fixture_add(fixture, "host", types[i], fixture_name(fixture, "x"));
+		assert_int_equal(fixture_send(fixture), REFUSED);
+		assert_int_equal(fixture->out.error_code, ERROR_CODE_TYPE_NOT_ALLOWED);
+		assert_string_not_equal(fixture->out.reason.text, "");
 	}
 }
 
@@ -240,13 +241,13 @@ static void
 prescan__record_longer_than_messages__refused(void **state)
 {
 	static const uint8_t bytes[RDATA_SENT_MAX + 1];
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "host", 65280, (struct blob){ bytes, RDATA_SENT_MAX });
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_add(scene, "host", 65280, (struct blob){ bytes, RDATA_SENT_MAX + 1 });
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
+	fixture_add(fixture, "host", 65280, (struct blob){ bytes, RDATA_SENT_MAX });
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_add(fixture, "host", 65280, (struct blob){ bytes, RDATA_SENT_MAX + 1 });
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_LIMIT);
 }
 
 /* Names that the registry keeps for itself. */
@@ -258,98 +259,99 @@ prescan__reserved_names__refused(void **state)
 		/* slips, at which secrets would be public */
 		"_pin.0.9.8.7.6.5.4.3.2.1.0.9.8.7.6.5", "_pin.x.3.2.1", "_code.host",
 		"k._key.15-10._ocn", "k._key.1510" };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-		scene_add_txt(scene, names[i], "x-a=b");
-		if (scene_send(scene) != REFUSED)
+		fixture_add_txt(fixture, names[i], "x-a=b");
+		if (fixture_send(fixture) != REFUSED)
 			fail_msg("accepted: %s", names[i]);
-		assert_int_equal(scene->out.error_code, ERROR_CODE_RESERVED_NAME);
+		assert_int_equal(fixture->out.error_code, ERROR_CODE_RESERVED_NAME);
 	}
-	scene->request.channel = CHANNEL_CONTROL;
-	scene_add_txt(scene, "x._registry", "x-a=b");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_false(scene->out.is_public);
-	scene->request.channel = CHANNEL_UPDATE;
-	scene_add_txt(scene, "x._registry", "x-a=b");
-	assert_int_equal(scene_send(scene), REFUSED);
+	fixture->request.channel = CHANNEL_CONTROL;
+	fixture_add_txt(fixture, "x._registry", "x-a=b");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_false(fixture->out.is_public);
+	fixture->request.channel = CHANNEL_UPDATE;
+	fixture_add_txt(fixture, "x._registry", "x-a=b");
+	assert_int_equal(fixture_send(fixture), REFUSED);
 }
 
 /* 3.4.2.2: an equal record is replaced, and its TTL is the RRset's. */
 static void
 update__add_equal__ttl_of_the_rrset(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_change(scene, "ns1", CLASS_IN, TYPE_A, 60, scene_a(scene, "\1\2\3\4"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "ns1", TYPE_A), 2);
-	assert_int_equal(scene_ttl(scene, "ns1", TYPE_A), 60);
-	assert_true(scene->out.is_public);
+	fixture_change(fixture, "ns1", CLASS_IN, TYPE_A, 60, fixture_a(fixture, "\1\2\3\4"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "ns1", TYPE_A), 2);
+	assert_int_equal(fixture_ttl(fixture, "ns1", TYPE_A), 60);
+	assert_true(fixture->out.is_public);
 	/* RFC 2181 8: the top bit makes it 0 */
-	scene_change(scene, "ns1", CLASS_IN, TYPE_A, 0x80000001u, scene_a(scene, "\1\2\3\4"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_ttl(scene, "ns1", TYPE_A), 0);
+	fixture_change(
+	    fixture, "ns1", CLASS_IN, TYPE_A, 0x80000001u, fixture_a(fixture, "\1\2\3\4"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_ttl(fixture, "ns1", TYPE_A), 0);
 }
 
 /* R3: Nothing changes: the transaction is empty, and the serial stays. */
 static void
 update__no_effect__serial_stays(void **state)
 {
-	struct scene *scene = *state;
-	uint32_t serial = scene->fake.view.serial;
+	struct fixture *fixture = *state;
+	uint32_t serial = fixture->fake.view.serial;
 
-	scene_add(scene, "ns1", TYPE_A, scene_a(scene, "\1\2\3\4"));
-	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\2\3\4"));
-	scene_delete_name(scene, "new");
-	scene_delete_type(scene, "nobody", TYPE_A);
-	scene_delete(scene, "ns1", TYPE_A, scene_a(scene, "\7\7\7\7"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.transaction.n_changes, 0);
-	assert_false(scene->out.is_public);
-	assert_int_equal(scene->fake.view.serial, serial);
+	fixture_add(fixture, "ns1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
+	fixture_add(fixture, "new", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
+	fixture_delete_name(fixture, "new");
+	fixture_delete_type(fixture, "nobody", TYPE_A);
+	fixture_delete(fixture, "ns1", TYPE_A, fixture_a(fixture, "\7\7\7\7"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.transaction.n_changes, 0);
+	assert_false(fixture->out.is_public);
+	assert_int_equal(fixture->fake.view.serial, serial);
 }
 
 /* 3.4.2.2: a CNAME and other data exclude each other, silently. */
 static void
 update__cname__alone_or_not_at_all(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "ns1", TYPE_CNAME, scene_name(scene, "x"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "ns1", TYPE_CNAME), 0);
-	scene_add(scene, "alias", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "alias", TYPE_A), 0);
-	scene_add(scene, "alias", TYPE_CNAME, scene_name(scene, "other"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "alias", TYPE_CNAME), 1);
-	assert_true(scene_has(scene, "alias", TYPE_CNAME, scene_name(scene, "other")));
+	fixture_add(fixture, "ns1", TYPE_CNAME, fixture_name(fixture, "x"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "ns1", TYPE_CNAME), 0);
+	fixture_add(fixture, "alias", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "alias", TYPE_A), 0);
+	fixture_add(fixture, "alias", TYPE_CNAME, fixture_name(fixture, "other"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "alias", TYPE_CNAME), 1);
+	assert_true(fixture_has(fixture, "alias", TYPE_CNAME, fixture_name(fixture, "other")));
 	/* in one message, in its order */
-	scene_delete_name(scene, "alias");
-	scene_add(scene, "alias", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "alias", TYPE_A), 1);
-	assert_int_equal(scene_count(scene, "alias", TYPE_CNAME), 0);
+	fixture_delete_name(fixture, "alias");
+	fixture_add(fixture, "alias", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "alias", TYPE_A), 1);
+	assert_int_equal(fixture_count(fixture, "alias", TYPE_CNAME), 0);
 }
 
 /* An import is told: exit 0 means that all of the file is there. */
 static void
 update__beside_cname_in_import__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "import"));
-	scene_add(scene, "alias", TYPE_A, scene_a(scene, "\1\2\3\4"));
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_CNAME_CONFLICT);
-	assert_string_equal(scene->out.reason.text,
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "import"));
+	fixture_add(fixture, "alias", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_CNAME_CONFLICT);
+	assert_string_equal(fixture->out.reason.text,
 	    "alias.e164.example.: a CNAME cannot stand beside other records");
-	scene_prereq(scene, "_force", CLASS_IN, TYPE_TXT, scene_txt(scene, "import"));
-	scene_add(scene, "ns1", TYPE_CNAME, scene_name(scene, "alias"));
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_CNAME_CONFLICT);
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "import"));
+	fixture_add(fixture, "ns1", TYPE_CNAME, fixture_name(fixture, "alias"));
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_CNAME_CONFLICT);
 }
 
 /* R3: 3.4.2.2: the SOA is replaced only by one with a newer serial, which
@@ -357,41 +359,41 @@ update__beside_cname_in_import__refused(void **state)
 static void
 update__soa__newer_serial_only(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "other", SERIAL - 1));
-	scene_add(scene, "ns1", TYPE_SOA, scene_soa(scene, "other", 99));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.transaction.n_changes, 0);
-	assert_int_equal(scene->out.serial_wanted, 0);
-	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "other", 1000));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.serial_wanted, 1000);
-	assert_true(scene->out.is_public);
-	assert_int_equal(scene_count(scene, "@", TYPE_SOA), 1);
+	fixture_add(fixture, "@", TYPE_SOA, fixture_soa(fixture, "other", SERIAL - 1));
+	fixture_add(fixture, "ns1", TYPE_SOA, fixture_soa(fixture, "other", 99));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.transaction.n_changes, 0);
+	assert_int_equal(fixture->out.serial_wanted, 0);
+	fixture_add(fixture, "@", TYPE_SOA, fixture_soa(fixture, "other", 1000));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.serial_wanted, 1000);
+	assert_true(fixture->out.is_public);
+	assert_int_equal(fixture_count(fixture, "@", TYPE_SOA), 1);
 	/* only the serial: no record differs, but the zone is a new one */
-	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "other", 2000));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.transaction.n_changes, 0);
-	assert_true(scene->out.is_public);
-	assert_int_equal(scene->fake.view.serial, 2000);
+	fixture_add(fixture, "@", TYPE_SOA, fixture_soa(fixture, "other", 2000));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.transaction.n_changes, 0);
+	assert_true(fixture->out.is_public);
+	assert_int_equal(fixture->fake.view.serial, 2000);
 	/* the same serial: the record is ignored */
-	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "third", 2000));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.transaction.n_changes, 0);
-	assert_int_equal(scene->fake.view.serial, 2000);
+	fixture_add(fixture, "@", TYPE_SOA, fixture_soa(fixture, "third", 2000));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.transaction.n_changes, 0);
+	assert_int_equal(fixture->fake.view.serial, 2000);
 	/* two steps in one request do not lead back to an older serial */
-	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "far", 0x70000000));
-	scene_add(scene, "@", TYPE_SOA, scene_soa(scene, "round", 0xe0000000));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->fake.view.serial, 0x70000000);
+	fixture_add(fixture, "@", TYPE_SOA, fixture_soa(fixture, "far", 0x70000000));
+	fixture_add(fixture, "@", TYPE_SOA, fixture_soa(fixture, "round", 0xe0000000));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->fake.view.serial, 0x70000000);
 }
 
 static struct blob
-soa_with_minimum(struct scene *scene, uint32_t serial, uint32_t minimum)
+soa_with_minimum(struct fixture *fixture, uint32_t serial, uint32_t minimum)
 {
-	const struct blob soa = scene_soa(scene, "ns1", serial);
-	uint8_t *rdata = arena_copy(&scene->arena, soa.data, soa.len);
+	const struct blob soa = fixture_soa(fixture, "ns1", serial);
+	uint8_t *rdata = arena_copy(&fixture->arena, soa.data, soa.len);
 
 	put_u32(rdata + soa.len - 4, minimum);
 	return (struct blob){ rdata, soa.len };
@@ -401,144 +403,146 @@ soa_with_minimum(struct scene *scene, uint32_t serial, uint32_t minimum)
 static void
 update__soa__ttl_and_minimum_lowered(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_change(scene, "@", CLASS_IN, TYPE_SOA, 86400, soa_with_minimum(scene, 1000, 86400));
-	scene_done(scene);
-	assert_int_equal(scene->out.n_warnings, 1);
-	assert_int_equal(scene_ttl(scene, "@", TYPE_SOA), 900);
-	assert_true(scene_has(scene, "@", TYPE_SOA, soa_with_minimum(scene, 0, 900)));
+	fixture_change(
+	    fixture, "@", CLASS_IN, TYPE_SOA, 86400, soa_with_minimum(fixture, 1000, 86400));
+	fixture_done(fixture);
+	assert_int_equal(fixture->out.n_warnings, 1);
+	assert_int_equal(fixture_ttl(fixture, "@", TYPE_SOA), 900);
+	assert_true(fixture_has(fixture, "@", TYPE_SOA, soa_with_minimum(fixture, 0, 900)));
 }
 
 /* R2: 3.4.2.3, 3.4.2.4: SOA and last NS of the apex are never deleted. */
 static void
 update__delete_apex__soa_and_ns_stay(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "@", TYPE_MX, scene_name(scene, "x"));
-	scene->changes[0].rdata = (struct blob){ (const uint8_t *)"\0\1\0", 3 };
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_delete_type(scene, "@", TYPE_SOA);
-	scene_delete_type(scene, "@", TYPE_NS);
-	scene_delete(scene, "@", TYPE_NS, scene_name(scene, "ns1"));
-	scene_delete(scene, "@", TYPE_SOA, scene_soa(scene, "update", SERIAL));
-	scene_delete_name(scene, "@");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "@", TYPE_SOA), 1);
-	assert_int_equal(scene_count(scene, "@", TYPE_NS), 1);
-	assert_int_equal(scene_count(scene, "@", TYPE_MX), 0);
-	scene_add(scene, "@", TYPE_NS, scene_name(scene, "ns2"));
-	scene_delete(scene, "@", TYPE_NS, scene_name(scene, "ns1"));
-	scene_delete(scene, "@", TYPE_NS, scene_name(scene, "ns2"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "@", TYPE_NS), 1);
-	assert_true(scene_has(scene, "@", TYPE_NS, scene_name(scene, "ns2")));
+	fixture_add(fixture, "@", TYPE_MX, fixture_name(fixture, "x"));
+	fixture->changes[0].rdata = (struct blob){ (const uint8_t *)"\0\1\0", 3 };
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_delete_type(fixture, "@", TYPE_SOA);
+	fixture_delete_type(fixture, "@", TYPE_NS);
+	fixture_delete(fixture, "@", TYPE_NS, fixture_name(fixture, "ns1"));
+	fixture_delete(fixture, "@", TYPE_SOA, fixture_soa(fixture, "update", SERIAL));
+	fixture_delete_name(fixture, "@");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "@", TYPE_SOA), 1);
+	assert_int_equal(fixture_count(fixture, "@", TYPE_NS), 1);
+	assert_int_equal(fixture_count(fixture, "@", TYPE_MX), 0);
+	fixture_add(fixture, "@", TYPE_NS, fixture_name(fixture, "ns2"));
+	fixture_delete(fixture, "@", TYPE_NS, fixture_name(fixture, "ns1"));
+	fixture_delete(fixture, "@", TYPE_NS, fixture_name(fixture, "ns2"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "@", TYPE_NS), 1);
+	assert_true(fixture_has(fixture, "@", TYPE_NS, fixture_name(fixture, "ns2")));
 }
 
 /* 3.4.2.3, 3.4.2.4 at other names: name, RRset, record. */
 static void
 update__deletes__name_rrset_record(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_delete(scene, "ns1", TYPE_A, scene_a(scene, "\1\2\3\4"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "ns1", TYPE_A), 1);
-	scene_add_txt(scene, "ns1", "hello");
-	scene_delete_type(scene, "ns1", TYPE_A);
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene_count(scene, "ns1", TYPE_A), 0);
-	assert_int_equal(scene_count(scene, "ns1", TYPE_TXT), 1);
-	scene_delete_name(scene, "ns1");
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_true(scene_is_empty(scene, "ns1"));
+	fixture_delete(fixture, "ns1", TYPE_A, fixture_a(fixture, "\1\2\3\4"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "ns1", TYPE_A), 1);
+	fixture_add_txt(fixture, "ns1", "hello");
+	fixture_delete_type(fixture, "ns1", TYPE_A);
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture_count(fixture, "ns1", TYPE_A), 0);
+	assert_int_equal(fixture_count(fixture, "ns1", TYPE_TXT), 1);
+	fixture_delete_name(fixture, "ns1");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_true(fixture_is_empty(fixture, "ns1"));
 }
 
 /* The authority, registrars and carriers may change something; others not. */
 static void
 rules_validate__role__others_refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_use_key(scene, "transfer.", ROLE_TRANSFER, "");
-	scene_add_txt(scene, "4.2.1", "ocn=1510");
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_NOT_AUTHORISED);
-	scene->request.actor.key.len = 0;
-	scene->request.actor.role = ROLE_NONE;
-	scene_add_txt(scene, "4.2.1", "ocn=1510");
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_NOT_AUTHORISED);
+	fixture_use_key(fixture, "transfer.", ROLE_TRANSFER, "");
+	fixture_add_txt(fixture, "4.2.1", "ocn=1510");
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_NOT_AUTHORIZED);
+	fixture->request.actor.key.len = 0;
+	fixture->request.actor.role = ROLE_NONE;
+	fixture_add_txt(fixture, "4.2.1", "ocn=1510");
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_NOT_AUTHORIZED);
 }
 
 /* The key is still active at that version, with that role. */
 static void
 rules_validate__key_not_active__refused(void **state)
 {
-	struct scene *scene = *state;
-	struct actor *actor = &scene->request.actor;
+	struct fixture *fixture = *state;
+	struct actor *actor = &fixture->request.actor;
 
 	actor->key_version = 2;
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_KEY_UNKNOWN);
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_KEY_UNKNOWN);
 	actor->key_version = 1;
-	assert_int_equal(scene_send(scene), NOERROR);
+	assert_int_equal(fixture_send(fixture), NOERROR);
 	actor->key.len = 0;
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_NOT_AUTHORISED);
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_NOT_AUTHORIZED);
 	require(dname_parse(&actor->key, "other.", 6, NULL) == OK);
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_KEY_UNKNOWN);
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_KEY_UNKNOWN);
 }
 
 /* An error of the view is returned. */
 static void
 rules_validate__view_fails__status_passed_on(void **state)
 {
-	struct scene *scene = *state;
-	const struct rules_env env = { .view = &scene->fake.view, .apex = &scene->apex };
+	struct fixture *fixture = *state;
+	const struct rules_env env = { .view = &fixture->fake.view, .apex = &fixture->apex };
 
-	scene_add_txt(scene, "4.2.1", "ocn=1510");
-	scene->fake.fail = ERR_IO;
-	assert_int_equal(rules_validate(&scene->arena, &env, &scene->request, &scene->out), ERR_IO);
-	scene->fake.fail = ERR_CORRUPT;
+	fixture_add_txt(fixture, "4.2.1", "ocn=1510");
+	fixture->fake.fail = ERR_IO;
 	assert_int_equal(
-	    rules_validate(&scene->arena, &env, &scene->request, &scene->out), ERR_CORRUPT);
+	    rules_validate(&fixture->arena, &env, &fixture->request, &fixture->out), ERR_IO);
+	fixture->fake.fail = ERR_CORRUPT;
+	assert_int_equal(
+	    rules_validate(&fixture->arena, &env, &fixture->request, &fixture->out), ERR_CORRUPT);
 }
 
 /* 100 records an RRset. */
 static void
 rules_validate__101_records__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (unsigned i = 0; i < 101; i++) {
 		char address[5] = { 1, 1, 1, (char)(i + 1) };
-		scene_add(scene, "host", TYPE_A, scene_a(scene, address));
+		fixture_add(fixture, "host", TYPE_A, fixture_a(fixture, address));
 	}
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
-	assert_int_equal(scene->out.at, 100);
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_LIMIT);
+	assert_int_equal(fixture->out.at, 100);
 	for (unsigned i = 0; i < 100; i++) {
 		char address[5] = { 1, 1, 1, (char)(i + 1) };
-		scene_add(scene, "host", TYPE_A, scene_a(scene, address));
+		fixture_add(fixture, "host", TYPE_A, fixture_a(fixture, address));
 	}
-	assert_int_equal(scene_send(scene), NOERROR);
-	scene_add(scene, "host", TYPE_A, scene_a(scene, "\2\2\2\2"));
-	assert_int_equal(scene_send(scene), REFUSED);
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_add(fixture, "host", TYPE_A, fixture_a(fixture, "\2\2\2\2"));
+	assert_int_equal(fixture_send(fixture), REFUSED);
 }
 
 /* 100 types a name. */
 static void
 rules_validate__101_types__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (unsigned i = 0; i < 101; i++)
-		scene_add(scene, "host", (uint16_t)(1000 + i), scene_a(scene, "\1\1\1\1"));
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
+		fixture_add(fixture, "host", (uint16_t)(1000 + i), fixture_a(fixture, "\1\1\1\1"));
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_LIMIT);
 }
 
 /* Rule: one change can replace all of a name, and one frame carry it to who
@@ -547,19 +551,19 @@ static void
 rules_validate__name_too_long__refused(void **state)
 {
 	static const uint8_t rdata[60000];
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	uint16_t type = 1000;
 	uint16_t rcode = NOERROR;
 
 	for (; rcode == NOERROR && type < 1000 + NODE_TYPES_MAX; type++) {
-		scene_add(scene, "host", type, (struct blob){ rdata, sizeof rdata });
-		rcode = scene_send(scene);
+		fixture_add(fixture, "host", type, (struct blob){ rdata, sizeof rdata });
+		rcode = fixture_send(fixture);
 	}
 	assert_int_equal(rcode, REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_LIMIT);
 	assert_int_equal(type - 1001, NODE_LEN_MAX / sizeof rdata);
-	scene_delete_name(scene, "host");
-	assert_int_equal(scene_send(scene), NOERROR);
+	fixture_delete_name(fixture, "host");
+	assert_int_equal(fixture_send(fixture), NOERROR);
 }
 
 /* Rule: each RRset fits into an answer. A BIND secondary accepts no change
@@ -568,13 +572,13 @@ static void
 rules_validate__rrset_too_long__refused(void **state)
 {
 	static uint8_t rdatas[3][30000] = { { 1 }, { 2 }, { 3 } };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (unsigned i = 0; i < 3; i++) {
-		scene_add(scene, "host", 1000, (struct blob){ rdatas[i], sizeof rdatas[i] });
-		assert_int_equal(scene_send(scene), i < 2 ? NOERROR : REFUSED);
+		fixture_add(fixture, "host", 1000, (struct blob){ rdatas[i], sizeof rdatas[i] });
+		assert_int_equal(fixture_send(fixture), i < 2 ? NOERROR : REFUSED);
 	}
-	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_LIMIT);
 }
 
 /* 4 MiB a changeset; nothing is left of the changes. */
@@ -582,18 +586,18 @@ static void
 rules_validate__changes_too_large__refused(void **state)
 {
 	static uint8_t rdatas[80][60000];
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char name[16];
 
 	for (uint8_t i = 0; i < 80; i++) {
 		snprintf(name, sizeof name, "host%u", i);
 		rdatas[i][0] = i; /* equal records would be written once */
-		scene_add(scene, name, 65400, (struct blob){ rdatas[i], sizeof rdatas[i] });
+		fixture_add(fixture, name, 65400, (struct blob){ rdatas[i], sizeof rdatas[i] });
 	}
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_TOO_LARGE);
-	assert_int_equal(scene->out.transaction.n_changes, 0);
-	assert_false(scene->out.is_public);
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_TOO_LARGE);
+	assert_int_equal(fixture->out.transaction.n_changes, 0);
+	assert_false(fixture->out.is_public);
 }
 
 /* M5: The transaction: owner order, whole RRsets when the TTL changes, cached
@@ -601,17 +605,17 @@ rules_validate__changes_too_large__refused(void **state)
 static void
 rules_validate__transaction__owner_order_and_cached_reply(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene->request.id.bytes[3] = 42;
-	scene->request.time_signed_s = 77;
-	scene->now_ms = 77999;
-	scene_add(scene, "z", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	scene_add(scene, "9.1", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	scene_add(scene, "a", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	scene_delete_name(scene, "ns1");
-	assert_int_equal(scene_send(scene), NOERROR);
-	const struct transaction *transaction = &scene->out.transaction;
+	fixture->request.id.bytes[3] = 42;
+	fixture->request.time_signed_s = 77;
+	fixture->now_ms = 77999;
+	fixture_add(fixture, "z", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	fixture_add(fixture, "9.1", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	fixture_add(fixture, "a", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	fixture_delete_name(fixture, "ns1");
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	const struct transaction *transaction = &fixture->out.transaction;
 	assert_int_equal(transaction->n_changes, 4);
 	assert_int_equal(transaction->cached_reply.id.bytes[3], 42);
 	assert_int_equal(transaction->cached_reply.time_signed_s, 77);
@@ -647,19 +651,19 @@ rules_validate__time_signed__within_fudge(void **state)
 		{ UINT64_C(0xffffffffffff), 65535, NOTAUTH },
 		{ 1, 65535, NOTAUTH },
 	};
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene->now_ms = NOW_S * 1000 + 999;
+	fixture->now_ms = NOW_S * 1000 + 999;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		scene->request.time_signed_s = rows[i].signed_s;
-		scene->request.fudge_s = rows[i].fudge_s;
-		scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
-		if (scene_send(scene) != rows[i].rcode)
-			fail_msg("row %zu: %d", i, scene->out.rcode);
+		fixture->request.time_signed_s = rows[i].signed_s;
+		fixture->request.fudge_s = rows[i].fudge_s;
+		fixture_add(fixture, "new", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+		if (fixture_send(fixture) != rows[i].rcode)
+			fail_msg("row %zu: %d", i, fixture->out.rcode);
 		bool is_late = rows[i].rcode != NOERROR;
-		assert_int_equal(scene->out.validated, is_late ? VALIDATED_DROPPED : VALIDATED);
+		assert_int_equal(fixture->out.validated, is_late ? VALIDATED_DROPPED : VALIDATED);
 		assert_int_equal(
-		    scene->out.error_code, is_late ? ERROR_CODE_BAD_TIME : ERROR_CODE_NONE);
+		    fixture->out.error_code, is_late ? ERROR_CODE_BAD_TIME : ERROR_CODE_NONE);
 	}
 }
 
@@ -681,73 +685,73 @@ find_refused(void *arg, const struct cached_reply *wanted, struct cached_reply *
 static void
 rules_validate__repeat__first_result(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene->reply_cache.find = find_refused;
-	scene->request.id.bytes[0] = 42;
-	scene->request.time_signed_s = 1;
-	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.validated, VALIDATED_REPEAT);
-	assert_int_equal(scene->out.slot, 77);
-	assert_true(scene_is_empty(scene, "new"));
-	scene->request.id.bytes[1] = 1;
-	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.validated, VALIDATED_REPEAT);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_LIMIT);
-	scene->request.actor.key_version = 2;
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.validated, VALIDATED);
-	assert_int_equal(scene->out.error_code, ERROR_CODE_KEY_UNKNOWN);
-	scene->request.actor.key_version = 1;
-	scene->request.time_signed_s = 0;
-	scene_add(scene, "new", TYPE_A, scene_a(scene, "\1\1\1\1"));
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.validated, VALIDATED);
+	fixture->reply_cache.find = find_refused;
+	fixture->request.id.bytes[0] = 42;
+	fixture->request.time_signed_s = 1;
+	fixture_add(fixture, "new", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.validated, VALIDATED_REPEAT);
+	assert_int_equal(fixture->out.slot, 77);
+	assert_true(fixture_is_empty(fixture, "new"));
+	fixture->request.id.bytes[1] = 1;
+	fixture_add(fixture, "new", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.validated, VALIDATED_REPEAT);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_LIMIT);
+	fixture->request.actor.key_version = 2;
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.validated, VALIDATED);
+	assert_int_equal(fixture->out.error_code, ERROR_CODE_KEY_UNKNOWN);
+	fixture->request.actor.key_version = 1;
+	fixture->request.time_signed_s = 0;
+	fixture_add(fixture, "new", TYPE_A, fixture_a(fixture, "\1\1\1\1"));
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.validated, VALIDATED);
 }
 
 /* R1: A thousand numbers in one request are one request. */
 static void
 rules_validate__bulk__all_or_nothing(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char name[32];
 
 	for (unsigned i = 0; i < 1000; i++) {
 		snprintf(name, sizeof name, "%u.%u.%u.5", i % 10, i / 10 % 10, i / 100);
-		scene_add_txt(scene, name, "ocn=1510");
+		fixture_add_txt(fixture, name, "ocn=1510");
 	}
-	scene_add(scene, "x._registry", TYPE_A, none);
-	assert_int_equal(scene_send(scene), REFUSED);
-	assert_int_equal(scene->out.at, 1000);
-	assert_true(scene_is_empty(scene, "0.0.0.5"));
+	fixture_add(fixture, "x._registry", TYPE_A, none);
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	assert_int_equal(fixture->out.at, 1000);
+	assert_true(fixture_is_empty(fixture, "0.0.0.5"));
 	for (unsigned i = 0; i < 1000; i++) {
 		snprintf(name, sizeof name, "%u.%u.%u.5", i % 10, i / 10 % 10, i / 100);
-		scene_add_txt(scene, name, "ocn=1510");
+		fixture_add_txt(fixture, name, "ocn=1510");
 	}
-	assert_int_equal(scene_send(scene), NOERROR);
-	assert_int_equal(scene->out.transaction.n_changes, 1000);
+	assert_int_equal(fixture_send(fixture), NOERROR);
+	assert_int_equal(fixture->out.transaction.n_changes, 1000);
 }
 
 /* A refusal says which name it is about, also after warnings. */
 static void
 rules_validate__refused_after_warnings__names_number(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 	char name[16];
 
 	for (unsigned i = 0; i < 32; i++) {
 		snprintf(name, sizeof name, "%u.%u.5", i % 10, i / 10);
-		scene_add_txt(scene, name, "no attribute");
+		fixture_add_txt(fixture, name, "no attribute");
 	}
-	scene_add(scene, "*.9.5", TYPE_NS, scene_name(scene, "ns1"));
-	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
-	assert_int_equal(scene->out.n_warnings, 32);
-	assert_non_null(strstr(scene->out.warnings[0].reason.text, "+500: "));
+	fixture_add(fixture, "*.9.5", TYPE_NS, fixture_name(fixture, "ns1"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
+	assert_int_equal(fixture->out.n_warnings, 32);
+	assert_non_null(strstr(fixture->out.warnings[0].reason.text, "+500: "));
 	char number[SUBJECT_TEXT];
-	assert_string_equal(subject_format(number, scene->out.subject), "+59*");
-	assert_ptr_equal(strstr(scene->out.reason.text, "+59*: "), scene->out.reason.text);
+	assert_string_equal(subject_format(number, fixture->out.subject), "+59*");
+	assert_ptr_equal(strstr(fixture->out.reason.text, "+59*: "), fixture->out.reason.text);
 }
 
 /* RFC 1982 3.2, and 0 is skipped. */
@@ -769,7 +773,7 @@ serial__arithmetic__rfc1982(void **state)
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(rules_validate__bootstrap__serial_as_given),
 		TEST(prereq__without_value__table_of_3_2),

@@ -7,25 +7,25 @@
 #include "model/secrets.h"
 #include "model/signing.h"
 #include "unit/blob.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 static void
-send_changes(struct scene *scene, const struct request *made, enum error_code error_code)
+send_changes(struct fixture *fixture, const struct request *made, enum error_code error_code)
 {
 	for (size_t i = 0; i < made->n_changes; i++)
-		scene->changes[scene->request.n_changes++] = made->changes[i];
-	scene->request.channel = CHANNEL_CONTROL;
-	scene_expect(scene, error_code == ERROR_CODE_NONE ? NOERROR : REFUSED, error_code);
+		fixture->changes[fixture->request.n_changes++] = made->changes[i];
+	fixture->request.channel = CHANNEL_CONTROL;
+	fixture_expect(fixture, error_code == ERROR_CODE_NONE ? NOERROR : REFUSED, error_code);
 }
 
 static void
-renew(struct scene *scene, uint32_t version, uint64_t members_slot, enum error_code error_code)
+renew(struct fixture *fixture, uint32_t version, uint64_t members_slot, enum error_code error_code)
 {
 	const struct secrets_record record = { version, members_slot, BLOB("list") };
 	struct request made = { .n_changes = 0 };
 
-	secrets_put_record(&scene->arena, &made, &record);
-	send_changes(scene, &made, error_code);
+	secrets_put_record(&fixture->arena, &made, &record);
+	send_changes(fixture, &made, error_code);
 }
 
 /* Rule: a renewal is for the present members, and follows the last one. */
@@ -43,15 +43,15 @@ renewal__other_members_or_version__refused(void **state)
 static void
 secrets_require__renewed_meanwhile__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	renew(scene, 1, 0, ERROR_CODE_NONE);
-	secrets_require(&scene->arena, &scene->request, none);
-	assert_int_equal(scene_send(scene), YXRRSET);
+	renew(fixture, 1, 0, ERROR_CODE_NONE);
+	secrets_require(&fixture->arena, &fixture->request, none);
+	assert_int_equal(fixture_send(fixture), YXRRSET);
 }
 
 static void
-put_key(struct scene *scene, uint32_t version, uint8_t sealed_with, enum error_code error_code)
+put_key(struct fixture *fixture, uint32_t version, uint8_t sealed_with, enum error_code error_code)
 {
 	const uint8_t sealed[] = { 0, 0, 0, sealed_with };
 	const struct key_record key = { .version = version,
@@ -62,19 +62,20 @@ put_key(struct scene *scene, uint32_t version, uint8_t sealed_with, enum error_c
 	const struct dname name = { .len = 3, .bytes = "\1k" };
 	struct request made;
 
-	assert_int_equal(key_replace_request(&scene->arena, &made, &name, &key, none), OK);
-	send_changes(scene, &made, error_code);
+	assert_int_equal(key_replace_request(&fixture->arena, &made, &name, &key, none), OK);
+	send_changes(fixture, &made, error_code);
 }
 
 static void
-order(struct scene *scene, enum signing_verb verb, uint8_t sealed_with, enum error_code error_code)
+order(struct fixture *fixture, enum signing_verb verb, uint8_t sealed_with,
+    enum error_code error_code)
 {
 	const struct signing_command order = { .verb = verb,
 		.key.sealed = { 0, 0, 0, sealed_with } };
 	struct request made;
 
-	signing_request(&scene->arena, &made, &order);
-	send_changes(scene, &made, error_code);
+	signing_request(&fixture->arena, &made, &order);
+	send_changes(fixture, &made, error_code);
 }
 
 /* Rule: no key is sealed with secrets that a thief may have. Keys that are
@@ -82,26 +83,26 @@ order(struct scene *scene, enum signing_verb verb, uint8_t sealed_with, enum err
 static void
 key__sealed_with_old_secrets__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns"));
-	scene_done(scene);
-	renew(scene, 1, 0, ERROR_CODE_NONE);
-	put_key(scene, 1, 0, ERROR_CODE_OLD_SECRETS);
-	put_key(scene, 1, 1, ERROR_CODE_NONE);
-	order(scene, SIGNING_ENABLE, 0, ERROR_CODE_OLD_SECRETS);
-	order(scene, SIGNING_ENABLE, 1, ERROR_CODE_NONE);
-	renew(scene, 2, 0, ERROR_CODE_NONE);
-	order(scene, SIGNING_DISABLE, 0, ERROR_CODE_NONE);
-	order(scene, SIGNING_RESEAL, 2, ERROR_CODE_NONE);
-	order(scene, SIGNING_RESEAL, 1, ERROR_CODE_OLD_SECRETS);
-	put_key(scene, 1, 2, ERROR_CODE_NONE);
+	fixture_add(fixture, "w", TYPE_NS, fixture_name(fixture, "ns"));
+	fixture_done(fixture);
+	renew(fixture, 1, 0, ERROR_CODE_NONE);
+	put_key(fixture, 1, 0, ERROR_CODE_OLD_SECRETS);
+	put_key(fixture, 1, 1, ERROR_CODE_NONE);
+	order(fixture, SIGNING_ENABLE, 0, ERROR_CODE_OLD_SECRETS);
+	order(fixture, SIGNING_ENABLE, 1, ERROR_CODE_NONE);
+	renew(fixture, 2, 0, ERROR_CODE_NONE);
+	order(fixture, SIGNING_DISABLE, 0, ERROR_CODE_NONE);
+	order(fixture, SIGNING_RESEAL, 2, ERROR_CODE_NONE);
+	order(fixture, SIGNING_RESEAL, 1, ERROR_CODE_OLD_SECRETS);
+	put_key(fixture, 1, 2, ERROR_CODE_NONE);
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, scene_setup, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(renewal__other_members_or_version__refused),
 		TEST(secrets_require__renewed_meanwhile__refused),

@@ -6,33 +6,33 @@
 
 #include "model/signing.h"
 #include "unit/blob.h"
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #define DS BLOB("\0\1\15\11digest")
 #define KEY BLOB("\1\1\3\15key")
 
 static uint16_t
-give(struct scene *scene, enum signing_verb verb)
+give(struct fixture *fixture, enum signing_verb verb)
 {
 	struct signing_command order = { .verb = verb, .n_ticks = 1 };
 	struct request made;
 
 	order.key.public[0] = (uint8_t)verb;
-	signing_request(&scene->arena, &made, &order);
-	scene_change(
-	    scene, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_COMMAND, 0, made.changes[0].rdata);
-	return scene_send(scene);
+	signing_request(&fixture->arena, &made, &order);
+	fixture_change(
+	    fixture, "_dnssec._registry", CLASS_IN, TYPE_SIGNING_COMMAND, 0, made.changes[0].rdata);
+	return fixture_send(fixture);
 }
 
 static int
 setup(void **state)
 {
-	struct scene *scene = scene_create();
+	struct fixture *fixture = fixture_create();
 
-	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns"));
-	scene_done(scene);
-	scene->request.channel = CHANNEL_CONTROL;
-	*state = scene;
+	fixture_add(fixture, "w", TYPE_NS, fixture_name(fixture, "ns"));
+	fixture_done(fixture);
+	fixture->request.channel = CHANNEL_CONTROL;
+	*state = fixture;
 	return 0;
 }
 
@@ -40,20 +40,20 @@ setup(void **state)
 static void
 update__key_records__stay_as_the_keys_say(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	assert_int_equal(give(scene, SIGNING_ENABLE), NOERROR);
-	assert_int_equal(give(scene, SIGNING_DISABLE), NOERROR);
-	scene_add(scene, "e164.example.", TYPE_DNSKEY, KEY);
-	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
-	scene_add(scene, "host", TYPE_CDNSKEY, KEY);
-	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
-	scene_add(scene, "e164.example.", TYPE_CDS, DS);
-	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
-	scene_delete_name(scene, "e164.example.");
-	scene_done(scene);
-	assert_int_equal(scene_count(scene, "e164.example.", TYPE_DNSKEY), 1);
-	assert_int_equal(scene_count(scene, "e164.example.", TYPE_CDS), 1);
+	assert_int_equal(give(fixture, SIGNING_ENABLE), NOERROR);
+	assert_int_equal(give(fixture, SIGNING_DISABLE), NOERROR);
+	fixture_add(fixture, "e164.example.", TYPE_DNSKEY, KEY);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
+	fixture_add(fixture, "host", TYPE_CDNSKEY, KEY);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
+	fixture_add(fixture, "e164.example.", TYPE_CDS, DS);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
+	fixture_delete_name(fixture, "e164.example.");
+	fixture_done(fixture);
+	assert_int_equal(fixture_count(fixture, "e164.example.", TYPE_DNSKEY), 1);
+	assert_int_equal(fixture_count(fixture, "e164.example.", TYPE_CDS), 1);
 }
 
 /* Rule: the state changes only by an order, from the control socket, once all
@@ -61,27 +61,27 @@ update__key_records__stay_as_the_keys_say(void **state)
 static void
 order__wrong_way__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	assert_int_equal(give(scene, SIGNING_ENABLE), NOERROR);
-	scene_delete_name(scene, "_dnssec._registry");
-	scene_expect(scene, REFUSED, ERROR_CODE_DNSSEC);
-	scene->request.channel = CHANNEL_UPDATE;
-	assert_int_equal(give(scene, SIGNING_ROLL), REFUSED);
+	assert_int_equal(give(fixture, SIGNING_ENABLE), NOERROR);
+	fixture_delete_name(fixture, "_dnssec._registry");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_DNSSEC);
+	fixture->request.channel = CHANNEL_UPDATE;
+	assert_int_equal(give(fixture, SIGNING_ROLL), REFUSED);
 }
 
 /* Rule: a tick changes signatures, so it moves the serial. */
 static void
 tick__time_has_come__serial_moves(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	assert_int_equal(give(scene, SIGNING_ENABLE), NOERROR);
-	assert_int_equal(give(scene, SIGNING_TICK), NOERROR);
-	assert_false(scene->out.is_public);
-	scene->now_ms += SIGNING_TICK_S * 1000;
-	assert_int_equal(give(scene, SIGNING_TICK), NOERROR);
-	assert_true(scene->out.is_public);
+	assert_int_equal(give(fixture, SIGNING_ENABLE), NOERROR);
+	assert_int_equal(give(fixture, SIGNING_TICK), NOERROR);
+	assert_false(fixture->out.is_public);
+	fixture->now_ms += SIGNING_TICK_S * 1000;
+	assert_int_equal(give(fixture, SIGNING_TICK), NOERROR);
+	assert_true(fixture->out.is_public);
 }
 
 /* RFC 4035 2.4: DS stands beside NS, and not at the apex. */
@@ -89,22 +89,22 @@ static void
 ds__without_delegation__refused(void **state)
 {
 	static const char *const wrong[] = { "e164.example.", "w" };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add(scene, "sub", TYPE_DS, DS);
-	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
+	fixture_add(fixture, "sub", TYPE_DS, DS);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
 	for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
-		scene_add(scene, wrong[i], TYPE_NS, scene_name(scene, "ns"));
-		scene_add(scene, wrong[i], TYPE_DS, DS);
-		scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
+		fixture_add(fixture, wrong[i], TYPE_NS, fixture_name(fixture, "ns"));
+		fixture_add(fixture, wrong[i], TYPE_DS, DS);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
 	}
-	scene_add(scene, "sub", TYPE_DS, DS);
-	scene_add(scene, "sub", TYPE_NS, scene_name(scene, "ns"));
-	scene_done(scene);
-	scene_delete_type(scene, "sub", TYPE_NS);
-	scene_expect(scene, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
-	scene_delete_name(scene, "sub");
-	scene_done(scene);
+	fixture_add(fixture, "sub", TYPE_DS, DS);
+	fixture_add(fixture, "sub", TYPE_NS, fixture_name(fixture, "ns"));
+	fixture_done(fixture);
+	fixture_delete_type(fixture, "sub", TYPE_NS);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
+	fixture_delete_name(fixture, "sub");
+	fixture_done(fixture);
 }
 
 /* Rule: in a signed zone w, which has unsigned answers below it, is a zone
@@ -112,24 +112,24 @@ ds__without_delegation__refused(void **state)
 static void
 own_cut__last_ns_deleted__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_delete_name(scene, "w");
-	scene_done(scene);
-	assert_int_equal(give(scene, SIGNING_ENABLE), REFUSED);
-	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns"));
-	scene_done(scene);
-	assert_int_equal(give(scene, SIGNING_ENABLE), NOERROR);
-	scene_delete_name(scene, "w");
-	scene_expect(scene, REFUSED, ERROR_CODE_DNSSEC);
-	scene_delete(scene, "w", TYPE_NS, scene_name(scene, "ns"));
-	scene_expect(scene, REFUSED, ERROR_CODE_DNSSEC);
-	scene_delete_type(scene, "w", TYPE_NS);
-	scene_add(scene, "w", TYPE_NS, scene_name(scene, "ns2"));
-	scene_done(scene);
+	fixture_delete_name(fixture, "w");
+	fixture_done(fixture);
+	assert_int_equal(give(fixture, SIGNING_ENABLE), REFUSED);
+	fixture_add(fixture, "w", TYPE_NS, fixture_name(fixture, "ns"));
+	fixture_done(fixture);
+	assert_int_equal(give(fixture, SIGNING_ENABLE), NOERROR);
+	fixture_delete_name(fixture, "w");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_DNSSEC);
+	fixture_delete(fixture, "w", TYPE_NS, fixture_name(fixture, "ns"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_DNSSEC);
+	fixture_delete_type(fixture, "w", TYPE_NS);
+	fixture_add(fixture, "w", TYPE_NS, fixture_name(fixture, "ns2"));
+	fixture_done(fixture);
 }
 
-#define CASE(name) cmocka_unit_test_setup_teardown(name, setup, scene_teardown)
+#define CASE(name) cmocka_unit_test_setup_teardown(name, setup, fixture_teardown)
 
 int
 main(void)

@@ -4,7 +4,7 @@
  */
 #include "unit/unit.h"
 
-#include "unit/rules/scene.h"
+#include "unit/rules/fixture.h"
 
 #include <stdio.h>
 
@@ -13,9 +13,9 @@ enum { CODE = 77, HOUR = 3600 };
 static int
 setup(void **state)
 {
-	scene_setup_carriers(state);
-	struct scene *scene = *state;
-	scene->request.actor = (struct actor){ .role = ROLE_NONE };
+	fixture_setup_carriers(state);
+	struct fixture *fixture = *state;
+	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
 	return 0;
 }
 
@@ -23,105 +23,105 @@ setup(void **state)
 static void
 subscriber__with_pin__may(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_pin(scene, "3.2.1", true);
-	scene_add_txt(scene, "3.2.1.w", "contact=jo@example.org");
-	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	scene_done(scene);
-	scene_pin(scene, "3.2.1", true);
-	scene_add_txt(scene, "3.2.1.w", "contact=jo@example.net");
-	scene_add_txt(scene, "3.2.1", "lock=port");
-	scene_set_pin(scene, "3.2.1", 9);
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "3.2.1", "lock=port"));
-	assert_true(scene_has_txt(scene, "3.2.1.w", "assignee=Jo"));
-	assert_int_equal(scene_count(scene, "3.2.1.w", TYPE_TXT), 2);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "3.2.1.w", "contact=jo@example.org");
+	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
+	fixture_done(fixture);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "3.2.1.w", "contact=jo@example.net");
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	fixture_set_pin(fixture, "3.2.1", 9);
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "lock=port"));
+	assert_true(fixture_has_txt(fixture, "3.2.1.w", "assignee=Jo"));
+	assert_int_equal(fixture_count(fixture, "3.2.1.w", TYPE_TXT), 2);
 }
 
 /* The subscriber, or a thief with the PIN, makes a code. */
 static void
-make_code(struct scene *scene)
+make_code(struct fixture *fixture)
 {
-	scene->request.actor = (struct actor){ .role = ROLE_NONE };
-	scene_pin(scene, "3.2.1", true);
-	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	scene_done(scene);
+	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
+	fixture_done(fixture);
 }
 
 /* Send the request, and see whether the code is still valid afterwards. */
 static void
-expect_code(struct scene *scene, bool is_valid)
+expect_code(struct fixture *fixture, bool is_valid)
 {
-	scene_done(scene);
-	scene_as(scene, "5678");
-	scene_code(scene, "3.2.1", CODE);
-	assert_int_equal(scene_send(scene), is_valid ? NOERROR : NXRRSET);
-	scene->request.actor = (struct actor){ .role = ROLE_NONE };
+	fixture_done(fixture);
+	fixture_as(fixture, "5678");
+	fixture_code(fixture, "3.2.1", CODE);
+	assert_int_equal(fixture_send(fixture), is_valid ? NOERROR : NXRRSET);
+	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
 }
 
 /* A code that was made with the PIN ends with that PIN, or with a lock. */
 static void
 code__new_pin_or_lock__void(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	make_code(scene);
-	scene_pin(scene, "3.2.1", true);
-	scene_set_pin(scene, "3.2.1", 9);
-	expect_code(scene, false);
-	scene_pin(scene, "3.2.1", true);
-	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	scene_set_pin(scene, "3.2.1", 10);
-	expect_code(scene, true); /* whoever made it knows the new PIN */
-	scene_as(scene, "1510");
-	scene_delete_type(scene, "_pin.3.2.1", TYPE_TXT);
-	expect_code(scene, false);
-	scene_as(scene, "1510");
-	scene_set_pin(scene, "3.2.1", 11);
-	scene_done(scene);
-	make_code(scene);
-	scene_pin(scene, "3.2.1", true);
-	scene_add_txt(scene, "3.2.1", "lock=port");
-	expect_code(scene, false);
+	make_code(fixture);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_set_pin(fixture, "3.2.1", 9);
+	expect_code(fixture, false);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
+	fixture_set_pin(fixture, "3.2.1", 10);
+	expect_code(fixture, true); /* whoever made it knows the new PIN */
+	fixture_as(fixture, "1510");
+	fixture_delete_type(fixture, "_pin.3.2.1", TYPE_TXT);
+	expect_code(fixture, false);
+	fixture_as(fixture, "1510");
+	fixture_set_pin(fixture, "3.2.1", 11);
+	fixture_done(fixture);
+	make_code(fixture);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	expect_code(fixture, false);
 }
 
 /* The carrier's code outlives both, but the subscriber can cancel it. */
 static void
-code__of_the_carrier__stays_until_cancelled(void **state)
+code__of_the_carrier__stays_until_canceled(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as(scene, "1510");
-	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	expect_code(scene, true);
-	scene_pin(scene, "3.2.1", true);
-	scene_set_pin(scene, "3.2.1", 9);
-	scene_add_txt(scene, "3.2.1", "lock=port");
-	expect_code(scene, true);
-	scene_pin(scene, "3.2.1", true);
-	scene_delete_type(scene, "_code.3.2.1", TYPE_TXT);
-	expect_code(scene, false);
+	fixture_as(fixture, "1510");
+	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
+	expect_code(fixture, true);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_set_pin(fixture, "3.2.1", 9);
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	expect_code(fixture, true);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_delete_type(fixture, "_code.3.2.1", TYPE_TXT);
+	expect_code(fixture, false);
 }
 
 /* Reinstating voids any code, also if an undo does it. */
 static void
 code__number_reinstated__void(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "aging=45");
-	scene_done(scene);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "12._pool", "aging=45");
+	fixture_done(fixture);
 	for (int is_undo = 0; is_undo <= 1; is_undo++) {
-		scene_as(scene, "1510");
-		scene_set_code(scene, "3.2.1", CODE, HOUR);
-		scene_add_txt(scene, "3.2.1", "status=released");
-		expect_code(scene, true);
-		scene_as(scene, "1510");
-		scene_add_txt(scene, is_undo ? "_undo.3.2.1" : "3.2.1",
+		fixture_as(fixture, "1510");
+		fixture_set_code(fixture, "3.2.1", CODE, HOUR);
+		fixture_add_txt(fixture, "3.2.1", "status=released");
+		expect_code(fixture, true);
+		fixture_as(fixture, "1510");
+		fixture_add_txt(fixture, is_undo ? "_undo.3.2.1" : "3.2.1",
 		    is_undo ? "last" : "status=reinstated");
-		expect_code(scene, false);
+		expect_code(fixture, false);
 	}
 }
 
@@ -130,13 +130,13 @@ code__number_reinstated__void(void **state)
 static void
 lock__extension__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, "3.2.1", "digits=3-5");
-	scene_done(scene);
-	scene_add_txt(scene, "7.3.2.1", "lock=port");
-	scene_expect(scene, REFUSED, ERROR_CODE_INVALID_VALUE);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "3.2.1", "digits=3-5");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "7.3.2.1", "lock=port");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 }
 
 /* A forced undo of an earlier change does not revive a PIN that was
@@ -144,57 +144,57 @@ lock__extension__refused(void **state)
 static void
 pin__replaced_since__undo_does_not_revive_it(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "3.2.1", "cnam=OTHER");
-	scene_done(scene);
-	const size_t slot = scene->n_slots;
-	scene->request.actor = (struct actor){ .role = ROLE_NONE };
-	scene_pin(scene, "3.2.1", true);
-	scene_set_pin(scene, "3.2.1", 9);
-	scene_done(scene);
-	scene_as_authority(scene);
-	scene_force(scene);
-	scene_add_txt(scene, "_undo.3.2.1", scene_action(scene, slot));
-	scene_done(scene);
-	assert_false(scene_has_pin(scene, "3.2.1"));
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "3.2.1", "cnam=OTHER");
+	fixture_done(fixture);
+	const size_t slot = fixture->n_slots;
+	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_set_pin(fixture, "3.2.1", 9);
+	fixture_done(fixture);
+	fixture_as_authority(fixture);
+	fixture_force(fixture);
+	fixture_add_txt(fixture, "_undo.3.2.1", fixture_action(fixture, slot));
+	fixture_done(fixture);
+	assert_false(fixture_has_pin(fixture, "3.2.1"));
 }
 
 /* A thief with the PIN cannot get around the lock. */
 static void
 subscriber__locked__no_code_and_no_unlock(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_pin(scene, "3.2.1", true);
-	scene_add_txt(scene, "3.2.1", "lock=port");
-	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_pin(scene, "3.2.1", true);
-	scene_add_txt(scene, "3.2.1", "lock=port");
-	scene_done(scene);
-	scene_pin(scene, "3.2.1", true);
-	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_pin(scene, "3.2.1", true);
-	scene_delete(scene, "3.2.1", TYPE_TXT, scene_txt(scene, "lock=port"));
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
-	assert_true(scene_has_txt(scene, "3.2.1", "lock=port"));
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	fixture_done(fixture);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "lock=port"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "lock=port"));
 }
 
 /* Nothing without the right PIN, nothing at other numbers, nothing else. */
 static void
 subscriber__anything_else__refused(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_add_txt(scene, "3.2.1", "lock=port");
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
-	scene_pin(scene, "3.2.1", false);
-	scene_add_txt(scene, "3.2.1", "lock=port");
-	scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
-	assert_int_equal(scene_attempts(scene, "3.2.1", "anon"), 1);
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	fixture_pin(fixture, "3.2.1", false);
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
+	assert_int_equal(fixture_attempts(fixture, "3.2.1", "anon"), 1);
 	static const char *const lines[][2] = {
 		{ "3.2.1", "cnam=MINE" },
 		{ "3.2.1", "ocn=1510" },
@@ -207,16 +207,16 @@ subscriber__anything_else__refused(void **state)
 		{ "host", "text" },
 	};
 	for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
-		scene_pin(scene, "3.2.1", true);
-		scene_add_txt(scene, lines[i][0], lines[i][1]);
-		scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
+		fixture_pin(fixture, "3.2.1", true);
+		fixture_add_txt(fixture, lines[i][0], lines[i][1]);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	}
-	scene_pin(scene, "3.2.1", true);
-	scene_add_txt(scene, "3.2.1", "lock=all");
-	scene_expect(scene, REFUSED, ERROR_CODE_LOCKED);
-	scene_pin(scene, "3.2.1", true);
-	scene_delete_type(scene, "_pin.3.2.1", TYPE_TXT);
-	scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "3.2.1", "lock=all");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_delete_type(fixture, "_pin.3.2.1", TYPE_TXT);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 }
 
 /* A subscriber whose carrier has released the number gets a code and ports
@@ -224,23 +224,23 @@ subscriber__anything_else__refused(void **state)
 static void
 subscriber__aging__gets_a_code(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
-	scene_as_authority(scene);
-	scene_add_txt(scene, "12._pool", "aging=45");
-	scene_done(scene);
-	scene_as(scene, "1510");
-	scene_add_txt(scene, "3.2.1", "status=released");
-	scene_done(scene);
-	scene->request.actor = (struct actor){ .role = ROLE_NONE };
-	scene_pin(scene, "3.2.1", true);
-	scene_set_code(scene, "3.2.1", CODE, HOUR);
-	scene_done(scene);
-	scene_as(scene, "5678");
-	scene_code(scene, "3.2.1", CODE);
-	scene_add_txt(scene, "3.2.1", "ocn=5678");
-	scene_done(scene);
-	assert_true(scene_has_txt(scene, "3.2.1", "ocn=5678"));
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "12._pool", "aging=45");
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, "3.2.1", "status=released");
+	fixture_done(fixture);
+	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_set_code(fixture, "3.2.1", CODE, HOUR);
+	fixture_done(fixture);
+	fixture_as(fixture, "5678");
+	fixture_code(fixture, "3.2.1", CODE);
+	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=5678"));
 }
 
 /* Whois data are the holder's. Anybody can ask without a key, with a PIN that
@@ -250,12 +250,12 @@ static void
 subscriber__tests_whois_data__refused(void **state)
 {
 	static const char *const names[] = { "3.2.1.w", "1.5.2.1.w", "9.2.1.w" };
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < 6; i++) {
-		scene_pin(scene, "3.2.1", i < 3);
-		scene_prereq(scene, names[i % 3], CLASS_NONE, TYPE_ANY, none);
-		scene_expect(scene, REFUSED, ERROR_CODE_NOT_AUTHORISED);
+		fixture_pin(fixture, "3.2.1", i < 3);
+		fixture_prereq(fixture, names[i % 3], CLASS_NONE, TYPE_ANY, none);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	}
 }
 
@@ -264,26 +264,26 @@ subscriber__tests_whois_data__refused(void **state)
 static void
 subscriber__after_wrong_pins__does_not_wait(void **state)
 {
-	struct scene *scene = *state;
+	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < 20; i++) {
-		scene_pin(scene, "3.2.1", false);
-		scene_expect(scene, NXRRSET, ERROR_CODE_PIN_WRONG);
+		fixture_pin(fixture, "3.2.1", false);
+		fixture_expect(fixture, NXRRSET, ERROR_CODE_PIN_WRONG);
 	}
-	scene_pin(scene, "3.2.1", true);
-	scene_add_txt(scene, "3.2.1", "lock=port");
-	scene_done(scene);
-	assert_int_equal(scene_attempts(scene, "3.2.1", "anon"), 1);
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "3.2.1", "lock=port");
+	fixture_done(fixture);
+	assert_int_equal(fixture_attempts(fixture, "3.2.1", "anon"), 1);
 }
 
 int
 main(void)
 {
-#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, scene_teardown)
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(subscriber__with_pin__may),
 		TEST(code__new_pin_or_lock__void),
-		TEST(code__of_the_carrier__stays_until_cancelled),
+		TEST(code__of_the_carrier__stays_until_canceled),
 		TEST(code__number_reinstated__void),
 		TEST(lock__extension__refused),
 		TEST(pin__replaced_since__undo_does_not_revive_it),

@@ -2,7 +2,7 @@
  * storage/snapshot_send, storage/snapshot_file: the fetch of a snapshot breaks
  * off after each frame and goes on in another process, while changes go on.
  */
-#include "unit/replica/home.h"
+#include "unit/replica/fixture.h"
 
 #include "crypto/crypto.h"
 #include "model/subject.h"
@@ -22,10 +22,10 @@ setup(void **state)
 {
 	(void)state;
 	arena_init(&arena);
-	home_make(1);
+	fixture_make(1);
 	temp_dir_file(path, &dir, "snapshot");
-	struct engine_config config = home_config();
-	engine = home_open(&config);
+	struct engine_config config = fixture_config();
+	engine = fixture_open(&config);
 	return 0;
 }
 
@@ -90,11 +90,11 @@ snapshot_send__one_frame_each_time__complete(void **state)
 
 	(void)state;
 	for (unsigned i = 0; i < NAMES; i++)
-		home_add_long(engine, names[i], RECORDS);
+		fixture_add_long(engine, names[i], RECORDS);
 	while (!bring_one_frame(engine_store(engine), &rest)) {
 		/* a name before those that have come, and one after them */
 		if (rest.names != PULL_ALL_NAMES && n < sizeof more / sizeof more[0])
-			home_add_long(engine, more[n], RECORDS);
+			fixture_add_long(engine, more[n], RECORDS);
 		assert_in_range(n++, 0, 40);
 	}
 	assert_true(n > NAMES + 2);
@@ -147,7 +147,7 @@ add_events(struct store *store, struct store_position *at)
 	for (unsigned i = 0; i < EVENT_ENTRIES; i++) {
 		snprintf(detail, sizeof detail, "key.%u.%u.example", (unsigned)at->slot, i);
 		const struct history_event event = {
-			.kind = EVENT_KEY_MADE, .to = "1510", .detail = blob_of_text(detail)
+			.kind = EVENT_KEY_CREATED, .to = "1510", .detail = blob_of_text(detail)
 		};
 		transactions[i].events = events_encode(&arena, &event, 1);
 	}

@@ -272,14 +272,14 @@ add_defaults(const struct model *m, struct node *node, struct tn tn)
 	const struct owner owner = owner_of(text);
 	const struct blob carrier = written(m, owner_blob(&owner));
 	struct record naptr = { TYPE_NAPTR, txt.ttl, { (uint8_t *)text, 0 } };
-	if (attribute_in(carrier, ATTRIBUTE_PORT_ROUTE, &value) && !blob_is(value, "?") &&
+	if (attribute_in(carrier, ATTRIBUTE_DEFAULT_ROUTE, &value) && !blob_is(value, "?") &&
 	    is_left_open(m, "35 e2u+sip")) {
 		naptr.rdata.len = 1 +
 		    (size_t)snprintf(text, sizeof text, "%c%c%c%c\1u\7E2U+sip%c!^.*$!%.*s!", 0, 100,
 			0, 10, (int)value.len + 7, (int)value.len, value.data);
 		add_inherited(m, node, naptr);
 	}
-	if (attribute_in(carrier, ATTRIBUTE_PORT_LRN, &value) && !blob_is(value, "?") &&
+	if (attribute_in(carrier, ATTRIBUTE_DEFAULT_LRN, &value) && !blob_is(value, "?") &&
 	    is_left_open(m, "35 e2u+pstn") && needs_lrn(m, holder) && lrn_fits(value, tn)) {
 		naptr.rdata.len = lrn_naptr((uint8_t *)text, value, tn);
 		add_inherited(m, node, naptr);

@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 static const struct log_style text = { .format = LOG_FORMAT_TEXT };
-static const struct log_style colour = { .format = LOG_FORMAT_TEXT, .has_colour = true };
+static const struct log_style color = { .format = LOG_FORMAT_TEXT, .has_color = true };
 static const struct log_style keyvalue = { .format = LOG_FORMAT_KEYVALUE };
 static const struct log_style json = { .format = LOG_FORMAT_JSON };
 static const struct log_style journal = { .format = LOG_FORMAT_KEYVALUE, .has_priority = true };
@@ -46,7 +46,7 @@ log_line_write__text__sentence(void **state)
 	(void)state;
 	assert_string_equal(
 	    line_of("b c", &text), "1970-01-01T00:00:01.500Z warning test: a b c and 42, {else}\n");
-	assert_string_equal(line_of("b", &colour),
+	assert_string_equal(line_of("b", &color),
 	    "\033[2m1970-01-01T00:00:01.500Z\033[0m \033[33mwarning\033[0m "
 	    "test: a b and 42, {else}\n");
 }
@@ -133,7 +133,7 @@ static void
 log_line_write__long_value__truncated(void **state)
 {
 	static char quotes[6000];
-	static const struct log_style *const looks[] = { &text, &colour, &keyvalue, &json,
+	static const struct log_style *const looks[] = { &text, &color, &keyvalue, &json,
 		&journal };
 
 	(void)state;

@@ -296,7 +296,7 @@ snapshot_stream_feed__other_digest__diverged(void **state)
 static void
 add_events(struct fixture *f, const unsigned (*positions)[2], size_t n)
 {
-	const struct history_event event = { .kind = EVENT_KEY_MADE, .to = "1510" };
+	const struct history_event event = { .kind = EVENT_KEY_CREATED, .to = "1510" };
 	struct writer w = writer_make(arena_alloc(&f->arena, 1024), 1024);
 
 	for (size_t i = 0; i < n; i++) {

@@ -428,10 +428,10 @@ ixfr__default_changes__has_its_numbers(void **state)
 	(void)state;
 	set_block(300, (struct digits_range){ 5, 5 });
 	assert_int_equal(transfer(&secondary, TYPE_AXFR), XFR_LAST);
-	set_txt(carrier, "port-route=nonsense");
+	set_txt(carrier, "default-route=nonsense");
 	follow(XFR_CHANGES);
 	assert_int_equal(secondary.zone.n, 4);
-	set_txt(carrier, "port-route=sip:{number}@a.example");
+	set_txt(carrier, "default-route=sip:{number}@a.example");
 	follow(XFR_CHANGES);
 	assert_int_equal(secondary.zone.n, 5);
 	set_block(60, (struct digits_range){ 5, 5 });

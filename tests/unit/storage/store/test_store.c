@@ -591,7 +591,7 @@ add_numbers(struct fixture *f, unsigned first, unsigned step, size_t n)
 		submit(f, changes + i, n);
 }
 
-/* Rule: few neighbours in bulk transactions make a batch, and no more may wait.
+/* Rule: few neighbors in bulk transactions make a batch, and no more may wait.
  * Scattered names and small transactions gather for longer. */
 static void
 store_has_bulk_pending__dense__after_a_small_batch(void **state)
@@ -916,7 +916,7 @@ store_load__older_records__corrupt(void **state)
 	assert_int_equal(f->at.slot, 0);
 }
 
-/* Rule: neighbouring names can be added, changed and removed in one batch. */
+/* Rule: neighboring names can be added, changed and removed in one batch. */
 static void
 store_submit__come_and_go_together__what_is_left(void **state)
 {

@@ -1,5 +1,5 @@
 /* Encodes and looks up the claimant and the notes of a port order. */
-#include "model/order_file.h"
+#include "model/order_details.h"
 
 #include "base/check.h"
 #include "base/text.h"
@@ -42,7 +42,7 @@ read_text(struct reader *r)
 }
 
 struct blob
-order_file_encode(struct arena *arena, const struct order_file *file)
+order_details_encode(struct arena *arena, const struct order_details *file)
 {
 	uint8_t bytes[ENCODED_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
@@ -63,10 +63,11 @@ order_file_encode(struct arena *arena, const struct order_file *file)
 }
 
 enum status
-order_file_load(struct order_file *out, const struct order_source *source, const struct action *id)
+order_details_load(
+    struct order_details *out, const struct order_source *source, const struct action *id)
 {
-	const struct owner owner = order_owner(order_file_subtree, id);
-	struct order_file file = { .n_notes = 0 };
+	const struct owner owner = order_owner(order_details_subtree, id);
+	struct order_details file = { .n_notes = 0 };
 	struct blob data;
 	struct node node;
 

@@ -2,13 +2,13 @@
  * Converts the text of a value into a field of struct conf, and checks it
  * against the limits of its option. Any thread may call the functions.
  */
-#ifndef NET_CONF_VALUE_H
-#define NET_CONF_VALUE_H
+#ifndef CONF_VALUE_H
+#define CONF_VALUE_H
 
 #include "base/reason.h"
 #include "base/status.h"
-#include "net/conf/conf.h"
-#include "net/conf/schema.h"
+#include "conf/conf.h"
+#include "conf/schema.h"
 
 /*
  * Set an option, or add an item to it if it is a list.

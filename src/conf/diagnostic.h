@@ -2,8 +2,8 @@
  * Prints errors in a text file: file, line and column, then the line with a
  * caret under the error. After DIAGNOSTICS_MAX errors it only counts them.
  */
-#ifndef NET_CONF_DIAGNOSTIC_H
-#define NET_CONF_DIAGNOSTIC_H
+#ifndef CONF_DIAGNOSTIC_H
+#define CONF_DIAGNOSTIC_H
 
 #include <stddef.h>
 #include <stdio.h>

@@ -2,8 +2,8 @@
  * The table of all options (conf.def), with look-up by path and suggestions
  * for misspelt ones. Any thread may call the functions.
  */
-#ifndef NET_CONF_SCHEMA_H
-#define NET_CONF_SCHEMA_H
+#ifndef CONF_SCHEMA_H
+#define CONF_SCHEMA_H
 
 #include <stdbool.h>
 #include <stddef.h>

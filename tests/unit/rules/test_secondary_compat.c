@@ -5,7 +5,7 @@
 #include "unit/unit.h"
 
 #include "dns/rdata.h"
-#include "rules/update/transfer_rule.h"
+#include "rules/update/secondary_compat.h"
 
 #define DATA(text)                                                                                 \
 	{                                                                                          \
@@ -15,7 +15,7 @@
 
 /* One row for each rule: accepted, refused. */
 static void
-transfer_rule_error__each_rule__told(void **state)
+secondary_compat_error__each_rule__told(void **state)
 {
 	static const struct {
 		uint16_t type;
@@ -45,21 +45,22 @@ transfer_rule_error__each_rule__told(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-		const char *fault = transfer_rule_error(rows[i].type, rows[i].good);
+		const char *fault = secondary_compat_error(rows[i].type, rows[i].good);
 		if (fault != NULL)
 			fail_msg("row %zu: %s", i, fault);
-		if (rows[i].bad.len > 0 && transfer_rule_error(rows[i].type, rows[i].bad) == NULL)
+		if (rows[i].bad.len > 0 &&
+		    secondary_compat_error(rows[i].type, rows[i].bad) == NULL)
 			fail_msg("row %zu: accepted", i);
 	}
 	/* X25: secondaries check its data, the registry does not know it */
-	assert_non_null(transfer_rule_error(19, (struct blob)DATA("\0011")));
+	assert_non_null(secondary_compat_error(19, (struct blob)DATA("\0011")));
 }
 
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(transfer_rule_error__each_rule__told),
+		cmocka_unit_test(secondary_compat_error__each_rule__told),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,9 +3,9 @@
  */
 #include "unit/unit.h"
 
-#include "net/conf/schema.h"
-#include "net/conf/conf.h"
-#include "net/conf/value.h"
+#include "conf/conf.h"
+#include "conf/schema.h"
+#include "conf/value.h"
 
 #include <stdbool.h>
 

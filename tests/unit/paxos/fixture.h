@@ -3,8 +3,8 @@
  * 7. The test plays the others: it feeds single messages and checks the
  * answers.
  */
-#ifndef UNIT_PAXOS_SEAT_H
-#define UNIT_PAXOS_SEAT_H
+#ifndef UNIT_PAXOS_FIXTURE_H
+#define UNIT_PAXOS_FIXTURE_H
 
 #include "paxos/paxos.h"
 
@@ -12,7 +12,7 @@
 
 enum { SPACE = 16, SELF = 1, WALL_MS = 1000000, NONCE = 99 };
 
-struct seat {
+struct fixture {
 	struct paxos px;
 	struct paxos_output out; /* of the last step */
 	uint8_t space[2][SPACE];
@@ -20,7 +20,7 @@ struct seat {
 	int64_t clock_ms; /* how far its wall clock is ahead */
 };
 
-extern struct seat at;
+extern struct fixture at;
 extern uint64_t next_nonce; /* of the next start */
 extern bool next_is_lost;   /* the next start knows that state is lost */
 extern const struct paxos_membership five;

@@ -3,8 +3,8 @@
  * lists all options; the parser, the checks and the manual are generated from
  * it.
  */
-#ifndef NET_CONF_CONF_H
-#define NET_CONF_CONF_H
+#ifndef CONF_CONF_H
+#define CONF_CONF_H
 
 #include "base/endpoint.h"
 #include "base/status.h"

@@ -6,15 +6,15 @@
  * Unneeded YAML features are refused: tags, multiple documents, tabs for
  * indentation, encodings other than UTF-8, and large files.
  */
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 
 #include "base/check.h"
 #include "base/reason.h"
 #include "base/text.h"
 #include "base/xalloc.h"
-#include "net/conf/diagnostic.h"
-#include "net/conf/schema.h"
-#include "net/conf/value.h"
+#include "conf/diagnostic.h"
+#include "conf/schema.h"
+#include "conf/value.h"
 #include "net/sockets.h"
 
 #include <errno.h>

@@ -2,7 +2,7 @@
  * Formats configuration errors in the style of a compiler, with the offending
  * line and a caret.
  */
-#include "net/conf/diagnostic.h"
+#include "conf/diagnostic.h"
 
 #include "base/reason.h"
 #include "base/text.h"

@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 #include "unit/temp_dir.h"
 
 #define HEAD "registrar: r1\nstate: /s\nlisten:\n  dns: [127.0.0.1@5300]\n"

@@ -2,7 +2,7 @@
  * Checks record data as the strictest secondary would, mostly BIND 9.18. There
  * is one function for each family of types.
  */
-#include "rules/update/transfer_rule.h"
+#include "rules/update/secondary_compat.h"
 
 #include "base/check.h"
 #include "dns/rdata.h"
@@ -316,7 +316,7 @@ is_assigned(uint16_t type)
 }
 
 const char *
-transfer_rule_error(uint16_t type, struct blob rdata)
+secondary_compat_error(uint16_t type, struct blob rdata)
 {
 	switch (type) {
 	case TYPE_LOC:

@@ -1,7 +1,7 @@
 /*
  * The file of a port order: who claims its numbers, and the notes on its steps.
  * These are subscriber data, so they stay out of the order, which events carry
- * forever. The file is erased ORDER_FILE_DAYS after the order has closed.
+ * forever. The file is erased ORDER_DETAILS_DAYS after the order has closed.
  *
  *	ID._file._registry        the file, charged to the gaining carrier
  *	ID.TIME._erase._registry  its timer, once the order is closed
@@ -14,15 +14,15 @@
  *
  * Any thread may call these functions.
  */
-#ifndef MODEL_ORDER_FILE_H
-#define MODEL_ORDER_FILE_H
+#ifndef MODEL_ORDER_DETAILS_H
+#define MODEL_ORDER_DETAILS_H
 
 #include "model/port_order.h"
 
 enum {
 	ORDER_TEXT_MAX = 200, /* bytes of a note, or of a claimant's field */
 	ORDER_NOTES_MAX = 16,
-	ORDER_FILE_DAYS = 30,
+	ORDER_DETAILS_DAYS = 30,
 	CLAIMANT_FIELDS = 3,
 };
 
@@ -39,7 +39,7 @@ struct step_note {
 	struct blob text;
 };
 
-struct order_file {
+struct order_details {
 	uint64_t erase_ms; /* since 1970; 0 while the order is open */
 	struct blob from;  /* the losing carrier */
 	struct blob claimant[CLAIMANT_FIELDS];
@@ -53,14 +53,14 @@ extern const struct claimant_field claimant_fields[CLAIMANT_FIELDS];
 bool order_text_is_valid(struct blob text);
 
 /* @return bytes in arena. */
-struct blob order_file_encode(struct arena *arena, const struct order_file *file);
+struct blob order_details_encode(struct arena *arena, const struct order_details *file);
 
 /*
  * Load the file with an order's id.
  * @param out points into the source's arena; empty unless the result is OK.
  * @return OK; ERR_NOT_FOUND, also if it is malformed; the error of the source.
  */
-MUST_CHECK enum status order_file_load(
-    struct order_file *out, const struct order_source *source, const struct action *id);
+MUST_CHECK enum status order_details_load(
+    struct order_details *out, const struct order_source *source, const struct action *id);
 
 #endif

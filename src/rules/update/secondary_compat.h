@@ -5,8 +5,8 @@
  * tests/system/nameserver/test_odd_records.py tests a table of such records against all
  * four. Any thread may call this.
  */
-#ifndef RULES_UPDATE_TRANSFER_RULE_H
-#define RULES_UPDATE_TRANSFER_RULE_H
+#ifndef RULES_UPDATE_SECONDARY_COMPAT_H
+#define RULES_UPDATE_SECONDARY_COMPAT_H
 
 #include "base/bytes.h"
 
@@ -17,6 +17,6 @@
  * @param rdata well formed (rdata_check).
  * @return NULL: all secondaries accept it; else why not, a static string.
  */
-const char *transfer_rule_error(uint16_t type, struct blob rdata);
+const char *secondary_compat_error(uint16_t type, struct blob rdata);
 
 #endif

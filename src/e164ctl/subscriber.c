@@ -1,5 +1,5 @@
 /*
- * `my`: a subscriber signs in with the PIN, and then reads or changes the
+ * `subscriber`: a subscriber signs in with the PIN, and then reads or changes the
  * number through the routes that a carrier uses.
  */
 #include "e164ctl/rest.h"
@@ -107,7 +107,7 @@ change(const struct tool *tool, const char *number, json_t *values, uint64_t hou
 }
 
 int
-run_my(const struct tool *tool)
+run_subscriber(const struct tool *tool)
 {
 	char number[SUBJECT_TEXT];
 	uint64_t hours = 24;

@@ -2,11 +2,11 @@
  * Expands conf.def into the option table, and looks up options and suggestions
  * in it.
  */
-#include "net/conf/schema.h"
+#include "conf/schema.h"
 
 #include "base/check.h"
 #include "base/text.h"
-#include "net/conf/conf.h"
+#include "conf/conf.h"
 
 #include <string.h>
 
@@ -16,7 +16,7 @@ const struct option option_table[] = {
 #define OPTION(path, kind, field, companion, default_text, min, max, when, help)                   \
 	{ path, KIND_##kind, offsetof(struct conf, field), offsetof(struct conf, companion),       \
 		default_text, min, max, AT_##when, help },
-#include "net/conf/conf.def"
+#include "conf/conf.def"
 #undef OPTION
 };
 
@@ -33,7 +33,7 @@ const size_t option_table_len = sizeof option_table / sizeof option_table[0];
 		FITS(KIND_##kind, field, KIND_TIME, uint32_t) &&                                   \
 		FITS(KIND_##kind, field, KIND_SWITCH, bool),                                       \
 	    path ": the field needs the type that enum option_kind names");
-#include "net/conf/conf.def"
+#include "conf/conf.def"
 #undef OPTION
 
 static const struct {

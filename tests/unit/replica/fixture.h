@@ -2,8 +2,8 @@
  * A registrar r1 that is a cluster of its own, in a directory of its own, and
  * requests to its engine: what tests of whole engines begin with.
  */
-#ifndef UNIT_REPLICA_HOME_H
-#define UNIT_REPLICA_HOME_H
+#ifndef UNIT_REPLICA_FIXTURE_H
+#define UNIT_REPLICA_FIXTURE_H
 
 #include "unit/unit.h"
 
@@ -29,7 +29,7 @@ on_fatal(void *arg, const char *why)
 
 /* Make the directory and slot 1. */
 static inline void
-home_make(uint32_t serial)
+fixture_make(uint32_t serial)
 {
 	char path[2 * TEMP_PATH_MAX];
 	struct init_options options = { .serial = serial };
@@ -48,7 +48,7 @@ home_make(uint32_t serial)
 
 /* How to open it; more may be set. */
 static inline struct engine_config
-home_config(void)
+fixture_config(void)
 {
 	return (struct engine_config){
 		.state = conf.state,
@@ -60,7 +60,7 @@ home_config(void)
 }
 
 static inline struct engine *
-home_open(const struct engine_config *config)
+fixture_open(const struct engine_config *config)
 {
 	struct engine *engine = NULL;
 
@@ -79,7 +79,7 @@ enum { LONG_RDATA = 60000, LONG_MAX = 15 }; /* bytes; records */
 
 /* Have n records of len bytes added at a name, each of another type. */
 static inline void
-home_add(struct engine *engine, const char *name, size_t n, size_t len)
+fixture_add(struct engine *engine, const char *name, size_t n, size_t len)
 {
 	static uint8_t rdata[LONG_MAX][LONG_RDATA];
 	struct submission submission = { .done = on_done };
@@ -111,9 +111,9 @@ home_add(struct engine *engine, const char *name, size_t n, size_t len)
 }
 
 static inline void
-home_add_long(struct engine *engine, const char *name, size_t n)
+fixture_add_long(struct engine *engine, const char *name, size_t n)
 {
-	home_add(engine, name, n, LONG_RDATA);
+	fixture_add(engine, name, n, LONG_RDATA);
 }
 
 #endif

@@ -1,5 +1,5 @@
 /* Writes the claimant and the notes of an order, and erases them in time. */
-#include "rules/porting/order_file_rule.h"
+#include "rules/porting/order_details_rule.h"
 
 #include "base/text.h"
 #include "model/account.h"
@@ -29,7 +29,7 @@ put(struct validation *validation, struct owner owner, uint16_t type, struct blo
 
 /* Write a file, and start its timer if its order is closed. */
 static enum status
-save(struct validation *validation, const struct action *id, struct order_file *file)
+save(struct validation *validation, const struct action *id, struct order_details *file)
 {
 	const struct order_source source = orders_source(validation);
 	struct port_order open;
@@ -38,18 +38,19 @@ save(struct validation *validation, const struct action *id, struct order_file *
 	if (status == ERR_NOT_FOUND) {
 		if (file->erase_ms == 0)
 			file->erase_ms =
-			    validation->env->now_ms + (uint64_t)ORDER_FILE_DAYS * DAY_MS;
+			    validation->env->now_ms + (uint64_t)ORDER_DETAILS_DAYS * DAY_MS;
 		status = put(validation, order_timer_owner(order_erase_subtree, file->erase_ms, id),
 		    TYPE_ORDER_RECORD, blob_of_text("1"));
 	}
 	if (status != OK)
 		return status;
-	return put(validation, order_owner(order_file_subtree, id), TYPE_ORDER_RECORD,
-	    order_file_encode(validation->arena, file));
+	return put(validation, order_owner(order_details_subtree, id), TYPE_ORDER_RECORD,
+	    order_details_encode(validation->arena, file));
 }
 
 static enum status
-erase_if_due(struct validation *validation, const struct action *id, const struct order_file *file)
+erase_if_due(
+    struct validation *validation, const struct action *id, const struct order_details *file)
 {
 	const struct blob nothing = { .len = 0 };
 
@@ -59,7 +60,7 @@ erase_if_due(struct validation *validation, const struct action *id, const struc
 	    order_timer_owner(order_erase_subtree, file->erase_ms, id), TYPE_ORDER_RECORD, nothing);
 	if (status != OK)
 		return status;
-	return put(validation, order_owner(order_file_subtree, id), TYPE_ORDER_RECORD, nothing);
+	return put(validation, order_owner(order_details_subtree, id), TYPE_ORDER_RECORD, nothing);
 }
 
 static enum status
@@ -68,9 +69,9 @@ file_command(struct validation *validation, const struct order_command *command)
 	const struct order_source source = orders_source(validation);
 	const struct port_order *order = &command->given;
 	bool has_text = command->note.text.len > 0;
-	struct order_file file;
+	struct order_details file;
 
-	enum status status = order_file_load(&file, &source, &order->id);
+	enum status status = order_details_load(&file, &source, &order->id);
 	if (status != OK && status != ERR_NOT_FOUND)
 		return status;
 	if (command->verb == VERB_TICK)
@@ -96,13 +97,13 @@ file_command(struct validation *validation, const struct order_command *command)
 	if (!has_text)
 		return OK;
 	file.from = blob_of_text(order->from);
-	status = put(validation, order_owner(order_file_subtree, &order->id), TYPE_ACCOUNT_RECORD,
-	    blob_of_text(order->to));
+	status = put(validation, order_owner(order_details_subtree, &order->id),
+	    TYPE_ACCOUNT_RECORD, blob_of_text(order->to));
 	return status == OK ? save(validation, &order->id, &file) : status;
 }
 
 enum status
-order_file_rule_apply(struct validation *validation)
+order_details_rule_apply(struct validation *validation)
 {
 	const struct order_source source = orders_source(validation);
 	enum status status = OK;
@@ -111,8 +112,8 @@ order_file_rule_apply(struct validation *validation)
 		status = file_command(validation, validation->command);
 	for (const struct closed_order *closed = validation->closed_orders;
 	     closed != NULL && status == OK; closed = closed->next) {
-		struct order_file file;
-		status = order_file_load(&file, &source, &closed->id);
+		struct order_details file;
+		status = order_details_load(&file, &source, &closed->id);
 		if (status == OK)
 			status = save(validation, &closed->id, &file);
 		else if (status == ERR_NOT_FOUND)

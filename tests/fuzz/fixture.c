@@ -2,7 +2,7 @@
  * A small zone for entries that send queries, with a name for each kind of
  * answer.
  */
-#include "fuzz/scene.h"
+#include "fuzz/fixture.h"
 
 #include "fuzz/fuzz.h"
 
@@ -138,7 +138,7 @@ build_keys(void)
 }
 
 const struct keyring *
-scene_keyring(void)
+fixture_keyring(void)
 {
 	if (keyring == NULL)
 		build_keys();
@@ -194,7 +194,7 @@ build(void)
 }
 
 const struct query_env *
-scene_env(void)
+fixture_env(void)
 {
 	if (image == NULL)
 		build();
@@ -202,7 +202,7 @@ scene_env(void)
 }
 
 const struct image_version *
-scene_version(void)
+fixture_version(void)
 {
 	if (image == NULL)
 		build();
@@ -210,7 +210,7 @@ scene_version(void)
 }
 
 const struct image_version *
-scene_bare_version(void)
+fixture_bare_version(void)
 {
 	if (image == NULL)
 		build();

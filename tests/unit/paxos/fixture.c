@@ -1,12 +1,12 @@
 /*
- * See seat.h.
+ * See fixture.h.
  */
-#include "unit/paxos/seat.h"
+#include "unit/paxos/fixture.h"
 
 #include "unit/paxos/toy_hash.h"
 #include "unit/unit.h"
 
-struct seat at;
+struct fixture at;
 uint64_t next_nonce = NONCE;
 bool next_is_lost;
 

@@ -2,7 +2,7 @@
  * Parses option values. YAML's own typing (no, 0x10, 1_000) is not used: every
  * value arrives as text.
  */
-#include "net/conf/value.h"
+#include "conf/value.h"
 
 #include "base/check.h"
 #include "base/text.h"
