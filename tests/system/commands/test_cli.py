@@ -138,8 +138,8 @@ class Verbs(unittest.TestCase):
                       self.ctl("show", "1" * 17, expect=2).stderr)
 
     def test_explain(self):
-        """Every id in a message can be asked for: offline, in any case, also
-        where no configuration is; a wrong one has its neighbors named."""
+        """`explain` finds every id offline, in any case and without a configuration. It suggests
+        similar ids for a wrong one."""
         explain = [fixture.program("e164ctl"), "explain"]
         path = write(self.directory, "cname.zone", "$TTL 300\n"
                      "web CNAME ns1\nweb A 192.0.2.1\n")
@@ -163,7 +163,7 @@ class Verbs(unittest.TestCase):
                      "explain", "ready"])
 
     def test_show_says_whose_records_answer(self):
-        """As DNS does it, for numbers in, around and below nested blocks."""
+        """`show` agrees with DNS for numbers in, around and below nested blocks."""
         path = write(self.directory, "nested.csv", numbers.CSV_HEADER +
                      numbers.csv_row("1243*", "OUT1") +
                      numbers.csv_row("124355*", "INN1") +
@@ -191,7 +191,7 @@ class Verbs(unittest.TestCase):
                     self.assertEqual(served, ["ocn=" + shown["carrier"]["ocn"]])
 
     def test_show_of_what_is_delegated(self):
-        """Whose servers answer there, whatever is known around it."""
+        """`show` names the servers of a delegation, whatever block surrounds it."""
         zone = write(self.directory, "cut.zone", "$TTL 300\n"
                      '*.3.5.2.1 TXT "ocn=1510"\n'
                      "7.7.5.2.1 NS ns.other.example.\n")
@@ -208,7 +208,7 @@ class Verbs(unittest.TestCase):
                       self.ctl("show", "12580000000", expect=FAILED).stderr)
 
     def test_show_of_everything(self):
-        """A number with all that there can be, an OCN, a pool, a host."""
+        """`show` prints a number with every attribute, a carrier, a pool and a host."""
         zone = os.path.join(fixture.Options.top, "zones", "2015926696.zone")
         self.ctl("import", zone)
         self.ctl("pool", "open", "12015")
@@ -229,7 +229,7 @@ class Verbs(unittest.TestCase):
         self.ctl("pool", "close", "12015")
 
     def test_colors_at_terminals_alone(self):
-        """And not there with NO_COLOR, or when it cannot show them."""
+        """NO_COLOR and a dumb terminal disable colors."""
         path = write(self.directory, "color.csv", numbers.CSV_HEADER +
                      numbers.csv_row(NUMBER, "1510"))
         self.ctl("import", path)
@@ -297,7 +297,7 @@ class Verbs(unittest.TestCase):
         self.assertNotEqual((done.stdout + done.stderr).strip(), "")
 
     def test_history_of_nothing(self):
-        """Silence would leave open whether it looked."""
+        """An empty history is reported explicitly."""
         done = self.ctl("history", "49301234568")
         self.assertEqual((done.stdout, done.stderr),
                          ("", "49301234568: no events\n"))
@@ -326,8 +326,8 @@ class Verbs(unittest.TestCase):
                          r"header\.csv:1:")
 
     def test_import_says_how_it_read_the_file(self):
-        """A name that says nothing of the form is a zone file; who meant
-        something else hears of --format."""
+        """A file with an unknown extension is read as a zone file, and its errors mention
+        --format."""
         path = write(self.directory, "numbers.txt", "12015550177,1510\n")
         self.assertIn("numbers.txt was read as a zone file, see --format",
                       self.ctl("import", path, expect=FAILED).stderr)
@@ -385,7 +385,7 @@ class Verbs(unittest.TestCase):
                              r"\d+\.\d+")
 
     def test_help_of_half_a_command(self):
-        """Half a command with --help says what all of its kind do."""
+        """--help after a command group lists the commands of that group."""
         done = fixture.run([fixture.program("e164ctl"), "key", "--help"])
         for verb in ("add", "list", "rotate", "revoke"):
             self.assertIn(f"usage: e164ctl key {verb}", done.stdout)
@@ -549,7 +549,7 @@ class StateDirectories(unittest.TestCase):
         registrar.stop()
 
     def test_recover_looks_before_it_asks(self):
-        """Nobody has to answer for what cannot be done anyway."""
+        """`recover` checks its preconditions before it asks for confirmation."""
         registrar = fixture.Registrar()
         for said in ("holds no registrar's state", "is in use: stop e164d"):
             done = registrar.ctl("recover", "--as-only-member",

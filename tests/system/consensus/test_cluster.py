@@ -98,7 +98,7 @@ class Together(Case):
                                  [f'300 TXT "ocn=000{winner[1]}"'])
 
     def test_control_requests_go_to_the_leader(self):
-        """Import and keys through one who does not lead."""
+        """A follower forwards imports and key changes to the leader."""
         leader = self.cluster.leader()
         other = next(one for one in self.cluster.members if one is not leader)
         path = f"{other.directory}/numbers.csv"
@@ -118,7 +118,7 @@ class Together(Case):
                          other.status()["numbers"])
 
     def test_history(self):
-        """Who changed what, the same from each, without secrets."""
+        """Every registrar shows the same history, without secrets."""
         first, other, _ = self.cluster.members
         before = first.status()["slot_applied"]
         number = next(self.fresh)
@@ -178,7 +178,7 @@ class Together(Case):
         self.assertEqual(self.holder(first, number), ['300 TXT "ocn=1510"'])
 
     def test_port_code_of_another(self):
-        """Given out at one registrar, shown at the others."""
+        """A port code that one registrar issues is accepted by the others."""
         first = self.cluster.members[0]
         keys = {ocn: uf.Key(first.ctl("key", "add", f"c{ocn}", "--role",
                                       "carrier", "--ocn", ocn).stdout)
@@ -280,7 +280,7 @@ class Failures(Case):
         self.check_all(numbers[-50:])
 
     def test_1_leader_stopped(self):
-        """Another one is elected before it ends: nobody waits for a window."""
+        """A leader hands over before it stops, so clients do not wait for an election timeout."""
         leader = self.cluster.leader()
         leader.stop()
         last_words = leader.log_text().rpartition("event=stopping")[2]
@@ -390,7 +390,7 @@ class Failures(Case):
         self.check_all(numbers)
 
     def test_5_one_joins_one_goes(self):
-        """While changes go on: it is never quite where the leader is."""
+        """Members join and leave under write load, although the new one always lags a little."""
         writers = [Writer(self, one) for one in self.cluster.members * 3]
         for writer in writers:
             writer.start()
@@ -421,7 +421,8 @@ class Failures(Case):
 
 
     def test_6_long_alone_says_nothing(self):
-        """As a secondary: the SOA's expire, here 2 s; and all is well again."""
+        """An isolated registrar stops answering after the SOA's expire time, here 2 s, and resumes
+        when it reconnects."""
         last, *others = self.cluster.members
         fields = uf.records(last.address, "@", "SOA")[0].split()[2:]
         fields[2] = str(int(fields[2]) + 10)
@@ -445,7 +446,7 @@ class Failures(Case):
 
 
     def test_7_majority_lost(self):
-        """One goes on alone with what it has; the others are no longer
+        """After `recover`, one registrar continues with its own state, and the others are no longer
         members."""
         numbers = [next(self.fresh) for _ in range(5)]
         for number in numbers:
@@ -554,7 +555,7 @@ class Latecomer(unittest.TestCase):
 
     @fixture.slow
     def test_nobody_keeps_what_it_lacks(self):
-        """r2 has only a state from after r3 went; r3 gets it, and goes on."""
+        """r2 lacks the changes that r3 has missed, so r3 catches up from a snapshot."""
         cluster = cluster_fixture.Cluster(1)
         first = cluster.members[0]
         key = uf.authority(first)
@@ -634,7 +635,7 @@ class Invitation(unittest.TestCase):
         first.ctl("member", "invite", "r23", "--learner")
 
     def test_made_anew(self):
-        """Who did not hear whether it was made asks again."""
+        """A client that has lost the answer can repeat its request."""
         cluster = cluster_fixture.Cluster(1)
         first = cluster.members[0]
         old, good = [first.ctl("member", "invite", "r2").stdout.strip()

@@ -69,7 +69,7 @@ class Broken(Case):
     """doc/peer-protocol.md "Snapshots": what was received is not sent again."""
 
     def test_line_that_never_lasts(self):
-        """Begun anew it would never end: each connection brings a quarter."""
+        """A join resumes its snapshot, although each connection delivers only a quarter of it."""
         line = relay.Relay(self.first.peer_port, most=self.whole // 4)
         new, invitation = self.invite(line)
         done = new.ctl("join", "--learner", "--invitation", invitation)
@@ -101,7 +101,7 @@ class Broken(Case):
 
 
     def test_killed_at_the_very_end(self):
-        """Store and image are there, and nobody said so yet."""
+        """A join that is killed after it has written the store and the image can be repeated."""
         line = relay.Relay(self.first.peer_port)
         new, invitation = self.invite(line)
         words = ("join", "--learner", "--invitation", invitation)
@@ -113,7 +113,7 @@ class Broken(Case):
         self.check_good(new)
 
     def test_snapshot_corrupt(self):
-        """What came can no longer be read: it comes again."""
+        """A partial snapshot that has become unreadable is fetched again."""
         line = relay.Relay(self.first.peer_port)
         new, invitation = self.invite(line)
         words = ("join", "--learner", "--invitation", invitation)
@@ -131,7 +131,7 @@ class Broken(Case):
 @fixture.slow
 class Addresses(Case):
     def test_in_use(self):
-        """Said before the invitation is used; nothing is left behind."""
+        """The error comes before the invitation is used, and leaves no files."""
         new = cluster_fixture.registrar(next(self.names))
         invitation = self.first.ctl("member", "invite", new.name).stdout.strip()
         words = ("join", "--learner", "--invitation", invitation)
@@ -180,7 +180,7 @@ class Used(Case):
         self.assertIn("used already", done.stderr)
 
     def test_as_it_was(self):
-        """It is in the cluster as it came first."""
+        """A repeated join keeps the membership of the first attempt."""
         new, words = self.interrupted("--learner")
         done = new.ctl(*words[:-1], expect=1)
         self.assertIn("--learner", done.stderr)
@@ -304,7 +304,8 @@ class Pulls(unittest.TestCase):
         self.assertEqual([slot for slot, _ in got], [last - 8, last - 7])
 
     def test_resumed_snapshot(self):
-        """From whom has got as far, and keeps what changed since."""
+        """A snapshot can be resumed from any registrar that has reached its slot and retains the
+        changes since."""
         last = self.first.status()["slot_applied"]
         self.assertEqual(self.pull(
             self.first, peer_fixture.SNAPSHOT, last + 1, last + 1,
@@ -365,8 +366,7 @@ class Late(Case):
 
     @fixture.slow
     def test_goes_on_with_what_it_has(self):
-        """It has a part of a snapshot of one that runs no more, and gets the
-        rest of another one."""
+        """If the sender of a snapshot fails, another registrar sends the rest."""
         late, other = (self.cluster.add(next(self.names), "--learner")
                        for _ in range(2))
         late.stop()

@@ -231,8 +231,8 @@ class Lost(Small):
 
     @fixture.slow
     def test_majority_damaged(self):
-        """Nothing is decided any more, what is known is served; one that is
-        whole goes on alone when told to."""
+        """Without an intact majority, changes stop and queries continue. An intact registrar can
+        then be recovered alone."""
         self.allocate_some()
         self.cluster.settle()
         number = next(self.numbers) - 1
@@ -253,8 +253,8 @@ class Lost(Small):
 
     @fixture.slow
     def test_majority_old(self):
-        """They would be enough to begin again from there. The others remember,
-        and it does not help that these are gone the next time."""
+        """A majority with stale state does not form a quorum. Once the others have exposed it, that
+        holds even while they are down."""
         some = self.cluster.members[2:]
         self.put_back(self.copy(some))
         lost = self.start_old(some)

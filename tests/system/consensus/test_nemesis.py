@@ -403,8 +403,8 @@ class Nemesis(unittest.TestCase):
         self.trouble(what)
 
     def test_stopped(self):
-        """SIGSTOP shorter and longer than the leader's window: who wakes up
-        still thinks it is the leader."""
+        """Registrars pause for less and for more than the election timeout. A leader that resumes
+        still believes that it leads."""
         def what():
             asleep = self.random.choice((self.some(), [self.leader()]))
             for one in asleep:
@@ -487,8 +487,8 @@ class Nemesis(unittest.TestCase):
         self.trouble(what)
 
     def test_slow_lines(self):
-        """What is long takes seconds, and leaders die meanwhile: an import
-        through another registrar goes on to its end."""
+        """Large messages take seconds, and leaders fail meanwhile. An import through a follower
+        still completes."""
         for one in self.cluster.members:
             one.run("tc", *"qdisc add dev eth0 root tbf rate 8mbit burst 32kbit"
                     " latency 400ms".split())
@@ -947,8 +947,7 @@ class Synced(Small):
 @fixture.slow
 class Unreachable(Small):
     def test_catches_up_from_others(self):
-        """Who has fallen behind hears the leader and cannot connect to it: the
-        others have the changes, too."""
+        """A lagging registrar that cannot connect to the leader catches up from another peer."""
         leader = self.cluster.leader()
         late, other = [one for one in self.cluster.members if one is not leader]
         self.cluster.split([late])

@@ -12,10 +12,10 @@ ATTEMPTS = 3
 
 @fixture.slow
 class SlowLines(unittest.TestCase):
-    """What is long takes longer than a leader may be silent."""
+    """A large message takes longer than the election timeout."""
 
     def test_import(self):
-        """Its heartbeats wait behind a megabyte; it is heard all the same."""
+        """The leader stays in office although its heartbeats queue behind a megabyte of data."""
         cluster = hosts.Network(3)
         self.addCleanup(cluster.close)
         for one in cluster.members:

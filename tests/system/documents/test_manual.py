@@ -183,9 +183,8 @@ class Examples(unittest.TestCase):
 
     @fixture.slow
     def test_e164ctl(self):
-        """The examples that --help of each command gives, in the order of
-        the table; so what begins a registry comes first and what ends it last.
-        The manual has the same ones."""
+        """Runs the examples of each command in table order, from creating a registry to stopping
+        it. The manual has the same examples."""
         lines = []
         for verb in table("src/e164ctl/commands.def"):
             mine = examples(verb)

@@ -78,8 +78,8 @@ class Page(unittest.TestCase):
 @fixture.slow
 class Cluster(unittest.TestCase):
     def test_events_outlive_registrars(self):
-        """The one that joins tells the same, also about slots that its own
-        journal never had; and so does one that was killed."""
+        """A new registrar has the same history, including slots from before its join. So does one
+        that was killed."""
         cluster = hosts.Network(1)
         self.addCleanup(cluster.close)
         first = cluster.members[0]

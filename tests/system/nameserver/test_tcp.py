@@ -60,7 +60,7 @@ class TcpClients(Base):
             self.assertEqual(seen, set(range(count)))
 
     def test_one_byte_at_a_time(self):
-        """A message in many segments is a message."""
+        """A message is reassembled from one-byte segments."""
         with wire.Tcp(self.address) as tcp:
             message = wire.query(NAME, "TXT", 7)
             for byte in struct.pack("!H", len(message)) + message:
@@ -68,7 +68,7 @@ class TcpClients(Base):
             self.assertEqual(wire.sections(tcp.recv())[0]["id"], 7)
 
     def test_half_closed_connection(self):
-        """Who says that it is done still gets its answers."""
+        """A client that half-closes its connection still gets its answers."""
         with wire.Tcp(self.address) as tcp:
             tcp.send(*(wire.query(NAME, "TXT", i) for i in range(10)))
             tcp.sock.shutdown(1)
@@ -118,8 +118,8 @@ class TcpClients(Base):
             return False
 
     def test_one_client_holds_all_connections(self):
-        """Who holds every connection, each in the middle of a message, does
-        not keep a client with another address out."""
+        """A client that fills all connections with partial messages cannot lock out another
+        address."""
         fixture.need_files(2048)
         clients = []
         try:
@@ -136,8 +136,8 @@ class TcpClients(Base):
 
     @fixture.slow
     def test_slow_reader(self):
-        """Who asks and does not read is dropped; others do not notice, and
-        what waits for it is bounded."""
+        """A client that does not read its answers is disconnected. Its buffer is bounded, and other
+        clients are unaffected."""
         before = self.registrar.memory()
         clients = [wire.Tcp(self.address, 1, rcvbuf=4096) for _ in range(20)]
         message = wire.query(NAME, "NAPTR")
@@ -163,8 +163,7 @@ class TcpClients(Base):
         self.serves()
 
     def test_drip_feed(self):
-        """A message that does not become whole within 5 s is not waited
-        for, however steadily its bytes come."""
+        """A message must be complete within 5 s, however steadily its bytes arrive."""
         with wire.Tcp(self.address) as tcp:
             message = wire.query(NAME, "TXT") + bytes(150)
             tcp.sock.send(struct.pack("!H", len(message)))
@@ -211,8 +210,8 @@ class TcpClients(Base):
 @fixture.slow
 class SteadyReader(unittest.TestCase):
     def test_slow_but_steady_reader(self):
-        """Who takes its answers slowly but steadily keeps its connection,
-        also after a fast start, when the kernel's buffers are large."""
+        """A slow but steady reader keeps its connection, even after a fast start has enlarged the
+        kernel's buffers."""
         registrar = fixture.Registrar(extra="tcp:\n  write: 2s\n")
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
@@ -260,7 +259,7 @@ class Hostile(Base):
         self.serves()
 
     def test_opcodes(self):
-        """What is no QUERY, UPDATE or NOTIFY of an SOA is NOTIMP."""
+        """Any message other than a QUERY, an UPDATE or a NOTIFY for the SOA gets NOTIMP."""
         for opcode in set(range(1, 16)) - {5}:
             message = wire.query(NAME, "TXT", 5, flags=opcode << 11)
             self.assertEqual(self.rcode(message), wire.NOTIMP, opcode)
@@ -310,8 +309,8 @@ class Hostile(Base):
             wire.owner_of(NUMBER, "w." + fixture.ZONE), "TXT", 1)), wire.REFUSED)
 
     def test_random_bytes(self):
-        """Noise is answered with its id, or not at all for the two reasons
-        that there are; the server lives."""
+        """Random bytes get an answer with their id, unless they are too short or look like a
+        response."""
         rng = random.Random(5)
         messages = []
         for _ in range(5000):

@@ -99,7 +99,7 @@ class Transfers(unittest.TestCase):
         self.assertEqual(self.registrar.status()["xfr_incremental"], 1)
 
     def test_refused_is_in_the_log(self):
-        """Who sets up a secondary with a wrong key finds out here, too."""
+        """A transfer request with a wrong key is logged."""
         wrong = update_fixture.Key(self.registrar.ctl(
             "key", "add", "wrong", "--role", "transfer").stdout)
         self.registrar.ctl("key", "revoke", "wrong")
@@ -126,8 +126,8 @@ class Transfers(unittest.TestCase):
 
     @fixture.slow
     def test_stalled_secondaries(self):
-        """50 that ask and take nothing: queries and another secondary do not
-        notice, and they are disconnected."""
+        """50 stalled transfers delay neither queries nor another secondary, and are
+        disconnected."""
         self.fill(20000)
         data = query(self.key, AXFR)
         stalled = [wire.Tcp(self.address, rcvbuf=4096) for _ in range(50)]
@@ -147,8 +147,8 @@ class Transfers(unittest.TestCase):
 
     @fixture.slow
     def test_more_stalled_than_slots(self):
-        """They may take nothing for a minute, but not while somebody else
-        waits for a connection slot."""
+        """A transfer may stall for a minute, unless another one is waiting for its connection
+        slot."""
         self.registrar.write_config("tcp:\n  write: 60s\n")
         self.registrar.ctl("reload")
         self.fill(20000)
@@ -162,8 +162,8 @@ class Transfers(unittest.TestCase):
 
     @fixture.slow
     def test_many_quick_ones_are_no_crowd(self):
-        """Who pauses is not disconnected because hundreds ask whether there is
-        anything new: they need no connection slot."""
+        """Hundreds of up-to-date IXFR requests need no connection slot, so they evict no paused
+        transfer."""
         self.registrar.write_config("tcp:\n  write: 60s\n")
         self.registrar.ctl("reload")
         self.fill(20000)
@@ -185,7 +185,7 @@ class Transfers(unittest.TestCase):
 
     @fixture.slow
     def test_stop_with_a_transfer(self):
-        """One that takes nothing does not hold up the end."""
+        """A stalled transfer does not delay the shutdown."""
         self.fill(20000)
         with wire.Tcp(self.address, rcvbuf=4096) as connection:
             connection.send(query(self.key, AXFR))
@@ -301,8 +301,8 @@ class Notify(unittest.TestCase):
 
     @fixture.slow
     def test_until_answered(self):
-        """Repeated until there is an answer, then no more; what changes in the
-        meantime is told at once, many changes with few messages."""
+        """NOTIFY is repeated until it is answered. Later changes are announced promptly, and
+        coalesced."""
         self.hear()
         message, sender, serial = self.hear()
         self.answer(message, sender)

@@ -92,7 +92,7 @@ class Aging(unittest.TestCase):
 class Leaders(unittest.TestCase):
     @fixture.slow
     def test_next_leader_frees(self):
-        """What the leader did not free any more, the next one does."""
+        """A new leader ends the aging periods that its predecessor left."""
         cluster = cluster_fixture.Cluster(3)
         self.addCleanup(cluster.stop)
         leader = cluster.leader()

@@ -166,8 +166,8 @@ class CleanEnd(unittest.TestCase):
         self.end("threads: 3\n", self.signal, socket.AF_INET6, rounds=2)
 
     def test_hostile_clients_do_not_hold_it_up(self):
-        """One sends and never reads, one has begun a message, one is idle:
-        the end comes all the same, and says who was left."""
+        """Stalled, partial and idle clients do not delay the shutdown, which logs the connections
+        that remained."""
         registrar = pair(self)
         bad = socket.create_connection(registrar.address)
         bad.setblocking(False)
@@ -292,7 +292,8 @@ class Reload(unittest.TestCase):
         self.registrar.stop()
 
     def test_address_that_goes(self):
-        """What was sent there before is answered, connections live on."""
+        """When a reload removes an address, its pending queries are answered and its connections
+        stay open."""
         load = Load(self.registrar.port)
         load.run(0.5)
         load.fill()
@@ -312,7 +313,7 @@ class Reload(unittest.TestCase):
         self.registrar.stop()
 
     def test_refused_as_a_whole(self):
-        """A good change beside a bad one is not taken."""
+        """A reload with one invalid setting applies none."""
         first = f'"127.0.0.1:{self.registrar.port}"'
         taken = socket.create_server(("127.0.0.1", 0))
         self.addCleanup(taken.close)
@@ -368,7 +369,7 @@ class Reload(unittest.TestCase):
         self.assertIn("restart-needed", [line["event"] for line in lines])
 
     def test_another_name(self):
-        """The next start would fail: it is said now, not then."""
+        """A reload refuses another registrar name, because the next start would fail."""
         text = open(self.registrar.config).read()
         with open(self.registrar.config, "w") as config:
             config.write(text.replace("registrar: r1", "registrar: r7"))
@@ -504,7 +505,7 @@ class StandardDescriptors(unittest.TestCase):
         registrar.ctl("wait", "--timeout", fixture.PATIENCE)
 
     def test_closed(self):
-        """No file gets their numbers, or log lines would be written into it."""
+        """If the standard descriptors are closed, no file reuses them and receives log lines."""
         self.launch("sh", "-c", 'exec "$@" <&- >&- 2>&-', "sh")
         self.registrar.ctl("pool", "open", "1201")
         self.registrar.stop()
@@ -524,7 +525,7 @@ class StandardDescriptors(unittest.TestCase):
         self.registrar.stop()
 
     def test_reader_of_the_log_stops(self):
-        """Nobody waits for it, and the log says later how much is missing."""
+        """A blocked log reader delays nothing, and the count of dropped lines is logged later."""
         ours, its = os.pipe()
         fcntl.fcntl(its, fcntl.F_SETPIPE_SZ, 4096)
         self.launch(stderr=its)

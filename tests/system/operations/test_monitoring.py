@@ -105,7 +105,7 @@ class Alone(unittest.TestCase):
         alerts_fire(self.scrape())
 
     def test_unknown(self):
-        """What keeps the check from working is 3, never a warning or worse."""
+        """`check` exits with 3 (UNKNOWN) if it cannot run."""
         config = self.registrar.config
         for words in (["check"], ["--config", "/nowhere", "check"],
                       ["--config", config, "check", "--nothing"],

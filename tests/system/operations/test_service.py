@@ -71,7 +71,7 @@ class Notify(unittest.TestCase):
 
     @fixture.slow
     def test_watchdog_under_load(self):
-        """Many changes do not keep it from being said."""
+        """Watchdog pings continue under write load."""
         path = os.path.join(self.registrar.directory, "n.csv")
         with open(path, "w") as out:
             out.write("number,ocn\n" + "".join(
@@ -103,8 +103,8 @@ class Notify(unittest.TestCase):
         self.registrar.stop()
 
     def test_store_read_first(self):
-        """After a power failure the store is read when it serves already: that
-        is what the manager shows."""
+        """After a power failure the store is verified while queries are served, and the service's
+        status says so."""
         self.start()
         self.registrar.ctl("wait")
         self.registrar.stop()
@@ -146,7 +146,7 @@ class Notify(unittest.TestCase):
         self.registrar.stop()
 
     def test_nobody_listens(self):
-        """A socket that is not there hurts nobody."""
+        """A missing notification socket is harmless."""
         self.start(WATCHDOG_USEC="3000000")
         self.registrar.ctl("wait")
         self.registrar.stop()
@@ -218,7 +218,7 @@ class Unit(unittest.TestCase):
             fixture.run([fixture.program("e164d"), "--config", name, "--check"])
 
     def test_system_calls(self):
-        """A life of a registrar uses no call that the unit forbids."""
+        """From start to stop, e164d makes no system call that the unit forbids."""
         allowed = set()
         for line in self.lines("SystemCallFilter"):
             for group in line.lstrip("~").split():
@@ -233,9 +233,8 @@ class Unit(unittest.TestCase):
         self.assertEqual(used - allowed - {"execve"}, set())
 
     def test_sandbox(self):
-        """A life writes only where ProtectSystem=strict leaves space, opens
-        only sockets of RestrictAddressFamilies, and maps nothing that can be
-        written and executed."""
+        """e164d writes only where ProtectSystem=strict allows it, opens only sockets of
+        RestrictAddressFamilies, and maps no memory that is both writable and executable."""
         self.calls_of_a_life()
         written = re.findall(r'openat\([^,]+, "([^"]+)", [^)\n]*'
                              r'O_(?:WRONLY|RDWR|CREAT)', self.trace)

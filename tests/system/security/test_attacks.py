@@ -79,7 +79,7 @@ class Attack(unittest.TestCase):
     # --- its words
 
     def test_you_have_lost_your_state(self):
-        """Each registrar that starts is told so."""
+        """The liar tells each starting registrar that it has lost its state."""
         told = set()
 
         def lie():
@@ -101,7 +101,7 @@ class Attack(unittest.TestCase):
             self.assertEqual(one.status()["problem"], "")
 
     def test_i_lead(self):
-        """In each ballot; it decides nothing."""
+        """The liar claims to lead in every ballot, and decides nothing."""
         def lie():
             for one in self.sound:
                 self.liar.hear(one)
@@ -184,7 +184,7 @@ class Attack(unittest.TestCase):
         self.change()
 
     def test_last_round(self):
-        """No ballot is above it."""
+        """The liar uses the highest possible ballot."""
         for kind in peer_fixture.HEARTBEAT, peer_fixture.PREPARE, peer_fixture.REFUSED:
             for one in self.sound:
                 self.liar.say(one, kind, round=LAST_ROUND,
@@ -317,7 +317,7 @@ class Attack(unittest.TestCase):
         self.change()
 
     def test_value_of_today(self):
-        """Those before are refused for what they say, not for their form."""
+        """The control for the tests above: a valid changeset of the same form is accepted."""
         answers = self.propose(int(time.time() * 1000))
         self.assertIn(peer_fixture.ACCEPTED, answers)
         self.change()

@@ -129,7 +129,7 @@ class Churns(unittest.TestCase):
 
     @fixture.slow
     def test_history(self):
-        """It is refused while there is space for others."""
+        """A carrier reaches its history quota while there is still space for others."""
         try:
             disk = fixture.disk()
         except fixture.Failure:

@@ -162,8 +162,8 @@ class Crash(unittest.TestCase):
         registrar.stop()
 
     def test_init_killed(self):
-        """kill -9 during init: what is left is no registrar that serves, or
-        a whole one; init can be run again."""
+        """kill -9 during init leaves either a complete registrar, or a directory in which init can
+        be repeated."""
         rng = random.Random(5)
         for _ in range(8):
             registrar = fixture.Registrar()

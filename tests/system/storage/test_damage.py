@@ -219,7 +219,7 @@ class Damage(unittest.TestCase):
     # Berkeley DB does not free its memory after it has given up on a store.
     @unittest.mock.patch.dict(os.environ, LSAN_OPTIONS="detect_leaks=0")
     def test_serves(self):
-        """Everything is there: the journal has it."""
+        """The registrar restores all data from its journal."""
         for what, (damage, words) in SERVES.items():
             with self.subTest(what):
                 registrar = self.case(damage)
@@ -248,7 +248,7 @@ class Damage(unittest.TestCase):
                 self.clear(registrar)
 
     def test_no_rights(self):
-        """Files that its user may not read or write: which, and why."""
+        """A start without permission for a file names the file and the cause."""
         if os.getuid() != 0:
             self.skipTest("needs root, to give rights away")
         for name, mode, words in (

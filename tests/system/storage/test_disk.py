@@ -102,9 +102,8 @@ class Full(unittest.TestCase):
         self.registrar.stop()
 
     def test_low_disk_below_the_cache(self):
-        """What the cache holds has space too, whatever low-disk says: changes
-        are refused before the disk is full. An import waits, and goes on by
-        itself when there is space."""
+        """Space for the store's cache is reserved regardless of low-disk, so changes are refused
+        before the disk is full. An import waits, and resumes when there is space."""
         self.begin("1M", cache="40M")
         with open(self.path, "w") as out:
             out.write(numbers.CSV_HEADER)

@@ -76,7 +76,7 @@ class History(unittest.TestCase):
         cls.update(("delete", "long"))
 
     def test_1_stored(self):
-        """What the journal has no more is read from the store."""
+        """Changes that were pruned from the journal are read from the store."""
         for one in (self.first, self.second):
             fixture.until("two segments are deleted", lambda one=one: not
                           os.path.exists(f"{one.state}/journal/00000002.seg"))
@@ -95,7 +95,7 @@ class History(unittest.TestCase):
         self.assertIn('+ 300 TXT "ocn=1510"', changes.stdout)
 
     def test_2_gone(self):
-        """How far back answers reach is said."""
+        """A request for expired changes names the oldest retained slot."""
         filled = self.first.status()["slot_applied"]
         self.clock.set(LATER)
         type(self).offset = LATER
@@ -130,7 +130,7 @@ class History(unittest.TestCase):
         return self.first.ctl("pool", "open", "1", expect=None).returncode == 0
 
     def test_3_partitioned_comes_back(self):
-        """Nobody has the changes that it lacks: it gets the state."""
+        """A registrar that has missed expired changes catches up from a snapshot."""
         self.cluster.heal()
         fixture.until("the snapshot",
                       lambda: "event=snapshot-received" in self.late.log_text())
@@ -152,8 +152,7 @@ class History(unittest.TestCase):
         self.assertIn("allocated", new.ctl("history", NUMBER).stdout)
 
     def test_5_secondary(self):
-        """Nobody has told it anything yet. It gets the whole zone, then
-        differences again."""
+        """A secondary behind the retained changes gets the whole zone, and then IXFR again."""
         def taken(kind):
             return sum(one.status()[f"xfr_{kind}"]
                        for one in self.cluster.members)

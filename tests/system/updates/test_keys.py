@@ -392,7 +392,7 @@ class Signed(unittest.TestCase):
                 name, "set", number, "cnam=X", expect=1).stderr)
 
     def test_key_ends(self):
-        """A day that is over is a mistake; a key ends when its time comes."""
+        """An expiry in the past is refused, and a key stops working when it expires."""
         def add(until):
             return self.registrar.ctl("key", "add", "ended", "--role", "reader",
                                       "--expires", until, expect=None)
@@ -435,7 +435,7 @@ class Signed(unittest.TestCase):
 
 class Sha1(unittest.TestCase):
     def test_only_by_setting(self):
-        """Not made without the setting; one made with it is not used."""
+        """Without the setting, such a key is neither created nor accepted."""
         registrar = fixture.Registrar(extra="tsig:\n  sha1: yes\n")
         registrar.init()
         registrar.start()

@@ -296,7 +296,7 @@ class ReplyCache(Carriers):
             self.assertEqual(self.texts(number(12014000001)), set())
 
     def test_many_at_once(self):
-        """Copies that meet in one batch: done once, answered all."""
+        """Duplicates in one batch take effect once, and each gets an answer."""
         made, data = self.request("1510", 12014000002)
         with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as sock:
             sock.settimeout(fixture.PATIENCE)
@@ -346,9 +346,8 @@ class Pins(Carriers):
 
     @fixture.slow
     def test_thousands_at_once(self):
-        """Thousands of guesses sent at once, the right one among them, get as
-        far as one after the other: five cost nothing, the sixth begins the
-        pause, and nobody looks at the others."""
+        """Parallel guesses get no further than sequential ones: five are free, the sixth starts the
+        backoff, and the rest are not checked, even the right one."""
         self.hold(12015000001, "900000")
         count = 10000 if fixture.Options.is_long else 2000
         wires = {}
@@ -466,8 +465,7 @@ class Codes(Carriers):
             self.port(12015000001, "0123456789abcdef")).rcode, "NXRRSET")
 
     def test_alike(self):
-        """Wrong, for another OCN, none at all: nobody hears which, however
-        often they ask."""
+        """A wrong code, another carrier's code and a missing code all get the same answer."""
         self.hold(12015000002, "5678:fedcba9876543210")
         self.hold(12015000003, "9ABC:0123456789abcdef")
         self.hold(12015000004)
@@ -499,7 +497,7 @@ class Keys(Carriers):
     """An OCN's administrators manage keys of their own OCN."""
 
     def test_never_of_use(self):
-        """A key that this registrar would not take is not made."""
+        """A key that this registrar would not accept cannot be created."""
         made = update_fixture.message(self.keys["1510"])
         made.add(f"old.1510._key.1510._ocn.{fixture.ZONE}.", 0, "TXT",
                  '"hmac-sha1:c2VjcmV0IG9mIHNlY29uZCBhZG1pbg=="')

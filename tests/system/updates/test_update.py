@@ -353,7 +353,7 @@ class Refusals(Case):
                                       signed=False).rcode, "FORMERR")
 
     def test_unsigned(self):
-        """3.3: nobody is known to ask"""
+        """3.3: an unsigned update is refused"""
         answer = self.raw(signed=False)
         self.assertEqual((answer.rcode, answer.is_signed), ("REFUSED", False))
         self.assertEqual(self.raw(signed=False, zone="other.example").rcode,
@@ -425,7 +425,7 @@ class Refusals(Case):
                                       signed=False).rcode, "FORMERR")
 
     def test_pseudo_names_hold_text_only(self):
-        """What the registry makes of a PIN cannot be written by hand"""
+        """A client cannot write a PIN's verifier directly"""
         for name in ("_pin", "_has", "_code"):
             message = uf.message(key)
             message.add(f"{name}.3.2.1.0.5.5.5.1.0.2.1", 0,
@@ -508,7 +508,7 @@ class Connections(Case):
 
     @fixture.slow
     def test_pipelined(self):
-        """A connection has many on their way; each answered once"""
+        """Each of many pipelined updates is answered once"""
         messages = []
         for i in range(600):  # more than may wait at a time
             message = uf.message(key)
@@ -538,7 +538,7 @@ class Connections(Case):
         self.assertEqual(seen, {1, 2})
 
     def test_half_closed(self):
-        """The client's end of sending is not the end of the answers"""
+        """A client that half-closes its connection still gets its answers"""
         names = [self.name() for _ in range(20)]
         with wire.Tcp(registrar.address, 10) as connection:
             for name in names:
@@ -572,7 +572,7 @@ class Connections(Case):
 
     @fixture.slow
     def test_stopping_answers_what_is_in_hand(self):
-        """SIGTERM: what was taken in is decided and answered"""
+        """After SIGTERM, admitted updates are still decided and answered"""
         other = fixture.Registrar()
         other.init("--ns", "ns1=127.0.0.1")
         other.start()
@@ -705,7 +705,7 @@ class Limits(Case):
                              "FORMERR", rdata)
 
     def test_names_by_the_thousand(self):
-        """No work that goes with the square of the number of names"""
+        """The work is not quadratic in the number of names"""
         message = uf.message(key)
         for i in range(2500):
             message.absent(f"{i}.many", "A")
@@ -732,7 +732,7 @@ class Limits(Case):
         self.assertEqual(answer.rcode, "REFUSED")
 
     def test_anonymous_clients_use_no_slot(self):
-        """CVE-2022-3094: unsigned messages wait for nobody"""
+        """CVE-2022-3094: unsigned messages are refused without being queued"""
         message = uf.message().to_wire()
         with wire.Tcp(registrar.address, 20) as connection:
             connection.send(*[message] * 5000)
@@ -834,7 +834,7 @@ class Limits(Case):
 
     @fixture.slow
     def test_mutated_then_signed(self):
-        """The same with a good signature: whatever they mean, an answer"""
+        """Mutated messages with a valid signature always get an answer"""
         rng = random.Random(6)
         seeds = self.seeds(None)
         often = (100, 100, 1, 100)  # the third has PINs, which take long
@@ -919,8 +919,8 @@ class Reasons(Case):
                 option[6:].decode())
 
     def test_refused_at_once(self):
-        """RFC 8914: also who is not known to ask hears why, and finds it in
-        the log. "Not authoritative" is about zones, not about keys."""
+        """RFC 8914: an unauthenticated client also gets the reason, which is logged. "Not
+        authoritative" is about zones, not about keys."""
         def data(zone=fixture.ZONE):
             return struct.pack("!6H", 77, 0x2800, 1, 0, 0, 1) + \
                 wire.name_wire(zone) + struct.pack("!HH", 6, 1) + wire.EDNS

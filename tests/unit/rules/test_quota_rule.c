@@ -50,8 +50,8 @@ limit__number_and_whois__four_kib(void **state)
 	assert_false(fits(fixture, "7.2.1.w", WHOIS_DATA_MAX + 1));
 	assert_true(fits(fixture, "*.5.2.1", BLOCK_DATA_MAX - 100));
 	assert_false(fits(fixture, "*.5.2.1", BLOCK_DATA_MAX));
-	assert_true(fits(fixture, "1510._ocn", BLOCK_DATA_MAX - 100));
-	assert_false(fits(fixture, "1510._ocn", BLOCK_DATA_MAX + 1));
+	assert_true(fits(fixture, "1510._ocn", CARRIER_DATA_MAX - 100));
+	assert_false(fits(fixture, "1510._ocn", CARRIER_DATA_MAX + 1));
 	fixture_as_authority(fixture);
 	assert_true(fits(fixture, "7.2.1.w", 2 * WHOIS_DATA_MAX));
 }
