@@ -66,8 +66,7 @@ give_pieces(struct peer_end *end, struct stream *stream, const struct peer_rpc *
 	assert_int_equal(status, OK);
 }
 
-/* Rule: what one end sends the other receives, in order, to the end; what was
- * not flushed goes out when serve returns. */
+/* Rule: all bytes arrive in order, and the rest is flushed when serve returns. */
 static void
 peers_start_rpc__pull__all_received(void **state)
 {

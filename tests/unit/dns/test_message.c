@@ -60,7 +60,7 @@ message_parse__cut_anywhere__malformed(void **state)
 	assert_int_equal(parse(), OK);
 }
 
-/* Rule: what is left over behind the last record is no message of ours. */
+/* Rule: bytes after the last record make a message malformed. */
 static void
 message_parse__trailing_byte__malformed(void **state)
 {

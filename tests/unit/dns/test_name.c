@@ -72,7 +72,7 @@ struct bad_name {
 	size_t offset;
 };
 
-/* Rule: what does not lead backwards or does not end is refused. */
+/* Rule: forward pointers and unterminated names are refused. */
 static void
 dname_read__not_well_formed__malformed_and_untouched(void **state)
 {

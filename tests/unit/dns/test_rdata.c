@@ -220,7 +220,7 @@ struct rdata_case {
 	enum status status;
 };
 
-/* Rule: what the letters ask for beyond lengths. */
+/* Rule: fields are checked for their content, not only their length. */
 static void
 rdata_check__odd_values__as_their_rfcs_say(void **state)
 {

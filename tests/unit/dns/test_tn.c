@@ -60,7 +60,7 @@ tn_parse__15_digits__ok_16_too_long(void **state)
 	assert_int_equal(tn.packed, 77);
 }
 
-/* Rule: what is no number is refused and leaves the result alone. */
+/* Rule: invalid text is refused, and leaves the result unchanged. */
 static void
 tn_parse__no_number__malformed(void **state)
 {

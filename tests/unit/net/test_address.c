@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-/* Rule: what is read is written the same. */
+/* Rule: an address survives parsing and formatting. */
 static void
 net_address_parse__good__formats_back(void **state)
 {

@@ -34,7 +34,7 @@ monitor_is_low__around_the_mark__one_change(void **state)
 	assert_true(is_low);
 }
 
-/* Rule: what is needed now counts, not what was needed when low began. */
+/* Rule: the current need for space counts, not that at the start of the shortage. */
 static void
 monitor_is_low__need_changes__counts(void **state)
 {

@@ -75,8 +75,7 @@ bring_one_frame(struct store *store, struct pull *rest)
 	return true;
 }
 
-/* Rule: what has come is not sent again, and all of it is one state in the
- * end. */
+/* Rule: a resumed transfer repeats nothing, and yields a consistent state. */
 static void
 snapshot_send__one_frame_each_time__complete(void **state)
 {

@@ -231,7 +231,7 @@ image_adopt__copied_memory__goes_on(void **state)
 	stop(&f);
 }
 
-/* Rule: what does not begin like an image of that length is none. */
+/* Rule: an image with a wrong header or length is refused. */
 static void
 image_adopt__something_else__malformed(void **state)
 {

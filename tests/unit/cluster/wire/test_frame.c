@@ -22,8 +22,7 @@ peer_head_read__written__same(void **state)
 	assert_int_equal(head.type, PEER_PULL);
 }
 
-/* Rule: what is not exactly a head is refused, before a byte of its body is
- * waited for. */
+/* Rule: a malformed head is refused without waiting for its body. */
 static void
 peer_head_read__foreign__refused(void **state)
 {

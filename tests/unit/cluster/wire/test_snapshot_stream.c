@@ -390,8 +390,7 @@ snapshot_stream_remaining__after_each_frame__what_is_missing(void **state)
 	}
 }
 
-/* Rule: who goes on later gets what has happened since, also behind the newest
- * slot that names show. */
+/* Rule: a resumed snapshot includes all changes since the interruption. */
 static void
 snapshot_stream_feed__went_on_later__last_slot(void **state)
 {

@@ -61,7 +61,7 @@ last_there(struct fixture *f)
 	return last;
 }
 
-/* J4: what was acknowledged before the death is there afterwards. */
+/* J4: every acknowledged record survives a crash. */
 static void
 journal_append__dead_at_each_call__acknowledged_is_there(void **state)
 {
