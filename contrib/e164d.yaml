@@ -18,7 +18,6 @@ listen:
 #   format: auto      # text on a terminal, else keyvalue; or json
 #   level: info       # error, warning, info, debug
 # threads: 2          # query threads; default: one for each core
-# realtime: yes       # queries interrupt all other work: doc/scaling.md
 # cache: 48M          # of the database
 # retention: 90d      # of old changes, which hold former subscribers' data
 # ballast: 64M        # disk space reserved for recovery

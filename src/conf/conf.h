@@ -49,11 +49,9 @@ struct conf {
 	/* source addresses for NOTIFY; the ports are ignored */
 	struct net_address notify_from[CONF_ADDRESSES_MAX];
 	size_t n_notify_from;
-	bool is_notifying_ns; /* notify the name servers of the zone, too */
 	enum log_format log_format;
 	enum log_level log_level;
 	unsigned threads;         /* query threads */
-	bool is_realtime;         /* they may have real-time priority */
 	uint64_t cache_bytes;     /* of Berkeley DB */
 	uint64_t image_bytes;     /* largest size of the image */
 	uint64_t journal_bytes;   /* of the write-ahead log */
@@ -69,7 +67,6 @@ struct conf {
 	struct network_acl allow_query;
 	bool is_sha1_allowed;   /* for TSIG keys */
 	unsigned pool_low;      /* percent */
-	unsigned tsig_mac_min;  /* bytes that a truncated MAC must have */
 	char version_bind[256]; /* "": such queries are refused */
 	char id_server[256];    /* "": such queries are refused */
 };
@@ -97,10 +94,6 @@ MUST_CHECK enum status conf_load(struct conf *out, const struct conf_source *sou
 
 /* What messages call a source: the path of its file, if it has one. */
 const char *conf_source_name(const struct conf_source *source);
-
-/* Count the cores on which the calling thread may run: 1 to 256. It is the
- * default of `threads`. Any thread. */
-unsigned conf_cores(void);
 
 /* Get the address at which other registrars reach this one: `advertise`, else
  * `listen.peer`. It is unset if there is no listen.peer. */

@@ -376,8 +376,9 @@ conf_advertised(const struct conf *conf)
 	return conf->has_advertise ? conf->advertise : endpoint_from_address(&conf->peer[0]);
 }
 
-unsigned
-conf_cores(void)
+/* The cores on which the calling thread may run: 1 to 256. */
+static unsigned
+count_cores(void)
 {
 	cpu_set_t allowed;
 	const long n = sched_getaffinity(0, sizeof allowed, &allowed) == 0 ?
@@ -398,7 +399,7 @@ value_set_defaults(struct conf *out)
 		if (option->default_text == NULL || option->default_text[0] == '\0')
 			continue;
 		if (strcmp(option->default_text, "cores") == 0) {
-			out->threads = conf_cores();
+			out->threads = count_cores();
 			continue;
 		}
 		enum status status = value_set(out, option, option->default_text, NULL);

@@ -302,7 +302,7 @@ tsig_check(struct tsig_state *out, const struct tsig_env *env, const struct mess
 	if (status != OK)
 		out->error = TSIG_BADSIG;
 	/* 5.2.4 Truncation check. BADTIME (5.2.3) may override it later. */
-	else if (out->mac_len < out->mac_full_len && out->mac_len < env->mac_min)
+	else if (out->mac_len < out->mac_full_len && out->mac_len < TSIG_MAC_MIN)
 		out->error = RCODE_BADTRUNC;
 	return OK;
 }

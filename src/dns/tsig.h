@@ -24,11 +24,9 @@ enum {
 	TSIG_FUDGE_S = 300,  /* of our signatures (RFC 8945 10), and the upper
 			      * limit for those of others */
 	TSIG_MAC_FLOOR = 10, /* bytes; answer FORMERR to less (5.2.2.1) */
-	/* bytes; answer BADTRUNC to less (5.2.4), unless configured
-	 * otherwise */
-	TSIG_MAC_MIN = 16,
-	TSIG_BADSIG = 16,   /* TSIG error; the RCODE 16 is BADVERS */
-	TSIG_LEN_MAX = 700, /* bytes of any record that we write */
+	TSIG_MAC_MIN = 16,   /* bytes; answer BADTRUNC to less (5.2.4) */
+	TSIG_BADSIG = 16,    /* TSIG error; the RCODE 16 is BADVERS */
+	TSIG_LEN_MAX = 700,  /* bytes of any record that we write */
 };
 
 /* A TSIG record. */
@@ -52,7 +50,6 @@ struct tsig_key {
 /* The process-wide context for verifying and signing. */
 struct tsig_env {
 	const struct mac_ops *mac;
-	uint16_t mac_min; /* bytes; answer BADTRUNC to a shorter truncated MAC */
 };
 
 /*

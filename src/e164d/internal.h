@@ -45,7 +45,6 @@ struct query_thread {
 	uint64_t limited_s;      /* when it last logged a rate-limited client */
 	unsigned limits_version; /* last applied by this thread */
 	struct network_acl allow_query;
-	struct realtime realtime;
 	struct proof proof;
 };
 

@@ -130,9 +130,6 @@ thread_start(void *arg, unsigned thread)
 	struct server *server = arg;
 	struct query_thread *own = &server->query_threads[thread];
 
-	if (server->conf->is_realtime &&
-	    !realtime_start(&own->realtime, server->conf->threads, conf_cores()) && thread == 0)
-		log_event(LOG_REALTIME_REFUSED, NULL, 0);
 	own->server = server;
 	own->client = (struct query_client){ .keys = &own->cookie_keys,
 		.address = client_address,
@@ -166,7 +163,6 @@ batch_begin_reading(void *thread_arg)
 {
 	struct query_thread *own = thread_arg;
 
-	realtime_update(&own->realtime);
 	if (own->n_batches++ % TIMED_BATCHES == 0) {
 		own->n_earlier = count_queries(own);
 		own->began_us = clock_mono_us();

@@ -110,28 +110,6 @@ registrar_address_pack(struct registrar_address *out, const struct net_address *
 	return ERR_BAD_VALUE;
 }
 
-void
-registrar_address_unpack(struct net_address *out, const struct registrar_address *in)
-{
-	void *storage = &out->storage;
-
-	*out = (struct net_address){ .len = 0 };
-	if (in->len == sizeof(struct in_addr)) {
-		struct sockaddr_in *in4 = storage;
-		in4->sin_family = AF_INET;
-		in4->sin_port = htons(in->port);
-		memcpy(&in4->sin_addr, in->bytes, sizeof in4->sin_addr);
-		out->len = sizeof *in4;
-		return;
-	}
-	require(in->len == sizeof(struct in6_addr));
-	struct sockaddr_in6 *in6 = storage;
-	in6->sin6_family = AF_INET6;
-	in6->sin6_port = htons(in->port);
-	memcpy(&in6->sin6_addr, in->bytes, sizeof in6->sin6_addr);
-	out->len = sizeof *in6;
-}
-
 bool
 registrar_address_is_specified(const struct net_address *address)
 {

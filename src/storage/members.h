@@ -38,9 +38,6 @@ void members_to_paxos(struct paxos_membership *out, const struct registrar_table
 MUST_CHECK enum status registrar_address_pack(
     struct registrar_address *out, const struct net_address *in);
 
-/* Convert back. @param in has a length. */
-void registrar_address_unpack(struct net_address *out, const struct registrar_address *in);
-
 /* Whether peers can connect to an address: false for the wildcards 0.0.0.0 and
  * ::. */
 bool registrar_address_is_specified(const struct net_address *address);

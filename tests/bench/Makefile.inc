@@ -35,7 +35,6 @@ bench: all
 	$(srcdir)/tests/bench/run-block --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir)
 	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only tmpfs
-	$(srcdir)/tests/bench/run-updates --builddir $(builddir) --only e164d,tmpfs --realtime
 	$(srcdir)/tests/bench/run-growth --builddir $(builddir)
 	$(srcdir)/tests/bench/run-flood --builddir $(builddir)
 	$(srcdir)/tests/bench/run-lists --builddir $(builddir)

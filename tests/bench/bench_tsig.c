@@ -60,7 +60,7 @@ turn(const struct tsig_env *env, const struct tsig_key *key, const struct writer
 static void
 bench(enum mac_algorithm algorithm)
 {
-	const struct tsig_env env = { .mac = &mac_ops_openssl, .mac_min = TSIG_MAC_MIN };
+	const struct tsig_env env = { .mac = &mac_ops_openssl };
 	uint8_t secret[MAC_MAX];
 	uint8_t bytes[512];
 	struct tsig_state state;

@@ -129,7 +129,7 @@ put_key(const char *name, enum role role, const char *ocn)
 static void
 build_keys(void)
 {
-	env.tsig = (struct tsig_env){ .mac = &fake_ops, .mac_min = TSIG_MAC_MIN };
+	env.tsig = (struct tsig_env){ .mac = &fake_ops };
 	keyring = keyring_create(&fake_ops, NULL);
 	FUZZ_CHECK(keyring != NULL);
 	put_key("carrier.", ROLE_CARRIER, "1510");

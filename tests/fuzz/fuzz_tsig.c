@@ -42,7 +42,7 @@ fake_equal(const uint8_t *a, const uint8_t *b, size_t len)
 }
 
 static const struct mac_ops fake_ops = { .compute = fake_compute, .equal = fake_equal };
-static const struct tsig_env env = { .mac = &fake_ops, .mac_min = TSIG_MAC_MIN };
+static const struct tsig_env env = { .mac = &fake_ops };
 
 /* The answer as a server makes it: header, question, signature. */
 static struct writer

@@ -1,5 +1,5 @@
 /*
- * Writes NOTIFY messages, recognizes their answers, and finds the notify set.
+ * Writes NOTIFY messages, recognizes their answers, and finds name servers on loopback.
  */
 #include "nameserver/xfr/notify.h"
 
@@ -50,79 +50,7 @@ notify_is_answer(uint16_t *rcode, const uint8_t *bytes, size_t len, uint16_t id,
 	    tsig_check_reply(state, env, &m, &tsig, now_s) == OK;
 }
 
-/* --- the notify set */
-
-struct addresses {
-	struct ns_address *list;
-	size_t n;
-	size_t cap;
-};
-
-static bool
-is_listed(const struct addresses *addresses, struct blob address)
-{
-	for (size_t i = 0; i < addresses->n; i++) {
-		struct blob other = { addresses->list[i].bytes, addresses->list[i].len };
-		if (blob_equal(address, other))
-			return true;
-	}
-	return false;
-}
-
-/* Add the addresses of a name, except for those in `but`. @param name wire
- * form. */
-static void
-add_addresses(struct addresses *to, const struct addresses *but,
-    const struct image_version *version, const struct dname *apex, struct blob name,
-    struct arena *arena)
-{
-	static const uint16_t types[] = { TYPE_A, TYPE_AAAA };
-	struct dname dname;
-	struct owner owner;
-	struct node node;
-	struct rrset rrset;
-	struct blob rdata;
-
-	dname.len = (uint8_t)dname_check(name.data, name.len);
-	memcpy(dname.bytes, name.data, dname.len);
-	if (owner_from_dname(&owner, &dname, apex) != OK)
-		return;
-	image_get(version, owner_blob(&owner), arena, &node);
-	for (size_t i = 0; i < 2; i++) {
-		if (!rrset_find(node.rrsets, types[i], &rrset))
-			continue;
-		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-			if (to->n == to->cap || rdata.len > 16 || is_listed(to, rdata) ||
-			    (but != NULL && is_listed(but, rdata)))
-				continue;
-			struct ns_address *address = &to->list[to->n++];
-			address->len = (uint8_t)rdata.len;
-			memcpy(address->bytes, rdata.data, rdata.len);
-		}
-	}
-}
-
-size_t
-name_servers_find(struct ns_address *out, size_t cap, const struct image_version *version,
-    const struct dname *apex, struct arena *arena)
-{
-	struct ns_address own[RRSET_RECORDS_MAX];
-	struct addresses registrars = { own, 0, RRSET_RECORDS_MAX };
-	struct addresses all = { out, 0, cap };
-	struct blob at_apex = { .data = NULL };
-	struct node node;
-	struct rrset rrset;
-	struct blob rdata;
-
-	image_get(version, at_apex, arena, &node);
-	if (rrset_only(node.rrsets, TYPE_SOA, &rdata) == OK)
-		add_addresses(&registrars, NULL, version, apex, rdata, arena);
-	if (!rrset_find(node.rrsets, TYPE_NS, &rrset))
-		return 0;
-	while (rrset_next_rdata(&rrset.rdatas, &rdata))
-		add_addresses(&all, &registrars, version, apex, rdata, arena);
-	return all.n;
-}
+/* --- name servers on loopback */
 
 bool
 host_is_loopback(struct blob host)
@@ -134,26 +62,42 @@ host_is_loopback(struct blob host)
 	return blob_equal(host, (struct blob){ loopback6, sizeof loopback6 });
 }
 
+static bool
+has_loopback(const struct node *node, uint16_t type)
+{
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (!rrset_find(node->rrsets, type, &rrset))
+		return false;
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (host_is_loopback(rdata))
+			return true;
+	}
+	return false;
+}
+
 bool
 name_servers_find_loopback(struct dname *out, const struct image_version *version,
     const struct dname *apex, struct arena *arena)
 {
-	struct ns_address list[RRSET_RECORDS_MAX];
 	struct node node;
 	struct rrset rrset;
-	struct blob name;
+	struct blob rdata;
 
 	image_get(version, (struct blob){ .data = NULL }, arena, &node);
 	if (!rrset_find(node.rrsets, TYPE_NS, &rrset))
 		return false;
-	while (rrset_next_rdata(&rrset.rdatas, &name)) {
-		struct addresses found = { list, 0, RRSET_RECORDS_MAX };
-		add_addresses(&found, NULL, version, apex, name, arena);
-		for (size_t i = 0; i < found.n; i++) {
-			if (!host_is_loopback((struct blob){ list[i].bytes, list[i].len }))
-				continue;
-			out->len = (uint8_t)dname_check(name.data, name.len);
-			memcpy(out->bytes, name.data, out->len);
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		struct dname name = { .len = (uint8_t)dname_check(rdata.data, rdata.len) };
+		struct owner owner;
+		struct node server;
+		memcpy(name.bytes, rdata.data, name.len);
+		if (owner_from_dname(&owner, &name, apex) != OK)
+			continue;
+		image_get(version, owner_blob(&owner), arena, &server);
+		if (has_loopback(&server, TYPE_A) || has_loopback(&server, TYPE_AAAA)) {
+			*out = name;
 			return true;
 		}
 	}

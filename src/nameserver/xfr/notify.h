@@ -39,27 +39,10 @@ size_t notify_write(
 bool notify_is_answer(uint16_t *rcode, const uint8_t *message, size_t len, uint16_t id,
     const struct tsig_env *env, struct tsig_state *state, uint64_t now_s);
 
-/* --- the notify set */
-
-struct ns_address {
-	uint8_t len; /* 4 or 16 */
-	uint8_t bytes[16];
-};
+/* --- name servers on loopback */
 
 /* Whether the data of an A or AAAA record is a loopback address. */
 bool host_is_loopback(struct blob host);
-
-/*
- * Find the addresses of the zone's other name servers (the notify set of RFC
- * 1996 2.1). Out-of-zone servers are omitted, because we have no addresses for
- * them. So are the addresses of the SOA's MNAME, which are the registrars. Any
- * thread may call it.
- * @param out space for cap addresses; further ones are omitted.
- * @param arena for temporary data.
- * @return the number of addresses, all distinct.
- */
-size_t name_servers_find(struct ns_address *out, size_t cap, const struct image_version *version,
-    const struct dname *apex, struct arena *arena);
 
 /* Find a name server of the zone that has a loopback address. Any thread may call it.
  * @param arena for temporary data. @return false: there is none, and `out` is unchanged. */

@@ -27,7 +27,6 @@
 enum {
 	SOCKETS = 2,      /* IPv4, IPv6 */
 	ANSWERS_MAX = 64, /* read from a socket in one go */
-	DNS_PORT = 53,
 };
 
 struct secondary {
@@ -68,15 +67,13 @@ struct notifier {
 	struct secondaries secondaries;
 	struct sources sources;
 	uint32_t published_serial; /* as last seen */
-	bool includes_name_servers;
 	pthread_mutex_t mutex;
 	/* under the mutex: */
 	struct secondaries configured; /* address and key only */
 	struct sources configured_sources;
 	struct engine_secondary report[NOTIFIER_TARGETS_MAX];
 	size_t n_report;
-	bool wants_name_servers;
-	bool is_changed; /* the two fields above */
+	bool is_changed; /* configured or configured_sources */
 	uint32_t serial;
 	bool has_serial;
 	bool is_stopping;
@@ -101,7 +98,6 @@ configure(struct notifier *notifier, const struct conf *conf)
 	sources->n = has_sources ? conf->n_notify_from : conf->n_dns;
 	memcpy(sources->list, has_sources ? conf->notify_from : conf->dns,
 	    sources->n * sizeof sources->list[0]);
-	notifier->wants_name_servers = conf->is_notifying_ns;
 	notifier->is_changed = true;
 }
 
@@ -140,32 +136,15 @@ release_signer(struct notifier *notifier, struct secondary *secondary)
 	secondary->signer.mac = NULL;
 }
 
-/* Rebuild the list: the configured secondaries, then the zone's name
- * servers. */
+/* Rebuild the list of secondaries. */
 static void
-update_list(struct notifier *notifier, const struct secondaries *configured,
-    const struct image_version *version)
+update_list(struct notifier *notifier, const struct secondaries *configured)
 {
-	static const char no_key[sizeof((struct secondary *)0)->key];
-	struct ns_address found[NOTIFIER_TARGETS_MAX];
 	struct secondaries *next = xcalloc(1, sizeof *next);
 	struct secondaries *before = &notifier->secondaries;
-	struct arena arena;
-	size_t n = 0;
 
 	for (size_t i = 0; i < configured->n; i++)
 		secondary_add(next, before, &configured->list[i].address, configured->list[i].key);
-	arena_init(&arena);
-	if (notifier->includes_name_servers)
-		n = name_servers_find(found, NOTIFIER_TARGETS_MAX, version, notifier->apex, &arena);
-	arena_fini(&arena);
-	for (size_t i = 0; i < n; i++) {
-		struct registrar_address packed = { .len = found[i].len, .port = DNS_PORT };
-		struct net_address address;
-		memcpy(packed.bytes, found[i].bytes, sizeof packed.bytes);
-		registrar_address_unpack(&address, &packed);
-		secondary_add(next, before, &address, no_key);
-	}
 	for (size_t i = 0; i < before->n; i++)
 		release_signer(notifier, &before->list[i]);
 	*before = *next;
@@ -512,7 +491,6 @@ read_conf(struct notifier *notifier, struct secondaries *configured, bool *is_ch
 		row->asked_ms = one->check.asked_ms;
 		net_address_format(row->address, sizeof row->address, &one->address);
 	}
-	notifier->includes_name_servers = notifier->wants_name_servers;
 	bool is_stopping = notifier->is_stopping;
 	pthread_mutex_unlock(&notifier->mutex);
 	return !is_stopping;
@@ -523,7 +501,6 @@ notifier_main(void *arg)
 {
 	struct notifier *notifier = arg;
 	struct secondaries *configured = xcalloc(1, sizeof *configured);
-	uint32_t serial = 0;
 	bool is_changed = false;
 
 	while (read_conf(notifier, configured, &is_changed)) {
@@ -531,11 +508,9 @@ notifier_main(void *arg)
 		publish_wake(notifier->reader);
 		const struct image_version *version = publish_acquire(notifier->reader);
 		if (version != NULL) {
-			if (is_changed ||
-			    (notifier->includes_name_servers && serial != image_serial(version)))
-				update_list(notifier, configured, version);
+			if (is_changed)
+				update_list(notifier, configured);
 			is_changed = false;
-			serial = image_serial(version);
 			timeout_ms = notify_all(notifier, version);
 		}
 		publish_release(notifier->reader);
@@ -614,7 +589,6 @@ notifier_mute(struct notifier *notifier)
 		return;
 	pthread_mutex_lock(&notifier->mutex);
 	notifier->configured.n = 0;
-	notifier->wants_name_servers = false;
 	notifier->is_changed = true;
 	pthread_mutex_unlock(&notifier->mutex);
 }
@@ -626,7 +600,7 @@ notifier_on_publish(struct notifier *notifier, uint32_t serial)
 		return;
 	pthread_mutex_lock(&notifier->mutex);
 	bool is_new = !notifier->has_serial || notifier->serial != serial;
-	bool is_wanted = notifier->configured.n > 0 || notifier->wants_name_servers;
+	bool is_wanted = notifier->configured.n > 0;
 	notifier->has_serial = true;
 	notifier->serial = serial;
 	pthread_mutex_unlock(&notifier->mutex);

@@ -1,9 +1,9 @@
 /*
  * Sends NOTIFY (RFC 1996) as soon as the zone changes, to the configured
- * secondaries and optionally to the zone's name servers. A secondary gets the
- * next message only after answering the previous one, so one message may cover
- * several changes. It is retransmitted with backoff until the secondary has
- * answered and caught up. The notifier has its own thread.
+ * secondaries. A secondary gets the next message only after answering the
+ * previous one, so one message may cover several changes. It is retransmitted
+ * with backoff until the secondary has answered and caught up. The notifier has
+ * its own thread.
  */
 #ifndef REPLICA_SERVICE_NOTIFIER_H
 #define REPLICA_SERVICE_NOTIFIER_H

@@ -34,7 +34,6 @@ TESTED_SINGLY = [
     ("doc/deploy.md", "apt-get update\n    apt-get build-dep"),
     ("doc/deploy.md", "apt-get update\n    apt-get install"),
     ("doc/operations.md", "[Service]"),
-    ("doc/scaling.md", "[Service]"),
     ("doc/peer-protocol.md", "tshark"),  # test_dissector
     ("doc/secondaries.md", "tls r1"),  # test_tls
     ("doc/caller-id.md", "cat >stir.cnf"),  # test_caller_id

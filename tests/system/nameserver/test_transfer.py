@@ -404,38 +404,6 @@ class Source(unittest.TestCase):
             self.assertEqual(notification(secondary)[1][0], "10.2.0.1")
 
 
-class NameServers(unittest.TestCase):
-    """RFC 1996 2.1: those that the zone names are told, if so set."""
-
-    def test_while_the_zone_names_them(self):
-        network = netns.Alone()  # port 53
-        self.addCleanup(network.close)
-        registrar = fixture.Registrar(extra="notify-ns: yes\n")
-        registrar.init("--ns", "ns1=127.0.0.1")
-        registrar.start()
-        self.addCleanup(registrar.stop)
-
-        def update(what, *words):
-            message = update_fixture.message(update_fixture.authority(registrar))
-            getattr(message, what)(*words)
-            answer = update_fixture.send(registrar.address, message)
-            self.assertEqual(answer.rcode, "NOERROR", answer)
-        with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as server:
-            server.bind(("127.0.0.9", 53))
-            server.settimeout(5)
-            update("add", "ns9", 3600, "A", "127.0.0.9")
-            update("add", "@", 3600, "NS", f"ns9.{fixture.ZONE}.")
-            data, sender = notification(server)
-            told = dns.message.from_wire(data)
-            self.assertEqual(told.answer[0][0].serial,
-                             registrar.status()["serial"])
-            server.sendto(dns.message.make_response(told).to_wire(), sender)
-            update("delete", "@", "NS", f"ns9.{fixture.ZONE}.")
-            server.settimeout(1)
-            with self.assertRaises(socket.timeout):
-                server.recvfrom(4096)
-
-
 class Alone(unittest.TestCase):
     """A registrar that has heard nothing of its cluster for too long."""
 

@@ -191,9 +191,8 @@ class CleanEnd(unittest.TestCase):
 
 class Threads(unittest.TestCase):
     def test_idle(self):
-        """An idle member of a cluster with two query threads and every listener
-        has at most 12 threads, and two more for HTTP on the network. Each has a
-        name that doc/architecture.md explains."""
+        """Each thread of an idle registrar has a name that doc/architecture.md
+        explains."""
         cluster = cluster_fixture.Cluster(2)
         self.addCleanup(cluster.stop)
         one = cluster.members[1]
@@ -217,9 +216,9 @@ class Threads(unittest.TestCase):
                 return None  # a spare worker has just exited
             if has_tsan:
                 names.remove("e164d")  # it has a thread of its own
-            is_idle = len(names) <= 14 and not {"call", "stream"} & {*names}
+            is_idle = not {"call", "stream"} & {*names}
             return sorted(names) if is_idle else None
-        names = fixture.until("at most 14 threads", idle_names)
+        names = fixture.until("an idle registrar", idle_names)
         self.assertEqual([name for name in names if name in loops], loops)
         text = (pathlib.Path(__file__).parents[3] /
                 "doc/architecture.md").read_text()

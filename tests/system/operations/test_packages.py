@@ -237,7 +237,6 @@ class CleanRoot(unittest.TestCase):
         self.port_with_pin_and_notice()
         self.back_up()
         self.serve_https()
-        self.be_realtime()
         self.come_back_after("KILL", "signal")
         self.come_back_after("STOP", "watchdog")
         self.upgrade()
@@ -309,21 +308,6 @@ class CleanRoot(unittest.TestCase):
                 "systemctl restart e164d; "
                 "openssl x509 -in /var/lib/e164d/tls.pem -out /root/r1.crt")
         self.soon("curl -f --cacert /root/r1.crt https://127.0.0.1/healthz")
-
-    def be_realtime(self):
-        self.sh(f"echo 'realtime: yes' >>{CONF}; systemctl restart e164d")
-        self.soon("journalctl -u e164d | grep realtime-refused")
-        self.edit_unit("e164d", "doc/scaling.md")
-        if self.sh("prlimit --rtprio=1 echo raised", None) == "":
-            # This machine lets nobody raise the limit: a capability stands in.
-            self.sh("printf '[Service]\\nAmbientCapabilities=CAP_SYS_NICE\\n"
-                    "CapabilityBoundingSet=CAP_SYS_NICE\\n' "
-                    ">/etc/systemd/system/e164d.service.d/nice.conf; "
-                    "systemctl daemon-reload")
-        self.sh("systemctl restart e164d")
-        (pid,) = self.unit("e164d", "MainPID")
-        self.soon(f"for one in $(ls /proc/{pid}/task); do chrt -p $one; done "
-                  "| grep SCHED_FIFO")
 
     def come_back_after(self, signal, result):
         (pid,) = self.unit("e164d", "MainPID")

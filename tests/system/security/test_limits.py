@@ -27,41 +27,6 @@ def is_calm(pid):
     return cpu_s(pid) - before < 0.25
 
 
-class Realtime(unittest.TestCase):
-    def test_flood_ends_real_time_priority(self):
-        """With the setting realtime a query thread interrupts all others, but not
-        while a client keeps it busy."""
-        if not fixture.Options.is_long:
-            self.skipTest("only with --long: the flood disturbs other tests")
-        registrar = fixture.Registrar(extra="threads: 1\nrealtime: yes\n")
-        registrar.init("--ns", "ns1=127.0.0.1")
-        self.addCleanup(registrar.start().stop)
-        if "realtime-refused" in registrar.log_text():
-            self.skipTest("the system refuses real-time priority")
-
-        def n_realtime():
-            return sum(os.sched_getscheduler(int(thread)) & os.SCHED_FIFO
-                       for thread in os.listdir(
-                           f"/proc/{registrar.child.pid}/task"))
-
-        def is_realtime_again():
-            wire.ask_udp(registrar.address, wire.query(fixture.ZONE, "SOA"), 1)
-            return n_realtime() == 1
-        fixture.until("one realtime thread", is_realtime_again)
-        queries = f"{registrar.directory}/queries"
-        with open(queries, "w") as out:
-            out.write(f"{fixture.ZONE} SOA\n")
-        flood = fixture.spawn(
-            ["chrt", "-f", "1", fixture.tool("dnsperf"), "-s", fixture.LOOPBACK, "-p",
-             str(registrar.port), "-d", queries, "-l", "60", "-q", "500", "-D",
-             "-y", update_fixture.authority(registrar).for_dnsperf()],
-            f"{registrar.directory}/flood")
-        self.addCleanup(fixture.stop, flood)
-        fixture.until("no realtime thread", lambda: n_realtime() == 0)
-        fixture.stop(flood)
-        fixture.until("one realtime thread again", is_realtime_again)
-
-
 class Descriptors(unittest.TestCase):
     def test_all_taken(self):
         """With all descriptors taken by DNS clients e164ctl waits, nothing

@@ -239,7 +239,7 @@ class Signed(unittest.TestCase):
                 tsig.mac[:length] + wire[at + len(tsig.mac):])
 
     def test_truncated_mac(self):
-        """5.2.2.1, 5.2.4; tsig.mac-min is 16."""
+        """5.2.2.1, 5.2.4; a truncated MAC needs 16 bytes."""
         for key, length, rcode, error in (
                 ("sha256.Acme", 16, 0, 0), ("sha256.Acme", 31, 0, 0),
                 ("sha256.Acme", 15, 1, None), ("sha512.Acme", 32, 0, 0),

@@ -16,7 +16,7 @@ enum {
 };
 
 static struct packet p;
-static const struct tsig_env env = { .mac = &mac_ops_openssl, .mac_min = TSIG_MAC_MIN };
+static const struct tsig_env env = { .mac = &mac_ops_openssl };
 
 /* A message and what is read of it. */
 struct fixture {

@@ -181,7 +181,7 @@ setup(void **state)
 	memset(&writer, 0, sizeof writer);
 	make_keys();
 	env = (struct update_env){
-		.tsig = { .mac = &mac_ops_openssl, .mac_min = TSIG_MAC_MIN },
+		.tsig = { .mac = &mac_ops_openssl },
 		.hash = &hash_ops_sodium,
 	};
 	assert_int_equal(dname_parse(&env.apex, "e164.example.", 13, NULL), OK);

@@ -51,7 +51,7 @@ setup(void **state)
 {
 	(void)state;
 	assert_int_equal(dname_parse(&env.apex, "e164.example.", 13, NULL), OK);
-	env.tsig = (struct tsig_env){ .mac = &mac_ops_openssl, .mac_min = TSIG_MAC_MIN };
+	env.tsig = (struct tsig_env){ .mac = &mac_ops_openssl };
 	image = fixture_image(lines, sizeof lines / sizeof lines[0], &env.apex);
 	keyring = keyring_create(&mac_ops_openssl, NULL);
 	put_key("a.1510.", ROLE_CARRIER, "1510");

@@ -1,5 +1,5 @@
 /*
- * xfr: NOTIFY, its answer, and the servers that get it. RFC 1996 2.1, 3, 4.7.
+ * xfr: NOTIFY, its answer, and name servers on loopback. RFC 1996 3, 4.7.
  */
 #include "unit/unit.h"
 
@@ -90,14 +90,13 @@ set_address(struct blob owner, uint16_t type, const char *bytes, size_t len)
 	world_end(&world);
 }
 
-/* 2.1: the name servers of the zone but the primary, which is MNAME: here every
- * registrar. Names elsewhere have no address here. */
+/* Only the addresses of name servers count. Those outside the zone have none here. */
 static void
-name_servers_find__not_the_registrars(void **state)
+name_servers_find_loopback__second_server__named(void **state)
 {
 	static const uint8_t ns[] = "\3ns2\4e164\7example";
 	static const uint8_t elsewhere[] = "\3ns3\5other";
-	struct ns_address found[4];
+	struct dname found;
 	struct record records[4];
 	struct arena arena;
 	struct node node;
@@ -117,13 +116,14 @@ name_servers_find__not_the_registrars(void **state)
 	world_begin(&world);
 	world_set(&world, BLOB(""), records, 4);
 	world_end(&world);
-	set_address(BLOB("\6update"), TYPE_A, "\300\0\2\1", 4);
+	set_address(BLOB("\6update"), TYPE_A, "\177\0\0\1", 4);
 	set_address(BLOB("\3ns1"), TYPE_A, "\300\0\2\1", 4);
-	set_address(BLOB("\3ns2"), TYPE_A, "\300\0\2\2", 4);
-	assert_int_equal(
-	    name_servers_find(found, 4, image_current(world.image), &world.apex, &arena), 1);
-	assert_int_equal(found[0].len, 4);
-	assert_memory_equal(found[0].bytes, "\300\0\2\2", 4);
+	assert_false(
+	    name_servers_find_loopback(&found, image_current(world.image), &world.apex, &arena));
+	set_address(BLOB("\3ns2"), TYPE_AAAA, (const char[16]){ [15] = 1 }, 16);
+	assert_true(
+	    name_servers_find_loopback(&found, image_current(world.image), &world.apex, &arena));
+	assert_memory_equal(found.bytes, ns, sizeof ns);
 	arena_fini(&arena);
 }
 
@@ -135,7 +135,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		CASE(notify_write__zone__question_and_soa),
 		CASE(notify_is_answer__others__no),
-		CASE(name_servers_find__not_the_registrars),
+		CASE(name_servers_find_loopback__second_server__named),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

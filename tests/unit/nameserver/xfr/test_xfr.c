@@ -38,7 +38,7 @@ setup(void **state)
 	static const uint8_t bytes[32] = { 1, 2, 3 };
 
 	(void)state;
-	env = (struct tsig_env){ .mac = &mac_ops_openssl, .mac_min = TSIG_MAC_MIN };
+	env = (struct tsig_env){ .mac = &mac_ops_openssl };
 	assert_int_equal(dname_parse(&key.name, "transfer.", 9, NULL), OK);
 	key.algorithm = MAC_SHA256;
 	key.mac = mac_ops_openssl.prepare(MAC_SHA256, bytes, sizeof bytes);
