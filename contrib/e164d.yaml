@@ -18,13 +18,13 @@ listen:
 #   format: auto      # text on a terminal, else keyvalue; or json
 #   level: info       # error, warning, info, debug
 # threads: 2          # query threads; default: one for each core
-# cache: 48M          # of the database
+# store-cache-size: 48M  # memory for the database
 # retention: 90d      # of old changes, which hold former subscribers' data
-# ballast: 64M        # disk space reserved for recovery
+# ballast-size: 64M   # disk space reserved for recovery
 # low-disk: 64M       # with less free space, changes are refused
 # tcp:
 #   clients: 1024
-#   idle: 10s
+#   idle-timeout: 10s
 # tls:                # for HTTPS and DNS over TLS; default: self-signed
 #   certificate: /etc/e164d/fullchain.pem
 #   key: /etc/e164d/privkey.pem

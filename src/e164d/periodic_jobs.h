@@ -3,7 +3,7 @@
  * which reports pools that run low (model/low_pool.h).
  *
  * The trim job deletes old segments and changesets according to the settings
- * `journal`, `retention` and `retention-size` (replica/trim.h). It runs at low
+ * `journal-size`, `retention` and `retention-size` (replica/trim.h). It runs at low
  * priority. It first checks the store, unless startup has already done so, and
  * it also runs the steps of scrubs (replica/service/scrubber.h).
  */

@@ -75,7 +75,7 @@ struct xfr_handler {
 	/* under the mutex: */
 	struct transfer_list queue; /* new ones */
 	unsigned n;                 /* all transfers */
-	uint32_t write_ms;          /* tcp.write */
+	uint32_t write_ms;          /* tcp.write-timeout */
 	uint64_t end_ms;            /* when all transfers are aborted */
 };
 

@@ -3,8 +3,8 @@
  * detaches the connection. One worker serves all transfers round-robin, 64 KiB
  * at a time, so a slow secondary delays no other.
  *
- * A transfer is aborted if the secondary reads nothing within the tcp.write
- * timeout, or needs eight times that for 64 KiB, or if the transfer prevents
+ * A transfer is aborted if the secondary reads nothing within 
+ * tcp.write-timeout, or needs eight times that for 64 KiB, or if the transfer prevents
  * more than XFR_RETAINED_MAX bytes of old versions of the zone (zone/image.h)
  * from being freed. While other transfers are queued, the timeout is at most
  * XFR_OVERLOAD_MS.

@@ -196,7 +196,7 @@ monitor_check(struct monitor *monitor, bool is_member)
 			log_number("used", usage.used >> 20),
 			log_number("max", usage.max >> 20),
 		};
-		log_event(LOG_IMAGE_LOW, LOG_FIELDS(fields));
+		log_event(LOG_ZONE_NEARLY_FULL, LOG_FIELDS(fields));
 	}
 	check_largest(monitor, &usage);
 	if (consensus->write_status != OK && is_log_due(monitor))

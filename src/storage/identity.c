@@ -17,7 +17,7 @@
 enum {
 	/* Also covers the files of the state directory that have no version
 	 * of their own (doc/disk-format.md). */
-	STATE_FORMAT = 13,
+	STATE_FORMAT = 14,
 	CLUSTER_HEX_LEN = 2 * PEER_CLUSTER_LEN,
 	REGISTRY_ID_LEN = 8,
 };

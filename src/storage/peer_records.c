@@ -1,5 +1,5 @@
 /*
- * Persists what this registrar knows about its peers in the file `memory`:
+ * Persists what this registrar knows about its peers in the file `peers`:
  * their votes, to detect a peer that has lost state, and their addresses, for a
  * repair. Runs on the engine thread.
  */
@@ -22,7 +22,7 @@ enum {
 
 enum { FLAG_REMOVED = 1 };
 
-static const char file_name[] = "memory";
+static const char file_name[] = "peers";
 
 static bool
 read_rows(struct peer_records *out, struct blob data)
@@ -109,7 +109,7 @@ peer_records_save(const struct peer_records *records, const struct state_dir *di
 	}
 	checksum_file_finish(&w, data);
 	state_dir_file(path, dir, file_name);
-	state_dir_file(fresh, dir, "memory.new");
+	state_dir_file(fresh, dir, "peers.new");
 	int fd = open(fresh, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return;

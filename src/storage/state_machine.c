@@ -531,9 +531,9 @@ state_machine_explain_full(const struct state_machine *machine, struct reason *r
 {
 	const struct image_usage usage = image_usage(machine->image);
 
-	reason_set(reason, "the image is full: %zu of %zu MiB are in use; %s", usage.used >> 20,
+	reason_set(reason, "the zone is full: %zu of %zu MiB are in use; %s", usage.used >> 20,
 	    usage.max >> 20,
 	    usage.max < IMAGE_MAX ?
-		"increase the setting 'image' and restart e164d" :
+		"increase the setting 'zone-max-size' and restart e164d" :
 		"one cluster cannot hold more: delegate some of the numbers to another");
 }

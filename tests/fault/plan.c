@@ -172,7 +172,7 @@ place_of(const char *path)
 
 	if (strstr(path, "/store") != NULL)
 		return PLACE_STORE;
-	if (len > 5 && strcmp(path + len - 5, "/mark") == 0)
+	if (strstr(path, "/journal-end") != NULL)
 		return PLACE_MARK;
 	/* the directory's own sync is the spare's too */
 	if (strstr(path, "/journal/") == NULL)

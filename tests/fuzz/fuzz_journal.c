@@ -135,7 +135,7 @@ static char *
 path_of(char out[JOURNAL_PATH_CAP], unsigned file)
 {
 	if (file == 0)
-		snprintf(out, JOURNAL_PATH_CAP, "%s/mark", directory);
+		snprintf(out, JOURNAL_PATH_CAP, "%s/journal-end", directory);
 	else
 		segment_path(out, &config, file, "");
 	return out;

@@ -293,8 +293,8 @@ configure(struct registry *registry)
 	snprintf(registry->control.sun_path, sizeof registry->control.sun_path, "%.100s/sock",
 	    registry->dir.path);
 	fprintf(out,
-	    "registrar: r1\nstate: %s/state\nthreads: 1\nimage: 16M\n"
-	    "cache: 1M\nsegment: 6M\nballast: 0\nlow-disk: 0\n"
+	    "registrar: r1\nstate: %s/state\nthreads: 1\nzone-max-size: 16M\n"
+	    "store-cache-size: 1M\njournal-segment-size: 6M\nballast-size: 0\nlow-disk: 0\n"
 	    "log:\n  level: error\n"
 	    "proxy:\n  trusted: [127.0.0.1]\n  user-header: X-User\n"
 	    "listen:\n  http: [%s@%d]\n  dns: [%s@%d]\n  control: %s\n",

@@ -406,7 +406,7 @@ check_certificate(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
-check_image(const struct health_sample *f, struct reason *text)
+check_zone_size(const struct health_sample *f, struct reason *text)
 {
 	const struct image_usage *usage = &f->status.usage;
 	size_t left = usage->max - usage->used;
@@ -415,7 +415,7 @@ check_image(const struct health_sample *f, struct reason *text)
 		return HEALTH_OK;
 	reason_set(text,
 	    "the zone uses %zu of %zu MiB, and changes stop when it is full: raise the setting "
-	    "'image', and restart",
+	    "'zone-max-size', and restart",
 	    usage->used >> 20, usage->max >> 20);
 	return left >= usage->max / IMAGE_FULL_DIVISOR ? HEALTH_WARNING : HEALTH_CRITICAL;
 }

@@ -20,7 +20,7 @@
 static char *
 mark_path(char out[JOURNAL_PATH_CAP], const struct journal_config *config)
 {
-	snprintf(out, JOURNAL_PATH_CAP, "%s/mark", config->directory);
+	snprintf(out, JOURNAL_PATH_CAP, "%s/journal-end", config->directory);
 	return out;
 }
 

@@ -581,7 +581,7 @@ class StateDirectories(unittest.TestCase):
         registrar = self.prepared()
         path = os.path.join(registrar.state, "identity")
         text = open(path).read()
-        self.assertIn("e164d state 13\n", text)
+        self.assertIn("e164d state 14\n", text)
         write(registrar.state, "identity",
-              text.replace("e164d state 13\n", "e164d state 14\n"))
-        self.refused(registrar, "has format 14")
+              text.replace("e164d state 14\n", "e164d state 15\n"))
+        self.refused(registrar, "has format 15")

@@ -31,7 +31,7 @@ def cut(one):
 
 def forget(one):
     """Its mark is gone."""
-    os.remove(f"{one.state}/mark")
+    os.remove(f"{one.state}/journal-end")
 
 
 def is_lost(one):
@@ -116,7 +116,7 @@ class WrongHistory(unittest.TestCase):
         for one, path in before.items():
             shutil.rmtree(one.state)
             shutil.copytree(path, one.state)
-        os.remove(f"{wrong.state}/memory")  # or it would stop the others
+        os.remove(f"{wrong.state}/peers")  # or it would stop the others
         start(others)
         for prefix in ("1202", "1203", "1204"):
             open_pool(prefix)

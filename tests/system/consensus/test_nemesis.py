@@ -36,7 +36,7 @@ ANSWERS = ("NOERROR", "YXDOMAIN", "NXRRSET", "REFUSED")
 ATTEMPTS = 4      # as stock clients do, with the same bytes
 LATEST = 5     # answers of a client that are asked for again
 ENOUGH = 20    # changes, to say that something was done
-SMALL_DISK = "low-disk: 32M\nballast: 8M\ncache: 8M\n"
+SMALL_DISK = "low-disk: 32M\nballast-size: 8M\nstore-cache-size: 8M\n"
 
 
 def flip_bit(path, rng):
@@ -726,7 +726,7 @@ class Accidents(Nemesis):
         if is_down:
             self.random.choice((one.kill, one.stop))()
         kinds = [found for pattern in (
-            "journal/*.seg", "store/*.db", "store/log.*", "snapshot", "image", "mark")
+            "journal/*.seg", "store/*.db", "store/log.*", "snapshot", "image", "journal-end")
             if (found := glob.glob(f"{one.state}/{pattern}"))]
         path = self.random.choice(self.random.choice(kinds))
         with contextlib.suppress(FileNotFoundError):  # deleted just now

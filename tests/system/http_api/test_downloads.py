@@ -25,7 +25,7 @@ class Downloads(unittest.TestCase):
     def setUpClass(cls):
         cls.https_port = fixture.free_port()
         cls.registrar = fixture.Registrar(
-            extra=f"  https: [127.0.0.1@{cls.https_port}]\nimage: 24M\n")
+            extra=f"  https: [127.0.0.1@{cls.https_port}]\nzone-max-size: 24M\n")
         cls.registrar.init()
         cls.registrar.start()
         cls.addClassCleanup(cls.registrar.stop)

@@ -212,7 +212,7 @@ class SteadyReader(unittest.TestCase):
     def test_slow_but_steady_reader(self):
         """A slow but steady reader keeps its connection, even after a fast start has enlarged the
         kernel's buffers."""
-        registrar = fixture.Registrar(extra="tcp:\n  write: 2s\n")
+        registrar = fixture.Registrar(extra="tcp:\n  write-timeout: 2s\n")
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
         path = os.path.join(registrar.directory, "large.zone")

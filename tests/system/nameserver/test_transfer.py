@@ -43,7 +43,7 @@ def stream(address, data):
 
 
 class Transfers(unittest.TestCase):
-    extra = "tcp:\n  write: 1s\n"
+    extra = "tcp:\n  write-timeout: 1s\n"
 
     def setUp(self):
         self.registrar = fixture.Registrar(extra=self.extra)
@@ -149,7 +149,7 @@ class Transfers(unittest.TestCase):
     def test_more_stalled_than_slots(self):
         """A transfer may stall for a minute, unless another one is waiting for its connection
         slot."""
-        self.registrar.write_config("tcp:\n  write: 60s\n")
+        self.registrar.write_config("tcp:\n  write-timeout: 60s\n")
         self.registrar.ctl("reload")
         self.fill(20000)
         data = query(self.key, AXFR)
@@ -164,7 +164,7 @@ class Transfers(unittest.TestCase):
     def test_many_quick_ones_are_no_crowd(self):
         """Hundreds of up-to-date IXFR requests need no connection slot, so they evict no paused
         transfer."""
-        self.registrar.write_config("tcp:\n  write: 60s\n")
+        self.registrar.write_config("tcp:\n  write-timeout: 60s\n")
         self.registrar.ctl("reload")
         self.fill(20000)
         paused = wire.Tcp(self.address, rcvbuf=4096)

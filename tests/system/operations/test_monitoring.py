@@ -168,7 +168,7 @@ class Alone(unittest.TestCase):
                           fixture.LOOPBACK, fixture.PATIENCE, self.registrar.port)
         after = metrics(self.registrar)
         for series in ('e164d_queries_total{transport="udp"}',
-                       'e164d_questions_total{type="NAPTR"}',
+                       'e164d_queries_by_type_total{type="NAPTR"}',
                        'e164d_answers_total{rcode="NXDOMAIN"}'):
             self.assertEqual(after[series] - before[series], 100, series)
         for series in ("e164d_answer_seconds_count", "e164d_batch_requests_sum",
@@ -338,7 +338,7 @@ class Outages(unittest.TestCase):
     @as_root
     def test_disk_full(self):
         disk = fixture.disk(2 << 30)
-        registrar = lone("ballast: 0\n", directory=disk)
+        registrar = lone("ballast-size: 0\n", directory=disk)
         self.addCleanup(registrar.stop)
         turns(registrar)
 

@@ -21,8 +21,8 @@ class OneCommand(unittest.TestCase):
         self.sheet.write_text(SHEET)
         self.port = fixture.free_ports(2)
         self.command = [
-            fixture.program("e164d"), "--state", "my #1", "--set", "segment=6M",
-            "--set", "ballast=0", "--set", f"listen.dns=127.0.0.1:{self.port}",
+            fixture.program("e164d"), "--state", "my #1", "--set", "journal-segment-size=6M",
+            "--set", "ballast-size=0", "--set", f"listen.dns=127.0.0.1:{self.port}",
             "--set", f"listen.http=[127.0.0.1:{self.port + 1}]"]
 
     def start(self, *words, **how):

@@ -206,7 +206,7 @@ class Unit(unittest.TestCase):
         with open(path) as text:
             full = re.sub(r"(?m)^# (  )?(?=[a-z-]+:( |$))", r"\1",
                           text.read())
-        self.assertIn("\n  idle: 10s", full)
+        self.assertIn("\n  idle-timeout: 10s", full)
         pem = os.path.join(fixture.scratch(), "both.pem")
         fixture.run([fixture.tool("openssl"), "req", "-x509", "-newkey", "ed25519",
                      "-noenc", "-subj", "/CN=r1", "-keyout", pem, "-out", pem])

@@ -9,7 +9,7 @@ import socket
 import time
 import unittest
 
-from fixtures import fixture, numbers_fixture as numbers, update_fixture, wire
+from fixtures import fixture, numbers_fixture as numbers, wire
 
 
 def cpu_s(pid):
@@ -33,7 +33,7 @@ class Descriptors(unittest.TestCase):
         spins, queries over UDP go on; when they go, everything is served."""
         registrar = fixture.Registrar(extra="threads: 1\ntcp:\n  clients: 1000\n"
                                       "  clients-per-address: 1000\n"
-                                      "  idle: 20s\n")
+                                      "  idle-timeout: 20s\n")
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
         have = len(os.listdir(f"/proc/{registrar.child.pid}/fd"))
@@ -71,7 +71,7 @@ class Image(unittest.TestCase):
     def test_full(self):
         """The log and `status` warn, a change is refused with the name of the
         setting, and with more of it the same import ends well."""
-        registrar = fixture.Registrar(extra="image: 16M\n")
+        registrar = fixture.Registrar(extra="zone-max-size: 16M\n")
         registrar.init("--ns", "ns1=127.0.0.1")
         registrar.start()
         path = os.path.join(registrar.directory, "numbers.csv")
@@ -82,13 +82,13 @@ class Image(unittest.TestCase):
                            "@example.com\n" for i in range(100000))
         said = registrar.ctl("import", path, expect=1).stderr
         self.assertRegex(said, r"of 16 MiB are in use; increase the "
-                               r"setting 'image' and restart e164d")
+                               r"setting 'zone-max-size' and restart e164d")
         said = registrar.ctl("status").stderr
-        self.assertIn("explain image-low", said)
-        fixture.until("a warning", lambda: "event=image-low" in
+        self.assertIn("explain zone-nearly-full", said)
+        fixture.until("a warning", lambda: "event=zone-nearly-full" in
                       registrar.log_text(), log=registrar.log)
         registrar.stop()
-        registrar.write_config("image: 64M\n")
+        registrar.write_config("zone-max-size: 64M\n")
         registrar.start()
         registrar.ctl("import", path)
         self.assertEqual(registrar.status()["numbers"], 100000)

@@ -68,7 +68,7 @@ class Fills(unittest.TestCase):
     DATA = 2900  # bytes at each number
 
     def setUp(self):
-        self.registrar = fixture.Registrar(extra="image: 16M\n")
+        self.registrar = fixture.Registrar(extra="zone-max-size: 16M\n")
         self.registrar.init("--ns", "ns1=127.0.0.1")
         self.registrar.start()
         self.addCleanup(self.registrar.stop)
@@ -135,7 +135,7 @@ class Churns(unittest.TestCase):
         except fixture.Failure:
             self.skipTest("a tmpfs cannot be mounted here")
         registrar = fixture.Registrar(directory=disk,
-                                      extra="low-disk: 0\ncache: 1M\nballast: 0\n")
+                                      extra="low-disk: 0\nstore-cache-size: 1M\nballast-size: 0\n")
         registrar.init("--ns", "ns1=127.0.0.1")
         self.addCleanup(registrar.start().stop)
         registrar.ctl("pool", "open", "1201")

@@ -54,7 +54,7 @@ class Case:
 
     def newer_half(self):
         """Offset of the mark's half that is in force."""
-        with open(self.path("mark"), "rb") as data:
+        with open(self.path("journal-end"), "rb") as data:
             text = data.read()
         first, second = (int.from_bytes(text[at + 24:at + 32], "big")
                          for at in (0, HALF))
@@ -96,19 +96,19 @@ REFUSES = {
     "journal: from an older time":
         (lambda c: c.take(c.older, "journal"), LOST),
     "journal and mark: from an older time, the store not":
-        (lambda c: (c.take(c.older, "journal"), c.take(c.older, "mark")),
+        (lambda c: (c.take(c.older, "journal"), c.take(c.older, "journal-end")),
          LOST),
-    "mark: deleted": (lambda c: c.remove("mark"), ("mark is missing",)),
-    "mark: empty": (lambda c: os.truncate(c.path("mark"), 0), ("mark",)),
+    "mark: deleted": (lambda c: c.remove("journal-end"), ("journal-end is missing",)),
+    "mark: empty": (lambda c: os.truncate(c.path("journal-end"), 0), ("journal-end",)),
     "mark: both halves damaged":
-        (lambda c: (c.flip("mark", 100), c.flip("mark", HALF + 100)),
+        (lambda c: (c.flip("journal-end", 100), c.flip("journal-end", HALF + 100)),
          ("both halves",)),
     "mark: from an older time":
-        (lambda c: c.take(c.older, "mark"), ("old mark",)),
+        (lambda c: c.take(c.older, "journal-end"), ("old journal-end",)),
     "mark: of another registrar":
-        (lambda c: c.take(c.other, "mark"), ("mark",)),
+        (lambda c: c.take(c.other, "journal-end"), ("journal-end",)),
     "journal and mark: of another registrar":
-        (lambda c: (c.take(c.other, "mark"), c.take(c.other, "journal")),
+        (lambda c: (c.take(c.other, "journal-end"), c.take(c.other, "journal")),
          ("journal",)),
     "store and journal damaged":
         (lambda c: (c.remove("store/records.db"),
@@ -129,9 +129,9 @@ SERVES = {
     "journal: flip in the last record":
         (lambda c: c.flip(SEGMENT, c.end() - 5), ()),
     "mark: newer half damaged":
-        (lambda c: c.flip("mark", c.newer_half() + 200), ()),
+        (lambda c: c.flip("journal-end", c.newer_half() + 200), ()),
     "mark: older half damaged":
-        (lambda c: c.flip("mark", HALF - c.newer_half() + 200), ()),
+        (lambda c: c.flip("journal-end", HALF - c.newer_half() + 200), ()),
     "store: deleted": (lambda c: c.remove("store"), ()),
     "store: log empty":
         (lambda c: [os.truncate(c.path("store/" + name), 0)
@@ -157,7 +157,7 @@ SERVES = {
 class Damage(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
-        cls.original = fixture.Registrar(extra="ballast: 1M\n")
+        cls.original = fixture.Registrar(extra="ballast-size: 1M\n")
         cls.original.init("--ns", "ns1=127.0.0.1")
         cls.original.start()
         rows = numbers.generate(NUMBERS, 7)
@@ -183,7 +183,7 @@ class Damage(unittest.TestCase):
         cls.other = other.state
 
     def case(self, damage):
-        registrar = fixture.Registrar(extra="ballast: 1M\n")
+        registrar = fixture.Registrar(extra="ballast-size: 1M\n")
         copy(self.original.state, registrar.state)
         case = Case(registrar.state)
         case.older, case.other = self.older, self.other
@@ -255,8 +255,8 @@ class Damage(unittest.TestCase):
                 ("", 0o000, ("denied",)),
                 ("identity", 0o000, ("identity", "denied")),
                 ("secrets", 0o000, ("secrets", "denied")),
-                ("mark", 0o000, ("mark", "denied")),
-                ("mark", 0o400, ("mark", "denied")),
+                ("journal-end", 0o000, ("journal-end", "denied")),
+                ("journal-end", 0o400, ("journal-end", "denied")),
                 (SEGMENT, 0o000, (SEGMENT, "denied")),
                 (SEGMENT, 0o400, (SEGMENT, "denied")),
                 ("store", 0o000, ("store", "denied"))):

@@ -341,7 +341,7 @@ class Table:
 @fixture.slow
 class AloneStopped(Table, unittest.TestCase):
     size, is_running = 1, False
-    sample = "events.db zeroes|1.seg flip|mark deletion|secrets truncation|FORMAT flip"
+    sample = "events.db zeroes|1.seg flip|journal-end deletion|secrets truncation|FORMAT flip"
 
 
 @fixture.slow

@@ -36,7 +36,7 @@ class Full(unittest.TestCase):
 
     def begin(self, low_disk, cache="8M"):
         self.registrar = fixture.Registrar(
-            extra=f"low-disk: {low_disk}\nballast: 8M\ncache: {cache}\n",
+            extra=f"low-disk: {low_disk}\nballast-size: 8M\nstore-cache-size: {cache}\n",
             directory=self.directory)
         self.registrar.init("--ns", "ns1=127.0.0.1")
         self.registrar.start()
@@ -209,7 +209,7 @@ class Failing(unittest.TestCase):
 
     def setUp(self):
         allow_leaks(self)
-        one = self.registrar = fixture.Registrar(extra="cache: 1M\n")
+        one = self.registrar = fixture.Registrar(extra="store-cache-size: 1M\n")
         one.init("--ns", "ns1=127.0.0.1")
         one.start()
         self.key = uf.authority(one)

@@ -16,7 +16,7 @@ from fixtures import fixture, fleet, hosts, journals, update_fixture as uf
 SEGMENT = 8 << 20    # bytes
 TEXT = 60000         # bytes of a long record
 LATER = 4000         # seconds: no earlier request can be repeated
-CONF = f"segment: {SEGMENT}\njournal: 0\nretention-size: 0\n"
+CONF = f"journal-segment-size: {SEGMENT}\njournal-size: 0\nretention-size: 0\n"
 NUMBER = "12015550000"
 
 

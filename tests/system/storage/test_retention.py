@@ -63,7 +63,7 @@ def files_with(state, word):
             data += b"".join(values)
         if word is None:
             continue
-        if path.suffix == ".seg" or path.name == "mark":
+        if path.suffix == ".seg" or path.name == "journal-end":
             data += b"".join(decompressed(data))
         if data.startswith(b"\x50\x2a\x4d\x18"):
             plain = f"{state}.plain"
@@ -119,7 +119,7 @@ class Keep(unittest.TestCase):
                     "delete")
         first = self.assign(one, range(1950, 2000), "STAYSPUT")
         one.stop()
-        self.assertLessEqual({"journal/00000001.seg", "mark", "image",
+        self.assertLessEqual({"journal/00000001.seg", "journal-end", "image",
                               "store/records.db", "store/log.0000000001"},
                              files_with(one.state, "FORMERLY"))
         self.assertIn("changes.db", files_with(one.state, None))

@@ -120,7 +120,7 @@ class Cluster(unittest.TestCase):
     def test_promise_may_be_lost(self):
         """It follows without a vote, and check tells how to get that back."""
         self.one.stop()
-        os.remove(f"{self.one.state}/mark")
+        os.remove(f"{self.one.state}/journal-end")
         self.one.launch()
         fixture.until("its warning", lambda: "e164ctl member remove r3" in self.one.ctl(
             "check", expect=None).stdout)
@@ -139,7 +139,7 @@ class Cluster(unittest.TestCase):
         self.cluster.settle()
         self.one.stop()
         shutil.rmtree(f"{state}/journal")
-        for name in "journal", "mark":
+        for name in "journal", "journal-end":
             shutil.move(f"{old}/{name}", f"{state}/{name}")
         os.mkdir(f"{state}/identity.new")  # it cannot give up the vote
         self.one.launch()
@@ -233,7 +233,7 @@ class Alone(unittest.TestCase):
         add_keys(one, "kept")
         last = one.status()["slot_applied"]
         one.stop()
-        os.truncate(f"{one.state}/mark", 0)
+        os.truncate(f"{one.state}/journal-end", 0)
         shutil.rmtree(f"{one.state}/store")
         shutil.move(old, f"{one.state}/store")
         open(f"{one.state}/store/BROKEN", "w").close()

@@ -270,9 +270,9 @@ health_evaluate__near_limits__warn_first(void **state)
 {
 	(void)state;
 	f.status.usage.used = 901;
-	assert_only(HEALTH_CHECK_image, HEALTH_WARNING, "raise");
+	assert_only(HEALTH_CHECK_zone_size, HEALTH_WARNING, "raise");
 	f.status.usage.used = 981;
-	assert_only(HEALTH_CHECK_image, HEALTH_CRITICAL, "raise");
+	assert_only(HEALTH_CHECK_zone_size, HEALTH_CRITICAL, "raise");
 	f.status.usage.used = 900;
 	f.wall_ms = 1000;
 	f.certificate_expiry_s = 2 + 7 * 86400;

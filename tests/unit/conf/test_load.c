@@ -139,10 +139,10 @@ static const struct {
 	    "    5 | completely-else: 1\n"
 	    "      | ^^^^^^^^^^^^^^^\n" },
 	/* a key with a dot is not a path */
-	{ HEAD "tcp.idle: 10s\n",
-	    "f:5:1: error: unknown option 'tcp.idle'\n"
-	    "    5 | tcp.idle: 10s\n"
-	    "      | ^^^^^^^^\n" },
+	{ HEAD "tcp.idle-timeout: 10s\n",
+	    "f:5:1: error: unknown option 'tcp.idle-timeout'\n"
+	    "    5 | tcp.idle-timeout: 10s\n"
+	    "      | ^^^^^^^^^^^^^^^^\n" },
 	/* repeated options and clusters */
 	{ HEAD "threads: 1\nthreads: 2\n",
 	    "f:6:1: error: 'threads' appears twice, first in line 5\n"
@@ -170,10 +170,10 @@ static const struct {
 	    "[127.0.0.1:5401], found '127.0.0.1@5401'\n"
 	    "    5 | secondaries: 127.0.0.1@5401\n"
 	    "      |              ^^^^^^^^^^^^^^\n" },
-	{ HEAD "cache:\n",
-	    "f:5:1: error: 'cache': expected a size such as 48M or 2G, found nothing\n"
-	    "    5 | cache:\n"
-	    "      | ^^^^^\n" },
+	{ HEAD "store-cache-size:\n",
+	    "f:5:1: error: 'store-cache-size': expected a size such as 48M or 2G, found nothing\n"
+	    "    5 | store-cache-size:\n"
+	    "      | ^^^^^^^^^^^^^^^^\n" },
 	{ "- a\n",
 	    "f:1:1: error: expected options such as 'registrar: r1'\n"
 	    "    1 | - a\n"
@@ -183,16 +183,16 @@ static const struct {
 	    "f: error: 'state' is missing: directory with the state of the registrar\n"
 	    "f: error: 'listen.dns' is missing: where to answer DNS over UDP and TCP\n" },
 	/* values outside of their limits */
-	{ HEAD "threads: 0\ncache: 48MB\nimage: 10M\n",
+	{ HEAD "threads: 0\nstore-cache-size: 48MB\nzone-max-size: 10M\n",
 	    "f:5:10: error: 'threads': expected 1 to 256, found '0'\n"
 	    "    5 | threads: 0\n"
 	    "      |          ^\n"
-	    "f:6:8: error: 'cache': expected a size such as 48M or 2G, found '48MB'\n"
-	    "    6 | cache: 48MB\n"
-	    "      |        ^^^^\n"
-	    "f:7:8: error: 'image': expected 16M to 16G, found '10M'\n"
-	    "    7 | image: 10M\n"
-	    "      |        ^^^\n" },
+	    "f:6:19: error: 'store-cache-size': expected a size such as 48M or 2G, found '48MB'\n"
+	    "    6 | store-cache-size: 48MB\n"
+	    "      |                   ^^^^\n"
+	    "f:7:16: error: 'zone-max-size': expected 16M to 16G, found '10M'\n"
+	    "    7 | zone-max-size: 10M\n"
+	    "      |                ^^^\n" },
 	{ HEAD "secondaries: [127.0.0.1@1 key other]\n",
 	    "f:5:15: error: 'secondaries': expected the name of a key after the address, found "
 	    "'key other'\n"
@@ -212,10 +212,10 @@ static const struct {
 	    "    3 | listen: {dns: []}\n"
 	    "      | ^\n" },
 	/* YAML features that are refused */
-	{ HEAD "image: !x 1G\n",
-	    "f:5:8: error: tags ('!x') are not supported\n"
-	    "    5 | image: !x 1G\n"
-	    "      |        ^^^^^\n" },
+	{ HEAD "journal-size: !x 1G\n",
+	    "f:5:15: error: tags ('!x') are not supported\n"
+	    "    5 | journal-size: !x 1G\n"
+	    "      |               ^^^^^\n" },
 	{ HEAD "---\nthreads: 1\n",
 	    "f:6:1: error: a second document is not allowed\n"
 	    "    6 | threads: 1\n"

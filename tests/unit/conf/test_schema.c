@@ -90,21 +90,23 @@ value_set__sizes_and_times__units_and_limits(void **state)
 
 	(void)state;
 	value_set_defaults(&s);
-	assert_int_equal(value_set(&s, option_find("cache"), "2G", &why), OK);
+	assert_int_equal(value_set(&s, option_find("store-cache-size"), "2G", &why), OK);
 	assert_true(s.cache_bytes == UINT64_C(2) << 30);
-	assert_int_equal(value_set(&s, option_find("cache"), "2097152", &why), OK);
+	assert_int_equal(value_set(&s, option_find("store-cache-size"), "2097152", &why), OK);
 	assert_int_equal(s.cache_bytes, 2 << 20);
-	assert_int_equal(value_set(&s, option_find("tcp.idle"), "1500ms", &why), OK);
+	assert_int_equal(value_set(&s, option_find("tcp.idle-timeout"), "1500ms", &why), OK);
 	assert_int_equal(s.tcp.tcp_idle_ms, 1500);
-	assert_int_equal(value_set(&s, option_find("tcp.idle"), "2m", &why), OK);
+	assert_int_equal(value_set(&s, option_find("tcp.idle-timeout"), "2m", &why), OK);
 	assert_int_equal(s.tcp.tcp_idle_ms, 120000);
 
-	assert_int_equal(value_set(&s, option_find("tcp.idle"), "10", &why), ERR_BAD_VALUE);
-	assert_int_equal(value_set(&s, option_find("cache"), "512K", &why), ERR_BAD_VALUE);
-	assert_string_equal(why.text, "'cache': expected 1M to 64T, found '512K'");
+	assert_int_equal(value_set(&s, option_find("tcp.idle-timeout"), "10", &why), ERR_BAD_VALUE);
 	assert_int_equal(
-	    value_set(&s, option_find("cache"), "99999999999999999999", &why), ERR_BAD_VALUE);
-	assert_int_equal(value_set(&s, option_find("cache"), "-1", &why), ERR_BAD_VALUE);
+	    value_set(&s, option_find("store-cache-size"), "512K", &why), ERR_BAD_VALUE);
+	assert_string_equal(why.text, "'store-cache-size': expected 1M to 64T, found '512K'");
+	assert_int_equal(
+	    value_set(&s, option_find("store-cache-size"), "99999999999999999999", &why),
+	    ERR_BAD_VALUE);
+	assert_int_equal(value_set(&s, option_find("store-cache-size"), "-1", &why), ERR_BAD_VALUE);
 	assert_int_equal(s.cache_bytes, 2 << 20);
 }
 

@@ -1024,7 +1024,7 @@ engine_submit__image_full__refused_in_words(void **state)
 			arena_fini(&all[i].arena);
 	}
 	assert_int_equal(last->status, ERR_NO_SPACE);
-	assert_non_null(strstr(last->outcome.reason.text, "setting 'image'"));
+	assert_non_null(strstr(last->outcome.reason.text, "setting 'zone-max-size'"));
 	assert_non_null(strstr(last->outcome.reason.text, "of 2 MiB"));
 	const struct image_usage usage = status_of(engine).usage;
 	assert_int_equal(usage.max, 2 << 20);

@@ -1295,7 +1295,7 @@ engine_tick__expired_and_behind__serves_when_caught_up(void **state)
 	forget(submit(r1.engine, add_number()));
 	clock_pass(UINT64_C(8) * 24 * 3600 * 1000);
 	for (int i = 0; i < 3; i++) {
-		state_dir_file(path, &r2.engine->dir, "memory");
+		state_dir_file(path, &r2.engine->dir, "peers");
 		engine_close(r2.engine);
 		if (i == 2)
 			assert_int_equal(unlink(path), 0);

@@ -1,5 +1,5 @@
 /*
- * peer_records: the file `memory` of the state directory.
+ * peer_records: the file `peers` of the state directory.
  */
 #include "unit/unit.h"
 
@@ -46,7 +46,7 @@ peer_records_load__saved_or_corrupt__all_or_nothing(void **state)
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &none), 0);
 	assert_int_equal(peer_records_load(&out, &dir, &reason), ERR_BUSY);
 	assert_int_equal(setrlimit(RLIMIT_NOFILE, &files), 0);
-	FILE *file = fopen(state_dir_file(path, &dir, "memory"), "r+");
+	FILE *file = fopen(state_dir_file(path, &dir, "peers"), "r+");
 	assert_non_null(file);
 	assert_int_equal(fseek(file, 7, SEEK_SET), 0);
 	fputc(78, file);

@@ -49,7 +49,7 @@ fill_and_note(struct fixture *f, uint64_t last, bool is_in_new_segment)
 	do {
 		n_segments = f->journal->n_segments;
 		r.begin = f->journal->offset;
-		r.mark_before = image_file_load(f, "mark");
+		r.mark_before = image_file_load(f, "journal-end");
 		assert_int_equal(fixture_accept(f), OK);
 		if (f->journal->n_segments > n_segments)
 			r.begin = 0;
@@ -63,7 +63,7 @@ fill_and_note(struct fixture *f, uint64_t last, bool is_in_new_segment)
 	uint32_t previous = f->journal->current.number - 1;
 	fixture_close(f);
 	r.segment = image_file_load(f, r.name);
-	r.mark = image_file_load(f, "mark");
+	r.mark = image_file_load(f, "journal-end");
 	if (r.begin == 0) {
 		char path[32];
 		snprintf(path, sizeof path, "journal/%s", segment_name(name, previous));
@@ -374,7 +374,7 @@ journal_open__later_records_behind_corruption__corrupt(void **state)
 	struct fixture *f = *state;
 
 	fixture_fill(f, 3);
-	struct image_file mark = image_file_load(f, "mark");
+	struct image_file mark = image_file_load(f, "journal-end");
 	uint64_t at = f->journal->offset;
 	for (int i = 0; i < 3; i++)
 		assert_int_equal(fixture_accept(f), OK);
@@ -443,8 +443,8 @@ journal_open__mark_missing__state_lost(void **state)
 
 	fixture_fill(f, 5);
 	fixture_close(f);
-	remove_name(f, "mark");
-	expect_refused(f, ERR_STATE_LOST, ERR_STATE_LOST, "mark is missing");
+	remove_name(f, "journal-end");
+	expect_refused(f, ERR_STATE_LOST, ERR_STATE_LOST, "journal-end is missing");
 }
 
 static void
@@ -454,17 +454,17 @@ journal_open__one_half_bad__the_other_counts(void **state)
 
 	fixture_fill(f, 5);
 	fixture_close(f);
-	struct image_file mark = image_file_load(f, "mark");
+	struct image_file mark = image_file_load(f, "journal-end");
 	for (uint64_t half = 0; half < 2; half++) {
 		for (uint64_t at = 0; at < HEADER_LEN + 400; at += 99) {
 			image_file_restore(&mark);
-			file_flip(f, "mark", half * MARK_HALF + at);
+			file_flip(f, "journal-end", half * MARK_HALF + at);
 			arena_reset(&f->arena);
 			assert_int_equal(fixture_open(f, 0), OK);
 			assert_int_equal(f->durable.accepted.slot, 5);
 			fixture_close(f);
 			image_file_free(&mark);
-			mark = image_file_load(f, "mark");
+			mark = image_file_load(f, "journal-end");
 		}
 	}
 	image_file_free(&mark);
@@ -478,10 +478,10 @@ journal_open__both_halves_bad__state_lost(void **state)
 
 	fixture_fill(f, 5);
 	fixture_close(f);
-	file_flip(f, "mark", 200);
-	file_flip(f, "mark", MARK_HALF + 200);
+	file_flip(f, "journal-end", 200);
+	file_flip(f, "journal-end", MARK_HALF + 200);
 	expect_refused(f, ERR_STATE_LOST, ERR_STATE_LOST, "both halves");
-	assert_int_equal(truncate(fixture_path(path, f, "mark"), 0), 0);
+	assert_int_equal(truncate(fixture_path(path, f, "journal-end"), 0), 0);
 	expect_refused(f, ERR_STATE_LOST, ERR_STATE_LOST, "both halves");
 }
 
@@ -492,13 +492,13 @@ journal_open__mark_older__one_record_only(void **state)
 	struct fixture *f = *state;
 
 	fixture_fill(f, 5);
-	struct image_file two = image_file_load(f, "mark");
+	struct image_file two = image_file_load(f, "journal-end");
 	assert_int_equal(fixture_accept(f), OK);
-	struct image_file one = image_file_load(f, "mark");
+	struct image_file one = image_file_load(f, "journal-end");
 	assert_int_equal(fixture_accept(f), OK);
 	fixture_close(f);
 	image_file_restore(&two);
-	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "old mark");
+	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "old journal-end");
 	image_file_restore(&one);
 	assert_int_equal(fixture_open(f, 0), OK);
 	assert_int_equal(f->durable.accepted.slot, 7);
@@ -535,10 +535,10 @@ journal_open__another_history__corrupt(void **state)
 
 	fixture_fill(f, 5);
 	struct image_file old = image_file_load(f, "journal/00000001.seg");
-	struct image_file mark = image_file_load(f, "mark");
+	struct image_file mark = image_file_load(f, "journal-end");
 	assert_int_equal(fixture_accept(f), OK);
 	fixture_close(f);
-	struct image_file new_mark = image_file_load(f, "mark");
+	struct image_file new_mark = image_file_load(f, "journal-end");
 	image_file_restore(&old);
 	image_file_restore(&mark);
 	assert_int_equal(fixture_open(f, 0), OK); /* incarnation instead */
@@ -584,11 +584,11 @@ journal_open__other_format__refused(void **state)
 
 	fixture_fill(f, 2);
 	fixture_close(f);
-	struct image_file mark = image_file_load(f, "mark");
-	set_format(f, "mark", JOURNAL_FORMAT - 1);
-	expect_refused(f, ERR_NEWER, ERR_NEWER, "mark has format 1, but");
-	set_format(f, "mark", JOURNAL_FORMAT + 1);
-	expect_refused(f, ERR_NEWER, ERR_NEWER, "mark has format 3, but");
+	struct image_file mark = image_file_load(f, "journal-end");
+	set_format(f, "journal-end", JOURNAL_FORMAT - 1);
+	expect_refused(f, ERR_NEWER, ERR_NEWER, "journal-end has format 1, but");
+	set_format(f, "journal-end", JOURNAL_FORMAT + 1);
+	expect_refused(f, ERR_NEWER, ERR_NEWER, "journal-end has format 3, but");
 	image_file_restore(&mark);
 	set_format(f, "journal/00000001.seg", JOURNAL_FORMAT - 1);
 	expect_refused(f, ERR_NEWER, ERR_NEWER, ".seg has format 1, but");
@@ -652,7 +652,7 @@ journal_open__first_segment_begins_late__corrupt(void **state)
 		.segment_len = TEST_SEGMENT_LEN };
 
 	put_header(f, "journal/00000001.seg", &header);
-	put_header(f, "mark", &mark);
+	put_header(f, "journal-end", &mark);
 	expect_refused(f, ERR_CORRUPT, ERR_CORRUPT, "does not follow");
 }
 

@@ -51,7 +51,7 @@ journal_open__no_journal__not_found(void **state)
 	f->config.directory = f->dir.path;
 	assert_int_equal(unlink(fixture_path(path, f, "journal/00000001.seg")), 0);
 	assert_int_equal(fixture_open(f, 0), ERR_STATE_LOST);
-	assert_int_equal(unlink(fixture_path(path, f, "mark")), 0);
+	assert_int_equal(unlink(fixture_path(path, f, "journal-end")), 0);
 	assert_int_equal(fixture_open(f, 0), ERR_NOT_FOUND);
 }
 
@@ -371,7 +371,7 @@ journal_create__modes__owner_only(void **state)
 	char path[JOURNAL_PATH_CAP];
 	struct stat st;
 
-	assert_int_equal(stat(fixture_path(path, f, "mark"), &st), 0);
+	assert_int_equal(stat(fixture_path(path, f, "journal-end"), &st), 0);
 	assert_int_equal(st.st_mode & 0077, 0);
 	assert_int_equal(stat(fixture_path(path, f, "journal"), &st), 0);
 	assert_int_equal(st.st_mode & 0777, 0700);

@@ -152,9 +152,9 @@ journal_repair__mark_corrupt_too__state_lost(void **state)
 	struct fixture *f = *state;
 	const struct journal_state had = fill_and_damage(f);
 
-	file_flip(f, "mark", (had.sequence & 1) * MARK_HALF + 100);
+	file_flip(f, "journal-end", (had.sequence & 1) * MARK_HALF + 100);
 	assert_int_equal(renew(f, SLOTS + 5, true), ERR_STATE_LOST);
-	file_flip(f, "mark", (~had.sequence & 1) * MARK_HALF + 100);
+	file_flip(f, "journal-end", (~had.sequence & 1) * MARK_HALF + 100);
 	assert_int_equal(renew(f, SLOTS + 5, true), ERR_STATE_LOST);
 	assert_int_equal(renew(f, SLOTS + 5, false), OK);
 	assert_int_equal(fixture_open(f, SLOTS + 5), OK);
@@ -167,7 +167,7 @@ journal_repair__old_mark__state_lost(void **state)
 	struct fixture *f = *state;
 
 	fixture_fill(f, 3);
-	struct image_file mark = image_file_load(f, "mark");
+	struct image_file mark = image_file_load(f, "journal-end");
 	for (int i = 0; i < 3; i++)
 		promise_again(f);
 	fixture_close(f);
