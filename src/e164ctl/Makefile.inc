@@ -30,6 +30,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/explain.c \
 	src/e164ctl/ended_ports.c \
 	src/e164ctl/ended_ports.h \
+	src/e164ctl/event_table.c \
+	src/e164ctl/event_table.h \
 	src/e164ctl/export.c \
 	src/e164ctl/export.h \
 	src/e164ctl/history.c \
@@ -37,6 +39,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/import.c \
 	src/e164ctl/init.c \
 	src/e164ctl/key.c \
+	src/e164ctl/layout.c \
+	src/e164ctl/layout.h \
 	src/e164ctl/lists.c \
 	src/e164ctl/members.c \
 	src/e164ctl/monitoring.c \
@@ -67,7 +71,9 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/tool.h \
 	src/e164ctl/undo.c \
 	src/e164ctl/warning_limit.c \
-	src/e164ctl/warning_limit.h
+	src/e164ctl/warning_limit.h \
+	src/e164ctl/wording.c \
+	src/e164ctl/wording.h
 
 bin_PROGRAMS += e164ctl
 e164ctl_SOURCES = src/e164ctl/main.c

@@ -5,8 +5,8 @@
 
 #include "base/sys/file.h"
 #include "crypto/crypto.h"
+#include "e164ctl/layout.h"
 #include "e164ctl/rest.h"
-#include "e164ctl/terminal.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -48,43 +48,37 @@ certificates_load_first(const char *path, struct reason *reason)
 }
 
 static void
-begin_line(const struct terminal *out, const char *label, const char *text)
-{
-	fprintf(out->out, "\n  %-11s", label);
-	terminal_plain(out, text);
-}
-
-static void
-print_scope(const struct terminal *out, const json_t *scope)
+print_scope(const json_t *scope)
 {
 	for (size_t i = 0; i < json_array_size(scope); i++) {
 		const json_t *item = json_array_get(scope, i);
 		const char *ocn = rest_text(item, "carrier");
 		const uint64_t count = rest_number(item, "count");
+		struct layout line = layout_label("Scope");
 
-		begin_line(out, "scope", ocn[0] != '\0' ? "carrier " : rest_text(item, "number"));
-		terminal_plain(out, ocn);
+		if (ocn[0] != '\0')
+			layout_put(&line, STYLE_PLAIN, "carrier %s", ocn);
+		layout_put(&line, STYLE_PLAIN, "%s", rest_text(item, "number"));
 		if (count > 1)
-			fprintf(out->out, " and the next %" PRIu64, count - 1);
+			layout_put(&line, STYLE_PLAIN, "and the next %" PRIu64, count - 1);
+		layout_end(&line);
 	}
 }
 
 void
-certificates_print(const json_t *owner)
+certificates_print(const json_t *owner, bool has_fingerprints)
 {
-	const struct terminal out = terminal_of(stdout);
 	const json_t *list = json_object_get(owner, "certificates");
 
 	for (size_t i = 0; i < json_array_size(list); i++) {
 		const json_t *one = json_array_get(list, i);
 
-		putchar('\n');
-		terminal_put(&out, STYLE_TITLE, "certificate");
-		begin_line(&out, "subject", rest_text(one, "subject"));
-		print_scope(&out, json_object_get(one, "scope"));
-		begin_line(&out, "valid from", rest_text(one, "not_before"));
-		begin_line(&out, "expires", rest_text(one, "expires"));
-		begin_line(&out, "SHA-256", rest_text(one, "fingerprint"));
-		putchar('\n');
+		layout_heading("Certificate");
+		layout_field("Subject", rest_text(one, "subject"));
+		print_scope(json_object_get(one, "scope"));
+		layout_field("Valid from", rest_text(one, "not_before"));
+		layout_field("Expires", rest_text(one, "expires"));
+		if (has_fingerprints)
+			layout_field("SHA-256", rest_text(one, "fingerprint"));
 	}
 }

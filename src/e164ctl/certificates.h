@@ -17,6 +17,6 @@
 json_t *certificates_load_first(const char *path, struct reason *reason);
 
 /* Print the member `certificates` of a number or carrier, if it has any. */
-void certificates_print(const json_t *owner);
+void certificates_print(const json_t *owner, bool has_fingerprints);
 
 #endif

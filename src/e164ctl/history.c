@@ -1,12 +1,15 @@
 /*
- * `history` and `show --at`. Items are printed as their pages arrive, a line
- * for each, because the list may be endless.
+ * `history` and `show --at`. Items are printed as their pages arrive,
+ * because the list may be endless.
  */
 #include "e164ctl/history.h"
 
+#include "e164ctl/event_table.h"
+#include "e164ctl/layout.h"
 #include "e164ctl/rest.h"
 #include "e164ctl/table.h"
 #include "e164ctl/terminal.h"
+#include "e164ctl/wording.h"
 #include "e164ctl/zonefile/rdata_text.h"
 
 #include <inttypes.h>
@@ -19,61 +22,6 @@ enum {
 	WAIT_S = 30,
 	REFUSALS_MAX = 30, /* 503 in a row that --follow waits out */
 };
-
-/* --- events */
-
-static void
-print_value(const struct terminal *out, const json_t *value)
-{
-	if (json_is_string(value)) {
-		terminal_plain(out, json_string_value(value));
-	} else if (json_is_array(value)) {
-		for (size_t i = 0; i < json_array_size(value); i++) {
-			fputs(i > 0 ? "," : "", stdout);
-			print_value(out, json_array_get(value, i));
-		}
-	} else if (json_is_null(value)) {
-		putchar('-');
-	} else {
-		json_dumpf(value, stdout, JSON_ENCODE_ANY);
-	}
-}
-
-/* One line, and one for each changed value. */
-static void
-print_event(json_t *event)
-{
-	static const char *const members[] = { "from", "to", "proof", "reason", "due", "activation",
-		"aging", "since", "what", "lock", "attempts", "name", "pool", "available", "by",
-		"key", "user", "registrar", "leader", "port", "action_id" };
-	const struct terminal out = terminal_of(stdout);
-	json_t *changes = json_object_get(event, "changes");
-	const bool is_carrier = strcmp(rest_text(event, "type"), "carrier-changed") == 0;
-	const char *subject = rest_text(event, is_carrier ? "carrier" : "number");
-
-	terminal_put(&out, STYLE_DIM, rest_text(event, "time"));
-	printf("  slot %" PRIu64 "  ", rest_number(event, "slot"));
-	terminal_put(&out, STYLE_TITLE, rest_text(event, "type"));
-	fputs(subject[0] != '\0' ? "  " : "", stdout);
-	terminal_put(&out, STYLE_VALUE, subject);
-	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
-		if (json_object_get(event, members[i]) == NULL)
-			continue;
-		printf("  %.*s ", (int)strcspn(members[i], "_"), members[i]);
-		print_value(&out, json_object_get(event, members[i]));
-	}
-	putchar('\n');
-	for (void *at = json_object_iter(changes); at != NULL;
-	     at = json_object_iter_next(changes, at)) {
-		fputs("    ", stdout);
-		terminal_plain(&out, json_object_iter_key(at));
-		fputs(": ", stdout);
-		print_value(&out, json_array_get(json_object_iter_value(at), 0));
-		fputs(" -> ", stdout);
-		print_value(&out, json_array_get(json_object_iter_value(at), 1));
-		putchar('\n');
-	}
-}
 
 /* --- raw changes */
 
@@ -209,15 +157,18 @@ fetch_page(const struct tool *tool, json_t *query, json_t **page)
 }
 
 static void
-print_item(const struct tool *tool, json_t *item)
+print_page(struct event_table *table, const json_t *items)
 {
-	if (tool_flag(tool, "json")) {
-		json_dumpf(item, stdout, JSON_COMPACT);
-		putchar('\n');
-	} else if (tool_flag(tool, "raw")) {
-		print_request(item);
+	if (tool_flag(table->tool, "json")) {
+		for (size_t i = 0; i < json_array_size(items); i++) {
+			json_dumpf(json_array_get(items, i), stdout, JSON_COMPACT);
+			putchar('\n');
+		}
+	} else if (tool_flag(table->tool, "raw")) {
+		for (size_t i = 0; i < json_array_size(items); i++)
+			print_request(json_array_get(items, i));
 	} else {
-		print_event(item);
+		event_table_print(table, items);
 	}
 }
 
@@ -231,12 +182,13 @@ run_history(const struct tool *tool)
 
 	if (code == EXIT_DONE && table_wants_csv(tool))
 		return table_download(tool, "/v1/events", query);
+	struct event_table table = { .tool = tool, .carriers = json_object() };
 	while (code == EXIT_DONE && has_more) {
 		json_t *page = NULL;
 		code = fetch_page(tool, query, &page);
 		const json_t *items = json_object_get(page, "items");
-		for (size_t i = 0; i < json_array_size(items); i++, n++)
-			print_item(tool, json_array_get(items, i));
+		print_page(&table, items);
+		n += json_array_size(items);
 		has_more = fflush(stdout) == 0 &&
 		    (tool_flag(tool, "follow") || json_is_true(json_object_get(page, "more")));
 		json_object_set(query, "cursor", json_object_get(page, "next"));
@@ -245,18 +197,45 @@ run_history(const struct tool *tool)
 	if (code == EXIT_DONE && n == 0 && tool->n_args > 0)
 		fprintf(stderr, "%s: no %s\n", tool->args[0],
 		    tool_flag(tool, "raw") ? "retained changes" : "events");
+	json_decref(table.carriers);
 	json_decref(query);
 	return code;
+}
+
+static void
+print_time(const struct tool *tool, const char *label, const char *time)
+{
+	char minute[RFC3339_TEXT];
+	struct reason text;
+
+	reason_set(&text, "%s UTC", wording_time(minute, time));
+	if (time[0] != '\0')
+		layout_field(label, tool_flag(tool, "verbose") ? time : text.text);
+}
+
+static void
+print_holders(const struct tool *tool, const char *number, const json_t *holders)
+{
+	json_t *carriers = json_object();
+
+	for (size_t i = 0; i < json_array_size(holders); i++) {
+		const json_t *one = json_array_get(holders, i);
+		if (i > 0)
+			putchar('\n');
+		layout_title(number, wording_ocn(tool, carriers, rest_text(one, "ocn")));
+		print_time(tool, "Held since", rest_text(one, "since"));
+		print_time(tool, "Held until", rest_text(one, "until"));
+		layout_field("Block", rest_text(one, "block"));
+	}
+	json_decref(carriers);
 }
 
 int
 history_show_at(const struct tool *tool)
 {
-	const struct terminal out = terminal_of(stdout);
 	const char *at = tool_value(tool, "at");
 	char first[RFC3339_TEXT];
 	char last[RFC3339_TEXT];
-	char line[256];
 	json_t *answer = NULL;
 
 	if (!tool_time(tool, "at", TOOL_SINCE, first) || !tool_time(tool, "at", TOOL_UNTIL, last))
@@ -266,17 +245,8 @@ history_show_at(const struct tool *tool)
 	const json_t *holders = json_object_get(answer, "holders");
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(answer);
-	for (size_t i = 0; i < json_array_size(holders) && !tool_flag(tool, "json"); i++) {
-		const json_t *one = json_array_get(holders, i);
-		const char *block = rest_text(one, "block");
-		const char *until = rest_text(one, "until");
-		snprintf(line, sizeof line, "%s: %s held it%s%s, since %s%s%s",
-		    rest_text(answer, "number"), rest_text(one, "ocn"),
-		    block[0] != '\0' ? " by the block " : "", block, rest_text(one, "since"),
-		    until[0] != '\0' ? " until " : "", until);
-		terminal_plain(&out, line);
-		putchar('\n');
-	}
+	else
+		print_holders(tool, rest_text(answer, "formatted"), holders);
 	if (code == EXIT_DONE && json_array_size(holders) == 0) {
 		fprintf(stderr, "%s: nobody held it at %s\n", tool->args[0], at);
 		code = EXIT_REFUSED;

@@ -5,106 +5,85 @@
 #include "e164ctl/certificates.h"
 #include "e164ctl/export.h"
 #include "e164ctl/history.h"
+#include "e164ctl/layout.h"
 #include "e164ctl/rest.h"
-#include "e164ctl/terminal.h"
 #include "e164ctl/number_list.h"
+#include "e164ctl/wording.h"
 
 #include <ctype.h>
 #include <string.h>
 
-/* Print a line of the summary, unless its text is empty.
- * @param more follows after a comma, unless it is empty. */
 static void
-print_line(const struct terminal *out, const char *label, const char *text, const char *more)
+print_carrier(const char *label, const json_t *carrier)
 {
-	if (text[0] == '\0')
-		return;
-	terminal_put(out, STYLE_DIM, label);
-	terminal_plain(out, text);
-	fputs(more[0] != '\0' ? ", " : "", out->out);
-	terminal_plain(out, more);
-	fputc('\n', out->out);
-}
-
-static void
-print_carrier(const struct terminal *out, const char *label, const json_t *carrier)
-{
-	const char *ocn = rest_text(carrier, "ocn");
-	const char *name = rest_text(carrier, "name");
-
-	print_line(out, label, ocn, strcmp(name, ocn) != 0 ? name : "");
-}
-
-/* Say where DNS takes its answer from. */
-static void
-print_source(const struct terminal *out, const json_t *number)
-{
-	const char *delegated = rest_text(number, "delegated");
 	struct reason text;
 
-	if (delegated[0] != '\0')
-		reason_set(&text,
-		    "from other servers: all numbers that begin with %s are delegated", delegated);
-	else if (json_is_true(json_object_get(number, "stored")))
-		reason_set(&text, "its own records");
-	else
-		reason_set(&text, "no records of its own");
-	print_line(out, "answer ", text.text, "");
+	layout_field(label, wording_carrier(&text, carrier));
 }
 
 static void
-print_block(const struct terminal *out, const char *label, const json_t *block)
+print_block(const char *label, const json_t *block)
 {
-	print_line(out, label, rest_text(block, "number"),
-	    rest_text(json_object_get(block, "carrier"), "ocn"));
+	const json_t *carrier = json_object_get(block, "carrier");
+	struct reason name;
+	struct reason text;
+
+	reason_set(&text, "%s%s%s", rest_text(block, "number"), carrier != NULL ? ", " : "",
+	    wording_carrier(&name, carrier));
+	layout_field(label, text.text);
 }
 
 static void
-print_surroundings(const struct terminal *out, const json_t *number)
+print_surroundings(const json_t *number)
 {
 	const json_t *allocation = json_object_get(number, "allocation");
 	const json_t *block = json_object_get(number, "block");
 	const char *allocated = rest_text(allocation, "number");
 
-	print_line(out, "extension of ", rest_text(number, "extension_of"), "");
+	layout_field("Extension of", rest_text(number, "extension_of"));
 	if (strlen(rest_text(block, "number")) > strlen(allocated)) {
-		print_block(out, "in sub-block ", block);
+		print_block("Sub-block", block);
 		block = allocation;
 	}
-	print_block(out, "in block ", block);
+	print_block("Block", block);
 	if (strchr(allocated, '*') == NULL)
-		print_carrier(out, "allocated to ", json_object_get(allocation, "carrier"));
-	print_line(out, "in pool ", rest_text(number, "pool"), "");
-	print_line(out, "digits ", rest_text(number, "digits"), "");
+		print_carrier("Allocated to", json_object_get(allocation, "carrier"));
+	layout_field("Pool", rest_text(number, "pool"));
+	layout_field("Digits", rest_text(number, "digits"));
 }
 
 static void
-print_summary(const struct terminal *out, const json_t *number)
+print_title(const json_t *number)
 {
-	const json_t *carrier = json_object_get(number, "carrier");
-	const char *remark = "";
-	const char *until = rest_text(number, "aging_until");
-	struct reason status;
+	const char *delegated = rest_text(number, "delegated");
+	struct reason holder;
 
-	terminal_put(out, STYLE_TITLE, rest_text(number, "number"));
-	fputc('\n', out->out);
-	reason_set(&status, "%s%s%s", rest_text(number, "status"),
-	    until[0] != '\0' ? " until " : "", until);
-	if (json_is_true(json_object_get(number, "ported")))
-		remark = "ported";
-	else if (strcmp(rest_text(number, "kind"), "sub-block") == 0)
-		remark = "a sub-block";
-	print_line(out, "status ", status.text, remark);
-	print_line(out, "reason ", rest_text(number, "reserved"), "");
-	if (carrier == NULL && json_object_get(number, "delegated") == NULL)
-		print_line(out, "holder ", "nobody", "");
-	print_carrier(out, "holder ", carrier);
-	print_carrier(out, "last holder ", json_object_get(number, "last_carrier"));
-	print_line(out, "last released ", rest_text(number, "last_released"), "");
-	print_surroundings(out, number);
-	print_line(out, "name   ", rest_text(number, "domain"), "");
-	print_source(out, number);
-	print_line(out, "dials  ", rest_text(number, "uri"), "");
+	if (wording_carrier(&holder, json_object_get(number, "carrier"))[0] == '\0')
+		reason_set(&holder, "%s", delegated[0] != '\0' ? "delegated" : "no holder");
+	layout_title(rest_text(number, "formatted"), holder.text);
+	putchar('\n');
+}
+
+static void
+print_status(const json_t *number)
+{
+	const json_t *locks = json_object_get(number, "locks");
+	const char *until = rest_text(number, "aging_until");
+	const char *delegated = rest_text(number, "delegated");
+	struct reason text;
+
+	reason_set(&text, "%s%s%s%s%s%s%s", rest_text(number, "status"),
+	    until[0] != '\0' ? " until " : "", until, rest_flag(number, "ported") ? ", ported" : "",
+	    strcmp(rest_text(number, "kind"), "sub-block") == 0 ? ", a sub-block" : "",
+	    rest_flag(locks, "port") ? ", locked against ports" : "",
+	    rest_flag(locks, "all") ? ", frozen" : "");
+	layout_field("Status", text.text);
+	layout_field("Reason", rest_text(number, "reserved"));
+	print_carrier("Last holder", json_object_get(number, "last_carrier"));
+	layout_field("Last released", rest_text(number, "last_released"));
+	reason_set(&text, "other servers answer for all numbers that begin with %s", delegated);
+	if (delegated[0] != '\0')
+		layout_field("Delegation", text.text);
 }
 
 static bool
@@ -117,38 +96,53 @@ has_name(const json_t *names, const char *name)
 	return false;
 }
 
-/* Say where a property comes from. @return NULL if it is the number's own. */
+/* Say where a property comes from. @return "" if it is the number's own. */
 static const char *
 source_of(const json_t *number, const char *name)
 {
 	if (has_name(json_object_get(number, "from_carrier"), name))
-		return "  (from its carrier)";
+		return "(carrier's default)";
 	if (!has_name(json_object_get(number, "inherited"), name))
-		return NULL;
+		return "";
 	if (json_object_get(number, "extension_of") != NULL)
-		return "  (from the number that it extends)";
-	return "  (from its block)";
+		return "(from the number that it extends)";
+	return "(from its block)";
+}
+
+/* @return the label of a value, or its name if it has none. */
+static const char *
+label_of(const char *name)
+{
+	static const char *const labels[][2] = {
+#define ATTRIBUTE(id, name, where, count, kind, min, max, warn, flags, label, ...) { name, label },
+#define RECORD_VALUE(name, where, form, label, ...) { name, label },
+#include "model/attribute.def"
+#undef RECORD_VALUE
+#undef ATTRIBUTE
+	};
+
+	for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
+		if (strcmp(labels[i][0], name) == 0 && labels[i][1][0] != '\0')
+			return labels[i][1];
+	}
+	return name;
 }
 
 static void
-print_value(const struct terminal *out, const char *name, const char *value, const char *source)
+print_value(const char *name, const char *value, const char *source)
 {
-	struct reason text;
+	struct layout line = layout_label(label_of(name));
 
 	/* a certificate has many lines */
-	reason_set(
-	    &text, "%s=%s", name, strncmp(value, "-----", 5) == 0 ? "(PEM; --json has it)" : value);
-	fputs("  ", out->out);
-	terminal_put(out, STYLE_VALUE, text.text);
-	if (source != NULL)
-		terminal_put(out, STYLE_DIM, source);
-	fputc('\n', out->out);
+	layout_put(&line, STYLE_PLAIN, "%s",
+	    strncmp(value, "-----", 5) == 0 ? "(PEM; --json has it)" : value);
+	layout_put(&line, STYLE_DIM, "%s", source);
+	layout_end(&line);
 }
 
-/* Print values as `set` takes them. @param number whose properties they are, or
- * NULL. */
+/* @param number whose properties they are, or NULL. */
 static void
-print_values(const struct terminal *out, json_t *values, const json_t *number)
+print_values(json_t *values, const json_t *number)
 {
 	for (void *at = json_object_iter(values); at != NULL;
 	     at = json_object_iter_next(values, at)) {
@@ -160,59 +154,69 @@ print_values(const struct terminal *out, json_t *values, const json_t *number)
 		snprintf(point, sizeof point, "%.6f,%.6f", json_number_value(first),
 		    json_number_value(json_array_get(value, 1)));
 		if (json_is_string(value) || json_is_number(first))
-			print_value(
-			    out, name, first != NULL ? point : json_string_value(value), source);
+			print_value(name, first != NULL ? point : json_string_value(value), source);
 		for (size_t i = 0; json_is_string(json_array_get(value, i)); i++)
-			print_value(out, name, json_string_value(json_array_get(value, i)), source);
+			print_value(name, json_string_value(json_array_get(value, i)), source);
 	}
 }
 
 static void
-print_heading(const struct terminal *out, const char *text)
+print_public(const json_t *number)
 {
-	fputc('\n', out->out);
-	terminal_put(out, STYLE_TITLE, text);
-	fputc('\n', out->out);
-}
-
-static void
-print_public(const struct terminal *out, const json_t *number)
-{
-	static const char *const kinds[] = { "port", "all" };
 	const json_t *carrier = json_object_get(number, "carrier");
-	const json_t *locks = json_object_get(number, "locks");
 	json_t *values = json_object_get(number, carrier != NULL ? "properties" : "published");
 
-	if (values == NULL)
-		return;
-	print_heading(out, "public");
-	if (carrier != NULL)
-		print_value(out, "ocn", rest_text(carrier, "ocn"), NULL);
-	print_values(out, values, number);
-	for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-		if (json_is_true(json_object_get(locks, kinds[i])))
-			print_value(out, "lock", kinds[i], NULL);
-	}
+	if (strcmp(rest_text(number, "uri"), rest_text(values, "route")) != 0)
+		layout_field("Calls go to", rest_text(number, "uri"));
+	print_values(values, number);
 }
 
 static void
-print_private(const struct terminal *out, const json_t *number)
+print_port_code(const struct tool *tool, const json_t *code)
+{
+	struct layout line = layout_label("Port code");
+	json_t *carriers = json_object();
+	char time[RFC3339_TEXT];
+
+	layout_put(&line, STYLE_PLAIN, "for %s until %s UTC, issued by the %s",
+	    wording_ocn(tool, carriers, rest_text(code, "for")),
+	    wording_time(time, rest_text(code, "expires")), rest_text(code, "by"));
+	layout_end(&line);
+	json_decref(carriers);
+}
+
+static void
+print_private(const struct tool *tool, const json_t *number)
 {
 	json_t *subscriber = json_object_get(number, "subscriber");
 	const json_t *code = json_object_get(number, "port_code");
-	const bool has_pin = json_is_true(json_object_get(number, "has_pin"));
-	struct reason text;
+	const bool has_pin = rest_flag(number, "has_pin");
 
 	if (json_object_size(subscriber) == 0 && code == NULL && !has_pin)
 		return;
-	print_heading(out, "subscriber, not public");
-	print_values(out, subscriber, NULL);
+	layout_heading("Not public");
+	print_values(subscriber, NULL);
 	if (has_pin)
-		print_line(out, "  ", "has a PIN", "");
-	reason_set(&text, "port code for %s until %s, made by the %s", rest_text(code, "for"),
-	    rest_text(code, "expires"), rest_text(code, "by"));
+		layout_field("PIN", "set");
 	if (code != NULL)
-		print_line(out, "  ", text.text, "");
+		print_port_code(tool, code);
+}
+
+static void
+print_number(const struct tool *tool, const json_t *number)
+{
+	const bool is_verbose = tool_flag(tool, "verbose");
+
+	print_title(number);
+	print_status(number);
+	print_public(number);
+	print_surroundings(number);
+	if (is_verbose) {
+		layout_field("DNS name", rest_text(number, "domain"));
+		layout_field("Own records", rest_flag(number, "stored") ? "yes" : "no");
+	}
+	certificates_print(number, is_verbose);
+	print_private(tool, number);
 }
 
 /* Whether the registry knows nothing of a number, not even its pool. */
@@ -232,24 +236,20 @@ is_unknown(const json_t *number)
 static int
 show_number(const struct tool *tool, const char *text)
 {
-	const struct terminal out = terminal_of(stdout);
+	json_t *query = tool_flag(tool, "json") ? NULL : json_pack("{sb}", "formatted", true);
 	json_t *number;
 
-	int code = rest_json(tool, &number, "GET", NULL, NULL, "/v1/numbers/%s", text);
+	int code = rest_json(tool, &number, "GET", query, NULL, "/v1/numbers/%s", text);
 	if (code != EXIT_DONE)
 		return code;
 	if (is_unknown(number)) {
 		fprintf(stderr, "e164ctl: %s: the registry has no records of it\n", text);
 		code = EXIT_REFUSED;
 	}
-	if (tool_flag(tool, "json")) {
+	if (tool_flag(tool, "json"))
 		rest_print(number);
-	} else if (code == EXIT_DONE) {
-		print_summary(&out, number);
-		print_public(&out, number);
-		certificates_print(number);
-		print_private(&out, number);
-	}
+	else if (code == EXIT_DONE)
+		print_number(tool, number);
 	json_decref(number);
 	return code;
 }

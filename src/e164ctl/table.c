@@ -12,11 +12,9 @@
 
 #include <ctype.h>
 #include <limits.h>
-#include <locale.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
-#include <wchar.h>
 
 enum {
 	COLUMNS_MAX = 16,
@@ -74,32 +72,6 @@ format_cell(char cell[CELL_MAX], const json_t *row, const struct column *column)
 	return cell[0] != '\0' ? cell : "-";
 }
 
-/* Measure as much of a text as fits a width. @param len out: its bytes. */
-static int
-width_within(const char *text, int max, size_t *len)
-{
-	int width = 0;
-
-	for (*len = 0; text[*len] != '\0';) {
-		wchar_t c;
-		const int n = mbtowc(&c, text + *len, strnlen(text + *len, MB_LEN_MAX));
-		const int step = n > 0 && wcwidth(c) >= 0 ? wcwidth(c) : 1;
-		if (width + step > max)
-			break;
-		width += step;
-		*len += n > 0 ? (size_t)n : 1;
-	}
-	return width;
-}
-
-static int
-width_of(const char *text)
-{
-	size_t len;
-
-	return width_within(text, INT_MAX, &len);
-}
-
 static size_t
 read_columns(struct column columns[COLUMNS_MAX], const char *spec)
 {
@@ -131,13 +103,13 @@ measure(struct column *column, const json_t *rows, bool is_first)
 {
 	char cell[CELL_MAX];
 
-	column->width = width_of(column->head);
+	column->width = terminal_width(column->head);
 	column->least_width = (int)strcspn(column->head, " ");
 	widen(&column->least_width, column->width - column->least_width - 1);
 	column->is_empty = json_array_size(rows) > 0;
 	for (size_t i = 0; i < json_array_size(rows); i++) {
 		const json_t *row = json_array_get(rows, i);
-		const int width = width_of(format_cell(cell, row, column));
+		const int width = terminal_width(format_cell(cell, row, column));
 		const bool may_cut = !is_first && width > CUT_WIDTH_MIN && cell[0] != '+' &&
 		    !isdigit((unsigned char)cell[0]);
 		widen(&column->width, width);
@@ -202,7 +174,7 @@ static const char *
 format_head(char cell[CELL_MAX], const struct column *column, enum line line)
 {
 	const char *head = column->head;
-	const int n_above = width_of(head) > column->width ? (int)strcspn(head, " ") : 0;
+	const int n_above = terminal_width(head) > column->width ? (int)strcspn(head, " ") : 0;
 
 	if (line == LINE_ABOVE_HEADS)
 		snprintf(cell, CELL_MAX, "%.*s", n_above, head);
@@ -223,11 +195,12 @@ print_line(const struct terminal *out, const struct column *columns, size_t n, e
 		const struct column *column = &columns[i];
 		const char *text = line == LINE_ROW ? format_cell(cell, row, column) :
 						      format_head(cell, column, line);
-		if (width_of(text) > column->width) {
-			(void)width_within(cell, column->width - width_of(ellipsis), &len);
+		if (terminal_width(text) > column->width) {
+			(void)terminal_width_within(
+			    cell, column->width - terminal_width(ellipsis), &len);
 			memcpy(cell + len, ellipsis, sizeof ellipsis);
 		}
-		const int padding = column->width - width_of(text);
+		const int padding = column->width - terminal_width(text);
 		printf("%*s", column->is_numeric ? padding : 0, "");
 		if (line != LINE_ROW)
 			terminal_put(out, STYLE_TITLE, text);
@@ -250,7 +223,7 @@ print_fitted(
 	size_t n_hidden = 0;
 
 	for (size_t i = 0; i < n; i++)
-		has_long_head |= width_of(columns[i].head) > columns[i].width;
+		has_long_head |= terminal_width(columns[i].head) > columns[i].width;
 	if (has_long_head)
 		print_line(out, columns, n, LINE_ABOVE_HEADS, NULL);
 	print_line(out, columns, n, LINE_HEADS, NULL);
@@ -273,10 +246,10 @@ print_upright(const struct terminal *out, const struct column *columns, size_t n
 	int width = 0;
 
 	for (size_t i = 0; i < n; i++)
-		widen(&width, width_of(columns[i].head));
+		widen(&width, terminal_width(columns[i].head));
 	for (size_t i = 0; i < n; i++) {
 		terminal_put(out, STYLE_TITLE, columns[i].head);
-		printf("%*s", width + GAP - width_of(columns[i].head), "");
+		printf("%*s", width + GAP - terminal_width(columns[i].head), "");
 		terminal_plain(out, format_cell(cell, row, &columns[i]));
 		putchar('\n');
 	}
@@ -293,7 +266,6 @@ table_print(const char *spec, const json_t *rows)
 
 	if (ioctl(fileno(stdout), TIOCGWINSZ, &size) == 0 && size.ws_col > 0)
 		room = size.ws_col;
-	(void)setlocale(LC_CTYPE, "C.UTF-8"); /* for wcwidth */
 	for (size_t i = 0; i < n; i++)
 		measure(&columns[i], rows, i == 0);
 	if (json_array_size(rows) == 1 && table_width(columns, n, false) > room)

@@ -5,9 +5,12 @@
 
 #include "base/text.h"
 
+#include <limits.h>
+#include <locale.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include <wchar.h>
 
 struct terminal
 terminal_of(FILE *out)
@@ -48,9 +51,38 @@ terminal_put(const struct terminal *terminal, enum terminal_style style, const c
 		[STYLE_VALUE] = "\033[32m",
 	};
 
-	if (terminal->has_color)
+	if (terminal->has_color && style != STYLE_PLAIN)
 		fputs(codes[style], terminal->out);
 	terminal_plain(terminal, text);
-	if (terminal->has_color)
+	if (terminal->has_color && style != STYLE_PLAIN)
 		fputs("\033[0m", terminal->out);
+}
+
+int
+terminal_width_within(const char *text, int max, size_t *len)
+{
+	int width = 0;
+
+	if (MB_CUR_MAX == 1)
+		(void)setlocale(LC_CTYPE, "C.UTF-8"); /* for wcwidth */
+	for (*len = 0; text[*len] != '\0';) {
+		const char *at = text + *len;
+		const size_t n =
+		    utf8_printable_length((const uint8_t *)at, strnlen(at, MB_LEN_MAX));
+		wchar_t c;
+		const int step = n > 1 && mbtowc(&c, at, n) > 0 && wcwidth(c) >= 0 ? wcwidth(c) : 1;
+		if (width + step > max)
+			break;
+		width += step;
+		*len += n > 0 ? n : 1;
+	}
+	return width;
+}
+
+int
+terminal_width(const char *text)
+{
+	size_t len;
+
+	return terminal_width_within(text, INT_MAX, &len);
 }

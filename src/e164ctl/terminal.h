@@ -9,6 +9,7 @@
 #include <stdio.h>
 
 enum terminal_style {
+	STYLE_PLAIN,
 	STYLE_TITLE, /* headings */
 	STYLE_DIM,   /* less important text */
 	STYLE_VALUE, /* values */
@@ -28,5 +29,11 @@ void terminal_put(const struct terminal *terminal, enum terminal_style style, co
 
 /* The same without a style. */
 void terminal_plain(const struct terminal *terminal, const char *text);
+
+/* The columns that terminal_put needs for a text. */
+int terminal_width(const char *text);
+
+/* The same for as much of the text as fits `max` columns. @param len out: its bytes. */
+int terminal_width_within(const char *text, int max, size_t *len);
 
 #endif

@@ -95,7 +95,7 @@ class Verbs(unittest.TestCase):
         name = "1201592._pool." + fixture.ZONE
         self.assertCountEqual([wire.txt_strings(rr[3]) for rr in self.answers(name, "TXT")[2]],
                               [[b"pool=open"], [b"digits=11"]])
-        self.assertIn("holder nobody", self.ctl("show", "12015920001").stdout)
+        self.assertIsNone(self.registrar.holder("12015920001"))
         self.ctl("pool", "close", "1201592")
         self.assertRegex(self.ctl("pool", "list").stdout, r"1201592 +no +11")
         self.assertNotEqual(
@@ -108,8 +108,8 @@ class Verbs(unittest.TestCase):
                                      "Columbia University", "10027"))
         self.ctl("import", path)
         shown = self.ctl("show", NUMBER).stdout
-        for text in ("ocn=1510", "cnam=ALICE", f"sip:+{NUMBER}@a.example",
-                     "lrn=+12012000000"):
+        for text in ("1510", "ALICE", f"sip:+{NUMBER}@a.example",
+                     "+12012000000"):
             self.assertIn(text, shown)
         out = self.registrar.export("csv", os.path.join(self.directory, "x"))
         self.assertIn("Columbia University", open(out).read())
@@ -125,10 +125,8 @@ class Verbs(unittest.TestCase):
         path = write(self.directory, "block.csv", numbers.CSV_HEADER +
                      numbers.csv_row("1242357*", "1510"))
         self.ctl("import", path)
-        inside = self.ctl("show", "12423570001").stdout
-        for text in ("holder 1510", "no records of its own",
-                     "in block +1242357*"):
-            self.assertIn(text, inside)
+        self.assertRegex(self.ctl("show", "12423570001", "--verbose").stdout,
+                         r"(?s)1510.*Block +\+1242357\*.*Own records +no")
         self.assertRegex(self.ctl("show", f"*.7.5.3.2.4.2.1.{fixture.ZONE}.").stdout,
                          r'\n\*.7.5.3.2.4.2.1 \d+ IN TXT "ocn=1510"\n')
         self.ctl("show", "nothing", expect=FAILED)
@@ -198,12 +196,10 @@ class Verbs(unittest.TestCase):
         self.ctl("import", zone)
         for number in ("+12577", "12577100000", "1257700*"):
             shown = self.ctl("show", number).stdout
-            self.assertIn("answer from other servers: all numbers that begin with "
-                      "+12577 are delegated",
-                          shown)
+            self.assertIn("other servers answer for all numbers that begin with +12577", shown)
             shown = json.loads(self.ctl("show", number, "--json").stdout)
             self.assertEqual(shown["delegated"], "+12577")
-        self.assertIn("in block +1253*", self.ctl("show", "+125399").stdout)
+        self.assertEqual(self.registrar.show("+125399")["block"]["number"], "+1253*")
         self.assertIn("no records",
                       self.ctl("show", "12580000000", expect=FAILED).stderr)
 
@@ -214,16 +210,15 @@ class Verbs(unittest.TestCase):
         self.ctl("pool", "open", "12015")
         self.ctl("pool", "open", "1201592")  # test_pools closes it
         shown = self.ctl("show", "12015926696").stdout
-        for text in ("holder 1510, Example Telephone Company",
-                     "answer its own records", "subscriber, not public",
-                     "assignee=Columbia University", "in pool +12015"):
-            self.assertIn(text, shown)
+        for text in (r"Example Telephone Company \(1510\)", "Not public",
+                     "Subscriber +Columbia University", r"Pool +\+12015"):
+            self.assertRegex(shown, text)
         self.assertIn("name=Example", self.ctl("show", "1510._ocn").stdout)
         letters = write(self.directory, "letters.zone", "$TTL 300\n"
                         'ab1c._ocn TXT "name=Other"\n1.2.9.9.9 TXT "ocn=AB1C"\n')
         self.ctl("import", letters)
         shown = self.ctl("show", "+99921").stdout
-        self.assertIn("holder AB1C, Other", shown)
+        self.assertIn("Other (AB1C)", shown)
         self.assertIn("pool=open", self.ctl("show", "12015._pool").stdout)
         self.assertIn("127.0.0.1", self.ctl("show", "ns1").stdout)
         self.ctl("pool", "close", "12015")
@@ -240,7 +235,7 @@ class Verbs(unittest.TestCase):
             with self.subTest(more):
                 shown = self.at_terminal(more, "show", NUMBER)
                 self.assertEqual("\033[" in shown, is_colored)
-                self.assertIn("ocn=1510", shown)
+                self.assertIn("1510", shown)
 
     def test_a_person_sees_that_the_carrier_of_a_key_is_new(self):
         self.assertIn("carrier 8341, which is new", self.at_terminal(
@@ -314,7 +309,7 @@ class Verbs(unittest.TestCase):
         self.assertEqual(done.returncode, FAILED)
         for line in (3, 4, 5):
             self.assertRegex(done.stderr, rf"bad\.csv:{line}:\d+: \S")
-        self.assertIn("ocn=1510", self.ctl("show", "12015550001").stdout)
+        self.assertEqual(self.registrar.holder("12015550001"), "1510")
 
     def test_import_of_what_is_not_there(self):
         done = self.ctl("import", "/nonexistent.csv", expect=FAILED)

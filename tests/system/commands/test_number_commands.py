@@ -40,7 +40,7 @@ class Commands(unittest.TestCase):
                          "+442079460099..+442079460199 are allocated\n")
         self.assertEqual(self.shown("02079460150?country=GB&formatted=true")["formatted"],
                          "+44 20 7946 0150")
-        self.assertEqual(self.by("1510", "show --country 44", span).stdout.count("ocn=1510"), 101)
+        self.assertEqual(self.by("1510", "show --country 44", span).stdout.count("assigned"), 101)
         self.assertIn("too few digits for its block or pool", self.by(
             "1510", "release --force 44207946010..44207946019", expect=2).stderr)
         self.assertIn("not a range", self.by("1510", "history --country GB", span, expect=1).stderr)
@@ -56,7 +56,7 @@ class Commands(unittest.TestCase):
 
     def test_what_is_printed_can_be_pasted(self):
         self.registrar.ctl("allocate", *"+1 201 598 0050".split(), "lrn=+1 201 598 0000", "--ocn", "1510")
-        self.assertIn("lrn=+12015980000", self.registrar.ctl("show", *"+1 201 598 0050".split()).stdout)
+        self.assertIn("+12015980000", self.registrar.ctl("show", *"+1 201 598 0050".split()).stdout)
         self.registrar.ctl("reserve", "+1", "--reason", "typo", expect=2)
 
     def test_a_list_costs_bounded_work(self):

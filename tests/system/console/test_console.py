@@ -337,7 +337,7 @@ class Screens(ConsoleTest):
         self.assertIn("BEGIN CERTIFICATE", page.run("sent"))
         self.assertNotIn("PRIVATE", page.run("sent"))
         self.assertIn("CERT PKIX", self.answer("12015557110", "CERT"))
-        self.assertIn("scope      +12015557100 and the next 9",
+        self.assertIn("+12015557100 and the next 9",
                       self.registrar.ctl("show", "12015557110").stdout)
         page.open("numbers/+12015557109")
         page.fill(certificate="https://first.example/a.pem")

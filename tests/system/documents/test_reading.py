@@ -16,7 +16,7 @@ def plain(text):
     """Without slots and times, which differ from run to run."""
     text = re.sub(r"(slot[= ])\d+", r"\1S", text)
     text = re.sub(r"action [0-9a-f]{24}", "action A", text)
-    return re.sub(r"\d{4}-\d\d-\d\dT\d\d:\d\d:[\d.]+Z", "T", text)
+    return re.sub(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:[\d.]+Z)?", "T", text)
 
 
 def events(registrar, number):
@@ -69,7 +69,7 @@ class Page(unittest.TestCase):
                             registrar.http_port), command)],
                         cwd=registrar.directory,
                         env={**os.environ, "PATH": path})
-                    pattern = re.escape(expected).replace(
+                    pattern = re.escape(plain(expected)).replace(
                         re.escape("...\n"), "(?:.*\n)*")
                     self.assertRegex(plain(done.stdout), f"^{pattern}$")
         registrar.stop()

@@ -109,8 +109,8 @@ class Orders(Events):
             f"/v1/events?number={number}&order=newest",
             {"Accept": "text/csv"}).splitlines())
         self.assertEqual([row["port"] for row in rows if row["port"]], ids[::-1])
-        self.assertRegex(self.registrar.ctl("history", number).stdout,
-                         f"port-rejected .* reason data-mismatch .* port {ids[0]}")
+        self.assertRegex(self.registrar.ctl("history", number, "--verbose").stdout,
+                         f"(?s)port-rejected .* data-mismatch.* port {ids[0]}")
         self.assertEqual(self.client("5678").call(
             "GET", f"/v1/numbers/{number}?at={seen[3]['time']}").status, 403)
         self.assertEqual(self.activity(number, "rejected"), {"1510": 1})
@@ -409,8 +409,8 @@ class Holders(Events):
         self.assertEqual(self.at(number, ported, "1510").status, 403)
         self.assertEqual(api.Client(self.registrar).refusal(
             "GET", f"/v1/numbers/{number}?at={taken}")[0], 401)
-        self.assertIn("1510 held it by the block +1202556*", self.registrar.ctl(
-            "show", number, "--at", taken).stdout)
+        self.assertRegex(self.registrar.ctl("show", number, "--at", taken).stdout,
+                         r"(?s)1510.*Block +\+1202556\*")
         self.registrar.ctl("show", number, "--at", "2020-03-03", expect=1)
         # a number that the block's holder took for itself does not follow it
         number = "12025560018"

@@ -292,18 +292,18 @@ class Shapes(Registry):
         self.by(None, "carrier set 5678 default_route=sip:{number}@second.test default_lrn=D01")
         self.by("5678", "set 1201555095* lrn=D02")
         shown = self.by("5678", "show 12015550955")
-        for line in ("status allocated", "in sub-block +1201555095*, 5678",
-                     "in block +120155509*, 5678", "digits 11", "lrn=D02  (from its block)",
-                     "route=sip:{number}@second.test  (from its carrier)"):
-            self.assertIn(line + "\n", shown)
-        self.assertIn("lrn=D01  (from its carrier)", self.by("5678", "show 12015550002"))
+        for line in ("Status +allocated", r"Sub-block +\+1201555095\*, .*5678\)?",
+                     r"Block +\+120155509\*, .*5678\)?", "Digits +11", r"D02 \(from its block\)",
+                     r"Route +sip:{number}@second.test \(carrier's default\)"):
+            self.assertRegex(shown, line + "\n")
+        self.assertIn("D01 (carrier's default)", self.by("5678", "show 12015550002"))
         self.assertIn("allocated, a sub-block", self.by("5678", "show 1201555095*"))
 
     def test_an_extension_belongs_to_its_number(self):
         self.by(None, "pool open 4930 --digits 8-11")
         self.by("1510", "allocate +49301234 assignee=Clinic")
         self.by("1510", "set +4930123411 cnam=WARD")
-        self.assertIn("extension of +49301234\n", self.by("1510", "show +4930123422"))
+        self.assertRegex(self.by("1510", "show +4930123422"), r"Extension of +\+49301234\n")
         self.assertIn("Clinic", self.by("1510", "list --search +4930123422"))
         row, = self.api[None].get("/v1/reports/utilization?by=pool&prefix=49")["items"]
         self.assertEqual((row["assigned"], row["available"]), (1, 9999))

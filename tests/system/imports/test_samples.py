@@ -83,9 +83,8 @@ class Samples(unittest.TestCase):
             self.dig(owner(PROTOTYPE), "NAPTR"),
             ['100 10 "u" "E2U+sip" '
              '"!^.*$!sip:+12015926696@sip.columbia.example!" .'])
-        shown = self.registrar.ctl("show", "+" + PROTOTYPE).stdout
-        for text in ("assignee=Columbia University", "zip=07605",
-                     "location=Leonia, NJ 07605, USA"):
+        shown = self.registrar.show("+" + PROTOTYPE)["subscriber"].values()
+        for text in ("Columbia University", "07605", "Leonia, NJ 07605, USA"):
             self.assertIn(text, shown)
             self.assertNotIn(text, " ".join(texts))
 

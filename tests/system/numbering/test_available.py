@@ -150,4 +150,4 @@ class Available(unittest.TestCase):
             f'update add {owner} 300 TXT "ocn=1510"\nsend\n'))
         self.assertNotIn("+" + number,
                          self.available(part, "--digits", 11).stdout.split())
-        self.assertIn("holder 1510", self.ctl("show", number).stdout)
+        self.assertEqual(self.registrar.holder(number), "1510")

@@ -195,7 +195,7 @@ class Certificates(unittest.TestCase):
         good = word("new", new.replace("\n", "\r\n"))
         done = ctl("carrier", "add", "CTL", word("old", key + old + key + make()), good)
         self.assertIn("old: only its first", done.stderr)
-        self.assertEqual(done.stdout.count("scope      carrier CTL"), 2)
+        self.assertEqual(done.stdout.count("  carrier CTL"), 2)
         for words in ([word("key", key)], [word("cut", old[:90] + key + new)], [good + "x"],
                       ["certificate=new"], [good, "certificate="], ["certificate=", good]):
             ctl("carrier", "set", "CTL", *words, expect=2)

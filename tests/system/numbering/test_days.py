@@ -129,8 +129,8 @@ class Days(unittest.TestCase):
     def test_a_carrier_tells_own_from_inherited(self):
         """So its export, imported again, leaves the route to the block."""
         shown = self.by("1510", "show 12015560042").stdout
-        self.assertRegex(shown, r"route=.*  \(from its block\)\n")
-        self.assertIn("cnam=BOB\n", shown)
+        self.assertRegex(shown, r"Route .* \(from its block\)\n")
+        self.assertIn(" BOB\n", shown)
         self.assertNotIn("from its block", self.by("1510", "show 1201556*").stdout)
         rows = self.by("1510", "export --format csv").stdout
         self.by("1510", "import - --format csv", input=rows.replace("BOB", "ANN"))
@@ -157,12 +157,12 @@ class Days(unittest.TestCase):
 
     def test_a_successor_reads(self):
         self.by("5678", "export --ocn 1510", expect=1)
-        self.assertNotIn("zip=", self.by("5678", "show 12015560042").stdout)
+        self.assertNotIn("zip", self.by("5678", "show 12015560042 --json").stdout)
         made = update_fixture.message(update_fixture.authority(self.registrar), fixture.ZONE)
         made.add("1510._ocn", 300, "TXT", '"successor=5678"')
         self.send(made)
         self.assertIn("BOB", self.by("5678", "export --ocn 1510").stdout)
-        self.assertIn("zip=", self.by("5678", "show 12015560042").stdout)
+        self.assertIn("zip", self.by("5678", "show 12015560042 --json").stdout)
 
     def test_a_wrong_last_row_stops_the_first(self):
         rows = "number,ocn\n" + "".join(

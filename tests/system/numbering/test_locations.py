@@ -80,21 +80,21 @@ class Locations(unittest.TestCase):
 
     def test_show(self):
         shown = self.registrar.ctl("show", "1201200*").stdout
-        self.assertIn("location=Jersey City, NJ", shown)
+        self.assertIn("Jersey City, NJ", shown)
         shown = self.registrar.ctl("show", "12012005555").stdout
-        self.assertIn("status unallocated", shown)
-        self.assertIn("location=Jersey City, NJ", shown)
-        self.assertNotIn("in block", shown)  # a location allocates nothing
-        self.assertIn("location=Barrière, BC",
+        self.assertIn("unallocated", shown)
+        self.assertIn("Jersey City, NJ", shown)
+        self.assertNotIn("Block", shown)  # a location allocates nothing
+        self.assertIn("Barrière, BC",
                       self.registrar.ctl("show", "1250672*").stdout)
 
     def test_show_holder_is_of_the_block_further_out(self):
         """A location inside a carrier's block takes nothing from the carrier:
         the answer has both."""
         shown = self.registrar.ctl("show", "8613012345678").stdout
-        self.assertIn("in block +86130*", shown)
-        self.assertIn("location=Chongqing", shown)
-        self.assertRegex(shown, r"holder +CHINAUNICOM, China Unicom")
+        self.assertIn("+86130*", shown)
+        self.assertIn("Chongqing", shown)
+        self.assertRegex(shown, r"^.*China Unicom \(CHINAUNICOM\)")
         found = json.loads(self.registrar.ctl(
             "show", "8613012345678", "--json").stdout)
         self.assertEqual(found["inherited"], ["location"])

@@ -325,7 +325,7 @@ class Orders(unittest.TestCase):
         by_key = "undo", "--by", "api.U", "--since", "1h"
         self.assertIn(order, self.registrar.ctl(*by_key, expect=1).stderr)
         for number in one, two:
-            self.assertIn("holder L", self.registrar.ctl("show", number).stdout)
+            self.assertEqual(self.registrar.holder(number), "L")
         self.operator.ok("POST", path + "/cancel")
         self.code([three], "U")  # the order has used up the first one
         self.registrar.ctl(*by_key)
@@ -374,4 +374,4 @@ class Orders(unittest.TestCase):
         order = self.gainer.ok("POST", path + "/activate")["id"]
         self.operator.ok("POST", "/v1/undo", {"action_id": order, "number": numbers[0]})
         for number, ocn in zip(numbers, "LG"):
-            self.assertIn("holder " + ocn, self.registrar.ctl("show", number).stdout)
+            self.assertEqual(self.registrar.holder(number), ocn)

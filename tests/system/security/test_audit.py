@@ -59,7 +59,8 @@ class Audit(unittest.TestCase):
             f"/v1/events?number={number}&type=ported", {"Accept": "text/csv"}).splitlines())
         for one in (event, row):
             self.assertEqual((one["user"], one["registrar"], one["leader"]), (user, "r2", "r1"))
-        self.assertIn(f"user {user}  registrar r2  leader r1", self.r2.ctl("history", number).stdout)
+        self.assertIn(f"user {user} registrar r2 leader r1",
+                      " ".join(self.r2.ctl("history", number, "--verbose").stdout.split()))
         self.assert_logged(event, user, "control socket")
         seen = self.event(number, "ported", "1510")
         self.assertEqual((seen.get("user"), seen["registrar"]), (None, "r2"))

@@ -91,7 +91,9 @@ class Fixture(unittest.TestCase):
 
     def events(self, *words):
         """The history without old and new values, which a backup lacks."""
-        return re.sub(r"(?m)^ .*\n", "", self.ctl("history", *words).stdout)
+        return "\n".join(str([item for item in event.items()
+                              if not item[0].endswith(("changes", "contacts"))])
+                         for event in self.registrar.history(*words))
 
     def state(self, registrar=None):
         """All that is served, without the serial, and the whois data."""

@@ -213,8 +213,7 @@ class Kamailio(unittest.TestCase):
         for number, uri in (
                 ("+12015550123", "sip:alice@example.com"),
                 ("+12015550124", "sip:+12015550124@block.example.com")):
-            self.assertIn(f"dials  {uri}\n",
-                          self.registrar.ctl("show", number).stdout)
+            self.assertEqual(self.registrar.show(number)["uri"], uri)
         self.assertEqual(self.dialed("+12016660000"), [[]])
 
     def test_ported_number(self):

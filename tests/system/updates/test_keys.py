@@ -324,8 +324,8 @@ class Signed(unittest.TestCase):
                              listed)
         self.assertEqual(registrar.ctl("pins", "void").stdout, "")
         # its holder reads that among its events, too
-        self.assertIn("what pin  by authority",
-                      registrar.ctl("history", NUMBER).stdout)
+        self.assertIn((["pin"], "authority"),
+                      [(one.get("what"), one["by"]) for one in registrar.history(NUMBER)])
         for number, pin, rcode in ((NUMBER, "493821", "NXRRSET"),
                                    (OTHER, "4938217730", "NOERROR")):
             made = update_fixture.message(update_fixture.authority(registrar))

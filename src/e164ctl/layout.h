@@ -1,0 +1,41 @@
+/*
+ * Prints text for people to standard output, within 100 columns. Text that is
+ * too long continues below the start of its cell, so nothing is lost.
+ */
+#ifndef E164CTL_LAYOUT_H
+#define E164CTL_LAYOUT_H
+
+#include "e164ctl/terminal.h"
+
+enum { LAYOUT_WIDTH = 100, LAYOUT_GAP = 2 }; /* columns */
+
+/* A line that is being printed. Begin with { 0 }. */
+struct layout {
+	int column; /* of the cursor */
+	int indent; /* where the current cell begins */
+};
+
+/* Begin a cell at a column; on the next line if the cursor is too far right. */
+void layout_cell(struct layout *line, int column);
+
+/* Add text to the cell, after a space unless it is the first. The arguments are
+ * printf's, and may come from outside (terminal_put). */
+void layout_put(struct layout *line, enum terminal_style style, const char *format, ...)
+    __attribute__((format(printf, 3, 4)));
+
+/* End the line, unless it is empty. Later text continues in the same cell. */
+void layout_end(struct layout *line);
+
+/* Begin a line with a label. @return the line, in the cell for the value. */
+struct layout layout_label(const char *label);
+
+/* Print a whole line of label and value, unless the value is empty. */
+void layout_field(const char *label, const char *value);
+
+/* Print what was asked for and the answer, as the line above fields. */
+void layout_title(const char *subject, const char *answer);
+
+/* Print an empty line and a heading. */
+void layout_heading(const char *text);
+
+#endif
