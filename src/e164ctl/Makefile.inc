@@ -30,12 +30,12 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/explain.c \
 	src/e164ctl/ended_ports.c \
 	src/e164ctl/ended_ports.h \
-	src/e164ctl/event_table.c \
-	src/e164ctl/event_table.h \
 	src/e164ctl/export.c \
 	src/e164ctl/export.h \
 	src/e164ctl/history.c \
 	src/e164ctl/history.h \
+	src/e164ctl/history_table.c \
+	src/e164ctl/history_table.h \
 	src/e164ctl/import.c \
 	src/e164ctl/init.c \
 	src/e164ctl/key.c \

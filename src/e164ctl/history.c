@@ -4,7 +4,7 @@
  */
 #include "e164ctl/history.h"
 
-#include "e164ctl/event_table.h"
+#include "e164ctl/history_table.h"
 #include "e164ctl/layout.h"
 #include "e164ctl/rest.h"
 #include "e164ctl/table.h"
@@ -157,7 +157,7 @@ fetch_page(const struct tool *tool, json_t *query, json_t **page)
 }
 
 static void
-print_page(struct event_table *table, const json_t *items)
+print_page(struct history_table *table, const json_t *items)
 {
 	if (tool_flag(table->tool, "json")) {
 		for (size_t i = 0; i < json_array_size(items); i++) {
@@ -168,7 +168,7 @@ print_page(struct event_table *table, const json_t *items)
 		for (size_t i = 0; i < json_array_size(items); i++)
 			print_request(json_array_get(items, i));
 	} else {
-		event_table_print(table, items);
+		history_table_print(table, items);
 	}
 }
 
@@ -182,7 +182,7 @@ run_history(const struct tool *tool)
 
 	if (code == EXIT_DONE && table_wants_csv(tool))
 		return table_download(tool, "/v1/events", query);
-	struct event_table table = { .tool = tool, .carriers = json_object() };
+	struct history_table table = { .tool = tool, .carriers = json_object() };
 	while (code == EXIT_DONE && has_more) {
 		json_t *page = NULL;
 		code = fetch_page(tool, query, &page);

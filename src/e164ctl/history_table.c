@@ -2,7 +2,7 @@
  * The details of an event are a summary, a line for each changed value, and the
  * action id that `undo` takes.
  */
-#include "e164ctl/event_table.h"
+#include "e164ctl/history_table.h"
 
 #include "e164ctl/layout.h"
 #include "e164ctl/wording.h"
@@ -51,13 +51,13 @@ proof_words(const char *proof)
 }
 
 static const char *
-carrier_of(const struct event_table *table, const json_t *event, const char *member)
+carrier_of(const struct history_table *table, const json_t *event, const char *member)
 {
 	return wording_ocn(table->tool, table->carriers, rest_text(event, member));
 }
 
 static const char *
-actor_of(const struct event_table *table, const json_t *event)
+actor_of(const struct history_table *table, const json_t *event)
 {
 	const char *key = rest_text(event, "key");
 
@@ -105,7 +105,7 @@ has_all_values(const json_t *event)
 }
 
 static void
-put_summary(const struct event_table *table, struct layout *line, const json_t *event)
+put_summary(const struct history_table *table, struct layout *line, const json_t *event)
 {
 	const char *asked = table->tool->n_args > 0 ? table->tool->args[0] : "";
 	const char *number = rest_text(event, "number");
@@ -132,7 +132,7 @@ put_summary(const struct event_table *table, struct layout *line, const json_t *
 
 /* Print all but the details. @return the line, in their cell. */
 static struct layout
-begin_row(const struct event_table *table, enum terminal_style style, const char *time,
+begin_row(const struct history_table *table, enum terminal_style style, const char *time,
     const char *type, const char *actor)
 {
 	struct layout line = { 0 };
@@ -147,7 +147,7 @@ begin_row(const struct event_table *table, enum terminal_style style, const char
 }
 
 static void
-print_event(const struct event_table *table, const json_t *event)
+print_event(const struct history_table *table, const json_t *event)
 {
 	const bool is_verbose = tool_flag(table->tool, "verbose");
 	const char *action = rest_text(event, "action_id");
@@ -189,7 +189,7 @@ widen(int *width, const char *text)
 }
 
 void
-event_table_print(struct event_table *table, const json_t *events)
+history_table_print(struct history_table *table, const json_t *events)
 {
 	bool has_grown = false;
 
