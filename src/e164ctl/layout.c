@@ -10,7 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum { VALUE_COLUMN = 19 }; /* leaves room for the labels of attribute.def */
+enum {
+	VALUE_COLUMN = 19,      /* leaves room for the labels of attribute.def */
+	LONG_TITLE_COLUMN = 24, /* and this for 15 digits in groups */
+};
 
 void
 layout_end(struct layout *line)
@@ -99,8 +102,8 @@ layout_title(const char *subject, const char *answer)
 	struct layout line = { 0 };
 
 	layout_put(&line, STYLE_TITLE, "%s", subject);
-	if (line.column + LAYOUT_GAP <= VALUE_COLUMN)
-		layout_cell(&line, VALUE_COLUMN);
+	layout_cell(
+	    &line, line.column + LAYOUT_GAP <= VALUE_COLUMN ? VALUE_COLUMN : LONG_TITLE_COLUMN);
 	layout_put(&line, STYLE_VALUE, "%s", answer);
 	layout_end(&line);
 }

@@ -60,6 +60,12 @@ class Output(unittest.TestCase):
         self.assertRegex(self.registrar.remote(None, "subscriber", number, input=pin).stdout,
                          "pin-set +First Telephone")
 
+    def test_an_ocn_does_not_read_as_part_of_a_long_number(self):
+        self.ctl("carrier", "add", "4444")
+        self.ctl("pool", "open", "+49", "--digits", 15)
+        self.ctl("allocate", "+493012345678901", "--ocn", "4444")
+        self.assertRegex(self.ctl("show", "+493012345678901"), "^.*1  +4444\n")
+
     def test_the_status_names_locks(self):
         number = "+12015580123"
         self.ctl("allocate", number, "--ocn", "1510")
