@@ -32,9 +32,10 @@ doc_gen_gen_SOURCES = \
 	doc/gen/gen.h \
 	doc/gen/main.c \
 	doc/gen/mdoc.c \
-	doc/gen/number_events.c
+	doc/gen/number_events.c \
+	doc/gen/vocabulary.c
 doc_gen_gen_CPPFLAGS = $(AM_CPPFLAGS) -iquote $(srcdir)
-doc_gen_gen_LDADD = src/libconf.a src/libbase.a
+doc_gen_gen_LDADD = src/libconf.a src/libmodel.a src/libdns.a src/libbase.a
 noinst_PROGRAMS += doc/gen/embed
 doc_gen_embed_LDADD = $(JANSSON_LIBS) $(YAML_LIBS) $(ZLIB_LIBS)
 GENERATE = doc/gen/gen$(EXEEXT)

@@ -1,7 +1,7 @@
 /*
  * Shell completion for bash and zsh, from the usage lines of
  * e164ctl/commands.def: "--format csv|zone" is an option with two values,
- * "FILE" is a file.
+ * "FILE" is a file, and vocabulary.c knows the other placeholders.
  */
 #include "doc/gen/gen.h"
 
@@ -23,155 +23,145 @@ print_quoted(const char *text)
 }
 
 static bool
-is_word(const char *text)
-{
-	return islower((unsigned char)text[0]) && strchr(text, '=') == NULL;
-}
-
-static bool
 is_path(const char *text)
 {
 	return strcmp(text, "FILE") == 0 || strcmp(text, "DIR") == 0;
 }
 
+/* A flag, an option with its value, or an argument. What it lacks is "". */
+struct parameter {
+	char option[ARGUMENT_WORD_MAX];
+	char value[ARGUMENT_WORD_MAX];
+};
+
+/* Read the next parameter of a usage line. @return false at the end. */
+static bool
+parameter_next(const char **at, struct parameter *out)
+{
+	*out = (struct parameter){ 0 };
+	*at += strspn(*at, " [].");
+	if (**at != '-')
+		return argument_next(at, out->value) != NULL;
+	(void)argument_next(at, out->option);
+	if (**at == ' ' && isalnum((unsigned char)(*at)[1]))
+		(void)argument_next(at, out->value);
+	return true;
+}
+
+/* Print what a value can be. The scripts offer file names for "FILE". */
+static void
+print_choices(const char *verb, const char *value)
+{
+	if (is_path(value))
+		fputs(" FILE", stdout);
+	else
+		vocabulary_print(verb, value);
+}
+
+static void
+print_argument_choices(const struct command_row *row)
+{
+	struct parameter parameter;
+
+	for (const char *at = row->arguments; parameter_next(&at, &parameter);) {
+		if (parameter.option[0] == '\0')
+			print_choices(row->verb, parameter.value);
+	}
+}
+
 /* ---------------------------------------------------------------- bash */
 
-/* Print the first word of each verb once: three commands begin with "key". */
-static void
-print_bash_verbs(void)
-{
-	const char *last = "";
-
-	fputs("	'') echo '", stdout);
-	for (size_t i = 0; i < command_rows_len; i++) {
-		const char *verb = command_rows[i].verb;
-		size_t len = strcspn(verb, " ");
-		if (strncmp(last, verb, len) != 0 || strcspn(last, " ") != len)
-			printf("%s%.*s", i > 0 ? " " : "", (int)len, verb);
-		last = verb;
-	}
-	puts("' ;;");
-}
-
-/* Whether the verb is this word, or has it as its first one. */
 static bool
-begins_with(const char *verb, const char *word, size_t len)
+same_first_word(const char *a, const char *b)
 {
-	return strcspn(verb, " ") == len && strncmp(verb, word, len) == 0;
+	const size_t len = strcspn(a, " ");
+
+	return strcspn(b, " ") == len && strncmp(a, b, len) == 0;
 }
 
-/* Print "'key') echo 'add list revoke' ;;" before the first command that begins
- * with key. */
-static void
-print_bash_second(size_t i)
+/* Whether no earlier command begins with the same word. */
+static bool
+has_new_first_word(const struct command_row *row)
 {
-	const char *verb = command_rows[i].verb;
-	const char *space = strchr(verb, ' ');
-	size_t len = strcspn(verb, " ") + 1;
+	const struct command_row *first = command_rows;
 
-	if (space == NULL || (i > 0 && begins_with(command_rows[i - 1].verb, verb, len - 1)))
-		return;
-	printf("	'%.*s') echo '%s", (int)(space - verb), verb, space + 1);
-	for (size_t j = i + 1;
-	     j < command_rows_len && strncmp(command_rows[j].verb, verb, len) == 0; j++)
-		printf(" %s", command_rows[j].verb + len);
+	while (!same_first_word(first->verb, row->verb))
+		first++;
+	return first == row;
+}
+
+/* Print "'key COMMAND') echo ' add list revoke' ;;". */
+static void
+print_bash_second_words(const char *verb)
+{
+	const int len = (int)strcspn(verb, " ");
+
+	printf("	'%.*s COMMAND') echo '", len, verb);
+	for (size_t i = 0; i < command_rows_len; i++) {
+		if (same_first_word(command_rows[i].verb, verb))
+			fputs(command_rows[i].verb + len, stdout);
+	}
 	puts("' ;;");
 }
 
 static void
 print_bash_row(const struct command_row *row)
 {
-	char word[ARGUMENT_WORD_MAX];
-	char option[ARGUMENT_WORD_MAX] = "";
-	const char *at = row->arguments;
-	const char *next;
+	struct parameter parameter;
 
-	while ((next = argument_next(&at, word)) != NULL) {
-		if (strncmp(next, "--", 2) == 0) {
-			memcpy(option, word, sizeof option);
+	printf("	'%s') echo '--help", row->verb);
+	for (const char *at = row->arguments; parameter_next(&at, &parameter);)
+		printf(" %s", parameter.option);
+	printf("' ;;\n	'%s ARGUMENT') echo '", row->verb);
+	print_argument_choices(row);
+	puts("' ;;");
+	for (const char *at = row->arguments; parameter_next(&at, &parameter);) {
+		if (parameter.option[0] == '\0' || parameter.value[0] == '\0')
 			continue;
-		}
-		if (option[0] != '\0' && strcmp(next, "]") != 0) {
-			printf("	'%s %s') echo '", row->verb, option);
-			for (const char *c = next; is_word(next) && *c != '\0'; c++)
-				putchar(*c == '|' ? ' ' : *c);
-			puts("' ;;");
-		} else if (is_path(next)) {
-			printf("	'%s FILE') ;;\n", row->verb);
-		}
-		option[0] = '\0';
+		printf("	'%s %s') echo '", row->verb, parameter.option);
+		print_choices(row->verb, parameter.value);
+		puts("' ;;");
 	}
-	printf("	'%s') echo '", row->verb);
-	at = row->arguments;
-	while ((next = argument_next(&at, word)) != NULL) {
-		if (strncmp(next, "--", 2) == 0)
-			printf("%s ", next);
-	}
-	/* "backup" is a command, and the first word of others */
-	const size_t len = strlen(row->verb);
-	for (const struct command_row *other = row + 1;
-	     other < command_rows + command_rows_len && begins_with(other->verb, row->verb, len);
-	     other++)
-		printf("%s ", other->verb + len + 1);
-	puts("--help' ;;");
 }
 
 void
 print_bash(void)
 {
-	print_bash_verbs();
+	fputs("	COMMAND) echo '", stdout);
 	for (size_t i = 0; i < command_rows_len; i++) {
-		print_bash_second(i);
+		const char *verb = command_rows[i].verb;
+		if (has_new_first_word(&command_rows[i]))
+			printf(" %.*s", (int)strcspn(verb, " "), verb);
+	}
+	puts("' ;;");
+	for (size_t i = 0; i < command_rows_len; i++) {
+		if (has_new_first_word(&command_rows[i]))
+			print_bash_second_words(command_rows[i].verb);
 		print_bash_row(&command_rows[i]);
 	}
 }
 
 /* ----------------------------------------------------------------- zsh */
 
-/* Print the value of an option, or an argument, for _arguments. */
-static void
-print_zsh_value(const char *what)
-{
-	if (!is_word(what)) {
-		printf(":%s:%s", what, is_path(what) ? "_files" : "");
-		return;
-	}
-	fputs(":value:(", stdout);
-	for (; *what != '\0'; what++)
-		putchar(*what == '|' ? ' ' : *what);
-	putchar(')');
-}
-
 static void
 print_zsh_row(const struct command_row *row)
 {
-	char word[ARGUMENT_WORD_MAX];
-	const char *at = row->arguments;
-	const char *next;
-	bool is_option = false;
+	struct parameter parameter;
 
 	printf("	'%s') _arguments", row->verb);
-	while ((next = argument_next(&at, word)) != NULL) {
-		bool is_end = strcmp(next, "[") == 0 || strcmp(next, "]") == 0;
-		if (is_option && !is_end)
-			print_zsh_value(next);
-		if (is_option)
-			putchar('\'');
-		if (strncmp(next, "--", 2) == 0) {
-			printf(" '*%s", next);
-			is_option = true;
+	for (const char *at = row->arguments; parameter_next(&at, &parameter);) {
+		if (parameter.option[0] == '\0')
 			continue;
+		printf(" '*%s", parameter.option);
+		if (parameter.value[0] != '\0') {
+			printf(":%s: _e164ctl_offer", parameter.value);
+			print_choices(row->verb, parameter.value);
 		}
-		if (!is_option && !is_end && strcmp(next, "...") != 0) {
-			fputs(" '1", stdout);
-			print_zsh_value(next);
-			putchar('\'');
-		}
-		is_option = false;
-	}
-	if (is_option)
 		putchar('\'');
-	puts(" '(- *)--help[explain the command]' ;;");
+	}
+	fputs(" '*:argument: _e164ctl_offer", stdout);
+	print_argument_choices(row);
+	puts("' '(- *)--help[explain the command]' ;;");
 }
 
 void

@@ -31,6 +31,13 @@ enum { ARGUMENT_WORD_MAX = 64 };
 const char *argument_next(const char **at, char out[ARGUMENT_WORD_MAX]);
 
 /*
+ * Print what a word of a command's usage line can stand for, with a space before
+ * each: " csv zone" for "csv|zone", " route= lrn= ..." for "NAME=VALUE", and
+ * nothing for "TEXT".
+ */
+void vocabulary_print(const char *verb, const char *word);
+
+/*
  * Print text as mdoc(7). Each sentence begins a line, indented lines are an
  * example, and an empty line begins a paragraph.
  */

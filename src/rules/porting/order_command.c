@@ -27,8 +27,11 @@ read_time(uint64_t *out, struct blob value)
 static const char *
 read_reason(struct order_command *out, struct blob value)
 {
-	static const char *const reasons[] = { "subscriber-declined", "data-mismatch",
-		"not-in-service", "suspected-fraud", "other" };
+	static const char *const reasons[] = {
+#define REJECT_REASON(name) name,
+#include "model/reject_reason.def"
+#undef REJECT_REASON
+	};
 
 	for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++) {
 		out->reason = reasons[i];

@@ -67,6 +67,19 @@ class Bash(unittest.TestCase):
                                        "tr"), ["transfer"])
         self.assertEqual(self.complete("e164ctl", "wait", "--slot", ""), [])
 
+    def test_words_of_the_tables(self):
+        for line, wanted in {
+                "set +1201 cn": ["cnam="], "allocate --ocn 1 +1201 ro": ["route="],
+                "set +1201 quo": [], "set +1201 cnam = ro": [], "unset +1201 lr": ["lrn"],
+                "carrier set 1510 succ": ["successor="], "carrier set 1510 cn": [],
+                "port reject +1201 --reason su": ["subscriber-declined", "suspected-fraud"],
+                "reserve +1201 --reason su": [], "port list --status pe": ["pending"],
+                "history --type relea": ["released"], "explain not-authori": ["not-authorized"],
+                "explain numbers-st": ["numbers-stay"], "pool ": ["close", "list", "open"],
+                "help member rem": ["remove"], "port +1201 --pin-file no": ["note.txt"]}.items():
+            with self.subTest(line):
+                self.assertEqual(self.complete("e164ctl", *line.split(" ")), wanted)
+
     def test_file(self):
         for words in (("e164ctl", "import", "nu"), ("e164ctl", "-c", "nu"),
                       ("e164d", "--config", "nu")):
@@ -141,6 +154,9 @@ class Terminal(unittest.TestCase):
 
     def check_value(self):
         self.complete("e164ctl key add x --role tr", "transfer")
+        self.complete("e164ctl set +1201 lrn=1 cn\tA", "cnam=A")
+        self.complete("e164ctl port reject +1201 --reason da", "data-mismatch")
+        self.complete("e164ctl explain not-authori", "not-authorized")
 
     def check_file(self):
         self.complete("e164ctl import nu", "numbers.csv")
