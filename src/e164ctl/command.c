@@ -17,31 +17,102 @@ static const struct command commands[] = {
 enum {
 	HELP_COLUMNS = 80,
 	USAGE_INDENT = 8,
+	NAMES_INDENT = 13,
 	NEAR_MAX = 2, /* typing errors up to which a command is suggested */
 };
 
 enum { COMMAND_COUNT = sizeof commands / sizeof commands[0] };
 
+/* Whether the command has two words, and begins like this verb. */
+static bool
+is_subcommand(const struct command *command, const char *verb)
+{
+	const size_t len = strcspn(verb, " ");
+
+	return strncmp(command->verb, verb, len) == 0 && command->verb[len] == ' ';
+}
+
+/* Find the first command of two words that begins with this word; NULL if none does. */
+static const struct command *
+find_subcommand(const char *word)
+{
+	for (size_t i = 0; i < COMMAND_COUNT && strchr(word, ' ') == NULL; i++) {
+		if (is_subcommand(&commands[i], word))
+			return &commands[i];
+	}
+	return NULL;
+}
+
+static void
+print_summary(FILE *out, const struct command *command)
+{
+	fprintf(out, "  %-15s  %s\n", command->verb, command->summary);
+}
+
+/* Join a verb with its siblings in the same group, as in "pool open|close|list".
+ * @return false if an earlier command of the table covers it. */
+static bool
+join_siblings(char out[HELP_COLUMNS], const struct command *command)
+{
+	snprintf(out, HELP_COLUMNS, "%s", command->verb);
+	if (strchr(command->verb, ' ') == NULL)
+		return true;
+	for (const struct command *other = commands; other < commands + COMMAND_COUNT; other++) {
+		if (other == command || other->group != command->group ||
+		    !is_subcommand(other, command->verb))
+			continue;
+		if (other < command)
+			return false;
+		const size_t len = strlen(out);
+		snprintf(out + len, HELP_COLUMNS - len, "|%s", strchr(other->verb, ' ') + 1);
+	}
+	return true;
+}
+
+static void
+print_group(FILE *out, enum command_group group, const char *title)
+{
+	int column = fprintf(out, "  %-*s", NAMES_INDENT - 2, title);
+	char names[HELP_COLUMNS];
+
+	for (size_t i = 0; i < COMMAND_COUNT; i++) {
+		if (commands[i].group != group || !join_siblings(names, &commands[i]))
+			continue;
+		if (column + 2 + (int)strlen(names) >= HELP_COLUMNS)
+			column = fprintf(out, ",\n%*s", NAMES_INDENT, "") - 2;
+		else if (column > NAMES_INDENT)
+			column += fprintf(out, ", ");
+		column += fprintf(out, "%s", names);
+	}
+	fputc('\n', out);
+}
+
 void
 command_list(FILE *out)
 {
-	static const char *const titles[] = { "Numbers", "Porting", "History",
-		"Login, keys and carriers", "For the authority", "For operators: the cluster",
-		"For operators: one registrar" };
+	static const char *const common[] = { "show", "list", "allocate", "set", "release",
+		"import", "port", "history", "undo", "status", "explain" };
+	static const char *const titles[] = { "Numbers", "Porting", "History", "Access",
+		"Authority", "Cluster", "Registrar" };
 
 	fputs("usage: e164ctl [--config FILE] COMMAND [ARGUMENTS]\n"
 	      "       e164ctl --server URL[,URL...] [--key FILE] COMMAND [ARGUMENTS]\n\n"
-	      "Manages a registry of telephone numbers, through the API of e164d.\n"
-	      "Carriers begin with: e164ctl login --server URL --key FILE\n",
+	      "Manages a registry of telephone numbers, through the API of e164d.\n\n"
+	      "Examples:\n"
+	      "  e164ctl login --server https://registry.example --key acme.key\n"
+	      "  e164ctl show +12015550123\n"
+	      "  e164ctl help port\n\n"
+	      "Common commands:\n",
 	    out);
-	for (unsigned group = 0; group <= GROUP_REGISTRAR; group++) {
-		fprintf(out, "\n%s:\n", titles[group]);
+	for (size_t k = 0; k < sizeof common / sizeof common[0]; k++) {
 		for (size_t i = 0; i < COMMAND_COUNT; i++) {
-			if (commands[i].group == group)
-				fprintf(
-				    out, "  %-15s  %s\n", commands[i].verb, commands[i].summary);
+			if (strcmp(commands[i].verb, common[k]) == 0)
+				print_summary(out, &commands[i]);
 		}
 	}
+	fputs("\nAll commands:\n", out);
+	for (enum command_group group = 0; group <= GROUP_REGISTRAR; group++)
+		print_group(out, group, titles[group]);
 	fputs("\nOptions of all commands:\n"
 	      "  -c, --config FILE  act as the operator of this registrar, on its machine;\n"
 	      "                     the default is /etc/e164d/e164d.yaml\n"
@@ -50,7 +121,7 @@ command_list(FILE *out)
 	      "  -s, --server URL   use this registrar's API; of several, one that answers\n"
 	      "  -k, --key FILE     the key for --server, as 'key add' prints it\n"
 	      "  --cacert FILE      trust this private certificate\n"
-	      "  --pin-sha256 HASH  or this public key: tls_pin in the registrar's status\n"
+	      "  --pin-sha256 HASH  or this public key: the TLS pin in 'status --verbose'\n"
 	      "  -h, --help         explain a command\n"
 	      "  --version          print the version\n"
 	      "E164_SERVER and E164_KEY, or else 'login', give the defaults.\n\n"
@@ -103,16 +174,18 @@ command_explain(const struct command *command)
 {
 	print_usage(command);
 	printf("\n%s\n", command->summary);
+	puts("\nExamples:");
+	for (const char *c = command->examples; *c != '\0'; c++) {
+		if (c == command->examples || c[-1] == '\n')
+			fputs("  ", stdout);
+		putchar(*c);
+	}
 	if (command->details[0] != '\0')
 		printf("\n%s", command->details);
-	if (command->examples[0] == '\0')
-		return;
-	printf("\nexample:\n  ");
-	for (const char *c = command->examples; *c != '\0'; c++) {
-		putchar(*c);
-		if (*c == '\n' && c[1] != '\0')
-			fputs("  ", stdout);
-	}
+	const struct command *subcommand = find_subcommand(command->verb);
+	char names[HELP_COLUMNS];
+	if (subcommand != NULL && join_siblings(names, subcommand))
+		printf("\nSee also: %s\n", names);
 }
 
 /* Number of words of argv that are this verb; 0 if it is another one. */
@@ -164,52 +237,36 @@ find_similar(const char *word)
 	return found;
 }
 
-/* Whether the command has two words and this is the first. */
-static bool
-is_first_word_of(const char *word, const struct command *command)
+static void
+print_subcommands(FILE *out, const char *word)
 {
-	size_t len = strlen(word);
-
-	return strncmp(command->verb, word, len) == 0 && command->verb[len] == ' ';
-}
-
-/* @return false if no command has two words and begins with this one. */
-static bool
-print_help_for_first_word(const char *word)
-{
-	bool is_found = false;
-
 	for (size_t i = 0; i < COMMAND_COUNT; i++) {
-		if (!is_first_word_of(word, &commands[i]))
-			continue;
-		if (is_found)
-			putchar('\n');
-		is_found = true;
-		command_explain(&commands[i]);
+		if (is_subcommand(&commands[i], word))
+			print_summary(out, &commands[i]);
 	}
-	return is_found;
+	fprintf(out, "\n'e164ctl help %s COMMAND' explains one, with examples.\n", word);
 }
 
 int
 command_unknown(const char *word, bool wants_help)
 {
-	bool is_found = false;
+	const bool is_first_word = find_subcommand(word) != NULL;
 
-	if (wants_help && print_help_for_first_word(word))
+	if (is_first_word && wants_help) {
+		printf("usage: e164ctl %s COMMAND [ARGUMENTS]\n\n", word);
+		print_subcommands(stdout, word);
 		return EXIT_DONE;
-	for (size_t i = 0; i < COMMAND_COUNT; i++) {
-		if (!is_first_word_of(word, &commands[i]))
-			continue;
-		if (!is_found)
-			fprintf(stderr, "e164ctl: '%s' needs a second word:\n", word);
-		is_found = true;
-		fprintf(stderr, "  %s %s\n", commands[i].verb, commands[i].arguments);
+	}
+	if (is_first_word) {
+		fprintf(stderr, "e164ctl: '%s' needs a second word:\n", word);
+		print_subcommands(stderr, word);
+		return EXIT_USAGE;
 	}
 	const struct command *similar = find_similar(word);
-	if (!is_found && similar != NULL)
+	if (similar != NULL)
 		fprintf(stderr, "e164ctl: no command '%s'; did you mean '%.*s'?\n", word,
 		    (int)strcspn(similar->verb, " "), similar->verb);
-	else if (!is_found)
+	else
 		fprintf(stderr, "e164ctl: no command '%s'\n", word);
 	fputs("try 'e164ctl --help'\n", stderr);
 	return EXIT_USAGE;

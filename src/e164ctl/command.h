@@ -50,7 +50,7 @@ int command_unknown(const char *word, bool wants_help);
 /* Print help for one command. */
 void command_explain(const struct command *command);
 
-/* Print help for e164ctl: a line for each command. */
+/* Print help for e164ctl: the common commands, and the names of all. */
 void command_list(FILE *out);
 
 #endif

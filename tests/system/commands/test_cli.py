@@ -383,7 +383,7 @@ class Verbs(unittest.TestCase):
         """--help after a command group lists the commands of that group."""
         done = fixture.run([fixture.program("e164ctl"), "key", "--help"])
         for verb in ("add", "list", "rotate", "revoke"):
-            self.assertIn(f"usage: e164ctl key {verb}", done.stdout)
+            self.assertIn(f"\n  key {verb}  ", done.stdout)
 
     def test_explain_needs_no_conf(self):
         """Its usage does not ask for a configuration file that it does not

@@ -32,9 +32,8 @@ class Conventions(unittest.TestCase):
 
     def test_help_and_version(self):
         for words in (["help"], ["-h"], ["--help"]):
-            self.assertIn("\nPorting:\n", self.ctl(*words).stdout)
-        for words in (["help", "key", "add"], ["key", "add", "-h"],
-                      ["help", "key"]):
+            self.assertIn("\nAll commands:\n", self.ctl(*words).stdout)
+        for words in (["help", "key", "add"], ["key", "add", "-h"]):
             self.assertIn("usage: e164ctl key add", self.ctl(*words).stdout)
         self.assertEqual(self.ctl("version").stdout,
                          self.ctl("--version").stdout)

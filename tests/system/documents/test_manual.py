@@ -44,14 +44,16 @@ def table(path):
 def verbs():
     """The commands that e164ctl --help lists."""
     text = fixture.run([fixture.program("e164ctl"), "--help"]).stdout
-    return re.findall(r"(?m)^  (\w[\w-]*(?: \w+)?) {2,}\S", text)
+    listed = text.split("All commands:\n")[1].split("\n\n")[0]
+    return [first + last for first, rest in re.findall(r" ([a-z-]+ )?([a-z|-]+)", listed)
+            for last in rest.split("|")]
 
 
 def examples(verb):
     """What --help of a command gives as examples."""
     text = fixture.run([fixture.program("e164ctl"), *verb.split(), "--help"]).stdout
     return [line.strip()
-            for line in text.split("\nexample:\n")[1].splitlines()]
+            for line in text.split("\nExamples:\n")[1].split("\n\n")[0].splitlines()]
 
 
 class Pages(unittest.TestCase):
@@ -109,6 +111,15 @@ class Pages(unittest.TestCase):
             usage = usage[usage.index(f" {verb}"):]
             self.assertIn(" ".join(usage.split()), rendered)
 
+    def test_help_is_short_and_begins_with_examples(self):
+        commands = {"", *verbs()}
+        for verb in commands | {verb.split()[0] for verb in verbs()}:
+            lines = fixture.run([fixture.program("e164ctl"), *verb.split(),
+                                 "--help"]).stdout.splitlines()
+            with self.subTest(verb):
+                self.assertLessEqual(len(lines), 40 if verb else 60)
+                if verb in commands:
+                    self.assertIn("Examples:", lines[:10])
 
     def test_help_fits_a_terminal(self):
         """80 columns, and every command is in the list."""
