@@ -25,30 +25,14 @@ static const struct {
 	{ "lock", "lock:" },
 	{ "attempts", "attempts:" },
 	{ "available", "available:" },
+	/* in the steps of a port order */
+	{ "removed", "only for" },
+	{ "note", "note:" },
 };
 
 /* The members that --verbose adds. */
 static const char *const audit_members[] = { "time", "slot", "by", "user", "registrar", "leader",
 	"port" };
-
-static const char *
-proof_words(const char *proof)
-{
-	static const char *const words[][2] = {
-		{ "pin", "with the PIN" },
-		{ "code", "with a port code" },
-		{ "approval", "with the holder's approval" },
-		{ "timer", "after the consent period" },
-		{ "authority", "by the authority" },
-		{ "undo", "by an undo" },
-	};
-
-	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-		if (strcmp(words[i][0], proof) == 0)
-			return words[i][1];
-	}
-	return proof;
-}
 
 static const char *
 carrier_of(const struct history_table *table, const json_t *event, const char *member)
@@ -121,7 +105,7 @@ put_summary(const struct history_table *table, struct layout *line, const json_t
 		layout_put(line, STYLE_PLAIN, "%s%s", to[0] != '\0' ? "" : "from ", from);
 	if (to[0] != '\0')
 		layout_put(line, STYLE_PLAIN, "%s %s", from[0] != '\0' ? "->" : "to", to);
-	layout_put(line, STYLE_PLAIN, "%s", proof_words(rest_text(event, "proof")));
+	layout_put(line, STYLE_PLAIN, "%s", wording_proof(rest_text(event, "proof")));
 	if (wording_time(due, rest_text(event, "due"))[0] != '\0')
 		layout_put(line, STYLE_PLAIN, "(due %s)", due);
 	for (size_t i = 0; i < sizeof details / sizeof details[0]; i++)

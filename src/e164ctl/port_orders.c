@@ -5,60 +5,103 @@
 #include "e164ctl/port_orders.h"
 
 #include "e164ctl/answer.h"
+#include "e164ctl/history_table.h"
+#include "e164ctl/layout.h"
 #include "e164ctl/table.h"
 #include "e164ctl/terminal.h"
+#include "e164ctl/wording.h"
 #include "model/order_details.h"
 
 #include <string.h>
 
-static void
-print_field(const char *label, const char *text)
-{
-	const struct terminal terminal = terminal_of(stdout);
-
-	if (text[0] == '\0')
-		return;
-	printf("%-12s", label);
-	terminal_plain(&terminal, text);
-	putchar('\n');
-}
-
 /* Print a list of numbers as ranges. */
 static void
-print_numbers(const json_t *order, const char *member)
+print_numbers(const char *label, const json_t *order, const char *member)
 {
 	json_t *list = json_pack("{sO*}", "numbers", json_object_get(order, member));
 	char text[RANGE_TEXT];
 	struct range run;
 
-	for (size_t at = 0; answer_next_run(list, &at, &run); member = "")
-		print_field(member, range_format(text, run));
+	for (size_t at = 0; answer_next_run(list, &at, &run); label = "")
+		layout_field(label, range_format(text, run));
 	json_decref(list);
 }
 
 static void
-print_order(const json_t *order)
+print_time(const char *label, const char *time, const char *remark)
 {
-	static const char *const members[] = { "id", "state", "reason", "ended_by", "from", "to",
-		"proof", "consent_at", "due", "activation", "reference", "action_id" };
-	const json_t *steps = json_object_get(order, "steps");
+	char text[RFC3339_TEXT];
 
-	for (size_t i = 0; i < sizeof members / sizeof members[0]; i++) {
-		const json_t *value = json_object_get(order, members[i]);
-		print_field(members[i],
-		    json_is_object(value) ? rest_text(value, "ocn") : rest_text(order, members[i]));
-	}
+	if (time[0] == '\0')
+		return;
+	struct layout line = layout_label(label);
+	layout_put(&line, STYLE_PLAIN, "%s UTC%s", wording_time(text, time), remark);
+	layout_end(&line);
+}
+
+/* Print the state, and what the order waits for or why it has ended. */
+static void
+print_headline(const json_t *order, const char *from, const char *to)
+{
+	const char *state = rest_text(order, "state");
+	const char *reason = rest_text(order, "reason");
+	const bool is_confirmed = strcmp(state, "confirmed") == 0;
+	struct layout line = { 0 };
+
+	layout_put(&line, STYLE_TITLE, "Port order %s%s", state, reason[0] != '\0' ? ":" : "");
+	layout_put(&line, STYLE_PLAIN, "%s", reason);
+	if (strcmp(state, "pending") == 0)
+		layout_put(&line, STYLE_PLAIN, "until %s approves or rejects it", from);
+	else if (is_confirmed && json_array_size(json_object_get(order, "ported")) > 0)
+		layout_put(&line, STYLE_PLAIN, "and being ported in parts");
+	else if (is_confirmed && strcmp(rest_text(order, "activation"), "manual") == 0)
+		layout_put(&line, STYLE_PLAIN, "and waiting for %s to activate it", to);
+	else if (is_confirmed && rest_text(order, "due")[0] != '\0')
+		layout_put(&line, STYLE_PLAIN, "and waiting for its due time");
+	layout_end(&line);
+	putchar('\n');
+}
+
+static const char *
+name_party(const char *party, const char *from, const char *to)
+{
+	if (strcmp(party, "losing") == 0)
+		return from;
+	if (strcmp(party, "gaining") == 0)
+		return to;
+	return strcmp(party, "rival") == 0 ? "another carrier's order" : party;
+}
+
+static void
+print_order(const struct tool *tool, const json_t *order)
+{
 	const json_t *claimant = json_object_get(order, "claimant");
-	print_field("claimant", rest_text(claimant, "name"));
-	print_field("account", rest_text(claimant, "account"));
-	print_field("zip", rest_text(claimant, "zip"));
-	print_numbers(order, "numbers");
-	print_numbers(order, "ported");
-	if (steps != NULL) {
-		putchar('\n');
-		table_print(
-		    "TIME=time,STEP=type,BY=by,REASON=reason,NOTE=note,REMOVED=removed", steps);
-	}
+	struct history_table steps = { .tool = tool, .carriers = json_object() };
+	struct reason names[2];
+	const char *from = wording_carrier(&names[0], json_object_get(order, "from"));
+	const char *to = wording_carrier(&names[1], json_object_get(order, "to"));
+
+	print_headline(order, from, to);
+	print_numbers("Numbers", order, "numbers");
+	print_numbers("Ported", order, "ported");
+	layout_field("From", from);
+	layout_field("To", to);
+	layout_field("Confirmed", wording_proof(rest_text(order, "proof")));
+	layout_field("Ended by", name_party(rest_text(order, "ended_by"), from, to));
+	print_time(
+	    "Answer by", rest_text(order, "consent_at"), ", or it is confirmed automatically");
+	print_time("Due", rest_text(order, "due"), "");
+	layout_field("Activation", rest_text(order, "activation"));
+	layout_field("Claimant", rest_text(claimant, "name"));
+	layout_field("Account", rest_text(claimant, "account"));
+	layout_field("Postal code", rest_text(claimant, "zip"));
+	layout_field("Reference", rest_text(order, "reference"));
+	layout_field("Order", rest_text(order, "id"));
+	if (tool_flag(tool, "verbose"))
+		layout_field("Action", rest_text(order, "action_id"));
+	putchar('\n');
+	history_table_print(&steps, json_object_get(order, "steps"));
+	json_decref(steps.carriers);
 }
 
 void
@@ -205,8 +248,10 @@ run_port_show(const struct tool *tool)
 	int code = find_order(tool, id, false);
 	if (code == EXIT_DONE)
 		code = rest_json(tool, &order, "GET", NULL, NULL, "/v1/ports/%s", id);
-	if (code == EXIT_DONE)
-		(tool_flag(tool, "json") ? rest_print : print_order)(order);
+	if (code == EXIT_DONE && tool_flag(tool, "json"))
+		rest_print(order);
+	else if (code == EXIT_DONE)
+		print_order(tool, order);
 	json_decref(order);
 	return code;
 }

@@ -48,3 +48,23 @@ wording_time(char out[RFC3339_TEXT], const char *time)
 		*separator = ' ';
 	return out;
 }
+
+const char *
+wording_proof(const char *proof)
+{
+	static const char *const words[][2] = {
+		{ "pin", "with the PIN" },
+		{ "code", "with a port code" },
+		{ "approval", "with the holder's approval" },
+		{ "timer", "after the consent period" },
+		{ "authority", "by the authority" },
+		{ "successor", "by the holder's successor" },
+		{ "undo", "by an undo" },
+	};
+
+	for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+		if (strcmp(words[i][0], proof) == 0)
+			return words[i][1];
+	}
+	return proof;
+}

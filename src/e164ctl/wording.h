@@ -1,5 +1,5 @@
 /*
- * Turns the carriers and times of the API into text for people.
+ * Turns the carriers, times and proofs of the API into text for people.
  */
 #ifndef E164CTL_WORDING_H
 #define E164CTL_WORDING_H
@@ -17,5 +17,8 @@ const char *wording_ocn(const struct tool *tool, json_t *cache, const char *ocn)
 
 /* Write a time of the API as "2026-03-03 09:15", in UTC; "" stays "". @return out. */
 const char *wording_time(char out[RFC3339_TEXT], const char *time);
+
+/* Say what allowed a port: "with the PIN" for the proof "pin"; "" stays "". */
+const char *wording_proof(const char *proof);
 
 #endif

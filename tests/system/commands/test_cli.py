@@ -70,7 +70,10 @@ class Verbs(unittest.TestCase):
         self.assertEqual(status["quorum"], 1)
         shown = self.ctl("status").stdout
         self.assertIn(fixture.ZONE, shown)
-        self.assertRegex(shown, r"(?m)^tls_pin +-$")  # without TLS
+        self.assertNotRegex(shown, "(?i)slot|[0-9a-f]{16}|_")
+        verbose = self.ctl("status", "--verbose").stdout
+        self.assertRegex(verbose, r"\nApplied slot +\d+\n")
+        self.assertLessEqual(max(map(len, verbose.splitlines())), 100)
 
     def test_keys(self):
         done = self.ctl("key", "add", "acme", "--role", "carrier", "--ocn",

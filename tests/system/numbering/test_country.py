@@ -19,7 +19,7 @@ class Country(unittest.TestCase):
 
     def test_it_is_stored_shown_and_changed_only_by_the_authority(self):
         registrar, boss = self.start("--country", "uk")
-        self.assertRegex(registrar.ctl("status").stdout, r"country +GB")
+        self.assertRegex(registrar.ctl("status").stdout, r"Country +GB")
         self.assertEqual(boss.get("/v1/numbers/02079460123")["number"], "+442079460123")
         self.assertEqual(boss.get("/v1/numbers/2015550123?country=US")["number"], "+12015550123")
         carrier = api.Client(registrar, registrar.ctl(

@@ -58,7 +58,8 @@ class DaysOff(unittest.TestCase):
                        {"due": self.dates(9) + "T00:00:00Z"})
         self.registrar.stop()
         self.registrar.start()
-        self.assertIn(order["consent_at"], self.registrar.ctl("port", "show", order["id"]).stdout)
+        self.assertIn(order["consent_at"][:16].replace("T", " "),
+                      self.registrar.ctl("port", "show", order["id"]).stdout)
 
     def test_each_value_comes_from_the_innermost_pool_that_has_it(self):
         self.pool("+1201", "--days-off", self.weekdays(1), "--holidays", self.dates(2, 3))

@@ -93,6 +93,18 @@ class Orders(unittest.TestCase):
         ctl("port", "activate", number, "--note", "second")
         self.assertRegex(ctl("port", "show", number).stdout, "(?s)Ada.*A-7.*07030.*first.*ported.*second")
 
+    def test_port_show_leads_with_the_state_and_names_carriers_in_100_columns(self):
+        ctl, (number,) = self.registrar.ctl, self.numbers()
+        ctl("carrier", "add", "N", "name=Next Mobile")
+        ctl("port", number, "--from", "L", "--ocn", "N", "--manual", "--note", "word " * 39 + "end")
+        shown = ctl("port", "show", number).stdout
+        self.assertRegex(shown, r"^Port order confirmed and waiting for Next Mobile \(N\)")
+        self.assertEqual(shown.count("word"), 39)
+        self.assertLessEqual(max(map(len, shown.splitlines())), 100)
+        ctl("port", "activate", number)
+        self.assertNotIn("\nAction ", ctl("port", "show", number).stdout)
+        self.assertIn("\nAction ", ctl("port", "show", number, "--verbose").stdout)
+
     def test_a_number_that_left_an_order_no_longer_stands_for_it(self):
         ctl, numbers = self.registrar.ctl, self.numbers(2)
         subscriber = self.subscriber(numbers[0])
@@ -286,7 +298,7 @@ class Orders(unittest.TestCase):
         self.assertIn("would be canceled", self.by("G", f"port cancel {two} --dry-run"))
         self.by("T", f"port show {two}", expect=1)
         self.by("L", f"port reject {two} --reason data-mismatch")
-        self.assertRegex(self.by("G", f"port show {one}"), "port-rejected +L +data-mismatch")
+        self.assertRegex(self.by("G", f"port show {one}"), "port-rejected +L +reason: data-mismatch")
         self.assertNotIn(order, self.by("L", "port list"))
         pin = self.new_pin(one)
         self.by("G", f"port {one}")
@@ -352,7 +364,7 @@ class Orders(unittest.TestCase):
             "/v1/events?type=ported&order=newest&limit=1000")["items"] if one.get("port") == order["id"]]
         self.assertCountEqual(self.gainer.get(path)["ported"], moved)
         self.assertRegex(self.registrar.ctl("port", "show", order["id"]).stdout,
-                         r"\nported +\+12018620000\.\.")
+                         r"\nPorted +\+12018620000\.\.")
 
     def test_a_padded_range_is_ported_in_parts_across_a_crash(self):
         numbers, order, path = self.order_in_parts(12018610000)

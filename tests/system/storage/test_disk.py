@@ -252,7 +252,7 @@ class Failing(unittest.TestCase):
         one.ctl("key", "list", expect=None)  # must not hang
         self.load(1, expect=None)  # must not wait for space
         fixture.until("status says why", lambda: os.strerror(getattr(errno, error))
-                      in one.ctl("status", expect=None).stdout)
+                      in " ".join(one.ctl("status", expect=None).stdout.split()))
 
     def recovers(self):
         one = self.registrar
