@@ -115,7 +115,8 @@ getRdapHelp: curl $API/rdap/help
 getRdapOther: curl $API/rdap/entity/1510
 getOpenapi: curl --compressed $API/v1/openapi.json
 getConsole: curl --compressed $API/
-getConsoleFile: curl --compressed $API/app.js
+getConsoleFile: curl --compressed $API/console.css
+getConsoleModule: curl --compressed $API/console/pages/app.js
 getTiles: curl $API/tiles
 
 # monitoring

@@ -1,8 +1,9 @@
 /*
  * Writes the C source of the files that e164d serves (api/site.h), each also
- * compressed with gzip. An argument FILE.yaml becomes FILE.json.
+ * compressed with gzip. An argument FILE.yaml becomes FILE.json. A file is
+ * served by its base name, or after --root by its path below that directory.
  *
- *	embed FILE... >site_files.c
+ *	embed FILE... [--root DIR/ FILE...] >site_files.c
  */
 #include <jansson.h>
 #include <yaml.h>
@@ -125,9 +126,8 @@ print_blob(const unsigned char *bytes, size_t len)
 
 /* Print a row for a file. Files of other types, such as README.md, get none. */
 static void
-print_file(const char *path)
+print_file(const char *path, const char *name)
 {
-	const char *name = strrchr(path, '/') != NULL ? strrchr(path, '/') + 1 : path;
 	const char *suffix = strrchr(name, '.') != NULL ? strrchr(name, '.') : "";
 	const bool is_yaml = strcmp(suffix, ".yaml") == 0;
 	const char *type = NULL;
@@ -158,11 +158,23 @@ print_file(const char *path)
 int
 main(int argc, char **argv)
 {
+	const char *root = NULL;
+
 	puts("#include \"api/site.h\"\n"
 	     "#pragma GCC diagnostic ignored \"-Woverlength-strings\"\n"
 	     "const struct site_file site_files[] = {");
-	for (int i = 1; i < argc; i++)
-		print_file(argv[i]);
+	for (int i = 1; i < argc; i++) {
+		const char *path = argv[i];
+		const char *slash = strrchr(path, '/');
+		if (strcmp(path, "--root") == 0)
+			root = argv[++i];
+		else if (root == NULL)
+			print_file(path, slash != NULL ? slash + 1 : path);
+		else if (strncmp(path, root, strlen(root)) == 0)
+			print_file(path, path + strlen(root));
+		else
+			fail(path, "it is not below the root");
+	}
 	puts("{ .name = NULL } };");
 	return fflush(stdout) == 0 && !ferror(stdout) ? EXIT_SUCCESS : EXIT_FAILURE;
 }

@@ -9,6 +9,8 @@
 
 #include <string.h>
 
+enum { SITE_NAME_MAX = 100 }; /* longer than the name of any file */
+
 /* The page talks to this server only. The server of map tiles is appended. */
 #define POLICY                                                                                     \
 	"default-src 'none'; script-src 'self'; style-src 'self'; "                                \
@@ -59,6 +61,15 @@ void
 http_get_file(struct http_call *call)
 {
 	reply_file(call, call->args[0] != NULL ? call->args[0] : "index.html");
+}
+
+void
+http_get_module(struct http_call *call)
+{
+	char name[SITE_NAME_MAX];
+
+	snprintf(name, sizeof name, "console/%s/%s", call->args[0], call->args[1]);
+	reply_file(call, name);
 }
 
 void

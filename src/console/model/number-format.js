@@ -1,11 +1,11 @@
 // Shows telephone numbers, and has the registrar read those that people type. Everywhere else a
 // number is written as in the API: +12015550123, +1201555* for a block, or
 // +12015550100..+12015550149 for a range. The registrar reads back all that `spell` writes.
-import * as api from './api.js';
-import { Problem } from './api.js';
-import { figure, html } from './dom.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { figure, html } from '../base/dom.js';
 import { registry } from './session.js';
-import { t } from './text.js';
+import { t } from '../base/text.js';
 
 export const isBlock = number => number.endsWith('*');
 export const prefixOf = number => number.replace('*', '');

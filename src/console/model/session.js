@@ -1,10 +1,10 @@
 // Who is signed in, and what every page knows of the registry: its zone, pools and carriers. The
 // sign-in is a cookie that scripts cannot read, so the registrar says who we are.
-import * as api from './api.js';
-import { Problem } from './api.js';
-import { ask, html } from './dom.js';
-import { claimDrafts, forgetDrafts } from './drafts.js';
-import { STAFF_LANGUAGES, comparing, language, t } from './text.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { ask, html } from '../base/dom.js';
+import { claimDrafts, forgetDrafts } from '../base/drafts.js';
+import { STAFF_LANGUAGES, comparing, language, t } from '../base/text.js';
 
 const RENEW_MS = 5 * 60 * 1000;
 

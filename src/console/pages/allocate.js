@@ -1,8 +1,8 @@
 // A carrier allocates numbers, ranges and blocks; the authority also reserves them.
-import * as api from './api.js';
-import { Problem } from './api.js';
-import { inBatches, reasonFor } from './batch.js';
-import { carrierField, chosenCarrier, contactLink, numberLink, paragraphs } from './components.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { inBatches, reasonFor } from '../ui/batch.js';
+import { carrierField, chosenCarrier, contactLink, numberLink, paragraphs } from '../ui/components.js';
 import {
 	$,
 	ask,
@@ -16,8 +16,8 @@ import {
 	submitting,
 	table,
 	wrong,
-} from './dom.js';
-import { LABELS } from './fields.js';
+} from '../base/dom.js';
+import { LABELS } from '../model/fields.js';
 import {
 	isBlock,
 	numbersOf,
@@ -27,10 +27,10 @@ import {
 	spell,
 	splitNote,
 	tel,
-} from './number-format.js';
-import { changeMany } from './page-number-list.js';
-import { carrierName, me, ownOcn, readPools, registry } from './session.js';
-import { plural, t } from './text.js';
+} from '../model/number-format.js';
+import { changeMany } from './number-list.js';
+import { carrierName, me, ownOcn, readPools, registry } from '../model/session.js';
+import { plural, t } from '../base/text.js';
 
 async function allocateBatch(items) {
 	const numbers = items.map(item => item.number);

@@ -1,28 +1,28 @@
 // Routes each address to its page, draws the header and the notice, and handles the keyboard
 // shortcuts. README.md lists the modules.
-import { Problem } from './api.js';
-import { who } from './components.js';
-import { $, ask, html, pressing, readQuery, say } from './dom.js';
-import { spell } from './number-format.js';
-import { allocate } from './page-allocate.js';
-import { cancelLink } from './page-cancel.js';
-import { carrier, carriers } from './page-carriers.js';
-import { cluster } from './page-cluster.js';
-import { changes, holders } from './page-history.js';
-import { importFile, syncFile } from './page-import.js';
-import { lookup } from './page-lookup.js';
-import { numberList } from './page-number-list.js';
-import { numberPage } from './page-number.js';
-import { overview } from './page-overview.js';
-import { pool, pools } from './page-pools.js';
-import { portReport } from './page-port-report.js';
-import { ports } from './page-ports.js';
-import { settings } from './page-settings.js';
-import { signIn } from './page-sign-in.js';
-import { subscriber } from './page-subscriber.js';
-import * as session from './session.js';
-import { authority, isStaff, me, registry } from './session.js';
-import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from './text.js';
+import { Problem } from '../base/api.js';
+import { who } from '../ui/components.js';
+import { $, ask, html, pressing, readQuery, say } from '../base/dom.js';
+import { spell } from '../model/number-format.js';
+import { allocate } from './allocate.js';
+import { cancelLink } from './cancel.js';
+import { carrier, carriers } from './carriers.js';
+import { cluster } from './cluster.js';
+import { changes, holders } from './history.js';
+import { importFile, syncFile } from './import.js';
+import { lookup } from './lookup.js';
+import { numberList } from './number-list.js';
+import { numberPage } from './number.js';
+import { overview } from './overview.js';
+import { pool, pools } from './pools.js';
+import { portReport } from './port-report.js';
+import { ports } from './ports.js';
+import { settings } from './settings.js';
+import { signIn } from './sign-in.js';
+import { subscriber } from './subscriber.js';
+import * as session from '../model/session.js';
+import { authority, isStaff, me, registry } from '../model/session.js';
+import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from '../base/text.js';
 
 // address: title, page, who may see it, name in the header. An address that ends in a slash is
 // followed by a number or block.

@@ -1,9 +1,9 @@
 // The page behind the link in a warning. Mail scanners open links, so only its button changes
 // anything. The token is all that it needs: no sign-in, and no public data of the registry.
-import * as api from './api.js';
-import { html, pressing, refresh } from './dom.js';
-import { outlookOf } from './page-subscriber.js';
-import { t } from './text.js';
+import * as api from '../base/api.js';
+import { html, pressing, refresh } from '../base/dom.js';
+import { outlookOf } from './subscriber.js';
+import { t } from '../base/text.js';
 
 export async function cancelLink(_, token) {
 	const order = await api.get('cancellation', null, { 'E164-Link': token }).catch(problem => {

@@ -1,8 +1,8 @@
 // A carrier's own page, and the authority's list of all carriers.
-import * as api from './api.js';
-import { Problem } from './api.js';
-import { inBatches } from './batch.js';
-import { CERTIFICATE_FILES, certificateTable, readCertificate, subjectOf } from './certificate.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { inBatches } from '../ui/batch.js';
+import { CERTIFICATE_FILES, certificateTable, readCertificate, subjectOf } from '../ui/certificate.js';
 import {
 	carrierField,
 	chosenCarrier,
@@ -13,7 +13,7 @@ import {
 	shownKey,
 	state,
 	who,
-} from './components.js';
+} from '../ui/components.js';
 import {
 	$,
 	ask,
@@ -25,13 +25,13 @@ import {
 	readInteger,
 	refresh,
 	submitting,
-} from './dom.js';
-import { readContacts } from './fields.js';
-import { createKey, keyList } from './keys.js';
-import * as session from './session.js';
-import { carrierName, me, readCarriers, registry } from './session.js';
-import { sortedTable } from './sorted-table.js';
-import { plural, t } from './text.js';
+} from '../base/dom.js';
+import { readContacts } from '../model/fields.js';
+import { createKey, keyList } from '../ui/keys.js';
+import * as session from '../model/session.js';
+import { carrierName, me, readCarriers, registry } from '../model/session.js';
+import { sortedTable } from '../ui/sorted-table.js';
+import { plural, t } from '../base/text.js';
 
 const patch = (ocn, values) => api.change('PATCH', `carriers/${encodeURIComponent(ocn)}`, values);
 

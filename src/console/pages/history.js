@@ -1,7 +1,7 @@
 // The history pages: who held a number, and what was changed. A carrier sees its own part.
-import * as api from './api.js';
-import { Problem } from './api.js';
-import { numberLink, who } from './components.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { numberLink, who } from '../ui/components.js';
 import {
 	$,
 	addressOf,
@@ -20,13 +20,13 @@ import {
 	submitting,
 	table,
 	whenShown,
-} from './dom.js';
-import { actorOf, editsOf, inWords, isMove, labelOf } from './events.js';
-import { textOf } from './fields.js';
-import { parseNumber, parseNumberOrBlock, spell, tel } from './number-format.js';
-import { carrierName, carriers, me } from './session.js';
-import { plural, t } from './text.js';
-import { undo } from './undo.js';
+} from '../base/dom.js';
+import { actorOf, editsOf, inWords, isMove, labelOf } from '../model/events.js';
+import { textOf } from '../model/fields.js';
+import { parseNumber, parseNumberOrBlock, spell, tel } from '../model/number-format.js';
+import { carrierName, carriers, me } from '../model/session.js';
+import { plural, t } from '../base/text.js';
+import { undo } from '../ui/undo.js';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 const PAGE_EVENTS = 100;

@@ -1,8 +1,8 @@
 // Import or sync a CSV file: choose it, preview the changes, confirm. The registrar reads and
 // checks the file; the preview is its dry run.
-import * as api from './api.js';
-import { Problem } from './api.js';
-import { carrierField, chosenCarrier, paragraphs } from './components.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { carrierField, chosenCarrier, paragraphs } from '../ui/components.js';
 import {
 	$,
 	ask,
@@ -15,13 +15,13 @@ import {
 	say,
 	submitting,
 	table,
-} from './dom.js';
-import { tel } from './number-format.js';
-import { editList } from './page-history.js';
-import { goPort } from './page-ports.js';
-import { carriers, me, readCarriers } from './session.js';
-import { plural, t } from './text.js';
-import { undoButton } from './undo.js';
+} from '../base/dom.js';
+import { tel } from '../model/number-format.js';
+import { editList } from './history.js';
+import { goPort } from './ports.js';
+import { carriers, me, readCarriers } from '../model/session.js';
+import { plural, t } from '../base/text.js';
+import { undoButton } from '../ui/undo.js';
 
 const GROUPS = {
 	added: t('New'),

@@ -1,9 +1,9 @@
 // The list of a carrier's numbers and blocks, and what can be done with many of them at once.
 // The registrar searches and filters; the page loads more rows as they scroll into sight.
-import * as api from './api.js';
-import { Problem } from './api.js';
-import { inBatches } from './batch.js';
-import { failures, numberLink, state } from './components.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { inBatches } from '../ui/batch.js';
+import { failures, numberLink, state } from '../ui/components.js';
 import {
 	$,
 	addressOf,
@@ -18,11 +18,11 @@ import {
 	say,
 	whenShown,
 	wrong,
-} from './dom.js';
-import { readDraft, writeDraft } from './drafts.js';
-import { readHistory } from './events.js';
-import { LABELS, TEXT_FIELDS, isPublic, patchOf } from './fields.js';
-import { Grid } from './grid.js';
+} from '../base/dom.js';
+import { readDraft, writeDraft } from '../base/drafts.js';
+import { readHistory } from '../model/events.js';
+import { LABELS, TEXT_FIELDS, isPublic, patchOf } from '../model/fields.js';
+import { Grid } from '../ui/grid.js';
 import {
 	digitsOf,
 	follows,
@@ -34,11 +34,11 @@ import {
 	sizeOf,
 	spell,
 	tel,
-} from './number-format.js';
-import { goPort } from './page-ports.js';
-import { agingDays, carrierName, carriers, me, ownOcn, registry } from './session.js';
-import { comparing, plural, t } from './text.js';
-import { undoButton } from './undo.js';
+} from '../model/number-format.js';
+import { goPort } from './ports.js';
+import { agingDays, carrierName, carriers, me, ownOcn, registry } from '../model/session.js';
+import { comparing, plural, t } from '../base/text.js';
+import { undoButton } from '../ui/undo.js';
 
 const FILTERS = {
 	all: [t('All'), {}],

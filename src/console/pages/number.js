@@ -1,6 +1,6 @@
 // The page of one number or block: its values, what can be done with it, and what happened to it.
-import * as api from './api.js';
-import { Problem } from './api.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
 import {
 	askCancelCode,
 	carrierField,
@@ -14,10 +14,10 @@ import {
 	shownSecret,
 	state,
 	who,
-} from './components.js';
-import { ask, day, field, figure, html, minute, pressing, refresh } from './dom.js';
-import { editor } from './editor.js';
-import { changedNames, editsOf, inWords, isMove, labelOf, readHistory } from './events.js';
+} from '../ui/components.js';
+import { ask, day, field, figure, html, minute, pressing, refresh } from '../base/dom.js';
+import { editor } from '../ui/editor.js';
+import { changedNames, editsOf, inWords, isMove, labelOf, readHistory } from '../model/events.js';
 import {
 	LABELS,
 	TEXT_FIELDS,
@@ -26,8 +26,8 @@ import {
 	ownValues,
 	readPoint,
 	textOf,
-} from './fields.js';
-import { positionMap } from './map.js';
+} from '../model/fields.js';
+import { positionMap } from '../ui/map.js';
 import {
 	digitsOf,
 	isBlock,
@@ -37,10 +37,10 @@ import {
 	prefixOf,
 	spell,
 	tel,
-} from './number-format.js';
-import { agingNote, listAddress, neighbors } from './page-number-list.js';
-import { actsFor, agingDays, carrierName, me, ownOcn, registry } from './session.js';
-import { plural, t } from './text.js';
+} from '../model/number-format.js';
+import { agingNote, listAddress, neighbors } from './number-list.js';
+import { actsFor, agingDays, carrierName, me, ownOcn, registry } from '../model/session.js';
+import { plural, t } from '../base/text.js';
 
 const USAGE_MAX = 500; // numbers of a block that are counted
 const STATUS_WORDS = { allocated: t('Allocated'), assigned: t('Assigned') };

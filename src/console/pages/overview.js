@@ -1,18 +1,18 @@
 // The start page of a carrier and that of the authority.
-import * as api from './api.js';
-import { subjectOf } from './certificate.js';
-import { barChart, ringChart } from './chart.js';
-import { numberLink, state, who } from './components.js';
-import { day, figure, html, minute, table } from './dom.js';
-import { EXPIRY_DAYS } from './keys.js';
-import { live } from './live.js';
-import { spell } from './number-format.js';
-import { clusterHealth } from './page-cluster.js';
-import { heldOf, poolCells, poolHeads } from './page-pools.js';
-import { SUSPICIONS, suspects } from './page-port-report.js';
-import { deadlineOf } from './port-orders.js';
-import { carrierName, me } from './session.js';
-import { language, plural, t } from './text.js';
+import * as api from '../base/api.js';
+import { subjectOf } from '../ui/certificate.js';
+import { barChart, ringChart } from '../ui/chart.js';
+import { numberLink, state, who } from '../ui/components.js';
+import { day, figure, html, minute, table } from '../base/dom.js';
+import { EXPIRY_DAYS } from '../ui/keys.js';
+import { live } from '../ui/live.js';
+import { spell } from '../model/number-format.js';
+import { clusterHealth } from './cluster.js';
+import { heldOf, poolCells, poolHeads } from './pools.js';
+import { SUSPICIONS, suspects } from './port-report.js';
+import { deadlineOf } from '../ports/orders.js';
+import { carrierName, me } from '../model/session.js';
+import { language, plural, t } from '../base/text.js';
 
 const DAY_MS = 24 * 3600 * 1000;
 const ATTENTION_MS = 30 * 1000;

@@ -1,11 +1,11 @@
 // The authority's pools: how full they are, and who holds their numbers.
-import * as api from './api.js';
-import { state, who } from './components.js';
-import { ask, facts, field, figure, html, readInteger, refresh } from './dom.js';
-import { parsePrefix, sizeOf, spell, tel } from './number-format.js';
-import * as session from './session.js';
-import { sortedTable } from './sorted-table.js';
-import { language, plural, t } from './text.js';
+import * as api from '../base/api.js';
+import { state, who } from '../ui/components.js';
+import { ask, facts, field, figure, html, readInteger, refresh } from '../base/dom.js';
+import { parsePrefix, sizeOf, spell, tel } from '../model/number-format.js';
+import * as session from '../model/session.js';
+import { sortedTable } from '../ui/sorted-table.js';
+import { language, plural, t } from '../base/text.js';
 
 const patch = (prefix, values) => api.change('PATCH', `pools/${prefix}`, values);
 const utilization = query => api.getAll('reports/utilization', query);

@@ -1,12 +1,12 @@
 // Ports. `id` in the address is one order; `view` is new, codes or new-codes; `state`, `direction`
 // and `n` filter the list of orders.
-import { addressOf, field, html, refresh, submitting } from './dom.js';
-import { parseNumberOrBlock, spell } from './number-format.js';
-import { codeForm, openCodes } from './port-codes.js';
-import { orderForm } from './port-form.js';
-import { STATES, orderList, orderPage } from './port-orders.js';
-import { mayChange, me, ownOcn, readCarriers } from './session.js';
-import { t } from './text.js';
+import { addressOf, field, html, refresh, submitting } from '../base/dom.js';
+import { parseNumberOrBlock, spell } from '../model/number-format.js';
+import { codeForm, openCodes } from '../ports/codes.js';
+import { orderForm } from '../ports/form.js';
+import { STATES, orderList, orderPage } from '../ports/orders.js';
+import { mayChange, me, ownOcn, readCarriers } from '../model/session.js';
+import { t } from '../base/text.js';
 
 let handed = []; // numbers from another page: there may be too many for an address
 const kept = new Map(); // the forms keep their lists and results while one looks at other pages

@@ -1,9 +1,9 @@
 // The authority's settings: its name, logo and links, the registry's country, and its keys.
-import * as api from './api.js';
-import { $, field, general, html, refresh, refuse, submitting } from './dom.js';
-import { keyList } from './keys.js';
-import { countryNote, readAuthority, readRegistry, registry } from './session.js';
-import { t } from './text.js';
+import * as api from '../base/api.js';
+import { $, field, general, html, refresh, refuse, submitting } from '../base/dom.js';
+import { keyList } from '../ui/keys.js';
+import { countryNote, readAuthority, readRegistry, registry } from '../model/session.js';
+import { t } from '../base/text.js';
 
 const LOGO_HEIGHTS = [96, 64, 48, 32, 24]; // pixels; it is at most four times as wide
 

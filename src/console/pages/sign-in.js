@@ -1,10 +1,10 @@
 // Sign in with a key's name and secret, with its file, or by single sign-on.
-import { Problem } from './api.js';
-import { contactLink } from './components.js';
-import { $, field, general, html, openDialog, refresh, refuse, say } from './dom.js';
-import * as session from './session.js';
-import { authority, isStaff, me } from './session.js';
-import { t } from './text.js';
+import { Problem } from '../base/api.js';
+import { contactLink } from '../ui/components.js';
+import { $, field, general, html, openDialog, refresh, refuse, say } from '../base/dom.js';
+import * as session from '../model/session.js';
+import { authority, isStaff, me } from '../model/session.js';
+import { t } from '../base/text.js';
 
 // The forms do not use `submitting`, because they must work while other work waits for them.
 function forms(done) {

@@ -1,6 +1,6 @@
 // The page of a subscriber, who signs in with number and PIN.
-import * as api from './api.js';
-import { Problem } from './api.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
 import {
 	askCancelCode,
 	carrierField,
@@ -8,7 +8,7 @@ import {
 	contactLink,
 	historyList,
 	shownCode,
-} from './components.js';
+} from '../ui/components.js';
 import {
 	ask,
 	day,
@@ -20,12 +20,12 @@ import {
 	pressing,
 	refresh,
 	submitting,
-} from './dom.js';
-import { readHistory } from './events.js';
-import { LABELS, fieldValue, readContacts } from './fields.js';
-import { tel } from './number-format.js';
-import { carrierName, carriers, me, registry, signOut } from './session.js';
-import { t } from './text.js';
+} from '../base/dom.js';
+import { readHistory } from '../model/events.js';
+import { LABELS, fieldValue, readContacts } from '../model/fields.js';
+import { tel } from '../model/number-format.js';
+import { carrierName, carriers, me, registry, signOut } from '../model/session.js';
+import { t } from '../base/text.js';
 
 const WRONG_PIN = t(
 	'This PIN is not right for this number. After several wrong ones you have to wait. Your carrier can set a new PIN.',

@@ -1,7 +1,7 @@
 // Port codes: create them for another carrier, list the open ones, and cancel them.
-import * as api from './api.js';
-import { Problem } from './api.js';
-import { inBatches } from './batch.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { inBatches } from '../ui/batch.js';
 import {
 	carrierField,
 	chosenCarrier,
@@ -10,7 +10,7 @@ import {
 	grouped,
 	numberLink,
 	who,
-} from './components.js';
+} from '../ui/components.js';
 import {
 	ask,
 	copy,
@@ -24,12 +24,12 @@ import {
 	saveFile,
 	submitting,
 	table,
-} from './dom.js';
-import { actorOf } from './events.js';
-import { numbersOf, parseList, spell, splitNote, tel } from './number-format.js';
-import { pagedTable } from './paged-table.js';
-import { carrierName, me } from './session.js';
-import { plural, t } from './text.js';
+} from '../base/dom.js';
+import { actorOf } from '../model/events.js';
+import { numbersOf, parseList, spell, splitNote, tel } from '../model/number-format.js';
+import { pagedTable } from '../ui/paged-table.js';
+import { carrierName, me } from '../model/session.js';
+import { plural, t } from '../base/text.js';
 
 function cancel(items) {
 	const title = plural(items.length, 'Cancel {n} port code?', 'Cancel {n} port codes?');

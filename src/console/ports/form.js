@@ -1,18 +1,18 @@
 // New port orders: a pasted list is checked, grouped into orders, and then ordered. Wrong PINs
 // and codes count against the carrier, so the check sends none.
-import * as api from './api.js';
-import { Outage, Problem } from './api.js';
-import { inBatches } from './batch.js';
-import { carrierField, chosenCarrier, formPage, who } from './components.js';
-import { $, field, figure, general, html, present, submitting, table, wrong } from './dom.js';
-import { readDraft, writeDraft } from './drafts.js';
-import { LABELS, patchOf } from './fields.js';
-import { numbersOf, parseList, splitNote, tel } from './number-format.js';
-import { CLAIMANT } from './port-claimant.js';
-import { itemsOf, proofsOf } from './port-list.js';
-import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './port-orders.js';
-import { carrierName, carriers, me, ownOcn, registry } from './session.js';
-import { plural, t } from './text.js';
+import * as api from '../base/api.js';
+import { Outage, Problem } from '../base/api.js';
+import { inBatches } from '../ui/batch.js';
+import { carrierField, chosenCarrier, formPage, who } from '../ui/components.js';
+import { $, field, figure, general, html, present, submitting, table, wrong } from '../base/dom.js';
+import { readDraft, writeDraft } from '../base/drafts.js';
+import { LABELS, patchOf } from '../model/fields.js';
+import { numbersOf, parseList, splitNote, tel } from '../model/number-format.js';
+import { CLAIMANT } from './claimant.js';
+import { itemsOf, proofsOf } from './list.js';
+import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './orders.js';
+import { carrierName, carriers, me, ownOcn, registry } from '../model/session.js';
+import { plural, t } from '../base/text.js';
 
 const WRONG_PINS_MAX = 3; // in a row; then the column probably holds something else
 const COLUMNS = [2, 3, 4, 5, 6]; // that may have the secrets

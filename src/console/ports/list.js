@@ -1,6 +1,6 @@
 // A pasted list of numbers, which may have a column of PINs and port codes.
-import { sentence } from './api.js';
-import { registry } from './session.js';
+import { sentence } from '../base/api.js';
+import { registry } from '../model/session.js';
 
 // The items for a line of `parseList`: one for each part of a range, or one with `error`. `column`
 // has the secrets, and counts from 1; without it there are none.

@@ -1,15 +1,15 @@
 // Port orders: their lists, the page of one, and the steps that people take (doc/porting.md).
-import * as api from './api.js';
-import { Problem } from './api.js';
-import { inBatches } from './batch.js';
-import { contactLink, failures, numberLink, state, who } from './components.js';
-import { ask, copy, facts, field, html, minute, refresh, table } from './dom.js';
-import { PROOFS, REJECTIONS, actorOf, reasonOf } from './events.js';
-import { spell, tel } from './number-format.js';
-import { pagedTable } from './paged-table.js';
-import { claimantOf } from './port-claimant.js';
-import { actsFor, carrierName, carriers, mayChange, me, registry } from './session.js';
-import { language, plural, t } from './text.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { inBatches } from '../ui/batch.js';
+import { contactLink, failures, numberLink, state, who } from '../ui/components.js';
+import { ask, copy, facts, field, html, minute, refresh, table } from '../base/dom.js';
+import { PROOFS, REJECTIONS, actorOf, reasonOf } from '../model/events.js';
+import { spell, tel } from '../model/number-format.js';
+import { pagedTable } from '../ui/paged-table.js';
+import { claimantOf } from './claimant.js';
+import { actsFor, carrierName, carriers, mayChange, me, registry } from '../model/session.js';
+import { language, plural, t } from '../base/text.js';
 
 const HOUR_MS = 3600 * 1000;
 

@@ -1,9 +1,9 @@
 // Work on many numbers, with a dialog that shows the progress. If the registry fails meanwhile, the
 // work resumes by itself.
-import { Outage, Problem } from './api.js';
-import { $, figure, html, openDialog } from './dom.js';
-import { spell } from './number-format.js';
-import { t } from './text.js';
+import { Outage, Problem } from '../base/api.js';
+import { $, figure, html, openDialog } from '../base/dom.js';
+import { spell } from '../model/number-format.js';
+import { t } from '../base/text.js';
 
 const SHOW_AFTER_MS = 400;
 const RETRY_MS = 2000;

@@ -1,7 +1,7 @@
 // Charts, drawn by Chart.js, which is loaded with the first one. The legend is HTML: it has the
 // figures as text, and the style sheet gives it the colors that the canvas then takes.
-import { $, figure, html } from './dom.js';
-import { t } from './text.js';
+import { $, figure, html } from '../base/dom.js';
+import { t } from '../base/text.js';
 
 function redraw() {
 	for (const chart of Object.values(window.Chart?.instances ?? {}))
@@ -35,7 +35,7 @@ function chart(type, label, legend, configure) {
 	const observer = new ResizeObserver(() => {
 		if (!made.isConnected) return;
 		observer.disconnect();
-		import('./chart.min.js').then(draw, () =>
+		import('/chart.min.js').then(draw, () =>
 			canvas.replaceWith(t('The chart could not be loaded. Reload the page.')),
 		);
 	});

@@ -1,15 +1,15 @@
 // The form with the values of one number or block. A field is empty if its value is inherited:
 // that value is then its placeholder. Changes collect in a bar until they are saved.
-import * as api from './api.js';
-import { Problem } from './api.js';
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
 import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certificate.js';
 import { report } from './components.js';
-import { $, general, html, refuse, submitting } from './dom.js';
-import { readDraft, writeDraft } from './drafts.js';
-import { LABELS, isPublic, ownValues, patchOf, textOf } from './fields.js';
-import { isBlock, prefixOf, spell } from './number-format.js';
-import { me } from './session.js';
-import { plural, t } from './text.js';
+import { $, general, html, refuse, submitting } from '../base/dom.js';
+import { readDraft, writeDraft } from '../base/drafts.js';
+import { LABELS, isPublic, ownValues, patchOf, textOf } from '../model/fields.js';
+import { isBlock, prefixOf, spell } from '../model/number-format.js';
+import { me } from '../model/session.js';
+import { plural, t } from '../base/text.js';
 
 const HINTS = {
 	cnam: t('Telephones show 15 letters'),

@@ -1,6 +1,6 @@
 // A long list that draws only the rows in sight: an ARIA grid with one tab stop.
-import { $, html } from './dom.js';
-import { t } from './text.js';
+import { $, html } from '../base/dom.js';
+import { t } from '../base/text.js';
 
 const MARGIN = 4; // rows drawn above and below those in sight
 const GRID_MAX = 300000; // rows: browsers limit the height of an element

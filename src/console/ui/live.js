@@ -1,8 +1,8 @@
 // A part of a page that loads by itself and stays current, so that a slow or failed call holds up
 // nothing else.
-import { Problem } from './api.js';
-import { html } from './dom.js';
-import { t } from './text.js';
+import { Problem } from '../base/api.js';
+import { html } from '../base/dom.js';
+import { t } from '../base/text.js';
 
 const RETRY_MS = 5000;
 const PATIENCE_MS = 5000; // beyond the interval, until what is shown counts as out of date

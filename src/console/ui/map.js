@@ -1,8 +1,8 @@
 // A map that shows and sets one position. It has the tiles of the server that the registrar names,
 // or else the built-in outline. Leaflet's controls and popups write markup, which the page's policy
 // forbids (Trusted Types), so the buttons are our own.
-import { $, html, say } from './dom.js';
-import { t } from './text.js';
+import { $, html, say } from '../base/dom.js';
+import { t } from '../base/text.js';
 
 const WORLD = [[25, 0], 0];
 const OUTLINE_ZOOM = { near: 4, max: 8 };
@@ -34,10 +34,10 @@ function strokeOf(line) {
 async function load() {
 	const [tiles] = await Promise.all([
 		fetchText('tiles'),
-		import('./leaflet.min.js'),
+		import('/leaflet.min.js'),
 		loadStyle('leaflet.css'),
 	]);
-	const outline = !tiles && (await fetchText('outline.txt')).match(/^[-\d].*/gm).map(strokeOf);
+	const outline = !tiles && (await fetchText('/console/data/outline.txt')).match(/^[-\d].*/gm).map(strokeOf);
 	return { L: globalThis.L, tiles, outline };
 }
 

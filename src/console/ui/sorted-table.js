@@ -1,6 +1,6 @@
 // A table of a complete list: it shows the total, and the heads of its columns sort it.
-import { $, figure, html, table } from './dom.js';
-import { comparing, t } from './text.js';
+import { $, figure, html, table } from '../base/dom.js';
+import { comparing, t } from '../base/text.js';
 
 const orders = new Map(); // by the heads of a table, so that they survive a refresh
 

@@ -689,7 +689,7 @@ class Screens(ConsoleTest):
 
     def test_size(self):
         """Half of the 300 kB of a page is left for libraries and data"""
-        files = pathlib.Path(fixture.Options.top, "src/console").glob("[a-z]*")
+        files = pathlib.Path(fixture.Options.top, "src/console").rglob("[a-z]*.*")
         self.assertLess(sum(len(zlib.compress(one.read_bytes(), 9))
                             for one in files), 150000)
 

@@ -115,7 +115,7 @@ class Shell(ProxyFixture, ConsoleTest):
         page.press("Se connecter")
         page.choose_file(self.keys["1510"])
         page.sees("Sign out")  # the staff's pages exist only in English
-        self.assertEqual(page.run("""import('./dom.js').then(m =>
+        self.assertEqual(page.run("""import('/console/base/dom.js').then(m =>
             [m.minute('2024-03-03T02:00:00Z'), m.day('2024-03-03')])"""),
                          ["2 Mar 2024, 21:00 EST", "3 Mar 2024"])
 
@@ -156,7 +156,7 @@ class Shell(ProxyFixture, ConsoleTest):
         self.addCleanup(victim.start)
         page.run("openGate()")
         page.sees(f"{size} numbers changed")
-        events = page.run("""import('./api.js').then(m =>
+        events = page.run("""import('/console/base/api.js').then(m =>
             m.getAll('events', { key: 'admin.5678' }))""")
         changed = [one["number"] for one in events if "SURVIVES" in str(one)]
         self.assertEqual((len(changed), len(set(changed))), (size, size))

@@ -32,7 +32,7 @@ VALUES = {
     "certificate": ["https://a.example/c"], "website": ["https://a.example"],
     "address": ["127.0.0.1:53", "[::1]:7300"], "pattern": ["*00", "555?1"],
     "q": ["cnam=a", "a"], "type": ["allocated,ported", "changed", "help"],
-    "file": ["index.html", "app.js"], "wait": [0], "count": [1, 3],
+    "file": ["index.html", "app.js"], "folder": ["pages"], "wait": [0], "count": [1, 3],
     "Idempotency-Key": [str(i) for i in range(20)], "If-Match": ["*", '"1"'],
 }
 # Members that a route takes together, which its schema does not say.

@@ -58,7 +58,7 @@ class Attributes(unittest.TestCase):
 
     def test_console_has_every_label(self):
         self.assertEqual(
-            dict(re.findall(r"\n\t'?([\w-]+)'?: t\('(.*)'\),", source("src/console/fields.js"))),
+            dict(re.findall(r"\n\t'?([\w-]+)'?: t\('(.*)'\),", source("src/console/model/fields.js"))),
             {name: label for name, label, _, _ in rows() if label})
 
     def test_every_text_takes_every_way(self):

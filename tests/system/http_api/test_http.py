@@ -181,12 +181,12 @@ class Edge(unittest.TestCase):
         self.assertIn("{z}", self.anybody.get("/tiles"))
         self.assertEqual(self.anybody.call("GET", "/", None, {
             "If-None-Match": page.headers["ETag"]}).status, 304)
-        for path in "/README.md", "/..%2fconfigure.ac", "/a/app.js":
+        for path in "/README.md", "/..%2fconfigure.ac", "/a/app.js", "/console/ui/app.js":
             self.assertEqual(self.anybody.call("GET", path).status, 404)
         with contextlib.closing(self.anybody.connect()) as own:
-            own.request("GET", "/app.js", None, {"Accept-Encoding": "gzip"})
+            own.request("GET", "/console/pages/app.js", None, {"Accept-Encoding": "gzip"})
             self.assertEqual(gzip.decompress(own.getresponse().read()),
-                             (TOP / "src/console/app.js").read_bytes())
+                             (TOP / "src/console/pages/app.js").read_bytes())
 
     def test_the_description_is_that_of_the_file(self):
         written = yaml.load((TOP / "doc/openapi.yaml").read_text(),

@@ -158,7 +158,7 @@ class Console(ReadBackTest):
         """An input that reads `text` as the console's forms do."""
         def write(text, mark):
             country.inputs()["API body"](self.page.run(
-                f"""import('./number-format.js').then(
+                f"""import('/console/model/number-format.js').then(
                     async (m, text = {json.dumps(text)}) => {expression})"""), mark)
         return write
 
