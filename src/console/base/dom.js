@@ -136,14 +136,14 @@ export function readInteger(values, name) {
 }
 
 // The element for problems that are about no field
-export const general = () => html`<p class="wrong general" role="alert"></p>`;
+export const formError = () => html`<p class="wrong form-error" role="alert"></p>`;
 
-// Show a problem at its field, or else in the form's general element. An empty text clears it.
+// Show a problem at its field, or else in the form's formError. An empty text clears it.
 export function refuse(form, name, text = '') {
-	const input = (name && form.elements[name]) || (!$('.general', form) && form.elements[0]);
+	const input = (name && form.elements[name]) || (!$('.form-error', form) && form.elements[0]);
 	const place = input
 		? '#' + input.getAttribute('aria-describedby').split(' ').pop()
-		: '.general';
+		: '.form-error';
 	$(place, form).textContent = text;
 	if (!input) return;
 	input.setAttribute('aria-invalid', !!text);
@@ -153,7 +153,7 @@ export function refuse(form, name, text = '') {
 document.documentElement.style.setProperty('--working', JSON.stringify(t('Working …')));
 
 // One action at a time: a second click must not send the same again.
-async function alone(act, onProblem) {
+async function runExclusive(act, onProblem) {
 	if (document.body.ariaBusy) return;
 	document.body.ariaBusy = true;
 	try {
@@ -170,7 +170,7 @@ async function alone(act, onProblem) {
 export const submitting =
 	act =>
 	({ currentTarget: form }) =>
-		alone(
+		runExclusive(
 			() => {
 				for (const { name } of form.querySelectorAll('[aria-invalid=true]'))
 					refuse(form, name);
@@ -181,8 +181,8 @@ export const submitting =
 		);
 
 // Make the listener of a button. A dialog shows what `act` throws.
-export const pressing = act => () =>
-	alone(act, problem => ask(t('This was not done'), html`<p>${problem.message}</p>`));
+export const onClick = act => () =>
+	runExclusive(act, problem => ask(t('This was not done'), html`<p>${problem.message}</p>`));
 
 // ---- parts that all pages use
 
@@ -238,22 +238,22 @@ export function present(place, heading, body) {
 	$('h2', place).focus();
 }
 
-const said = $('#said');
+const toastBox = $('#toast');
 
 // Say at the foot of the window what was done, until the next click or key. An open dialog hides
 // all that is outside it.
-export function say(text) {
+export function toast(text) {
 	const parent = $('dialog[open]') ?? document.body;
-	if (said.parentNode !== parent) parent.append(said);
-	said.replaceChildren(text);
+	if (toastBox.parentNode !== parent) parent.append(toastBox);
+	toastBox.replaceChildren(text);
 }
 for (const type of ['click', 'keydown', 'input'])
-	addEventListener(type, () => said.replaceChildren(), true);
+	addEventListener(type, () => toastBox.replaceChildren(), true);
 
 export const copy = text =>
 	navigator.clipboard.writeText(text).then(
-		() => say(t('Copied.')),
-		() => say(t('The browser does not let this page copy. Select the text and copy it.')),
+		() => toast(t('Copied.')),
+		() => toast(t('The browser does not let this page copy. Select the text and copy it.')),
 	);
 
 // `text` is a string, or an array of its pieces.
@@ -274,7 +274,7 @@ export function openDialog(title, body) {
 		<h2 id=${id}>${title}</h2>${body}
 	</dialog>`.firstElementChild;
 	dialog.addEventListener('close', () => {
-		if (dialog.contains(said)) document.body.append(said);
+		if (dialog.contains(toastBox)) document.body.append(toastBox);
 		dialog.remove();
 	});
 	document.body.append(dialog);
@@ -299,7 +299,7 @@ export function ask(title, body, button, act, kind = 'main', no = t('Cancel')) {
 	const dialog = openDialog(
 		title,
 		html`<form novalidate @submit=${send}>
-			${body}${general()}<p class="buttons">${buttons}</p>
+			${body}${formError()}<p class="buttons">${buttons}</p>
 		</form>`,
 	);
 }

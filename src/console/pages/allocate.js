@@ -8,10 +8,10 @@ import {
 	ask,
 	field,
 	figure,
-	general,
+	formError,
 	html,
 	present,
-	pressing,
+	onClick,
 	readInteger,
 	submitting,
 	table,
@@ -182,7 +182,7 @@ function rangeForm(reserves) {
 			${field({ label: t('Last number'), name: 'last', type: 'tel', hint: t('Write it in full. Leave it empty for one number or block.') })}
 			${reserves ? field({ label: t('Reason'), name: 'reserved', hint: t('Everybody can read it.') }) : holderFields()}
 			${!reserves && !me.ocn && field({ label: t('Digits'), name: 'digits', hint: t('The length of a block’s numbers with the country code, such as 11 or 10-13. Optional inside a pool or block, or if the country has one length') })}
-			${general()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
+			${formError()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
 		</form>
 		<div id="allocated"></div>`;
 }
@@ -306,7 +306,7 @@ async function blocks(pools) {
 	return html`${view}
 		<form novalidate @submit=${send}>
 			${holderFields()}
-			${general()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
+			${formError()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
 		</form>
 		<div id="allocated"></div>`;
 }
@@ -318,7 +318,7 @@ async function singles(pools) {
 
 	function drawBasket(numbers) {
 		const n = numbers.length;
-		const send = pressing(async () => {
+		const send = onClick(async () => {
 			const items = numbers.map(number => ({ number }));
 			const { done } = await inBatches(t('Allocating numbers'), items, allocateBatch);
 			await reload();

@@ -2,7 +2,7 @@
 // shortcuts. README.md lists the modules.
 import { Problem } from '../base/api.js';
 import { who } from '../ui/components.js';
-import { $, ask, html, pressing, readQuery, say } from '../base/dom.js';
+import { $, ask, html, onClick, readQuery, toast } from '../base/dom.js';
 import { spell } from '../model/number-format.js';
 import { allocate } from './allocate.js';
 import { cancelLink } from './cancel.js';
@@ -96,7 +96,7 @@ async function show({ isNew = true, news } = {}) {
 	fill(look, body);
 	if (own > 1) main.focus({ preventScroll: true });
 	main.dispatchEvent(new Event('shown'));
-	if (news) say(news);
+	if (news) toast(news);
 }
 
 function fill(className, body) {
@@ -149,7 +149,7 @@ function header(name) {
 		? html`<button class="who" @click=${rights}>
 				${me.ocn ? who(me.ocn) : html`<bdi>${t('Numbering authority')}</bdi>`}</button>
 			<button class="plain" hidden=${!!me.single_sign_on && !authority.sign_out_url}
-				@click=${pressing(session.signOut)}>${t('Sign out')}</button>`
+				@click=${onClick(session.signOut)}>${t('Sign out')}</button>`
 		: html`<a href="#/my-number">${t('My number')}</a><a href="#/sign-in">${t('Sign in')}</a>`;
 	const top = $('#top');
 	const toggle = ({ target }) => (target.ariaExpanded = top.classList.toggle('open'));

@@ -1,7 +1,7 @@
 // The page behind the link in a warning. Mail scanners open links, so only its button changes
 // anything. The token is all that it needs: no sign-in, and no public data of the registry.
 import * as api from '../base/api.js';
-import { html, pressing, refresh } from '../base/dom.js';
+import { html, onClick, refresh } from '../base/dom.js';
 import { outlookOf } from './subscriber.js';
 import { t } from '../base/text.js';
 
@@ -33,7 +33,7 @@ export async function cancelLink(_, token) {
 			<h2>${t('{carrier} has asked to take over your number', { carrier })}</h2>
 			${numbers}
 			<p>${order.to && outlookOf(order)} ${t('If you asked for this, you need not do anything.')}</p>
-			<p class="buttons"><button class="main" @click=${pressing(cancel)}>${t('Cancel the port')}</button></p>
+			<p class="buttons"><button class="main" @click=${onClick(cancel)}>${t('Cancel the port')}</button></p>
 		</section>
 	</div>`;
 }

@@ -20,7 +20,7 @@ import {
 	day,
 	field,
 	figure,
-	general,
+	formError,
 	html,
 	readInteger,
 	refresh,
@@ -221,7 +221,7 @@ async function carrierPage(ocn, heading, keyName) {
 				<h2>${t('Public profile')}</h2>
 				${fields.map(field)}
 				<h2>${t('Routing and porting')}</h2>
-				${portFields}${general()}
+				${portFields}${formError()}
 				<p class="buttons"><button class="main" data-write="all">${t('Save')}</button></p>
 			</form>
 			<section>${keyList(keys, ocn, keyName)}${certificateList(certificates, ocn)}${mergers(ocn)}</section>

@@ -14,7 +14,7 @@ import {
 	isoDay,
 	minute,
 	present,
-	pressing,
+	onClick,
 	refresh,
 	saveFile,
 	submitting,
@@ -204,7 +204,7 @@ export async function changes(query) {
 	}
 
 	// A block's events are listed with a number, but undoing the number must not touch the block.
-	const undoAll = pressing(async () => {
+	const undoAll = onClick(async () => {
 		while (cursor !== null) await readMore(api.PAGE_MAX);
 		const { number } = filter;
 		const own = events.filter(event => mayUndo(event) && (!number || event.number === number));
@@ -218,7 +218,7 @@ export async function changes(query) {
 		);
 	});
 
-	const loadMore = pressing(async () => {
+	const loadMore = onClick(async () => {
 		await readMore();
 		draw();
 		for (const more = $('[data-more]', place); more?.checkVisibility();) more.click();
@@ -253,7 +253,7 @@ export async function changes(query) {
 		history.replaceState(null, '', addressOf('changes', values));
 		refresh();
 	});
-	const save = pressing(async () =>
+	const save = onClick(async () =>
 		saveFile('changes.csv', (await api.getCsv('events', filter)).pieces),
 	);
 	const fields = [

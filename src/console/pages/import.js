@@ -8,11 +8,11 @@ import {
 	ask,
 	field,
 	figure,
-	general,
+	formError,
 	html,
 	present,
-	pressing,
-	say,
+	onClick,
+	toast,
 	submitting,
 	table,
 } from '../base/dom.js';
@@ -89,10 +89,10 @@ function filePage(isSync) {
 			${isSync && field({ label: t('Name of the list'), name: 'sync', hint: t('Use the same name for each version of the file. Example: plan') })}
 			${!isSync && !me.ocn && sheetFields()}
 			${field({ label: t('CSV file'), name: 'file', type: 'file', accept: '.csv,.txt', hint })}
-			<div data-no-sheet>${option('assignments', t('Ranges in the column number are assignments: each of their numbers is in use'))}</div>
+			<div data-no-sheet>${option('assignments', t('Import ranges as individual numbers'))}</div>
 			${!me.ocn && option('take_over', t('Port numbers and transfer blocks that another carrier holds to the carrier in the file'))}
 			<div data-no-sheet>${!me.ocn && option('force', t('Apply the file even if it looks incomplete or wrong'))}</div>
-			${general()}
+			${formError()}
 		</form>
 		<div id="preview"></div>`;
 	const place = $('#preview', page);
@@ -122,13 +122,13 @@ async function run({ csv, ...options }, isDryRun) {
 		.stream('imports', csv, query, line => {
 			const { type, code, done, total } = line;
 			if (type === 'progress')
-				say(t('{done} of {total} …', { done: figure(done), total: figure(total) }));
+				toast(t('{done} of {total} …', { done: figure(done), total: figure(total) }));
 			else if (type === 'error' && code === 'sync-loss' && options.sheet && isDryRun)
 				loss = line;
 			else if (type === 'error') lines[code === 'not-holder' ? 'held' : 'refused'].push(line);
 			else lines[type === 'difference' ? code : type]?.push(line);
 		})
-		.finally(() => say(''));
+		.finally(() => toast(''));
 	lines.refused.sort((a, b) => a.line - b.line);
 	return { result, lines, loss };
 }
@@ -254,7 +254,7 @@ function preview(place, job, { result, lines, loss }) {
 		<div class="shown"></div>
 		<p class="basket buttons">
 			<button class="main" data-write data-off=${isBlocked || (!isWhole(job) && !n && !removed)}
-				@click=${pressing(send)}>${verb}</button>${portButton(lines)}
+				@click=${onClick(send)}>${verb}</button>${portButton(lines)}
 		</p>
 		<p class="hint">${note}</p>
 	</div>`.firstElementChild;

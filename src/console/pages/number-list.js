@@ -12,10 +12,10 @@ import {
 	field,
 	figure,
 	html,
-	pressing,
+	onClick,
 	refresh,
 	saveFile,
-	say,
+	toast,
 	whenShown,
 	wrong,
 } from '../base/dom.js';
@@ -395,7 +395,7 @@ export async function numberList(query) {
 			<span class="right">
 				${!me.ocn && [link('assign', t('Allocate')), link('assign?mode=reserve', t('Reserve')), link('sync', t('Sync'))]}
 				${link('import', t('Import'))}
-				<button @click=${pressing(() => exportCsv())}>${t('Export')}</button></span>
+				<button @click=${onClick(() => exportCsv())}>${t('Export')}</button></span>
 		</div>
 		<div class="tools search" role="search">
 			<input id="q" name="q" type="search" aria-label=${t('Search')} data-find
@@ -449,7 +449,7 @@ function actions() {
 	const all = status => rows.every(row => row.status === status);
 	let buttons;
 	if (all('aging')) {
-		const reinstate = pressing(() => reinstateMany(rows));
+		const reinstate = onClick(() => reinstateMany(rows));
 		buttons = button(t('Reinstate'), 'change', reinstate);
 	} else if (all('reserved')) {
 		buttons = !me.ocn && button(t('End reservation'), 'all', unreserveMany);
@@ -463,7 +463,7 @@ function actions() {
 		];
 	}
 	return html`<strong>${plural(rows.length, '{n} number selected', '{n} numbers selected')}</strong>
-		${buttons}<button @click=${pressing(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`;
+		${buttons}<button @click=${onClick(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`;
 }
 
 // The latest bulk edit survives a reload: what it did, its warnings, and the ids of its actions.
@@ -637,7 +637,7 @@ async function exportCsv(selected) {
 	const keep = (line, head) => !selected || selected.has(numberOf(line, head));
 	const { pieces, n, skipped } = await api.getCsv('numbers', await parameters(), keep);
 	saveFile('numbers.csv', pieces);
-	say(plural(n, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.'));
+	toast(plural(n, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.'));
 	if (skipped)
 		ask(
 			t('CSV cannot hold every record'),

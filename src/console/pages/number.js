@@ -15,7 +15,7 @@ import {
 	state,
 	who,
 } from '../ui/components.js';
-import { ask, day, field, figure, html, minute, pressing, refresh } from '../base/dom.js';
+import { ask, day, field, figure, html, minute, onClick, refresh } from '../base/dom.js';
 import { editor } from '../ui/editor.js';
 import { changedNames, editsOf, inWords, isMove, labelOf, readHistory } from '../model/events.js';
 import {
@@ -208,7 +208,7 @@ function actions(num) {
 	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
 		data-off=${!!(locks.all && me.ocn)} @click=${() => act(num)}>${name}</button>`;
 	const code = isPortable(num) && button(t('Port code'), askCode, 'port');
-	const reinstate = pressing(async () => {
+	const reinstate = onClick(async () => {
 		await api.change('POST', 'numbers/reinstate', { numbers: [number] });
 		refresh(t('{number} is reinstated.', { number: spell(number) }));
 	});
@@ -246,7 +246,7 @@ function actions(num) {
 			}),
 		button(
 			releaseVerb(num),
-			pressing(() => askRelease(num)),
+			onClick(() => askRelease(num)),
 			'all',
 			'danger',
 		),

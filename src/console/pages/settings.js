@@ -1,6 +1,6 @@
 // The authority's settings: its name, logo and links, the registry's country, and its keys.
 import * as api from '../base/api.js';
-import { $, field, general, html, refresh, refuse, submitting } from '../base/dom.js';
+import { $, field, formError, html, refresh, refuse, submitting } from '../base/dom.js';
 import { keyList } from '../ui/keys.js';
 import { countryNote, readAuthority, readRegistry, registry } from '../model/session.js';
 import { t } from '../base/text.js';
@@ -50,7 +50,7 @@ function countryForm() {
 	return html`<form class="country" novalidate @submit=${save}>
 		<h2>${t('Country')}</h2>
 		<p class="field">${countryNote()}</p>
-		${input}${general()}
+		${input}${formError()}
 		<p class="buttons"><button data-write>${t('Save the country')}</button></p>
 	</form>`;
 }
@@ -102,7 +102,7 @@ export async function settings() {
 				<h2>${t('Public profile')}</h2>
 				${name}${help}${file}<p class="buttons" id="logo"></p>
 				<h2>${t('Single sign-on')}</h2>
-				${signOn}${general()}
+				${signOn}${formError()}
 				<p class="buttons"><button class="main" data-write>${t('Save')}</button></p>
 			</form>
 			<section>${countryForm()}${keyList(keys.filter(key => !key.ocn))}</section>

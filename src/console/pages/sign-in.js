@@ -1,7 +1,7 @@
 // Sign in with a key's name and secret, with its file, or by single sign-on.
 import { Problem } from '../base/api.js';
 import { contactLink } from '../ui/components.js';
-import { $, field, general, html, openDialog, refresh, refuse, say } from '../base/dom.js';
+import { $, field, formError, html, openDialog, refresh, refuse, toast } from '../base/dom.js';
 import * as session from '../model/session.js';
 import { authority, isStaff, me } from '../model/session.js';
 import { t } from '../base/text.js';
@@ -57,7 +57,7 @@ function forms(done) {
 		},
 	].map(field);
 	return html`<form method="post" @submit=${useSecret}>
-			${name}${secret}${general()}
+			${name}${secret}${formError()}
 			<p class="buttons"><button class="main">${t('Sign in')}</button></p>
 		</form>
 		<form class="key" @change=${useFile} @dragover=${drag} @dragleave=${drag} @drop=${drag}>
@@ -86,7 +86,7 @@ addEventListener('signed-out', () => {
 	async function resume() {
 		await session.renew();
 		dialog.close();
-		say(t('You are signed in again, and can continue.'));
+		toast(t('You are signed in again, and can continue.'));
 	}
 	const dialog = openDialog(
 		t('Your sign-in has ended'),

@@ -14,10 +14,10 @@ import {
 	day,
 	facts,
 	field,
-	general,
+	formError,
 	html,
 	minute,
-	pressing,
+	onClick,
 	refresh,
 	submitting,
 } from '../base/dom.js';
@@ -57,7 +57,7 @@ function signInForm() {
 		<form class="mine" @submit=${enter}>
 			${field({ label: t('Telephone number'), name: 'number', type: 'tel', autocomplete: 'tel', 'data-find': true })}
 			${field({ label: t('PIN'), name: 'pin', type: 'password', hint })}
-			${general()}
+			${formError()}
 			<p class="buttons"><button class="main">${t('Continue')}</button></p>
 		</form>
 	</div>`;
@@ -98,7 +98,7 @@ async function overview(number) {
 	const tasks = until ? [portTask] : [lockTask, portTask, pinTask, contactTask];
 	if (num.port_code) tasks.unshift(cancelTask);
 	return html`<div><h1>${tel(number)}</h1>
-		<p>${lead} <button class="plain" @click=${pressing(signOut)}>${t('Sign out')}</button></p>
+		<p>${lead} <button class="plain" @click=${onClick(signOut)}>${t('Sign out')}</button></p>
 		${orders.map(openOrder)}${tasks.map(make => make(num, { history, warning }))}${help}
 		<h2>${t('What is stored')}</h2>${stored}
 		<h2>${t('History')}</h2>${historyList(number, history)}

@@ -16,7 +16,7 @@ import {
 	copy,
 	day,
 	field,
-	general,
+	formError,
 	html,
 	minute,
 	present,
@@ -135,7 +135,7 @@ export function codeForm(text) {
 	const { page, place } = formPage(
 		t('Create codes with which another carrier ports numbers from yours.'),
 		html`<form class="port" @submit=${make}>
-			${lines}${carrierField(t('New carrier'), me.ocn)}${general()}
+			${lines}${carrierField(t('New carrier'), me.ocn)}${formError()}
 			<p class="buttons"><button class="main" data-write="port">${t('Create codes')}</button></p>
 			<p class="hint">${t('A number has one code: a new one replaces an earlier one.')}</p>
 		</form>`,

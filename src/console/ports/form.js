@@ -4,7 +4,7 @@ import * as api from '../base/api.js';
 import { Outage, Problem } from '../base/api.js';
 import { inBatches } from '../ui/batch.js';
 import { carrierField, chosenCarrier, formPage, who } from '../ui/components.js';
-import { $, field, figure, general, html, present, submitting, table, wrong } from '../base/dom.js';
+import { $, field, figure, formError, html, present, submitting, table, wrong } from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { LABELS, patchOf } from '../model/fields.js';
 import { numbersOf, parseList, splitNote, tel } from '../model/number-format.js';
@@ -257,7 +257,7 @@ function termsForm(onDone) {
 	const form = html`<form class="port more" novalidate @submit=${send}
 		@reset=${() => ($('.due', form).hidden = true)}>
 		${when}<div class="due" hidden>${dueField(t('Due time'))}</div>
-		${fields.map(field)}${noteField()}${general()}
+		${fields.map(field)}${noteField()}${formError()}
 		<p class="buttons"><button class="main" data-write="port"></button></p>
 	</form>`.firstElementChild;
 	return (checked, { default_route: route, default_lrn: lrn } = {}) => {
@@ -376,7 +376,7 @@ export function orderForm(text) {
 	const { page, place } = formPage(
 		lead,
 		html`<form class="port" @submit=${send} @input=${outdate}>
-			${lines}${column}${!own && carrierField(t('New carrier'))}${general()}
+			${lines}${column}${!own && carrierField(t('New carrier'))}${formError()}
 			<p class="buttons"><button class="main" data-write="port">${t('Check numbers')}</button></p>
 			<p class="hint">${t('A check places no order, and sends no PIN or port code.')}</p>
 		</form>`,

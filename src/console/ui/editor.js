@@ -4,7 +4,7 @@ import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certificate.js';
 import { report } from './components.js';
-import { $, general, html, refuse, submitting } from '../base/dom.js';
+import { $, formError, html, refuse, submitting } from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { LABELS, isPublic, ownValues, patchOf, textOf } from '../model/fields.js';
 import { isBlock, prefixOf, spell } from '../model/number-format.js';
@@ -157,7 +157,7 @@ export function editor(num, notes, onPoint) {
 		${names.filter(name => isPublic(name, number)).map(row)}
 		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}
 		${!isBlock(number) && [html`<h2>${privateHeading}</h2>`, names.filter(name => !isPublic(name, number)).map(row)]}
-		${general()}
+		${formError()}
 		<div class="bar" hidden></div>
 	</form>`.firstElementChild;
 	for (const [name, value] of Object.entries(changed)) set(name, value);

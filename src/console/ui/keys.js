@@ -1,7 +1,7 @@
 // The keys of a carrier or of the authority: their list, and the dialogs that add, rotate and revoke.
 import * as api from '../base/api.js';
 import { confirmButton, paragraphs, shownKey, state } from './components.js';
-import { ask, day, dayEnd, field, html, isoDay, pressing, refresh, whenShown } from '../base/dom.js';
+import { ask, day, dayEnd, field, html, isoDay, onClick, refresh, whenShown } from '../base/dom.js';
 import { me } from '../model/session.js';
 import { sortedTable } from './sorted-table.js';
 import { t } from '../base/text.js';
@@ -160,7 +160,7 @@ export function keyList(keys, ocn, wanted) {
 	const isInUse = key => [key.name, ...descendants(key)].includes(me.name);
 	const limit = keys.find(key => key.name === me.name)?.expires;
 	function rotate(key) {
-		const act = pressing(() =>
+		const act = onClick(() =>
 			isInUse(key) ? explainRotation(key) : askRotate(key, nextExpiry(key, limit)),
 		);
 		const button = html`<button class="plain" data-write=${!isInUse(key) && 'all'}

@@ -1,7 +1,7 @@
 // A map that shows and sets one position. It has the tiles of the server that the registrar names,
 // or else the built-in outline. Leaflet's controls and popups write markup, which the page's policy
 // forbids (Trusted Types), so the buttons are our own.
-import { $, html, say } from '../base/dom.js';
+import { $, html, toast } from '../base/dom.js';
 import { t } from '../base/text.js';
 
 const WORLD = [[25, 0], 0];
@@ -74,7 +74,7 @@ export function positionMap(onPick) {
 		const { lat, lng } = place.wrap();
 		const picked = [lat, lng].map(degrees => Number(degrees.toFixed(DECIMALS)));
 		onPick(picked);
-		say(t('The position is {position}. It is not saved yet.', { position: picked.join(', ') }));
+		toast(t('The position is {position}. It is not saved yet.', { position: picked.join(', ') }));
 	}
 
 	function draw({ L, tiles, outline }) {

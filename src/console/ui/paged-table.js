@@ -1,6 +1,6 @@
 // A list of the API as a table that grows page by page, with actions on the selected rows.
 import * as api from '../base/api.js';
-import { $, figure, html, pressing, table } from '../base/dom.js';
+import { $, figure, html, onClick, table } from '../base/dom.js';
 import { sortedTable } from './sorted-table.js';
 import { t } from '../base/text.js';
 
@@ -74,7 +74,7 @@ export async function pagedTable({
 	}
 
 	function draw({ isLoading, rows = 0 } = {}) {
-		const more = pressing(() =>
+		const more = onClick(() =>
 			load(compare ? Infinity : PAGE).then(() => draw({ rows: items.length })),
 		);
 		const list = cursor

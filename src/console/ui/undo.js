@@ -2,7 +2,7 @@
 import * as api from '../base/api.js';
 import { inBatches } from './batch.js';
 import { failures } from './components.js';
-import { figure, html, ask, pressing, refresh } from '../base/dom.js';
+import { figure, html, ask, onClick, refresh } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 
 // Undo `actions`, { action_id, number? } each, in their order. Returns a table of what stays.
@@ -29,7 +29,7 @@ export async function undo(actions, onDone) {
 
 // A button that undoes the actions with these ids, the last one first
 export function undoButton(ids, onDone) {
-	const act = pressing(async () => {
+	const act = onClick(async () => {
 		const rest = await undo(
 			ids.toReversed().map(action_id => ({ action_id })),
 			onDone,
