@@ -186,6 +186,10 @@ export const onClick = act => () =>
 
 // ---- parts that all pages use
 
+// The title of a page, with its actions at the right. The main action comes last.
+export const pageHeading = (title, actions) =>
+	html`<div class="tools"><h1>${title}</h1><div class="right">${actions}</div></div>`;
+
 const TABLE_MAX = 200; // rows that a table shows at first
 
 // A table that becomes a list on a narrow screen. `cellsOf` makes the cells of an item, text or

@@ -21,7 +21,9 @@ async function load() {
 		.map(base)
 		.find(one => Object.hasOwn(LANGUAGES, one));
 	if (wanted === 'en') return ['en', {}];
-	const [texts, me] = await Promise.all([`/console/data/text-${wanted}.json`, '/v1/login'].map(fetchJson));
+	const [texts, me] = await Promise.all(
+		[`/console/data/text-${wanted}.json`, '/v1/login'].map(fetchJson),
+	);
 	const fits = !me || me.role === 'subscriber' || STAFF_LANGUAGES.includes(wanted);
 	return texts && fits ? [wanted, texts] : ['en', {}];
 }

@@ -1,9 +1,9 @@
 // Events (/v1/events) in words.
 import * as api from '../base/api.js';
 import { day, minute } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
 import { LABELS, fieldValue } from './fields.js';
 import { carrierName } from './session.js';
-import { plural, t } from '../base/text.js';
 
 const HISTORY_MAX = 500; // events
 

@@ -1,7 +1,7 @@
 // The values of a number or block as form fields. A field has the name of its member in the API.
+import { t } from '../base/text.js';
 import { isBlock } from './number-format.js';
 import { registry } from './session.js';
-import { t } from '../base/text.js';
 
 export const LABELS = {
 	cnam: t('Caller name'),

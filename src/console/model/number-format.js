@@ -4,8 +4,8 @@
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { figure, html } from '../base/dom.js';
-import { registry } from './session.js';
 import { t } from '../base/text.js';
+import { registry } from './session.js';
 
 export const isBlock = number => number.endsWith('*');
 export const prefixOf = number => number.replace('*', '');

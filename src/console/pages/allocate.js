@@ -1,8 +1,6 @@
 // A carrier allocates numbers, ranges and blocks; the authority also reserves them.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { inBatches, reasonFor } from '../ui/batch.js';
-import { carrierField, chosenCarrier, contactLink, numberLink, paragraphs } from '../ui/components.js';
 import {
 	$,
 	ask,
@@ -10,13 +8,15 @@ import {
 	figure,
 	formError,
 	html,
-	present,
 	onClick,
+	pageHeading,
+	present,
 	readInteger,
 	submitting,
 	table,
 	wrong,
 } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
 import { LABELS } from '../model/fields.js';
 import {
 	isBlock,
@@ -28,9 +28,16 @@ import {
 	splitNote,
 	tel,
 } from '../model/number-format.js';
-import { changeMany } from './number-list.js';
 import { carrierName, me, ownOcn, readPools, registry } from '../model/session.js';
-import { plural, t } from '../base/text.js';
+import { inBatches, reasonFor } from '../ui/batch.js';
+import {
+	carrierField,
+	chosenCarrier,
+	contactLink,
+	numberLink,
+	paragraphs,
+} from '../ui/components.js';
+import { changeMany } from './number-list.js';
 
 async function allocateBatch(items) {
 	const numbers = items.map(item => item.number);
@@ -65,9 +72,9 @@ export async function allocate(query) {
 		!pools.length && ['numbers', 'blocks'].includes(mode)
 			? html`<p class="empty">${t('No pool is open. The authority opens pools: {contact}', { contact: contactLink(registry.contact) })}</p>`
 			: await modes[mode][1](pools);
-	return html`<div class="tools"><h1>${me.ocn ? t('Allocate numbers') : t('Allocate or reserve numbers')}</h1>
-			<div class="kinds" role="group" aria-label=${t('What')}>${Object.entries(modes).map(tab)}</div>
-		</div>${body}`;
+	const title = me.ocn ? t('Allocate numbers') : t('Allocate or reserve numbers');
+	const tabs = html`<div class="kinds" role="group" aria-label=${t('What')}>${Object.entries(modes).map(tab)}</div>`;
+	return html`${pageHeading(title, tabs)}${body}`;
 }
 
 // ---- ranges
@@ -191,44 +198,61 @@ function rangeForm(reserves) {
 
 const OFFERS_MIN = 40; // that the list shows
 
+async function readOffers(values, size, isCurrent) {
+	const count = readInteger(values, 'count') ?? 0;
+	const max = registry.limits.numbers_max;
+	if (count > max) throw new Problem(t('Allocate at most {n} at a time.', { n: figure(max) }));
+	const end = values.end?.replace(/\s/g, '');
+	const query = { prefix: await parsePrefix(values.begin), pattern: end && `*${end}`, size };
+	const wanted = Math.max(count, OFFERS_MIN);
+	const items = [];
+	let page = {};
+	do {
+		const limit = Math.min(wanted - items.length, api.PAGE_MAX);
+		page = await api.get('available', { ...query, limit, cursor: page.next });
+		items.push(...page.items);
+	} while (page.next && items.length < Math.max(count, 1) && isCurrent());
+	return { ...page, items, count };
+}
+
+function summaryOf({ items, count, next, note }) {
+	const n = figure(items.length);
+	if (!items.length)
+		return `${t('Nothing is available here.')} ${note ? api.sentence(note) : ''}`;
+	if (items.length < count) return wrong(t('Only {n} available.', { n }));
+	if (next) return t('The first {n} available. Type more digits to see others.', { n });
+	return t('{n} available.', { n });
+}
+
+const offerFields = (pools, size) => [
+	{
+		label: t('Pool'),
+		name: 'pool',
+		options: pools.map(one => [one.prefix, `${spell(one.prefix)} ${one.location ?? ''}`]),
+	},
+	{
+		label: t('Begins with'),
+		name: 'begin',
+		type: 'tel',
+		size: 14,
+		value: spell(pools[0].prefix),
+		'data-find': true,
+	},
+	!size && { label: t('Ends in'), name: 'end', size: 10, placeholder: t('00 or 7?7?') },
+	{ label: t('How many'), name: 'count', size: 6, inputmode: 'numeric' },
+];
+
 // A search with the list of what is available, in blocks of `size` numbers. "How many" selects the
 // first ones. `onSelection` gets the selected numbers or blocks.
 function offerList(pools, size, onSelection) {
 	let search = 0; // only the latest search may fill the list
-
-	async function read(values, isCurrent) {
-		const count = readInteger(values, 'count') ?? 0;
-		const max = registry.limits.numbers_max;
-		if (count > max)
-			throw new Problem(t('Allocate at most {n} at a time.', { n: figure(max) }));
-		const end = values.end?.replace(/\s/g, '');
-		const query = { prefix: await parsePrefix(values.begin), pattern: end && `*${end}`, size };
-		const wanted = Math.max(count, OFFERS_MIN);
-		const items = [];
-		let page = {};
-		do {
-			const limit = Math.min(wanted - items.length, api.PAGE_MAX);
-			page = await api.get('available', { ...query, limit, cursor: page.next });
-			items.push(...page.items);
-		} while (page.next && items.length < Math.max(count, 1) && isCurrent());
-		return { ...page, items, count };
-	}
-
-	function summaryOf({ items, count, next, note }) {
-		const n = figure(items.length);
-		if (!items.length)
-			return `${t('Nothing is available here.')} ${note ? api.sentence(note) : ''}`;
-		if (items.length < count) return wrong(t('Only {n} available.', { n }));
-		if (next) return t('The first {n} available. Type more digits to see others.', { n });
-		return t('{n} available.', { n });
-	}
 
 	async function find() {
 		const own = ++search;
 		offers.inert = true;
 		onSelection([]);
 		const values = Object.fromEntries(new FormData(form));
-		const found = await read(values, () => own === search).catch(problem => ({
+		const found = await readOffers(values, size, () => own === search).catch(problem => ({
 			items: [],
 			problem,
 		}));
@@ -268,25 +292,8 @@ function offerList(pools, size, onSelection) {
 		return find();
 	}
 
-	const fields = [
-		{
-			label: t('Pool'),
-			name: 'pool',
-			options: pools.map(one => [one.prefix, `${spell(one.prefix)} ${one.location ?? ''}`]),
-		},
-		{
-			label: t('Begins with'),
-			name: 'begin',
-			type: 'tel',
-			size: 14,
-			value: spell(pools[0].prefix),
-			'data-find': true,
-		},
-		!size && { label: t('Ends in'), name: 'end', size: 10, placeholder: t('00 or 7?7?') },
-		{ label: t('How many'), name: 'count', size: 6, inputmode: 'numeric' },
-	];
 	const view = html`<form class="row" @input=${onInput} @keydown=${onKey}>
-			${fields.filter(Boolean).map(field)}</form>
+			${offerFields(pools, size).filter(Boolean).map(field)}</form>
 		<p class="hint" id="left" role="status"></p>
 		<div class="offers" role="group" aria-label=${t('Available')}
 			@change=${onTick} @keydown=${onKey}></div>`;

@@ -1,9 +1,12 @@
 // Routes each address to its page, draws the header and the notice, and handles the keyboard
 // shortcuts. README.md lists the modules.
 import { Problem } from '../base/api.js';
-import { who } from '../ui/components.js';
 import { $, ask, html, onClick, readQuery, toast } from '../base/dom.js';
+import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from '../base/text.js';
 import { spell } from '../model/number-format.js';
+import * as session from '../model/session.js';
+import { authority, isStaff, me, registry } from '../model/session.js';
+import { who } from '../ui/components.js';
 import { allocate } from './allocate.js';
 import { cancelLink } from './cancel.js';
 import { carrier, carriers } from './carriers.js';
@@ -20,9 +23,6 @@ import { ports } from './ports.js';
 import { settings } from './settings.js';
 import { signIn } from './sign-in.js';
 import { subscriber } from './subscriber.js';
-import * as session from '../model/session.js';
-import { authority, isStaff, me, registry } from '../model/session.js';
-import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from '../base/text.js';
 
 // address: title, page, who may see it, name in the header. An address that ends in a slash is
 // followed by a number or block.

@@ -2,8 +2,8 @@
 // anything. The token is all that it needs: no sign-in, and no public data of the registry.
 import * as api from '../base/api.js';
 import { html, onClick, refresh } from '../base/dom.js';
-import { outlookOf } from './subscriber.js';
 import { t } from '../base/text.js';
+import { outlookOf } from './subscriber.js';
 
 export async function cancelLink(_, token) {
 	const order = await api.get('cancellation', null, { 'E164-Link': token }).catch(problem => {

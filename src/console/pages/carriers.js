@@ -1,8 +1,30 @@
 // A carrier's own page, and the authority's list of all carriers.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
+import {
+	$,
+	ask,
+	day,
+	field,
+	figure,
+	formError,
+	html,
+	pageHeading,
+	readInteger,
+	refresh,
+	submitting,
+} from '../base/dom.js';
+import { plural, t } from '../base/text.js';
+import { readContacts } from '../model/fields.js';
+import * as session from '../model/session.js';
+import { carrierName, me, readCarriers, registry } from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
-import { CERTIFICATE_FILES, certificateTable, readCertificate, subjectOf } from '../ui/certificate.js';
+import {
+	CERTIFICATE_FILES,
+	certificateTable,
+	readCertificate,
+	subjectOf,
+} from '../ui/certificate.js';
 import {
 	carrierField,
 	chosenCarrier,
@@ -14,24 +36,8 @@ import {
 	state,
 	who,
 } from '../ui/components.js';
-import {
-	$,
-	ask,
-	day,
-	field,
-	figure,
-	formError,
-	html,
-	readInteger,
-	refresh,
-	submitting,
-} from '../base/dom.js';
-import { readContacts } from '../model/fields.js';
 import { createKey, keyList } from '../ui/keys.js';
-import * as session from '../model/session.js';
-import { carrierName, me, readCarriers, registry } from '../model/session.js';
 import { sortedTable } from '../ui/sorted-table.js';
-import { plural, t } from '../base/text.js';
 
 const patch = (ocn, values) => api.change('PATCH', `carriers/${encodeURIComponent(ocn)}`, values);
 
@@ -155,6 +161,31 @@ function mergers(ocn) {
 
 // ---- a carrier's page
 
+const portFields = porting =>
+	[
+		{
+			label: t('Default route'),
+			name: 'default_route',
+			hint: t('For all its numbers that have no other. Example: {route}', {
+				route: 'sip:{number}@gw.example',
+			}),
+		},
+		{
+			label: t('Default routing number'),
+			name: 'default_lrn',
+			type: 'tel',
+			hint: t('For ported numbers, and for blocks inside another carrier’s'),
+		},
+		{
+			label: t('Limit of numbers ordered without proof'),
+			name: 'pending_limit',
+			inputmode: 'numeric',
+			hint: t('The authority sets it.'),
+			placeholder: figure(registry.limits.default_pending_limit),
+			disabled: !!me.ocn,
+		},
+	].map(one => field({ ...one, value: porting[one.name] }));
+
 async function carrierPage(ocn, heading, keyName) {
 	const [{ name = ocn, contact = [], website, certificates = [], ...porting }, keys] =
 		await Promise.all([
@@ -192,36 +223,13 @@ async function carrierPage(ocn, heading, keyName) {
 		},
 		{ label: t('Website'), name: 'website', type: 'url', value: website },
 	];
-	const portFields = [
-		{
-			label: t('Default route'),
-			name: 'default_route',
-			hint: t('For all its numbers that have no other. Example: {route}', {
-				route: 'sip:{number}@gw.example',
-			}),
-		},
-		{
-			label: t('Default routing number'),
-			name: 'default_lrn',
-			type: 'tel',
-			hint: t('For ported numbers, and for blocks inside another carrier’s'),
-		},
-		{
-			label: t('Limit of numbers ordered without proof'),
-			name: 'pending_limit',
-			inputmode: 'numeric',
-			hint: t('The authority sets it.'),
-			placeholder: figure(registry.limits.default_pending_limit),
-			disabled: !!me.ocn,
-		},
-	].map(one => field({ ...one, value: porting[one.name] }));
 	return html`${heading}
 		<div class="two profile">
 			<form novalidate @submit=${save}>
 				<h2>${t('Public profile')}</h2>
 				${fields.map(field)}
 				<h2>${t('Routing and porting')}</h2>
-				${portFields}${formError()}
+				${portFields(porting)}${formError()}
 				<p class="buttons"><button class="main" data-write="all">${t('Save')}</button></p>
 			</form>
 			<section>${keyList(keys, ocn, keyName)}${certificateList(certificates, ocn)}${mergers(ocn)}</section>
@@ -317,10 +325,11 @@ export async function carriers(query) {
 		history.replaceState(null, '', `#/carriers?q=${encodeURIComponent(target.value)}`);
 		filter(target.value);
 	}
-	const page = html`<div class="tools"><h1>${t('Carriers')}</h1>
+	const add = html`<button class="main" data-write @click=${addCarrier}>${t('Add a carrier')}</button>`;
+	const page = html`${pageHeading(t('Carriers'), add)}
+		<div class="tools" role="search">
 			<input id="q" name="q" type="search" aria-label=${t('Find by name or OCN')} data-find
 				placeholder=${t('Name or OCN')} value=${query.get('q')} @input=${onInput}>
-			<button class="main" data-write @click=${addCarrier}>${t('Add a carrier')}</button>
 		</div>
 		<div id="found"></div>`;
 	const place = $('#found', page);

@@ -1,9 +1,9 @@
 // The registrars of the cluster and their health checks, as the one that answers sees them.
 import * as api from '../base/api.js';
-import { state } from '../ui/components.js';
 import { html, table } from '../base/dom.js';
-import { live } from '../ui/live.js';
 import { plural, t } from '../base/text.js';
+import { state } from '../ui/components.js';
+import { live } from '../ui/live.js';
 
 const REFRESH_MS = 2000;
 

@@ -1,7 +1,6 @@
 // The history pages: who held a number, and what was changed. A carrier sees its own part.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { numberLink, who } from '../ui/components.js';
 import {
 	$,
 	addressOf,
@@ -13,19 +12,21 @@ import {
 	html,
 	isoDay,
 	minute,
-	present,
 	onClick,
+	pageHeading,
+	present,
 	refresh,
 	saveFile,
 	submitting,
 	table,
 	whenShown,
 } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
 import { actorOf, editsOf, inWords, isMove, labelOf } from '../model/events.js';
 import { textOf } from '../model/fields.js';
 import { parseNumber, parseNumberOrBlock, spell, tel } from '../model/number-format.js';
 import { carrierName, carriers, me } from '../model/session.js';
-import { plural, t } from '../base/text.js';
+import { numberLink, who } from '../ui/components.js';
 import { undo } from '../ui/undo.js';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -178,19 +179,10 @@ function cellsOf(event) {
 	];
 }
 
-export async function changes(query) {
-	const from = query.has('from') ? dayIn(query, 'from') : localDay(api.now() - 30 * DAY_MS);
-	const to = dayIn(query, 'to');
-	const text = query.get('q')?.trim() ?? '';
-	const type = query.get('type') ?? '';
-	const isOldestFirst = query.get('order') === 'oldest';
-	const filter = {
-		...(await filterOf(text)),
-		type,
-		since: from && dayStart(from),
-		until: to && dayEnd(to),
-		order: isOldestFirst ? 'oldest' : 'newest',
-	};
+// The events that match a filter, page by page. `text` is what was searched for.
+async function changeList(filter, text) {
+	const isOldestFirst = filter.order === 'oldest';
+	const place = html`<div id="found"></div>`.firstElementChild;
 	const events = [];
 	let cursor; // null after the last page
 
@@ -246,6 +238,24 @@ export async function changes(query) {
 			${cursor && html`<p class="buttons"><button id="older" @click=${loadMore}>${more}</button></p>`}`);
 	}
 
+	await readMore();
+	draw();
+	return place;
+}
+
+export async function changes(query) {
+	const from = query.has('from') ? dayIn(query, 'from') : localDay(api.now() - 30 * DAY_MS);
+	const to = dayIn(query, 'to');
+	const text = query.get('q')?.trim() ?? '';
+	const type = query.get('type') ?? '';
+	const isOldestFirst = query.get('order') === 'oldest';
+	const filter = {
+		...(await filterOf(text)),
+		type,
+		since: from && dayStart(from),
+		until: to && dayEnd(to),
+		order: isOldestFirst ? 'oldest' : 'newest',
+	};
 	const search = submitting(async values => {
 		await filterOf(values.q.trim()); // a wrong number is refused at its field
 		if (values.to && values.to < values.from)
@@ -278,14 +288,10 @@ export async function changes(query) {
 			],
 		},
 	];
-	const page = html`<div class="tools"><h1>${t('Changes')}</h1>
-			<span class="right"><button @click=${save}>${t('Export')}</button></span></div>
+	const exportButton = html`<button @click=${save}>${t('Export')}</button>`;
+	return html`${pageHeading(t('Changes'), exportButton)}
 		<form class="row" @submit=${search}>
 			${fields.map(field)}<p class="buttons"><button class="main">${t('Show')}</button></p>
 		</form>
-		<div id="found"></div>`;
-	const place = $('#found', page);
-	await readMore();
-	draw();
-	return page;
+		${await changeList(filter, text)}`;
 }

@@ -2,7 +2,6 @@
 // checks the file; the preview is its dry run.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { carrierField, chosenCarrier, paragraphs } from '../ui/components.js';
 import {
 	$,
 	ask,
@@ -10,18 +9,19 @@ import {
 	figure,
 	formError,
 	html,
-	present,
 	onClick,
-	toast,
+	present,
 	submitting,
 	table,
+	toast,
 } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
 import { tel } from '../model/number-format.js';
+import { carriers, me, readCarriers } from '../model/session.js';
+import { carrierField, chosenCarrier, paragraphs } from '../ui/components.js';
+import { undoButton } from '../ui/undo.js';
 import { editList } from './history.js';
 import { goPort } from './ports.js';
-import { carriers, me, readCarriers } from '../model/session.js';
-import { plural, t } from '../base/text.js';
-import { undoButton } from '../ui/undo.js';
 
 const GROUPS = {
 	added: t('New'),

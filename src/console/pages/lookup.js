@@ -1,10 +1,10 @@
 // The public home page: who serves a number.
 import * as api from '../base/api.js';
-import { contactLink, state } from '../ui/components.js';
 import { $, day, facts, field, html, submitting, whenShown } from '../base/dom.js';
+import { t } from '../base/text.js';
 import { lengthNote, parseNumber, tel } from '../model/number-format.js';
 import { countryNote, isStaff, poolRule, pools } from '../model/session.js';
-import { t } from '../base/text.js';
+import { contactLink, state } from '../ui/components.js';
 
 export function lookup(query) {
 	const asked = query.get('q');

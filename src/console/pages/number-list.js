@@ -2,8 +2,6 @@
 // The registrar searches and filters; the page loads more rows as they scroll into sight.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { inBatches } from '../ui/batch.js';
-import { failures, numberLink, state } from '../ui/components.js';
 import {
 	$,
 	addressOf,
@@ -13,6 +11,7 @@ import {
 	figure,
 	html,
 	onClick,
+	pageHeading,
 	refresh,
 	saveFile,
 	toast,
@@ -20,9 +19,9 @@ import {
 	wrong,
 } from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
+import { comparing, plural, t } from '../base/text.js';
 import { readHistory } from '../model/events.js';
 import { LABELS, TEXT_FIELDS, isPublic, patchOf } from '../model/fields.js';
-import { Grid } from '../ui/grid.js';
 import {
 	digitsOf,
 	follows,
@@ -35,13 +34,15 @@ import {
 	spell,
 	tel,
 } from '../model/number-format.js';
-import { goPort } from './ports.js';
 import { agingDays, carrierName, carriers, me, ownOcn, registry } from '../model/session.js';
-import { comparing, plural, t } from '../base/text.js';
+import { inBatches } from '../ui/batch.js';
+import { failures, numberLink, state } from '../ui/components.js';
+import { Grid } from '../ui/grid.js';
 import { undoButton } from '../ui/undo.js';
+import { goPort } from './ports.js';
 
 const FILTERS = {
-	all: [t('All'), {}],
+	all: [t('Any status'), {}],
 	block: [t('Blocks'), { only: 'blocks' }],
 	assigned: [t('Assigned'), { status: 'assigned' }],
 	own: [t('Own route'), { only: 'own-route' }],
@@ -227,7 +228,6 @@ export async function numberList(query) {
 		sort: Object.hasOwn(SORTS, query.get('sort')) ? query.get('sort') : '',
 	};
 	if (changedFilters(filter).length) reset(filter);
-	const title = ownOcn() ? t('Our numbers') : t('Numbers');
 	let failure = null;
 	// Read again as far as the current row and the selected ones.
 	const last = list.found.findLastIndex(row => list.selected.has(row.number));
@@ -239,185 +239,198 @@ export async function numberList(query) {
 	});
 	const kept = list.found.filter(row => partsOf(row).every(part => before.has(part.number)));
 	list.selected = new Set(kept.map(row => row.number));
-	let loading = null; // the promise of the latest load
-	let typing;
+	return new ListView(failure).page;
+}
 
-	const plain = (name, act) => html`<button class="plain" @click=${act}>${name}</button>`;
-	const grid = new Grid(list, {
-		label: title,
-		heads: [
-			t('Number'),
-			ownOcn() ? LABELS.cnam : t('Carrier'),
-			LABELS.assignee,
-			LABELS.route,
-			t('State'),
-			t('Changed'),
-		],
-		cellsOf,
-		classOf: row => isBlock(row.number) && 'block',
-		empty,
-		onOpen: row => (row.parts ? openRange(row) : (location.hash = numberAddress(row.number))),
-		onSelection: summary,
-		onSelectAll: selectAll,
-		onEnd: () => list.next && !loading && !failure && loadMore(),
-	});
+const plain = (name, act) => html`<button class="plain" @click=${act}>${name}</button>`;
+const link = (to, name, look = 'button') => html`<a class=${look} href=${`#/${to}`}>${name}</a>`;
+const optionsOf = table => Object.entries(table).map(([value, [name]]) => [value, name]);
+const choice = (name, label, options) => html`<select name=${name} aria-label=${label}>
+	${options.map(([value, text]) => new Option(text, value))}</select>`;
 
-	// Where numbers join into ranges, a page of rows needs more of them.
-	function loadMore() {
-		const n = countOf(list.found);
-		load(n + (n > 10 * list.found.length ? api.PAGE_MAX : PAGE_ROWS));
+// The button More, and the rarer filters and actions behind it. They start unfolded if one of the
+// filters is in use.
+function foldedControls() {
+	const fields = TEXT_FIELDS.map(name => [name, LABELS[name]]);
+	const holders = [...carriers.keys()].map(ocn => [ocn, `${carrierName(ocn)} (${ocn})`]);
+	const isOpen = !!(list.field || list.carrier || list.sort);
+	const panel = html`<div class="tools folded" hidden=${!isOpen}>
+		${choice('field', t('Search in'), [['', t('All fields')], ...fields])}
+		${!ownOcn() && choice('carrier', t('Carrier'), [['', t('All carriers')], ...holders])}
+		${choice('sort', t('Order'), [['', t('By number')], ...optionsOf(SORTS)])}
+		<span class="right">
+			${!me.ocn && [link('assign?mode=reserve', t('Reserve')), link('sync', t('Sync'))]}
+			${link('import', t('Import'))}
+			<button @click=${onClick(() => exportCsv())}>${t('Export')}</button></span>
+	</div>`.firstElementChild;
+	const toggle = ({ target }) => (target.ariaExpanded = !panel.toggleAttribute('hidden'));
+	return html`<button class="fold" aria-expanded=${isOpen} @click=${toggle}>${t('More')}</button>
+		${panel}`;
+}
+
+// Shows `list` in `page`, and loads rows as the user searches and scrolls.
+class ListView {
+	#loading = null; // the promise of the latest load
+	#failure; // its Problem
+	#typing; // the timer that starts a search
+	#grid;
+	#input;
+	#choices;
+	#sum;
+
+	constructor(failure) {
+		const title = ownOcn() ? t('Our numbers') : t('Numbers');
+		const allocate = link(me.ocn ? 'allocate' : 'assign', t('Allocate'), 'button main');
+		this.#failure = failure;
+		this.#grid = new Grid(list, {
+			label: title,
+			heads: [
+				t('Number'),
+				ownOcn() ? LABELS.cnam : t('Carrier'),
+				LABELS.assignee,
+				LABELS.route,
+				t('Status'),
+				t('Changed'),
+			],
+			cellsOf,
+			classOf: row => isBlock(row.number) && 'block',
+			empty: () => this.#empty(),
+			onOpen: row =>
+				row.parts ? this.#openRange(row) : (location.hash = numberAddress(row.number)),
+			onSelection: () => this.#drawSummary(),
+			onSelectAll: () => this.#selectAll(),
+			onEnd: () => list.next && !this.#loading && !this.#failure && this.#loadMore(),
+		});
+		this.page = html`${pageHeading(title, allocate)}
+			<div class="tools search" role="search">
+				<input id="q" name="q" type="search" aria-label=${t('Search')} data-find
+					placeholder=${t('Number, first..last, name, postal code, route')} autocomplete="off"
+					@input=${() => this.#onInput()} @keydown=${event => this.#onKey(event)}>
+				${choice('kind', t('Status'), optionsOf(FILTERS))}
+				${foldedControls()}
+			</div>
+			${lastEditBar()}
+			<p class="tools under" id="sum" role="status"></p>
+			${this.#grid.node}`;
+		this.#input = $('#q', this.page);
+		this.#sum = $('#sum', this.page);
+		this.#choices = this.page.querySelectorAll('select');
+		for (const one of this.#choices)
+			one.addEventListener('change', () => this.#setFilter({ [one.name]: one.value }));
+		whenShown(() => {
+			this.#draw();
+			this.#grid.reveal();
+			// A phone's keyboard would cover the list.
+			const startsInList = list.at || matchMedia('(pointer: coarse)').matches;
+			(startsInList ? this.#grid.node : this.#input).focus({ preventScroll: true });
+		});
 	}
 
-	function openRange(row) {
+	// Where numbers join into ranges, a page of rows needs more of them.
+	#loadMore() {
+		const n = countOf(list.found);
+		this.#load(n + (n > 10 * list.found.length ? api.PAGE_MAX : PAGE_ROWS));
+	}
+
+	#openRange(row) {
 		for (const { number } of row.parts) {
 			opened.add(number);
 			if (list.selected.has(row.number)) list.selected.add(number);
 		}
 		list.found.splice(list.found.indexOf(row), 1, ...row.parts);
 		sortRows();
-		draw();
+		this.#draw();
 	}
 
-	function empty() {
-		if (loading) return t('Searching …');
-		if (failure) return failure.message;
+	#empty() {
+		if (this.#loading) return t('Searching …');
+		if (this.#failure) return this.#failure.message;
 		if (changedFilters(NO_FILTER).length)
 			return html`${t('No number matches.')}
 				${list.query?.range && t('Numbers of a larger block are listed only if they are assigned.')}
-				${plain(t('Show all'), () => set(NO_FILTER))}`;
+				${plain(t('Show all'), () => this.#setFilter(NO_FILTER))}`;
 		if (!me.ocn)
 			return html`${t('The registry has no numbers yet.')} <a href="#/assign">${t('Allocate numbers')}</a>`;
 		return html`${t('Your carrier has no numbers yet.')} <a href="#/allocate">${t('Allocate numbers')}</a>`;
 	}
 
 	// Returns whether all that was wanted is there.
-	async function load(wanted, isNew) {
-		const own = (loading = readRows(wanted, { isNew, onPage: draw }));
-		failure = null;
-		summary();
-		await own.catch(problem => own === loading && (failure = problem));
-		if (own !== loading) return false;
-		loading = null;
-		draw();
-		return !failure;
+	async #load(wanted, isNew) {
+		const own = (this.#loading = readRows(wanted, { isNew, onPage: () => this.#draw() }));
+		this.#failure = null;
+		this.#drawSummary();
+		await own.catch(problem => own === this.#loading && (this.#failure = problem));
+		if (own !== this.#loading) return false;
+		this.#loading = null;
+		this.#draw();
+		return !this.#failure;
 	}
 
-	function set(filter) {
-		typing = clearTimeout(typing);
+	#setFilter(filter) {
+		this.#typing = clearTimeout(this.#typing);
 		reset(filter);
 		history.replaceState(null, '', listAddress());
-		load(PAGE_ROWS, true);
-		draw();
+		this.#load(PAGE_ROWS, true);
+		this.#draw();
 	}
 
-	function draw() {
-		if (!input.isConnected) return;
-		if (input.value !== list.q) input.value = list.q;
-		for (const choice of choices) choice.value = list[choice.name];
-		for (const button of kinds.children) button.ariaPressed = button.value === list.kind;
-		summary();
-		grid.show();
+	#draw() {
+		if (!this.#input.isConnected) return;
+		if (this.#input.value !== list.q) this.#input.value = list.q;
+		for (const one of this.#choices) one.value = list[one.name];
+		this.#drawSummary();
+		this.#grid.show();
 	}
 
-	function select(rows) {
+	#select(rows) {
 		list.selected = new Set(rows.map(row => row.number));
-		draw();
-		grid.node.focus();
+		this.#draw();
+		this.#grid.node.focus();
 	}
 
-	async function selectAll() {
-		if (await load(Infinity, list.next === '')) select(list.found);
+	async #selectAll() {
+		if (await this.#load(Infinity, list.next === '')) this.#select(list.found);
 	}
 
-	function summary() {
+	#drawSummary() {
 		const { selected, found, next, typed, assigned, sort } = list;
 		if (selected.size)
-			return sum.replaceChildren(
+			return this.#sum.replaceChildren(
 				actions(),
-				plain(t('Select none'), () => select([])),
+				plain(t('Select none'), () => this.#select([])),
 			);
 		const n = countOf(found);
 		const total = next
 			? t('The first {n} numbers and blocks', { n: figure(n) })
 			: plural(n, '{n} number or block', '{n} numbers and blocks');
 		const incomplete =
-			failure &&
-			!failure.field &&
-			html`<span class="wrong">${t('This list is incomplete.')} ${failure.message}
+			this.#failure &&
+			!this.#failure.field &&
+			html`<span class="wrong">${t('This list is incomplete.')} ${this.#failure.message}
 			${plain(t('Try again'), () => refresh())}</span>`;
-		sum.replaceChildren(html`<span>${(n > 0 || !(loading || failure)) && total}</span>
+		this.#sum
+			.replaceChildren(html`<span>${(n > 0 || !(this.#loading || this.#failure)) && total}</span>
 				${!!next && assigned > 0 && html`<strong>${plural(assigned, '{n} assigned number in all', '{n} assigned numbers in all')}</strong>`}
-				${!!(next && sort) && !loading && !failure && wrong(t('Not sorted: narrow the list to {n} numbers or fewer.', { n: figure(SORT_MAX) }))}
-				${found.length > 0 && plain(t('Select all'), selectAll)}
+				${!!(next && sort) && !this.#loading && !this.#failure && wrong(t('Not sorted: narrow the list to {n} numbers or fewer.', { n: figure(SORT_MAX) }))}
+				${found.length > 0 && plain(t('Select all'), () => this.#selectAll())}
 				${typed && numberLink(typed, t('Open {number}', { number: spell(typed) }))}
-				<span class="hint">${loading ? t('Loading …') : incomplete}</span>
-				<span class="legend hint">${t('Grey: inherited')}</span>`);
+				<span class="hint">${this.#loading ? t('Loading …') : incomplete}</span>
+				<span class="legend hint">${t('Gray: inherited')}</span>`);
 	}
 
-	function onInput() {
-		list.q = input.value;
-		clearTimeout(typing);
-		typing = setTimeout(() => input.isConnected && set({}), TYPING_MS);
+	#onInput() {
+		list.q = this.#input.value;
+		clearTimeout(this.#typing);
+		this.#typing = setTimeout(() => this.#input.isConnected && this.#setFilter({}), TYPING_MS);
 	}
 
-	function onKey(event) {
-		if (event.key === 'Escape') set({ q: '' });
+	#onKey(event) {
+		if (event.key === 'Escape') this.#setFilter({ q: '' });
 		if (event.key !== 'ArrowDown' && event.key !== 'Enter') return;
 		event.preventDefault();
-		if (typing) set({}); // the rows of the previous search must not get the focus
-		grid.node.focus();
+		if (this.#typing) this.#setFilter({}); // the rows of the previous search must not get the focus
+		this.#grid.node.focus();
 	}
-
-	const kindButton = ([value, [name]]) =>
-		html`<button value=${value} @click=${() => set({ kind: value })}>${name}</button>`;
-	const choice = (name, label, options) => {
-		const node = html`<select name=${name} aria-label=${label}
-			@change=${({ target }) => set({ [name]: target.value })}>
-		</select>`.firstElementChild;
-		node.append(...options.map(([value, text]) => new Option(text, value)));
-		return node;
-	};
-	const choices = [
-		choice('field', t('Search in'), [
-			['', t('All fields')],
-			...TEXT_FIELDS.map(name => [name, LABELS[name]]),
-		]),
-	];
-	if (!ownOcn()) {
-		const all = [...carriers.keys()].map(ocn => [ocn, `${carrierName(ocn)} (${ocn})`]);
-		choices.push(choice('carrier', t('Carrier'), [['', t('All carriers')], ...all]));
-	}
-	const sorts = Object.entries(SORTS).map(([value, [name]]) => [value, name]);
-	choices.push(choice('sort', t('Order'), [['', t('By number')], ...sorts]));
-	const link = (to, name) => html`<a class="button" href=${`#/${to}`}>${name}</a>`;
-	const page = html`<div class="tools">
-			<h1>${title}</h1>
-			<span class="right">
-				${!me.ocn && [link('assign', t('Allocate')), link('assign?mode=reserve', t('Reserve')), link('sync', t('Sync'))]}
-				${link('import', t('Import'))}
-				<button @click=${onClick(() => exportCsv())}>${t('Export')}</button></span>
-		</div>
-		<div class="tools search" role="search">
-			<input id="q" name="q" type="search" aria-label=${t('Search')} data-find
-				placeholder=${t('Number, first..last, name, postal code, route')}
-				autocomplete="off" @input=${onInput} @keydown=${onKey}>
-			${choices}
-			<div class="kinds" role="group" aria-label=${t('Show')}>
-				${Object.entries(FILTERS).map(kindButton)}</div>
-		</div>
-		${lastEditBar()}
-		<p class="tools under" id="sum" role="status"></p>
-		${grid.node}`;
-	const [input, kinds, sum] = ['#q', '.kinds', '#sum'].map(selector => $(selector, page));
-	whenShown(() => {
-		draw();
-		grid.reveal();
-		// A phone's keyboard would cover the list.
-		(list.at || matchMedia('(pointer: coarse)').matches ? grid.node : input).focus({
-			preventScroll: true,
-		});
-	});
-	return page;
 }
 
 // Start over with another filter.

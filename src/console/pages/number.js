@@ -1,6 +1,29 @@
 // The page of one number or block: its values, what can be done with it, and what happened to it.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
+import { ask, day, field, figure, html, minute, onClick, refresh } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
+import { changedNames, editsOf, inWords, isMove, labelOf, readHistory } from '../model/events.js';
+import {
+	LABELS,
+	TEXT_FIELDS,
+	fieldValue,
+	isPublic,
+	ownValues,
+	readPoint,
+	textOf,
+} from '../model/fields.js';
+import {
+	digitsOf,
+	isBlock,
+	lengthNote,
+	numberAddress,
+	parseNumber,
+	prefixOf,
+	spell,
+	tel,
+} from '../model/number-format.js';
+import { actsFor, agingDays, carrierName, me, ownOcn, registry } from '../model/session.js';
 import {
 	askCancelCode,
 	carrierField,
@@ -15,32 +38,9 @@ import {
 	state,
 	who,
 } from '../ui/components.js';
-import { ask, day, field, figure, html, minute, onClick, refresh } from '../base/dom.js';
 import { editor } from '../ui/editor.js';
-import { changedNames, editsOf, inWords, isMove, labelOf, readHistory } from '../model/events.js';
-import {
-	LABELS,
-	TEXT_FIELDS,
-	fieldValue,
-	isPublic,
-	ownValues,
-	readPoint,
-	textOf,
-} from '../model/fields.js';
 import { positionMap } from '../ui/map.js';
-import {
-	digitsOf,
-	isBlock,
-	lengthNote,
-	numberAddress,
-	parseNumber,
-	prefixOf,
-	spell,
-	tel,
-} from '../model/number-format.js';
 import { agingNote, listAddress, neighbors } from './number-list.js';
-import { actsFor, agingDays, carrierName, me, ownOcn, registry } from '../model/session.js';
-import { plural, t } from '../base/text.js';
 
 const USAGE_MAX = 500; // numbers of a block that are counted
 const STATUS_WORDS = { allocated: t('Allocated'), assigned: t('Assigned') };

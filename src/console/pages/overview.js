@@ -1,18 +1,18 @@
 // The start page of a carrier and that of the authority.
 import * as api from '../base/api.js';
+import { day, figure, html, minute, pageHeading, table } from '../base/dom.js';
+import { language, plural, t } from '../base/text.js';
+import { spell } from '../model/number-format.js';
+import { carrierName, me } from '../model/session.js';
+import { deadlineOf } from '../ports/orders.js';
 import { subjectOf } from '../ui/certificate.js';
 import { barChart, ringChart } from '../ui/chart.js';
 import { numberLink, state, who } from '../ui/components.js';
-import { day, figure, html, minute, table } from '../base/dom.js';
 import { EXPIRY_DAYS } from '../ui/keys.js';
 import { live } from '../ui/live.js';
-import { spell } from '../model/number-format.js';
 import { clusterHealth } from './cluster.js';
 import { heldOf, poolCells, poolHeads } from './pools.js';
 import { SUSPICIONS, suspects } from './port-report.js';
-import { deadlineOf } from '../ports/orders.js';
-import { carrierName, me } from '../model/session.js';
-import { language, plural, t } from '../base/text.js';
 
 const DAY_MS = 24 * 3600 * 1000;
 const ATTENTION_MS = 30 * 1000;
@@ -310,8 +310,7 @@ export function overview(query) {
 	const button = n => html`<button aria-pressed=${n === period}
 		@click=${() => (location.hash = `#/overview?days=${n}`)}>
 		${plural(n, '{n} day', '{n} days')}</button>`;
-	return html`<div class="tools"><h1>${t('Overview')}</h1>
-			<div class="kinds" role="group" aria-label=${t('Period')}>${PERIODS.map(button)}</div>
-		</div>
+	const periods = html`<div class="kinds" role="group" aria-label=${t('Period')}>${PERIODS.map(button)}</div>`;
+	return html`${pageHeading(t('Overview'), periods)}
 		<div class="cards">${me.ocn ? carrierCards(period) : authorityCards(period)}</div>`;
 }

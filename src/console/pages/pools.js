@@ -1,11 +1,11 @@
 // The authority's pools: how full they are, and who holds their numbers.
 import * as api from '../base/api.js';
-import { state, who } from '../ui/components.js';
-import { ask, facts, field, figure, html, readInteger, refresh } from '../base/dom.js';
+import { ask, facts, field, figure, html, pageHeading, readInteger, refresh } from '../base/dom.js';
+import { language, plural, t } from '../base/text.js';
 import { parsePrefix, sizeOf, spell, tel } from '../model/number-format.js';
 import * as session from '../model/session.js';
+import { state, who } from '../ui/components.js';
 import { sortedTable } from '../ui/sorted-table.js';
-import { language, plural, t } from '../base/text.js';
 
 const patch = (prefix, values) => api.change('PATCH', `pools/${prefix}`, values);
 const utilization = query => api.getAll('reports/utilization', query);
@@ -213,9 +213,8 @@ export async function pools() {
 		],
 		column: 0,
 	});
-	return html`<div class="tools"><h1>${t('Pools')}</h1>
-			<button class="main" data-write @click=${openPool}>${t('Open a pool')}</button>
-		</div>
+	const open = html`<button class="main" data-write @click=${openPool}>${t('Open a pool')}</button>`;
+	return html`${pageHeading(t('Pools'), open)}
 		${list}
 		<p class="hint more" hidden=${!all.length}>
 			${t('The exhaust date assumes that carriers keep allocating at their recent rate.')}</p>`;
@@ -274,10 +273,10 @@ export async function pool(query, prefix) {
 		],
 		...calendarFacts(prefix),
 	];
+	const edit =
+		own &&
+		html`<button class="main" data-write @click=${() => editPool(own)}>${t('Change settings')}</button>`;
 	return html`<p class="back"><a href="#/pools">${t('Pools')}</a></p>
-		<div class="tools"><h1>${tel(`${prefix}*`)}</h1>
-			<button data-write hidden=${!own} @click=${() => editPool(own)}>
-				${t('Change settings')}</button>
-		</div>
+		${pageHeading(tel(`${prefix}*`), edit)}
 		<div class="beside">${facts(list)}<div>${holderTable}</div></div>`;
 }

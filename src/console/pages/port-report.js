@@ -1,12 +1,12 @@
 // The report of ports (doc/porting.md): who may obstruct or slam, and the rows of one carrier.
 import * as api from '../base/api.js';
-import { state, who } from '../ui/components.js';
 import { figure, html, table } from '../base/dom.js';
-import { PROOFS, reasonOf } from '../model/events.js';
-import { STATES } from '../ports/orders.js';
-import { carrierName } from '../model/session.js';
-import { sortedTable } from '../ui/sorted-table.js';
 import { t } from '../base/text.js';
+import { PROOFS, reasonOf } from '../model/events.js';
+import { carrierName } from '../model/session.js';
+import { STATES } from '../ports/orders.js';
+import { state, who } from '../ui/components.js';
+import { sortedTable } from '../ui/sorted-table.js';
 
 const SHOWN_MAX = 5;
 const OUTCOMES = { ...STATES, refused: ['wrongly', t('Refused')] };

@@ -1,12 +1,12 @@
 // Ports. `id` in the address is one order; `view` is new, codes or new-codes; `state`, `direction`
 // and `n` filter the list of orders.
-import { addressOf, field, html, refresh, submitting } from '../base/dom.js';
+import { addressOf, field, html, pageHeading, refresh, submitting } from '../base/dom.js';
+import { t } from '../base/text.js';
 import { parseNumberOrBlock, spell } from '../model/number-format.js';
+import { mayChange, me, ownOcn, readCarriers } from '../model/session.js';
 import { codeForm, openCodes } from '../ports/codes.js';
 import { orderForm } from '../ports/form.js';
 import { STATES, orderList, orderPage } from '../ports/orders.js';
-import { mayChange, me, ownOcn, readCarriers } from '../model/session.js';
-import { t } from '../base/text.js';
 
 let handed = []; // numbers from another page: there may be too many for an address
 const kept = new Map(); // the forms keep their lists and results while one looks at other pages
@@ -28,12 +28,9 @@ function formPage(title, make, numbers = handed.splice(0)) {
 function head(current) {
 	const tab = (name, query, text) =>
 		html`<a href=${`#/ports${query}`} aria-current=${name === current && 'page'}>${text}</a>`;
-	return html`<div class="tools"><h1>${t('Ports')}</h1>
-			<span class="right" hidden=${!mayChange()}>
-				<a class="button" hidden=${!me.ocn} href="#/ports?view=new-codes">${t('Create port codes')}</a>
-				<button class="main" data-write="port" @click=${() => goPort('in', [])}>${t('New port order')}</button>
-			</span>
-		</div>
+	const actions = html`<a class="button" hidden=${!me.ocn} href="#/ports?view=new-codes">${t('Create port codes')}</a>
+		<button class="main" data-write="port" @click=${() => goPort('in', [])}>${t('New port order')}</button>`;
+	return html`${pageHeading(t('Ports'), mayChange() && actions)}
 		<nav class="port-tabs" aria-label=${t('Ports')}>
 			${tab('open', '', t('Open orders'))}${tab('closed', '?state=closed', t('Closed orders'))}
 			${me.ocn && tab('codes', '?view=codes', t('Port codes'))}

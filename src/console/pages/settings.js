@@ -1,9 +1,9 @@
 // The authority's settings: its name, logo and links, the registry's country, and its keys.
 import * as api from '../base/api.js';
 import { $, field, formError, html, refresh, refuse, submitting } from '../base/dom.js';
-import { keyList } from '../ui/keys.js';
-import { countryNote, readAuthority, readRegistry, registry } from '../model/session.js';
 import { t } from '../base/text.js';
+import { countryNote, readAuthority, readRegistry, registry } from '../model/session.js';
+import { keyList } from '../ui/keys.js';
 
 const LOGO_HEIGHTS = [96, 64, 48, 32, 24]; // pixels; it is at most four times as wide
 

@@ -1,10 +1,10 @@
 // Sign in with a key's name and secret, with its file, or by single sign-on.
 import { Problem } from '../base/api.js';
-import { contactLink } from '../ui/components.js';
 import { $, field, formError, html, openDialog, refresh, refuse, toast } from '../base/dom.js';
+import { t } from '../base/text.js';
 import * as session from '../model/session.js';
 import { authority, isStaff, me } from '../model/session.js';
-import { t } from '../base/text.js';
+import { contactLink } from '../ui/components.js';
 
 // The forms do not use `submitting`, because they must work while other work waits for them.
 function forms(done) {

@@ -2,14 +2,6 @@
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import {
-	askCancelCode,
-	carrierField,
-	chosenCarrier,
-	contactLink,
-	historyList,
-	shownCode,
-} from '../ui/components.js';
-import {
 	ask,
 	day,
 	facts,
@@ -21,11 +13,19 @@ import {
 	refresh,
 	submitting,
 } from '../base/dom.js';
+import { t } from '../base/text.js';
 import { readHistory } from '../model/events.js';
 import { LABELS, fieldValue, readContacts } from '../model/fields.js';
 import { tel } from '../model/number-format.js';
 import { carrierName, carriers, me, registry, signOut } from '../model/session.js';
-import { t } from '../base/text.js';
+import {
+	askCancelCode,
+	carrierField,
+	chosenCarrier,
+	contactLink,
+	historyList,
+	shownCode,
+} from '../ui/components.js';
 
 const WRONG_PIN = t(
 	'This PIN is not right for this number. After several wrong ones you have to wait. Your carrier can set a new PIN.',

@@ -1,9 +1,9 @@
 // Who claims the numbers of an order, beside the subscribers that their holder has on record.
 import * as api from '../base/api.js';
-import { inBatches } from '../ui/batch.js';
-import { failures, numberLink } from '../ui/components.js';
 import { $, facts, figure, html, table } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
+import { inBatches } from '../ui/batch.js';
+import { failures, numberLink } from '../ui/components.js';
 
 const READ_AT_ONCE = 10; // numbers: each takes a request
 

@@ -1,16 +1,6 @@
 // Port codes: create them for another carrier, list the open ones, and cancel them.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { inBatches } from '../ui/batch.js';
-import {
-	carrierField,
-	chosenCarrier,
-	failures,
-	formPage,
-	grouped,
-	numberLink,
-	who,
-} from '../ui/components.js';
 import {
 	ask,
 	copy,
@@ -25,11 +15,21 @@ import {
 	submitting,
 	table,
 } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
 import { actorOf } from '../model/events.js';
 import { numbersOf, parseList, spell, splitNote, tel } from '../model/number-format.js';
-import { pagedTable } from '../ui/paged-table.js';
 import { carrierName, me } from '../model/session.js';
-import { plural, t } from '../base/text.js';
+import { inBatches } from '../ui/batch.js';
+import {
+	carrierField,
+	chosenCarrier,
+	failures,
+	formPage,
+	grouped,
+	numberLink,
+	who,
+} from '../ui/components.js';
+import { pagedTable } from '../ui/paged-table.js';
 
 function cancel(items) {
 	const title = plural(items.length, 'Cancel {n} port code?', 'Cancel {n} port codes?');

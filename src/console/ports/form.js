@@ -2,17 +2,27 @@
 // and codes count against the carrier, so the check sends none.
 import * as api from '../base/api.js';
 import { Outage, Problem } from '../base/api.js';
-import { inBatches } from '../ui/batch.js';
-import { carrierField, chosenCarrier, formPage, who } from '../ui/components.js';
-import { $, field, figure, formError, html, present, submitting, table, wrong } from '../base/dom.js';
+import {
+	$,
+	field,
+	figure,
+	formError,
+	html,
+	present,
+	submitting,
+	table,
+	wrong,
+} from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
+import { plural, t } from '../base/text.js';
 import { LABELS, patchOf } from '../model/fields.js';
 import { numbersOf, parseList, splitNote, tel } from '../model/number-format.js';
+import { carrierName, carriers, me, ownOcn, registry } from '../model/session.js';
+import { inBatches } from '../ui/batch.js';
+import { carrierField, chosenCarrier, formPage, who } from '../ui/components.js';
 import { CLAIMANT } from './claimant.js';
 import { itemsOf, proofsOf } from './list.js';
 import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './orders.js';
-import { carrierName, carriers, me, ownOcn, registry } from '../model/session.js';
-import { plural, t } from '../base/text.js';
 
 const WRONG_PINS_MAX = 3; // in a row; then the column probably holds something else
 const COLUMNS = [2, 3, 4, 5, 6]; // that may have the secrets
@@ -154,6 +164,56 @@ function plan(orders) {
 	return table(t('Orders'), heads, orders, cells);
 }
 
+function termsFields() {
+	const when = field({
+		label: t('When'),
+		name: 'when',
+		options: [
+			['now', t('As soon as it is confirmed')],
+			['later', t('At a due time')],
+		],
+		'@change': ({ target }) => ($('.due', target.form).hidden = target.value === 'now'),
+	});
+	const fields = [
+		{
+			label: t('Activation'),
+			name: 'activation',
+			options: [
+				['automatic', t('Automatic: the registry ports when it is due')],
+				['manual', t('Manual: you press Activate')],
+			],
+		},
+		{
+			label: LABELS.route,
+			name: 'route',
+			spellcheck: 'false',
+			hint: t('Leave it empty for the default route. Example: {route}', {
+				route: 'sip:{number}@pbx.example',
+			}),
+		},
+		{ label: LABELS.lrn, name: 'lrn', hint: t('LRN: with + and country code') },
+		{
+			label: t('Reference'),
+			name: 'reference',
+			hint: t('Optional. Both carriers see it.'),
+		},
+		...Object.entries(CLAIMANT).map(([name, label]) => ({
+			label,
+			name,
+			hint: name === 'name' && t('Optional. Your customer, for all of these orders.'),
+		})),
+		{
+			label: LABELS.contact,
+			name: 'contact',
+			hint: t(
+				'Optional. Gets future warnings for all of these numbers. A port removes the old contact.',
+			),
+		},
+	];
+	return html`${when}<div class="due" hidden>${dueField(t('Due time'))}</div>
+		${fields.map(field)}${noteField()}`;
+}
+
 // Make the form for what all orders share, which keeps its values from check to check. Returns a
 // function that readies it for checked items and their gaining carrier.
 function termsForm(onDone) {
@@ -209,55 +269,9 @@ function termsForm(onDone) {
 		const left = failed.flatMap(({ numbers, why }) => numbers.map(number => ({ number, why })));
 		onDone(done, left);
 	});
-	const when = field({
-		label: t('When'),
-		name: 'when',
-		options: [
-			['now', t('As soon as it is confirmed')],
-			['later', t('At a due time')],
-		],
-		'@change': ({ target }) => ($('.due', form).hidden = target.value === 'now'),
-	});
-	const fields = [
-		{
-			label: t('Activation'),
-			name: 'activation',
-			options: [
-				['automatic', t('Automatic: the registry ports when it is due')],
-				['manual', t('Manual: you press Activate')],
-			],
-		},
-		{
-			label: LABELS.route,
-			name: 'route',
-			spellcheck: 'false',
-			hint: t('Leave it empty for the default route. Example: {route}', {
-				route: 'sip:{number}@pbx.example',
-			}),
-		},
-		{ label: LABELS.lrn, name: 'lrn', hint: t('LRN: with + and country code') },
-		{
-			label: t('Reference'),
-			name: 'reference',
-			hint: t('Optional. Both carriers see it.'),
-		},
-		...Object.entries(CLAIMANT).map(([name, label]) => ({
-			label,
-			name,
-			hint: name === 'name' && t('Optional. Your customer, for all of these orders.'),
-		})),
-		{
-			label: LABELS.contact,
-			name: 'contact',
-			hint: t(
-				'Optional. Gets future warnings for all of these numbers. A port removes the old contact.',
-			),
-		},
-	];
 	const form = html`<form class="port more" novalidate @submit=${send}
 		@reset=${() => ($('.due', form).hidden = true)}>
-		${when}<div class="due" hidden>${dueField(t('Due time'))}</div>
-		${fields.map(field)}${noteField()}${formError()}
+		${termsFields()}${formError()}
 		<p class="buttons"><button class="main" data-write="port"></button></p>
 	</form>`.firstElementChild;
 	return (checked, { default_route: route, default_lrn: lrn } = {}) => {
@@ -273,52 +287,80 @@ function termsForm(onDone) {
 	};
 }
 
+function refusals(refused) {
+	const cells = item => [
+		item.number ? tel(item.number) : html`<bdi>${item.text}</bdi>`,
+		wrong(item.why),
+	];
+	return (
+		refused.length > 0 &&
+		html`<div class="more">
+		<p><strong>${t('These are left out. Correct the list and check it again.')}</strong></p>
+		${table(t('Left out'), [t('Number'), t('Reason')], refused, cells)}</div>`
+	);
+}
+
+function placedOrders(done) {
+	const cells = ({ placed }) => [
+		orderLink(placed),
+		who(placed.from.ocn),
+		html`${stateOf(placed)}<div>${outlookOf(placed)}</div>`,
+	];
+	return table(t('Orders'), [t('Numbers'), t('Losing carrier'), t('Status')], done, cells);
+}
+
+async function readLines(lines, column) {
+	const list = await parseList(lines, { table: true });
+	const hasColumns = list.some(line => line.cells.some(Boolean));
+	// Only the registrar can tell that a list has no secrets.
+	if (!hasColumns && !list.some(line => line.error)) writeDraft('port-order', lines);
+	// A heading has no digits.
+	const items = list
+		.filter(line => /\p{N}/u.test(line.text))
+		.flatMap(line => itemsOf(line, column));
+	if (!items.length) throw new Problem(t('Write at least one number.'), 'lines');
+	return { items, hasColumns };
+}
+
+function listFields(text) {
+	const lines = field({
+		label: t('Numbers'),
+		name: 'lines',
+		area: 10,
+		'data-find': true,
+		spellcheck: 'false',
+		value: text || readDraft('port-order'),
+		hint: t(
+			'One number or range (FIRST..LAST) per line. You can paste a spreadsheet whose first column has the numbers.',
+		),
+	});
+	const column = field({
+		label: t('PIN or port code'),
+		name: 'column',
+		options: [['', t('Not in the list')], ...COLUMNS.map(n => [n, t('In column {n}', { n })])],
+	});
+	return [lines, column];
+}
+
 export function orderForm(text) {
 	const own = ownOcn();
 	let refused = []; // by the check
 
-	function refusals() {
-		const cells = item => [
-			item.number ? tel(item.number) : html`<bdi>${item.text}</bdi>`,
-			wrong(item.why),
-		];
-		return (
-			refused.length > 0 &&
-			html`<div class="more">
-			<p><strong>${t('These are left out. Correct the list and check it again.')}</strong></p>
-			${table(t('Left out'), [t('Number'), t('Reason')], refused, cells)}</div>`
-		);
-	}
-
 	const termsFor = termsForm((done, left) => {
-		const cells = ({ placed }) => [
-			orderLink(placed),
-			who(placed.from.ocn),
-			html`${stateOf(placed)}<div>${outlookOf(placed)}</div>`,
-		];
 		refused = [...left, ...refused];
 		if (!refused.length) {
 			for (const form of page.querySelectorAll('form')) form.reset();
 			writeDraft('port-order');
 		}
 		present(place, plural(done.length, '{n} order placed', '{n} orders placed'), [
-			done.length > 0 &&
-				table(t('Orders'), [t('Numbers'), t('Losing carrier'), t('Status')], done, cells),
-			refusals(),
+			done.length > 0 && placedOrders(done),
+			refusals(refused),
 		]);
 	});
 
 	const send = submitting(async ({ lines, column, carrier }) => {
 		const to = own ?? chosenCarrier(carrier);
-		const list = await parseList(lines, { table: true });
-		const hasColumns = list.some(line => line.cells.some(Boolean));
-		// Only the registrar can tell that a list has no secrets.
-		if (!hasColumns && !list.some(line => line.error)) writeDraft('port-order', lines);
-		// A heading has no digits.
-		const items = list
-			.filter(line => /\p{N}/u.test(line.text))
-			.flatMap(line => itemsOf(line, column));
-		if (!items.length) throw new Problem(t('Write at least one number.'), 'lines');
+		const { items, hasColumns } = await readLines(lines, column);
 		const { done, failed } = await inBatches(
 			t('Checking numbers'),
 			items,
@@ -341,10 +383,10 @@ export function orderForm(text) {
 							hasColumns &&
 							html`<p><strong>${t('The text after the numbers is ignored. If it has PINs or port codes, choose their column.')}</strong></p>`,
 						plan(orders),
-						refusals(),
+						refusals(refused),
 						termsFor(done, carriers.get(to)),
 					]
-				: refusals(),
+				: refusals(refused),
 		);
 	});
 	// What was checked cannot be ordered once the list says something else.
@@ -352,22 +394,6 @@ export function orderForm(text) {
 		$('form', place)?.remove();
 		writeDraft('port-order');
 	}
-	const lines = field({
-		label: t('Numbers'),
-		name: 'lines',
-		area: 10,
-		'data-find': true,
-		spellcheck: 'false',
-		value: text || readDraft('port-order'),
-		hint: t(
-			'One number or range (FIRST..LAST) per line. You can paste a spreadsheet whose first column has the numbers.',
-		),
-	});
-	const column = field({
-		label: t('PIN or port code'),
-		name: 'column',
-		options: [['', t('Not in the list')], ...COLUMNS.map(n => [n, t('In column {n}', { n })])],
-	});
 	const lead = me.ocn
 		? t(
 				'With a PIN or port code, an order is confirmed at once. Without, the losing carrier is asked.',
@@ -376,7 +402,7 @@ export function orderForm(text) {
 	const { page, place } = formPage(
 		lead,
 		html`<form class="port" @submit=${send} @input=${outdate}>
-			${lines}${column}${!own && carrierField(t('New carrier'))}${formError()}
+			${listFields(text)}${!own && carrierField(t('New carrier'))}${formError()}
 			<p class="buttons"><button class="main" data-write="port">${t('Check numbers')}</button></p>
 			<p class="hint">${t('A check places no order, and sends no PIN or port code.')}</p>
 		</form>`,

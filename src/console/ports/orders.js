@@ -1,15 +1,15 @@
 // Port orders: their lists, the page of one, and the steps that people take (doc/porting.md).
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { inBatches } from '../ui/batch.js';
-import { contactLink, failures, numberLink, state, who } from '../ui/components.js';
 import { ask, copy, facts, field, html, minute, refresh, table } from '../base/dom.js';
+import { language, plural, t } from '../base/text.js';
 import { PROOFS, REJECTIONS, actorOf, reasonOf } from '../model/events.js';
 import { spell, tel } from '../model/number-format.js';
+import { actsFor, carrierName, carriers, mayChange, me, registry } from '../model/session.js';
+import { inBatches } from '../ui/batch.js';
+import { contactLink, failures, numberLink, state, who } from '../ui/components.js';
 import { pagedTable } from '../ui/paged-table.js';
 import { claimantOf } from './claimant.js';
-import { actsFor, carrierName, carriers, mayChange, me, registry } from '../model/session.js';
-import { language, plural, t } from '../base/text.js';
 
 const HOUR_MS = 3600 * 1000;
 

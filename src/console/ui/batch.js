@@ -2,8 +2,8 @@
 // work resumes by itself.
 import { Outage, Problem } from '../base/api.js';
 import { $, figure, html, openDialog } from '../base/dom.js';
-import { spell } from '../model/number-format.js';
 import { t } from '../base/text.js';
+import { spell } from '../model/number-format.js';
 
 const SHOW_AFTER_MS = 400;
 const RETRY_MS = 2000;
@@ -12,23 +12,14 @@ const RETRY_MS = 2000;
 export const reasonFor = ({ message, number }, shown) =>
 	number && number !== shown ? `${spell(number)}: ${message}` : message;
 
-// Call `act` with lists of at most `size` items, in so many `lanes` at once. The registrar refuses
-// a list as a whole, so a refused list is halved until each reason has its item. Afterwards each
-// item has `why`, which is empty if it was done. The result `isComplete` unless the user stopped.
-export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {}) {
-	const waiting = []; // the next list last
-	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
-	waiting.reverse();
-	for (const item of items) item.why = t('You stopped before this one was done.');
+// The dialog opens only if the work takes a while, or with a warning.
+function progressDialog(title, total, onClose) {
 	let finished = 0;
-	let isStopped = false;
-	let outage, dialog, wake;
-	const progress = () =>
-		t('{done} of {total}', { done: figure(finished), total: figure(items.length) });
-
+	let dialog;
+	const count = () => t('{done} of {total}', { done: figure(finished), total: figure(total) });
 	const view = html`<div>
-		<p><progress max=${items.length} value="0" aria-label=${title}></progress></p>
-		<p class="done">${progress()}</p>
+		<p><progress max=${total} value="0" aria-label=${title}></progress></p>
+		<p class="done">${count()}</p>
 		<p class="wrong" role="alert"></p>
 		<p class="buttons">
 			<button @click=${() => dialog.close()}>${t('Stop')}</button>
@@ -39,17 +30,45 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 		if (dialog) return;
 		dialog = openDialog(title, view);
 		dialog.className = 'batch';
-		dialog.addEventListener('close', () => {
-			isStopped = true;
-			wake?.();
-		});
+		dialog.addEventListener('close', onClose);
 	}
+
+	const timer = setTimeout(show, SHOW_AFTER_MS);
+	return {
+		advance(n) {
+			$('progress', view).value = finished += n;
+			$('.done', view).textContent = count();
+			$('.wrong', view).textContent = '';
+		},
+		warn(text) {
+			show();
+			$('.wrong', view).textContent = text;
+		},
+		close() {
+			clearTimeout(timer);
+			dialog?.close();
+		},
+	};
+}
+
+// Call `act` with lists of at most `size` items, in so many `lanes` at once. The registrar refuses
+// a list as a whole, so a refused list is halved until each reason has its item. Afterwards each
+// item has `why`, which is empty if it was done. The result `isComplete` unless the user stopped.
+export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {}) {
+	const waiting = []; // the next list last
+	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
+	waiting.reverse();
+	for (const item of items) item.why = t('You stopped before this one was done.');
+	let isStopped = false;
+	let outage, wake;
+	const progress = progressDialog(title, items.length, () => {
+		isStopped = true;
+		wake?.();
+	});
 
 	function finish(list, why) {
 		for (const item of list) item.why = why;
-		$('progress', view).value = finished += list.length;
-		$('.done', view).textContent = progress();
-		$('.wrong', view).textContent = '';
+		progress.advance(list.length);
 	}
 
 	async function lane() {
@@ -71,13 +90,11 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 	}
 
 	async function pause() {
-		show();
-		$('.wrong', view).textContent = `${outage.message} ${t('The work resumes by itself.')}`;
+		progress.warn(`${outage.message} ${t('The work resumes by itself.')}`);
 		await new Promise(resolve => setTimeout((wake = resolve), RETRY_MS));
 		outage = null;
 	}
 
-	const timer = setTimeout(show, SHOW_AFTER_MS);
 	try {
 		while (waiting.length && !isStopped) {
 			if (outage) await pause();
@@ -85,8 +102,7 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 		}
 	} finally {
 		isStopped = true;
-		clearTimeout(timer);
-		dialog?.close();
+		progress.close();
 	}
 	return {
 		done: items.filter(item => !item.why),

@@ -1,10 +1,10 @@
 // Certificates that sign calls (RFC 8226). The registrar reads and checks them.
 import { Problem } from '../base/api.js';
 import * as api from '../base/api.js';
-import { who } from './components.js';
 import { facts, figure, html, minute, table, wrong } from '../base/dom.js';
-import { spell } from '../model/number-format.js';
 import { t } from '../base/text.js';
+import { spell } from '../model/number-format.js';
+import { who } from './components.js';
 
 const FILE_MAX = 65536; // bytes that are searched
 const PEM = /-----BEGIN CERTIFICATE-----[\s\w+/=]+-----END CERTIFICATE-----/;

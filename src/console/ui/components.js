@@ -1,10 +1,21 @@
 // UI components that several pages share: carriers, secrets, confirmations, histories.
 import { Problem, change, warningsOf } from '../base/api.js';
-import { ask, copy, field, figure, html, minute, refresh, saveFile, table, wrong } from '../base/dom.js';
+import {
+	ask,
+	copy,
+	field,
+	figure,
+	html,
+	minute,
+	refresh,
+	saveFile,
+	table,
+	wrong,
+} from '../base/dom.js';
+import { t } from '../base/text.js';
 import { actorOf, inWords } from '../model/events.js';
 import { numberAddress, spell, tel } from '../model/number-format.js';
 import { carrierName, carriers } from '../model/session.js';
-import { t } from '../base/text.js';
 
 export const who = ocn =>
 	ocn ? html`<bdi>${carrierName(ocn)}</bdi> <span class="code">${ocn}</span>` : t('Nobody');

@@ -2,14 +2,14 @@
 // that value is then its placeholder. Changes collect in a bar until they are saved.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certificate.js';
-import { report } from './components.js';
 import { $, formError, html, refuse, submitting } from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
+import { plural, t } from '../base/text.js';
 import { LABELS, isPublic, ownValues, patchOf, textOf } from '../model/fields.js';
 import { isBlock, prefixOf, spell } from '../model/number-format.js';
 import { me } from '../model/session.js';
-import { plural, t } from '../base/text.js';
+import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certificate.js';
+import { report } from './components.js';
 
 const HINTS = {
 	cnam: t('Telephones show 15 letters'),
@@ -55,6 +55,62 @@ async function save(num, changed, seen) {
 	throw new Problem(t('Somebody else is changing this number. Save again.'));
 }
 
+// Where the inherited value comes from, or else what to type
+function emptyFieldHint(num, name) {
+	if (!isPublic(name, num.number) && num.defaults[name]) return t('From the public record');
+	if (!num.defaults[name]) return HINTS[name] ?? '';
+	if (num.from_carrier?.includes(name)) return t('The carrier’s default');
+	if (num.extension_of) return t('From {number}', { number: spell(num.extension_of) });
+	return t('From block {block}', { block: spell(prefixOf(num.block.number)) });
+}
+
+// The public and the private fields. `note` gets a typed value, and `set` one from a file.
+function valueFields(num, { source, note, set }) {
+	const { number } = num;
+
+	async function onFile({ target }) {
+		if (!target.files.length) return;
+		try {
+			set('certificate', await readCertificate(target.files[0]));
+		} catch (problem) {
+			refuse(target.form, 'certificate', problem.message);
+		}
+		target.value = '';
+	}
+
+	const chooser = html`<label class="file button">${t('Choose a file')}
+		<input type="file" accept=${CERTIFICATE_FILES} @change=${onFile}></label>`;
+	const row = name => html`<div class="value">
+		<label for=${'v' + name}>${LABELS[name]}</label>
+		<div>
+			<input id=${'v' + name} name=${name} value=${textOf(num.values[name])} dir="auto"
+				placeholder=${textOf(num.defaults[name] ?? '') || null} autocomplete="off" spellcheck="false"
+				aria-describedby=${`s${name} e${name}`}
+				@input=${({ target }) => note(name, target.value.trim())}>
+			${name === 'certificate' && chooser}
+			<p class="wrong" id=${'e' + name}></p>
+		</div>
+		<span class="source" id=${'s' + name}>${source(name)}</span>
+	</div>`;
+	const names = Object.keys(LABELS);
+	const privateHeading = me.ocn
+		? t('Only for you, the subscriber and the authority')
+		: t('Only for its carrier, the subscriber and the authority');
+	return html`<h2>${t('Public')}</h2>
+		${names.filter(name => isPublic(name, number)).map(row)}
+		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}
+		${!isBlock(number) && [html`<h2>${privateHeading}</h2>`, names.filter(name => !isPublic(name, number)).map(row)]}`;
+}
+
+// Enter moves to the Save button, and Ctrl Enter presses it.
+function onKey(event) {
+	if (event.key !== 'Enter' || !event.target.matches('input[name]')) return;
+	event.preventDefault();
+	const button = $('.bar .main', event.currentTarget);
+	if (event.ctrlKey || event.metaKey) button?.click();
+	else button?.focus();
+}
+
 // `num` is a Number with its own `values` and inherited ones, `defaults`. `notes` stand beside
 // the own values. `onPoint` gets the coordinates while they are typed. Returns the form, and a
 // function that puts a value into a field.
@@ -68,12 +124,7 @@ export function editor(num, notes, onPoint) {
 		if (name in changed)
 			return html`<button type="button" class="plain"
 				@click=${() => set(name, num.values[name]).focus()}>${t('Undo')}</button>`;
-		if (num.values[name]) return notes[name] ?? '';
-		if (!isPublic(name, number) && num.defaults[name]) return t('From the public record');
-		if (!num.defaults[name]) return HINTS[name] ?? '';
-		if (num.from_carrier?.includes(name)) return t('The carrier’s default');
-		if (num.extension_of) return t('From {number}', { number: spell(num.extension_of) });
-		return t('From block {block}', { block: spell(prefixOf(num.block.number)) });
+		return num.values[name] ? (notes[name] ?? '') : emptyFieldHint(num, name);
 	}
 
 	function note(name, value) {
@@ -116,47 +167,9 @@ export function editor(num, notes, onPoint) {
 		for (const name of Object.keys(changed)) set(name, num.values[name]).focus();
 	}
 
-	function onKey(event) {
-		if (event.key !== 'Enter' || !event.target.matches('input[name]')) return;
-		event.preventDefault();
-		if (event.ctrlKey || event.metaKey) $('.bar .main', form)?.click();
-		else $('.bar .main', form)?.focus();
-	}
-
-	async function onFile({ target }) {
-		if (!target.files.length) return;
-		try {
-			set('certificate', await readCertificate(target.files[0]));
-		} catch (problem) {
-			refuse(form, 'certificate', problem.message);
-		}
-		target.value = '';
-	}
-
-	const chooser = html`<label class="file button">${t('Choose a file')}
-		<input type="file" accept=${CERTIFICATE_FILES} @change=${onFile}></label>`;
-	const row = name => html`<div class="value">
-		<label for=${'v' + name}>${LABELS[name]}</label>
-		<div>
-			<input id=${'v' + name} name=${name} value=${textOf(num.values[name])} dir="auto"
-				placeholder=${textOf(num.defaults[name] ?? '') || null} autocomplete="off" spellcheck="false"
-				aria-describedby=${`s${name} e${name}`}
-				@input=${({ target }) => note(name, target.value.trim())}>
-			${name === 'certificate' && chooser}
-			<p class="wrong" id=${'e' + name}></p>
-		</div>
-		<span class="source" id=${'s' + name}>${source(name)}</span>
-	</div>`;
-	const names = Object.keys(LABELS);
-	const privateHeading = me.ocn
-		? t('Only for you, the subscriber and the authority')
-		: t('Only for its carrier, the subscriber and the authority');
 	const form = html`<form class="values" novalidate
 		@submit=${submit} @reset=${discard} @keydown=${onKey}>
-		<h2>${t('Public')}</h2>
-		${names.filter(name => isPublic(name, number)).map(row)}
-		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}
-		${!isBlock(number) && [html`<h2>${privateHeading}</h2>`, names.filter(name => !isPublic(name, number)).map(row)]}
+		${valueFields(num, { source, note, set })}
 		${formError()}
 		<div class="bar" hidden></div>
 	</form>`.firstElementChild;

@@ -1,10 +1,10 @@
 // The keys of a carrier or of the authority: their list, and the dialogs that add, rotate and revoke.
 import * as api from '../base/api.js';
-import { confirmButton, paragraphs, shownKey, state } from './components.js';
 import { ask, day, dayEnd, field, html, isoDay, onClick, refresh, whenShown } from '../base/dom.js';
-import { me } from '../model/session.js';
-import { sortedTable } from './sorted-table.js';
 import { t } from '../base/text.js';
+import { me } from '../model/session.js';
+import { confirmButton, paragraphs, shownKey, state } from './components.js';
+import { sortedTable } from './sorted-table.js';
 
 const DAY_MS = 24 * 3600 * 1000;
 export const EXPIRY_DAYS = 30; // of warning before a key or certificate expires

@@ -37,12 +37,56 @@ async function load() {
 		import('/leaflet.min.js'),
 		loadStyle('leaflet.css'),
 	]);
-	const outline = !tiles && (await fetchText('/console/data/outline.txt')).match(/^[-\d].*/gm).map(strokeOf);
+	const outline =
+		!tiles && (await fetchText('/console/data/outline.txt')).match(/^[-\d].*/gm).map(strokeOf);
 	return { L: globalThis.L, tiles, outline };
 }
 
 let sources; // loaded when the first map comes into view
 let previous; // the map of the page before
+
+function createMap(canvas, point, { L, tiles, outline }) {
+	previous?.remove();
+	const zoom = tiles ? TILE_ZOOM : OUTLINE_ZOOM;
+	const map = L.map(canvas, {
+		attributionControl: false,
+		zoomControl: false,
+		doubleClickZoom: false,
+		scrollWheelZoom: false,
+		zoomAnimation: false,
+		keyboardPanDelta: 20,
+		maxZoom: zoom.max,
+	});
+	map.setView(...(point ? [point, zoom.near] : WORLD));
+	if (tiles) L.tileLayer(tiles).addTo(map);
+	else L.polyline(outline, { className: 'outline', interactive: false }).addTo(map);
+	map.on({
+		// The wheel scrolls the page unless the person works in the map.
+		focus: () => map.scrollWheelZoom.enable(),
+		blur: () => map.scrollWheelZoom.disable(),
+	});
+	previous = map;
+	return map;
+}
+
+const mapSection = (onRequest, onZoom) =>
+	html`<div>
+		<h2>${t('Position')}</h2>
+		<p class="map-offer">
+			<button class="plain" @click=${onRequest}>${t('Choose on a map')}</button></p>
+		<div class="map-view" hidden>
+			<div class="map">
+				<div class="canvas" tabindex="0" role="application" aria-label=${t('Map')}
+					aria-describedby="map-help"></div>
+				<div class="zoom">
+					<button aria-label=${t('Zoom in')} @click=${() => onZoom(1)}>+</button>
+					<button aria-label=${t('Zoom out')} @click=${() => onZoom(-1)}>−</button>
+				</div>
+			</div>
+			<p class="hint" id="map-help">
+				${t('Click to set the position, or move the map with the arrow keys and press Enter.')}</p>
+		</div>
+	</div>`.firstElementChild;
 
 // `onPick` gets the [latitude, longitude] that the person chooses. Returns the element, and a
 // function that moves the marker; null removes it. The map appears with the first position, or on
@@ -74,33 +118,19 @@ export function positionMap(onPick) {
 		const { lat, lng } = place.wrap();
 		const picked = [lat, lng].map(degrees => Number(degrees.toFixed(DECIMALS)));
 		onPick(picked);
-		toast(t('The position is {position}. It is not saved yet.', { position: picked.join(', ') }));
+		toast(
+			t('The position is {position}. It is not saved yet.', { position: picked.join(', ') }),
+		);
 	}
 
 	function draw({ L, tiles, outline }) {
 		if (!element.isConnected) return;
-		previous?.remove();
-		const zoom = tiles ? TILE_ZOOM : OUTLINE_ZOOM;
-		map = previous = L.map($('.canvas', element), {
-			attributionControl: false,
-			zoomControl: false,
-			doubleClickZoom: false,
-			scrollWheelZoom: false,
-			zoomAnimation: false,
-			keyboardPanDelta: 20,
-			maxZoom: zoom.max,
-		});
-		map.setView(...(point ? [point, zoom.near] : WORLD));
-		if (tiles) L.tileLayer(tiles).addTo(map);
-		else L.polyline(outline, { className: 'outline', interactive: false }).addTo(map);
+		map = createMap($('.canvas', element), point, { L, tiles, outline });
 		if (tiles) $('.hint', element).append(' ', t('Map: {host}', { host: tiles.split('/')[2] }));
 		marker = L.circleMarker([0, 0], { className: 'point', radius: 7, interactive: false });
 		map.on({
 			click: ({ latlng }) => pick(latlng),
 			keydown: ({ originalEvent }) => originalEvent.key === 'Enter' && pick(map.getCenter()),
-			// The wheel scrolls the page unless the person works in the map.
-			focus: () => map.scrollWheelZoom.enable(),
-			blur: () => map.scrollWheelZoom.disable(),
 		});
 		show(point);
 	}
@@ -113,23 +143,7 @@ export function positionMap(onPick) {
 		);
 	}
 
-	const element = html`<div>
-		<h2>${t('Position')}</h2>
-		<p class="map-offer">
-			<button class="plain" @click=${onRequest}>${t('Choose on a map')}</button></p>
-		<div class="map-view" hidden>
-			<div class="map">
-				<div class="canvas" tabindex="0" role="application" aria-label=${t('Map')}
-					aria-describedby="map-help"></div>
-				<div class="zoom">
-					<button aria-label=${t('Zoom in')} @click=${() => map?.zoomIn()}>+</button>
-					<button aria-label=${t('Zoom out')} @click=${() => map?.zoomOut()}>−</button>
-				</div>
-			</div>
-			<p class="hint" id="map-help">
-				${t('Click to set the position, or move the map with the arrow keys and press Enter.')}</p>
-		</div>
-	</div>`.firstElementChild;
+	const element = mapSection(onRequest, step => map?.setZoom(map.getZoom() + step));
 	new IntersectionObserver((entries, observer) => {
 		if (!entries.some(one => one.isIntersecting)) return;
 		observer.disconnect();

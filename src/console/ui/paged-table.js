@@ -1,8 +1,8 @@
 // A list of the API as a table that grows page by page, with actions on the selected rows.
 import * as api from '../base/api.js';
 import { $, figure, html, onClick, table } from '../base/dom.js';
-import { sortedTable } from './sorted-table.js';
 import { t } from '../base/text.js';
+import { sortedTable } from './sorted-table.js';
 
 const PAGE = 100; // items
 

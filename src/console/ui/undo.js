@@ -1,9 +1,9 @@
 // Undoing actions: from the history, or right after a bulk edit or an import.
 import * as api from '../base/api.js';
+import { ask, figure, html, onClick, refresh } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
 import { inBatches } from './batch.js';
 import { failures } from './components.js';
-import { figure, html, ask, onClick, refresh } from '../base/dom.js';
-import { plural, t } from '../base/text.js';
 
 // Undo `actions`, { action_id, number? } each, in their order. Returns a table of what stays.
 // `onDone` is called if the registrar has handled them all.

@@ -230,13 +230,13 @@ class Screens(ConsoleTest):
         page.until("the days", "document.querySelector('.when')?.innerText")
         self.screen("numbers", "Block of 10,000", "sip:{number}@gw.first.example",
                     "sip:+12015550100@gw.first.example")
-        page.press("Own route")
+        page.fill(kind="own")
         page.until("only own routes", "!!document.querySelector('.route') && "
                    "!document.querySelector('.route.shared, .block')")
-        page.press("Blocks")
+        page.fill(kind="block")
         page.until("only blocks", "!!document.querySelector('.block') && "
                    "!document.querySelector('[aria-selected]:not(.block)')")
-        page.press("All")
+        page.fill(kind="all")
         page.fill(q="bakery")
         self.screen("numbers-find", "+1 201 555 0140")
         page.fill(q="zzz")
@@ -253,7 +253,8 @@ class Screens(ConsoleTest):
         self.assertNotIn("pbx", self.answer("12015550282", "NAPTR"))
         page.press("Release")
         page.fill(again="10")
-        page.press("Release", "Aging")
+        page.press("Release")
+        page.fill(kind="aging")
         self.lists(10)
         self.screen("numbers-aging", "Aging until")
         self.open_range("+1 201 555 0280..+1 201 555 0289")
@@ -399,7 +400,8 @@ class Screens(ConsoleTest):
         page.fill(route="sip:{number}@gw.first.example")
         page.press("Place 1 order")
         page.sees("Completed", "The code is wrong")
-        page.press("Numbers", "Ported in")
+        page.press("Numbers")
+        page.fill(kind="ported")
         page.sees("From Harbour Mobile")
         page.open("holders?n=+16095550144&on=2020-03-03")
         self.screen("holders-carrier", "no record that you held", "with its PIN")
@@ -459,7 +461,7 @@ class Screens(ConsoleTest):
         page.sees("4 numbers are unchanged")
         page.press("Refused 2")
         page.sees("Line 9:")
-        page.press("Numbers", "Export")
+        page.press("Numbers", "More", "Export")
         export = page.saved("numbers.csv")
         self.assertIn(",'=1+1,", pathlib.Path(export).read_text())
         self.registrar.ctl("import", "--dry-run", export)
@@ -656,6 +658,7 @@ class Screens(ConsoleTest):
         self.registrar.ctl("import", self.file("gaps.csv", "number,ocn\n" + "".join(
             f"1989700{i:04},2207\n" for i in range(0, 1600, 2))))  # none are joined
         page = self.sign_in("2207")
+        page.press("More")
         page.fill(sort="down")
         page.until("the last of all pages", "window.r0?.innerText.includes('1598')")
         page.fill(sort="")
@@ -683,6 +686,7 @@ class Screens(ConsoleTest):
             return new Response((await answer.text()).replace(
                 /"total_assigned": */, '$&99'), answer);
         })(fetch)""")
+        page.press("More")
         page.fill(sort="down")
         page.sees("Not sorted", "The first 100")
         self.assertIn("Block of 10,000", page.run("r0.innerText"))
@@ -761,6 +765,7 @@ class Failures(ConsoleTest):
         self.screen("numbers-error", "This page could not be loaded")
         self.registrar.start()
         self.wait_for_majority()
-        page.press("Try again", "Ported in")
+        page.press("Try again")
+        page.fill(kind="ported")
         page.press("Select all")
         page.sees(f"{size:,} numbers selected")

@@ -29,6 +29,7 @@ class Daily(ConsoleTest):
             "12015557003,1510,Cy Müller,,sip:b@192.0.2.7\n"))
         self.cluster.settle()
         page = self.sign_in("1510", "numbers")
+        page.press("More")
         for field, text, rows in (
                 ("zip", "55501", 2), ("", "MÜLLER", 3), ("", "192.0.2.7", 2),
                 ("", "201 555 0195..201 555 0204", 10), ("", "55501-1234", 2),
@@ -137,11 +138,12 @@ class Daily(ConsoleTest):
         self.screen("reserve", "Reserved: +1 201 556 9*")
         page.press("Numbers")
         self.screen("numbers-authority", "Block of 10,000")
+        page.press("More")
         page.fill(carrier="9031")
         self.lists(200)
         page.fill(carrier="")
         self.assertIn("for films", [row["reserved"] for row in self.export("numbers.csv")])
-        page.press("Reserved")
+        page.fill(kind="reserved")
         page.sees("for films")
         page.press("Select all", "End reservation", "End reservation")
         page.sees("1 reservation ended")
