@@ -58,6 +58,56 @@ tool_is_common_option(const char *word)
 	    kind_in(common, word + 2, strlen(word + 2)) != UNKNOWN;
 }
 
+/* Find the command's option for a parameter of the API. @return false: it has none. */
+static bool
+option_for(const struct tool *tool, struct tool_option *out, const char *parameter, size_t len)
+{
+	static const char *const synonyms[][2] = { { "carrier", "ocn" }, { "to", "ocn" },
+		{ "state", "status" }, { "for", "code-for" }, { "pin", "pin-file" },
+		{ "limit", "count" } };
+	char *name = out->name;
+
+	snprintf(name, sizeof out->name, "%.*s", (int)len, parameter);
+	for (char *at = name; (at = strchr(at, '_')) != NULL;)
+		*at = '-';
+	for (size_t i = 0; kind_in(tool->arguments, name, strlen(name)) == UNKNOWN; i++) {
+		if (i == sizeof synonyms / sizeof synonyms[0])
+			return false;
+		if (strcmp(name, synonyms[i][0]) == 0)
+			snprintf(name, sizeof out->name, "%s", synonyms[i][1]);
+	}
+	return true;
+}
+
+char *
+tool_reword(const struct tool *tool, const char *message)
+{
+	struct tool_option option;
+	char *text = xcalloc(strlen(message) + 1, sizeof option.name);
+	char *end = text;
+	char *advice = NULL;
+
+	for (const char *at = message; *at != '\0'; at++) {
+		const size_t len = *at == '`' ? strspn(at + 1, "abcdefghijklmnopqrstuvwxyz_") : 0;
+		if (len == 0 || at[len + 1] != '`') {
+			if (*at == ';')
+				advice = end;
+			*end++ = *at;
+			continue;
+		}
+		if (option_for(tool, &option, at + 1, len)) {
+			end = stpcpy(stpcpy(end, "--"), option.name);
+		} else if (advice != NULL) {
+			*advice = '\0';
+			break;
+		} else {
+			end = stpncpy(end, at + 1, len);
+		}
+		at += len + 1;
+	}
+	return text;
+}
+
 void
 tool_set_option(struct tool *tool, const char *name, size_t len, const char *value)
 {

@@ -420,7 +420,7 @@ static int
 explain_problem(const struct tool *tool, struct rest_call *call)
 {
 	const char *code = rest_text(call->answer, "code");
-	const char *detail = rest_text(call->answer, "detail");
+	char *detail = tool_reword(tool, rest_text(call->answer, "detail"));
 
 	if (code[0] == '\0')
 		SET_ERROR(call, "%s does not answer as a registrar (HTTP %ld)",
@@ -432,6 +432,7 @@ explain_problem(const struct tool *tool, struct rest_call *call)
 	else
 		SET_ERROR(call, "%s%s [%s]", call->status < 500 ? "refused: " : "",
 		    detail[0] != '\0' ? detail : rest_text(call->answer, "title"), code);
+	free(detail);
 	if (call->status == 502 || call->status == 504 || (call->status == 503 && code[0] == '\0'))
 		return EXIT_NOT_RUNNING; /* behind a proxy */
 	if (call->status == 400 && strcmp(code, "not-a-number") == 0)
@@ -688,6 +689,7 @@ rest_list(const struct tool *tool, const char *path, json_t *query, json_t **ite
 }
 
 struct follower {
+	const struct tool *tool;
 	struct progress bar;
 	bool is_json;
 	bool has_begun;
@@ -715,15 +717,19 @@ on_progress_line(void *arg, json_t *line)
 	}
 	follower->has_begun |= is_progress;
 	progress_clear(&follower->bar);
+	char *detail = tool_reword(follower->tool, rest_text(line, "detail"));
+	(void)json_string_set(json_object_get(line, "detail"), detail);
+	free(detail);
 	return is_result || follower->line == NULL || follower->line(follower->arg, line);
 }
 
 int
 rest_progress(const struct tool *tool, struct rest_call *call)
 {
-	struct follower follower = {
-		.is_json = tool_flag(tool, "json"), .line = call->line, .arg = call->arg
-	};
+	struct follower follower = { .tool = tool,
+		.is_json = tool_flag(tool, "json"),
+		.line = call->line,
+		.arg = call->arg };
 
 	progress_start(&follower.bar, "numbers");
 	call->accept = "application/x-ndjson";

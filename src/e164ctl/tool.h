@@ -60,6 +60,14 @@ bool tool_parse(struct tool *tool, int argc, char **argv);
 /* Whether a word is an option that every command takes. Its value follows. */
 bool tool_is_common_option(const char *word);
 
+/*
+ * Adapt a registrar's message to this command. The registrar writes a parameter
+ * as `take_over`, which becomes --take-over. Advice after a semicolon is dropped
+ * if the command has no such option.
+ * @return the text, which the caller frees.
+ */
+char *tool_reword(const struct tool *tool, const char *message);
+
 /* Add an option. @param len of name. @param value must outlive the tool. */
 void tool_set_option(struct tool *tool, const char *name, size_t len, const char *value);
 

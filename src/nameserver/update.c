@@ -251,11 +251,26 @@ add_action(struct reply *reply, const struct hash *id)
 		ensure(reply_commit(reply, SECTION_ADDITIONAL, TYPE_TXT, 1, writer_len(&w)));
 }
 
+/* The rules advise the API's parameter `force`, which an UPDATE spells differently. */
+static const char *
+reword(struct reason *buffer, const char *text)
+{
+	static const char force[] = "`force`";
+	const char *at = strstr(text, force);
+
+	if (at == NULL)
+		return text;
+	reason_set(
+	    buffer, "%.*sthe prerequisite _force%s", (int)(at - text), text, at + strlen(force));
+	return buffer->text;
+}
+
 size_t
 update_reply(const struct message *m, const struct update_answer *answer, uint8_t *out, size_t cap,
     size_t space)
 {
 	struct reply reply;
+	struct reason buffer;
 
 	reply_init(&reply, m, out, cap, cap - space);
 	reply.tsig_len = (uint16_t)space;
@@ -267,5 +282,6 @@ update_reply(const struct message *m, const struct update_answer *answer, uint8_
 		reply.limit = limit > reply.len ? limit : reply.len;
 	if (answer->id != NULL)
 		add_action(&reply, answer->id);
-	return reply_finish_with_text(&reply, answer->rcode, error_of(answer), answer->text);
+	return reply_finish_with_text(
+	    &reply, answer->rcode, error_of(answer), reword(&buffer, answer->text));
 }

@@ -268,8 +268,8 @@ http_parameter_word(struct http_call *call, const char *name, unsigned *out, con
 	if (text == NULL)
 		return true;
 	if (!http_list_has(words, text))
-		return http_refuse(
-		    call, 400, ERROR_CODE_FORMAT, NULL, "%s: expected one of: %s", name, words);
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "`%s` cannot be '%.60s'; expected one of: %s", name, text, words);
 	*out = (unsigned)list_find(words, text);
 	return true;
 }
@@ -296,7 +296,8 @@ http_parameter_integer(
 	const uint64_t value = strtoull(text, NULL, 10);
 	if (len == 0 || len > 19 || text[len] != '\0' || value < min || value > max)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "%s: expected an integer from %" PRIu64 " to %" PRIu64, name, min, max);
+		    "`%s` cannot be '%.60s'; expected %" PRIu64 " to %" PRIu64, name, text, min,
+		    max);
 	*out = value;
 	return true;
 }
@@ -317,7 +318,8 @@ read_period(struct http_call *call, const char *name, struct period *out)
 	const char *text = http_parameter(call, name);
 
 	return text == NULL || rfc3339_parse_period(out, text) ||
-	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL, "%s: " RFC3339_EXPECTED_PERIOD, name);
+	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		"`%s` cannot be '%.60s'; " RFC3339_EXPECTED_PERIOD, name, text);
 }
 
 bool
@@ -358,7 +360,7 @@ http_check_members(struct http_call *call, json_t *object, const char *field, co
 		const char *name = json_object_iter_key(at);
 		if (!http_list_has(known, strncmp(name, "x-", 2) == 0 ? "x-" : name))
 			return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-			    "the member '%.60s' is not supported; expected: %s", name,
+			    "unknown name '%.60s'; expected: %s", name,
 			    known[0] != '\0' ? known : "none");
 	}
 	return true;

@@ -64,7 +64,7 @@ submit_values(struct number_edit *edit, const json_t *values, const char *field)
 			.rclass = CLASS_ANY,
 			.skips_blocks = true });
 		edit->missing = ERROR_CODE_NOT_ALLOCATED;
-		edit->missing_text = "nobody holds it: allocate it first, or force the change";
+		edit->missing_text = "nobody holds it: allocate it first; or use `force`";
 	}
 	edit_submit(edit, reply_changed);
 }

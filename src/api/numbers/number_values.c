@@ -69,10 +69,11 @@ set_values(struct number_edit *edit, const struct value *values, size_t n, const
 	struct group group = { edit, field };
 	struct value_sink sink = { .add = add_change, .arg = &group };
 
-	return values_convert(&sink, values, n) ||
-	    http_refuse(edit->call, sink.has_wrong_type ? 400 : 422,
-		sink.has_wrong_type ? ERROR_CODE_FORMAT : ERROR_CODE_INVALID_VALUE,
-		current_field(&sink), "%s", sink.error);
+	if (values_convert(&sink, values, n))
+		return true;
+	return http_refuse(edit->call, sink.has_wrong_type ? 400 : 422,
+	    sink.has_wrong_type ? ERROR_CODE_FORMAT : ERROR_CODE_INVALID_VALUE,
+	    current_field(&sink), "%.40s: %s", sink.value->name, sink.error);
 }
 
 /* @param object NULL: there is none. */
@@ -133,7 +134,7 @@ read_field(
 	*out = (struct value){ .name = name };
 	if (type == NULL || (type->groups & groups) == 0)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		    "there is no value '%.60s'; expected: %s", key,
+		    "unknown attribute '%.60s'; expected one of: %s", key,
 		    value_names(&call->arena, groups));
 	if (json_is_array(given) && !value_is_list(type->form))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, member_field(edit, field, key),

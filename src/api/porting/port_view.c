@@ -311,7 +311,8 @@ port_view_of_path(struct port_view *out, struct http_call *call)
 		status = port_view_read_file(out, call);
 	if (status == ERR_NOT_FOUND)
 		http_refuse(call, 404, ERROR_CODE_NO_ORDER, NULL,
-		    "you have no port order with this id; 'e164ctl port list' shows yours");
+		    "you have no port order with this id: check it against the list of your "
+		    "orders");
 	else if (status != OK)
 		http_fail(call, status, NULL);
 	return status == OK;

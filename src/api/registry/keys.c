@@ -230,9 +230,14 @@ read_role(struct http_call *call, struct key_record *key, const char *role, cons
 		    "expected authority, carrier, transfer or reader");
 	if (ocn == NULL && key->role == ROLE_CARRIER)
 		ocn = http_default_carrier(call);
+	if (key->role == ROLE_CARRIER && (ocn == NULL || ocn[0] == '\0'))
+		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/ocn",
+		    "which carrier is the key for? Add `ocn` with its OCN");
 	if (ocn != NULL && (key->role != ROLE_CARRIER || !ocn_is_valid(blob_of_text(ocn))))
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/ocn",
-		    "a carrier's key, and no other, has an OCN: 1 to 16 characters of 0-9 and A-Z");
+		    "`ocn` cannot be '%.40s'; only a carrier's key has an OCN, of 1 to 16 "
+		    "characters of 0-9 and A-Z",
+		    ocn);
 	snprintf(key->ocn, sizeof key->ocn, "%s", ocn != NULL ? ocn : "");
 	return true;
 }
@@ -252,7 +257,8 @@ add_setting(
 	txt[0] = (char)len;
 	add_change(call, key, txt + 1);
 	return key_apply_setting(&key->record, (struct blob){ (const uint8_t *)txt, len + 1 }) ||
-	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field, "%s", KEY_SETTINGS_TEXT);
+	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field, "`%s` cannot be '%.70s': %s",
+		field + 1, value, KEY_SETTINGS_TEXT);
 }
 
 static void

@@ -69,9 +69,8 @@ begin(struct merger *merger, const struct image_version *version)
 	if (!attribute_in(carrier.rrsets, ATTRIBUTE_SUCCESSOR, &successor) ||
 	    !ocn_is_valid(successor) || blob_equal(successor, old))
 		return http_refuse(call, 409, ERROR_CODE_UNKNOWN_OCN, NULL,
-		    "%s has no successor: the authority names one with 'e164ctl carrier set %s "
-		    "successor=OCN'",
-		    call->args[0], call->args[0]);
+		    "%s has no successor: the authority must first set the carrier's successor",
+		    call->args[0]);
 	if (call->actor.role != ROLE_AUTHORITY && !blob_is(successor, call->actor.ocn))
 		return http_refuse(call, 403, ERROR_CODE_NOT_AUTHORIZED, NULL,
 		    "only its successor and the authority merge a carrier");

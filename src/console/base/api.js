@@ -41,7 +41,8 @@ addEventListener('stale', () => unanswered.clear());
 // A message of the registrar as a sentence. `shown` are the number or field that the page shows
 // beside it, which the sentence need not repeat.
 export function sentence(message, ...shown) {
-	let text = message.replace(/\.$/, '');
+	// The registrar writes parameters of the API in backticks. Advice to use one does not apply here.
+	let text = message.replace(/; [^;]*`\w+`.*|\.$/, '').replace(/`(\w+)`/g, '$1');
 	for (const name of shown) if (name) text = text.replace(`${name}: `, '');
 	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }

@@ -134,9 +134,8 @@ async function run({ csv, ...options }, isDryRun) {
 }
 
 function problemOf({ line, number, detail }) {
-	// The registrar names the options of e164ctl.
 	const text = detail.replace(
-		/--(assignments|force|take-over)|(?<=sheet with )--ocn/,
+		/`(assignments|force|take_over)`|(?<=sheet with )`ocn`/,
 		t('the option above'),
 	);
 	const problem = api.sentence(text, line && number);
@@ -203,7 +202,7 @@ async function apply(place, job) {
 const confirmLoss = (place, job, loss, removed) =>
 	ask(
 		t('Is this the whole sheet?'),
-		html`<p>${api.sentence(loss.detail.replace(/, then use --force$/, ''))}</p>
+		html`<p>${api.sentence(loss.detail.replace(/, then use `force`$/, ''))}</p>
 			${removed.length > 0 && lineTable(GROUPS.removed, removed)}`,
 		t('Apply the sheet'),
 		() => apply(place, { ...job, force: true }),

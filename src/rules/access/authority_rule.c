@@ -18,7 +18,7 @@ check_carrier(struct validation *validation, const struct write_set_name *name, 
 	if (status != OK || write_set_has_explicit(carrier))
 		return status;
 	return validation_violation(validation, name->change, ERROR_CODE_UNKNOWN_OCN, name->owner,
-	    "no carrier has the OCN %.*s; 'e164ctl carrier add' makes one", (int)ocn.len,
+	    "no carrier has the OCN %.*s: correct it, or add that carrier first", (int)ocn.len,
 	    (const char *)ocn.data);
 }
 
@@ -36,8 +36,8 @@ check_given(struct validation *validation, struct write_set_name *name)
 	if (name->losing.len > 0 && !name->is_holder_known)
 		return validation_violation(validation, name->change, ERROR_CODE_NOT_HOLDER,
 		    name->owner,
-		    "%.*s holds it: to change that, name the holder (the prerequisite _has; in an "
-		    "import the column 'from', or --take-over)",
+		    "%.*s holds it: to change that, port or transfer it, and name its current "
+		    "holder",
 		    (int)before.ocn.len, (const char *)before.ocn.data);
 	return check_carrier(validation, name, ocn);
 }

@@ -26,8 +26,7 @@ type_error(uint16_t type)
 	case TYPE_DNSKEY:
 	case TYPE_CDS:
 	case TYPE_CDNSKEY:
-		return "the registry makes these records from its keys: see 'e164ctl dnssec "
-		       "status'";
+		return "the registry makes these records from its DNSSEC keys: leave them out";
 	case TYPE_DNAME:
 		return "DNAME is not supported: DNS would disagree with the API and the port list "
 		       "about the numbers below it";

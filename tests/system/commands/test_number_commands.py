@@ -41,7 +41,7 @@ class Commands(unittest.TestCase):
         self.assertEqual(self.shown("02079460150?country=GB&formatted=true")["formatted"],
                          "+44 20 7946 0150")
         self.assertEqual(self.by("1510", "show --country 44", span).stdout.count("assigned"), 101)
-        self.assertIn("too few digits for its block or pool", self.by(
+        self.assertIn("too short for its block or pool", self.by(
             "1510", "release --force 44207946010..44207946019", expect=2).stderr)
         self.assertIn("not a range", self.by("1510", "history --country GB", span, expect=1).stderr)
         self.by("1510", "port-code --for 5678 --country GB", span)

@@ -127,7 +127,7 @@ class Attributes(unittest.TestCase):
         for words, advice in (
                 ("cnam=A cnam=B", "one value"), ("coordinates=40", "degrees"),
                 ("coordinates=nan,1", "degrees"), ("contact=,", "a list"),
-                ("naptr_sip=none", "expected: route"), ("subscriber.cnam=A", "no value"),
-                ("zip=1 subscriber.zip=2", "twice"), ("ocn=1510", "no value")):
+                ("naptr_sip=none", "one of: route"), ("subscriber.cnam=A", "unknown attribute"),
+                ("zip=1 subscriber.zip=2", "twice"), ("ocn=1510", "unknown attribute")):
             self.assertIn(advice, self.ctl("set", "12015550500", *words.split(), expect=1).stderr)
         self.ctl("carrier", "set", "1510", "name=A", "name=B", expect=2)

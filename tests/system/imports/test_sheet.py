@@ -197,14 +197,14 @@ class Sheet(Registry):
 class LaterImports(Registry):
     """An ordinary import does not surprise later."""
 
-    def test_a_grown_range_names_the_commands_that_complete_it(self):
+    def test_a_grown_range_names_the_values_to_unset(self):
         for last, host in ("14", "old"), ("19", "old"), ("19", "new"):
             text = f"first,last,ocn,route\n+12015550110,+120155501{last},A,sip:x@{host}\n"
             said = self.load(text)
             self.assertEqual(said.count("[inner-block]") > 0, host == "new")
-        while advised := re.findall(r"e164ctl (unset) '(\S+)' (\w+)", self.load(text)):
+        while advised := re.findall(r"(\S+) lies inside .* unset its (\w+)", self.load(text)):
             for words in advised:
-                self.ctl(*words)
+                self.ctl("unset", *words)
         self.assertEqual({self.served(12015550110 + i)[1] for i in range(10)}, {"new"})
 
     def test_an_undone_import_leaves_nothing_to_the_next(self):

@@ -48,9 +48,10 @@ csv_read__no_ocn__needs_a_value(void **state)
 	    "120*,,Jersey,\n+12,,,1\n120*,,,\n120*,,,07605\n",
 	    "2: *.0.2.1. 300 TXT \"location=Jersey\"\n"
 	    "3: 2.1.w. 300 TXT \"zip=1\"\n"
-	    "4:6! the row has neither an OCN nor any other value\n"
+	    "4:6! the row has only a number: add its carrier in a column 'ocn', or a value such as "
+	    "'route'\n"
 	    "5:8! zip: a block has no subscriber: to assign its numbers, write FIRST..LAST into "
-	    "'number', and use --assignments\nend\n");
+	    "'number', and use `assignments`\nend\n");
 }
 
 /* Columns may be missing or in another order. CRLF, a byte order mark, empty
@@ -138,8 +139,7 @@ csv_read__bad_lines__said_and_passed(void **state)
 	    "5:1! '1234567890123456': a number has at most 15 digits\n"
 	    "6:5! '-': ocn: expected an OCN: 1 to 16 characters of 0-9 and A-Z\n"
 	    "7:5! 'abcd': ocn: expected an OCN: 1 to 16 characters of 0-9 and A-Z\n"
-	    "8:10! 'http://x': route: expected a URI like sip:{number}@host, or a regexp that "
-	    "begins with '!'\n"
+	    "8:10! 'http://x': route: expected a SIP address such as sip:{number}@sbc.example.com\n"
 	    "9:10! 'sip:a!b': route: a '!' in the URI: write it as %21\n"
 	    "10:10! 'sip:a\\2': route: the placeholders are {number} or \\1, {digits} and {last4}\n"
 	    "11:10! 'sip:a b': route: the URI has a blank or a character that is not ASCII: "
@@ -149,8 +149,8 @@ csv_read__bad_lines__said_and_passed(void **state)
 	    "14:7! a quote inside a field: enclose the field in quotes and write the quote twice\n"
 	    "15:5! '...': ocn: this column takes no line break or other control character\n"
 	    "16:5! neither UTF-8 nor Windows-1252 text\n"
-	    "17:1! '030 555123': the registry has no country: write + and the country code, or "
-	    "name the country (--country)\n"
+	    "17:1! '030 555123': the registry has no country: write + and the country code; or "
+	    "name one with `country`\n"
 	    "18: 3.1. 300 TXT \"ocn=1510\"\nend\n");
 }
 
@@ -250,7 +250,7 @@ csv_read__range__fewest_rows(void **state)
 	    "7: *.6.9.9.9. 300 TXT \"ocn=1510\"\n"
 	    "8:1! '+99970..+99979': a range in 'number' is ambiguous: use the columns 'first' and "
 	    "'last' for an "
-	    "allocation, or --assignments for numbers in use\nend\n");
+	    "allocation, or `assignments` for numbers in use\nend\n");
 }
 
 /* `digits` widens the lengths of a range, but adds no number outside it. */

@@ -1,0 +1,143 @@
+"""An error speaks of what the user typed, and advises only what exists in the user's channel."""
+
+import pathlib
+import re
+import unittest
+
+from fixtures import api, fixture, update_fixture
+
+HELD, FREE = "+12015550123", "+12015550130"
+HELD_NAME, FREE_NAME = (".".join(number[:0:-1]) for number in (HELD, FREE))
+
+FILES = {
+    "dids.csv": "did,destination\n",
+    "typo.csv": "number,cname\n",
+    "bare.csv": f"number\n{FREE}\n",
+    "held.csv": f"number,ocn\n{HELD},5678\n",
+    "range.csv": f"number,ocn\n{FREE}..+12015550135,1510\n",
+    "typo.yaml": "stat: registry\n",
+}
+
+# Each row has a mistake, and a part of its message.
+E164CTL = [
+    (f"allocate {FREE}", "which carrier gets the number? Add --ocn"),
+    (f"allocate {FREE} --ocn 9999", "add that carrier first; the authority can use --force"),
+    (f"allocate {FREE} --ocn at&t", "--ocn cannot be 'at&t'"),
+    ("allocate 201-555-013 --ocn 1510", "'201-555-013': +1201555013 is 1 digit too short"),
+    ("allocate 201-555-013000 --ocn 1510", "2 digits too long"),
+    ("allocate +1201555* --count many", "--count: expected 1 to"),
+    (f"set {HELD} route=10.0.0.5:5060", "try 'sip:{number}@10.0.0.5:5060'"),
+    (f"set {HELD} route=http://pbx", "route: expected a SIP address"),
+    (f"set {HELD} cname=BOB", "unknown attribute 'cname'"),
+    (f"set {HELD} contact=bob", "contact: expected a number"),
+    (f"set {HELD} cnam BOB", "'cnam': expected NAME=VALUE"),
+    (f"set {FREE} cnam=BOB", "allocate it first"),
+    (f"lock {FREE}", "allocate it first [not-allocated]"),
+    (f"shwo {HELD}", "did you mean 'show'?"),
+    (f"show {HELD} --country USA", "--country cannot be 'USA'"),
+    ("list --status active", "--status cannot be 'active'"),
+    ("available +1201 --size 5", "--size must be 1, 10"),
+    ("available +1201 --pattern %", "--pattern takes"),
+    ("history --type port", "--type cannot be 'port'"),
+    ("history --since yesterday", "found 'yesterday'"),
+    ("report --by day", "--by cannot be 'day'"),
+    ("pool open +1202 --days-off weekend", "pool +1202: days-off: expected"),
+    ("pool open +999", "give it with --digits"),
+    ("pool close +1303", "there is no pool +1303"),
+    ("carrier add 1510", "carrier 1510 exists already"),
+    ("carrier set 1510 nmae=First", "unknown name 'nmae'"),
+    ("carrier set 1510 default_route=sbc.example", "carrier 1510: default-route: expected"),
+    ("key add bob --role carrier", "which carrier is the key for? Add --ocn"),
+    ("key add bob --role carrier --ocn 1510 --scope write", "--scope cannot be 'write'"),
+    ("key revoke nobody", "no active key nobody"),
+    (f"port {HELD}", "which carrier gets the number? Add --"),
+    (f"port-code {HELD} --for 5678 --hours 9999", "--hours cannot be 9999"),
+    ("port list --status done", "--status cannot be 'done'"),
+    ("release +1201777*", "to release it anyway, use --force"),
+    ("import dids.csv", "'did', 'destination': name two columns 'number' and 'route'"),
+    ("import dids.csv", "run the same command again\n"),
+    ("import typo.csv", "'cname': rename it to 'cnam'"),
+    ("import bare.csv", "add its carrier in a column 'ocn'"),
+    ("import held.csv", "use --take-over"),
+    ("import range.csv", "or --assignments"),
+]
+
+E164D = [
+    ("--conifg typo.yaml", "conifg"),
+    ("typo.yaml", "typo.yaml is not an option"),
+    ("--config missing.yaml", "missing.yaml: error: cannot be opened"),
+    ("--config typo.yaml", "'stat'; did you mean 'state'?"),
+    ("--state registry --ocn 1510", "--ocn needs --import"),
+]
+
+API = [
+    (("POST", "/v1/numbers", {"numbers": [FREE]}), "Add `carrier`"),
+    (("POST", "/v1/numbers", {"number": FREE}), "unknown name 'number'; expected: numbers"),
+    (("POST", "/v1/numbers", {"numbers": [FREE], "carrier": 1510}), "`carrier` must be a string"),
+    (("POST", "/v1/numbers", {"numbers": [FREE], "carrier": "9999"}), "add that carrier first"),
+    (("POST", "/v1/numbers/release", {"numbers": ["+1201777*"]}), "use `force`"),
+    (("GET", "/v1/numbers?limit=5000"), "`limit` cannot be '5000'"),
+    (("GET", "/v1/events?since=yesterday"), "`since` cannot be 'yesterday'"),
+    (("GET", "/v1/carriers/9999"), "no carrier has the OCN 9999"),
+    (("POST", "/v1/carriers/1510", {}), "carrier 1510 exists already"),
+    (("POST", "/v1/carriers/1510/merge"), "1510 has no successor"),
+    (("PATCH", "/v1/pools/+999", {"open": True}), "give it with `digits`"),
+    (("GET", "/v1/ports/12"), "no port order with this id"),
+]
+
+UPDATE = [
+    ((HELD_NAME, "cname=BOB"), "cname"),
+    ((HELD_NAME, "ocn=5678"), "1510 holds it"),
+    ((FREE_NAME, "ocn=9999"), "the authority can use the prerequisite _force"),
+    ((FREE_NAME[2:], "ocn=1510"), "numbers there have 11 digits"),
+    (("*.1.2.3.4.5.9.9.9", "ocn=1510"), "give `digits`"),
+]
+
+COMMAND_LINE = re.compile(r"e164ctl|--[a-z]")
+
+
+class Mistakes(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.registrar = fixture.Registrar()
+        cls.registrar.init("--country", "US")
+        cls.registrar.start()
+        cls.addClassCleanup(cls.registrar.stop)
+        for line in ("pool open +1201", "carrier add 1510", "carrier add 5678",
+                     f"allocate {HELD} +1201777* --ocn 1510 route=sip:{{number}}@sbc.example"):
+            cls.registrar.ctl(*line.split())
+        cls.key = update_fixture.authority(cls.registrar)
+        cls.folder = pathlib.Path(fixture.scratch())
+        for name, text in FILES.items():
+            (cls.folder / name).write_text(text)
+
+    def check(self, table, message_of, foreign):
+        """`foreign` matches the vocabulary of other channels."""
+        wrong = [f"{mistake}: {message}" for mistake, part in table
+                 if part not in (message := message_of(mistake)) or re.search(foreign, message)]
+        self.assertFalse(bool(wrong), "\n".join(wrong))
+
+    def error_of(self, program, *words):
+        done = fixture.run([fixture.program(program), *words], expect=None, cwd=self.folder)
+        self.assertIn(done.returncode, (1, 2), words)
+        return done.stderr
+
+    def test_e164ctl_names_its_options(self):
+        command = ("e164ctl", "--config", self.registrar.config)
+        self.check(E164CTL, lambda line: self.error_of(*command, *line.split()),
+                   r"`|the member|prerequisite|\._")
+
+    def test_e164d_names_its_arguments(self):
+        self.check(E164D, lambda line: self.error_of("e164d", *line.split()), "`")
+
+    def test_the_api_names_its_parameters(self):
+        client = api.Client(self.registrar, self.key)
+        self.check(API, lambda call: client.call(*call).body["detail"], COMMAND_LINE)
+
+    def test_an_update_gets_advice_for_dns(self):
+        def reason(record):
+            name, text = record
+            request = update_fixture.message(self.key, fixture.ZONE)
+            request.add(name, 60, "TXT", f'"{text}"')
+            return update_fixture.send(self.registrar.address, request).reason
+        self.check(UPDATE, reason, COMMAND_LINE)
