@@ -78,7 +78,7 @@ updatePool: |
       --json '{"open": true, "digits": "11", "consent_hours": 72}'
 transferBlocks: |
   curl -u $AUTHORITY $API/v1/transfers --json '{
-      "numbers": ["+12015927*"], "from": "1510", "ocn": "5678",
+      "numbers": ["+12015927*"], "from": "1510", "to": "5678",
       "set": {"properties": {"route": "sip:{number}@next.example"}}}'
 getAuthority: curl $API/v1/authority
 updateAuthority: |

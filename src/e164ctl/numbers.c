@@ -130,6 +130,17 @@ load_value(const char *name, const char *text, struct reason *reason)
 	return certificates_load_first(text + 1, reason);
 }
 
+static int
+read_frozen(struct job *job, const char *text)
+{
+	json_t *values = values_of(job);
+
+	if (json_object_get(values, "frozen") != NULL ||
+	    json_object_set_new(values, "frozen", rest_parse_flag(text)) != 0)
+		return tool_usage(job->tool, "expected either frozen=yes or frozen=no");
+	return EXIT_DONE;
+}
+
 /* Add NAME=VALUE to the fields. A name that is repeated gets an array of its values. */
 static int
 read_value(struct job *job, char *word)
@@ -144,6 +155,8 @@ read_value(struct job *job, char *word)
 		return tool_usage(job->tool,
 		    "use --new-pin-file FILE for a PIN: others on this machine can read the "
 		    "command line");
+	if (strcmp(word, "frozen") == 0)
+		return read_frozen(job, text);
 	json_t *earlier = json_object_get(fields_of(job), word);
 	json_t *value = load_value(word, text, &reason);
 	if (json_is_string(earlier))
@@ -265,6 +278,10 @@ run_unset(const struct tool *tool)
 	if (code == EXIT_DONE && *job.words == NULL)
 		code = tool_usage(tool, "expected a name, such as cnam");
 	for (char **word = job.words; code == EXIT_DONE && *word != NULL; word++) {
+		if (strcmp(*word, "frozen") == 0) {
+			code = read_frozen(&job, "no");
+			continue;
+		}
 		json_t *object = strcmp(*word, "pin") == 0 ? values_of(&job) : fields_of(&job);
 		if (strchr(*word, '=') != NULL ||
 		    json_object_set_new(object, *word, json_null()) != 0)
@@ -279,8 +296,7 @@ set_lock(const struct tool *tool, bool is_locked)
 	struct job job = patch_job(tool, is_locked ? "locked" : "unlocked");
 
 	int code = begin(&job, ONLY_NUMBERS);
-	json_object_set_new(values_of(&job), "locks",
-	    json_pack("{sb}", tool_flag(tool, "all") ? "all" : "port", is_locked));
+	json_object_set_new(values_of(&job), "locks", json_pack("{sb}", "port", is_locked));
 	if (code == EXIT_DONE)
 		code = copy_pin(&job, "pin-file", values_of(&job), "current_pin");
 	return job_finish(&job, code);
@@ -349,11 +365,7 @@ run_release(const struct tool *tool)
 		.path = "/v1/numbers/release",
 		.print = print_release };
 
-	const int code = begin(&job, ONLY_NUMBERS);
-	/* this route takes "force" in the body, not in the query */
-	if (json_object_del(job.query, "force") == 0)
-		json_object_set_new(job.body, "force", json_true());
-	return job_finish(&job, code);
+	return job_finish(&job, begin(&job, ONLY_NUMBERS));
 }
 
 int
@@ -376,12 +388,12 @@ run_transfer(const struct tool *tool)
 		.tool = tool, .method = "POST", .path = "/v1/transfers", .done = "transferred"
 	};
 
-	if (!tool_flag(tool, "from") || !tool_flag(tool, "ocn"))
+	if (!tool_flag(tool, "from") || !tool_flag(tool, "to"))
 		return tool_usage(
-		    tool, "expected --from with the present carrier, and --ocn with the new one");
+		    tool, "expected --from with the present carrier, and --to with the new one");
 	const int code = begin_with_values(&job);
 	copy_option(&job, "from", "from");
-	copy_option(&job, "ocn", "ocn");
+	copy_option(&job, "to", "to");
 	return job_finish(&job, code);
 }
 
@@ -466,7 +478,7 @@ run_port(const struct tool *tool)
 	int code = begin_with_values(&job);
 	copy_option(&job, "code", "code");
 	copy_option(&job, "from", "from");
-	copy_option(&job, "ocn", "to");
+	copy_option(&job, "to", "to");
 	copy_option(&job, "reference", "reference");
 	if (tool_flag(tool, "manual"))
 		json_object_set_new(job.body, "activation", json_string("manual"));

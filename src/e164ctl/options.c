@@ -1,6 +1,7 @@
 /*
  * Reads a command line by the synopsis of its command. Options may stand
- * anywhere, as --name VALUE or --name=VALUE, and are never abbreviated.
+ * anywhere, as --name VALUE or --name=VALUE, and are never abbreviated. In
+ * their names, _ is the same as -.
  */
 #include "e164ctl/tool.h"
 
@@ -20,13 +21,36 @@ static const char common[] = "[--config FILE] [--state DIR] [--set NAME=VALUE ..
 
 enum option_kind { UNKNOWN, FLAG, VALUE, VALUES };
 
+void
+tool_respell(char *word, char separator)
+{
+	for (; *word != '\0' && *word != '='; word++) {
+		if (*word == '-' || *word == '_')
+			*word = separator;
+	}
+}
+
+static struct tool_option
+option_named(const char *name, size_t len)
+{
+	struct tool_option option = { .value = NULL };
+
+	snprintf(option.name, sizeof option.name, "%.*s", (int)len, name);
+	tool_respell(option.name, '-');
+	return option;
+}
+
 /* In a synopsis, "--name X" has a value, and "--name X ..." can repeat. */
 static enum option_kind
 kind_in(const char *synopsis, const char *name, size_t len)
 {
+	const struct tool_option option = option_named(name, len);
+
+	if (len >= sizeof option.name)
+		return UNKNOWN;
 	for (const char *at = synopsis; (at = strstr(at, "--")) != NULL;) {
 		at += 2;
-		if (strncmp(at, name, len) != 0 || strchr(" ]|", at[len]) == NULL)
+		if (strncmp(at, option.name, len) != 0 || strchr(" ]|", at[len]) == NULL)
 			continue;
 		at += len;
 		if (at[0] != ' ' || strchr("[-|", at[1]) != NULL)
@@ -113,7 +137,7 @@ tool_set_option(struct tool *tool, const char *name, size_t len, const char *val
 {
 	tool->options = xrealloc(tool->options, (tool->n_options + 1) * sizeof *tool->options);
 	struct tool_option *option = &tool->options[tool->n_options++];
-	snprintf(option->name, sizeof option->name, "%.*s", (int)len, name);
+	*option = option_named(name, len);
 	option->value = value;
 }
 

@@ -771,6 +771,14 @@ rest_number(const json_t *object, const char *name)
 	return (uint64_t)json_integer_value(json_object_get(object, name));
 }
 
+json_t *
+rest_parse_flag(const char *text)
+{
+	if (strcmp(text, "yes") != 0 && strcmp(text, "no") != 0)
+		return NULL;
+	return json_boolean(text[0] == 'y');
+}
+
 bool
 rest_flag(const json_t *object, const char *name)
 {

@@ -106,6 +106,9 @@ const char *rest_text(const json_t *object, const char *name);
 uint64_t rest_number(const json_t *object, const char *name);
 bool rest_flag(const json_t *object, const char *name);
 
+/* Convert "yes" or "no" to a boolean. @return NULL: it is neither. */
+json_t *rest_parse_flag(const char *text);
+
 /* A string in a member that is an array; "" if there is none. */
 const char *rest_text_at(const json_t *object, const char *name, size_t index);
 

@@ -76,7 +76,7 @@ print_status(const json_t *number)
 	    until[0] != '\0' ? " until " : "", until, rest_flag(number, "ported") ? ", ported" : "",
 	    strcmp(rest_text(number, "kind"), "sub-block") == 0 ? ", a sub-block" : "",
 	    rest_flag(locks, "port") ? ", locked against ports" : "",
-	    rest_flag(locks, "all") ? ", frozen" : "");
+	    rest_flag(number, "frozen") ? ", frozen" : "");
 	layout_field("Status", text.text);
 	layout_field("Reason", rest_text(number, "reserved"));
 	print_carrier("Last holder", json_object_get(number, "last_carrier"));

@@ -68,6 +68,9 @@ bool tool_is_common_option(const char *word);
  */
 char *tool_reword(const struct tool *tool, const char *message);
 
+/* Replace each - and _ in the NAME of "NAME" or "NAME=VALUE" with the separator. */
+void tool_respell(char *word, char separator);
+
 /* Add an option. @param len of name. @param value must outlive the tool. */
 void tool_set_option(struct tool *tool, const char *name, size_t len, const char *value);
 

@@ -35,9 +35,8 @@ read_arguments(const struct tool *tool)
 		    tool, "expected an action id, a number, or both; or else --by and --since");
 		return NULL;
 	}
-	json_t *body = json_pack("{ss*,ss*,ss*,ss*,sb,sb}", "action_id", action, "number", number,
-	    "key", key, "since", key != NULL ? since : NULL, "last", action == NULL && key == NULL,
-	    "force", tool_flag(tool, "force"));
+	json_t *body = json_pack("{ss*,ss*,ss*,ss*,sb}", "action_id", action, "number", number,
+	    "key", key, "since", key != NULL ? since : NULL, "last", action == NULL && key == NULL);
 	if (body == NULL)
 		tool_usage(tool, "an argument is not UTF-8");
 	return body;
@@ -97,7 +96,8 @@ run_undo(const struct tool *tool)
 
 	if (call.body == NULL)
 		return EXIT_USAGE;
-	call.query = json_pack("{sb}", "dry_run", tool_flag(tool, "dry-run"));
+	call.query = json_pack(
+	    "{sb,sb}", "dry_run", tool_flag(tool, "dry-run"), "force", tool_flag(tool, "force"));
 	int code = rest_progress(tool, &call);
 	if (call.status == 200 && call.answer != NULL && !tool_flag(tool, "json"))
 		print_result(tool, call.answer);

@@ -58,8 +58,7 @@ inherit_category(uint16_t type, struct blob rdata)
 		return naptr_category(rdata);
 	if (type != TYPE_TXT)
 		return hash_of(type, (struct blob){ .data = NULL });
-	/* One lock must not override the other: different people set them. */
-	if (!attribute_read(&attribute, rdata) || attribute.id == ATTRIBUTE_LOCK)
+	if (!attribute_read(&attribute, rdata))
 		return hash_of(type, rdata);
 	return attribute.id == ATTRIBUTE_LRN ? CATEGORY_LRN : hash_of(type, attribute.name);
 }

@@ -7,7 +7,7 @@
  *	call route     NAPTR sip, voice:*, h323, iax
  *	routing number NAPTR pstn:*; TXT lrn=
  *	a service      other NAPTR, by the name before the colon
- *	an attribute   TXT attribute=value; each lock= value separately
+ *	an attribute   TXT attribute=value
  *	a type         all others: CERT, URI
  *
  * For example, a number with its own sms:tel still inherits the block's call

@@ -121,7 +121,7 @@ monitor_on_leader(struct monitor *monitor, uint32_t leader)
 }
 
 /* Find the largest carrier. Log once when it reaches the limit for carriers
- * that have no quota=. */
+ * that have no quota-percent=. */
 static void
 check_largest(struct monitor *monitor, const struct image_usage *usage)
 {

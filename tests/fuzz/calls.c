@@ -45,11 +45,11 @@ static const struct {
 	    "0|1|20|1970-01-01T00:00:00Z|2020-02-29|2020-01-01/2999-01-01|"
 	    "2999-01-01T00:00:00.5+01:00|9999-12-31T23:59:60Z|0000-01-01" },
 	{ "pin current_pin", "tulip-49382177|tulip-49382177|8351|random|daisy-7710394" },
-	{ "set", "{fields properties properties subscriber pin locks reserved" },
+	{ "set", "{fields properties properties subscriber pin locks frozen reserved" },
 	{ "properties", "{route naptr lrn cnam otc certificate location x-a" },
 	{ "subscriber", "{assignee zip location coordinates contact x-a" },
 	{ "fields", "{route naptr lrn cnam assignee contact lock digits ocn" },
-	{ "locks", "{port all" },
+	{ "locks", "{port" },
 	{ "claimant", "{name account zip" },
 	{ "route default_route", "sip:{number}@a.example|tel:+12015550100|=null" },
 	{ "naptr", "[rule" },
@@ -68,7 +68,7 @@ static const struct {
 	  "quota_percent pin_attempts_per_day pending_limit",
 	    "=0|=1|=1|=2|=7|=10|=15|=100" },
 	{ "dry_run force take_over keep_going assignments allocations brief last open frozen "
-	  "learner columns table port all",
+	  "learner columns table port",
 	    "=true|=true|=false" },
 	{ "cursor", "$next|$next|1|120|1201556-|999999999999999|0-0|9-1" },
 	{ "id action_id", "$id|$action_id" },
@@ -297,7 +297,7 @@ write_record(FILE *out)
 		return;
 	text[0] = (char)strlen(pick(text + 1, NAME_CAP,
 	    "ocn=1510 ocn=5678 digits=3-15 digits=6 origin=none list=plan zip=1 "
-	    "aging-until=2999-01-01 reserved=a lock=all x-a=\xff a",
+	    "aging-until=2999-01-01 reserved=a frozen=yes x-a=\xff a",
 	    " "));
 	const struct row_record record = {
 		.rr = { owner_blob(&owner), type, CLASS_IN, 300,

@@ -76,7 +76,7 @@ struct undo_job {
 };
 
 static bool
-read_body(struct undo_job *job)
+read_request(struct undo_job *job)
 {
 	struct http_call *call = job->call;
 	const char *action = NULL;
@@ -84,10 +84,10 @@ read_body(struct undo_job *job)
 	const char *key = NULL;
 	const char *since = NULL;
 	int is_last = false;
-	int is_forced = false;
 
-	if (!http_unpack(call, "{s?s,s?s,s?s,s?s,s?b,s?b}", "action_id", &action, "number", &number,
-		"key", &key, "since", &since, "last", &is_last, "force", &is_forced))
+	if (!http_unpack(call, "{s?s,s?s,s?s,s?s,s?b}", "action_id", &action, "number", &number,
+		"key", &key, "since", &since, "last", &is_last) ||
+	    !http_parameter_flag(call, "force", &job->is_forced))
 		return false;
 	if ((action != NULL) + (key != NULL) + is_last != 1 || (key != NULL) != (since != NULL) ||
 	    (action == NULL && is_last != (number != NULL)))
@@ -95,7 +95,6 @@ read_body(struct undo_job *job)
 		    "expected 'action_id', or 'key' and 'since', or 'number' and 'last'");
 	job->is_by_key = key != NULL;
 	job->is_last = is_last;
-	job->is_forced = is_forced;
 	job->has_number = number != NULL;
 	if (action != NULL && !action_parse(&job->action, blob_of_text(action)))
 		return http_refuse(call, 404, ERROR_CODE_NOT_FOUND, "/action_id",
@@ -647,7 +646,7 @@ http_undo(struct http_call *call)
 {
 	struct undo_job job = { .call = call };
 
-	if (!read_body(&job))
+	if (!read_request(&job))
 		return;
 	job.codes = json_object();
 	if (job.is_last)

@@ -121,7 +121,7 @@ http_transfer(struct http_call *call)
 	const char *to;
 
 	if (edit == NULL || !edit_read_numbers(edit) || (from = edit_add_from(edit)) == NULL ||
-	    (to = edit_add_holder(edit, "/ocn")) == NULL ||
+	    (to = edit_add_holder(edit, "/to")) == NULL ||
 	    !edit_add_values(edit, json_object_get(call->body, "set"), "/set"))
 		return;
 	for (size_t i = 0; i < edit->n_subjects; i++) {
@@ -133,7 +133,7 @@ http_transfer(struct http_call *call)
 		return;
 	}
 	if (strcmp(from, to) == 0) {
-		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/ocn",
+		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/to",
 		    "expected a carrier other than %s", from);
 		return;
 	}
@@ -174,12 +174,9 @@ void
 http_release(struct http_call *call)
 {
 	struct number_edit *edit = edit_create(call);
-	int force = false;
 
-	if (edit == NULL || !edit_read_numbers(edit) ||
-	    !http_unpack(call, "{s?b}", "force", &force))
+	if (edit == NULL || !edit_read_numbers(edit))
 		return;
-	edit->is_forced = force;
 	order_inner_first(edit);
 	submit_status(edit, "status=released");
 }

@@ -31,7 +31,7 @@ add_attribute(const struct text_visitor *visitor, struct blob rdata)
 	struct attribute a;
 
 	if (!attribute_read(&a, rdata) || a.id == ATTRIBUTE_OCN || a.id == ATTRIBUTE_RESERVED ||
-	    a.id == ATTRIBUTE_LOCK || a.id == ATTRIBUTE_COUNT)
+	    a.id == ATTRIBUTE_LOCK || a.id == ATTRIBUTE_FROZEN || a.id == ATTRIBUTE_COUNT)
 		return;
 	if (a.id == ATTRIBUTE_ROUTE)
 		a.value = blob_of_text("none");
@@ -152,10 +152,9 @@ number_values_json(struct blob rrsets, struct number_locks *locks)
 				json_object_set_new(values, "coordinates",
 				    json_pack("[ff]", degrees_of(rdata.data + 4),
 					degrees_of(rdata.data + 8)));
-			} else if (locks != NULL && rrset.type == TYPE_TXT &&
-			    attribute_is(rdata, ATTRIBUTE_LOCK, &lock)) {
-				locks->has_port |= blob_is(lock, "port");
-				locks->has_all |= blob_is(lock, "all");
+			} else if (locks != NULL && rrset.type == TYPE_TXT) {
+				locks->has_port |= attribute_is(rdata, ATTRIBUTE_LOCK, &lock);
+				locks->is_frozen |= attribute_is(rdata, ATTRIBUTE_FROZEN, &lock);
 			}
 		}
 	}

@@ -32,7 +32,7 @@ void number_each_text(struct blob rrsets, const struct text_visitor *visitor);
 
 struct number_locks {
 	bool has_port;
-	bool has_all;
+	bool is_frozen;
 };
 
 /* Describe records by the schema Properties, or Subscriber for whois data.

@@ -241,9 +241,11 @@ is_of_kind(struct number_scan *scan, const struct scan_item *item)
 		    rrset_find(item->answer.rrsets, TYPE_NAPTR, &rrset);
 	case ONLY_PORTED:
 		return item->state.is_ported;
-	case ONLY_LOCKED:
-		return attribute_in(
-		    node_served(&scan->arena, &item->answer), ATTRIBUTE_LOCK, &lock);
+	case ONLY_LOCKED: {
+		const struct blob served = node_served(&scan->arena, &item->answer);
+		return attribute_in(served, ATTRIBUTE_LOCK, &lock) ||
+		    attribute_in(served, ATTRIBUTE_FROZEN, &lock);
+	}
 	default:
 		return true;
 	}

@@ -178,27 +178,31 @@ set_fields(struct number_edit *edit, json_t *fields, const char *field)
 	return is_valid;
 }
 
+/* Add or delete a text, as a boolean member says. @param value NULL: do neither. */
+static bool
+set_flag(struct number_edit *edit, const json_t *value, const char *text, const char *field)
+{
+	if (value == NULL)
+		return true;
+	if (!json_is_boolean(value))
+		return http_refuse(
+		    edit->call, 400, ERROR_CODE_FORMAT, field, "expected true or false");
+	const struct edit_record record = { .section = SECTION_UPDATE,
+		.rclass = json_is_true(value) ? CLASS_IN : CLASS_NONE,
+		.ttl = json_is_true(value) ? edit->ttl : 0,
+		.field = field };
+	edit_add_text(edit, record, text);
+	return true;
+}
+
 /* @param locks NULL: there are none. */
 static bool
 set_locks(struct number_edit *edit, json_t *locks, const char *field)
 {
-	const char *name;
-	json_t *value;
-
-	if (locks != NULL && !http_check_members(edit->call, locks, field, "port all"))
+	if (locks != NULL && !http_check_members(edit->call, locks, field, "port"))
 		return false;
-	json_object_foreach(locks, name, value)
-	{
-		const struct edit_record record = { .section = SECTION_UPDATE,
-			.rclass = json_is_true(value) ? CLASS_IN : CLASS_NONE,
-			.ttl = json_is_true(value) ? edit->ttl : 0,
-			.field = member_field(edit, field, name) };
-		if (!json_is_boolean(value))
-			return http_refuse(edit->call, 400, ERROR_CODE_FORMAT, record.field,
-			    "expected true or false");
-		edit_add_text(edit, record, strcmp(name, "all") == 0 ? "lock=all" : "lock=port");
-	}
-	return true;
+	return set_flag(
+	    edit, json_object_get(locks, "port"), "lock=port", member_field(edit, field, "port"));
 }
 
 /* Present a PIN as a prerequisite, or set or remove it as a change. */
@@ -248,6 +252,8 @@ edit_add_values(struct number_edit *edit, json_t *values, const char *field)
 		return false;
 	if (!set_locks(
 		edit, json_object_get(values, "locks"), member_field(edit, field, "locks")) ||
+	    !set_flag(edit, json_object_get(values, "frozen"), "frozen=yes",
+		member_field(edit, field, "frozen")) ||
 	    !set_fields(edit, fields, member_field(edit, field, "fields")) ||
 	    !set_group(edit, GROUP_SUBSCRIBER, json_object_get(values, "subscriber"),
 		member_field(edit, field, "subscriber")) ||

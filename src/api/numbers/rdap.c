@@ -57,14 +57,12 @@ static json_t *
 describe_status(struct blob rrsets)
 {
 	json_t *status = json_pack("[s]", "active");
-	json_t *locks = values_of(rrsets, ATTRIBUTE_LOCK);
+	struct blob value;
 
-	for (size_t i = 0; i < json_array_size(locks); i++) {
-		const char *lock = json_string_value(json_array_get(locks, i));
-		json_array_append_new(status,
-		    json_string(strcmp(lock, "all") == 0 ? "locked" : "transfer prohibited"));
-	}
-	json_decref(locks);
+	if (attribute_in(rrsets, ATTRIBUTE_FROZEN, &value))
+		json_array_append_new(status, json_string("locked"));
+	if (attribute_in(rrsets, ATTRIBUTE_LOCK, &value))
+		json_array_append_new(status, json_string("transfer prohibited"));
 	return status;
 }
 

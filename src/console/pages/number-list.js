@@ -161,10 +161,12 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 
 const inherits = (row, name) => row.inherited?.includes(name);
 
-function stateOf({ number, digits, parts, aging_until: until, locks, status, ported, allocation }) {
+function stateOf(row) {
+	const { number, digits, parts, aging_until: until, status, ported, allocation } = row;
 	if (until) return state('aging', t('Aging until {day}', { day: day(until) }));
 	if (status === 'reserved') return state('locked', t('Reserved'));
-	if (locks?.all || locks?.port) return state('locked', locks.all ? t('Frozen') : t('Locked'));
+	if (row.frozen) return state('locked', t('Frozen'));
+	if (row.locks?.port) return state('locked', t('Locked'));
 	if (parts && isBlock(number)) return t('{n} blocks', { n: figure(parts.length) });
 	const size = sizeOf({ number, digits });
 	if (isBlock(number)) return size ? t('Block of {n}', { n: figure(size) }) : t('Block');
@@ -625,7 +627,7 @@ function releaseMany(rows) {
 					'again',
 				);
 			const request = numbers =>
-				api.change('POST', 'numbers/release', { numbers, force: true });
+				api.change('POST', 'numbers/release', { numbers }, { query: { force: true } });
 			// A block is released after what is in it.
 			return bulk(
 				rows.toReversed(),

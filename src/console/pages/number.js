@@ -64,7 +64,7 @@ export async function numberPage(query, number) {
 			<h1>${tel(number, num.parent)}</h1>
 			${STATUS_WORDS[num.status] && state('used', STATUS_WORDS[num.status])}
 			${num.locks?.port && state('locked', t('Locked'))}
-			${num.locks?.all && state('locked', t('Frozen'))}
+			${num.frozen && state('locked', t('Frozen'))}
 			<span class="right">${isOurs && actions(num)}</span>
 		</div>
 		<p class="lead">${about(num, isOurs, history)}</p>
@@ -204,9 +204,9 @@ function navigation(number) {
 const patch = (number, values) => api.change('PATCH', `numbers/${number}`, values);
 
 function actions(num) {
-	const { number, locks = {} } = num;
+	const { number, frozen, locks = {} } = num;
 	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
-		data-off=${!!(locks.all && me.ocn)} @click=${() => act(num)}>${name}</button>`;
+		data-off=${!!(frozen && me.ocn)} @click=${() => act(num)}>${name}</button>`;
 	const code = isPortable(num) && button(t('Port code'), askCode, 'port');
 	const reinstate = onClick(async () => {
 		await api.change('POST', 'numbers/reinstate', { numbers: [number] });
@@ -231,16 +231,16 @@ function actions(num) {
 		!me.ocn && num.kind === 'allocation' && button(t('Transfer'), askTransfer, 'all'),
 		!me.ocn &&
 			confirmButton({
-				verb: locks.all ? t('Unfreeze') : t('Freeze'),
+				verb: frozen ? t('Unfreeze') : t('Freeze'),
 				object: spell(number),
 				look: '',
-				text: locks.all
+				text: frozen
 					? t('Its carrier can change, port and release it again.')
 					: t(
 							'Nobody else can change, port or release it until you unfreeze it. Calls still work.',
 						),
-				act: () => freeze(number, !locks.all),
-				done: locks.all
+				act: () => freeze(number, !frozen),
+				done: frozen
 					? t('{number} is unfrozen.', { number: spell(number) })
 					: t('{number} is frozen.', { number: spell(number) }),
 			}),
@@ -254,8 +254,8 @@ function actions(num) {
 }
 
 async function freeze(number, isOn) {
-	await patch(number, { locks: { all: isOn } });
-	if (!isOn && (await api.getNumber(number)).locks?.all)
+	await patch(number, { frozen: isOn });
+	if (!isOn && (await api.getNumber(number)).frozen)
 		throw new Problem(t('Its whole block is frozen. Open the block, and unfreeze that.'));
 }
 
@@ -369,8 +369,9 @@ function effectsOfRelease({ number, kind }, dryRun) {
 async function askRelease(num) {
 	const { number } = num;
 	const [verb, wanted] = [releaseVerb(num), spell(prefixOf(number))];
+	const numbers = [number];
 	const send = query =>
-		api.change('POST', 'numbers/release', { numbers: [number], force: true }, { query });
+		api.change('POST', 'numbers/release', { numbers }, { query: { ...query, force: true } });
 	ask(
 		t('{verb} {object}?', { verb, object: spell(number) }),
 		html`${paragraphs(effectsOfRelease(num, await send({ dry_run: true })))}

@@ -154,8 +154,8 @@ function openOrder(order) {
 	</section>`;
 }
 
-function lockTask({ number, locks }, { warning }) {
-	if (locks.all)
+function lockTask({ number, locks, frozen }, { warning }) {
+	if (frozen)
 		return task(
 			t('Frozen'),
 			t('The numbering authority has frozen this number. Calls still work.'),
@@ -183,8 +183,8 @@ function lockTask({ number, locks }, { warning }) {
 	);
 }
 
-function portTask({ number, carrier: holder, locks }) {
-	const isLocked = locks?.port || locks?.all;
+function portTask({ number, carrier: holder, locks, frozen }) {
+	const isLocked = locks?.port || frozen;
 	const port = () =>
 		ask(
 			t('Port to another carrier'),

@@ -1,5 +1,5 @@
 /*
- * Enforces lock=port and lock=all: who may set them, and what they block. The
+ * Enforces lock=port and frozen=yes: who may set them, and what they block. The
  * engine thread calls this.
  */
 #include "rules/access/lock_rule.h"
@@ -23,42 +23,27 @@ lock_rule_is_lock(uint16_t type, struct blob rdata)
 {
 	struct blob value;
 
-	return type == TYPE_TXT && attribute_is(rdata, ATTRIBUTE_LOCK, &value);
+	return type == TYPE_TXT &&
+	    (attribute_is(rdata, ATTRIBUTE_LOCK, &value) ||
+		attribute_is(rdata, ATTRIBUTE_FROZEN, &value));
 }
 
 /* Whether records have this lock. */
 static bool
-has_lock(struct blob rrsets, const char *wanted)
+has_lock(struct blob rrsets, enum attribute_id lock)
 {
-	struct rrset rrset;
-	struct blob rdata;
 	struct blob value;
 
-	if (!rrset_find(rrsets, TYPE_TXT, &rrset))
-		return false;
-	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (attribute_is(rdata, ATTRIBUTE_LOCK, &value) && blob_is(value, wanted))
-			return true;
-	}
-	return false;
+	return attribute_in(rrsets, lock, &value);
 }
 
 enum status
-lock_rule_add(
-    struct validation *validation, struct write_set_name *name, size_t at, struct blob value)
+lock_rule_add(struct validation *validation, struct write_set_name *name, size_t at)
 {
-	/* refuse even with _force: an unknown lock would protect nothing */
-	if (!blob_is(value, "port") && !blob_is(value, "all"))
-		return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE, name->owner,
-		    "a lock is lock=port or lock=all");
-	if (blob_is(value, "port") && write_set_class(name)->kind != NAME_NUMBER)
+	if (write_set_class(name)->kind != NAME_NUMBER)
 		return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE, name->owner,
 		    "lock=port is for numbers, not for blocks");
-	if (validation_is_privileged(validation))
-		return OK;
-	if (!blob_is(value, "port"))
-		return refuse(validation, at, name->owner, "only the authority sets lock=all");
-	if (validation_has_pin(validation, name->owner))
+	if (validation_is_privileged(validation) || validation_has_pin(validation, name->owner))
 		return OK;
 	return refuse(
 	    validation, at, name->owner, "its subscriber locks it, so this needs the number's PIN");
@@ -74,7 +59,7 @@ is_carrier_frozen(bool *out, struct validation *validation, struct blob ocn)
 		return OK;
 	const struct owner owner = ocn_owner(ocn);
 	enum status status = write_set_get(&carrier, &validation->write_set, owner_blob(&owner));
-	*out = status == OK && has_lock(carrier->before.rrsets, "all");
+	*out = status == OK && has_lock(carrier->before.rrsets, ATTRIBUTE_FROZEN);
 	return status;
 }
 
@@ -97,13 +82,13 @@ is_frozen(bool *out, struct validation *validation, struct write_set_name *name)
 {
 	struct lineage lineage;
 
-	*out = has_lock(write_set_before(name), "all");
+	*out = has_lock(write_set_before(name), ATTRIBUTE_FROZEN);
 	enum status status = lineage_find(&lineage, &validation->write_set, name, BEFORE);
 	if (status != OK || lineage.carrier == NULL)
 		return status;
-	*out = *out || has_lock(lineage.carrier->before.rrsets, "all");
+	*out = *out || has_lock(lineage.carrier->before.rrsets, ATTRIBUTE_FROZEN);
 	for (size_t i = 1; i < lineage.n && !*out; i++)
-		*out = has_lock(lineage.names[i]->before.rrsets, "all");
+		*out = has_lock(lineage.names[i]->before.rrsets, ATTRIBUTE_FROZEN);
 	return OK;
 }
 
@@ -168,7 +153,7 @@ lock_rule_check_inside(struct validation *validation)
 			continue;
 		const enum name_kind kind = write_set_class(name)->kind;
 		if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||
-		    !has_lock(name->before.rrsets, "all"))
+		    !has_lock(name->before.rrsets, ATTRIBUTE_FROZEN))
 			continue;
 		enum status status = holder_find(&before, write_set, name, BEFORE);
 		if (status == OK)
@@ -185,31 +170,21 @@ lock_rule_check_inside(struct validation *validation)
 bool
 lock_rule_is_port_locked(const struct write_set_name *number)
 {
-	return number->before_release.len == 0 && has_lock(number->before.rrsets, "port");
+	return number->before_release.len == 0 && has_lock(number->before.rrsets, ATTRIBUTE_LOCK);
 }
 
 bool
-lock_rule_has(const struct write_set_name *name, const char *lock, enum moment moment)
+lock_rule_has(const struct write_set_name *name, enum attribute_id lock, enum moment moment)
 {
 	struct blob value;
 
 	if (moment == BEFORE)
 		return has_lock(write_set_before(name), lock);
-	if (!name->is_decoded)
-		return has_lock(name->now.rrsets, lock);
-	for (const struct write_set_rrset *set = name->sets; set != NULL; set = set->next) {
-		for (const struct write_set_record *one = set->records;
-		     set->type == TYPE_TXT && one != NULL; one = one->next) {
-			if (attribute_is(one->rdata, ATTRIBUTE_LOCK, &value) &&
-			    blob_is(value, lock))
-				return true;
-		}
-	}
-	return false;
+	return attribute_now(name, lock, &value);
 }
 
 bool
-lock_rule_adds(const struct write_set_name *number, const char *lock)
+lock_rule_adds(const struct write_set_name *number, enum attribute_id lock)
 {
 	return lock_rule_has(number, lock, NOW) && !lock_rule_has(number, lock, BEFORE);
 }
@@ -217,7 +192,7 @@ lock_rule_adds(const struct write_set_name *number, const char *lock)
 bool
 lock_rule_is_added(const struct write_set_name *number)
 {
-	return lock_rule_adds(number, "port") || lock_rule_adds(number, "all");
+	return lock_rule_adds(number, ATTRIBUTE_LOCK) || lock_rule_adds(number, ATTRIBUTE_FROZEN);
 }
 
 /* Whether the holder agrees to the port of a locked number, or still has to. */
@@ -236,7 +211,7 @@ is_by_holder(const struct validation *validation, const struct write_set_name *n
 enum status
 lock_rule_port(struct validation *validation, const struct write_set_name *name)
 {
-	if (has_lock(write_set_before(name), "all"))
+	if (has_lock(write_set_before(name), ATTRIBUTE_FROZEN))
 		return refuse(validation, name->change, name->owner, "the authority has frozen it");
 	if (!lock_rule_is_port_locked(name) || is_by_holder(validation, name))
 		return OK;

@@ -6,12 +6,12 @@
  * block. Setting the lock requires the PIN, from the subscriber or from the
  * holder on the subscriber's behalf. The holder removes it.
  *
- * lock=all: only the authority can change anything, and only the authority sets
+ * frozen=yes: only the authority can change anything, and only the authority sets
  * and removes the lock. At <ocn>._ocn it freezes everything that the carrier
  * holds, and makes the carrier's keys read-only.
  *
  * A carrier cannot lock a number on its own, or it could keep a subscriber from
- * leaving. lock=port applies to numbers only. lock=all at a block covers
+ * leaving. lock=port applies to numbers only. frozen=yes at a block covers
  * everything that its holder has inside. Only a delete of its exact text
  * removes a lock; a port does not.
  *
@@ -24,17 +24,17 @@
 #include "rules/validation.h"
 
 /*
- * Check that the client may add a lock.
- * @param at index of the change. @param value of lock=, valid.
+ * Check that the client may add lock=port.
+ * @param at index of the change.
  * @return see validation.h.
  */
 MUST_CHECK enum status lock_rule_add(
-    struct validation *validation, struct write_set_name *name, size_t at, struct blob value);
+    struct validation *validation, struct write_set_name *name, size_t at);
 
 /* Refuse the request of a frozen carrier. @return see validation.h. */
 MUST_CHECK enum status lock_rule_actor(struct validation *validation);
 
-/* Whether the record is a lock, which no delete of a type or name removes. */
+/* Whether the record is lock= or frozen=, which no delete of a type or name removes. */
 bool lock_rule_is_lock(uint16_t type, struct blob rdata);
 
 /*
@@ -47,14 +47,14 @@ MUST_CHECK enum status lock_rule_check(struct validation *validation);
 /* Whether a number had lock=port before the request and was not aging. */
 bool lock_rule_is_port_locked(const struct write_set_name *number);
 
-/* Whether a name itself has a lock: "port" or "all". It may have both. */
-bool lock_rule_has(const struct write_set_name *name, const char *lock, enum moment moment);
+/* Whether a name itself has a lock: ATTRIBUTE_LOCK or ATTRIBUTE_FROZEN. */
+bool lock_rule_has(const struct write_set_name *name, enum attribute_id lock, enum moment moment);
 
 /* Whether a number has a lock now that it did not have before the request. */
 bool lock_rule_is_added(const struct write_set_name *number);
 
-/* The same for one lock: "port" or "all". */
-bool lock_rule_adds(const struct write_set_name *number, const char *lock);
+/* The same for one of the two locks. */
+bool lock_rule_adds(const struct write_set_name *number, enum attribute_id lock);
 
 /* Refuse if the authority has frozen a number or block.
  * @param at index of the change. @return see validation.h. */

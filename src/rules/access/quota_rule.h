@@ -16,7 +16,7 @@
  * remains for the others, and no configuration is needed. All its records,
  * public and private, are limited to a fraction of the free disk space, and so
  * is the history that it generates in a day (replica/history_quota.h). The
- * authority can override the defaults: `quota=30` at <ocn>._ocn allows 30
+ * authority can override the defaults: `quota-percent=30` at <ocn>._ocn allows 30
  * percent of each. The disk that counts is the smallest among the voters
  * (replica/voter_disks.h).
  *

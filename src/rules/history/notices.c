@@ -21,6 +21,8 @@ is_notified(const struct history_event *event)
 	case EVENT_PORT_CODE_ISSUED:
 	case EVENT_LOCKED:
 	case EVENT_UNLOCKED:
+	case EVENT_FROZEN:
+	case EVENT_UNFROZEN:
 	case EVENT_PIN_WRONG:
 		return true;
 	default:

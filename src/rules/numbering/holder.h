@@ -43,7 +43,7 @@ MUST_CHECK enum status record_carry(
     struct write_set *write_set, struct write_set_name *name, uint16_t type, struct blob rdata);
 
 /* Records with the flag SURVIVES_PORT count against no limit after a port. */
-enum { PORT_KEPT_MAX = 3 }; /* records of a name: cnam= and two locks */
+enum { PORT_KEPT_MAX = 3 }; /* records of a name: cnam=, lock= and frozen= */
 
 /* The fact that a number or block stands for. That of a written name is final
  * after numbering_rule_apply. */

@@ -62,8 +62,8 @@ implied_reason(const struct write_set_name *name, enum moment moment)
 
 	if (attribute_at(name, moment, ATTRIBUTE_STATUS, &value) && blob_is(value, "reserved"))
 		return "by status";
-	if (lock_rule_has(name, "all", moment))
-		return "by lock";
+	if (lock_rule_has(name, ATTRIBUTE_FROZEN, moment))
+		return "by freeze";
 	return NULL;
 }
 

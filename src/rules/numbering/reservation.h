@@ -26,7 +26,7 @@ MUST_CHECK enum status reservation_check_around(
     struct validation *validation, struct write_set_name *name);
 
 /*
- * Reserve each written name without a holder while it has lock=all or
+ * Reserve each written name without a holder while it has frozen=yes or
  * status=reserved. The authority can only mean to close it.
  * @return see validation.h.
  */

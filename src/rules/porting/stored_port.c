@@ -134,7 +134,7 @@ find_gainer(struct blob *out, struct validation *validation)
 
 	*out = blob_of_text(order->to);
 	enum status status = get_carrier(&old, validation, *out);
-	if (status != OK || order->keeps_ocn || lock_rule_has(old, "all", BEFORE) ||
+	if (status != OK || order->keeps_ocn || lock_rule_has(old, ATTRIBUTE_FROZEN, BEFORE) ||
 	    !attribute_before(old, ATTRIBUTE_SUCCESSOR, &successor) || !ocn_is_valid(successor))
 		return status;
 	status =

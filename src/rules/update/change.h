@@ -7,7 +7,7 @@
  * - No delete removes the ocn= of a number or block, just as none removes the
  *   SOA and the last NS of a zone (3.4.2.3). Clients that edit by deleting and
  *   adding never lose a number.
- * - Only a delete of its exact text removes a lock= (lock_rule.h).
+ * - Only a delete of its exact text removes lock= or frozen= (lock_rule.h).
  * - `status=released` releases a number or block (release.h).
  *
  * The engine thread calls this.

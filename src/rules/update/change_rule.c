@@ -120,11 +120,9 @@ change_rule_text(struct validation *validation, struct write_set_name *name, siz
 	if (status != OK)
 		return validation_violation(
 		    validation, at, error_code, rr->owner, "%s", reason.text);
-	/* lock_rule_add decides about locks */
-	if (attribute_has(attribute.id, AUTHORITY_ONLY) && attribute.id != ATTRIBUTE_LOCK &&
-	    !validation_is_privileged(validation))
+	if (attribute_has(attribute.id, AUTHORITY_ONLY) && !validation_is_privileged(validation))
 		return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORIZED, rr->owner,
-		    "only the authority sets a carrier's %.*s=", (int)attribute.name.len,
+		    "only the authority sets %.*s=", (int)attribute.name.len,
 		    (const char *)attribute.name.data);
 	if (reason.text[0] != '\0')
 		validation_warn_change(validation, WARNING_CODE_LONG_VALUE, at, "%s", reason.text);

@@ -120,7 +120,7 @@ class Commands(unittest.TestCase):
         self.by("1510", f"reinstate {number}", expect=1)
         self.assertEqual(self.by("5678", f"reinstate {number}").stdout,
                          f"{spelled} is reinstated\n")
-        self.registrar.ctl("port", number, "--from", "5678", "--ocn", "1510")
+        self.registrar.ctl("port", number, "--from", "5678", "--to", "1510")
         self.assertEqual(self.shown(number)["carrier"]["ocn"], "1510")
 
     def test_values_have_the_names_of_the_api(self):

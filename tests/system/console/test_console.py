@@ -26,7 +26,7 @@ class Routes(unittest.TestCase):
         cls.first.ok("POST", "/v1/numbers", {"numbers": ["+1201555*"]})
         for last, values in enumerate((
                 {"properties": {"route": "sip:a@first.example"}},
-                {"locks": {"all": True}},
+                {"frozen": True},
                 {"pin": PIN, "subscriber": {"assignee": "Jo"}})):
             api.operator(cls.registrar).ok(
                 "PATCH", f"/v1/numbers/+1201555000{last}", values)
@@ -580,7 +580,7 @@ class Screens(ConsoleTest):
         page.open("numbers/+12015550105")
         page.press("Freeze +1 201 555 0105", "Freeze")
         self.screen("number-frozen", "is frozen", "Unfreeze")
-        self.assertIn("lock=all", self.answer("12015550105"))
+        self.assertIn("frozen=yes", self.answer("12015550105"))
         page.press("Unfreeze +1 201 555 0105", "Unfreeze")
         page.sees("is unfrozen")
         self.sign_in("9031")

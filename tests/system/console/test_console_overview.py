@@ -32,7 +32,7 @@ class Overview(ConsoleTest):
         self.assertNotIn("foreign_lrn", self.client("5678").get("/v1/carriers/5678"))
         for words in ("--dry-run",), ():
             self.assertIn("[foreign-lrn-default]", ctl(
-                "transfer", "+1201777*", "--from", "5678", "--ocn", "1510", *words).stderr)
+                "transfer", "+1201777*", "--from", "5678", "--to", "1510", *words).stderr)
         self.sign_in("5678", "overview")
         self.screen("overview-lrn", "Your default +12017770000 is outside your blocks")
 

@@ -89,7 +89,7 @@ class Shortcuts(Registry):
 
     def test_lock_of_a_block(self):
         for is_locked in True, False:
-            self.api[None].ok("PATCH", "/v1/numbers/+1201555*", {"locks": {"all": is_locked}})
+            self.api[None].ok("PATCH", "/v1/numbers/+1201555*", {"frozen": is_locked})
             self.assertEqual(self.found("only=locked"), ["+1201555*", "+12015550001"] * is_locked)
 
     def test_look_up_of_any_size_and_text(self):
@@ -202,7 +202,7 @@ class Lists(Registry):
             "block": {"number": "+1201555*",
                       "carrier": {"ocn": "1510", "name": "1510"}},
             "pool": "+1201", "properties": {"cnam": "ANVIL"}, "inherited": [],
-            "locks": {"port": False, "all": False}})
+            "locks": {"port": False}, "frozen": False})
         for who in "1510", "transfer", "5678", "reader", None:
             got = self.api[who].call("GET", path)
             is_private = who not in ("1510", "transfer")
@@ -380,8 +380,7 @@ class Reports(Registry):
         first, second = cls.api["1510"], cls.api["5678"]
         first.ok("POST", "/v1/numbers/release", {"numbers": ["+12015920001"]})
         second.ok("POST", "/v1/numbers", {"numbers": ["+12015929*"]})
-        second.ok("POST", "/v1/numbers/release",
-                  {"numbers": ["+12015929*"], "force": True})
+        second.ok("POST", "/v1/numbers/release?force=true", {"numbers": ["+12015929*"]})
 
     def report(self, words="", who=None):
         text = self.by(who, f"report {words} --format csv")

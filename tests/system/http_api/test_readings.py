@@ -40,8 +40,8 @@ class Readings(unittest.TestCase):
         order = {"numbers": [self.number]}
         for due, code in (after(7 * DAY, "%F"), 2), (after(DAY, "%FT%T"), 2), (after(-360), 1):
             self.assertEqual(self.gainer.refusal("POST", "/v1/ports", {**order, "due": due})[0], 422)
-            self.ctl("UTC", "port", self.number, "--from", "H", "--ocn", "G", "--due", due, expect=code)
-        self.ctl("UTC", "port", self.number, "--from", "H", "--ocn", "G", "--due", after(-120))
+            self.ctl("UTC", "port", self.number, "--from", "H", "--to", "G", "--due", due, expect=code)
+        self.ctl("UTC", "port", self.number, "--from", "H", "--to", "G", "--due", after(-120))
 
     def test_the_api_reads_a_date_as_the_whole_day(self):
         path = f"/v1/events?number={self.number[1:]}"

@@ -50,7 +50,7 @@ def fact_of(item, items):
         route=own.get("route"), lrn=own.get("lrn"), cnam=own.get("cnam"), pstn=pstn_of(own),
         assignee=item.get("subscriber", {}).get("assignee"), has_pin=item.get("has_pin") or None,
         code=code and (code["for"], code["by"]),
-        is_locked=locks.get("port") or None, is_frozen=locks.get("all") or None)
+        is_locked=locks.get("port") or None, is_frozen=item.get("frozen") or None)
 
 
 @functools.cache

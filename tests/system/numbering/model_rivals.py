@@ -261,8 +261,8 @@ class Feud:
             [f"ocn={self.loser}", "cnam=NEST", "digits=12"])))
 
     def release(self):
-        return self.ask(self.loser, "POST", "/v1/numbers/release", {
-            "numbers": [self.chance.choice([self.number] * 3 + [self.block])], "force": True})
+        return self.ask(self.loser, "POST", "/v1/numbers/release?force=true", {
+            "numbers": [self.chance.choice([self.number] * 3 + [self.block])]})
 
     def take_back(self):
         return self.ask(self.chance.choice([self.loser, *self.losers]), "POST", self.chance.choice(
@@ -270,8 +270,8 @@ class Feud:
 
     def undo(self):
         actor, action = self.chance.choice(self.actions[-self.chance.choice([2, 99]):])
-        said = self.ask(self.loser if actor == AUTHORITY else actor, "POST", "/v1/undo", {
-            "action_id": action, "force": self.chance.random() < 0.3})
+        said = self.ask(self.loser if actor == AUTHORITY else actor, "POST",
+                        "/v1/undo" + "?force=true" * (self.chance.random() < 0.3), {"action_id": action})
         if said:
             self.pins.clear()
         return said

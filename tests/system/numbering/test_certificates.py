@@ -103,10 +103,10 @@ class Certificates(unittest.TestCase):
             make("+12015559999", "+12015561000"))), INVALID)
         self.assertEqual(self.signers(number), pem + self.pem["1510"])
         self.assertEqual(self.signers("+12015560003"), self.pem["1510"])
-        self.registrar.ctl("port", number, "--from", "1510", "--ocn", "5678")
+        self.registrar.ctl("port", number, "--from", "1510", "--to", "5678")
         self.assertEqual(self.signers(number), self.pem["5678"])
         self.operator.ok("POST", "/v1/transfers", {
-            "numbers": ["+12015560*"], "from": "1510", "ocn": "5678"})
+            "numbers": ["+12015560*"], "from": "1510", "to": "5678"})
         self.assertEqual(self.signers("+12015560002"), self.pem["5678"])
         self.assertEqual(self.signers("+4930123456"), "")
 

@@ -221,11 +221,31 @@ class Changes(unittest.TestCase):
         self.assertEqual(self.problem(self.first, *release, {"numbers": [block]}),
                          (409, "in-use", block, None))
         for named, status in ([block, number], "aging"), ([block], "assigned"):
-            self.first.ok(*release, {"numbers": named, "force": True})
+            self.first.ok("POST", "/v1/numbers/release?force=true", {"numbers": named})
             self.assertEqual(self.show(number)["status"], status)
             self.assertEqual(self.show("+12015600002")["status"], "aging")
             self.first.ok("POST", "/v1/numbers/reinstate", {"numbers": named})
             self.assertEqual(self.show(number)["subscriber"], {"zip": "07605"})
+
+    def test_only_the_authority_freezes(self):
+        number = "+12015550291"
+        self.allocate(number)
+        self.assertEqual(self.problem(self.first, "PATCH", f"/v1/numbers/{number}", {"frozen": True}),
+                         (403, "not-authorized", number, None))
+        self.registrar.ctl("set", number, "frozen=maybe", expect=2)
+        for command, word, event in (("set", "frozen=yes", "frozen"), ("set", "frozen=no", "unfrozen"),
+                                     ("set", "frozen=yes", "frozen"), ("unset", "frozen", "unfrozen")):
+            self.registrar.ctl(command, number, word)
+            self.assertEqual(self.show(number)["frozen"], event == "frozen")
+            events = self.first.ok("GET", f"/v1/events?number={number[1:]}")["items"]
+            self.assertEqual(events[-1]["type"], event)
+
+    def test_e164ctl_accepts_hyphens_and_underscores_in_names(self):
+        for word, limit in ("pending-limit=700", 700), ("pending_limit=", None):
+            self.registrar.ctl("carrier", "set", "5678", word)
+            self.assertEqual(self.second.ok("GET", "/v1/carriers/5678").get("pending_limit"), limit)
+        self.assertIn("would be", self.registrar.ctl(
+            "allocate", "+12015550292", "--ocn", "1510", "--dry_run").stdout)
 
     def test_a_port_needs_its_proof(self):
         number = "+12015550203"

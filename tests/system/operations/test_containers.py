@@ -75,7 +75,7 @@ class Containers(unittest.TestCase):
         notifier.start("following events", beside=registrar)
         registrar.sh("e164ctl set +12015550101 contact=jo@example.org")
         registrar.sh("e164ctl key add admin.5678 --role carrier --ocn 5678")
-        registrar.sh("e164ctl port +12015550101 --from 1510 --ocn 5678 --manual")
+        registrar.sh("e164ctl port +12015550101 --from 1510 --to 5678 --manual")
         notifier.wait_for_log("mail for event")
         self.assertEqual(notifier.stop(), 0)
 

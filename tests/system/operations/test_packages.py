@@ -292,7 +292,7 @@ class CleanRoot(unittest.TestCase):
             done
             e164ctl allocate 12015550123 --ocn 1510 contact=jo@example.org
             e164ctl set 12015550123 --new-pin >pin
-            e164ctl port 12015550123 --from 1510 --ocn 5678 --pin-file pin""")
+            e164ctl port 12015550123 --from 1510 --to 5678 --pin-file pin""")
         self.soon("grep 'Your number .* moved' /var/mail/all")
 
     def back_up(self):

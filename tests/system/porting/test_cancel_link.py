@@ -117,7 +117,7 @@ class Link(unittest.TestCase):
         self.set_contact(number, AL)
         self.assertEqual((len(tokens), tokens_of(self.registrar, order)), (25, tokens))
         self.confirm(tokens[JO])
-        self.loser.ok("POST", "/v1/numbers/release", {"numbers": [number], "force": True})
+        self.loser.ok("POST", "/v1/numbers/release?force=true", {"numbers": [number]})
         self.loser.ok("POST", "/v1/numbers", {"numbers": [number]})
         self.set_contact(number, AL)
         self.assertEqual(tokens_of(self.registrar, order), {})

@@ -246,7 +246,7 @@ class Notify(Events):
         """The first warning stays, because one of its numbers is still ordered."""
         number, other = (self.allocate(contact=["jo@example.net"]) for _ in range(2))
         self.order([number, other])
-        self.registrar.ctl("port", number, "--from", "1510", "--ocn", "5678", "--manual")
+        self.registrar.ctl("port", number, "--from", "1510", "--to", "5678", "--manual")
         self.step(None, number, "cancel")
         for _ in range(10):
             self.order([number])
@@ -304,7 +304,7 @@ class Notify(Events):
 
     def test_the_authoritys_order_offers_no_cancellation(self):
         number = self.allocate(contact=["jo@example.net"])
-        self.registrar.ctl("port", number, "--from", "1510", "--ocn", "5678", "--manual")
+        self.registrar.ctl("port", number, "--from", "1510", "--to", "5678", "--manual")
         self.client("5678").refusal("POST", "/v1/ports", {"numbers": [number]})
         fixture.run(self.command("--once", "--carrier", "5678=noc@example.org"))
         self.assertNotIn("cancel", self.got["jo@example.net"][-1].get_content())

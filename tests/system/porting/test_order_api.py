@@ -88,7 +88,7 @@ class Orders(unittest.TestCase):
 
     def test_e164ctl_sends_and_shows_claimant_and_notes(self):
         ctl, (number,) = self.registrar.ctl, self.numbers()
-        ctl("port", number, "--from", "L", "--ocn", "G", "--manual", "--claimant", "Ada",
+        ctl("port", number, "--from", "L", "--to", "G", "--manual", "--claimant", "Ada",
             "--claimant-account", "A-7", "--claimant-zip", "07030", "--note", "first")
         ctl("port", "activate", number, "--note", "second")
         self.assertRegex(ctl("port", "show", number).stdout, "(?s)Ada.*A-7.*07030.*first.*ported.*second")
@@ -149,7 +149,7 @@ class Orders(unittest.TestCase):
         code = gainer.ok("POST", "/v1/port-codes", {"numbers": numbers, "for": "L"})["code"]
         back = loser.get(self.order(numbers, loser, code=code, note="home", set={"pin": "random"}))
         self.assertEqual((back["state"], back["note"]), ("completed", "home"))
-        for call in (("POST", "/v1/numbers/release", {"numbers": ["+1201643*"], "force": True}),
+        for call in (("POST", "/v1/numbers/release?force=true", {"numbers": ["+1201643*"]}),
                      ("POST", "/v1/numbers/release", {"numbers": numbers}),
                      ("POST", "/v1/keys", {"name": "more.L"}), ("DELETE", "/v1/keys/api.L")):
             self.assertEqual(loser.refusal(*call)[0], 403, call)
@@ -190,7 +190,7 @@ class Orders(unittest.TestCase):
                          ["+12017771000"])
         self.assertEqual(self.loser.refusal("POST", "/v1/numbers", {"numbers": ["+12017770999"]})[0], 409)
         self.assertIn("1000 ordered numbers stay", self.registrar.ctl(
-            "transfer", "+1201777*", "--from", "L", "--ocn", "T").stderr)
+            "transfer", "+1201777*", "--from", "L", "--to", "T").stderr)
         self.assertEqual(self.loser.ok("POST", path + "/approve")["state"], "completed")
         last = self.gainer.get("/v1/numbers/+12017770999")
         self.assertEqual((last["uri"], last["subscriber"]["zip"]),
@@ -310,14 +310,14 @@ class Orders(unittest.TestCase):
         number, = self.numbers()
         self.by("G", f"port {number} --manual")
         self.by("L", f"port approve {number}")
-        self.registrar.ctl("lock", number, "--all")
+        self.registrar.ctl("set", number, "frozen=yes")
         self.assertIn("failed", self.by("G", f"port activate {number} --dry-run", expect=1))
         self.assertIn("failed, reason locked", self.by("G", f"port activate {number}", expect=1))
 
     def test_the_losing_carrier_learns_only_the_kind_of_a_failure(self):
         number, = self.numbers()
         path = self.order([number]) + "/approve?dry_run=true"
-        self.registrar.ctl("lock", number, "--all")
+        self.registrar.ctl("set", number, "frozen=yes")
         (full,), (brief,) = (client.ok("POST", path)["warnings"]
                              for client in (self.operator, self.loser))
         self.assertEqual((brief["code"], brief["number"]), ("port-failed", number))

@@ -70,7 +70,7 @@ class Loser(Base):
         for body, force in itertools.product(
                 [*({"action_id": one} for one in (done["id"], done["action_id"], edit["action_id"])),
                  {"last": True}, {"key": "all.L", "since": self.registry.time_in(-2)}], (False, True)):
-            self.ask("L", "POST", "/v1/undo", {**body, "force": force})
+            self.ask("L", "POST", "/v1/undo" + "?force=true" * force, body)
             self.assertEqual(self.holder(number), "G", body)
 
     def test_its_secrets_and_sessions_end_with_the_port(self):
@@ -115,7 +115,7 @@ class Loser(Base):
             self.assert_refused("M", "POST", "/v1/ports", {
                 "numbers": [number], "code": self.code(number, "L", "M")})
             self.edit("L", number, current_pin=PIN, locks={"port": True})
-            self.must("L", "POST", "/v1/numbers/release", {"numbers": [number], "force": True})
+            self.must("L", "POST", "/v1/numbers/release?force=true", {"numbers": [number]})
             self.assertEqual(self.must("G", "POST", order + "/activate", {})["state"], "completed")
 
     def test_it_cannot_make_a_number_unportable_by_the_names_around_it(self):
@@ -259,14 +259,14 @@ class Gainer(Base):
             number = self.number(subscriber=data, pin=PIN)
             self.edit("L", number + "1", properties={"cnam": "DESK"}, subscriber=data)
             if is_aging:
-                self.must("L", "POST", "/v1/numbers/release", {"numbers": [number], "force": True})
+                self.must("L", "POST", "/v1/numbers/release?force=true", {"numbers": [number]})
             order = self.order(number, pin=PIN, set={"pin": PIN + "0"})
             paths = [order, "/v1/changes", f"/v1/records?number={number[1:]}", *(
                 path + number[1:] + tail for path in ("/v1/numbers/+", "/v1/events?number=") for tail in ("", "1"))]
             session = self.session(number, PIN + "0")
             heard = [self.registry.fetch(path, SUBSCRIBER, fields=session) for path in paths]
             undo = {"action_id": order.rpartition("/")[2]}
-            for path, body in (("undo?dry_run=true", undo), ("numbers/release", {"numbers": [number], "force": True}),
+            for path, body in (("undo?dry_run=true", undo), ("numbers/release?force=true", {"numbers": [number]}),
                                ("numbers/reinstate", {"numbers": [number]}), ("undo", undo)):
                 heard += [self.registry.fetch("/v1/" + path, "G", "POST", body),
                           *(self.registry.fetch(one, "G") for one in paths)]
@@ -345,7 +345,7 @@ class Gainer(Base):
         self.order(number, by="H", code=self.code(number, "G", "H"), set={"pin": PIN})
         self.edit("H", number, current_pin=PIN, locks={"port": True})
         again = self.order(number, code=self.code(number, "H", "G"), activation="manual")
-        self.ask(AUTHORITY, "POST", "/v1/undo", {"action_id": order.rpartition("/")[2], "force": True})
+        self.ask(AUTHORITY, "POST", "/v1/undo?force=true", {"action_id": order.rpartition("/")[2]})
         self.ask("G", "POST", again + "/activate", {})
         self.ask("G", "POST", "/v1/ports", {"numbers": [number], "pin": PIN})
         self.assertEqual(self.holder(number), "L")

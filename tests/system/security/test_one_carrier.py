@@ -117,7 +117,7 @@ class Fills(unittest.TestCase):
         self.assertEqual(update_fixture.send(self.registrar.address, made).rcode,
                          "NOERROR")
         made = update_fixture.message(update_fixture.authority(self.registrar))
-        made.add(f"1510._ocn.{fixture.ZONE}.", 300, "TXT", '"quota=90"')
+        made.add(f"1510._ocn.{fixture.ZONE}.", 300, "TXT", '"quota-percent=90"')
         self.assertEqual(update_fixture.send(self.registrar.address, made).rcode,
                          "NOERROR")
         self.assertGreater(self.fill(end), end)

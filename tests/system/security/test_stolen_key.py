@@ -132,7 +132,7 @@ class EachKey(Theft):
                 "certificates": [cf.make("1510")]}),
             ("POST", "/v1/carriers/4321/merge", None),
             ("POST", "/v1/carriers/6666", {"name": "Thief"}),
-            ("POST", "/v1/transfers", {"numbers": ["+1201556*"], "from": "5678", "ocn": "6666"}),
+            ("POST", "/v1/transfers", {"numbers": ["+1201556*"], "from": "5678", "to": "6666"}),
             ("DELETE", "/v1/carriers/9999", None),
             ("PATCH", "/v1/pools/1201", {"consent_hours": 1}),
             ("PATCH", "/v1/pools/1203", {"open": True}),

@@ -60,7 +60,7 @@ class Recovery(test_backup.Fixture):
         self.by("1510", "release", B)
         numbers = A, B, C, *range(12015570000, 12015570300)
         code = self.code(*numbers)
-        self.assertEqual(self.update((".".join(C[::-1]), "TXT", "lock=all")), 0)
+        self.assertEqual(self.update((".".join(C[::-1]), "TXT", "frozen=yes")), 0)
         self.back_up()
         self.assertEqual(self.come_back().count("\nport code of +"), len(numbers))
         for number in A, B, numbers[-1]:

@@ -120,7 +120,7 @@ class Undo(unittest.TestCase):
         lines = client.ok("POST", "/v1/undo" + query, body)
         self.assertEqual((lines[0]["type"], lines[0]["done"]), ("progress", 0))
         self.assertTrue(lines[-1]["ok"], lines)
-        self.assertEqual("action_id" in lines[-1], not query)
+        self.assertEqual("action_id" in lines[-1], "dry_run" not in query)
         return {name: lines[-1][name] for name in (
             "added", "changed", "removed", "unchanged", "refused") if lines[-1][name]}
 
@@ -150,7 +150,7 @@ class Undo(unittest.TestCase):
     def test_the_undo_of_a_transfer_keeps_routes_in_batches(self):
         values = [f"x-v{i}={'v' * 200}" for i in range(8)]
         self.allocate("+1201888*")
-        self.registrar.ctl("transfer", "+1201888*", "--from", 1510, "--ocn", 5678,
+        self.registrar.ctl("transfer", "+1201888*", "--from", 1510, "--to", 5678,
                            "route=sip:a@b.test", *values)
         action = self.operator.get("/v1/events?number=1201888*")["items"][-1]["action_id"]
         self.second.ok("POST", "/v1/numbers", {"numbers": ["+12018880000..+12018880999"]})
@@ -171,10 +171,10 @@ class Undo(unittest.TestCase):
         for number, counts in zip(numbers, ({"refused": 1}, {"removed": 1})):
             self.assertEqual(self.undo(self.first, action_id=action, number=number),
                              counts)
-        self.assertEqual(self.undo(self.first, action_id=action, force=True),
+        self.assertEqual(self.undo(self.first, "?force=true", action_id=action),
                          {"removed": 2, "unchanged": 1, "refused": 1})
         self.assertEqual(self.cnam(numbers[0]), "LATER")
-        self.undo(self.operator, action_id=action, force=True)
+        self.undo(self.operator, "?force=true", action_id=action)
         self.assertEqual(self.show(numbers[0])["status"], "available")
 
     def test_a_port_is_taken_back(self):

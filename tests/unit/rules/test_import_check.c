@@ -16,11 +16,11 @@ setup(void **state)
 	struct fixture *fixture = fixture_create();
 
 	fixture->now_ms = UINT64_C(1600000000000); /* 2020-09-13 */
-	fixture_add_txt(fixture, "1510._ocn", "lock=all");
-	fixture_add_txt(fixture, "5678._ocn", "lock=all");
+	fixture_add_txt(fixture, "1510._ocn", "frozen=yes");
+	fixture_add_txt(fixture, "5678._ocn", "frozen=yes");
 	fixture_add_txt(fixture, "*.1.1", "ocn=1510");
 	fixture_add_txt(fixture, "*.1.1", "digits=3-15");
-	fixture_add_txt(fixture, "*.1.1", "lock=all");
+	fixture_add_txt(fixture, "*.1.1", "frozen=yes");
 	fixture_add_txt(fixture, "1.1.1.1", "ocn=1510");
 	fixture_add_txt(fixture, "*.1.2", "ocn=1510");
 	fixture_add_txt(fixture, "*.1.2", "digits=3-15");

@@ -122,21 +122,21 @@ expect_frozen(struct fixture *fixture, const char *number, const char *whois)
 	snprintf(pin, sizeof pin, "_pin.%s", number);
 	fixture_delete_type(fixture, pin, TYPE_TXT);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
-	fixture_delete(fixture, number, TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_delete(fixture, number, TYPE_TXT, fixture_txt(fixture, "frozen=yes"));
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
 }
 
 /* The authority freezes a number. */
 static void
-lock_all__number__only_the_authority(void **state)
+frozen__number__only_the_authority(void **state)
 {
 	struct fixture *fixture = *state;
 
-	fixture_add_txt(fixture, "3.2.1", "lock=all");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_add_txt(fixture, "3.2.1", "frozen=yes");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	lock_port(fixture);
 	fixture_as_authority(fixture);
-	fixture_add_txt(fixture, "3.2.1", "lock=all");
+	fixture_add_txt(fixture, "3.2.1", "frozen=yes");
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
 	expect_frozen(fixture, "3.2.1", "3.2.1.w");
@@ -145,7 +145,7 @@ lock_all__number__only_the_authority(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "3.2.1", "cnam=SEIZED");
-	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "frozen=yes"));
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "3.2.1", "cnam=X");
@@ -155,7 +155,7 @@ lock_all__number__only_the_authority(void **state)
 
 /* At a block it counts for what its holder has inside, not for others. */
 static void
-lock_all__block__inherited(void **state)
+frozen__block__inherited(void **state)
 {
 	struct fixture *fixture = *state;
 
@@ -163,7 +163,7 @@ lock_all__block__inherited(void **state)
 	fixture_done(fixture);
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "2.5.2.1", "ocn=5678");
-	fixture_add_txt(fixture, "*.5.2.1", "lock=all");
+	fixture_add_txt(fixture, "*.5.2.1", "frozen=yes");
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
 	expect_frozen(fixture, "1.5.2.1", "1.5.2.1.w");
@@ -177,28 +177,28 @@ lock_all__block__inherited(void **state)
 
 /* A frozen carrier changes nothing, and its numbers do not move. */
 static void
-lock_all__carrier__keys_and_numbers(void **state)
+frozen__carrier__keys_and_numbers(void **state)
 {
 	struct fixture *fixture = *state;
 
-	fixture_add_txt(fixture, "1510._ocn", "lock=all");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_add_txt(fixture, "1510._ocn", "frozen=yes");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	fixture_as_authority(fixture);
-	fixture_add_txt(fixture, "1510._ocn", "lock=all");
+	fixture_add_txt(fixture, "1510._ocn", "frozen=yes");
 	fixture_add_txt(fixture, "1510._ocn", "successor=5678");
 	fixture_done(fixture);
 	fixture_as(fixture, "5678"); /* its delete leaves the lock */
-	fixture_delete(fixture, "1510._ocn", TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_delete(fixture, "1510._ocn", TYPE_TXT, fixture_txt(fixture, "frozen=yes"));
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
 	expect_frozen(fixture, "3.2.1", "3.2.1.w");
-	fixture_delete(fixture, "1510._ocn", TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_delete(fixture, "1510._ocn", TYPE_TXT, fixture_txt(fixture, "frozen=yes"));
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
 	fixture_pin(fixture, "3.2.1", true);
 	port(fixture, "5678", "ocn=5678");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
 	fixture_as_authority(fixture);
-	fixture_delete(fixture, "1510._ocn", TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_delete(fixture, "1510._ocn", TYPE_TXT, fixture_txt(fixture, "frozen=yes"));
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "3.2.1", "cnam=X");
@@ -210,7 +210,8 @@ lock_all__carrier__keys_and_numbers(void **state)
 static void
 lock__unknown__refused_for_the_authority(void **state)
 {
-	static const char *const texts[] = { "lock=some", "lock=", "lock=\303\274", "LOCK=Port" };
+	static const char *const texts[] = { "lock=some", "lock=", "lock=\303\274", "LOCK=Port",
+		"frozen=no" };
 	struct fixture *fixture = *state;
 
 	fixture_as_authority(fixture);
@@ -229,9 +230,9 @@ main(void)
 		TEST(lock_port__port__by_code_only),
 		TEST(lock_port__aging__pin_ports),
 		TEST(lock__deletes__only_by_its_text),
-		TEST(lock_all__number__only_the_authority),
-		TEST(lock_all__block__inherited),
-		TEST(lock_all__carrier__keys_and_numbers),
+		TEST(frozen__number__only_the_authority),
+		TEST(frozen__block__inherited),
+		TEST(frozen__carrier__keys_and_numbers),
 		TEST(lock__unknown__refused_for_the_authority),
 	};
 #undef TEST

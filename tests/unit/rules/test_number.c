@@ -506,11 +506,11 @@ attribute__deleted_by_name__goes(void **state)
 	fixture_add_txt(fixture, "7.7.7", "ocn=1510");
 	fixture_add_txt(fixture, "7.7.7", "cnam=A");
 	fixture_add_txt(fixture, "7.7.7", "x-a=1");
-	fixture_add_txt(fixture, "7.7.7", "lock=all");
+	fixture_add_txt(fixture, "7.7.7", "frozen=yes");
 	fixture_done(fixture);
 	delete_by_name(fixture, "7.7.7", "CNAM");
 	delete_by_name(fixture, "7.7.7", "ocn");
-	delete_by_name(fixture, "7.7.7", "lock");
+	delete_by_name(fixture, "7.7.7", "frozen");
 	delete_by_name(fixture, "7.7.7", "x-");
 	assert_false(fixture_has_txt(fixture, "7.7.7", "cnam=A"));
 	assert_int_equal(fixture_count(fixture, "7.7.7", TYPE_TXT), 3);

@@ -115,7 +115,7 @@ add_change(struct story *story, unsigned i, bool is_block)
 		"status=released", "status=released", "status=released", "status=reinstated" };
 	static const char *const by_authority[] = { "digits=3", "digits=4", "digits=5",
 		"digits=3-5", "digits=4-5", "list=plan", "status=returned", "reserved=x",
-		"location=X", "lock=all", "origin=AAAA", "aging-until=1970-01-01", "expire" };
+		"location=X", "frozen=yes", "origin=AAAA", "aging-until=1970-01-01", "expire" };
 	const char *name = name_for(story, is_block ? "*." : "", i, "");
 	const char *text = PICK(story, by_all);
 	struct fixture *fixture = story->fixture;
@@ -330,7 +330,7 @@ check_rights(struct story *story, struct subject subject, const struct number_st
 {
 	const bool is_proven =
 	    tn_count(story->proven) > 0 && tn_is_prefix(story->proven, subject.tn);
-	const bool is_frozen = blob_is(value_in(old->records, ATTRIBUTE_LOCK), "all");
+	const bool is_frozen = blob_is(value_in(old->records, ATTRIBUTE_FROZEN), "yes");
 
 	if (old->status == NUMBER_RESERVED)
 		EXPECT(new->holder.len == 0);

@@ -355,9 +355,9 @@ release__frozen_name_inside__refused(void **state)
 	struct fixture *fixture = *state;
 
 	fixture_add_txt(fixture, number, "cnam=MAIN");
-	fixture_add_txt(fixture, behind, "lock=all");
+	fixture_add_txt(fixture, behind, "frozen=yes");
 	fixture_add_txt(fixture, "1510._ocn", "successor=5678");
-	set(fixture, "*.1.5.2.1", "lock=all");
+	set(fixture, "*.1.5.2.1", "frozen=yes");
 	fixture_as(fixture, "1510");
 	refused(fixture, number, "status=released", ERROR_CODE_LOCKED);
 	refused(fixture, block, "status=released", ERROR_CODE_LOCKED);
@@ -382,7 +382,7 @@ transfer__frozen_sub_block_of_one_number__still_frozen(void **state)
 {
 	struct fixture *fixture = *state;
 
-	make_edge(fixture, "lock=all");
+	make_edge(fixture, "frozen=yes");
 	move(fixture, block, "ocn=5678");
 	assert_false(fixture_has_txt(fixture, number, "cnam=OLD"));
 	fixture_as(fixture, "5678");

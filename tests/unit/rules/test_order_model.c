@@ -734,14 +734,14 @@ play_freeze(unsigned i)
 	become(AUTHORITY);
 	if (name->ages || roll(2) == 0) {
 		model.is_frozen[i % CARRIERS] = freezes;
-		put(join(ocns[i % CARRIERS], "._ocn"), "lock=all", freezes);
+		put(join(ocns[i % CARRIERS], "._ocn"), "frozen=yes", freezes);
 	} else {
 		if (freezes && name->code_maker == SUBSCRIBER)
 			name->code_until_ms = 0;
 		name->is_assigned |= freezes;
 		name->is_frozen = freezes;
 		name->port_slot = 0;
-		put(plan[i].owner, "lock=all", freezes);
+		put(plan[i].owner, "frozen=yes", freezes);
 	}
 	submit(true);
 }

@@ -70,7 +70,7 @@ number__filled_by_its_holder__room_for_the_authority(void **state)
 	pad(fixture, "1.5.2.1", 'l', 89, 1);
 	set(fixture, "1510", "1.5.2.1", "cnam=FULL");
 	set(fixture, NULL, "1.5.2.1", "lrn=+1259");
-	set(fixture, NULL, "1.5.2.1", "lock=all");
+	set(fixture, NULL, "1.5.2.1", "frozen=yes");
 }
 
 /* A full RRset would show whether the deleted value was there. */

@@ -212,7 +212,7 @@ quota__much_history__has_to_wait(void **state)
 	fixture_delete_name(fixture, "3.2.1.w");
 	fixture_done(fixture);
 	fixture_as_authority(fixture);
-	fixture_add_txt(fixture, "1510._ocn", "quota=10");
+	fixture_add_txt(fixture, "1510._ocn", "quota-percent=10");
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "3.2.1", "cnam=B");
@@ -282,16 +282,16 @@ account__wrong_pin__not_the_subscriber(void **state)
 	}
 }
 
-/* quota= is the authority's word: more, or less, than others have. */
+/* quota-percent= is the authority's word: more, or less, than others have. */
 static void
 quota__given_by_the_authority__counts(void **state)
 {
 	struct fixture *fixture = *state;
 
-	fixture_add_txt(fixture, "1510._ocn", "quota=100");
+	fixture_add_txt(fixture, "1510._ocn", "quota-percent=100");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	fixture_as_authority(fixture);
-	fixture_add_txt(fixture, "1510._ocn", "quota=90");
+	fixture_add_txt(fixture, "1510._ocn", "quota-percent=90");
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
 	fixture->has_usage = true;
@@ -304,7 +304,7 @@ quota__given_by_the_authority__counts(void **state)
 	fixture_add_txt(fixture, "8.2.1", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
 	fixture_as_authority(fixture);
-	fixture_add_txt(fixture, "1510._ocn", "quota=5");
+	fixture_add_txt(fixture, "1510._ocn", "quota-percent=5");
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
 	fixture->usage.image_bytes = 6 * MIB;
@@ -314,7 +314,7 @@ quota__given_by_the_authority__counts(void **state)
 	/* no delete of the carrier removes it */
 	fixture_delete_name(fixture, "1510._ocn");
 	fixture_done(fixture);
-	assert_true(fixture_has_txt(fixture, "1510._ocn", "quota=5"));
+	assert_true(fixture_has_txt(fixture, "1510._ocn", "quota-percent=5"));
 }
 
 /* Enable aging, and put 1510 just above its memory quota. */

@@ -108,11 +108,11 @@ lock__no_holder__reserves(void **state)
 	struct fixture *fixture = *state;
 
 	fixture_as_authority(fixture);
-	set(fixture, "*.9.2.1", "lock=all");
+	set(fixture, "*.9.2.1", "frozen=yes");
 	fixture_as(fixture, "1510");
 	refused(fixture, "1.9.2.1", "ocn=1510", ERROR_CODE_RESERVED);
 	fixture_as_authority(fixture);
-	fixture_delete(fixture, "*.9.2.1", TYPE_TXT, fixture_txt(fixture, "lock=all"));
+	fixture_delete(fixture, "*.9.2.1", TYPE_TXT, fixture_txt(fixture, "frozen=yes"));
 	fixture_done(fixture);
 	assert_true(fixture_is_empty(fixture, "*.9.2.1"));
 }
@@ -125,8 +125,8 @@ lock__beside_port_lock__reserves(void **state)
 
 	fixture_as_authority(fixture);
 	set(fixture, "9.2.1", "lock=port");
-	set(fixture, "9.2.1", "lock=all");
-	assert_true(fixture_has_txt(fixture, "9.2.1", "reserved=by lock"));
+	set(fixture, "9.2.1", "frozen=yes");
+	assert_true(fixture_has_txt(fixture, "9.2.1", "reserved=by freeze"));
 }
 
 /* So reservation_imply runs before numbering_rule_apply. */
@@ -136,8 +136,8 @@ reserved__implied_by_a_lock__is_a_numbering_fact(void **state)
 	struct fixture *fixture = *state;
 
 	fixture_as_authority(fixture);
-	set(fixture, "*.1.9.2.1", "lock=all");
-	assert_true(fixture_has_txt(fixture, "*.1.9.2.1", "reserved=by lock"));
+	set(fixture, "*.1.9.2.1", "frozen=yes");
+	assert_true(fixture_has_txt(fixture, "*.1.9.2.1", "reserved=by freeze"));
 	const struct node node = fake_view_get(&fixture->fake, fixture_owner(fixture, "*.1.9.2.1"));
 	assert_true(rrset_find(node.rrsets, TYPE_NUMBERING, &(struct rrset){ 0 }));
 }

@@ -333,7 +333,7 @@ undo__two_slots__both_reverted(void **state)
 	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=ACME"));
 }
 
-/* An undo is no way around lock=all. */
+/* An undo is no way around frozen=yes. */
 static void
 undo__in_frozen_block__refused(void **state)
 {
@@ -343,7 +343,7 @@ undo__in_frozen_block__refused(void **state)
 	set(fixture, "7.5.2.1", "cnam=B");
 	size_t slot = fixture->n_slots;
 	fixture_as_authority(fixture);
-	set(fixture, "*.5.2.1", "lock=all");
+	set(fixture, "*.5.2.1", "frozen=yes");
 	fixture_as(fixture, "1510");
 	undo(fixture, "_undo.7.5.2.1", slot);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);

@@ -154,7 +154,7 @@ category_of(char out[CATEGORY_MAX], uint16_t type, struct blob rdata)
 	} else if (type == TYPE_TXT) {
 		while (len < rdata.data[0] && text[len] != '=')
 			len++;
-		if (len == 0 || len == rdata.data[0] || (len == 4 && memcmp(text, "lock", 4) == 0))
+		if (len == 0 || len == rdata.data[0])
 			len = rdata.data[0];
 	}
 	snprintf(out, CATEGORY_MAX, "%u %.*s", type, len, text);

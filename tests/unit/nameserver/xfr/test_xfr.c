@@ -735,7 +735,7 @@ static void
 numbers_walk__traits_and_sieve__miss_nothing(void **state)
 {
 	static const char *const ocns[] = { "ocn=1510", "ocn=1510", "ocn=5678", "x-a=1" };
-	static const char *const others[] = { "lock=all", "cnam=ACME", "cnam=OTHER", "x-b=1",
+	static const char *const others[] = { "frozen=yes", "cnam=ACME", "cnam=OTHER", "x-b=1",
 		"x-b=2", "x-b=3" };
 	static const uint64_t digits[] = { 0x1209990, 0x1209000, 0x9999999 };
 	static struct sieve sieve;
@@ -764,7 +764,7 @@ numbers_walk__traits_and_sieve__miss_nothing(void **state)
 			one.trait = TRAIT_BLOCK;
 			assert_true(finds(&one, &number) == number.is_block);
 			one.trait = TRAIT_LOCKED;
-			if (attribute_in(all, ATTRIBUTE_LOCK, &lock))
+			if (attribute_in(all, ATTRIBUTE_FROZEN, &lock))
 				assert_true(finds(&one, &number));
 			one.trait = 0;
 			one.sieve = &sieve;
