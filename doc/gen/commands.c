@@ -8,7 +8,7 @@
 #include <string.h>
 
 const struct command_row command_rows[] = {
-#define COMMAND(verb, function, group, way, arguments, summary, details, examples)                 \
+#define COMMAND(verb, function, stability, group, way, arguments, summary, details, examples)      \
 	{ verb, arguments, summary, details, examples },
 #include "e164ctl/commands.def"
 #undef COMMAND

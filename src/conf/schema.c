@@ -13,7 +13,7 @@
 #define SIZE_LIMIT (UINT64_C(1) << 46)
 
 const struct option option_table[] = {
-#define OPTION(path, kind, field, companion, default_text, min, max, when, help)                   \
+#define OPTION(path, kind, field, companion, default_text, min, max, when, stability, help)        \
 	{ path, KIND_##kind, offsetof(struct conf, field), offsetof(struct conf, companion),       \
 		default_text, min, max, AT_##when, help },
 #include "conf/conf.def"

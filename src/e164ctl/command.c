@@ -8,7 +8,7 @@
 #include <string.h>
 
 static const struct command commands[] = {
-#define COMMAND(verb, function, group, way, arguments, summary, details, examples)                 \
+#define COMMAND(verb, function, stability, group, way, arguments, summary, details, examples)      \
 	{ verb, function, GROUP_##group, WAY_##way, arguments, summary, details, examples },
 #include "e164ctl/commands.def"
 #undef COMMAND

@@ -46,7 +46,7 @@ struct tool {
 };
 
 /* The functions of commands.def. */
-#define COMMAND(verb, function, group, way, arguments, summary, details, examples)                 \
+#define COMMAND(verb, function, stability, group, way, arguments, summary, details, examples)      \
 	int function(const struct tool *tool);
 #include "e164ctl/commands.def"
 #undef COMMAND

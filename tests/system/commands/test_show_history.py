@@ -70,7 +70,7 @@ class Output(unittest.TestCase):
         number = "+12015580123"
         self.ctl("allocate", number, "--ocn", "1510")
         self.ctl("lock", number)
-        self.ctl("lock", "--all", number)
+        self.ctl("set", number, "frozen=yes")
         self.assertIn("assigned, locked against ports, frozen\n", self.ctl("show", number))
 
     def test_the_history_has_the_id_that_undo_takes(self):
