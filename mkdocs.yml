@@ -66,6 +66,7 @@ nav:
       - Log messages: log-messages.md
       - Metrics and checks: metrics.md
       - Limits: limits.md
+      - Compatibility in 1.x: compatibility.md
       - Glossary: words.md
   - Explanation:
       - Architecture: architecture.md

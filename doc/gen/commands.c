@@ -9,7 +9,7 @@
 
 const struct command_row command_rows[] = {
 #define COMMAND(verb, function, stability, group, way, arguments, summary, details, examples)      \
-	{ verb, arguments, summary, details, examples },
+	{ verb, arguments, summary, NOTE_##stability details, examples },
 #include "e164ctl/commands.def"
 #undef COMMAND
 };

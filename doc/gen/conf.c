@@ -10,6 +10,14 @@
 #include <stdio.h>
 #include <string.h>
 
+/* In the order of option_table. */
+static const char *const stability_notes[] = {
+#define OPTION(path, kind, field, companion, default_text, min, max, when, stability, help)        \
+	NOTE_##stability,
+#include "conf/conf.def"
+#undef OPTION
+};
+
 static void
 print_size(uint64_t bytes)
 {
@@ -126,6 +134,7 @@ print_options(void)
 		print_default(option);
 		puts(option->when == AT_RELOAD ? "A new value is used after a reload." :
 						 "A new value is used after a restart.");
+		fputs(stability_notes[i], stdout);
 	}
 	puts(".El");
 }

@@ -63,4 +63,9 @@ void print_bash(void);
 void print_zsh_verbs(void);
 void print_zsh_cases(void);
 
+/* What the manuals say for each value of a table's stability column. */
+#define NOTE_STABLE ""
+#define NOTE_UNSTABLE "Unstable: a minor release may change it.\n"
+#define NOTE_EXPERIMENTAL "Experimental: a minor release may change or remove it.\n"
+
 #endif

@@ -2,12 +2,14 @@
 GATES_SOURCES = tests/gate/layers tests/gate/headers tests/gate/documented \
 	tests/gate/shape tests/gate/invariants tests/gate/rfc-map \
 	tests/gate/doc-files tests/gate/manuals tests/gate/console-text \
-	tests/gate/links tests/gate/reference tests/gate/promises
+	tests/gate/links tests/gate/reference tests/gate/promises \
+	tests/gate/stable-names
 GATES_OBJECTS = tests/gate/purity tests/gate/names tests/gate/rings \
 	tests/gate/libraries
 dist_check_SCRIPTS += $(GATES_SOURCES) $(GATES_OBJECTS) tests/gate/selftest \
 	tests/gate/selftest-sources
-EXTRA_DIST += tests/gate/purity.allow tests/gate/promises.map
+EXTRA_DIST += tests/gate/purity.allow tests/gate/promises.map \
+	tests/gate/stable-names.list
 TESTS += $(GATES_SOURCES)
 if SANITIZE
 TESTS += tests/gate/selftest-sources
