@@ -86,9 +86,8 @@ tool_is_common_option(const char *word)
 static bool
 option_for(const struct tool *tool, struct tool_option *out, const char *parameter, size_t len)
 {
-	static const char *const synonyms[][2] = { { "carrier", "ocn" }, { "to", "ocn" },
-		{ "state", "status" }, { "for", "code-for" }, { "pin", "pin-file" },
-		{ "limit", "count" } };
+	static const char *const synonyms[][2] = { { "carrier", "ocn" }, { "state", "status" },
+		{ "for", "code-for" }, { "pin", "pin-file" }, { "limit", "count" } };
 	char *name = out->name;
 
 	snprintf(name, sizeof out->name, "%.*s", (int)len, parameter);

@@ -49,7 +49,7 @@ extern const struct software software_own;
  * upgraded one registrar at a time; a new number stops the whole cluster for
  * the upgrade (doc/operations.md).
  */
-enum { PEER_VERSION = 17 };
+enum { PEER_VERSION = 18 };
 
 /* Lengths in bytes. */
 enum {
