@@ -334,7 +334,7 @@ key_is_setting(struct blob txt)
 {
 	struct blob value;
 
-	return value_after(&value, "scope=", txt) || value_after(&value, "expires=", txt) ||
+	return value_after(&value, "scope=", txt) || value_after(&value, "until=", txt) ||
 	    value_after(&value, "user=", txt);
 }
 
@@ -360,7 +360,7 @@ key_apply_setting(struct key_record *key, struct blob txt)
 	struct blob value;
 
 	/* the time 0 would mean never */
-	if (value_after(&value, "expires=", txt))
+	if (value_after(&value, "until=", txt))
 		return read_expiry(&key->until_ms, value) && key->until_ms > 0;
 	if (value_after(&key->user, "user=", txt))
 		return is_user(key->user);

@@ -88,12 +88,12 @@ bool key_set_role(struct key_record *key, struct blob name);
 	"only a carrier's key has `scope`: read, change, port or all; an "                         \
 	"expiry is a time in the future; a user has at most 63 bytes"
 
-/* Whether the rdata of a TXT record begins with "scope=", "expires=" or "user=". */
+/* Whether the rdata of a TXT record begins with "scope=", "until=" or "user=". */
 bool key_is_setting(struct blob txt);
 
 /*
  * Set a key's rights, expiry or user from the rdata of a TXT record, such as
- * "scope=change", "expires=2027-03-31", "expires=2027-03-31T09:15:00Z" or
+ * "scope=change", "until=2027-03-31", "until=2027-03-31T09:15:00Z" or
  * "user=jo@example.org".
  * @return false: it is malformed.
  */

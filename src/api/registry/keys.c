@@ -296,7 +296,7 @@ http_create_key(struct http_call *call)
 		scope = key_scope_name(KEY_SCOPE_CHANGE);
 	add_secret(call, key);
 	if (!add_setting(call, key, "scope", scope, "/scope") ||
-	    !add_setting(call, key, "expires", expires, "/expires") ||
+	    !add_setting(call, key, "until", expires, "/expires") ||
 	    !add_setting(call, key, "user", user, "/user"))
 		return;
 	if (key->record.role == ROLE_CARRIER)
@@ -348,7 +348,7 @@ http_rotate_keys(struct http_call *call)
 		}
 		add_change(call, &keys[i], NULL);
 		add_secret(call, &keys[i]);
-		if (!add_setting(call, &keys[i], "expires", expires, "/expires"))
+		if (!add_setting(call, &keys[i], "until", expires, "/expires"))
 			return;
 	}
 	http_change_submit_then(call, reply_rotated);

@@ -319,7 +319,7 @@ return_unsubmitted(struct pin_job *job, enum status status)
 		    status == ERR_REFUSED ?
 			"hmac-sha1 is old and needs the setting 'tsig.sha1: yes'" :
 			"a key is \"algorithm:secret\", such as hmac-sha256 and base64 of 16 to 64 "
-			"bytes; scope=, expires= and user= follow in records of their own");
+			"bytes; scope=, until= and user= follow in records of their own");
 	}
 	submission->done(submission);
 }

@@ -340,7 +340,7 @@ key_rule_change(struct validation *validation, size_t at)
 	if (rr->type == TYPE_TXT) {
 		if (!is_active || !is_its || !name->is_written)
 			return validation_refuse(validation, at, ERROR_CODE_INVALID_VALUE,
-			    "scope=, expires= and user= follow the key's new secret in the same "
+			    "scope=, until= and user= follow the key's new secret in the same "
 			    "message");
 		return change_setting(validation, at, name, &old);
 	}

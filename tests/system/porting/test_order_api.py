@@ -96,7 +96,7 @@ class Orders(unittest.TestCase):
     def test_port_show_leads_with_the_state_and_names_carriers_in_100_columns(self):
         ctl, (number,) = self.registrar.ctl, self.numbers()
         ctl("carrier", "add", "N", "name=Next Mobile")
-        ctl("port", number, "--from", "L", "--ocn", "N", "--manual", "--note", "word " * 39 + "end")
+        ctl("port", number, "--from", "L", "--to", "N", "--manual", "--note", "word " * 39 + "end")
         shown = ctl("port", "show", number).stdout
         self.assertRegex(shown, r"^Port order confirmed and waiting for Next Mobile \(N\)")
         self.assertEqual(shown.count("word"), 39)

@@ -519,7 +519,7 @@ class Keys(Carriers):
                                       f'hmac-sha256;\n\tsecret "{secret}";\n}};\n')
 
         admin = self.keys["1510"]
-        add(add(admin, "intern", "expires=2999-03-31"), "billing", "scope=read")
+        add(add(admin, "intern", "until=2999-03-31"), "billing", "scope=read")
         self.registrar.ctl("key", "rotate", "intern.1510")
         self.assertRegex(self.registrar.ctl("key", "list").stdout,
                          r"billing.1510 +carrier +1510 +read +"

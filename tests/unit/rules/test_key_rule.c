@@ -355,7 +355,7 @@ setup_family(void **state)
 
 	fixture_use_key(fixture, "admin.1510", ROLE_CARRIER, "1510");
 	make(fixture, "admin.1510", "other.1510", NULL);
-	make(fixture, "admin.1510", "intern.1510", "expires=1970-01-11");
+	make(fixture, "admin.1510", "intern.1510", "until=1970-01-11");
 	make(fixture, "intern.1510", "billing.1510", NULL);
 	make(fixture, "billing.1510", "robot.1510", "scope=change");
 	sign_with(fixture, "admin.1510");
@@ -366,15 +366,15 @@ setup_family(void **state)
 static void
 limits__of_a_new_key__within_its_creators(void **state)
 {
-	static const char *const bad[] = { "scope=", "scope=most", "expires=soon",
-		"expires=1970-01-01T00:00Z" };
+	static const char *const bad[] = { "scope=", "scope=most", "until=soon",
+		"until=1970-01-01T00:00Z" };
 	struct fixture *fixture = *state;
 
 	assert_int_equal(key_of(fixture, "robot.1510").scope, KEY_SCOPE_CHANGE);
 	assert_int_equal(key_of(fixture, "robot.1510").until_ms, 11 * DAY_MS - 1000);
 	sign_with(fixture, "intern.1510");
 	fixture_add_key(fixture, "new.1510", "1510");
-	line(fixture, "new.1510", "expires=1970-01-12");
+	line(fixture, "new.1510", "until=1970-01-12");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
 		fixture_add_key(fixture, "new.1510", "1510");
@@ -385,7 +385,7 @@ limits__of_a_new_key__within_its_creators(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	fixture->now_ms = 2 * DAY_MS;
 	fixture_add_key(fixture, "new.1510", "1510");
-	line(fixture, "new.1510", "expires=1970-01-02");
+	line(fixture, "new.1510", "until=1970-01-02");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	sign_with(fixture, "robot.1510");
 	fixture_add_key(fixture, "new.1510", "1510");
@@ -495,18 +495,18 @@ rotate__other_limits__between_creator_and_descendants(void **state)
 	struct fixture *fixture = *state;
 
 	rotate(fixture, "billing.1510");
-	line(fixture, "billing.1510", "expires=1970-01-12");
+	line(fixture, "billing.1510", "until=1970-01-12");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	rotate(fixture, "billing.1510");
 	line(fixture, "billing.1510", "scope=read");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	sign_with(fixture, "intern.1510");
 	rotate(fixture, "intern.1510");
-	line(fixture, "intern.1510", "expires=1970-01-12");
+	line(fixture, "intern.1510", "until=1970-01-12");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	sign_with(fixture, "admin.1510");
 	rotate(fixture, "intern.1510");
-	line(fixture, "intern.1510", "expires=1970-01-12");
+	line(fixture, "intern.1510", "until=1970-01-12");
 	fixture_done(fixture);
 	assert_int_equal(key_of(fixture, "intern.1510").until_ms, 12 * DAY_MS - 1000);
 }
@@ -582,7 +582,7 @@ role_key__made_by_the_authority__ends_with_its_creator(void **state)
 	const struct actor operator= fixture->request.actor;
 
 	add_role_key(fixture, "boss", "authority");
-	fixture_add_txt(fixture, "boss._key._authority._ocn", "expires=1970-01-11");
+	fixture_add_txt(fixture, "boss._key._authority._ocn", "until=1970-01-11");
 	fixture_done(fixture);
 	fixture->request.actor.key = name("boss.");
 	fixture->request.actor.key_version = 1;
@@ -590,7 +590,7 @@ role_key__made_by_the_authority__ends_with_its_creator(void **state)
 	fixture_add_txt(fixture, "audit._key._reader._ocn", "scope=all");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	add_role_key(fixture, "audit", "reader");
-	fixture_add_txt(fixture, "audit._key._reader._ocn", "expires=1970-01-12");
+	fixture_add_txt(fixture, "audit._key._reader._ocn", "until=1970-01-12");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	add_role_key(fixture, "audit", "carrier");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
