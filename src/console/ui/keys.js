@@ -64,9 +64,9 @@ const addKey = (ocn, { note, rights, expires } = {}) =>
 			].map(field),
 		],
 		t('Add key'),
-		async ({ label, may, expires, user }) => {
+		async ({ label, scope, expires, user }) => {
 			const key = await createKey(label.trim(), ocn, {
-				[ocn ? 'scope' : 'role']: may,
+				[ocn ? 'scope' : 'role']: scope,
 				user: user.trim() || undefined,
 				expires: expires ? dayEnd(expires) : undefined,
 			});
