@@ -110,7 +110,7 @@ class Routes(unittest.TestCase):
 class Screens(ConsoleTest):
     def call(self, module, expression):
         """The value of an expression in which `m` is a module of the page."""
-        return self.page.run(f"import('./{module}.js').then(m => {expression})")
+        return self.page.run(f"import('/console/base/{module}.js').then(m => {expression})")
 
     # --- without a key
 
