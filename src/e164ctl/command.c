@@ -258,7 +258,7 @@ command_unknown(const char *word, bool wants_help)
 		return EXIT_DONE;
 	}
 	if (is_first_word) {
-		fprintf(stderr, "e164ctl: '%s' needs a second word:\n", word);
+		fprintf(stderr, "e164ctl: '%s' has these commands:\n", word);
 		print_subcommands(stderr, word);
 		return EXIT_USAGE;
 	}

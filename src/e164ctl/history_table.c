@@ -20,7 +20,7 @@ static const struct {
 	{ "pool", "pool" },
 	{ "reason", "reason:" },
 	{ "activation", "activation:" },
-	{ "aging", "aging until" },
+	{ "aging_until", "aging until" },
 	{ "since", "held since" },
 	{ "lock", "lock:" },
 	{ "attempts", "attempts:" },

@@ -439,7 +439,7 @@ run_port_code_list(const struct tool *tool)
 	if (!tool_expect(tool, 0, 0, "no arguments"))
 		return EXIT_USAGE;
 	return table_list_pages(
-	    tool, "/v1/port-codes", NULL, "NUMBER=number,FOR=for,EXPIRES=expires,MADE BY=by");
+	    tool, "/v1/port-codes", NULL, "NUMBER=number,FOR=for,EXPIRES=expires,ISSUED BY=by");
 }
 
 static void

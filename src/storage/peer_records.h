@@ -1,5 +1,5 @@
 /*
- * The file <state>/memory: a record of what each other registrar has promised,
+ * The file <state>/peers: a record of what each other registrar has promised,
  * their addresses, and when this registrar was last up to date. It is written
  * periodically and not synced. It is only an additional check for lost state
  * (paxos/handshake.c), so losing it is safe.

@@ -37,7 +37,7 @@ static const char kind_names[] =
     ;
 
 static const char *const columns[] = { "id", "slot", "time", "type", "number", "from", "to",
-	"carrier", "by", "key", "user", "registrar", "leader", "action_id", "proof", "aging",
+	"carrier", "by", "key", "user", "registrar", "leader", "action_id", "proof", "aging_until",
 	"what", "lock", "attempts", "name", "pool", "available", "since", "port", "due",
 	"activation", "reason", "changes", NULL };
 

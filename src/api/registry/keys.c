@@ -41,7 +41,7 @@ describe(struct http_call *call, const struct dname *name, const struct key_reco
 	    "role", key_role_name(key->role, key->scope), "ocn", is_carrier ? key->ocn : NULL,
 	    "scope", is_carrier ? key_scope_name(key->scope) : NULL, "expires",
 	    key->until_ms == 0 ? NULL : http_time(key->until_ms), "user",
-	    key->user.len == 0 ? NULL : http_string(key->user.data, key->user.len), "made_by",
+	    key->user.len == 0 ? NULL : http_string(key->user.data, key->user.len), "created_by",
 	    key_name(&creator, key->creator) ? http_dname(&creator) : NULL,
 	    "last_used", /* an earlier day is about an earlier secret */
 	    day >= key->made_ms / DAY_MS && day > 0 ? date_format(date, day * DAY_MS) : NULL,
@@ -103,7 +103,7 @@ void
 http_list_keys(struct http_call *call)
 {
 	static const char *const columns[] = { "name", "role", "ocn", "scope", "expires", "user",
-		"made_by", "last_used", "algorithm", "created", "version", NULL };
+		"created_by", "last_used", "algorithm", "created", "version", NULL };
 	struct listing listing = { .is_full = false };
 	struct reason reason = { "" };
 	enum status status = ERR_BAD_VALUE;

@@ -104,9 +104,9 @@ function detailsOf(event) {
 }
 
 export function inWords(event) {
-	const named = { ...event, isOwn: event.by === event.to };
+	const named = { ...event, aging: event.aging_until, isOwn: event.by === event.to };
 	for (const key of ['from', 'to', 'carrier']) named[key] &&= carrierName(event[key]);
-	for (const key of ['aging', 'since']) named[key] &&= day(event[key]);
+	for (const key of ['aging', 'since']) named[key] &&= day(named[key]);
 	const details = detailsOf(event).filter(Boolean).join(', ');
 	return (WORDS[event.type]?.(named) ?? event.type) + (details && ` (${details})`);
 }

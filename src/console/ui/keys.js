@@ -26,7 +26,7 @@ export function createKey(label, ocn, values) {
 		.catch(api.atField('label', 'name'));
 }
 
-function creator({ made_by: name, ocn }) {
+function creator({ created_by: name, ocn }) {
 	if (name) return t('by {name}', { name: html`<bdi>${name}</bdi>` });
 	return ocn ? t('by the authority') : t('by the operator');
 }
@@ -149,7 +149,7 @@ function expiryOf({ expires }) {
 // The keys of a carrier, or without `ocn` of the authority. The key named `wanted` gets the focus.
 export function keyList(keys, ocn, wanted) {
 	const descendants = ({ name }) =>
-		keys.filter(key => key.made_by === name).flatMap(key => [key.name, ...descendants(key)]);
+		keys.filter(key => key.created_by === name).flatMap(key => [key.name, ...descendants(key)]);
 	const consequence = names =>
 		names.length > 0
 			? t(

@@ -75,20 +75,23 @@ lock_rule_actor(struct validation *validation)
 	    validation, 0, ERROR_CODE_LOCKED, "the authority has frozen this carrier");
 }
 
-/* Whether the authority has frozen a number or block: directly, through its
- * holder, or through an enclosing name with the same holder. */
+/* Find the name that freezes a number or block: itself, its holder, or an
+ * enclosing name with the same holder. @param out NULL: it is not frozen. */
 static enum status
-is_frozen(bool *out, struct validation *validation, struct write_set_name *name)
+find_freeze(struct write_set_name **out, struct validation *validation, struct write_set_name *name)
 {
 	struct lineage lineage;
 
-	*out = has_lock(write_set_before(name), ATTRIBUTE_FROZEN);
+	*out = has_lock(write_set_before(name), ATTRIBUTE_FROZEN) ? name : NULL;
 	enum status status = lineage_find(&lineage, &validation->write_set, name, BEFORE);
-	if (status != OK || lineage.carrier == NULL)
+	if (status != OK || lineage.carrier == NULL || *out != NULL)
 		return status;
-	*out = *out || has_lock(lineage.carrier->before.rrsets, ATTRIBUTE_FROZEN);
-	for (size_t i = 1; i < lineage.n && !*out; i++)
-		*out = has_lock(lineage.names[i]->before.rrsets, ATTRIBUTE_FROZEN);
+	if (has_lock(lineage.carrier->before.rrsets, ATTRIBUTE_FROZEN))
+		*out = lineage.carrier;
+	for (size_t i = 1; i < lineage.n && *out == NULL; i++) {
+		if (has_lock(lineage.names[i]->before.rrsets, ATTRIBUTE_FROZEN))
+			*out = lineage.names[i];
+	}
 	return OK;
 }
 
@@ -96,14 +99,48 @@ enum status
 lock_rule_frozen(struct validation *validation, size_t at, struct blob owner)
 {
 	struct write_set_name *name;
-	bool is_locked;
+	struct write_set_name *frozen;
 
 	enum status status = write_set_get(&name, &validation->write_set, owner);
 	if (status == OK)
-		status = is_frozen(&is_locked, validation, name);
-	if (status != OK || !is_locked)
+		status = find_freeze(&frozen, validation, name);
+	if (status != OK || frozen == NULL)
 		return status;
-	return refuse(validation, at, owner, "the authority has frozen it");
+	if (frozen == name)
+		return refuse(validation, at, owner, "the authority has frozen it");
+	if (write_set_class(frozen)->kind == NAME_OCN)
+		return refuse(validation, at, owner, "the authority has frozen its carrier");
+	return validation_refuse_name(validation, at, ERROR_CODE_LOCKED, owner,
+	    "the authority has frozen it, with all of %s",
+	    validation_name(validation, frozen->owner));
+}
+
+/* Refuse to unfreeze a name that is frozen only by its block or carrier, and would stay so. */
+static enum status
+check_unfreezing(struct validation *validation)
+{
+	const struct request *request = validation->request;
+	enum status status = OK;
+
+	for (size_t i = 0; i < request->n_changes && status == OK; i++) {
+		const struct request_rr *rr = &request->changes[i];
+		struct write_set_name *name;
+		struct write_set_name *frozen;
+		struct blob value;
+		if (rr->rclass != CLASS_NONE || rr->type != TYPE_TXT ||
+		    !attribute_is(rr->rdata, ATTRIBUTE_FROZEN, &value))
+			continue;
+		const enum name_kind kind = name_classify(rr->owner).kind;
+		if (kind != NAME_NUMBER && kind != NAME_BLOCK)
+			continue;
+		status = write_set_get(&name, &validation->write_set, rr->owner);
+		if (status == OK)
+			status = find_freeze(&frozen, validation, name);
+		if (status == OK && frozen != NULL && frozen != name &&
+		    lock_rule_has(frozen, ATTRIBUTE_FROZEN, NOW))
+			status = lock_rule_frozen(validation, i, rr->owner);
+	}
+	return status;
 }
 
 enum status
@@ -112,7 +149,7 @@ lock_rule_check(struct validation *validation)
 	const struct request *request = validation->request;
 
 	if (validation_is_privileged(validation))
-		return OK;
+		return check_unfreezing(validation);
 	for (size_t i = 0; i < request->n_changes; i++) {
 		struct blob owner = request->changes[i].owner;
 		enum status status = OK;

@@ -39,8 +39,9 @@ bool lock_rule_is_lock(uint16_t type, struct blob rdata);
 
 /*
  * Check that the authority has not frozen what a request changes: numbers and
- * blocks, their whois data, PINs and port codes.
- * @return see validation.h; OK for the authority.
+ * blocks, their whois data, PINs and port codes. The authority is refused only
+ * if it tries to lift a freeze where that is inherited.
+ * @return see validation.h.
  */
 MUST_CHECK enum status lock_rule_check(struct validation *validation);
 

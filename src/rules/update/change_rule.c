@@ -122,7 +122,7 @@ change_rule_text(struct validation *validation, struct write_set_name *name, siz
 		    validation, at, error_code, rr->owner, "%s", reason.text);
 	if (attribute_has(attribute.id, AUTHORITY_ONLY) && !validation_is_privileged(validation))
 		return validation_refuse_name(validation, at, ERROR_CODE_NOT_AUTHORIZED, rr->owner,
-		    "only the authority sets %.*s=", (int)attribute.name.len,
+		    "only the authority sets '%.*s'", (int)attribute.name.len,
 		    (const char *)attribute.name.data);
 	if (reason.text[0] != '\0')
 		validation_warn_change(validation, WARNING_CODE_LONG_VALUE, at, "%s", reason.text);

@@ -240,6 +240,14 @@ class Changes(unittest.TestCase):
             events = self.first.ok("GET", f"/v1/events?number={number[1:]}")["items"]
             self.assertEqual(events[-1]["type"], event)
 
+    def test_a_freeze_is_lifted_where_it_was_set(self):
+        ctl = self.registrar.ctl
+        ctl("allocate", "+1201986*", "--ocn", "1510")
+        ctl("set", "+1201986*", "frozen=yes")
+        self.assertIn("+1201986*", ctl("set", "+12019860001", "frozen=no", expect=1).stderr)
+        ctl("set", "+1201986*", "frozen=no")
+        self.assertFalse(self.show("+12019860001")["frozen"])
+
     def test_e164ctl_accepts_hyphens_and_underscores_in_names(self):
         for word, limit in ("pending-limit=700", 700), ("pending_limit=", None):
             self.registrar.ctl("carrier", "set", "5678", word)

@@ -219,7 +219,7 @@ class Notify(Events):
         self.change(None, (name(number[1:]), "ocn=5678"))
         fixture.run(self.command("--once", "--carrier", "5678=noc@example.org"))
         self.assertEqual(self.subjects("merged@example.net"), [])
-        self.assertIn(f"{number} was renamed", self.got["noc@example.org"][0].get_content())
+        self.assertIn(f"{number} went from", self.got["noc@example.org"][0].get_content())
 
     def test_order_says_how_to_cancel(self):
         """Also to a contact that was just replaced. No daily limit hides an

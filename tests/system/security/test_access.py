@@ -233,7 +233,7 @@ class Access(unittest.TestCase):
                         expires="2099-01-01T12:30:00+02:00")
         temp = self.client(made)
         child = self.add(temp, "child.1510")
-        self.assertEqual((child["expires"], child["made_by"]),
+        self.assertEqual((child["expires"], child["created_by"]),
                          ("2099-01-01T10:30:00Z", "temp.1510"))
         for maker, members in (
                 (temp, {"expires": "2099-01-02T00:00:00Z"}), (temp, {"ocn": "5678"}),
