@@ -11,7 +11,8 @@
 extern const struct http_route api_routes[];
 
 /* The function of each row. doc/openapi.yaml documents them. */
-#define ROUTE(method, path, right, mode, stability, parameters, body, run) void run(struct http_call *call);
+#define ROUTE(method, path, right, mode, stability, parameters, body, run)                         \
+	void run(struct http_call *call);
 #include "api/routes.def"
 #undef ROUTE
 

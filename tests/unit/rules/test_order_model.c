@@ -732,7 +732,7 @@ play_freeze(unsigned i)
 	const bool freezes = roll(10) == 0;
 
 	become(AUTHORITY);
-	if (name->ages || roll(2) == 0) {
+	if (name->ages || roll(2) == 0 || (!freezes && !name->is_frozen)) {
 		model.is_frozen[i % CARRIERS] = freezes;
 		put(join(ocns[i % CARRIERS], "._ocn"), "frozen=yes", freezes);
 	} else {

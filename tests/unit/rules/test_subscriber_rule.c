@@ -213,7 +213,7 @@ subscriber__anything_else__refused(void **state)
 	}
 	fixture_pin(fixture, "3.2.1", true);
 	fixture_add_txt(fixture, "3.2.1", "frozen=yes");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_LOCKED);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	fixture_pin(fixture, "3.2.1", true);
 	fixture_delete_type(fixture, "_pin.3.2.1", TYPE_TXT);
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
