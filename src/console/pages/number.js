@@ -335,7 +335,7 @@ function askTransfer({ number, carrier: { ocn: from } }) {
 			const ocn = chosenCarrier(carrier, from);
 			const names = { block, carrier: carrierName(ocn) };
 			const send = query =>
-				api.change('POST', 'transfers', { numbers: [number], from, ocn }, { query });
+				api.change('POST', 'transfers', { numbers: [number], from, to: ocn }, { query });
 			ask(
 				t('Transfer {block} to {carrier}?', names),
 				paragraphs([

@@ -123,7 +123,7 @@ class Screens(ConsoleTest):
                  "noc@first.example", "Hackensack", "+1 201 555*"),
                 ("aging", "011 1 201 555 0199", "Aging", "is aging until"),
                 ("available", "sip:+12015566001@host1", "can allocate it"),
-                ("wrong", "555-0105", "too short"),
+                ("wrong", "555-0105", "too few digits"),
                 ("letters", "4.930555123E9", "is not a digit"),
                 ("zero", "+39 (0)6 555123", "whether the 0 in parentheses"),
                 ("other", "+49 (0)30 555123", "+49 30 555123", "Unallocated"),
