@@ -336,7 +336,7 @@ class RandomEdits(Registry):
             text = self.text_of(edited)
             if self.random.random() < 0.2:  # a mistake changes nothing
                 self.sheet(text + text.splitlines()[0], "--force", expect=1)
-            elif re.search("too (few|many) digits|numbers there have|[*] is in use",
+            elif re.search("too (few|many) digits|too (short|long) for|numbers there have|[*] is in use",
                            said := self.sheet(text, "--force", expect=None)):
                 # a block has caught the typing error
                 self.assertTrue(any("right" in row for row in edited), said)

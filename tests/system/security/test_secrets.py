@@ -186,7 +186,7 @@ class Secrets(unittest.TestCase):
 
     def test_foreign_key_file(self):
         """Rule: a registrar that cannot open its wrapped key says so, and does
-        not replace the versions that it lacks. Its backups do not verify."""
+        not replace the versions that it lacks. It fails its check and makes no backup."""
         self.begin(1)
         self.r1.ctl("secrets", "renew")
         self.r1.stop()
@@ -197,8 +197,8 @@ class Secrets(unittest.TestCase):
         self.assertIn("secrets-unreadable", self.r1.log_text())
         self.assertIn("put that file back",
                       self.r1.ctl("secrets", "renew", expect=1).stderr)
-        self.assertIn("do not open", self.r1.ctl("backup", "verify", *self.back_up(),
-                                                 expect=1).stderr)
+        self.assertIn("does not open", self.r1.ctl("check", expect=2).stdout)
+        self.assertIn("does not open", self.r1.ctl("backup", fixture.scratch(), expect=1).stderr)
 
     def back_up(self):
         """The arguments that verify or restore a new backup of r1."""

@@ -305,23 +305,13 @@ class Encryption(Fixture):
         for word in b"Ann Example", b"e164d secrets", b"PRIVATE KEY":
             self.assertNotIn(word, data)
 
-    def take_from_another_registry(self, name):
+    def test_secrets_that_open_no_key_fail_the_verification(self):
+        self.begin()
         other = fixture.Registrar()
         other.init("--ns", "ns1=127.0.0.1")
         self.registrar.stop()
-        shutil.copy(f"{other.state}/{name}", self.registrar.state)
+        shutil.copy(f"{other.state}/secrets", self.registrar.state)
         self.registrar.start()
-
-    def test_a_key_that_opens_no_secrets_fails_check_and_backup(self):
-        self.begin()
-        self.ctl("secrets", "renew")
-        self.take_from_another_registry("tls.pem")
-        self.assertIn("does not open", self.ctl("check", expect=2).stdout)
-        self.assertIn("does not open", self.ctl("backup", fixture.scratch(), expect=1).stderr)
-
-    def test_secrets_that_open_no_key_fail_the_verification(self):
-        self.begin()
-        self.take_from_another_registry("secrets")
         done = self.ctl("backup", "verify", self.back_up(), "--private-key",
                         self.private_key, expect=1)
         self.assertIn("do not open", done.stdout + done.stderr)
