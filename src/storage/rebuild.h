@@ -1,5 +1,5 @@
 /*
- * Opens the store, and rebuilds it if it is missing, corrupt, or older than the
+ * Opens the store, and rebuilds it if it is missing, corrupt, of another format, or older than the
  * start of the journal: first from the snapshot, if there is one, then from the
  * journal. Each step is atomic, so a crash at any point is safe. Used only
  * while the engine opens.

@@ -13,7 +13,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -21,8 +20,6 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
-
-enum { REMOVE_FDS = 16 }; /* descriptors for removing a directory tree */
 
 static const char unfinished[] = "identity.new";
 static const char *const no_names = NULL; /* an empty list */
@@ -134,15 +131,6 @@ is_kept(const char *name, const char *const *kept)
 	return *kept != NULL;
 }
 
-static int
-remove_each(const char *path, const struct stat *info, int kind, struct FTW *at)
-{
-	(void)info;
-	(void)kind;
-	(void)at;
-	return remove(path);
-}
-
 /* Remove the files of an unfinished directory, except its identity and those
  * in `kept`. */
 static enum status
@@ -157,7 +145,7 @@ remove_others(const struct state_dir *dir, const char *const *kept, struct reaso
 		if (is_kept(entry->d_name, kept))
 			continue;
 		snprintf(path, sizeof path, "%s/%s", dir->path, entry->d_name);
-		failed = nftw(path, remove_each, REMOVE_FDS, FTW_DEPTH | FTW_PHYS);
+		failed = file_remove_tree(path);
 	}
 	if (failed != 0)
 		reason_set(reason, "what an unfinished command left in %s cannot be removed: %s",

@@ -199,6 +199,17 @@ read_file(struct zone_cache *cache, int fd, const char *path, struct store_posit
 	return image_adopt(&machine->image, machine->region, machine->region_len, (size_t)len);
 }
 
+/* The last byte of MAGIC is the format. Nothing after it is the same in all formats. */
+static bool
+has_other_format(int fd)
+{
+	uint8_t magic[MAGIC_LEN];
+
+	return pread(fd, magic, MAGIC_LEN, 0) == MAGIC_LEN &&
+	    memcmp(magic, MAGIC, MAGIC_LEN - 1) == 0 &&
+	    magic[MAGIC_LEN - 1] != MAGIC[MAGIC_LEN - 1];
+}
+
 bool
 zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 {
@@ -212,7 +223,11 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 	int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
 	if (fd < 0)
 		return false;
-	enum status status = read_file(cache, fd, path, &at, &reason);
+	enum status status = ERR_NOT_FOUND;
+	if (has_other_format(fd))
+		zone_cache_remove(cache); /* or the scrub would report it as corrupt */
+	else
+		status = read_file(cache, fd, path, &at, &reason);
 	(void)close(fd);
 	if (status == OK && at.slot < machine->at.slot) {
 		status = image_replay(machine, journal, &at, &replayed, &reason);

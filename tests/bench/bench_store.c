@@ -37,9 +37,10 @@ cpu_s(void)
 
 /* The directory is our own, so corrupt files may be discarded. */
 static enum status
-on_remove(void *arg, const char *why, struct reason *reason)
+on_remove(void *arg, bool is_corrupt, const char *why, struct reason *reason)
 {
 	(void)arg;
+	(void)is_corrupt;
 	(void)why;
 	(void)reason;
 	return OK;

@@ -17,6 +17,7 @@
 #include "life.h"
 #include "plan.h"
 
+#include "base/check.h"
 #include "crypto/crypto.h"
 #include "thorough.h"
 #include "unit/temp_dir.h"
@@ -93,8 +94,9 @@ enum start_name {
 	START_KILLED,   /* in the middle of one */
 	START_BEHIND,   /* the store is older than the journal */
 	START_NO_STORE,
-	START_BROKEN,  /* the store failed in the run before */
-	START_TRIMMED, /* and a snapshot has replaced the old segments */
+	START_BROKEN,   /* the store failed in the run before */
+	START_TRIMMED,  /* and a snapshot has replaced the old segments */
+	START_UPGRADED, /* trimmed, with a store of another format */
 	STARTS,
 };
 
@@ -114,6 +116,7 @@ static const struct story {
 	{ "spare", START_NO_SPARE, life_spare },
 	{ "trim", START_FULL, life_trim },
 	{ "refill", START_TRIMMED, life_restart },
+	{ "upgrade", START_UPGRADED, life_restart },
 };
 
 enum { STORIES = sizeof stories / sizeof stories[0] };
@@ -326,6 +329,11 @@ make_starts(void)
 	must_run(life_trim, "trimming");
 	life_break_store(life);
 	keep(START_TRIMMED);
+	remove_below("store/BROKEN");
+	snprintf(store, sizeof store, "%s/store/FORMAT", state);
+	FILE *format = fopen(store, "w");
+	ensure(format != NULL && fputs("e164d store 99\n", format) >= 0 && fclose(format) == 0);
+	keep(START_UPGRADED);
 }
 
 /* --- one fault */

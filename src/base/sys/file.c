@@ -8,12 +8,15 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+enum { REMOVE_FDS = 16 }; /* descriptors for removing a directory tree */
 
 enum { PATH_CAP = 4096 }; /* bytes with NUL */
 
@@ -276,4 +279,19 @@ file_check_owner(const char *path, struct reason *reason)
 	    "'sudo -u %s'",
 	    path, owner.text, own.text, owner.text, owner.text);
 	return ERR_REFUSED;
+}
+
+static int
+remove_each(const char *path, const struct stat *info, int kind, struct FTW *at)
+{
+	(void)info;
+	(void)kind;
+	(void)at;
+	return remove(path);
+}
+
+int
+file_remove_tree(const char *path)
+{
+	return nftw(path, remove_each, REMOVE_FDS, FTW_DEPTH | FTW_PHYS);
 }

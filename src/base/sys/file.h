@@ -118,6 +118,10 @@ MUST_CHECK enum status file_load(
 MUST_CHECK enum status file_sync_directory(
     const struct file_ops *ops, const char *path, struct reason *reason);
 
+/* Remove a file, or a directory with its content. Symbolic links are not followed.
+ * @return 0; -1 with errno. */
+int file_remove_tree(const char *path);
+
 /*
  * Check that a file or directory belongs to the user of this process, and that
  * nobody else can write to it.

@@ -79,9 +79,10 @@ on_file(void *arg, const char *name, struct blob content)
 /* Refuse to delete unusable databases. This store was only just created, so
  * there is nothing to rebuild it from. */
 static enum status
-on_remove(void *arg, const char *why, struct reason *reason)
+on_remove(void *arg, bool is_corrupt, const char *why, struct reason *reason)
 {
 	(void)arg;
+	(void)is_corrupt;
 	reason_set(reason, "%s", why);
 	return ERR_IO;
 }

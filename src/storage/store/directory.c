@@ -1,13 +1,15 @@
 /*
  * Manages the store's directory and the marker files that tell the next process
  * whether it can trust the databases. A store is only created in an empty
- * directory, and foreign files are never touched.
+ * directory, and one without FORMAT is never touched. The process that uses the
+ * store locks the directory.
  *
- *   FORMAT   "e164d store N\n"; locked by the process that uses the store.
+ *   FORMAT   "e164d store N\n"; unless N is STORE_FORMAT, the store is rebuilt.
+ *            N is 0 while it is emptied for that, or filled from a snapshot.
  *   KEYS     See cipher.h.
- *   BROKEN   Empty; the databases must be rebuilt. They are corrupt, partly
- *            removed or partly filled, or a write has failed, after which
- *            pages may be torn or exist only in memory.
+ *   BROKEN   Empty; the databases must be rebuilt. They are corrupt or partly
+ *            removed, or a write has failed, after which pages may be torn
+ *            or exist only in memory.
  *   CLOSED   The databases are complete and on disk. It records which files
  *            they are and when they last changed, and is removed before
  *            they are opened.
@@ -30,6 +32,7 @@
 #include <unistd.h>
 
 static const char format_prefix[] = "e164d store ";
+static const char format_name[] = "FORMAT";
 static const char broken_name[] = "BROKEN";
 static const char closed_name[] = "CLOSED";
 
@@ -72,7 +75,7 @@ check_empty(const struct store *store, struct reason *reason)
 }
 
 static enum status
-check_format(const char *path, const char *text, struct reason *reason)
+parse_format(unsigned long *out, const char *path, const char *text, struct reason *reason)
 {
 	char *end = NULL;
 	size_t prefix = sizeof format_prefix - 1;
@@ -81,16 +84,28 @@ check_format(const char *path, const char *text, struct reason *reason)
 		reason_set(reason, "%s is corrupt, or of another program", path);
 		return ERR_NOT_OURS;
 	}
-	unsigned long version = strtoul(text + prefix, &end, 10);
-	if (end == text + prefix || strcmp(end, "\n") != 0 || version == 0) {
+	*out = strtoul(text + prefix, &end, 10);
+	if (end == text + prefix || strcmp(end, "\n") != 0) {
 		reason_set(reason, "%s is corrupt", path);
 		return ERR_CORRUPT;
 	}
-	if (version != STORE_FORMAT) {
-		reason_set_format(reason, path, version, STORE_FORMAT);
-		return ERR_NEWER;
-	}
 	return OK;
+}
+
+enum status
+directory_set_format(const struct store *store, unsigned format, struct reason *reason)
+{
+	char path[FILE_PATH_CAP];
+	char text[FORMAT_CAP];
+
+	running_marker_remove(store);
+	/* FORMAT must not reach the disk before the changes that it covers. */
+	enum status status = file_sync_directory(&file_ops_system, store->directory, reason);
+	if (status != OK)
+		return status;
+	snprintf(text, sizeof text, "%s%u\n", format_prefix, format);
+	return file_replace(
+	    &file_ops_system, file_path(path, store, format_name), text, strlen(text), reason);
 }
 
 enum status
@@ -106,8 +121,8 @@ directory_mark_broken(const struct store *store, struct reason *reason)
 	return file_sync_directory(&file_ops_system, store->directory, reason);
 }
 
-enum status
-directory_unmark_broken(const struct store *store, struct reason *reason)
+static enum status
+unmark_broken(const struct store *store, struct reason *reason)
 {
 	char path[FILE_PATH_CAP];
 
@@ -189,40 +204,40 @@ directory_unmark_closed(bool *is_complete, const struct store *store, struct rea
 	return file_sync_directory(&file_ops_system, store->directory, reason);
 }
 
-/* Whether a file is a database or a log file of Berkeley DB. */
+/* Whether a file is a database, a log file of Berkeley DB, or has their keys. */
 static bool
 is_database(const char *name)
 {
 	const char *dot = strrchr(name, '.');
 
-	return dot != NULL && (strcmp(dot, ".db") == 0 || strncmp(name, "log.", 4) == 0);
+	return (dot != NULL && strcmp(dot, ".db") == 0) || strncmp(name, "log.", 4) == 0 ||
+	    strcmp(name, CIPHER_FILE) == 0;
 }
 
-/* Remove the databases, their log and their keys, and BROKEN last. */
+/* Whether a file may belong to a store of another format, whose names we cannot know. */
+static bool
+is_content(const char *name)
+{
+	return name[0] != '.' && strcmp(name, "lost+found") != 0 && strcmp(name, format_name) != 0;
+}
+
 static enum status
-remove_databases(struct store *store, struct reason *reason)
+remove_files(struct store *store, bool (*is_selected)(const char *name), struct reason *reason)
 {
 	char path[FILE_PATH_CAP];
-	int error = 0;
+	enum status status = OK;
 
 	store->is_complete = false;
 	DIR *directory = opendir(store->directory);
 	if (directory == NULL)
-		error = errno;
-	while (error == 0) {
-		struct dirent *e = readdir(directory);
-		if (e == NULL)
-			break;
-		if ((is_database(e->d_name) || strcmp(e->d_name, CIPHER_FILE) == 0) &&
-		    unlink(file_path(path, store, e->d_name)) != 0)
-			error = errno;
+		return file_error(reason, "open", store->directory);
+	for (const struct dirent *e; status == OK && (e = readdir(directory)) != NULL;) {
+		if (is_selected(e->d_name) &&
+		    file_remove_tree(file_path(path, store, e->d_name)) != 0)
+			status = file_error(reason, "remove", path);
 	}
-	if (directory != NULL)
-		closedir(directory);
-	if (error == 0)
-		return directory_unmark_broken(store, reason);
-	reason_set(reason, "cannot remove %s: %s", path, strerror(error));
-	return ERR_IO;
+	closedir(directory);
+	return status;
 }
 
 enum status
@@ -231,12 +246,14 @@ directory_reset(struct store *store, const char *why, struct reason *reason)
 	struct reason words;
 
 	reason_set(&words, "%s", why);
-	enum status status = store->config.remove(store->config.arg, words.text, reason);
+	enum status status = store->config.remove(store->config.arg, true, words.text, reason);
 	if (status != OK)
 		return status;
 	/* so that the next store_open finishes an interrupted removal */
 	status = directory_mark_broken(store, reason);
-	return status == OK ? remove_databases(store, reason) : status;
+	if (status == OK)
+		status = remove_files(store, is_database, reason);
+	return status == OK ? unmark_broken(store, reason) : status;
 }
 
 enum status
@@ -252,35 +269,59 @@ directory_reset_broken(struct store *store, struct reason *reason)
 	    reason);
 }
 
-/* Check FORMAT, or create it in an empty directory. */
+/* Empty a store of another format, if config.remove returns OK. */
 static enum status
-open_format(const struct store *store, const char *path, struct reason *reason)
+reset_format(struct store *store, unsigned long format, struct reason *reason)
 {
+	struct reason why = { "the last rebuild of the store was interrupted" };
+
+	if (format != STORE_UNFINISHED)
+		reason_set(&why, "another version of e164d wrote the store (format %lu, not %d)",
+		    format, STORE_FORMAT);
+	enum status status = store->config.remove(store->config.arg, false, why.text, reason);
+	/* so that no version uses what an interrupted removal leaves */
+	if (status == OK)
+		status = directory_set_format(store, STORE_UNFINISHED, reason);
+	if (status == OK)
+		status = remove_files(store, is_content, reason);
+	return status == OK ? directory_set_format(store, STORE_FORMAT, reason) : status;
+}
+
+/* Read FORMAT, or create it in an empty directory. */
+static enum status
+open_format(unsigned long *out, const struct store *store, struct reason *reason)
+{
+	char path[FILE_PATH_CAP];
 	char text[FORMAT_CAP] = "";
 	size_t len = 0;
 
-	enum status status = file_load(path, text, sizeof text - 1, &len, reason);
+	*out = STORE_FORMAT;
+	enum status status =
+	    file_load(file_path(path, store, format_name), text, sizeof text - 1, &len, reason);
 	if (status == ERR_NOT_FOUND) {
 		status = check_empty(store, reason);
-		if (status != OK)
-			return status;
-		len = (size_t)snprintf(text, sizeof text, "%s%d\n", format_prefix, STORE_FORMAT);
-		status = file_replace(&file_ops_system, path, text, len, reason);
+		return status == OK ? directory_set_format(store, STORE_FORMAT, reason) : status;
 	}
 	if (status != OK)
 		return status == ERR_TOO_LONG ? ERR_NOT_OURS : status;
-	text[len] = '\0';
-	return check_format(path, text, reason);
+	return parse_format(out, path, text, reason);
 }
 
 enum status
 directory_open(struct store *store, struct reason *reason)
 {
-	char path[FILE_PATH_CAP];
+	unsigned long format;
 
 	if (mkdir(store->directory, 0700) != 0 && errno != EEXIST)
 		return file_error(reason, "make", store->directory);
-	enum status status = open_format(store, file_path(path, store, "FORMAT"), reason);
+	store->lock_fd = open(store->directory, O_RDONLY | O_CLOEXEC);
+	if (store->lock_fd < 0)
+		return file_error(reason, "open", store->directory);
+	if (flock(store->lock_fd, LOCK_EX | LOCK_NB) != 0) {
+		reason_set(reason, "%s is in use by another process", store->directory);
+		return errno == EWOULDBLOCK ? ERR_LOCKED : ERR_IO;
+	}
+	enum status status = open_format(&format, store, reason);
 	/* The files may be another program's, so only the operator removes them. */
 	if (status == ERR_NOT_OURS || status == ERR_CORRUPT) {
 		const struct reason why = *reason;
@@ -288,15 +329,9 @@ directory_open(struct store *store, struct reason *reason)
 		    "%.220s: move %.200s away, and the next start rebuilds the store", why.text,
 		    store->directory);
 	}
-	if (status != OK)
+	if (status != OK || format == STORE_FORMAT)
 		return status;
-	store->lock_fd = open(path, O_RDWR | O_CLOEXEC);
-	if (store->lock_fd < 0)
-		return file_error(reason, "open", path);
-	if (flock(store->lock_fd, LOCK_EX | LOCK_NB) == 0)
-		return OK;
-	reason_set(reason, "%s is in use by another process", store->directory);
-	return errno == EWOULDBLOCK ? ERR_LOCKED : ERR_IO;
+	return reset_format(store, format, reason);
 }
 
 void

@@ -131,8 +131,6 @@ class OtherFormat(unittest.TestCase):
                 ("identity", 1, with_first_line("e164d state 1")),
                 ("identity", 99, with_first_line("e164d state 99")),
                 ("secrets", 99, with_first_line("e164d secrets 99")),
-                ("store/FORMAT", 2, with_first_line("e164d store 2")),
-                ("store/FORMAT", 99, with_first_line("e164d store 99")),
                 ("journal-end", 1, with_journal_format(1)),
                 ("journal/00000001.seg", 99, with_journal_format(99))):
             with open(f"{registrar.state}/{name}", "r+b", 0) as file:

@@ -22,9 +22,10 @@ on_fatal(void *arg, const char *why)
 }
 
 static enum status
-on_remove(void *arg, const char *why, struct reason *reason)
+on_remove(void *arg, bool is_corrupt, const char *why, struct reason *reason)
 {
 	(void)arg;
+	(void)is_corrupt;
 	reason_set(reason, "%s", why);
 	return ERR_CORRUPT;
 }

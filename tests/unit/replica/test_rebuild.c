@@ -49,9 +49,10 @@ never_stop(void *arg)
 }
 
 static enum status
-never_remove(void *arg, const char *why, struct reason *out)
+never_remove(void *arg, bool is_corrupt, const char *why, struct reason *out)
 {
 	(void)arg;
+	(void)is_corrupt;
 	reason_set(out, "%s", why);
 	return ERR_CORRUPT;
 }

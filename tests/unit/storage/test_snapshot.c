@@ -109,9 +109,10 @@ snapshot_send__one_frame_each_time__complete(void **state)
 enum { EVENT_SLOTS = 12, EVENT_ENTRIES = 2000 };
 
 static enum status
-refuse_removal(void *arg, const char *why, struct reason *out)
+refuse_removal(void *arg, bool is_corrupt, const char *why, struct reason *out)
 {
 	(void)arg;
+	(void)is_corrupt;
 	reason_set(out, "%s", why);
 	return ERR_CORRUPT;
 }

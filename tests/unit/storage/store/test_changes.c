@@ -27,9 +27,10 @@ on_fatal(void *arg, const char *why)
 }
 
 static enum status
-on_remove(void *arg, const char *why, struct reason *out)
+on_remove(void *arg, bool is_corrupt, const char *why, struct reason *out)
 {
 	(void)arg;
+	(void)is_corrupt;
 	(void)why;
 	(void)out;
 	return OK;

@@ -44,9 +44,10 @@ on_fatal(void *arg, const char *why)
 }
 
 static enum status
-refuse_removal(void *arg, const char *why, struct reason *reason)
+refuse_removal(void *arg, bool is_corrupt, const char *why, struct reason *reason)
 {
 	(void)arg;
+	(void)is_corrupt;
 	reason_set(reason, "%s", why);
 	return ERR_STATE_LOST;
 }

@@ -26,8 +26,9 @@ struct fixture {
 };
 
 static enum status
-on_remove(void *arg, const char *why, struct reason *reason)
+on_remove(void *arg, bool is_corrupt, const char *why, struct reason *reason)
 {
+	(void)is_corrupt;
 	(void)why;
 	(void)reason;
 	((struct fixture *)arg)->n_removals++;
@@ -614,7 +615,7 @@ fill__many_rows__all_found(void **state)
 }
 
 /* Rule: events behind the position make the store invalid, or a replay would
- * add them twice. A fill leaves them so if a power failure takes BROKEN. */
+ * add them twice. */
 static void
 open__events_behind_position__store_emptied(void **state)
 {

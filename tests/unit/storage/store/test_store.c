@@ -54,9 +54,10 @@ static bool is_removal_refused;
 static unsigned n_removals;
 
 static enum status
-on_remove(void *arg, const char *why, struct reason *reason)
+on_remove(void *arg, bool is_corrupt, const char *why, struct reason *reason)
 {
 	(void)arg;
+	(void)is_corrupt;
 	n_removals++;
 	if (!is_removal_refused)
 		return OK;
@@ -702,16 +703,22 @@ store_open__foreign_directory__untouched(void **state)
 	assert_int_equal(count_files(f->path), 2);
 }
 
+/* Rule: a store of another format stays as it is unless it can be rebuilt. */
 static void
-store_open__other_format__refused(void **state)
+store_open__other_format_and_no_source__untouched(void **state)
 {
 	struct fixture *f = *state;
 
 	assert_int_equal(mkdir(f->path, 0700), 0);
-	put_file(f->path, "FORMAT", "e164d store 2\n");
-	assert_int_equal(open_it(f), ERR_NEWER);
-	assert_non_null(strstr(f->reason.text, "FORMAT has format 2, but"));
-	assert_int_equal(count_files(f->path), 1);
+	put_file(f->path, "FORMAT", "e164d store 99\n");
+	put_file(f->path, "CLOSED", "");
+	is_removal_refused = true;
+	for (int i = 0; i < 2; i++) {
+		assert_int_equal(open_it(f), ERR_STATE_LOST);
+		assert_non_null(strstr(f->reason.text, "format 99"));
+	}
+	is_removal_refused = false;
+	assert_int_equal(count_files(f->path), 2);
 }
 
 static void
@@ -1903,7 +1910,7 @@ main(void)
 		TEST(store_submit__dense__checkpoint_follows),
 		TEST(writer_write__some_names__wait_no_more),
 		TEST(store_open__foreign_directory__untouched),
-		TEST(store_open__other_format__refused),
+		TEST(store_open__other_format_and_no_source__untouched),
 		TEST(store_open__no_directory__io),
 		TEST(store_open__in_use__locked),
 		TEST(store_open__corrupt_page__told),
