@@ -132,6 +132,7 @@ listMembers: curl -u $AUTHORITY $API/v1/members
 inviteMember: |
   curl --unix-socket $SOCKET localhost/v1/members --json '{"name": "r4"}'
 removeMember: curl -u $AUTHORITY -X DELETE $API/v1/members/r4
+finalizeUpgrade: curl --unix-socket $SOCKET -X POST localhost/v1/upgrade/finalize
 transferLeadership: |
   curl -u $AUTHORITY -X PUT $API/v1/leader --json '{"name": "r2"}'
 locateMember: |

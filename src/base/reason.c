@@ -36,12 +36,3 @@ reason_set(struct reason *reason, const char *format, ...)
 	reason_vset(reason, format, args);
 	va_end(args);
 }
-
-void
-reason_set_format(struct reason *reason, const char *path, unsigned long found, unsigned long known)
-{
-	reason_set(reason,
-	    "%.180s has format %lu, but this e164d reads only format %lu: use the version of e164d "
-	    "that wrote it",
-	    path, found, known);
-}

@@ -25,11 +25,4 @@ void reason_set(struct reason *reason, const char *format, ...)
 void reason_vset(struct reason *reason, const char *format, va_list args)
     __attribute__((format(printf, 2, 0)));
 
-/*
- * Report that a file has an unsupported format version. A build supports
- * exactly one version of each format, and rejects both older and newer ones.
- */
-void reason_set_format(
-    struct reason *reason, const char *path, unsigned long found, unsigned long known);
-
 #endif

@@ -67,7 +67,7 @@ struct stream_rpc {
  * that address, or an unresolvable name),
  * ERR_NOT_OURS (another key or cluster), ERR_REFUSED (it does
  * not know us), ERR_STALE (it says that we were removed from the cluster),
- * ERR_BUSY (it has too many streams), ERR_NEWER (another version),
+ * ERR_BUSY (it has too many streams), ERR_NEWER (no common version),
  * ERR_TIMED_OUT, ERR_CLOSED, ERR_MALFORMED, ERR_IO; with reason.
  */
 MUST_CHECK enum status stream_open(

@@ -84,9 +84,10 @@ on_greeting(struct connection *unauth)
 	if (status != OK) {
 		struct reason why;
 		reason_set(&why,
-		    "it speaks version %u of the protocol, and this e164d version %d: install the "
-		    "same version of e164d on all registrars",
-		    greeting.version, PEER_VERSION);
+		    "it supports cluster versions %u to %u, and this e164d %d to %d: upgrade one "
+		    "minor release at a time",
+		    greeting.software.range.min, greeting.software.range.max, VERSION_MIN,
+		    VERSION_MAX);
 		return refuse(unauth, status, why.text);
 	}
 	if (memcmp(greeting.cluster, peers->self.cluster, sizeof greeting.cluster) != 0)

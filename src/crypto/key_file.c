@@ -246,17 +246,6 @@ key_secret_parse(struct key_file *out, const char *text, size_t len)
 
 /* --- files that only their owner may read */
 
-void
-vital_file_refuse_format(
-    struct reason *reason, const char *path, unsigned long found, unsigned long known)
-{
-	struct reason why;
-
-	reason_set_format(&why, path, found, known);
-	reason_set(
-	    reason, "%.300s. If no other version did, it is corrupt: " VITAL_FILE_ADVICE, why.text);
-}
-
 enum status
 private_file_check(const char *path, struct reason *reason)
 {

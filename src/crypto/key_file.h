@@ -64,10 +64,6 @@ MUST_CHECK enum status key_file_parse(
 	"replace this registrar; if it has no peers, move its state directory aside, restore a "   \
 	"backup, copy this file into the old directory, and move that back"
 
-/* As reason_set_format, for such a file: a flipped bit can change its number. */
-void vital_file_refuse_format(
-    struct reason *reason, const char *path, unsigned long found, unsigned long known);
-
 /* Refuse a file that other users can read. @return OK; ERR_CORRUPT with reason. */
 MUST_CHECK enum status private_file_check(const char *path, struct reason *reason);
 

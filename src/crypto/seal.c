@@ -132,13 +132,8 @@ secrets_parse(
 	uint8_t want[32], have[32];
 
 	const char *at = text;
-	const unsigned long format = read_heading(&at);
-	if (format != 0 && format != SECRETS_FORMAT) {
-		vital_file_refuse_format(reason, path, format, SECRETS_FORMAT);
-		return ERR_NEWER;
-	}
-	bool is_good = format != 0 && read_line(&at, "seal-key ", read.seal_key) &&
-	    read_line(&at, "pepper ", read.pepper);
+	bool is_good = read_heading(&at) == SECRETS_FORMAT &&
+	    read_line(&at, "seal-key ", read.seal_key) && read_line(&at, "pepper ", read.pepper);
 	if (is_good) {
 		crypto_generichash(
 		    have, sizeof have, (const uint8_t *)text, (size_t)(at - text), NULL, 0);

@@ -45,8 +45,7 @@ const struct cluster_secrets *secrets_find(const struct cluster_secrets *secrets
 /*
  * Write the secrets to a file, or read them.
  * @return OK; ERR_NOT_FOUND; ERR_CORRUPT (form or checksum, or other users can
- * read it); ERR_NEWER (another format); ERR_IO, ERR_FULL, ERR_BUSY; with
- * reason.
+ * read it); ERR_IO, ERR_FULL, ERR_BUSY; with reason.
  */
 MUST_CHECK enum status secrets_save(
     const struct cluster_secrets *secrets, const char *path, struct reason *reason);
@@ -56,7 +55,7 @@ MUST_CHECK enum status secrets_load(
 /* Format the content of that file. @return its length. */
 size_t secrets_write(char text[SECRETS_FILE_MAX], const struct cluster_secrets *secrets);
 
-/* Parse it. @param path only for the reason. @return OK; ERR_CORRUPT, ERR_NEWER with reason. */
+/* Parse it. @param path only for the reason. @return OK; ERR_CORRUPT with reason. */
 MUST_CHECK enum status secrets_parse(
     struct cluster_secrets *out, const char *text, const char *path, struct reason *reason);
 

@@ -7,6 +7,7 @@
 #include "dns/rdata.h"
 #include "model/scope.h"
 #include "model/ttl.h"
+#include "model/version.h"
 
 #include <string.h>
 
@@ -179,9 +180,9 @@ bootstrap_request(struct arena *arena, struct request *out, const struct bootstr
 	enum status status = check(&b, reason);
 	if (status != OK)
 		return status;
-	/* SOA, registrar, key (2), backup key, country, and the servers */
+	/* SOA, registrar, key (2), backup key, version, country, and the servers */
 	b.rrs =
-	    arena_alloc(arena, (6 + BOOTSTRAP_SERVER_RRS * bootstrap->n_servers) * sizeof *b.rrs);
+	    arena_alloc(arena, (7 + BOOTSTRAP_SERVER_RRS * bootstrap->n_servers) * sizeof *b.rrs);
 	status = explain(add_soa(&b), "zone name", reason);
 	for (size_t i = 0; status == OK && i < bootstrap->n_servers; i++)
 		b.n += bootstrap_server_rrs(
@@ -193,6 +194,7 @@ bootstrap_request(struct arena *arena, struct request *out, const struct bootstr
 	if (status != OK)
 		return status;
 	b.rrs[b.n++] = backup_key_change(arena_copy(arena, bootstrap->backup_key, BACKUP_KEY_LEN));
+	b.rrs[b.n++] = version_change(arena, VERSION_MAX);
 	if (bootstrap->country[0] != '\0')
 		b.rrs[b.n++] = country_change(arena, bootstrap->country);
 	*out = (struct request){ .channel = CHANNEL_BOOTSTRAP };

@@ -12,12 +12,12 @@
 #include "model/event.h"
 #include "model/request.h"
 #include "model/scope.h"
+#include "model/version.h"
 
 #include <assert.h>
 #include <string.h>
 
 enum {
-	CHANGESET_VERSION = 5,
 	DIGEST_LEN = 4 * 8,
 	CACHED_REPLY_LEN = HASH_LEN + 8 + 2 + 2,
 	/* length, channel, cached reply, count of changes; without the actor */
@@ -97,7 +97,8 @@ transaction_change_of(const struct transaction *transaction, struct blob owner)
 static void
 write_header(struct writer *w, const struct changeset_header *header, size_t n_transactions)
 {
-	write_u16(w, CHANGESET_VERSION);
+	require(header->version >= VERSION_FIRST);
+	write_u16(w, header->version);
 	write_u16(w, (uint16_t)n_transactions);
 	write_u32(w, header->serial);
 	write_u64(w, header->slot);
@@ -220,10 +221,7 @@ changeset_encode(struct arena *arena, struct blob *out, const struct changeset_h
 static enum status
 read_header(struct reader *r, struct changeset_header *header, size_t *n_transactions)
 {
-	const uint16_t version = read_u16(r);
-
-	if (!r->bad && version != CHANGESET_VERSION)
-		return ERR_NEWER;
+	header->version = read_u16(r);
 	*n_transactions = read_u16(r);
 	header->serial = read_u32(r);
 	header->slot = read_u64(r);
@@ -231,7 +229,9 @@ read_header(struct reader *r, struct changeset_header *header, size_t *n_transac
 	read_bytes(r, header->previous.bytes, HASH_LEN);
 	for (size_t i = 0; i < 4; i++)
 		header->before.lane[i] = read_u64(r);
-	return actor_read_registrar(r, &header->proposer) ? OK : ERR_MALFORMED;
+	if (!actor_read_registrar(r, &header->proposer) || header->version < VERSION_FIRST)
+		return ERR_MALFORMED;
+	return header->version > VERSION_MAX ? ERR_NEWER : OK;
 }
 
 static struct blob
@@ -304,7 +304,7 @@ changeset_peek(struct changeset_header *header, struct blob data)
 	size_t n_transactions;
 
 	enum status status = read_header(&r, &head, &n_transactions);
-	if (status == OK)
+	if (status == OK || status == ERR_NEWER)
 		*header = head;
 	return status;
 }
@@ -360,6 +360,8 @@ changeset_decode(struct arena *arena, struct changeset_header *header,
 	if (data.len > CHANGESET_MAX)
 		return ERR_MALFORMED;
 	enum status status = read_header(&r, &head, &n);
+	if (status == ERR_NEWER)
+		*header = head;
 	if (status != OK)
 		return status;
 	struct changeset_part all = { .n = n, .bytes = { r.pos, reader_left(&r) } };

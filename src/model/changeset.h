@@ -67,6 +67,9 @@ struct transaction {
 };
 
 struct changeset_header {
+	/* Cluster version of the state after this slot. The header keeps its
+	 * layout in all versions. */
+	uint16_t version;
 	uint64_t slot;
 	uint64_t time_ms;     /* leader's clock; may go back (cluster_time.c) */
 	uint32_t serial;      /* of the state after this slot */
@@ -115,7 +118,8 @@ MUST_CHECK enum status changeset_encode(struct arena *arena, struct blob *out,
 /*
  * Decode and validate bytes from a disk or a peer. Blobs point into data.
  * @param transactions, n_transactions out; the array is in arena.
- * @return OK; ERR_MALFORMED; ERR_NEWER: another format version.
+ * @return OK; ERR_MALFORMED; ERR_NEWER: its version is above VERSION_MAX, and
+ * only the header is set.
  */
 MUST_CHECK enum status changeset_decode(struct arena *arena, struct changeset_header *header,
     const struct transaction **transactions, size_t *n_transactions, struct blob data);

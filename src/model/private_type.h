@@ -28,6 +28,7 @@ enum {
 	TYPE_BACKUP_KEY = 65299,       /* model/backup_key.h */
 	TYPE_NUMBERING = 65300,        /* model/numbering.h */
 	TYPE_DEFAULT_CHANGES = 65301,  /* rules/access/default_rule.h */
+	TYPE_CLUSTER_VERSION = 65302,  /* model/version.h */
 	TYPE_LAST_RELEASE = 65310,     /* model/last_release.h */
 };
 

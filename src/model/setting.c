@@ -7,6 +7,7 @@
 #include "model/registrar.h"
 #include "model/secrets.h"
 #include "model/signing.h"
+#include "model/version.h"
 
 const char *
 setting_of_registry(struct blob owner)
@@ -15,6 +16,8 @@ setting_of_registry(struct blob owner)
 		return "dnssec";
 	if (blob_equal(owner, secrets_owner))
 		return "secrets";
+	if (blob_equal(owner, version_owner))
+		return "version";
 	return blob_equal(owner, backup_key_owner) ? "backup-key" : NULL;
 }
 

@@ -71,6 +71,9 @@ struct view {
 	 * prefix have records. NULL if the view has no fast test. */
 	bool (*is_full)(void *arg, struct tn prefix);
 	uint32_t serial; /* SOA serial of this state */
+	/* Cluster version before the slot (model/version.h). A rule may write only
+	 * the forms that this version has. */
+	uint8_t version;
 };
 
 #endif

@@ -8,6 +8,7 @@
 #include "base/quick_hash.h"
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
+#include "model/version.h"
 
 #include <stdbool.h>
 #include <stdio.h>
@@ -15,9 +16,7 @@
 #include <string.h>
 
 enum {
-	/* Also covers the files of the state directory that have no version
-	 * of their own (doc/disk-format.md). */
-	STATE_FORMAT = 14,
+	CHECK_LINE_LEN = sizeof "check 0123456789abcdef\n" - 1,
 	CLUSTER_HEX_LEN = 2 * PEER_CLUSTER_LEN,
 	REGISTRY_ID_LEN = 8,
 };
@@ -39,6 +38,26 @@ identity_leave_cluster(struct identity *identity)
 	identity->lost_vote_reason[0] = '\0';
 }
 
+/* Format the last line, which is the same in all versions. */
+static void
+format_check(char out[CHECK_LINE_LEN + 1], const char *lines, size_t len)
+{
+	const uint64_t sum = fnv_add(FNV_START, (struct blob){ (const uint8_t *)lines, len });
+
+	snprintf(out, CHECK_LINE_LEN + 1, "check %016llx\n", (unsigned long long)sum);
+}
+
+static bool
+has_right_check(const char *text, size_t len)
+{
+	char line[CHECK_LINE_LEN + 1];
+
+	if (len < CHECK_LINE_LEN)
+		return false;
+	format_check(line, text, len - CHECK_LINE_LEN);
+	return strcmp(line, text + len - CHECK_LINE_LEN) == 0;
+}
+
 size_t
 identity_write(char text[IDENTITY_CAP], const struct identity *identity)
 {
@@ -49,7 +68,7 @@ identity_write(char text[IDENTITY_CAP], const struct identity *identity)
 	for (size_t i = 0; i < PEER_CLUSTER_LEN; i++)
 		snprintf(cluster + 2 * i, 3, "%02x", identity->cluster[i]);
 	int len = snprintf(text, IDENTITY_CAP, "%s%d\nregistrar %s\nid %u\ncluster %s\nzone %s\n",
-	    identity_word, STATE_FORMAT, identity->registrar, identity->id, cluster,
+	    identity_word, identity->version, identity->registrar, identity->id, cluster,
 	    dname_format(zone, sizeof zone, &identity->zone));
 	if (identity->zone.n_digits > 0)
 		len += snprintf(text + len, IDENTITY_CAP - (size_t)len, "prefix %s\n",
@@ -57,10 +76,8 @@ identity_write(char text[IDENTITY_CAP], const struct identity *identity)
 	if (identity->lost_vote_reason[0] != '\0')
 		len += snprintf(text + len, IDENTITY_CAP - (size_t)len, "lost %s\n",
 		    identity->lost_vote_reason);
-	const struct blob lines = { (const uint8_t *)text, (size_t)len };
-	len += snprintf(text + len, IDENTITY_CAP - (size_t)len, "check %016llx\n",
-	    (unsigned long long)fnv_add(FNV_START, lines));
-	return (size_t)len;
+	format_check(text + len, text, (size_t)len);
+	return (size_t)len + CHECK_LINE_LEN;
 }
 
 /* Read a line "word value", and move *at to the next line.
@@ -130,10 +147,9 @@ identity_read(struct identity *out, char *text, size_t len, const char *path, st
 	}
 	char *at = NULL;
 	unsigned long version = strtoul(text + word_len, &at, 10);
-	if (version != 0 && version != STATE_FORMAT) {
-		vital_file_refuse_format(reason, path, version, STATE_FORMAT);
-		return ERR_NEWER;
-	}
+	if (version > VERSION_MAX && has_right_check(text, len))
+		return version_check(version, path, reason);
+	out->version = (uint8_t)version;
 	/* Formatting the result must reproduce the input exactly. */
 	char again[IDENTITY_CAP];
 	char copy[IDENTITY_CAP];

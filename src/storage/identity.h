@@ -18,8 +18,9 @@
 enum { IDENTITY_CAP = 2560 }; /* bytes of the text, with NUL */
 
 /* `e164ctl init` or `e164ctl join` sets these fields. A running registrar
- * changes only lost_vote_reason. */
+ * changes only version and lost_vote_reason. */
 struct identity {
+	uint8_t version; /* the cluster version that the directory needs */
 	char registrar[64];
 	uint32_t id; /* in the cluster, never 0, never used twice */
 	uint8_t cluster[PEER_CLUSTER_LEN];
@@ -47,8 +48,8 @@ size_t identity_write(char text[IDENTITY_CAP], const struct identity *identity);
  * Parse an identity.
  * @param text len bytes, less than IDENTITY_CAP, and space for a NUL.
  * @param path of the file, for error messages.
- * @return OK; ERR_NOT_OURS: not an e164d file; ERR_NEWER: another version of
- * e164d wrote it; ERR_CORRUPT; with reason.
+ * @return OK; ERR_NOT_OURS: not an e164d file; ERR_NEWER: this build is too
+ * old for it; ERR_CORRUPT; with reason.
  */
 MUST_CHECK enum status identity_read(
     struct identity *out, char *text, size_t len, const char *path, struct reason *reason);

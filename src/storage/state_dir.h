@@ -5,7 +5,7 @@
  * the directory itself. Until init, join or restore has finished, the file
  * `identity` is named `identity.new`.
  *
- * A directory that is foreign, in use, corrupt, or from another version is
+ * A directory that is foreign, in use, corrupt, or too new for this build is
  * refused with a reason and left unchanged. Single-threaded.
  */
 #ifndef STORAGE_STATE_DIR_H

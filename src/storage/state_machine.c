@@ -12,6 +12,7 @@
 #include "model/account.h"
 #include "model/aging.h"
 #include "model/scope.h"
+#include "model/version.h"
 #include "rules/history/verify.h"
 #include "storage/members.h"
 #include "zone/tally.h"
@@ -205,6 +206,7 @@ state_machine_begin(struct state_machine *machine)
 	next->more_aging = 0;
 	next->digest = machine->at.digest;
 	next->serial = machine->at.serial;
+	next->version = machine->version;
 	next->time_ms = machine->at.time_ms;
 	next->is_open = true;
 }
@@ -308,6 +310,8 @@ change_private(struct state_machine *machine, const struct name_change *change)
 	note_account(next, change->owner, &node, 1);
 	if (owner_is_at_or_below(change->owner, aging_subtree))
 		next->more_aging += (node.rrsets.len > 0) - was_there;
+	if (blob_equal(change->owner, version_owner))
+		next->version = version_read(node.rrsets);
 	overlay_put(&next->overlay, &next->arena, change->owner, &node);
 	return status;
 }
@@ -344,6 +348,7 @@ state_machine_commit(struct state_machine *machine, uint64_t slot, const struct 
 		.hash = *hash,
 		.digest = next->digest,
 	};
+	machine->version = next->version;
 	next->is_open = false;
 	if (value.len >= BULK_SLOT_LEN)
 		memory_expect_bulk();
@@ -439,7 +444,9 @@ state_machine_apply(struct state_machine *machine, uint64_t slot, const struct h
 
 	enum status status =
 	    changeset_decode(&next->arena, &header, &transactions, &n_transactions, value);
-	if (status != OK)
+	if (status == ERR_NEWER)
+		status = version_check(header.version, "the journal", reason);
+	else if (status != OK)
 		reason_set(reason, "the changeset of slot %llu is %s", (unsigned long long)slot,
 		    status_text(status));
 	else
@@ -501,6 +508,34 @@ applied_prefixes(void *arg, struct tn digits)
 	return image_prefixes(image_current(machine->image), digits);
 }
 
+/* The cluster version that a transaction leaves. */
+static uint8_t
+version_after(const struct transaction *transaction, uint8_t before)
+{
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		if (blob_equal(transaction->changes[i].owner, version_owner))
+			return version_read(transaction->changes[i].added);
+	}
+	return before;
+}
+
+/* @return as verify_transactions. */
+static const char *
+verify_changeset(struct arena *arena, const struct verify_env *env,
+    const struct changeset_header *header, const struct transaction *transactions,
+    size_t n_transactions)
+{
+	uint8_t version = env->view->version;
+
+	for (size_t i = 0; i < n_transactions; i++)
+		version = version_after(&transactions[i], version);
+	if (header->version != version)
+		return "its header has a false cluster version";
+	if (version != env->view->version && n_transactions > 1)
+		return "a new cluster version needs a slot of its own";
+	return verify_transactions(arena, env, transactions, n_transactions);
+}
+
 enum status
 state_machine_check_value(struct state_machine *machine, uint64_t slot, struct blob value,
     struct changeset_header *out, const char **error)
@@ -508,7 +543,8 @@ state_machine_check_value(struct state_machine *machine, uint64_t slot, struct b
 	const struct view view = { .arg = machine,
 		.get = applied_get,
 		.next_below = applied_next_below,
-		.prefixes = applied_prefixes };
+		.prefixes = applied_prefixes,
+		.version = machine->version };
 	const struct verify_env env = { &view, &machine->members, slot };
 	const struct transaction *transactions;
 	size_t n_transactions;
@@ -521,7 +557,9 @@ state_machine_check_value(struct state_machine *machine, uint64_t slot, struct b
 		status = ERR_BAD_VALUE;
 	if (status == OK && slot == machine->at.slot + 1 &&
 	    digest_equal(&out->before, &machine->at.digest))
-		*error = verify_transactions(&arena, &env, transactions, n_transactions);
+		*error = verify_changeset(&arena, &env, out, transactions, n_transactions);
+	if (status == ERR_NEWER)
+		*error = "it needs a cluster version that this release does not support";
 	arena_fini(&arena);
 	return *error != NULL ? ERR_DIVERGED : status;
 }

@@ -44,11 +44,13 @@ struct candidate {
 	struct digest digest;
 	uint64_t time_ms; /* of the slot */
 	uint32_t serial;
+	uint8_t version;
 	bool is_open; /* between begin and commit or abort */
 };
 
 struct state_machine {
 	struct store_position at; /* after the last applied slot */
+	uint8_t version;          /* of the cluster, after that slot */
 	struct image *image;      /* public names; versions for readers */
 	void *region;             /* the image's memory; owned */
 	size_t region_len;        /* bytes */
@@ -154,7 +156,8 @@ void state_machine_abort(struct state_machine *machine);
 
 /*
  * Apply a chosen changeset: begin, change, commit.
- * @return OK; anything else, with reason: the state is as before.
+ * @return OK; ERR_NEWER: this build is too old for it; after any error, with
+ * reason, the state is as before.
  */
 MUST_CHECK enum status state_machine_apply(struct state_machine *machine, uint64_t slot,
     const struct hash *hash, struct blob value, struct reason *reason);
@@ -165,7 +168,8 @@ MUST_CHECK enum status state_machine_apply(struct state_machine *machine, uint64
  * @param out its header. @param error out: explains ERR_DIVERGED; else NULL.
  * @return OK; as changeset_decode; ERR_BAD_VALUE: it is for another slot;
  * ERR_DIVERGED: it builds on our state but fails verify_transactions. Either
- * its proposer is lying, or its memory or ours is corrupt.
+ * its proposer is lying, or its memory or ours is corrupt. Also if this build
+ * does not support its version.
  */
 MUST_CHECK enum status state_machine_check_value(struct state_machine *machine, uint64_t slot,
     struct blob value, struct changeset_header *out, const char **error);

@@ -58,6 +58,20 @@ vital_files_mark_lost(struct vital_files *files, const char *why)
 	pthread_mutex_unlock(&files->mutex);
 }
 
+void
+vital_files_set_version(struct vital_files *files, uint8_t version)
+{
+	struct identity *identity = &files->dir.identity;
+	struct reason unused;
+
+	pthread_mutex_lock(&files->mutex);
+	if (files->tls[0] != '\0' && identity->version < version) {
+		identity->version = version;
+		(void)!state_dir_set_identity(&files->dir, identity, &unused);
+	}
+	pthread_mutex_unlock(&files->mutex);
+}
+
 static size_t
 format_file(const struct vital_files *files, const char *name, char out[VITAL_FILE_MAX])
 {

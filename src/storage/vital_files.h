@@ -39,6 +39,13 @@ MUST_CHECK enum status vital_files_load(
 /* As state_dir_mark_lost. A later repair keeps the mark. */
 void vital_files_mark_lost(struct vital_files *files, const char *why);
 
+/*
+ * Record the cluster version in the identity, so that a build that is too old
+ * stops before it touches a file. If the write fails, the next repair repeats
+ * it. Does nothing before vital_files_load.
+ */
+void vital_files_set_version(struct vital_files *files, uint8_t version);
+
 /* Get the correct content of one of snapshot_files. Wipe it after use. @return its length. */
 size_t vital_files_get(struct vital_files *files, const char *name, char out[VITAL_FILE_MAX]);
 

@@ -7,12 +7,13 @@
 
 #include "cluster/wire/forward.h"
 #include "model/changeset.h"
+#include "model/version.h"
 #include "unit/rules/fixture.h"
 
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 {
-	const struct changeset_header header = { .slot = 1, .serial = 1 };
+	const struct changeset_header header = { .version = VERSION_FIRST, .slot = 1, .serial = 1 };
 	struct changeset_header read;
 	struct reason reason = { "" };
 	const struct transaction *transactions;

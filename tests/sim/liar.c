@@ -7,6 +7,7 @@
  * (doc/security.md): a vote that it has not cast or denies, a proposal without
  * promises, and a false word of what was chosen.
  */
+#include "model/version.h"
 #include "world.h"
 
 #include "base/check.h"
@@ -32,6 +33,7 @@ static const struct value *
 future_value(struct world *world, const struct site *site)
 {
 	const struct changeset_header header = {
+		.version = VERSION_FIRST,
 		.slot = site->zone.at.slot + 1,
 		.time_ms = site_wall_ms(world, site) + (uint64_t)1000 * TEN_YEARS_S,
 		.serial = site->zone.at.serial,

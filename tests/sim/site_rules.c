@@ -5,6 +5,7 @@
  * once it has applied the slot. The product does the same in replica/requests.c
  * and replica/batch.c.
  */
+#include "model/version.h"
 #include "site.h"
 
 #include "injected_bug.h"
@@ -298,6 +299,7 @@ static void
 propose(struct world *world, struct site *site, struct batch *batch, struct paxos_event *submit)
 {
 	const struct changeset_header header = {
+		.version = VERSION_FIRST,
 		.slot = site->zone.at.slot + 1,
 		.time_ms = batch->time_ms,
 		.serial = batch->serial,

@@ -300,15 +300,25 @@ check_versions(const struct health_sample *f, struct reason *text)
 		const struct software *theirs = &f->software[i];
 		const char *name = f->cluster.members.rows[i].name;
 		if (theirs->version[0] == '\0' ||
-		    strcmp(theirs->version, software_own.version) == 0)
+		    (strcmp(theirs->version, software_own.version) == 0 &&
+			theirs->range.max == VERSION_MAX))
 			continue;
 		reason_set(&one, "%s runs %s", name, theirs->version);
 		list_add(&others, one.text);
 	}
-	if (others.text[0] == '\0')
+	if (others.text[0] != '\0')
+		reason_set(text,
+		    "an upgrade is unfinished: this registrar runs %s, %.300s; install the same "
+		    "release on all",
+		    PACKAGE_VERSION, others.text);
+	else if (f->cluster.version < VERSION_MAX)
+		reason_set(text,
+		    "an upgrade is unfinished: the cluster has version %u, and this release "
+		    "supports %d; once all registrars run it and none needs to go back, run "
+		    "'e164ctl upgrade --finalize'",
+		    f->cluster.version, VERSION_MAX);
+	else
 		return HEALTH_OK;
-	reason_set(text, "this registrar runs version %s, %.300s: install the same on all",
-	    PACKAGE_VERSION, others.text);
 	return HEALTH_WARNING;
 }
 

@@ -1,8 +1,8 @@
 /*
- * Lists the registrars of the cluster, invites and removes them. A request is
- * made from the present state of the cluster. Its prerequisites make the leader
- * refuse it if that state has changed meanwhile. The secret of an invitation is
- * sent in one reply and is stored nowhere.
+ * Lists the registrars of the cluster, invites and removes them, and finalizes
+ * an upgrade. A request is made from the present state of the cluster. Its
+ * prerequisites make the leader refuse it if that state has changed meanwhile.
+ * The secret of an invitation is sent in one reply and is stored nowhere.
  */
 #include "api/routes.h"
 
@@ -45,24 +45,39 @@ is_self(const struct http_call *call, const struct registrar *row)
 	return strcmp(row->name, call->service->conf->registrar) == 0;
 }
 
+static struct software
+software_of(const struct http_call *call, const struct registrar *row)
+{
+	if (is_self(call, row))
+		return software_own;
+	return cluster_software(call->service->cluster, row->record.id);
+}
+
 static json_t *
 describe_member(struct http_call *call, const struct registrar *row, const struct engine_peer *peer)
 {
 	struct cluster *cluster = call->service->cluster;
 	const uint32_t id = row->record.id;
-	const struct software software = cluster_software(cluster, id);
-	const char *version = is_self(call, row) ? PACKAGE_VERSION : software.version;
+	const struct software software = software_of(call, row);
+	const char *version = software.version;
 	char text[ENDPOINT_TEXT];
 	struct endpoint address = row->record.peer;
 
 	(void)cluster_address(cluster, id, &address); /* it may have moved since */
-	return json_pack("{ss,sI,ss,ss*,so*,sb,sb,sb,sb,sI,sI}", "name", row->name, "id",
+	json_t *member = json_pack("{ss,sI,ss,ss*,so*,sb,sb,sb,sb,sI,sI}", "name", row->name, "id",
 	    JSON_INT(id), "state", registrar_state_name(row->record.state), "address",
 	    endpoint_is_set(&address) ? endpoint_format(text, &address) : NULL, "version",
 	    version[0] != '\0' ? status_text_of(version) : NULL, "leader", peer->is_leader,
 	    "connected", peer->is_connected, "fenced", cluster_is_fenced(cluster, id), "current",
 	    peer->is_current, "slot_applied", JSON_INT(peer->applied_slot), "lag",
 	    JSON_INT(peer->lag));
+	if (software.range.max > 0) {
+		json_object_set_new(
+		    member, "min_cluster_version", json_integer(software.range.min));
+		json_object_set_new(
+		    member, "max_cluster_version", json_integer(software.range.max));
+	}
+	return member;
 }
 
 void
@@ -74,7 +89,8 @@ http_list_members(struct http_call *call)
 	for (unsigned i = 0; i < cluster->members.n; i++)
 		json_array_append_new(
 		    items, describe_member(call, &cluster->members.rows[i], &cluster->peers[i]));
-	http_reply(call, 200, json_pack("{so}", "items", items));
+	http_reply(
+	    call, 200, json_pack("{si,so}", "cluster_version", cluster->version, "items", items));
 }
 
 static void
@@ -239,7 +255,7 @@ http_invite_member(struct http_call *call)
 	    registrar_find(&cluster->members, call->service->conf->registrar);
 	struct registrar_record now = { .state = REGISTRAR_INVITED,
 		.id = cluster->members.last_id + 1 };
-	struct invitation invitation = { .id = now.id };
+	struct invitation invitation = { .version = cluster->version, .id = now.id };
 	char text[INVITATION_TEXT];
 	struct engine_status status;
 	struct owner owner;
@@ -342,4 +358,42 @@ http_remove_member(struct http_call *call)
 		    json_pack("{sb,so*}", "dnssec", dnssec.signing.n_keys > 0, "zone_error",
 			step.is_record_only ? status_text_of(why) : NULL));
 	submission_destroy(first);
+}
+
+/* --- upgrades */
+
+/* Whether no connected member supports more than the cluster version. */
+static bool
+is_finalized(const struct http_call *call, const struct engine_cluster *cluster)
+{
+	for (unsigned i = 0; i < cluster->members.n; i++) {
+		if (software_of(call, &cluster->members.rows[i]).range.max > cluster->version)
+			return false;
+	}
+	return true;
+}
+
+void
+http_finalize_upgrade(struct http_call *call)
+{
+	const struct engine_cluster *cluster = read_cluster(call);
+
+	if (is_finalized(call, cluster)) {
+		http_reply(call, 200,
+		    json_pack("{si,sb}", "cluster_version", cluster->version, "changed", false));
+		return;
+	}
+	const uint8_t version = (uint8_t)(cluster->version + 1);
+	const struct request_rr changes[] = {
+		{ .owner = version_owner, .type = TYPE_CLUSTER_VERSION, .rclass = CLASS_ANY },
+		version_change(&call->arena, version),
+	};
+	struct submission *submission = submission_create();
+	submission->request.changes = changes;
+	submission->request.n_changes = 2;
+	sec_random(&submission->request.id, HASH_LEN);
+	if (http_decide(call, submission))
+		http_reply(
+		    call, 200, json_pack("{si,sb}", "cluster_version", version, "changed", true));
+	submission_destroy(submission);
 }

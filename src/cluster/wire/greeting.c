@@ -6,7 +6,8 @@
 _Static_assert(
     sizeof PACKAGE_VERSION <= SOFTWARE_VERSION_MAX + 1, "the greeting has space for the version");
 
-const struct software software_own = { .version = PACKAGE_VERSION };
+const struct software software_own = { .version = PACKAGE_VERSION,
+	.range = { VERSION_MIN, VERSION_MAX } };
 
 static const struct {
 	enum peer_refusal refusal;
@@ -16,8 +17,8 @@ static const struct {
 	{ REFUSED_CLUSTER, ERR_NOT_OURS, "it belongs to another cluster" },
 	{ REFUSED_KEY, ERR_REFUSED, "it does not know this registrar with this key" },
 	{ REFUSED_VERSION, ERR_NEWER,
-	    "it speaks another version of the protocol: install the same version of e164d on all "
-	    "registrars" },
+	    "its release has no cluster version in common with this one: upgrade one minor release "
+	    "at a time" },
 	{ REFUSED_NOW, ERR_BUSY, "it accepts no more connections now" },
 	{ REFUSED_REMOVED, ERR_STALE, "it says that this registrar was removed from the cluster" },
 };
@@ -32,10 +33,11 @@ greeting_write(uint8_t out[GREETING_MAX], const struct greeting *greeting)
 
 	memcpy(out, greeting->cluster, PEER_CLUSTER_LEN);
 	put_u32(out + 16, greeting->registrar);
-	out[20] = PEER_VERSION;
-	out[21] = (uint8_t)greeting->purpose;
-	put_u32(out + 22, greeting->software.conf);
-	out[26] = (uint8_t)len;
+	out[20] = greeting->software.range.min;
+	out[21] = greeting->software.range.max;
+	out[22] = (uint8_t)greeting->purpose;
+	put_u32(out + 23, greeting->software.conf);
+	out[27] = (uint8_t)len;
 	memcpy(out + GREETING_LEN, version, len);
 	return GREETING_LEN + len;
 }
@@ -63,22 +65,20 @@ greeting_read(struct greeting *out, struct blob body)
 {
 	struct reader r = reader_make(body.data, body.len);
 	struct greeting greeting = { .registrar = 0 };
+	struct version_range *range = &greeting.software.range;
 
 	read_bytes(&r, greeting.cluster, sizeof greeting.cluster);
 	greeting.registrar = read_u32(&r);
-	greeting.version = read_u8(&r);
-	if (!r.bad && greeting.version != PEER_VERSION) {
-		*out = greeting;
-		return ERR_NEWER;
-	}
+	range->min = read_u8(&r);
+	range->max = read_u8(&r);
 	uint8_t purpose = read_u8(&r);
 	greeting.software.conf = read_u32(&r);
-	if (!read_version(&r, greeting.software.version) || !reader_done(&r) ||
+	if (!read_version(&r, greeting.software.version) || r.bad || range->min > range->max ||
 	    (purpose != PEER_FOR_MESSAGES && purpose != PEER_FOR_RPC))
 		return ERR_MALFORMED;
 	greeting.purpose = (enum peer_purpose)purpose;
 	*out = greeting;
-	return OK;
+	return range->min > VERSION_MAX || range->max < VERSION_MIN ? ERR_NEWER : OK;
 }
 
 enum status

@@ -1,15 +1,17 @@
 /*
  * The first frame on a connection, in both directions, and the refusal of a
- * connection. The refusal and the first 21 bytes of the greeting are the same
- * in all versions of the protocol.
+ * connection. Registrars connect if their ranges of cluster versions overlap.
+ * A later release may append to the greeting, so the bytes after its end are
+ * ignored.
  *
  *	GREETING  0 16  id of the cluster
  *	         16  4  id of the sender; 0: it wants to join
- *	         20  1  PEER_VERSION
- *	         21  1  purpose of the connection, enum peer_purpose
- *	         22  4  fingerprint of the shared configuration, or 0
- *	         26  1  length of what follows, 0 to 31
- *	         27     version of the sender's program, such as "0.1.0":
+ *	         20  1  VERSION_MIN of the sender (model/version.h)
+ *	         21  1  its VERSION_MAX
+ *	         22  1  purpose of the connection, enum peer_purpose
+ *	         23  4  fingerprint of the shared configuration, or 0
+ *	         27  1  length of what follows, 0 to 31
+ *	         28     version of the sender's program, such as "0.1.0":
  *	                letters, digits and . + - ~
  *	REFUSAL   0  1  enum peer_refusal
  */
@@ -19,6 +21,7 @@
 #include "base/bytes.h"
 #include "base/status.h"
 #include "cluster/wire/frame.h"
+#include "model/version.h"
 
 #include <stdint.h>
 
@@ -28,32 +31,16 @@ enum { SOFTWARE_VERSION_MAX = 31 }; /* bytes */
 
 struct software {
 	char version[SOFTWARE_VERSION_MAX + 1]; /* "": it is not connected */
-	uint32_t conf;                          /* conf_fingerprint; 0: not announced */
+	struct version_range range;
+	uint32_t conf; /* conf_fingerprint; 0: not announced */
 };
 
 /* The software of this process. */
 extern const struct software software_own;
 
-/*
- * The version of the protocol. Registrars connect only if theirs are equal, so
- * it covers everything that they must read or compute alike:
- *
- * - the bodies of all frames, and the rules of Paxos;
- * - changesets, requests, events, private records and the digest;
- * - the rules by which the leader validates a request, since any registrar may
- *   lead;
- * - the zone that is served for a given state: derived and inherited records,
- *   NSEC records and signatures.
- *
- * Raise it with any change to one of these. Builds with the same number are
- * upgraded one registrar at a time; a new number stops the whole cluster for
- * the upgrade (doc/operations.md).
- */
-enum { PEER_VERSION = 18 };
-
 /* Lengths in bytes. */
 enum {
-	GREETING_LEN = 27, /* without the program's version */
+	GREETING_LEN = 28, /* without the program's version */
 	GREETING_MAX = GREETING_LEN + SOFTWARE_VERSION_MAX,
 	REFUSAL_LEN = 1,
 };
@@ -66,7 +53,7 @@ enum peer_purpose {
 enum peer_refusal {
 	REFUSED_CLUSTER = 1, /* we belong to another cluster */
 	REFUSED_KEY = 2,     /* id and key do not belong to a member */
-	REFUSED_VERSION = 3, /* we speak another PEER_VERSION */
+	REFUSED_VERSION = 3, /* we have no cluster version in common */
 	REFUSED_NOW = 4,     /* too many connections or errors; try later */
 	REFUSED_REMOVED = 5, /* you were removed from the cluster */
 };
@@ -74,7 +61,6 @@ enum peer_refusal {
 struct greeting {
 	uint8_t cluster[PEER_CLUSTER_LEN];
 	uint32_t registrar;
-	uint8_t version; /* of the protocol; greeting_write ignores it */
 	enum peer_purpose purpose;
 	struct software software;
 };
@@ -83,8 +69,8 @@ struct greeting {
 size_t greeting_write(uint8_t out[GREETING_MAX], const struct greeting *greeting);
 
 /* Decode a GREETING.
- * @return OK; ERR_MALFORMED; ERR_NEWER: its version is not PEER_VERSION, and
- * only cluster, registrar and version of `out` are set. */
+ * @return OK; ERR_MALFORMED; ERR_NEWER: `out` is set, but its range and ours do
+ * not overlap. */
 MUST_CHECK enum status greeting_read(struct greeting *out, struct blob body);
 
 /* Decode a REFUSAL.

@@ -4,7 +4,7 @@
 #include "cluster/wire/join.h"
 
 #include "base/check.h"
-#include "cluster/wire/greeting.h"
+#include "model/version.h"
 
 #include <stdbool.h>
 #include <string.h>
@@ -80,7 +80,7 @@ invitation_format(char out[INVITATION_TEXT], const struct invitation *invitation
 	struct writer w = writer_make(bytes, sizeof bytes);
 	char prefix[APEX_DIGITS_CAP];
 
-	write_u8(&w, PEER_VERSION);
+	write_u8(&w, invitation->version);
 	write_bytes(&w, invitation->cluster, sizeof invitation->cluster);
 	write_u32(&w, invitation->id);
 	write_bytes(&w, invitation->secret, sizeof invitation->secret);
@@ -128,12 +128,13 @@ read_zone(struct reader *r, struct dname *out)
 static bool
 read_invitation(struct reader *r, struct invitation *out)
 {
+	out->version = read_u8(r);
 	read_bytes(r, out->cluster, sizeof out->cluster);
 	out->id = read_u32(r);
 	read_bytes(r, out->secret, sizeof out->secret);
 	read_bytes(r, &out->key, sizeof out->key);
-	return endpoint_read(r, &out->address) && out->id != 0 && endpoint_is_set(&out->address) &&
-	    read_name(r, out->name) && read_zone(r, &out->zone);
+	return endpoint_read(r, &out->address) && out->version >= VERSION_FIRST && out->id != 0 &&
+	    endpoint_is_set(&out->address) && read_name(r, out->name) && read_zone(r, &out->zone);
 }
 
 enum status
@@ -149,21 +150,15 @@ invitation_parse(struct invitation *out, const char *text, struct reason *reason
 	while (len > 0 && strchr(space, text[len - 1]) != NULL)
 		len--;
 	size_t n = base64_read(bytes, sizeof bytes, text, len);
-	if (n > 0 && bytes[0] != PEER_VERSION) {
-		reason_set(reason,
-		    "this is not an invitation, or another version of e164d made it: install the "
-		    "version that the cluster runs");
-		return ERR_NEWER;
-	}
 	struct reader r = reader_make(bytes, n);
-	if (read_u8(&r) != PEER_VERSION || !read_invitation(&r, &invitation)) {
+	if (!read_invitation(&r, &invitation)) {
 		reason_set(reason,
 		    "this is not a complete invitation: copy all that 'e164ctl member invite' "
 		    "printed");
 		return ERR_MALFORMED;
 	}
 	*out = invitation;
-	return OK;
+	return version_check(invitation.version, "the invitation", reason);
 }
 
 /* --- joining */

@@ -4,7 +4,7 @@
  * allows the new one to join once.
  *
  *	invitation, as base64url (RFC 4648 5) without padding:
- *	           0  1  PEER_VERSION (cluster/wire/greeting.h)
+ *	           0  1  the cluster version (model/version.h)
  *	           1 16  id of the cluster
  *	          17  4  id of the new registrar
  *	          21 32  secret of this invitation
@@ -50,6 +50,7 @@ enum {
 };
 
 struct invitation {
+	uint8_t version;
 	uint8_t cluster[PEER_CLUSTER_LEN];
 	uint32_t id;
 	uint8_t secret[INVITATION_SECRET_LEN];

@@ -245,7 +245,9 @@ make_files(
 enum status
 init_cluster(const struct conf *conf, const struct init_options *options, struct reason *reason)
 {
-	struct identity identity = { .id = FIRST_ID, .zone = options->zone };
+	struct identity identity = {
+		.version = VERSION_MAX, .id = FIRST_ID, .zone = options->zone
+	};
 	struct submission submission = { 0 };
 	struct state_dir dir;
 	struct authority authority;

@@ -78,7 +78,9 @@ open_directory(struct joining *joining, struct reason *reason)
 {
 	const struct conf *conf = joining->conf;
 	const struct invitation *invitation = &joining->options->invitation;
-	struct identity identity = { .id = invitation->id, .zone = invitation->zone };
+	struct identity identity = {
+		.version = invitation->version, .id = invitation->id, .zone = invitation->zone
+	};
 	char fetched[STATE_FILE_MAX];
 	char adopted[STATE_FILE_MAX];
 

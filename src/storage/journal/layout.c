@@ -5,6 +5,7 @@
 #include "storage/journal/layout.h"
 
 #include "base/check.h"
+#include "model/version.h"
 
 #include <assert.h>
 #include <string.h>
@@ -122,7 +123,7 @@ is_at_end(const struct journal_state *state)
 void
 header_explain_format(struct reason *reason, const char *path, const uint8_t *data)
 {
-	reason_set_format(reason, path, get_u32(data + MAGIC_LEN), JOURNAL_FORMAT);
+	(void)!version_check(get_u32(data + MAGIC_LEN), path, reason);
 }
 
 enum status
@@ -139,8 +140,9 @@ header_decode(struct header *out, const uint8_t *data, enum header_kind kind, ui
 		return ERR_CORRUPT;
 	if (memcmp(reader_advance(&r, MAGIC_LEN), magics[kind], MAGIC_LEN) != 0)
 		return ERR_CORRUPT;
-	if (read_u32(&r) != JOURNAL_FORMAT)
-		return ERR_NEWER;
+	const uint32_t format = read_u32(&r);
+	if (format != JOURNAL_FORMAT)
+		return format > VERSION_MAX ? ERR_NEWER : ERR_CORRUPT;
 	header.registrar = read_u32(&r);
 	header.segment = read_u32(&r);
 	header.segment_len = read_u32(&r);

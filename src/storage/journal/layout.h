@@ -71,7 +71,7 @@
 #include <stdint.h>
 
 enum {
-	JOURNAL_FORMAT = 2,
+	JOURNAL_FORMAT = 1,        /* the cluster version that introduced this layout */
 	HEADER_LEN = 4096,         /* bytes */
 	HEADER_CHECKSUM_AT = 4064, /* offset */
 	RECORD_HEAD_LEN = 48,      /* bytes */

@@ -574,12 +574,3 @@ class StateDirectories(unittest.TestCase):
         registrar.name = "r2"
         registrar.write_config()
         self.refused(registrar, "r1")
-
-    def test_newer(self):
-        registrar = self.prepared()
-        path = os.path.join(registrar.state, "identity")
-        text = open(path).read()
-        self.assertIn("e164d state 14\n", text)
-        write(registrar.state, "identity",
-              text.replace("e164d state 14\n", "e164d state 15\n"))
-        self.refused(registrar, "has format 15")

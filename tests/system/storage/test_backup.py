@@ -156,7 +156,7 @@ class Files(Fixture):
         with open(backup, "wb") as out:
             out.write(good[:8] + label + hashlib.blake2b(
                 label, digest_size=32).digest() + good[520:])
-        self.assertIn(f"{backup} has format 99, but this e164d reads only",
+        self.assertIn(f"{backup} needs cluster version 99, but",
                       self.ctl("backup", "verify", backup, expect=1).stderr)
 
     def test_a_restore_leaves_what_exists_alone(self):

@@ -98,7 +98,9 @@ raw_peer_read(struct link *link, void *data, size_t len)
 void
 raw_peer_greet(struct link *link, uint32_t registrar, enum peer_purpose purpose)
 {
-	struct greeting greeting = { .registrar = registrar, .purpose = purpose };
+	struct greeting greeting = {
+		.software.range = software_own.range, .registrar = registrar, .purpose = purpose
+	};
 	uint8_t frame[PEER_HEAD + GREETING_MAX];
 
 	memcpy(greeting.cluster, peer_end_cluster, sizeof greeting.cluster);

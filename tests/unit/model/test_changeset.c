@@ -1,6 +1,7 @@
 /*
  * model/changeset: encoding of slots.
  */
+#include "model/version.h"
 #include "unit/unit.h"
 
 #include "dns/rdata.h"
@@ -28,6 +29,7 @@ enum {
 };
 
 static const struct changeset_header sample_header = {
+	.version = VERSION_FIRST,
 	.slot = UINT64_C(0x0102030405060708),
 	.time_ms = UINT64_C(0x1112131415161718),
 	.serial = 0x21222324,
@@ -348,18 +350,18 @@ changeset_decode__each_bit_flipped__refused_or_canonical(void **state)
 	flip_bits(state, &eventful, 1);
 }
 
-/* Rule: another version, older or newer, is not reported as corruption. */
+/* Rule: a newer version is not reported as corruption. */
 static void
 changeset_decode__other_version__refused(void **state)
 {
 	struct blob data = encode(state, sample_transactions, 2);
 	uint8_t *bytes = arena_copy(*state, data.data, data.len);
 
-	bytes[1]++;
+	bytes[1] = VERSION_MAX + 1;
 	assert_int_equal(decode(state, (struct blob){ bytes, data.len }), ERR_NEWER);
-	assert_int_equal(decode(state, (struct blob){ bytes, 2 }), ERR_NEWER);
-	bytes[1] -= 2;
-	assert_int_equal(decode(state, (struct blob){ bytes, data.len }), ERR_NEWER);
+	assert_int_equal(decode(state, (struct blob){ bytes, data.len - 1 }), ERR_NEWER);
+	bytes[1] = 0;
+	assert_int_equal(decode(state, (struct blob){ bytes, data.len }), ERR_MALFORMED);
 }
 
 struct patch {
@@ -551,7 +553,8 @@ changeset_check_invariants__each_broken__fails(void **state)
 		{ { OWNER_1, TXT_A, TXT_B }, { OWNER_12, BYTES(""), BYTES("") } },
 		{ { OWNER_1, TXT_A, TXT_B }, { OWNER_12, TXT_A, BYTES("x") } },
 	};
-	static const struct changeset_header header = { .proposer = BYTES("r 1") };
+	static const struct changeset_header header = { .version = VERSION_FIRST,
+		.proposer = BYTES("r 1") };
 
 	(void)state;
 	for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++)

@@ -2,6 +2,7 @@
  * engine: a request becomes a durable, visible change, also after a restart.
  * Uses real files in a temporary directory.
  */
+#include "model/version.h"
 #include "unit/force.h"
 #include "unit/replica/fixture.h"
 
@@ -1041,7 +1042,8 @@ make_poison(struct arena *arena, const struct engine_status *now, const struct h
 	const struct record record = {
 		.type = TYPE_TXT, .ttl = 300, .rdata = { rdata, sizeof rdata }
 	};
-	const struct changeset_header header = { .slot = now->slot_applied + 1,
+	const struct changeset_header header = { .version = VERSION_FIRST,
+		.slot = now->slot_applied + 1,
 		.serial = now->serial,
 		.previous = *previous,
 		.before = now->digest };
@@ -1114,7 +1116,7 @@ engine_open__chosen_slot_not_applicable__state_before_it(void **state)
 static void
 engine_open__no_first_slot__refused(void **state)
 {
-	struct identity identity = { .registrar = "r1", .id = 1 };
+	struct identity identity = { .version = VERSION_FIRST, .registrar = "r1", .id = 1 };
 	struct engine_config config = fixture_config();
 	struct state_dir state_dir;
 	struct engine *engine = NULL;

@@ -2,6 +2,7 @@
  * engine: a follower. r1 starts as the sole leader; r2 joins, follows and
  * forwards. The test carries their messages, so it can stop at any moment.
  */
+#include "model/version.h"
 #include "unit/force.h"
 #include "unit/replica/fixture.h"
 
@@ -690,7 +691,8 @@ value_with(
     struct arena *arena, struct transaction transaction, uint64_t time_ms, const char *proposer)
 {
 	const struct engine_status now = status_of(r2.engine);
-	struct changeset_header header = { .slot = now.slot_applied + 1,
+	struct changeset_header header = { .version = VERSION_FIRST,
+		.slot = now.slot_applied + 1,
 		.time_ms = time_ms != 0 ? time_ms : now.time_ms,
 		.serial = now.serial,
 		.before = now.digest,

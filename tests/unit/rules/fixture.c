@@ -4,6 +4,7 @@
 #include "unit/rules/fixture.h"
 
 #include "model/soa.h"
+#include "model/version.h"
 #include "rules/history/verify.h"
 #include "unit/unit.h"
 
@@ -546,7 +547,8 @@ find_action(
 static void
 retain_history(struct fixture *fixture)
 {
-	const struct changeset_header header = { .slot = fixture->n_slots + 1 };
+	const struct changeset_header header = { .version = VERSION_FIRST,
+		.slot = fixture->n_slots + 1 };
 
 	fixture->slots = realloc(fixture->slots, (fixture->n_slots + 1) * sizeof *fixture->slots);
 	require(fixture->slots != NULL);

@@ -2,6 +2,7 @@
  * storage/snapshot_send, storage/snapshot_file: the fetch of a snapshot breaks
  * off after each frame and goes on in another process, while changes go on.
  */
+#include "model/version.h"
 #include "unit/replica/fixture.h"
 
 #include "crypto/crypto.h"
@@ -138,9 +139,10 @@ static void
 add_events(struct store *store, struct store_position *at)
 {
 	static struct transaction transactions[EVENT_ENTRIES];
-	const struct changeset_header header = {
-		.slot = ++at->slot, .time_ms = ++at->time_ms, .previous = at->hash
-	};
+	const struct changeset_header header = { .version = VERSION_FIRST,
+		.slot = ++at->slot,
+		.time_ms = ++at->time_ms,
+		.previous = at->hash };
 	struct blob value;
 	char detail[32];
 
@@ -222,9 +224,10 @@ add_record(struct store *store, struct store_position *at)
 	const struct transaction transaction = {
 		.actor.role = ROLE_AUTHORITY, .changes = &change, .n_changes = 1
 	};
-	const struct changeset_header header = {
-		.slot = ++at->slot, .time_ms = ++at->time_ms, .previous = at->hash
-	};
+	const struct changeset_header header = { .version = VERSION_FIRST,
+		.slot = ++at->slot,
+		.time_ms = ++at->time_ms,
+		.previous = at->hash };
 	struct blob value;
 
 	assert_int_equal(changeset_encode(&arena, &value, &header, &transaction, 1), OK);

@@ -2,6 +2,7 @@
  * storage/state_dir: a directory that belongs to another program or registrar,
  * is locked, corrupt, or has another format is refused and not changed.
  */
+#include "model/version.h"
 #include "unit/unit.h"
 
 #include "storage/state_dir.h"
@@ -51,7 +52,7 @@ teardown(void **state)
 static struct identity
 some_identity(void)
 {
-	struct identity identity = { .registrar = "r1", .id = 7 };
+	struct identity identity = { .version = VERSION_FIRST, .registrar = "r1", .id = 7 };
 
 	memset(identity.cluster, 0xa5, sizeof identity.cluster);
 	assert_int_equal(dname_parse(&identity.zone, "e164.example.", 13, NULL), OK);
@@ -358,18 +359,22 @@ state_dir_open__any_byte_changed__refused(void **state)
 	state_dir_close(&opened);
 }
 
-/* Rule: for another format the reason says so, whatever the file holds. */
+/* Rule: a newer version is named, whatever else the file holds. A flipped bit
+ * is not taken for one. */
 static void
 state_dir_open__other_format__refused(void **state)
 {
-	static const char text[] = "e164d state 2\nwhatever\n";
+	char text[] = "e164d state 99\nwhatever\ncheck 74fd786bb694fa1a\n";
 	struct state_dir opened;
 
 	(void)state;
 	make();
 	write_identity(text, sizeof text - 1);
 	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), ERR_NEWER);
-	assert_non_null(strstr(reason.text, "identity has format 2, but"));
+	assert_non_null(strstr(reason.text, "identity needs cluster version 99, but"));
+	*strchr(text, '9') ^= 1;
+	write_identity(text, sizeof text - 1);
+	assert_int_equal(state_dir_open(&opened, path, "r1", &reason), ERR_CORRUPT);
 }
 
 /* Rule: the ballast file exists after it was made, and not after it was

@@ -3,6 +3,7 @@
  * doc/peer-protocol.md. Each reads back as what was written; nothing shorter,
  * longer or out of its range is accepted.
  */
+#include "model/version.h"
 #include "unit/unit.h"
 
 #include "cluster/wire/forward.h"
@@ -282,7 +283,8 @@ pull_read__resumed_snapshot__checked(void **state)
 static void
 pull_state_read__written__same(void **state)
 {
-	struct pull_state in = { .slot = 9,
+	struct pull_state in = { .version = VERSION_FIRST,
+		.slot = 9,
 		.hash = { { 1 } },
 		.digest = { { 2 } },
 		.time_ms = 3,
@@ -313,6 +315,7 @@ pull_state_read__written__same(void **state)
 }
 
 static const struct invitation invitation = {
+	.version = VERSION_FIRST,
 	.cluster = "0123456789abcde",
 	.id = 4,
 	.secret = { 0xfb, 0xff },
@@ -372,9 +375,8 @@ invitation_parse__corrupt__refused(void **state)
 	text[0] = 'Z'; /* a far later version */
 	text[5] = 'A';
 	assert_int_equal(invitation_parse(&out, text, &reason), ERR_NEWER);
-	/* any word may look like that */
-	assert_int_equal(invitation_parse(&out, "nonsense", &reason), ERR_NEWER);
-	assert_non_null(strstr(reason.text, "this is not an invitation"));
+	assert_non_null(strstr(reason.text, "needs cluster version"));
+	assert_int_equal(invitation_parse(&out, "nonsense", &reason), ERR_MALFORMED);
 }
 
 /* Rule: JOIN has the new registrar's record, which cannot make it a voter. */

@@ -48,14 +48,15 @@ peer_head_read__foreign__refused(void **state)
 		    peer_head_read(&head, (const uint8_t *)heads[i].bytes, 100), heads[i].status);
 }
 
-/* Rule: a greeting has an exact length. Another version of the protocol, older
- * or newer, is recognized whatever follows it. */
+/* Rule: a greeting is accepted if it is well formed, and its range of cluster
+ * versions overlaps ours. */
 static void
 greeting_read__foreign__checked(void **state)
 {
-	struct greeting in = {
-		.cluster = "0123456789abcde", .registrar = 7, .purpose = PEER_FOR_RPC
-	};
+	struct greeting in = { .software.range = software_own.range,
+		.cluster = "0123456789abcde",
+		.registrar = 7,
+		.purpose = PEER_FOR_RPC };
 	struct greeting out = { .registrar = 0 };
 	uint8_t bytes[GREETING_MAX];
 	struct blob body = { bytes, GREETING_LEN };
@@ -69,14 +70,17 @@ greeting_read__foreign__checked(void **state)
 	body.len--;
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 	body.len++;
-	for (int other = -1; other <= 1; other += 2) {
-		bytes[20] = (uint8_t)(PEER_VERSION + other);
-		assert_int_equal(greeting_read(&out, body), ERR_NEWER);
-		assert_int_equal(out.version, PEER_VERSION + other);
-		assert_int_equal(greeting_read(&out, (struct blob){ bytes, 21 }), ERR_NEWER);
-	}
+	bytes[21] = VERSION_MAX + 1; /* the next release */
+	assert_int_equal(greeting_read(&out, body), OK);
+	bytes[20] = VERSION_MAX + 1; /* the one after it */
+	assert_int_equal(greeting_read(&out, body), ERR_NEWER);
+	assert_int_equal(out.software.range.min, VERSION_MAX + 1);
+	bytes[21] = VERSION_MIN - 1;
+	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
+	bytes[20] = VERSION_MIN - 1;
+	assert_int_equal(greeting_read(&out, body), ERR_NEWER);
 	greeting_write(bytes, &in);
-	bytes[21] = 3;
+	bytes[22] = 3;
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 }
 
@@ -86,7 +90,8 @@ static void
 greeting_read__hostile_version__refused(void **state)
 {
 	static const char harmful[] = { '\0', '\n', '\033', ' ', '|', '"', '%', '\377' };
-	const struct greeting in = { .purpose = PEER_FOR_RPC,
+	const struct greeting in = { .software.range = software_own.range,
+		.purpose = PEER_FOR_RPC,
 		.software.version = "10.2.0~rc1+Debian-1234567890123" };
 	struct greeting out;
 	uint8_t bytes[GREETING_MAX + 1];
@@ -103,9 +108,9 @@ greeting_read__hostile_version__refused(void **state)
 	bytes[GREETING_MAX - 1] = bytes[GREETING_MAX] = '1';
 	body.len = GREETING_MAX - 1; /* shorter than it says */
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
-	body.len = GREETING_MAX + 1; /* longer than it says */
-	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
-	bytes[26]++; /* too long */
+	body.len = GREETING_MAX + 1; /* a later release may append */
+	assert_int_equal(greeting_read(&out, body), OK);
+	bytes[27]++; /* too long */
 	assert_int_equal(greeting_read(&out, body), ERR_MALFORMED);
 }
 

@@ -2,6 +2,7 @@
  * cluster/wire/snapshot_stream: ranges that show different slots become one
  * state, and what does not fit together is refused.
  */
+#include "model/version.h"
 #include "unit/unit.h"
 
 #include "cluster/wire/snapshot_stream.h"
@@ -71,7 +72,8 @@ add(struct fixture *f, enum peer_frame type, struct blob body)
 static void
 add_state(struct fixture *f, uint64_t slot, const struct digest *digest)
 {
-	const struct pull_state state = { .slot = slot,
+	const struct pull_state state = { .version = VERSION_FIRST,
+		.slot = slot,
 		.hash = f->hashes[slot],
 		.digest = digest_hash(digest),
 		.events_sum = f->events_sum,
@@ -111,7 +113,7 @@ add_slot(struct fixture *f, uint64_t slot, const unsigned names[2], const char *
 {
 	struct name_change changes[2];
 	struct changeset_header header = {
-		.slot = slot, .serial = 1, .previous = f->hashes[slot - 1]
+		.version = VERSION_FIRST, .slot = slot, .serial = 1, .previous = f->hashes[slot - 1]
 	};
 	const struct transaction transaction = {
 		.channel = CHANNEL_CONTROL, .changes = changes, .n_changes = 2

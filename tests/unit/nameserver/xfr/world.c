@@ -2,6 +2,7 @@
 
 #include "dns/rdata.h"
 #include "model/scope.h"
+#include "model/version.h"
 #include "unit/blob.h"
 
 #include <stdlib.h>
@@ -84,7 +85,9 @@ world_set(struct world *world, struct blob owner, const struct record *records, 
 void
 world_end_at(struct world *world, uint32_t serial)
 {
-	struct changeset_header header = { .slot = ++world->slot, .serial = serial };
+	struct changeset_header header = {
+		.version = VERSION_FIRST, .slot = ++world->slot, .serial = serial
+	};
 
 	assert_true(world->slot < WORLD_SLOTS);
 	assert_int_equal(changeset_encode(&world->arena, &world->values[world->slot], &header,

@@ -585,13 +585,11 @@ journal_open__other_format__refused(void **state)
 	fixture_fill(f, 2);
 	fixture_close(f);
 	struct image_file mark = image_file_load(f, "journal-end");
-	set_format(f, "journal-end", JOURNAL_FORMAT - 1);
-	expect_refused(f, ERR_NEWER, ERR_NEWER, "journal-end has format 1, but");
-	set_format(f, "journal-end", JOURNAL_FORMAT + 1);
-	expect_refused(f, ERR_NEWER, ERR_NEWER, "journal-end has format 3, but");
+	set_format(f, "journal-end", 99);
+	expect_refused(f, ERR_NEWER, ERR_NEWER, "journal-end needs cluster version 99, but");
 	image_file_restore(&mark);
-	set_format(f, "journal/00000001.seg", JOURNAL_FORMAT - 1);
-	expect_refused(f, ERR_NEWER, ERR_NEWER, ".seg has format 1, but");
+	set_format(f, "journal/00000001.seg", 99);
+	expect_refused(f, ERR_NEWER, ERR_NEWER, ".seg needs cluster version 99, but");
 	image_file_free(&mark);
 }
 

@@ -6,6 +6,7 @@
 #include "fixture.h"
 
 #include "model/changeset.h"
+#include "model/version.h"
 #include "unit/storage/journal/crashing.h"
 
 #include <errno.h>
@@ -260,7 +261,7 @@ journal_reset__accepted_value__renumbered(void **state)
 	};
 	const struct transaction transaction = { .channel = CHANNEL_CONTROL,
 		.actor = { .role = ROLE_AUTHORITY, .registrar = "r1" } };
-	struct changeset_header header = { .slot = 1, .time_ms = 77 };
+	struct changeset_header header = { .version = VERSION_FIRST, .slot = 1, .time_ms = 77 };
 	enum status status = ERR_IO;
 
 	assert_int_equal(fixture_open(f, 0), OK);

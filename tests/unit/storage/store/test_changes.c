@@ -2,6 +2,7 @@
  * store/changes: every retained changeset can be read, and a lost one never
  * passes for a skipped one.
  */
+#include "model/version.h"
 #include "unit/unit.h"
 
 #include "storage/store/internal.h"
@@ -346,8 +347,9 @@ large_changeset(void)
 			.cached_reply.error_code = i,
 			.changes = &change,
 			.n_changes = 1 };
-	assert_int_equal(changeset_encode(&arena, &value, &(struct changeset_header){ .slot = 1 },
-			     all, TRANSACTIONS),
+	assert_int_equal(changeset_encode(&arena, &value,
+			     &(struct changeset_header){ .version = VERSION_FIRST, .slot = 1 }, all,
+			     TRANSACTIONS),
 	    OK);
 	return value;
 }

@@ -2,6 +2,7 @@
  * store/events: events by number and by slot, whether they wait for the writer
  * or were written, also after a restart.
  */
+#include "model/version.h"
 #include "unit/unit.h"
 
 #include "model/subject.h"
@@ -429,7 +430,7 @@ find_slots__change_without_event__found(void **state)
 	const struct history_query query = { .rows_max = 1 };
 	const struct owner owner =
 	    subject_owner((struct subject){ .tn = number("771") }, "below", "");
-	const struct changeset_header header = { .slot = 1 };
+	const struct changeset_header header = { .version = VERSION_FIRST, .slot = 1 };
 	const uint8_t txt[] = { 0, 16, 0, 0, 0, 60, 0, 1, 0, 2, 1, 'x' };
 	const struct name_change change = { .owner = owner_blob(&owner),
 		.added = { txt, sizeof txt } };

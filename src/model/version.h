@@ -1,0 +1,55 @@
+/*
+ * The cluster version covers everything that registrars must read or compute
+ * alike: frames, changesets, events, private records, the durable files, and
+ * the zone that is served for a given state. Installing a release does not
+ * change it; `e164ctl upgrade --finalize` raises it by one, in a slot of its
+ * own. "Versions" in CONTRIBUTING.md says when a change needs a new one.
+ *
+ * It is a record at _version._registry, whose data is one byte. Changesets,
+ * snapshots, invitations and the file `identity` begin with a copy, so that a
+ * build that is too old finds out before it reads on. Any thread may call these
+ * functions.
+ */
+#ifndef MODEL_VERSION_H
+#define MODEL_VERSION_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+#include "base/reason.h"
+#include "base/status.h"
+#include "model/request.h"
+
+#include <stdint.h>
+
+enum {
+	VERSION_FIRST = 1, /* of release 1.0; every build reads its backups */
+
+	/* The cluster versions at which this build can be a member. */
+	VERSION_MIN = 1,
+	VERSION_MAX = 1,
+};
+
+/* The VERSION_MIN and VERSION_MAX of a registrar; both 0 if they are unknown. */
+struct version_range {
+	uint8_t min;
+	uint8_t max;
+};
+
+extern const struct blob version_owner;
+
+/* Make the change that adds the record. Its data is in arena. */
+struct request_rr version_change(struct arena *arena, uint8_t version);
+
+/* Find the version in the records at version_owner. The empty state before
+ * slot 1 has VERSION_FIRST. @return 0: the records are malformed. */
+uint8_t version_read(struct blob rrsets);
+
+/*
+ * Check that this build can read data of a cluster version.
+ * @param what names the data in the reason: a path, or "the invitation".
+ * @return OK; ERR_NEWER: stop, and neither repair nor delete anything;
+ * ERR_CORRUPT: the version is 0; with reason.
+ */
+MUST_CHECK enum status version_check(uint64_t version, const char *what, struct reason *reason);
+
+#endif

@@ -1,0 +1,16 @@
+/*
+ * The rule for finalizing an upgrade. The engine thread calls this.
+ */
+#ifndef RULES_CLUSTER_VERSION_RULE_H
+#define RULES_CLUSTER_VERSION_RULE_H
+
+#include "rules/validation.h"
+
+/*
+ * Refuse a new cluster version unless every member, learners included, is
+ * connected to the leader and supports it.
+ * @return OK; ERR_REFUSED, with the names of the others.
+ */
+MUST_CHECK enum status version_rule_check(struct validation *validation);
+
+#endif
