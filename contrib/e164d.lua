@@ -21,7 +21,7 @@ local kinds = { "HELLO", "REMEMBER", "PREVOTE", "GRANTED", "PREPARE", "PROMISE",
 	"ACCEPT", "ACCEPTED", "REFUSED", "DIFFERS", "BEHIND", "CHOSEN",
 	"HEARTBEAT", "HEARD", "STEPPED_DOWN" }
 local purposes = { "messages", "a call" }
-local refusals = { "another cluster", "unknown key", "another version",
+local refusals = { "another cluster", "unknown key", "no common version",
 	"not now", "removed" }
 local pulls = { [1] = "since slot", [3] = "snapshot" }
 
@@ -30,7 +30,9 @@ local HEAD = 8
 -- name -> field; bodies below name them
 local f = {
 	len = ProtoField.uint32("e164d.len", "Bytes of the body"),
-	version = ProtoField.uint8("e164d.version", "Version of the protocol"),
+	version = ProtoField.uint8("e164d.version", "Cluster version"),
+	min_version = ProtoField.uint8("e164d.min_version", "Oldest cluster version"),
+	max_version = ProtoField.uint8("e164d.max_version", "Newest cluster version"),
 	type = ProtoField.uint8("e164d.type", "Type", base.DEC, types),
 	cluster = ProtoField.bytes("e164d.cluster", "Cluster"),
 	registrar = ProtoField.uint32("e164d.registrar", "Registrar"),
@@ -93,8 +95,8 @@ peer.fields = fields
 -- type -> fields of the body in order, with their bytes; "" is not shown,
 -- the rest of the body is shown as it is
 local bodies = {
-	[1] = { "cluster", 16, "registrar", 4, "version", 1, "purpose", 1,
-	    "", 5 },
+	[1] = { "cluster", 16, "registrar", 4, "min_version", 1, "max_version", 1,
+	    "purpose", 1, "", 5 },
 	[2] = { "refusal", 1 },
 	[16] = { "kind", 1, "flags", 1, "incarnation", 8, "start", 8,
 	    "other", 8, "start_proof", 16, "applied", 8, "applied_hash", 32,
@@ -105,8 +107,8 @@ local bodies = {
 	[18] = { "tag", 8, "status", 1, "leader", 4, "slot", 8, "hash", 32,
 	    "changed", 4 },
 	[32] = { "pull", 1, "since", 8, "last", 8 },
-	[49] = { "slot", 8, "hash", 32, "digest", 32, "time", 8, "serial", 4,
-	    "names", 8 },
+	[49] = { "version", 1, "slot", 8, "hash", 32, "digest", 32, "time", 8,
+	    "serial", 4, "names", 8 },
 	[50] = { "slot", 8 },
 	[52] = { "status", 1, "last", 8 },
 }

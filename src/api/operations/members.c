@@ -9,8 +9,10 @@
 #include "api/operations/status.h"
 #include "cluster/wire/join.h"
 #include "crypto/crypto.h"
+#include "dns/rdata.h"
 #include "model/bootstrap.h"
 #include "model/registrar.h"
+#include "model/version.h"
 #include "net/resolver.h"
 #include "storage/members.h"
 

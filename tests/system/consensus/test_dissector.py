@@ -58,6 +58,6 @@ class Dissector(unittest.TestCase):
         self.assertIn("1", registrars)
         text = "\n".join(self.read(directory, "-O", "e164d"))
         self.assertIn("Type: GREETING (1)", text)
-        self.assertIn(f"Version of the protocol: {peer_fixture.VERSION}", text)
+        self.assertIn(f"Newest cluster version: {peer_fixture.VERSION}", text)
         self.assertRegex(text, r"Version of e164d: \d+\.\d+")
         self.assertNotIn("Lua Error", text)
