@@ -5,6 +5,7 @@ endif
 include tests/gate/Makefile.inc
 include tests/fault/Makefile.inc
 include tests/fuzz/Makefile.inc
+include tests/releases/Makefile.inc
 include tests/system/Makefile.inc
 include tests/bench/Makefile.inc
 

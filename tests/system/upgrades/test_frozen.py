@@ -1,0 +1,121 @@
+"""This build reads the registry of each release in tests/releases as that release
+did. If a test fails, the data is right: see the README there."""
+
+import csv
+import difflib
+import json
+import pathlib
+import shutil
+import unittest
+
+import dns.rdatatype
+
+from fixtures import frozen
+
+# The members that an event has only while its changeset is retained.
+FROM_CHANGESETS = {"changes", "contacts", "cancel_tokens"}
+
+
+def known_part(new, old):
+    """`new` without the members that `old` lacks: later releases may add some."""
+    if isinstance(new, dict) and isinstance(old, dict):
+        return {name: known_part(new[name], old[name]) for name in old if name in new}
+    if isinstance(new, list) and isinstance(old, list):
+        return [*map(known_part, new, old), *new[len(old):]]
+    return new
+
+
+def has_serial(line):
+    """Whether a line of the AXFR is the SOA record or its signature."""
+    _, _, rrtype, data = line.split(" ")
+    return int(rrtype) == dns.rdatatype.SOA or \
+        int(rrtype) == dns.rdatatype.RRSIG and data.startswith("%00%06")
+
+
+class Release:
+    """The tests of one folder."""
+    folder = None
+
+    def setUp(self):
+        self.facts = json.loads(self.text("facts.json"))
+        self.registrar = frozen.Registrar(self.facts["time"])
+
+    def text(self, name):
+        return (self.folder / name).read_text("utf-8")
+
+    def start(self):
+        self.addCleanup(self.registrar.start().stop)
+        self.registrar.ctl("wait")
+
+    def by(self, key, *words, **kwargs):
+        return self.registrar.remote(self.folder / f"{key}.key", *words, **kwargs)
+
+    def assert_same(self, name, new, old):
+        new, old = ([str(row) for row in rows] for rows in (known_part(new, old), old))
+        if new != old:
+            self.fail(f"{name} differs\n" + "\n".join(difflib.unified_diff(
+                old, new, self.folder.name, "this build", n=0, lineterm="")))
+
+    def assert_same_data(self, is_restored):
+        """A restore raises the serial, and a backup has no changesets."""
+        self.assert_same("axfr.txt", *(
+            [line for line in lines if not (is_restored and has_serial(line))] for lines in (
+                self.registrar.axfr(self.folder / "transfer.key"),
+                self.text("axfr.txt").splitlines())))
+        self.assert_same("export.csv", *(
+            list(csv.DictReader(text.splitlines())) for text in (
+                self.by("authority", "export").stdout, self.text("export.csv"))))
+        old = [json.loads(line) for line in self.text("history.jsonl").splitlines()]
+        if is_restored:
+            old = [{name: value for name, value in event.items() if name not in FROM_CHANGESETS}
+                   for event in old]
+        # A restore adds events, and so does the registrar's new address.
+        self.assert_same("history.jsonl", self.registrar.history()[:len(old)], old)
+
+    def assert_ports(self, number, key, *words, **kwargs):
+        losing = self.registrar.holder(number)
+        self.by(key, "port", *words, number, **kwargs)
+        self.assertNotIn(self.registrar.holder(number), (losing, None))
+
+    def assert_secrets_work(self):
+        self.by("revoked", "whoami", expect=1)
+        self.by("losing", "reinstate", self.facts["aging"])
+        number, pin = self.facts["pin"]
+        self.assert_ports(number, "gaining", "--pin-file", "-", input=pin)
+
+    def test_a_follower_would_accept_every_slot(self):
+        first, last = self.facts["slots"]
+        self.assertEqual(self.registrar.unpack(self.folder).verify_journal(),
+                         list(range(first, last + 1)))
+
+    def test_the_state_has_the_same_data_and_its_orders_go_on(self):
+        self.registrar.unpack(self.folder)
+        self.start()
+        self.assert_same_data(is_restored=False)
+        self.assert_same("orders.json", self.registrar.orders(),
+                         json.loads(self.text("orders.json")))
+        self.assert_secrets_work()
+        number, code = self.facts["code"]
+        self.assert_ports(number, "gaining", "--code", code)
+        for number, key, step in ((self.facts["pending"], "losing", "approve"),
+                                  (self.facts["confirmed"], "gaining", "activate")):
+            self.assert_ports(number, key, step)
+            self.assertEqual(self.registrar.show(number)["properties"]["cnam"], "ORDERED")
+
+    def test_the_backup_has_the_same_data(self):
+        # A restore leaves a note beside the backup.
+        backup = shutil.copy(self.folder / "backup", self.registrar.directory)
+        self.registrar.ctl("backup", "restore", backup, "--private-key", "-",
+                           input=self.text("backup.key"))
+        self.start()
+        self.assert_same_data(is_restored=True)
+        self.assert_secrets_work()
+
+
+def load_tests(loader, tests, _pattern):
+    """A class for each folder, such as Release_1_0."""
+    for folder in sorted(pathlib.Path(frozen.RELEASES).glob("[0-9]*")):
+        tests.addTests(loader.loadTestsFromTestCase(type(
+            "Release_" + folder.name.replace(".", "_"), (Release, unittest.TestCase),
+            {"folder": folder})))
+    return tests
