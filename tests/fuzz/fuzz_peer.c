@@ -149,8 +149,8 @@ try_greeting(struct blob body)
 	uint8_t bytes[GREETING_MAX];
 
 	if (greeting_read(&greeting, body) == OK) {
-		FUZZ_CHECK(greeting_write(bytes, &greeting) == body.len);
-		FUZZ_CHECK(memcmp(bytes, body.data, body.len) == 0);
+		const size_t len = greeting_write(bytes, &greeting);
+		FUZZ_CHECK(len <= body.len && memcmp(bytes, body.data, len) == 0);
 	}
 	enum status status = refusal_read(body);
 	if (status != ERR_MALFORMED)

@@ -25,6 +25,7 @@ set_up(void **state)
 		.sampled_ms = f.mono_ms,
 		.usage.max = 1000,
 		.reply_cache_max = 100 };
+	f.cluster.version = VERSION_MAX;
 	f.cluster.members.n = 3;
 	for (unsigned i = 0; i < 3; i++) {
 		struct registrar *row = &f.cluster.members.rows[i];
@@ -32,7 +33,7 @@ set_up(void **state)
 		row->record.state = REGISTRAR_VOTER;
 		f.cluster.peers[i].is_connected = f.cluster.peers[i].is_current = true;
 		if (i > 0)
-			f.software[i] = (struct software){ .version = PACKAGE_VERSION };
+			f.software[i] = software_own;
 	}
 	return 0;
 }
@@ -234,7 +235,10 @@ health_evaluate__other_registrars__named(void **state)
 	assert_only(HEALTH_CHECK_registrars, HEALTH_OK, "");
 	f.software[1] = (struct software){ .version = "99.0" };
 	f.software[2] = (struct software){ .version = "" };
-	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING, PACKAGE_VERSION ", r2 runs 99.0:");
+	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING, PACKAGE_VERSION ", r2 runs 99.0;");
+	f.software[1] = software_own;
+	f.cluster.version--;
+	assert_only(HEALTH_CHECK_versions, HEALTH_WARNING, "upgrade --finalize");
 }
 
 /* Rule: an invitation is reported for as long as it works. */

@@ -164,7 +164,7 @@ changeset_encode__header__as_drawn(void **state)
 	struct blob data = encode(state, NULL, 0);
 
 	assert_blob(data,
-	    BLOB("\0\5"
+	    BLOB("\0\1"
 		 "\0\0"
 		 "\x21\x22\x23\x24"
 		 "\1\2\3\4\5\6\7\10"
@@ -255,7 +255,7 @@ changeset_encode__events__as_drawn(void **state)
 	const struct transaction *transactions = NULL;
 	size_t n_transactions = 0;
 
-	assert_int_equal(data.data[1], 5); /* version */
+	assert_int_equal(data.data[1], 1); /* version */
 	assert_int_equal(data.len, TRANSACTION_AT + transaction_len(&transaction));
 	assert_int_equal(
 	    changeset_decode(*state, &header, &transactions, &n_transactions, data), OK);

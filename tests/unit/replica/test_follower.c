@@ -1619,6 +1619,48 @@ engine_on_changeset__dated_ahead__needs_more_voters(void **state)
 	assert_int_equal(status_of(r2.engine).slot_applied, at + 1);
 }
 
+/* Rule: one faulty registrar cannot stop the others by claiming a cluster
+ * version that they lack. They neither vote for it nor exit. */
+static void
+engine_on_message__unsupported_version__refused(void **state)
+{
+	(void)state;
+	meet_three();
+	engine_on_connect(r2.engine, 1);
+	engine_on_connect(r2.engine, 4);
+	struct blob value = value_of(&slots_arena, NULL, 0);
+	uint8_t *bytes = arena_copy(&slots_arena, value.data, value.len);
+	put_u16(bytes, VERSION_MAX + 1);
+	value.data = bytes;
+	assert_int_equal(answer_to(accept_of(value)), PAXOS_DIFFERS);
+	for (int i = 0; i < 3; i++)
+		assert_int_equal(engine_on_changeset(r2.engine, 3, value), ERR_STALE);
+}
+
+/* Rule: nobody deletes the cluster version, or sets one that the build lacks. */
+static void
+engine_submit__impossible_version__refused(void **state)
+{
+	(void)state;
+	join();
+	for (size_t n = 1; n <= 2; n++) {
+		const struct request_rr changes[] = {
+			{ .owner = version_owner,
+			    .type = TYPE_CLUSTER_VERSION,
+			    .rclass = CLASS_ANY },
+			version_change(&slots_arena, VERSION_MAX + 1),
+		};
+		struct request request = add_number();
+		request.channel = CHANNEL_CONTROL;
+		request.changes = changes;
+		request.n_changes = n;
+		struct submission *submission = submit(r1.engine, request);
+		assert_non_null(strstr(submission->outcome.reason.text, "cluster version"));
+		assert_int_equal(r1.engine->machine.version, VERSION_MAX);
+		forget(submission);
+	}
+}
+
 /* Rule: a registrar keeps its state while a reachable quorum has no newer one.
  * Voters that are down do not prevent it from catching up. */
 static void
@@ -1699,6 +1741,8 @@ main(void)
 		CASE(recover_alone__invitation_accepted__decided),
 		CASE(engine_on_message__value_leaves_invalid_state__not_accepted),
 		CASE(engine_on_changeset__dated_ahead__needs_more_voters),
+		CASE(engine_on_message__unsupported_version__refused),
+		CASE(engine_submit__impossible_version__refused),
 		CASE(engine_may_fetch_snapshot__one_voter_claims_slots__no),
 		CASE(engine_on_message__witness_poses_as_old_version__ignored),
 	};
