@@ -47,6 +47,7 @@ acceptor_accept(struct step *step, struct ballot ballot, const struct hash *hash
 	if (value.data != px->space[0])
 		memcpy(px->space[0], value.data, value.len);
 	px->promised = ballot;
+	px->accept_seq = 0;
 	px->accepted = (struct accepted){
 		.is_set = true,
 		.slot = px->state.slot + 1,
@@ -182,8 +183,8 @@ acceptor_on_accept(struct step *step, const struct paxos_message *m)
 	 * writing. */
 	if (paxos_is_slow(px))
 		reply(step, m, PAXOS_HEARD, 0)->slot = 0;
-	uint64_t write_seq = acceptor_accept(step, m->ballot, &m->hash, m->value);
-	reply(step, m, PAXOS_ACCEPTED, INJECTED(SENT_BEFORE_SYNC) ? 0 : write_seq);
+	px->accept_seq = acceptor_accept(step, m->ballot, &m->hash, m->value);
+	reply(step, m, PAXOS_ACCEPTED, INJECTED(SENT_BEFORE_SYNC) ? 0 : px->accept_seq);
 }
 
 void

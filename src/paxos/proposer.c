@@ -204,7 +204,8 @@ proposer_propose(struct step *step, const struct hash *hash, struct blob value)
 	if (px->membership.n_voters == 1)
 		return;
 	accept_message(step);
-	step_send_voters(step, px->vote_seq);
+	/* P14: the receivers count our vote, so it must be durable */
+	step_send_voters(step, INJECTED(ACCEPT_BEFORE_SYNC) ? 0 : px->vote_seq);
 }
 
 /* Does m answer the proposal in flight? */

@@ -13,7 +13,7 @@ static struct cluster cluster;
  * state. Then it prepares a ballot; its own promise is durable first. With
  * promises from a quorum it leads. Its own acceptor accepts the value first,
  * then the others. When a quorum has accepted it, the value is chosen, and all
- * are told.
+ * are told. Among three voters, each follower knows that already (P14).
  */
 static void
 paxos_step__first_leader__prevote_prepare_propose(void **state)
@@ -39,49 +39,57 @@ paxos_step__first_leader__prevote_prepare_propose(void **state)
 	    "1 to 2 3: ACCEPT 1.1, slot 1 \"alpha\"\n"
 	    "2 writes: accepted slot 1 \"alpha\" in 1.1\n"
 	    "2 to 1: ACCEPTED 1.1, slot 1\n"
+	    "2 applies slot 1 \"alpha\"\n"
 	    "3 writes: accepted slot 1 \"alpha\" in 1.1\n"
 	    "3 to 1: ACCEPTED 1.1, slot 1\n"
+	    "3 applies slot 1 \"alpha\"\n"
 	    "1 to 2 3: CHOSEN, slot 1\n"
-	    "1 applies slot 1 \"alpha\"\n"
-	    "2 applies slot 1 \"alpha\"\n"
-	    "3 applies slot 1 \"alpha\"\n");
+	    "1 applies slot 1 \"alpha\"\n");
 }
 
 /*
  * P4. Failure with an undecided slot. The leader dies when only 2 has accepted
- * "alpha". That value may be chosen, as the leader has accepted it, too. So the
- * next leader must finish it before anything else.
+ * "alpha". For all that the others know, 5, which is down, has accepted it too,
+ * and it is chosen. So the next leader must finish it before anything else.
  */
 static void
 paxos_step__leader_dies_undecided__value_is_proposed_again(void **state)
 {
 	(void)state;
-	cluster_begin(&cluster, 3, 3);
+	cluster_begin(&cluster, 5, 5);
+	cluster.entropy[4] = cluster.entropy[5] = cluster.entropy[3];
 	cluster_run_until_ready(&cluster, 1);
 	cluster_forget(&cluster);
 	cluster_fence(&cluster, 1, 3);
+	cluster_fence(&cluster, 1, 4);
+	cluster_stop(&cluster, 5);
 	cluster_submit(&cluster, 1, "alpha");
 	cluster_run(&cluster, 1);
 	cluster_stop(&cluster, 1);
 	cluster_expect(&cluster,
 	    "1 writes: accepted slot 1 \"alpha\" in 1.1\n"
-	    "1 to 2 3: ACCEPT 1.1, slot 1 \"alpha\"\n"
+	    "1 to 2 3 4 5: ACCEPT 1.1, slot 1 \"alpha\"\n"
 	    "2 writes: accepted slot 1 \"alpha\" in 1.1\n"
 	    "2 to 1: ACCEPTED 1.1, slot 1\n");
 	cluster_run_until_ready(&cluster, 2);
 	cluster_expect(&cluster,
-	    "2 to 1 3: PREVOTE\n"
+	    "2 to 1 3 4 5: PREVOTE\n"
 	    "3 to 2: GRANTED\n"
+	    "4 to 2: GRANTED\n"
 	    "2 writes: promised 2.2\n"
-	    "2 to 1 3: PREPARE 2.2\n"
+	    "2 to 1 3 4 5: PREPARE 2.2\n"
 	    "3 writes: promised 2.2\n"
 	    "3 to 2: PROMISE 2.2, applied 0\n"
+	    "4 writes: promised 2.2\n"
+	    "4 to 2: PROMISE 2.2, applied 0\n"
 	    "2 leads\n"
 	    "2 writes: accepted slot 1 \"alpha\" in 2.2\n"
-	    "2 to 1 3: ACCEPT 2.2, slot 1 \"alpha\"\n"
+	    "2 to 1 3 4 5: ACCEPT 2.2, slot 1 \"alpha\"\n"
 	    "3 writes: accepted slot 1 \"alpha\" in 2.2\n"
 	    "3 to 2: ACCEPTED 2.2, slot 1\n"
-	    "2 to 1 3: CHOSEN, slot 1\n"
+	    "4 writes: accepted slot 1 \"alpha\" in 2.2\n"
+	    "4 to 2: ACCEPTED 2.2, slot 1\n"
+	    "2 to 1 3 4 5: CHOSEN, slot 1\n"
 	    "2 applies slot 1 \"alpha\"\n");
 }
 
@@ -234,12 +242,12 @@ paxos_step__back_after_a_pause__catches_up(void **state)
 	    "1 to 2 3: ACCEPT 1.1, slot 3 \"gamma\"\n"
 	    "2 writes: accepted slot 3 \"gamma\" in 1.1\n"
 	    "2 to 1: ACCEPTED 1.1, slot 3\n"
+	    "2 applies slot 3 \"gamma\"\n"
 	    "3 writes: accepted slot 3 \"gamma\" in 1.1\n"
 	    "3 to 1: ACCEPTED 1.1, slot 3\n"
+	    "3 applies slot 3 \"gamma\"\n"
 	    "1 to 2 3: CHOSEN, slot 3\n"
-	    "1 applies slot 3 \"gamma\"\n"
-	    "2 applies slot 3 \"gamma\"\n"
-	    "3 applies slot 3 \"gamma\"\n");
+	    "1 applies slot 3 \"gamma\"\n");
 }
 
 /*
@@ -262,6 +270,7 @@ paxos_step__voter_added__promises_of_the_new_quorum(void **state)
 	    "1 to 2: ACCEPT 1.1, slot 1 \"+3\"\n"
 	    "2 writes: accepted slot 1 \"+3\" in 1.1\n"
 	    "2 to 1: ACCEPTED 1.1, slot 1\n"
+	    "2 applies slot 1 \"+3\"\n"
 	    "1 to 2 3 4: CHOSEN, slot 1\n"
 	    "1 applies slot 1 \"+3\"\n");
 	cluster_submit(&cluster, 1, "+4");
@@ -269,14 +278,13 @@ paxos_step__voter_added__promises_of_the_new_quorum(void **state)
 	cluster_expect(&cluster,
 	    "1 writes: accepted slot 2 \"+4\" in 1.1\n"
 	    "1 to 2 3: ACCEPT 1.1, slot 2 \"+4\"\n"
-	    "2 applies slot 1 \"+3\"\n"
 	    "2 writes: accepted slot 2 \"+4\" in 1.1\n"
 	    "2 to 1: ACCEPTED 1.1, slot 2\n"
+	    "2 applies slot 2 \"+4\"\n"
 	    "3 to 1: BEHIND 1.1, slot 2\n"
 	    "1 to 2 3 4: CHOSEN, slot 2\n"
 	    "1 applies slot 2 \"+4\"\n"
 	    "1 to 3 4: PREPARE 1.1\n"
-	    "2 applies slot 2 \"+4\"\n"
 	    "3 writes: promised 1.1\n"
 	    "3 to 1: PROMISE 1.1, applied 0\n"
 	    "4 writes: promised 1.1\n"
@@ -305,12 +313,12 @@ paxos_step__leader_removed__steps_down_when_settled(void **state)
 	    "1 to 2 3: ACCEPT 1.1, slot 1 \"-1\"\n"
 	    "2 writes: accepted slot 1 \"-1\" in 1.1\n"
 	    "2 to 1: ACCEPTED 1.1, slot 1\n"
+	    "2 applies slot 1 \"-1\"\n"
 	    "3 writes: accepted slot 1 \"-1\" in 1.1\n"
 	    "3 to 1: ACCEPTED 1.1, slot 1\n"
+	    "3 applies slot 1 \"-1\"\n"
 	    "1 to 2 3: CHOSEN, slot 1\n"
 	    "1 applies slot 1 \"-1\"\n"
-	    "2 applies slot 1 \"-1\"\n"
-	    "3 applies slot 1 \"-1\"\n"
 	    "1 leads no more\n"
 	    "1 to 2 3: STEPPED_DOWN 1.1\n"
 	    "2 to 3: PREVOTE\n"
@@ -359,9 +367,9 @@ paxos_step__leader_partitioned__its_value_gives_way(void **state)
 	    "2 to 1 3: ACCEPT 2.2, slot 1 \"beta\"\n"
 	    "3 writes: accepted slot 1 \"beta\" in 2.2\n"
 	    "3 to 2: ACCEPTED 2.2, slot 1\n"
+	    "3 applies slot 1 \"beta\"\n"
 	    "2 to 1 3: CHOSEN, slot 1\n"
 	    "2 applies slot 1 \"beta\"\n"
-	    "3 applies slot 1 \"beta\"\n"
 	    "1 applies slot 1 \"beta\"\n");
 }
 
@@ -452,6 +460,56 @@ paxos_step__old_promises_after_a_change__do_not_lead(void **state)
 	    "1 applies slot 3 \"alpha\"\n");
 }
 
+/* Let 1 propose a value. @return whether 2 applies it before 1 does. */
+static bool
+is_applied_early(const char *text)
+{
+	cluster_submit(&cluster, 1, text);
+	cluster_run(&cluster, 1);
+	const bool is_early = cluster.registrars[2].state.slot > cluster.registrars[1].state.slot;
+	cluster_run(&cluster, PAXOS_ELECTION_MS);
+	return is_early;
+}
+
+/*
+ * P14. Two votes are a quorum of three voters, but not of four. A change of
+ * membership is decided by the voters before it.
+ */
+static void
+paxos_step__voters_change__early_only_among_three(void **state)
+{
+	(void)state;
+	cluster_begin(&cluster, 4, 3);
+	cluster_run_until_ready(&cluster, 1);
+	assert_true(is_applied_early("+4"));
+	assert_false(is_applied_early("alpha"));
+	assert_false(is_applied_early("-4"));
+	assert_true(is_applied_early("beta"));
+}
+
+/*
+ * P14. Only 2 knows that "alpha" is chosen, and dies. The leader restarts, and
+ * finishes the same value with 3, which has never seen it.
+ */
+static void
+paxos_step__only_a_follower_applied__value_survives(void **state)
+{
+	(void)state;
+	cluster_begin(&cluster, 3, 3);
+	cluster_run_until_ready(&cluster, 1);
+	cluster_stop(&cluster, 3);
+	cluster_submit(&cluster, 1, "alpha");
+	cluster_run(&cluster, 1);
+	assert_string_equal(cluster.registrars[2].log[1].text, "alpha");
+	cluster_stop(&cluster, 1);
+	cluster_stop(&cluster, 2);
+	cluster_run(&cluster, 10);
+	cluster_start(&cluster, 1);
+	cluster_start(&cluster, 3);
+	cluster_run(&cluster, 2 * PAXOS_ELECTION_MS);
+	assert_string_equal(cluster.registrars[3].log[1].text, "alpha");
+}
+
 int
 main(void)
 {
@@ -468,6 +526,8 @@ main(void)
 		cmocka_unit_test(paxos_step__leader_removed__steps_down_when_settled),
 		cmocka_unit_test(paxos_step__leader_partitioned__its_value_gives_way),
 		cmocka_unit_test(paxos_step__old_promises_after_a_change__do_not_lead),
+		cmocka_unit_test(paxos_step__voters_change__early_only_among_three),
+		cmocka_unit_test(paxos_step__only_a_follower_applied__value_survives),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
