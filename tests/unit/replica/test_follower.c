@@ -1439,6 +1439,128 @@ join_as_voter(void)
 	}
 }
 
+static unsigned n_tentative;
+
+static void
+on_proposed(struct submission *submission)
+{
+	n_tentative++;
+	engine_on_result(r2.engine, r2.tag, submission);
+}
+
+/* Let r1 decide a request. r2 gets only the tentative result, if there is one.
+ * @return whether there is. */
+static bool
+decide_forwarded(struct request request)
+{
+	struct submission *there = submission_create();
+	const uint64_t slot = status_of(r1.engine).slot_applied;
+
+	there->request = request;
+	there->proposed = on_proposed;
+	n_tentative = 0;
+	engine_submit(r1.engine, there);
+	engine_run(r1.engine);
+	assert_int_equal(status_of(r1.engine).slot_applied, slot + 1);
+	return n_tentative > 0;
+}
+
+/* E15: a tentative result is the answer once its value is applied. */
+static void
+engine_on_result__tentative_value_chosen__answered(void **state)
+{
+	(void)state;
+	join();
+	struct submission *asked = submit(r2.engine, add_number());
+	assert_true(decide_forwarded(asked->request));
+	assert_null(asked->arg);
+	catch_up();
+	assert_ptr_equal(asked->arg, asked);
+	assert_int_equal(asked->status, OK);
+	assert_int_equal(asked->slot, status_of(r2.engine).slot_applied);
+	assert_true(asked->n_changed > 0);
+	forget(asked);
+}
+
+/* Give r2 a tentative refusal, for a value that will never be chosen. */
+static void
+refuse_tentatively(void)
+{
+	const struct submission result = { .slot = status_of(r2.engine).slot_applied + 1,
+		.value = { { 1 } },
+		.outcome = { .rcode = 6 /* YXDOMAIN */ } };
+
+	engine_on_result(r2.engine, r2.tag, &result);
+}
+
+/* E15: if another value wins the slot, the request is forwarded again, and its
+ * answer has nothing of the first result. */
+static void
+engine_on_result__another_value_wins__asked_again(void **state)
+{
+	(void)state;
+	join();
+	struct submission *asked = submit(r2.engine, add_number());
+	refuse_tentatively();
+	step_of(3, REGISTRAR_INVITED);
+	catch_up();
+	engine_run(r2.engine);
+	assert_null(asked->arg);
+	assert_int_equal(r2.n_forwarded, 2);
+	assert_true(decide_forwarded(asked->request));
+	catch_up();
+	assert_ptr_equal(asked->arg, asked);
+	assert_int_equal(asked->outcome.rcode, 0);
+	forget(asked);
+}
+
+/* E7: a request with a tentative result is still forwarded again if the
+ * connection breaks or the leader steps down, and still times out. */
+static void
+engine_on_result__tentative_and_undecided__still_pending(void **state)
+{
+	const struct submission no = { .status = ERR_NOT_LEADER };
+
+	(void)state;
+	join();
+	struct submission *asked = submit(r2.engine, add_number());
+	refuse_tentatively();
+	engine_on_disconnect(r2.engine, 1);
+	engine_run(r2.engine);
+	assert_int_equal(r2.n_forwarded, 2);
+	refuse_tentatively();
+	engine_on_result(r2.engine, r2.tag, &no);
+	clock_pass(20);
+	engine_run(r2.engine);
+	assert_int_equal(r2.n_forwarded, 3);
+	refuse_tentatively();
+	clock_pass(ENGINE_TIMEOUT_MS);
+	hear_leader();
+	engine_run(r2.engine);
+	assert_int_equal(asked->status, ERR_NO_QUORUM);
+	assert_int_equal(asked->outcome.rcode, 0);
+	assert_int_equal(asked->slot, 0);
+	forget(asked);
+}
+
+/* E10: changes of keys and of the membership have only a final result. */
+static void
+requests_on_proposed__key_or_member__no_tentative_result(void **state)
+{
+	const struct name_change changes[] = { { .owner = key_subtree() },
+		{ .owner = registrar_subtree() }, { .owner = blob_of_text("\0011") } };
+
+	(void)state;
+	join();
+	n_tentative = 0;
+	for (unsigned i = 0; i < 3; i++) {
+		struct submission one = { .proposed = on_proposed,
+			.outcome.transaction = { .changes = &changes[i], .n_changes = 1 } };
+		requests_on_proposed(&(struct queue){ &one, &one, 1 }, 9, &(struct hash){ { 1 } });
+		assert_int_equal(n_tentative, i == 2);
+	}
+}
+
 /* E9: a recover that ends before the cluster has another id has decided
  * nothing alone. The other registrars may decide otherwise what this one had
  * accepted. */
@@ -1737,6 +1859,10 @@ main(void)
 		CASE(engine_open__state_was_lost__follows_only),
 		CASE(engine_run__key_added__answered_when_the_others_have_it),
 		CASE(engine_run__key_added_and_other_silent__answered_in_time),
+		CASE(engine_on_result__tentative_value_chosen__answered),
+		CASE(engine_on_result__another_value_wins__asked_again),
+		CASE(engine_on_result__tentative_and_undecided__still_pending),
+		CASE(requests_on_proposed__key_or_member__no_tentative_result),
 		CASE(recover_alone__ended_before_new_cluster__nothing_decided),
 		CASE(recover_alone__invitation_accepted__decided),
 		CASE(engine_on_message__value_leaves_invalid_state__not_accepted),
