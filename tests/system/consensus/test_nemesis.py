@@ -32,6 +32,7 @@ from fixtures.clerk import Call
 OCNS = ("1510", "5678", "ACME")
 CLUSTERS = 12    # blocks +1201555000 to +1201555011, three numbers in each
 CLIENTS = 9
+FRESH = range(100, 1000)  # blocks whose numbers only one request each names
 ANSWERS = ("NOERROR", "YXDOMAIN", "NXRRSET", "REFUSED")
 ATTEMPTS = 4      # as stock clients do, with the same bytes
 LATEST = 5     # answers of a client that are asked for again
@@ -52,7 +53,8 @@ def flip_bit(path, rng):
 class Client(threading.Thread):
     """Asks one thing after the other, now and then two registrars at once; the
     same bytes again, also elsewhere, when there is no clear answer, and later
-    to see that it stays the same."""
+    to see that it stays the same. Some claims are for a fresh number, which can
+    be taken only if the request runs twice."""
 
     def __init__(self, test, seed):
         super().__init__(daemon=True)
@@ -79,6 +81,9 @@ class Client(threading.Thread):
         kind = pick(("claim", "claim", "release", "move"))
         if kind == "move" and name == "*":
             kind = "release"
+        fresh = self.random.random() < 0.2 and next(self.test.fresh, None)
+        if fresh:
+            kind, (cluster, name) = "claim", fresh
         call = Call(kind, pick(OCNS), name, pick(OCNS))
         made = self.message(cluster, call)
         data = made.to_wire()
@@ -90,6 +95,8 @@ class Client(threading.Thread):
                 call.ended = time.monotonic()
                 self.latest.append((made, data, call.answer))
                 break
+        if fresh and call.answer not in (clerk.UNKNOWN, "NOERROR"):
+            raise fixture.Failure(f"{call.answer} for a number that no other request names: {made}")
         self.calls.append((cluster, call))
 
     def repeat(self, made, data, before):
@@ -214,6 +221,7 @@ class Nemesis(unittest.TestCase):
         """Clients at work while what() happens again and again; then peace, and
         the reckoning."""
         self.offset = next(self.round) + 100  # numbers that are all free
+        self.fresh = itertools.product(FRESH, "0123456789")
         self.is_over = False
         seed = int(os.environ.get("SEED", time.time()))
         self.random = random.Random(seed)
@@ -522,6 +530,16 @@ class Nemesis(unittest.TestCase):
             one.stop()
             one.start()
         self.trouble(what)
+
+
+@fixture.slow
+@unittest.skipUnless(fixture.Options.is_long, "only with --long")
+class Three(Nemesis):
+    """Among three voters, followers apply and answer before their leader does.
+    Without --long, Changing and Accidents cover that."""
+
+    size = 3
+    test_clocks = test_every_query_is_answered = None
 
 
 @fixture.slow
