@@ -2,11 +2,13 @@
  * etcdload: create-if-absent at etcd in a closed loop, with latencies.
  *
  *	etcdload -p PORT [-s ADDRESS] [-W CONNECTIONS] [-l SECONDS] [-S SEED]
+ *	         [-R RATE]
  *
  * Each connection has one transaction on its way: put a random key if it was
  * never there; the value is as long as the record of an allocated number. Over
  * etcd's JSON gateway, which costs it more than gRPC does. Prints one line of
- * JSON, like updload.
+ * JSON, like updload. -R sends RATE transactions a second, each on an idle
+ * connection (an open loop).
  */
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
@@ -86,9 +88,10 @@ main(int argc, char **argv)
 	const char *address = "127.0.0.1";
 	int port = 0, n = 1, c;
 	double seconds = 5;
+	double rate = 0;
 	uint64_t seed = 1;
 
-	while ((c = getopt(argc, argv, "s:p:W:l:S:")) != -1) {
+	while ((c = getopt(argc, argv, "s:p:W:l:S:R:")) != -1) {
 		switch (c) {
 		case 's':
 			address = optarg;
@@ -105,6 +108,9 @@ main(int argc, char **argv)
 		case 'S':
 			seed = strtoull(optarg, NULL, 0);
 			break;
+		case 'R':
+			rate = atof(optarg);
+			break;
 		default:
 			return 2;
 		}
@@ -113,7 +119,7 @@ main(int argc, char **argv)
 		return 2;
 	latency_us = malloc(LATENCIES * sizeof *latency_us);
 	static struct pollfd fds[CONNECTIONS];
-	static uint64_t sent_ns[CONNECTIONS];
+	static uint64_t sent_ns[CONNECTIONS]; /* 0: idle */
 	struct sockaddr_in to = { .sin_family = AF_INET, .sin_port = htons((uint16_t)port) };
 	inet_pton(AF_INET, address, &to.sin_addr);
 	seed = seed * 1000000007u + (uint64_t)time(NULL) * 40000000u;
@@ -126,15 +132,23 @@ main(int argc, char **argv)
 			return 1;
 		}
 		setsockopt(fds[i].fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
-		sent_ns[i] = now_ns();
-		ask(fds[i].fd, seed++);
 	}
 	uint64_t begun = now_ns();
 	uint64_t end = begun + (uint64_t)(seconds * 1e9);
 	size_t answers = 0;
 	size_t created = 0;
+	uint64_t due = begun;
 	while (now_ns() < end) {
-		if (poll(fds, (nfds_t)n, 100) <= 0)
+		const uint64_t now = now_ns();
+		for (int i = 0; i < n && due <= now; i++) {
+			if (sent_ns[i] != 0)
+				continue;
+			sent_ns[i] = now_ns();
+			ask(fds[i].fd, seed++);
+			due += rate > 0 ? (uint64_t)(1e9 / rate) : 0;
+		}
+		if (poll(fds, (nfds_t)n, due > now ? (int)((due - now + 999999) / 1000000) : 100) <=
+		    0)
 			continue;
 		for (int i = 0; i < n; i++) {
 			char in[SPACE];
@@ -151,8 +165,7 @@ main(int argc, char **argv)
 				latency_us[answers] = (uint32_t)((now_ns() - sent_ns[i]) / 1000);
 			answers++;
 			created += strstr(in, "\"succeeded\":true") != NULL;
-			sent_ns[i] = now_ns();
-			ask(fds[i].fd, seed++);
+			sent_ns[i] = 0;
 		}
 	}
 	double spent = (double)(now_ns() - begun) / 1e9;
