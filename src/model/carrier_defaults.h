@@ -14,6 +14,8 @@
 
 #include <stdbool.h>
 
+enum { DEFAULT_CHANGES_LEN = 64 }; /* bytes of the record in rules/access/default_rule.h */
+
 /* A length of 0 means that there is none. The image stores this struct, so it
  * has no pointers. */
 struct carrier_defaults {

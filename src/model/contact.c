@@ -113,7 +113,7 @@ contact_log_number(struct tn *out, const struct action *id)
 	return get_u32(id->bytes) == 0 && tn_count(*out) > 0;
 }
 
-void
+bool
 contact_log_read(struct contact_log *out, struct blob rrsets)
 {
 	struct rrset rrset;
@@ -121,18 +121,20 @@ contact_log_read(struct contact_log *out, struct blob rrsets)
 
 	*out = (struct contact_log){ .n = 0 };
 	if (!rrset_find(rrsets, TYPE_ORDER_RECORD, &rrset))
-		return;
+		return true;
 	/* records are sorted, and begin with since_ms */
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
 		struct reader r = reader_make(rdata.data, rdata.len);
 		const uint64_t time_ms = read_u64(&r);
 		if (rdata.len == sizeof out->timer_ms)
 			out->timer_ms = time_ms;
-		if (rdata.len <= TIMES_LEN || out->n == CONTACT_LOG_MAX)
-			continue;
-		out->at[out->n++] = (struct logged_contact){ time_ms, read_u64(&r),
-			{ rdata.data + TIMES_LEN, rdata.len - TIMES_LEN } };
+		else if (rdata.len <= TIMES_LEN || out->n == CONTACT_LOG_MAX)
+			return false;
+		else
+			out->at[out->n++] = (struct logged_contact){ time_ms, read_u64(&r),
+				{ rdata.data + TIMES_LEN, rdata.len - TIMES_LEN } };
 	}
+	return true;
 }
 
 struct blob

@@ -68,9 +68,9 @@ contact_log_owner(struct tn number)
 	return order_owner(contact_log_subtree, &id);
 }
 
-/* Decode the records of a log, and skip malformed ones.
- * @param out points into rrsets. */
-void contact_log_read(struct contact_log *out, struct blob rrsets);
+/* Decode the records of a log.
+ * @param out points into rrsets. @return false: one is malformed. */
+bool contact_log_read(struct contact_log *out, struct blob rrsets);
 
 /* Encode the record of a contact. @return bytes in arena. */
 struct blob contact_encode(struct arena *arena, const struct logged_contact *contact);

@@ -1,4 +1,4 @@
-/* Parses the records of last releases. An invalid one counts as absent. */
+/* Parses the records of last releases. */
 #include "model/last_release.h"
 
 #include "base/text.h"

@@ -62,21 +62,14 @@ order_details_encode(struct arena *arena, const struct order_details *file)
 	return arena_copy_blob(arena, (struct blob){ bytes, writer_len(&w) });
 }
 
-enum status
-order_details_load(
-    struct order_details *out, const struct order_source *source, const struct action *id)
+bool
+order_details_read(struct order_details *out, struct blob rrsets)
 {
-	const struct owner owner = order_owner(order_details_subtree, id);
 	struct order_details file = { .n_notes = 0 };
 	struct blob data;
-	struct node node;
 
-	*out = file;
-	enum status status = source->get(source->arg, owner_blob(&owner), source->arena, &node);
-	if (status != OK)
-		return status;
-	if (rrset_only(node.rrsets, TYPE_ORDER_RECORD, &data) != OK)
-		return ERR_NOT_FOUND;
+	if (rrset_only(rrsets, TYPE_ORDER_RECORD, &data) != OK)
+		return false;
 	struct reader r = reader_make(data.data, data.len);
 	file.erase_ms = read_u64(&r);
 	file.from = read_text(&r);
@@ -90,7 +83,23 @@ order_details_load(
 		note->text = read_text(&r);
 	}
 	if (!reader_done(&r))
-		return ERR_NOT_FOUND;
+		return false;
 	*out = file;
-	return OK;
+	return true;
+}
+
+enum status
+order_details_load(
+    struct order_details *out, const struct order_source *source, const struct action *id)
+{
+	const struct owner owner = order_owner(order_details_subtree, id);
+	struct node node;
+
+	*out = (struct order_details){ .n_notes = 0 };
+	enum status status = source->get(source->arg, owner_blob(&owner), source->arena, &node);
+	if (status != OK)
+		return status;
+	if (node.rrsets.len == 0)
+		return ERR_NOT_FOUND;
+	return order_details_read(out, node.rrsets) ? OK : ERR_UNREADABLE;
 }

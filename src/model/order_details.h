@@ -55,10 +55,13 @@ bool order_text_is_valid(struct blob text);
 /* @return bytes in arena. */
 struct blob order_details_encode(struct arena *arena, const struct order_details *file);
 
+/* Decode the records of a file. @param out points into them. @return false: they are malformed. */
+bool order_details_read(struct order_details *out, struct blob rrsets);
+
 /*
  * Load the file with an order's id.
  * @param out points into the source's arena; empty unless the result is OK.
- * @return OK; ERR_NOT_FOUND, also if it is malformed; the error of the source.
+ * @return OK; ERR_NOT_FOUND; ERR_UNREADABLE; the error of the source.
  */
 MUST_CHECK enum status order_details_load(
     struct order_details *out, const struct order_source *source, const struct action *id);

@@ -35,6 +35,8 @@ enum {
 	ENCODED_MAX = 255,
 	NUMBER_LEN = 8, /* bytes of a struct tn */
 	TIME_DIGITS = 16,
+	BOOK_VARINTS = 6,
+	ENTRY_LEN = ACTION_LEN + 1,
 };
 
 static const char hex[] = "0123456789abcdef";
@@ -160,7 +162,7 @@ order_read(struct port_order *out, struct arena *arena, struct blob rrsets)
 		if (!read_number(&r, &out->numbers[i]))
 			return false;
 	}
-	return out->n_numbers > 0 && out->n_numbers <= ORDER_NUMBERS_MAX;
+	return reader_done(&r) && out->n_numbers > 0 && out->n_numbers <= ORDER_NUMBERS_MAX;
 }
 
 enum order_strength
@@ -197,7 +199,8 @@ order_deadline_ms(const struct port_order *order)
 struct blob
 order_book_encode(struct arena *arena, const struct order_book *book)
 {
-	struct writer w = writer_make(arena_alloc(arena, 6 * VARINT_MAX), 6 * VARINT_MAX);
+	struct writer w =
+	    writer_make(arena_alloc(arena, BOOK_VARINTS * VARINT_MAX), BOOK_VARINTS * VARINT_MAX);
 
 	write_varint(&w, book->n_open[ORDER_PENDING]);
 	write_varint(&w, book->n_open[ORDER_CONFIRMED]);
@@ -323,6 +326,49 @@ order_listed_read(uint64_t *created_ms, struct action *id, struct blob owner)
 	return true;
 }
 
+/* --- checks */
+
+static bool
+is_order_of(struct blob owner, struct blob rrsets)
+{
+	struct port_order order;
+	struct arena arena;
+	struct action id;
+
+	arena_init(&arena);
+	const bool is_read = order_read(&order, &arena, rrsets);
+	arena_fini(&arena);
+	return is_read && action_parse(&id, owner_last_label(owner)) &&
+	    action_equal(&order.id, &id);
+}
+
+static bool
+has_varints(struct blob data, size_t n)
+{
+	struct reader r = reader_make(data.data, data.len);
+
+	while (n-- > 0)
+		(void)read_varint(&r);
+	return reader_done(&r);
+}
+
+bool
+order_records_are_readable(struct blob owner, struct blob rrsets)
+{
+	struct blob data;
+	const bool has_one = rrset_only(rrsets, TYPE_ORDER_RECORD, &data) == OK;
+
+	if (owner_is_at_or_below(owner, order_subtree))
+		return is_order_of(owner, rrsets);
+	if (owner_is_at_or_below(owner, order_index_subtree))
+		return has_one && data.len == ENTRY_LEN;
+	if (owner_is_at_or_below(owner, order_declined_subtree))
+		return has_one && data.len == sizeof(uint64_t);
+	if (owner_is_at_or_below(owner, order_pending_subtree))
+		return has_one && has_varints(data, ORDER_TALLY_VARINTS);
+	return !blob_equal(owner, order_book_owner) || (has_one && has_varints(data, BOOK_VARINTS));
+}
+
 /* --- look-ups */
 
 enum status
@@ -334,9 +380,9 @@ order_load(struct port_order *out, const struct order_source *source, const stru
 	enum status status = source->get(source->arg, owner_blob(&owner), source->arena, &node);
 	if (status != OK)
 		return status;
-	if (!order_read(out, source->arena, node.rrsets) || !action_equal(&out->id, id))
+	if (node.rrsets.len == 0)
 		return ERR_NOT_FOUND;
-	return OK;
+	return order_read(out, source->arena, node.rrsets) ? OK : ERR_UNREADABLE;
 }
 
 enum status
@@ -349,8 +395,10 @@ order_entry_load(struct order_entry *out, const struct order_source *source, str
 	enum status status = source->get(source->arg, owner_blob(&owner), source->arena, &node);
 	if (status != OK)
 		return status;
-	if (rrset_only(node.rrsets, TYPE_ORDER_RECORD, &data) != OK || data.len != ACTION_LEN + 1)
+	if (node.rrsets.len == 0)
 		return ERR_NOT_FOUND;
+	if (rrset_only(node.rrsets, TYPE_ORDER_RECORD, &data) != OK || data.len != ENTRY_LEN)
+		return ERR_UNREADABLE;
 	memcpy(out->id.bytes, data.data, ACTION_LEN);
 	out->has_late_pin = data.data[ACTION_LEN] != 0;
 	return OK;

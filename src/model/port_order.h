@@ -42,11 +42,12 @@ enum {
 	ORDER_NUMBERS_MAX = 1000,
 	ORDER_REFERENCE_MAX = 64, /* bytes of UTF-8 */
 	ORDER_REASON_MAX = 32,
-	ORDER_DUE_DAYS = 90,           /* after the order was made, at most */
-	ORDER_EXPIRY_DAYS = 30,        /* of waiting for an answer or an activation */
-	ORDER_PENDING_DEFAULT = 10000, /* numbers of one gaining carrier */
-	ORDER_CLAIM_DAYS = 7,          /* for which a closed order counts among them */
-	ORDER_DECLINED_DAYS = 30,      /* without consent by silence */
+	ORDER_DUE_DAYS = 90,                        /* after the order was made, at most */
+	ORDER_EXPIRY_DAYS = 30,                     /* of waiting for an answer or an activation */
+	ORDER_PENDING_DEFAULT = 10000,              /* numbers of one gaining carrier */
+	ORDER_CLAIM_DAYS = 7,                       /* for which a closed order counts among them */
+	ORDER_DECLINED_DAYS = 30,                   /* without consent by silence */
+	ORDER_TALLY_VARINTS = ORDER_CLAIM_DAYS + 3, /* see rules/porting/order_claims.h */
 	ORDER_POSTPONEMENTS_MAX = 5,
 	ORDER_GAP_MS = 10 * 60 * 1000,   /* a longer silence is an outage */
 	ORDER_LONG_GAP_MS = 3600 * 1000, /* or perhaps a wrong clock */
@@ -169,8 +170,12 @@ struct blob order_book_encode(struct arena *arena, const struct order_book *book
 bool order_decode(struct port_order *out, struct blob data);
 
 /* Read an open order and its numbers from the records of its name.
- * @return false: there is none. */
+ * @return false: they are missing or malformed. */
 bool order_read(struct port_order *out, struct arena *arena, struct blob rrsets);
+
+/* Whether the records of an order, of the book, of the index or of a claim can be decoded. True for
+ * other names: timers and lists have no content, and an order with unreadable values fails. */
+bool order_records_are_readable(struct blob owner, struct blob rrsets);
 
 /* Read the book from the records of its name. It is zero if there are none. */
 struct order_book order_book_read(struct blob rrsets);
@@ -229,7 +234,7 @@ MUST_CHECK enum status order_entry_load(
 
 /*
  * Load an open order by its id, or the one that names a number.
- * @return OK; ERR_NOT_FOUND; the error of the source.
+ * @return OK; ERR_NOT_FOUND; ERR_UNREADABLE; the error of the source.
  */
 MUST_CHECK enum status order_load(
     struct port_order *out, const struct order_source *source, const struct action *id);

@@ -2,6 +2,7 @@
  * The record types that the registry defines for itself, from the range for private use
  * (RFC 6895 3.1). Each row names the header that describes its rdata. The numbers are stored on
  * disk and order the records of a name, so they never change. Keep the rows sorted.
+ * Each stored type also has a case in model/private_records.c.
  */
 #ifndef MODEL_PRIVATE_TYPE_H
 #define MODEL_PRIVATE_TYPE_H

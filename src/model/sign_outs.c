@@ -43,6 +43,13 @@ sign_outs_key_name(struct dname *out, struct blob owner)
 	return key_name(out, owner_blob(&key));
 }
 
+bool
+sign_outs_are_readable(struct blob rdata)
+{
+	return rdata.len >= 2 * sizeof(uint64_t) && rdata.len <= SIGN_OUTS_RDATA_MAX &&
+	    rdata.len % sizeof(uint64_t) == 0;
+}
+
 void
 sign_outs_read(struct sign_outs *out, struct blob rrsets)
 {

@@ -52,6 +52,9 @@ struct owner sign_outs_key_owner(struct blob key);
  * @return false: it is no such owner. */
 bool sign_outs_key_name(struct dname *out, struct blob owner);
 
+/* Whether sign_outs_read decodes all of a record. */
+bool sign_outs_are_readable(struct blob rdata);
+
 /* Find and decode the record. A missing one is empty. */
 void sign_outs_read(struct sign_outs *out, struct blob rrsets);
 

@@ -4,21 +4,19 @@
 #include "dns/rdata.h"
 #include "model/rrset.h"
 
-enum { GAP_LEN = 16 };
-
 const struct blob slot_gap_owner = { (const uint8_t *)"\11_registry\5_gaps", 16 };
 
 struct request_rr
 slot_gap_change(struct arena *arena, struct slot_gap gap)
 {
-	uint8_t *data = arena_alloc(arena, GAP_LEN);
+	uint8_t *data = arena_alloc(arena, SLOT_GAP_LEN);
 
 	put_u64(data, gap.before);
 	put_u64(data + 8, gap.after);
 	return (struct request_rr){ .owner = slot_gap_owner,
 		.type = TYPE_SLOT_GAP,
 		.rclass = CLASS_IN,
-		.rdata = { data, GAP_LEN } };
+		.rdata = { data, SLOT_GAP_LEN } };
 }
 
 bool

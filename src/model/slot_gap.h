@@ -15,6 +15,8 @@
 #include "model/private_type.h"
 #include "model/request.h"
 
+enum { SLOT_GAP_LEN = 16 }; /* bytes of a record */
+
 struct slot_gap {
 	uint64_t before;
 	uint64_t after;

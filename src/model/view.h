@@ -33,7 +33,8 @@ struct view {
 	 * Get the records stored at owner, in any scope.
 	 * @param out in arena, or in memory that lives as long as the view;
 	 * rrsets.len 0: there are none.
-	 * @return OK; ERR_IO, ERR_CORRUPT: fatal for the registrar.
+	 * @return OK; ERR_IO, ERR_CORRUPT: fatal for the registrar;
+	 * ERR_UNREADABLE: the request fails.
 	 */
 	enum status (*get)(void *arg, struct blob owner, struct arena *arena, struct node *out);
 	/*

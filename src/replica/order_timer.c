@@ -44,7 +44,8 @@ note_timer(void *arg, struct blob owner, const struct node *stored)
 		status = store_get(scan->store, owner_blob(&order), &scan->arena, &node);
 	if (status == OK && node.rrsets.len > 0)
 		timer->due[timer->n_due++] = id;
-	return status;
+	/* An unreadable order must not hold up the others. Its timer stays, and becomes overdue. */
+	return status == ERR_UNREADABLE ? OK : status;
 }
 
 static enum status

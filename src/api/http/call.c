@@ -555,7 +555,7 @@ http_fail(struct http_call *call, enum status status, const struct reason *reaso
 		code = 422;
 	} else if (status == ERR_FULL || status == ERR_NO_SPACE) {
 		code = 507;
-	} else if (status == ERR_IO || status == ERR_CORRUPT) {
+	} else if (status == ERR_IO || status == ERR_CORRUPT || status == ERR_UNREADABLE) {
 		code = 500;
 	}
 	return http_refuse(call, code, error_code, NULL, "%s", text);

@@ -3,6 +3,7 @@
 #include "rules/access/default_rule.h"
 
 #include "base/text.h"
+#include "model/carrier_defaults.h"
 #include "rules/numbering/holder.h"
 
 #include <string.h>
@@ -12,8 +13,9 @@ enum {
 	WINDOW_MS = 24 * 60 * 60 * 1000,
 	TIME_LEN = 8,
 	TIMES_LEN = DEFAULT_CHANGES_MAX * TIME_LEN,
-	RECORD_LEN = N_DEFAULTS * TIMES_LEN,
 };
+
+_Static_assert(DEFAULT_CHANGES_LEN == N_DEFAULTS * TIMES_LEN, "the times fill the record");
 
 /* In the order of the record. */
 static const struct {
@@ -51,9 +53,9 @@ count_change(struct validation *validation, const struct write_set_name *carrier
 	if (status != OK)
 		return status;
 	const struct write_set_rrset *old = write_set_find(write_set, name, TYPE_DEFAULT_CHANGES);
-	uint8_t *rdata = arena_alloc(validation->arena, RECORD_LEN);
-	if (old != NULL && old->records->rdata.len == RECORD_LEN)
-		memcpy(rdata, old->records->rdata.data, RECORD_LEN);
+	uint8_t *rdata = arena_alloc(validation->arena, DEFAULT_CHANGES_LEN);
+	if (old != NULL && old->records->rdata.len == DEFAULT_CHANGES_LEN)
+		memcpy(rdata, old->records->rdata.data, DEFAULT_CHANGES_LEN);
 	uint8_t *times = rdata + i * TIMES_LEN;
 	struct reader r = reader_make(times, TIME_LEN);
 	const uint64_t oldest_ms = read_u64(&r);
@@ -67,8 +69,8 @@ count_change(struct validation *validation, const struct write_set_name *carrier
 	memmove(times, times + TIME_LEN, TIMES_LEN - TIME_LEN);
 	put_u64(times + TIMES_LEN - TIME_LEN, now_ms);
 	write_set_clear(write_set, name);
-	return write_set_put(
-	    write_set, name, &(struct record){ TYPE_DEFAULT_CHANGES, 0, { rdata, RECORD_LEN } });
+	return write_set_put(write_set, name,
+	    &(struct record){ TYPE_DEFAULT_CHANGES, 0, { rdata, DEFAULT_CHANGES_LEN } });
 }
 
 enum status

@@ -98,7 +98,7 @@ claims_count(
 	const uint64_t n_now = count_open(now);
 	/* the carrier must be able to repeat what a restore cancels */
 	const bool is_restore = validation->request->channel == CHANNEL_BOOTSTRAP;
-	uint8_t bytes[(ORDER_CLAIM_DAYS + 3) * VARINT_MAX];
+	uint8_t bytes[ORDER_TALLY_VARINTS * VARINT_MAX];
 	struct writer w = writer_make(bytes, sizeof bytes);
 	struct write_set_name *name;
 

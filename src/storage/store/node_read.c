@@ -7,6 +7,7 @@
  * `pages` and invalidated under its write lock, so they always agree with the
  * database. The batches are searched regardless.
  */
+#include "model/private_records.h"
 #include "storage/store/internal.h"
 
 #include "base/xalloc.h"
@@ -99,6 +100,9 @@ store_read(struct store_reader *reader, struct blob owner, struct arena *arena, 
 	pthread_mutex_unlock(&store->lock);
 	if (status != OK)
 		return ERR_CORRUPT;
+	if (owner_scope(owner) == SCOPE_PRIVATE &&
+	    !private_records_are_readable(owner, node.rrsets))
+		return ERR_UNREADABLE;
 	*out = node;
 	return OK;
 }

@@ -2,6 +2,7 @@
  * Iterates over the nodes in order, for walks, dumps and verification. The lock
  * is held for one bulk read at a time, so the writer proceeds in between.
  */
+#include "model/private_records.h"
 #include "storage/store/internal.h"
 
 #include "base/xalloc.h"
@@ -187,8 +188,16 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg, struct reason *reaso
 		if (status == OK && walk->piece != NULL)
 			status = walk->piece(arg, &at);
 		for (const struct found *found = walk->found; found != NULL && status == OK;
-		     found = found->next)
-			status = each(arg, found->owner, &found->node);
+		     found = found->next) {
+			/* a walk of the whole store only copies or counts records */
+			if (walk->subtree.len == 0 ||
+			    private_records_are_readable(found->owner, found->node.rrsets)) {
+				status = each(arg, found->owner, &found->node);
+			} else {
+				status = ERR_UNREADABLE;
+				reason_set(reason, "%s", status_text(status));
+			}
+		}
 		if (!walk->is_over && walk->buffer_len < BULK_LEN)
 			resize_buffer(walk, walk->buffer_len * 2);
 	}

@@ -2,6 +2,7 @@
  * Port orders: encoding, limits, routes and abuse. test_order_model.c covers
  * their states.
  */
+#include "model/semantic_check.h"
 #include "unit/unit.h"
 
 #include "base/text.h"
@@ -374,14 +375,15 @@ damage(struct fixture *fixture, struct blob owner)
 		for (size_t bit = 0; bit < 8 * rdata.len; bit += 3) {
 			at[bit / 8] ^= (uint8_t)(1 << bit % 8);
 			fake_view_put(&fixture->fake, owner, &bad);
-			try_steps(fixture);
+			if (semantic_check(owner, &node, &bad) == NULL)
+				try_steps(fixture);
 			at[bit / 8] ^= (uint8_t)(1 << bit % 8);
 		}
 	}
 	fake_view_put(&fixture->fake, owner, &node);
 }
 
-/* A dishonest registrar can store any private record. */
+/* A dishonest registrar can store any private record that passes the semantic check. */
 static void
 steps__damaged_records__valid_transactions(void **state)
 {

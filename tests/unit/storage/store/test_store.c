@@ -1,6 +1,10 @@
 /*
  * store: it has the changes of all submitted slots, also after a crash.
  */
+#include "model/aging.h"
+#include "model/contact.h"
+#include "model/port_order.h"
+#include "model/semantic_check.h"
 #include "unit/unit.h"
 
 #include "dns/rdata.h"
@@ -184,6 +188,57 @@ expect(struct fixture *f, struct blob owner, struct blob want)
 }
 
 static const struct blob nothing = { 0 };
+
+static enum status
+ignore_node(void *arg, struct blob owner, const struct node *node)
+{
+	(void)arg;
+	(void)owner;
+	(void)node;
+	return OK;
+}
+
+static void
+expect_unreadable(struct fixture *f, struct blob owner, uint16_t type)
+{
+	const struct record record = { .type = type, .rdata = blob_of_text("\1?!") };
+	struct node garbage = { 0 };
+	struct node node = { 0 };
+
+	assert_int_equal(rrsets_build(&f->arena, &garbage.rrsets, &record, 1), OK);
+	assert_non_null(semantic_check(owner, &node, &garbage));
+	change(f, owner, nothing, garbage.rrsets);
+	assert_int_equal(store_get(f->store, owner, &f->arena, &node), ERR_UNREADABLE);
+	store_wait(f->store, f->at.slot);
+	assert_int_equal(
+	    store_walk(f->store, owner, ignore_node, NULL, &f->reason), ERR_UNREADABLE);
+	assert_int_equal(store_walk(f->store, nothing, ignore_node, NULL, &f->reason), OK);
+	change(f, owner, garbage.rrsets, nothing);
+	expect(f, owner, nothing);
+}
+
+/* Rule: no registrar accepts a private record that is malformed or of an unknown type. If one is
+ * stored anyway, reading it is an error, but the store can still be copied. */
+static void
+store_get__undecodable_record__unreadable(void **state)
+{
+	const struct blob subtrees[] = { order_subtree, order_index_subtree, order_details_subtree,
+		order_pending_subtree, order_declined_subtree, contact_log_subtree, aging_subtree };
+	struct fixture *f = *state;
+
+	assert_int_equal(open_it(f), OK);
+	for (uint16_t type = TYPE_PRIVATE_FIRST; type <= TYPE_LAST_RELEASE + 1; type++) {
+		if (type != TYPE_ORDER_RECORD && type != TYPE_ORDER_NUMBERS &&
+		    type != TYPE_WRAPPED_KEY)
+			expect_unreadable(f, name(f, "_registry", 1), type);
+	}
+	for (size_t i = 0; i < sizeof subtrees / sizeof *subtrees; i++) {
+		const struct owner owner = order_owner(subtrees[i], &(struct action){ { 1 } });
+		expect_unreadable(f, owner_blob(&owner), TYPE_ORDER_RECORD);
+	}
+	expect_unreadable(f, order_book_owner, TYPE_ORDER_RECORD);
+	assert_false(store_is_invalid(f->store));
+}
 
 /* Rule: a new store is empty, at slot 0, and only its owner can read it. */
 static void
@@ -1621,6 +1676,7 @@ value_make__listed_number__abbreviated(void **state)
 		const struct blob value = value_make(&f->store->cipher, owner, &node, &f->arena);
 		assert_int_equal(
 		    value.len, i < 2 ? 23 + lens[i] : CIPHER_HEADER_LEN + node.rrsets.len);
+		assert_int_equal(semantic_check(owner, &node, &node) == NULL, i == 0);
 		change(f, owner, nothing, node.rrsets);
 		store_wait(f->store, f->at.slot);
 		expect(f, owner, node.rrsets);
@@ -1893,6 +1949,7 @@ main(void)
 #define TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(store_open__new__empty),
+		TEST(store_get__undecodable_record__unreadable),
 		TEST(store_get__pending_written_reopened__same),
 		TEST(store_get__while_writing__never_behind),
 		TEST(store_read__any_order__as_store_get),

@@ -1,0 +1,20 @@
+/*
+ * Tells whether the registry's own records (model/private_type.h) can be decoded.
+ *
+ * An unreadable record must never pass for an absent one: a number would lose its open order, or a
+ * revoked session would be valid again. Two callers ensure that for all readers. The semantic check
+ * keeps such a record from being chosen, and the store returns ERR_UNREADABLE if it has one anyway.
+ * Any thread may call this.
+ */
+#ifndef MODEL_PRIVATE_RECORDS_H
+#define MODEL_PRIVATE_RECORDS_H
+
+#include "base/bytes.h"
+
+#include <stdbool.h>
+
+/* Check the records of a name in any scope. At a private name, an unknown private type is
+ * unreadable. */
+bool private_records_are_readable(struct blob owner, struct blob rrsets);
+
+#endif
