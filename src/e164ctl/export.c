@@ -28,6 +28,7 @@ struct download {
 	struct converter *converter; /* NULL: CSV */
 	bool has_ended;              /* the last line so far is the end line */
 	uint64_t n_skipped;
+	uint64_t n_defaults;
 };
 
 static unsigned
@@ -70,15 +71,14 @@ print_line(struct converter *converter, const char *line)
 static bool
 read_end_line(struct download *download, const char *line)
 {
-	static const char csv_end[] = "#end skipped=";
-	char *rest;
+	int len = 0;
 
 	if (download->converter != NULL)
 		return strcmp(line, ";end") == 0;
-	if (strncmp(line, csv_end, strlen(csv_end)) != 0)
-		return false;
-	download->n_skipped = strtoull(line + strlen(csv_end), &rest, 10);
-	return *rest == '\0';
+	return line[0] == '#' &&
+	    sscanf(line, "#end skipped=%" SCNu64 " defaults=%" SCNu64 "%n", &download->n_skipped,
+		&download->n_defaults, &len) == 2 &&
+	    line[len] == '\0';
 }
 
 static bool
@@ -136,6 +136,12 @@ export_csv(const struct tool *tool, struct rest_call *call)
 		    "e164ctl: warning: %" PRIu64 " records of numbers have no column in CSV and "
 		    "were skipped; --format zone has the public ones\n",
 		    download.n_skipped);
+	if (code == EXIT_DONE && download.n_defaults > 0)
+		fprintf(stderr,
+		    "e164ctl: warning: CSV leaves out the carriers' default routes and routing "
+		    "numbers, on which %" PRIu64
+		    " of its rows rely; in another registry, set them with 'e164ctl carrier set'\n",
+		    download.n_defaults);
 	return code;
 }
 

@@ -37,6 +37,7 @@ struct http_list {
 	uint64_t begin_ms;  /* when the stream begins at the latest */
 	uint64_t flush_ms;
 	uint64_t n_skipped;
+	uint64_t n_defaults;
 	size_t image_max; /* bytes in use at which the list is cut off */
 	size_t held_len;
 	uint8_t *held;
@@ -204,7 +205,8 @@ http_list_close(struct http_call *call, enum status status, const struct reason 
 		if (strcmp(list->type, "text/dns") == 0)
 			fputs(";end\n", list->file);
 		else
-			fprintf(list->file, "#end skipped=%" PRIu64 "\n", list->n_skipped);
+			fprintf(list->file, "#end skipped=%" PRIu64 " defaults=%" PRIu64 "\n",
+			    list->n_skipped, list->n_defaults);
 	}
 	(void)fclose(list->file);
 	if (is_streaming(call)) {
@@ -223,7 +225,8 @@ http_list_close(struct http_call *call, enum status status, const struct reason 
 }
 
 void
-http_list_set_skipped(struct http_call *call, uint64_t n_records)
+http_list_set_skipped(struct http_call *call, uint64_t n_records, uint64_t n_defaults)
 {
 	call->exchange->list->n_skipped = n_records;
+	call->exchange->list->n_defaults = n_defaults;
 }

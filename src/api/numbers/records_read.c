@@ -234,6 +234,18 @@ read_name(struct zone_file *file, struct owner *out, const char *text)
 		file->call, 403, ERROR_CODE_NOT_AUTHORIZED, NULL, "that name is not public");
 }
 
+static void
+write_omissions(FILE *out, bool is_whole)
+{
+	fputs("; Not a backup: it has no subscriber data, PINs, keys, port orders or history.\n",
+	    out);
+	if (!is_whole)
+		fputs(
+		    "; This selection also lacks pools, carriers and the blocks outside it, so an\n"
+		    "; import does not restore default or inherited routes and routing numbers.\n",
+		    out);
+}
+
 void
 http_get_records(struct http_call *call)
 {
@@ -255,13 +267,16 @@ http_get_records(struct http_call *call)
 		return;
 	}
 	fprintf(file.out, "$ORIGIN %s\n", dname_format(origin, sizeof origin, &file.apex));
+	const bool is_subtree = scan.holder[0] == '\0' && scan.search == NULL;
+	if (name == NULL)
+		write_omissions(file.out, is_subtree && tn_count(scan.prefix) == 0);
 	arena_init(&file.arena);
 	image_states_init(&file.states, file.version);
 	scan.visit = write_number;
 	scan.arg = &file;
 	if (name != NULL)
 		status = write_name(&file, owner_blob(&owner));
-	else if (scan.holder[0] == '\0' && scan.search == NULL)
+	else if (is_subtree)
 		status = write_subtree(&file, scan.prefix);
 	else
 		status = number_scan_run(&scan);

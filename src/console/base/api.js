@@ -182,7 +182,8 @@ export const get = (path, query, headers) => read(path, query, headers).then(jso
 
 // A whole list as `pieces` of whole lines, because it may be too long for one string. `keep` gets
 // each row and the header, and selects the `n` rows. `skipped` counts the records that have no
-// column. A proxy can hide a cut, so only the end line shows that the list is complete.
+// column, and `defaults` the rows that rely on their carrier's defaults. A proxy can hide a cut,
+// so only the end line shows that the list is complete.
 export async function getCsv(path, query, keep = () => true) {
 	const response = await read(path, { ...query, end: true }, { Accept: 'text/csv' });
 	const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
@@ -190,10 +191,10 @@ export async function getCsv(path, query, keep = () => true) {
 	for (let rest = '', n = 0, end; ;) {
 		const { value, done } = await whole(reader.read());
 		if (done && (!end || rest)) throw new Outage(BROKE_OFF);
-		if (done) return { pieces, n, skipped: Number(end[1]) };
+		if (done) return { pieces, n, skipped: Number(end[1]), defaults: Number(end[2]) };
 		const lines = (rest + value).split('\n');
 		rest = lines.pop();
-		end = lines.at(-1)?.match(/^#end skipped=(\d+)$/);
+		end = lines.at(-1)?.match(/^#end skipped=(\d+) defaults=(\d+)$/);
 		if (end) lines.pop();
 		if (lines.length && !pieces.length) pieces.push(`${lines.shift()}\n`);
 		const rows = lines.filter(line => keep(line, pieces[0]));

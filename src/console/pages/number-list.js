@@ -650,9 +650,11 @@ async function exportCsv(selected) {
 		return (cells[0] || `${cells[head.split(',').indexOf('first')]}*`).replace("'", '');
 	}
 	const keep = (line, head) => !selected || selected.has(numberOf(line, head));
-	const { pieces, n, skipped } = await api.getCsv('numbers', await parameters(), keep);
+	const { pieces, n, skipped, defaults } = await api.getCsv('numbers', await parameters(), keep);
 	saveFile('numbers.csv', pieces);
-	toast(plural(n, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.'));
+	const saved = plural(n, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.');
+	const omitted = t('Default routes and routing numbers are not in the file.');
+	toast(defaults ? `${saved} ${omitted}` : saved);
 	if (skipped)
 		ask(
 			t('CSV cannot hold every record'),

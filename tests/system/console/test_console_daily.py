@@ -53,12 +53,12 @@ class Daily(ConsoleTest):
                     body.enqueue(new TextEncoder().encode(piece));
                 setTimeout(() => body.%s());
             }})))"""
-        for cut in ("", "error"), ("", "close"), ("nd skipped=0,x\\n", "close"):
+        for cut in ("", "error"), ("", "close"), ("nd skipped=0 defaults=0,x\\n", "close"):
             page.run(answer % cut)
             page.press("Export")
             page.sees("broke off")
             page.keys("Escape")
-        page.run(answer % ("nd skipped=0\\n", "close"))
+        page.run(answer % ("nd skipped=0 defaults=0\\n", "close"))
         self.assertEqual(self.export("numbers.csv"), [{"number": "123"}, {"number": "456"}])
         page.run("void (fetch = real)")
         page.fill(q="201 555 0195..201 555 0100")

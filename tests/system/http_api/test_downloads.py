@@ -20,6 +20,29 @@ CSV = {"Accept": "text/csv"}
 CUT_OFF = http.client.IncompleteRead, ConnectionError
 
 
+class Omissions(unittest.TestCase):
+    def test_an_export_warns_of_defaults_only_if_its_rows_rely_on_them(self):
+        one = fixture.Registrar()
+        one.init()
+        self.addCleanup(one.start().stop)
+        one.ctl("pool", "open", "+1201", "--digits", 11)
+        one.ctl("import", "-", "--format", "csv", input=(
+            "number,ocn,route\n+1201555*,1510,\n+1201556*,1510,sip:own@a.example\n"
+            "+1201557*,5678,\n+12015550100,5678,\n"))
+        self.assertEqual(one.ctl("export").stderr, "")
+        one.ctl("carrier", "set", "1510", "default_route=sip:{number}@a.example")
+        self.assertRegex(one.ctl("export").stderr, "warning: .*default routes.* 1 of its rows")
+        one.ctl("carrier", "set", "5678", "default_lrn=+12015570000")
+        self.assertIn(" 2 of its rows", one.ctl("export").stderr)
+        self.assertEqual(one.ctl("export", "+1201556").stderr, "")
+        for selection in [], ["+1201555"], ["--ocn", "1510"]:
+            zone = one.ctl("export", "--format", "zone", *selection)
+            self.assertEqual(zone.stderr, "")
+            self.assertIn("; Not a backup", zone.stdout)
+            self.assertEqual("default-route=" in zone.stdout, not selection)
+            self.assertEqual("does not restore default" in zone.stdout, bool(selection))
+
+
 class Downloads(unittest.TestCase):
     @classmethod
     def setUpClass(cls):
@@ -88,7 +111,7 @@ class Downloads(unittest.TestCase):
     def test_every_list_has_an_end_line_on_request(self):
         for path in ("numbers", "ported", "events", "pools", "carriers", "keys",
                      "reports/utilization", "records"):
-            accept, end = CSV, f"#end skipped={int(path == 'numbers')}\n"
+            accept, end = CSV, f"#end skipped={int(path == 'numbers')} defaults=0\n"
             if path == "records":
                 accept, end = {"Accept": "text/dns"}, ";end\n"
             self.assertTrue(self.operator.get(f"/v1/{path}?end=true", accept).endswith(end), path)
@@ -113,7 +136,7 @@ class Downloads(unittest.TestCase):
         self.addCleanup(proxy.server_close)
         self.addCleanup(proxy.shutdown)
         for command in "export", "export --format zone", "ported", "pool list --format csv":
-            end = ";end" if "zone" in command else "#end skipped=0"
+            end = ";end" if "zone" in command else "#end skipped=0 defaults=0"
             whole = run(command, f"row\n{end}\n")
             self.assertEqual((whole.returncode, whole.stdout), (0, "row\n"), whole.stderr)
             for cut in "", "row\n", f"row\n{end}", f"{end},cell\n", f"{end}\nrow\n":

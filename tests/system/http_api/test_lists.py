@@ -264,7 +264,7 @@ class Lists(Registry):
         self.assertNotIn("Bob", zone)
         self.assertNotIn("1510", self.by("5678", "export --format zone"))
         self.assertRegex(self.by("reader", "export --format zone"),
-                         r'(?s)^\$ORIGIN \S+\n@ \d+ IN SOA .*" ; derived\n')
+                         r'(?s)^\$ORIGIN \S+\n;[^\n]*\n@ \d+ IN SOA .*" ; derived\n')
         self.by("1510", "export --ocn 5678", expect=1)
 
     def test_list(self):
