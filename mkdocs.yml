@@ -15,70 +15,70 @@ markdown_extensions:
 nav:
   - Home: index.md
   - Tutorials:
-      - Serve your own numbers: single-carrier.md
-      - Your first registry: first-registry.md
-      - A carrier's first day: first-day.md
-      - Porting a number: first-port.md
+      - Serve your own numbers: tutorials/single-carrier.md
+      - Your first registry: tutorials/first-registry.md
+      - A carrier's first day: tutorials/first-day.md
+      - Porting a number: tutorials/first-port.md
   - For carriers:
-      - Use the HTTP API: api.md
-      - Look numbers up: reading.md
-      - Follow history and events: history.md
-      - Connect a SIP server: sip.md
-      - Connect Asterisk: asterisk.md
-      - Verify who is calling: caller-id.md
-      - Serve subscribers: subscribers.md
-      - Use the web console: console.md
+      - Use the HTTP API: guides/api.md
+      - Port numbers: guides/porting.md
+      - Look numbers up: guides/reading.md
+      - Follow history and events: guides/history.md
+      - Connect a SIP server: guides/sip.md
+      - Connect Asterisk: guides/asterisk.md
+      - Verify who is calling: guides/caller-id.md
+      - Serve subscribers: guides/subscribers.md
+      - Use the web console: guides/console.md
   - For operators:
-      - Deploy three registrars: deploy.md
-      - Run in containers: containers.md
-      - Proxy and single sign-on: https.md
-      - Migrate existing data: migration.md
-      - Mergers and returned blocks: carrier-changes.md
-      - Add secondaries: secondaries.md
-      - Sign the zone (DNSSEC): dnssec.md
-      - Monitor: monitoring.md
-      - Back up and restore: backup.md
-      - Operate a cluster: operations.md
-      - Troubleshoot: troubleshooting.md
+      - Deploy three registrars: guides/deploy.md
+      - Run in containers: guides/containers.md
+      - Proxy and single sign-on: guides/https.md
+      - Migrate existing data: guides/migration.md
+      - Mergers and returned blocks: guides/carrier-changes.md
+      - Add secondaries: guides/secondaries.md
+      - Sign the zone (DNSSEC): guides/dnssec.md
+      - Monitor: guides/monitoring.md
+      - Back up and restore: guides/backup.md
+      - Operate a cluster: guides/operations.md
+      - Troubleshoot: guides/troubleshooting.md
   - Reference:
       - HTTP API:
-          - Overview: api-reference.md
-          - Numbers: api-numbers.md
-          - Ports: api-ports.md
-          - Imports and downloads: api-files.md
-          - History and reports: api-history.md
-          - Numbering plan: api-plan.md
-          - Carriers: api-carriers.md
-          - Keys and sign-in: api-keys.md
-          - RDAP and static files: api-web.md
-          - Monitoring: api-monitoring.md
-          - Cluster and DNSSEC: api-cluster.md
-          - Maintenance: api-maintenance.md
-          - Schemas: api-schemas.md
-      - DNS UPDATE: update.md
-      - Port orders: porting.md
-      - Attributes: attributes.md
-      - CSV files: csv.md
-      - Configuration: configuration.md
-      - Commands: commands.md
-      - Error codes: errors.md
-      - Warning codes: warnings.md
-      - Log messages: log-messages.md
-      - Metrics and checks: metrics.md
-      - Limits: limits.md
-      - Compatibility in 1.x: compatibility.md
-      - Glossary: words.md
-  - Explanation:
-      - Architecture: architecture.md
-      - Allocations and assignments: blocks.md
-      - Consensus: consensus.md
-      - Security model: security.md
-      - Scaling: scaling.md
+          - Overview: reference/api-reference.md
+          - Numbers: reference/api-numbers.md
+          - Ports: reference/api-ports.md
+          - Imports and downloads: reference/api-files.md
+          - History and reports: reference/api-history.md
+          - Numbering plan: reference/api-plan.md
+          - Carriers: reference/api-carriers.md
+          - Keys and sign-in: reference/api-keys.md
+          - RDAP and static files: reference/api-web.md
+          - Monitoring: reference/api-monitoring.md
+          - Cluster and DNSSEC: reference/api-cluster.md
+          - Maintenance: reference/api-maintenance.md
+          - Schemas: reference/api-schemas.md
+      - DNS UPDATE: reference/update.md
+      - Attributes: reference/attributes.md
+      - CSV files: reference/csv.md
+      - Configuration: reference/configuration.md
+      - Commands: reference/commands.md
+      - Error codes: reference/errors.md
+      - Warning codes: reference/warnings.md
+      - Log messages: reference/log-messages.md
+      - Metrics and checks: reference/metrics.md
+      - Limits: reference/limits.md
+      - Compatibility in 1.x: reference/compatibility.md
+      - Glossary: reference/words.md
+  - Concepts:
+      - Architecture: concepts/architecture.md
+      - Allocations and assignments: concepts/blocks.md
+      - Consensus: concepts/consensus.md
+      - Security model: concepts/security.md
+      - Scaling: concepts/scaling.md
   - Internals:
-      - Design decisions: decisions.md
-      - Disk format: disk-format.md
-      - Peer protocol: peer-protocol.md
-      - Invariants: invariants.md
-      - RFC map: rfc-map.md
-      - Simulator: simulator.md
-      - Fuzzing: fuzzing.md
+      - Design decisions: internals/decisions.md
+      - Disk format: internals/disk-format.md
+      - Peer protocol: internals/peer-protocol.md
+      - Invariants: internals/invariants.md
+      - RFC map: internals/rfc-map.md
+      - Simulator: internals/simulator.md
+      - Fuzzing: internals/fuzzing.md

@@ -1,4 +1,4 @@
--- Wireshark and tshark: frames between registrars (doc/peer-protocol.md).
+-- Wireshark and tshark: frames between registrars (doc/internals/peer-protocol.md).
 --
 --	tshark -X lua_script:contrib/e164d.lua -o tls.keylog_file:KEYS ...
 --

@@ -5,7 +5,7 @@ state: /var/lib/e164d
 listen:
   # To serve other machines, use the addresses of this one and port 53.
   dns: [127.0.0.1:5300, "[::1]:5300"]
-  # http: [127.0.0.1:8164]  # the API and the web console: doc/console.md
+  # http: [127.0.0.1:8164]  # the API and the web console: doc/guides/console.md
   # https: [0.0.0.0:8443]   # the same, for other machines
   control: /run/e164d/control.sock
 

@@ -1,5 +1,5 @@
 # The documents are distributed and installed by pattern; mkdocs.yml lists them.
-DOCUMENTS = *.md *.png *.svg *.css *.yaml examples/*
+DOCUMENTS = *.md */*.md *.css *.yaml examples/* images/*
 each_document = cd $(srcdir)/doc && for f in $(DOCUMENTS); do \
 	test ! -f "$$f" || echo "$$f"; done
 copy_documents = for f in `$(each_document)`; do \
@@ -13,10 +13,10 @@ uninstall-hook:
 	@for f in `$(each_document)`; do rm -f "$(DESTDIR)$(docdir)/$$f"; done
 
 # The documentation site. Browsers run its search only over HTTP.
-EXTRA_DIST += mkdocs.yml doc/gen/api-samples.yaml doc/gen/reference
+EXTRA_DIST += mkdocs.yml doc/gen/api-samples.yaml doc/gen/reference doc/gen/wrap
 html-local:
 	mkdocs build --strict -f $(srcdir)/mkdocs.yml -d $(abs_builddir)/html
-	@cd html && rm -rf gen Makefile.inc *.in *.[58]
+	@cd html && rm -rf gen man Makefile.inc
 	@echo 'To read it: python3 -m http.server -b 127.0.0.1 -d $(abs_builddir)/html'
 mostlyclean-local:
 	rm -rf html
@@ -42,16 +42,16 @@ GENERATE = doc/gen/gen$(EXEEXT)
 generate = $(AM_V_GEN)$(MKDIR_P) $(@D) && \
 	$(GENERATE) $(srcdir)/$@.in >$@.new && mv $@.new $@
 
-MANUALS = doc/e164d.8 doc/e164ctl.8 doc/e164d.conf.5
+MANUALS = doc/man/e164d.8 doc/man/e164ctl.8 doc/man/e164d.conf.5
 man_MANS = $(MANUALS)
-dist_man_MANS = doc/e164-notify.8 doc/e164-plan.8
+dist_man_MANS = doc/man/e164-notify.8 doc/man/e164-plan.8
 CLEANFILES += $(MANUALS)
-EXTRA_DIST += doc/e164d.8.in doc/e164ctl.8.in doc/e164d.conf.5.in
-doc/e164d.8: doc/e164d.8.in $(GENERATE)
+EXTRA_DIST += doc/man/e164d.8.in doc/man/e164ctl.8.in doc/man/e164d.conf.5.in
+doc/man/e164d.8: doc/man/e164d.8.in $(GENERATE)
 	$(generate)
-doc/e164ctl.8: doc/e164ctl.8.in $(GENERATE)
+doc/man/e164ctl.8: doc/man/e164ctl.8.in $(GENERATE)
 	$(generate)
-doc/e164d.conf.5: doc/e164d.conf.5.in $(GENERATE)
+doc/man/e164d.conf.5: doc/man/e164d.conf.5.in $(GENERATE)
 	$(generate)
 
 # Sample data, each file loaded by tests/system/imports/test_samples.py

@@ -1,5 +1,5 @@
 # Three registrars behind Caddy. A registrar with an empty volume waits until
-# you create the registry in it or invite it: see doc/containers.md.
+# you create the registry in it or invite it: see doc/guides/containers.md.
 x-registrar: &registrar
   image: e164d
   entrypoint:

@@ -1,5 +1,5 @@
 # Three registrars in Kubernetes. A registrar with an empty volume waits until
-# you create the registry in it or invite it: see doc/containers.md.
+# you create the registry in it or invite it: see doc/guides/containers.md.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:

@@ -4,7 +4,7 @@
  *	start: engine -> published version -> engine thread -> net -> control
  *	stop:  control -> net -> engine thread -> engine
  *
- * doc/architecture.md lists the threads and the work queues.
+ * doc/concepts/architecture.md lists the threads and the work queues.
  */
 #ifndef E164D_SERVER_H
 #define E164D_SERVER_H

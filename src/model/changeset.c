@@ -1,5 +1,5 @@
 /*
- * Encodes and decodes changesets (doc/disk-format.md "Changeset"), and
+ * Encodes and decodes changesets (doc/internals/disk-format.md "Changeset"), and
  * maintains the digest of the state. The decoder checks everything that needs
  * no state: lengths, names, records and their order. Whether the changes fit
  * the state is checked when they are applied.
@@ -30,11 +30,11 @@ enum {
 
 /* version, count, serial, slot and time precede the previous hash */
 _Static_assert(2 + 2 + 4 + 8 + 8 + HASH_LEN + DIGEST_LEN + 1 == CHANGESET_HEADER_LEN,
-    "as drawn in doc/disk-format.md");
-_Static_assert(CHANGESET_HEADER_LEN == 89, "as drawn in doc/disk-format.md");
-_Static_assert(CACHED_REPLY_LEN == 44, "as drawn in doc/disk-format.md");
-_Static_assert(TRANSACTION_FIXED_LEN == 53, "as drawn in doc/disk-format.md");
-_Static_assert(CHANGE_LEN_MIN == 9, "as drawn in doc/disk-format.md");
+    "as drawn in doc/internals/disk-format.md");
+_Static_assert(CHANGESET_HEADER_LEN == 89, "as drawn in doc/internals/disk-format.md");
+_Static_assert(CACHED_REPLY_LEN == 44, "as drawn in doc/internals/disk-format.md");
+_Static_assert(TRANSACTION_FIXED_LEN == 53, "as drawn in doc/internals/disk-format.md");
+_Static_assert(CHANGE_LEN_MIN == 9, "as drawn in doc/internals/disk-format.md");
 _Static_assert(CHANGESET_TRANSACTIONS_MAX <= UINT16_MAX, "the count has two bytes");
 
 size_t
@@ -183,7 +183,7 @@ write_transaction(struct writer *w, const struct transaction *transaction)
 	write_u32(w, (uint32_t)transaction->n_changes);
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const struct name_change *change = &transaction->changes[i];
-		/* M5 in doc/invariants.md: names ascend, and each change has an
+		/* M5 in doc/internals/invariants.md: names ascend, and each change has an
 		 * effect */
 		require(change_is_storable(change, i > 0 ? change - 1 : NULL));
 		write_change(w, change);

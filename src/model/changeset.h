@@ -1,7 +1,7 @@
 /*
  * A changeset is the value of a slot, one entry of the Paxos log. The journal
  * stores it and registrars exchange it in the same encoding
- * (doc/disk-format.md). It consists of a header and one transaction for each
+ * (doc/internals/disk-format.md). It consists of a header and one transaction for each
  * request that the slot decided. Any thread may call these functions, each with
  * its own arena.
  */
@@ -85,7 +85,7 @@ struct changeset_header {
  *
  * 1. Its channel and actor are valid, and its RCODE fits into 12 bits.
  * 2. The owners of its changes are valid and strictly ascend, and none is a
- *    pseudo-name (M5 in doc/invariants.md).
+ *    pseudo-name (M5 in doc/internals/invariants.md).
  * 3. Each change removes or adds something (invariant M5).
  * 4. The removed and added records pass rrsets_check (invariant M2).
  * 5. Its events are empty or pass events_check.

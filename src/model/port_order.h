@@ -1,5 +1,5 @@
 /*
- * A port order moves numbers of one carrier to another (doc/porting.md).
+ * A port order moves numbers of one carrier to another (doc/guides/porting.md).
  * An open order is stored at private names:
  *
  *	ID._order._registry         the order, and its numbers

@@ -1,5 +1,5 @@
 /*
- * Encodes and decodes requests and their actors (doc/disk-format.md "Request").
+ * Encodes and decodes requests and their actors (doc/internals/disk-format.md "Request").
  * The decoder rejects malformed names and rdata, and classes other than IN, ANY
  * and NONE (RFC 2136 2.4, 2.5).
  */
@@ -27,7 +27,7 @@ enum {
 	PIN_RESULT_LEN_MIN = 1 + 8 + 1,
 };
 
-_Static_assert(REQUEST_HEAD_LEN == 46, "as drawn in doc/disk-format.md");
+_Static_assert(REQUEST_HEAD_LEN == 46, "as drawn in doc/internals/disk-format.md");
 _Static_assert(REQUEST_RRS_MAX <= UINT16_MAX, "counts have two bytes");
 
 void

@@ -1,7 +1,7 @@
 /*
  * A request is the common form of every change, whichever channel it arrives
  * on. It has an actor, prerequisites and changes (RFC 2136 2.4, 2.5). Its
- * encoding (doc/disk-format.md) is forwarded to the leader. Any thread may call
+ * encoding (doc/internals/disk-format.md) is forwarded to the leader. Any thread may call
  * these functions, each with its own arena.
  */
 #ifndef MODEL_REQUEST_H

@@ -145,7 +145,7 @@ MUST_CHECK enum status rrsets_check(struct blob rrsets);
 
 /*
  * Assert the invariants of RRsets that this process has encoded. They make the
- * encoding canonical (M2 in doc/invariants.md), so that equal sets of records
+ * encoding canonical (M2 in doc/internals/invariants.md), so that equal sets of records
  * have equal bytes:
  *
  * 1. The bytes are a sequence of complete RRsets.

@@ -3,7 +3,7 @@
  * which signatures get their validity periods. The state is one record at
  * _dnssec._registry; a zone without it is unsigned. Signatures depend only on
  * this record and the public records, so all registrars produce identical ones
- * (doc/dnssec.md).
+ * (doc/guides/dnssec.md).
  *
  * Times are ticks: seconds since 1970, divided by SIGNING_TICK_S.
  *

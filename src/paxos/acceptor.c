@@ -2,7 +2,7 @@
  * The acceptor (Lamport 2001, 2.2): promises ballots and accepts values.
  *
  * A promise or an accepted value counts only once it is durable (P8 in
- * doc/invariants.md), so each reply waits for the last write. A retransmitted
+ * doc/internals/invariants.md), so each reply waits for the last write. A retransmitted
  * request is answered again from the acceptor's state.
  */
 #include "paxos/internal.h"

@@ -9,7 +9,7 @@
  *
  * Elections matter for progress, not for safety: two registrars that both
  * believe they are the leader cannot choose two values (P1 to P9,
- * doc/invariants.md).
+ * doc/internals/invariants.md).
  */
 #include "paxos/internal.h"
 

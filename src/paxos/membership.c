@@ -1,7 +1,7 @@
 /*
  * Tracks the members of the cluster and the state of each peer, and counts
  * quorums. Membership changes from slot to slot, so the quorum for a slot is
- * counted among the voters as of that slot (invariant P9 in doc/invariants.md).
+ * counted among the voters as of that slot (invariant P9 in doc/internals/invariants.md).
  */
 #include "paxos/internal.h"
 

@@ -19,7 +19,7 @@ report_is_valid(const struct paxos *px, const struct paxos_message *m)
 }
 
 /* ACCEPT: for our next slot, it follows the value that we have applied, and is
- * the only value in its ballot (P3 in doc/invariants.md). */
+ * the only value in its ballot (P3 in doc/internals/invariants.md). */
 static bool
 proposal_is_valid(const struct paxos *px, const struct paxos_message *m)
 {

@@ -1,7 +1,7 @@
 /*
  * A registrar authenticates each of its runs (process starts) and votes with a
  * MAC, called a proof, whose secret only it has. After a restart its peers
- * return the newest ones (P11 in doc/invariants.md), so no peer can falsely
+ * return the newest ones (P11 in doc/internals/invariants.md), so no peer can falsely
  * convince it that it has lost state.
  */
 #include "paxos/internal.h"

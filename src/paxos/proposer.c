@@ -7,7 +7,7 @@
  * count twice. Only proposer_advance acts on them.
  *
  * The promise of a peer that is ahead of us does not count (P10 in
- * doc/invariants.md): our next slot is already decided, and the peer's report
+ * doc/internals/invariants.md): our next slot is already decided, and the peer's report
  * concerns a later one. We catch up, and then ask for the promise again.
  */
 #include "paxos/internal.h"

@@ -3,7 +3,7 @@
  * engine thread.
  *
  * A leader writes its own id into each new value. But a new leader must
- * re-propose its predecessor's value byte for byte (P4 in doc/invariants.md),
+ * re-propose its predecessor's value byte for byte (P4 in doc/internals/invariants.md),
  * and a voter that has not seen that value cannot distinguish it from a fresh
  * one with a false name. So a voter refuses a name that it knows to be false,
  * and logs one that it cannot verify.

@@ -44,7 +44,7 @@ struct kept_attempts {
 };
 
 /*
- * Invariants, between any two steps (M12 and R1 refer to doc/invariants.md):
+ * Invariants, between any two steps (M12 and R1 refer to doc/internals/invariants.md):
  * 1. The invariants of the write set hold.
  * 2. Unless the request is refused, `work` is at most WORK_MAX (M12).
  * 3. `serial` is the one that the outcome asks for, or else the zone's.

@@ -1,7 +1,7 @@
 /*
  * Reads and writes the file `identity` in the state directory, which says which
  * registrar (node) of which cluster the directory belongs to. It consists of
- * lines of text and a checksum (doc/disk-format.md). Any thread may call these
+ * lines of text and a checksum (doc/internals/disk-format.md). Any thread may call these
  * functions.
  */
 #ifndef STORAGE_IDENTITY_H

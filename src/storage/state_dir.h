@@ -1,7 +1,7 @@
 /*
  * The state directory: its identity, its lock, and its free disk space.
  *
- * doc/disk-format.md lists its files. The process that uses it holds a lock on
+ * doc/internals/disk-format.md lists its files. The process that uses it holds a lock on
  * the directory itself. Until init, join or restore has finished, the file
  * `identity` is named `identity.new`.
  *

@@ -1,5 +1,5 @@
 /*
- * The zone cache is a dump of the image in <state>/image (doc/disk-format.md).
+ * The zone cache is a dump of the image in <state>/image (doc/internals/disk-format.md).
  * It saves startup from rebuilding the image from the store name by name.
  *
  * The cache is written on a clean shutdown, and whenever the changes since the

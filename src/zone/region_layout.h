@@ -63,7 +63,7 @@ struct image_version {
  * 7. Its nodes are private to the candidate, and only the root may be empty.
  * 8. Their filters contain the holder and the traits of the name.
  *
- * V2 and V3 in doc/invariants.md need a walk of the whole region, so only the
+ * V2 and V3 in doc/internals/invariants.md need a walk of the whole region, so only the
  * tests check them (tests/unit/zone/verify.c).
  */
 struct image {

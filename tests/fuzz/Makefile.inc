@@ -30,7 +30,7 @@ check_PROGRAMS += $(FUZZ_ENTRIES)
 EXTRA_DIST += tests/fuzz/replay.c tests/fuzz/corpus tests/fuzz/coverage \
 	tests/fuzz/coverage.def
 
-# Measure the coverage of the corpora, in a build of its own: doc/fuzzing.md.
+# Measure the coverage of the corpora, in a build of its own: doc/internals/fuzzing.md.
 fuzz-coverage:
 	CC='$(CC)' $(srcdir)/tests/fuzz/coverage \
 	    --builddir $(abs_builddir)/coverage $(ENTRIES)

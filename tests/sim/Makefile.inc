@@ -1,4 +1,4 @@
-# Whole clusters in one process, seeded: doc/simulator.md.
+# Whole clusters in one process, seeded: doc/internals/simulator.md.
 SIM_SOURCES = \
 	tests/sim/client.c tests/sim/client.h tests/sim/counter.def \
 	tests/sim/disk.c tests/sim/disk.h \

@@ -1,7 +1,7 @@
 /*
  * Tests the simulator: injects each mistake, and runs seeds until one fails.
  * For mistakes that would take long to find, a mode or a frequent kind of fault
- * is set. The test fails if no seed finds a mistake. See doc/simulator.md.
+ * is set. The test fails if no seed finds a mistake. See doc/internals/simulator.md.
  */
 #include "runs.h"
 

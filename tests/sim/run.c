@@ -1,6 +1,6 @@
 /*
  * Runs seeds and prints all counters. If a seed fails, prints the end of its
- * story and the command that repeats it. doc/simulator.md has the options.
+ * story and the command that repeats it. doc/internals/simulator.md has the options.
  */
 #include "runs.h"
 #include "shrink.h"

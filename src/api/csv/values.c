@@ -1,5 +1,5 @@
 /*
- * Converts values into changes (doc/update.md). A single attribute replaces its
+ * Converts values into changes (doc/reference/update.md). A single attribute replaces its
  * old value by itself. All other forms delete theirs first.
  */
 #include "api/csv/values.h"

@@ -66,7 +66,7 @@ const struct value_type *value_type_next(const struct value_type *type);
 const char *value_names(struct arena *arena, enum value_group groups);
 
 /*
- * Convert a value as a person types it (doc/attributes.md) to its JSON form.
+ * Convert a value as a person types it (doc/reference/attributes.md) to its JSON form.
  * @return a new reference; NULL, which values_convert refuses, if malformed.
  */
 json_t *value_from_text(enum value_form form, struct blob text);

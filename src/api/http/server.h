@@ -1,5 +1,5 @@
 /*
- * The HTTP servers of the API (doc/api.md). libmicrohttpd parses all
+ * The HTTP servers of the API (doc/guides/api.md). libmicrohttpd parses all
  * connections of a server on one thread, so a client costs no thread. A call
  * that has to wait suspends its connection.
  *

@@ -1,6 +1,6 @@
 /*
  * The routes that change, transfer, release and reinstate numbers and blocks.
- * Each builds the request that doc/update.md shows for nsupdate.
+ * Each builds the request that doc/reference/update.md shows for nsupdate.
  */
 #include "api/routes.h"
 

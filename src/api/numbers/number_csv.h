@@ -1,5 +1,5 @@
 /*
- * Exports numbers and blocks in the CSV form (doc/csv.md).
+ * Exports numbers and blocks in the CSV form (doc/reference/csv.md).
  */
 #ifndef API_NUMBERS_NUMBER_CSV_H
 #define API_NUMBERS_NUMBER_CSV_H

@@ -1,6 +1,6 @@
 /*
  * An edit is what one call does to its numbers: a list of records, as in an
- * UPDATE (doc/update.md), that is repeated for each number or block. Every
+ * UPDATE (doc/reference/update.md), that is repeated for each number or block. Every
  * record remembers the member of the body that it comes from, so that a refusal
  * can point there. An edit lives in the arena of its call.
  */

@@ -1,6 +1,6 @@
 /*
  * The link in the warning about a port order lets a contact take its numbers
- * out of that order (doc/subscribers.md). Only the contacts at the time of the
+ * out of that order (doc/guides/subscribers.md). Only the contacts at the time of the
  * order count: later ones may be the losing carrier's, or a thief's.
  */
 #ifndef API_PORTING_CANCEL_LINK_H

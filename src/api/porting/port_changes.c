@@ -1,6 +1,6 @@
 /*
  * The routes that make and cancel port codes, order ports, and act on orders.
- * Each builds the request that doc/update.md shows for nsupdate.
+ * Each builds the request that doc/reference/update.md shows for nsupdate.
  */
 #include "api/routes.h"
 

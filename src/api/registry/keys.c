@@ -1,5 +1,5 @@
 /*
- * The routes of TSIG keys. They build the requests of doc/update.md, so
+ * The routes of TSIG keys. They build the requests of doc/reference/update.md, so
  * rules/access/key_rule.h decides who may do what. The registrar chooses each secret,
  * stores it encrypted, and shows it in one answer.
  */

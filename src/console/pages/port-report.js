@@ -1,4 +1,4 @@
-// The report of ports (doc/porting.md): who may obstruct or slam, and the rows of one carrier.
+// The report of ports (doc/guides/porting.md): who may obstruct or slam, and the rows of one carrier.
 import * as api from '../base/api.js';
 import { figure, html, table } from '../base/dom.js';
 import { t } from '../base/text.js';

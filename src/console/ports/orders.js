@@ -1,4 +1,4 @@
-// Port orders: their lists, the page of one, and the steps that people take (doc/porting.md).
+// Port orders: their lists, the page of one, and the steps that people take (doc/guides/porting.md).
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { ask, copy, facts, field, html, minute, refresh, table } from '../base/dom.js';

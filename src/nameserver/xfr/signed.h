@@ -8,7 +8,7 @@
  *
  * A pass visits the names that the diff lists, then those whose signatures have
  * been renewed since the client's serial; names are re-signed in hash buckets
- * (doc/dnssec.md). It signs only what it sends, in pipelined batches: while the
+ * (doc/guides/dnssec.md). It signs only what it sends, in pipelined batches: while the
  * signer's threads work on one batch, the caller's thread sends the previous
  * one and prepares the next. One thread at a time may call.
  */

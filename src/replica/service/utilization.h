@@ -1,5 +1,5 @@
 /*
- * Counts how pools, blocks and carriers use their numbers (doc/operations.md
+ * Counts how pools, blocks and carriers use their numbers (doc/guides/operations.md
  * explains the statistics). It reads each range, so it runs on a worker.
  */
 #ifndef REPLICA_SERVICE_UTILIZATION_H

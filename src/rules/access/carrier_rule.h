@@ -16,7 +16,7 @@
  * authority's records at a block without ocn=, such as location=, exclude
  * nobody.
  *
- * doc/update.md explains the rules to carriers. The engine thread calls this.
+ * doc/reference/update.md explains the rules to carriers. The engine thread calls this.
  */
 #ifndef RULES_ACCESS_CARRIER_RULE_H
 #define RULES_ACCESS_CARRIER_RULE_H

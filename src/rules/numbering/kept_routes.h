@@ -1,5 +1,5 @@
 /*
- * A number that keeps its carrier keeps its route (doc/blocks.md). Transfers,
+ * A number that keeps its carrier keeps its route (doc/concepts/blocks.md). Transfers,
  * withdrawals, splits, joins, renamings and their undo all change what the
  * names inside a block inherit. This step compares what each of them inherited
  * before the request with what it would inherit now, and writes the old values

@@ -1,5 +1,5 @@
 /*
- * Releases and reinstates numbers and blocks (doc/update.md). The engine thread
+ * Releases and reinstates numbers and blocks (doc/reference/update.md). The engine thread
  * calls this.
  */
 #ifndef RULES_NUMBERING_RELEASE_H

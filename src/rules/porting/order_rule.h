@@ -1,5 +1,5 @@
 /*
- * The life of a port order (doc/porting.md):
+ * The life of a port order (doc/guides/porting.md):
  *
  *	pending --approve, silence--> confirmed --due, activate--> completed
  *	   `-> rejected, canceled, expired   `-> canceled, failed, expired

@@ -4,7 +4,7 @@
  * from a torn write. Its two halves are written alternately, by the parity of
  * the record's sequence number: if a write is torn, the other half still names
  * the previous record. A half may hold a copy of its record, and may then reach
- * the disk before the journal does (J2 in doc/invariants.md).
+ * the disk before the journal does (J2 in doc/internals/invariants.md).
  */
 #include "storage/journal/internal.h"
 

@@ -27,7 +27,7 @@ enum statistics_table {
 	STATISTICS_SEEN,
 };
 
-/* The columns of the tables, in the order of the API (doc/porting.md). */
+/* The columns of the tables, in the order of the API (doc/guides/porting.md). */
 enum {
 	ACTIVITY_ALLOCATED,
 	ACTIVITY_RELEASED,

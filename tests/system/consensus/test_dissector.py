@@ -33,7 +33,7 @@ wait $recorder
 class Dissector(unittest.TestCase):
     def read(self, directory, *options):
         """What the documented command prints, from the recording."""
-        page = pathlib.Path(fixture.Options.top, "doc/peer-protocol.md").read_text()
+        page = pathlib.Path(fixture.Options.top, "doc/internals/peer-protocol.md").read_text()
         words = re.search(r"tshark -i lo (.*)", page)[1].replace(
             "KEYS", f"{directory}/secrets").split()
         done = fixture.run([fixture.tool("tshark"), "-r", directory + "/traffic",

@@ -15,7 +15,7 @@ from fixtures import cluster_fixture, fixture, hosts, peer_fixture, relay, updat
 
 NUMBERS = 60000
 TRIM_S = 7  # more than a round of the trim job
-CHANGESET_SLOT = 8  # where slot and time stand, doc/disk-format.md
+CHANGESET_SLOT = 8  # where slot and time stand, doc/internals/disk-format.md
 
 
 def fill(registrar, count):
@@ -66,7 +66,7 @@ class Case(unittest.TestCase):
 
 @fixture.slow
 class Broken(Case):
-    """doc/peer-protocol.md "Snapshots": what was received is not sent again."""
+    """doc/internals/peer-protocol.md "Snapshots": what was received is not sent again."""
 
     def test_line_that_never_lasts(self):
         """A join resumes its snapshot, although each connection delivers only a quarter of it."""
@@ -150,7 +150,7 @@ class Addresses(Case):
 
 @fixture.slow
 class Used(Case):
-    """doc/operations.md "Add a registrar"."""
+    """doc/guides/operations.md "Add a registrar"."""
 
     def interrupted(self, *more):
         """Somebody whose join is killed when it was let in."""
@@ -259,7 +259,7 @@ class Removed(unittest.TestCase):
 
 @fixture.slow
 class Pulls(unittest.TestCase):
-    """doc/peer-protocol.md "Calls", as a registrar asks that is a learner."""
+    """doc/internals/peer-protocol.md "Calls", as a registrar asks that is a learner."""
 
     OK, NOT_FOUND, BUSY = 0, 6, 9  # base/status.def
 

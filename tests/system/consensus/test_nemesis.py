@@ -771,7 +771,7 @@ class Accidents(Nemesis):
             self.replace(one)
 
     def replace(self, one):
-        """As doc/operations.md says: remove it, and let it join again."""
+        """As doc/guides/operations.md says: remove it, and let it join again."""
         self.played["replaced"] += 1
         other = self.random.choice(self.others(one))
         other.ctl("member", "remove", one.name)

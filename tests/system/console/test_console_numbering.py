@@ -1,4 +1,4 @@
-"""Allocations and assignments in the console (doc/blocks.md)."""
+"""Allocations and assignments in the console (doc/concepts/blocks.md)."""
 
 from fixtures import api, fixture
 from fixtures.console_fixture import PIN, ConsoleTest, name_of

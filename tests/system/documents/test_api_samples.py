@@ -8,7 +8,7 @@ import unittest
 
 from fixtures import api, cluster_fixture, fixture, update_fixture
 
-PAGES = [f"doc/api-{tag['name']}.md" for tag in api.contract()["tags"]]
+PAGES = [f"doc/reference/api-{tag['name']}.md" for tag in api.contract()["tags"]]
 CURL = """curl() {
     command curl -s --noproxy '*' -w '%{stderr}%{http_code} %{content_type}' "$@"
 }

@@ -10,56 +10,56 @@ from fixtures import api, fixture
 
 TOP = pathlib.Path(fixture.Options.top)
 PAGES = {str(path.relative_to(TOP)): path.read_text()
-         for pattern in ("*.md", "doc/*.md", "src/*/*.md", "zones/*.md")
+         for pattern in ("*.md", "doc/**/*.md", "src/*/*.md", "zones/*.md")
          for path in TOP.glob(pattern)}
 BLOCK = re.compile(r"(?ms)^ *```(\w*)\n(.*?)^ *```|(?<=\n\n)((?:    [^\n]*\n)+)")
 
 # For each language, the pages of which a test runs all blocks.
 TESTED = {
-    "sh": (*test_tutorials.PAGES, test_tutorials.SINGLE_CARRIER, "doc/update.md",
-           "doc/asterisk.md",  # test_asterisk
-           "doc/containers.md",  # test_containers, test_packages
-           *(f"doc/{page}.md" for page in test_operations.PAGES), *test_api_samples.PAGES),
-    "console": [f"doc/{page}.md" for page in test_reading.PAGES],
-    "nsupdate": ["doc/update.md"],  # test_update_doc
-    "csv": ["doc/csv.md"],  # test_csv
-    "text": ["doc/commands.md"],  # test_manual
+    "sh": (*test_tutorials.PAGES, test_tutorials.SINGLE_CARRIER, "doc/reference/update.md",
+           "doc/guides/asterisk.md",  # test_asterisk
+           "doc/guides/containers.md",  # test_containers, test_packages
+           *(f"doc/guides/{page}.md" for page in test_operations.PAGES), *test_api_samples.PAGES),
+    "console": [f"doc/guides/{page}.md" for page in test_reading.PAGES],
+    "nsupdate": ["doc/reference/update.md"],  # test_update_doc
+    "csv": ["doc/reference/csv.md"],  # test_csv
+    "text": ["doc/reference/commands.md"],  # test_manual
     "yaml": PAGES,  # below
 }
 # The other blocks, by their first words.
 TESTED_SINGLY = [
-    ("doc/single-carrier.md", "contrib/demo numbers.csv"),  # test_one_command
+    ("doc/tutorials/single-carrier.md", "contrib/demo numbers.csv"),  # test_one_command
     ("README.md", "contrib/demo"),  # contrib/check --all
-    ("doc/first-registry.md", "contrib/packages"),  # test_packages
-    ("doc/deploy.md", "apt-get update\n    apt-get build-dep"),
-    ("doc/deploy.md", "apt-get update\n    apt-get install"),
-    ("doc/operations.md", "[Service]"),
-    ("doc/peer-protocol.md", "tshark"),  # test_dissector
-    ("doc/secondaries.md", "tls r1"),  # test_tls
-    ("doc/caller-id.md", "cat >stir.cnf"),  # test_caller_id
+    ("doc/tutorials/first-registry.md", "contrib/packages"),  # test_packages
+    ("doc/guides/deploy.md", "apt-get update\n    apt-get build-dep"),
+    ("doc/guides/deploy.md", "apt-get update\n    apt-get install"),
+    ("doc/guides/operations.md", "[Service]"),
+    ("doc/internals/peer-protocol.md", "tshark"),  # test_dissector
+    ("doc/guides/secondaries.md", "tls r1"),  # test_tls
+    ("doc/guides/caller-id.md", "cat >stir.cnf"),  # test_caller_id
 ]
 # These start tests and benchmarks, some for hours. Only their names are checked.
 FOR_DEVELOPERS = [
     ("CONTRIBUTING.md", "contrib/check"),
     ("CONTRIBUTING.md", "autoreconf"),
-    ("doc/fuzzing.md", "mkdir build-fuzz"),
-    ("doc/fuzzing.md", "TMPDIR=/dev/shm tests/fuzz/fuzz_routes"),
-    ("doc/fuzzing.md", "SEED="),
-    ("doc/simulator.md", "CHECK_ALL="),
+    ("doc/internals/fuzzing.md", "mkdir build-fuzz"),
+    ("doc/internals/fuzzing.md", "TMPDIR=/dev/shm tests/fuzz/fuzz_routes"),
+    ("doc/internals/fuzzing.md", "SEED="),
+    ("doc/internals/simulator.md", "CHECK_ALL="),
     ("src/console/README.md", "tests/system/run"),
 ]
 NOT_COMMANDS = [
-    ("doc/api.md", "action,number"),
-    ("doc/api.md", "action,number"),
-    ("doc/architecture.md", "changeset -->"),
-    ("doc/disk-format.md", "e164d state"),
-    ("doc/disk-format.md", "e164d secrets"),
-    ("doc/disk-format.md", "3.2.1.e164.example."),
-    ("doc/monitoring.md", "E164D WARNING"),
-    ("doc/peer-protocol.md", "connects"),
-    ("doc/peer-protocol.md", "0  4  length"),
-    ("doc/peer-protocol.md", "PULL"),
-    ("doc/simulator.md", "5.417358"),
+    ("doc/guides/api.md", "action,number"),
+    ("doc/guides/api.md", "action,number"),
+    ("doc/concepts/architecture.md", "changeset -->"),
+    ("doc/internals/disk-format.md", "e164d state"),
+    ("doc/internals/disk-format.md", "e164d secrets"),
+    ("doc/internals/disk-format.md", "3.2.1.e164.example."),
+    ("doc/guides/monitoring.md", "E164D WARNING"),
+    ("doc/internals/peer-protocol.md", "connects"),
+    ("doc/internals/peer-protocol.md", "0  4  length"),
+    ("doc/internals/peer-protocol.md", "PULL"),
+    ("doc/internals/simulator.md", "5.417358"),
 ]
 FOREIGN_OPTIONS = {"--deploy-hook", "--set-xauthrequest"}  # certbot, oauth2-proxy
 
@@ -113,8 +113,9 @@ class Documents(unittest.TestCase):
         site = pathlib.Path(fixture.scratch())
         fixture.run([fixture.tool("mkdocs"), "build", "--strict", "-f", TOP / "mkdocs.yml",
                      "-d", site])
-        self.assertIn('<span class="nv">$API</span>', (site / "api-numbers.html").read_text())
-        for page in site.glob("*.html"):
+        self.assertIn('<span class="nv">$API</span>',
+                      (site / "reference/api-numbers.html").read_text())
+        for page in site.rglob("*.html"):
             self.assertEqual(
                 re.findall(r'<(?:link|script|img)[^>]*="(?:https?:)?//[^"]*', page.read_text()),
                 [], page.name)
@@ -127,7 +128,7 @@ class Documents(unittest.TestCase):
                          TOP / "contrib/e164-plan",
                          TOP / "contrib/notify/e164-notify")}
         verbs = dict(re.findall(r"(?ms)^### e164ctl ([^\n]+).*?^e164ctl \1([^\n]*)",
-                                PAGES["doc/commands.md"]), help="COMMAND")
+                                PAGES["doc/reference/commands.md"]), help="COMMAND")
         anywhere = FOREIGN_OPTIONS.union(*programs.values(),
                                          *map(options, verbs.values()))
         for page, quote in quotes():

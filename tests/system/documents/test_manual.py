@@ -19,7 +19,7 @@ TABLES = {"src/e164ctl/commands.def": r'^COMMAND\("([^"]+)"',
 def page(name):
     """Its source."""
     top = fixture.Options.builddir if name in PAGES else fixture.Options.top
-    with open(os.path.join(top, "doc", name)) as text:
+    with open(os.path.join(top, "doc/man", name)) as text:
         return text.read()
 
 
@@ -63,7 +63,7 @@ class Pages(unittest.TestCase):
         for name in PAGES:
             with self.subTest(name):
                 done = fixture.run([fixture.tool("mandoc"), "-Tlint", "-Wall",
-                                    os.path.join(fixture.Options.builddir, "doc",
+                                    os.path.join(fixture.Options.builddir, "doc/man",
                                                  name)], expect=None)
                 said = [line for line in done.stdout.splitlines()
                         if "referenced manual not found" not in line]
@@ -102,7 +102,7 @@ class Pages(unittest.TestCase):
     def test_commands_read_as_in_help(self):
         """The page, rendered, has the usage line of each command."""
         rendered = fixture.run([fixture.tool("mandoc"), "-Tascii", "-Owidth=200",
-                                os.path.join(fixture.Options.builddir, "doc",
+                                os.path.join(fixture.Options.builddir, "doc/man",
                                              "e164ctl.8")]).stdout
         rendered = " ".join(re.sub(r".\x08", "", rendered).split())
         for verb in table("src/e164ctl/commands.def"):

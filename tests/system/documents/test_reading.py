@@ -37,7 +37,7 @@ class Page(unittest.TestCase):
         for event, detail, shown in rows:
             fields = [*re.findall("from|to", shown.lower()), *detail.split()]
             self.assertRegex(
-                (top / "doc/history.md").read_text(), rf"\| .*`{event}`.*\|" +
+                (top / "doc/guides/history.md").read_text(), rf"\| .*`{event}`.*\|" +
                 "".join(f".*`{field}`" for field in fields))
 
     def test_every_command(self):
@@ -52,7 +52,7 @@ class Page(unittest.TestCase):
             with open(f"{registrar.directory}/{name}.key", "w") as out:
                 out.write(registrar.ctl("key", "add", name, "--role",
                                         *role).stdout)
-        doc = pathlib.Path(fixture.Options.top, "doc")
+        doc = pathlib.Path(fixture.Options.top, "doc/guides")
         blocks = [block for page in PAGES
                   for block in re.findall(r"^```console\n(.*?)^```",
                                           (doc / f"{page}.md").read_text(),

@@ -16,9 +16,9 @@ from fixtures import fixture
 from http_api import test_api
 
 # In this order, on one registry
-PAGES = ("doc/first-registry.md", "README.md", "doc/first-day.md", "doc/api.md",
-         "CONTRIBUTING.md", "zones/README.md", "doc/first-port.md")
-SINGLE_CARRIER = "doc/single-carrier.md"
+PAGES = ("doc/tutorials/first-registry.md", "README.md", "doc/tutorials/first-day.md", "doc/guides/api.md",
+         "CONTRIBUTING.md", "zones/README.md", "doc/tutorials/first-port.md")
+SINGLE_CARRIER = "doc/tutorials/single-carrier.md"
 PORTS = ("5300", "8164", "5070", "5080", "5090")
 # A refusal fails the script. A busy machine may put off the check of a PIN.
 PRELUDE = """set -eu
@@ -46,6 +46,17 @@ LIBREOFFICE = (
     b'+44 20 7946 0123,sip:london@pbx.example,London\n')
 
 
+def assert_output(test, script, said):
+    """A comment line is output of its block. '...' stands for any text, and the width of
+    columns does not matter."""
+    for block, output in zip(script.split("echo NEXT-BLOCK\n"),
+                             re.split("(?<!echo )NEXT-BLOCK\n", said), strict=True):
+        for line in re.findall("(?m)^# +(.*)", block):
+            with test.subTest(line):
+                test.assertRegex(re.sub(r"[ \t]+", " ", output),
+                                 ".*".join(map(re.escape, " ".join(line.split()).split("..."))))
+
+
 class Pages(unittest.TestCase):
     def test_commands_print_what_the_pages_say(self):
         self.follow(PAGES)
@@ -63,8 +74,7 @@ class Pages(unittest.TestCase):
              "+442079460123"])
 
     def follow(self, pages, prelude="", sheet=None):
-        """A comment line is output of its block; '...' stands for any text.
-        Returns all output."""
+        """Run the blocks of the pages, and return all output."""
         blocks = [block for page in pages
                   for block in re.findall(r"(?ms)^```sh\n(.*?)^```",
                                           test_api.source(page))]
@@ -72,7 +82,6 @@ class Pages(unittest.TestCase):
         script = re.sub(rf"\b({'|'.join(PORTS)})\b",
                         lambda found: str(port + PORTS.index(found[0])),
                         prelude + "echo NEXT-BLOCK\n".join(blocks))
-        blocks = script.split("NEXT-BLOCK")
         directory = fixture.scratch()
         for name in "zones", "contrib":
             os.symlink(f"{fixture.Options.top}/{name}", f"{directory}/{name}")
@@ -91,11 +100,7 @@ class Pages(unittest.TestCase):
                 with contextlib.suppress(ProcessLookupError):
                     os.killpg(shell.pid, signal.SIGKILL)
         self.assertEqual(shell.returncode, 0, said)
-        for block, output in zip(blocks, said.split("NEXT-BLOCK"), strict=True):
-            for line in re.findall("(?m)^# +(.*)", block):
-                with self.subTest(line):
-                    self.assertRegex(
-                        output, ".*".join(map(re.escape, line.split("..."))))
+        assert_output(self, script, said)
         return said
 
 

@@ -1,6 +1,6 @@
 """Random calls of every route in doc/openapi.yaml, by every kind of caller. No
 answer may be a 500 or break the contract, and e164d must end cleanly. See
-doc/fuzzing.md.
+doc/internals/fuzzing.md.
 """
 
 import collections

@@ -1,4 +1,4 @@
-"""The CSV form (doc/csv.md): it has the API's values, and importing an export
+"""The CSV form (doc/reference/csv.md): it has the API's values, and importing an export
 changes nothing. Also the formats of e164ctl's lists."""
 
 import contextlib
@@ -66,14 +66,14 @@ class Form(unittest.TestCase):
         self.assertEqual(self.registrar.status()["slot_applied"], before)
 
     def test_example_of_the_reference(self):
-        page = pathlib.Path(fixture.Options.top, "doc", "csv.md").read_text()
+        page = pathlib.Path(fixture.Options.top, "doc/reference/csv.md").read_text()
         load(self.registrar, page.split("```csv\n")[1].split("```")[0])
         text = export(self.registrar, "1201").stdout
         self.assertEqual(len(rows(text)), 10)
         self.assertEqual(rows(text)[-1], {"number": "'+1201911*",
                                           "reserved": "emergency services"})
         self.changes_nothing(text)
-        with open(f"{fixture.Options.top}/doc/attributes.md", encoding="utf-8") as values:
+        with open(f"{fixture.Options.top}/doc/reference/attributes.md", encoding="utf-8") as values:
             page += values.read()
         for column in text.split("\n")[0].split(","):
             self.assertIn(f"`{column}`", page)

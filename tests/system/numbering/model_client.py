@@ -243,7 +243,7 @@ class Switch:
         return True
 
     def look_up(self, number):
-        """(holder, lrn) of the best match, as doc/api.md defines it."""
+        """(holder, lrn) of the best match, as doc/guides/api.md defines it."""
         matches = {}
         for name in filter(self.rows.get, tops_of(number)):
             length = len(name.rstrip("*"))

@@ -1,4 +1,4 @@
-"""What a text means depends only on that text and one stated country (doc/api.md)."""
+"""What a text means depends only on that text and one stated country (doc/guides/api.md)."""
 
 import random
 import unittest

@@ -1,4 +1,4 @@
-"""The clusters of doc/containers.md, with the commands of that guide and of the
+"""The clusters of doc/guides/containers.md, with the commands of that guide and of the
 files in contrib/containers. No real engine runs here: see container_fixture."""
 
 import ipaddress

@@ -152,7 +152,7 @@ class Alone(unittest.TestCase):
             self.assertIn(counter, status)
         for name in re.findall(r'(?m)^METRIC\("(\w+)"', table):
             self.assertRegex(text, f"(?m)^{name}[ {{_]")
-        page = pathlib.Path(fixture.Options.top, "doc/metrics.md").read_text()
+        page = pathlib.Path(fixture.Options.top, "doc/reference/metrics.md").read_text()
         for name, labels in re.findall(r"(?m)^(\w+){(?!le=)(.*)}", text):
             for label in re.findall(r'(\w+)="', labels):
                 self.assertRegex(page, rf"\| `{name}` .* Label.*`{label}`")

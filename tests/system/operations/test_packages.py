@@ -61,7 +61,7 @@ class Contents(unittest.TestCase):
                         "usr/share/man/man8/e164-plan.8.gz"),
             "e164d": ("usr/sbin/e164d", CONF[1:],
                       "usr/share/man/man5/e164d.conf.5.gz",
-                      "usr/share/doc/e164d/history.md",
+                      "usr/share/doc/e164d/guides/history.md",
                       "usr/share/e164d/notices-en.ini",
                       "usr/share/doc/e164d/examples/sip/kamailio.cfg",
                       "lib/systemd/system/e164d-backup.timer")}
@@ -118,7 +118,7 @@ class Debian13(unittest.TestCase):
 
     def test_an_ordinary_user_follows_the_readme_and_the_tutorial(self):
         """The tutorial reuses the build of the demo."""
-        (install,) = quoted("doc/first-registry.md", INDENTED)
+        (install,) = quoted("doc/tutorials/first-registry.md", INDENTED)
         user = debian_fixture.User(self.chroot)
         self.sh("chown -R jo: .")
         begin = "cd /srv/e164d; export CFLAGS=-O0 DEMO_BUILD=/srv/e164d/build\n"
@@ -127,7 +127,7 @@ class Debian13(unittest.TestCase):
         self.assertGreater(user.sh("cd /srv/e164d; contrib/check"), 0)
 
     def test_packages_are_built_and_lintian_finds_no_error(self):
-        build, install = quoted("doc/deploy.md", INDENTED)
+        build, install = quoted("doc/guides/deploy.md", INDENTED)
         self.sh("echo 'APT::Get::Assume-Yes true;' >/etc/apt/apt.conf.d/yes; "
                 f"export DEB_BUILD_OPTIONS=nocheck\n{build}cd ..\n{install}")
         self.sh(f"e164ctl --version; {INSTALL} lintian; "
@@ -332,7 +332,7 @@ class CleanRoot(unittest.TestCase):
                 "--as-only-member --private-key - </root/backup.key")
         self.sh("systemctl start e164d", 1)
         self.soon("journalctl -u e164d | grep ReadWritePaths")
-        self.edit_unit("e164d", "doc/operations.md")
+        self.edit_unit("e164d", "doc/guides/operations.md")
         self.sh("systemctl restart e164d; systemctl start e164d-backup; "
                 "e164ctl show 12015550123 | grep 5678")
 
@@ -345,7 +345,7 @@ class CleanRoot(unittest.TestCase):
         self.assertEqual(self.sh("systemctl list-units -q --all 'e164*'"), "")
 
     def test_container(self):
-        """The commands for one registrar in doc/containers.md work. The state
+        """The commands for one registrar in doc/guides/containers.md work. The state
         outlives the container, also if that is killed."""
         podman = debian_fixture.Podman(self, self.original)
         self.sh = podman.sh

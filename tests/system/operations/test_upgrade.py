@@ -111,7 +111,7 @@ def with_first_line(line):
 
 
 def with_journal_format(number):
-    """Changes the first block of a file (doc/disk-format.md)."""
+    """Changes the first block of a file (doc/internals/disk-format.md)."""
     def change(data):
         block = data[:8] + number.to_bytes(4, "big") + data[12:4064]
         return (block + hashlib.blake2b(block, digest_size=32).digest() +

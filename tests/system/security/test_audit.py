@@ -124,7 +124,7 @@ class Audit(unittest.TestCase):
         liar = self.cluster.add("r3", "--learner")
         liar.stop()
         rdata = counted(b"cnam=EVE")
-        request = (  # doc/disk-format.md: the authority on a control socket adds a record
+        request = (  # doc/internals/disk-format.md: the authority on a control socket adds a record
             struct.pack(">BBQ32sHH", 1, 1, 0, os.urandom(32), 0, 1)
             + struct.pack(">BBBI", 1, 0, 0, 0) + counted(b"bob@r2") + struct.pack(">I", 7)
             + counted(b"".join(counted(digit.encode()) for digit in number[1:]))

@@ -1,4 +1,4 @@
-"""Attacks on promises of doc/security.md that span several parts of the
+"""Attacks on promises of doc/concepts/security.md that span several parts of the
 registrar. tests/gate/promises.map lists the tests of all promises."""
 
 import base64

@@ -360,9 +360,9 @@ class Encryption(Fixture):
 
 class Directory(Fixture):
     def test_all_names_are_documented(self):
-        """doc/disk-format.md lists at most 16, and a registrar that has joined,
+        """doc/internals/disk-format.md lists at most 16, and a registrar that has joined,
         worked, fenced a peer, been backed up and been restored has no other."""
-        with open(f"{fixture.Options.top}/doc/disk-format.md") as text:
+        with open(f"{fixture.Options.top}/doc/internals/disk-format.md") as text:
             section = text.read().split("## State directory")[1].split("## ")[0]
         listed = set(re.findall(r"(?m)^\| `([^`/]+)/?` \|", section))
         self.assertLessEqual(len(listed), 16)

@@ -1,4 +1,4 @@
-"""doc/asterisk.md: a real Asterisk, set up by the page's commands, routes calls
+"""doc/guides/asterisk.md: a real Asterisk, set up by the page's commands, routes calls
 by the registry and works with the signer and the verifier. It runs in a chroot
 of Debian unstable, because Debian 12 and 13 have no Asterisk."""
 
@@ -14,7 +14,7 @@ from telephony.test_caller_id import (CALLEE, FAILED, NEIGHBOR, PAI, PASSED, PHO
                                       UNCHECKED, VERIFIER)
 from telephony.test_sip import CARRIERS, GATEWAY, NUMBER, PREMIUM
 
-PAGE = pathlib.Path(fixture.Options.top, "doc/asterisk.md")
+PAGE = pathlib.Path(fixture.Options.top, "doc/guides/asterisk.md")
 DESK, FIRST, BACKUP, WEB = "127.0.0.21", "127.0.0.31", "127.0.0.32", "127.0.0.66"
 # What the page expects its reader to have.
 OWN_SETTINGS = f"""

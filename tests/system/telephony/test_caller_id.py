@@ -1,4 +1,4 @@
-"""doc/caller-id.md: a call is verified only if it was signed for the caller's
+"""doc/guides/caller-id.md: a call is verified only if it was signed for the caller's
 current holder. SIPp calls through a carrier's kamailio.cfg, which signs, and
 then verify.cfg, to another SIPp as the switch. Attackers skip the first proxy."""
 
@@ -23,7 +23,7 @@ NEIGHBOR, CALLEE = "+12015550124", "+12016660100"
 X5U = "http://127.0.0.66/stir.pem"
 PAI = "P-Asserted-Identity"
 IDENTITIES = PAI, PAI.lower() + " ", "P-Preferred-Identity", "Remote-Party-ID"
-PAGE = pathlib.Path(fixture.Options.top, "doc/caller-id.md")
+PAGE = pathlib.Path(fixture.Options.top, "doc/guides/caller-id.md")
 
 
 class Carriers(test_sip.Kamailio):

@@ -1,4 +1,4 @@
-"""The registry's rules (doc/update.md) as carriers meet them with stock
+"""The registry's rules (doc/reference/update.md) as carriers meet them with stock
 clients: each row of the table, PINs, the reply cache, races."""
 
 import collections

@@ -1,4 +1,4 @@
-"""The lines of doc/update.md, run as they stand there."""
+"""The lines of doc/reference/update.md, run as they stand there."""
 
 import os
 import re
@@ -22,7 +22,7 @@ class Lines(unittest.TestCase):
             with open(files[ocn], "w") as out:
                 out.write(registrar.ctl("key", "add", f"admin.{ocn}", "--role",
                                         "carrier", "--ocn", ocn).stdout)
-        with open(os.path.join(fixture.Options.top, "doc", "update.md")) as page:
+        with open(os.path.join(fixture.Options.top, "doc/reference/update.md")) as page:
             page_text = page.read()
         blocks = re.findall(r"^```nsupdate\n; (\w+): (\w+)\n(.*?)^```",
                             page_text, re.S | re.M)

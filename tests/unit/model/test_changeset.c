@@ -157,7 +157,7 @@ changeset_decode__encoded__same_fields(void **state)
 	assert_same_transaction(&transactions[1], &sample_transactions[1]);
 }
 
-/* Rule: the header is as doc/disk-format.md draws it. */
+/* Rule: the header is as doc/internals/disk-format.md draws it. */
 static void
 changeset_encode__header__as_drawn(void **state)
 {
@@ -179,7 +179,7 @@ changeset_encode__header__as_drawn(void **state)
 	assert_int_equal(decode(state, data), OK);
 }
 
-/* Rule: a transaction is encoded as doc/disk-format.md draws it. */
+/* Rule: a transaction is encoded as doc/internals/disk-format.md draws it. */
 static void
 changeset_encode__transaction__as_drawn(void **state)
 {
@@ -242,7 +242,7 @@ eventful_transaction(void **state)
 	return transaction;
 }
 
-/* Rule: events come last in a transaction, as doc/disk-format.md draws them,
+/* Rule: events come last in a transaction, as doc/internals/disk-format.md draws them,
  * and their numbers are prefix-compressed. */
 static void
 changeset_encode__events__as_drawn(void **state)

@@ -141,7 +141,7 @@ request_decode__empty__same(void **state)
 	assert_string_equal(got.actor.registrar, "");
 }
 
-/* Rule: the bytes are as doc/disk-format.md draws them. */
+/* Rule: the bytes are as doc/internals/disk-format.md draws them. */
 static void
 request_encode__one_line__as_drawn(void **state)
 {

@@ -1,5 +1,5 @@
 /*
- * Rules for carriers: every operation of doc/update.md, and every refusal.
+ * Rules for carriers: every operation of doc/reference/update.md, and every refusal.
  */
 #include "unit/unit.h"
 

@@ -1,6 +1,6 @@
 /*
  * Lists the written names around a name, and answers each question of
- * doc/blocks.md by searching that list. Nothing is kept between two calls.
+ * doc/concepts/blocks.md by searching that list. Nothing is kept between two calls.
  */
 #include "unit/zone/model.h"
 

@@ -1,6 +1,6 @@
 /*
  * cluster/wire/forward, cluster/wire/pull, cluster/wire/join: bodies of frames,
- * doc/peer-protocol.md. Each reads back as what was written; nothing shorter,
+ * doc/internals/peer-protocol.md. Each reads back as what was written; nothing shorter,
  * longer or out of its range is accepted.
  */
 #include "model/version.h"

@@ -1,6 +1,6 @@
 /*
  * cluster/wire/frame, cluster/wire/greeting: what comes first on a connection,
- * and in front of everything; doc/peer-protocol.md.
+ * and in front of everything; doc/internals/peer-protocol.md.
  */
 #include "unit/unit.h"
 

@@ -1,5 +1,5 @@
 /*
- * cluster/wire/paxos_body: messages of Paxos on the wire, doc/peer-protocol.md.
+ * cluster/wire/paxos_body: messages of Paxos on the wire, doc/internals/peer-protocol.md.
  */
 #include "unit/unit.h"
 
