@@ -249,7 +249,7 @@ image_release(struct image *image, uint64_t oldest_slot_in_use)
 		struct image_version *version = version_at(image, image->oldest);
 		if (version->slot >= oldest_slot_in_use)
 			break;
-		ensure(version->next != 0); /* V1 in doc/internals/invariants.md: the current one stays */
+		ensure(version->next != 0); /* invariant V1: the current one stays */
 		image->oldest = version->next;
 		release_list(image, &version->retired);
 		region_free(&image->region, version->self, sizeof *version);
