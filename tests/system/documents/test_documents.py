@@ -18,6 +18,7 @@ BLOCK = re.compile(r"(?ms)^ *```(\w*)\n(.*?)^ *```|(?<=\n\n)((?:    [^\n]*\n)+)"
 TESTED = {
     "sh": (*test_tutorials.PAGES, test_tutorials.SINGLE_CARRIER, "doc/reference/update.md",
            "doc/guides/asterisk.md",  # test_asterisk
+           "doc/reference/csv.md",  # test_operations
            "doc/guides/containers.md",  # test_containers, test_packages
            *(f"doc/guides/{page}.md" for page in test_operations.PAGES), *test_api_samples.PAGES),
     "console": [f"doc/guides/{page}.md" for page in test_reading.PAGES],
