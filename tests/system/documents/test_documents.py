@@ -5,7 +5,7 @@ import pathlib
 import re
 import unittest
 
-from documents import test_api_samples, test_operations, test_reading, test_tutorials
+from documents import test_api_samples, test_operations, test_tutorials
 from fixtures import api, fixture
 
 TOP = pathlib.Path(fixture.Options.top)
@@ -17,11 +17,11 @@ BLOCK = re.compile(r"(?ms)^ *```(\w*)\n(.*?)^ *```|(?<=\n\n)((?:    [^\n]*\n)+)"
 # For each language, the pages of which a test runs all blocks.
 TESTED = {
     "sh": (*test_tutorials.PAGES, test_tutorials.SINGLE_CARRIER, "doc/reference/update.md",
+           *test_tutorials.CARRIER_GUIDES,
            "doc/guides/asterisk.md",  # test_asterisk
            "doc/reference/csv.md",  # test_operations
            "doc/guides/containers.md",  # test_containers, test_packages
            *(f"doc/guides/{page}.md" for page in test_operations.PAGES), *test_api_samples.PAGES),
-    "console": [f"doc/guides/{page}.md" for page in test_reading.PAGES],
     "nsupdate": ["doc/reference/update.md"],  # test_update_doc
     "csv": ["doc/reference/csv.md"],  # test_csv
     "text": ["doc/reference/commands.md"],  # test_manual

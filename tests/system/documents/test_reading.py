@@ -1,22 +1,11 @@
-"""What everybody reads: the commands of three pages as they stand there,
-who sees which events, and that events outlive registrars."""
+"""The guide to history lists every event, and events outlive registrars."""
 
-import os
 import pathlib
 import re
 import shutil
 import unittest
 
 from fixtures import api, fixture, hosts, update_fixture as uf
-
-PAGES = ("reading", "history", "subscribers")
-
-
-def plain(text):
-    """Without slots and times, which differ from run to run."""
-    text = re.sub(r"(slot[= ])\d+", r"\1S", text)
-    text = re.sub(r"action [0-9a-f]{24}", "action A", text)
-    return re.sub(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d(:[\d.]+Z)?", "T", text)
 
 
 def events(registrar, number):
@@ -39,40 +28,6 @@ class Page(unittest.TestCase):
             self.assertRegex(
                 (top / "doc/guides/history.md").read_text(), rf"\| .*`{event}`.*\|" +
                 "".join(f".*`{field}`" for field in fields))
-
-    def test_every_command(self):
-        """Each command prints what the page says. '...' stands for any lines."""
-        registrar = fixture.Registrar()
-        registrar.init("--country", "US", "--ns", "ns1=127.0.0.1")
-        registrar.start()
-        registrar.hurry_hasher()
-        registrar.ctl("pool", "open", "+1201592", "--digits", "11")
-        for name, *role in (("admin.1510", "carrier", "--ocn", "1510"),
-                            ("secondary", "transfer")):
-            with open(f"{registrar.directory}/{name}.key", "w") as out:
-                out.write(registrar.ctl("key", "add", name, "--role",
-                                        *role).stdout)
-        doc = pathlib.Path(fixture.Options.top, "doc/guides")
-        blocks = [block for page in PAGES
-                  for block in re.findall(r"^```console\n(.*?)^```",
-                                          (doc / f"{page}.md").read_text(),
-                                          re.S | re.M)]
-        self.assertGreater(len(blocks), 1)
-        path = f"{os.path.dirname(fixture.program('e164ctl'))}:{os.environ['PATH']}"
-        for block in blocks:
-            for step in re.split(r"^\$ ", block, flags=re.M)[1:]:
-                command, expected = step.split("\n", 1)
-                with self.subTest(command=command):
-                    done = fixture.run(
-                        ["sh", "-ec", re.sub("5300|8164", lambda found: str(
-                            registrar.port if found[0] == "5300" else
-                            registrar.http_port), command)],
-                        cwd=registrar.directory,
-                        env={**os.environ, "PATH": path})
-                    pattern = re.escape(plain(expected)).replace(
-                        re.escape("...\n"), "(?:.*\n)*")
-                    self.assertRegex(plain(done.stdout), f"^{pattern}$")
-        registrar.stop()
 
 
 @fixture.slow

@@ -19,6 +19,9 @@ from http_api import test_api
 PAGES = ("doc/tutorials/first-registry.md", "README.md", "doc/tutorials/first-day.md", "doc/guides/api.md",
          "CONTRIBUTING.md", "zones/README.md", "doc/tutorials/first-port.md")
 SINGLE_CARRIER = "doc/tutorials/single-carrier.md"
+# Each needs only the first tutorial.
+CARRIER_GUIDES = [f"doc/guides/{page}.md"
+                  for page in ("porting", "reading", "history", "subscribers")]
 PORTS = ("5300", "8164", "5070", "5080", "5090")
 # A refusal fails the script. A busy machine may put off the check of a PIN.
 PRELUDE = """set -eu
@@ -60,6 +63,9 @@ def assert_output(test, script, said):
 class Pages(unittest.TestCase):
     def test_commands_print_what_the_pages_say(self):
         self.follow(PAGES)
+
+    def test_guides_for_carriers(self):
+        self.follow(["doc/tutorials/first-registry.md", *CARRIER_GUIDES])
 
     @fixture.slow
     def test_from_a_spreadsheet_to_a_call(self):
