@@ -29,6 +29,7 @@ nav:
       - Verify who is calling: guides/caller-id.md
       - Serve subscribers: guides/subscribers.md
       - Use the web console: guides/console.md
+      - Recipes: guides/recipes.md
   - For operators:
       - Deploy three registrars: guides/deploy.md
       - Run in containers: guides/containers.md

@@ -18,6 +18,7 @@ BLOCK = re.compile(r"(?ms)^ *```(\w*)\n(.*?)^ *```|(?<=\n\n)((?:    [^\n]*\n)+)"
 TESTED = {
     "sh": (*test_tutorials.PAGES, test_tutorials.SINGLE_CARRIER, "doc/reference/update.md",
            *test_tutorials.CARRIER_GUIDES,
+           test_tutorials.RECIPES,
            "doc/guides/asterisk.md",  # test_asterisk
            "doc/reference/csv.md",  # test_operations
            "doc/guides/containers.md",  # test_containers, test_packages
@@ -50,8 +51,6 @@ FOR_DEVELOPERS = [
     ("src/console/README.md", "tests/system/run"),
 ]
 NOT_COMMANDS = [
-    ("doc/guides/api.md", "action,number"),
-    ("doc/guides/api.md", "action,number"),
     ("doc/concepts/architecture.md", "changeset -->"),
     ("doc/internals/disk-format.md", "e164d state"),
     ("doc/internals/disk-format.md", "e164d secrets"),

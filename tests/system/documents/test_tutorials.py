@@ -22,6 +22,7 @@ SINGLE_CARRIER = "doc/tutorials/single-carrier.md"
 # Each needs only the first tutorial.
 CARRIER_GUIDES = [f"doc/guides/{page}.md"
                   for page in ("porting", "reading", "history", "subscribers")]
+RECIPES = "doc/guides/recipes.md"
 PORTS = ("5300", "8164", "5070", "5080", "5090")
 # A refusal fails the script. A busy machine may put off the check of a PIN.
 PRELUDE = """set -eu
@@ -66,6 +67,10 @@ class Pages(unittest.TestCase):
 
     def test_guides_for_carriers(self):
         self.follow(["doc/tutorials/first-registry.md", *CARRIER_GUIDES])
+
+    @fixture.slow
+    def test_recipes(self):
+        self.follow([PAGES[0], RECIPES], 'export PATH="$PWD/contrib/notify:$PATH" no_proxy="*"\n')
 
     @fixture.slow
     def test_from_a_spreadsheet_to_a_call(self):
