@@ -13,7 +13,8 @@ uninstall-hook:
 	@for f in `$(each_document)`; do rm -f "$(DESTDIR)$(docdir)/$$f"; done
 
 # The documentation site. Browsers run its search only over HTTP.
-EXTRA_DIST += mkdocs.yml doc/gen/api-samples.yaml doc/gen/reference doc/gen/wrap
+EXTRA_DIST += mkdocs.yml doc/gen/api-samples.yaml doc/gen/pictures \
+	doc/gen/reference doc/gen/wrap
 html-local:
 	mkdocs build --strict -f $(srcdir)/mkdocs.yml -d $(abs_builddir)/html
 	@cd html && rm -rf gen man Makefile.inc
