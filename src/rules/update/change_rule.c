@@ -8,6 +8,7 @@
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/naptr.h"
+#include "model/setting.h"
 #include "rules/numbering/holder.h"
 
 enum { TYPES_IN_ROW = 6 };
@@ -100,6 +101,18 @@ change_rule_type(struct validation *validation, struct write_set_name *name, siz
 	    "%s is not allowed at such a name", type_name(rr->type));
 }
 
+/* The event of a setting names its known attributes. A later release may know
+ * more of them, and would then derive another event from the same change. */
+static bool
+may_be_forced(const struct attribute *attribute, struct blob owner)
+{
+	enum event_kind unused;
+
+	if (attribute->id == ATTRIBUTE_COUNT)
+		return !setting_kind(&unused, owner);
+	return !attribute_has(attribute->id, NEVER_FORCED);
+}
+
 enum status
 change_rule_text(struct validation *validation, struct write_set_name *name, size_t at)
 {
@@ -114,7 +127,7 @@ change_rule_text(struct validation *validation, struct write_set_name *name, siz
 		    "TXT is one string attribute=value");
 	enum status status =
 	    attribute_check(&attribute, write_set_class(name)->kind, &error_code, &reason);
-	if (status != OK && attribute_has(attribute.id, NEVER_FORCED))
+	if (status != OK && !may_be_forced(&attribute, rr->owner))
 		return validation_refuse_name(
 		    validation, at, error_code, rr->owner, "%s", reason.text);
 	if (status != OK)
