@@ -169,7 +169,7 @@ class Attack(unittest.TestCase):
                      if item["name"] == "r3")
             return item["status"] == status and item
 
-        good = b'[{"name":"disk","level":1,"text":"low"}]'
+        good = b'[{"name":"of_a_later_release","level":1,"text":"low"}]'
         for bad in (b"", b"{}", b"[1]", b"[" * 30000, good[:-1],
                     good.replace(b"1", b"3"), good.replace(b"1", b"-1"),
                     good.replace(b"1", b"4294967296"),
