@@ -91,3 +91,25 @@ class Translated(unittest.TestCase):
 
 if __name__ == "__main__":
     unittest.main()
+
+
+@fixture.slow
+class NameServer(unittest.TestCase):
+    def test_only_the_new_records_are_left(self):
+        """Also if the name or the address stays the same."""
+        registrar = fixture.Registrar()
+        registrar.init("--ns", "ns1=192.0.2.1")
+        self.addCleanup(registrar.start().stop)
+        for name, address in (("ns1", "192.0.2.2"), ("ns2", "192.0.2.2"),
+                              ("ns3", "2001:db8::3")):
+            registrar.ctl("ns", f"{name}={address}")
+            rows = [line.split() for line in
+                    registrar.ctl("export", "--format", "zone").stdout.splitlines()]
+            rows = [(row[0].split(".")[0], row[-1].split(".e164")[0])
+                    for row in rows if {"NS", "A", "AAAA"} & set(row)]
+            self.assertEqual(len(rows), 4, rows)
+            self.assertEqual([value for _, value in rows].count(name), 2)
+            self.assertIn((name, address), rows)
+            self.assertIn(("update", address), rows)
+        for wrong in ("w=192.0.2.1", "ns1=0.0.0.0"):
+            registrar.ctl("ns", wrong, expect=1)

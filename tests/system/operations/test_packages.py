@@ -8,7 +8,7 @@ import re
 import shutil
 import unittest
 
-from fixtures import container_fixture, debian_fixture, fixture
+from fixtures import container_fixture, debian_fixture, fixture, releases
 
 CONF = "/etc/e164d/e164d.yaml"
 FILES = "find /etc /usr /var/lib /var/backups -name '*e164*' | sort"
@@ -25,9 +25,9 @@ def copy_source(target):
             ".git", "build", "autom4te.cache", "__pycache__")))
 
 
-def build_packages(directory, version, skipped=()):
-    """Run debian/rules on the build under test, so that nothing is compiled
-    again, and without the skipped steps. Return {name: path}."""
+def build_packages(directory, version, skipped=(), builddir=None):
+    """Run debian/rules on the build under test or another, so that nothing is
+    compiled again, and without the skipped steps. Return {name: path}."""
     if "san.so" in fixture.run(["ldd", fixture.program("e164d")]).stdout:
         raise unittest.SkipTest("nobody installs a build with sanitizers")
     source = copy_source(f"{directory}/source")
@@ -35,7 +35,7 @@ def build_packages(directory, version, skipped=()):
     with open(source / "debian/rules", "a") as rules:
         # The units of that build name the directories of its own prefix.
         rules.write(f"""
-BUILD = {fixture.Options.builddir}
+BUILD = {builddir or fixture.Options.builddir}
 VERSION = {version}
 execute_after_dh_auto_install:
 \tsed -Ei 's#/[^ ]*/(s?bin/e164)#/usr/\\1#' debian/tmp/lib/systemd/system/*
@@ -153,9 +153,9 @@ class CleanRoot(unittest.TestCase):
         chroot = debian_fixture.Chroot(self.original)
         self.root, self.enter, self.sh = chroot.root, chroot.enter, chroot.sh
 
-    def install(self, revision):
-        build_packages(f"{self.root}/srv/{revision}", revision)
-        self.sh(f"{INSTALL} /srv/{revision}/*")
+    def install(self, revision, builddir=None):
+        build_packages(f"{self.root}/srv/{revision}", revision, builddir=builddir)
+        self.sh(f"{INSTALL} --allow-downgrades /srv/{revision}/*")
         self.assertEqual(self.sh("dpkg --verify e164ctl"), "")
 
     def start(self):
@@ -316,13 +316,18 @@ class CleanRoot(unittest.TestCase):
         self.soon("e164ctl check")
 
     def upgrade(self):
-        """What runs is restarted, and keeps its configuration."""
+        """To the pretend next release, back, and forward for good. What runs is
+        restarted, and keeps its configuration and data."""
         units = ("e164d", "e164-notify")
-        before = [self.unit(one, "MainPID")[0] for one in units]
-        self.install(2)
-        for one, pid in zip(units, before):
-            self.assertNotIn(self.unit(one, "MainPID")[0], (pid, "0"), one)
-        self.sh("dig @127.0.0.2 e164.example SOA; e164ctl check")
+        for revision, build in (2, releases.next_build()), (1, None), (2, releases.next_build()):
+            before = [self.unit(one, "MainPID")[0] for one in units]
+            self.install(revision, build)
+            for one, pid in zip(units, before):
+                self.assertNotIn(self.unit(one, "MainPID")[0], (pid, "0"), one)
+            self.sh("dig @127.0.0.2 e164.example SOA; e164ctl show 12015550123 | grep 5678")
+            self.assertIn("upgrade --finalize" if build else "OK",
+                          self.sh("e164ctl check", 1 if build else 0))
+        self.sh("e164ctl upgrade --finalize; e164ctl check")
 
     def restore_to_another_disk(self):
         self.sh("systemctl stop e164d; "

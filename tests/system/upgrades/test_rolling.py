@@ -1,0 +1,386 @@
+"""Upgrades to the pretend next release (tests/releases/next.patch), and back.
+
+UPGRADE_PORTS is how many ported numbers the rolling upgrade starts with."""
+
+import concurrent.futures
+import contextlib
+import hashlib
+import http.client
+import itertools
+import json
+import os
+import pathlib
+import shutil
+import signal
+import threading
+import time
+import unittest
+import uuid
+
+from fixtures import api, cluster_fixture, fixture, fleet, netns, releases, update_fixture, wire
+
+N_PORTS = int(os.environ.get("UPGRADE_PORTS", 100))
+PAUSE_MAX_S = 2  # of changes, while registrars restart one at a time
+NUMBER = "+12019990000"
+TOO_OLD = "needs cluster version 2, but e164d .* supports only up to version 1"
+DAMAGE = "(?i)corrupt|damage|malformed|diverge|store-rebuilt"
+
+
+def whole_log(registrar):
+    return pathlib.Path(registrar.log).read_text()
+
+
+def versions(registrar):
+    """The cluster version, and the highest that each member supports."""
+    found = json.loads(registrar.ctl("upgrade", "--json").stdout)
+    return found["cluster_version"], [one.get("max_cluster_version") for one in found["items"]]
+
+
+def start(registrar, build):
+    registrar.builddir = build
+    registrar.start().ctl("wait", "--timeout", fixture.PATIENCE)
+
+
+def install(registrar, build):
+    registrar.stop()
+    start(registrar, build)
+
+
+class Case(unittest.TestCase):
+    def setUp(self):
+        self.old, self.new = fixture.Options.builddir, releases.next_build()
+        self.cluster = cluster_fixture.Cluster(0)
+        self.addCleanup(self.cluster.stop)
+
+    def lead(self, registrar):
+        fixture.until(f"{registrar.name} leads", lambda: registrar.ctl(
+            "transfer-leadership", registrar.name, expect=None).returncode == 0)
+
+    def finalize_without(self, *absent):
+        """They are connected, as they must be, but die before they see the slot."""
+        first = self.cluster.members[0]
+        self.lead(first)
+        fixture.until("all are connected", lambda: set(versions(first)[1]) == {2})
+        for one in absent:
+            one.child.send_signal(signal.SIGSTOP)
+        try:
+            self.assertIn("finalized: the cluster version is 2",
+                          first.ctl("upgrade", "--finalize").stdout)
+        finally:
+            for one in absent:
+                one.kill()
+
+    def assert_too_old(self, said):
+        self.assertRegex(said, TOO_OLD)
+        self.assertNotRegex(said, DAMAGE)
+
+    def run_old(self, registrar):
+        """The old release exits by itself, and says why. Returns its log."""
+        said = fixture.run([fixture.program("e164d"), "--config", registrar.config],
+                           expect=1).stderr
+        self.assert_too_old(said)
+        return said
+
+    def restore(self, source, build, expect=0):
+        """Restore a fresh backup of the source. The new registrar, and the errors."""
+        backups = fixture.scratch()
+        source.ctl("backup", backups, timeout=fixture.BULK_PATIENCE)
+        target = cluster_fixture.registrar(source.name)
+        target.builddir = build
+        return target, target.ctl(
+            "backup", "restore", backups, "--as-only-member", "--private-key",
+            self.cluster.members[0].backup_key, expect=expect).stderr
+
+
+class Load:
+    """Each registrar has a client that changes numbers, and one that queries."""
+
+    def __init__(self, registrars, keys):
+        self.keys = keys
+        self.numbers = itertools.count(12012000000)
+        self.ported = {}  # number: route, as acknowledged
+        self.changes = {one.name: [] for one in registrars}  # times of success
+        self.answers = {one.name: [] for one in registrars}
+        self.ended = threading.Event()
+        pool = concurrent.futures.ThreadPoolExecutor(2 * len(registrars))
+        self.clients = [pool.submit(work, one) for one in registrars
+                        for work in (self.write, self.query)]
+
+    def change(self, registrar, ocn, *request):
+        """Repeat it until its registrar is back."""
+        client = api.Client(registrar, self.keys[ocn], {"Idempotency-Key": str(uuid.uuid4())})
+        while not self.ended.wait(0.1):
+            with contextlib.suppress(OSError, http.client.HTTPException):
+                got = client.call_once(*request)
+                if got.status < 300:
+                    self.changes[registrar.name].append(time.monotonic())
+                    return got.body
+                assert got.status == 503, (registrar.name, request, got.body)
+        raise concurrent.futures.CancelledError
+
+    def write(self, registrar):
+        """An order is always open, so that each release finishes the other's."""
+        def order():
+            number = f"+{next(self.numbers)}"
+            self.change(registrar, "L", "POST", "/v1/numbers", {"numbers": [number]})
+            return number, self.change(registrar, "G", "POST", "/v1/ports", {"numbers": [number]})
+
+        with contextlib.suppress(concurrent.futures.CancelledError):
+            for (number, made), _ in itertools.pairwise(iter(order, None)):
+                route = f"sip:{made['id']}@g.example"
+                self.change(registrar, "L", "POST", f"/v1/ports/{made['id']}/approve", {})
+                self.change(registrar, "G", "PATCH", f"/v1/numbers/{number}",
+                            {"properties": {"route": route}})
+                self.ported[number] = route
+
+    def query(self, registrar):
+        query = wire.query(wire.owner_of(NUMBER[1:], fixture.ZONE), "TXT")
+        while not self.ended.wait(0.05):
+            answer = wire.ask_udp(registrar.address, query, 0.1)
+            if answer is not None and wire.gist(answer)[0] != 2:  # SERVFAIL
+                assert b"ocn=L" in answer, (registrar.name, wire.gist(answer))
+                self.answers[registrar.name].append(time.monotonic())
+
+    def proceed(self, registrars):
+        """Wait until each has taken all four kinds of change."""
+        goals = {one.name: len(self.changes[one.name]) + 5 for one in registrars}
+
+        def is_reached():
+            for client in self.clients:
+                if client.done():
+                    client.result()
+            for one in registrars:
+                assert "value-refused" not in whole_log(one), one.log_text()
+            return all(len(self.changes[name]) >= goal for name, goal in goals.items())
+        fixture.until("changes at each registrar", is_reached)
+
+    def longest_pauses(self):
+        """In seconds, so far."""
+        series = {"changes": sum(self.changes.values(), []),
+                  **{f"queries at {name}": times for name, times in self.answers.items()}}
+        return {what: max(b - a for a, b in itertools.pairwise(sorted([*times, time.monotonic()])))
+                for what, times in series.items()}
+
+    def stop(self):
+        self.ended.set()
+        for client in self.clients:
+            client.result()
+
+
+@fixture.slow
+class Rolling(Case):
+    def setUp(self):
+        self.addCleanup(netns.Alone().close)
+        super().setUp()
+        for name in "r1", "r2", "r3":
+            self.cluster.add(name, conf=f"secondaries: [127.0.0.1@{fleet.PORTS['knot']}]\n")
+        self.all = self.cluster.members
+        r1 = self.all[0]
+        keys = {ocn: r1.ctl("key", "add", f"api.{ocn}", "--role", "carrier", "--ocn", ocn).stdout
+                for ocn in "LG"}
+        r1.ctl("pool", "open", "+1", "--digits", 11)
+        r1.ctl("allocate", NUMBER, "--ocn", "L")
+        r1.ctl("import", "-", "--format", "csv", timeout=fixture.BULK_PATIENCE,
+               input="number,ocn,lrn\n+1202*,L,\n" + "".join(
+                   f"+{12022000000 + i},G,+12015550000\n" for i in range(N_PORTS)))
+        self.key_file = pathlib.Path(r1.directory, "secondary.key")
+        self.key_file.write_text(r1.ctl("key", "add", "secondary", "--role", "transfer").stdout)
+        self.cluster.settle()
+        self.knot = fleet.Server("knot", self.key_file, [one.port for one in self.all]).start()
+        self.addCleanup(self.knot.stop)
+        self.load = Load(self.all, keys)
+        self.addCleanup(self.load.stop)
+        self.load.proceed(self.all)
+
+    def roll(self, build):
+        """Each restart hits the leader, and each release leads the other."""
+        for one in self.all:
+            self.lead(one)
+            install(one, build)
+            self.load.proceed(self.all)
+            self.lead(one)
+            self.load.proceed(self.all)
+
+    def crash_into(self, build):
+        for one in self.all:
+            one.child.kill()
+        for one in self.all:
+            one.child.wait()
+            one.builddir = build
+            one.launch()
+        self.load.proceed(self.all)
+
+    def assert_has(self, registrar, ported):
+        client = api.operator(registrar)
+        for number, route in ported.items():
+            found = client.get(f"/v1/numbers/{number}")
+            self.assertEqual((found["carrier"]["ocn"], found["properties"]["route"]), ("G", route))
+
+    def assert_restores(self, build, version):
+        ported = dict(self.load.ported)
+        self.load.proceed(self.all)  # so r1 has applied all of these
+        restored, _ = self.restore(self.all[0], build)
+        start(restored, build)
+        self.assertEqual(versions(restored)[0], version)
+        self.assert_has(restored, ported)
+        restored.stop()
+
+    def transfer(self, server):
+        """A hash of its AXFR. dnspython is too slow for large zones."""
+        lines = fixture.run([fixture.tool("dig"), "-k", self.key_file, "@127.0.0.1", "-p",
+                             str(server.address[1]), "+noall", "+answer", "+timeout=60",
+                             fixture.ZONE, "AXFR"], fixture.BULK_PATIENCE).stdout.splitlines()
+        self.assertGreater(len(lines), N_PORTS + len(self.load.ported))
+        return hashlib.sha256("\n".join(sorted(lines)).encode()).hexdigest()
+
+    def test_forward_back_and_finalized_under_load(self):
+        """No acknowledged change is lost, no registrar refuses a slot or needs a
+        snapshot, and all serve the same zone."""
+        r1, r2, r3 = self.all
+        for build in self.new, self.old, self.new:
+            self.roll(build)
+        pauses = self.load.longest_pauses()
+        print(f"longest pauses with {N_PORTS} ports:",
+              ", ".join(f"{what} {seconds:.2f} s" for what, seconds in pauses.items()))
+
+        self.assert_restores(self.old, version=1)
+        self.crash_into(self.old)
+        self.assert_restores(self.new, version=1)
+        self.crash_into(self.new)
+
+        self.assertEqual(r1.history("--type", "rerouted"), [])
+        self.finalize_without(r3)
+        self.load.proceed([r1, r2])
+        self.run_old(r3)
+        start(r3, self.new)
+        self.assert_restores(self.new, version=2)
+        self.assertTrue(r3.history("--type", "rerouted"))
+
+        self.load.stop()
+        self.cluster.settle()
+        self.assert_has(r3, self.load.ported)
+        fixture.until("Knot is current", lambda: self.knot.serial() == r1.status()["serial"],
+                      log=self.knot.log)
+        self.assertEqual(len({self.transfer(one) for one in (*self.all, self.knot)}), 1)
+        for one in self.all:
+            self.assertNotRegex(whole_log(one), f"{DAMAGE}|value-refused|snapshot-re")
+        if fixture.Options.is_long:
+            self.assertLess(pauses["changes"], PAUSE_MAX_S)
+
+
+@fixture.slow
+class Finalizing(Case):
+    def await_refusal(self, registrar, why):
+        fixture.until(why, lambda: f"but {why};" in registrar.ctl(
+            "upgrade", "--finalize", expect=1).stderr)
+
+    def await_warning(self, registrar, text):
+        """In `check`, and for each member on the console's cluster page. None: no warning."""
+        def is_shown():
+            members = api.operator(registrar).get("/v1/cluster/checks")["items"]
+            reports = [registrar.ctl("check", expect=None).stdout, *map(str, members)]
+            return all(text in one if text else "unfinished" not in one for one in reports)
+        fixture.until(f"the warning {text}", is_shown)
+
+    def test_it_waits_for_every_member_and_enables_the_new_attribute(self):
+        r1, r2, r3 = map(self.cluster.add, ("r1", "r2", "r3"))
+        learner = self.cluster.add("r4", "--learner")
+        authority = update_fixture.authority(r1)
+        r1.ctl("pool", "open", "+1201")
+        r1.ctl("allocate", NUMBER, "--ocn", "L", "--force")
+        self.assertIn("nothing to finalize", r1.ctl("upgrade", "--finalize").stdout)
+        for one in r1, r2, learner:
+            install(one, self.new)
+        fixture.until("the ranges", lambda: versions(r3) == (1, [2, 2, 1, 2]))
+        self.await_warning(r3, "an upgrade is unfinished: this registrar runs")
+        for leader, refusal in (r3, "no attribute smsc"), (r1, "'smsc' needs cluster version 2"):
+            self.lead(leader)
+            self.assertIn(refusal, r2.ctl("set", NUMBER, "smsc=a", expect=1).stderr)
+            # The releases would derive different events from this.
+            forced = update_fixture.message(authority)
+            forced.present(f"_force.{fixture.ZONE}.", "TXT", '"1"')
+            forced.add("l._ocn", 300, "TXT", "smsc=a")
+            self.assertEqual(update_fixture.send(leader.address, forced).rcode, "REFUSED")
+            for asked in r2, r3:
+                self.await_refusal(asked, "r3 runs an older release")
+
+        for one in r3, learner:
+            one.stop()
+            self.await_refusal(r2, f"{one.name} is not connected to the leader")
+            start(one, self.new)
+        r1.ctl("member", "invite", "r5")
+        self.await_refusal(r2, "r5 is invited and has not joined")
+        r1.ctl("member", "remove", "r5")
+        self.await_warning(r3, "e164ctl upgrade --finalize")
+
+        self.assertIn("is finalized", r2.ctl("upgrade", "--finalize").stdout)
+        self.assertIn("nothing to finalize", r2.ctl("upgrade", "--finalize").stdout)
+        self.await_warning(r3, None)
+        event = r2.history("--type", "registry-changed")[-1]
+        self.assertEqual((event["what"], event["by"]), (["version"], "authority"))
+        r2.ctl("set", NUMBER, "smsc=a")
+        self.assertEqual(r2.show(NUMBER)["properties"]["smsc"], "a")
+        self.cluster.settle()
+
+
+@fixture.slow
+class TooOld(Case):
+    def test_it_names_the_version_and_alters_nothing(self):
+        """At a join, a restore, a start and a recovery."""
+        r1 = self.cluster.add("r1")
+        install(r1, self.new)
+        self.finalize_without()
+
+        r2 = cluster_fixture.registrar("r2")
+        invitation = r1.ctl("member", "invite", "r2").stdout.strip()
+        self.assert_too_old(r2.ctl("join", "--invitation", invitation, expect=1).stderr)
+        self.assertFalse(os.path.exists(r2.state))
+
+        restored, said = self.restore(r1, self.old, expect=1)
+        self.assert_too_old(said)
+        self.assertFalse(os.path.exists(restored.state))
+
+        r1.kill()
+        r1.builddir = self.old
+        before = fixture.fingerprint(r1.state)
+        self.run_old(r1)
+        self.assert_too_old(r1.ctl("recover", "--as-only-member", expect=1).stderr)
+        self.assertEqual(fixture.fingerprint(r1.state), before)
+
+    def test_it_stops_if_only_the_journal_has_the_version(self):
+        """As after a crash between the slot and the update of `identity`."""
+        r1 = self.cluster.add("r1")
+        install(r1, self.new)
+        identity = shutil.copy(f"{r1.state}/identity", r1.directory)
+        self.finalize_without()
+        r1.kill()
+        shutil.copy(identity, r1.state)
+        self.run_old(r1)
+        start(r1, self.new)
+        self.assertEqual(versions(r1), (2, [2]))
+        self.assertNotRegex(whole_log(r1), DAMAGE)
+
+    def test_it_stops_when_it_learns_of_the_slot(self):
+        """From a changeset, or from a snapshot. The new release then catches up."""
+        r1 = self.cluster.add("r1")
+        r2, late = (self.cluster.add(name, "--learner") for name in ("r2", "r3"))
+        for one in r1, r2, late:
+            install(one, self.new)
+        self.finalize_without(r2, late)
+        self.assertIn("next slot needs", self.run_old(late))
+
+        # Leave only r2 running, with the state but none of its changesets.
+        r4 = cluster_fixture.registrar("r4")
+        r4.builddir = self.new
+        self.cluster.admit(r4, "--learner").stop()
+        cluster_fixture.copy_without_changes(f"{r4.state}/snapshot", f"{r2.state}/snapshot.fetched")
+        start(r2, self.new)
+        r1.stop()
+        self.assertIn("snapshot needs", self.run_old(late))
+
+        late.launch()
+        fixture.until("the start with the snapshot", lambda: "event=ready" in
+                      whole_log(late).partition("snapshot-received")[2], log=late.log)
+        self.assertEqual(versions(late)[0], 2)
+        self.assertNotRegex(whole_log(late), DAMAGE)
+        self.cluster.settle()
