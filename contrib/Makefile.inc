@@ -11,7 +11,7 @@ EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
 	contrib/sip/own-numbers.cfg \
 	contrib/sip/redirect.cfg \
 	contrib/sip/verify.cfg \
-	contrib/notify/e164-notify.service.in \
+	contrib/e164-notify.service.in \
 	contrib/secondaries/dnsdist.conf contrib/secondaries/key \
 	contrib/secondaries/knot.conf contrib/secondaries/named.conf \
 	contrib/secondaries/nsd.conf contrib/secondaries/pdns-zone \
@@ -29,23 +29,18 @@ unitdir = $(prefix)/lib/systemd/system
 sysusersdir = $(prefix)/lib/sysusers.d
 tmpfilesdir = $(prefix)/lib/tmpfiles.d
 UNITS = contrib/e164d.service \
-	contrib/e164d-backup.service contrib/notify/e164-notify.service
+	contrib/e164d-backup.service contrib/e164-notify.service
 dist_unit_DATA = contrib/e164d-backup.timer
-dist_bin_SCRIPTS = contrib/e164-plan contrib/notify/e164-notify
 nodist_unit_DATA = $(UNITS)
 CLEANFILES += $(UNITS)
 EXTRA_DIST += contrib/e164d.service.in contrib/e164d.sysusers \
 	contrib/e164d.tmpfiles contrib/e164d-backup.service.in
 dist_doc_DATA = contrib/e164d.yaml
-# e164-notify finds its texts relative to itself.
-noticesdir = $(bindir)/../share/e164d
-dist_notices_DATA = contrib/notify/notices-de.ini \
-	contrib/notify/notices-en.ini contrib/notify/notices-fr.ini
 contrib/e164d.service: contrib/e164d.service.in Makefile
 	$(place)
 contrib/e164d-backup.service: contrib/e164d-backup.service.in Makefile
 	$(place)
-contrib/notify/e164-notify.service: contrib/notify/e164-notify.service.in Makefile
+contrib/e164-notify.service: contrib/e164-notify.service.in Makefile
 	$(place)
 place = $(AM_V_GEN)$(MKDIR_P) $(@D) && sed -e 's|@sbindir[@]|$(sbindir)|g' \
 	-e 's|@bindir[@]|$(bindir)|g' $(srcdir)/$@.in >$@.new && mv $@.new $@

@@ -125,8 +125,8 @@ class Documents(unittest.TestCase):
         programs = {
             pathlib.Path(path).name: options(fixture.run([path, "--help"]).stdout)
             for path in (fixture.program("e164d"), fixture.program("e164ctl"),
-                         TOP / "contrib/e164-plan",
-                         TOP / "contrib/notify/e164-notify")}
+                         TOP / "src/e164-plan/e164-plan",
+                         TOP / "src/e164-notify/e164-notify")}
         verbs = dict(re.findall(r"(?ms)^### e164ctl ([^\n]+).*?^e164ctl \1([^\n]*)",
                                 PAGES["doc/reference/commands.md"]), help="COMMAND")
         anywhere = FOREIGN_OPTIONS.union(*programs.values(),

@@ -173,7 +173,7 @@ class Examples(unittest.TestCase):
             ":5300", f":{self.registrar.port}")
         line = line.replace(":8164", f":{self.registrar.http_port}")
         path = (f"{os.path.abspath(fixture.Options.builddir)}:"
-                f"{fixture.Options.top}/contrib:{fixture.Options.top}/contrib/notify")
+                f"{fixture.Options.top}/src/e164-plan:{fixture.Options.top}/src/e164-notify")
         options = {"cwd": self.directory,
                    "env": dict(os.environ, XDG_CONFIG_HOME=self.directory,
                                PATH=path + ":" + os.environ.get("PATH", "/usr/bin:/bin"))}

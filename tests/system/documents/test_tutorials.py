@@ -70,7 +70,7 @@ class Pages(unittest.TestCase):
 
     @fixture.slow
     def test_recipes(self):
-        self.follow([PAGES[0], RECIPES], 'export PATH="$PWD/contrib/notify:$PATH" no_proxy="*"\n')
+        self.follow([PAGES[0], RECIPES], 'export PATH="$PWD/src/e164-notify:$PATH" no_proxy="*"\n')
 
     @fixture.slow
     def test_from_a_spreadsheet_to_a_call(self):
@@ -94,7 +94,7 @@ class Pages(unittest.TestCase):
                         lambda found: str(port + PORTS.index(found[0])),
                         prelude + "echo NEXT-BLOCK\n".join(blocks))
         directory = fixture.scratch()
-        for name in "zones", "contrib":
+        for name in "zones", "contrib", "src":
             os.symlink(f"{fixture.Options.top}/{name}", f"{directory}/{name}")
         if sheet:
             pathlib.Path(directory, "numbers.csv").write_bytes(sheet)

@@ -94,7 +94,7 @@ class Registry(Client):
     def mails(self):
         """All that e164-notify sends, by recipient."""
         sent = fixture.run([
-            os.path.join(fixture.Options.top, "contrib/notify/e164-notify"), "--once", "--dry-run",
+            os.path.join(fixture.Options.top, "src/e164-notify/e164-notify"), "--once", "--dry-run",
             "--socket", f"{self.registrar.directory}/control.sock", "--since", "0",
             "--mail-from", "registry@example.org", "--console", "https://example.org/"]).stdout
         mails = collections.defaultdict(list)

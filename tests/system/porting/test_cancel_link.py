@@ -144,7 +144,7 @@ class Link(unittest.TestCase):
         slot = self.operator.get("/v1/events?order=newest&limit=1")["items"][0]["slot"]
         tokens = self.order(*numbers)[1]
         sent = fixture.run([
-            os.path.join(fixture.Options.top, "contrib/notify/e164-notify"), "--once", "--dry-run",
+            os.path.join(fixture.Options.top, "src/e164-notify/e164-notify"), "--once", "--dry-run",
             "--socket", f"{self.registrar.directory}/control.sock", "--since", str(slot),
             "--mail-from", "registry@example.org", "--console", "https://example.org/",
             "--webhook", "https://hook.example/", self.registrar.config]).stdout

@@ -22,7 +22,7 @@ from unittest import mock
 from fixtures import api, fixture
 from http_api.test_events import Events, in_days, name
 
-NOTIFY = os.path.join(fixture.Options.top, "contrib/notify/e164-notify")
+NOTIFY = os.path.join(fixture.Options.top, "src/e164-notify/e164-notify")
 
 
 class Server(socketserver.ThreadingTCPServer):

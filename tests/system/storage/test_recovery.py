@@ -89,7 +89,7 @@ class Recovery(test_backup.Fixture):
         self.assertIn(f"after slot {slot} is lost", self.by(
             "1510", "history", "--follow", "--since", page["next"], expect=1).stderr)
         told = fixture.run([
-            os.path.join(fixture.Options.top, "contrib/notify/e164-notify"), "--once", "--dry-run",
+            os.path.join(fixture.Options.top, "src/e164-notify/e164-notify"), "--once", "--dry-run",
             "--socket", f"{self.registrar.directory}/control.sock",
             "--since", str(page["items"][0]["slot"]), "--mail-from", "registry@example.org",
             "--carrier", "1510=noc@example.org",

@@ -1,0 +1,1 @@
+dist_bin_SCRIPTS += src/e164-plan/e164-plan
