@@ -38,6 +38,9 @@ proposal_check_value(struct state_machine *machine, uint32_t from, uint64_t slot
 	enum status status = state_machine_check_value(machine, slot, value, out, &error);
 	if (error != NULL)
 		log_value(LOG_VALUE_REFUSED, machine, from, log_text("reason", error));
+	if (status == ERR_NEWER)
+		log_value(
+		    LOG_VERSION_UNSUPPORTED, machine, from, log_number("version", out->version));
 	return status;
 }
 
@@ -70,6 +73,8 @@ check_accept(struct state_machine *machine, const struct paxos *px, struct paxos
 	struct changeset_header header;
 
 	enum status status = proposal_check_value(machine, m->from, m->slot, m->value, &header);
+	if (status == ERR_NEWER) /* DIFFERS would tell the leader that it is corrupt */
+		return status;
 	if (status != OK && status != ERR_DIVERGED)
 		return ERR_BAD_VALUE;
 	m->previous = header.previous;
@@ -98,5 +103,7 @@ proposal_check(struct state_machine *machine, const struct paxos *px, struct pax
 	    proposal_check_value(machine, m->from, m->accepted.slot, m->accepted.value, &header);
 	m->accepted.digest = digest_hash(&header.before);
 	m->accepted.time_ms = header.time_ms;
-	return status == OK || status == ERR_DIVERGED ? status : ERR_BAD_VALUE;
+	if (status == OK || status == ERR_DIVERGED || status == ERR_NEWER)
+		return status;
+	return ERR_BAD_VALUE;
 }

@@ -15,7 +15,7 @@ MUST_CHECK enum status proposal_check_value(struct state_machine *machine, uint3
 /*
  * Check the values in a message, and set its fields that are read from them.
  * Call it again if a slot is applied before Paxos has handled the message.
- * @return OK; ERR_DIVERGED: ignore the message; ERR_BAD_VALUE.
+ * @return OK; ERR_DIVERGED, ERR_NEWER: ignore the message; ERR_BAD_VALUE.
  */
 MUST_CHECK enum status proposal_check(
     struct state_machine *machine, const struct paxos *px, struct paxos_message *m);

@@ -558,8 +558,6 @@ state_machine_check_value(struct state_machine *machine, uint64_t slot, struct b
 	if (status == OK && slot == machine->at.slot + 1 &&
 	    digest_equal(&out->before, &machine->at.digest))
 		*error = verify_changeset(&arena, &env, out, transactions, n_transactions);
-	if (status == ERR_NEWER)
-		*error = "it needs a cluster version that this release does not support";
 	arena_fini(&arena);
 	return *error != NULL ? ERR_DIVERGED : status;
 }

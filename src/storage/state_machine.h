@@ -168,8 +168,7 @@ MUST_CHECK enum status state_machine_apply(struct state_machine *machine, uint64
  * @param out its header. @param error out: explains ERR_DIVERGED; else NULL.
  * @return OK; as changeset_decode; ERR_BAD_VALUE: it is for another slot;
  * ERR_DIVERGED: it builds on our state but fails verify_transactions. Either
- * its proposer is lying, or its memory or ours is corrupt. Also if this build
- * does not support its version.
+ * its proposer is lying, or its memory or ours is corrupt.
  */
 MUST_CHECK enum status state_machine_check_value(struct state_machine *machine, uint64_t slot,
     struct blob value, struct changeset_header *out, const char **error);

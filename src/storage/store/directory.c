@@ -279,6 +279,14 @@ reset_format(struct store *store, unsigned long format, struct reason *reason)
 		reason_set(&why, "another version of e164d wrote the store (format %lu, not %d)",
 		    format, STORE_FORMAT);
 	enum status status = store->config.remove(store->config.arg, false, why.text, reason);
+	/* It may be the only intact copy, and only its own release can read it. */
+	if (status != OK && format != STORE_UNFINISHED) {
+		why = *reason;
+		reason_set(reason,
+		    "first go back to the release that last ran here, and run 'e164ctl scrub' or "
+		    "follow its advice, because %.400s",
+		    why.text);
+	}
 	/* so that no version uses what an interrupted removal leaves */
 	if (status == OK)
 		status = directory_set_format(store, STORE_UNFINISHED, reason);

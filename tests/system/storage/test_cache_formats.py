@@ -75,3 +75,15 @@ class OtherVersion(unittest.TestCase):
         self.assertIn("EVE", self.one.start().ctl("export").stdout)
         self.assertTrue((self.state / "snapshot").exists())
         self.assert_survives("+12015550101", self.one.kill, 99)
+
+    def test_a_store_that_cannot_be_rebuilt_is_left_to_its_release(self):
+        """A restore would lose changes that the store still has."""
+        self.one.stop()
+        self.one.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n")
+        (self.state / "snapshot").write_text("damaged")
+        self.disguise(99)
+        for done in (
+                fixture.run([fixture.program("e164d"), "--config", self.one.config], expect=1),
+                self.one.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n", expect=1)):
+            self.assertIn("first go back to the release", done.stderr)
+        self.assertTrue((self.state / "store/tables").exists())

@@ -1742,7 +1742,8 @@ engine_on_changeset__dated_ahead__needs_more_voters(void **state)
 }
 
 /* Rule: one faulty registrar cannot stop the others by claiming a cluster
- * version that they lack. They neither vote for it nor exit. */
+ * version that they lack. They neither vote for it, nor call it corrupt, nor
+ * exit. */
 static void
 engine_on_message__unsupported_version__refused(void **state)
 {
@@ -1754,7 +1755,7 @@ engine_on_message__unsupported_version__refused(void **state)
 	uint8_t *bytes = arena_copy(&slots_arena, value.data, value.len);
 	put_u16(bytes, VERSION_MAX + 1);
 	value.data = bytes;
-	assert_int_equal(answer_to(accept_of(value)), PAXOS_DIFFERS);
+	assert_int_equal(answer_to(accept_of(value)), 0);
 	for (int i = 0; i < 3; i++)
 		assert_int_equal(engine_on_changeset(r2.engine, 3, value), ERR_STALE);
 }
