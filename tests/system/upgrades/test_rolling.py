@@ -38,7 +38,9 @@ def versions(registrar):
 
 def start(registrar, build):
     registrar.builddir = build
-    registrar.start().ctl("wait", "--timeout", fixture.PATIENCE)
+    registrar.start()
+    fixture.until(f"{registrar.name} catches up", lambda: registrar.ctl(
+        "wait", "--timeout", 10, expect=None).returncode == 0, log=registrar.log)
 
 
 def install(registrar, build):
