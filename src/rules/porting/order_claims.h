@@ -1,6 +1,7 @@
 /*
  * A claim is an order without proof: pending, or confirmed by silence. Claims
- * can be abused, so they are limited in two ways (doc/guides/porting.md, "Silence").
+ * can be abused, so they are limited in two ways (doc/guides/porting.md,
+ * "Set a deadline for answers").
  *
  *	OCN._pending._registry            the numbers that a carrier claims, as
  *	                                  varints: in open orders; a day since
