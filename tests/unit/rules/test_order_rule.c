@@ -135,6 +135,49 @@ postpone__sixth_time__refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_ORDER_STATE);
 }
 
+/* 5678 orders 123, and its subscriber stops the order. */
+static void
+order_and_decline(struct fixture *fixture)
+{
+	order(fixture, "3.2.1");
+	fixture_done(fixture);
+	fixture->request.actor = (struct actor){ .role = ROLE_NONE };
+	fixture_pin(fixture, "3.2.1", true);
+	fixture_add_txt(fixture, "_port.3.2.1", "cancel");
+	fixture_done(fixture);
+}
+
+/* Whether silence would confirm a new order of 5678 for 123. */
+static bool
+silence_confirms(struct fixture *fixture)
+{
+	const struct order_source source = { &fixture->fake, fixture->fake.view.get,
+		&fixture->arena };
+	struct port_order made;
+
+	order(fixture, "3.2.1");
+	fixture_done(fixture);
+	const struct tn number = subject_at(fixture_owner(fixture, "3.2.1")).tn;
+	assert_int_equal(order_find(&made, &source, number), OK);
+	set(fixture, "5678", "_port.3.2.1", "cancel");
+	return made.consent_ms != 0;
+}
+
+static void
+refusal__for_exactly_30_days__no_consent_by_silence(void **state)
+{
+	struct fixture *fixture = *state;
+
+	set(fixture, NULL, "12._pool", "consent-hours=1");
+	assert_true(silence_confirms(fixture));
+	order_and_decline(fixture);
+	assert_false(silence_confirms(fixture));
+	fixture->now_ms += UINT64_C(30) * DAY_MS - 1;
+	assert_false(silence_confirms(fixture));
+	fixture->now_ms++;
+	assert_true(silence_confirms(fixture));
+}
+
 static void
 refusals__expired__do_not_pile_up(void **state)
 {
@@ -143,12 +186,7 @@ refusals__expired__do_not_pile_up(void **state)
 
 	for (int i = 0; i < 6; i++) {
 		fixture->now_ms += (uint64_t)ORDER_DECLINED_DAYS * DAY_MS;
-		order(fixture, "3.2.1");
-		fixture_done(fixture);
-		fixture->request.actor = (struct actor){ .role = ROLE_NONE };
-		fixture_pin(fixture, "3.2.1", true);
-		fixture_add_txt(fixture, "_port.3.2.1", "cancel");
-		fixture_done(fixture);
+		order_and_decline(fixture);
 	}
 	for (size_t i = 0; i < fixture->fake.n; i++)
 		n += owner_is_at_or_below(fixture->fake.names[i].owner, order_declined_subtree);
@@ -580,6 +618,7 @@ main(void)
 		TEST(order__malformed_or_more_than_a_port__refused),
 		TEST(due__after_90_days__refused),
 		TEST(postpone__sixth_time__refused),
+		TEST(refusal__for_exactly_30_days__no_consent_by_silence),
 		TEST(refusals__expired__do_not_pile_up),
 		TEST(pending__over_the_limit__only_if_the_authority_allows),
 		TEST(order__1000_numbers__ported_but_no_more),
