@@ -1,6 +1,7 @@
 """A list is sent while it is made, from one version of the zone. One that is
 cut off never passes for complete."""
 
+import contextlib
 import http.client
 import http.server
 import pathlib
@@ -16,8 +17,13 @@ from fixtures.proxy_fixture import NGINX_MAIN
 
 ROWS = 3000  # of 1 KB: more than the buffers on the way hold
 FIRST, LAST = "+12015550000", f"+1201555{ROWS - 1:04}"
+LONG_ROWS = 275  # a little more than a registrar holds back before it streams
 CSV = {"Accept": "text/csv"}
 CUT_OFF = http.client.IncompleteRead, ConnectionError
+
+
+def first_rows(n):
+    return f"?range={FIRST}..{int(FIRST) + n - 1}"
 
 
 class Omissions(unittest.TestCase):
@@ -72,7 +78,7 @@ class Downloads(unittest.TestCase):
         path.write_text(text)
         return path
 
-    def begin(self, client, port=None):
+    def begin(self, client, port=None, query=""):
         """The answer to a download, with its body unread."""
         own = client.connect()
         self.addCleanup(own.close)
@@ -81,11 +87,19 @@ class Downloads(unittest.TestCase):
             own.sock.settimeout(fixture.PATIENCE)
             own.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 65536)
             own.sock.connect((own.host, port or own.port))
-        own.request("GET", "/v1/numbers", None,
+        own.request("GET", f"/v1/numbers{query}", None,
                     {**client.headers, **CSV, "Connection": "close"})
         answer = own.getresponse()
         self.addCleanup(answer.close)
         return answer
+
+    def raw(self, request):
+        """The head and body of the answer to a carrier's request."""
+        with socket.create_connection((fixture.LOOPBACK, self.registrar.http_port)) as own:
+            own.sendall(f"{request}\r\nHost: localhost\r\nConnection: close\r\n"
+                        f"Authorization: {self.carrier.headers['Authorization']}\r\n\r\n".encode())
+            with own.makefile("rb") as answer:
+                return answer.read().split(b"\r\n\r\n", 1)
 
     def short(self, client):
         return client.call_once("GET", f"/v1/numbers?prefix={FIRST}", None, CSV)
@@ -167,10 +181,21 @@ class Downloads(unittest.TestCase):
         self.setUp()
 
     def test_a_reader_cannot_fill_the_memory_with_old_versions(self):
+        """The cut shows wherever it falls. Some of the shorter lists wait in their last flush."""
         answer = self.begin(self.operator)
+        shorter = {n: self.begin(self.operator, query=first_rows(n))
+                   for n in range(LONG_ROWS, 3 * LONG_ROWS, 25)}
         for letter in "bca":
             self.fill(letter)
         self.assertRaises(CUT_OFF, answer.read)
+        for n, one in shorter.items():
+            with contextlib.suppress(*CUT_OFF):
+                self.assertEqual(one.read().count(b"\n"), n + 1)
+
+    def test_a_list_that_gets_too_long_in_its_last_flush_is_refused(self):
+        """HTTP/1.0 gets no stream, and must not get the part that was held back."""
+        head, _ = self.raw(f"GET /v1/numbers{first_rows(LONG_ROWS)} HTTP/1.0\r\nAccept: text/csv")
+        self.assertEqual(head.split()[1], b"426")
 
     def test_a_subscriber_gets_no_stream(self):
         number, pin = FIRST, "tulip-49382177"
@@ -187,11 +212,7 @@ class Downloads(unittest.TestCase):
         self.assertEqual(subscriber.call("GET", "/v1/events").status, 413)
 
     def test_head_has_no_body(self):
-        with socket.create_connection((fixture.LOOPBACK, self.registrar.http_port)) as own:
-            own.sendall("HEAD /v1/records HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n"
-                        f"Authorization: {self.carrier.headers['Authorization']}\r\n\r\n".encode())
-            with own.makefile("rb") as answer:
-                head, body = answer.read().split(b"\r\n\r\n", 1)
+        head, body = self.raw("HEAD /v1/records HTTP/1.1")
         self.assertEqual((head.split()[1], body), (b"200", b""))
 
     def test_no_import_accepts_half_an_export(self):

@@ -165,6 +165,17 @@ class Changes(unittest.TestCase):
                              ({**now, "cnam": "X"}, 400), ({"status": "aging"}, 400)):
             self.assertEqual(self.holder.refusal("PATCH", path, body)[0], status)
 
+    def test_an_answer_with_edited_naptrs_keeps_its_route(self):
+        """The route is inherited at first. A list that only gets shorter is edited too."""
+        path = "/v1/numbers/+12015550300"
+        naptrs = [f'200 {i} "u" "E2U+sip" "!^.*$!sip:backup{i}@a.example!" .' for i in (1, 2)]
+        for edited in naptrs, naptrs[:1]:
+            number = self.holder.get(path)
+            number["properties"]["naptr"] = edited
+            self.holder.ok("PATCH", path, number)
+            self.assertEqual(self.holder.get(path)["properties"],
+                             {"route": "sip:{number}@a.example", "naptr": edited})
+
     def test_an_import_moves_nothing_to_a_nameless_new_carrier(self):
         plan = "number,ocn\n1201800*,{}\n"
         self.assertIn("carriers to create: E\n", self.load(plan.format("E"), "--dry-run").stdout)

@@ -63,6 +63,12 @@ class Repeats(unittest.TestCase):
         self.assertEqual(self.first.refusal(
             "POST", "/v1/numbers", body, {"Idempotency-Key": "k" * 129})[0], 400)
 
+    def test_the_value_of_a_parameter_is_part_of_the_request(self):
+        key, body = fresh(), {"numbers": ["+12015550207"]}
+        self.first.ok("POST", "/v1/numbers?ttl=5", body, key)
+        self.assertEqual(self.first.refusal("POST", "/v1/numbers?ttl=6", body, key),
+                         (422, "idempotency-key"))
+
     def test_a_late_repeat_changes_nothing(self):
         path = "/v1/numbers/+12015550203"
         self.first.ok("POST", "/v1/numbers", {"numbers": ["+12015550203"]})

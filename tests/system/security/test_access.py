@@ -263,6 +263,11 @@ class Access(unittest.TestCase):
                 self.add(self.client(again["items"][0]), "heir.1510")
         self.assertEqual(again, {"revoked": ["twice.1510", "heir.1510"]})
 
+    def test_a_filter_shows_no_keys_of_another_carrier(self):
+        self.assertEqual([{key["ocn"] for key in client.get("/v1/keys?carrier=1510")["items"]}
+                          for client in (self.authority, self.first, self.second)],
+                         [{"1510"}, {"1510"}, set()])
+
     def test_keys_of_the_authority(self):
         """A carrier's key outlives its maker; a reader's does not."""
         deputy = self.client(self.add(self.authority, "deputy"))
