@@ -58,6 +58,11 @@ NOTHING = ("", "", "")
 
 
 class Sheet(Registry):
+    def test_a_number_that_joins_the_sheet_is_reported_in_words(self):
+        text = "number,ocn\n2015550100,A\n"
+        self.load(text)
+        self.assertIn("0100: managed by the sheet from now on\n", self.sheet(text))
+
     def test_a_new_number_is_assigned_and_not_ported(self):
         said = self.sheet("number,route\n(201) 555-0100, <SIP:desk@a> \n+442079460123,")
         self.assertIn("0 warnings", said)
