@@ -108,9 +108,11 @@ run_undo(const struct tool *tool)
 		fputs(
 		    "e164ctl: the undo is incomplete: check the history of what is left\n", stderr);
 		if (tool_flag(tool, "by"))
-			fputs("If the key was stolen, the thief may know the PINs of these "
-			      "numbers. Replace them,\nor have the authority revert the later "
-			      "changes too, with --force.\n",
+			fputs("If the key was stolen, the thief may have ported these numbers, or "
+			      "know their PINs.\n"
+			      "Check who holds them, and replace the PINs. The authority can "
+			      "revert all later\n"
+			      "changes too, even honest ports, with --force.\n",
 			    stderr);
 		code = EXIT_REFUSED;
 	}

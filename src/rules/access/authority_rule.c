@@ -8,9 +8,9 @@
 #include "rules/numbering/holder.h"
 #include "rules/numbering/numbering_rule.h"
 
-/* Check that the new holder is a known carrier. */
-static enum status
-check_carrier(struct validation *validation, const struct write_set_name *name, struct blob ocn)
+enum status
+authority_check_carrier(
+    struct validation *validation, const struct write_set_name *name, struct blob ocn)
 {
 	struct write_set_name *carrier;
 
@@ -39,7 +39,7 @@ check_given(struct validation *validation, struct write_set_name *name)
 		    "%.*s holds it: to change that, port or transfer it, and name its current "
 		    "holder",
 		    (int)before.ocn.len, (const char *)before.ocn.data);
-	return check_carrier(validation, name, ocn);
+	return authority_check_carrier(validation, name, ocn);
 }
 
 static enum status
@@ -63,7 +63,7 @@ check_name(struct validation *validation, struct write_set_name *name)
 		return numbering_rule_length(validation, name->change, subject);
 	case NAME_OCN:
 		if (attribute_now(name, ATTRIBUTE_SUCCESSOR, &ocn) && ocn_is_valid(ocn))
-			return check_carrier(validation, name, ocn);
+			return authority_check_carrier(validation, name, ocn);
 		return OK;
 	default:
 		return OK;

@@ -23,4 +23,8 @@
  */
 MUST_CHECK enum status authority_check(struct validation *validation);
 
+/* Check that the new holder of a name is a known carrier. @return see validation.h. */
+MUST_CHECK enum status authority_check_carrier(
+    struct validation *validation, const struct write_set_name *name, struct blob ocn);
+
 #endif

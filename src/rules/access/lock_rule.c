@@ -75,6 +75,20 @@ lock_rule_actor(struct validation *validation)
 	    validation, 0, ERROR_CODE_LOCKED, "the authority has frozen this carrier");
 }
 
+enum status
+lock_rule_recipient(
+    struct validation *validation, const struct write_set_name *name, struct blob ocn)
+{
+	bool is_frozen;
+
+	enum status status = is_carrier_frozen(&is_frozen, validation, ocn);
+	if (status != OK || !is_frozen || validation_is_privileged(validation))
+		return status;
+	return validation_refuse_name(validation, name->change, ERROR_CODE_LOCKED, name->owner,
+	    "it would go to %.*s, which is frozen: ask the authority", (int)ocn.len,
+	    (const char *)ocn.data);
+}
+
 /* Find the name that freezes a number or block: itself, its holder, or an
  * enclosing name with the same holder. @param out NULL: it is not frozen. */
 static enum status

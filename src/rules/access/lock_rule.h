@@ -34,6 +34,10 @@ MUST_CHECK enum status lock_rule_add(
 /* Refuse the request of a frozen carrier. @return see validation.h. */
 MUST_CHECK enum status lock_rule_actor(struct validation *validation);
 
+/* Refuse a carrier's request that gives a name to a frozen carrier. @return see validation.h. */
+MUST_CHECK enum status lock_rule_recipient(
+    struct validation *validation, const struct write_set_name *name, struct blob ocn);
+
 /* Whether the record is lock= or frozen=, which no delete of a type or name removes. */
 bool lock_rule_is_lock(uint16_t type, struct blob rdata);
 
