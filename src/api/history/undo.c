@@ -265,14 +265,15 @@ follow_keys(void *arg, const struct history_entry *entry)
 }
 
 static bool
-has_setting(const struct history_entry *entry)
+affects_leftovers(const struct undo_job *job, const struct history_entry *entry)
 {
 	struct event_reader reader;
 	struct history_event event;
 
 	for (events_begin(&reader, entry->events); events_next(&reader, &event);
 	     events_skip_run(&reader)) {
-		if (history_event_is_setting(event.kind))
+		if (history_event_is_setting(event.kind) ||
+		    (job->is_by_key && leftovers_may_copy(&event)))
 			return true;
 	}
 	return false;
@@ -291,7 +292,8 @@ add_entry(void *arg, const struct history_entry *entry)
 		follow_codes(job, entry, is_own);
 	const bool is_undone = follow_orders(job, entry, is_own) || is_own;
 	if ((is_undone && job->is_by_key) ||
-	    ((is_undone || job->n_sources > 0) && !job->has_number && has_setting(entry))) {
+	    ((is_undone || job->n_sources > 0) && !job->has_number &&
+		affects_leftovers(job, entry))) {
 		job->sources = make_room(job->sources, job->n_sources, sizeof *job->sources);
 		job->sources[job->n_sources++] =
 		    (struct source){ entry->slot, entry->at, is_undone };
@@ -458,7 +460,8 @@ report_leftovers(struct undo_job *job)
 	if (job->leftovers.is_incomplete)
 		report_error(job, NULL, ERROR_CODE_UNDO,
 		    "some changes are older than the retention period, too many or unreadable, so "
-		    "more settings, keys, PINs or port codes may differ: check the history");
+		    "more settings, routes, keys, PINs or port codes may differ: check the "
+		    "history");
 }
 
 /* An undo that has found nothing to revert fails. */

@@ -22,6 +22,9 @@
 
 enum { KEPT_BYTES_MAX = CHANGESET_MAX / 4 };
 
+/* Whether a record is of a kind that is kept. Any thread may call it. */
+bool kept_routes_is_value(uint16_t type, struct blob rdata);
+
 /* Run the step, after the request is authorized. The engine thread calls this.
  * @return see validation.h. */
 MUST_CHECK enum status kept_routes_apply(struct validation *validation);

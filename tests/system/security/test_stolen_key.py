@@ -310,6 +310,35 @@ class Leftovers(Theft):
         self.assertEqual([self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"]
                           for i in range(3)], ["1510", "1510", "5678"])
 
+    def test_copies_of_the_thiefs_values_are_listed(self):
+        """A transfer copies a block's values, a rival's release and a merger the defaults."""
+        ctl = self.one.ctl
+        ctl("set", "+1201555*", "route=sip:{number}@block.example")
+        ctl("set", own(0), "cnam=HONEST")
+        ctl("carrier", "set", "1510", "default_lrn=+12015559000")
+        ctl("allocate", "+1201558*", "--ocn", "1510")
+        ctl("transfer", "+12015583*", "--from", "1510", "--to", "5678")
+        ctl("port", "+12015583000", "--from", "5678", "--to", "1510")
+        self.one.remote(self.key_file, "set", "+1201555*", f"route={THIEF}")
+        self.thief.ok("PATCH", "/v1/carriers/1510", {"default_route": THIEF, "default_lrn": "+12015556666"})
+        ctl("transfer", "+12015550*", "--from", "1510", "--to", "5678")
+        self.carriers["5678"].ok("POST", "/v1/numbers/release?force=true", {"numbers": ["+12015583*"]})
+        self.assertRegex(self.undo().stderr, "e164ctl set .*12015583000.*lrn=.*12015559000")
+        ctl("carrier", "set", "1510", "successor=4321")
+        ctl("carrier", "merge", "1510")
+        self.follow_advice(self.undo())
+        self.assertNotRegex(ctl("export", "--format", "zone").stdout, "thief|12015556666")
+        self.assertIn("block.example", ctl("show", own(0)).stdout)
+        self.assertNotIn("error:", self.undo().stderr)
+
+    def test_force_reverts_no_port_unannounced(self):
+        self.one.remote(self.key_file, "set", own(0), "cnam=THIEF")
+        self.one.remote(self.key_file, "allocate", "+12015922*")
+        self.one.ctl("port", own(0), "--from", "1510", "--to", "5678")
+        self.assertIn("use the release command", self.undo().stderr)
+        forced = self.one.ctl("undo", "--by", "lost.1510", "--since", self.since, "--force")
+        self.assertRegex(forced.stderr, "0100: .* takes it from 5678")
+
     def test_a_replacement_of_the_same_name_is_spared(self):
         self.thief.ok("PATCH", f"/v1/numbers/{own(0)}", {"properties": {"cnam": "THIEF"}})
         self.one.ctl("key", "revoke", "lost.1510")
@@ -342,3 +371,33 @@ class Leftovers(Theft):
         for line in f'add 1510._ocn.{Z} 3600 TXT "name=Your bank"', f"delete 1510._ocn.{Z} TXT":
             uf.nsupdate(self.one, [f"update {line}"], self.key_file)
             self.assertEqual(self.carrier()["name"], "Joe's 1510")
+
+
+class Limits(Theft):
+    def test_no_undo_gives_a_number_to_a_frozen_or_removed_carrier(self):
+        self.carriers["1510"].ok("PATCH", f"/v1/numbers/{own(0)}", {"pin": PIN})
+        self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(0)], "pin": PIN})
+        key = self.add_key("clerk.5678", "--role", "carrier", "--ocn", "5678")
+        self.one.ctl("carrier", "set", "1510", "frozen=yes")
+        self.assertIn("is frozen", self.one.remote(key, "undo", own(0), expect=1).stderr)
+        self.one.ctl("transfer", "+1201555*", "--from", "1510", "--to", "4321")
+        self.one.ctl("key", "revoke", "admin.1510")
+        self.one.ctl("carrier", "remove", "1510")
+        for done in (self.one.remote(key, "undo", own(0), "--force", expect=1),
+                     self.one.ctl("undo", own(0), expect=1)):
+            self.assertIn("no carrier has the OCN 1510", done.stderr)
+
+    def test_a_freeze_warns_if_the_holder_can_reroute(self):
+        for i, values in enumerate(([], ["route=sip:a@a.example"],
+                                    ["route=sip:a@a.example", "lrn=+12015550000"])):
+            done = self.one.ctl("set", own(i), "frozen=yes", *values)
+            self.assertEqual("can still reroute" in done.stderr, len(values) < 2)
+
+    def test_a_key_that_changes_numbers_removes_no_pin_or_code(self):
+        thief = self.steal("--role", "carrier", "--ocn", "1510", "--scope", "change")
+        self.carriers["1510"].ok("PATCH", f"/v1/numbers/{own(0)}", {"pin": PIN})
+        self.carriers["1510"].ok("POST", "/v1/port-codes", {"numbers": [own(1)], "for": "5678"})
+        sent = uf.nsupdate(self.one, [f"update delete _pin.{name_of(own(0))} TXT"], self.key_file)
+        self.assertEqual(uf.rcode_of(sent), "REFUSED")
+        self.assertIn("removing a PIN", self.one.remote(self.key_file, "undo", own(0), expect=1).stderr)
+        self.assertEqual(thief.refusal("DELETE", f"/v1/port-codes/{own(1)}")[0], 403)
