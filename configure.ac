@@ -124,14 +124,11 @@ AC_SUBST([PHONE_LIBS],
 # The console's libraries are compiled into e164d, like its other files.
 AC_ARG_WITH([javascript],
   [AS_HELP_STRING([--with-javascript=DIR],
-    [has the directories chart.js and leaflet (/usr/share/javascript)])],
+    [has the directories chart.js and leaflet, as in Debian or npm (/usr/share/javascript)])],
   [], [with_javascript=/usr/share/javascript])
-for file in chart.js/chart.min.js leaflet/leaflet.min.js leaflet/leaflet.css; do
-  AS_IF([test -r "$with_javascript/$file"],
-    [CONSOLE_LIBS="$CONSOLE_LIBS $with_javascript/$file"],
-    [AC_MSG_ERROR([$with_javascript/$file is missing (Debian: libjs-${file%/*}; or use --with-javascript)])])
-done
-AC_SUBST([CONSOLE_LIBS])
+E164D_CONSOLE_LIB([chart.js], [chart.min.js], [chart.umd.min.js chart.umd.js])
+E164D_CONSOLE_LIB([leaflet], [leaflet.min.js], [leaflet.js])
+E164D_CONSOLE_LIB([leaflet], [leaflet.css])
 
 AC_CONFIG_FILES([Makefile])
 AC_OUTPUT

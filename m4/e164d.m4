@@ -31,3 +31,18 @@ done
 # E164D_C_STANDARD: -std=gnu17 or gnu11 (GNU names hidden behind base/).
 AC_DEFUN([E164D_C_STANDARD], [E164D_CFLAGS([-std=c17])
 AS_CASE(["$AM_CFLAGS"], [*-std=c17*], [], [E164D_CFLAGS([-std=c11])])])
+
+# E164D_CONSOLE_LIB(PACKAGE, NAME, OTHER_NAMES): find a file of a JavaScript
+# package, link it as javascript/PACKAGE/NAME, and add that to CONSOLE_LIBS.
+AC_DEFUN([E164D_CONSOLE_LIB], [
+for name in $2 $3; do
+  for file in "$with_javascript/$1/$name" "$with_javascript/$1/dist/$name"; do
+    test -r "$file" && break 2
+  done
+done
+AS_IF([test ! -r "$file"],
+  [AC_MSG_ERROR([$with_javascript/$1 has no m4_map_args_w([$2 $3], [], [], [ or ]) (Debian: libjs-$1; npm: $1, and use --with-javascript)])])
+AS_TR_SH([path_$2])=$file
+AC_CONFIG_LINKS([javascript/$1/$2:$]AS_TR_SH([path_$2]))
+AC_SUBST([CONSOLE_LIBS], ["$CONSOLE_LIBS javascript/$1/$2"])
+])
