@@ -1,6 +1,8 @@
 """Upgrades to the pretend next release (tests/releases/next.patch), and back.
 
-UPGRADE_PORTS is how many ported numbers the rolling upgrade starts with."""
+UPGRADE_PORTS is how many ported numbers the rolling upgrade starts with.
+NEXT_BUILD is the build directory of a real release, for the class Rolling to
+upgrade to instead (doc/internals/releasing.md)."""
 
 import concurrent.futures
 import contextlib
@@ -20,9 +22,10 @@ import uuid
 from fixtures import api, cluster_fixture, fixture, fleet, netns, releases, update_fixture, wire
 
 N_PORTS = int(os.environ.get("UPGRADE_PORTS", 100))
+NEXT_BUILD = os.environ.get("NEXT_BUILD")
 PAUSE_MAX_S = 2  # of changes, while registrars restart one at a time
 NUMBER = "+12019990000"
-TOO_OLD = "needs cluster version 2, but e164d .* supports only up to version 1"
+TOO_OLD = "needs cluster version {}, but e164d .* supports only up to version {}"
 DAMAGE = "(?i)corrupt|damage|malformed|diverge|store-rebuilt"
 
 
@@ -50,7 +53,7 @@ def install(registrar, build):
 
 class Case(unittest.TestCase):
     def setUp(self):
-        self.old, self.new = fixture.Options.builddir, releases.next_build()
+        self.old, self.new = fixture.Options.builddir, NEXT_BUILD or releases.next_build()
         self.cluster = cluster_fixture.Cluster(0)
         self.addCleanup(self.cluster.stop)
 
@@ -58,29 +61,29 @@ class Case(unittest.TestCase):
         fixture.until(f"{registrar.name} leads", lambda: registrar.ctl(
             "transfer-leadership", registrar.name, expect=None).returncode == 0)
 
-    def finalize_without(self, *absent):
+    def finalize_without(self, *absent, version=2):
         """They are connected, as they must be, but die before they see the slot."""
         first = self.cluster.members[0]
         self.lead(first)
-        fixture.until("all are connected", lambda: set(versions(first)[1]) == {2})
+        fixture.until("all are connected", lambda: set(versions(first)[1]) == {version})
         for one in absent:
             one.child.send_signal(signal.SIGSTOP)
         try:
-            self.assertIn("finalized: the cluster version is 2",
+            self.assertIn(f"finalized: the cluster version is {version}",
                           first.ctl("upgrade", "--finalize").stdout)
         finally:
             for one in absent:
                 one.kill()
 
-    def assert_too_old(self, said):
-        self.assertRegex(said, TOO_OLD)
+    def assert_too_old(self, said, version=2):
+        self.assertRegex(said, TOO_OLD.format(version, version - 1))
         self.assertNotRegex(said, DAMAGE)
 
-    def run_old(self, registrar):
+    def run_old(self, registrar, version=2):
         """The old release exits by itself, and says why. Returns its log."""
         said = fixture.run([fixture.program("e164d"), "--config", registrar.config],
                            expect=1).stderr
-        self.assert_too_old(said)
+        self.assert_too_old(said, version)
         return said
 
     def restore(self, source, build, expect=0):
@@ -239,24 +242,28 @@ class Rolling(Case):
         """No acknowledged change is lost, no registrar refuses a slot or needs a
         snapshot, and all serve the same zone."""
         r1, r2, r3 = self.all
+        version = versions(r1)[0]
         for build in self.new, self.old, self.new:
             self.roll(build)
         pauses = self.load.longest_pauses()
         print(f"longest pauses with {N_PORTS} ports:",
               ", ".join(f"{what} {seconds:.2f} s" for what, seconds in pauses.items()))
 
-        self.assert_restores(self.old, version=1)
+        self.assert_restores(self.old, version)
         self.crash_into(self.old)
-        self.assert_restores(self.new, version=1)
+        self.assert_restores(self.new, version)
         self.crash_into(self.new)
 
-        self.assertEqual(r1.history("--type", "rerouted"), [])
-        self.finalize_without(r3)
-        self.load.proceed([r1, r2])
-        self.run_old(r3)
-        start(r3, self.new)
-        self.assert_restores(self.new, version=2)
-        self.assertTrue(r3.history("--type", "rerouted"))
+        if not NEXT_BUILD:
+            self.assertEqual(r1.history("--type", "rerouted"), [])
+        if version + 1 in versions(r1)[1]:  # a real release may have no new version
+            self.finalize_without(r3, version=version + 1)
+            self.load.proceed([r1, r2])
+            self.run_old(r3, version + 1)
+            start(r3, self.new)
+            self.assert_restores(self.new, version + 1)
+        if not NEXT_BUILD:
+            self.assertTrue(r3.history("--type", "rerouted"))
 
         self.load.stop()
         self.cluster.settle()
