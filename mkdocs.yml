@@ -14,6 +14,7 @@ markdown_extensions:
   - toc: {permalink: "#"}
 nav:
   - Home: index.md
+  - Install: install.md
   - Tutorials:
       - Serve your own numbers: tutorials/single-carrier.md
       - Your first registry: tutorials/first-registry.md
@@ -83,3 +84,4 @@ nav:
       - RFC map: internals/rfc-map.md
       - Simulator: internals/simulator.md
       - Fuzzing: internals/fuzzing.md
+      - Making a release: internals/releasing.md

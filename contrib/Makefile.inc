@@ -1,4 +1,4 @@
-EXTRA_DIST += README.md COPYING CONTRIBUTING.md NEWS .clang-format \
+EXTRA_DIST += README.md COPYING CONTRIBUTING.md SECURITY.md NEWS .clang-format \
 	.editorconfig contrib/packages contrib/check contrib/demo \
 	contrib/demo-history contrib/outline \
 	contrib/grafana/e164d.json contrib/prometheus/alerts-test.yml \

@@ -32,9 +32,9 @@ TESTED = {
 TESTED_SINGLY = [
     ("doc/tutorials/single-carrier.md", "contrib/demo numbers.csv"),  # test_one_command
     ("README.md", "contrib/demo"),  # contrib/check --all
-    ("doc/tutorials/first-registry.md", "contrib/packages"),  # test_packages
-    ("doc/guides/deploy.md", "apt-get update\n    apt-get build-dep"),
-    ("doc/guides/deploy.md", "apt-get update\n    apt-get install"),
+    ("doc/install.md", "contrib/packages"),  # test_packages
+    ("doc/install.md", "apt-get update\n    apt-get build-dep"),
+    ("doc/install.md", "apt-get update\n    apt-get install"),
     ("doc/guides/operations.md", "[Service]"),
     ("doc/internals/peer-protocol.md", "tshark"),  # test_dissector
     ("doc/guides/secondaries.md", "tls r1"),  # test_tls
@@ -47,6 +47,7 @@ FOR_DEVELOPERS = [
     ("doc/internals/fuzzing.md", "mkdir build-fuzz"),
     ("doc/internals/fuzzing.md", "TMPDIR=/dev/shm tests/fuzz/fuzz_routes"),
     ("doc/internals/fuzzing.md", "SEED="),
+    ("doc/internals/releasing.md", "NEXT_BUILD="),
     ("doc/internals/simulator.md", "CHECK_ALL="),
     ("src/console/README.md", "tests/system/run"),
 ]

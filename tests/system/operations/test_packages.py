@@ -116,9 +116,9 @@ class Debian13(unittest.TestCase):
         self.sh = lambda line, expect=0: chroot.sh(
             f"cd /srv/e164d; {line}", expect, 2 * debian_fixture.FETCH_S)
 
-    def test_an_ordinary_user_follows_the_readme_and_the_tutorial(self):
-        """The tutorial reuses the build of the demo."""
-        (install,) = quoted("doc/tutorials/first-registry.md", INDENTED)
+    def test_an_ordinary_user_follows_the_readme_and_installs_from_source(self):
+        """The installation reuses the build of the demo."""
+        _, _, install = quoted("doc/install.md", INDENTED)
         user = debian_fixture.User(self.chroot)
         self.sh("chown -R jo: .")
         begin = "cd /srv/e164d; export CFLAGS=-O0 DEMO_BUILD=/srv/e164d/build\n"
@@ -127,7 +127,7 @@ class Debian13(unittest.TestCase):
         self.assertGreater(user.sh("cd /srv/e164d; contrib/check"), 0)
 
     def test_packages_are_built_and_lintian_finds_no_error(self):
-        build, install = quoted("doc/guides/deploy.md", INDENTED)
+        build, install, _ = quoted("doc/install.md", INDENTED)
         self.sh("echo 'APT::Get::Assume-Yes true;' >/etc/apt/apt.conf.d/yes; "
                 f"export DEB_BUILD_OPTIONS=nocheck\n{build}cd ..\n{install}")
         self.sh(f"e164ctl --version; {INSTALL} lintian; "
