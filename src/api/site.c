@@ -16,7 +16,7 @@ enum { SITE_NAME_MAX = 100 }; /* longer than the name of any file */
 	"default-src 'none'; script-src 'self'; style-src 'self'; "                                \
 	"connect-src 'self'; base-uri 'none'; form-action 'none'; "                                \
 	"frame-ancestors 'none'; require-trusted-types-for 'script'; "                             \
-	"trusted-types console; img-src 'self' data:"
+	"trusted-types console default; img-src 'self' data:"
 
 static void
 add_policy(struct http_call *call)

@@ -12,6 +12,11 @@ const markup = globalThis.trustedTypes?.createPolicy('console', { createHTML: te
 	createHTML: text => text,
 };
 
+// The one exception: Leaflet 1.9 writes an empty element when it loads, to test for SVG support.
+globalThis.trustedTypes?.createPolicy('default', {
+	createHTML: text => (text === '<svg/>' ? text : null),
+});
+
 // html`<p class=${c} @click=${f}>${text, node or list}</p>`
 export function html(parts, ...values) {
 	if (!parsed.has(parts)) {

@@ -539,6 +539,7 @@ class Screens(ConsoleTest):
         self.screen("number-hostile", "is saved", "מאפיית השכונה")
         with self.assertRaisesRegex(fixture.Failure, "TrustedHTML"):
             page.run("document.body.innerHTML = '<b>'")
+        page.run("document.createElement('div').innerHTML = '<svg/>'")  # as Leaflet 1.9 does
         page.text()
         page.errors.clear()
 
