@@ -50,7 +50,7 @@ enum {
 	BULK_MS = 2000,      /* without such a slot: the import has ended */
 };
 
-static const uint8_t MAGIC[MAGIC_LEN] = "e164img\2";
+static const uint8_t MAGIC[MAGIC_LEN] = { 'e', '1', '6', '4', 'i', 'm', 'g', 2 };
 
 /* Add a piece to the hash over all pieces. */
 static void

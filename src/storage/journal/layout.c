@@ -130,7 +130,7 @@ enum status
 header_decode(struct header *out, const uint8_t *data, enum header_kind kind, uint32_t registrar,
     const struct hash_ops *hash)
 {
-	struct reader r = reader_make(data, HEADER_CHECKSUM_AT);
+	struct reader r = reader_make(data + MAGIC_LEN, HEADER_CHECKSUM_AT - MAGIC_LEN);
 	struct header header = { .kind = kind };
 
 	if (is_zero(data, HEADER_LEN))
@@ -138,7 +138,7 @@ header_decode(struct header *out, const uint8_t *data, enum header_kind kind, ui
 	hash->blake2b(&header.checksum, data, HEADER_CHECKSUM_AT);
 	if (memcmp(header.checksum.bytes, data + HEADER_CHECKSUM_AT, HASH_LEN) != 0)
 		return ERR_CORRUPT;
-	if (memcmp(reader_advance(&r, MAGIC_LEN), magics[kind], MAGIC_LEN) != 0)
+	if (memcmp(data, magics[kind], MAGIC_LEN) != 0)
 		return ERR_CORRUPT;
 	const uint32_t format = read_u32(&r);
 	if (format != JOURNAL_FORMAT)
