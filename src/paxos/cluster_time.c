@@ -85,14 +85,18 @@ bool
 paxos_time_is_wrong(const struct paxos *px, uint64_t now_ms, uint64_t wall_ms, uint64_t time_ms)
 {
 	uint64_t clock_ms = paxos_clock_ms(px, now_ms, wall_ms);
+	const uint64_t later_ms = clock_ms > wall_ms ? clock_ms : wall_ms;
 
 	/* The last slot must be ahead of our own clock too, because the median
 	 * of two is the earlier one, which may come from a hostile peer. A
 	 * hostile leader can timestamp a slot PAXOS_AHEAD_MS ahead, so the
 	 * threshold is twice that. */
 	if (time_ms < px->state.time_ms)
-		return px->state.time_ms <=
-		    (clock_ms > wall_ms ? clock_ms : wall_ms) + 2 * PAXOS_AHEAD_MS;
+		return px->state.time_ms <= later_ms + 2 * PAXOS_AHEAD_MS;
+	/* A follower asks nobody, so its median lacks the leader and rests on
+	 * stray answers. One that is late or false must not veto every value. */
+	if (px->role == PAXOS_FOLLOWER)
+		clock_ms = later_ms;
 	/* The margin applies to the clock, not to the last slot's time;
 	 * otherwise a leader could add it again with every slot. */
 	return time_ms > px->state.time_ms && time_ms > clock_ms &&
