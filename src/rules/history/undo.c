@@ -378,6 +378,17 @@ revert_later_slot(struct undo_walk *walk, const struct undo_slot *slot)
 	return revert_slot(undo, slot);
 }
 
+/* Whether the action removed an extension, which then became a number of its own until an undo.
+ * The authority need not wait until that has aged (release_clear_undone). */
+static bool
+is_vacant_again(const struct undo *undo, const struct undone *subject)
+{
+	return subject->after.rrsets.len == 0 &&
+	    numbering_in(subject->node.rrsets, false).kind == NUMBERING_EXTENSION &&
+	    numbering_of(subject->name, BEFORE).is_undone &&
+	    validation_is_privileged(undo->validation);
+}
+
 static enum status
 find_earlier_records(struct undo *undo)
 {
@@ -404,8 +415,9 @@ find_earlier_records(struct undo *undo)
 		/* A later change that was reverted does not count. Nor do kept
 		 * values, if the undo takes the name from their carrier, or has
 		 * kept them itself while it reverted a later slot. */
-		if ((!one->subject->is_moved && one->subject->is_kept_by_others) ||
-		    !blob_equal(one->unkept.rrsets, one->after.rrsets))
+		if (!is_vacant_again(undo, one->subject) &&
+		    ((!one->subject->is_moved && one->subject->is_kept_by_others) ||
+			!blob_equal(one->unkept.rrsets, one->after.rrsets)))
 			one->subject->is_changed_since |= undo_differs(one, &one->after);
 		one->subject->has_effect |= undo_differs(one, &one->node);
 	}

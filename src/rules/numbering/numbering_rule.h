@@ -60,6 +60,12 @@ MUST_CHECK enum status numbering_rule_length(
 MUST_CHECK enum status numbering_rule_nesting(
     struct validation *validation, struct write_set_name *name);
 
+/* Visit the numbers that are aging after an undo, and would be extensions of a number or have it
+ * as one. */
+MUST_CHECK enum status numbering_each_undone_overlap(struct validation *validation,
+    struct write_set_name *number,
+    enum status (*visit)(struct validation *validation, struct write_set_name *undone));
+
 /* After the request is authorized: check the nesting of its new facts, and that
  * each new allocation has a length. */
 MUST_CHECK enum status numbering_rule_check(struct validation *validation);

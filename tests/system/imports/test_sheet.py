@@ -199,6 +199,38 @@ class Sheet(Registry):
         self.assertEqual(self.served(12015550100), NOTHING)
 
 
+class Extensions(Registry):
+    """No request removes or reinstates an extension without naming it."""
+
+    country = "DE"
+    OTHER = "number,route,digits\n089 7654321,sip:x@other,\n"
+    MAIN = "030 23456,sip:x@main,9-12\n"
+    FAX = "030 2345699,sip:x@fax,\n"
+
+    def routes(self):
+        return [self.served(number)[1] for number in (493023456, 49302345699)]
+
+    def test_a_deleted_row_does_not_return_with_its_number(self):
+        self.sheet(self.OTHER + self.MAIN + self.FAX)
+        self.ctl("set", "+49302345688", "route=sip:x@desk")
+        self.sheet(self.OTHER)
+        said = self.sheet(self.OTHER + self.MAIN)
+        self.assertEqual(self.routes(), ["main", "main"])
+        self.assertEqual(re.findall(r"(\d+): this extension is reinstated", said), ["49302345688"])
+        self.undo(said)
+        self.ctl("reinstate", "+493023456")
+        self.assertEqual(self.routes(), ["main", "fax"])
+
+    def test_an_undo_restores_a_number_that_a_longer_or_shorter_one_has_replaced(self):
+        self.sheet(self.OTHER + self.MAIN)
+        self.ctl("set", "+49302345699", "route=sip:x@fax")
+        for row in "030 234566,sip:x@typo,10-12\n", "030 2345,sip:x@typo,8-12\n", self.FAX:
+            said = self.sheet(self.OTHER + row)
+            self.assertEqual("+49302345699: this extension is removed" in said, row != self.FAX)
+            self.undo(said)
+            self.assertEqual(self.routes(), ["main", "fax"], row)
+
+
 class LaterImports(Registry):
     """An ordinary import does not surprise later."""
 

@@ -574,6 +574,23 @@ undo__port__newer_extensions_go_back_too(void **state)
 	assert_true(fixture_is_empty(fixture, "0.2.9.2.1"));
 }
 
+static void
+undo__assignment_with_newer_extension__needs_force(void **state)
+{
+	struct fixture *fixture = *state;
+
+	allocate(fixture);
+	const size_t slot = force(fixture, "1.9.2.1", "cnam=COMPANY");
+	set(fixture, "0.1.9.2.1", "lrn=+1260");
+	set(fixture, "_undo", fixture_action(fixture, slot));
+	assert_int_equal(fixture->out.undone[UNDO_REFUSED], 1);
+	assert_int_equal(fixture->out.transaction.n_changes, 0);
+	force(fixture, "_undo", fixture_action(fixture, slot));
+	assert_true(fixture_is_empty(fixture, "0.1.9.2.1"));
+	assert_int_equal(fixture->out.n_warnings, 1);
+	assert_int_equal(fixture->out.warnings[0].code, WARNING_CODE_ALSO_REMOVED);
+}
+
 /* The records that are saved during aging include the numbering record. */
 static void
 undo__reinstated_block__keeps_its_lengths(void **state)
@@ -648,6 +665,7 @@ main(void)
 		TEST(undo__transfer__later_assignments_stay),
 		TEST(undo__transferred_block_changed_since__inside_stays_too),
 		TEST(undo__port__newer_extensions_go_back_too),
+		TEST(undo__assignment_with_newer_extension__needs_force),
 		TEST(undo__reinstated_block__keeps_its_lengths),
 	};
 #undef TEST
