@@ -1,28 +1,46 @@
 EXTRA_DIST += README.md COPYING CONTRIBUTING.md SECURITY.md NEWS .clang-format \
 	.editorconfig contrib/packages contrib/check contrib/demo \
 	contrib/demo-history contrib/outline \
-	contrib/grafana/e164d.json contrib/prometheus/alerts-test.yml \
-	contrib/prometheus/alerts.yml contrib/prometheus/prometheus.yml \
 	contrib/e164d.lua contrib/Containerfile \
 	contrib/containers/Caddyfile contrib/containers/compose.yaml \
 	contrib/containers/e164d.yaml contrib/containers/statefulset.yaml \
-	contrib/sip/asterisk/extensions.conf contrib/sip/asterisk/pjsip.conf \
-	contrib/sip/kamailio.cfg \
-	contrib/sip/own-numbers.cfg \
-	contrib/sip/redirect.cfg \
-	contrib/sip/verify.cfg \
-	contrib/e164-notify.service.in \
-	contrib/secondaries/dnsdist.conf contrib/secondaries/key \
-	contrib/secondaries/knot.conf contrib/secondaries/named.conf \
-	contrib/secondaries/nsd.conf contrib/secondaries/pdns-zone \
-	contrib/proxy/Caddyfile contrib/proxy/nginx.conf \
-	contrib/secondaries/pdns.conf contrib/secondaries/unbound.conf
+	contrib/e164-notify.service.in
 
 EXTRA_DIST += debian/README.source debian/changelog debian/control \
 	debian/copyright debian/e164ctl.install debian/e164d.docs \
-	debian/e164d.examples debian/e164d.install debian/e164d.postrm \
+	debian/e164d.install debian/e164d.postrm \
 	debian/e164d.prerm debian/rules debian/source/format \
 	debian/source/options
+
+# The samples that the manual names
+examplesdir = $(docdir)/examples
+dist_examples_DATA = contrib/e164d.yaml
+grafanadir = $(examplesdir)/grafana
+dist_grafana_DATA = contrib/grafana/e164d.json
+prometheusdir = $(examplesdir)/prometheus
+dist_prometheus_DATA = contrib/prometheus/alerts-test.yml \
+	contrib/prometheus/alerts.yml \
+	contrib/prometheus/prometheus.yml
+proxydir = $(examplesdir)/proxy
+dist_proxy_DATA = contrib/proxy/Caddyfile \
+	contrib/proxy/nginx.conf
+secondariesdir = $(examplesdir)/secondaries
+dist_secondaries_DATA = contrib/secondaries/dnsdist.conf \
+	contrib/secondaries/knot.conf \
+	contrib/secondaries/named.conf \
+	contrib/secondaries/nsd.conf \
+	contrib/secondaries/pdns.conf \
+	contrib/secondaries/unbound.conf
+dist_secondaries_SCRIPTS = contrib/secondaries/key \
+	contrib/secondaries/pdns-zone
+sipdir = $(examplesdir)/sip
+dist_sip_DATA = contrib/sip/kamailio.cfg \
+	contrib/sip/own-numbers.cfg \
+	contrib/sip/redirect.cfg \
+	contrib/sip/verify.cfg
+asteriskdir = $(examplesdir)/sip/asterisk
+dist_asterisk_DATA = contrib/sip/asterisk/extensions.conf \
+	contrib/sip/asterisk/pjsip.conf
 
 # The unit and what belongs to it. systemd looks below /usr/local/lib, too.
 unitdir = $(prefix)/lib/systemd/system
@@ -35,7 +53,6 @@ nodist_unit_DATA = $(UNITS)
 CLEANFILES += $(UNITS)
 EXTRA_DIST += contrib/e164d.service.in contrib/e164d.sysusers \
 	contrib/e164d.tmpfiles contrib/e164d-backup.service.in
-dist_doc_DATA = contrib/e164d.yaml
 contrib/e164d.service: contrib/e164d.service.in Makefile
 	$(place)
 contrib/e164d-backup.service: contrib/e164d-backup.service.in Makefile
