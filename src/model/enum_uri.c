@@ -116,6 +116,30 @@ scheme_is_listed(struct blob scheme, const char *schemes)
 	return false;
 }
 
+/* Whether a host has only digits and dots, and yet is no IPv4 address (RFC 1123 2.1). */
+static bool
+is_bad_address(struct blob host)
+{
+	unsigned n_dots = 0;
+	unsigned octet = 0;
+	bool is_bad = false;
+
+	for (size_t i = 0; i < host.len; i++) {
+		if (is_digit(host.data[i])) {
+			if (!is_bad)
+				octet = 10 * octet + (unsigned)(host.data[i] - '0');
+			is_bad |= octet > UINT8_MAX;
+		} else if (host.data[i] == '.') {
+			is_bad |= i + 1 == host.len || host.data[i + 1] == '.';
+			n_dots++;
+			octet = 0;
+		} else {
+			return false;
+		}
+	}
+	return is_bad || n_dots != 3;
+}
+
 /* Whether text is a host or [address] with an optional port. */
 static bool
 is_host_port(struct blob text)
@@ -241,6 +265,8 @@ sip_error(struct blob rest, bool is_pstn)
 	struct blob host = consume_until(&rest, ";?");
 	if (!is_host_port(host))
 		return "sip: no host";
+	if (is_bad_address(consume_until(&host, ":")))
+		return "sip: the host is neither a name nor a valid IP address";
 	if (!is_pstn)
 		return NULL;
 	consume_until(&user, ";");

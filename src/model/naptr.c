@@ -223,7 +223,7 @@ static const char *
 field_error(const struct naptr *naptr)
 {
 	if (!blob_is(naptr->flags, "u"))
-		return "flags are not \"u\"";
+		return "flags are not \"u\", in lower case";
 	if (naptr->replacement.len != 1)
 		return "replacement is not \".\"";
 	if (naptr->services.len < 5 || memcmp(naptr->services.data, "E2U+", 4) != 0)

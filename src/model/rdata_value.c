@@ -74,6 +74,9 @@ naptr_from_text(struct writer *out, const char *text)
 	write_u8(out, 0);
 	if (text != NULL && strcmp(text + strspn(text, spaces), ".") == 0)
 		return NULL;
+	if (text != NULL && text[strspn(text, spaces)] != '\0')
+		return "the sixth and last field must be a dot: the registry takes no replacement "
+		       "name, so give a URI in the regexp";
 	return "expected six fields as in a zone file: 100 20 \"u\" \"E2U+email:mailto\" "
 	       "\"!^.*$!mailto:a@example.net!\" .";
 }

@@ -154,6 +154,9 @@ naptr_check_number__reader_trips__told_why(void **state)
 	} cases[] = {
 		/* Kamailio: flags one character, services exactly 7 */
 		{ "U", "E2U+sip", "!^.*$!sip:a@b.c!", "flags are not" },
+		{ "u", "E2U+sip", "!^.*$!sip:a@10.0.0.300:5060!", "valid IP address" },
+		{ "u", "E2U+sip", "!^.*$!sip:a@10.0.1!", "valid IP address" },
+		{ "u", "E2U+sip", "!^.*$!sip:a@10..0.1!", "valid IP address" },
 		{ "ux", "E2U+sip", "!^.*$!sip:a@b.c!", "flags are not" },
 		{ "u", "E2U+sip+x:y", "!^.*$!sip:a@b.c!", "more than one" },
 		{ "u", "sip+E2U", "!^.*$!sip:a@b.c!", "does not begin with" },

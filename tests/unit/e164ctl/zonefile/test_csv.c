@@ -143,7 +143,7 @@ csv_read__bad_lines__said_and_passed(void **state)
 	    "9:10! 'sip:a!b': route: a '!' in the URI: write it as %21\n"
 	    "10:10! 'sip:a\\2': route: the placeholders are {number} or \\1, {digits} and {last4}\n"
 	    "11:10! 'sip:a b': route: the URI has a blank or a character that is not ASCII: "
-	    "percent-encode it\n"
+	    "percent-encode it, but write a host name in Punycode (xn--)\n"
 	    "12:10! 'sip:a...': route: this column takes no line break or other control character\n"
 	    "13:17! expected a separator or the end of the line after the closing quote\n"
 	    "14:7! a quote inside a field: enclose the field in quotes and write the quote twice\n"
