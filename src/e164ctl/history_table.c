@@ -11,7 +11,8 @@
 
 enum { TIME_WIDTH = 16, CELL_WIDTH_MAX = 22 }; /* columns */
 
-/* The members of the summary, each with the words before it. */
+/* The members of the summary, each with the words before it. A label, which ends in a colon,
+ * begins a line. */
 static const struct {
 	const char *member;
 	const char *words;
@@ -108,8 +109,12 @@ put_summary(const struct history_table *table, struct layout *line, const json_t
 	layout_put(line, STYLE_PLAIN, "%s", wording_proof(rest_text(event, "proof")));
 	if (wording_time(due, rest_text(event, "due"))[0] != '\0')
 		layout_put(line, STYLE_PLAIN, "(due %s)", due);
-	for (size_t i = 0; i < sizeof details / sizeof details[0]; i++)
-		put_member(line, details[i].words, json_object_get(event, details[i].member));
+	for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
+		const json_t *value = json_object_get(event, details[i].member);
+		if (value != NULL && strchr(details[i].words, ':') != NULL)
+			layout_cell(line, line->indent);
+		put_member(line, details[i].words, value);
+	}
 	if (!has_all_values(event))
 		put_member(line, "", json_object_get(event, "what"));
 }

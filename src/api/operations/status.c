@@ -209,9 +209,9 @@ http_get_checks(struct http_call *call)
 
 	http_reply(call, 200,
 	    json_pack("{si,so,ss,so}", "level", worst_level(checks), "summary",
-		json_sprintf("%s serves %" PRIu64 " numbers at serial %" PRIu32 ", leader: %s",
-		    now->registrar, now->usage.numbers, now->serial,
-		    now->leader[0] != '\0' ? now->leader : "none"),
+		json_sprintf("%s serves %" PRIu64 " number%s at serial %" PRIu32 ", leader: %s",
+		    now->registrar, now->usage.numbers, now->usage.numbers == 1 ? "" : "s",
+		    now->serial, now->leader[0] != '\0' ? now->leader : "none"),
 		"zone", dname_format(zone, sizeof zone, &now->apex), "checks", checks));
 	free(sample);
 }
