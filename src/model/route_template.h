@@ -11,6 +11,7 @@
 #include <stdbool.h>
 
 enum {
+	ROUTE_RANK = 100 << 16 | 10,  /* order and preference of its record */
 	ROUTE_RDATA_MAX = 16 + 255,   /* bytes */
 	ROUTE_TEXT_MAX = 4 * 255 + 1, /* bytes, with NUL */
 };

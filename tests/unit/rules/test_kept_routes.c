@@ -351,6 +351,67 @@ lrn__from_a_sync__no_other_record_stops_it(void **state)
 	put(fixture, "120001", "lrn=+120900");
 }
 
+static void
+reinstatement__number_has_a_copy__warns(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_force(fixture);
+	put(fixture, "12*", "status=released");
+	assert_int_equal(warned(fixture, WARNING_CODE_OWN_ROUTE), 0);
+	put(fixture, "12*", "status=reinstated");
+	assert_int_equal(warned(fixture, WARNING_CODE_OWN_ROUTE), 1);
+	assert_string_equal(served(fixture, "120001"), "A A01");
+}
+
+/* Set a route as the API does. @param regexp NULL: unset it. */
+static void
+set_route(struct fixture *fixture, const char *digits, const char *regexp)
+{
+	fixture_delete(fixture, name(fixture, digits), TYPE_TXT, blob_of_text("\5route"));
+	if (regexp != NULL)
+		fixture_add(fixture, name(fixture, digits), TYPE_NAPTR,
+		    fixture_naptr(fixture, 10, "E2U+sip", regexp));
+	fixture_done(fixture);
+}
+
+static void
+route__replaced__only_its_backup_stays(void **state)
+{
+	struct fixture *fixture = *state;
+	const char *number = name(fixture, "120001");
+	const struct blob ahead = fixture_naptr(fixture, 5, "E2U+sip", "!^.*$!sip:x@x!");
+	const struct blob backup = fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:y@y!");
+
+	set_route(fixture, "120001", "!^.*$!sip:a@a!");
+	fixture_add(fixture, number, TYPE_NAPTR, ahead);
+	fixture_add(fixture, number, TYPE_NAPTR, backup);
+	fixture_done(fixture);
+	set_route(fixture, "120001", "!^.*$!sip:b@b!");
+	assert_int_equal(warned(fixture, WARNING_CODE_BACKUP_STAYS), 1);
+	assert_int_equal(warned(fixture, WARNING_CODE_NAPTR_REMOVED), 1);
+	assert_false(fixture_has(fixture, number, TYPE_NAPTR, ahead));
+	add(fixture, "120001", "cnam=NEW");
+	set_route(fixture, "120001", "!^.*$!sip:b@b!");
+	assert_int_equal(fixture->out.n_warnings, 0);
+	assert_true(fixture_has(fixture, number, TYPE_NAPTR, backup));
+	set_route(fixture, "120001", NULL);
+	assert_int_equal(warned(fixture, WARNING_CODE_NAPTR_REMOVED), 1);
+	assert_false(fixture_has(fixture, number, TYPE_NAPTR, backup));
+}
+
+static void
+backup__replaces_an_inherited_route__warns(void **state)
+{
+	struct fixture *fixture = *state;
+
+	set_route(fixture, "12*", "!^.*$!sip:a@a!");
+	fixture_add(fixture, name(fixture, "120001"), TYPE_NAPTR,
+	    fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:y@y!"));
+	fixture_done(fixture);
+	assert_int_equal(warned(fixture, WARNING_CODE_ROUTE_HIDDEN), 1);
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 
 int
@@ -370,6 +431,9 @@ main(void)
 		TEST(renaming__ported_to_the_buyer__keeps_its_default),
 		TEST(default_lrn__its_block_is_lost__warns_once),
 		TEST(reinstatement__block_has_moved__warns),
+		TEST(reinstatement__number_has_a_copy__warns),
+		TEST(route__replaced__only_its_backup_stays),
+		TEST(backup__replaces_an_inherited_route__warns),
 		TEST(lrn__beside_records_for_pstn__is_the_only_one),
 		TEST(lrn__from_a_sync__no_other_record_stops_it),
 	};
