@@ -64,13 +64,13 @@ convert(yaml_document_t *document, int id)
 	if (node->type == YAML_SEQUENCE_NODE) {
 		json_t *array = json_array();
 		for (const yaml_node_item_t *item = node->data.sequence.items.start;
-		     item < node->data.sequence.items.top; item++)
+		    item < node->data.sequence.items.top; item++)
 			json_array_append_new(array, convert(document, *item));
 		return array;
 	}
 	json_t *object = json_object();
 	for (const yaml_node_pair_t *pair = node->data.mapping.pairs.start;
-	     pair < node->data.mapping.pairs.top; pair++) {
+	    pair < node->data.mapping.pairs.top; pair++) {
 		const yaml_node_t *key = yaml_document_get_node(document, pair->key);
 		json_object_set_new(
 		    object, (const char *)key->data.scalar.value, convert(document, pair->value));

@@ -137,7 +137,7 @@ load_option(struct loader *loader, const struct option *option, const yaml_node_
 		return;
 	}
 	for (const yaml_node_item_t *item = value->data.sequence.items.start;
-	     item < value->data.sequence.items.top; item++)
+	    item < value->data.sequence.items.top; item++)
 		set_value(loader, option, key, yaml_document_get_node(&loader->document, *item));
 	if (option->min > 0 && value->data.sequence.items.start == value->data.sequence.items.top)
 		diagnostic_print(&loader->diagnostics,
@@ -201,7 +201,7 @@ load_section(struct loader *loader, const char *section, const yaml_node_t *map)
 	yaml_document_t *document = &loader->document;
 
 	for (const yaml_node_pair_t *pair = map->data.mapping.pairs.start;
-	     pair < map->data.mapping.pairs.top; pair++) {
+	    pair < map->data.mapping.pairs.top; pair++) {
 		const yaml_node_t *key = yaml_document_get_node(document, pair->key);
 		const yaml_node_t *value = yaml_document_get_node(document, pair->value);
 		char path[OPTION_PATH_MAX];

@@ -48,7 +48,7 @@ renewal_list(
 	struct writer w = writer_make(plain, cap);
 
 	for (const struct cluster_secrets *one = known->newer;
-	     one != NULL && one->version < fresh->version; one = one->newer) {
+	    one != NULL && one->version < fresh->version; one = one->newer) {
 		if (fresh->version - one->version < SECRETS_KEPT)
 			entry_write(&w, one);
 	}

@@ -143,7 +143,7 @@ verify_all(const char *path, const struct envelope_key *key)
 		status = ERR_NOT_FOUND;
 	}
 	for (struct backup *backup = dir.backups; backup != NULL && status == OK;
-	     backup = backup->next) {
+	    backup = backup->next) {
 		enum status found = backup_read_header(backup, &reason);
 		if (found == OK)
 			found = backup_verify(backup->path, key, &reason);

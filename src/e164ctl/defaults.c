@@ -47,7 +47,7 @@ read_document(yaml_document_t *document, const char *home)
 	if (root->type != YAML_MAPPING_NODE)
 		return root->start_mark.line + 1;
 	for (const yaml_node_pair_t *pair = root->data.mapping.pairs.start;
-	     pair < root->data.mapping.pairs.top; pair++) {
+	    pair < root->data.mapping.pairs.top; pair++) {
 		const yaml_node_t *key = yaml_document_get_node(document, pair->key);
 		const char *name = scalar_of(key);
 		const char *value = scalar_of(yaml_document_get_node(document, pair->value));

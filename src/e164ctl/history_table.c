@@ -148,7 +148,7 @@ print_event(const struct history_table *table, const json_t *event)
 
 	put_summary(table, &line, event);
 	for (void *at = json_object_iter(changes); at != NULL;
-	     at = json_object_iter_next(changes, at)) {
+	    at = json_object_iter_next(changes, at)) {
 		layout_cell(&line, line.indent);
 		layout_put(&line, STYLE_PLAIN, "%s:", json_object_iter_key(at));
 		put_member(&line, "", json_array_get(json_object_iter_value(at), 0));

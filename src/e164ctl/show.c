@@ -145,7 +145,7 @@ static void
 print_values(json_t *values, const json_t *number)
 {
 	for (void *at = json_object_iter(values); at != NULL;
-	     at = json_object_iter_next(values, at)) {
+	    at = json_object_iter_next(values, at)) {
 		const char *name = json_object_iter_key(at);
 		const json_t *value = json_object_iter_value(at);
 		const json_t *first = json_array_get(value, 0);

@@ -66,7 +66,7 @@ client_rrl(void *arg, const struct tsig_state *tsig)
 	if (rrl == RRL_PASS)
 		return rrl;
 	counter_add(&own->stats->queries
-			 .counters[rrl == RRL_SLIP ? QUERY_COUNTER_slipped : QUERY_COUNTER_dropped],
+			.counters[rrl == RRL_SLIP ? QUERY_COUNTER_slipped : QUERY_COUNTER_dropped],
 	    1);
 	log_limited(own, LOG_RATE_LIMITED);
 	return rrl;

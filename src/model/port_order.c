@@ -7,10 +7,7 @@
 
 #include <string.h>
 
-#define PRIVATE(label)                                                                             \
-	{                                                                                          \
-		(const uint8_t *)"\11_registry" label, sizeof label + 9                            \
-	}
+#define PRIVATE(label) { (const uint8_t *)"\11_registry" label, sizeof label + 9 }
 const struct blob order_book_owner = PRIVATE("\7_orders");
 const struct blob order_subtree = PRIVATE("\6_order");
 const struct blob order_values_subtree = PRIVATE("\7_values");

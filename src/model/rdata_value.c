@@ -45,13 +45,13 @@ copy_string(struct writer *out, const char *text)
 	size_t len = 0;
 
 	for (text += is_quoted; *text != '\0' && strchr(is_quoted ? "\"" : spaces, *text) == NULL;
-	     text++) {
+	    text++) {
 		unsigned byte = (uint8_t)*text;
 		if (byte == '\\' && strspn(text + 1, digits) >= 3) {
 			byte = decimal(text + 1, 3);
 			text += 3;
 		} else if (byte == '\\' && text[1] != '\0') {
-			byte = (uint8_t) * ++text;
+			byte = (uint8_t)*++text;
 		}
 		if (byte > UINT8_MAX || len == sizeof bytes)
 			return NULL;

@@ -10,10 +10,7 @@
 #include <string.h>
 
 /* A label with its length byte, as it appears in an owner. */
-#define LABEL(text)                                                                                \
-	{                                                                                          \
-		(const uint8_t *)text, sizeof text - 1                                             \
-	}
+#define LABEL(text) { (const uint8_t *)text, sizeof text - 1 }
 const struct blob whois_subtree = LABEL("\1w");
 const struct blob pin_subtree = LABEL("\11_registry\4_pin");
 static const struct blob label_registry = LABEL("\11_registry");

@@ -126,7 +126,7 @@ void
 conns_make_ready_due(struct thread *thread)
 {
 	for (struct conn *conn = thread->tcp.lists[LIST_READY].first; conn != NULL;
-	     conn = conn->next)
+	    conn = conn->next)
 		tickets_make_due(&thread->tickets, conn);
 }
 

@@ -69,7 +69,7 @@ history_quota_advance(struct history_quota *quota, uint64_t now_ms)
 	for (size_t i = 0; i < ENTRIES; i++) {
 		struct daily_usage *usage = &quota->entries[i].usage;
 		for (uint64_t n = hour - quota->hour; n > 0 && total_bytes(*usage) >= 2 * DAY_HOURS;
-		     n--) {
+		    n--) {
 			usage->history_bytes -= usage->history_bytes / DAY_HOURS;
 			usage->written_bytes -= usage->written_bytes / DAY_HOURS;
 			usage->wasted_bytes -= usage->wasted_bytes / DAY_HOURS;

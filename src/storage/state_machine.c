@@ -287,7 +287,7 @@ static void
 count_accounts(struct state_machine *machine)
 {
 	for (const struct candidate_account *account = machine->next.accounts; account != NULL;
-	     account = account->next)
+	    account = account->next)
 		(void)image_count_private(
 		    machine->image, account->ocn, account->bytes, account->aging);
 	machine->next.accounts = NULL;

@@ -168,7 +168,7 @@ vital_files_repair(struct vital_files *files, struct reason *damage, struct reas
 		status = ERR_NOT_FOUND;
 	} else if (files->tls[0] != '\0') {
 		for (const char *const *name = snapshot_files; *name != NULL && status == OK;
-		     name++)
+		    name++)
 			status = repair_file(files, *name, damage, reason);
 	}
 	pthread_mutex_unlock(&files->mutex);

@@ -566,7 +566,7 @@ image_replay(struct state_machine *machine, const struct journal_config *journal
 	if (status == OK && memcmp(&replay.hash, &machine->at.hash, sizeof replay.hash) != 0)
 		status = ERR_DIVERGED;
 	for (const struct private_change *saved = replay.newest; saved != NULL && status == OK;
-	     saved = saved->older)
+	    saved = saved->older)
 		status = state_machine_count_stored(machine, &saved->change);
 	if (status != OK) {
 		state_machine_abort(machine);

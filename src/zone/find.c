@@ -315,7 +315,7 @@ serve(const struct digit_node *const *path, struct image_node *node, unsigned n,
 	struct inheritance outer = { 0 };
 
 	for (unsigned left = find_stored_above(path, node->tn, n) | 1u << n; left != 0;
-	     left &= left - 1) {
+	    left &= left - 1) {
 		const unsigned i = (unsigned)__builtin_ctz(left);
 		const struct stored stored = stored_at(base, path, node->tn, i);
 		if (i == n && target == TARGET_NUMBER)
@@ -465,7 +465,7 @@ image_prefixes(const struct image_version *version, struct tn tn)
 	for (unsigned used = 0; ref != 0 && used <= count; used += DIGIT_NODE_SPAN) {
 		const struct digit_node *node = ref_at(base, ref);
 		for (unsigned depth = 0; depth < DIGIT_NODE_SPAN && used + depth <= count;
-		     depth++) {
+		    depth++) {
 			unsigned key = near_key(tn, used, depth);
 			if (digit_node_get(node, GROUP_WILDCARDS, key) != 0)
 				out |= 1u << prefix_position(used + depth, true);
@@ -492,8 +492,7 @@ image_is_delegated(const struct image_version *version, struct tn tn)
 	for (unsigned used = 0; ref != 0 && used < count; used += DIGIT_NODE_SPAN) {
 		const struct digit_node *node = ref_at(base, ref);
 		for (unsigned depth = 1;
-		     node->cuts != 0 && depth <= DIGIT_NODE_SPAN && used + depth <= count;
-		     depth++) {
+		    node->cuts != 0 && depth <= DIGIT_NODE_SPAN && used + depth <= count; depth++) {
 			uint32_t data;
 			if (depth == DIGIT_NODE_SPAN)
 				data = digit_node_get(node, GROUP_FAR, tn_triple(tn, used));

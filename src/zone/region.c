@@ -222,8 +222,7 @@ ref_list_push(
 		chunk->next = 0;
 		chunk->n = 0;
 	}
-	chunk->entry[chunk->n++] =
-	    (ref & ~REF_MARK) | (uint64_t) class << 32 | (uint64_t)kind << 48;
+	chunk->entry[chunk->n++] = (ref & ~REF_MARK) | (uint64_t)class << 32 | (uint64_t)kind << 48;
 	return true;
 }
 

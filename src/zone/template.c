@@ -743,7 +743,7 @@ static void
 check_entries(const struct template *template)
 {
 	const struct template_rrset *entry = template_rrsets(template);
-	const size_t end = TEMPLATE_HEAD + (size_t) template->len;
+	const size_t end = TEMPLATE_HEAD + (size_t)template->len;
 	size_t entry_at = sizeof *template;
 	size_t key_at = entry_at + template->n_rrsets * sizeof *entry;
 	size_t bytecode_at = 0;

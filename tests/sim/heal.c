@@ -53,7 +53,7 @@ is_membership_open(const struct world *world)
 	const struct truth *truth = &world->truth;
 
 	for (const struct vote *vote = truth->slots[truth->applied + 1].votes; vote != NULL;
-	     vote = vote->next) {
+	    vote = vote->next) {
 		if (changes_membership(world, vote->value))
 			return true;
 	}

@@ -70,7 +70,7 @@ set_each(struct plan *plan, const char *value, bool (*set)(struct plan *plan, co
 		return false;
 	memcpy(list, value, strlen(value) + 1);
 	for (char *part = strtok_r(list, ",", &rest); part != NULL;
-	     part = strtok_r(NULL, ",", &rest)) {
+	    part = strtok_r(NULL, ",", &rest)) {
 		if (!set(plan, part))
 			return false;
 	}

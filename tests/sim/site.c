@@ -272,8 +272,8 @@ give_fetched(struct world *world, struct site *site, const struct packet *packet
 
 	answer->body.fetched.n = 0;
 	for (; slot >= site->first_slot && slot <= site->zone.at.slot &&
-	     answer->body.fetched.n < FETCHED_MAX;
-	     slot++)
+	    answer->body.fetched.n < FETCHED_MAX;
+	    slot++)
 		answer->body.fetched.values[answer->body.fetched.n++] = truth_value(world, slot);
 	network_send(world, answer);
 }

@@ -7,10 +7,7 @@
 
 #include "base/bytes.h"
 
-#define BYTES(text)                                                                                \
-	{                                                                                          \
-		(const uint8_t *)text, sizeof text - 1                                             \
-	}
+#define BYTES(text) { (const uint8_t *)text, sizeof text - 1 }
 #define BLOB(text) ((struct blob)BYTES(text))
 
 #endif

@@ -18,7 +18,7 @@ enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
 
 #define GROUPS_AT(at)                                                                              \
 	(((at) & (AT_NUMBER | AT_BLOCK) ? GROUP_PROPERTIES : 0) |                                  \
-	    ((at)&AT_WHOIS ? GROUP_SUBSCRIBER : 0))
+	    ((at) & AT_WHOIS ? GROUP_SUBSCRIBER : 0))
 
 /* Clients set x-..., which may stand anywhere, only in public. */
 #define CLIENT_GROUPS(at) ((at) == AT_ANY ? GROUP_PROPERTIES : GROUPS_AT(at))
@@ -27,7 +27,7 @@ enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
 static const struct value_type types[] = {
 #define RECORD_VALUE(name, at, form, label, meaning) { name, form, GROUPS_AT(at), label },
 #define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, label, ...)                   \
-	{ name, (enum value_form)FORM_OF_##valued, (flags)&CLIENT_VALUE ? CLIENT_GROUPS(at) : 0,   \
+	{ name, (enum value_form)FORM_OF_##valued, (flags) & CLIENT_VALUE ? CLIENT_GROUPS(at) : 0, \
 		label },
 #include "model/attribute.def"
 #undef ATTRIBUTE
@@ -38,7 +38,7 @@ const struct value_type *
 value_type_next(const struct value_type *type)
 {
 	for (type = type == NULL ? types : type + 1; type < types + sizeof types / sizeof types[0];
-	     type++) {
+	    type++) {
 		if (type->groups != 0)
 			return type;
 	}

@@ -217,7 +217,7 @@ history_contacts_add(struct history_values *values, json_t *event, const struct 
 		json_object_deln(extensions, (const char *)address.data, address.len);
 	}
 	for (void *at = json_object_iter(extensions); at != NULL;
-	     at = json_object_iter_next(extensions, at))
+	    at = json_object_iter_next(extensions, at))
 		add_contact(event, "extension_contacts", blob_of_text(json_object_iter_key(at)));
 	json_decref(extensions);
 	cancel_link_add_tokens(values->call, event, item->event.order, &own);

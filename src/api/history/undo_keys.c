@@ -17,7 +17,7 @@ undo_keys_find_revocation(struct undo_keys *keys, const struct history_entry *en
 	struct history_event event;
 
 	for (events_begin(&reader, entry->events); events_next(&reader, &event);
-	     events_skip_run(&reader)) {
+	    events_skip_run(&reader)) {
 		if (event.kind == EVENT_KEY_REVOKED &&
 		    blob_is(event.detail, key_format(text, &keys->named)))
 			keys->revoked_at = position_of(entry);
@@ -48,7 +48,7 @@ undo_keys_follow(struct undo_keys *keys, const struct history_entry *entry, bool
 	if (!is_covered && is_visible && entry->key.len > 0 && json_object_size(keys->covered) > 0)
 		is_covered = json_object_get(keys->covered, key_format(text, &entry->key)) != NULL;
 	for (events_begin(&reader, entry->events); events_next(&reader, &event);
-	     events_skip_run(&reader)) {
+	    events_skip_run(&reader)) {
 		const char *name = (const char *)event.detail.data;
 		const size_t len = event.detail.len;
 		if (event.kind != EVENT_KEY_CREATED && event.kind != EVENT_KEY_REVOKED)

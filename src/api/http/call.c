@@ -356,7 +356,7 @@ http_check_members(struct http_call *call, json_t *object, const char *field, co
 	if (!json_is_object(object))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, field, "expected a JSON object");
 	for (void *at = json_object_iter(object); at != NULL;
-	     at = json_object_iter_next(object, at)) {
+	    at = json_object_iter_next(object, at)) {
 		const char *name = json_object_iter_key(at);
 		if (!http_list_has(known, strncmp(name, "x-", 2) == 0 ? "x-" : name))
 			return http_refuse(call, 400, ERROR_CODE_FORMAT, field,

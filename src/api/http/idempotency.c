@@ -126,7 +126,7 @@ hash_request(struct hash *out, struct http_call *call)
 	mix(out, exchange->text.start,
 	    exchange->text.start == NULL ? 0 : writer_len(&exchange->text));
 	for (void *at = json_object_iter(parameters); at != NULL;
-	     at = json_object_iter_next(parameters, at)) {
+	    at = json_object_iter_next(parameters, at)) {
 		mix_text(out, json_object_iter_key(at));
 		mix_text(out, json_string_value(json_object_iter_value(at)));
 	}

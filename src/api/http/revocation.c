@@ -129,7 +129,7 @@ http_revocation_sweep(struct http_server *server)
 		server->swept_keyring = (uintptr_t)keyring;
 		server->swept_ms = now_ms;
 		for (struct http_exchange *at = LIST_FIRST(&server->watched); at != NULL;
-		     at = next) {
+		    at = next) {
 			next = LIST_NEXT(at, watch_entry);
 			if (is_revoked(at, keyring))
 				end_call(at);

@@ -358,8 +358,8 @@ set_soa(struct import *import, struct batch *batch)
 	const uint64_t n_refused = import->counts[EFFECT_REFUSED];
 
 	for (unsigned i = 0; import_goes_on(import) &&
-	     import->counts[EFFECT_REFUSED] == n_refused && soa_differs(import);
-	     i++) {
+	    import->counts[EFFECT_REFUSED] == n_refused && soa_differs(import);
+	    i++) {
 		if (i == SOA_ATTEMPTS)
 			import_interrupt(import, ERR_BUSY,
 			    "the SOA could not be set, because other changes came first");

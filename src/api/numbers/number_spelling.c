@@ -27,7 +27,7 @@ reply_grouped(struct http_call *call, const char *list)
 
 	call->dial_plan.is_unchecked = true; /* they are only displayed */
 	for (char *one = strtok_r(copy, ",", &rest); one != NULL;
-	     one = strtok_r(NULL, ",", &rest)) {
+	    one = strtok_r(NULL, ",", &rest)) {
 		if (n == GROUPED_MAX) {
 			http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 			    "numbers: expected at most %d", GROUPED_MAX);
@@ -171,7 +171,7 @@ http_read_list(struct http_call *call)
 	json_t *items = json_array();
 	for (const struct list_item *item =
 		 spelling_parse_list(&call->arena, blob_of_text(text), layout, plan);
-	     item != NULL && is_good; item = item->next) {
+	    item != NULL && is_good; item = item->next) {
 		struct range numbers = item->spelling.range;
 		is_good = item->error != NULL || http_block_to_range(call, &numbers);
 		json_t *described = describe_item(item, numbers);

@@ -95,8 +95,8 @@ phone_country_of(struct country *out, const char *digits)
 
 	*out = {};
 	for (int i = 0; i < CODE_MAX && out->code[0] == '\0' && digits[0] != '0' &&
-	     digits[i] >= '0' && digits[i] <= '9';
-	     i++) {
+	    digits[i] >= '0' && digits[i] <= '9';
+	    i++) {
 		code = 10 * code + digits[i] - '0';
 		*out = facts_of(code).country;
 	}

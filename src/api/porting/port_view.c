@@ -63,7 +63,7 @@ find_carriers(struct port_reader *reader, const struct image_version *version)
 
 	add_ocn(reader, call->actor.ocn);
 	for (struct owner last = at;
-	     image_next_below(version, blob_of_text("\4_ocn"), owner_blob(&last), &at); last = at) {
+	    image_next_below(version, blob_of_text("\4_ocn"), owner_blob(&last), &at); last = at) {
 		const struct name_class class = name_classify(owner_blob(&at));
 		image_get(version, owner_blob(&at), &call->arena, &node);
 		if (class.kind == NAME_OCN &&
@@ -390,7 +390,7 @@ add_note(json_t *steps, const struct port_view *view, const struct step_note *no
 	json_t *first = NULL;
 
 	for (const struct port_step *step = view->last; step != NULL && at-- > 0;
-	     step = step->earlier) {
+	    step = step->earlier) {
 		if (step->time_ms == note->time_ms && action_equal(&step->action, &note->action))
 			first = json_array_get(steps, at);
 	}

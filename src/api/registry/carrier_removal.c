@@ -54,7 +54,7 @@ find_in_image(struct carrier_search *search, const struct image_version *version
 	struct numbers_walk walk;
 
 	for (struct owner last = at;
-	     image_next_below(version, blob_of_text("\4_ocn"), owner_blob(&last), &at); last = at) {
+	    image_next_below(version, blob_of_text("\4_ocn"), owner_blob(&last), &at); last = at) {
 		const struct name_class other = name_classify(owner_blob(&at));
 		struct blob successor;
 		struct node node;

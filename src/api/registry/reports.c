@@ -402,7 +402,7 @@ add_top(json_t *top, json_t *carriers, const char *column)
 		const char *best = NULL;
 		json_int_t most = 0;
 		for (void *at = json_object_iter(rest); at != NULL;
-		     at = json_object_iter_next(rest, at)) {
+		    at = json_object_iter_next(rest, at)) {
 			const json_t *row = json_object_iter_value(at);
 			const json_int_t n = json_integer_value(json_object_get(row, column));
 			if (n > most ||

@@ -98,7 +98,7 @@ forward_result_write(struct arena *arena, const struct forward_result *result)
 	struct writer w = writer_make(arena_alloc(arena, cap), cap);
 
 	write_u64(&w, result->tag);
-	write_u8(&w, (uint8_t) - (int)result->status);
+	write_u8(&w, (uint8_t)-(int)result->status);
 	write_u32(&w, result->leader);
 	write_u64(&w, result->slot);
 	write_bytes(&w, &result->hash, sizeof result->hash);

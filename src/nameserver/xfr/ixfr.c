@@ -17,7 +17,7 @@ put_names(struct ixfr *ixfr, struct pack *pack)
 		unsigned n = 0;
 		for (struct blob rest = ixfr->stage == STAGE_REMOVED ? ixfr->at->before :
 								       ixfr->at->after;
-		     rrset_next(&rest, &rrset);) {
+		    rrset_next(&rest, &rrset);) {
 			if (owner.len == 0 && rrset.type == TYPE_SOA)
 				continue;
 			while (rrset_next_rdata(&rrset.rdatas, &rdata)) {

@@ -298,8 +298,8 @@ advance(struct signed_xfr *xfr)
 	require(xfr->batch == NULL);
 	arena_reset(&xfr->arena);
 	for (unsigned n = 0; n < BATCH_NAMES && !xfr->is_walked &&
-	     n_signatures < BATCH_SIGNATURES && xfr->arena.total < BATCH_BYTES;
-	     n++) {
+	    n_signatures < BATCH_SIGNATURES && xfr->arena.total < BATCH_BYTES;
+	    n++) {
 		for (*end = next_records(xfr); *end != NULL; end = &(*end)->next)
 			n_signatures += (*end)->key != NULL;
 	}

@@ -96,7 +96,7 @@ stale_ports_end(struct stale_ports *ports, struct engine *engine, struct reason 
 	if (status == OK)
 		status = store_walk(store, pin_subtree, collect, ports, reason);
 	for (const struct stale_order *stale = ports->orders; stale != NULL && status == OK;
-	     stale = stale->next)
+	    stale = stale->next)
 		status = cancel_order(engine, &stale->order.id, reason);
 	return status == OK ? void_codes(engine, ports->codes, reason) : status;
 }

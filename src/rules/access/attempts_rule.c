@@ -88,7 +88,7 @@ put_attempts(struct validation *validation, struct write_set_name *name,
 	struct write_set_rrset *set = write_set_find(write_set, name, TYPE_ATTEMPTS_RECORD);
 
 	for (struct write_set_record **at = set == NULL ? NULL : &set->records;
-	     at != NULL && *at != NULL;) {
+	    at != NULL && *at != NULL;) {
 		struct attempts_record old;
 		if (attempts_decode(&old, (*at)->rdata) != OK ||
 		    strcmp(old.ocn, record->ocn) == 0 ||

@@ -77,7 +77,7 @@ authority_check(struct validation *validation)
 		return OK;
 	/* Names loaded during the loop are prepended, so it skips them. */
 	for (struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	    name = name->next) {
 		if (!name->is_targeted || !write_set_has_explicit(name))
 			continue;
 		enum status status = check_name(validation, name);

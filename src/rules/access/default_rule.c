@@ -81,7 +81,7 @@ default_rule_apply(struct validation *validation)
 	if (validation_is_privileged(validation))
 		return OK;
 	for (struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	    name = name->next) {
 		if (!name->is_written || write_set_class(name)->kind != NAME_OCN)
 			continue;
 		for (size_t i = 0; i < N_DEFAULTS && status == OK; i++) {

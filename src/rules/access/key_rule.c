@@ -443,7 +443,7 @@ follow_creators(struct validation *validation, size_t at, const char *ocn)
 		if (!validation_is_privileged(validation))
 			status = validation_charge(validation, at, set->count);
 		for (const struct write_set_record *entry = set->records;
-		     entry != NULL && status == OK; entry = entry->next) {
+		    entry != NULL && status == OK; entry = entry->next) {
 			struct blob key = key_list_decode(entry->rdata);
 			if (key.len > 0)
 				status = follow_creator(&n_revoked, validation, at, key);
@@ -490,7 +490,7 @@ index_users(struct validation *validation)
 	/* two passes, so that one request can move a user to another key */
 	for (enum moment moment = BEFORE; moment <= NOW; moment++) {
 		for (struct write_set_name *name = validation->write_set.names;
-		     name != NULL && status == OK; name = name->next) {
+		    name != NULL && status == OK; name = name->next) {
 			if (name->is_written && owner_is_at_or_below(name->owner, key_subtree()) &&
 			    (moment == NOW ? read_now(&key, validation, name) :
 					     key_read(&key, name->before.rrsets)) == OK)
@@ -509,7 +509,7 @@ key_rule_cascade(struct validation *validation)
 
 	/* names loaded during the loop are prepended, so it skips them */
 	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL && status == OK; name = name->next) {
+	    name != NULL && status == OK; name = name->next) {
 		if (name->is_written && owner_is_at_or_below(name->owner, key_subtree()) &&
 		    read_now(&key, validation, name) == OK) {
 			has_keys = true;
@@ -558,7 +558,7 @@ enum status
 key_rule_records(struct validation *validation)
 {
 	for (const struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	    name = name->next) {
 		if (!name->is_written || !owner_is_at_or_below(name->owner, key_subtree()))
 			continue;
 		enum status status = check_record(validation, name);

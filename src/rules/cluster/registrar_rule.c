@@ -131,7 +131,7 @@ registrar_rule_apply(struct validation *validation)
 	struct registrar_record now;
 
 	for (struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	    name = name->next) {
 		if (!name->is_written || !owner_is_at_or_below(name->owner, registrar_subtree()))
 			continue;
 		if (changed != NULL)

@@ -82,7 +82,7 @@ secrets_rule_check(struct validation *validation)
 	enum status status = OK;
 
 	for (const struct write_set_name *name = validation->write_set.names;
-	     name != NULL && status == OK; name = name->next) {
+	    name != NULL && status == OK; name = name->next) {
 		if (!name->is_written)
 			continue;
 		if (blob_equal(name->owner, secrets_owner))

@@ -24,7 +24,7 @@ ds_error(struct validation *validation, struct write_set_name *name)
 	bool is_added = false;
 	const struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_DS);
 	for (const struct write_set_record *record = set != NULL ? set->records : NULL;
-	     record != NULL; record = record->next)
+	    record != NULL; record = record->next)
 		is_added = is_added || record->is_added;
 	if (is_added && name->owner.len == 0)
 		return "the DS of the zone belongs in the parent zone";

@@ -51,7 +51,7 @@ version_rule_check(struct validation *validation)
 	    validation->env->peers.versions == NULL)
 		return OK;
 	for (const struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	    name = name->next) {
 		if (blob_equal(name->owner, version_owner) &&
 		    !blob_equal(name->before.rrsets, name->now.rrsets))
 			return check_members(validation, name);

@@ -28,7 +28,7 @@ attribute_now(const struct write_set_name *name, enum attribute_id id, struct bl
 		if (set->type != TYPE_TXT)
 			continue;
 		for (const struct write_set_record *record = set->records; record != NULL;
-		     record = record->next) {
+		    record = record->next) {
 			if (attribute_is(record->rdata, id, value))
 				return true;
 		}

@@ -111,7 +111,7 @@ order_details_rule_apply(struct validation *validation)
 	if (validation->command != NULL)
 		status = file_command(validation, validation->command);
 	for (const struct closed_order *closed = validation->closed_orders;
-	     closed != NULL && status == OK; closed = closed->next) {
+	    closed != NULL && status == OK; closed = closed->next) {
 		struct order_details file;
 		status = order_details_load(&file, &source, &closed->id);
 		if (status == OK)

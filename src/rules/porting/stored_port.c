@@ -388,12 +388,12 @@ stored_port_guard(struct validation *validation)
 	if (status != OK || book.n_porting == 0)
 		return status;
 	for (const struct write_set_name *name = validation->write_set.names;
-	     name != NULL && status == OK; name = name->next) {
+	    name != NULL && status == OK; name = name->next) {
 		if (name->is_targeted || name->is_reverted)
 			status = guard_number(validation, orders_number_of(name->owner));
 	}
 	for (const struct pin_change *change = validation->pins; change != NULL && status == OK;
-	     change = change->next)
+	    change = change->next)
 		status = guard_number(validation, change->number);
 	return status;
 }

@@ -124,7 +124,7 @@ check_name(struct validation *validation, struct write_set_name *name, struct ce
 	if (!can_move && kind != NAME_WHOIS_NUMBER && kind != NAME_OCN)
 		return OK;
 	for (const struct write_set_record *record = set->records; record != NULL && status == OK;
-	     record = record->next) {
+	    record = record->next) {
 		if (!record->is_added)
 			continue;
 		if (can_move && !is_link(record->rdata))
@@ -150,7 +150,7 @@ certificate_rule_check(struct validation *validation)
 	if (validation->env->read_certificate == NULL)
 		return OK;
 	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL && status == OK; name = name->next) {
+	    name != NULL && status == OK; name = name->next) {
 		if (name->is_written && !name->is_reverted && write_set_has_type(name, TYPE_CERT))
 			status = check_name(validation, name, &last);
 	}

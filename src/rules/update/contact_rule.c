@@ -285,7 +285,7 @@ contact_rule_apply(struct validation *validation)
 	    contact_log_number(&number, &command->given.id))
 		status = prune(validation, number, false);
 	for (const struct order_note *note = validation->order_notes; note != NULL;
-	     note = note->next) {
+	    note = note->next) {
 		const struct port_order *order = &note->order;
 		if (command == NULL || command->verb != VERB_ORDER || !order_has_links(order))
 			continue;
@@ -293,7 +293,7 @@ contact_rule_apply(struct validation *validation)
 			status = backdate(validation, order->numbers[i].tn);
 	}
 	for (struct write_set_name *name = validation->write_set.names;
-	     name != NULL && status == OK; name = name->next) {
+	    name != NULL && status == OK; name = name->next) {
 		if (!name->is_written)
 			continue;
 		const struct name_class *class = write_set_class(name);

@@ -33,7 +33,7 @@ static enum status
 check_request(struct validation *validation, const struct write_set_name *cut)
 {
 	for (const struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	    name = name->next) {
 		if (owner_is_at_or_below(name->owner, cut->owner) && holder_is_explicit_now(name))
 			return refuse_held(validation, cut, name->owner);
 	}
@@ -115,7 +115,7 @@ enum status
 delegation_check(struct validation *validation)
 {
 	for (struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	    name = name->next) {
 		if (!name->is_targeted)
 			continue;
 		enum status status = check_name(validation, name);

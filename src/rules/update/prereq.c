@@ -386,7 +386,7 @@ prereq_check(struct validation *validation)
 	/* RFC 2136 3.2.3: the RRsets must be equal, so no record may be left
 	 * that no prerequisite named */
 	for (const struct write_set_name *name = validation->write_set.names; name != NULL;
-	     name = name->next) {
+	    name = name->next) {
 		for (const struct prereq_set *set = name->prereqs; set != NULL; set = set->next) {
 			if (set->n_named != set->rrset.count)
 				return fail(validation, set->at, ERROR_CODE_PREREQ_RRSET_MISSING);

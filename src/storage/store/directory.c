@@ -62,7 +62,7 @@ check_empty(const struct store *store, struct reason *reason)
 		return errno == ENOTDIR ? ERR_NOT_OURS : ERR_IO;
 	}
 	for (struct dirent *e = readdir(directory); e != NULL && status == OK;
-	     e = readdir(directory)) {
+	    e = readdir(directory)) {
 		if (strcmp(e->d_name, ".") == 0 || strcmp(e->d_name, "..") == 0 ||
 		    strcmp(e->d_name, "FORMAT.new") == 0)
 			continue;

@@ -25,7 +25,7 @@ store_expire(struct store *store, uint64_t slot, uint64_t keep_len, struct reaso
 		if (store->has_failed)
 			error = DB_NOTFOUND;
 		for (int i = 0;
-		     i < ROWS_PER_PAUSE && error == 0 && store_changes_len(store) > keep_len; i++)
+		    i < ROWS_PER_PAUSE && error == 0 && store_changes_len(store) > keep_len; i++)
 			error = changes_delete_first(store, slot, at.slot);
 		if (error != 0 && error != DB_NOTFOUND)
 			env_fail(store, error, "remove old changes");

@@ -47,7 +47,7 @@ struct index_entries {
 		uint64_t number;
 		uint32_t tag;
 		uint64_t mark;
-	} * at;
+	} *at;
 	size_t n;
 	size_t cap;
 };

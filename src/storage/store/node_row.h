@@ -43,7 +43,7 @@ struct node_entries {
 	struct node_entry {
 		struct blob owner;
 		struct blob value;
-	} * at;
+	} *at;
 	size_t n;
 	size_t cap;
 };

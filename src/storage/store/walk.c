@@ -188,7 +188,7 @@ walk_all(struct walk *walk, store_walk_fn *each, void *arg, struct reason *reaso
 		if (status == OK && walk->piece != NULL)
 			status = walk->piece(arg, &at);
 		for (const struct found *found = walk->found; found != NULL && status == OK;
-		     found = found->next) {
+		    found = found->next) {
 			/* a walk of the whole store only copies or counts records */
 			if (walk->subtree.len == 0 ||
 			    private_records_are_readable(found->owner, found->node.rrsets)) {

@@ -157,7 +157,7 @@ check_list(bool has_columns, const char *text, const char *expected)
 	for (const struct list_item *item = spelling_parse_list(&arena, blob_of_text(text),
 		 has_columns ? LIST_MIXED : LIST_NUMBERS,
 		 &(struct dial_plan){ .find = find_entry });
-	     item != NULL; item = item->next) {
+	    item != NULL; item = item->next) {
 		if (item->error != NULL)
 			strcat(found, "!");
 		else

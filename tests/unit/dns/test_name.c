@@ -564,7 +564,7 @@ owner_compare__random_triples__below_stays_together(void **state)
 		int ab = owner_compare(b[0], b[1]);
 		int bc = owner_compare(b[1], b[2]);
 		assert_int_equal(ab == 0, blob_equal(b[0], b[1]));
-		assert_int_equal(ab<0, owner_compare(b[1], b[0])> 0);
+		assert_int_equal(ab < 0, owner_compare(b[1], b[0]) > 0);
 		if (ab > 0 || bc > 0)
 			continue;
 		assert_true(owner_compare(b[0], b[2]) <= 0);

@@ -6,10 +6,7 @@
 #include "model/rrset.h"
 #include "dns/rdata.h"
 
-#define RECORD(t, text)                                                                            \
-	{                                                                                          \
-		.type = (t), .rdata = {(const uint8_t *)(text), sizeof(text) - 1 }                 \
-	}
+#define RECORD(t, text) { .type = (t), .rdata = { (const uint8_t *)(text), sizeof(text) - 1 } }
 
 /* The record that names the account counts, else ocn=; readers see neither more
  * nor less than the other records. */

@@ -370,10 +370,7 @@ struct patch {
 	size_t len;
 };
 
-#define PATCH(at, text)                                                                            \
-	{                                                                                          \
-		at, text, sizeof text - 1                                                          \
-	}
+#define PATCH(at, text) { at, text, sizeof text - 1 }
 
 /* Rule: values that validation never produces are refused. The offsets are
  * those of a changeset with one transaction, which changes 1 and 1.2. */

@@ -21,7 +21,7 @@
 #define BIT(i) (1u << (i))
 #define EACH_NAME(i, set)                                                                          \
 	for (unsigned i = 0; i < NAMES; i++)                                                       \
-		if (((set)&BIT(i)) != 0)
+		if (((set) & BIT(i)) != 0)
 #define EACH_ORDER(o)                                                                              \
 	for (struct order *o = model.orders; o < model.orders + NAMES; o++)                        \
 		if (o->names != 0)

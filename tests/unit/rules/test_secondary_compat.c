@@ -7,10 +7,7 @@
 #include "dns/rdata.h"
 #include "rules/update/secondary_compat.h"
 
-#define DATA(text)                                                                                 \
-	{                                                                                          \
-		(const uint8_t *)text, sizeof text - 1                                             \
-	}
+#define DATA(text) { (const uint8_t *)text, sizeof text - 1 }
 #define NAPTR(len, regexp) DATA("\0\1\0\1\1u\0" len regexp "\0")
 
 /* One row for each rule: accepted, refused. */

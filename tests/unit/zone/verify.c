@@ -256,7 +256,7 @@ check_node(struct checker *c, uint32_t ref, unsigned level)
 		unsigned key = 0;
 		uint32_t value = 0;
 		for (unsigned i = 0; !c->is_bad && digit_node_entry(node, g, i, &key, &value);
-		     i++) {
+		    i++) {
 			if (digit_node_get(node, g, key) != value)
 				bad(c, "entry not found by its key", ref);
 			else
@@ -341,11 +341,11 @@ check_templates(struct checker *c)
 		while (ref != 0 && !c->is_bad) {
 			const struct template *template = ref_at(c->base, ref);
 			n++;
-			claim(c, ref, TEMPLATE_HEAD + (size_t) template->len, "template");
+			claim(c, ref, TEMPLATE_HEAD + (size_t)template->len, "template");
 			if (!c->is_bad && template->refcount != c->refcount[ref])
 				bad(c, "count of users of template", ref);
 			if (!c->is_bad)
-				count_bytes(c, ref, TEMPLATE_HEAD + (size_t) template->len);
+				count_bytes(c, ref, TEMPLATE_HEAD + (size_t)template->len);
 			ref = template->next;
 		}
 	}

@@ -1755,7 +1755,7 @@ store_submit__random_changes__same_as_a_model(void **state)
 	for (unsigned round = 0; round < 24; round++) {
 		const unsigned from = random_below(&random, MODEL_NAMES);
 		for (unsigned i = from; i < MODEL_NAMES;
-		     i += 1 + random_below(&random, 1 + round % 3 * 9)) {
+		    i += 1 + random_below(&random, 1 + round % 3 * 9)) {
 			const struct blob new =
 			    round % 7 == 6 ? nothing : random_rrsets(f, &random);
 			change(f, model.owners[i], model.rrsets[i], new);
