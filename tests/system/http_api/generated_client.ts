@@ -29,13 +29,20 @@ async function decided<T>(
 const { numbers, pins } = await decided(params =>
 	first.POST('/v1/numbers', {
 		params,
-		body: { numbers: [number], set: { properties: { route: 'sip:{number}@first.example' }, pin: 'random' } },
+		body: {
+			numbers: [number],
+			set: { properties: { route: 'sip:{number}@first.example' }, pin: 'random' },
+		},
 	}),
 );
 const port = await decided(params =>
 	second.POST('/v1/ports', {
 		params,
-		body: { numbers, pin: pins?.[number], set: { properties: { route: 'sip:{digits}@second.example' } } },
+		body: {
+			numbers,
+			pin: pins?.[number],
+			set: { properties: { route: 'sip:{digits}@second.example' } },
+		},
 	}),
 );
 const { data } = await first.GET('/v1/numbers/{number}', { params: { path: { number } } });
