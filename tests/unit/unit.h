@@ -20,12 +20,19 @@
 #define assert_true(condition)                                                                     \
 	((condition) ? (void)0 : (_assert_true(0, #condition, __FILE__, __LINE__), abort()))
 
+/* Ends a test that cannot run here. contrib/check reports the reason. */
+#define SKIP_TEST(why)                                                                             \
+	do {                                                                                       \
+		print_message("skipped: %s\n", why);                                               \
+		skip();                                                                            \
+	} while (0)
+
 /* Begins a test that needs much data or many rounds. contrib/check without
  * --all leaves it out; builds with sanitizers run it. */
 #define SLOW_TEST()                                                                                \
 	do {                                                                                       \
 		if (getenv("CHECK_QUICK") != NULL)                                                 \
-			skip();                                                                    \
+			SKIP_TEST("slow, runs in contrib/check --all");                            \
 	} while (0)
 
 /* Two structs have the same in a member, which has no padding: the bytes

@@ -18,20 +18,17 @@ import dns.rdatatype
 from fixtures import fixture, stock, update_fixture as uf, wire
 
 
-def setUpModule():
-    global registrar, key
-    registrar = fixture.Registrar()
-    registrar.init("--ns", "ns1=127.0.0.1", "--serial", "100")
-    registrar.start().hurry_hasher()
-    key = uf.authority(registrar)
-
-
-def tearDownModule():
-    registrar.stop()
-
-
 class Case(unittest.TestCase):
     fresh = itertools.count(1)
+
+    @classmethod
+    def setUpClass(cls):
+        global registrar, key
+        registrar = fixture.Registrar()
+        registrar.init("--ns", "ns1=127.0.0.1", "--serial", "100")
+        registrar.start().hurry_hasher()
+        cls.addClassCleanup(registrar.stop)
+        key = uf.authority(registrar)
 
     def name(self):
         """A name that nobody has used."""

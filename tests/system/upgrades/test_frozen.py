@@ -112,10 +112,7 @@ class Release:
         self.assert_secrets_work()
 
 
-def load_tests(loader, tests, _pattern):
-    """A class for each folder, such as Release_1_0."""
-    for folder in sorted(pathlib.Path(frozen.RELEASES).glob("[0-9]*")):
-        tests.addTests(loader.loadTestsFromTestCase(type(
-            "Release_" + folder.name.replace(".", "_"), (Release, unittest.TestCase),
-            {"folder": folder})))
-    return tests
+# A class for each folder, such as Release_1_0
+for path in pathlib.Path(frozen.RELEASES).glob("[0-9]*"):
+    title = "Release_" + path.name.replace(".", "_")
+    globals()[title] = type(title, (Release, unittest.TestCase), {"folder": path})

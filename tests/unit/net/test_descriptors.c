@@ -24,7 +24,7 @@ descriptors_for_clients__soft_limit_low__raised(void **state)
 	(void)state;
 	assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
 	if (limit.rlim_max < 4096)
-		skip();
+		SKIP_TEST("needs 4096 open files: raise ulimit -Hn");
 	set_limit(256, limit.rlim_max);
 	assert_int_equal(descriptors_for_clients(1024, 1), 1024);
 	assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);

@@ -306,7 +306,7 @@ file_check_owner__of_another_user__refused(void **state)
 
 	(void)state;
 	if (geteuid() != 0)
-		skip(); /* only root can give a file away */
+		SKIP_TEST("needs root, to give a file away");
 	assert_int_equal(file_replace(&file_ops_system, path, "a", 1, &reason), OK);
 	assert_int_equal(chown(path, 12345, 12345), 0);
 	assert_int_equal(file_check_owner(path, &reason), ERR_REFUSED);

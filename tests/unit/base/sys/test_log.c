@@ -266,7 +266,7 @@ log_event__terminal_stopped__does_not_wait(void **state)
 
 	(void)state;
 	if (terminal < 0 || grantpt(terminal) != 0 || unlockpt(terminal) != 0)
-		skip();
+		SKIP_TEST("needs a pseudoterminal");
 	pid_t child = fork();
 	if (child == 0) {
 		(void)alarm(20); /* ends the child if it blocks */
