@@ -11,7 +11,7 @@
  *	         22  1  purpose of the connection, enum peer_purpose
  *	         23  4  fingerprint of the shared configuration, or 0
  *	         27  1  length of what follows, 0 to 31
- *	         28     version of the sender's program, such as "0.1.0":
+ *	         28     version of the sender's program, such as "1.0.0":
  *	                letters, digits and . + - ~
  *	REFUSAL   0  1  enum peer_refusal
  */
