@@ -271,7 +271,7 @@ affects_leftovers(const struct undo_job *job, const struct history_entry *entry)
 	struct history_event event;
 
 	for (events_begin(&reader, entry->events); events_next(&reader, &event);
-	     events_skip_run(&reader)) {
+	    events_skip_run(&reader)) {
 		if (history_event_is_setting(event.kind) ||
 		    (job->is_by_key && leftovers_may_copy(&event)))
 			return true;
