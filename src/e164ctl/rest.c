@@ -31,9 +31,10 @@ enum {
 	CONNECT_MS = 5000,
 	PROBE_MS = 3000, /* for one of several registrars to show life */
 	SILENCE_S = 90,  /* for another registrar to begin a JSON answer */
-	ROUNDS = 3,      /* through all URLs, while they answer 503 */
+	ROUNDS = 3,      /* through all URLs, while they answer 502 to 504 */
 	ROUND_PAUSE_MS = 500,
-	BUSY_TRIES = 5, /* while the caller's own account is at its limit */
+	PROXY_PAUSE_MS = 1500, /* a proxy needs a probe to fail over */
+	BUSY_TRIES = 5,        /* while the caller's own account is at its limit */
 	BUSY_PAUSE_MS = 1000,
 };
 
@@ -422,7 +423,12 @@ explain_problem(const struct tool *tool, struct rest_call *call)
 	const char *code = rest_text(call->answer, "code");
 	char *detail = tool_reword(tool, rest_text(call->answer, "detail"));
 
-	if (code[0] == '\0')
+	if (call->status == 502 || call->status == 504)
+		SET_ERROR(call,
+		    "%s got no answer from a registrar (HTTP %ld); a change may still have been "
+		    "made",
+		    tool->rest->urls[tool->rest->current], call->status);
+	else if (code[0] == '\0')
 		SET_ERROR(call, "%s does not answer as a registrar (HTTP %ld)",
 		    tool->rest->urls[tool->rest->current], call->status);
 	else if (call->status == 401 && tool->conf != NULL)
@@ -555,9 +561,10 @@ try_servers(const struct tool *tool, struct rest_call *call)
 			rest->current = (rest->current + 1) % rest->n_urls;
 		if (!may_repeat || i % rest->n_urls != 0)
 			continue;
-		if (!is_up || tool->conf != NULL || i == ROUNDS * rest->n_urls)
+		const bool is_proxy_up = call->status >= 502;
+		if ((!is_up && !is_proxy_up) || tool->conf != NULL || i == ROUNDS * rest->n_urls)
 			break;
-		duration_sleep(ROUND_PAUSE_MS);
+		duration_sleep(is_up ? ROUND_PAUSE_MS : PROXY_PAUSE_MS);
 	}
 	SET(rest, HTTPHEADER, NULL);
 	curl_slist_free_all(headers);

@@ -69,7 +69,8 @@ class Conventions(unittest.TestCase):
                  "12015550100", "--ocn", "1510")
 
     def test_a_busy_server_is_tried_again(self):
-        answers = [(503, b'{"code": "busy"}'), (429, b'{"code": "busy"}'),
+        """So is a proxy that has not failed over yet."""
+        answers = [(502, b""), (503, b'{"code": "busy"}'), (429, b'{"code": "busy"}'),
                    (200, b'{"items": []}')]
 
         class Busy(http.server.BaseHTTPRequestHandler):
