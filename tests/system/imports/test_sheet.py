@@ -244,6 +244,20 @@ class LaterImports(Registry):
                 self.ctl("unset", *words)
         self.assertEqual({self.served(12015550110 + i)[1] for i in range(10)}, {"new"})
 
+    def test_a_sheet_names_the_numbers_that_do_not_follow_their_range(self):
+        def warned():
+            return re.findall(r"(\S+) lies inside", self.sheet(text))
+
+        text = "first,last,number,route\n2015550100,2015550199,,sip:x@a\n,,+1201556*,sip:x@a\n"
+        self.sheet(text)
+        for prefix in "+1201555", "+1201556":
+            self.ctl("set", prefix + "0101", "route=sip:x@b")
+            self.ctl("set", prefix + "0102", "cnam=X")
+            self.ctl("release", prefix + "0103")
+        self.assertEqual(warned(), ["+12015550101", "+12015550103"])
+        text += ",,2015550101,sip:x@b\n,,2015550103,\n"
+        self.assertEqual(warned(), [])
+
     def test_an_undone_import_leaves_nothing_to_the_next(self):
         self.undo(self.load("number,ocn,cnam,zip\n2015550100,A,X,1\n+1201556*,A,X,\n"))
         self.load("number,ocn,route\n2015550100,B,sip:x@b\n2015560000,B,sip:x@b\n")
