@@ -221,11 +221,18 @@ class Extensions(Registry):
         self.ctl("reinstate", "+493023456")
         self.assertEqual(self.routes(), ["main", "fax"])
 
+    def test_a_number_stays_while_its_extension_has_a_row(self):
+        self.sheet(self.OTHER + self.MAIN + self.FAX)
+        for row in "", self.MAIN.replace("56", "57"):
+            said = self.sheet(self.OTHER + row + self.FAX, expect=1)
+            self.assertIn("its extension +49302345699", said)
+            self.assertEqual(self.routes(), ["main", "fax"])
+
     def test_an_undo_restores_a_number_that_a_longer_or_shorter_one_has_replaced(self):
         self.sheet(self.OTHER + self.MAIN)
         self.ctl("set", "+49302345699", "route=sip:x@fax")
         for row in "030 234566,sip:x@typo,10-12\n", "030 2345,sip:x@typo,8-12\n", self.FAX:
-            said = self.sheet(self.OTHER + row)
+            said = self.sheet(self.OTHER + row, *["--force"] * (row == self.FAX))
             self.assertEqual("+49302345699: this extension is removed" in said, row != self.FAX)
             self.undo(said)
             self.assertEqual(self.routes(), ["main", "fax"], row)
