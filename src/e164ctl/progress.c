@@ -68,7 +68,7 @@ progress_show(struct progress *progress, uint64_t count, uint64_t part, uint64_t
 	if (fraction > 1)
 		fraction = 1;
 	if (progress->is_terminal) {
-		size_t full = (size_t)(fraction * BAR_WIDTH);
+		size_t full = (size_t)(fraction * (double)BAR_WIDTH);
 		memset(bar, ' ', BAR_WIDTH);
 		memset(bar, '=', full);
 		bar[BAR_WIDTH] = '\0';

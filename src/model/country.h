@@ -20,8 +20,10 @@ extern const struct blob country_owner;
 /* Read a code in either case. @return false: no country with a numbering plan has it. */
 bool country_parse(char out[COUNTRY_TEXT], const char *text);
 
+#ifndef __cplusplus /* which would need the definition of the result */
 /* Make the change that adds the record, in arena. @param code COUNTRY_LEN capital letters. */
 struct request_rr country_change(struct arena *arena, const char *code);
+#endif
 
 /* Find the code in the records at country_owner. @return false: there is not exactly one. */
 bool country_read(char out[COUNTRY_TEXT], struct blob rrsets);

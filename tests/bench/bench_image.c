@@ -208,7 +208,7 @@ answer(const struct image_version *version, const struct qname *qname, uint8_t *
 static double
 ns_each(double start)
 {
-	return (cpu_s() - start) / LOOKUPS * 1e9;
+	return (cpu_s() - start) / (double)LOOKUPS * 1e9;
 }
 
 static void
@@ -237,16 +237,16 @@ look_up(const struct image *image, const struct stock *stock)
 		double start = cpu_s();
 		for (size_t i = 0; i < LOOKUPS; i++)
 			image_find(version, &qnames[i], &match);
-		find_ns += ns_each(start) / LAPS;
+		find_ns += ns_each(start) / (double)LAPS;
 		start = cpu_s();
 		for (size_t i = 0; i < LOOKUPS; i++)
 			(void)answer(version, &qnames[i], out, sizeof out);
-		both_ns += ns_each(start) / LAPS;
+		both_ns += ns_each(start) / (double)LAPS;
 		start = cpu_s();
 		size_t zero = 0;
 		for (size_t i = 0; i < LOOKUPS; i++)
 			zero = answer(version, &qnames[i + zero], out, sizeof out);
-		alone_ns += ns_each(start) / LAPS;
+		alone_ns += ns_each(start) / (double)LAPS;
 	}
 	printf("  look-up %.0f ns, and 2 NAPTR written %.0f ns; each waiting for the one before: "
 	       "%.0f ns\n",
@@ -282,7 +282,7 @@ patch(struct image *image, const struct stock *stock)
 		spent += cpu_s() - start;
 		arena_reset(&arena);
 	}
-	printf("  one change, begin to release: %.2f us\n", spent / PATCHES * 1e6);
+	printf("  one change, begin to release: %.2f us\n", spent / (double)PATCHES * 1e6);
 	arena_fini(&arena);
 }
 

@@ -133,7 +133,8 @@ measure_threads(struct peer_end *ends)
 		PEER_IMPORTANT) != OK)
 		never("a connection");
 	peer_end_wait(&ends[0], &ends[0].n_received, TURNS);
-	printf("%-36s mean %5.1f us\n", "receive to receive and back", (now_us() - begin) / TURNS);
+	printf("%-36s mean %5.1f us\n", "receive to receive and back",
+	    (now_us() - begin) / (double)TURNS);
 }
 
 static void

@@ -189,7 +189,7 @@ run(const struct query_env *env, const struct image_version *version, const stru
 			    out, sizeof out, &result);
 	}
 	*mean_len = bytes / QUERIES / LAPS;
-	return (cpu_s() - start) * 1e9 / QUERIES / LAPS;
+	return (cpu_s() - start) * 1e9 / (double)QUERIES / (double)LAPS;
 }
 
 static void

@@ -75,7 +75,7 @@ bench(enum mac_algorithm algorithm)
 	for (int i = 0; i < ROUNDS; i++)
 		turn(&env, &key, &query);
 	printf("%-12s %4.2f us for checking a query of %zu bytes and signing the answer\n",
-	    mac_name(algorithm), (cpu_s() - start) * 1e6 / ROUNDS, writer_len(&query));
+	    mac_name(algorithm), (cpu_s() - start) * 1e6 / (double)ROUNDS, writer_len(&query));
 	mac_ops_openssl.release(key.mac);
 }
 

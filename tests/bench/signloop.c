@@ -26,6 +26,6 @@ main(void)
 		data[i % DATA_LEN]++;
 		crypto_sign_detached(signature, NULL, data, DATA_LEN, private);
 	}
-	printf("%.2f\n", (double)(clock() - began) / CLOCKS_PER_SEC * 1e6 / N_SIGNATURES);
+	printf("%.2f\n", (double)(clock() - began) / CLOCKS_PER_SEC * 1e6 / (double)N_SIGNATURES);
 	return 0;
 }

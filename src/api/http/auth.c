@@ -375,7 +375,9 @@ find_grants(const struct http_call *call)
 static const char *
 describe_need(const struct http_call *call, enum http_right right)
 {
-	if (right & GRANT_QUERY)
+	const unsigned needed = right;
+
+	if (needed & GRANT_QUERY)
 		return "allow-query does not list this address: use a key";
 	if (call->caller == CALLER_ANONYMOUS)
 		return "this needs a key: send its name and secret by HTTP Basic, or sign in";
@@ -384,16 +386,16 @@ describe_need(const struct http_call *call, enum http_right right)
 		       "without --server";
 	if (call->caller == CALLER_SUBSCRIBER)
 		return "a subscriber may not do this: ask your carrier";
-	if (right & GRANT_READ)
+	if (needed & GRANT_READ)
 		return "this needs a key of a carrier, the authority or a reader";
-	if (right & GRANT_READER)
+	if (needed & GRANT_READER)
 		return "this needs a key of the authority or of a reader";
 	if (call->only_reads)
 		return "this key may only read";
-	if (right & GRANT_PORT)
+	if (needed & GRANT_PORT)
 		return "this key changes numbers; ports, orders and port codes need one with "
 		       "scope=port or scope=all";
-	if (right & GRANT_ALL)
+	if (needed & GRANT_ALL)
 		return "this key changes numbers; releases, mergers and changes of keys need one "
 		       "with scope=all";
 	return "this needs a key of the authority";
