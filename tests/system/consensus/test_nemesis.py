@@ -8,6 +8,7 @@ the time."""
 
 import collections
 import concurrent.futures
+import concurrent.futures
 import contextlib
 import fcntl
 import glob
@@ -757,9 +758,14 @@ class Accidents(Nemesis):
             return status and json.loads(status)["problem"] != ""
 
         def scrubbed():
-            if not one.is_alive():
-                one.launch()  # as systemd does
-            done = one.ctl("scrub", expect=None)
+            """A registrar may exit on the flipped bit while `scrub` waits for it."""
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                scrub = pool.submit(one.ctl, "scrub", expect=None)
+                while not scrub.done():
+                    if not one.is_alive():
+                        one.launch()  # as systemd does
+                    concurrent.futures.wait([scrub], 0.2)
+            done = scrub.result()
             return done.stdout if done.returncode == 0 else is_lost() and "lost"
         said = fixture.until(f"a scrub of {path}", scrubbed, log=one.log)
         if "repaired" in said:
