@@ -8,7 +8,6 @@ the time."""
 
 import collections
 import concurrent.futures
-import concurrent.futures
 import contextlib
 import fcntl
 import glob
