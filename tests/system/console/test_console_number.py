@@ -97,4 +97,4 @@ class NumberPage(ConsoleTest):
         page.fill(assignee="Unsent")
         page.press("Sign out")
         page.sees("Sign in")
-        self.assertNotIn("Unsent", page.run(STORED))
+        self.assertNotIn("Unsent", page.settled(STORED))
