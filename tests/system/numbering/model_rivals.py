@@ -96,7 +96,8 @@ class Registry(Client):
         sent = fixture.run([
             os.path.join(fixture.Options.top, "src/e164-notify/e164-notify"), "--once", "--dry-run",
             "--socket", f"{self.registrar.directory}/control.sock", "--since", "0",
-            "--mail-from", "registry@example.org", "--console", "https://example.org/"]).stdout
+            "--mail-from", "registry@example.org", "--console", "https://example.org/"],
+            fixture.BULK_PATIENCE).stdout
         mails = collections.defaultdict(list)
         for mail in re.split("^To: ", sent, flags=re.M)[1:]:
             recipient, *words = mail.split()
