@@ -107,6 +107,7 @@ def quoted(path, pattern):
     return found
 
 
+@fixture.slow
 class Debian13(unittest.TestCase):
     """Everything is built from the source, in a clean Debian 13."""
 
@@ -139,6 +140,7 @@ class Debian13(unittest.TestCase):
                           self.sh("./configure CC='gcc -m32' 2>&1", 1))
 
 
+@fixture.slow
 class CleanRoot(unittest.TestCase):
     """It fetches a minimal Debian, so it needs a mirror, root and --long."""
 
