@@ -1,5 +1,6 @@
 """A wrong wall clock decides nothing irreversible, and is not for ever."""
 
+import datetime
 import itertools
 import json
 import os
@@ -220,7 +221,8 @@ class Search(Base):
             self.allocate(days * 86400, 10 * i)
         operator = api.operator(self.first)
         events = operator.get("/v1/events?limit=1000")["items"]
-        times = [event["time"] for event in events]
+        # as text, a whole second would sort after its fractions
+        times = [datetime.datetime.fromisoformat(event["time"]) for event in events]
         self.assertEqual(sum(a > b for a, b in zip(times, times[1:])), 2)
         for since, until in itertools.combinations(map(in_days, (-1, 1, 3, 5, 7, 380, 500)), 2):
             wanted = [event for event in events if since <= event["time"] <= until]
