@@ -337,8 +337,8 @@ store_open__wrong_keys__refused(void **state)
 	run_in_store(f, "cmp KEYS ../good");
 }
 
-/* Rule: a scrub finds damaged keys, a damaged first page and a lost sector,
- * and keeps no file open. */
+/* Rule: a scrub finds damaged keys, a damaged first page, a lost sector and a
+ * truncated file, and keeps no file open. */
 static void
 store_verify__damage__found(void **state)
 {
@@ -347,6 +347,7 @@ store_verify__damage__found(void **state)
 		"dd status=none conv=notrunc if=FORMAT of=time.db bs=200 seek=1",
 		"dd status=none conv=notrunc if=FORMAT of=time.db seek=9",
 		("dd status=none conv=notrunc if=/dev/zero of=time.db seek=8 count=1"),
+		"truncate --size=4096 time.db",
 	};
 	struct fixture *f = *state;
 
