@@ -45,17 +45,25 @@ class Accounts(unittest.TestCase):
             each.request(method, path, body, {**client.headers, "Content-Type": "application/json"})
         return connections
 
+    def assert_overtakes(self, client, count, *call):
+        """The call ends before a backlog does. A test that is short of CPU may come too late to see
+        that, so it tries again; with a single queue, every attempt would fail."""
+        def overtakes():
+            backlog = self.send(count, client, *COSTLY)
+            client.ok(*call)
+            waiting = count - len(answered(backlog))
+            statuses = {each.getresponse().status for each in backlog}
+            for each in backlog:
+                each.close()
+            return waiting > count // 4 and 200 in statuses
+        fixture.until("a call that overtakes the backlog", overtakes)
+
     def test_a_network_delays_only_itself(self):
-        anybody = api.Client(self.registrar)
-        backlog = self.send(30, anybody, *COSTLY)
-        anybody.ok("GET", f"/v1/numbers/{FIRST}")
-        self.assertLess(len(answered(backlog)), len(backlog))
-        self.assertEqual(backlog[0].getresponse().status, 200)
+        self.assert_overtakes(api.Client(self.registrar), 30, "GET", f"/v1/numbers/{FIRST}")
 
     def test_a_change_overtakes_the_reads_of_its_own_account(self):
-        backlog = self.send(100, self.carrier, *COSTLY)
-        self.carrier.ok("PATCH", f"/v1/numbers/{FIRST}", {"properties": {"cnam": "ACME"}})
-        self.assertLess(len(answered(backlog)), len(backlog))
+        self.assert_overtakes(self.carrier, 100, "PATCH", f"/v1/numbers/{FIRST}",
+                              {"properties": {"cnam": "ACME"}})
 
     def test_a_thief_keeps_out_neither_the_subscriber_nor_a_neighbor(self):
         stolen, neighbor = self.sign_in(FIRST), self.sign_in(SECOND)
