@@ -135,7 +135,7 @@ change(struct fixture *f, unsigned first, unsigned n, const char *before, const 
 	}
 	f->at.slot++;
 	f->at.time_ms += 24 * 3600 * 1000; /* a row of its own */
-	store_submit(f->store, &f->at, blob_of_text(after),
+	store_submit(f->store, &f->at, blob_of_text(after != NULL ? after : before),
 	    &(struct transaction){ .changes = all, .n_changes = n }, 1);
 	store_wait(f->store, f->at.slot);
 }
@@ -213,6 +213,7 @@ expect_intact(struct fixture *f)
 	assert_int_equal(open_it(f), OK);
 	assert_int_equal(store_load(f->store, count_node, &n, &f->reason), OK);
 	assert_int_equal(n, f->n_names);
+	assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason), OK);
 	assert_true(store_first_slot(f->store) <= f->at.slot);
 	for (uint64_t i = store_first_slot(f->store); i <= f->at.slot; i++) {
 		assert_int_equal(store_changeset(f->store, i, &f->arena, &value), OK);
@@ -365,6 +366,20 @@ store_verify__damage__found(void **state)
 	assert_int_equal(fcntl(lowest_fd + 4, F_GETFD), -1);
 }
 
+/* Rule: a file that shrinks ahead of its cached meta page does not count as truncated. */
+static void
+store_verify__pages_are_freed__intact(void **state)
+{
+	struct fixture *f = *state;
+
+	leave_residue(f, NAMES);
+	expect_intact(f);
+	for (unsigned i = NAMES; i >= 100; i -= 100)
+		change(f, i - 100, 100, current, NULL);
+	assert_int_equal(store_expire(f->store, f->at.slot - 1, 0, &f->reason), OK);
+	assert_int_equal(store_verify(f->store, NULL, NULL, &f->reason), OK);
+}
+
 int
 main(void)
 {
@@ -375,6 +390,7 @@ main(void)
 		TEST(store_secure_erase__killed__nothing_lost),
 		TEST(store_open__wrong_keys__refused),
 		TEST(store_verify__damage__found),
+		TEST(store_verify__pages_are_freed__intact),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
