@@ -195,7 +195,7 @@ join__part_with_other_values__stays_as_a_sub_block(void **state)
 	add(fixture, "13*", "status=returned");
 	put(fixture, "12*", "status=returned");
 	assert_string_equal(served(fixture, "120002"), "A A01");
-	assert_int_equal(state_of(fixture, "12*").stored.kind, NUMBERING_SUB_BLOCK);
+	assert_int_equal(state_of(fixture, "12*").stored.kind, NUMBERING_ENTRY);
 	assert_int_equal(state_of(fixture, "13*").records.len, 0);
 	put(fixture, "12*", "status=released");
 	assert_string_equal(served(fixture, "120002"), "A ");

@@ -294,7 +294,7 @@ check_record(struct story *story, unsigned i, bool is_block)
 	EXPECT((kind != NUMBERING_NONE) == holder_is_explicit_in(state->records));
 	if (kind == NUMBERING_ALLOCATION && state->holder.len > 0)
 		EXPECT(state->stored.digits.min >= count);
-	if (kind == NUMBERING_SUB_BLOCK) {
+	if (kind == NUMBERING_ENTRY) {
 		if (numbering_has_prefix(&state->stored, count))
 			anchor = anchor_of(story, i / 2);
 		EXPECT(anchor->stored.kind == NUMBERING_ALLOCATION);
@@ -348,7 +348,7 @@ check_rights(struct story *story, struct subject subject, const struct number_st
 	} else if (new->stored.kind != NUMBERING_NONE) {
 		/* a block that joins its successor's may stay as a sub-block */
 		EXPECT(acts_for(story, last_holder(story, subject, new)) ||
-		    (new->stored.kind == NUMBERING_SUB_BLOCK && story->actor == carriers[1] &&
+		    (new->stored.kind == NUMBERING_ENTRY && story->actor == carriers[1] &&
 			blob_is(new->holder, carriers[2])));
 		/* an extension does not outlive its number in another's
 		 * block */

@@ -105,7 +105,7 @@ kind__block_in_a_block__sub_block_unless_stated(void **state)
 	set(fixture, part, "location=HERE");
 	assert_int_equal(fact(fixture, part).kind, NUMBERING_NONE);
 	set(fixture, part, "cnam=A");
-	assert_int_equal(fact(fixture, part).kind, NUMBERING_SUB_BLOCK);
+	assert_int_equal(fact(fixture, part).kind, NUMBERING_ENTRY);
 	set(fixture, part, "list=plan");
 	assert_int_equal(fact(fixture, part).kind, NUMBERING_ALLOCATION);
 	set(fixture, "*.1.5.2.1", "ocn=1510");
@@ -114,7 +114,7 @@ kind__block_in_a_block__sub_block_unless_stated(void **state)
 	assert_int_equal(fact(fixture, "*.2.5.2.1").kind, NUMBERING_ALLOCATION);
 	fixture_as(fixture, "1510");
 	set(fixture, "*.3.5.2.1", "ocn=1510");
-	assert_int_equal(fact(fixture, "*.3.5.2.1").kind, NUMBERING_SUB_BLOCK);
+	assert_int_equal(fact(fixture, "*.3.5.2.1").kind, NUMBERING_ENTRY);
 	set(fixture, part, "ocn=1510");
 	assert_int_equal(fact(fixture, part).kind, NUMBERING_ALLOCATION);
 	fixture_as_authority(fixture);
@@ -373,7 +373,7 @@ make_edge(struct fixture *fixture, const char *text)
 	fixture_add_txt(fixture, behind, "digits=5");
 	fixture_add_txt(fixture, behind, "cnam=OLD");
 	set(fixture, behind, text);
-	assert_int_equal(fact(fixture, behind).kind, NUMBERING_SUB_BLOCK);
+	assert_int_equal(fact(fixture, behind).kind, NUMBERING_ENTRY);
 }
 
 /* A freeze covers the same numbers after a transfer of the block around it. */
