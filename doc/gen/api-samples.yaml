@@ -19,6 +19,7 @@ updateNumbers: |
   curl -u $FIRST -X PATCH $API/v1/numbers --json '{
       "numbers": ["+12015920501..+12015920504"],
       "set": {"properties": {"route": "sip:{number}@pbx.first.example"}}}'
+listRoutes: curl -u $FIRST "$API/v1/routes?prefix=1201592"
 releaseNumbers: |
   curl -u $FIRST $API/v1/numbers/release --json '{"numbers": ["+12015920509"]}'
 reinstateNumbers: |
@@ -91,8 +92,7 @@ addCarrier: |
   curl -u $AUTHORITY $API/v1/carriers/9012 --json '{"name": "Valley Telecom"}'
 getCarrier: curl $API/v1/carriers/9012
 updateCarrier: |
-  curl -u $AUTHORITY -X PATCH $API/v1/carriers/9012 --json '{"successor": "1510"}'
-mergeCarrier: curl -u $FIRST -X POST $API/v1/carriers/9012/merge
+  curl -u $AUTHORITY -X PATCH $API/v1/carriers/9012 --json '{"name": "Valley Fiber"}'
 removeCarrier: curl -u $AUTHORITY -X DELETE $API/v1/carriers/9012
 
 # keys
