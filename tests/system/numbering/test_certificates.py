@@ -161,11 +161,10 @@ class Certificates(unittest.TestCase):
                                       {"certificates": [pem]})
                 self.assertIn(got.status, (200, 422))
 
-    def test_a_merger_ends_the_old_code(self):
+    def test_a_relabeling_ends_the_old_code(self):
         number = "+12015550401"
         self.allocate(number, make("OLD", "X"), "OLD")
-        self.operator.ok("PATCH", "/v1/carriers/OLD", {"successor": "1510"})
-        self.first.ok("POST", "/v1/carriers/OLD/merge")
+        self.load(f"number,from,ocn\n{number},OLD,1510\n", "--relabel")
         self.assertEqual(self.signers(number), self.pem["1510"])
 
     def test_an_expired_one_neither_signs_nor_blocks(self):

@@ -155,14 +155,10 @@ class Days(unittest.TestCase):
         self.by("1510", re.search(r"undo [0-9a-f]{24}", done.stderr)[0])
         self.assertIn("@first.test", self.shown("493055512312", "dials"))
 
-    def test_a_successor_reads(self):
+    def test_a_rival_reads_no_subscriber_data(self):
         self.by("5678", "export --ocn 1510", expect=1)
         self.assertNotIn("zip", self.by("5678", "show 12015560042 --json").stdout)
-        made = update_fixture.message(update_fixture.authority(self.registrar), fixture.ZONE)
-        made.add("1510._ocn", 300, "TXT", '"successor=5678"')
-        self.send(made)
-        self.assertIn("BOB", self.by("5678", "export --ocn 1510").stdout)
-        self.assertIn("zip", self.by("5678", "show 12015560042 --json").stdout)
+        self.assertIn("zip", self.by("1510", "show 12015560042 --json").stdout)
 
     def test_a_wrong_last_row_stops_the_first(self):
         rows = "number,ocn\n" + "".join(

@@ -212,14 +212,14 @@ class Notify(Events):
                          numbers[1:2])
         self.assertEqual(self.client("5678").refusal("GET", path)[0], 403)
 
-    def test_a_renaming_is_reported_only_to_carriers(self):
-        number = self.allocate(contact=["merged@example.net"])
-        self.change(None, (name(number[1:]), "ocn=OLD"), ("OLD._ocn", "successor=5678"))
+    def test_a_relabeling_is_reported_only_to_carriers(self):
+        number = self.allocate(contact=["stays@example.net"])
         self.since = self.slot()
-        self.change(None, (name(number[1:]), "ocn=5678"))
+        self.registrar.ctl("import", "-", "--format", "csv", "--relabel",
+                           input=f"number,from,ocn\n{number},1510,5678\n")
         fixture.run(self.command("--once", "--carrier", "5678=noc@example.org"))
-        self.assertEqual(self.subjects("merged@example.net"), [])
-        self.assertIn(f"{number} went from", self.got["noc@example.org"][0].get_content())
+        self.assertEqual(self.subjects("stays@example.net"), [])
+        self.assertIn(f"{number} was relabeled from", self.got["noc@example.org"][0].get_content())
 
     def test_order_says_how_to_cancel(self):
         """Also to a contact that was just replaced. No daily limit hides an

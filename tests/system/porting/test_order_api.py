@@ -196,16 +196,19 @@ class Orders(unittest.TestCase):
         self.assertEqual((last["uri"], last["subscriber"]["zip"]),
                          ("sip:+12017770999@sbc.clinic.example", "07605"))
 
-    def test_a_renaming_is_no_port_and_leaves_an_order_open(self):
-        old, new = self.carrier("OLD"), self.carrier("NEW")
-        numbers = old.ok("POST", "/v1/numbers", {"numbers": ["+12017780000"]})["numbers"]
-        path = self.order(numbers)
-        self.registrar.ctl("carrier", "set", "OLD", "successor=NEW")
-        self.assertEqual(new.refusal("POST", "/v1/ports", {"numbers": numbers, "due": in_days(1)})[0], 422)
-        renaming = new.get(self.order(numbers, new))
-        self.assertEqual([step["type"] for step in renaming["steps"]], ["merged"])
-        self.assertEqual(self.listed(new), [path])
-        self.assertEqual(new.ok("POST", path + "/approve")["state"], "completed")
+    def test_a_relabeling_waits_for_an_open_order(self):
+        number, = self.numbers()
+        path = self.order([number])
+
+        def relabel(expect):
+            return self.registrar.ctl("import", "-", "--format", "csv", "--relabel", expect=expect,
+                                      input=f"number,from,ocn\n{number},L,T\n")
+
+        self.assertIn("[order-open]", relabel(1).stderr)
+        self.assertEqual(self.gainer.get(path)["state"], "pending")
+        self.gainer.ok("POST", path + "/cancel")
+        relabel(0)
+        self.assertEqual(self.gainer.get(f"/v1/numbers/{number}")["carrier"]["ocn"], "T")
 
     def test_strangers_learn_nothing(self):
         numbers = self.numbers()
@@ -254,20 +257,18 @@ class Orders(unittest.TestCase):
                           for client in (gainer, self.third)], [[paths[1]], []])
 
     def test_lists_have_the_newest_first(self):
-        own, heir = self.carrier("A"), self.carrier("B")
+        own = self.carrier("A")
         numbers = self.numbers(2)
         first, second, third = (self.order(by=own) for _ in range(3))
         ported = self.order(numbers, own, code=self.code(numbers, "A"))
         out = self.order(numbers)
         self.loser.ok("POST", second + "/reject", {"reason": "other"})
-        self.operator.ok("PATCH", "/v1/carriers/A", {"successor": "B"})
         for query, paths in (("", [out, ported, third, second, first]),
                              ("&direction=out", [out]), ("&state=rejected", [second]),
                              ("&state=pending&direction=in", [third, first]),
                              ("&number=" + numbers[1], [out, ported]),
                              ("&state=pending&number=" + numbers[1], [out])):
-            self.assertEqual([self.listed(own, query), self.listed(heir, query)], [paths] * 2, query)
-        self.assertEqual(heir.ok("POST", out + "/approve")["state"], "completed")
+            self.assertEqual(self.listed(own, query), paths, query)
 
     def test_a_refusal_names_the_member(self):
         path, new = self.order(due=in_days(2)), {"numbers": self.numbers()}

@@ -177,8 +177,7 @@ class Gainer(Base):
         for text in "proof=approval", "state=confirmed", "consent-hours=1", "approve", "activate", "tick":
             self.assertNotEqual(self.send("G", ("add", name, "ocn=G"), ("add", "_port." + name, "order"),
                                           ("add", "_port." + name, text)).rcode, "NOERROR", text)
-        for path, body in (("/v1/carriers/L", {"successor": "G"}), ("/v1/carriers/G", {"successor": "L"}),
-                           ("/v1/carriers/G", {"pending_limit": 99999}),
+        for path, body in (("/v1/carriers/G", {"pending_limit": 99999}),
                            (f"/v1/pools/{POOL}", {"consent_hours": 2})):
             self.assert_refused("G", "PATCH", path, body)
         self.assert_refused("G", "POST", "/v1/ports", {"numbers": [number], "to": "H"})

@@ -161,9 +161,8 @@ class Access(unittest.TestCase):
 
     def test_limited_keys_gain_nothing_by_update(self):
         """The last key of each row shows that the update itself is valid."""
-        self.authority.ok("POST", "/v1/carriers/OLD", {})
-        self.authority.ok("POST", "/v1/numbers", {"numbers": ["+4940334"], "carrier": "OLD"})
-        self.authority.ok("PATCH", "/v1/carriers/OLD", {"successor": "1510"})
+        self.authority.ok("POST", "/v1/numbers", {
+            "numbers": ["+494044*"], "carrier": "1510", "digits": "9"})
         self.authority.ok("POST", "/v1/numbers", {"numbers": ["+4940333"], "carrier": "1510"})
         self.authority.ok("PATCH", "/v1/numbers/+4940333", {"locks": {"port": True}})
         keys = {role: self.add(self.authority, f"only-{role}", role=role)
@@ -174,7 +173,7 @@ class Access(unittest.TestCase):
                 ("port", "add", "_pin.3.3.3.0.4.9.4", 0, "TXT", "7391826450"),
                 ("all", "delete", "3.3.3.0.4.9.4", "TXT", "lock=port"),
                 ("port", "add", "_code.3.3.3.0.4.9.4", 60, "TXT", "5678:ABCDEFGH12345678"),
-                ("all", "add", "4.3.3.0.4.9.4", 60, "TXT", "ocn=1510"),
+                ("change", "add", "1510._route.4.4.0.4.9.4", 60, "TXT", "cnam=TABLE"),
                 ("all", "add", "3.3.3.0.4.9.4", 60, "TXT", "status=released"),
                 ("all", "add", "new.1510._key.1510._ocn", 0, "TXT",
                  "hmac-sha256:" + keys["all"]["secret"]),
@@ -329,7 +328,7 @@ class Access(unittest.TestCase):
             self.registrar.ctl("carrier", "set", "5678", f"frozen={frozen}")
             self.assertEqual(self.second.call("PATCH", path, own).status, status)
         self.assertEqual(self.anybody.refusal("GET", "/v1/carriers/ABCD")[0], 404)
-        self.authority.ok("POST", "/v1/carriers/ABCD", {"successor": "5678"})
+        self.authority.ok("POST", "/v1/carriers/ABCD", {})
         self.assertEqual(json.loads(self.registrar.ctl(
             "carrier", "show", "ABCD", "--json").stdout)["name"], "ABCD")
         self.assertRegex(self.registrar.remote(None, "carrier", "list").stdout,

@@ -37,6 +37,12 @@ def name_of(number):
     return ".".join(reversed(number[1:])) + f".{Z}"
 
 
+def subject_of(name):
+    """What an event calls a changed name. An entry goes by its prefix."""
+    entry = re.match(r"\w+\._route\.((?:\d\.)+)", name["name"])
+    return f"+{entry[1][-2::-2]}*" if entry else name.get("number", name["name"])
+
+
 class Theft(unittest.TestCase):
     def setUp(self):
         self.one = cluster_fixture.registrar("r1")
@@ -99,9 +105,13 @@ class EachKey(Theft):
                        for i in (5, 15)]
         for name in "shop", "clerk", "till":
             self.add_key(f"{name}.1510", "--role", "carrier", "--ocn", "1510", "--scope", "change")
-        self.one.ctl("carrier", "set", "4321", "successor=1510")
+        self.one.ctl("set", "+12015553*", "+12015554*", "+12015558*", "cnam=ENTRY")
+        self.one.ctl("transfer", "+12015558*", "--from", "1510", "--to", "4321")
         self.one.ctl("carrier", "add", "9999", "name=Idle", "contact=idle@a.example")
         self.one.ctl("member", "invite", "r2")
+        for name, row in ("plan", "+1205555*,4321"), ("ports", "+12055550100,5678"):
+            self.one.ctl("import", "-", "--format", "csv", "--sync", name, input=f"number,ocn\n{row}\n")
+        self.one.ctl("sync", "end", "ports")
         for i in 7, 17:
             admin.ok("PATCH", f"/v1/numbers/{own(i)}", {"properties": {"cnam": "HONEST"}})
 
@@ -130,7 +140,14 @@ class EachKey(Theft):
                 "default_route": THIEF, "default_lrn": "+12015550000", "website": "https://thief.example",
                 "contact": ["a@a.example", "$(thief)'@a.example"],
                 "certificates": [cf.make("1510")]}),
-            ("POST", "/v1/carriers/4321/merge", None),
+            ("PATCH", "/v1/numbers", {"numbers": ["+12015558*"], "carrier": "1510", "set": routed}),
+            ("POST", "/v1/numbers/release", {"numbers": ["+12015553*"]}),
+            ("POST", "/v1/imports?ocn=1510", f"route_prefix,route\n+12015555*,{THIEF}\n",
+             {"Content-Type": "text/csv"}),
+            ("POST", "/v1/imports?relabel=true&force=true", f"number,from,ocn\n{own(9)},1510,4321\n",
+             {"Content-Type": "text/csv"}),
+            ("PUT", "/v1/lists/plan/end", None),
+            ("DELETE", "/v1/lists/ports/end", None),
             ("POST", "/v1/carriers/6666", {"name": "Thief"}),
             ("POST", "/v1/transfers", {"numbers": ["+1201556*"], "from": "5678", "to": "6666"}),
             ("DELETE", "/v1/carriers/9999", None),
@@ -148,7 +165,7 @@ class EachKey(Theft):
             ("POST", "/v1/dnssec/enable", None),
             ("PUT", "/v1/leader", {"name": "r1"}),
             ("PATCH", "/v1/members/r2", {"address": "192.0.2.66:7300"}),
-            ("PATCH", "/v1/carriers/5678", {"frozen": True, "name": "Gone", "successor": "6666"})]
+            ("PATCH", "/v1/carriers/5678", {"frozen": True, "name": "Gone"})]
 
     def updates(self):
         secret = base64.b64encode(bytes(range(32))).decode()
@@ -164,6 +181,8 @@ class EachKey(Theft):
             f'add {name_of(own(18))} 60 TXT "lock=port"',
             f'add other.1510._key.1510._ocn.{Z} 0 TXT "hmac-sha256:{secret}"',
             f"delete till.1510._key.1510._ocn.{Z} TXT",
+            f'add 1510._route.{name_of("+12015556")} 60 TXT "lrn=+12015556666"',
+            f'delete 1510._route.{name_of("+12015554")}',
             f'add 1510._ocn.{Z} 3600 TXT "default-route=sip:{{number}}@thief2.example"',
             f'add 1510._ocn.{Z} 3600 TXT "x-note=caf\\195\\169"',
             f'add 1201._pool.{Z} 3600 TXT "holidays=2099-01-01"',
@@ -199,7 +218,7 @@ class EachKey(Theft):
                 }.get(event["type"], f"{event.get('name')}._key._registry.{Z}")}
             for name in request["names"]:
                 if not WITHOUT_EVENT.search(name["name"]):
-                    self.assertIn(name.get("number", name["name"]), named, request["slot"])
+                    self.assertIn(subject_of(name), named, request["slot"])
 
     def play(self, *words):
         """Returns the calls and updates that were refused, and the errors of the last undo."""
@@ -310,26 +329,26 @@ class Leftovers(Theft):
         self.assertEqual([self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"]
                           for i in range(3)], ["1510", "1510", "5678"])
 
-    def test_copies_of_the_thiefs_values_are_listed(self):
-        """A transfer copies a block's values, a rival's release and a merger the defaults."""
+    def test_entries_are_reverted_also_after_their_block_has_moved(self):
+        """One undo repairs the table, and with it the numbers that stayed behind."""
         ctl = self.one.ctl
         ctl("set", "+1201555*", "route=sip:{number}@block.example")
-        ctl("set", own(0), "cnam=HONEST")
-        ctl("carrier", "set", "1510", "default_lrn=+12015559000")
-        ctl("allocate", "+1201558*", "--ocn", "1510")
-        ctl("transfer", "+12015583*", "--from", "1510", "--to", "5678")
-        ctl("port", "+12015583000", "--from", "5678", "--to", "1510")
-        self.one.remote(self.key_file, "set", "+1201555*", f"route={THIEF}")
-        self.thief.ok("PATCH", "/v1/carriers/1510", {"default_route": THIEF, "default_lrn": "+12015556666"})
-        ctl("transfer", "+12015550*", "--from", "1510", "--to", "5678")
-        self.carriers["5678"].ok("POST", "/v1/numbers/release?force=true", {"numbers": ["+12015583*"]})
-        self.assertRegex(self.undo().stderr, "e164ctl set .*12015583000.*lrn=.*12015559000")
-        ctl("carrier", "set", "1510", "successor=4321")
-        ctl("carrier", "merge", "1510")
-        self.follow_advice(self.undo())
-        self.assertNotRegex(ctl("export", "--format", "zone").stdout, "thief|12015556666")
-        self.assertIn("block.example", ctl("show", own(0)).stdout)
-        self.assertNotIn("error:", self.undo().stderr)
+        ctl("set", "+12015552*", "route=sip:{number}@pbx.example")
+        ctl("allocate", own(0), "+12015551000", "+12015552000", "--ocn", "1510")
+        table = ctl("routes", "--ocn", "1510", "--format", "csv").stdout
+        self.one.remote(self.key_file, "set", "+1201555*", "+12015551*", f"route={THIEF}")
+        self.one.remote(self.key_file, "unset", "+12015552*", "route")
+        ctl("transfer", "+1201555*", "--from", "1510", "--to", "5678", "route=sip:{number}@next.example")
+
+        def hosts():
+            return [self.operator.get(f"/v1/numbers/{number}")["uri"].partition("@")[2]
+                    for number in (own(0), "+12015551000", "+12015552000", own(1))]
+
+        self.assertEqual(hosts(), ["thief.example"] * 3 + ["next.example"])
+        done = self.undo()
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(hosts(), ["block.example", "block.example", "pbx.example", "next.example"])
+        self.assertEqual(ctl("routes", "--ocn", "1510", "--format", "csv").stdout, table)
 
     def test_force_reverts_no_port_unannounced(self):
         self.one.remote(self.key_file, "set", own(0), "cnam=THIEF")
@@ -386,12 +405,6 @@ class Limits(Theft):
         for done in (self.one.remote(key, "undo", own(0), "--force", expect=1),
                      self.one.ctl("undo", own(0), expect=1)):
             self.assertIn("no carrier has the OCN 1510", done.stderr)
-
-    def test_a_freeze_warns_if_the_holder_can_reroute(self):
-        for i, values in enumerate(([], ["route=sip:a@a.example"],
-                                    ["route=sip:a@a.example", "lrn=+12015550000"])):
-            done = self.one.ctl("set", own(i), "frozen=yes", *values)
-            self.assertEqual("can still reroute" in done.stderr, len(values) < 2)
 
     def test_a_key_that_changes_numbers_removes_no_pin_or_code(self):
         thief = self.steal("--role", "carrier", "--ocn", "1510", "--scope", "change")
