@@ -22,6 +22,7 @@ nav:
       - Porting a number: tutorials/first-port.md
   - For carriers:
       - Use the HTTP API: guides/api.md
+      - Route your numbers: guides/routing.md
       - Port numbers: guides/porting.md
       - Look numbers up: guides/reading.md
       - Follow history and events: guides/history.md
@@ -72,7 +73,7 @@ nav:
       - Glossary: reference/words.md
   - Concepts:
       - Architecture: concepts/architecture.md
-      - Allocations and assignments: concepts/blocks.md
+      - Holders and routes: concepts/blocks.md
       - Consensus: concepts/consensus.md
       - Security model: concepts/security.md
       - Scaling: concepts/scaling.md

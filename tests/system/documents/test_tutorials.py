@@ -23,6 +23,7 @@ SINGLE_CARRIER = "doc/tutorials/single-carrier.md"
 CARRIER_GUIDES = [f"doc/guides/{page}.md"
                   for page in ("porting", "reading", "history", "subscribers")]
 RECIPES = "doc/guides/recipes.md"
+ROUTING = "doc/guides/routing.md"
 PORTS = ("5300", "8164", "5070", "5080", "5090")
 # A refusal fails the script. A busy machine may put off the check of a PIN.
 PRELUDE = """set -eu
@@ -67,6 +68,9 @@ class Pages(unittest.TestCase):
 
     def test_guides_for_carriers(self):
         self.follow(["doc/tutorials/first-registry.md", *CARRIER_GUIDES])
+
+    def test_routing(self):
+        self.follow([PAGES[0], ROUTING])
 
     @fixture.slow
     def test_recipes(self):
