@@ -54,6 +54,12 @@ import: |
   number,route,cnam
   +12015920600,sip:bob@first.example,BOB
   EOF
+endList: |
+  printf 'number,ocn\n+12015990000,1510\n' |
+  curl -u $AUTHORITY "$API/v1/imports?sync=ports" \
+      -H 'Content-Type: text/csv' --data-binary @-
+  curl -u $AUTHORITY -X PUT $API/v1/lists/ports/end
+resumeList: curl -u $AUTHORITY -X DELETE $API/v1/lists/ports/end
 listPorted: curl -u $FIRST "$API/v1/ported?allocations=true"
 getRecords: curl -u $FIRST "$API/v1/records?prefix=12015920600"
 importRecords: |

@@ -4,6 +4,7 @@
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "model/backup_key.h"
+#include "model/ended_list.h"
 #include "model/registrar.h"
 #include "model/secrets.h"
 #include "model/signing.h"
@@ -35,7 +36,7 @@ setting_kind(enum event_kind *out, struct blob owner)
 		*out = EVENT_ZONE_CHANGED;
 	else if (owner_is_at_or_below(owner, registrar_subtree()))
 		*out = EVENT_MEMBER_CHANGED;
-	else if (setting_of_registry(owner) != NULL)
+	else if (setting_of_registry(owner) != NULL || ended_list_is_owner(owner))
 		*out = EVENT_REGISTRY_CHANGED;
 	else
 		return false;

@@ -1,9 +1,9 @@
 /*
  * A setting is a name that affects routing or rights, and is neither a number,
  * a block nor a key: a carrier, a pool, any other public name, a member of the
- * cluster, DNSSEC, the secrets, the backup key and the cluster version. Each
- * change of one has an event, and no undo reverts it. Any thread may call these
- * functions.
+ * cluster, DNSSEC, the secrets, the backup key, the cluster version and the end
+ * of a list. Each change of one has an event, and no undo reverts it. Any thread
+ * may call these functions.
  */
 #ifndef MODEL_SETTING_H
 #define MODEL_SETTING_H
@@ -15,7 +15,7 @@
  * @return false: the owner is no setting. */
 bool setting_kind(enum event_kind *out, struct blob owner);
 
-/* Name the setting of an EVENT_REGISTRY_CHANGED: "dnssec", "secrets", "version"
+/* Name a setting of the whole registry: "dnssec", "secrets", "version"
  * or "backup-key". @return NULL: the owner is none of these. */
 const char *setting_of_registry(struct blob owner);
 

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "model/ended_list.h"
 #include "model/registrar.h"
 #include "model/rrset.h"
 #include "model/setting.h"
@@ -28,7 +29,7 @@ setting_format(char out[NAME_TEXT_MAX], struct blob owner, const struct dname *a
 	if (class.kind == NAME_POOL)
 		return tn_format(out, class.tn);
 	owner_format(out, NAME_TEXT_MAX, owner, apex);
-	if (owner_is_at_or_below(owner, registrar_subtree()))
+	if (owner_is_at_or_below(owner, registrar_subtree()) || ended_list_is_owner(owner))
 		out[strcspn(out, ".")] = '\0';
 	return out;
 }

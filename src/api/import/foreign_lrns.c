@@ -1,6 +1,7 @@
 /*
  * Walks over the names of the sandbox, and then over those of the registry. Holder and routing
- * number are part of a template (zone/template.h), so one name stands for all that share it.
+ * number are part of a template (zone/template.h), so one number stands for all that share it.
+ * A prefix may have the entries of several carriers, so each prefix is looked up.
  */
 #include "api/import/foreign_lrns.h"
 
@@ -59,13 +60,14 @@ check_name(
 	struct node node;
 	uint64_t unused;
 
-	if (offset_cache_get(&search->templates, key, &unused))
+	if (!found->is_block && offset_cache_get(&search->templates, key, &unused))
 		return;
 	const struct owner name = numbers_owner(found->tn, found->is_block);
 	planner_state(&state, planner, (struct subject){ found->tn, found->is_block });
 	check_state(search, owner_blob(&name), &state);
 	image_get(version, owner_blob(&name), &planner->arena, &node);
-	if (blob_equal(node.rrsets, state.records) && !template_has_digits(found->template))
+	if (!found->is_block && blob_equal(node.rrsets, state.records) &&
+	    !template_has_digits(found->template))
 		offset_cache_put(&search->templates, key, 0);
 }
 
@@ -76,12 +78,14 @@ check_batch(struct search *search, const struct image_version *version)
 	struct numbers_walk walk;
 	struct image_number found;
 
-	numbers_begin(&walk, version, &(struct selection){ .from = search->from });
+	numbers_begin(
+	    &walk, version, &(struct selection){ .from = search->from, .has_entries = true });
 	for (unsigned n = 0; n < IMPORT_BATCH_ROWS; n++) {
 		if (!numbers_find_next(&walk, &found))
 			return false;
 		search->from = found.tn;
-		if (found.holder != NULL && (found.template->flags & TEMPLATE_HAS_LRN) != 0)
+		if (found.is_block ||
+		    (found.holder != NULL && (found.template->flags & TEMPLATE_HAS_LRN) != 0))
 			check_name(search, version, &found);
 	}
 	return true;

@@ -15,7 +15,8 @@
  * Only the carrier that acted and the authority may undo an action. If the name
  * has changed since, the undo is refused; an undo of a whole action skips the
  * name. What is undone already is skipped, too. If the authority forces the
- * undo, the later changes are lost too. No PIN or port code comes back, since a
+ * undo, or a sync sends it (api/import/comeback.h), the later changes are lost
+ * too. No PIN or port code comes back, since a
  * thief may know it. Undoing the allocation of an available number releases it.
  * A number in a block goes back to the block; if that has moved since, the
  * number is assigned to its earlier holder instead.

@@ -1,0 +1,148 @@
+/* Visits the entries of all routing tables, and finds those of a list that have no row. */
+#include "api/import/gone_entries.h"
+
+#include "api/import/step.h"
+#include "base/check.h"
+#include "zone/template.h"
+#include "zone/walk.h"
+
+#include <string.h>
+
+/* Whether a carrier still has the block of an entry, and in this list. Then the block has a row,
+ * or it stays because it is frozen or waits for a date. */
+static bool
+has_listed_block(struct planner *planner, const struct name_class *entry)
+{
+	const struct owner block = numbers_owner(entry->tn, true);
+	const struct blob records = planner_records(planner, owner_blob(&block));
+	struct blob ocn;
+
+	return attribute_in(records, ATTRIBUTE_OCN, &ocn) && blob_is(ocn, entry->ocn) &&
+	    blob_is(numbering_in(records, true).list, planner->import->options.list);
+}
+
+static bool
+has_row(struct planner *planner, const struct name_class *entry)
+{
+	const struct owner block = numbers_owner(entry->tn, true);
+	struct row row;
+	struct blob ocn;
+
+	return import_find_row(planner->import, &planner->arena, &row, owner_blob(&block)) &&
+	    row_ocn(&row, &ocn) != NULL && blob_is(ocn, entry->ocn);
+}
+
+/* Whether a name is a ported number of a carrier that follows its table. */
+static bool
+is_left_behind(const struct view *view, struct arena *arena, struct blob owner, const char *ocn)
+{
+	struct number_state state;
+
+	if (name_classify(owner).kind != NAME_NUMBER)
+		return false;
+	ensure(number_state_find(&state, number_reader_make(arena, view), subject_of(owner)) == OK);
+	return state.stored.kind == NUMBERING_ASSIGNMENT && state.is_ported &&
+	    !state.stored.skips_table && blob_is(state.holder, ocn);
+}
+
+/* Whether the carrier of an entry has lost its prefix, but still needs it to route numbers. */
+static bool
+has_numbers_behind(struct planner *planner, const struct name_class *entry)
+{
+	const struct view *view = &planner->sandbox.view;
+	const struct owner top = numbers_owner(entry->tn, false);
+	struct number_state block;
+	struct owner at = top;
+	struct arena arena; /* there may be millions of numbers */
+	bool is_found;
+
+	planner_state(&block, planner, (struct subject){ entry->tn, true });
+	if (blob_is(block.holder, entry->ocn))
+		return false;
+	arena_init(&arena);
+	do {
+		arena_reset(&arena);
+		is_found = is_left_behind(view, &arena, owner_blob(&at), entry->ocn);
+	} while (!is_found && view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at));
+	arena_fini(&arena);
+	return is_found;
+}
+
+struct removal {
+	struct row step;
+	struct arena *arena;
+};
+
+static void
+add_change(struct value_sink *sink, struct request_rr rr)
+{
+	struct removal *removal = sink->arg;
+
+	rr.owner = removal->step.name;
+	row_add(&removal->step, removal->arena, rr, removal->step.at);
+}
+
+/* Remove the marked values of an entry, and those of the file's other columns. */
+static void
+plan_removal(struct planner *planner, struct blob owner, unsigned marked)
+{
+	const struct import *import = planner->import;
+	struct removal removal = { .step.name = owner, .arena = &planner->arena };
+	struct value_sink sink = { .add = add_change, .arg = &removal };
+
+	step_unset_routing(planner, &removal.step, marked);
+	for (size_t i = 0; i < import->csv.n_values; i++) {
+		const struct csv_value_column *column = &import->csv.values[i];
+		const struct value value = { column->name, json_null(),
+			.form = column->type->form };
+		const bool has_marks =
+		    strcmp(column->name, "route") == 0 || strcmp(column->name, "lrn") == 0;
+		if (!value_is_private(column->type, true) &&
+		    (import->options.is_sheet || !has_marks))
+			ensure(values_convert(&sink, &value, 1));
+	}
+	step_unset(planner, &removal.step, blob_of_text("list"));
+	planner_try(planner, &removal.step, EFFECTS);
+}
+
+static void
+plan_entry(struct planner *planner, struct blob owner)
+{
+	const struct import *import = planner->import;
+	const struct numbering stored = numbering_in(planner_records(planner, owner), true);
+
+	if (!blob_is(stored.list, import->options.list))
+		return;
+	const struct name_class entry = name_classify(owner);
+	if (!has_listed_block(planner, &entry) && !has_row(planner, &entry) &&
+	    (import->options.is_sheet || !has_numbers_behind(planner, &entry)))
+		plan_removal(planner, owner, stored.marked);
+}
+
+void
+gone_entries_plan(struct planner *planner)
+{
+	struct subject_index prefixes = { .n = 0 };
+	struct numbers_walk walk;
+	struct image_number found;
+
+	if (!planner_next_row(planner))
+		return;
+	numbers_begin(&walk, planner->sandbox.base,
+	    &(struct selection){ .trait = TRAIT_BLOCK, .has_entries = true });
+	while (numbers_find_next(&walk, &found)) {
+		const uint64_t key = subject_key((struct subject){ found.tn, true });
+		if ((found.template->flags & TEMPLATE_IS_ALLOCATION) == 0)
+			subject_index_add(&prefixes, (struct subject_entry){ .key = key });
+	}
+	planner_begin_phase(planner);
+	for (size_t i = 0; i < prefixes.n && planner_next_row(planner); i++) {
+		const struct owner top =
+		    entry_owner(subject_of_key(prefixes.entries[i].key).tn, blob_of_text(""));
+		struct owner at = { .len = 0 };
+		while (
+		    image_next_below(planner->sandbox.base, owner_blob(&top), owner_blob(&at), &at))
+			plan_entry(planner, owner_blob(&at));
+	}
+	subject_index_clear(&prefixes);
+}

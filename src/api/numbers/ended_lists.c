@@ -1,0 +1,98 @@
+/*
+ * The routes that end a synced list, and that resume it (rules/numbering/list_rule.h). They run on
+ * a thread of their own, because only a search of the zone tells whether a list exists.
+ */
+#include "api/routes.h"
+
+#include "dns/rdata.h"
+#include "model/ended_list.h"
+#include "rules/numbering/list_rule.h"
+#include "zone/walk.h"
+
+/* Whether a number, block or entry is in a list. */
+static bool
+has_member(const struct image_version *version, struct blob list)
+{
+	const struct blob apex = { .len = 0 };
+	struct image_walk walk;
+	bool is_found = false;
+	struct arena arena;
+	struct node node;
+
+	arena_init(&arena);
+	image_walk_begin(&walk, version, WALK_STORED, apex, apex);
+	while (!is_found && image_walk_next(&walk)) {
+		const enum name_kind kind = name_classify(owner_blob(&walk.owner)).kind;
+		if (kind != NAME_NUMBER && kind != NAME_BLOCK && kind != NAME_ENTRY)
+			continue;
+		arena_reset(&arena);
+		image_get(version, owner_blob(&walk.owner), &arena, &node);
+		is_found = blob_equal(numbering_in(node.rrsets, kind != NAME_NUMBER).list, list);
+	}
+	arena_fini(&arena);
+	return is_found;
+}
+
+/* Check that a list has ended or has a member. Otherwise a mistyped name would leave the real
+ * list in force. @return false: the call is refused. */
+static bool
+check_list(struct http_call *call, struct blob list)
+{
+	struct node ended;
+
+	if (!list_name_is_valid(list) || !list_is_synced(list))
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "expected the name of a synced list: 1 to %d characters of a-z, 0-9, '-' and "
+		    "'_' "
+		    "that do not begin with '" SHEET_LIST_PREFIX "'",
+		    LIST_NAME_MAX);
+	const struct owner owner = ended_list_owner(list);
+	const enum status status =
+	    service_get(call->service, owner_blob(&owner), &call->arena, &ended);
+	if (status != OK)
+		return http_fail(call, status, NULL);
+	if (ended.rrsets.len > 0)
+		return true;
+	const struct image_version *version = http_version_acquire(call);
+	const bool exists = version != NULL && has_member(version, list);
+	http_version_release(call);
+	if (version == NULL)
+		return http_refuse_no_zone(call);
+	return exists ||
+	    http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
+		"nothing comes from a list '%s': give the name under which its file is synced",
+		call->args[0]);
+}
+
+static void
+set_ended(struct http_call *call, bool is_ended)
+{
+	const struct blob list = blob_of_text(call->args[0]);
+
+	if (!check_list(call, list))
+		return;
+	const struct owner owner = ended_list_owner(list);
+	const struct request_rr change = { .owner = owner_blob(&owner),
+		.type = TYPE_TXT,
+		.rclass = is_ended ? CLASS_IN : CLASS_NONE,
+		.rdata = blob_of_text("\5ended") };
+	struct submission *submission = submission_create();
+	submission->request.changes = &change;
+	submission->request.n_changes = 1;
+	if (http_decide(call, submission))
+		http_reply(
+		    call, 200, json_pack("{ss,sb}", "name", call->args[0], "ended", is_ended));
+	submission_destroy(submission);
+}
+
+void
+http_end_list(struct http_call *call)
+{
+	set_ended(call, true);
+}
+
+void
+http_resume_list(struct http_call *call)
+{
+	set_ended(call, false);
+}

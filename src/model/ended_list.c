@@ -1,0 +1,23 @@
+/* Names the records of the lists that have ended. */
+#include "model/ended_list.h"
+
+#include "base/check.h"
+
+static const struct blob subtree = { (const uint8_t *)"\11_registry\6_ended", 17 };
+
+struct owner
+ended_list_owner(struct blob list)
+{
+	struct owner owner;
+
+	owner_set(&owner, subtree);
+	const enum status status = owner_push(&owner, list.data, list.len);
+	ensure(status == OK);
+	return owner;
+}
+
+bool
+ended_list_is_owner(struct blob owner)
+{
+	return owner.len > subtree.len && owner_is_at_or_below(owner, subtree);
+}
