@@ -139,8 +139,10 @@ export_csv(const struct tool *tool, struct rest_call *call)
 	if (code == EXIT_DONE && download.n_defaults > 0)
 		fprintf(stderr,
 		    "e164ctl: warning: CSV leaves out the carriers' default routes and routing "
-		    "numbers, on which %" PRIu64
-		    " of its rows rely; in another registry, set them with 'e164ctl carrier set'\n",
+		    "numbers, and their entries outside their own blocks, on which %" PRIu64
+		    " of its rows rely; in another registry, set the defaults with "
+		    "'e164ctl carrier set', and import the output of "
+		    "'e164ctl routes --format csv'\n",
 		    download.n_defaults);
 	return code;
 }

@@ -1,5 +1,5 @@
 /*
- * `list`, `available` and `report`: the commands that print pages of a list.
+ * `list`, `routes`, `available` and `report`: the commands that print pages of a list.
  */
 #include "e164ctl/answer.h"
 #include "e164ctl/export.h"
@@ -124,6 +124,18 @@ run_list(const struct tool *tool)
 		fputs("note: there are more; raise --count, or use 'export'\n", stderr);
 	json_decref(list);
 	return code;
+}
+
+int
+run_routes(const struct tool *tool)
+{
+	json_t *query = export_query(tool);
+
+	if (query == NULL)
+		return EXIT_USAGE;
+	return table_list(tool, "/v1/routes", query,
+	    "PREFIX=route_prefix,OCN=ocn,ROUTE=route,LRN=lrn,?CNAM=cnam,HOLDER=holder,UNUSED="
+	    "unused");
 }
 
 /* The table has no head, so that a shell can substitute it. */

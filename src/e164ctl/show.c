@@ -22,7 +22,7 @@ print_carrier(const char *label, const json_t *carrier)
 }
 
 static void
-print_block(const char *label, const json_t *block)
+print_block(const json_t *block)
 {
 	const json_t *carrier = json_object_get(block, "carrier");
 	struct reason name;
@@ -30,22 +30,17 @@ print_block(const char *label, const json_t *block)
 
 	reason_set(&text, "%s%s%s", rest_text(block, "number"), carrier != NULL ? ", " : "",
 	    wording_carrier(&name, carrier));
-	layout_field(label, text.text);
+	layout_field("Block", text.text);
 }
 
 static void
 print_surroundings(const json_t *number)
 {
 	const json_t *allocation = json_object_get(number, "allocation");
-	const json_t *block = json_object_get(number, "block");
 	const char *allocated = rest_text(allocation, "number");
 
 	layout_field("Extension of", rest_text(number, "extension_of"));
-	if (strlen(rest_text(block, "number")) > strlen(allocated)) {
-		print_block("Sub-block", block);
-		block = allocation;
-	}
-	print_block("Block", block);
+	print_block(json_object_get(number, "block"));
 	if (strchr(allocated, '*') == NULL)
 		print_carrier("Allocated to", json_object_get(allocation, "carrier"));
 	layout_field("Pool", rest_text(number, "pool"));
@@ -74,7 +69,8 @@ print_status(const json_t *number)
 
 	reason_set(&text, "%s%s%s%s%s%s%s", rest_text(number, "status"),
 	    until[0] != '\0' ? " until " : "", until, rest_flag(number, "ported") ? ", ported" : "",
-	    strcmp(rest_text(number, "kind"), "sub-block") == 0 ? ", a sub-block" : "",
+	    strcmp(rest_text(number, "kind"), "entry") == 0 ? ", an entry in its holder's table" :
+							      "",
 	    rest_flag(locks, "port") ? ", locked against ports" : "",
 	    rest_flag(number, "frozen") ? ", frozen" : "");
 	layout_field("Status", text.text);
@@ -98,15 +94,21 @@ has_name(const json_t *names, const char *name)
 
 /* Say where a property comes from. @return "" if it is the number's own. */
 static const char *
-source_of(const json_t *number, const char *name)
+source_of(struct reason *text, const json_t *number, const char *name)
 {
+	const char *entry = rest_text(json_object_get(number, "from_entry"), name);
+
+	reason_set(text, "(from the entry %s)", entry);
+	if (entry[0] != '\0')
+		return text->text;
 	if (has_name(json_object_get(number, "from_carrier"), name))
 		return "(carrier's default)";
 	if (!has_name(json_object_get(number, "inherited"), name))
 		return "";
-	if (json_object_get(number, "extension_of") != NULL)
+	if (json_object_get(number, "extension_of") != NULL &&
+	    (strcmp(name, "route") == 0 || strcmp(name, "lrn") == 0))
 		return "(from the number that it extends)";
-	return "(from its block)";
+	return "(inherited)";
 }
 
 /* @return the label of a value, or its name if it has none. */
@@ -149,7 +151,8 @@ print_values(json_t *values, const json_t *number)
 		const char *name = json_object_iter_key(at);
 		const json_t *value = json_object_iter_value(at);
 		const json_t *first = json_array_get(value, 0);
-		const char *source = source_of(number, name);
+		struct reason text;
+		const char *source = source_of(&text, number, name);
 		char point[64];
 		snprintf(point, sizeof point, "%.6f,%.6f", json_number_value(first),
 		    json_number_value(json_array_get(value, 1)));
@@ -169,6 +172,7 @@ print_public(const json_t *number)
 	if (strcmp(rest_text(number, "uri"), rest_text(values, "route")) != 0)
 		layout_field("Calls go to", rest_text(number, "uri"));
 	print_values(values, number);
+	layout_field("Inherit", rest_text(number, "inherit"));
 }
 
 static void

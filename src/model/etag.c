@@ -8,6 +8,7 @@
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/pin.h"
+#include "model/private_type.h"
 
 #include <string.h>
 
@@ -46,7 +47,8 @@ put_hex(char *out, uint64_t sum)
 }
 
 char *
-etag_format(char out[ETAG_TEXT], const struct node *answer, const struct etag_private *private)
+etag_format(char out[ETAG_TEXT], const struct node *answer, bool skips_table,
+    const struct etag_private *private)
 {
 	static const uint16_t types[] = { TYPE_TXT, TYPE_NAPTR, TYPE_CERT };
 	struct blob ocn = { .len = 0 };
@@ -58,6 +60,8 @@ etag_format(char out[ETAG_TEXT], const struct node *answer, const struct etag_pr
 		sum = add_records(sum, answer->inherited, types[i], &ocn);
 		sum = add_records(sum, answer->rrsets, types[i], &ocn);
 	}
+	if (skips_table)
+		sum = add_number(sum, TYPE_NUMBERING);
 	put_hex(out, fnv_add(sum, ocn));
 	if (private == NULL)
 		return out;

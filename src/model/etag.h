@@ -31,11 +31,12 @@ struct etag_private {
 /*
  * Write the tag, without the quotation marks of HTTP.
  * @param answer the records that answer a query, as from image_get_answer.
+ * @param skips_table the name has inherit=defaults, which no answer shows.
  * @param private NULL: the reader sees only public values.
  * @return out.
  */
-char *etag_format(
-    char out[ETAG_TEXT], const struct node *answer, const struct etag_private *private);
+char *etag_format(char out[ETAG_TEXT], const struct node *answer, bool skips_table,
+    const struct etag_private *private);
 
 /* Whether a list of tags, separated by commas, has this one or its public part.
  * @param current from etag_format. */

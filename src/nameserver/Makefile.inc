@@ -10,6 +10,8 @@ src_libnameserver_a_SOURCES = \
 	src/nameserver/chaos.h \
 	src/nameserver/dnssec_proof.c \
 	src/nameserver/dnssec_proof.h \
+	src/nameserver/image_entries.c \
+	src/nameserver/image_entries.h \
 	src/nameserver/image_states.c \
 	src/nameserver/image_states.h \
 	src/nameserver/image_view.c \

@@ -23,12 +23,14 @@ enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
 /* Clients set x-..., which may stand anywhere, only in public. */
 #define CLIENT_GROUPS(at) ((at) == AT_ANY ? GROUP_PROPERTIES : GROUPS_AT(at))
 
+#define ATTRIBUTE_GROUPS(id, at) ((id) == ATTRIBUTE_INHERIT ? GROUP_SETTINGS : CLIENT_GROUPS(at))
+
 /* Rows without groups are not for clients. */
 static const struct value_type types[] = {
 #define RECORD_VALUE(name, at, form, label, meaning) { name, form, GROUPS_AT(at), label },
 #define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, label, ...)                   \
-	{ name, (enum value_form)FORM_OF_##valued, (flags) & CLIENT_VALUE ? CLIENT_GROUPS(at) : 0, \
-		label },
+	{ name, (enum value_form)FORM_OF_##valued,                                                 \
+		(flags) & CLIENT_VALUE ? ATTRIBUTE_GROUPS(ATTRIBUTE_##id, at) : 0, label },
 #include "model/attribute.def"
 #undef ATTRIBUTE
 #undef RECORD_VALUE

@@ -24,7 +24,13 @@ enum value_form {
 	VALUE_FORMS
 };
 
-enum value_group { GROUP_PROPERTIES = 1, GROUP_SUBSCRIBER = 2, GROUP_BOTH = 3 };
+enum value_group {
+	GROUP_PROPERTIES = 1,
+	GROUP_SUBSCRIBER = 2,
+	GROUP_BOTH = 3,
+	GROUP_SETTINGS = 4, /* written like a property, but not served: inherit */
+	GROUP_ANY = 7,
+};
 
 struct value_type {
 	const char *name;
@@ -89,8 +95,7 @@ value_is_list(enum value_form form)
 static inline bool
 value_is_private(const struct value_type *type, bool is_block)
 {
-	return is_block ? (type->groups & GROUP_PROPERTIES) == 0 :
-			  (type->groups & GROUP_SUBSCRIBER) != 0;
+	return is_block ? type->groups == GROUP_SUBSCRIBER : (type->groups & GROUP_SUBSCRIBER) != 0;
 }
 
 /* Pass the changes for the values of one number or block to a sink.

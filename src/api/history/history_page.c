@@ -303,8 +303,8 @@ read_all(struct reading *reading, uint64_t low, uint64_t high)
 	const struct event_query *query = reading->query;
 	const char *ocn = query->is_authority ? query->carrier : query->ocn;
 	struct topic_query search = {
-		.ocns = query->n_parties > 0 ? query->parties : &ocn,
-		.n_ocns = query->n_parties > 0 ? query->n_parties : 1,
+		.ocns = &ocn,
+		.n_ocns = 1,
 		.topics = query->kinds != 0 ? query->kinds : EVENT_ALL_KINDS,
 		.low = low,
 		.high = high,

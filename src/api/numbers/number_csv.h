@@ -15,6 +15,9 @@ void number_reply_csv(struct http_call *call);
  * right. */
 struct blob number_export_origin(const struct number_state *state);
 
+/* The inherit= that an export of a stored name states. @return NULL: none. */
+const char *number_export_inherit(const struct number_state *state);
+
 /* Whether an export must leave out the ocn= of a stored name, which has its
  * holder from the allocation or assignment around it. */
 bool number_export_omits_holder(const struct numbering *stored);

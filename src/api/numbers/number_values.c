@@ -69,6 +69,12 @@ set_values(struct number_edit *edit, const struct value *values, size_t n, const
 	struct group group = { edit, field };
 	struct value_sink sink = { .add = add_change, .arg = &group };
 
+	for (size_t i = 0; i < n; i++) {
+		if (json_is_null(values[i].json) && strcmp(values[i].name, "inherit") == 0)
+			return http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE,
+			    member_field(edit, field, "inherit"),
+			    "inherit cannot be removed: set it to table or defaults");
+	}
 	if (values_convert(&sink, values, n))
 		return true;
 	return http_refuse(edit->call, sink.has_wrong_type ? 400 : 422,
@@ -127,7 +133,7 @@ read_field(
 	static const char prefix[] = "subscriber.";
 	const bool has_prefix = strncmp(key, prefix, strlen(prefix)) == 0;
 	const char *name = has_prefix ? key + strlen(prefix) : key;
-	const enum value_group groups = has_prefix ? GROUP_SUBSCRIBER : GROUP_BOTH;
+	const enum value_group groups = has_prefix ? GROUP_SUBSCRIBER : GROUP_ANY;
 	const struct value_type *type = value_type_find(name);
 	struct http_call *call = edit->call;
 
@@ -248,7 +254,13 @@ edit_add_values(struct number_edit *edit, json_t *values, const char *field)
 		    "expected either fields, or properties and subscriber");
 	const struct value reserved = { .name = "reserved",
 		.json = json_object_get(values, "reserved") };
-	if (!set_values(edit, &reserved, reserved.json != NULL, field))
+	const struct value inherit = { .name = "inherit",
+		.json = json_object_get(values, "inherit") };
+	if (inherit.json != NULL && json_object_get(fields, "inherit") != NULL)
+		return http_refuse(
+		    edit->call, 400, ERROR_CODE_FORMAT, field, "inherit is named twice");
+	if (!set_values(edit, &reserved, reserved.json != NULL, field) ||
+	    !set_values(edit, &inherit, inherit.json != NULL, field))
 		return false;
 	if (!set_locks(
 		edit, json_object_get(values, "locks"), member_field(edit, field, "locks")) ||

@@ -1,6 +1,6 @@
 /*
- * Asks for the state of each of a carrier's numbers and blocks twice: in the
- * zone as it is, and in a view in which the carrier has its new defaults.
+ * Asks for the state of each of a carrier's numbers, blocks and entries twice: in
+ * the zone as it is, and in a view in which the carrier has its new defaults.
  */
 #include "api/registry/lost_routes.h"
 
@@ -63,27 +63,41 @@ make_defaults(struct arena *arena, struct blob carrier, const char *route, const
 	return rrsets;
 }
 
-/* Count the numbers of a block that no number or block inside it stands for. */
+/* Whether a name is counted by itself: an allocation, an assignment, or an entry of the carrier. */
+static bool
+stands_alone(const struct image_version *version, struct arena *arena,
+    const struct image_number *name, const char *ocn)
+{
+	struct owner owner = numbers_owner(name->tn, name->is_block);
+	struct node node;
+
+	image_get(version, owner_blob(&owner), arena, &node);
+	if (numbering_in(node.rrsets, name->is_block).kind != NUMBERING_NONE)
+		return true;
+	owner = entry_owner(name->tn, blob_of_text(ocn));
+	image_get(version, owner_blob(&owner), arena, &node);
+	return name->is_block && node.rrsets.len > 0;
+}
+
+/* Count the numbers of a carrier's block or entry that no name inside it stands for. */
 static uint64_t
-count_unassigned(const struct image_version *version, struct tn prefix, struct digits_range digits)
+count_unassigned(const struct image_version *version, const char *ocn, struct tn prefix,
+    struct digits_range digits)
 {
 	uint64_t n = numbering_size(digits, tn_count(prefix));
 	struct tn counted = { 0 };
 	struct image_number inner;
 	struct numbers_walk walk;
 	struct arena arena;
-	struct node node;
 
 	arena_init(&arena);
-	numbers_begin(&walk, version, &(struct selection){ .prefix = prefix });
+	numbers_begin(&walk, version, &(struct selection){ .prefix = prefix, .has_entries = true });
 	while (numbers_find_next(&walk, &inner)) {
 		if ((inner.is_block && tn_compare(inner.tn, prefix) == 0) ||
 		    (tn_count(counted) > 0 && tn_is_prefix(counted, inner.tn)))
 			continue;
-		const struct owner owner = numbers_owner(inner.tn, inner.is_block);
 		arena_reset(&arena);
-		image_get(version, owner_blob(&owner), &arena, &node);
-		if (numbering_in(node.rrsets, inner.is_block).kind == NUMBERING_NONE)
+		if (!stands_alone(version, &arena, &inner, ocn))
 			continue;
 		const uint64_t size =
 		    inner.is_block ? numbering_size(digits, tn_count(inner.tn)) : 1;
@@ -99,7 +113,7 @@ lost_routes_count(
     const struct image_version *version, const char *ocn, const char *route, const char *lrn)
 {
 	struct future_view future = { .carrier = ocn_owner(blob_of_text(ocn)) };
-	struct selection selection = { .holder = "" };
+	struct selection selection = { .has_entries = true };
 	struct image_states present;
 	struct image_number name;
 	struct numbers_walk walk;
@@ -120,9 +134,12 @@ lost_routes_count(
 		if (image_states_find(&future.states, subject).has_route)
 			continue;
 		const struct number_state state = image_states_find(&present, subject);
-		if (state.has_route && state.stored.kind != NUMBERING_EXTENSION)
-			n_lost +=
-			    name.is_block ? count_unassigned(version, name.tn, state.digits) : 1;
+		if (!state.has_route || !blob_is(state.holder, ocn))
+			continue;
+		if (!name.is_block)
+			n_lost += state.stored.kind != NUMBERING_EXTENSION;
+		else if (state.status == NUMBER_ALLOCATED)
+			n_lost += count_unassigned(version, ocn, name.tn, state.digits);
 	}
 	image_states_fini(&future.states);
 	image_states_fini(&present);

@@ -71,7 +71,7 @@ class Bash(unittest.TestCase):
         for line, wanted in {
                 "set +1201 cn": ["cnam="], "allocate --ocn 1 +1201 ro": ["route="],
                 "set +1201 quo": [], "set +1201 cnam = ro": [], "unset +1201 lr": ["lrn"],
-                "carrier set 1510 succ": ["successor="], "carrier set 1510 cn": [],
+                "carrier set 1510 webs": ["website="], "carrier set 1510 cn": [],
                 "port reject +1201 --reason su": ["subscriber-declined", "suspected-fraud"],
                 "reserve +1201 --reason su": [], "port list --status pe": ["pending"],
                 "history --type relea": ["released"], "explain not-authori": ["not-authorized"],

@@ -21,7 +21,7 @@ TIMES = ["1970-01-01T00:00:00Z", "2020-02-29", "2999-01-01T00:00:00.5+01:00"]
 # the parsers. Each round and its answers add more.
 VALUES = {
     "country": ["1", "49"], "algorithm": ["hmac-sha256", "hmac-sha512"],
-    **dict.fromkeys(("ocn", "carrier", "for", "from", "to", "successor"), OCNS),
+    **dict.fromkeys(("ocn", "carrier", "for", "from", "to"), OCNS),
     **dict.fromkeys(("since", "until", "at", "expires"), TIMES),
     **dict.fromkeys(("pin", "current_pin", "code"), [PIN, "0000"]),
     "route": ["sip:{number}@sbc.example", "tel:+12015550100"],
@@ -100,7 +100,7 @@ class Fuzzer:
             keys.append(api.Client(registrar, f"{name}:{made['secret']}"))
             if ocn:
                 operator.call("PATCH", f"/v1/carriers/{ocn}", {
-                    "frozen": False, "successor": None, "quota_percent": None})
+                    "frozen": False, "quota_percent": None})
         pool = f"+1{200 + index}"
         numbers = [pool + end for end in (
             "5550100", "5550101", "5550102", "556*", "5560001", "5561*",

@@ -247,12 +247,6 @@ class Pages(Events):
         self.assertNotRegex(json.dumps(events), "admin|action_id")
         self.assertEqual(own.refusal("GET", f"/v1/events?number={other}")[0], 403)
 
-    def test_successor(self):
-        self.change(None, (name("12015950002"), "ocn=9999"))
-        self.assertEqual(self.events("5678", "carrier=9999"), [])
-        self.change(None, ("9999._ocn", "successor=5678"))
-        self.assertEqual(len(self.events("5678", "carrier=9999&type=allocated")), 1)
-
 
 @fixture.slow
 class Later(Events):

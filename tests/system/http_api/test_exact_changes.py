@@ -113,8 +113,7 @@ class Changes(unittest.TestCase):
                  "default_route=sip:{number}@c.example")
         for do, why, undo in (
                 ("key add k.C --role carrier --ocn C", "has the key", "key revoke k.C"),
-                ("allocate +12016000000 --ocn C", "holds +12016000000", "release +12016000000"),
-                ("carrier add D successor=C", "successor of D", "carrier remove D")):
+                ("allocate +12016000000 --ocn C", "holds +12016000000", "release +12016000000")):
             self.ctl(*do.split())
             stays(why)
             self.ctl(*undo.split())

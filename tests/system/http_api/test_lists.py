@@ -292,12 +292,12 @@ class Shapes(Registry):
         self.by(None, "carrier set 5678 default_route=sip:{number}@second.test default_lrn=D01")
         self.by("5678", "set 1201555095* lrn=D02")
         shown = self.by("5678", "show 12015550955")
-        for line in ("Status +allocated", r"Sub-block +\+1201555095\*, .*5678\)?",
-                     r"Block +\+120155509\*, .*5678\)?", "Digits +11", r"D02 \(from its block\)",
+        for line in ("Status +allocated", r"Block +\+120155509\*, .*5678\)?", "Digits +11",
+                     r"D02 \(from the entry \+1201555095\*\)",
                      r"Route +sip:{number}@second.test \(carrier's default\)"):
             self.assertRegex(shown, line + "\n")
         self.assertIn("D01 (carrier's default)", self.by("5678", "show 12015550002"))
-        self.assertIn("allocated, a sub-block", self.by("5678", "show 1201555095*"))
+        self.assertIn("allocated, an entry", self.by("5678", "show 1201555095*"))
 
     def test_an_extension_belongs_to_its_number(self):
         self.by(None, "pool open 4930 --digits 8-11")

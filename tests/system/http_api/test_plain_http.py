@@ -187,7 +187,7 @@ class PlainHttp(unittest.TestCase):
         form = {"Content-Type": "text/plain"}
         for other in {"Origin": "https://evil.example"}, {"Sec-Fetch-Site": "cross-site"}:
             self.assertEqual(self.carrier.call(
-                "POST", "/v1/carriers/1510/merge", None, other).status, 401)
+                "POST", "/v1/secrets/renew", None, other).status, 401)
             self.assertEqual(self.anybody.call("POST", "/v1/login", login, form | other).status, 415)
             self.assertNotIn(b"Access-Control", self.send(
                 "OPTIONS /v1/numbers", *map(": ".join, other.items())))

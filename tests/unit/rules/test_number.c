@@ -570,7 +570,7 @@ read_etag(char *out, struct fixture *fixture, bool is_private)
 	assert_int_equal(
 	    view->get(view->arg, fixture_owner(fixture, "7.7.7.w"), &fixture->arena, &whois), OK);
 	const struct etag_private private = { .whois = whois.rrsets };
-	etag_format(stpcpy(out, "etag="), &answer, is_private ? &private : NULL);
+	etag_format(stpcpy(out, "etag="), &answer, false, is_private ? &private : NULL);
 }
 
 static void
