@@ -182,8 +182,8 @@ export const get = (path, query, headers) => read(path, query, headers).then(jso
 
 // A whole list as `pieces` of whole lines, because it may be too long for one string. `keep` gets
 // each row and the header, and selects the `n` rows. `skipped` counts the records that have no
-// column, and `defaults` the rows that rely on their carrier's defaults. A proxy can hide a cut,
-// so only the end line shows that the list is complete.
+// column, and `defaults` the rows that rely on defaults or entries that the file lacks. A proxy can
+// hide a cut, so only the end line shows that the list is complete.
 export async function getCsv(path, query, keep = () => true) {
 	const response = await read(path, { ...query, end: true }, { Accept: 'text/csv' });
 	const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
@@ -256,7 +256,7 @@ async function submit(method, path, body, { query, headers }, consume) {
 export const change = (method, path, body, options = {}) =>
 	submit(method, path, body, options, jsonOf);
 
-// Start an import, undo or merger. `onLine` gets each line of its progress. Returns the result.
+// Start an import or undo. `onLine` gets each line of its progress. Returns the result.
 export const stream = (path, body, query, onLine) =>
 	submit('POST', path, body, { query }, async response => {
 		const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();

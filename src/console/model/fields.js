@@ -16,6 +16,13 @@ export const LABELS = {
 	coordinates: t('Coordinates'),
 };
 
+// An assigned number also has the setting `inherit`.
+export const FORM_LABELS = { ...LABELS, inherit: t('Inherits from') };
+export const INHERIT_CHOICES = {
+	table: t('Routing table, then defaults'),
+	defaults: t('Defaults only'),
+};
+
 // A value that can be both is public at a block, and private at a number.
 export const isPublic = (name, number) =>
 	isBlock(number) ? registry.fields[name].public : !registry.fields[name].private;
@@ -36,17 +43,14 @@ export function textOf(value) {
 }
 
 // The values that a Number has itself, by field
-export const ownValues = found =>
-	Object.fromEntries(
-		Object.keys(LABELS).map(name => [
-			name,
-			fieldValue(
-				found.inherited?.includes(name) && isPublic(name, found.number)
-					? ''
-					: found[groupOf(name, found.number)]?.[name],
-			),
-		]),
-	);
+export function ownValues(found) {
+	const own = name =>
+		found.inherited?.includes(name) && isPublic(name, found.number)
+			? ''
+			: fieldValue(found[groupOf(name, found.number)]?.[name]);
+	const values = Object.fromEntries(Object.keys(LABELS).map(name => [name, own(name)]));
+	return found.kind === 'assignment' ? { ...values, inherit: found.inherit } : values;
+}
 
 // Latitude and longitude for the map; null if the text is no point
 export function readPoint(text) {

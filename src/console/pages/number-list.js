@@ -167,6 +167,7 @@ function stateOf(row) {
 	if (status === 'reserved') return state('locked', t('Reserved'));
 	if (row.frozen) return state('locked', t('Frozen'));
 	if (row.locks?.port) return state('locked', t('Locked'));
+	if (row.kind === 'entry') return plural(parts?.length ?? 1, '{n} entry', '{n} entries');
 	if (parts && isBlock(number)) return t('{n} blocks', { n: figure(parts.length) });
 	const size = sizeOf({ number, digits });
 	if (isBlock(number)) return size ? t('Block of {n}', { n: figure(size) }) : t('Block');
@@ -605,7 +606,7 @@ export const agingNote = days =>
 
 function releaseMany(rows) {
 	const days = rows.reduce((min, { number }) => Math.min(min, agingDays(number)), Infinity);
-	const blocks = rows.filter(row => isBlock(row.number)).length;
+	const blocks = rows.filter(row => row.kind === 'allocation').length;
 	const again = field({
 		label: t('Type {n} to confirm', { n: rows.length }),
 		name: 'again',
@@ -653,7 +654,9 @@ async function exportCsv(selected) {
 	const { pieces, n, skipped, defaults } = await api.getCsv('numbers', await parameters(), keep);
 	saveFile('numbers.csv', pieces);
 	const saved = plural(n, '{n} line saved in numbers.csv.', '{n} lines saved in numbers.csv.');
-	const omitted = t('Default routes and routing numbers are not in the file.');
+	const omitted = t(
+		'Default routes and routing numbers are not in the file, nor are entries outside their carrier’s blocks.',
+	);
 	toast(defaults ? `${saved} ${omitted}` : saved);
 	if (skipped)
 		ask(

@@ -5,7 +5,6 @@ import { ask, day, field, figure, html, minute, onClick, refresh } from '../base
 import { plural, t } from '../base/text.js';
 import { changedNames, editsOf, inWords, isMove, labelOf, readHistory } from '../model/events.js';
 import {
-	LABELS,
 	TEXT_FIELDS,
 	fieldValue,
 	isPublic,
@@ -112,9 +111,13 @@ async function readNumber(number) {
 async function usageNotes(block) {
 	if (!isBlock(block) || !me.ocn) return {};
 	const { items, next } = await api.get('numbers', { prefix: prefixOf(block), limit: USAGE_MAX });
-	const inside = items.filter(one => one.block?.number === block);
+	const inside = items.filter(one => one.number !== block);
 	function note(name) {
-		const others = inside.filter(one => !one.inherited?.includes(name)).length;
+		const follows = one =>
+			['route', 'lrn'].includes(name)
+				? one.from_entry?.[name] === block
+				: one.inherited?.includes(name);
+		const others = inside.filter(one => !follows(one)).length;
 		return others
 			? plural(others, 'All but {n} number use it', 'All but {n} numbers use it')
 			: t('All its numbers use it');
@@ -163,7 +166,9 @@ function about(num, isOurs, history) {
 			t('It is not assigned, so it moves with its block. Any value or PIN assigns it.'),
 		isBlock(number) && lengthNote(num.digits),
 		isBlock(number) &&
-			t('These values apply to every number of the block that has none of its own.'),
+			t(
+				'These values are its carrier’s entry for this prefix. They apply to the numbers that have none of their own.',
+			),
 		isBlock(number) &&
 			t('In a route, {variable} is the number that is called.', { variable: '{number}' }),
 	].map(sentence => [sentence, ' ']);
@@ -182,7 +187,7 @@ function valuesIn(event, num, set) {
 	if (event.type !== 'changed') return { words: html`${inWords(event)}<br>${words}` };
 	const others = changedNames(event).filter(name => name !== 'ocn' && !(name in event.changes));
 	if (others.length) words.push(inWords({ ...event, what: others }));
-	const older = edits.filter(([name, from]) => name in LABELS && from !== num.values[name]);
+	const older = edits.filter(([name, from]) => name in num.values && from !== num.values[name]);
 	const restore = () => older.forEach(([name, from]) => set(name, from).focus());
 	const button = html`<button class="plain" @click=${restore}>${t('Restore')}</button>`;
 	return { words, button: set && event.number === num.number && older.length > 0 && button };
@@ -339,7 +344,9 @@ function askTransfer({ number, carrier: { ocn: from } }) {
 			ask(
 				t('Transfer {block} to {carrier}?', names),
 				paragraphs([
-					t('Its unassigned numbers move, and the values of the block are cleared.'),
+					t(
+						'Its unassigned numbers move, and then follow the new carrier’s routing table.',
+					),
 					...consequences(await send({ dry_run: true })),
 				]),
 				t('Transfer'),
@@ -360,7 +367,7 @@ function effectsOfRelease({ number, kind }, dryRun) {
 			),
 			...consequences(dryRun),
 		];
-	const effect = ['sub-block', 'extension'].includes(kind)
+	const effect = ['entry', 'extension'].includes(kind)
 		? t('Its own values are removed, and the inherited ones apply.')
 		: `${t('Calls to it end.')} ${agingNote(agingDays(number))}`;
 	return [effect, ...api.warningsOf(dryRun)];

@@ -1,8 +1,8 @@
 // The start page of a carrier and that of the authority.
 import * as api from '../base/api.js';
-import { day, figure, html, minute, pageHeading, table } from '../base/dom.js';
+import { addressOf, day, figure, html, minute, pageHeading, table } from '../base/dom.js';
 import { language, plural, t } from '../base/text.js';
-import { spell } from '../model/number-format.js';
+import { prefixOf, spell } from '../model/number-format.js';
 import { carrierName, me } from '../model/session.js';
 import { deadlineOf } from '../ports/orders.js';
 import { subjectOf } from '../ui/certificate.js';
@@ -53,6 +53,7 @@ function readAttention() {
 			if (problem.status !== 404) throw problem;
 			return {};
 		}),
+		...['foreign-lrn', 'unused'].map(only => readSome('routes', { only })),
 		...['pin-wrong', 'port-failed', 'port-rejected', 'port-expired'].map(type =>
 			readSome('events', { type, since, order: 'newest' }),
 		),
@@ -129,7 +130,28 @@ const lrnRow = lrn => [
 	t('Calls may not reach you'),
 ];
 
-function attention([requests, keys, carrier, pins, ...failures]) {
+const entryLink = ({ route_prefix: prefix }, text) =>
+	html`<a href=${addressOf('carrier', { prefix: prefixOf(prefix) })}>${text}</a>`;
+
+const entryLrnRow = entry => [
+	state('wrongly', t('Routing number')),
+	entryLink(
+		entry,
+		t('{lrn} of the entry {prefix} is outside your blocks', {
+			lrn: entry.lrn,
+			prefix: spell(entry.route_prefix),
+		}),
+	),
+	t('Calls may not reach you'),
+];
+
+const unusedRow = entry => [
+	state('aging', t('Unused entry')),
+	entryLink(entry, t('{prefix} serves no number', { prefix: spell(entry.route_prefix) })),
+	t('It applies again if you get a block there'),
+];
+
+function attention([requests, keys, carrier, lostLrns, unused, pins, ...failures]) {
 	const { certificates = [] } = carrier;
 	const row = ([kind, what, when]) => html`<li>
 		${kind}<span>${what}</span><span class="hint">${when}</span></li>`;
@@ -149,6 +171,13 @@ function attention([requests, keys, carrier, pins, ...failures]) {
 	const n = urgent.length;
 	const rows = [
 		some(carrier.foreign_lrn ? [carrier.default_lrn] : [], lrnRow),
+		some(
+			lostLrns.items,
+			entryLrnRow,
+			lostLrns.isCut,
+			'#/carrier?only=foreign-lrn',
+			t('More routing numbers outside your blocks'),
+		),
 		// The list has the newest first, so a part of it lacks the nearest deadlines.
 		requests.isCut
 			? some(
@@ -183,6 +212,13 @@ function attention([requests, keys, carrier, pins, ...failures]) {
 			pins.isCut,
 			'#/changes?type=pin-wrong',
 			t('More wrong PINs'),
+		),
+		some(
+			unused.items,
+			unusedRow,
+			unused.isCut,
+			'#/carrier?only=unused',
+			t('More unused entries'),
 		),
 	].flat(2);
 	return rows.length

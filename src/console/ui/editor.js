@@ -5,8 +5,16 @@ import { Problem } from '../base/api.js';
 import { $, formError, html, refuse, submitting } from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { plural, t } from '../base/text.js';
-import { LABELS, isPublic, ownValues, patchOf, textOf } from '../model/fields.js';
-import { isBlock, prefixOf, spell } from '../model/number-format.js';
+import {
+	FORM_LABELS,
+	INHERIT_CHOICES,
+	LABELS,
+	isPublic,
+	ownValues,
+	patchOf,
+	textOf,
+} from '../model/fields.js';
+import { isBlock, spell } from '../model/number-format.js';
 import { me } from '../model/session.js';
 import { CERTIFICATE_FILES, certificateFacts, readCertificate } from './certificate.js';
 import { report } from './components.js';
@@ -57,11 +65,15 @@ async function save(num, changed, seen) {
 
 // Where the inherited value comes from, or else what to type
 function emptyFieldHint(num, name) {
+	const entry = num.from_entry?.[name];
 	if (!isPublic(name, num.number) && num.defaults[name]) return t('From the public record');
 	if (!num.defaults[name]) return HINTS[name] ?? '';
 	if (num.from_carrier?.includes(name)) return t('The carrier’s default');
-	if (num.extension_of) return t('From {number}', { number: spell(num.extension_of) });
-	return t('From block {block}', { block: spell(prefixOf(num.block.number)) });
+	if (entry) return t('From the entry {prefix}', { prefix: spell(entry) });
+	if (!num.extension_of) return t('From the routing table');
+	return ['route', 'lrn'].includes(name)
+		? t('From {number}', { number: spell(num.extension_of) })
+		: t('Inherited');
 }
 
 // The public and the private fields. `note` gets a typed value, and `set` one from a file.
@@ -92,12 +104,25 @@ function valueFields(num, { source, note, set }) {
 		</div>
 		<span class="source" id=${'s' + name}>${source(name)}</span>
 	</div>`;
+	const option = ([value, text]) =>
+		new Option(text, value, value === num.inherit, value === num.inherit);
+	const inheritRow = () => html`<div class="value">
+		<label for="vinherit">${FORM_LABELS.inherit}</label>
+		<div>
+			<select id="vinherit" name="inherit" aria-describedby="sinherit einherit"
+				@change=${({ target }) => note('inherit', target.value)}>
+				${Object.entries(INHERIT_CHOICES).map(option)}</select>
+			<p class="wrong" id="einherit"></p>
+		</div>
+		<span class="source" id="sinherit">${source('inherit')}</span>
+	</div>`;
 	const names = Object.keys(LABELS);
 	const privateHeading = me.ocn
 		? t('Only for you, the subscriber and the authority')
 		: t('Only for its carrier, the subscriber and the authority');
 	return html`<h2>${t('Public')}</h2>
 		${names.filter(name => isPublic(name, number)).map(row)}
+		${num.values.inherit && inheritRow()}
 		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}
 		${!isBlock(number) && [html`<h2>${privateHeading}</h2>`, names.filter(name => !isPublic(name, number)).map(row)]}`;
 }
@@ -191,10 +216,11 @@ function preview(num, changed, isOpen) {
 	const names = Object.keys(changed);
 	const fallback = name =>
 		isPublic(name, num.number) ? t('the inherited value, if any') : t('none');
+	const shown = (name, value) => (name === 'inherit' ? INHERIT_CHOICES[value] : textOf(value));
 	const cut = changed.cnam?.length > 15 && changed.cnam.slice(0, 15);
-	const item = name => html`<li><span>${LABELS[name]}</span>
-		<del><bdi>${textOf(num.values[name] || num.defaults[name] || t('none'))}</bdi></del> →
-		<ins><bdi>${changed[name] ? textOf(changed[name]) : fallback(name)}</bdi></ins></li>`;
+	const item = name => html`<li><span>${FORM_LABELS[name]}</span>
+		<del><bdi>${shown(name, num.values[name] || num.defaults[name] || t('none'))}</bdi></del> →
+		<ins><bdi>${changed[name] ? shown(name, changed[name]) : fallback(name)}</bdi></ins></li>`;
 	return html`<ul>${names.map(item)}</ul>
 		<p hidden=${!cut}>${t('Many telephones show 15 letters: {name}', { name: cut })}</p>
 		<details open=${isOpen}>

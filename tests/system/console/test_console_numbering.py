@@ -77,7 +77,7 @@ class Numbering(ConsoleTest):
         self.assertEqual(self.holders("19084000111", "19084000112"), ["1510", None])
         self.assertIn("old.example", self.answer("19084000111", "NAPTR"))
 
-    def test_default_route_survives_a_merger(self):
+    def test_unassigned_number_follows_the_default_route(self):
         self.registrar.ctl("allocate", "+1908500*", "--ocn", "9031")
         page = self.sign_in("9031", "carrier")
         page.fill(default_route="sip:{number}@quick.example")
@@ -85,12 +85,6 @@ class Numbering(ConsoleTest):
         page.sees("Saved.")
         page.open("numbers/+19085000001")
         self.screen("number-unassigned", "It is not assigned", "The carrier’s default")
-        self.sign_in("authority", "carriers?ocn=9031")
-        page.press("Merge into another carrier")
-        page.fill(carrier="5678")
-        page.press("Continue", "Merge")
-        self.screen("carrier-merged", "1 number or block renamed", "Its successor is Harbour")
-        self.assertEqual(self.holders("19085000001"), ["5678"])
         self.assertIn("quick.example", self.answer("19085000001", "NAPTR"))
 
     def test_allocation_decides_the_length(self):
