@@ -55,7 +55,7 @@ enum key_state {
 /* A key may have fewer permissions than its role. Higher values allow less. */
 enum key_scope {
 	KEY_SCOPE_ALL = 0,
-	KEY_SCOPE_PORT = 1,   /* no release, renaming, unlock, key or carrier's record */
+	KEY_SCOPE_PORT = 1,   /* no release, unlock, key or carrier's record */
 	KEY_SCOPE_CHANGE = 2, /* nor a port, port code or later PIN */
 	KEY_SCOPE_READ = 3,
 };

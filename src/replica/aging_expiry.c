@@ -47,6 +47,9 @@ on_done(struct submission *submission)
 		on_refused(expiry, submission->request.n_changes, now_ms);
 	else if (expiry->n_max < ENDED_MAX)
 		expiry->n_max *= 2;
+	/* a block with many entries takes several requests (rules/numbering/entry_expiry.h) */
+	if (submission->status == OK && submission->n_changed > 0)
+		expiry->next_ms = now_ms;
 	submission_destroy(submission);
 }
 

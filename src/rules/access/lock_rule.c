@@ -200,7 +200,7 @@ lock_rule_check_inside(struct validation *validation)
 	for (struct write_set_name *name = write_set->names; name != NULL; name = name->next) {
 		struct holder before;
 		struct holder now;
-		if (name->is_targeted || !(name->is_written || name->is_followed))
+		if (name->is_targeted || !(name->is_written || name->follows_block))
 			continue;
 		const enum name_kind kind = write_set_class(name)->kind;
 		if ((kind != NAME_NUMBER && kind != NAME_BLOCK) ||

@@ -73,7 +73,7 @@ MUST_CHECK enum status lock_rule_frozen(
 MUST_CHECK enum status lock_rule_port(
     struct validation *validation, const struct write_set_name *name);
 
-/* After kept_routes_apply: refuse a carrier's request if a frozen extension or
+/* After reallocation_follow: refuse a carrier's request if a frozen extension or
  * part of a block would go along with the name around it. */
 MUST_CHECK enum status lock_rule_check_inside(struct validation *validation);
 

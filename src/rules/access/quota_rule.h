@@ -8,7 +8,7 @@
  * holds:
  *
  *	a number     NUMBER_DATA_MAX, and WHOIS_DATA_MAX of whois data
- *	a block      BLOCK_DATA_MAX
+ *	an entry     BLOCK_DATA_MAX, and likewise a block
  *	<ocn>._ocn   CARRIER_DATA_MAX
  *
  * The quota for a carrier's public records is QUOTA_IMAGE times the free space

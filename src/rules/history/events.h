@@ -3,12 +3,15 @@
  * blocks, keys and settings. They depend only on the records before and after
  * it, so the leader and every other registrar derive the same ones (verify.h).
  * The leader adds what no record shows: wrong PINs, since=, how a port was
- * authorized, and whether a move between merged carriers was a renaming.
+ * authorized, and whether a move was a relabeling, an undo or a sync.
  * The engine thread calls this.
  *
  * A transaction has at most one event of each kind for a number. A number that
  * was allocated, ported or released has no event for the records that changed
  * along with it, except for its locks if the holder stays the same.
+ *
+ * A change of an entry is reported at its prefix, and `to` is the entry's
+ * carrier. So a prefix can have one event `changed` for each carrier.
  */
 #ifndef RULES_HISTORY_EVENTS_H
 #define RULES_HISTORY_EVENTS_H
@@ -19,7 +22,7 @@
  * Derive the events of a transaction. The result depends only on the view and
  * the records `before` and `now`. Any records are valid input.
  * @param out in the write set's arena, sorted by number. Ports lack their
- * authorization, and renamings appear as ports or transfers.
+ * authorization, and relabelings appear as ports.
  * @param write_set none of its names is decoded.
  * @param changed the names whose records differ, in owner order.
  * @return OK; the error of the view.

@@ -21,6 +21,9 @@
  * A number in a block goes back to the block; if that has moved since, the
  * number is assigned to its earlier holder instead.
  *
+ * An entry (entry_rule.h) is undone like a block, and _undo.*.P names both. It
+ * stays if the action also changed the allocation there, and that stays.
+ *
  * An undo is alone in its message and is the first request of its slot. The
  * engine thread calls this.
  */

@@ -8,7 +8,7 @@
 #include "rules/validation.h"
 
 /* Record that an assignment or allocation ends today, unless its carrier's block around it takes
- * a block's place. Sub-blocks and extensions get no date: a carrier can make any count of them. */
+ * a block's place. Entries and extensions get no date: a carrier can make any count of them. */
 MUST_CHECK enum status last_release_rule_note(
     struct validation *validation, struct write_set_name *name);
 

@@ -15,8 +15,9 @@
  *   (aging_rule.h). If its pool has aging=0, they are deleted at once.
  * - An allocation is withdrawn, which needs force if it routes calls. Its
  *   unassigned numbers follow the allocation around it, or else age. Its
- *   assignments stay (kept_routes.h).
- * - A sub-block or an extension is removed.
+ *   assignments stay, and so do its carrier's entries until it is free
+ *   (entry_expiry.h).
+ * - An extension is removed. At any other prefix, the holder's entry is.
  *
  * Names with other labels below a number (_sip._tcp.N) or below a block's own
  * name (*.P) belong to it and are deleted with it.
@@ -58,7 +59,8 @@ MUST_CHECK enum status release_import_aging(
 /*
  * End the aging period: a delete of `aging-until=DATE`. This deletes all data
  * of the name, and does nothing if the date does not match. The leader does it
- * on that day; the authority may force it earlier.
+ * on that day; the authority may force it earlier. A block whose entries do not
+ * fit into the request goes on aging until today, so the leader continues.
  * @param at index of the change.
  * @return see validation.h.
  */

@@ -1,0 +1,94 @@
+/*
+ * Walks a block once. The entries of a prefix follow all other names that begin with it
+ * (prefix_walk.h), so an entry is in use if its carrier's last name so far has its prefix. The
+ * engine thread calls this.
+ */
+#include "rules/numbering/entry_expiry.h"
+
+#include "base/text.h"
+#include "rules/numbering/aging_rule.h"
+#include "rules/numbering/prefix_walk.h"
+
+enum { NAME_COST = 128 }; /* bytes of a changeset for an owner and its event */
+
+/*
+ * Find out whether a number or block stays with a carrier. One that is aging does, because it can
+ * be reinstated, unless its aging ends today too: carriers release numbers along with their block.
+ */
+static enum status
+stays_with(bool *out, struct validation *validation, struct write_set_name *name, struct blob ocn)
+{
+	struct holder holder = { .is_own = true };
+	char today[DATE_TEXT];
+	enum status status = OK;
+	struct blob date;
+
+	date_format(today, validation->env->now_ms);
+	(void)holder_read_explicit(&holder, name, NOW);
+	if (attribute_now(name, ATTRIBUTE_AGING_UNTIL, &date) && date_is_valid(date) &&
+	    blob_compare(date, blob_of_text(today)) > 0)
+		status = aging_find_last(&holder, validation, name);
+	*out = holder_is(&holder, ocn);
+	return status;
+}
+
+static enum status
+delete_entry(struct validation *validation, struct blob owner)
+{
+	struct write_set_name *entry;
+
+	const enum status status = write_set_get(&entry, &validation->write_set, owner);
+	if (status == OK) {
+		validation->expired_bytes += NAME_COST + entry->before.rrsets.len;
+		write_set_clear(&validation->write_set, entry);
+	}
+	return status;
+}
+
+static enum status
+delete_unused(
+    bool *is_done, struct validation *validation, struct write_set_name *block, struct blob ocn)
+{
+	struct tn last_used = { 0 };
+	struct write_set_name *name;
+	struct prefix_walk walk;
+	enum status status = OK;
+
+	prefix_walk_begin(&walk, validation, block);
+	while (status == OK && *is_done && (name = prefix_walk_next(&walk)) != NULL) {
+		const struct name_class *class = &name->class;
+		bool is_used = false;
+		if (class->kind != NAME_ENTRY && name != block) {
+			status = stays_with(&is_used, validation, name, ocn);
+		} else if (class->kind == NAME_ENTRY && blob_is(ocn, class->ocn) &&
+		    !tn_is_prefix(class->tn, last_used)) {
+			*is_done = validation->expired_bytes < ENTRY_EXPIRY_BYTES_MAX;
+			if (*is_done)
+				status = delete_entry(validation, name->owner);
+		}
+		if (is_used)
+			last_used = class->tn;
+		if (is_used && class->kind == NAME_BLOCK)
+			prefix_walk_skip(&walk);
+	}
+	return prefix_walk_end(&walk, status);
+}
+
+enum status
+entry_expiry_apply(bool *is_done, struct validation *validation, struct write_set_name *block)
+{
+	struct holder around;
+	struct holder last;
+
+	require(write_set_class(block)->kind == NAME_BLOCK);
+	*is_done = true;
+	enum status status = holder_find(&last, &validation->write_set, block, NOW);
+	if (status == OK)
+		status = aging_find_last(&last, validation, block);
+	if (status == OK)
+		status = holder_find_around(&around, &validation->write_set, block, NOW);
+	/* the carrier may have got a block around it meanwhile */
+	if (status != OK || last.ocn.len == 0 || holder_same(&last, &around))
+		return status;
+	return delete_unused(is_done, validation, block, last.ocn);
+}

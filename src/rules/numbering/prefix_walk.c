@@ -1,0 +1,79 @@
+/* Reads the names below a prefix from the view, unless the write set has them. The engine thread
+ * calls this. */
+#include "rules/numbering/prefix_walk.h"
+
+#include "model/subject.h"
+
+void
+prefix_walk_begin(
+    struct prefix_walk *walk, struct validation *validation, struct write_set_name *name)
+{
+	const struct name_class *class = write_set_class(name);
+
+	require(class->kind == NAME_BLOCK || class->kind == NAME_ENTRY);
+	*walk = (struct prefix_walk){ .validation = validation,
+		.change = name->change,
+		.top = subject_owner((struct subject){ .tn = class->tn }, "", "") };
+	arena_init(&walk->scratch);
+}
+
+/* Move to the next name. The first is the prefix itself, which may be a number. */
+static bool
+advance(struct prefix_walk *walk)
+{
+	const struct view *view = walk->validation->env->view;
+
+	if (walk->at.len == 0) {
+		walk->at = walk->top;
+		return true;
+	}
+	return view->next_below(
+	    view->arg, owner_blob(&walk->top), owner_blob(&walk->at), &walk->at);
+}
+
+/* Get the current name. @return NULL after an error. */
+static struct write_set_name *
+load(struct prefix_walk *walk)
+{
+	const struct view *view = walk->validation->env->view;
+	const struct blob owner = owner_blob(&walk->at);
+	struct write_set_name *name = write_set_peek(&walk->validation->write_set, owner);
+
+	if (name != NULL)
+		return name;
+	arena_reset(&walk->scratch);
+	walk->copy = (struct write_set_name){ .owner = owner, .change = walk->change };
+	walk->status = view->get(view->arg, owner, &walk->scratch, &walk->copy.before);
+	walk->copy.now = walk->copy.before;
+	return walk->status == OK ? &walk->copy : NULL;
+}
+
+struct write_set_name *
+prefix_walk_next(struct prefix_walk *walk)
+{
+	while (walk->status == OK && advance(walk)) {
+		if (!validation_is_privileged(walk->validation))
+			walk->status = validation_charge(walk->validation, walk->change, 1);
+		struct write_set_name *name = walk->status == OK ? load(walk) : NULL;
+		if (name != NULL && name->before.rrsets.len > 0 &&
+		    name_has_numbering(write_set_class(name)->kind))
+			return name;
+	}
+	return NULL;
+}
+
+void
+prefix_walk_skip(struct prefix_walk *walk)
+{
+	struct tn digits;
+
+	require(walk->at.len > 0);
+	owner_subtree_end(&walk->at, e164_name_read(&digits, walk->at.bytes, walk->at.len));
+}
+
+enum status
+prefix_walk_end(struct prefix_walk *walk, enum status status)
+{
+	arena_fini(&walk->scratch);
+	return status != OK ? status : walk->status;
+}

@@ -1,0 +1,44 @@
+/*
+ * Iterates over the stored numbers, blocks and entries that begin with a prefix. There may be
+ * millions, so the walk does not add them to the write set. It charges a carrier's request for
+ * each one. The engine thread calls this.
+ *
+ * Names come in owner order. At each prefix P, that is the number P, the block P*, everything
+ * with a longer prefix, and last the entries for P.
+ */
+#ifndef RULES_NUMBERING_PREFIX_WALK_H
+#define RULES_NUMBERING_PREFIX_WALK_H
+
+#include "rules/validation.h"
+
+/* The members are private. */
+struct prefix_walk {
+	struct validation *validation;
+	size_t change;
+	struct owner top;
+	struct owner at; /* empty before the first name */
+	enum status status;
+	struct arena scratch; /* holds the records of `copy` */
+	struct write_set_name copy;
+};
+
+/* Begin a walk, which prefix_walk_end must end.
+ * @param name a block or entry. Its prefix is walked, and its change is charged. */
+void prefix_walk_begin(
+    struct prefix_walk *walk, struct validation *validation, struct write_set_name *name);
+
+/*
+ * Get the next name that had records before the request. It is classified.
+ * @return NULL at the end, or after an error. A name that is not in the write set is a copy,
+ * which is valid until the next call and must not be changed: get it with write_set_get for that.
+ */
+struct write_set_name *prefix_walk_next(struct prefix_walk *walk);
+
+/* Skip the remaining names that begin with the digits of the last one. */
+void prefix_walk_skip(struct prefix_walk *walk);
+
+/* Free the memory of a walk. @param status the caller's result so far.
+ * @return that if it is an error, or else the walk's; see validation.h. */
+MUST_CHECK enum status prefix_walk_end(struct prefix_walk *walk, enum status status);
+
+#endif

@@ -1,0 +1,178 @@
+/* Visits the names in each block whose holder changes. The engine thread calls this. */
+#include "rules/numbering/reallocation.h"
+
+#include "rules/access/lock_rule.h"
+#include "rules/numbering/entry_rule.h"
+#include "rules/numbering/lineage.h"
+#include "rules/numbering/prefix_walk.h"
+#include "rules/numbering/route_rule.h"
+
+#include <inttypes.h>
+
+struct reallocation {
+	struct validation *validation;
+	struct write_set_name *block;
+	struct holder before;
+	struct holder now;
+	uint64_t n_staying;
+};
+
+/* --- entries that begin to apply */
+
+/* An entry that the request writes is up to date, and an undo asks for the earlier state. */
+static void
+warn_old_entry(const struct reallocation *change, struct write_set_name *entry)
+{
+	struct validation *validation = change->validation;
+
+	if (entry->is_targeted || entry->is_reported || validation->undo != NULL)
+		return;
+	entry->is_reported = true;
+	validation_warn_change(validation, WARNING_CODE_OLD_ENTRY, change->block->change,
+	    "the earlier entry of %s for %s begins to apply: check its values", entry->class.ocn,
+	    validation_name(validation, entry->owner));
+}
+
+/* Whether an entry supplies any value that a lineage serves. */
+static bool
+supplies_value(const struct lineage *lineage, const struct write_set_name *entry)
+{
+	struct record_cursor at = record_cursor_make(entry, NOW);
+
+	for (struct record record; record_cursor_next(&at, &record);) {
+		if (entry_is_value(record.type, record.rdata) &&
+		    lineage_source(lineage, inherit_category(record.type, record.rdata)) == entry)
+			return true;
+	}
+	return false;
+}
+
+static enum status
+warn_entries_above(const struct reallocation *change)
+{
+	const unsigned n_digits = tn_count(change->block->class.tn);
+	struct lineage now;
+
+	const enum status status =
+	    lineage_find(&now, &change->validation->write_set, change->block, NOW);
+	for (size_t i = 1; status == OK && i < now.n; i++) {
+		struct write_set_name *name = now.names[i];
+		if (write_set_class(name)->kind == NAME_ENTRY &&
+		    tn_count(name->class.tn) < n_digits && supplies_value(&now, name))
+			warn_old_entry(change, name);
+	}
+	return status;
+}
+
+/* --- the names inside */
+
+static enum status
+visit_number(struct reallocation *change, struct write_set_name *number)
+{
+	struct validation *validation = change->validation;
+	struct lineage before;
+	struct lineage now;
+	struct blob ocn;
+
+	/* most numbers were ported, and still are */
+	if (!attribute_before(number, ATTRIBUTE_OCN, &ocn) ||
+	    (!holder_is(&change->before, ocn) && !holder_is(&change->now, ocn) &&
+		numbering_of(number, BEFORE).origin.len == 0))
+		return OK;
+	enum status status = lineage_find(&before, &validation->write_set, number, BEFORE);
+	if (status == OK)
+		status = lineage_find(&now, &validation->write_set, number, NOW);
+	if (status != OK || !blob_equal(now.ocn, ocn))
+		return status;
+	change->n_staying += !before.is_ported && now.is_ported &&
+	    numbering_of(number, NOW).kind == NUMBERING_ASSIGNMENT;
+	return route_rule_check_bystander(validation, number);
+}
+
+/* Visit a prefix that is neither an allocation nor an extension. */
+static enum status
+visit_wildcard(const struct reallocation *change, struct write_set_name *wildcard)
+{
+	struct validation *validation = change->validation;
+
+	if (lock_rule_has(wildcard, ATTRIBUTE_FROZEN, BEFORE)) {
+		const enum status status =
+		    write_set_get(&wildcard, &validation->write_set, wildcard->owner);
+		if (status != OK)
+			return status;
+		wildcard->follows_block = true;
+	}
+	return validation->undo == NULL ? entry_rule_adopt(validation, wildcard) : OK;
+}
+
+static bool
+is_or_was_allocation(struct write_set_name *block)
+{
+	return numbering_of(block, BEFORE).kind == NUMBERING_ALLOCATION ||
+	    numbering_of(block, NOW).kind == NUMBERING_ALLOCATION;
+}
+
+static enum status
+visit_names(struct reallocation *change)
+{
+	struct write_set_name *name;
+	struct prefix_walk walk;
+	enum status status = OK;
+
+	prefix_walk_begin(&walk, change->validation, change->block);
+	while (status == OK && (name = prefix_walk_next(&walk)) != NULL) {
+		if (name->class.kind == NAME_NUMBER) {
+			status = visit_number(change, name);
+		} else if (name->class.kind == NAME_ENTRY) {
+			if (blob_is(change->now.ocn, name->class.ocn))
+				warn_old_entry(change, name);
+		} else if (name != change->block && is_or_was_allocation(name)) {
+			/* its default routing number depends on the block around it */
+			status = route_rule_check_bystander(change->validation, name);
+			prefix_walk_skip(&walk);
+		} else if (name != change->block && !holder_is_explicit_now(name)) {
+			status = visit_wildcard(change, name);
+		}
+	}
+	return prefix_walk_end(&walk, status);
+}
+
+static enum status
+follow_block(struct validation *validation, struct write_set_name *block)
+{
+	struct reallocation change = { .validation = validation, .block = block };
+
+	enum status status = holder_find(&change.before, &validation->write_set, block, BEFORE);
+	if (status == OK)
+		status = holder_find(&change.now, &validation->write_set, block, NOW);
+	if (status != OK || holder_same(&change.before, &change.now))
+		return status;
+	status = warn_entries_above(&change);
+	if (status == OK)
+		status = visit_names(&change);
+	if (status != OK || change.n_staying == 0)
+		return status;
+	/* without a block, they were taken from a pool */
+	const struct blob loser =
+	    change.before.ocn.len > 0 ? change.before.ocn : blob_of_text("the same carrier");
+	validation_warn_count(validation, WARNING_CODE_NUMBERS_STAY, block->owner, change.n_staying,
+	    "%" PRIu64 " assigned %s with %.*s", change.n_staying,
+	    change.n_staying == 1 ? "number stays" : "numbers stay", (int)loser.len,
+	    (const char *)loser.data);
+	return OK;
+}
+
+enum status
+reallocation_follow(struct validation *validation)
+{
+	enum status status = OK;
+
+	/* unlike validation_each_written, this includes what an undo wrote */
+	for (struct write_set_name *name = validation->write_set.names;
+	    name != NULL && status == OK; name = name->next) {
+		if (name->is_written && write_set_class(name)->kind == NAME_BLOCK &&
+		    is_or_was_allocation(name))
+			status = follow_block(validation, name);
+	}
+	return status;
+}

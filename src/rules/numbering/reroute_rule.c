@@ -1,0 +1,134 @@
+/* Compares what a name serves before and after a request. The engine thread calls this. */
+#include "rules/numbering/reroute_rule.h"
+
+#include "rules/numbering/entry_rule.h"
+#include "rules/numbering/lineage.h"
+#include "rules/numbering/prefix_walk.h"
+
+static bool
+serve_the_same(
+    const struct lineage *a, const struct lineage *b, uint64_t category, struct arena *arena)
+{
+	return blob_equal(lineage_records(a, category, arena), lineage_records(b, category, arena));
+}
+
+/* --- relabeling */
+
+/* Whether two lineages agree on each value that the first inherits from an entry. */
+static bool
+agree_on_entries(const struct lineage *a, const struct lineage *b, struct arena *arena)
+{
+	for (size_t i = 1; i < a->n; i++) {
+		struct record_cursor at = record_cursor_make(a->names[i], a->moment);
+		for (struct record one; record_cursor_next(&at, &one);) {
+			if (entry_is_value(one.type, one.rdata) &&
+			    !serve_the_same(a, b, inherit_category(one.type, one.rdata), arena))
+				return false;
+		}
+	}
+	return true;
+}
+
+/* @return what a relabeled number would serve differently, or NULL. */
+static const char *
+find_difference(const struct lineage *before, const struct lineage *now, struct arena *arena)
+{
+	const bool rejoins = lineage_is_default(before, CATEGORY_LRN) && !now->is_ported &&
+	    !now->is_pooled && !now->skips_table && lineage_source(now, CATEGORY_LRN) == NULL;
+
+	if (!serve_the_same(before, now, CATEGORY_CALL_ROUTE, arena))
+		return "route";
+	if (!rejoins && !serve_the_same(before, now, CATEGORY_LRN, arena))
+		return "lrn";
+	if (!agree_on_entries(before, now, arena) || !agree_on_entries(now, before, arena))
+		return "other values";
+	return NULL;
+}
+
+static enum status
+check_relabeled(struct validation *validation, struct write_set_name *number)
+{
+	struct lineage before;
+	struct lineage now;
+
+	if (number->move != MOVE_RELABELING || number->losing.len == 0)
+		return OK;
+	enum status status = lineage_find(&before, &validation->write_set, number, BEFORE);
+	if (status == OK)
+		status = lineage_find(&now, &validation->write_set, number, NOW);
+	if (status != OK)
+		return status;
+	const char *what = find_difference(&before, &now, validation->arena);
+	if (what == NULL)
+		return OK;
+	return validation_violation(validation, number->change, ERROR_CODE_REROUTES, number->owner,
+	    "relabeling it from %.*s to %.*s would change its %s: give both carriers equal entries "
+	    "or defaults, or put the value into the row",
+	    (int)before.ocn.len, (const char *)before.ocn.data, (int)now.ocn.len,
+	    (const char *)now.ocn.data, what);
+}
+
+/* --- an entry that prepares a transfer */
+
+static enum status
+check_inner_block(
+    struct validation *validation, const struct write_set_name *entry, struct write_set_name *block)
+{
+	static const uint64_t categories[] = { CATEGORY_CALL_ROUTE, CATEGORY_LRN };
+	struct lineage before;
+	struct lineage now;
+	struct blob ocn;
+
+	if (numbering_of(block, NOW).kind != NUMBERING_ALLOCATION ||
+	    !attribute_before(block, ATTRIBUTE_OCN, &ocn) || !blob_is(ocn, entry->class.ocn))
+		return OK;
+	enum status status = lineage_find(&before, &validation->write_set, block, BEFORE);
+	if (status == OK)
+		status = lineage_find(&now, &validation->write_set, block, NOW);
+	if (status != OK)
+		return status;
+	for (size_t i = 0; i < sizeof categories / sizeof categories[0]; i++) {
+		/* the request may give the block new values of its own */
+		const struct write_set_name *source = lineage_source(&now, categories[i]);
+		if ((source == entry || source == NULL) &&
+		    !serve_the_same(&before, &now, categories[i], validation->arena))
+			return validation_violation(validation, entry->change, ERROR_CODE_REROUTES,
+			    entry->owner,
+			    "this entry would also reroute %s: give that block its own route and "
+			    "lrn first",
+			    validation_name(validation, block->owner));
+	}
+	return OK;
+}
+
+static enum status
+check_entry(struct validation *validation, struct write_set_name *entry)
+{
+	struct write_set_name *name;
+	struct prefix_walk walk;
+	struct holder holder;
+
+	if (entry->before.rrsets.len > 0 || !write_set_has_explicit(entry))
+		return OK;
+	enum status status = entry_rule_block(&name, &validation->write_set, entry);
+	if (status == OK)
+		status = holder_find(&holder, &validation->write_set, name, NOW);
+	if (status != OK || holder.ocn.len == 0 || blob_is(holder.ocn, entry->class.ocn))
+		return status;
+	prefix_walk_begin(&walk, validation, entry);
+	while (status == OK && (name = prefix_walk_next(&walk)) != NULL) {
+		if (name->class.kind == NAME_BLOCK)
+			status = check_inner_block(validation, entry, name);
+	}
+	return prefix_walk_end(&walk, status);
+}
+
+enum status
+reroute_rule_check(struct validation *validation)
+{
+	enum status status = OK;
+
+	if (validation->relabels)
+		status = validation_each_written(validation, check_relabeled);
+	return status == OK ? validation_each_entry(validation, check_entry) : status;
+}
