@@ -128,9 +128,12 @@ MUST_CHECK enum status apex_set_digits(struct dname *apex, const char *digits);
 /* The prefix of all numbers in the zone, or "". @return out. */
 char *apex_digits(char out[APEX_DIGITS_CAP], const struct dname *apex);
 
+/* The label _route. The entries of routing tables for a prefix are below it. */
+extern const struct blob entry_label;
+
 /*
- * Insert the apex's digits into the owner of a number, a block or their whois
- * data. Other owners are unchanged.
+ * Insert the apex's digits into the owner of a number, a block, an entry or
+ * whois data. Other owners are unchanged.
  * @param len of the owner, which was built from a name in the zone.
  * @return its new length.
  */

@@ -55,6 +55,7 @@ struct view {
 	/*
 	 * Find the numbers and blocks whose digits are a prefix of these.
 	 * @return a mask with the bit prefix_position of each that has records.
+	 * A block's bit is also set if any carrier has an entry for its prefix.
 	 * Further bits only cost time.
 	 */
 	uint32_t (*prefixes)(void *arg, struct tn digits);

@@ -8,8 +8,8 @@
  *	template -------------------^
  *
  * The totals are exact: node_data.c updates them together with the reference
- * counts of templates. An entry is never removed, because there are few
- * carriers. Engine thread only.
+ * counts of templates. A carrier's totals are never removed, because there are
+ * few carriers. Engine thread only.
  */
 #ifndef ZONE_CARRIER_USAGE_H
 #define ZONE_CARRIER_USAGE_H

@@ -1,9 +1,10 @@
 /*
  * Reads the records of a name, either one RRset at a time in wire format, or
  * all at once in the encoding of model/rrset.h. The result merges the name's
- * own records with those that it inherits from enclosing blocks and numbers
- * (inheritance.h). The merge proceeds from the outermost block inwards. Each
- * name adds its own records and drops these inherited ones:
+ * own records with those that it inherits from its holder's entries (entries.h)
+ * and from enclosing blocks and numbers (inheritance.h). The merge proceeds from
+ * the shortest entry to the name itself. Each source adds its own records and
+ * drops these inherited ones:
  *
  * - those in a category in which it has a record (model/inherit.h);
  * - if it has route=own, all NAPTR records and lrn=;

@@ -1,6 +1,6 @@
 /*
- * Says what the numbers and blocks in and below a digit node may be, so that a
- * walk can skip the node (walk.h). The bits of digit_node.filter:
+ * Says what the numbers, blocks and entries in and below a digit node may be, so
+ * that a walk can skip the node (walk.h). The bits of digit_node.filter:
  *
  *	0..55   a Bloom filter of their carriers
  *	56..62  their traits (template.h)
@@ -34,14 +34,15 @@ struct filter_key node_filter_key(const char *ocn, unsigned traits);
  * traits. */
 bool node_filter_has(const struct digit_node *node, struct filter_key key);
 
-/* The traits of a name's data, or of all names in a child. @param ref or 0. */
+/* The traits of a name's data, of all entries in a trie, or of all names in a
+ * child. An entry has TRAIT_BLOCK. @param ref or 0. */
 unsigned node_filter_traits(const uint8_t *base, enum group group, uint32_t ref);
 
 /* Note a name in or below a node.
  * @param ref in, out: the node, as it may move. @return OK; ERR_FULL. */
 MUST_CHECK enum status node_filter_add(struct region *region, uint32_t *ref, struct filter_key key);
 
-/* Clear those of the traits that no entry of the node has any longer.
+/* Clear those of the traits that nothing in the node has any longer.
  * @return the cleared ones. */
 unsigned node_filter_clear(const uint8_t *base, struct digit_node *node, unsigned traits);
 

@@ -9,6 +9,7 @@
 
 #include "base/check.h"
 #include "zone/carrier_table.h"
+#include "zone/entries.h"
 #include "zone/node_filter.h"
 #include "zone/position.h"
 #include "zone/region_layout.h"
@@ -72,14 +73,19 @@ path_own(struct path *path)
 
 /* Update the filters on the path, after path_set has replaced a name's data. */
 static enum status
-path_filter(struct path *path, enum group group, uint32_t before, uint32_t after)
+path_filter(struct path *path, const struct tree_position *pos, uint32_t before, uint32_t after)
 {
 	struct region *region = &path->image->region;
 	const uint8_t *base = (const uint8_t *)path->image;
+	char ocn[OCN_TEXT];
+
+	/* of the names in tries, walks select only entries, and as blocks */
+	if (pos->kind == POSITION_LEAF && !entries_carrier(ocn, pos->rest))
+		return OK;
+	const enum group group = pos->kind == POSITION_LEAF ? GROUP_WILDCARDS : pos->group;
 	const unsigned traits = node_filter_traits(base, group, after);
 	unsigned lost = node_filter_traits(base, group, before) & ~traits;
 	enum status status = OK;
-
 	for (unsigned n = path->level + 1; n > 0 && lost != 0; n--)
 		lost = node_filter_clear(base, region_at(region, path->ref[n - 1]), lost);
 	path->key = node_filter_key(data_holder(base, after), traits);
@@ -221,7 +227,7 @@ replace(struct image *image, const struct tree_position *pos, uint32_t before, u
 		if (status == OK && path.ref[path.level] != own)
 			status = path_link(&path, path.level);
 		if (status == OK)
-			status = path_filter(&path, pos->group, before, after);
+			status = path_filter(&path, pos, before, after);
 		if (status != OK)
 			return status;
 		struct digit_node *node = region_at(&image->region, path.ref[path.level]);

@@ -27,6 +27,9 @@ struct model {
 	size_t first_source; /* the layers before it pass nothing on */
 	bool is_cut_off;
 	bool is_too_long; /* for the last layer to answer */
+	/* the entries that serve the last layer, then the layers from first_source on */
+	struct blob sources[3 * TN_DIGITS_MAX];
+	size_t n_sources;
 };
 
 static struct blob
@@ -53,6 +56,12 @@ has_type(struct blob rrsets, uint16_t type)
 	struct rrset rrset;
 
 	return rrset_find(rrsets, type, &rrset);
+}
+
+static bool
+is_alias_or_cut(struct blob rrsets)
+{
+	return rrsets_have_cut(rrsets) || has_type(rrsets, TYPE_CNAME);
 }
 
 /* Append the served ones of some records to an array. */
@@ -120,7 +129,8 @@ innermost_holder(const struct model *m, struct blob *holder)
 	return NULL;
 }
 
-/* Whether the digits alone do not lead a call to the holder. */
+/* Whether the digits alone do not lead a call to the holder, or a number has
+ * inherit=defaults. */
 static bool
 needs_lrn(const struct model *m, struct blob holder)
 {
@@ -132,7 +142,7 @@ needs_lrn(const struct model *m, struct blob holder)
 			continue;
 		if (blob_is(other, "-"))
 			break;
-		if (!blob_equal(other, holder))
+		if (!blob_equal(other, holder) || m->layers[i].fact.skips_table)
 			return true;
 		outermost = m->layers[i].fact;
 	}
@@ -224,10 +234,9 @@ is_left_open(const struct model *m, const char *wanted)
 	struct rrset rrset;
 	struct blob rdata;
 
-	for (size_t i = m->first_source; i < m->n_layers; i++) {
-		struct blob rest = m->layers[i].own;
-		if (attribute_in(rest, ATTRIBUTE_ROUTE, &rdata) || rrsets_have_cut(rest) ||
-		    has_type(rest, TYPE_CNAME))
+	for (size_t i = 0; i < m->n_sources; i++) {
+		struct blob rest = m->sources[i];
+		if (attribute_in(rest, ATTRIBUTE_ROUTE, &rdata) || is_alias_or_cut(rest))
 			return false;
 		while (rrset_next(&rest, &rrset)) {
 			while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
@@ -313,8 +322,7 @@ enter(struct model *m, struct layer layer)
 	    (blob_is(holder, "-") || innermost_holder(m, &around) == NULL ||
 		!blob_equal(holder, around)))
 		end_sources(m);
-	if (rrsets_have_cut(layer.own) || has_type(layer.own, TYPE_CNAME) ||
-	    n_rrsets > NODE_TYPES_MAX)
+	if (is_alias_or_cut(layer.own) || n_rrsets > NODE_TYPES_MAX)
 		end_sources(m);
 	m->layers[m->n_layers++] = layer;
 	m->is_too_long = false;
@@ -336,17 +344,51 @@ pass_number(struct model *m, struct layer number, unsigned n)
 	return is_extended;
 }
 
+/* Find the carrier whose table serves the last layer. @return false: none does. */
+static bool
+find_table(const struct model *m, struct blob *holder)
+{
+	const struct layer *held = innermost_holder(m, holder);
+	struct blob ocn;
+
+	for (size_t i = m->first_source; i < m->n_layers; i++) {
+		const struct layer *layer = &m->layers[i];
+		if (is_alias_or_cut(layer->own) ||
+		    (layer->fact.skips_table && attribute_in(layer->own, ATTRIBUTE_OCN, &ocn)))
+			return false;
+	}
+	return held != NULL && held >= &m->layers[m->first_source] && !m->is_cut_off &&
+	    !blob_is(*holder, "-");
+}
+
+static void
+list_sources(struct model *m, struct tn tn)
+{
+	struct blob holder;
+	const bool has_table = find_table(m, &holder);
+
+	for (unsigned n = 1; has_table && n <= tn_count(tn); n++) {
+		const struct owner owner = entry_owner(tn_prefix(tn, n), holder);
+		const struct blob entry = layer_at(m, owner_blob(&owner)).own;
+		if (entry.len > 0 && !is_alias_or_cut(entry))
+			m->sources[m->n_sources++] = entry;
+	}
+	for (size_t i = m->first_source; i < m->n_layers; i++)
+		m->sources[m->n_sources++] = m->layers[i].own;
+}
+
 /* Merge the sources. @param is_written the last one is the name itself. */
 static struct node
-serve(const struct model *m, struct tn tn, bool is_written)
+serve(struct model *m, struct tn tn, bool is_written)
 {
 	struct node node = { 0 };
 
 	if (m->is_too_long)
 		return node;
-	for (size_t i = m->first_source; i < m->n_layers; i++) {
+	list_sources(m, tn);
+	for (size_t i = 0; i < m->n_sources; i++) {
 		const struct blob source = node_served(m->arena, &node);
-		node.rrsets = m->layers[i].own;
+		node.rrsets = m->sources[i];
 		if (source.len > 0)
 			node.inherited = inherited_from(m, source, node.rrsets);
 	}

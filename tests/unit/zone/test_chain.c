@@ -49,6 +49,9 @@ random_name(struct random *random, struct blob alphabet, unsigned depth)
 		size_t len = random_below(random, depth) < 3 ? 1 + random_below(random, 3) : 1;
 		for (size_t i = 0; i < len; i++)
 			label[i] = alphabet.data[random_below(random, (uint32_t)alphabet.len)];
+		/* directly below the apex, this label belongs to the apex's digits */
+		if (name.plain.len == 0 && random_below(random, 10) == 0)
+			assert_int_equal(owner_push(&name.plain, "_route", 6), OK);
 		assert_int_equal(owner_push(&name.plain, label, len), OK);
 	}
 	name.owner = name.plain;

@@ -268,7 +268,8 @@ image_find__odd_names__found(void **state)
 	stop(&f);
 }
 
-/* Rule: each number and each '*' at a prefix has its bit. */
+/* Rule: each number and each '*' at a prefix has its bit. An entry sets that of
+ * its '*'. */
 static void
 image_prefixes__every_set_of_prefixes__as_put(void **state)
 {
@@ -280,12 +281,15 @@ image_prefixes__every_set_of_prefixes__as_put(void **state)
 		const uint32_t set = (uint32_t)(i * UINT64_C(2654435761)) & ~1u;
 		struct fixture f = start();
 		put_txt(&f, "*.3.1"); /* of others */
-		put_txt(&f, "_tcp.2.1");
+		put_txt(&f, "a._route.3.1");
+		put_txt(&f, "a._ocn");
 		for (unsigned n = 0; n <= TN_DIGITS_MAX; n++) {
 			char name[] = "*.5.4.3.2.1.0.9.8.7.6.5.4.3.2.1";
 			memmove(name + 1, name + sizeof name - 1 - 2 * n, 2 * (size_t)n + 1);
+			char entry[sizeof "a._route" + sizeof name];
+			snprintf(entry, sizeof entry, "a._route%s", name + 1);
 			if ((set >> prefix_position(n, true) & 1) != 0)
-				put_txt(&f, name);
+				put_txt(&f, n > 0 && i % 2 == 0 ? entry : name);
 			if ((set >> prefix_position(n, false) & 1) != 0)
 				put_txt(&f, name + 2);
 		}

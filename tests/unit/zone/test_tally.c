@@ -69,8 +69,6 @@ random_node(struct fact *fact, struct random *random, struct arena *arena)
 	}
 	if (random_below(random, 6) == 0) {
 		numbering = (struct numbering){ .kind = NUMBERING_EXTENSION };
-		if (fact->kind == NAME_BLOCK)
-			numbering.kind = NUMBERING_ENTRY;
 		fact->is_counted = false;
 	}
 	records[1] = record_numbering(arena, numbering);

@@ -174,7 +174,7 @@ teardown(void **state)
 	return 0;
 }
 
-/* Give a name other records or none; some become cuts. */
+/* Give a name other records or none; some become cuts, and some are entries. */
 static void
 change_at_random(struct random *random)
 {
@@ -192,6 +192,14 @@ change_at_random(struct random *random)
 	for (unsigned n = 1 + random_below(random, 3); n > 0; n--) {
 		const char *label = labels[random_below(random, 6)];
 		assert_int_equal(owner_push(&owner, label, strlen(label)), OK);
+	}
+	if (random_below(random, 5) == 0) {
+		const struct record entry[] = { { TYPE_TXT, 60, texts[1] },
+			{ TYPE_A, 60 + random_below(random, 2), records[3].rdata } };
+		assert_int_equal(owner_push(&owner, "_route", 6), OK);
+		assert_int_equal(owner_push(&owner, "1510", 4), OK);
+		set(owner_blob(&owner), entry, 2 * random_below(random, 2));
+		return;
 	}
 	unsigned first = random_below(random, 4) == 0 ? 0 : 2;
 	set(owner_blob(&owner), records + first,
