@@ -38,17 +38,19 @@ static const struct {
 	{ "numbers", "[number" },
 	{ "names", "[name" },
 	{ "name key",
-	    "c.1510|d.5678|l.1510|new.1510|reader|r1|r2|@|*|w|1510._ocn|"
+	    "c.1510|d.5678|l.1510|new.1510|reader|r1|r2|@|*|w|1510._ocn|plan|b|"
+	    "1510._route|1510._route.6.5.5.1.0.2.1|5678._route.6.5.5.1|"
 	    "0.0.1.0.5.5.5.1.w|0.0.1.0.5.5.5.1.0.2.1.e164.arpa" },
-	{ "ocn carrier for from to successor origin", "1510|1510|5678|5678|9999|none" },
+	{ "ocn carrier for from to origin", "1510|1510|5678|5678|9999|none" },
 	{ "since until at expires due",
 	    "0|1|20|1970-01-01T00:00:00Z|2020-02-29|2020-01-01/2999-01-01|"
 	    "2999-01-01T00:00:00.5+01:00|9999-12-31T23:59:60Z|0000-01-01" },
 	{ "pin current_pin", "tulip-49382177|tulip-49382177|8351|random|daisy-7710394" },
-	{ "set", "{fields properties properties subscriber pin locks frozen reserved" },
+	{ "set", "{fields properties properties inherit subscriber pin locks frozen reserved" },
 	{ "properties", "{route naptr lrn cnam otc certificate location x-a" },
 	{ "subscriber", "{assignee zip location coordinates contact x-a" },
-	{ "fields", "{route naptr lrn cnam assignee contact lock digits ocn" },
+	{ "fields", "{route naptr lrn cnam assignee contact lock digits ocn inherit" },
+	{ "inherit", "table|defaults" },
 	{ "locks", "{port" },
 	{ "claimant", "{name account zip" },
 	{ "route default_route", "sip:{number}@a.example|tel:+12015550100|=null" },
@@ -68,7 +70,7 @@ static const struct {
 	  "quota_percent pin_attempts_per_day pending_limit",
 	    "=0|=1|=1|=2|=7|=10|=15|=100" },
 	{ "dry_run force take_over keep_going assignments allocations brief last open frozen "
-	  "learner columns table port",
+	  "relabel sheet unused learner columns table port",
 	    "=true|=true|=false" },
 	{ "cursor", "$next|$next|1|120|1201556-|999999999999999|0-0|9-1" },
 	{ "id action_id", "$id|$action_id" },

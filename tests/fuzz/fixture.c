@@ -46,6 +46,13 @@ static const struct line lines[] = {
 		  "\23!^.*$!sip:155@a.ex!\0") },
 	{ "5.5.1", TYPE_TXT, RDATA("\10ocn=1510") },
 	{ "*.9.1", TYPE_TXT, RDATA("\10ocn=2000") },
+	{ "2000._route.1", TYPE_NAPTR,
+	    RDATA("\0\144\0\12\1u\7E2U+sip"
+		  "\23!^.*$!sip:200@a.ex!\0") },
+	{ "2000._route.1", TYPE_TXT, RDATA("\10ocn=2000") },
+	{ "2000._route.4.9.1", TYPE_TXT, RDATA("\10ocn=2000") },
+	{ "2000._route.4.9.1", TYPE_TXT, RDATA("\11route=own") },
+	{ "3000._route.4.9.1", TYPE_TXT, RDATA("\10ocn=3000") },
 	{ "7.7.9.1", TYPE_TXT, RDATA("\10ocn=3000") },
 	{ "alias", TYPE_CNAME, RDATA("\0015\0015\0011" NAME "\0") },
 	{ "loop", TYPE_CNAME, RDATA("\4loop" NAME "\0") },
