@@ -138,7 +138,9 @@ class Alone(Case):
                                    zone)
         self.assert_secure(validator, [(f"1.2.{zone}", 16)])
         df.fill(registrar, rng, 30)
-        for changes in [("add", "0a", 300, "A", "127.0.0.9")], df.allocation("*", 1510, "420"):
+        for changes in ([("add", "0a", 300, "A", "127.0.0.9")],
+                        [("add", "1510._route", 300, "TXT", "cnam=ALL")],
+                        df.allocation("*", 1510, "420"), [("delete", "1510._route")]):
             self.assertEqual(df.update(registrar, *changes), "NOERROR")
             df.verify(df.transfer(registrar.address,
                                   update_fixture.authority(registrar), zone), zone)

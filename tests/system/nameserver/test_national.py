@@ -30,6 +30,7 @@ class National(unittest.TestCase):
         cls.update(f'add {name_of("4202125*")} 300 TXT "ocn=1510"',
                    f'add {name_of("4202125*")} 300 NAPTR {ROUTE}')
         cls.update(f'add {name_of("420212512345")} 300 TXT "lrn=+420999"')
+        cls.registrar.ctl("set", "+420*", "--ocn", "1510", "x-table=country")
 
     @classmethod
     def update(cls, *changes, rcode="NOERROR"):
@@ -98,6 +99,11 @@ class National(unittest.TestCase):
             self.assertIn("+420000000000", str(
                 operator.ok("GET", f"/v1/available?prefix={prefix}")))
 
+    def test_an_entry_for_the_country_is_directly_below_the_apex(self):
+        for name in f"1510._route.{ZONE}", name_of("420212599999"):
+            answer = wire.ask_udp(self.registrar.address, wire.query(name, "TXT"))
+            self.assertIn(b"x-table=country", answer, name)
+
     def test_the_apex_is_no_number(self):
         """A block with such lengths would have its prefix as a number."""
         answer = api.operator(self.registrar).call(
@@ -120,6 +126,7 @@ class National(unittest.TestCase):
         self.addCleanup(second.stop)
         chance = random.Random(1)
         names = [ZONE, f"w.{ZONE}", f"1510._ocn.{ZONE}", f"x.{ZONE}",
+                 f"_route.{ZONE}", f"1510._route.{ZONE}", f"5678._route.{ZONE}",
                  f"5.2.1.2.{ZONE}", name_of("420212512345")] + [
             name_of("420" + "".join(chance.choices("0125", k=9)))
             for _ in range(300)] + [
