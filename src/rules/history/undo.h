@@ -22,7 +22,8 @@
  * number is assigned to its earlier holder instead.
  *
  * An entry (entry_rule.h) is undone like a block, and _undo.*.P names both. It
- * stays if the action also changed the allocation there, and that stays.
+ * stays if the action also changed the allocation there, and that stays, or
+ * if the undo would delete it while it serves numbers that stay behind.
  *
  * An undo is alone in its message and is the first request of its slot. The
  * engine thread calls this.

@@ -82,6 +82,8 @@ entry_expiry_apply(bool *is_done, struct validation *validation, struct write_se
 
 	require(write_set_class(block)->kind == NAME_BLOCK);
 	*is_done = true;
+	if (block->has_lost_entries)
+		return OK; /* the request releases it more than once */
 	enum status status = holder_find(&last, &validation->write_set, block, NOW);
 	if (status == OK)
 		status = aging_find_last(&last, validation, block);
@@ -90,5 +92,7 @@ entry_expiry_apply(bool *is_done, struct validation *validation, struct write_se
 	/* the carrier may have got a block around it meanwhile */
 	if (status != OK || last.ocn.len == 0 || holder_same(&last, &around))
 		return status;
-	return delete_unused(is_done, validation, block, last.ocn);
+	status = delete_unused(is_done, validation, block, last.ocn);
+	block->has_lost_entries = *is_done;
+	return status;
 }

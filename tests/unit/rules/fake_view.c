@@ -133,6 +133,11 @@ prefixes(void *arg, struct tn digits)
 		owner.len = (uint8_t)e164_name_write(owner.bytes, tn_prefix(digits, n));
 		if (fake_view_get(fake, owner_blob(&owner)).rrsets.len > 0)
 			out |= 1u << prefix_position(n, false);
+		const struct owner entries = entry_owner(tn_prefix(digits, n), blob_of_text(""));
+		const size_t at = lower_bound(fake, owner_blob(&entries));
+		if (at < fake->n &&
+		    owner_is_at_or_below(fake->names[at].owner, owner_blob(&entries)))
+			out |= 1u << prefix_position(n, true);
 		require(owner_push(&owner, "*", 1) == OK);
 		if (fake->n_asterisks > 0 && fake_view_get(fake, owner_blob(&owner)).rrsets.len > 0)
 			out |= 1u << prefix_position(n, true);

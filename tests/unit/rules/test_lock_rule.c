@@ -185,10 +185,6 @@ frozen__carrier__keys_and_numbers(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "1510._ocn", "frozen=yes");
-	fixture_add_txt(fixture, "1510._ocn", "successor=5678");
-	fixture_done(fixture);
-	fixture_as(fixture, "5678"); /* its delete leaves the lock */
-	fixture_delete(fixture, "1510._ocn", TYPE_TXT, fixture_txt(fixture, "frozen=yes"));
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
 	expect_frozen(fixture, "3.2.1", "3.2.1.w");

@@ -17,7 +17,7 @@
 
 #include "model/aging.h"
 #include "model/inherit.h"
-#include "rules/numbering/holder.h"
+#include "rules/numbering/entry_rule.h"
 #include "rules/numbering/number_state.h"
 
 /* The names form a binary tree: 1 is +1, and 2i and 2i+1 append the digit 0 or
@@ -27,7 +27,6 @@ enum { FIRST = 2, NODES = 32, REQUESTS = 60, LOG_CAP = 1 << 15 };
 #define PICK(story, list) (list)[below(story, sizeof(list) / sizeof(list)[0])]
 #define EXPECT(condition) expect(story, subject, condition, #condition)
 
-/* CCCC is the successor of BBBB. */
 static const char *const carriers[] = { "AAAA", "BBBB", "CCCC" };
 
 struct story {
@@ -112,7 +111,8 @@ add_change(struct story *story, unsigned i, bool is_block)
 {
 	static const char *const by_all[] = { "ocn", "ocn", "ocn", "ocn", "ocn", "pin", "pin",
 		"whois", "route", "delete", "cnam=X", "lrn=111", "lrn=222", "route=own",
-		"status=released", "status=released", "status=released", "status=reinstated" };
+		"status=released", "status=released", "status=released", "status=reinstated",
+		"inherit=table", "inherit=defaults", "entry" };
 	static const char *const by_authority[] = { "digits=3", "digits=4", "digits=5",
 		"digits=3-5", "digits=4-5", "list=plan", "status=returned", "reserved=x",
 		"location=X", "frozen=yes", "origin=AAAA", "aging-until=1970-01-01", "expire" };
@@ -135,6 +135,12 @@ add_change(struct story *story, unsigned i, bool is_block)
 	} else if (strcmp(text, "route") == 0) {
 		fixture_add(fixture, name, TYPE_NAPTR,
 		    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@b.test!"));
+	} else if (strcmp(text, "entry") == 0) {
+		char front[16];
+		snprintf(front, sizeof front, "%s._route.",
+		    story->actor != NULL ? story->actor : PICK(story, carriers));
+		name = name_for(story, front, i, "");
+		fixture_add_txt(fixture, name, "lrn=333");
 	} else if (strcmp(text, "delete") == 0) {
 		fixture_delete_name(fixture, name);
 	} else if (strcmp(text, "expire") == 0) {
@@ -246,8 +252,8 @@ check_answer(struct story *story, unsigned i)
 	EXPECT(state->has_route == rrset_find(answer, TYPE_NAPTR, &naptrs));
 }
 
-/* The innermost allocation, or assignment with extensions, around a sub-block
- * or an extension. */
+/* The innermost allocation, or assignment with extensions, around an entry or an
+ * extension. */
 static const struct number_state *
 anchor_of(const struct story *story, unsigned i)
 {
@@ -282,6 +288,23 @@ last_holder(struct story *story, struct subject subject, const struct number_sta
 	return value_in(node.rrsets, ATTRIBUTE_OCN);
 }
 
+static bool
+has_values(struct story *story, struct subject subject)
+{
+	const struct owner owner = subject_owner(subject, "", "");
+	struct blob rest = fake_view_get(&story->fixture->fake, owner_blob(&owner)).rrsets;
+	struct rrset rrset;
+	struct blob rdata;
+
+	while (rrset_next(&rest, &rrset)) {
+		while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			if (entry_is_value(rrset.type, rdata))
+				return true;
+		}
+	}
+	return false;
+}
+
 static void
 check_record(struct story *story, unsigned i, bool is_block)
 {
@@ -294,12 +317,8 @@ check_record(struct story *story, unsigned i, bool is_block)
 	EXPECT((kind != NUMBERING_NONE) == holder_is_explicit_in(state->records));
 	if (kind == NUMBERING_ALLOCATION && state->holder.len > 0)
 		EXPECT(state->stored.digits.min >= count);
-	if (kind == NUMBERING_ENTRY) {
-		if (numbering_has_prefix(&state->stored, count))
-			anchor = anchor_of(story, i / 2);
-		EXPECT(anchor->stored.kind == NUMBERING_ALLOCATION);
-		EXPECT(state->holder.len > 0 && blob_equal(anchor->holder, state->holder));
-	}
+	if (kind == NUMBERING_ALLOCATION && state->holder.len > 0)
+		EXPECT(!has_values(story, subject));
 	if (kind == NUMBERING_EXTENSION) {
 		EXPECT(anchor->stored.kind == NUMBERING_ASSIGNMENT);
 		EXPECT(
@@ -319,8 +338,7 @@ check_record(struct story *story, unsigned i, bool is_block)
 static bool
 acts_for(const struct story *story, struct blob ocn)
 {
-	return blob_is(ocn, story->actor) ||
-	    (story->actor == carriers[2] && blob_is(ocn, carriers[1]));
+	return blob_is(ocn, story->actor);
 }
 
 /* Check what a carrier's request did to a name. */
@@ -343,13 +361,13 @@ check_rights(struct story *story, struct subject subject, const struct number_st
 	if (story->is_undo || is_proven)
 		return;
 	if (!acts_for(story, old->holder)) {
+		/* the default routing number depends on the carrier of the block around it */
+		if (old->is_default_lrn && new->lrn.len == 0)
+			return;
 		EXPECT(old->lrn.len == 0 || blob_equal(old->lrn, new->lrn));
 		EXPECT(new->has_route || !old->has_route);
-	} else if (new->stored.kind != NUMBERING_NONE) {
-		/* a block that joins its successor's may stay as a sub-block */
-		EXPECT(acts_for(story, last_holder(story, subject, new)) ||
-		    (new->stored.kind == NUMBERING_ENTRY && story->actor == carriers[1] &&
-			blob_is(new->holder, carriers[2])));
+	} else if (new->stored.kind != NUMBERING_NONE &&new->stored.kind != NUMBERING_ENTRY) {
+		EXPECT(acts_for(story, last_holder(story, subject, new)));
 		/* an extension does not outlive its number in another's
 		 * block */
 		if (old->stored.kind != NUMBERING_ASSIGNMENT &&
@@ -397,7 +415,6 @@ begin(struct story *story)
 	fixture_add_txt(fixture, "1._pool", aging);
 	fixture_add_txt(fixture, "AAAA._ocn", "default-lrn=999");
 	fixture_add_txt(fixture, "BBBB._ocn", "default-route=sip:b@b.test");
-	fixture_add_txt(fixture, "BBBB._ocn", "successor=CCCC");
 	fixture_add_txt(fixture, "CCCC._ocn", "default-lrn=888");
 	fixture_done(fixture);
 	note(story, "\npool", digits);

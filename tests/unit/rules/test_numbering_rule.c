@@ -6,7 +6,6 @@
 
 #include "unit/rules/fixture.h"
 
-#include "model/key.h"
 #include "model/numbering.h"
 
 static const char block[] = "*.5.2.1";
@@ -29,7 +28,7 @@ refused(struct fixture *fixture, const char *name, const char *text, enum error_
 	fixture_expect(fixture, REFUSED, error_code);
 }
 
-/* A port, transfer or renaming by the authority. */
+/* A port or transfer by the authority. */
 static void
 move(struct fixture *fixture, const char *name, const char *ocn)
 {
@@ -98,14 +97,15 @@ kind__first_datum_at_a_number__assignment(void **state)
 /* Only the authority's ocn=, digits= or list= makes an allocation inside a
  * block. */
 static void
-kind__block_in_a_block__sub_block_unless_stated(void **state)
+kind__block_in_a_block__entry_unless_stated(void **state)
 {
 	struct fixture *fixture = *state;
 
 	set(fixture, part, "location=HERE");
 	assert_int_equal(fact(fixture, part).kind, NUMBERING_NONE);
 	set(fixture, part, "cnam=A");
-	assert_int_equal(fact(fixture, part).kind, NUMBERING_ENTRY);
+	assert_int_equal(fact(fixture, part).kind, NUMBERING_NONE);
+	assert_true(fixture_has_txt(fixture, "1510._route.7.5.2.1", "cnam=A"));
 	set(fixture, part, "list=plan");
 	assert_int_equal(fact(fixture, part).kind, NUMBERING_ALLOCATION);
 	set(fixture, "*.1.5.2.1", "ocn=1510");
@@ -114,7 +114,7 @@ kind__block_in_a_block__sub_block_unless_stated(void **state)
 	assert_int_equal(fact(fixture, "*.2.5.2.1").kind, NUMBERING_ALLOCATION);
 	fixture_as(fixture, "1510");
 	set(fixture, "*.3.5.2.1", "ocn=1510");
-	assert_int_equal(fact(fixture, "*.3.5.2.1").kind, NUMBERING_ENTRY);
+	assert_true(fixture_is_empty(fixture, "*.3.5.2.1"));
 	set(fixture, part, "ocn=1510");
 	assert_int_equal(fact(fixture, part).kind, NUMBERING_ALLOCATION);
 	fixture_as_authority(fixture);
@@ -250,23 +250,21 @@ give__attributes__authority_only(void **state)
 	refused(fixture, block, "digits=2", ERROR_CODE_LENGTH);
 }
 
-/* An edit and a renaming keep the list; a port leaves it. */
+/* An edit keeps the list; a port leaves it. */
 static void
 list__port__leaves_it(void **state)
 {
 	struct fixture *fixture = *state;
 
-	set(fixture, "1510._ocn", "successor=5678");
 	set(fixture, number, "list=ports");
 	assert_false(fact(fixture, number).is_edited);
 	fixture_as(fixture, "1510");
 	set(fixture, number, "cnam=A");
 	assert_true(fact(fixture, number).is_edited);
-	fixture_as_authority(fixture);
-	move(fixture, number, "ocn=5678");
 	assert_true(blob_is(fact(fixture, number).list, "ports"));
 	assert_false(fact(fixture, number).is_by_port);
-	move(fixture, number, "ocn=1510");
+	fixture_as_authority(fixture);
+	move(fixture, number, "ocn=5678");
 	assert_int_equal(fact(fixture, number).list.len, 0);
 	assert_true(fact(fixture, number).is_by_port);
 }
@@ -356,87 +354,10 @@ release__frozen_name_inside__refused(void **state)
 
 	fixture_add_txt(fixture, number, "cnam=MAIN");
 	fixture_add_txt(fixture, behind, "frozen=yes");
-	fixture_add_txt(fixture, "1510._ocn", "successor=5678");
 	set(fixture, "*.1.5.2.1", "frozen=yes");
 	fixture_as(fixture, "1510");
 	refused(fixture, number, "status=released", ERROR_CODE_LOCKED);
 	refused(fixture, block, "status=released", ERROR_CODE_LOCKED);
-	fixture_as(fixture, "5678");
-	refused(fixture, number, "ocn=5678", ERROR_CODE_LOCKED);
-	refused(fixture, block, "ocn=5678", ERROR_CODE_LOCKED);
-}
-
-/* Make the sub-block that has just the number. */
-static void
-make_edge(struct fixture *fixture, const char *text)
-{
-	fixture_add_txt(fixture, behind, "digits=5");
-	fixture_add_txt(fixture, behind, "cnam=OLD");
-	set(fixture, behind, text);
-	assert_int_equal(fact(fixture, behind).kind, NUMBERING_ENTRY);
-}
-
-/* A freeze covers the same numbers after a transfer of the block around it. */
-static void
-transfer__frozen_sub_block_of_one_number__still_frozen(void **state)
-{
-	struct fixture *fixture = *state;
-
-	make_edge(fixture, "frozen=yes");
-	move(fixture, block, "ocn=5678");
-	assert_false(fixture_has_txt(fixture, number, "cnam=OLD"));
-	fixture_as(fixture, "5678");
-	refused(fixture, number, "cnam=NEW", ERROR_CODE_LOCKED);
-}
-
-/* Without an annotation, it ends like any sub-block. */
-static void
-transfer__plain_sub_block_of_one_number__ends(void **state)
-{
-	struct fixture *fixture = *state;
-
-	make_edge(fixture, "cnam=OLD");
-	move(fixture, block, "ocn=5678");
-	assert_int_equal(fact(fixture, behind).kind, NUMBERING_NONE);
-}
-
-/* An annotation follows its number to the outer block. With no carrier left,
- * it does not stay to describe longer numbers instead. */
-static void
-release__annotated_sub_block_of_one_number__follows_or_ends(void **state)
-{
-	struct fixture *fixture = *state;
-
-	move(fixture, part, "ocn=5678");
-	make_edge(fixture, "location=HERE");
-	fixture_as(fixture, "5678");
-	set(fixture, part, "status=released");
-	assert_true(fixture_has_txt(fixture, number, "location=HERE"));
-	assert_true(has_digits(fixture, behind, 5, 5));
-	fixture_as(fixture, "1510");
-	set(fixture, block, "status=released");
-	assert_true(fixture_is_empty(fixture, behind));
-}
-
-/* A key that may not release a block may not prepare its release either. */
-static void
-keep_routes__key_that_may_only_change__refused(void **state)
-{
-	struct fixture *fixture = *state;
-	uint8_t rdata[KEY_RDATA_MAX];
-	struct key_record key;
-	struct owner owner;
-
-	fixture_as(fixture, "1510");
-	assert_int_equal(key_owner(&owner, &fixture->request.actor.key), OK);
-	struct node node = fake_view_get(&fixture->fake, owner_blob(&owner));
-	assert_int_equal(key_read(&key, node.rrsets), OK);
-	key.scope = KEY_SCOPE_CHANGE;
-	const struct record record = { TYPE_KEY_RECORD, 0, { rdata, key_encode(rdata, &key) } };
-	assert_int_equal(rrsets_build(&fixture->arena, &node.rrsets, &record, 1), OK);
-	fake_view_put(&fixture->fake, owner_blob(&owner), &node);
-	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "keep-routes"));
-	refused(fixture, block, "status=released", ERROR_CODE_NOT_AUTHORIZED);
 }
 
 int
@@ -445,7 +366,7 @@ main(void)
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(kind__first_datum_at_a_number__assignment),
-		TEST(kind__block_in_a_block__sub_block_unless_stated),
+		TEST(kind__block_in_a_block__entry_unless_stated),
 		TEST(kind__below_an_assignment__extension),
 		TEST(extension__written_during_a_port__gaining_carriers),
 		TEST(extension__imported_aging__extension),
@@ -461,10 +382,6 @@ main(void)
 		TEST(release__keeping_an_extension__refused),
 		TEST(release__with_foreign_ocn__refused),
 		TEST(release__frozen_name_inside__refused),
-		TEST(transfer__frozen_sub_block_of_one_number__still_frozen),
-		TEST(transfer__plain_sub_block_of_one_number__ends),
-		TEST(release__annotated_sub_block_of_one_number__follows_or_ends),
-		TEST(keep_routes__key_that_may_only_change__refused),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -31,8 +31,8 @@ enum { NAMES = 8, ALL = 0xff, INSIDE = 0xe0 };
 
 static const char block[] = "*.5.2.1"; /* around the numbers INSIDE */
 
-/* Actors. The first four are carriers, and HEIR is the successor of OLD. */
-enum { OLD = 2, HEIR, CARRIERS, AUTHORITY = CARRIERS, SUBSCRIBER, LEADER };
+/* Actors. The first four are carriers. */
+enum { CARRIERS = 4, AUTHORITY = CARRIERS, SUBSCRIBER, LEADER };
 static const char *const ocns[] = { "1000", "1001", "1002", "1003" };
 
 static const struct {
@@ -92,12 +92,6 @@ static unsigned seen_kinds, seen_proofs;
 
 /* --- the rules */
 
-static bool
-acts_for(unsigned who, unsigned carrier)
-{
-	return who == carrier || (who == HEIR && carrier == OLD);
-}
-
 static void
 log_event(char *log, enum event_kind kind, const char *id, const char *from, const char *to,
     struct blob detail, enum order_party ended_by)
@@ -132,9 +126,9 @@ party_of(const struct order *o, enum event_kind kind)
 		return PARTY_REGISTRY;
 	if (actor >= CARRIERS)
 		return actor == AUTHORITY ? PARTY_AUTHORITY : PARTY_SUBSCRIBER;
-	if (acts_for(actor, o->from))
+	if (actor == o->from)
 		return PARTY_LOSING;
-	return acts_for(actor, o->to) ? PARTY_GAINING : PARTY_RIVAL;
+	return actor == o->to ? PARTY_GAINING : PARTY_RIVAL;
 }
 
 /* End an order for some of its names. */
@@ -163,12 +157,6 @@ can_pin_stop(const struct order *o, unsigned i)
 	return o->proof != ORDER_BY_AUTHORITY && (o->late_pins & BIT(i)) == 0;
 }
 
-static bool
-is_same_carrier(unsigned a, unsigned b)
-{
-	return acts_for(a, b) || acts_for(b, a);
-}
-
 static struct order *
 order_of(unsigned i)
 {
@@ -190,8 +178,7 @@ static const char *
 obstacle(const struct order *o, enum order_proof proof)
 {
 	EACH_NAME(i, o->names) {
-		if (!is_same_carrier(model.names[i].holder, o->from) ||
-		    model.names[i].holder == o->to)
+		if (model.names[i].holder != o->from || model.names[i].holder == o->to)
 			return "not-holder";
 	}
 	EACH_NAME(i, proof == ORDER_BY_AUTHORITY ? 0 : o->names) {
@@ -246,7 +233,7 @@ make_way(const struct order *new)
 	EACH_ORDER(old) {
 		if ((old->names & new->names) == 0)
 			continue;
-		if (!is_same_carrier(old->from, new->from))
+		if (old->from != new->from)
 			end(old, EVENT_PORT_FAILED, "not-holder", ALL);
 		EACH_NAME(i, old->names & new->names) {
 			const bool is_late = new->is_from_pin && (old->late_pins & BIT(i)) != 0;
@@ -274,27 +261,6 @@ is_within_limit(unsigned carrier)
 	return n <= PENDING_MAX;
 }
 
-/* An order to the successor renames at once, and leaves other orders open. */
-static bool
-rename_all(struct order *o)
-{
-	if (!is_ready(o) || obstacle(o, o->proof) != NULL)
-		return false;
-	EACH_NAME(i, o->names) {
-		struct name *name = &model.names[i];
-		if (!name->is_assigned && o->proof != ORDER_BY_AUTHORITY)
-			return false;
-		if (name->ages)
-			name->code_until_ms = 0;
-		name->holder = o->to;
-		name->is_assigned = true;
-		name->ages = false;
-		name->port_slot = 0;
-	}
-	report(o, EVENT_MERGED, "", PARTY_NONE);
-	return true;
-}
-
 /* @return false: the order is refused. */
 static bool place(struct order new)
 {
@@ -306,8 +272,6 @@ static bool place(struct order new)
 		if (model.names[i].holder != new.from)
 			return false;
 	}
-	if (new.from == OLD &&new.to == HEIR &&new.proof >= ORDER_BY_AUTHORITY)
-		return rename_all(&new);
 	if (new.from == new.to || new.due_ms > new.made_ms + 90 * DAY ||
 	    obstacle(&new, new.proof) != NULL || !make_way(&new))
 		return false;
@@ -546,7 +510,7 @@ may_edit(unsigned i, bool heeds_freeze)
 {
 	return actor == AUTHORITY ||
 	    (!(heeds_freeze && is_frozen(i)) &&
-		(actor == SUBSCRIBER || acts_for(actor, model.names[i].holder)));
+		(actor == SUBSCRIBER || actor == model.names[i].holder));
 }
 
 static uint64_t
@@ -599,9 +563,7 @@ play_order(unsigned first)
 			new.names |= BIT(i);
 	}
 	become(roll(12) == 0 ? AUTHORITY : new.to);
-	new.proof = actor == AUTHORITY ? ORDER_BY_AUTHORITY :
-	    acts_for(actor, new.from)  ? ORDER_BY_SUCCESSOR :
-					 ORDER_UNPROVEN;
+	new.proof = actor == AUTHORITY ? ORDER_BY_AUTHORITY : ORDER_UNPROVEN;
 	if (actor != AUTHORITY && roll(4) != 0)
 		prove(&new, maker);
 	EACH_NAME(i, new.names)
@@ -672,8 +634,7 @@ play_step(unsigned i)
 			port(o);
 	}
 	submit(old.names != 0 && fits &&
-	    (actor == AUTHORITY || acts_for(actor, party) ||
-		(actor == SUBSCRIBER && verb == CANCEL)));
+	    (actor == AUTHORITY || actor == party || (actor == SUBSCRIBER && verb == CANCEL)));
 }
 
 static void
@@ -800,7 +761,7 @@ play_transfer(unsigned n)
 	put(block, join("ocn=", ocns[to]), true);
 	EACH_NAME(i, INSIDE) {
 		struct name *name = &model.names[i];
-		if (order_of(i) != NULL && !is_same_carrier(name->holder, to))
+		if (order_of(i) != NULL && name->holder != to)
 			name->is_assigned = true;
 		if (!name->is_assigned)
 			name->holder = to;
@@ -872,8 +833,7 @@ begin_game(void)
 	static const char *const records[][2] = { { "1._pool", "pool=open" },
 		{ "1._pool", "digits=5" }, { "1._pool", "block-digits=3" },
 		{ "12._pool", "aging=0" }, { "12._pool", "consent-hours=1" },
-		{ "13._pool", "aging=2" }, { "13._pool", "consent-hours=2" },
-		{ "1002._ocn", "successor=1003" } };
+		{ "13._pool", "aging=2" }, { "13._pool", "consent-hours=2" } };
 
 	fixture = fixture_create();
 	fixture->now_ms = 20000 * DAY;

@@ -526,25 +526,6 @@ ordered_number__name_above_or_below__refused(void **state)
 	}
 }
 
-static void
-order__both_carriers_merge__successors_complete_it(void **state)
-{
-	struct fixture *fixture = *state;
-
-	order(fixture, "3.2.1");
-	order(fixture, "1.5.2.1");
-	set(fixture, "5678", "_port", "activation=manual");
-	set(fixture, NULL, "1510._ocn", "successor=8888");
-	set(fixture, NULL, "5678._ocn", "successor=9999");
-	set(fixture, "8888", "*.5.2.1", "ocn=8888");
-	set(fixture, NULL, "3.2.1", "ocn=8888");
-	assert_true(fixture_is_empty(fixture, "1.5.2.1"));
-	set(fixture, "8888", "_port.3.2.1", "approve");
-	set(fixture, "9999", "_port.3.2.1", "activate");
-	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=9999"));
-	assert_true(fixture_has_txt(fixture, "1.5.2.1", "ocn=9999"));
-}
-
 /* Begin the request of a cancel link. @param slot that of the order. */
 static void
 by_link(struct fixture *fixture, const char *name, size_t slot)
@@ -637,7 +618,6 @@ main(void)
 		TEST(ordered_number__block_leaves__order_completes),
 		TEST(ordered_number__allocated_again__refused),
 		TEST(ordered_number__name_above_or_below__refused),
-		TEST(order__both_carriers_merge__successors_complete_it),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

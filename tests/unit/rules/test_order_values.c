@@ -109,23 +109,6 @@ order__values_of_some_numbers_differ__each_gets_its_own(void **state)
 }
 
 static void
-port__successor_is_older_or_routes_elsewhere__to_the_ordering_carrier(void **state)
-{
-	struct fixture *fixture = *state;
-
-	fixture_add_txt(fixture, "1.5.2.1", "ocn=5678");
-	set(fixture, "5678", "_port", "order");
-	set(fixture, NULL, "5678._ocn", "successor=9999");
-	fixture_add_txt(fixture, "2.5.2.1", "ocn=5678");
-	set(fixture, "5678", "_port", "order");
-	set(fixture, "1510", "_port.2.5.2.1", "approve");
-	assert_true(fixture_has_txt(fixture, "2.5.2.1", "ocn=5678"));
-	set(fixture, "5678", "5678._ocn", "default-lrn=+124");
-	set(fixture, "1510", "_port.1.5.2.1", "approve");
-	assert_true(fixture_has_txt(fixture, "1.5.2.1", "ocn=5678"));
-}
-
-static void
 port__extensions_exceed_a_changeset__closed_then_completed(void **state)
 {
 	static const char *const tricks[][2] = { { "1.9.2.1", "status=released" },
@@ -177,7 +160,6 @@ main(void)
 		TEST(number__filled_by_its_holder__room_for_the_authority),
 		TEST(whois__guess_without_an_order__same_refusal),
 		TEST(order__values_of_some_numbers_differ__each_gets_its_own),
-		TEST(port__successor_is_older_or_routes_elsewhere__to_the_ordering_carrier),
 		TEST(port__extensions_exceed_a_changeset__closed_then_completed),
 	};
 #undef TEST

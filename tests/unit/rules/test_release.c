@@ -186,15 +186,15 @@ release__written_below__only_its_own_go(void **state)
 	assert_true(fixture_has_txt(fixture, "*.9.2.1", "cnam=BLOCK"));
 }
 
-/* Whois data inside a smaller block stay when it is released: the larger block
- * of the same carrier gives their numbers a holder. */
+/* Whois data below an entry stay when it is released: the block gives their
+ * numbers a holder. */
 static void
-release__smaller_block__whois_data_stay(void **state)
+release__entry__whois_data_stay(void **state)
 {
 	struct fixture *fixture = *state;
 
 	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
-	fixture_add_txt(fixture, "*.1.9.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "*.1.9.2.1", "cnam=PART");
 	fixture_done(fixture);
 	fixture_add_txt(fixture, "1.1.9.2.1.w", "zip=2");
 	fixture_add_txt(fixture, "2.9.2.1.w", "zip=3");
@@ -222,19 +222,20 @@ release__block_with_new_names_inside__refused(void **state)
 		fixture_add_txt(fixture, names[i], "cnam=ONE");
 		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	}
-	/* an assignment stays, but a sub-block ends with its block */
-	fixture_add_txt(fixture, names[0], "ocn=1510");
+	/* a carrier cannot keep a part of its block, but an assignment stays */
 	fixture_add_txt(fixture, "*.2.5.2.1", "ocn=1510");
+	fixture_add_txt(fixture, "*.5.2.1", "status=released");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
+	fixture_add_txt(fixture, names[0], "ocn=1510");
 	fixture_add_txt(fixture, "*.5.2.1", "status=released");
 	fixture_done(fixture);
 	assert_true(fixture_has_txt(fixture, names[0], "ocn=1510"));
-	assert_true(fixture_is_empty(fixture, "*.2.5.2.1"));
 }
 
-/* M12. A request that releases a block over and over walks through it only
- * once. */
+/* M12. A request that releases a block over and over walks through it no more
+ * often than one release: once for its entries, and once for its numbers. */
 static void
-release__own_block_again_and_again__one_walk(void **state)
+release__own_block_again_and_again__no_further_walk(void **state)
 {
 	struct fixture *fixture = *state;
 	char name[64];
@@ -252,7 +253,7 @@ release__own_block_again_and_again__one_walk(void **state)
 		fixture_add_txt(fixture, "*.5.2.1", "status=released");
 	}
 	fixture_done(fixture);
-	assert_true(fixture->fake.n_walked - n_walked < 2 * 2000);
+	assert_true(fixture->fake.n_walked - n_walked < 3 * 2000);
 	assert_true(fixture_has_txt(fixture, "0.0.0.0.5.2.1.w", "zip=07605"));
 }
 
@@ -469,9 +470,9 @@ main(void)
 		TEST(port__records_older_than_the_block__routing_goes),
 		TEST(port__part_of_a_block_by_the_authority__warned),
 		TEST(release__written_below__only_its_own_go),
-		WITH_LENGTHS(release__smaller_block__whois_data_stay),
+		WITH_LENGTHS(release__entry__whois_data_stay),
 		WITH_LENGTHS(release__block_with_new_names_inside__refused),
-		TEST(release__own_block_again_and_again__one_walk),
+		TEST(release__own_block_again_and_again__no_further_walk),
 		TEST(naptr__long_patterns_at_a_block__too_large),
 		TEST(release__wrong_pins_of_others_inside__done),
 		TEST(derived__smaller_block_inside__passed_over),

@@ -362,10 +362,10 @@ undo__last__passes_over_inherited_changes(void **state)
 	assert_true(fixture_has_txt(fixture, "7.5.2.1", "cnam=A"));
 }
 
-/* Each line searches the whole slot, so a long message could keep the leader
- * busy for many seconds. */
+/* If each line searched the whole slot, a long message could keep the leader busy for many
+ * seconds. */
 static void
-undo__many_lines_for_a_large_slot__refused(void **state)
+undo__many_lines_for_a_large_slot__one_search(void **state)
 {
 	struct fixture *fixture = *state;
 	char name[32];
@@ -379,7 +379,8 @@ undo__many_lines_for_a_large_slot__refused(void **state)
 	fixture_done(fixture);
 	for (unsigned i = 0; i < 5000; i++)
 		undo(fixture, "_undo.0.0.0.0.5.2.1", fixture->n_slots);
-	assert_int_equal(fixture_send(fixture), REFUSED);
+	fixture_done(fixture);
+	assert_in_range(fixture->out.work, 1, 10000);
 }
 
 /* Rule: a corrupt journal stops an undo, not the leader. */
@@ -541,9 +542,9 @@ undo__transfer__later_assignments_stay(void **state)
 	assert_true(fixture_has_txt(fixture, "2.9.2.1", "lrn=+1260"));
 }
 
-/* Its numbers would lose their routes, and its sub-block would take numbers. */
+/* The gaining carrier's entries are no part of the allocation, so they do not hold it up. */
 static void
-undo__transferred_block_changed_since__inside_stays_too(void **state)
+undo__transfer_before_a_new_entry__both_tables_stay(void **state)
 {
 	struct fixture *fixture = *state;
 
@@ -553,8 +554,9 @@ undo__transferred_block_changed_since__inside_stays_too(void **state)
 	const size_t slot = force(fixture, "*.9.2.1", "ocn=5678");
 	set(fixture, "*.9.2.1", "lrn=+1260");
 	set(fixture, "_undo", fixture_action(fixture, slot));
-	assert_int_equal(fixture->out.undone[UNDO_REFUSED], 3);
-	assert_int_equal(fixture->out.transaction.n_changes, 0);
+	assert_int_equal(fixture->out.transaction.n_changes, 1);
+	assert_true(fixture_has_txt(fixture, "1510._route.2.9.2.1", "lrn=+1291"));
+	assert_true(fixture_has_txt(fixture, "5678._route.9.2.1", "lrn=+1260"));
 }
 
 static void
@@ -658,12 +660,12 @@ main(void)
 		TEST(undo__two_slots__both_reverted),
 		TEST(undo__in_frozen_block__refused),
 		TEST(undo__last__passes_over_inherited_changes),
-		TEST(undo__many_lines_for_a_large_slot__refused),
+		TEST(undo__many_lines_for_a_large_slot__one_search),
 		TEST(undo__slot_is_corrupt__refused),
 		TEST(undo__slots_do_not_fit__refused),
 		TEST(undo__port_after_block_moved__earlier_holder),
 		TEST(undo__transfer__later_assignments_stay),
-		TEST(undo__transferred_block_changed_since__inside_stays_too),
+		TEST(undo__transfer_before_a_new_entry__both_tables_stay),
 		TEST(undo__port__newer_extensions_go_back_too),
 		TEST(undo__assignment_with_newer_extension__needs_force),
 		TEST(undo__reinstated_block__keeps_its_lengths),

@@ -1,0 +1,792 @@
+/*
+ * Routes belong to carriers: a change of allocations writes no value, and a number
+ * that keeps its carrier keeps its route. The answers come from the zone's own code.
+ */
+#include "rules/numbering/entry_expiry.h"
+
+#include "base/text.h"
+#include "rules/numbering/number_state.h"
+#include "unit/rules/fixture.h"
+#include "unit/unit.h"
+
+#include <stdio.h>
+#include <string.h>
+
+/* The name of "120001" or "12*". */
+static const char *
+name(struct fixture *fixture, const char *digits)
+{
+	const size_t n = strlen(digits);
+	char *out = arena_alloc(&fixture->arena, 2 * n);
+
+	for (size_t i = 0; i < n; i++) {
+		out[2 * i] = digits[n - 1 - i];
+		out[2 * i + 1] = i + 1 < n ? '.' : '\0';
+	}
+	return out;
+}
+
+static void
+add(struct fixture *fixture, const char *digits, const char *text)
+{
+	fixture_add_txt(fixture, name(fixture, digits), text);
+}
+
+static void
+put(struct fixture *fixture, const char *digits, const char *text)
+{
+	add(fixture, digits, text);
+	fixture_done(fixture);
+}
+
+/* The name of a carrier's entry for a prefix such as "12". */
+static const char *
+entry(struct fixture *fixture, const char *ocn, const char *digits)
+{
+	char *out = arena_alloc(&fixture->arena, 64);
+
+	snprintf(out, 64, "%s._route.%s", ocn, name(fixture, digits));
+	return out;
+}
+
+static bool
+has_entry(struct fixture *fixture, const char *ocn, const char *digits)
+{
+	return !fixture_is_empty(fixture, entry(fixture, ocn, digits));
+}
+
+static void
+refused(struct fixture *fixture, const char *owner, const char *text, enum error_code error_code)
+{
+	fixture_add_txt(fixture, owner, text);
+	fixture_expect(fixture, REFUSED, error_code);
+}
+
+/* Name the holder of what the authority moves, so that it need not force. */
+static void
+from_holder(struct fixture *fixture, const char *digits)
+{
+	char prereq[64];
+
+	snprintf(prereq, sizeof prereq, "_force.%s", name(fixture, digits));
+	fixture_prereq(fixture, prereq, CLASS_IN, TYPE_TXT, fixture_txt(fixture, "1"));
+}
+
+static void
+undo_slot(struct fixture *fixture, size_t slot)
+{
+	fixture_add_txt(fixture, "_undo", fixture_action(fixture, slot));
+	fixture_done(fixture);
+}
+
+static struct number_state
+state_of(struct fixture *fixture, const char *digits)
+{
+	struct number_state state;
+
+	assert_int_equal(
+	    number_state_find(&state, number_reader_make(&fixture->arena, &fixture->fake.view),
+		subject_of(fixture_owner(fixture, name(fixture, digits)))),
+	    OK);
+	return state;
+}
+
+/* "OCN LRN" as DNS serves them. The state of the number must agree. */
+static const char *
+served(struct fixture *fixture, const char *digits)
+{
+	const struct number_state state = state_of(fixture, digits);
+	char *out = arena_alloc(&fixture->arena, 64);
+	struct blob ocn = blob_of_text("");
+	struct blob lrn = blob_of_text("");
+	struct node node;
+
+	fixture->fake.view.get_answer(
+	    &fixture->fake, fixture_owner(fixture, name(fixture, digits)), &fixture->arena, &node);
+	const struct blob records = node_served(&fixture->arena, &node);
+	(void)attribute_in(records, ATTRIBUTE_OCN, &ocn);
+	(void)attribute_in(records, ATTRIBUTE_LRN, &lrn);
+	assert_true(blob_equal(ocn, state.holder) && blob_equal(lrn, state.lrn));
+	snprintf(out, 64, "%.*s %.*s", (int)ocn.len, (const char *)ocn.data, (int)lrn.len,
+	    (const char *)lrn.data);
+	return out;
+}
+
+static uint64_t
+warned(const struct fixture *fixture, enum warning_code code)
+{
+	uint64_t n = 0;
+
+	for (size_t i = 0; i < fixture->out.n_warnings; i++) {
+		if (fixture->out.warnings[i].code == code)
+			n += warning_weight(&fixture->out.warnings[i]);
+	}
+	return n;
+}
+
+/* A has the routed block 12* with the subscriber 120001. B has a default. */
+static int
+setup(void **state)
+{
+	struct fixture *fixture = fixture_create();
+
+	fixture_add_txt(fixture, "1._pool", "digits=6");
+	fixture_add_txt(fixture, "A._ocn", "name=A");
+	fixture_add_txt(fixture, "B._ocn", "default-lrn=B00");
+	add(fixture, "12*", "ocn=A");
+	put(fixture, "12*", "lrn=A01");
+	put(fixture, "120001", "cnam=CLINIC");
+	*state = fixture;
+	return 0;
+}
+
+static void
+transfer__assignment__stays_on_its_entry(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct blob sms = fixture_naptr(fixture, 20, "E2U+sms:tel", "!^(.*)$!tel:\\1!");
+
+	fixture_add(fixture, name(fixture, "12*"), TYPE_NAPTR, sms);
+	fixture_set_pin(fixture, name(fixture, "120002"), 7);
+	put(fixture, "120003", "ocn=C");
+	put(fixture, "12*", "ocn=B");
+	assert_int_equal(warned(fixture, WARNING_CODE_NUMBERS_STAY), 2);
+	assert_int_equal(warned(fixture, WARNING_CODE_NO_ROUTE), 10000);
+	assert_string_equal(served(fixture, "120001"), "A A01");
+	assert_string_equal(served(fixture, "120002"), "A A01");
+	assert_string_equal(served(fixture, "120003"), "C ");
+	assert_string_equal(served(fixture, "120004"), "B ");
+	assert_int_equal(fixture->out.transaction.n_changes, 1);
+	assert_true(fixture_has(fixture, entry(fixture, "A", "12"), TYPE_NAPTR, sms));
+	assert_true(fixture_has_pin(fixture, name(fixture, "120002")));
+	assert_true(state_of(fixture, "120001").is_ported);
+	fixture_as(fixture, "A");
+	fixture_add_txt(fixture, entry(fixture, "A", "12"), "lrn=A09");
+	fixture_done(fixture);
+	assert_string_equal(served(fixture, "120001"), "A A09");
+}
+
+static void
+transfer__there_and_back__inner_entry_applies_again(void **state)
+{
+	struct fixture *fixture = *state;
+
+	put(fixture, "1200*", "lrn=A02");
+	put(fixture, "120*", "ocn=B");
+	assert_string_equal(served(fixture, "120001"), "A A02");
+	assert_string_equal(served(fixture, "120002"), "B B00");
+	put(fixture, "120*", "ocn=A");
+	assert_string_equal(served(fixture, "120002"), "A A02");
+	assert_int_equal(warned(fixture, WARNING_CODE_OLD_ENTRY), 2);
+}
+
+static void
+transfer__to_the_gaining_carrier__only_blocks_lose_its_default(void **state)
+{
+	struct fixture *fixture = *state;
+
+	put(fixture, "120001", "ocn=B");
+	put(fixture, "129*", "ocn=B");
+	put(fixture, "12*", "ocn=B");
+	assert_int_equal(warned(fixture, WARNING_CODE_NO_ROUTE), 10000 + 1000);
+	assert_string_equal(served(fixture, "120001"), "B B00");
+	assert_string_equal(served(fixture, "129000"), "B ");
+	assert_false(state_of(fixture, "120001").is_ported);
+}
+
+static void
+transfer__allocation_of_one_number__assignment_stays(void **state)
+{
+	struct fixture *fixture = *state;
+
+	add(fixture, "120001*", "digits=6");
+	put(fixture, "120001*", "ocn=B");
+	assert_string_equal(served(fixture, "120001"), "A A01");
+	put(fixture, "120001", "status=returned");
+	assert_string_equal(served(fixture, "120001"), "B B00");
+}
+
+static void
+withdrawal__assignment__outlives_the_block(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_as(fixture, "A");
+	add(fixture, "12*", "status=released");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_IN_USE);
+	fixture_force(fixture);
+	put(fixture, "12*", "status=released");
+	assert_int_equal(warned(fixture, WARNING_CODE_NUMBERS_STAY), 1);
+	assert_string_equal(served(fixture, "120001"), "A A01");
+	assert_int_equal(state_of(fixture, "120002").status, NUMBER_AGING);
+}
+
+static void
+split__in_one_request__the_part_keeps_the_route(void **state)
+{
+	struct fixture *fixture = *state;
+
+	add(fixture, "12*", "status=returned");
+	put(fixture, "120*", "ocn=A");
+	assert_string_equal(served(fixture, "120002"), "A A01");
+	put(fixture, "120*", "lrn=A02");
+	assert_string_equal(served(fixture, "120001"), "A A02");
+}
+
+static void
+join__part_with_other_values__keeps_its_entry(void **state)
+{
+	struct fixture *fixture = *state;
+
+	put(fixture, "13*", "ocn=A");
+	put(fixture, "1*", "ocn=A");
+	add(fixture, "13*", "status=returned");
+	put(fixture, "12*", "status=returned");
+	assert_string_equal(served(fixture, "120002"), "A A01");
+	assert_int_equal(state_of(fixture, "12*").stored.kind, NUMBERING_ENTRY);
+	assert_int_equal(state_of(fixture, "13*").records.len, 0);
+	/* the authority might be repeating a withdrawal */
+	refused(fixture, name(fixture, "12*"), "status=released", ERROR_CODE_NOT_ALLOCATED);
+	fixture_as(fixture, "A");
+	put(fixture, "12*", "status=released");
+	assert_string_equal(served(fixture, "120002"), "A ");
+}
+
+static void
+lrn__held_by_another_carrier__warns(void **state)
+{
+	struct fixture *fixture = *state;
+
+	put(fixture, "13*", "ocn=B");
+	put(fixture, "120001", "lrn=+120000");
+	assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN), 0);
+	put(fixture, "120001", "lrn=+130000");
+	assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN), 1);
+	fixture_add_txt(fixture, "A._ocn", "default-lrn=+130000");
+	fixture_done(fixture);
+	assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN), 1);
+}
+
+/* It does not help that the routing number itself is assigned, and stays. */
+static void
+default_lrn__its_block_is_lost__warns_once(void **state)
+{
+	static const char *const rows[][2] = { { "12*", "ocn=B" }, { "120*", "ocn=B" },
+		{ "12*", "status=released" } };
+
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		struct fixture *fixture = *state;
+		fixture_add_txt(fixture, "A._ocn", "default-lrn=+120001");
+		put(fixture, "129*", "ocn=B");
+		assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN_DEFAULT), 0);
+		put(fixture, rows[i][0], rows[i][1]);
+		assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN_DEFAULT), 1);
+		assert_int_equal(fixture_teardown(state) + setup(state), 0);
+	}
+}
+
+static void
+add_pstn(struct fixture *fixture, unsigned preference, const char *rn)
+{
+	char regexp[80];
+
+	snprintf(regexp, sizeof regexp, "!^(.*)$!tel:\\1;npdi;rn=%s!", rn);
+	fixture_add(fixture, name(fixture, "120001"), TYPE_NAPTR,
+	    fixture_naptr(fixture, preference, "E2U+pstn:tel", regexp));
+}
+
+static void
+lrn__beside_records_for_pstn__is_the_only_one(void **state)
+{
+	struct fixture *fixture = *state;
+
+	add_pstn(fixture, 10, "\\1");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	fixture->is_unforced = true;
+	add_pstn(fixture, 100, "+12-0900");
+	add_pstn(fixture, 10, "+12-0800");
+	fixture_done(fixture);
+	assert_true(blob_is(state_of(fixture, "120001").lrn, "+120800"));
+	put(fixture, "120001", "lrn=+120900");
+	assert_int_equal(fixture_count(fixture, name(fixture, "120001"), TYPE_NAPTR), 1);
+	add_pstn(fixture, 10, "+120800");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	for (int i = 0; i < 2; i++) {
+		fixture_delete(
+		    fixture, name(fixture, "120001"), TYPE_TXT, fixture_txt(fixture, "lrn"));
+		fixture_done(fixture);
+		assert_int_equal(warned(fixture, WARNING_CODE_LRN_REMAINS), 1);
+	}
+}
+
+static void
+lrn__from_a_sync__no_other_record_stops_it(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add(fixture, name(fixture, "120001"), TYPE_NAPTR,
+	    fixture_naptr(fixture, 100, "E2U+sms:tel", "!^(.*)$!tel:\\1!"));
+	fixture_done(fixture);
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
+	put(fixture, "120001", "lrn=+120900");
+}
+
+/* Set a route as the API does. @param regexp NULL: unset it. */
+static void
+set_route(struct fixture *fixture, const char *digits, const char *regexp)
+{
+	fixture_delete(fixture, name(fixture, digits), TYPE_TXT, blob_of_text("\5route"));
+	if (regexp != NULL)
+		fixture_add(fixture, name(fixture, digits), TYPE_NAPTR,
+		    fixture_naptr(fixture, 10, "E2U+sip", regexp));
+	fixture_done(fixture);
+}
+
+static void
+route__replaced__only_its_backup_stays(void **state)
+{
+	struct fixture *fixture = *state;
+	const char *number = name(fixture, "120001");
+	const struct blob ahead = fixture_naptr(fixture, 5, "E2U+sip", "!^.*$!sip:x@x!");
+	const struct blob backup = fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:y@y!");
+
+	set_route(fixture, "120001", "!^.*$!sip:a@a!");
+	fixture_add(fixture, number, TYPE_NAPTR, ahead);
+	fixture_add(fixture, number, TYPE_NAPTR, backup);
+	fixture_done(fixture);
+	set_route(fixture, "120001", "!^.*$!sip:b@b!");
+	assert_int_equal(warned(fixture, WARNING_CODE_BACKUP_STAYS), 1);
+	assert_int_equal(warned(fixture, WARNING_CODE_NAPTR_REMOVED), 1);
+	assert_false(fixture_has(fixture, number, TYPE_NAPTR, ahead));
+	add(fixture, "120001", "cnam=NEW");
+	set_route(fixture, "120001", "!^.*$!sip:b@b!");
+	assert_int_equal(fixture->out.n_warnings, 0);
+	assert_true(fixture_has(fixture, number, TYPE_NAPTR, backup));
+	set_route(fixture, "120001", NULL);
+	assert_int_equal(warned(fixture, WARNING_CODE_NAPTR_REMOVED), 1);
+	assert_false(fixture_has(fixture, number, TYPE_NAPTR, backup));
+}
+
+static void
+backup__replaces_an_inherited_route__warns(void **state)
+{
+	struct fixture *fixture = *state;
+
+	set_route(fixture, "12*", "!^.*$!sip:a@a!");
+	fixture_add(fixture, name(fixture, "120001"), TYPE_NAPTR,
+	    fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:y@y!"));
+	fixture_done(fixture);
+	assert_int_equal(warned(fixture, WARNING_CODE_ROUTE_HIDDEN), 1);
+}
+
+/* --- who writes which entry */
+
+static void
+entry__carrier__adds_only_in_its_blocks(void **state)
+{
+	struct fixture *fixture = *state;
+
+	put(fixture, "129*", "lrn=A02");
+	put(fixture, "129*", "ocn=B");
+	fixture_as(fixture, "A");
+	refused(fixture, entry(fixture, "A", "1299"), "lrn=A03", ERROR_CODE_NOT_HOLDER);
+	refused(fixture, entry(fixture, "A", "13"), "lrn=A03", ERROR_CODE_NOT_HOLDER);
+	refused(fixture, entry(fixture, "B", "129"), "lrn=A03", ERROR_CODE_NOT_AUTHORIZED);
+	refused(fixture, entry(fixture, "A", "12"), "ocn=B", ERROR_CODE_INVALID_VALUE);
+	refused(fixture, name(fixture, "121*"), "location=HERE", ERROR_CODE_NOT_AUTHORIZED);
+	fixture_delete_name(fixture, entry(fixture, "A", "129"));
+	fixture_done(fixture);
+	assert_false(has_entry(fixture, "A", "129"));
+	undo_slot(fixture, fixture->n_slots);
+	assert_true(has_entry(fixture, "A", "129"));
+}
+
+static void
+entry__in_a_frozen_block__only_the_holders_is_fixed(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, entry(fixture, "B", "12"), "lrn=B01");
+	put(fixture, "12*", "frozen=yes");
+	fixture_as(fixture, "A");
+	refused(fixture, entry(fixture, "A", "12"), "lrn=A02", ERROR_CODE_LOCKED);
+	refused(fixture, entry(fixture, "A", "120"), "lrn=A02", ERROR_CODE_LOCKED);
+	fixture_as(fixture, "B");
+	fixture_add_txt(fixture, entry(fixture, "B", "12"), "lrn=B02");
+	fixture_done(fixture);
+}
+
+static void
+entry__last_value_deleted__ends(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_delete(fixture, name(fixture, "12*"), TYPE_TXT, fixture_txt(fixture, "lrn"));
+	fixture_done(fixture);
+	assert_false(has_entry(fixture, "A", "12"));
+	assert_int_equal(warned(fixture, WARNING_CODE_NO_ROUTE), 10000);
+}
+
+static void
+entry__unknown_carrier_or_below_a_number__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	put(fixture, "121000", "digits=6-8");
+	fixture_as(fixture, "A");
+	put(fixture, "121000*", "lrn=A02");
+	assert_int_equal(state_of(fixture, "121000*").stored.kind, NUMBERING_EXTENSION);
+	refused(fixture, entry(fixture, "A", "1210001"), "lrn=A02", ERROR_CODE_OVERLAP);
+	fixture->is_unforced = true;
+	fixture_as_authority(fixture);
+	refused(fixture, entry(fixture, "C", "12"), "lrn=C01", ERROR_CODE_UNKNOWN_OCN);
+}
+
+/* Otherwise a carrier could put any count of entries below a number, to prevent its port. */
+static void
+undo__entry_below_a_newer_number__stays_deleted(void **state)
+{
+	struct fixture *fixture = *state;
+
+	add(fixture, "13*", "digits=4-8");
+	put(fixture, "13*", "ocn=A");
+	fixture_as(fixture, "A");
+	put(fixture, "13555*", "lrn=A02");
+	refused(fixture, name(fixture, "1355"), "cnam=SHORT", ERROR_CODE_OVERLAP);
+	put(fixture, "13555*", "status=released");
+	const size_t deletion = fixture->n_slots;
+	put(fixture, "1355", "cnam=SHORT");
+	undo_slot(fixture, deletion);
+	assert_int_equal(fixture->out.undone[UNDO_REFUSED], 1);
+	assert_false(has_entry(fixture, "A", "13555"));
+}
+
+static void
+entry__hides_an_inherited_route__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	set_route(fixture, "12*", "!^.*$!sip:a@a!");
+	fixture_as(fixture, "A");
+	fixture_add(fixture, name(fixture, "123*"), TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sms:tel", "!^(.*)$!tel:\\1!"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+}
+
+static void
+wildcard__gets_its_first_holder__values_move_to_the_entry(void **state)
+{
+	struct fixture *fixture = *state;
+
+	add(fixture, "13*", "lrn=X01");
+	put(fixture, "141*", "lrn=X02");
+	add(fixture, "13*", "lrn=B01");
+	add(fixture, "13*", "ocn=B");
+	put(fixture, "14*", "ocn=B");
+	assert_string_equal(served(fixture, "130000"), "B B01");
+	assert_int_equal(fixture_count(fixture, entry(fixture, "B", "13"), TYPE_NAPTR), 1);
+	assert_string_equal(served(fixture, "141000"), "B X02");
+	assert_true(has_entry(fixture, "B", "141"));
+	put(fixture, "1410*", "lrn=B03");
+	assert_string_equal(served(fixture, "141000"), "B B03");
+}
+
+/* --- inherit */
+
+static void
+inherit__ported_in__skips_the_table_until_its_holder_says_so(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, entry(fixture, "B", "12"), "lrn=B01");
+	put(fixture, "120001", "ocn=B");
+	assert_string_equal(served(fixture, "120001"), "B B00");
+	fixture_as(fixture, "B");
+	refused(fixture, name(fixture, "120001"), "inherit=block", ERROR_CODE_INVALID_VALUE);
+	put(fixture, "120001", "inherit=table");
+	assert_string_equal(served(fixture, "120001"), "B B01");
+	assert_false(fixture_has_txt(fixture, name(fixture, "120001"), "inherit=table"));
+	put(fixture, "120001", "cnam=LATER");
+	assert_string_equal(served(fixture, "120001"), "B B01");
+}
+
+static void
+inherit__taken_outside_blocks_under_an_entry__defaults(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, entry(fixture, "B", "13"), "lrn=B01");
+	fixture_done(fixture);
+	add(fixture, "140000", "ocn=B");
+	put(fixture, "130000", "ocn=B");
+	assert_string_equal(served(fixture, "130000"), "B B00");
+	assert_string_equal(served(fixture, "140000"), "B ");
+}
+
+/* --- warnings about entries outside their carrier's blocks */
+
+static void
+transfer__entry_above_the_block__is_named(void **state)
+{
+	struct fixture *fixture = *state;
+
+	put(fixture, "12*", "ocn=B");
+	assert_int_equal(warned(fixture, WARNING_CODE_OLD_ENTRY), 0);
+	add(fixture, "128*", "ocn=A");
+	put(fixture, "127*", "ocn=A");
+	assert_int_equal(warned(fixture, WARNING_CODE_OLD_ENTRY), 1);
+	assert_non_null(strstr(fixture->out.warnings[0].reason.text, "of A for +12*"));
+}
+
+static void
+entry__deleted_outside_its_carriers_blocks__counts_unrouted_numbers(void **state)
+{
+	struct fixture *fixture = *state;
+
+	add(fixture, "120002", "cnam=B");
+	put(fixture, "120003", "lrn=A03");
+	put(fixture, "12*", "ocn=B");
+	fixture_as(fixture, "A");
+	fixture_delete_name(fixture, entry(fixture, "A", "12"));
+	fixture_done(fixture);
+	assert_int_equal(warned(fixture, WARNING_CODE_NO_ROUTE), 2);
+}
+
+static void
+transfer__takes_the_lrn_of_numbers_that_stay__warns_once(void **state)
+{
+	struct fixture *fixture = *state;
+
+	add(fixture, "120002", "cnam=B");
+	put(fixture, "12*", "lrn=+120000");
+	assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN), 0);
+	put(fixture, "12*", "ocn=B");
+	assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN), 1);
+	fixture_add_txt(fixture, entry(fixture, "A", "12"), "lrn=+120009");
+	fixture_done(fixture);
+	assert_int_equal(warned(fixture, WARNING_CODE_FOREIGN_LRN), 1);
+}
+
+/* --- the end of a block's aging */
+
+/* End an aging period as the leader does, once it has run out. */
+static void
+expire(struct fixture *fixture, const char *digits)
+{
+	const struct blob date = state_of(fixture, digits).aging_until;
+	char text[32];
+
+	snprintf(text, sizeof text, "aging-until=%.*s", (int)date.len, (const char *)date.data);
+	fixture_as_authority(fixture);
+	fixture_delete(fixture, name(fixture, digits), TYPE_TXT, fixture_txt(fixture, text));
+	fixture_done(fixture);
+}
+
+static void
+aging__ends__only_entries_without_numbers_go(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, "1._pool", "aging=30");
+	fixture_add_txt(fixture, entry(fixture, "B", "121"), "lrn=B01");
+	add(fixture, "125*", "ocn=A");
+	for (char prefix[] = "120*"; prefix[2] <= '4'; prefix[2]++)
+		add(fixture, prefix, "lrn=A02");
+	add(fixture, "1255*", "lrn=A03");
+	add(fixture, "122000", "cnam=LEFT WITH THE BLOCK");
+	add(fixture, "123000", "cnam=LEFT LATER");
+	put(fixture, "124000", "ocn=B");
+	add(fixture, "122000", "status=released");
+	put(fixture, "12*", "status=released");
+	assert_true(has_entry(fixture, "A", "121"));
+	fixture->now_ms += DAY_MS;
+	put(fixture, "123000", "status=released");
+	fixture->now_ms += 29 * (uint64_t)DAY_MS;
+	expire(fixture, "12*");
+	assert_string_equal(served(fixture, "120001"), "A A02");
+	assert_true(has_entry(fixture, "A", "12") && has_entry(fixture, "A", "123") &&
+	    has_entry(fixture, "A", "1255") && has_entry(fixture, "B", "121"));
+	assert_false(has_entry(fixture, "A", "121") || has_entry(fixture, "A", "122") ||
+	    has_entry(fixture, "A", "124"));
+}
+
+static void
+release__without_aging__entries_go_unless_by_a_sync_or_undo(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, "1._pool", "aging=0");
+	add(fixture, "13*", "ocn=A");
+	put(fixture, "14*", "ocn=A");
+	put(fixture, "15*", "ocn=A");
+	const size_t allocation = fixture->n_slots;
+	for (char prefix[] = "131*"; prefix[1] <= '5'; prefix[1]++)
+		put(fixture, prefix, "lrn=A02");
+	put(fixture, "13*", "status=released");
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
+	put(fixture, "14*", "status=released");
+	undo_slot(fixture, allocation);
+	assert_int_equal(state_of(fixture, "15*").records.len, 0);
+	assert_false(has_entry(fixture, "A", "131"));
+	assert_true(has_entry(fixture, "A", "141") && has_entry(fixture, "A", "151"));
+}
+
+static void
+release__without_aging__ordered_number_keeps_its_entry(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, "1._pool", "aging=0");
+	put(fixture, "125*", "lrn=A02");
+	fixture_as(fixture, "B");
+	add(fixture, "125000", "ocn=B");
+	fixture_add_txt(fixture, "_port", "order");
+	fixture_done(fixture);
+	fixture_as_authority(fixture);
+	put(fixture, "12*", "status=released");
+	expire(fixture, "12*");
+	assert_string_equal(served(fixture, "125000"), "A A02");
+}
+
+static void
+release__table_exceeds_a_changeset__block_ages_until_it_is_deleted(void **state)
+{
+	enum { COUNT = 2000, VALUES = 12 };
+	struct fixture *fixture = *state;
+	unsigned n_requests = 0;
+	char digits[16];
+	char text[256];
+
+	fixture_add_txt(fixture, "1._pool", "aging=0");
+	add(fixture, "13*", "digits=8");
+	put(fixture, "13*", "ocn=A");
+	for (unsigned i = 0; i < COUNT; i++) {
+		snprintf(digits, sizeof digits, "13%04u*", i);
+		for (unsigned k = 0; k < VALUES; k++) {
+			snprintf(text, sizeof text, "x-%u=%0200u", k, i);
+			add(fixture, digits, text);
+		}
+		if (i % 200 == 199)
+			fixture_done(fixture);
+	}
+	fixture_as(fixture, "A");
+	put(fixture, "13*", "status=released");
+	for (; state_of(fixture, "13*").status == NUMBER_AGING; n_requests++) {
+		assert_true(has_entry(fixture, "A", "131999"));
+		assert_in_range(n_requests, 0, 9);
+		expire(fixture, "13*");
+	}
+	assert_true(n_requests >= CHANGESET_MAX / ENTRY_EXPIRY_BYTES_MAX);
+	assert_false(has_entry(fixture, "A", "131999"));
+}
+
+/* --- undo */
+
+static void
+undo__transfer_with_values__entry_goes_unless_it_is_needed(void **state)
+{
+	static const char *const since[][2] = { { "12*", "ocn=B" }, { "12*", "location=HERE" },
+		{ "129000", "cnam=NEW" } };
+	static const char *const expected[] = { "A A01", "B B01", "B B01" };
+
+	for (size_t i = 0; i < 3; i++) {
+		struct fixture *fixture = *state;
+		add(fixture, "12*", "ocn=B");
+		put(fixture, "12*", "lrn=B01");
+		const size_t transfer = fixture->n_slots;
+		put(fixture, since[i][0], since[i][1]);
+		fixture->is_unforced = true;
+		undo_slot(fixture, transfer);
+		assert_string_equal(served(fixture, "129000"), expected[i]);
+		assert_int_equal(has_entry(fixture, "B", "12"), i > 0);
+		assert_int_equal(fixture_teardown(state) + setup(state), 0);
+	}
+}
+
+/* --- a change of OCN */
+
+static void
+relabel(struct fixture *fixture, const char *digits)
+{
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "relabel"));
+	from_holder(fixture, digits);
+	add(fixture, digits, "ocn=B");
+}
+
+static void
+relabeling__other_values__refused_until_the_tables_agree(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_set_pin(fixture, name(fixture, "120001"), 7);
+	put(fixture, "12*", "otc=X");
+	fixture->is_unforced = true;
+	for (size_t i = 0; i < 2; i++) {
+		relabel(fixture, "120001");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_REROUTES);
+		fixture_add_txt(fixture, entry(fixture, "B", "12"), i == 0 ? "lrn=A01" : "otc=X");
+		fixture_done(fixture);
+	}
+	relabel(fixture, "120001");
+	fixture_done(fixture);
+	assert_string_equal(served(fixture, "120001"), "B A01");
+	assert_true(fixture_has_txt(fixture, name(fixture, "120001"), "cnam=CLINIC"));
+	assert_true(fixture_has_pin(fixture, name(fixture, "120001")));
+}
+
+static void
+entry__would_reroute_its_carriers_inner_block__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	put(fixture, "129*", "ocn=B");
+	fixture->is_unforced = true;
+	refused(fixture, entry(fixture, "B", "12"), "lrn=A01", ERROR_CODE_REROUTES);
+	add(fixture, "129*", "lrn=B00");
+	fixture_add_txt(fixture, entry(fixture, "B", "12"), "lrn=A01");
+	fixture_done(fixture);
+	assert_string_equal(served(fixture, "129000"), "B B00");
+}
+
+#define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(transfer__assignment__stays_on_its_entry),
+		TEST(transfer__there_and_back__inner_entry_applies_again),
+		TEST(transfer__to_the_gaining_carrier__only_blocks_lose_its_default),
+		TEST(transfer__allocation_of_one_number__assignment_stays),
+		TEST(withdrawal__assignment__outlives_the_block),
+		TEST(split__in_one_request__the_part_keeps_the_route),
+		TEST(join__part_with_other_values__keeps_its_entry),
+		TEST(lrn__held_by_another_carrier__warns),
+		TEST(default_lrn__its_block_is_lost__warns_once),
+		TEST(route__replaced__only_its_backup_stays),
+		TEST(backup__replaces_an_inherited_route__warns),
+		TEST(lrn__beside_records_for_pstn__is_the_only_one),
+		TEST(lrn__from_a_sync__no_other_record_stops_it),
+		TEST(entry__carrier__adds_only_in_its_blocks),
+		TEST(entry__in_a_frozen_block__only_the_holders_is_fixed),
+		TEST(entry__last_value_deleted__ends),
+		TEST(entry__unknown_carrier_or_below_a_number__refused),
+		TEST(undo__entry_below_a_newer_number__stays_deleted),
+		TEST(entry__hides_an_inherited_route__refused),
+		TEST(wildcard__gets_its_first_holder__values_move_to_the_entry),
+		TEST(inherit__ported_in__skips_the_table_until_its_holder_says_so),
+		TEST(inherit__taken_outside_blocks_under_an_entry__defaults),
+		TEST(transfer__entry_above_the_block__is_named),
+		TEST(entry__deleted_outside_its_carriers_blocks__counts_unrouted_numbers),
+		TEST(transfer__takes_the_lrn_of_numbers_that_stay__warns_once),
+		TEST(aging__ends__only_entries_without_numbers_go),
+		TEST(release__without_aging__entries_go_unless_by_a_sync_or_undo),
+		TEST(release__without_aging__ordered_number_keeps_its_entry),
+		TEST(release__table_exceeds_a_changeset__block_ages_until_it_is_deleted),
+		TEST(undo__transfer_with_values__entry_goes_unless_it_is_needed),
+		TEST(relabeling__other_values__refused_until_the_tables_agree),
+		TEST(entry__would_reroute_its_carriers_inner_block__refused),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
