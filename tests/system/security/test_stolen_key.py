@@ -14,6 +14,7 @@ from fixtures import api, certificate_fixture as cf, cluster_fixture, fixture, u
 Z = f"{fixture.ZONE}."
 PIN = "tulip-49380"
 THIEF = "sip:{number}@thief.example"
+LISTS = {"plan": "+1205555*,4321", "ports": "+12055550100,5678"}
 
 # The registry's bookkeeping, which follows from changes that have events, or affects no call
 WITHOUT_EVENT = re.compile(
@@ -39,6 +40,8 @@ def name_of(number):
 
 def subject_of(name):
     """What an event calls a changed name. An entry goes by its prefix."""
+    if "._ended._registry." in name["name"]:
+        return f"_list._registry.{Z}"
     entry = re.match(r"\w+\._route\.((?:\d\.)+)", name["name"])
     return f"+{entry[1][-2::-2]}*" if entry else name.get("number", name["name"])
 
@@ -109,11 +112,15 @@ class EachKey(Theft):
         self.one.ctl("transfer", "+12015558*", "--from", "1510", "--to", "4321")
         self.one.ctl("carrier", "add", "9999", "name=Idle", "contact=idle@a.example")
         self.one.ctl("member", "invite", "r2")
-        for name, row in ("plan", "+1205555*,4321"), ("ports", "+12055550100,5678"):
-            self.one.ctl("import", "-", "--format", "csv", "--sync", name, input=f"number,ocn\n{row}\n")
+        for name in LISTS:
+            self.sync(name)
         self.one.ctl("sync", "end", "ports")
         for i in 7, 17:
             admin.ok("PATCH", f"/v1/numbers/{own(i)}", {"properties": {"cnam": "HONEST"}})
+
+    def sync(self, name, *words, expect=0):
+        return self.one.ctl("import", "-", "--format", "csv", "--sync", name, *words,
+                            input=f"number,ocn\n{LISTS[name]}\n", expect=expect)
 
     def calls(self, is_authority):
         routed = {"properties": {"route": THIEF}}
@@ -201,7 +208,8 @@ class EachKey(Theft):
                       for item in self.operator.get(f"/v1/{path}")["items"]}
         for number in *map(own, range(20)), *map(rival, range(20)):
             lines.add(f"{number} {self.operator.get(f'/v1/numbers/{number}').get('has_pin')}")
-        return lines
+        return lines | {f"{name} has ended" for name in LISTS
+                        if "[list-ended]" in self.sync(name, "--dry-run", expect=None).stderr}
 
     def assert_on_record(self):
         """Each changed name has an event of its request."""
