@@ -184,6 +184,8 @@ setting_values(struct blob owner, struct blob rrsets)
 		add_member(values, rrsets);
 	if (blob_equal(owner, signing_owner))
 		add_signing(values, rrsets);
+	if (ended_list_is_owner(owner) && rrsets.len > 0)
+		add_private(values, "sync", "ended");
 	while (class.scope == SCOPE_PUBLIC && rrset_next(&rrsets, &rrset)) {
 		if (class.kind == NAME_APEX && signing_is_key_type(rrset.type))
 			continue; /* they follow from the record at signing_owner */
