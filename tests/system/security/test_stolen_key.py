@@ -255,7 +255,8 @@ class EachKey(Theft):
 
     def test_authority(self):
         refused, errors = self.play("--role", "authority")
-        self.assertEqual(refused, ["/v1/members/r2"])
+        # only its carrier deletes an entry by a release
+        self.assertEqual(refused, ["/v1/numbers/release", "/v1/members/r2"])
         # the zone stays signed until the parent has withdrawn its DS
         self.assertRegex(errors, r"^error: DNSKEY was unset, and is now \d+$")
 
