@@ -442,6 +442,23 @@ rrsets_diff(struct arena *arena, struct blob before, struct blob after, struct b
 	*added = builder_blob(&fresh);
 }
 
+/* Add the records of two RRsets. One that both have is added once. */
+static void
+unite_records(struct builder *b, const struct rrset *one, const struct rrset *other)
+{
+	struct cursor x = cursor_make(one->rdatas);
+	struct cursor y = cursor_make(other->rdatas);
+
+	while (x.has || y.has) {
+		const int order = cursor_compare(&x, &y);
+		builder_add(b, order <= 0 ? x.rdata : y.rdata);
+		if (order <= 0)
+			cursor_next(&x);
+		if (order >= 0)
+			cursor_next(&y);
+	}
+}
+
 struct blob
 node_served(struct arena *arena, const struct node *node)
 {
@@ -456,11 +473,9 @@ node_served(struct arena *arena, const struct node *node)
 		type = front_lowest(type, &more);
 		const struct rrset o = front_at(&own, type);
 		const struct rrset m = front_at(&more, type);
-		const struct rrset none = { .count = 0 };
 		bool is_own_ttl = m.count == 0 || (o.count > 0 && o.ttl < m.ttl);
 		builder_open(&b, o.type, is_own_ttl ? o.ttl : m.ttl);
-		/* a name inherits no record that it has itself */
-		ensure(merge_records(&b, &o, &none, &m));
+		unite_records(&b, &o, &m);
 		builder_close(&b);
 		front_pass(&own, type);
 		front_pass(&more, type);

@@ -89,20 +89,22 @@ visit_number(struct reallocation *change, struct write_set_name *number)
 	return route_rule_check_bystander(validation, number);
 }
 
-/* Visit a prefix that is neither an allocation nor an extension. */
+/* Visit a name that has only the authority's records, and so follows the block. */
 static enum status
-visit_wildcard(const struct reallocation *change, struct write_set_name *wildcard)
+visit_unheld(const struct reallocation *change, struct write_set_name *name)
 {
 	struct validation *validation = change->validation;
 
-	if (lock_rule_has(wildcard, ATTRIBUTE_FROZEN, BEFORE)) {
+	if (lock_rule_has(name, ATTRIBUTE_FROZEN, BEFORE)) {
 		const enum status status =
-		    write_set_get(&wildcard, &validation->write_set, wildcard->owner);
+		    write_set_get(&name, &validation->write_set, name->owner);
 		if (status != OK)
 			return status;
-		wildcard->follows_block = true;
+		name->follows_block = true;
 	}
-	return validation->undo == NULL ? entry_rule_adopt(validation, wildcard) : OK;
+	if (write_set_class(name)->kind == NAME_NUMBER || validation->undo != NULL)
+		return OK;
+	return entry_rule_adopt(validation, name);
 }
 
 static bool
@@ -121,17 +123,19 @@ visit_names(struct reallocation *change)
 
 	prefix_walk_begin(&walk, change->validation, change->block);
 	while (status == OK && (name = prefix_walk_next(&walk)) != NULL) {
-		if (name->class.kind == NAME_NUMBER) {
-			status = visit_number(change, name);
-		} else if (name->class.kind == NAME_ENTRY) {
+		if (name == change->block)
+			continue;
+		if (name->class.kind == NAME_ENTRY) {
 			if (blob_is(change->now.ocn, name->class.ocn))
 				warn_old_entry(change, name);
-		} else if (name != change->block && is_or_was_allocation(name)) {
+		} else if (name->class.kind == NAME_BLOCK && is_or_was_allocation(name)) {
 			/* its default routing number depends on the block around it */
 			status = route_rule_check_bystander(change->validation, name);
 			prefix_walk_skip(&walk);
-		} else if (name != change->block && !holder_is_explicit_now(name)) {
-			status = visit_wildcard(change, name);
+		} else if (!holder_is_explicit_now(name)) {
+			status = visit_unheld(change, name);
+		} else if (name->class.kind == NAME_NUMBER) {
+			status = visit_number(change, name);
 		}
 	}
 	return prefix_walk_end(&walk, status);

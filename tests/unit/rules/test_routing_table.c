@@ -491,6 +491,20 @@ wildcard__gets_its_first_holder__values_move_to_the_entry(void **state)
 	assert_string_equal(served(fixture, "141000"), "B B03");
 }
 
+/* An undo can bring a wildcard's values back beside an entry that has the same ones. */
+static void
+wildcard__has_the_value_of_its_entry__is_read(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct record record = { TYPE_TXT, 300, blob_of_text("\7lrn=A02") };
+	struct node node = { .rrsets.len = 0 };
+
+	put(fixture, "121*", "lrn=A02");
+	assert_int_equal(rrsets_build(&fixture->arena, &node.rrsets, &record, 1), OK);
+	fake_view_put(&fixture->fake, fixture_owner(fixture, name(fixture, "121*")), &node);
+	assert_string_equal(served(fixture, "121*"), "A A02");
+}
+
 /* --- inherit */
 
 static void
@@ -774,6 +788,7 @@ main(void)
 		TEST(undo__entry_below_a_newer_number__stays_deleted),
 		TEST(entry__hides_an_inherited_route__refused),
 		TEST(wildcard__gets_its_first_holder__values_move_to_the_entry),
+		TEST(wildcard__has_the_value_of_its_entry__is_read),
 		TEST(inherit__ported_in__skips_the_table_until_its_holder_says_so),
 		TEST(inherit__taken_outside_blocks_under_an_entry__defaults),
 		TEST(transfer__entry_above_the_block__is_named),
