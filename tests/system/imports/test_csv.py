@@ -100,12 +100,11 @@ class Form(unittest.TestCase):
 ,49301000300,49301000300,A,11-13,EDGE,
 49301000009,,,B,,,
 49301000300,,,A,,OWN,
-4930100011*,,,,,SUB,
+4930100011*,,,,,ENTRY,
 4930100012*,,,A,,,
-,49301000130,49301000130,,11,JOINED,
+49301000130*,,,,,JOINED,
 49302*,,,A,9-12,,
-,+493020002,+493020002,,9-12,JOINED,
-+493020002,,,B,,,
++493020002*,,,,,JOINED,
 +493020001,,,B,,,
 493020001*,,,,,EXTENSIONS,
 +4930200012,,,,,DESK,
@@ -122,7 +121,7 @@ class Form(unittest.TestCase):
                 "carrier", "allocation")] for item in items}
 
         wanted = meaning(self.registrar)
-        self.assertEqual(wanted["+49301000130*"][1], "sub-block")
+        self.assertEqual(wanted["+49301000130*"][1], "entry")
         self.assertEqual(len({values[1] for values in wanted.values()} - {None}), 4)
         for form in "csv", "zone":
             with self.subTest(form):

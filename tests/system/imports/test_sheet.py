@@ -290,6 +290,11 @@ class LaterImports(Registry):
         self.assertFalse(load(a, ",")["ok"])
         self.load("number,ocn\n2015550100,A\n", expect=1)
 
+    def test_a_number_that_outlasts_its_block_is_not_ported(self):
+        self.sheet("number,first,last\n2015550100,,\n,2015550100,2015550109\n", "--ocn", "A")
+        self.sheet("number\n2015550100\n", "--force")
+        self.assertFalse(self.show(12015550100)["ported"])
+
     def test_a_sole_carrier_is_never_asked_for_its_ocn(self):
         self.sheet("number\n2015550100\n", "--ocn", "A")
         self.ctl("allocate", "2015550101")
