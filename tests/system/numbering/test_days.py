@@ -127,11 +127,11 @@ class Days(unittest.TestCase):
         self.assertEqual(self.shown("12015561499", "holder"), "5678")
 
     def test_a_carrier_tells_own_from_inherited(self):
-        """So its export, imported again, leaves the route to the block."""
+        """So its export, imported again, leaves the route to the entry."""
         shown = self.by("1510", "show 12015560042").stdout
-        self.assertRegex(shown, r"Route .* \(from its block\)\n")
+        self.assertRegex(shown, r"Route .* \(from the entry \+1201556\*\)\n")
         self.assertIn(" BOB\n", shown)
-        self.assertNotIn("from its block", self.by("1510", "show 1201556*").stdout)
+        self.assertNotIn("from the entry", self.by("1510", "show 1201556*").stdout)
         rows = self.by("1510", "export --format csv").stdout
         self.by("1510", "import - --format csv", input=rows.replace("BOB", "ANN"))
         self.by("1510", "set 1201556* route=sip:a@new.test")
