@@ -149,6 +149,11 @@ export async function routingTable(ocn, query) {
 		none: isFiltered ? t('No entry matches.') : t('No entry yet.'),
 		heads: [t('Prefix'), LABELS.route, LABELS.lrn, t('Other values'), t('State'), ''],
 		cellsOf,
+		keys: [
+			one => prefixOf(one.route_prefix).padEnd(16, '0'),
+			one => one.route ?? '',
+			one => one.lrn ?? '',
+		],
 	});
 	const find = submitting(async ({ begin, only }) => {
 		const prefix = begin.trim() && (await parsePrefix(begin, 'begin'));

@@ -168,7 +168,7 @@ class Commands(unittest.TestCase):
         block, number = "12025950*", "12025950001"
         self.by("1510", f"allocate {block} route=sip:a@a.example cnam=BLOCK location=Leonia")
         self.by("1510", f"set {number} cnam=OWN")
-        self.assertIn("cnam of its block", self.by("1510", f"unset {number} cnam").stderr)
+        self.assertIn("an inherited cnam", self.by("1510", f"unset {number} cnam").stderr)
         self.assertIn("belongs to its block again", self.by("1510", f"release {number}").stdout)
         self.by("1510", f"set {number} cnam=OWN")
         self.assertIn("routes calls", self.by("1510", f"release {block}", expect=1).stderr)

@@ -57,8 +57,9 @@ class Attributes(unittest.TestCase):
                 writable(schema))
 
     def test_console_has_every_label(self):
+        labels = re.search(r"(?s)const LABELS = {.*?};", source("src/console/model/fields.js"))[0]
         self.assertEqual(
-            dict(re.findall(r"\n\t'?([\w-]+)'?: t\('(.*)'\),", source("src/console/model/fields.js"))),
+            dict(re.findall(r"\n\t'?([\w-]+)'?: t\('(.*)'\),", labels)),
             {name: label for name, label, _, _ in rows() if label})
 
     def test_every_text_takes_every_way(self):

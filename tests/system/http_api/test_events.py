@@ -484,8 +484,7 @@ class Holders(Events):
         self.assertEqual((then["status"], then["carrier"]["ocn"]), ("allocated", "5678"))
 
     def test_events_lead_to_the_present_holder(self):
-        """Also after a reinstatement, and for a block whose name had the same
-        records before, as a copy of the block around it."""
+        """Also after a reinstatement, and under an entry, which decides no holder."""
         def holder(number):
             return [one.get("block") for one in self.at(number).body["holders"]]
 
@@ -494,8 +493,8 @@ class Holders(Events):
         self.change("1510", ("*." + name("1203556"), "ocn=1510"))
         self.change("1510", (name(number), "ocn=1510"))
         self.change("1510", (name(number), "status=released"))
-        self.change("1510", ("*." + name("12035560"), "ocn=1510"))
-        self.assertEqual(holder("12035560018"), ["+12035560*"])
+        self.change("1510", ("*." + name("12035560"), "cnam=SHOP"))
+        self.assertEqual(holder("12035560018"), ["+1203556*"])
         self.assertEqual(holder(number), [])
         self.change("1510", (name(number), "status=reinstated"))
         self.assertEqual(holder(number), [None])
