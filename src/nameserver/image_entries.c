@@ -1,5 +1,5 @@
 /*
- * A walk over numbers finds the prefixes that may have entries, and skips the rest of the zone.
+ * A walk over numbers finds the prefixes that have entries, and skips the rest of the zone.
  * The entries of one prefix are the names below its label _route.
  */
 #include "nameserver/image_entries.h"
@@ -14,7 +14,7 @@ entries_walk_begin(struct entries_walk *walk, const struct image_version *versio
 {
 	struct selection selection = { .prefix = within->prefix,
 		.from = after->prefix,
-		.trait = TRAIT_BLOCK,
+		.trait = TRAIT_ENTRY,
 		.has_entries = true };
 
 	memcpy(selection.holder, within->ocn, OCN_TEXT);

@@ -35,8 +35,11 @@ struct filter_key node_filter_key(const char *ocn, unsigned traits);
 bool node_filter_has(const struct digit_node *node, struct filter_key key);
 
 /* The traits of a name's data, of all entries in a trie, or of all names in a
- * child. An entry has TRAIT_BLOCK. @param ref or 0. */
+ * child. A trie has those of its entries. @param ref or 0. */
 unsigned node_filter_traits(const uint8_t *base, enum group group, uint32_t ref);
+
+/* The traits of an entry's data, with TRAIT_BLOCK and TRAIT_ENTRY. @param ref or 0. */
+unsigned node_filter_entry_traits(const uint8_t *base, uint32_t ref);
 
 /* Note a name in or below a node.
  * @param ref in, out: the node, as it may move. @return OK; ERR_FULL. */

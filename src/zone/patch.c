@@ -71,6 +71,15 @@ path_own(struct path *path)
 	return OK;
 }
 
+/* The traits of the data of a number, block or entry. @param ref or 0. */
+static unsigned
+traits_at(const uint8_t *base, const struct tree_position *pos, uint32_t ref)
+{
+	if (pos->kind == POSITION_LEAF)
+		return node_filter_entry_traits(base, ref);
+	return node_filter_traits(base, pos->group, ref);
+}
+
 /* Update the filters on the path, after path_set has replaced a name's data. */
 static enum status
 path_filter(struct path *path, const struct tree_position *pos, uint32_t before, uint32_t after)
@@ -82,9 +91,8 @@ path_filter(struct path *path, const struct tree_position *pos, uint32_t before,
 	/* of the names in tries, walks select only entries, and as blocks */
 	if (pos->kind == POSITION_LEAF && !entries_carrier(ocn, pos->rest))
 		return OK;
-	const enum group group = pos->kind == POSITION_LEAF ? GROUP_WILDCARDS : pos->group;
-	const unsigned traits = node_filter_traits(base, group, after);
-	unsigned lost = node_filter_traits(base, group, before) & ~traits;
+	const unsigned traits = traits_at(base, pos, after);
+	unsigned lost = traits_at(base, pos, before) & ~traits;
 	enum status status = OK;
 	for (unsigned n = path->level + 1; n > 0 && lost != 0; n--)
 		lost = node_filter_clear(base, region_at(region, path->ref[n - 1]), lost);

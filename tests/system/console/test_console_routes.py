@@ -19,7 +19,7 @@ class RoutingTable(ConsoleTest):
         page.press("Add an entry")
         page.fill(prefix="+1 609 555 7", route="sip:{number}@pbx.example")
         page.press("Add entry")
-        page.sees("own blocks")
+        page.sees("only the authority can add")
         page.fill(prefix="+1 201 555")
         page.press("Add entry")
         page.sees("has an entry")

@@ -230,6 +230,9 @@ numbers_walk__has_entries__each_prefix_once(void **state)
 	strcpy(selection.holder, "C");
 	selection.trait = TRAIT_BLOCK;
 	assert_string_equal(found(f, selection), "1234567*");
+	put(f, block("13"), "ocn=A", "location=X");
+	selection = (struct selection){ .trait = TRAIT_ENTRY, .has_entries = true };
+	assert_string_equal(found(f, selection), "1* 12* 123* 1234567*");
 }
 
 /* A node with many children gets a second filter, which must know the carriers
