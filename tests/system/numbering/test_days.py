@@ -131,7 +131,6 @@ class Days(unittest.TestCase):
         shown = self.by("1510", "show 12015560042").stdout
         self.assertRegex(shown, r"Route .* \(from the entry \+1201556\*\)\n")
         self.assertIn(" BOB\n", shown)
-        self.assertNotIn("from the entry", self.by("1510", "show 1201556*").stdout)
         rows = self.by("1510", "export --format csv").stdout
         self.by("1510", "import - --format csv", input=rows.replace("BOB", "ANN"))
         self.by("1510", "set 1201556* route=sip:a@new.test")

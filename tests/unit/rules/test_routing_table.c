@@ -140,6 +140,7 @@ setup(void **state)
 	return 0;
 }
 
+/* R10 */
 static void
 transfer__assignment__stays_on_its_entry(void **state)
 {
