@@ -18,6 +18,7 @@ EXTRA_DIST += \
 dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates \
 	tests/bench/run-transfers tests/bench/run-events \
 	tests/bench/run-console tests/bench/run-cluster tests/bench/run-block \
+	tests/bench/run-builds \
 	tests/bench/run-country tests/bench/run-dnssec \
 	tests/bench/run-retention \
 	tests/bench/run-restart tests/bench/run-soak tests/bench/run-growth \

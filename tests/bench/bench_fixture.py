@@ -39,6 +39,13 @@ def build_tool(where, name, *libraries):
     return fixture.compile_c(source, where, *libraries, "-lm")
 
 
+def write_lines(path, lines):
+    """Write a file; its path."""
+    with open(path, "w") as out:
+        out.writelines(line + "\n" for line in lines)
+    return path
+
+
 def tree(pid):
     """A process and all its descendants."""
     children = {}
@@ -125,6 +132,11 @@ def memory(pid):
 def on_cpu(cpu, command):
     nice = ["nice", "-n", "-20"] if os.geteuid() == 0 else []
     return nice + [fixture.tool("taskset"), "-c", str(cpu)] + command
+
+
+def pin(registrar, cpus):
+    for thread in os.listdir(f"/proc/{registrar.child.pid}/task"):
+        os.sched_setaffinity(int(thread), cpus)
 
 
 class PinnedNsd(stock.Nsd):
