@@ -115,7 +115,7 @@ marks_apply(struct planner *planner, struct row *step, const struct target *targ
 	const bool is_block = target->subject.is_block;
 
 	/* reservations and extensions have no marks */
-	if (target->ocn.len == 0 || (is_block && target->state.status == NUMBER_ASSIGNED))
+	if (target->ocn.len == 0 || target_is_extensions(target))
 		return;
 	const struct blob records = find_stored(planner, target);
 	const struct numbering stored = numbering_in(records, is_block);
