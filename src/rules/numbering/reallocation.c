@@ -1,6 +1,7 @@
 /* Visits the names in each block whose holder changes. The engine thread calls this. */
 #include "rules/numbering/reallocation.h"
 
+#include "model/subject.h"
 #include "rules/access/lock_rule.h"
 #include "rules/numbering/entry_rule.h"
 #include "rules/numbering/lineage.h"
@@ -14,6 +15,7 @@ struct reallocation {
 	struct write_set_name *block;
 	struct holder before;
 	struct holder now;
+	bool had_route; /* the block as a whole */
 	uint64_t n_staying;
 };
 
@@ -107,6 +109,19 @@ visit_unheld(const struct reallocation *change, struct write_set_name *name)
 	return entry_rule_adopt(validation, name);
 }
 
+/* The losing carrier may have routed only parts of the block, by entries inside it. */
+static enum status
+visit_entry(const struct reallocation *change, struct write_set_name *entry)
+{
+	if (blob_is(change->now.ocn, entry->class.ocn))
+		warn_old_entry(change, entry);
+	if (change->had_route || !blob_is(change->before.ocn, entry->class.ocn))
+		return OK;
+	const struct owner owner = subject_owner((struct subject){ entry->class.tn, true }, "", "");
+	struct write_set_name part = { .owner = owner_blob(&owner) };
+	return route_rule_check_bystander(change->validation, &part);
+}
+
 static bool
 is_or_was_allocation(struct write_set_name *block)
 {
@@ -126,8 +141,7 @@ visit_names(struct reallocation *change)
 		if (name == change->block)
 			continue;
 		if (name->class.kind == NAME_ENTRY) {
-			if (blob_is(change->now.ocn, name->class.ocn))
-				warn_old_entry(change, name);
+			status = visit_entry(change, name);
 		} else if (name->class.kind == NAME_BLOCK && is_or_was_allocation(name)) {
 			/* its default routing number depends on the block around it */
 			status = route_rule_check_bystander(change->validation, name);
@@ -145,12 +159,17 @@ static enum status
 follow_block(struct validation *validation, struct write_set_name *block)
 {
 	struct reallocation change = { .validation = validation, .block = block };
+	struct lineage before;
 
 	enum status status = holder_find(&change.before, &validation->write_set, block, BEFORE);
 	if (status == OK)
 		status = holder_find(&change.now, &validation->write_set, block, NOW);
 	if (status != OK || holder_same(&change.before, &change.now))
 		return status;
+	status = lineage_find(&before, &validation->write_set, block, BEFORE);
+	if (status != OK)
+		return status;
+	change.had_route = lineage_has_route(&before);
 	status = warn_entries_above(&change);
 	if (status == OK)
 		status = visit_names(&change);
