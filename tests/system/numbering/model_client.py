@@ -9,8 +9,8 @@ import socket
 import types
 
 from fixtures import api, fixture, update_fixture, wire
-from numbering.model_facts import (AGING, ALLOCATION, ANNOTATION, ASSIGNMENT, EXTENSION, HELD, RESERVED,
-                                   Answer, Carrier, Fact, Facts, Order, Pool, is_block, tops_of)
+from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, ENTRY, EXTENSION, HELD, RESERVED, Answer, Carrier,
+                                   Fact, Facts, Order, Pool, is_block, prefixes_of)
 from numbering.model_steps import AUTHORITY, LOCKS, SUBSCRIBER, GiveCode, Undo
 from numbering.model_stories import CARRIERS, DESK, NUMBERS
 
@@ -32,25 +32,32 @@ def pstn_of(properties):
     return tuple(sorted((int(order), rn.replace("-", "")) for order, rn in found)) or None
 
 
+def values_of(properties):
+    return {"pstn": pstn_of(properties), **{key: properties.get(key) for key in ("route", "lrn", "cnam")}}
+
+
+def own_values(item):
+    return values_of({key: value for key, value in item.get("properties", {}).items()
+                      if key not in item.get("inherited", ())})
+
+
 def fact_of(item, items):
     """Convert the schema Number. `items` are all that are listed, by name."""
     name, allocation = item["number"], item.get("allocation", {})
     kind = item.get("kind") or (  # only an item with its own holder says
         ALLOCATION if allocation.get("number") == name and is_block(name) else
-        EXTENSION if any(name[:length] in items for length in range(len(name))) else
-        ANNOTATION if is_block(name) else ASSIGNMENT)
-    own = {key: value for key, value in item.get("properties", {}).items()
-           if key not in item.get("inherited", ())}
+        EXTENSION if any(name[:length] in items for length in range(len(name))) else ASSIGNMENT)
     locks, code = item.get("locks", {}), item.get("port_code")
     return Fact(
         kind, ocn_of(item) or ocn_of(item, "last_carrier"),
         item["status"] if item["status"] in (AGING, RESERVED) else HELD,
         digits=digits_of(item.get("digits")) if kind == ALLOCATION else None,
         origin=ocn_of(allocation) if kind == ASSIGNMENT and allocation.get("number") == name else None,
-        route=own.get("route"), lrn=own.get("lrn"), cnam=own.get("cnam"), pstn=pstn_of(own),
+        inherit=item.get("inherit") if kind == ASSIGNMENT else None,
         assignee=item.get("subscriber", {}).get("assignee"), has_pin=item.get("has_pin") or None,
         code=code and (code["for"], code["by"]),
-        is_locked=locks.get("port") or None, is_frozen=item.get("frozen") or None)
+        is_locked=locks.get("port") or None, is_frozen=item.get("frozen") or None,
+        **{} if kind == ALLOCATION else own_values(item))  # a block shows those of its holder's entry
 
 
 @functools.cache
@@ -201,14 +208,16 @@ class Client:
         return dict(zip(numbers, map(answer_of, got[::2], got[1::2])))
 
     def observe(self):
-        """The facts that the registrar lists, and what DNS answers."""
+        """The facts that the registrar lists, the items that they come from, and what DNS answers."""
         order_ids = {Order(tuple(number[1:] for number in item["numbers"]), ocn_of(item, "from"),
                            ocn_of(item, "to")): item["id"] for item in self.items("/v1/ports?state=open")}
         items = {item["number"]: item for query in ("", "?status=aging")
                  for item in self.items("/v1/numbers" + query)}
+        routes = self.items("/v1/routes")
         facts = Facts(
-            {name[1:]: fact_of(item, items) for name, item in items.items()},
-            {item["ocn"]: Carrier(*map(item.get, ("default_route", "default_lrn", "successor")))
+            {name[1:]: fact_of(item, items) for name, item in items.items() if item.get("kind") != ENTRY},
+            {(item["route_prefix"][1:], item["ocn"]): Fact(ENTRY, item["ocn"], **values_of(item)) for item in routes},
+            {item["ocn"]: Carrier(item.get("default_route"), item.get("default_lrn"))
              for item in self.items("/v1/carriers")},
             {item["prefix"].lstrip("+"): Pool(item["open"], digits_of(item["digits"]), item["aging_days"])
              for item in self.items("/v1/pools")}, {*order_ids})
@@ -216,7 +225,8 @@ class Client:
             for lock in LOCKS:
                 if getattr(facts.get(name), lock) and any(getattr(one, lock) for one in facts.lineage(name)[0][1:]):
                     facts.change(name, **{lock: None})
-        return types.SimpleNamespace(facts=facts, order_ids=order_ids, dns=self.ask(NUMBERS))
+        return types.SimpleNamespace(facts=facts, order_ids=order_ids, items=items, routes=routes,
+                                     dns=self.ask(NUMBERS))
 
 
 class Switch:
@@ -245,7 +255,7 @@ class Switch:
     def look_up(self, number):
         """(holder, lrn) of the best match, as doc/guides/api.md defines it."""
         matches = {}
-        for name in filter(self.rows.get, tops_of(number)):
+        for name in filter(self.rows.get, (top for block in prefixes_of(number) for top in (block, block[:-1]))):
             length = len(name.rstrip("*"))
             least, greatest = self.rows[name][2] or (len(name), 15)
             if least <= len(number) <= greatest:

@@ -1,11 +1,11 @@
 """Random stories for test_model.py. They concern a few dozen numbers, so their
 steps meet. A story looks at the facts to choose steps that mostly succeed."""
 
-from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, EXTENSION, HELD, RESERVED, SUB_BLOCK,
-                                   Pool, blocks_of, is_block)
-from numbering.model_steps import (AUTHORITY, FUTURE, SUBSCRIBER, Allocate, Decide, GiveCode, Merge, Port,
-                                   Reinstate, Release, Rename, Set, SetCarrier, SetPool, SyncPlan, SyncPorts,
-                                   Transfer, Undo, WritePstn)
+from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, EXTENSION, HELD, ROUTING, TABLE, Pool,
+                                   blocks_of, covers, is_block, name_of, overlap)
+from numbering.model_lists import FUTURE, EndList, Relabel, Row, SyncPlan, SyncPorts
+from numbering.model_steps import (AUTHORITY, SUBSCRIBER, Allocate, Decide, EndAging, GiveCode, Port, Reinstate,
+                                   Release, Set, SetCarrier, SetEntry, SetPool, Transfer, Undo, WritePstn)
 
 CARRIERS = "A", "B", "C", "D123456789ABCDEF"
 DESK = "desk"  # a key of A that may only change numbers
@@ -13,10 +13,12 @@ DESK = "desk"  # a key of A that may only change numbers
 FIXED, FIXED_DIGITS = "49301234", (11, 11)
 VARIED, VARIED_DIGITS = "49305678", (10, 12)
 INNER_POOL = FIXED + "02"
-BLOCKS = [*(FIXED + tail + "*" for tail in ("", "0", "00", "01", "02")), VARIED + "*", VARIED + "1*"]
+BLOCKS = [*(FIXED + tail + "*" for tail in ("", "0", "00", "01", "02")),
+          *(VARIED + tail + "*" for tail in ("", "1", "10", "101", "20"))]  # the last three prefixes are numbers
 RUN = [f"{FIXED}{tail:03}" for tail in range(8, 23)]  # a whole block, and a ragged edge at each end
-COMPANY = [VARIED + tail for tail in ("10", "101", "1011", "102", "11", "20")]
+COMPANY = [VARIED + tail for tail in ("10", "101", "1011", "102", "11", "201", "20")]
 FAVORITES = [*RUN[1:4], *RUN[-4:-2], FIXED + "100", *COMPANY[:3], COMPANY[-1]]
+PORTED = [*FAVORITES[:6], COMPANY[0], COMPANY[-1]]  # may be in the list of ports
 NUMBERS = [FIXED + "000", *RUN, FIXED + "029", FIXED + "099", FIXED + "100", FIXED + "999", *COMPANY]
 WRONG_LENGTHS = [FIXED + "01", FIXED + "0100", VARIED + "1", VARIED + "10111"]
 DATES = "2007-12-26", "2015-06-01", "2024-03-01", FUTURE, FUTURE
@@ -30,17 +32,20 @@ class Story:
     def __init__(self, chance, history):
         self.chance, self.pick, self.history = chance, chance.choice, history
         self.serial = 0
-        self.plan, self.ports = {}, {}
+        self.files = {SyncPlan: {}, SyncPorts: {}}  # the rows of the last right ones
         weights = {
-            self.sync_plan: 8, self.sync_ports: 6, self.take_numbers: 7, self.take_block: 4,
-            self.edit_numbers: 9, self.edit_block: 9, self.edit_extensions: 2, self.set_default: 4,
-            self.port_by_authority: 6, self.port_with_code: 4, self.use_pin: 1.5, self.order: 3,
-            self.decide: 3, self.release: 5, self.withdraw: 4, self.reinstate: 3, self.transfer: 7,
-            self.merge: 6, self.undo: 7, self.undo_old_port: 3, self.freeze: 1.5, self.toggle_pool: 1,
-            self.move_nested_blocks: 3, self.write_pstn: 6}
+            self.sync_plan: 6, self.sync_ports: 6, self.heal_plan: 2, self.heal_ports: 3, self.end_list: 2,
+            self.edit_listed: 4, self.take_numbers: 7, self.take_block: 4, self.edit_numbers: 9,
+            self.edit_block: 8, self.edit_table: 6, self.edit_extensions: 2, self.set_inherit: 2,
+            self.set_default: 4, self.port_by_authority: 6, self.port_with_code: 4, self.use_pin: 1.5,
+            self.order: 3, self.decide: 3, self.release: 5, self.withdraw: 4, self.retire_block: 4,
+            self.reinstate: 3, self.end_aging: 2, self.transfer: 7, self.relabel: 5, self.sell_block: 3,
+            self.undo: 7, self.undo_old_port: 3, self.undo_old_entry: 2, self.freeze: 1.5,
+            self.toggle_pool: 1, self.move_nested_blocks: 3, self.write_pstn: 5}
         # Each story has its own mix ("Swarm Testing", Groce et al., ISSTA 2012).
         self.weights = {kind: weight * self.pick([0, 1, 1, 3]) for kind, weight in weights.items()}
         self.date_odds = self.pick([0, 0.2, 0.6])
+        self.cell_odds = self.pick([0, 0.3, 0.6])
 
     def steps(self, count):
         days = self.pick([0, 45, 45])
@@ -88,9 +93,7 @@ class Story:
         return self.facts.holder(selector.partition("..")[0])
 
     def rival(self, ocn):
-        """Another carrier, and no partner in a merger."""
-        return self.pick([one for one in CARRIERS if not self.facts.acts_for(one, ocn) and
-                          not (ocn and self.facts.acts_for(ocn, one))])
+        return self.pick([one for one in CARRIERS if one != ocn])
 
     def value(self, key):
         """No two are equal, so a failure shows where a value came from."""
@@ -107,55 +110,122 @@ class Story:
 
     # --- lists
 
-    def next_plan(self):
-        """Mostly the same holders, cut into other rows."""
-        def carrier(name):
-            return self.odds(0.7) and self.holder(name) or self.pick([*CARRIERS[:3] * 2, RESERVED])
+    def row(self, name, carrier, has_values):
+        cells = {key: self.value(key) for key in ROUTING if carrier and has_values and self.odds(self.cell_odds)}
+        if is_block(name):  # stated lengths can make the prefix a number
+            least, greatest = self.facts.pool(name).digits
+            cells["digits"] = self.pick([None, (least, greatest), (max(least, len(name) - 1), greatest)])
+        return Row(carrier, **cells)
 
-        rows = {selector: row for selector, row in self.plan.items() if self.odds(0.6)}
+    def next_file(self, kind, has_values=True):
+        """Mostly the rows of the last file. A plan has mostly the same holders, cut into other rows."""
+        rows = {selector: row if has_values and self.odds(0.8) else row._replace(route=None, lrn=None)
+                for selector, row in self.files[kind].items() if self.odds(0.6)}
+        if kind is SyncPorts:
+            for number in self.chance.sample(PORTED, self.pick([1, 2])):
+                rows[number] = self.row(number, self.mostly(self.pick([*CARRIERS, self.holder(number)]), CARRIERS),
+                                        has_values)
+            return rows
         for _ in range(self.pick([1, 2, 3])):
-            if self.odds(0.6):
+            if self.odds(0.65):
                 selector = self.pick(BLOCKS)
-                digits = self.pick([None, self.facts.pool(selector).digits])
             else:
                 first, end = sorted(self.chance.sample(CUTS, 2))
-                selector, digits = f"{FIXED}{first:03}..{FIXED}{end - 1:03}", None
+                selector = f"{FIXED}{first:03}..{FIXED}{end - 1:03}"
             rows = {old: row for old, row in rows.items() if not {*blocks_of(old)} & {*blocks_of(selector)}}
-            rows[selector] = carrier(selector), digits
+            carrier = self.odds(0.7) and self.holder(selector) or self.pick([*CARRIERS[:3] * 2, None])
+            rows[selector] = self.row(selector, carrier, has_values)
         return rows
 
-    def next_ports(self):
-        rows = {number: row for number, row in self.ports.items() if self.odds(0.6)}
-        for number in self.chance.sample([*FAVORITES[:6], COMPANY[-1]], self.pick([1, 2])):
-            rows[number] = self.pick(CARRIERS), self.pick([None, self.value("lrn")])
-        return rows
+    def dated(self, kind, rows):
+        """A row of the future either has a holder everywhere, or is clear of all else."""
+        def date(selector):
+            names = kind(AUTHORITY, {selector: rows[selector]}).names
+            others = [*self.facts.names, *({*kind(AUTHORITY, rows).names} - {*names})]
+            is_clear = not any(overlap(name, other) for name in names for other in others)
+            is_held = all(self.holder(name) and not (is_block(name) and self.facts.is_assigned(name)) for name in names)
+            return self.pick(DATES if is_held or is_clear else DATES[:3])
 
-    def syncs(self, kind, rows, wrong_rows):
-        dates = {row: self.pick(DATES) for row in rows if self.odds(self.date_odds)}
-        yield kind(AUTHORITY, rows, take_over=self.odds(0.15), dates=dates)
-        if self.odds(0.25):
-            yield kind(AUTHORITY, wrong_rows())
-            yield self.pick([kind(AUTHORITY, rows, dates=dates)] * 2 + [Undo(AUTHORITY, len(self.history) - 1)])
+        return {selector: row._replace(since=date(selector)) if self.odds(self.date_odds) else row
+                for selector, row in rows.items()}
+
+    def resume(self, kind):
+        if kind.list in self.facts.ended and self.odds(0.7):
+            yield EndList(AUTHORITY, kind.list, False)
+
+    def sync(self, kind):
+        yield from self.resume(kind)
+        self.files[kind] = self.next_file(kind)
+        rows = self.dated(kind, self.files[kind])
+        yield (right := kind(self.mostly(AUTHORITY, [AUTHORITY, AUTHORITY, "A"]), rows, take_over=self.odds(0.15)))
+        if self.odds(0.2):
+            yield kind(AUTHORITY, self.next_file(kind))
+            yield kind(AUTHORITY, rows) if self.odds(0.4) and not right.announced() else \
+                Undo(AUTHORITY, len(self.history) - 1)
         elif self.odds(0.3):
-            yield kind(AUTHORITY, rows, dates=dates)
+            yield kind(AUTHORITY, rows)
 
     def sync_plan(self):
-        self.plan = self.next_plan()
-        return self.syncs(SyncPlan, self.plan, self.next_plan)
+        return self.sync(SyncPlan)
+
+    def sync_ports(self):
+        return self.sync(SyncPorts)
+
+    def heal(self, kind):
+        """The right file, the carriers' edits, a wrong file without values, and the right one again."""
+        yield from self.resume(kind)
+        self.files[kind] = rows = self.next_file(kind)
+        yield (right := kind(AUTHORITY, rows))
+        for _ in range(2):
+            name = self.pick(right.names)
+            yield from self.pick([self.edit_block, self.edit_numbers, self.edit_extensions, self.port_by_authority,
+                                  *[lambda: self.edit(name, self.edits("cnam"))] * 4])()
+        yield kind(AUTHORITY, self.next_file(kind, has_values=False))
+        if kind is SyncPorts and self.odds(0.3):
+            yield from self.edit(name, self.edits())
+        yield kind(AUTHORITY, rows)
+
+    def heal_plan(self):
+        return self.heal(SyncPlan)
+
+    def heal_ports(self):
+        return self.heal(SyncPorts)
 
     def move_nested_blocks(self):
         """A code and a block in it change hands in one file, in either order."""
         blocks = self.chance.sample([FIXED + "*", FIXED + "0*", FIXED + "01*"], self.pick([2, 3]))
-        others = {selector: row for selector, row in self.plan.items() if not {*blocks_of(selector)} & {*blocks}}
+        others = {selector: row for selector, row in self.files[SyncPlan].items()
+                  if not {*blocks_of(selector)} & {*blocks}}
         for is_first in True, False:
-            self.plan = {**others, **{block: (self.pick(CARRIERS[:3]), None) for block in blocks}}
-            yield SyncPlan(AUTHORITY, self.plan)
+            self.files[SyncPlan] = {**others, **{block: self.row(block, self.pick(CARRIERS[:3]), True)
+                                                 for block in blocks}}
+            yield SyncPlan(AUTHORITY, self.files[SyncPlan])
             if is_first:
                 yield from self.pick([self.take_numbers, self.port_by_authority, self.set_default])()
 
-    def sync_ports(self):
-        self.ports = self.next_ports()
-        return self.syncs(SyncPorts, self.ports, self.next_ports)
+    def end_list(self):
+        name = self.pick([SyncPlan.list, SyncPorts.list])
+        if any(getattr(past.step, "list", None) == name and past.changed for past in self.history):
+            yield EndList(self.mostly(AUTHORITY, CARRIERS), name, name not in self.facts.ended)
+            yield from self.edit_listed()
+
+    def edit_listed(self):
+        """A carrier changes, repeats or gives up what a row has written."""
+        facts = self.facts
+        marked = [(key, value) for key in facts.records for value in sorted(facts.memory(key).marks)
+                  if facts.get(key).state == HELD]
+        if not marked:
+            return
+        key, value = self.pick(marked)
+        carrier = facts.get(key).carrier
+        values = {value: self.pick([self.value(value), None, getattr(facts.get(key), value)])}
+        if isinstance(key, tuple):
+            yield SetEntry(self.pick([carrier, AUTHORITY]), *key, values, force=self.odds(0.1))
+        elif self.odds(0.7):
+            yield from self.edit(key, values)
+        else:
+            yield Release(carrier, key)
+            yield SyncPorts(AUTHORITY, self.files[SyncPorts])
 
     # --- a carrier's day
 
@@ -186,19 +256,31 @@ class Story:
         return self.edit(self.odds(0.6) and self.one_of(ALLOCATION) or self.pick(BLOCKS),
                          self.edits(*["assignee"] * self.odds(0.1)))
 
+    def edit_table(self):
+        """Mostly an entry that is there, or a new one by the authority, anywhere."""
+        if self.facts.entries and self.odds(0.6):
+            prefix, ocn = self.pick(sorted(self.facts.entries))
+            yield SetEntry(self.mostly(ocn), prefix, ocn, self.edits("cnam"))
+        else:
+            ocn = self.pick(CARRIERS[:3])
+            yield SetEntry(self.mostly(AUTHORITY, [ocn]), self.pick(BLOCKS), ocn, self.edits("cnam"))
+
+    def set_inherit(self):
+        return self.edit(self.one_of(ASSIGNMENT) or self.number(), {"inherit": self.pick([TABLE, DEFAULTS])})
+
     def edit_extensions(self):
         main = COMPANY[0]
         if main not in self.facts.names:
             yield from self.take(main, self.values())
         if self.facts.is_assigned(main):
-            yield from self.edit(main + self.pick(["1", "11", "*"]), self.edits())
+            yield from self.edit(main + self.pick(["1", "11", "*", "1*"]), self.edits())
 
     def write_pstn(self):
-        written = [name for name, fact in sorted(self.facts.names.items()) if fact.pstn]
+        written = [name_of(key) for key, fact in self.facts.records.items() if fact.pstn]
         name = self.pick([self.number(), self.one_of(ALLOCATION) or self.number(), *written])
         if not (holder := self.holder(name)):
             return
-        fact = self.facts.get(name)
+        fact = self.facts.get(name if self.facts.is_assigned(name) or not is_block(name) else (name, holder))
         if fact.pstn and self.odds(0.3):
             yield WritePstn(self.mostly(holder), name, *self.pick(fact.pstn), deletes=True)
             return
@@ -261,6 +343,7 @@ class Story:
         if losing := self.holder(selector):
             gaining = self.rival(losing)
             yield Port(gaining, selector, losing, gaining)
+            yield from self.pick([self.decide, self.transfer, list])()
 
     def decide(self):
         if ids := self.history[-1].after.order_ids:
@@ -276,20 +359,74 @@ class Story:
             gaining = self.rival(losing)
             yield Transfer(self.mostly(AUTHORITY, [losing, gaining]), block, losing, gaining, self.values())
 
-    def withdraw(self):
-        if name := self.one_of(ALLOCATION, SUB_BLOCK, EXTENSION):
-            yield Release(self.mostly(self.holder(name)), name, force=is_block(name) and self.odds(0.8))
+    def ends_by_timer(self, block):
+        """Without an aging period, a block with an ordered number is freed a moment after its
+        withdrawal. No step could be observed in peace then."""
+        return not self.facts.pool(block).aging_days and any(
+            overlap(block, number) for order in self.facts.orders for number in order.numbers)
 
-    def merge(self):
-        """A story has one merger. It stays half done for a while."""
-        old = next((ocn for ocn, carrier in self.facts.carriers.items() if carrier.successor), None)
-        if not old:
-            old = self.holder(self.number()) or CARRIERS[0]
-            yield SetCarrier(self.mostly(AUTHORITY), old, "successor", self.rival(old))
-        elif name := self.one_of(ALLOCATION, ASSIGNMENT, carrier=old):
-            successor = self.facts.carriers[old].successor
-            actor = self.mostly(self.pick([AUTHORITY, successor]))
-            yield Rename(actor, name, old, successor) if self.odds(0.75) else Merge(actor, old, successor)
+    def withdraw(self):
+        entries = sorted(self.facts.held_entries())
+        if name := self.pick(entries) if entries and self.odds(0.3) else self.one_of(ALLOCATION, EXTENSION):
+            for _ in range(0 if self.ends_by_timer(name) else self.pick([1, 1, 2])):  # a script may repeat it
+                yield Release(self.mostly(self.holder(name)), name, force=is_block(name) and self.odds(0.8))
+
+    def retire_block(self):
+        """A routed block is withdrawn and becomes free. Its last holder may take a number there."""
+        outermost = [name for name in sorted(self.facts.of_kind(ALLOCATION))
+                     if self.holder(name) and not self.facts.around(name).kind and not self.ends_by_timer(name)]
+        if not outermost:
+            return
+        block = self.pick(outermost)
+        holder, numbers = self.holder(block), [one for one in NUMBERS if overlap(block, one)] or FAVORITES
+        yield from self.edit(self.pick([block, *(one for one in BLOCKS if one.startswith(block[:-1]))]),
+                             {"cnam": self.value("cnam"), **self.values()})
+        if self.odds(0.5):
+            yield from self.take(self.pick(numbers), {})
+        if self.facts.is_followed(block):
+            yield EndList(AUTHORITY, SyncPlan.list)
+        yield Release(holder, block, force=True)
+        yield from self.end_aging(block)
+        if not self.holder(number := self.pick(numbers)):
+            yield Allocate(AUTHORITY, number, holder)
+
+    def end_aging(self, name=None):
+        name = name or self.one_of(ALLOCATION, ASSIGNMENT, state=AGING)
+        if name and self.facts.get(name).state == AGING:
+            yield EndAging(self.mostly(AUTHORITY, [self.facts.get(name).carrier]), name,
+                           self.history[-1].after.items["+" + name]["aging_until"])
+
+    def relabel(self, number=None, new=None):
+        """Without preparation it would mostly reroute the number, and be refused."""
+        number = number or self.odds(0.7) and self.one_of(ASSIGNMENT) or self.pick([*FAVORITES, *BLOCKS[:2]])
+        if not (old := self.holder(number)):
+            return
+        allocated_to = self.facts.allocated_to(number)
+        row = Row(new or allocated_to not in (None, old) and self.odds(0.5) and allocated_to or self.rival(old),
+                  old=old)
+        cure, answer = self.pick([None, None, "defaults", "cells", "force"]), self.facts.answer(number)
+        if cure == "defaults":
+            for key, value in self.facts.carriers[old]._asdict().items():
+                if getattr(self.facts.carriers[row.carrier], key) != value:
+                    yield SetCarrier(AUTHORITY, row.carrier, key, value)
+        elif cure == "cells":
+            row = row._replace(route=answer.route, lrn=answer.lrn)
+        yield Relabel(self.mostly(AUTHORITY, [old, row.carrier]), {number: row}, force=cure == "force")
+
+    def sell_block(self):
+        """The buyer gets an entry for the seller's network, then the block, and then a number."""
+        if not (block := self.one_of(ALLOCATION)):
+            return
+        answer = self.facts.answer(block)
+        buyer = self.rival(answer.holder)
+        if (parts := [one for one in BLOCKS if covers(block, one)]) and self.odds(0.5):  # it has a part already
+            part = self.pick(parts)
+            yield Transfer(AUTHORITY, part, self.holder(part) or answer.holder, buyer)
+        yield SetEntry(AUTHORITY, block, buyer, {"route": answer.route or self.value("route"), "lrn": answer.lrn},
+                       force=self.odds(0.2))
+        yield Transfer(AUTHORITY, block, answer.holder, buyer)
+        if staying := [one for one in self.facts.inside(block, ASSIGNMENT) if self.holder(one) == answer.holder]:
+            yield from self.relabel(self.pick(staying), buyer)
 
     def undo(self):
         done = [index for index, past in enumerate(self.history) if past.changed and past.result.action]
@@ -305,6 +442,15 @@ class Story:
             block = self.facts.innermost(self.history[index].step.names[0], ALLOCATION)
             yield from self.pick([lambda: self.transfer(block), self.sync_plan, self.withdraw])()
             yield Undo(AUTHORITY, index)
+
+    def undo_old_entry(self):
+        """A carrier undoes a change in its table after it has lost the block."""
+        index = len(self.history)
+        yield from self.edit_block()
+        if len(self.history) > index and self.history[index].changed:
+            edit = self.history[index].step
+            yield from self.transfer(self.facts.innermost(edit.selector, ALLOCATION))
+            yield Undo(edit.actor, index)
 
     def freeze(self):
         frozen = [name for name, fact in sorted(self.facts.names.items())
@@ -356,7 +502,7 @@ class Thief:
         return self.pick([
             *self.with_desk(), Set(DESK, self.number, {"is_locked": None}),
             Set(DESK, self.number, {"pin": self.PIN}), Release(DESK, self.number),
-            Rename("B", self.number, "A", "B"), Undo("B", self.pick(done)),
+            Relabel("B", {self.number: Row("B", old="A")}), Undo("B", self.pick(done)),
             *(Undo(DESK, index) for index in done[-3:])])
 
     def ports(self):

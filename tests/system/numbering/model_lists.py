@@ -1,0 +1,312 @@
+"""The imports in the stories of test_model.py: syncs of a numbering plan and of a list of
+ports (doc/reference/csv.md), and relabelings. They are steps like those of model_steps.py.
+The `apply` of a sync returns the names that it must report as kept."""
+
+import collections
+
+from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, EXTENSION, HELD, RESERVED, ROUTING, TABLE, VALUES,
+                                   blocks_of, brief, covers, is_block, overlap, prefixes_of)
+from numbering.model_steps import (AUTHORITY, Open, Step, age, allocate, assign, is_extension, make, port, refuse_if,
+                                   reinstate, step, store, with_extensions)
+
+FUTURE = "2099-01-01"
+
+# A row without a carrier reserves its block. `old` is the column "from". None is an empty cell.
+Row = collections.namedtuple("Row", "carrier route lrn digits since old", defaults=[None] * 5)
+Row.__repr__ = brief
+
+
+def csv_of(rows):
+    """Rows are {number, block or range: Row}."""
+    lines = [("number", "first", "last", "ocn", "reserved", "route", "lrn", "digits", "since", "from")]
+    for selector, row in rows.items():
+        ends = ["+" + end for end in selector.split("..")]
+        lines.append((*((None, *ends) if ".." in selector else (*ends, None, None)), row.carrier,
+                      None if row.carrier else "spare", row.route, row.lrn,
+                      row.digits and "%d-%d" % row.digits, row.since, row.old))
+    return "".join(",".join(cell or "" for cell in line) + "\n" for line in lines)
+
+
+def forget(facts, number):
+    for name in with_extensions(facts, number):
+        facts.remove(name)
+
+
+def has_more_than_row(facts, number):
+    """Whether a number has anything that its row would not bring back."""
+    fact, memory = facts.get(number), facts.memory(number)
+    return fact.state == AGING or not memory.list or memory.is_edited or fact.assignee or facts.can_extend(number) or \
+        {value for value in VALUES if getattr(fact, value)} != memory.marks or \
+        (fact.inherit == DEFAULTS) != facts.is_ported(number)
+
+
+def note_taken(facts, number):
+    facts.taken.pop(number, None)
+    if has_more_than_row(facts, number):
+        facts.taken[number] = facts.copy()
+
+
+def leave_list(facts, key):
+    """The values of a row go with it."""
+    marks = facts.memory(key).marks
+    facts.remember(key, list=None, marks=frozenset(), is_edited=False)
+    store(facts, key, dict.fromkeys(marks))
+
+
+@step
+class Sync(Step):
+    rows: dict
+    take_over: bool = False
+
+    def call(self):
+        return "POST", f"/v1/imports?sync={self.list}&force=true" + "&take_over=true" * self.take_over, csv_of(self.rows)
+
+    @property
+    def names(self):
+        return list(self.by_name())
+
+    def writes(self):
+        return {(name, getattr(row, value)) for name, row in self.by_name().items() for value in ROUTING}
+
+    def announced(self):
+        return [name for name, row in self.by_name().items() if row.since == FUTURE]
+
+    def apply(self, facts):
+        refuse_if(self.actor != AUTHORITY, "only the authority syncs")
+        refuse_if(self.list in facts.ended, "the list has been ended")
+        rows = self.by_name()
+        kept = {name for name in sorted(rows, key=len, reverse=True) if not self.follow(facts, name, rows[name])}
+        return kept | self.remove_gone(facts, rows)
+
+    def write_cells(self, facts, key, row, joins):
+        """A filled cell is written and marks its value; an empty one removes only a marked
+        value. Outside the list, the carrier's own values stay. False: one of them differs."""
+        fact, marks = facts.get(key), facts.memory(key).marks
+        filled = {value for value in ROUTING if getattr(row, value)}
+        spared = set() if joins else {value for value in filled - marks if getattr(fact, value)}
+        written = filled - spared
+        if marks - filled:
+            facts.met.add("an empty cell removes a marked value")
+        if any(getattr(fact, value) for value in {*ROUTING} - filled - marks):
+            facts.met.add("an empty cell spares a carrier's value")
+        facts.remember(key, marks=frozenset(written))
+        if written and isinstance(key, tuple):
+            facts.remember(key, list=self.list)
+        store(facts, key, {value: getattr(row, value) for value in marks | written})
+        return all(getattr(row, value) == getattr(fact, value) for value in spared)
+
+
+class SyncPlan(Sync):
+    """Rows are blocks or ranges."""
+    list = "plan"
+    moves_blocks = True
+
+    def by_name(self):
+        return {block: row if is_block(selector) else row._replace(digits=(len(selector) // 2 - 1,) * 2)
+                for selector, row in self.rows.items() for block in blocks_of(selector)}
+
+    def follow(self, facts, name, row):
+        """Apply a row. False: it is reported as kept."""
+        is_below_number = is_extension(facts, name) and not (
+            facts.get(name[:-1]).kind == ASSIGNMENT and row.digits and row.digits[0] == len(name) - 1)
+        refuse_if(is_below_number or facts.get(name).kind == EXTENSION, "it lies below an assignment")
+        outer = facts.innermost(name, ALLOCATION) or name
+        fact = facts.get(outer)
+        holder = fact.carrier if fact.state == HELD else None
+        if row.since == FUTURE and holder:
+            return True
+        is_local = fact.state in (HELD, RESERVED) and not facts.memory(outer).list and not self.take_over
+        if outer != name:  # it splits an allocation, which counts unless the file confirms that
+            is_local = is_local and holder and not any(
+                covers(other, name) and not covers(other, outer) and one.carrier == holder
+                for other, one in self.by_name().items())
+        if is_local and row.carrier != holder:
+            return False
+        allocate(facts, name, row.carrier, row.digits)
+        if not is_local:
+            facts.remember(name, list=self.list)
+        return not row.carrier or self.write_cells(facts, (name, row.carrier), row, not is_local)
+
+    def remove_gone(self, facts, rows):
+        kept = set()
+        for name in sorted({*facts.of_kind(ALLOCATION)} - {*rows}, key=len):
+            fact = facts.get(name)
+            if fact.state == AGING:
+                if any(covers(other, name) for other in rows):  # the row has its numbers now
+                    facts.remove(name)
+            elif facts.memory(name).list != self.list or any(overlap(name, one) for one in self.announced()):
+                pass
+            elif fact.is_frozen and not self.take_over:
+                kept.add(name)
+            elif fact.state == RESERVED or facts.around(name).state in (HELD, RESERVED) or self.is_split(facts, name):
+                facts.remove(name)
+            else:
+                age(facts, name, "sync")
+        for key in list(facts.entries):
+            prefix, ocn = key
+            is_named = prefix in rows and rows[prefix].carrier == ocn
+            is_still_listed = facts.memory(prefix).list == self.list and facts.get(prefix)[1:3] == (ocn, HELD)
+            if facts.memory(key).list != self.list or is_named or is_still_listed:
+                continue
+            if facts.holder(prefix) != ocn and any(
+                    prefix in prefixes_of(number) and (fact.carrier, fact.inherit) == (ocn, TABLE) and
+                    facts.is_ported(number) for number, fact in facts.of_kind(ASSIGNMENT).items()):
+                facts.met.add("a row's values stay for the numbers that stay")
+            else:
+                facts.met.add("an entry loses the values of its row")
+                leave_list(facts, key)
+        return kept
+
+    def is_split(self, facts, block):
+        """Whether other allocations have all its numbers."""
+        return facts.inside(block, ALLOCATION) and all(
+            facts.get(part).kind == ALLOCATION or self.is_split(facts, part)
+            for part in (block[:-1] + digit + "*" for digit in "0123456789"))
+
+
+class SyncPorts(Sync):
+    """Rows are numbers."""
+    list = "ports"
+
+    def by_name(self):
+        return self.rows
+
+    def follow(self, facts, number, row):
+        """Apply a row. False: it is reported as kept."""
+        fact, memory = facts.get(number), facts.memory(number)
+        refuse_if(is_extension(facts, number), "it extends another number")
+        if row.since == FUTURE and facts.holder(number):
+            return True
+        is_local = fact.state == HELD and memory.is_by_port and not memory.list and not self.take_over
+        if is_local and fact.carrier != row.carrier:
+            return False
+        if self.undo_stale_file(facts, number, row.carrier):
+            return self.follow(facts, number, row)
+        if fact.state == AGING and fact.carrier != row.carrier:
+            self.take(facts, number, None)
+        elif fact.state == AGING and memory.ended_by == "release":
+            facts.met.add("a row waits for a released number")
+            return True
+        elif fact.state == AGING:
+            for name in with_extensions(facts, number):
+                reinstate(facts, name)
+        if number not in facts.names:
+            if not fact.kind and facts.holder(number) != row.carrier:
+                facts.taken.pop(number, None)
+            assign(facts, number, row.carrier)
+        elif facts.holder(number) != row.carrier:
+            self.take(facts, number, row.carrier)
+        elif not is_local and not memory.list:
+            facts.remember(number, is_edited=True)
+        if not is_local:
+            facts.remember(number, list=self.list)
+        return self.write_cells(facts, number, row, not is_local)
+
+    def take(self, facts, number, gaining):
+        """Port a number, or end its assignment if no carrier gains it."""
+        note_taken(facts, number)
+        if gaining:
+            subscribers = {name: facts.get(name).assignee for name in with_extensions(facts, number)}
+            port(facts, number, gaining)
+            for name, assignee in subscribers.items():  # unlike a port order, an import keeps them
+                facts.change(name, assignee=assignee)
+            facts.memories.pop(number)
+        else:
+            forget(facts, number)
+
+    def undo_stale_file(self, facts, number, ocn):
+        """A number that returns to the carrier from which a sync took it gets back all that it
+        had, except its PIN. No story lasts as long as the 7 days for which that holds."""
+        earlier = facts.taken.get(number)
+        if not earlier or earlier.get(number).carrier != ocn or facts.get(number).state == AGING or \
+                facts.get(number).carrier == ocn:
+            return False
+        del facts.taken[number]
+        if number in facts.names:  # this file may be the stale one
+            self.take(facts, number, None)
+        refuse_if(is_extension(facts, number) or facts.would_swallow(number), "another name is in its way")
+        for name in with_extensions(earlier, number):
+            facts.names[name] = earlier.get(name)._replace(has_pin=None, code=None)
+            facts.memories[name] = earlier.memory(name)
+        facts.met.add("a number returns after a stale file")
+        return True
+
+    def remove_gone(self, facts, rows):
+        for number in sorted({*facts.of_kind(ASSIGNMENT)} - {*rows}):
+            self.remove(facts, number)
+        return set()
+
+    def remove(self, facts, number):
+        if facts.get(number).state != HELD or facts.memory(number).list != self.list:
+            return
+        home, has_block = facts.allocated_to(number), facts.around(number).state == HELD
+        if not facts.is_ported(number) and (facts.memory(number).is_edited or not has_block):
+            leave_list(facts, number)
+        elif not facts.is_ported(number):
+            self.take(facts, number, None)
+        elif not home:
+            note_taken(facts, number)
+            age(facts, number, "sync")
+        elif self.undo_stale_file(facts, number, home):
+            self.remove(facts, number)
+        else:
+            self.take(facts, number, None if has_block else home)
+
+
+@step
+class EndList(Step):
+    """`sync end`, or its reversal."""
+    list: str
+    is_ended: bool = True
+    has_dry_run = False
+
+    def call(self):
+        return "PUT" if self.is_ended else "DELETE", f"/v1/lists/{self.list}/end", ""
+
+    def apply(self, facts):
+        refuse_if(self.actor != AUTHORITY, "lists are the authority's")
+        facts.ended = facts.ended | {self.list} if self.is_ended else facts.ended - {self.list}
+
+
+@step
+class Relabel(Step):
+    """Numbers get another OCN, and stay on their network."""
+    rows: dict
+    force: bool = False
+
+    @property
+    def names(self):
+        return list(self.rows)
+
+    def call(self):
+        return "POST", "/v1/imports?relabel=true" + "&force=true" * self.force, csv_of(self.rows)
+
+    def writes(self):
+        return {(name, getattr(row, value)) for name, row in self.rows.items() for value in ROUTING}
+
+    def apply(self, facts):
+        refuse_if(self.actor != AUTHORITY, "only the authority relabels")
+        for name, row in self.rows.items():
+            refuse_if(is_block(name), "a block is transferred")
+            refuse_if(facts.order_of(name), "it has an order")
+            if is_extension(facts, name):
+                raise Open
+            before = facts.copy()
+            self.relabel(facts, name, row)
+            for one in with_extensions(facts, name):
+                old, new = before.answer(one), facts.answer(one)
+                if before.supplier(one, "lrn") == DEFAULTS and not facts.needs_lrn(one) and not new.lrn:
+                    old = old._replace(lrn=None)  # it rejoins its block
+                refuse_if(old[2:] != new[2:] and not self.force, "the relabeling would reroute it")
+            if not self.force and (facts.answer(name).route or facts.answer(name).lrn):
+                facts.met.add("a relabeled number keeps its route")
+
+    def relabel(self, facts, number, row):
+        fact, memory = facts.get(make(facts, number)), facts.memory(number)
+        for name in with_extensions(facts, number):
+            facts.change(name, carrier=row.carrier)
+        if fact.origin == fact.carrier:
+            facts.change(number, origin=row.carrier)
+        # the list may lag, and must not take the number back
+        facts.remember(number, list=None, is_edited=False, is_by_port=memory.is_by_port or bool(memory.list))
+        store(facts, number, {value: getattr(row, value) for value in ROUTING if getattr(row, value)})
