@@ -157,7 +157,8 @@ digit_node_get(const struct digit_node *node, enum group group, unsigned key)
 /*
  * Find the keys along a number in NEAR, WILDCARDS or TRIES.
  * @param used length of the node's prefix.
- * @return bit d is set if the group has near_key(tn, used, d).
+ * @return bit d is set if the group has near_key(tn, used, d). The bits for
+ * digits that tn lacks mean nothing.
  */
 static inline unsigned
 digit_node_near_path(const struct digit_node *node, enum group group, struct tn tn, unsigned used)
@@ -166,6 +167,8 @@ digit_node_near_path(const struct digit_node *node, enum group group, struct tn 
 
 	if (node->count[group] == 0)
 		return 0;
+	if (used == TN_DIGITS_MAX) /* it can have no other key */
+		return 1;
 	const unsigned one = near_key(tn, used, 1);
 	const unsigned two = near_key(tn, used, 2);
 	return (unsigned)((words[KEY_SELF / 64] >> KEY_SELF % 64 & 1) | (words[0] >> one & 1) << 1 |
