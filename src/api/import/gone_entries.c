@@ -3,17 +3,16 @@
 
 #include "api/import/step.h"
 #include "base/check.h"
-#include "zone/template.h"
-#include "zone/walk.h"
+#include "nameserver/image_entries.h"
 
 #include <string.h>
 
 /* Whether a carrier still has the block of an entry, and in this list. Then the block has a row,
  * or it stays because it is frozen or waits for a date. */
 static bool
-has_listed_block(struct planner *planner, const struct name_class *entry)
+has_listed_block(struct planner *planner, const struct entry_id *entry)
 {
-	const struct owner block = numbers_owner(entry->tn, true);
+	const struct owner block = numbers_owner(entry->prefix, true);
 	const struct blob records = planner_records(planner, owner_blob(&block));
 	struct blob ocn;
 
@@ -22,9 +21,9 @@ has_listed_block(struct planner *planner, const struct name_class *entry)
 }
 
 static bool
-has_row(struct planner *planner, const struct name_class *entry)
+has_row(struct planner *planner, const struct entry_id *entry)
 {
-	const struct owner block = numbers_owner(entry->tn, true);
+	const struct owner block = numbers_owner(entry->prefix, true);
 	struct row row;
 	struct blob ocn;
 
@@ -47,16 +46,16 @@ is_left_behind(const struct view *view, struct arena *arena, struct blob owner, 
 
 /* Whether the carrier of an entry has lost its prefix, but still needs it to route numbers. */
 static bool
-has_numbers_behind(struct planner *planner, const struct name_class *entry)
+has_numbers_behind(struct planner *planner, const struct entry_id *entry)
 {
 	const struct view *view = &planner->sandbox.view;
-	const struct owner top = numbers_owner(entry->tn, false);
+	const struct owner top = numbers_owner(entry->prefix, false);
 	struct number_state block;
 	struct owner at = top;
 	struct arena arena; /* there may be millions of numbers */
 	bool is_found;
 
-	planner_state(&block, planner, (struct subject){ entry->tn, true });
+	planner_state(&block, planner, (struct subject){ entry->prefix, true });
 	if (blob_is(block.holder, entry->ocn))
 		return false;
 	arena_init(&arena);
@@ -106,43 +105,42 @@ plan_removal(struct planner *planner, struct blob owner, unsigned marked)
 }
 
 static void
-plan_entry(struct planner *planner, struct blob owner)
+plan_entry(struct planner *planner, const struct entry_id *entry)
 {
 	const struct import *import = planner->import;
-	const struct numbering stored = numbering_in(planner_records(planner, owner), true);
+	const struct owner owner = entry_owner(entry->prefix, blob_of_text(entry->ocn));
+	const struct numbering stored =
+	    numbering_in(planner_records(planner, owner_blob(&owner)), true);
 
-	if (!blob_is(stored.list, import->options.list))
-		return;
-	const struct name_class entry = name_classify(owner);
-	if (!has_listed_block(planner, &entry) && !has_row(planner, &entry) &&
-	    (import->options.is_sheet || !has_numbers_behind(planner, &entry)))
-		plan_removal(planner, owner, stored.marked);
+	if (blob_is(stored.list, import->options.list) && !has_listed_block(planner, entry) &&
+	    !has_row(planner, entry) &&
+	    (import->options.is_sheet || !has_numbers_behind(planner, entry)))
+		plan_removal(planner, owner_blob(&owner), stored.marked);
+}
+
+/* Plan the next entries, from one version. @param at the last one. @return false at the end. */
+static bool
+plan_batch(struct planner *planner, struct entry_id *at)
+{
+	const struct entry_id all = { .ocn = "" };
+	struct entries_walk walk;
+
+	entries_walk_begin(&walk, planner->sandbox.base, &all, at);
+	for (unsigned n = 0; n < IMPORT_BATCH_ROWS; n++) {
+		if (!import_goes_on(planner->import) || !entries_walk_next(&walk))
+			return false;
+		*at = walk.at;
+		plan_entry(planner, at);
+	}
+	return true;
 }
 
 void
 gone_entries_plan(struct planner *planner)
 {
-	struct subject_index prefixes = { .n = 0 };
-	struct numbers_walk walk;
-	struct image_number found;
+	struct entry_id at = { .ocn = "" };
 
-	if (!planner_next_row(planner))
-		return;
-	numbers_begin(&walk, planner->sandbox.base,
-	    &(struct selection){ .trait = TRAIT_BLOCK, .has_entries = true });
-	while (numbers_find_next(&walk, &found)) {
-		const uint64_t key = subject_key((struct subject){ found.tn, true });
-		if ((found.template->flags & TEMPLATE_IS_ALLOCATION) == 0)
-			subject_index_add(&prefixes, (struct subject_entry){ .key = key });
-	}
 	planner_begin_phase(planner);
-	for (size_t i = 0; i < prefixes.n && planner_next_row(planner); i++) {
-		const struct owner top =
-		    entry_owner(subject_of_key(prefixes.entries[i].key).tn, blob_of_text(""));
-		struct owner at = { .len = 0 };
-		while (
-		    image_next_below(planner->sandbox.base, owner_blob(&top), owner_blob(&at), &at))
-			plan_entry(planner, owner_blob(&at));
-	}
-	subject_index_clear(&prefixes);
+	while (planner_next_batch(planner) && plan_batch(planner, &at))
+		continue;
 }

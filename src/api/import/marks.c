@@ -16,30 +16,38 @@ routing_changed(const struct request_rr *rr)
 	return blob_is(rr->rdata, "\5route") ? ROUTING_ROUTE : 0;
 }
 
-unsigned
-marks_filled(const struct row *row)
+/* The routing values for which the file has a column. */
+static unsigned
+routing_columns(const struct import *import)
 {
+	return (import->csv.has_lrn ? ROUTING_LRN : 0u) |
+	    (import->csv.has_route ? ROUTING_ROUTE : 0u);
+}
+
+/* The routing values that a row sets. */
+static unsigned
+routing_filled(const struct import *import, const struct row *row)
+{
+	const unsigned columns = routing_columns(import);
 	unsigned filled = 0;
 
-	for (size_t i = 0; i < row->n; i++) {
+	/* backwards, because a row begins with its carrier */
+	for (size_t i = row->n; i-- > 0 && filled != columns;) {
 		if (row->records[i].rr.rclass == CLASS_IN)
-			filled |= routing_changed(&row->records[i].rr);
+			filled |= routing_changed(&row->records[i].rr) & columns;
 	}
 	return filled;
 }
 
-unsigned
-marks_empty(const struct import *import, const struct row *row)
+bool
+marks_are_current(
+    const struct import *import, const struct row *row, unsigned marked, bool is_listed)
 {
-	unsigned empty = 0;
+	const unsigned filled = routing_filled(import, row);
 
-	if (import->csv.has_lrn)
-		empty |= ROUTING_LRN;
-	if (import->csv.has_route)
-		empty |= ROUTING_ROUTE;
-	for (size_t i = 0; i < row->n; i++)
-		empty &= ~routing_changed(&row->records[i].rr);
-	return empty;
+	/* an empty cell removes a marked value, and a filled one marks its value */
+	return (marked & routing_columns(import) & ~filled) == 0 &&
+	    (!is_listed || (filled & ~marked) == 0);
 }
 
 /* The records that the values of a row are added to. */
@@ -133,7 +141,8 @@ marks_apply(struct planner *planner, struct row *step, const struct target *targ
 		if (is_foreign || import->options.is_sheet)
 			return;
 	}
-	step_unset_routing(planner, step, stored.marked & marks_empty(import, &target->row));
+	const unsigned empty = routing_columns(import) & ~routing_filled(import, &target->row);
+	step_unset_routing(planner, step, stored.marked & empty);
 	if (is_block && adds_entry_value(step)) {
 		const struct owner entry = entry_owner(target->subject.tn, target->ocn);
 		row_add_attribute(step, &planner->arena, owner_blob(&entry), ROW_TTL,

@@ -8,9 +8,10 @@
 
 #include "api/import/step.h"
 
-/* The routing values (model/numbering.h) for which a row has a filled cell; an empty one. */
-unsigned marks_filled(const struct row *row);
-unsigned marks_empty(const struct import *import, const struct row *row);
+/* Whether a row leaves the marks of a name as they are, given that the name has its values.
+ * @param is_listed the name is in the file's list. */
+bool marks_are_current(
+    const struct import *import, const struct row *row, unsigned marked, bool is_listed);
 
 /*
  * Apply those rules to the step of a row, which has the row's records. If it spares a value that
