@@ -155,15 +155,29 @@ visit_names(struct reallocation *change)
 	return prefix_walk_end(&walk, status);
 }
 
+/* Find the carrier to which a block's numbers are allocated. While N* is no allocation, its holder
+ * is that of the number N, if that is assigned. */
+static enum status
+find_allocated_to(struct holder *out, struct write_set *write_set, struct write_set_name *block,
+    enum moment moment)
+{
+	enum status status = holder_find(out, write_set, block, moment);
+
+	while (status == OK && out->by != NULL && write_set_class(out->by)->kind == NAME_NUMBER)
+		status = holder_find_around(out, write_set, out->by, moment);
+	return status;
+}
+
 static enum status
 follow_block(struct validation *validation, struct write_set_name *block)
 {
 	struct reallocation change = { .validation = validation, .block = block };
 	struct lineage before;
 
-	enum status status = holder_find(&change.before, &validation->write_set, block, BEFORE);
+	enum status status =
+	    find_allocated_to(&change.before, &validation->write_set, block, BEFORE);
 	if (status == OK)
-		status = holder_find(&change.now, &validation->write_set, block, NOW);
+		status = find_allocated_to(&change.now, &validation->write_set, block, NOW);
 	if (status != OK || holder_same(&change.before, &change.now))
 		return status;
 	status = lineage_find(&before, &validation->write_set, block, BEFORE);
