@@ -1,6 +1,7 @@
 /* Compares what a name serves before and after a request. The engine thread calls this. */
 #include "rules/numbering/reroute_rule.h"
 
+#include "dns/rdata.h"
 #include "rules/numbering/entry_rule.h"
 #include "rules/numbering/lineage.h"
 #include "rules/numbering/prefix_walk.h"
@@ -14,13 +15,18 @@ serve_the_same(
 
 /* --- relabeling */
 
-/* Whether two lineages agree on each value that the first inherits from an entry. */
+/* Whether two lineages agree on each value that the first inherits from an entry. route=own is
+ * no value: only what it hides counts. */
 static bool
 agree_on_entries(const struct lineage *a, const struct lineage *b, struct arena *arena)
 {
+	struct blob own;
+
 	for (size_t i = 1; i < a->n; i++) {
 		struct record_cursor at = record_cursor_make(a->names[i], a->moment);
 		for (struct record one; record_cursor_next(&at, &one);) {
+			if (one.type == TYPE_TXT && attribute_is(one.rdata, ATTRIBUTE_ROUTE, &own))
+				continue;
 			if (entry_is_value(one.type, one.rdata) &&
 			    !serve_the_same(a, b, inherit_category(one.type, one.rdata), arena))
 				return false;

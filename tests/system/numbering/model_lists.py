@@ -222,8 +222,8 @@ class SyncPorts(Sync):
                 facts.get(number).carrier == ocn:
             return False
         del facts.taken[number]
-        if number in facts.names:  # this file may be the stale one
-            self.take(facts, number, None)
+        if number in facts.names:  # this file may be the stale one. Newer extensions go along
+            self.take(facts, number, ocn if earlier.holder(number) else None)
         refuse_if(is_extension(facts, number) or facts.would_swallow(number), "another name is in its way")
         for name in with_extensions(earlier, number):
             facts.names[name] = earlier.get(name)._replace(has_pin=None, code=None)

@@ -419,9 +419,9 @@ class Story:
             return
         answer = self.facts.answer(block)
         buyer = self.rival(answer.holder)
-        if (parts := [one for one in BLOCKS if covers(block, one)]) and self.odds(0.5):  # it has a part already
-            part = self.pick(parts)
-            yield Transfer(AUTHORITY, part, self.holder(part) or answer.holder, buyer)
+        parts = [one for one in BLOCKS if covers(block, one) and self.holder(one) == answer.holder]
+        if parts and self.odds(0.6):  # it has a part already
+            yield Transfer(AUTHORITY, self.pick(parts), answer.holder, buyer)
         yield SetEntry(AUTHORITY, block, buyer, {"route": answer.route or self.value("route"), "lrn": answer.lrn},
                        force=self.odds(0.2))
         yield Transfer(AUTHORITY, block, answer.holder, buyer)
