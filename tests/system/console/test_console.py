@@ -693,10 +693,12 @@ class Screens(ConsoleTest):
         self.assertIn("Block of 10,000", page.run("r0.innerText"))
 
     def test_size(self):
-        """Half of the 300 kB of a page is left for libraries and data"""
+        """Half of the 300 kB of a page is left for libraries and data. A page loads one
+        translation at most."""
         files = pathlib.Path(fixture.Options.top, "src/console").rglob("[a-z]*.*")
-        self.assertLess(sum(len(zlib.compress(one.read_bytes(), 9))
-                            for one in files), 150000)
+        sizes = {one: len(zlib.compress(one.read_bytes(), 9)) for one in files}
+        translations = [sizes.pop(one) for one in list(sizes) if one.match("text-*.json")]
+        self.assertLess(sum(sizes.values()) + max(translations), 150000)
 
     def test_cookie_does_not_count_for_another_origin(self):
         """Cookies ignore the port, so the browser sends ours along"""

@@ -80,6 +80,18 @@ class Routes(unittest.TestCase):
         self.assertIn("PREFIX*", self.one.ctl(
             "set +12015550100 cnam=X --ocn 1510", expect=1).stderr)
 
+    def test_call_that_would_do_nothing_is_refused(self):
+        self.assertIn("no carrier has the OCN 9999",
+                      self.one.ctl("unset +1201557* route --ocn 9999", expect=1).stderr)
+        self.assertEqual(self.one.api["1510"].call(
+            "POST", "/v1/numbers", {"numbers": ["+12015579*"]}).status, 409)
+
+    def test_refusal_names_the_prefix_once(self):
+        problem = self.one.api["1510"].call("PATCH", "/v1/numbers", {
+            "numbers": ["+1201555*"], "carrier": "5678", "set": {"fields": {"cnam": "X"}}}).body
+        self.assertEqual((problem["number"], problem["detail"].count("+1201555*")),
+                         ("+1201555*", 1))
+
     def test_entry_takes_no_private_value(self):
         before = self.one.routes()
         for values in ({"pin": "tulip-4938"}, {"subscriber": {"assignee": "Jo"}},
