@@ -50,9 +50,7 @@ bisect(uint64_t *out, struct time_search *search, struct store *store, struct ti
 static enum status
 take_rising(struct time_run *out, struct time_search *search, struct store *store)
 {
-	const char *const anybody = "";
-	const struct topic_query query = { .ocns = &anybody,
-		.n_ocns = 1,
+	const struct topic_query query = { .ocn = "",
 		.topics = EVENT_BIT(TOPIC_REWIND),
 		.low = search->low + 1,
 		.high = search->high,

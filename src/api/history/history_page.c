@@ -303,8 +303,7 @@ read_all(struct reading *reading, uint64_t low, uint64_t high)
 	const struct event_query *query = reading->query;
 	const char *ocn = query->is_authority ? query->carrier : query->ocn;
 	struct topic_query search = {
-		.ocns = &ocn,
-		.n_ocns = 1,
+		.ocn = ocn,
 		.topics = query->kinds != 0 ? query->kinds : EVENT_ALL_KINDS,
 		.low = low,
 		.high = high,

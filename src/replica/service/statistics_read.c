@@ -58,8 +58,7 @@ count_entry(void *arg, const struct history_entry *entry)
 static enum status
 find_carrier_slots(struct recount *recount, struct store *store, uint64_t after)
 {
-	struct topic_query query = { .ocns = &recount->statistics.query->subject,
-		.n_ocns = 1,
+	struct topic_query query = { .ocn = recount->statistics.query->subject,
 		.topics = EVENT_ALL_KINDS,
 		.low = after + 1,
 		.high = store_last_slot(store),

@@ -168,9 +168,7 @@ store_find_action(struct store *store, const struct action *action, struct arena
 static enum status
 find_slots_of_any(struct store *store, const struct history_query *query)
 {
-	const char *const anybody = "";
-	struct topic_query all = { .ocns = &anybody,
-		.n_ocns = 1,
+	struct topic_query all = { .ocn = "",
 		.topics = EVENT_ALL_KINDS | EVENT_BIT(TOPIC_NO_EVENT),
 		.low = query->after + 1,
 		.high = store_last_slot(store),

@@ -671,13 +671,10 @@ static bool
 has_topic(const struct history_event *event, const struct topic_query *query)
 {
 	uint64_t topics = EVENT_BIT(event->kind);
-	bool concerns = false;
 
 	if (event->order.len > 0 && event->order.data[0] == own_order.bytes[0])
 		topics |= EVENT_BIT(TOPIC_NEW_ORDER);
-	for (size_t i = 0; i < query->n_ocns; i++)
-		concerns |=
-		    query->ocns[i][0] == '\0' || history_event_concerns(event, query->ocns[i]);
+	const bool concerns = query->ocn[0] == '\0' || history_event_concerns(event, query->ocn);
 	return concerns && (topics & query->topics) != 0;
 }
 
@@ -692,8 +689,7 @@ count_wrong_answers(struct fixture *f, const struct history_event *events)
 
 	for (unsigned i = 0; i < 1000; i++) {
 		struct topic_query query = { .wants_last = i % 2 };
-		query.ocns = parties + next_random(&seed, 4);
-		query.n_ocns = 1 + next_random(&seed, 2);
+		query.ocn = parties[next_random(&seed, sizeof parties / sizeof parties[0])];
 		query.topics = next_random(&seed, 16);
 		query.topics |= (uint64_t)next_random(&seed, 2) << TOPIC_NEW_ORDER;
 		query.low = 1 + next_random(&seed, TOPIC_TEST_SLOTS / 2);
