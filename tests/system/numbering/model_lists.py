@@ -4,9 +4,9 @@ The `apply` of a sync returns the names that it must report as kept."""
 
 import collections
 
-from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, EXTENSION, HELD, RESERVED, ROUTING, TABLE, VALUES,
-                                   blocks_of, brief, covers, is_block, overlap, prefixes_of)
-from numbering.model_steps import (AUTHORITY, Open, Step, age, allocate, assign, is_extension, make, port, refuse_if,
+from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, EXTENSION, HELD, RESERVED, ROUTING, TABLE,
+                                   VALUES, blocks_of, brief, covers, is_block, overlap, prefixes_of)
+from numbering.model_steps import (AUTHORITY, Step, age, allocate, assign, is_extension, make, port, refuse_if,
                                    reinstate, step, store, with_extensions)
 
 FUTURE = "2099-01-01"
@@ -59,7 +59,8 @@ class Sync(Step):
     take_over: bool = False
 
     def call(self):
-        return "POST", f"/v1/imports?sync={self.list}&force=true" + "&take_over=true" * self.take_over, csv_of(self.rows)
+        query = f"sync={self.list}&force=true" + "&take_over=true" * self.take_over
+        return "POST", "/v1/imports?" + query, csv_of(self.rows)
 
     @property
     def names(self):
@@ -265,6 +266,9 @@ class EndList(Step):
 
     def apply(self, facts):
         refuse_if(self.actor != AUTHORITY, "lists are the authority's")
+        members = [key for key, memory in facts.memories.items() if memory.list == self.list and (
+            facts.get(key).state != AGING or memory.ended_by == "sync" and not is_block(key))]
+        refuse_if(not members and self.list not in facts.ended, "nothing is in the list")
         facts.ended = facts.ended | {self.list} if self.is_ended else facts.ended - {self.list}
 
 
@@ -289,8 +293,6 @@ class Relabel(Step):
         for name, row in self.rows.items():
             refuse_if(is_block(name), "a block is transferred")
             refuse_if(facts.order_of(name), "it has an order")
-            if is_extension(facts, name):
-                raise Open
             before = facts.copy()
             self.relabel(facts, name, row)
             for one in with_extensions(facts, name):

@@ -5,7 +5,8 @@ from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, EXTE
                                    blocks_of, covers, is_block, name_of, overlap)
 from numbering.model_lists import FUTURE, EndList, Relabel, Row, SyncPlan, SyncPorts
 from numbering.model_steps import (AUTHORITY, SUBSCRIBER, Allocate, Decide, EndAging, GiveCode, Port, Reinstate,
-                                   Release, Set, SetCarrier, SetEntry, SetPool, Transfer, Undo, WritePstn)
+                                   Release, Set, SetCarrier, SetEntry, SetPool, Transfer, Undo, WritePstn,
+                                   is_extension)
 
 CARRIERS = "A", "B", "C", "D123456789ABCDEF"
 DESK = "desk"  # a key of A that may only change numbers
@@ -399,7 +400,7 @@ class Story:
     def relabel(self, number=None, new=None):
         """Without preparation it would mostly reroute the number, and be refused."""
         number = number or self.odds(0.7) and self.one_of(ASSIGNMENT) or self.pick([*FAVORITES, *BLOCKS[:2]])
-        if not (old := self.holder(number)):
+        if not (old := self.holder(number)) or is_extension(self.facts, number):
             return
         allocated_to = self.facts.allocated_to(number)
         row = Row(new or allocated_to not in (None, old) and self.odds(0.5) and allocated_to or self.rival(old),
@@ -411,7 +412,8 @@ class Story:
                     yield SetCarrier(AUTHORITY, row.carrier, key, value)
         elif cure == "cells":
             row = row._replace(route=answer.route, lrn=answer.lrn)
-        yield Relabel(self.mostly(AUTHORITY, [old, row.carrier]), {number: row}, force=cure == "force")
+        yield Relabel(self.mostly(AUTHORITY, [old, row.carrier]), {number: row},
+                      force=cure == "force" and number in self.facts.names)  # force also allows overlaps
 
     def sell_block(self):
         """The buyer gets an entry for the seller's network, then the block, and then a number."""
