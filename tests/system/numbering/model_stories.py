@@ -370,7 +370,8 @@ class Story:
         entries = sorted(self.facts.held_entries())
         if name := self.pick(entries) if entries and self.odds(0.3) else self.one_of(ALLOCATION, EXTENSION):
             for _ in range(0 if self.ends_by_timer(name) else self.pick([1, 1, 2])):  # a script may repeat it
-                yield Release(self.mostly(self.holder(name)), name, force=is_block(name) and self.odds(0.8))
+                actor = AUTHORITY if name in entries and self.odds(0.4) else self.mostly(self.holder(name))
+                yield Release(actor, name, force=is_block(name) and self.odds(0.8))
 
     def retire_block(self):
         """A routed block is withdrawn and becomes free. Its last holder may take a number there."""
