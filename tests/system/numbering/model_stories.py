@@ -232,6 +232,8 @@ class Story:
 
     def take(self, selector, values):
         carrier = self.mostly(self.holder(selector), CARRIERS)
+        if is_block(selector) and self.holder(selector):  # only the API refuses an entry without a value
+            values = values or {"cnam": self.value("cnam")}
         # The API adds prerequisites against these overlaps; a plain UPDATE means an edit.
         if not self.holder(selector) or selector in self.facts.names or not (
                 self.facts.is_in_use(selector[:-1]) if is_block(selector) else self.facts.is_assigned(selector)
