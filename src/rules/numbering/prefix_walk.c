@@ -52,11 +52,15 @@ struct write_set_name *
 prefix_walk_next(struct prefix_walk *walk)
 {
 	while (walk->status == OK && advance(walk)) {
+		struct write_set_name *name = load(walk);
+		if (name == NULL)
+			break;
+		const struct name_class *class = write_set_class(name);
 		if (!validation_is_privileged(walk->validation))
-			walk->status = validation_charge(walk->validation, walk->change, 1);
-		struct write_set_name *name = walk->status == OK ? load(walk) : NULL;
-		if (name != NULL && name->before.rrsets.len > 0 &&
-		    name_has_numbering(write_set_class(name)->kind))
+			walk->status =
+			    validation_charge_name(walk->validation, walk->change, class);
+		if (walk->status == OK && name->before.rrsets.len > 0 &&
+		    name_has_numbering(class->kind))
 			return name;
 	}
 	return NULL;

@@ -308,7 +308,7 @@ nesting__assignment_above_a_fact__refused(void **state)
 
 	set(fixture, extension, "cnam=A");
 	refused(fixture, number, "cnam=A", ERROR_CODE_OVERLAP);
-	set(fixture, "*.2.7.5.2.1", "cnam=A");
+	set(fixture, "*.1.2.7.5.2.1", "cnam=A");
 	refused(fixture, "2.7.5.2.1", "cnam=A", ERROR_CODE_OVERLAP);
 	refused(fixture, "*.2.1.7.5.2.1", "list=plan", ERROR_CODE_OVERLAP);
 	/* a reserved number would cut them off from their block */

@@ -718,6 +718,103 @@ undo__transfer_with_values__entry_goes_unless_it_is_needed(void **state)
 	}
 }
 
+/* --- where lengths vary */
+
+/* A has the block 13* with numbers of 4 to 10 digits, and acts. */
+static void
+allocate_varied(struct fixture *fixture)
+{
+	add(fixture, "13*", "digits=4-10");
+	put(fixture, "13*", "ocn=A");
+	fixture_as(fixture, "A");
+}
+
+/* The entry of a company's PBX must not keep its number from being assigned or ported. */
+static void
+number__with_an_entry_of_its_own__is_assigned_and_follows_it(void **state)
+{
+	struct fixture *fixture = *state;
+
+	allocate_varied(fixture);
+	put(fixture, "1355*", "lrn=A02");
+	put(fixture, "1355", "cnam=COMPANY");
+	put(fixture, "1355*", "lrn=A03");
+	assert_string_equal(served(fixture, "1355"), "A A03");
+	assert_string_equal(served(fixture, "135501"), "A A03");
+	put(fixture, "1355*", "status=released");
+	assert_false(has_entry(fixture, "A", "1355"));
+	put(fixture, "1366*", "lrn=A04");
+	fixture_as_authority(fixture);
+	fixture->is_unforced = true;
+	from_holder(fixture, "1366");
+	add(fixture, "1366*", "lrn=B04");
+	put(fixture, "1366", "ocn=B");
+	assert_int_equal(state_of(fixture, "1366*").stored.kind, NUMBERING_EXTENSION);
+	assert_string_equal(served(fixture, "1366"), "B B00");
+}
+
+static void
+entries__of_a_former_holder__exhaust_nobodys_budget(void **state)
+{
+	struct fixture *fixture = *state;
+	char digits[16];
+
+	SLOW_TEST();
+	allocate_varied(fixture);
+	fixture_add_txt(fixture, entry(fixture, "A", "13"), "cnam=X");
+	fixture_done(fixture);
+	const struct node node =
+	    fake_view_get(&fixture->fake, fixture_owner(fixture, entry(fixture, "A", "13")));
+	fixture_as_authority(fixture);
+	add(fixture, "14*", "digits=4-11");
+	put(fixture, "14*", "ocn=B");
+	for (unsigned i = 0; i <= WORK_MAX; i++) {
+		snprintf(digits, sizeof digits, "1455%06u", i);
+		fake_view_put(
+		    &fixture->fake, fixture_owner(fixture, entry(fixture, "A", digits)), &node);
+	}
+	fixture_as(fixture, "B");
+	put(fixture, "1455", "cnam=NEW");
+	assert_true(fixture->out.work > WORK_MAX);
+	put(fixture, "14*", "status=released");
+}
+
+static void
+inherit__outside_blocks__no_old_entry_applies(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, "14._pool", "digits=4-6");
+	fixture_add_txt(fixture, entry(fixture, "B", "13"), "lrn=B01");
+	fixture_add_txt(fixture, entry(fixture, "B", "14001"), "lrn=B02");
+	fixture_done(fixture);
+	add(fixture, "1400", "ocn=B");
+	put(fixture, "130000", "ocn=B");
+	put(fixture, "130000", "ocn=A");
+	put(fixture, "130000", "ocn=B");
+	assert_string_equal(served(fixture, "130000"), "B B00");
+	assert_string_equal(served(fixture, "140012"), "B B00");
+}
+
+/* --- lists */
+
+static void
+listed_route__another_ahead_of_it__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
+	fixture_add_txt(fixture, entry(fixture, "A", "12"), "list=plan");
+	set_route(fixture, "12*", "!^.*$!sip:list@a!");
+	fixture_as(fixture, "A");
+	fixture_add(fixture, name(fixture, "12*"), TYPE_NAPTR,
+	    fixture_naptr(fixture, 5, "E2U+sip", "!^.*$!sip:own@a!"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LISTED);
+	fixture_add(fixture, name(fixture, "12*"), TYPE_NAPTR,
+	    fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:backup@a!"));
+	fixture_done(fixture);
+}
+
 /* --- a change of OCN */
 
 static void
@@ -800,6 +897,10 @@ main(void)
 		TEST(release__without_aging__ordered_number_keeps_its_entry),
 		TEST(release__table_exceeds_a_changeset__block_ages_until_it_is_deleted),
 		TEST(undo__transfer_with_values__entry_goes_unless_it_is_needed),
+		TEST(number__with_an_entry_of_its_own__is_assigned_and_follows_it),
+		TEST(entries__of_a_former_holder__exhaust_nobodys_budget),
+		TEST(inherit__outside_blocks__no_old_entry_applies),
+		TEST(listed_route__another_ahead_of_it__refused),
 		TEST(relabeling__other_values__refused_until_the_tables_agree),
 		TEST(entry__would_reroute_its_carriers_inner_block__refused),
 	};
