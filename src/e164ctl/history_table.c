@@ -94,14 +94,19 @@ put_summary(const struct history_table *table, struct layout *line, const json_t
 {
 	const char *asked = table->tool->n_args > 0 ? table->tool->args[0] : "";
 	const char *number = rest_text(event, "number");
+	const char *carrier = carrier_of(table, event, "carrier");
 	const char *from = carrier_of(table, event, "from");
 	const char *to = carrier_of(table, event, "to");
 	char due[RFC3339_TEXT];
 
 	if (number[0] == '\0')
-		layout_put(line, STYLE_VALUE, "%s", carrier_of(table, event, "carrier"));
+		layout_put(line, STYLE_VALUE, "%s", carrier);
 	else if (strcmp(number + 1, asked + (asked[0] == '+')) != 0)
 		layout_put(line, STYLE_VALUE, "%s", number);
+	/* several carriers can have an entry at one prefix */
+	if (strchr(number, '*') != NULL && carrier[0] != '\0' &&
+	    strcmp(rest_text(event, "type"), "changed") == 0)
+		layout_put(line, STYLE_PLAIN, "of %s", carrier);
 	if (from[0] != '\0')
 		layout_put(line, STYLE_PLAIN, "%s%s", to[0] != '\0' ? "" : "from ", from);
 	if (to[0] != '\0')

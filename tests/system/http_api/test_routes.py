@@ -243,6 +243,7 @@ class Routes(unittest.TestCase):
         self.one.ctl(f"set +1201555* route={B} --ocn 1510")
         event = self.one.api["1510"].get("/v1/events?order=newest")["items"][0]
         self.assertEqual((event["number"], event["changes"]), ("+1201555*", {"route": [A, B]}))
+        self.assertRegex(self.one.ctl("history +1201555*").stdout, r"changed .* of 1510")
 
     def test_numbers_under_an_entry_do_not_depend_on_the_default(self):
         self.one.ctl("unset +1201557* route")
