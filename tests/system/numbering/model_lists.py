@@ -4,7 +4,7 @@ The `apply` of a sync returns the names that it must report as kept."""
 
 import collections
 
-from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, HELD, RESERVED, ROUTING, TABLE,
+from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, HELD, NOTHING, RESERVED, ROUTING, TABLE,
                                    VALUES, blocks_of, brief, covers, is_block, overlap, prefixes_of)
 from numbering.model_steps import (AUTHORITY, Step, age, allocate, assign, is_extension, make, port, refuse_if,
                                    reinstate, step, store, with_extensions)
@@ -108,11 +108,11 @@ class SyncPlan(Sync):
 
     def follow(self, facts, name, row):
         """Apply a row. False: it is reported as kept."""
-        is_below_number = is_extension(facts, name) and not (
+        is_below_number = facts.is_assigned(name) and not (
             facts.get(name[:-1]).kind == ASSIGNMENT and row.digits and row.digits[0] == len(name) - 1)
         refuse_if(is_below_number, "it lies below an assignment")
-        outer = facts.innermost(name, ALLOCATION) or name
-        fact = facts.get(outer)
+        outer = facts.innermost(name, ALLOCATION)
+        fact = facts.get(outer) if outer else NOTHING
         holder = fact.carrier if fact.state == HELD else None
         if row.since == FUTURE and holder:
             return True

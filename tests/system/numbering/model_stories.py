@@ -413,7 +413,7 @@ class Story:
             for key, value in self.facts.carriers[old]._asdict().items():
                 if getattr(self.facts.carriers[row.carrier], key) != value:
                     yield SetCarrier(AUTHORITY, row.carrier, key, value)
-        elif cure == "cells":
+        elif cure == "cells" and not any(self.facts.get(key).pstn for key in self.facts.sources(number)):
             row = row._replace(route=answer.route, lrn=answer.lrn)
         yield Relabel(self.mostly(AUTHORITY, [old, row.carrier]), {number: row},
                       force=cure == "force" and number in self.facts.names)  # force also allows overlaps
