@@ -31,7 +31,8 @@ has_row(struct planner *planner, const struct entry_id *entry)
 	    row_ocn(&row, &ocn) != NULL && blob_is(ocn, entry->ocn);
 }
 
-/* Whether a name is a ported number of a carrier that follows its table. */
+/* Whether a name is a number of a carrier outside its blocks that follows its table. One that the
+ * carrier took from a pool does not count as ported once no block has it. */
 static bool
 is_left_behind(const struct view *view, struct arena *arena, struct blob owner, const char *ocn)
 {
@@ -40,8 +41,9 @@ is_left_behind(const struct view *view, struct arena *arena, struct blob owner, 
 	if (name_classify(owner).kind != NAME_NUMBER)
 		return false;
 	ensure(number_state_find(&state, number_reader_make(arena, view), subject_of(owner)) == OK);
-	return state.stored.kind == NUMBERING_ASSIGNMENT && state.is_ported &&
-	    !state.stored.skips_table && blob_is(state.holder, ocn);
+	return state.stored.kind == NUMBERING_ASSIGNMENT &&
+	    (state.is_ported || !state.allocation.is_block) && !state.stored.skips_table &&
+	    blob_is(state.holder, ocn);
 }
 
 /* Whether the carrier of an entry has lost its prefix, but still needs it to route numbers. */

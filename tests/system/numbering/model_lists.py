@@ -151,7 +151,8 @@ class SyncPlan(Sync):
                 continue
             if facts.holder(prefix) != ocn and any(
                     prefix in prefixes_of(number) and (fact.carrier, fact.inherit) == (ocn, TABLE) and
-                    facts.is_ported(number) for number, fact in facts.of_kind(ASSIGNMENT).items()):
+                    facts.around(number)[1:3] != (ocn, HELD) and fact.state == HELD
+                    for number, fact in facts.of_kind(ASSIGNMENT).items()):
                 facts.met.add("a row's values stay for the numbers that stay")
             else:
                 facts.met.add("an entry loses the values of its row")
