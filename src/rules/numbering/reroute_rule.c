@@ -76,35 +76,33 @@ check_relabeled(struct validation *validation, struct write_set_name *number)
 
 /* --- an entry that prepares a transfer */
 
+/* Find out whether a new entry changes the route or routing number of a block or number that its
+ * carrier has. */
 static enum status
-check_inner_block(
-    struct validation *validation, const struct write_set_name *entry, struct write_set_name *block)
+reroutes(bool *out, struct validation *validation, const struct write_set_name *entry,
+    struct write_set_name *name)
 {
 	static const uint64_t categories[] = { CATEGORY_CALL_ROUTE, CATEGORY_LRN };
+	const enum numbering_kind kind = numbering_of(name, NOW).kind;
 	struct lineage before;
 	struct lineage now;
 	struct blob ocn;
 
-	if (numbering_of(block, NOW).kind != NUMBERING_ALLOCATION ||
-	    !attribute_before(block, ATTRIBUTE_OCN, &ocn) || !blob_is(ocn, entry->class.ocn))
+	*out = false;
+	if ((kind != NUMBERING_ALLOCATION && kind != NUMBERING_ASSIGNMENT) ||
+	    numbering_of(name, NOW).skips_table || !attribute_before(name, ATTRIBUTE_OCN, &ocn) ||
+	    !blob_is(ocn, entry->class.ocn))
 		return OK;
-	enum status status = lineage_find(&before, &validation->write_set, block, BEFORE);
+	enum status status = lineage_find(&before, &validation->write_set, name, BEFORE);
 	if (status == OK)
-		status = lineage_find(&now, &validation->write_set, block, NOW);
-	if (status != OK)
-		return status;
-	for (size_t i = 0; i < sizeof categories / sizeof categories[0]; i++) {
-		/* the request may give the block new values of its own */
+		status = lineage_find(&now, &validation->write_set, name, NOW);
+	for (size_t i = 0; i < sizeof categories / sizeof categories[0] && status == OK; i++) {
+		/* the request may give it new values of its own */
 		const struct write_set_name *source = lineage_source(&now, categories[i]);
-		if ((source == entry || source == NULL) &&
-		    !serve_the_same(&before, &now, categories[i], validation->arena))
-			return validation_violation(validation, entry->change, ERROR_CODE_REROUTES,
-			    entry->owner,
-			    "this entry would also reroute %s: give that block its own route and "
-			    "lrn first",
-			    validation_name(validation, block->owner));
+		*out |= (source == entry || source == NULL) &&
+		    !serve_the_same(&before, &now, categories[i], validation->arena);
 	}
-	return OK;
+	return status;
 }
 
 static enum status
@@ -113,6 +111,7 @@ check_entry(struct validation *validation, struct write_set_name *entry)
 	struct write_set_name *name;
 	struct prefix_walk walk;
 	struct holder holder;
+	bool is_rerouted = false;
 
 	if (entry->before.rrsets.len > 0 || !write_set_has_explicit(entry))
 		return OK;
@@ -122,10 +121,15 @@ check_entry(struct validation *validation, struct write_set_name *entry)
 	if (status != OK || holder.ocn.len == 0 || blob_is(holder.ocn, entry->class.ocn))
 		return status;
 	prefix_walk_begin(&walk, validation, entry);
-	while (status == OK && (name = prefix_walk_next(&walk)) != NULL) {
-		if (name->class.kind == NAME_BLOCK)
-			status = check_inner_block(validation, entry, name);
+	while (status == OK && !is_rerouted && (name = prefix_walk_next(&walk)) != NULL) {
+		if (name->class.kind != NAME_ENTRY)
+			status = reroutes(&is_rerouted, validation, entry, name);
 	}
+	if (status == OK && is_rerouted)
+		status = validation_violation(validation, entry->change, ERROR_CODE_REROUTES,
+		    entry->owner,
+		    "this entry would also reroute %s: give that its own route and lrn first",
+		    validation_name(validation, name->owner));
 	return prefix_walk_end(&walk, status);
 }
 

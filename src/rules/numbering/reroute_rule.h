@@ -5,7 +5,7 @@
  * - a relabeling that changes any value that the number serves. Only the default routing number
  *   may end, because the number rejoins its block.
  * - a new entry at another carrier's prefix that changes the route or routing number of a block
- *   that the entry's carrier already has there.
+ *   or number that the entry's carrier already has there.
  *
  * The engine thread calls this.
  */

@@ -860,6 +860,22 @@ entry__would_reroute_its_carriers_inner_block__refused(void **state)
 	assert_string_equal(served(fixture, "129000"), "B B00");
 }
 
+static void
+entry__would_reroute_its_carriers_number__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	put(fixture, "129000", "ocn=B");
+	put(fixture, "129001", "ocn=B");
+	put(fixture, "129000", "inherit=table");
+	fixture->is_unforced = true;
+	refused(fixture, entry(fixture, "B", "12"), "lrn=A01", ERROR_CODE_REROUTES);
+	add(fixture, "129000", "lrn=B00");
+	fixture_add_txt(fixture, entry(fixture, "B", "12"), "lrn=A01");
+	fixture_done(fixture);
+	assert_string_equal(served(fixture, "129000"), "B B00");
+}
+
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 
 int
@@ -903,6 +919,7 @@ main(void)
 		TEST(listed_route__another_ahead_of_it__refused),
 		TEST(relabeling__other_values__refused_until_the_tables_agree),
 		TEST(entry__would_reroute_its_carriers_inner_block__refused),
+		TEST(entry__would_reroute_its_carriers_number__refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
