@@ -43,6 +43,38 @@ class StaleFiles(Story):
             self.assertEqual(after[member], before[member])
         self.assertEqual((before["has_pin"], after["has_pin"]), (True, False))
 
+    def test_a_number_that_stayed_behind_returns_when_its_row_is_gone(self):
+        for plan in "1*,C", "1*,B", "2*,C":
+            self.sync("plan", plan)
+            self.sync("ports", STALE)
+            self.sync("ports", RIGHT)
+            self.expect_healed()
+
+    def test_a_number_that_has_joined_the_list_since_goes_to_its_block(self):
+        self.sync("plan", "1*,C")
+        self.sync("ports", STALE)
+        self.edit(self.b, "1000", route=route("meanwhile"))
+        self.sync("ports", "1000,A " + RIGHT)
+        self.sync("ports", RIGHT)
+        self.expect(_1000="C")
+
+    def test_a_number_whose_row_goes_while_its_block_is_missing_returns_with_the_block(self):
+        self.sync("plan", "2*,C")
+        self.sync("ports", "1002,B")
+        self.expect(_1001="aging")
+        self.sync("plan", "1*,A")
+        self.expect(_1001="A")
+
+    def test_both_files_may_be_stale(self):
+        self.sync("plan", "2*,C")
+        self.sync("ports", STALE)
+        self.sync("ports", RIGHT)
+        self.expect_healed()
+        self.sync("ports", STALE)
+        self.sync("plan", "1*,A")
+        self.sync("ports", RIGHT)
+        self.expect_healed()
+
     def test_the_row_applies_after_the_undo(self):
         self.sync("ports", STALE)
         self.sync("ports", RIGHT.replace("D201", "D202"))

@@ -230,6 +230,8 @@ class SyncPorts(Sync):
         for name in with_extensions(earlier, number):
             facts.names[name] = earlier.get(name)._replace(has_pin=None, code=None)
             facts.memories[name] = earlier.memory(name)
+        if facts.around(number).state == HELD:
+            facts.change(number, origin=None)
         facts.met.add("a number returns after a stale file")
         return True
 
@@ -242,9 +244,15 @@ class SyncPorts(Sync):
         if facts.get(number).state != HELD or facts.memory(number).list != self.list:
             return
         home, has_block = facts.allocated_to(number), facts.around(number).state == HELD
-        if not facts.is_ported(number) and (facts.memory(number).is_edited or not has_block):
+        earlier = facts.taken.get(number)
+        if earlier and earlier.get(number).state == HELD and not earlier.memory(number).list and \
+                self.undo_stale_file(facts, number, earlier.get(number).carrier):
+            facts.met.add("a number leaves the list with its stale row")
+        elif not facts.is_ported(number) and (facts.memory(number).is_edited or not has_block):
             leave_list(facts, number)
         elif not facts.is_ported(number):
+            self.take(facts, number, None)
+        elif not home and facts.around(number).state == AGING:
             self.take(facts, number, None)
         elif not home:
             note_taken(facts, number)
