@@ -94,6 +94,18 @@ class RoutingTable(ConsoleTest):
         self.assertEqual(page.run("vinherit.value"), "defaults")
         self.assertIn("default.example", self.answer("12015550103", "NAPTR"))
 
+    def test_authority_relabels_a_file(self):
+        self.ctl("allocate +1908720* --ocn 9031")
+        self.ctl("set +19087200100 route=sip:desk@stays.example")
+        page = self.sign_in("authority", "import")
+        page.run("document.querySelector('[name=relabel]').click()")
+        page.choose_file(self.file("relabel.csv", "number,from,ocn\n+19087200100,9031,2207\n"))
+        page.sees("Relabeled 1", "Changed 0")
+        page.press("Import 1 number")
+        page.sees("1 number imported")
+        self.assertIn("ocn=2207", self.answer("19087200100"))
+        self.assertIn("stays.example", self.answer("19087200100", "NAPTR"))
+
     def test_key_that_only_reads_changes_nothing(self):
         page = self.sign_in(self.add_key("audit.5678", "--scope", "read"), "carrier")
         page.sees("harbour.example")
