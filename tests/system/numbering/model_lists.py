@@ -245,7 +245,7 @@ class SyncPorts(Sync):
             return
         home, has_block = facts.allocated_to(number), facts.around(number).state == HELD
         earlier = facts.taken.get(number)
-        if earlier and earlier.get(number).state == HELD and not earlier.memory(number).list and \
+        if earlier and not earlier.memory(number).list and \
                 self.undo_stale_file(facts, number, earlier.get(number).carrier):
             facts.met.add("a number leaves the list with its stale row")
         elif not facts.is_ported(number) and (facts.memory(number).is_edited or not has_block):
