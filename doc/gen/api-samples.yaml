@@ -19,6 +19,7 @@ updateNumbers: |
   curl -u $FIRST -X PATCH $API/v1/numbers --json '{
       "numbers": ["+12015920501..+12015920504"],
       "set": {"properties": {"route": "sip:{number}@pbx.first.example"}}}'
+listRoutes: curl -u $FIRST "$API/v1/routes?prefix=1201592"
 releaseNumbers: |
   curl -u $FIRST $API/v1/numbers/release --json '{"numbers": ["+12015920509"]}'
 reinstateNumbers: |
@@ -53,6 +54,12 @@ import: |
   number,route,cnam
   +12015920600,sip:bob@first.example,BOB
   EOF
+endList: |
+  printf 'number,ocn\n+12015990000,1510\n' |
+  curl -u $AUTHORITY "$API/v1/imports?sync=ports" \
+      -H 'Content-Type: text/csv' --data-binary @-
+  curl -u $AUTHORITY -X PUT $API/v1/lists/ports/end
+resumeList: curl -u $AUTHORITY -X DELETE $API/v1/lists/ports/end
 listPorted: curl -u $FIRST "$API/v1/ported?allocations=true"
 getRecords: curl -u $FIRST "$API/v1/records?prefix=12015920600"
 importRecords: |
@@ -91,8 +98,7 @@ addCarrier: |
   curl -u $AUTHORITY $API/v1/carriers/9012 --json '{"name": "Valley Telecom"}'
 getCarrier: curl $API/v1/carriers/9012
 updateCarrier: |
-  curl -u $AUTHORITY -X PATCH $API/v1/carriers/9012 --json '{"successor": "1510"}'
-mergeCarrier: curl -u $FIRST -X POST $API/v1/carriers/9012/merge
+  curl -u $AUTHORITY -X PATCH $API/v1/carriers/9012 --json '{"name": "Valley Fiber"}'
 removeCarrier: curl -u $AUTHORITY -X DELETE $API/v1/carriers/9012
 
 # keys

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "dns/rdata.h"
+#include "model/ended_list.h"
 #include "model/registrar.h"
 #include "model/rrset.h"
 #include "model/setting.h"
@@ -28,7 +29,7 @@ setting_format(char out[NAME_TEXT_MAX], struct blob owner, const struct dname *a
 	if (class.kind == NAME_POOL)
 		return tn_format(out, class.tn);
 	owner_format(out, NAME_TEXT_MAX, owner, apex);
-	if (owner_is_at_or_below(owner, registrar_subtree()))
+	if (owner_is_at_or_below(owner, registrar_subtree()) || ended_list_is_owner(owner))
 		out[strcspn(out, ".")] = '\0';
 	return out;
 }
@@ -183,6 +184,8 @@ setting_values(struct blob owner, struct blob rrsets)
 		add_member(values, rrsets);
 	if (blob_equal(owner, signing_owner))
 		add_signing(values, rrsets);
+	if (ended_list_is_owner(owner) && rrsets.len > 0)
+		add_private(values, "sync", "ended");
 	while (class.scope == SCOPE_PUBLIC && rrset_next(&rrsets, &rrset)) {
 		if (class.kind == NAME_APEX && signing_is_key_type(rrset.type))
 			continue; /* they follow from the record at signing_owner */

@@ -15,10 +15,15 @@
  * Only the carrier that acted and the authority may undo an action. If the name
  * has changed since, the undo is refused; an undo of a whole action skips the
  * name. What is undone already is skipped, too. If the authority forces the
- * undo, the later changes are lost too. No PIN or port code comes back, since a
+ * undo, or a sync sends it (api/import/comeback.h), the later changes are lost
+ * too. No PIN or port code comes back, since a
  * thief may know it. Undoing the allocation of an available number releases it.
  * A number in a block goes back to the block; if that has moved since, the
  * number is assigned to its earlier holder instead.
+ *
+ * An entry (entry_rule.h) is undone like a block, and _undo.*.P names both. It
+ * stays if the action also changed the allocation there, and that stays, or
+ * if the undo would delete it while it serves numbers that stay behind.
  *
  * An undo is alone in its message and is the first request of its slot. The
  * engine thread calls this.
