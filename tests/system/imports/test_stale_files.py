@@ -44,11 +44,18 @@ class StaleFiles(Story):
         self.assertEqual((before["has_pin"], after["has_pin"]), (True, False))
 
     def test_a_number_that_stayed_behind_returns_when_its_row_is_gone(self):
-        for plan in "1*,C", "1*,B", "2*,C":
+        for plan in "1*,C", "2*,C":
             self.sync("plan", plan)
             self.sync("ports", STALE)
             self.sync("ports", RIGHT)
             self.expect_healed()
+
+    def test_a_number_that_went_to_its_blocks_carrier_stays_there_without_a_row(self):
+        self.sync("plan", "1*,B")
+        self.sync("ports", STALE)  # this time it is right
+        self.edit(self.b, "1000", route=route("new"))
+        self.sync("ports", RIGHT)
+        self.expect(_1000="B new")
 
     def test_a_number_that_has_joined_the_list_since_goes_to_its_block(self):
         self.sync("plan", "1*,C")

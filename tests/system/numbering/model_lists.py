@@ -245,13 +245,13 @@ class SyncPorts(Sync):
             return
         home, has_block = facts.allocated_to(number), facts.around(number).state == HELD
         earlier = facts.taken.get(number)
-        if earlier and not earlier.memory(number).list and \
-                self.undo_stale_file(facts, number, earlier.get(number).carrier):
-            facts.met.add("a number leaves the list with its stale row")
-        elif not facts.is_ported(number) and (facts.memory(number).is_edited or not has_block):
+        if not facts.is_ported(number) and (facts.memory(number).is_edited or not has_block):
             leave_list(facts, number)
         elif not facts.is_ported(number):
             self.take(facts, number, None)
+        elif earlier and not earlier.memory(number).list and \
+                self.undo_stale_file(facts, number, earlier.get(number).carrier):
+            facts.met.add("a number leaves the list with its stale row")
         elif not home and facts.around(number).state == AGING:
             self.take(facts, number, None)
         elif not home:
