@@ -50,9 +50,11 @@ class Relabel(lists.Lists):
         self.relabel("2000,B,A,@old")
         self.relabel("2001,B,A", "force=true")
         self.expect(_2000="B old", _2001="B")
+        self.send("2*,B,@old", "", "route_prefix,ocn,route", ok=False)  # it would reroute 2001
+        self.edit(self.b, "2001", route=route("new"))
         self.send("2*,B,@old", "", "route_prefix,ocn,route")
         self.relabel("2002,B,A")
-        self.expect(_2002="B old")
+        self.expect(_2001="B new", _2002="B old")
 
     def test_what_it_refuses(self):
         self.relabel("2*,B,A", "force=true", ok=False)
