@@ -42,14 +42,6 @@ MUST_CHECK enum status pool_lookup_open(
     struct tn *out, struct write_set *write_set, struct tn prefix);
 
 /*
- * Find the utc-offset= of the innermost pool of a prefix that has one.
- * @param minutes east of UTC; unchanged if no pool has one.
- * @return as pool_lookup_digits.
- */
-MUST_CHECK enum status pool_lookup_utc_offset(
-    int *minutes, struct write_set *write_set, struct tn prefix);
-
-/*
  * Find the calendar of a prefix. Its days off, its holidays and its offset each
  * come from the innermost pool that has them.
  * @return as pool_lookup_digits.
@@ -58,8 +50,7 @@ MUST_CHECK enum status pool_lookup_calendar(
     struct calendar *out, struct write_set *write_set, struct tn prefix);
 
 /*
- * Find the local time by which a since= is due: that of the pool's utc-offset=, or else of UTC+14,
- * where a day begins first.
+ * Find the local time by which a since= is due: that of the pool's utc-offset=, or else UTC.
  * @param out_ms to be compared with the result of date_parse.
  * @return as pool_lookup_digits.
  */

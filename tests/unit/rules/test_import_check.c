@@ -219,6 +219,25 @@ vacancy_accepts__changes__only_plain_attributes(void **state)
 		assert_false(vacancy_accepts(&fixture->changes[i], fixture->now_ms));
 }
 
+/* Rule: where no pool has an offset, the day of a since= begins at midnight UTC. */
+static void
+since__no_offset__due_at_utc(void **state)
+{
+	static const uint64_t midnight_ms = 1600041600000;
+	struct fixture *fixture = *state;
+
+	for (uint64_t now_ms = midnight_ms - 1; now_ms <= midnight_ms; now_ms++) {
+		fixture->now_ms = now_ms;
+		fixture_as_authority(fixture);
+		fixture_add_txt(fixture, "4.4.4", "ocn=5678");
+		fixture_add_txt(fixture, "4.4.4", "since=2020-09-14");
+		if (now_ms < midnight_ms)
+			fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+		else
+			fixture_done(fixture);
+	}
+}
+
 int
 main(void)
 {
@@ -229,6 +248,7 @@ main(void)
 		TEST(import_can_skip_rules__one_reader__each_pool_counts),
 		TEST(number_state_find__neighbors__one_load),
 		TEST(vacancy_accepts__changes__only_plain_attributes),
+		TEST(since__no_offset__due_at_utc),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
