@@ -37,7 +37,7 @@ struct row {
 	struct position at;
 	bool is_delete;             /* then it has no record but ocn= and since= */
 	struct digits_range digits; /* as the file states them; max 0: none */
-	unsigned range_digits;      /* the length of `first` and `last`, or 0 */
+	unsigned range_digits;      /* the length of `block_first` and `block_last`, or 0 */
 	struct blob from;           /* the holder that the file expects, or empty */
 	struct blob carrier;        /* the name of the row's carrier, or empty */
 	struct blob spelling;       /* of its number in the file, for errors; may be empty */

@@ -645,10 +645,10 @@ function releaseMany(rows) {
 // Save the registrar's CSV of the current filter, or only the lines of the `selected` numbers.
 async function exportCsv(selected) {
 	if (list.kind === 'aging') throw new Problem(t('Aging numbers cannot be exported.'));
-	// A block of one number has `first` and `last` in place of `number`.
+	// A block of one number has `block_first` and `block_last` in place of `number`.
 	function numberOf(line, head) {
 		const cells = line.replace(/"[^"]*"/g, '').split(',');
-		return (cells[0] || `${cells[head.split(',').indexOf('first')]}*`).replace("'", '');
+		return (cells[0] || `${cells[head.split(',').indexOf('block_first')]}*`).replace("'", '');
 	}
 	const keep = (line, head) => !selected || selected.has(numberOf(line, head));
 	const { pieces, n, skipped, defaults } = await api.getCsv('numbers', await parameters(), keep);

@@ -94,7 +94,7 @@ class Form(unittest.TestCase):
         self.changes_nothing(done.stdout)
 
     def test_numbers_mean_the_same_after_an_export(self):
-        load(self.registrar, """number,first,last,ocn,digits,cnam,reserved
+        load(self.registrar, """number,block_first,block_last,ocn,digits,cnam,reserved
 ,49301000008,49301000199,A,,,
 ,49301000200,49301000200,,,,test
 ,49301000300,49301000300,A,11-13,EDGE,

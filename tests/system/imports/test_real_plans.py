@@ -41,7 +41,7 @@ def edges(plan):
     """The numbers on both sides of each end of a row; all have 11 digits."""
     for row in fixture.csv_rows(plan.splitlines()):
         ends = ([row["number"].rstrip("*")] if row.get("number") else
-                [row["first"], row["last"]])
+                [row["block_first"], row["block_last"]])
         ends = [end.removeprefix("+") for end in ends]
         first, last = int(ends[0].ljust(11, "0")), int(ends[-1].ljust(11, "9"))
         yield from map(str, (first - 1, first, last, last + 1))

@@ -243,7 +243,8 @@ class LaterImports(Registry):
 
     def test_a_grown_range_names_the_values_to_unset(self):
         for last, host in ("14", "old"), ("19", "old"), ("19", "new"):
-            text = f"first,last,ocn,route\n+12015550110,+120155501{last},A,sip:x@{host}\n"
+            text = ("block_first,block_last,ocn,route\n"
+                    f"+12015550110,+120155501{last},A,sip:x@{host}\n")
             said = self.load(text)
             self.assertEqual(said.count("[inner-block]") > 0, host == "new")
         while advised := re.findall(r"(\S+) lies inside .* unset its (\w+)", self.load(text)):
@@ -255,7 +256,8 @@ class LaterImports(Registry):
         def warned():
             return re.findall(r"(\S+) lies inside", self.sheet(text))
 
-        text = "first,last,number,route\n2015550100,2015550199,,sip:x@a\n,,+1201556*,sip:x@a\n"
+        text = ("block_first,block_last,number,route\n"
+                "2015550100,2015550199,,sip:x@a\n,,+1201556*,sip:x@a\n")
         self.sheet(text)
         for prefix in "+1201555", "+1201556":
             self.ctl("set", prefix + "0101", "route=sip:x@b")
@@ -291,7 +293,8 @@ class LaterImports(Registry):
         self.load("number,ocn\n2015550100,A\n", expect=1)
 
     def test_a_number_that_outlasts_its_block_is_not_ported(self):
-        self.sheet("number,first,last\n2015550100,,\n,2015550100,2015550109\n", "--ocn", "A")
+        self.sheet("number,block_first,block_last\n2015550100,,\n,2015550100,2015550109\n",
+                   "--ocn", "A")
         self.sheet("number\n2015550100\n", "--force")
         self.assertFalse(self.show(12015550100)["ported"])
 
@@ -300,7 +303,7 @@ class LaterImports(Registry):
         self.ctl("allocate", "2015550101")
         self.load("number,cnam\n2015550102,X\n2015550103,\n")
         self.load("number\n2015550104\n", "--sync", "more")
-        self.load("first,last,cnam\n2015550105,2015550106,X\n")
+        self.load("block_first,block_last,cnam\n2015550105,2015550106,X\n")
         self.ctl("key", "add", "own", "--role", "carrier")
         self.assertEqual({self.served(12015550100 + i)[0] for i in range(7)}, {"A"})
         self.sheet("number\n2015550200\n", "--ocn", "B")
@@ -335,7 +338,7 @@ class RandomEdits(Registry):
                 [f"030 {rest}", f"+49 (0)30/{rest}", f"'+4930{rest}", f"0049 30 {rest}"])
         out = io.StringIO()
         writer = csv.writer(out, delimiter=self.random.choice(",;"))
-        writer.writerow(["number", "first", "last", "route", "cnam", "#notes"])
+        writer.writerow(["number", "block_first", "block_last", "route", "cnam", "#notes"])
         for row in self.random.sample(rows, len(rows)):
             first, last = spell(row["first"]), spell(row["last"]).lstrip("'")
             names = {"number": [first, "", ""], "range": [f"{first}..{last}", "", ""],

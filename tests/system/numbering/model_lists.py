@@ -18,7 +18,8 @@ Row.__repr__ = brief
 
 def csv_of(rows):
     """Rows are {number, block or range: Row}."""
-    lines = [("number", "first", "last", "ocn", "reserved", "route", "lrn", "digits", "since", "from")]
+    lines = [("number", "block_first", "block_last", "ocn", "reserved", "route", "lrn",
+              "digits", "since", "from")]
     for selector, row in rows.items():
         ends = ["+" + end for end in selector.split("..")]
         lines.append((*((None, *ends) if ".." in selector else (*ends, None, None)), row.carrier,

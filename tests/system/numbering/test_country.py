@@ -59,7 +59,8 @@ class Country(unittest.TestCase):
 
     def test_exports_have_a_plus_and_mean_the_same_in_another_country(self):
         registrar, boss = self.start("--country", "IT")
-        boss.ok("POST", "/v1/imports", "number,first,last,ocn\n,+393331234499,+393331234599,A\n"
+        boss.ok("POST", "/v1/imports", "number,block_first,block_last,ocn\n"
+                ",+393331234499,+393331234599,A\n"
                 "+393331234567,,,B\n", CSV)
         export = registrar.ctl("export").stdout
         self.assertEqual(export.count("'+39"), 4)

@@ -161,8 +161,13 @@ csv_read_header__bad__no_rows(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV, "",
 	    "1:1! the file is empty; expected a first line such as number,ocn,route\n");
-	fixture_expect(IMPORT_CSV, "first,ocn\n",
-	    "1:1! the first line needs the column 'number', or both 'first' and 'last'\n");
+	fixture_expect(IMPORT_CSV, "block_first,ocn\n",
+	    "1:1! the first line needs the column 'number', or both 'block_first' and "
+	    "'block_last'\n");
+	fixture_expect(IMPORT_CSV, "First,last,ocn\n+99920,+99929,A\n",
+	    "1:1! the column 'first' is ambiguous: to allocate a range, name the columns "
+	    "'block_first' and 'block_last'; to assign its numbers, write FIRST..LAST in "
+	    "'number'\n");
 	fixture_expect(IMPORT_CSV, "number,cnam,Caller name\n",
 	    "1:13! the first line has two columns 'cnam'\n");
 	fixture_expect(
@@ -226,14 +231,14 @@ csv_read_header__sep_line__passed_over(void **state)
 		fixture_expect(IMPORT_CSV, texts[i], "3: 2.1. 300 TXT \"ocn=1510\"\nend\n");
 }
 
-/* `first` and `last` yield the fewest blocks, but only one error. A range in
+/* `block_first` and `block_last` yield the fewest blocks, but only one error. A range in
  * `number` is ambiguous. */
 static void
 csv_read__range__fewest_rows(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
-	    "number,first,last,ocn,route\n"
+	    "number,block_first,block_last,ocn,route\n"
 	    ",+99909,+99919,1510,\n"
 	    ",+99920,+99929,1510,\n"
 	    ",+99930,+99935,1510,sip:!\n"
@@ -245,12 +250,55 @@ csv_read__range__fewest_rows(void **state)
 	    "2: digits 5 *.1.9.9.9. 300 TXT \"ocn=1510\"\n"
 	    "3: digits 5 *.2.9.9.9. 300 TXT \"ocn=1510\"\n"
 	    "4:21! 'sip:!': route: a '!' in the URI: write it as %21\n"
-	    "5:2! expected either 'number', or a number in both 'first' and 'last'\n"
-	    "6:8! expected either 'number', or a number in both 'first' and 'last'\n"
+	    "5:2! expected either 'number', or a number in both 'block_first' and 'block_last'\n"
+	    "6:8! expected either 'number', or a number in both 'block_first' and 'block_last'\n"
 	    "7: *.6.9.9.9. 300 TXT \"ocn=1510\"\n"
-	    "8:1! '+99970..+99979': a range in 'number' is ambiguous: use the columns 'first' and "
-	    "'last' for an "
-	    "allocation, or `assignments` for numbers in use\nend\n");
+	    "8:1! '+99970..+99979': a range in 'number' is ambiguous: use the columns "
+	    "'block_first' and "
+	    "'block_last' for an allocation, or `assignments` for numbers in use\nend\n");
+}
+
+/* After a valid number, a dash or slash may begin an extension or the end of a range. */
+static void
+csv_read__suffix_after_a_valid_number__refused(void **state)
+{
+	(void)state;
+	fixture_expect(IMPORT_CSV,
+	    "number,ocn\n"
+	    "+43 720 880020-29,A\n"
+	    "+43 720 880020 / 9,A\n"
+	    "+43 720 880020\xe2\x80\x93"
+	    "29,A\n"
+	    "+49 30 123456-12,A\n",
+	    "2:1! '+43 720 880020-29': this may be one number or a range: write +4372088002029 for "
+	    "the number, or +43720880020..+43720880029 for the range\n"
+	    "3:1! '+43 720 880020 / 9': this may be one number or a range: write +437208800209 for "
+	    "the number, or +43720880020..+43720880029 for the range\n"
+	    "4:1! '+43 720 880020\xe2\x80\x93"
+	    "29': this may be one number or a range: write +4372088002029 for the number, or "
+	    "+43720880020..+43720880029 for the range\n"
+	    "5:1! '+49 30 123456-12': this may be one number or a range: write +493012345612 for "
+	    "the number, or +4930123456..LAST for the range\nend\n");
+}
+
+/* Other dashes and slashes only group digits. */
+static void
+csv_read__suffix_that_ends_no_range__accepted(void **state)
+{
+	static const char *const rows[] = { "+1-201-555-0100,,", "+49 30/1234567,,",
+		"+7 495 123-45-67,,", "+49 30 1234-0,,", "+49 30 123456 78,,", "+49 30 123456-7*,,",
+		",+49 30 123456-10,+49 30 123456-19" };
+	char text[128];
+
+	(void)state;
+	for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+		snprintf(text, sizeof text, "ocn,number,block_first,block_last\nA,%s\n", rows[i]);
+		fixture_write("in", text, strlen(text));
+		char *got = fixture_read(IMPORT_CSV, "in");
+		if (strstr(got, "ocn=A") == NULL)
+			fail_msg("%s: %s", rows[i], got);
+		free(got);
+	}
 }
 
 /* `digits` widens the lengths of a range, but adds no number outside it. */
@@ -259,14 +307,14 @@ csv_read__digits__fit_the_range(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
-	    "first,last,ocn,digits\n"
+	    "block_first,block_last,ocn,digits\n"
 	    "+99909,+99919,A,4-7\n"
 	    "+99920,+99929,A,6\n"
 	    "+99920,+99929,A,16\n"
 	    "+2125930001,+2125930005,A,\n",
 	    "2: digits 5-7 *.9.0.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "2: digits 5-7 *.1.9.9.9. 300 TXT \"ocn=A\"\n"
-	    "3:17! digits: 'first' and 'last' have another length, 5\n"
+	    "3:17! digits: 'block_first' and 'block_last' have another length, 5\n"
 	    "4:17! '16': digits: expected a length with the country code, such as 11 or 10-13\n"
 	    "5:1! '+2125930001..+2125930005': the numbers have too few digits: check their country "
 	    "code, or give their length "
@@ -384,6 +432,8 @@ main(void)
 		cmocka_unit_test(csv_read__from_a_spreadsheet__understood),
 		cmocka_unit_test(csv_read_header__sep_line__passed_over),
 		cmocka_unit_test(csv_read__range__fewest_rows),
+		cmocka_unit_test(csv_read__suffix_after_a_valid_number__refused),
+		cmocka_unit_test(csv_read__suffix_that_ends_no_range__accepted),
 		cmocka_unit_test(csv_read__digits__fit_the_range),
 		cmocka_unit_test(csv_read__action_and_since__read),
 		cmocka_unit_test(csv_read__lists_and_dashes__replace_or_remove),
