@@ -62,6 +62,8 @@ nav:
       - DNS UPDATE: reference/update.md
       - Attributes: reference/attributes.md
       - CSV files: reference/csv.md
+      - Sheets: reference/sheets.md
+      - Syncs: reference/syncs.md
       - Configuration: reference/configuration.md
       - Commands: reference/commands.md
       - Error codes: reference/errors.md

@@ -24,6 +24,7 @@ CARRIER_GUIDES = [f"doc/guides/{page}.md"
                   for page in ("porting", "reading", "history", "subscribers")]
 RECIPES = "doc/guides/recipes.md"
 ROUTING = "doc/guides/routing.md"
+SHEETS = "doc/reference/sheets.md"
 PORTS = ("5300", "8164", "5070", "5080", "5090")
 # A refusal fails the script. A busy machine may put off the check of a PIN.
 PRELUDE = """set -eu
@@ -37,6 +38,15 @@ nsupdate() {
 """
 ON_TEST_PORTS = ('e164d() { exec e164d "$@" --set listen.dns=127.0.0.1:5300 '
                  '--set listen.http=127.0.0.1:8164; }\n')
+# The reader sits at a terminal, and answers each question of an import with y.
+AGREEING = """e164ctl() {
+    case $* in
+    *--max-affected* | *--confirm*) command e164ctl "$@" ;;
+    *--sheet*) echo y | script -qec "e164ctl $*" /dev/null ;;
+    *) command e164ctl "$@" ;;
+    esac
+}
+"""
 # The output of `soffice --headless --convert-to csv` (7.4), which is not UTF-8.
 LIBREOFFICE = (
     b'Number,Route,#Notes\n'
@@ -72,17 +82,20 @@ class Pages(unittest.TestCase):
     def test_routing(self):
         self.follow([PAGES[0], ROUTING])
 
+    def test_sheets(self):
+        self.follow([SHEETS], ON_TEST_PORTS + AGREEING)
+
     @fixture.slow
     def test_recipes(self):
         self.follow([PAGES[0], RECIPES], 'export PATH="$PWD/src/e164-notify:$PATH" no_proxy="*"\n')
 
     @fixture.slow
     def test_from_a_spreadsheet_to_a_call(self):
-        self.follow([SINGLE_CARRIER], ON_TEST_PORTS)
+        self.follow([SINGLE_CARRIER], ON_TEST_PORTS + AGREEING)
 
     @fixture.slow
     def test_from_libreoffice_to_a_call(self):
-        said = self.follow([SINGLE_CARRIER], ON_TEST_PORTS, LIBREOFFICE)
+        said = self.follow([SINGLE_CARRIER], ON_TEST_PORTS + AGREEING, LIBREOFFICE)
         self.assertEqual(
             re.findall(r"(?m)^(\+\S+) +LOCAL", said),
             ["+12015550100", "+12015550101..+12015550102", "+12015550110..+12015550119",
