@@ -24,6 +24,8 @@ src_libbase_a_SOURCES = \
 	src/base/reason.h \
 	src/base/rfc3339.c \
 	src/base/rfc3339.h \
+	src/base/shell.c \
+	src/base/shell.h \
 	src/base/status.c \
 	src/base/status.def \
 	src/base/status.h \

@@ -37,6 +37,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/history_table.c \
 	src/e164ctl/history_table.h \
 	src/e164ctl/import.c \
+	src/e164ctl/import_plan.c \
+	src/e164ctl/import_plan.h \
 	src/e164ctl/init.c \
 	src/e164ctl/key.c \
 	src/e164ctl/layout.c \
@@ -60,6 +62,7 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/progress.h \
 	src/e164ctl/rest.c \
 	src/e164ctl/rest.h \
+	src/e164ctl/rest_progress.c \
 	src/e164ctl/show.c \
 	src/e164ctl/soa_probe.c \
 	src/e164ctl/soa_probe.h \

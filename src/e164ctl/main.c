@@ -113,7 +113,7 @@ find_verb(int argc, char **argv)
 }
 
 static int
-run_line(int argc, char **argv)
+run_line(const char *program, int argc, char **argv)
 {
 	int at = find_verb(argc, argv);
 	bool wants_help = at < argc && strcmp(argv[at], "help") == 0;
@@ -138,7 +138,9 @@ run_line(int argc, char **argv)
 		command_explain(command);
 		return EXIT_DONE;
 	}
-	struct tool tool = { .verb = command->verb, .arguments = command->arguments };
+	struct tool tool = {
+		.program = program, .verb = command->verb, .arguments = command->arguments
+	};
 	memmove(argv + at, argv + at + words, (size_t)(argc - at - words) * sizeof *argv);
 	const int code =
 	    tool_parse(&tool, argc - words, argv) ? dispatch(&tool, command) : EXIT_USAGE;
@@ -161,6 +163,6 @@ main(int argc, char **argv)
 	const struct command *command = command_find(argc - at, argv + at, &words);
 	for (int i = at; i < argc && (i == at || command == NULL); i++)
 		is_check |= strcmp(argv[i], "check") == 0;
-	const int code = run_line(argc - 1, argv + 1);
+	const int code = run_line(argv[0], argc - 1, argv + 1);
 	return is_check ? check_exit_code(code) : code;
 }

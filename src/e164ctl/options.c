@@ -82,6 +82,22 @@ tool_is_common_option(const char *word)
 	    kind_in(common, word + 2, strlen(word + 2)) != UNKNOWN;
 }
 
+static enum option_kind
+kind_of(const struct tool *tool, const char *name, size_t len)
+{
+	const enum option_kind kind = kind_in(tool->arguments, name, len);
+
+	return kind != UNKNOWN ? kind : kind_in(common, name, len);
+}
+
+bool
+tool_option_has_value(const struct tool *tool, const char *name)
+{
+	const enum option_kind kind = kind_of(tool, name, strlen(name));
+
+	return kind == VALUE || kind == VALUES;
+}
+
 /* Find the command's option for a parameter of the API. @return false: it has none. */
 static bool
 option_for(const struct tool *tool, struct tool_option *out, const char *parameter, size_t len)
@@ -149,12 +165,10 @@ read_option(struct tool *tool, int argc, char **argv)
 	const char *name = word + 2;
 	const int len = (int)strcspn(name, "=");
 	const char *value = name[len] == '=' ? name + len + 1 : NULL;
-	enum option_kind kind = kind_in(tool->arguments, name, (size_t)len);
+	const enum option_kind kind = kind_of(tool, name, (size_t)len);
 	const char *problem = NULL;
 	int n_words = 1;
 
-	if (kind == UNKNOWN)
-		kind = kind_in(common, name, (size_t)len);
 	if (word[1] != '-' || kind == UNKNOWN) {
 		(void)tool_usage(tool, "unknown option '%.*s'", len + 2, word);
 		return 0;

@@ -38,6 +38,7 @@ struct rest_call {
 	bool (*data)(void *arg, struct blob bytes);
 	bool (*text_line)(void *arg, const char *line); /* without its newline */
 	rest_item_fn *line;                             /* for lines of JSON */
+	void (*observe)(void *arg, const json_t *line); /* see rest_progress */
 	void *arg;
 
 	/* The result: */
@@ -85,7 +86,8 @@ int rest_list(const struct tool *tool, const char *path, json_t *query, json_t *
  * Make a call whose answer has the schema Progress, with a progress bar. With
  * --json it prints the lines instead.
  * @param call its `line`, if set, gets errors, warnings and differences, and
- * the first progress line. Its `answer` becomes the result line.
+ * the first progress line. Its `observe`, if set, sees every line first, also
+ * with --json. Its `answer` becomes the result line.
  * @return the exit code; EXIT_REFUSED without a word if the result is not `ok`.
  */
 int rest_progress(const struct tool *tool, struct rest_call *call);

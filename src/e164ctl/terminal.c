@@ -49,6 +49,8 @@ terminal_put(const struct terminal *terminal, enum terminal_style style, const c
 		[STYLE_TITLE] = "\033[1m",
 		[STYLE_DIM] = "\033[2m",
 		[STYLE_VALUE] = "\033[32m",
+		[STYLE_CHANGE] = "\033[33m",
+		[STYLE_LOSS] = "\033[31m",
 	};
 
 	if (terminal->has_color && style != STYLE_PLAIN)

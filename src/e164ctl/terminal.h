@@ -10,9 +10,11 @@
 
 enum terminal_style {
 	STYLE_PLAIN,
-	STYLE_TITLE, /* headings */
-	STYLE_DIM,   /* less important text */
-	STYLE_VALUE, /* values */
+	STYLE_TITLE,  /* headings */
+	STYLE_DIM,    /* less important text */
+	STYLE_VALUE,  /* values, and what a plan adds */
+	STYLE_CHANGE, /* what a plan changes */
+	STYLE_LOSS,   /* what a plan removes */
 };
 
 struct terminal {

@@ -36,6 +36,7 @@ struct tool_option {
 /* A run of a command. */
 struct tool {
 	const struct conf *conf; /* NULL with --server, or if none is needed */
+	const char *program;     /* argv[0] */
 	const char *verb;        /* from commands.def */
 	const char *arguments;   /* likewise: the synopsis */
 	char **args;             /* what is no option; NULL follows the last */
@@ -59,6 +60,9 @@ bool tool_parse(struct tool *tool, int argc, char **argv);
 
 /* Whether a word is an option that every command takes. Its value follows. */
 bool tool_is_common_option(const char *word);
+
+/* Whether an option of this command takes a value. @param name without the dashes. */
+bool tool_option_has_value(const struct tool *tool, const char *name);
 
 /*
  * Adapt a registrar's message to this command. The registrar writes a parameter

@@ -1,0 +1,21 @@
+/*
+ * Quoting for the commands that our messages ask the user to paste into a POSIX
+ * shell. Any thread.
+ */
+#ifndef BASE_SHELL_H
+#define BASE_SHELL_H
+
+#include "base/bytes.h"
+
+/* The most bytes that shell_write_word needs for a word of `len` bytes. */
+#define SHELL_WORD_MAX(len) (20 * (len) + 2)
+
+/*
+ * Write a word so that the shell reads it back unchanged. A word that needs no
+ * quotes gets none. Bytes that could control a terminal are written as calls of
+ * printf(1), except for a newline, which that would lose.
+ * @param w goes bad if the result does not fit.
+ */
+void shell_write_word(struct writer *w, const char *word);
+
+#endif

@@ -1,0 +1,210 @@
+/*
+ * Lays out a sheet's plan in the manner of Terraform:
+ *
+ *	  + +12015550110..+12015550119  (10 numbers, line 3)
+ *	      route: "sip:desk@pbx.example"
+ *	  ~ +12015550100  (line 2)
+ *	      cnam: "ACME" -> (empty)
+ *	  - +12015550102  release: it gets no more calls
+ *	      loses: PIN
+ *	      objection: never applied without a confirmation
+ *
+ *	Plan: 10 to add, 1 to change, 1 to remove. It affects 2 numbers.
+ *
+ * Values come from files and from subscribers. They are printed as JSON, so that
+ * none can pass for "(empty)" or for another line.
+ */
+#include "e164ctl/import_plan.h"
+
+#include "e164ctl/rest.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define INDENT "      " /* of the lines below a name */
+
+static const struct line_kind {
+	const char *code;
+	const char *sign;
+	enum terminal_style style;
+	const char *verb; /* a detail that says no more than the sign */
+} kinds[] = {
+	{ "added", "+", STYLE_VALUE, "add" },
+	{ "changed", "~", STYLE_CHANGE, "change" },
+	{ "removed", "-", STYLE_LOSS, "remove" },
+	{ "kept", "!", STYLE_TITLE, "" },
+};
+enum { ADDED, CHANGED, REMOVED, KEPT };
+
+static bool
+fail(void)
+{
+	fprintf(stderr, "e164ctl: cannot keep the plan in a temporary file: %s\n", strerror(errno));
+	return false;
+}
+
+bool
+import_plan_open(struct import_plan *out)
+{
+	*out = (struct import_plan){ .text = terminal_of(stdout) };
+	out->text.out = tmpfile();
+	return out->text.out != NULL || fail();
+}
+
+void
+import_plan_close(struct import_plan *plan)
+{
+	if (plan->text.out != NULL)
+		fclose(plan->text.out);
+	plan->text.out = NULL;
+}
+
+static void
+put_value(const struct terminal *to, const json_t *value)
+{
+	if (value == NULL || json_is_null(value)) {
+		terminal_put(to, STYLE_DIM, "(empty)");
+		return;
+	}
+	char *text = json_dumps(value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(10));
+	terminal_plain(to, text != NULL ? text : "?");
+	free(text);
+}
+
+/* Write "cnam: OLD -> NEW". @param pair [old, new]. */
+static void
+put_change(const struct terminal *to, const char *name, const json_t *pair, bool shows_old)
+{
+	terminal_plain(to, name);
+	fputs(": ", to->out);
+	if (shows_old) {
+		put_value(to, json_array_get(pair, 0));
+		fputs(" -> ", to->out);
+	}
+	put_value(to, json_array_get(pair, 1));
+}
+
+/* Write the sign, the name, where it comes from, and what happens to it. */
+static void
+put_heading(const struct terminal *to, const json_t *line, size_t kind)
+{
+	const char *number = rest_text(line, "number");
+	const char *detail = rest_text(line, "detail");
+	const uint64_t count = rest_number(line, "count");
+	const uint64_t row = rest_number(line, "line");
+	const char *unit = strchr(number, '*') != NULL ? "blocks" : "numbers";
+	char note[80] = "";
+
+	if (count > 1 && row > 0)
+		snprintf(
+		    note, sizeof note, "  (%" PRIu64 " %s, line %" PRIu64 ")", count, unit, row);
+	else if (count > 1)
+		snprintf(note, sizeof note, "  (%" PRIu64 " %s)", count, unit);
+	else if (row > 0)
+		snprintf(note, sizeof note, "  (line %" PRIu64 ")", row);
+	fputs("  ", to->out);
+	terminal_put(to, kinds[kind].style, kinds[kind].sign);
+	putc(' ', to->out);
+	terminal_put(to, STYLE_TITLE, number);
+	terminal_put(to, STYLE_DIM, note);
+	if (strcmp(detail, kinds[kind].verb) != 0) {
+		fputs(kind == KEPT ? "  kept: " : "  ", to->out);
+		terminal_plain(to, detail);
+	}
+	putc('\n', to->out);
+}
+
+void
+import_plan_add(struct import_plan *plan, const json_t *line)
+{
+	const struct terminal *to = &plan->text;
+	const size_t n_losses = json_array_size(json_object_get(line, "loses"));
+	const uint64_t count = rest_number(line, "count");
+	size_t kind = CHANGED; /* also for a code of a newer registrar */
+	const char *name;
+	json_t *pair;
+
+	for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+		if (strcmp(rest_text(line, "code"), kinds[i].code) == 0)
+			kind = i;
+	}
+	plan->n_lines++;
+	if (kind == KEPT)
+		plan->n_kept += count > 1 ? count : 1;
+	put_heading(to, line, kind);
+	json_object_foreach(json_object_get(line, "changes"), name, pair)
+	{
+		fputs(INDENT, to->out);
+		put_change(to, name, pair, kind != ADDED || !json_is_null(json_array_get(pair, 0)));
+		putc('\n', to->out);
+	}
+	for (size_t i = 0; i < n_losses; i++) {
+		terminal_put(to, STYLE_LOSS, i == 0 ? INDENT "loses: " : ", ");
+		terminal_put(to, STYLE_LOSS, rest_text_at(line, "loses", i));
+	}
+	if (n_losses > 0)
+		putc('\n', to->out);
+	if (rest_flag(line, "is_objection")) {
+		terminal_put(
+		    to, STYLE_LOSS, INDENT "objection: never applied without a confirmation");
+		putc('\n', to->out);
+	}
+}
+
+bool
+import_plan_print(struct import_plan *plan, const json_t *result)
+{
+	const struct terminal out = terminal_of(stdout);
+	const json_t *planned = json_object_get(result, "planned");
+	const uint64_t n_affected = rest_number(result, "affected");
+	FILE *text = plan->text.out;
+	char buffer[64 * 1024];
+	size_t n;
+
+	if (plan->n_lines == 0) {
+		puts("No changes: the registry matches the file.");
+		return true;
+	}
+	if (fflush(text) != 0 || ferror(text))
+		return fail();
+	rewind(text);
+	while ((n = fread(buffer, 1, sizeof buffer, text)) > 0)
+		(void)fwrite(buffer, 1, n, stdout);
+	if (ferror(text))
+		return fail();
+	putchar('\n');
+	terminal_put(&out, STYLE_TITLE, "Plan:");
+	printf(" %" PRIu64 " to add, %" PRIu64 " to change, %" PRIu64 " to remove",
+	    rest_number(planned, "added"), rest_number(planned, "changed"),
+	    rest_number(planned, "removed"));
+	if (plan->n_kept > 0)
+		printf(", %" PRIu64 " kept", plan->n_kept);
+	if (n_affected > 0)
+		printf(". It affects %" PRIu64 " number%s", n_affected, n_affected == 1 ? "" : "s");
+	puts(".");
+	return true;
+}
+
+void
+import_plan_print_difference(const char *path, const json_t *line)
+{
+	const struct terminal out = { .out = stdout };
+	const char *name;
+	json_t *pair;
+
+	terminal_plain(&out, path);
+	if (rest_number(line, "line") > 0)
+		printf(":%" PRIu64, rest_number(line, "line"));
+	fputs(": ", stdout);
+	terminal_plain(&out, rest_text(line, "number"));
+	fputs(": ", stdout);
+	terminal_plain(&out, rest_text(line, "detail"));
+	json_object_foreach(json_object_get(line, "changes"), name, pair)
+	{
+		fputs("; ", stdout);
+		put_change(&out, name, pair, true);
+	}
+	putchar('\n');
+}
