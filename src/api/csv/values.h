@@ -98,6 +98,13 @@ value_is_private(const struct value_type *type, bool is_block)
 	return is_block ? type->groups == GROUP_SUBSCRIBER : (type->groups & GROUP_SUBSCRIBER) != 0;
 }
 
+/* Whether a number or block can have a value, and also be without it. */
+static inline bool
+value_is_removable(const struct value_type *type, bool is_block)
+{
+	return type->groups != GROUP_SETTINGS && !(is_block && value_is_private(type, true));
+}
+
 /* Pass the changes for the values of one number or block to a sink.
  * @return false, with sink->error, at the first malformed value. */
 bool values_convert(struct value_sink *sink, const struct value *values, size_t n);

@@ -5,8 +5,6 @@
 #include "base/check.h"
 #include "nameserver/image_entries.h"
 
-#include <string.h>
-
 /* Whether a carrier still has the block of an entry, and in this list. Then the block has a row,
  * or it stays because it is frozen or waits for a date. */
 static bool
@@ -69,43 +67,6 @@ has_numbers_behind(struct planner *planner, const struct entry_id *entry)
 	return is_found;
 }
 
-struct removal {
-	struct row step;
-	struct arena *arena;
-};
-
-static void
-add_change(struct value_sink *sink, struct request_rr rr)
-{
-	struct removal *removal = sink->arg;
-
-	rr.owner = removal->step.name;
-	row_add(&removal->step, removal->arena, rr, removal->step.at);
-}
-
-/* Remove the marked values of an entry, and those of the file's other columns. */
-static void
-plan_removal(struct planner *planner, struct blob owner, unsigned marked)
-{
-	const struct import *import = planner->import;
-	struct removal removal = { .step.name = owner, .arena = &planner->arena };
-	struct value_sink sink = { .add = add_change, .arg = &removal };
-
-	step_unset_routing(planner, &removal.step, marked);
-	for (size_t i = 0; i < import->csv.n_values; i++) {
-		const struct csv_value_column *column = &import->csv.values[i];
-		const struct value value = { column->name, json_null(),
-			.form = column->type->form };
-		const bool has_marks =
-		    strcmp(column->name, "route") == 0 || strcmp(column->name, "lrn") == 0;
-		if (!value_is_private(column->type, true) &&
-		    (import->options.is_sheet || !has_marks))
-			ensure(values_convert(&sink, &value, 1));
-	}
-	step_unset(planner, &removal.step, blob_of_text("list"));
-	planner_try(planner, &removal.step, EFFECTS);
-}
-
 static void
 plan_entry(struct planner *planner, const struct entry_id *entry)
 {
@@ -114,10 +75,12 @@ plan_entry(struct planner *planner, const struct entry_id *entry)
 	const struct numbering stored =
 	    numbering_in(planner_records(planner, owner_blob(&owner)), true);
 
-	if (blob_is(stored.list, import->options.list) && !has_listed_block(planner, entry) &&
-	    !has_row(planner, entry) &&
-	    (import->options.is_sheet || !has_numbers_behind(planner, entry)))
-		plan_removal(planner, owner_blob(&owner), stored.marked);
+	if (!blob_is(stored.list, import->options.list) || has_listed_block(planner, entry) ||
+	    has_row(planner, entry) || has_numbers_behind(planner, entry))
+		return;
+	const struct row step = step_of_emptying(planner, owner_blob(&owner),
+	    (struct emptying){ stored.marked, .other_columns = true, .leaves_list = true });
+	planner_try(planner, &step, EFFECTS);
 }
 
 /* Plan the next entries, from one version. @param at the last one. @return false at the end. */
@@ -142,6 +105,7 @@ gone_entries_plan(struct planner *planner)
 {
 	struct entry_id at = { .ocn = "" };
 
+	require(import_is_sync(planner->import));
 	planner_begin_phase(planner);
 	while (planner_next_batch(planner) && plan_batch(planner, &at))
 		continue;

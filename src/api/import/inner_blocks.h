@@ -2,7 +2,6 @@
  * A range is stored as blocks, and an import removes none that it is not told to. When a range
  * grows, its earlier blocks therefore stay inside the new ones, and keep their values. They look
  * like blocks that were given other values on purpose, so the import only warns of them.
- * A sheet also warns of single numbers that were changed or released inside one of its ranges.
  */
 #ifndef API_IMPORT_INNER_BLOCKS_H
 #define API_IMPORT_INNER_BLOCKS_H

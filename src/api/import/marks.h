@@ -1,24 +1,30 @@
 /*
  * A route or lrn that a sync writes is marked (rules/numbering/list_rule.h). A sync removes only
  * marked values, and outside its list it replaces no others. A sheet leaves marked values alone.
- * The values of a block's row are in its carrier's entry. All functions run on the import's thread.
+ * The values of a block's row are in its carrier's entry.
+ *
+ * Sets of routing values are those of model/numbering.h. All functions run on the import's thread.
  */
 #ifndef API_IMPORT_MARKS_H
 #define API_IMPORT_MARKS_H
 
-#include "api/import/step.h"
+#include "api/import/planner.h"
+
+/* The routing value that a change sets or deletes, or 0. */
+unsigned marks_routing_of(const struct request_rr *rr);
+
+/* The routing values for which the file has a column. */
+unsigned marks_columns(const struct import *import);
+
+/* The routing values that a row sets. */
+unsigned marks_filled(const struct import *import, const struct row *row);
 
 /* Whether a row leaves the marks of a name as they are, given that the name has its values.
  * @param is_listed the name is in the file's list. */
 bool marks_are_current(
     const struct import *import, const struct row *row, unsigned marked, bool is_listed);
 
-/*
- * Apply those rules to the step of a row, which has the row's records. If it spares a value that
- * differs from its cell, report the row as kept.
- * @param joins the number or block is in the file's list after this step.
- */
-void marks_apply(
-    struct planner *planner, struct row *step, const struct target *target, bool joins);
+/* Whether a row sets one of some routing values to anything but what these records have. */
+bool marks_contradict(const struct row *row, unsigned routing, struct blob records);
 
 #endif

@@ -6,7 +6,6 @@
 
 #include "dns/rdata.h"
 #include "model/ended_list.h"
-#include "rules/numbering/list_rule.h"
 #include "zone/walk.h"
 
 /* Whether a number, block or entry is in a list. */
@@ -40,11 +39,10 @@ check_list(struct http_call *call, struct blob list)
 {
 	struct node ended;
 
-	if (!list_name_is_valid(list) || !list_is_synced(list))
+	if (!list_name_is_valid(list))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
 		    "expected the name of a synced list: 1 to %d characters of a-z, 0-9, '-' and "
-		    "'_' "
-		    "that do not begin with '" SHEET_LIST_PREFIX "'",
+		    "'_'",
 		    LIST_NAME_MAX);
 	const struct owner owner = ended_list_owner(list);
 	const enum status status =

@@ -1,0 +1,259 @@
+/* Describes the steps of a sheet, and passes them on to the guard and the progress stream. */
+#include "api/import/sheet_plan.h"
+
+#include "api/import/outside_data.h"
+#include "base/check.h"
+#include "zone/walk.h"
+
+#include <stdlib.h>
+
+/* --- joining neighbors */
+
+/* Whether a number follows another, or a block begins where another ends. */
+static bool
+is_next(struct subject last, struct subject next)
+{
+	if (last.is_block != next.is_block)
+		return false;
+	struct range range = { last.tn, last.tn, false };
+	if (last.is_block) {
+		range = range_of_block(last.tn, TN_DIGITS_MAX);
+		next = (struct subject){ .tn = range_of_block(next.tn, TN_DIGITS_MAX).first };
+	}
+	return range_extend(&range, next);
+}
+
+static void
+report_run(struct sheet_plan *plan)
+{
+	char first[SUBJECT_TEXT];
+	char last[SUBJECT_TEXT];
+
+	if (plan->run == NULL)
+		return;
+	subject_format(first, plan->first);
+	json_t *line = json_pack("{ss}", "number", first);
+	if (plan->count > 1)
+		json_object_update_new(line,
+		    json_pack("{so sI}", "number",
+			json_sprintf("%s..%s", first, subject_format(last, plan->last)), "count",
+			(json_int_t)plan->count));
+	json_object_update_new(line, plan->run);
+	import_report_plan(plan->planner->import, plan->at, line);
+	plan->run = NULL;
+}
+
+/* Add a line to the plan's id and to the stream. @param members consumed. */
+static void
+append(struct sheet_plan *plan, struct subject subject, struct position at, json_t *members,
+    uint64_t n_affected)
+{
+	char *text = json_dumps(members, JSON_COMPACT | JSON_SORT_KEYS);
+
+	ensure(text != NULL);
+	guard_note(&plan->planner->import->guard, subject, blob_of_text(text), n_affected);
+	free(text);
+	if (plan->run != NULL && is_next(plan->last, subject) && json_equal(plan->run, members)) {
+		json_decref(members);
+		plan->count++;
+	} else {
+		report_run(plan);
+		*plan = (struct sheet_plan){ plan->planner, members, at, subject, .count = 1 };
+	}
+	plan->last = subject;
+}
+
+/* --- what a step changes */
+
+/* The values of a name. The date of an aging one is left out, or the id would change at midnight.
+ * @param has_all also give the inherit and origin that go without saying for a new number. */
+static json_t *
+values_at(struct planner *planner, struct blob owner, bool has_all)
+{
+	struct number_state state;
+
+	if (name_classify(owner).kind == NAME_ENTRY)
+		return planner_values(planner, owner);
+	planner_state(&state, planner, subject_of(owner));
+	if (state.status == NUMBER_AGING)
+		return json_object();
+	json_t *values = planner_values(planner, owner);
+	const struct numbering *stored = &state.stored;
+	if (stored->kind == NUMBERING_ASSIGNMENT && (has_all || stored->skips_table))
+		json_object_set_new(
+		    values, "inherit", json_string(number_inherit_name(stored->skips_table)));
+	if (stored->origin.len > 0 && (has_all || !blob_equal(stored->origin, state.holder)))
+		json_object_set_new(
+		    values, "origin", http_string(stored->origin.data, stored->origin.len));
+	return values;
+}
+
+/* Whether a change of the holder involves no other carrier, and so goes without saying. */
+static bool
+is_own_or_none(const struct import *import, const json_t *pair)
+{
+	for (size_t i = 0; i < json_array_size(pair); i++) {
+		const char *ocn = json_string_value(json_array_get(pair, i));
+		if (ocn != NULL && !blob_is(blob_of_text(ocn), import->csv.holder))
+			return false;
+	}
+	return true;
+}
+
+/* Note the values without a column that a change takes along, as a route takes its backups. */
+static void
+add_side_effects(json_t *loses, const struct import *import, json_t *changes)
+{
+	const char *name;
+	json_t *pair;
+
+	json_object_foreach(changes, name, pair)
+	{
+		const struct value_type *type = value_type_find(name);
+		if (type != NULL && value_is_removable(type, false) &&
+		    !json_is_null(json_array_get(pair, 0)) && !csv_has_value(&import->csv, name))
+			outside_data_add(loses, name);
+	}
+}
+
+/* --- what a wrong line would cost */
+
+/* Whether a name was vacant when the import began, with all that is inside it. */
+static bool
+was_vacant(struct planner *planner, struct subject subject)
+{
+	const struct number_state before = image_states_find(&planner->published, subject);
+	const struct owner top = numbers_owner(subject.tn, false);
+	struct owner inside;
+
+	return before.holder.len == 0 && before.status != NUMBER_AGING && !before.has_route &&
+	    !(subject.is_block &&
+		image_next_below(
+		    planner->sandbox.base, owner_blob(&top), (struct blob){ .len = 0 }, &inside));
+}
+
+/* Count the numbers of a line, after its step. */
+static uint64_t
+count_affected(struct planner *planner, struct subject subject, enum effect effect)
+{
+	if (effect == EFFECT_ADD && was_vacant(planner, subject))
+		return 0;
+	if (!subject.is_block)
+		return 1;
+	struct number_state state = image_states_find(&planner->published, subject);
+	if (state.digits.max == 0)
+		planner_state(&state, planner, subject);
+	return state.status == NUMBER_ASSIGNED ? 1 :
+						 numbering_size(state.digits, tn_count(subject.tn));
+}
+
+/* Whether the authority has frozen a name, its block or its carrier. */
+static bool
+was_frozen(struct planner *planner, struct subject subject)
+{
+	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
+	struct node answer;
+	struct blob value;
+
+	image_get_answer(planner->sandbox.base, owner_blob(&owner), &planner->arena, &answer);
+	return attribute_in(answer.rrsets, ATTRIBUTE_FROZEN, &value) ||
+	    attribute_in(answer.inherited, ATTRIBUTE_FROZEN, &value);
+}
+
+/* Object to a line that the right file could not repair. @return whether this is one. */
+static bool
+object_to(struct planner *planner, struct subject subject, const struct plan_line *line)
+{
+	struct guard *guard = &planner->import->guard;
+	char number[SUBJECT_TEXT];
+	struct reason words = { "" };
+
+	for (size_t i = 0; i < json_array_size(line->loses); i++) {
+		const struct reason before = words;
+		reason_set(&words, "%.200s%s%.100s", before.text, i > 0 ? ", " : "",
+		    json_string_value(json_array_get(line->loses, i)));
+	}
+	subject_format(number, subject);
+	if (line->objection != NULL)
+		guard_object(guard, "%s %s", number, line->objection);
+	else if (words.text[0] != '\0')
+		guard_object(
+		    guard, "%s would lose what no row could restore (%s)", number, words.text);
+	else if (was_frozen(planner, subject))
+		guard_object(guard, "%s is frozen", number);
+	else
+		return false;
+	return true;
+}
+
+/* --- the lines */
+
+/* @param changes consumed. */
+static void
+add_line(
+    struct sheet_plan *plan, const struct row *step, const struct plan_line *line, json_t *changes)
+{
+	struct planner *planner = plan->planner;
+	const struct name_class class = name_classify(step->name);
+	const struct subject subject = { class.tn, class.kind != NAME_NUMBER };
+	const enum effect effect = line->effect == EFFECT_PORT ? EFFECT_CHANGE : line->effect;
+	const char *text = line->text;
+
+	if (text == NULL)
+		text = effect == EFFECT_ADD ? "add" : "change";
+	if (effect == EFFECT_CHANGE)
+		add_side_effects(line->loses, planner->import, changes);
+	json_t *members = json_pack(
+	    "{ss ss so}", "code", import_effect_code(effect), "detail", text, "changes", changes);
+	if (json_array_size(line->loses) > 0)
+		json_object_set(members, "loses", line->loses);
+	if (object_to(planner, subject, line))
+		json_object_set_new(members, "is_objection", json_true());
+	append(plan, subject, step->at, members, count_affected(planner, subject, effect));
+	planner->import->planned[effect]++;
+	planner_add(planner, step, line->effect);
+}
+
+void
+sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan_line line)
+{
+	struct planner *planner = plan->planner;
+	struct import *import = planner->import;
+	const bool is_change = line.effect == EFFECT_CHANGE;
+	const bool is_row = step->at.line > 0;
+
+	require(is_row || line.text != NULL);
+	if (line.loses == NULL)
+		line.loses = json_array();
+	json_t *before = values_at(planner, step->name, is_change);
+	const enum rehearsal rehearsal =
+	    step->n > 0 ? planner_rehearse(planner, step) : STEP_CHANGES_NOTHING;
+	json_t *changes = import_changes(before, values_at(planner, step->name, is_change));
+	if (is_own_or_none(import, json_object_get(changes, "ocn")))
+		json_object_del(changes, "ocn");
+	/* an equal row may still change the numbering record, which is not worth a question */
+	const bool is_equal =
+	    rehearsal == STEP_CHANGES_NOTHING || (is_change && json_object_size(changes) == 0);
+	if (is_equal && is_row && rehearsal != STEP_REFUSED)
+		import_count(import, EFFECT_NONE);
+	if (!is_equal && import->n_lines[LINE_ERROR] == 0 && import_goes_on(import)) {
+		import->n_total += !is_row;
+		add_line(plan, step, &line, json_incref(changes));
+	}
+	json_decref(changes);
+	json_decref(line.loses);
+}
+
+void
+sheet_plan_keep(struct sheet_plan *plan, const struct target *target, const char *why)
+{
+	import_count(plan->planner->import, EFFECT_REFUSED);
+	append(plan, target->subject, target->row.at,
+	    json_pack("{ss ss}", "code", "kept", "detail", why), 0);
+}
+
+void
+sheet_plan_end(struct sheet_plan *plan)
+{
+	report_run(plan);
+}
