@@ -8,6 +8,7 @@ import signal
 import unittest
 
 from fixtures import fixture
+from fixtures.terminal import Terminal
 
 SHEET = "\ufeffNumber;Route\r\n" + "".join(
     f"(201) 555-01{n:02};sip:desk{n}@pbx.example\r\n" for n in range(50))
@@ -46,11 +47,12 @@ class OneCommand(unittest.TestCase):
         fixture.until(text, lambda: text in self.log.read_text(), log=self.log)
         return self.log.read_text()
 
-    def paste(self, text, cwd=None):
-        """Run the import that a message advises."""
-        command, = re.findall(r'(?m)(?:run: |^  (?=cd ))([^"\n]* import [^"\n]*)', text)
-        fixture.run(["sh", "-c", command], cwd=cwd or self.dir, env={
-            **os.environ, "PATH": f"{fixture.Options.builddir}:{os.environ['PATH']}"})
+    def paste(self, text, cwd=None, expect=0):
+        """Run the import that a message advises; what it says."""
+        command, = re.findall(
+            r'(?m)(?:run: |^  (?=cd |e164ctl ))([^"\n]* import [^"\n]*)', text)
+        return fixture.run(["sh", "-c", command], cwd=cwd or self.dir, expect=expect, env={
+            **os.environ, "PATH": f"{fixture.Options.builddir}:{os.environ['PATH']}"}).stderr
 
     def test_the_printed_commands_work_anywhere(self):
         self.start("--init", "1.e164.arpa", "--import", "numbers.csv")
@@ -76,14 +78,14 @@ class OneCommand(unittest.TestCase):
         fixture.stop(child)
         self.assertIn("has the zone e164.example", self.said("--init", "other.example"))
 
-    def test_the_logged_command_applies_the_file(self):
+    def test_the_logged_command_leads_to_the_confirmation(self):
         """With two carriers, it needs --ocn."""
         child = self.start(*IMPORT, "--ocn", "1510")
         self.ctl("carrier", "add", "5678", "name=Other")
         fixture.stop(child)
         self.sheet.write_text(SHEET.replace("desk7@", "edited@"))
         self.start(*IMPORT, "--ocn", "1510")
-        self.paste(self.logged("numbers.csv was not read"))
+        self.paste(self.paste(self.logged("numbers.csv was not read"), expect=1))
         self.assertIn("edited@", self.ctl("show", "+12015550107"))
 
     def test_the_country_is_only_set_while_there_are_no_numbers(self):
@@ -201,7 +203,7 @@ class OneCommand(unittest.TestCase):
         child.wait(fixture.PATIENCE)
         self.assertRaises(ProcessLookupError, os.killpg, child.pid, 0)
 
-    def test_the_demo_run_again_only_shows_how_the_file_differs(self):
+    def test_the_demo_without_a_terminal_prints_the_command_that_confirms(self):
         self.use_demo()
         child = self.start("--country", "US", "--ocn", "1510")
         self.ctl("carrier", "add", "5678", "name=Other")
@@ -212,11 +214,33 @@ class OneCommand(unittest.TestCase):
             if sheet is not None:
                 self.sheet.write_text(sheet)
             child = self.start("--country", "US", "--ocn", "1510")
-            report = self.logged("\n  cd ").partition("differs from it")[2]
+            report = self.logged("\n  cd ").partition("differs from the registry")[2]
             self.assertIn(text, report)
             self.assertIn("desk7@", self.ctl("show", "+12015550107"))
         self.paste(report, cwd="/")
         self.assertIn("edited@", self.ctl("show", "+12015550107"))
+
+    def test_the_demo_at_a_terminal_asks_only_after_an_edit(self):
+        self.use_demo()
+        for answer, route in (None, "desk7@"), ("n\n", "desk7@"), ("y\n", "edited@"):
+            terminal = Terminal(self, [*self.command, "--country", "US"], cwd=self.dir)
+            if answer:
+                self.assertRegex(terminal.sees("[y/N]"), r"~ \+12015550107 .*\n.*desk7@.*edited@")
+                terminal.type(answer)
+            self.assertEqual("[y/N]" in terminal.sees("\n  cd "), bool(answer))
+            self.assertIn(route, self.ctl("show", "+12015550107"))
+            terminal.type("\3")
+            terminal.end()
+            self.sheet.write_text(SHEET.replace("desk7@", "edited@"))
+
+    def test_a_first_file_of_any_shape_needs_no_confirmation(self):
+        self.sheet.write_text(
+            "number,route,digits\n+1201555*,sip:a@b.example,11\n+12015552*,sip:c@b.example,\n"
+            "+12015550100,sip:d@b.example,\n+43316991000,sip:e@b.example,11-13\n"
+            "+4331699100012,sip:f@b.example,")
+        self.start(*IMPORT)
+        self.assertIn("sip:d@", self.ctl("show", "+12015550100"))
+        self.assertNotIn("Plan:", self.log.read_text())
 
     def test_the_demo_finds_the_registry_by_any_option(self):
         self.use_demo()
