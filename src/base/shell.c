@@ -6,17 +6,28 @@
 
 #include "base/text.h"
 
-#include <stdio.h>
 #include <string.h>
 
 static const char plain[] =
     "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_./:=+,@-";
 
+/* Interrupt the quotes for a byte: '"$(printf '\033')"' */
+static void
+write_octal(struct writer *w, uint8_t byte)
+{
+	static const char before[] = "'\"$(printf '\\";
+	static const char after[] = "')\"'";
+
+	write_bytes(w, before, strlen(before));
+	for (int shift = 6; shift >= 0; shift -= 3)
+		write_u8(w, (uint8_t)('0' + (byte >> shift & 7)));
+	write_bytes(w, after, strlen(after));
+}
+
 void
 shell_write_word(struct writer *w, const char *word)
 {
 	size_t left = strlen(word);
-	char escape[SHELL_WORD_MAX(1)];
 
 	if (left > 0 && strspn(word, plain) == left) {
 		write_bytes(w, word, left);
@@ -26,8 +37,7 @@ shell_write_word(struct writer *w, const char *word)
 	while (left > 0) {
 		size_t len = *word == '\n' ? 1 : utf8_printable_length((const uint8_t *)word, left);
 		if (len == 0) {
-			snprintf(escape, sizeof escape, "'\"$(printf '\\%03o')\"'", (uint8_t)*word);
-			write_bytes(w, escape, strlen(escape));
+			write_octal(w, (uint8_t)*word);
 			len = 1;
 		} else if (*word == '\'') {
 			write_bytes(w, "'\\''", 4);
