@@ -42,7 +42,7 @@ ON_TEST_PORTS = ('e164d() { exec e164d "$@" --set listen.dns=127.0.0.1:5300 '
 AGREEING = """e164ctl() {
     case $* in
     *--max-affected* | *--confirm*) command e164ctl "$@" ;;
-    *--sheet*) echo y | script -qec "e164ctl $*" /dev/null ;;
+    *--sheet*) echo y | NO_COLOR=1 script -qec "e164ctl $*" /dev/null ;;
     *) command e164ctl "$@" ;;
     esac
 }

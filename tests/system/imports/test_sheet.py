@@ -1,4 +1,4 @@
-"""import --sheet makes the registry follow a carrier's own spreadsheet (doc/reference/csv.md)."""
+"""import --sheet makes the registry follow a carrier's own spreadsheet (doc/reference/sheets.md)."""
 
 import csv
 import io

@@ -1,5 +1,5 @@
 """The imports in the stories of test_model.py: syncs of a numbering plan and of a list of
-ports (doc/reference/csv.md), and relabelings. They are steps like those of model_steps.py.
+ports (doc/reference/syncs.md), and relabelings. They are steps like those of model_steps.py.
 The `apply` of a sync returns the names that it must report as kept."""
 
 import collections
