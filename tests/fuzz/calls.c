@@ -84,6 +84,8 @@ static const struct {
 	{ "activation", "automatic|manual" },
 	{ "action", "set|delete" },
 	{ "sync", "plan|ports|b" },
+	{ "confirm", "0123456789abcdef|x" },
+	{ "max_affected", "0|5|1000000" },
 	{ "direction", "in|out" },
 	{ "state", "open|closed|pending|completed" },
 	{ "report", "utilization|activity|ports" },

@@ -815,6 +815,29 @@ listed_route__another_ahead_of_it__refused(void **state)
 	fixture_done(fixture);
 }
 
+static void
+as_file(struct fixture *fixture, const char *kind)
+{
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, kind));
+}
+
+static void
+sheet__value_of_a_list__refused_and_its_own_not_marked(void **state)
+{
+	struct fixture *fixture = *state;
+
+	as_file(fixture, "sync");
+	fixture_add_txt(fixture, entry(fixture, "A", "12"), "list=plan");
+	set_route(fixture, "12*", "!^.*$!sip:list@a!");
+	as_file(fixture, "sheet");
+	fixture_delete(fixture, name(fixture, "12*"), TYPE_TXT, blob_of_text("\5route"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LISTED);
+	as_file(fixture, "sheet");
+	put(fixture, "12*", "lrn=A77");
+	fixture_as(fixture, "A");
+	put(fixture, "12*", "lrn=A78");
+}
+
 /* --- a change of OCN */
 
 static void
@@ -917,6 +940,7 @@ main(void)
 		TEST(entries__of_a_former_holder__exhaust_nobodys_budget),
 		TEST(inherit__outside_blocks__no_old_entry_applies),
 		TEST(listed_route__another_ahead_of_it__refused),
+		TEST(sheet__value_of_a_list__refused_and_its_own_not_marked),
 		TEST(relabeling__other_values__refused_until_the_tables_agree),
 		TEST(entry__would_reroute_its_carriers_inner_block__refused),
 		TEST(entry__would_reroute_its_carriers_number__refused),
