@@ -179,7 +179,7 @@ function about(num, isOurs, history) {
 function valuesIn(event, num, set) {
 	const edits = editsOf(event);
 	if (!edits.length) return {};
-	const shown = value => html`<bdi>${textOf(value) || t('none')}</bdi>`;
+	const shown = value => html`<bdi>${textOf(value) || t('(empty)')}</bdi>`;
 	const old = value => (value || event.type === 'changed') && html`<del>${shown(value)}</del> →`;
 	const words = edits.map(
 		([name, from, to]) => html`${labelOf(name)}: ${old(from)} <ins>${shown(to)}</ins><br>`,

@@ -40,7 +40,7 @@ async function save(num, changed, seen) {
 		const lost = names.find(name => ![seen[name], changed[name]].includes(num.values[name]));
 		if (lost) {
 			seen[lost] = num.values[lost];
-			const value = textOf(seen[lost]) || t('none');
+			const value = textOf(seen[lost]) || t('(empty)');
 			throw new Problem(
 				t(
 					'Somebody else has changed this to “{value}” meanwhile. Save again to replace it.',
@@ -215,11 +215,11 @@ function curl({ number, etag }, changed) {
 function preview(num, changed, isOpen) {
 	const names = Object.keys(changed);
 	const fallback = name =>
-		isPublic(name, num.number) ? t('the inherited value, if any') : t('none');
+		isPublic(name, num.number) ? t('the inherited value, if any') : t('(empty)');
 	const shown = (name, value) => (name === 'inherit' ? INHERIT_CHOICES[value] : textOf(value));
 	const cut = changed.cnam?.length > 15 && changed.cnam.slice(0, 15);
 	const item = name => html`<li><span>${FORM_LABELS[name]}</span>
-		<del><bdi>${shown(name, num.values[name] || num.defaults[name] || t('none'))}</bdi></del> →
+		<del><bdi>${shown(name, num.values[name] || num.defaults[name] || t('(empty)'))}</bdi></del> →
 		<ins><bdi>${changed[name] ? shown(name, changed[name]) : fallback(name)}</bdi></ins></li>`;
 	return html`<ul>${names.map(item)}</ul>
 		<p hidden=${!cut}>${t('Many telephones show 15 letters: {name}', { name: cut })}</p>

@@ -286,7 +286,7 @@ class Screens(ConsoleTest):
         page.sees("Somebody else has changed this to “FASTER”")
         self.assertIn("gw.first", self.answer("12015550123", "NAPTR"))
         page.press("Save 2 changes")
-        page.sees("FASTER → CHEN & SONS", "none → sip:desk@pbx.example")
+        page.sees("FASTER → CHEN & SONS", "(empty) → sip:desk@pbx.example")
         # the command for curl does what the button would do
         page.press("Restore")
         page.fill(coordinates="-33.9, 151.2", assignee="O'Neil")
@@ -304,7 +304,7 @@ class Screens(ConsoleTest):
         page.press("Cancel", "+1 201 555*")
         page.fill(otc="1234")
         page.press("Save 1 change")
-        self.screen("number-block", "none → 1234", "All but ")
+        self.screen("number-block", "(empty) → 1234", "All but ")
         page.open("numbers/+16095550001")
         self.screen("number-foreign", "Harbour Mobile 5678 holds it")
 
@@ -574,7 +574,7 @@ class Screens(ConsoleTest):
         page.press("Changes")
         page.fill(q="admin.9031")
         page.press("Show")
-        self.screen("changes", "Allocated by Quick VoIP", "none → YOUR BANK", "admin.9031 r1")
+        self.screen("changes", "Allocated by Quick VoIP", "(empty) → YOUR BANK", "admin.9031 r1")
         page.press("Undo all of them", "Undo")
         page.sees("4 changes undone")
         self.assertNotIn("ocn=9031", self.answer("12015567000"))
@@ -611,7 +611,7 @@ class Screens(ConsoleTest):
         page.press("+420 222 330 009")
         page.fill(cnam="NOVAK", assignee="Novák")
         page.press("Save 2 changes")
-        page.sees("none → Novák")
+        page.sees("(empty) → Novák")
         # tiles come from the named server only
         page.fill(coordinates="40.8615, -73.9882")
         page.until("a tile", "!!document.querySelector("

@@ -163,7 +163,7 @@ class Daily(ConsoleTest):
         page.press("New holder 1")
         self.screen("sync", "New 1", "Removed 1", "→ The Cooperative")
         page.press("Apply 3 differences")
-        self.screen("sync-question", "Apply this plan?", "+1 908 201*")
+        self.screen("sync-question", "Apply this plan?", "Release or removal")
         self.assertIn("ocn=2207", self.answer("19082000000"))
         page.press("Apply the plan")
         page.sees("2 numbers imported, 1 removed")

@@ -54,8 +54,8 @@ class NumberPage(ConsoleTest):
         self.assertEqual([round(one) for one in position], [40, -72])
         self.screen("number-map", "It is not saved yet")
         page.press("Save 2 changes")
-        page.sees("Contact: none → +12015550199, jo@home.example",
-                  f"Coordinates: none → {position[0]}, {position[1]}")
+        page.sees("Contact: (empty) → +12015550199, jo@home.example",
+                  f"Coordinates: (empty) → {position[0]}, {position[1]}")
         saved = self.client("1510").get("/v1/numbers/+12015550120")["subscriber"]
         self.assertEqual(saved["coordinates"], position)
         self.assertCountEqual(saved["contact"], ["jo@home.example", "+12015550199"])
