@@ -22,8 +22,7 @@ outside_data_add(json_t *words, const char *word)
 static bool
 is_shown(uint16_t type)
 {
-	return type == TYPE_TXT || type == TYPE_NAPTR || type == TYPE_CERT || type == TYPE_LOC ||
-	    type == TYPE_NUMBERING;
+	return type == TYPE_TXT || type == TYPE_NAPTR || type == TYPE_CERT || type == TYPE_LOC;
 }
 
 void
@@ -46,7 +45,8 @@ outside_data_add_records(json_t *words, const struct import *import, struct blob
 	if (attribute_in(records, ATTRIBUTE_FROZEN, &text))
 		outside_data_add(words, "freeze");
 	while (rrset_next(&records, &rrset)) {
-		if (!is_shown(rrset.type))
+		/* the registry writes the private types itself */
+		if (!is_shown(rrset.type) && rrset.type < TYPE_PRIVATE_FIRST)
 			outside_data_add(words, "other records");
 	}
 }
