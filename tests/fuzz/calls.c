@@ -67,13 +67,14 @@ static const struct {
 	{ "utc_offset", "-12:00|+05:30|+14:00" },
 	{ "digits", "11|11|1-15|3-11|4|5-15|6-7|15" },
 	{ "count size limit ttl hours wait slot made_s block_digits aging_days consent_hours "
-	  "quota_percent pin_attempts_per_day pending_limit",
+	  "quota_percent pin_attempts_per_day pending_limit max_affected",
 	    "=0|=1|=1|=2|=7|=10|=15|=100" },
 	{ "dry_run force take_over keep_going assignments allocations brief last open frozen "
 	  "relabel sheet unused learner columns table port",
 	    "=true|=true|=false" },
 	{ "cursor", "$next|$next|1|120|1201556-|999999999999999|0-0|9-1" },
 	{ "id action_id", "$id|$action_id" },
+	{ "confirm", "$plan_id" },
 	{ "code token secret", "$code|$code|$token|$secret" },
 	{ "country", "1|US|49|IT|RU" },
 	{ "q field pattern", "cnam|cnam=a|a|*00|555?1" },

@@ -20,7 +20,7 @@
 #include "api/routes.h"
 
 #define CALLERS "oarcdlsntOARCDLSNT"
-#define VARIABLES "secret", "token", "action_id", "id", "next", "code", "a@b.example"
+#define VARIABLES "secret", "token", "action_id", "plan_id", "id", "next", "code", "a@b.example"
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 
 /* Find the route of "METHOD TARGET ...". @return NULL: there is none. */

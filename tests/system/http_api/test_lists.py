@@ -115,9 +115,8 @@ class Shortcuts(Registry):
 
         def released_after(*ranges):
             rows = "".join(f"+1201400{a:04},+1201400{b:04},1510\n" for a, b in ranges)
-            self.assertTrue(boss.ok("POST", "/v1/imports?sync=parts&force=true",
-                                    "block_first,block_last,ocn\n"
-                                    + rows, {"Content-Type": "text/csv"})[-1]["ok"])
+            self.assertTrue(boss.load("sync=parts", "block_first,block_last,ocn\n" + rows,
+                                      confirms=True)[-1]["ok"])
             return [n for n in (1, 7000, 7001)
                     if "last_released" in boss.get(f"/v1/numbers/+1201400{n:04}")]
         released_after((0, 9999))

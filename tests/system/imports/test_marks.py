@@ -73,16 +73,6 @@ class Marks(lists.Lists):
         self.port("1000", "B", "C")
         self.edit(self.c, "1000", lrn="D104")
 
-    def test_a_sheet_changes_no_marked_value_and_marks_none(self):
-        self.sync("plan", "1*,A 2*,C")
-        self.sync("ports", "1000,C,,D101")
-        self.send("1000,C,@sheet,D102 2*,C,@sheet", "sheet=true&force=true",
-                  "number,ocn,route,lrn", ok=False)
-        self.assertIn(("1000", "kept"), self.said("difference"))
-        self.sync("plan", "1*,A 2*,C")
-        self.sync("ports", "1000,C,,D101")
-        self.expect(_1000="C sheet D101", _2000="C sheet")
-
     def test_an_ended_list_belongs_to_its_carriers(self):
         name = f"ports{self.prefix}"
         self.sync("plan", "1*,A,@list")
@@ -109,7 +99,6 @@ class Marks(lists.Lists):
         for words in (), ("--undo",):
             self.assertIn("nothing comes from a list 'typo'",
                           self.registrar.ctl("sync", "end", "typo", *words, expect=1).stderr)
-        self.assertEqual(self.boss.call("PUT", "/v1/lists/sheet-a/end").status, 400)
         self.send("1*,A", "", "number,ocn")
         self.sync("plan", "1*,A,@list")  # only the entry is in the list
         self.assertEqual(self.refusal(self.a, "1*", route=None), "listed")

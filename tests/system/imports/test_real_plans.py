@@ -71,6 +71,11 @@ def sync(registrar, plan, *options, expect=0):
                          *options, input=plan, encoding="utf-8", expect=expect)
 
 
+def confirmed_sync(registrar, plan):
+    """The lines of the answer."""
+    return api.operator(registrar).load("sync=plan", plan, confirms=True)
+
+
 @fixture.slow
 class RealPlans(unittest.TestCase):
     def setUp(self):
@@ -151,10 +156,10 @@ class RealPlans(unittest.TestCase):
     def sync_while_asking(self, registrar, plan, numbers):
         """None of the numbers may be without a holder at any time."""
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            running = pool.submit(sync, registrar, plan, "--force")
+            running = pool.submit(confirmed_sync, registrar, plan)
             while not running.done():
                 self.assertEqual(set(holders(registrar, numbers)), set(numbers))
-            running.result()
+            self.assertTrue(running.result()[-1]["ok"], running.result()[-10:])
 
     def follow(self, form):
         """Each version of a list gives the holders that it gives alone, except
@@ -220,10 +225,11 @@ class RealPlans(unittest.TestCase):
             go_to(day)
             registrar.start()
             plan = convert("us", files[max(one for one in files if one <= day)]).stdout
-            done = sync(registrar, plan, "--force")  # the excerpts are mostly changes
+            lines = confirmed_sync(registrar, plan)  # the excerpts are mostly changes
+            self.assertTrue(lines[-1]["ok"], lines)
             found = holders(registrar, [f"1{code}0123" for code in codes])
             self.assertEqual({code: found.get(f"1{code}0123") for code in codes}, codes,
-                             f"{day}: {done.stderr}")
+                             f"{day}: {lines}")
             sync(registrar, plan, "--dry-run")
 
     def test_half_a_file_is_refused(self):
@@ -236,7 +242,7 @@ class RealPlans(unittest.TestCase):
         half.write_bytes(published[:middle - 1])  # inside a tax number
         self.assertEqual(convert("ru", half, expect=1).stdout, "")
         half.write_bytes(published[:middle + 1])  # between two rows
-        self.assertIn("--force",
+        self.assertIn("[unconfirmed]",
                       sync(registrar, self.plan(half), expect=1).stderr)
-        sync(registrar, plan[:len(plan) // 2].rstrip("\n"), "--force", expect=1)
+        self.assertFalse(confirmed_sync(registrar, plan[:len(plan) // 2].rstrip("\n"))[-1]["ok"])
         sync(registrar, plan, "--dry-run")  # nothing has changed

@@ -107,9 +107,9 @@ class StaleFiles(Story):
     def test_edits_in_between_do_not_prevent_it(self):
         self.sync("ports", STALE)
         self.edit(self.b, "1000", route=route("meanwhile"), cnam="MEANWHILE")
-        self.send("1001,A,@sheet", "sheet=true&force=true", "number,ocn,route")
+        self.send("1001,A,@import", "", "number,ocn,route")
         self.sync("ports", STALE.replace("D201", "D203"))
-        self.expect(_1000="B meanwhile D203", _1001="A sheet")
+        self.expect(_1000="B meanwhile D203", _1001="A import")
         self.sync("ports", RIGHT)
         self.expect_healed()
         self.assertNotIn("cnam", self.show("1000")["properties"])
@@ -152,7 +152,7 @@ class StaleFiles(Story):
         self.send("1100..1299,A,@own", "assignments=true", "number,ocn,route")
         self.sync("ports", RIGHT + " 1100..1299,B")
         self.send(RIGHT, f"sync=ports{self.prefix}", "number,ocn,route,lrn", ok=False)
-        self.assertEqual(self.said("error"), [("", "sync-loss")])
+        self.assertEqual(self.said("error"), [("", "unconfirmed")])
         self.expect(_1100="B")
 
     def test_an_undo_of_the_second_sync_takes_back_its_undos(self):

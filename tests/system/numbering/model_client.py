@@ -140,8 +140,9 @@ class Client:
         self.actions.append(result.action)
         return result
 
-    def call(self, step, is_dry_run=False):
+    def call(self, step, is_dry_run=False, confirmation=""):
         method, path, body = step.call()
+        path += confirmation
         fields = [f"Idempotency-Key: {len(self.actions)}"]
         if step.actor == SUBSCRIBER:
             login = self.fetch("/v1/login", SUBSCRIBER, "POST", {"number": "+" + step.selector, "pin": step.pin})
@@ -154,6 +155,8 @@ class Client:
         assert status < 500 and "not-a-number" not in text, text
         if "ndjson" in headers["content-type"]:
             said = [json.loads(line) for line in text.splitlines()]
+            if not confirmation and (confirmation := api.confirmation(said)):
+                return self.call(step, is_dry_run, confirmation)
             last, warnings = said[-1], [line for line in said if line["type"] == "warning"]
         else:
             last = said = json.loads(text)

@@ -60,7 +60,7 @@ class Sync(Step):
     take_over: bool = False
 
     def call(self):
-        query = f"sync={self.list}&force=true" + "&take_over=true" * self.take_over
+        query = f"sync={self.list}" + "&take_over=true" * self.take_over
         return "POST", "/v1/imports?" + query, csv_of(self.rows)
 
     @property

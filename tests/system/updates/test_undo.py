@@ -127,8 +127,8 @@ class Undo(unittest.TestCase):
     def test_a_wrong_plan_is_taken_back_with_all_values(self):
         """It transfers, splits, joins and withdraws blocks."""
         def sync(*rows):
-            return self.registrar.ctl("import", "-", "--format", "csv", "--sync", "plan", "--force",
-                                      input="\n".join(("number,ocn", *rows, "")))
+            return self.registrar.ctl("import", "-", "--format", "csv", "--sync", "plan", "--max-affected",
+                                      50000, input="\n".join(("number,ocn", *rows, "")))
 
         blocks = ["1204551*", "1204552*", "12045530*", "1204554*"]
         sync(*(block + ",1510" for block in blocks))

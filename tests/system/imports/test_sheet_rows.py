@@ -1,0 +1,309 @@
+"""What a sheet does when rows go and come, and what it will not do unattended: remove outside
+data, which no row could restore."""
+
+from fixtures import sheets
+from fixtures.sheets import NOTHING
+
+ANN, BOB = "+12015550100", "+12015550102"
+BLOCK = "+1201555*"  # has them
+OTHER = "+12125550100"
+HEAD = "number,route"
+STAYS = "+13125550100,"  # a file needs a row
+BLOCK_ROW = f"{BLOCK},sip:x@block"
+BACKUP = '200 10 "u" "E2U+sip" "!^.*$!sip:x@backup!" .'
+
+
+class RowsThatGo(sheets.Registry):
+    def test_a_number_is_released_and_ages(self):
+        self.apply(HEAD, STAYS, f"{ANN},sip:x@ann")
+        self.assertEqual(self.unattended(HEAD, STAYS).plan, [(ANN, "removed")])
+        self.assertEqual((self.status(ANN), self.served(ANN)), ("aging", NOTHING))
+
+    def test_a_number_inside_a_blocks_row_follows_the_block_at_once(self):
+        """Its row may have been a typing error for a number that works."""
+        self.apply(HEAD, BLOCK_ROW, f"{ANN},sip:x@typo")
+        self.unattended(HEAD, BLOCK_ROW)
+        self.assertEqual((self.status(ANN), self.served(ANN)), ("allocated", ("A", "block", "")))
+
+    def test_a_number_follows_a_synced_block_whose_missing_row_counts_as_empty(self):
+        self.load("number,ocn,route", f"{BLOCK},A,sip:x@list", sync="plan")
+        self.apply(HEAD, STAYS, f"{ANN},sip:x@typo", f"{BOB},")
+        self.ctl("release", BOB)
+        self.unattended(HEAD, STAYS)
+        self.assertEqual(self.served(ANN), ("A", "list", ""))
+        self.assertEqual(self.objected(HEAD, STAYS, f"{BOB},").objections, [BOB])
+
+    def test_a_number_follows_a_block_that_the_same_file_adds(self):
+        self.apply(HEAD, f"{ANN},sip:x@ann")
+        self.unattended(HEAD, BLOCK_ROW)
+        self.assertEqual(self.served(ANN), ("A", "block", ""))
+
+    def test_a_number_with_outside_data_ages_even_inside_a_blocks_row(self):
+        self.apply(HEAD, BLOCK_ROW, f"{ANN},sip:x@ann")
+        self.ctl("set", ANN, "zip=07605")
+        self.apply(HEAD, BLOCK_ROW)
+        self.assertEqual((self.status(ANN), self.served(ANN)), ("aging", NOTHING))
+
+    def test_an_allocation_is_withdrawn_and_ages(self):
+        self.apply(HEAD, STAYS, BLOCK_ROW)
+        self.unattended(HEAD, STAYS)
+        self.assertEqual((self.status(ANN), self.served(ANN)), ("aging", NOTHING))
+
+    def test_an_entry_is_deleted(self):
+        self.apply(HEAD, BLOCK_ROW, "+120155501*,sip:x@pbx")
+        self.assertEqual(self.unattended(HEAD, BLOCK_ROW).plan, [("+120155501*", "removed")])
+        self.assertEqual(self.served(ANN), ("A", "block", ""))
+
+    def test_a_number_that_outlives_its_block_is_not_ported(self):
+        for rows in [BLOCK_ROW, f"{ANN},"], [f"{ANN},", f"{BOB},"]:
+            self.apply(HEAD, BLOCK_ROW)
+            self.apply(HEAD, *rows)
+            self.apply(HEAD, f"{ANN},", f"{BOB},")
+            self.assertNotIn("+", self.ctl("ported").stdout)
+            self.assertEqual(self.served(ANN), ("A", "", ""))
+
+    def test_a_range_that_grows_splits_and_shrinks_has_the_route_of_its_row(self):
+        for host, ranges in (("a", [(10, 14)]), ("b", [(10, 19)]), ("c", [(10, 12), (13, 29)]),
+                             ("d", [(11, 20)]), ("e", [(0, 99)])):
+            self.apply("block_first,block_last,route", *(
+                f"+120155501{first:02},+120155501{last:02},sip:x@{host}" for first, last in ranges))
+            self.assertEqual(
+                [self.served(f"+120155501{n:02}")[1] for n in range(31)],
+                [host * (ranges[0][0] <= n <= ranges[-1][1]) for n in range(31)])
+
+    def test_an_undo_gives_a_number_the_route_of_its_old_block(self):
+        self.apply(HEAD, "+120155501*,sip:x@right", "+12015550115,")
+        self.undo(self.apply(HEAD, "+1201555011*,sip:x@wrong"))
+        self.assertEqual(self.served("+12015550115"), ("A", "right", ""))
+
+
+class RowsThatCome(sheets.Registry):
+    def setUp(self):
+        super().setUp()
+        self.apply(HEAD, STAYS, f"{ANN},sip:x@ann")
+        self.boss.ok("PATCH", f"/v1/numbers/{ANN}", {
+            "properties": {"cnam": "ANN", "naptr": [BACKUP]}, "subscriber": {"zip": "07605"},
+            "pin": "tulip-4938"})
+        self.before = self.private()
+
+    def private(self):
+        shown = self.show(ANN)
+        return shown["has_pin"], shown["subscriber"], shown["properties"].get("naptr")
+
+    def test_an_aging_number_is_erased_and_added_as_new(self):
+        self.apply(HEAD, STAYS)
+        done = self.objected(HEAD, STAYS, f"{ANN},sip:x@next")
+        self.assertCountEqual(done.losses[ANN], ["PIN", "cnam", "naptr", "zip"])
+        self.assertIn("reinstate", str(done))
+        self.assertEqual(self.apply(HEAD, STAYS, f"{ANN},sip:x@next").plan, [(ANN, "added")])
+        self.assertEqual((self.served(ANN), self.private()), (("A", "next", ""), (False, {}, None)))
+
+    def test_an_aging_block_is_erased_and_added_as_new(self):
+        self.apply("number,route,cnam", "+1201556*,sip:x@old,OLD", "+120155601*,sip:x@pbx,PBX",
+                   "+120155602*,sip:x@pbx,")
+        self.ctl("release", "+1201556*", "--force")
+        done = self.apply(HEAD, "+1201556*,sip:x@new", "+120155601*,sip:x@pbx")
+        self.assertEqual(done.losses, {"+1201556*": ["cnam"], "+120155601*": ["cnam"]})
+        self.assertEqual([self.served(f"+12015560{n}00") for n in "012"],
+                         [("A", "new", ""), ("A", "pbx", ""), ("A", "new", "")])
+
+    def test_an_undo_or_a_reinstatement_before_the_row_keeps_the_subscriber(self):
+        for bring_back in self.undo, lambda _: self.ctl("reinstate", ANN):
+            bring_back(self.apply(HEAD, STAYS))
+            self.assertEqual(self.apply(HEAD, STAYS, f"{ANN},sip:x@ann").plan, [])
+            self.assertEqual(self.private(), self.before)
+
+    def test_no_undo_restores_an_erased_pin(self):
+        self.apply(HEAD, STAYS)
+        self.undo(self.apply(HEAD, STAYS, f"{ANN},sip:x@next"))
+        self.ctl("reinstate", ANN)
+        self.assertFalse(self.show(ANN)["has_pin"])
+
+    def test_an_edited_row_is_the_same_subscriber(self):
+        self.unattended("number,assignee", STAYS, f"{ANN},Somebody Else")
+        self.assertTrue(self.show(ANN)["has_pin"])
+
+    def test_a_release_before_the_edit_makes_a_new_subscriber(self):
+        self.ctl("release", ANN)
+        self.apply(HEAD, STAYS, f"{ANN},sip:x@next")
+        self.assertEqual(self.private(), (False, {}, None))
+
+    def test_a_blocks_row_lets_a_released_number_age(self):
+        self.ctl("release", ANN)
+        self.unattended(HEAD, STAYS, BLOCK_ROW)
+        self.ctl("allocate", BOB)
+        self.ctl("release", BOB)
+        self.assertEqual(self.apply(HEAD, STAYS, BLOCK_ROW).plan, [])
+        self.assertEqual([self.status(ANN), self.status(BOB)], ["aging", "aging"])
+
+    def test_a_blocks_row_ends_the_aging_of_blocks_and_of_undone_numbers(self):
+        self.apply(HEAD, STAYS, "+120155502*,sip:x@old")
+        self.apply(HEAD, STAYS)
+        self.undo(self.apply(HEAD, STAYS, f"{BOB},sip:x@typo"))
+        self.assertEqual({self.status(BOB), self.status("+12015550200")}, {"aging"})
+        self.unattended(HEAD, STAYS, BLOCK_ROW)
+        self.assertEqual({self.served(BOB), self.served("+12015550200")}, {("A", "block", "")})
+
+    def test_a_row_that_ends_the_aging_inside_a_blocks_row_is_an_objection(self):
+        """Without the row, the number would follow its block, and not age again."""
+        self.apply(HEAD, BLOCK_ROW, f"{BOB},", f"{OTHER},")
+        self.ctl("release", BOB, OTHER)
+        self.assertEqual(self.objected(HEAD, BLOCK_ROW, f"{BOB},", f"{OTHER},").objections, [BOB])
+        self.unattended(HEAD, BLOCK_ROW, f"{OTHER},")
+
+
+class Extensions(sheets.Registry):
+    country = "DE"
+    HEAD = "number,route,digits"
+    STAYS = "+49897654321,,"
+    MAIN, FAX = "+493023456", "+49302345699"
+    MAIN_ROW, FAX_ROW = f"{MAIN},sip:x@main,9-12", f"{FAX},sip:x@fax,"
+
+    def rows(self, *rows):
+        return self.HEAD, self.STAYS, *rows
+
+    def hosts(self):
+        return [self.served(number)[1] for number in (self.MAIN, self.FAX)]
+
+    def test_an_extension_without_a_row_is_deleted_whoever_made_it(self):
+        self.apply(*self.rows(self.MAIN_ROW, self.FAX_ROW, f"{self.MAIN}1*,sip:x@sales,"))
+        self.ctl("set", f"{self.MAIN}88", "route=sip:x@desk")
+        self.unattended(*self.rows(self.MAIN_ROW))
+        self.assertEqual({self.served(self.MAIN + more)[1] for more in ("99", "12", "88")}, {"main"})
+
+    def test_an_extension_without_values_has_a_row_in_the_export(self):
+        self.apply(*self.rows(self.MAIN_ROW, f"{self.FAX},,", f"{self.MAIN}1*,,"))
+        self.assertIn(self.FAX, self.exported())
+        self.assertEqual(self.apply(*self.export()).plan, [])
+        self.assertEqual(self.load(*self.export()).result["slot"], 0)
+
+    def test_extensions_do_not_return_with_the_row_of_their_number(self):
+        self.apply(*self.rows(self.MAIN_ROW, self.FAX_ROW))
+        self.ctl("release", self.MAIN)
+        self.apply(*self.rows(self.MAIN_ROW))
+        self.assertEqual(self.hosts(), ["main", "main"])
+
+    def test_a_missing_or_extra_digit_is_corrected_without_aging(self):
+        for typo in self.MAIN[:-1], self.MAIN + "6":
+            self.apply(*self.rows(f"{typo},sip:x@typo,"))
+            right = self.rows(f"{self.MAIN},sip:x@main,")
+            self.assertEqual(self.objected(*right).objections, [typo])
+            self.apply(*right)
+            self.assertEqual((self.served(self.MAIN)[1], self.served(typo)), ("main", NOTHING))
+            self.assertNotEqual(self.status(typo), "aging")
+
+    def test_a_number_becomes_an_extension_and_a_number_again(self):
+        self.apply(*self.rows(self.FAX_ROW))
+        for rows, erased, kind, hosts in (
+                ([self.MAIN_ROW, self.FAX_ROW], self.FAX, "extension", ["main", "fax"]),
+                ([self.FAX_ROW], self.MAIN, "assignment", ["", "fax"])):
+            self.assertEqual(self.objected(*self.rows(*rows)).objections, [erased])
+            self.apply(*self.rows(*rows))
+            self.assertEqual((self.show(self.FAX)["kind"], self.hosts()), (kind, hosts))
+
+    def test_an_undo_restores_a_number_that_a_longer_or_shorter_one_has_replaced(self):
+        self.apply(*self.rows(self.MAIN_ROW, self.FAX_ROW))
+        for row in f"{self.MAIN}6,sip:x@typo,10-12", f"{self.MAIN[:-1]},sip:x@typo,8-12", self.FAX_ROW:
+            self.undo(self.apply(*self.rows(row)))
+            self.assertEqual(self.hosts(), ["main", "fax"], row)
+
+    def test_lengths_without_a_column_are_outside_data(self):
+        self.apply(*self.rows(self.MAIN_ROW))
+        self.assertEqual(self.objected("number,route", self.STAYS[:-1]).losses, {self.MAIN: ["digits"]})
+        self.unattended(*self.rows())
+
+    def test_lengths_that_an_empty_cell_would_remove_are_an_objection(self):
+        self.apply(*self.rows(self.MAIN_ROW))
+        self.assertEqual(self.objected(*self.rows(f"{self.MAIN},sip:x@main,")).objections, [self.MAIN])
+        self.unattended(*self.rows(f"{self.MAIN},sip:x@main,9"))
+
+    def test_an_extension_has_outside_data_of_its_own(self):
+        self.apply(*self.rows(self.MAIN_ROW, self.FAX_ROW))
+        self.ctl("set", self.FAX, "cnam=FAX")
+        for rows in [self.MAIN_ROW], []:
+            self.assertEqual(self.objected(*self.rows(*rows)).losses, {self.FAX: ["cnam"]})
+
+
+class OutsideData(sheets.Registry):
+    def setUp(self):
+        super().setUp()
+        self.other = self.carrier("B")
+        self.apply(HEAD, STAYS, f"{ANN},sip:x@ann")
+
+    def edit(self, number=ANN, **members):
+        self.boss.ok("PATCH", f"/v1/numbers/{number}", members)
+
+    def expect(self, losses, *rows):
+        """Without their rows, these names lose these things, but only after a confirmation."""
+        done = self.objected(HEAD, STAYS, *rows)
+        self.assertEqual((done.losses, done.objections), (losses, list(losses)))
+        self.assertEqual(self.apply(HEAD, STAYS, *rows).losses, losses)
+
+    def test_a_value_without_a_column(self):
+        self.edit(properties={"x-desk": "7"})
+        self.expect({ANN: ["x-desk"]})
+
+    def test_subscriber_data_without_a_column(self):
+        self.edit(subscriber={"zip": "07605"})
+        self.expect({ANN: ["zip"]})
+
+    def test_values_with_a_column_are_not_outside_data(self):
+        self.edit(properties={"x-desk": "7"}, subscriber={"zip": "07605"})
+        self.unattended(HEAD + ",x-desk,zip", STAYS + ",,")
+
+    def test_the_value_of_a_block_or_entry_without_a_column(self):
+        self.apply("number,cnam", STAYS, f"{ANN},", "+1201556*,BLOCK", "+120155601*,PBX")
+        self.expect({"+120155601*": ["cnam"]}, f"{ANN},sip:x@ann", "+1201556*,")
+        self.expect({"+1201556*": ["cnam"]}, f"{ANN},sip:x@ann")
+
+    def test_a_pin(self):
+        self.edit(pin="tulip-4938")
+        self.expect({ANN: ["PIN"]})
+
+    def test_a_port_code(self):
+        self.ctl("port-code", ANN, "--for", "B")
+        self.expect({ANN: ["port code"]})
+
+    def test_a_lock(self):
+        self.edit(locks={"port": True})
+        self.expect({ANN: ["lock"]})
+
+    def test_a_freeze(self):
+        self.edit(frozen=True)
+        self.expect({ANN: ["freeze"]})
+
+    def test_an_open_order(self):
+        self.other.ok("POST", "/v1/ports", {"numbers": [ANN]})
+        self.expect({ANN: ["port order"]})
+
+    def test_the_port_that_brought_a_number(self):
+        self.load("number,ocn", f"{OTHER},B", "+1212556*,B")
+        self.ctl("port", OTHER, "+12125560100", "--from", "B", "--to", "A")
+        self.expect({OTHER: ["port"], "+12125560100": ["port"]}, f"{ANN},sip:x@ann")
+
+    def test_the_transfer_that_brought_a_block(self):
+        self.load("number,ocn", "+1212*,B", "+1212556*,B")
+        self.ctl("transfer", "+1212556*", "--from", "B", "--to", "A")
+        self.expect({"+1212556*": ["transfer"]}, f"{ANN},sip:x@ann")
+
+    def test_an_entry_from_outside_the_carriers_blocks_that_a_new_block_would_enclose(self):
+        """Without the block's row, the right file would withdraw the block with its entries."""
+        self.apply(HEAD, STAYS, BLOCK_ROW, f"{ANN},")
+        self.ctl("release", BLOCK, "--force")
+        for rows in [f"{BLOCK},sip:x@typo"], [BLOCK_ROW], ["+120155*,"], ["+120155*,", BLOCK_ROW]:
+            self.objected(HEAD, STAYS, f"{ANN},", *rows)
+
+    def test_a_backup_route_goes_with_an_emptied_route(self):
+        self.edit(properties={"naptr": [BACKUP]})
+        self.expect({ANN: ["naptr"]}, f"{ANN},")
+        self.assertEqual(self.served(ANN), ("A", "", ""))
+
+    def test_the_change_of_a_frozen_name_is_an_objection(self):
+        self.apply(HEAD, BLOCK_ROW, f"{ANN},sip:x@ann")
+        for name in ANN, BLOCK:
+            self.edit(name, frozen=True)
+        self.unattended(HEAD, BLOCK_ROW, f"{ANN},sip:x@ann", STAYS)
+        rows = HEAD, f"{BLOCK},sip:x@new", f"{ANN},sip:x@new", STAYS
+        self.assertCountEqual(self.objected(*rows).objections, [BLOCK, ANN])
+        self.apply(*rows)
+        self.assertEqual((self.served(ANN)[1], self.show(ANN)["frozen"]), ("new", True))
