@@ -143,7 +143,7 @@ class Client:
     def call(self, step, is_dry_run=False, confirmation=""):
         method, path, body = step.call()
         path += confirmation
-        fields = [f"Idempotency-Key: {len(self.actions)}"]
+        fields = [f"Idempotency-Key: {len(self.actions)}{confirmation[-16:]}"]
         if step.actor == SUBSCRIBER:
             login = self.fetch("/v1/login", SUBSCRIBER, "POST", {"number": "+" + step.selector, "pin": step.pin})
             fields.append("Authorization: Bearer " + json.loads(login[2])["token"])
