@@ -7,7 +7,7 @@
  *	      cnam: "ACME" -> (empty)
  *	  - +12015550102  release: it gets no more calls
  *	      loses: PIN
- *	      objection: never applied without a confirmation
+ *	      objection: no row could restore what it loses
  *
  *	Plan: 10 to add, 1 to change, 1 to remove. It affects 2 numbers.
  *
@@ -146,9 +146,9 @@ import_plan_add(struct import_plan *plan, const json_t *line)
 	}
 	if (n_losses > 0)
 		putc('\n', to->out);
-	if (rest_flag(line, "is_objection")) {
-		terminal_put(
-		    to, STYLE_LOSS, INDENT "objection: never applied without a confirmation");
+	if (rest_text(line, "objection")[0] != '\0') {
+		terminal_put(to, STYLE_LOSS, INDENT "objection: ");
+		terminal_put(to, STYLE_LOSS, rest_text(line, "objection"));
 		putc('\n', to->out);
 	}
 }

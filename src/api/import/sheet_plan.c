@@ -124,12 +124,19 @@ was_vacant(struct planner *planner, struct subject subject)
 {
 	const struct number_state before = image_states_find(&planner->published, subject);
 	const struct owner top = numbers_owner(subject.tn, false);
+	const struct image_version *version = planner->sandbox.base;
 	struct owner inside;
+	struct node number;
 
-	return before.holder.len == 0 && before.status != NUMBER_AGING && !before.has_route &&
-	    !(subject.is_block &&
-		image_next_below(
-		    planner->sandbox.base, owner_blob(&top), (struct blob){ .len = 0 }, &inside));
+	/* a block of one number is too long to have a holder, but it has an allocation */
+	if (before.holder.len > 0 || before.allocation.is_block || before.status == NUMBER_AGING ||
+	    before.has_route)
+		return false;
+	if (!subject.is_block)
+		return true;
+	image_get(version, owner_blob(&top), &planner->arena, &number);
+	return number.rrsets.len == 0 &&
+	    !image_next_below(version, owner_blob(&top), (struct blob){ .len = 0 }, &inside);
 }
 
 /* Count the numbers of a line, after its step. */
@@ -160,27 +167,32 @@ was_frozen(struct planner *planner, struct subject subject)
 	    attribute_in(answer.inherited, ATTRIBUTE_FROZEN, &value);
 }
 
-/* Object to a line that the right file could not repair. @return whether this is one. */
+/* Whether a row changes what an empty cell would leave as it is. */
 static bool
-object_to(struct planner *planner, struct subject subject, const struct plan_line *line)
+changes_setting(const struct import *import, struct subject subject, const json_t *changes)
 {
-	struct guard *guard = &planner->import->guard;
-	char number[SUBJECT_TEXT];
-	struct reason words = { "" };
+	if (subject.is_block)
+		return json_is_string(json_array_get(json_object_get(changes, "digits"), 0));
+	return json_object_get(changes, "inherit") != NULL ||
+	    (json_object_get(changes, "origin") != NULL &&
+		csv_has_column(&import->csv, CSV_ORIGIN));
+}
 
-	for (size_t i = 0; i < json_array_size(line->loses); i++) {
-		const struct reason before = words;
-		reason_set(&words, "%.200s%s%.100s", before.text, i > 0 ? ", " : "",
-		    json_string_value(json_array_get(line->loses, i)));
-	}
-	subject_format(number, subject);
+/* Find out why the right file could not repair a line. @return false if it could. */
+static bool
+find_objection(struct reason *out, struct planner *planner, struct subject subject,
+    const struct plan_line *line, const json_t *changes)
+{
 	if (line->objection != NULL)
-		guard_object(guard, "%s %s", number, line->objection);
-	else if (words.text[0] != '\0')
-		guard_object(
-		    guard, "%s would lose what no row could restore (%s)", number, words.text);
+		reason_set(out, "%s", line->objection);
+	else if (json_array_size(line->loses) > 0)
+		reason_set(out, "no row could restore what it loses");
+	else if (line->effect == EFFECT_CHANGE && line->text == NULL &&
+	    changes_setting(planner->import, subject, changes))
+		reason_set(out, "an empty cell would not restore its %s",
+		    subject.is_block ? "digits" : "inherit or origin");
 	else if (was_frozen(planner, subject))
-		guard_object(guard, "%s is frozen", number);
+		reason_set(out, "it is frozen");
 	else
 		return false;
 	return true;
@@ -198,6 +210,8 @@ add_line(
 	const struct subject subject = { class.tn, class.kind != NAME_NUMBER };
 	const enum effect effect = line->effect == EFFECT_PORT ? EFFECT_CHANGE : line->effect;
 	const char *text = line->text;
+	char number[SUBJECT_TEXT];
+	struct reason objection;
 
 	if (text == NULL)
 		text = effect == EFFECT_ADD ? "add" : "change";
@@ -207,8 +221,11 @@ add_line(
 	    "{ss ss so}", "code", import_effect_code(effect), "detail", text, "changes", changes);
 	if (json_array_size(line->loses) > 0)
 		json_object_set(members, "loses", line->loses);
-	if (object_to(planner, subject, line))
-		json_object_set_new(members, "is_objection", json_true());
+	if (find_objection(&objection, planner, subject, line, changes)) {
+		json_object_set_new(members, "objection", json_string(objection.text));
+		guard_object(&planner->import->guard, "%s: %.300s", subject_format(number, subject),
+		    objection.text);
+	}
 	append(plan, subject, step->at, members, count_affected(planner, subject, effect));
 	planner->import->planned[effect]++;
 	planner_add(planner, step, line->effect);

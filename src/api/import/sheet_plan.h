@@ -25,7 +25,7 @@ struct plan_line {
 	enum effect effect;
 	const char *text;      /* the action; NULL: it only adds the name, or changes its values */
 	json_t *loses;         /* see outside_data.h; may be NULL; consumed */
-	const char *objection; /* another reason for one, such as "would be taken over"; or NULL */
+	const char *objection; /* a reason for one other than `loses`, or NULL */
 };
 
 /* Rehearse a step. If it is accepted and changes anything, add it to the plan. */
