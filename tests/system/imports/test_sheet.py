@@ -97,6 +97,10 @@ class Ownership(sheets.Registry):
         self.refused("number,ocn", f"{BOB},B", f"{EVE},LOCAL", ocn=None)
         self.refused("number,ocn", f"{ANN},LOCAL", ocn="B")
 
+    def test_a_mistyped_carrier_is_not_created_unasked(self):
+        self.apply("number", "+12015550100")
+        self.assertEqual(self.objected("number", "+12015550100", ocn="AA").kept, ["+12015550100"])
+
     def test_a_sheet_leaves_no_list_behind(self):
         self.apply("number,route", f"{BLOCK},sip:x@a", f"{ANN},sip:x@a")
         self.assertNotIn("list=", self.ctl("export", "--format", "zone").stdout)

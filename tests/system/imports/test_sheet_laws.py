@@ -156,10 +156,8 @@ class Laws(sheets.Registry):
         self.reached.update(["edit", *ways, *["unattended edit"] * (done.affected == 0)])
         if before and done.result["slot"] and not done.losses:
             self.tell("undo")
-            self.undo(done, "force=true")  # it may withdraw a block that routes calls
-            # the entry of an undone block stays for the numbers that remain inside it
-            if not any(code == "added" and "*" in name for name, code in done.plan):
-                self.assert_same(before, self.answers())
+            self.undo(done)
+            self.assert_same(before, self.answers())
             self.reached["undo"] += 1
             self.follow()
         else:

@@ -71,6 +71,30 @@ class RowsThatGo(sheets.Registry):
                 [self.served(f"+120155501{n:02}")[1] for n in range(31)],
                 [host * (ranges[0][0] <= n <= ranges[-1][1]) for n in range(31)])
 
+    def test_a_number_ages_with_its_block_and_returns_with_it(self):
+        """So the right file needs no confirmation after a truncated one."""
+        rows = HEAD, STAYS, BLOCK_ROW, f"{ANN},sip:x@ann"
+        self.apply(*rows)
+        self.unattended(HEAD, STAYS)
+        self.assertEqual((self.status(ANN), self.served(ANN)), ("aging", NOTHING))
+        self.unattended(*rows)
+        self.assertEqual([self.served(number)[1] for number in (ANN, BOB)], ["ann", "block"])
+
+    def test_the_edges_of_a_range_are_entries_in_an_own_block_and_not_vacant(self):
+        head, edges = "number,block_first,block_last,route", f",{ANN},{BOB},sip:x@pbx"
+        self.load("number,ocn,route", f"{BLOCK},A,sip:x@list", sync="plan")
+        self.assertEqual(self.unconfirmed(head, edges).affected, 3)
+        self.apply(head, edges)
+        self.assertEqual(self.served(BOB), ("A", "pbx", ""))
+        self.load("number,ocn,carrier,route", f"{BLOCK},B,Buyer,sip:x@buyer", sync="plan")
+        self.assertEqual(self.served(BOB), ("B", "buyer", ""))
+
+    def test_an_undo_withdraws_a_new_block_and_deletes_its_entry(self):
+        self.apply(HEAD, f"{ANN},")
+        for done in self.apply, self.load:
+            self.undo(done("number,ocn,route", f"{ANN},A,", f"{BLOCK},A,sip:x@wrong"))
+            self.assertEqual((self.served(ANN), self.served(BOB)), (("A", "", ""), NOTHING))
+
     def test_an_undo_gives_a_number_the_route_of_its_old_block(self):
         self.apply(HEAD, "+120155501*,sip:x@right", "+12015550115,")
         self.undo(self.apply(HEAD, "+1201555011*,sip:x@wrong"))
@@ -206,6 +230,22 @@ class Extensions(sheets.Registry):
         for row in f"{self.MAIN}6,sip:x@typo,10-12", f"{self.MAIN[:-1]},sip:x@typo,8-12", self.FAX_ROW:
             self.undo(self.apply(*self.rows(row)))
             self.assertEqual(self.hosts(), ["main", "fax"], row)
+
+    def test_a_length_that_its_block_does_not_allow_is_outside_data(self):
+        head, block, pbx = "number,digits", "+493055501*,11", "+4930555012,10-12"
+        self.apply(head, pbx)
+        self.apply(head, pbx, block)
+        self.assertEqual(self.objected(head, block).losses, {"+4930555012": ["digits"]})
+
+    def test_a_change_that_an_empty_cell_would_not_take_back_is_an_objection(self):
+        head, block, number = "number,digits,inherit", "+493055501*", "+49305550123"
+        self.apply(head, f"{block},11,", f"{number},11,")
+        self.assertEqual(self.objected(head, f"{block},11-12,", f"{number},11,").objections, [block])
+        self.assertEqual(self.objected(head, f"{block},,", f"{number},11,defaults").objections, [number])
+
+    def test_an_error_does_not_advise_force(self):
+        self.ctl("pool", "close", "+4930", "--digits", "11")
+        self.assertNotIn("force", str(self.refused("number,route", "+493055501234,sip:x@a")))
 
     def test_lengths_without_a_column_are_outside_data(self):
         self.apply(*self.rows(self.MAIN_ROW))
