@@ -77,7 +77,7 @@ class Laws(sheets.Registry):
             if number not in rows and (stories.length(number) != LENGTH or number[:-2] == FOREIGN):
                 continue
             main = stories.main_of(rows, number) or number
-            around = sorted((name for name in rows if number in (name, stories.stem(name))
+            around = sorted((name for name in rows if number == name or number == main == stories.stem(name)
                              or stories.covers(name, number)),
                             key=lambda name: (-stories.length(name), "*" in name))
             if number != main and stories.length(main) < LENGTH and "-" not in rows[main].digits:

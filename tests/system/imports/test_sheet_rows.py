@@ -321,6 +321,13 @@ class OutsideData(sheets.Registry):
         self.ctl("port", OTHER, "+12125560100", "--from", "B", "--to", "A")
         self.expect({OTHER: ["port"], "+12125560100": ["port"]}, f"{ANN},sip:x@ann")
 
+    def test_a_new_block_around_a_ported_number_is_an_objection(self):
+        self.load("number,ocn", f"{OTHER},B")
+        self.ctl("port", OTHER, "--from", "B", "--to", "A")
+        rows = HEAD, STAYS, f"{ANN},sip:x@ann", f"{OTHER},"
+        self.unattended(*rows)
+        self.objected(*rows, "+1212555*,")
+
     def test_the_transfer_that_brought_a_block(self):
         self.load("number,ocn", "+1212*,B", "+1212556*,B")
         self.ctl("transfer", "+1212556*", "--from", "B", "--to", "A")
