@@ -113,7 +113,9 @@ class Editor:
 
     def add_range(self, rows):
         """Of ten numbers, or of one, as at the edge of a longer range."""
-        rows[self.number()[:self.pick([-1, None])] + "*"] = self.row(form="range")
+        number = self.number()
+        is_single = self.pick([True, False]) and not number.startswith(SYNCED)
+        rows[(number if is_single else number[:-1]) + "*"] = self.row(form="range")
 
     def add_extension(self, rows):
         if mains := sorted(name for name, row in rows.items() if "*" not in name and "-" in row.digits):

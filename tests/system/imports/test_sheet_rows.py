@@ -62,6 +62,14 @@ class RowsThatGo(sheets.Registry):
             self.assertNotIn("+", self.ctl("ported").stdout)
             self.assertEqual(self.served(ANN), ("A", "", ""))
 
+    def test_a_ported_number_keeps_its_origin_when_a_block_comes_and_goes(self):
+        self.load("number,ocn", f"{ANN},B")
+        self.carrier("A")
+        self.ctl("port", ANN, "--from", "B", "--to", "A")
+        self.apply(HEAD, f"{ANN},", BLOCK_ROW)
+        self.apply(HEAD, f"{ANN},")
+        self.assertEqual((self.show(ANN)["ported"], self.exported()[ANN]["origin"]), (True, "B"))
+
     def test_a_range_that_grows_splits_and_shrinks_has_the_route_of_its_row(self):
         for host, ranges in (("a", [(10, 14)]), ("b", [(10, 19)]), ("c", [(10, 12), (13, 29)]),
                              ("d", [(11, 20)]), ("e", [(0, 99)])):
@@ -173,6 +181,7 @@ class RowsThatCome(sheets.Registry):
         self.apply(HEAD, BLOCK_ROW, f"{BOB},", f"{OTHER},")
         self.ctl("release", BOB, OTHER)
         self.assertEqual(self.objected(HEAD, BLOCK_ROW, f"{BOB},", f"{OTHER},").objections, [BOB])
+        self.assertEqual(self.objected(HEAD, f"{BOB},").objections, [BOB])  # the block would return
         self.unattended(HEAD, BLOCK_ROW, f"{OTHER},")
 
 
@@ -256,6 +265,13 @@ class Extensions(sheets.Registry):
         self.apply(*self.rows(self.MAIN_ROW))
         self.assertEqual(self.objected(*self.rows(f"{self.MAIN},sip:x@main,")).objections, [self.MAIN])
         self.unattended(*self.rows(f"{self.MAIN},sip:x@main,9"))
+
+    def test_other_lengths_for_a_synced_number_are_an_objection(self):
+        """An empty cell leaves them to the list, so the right file would not restore them."""
+        self.load("number,ocn,digits", f"{self.MAIN},A,9-12", sync="ports")
+        self.unattended(*self.rows(self.MAIN_ROW))
+        for digits in "9", "9-13":
+            self.assertEqual(self.objected(*self.rows(f"{self.MAIN},,{digits}")).objections, [self.MAIN])
 
     def test_an_extension_has_outside_data_of_its_own(self):
         self.apply(*self.rows(self.MAIN_ROW, self.FAX_ROW))
