@@ -83,6 +83,12 @@ class Ownership(sheets.Registry):
         done = self.unattended(*self.export(), max_affected=0)
         self.assertEqual((done.plan, done.result["slot"]), ([], 0))
 
+    def test_the_exported_entry_of_one_number_does_not_extend_that_number(self):
+        self.apply("number,block_first,block_last,route", f"{BLOCK},,,", f",{ANN},{ANN},sip:x@a")
+        for verb in "allocate", "release":
+            self.ctl(verb, ANN)
+            self.assertEqual(self.unattended(*self.export()).plan, [], verb)
+
     def test_only_the_authority_imports_a_sheet(self):
         self.assertEqual(self.carrier("A").refusal(
             "POST", "/v1/imports?sheet=true", f"number\n{ANN}\n", {"Content-Type": "text/csv"}),
