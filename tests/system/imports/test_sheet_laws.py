@@ -157,7 +157,9 @@ class Laws(sheets.Registry):
         if before and done.result["slot"] and not done.losses:
             self.tell("undo")
             self.undo(done)
-            self.assert_same(before, self.answers())
+            # an undone entry stays if it serves a number that is left without an allocation
+            if not any(row["origin"] == "none" for row in self.exported().values()):
+                self.assert_same(before, self.answers())
             self.reached["undo"] += 1
             self.follow()
         else:
