@@ -62,7 +62,7 @@ class Printed(Registry):
         plan = self.sheet(NEW.partition("+12015550102")[0]).stdout
         self.assertRegex(
             plan, r"  - \+12015550102 .*\n(      .*\n)*      loses: PIN\n      objection: ")
-        self.assertEqual((plan.count("loses"), plan.count("objection")), (1, 1))
+        self.assertEqual((plan.count("loses:"), plan.count("objection")), (1, 1))
 
     def test_a_kept_row_is_shown_and_fails_even_a_confirmed_import(self):
         self.ctl("carrier", "add", "5678", "name=Other")
