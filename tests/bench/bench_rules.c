@@ -102,7 +102,7 @@ bench_naptr(const char *what, const char *regexp)
 		abort();
 	uint64_t start = now_ns();
 	for (unsigned i = 0; i < ROUNDS; i++) {
-		if (naptr_check_number(rdata, tn, NULL, NULL) != OK)
+		if (naptr_check_number(rdata, tn, NULL) != OK)
 			never(fixture->out.reason.text);
 	}
 	printf(

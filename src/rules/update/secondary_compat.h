@@ -13,7 +13,8 @@
 #include <stdint.h>
 
 /*
- * Check the data of a record that is added.
+ * Check the data of a record that is added. NAPTR records are left to
+ * naptr_safety_error, which is stricter than any secondary.
  * @param rdata well formed (rdata_check).
  * @return NULL: all secondaries accept it; else why not, a static string.
  */
