@@ -26,7 +26,7 @@
 #include <stdint.h>
 
 /* Increment this whenever the format of the image changes. */
-enum { IMAGE_LAYOUT = 11 };
+enum { IMAGE_LAYOUT = 12 };
 
 struct image_version {
 	uint32_t self; /* reference to itself, for version_base */

@@ -111,69 +111,27 @@ inherit__route_own__no_route(void **state)
 	assert_true(fixture_has_txt(fixture, number, "x-site=1"));
 }
 
-/* Rule: editing a number does not break its call routing by accident. If the
- * client forces it, its own NAPTR wins. */
+/* Rule: a record of another service hides no route, even with its order and preference. That
+ * holds at a number and in an entry, whichever record comes first. */
 static void
-inherit__own_naptr_hides_call_route__needs_force(void **state)
+inherit__same_preference__hides_nothing(void **state)
 {
 	struct fixture *fixture = *state;
-	static const char *const names[] = { number, "1.0.0.7.6.5.5.1.0.2.1" };
+	static const char *const names[] = { number, "*.7.6.5.5.1.0.2.1" };
 
-	fixture_add_txt(fixture, "*.7.6.5.5.1.0.2.1", "cnam=WEST");
-	fixture_done(fixture);
 	for (size_t i = 0; i < 2; i++) {
 		fixture_add(
 		    fixture, names[i], TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sms:tel", SMS));
-		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-		assert_non_null(strstr(fixture->out.reason.text, "would hide the call route"));
-		fixture_force(fixture);
-		fixture_add(
-		    fixture, names[i], TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sms:tel", SMS));
+		fixture_add(fixture, names[i], TYPE_NAPTR,
+		    fixture_naptr(fixture, 100, "E2U+email:mailto", "!^.*$!mailto:a@b.example!"));
 		fixture_done(fixture);
-		assert_false(has_gateway(fixture, names[i]));
-		assert_int_equal(fixture_count(fixture, names[i], TYPE_NAPTR), 1);
-		fixture_add_txt(fixture, names[i], "cnam=ANN");
-		fixture_done(fixture);
+		assert_int_equal(fixture->out.n_warnings, 0);
+		assert_true(has_gateway(fixture, names[i]));
 	}
-}
-
-/* Rule: the same holds if the number gives up its own route, and for the route
- * of a block that names no holder. */
-static void
-inherit__route_hidden_indirectly__needs_force(void **state)
-{
-	struct fixture *fixture = *state;
-
-	fixture_add_txt(fixture, number, "route=own");
-	fixture_add(fixture, number, TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sms:tel", SMS));
+	fixture_add_txt(fixture, block, "lrn=+12015560000");
 	fixture_done(fixture);
-	fixture_delete(fixture, number, TYPE_TXT, fixture_txt(fixture, "route=own"));
-	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-	const struct record route = { TYPE_NAPTR, 300,
-		fixture_naptr(fixture, 30, "E2U+sip", DESK) };
-	struct node node = { 0 };
-	assert_int_equal(rrsets_build(&fixture->arena, &node.rrsets, &route, 1), OK);
-	fake_view_put(&fixture->fake, fixture_owner(fixture, "*.7.6.5.5.1.0.2.1"), &node);
-	fixture_add(fixture, "1.0.0.7.6.5.5.1.0.2.1", TYPE_NAPTR,
-	    fixture_naptr(fixture, 30, "E2U+sms:tel", SMS));
-	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-}
-
-/* Rule: no answer has two NAPTR of one order and preference: the own one wins.
- * The numbers inside never hold up a change of their block. */
-static void
-inherit__same_preference__own_wins(void **state)
-{
-	struct fixture *fixture = *state;
-
-	fixture_add(fixture, number, TYPE_NAPTR, fixture_naptr(fixture, 30, "E2U+sms:tel", SMS));
-	fixture_done(fixture);
-	fixture_add(fixture, block, TYPE_NAPTR, fixture_naptr(fixture, 30, "E2U+sip", DESK));
-	fixture_done(fixture);
-	assert_int_equal(fixture_count(fixture, number, TYPE_NAPTR), 2);
-	assert_true(has_gateway(fixture, number));
-	assert_true(fixture_has(
-	    fixture, number, TYPE_NAPTR, fixture_naptr(fixture, 30, "E2U+sms:tel", SMS)));
+	for (size_t i = 0; i < 2; i++)
+		assert_int_equal(fixture_count(fixture, names[i], TYPE_NAPTR), 4);
 }
 
 /* Rule: DNS has one TTL for own and inherited records of a type, the lower one;
@@ -353,9 +311,7 @@ main(void)
 		TEST(inherit__own_route__replaces_calls_only),
 		TEST(inherit__longer_block_below_number__keeps_route),
 		TEST(inherit__route_own__no_route),
-		TEST(inherit__own_naptr_hides_call_route__needs_force),
-		TEST(inherit__route_hidden_indirectly__needs_force),
-		TEST(inherit__same_preference__own_wins),
+		TEST(inherit__same_preference__hides_nothing),
 		TEST(inherit__block_has_lower_ttl__served_with_it),
 		TEST(inherit__behind_a_number__by_length),
 		TEST(inherit__extensions__follow_the_number),
