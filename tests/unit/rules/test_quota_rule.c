@@ -10,6 +10,9 @@
 #include "model/account.h"
 #include "model/aging.h"
 
+#include <stdio.h>
+#include <string.h>
+
 enum { MIB = 1 << 20 };
 
 /* rdata of a certificate with so many bytes in all. */
@@ -54,6 +57,31 @@ limit__number_and_whois__four_kib(void **state)
 	assert_false(fits(fixture, "1510._ocn", CARRIER_DATA_MAX + 1));
 	fixture_as_authority(fixture);
 	assert_true(fits(fixture, "7.2.1.w", 2 * WHOIS_DATA_MAX));
+}
+
+/* At every name that it writes, a carrier leaves room for the authority's attributes. */
+static void
+limit__attributes__room_for_the_authority(void **state)
+{
+	struct fixture *fixture = *state;
+	static const char *const names[][2] = { { "3.2.1", "frozen=yes" },
+		{ "3.2.1.w", "x-note=1" }, { "1510._route.5.2.1", "lrn=+120900" },
+		{ "1510._ocn", "frozen=yes" } };
+	char text[16];
+
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+		unsigned n = 0;
+		fixture_as(fixture, "1510");
+		do {
+			snprintf(text, sizeof text, "x-%u=1", n++);
+			fixture_add_txt(fixture, names[i][0], text);
+		} while (fixture_send(fixture) == NOERROR);
+		assert_int_equal(fixture->out.error_code, ERROR_CODE_LIMIT);
+		assert_non_null(strstr(fixture->out.reason.text, "at most 90"));
+		fixture_as_authority(fixture);
+		fixture_add_txt(fixture, names[i][0], names[i][1]);
+		fixture_done(fixture);
+	}
 }
 
 /* A carrier that is already above the limit can still delete. */
@@ -418,6 +446,7 @@ main(void)
 #define TEST(f) cmocka_unit_test_setup_teardown(f, fixture_setup_carriers, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(limit__number_and_whois__four_kib),
+		TEST(limit__attributes__room_for_the_authority),
 		TEST(limit__too_much_from_before__can_be_deleted),
 		TEST(account__whois__holder_pays),
 		TEST(account__aging__last_holder_pays),

@@ -320,16 +320,58 @@ lrn__beside_records_for_pstn__is_the_only_one(void **state)
 	}
 }
 
+/* Rule: where there is a holder, a record for pstn gives every caller a routing number. */
 static void
-lrn__from_a_sync__no_other_record_stops_it(void **state)
+lrn__record_for_pstn_without_one__refused_even_with_force(void **state)
 {
 	struct fixture *fixture = *state;
+	static const struct {
+		const char *services;
+		const char *regexp;
+		bool fits_number; /* 120001 */
+		bool fits_prefix; /* 120* */
+	} records[] = {
+		{ "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi;rn=+120900!", true, true },
+		{ "E2U+pstn:sip", "!^(.*)$!sip:\\1;npdi;rn=+120900@a;user=phone!", false, false },
+		{ "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi!", false, false },
+		{ "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi;rn=+120900;rn=+120800!", false, false },
+		{ "E2U+pstn:tel", "!^(.{7})$!tel:\\1;npdi;rn=+120900!", true, false },
+		{ "E2U+pstn:tel", "!^(.{8})$!tel:\\1;npdi;rn=+120900!", false, false },
+		{ "E2U+pstn:tel", "!^(.*0)$!tel:\\1;npdi;rn=+120900!", false, false },
+	};
+	const char *const names[] = { "1.0.0.0.2.1", "*.0.2.1", "1510._route.0.2.1" };
 
-	fixture_add(fixture, name(fixture, "120001"), TYPE_NAPTR,
-	    fixture_naptr(fixture, 100, "E2U+sms:tel", "!^(.*)$!tel:\\1!"));
-	fixture_done(fixture);
-	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
-	put(fixture, "120001", "lrn=+120900");
+	for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
+		for (size_t k = 0; k < 3; k++) {
+			fixture_delete_type(fixture, names[k], TYPE_NAPTR);
+			fixture_add(fixture, names[k], TYPE_NAPTR,
+			    fixture_naptr(fixture, 10, records[i].services, records[i].regexp));
+			if (k == 0 ? records[i].fits_number : records[i].fits_prefix) {
+				fixture_done(fixture);
+				continue;
+			}
+			fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+			assert_non_null(strstr(fixture->out.reason.text, "set lrn instead"));
+		}
+	}
+}
+
+/* Rule: a name without a holder may have any record for pstn, but cannot take it to a holder. */
+static void
+lrn__record_for_pstn_without_holder__checked_when_it_gets_one(void **state)
+{
+	struct fixture *fixture = *state;
+	static const char *const names[][2] = { { "170001", "170001" }, { "18*", "18*" },
+		{ "195*", "19*" } };
+
+	for (size_t i = 0; i < 3; i++) {
+		fixture_add(fixture, name(fixture, names[i][0]), TYPE_NAPTR,
+		    fixture_naptr(fixture, 10, "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi!"));
+		fixture_done(fixture);
+		add(fixture, names[i][1], "digits=6");
+		refused(fixture, name(fixture, names[i][1]), "ocn=1510", ERROR_CODE_INVALID_VALUE);
+		assert_non_null(strstr(fixture->out.reason.text, "set lrn instead"));
+	}
 }
 
 /* Set a route as the API does. @param regexp NULL: unset it. */
@@ -366,6 +408,34 @@ route__replaced__only_its_backup_stays(void **state)
 	set_route(fixture, "120001", NULL);
 	assert_int_equal(warned(fixture, WARNING_CODE_NAPTR_REMOVED), 1);
 	assert_false(fixture_has(fixture, number, TYPE_NAPTR, backup));
+}
+
+/* Rule: a carrier's records stop neither the authority's route nor its lrn, at a number or in an
+ * entry. The carrier's own, and hand-written records, are still checked. */
+static void
+authority__route_and_lrn__no_other_record_stops_them(void **state)
+{
+	struct fixture *fixture = *state;
+	static const char *const names[] = { "120001", "120*" };
+
+	fixture->is_unforced = true;
+	for (size_t i = 0; i < 2; i++) {
+		const char *owner = name(fixture, names[i]);
+		fixture_as(fixture, "1510");
+		fixture_add(fixture, owner, TYPE_NAPTR,
+		    fixture_naptr(fixture, 10, "E2U+sms:tel", "!^(.*)$!tel:\\1!"));
+		fixture_add(fixture, owner, TYPE_NAPTR,
+		    fixture_naptr(fixture, 100, "E2U+mms:tel", "!^(.*)$!tel:\\1!"));
+		fixture_done(fixture);
+		refused(fixture, name(fixture, names[i]), "lrn=+120900", ERROR_CODE_INVALID_VALUE);
+		fixture_as_authority(fixture);
+		fixture_add(fixture, name(fixture, names[i]), TYPE_NAPTR,
+		    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@a!"));
+		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+		put(fixture, names[i], "lrn=+120900");
+		set_route(fixture, names[i], "!^.*$!sip:a@a!");
+		assert_int_equal(fixture_count(fixture, name(fixture, names[i]), TYPE_NAPTR), 4);
+	}
 }
 
 static void
@@ -917,7 +987,9 @@ main(void)
 		TEST(route__replaced__only_its_backup_stays),
 		TEST(backup__replaces_an_inherited_route__warns),
 		TEST(lrn__beside_records_for_pstn__is_the_only_one),
-		TEST(lrn__from_a_sync__no_other_record_stops_it),
+		TEST(lrn__record_for_pstn_without_one__refused_even_with_force),
+		TEST(lrn__record_for_pstn_without_holder__checked_when_it_gets_one),
+		TEST(authority__route_and_lrn__no_other_record_stops_them),
 		TEST(entry__carrier__adds_only_in_its_blocks),
 		TEST(entry__in_a_frozen_block__only_the_holders_is_fixed),
 		TEST(entry__last_value_deleted__ends),

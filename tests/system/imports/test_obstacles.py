@@ -1,0 +1,83 @@
+"""What a carrier stores does not stop the authority. Where it can stop one row, the error says
+which, and the guide's cure works."""
+
+import unittest
+
+from fixtures import api, fixture
+
+SMS = r'naptr=100 10 "u" "E2U+sms:tel" "!^(.*)$!tel:\\1!" .'
+MAIL = 'naptr=100 100 "u" "E2U+email:mailto" "!^.*$!mailto:jo@a.test!" .'
+
+
+class Obstacles(unittest.TestCase):
+    """1510 holds +4930*, and 5678 holds +4940*. Their numbers have 10 to 14 digits."""
+
+    def setUp(self):
+        self.registrar = registrar = fixture.Registrar()
+        self.addCleanup(registrar.stop)
+        registrar.init()
+        registrar.start()
+        self.carriers = {ocn: api.Client(registrar, self.ctl(
+            f"key add k.{ocn} --role carrier --ocn {ocn}").stdout) for ocn in ("1510", "5678")}
+        self.load("--sync plan", "number,digits,ocn +4930*,10-14,1510 +4940*,10-14,5678")
+
+    def ctl(self, words, *values, **more):
+        return self.registrar.ctl(*words.split(), *values, timeout=fixture.BULK_PATIENCE, **more)
+
+    def load(self, options, rows, **more):
+        """Import rows that are separated by spaces. Return all that is printed."""
+        said = self.ctl(f"import - --format csv {options}", input="\n".join(rows.split()) + "\n",
+                        **more)
+        return said.stdout + said.stderr
+
+    def holder(self, number):
+        return self.registrar.show(number)["carrier"]["ocn"]
+
+    def test_other_records_stop_no_route_or_lrn_of_a_file(self):
+        rows = "number,ocn,route,lrn {},1510,sip:list@a.test,+4930000000"
+        for options, subject in (("--sync ports", "+4930111111"), ("", "+4930222222"),
+                                 ("--sync parts", "+49303*"), ("", "+49304*")):
+            with self.subTest(options=options, subject=subject):
+                self.ctl(f"set {subject}", SMS, MAIL)
+                self.load(options, rows.format(subject))
+                shown = self.registrar.show(subject.replace("*", "00000"))
+                self.assertEqual(shown["uri"], "sip:list@a.test")
+                self.assertEqual(shown["properties"]["lrn"], "+4930000000")
+
+    def test_an_entry_below_a_row_is_named_with_its_table(self):
+        self.ctl("set +49301234567* route=sip:pbx@a.test")
+        rows = "number,ocn +4930123456,5678 +4930777777,5678"
+        said = self.load("--sync ports --keep-going", rows, expect=1)
+        self.assertIn("+4930123456: +49301234567* is in the routing table of 1510", said)
+        self.assertEqual(self.holder("+4930777777"), "5678")
+        self.ctl("unset +49301234567* route --ocn 1510")
+        self.load("--sync ports", rows)
+        self.assertEqual(self.holder("+4930123456"), "5678")
+
+    @fixture.slow
+    def test_a_row_that_has_left_the_file_is_named_if_it_is_too_large(self):
+        self.load("--sync ports", "number,ocn +4930123456,5678 +4930222222,5678")
+        padding = [f"x-{i}={'p' * 240}" for i in range(11)]
+        ranges = [f"+4930123456{i}000..+4930123456{i}249" for i in range(8)]
+        for extensions in ranges:
+            self.ctl(f"set {extensions}", *padding)
+        rows = "number,ocn +4930222222,5678 +4930777777,5678"
+        said = self.load("--sync ports --keep-going", rows, expect=1)
+        self.assertRegex(said, r"\+4930123456: too large .* extensions")
+        self.assertEqual(self.holder("+4930777777"), "5678")
+        for extensions in ranges:
+            self.ctl(f"release {extensions}")
+        self.load("--sync ports", rows)
+        self.assertEqual(self.holder("+4930123456"), "1510")
+
+    def test_allocate_names_the_order_that_stops_it(self):
+        self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": ["+4930123456"]})
+        said = self.ctl("allocate +4930123456 --ocn 1510", expect=1)
+        self.assertIn("+4930123456: it is in use: an open port order names it", said.stderr)
+
+    def test_other_services_do_not_take_the_place_of_the_route_in_a_look_up(self):
+        self.ctl("set +4930* route=sip:{number}@a.test")
+        self.ctl("set +4930123456",
+                 r'naptr=10 10 "u" "E2U+pstn:tel" "!^(.*)$!tel:\\1;npdi;rn=+4930000000!" .',
+                 'naptr=10 20 "u" "E2U+voicemsg:sip" "!^.*$!sip:box@a.test!" .')
+        self.assertEqual(self.registrar.show("+4930123456")["uri"], "sip:+4930123456@a.test")
