@@ -64,8 +64,8 @@ static void
 limit__attributes__room_for_the_authority(void **state)
 {
 	struct fixture *fixture = *state;
-	static const char *const names[][2] = { { "3.2.1", "frozen=yes" },
-		{ "3.2.1.w", "x-note=1" }, { "1510._route.5.2.1", "lrn=+120900" },
+	static const char *const names[][2] = { { "3.2.1.w", "x-note=1" },
+		{ "3.2.1", "frozen=yes" }, { "1510._route.5.2.1", "lrn=+120900" },
 		{ "1510._ocn", "frozen=yes" } };
 	char text[16];
 

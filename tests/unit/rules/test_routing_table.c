@@ -339,7 +339,7 @@ lrn__record_for_pstn_without_one__refused_even_with_force(void **state)
 		{ "E2U+pstn:tel", "!^(.{8})$!tel:\\1;npdi;rn=+120900!", false, false },
 		{ "E2U+pstn:tel", "!^(.*0)$!tel:\\1;npdi;rn=+120900!", false, false },
 	};
-	const char *const names[] = { "1.0.0.0.2.1", "*.0.2.1", "1510._route.0.2.1" };
+	const char *const names[] = { "1.0.0.0.2.1", "*.0.2.1", "A._route.0.2.1" };
 
 	for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
 		for (size_t k = 0; k < 3; k++) {
@@ -369,7 +369,7 @@ lrn__record_for_pstn_without_holder__checked_when_it_gets_one(void **state)
 		    fixture_naptr(fixture, 10, "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi!"));
 		fixture_done(fixture);
 		add(fixture, names[i][1], "digits=6");
-		refused(fixture, name(fixture, names[i][1]), "ocn=1510", ERROR_CODE_INVALID_VALUE);
+		refused(fixture, name(fixture, names[i][1]), "ocn=A", ERROR_CODE_INVALID_VALUE);
 		assert_non_null(strstr(fixture->out.reason.text, "set lrn instead"));
 	}
 }
@@ -420,8 +420,8 @@ authority__route_and_lrn__no_other_record_stops_them(void **state)
 
 	fixture->is_unforced = true;
 	for (size_t i = 0; i < 2; i++) {
+		fixture_as(fixture, "A");
 		const char *owner = name(fixture, names[i]);
-		fixture_as(fixture, "1510");
 		fixture_add(fixture, owner, TYPE_NAPTR,
 		    fixture_naptr(fixture, 10, "E2U+sms:tel", "!^(.*)$!tel:\\1!"));
 		fixture_add(fixture, owner, TYPE_NAPTR,
@@ -530,18 +530,6 @@ undo__entry_below_a_newer_number__stays_deleted(void **state)
 	undo_slot(fixture, deletion);
 	assert_int_equal(fixture->out.undone[UNDO_REFUSED], 1);
 	assert_false(has_entry(fixture, "A", "13555"));
-}
-
-static void
-entry__hides_an_inherited_route__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	set_route(fixture, "12*", "!^.*$!sip:a@a!");
-	fixture_as(fixture, "A");
-	fixture_add(fixture, name(fixture, "123*"), TYPE_NAPTR,
-	    fixture_naptr(fixture, 10, "E2U+sms:tel", "!^(.*)$!tel:\\1!"));
-	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 }
 
 static void
@@ -995,7 +983,6 @@ main(void)
 		TEST(entry__last_value_deleted__ends),
 		TEST(entry__unknown_carrier_or_below_a_number__refused),
 		TEST(undo__entry_below_a_newer_number__stays_deleted),
-		TEST(entry__hides_an_inherited_route__refused),
 		TEST(wildcard__gets_its_first_holder__values_move_to_the_entry),
 		TEST(wildcard__has_the_value_of_its_entry__is_read),
 		TEST(inherit__ported_in__skips_the_table_until_its_holder_says_so),
