@@ -11,8 +11,12 @@
 enum {
 	SPLIT_NUMBERS_MAX = 1000000, /* more are probably a typing error */
 	PART_DIGITS = 3,             /* a long range is cut at each full thousand */
+	READINGS_MAX = 20000,        /* see struct list_limits */
 	PARTS_MAX = 50000,           /* in one answer */
-	PUBLIC_TEXT_MAX = 4096,      /* bytes of a list, without a key */
+	/* Without a key, a list may cost no more than a few look-ups: */
+	PUBLIC_TEXT_MAX = 4096, /* bytes */
+	PUBLIC_READINGS_MAX = 500,
+	PUBLIC_ITEMS_MAX = 100,
 };
 
 /* Group a list of numbers and blocks, which commas separate. */
@@ -91,10 +95,10 @@ http_get_spelling(struct http_call *call)
 	http_reply(call, 200, answer);
 }
 
-/* Divide numbers into parts that each fit a call. Too many stay in one, which
- * that call refuses. */
+/* Divide numbers into parts that each fit a call. Too many stay in one, which that call refuses.
+ * @param split_max how many are too many. */
 static json_t *
-describe_parts(struct range rest)
+describe_parts(struct range rest, uint64_t split_max)
 {
 	const uint64_t n = range_size(rest);
 	const unsigned n_digits = tn_count(rest.first);
@@ -104,7 +108,7 @@ describe_parts(struct range rest)
 
 	while (range_size(rest) > 0) {
 		struct range next = rest;
-		if (n > RANGE_NUMBERS_MAX && n <= SPLIT_NUMBERS_MAX)
+		if (n > RANGE_NUMBERS_MAX && n <= split_max)
 			next.last =
 			    range_of_block(tn_prefix(rest.first, n_digits - PART_DIGITS), n_digits)
 				.last;
@@ -117,7 +121,7 @@ describe_parts(struct range rest)
 
 /* @param numbers those of the item, if it is a block of one length. */
 static json_t *
-describe_item(const struct list_item *item, struct range numbers)
+describe_item(const struct list_item *item, struct range numbers, uint64_t split_max)
 {
 	json_t *cells = json_array();
 	char text[RANGE_TEXT];
@@ -141,7 +145,7 @@ describe_item(const struct list_item *item, struct range numbers)
 	}
 	json_object_set_new(out, "number", json_string(range_format(text, item->spelling.range)));
 	json_object_update_new(out, describe_extent(numbers));
-	json_object_update_new(out, describe_parts(numbers));
+	json_object_update_new(out, describe_parts(numbers, split_max));
 	return out;
 }
 
@@ -152,6 +156,12 @@ http_read_list(struct http_call *call)
 	const char *text = NULL;
 	int has_columns = true;
 	int is_table = false;
+	const bool has_key = call->caller == CALLER_KEY || call->caller == CALLER_OPERATOR;
+	const struct list_limits limits = has_key ?
+	    (struct list_limits){ SIZE_MAX, READINGS_MAX } :
+	    (struct list_limits){ PUBLIC_ITEMS_MAX, PUBLIC_READINGS_MAX };
+	/* only a key can change a long range, and its parts would be most of the work */
+	const uint64_t split_max = has_key ? SPLIT_NUMBERS_MAX : 0;
 	size_t n_parts = 0;
 	bool is_good = true;
 
@@ -159,8 +169,7 @@ http_read_list(struct http_call *call)
 	    !http_unpack(
 		call, "{ss,s?b,s?b}", "text", &text, "columns", &has_columns, "table", &is_table))
 		return;
-	/* a few numbers' sessions must not occupy all workers for seconds */
-	if (call->caller == CALLER_SUBSCRIBER && strlen(text) > PUBLIC_TEXT_MAX) {
+	if (!has_key && strlen(text) > PUBLIC_TEXT_MAX) {
 		http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/text",
 		    "without a key, a list has at most %d bytes", PUBLIC_TEXT_MAX);
 		return;
@@ -170,11 +179,11 @@ http_read_list(struct http_call *call)
 		layout = LIST_TABLE;
 	json_t *items = json_array();
 	for (const struct list_item *item =
-		 spelling_parse_list(&call->arena, blob_of_text(text), layout, plan);
+		 spelling_parse_list(&call->arena, blob_of_text(text), layout, plan, limits);
 	    item != NULL && is_good; item = item->next) {
 		struct range numbers = item->spelling.range;
 		is_good = item->error != NULL || http_block_to_range(call, &numbers);
-		json_t *described = describe_item(item, numbers);
+		json_t *described = describe_item(item, numbers, split_max);
 		n_parts += json_array_size(json_object_get(described, "parts"));
 		json_array_append_new(items, described);
 		if (is_good && n_parts > PARTS_MAX)

@@ -19,6 +19,12 @@ enum list_layout {
 	LIST_TABLE,   /* one item, and then columns: a PIN may look like one */
 };
 
+/* Bounds the work of one list. */
+struct list_limits {
+	size_t n_items;
+	size_t n_readings; /* runs of words that are tried as a number; up to 16 for an item */
+};
+
 struct list_item {
 	struct list_item *next;
 	size_t line; /* from 1 */
@@ -32,10 +38,10 @@ struct list_item {
 /*
  * Read a list. Empty lines are skipped. Tabs, commas
  * and semicolons separate items and columns.
- * @return the first item, in arena; NULL: there is none. A list that takes too
- * much work yields one item, with an error.
+ * @return the first item, in arena; NULL: there is none. A list that exceeds
+ * a limit yields one item, with an error.
  */
-struct list_item *spelling_parse_list(
-    struct arena *arena, struct blob text, enum list_layout layout, const struct dial_plan *plan);
+struct list_item *spelling_parse_list(struct arena *arena, struct blob text,
+    enum list_layout layout, const struct dial_plan *plan, struct list_limits limits);
 
 #endif

@@ -78,6 +78,17 @@ class Accounts(unittest.TestCase):
         self.assertEqual(self.sign_in(FIRST).call(*call).status, 413)
         self.carrier.ok(*call)
 
+    def test_without_a_key_a_list_is_cheap_to_parse(self):
+        def items(client, text):
+            return client.ok("POST", "/v1/parse?country=US", {"text": text})["items"]
+        anybody = api.Client(self.registrar)
+        self.assertEqual([item["number"] for item in items(anybody, f"{FIRST} " * 100)], [FIRST] * 100)
+        for text in "1\n" * 101, "2 " * 700:
+            self.assertEqual([item["error"] for item in items(anybody, text)], ["the list is too long: divide it"])
+            self.assertGreater(len(items(self.carrier, text)), 1)
+        million = "+12015550000..+12016549999"
+        self.assertEqual([len(items(client, million)[0]["parts"]) for client in (anybody, self.carrier)], [1, 1000])
+
     def test_tiny_chunks_do_not_occupy_the_http_thread(self):
         def answer(path, chunks):
             with socket.create_connection((fixture.LOOPBACK, self.registrar.http_port), 120) as own:

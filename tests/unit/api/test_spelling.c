@@ -155,8 +155,8 @@ check_list(bool has_columns, const char *text, const char *expected)
 
 	arena_init(&arena);
 	for (const struct list_item *item = spelling_parse_list(&arena, blob_of_text(text),
-		 has_columns ? LIST_MIXED : LIST_NUMBERS,
-		 &(struct dial_plan){ .find = find_entry });
+		 has_columns ? LIST_MIXED : LIST_NUMBERS, &(struct dial_plan){ .find = find_entry },
+		 (struct list_limits){ 100, 1000 });
 	    item != NULL; item = item->next) {
 		if (item->error != NULL)
 			strcat(found, "!");
