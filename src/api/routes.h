@@ -11,7 +11,7 @@
 extern const struct http_route api_routes[];
 
 /* The function of each row. doc/openapi.yaml documents them. */
-#define ROUTE(method, path, right, mode, stability, parameters, body, run)                         \
+#define ROUTE(method, path, right, mode, copy, stability, parameters, body, run)                   \
 	void run(struct http_call *call);
 #include "api/routes.def"
 #undef ROUTE

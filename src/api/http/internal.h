@@ -414,6 +414,11 @@ void http_unread_charge(struct http_exchange *exchange);
  * is one. On the HTTP thread. */
 void http_change_collect(struct http_call *call);
 
+/* The step before a route with HTTP_CURRENT: pass an empty request through the log. Once this
+ * registrar has applied that, it has every earlier change, and the route runs. The request takes a
+ * slot, but is not counted, and leaves the call's Idempotency-Key unused. */
+void http_barrier(struct http_call *call);
+
 /* --- control_socket.c */
 
 /* The user at the other end of a Unix socket; (uid_t)-1 if it is not known. */

@@ -23,7 +23,7 @@ def routes():
     for name, value in re.findall(r"^#define (\w+)\s+(.*)", text, re.M):
         text = text.replace(name, value)
     for row in re.findall(r"^ROUTE\((.*?)\)", text, re.M | re.S):
-        method, path, _, _, _, parameters, body, _ = (
+        method, path, _, _, _, _, parameters, body, _ = (
             "".join(re.findall('"(.*?)"', cell)) if '"' in cell else None
             for cell in row.split(","))
         yield method, path, parameters, body
