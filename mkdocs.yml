@@ -61,6 +61,7 @@ nav:
           - Schemas: reference/api-schemas.md
       - DNS UPDATE: reference/update.md
       - Attributes: reference/attributes.md
+      - Routes and caller names: reference/records.md
       - CSV files: reference/csv.md
       - Sheets: reference/sheets.md
       - Syncs: reference/syncs.md

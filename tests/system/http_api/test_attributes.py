@@ -65,7 +65,7 @@ class Attributes(unittest.TestCase):
     def test_every_text_takes_every_way(self):
         number = "12015550100"
         plain = [(name, label, "AT_WHOIS" in text) for name, label, _, text in rows()
-                 if label and re.search(r"SINGLE,\s+VALUE_(ASCII|TEXT)", text)]
+                 if label and re.search(r"SINGLE,\s+VALUE_(ASCII|CNAM|TEXT)", text)]
         self.assertIn(("zip", "Postal code", True), plain)
         for name, label, is_private in plain:
             group = "subscriber" if is_private else "properties"

@@ -77,15 +77,6 @@ class Costs(unittest.TestCase):
             self.assertEqual([self.carrier.call("GET", f"/v1/numbers?q={text}").status
                               for text in (f"a{mark * 30}" * 2, f"a{mark * 31}")], [200, 400])
 
-    def test_patterns_at_numbers_count_as_work(self):
-        def allocate(pattern):
-            records = [f'{i} 1 "u" "E2U+sip" "!{pattern}!sip:a.example!" .' for i in range(20)]
-            return self.carrier.call("POST", "/v1/numbers?dry_run=true", {
-                "numbers": [f"+1201666{2 * i:04}" for i in range(1000)],
-                "set": {"properties": {"naptr": records}}})
-        self.assertIn("too much work", allocate("^(.*){24}$").body.get("detail", ""))
-        self.assertLess(allocate("^.1(.*)$").status, 300)
-
     def test_a_peer_presents_one_certificate_with_a_p256_key(self):
         """Anything else ends the handshake before it is parsed."""
         own = pathlib.Path(self.registrar.state, "tls.pem").read_text()

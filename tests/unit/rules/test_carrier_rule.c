@@ -435,8 +435,8 @@ attribute__not_holder_or_invalid__refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
 	fixture_add(fixture, "3.2.1", TYPE_CNAME, fixture_name(fixture, "ns1"));
 	fixture_expect(fixture, REFUSED, ERROR_CODE_TYPE_NOT_ALLOWED);
-	fixture_add(
-	    fixture, "3.2.1", TYPE_NAPTR, fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!nonsense!"));
+	fixture_add(fixture, "3.2.1", TYPE_NAPTR,
+	    fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!urn:nonsense!"));
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 }
 

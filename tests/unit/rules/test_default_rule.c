@@ -81,9 +81,9 @@ default__limit_reached__others_go_on(void **state)
 	use_up(fixture);
 }
 
-/* Not even force stores it, and the zone would not serve it. */
+/* Not even force stores it. */
 static void
-default__invalid_for_some_numbers__not_served(void **state)
+default__invalid_for_some_numbers__refused(void **state)
 {
 	static const char *const texts[] = {
 		/* too long a URI, but only with 15 digits */
@@ -91,22 +91,33 @@ default__invalid_for_some_numbers__not_served(void **state)
 		 "{number}{number}{number}{number}{number}{number}{number}"
 		 "{number}{number}{number}{number}@a.example"),
 		"default-route=!^\\+1(.*)$!sip:\\1@a.example!",
+		"default-route=sip:a@a.example?x=1",
 		"default-route=",
 		"default-lrn=+12015550000123456789",
 	};
 	struct fixture *fixture = *state;
-	struct carrier_defaults defaults;
-	struct blob rrsets;
 
 	fixture_as_authority(fixture);
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
-		const struct record record = { TYPE_TXT, 300, fixture_txt(fixture, texts[i]) };
-		assert_int_equal(rrsets_build(&fixture->arena, &rrsets, &record, 1), OK);
-		assert_false(carrier_defaults_read(&defaults, rrsets));
 		fixture_force(fixture);
 		fixture_add_txt(fixture, "1510._ocn", texts[i]);
 		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	}
+}
+
+/* A stricter rule in a later release must not cut off a carrier's calls. */
+static void
+default__stored_but_now_refused__served(void **state)
+{
+	struct fixture *fixture = *state;
+	const struct record record = { TYPE_TXT, 300,
+		fixture_txt(fixture, "default-route=sip:a@a.example?x=1") };
+	struct carrier_defaults defaults;
+	struct blob rrsets;
+
+	assert_int_equal(rrsets_build(&fixture->arena, &rrsets, &record, 1), OK);
+	assert_true(carrier_defaults_read(&defaults, rrsets));
+	assert_int_not_equal(defaults.route_len, 0);
 }
 
 int
@@ -117,7 +128,8 @@ main(void)
 		TEST(default__fifth_change__waits_a_day_after_the_first),
 		TEST(default__deleted_and_set_again__counts),
 		TEST(default__limit_reached__others_go_on),
-		TEST(default__invalid_for_some_numbers__not_served),
+		TEST(default__invalid_for_some_numbers__refused),
+		TEST(default__stored_but_now_refused__served),
 	};
 #undef TEST
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -94,7 +94,6 @@ attribute__table__authority_warned(void **state)
 		{ "3.2.1", "cnam=123456789012345", 0 },
 		{ "3.2.1", "cnam=1234567890123456", 1 }, /* telephones cut */
 		{ "3.2.1", "cnam=", 1 },
-		{ "3.2.1", "cnam=Zo\303\253", 1 },
 		{ "3.2.1", "otc=1234567890123456", 0 },
 		{ "3.2.1", "otc=12345678901234567", 1 },
 		{ "3.2.1", "lrn=123", 0 },
@@ -223,15 +222,15 @@ naptr__outside_the_rules__authority_warned(void **state)
 	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:b@example.com!"));
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	assert_int_equal(fixture->out.n_warnings, 1); /* same preference */
-	fixture_add(
-	    fixture, "*.2.1", TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!nonsense!"));
+	fixture_add(fixture, "*.2.1", TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!urn:nonsense!"));
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	assert_int_equal(fixture->out.n_warnings, 1);
 	/* at other names it is just a record */
-	fixture_add(fixture, "host", TYPE_NAPTR, fixture_naptr(fixture, 10, "x", "!y!z!"));
+	fixture_add(fixture, "host", TYPE_NAPTR, fixture_naptr(fixture, 10, "x", "!.*!y:z!"));
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	assert_int_equal(fixture->out.n_warnings, 0);
-	/* but none that stops secondaries */
+	/* but none outside the grammar */
 	fixture_add(fixture, "host", TYPE_NAPTR, fixture_naptr(fixture, 10, "x", "y"));
 	assert_int_equal(fixture_send(fixture), REFUSED);
 }

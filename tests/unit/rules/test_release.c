@@ -257,28 +257,6 @@ release__own_block_again_and_again__no_further_walk(void **state)
 	assert_true(fixture_has_txt(fixture, "0.0.0.0.5.2.1.w", "zip=07605"));
 }
 
-/* M12. Trying a pattern with numbers of every length costs as much as walking
- * over many names, and a message has space for more than a thousand: refused
- * before it takes a second. One record after the other is as good as ever. */
-static void
-naptr__long_patterns_at_a_block__too_large(void **state)
-{
-	struct fixture *fixture = *state;
-	struct blob rdata =
-	    fixture_naptr(fixture, 10, "E2U+sip", "!(1?){20}1{20}|.!sip:a@example.net!");
-
-	fixture_add(fixture, "*.5.2.1", TYPE_NAPTR, rdata);
-	fixture_done(fixture);
-	for (unsigned i = 0; i < 1300; i++)
-		fixture_add(fixture, "*.5.2.1", TYPE_NAPTR, rdata);
-	fixture_expect(fixture, REFUSED, ERROR_CODE_TOO_LARGE);
-	rdata = fixture_naptr(fixture, 10, "E2U+sip", "!^\\+125(.*)$!sip:\\1@example.net!");
-	for (unsigned i = 0; i < 1300; i++)
-		fixture_add(fixture, "*.5.2.1", TYPE_NAPTR, rdata);
-	fixture_delete_type(fixture, "*.5.2.1", TYPE_NAPTR);
-	fixture_done(fixture);
-}
-
 /* Anybody may be wrong about a PIN at any number of a block. That keeps its
  * holder from nothing, however often it was. */
 static void
@@ -473,7 +451,6 @@ main(void)
 		WITH_LENGTHS(release__entry__whois_data_stay),
 		WITH_LENGTHS(release__block_with_new_names_inside__refused),
 		TEST(release__own_block_again_and_again__no_further_walk),
-		TEST(naptr__long_patterns_at_a_block__too_large),
 		TEST(release__wrong_pins_of_others_inside__done),
 		TEST(derived__smaller_block_inside__passed_over),
 		TEST(release__number__nothing_left),

@@ -8,7 +8,6 @@
 #include "rules/update/secondary_compat.h"
 
 #define DATA(text) { (const uint8_t *)text, sizeof text - 1 }
-#define NAPTR(len, regexp) DATA("\0\1\0\1\1u\0" len regexp "\0")
 
 /* One row for each rule: accepted, refused. */
 static void
@@ -20,9 +19,6 @@ secondary_compat_error__each_rule__told(void **state)
 		struct blob bad;
 	} rows[] = {
 		{ TYPE_CERT, DATA("\0\1\0\0\0a"), DATA("\0\1\0\0\0") },
-		{ TYPE_NAPTR, NAPTR("\5", "!a!b!"), NAPTR("\4", "!a!b") },
-		{ TYPE_NAPTR, NAPTR("\11", "/(a)/\\1/i"), NAPTR("\11", "/(a)/\\2/i") },
-		{ TYPE_NAPTR, NAPTR("\0", ""), NAPTR("\5", "!(!b!") },
 		{ TYPE_DS,
 		    DATA("\0\1\10\1"
 			 "01234567890123456789"),

@@ -54,6 +54,41 @@ undo__edit__as_before(void **state)
 	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 0);
 }
 
+/* What was stored comes back, even if a request could not add it any more. */
+static void
+undo__value_outside_the_grammar__restored(void **state)
+{
+	struct fixture *fixture = *state;
+	struct record all[8] = {
+		{ TYPE_TXT, 300, fixture_txt(fixture, "cnam=<OLD>") },
+		{ TYPE_NAPTR, 300, fixture_naptr(fixture, 10, "E2U+sip", "!^(1|.*)$!sip:a@b.c!") },
+	};
+	const struct blob owner = fixture_owner(fixture, "3.2.1");
+	struct node node = fake_view_get(&fixture->fake, owner);
+	size_t n = 2;
+	struct rrset rrset;
+	struct blob rdata;
+
+	for (struct blob rest = node.rrsets; rrset_next(&rest, &rrset);) {
+		while (rrset.type != TYPE_NAPTR && rrset_next_rdata(&rrset.rdatas, &rdata)) {
+			if (!blob_equal(rdata, fixture_txt(fixture, "cnam=ACME")))
+				all[n++] = (struct record){ rrset.type, rrset.ttl, rdata };
+		}
+	}
+	assert_int_equal(rrsets_build(&fixture->arena, &node.rrsets, all, n), OK);
+	fake_view_put(&fixture->fake, owner, &node);
+
+	fixture_delete_name(fixture, "3.2.1");
+	fixture_done(fixture);
+	undo(fixture, "_undo.3.2.1", fixture->n_slots);
+	fixture_done(fixture);
+	set(fixture, "3.2.1", "status=released");
+	set(fixture, "3.2.1", "status=reinstated");
+	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=<OLD>"));
+	assert_true(fixture_has(fixture, "3.2.1", TYPE_NAPTR,
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^(1|.*)$!sip:a@b.c!")));
+}
+
 /* "last" finds the slot, whatever others did since. */
 static void
 undo__last__found(void **state)
@@ -638,6 +673,7 @@ main(void)
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(undo__edit__as_before),
+		TEST(undo__value_outside_the_grammar__restored),
 		TEST(undo__last__found),
 		TEST(undo__last__only_ttl_changed),
 		TEST(undo__last__odd_attribute_name),
