@@ -123,9 +123,10 @@ struct blob key_subtree(void);
 
 /*
  * Get the owner <ocn>._keys._registry, which lists the keys that an OCN's
- * administrators have created, including revoked ones. Each key is a record of
- * type TYPE_KEY_NAME_RECORD: the layout (1 byte, 1), then the owner of the
- * key's record. An OCN therefore has at most RRSET_RECORDS_MAX key names.
+ * administrators have created. Each key is a record of type
+ * TYPE_KEY_NAME_RECORD: the layout (1 byte, 1), then the owner of the key's
+ * record. The list has at most RRSET_RECORDS_MAX keys; a revoked one stays
+ * until it is a day old and its place is needed.
  * @param ocn "": the list of the authority's keys, at _keys._registry.
  */
 void key_list_owner(struct owner *out, const char *ocn);

@@ -607,7 +607,7 @@ keys__own_ocn__added_and_revoked(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_KEY_UNKNOWN);
 }
 
-/* Names of keys stay in the state for ever, so an OCN has a hundred. */
+/* Names of keys stay in the state for ever, so an OCN gets a hundred a day. */
 static void
 keys__too_many_names__refused(void **state)
 {
@@ -628,6 +628,57 @@ keys__too_many_names__refused(void **state)
 	fixture_done(fixture);
 	fixture_as(fixture, "5678");
 	fixture_add_key(fixture, "k100.5678", "5678");
+	fixture_done(fixture);
+}
+
+/* After a day only active keys count, and a revocation still finds them. */
+static void
+keys__revoked_and_a_day_old__no_longer_count(void **state)
+{
+	struct fixture *fixture = *state;
+	char name[32];
+
+	for (unsigned i = 0; i < 100; i++) {
+		snprintf(name, sizeof name, "k%u.1510", i);
+		fixture_add_key(fixture, name, "1510");
+		fixture_done(fixture);
+	}
+	fixture_delete_name(fixture, "k0.1510._key.1510._ocn");
+	fixture_done(fixture);
+	fixture->now_ms += DAY_MS;
+	/* a key in the middle of its rotation keeps its place */
+	fixture_delete_name(fixture, "k1.1510._key.1510._ocn");
+	fixture_add_key(fixture, "k100.1510", "1510");
+	fixture_add_key(fixture, "k1.1510", "1510");
+	fixture_done(fixture);
+	fixture_add_key(fixture, "k101.1510", "1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
+	fixture_force(fixture);
+	fixture_delete_name(fixture, "admin.1510._key.1510._ocn");
+	fixture_done(fixture);
+	assert_false(fixture_has_key(fixture, "k1.1510", "1510", 2));
+	assert_false(fixture_has_key(fixture, "k100.1510", "1510", 1));
+}
+
+/* A name reads the same in an event, a URL and a command. */
+static void
+keys__name_is_not_plain__refused(void **state)
+{
+	static const char *const names[] = { "-a.1510", "a~.1510", "a/b.1510", "*.1510",
+		"a\\.b.1510", "a\\032b.1510" };
+	struct fixture *fixture = *state;
+	char name[256];
+
+	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+		fixture_add_key(fixture, names[i], "1510");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	}
+	snprintf(name, sizeof name, "%060d.%060d.%060d.%013d.1510", 0, 0, 0, 0);
+	fixture_add_key(fixture, name, "1510");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	fixture_add_key(fixture, name + 1, "1510");
+	fixture_done(fixture);
+	fixture_add_key(fixture, "A_b-2.1510", "1510");
 	fixture_done(fixture);
 }
 
@@ -926,6 +977,8 @@ main(void)
 		TEST(ocn_information__own_only),
 		TEST(keys__own_ocn__added_and_revoked),
 		TEST(keys__too_many_names__refused),
+		TEST(keys__revoked_and_a_day_old__no_longer_count),
+		TEST(keys__name_is_not_plain__refused),
 		TEST(keys__of_others__refused),
 		TEST(keys__name_without_own_ocn__refused),
 		TEST(bulk__one_refused__nothing_done),
