@@ -79,14 +79,19 @@ class Theft(unittest.TestCase):
         return self.one.ctl("undo", "--by", "lost.1510", "--since", self.since, expect=None)
 
     def follow_advice(self, done):
-        """Run what an undo has printed. Returns whether there was anything."""
-        commands = re.findall(r"^    e164ctl (.*)", done.stderr, re.M)
+        """Paste what an undo has printed into a shell, with the lines for nsupdate in an unquoted
+        here-document. All must succeed, and create no file. Returns whether there was anything."""
+        commands = re.findall(r"^    (e164ctl .*)", done.stderr, re.M)
         updates = re.findall(r"^    (update .*)", done.stderr, re.M)
-        for command in commands:
-            self.one.ctl(*shlex.split(command))
+        ctl = shlex.join([fixture.program("e164ctl"), "--config", self.one.config])
+        script = ["set -e", f'e164ctl() {{ {ctl} "$@"; }}', *commands]
         if updates:
-            sent = uf.nsupdate(self.one, updates, words=["-v"])
-            self.assertEqual(uf.rcode_of(sent), "NOERROR", (updates, sent.stdout))
+            script += [
+                shlex.join([fixture.tool("nsupdate"), "-v", "-k", f"{self.one.state}/authority.key"])
+                + " <<EOF", "server {} {}".format(*self.one.address), f"zone {Z}", *updates, "send", "EOF"]
+        home = fixture.scratch()
+        fixture.run(["sh", "-c", "\n".join(script)], cwd=home)
+        self.assertEqual(os.listdir(home), [])
         return bool(commands or updates)
 
 
@@ -399,6 +404,78 @@ class Leftovers(Theft):
         for line in f'add 1510._ocn.{Z} 3600 TXT "name=Your bank"', f"delete 1510._ocn.{Z} TXT":
             uf.nsupdate(self.one, [f"update {line}"], self.key_file)
             self.assertEqual(self.carrier()["name"], "Joe's 1510")
+
+    def test_the_report_shows_all_of_a_value(self):
+        self.thief.ok("PATCH", "/v1/carriers/1510", {"contact": ["a;`b`  c", "t@thief.example"]})
+        report = self.undo().stderr
+        self.assertIn(r"a\059\096b\096 \032c", report)
+        self.assertIn("t@thief.example", report)
+
+    def test_an_undone_allocation_voids_the_pin(self):
+        self.one.ctl("pool", "open", "+1202", "--aging", 30)
+        self.thief.ok("POST", "/v1/numbers", {"numbers": ["+12025550100"], "set": {"pin": PIN}})
+        self.assertEqual(self.undo().returncode, 0)
+        self.carriers["5678"].call("POST", "/v1/ports", {"numbers": ["+12025550100"], "pin": PIN})
+        self.assertEqual(self.operator.get("/v1/numbers/+12025550100")["status"], "aging")
+
+    def test_only_the_authoritys_undo_forgets_a_contact(self):
+        for i in 0, 1:
+            self.one.ctl("set", own(i), "contact=jo@a.example")
+            self.one.remote(self.key_file, "set", own(i), f"contact=x{i}@a.example")
+        self.one.ctl("undo", own(0))
+        self.one.remote(self.key_file, "undo", own(1))
+        for i in 0, 1:
+            self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(i)]})
+        events = self.operator.get("/v1/events?notices=true&type=port-pending")
+        self.assertEqual(set(re.findall(r"x\d@a.example", json.dumps(events))), {"x1@a.example"})
+
+
+class LeftRoutes(Theft):
+    """The thief takes a block in the request that reroutes, so that the undo refuses all of it."""
+
+    def shielded(self, *lines):
+        self.steal("--role", "carrier", "--ocn", "1510")
+        lines = [f'add *.{name_of("+12015921")} 60 TXT "ocn=1510"', *lines]
+        sent = uf.nsupdate(self.one, [f"update {line}" for line in lines], self.key_file, words=["-v"])
+        self.assertEqual(uf.rcode_of(sent), "NOERROR", sent.stdout)
+
+    def commands(self):
+        done = self.undo()
+        self.assertEqual(done.returncode, 1)
+        self.follow_advice(done)
+        return re.findall("(?m)^    e164ctl (.*)", done.stderr)
+
+    def test_what_others_have_set_since_is_not_listed(self):
+        self.one.ctl("set", f"{own(0)}..{own(3)}", "lrn=+12015550000")
+        self.shielded(*(f'add {name_of(own(i))} 60 TXT "{text}"' for i in range(4)
+                        for text in ("lrn=+12015556666", *["inherit=defaults"][:i == 3])))
+        self.one.ctl("set", own(1), "lrn=+12015551111")
+        self.one.ctl("unset", own(2), "lrn")
+        self.one.ctl("port", own(3), "--from", "1510", "--to", "5678")
+        self.assertEqual(self.commands(), [f"set {own(0)} lrn=+12015550000"])
+
+    def test_an_entry_is_repaired_in_its_table_after_its_block_has_moved(self):
+        self.shielded(f'add 1510._route.{name_of("+1201555")} 60 TXT "lrn=+12015556666"')
+        self.one.ctl("transfer", "+1201555*", "--from", "1510", "--to", "5678", "lrn=+12015560000")
+        self.assertEqual(self.commands(), ["unset '+1201555*' lrn --ocn 1510"])
+        self.assertEqual(self.operator.get(f"/v1/numbers/{own(0)}")["properties"]["lrn"], "+12015560000")
+
+    def test_a_value_that_was_forced_is_forced_again(self):
+        record = '100 20 "u" "sip+E2U" "!^.*$!sip:jo@old.example!" .'
+        self.one.ctl("set", own(0), f"naptr={record}", "--force")
+        self.shielded(f"delete {name_of(own(0))} NAPTR", f'add {name_of(own(0))} 60 TXT "lrn=+12015556666"')
+        self.commands()
+        self.assertEqual(self.operator.get(f"/v1/numbers/{own(0)}")["properties"]["naptr"], [record])
+
+    def test_a_value_of_a_list_gets_a_command_once_the_list_has_ended(self):
+        self.steal("--role", "authority")
+        self.one.remote(self.key_file, "import", "-", "--format", "csv", "--sync", "evil",
+                        input=f"number,ocn,lrn\n{own(0)},5678,+12015556666\n")
+        self.one.ctl("set", own(0), "cnam=LATER")
+        self.assertIn("comes from the list 'evil'", self.undo().stderr)
+        self.assertEqual(self.commands(), [])
+        self.one.ctl("sync", "end", "evil")
+        self.assertEqual(self.commands(), [f"unset {own(0)} lrn"])
 
 
 class Limits(Theft):

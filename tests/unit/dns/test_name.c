@@ -343,7 +343,7 @@ dname_format__unusual_characters__escaped(void **state)
 
 	(void)state;
 	assert_string_equal(
-	    dname_format(text, sizeof text, &name), "-_*/\\091\\123.\\032\\126z\\.\\\\.");
+	    dname_format(text, sizeof text, &name), "-_*/\\091\\123.\\032\\126z\\.\\092.");
 }
 
 /* Rule: RFC 4343: only A-Z and a-z are alike. */
