@@ -405,6 +405,15 @@ class Leftovers(Theft):
             uf.nsupdate(self.one, [f"update {line}"], self.key_file)
             self.assertEqual(self.carrier()["name"], "Joe's 1510")
 
+    def test_the_longest_name_of_a_key_is_covered(self):
+        name = ".".join(["A" * 60] * 3 + ["b" * 12, "1510"])
+        self.assertEqual(self.thief.refusal("POST", "/v1/keys", {"name": "a" + name})[0], 422)
+        self.thief.ok("POST", "/v1/keys", {"name": name})
+        done = self.undo()
+        self.assertIn(f"e164ctl key revoke {name.lower()}\n", done.stderr)
+        self.follow_advice(done)
+        self.assertEqual(self.undo().stderr, "")
+
     def test_the_report_shows_all_of_a_value(self):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"contact": ["a;`b`  c", "t@thief.example"]})
         report = self.undo().stderr

@@ -5,6 +5,7 @@
 
 #include "unit/rules/fixture.h"
 
+#include "base/text.h"
 #include "rules/numbering/holder.h"
 
 /* "allocate": prereq nxdomain N.Z / add ocn=. */
@@ -667,17 +668,11 @@ keys__name_is_not_plain__refused(void **state)
 	static const char *const names[] = { "-a.1510", "a~.1510", "a/b.1510", "*.1510",
 		"a\\.b.1510", "a\\032b.1510" };
 	struct fixture *fixture = *state;
-	char name[256];
 
 	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
 		fixture_add_key(fixture, names[i], "1510");
 		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	}
-	snprintf(name, sizeof name, "%060d.%060d.%060d.%013d.1510", 0, 0, 0, 0);
-	fixture_add_key(fixture, name, "1510");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
-	fixture_add_key(fixture, name + 1, "1510");
-	fixture_done(fixture);
 	fixture_add_key(fixture, "A_b-2.1510", "1510");
 	fixture_done(fixture);
 }

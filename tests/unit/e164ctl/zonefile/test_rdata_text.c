@@ -45,7 +45,7 @@ static const char *const there_and_back[][2] = {
 	{ "AAAA 2001:db8::1", "2001:db8::1" },
 	{ "NS ns1", "ns1.z." },
 	{ "CNAME @", "z." },
-	{ "NS \\@.a\\\"B.", "\\@.a\\\"B." },
+	{ "NS \\@.a\\\"B.", "\\064.a\\034B." },
 	{ "SOA a b. 7 1h 15M 1w2d 300", "a.z. b. 7 3600 900 777600 300" },
 	{ "MX 10 Mail.x.", "10 Mail.x." },
 	{ "TXT plain \"two words\" \"\"", "\"plain\" \"two words\" \"\"" },

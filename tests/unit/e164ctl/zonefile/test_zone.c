@@ -66,7 +66,7 @@ zone_reader_next__same_word_again__name_by_its_origin(void **state)
 	    "5: a. 1 TXT \"4\"\n"
 	    "7: a.b. 1 TXT \"5\"\n"
 	    "8: b. 1 TXT \"6\"\n"
-	    "9: \\@.b. 1 TXT \"7\"\n"
+	    "9: \\064.b. 1 TXT \"7\"\n"
 	    "10:1! a.other. is not in the zone e164.example.\n"
 	    "11: a.b. 1 TXT \"9\"\nend\n");
 }
