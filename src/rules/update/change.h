@@ -27,4 +27,9 @@ MUST_CHECK enum status change_apply(struct validation *validation);
  * SIP routes that would take its calls. @return OK. */
 MUST_CHECK enum status change_settle_backups(struct validation *validation);
 
+/* Get the form in which a name stores a record. Additions, deletions and prerequisites all use it,
+ * so a client can name a record as it wrote it. @return rdata itself, or a copy in the arena. */
+struct blob change_stored_form(
+    struct validation *validation, struct write_set_name *name, uint16_t type, struct blob rdata);
+
 #endif

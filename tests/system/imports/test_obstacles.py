@@ -81,3 +81,15 @@ class Obstacles(unittest.TestCase):
                  r'naptr=10 10 "u" "E2U+pstn:tel" "!^(.*)$!tel:\\1;npdi;rn=+4930000000!" .',
                  'naptr=10 20 "u" "E2U+voicemsg:sip" "!^.*$!sip:box@a.test!" .')
         self.assertEqual(self.registrar.show("+4930123456")["uri"], "sip:+4930123456@a.test")
+
+    def test_a_file_with_a_capital_flag_settles(self):
+        """The dry run of a sync or sheet exits with 1 if it finds a difference."""
+        cell = '"100 20 ""U"" ""E2U+email:mailto"" ""!^.*$!mailto:jo@a.test!"" ."'
+        for options, prefix, ocn in (("--sync ports", "+4930", "1510"),
+                                     ("--sheet --ocn 5678", "+4940", "5678")):
+            rows = f"number,ocn,naptr\n{prefix}123456,{ocn},{cell}\n{prefix}5*,{ocn},{cell}\n"
+            command = f"import - --format csv {options} --max-affected 1000000000"
+            with self.subTest(options=options):
+                self.ctl(f"{command} --dry-run", input=rows, expect=1)
+                self.ctl(command, input=rows)
+                self.ctl(f"{command} --dry-run", input=rows)

@@ -134,6 +134,39 @@ inherit__same_preference__hides_nothing(void **state)
 		assert_int_equal(fixture_count(fixture, names[i], TYPE_NAPTR), 4);
 }
 
+static struct blob
+desk_with_capital_flag(struct fixture *fixture)
+{
+	const struct blob rdata = fixture_naptr(fixture, 10, "E2U+sip", DESK);
+	uint8_t *copy = arena_copy(&fixture->arena, rdata.data, rdata.len);
+
+	assert_int_equal(copy[5], 'u');
+	copy[5] = 'U';
+	return (struct blob){ copy, rdata.len };
+}
+
+/* Rule: the flag U is stored as u, and means u in prerequisites and deletions. */
+static void
+naptr__capital_flag__means_the_small_one(void **state)
+{
+	struct fixture *fixture = *state;
+	static const char *const names[] = { number, "*.7.6.5.5.1.0.2.1",
+		"1510._route.8.6.5.5.1.0.2.1" };
+
+	for (size_t i = 0; i < 3; i++) {
+		fixture_add(fixture, names[i], TYPE_NAPTR, desk_with_capital_flag(fixture));
+		fixture_done(fixture);
+		assert_true(fixture_has(
+		    fixture, names[i], TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", DESK)));
+		fixture_prereq(
+		    fixture, names[i], CLASS_IN, TYPE_NAPTR, desk_with_capital_flag(fixture));
+		fixture_delete(fixture, names[i], TYPE_NAPTR, desk_with_capital_flag(fixture));
+		fixture_done(fixture);
+		assert_false(fixture_has(
+		    fixture, names[i], TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", DESK)));
+	}
+}
+
 /* Rule: DNS has one TTL for own and inherited records of a type, the lower one;
  * the own ones get theirs back. */
 static void
@@ -312,6 +345,7 @@ main(void)
 		TEST(inherit__longer_block_below_number__keeps_route),
 		TEST(inherit__route_own__no_route),
 		TEST(inherit__same_preference__hides_nothing),
+		TEST(naptr__capital_flag__means_the_small_one),
 		TEST(inherit__block_has_lower_ttl__served_with_it),
 		TEST(inherit__behind_a_number__by_length),
 		TEST(inherit__extensions__follow_the_number),

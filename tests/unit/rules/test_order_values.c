@@ -36,7 +36,7 @@ port__number_filled_after_the_order__replaced_until_undone(void **state)
 	pad(fixture, "1.5.2.1.w", 'g', 90, 1);
 	set(fixture, "5678", "_port", "order");
 	pad(fixture, "1.5.2.1", 'l', 89, 1);
-	pad(fixture, "1.5.2.1.w", 'l', 100, 1);
+	pad(fixture, "1.5.2.1.w", 'l', 90, 1);
 	set(fixture, "1510", "1.5.2.1", "cnam=A RATHER LONG CALLER NAME");
 	set(fixture, "1510", "_port.1.5.2.1", "approve");
 	assert_true(fixture_has_txt(fixture, "1.5.2.1", "ocn=5678"));
@@ -44,7 +44,8 @@ port__number_filled_after_the_order__replaced_until_undone(void **state)
 	assert_int_equal(fixture_count(fixture, "1.5.2.1.w", TYPE_TXT), 90);
 	set(fixture, NULL, "_undo.1.5.2.1", "last");
 	assert_true(fixture_has_txt(fixture, "1.5.2.1", "x-l0=0"));
-	assert_int_equal(fixture_count(fixture, "1.5.2.1.w", TYPE_TXT), 100);
+	assert_int_equal(fixture_count(fixture, "1.5.2.1.w", TYPE_TXT), 90);
+	assert_true(fixture_has_txt(fixture, "1.5.2.1.w", "x-l89=0"));
 }
 
 static void
