@@ -30,6 +30,8 @@ E164CTL = [
     (f"set {HELD} route=http://pbx", "route: expected a SIP address"),
     (f"set {HELD} cname=BOB", "unknown attribute 'cname'"),
     (f"set {HELD} contact=bob", "contact: expected a number"),
+    (f"set {HELD} cnam=A|B", "as in O'NEIL & SONS"),
+    (f"set {HELD} route=sip:bob:secret@a.example", "the form sip:user@example.com"),
     (f"set {HELD} cnam BOB", "'cnam': expected NAME=VALUE"),
     (f"set {FREE} cnam=BOB", "allocate it first"),
     (f"lock {FREE}", "allocate it first [not-allocated]"),

@@ -441,7 +441,7 @@ class Screens(ConsoleTest):
     def test_import_and_export(self):
         page = self.sign_in("1510", "import")
         path = self.file("december.csv", "\r\n".join((
-            "Number;cnam;assignee;#color", '12015563000;"HOLM; ""FAX""";;red',
+            "Number;cnam;assignee;#color", '12015563000;"HOLM; FAX";"Holm ""Fax""";red',
             "12015550250;=1+1;Jo;", "12015550251;-;-;", "12015550252;;;",
             "16095550031;MINE;;", "555-O1;LETTER;;", "19995550000;NO POOL;;")))
         page.choose_file(path)
@@ -525,13 +525,15 @@ class Screens(ConsoleTest):
         page.press("Add and create its first key", "Save admin.evil.key")
         self.sign_in(page.saved("admin.evil.key"))
         self.screen("numbers-empty", "Your carrier has no numbers yet", HOSTILE)
-        self.add(name_of("12015565000"), "ocn=EVIL", f"cnam={HOSTILE}")
+        markup = "&lt;b&gt;"  # a caller name has no angle brackets
+        self.add(name_of("12015565000"), "ocn=EVIL", f"cnam={markup}")
         self.add(f"evil._ocn.{fixture.ZONE}.", "contact=javascript:alert(1)")
-        for address in ("numbers", "?q=+12015565000", "holders?n=+12015565000",
-                        "numbers/+12015565000"):
+        for address, name in (("numbers", markup), ("?q=+12015565000", HOSTILE),
+                              ("holders?n=+12015565000", HOSTILE),
+                              ("numbers/+12015565000", markup)):
             page.open(address)
             page.until("the name as text", "document.querySelector("
-                       f"'main:not([inert])')?.innerText.includes('{HOSTILE}')")
+                       f"'main:not([inert])')?.innerText.includes('{name}')")
             self.assertFalse(page.run(
                 "!!document.querySelector('img, [href^=javascript]')"))
         page.fill(assignee="מאפיית השכונה", location="\u202e" + "W" * 150)
