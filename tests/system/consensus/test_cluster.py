@@ -131,7 +131,7 @@ class Together(Case):
         self.assertEqual(len(set(told)), 1)
         lines = [json.loads(line) for line in told[0].splitlines()]
         self.assertEqual([line["result"] for line in lines],
-                         ["done", "name-in-use", "done"])
+                         ["done", "name-in-use", "done", "done"])  # a barrier precedes the key
         self.assertEqual(lines[0]["by"], "key authority.")
         self.assertEqual(lines[0]["names"], [{
             "name": f"{'.'.join(reversed(str(number)))}.{fixture.ZONE}.",
@@ -139,7 +139,7 @@ class Together(Case):
                 {"ttl": 300, "type": 16, "rdata": b"\10ocn=1510".hex()},
                 {"ttl": 0, "type": 65300,  # the numbering record
                  "rdata": b"\3\0\0\0\0041510\0".hex()}]}])
-        self.assertEqual(lines[2]["names"], [{
+        self.assertEqual(lines[3]["names"], [{
             "name": f"k2._key._registry.{fixture.ZONE}.", "removed": [],
             "added": [{"ttl": 0, "type": 16, "rdata": b"\13(not shown)".hex()}]}])
         self.assertNotIn(uf.Key(made).secret, told[0])

@@ -63,7 +63,7 @@ class Form(unittest.TestCase):
     def changes_nothing(self, text):
         before = self.registrar.status()["slot_applied"]
         self.assertIn("0 added, 0 changed", load(self.registrar, text).stderr)
-        self.assertEqual(self.registrar.status()["slot_applied"], before)
+        self.assertEqual(self.registrar.status()["slot_applied"], before + 1)  # the barrier's
 
     def test_example_of_the_reference(self):
         page = pathlib.Path(fixture.Options.top, "doc/reference/csv.md").read_text()

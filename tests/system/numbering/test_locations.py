@@ -67,7 +67,7 @@ class Locations(unittest.TestCase):
         # what export wrote is what is there: nothing to do for import
         before = self.registrar.status()["slot_applied"]
         self.registrar.ctl("import", path, timeout=600)
-        self.assertEqual(self.registrar.status()["slot_applied"], before)
+        self.assertEqual(self.registrar.status()["slot_applied"], before + 1)  # the barrier's
 
     def test_other_order_same_state(self):
         other = self.import_in_order("locations", "carriers")

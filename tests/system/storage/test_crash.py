@@ -29,7 +29,7 @@ def started_with_file(rows):
 class Crash(unittest.TestCase):
     def import_killed(self, registrar, path, rng):
         """Start an import, kill the registrar in the middle of it."""
-        before = registrar.status()["slot_applied"]
+        before = registrar.status()["slot_applied"]  # the next is the barrier's
         client = subprocess.Popen(
             [fixture.program("e164ctl"), "--config", registrar.config, "import",
              "--keep-going", path],
@@ -37,7 +37,7 @@ class Crash(unittest.TestCase):
         try:
             fixture.until("the import begins",
                           lambda: client.poll() is not None or
-                          registrar.status()["slot_applied"] > before, fixture.BULK_PATIENCE)
+                          registrar.status()["slot_applied"] > before + 1, fixture.BULK_PATIENCE)
             # up to half a second into it
             try:
                 client.wait(rng.random() / 2)
