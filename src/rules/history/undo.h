@@ -14,7 +14,8 @@
  *
  * Only the carrier that acted and the authority may undo an action. If the name
  * has changed since, the undo is refused; an undo of a whole action skips the
- * name. What is undone already is skipped, too. If the authority forces the
+ * name. A write that follows an undo counts as a change, whatever its values.
+ * What is undone already is skipped, too. If the authority forces the
  * undo, or a sync sends it (api/import/comeback.h), the later changes are lost
  * too. No PIN or port code comes back, since a
  * thief may know it. Undoing the allocation of an available number releases it.

@@ -463,6 +463,29 @@ class LeftRoutes(Theft):
         self.one.ctl("port", own(3), "--from", "1510", "--to", "5678")
         self.assertEqual(self.commands(), [f"set {own(0)} lrn=+12015550000"])
 
+    def test_a_repeated_undo_does_not_revert_a_repair(self):
+        """The thief's second request leaves the same values as the repair does."""
+        names = own(0), "+120155509*"
+        for name in names:
+            self.one.ctl("set", name, "lrn=+12015550000", "cnam=A")
+        self.shielded(*(f'add {owner} 300 TXT "lrn=+12015556666"'
+                        for owner in (name_of(own(0)), "*." + name_of("+120155509"))))
+        self.one.remote(self.key_file, "set", *names, "lrn=+12015550000")
+        self.assertEqual(len(self.commands()), 2)
+        self.assertEqual(self.commands(), [])
+        for name in names:
+            self.assertEqual(self.operator.get(f"/v1/numbers/{name}")["properties"]["lrn"], "+12015550000")
+
+    def test_the_subscribers_contact_is_not_forgotten_for_the_thiefs(self):
+        """The undo reverts the request that put it back, but not the one that had removed it."""
+        self.one.ctl("set", own(0), "contact=jo@a.example")
+        whois = name_of(own(0)).removesuffix(Z) + f"w.{Z}"
+        self.shielded(f'delete {whois} TXT "contact=jo@a.example"', f'add {whois} 300 TXT "contact=x@a.example"')
+        self.one.remote(self.key_file, "set", own(0), "contact=jo@a.example")
+        self.commands()
+        self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(0)]})
+        self.assertIn("jo@a.example", json.dumps(self.operator.get("/v1/events?notices=true&type=port-pending")))
+
     def test_an_entry_is_repaired_in_its_table_after_its_block_has_moved(self):
         self.shielded(f'add 1510._route.{name_of("+1201555")} 60 TXT "lrn=+12015556666"')
         self.one.ctl("transfer", "+1201555*", "--from", "1510", "--to", "5678", "lrn=+12015560000")
