@@ -361,12 +361,14 @@ class Failures(Case):
         last, *others = self.cluster.members
         path, said = (f"{last.directory}/{name}" for name in ("csv", "said"))
         with open(path, "w") as out:
-            out.write("number,ocn\n" + "".join(
-                f"1304555{i:04},1510\n" for i in range(2000)))
+            out.write("number,ocn\n+13045400000..+13045699999,1510\n")
+        before = last.status()["slot_applied"]
+        child = fixture.spawn([fixture.program("e164ctl"), "--config", last.config,
+                               "import", "--format", "csv", "--assignments", path], said)
+        # without a quorum it would not begin
+        fixture.until("its barrier", lambda: last.status()["slot_applied"] > before, child=child, log=said)
         for one in others:
             one.kill()
-        child = fixture.spawn([fixture.program("e164ctl"), "--config", last.config,
-                               "import", "--format", "csv", path], said)
 
         def waits():
             with open(said) as text:

@@ -36,8 +36,9 @@ class Costs(unittest.TestCase):
         own.sock.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
         own.sock.bind((source, 0))
         own.sock.connect((own.host, own.port))
-        own.request("POST", "/v1/parse", json.dumps(LARGE),
-                    {**client.headers, "Connection": "close"})
+        call = ("GET", "/v1/carriers?limit=1000", None) if client is self.public else (
+            "POST", "/v1/parse", json.dumps(LARGE))
+        own.request(*call, {**client.headers, "Connection": "close"})
         answer = own.getresponse()
         self.addCleanup(answer.close)
         return answer
@@ -57,6 +58,9 @@ class Costs(unittest.TestCase):
 
     @fixture.slow
     def test_slow_readers_without_a_key_share_one_limit(self):
+        self.registrar.ctl("import", "-", "--format", "zone", input="".join(
+            f'C{ocn}._ocn.{fixture.ZONE}. 300 TXT "contact={i}{"x" * 180}@a.example"\n'
+            for ocn in range(100) for i in range(80)))
         held = self.fill(self.public, [f"127.0.{i}.1" for i in range(70)])
         self.public.get("/v1/numbers/+12015550100")
         self.assertEqual(self.ask(self.carrier).status, 200)

@@ -400,7 +400,7 @@ class Time(Case):
         registrar.ctl("dnssec", "roll")
         text = registrar.ctl("history", "--raw", "--since", slot).stdout
         old, new = (key["tag"] for key in status(registrar)["keys"])
-        self.assertEqual(text.count(" slot "), 1, text)
+        self.assertEqual(text.count(" slot "), 2, text)  # with its barrier
         self.assertIn(f'- 0 TXT "key {old}, clock 2', text)
         self.assertIn(f'+ 0 TXT "key {old}, key {new}, clock 2', text)
 

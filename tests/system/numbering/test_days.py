@@ -71,7 +71,7 @@ class Days(unittest.TestCase):
         self.assertEqual(self.registrar.status()["serial"], serial + 1)
         self.by("1510", "undo 89*")
         follows("first")
-        # where a new rule clashes with one of a number, that one wins
+        # a rule for another service hides nothing, even with the same order and preference
         rule = '200 7 "u" "E2U+{}" "!^.*$!{}!" .'.format
         self.assertRegex(add_rule(
             numbers[-1], rule("email:mailto", "mailto:a@b.example")), "NOERROR")
@@ -80,7 +80,7 @@ class Days(unittest.TestCase):
         self.assertIn("web:http", self.by(None, f"show {numbers[0]}").stdout)
         own = self.by(None, f"show {numbers[-1]}").stdout
         self.assertIn("email:mailto", own)
-        self.assertNotIn("web:http", own)
+        self.assertIn("web:http", own)
 
     def test_a_spreadsheet_has_empty_rows(self):
         rows = "number;ocn\r\n;\r\n12015570001;1510\r\n;\r\n"
