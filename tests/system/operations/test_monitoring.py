@@ -472,5 +472,6 @@ class Rights(unittest.TestCase):
         by = [json.loads(line)["by"] for line in self.registrar.ctl(
             "history", "--raw", "--since", 0, "--json").stdout.splitlines()]
         self.assertIn(f"alice (uid {uid}) at r1", by)
-        self.assertEqual(by[-2:], [f"b?ob{'x' * 56} (uid {uid}) at r1",
-                                   f"uid {uid} at r1"])
+        # each follows its barrier
+        self.assertEqual(by[-3::2], [f"b?ob{'x' * 56} (uid {uid}) at r1",
+                                     f"uid {uid} at r1"])

@@ -129,7 +129,7 @@ class Keep(unittest.TestCase):
         self.start(one)
         self.wait_for_expiry(one, 1)
         self.assertEqual(one.status()["slot_first"], 2)
-        young = self.assign(one, [1999], "STAYSTOO")
+        young = self.assign(one, [1999], "STAYSTOO") - 1  # its barrier
         self.clock.set(114 * DAY)  # within a quarter more
         self.wait_for_expiry(one, first)
         self.assertEqual(one.status()["slot_first"], young)
