@@ -12,6 +12,10 @@ enum warning_code {
 	WARNING_CODE_COUNT
 };
 
+/* The bound for all releases. A registrar leaves room for the codes of a newer leader. */
+enum { WARNING_CODES_MAX = 128 };
+_Static_assert((int)WARNING_CODE_COUNT <= (int)WARNING_CODES_MAX, "older registrars have room");
+
 /* The id in the API and for `e164ctl explain`, such as "no-route". */
 const char *warning_code_id(enum warning_code code);
 

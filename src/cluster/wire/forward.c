@@ -140,9 +140,9 @@ read_warning(struct reader *r, struct warning *out)
 
 	out->change = read_u32(r);
 	out->count = read_u64(r);
-	if (code >= WARNING_CODE_COUNT || out->count > INT64_MAX || !read_subject(r, &out->subject))
+	if (out->count > INT64_MAX || !read_subject(r, &out->subject))
 		return false;
-	out->code = (enum warning_code)code;
+	out->code = code < WARNING_CODE_COUNT ? (enum warning_code)code : WARNING_CODE_OTHER;
 	reason_read(r, &out->reason);
 	return !r->bad;
 }

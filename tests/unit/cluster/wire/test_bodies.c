@@ -123,7 +123,6 @@ forward_result_read__hostile__malformed(void **state)
 		{ .subject.tn = tn_of_nibbles(0x1a, 2) },
 		{ .subject.tn = { tn_of_nibbles(0x12, 2).packed | 1 } },
 		{ .subject.is_block = true },
-		{ .code = WARNING_CODE_COUNT },
 		{ .count = UINT64_MAX },
 	};
 	const struct blob events = one_event();
@@ -141,6 +140,26 @@ forward_result_read__hostile__malformed(void **state)
 	}
 	for (size_t i = 0; i < sizeof outcomes / sizeof outcomes[0]; i++)
 		assert_int_equal(forward_outcome(outcomes[i]), ERR_MALFORMED);
+	arena_reset(&results);
+}
+
+/* Rule: a newer leader's warnings are passed on with their messages, also if it summarizes more
+ * codes than this release has. */
+static void
+forward_result_read__unknown_warnings__passed_on(void **state)
+{
+	enum { N = OUTCOME_WARNINGS_LISTED + WARNING_CODE_COUNT + 1 };
+	static struct warning warnings[N] = {
+		[N - 1] = { .code = WARNING_CODE_COUNT, .count = 3, .reason = { "news" } },
+	};
+	struct forward_result in = { .tag = 1,
+		.outcome = { .warnings = warnings, .n_warnings = N } };
+	struct forward_result out;
+
+	(void)state;
+	assert_int_equal(read_result(&out, forward_result_write(&results, &in)), OK);
+	warnings[N - 1].code = WARNING_CODE_OTHER;
+	assert_same_outcome(&in.outcome, &out.outcome);
 	arena_reset(&results);
 }
 
@@ -428,6 +447,7 @@ main(void)
 		cmocka_unit_test(forward_read__written__same),
 		cmocka_unit_test(forward_result_read__written__same),
 		cmocka_unit_test(forward_result_read__hostile__malformed),
+		cmocka_unit_test(forward_result_read__unknown_warnings__passed_on),
 		cmocka_unit_test(forward_result_read__failed__status),
 		cmocka_unit_test(pull_read__foreign__checked),
 		cmocka_unit_test(pull_read__resumed_snapshot__checked),
