@@ -26,6 +26,13 @@ secondary_state_name(enum secondary_state state)
 	return names[state];
 }
 
+/* RFC 1982 3.2: at a distance of 2^31, neither serial has reached the other. */
+static bool
+has_reached(uint32_t serial, uint32_t goal)
+{
+	return serial == goal || serial_newer(serial, goal);
+}
+
 bool
 secondary_check_update(
     struct secondary_check *check, uint32_t there, uint32_t here, uint64_t now_ms)
@@ -35,13 +42,19 @@ secondary_check_update(
 	require(now_ms > 0);
 	check->serial = there;
 	check->asked_ms = 0;
-	/* RFC 1982 3.2: at a distance of 2^31, ours is not newer either. */
-	if (there != here && !serial_newer(here, there)) {
+	if (!has_reached(here, there)) {
 		check->since_ms = 0;
-		if (check->ahead_ms == 0)
+		if (check->ahead_ms == 0) {
+			check->ahead = there;
 			check->ahead_ms = now_ms;
-		if (now_ms - check->ahead_ms >= SECONDARY_NEWER_MS)
+		} else if (has_reached(here, check->ahead) || !has_reached(there, check->ahead)) {
+			/* we have caught up with that serial, or it has dropped it */
+			check->state = SECONDARY_CURRENT;
+			check->ahead = there;
+			check->ahead_ms = now_ms;
+		} else if (now_ms - check->ahead_ms >= SECONDARY_NEWER_MS) {
 			check->state = SECONDARY_NEWER;
+		}
 		return check->state != before;
 	}
 	check->ahead_ms = 0;

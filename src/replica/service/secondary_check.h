@@ -16,8 +16,8 @@ enum {
 	SOA_QUERY_MAX = 12 + DNAME_MAX + 4, /* bytes */
 	/* A secondary is behind if it lacks a serial of this age. */
 	SECONDARY_BEHIND_MS = 60 * 1000,
-	/* It is ahead if it has a newer serial for this long. It may briefly
-	 * have one from another registrar of the cluster. */
+	/* It is ahead if we have not reached its serial after this long. It may
+	 * have the serial from another registrar, which gets each change sooner. */
 	SECONDARY_NEWER_MS = 5 * 1000,
 	/* Minimum and maximum interval between repeated NOTIFYs. */
 	SECONDARY_REMIND_MS = 1000,
@@ -39,7 +39,8 @@ struct secondary_check {
 	uint32_t serial;      /* of the secondary */
 	uint32_t awaited;     /* a serial that it lacked ... */
 	uint64_t since_ms;    /* ... at this time; 0: it lacked none */
-	uint64_t ahead_ms;    /* since when it is newer; 0: it is not */
+	uint32_t ahead;       /* a serial of it that we lacked ... */
+	uint64_t ahead_ms;    /* ... at this time; 0: we lacked none */
 	uint64_t asked_ms;    /* first query that got no serial; 0: none */
 	uint64_t reminded_ms; /* time of the last reminder */
 };

@@ -45,6 +45,28 @@ secondary_check_update__newer_serial__newer(void **state)
 	assert_int_equal(check.state, SECONDARY_CURRENT);
 }
 
+/* Rule: under steady changes, a secondary that follows a nearer registrar is
+ * always ahead. It is reported only if we do not reach a serial that it had. */
+static void
+secondary_check_update__ahead_but_reached__current(void **state)
+{
+	struct secondary_check check = { .state = SECONDARY_UNKNOWN };
+
+	(void)state;
+	for (uint32_t i = 1; i <= 30; i++) {
+		(void)secondary_check_update(&check, 10 * i + 3, 10 * i, i * 2000);
+		assert_int_not_equal(check.state, SECONDARY_NEWER);
+	}
+	assert_int_equal(check.state, SECONDARY_CURRENT);
+	assert_false(secondary_check_update(&check, 9000, 310, 62000));
+	assert_false(secondary_check_update(&check, 9010, 320, 64000));
+	assert_true(secondary_check_update(&check, 9020, 330, 67000));
+	assert_int_equal(check.state, SECONDARY_NEWER);
+	/* It has transferred the whole zone, and is slightly ahead again. */
+	assert_true(secondary_check_update(&check, 343, 340, 69000));
+	assert_int_equal(check.state, SECONDARY_CURRENT);
+}
+
 /* Rule: a secondary that is down, or answers SERVFAIL, does not stay
  * current. */
 static void
@@ -135,6 +157,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(secondary_check_update__lacks_a_serial__behind_after_a_minute),
 		cmocka_unit_test(secondary_check_update__newer_serial__newer),
+		cmocka_unit_test(secondary_check_update__ahead_but_reached__current),
 		cmocka_unit_test(secondary_check_ask__no_serial_for_a_minute__silent),
 		cmocka_unit_test(secondary_check_remind__behind__backs_off),
 		cmocka_unit_test(soa_answer_read__other_messages__refused),
