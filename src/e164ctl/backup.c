@@ -42,13 +42,12 @@ is_link(const char *path)
 
 /*
  * Remove expired backups, except the RETAINED newest that verify and the one
- * just made. A backup has expired if it is retention_ms older than each of
- * these, and than the registrar's time. So a clock that jumps ahead removes
- * nothing early.
+ * just made. A backup has expired if it is a retention period older than each
+ * of these, and than the registrar's time. So a clock that jumps ahead removes
+ * nothing early. Without a known period, none expires.
  */
 static enum status
-remove_expired(const struct backup_dir *dir, const struct backup *made, uint64_t retention_ms,
-    struct reason *reason)
+remove_expired(const struct backup_dir *dir, const struct backup *made, struct reason *reason)
 {
 	uint64_t now_s = made->header.made_s;
 	unsigned n_kept = 0;
@@ -71,7 +70,7 @@ remove_expired(const struct backup_dir *dir, const struct backup *made, uint64_t
 				fprintf(stderr,
 				    "warning: %s cannot be restored: see 'e164ctl backup verify'\n",
 				    one->path);
-		} else if (made_s + retention_ms / 1000 < now_s) {
+		} else if (dir->retention_s > 0 && made_s + dir->retention_s < now_s) {
 			if (unlink(one->path) != 0 && errno != ENOENT)
 				return file_error(reason, "remove", one->path);
 			fprintf(stderr, "removed %s: older than the retention period\n", one->path);
@@ -103,7 +102,7 @@ back_up(const struct tool *tool, struct backup_dir *dir, struct reason *reason)
 		    "warning: the key for backups has changed from %016" PRIx64 " to %016" PRIx64
 		    ": if you lack the new private key, run 'e164ctl backup rekey'\n",
 		    before->header.key_id, made->header.key_id);
-	status = remove_expired(dir, made, tool->conf->retention_ms, reason);
+	status = remove_expired(dir, made, reason);
 	if (status != OK)
 		return status;
 	/* monitoring reports the age of the last backup */

@@ -26,8 +26,9 @@ struct backup_dir {
 	struct backup *backups; /* highest slot first; or only that file */
 	int lock_fd;
 	/* After backup_dir_add: the registrar's time, which ignores jumps of
-	 * the system clock. */
+	 * the system clock, and its retention period. */
 	uint64_t clock_ms;
+	uint64_t retention_s;
 };
 
 /*

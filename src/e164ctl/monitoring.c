@@ -83,29 +83,33 @@ add_check(json_t *reply, const char *name, json_t *problem)
 		json_object_set_new(reply, "level", json_integer(level));
 }
 
-/* Ask for the SOA at each address of listen.dns. The API also works while the
- * query threads hang. */
+/* Ask for the SOA at each address at which the registrar says that it listens.
+ * The API also works while the query threads hang. */
 static void
-check_queries(json_t *reply, const struct conf *conf, uint64_t end_ms)
+check_queries(json_t *reply, uint64_t end_ms)
 {
 	const json_t *serving = json_array_get(json_object_get(reply, "checks"), 0);
+	const json_t *addresses = json_object_get(reply, "listen_dns");
 	const char *name = rest_text(reply, "zone");
-	char address[NET_ADDRESS_TEXT];
 	json_t *problem = NULL;
 	struct dname zone;
 	uint32_t serial;
 
 	if (level_of(serving) != HEALTH_OK || dname_parse(&zone, name, strlen(name), NULL) != OK)
 		return;
-	for (size_t i = 0; i < conf->n_dns && problem == NULL; i++) {
-		const struct net_address own = sockets_own_address(&conf->dns[i]);
-		if (sockets_is_wildcard(&conf->dns[i]) && !sockets_is_local(&own))
+	for (size_t i = 0; i < json_array_size(addresses) && problem == NULL; i++) {
+		const char *text = json_string_value(json_array_get(addresses, i));
+		struct net_address address;
+		struct reason unused;
+		if (text == NULL || net_address_parse(&address, text, &unused) != OK)
+			continue;
+		const struct net_address own = sockets_own_address(&address);
+		if (sockets_is_wildcard(&address) && !sockets_is_local(&own))
 			continue; /* IPv6 is switched off */
-		if (!soa_probe(&serial, &conf->dns[i], &zone, end_ms))
-			problem =
-			    json_sprintf("queries get no answer at %s: reload e164d if listen.dns "
-					 "has changed, else look at the firewall and restart it",
-				net_address_format(address, sizeof address, &conf->dns[i]));
+		if (!soa_probe(&serial, &address, &zone, end_ms))
+			problem = json_sprintf(
+			    "queries get no answer at %s: look at the firewall, and restart e164d",
+			    text);
 	}
 	add_check(reply, "queries", problem);
 }
@@ -142,7 +146,7 @@ run_check(const struct tool *tool)
 			code == EXIT_NOT_RUNNING ? "start it, and read its log" :
 						   "see whether its disk hangs, and restart it"));
 	} else if (tool->conf != NULL) {
-		check_queries(reply, tool->conf, end_ms);
+		check_queries(reply, end_ms);
 	}
 	(tool_flag(tool, "json") ? rest_print : print_line)(reply);
 	const enum health_level worst = level_of(reply);

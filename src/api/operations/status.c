@@ -136,6 +136,7 @@ http_get_status(struct http_call *call)
 	set_number(out, "largest_private", now.largest.private_bytes);
 	set_number(out, "last_change_ms", now.time_ms);
 	set_number(out, "uptime_s", elapsed(now.started_ms, clock_wall_ms()) / 1000);
+	set_number(out, "retention_s", call->service->conf->retention_ms / 1000);
 	json_object_set_new(out, "secondaries", describe_secondaries(call->service));
 	service_dnssec(call->service, &dnssec);
 	status_add_dnssec(out, &dnssec);
@@ -198,6 +199,20 @@ worst_level(const json_t *checks)
 	return worst;
 }
 
+static json_t *
+describe_dns_addresses(struct service *service)
+{
+	struct net_address addresses[CONF_ADDRESSES_MAX];
+	const size_t n = reload_dns_addresses(&service->reload, addresses);
+	char text[NET_ADDRESS_TEXT];
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < n; i++)
+		json_array_append_new(
+		    list, json_string(net_address_format(text, sizeof text, &addresses[i])));
+	return list;
+}
+
 void
 http_get_checks(struct http_call *call)
 {
@@ -208,11 +223,12 @@ http_get_checks(struct http_call *call)
 	char zone[NAME_TEXT_MAX];
 
 	http_reply(call, 200,
-	    json_pack("{si,so,ss,so}", "level", worst_level(checks), "summary",
+	    json_pack("{si,so,ss,so,so}", "level", worst_level(checks), "summary",
 		json_sprintf("%s serves %" PRIu64 " number%s at serial %" PRIu32 ", leader: %s",
 		    now->registrar, now->usage.numbers, now->usage.numbers == 1 ? "" : "s",
 		    now->serial, now->leader[0] != '\0' ? now->leader : "none"),
-		"zone", dname_format(zone, sizeof zone, &now->apex), "checks", checks));
+		"zone", dname_format(zone, sizeof zone, &now->apex), "listen_dns",
+		describe_dns_addresses(call->service), "checks", checks));
 	free(sample);
 }
 

@@ -217,3 +217,13 @@ reload_run(struct reload *reload, char **text)
 	pthread_mutex_unlock(&reload->mutex);
 	return status;
 }
+
+size_t
+reload_dns_addresses(struct reload *reload, struct net_address out[CONF_ADDRESSES_MAX])
+{
+	pthread_mutex_lock(&reload->mutex);
+	const size_t n = reload->conf->n_dns;
+	memcpy(out, reload->conf->dns, n * sizeof out[0]);
+	pthread_mutex_unlock(&reload->mutex);
+	return n;
+}

@@ -40,4 +40,8 @@ void reload_fini(struct reload *reload);
  */
 MUST_CHECK enum status reload_run(struct reload *reload, char **text);
 
+/* Copy the addresses of listen.dns that are in force. Any thread may call it; it
+ * waits for a reload to end. @return how many. */
+size_t reload_dns_addresses(struct reload *reload, struct net_address out[CONF_ADDRESSES_MAX]);
+
 #endif

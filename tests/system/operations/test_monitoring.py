@@ -17,7 +17,7 @@ import dns.query
 import dns.rcode
 import dns.rrset
 
-from fixtures import api, cluster_fixture, fixture, hosts, update_fixture
+from fixtures import api, cluster_fixture, fixture, hosts, netns, update_fixture
 
 CONTRIB = pathlib.Path(fixture.Options.top, "contrib")
 NOBODY = 65534
@@ -321,19 +321,36 @@ class Outages(unittest.TestCase):
         turns(cluster.members[0])
 
     def test_queries_get_no_answer(self):
-        """The configuration names an address at which the registrar does not
-        listen: first it is closed, then silent."""
+        """A firewall rejects them at the second address, and then drops them."""
+        self.addCleanup(netns.Alone().close)
         registrar = lone()
         self.addCleanup(registrar.stop)
         config = pathlib.Path(registrar.config)
         address = f"{fixture.LOOPBACK}:{(port := fixture.free_port())}"
-        config.write_text(config.read_text().replace("]", f", {address}]"))
-        self.assertIn(f"no answer at {address}", turns(registrar, queries=2))
-        with socket.socket(type=socket.SOCK_DGRAM) as silent:
-            silent.bind((fixture.LOOPBACK, port))
-            self.assertEqual(check(registrar, seconds=1)[0], 2)
+        config.write_text(config.read_text().replace("]", f", {address}]", 1))
+        turns(registrar)  # the file is not in force yet
         registrar.ctl("reload")
+        for verdict in "reject", "drop":
+            fixture.run([fixture.tool("nft"), "add table inet cut; add chain inet cut input "
+                         "{ type filter hook input priority 0; }; "
+                         f"add rule inet cut input udp dport {port} {verdict}"])
+            code, line = check(registrar, seconds=3)
+            self.assertEqual(code, 2)
+            self.assertIn(f"[queries] queries get no answer at {address}", line)
+            fixture.run([fixture.tool("nft"), "delete table inet cut"])
         turns(registrar)
+
+    def test_queries_go_where_the_registrar_listens(self):
+        """It has the address from its command line, which `check` has not seen."""
+        registrar = fixture.Registrar()
+        registrar.init("--ns", "ns1=127.0.0.1")
+        registrar.child = fixture.spawn(
+            [fixture.program("e164d"), "--config", registrar.config, "--set",
+             f"listen.dns={fixture.LOOPBACK}:{fixture.free_port()}"], registrar.log)
+        self.addCleanup(registrar.stop)
+        registrar.ctl("wait")
+        self.assertIn({"name": "queries", "level": 0, "text": ""},
+                      json.loads(check(registrar, "--json")[1])["checks"])
 
     @as_root
     def test_disk_full(self):

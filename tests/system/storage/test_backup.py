@@ -211,6 +211,17 @@ class Files(Fixture):
         new.append(self.back_up_change(0))
         self.assertEqual(files(), {cut, *new, *others})
 
+    def test_backups_expire_by_the_running_registrars_retention(self):
+        """It has the period from its command line, which `backup` has not seen."""
+        made = [self.back_up_change(days) for days in (500, 200, 2, 1)]
+        self.registrar.stop()
+        self.registrar.child = fixture.spawn(
+            [fixture.program("e164d"), "--config", self.registrar.config,
+             "--set", "retention=365d"], self.registrar.log)
+        self.ctl("wait")
+        made.append(self.back_up())
+        self.assertEqual(sorted(glob.glob(f"{self.backups}/*")), made[1:])
+
     def test_a_wrong_clock_neither_removes_nor_wins(self):
         made = [self.back_up_change(days) for days in
                 (3, 2, 1, -365, -366, -367, 0)]
