@@ -155,6 +155,14 @@ class Documents(unittest.TestCase):
                 else:
                     self.assertNotRegex(quote, "^e164ctl ", "no such command")
 
+    def test_operators_learn_what_an_upgrade_does_to_clients(self):
+        """A proxy's clients move to a registrar that may lag, and a sole
+        registrar is down while it rebuilds."""
+        for sample in (TOP / "contrib/proxy").iterdir():
+            self.assertIn("E164-Min-Slot", sample.read_text(), sample.name)
+        upgrade = PAGES["doc/guides/operations.md"].split("\n## Upgrade\n")[1].split("\n## ")[0]
+        self.assertRegex(" ".join(upgrade.split()), "sole registrar answers nothing.*history")
+
     def test_quoted_routes_exist(self):
         routes = re.compile("|".join(
             f"({method.upper()} )?" + re.sub(r"{\w+}", "[^/]+", path)
