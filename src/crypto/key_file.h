@@ -61,8 +61,8 @@ MUST_CHECK enum status key_file_parse(
 
 /* What to do if identity, secrets or tls.pem of a stopped registrar is damaged. */
 #define VITAL_FILE_ADVICE                                                                          \
-	"replace this registrar; if it has no peers, move its state directory aside, restore a "   \
-	"backup, copy this file into the old directory, and move that back"
+	"replace this registrar; if it has no peers, restore a backup into another directory "     \
+	"(--state), and copy this file from there"
 
 /* Refuse a file that other users can read. @return OK; ERR_CORRUPT with reason. */
 MUST_CHECK enum status private_file_check(const char *path, struct reason *reason);

@@ -236,7 +236,7 @@ check_lost(const struct tool *tool, struct reason *reason)
 		reason_set(reason,
 		    "%.200s holds a registry, and a restore needs an empty state directory. To "
 		    "take back a mistake, use 'e164ctl undo'. To replace the whole registry, "
-		    "%smove the directory away and run this again",
+		    "%smove its contents elsewhere and run this again",
 		    tool->conf->state, is_running ? "stop all registrars, " : "");
 		return ERR_EXISTS;
 	}

@@ -290,7 +290,7 @@ check_unused(const struct state_dir *dir, const struct identity *identity, struc
 	}
 	if (access(state_dir_file(file, dir, "identity"), F_OK) == 0) {
 		reason_set(reason,
-		    "%s holds a registrar's state already; choose another directory, or remove "
+		    "%s holds a registrar's state already; choose another directory, or empty "
 		    "this one if the state is not needed",
 		    dir->path);
 		return ERR_EXISTS;

@@ -334,8 +334,9 @@ directory_open(struct store *store, struct reason *reason)
 	if (status == ERR_NOT_OURS || status == ERR_CORRUPT) {
 		const struct reason why = *reason;
 		reason_set(reason,
-		    "%.220s: move %.200s away, and the next start rebuilds the store", why.text,
-		    store->directory);
+		    "%.220s: move the files in %.200s elsewhere, and the next start rebuilds the "
+		    "store",
+		    why.text, store->directory);
 	}
 	if (status != OK || format == STORE_FORMAT)
 		return status;

@@ -238,10 +238,7 @@ class Secrets(unittest.TestCase):
         r1.ctl("secrets", "renew")
         self.protect(A)
         r1.stop()
-        os.rename(r1.state, f"{r1.state}.old")
-        r1.ctl("backup", "restore", *backup)
-        os.rename(r1.state, f"{r1.state}.restored")
-        os.rename(f"{r1.state}.old", r1.state)
+        r1.ctl("--state", f"{r1.state}.restored", "backup", "restore", *backup)
         for path, _ in self.each_damage():
             self.assertNotEqual(r1.launch().child.wait(fixture.PATIENCE), 0)
             self.assertRegex(r1.log_text().splitlines()[-1], path.name + ".*copy this file")

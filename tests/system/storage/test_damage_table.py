@@ -201,11 +201,11 @@ class Operator:
     def follow(self, advice):
         """Apply the first remedy that the advice offers for this registry."""
         remedies = {"replace this|join (the cluster )?again": self.join} if self.has_peers else {
-            r"/state/(?P<name>[\w.]+).*restore a backup, copy this file": self.copy_from_backup,
+            r"/state/(?P<name>[\w.]+).*restore a backup.*copy this file": self.copy_from_backup,
             "e164ctl recover": self.recover,
             "restore (a|the newest) backup": self.restore}
         remedies |= {r"(?P<path>/\S+) is corrupt: remove it": self.remove,
-                     r"move (?P<path>/\S+) away": self.move_away,
+                     r"move the files in (?P<path>/\S+) elsewhere": self.move_away,
                      "start again|event=fatal": self.restart}
         for pattern, remedy in remedies.items():
             if found := re.search(pattern, advice):
@@ -222,7 +222,9 @@ class Operator:
         os.remove(path)
 
     def move_away(self, path):
-        shutil.move(path, fixture.scratch())
+        elsewhere = fixture.scratch()
+        for name in os.listdir(path):
+            shutil.move(f"{path}/{name}", elsewhere)
 
     def recover(self):
         return self.one.ctl("recover", "--as-only-member", input=fixture.ZONE + "\n",
