@@ -31,8 +31,10 @@ job_print_numbers(const struct job *job, const json_t *answer)
 	for (size_t at = 0; answer_next_run(answer, &at, &run);) {
 		const bool is_range = range_size(run) > 1;
 		const char *verb = is_range ? "are" : "is";
+		const char *result =
+		    run.is_block && job->block_done != NULL ? job->block_done : job->done;
 		range_format(text, run);
-		reason_set(&done, "%s %s", job->is_dry_run ? "would be" : verb, job->done);
+		reason_set(&done, "%s %s", job->is_dry_run ? "would be" : verb, result);
 		if (pins != NULL)
 			answer_print_line(stdout, is_alone ? "" : text,
 			    rest_text(pins, rest_text_at(answer, "numbers", at - 1)));

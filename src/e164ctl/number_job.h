@@ -15,7 +15,8 @@ struct job {
 	const struct tool *tool;
 	const char *method; /* DELETE has its numbers in the path */
 	const char *path;
-	const char *done; /* what has happened if it succeeds */
+	const char *done;       /* what has happened if it succeeds */
+	const char *block_done; /* the same for a block, if it differs */
 	/* Prints an answer. NULL: job_print_numbers. */
 	void (*print)(const struct job *job, const json_t *answer);
 	json_t *numbers; /* number_list.h; job_finish reads them */

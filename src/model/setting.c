@@ -10,6 +10,8 @@
 #include "model/signing.h"
 #include "model/version.h"
 
+#include <string.h>
+
 const char *
 setting_of_registry(struct blob owner)
 {
@@ -48,4 +50,19 @@ setting_attribute(struct attribute *out, enum name_kind kind, uint16_t type, str
 {
 	return type == TYPE_TXT && attribute_is_required_at(kind) && attribute_read(out, rdata) &&
 	    out->id != ATTRIBUTE_COUNT && utf8_is_text(rdata.data + 1, rdata.len - 1);
+}
+
+bool
+setting_member(struct attribute_member *out, enum name_kind kind, const char *attribute)
+{
+	if (kind != NAME_OCN && kind != NAME_POOL)
+		return false;
+	*out = (struct attribute_member){ 0 };
+	while (attribute_next_member(out, kind == NAME_OCN ? AT_OCN : AT_POOL)) {
+		const struct blob name = { (const uint8_t *)out->attribute,
+			strcspn(out->attribute, "=") };
+		if (blob_is(name, attribute))
+			return true;
+	}
+	return false;
 }

@@ -24,4 +24,8 @@ const char *setting_of_registry(struct blob owner);
 bool setting_attribute(
     struct attribute *out, enum name_kind kind, uint16_t type, struct blob rdata);
 
+/* Find the JSON member that shows an attribute of a carrier or pool.
+ * @param attribute its name, in lower case. @return false: it has none at such a name. */
+bool setting_member(struct attribute_member *out, enum name_kind kind, const char *attribute);
+
 #endif

@@ -492,22 +492,6 @@ applied_get(void *arg, struct blob owner, struct arena *arena, struct node *out)
 	return OK;
 }
 
-static bool
-applied_next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
-{
-	const struct state_machine *machine = arg;
-
-	return image_next_below(image_current(machine->image), subtree, after, out);
-}
-
-static uint32_t
-applied_prefixes(void *arg, struct tn digits)
-{
-	const struct state_machine *machine = arg;
-
-	return image_prefixes(image_current(machine->image), digits);
-}
-
 /* The cluster version that a transaction leaves. */
 static uint8_t
 version_after(const struct transaction *transaction, uint8_t before)
@@ -540,11 +524,9 @@ enum status
 state_machine_check_value(struct state_machine *machine, uint64_t slot, struct blob value,
     struct changeset_header *out, const char **error)
 {
-	const struct view view = { .arg = machine,
-		.get = applied_get,
-		.next_below = applied_next_below,
-		.prefixes = applied_prefixes,
-		.version = machine->version };
+	const struct view view = {
+		.arg = machine, .get = applied_get, .version = machine->version
+	};
 	const struct verify_env env = { &view, &machine->members, slot };
 	const struct transaction *transactions;
 	size_t n_transactions;

@@ -333,7 +333,7 @@ on_subscriber_entry(void *arg, const struct history_entry *entry)
 	while (events_next(&events, &event)) {
 		if (event.is_block || !is_about(&event, reading->query->number))
 			continue;
-		if (history_event_was_available(&event) || event.kind == EVENT_PORTED)
+		if (event.kind == EVENT_ALLOCATED || event.kind == EVENT_PORTED)
 			reading->holder = reading->current = mark;
 		if (event.kind == EVENT_PIN_SET && entry->role != ROLE_NONE)
 			reading->current = mark;

@@ -1,8 +1,8 @@
 /*
  * Derives the events of a transaction (model/event.h): what it did to numbers,
  * blocks, keys and settings. They depend only on the records before and after
- * it, so the leader and every other registrar derive the same ones (verify.h).
- * The leader adds what no record shows: wrong PINs, since=, how a port was
+ * it. Only the leader derives them; verify.h says what the others demand.
+ * The request adds what no record shows: wrong PINs, since=, how a port was
  * authorized, and whether a move was a relabeling, an undo or a sync.
  * The engine thread calls this.
  *
@@ -10,8 +10,8 @@
  * was allocated, ported or released has no event for the records that changed
  * along with it, except for its locks if the holder stays the same.
  *
- * A change of an entry is reported at its prefix, and `to` is the entry's
- * carrier. So a prefix can have one event `changed` for each carrier.
+ * A change of an entry is always reported as `changed` at its prefix, and `to`
+ * is the entry's carrier. So a prefix can have one such event for each carrier.
  */
 #ifndef RULES_HISTORY_EVENTS_H
 #define RULES_HISTORY_EVENTS_H
@@ -42,7 +42,7 @@ MUST_CHECK enum status events_wrong_pin(
 
 /*
  * After all rules: derive the events of the request, and add how each port was
- * authorized.
+ * authorized. Refuse the request if the other registrars would miss an event.
  * @return see validation.h.
  */
 MUST_CHECK enum status events_collect(struct validation *validation);

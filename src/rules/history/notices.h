@@ -1,8 +1,7 @@
 /*
- * Finds whom to notify of a transaction's events (model/recipients.h). The
- * result depends only on the transaction and the state before it, so the other
- * registrars check that the leader has left nobody out (verify.h). The engine
- * thread calls this.
+ * Finds whom to notify of a transaction's events (model/recipients.h). The other
+ * registrars do not check the result (verify.h). The leader's engine thread calls
+ * this.
  */
 #ifndef RULES_HISTORY_NOTICES_H
 #define RULES_HISTORY_NOTICES_H

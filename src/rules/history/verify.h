@@ -11,10 +11,11 @@
 #include "model/changeset.h"
 #include "model/registrar.h"
 #include "model/view.h"
+#include "rules/write_set.h"
 
 /* The state that a changeset is made for. */
 struct verify_env {
-	const struct view *view; /* get, next_below and wildcards are used */
+	const struct view *view; /* only get is used */
 	/* NULL: changes of membership are not checked. */
 	const struct registrar_table *registrars;
 	uint64_t slot; /* of the changeset */
@@ -27,5 +28,21 @@ struct verify_env {
  */
 const char *verify_transactions(struct arena *arena, const struct verify_env *env,
     const struct transaction *transactions, size_t n_transactions);
+
+/*
+ * Find a change that no event reports:
+ *
+ * 1. Each changed number, block, key and setting, and each new PIN and port code, needs an event
+ *    that names it. The DNSSEC record is exempt, because routine signing has none.
+ * 2. If the name stores an ocn=, or is a carrier, that is the event's `to`.
+ * 3. If its ocn= changes, the event is a move, and a removed OCN is its `from`.
+ * 4. A changed entry needs the event `changed` for its prefix, with its carrier as `to`.
+ *
+ * All else in events and recipients is the leader's choice, so that a patch release can correct it.
+ * @param changed the names of the write set whose encoded records differ.
+ * @return one of them, or NULL.
+ */
+const struct write_set_name *verify_find_unreported(struct write_set *write_set,
+    struct write_set_name *const *changed, size_t n_changed, struct blob events);
 
 #endif

@@ -183,30 +183,19 @@ recipients__order__present_and_former_but_hidden(void **state)
 		assert_false(recipients_find(&all, encoded, number));
 }
 
-/* Rule: a leader cannot keep a warning from the subscriber. */
+/* Rule: the leader chooses the recipients, so that a patch release can correct them. */
 static void
-recipients__left_out__changeset_refused(void **state)
+recipients__left_out__changeset_accepted(void **state)
 {
 	struct fixture *fixture = *state;
 	const struct verify_env env = { .view = &fixture->fake.view };
 
 	set_contact(fixture, "a@example.net");
 	order(fixture);
-	struct transaction honest = fixture->out.transaction;
-	honest.n_changes = 0; /* they are applied already */
-	assert_null(verify_transactions(&fixture->arena, &env, &honest, 1));
-	struct transaction forged = honest;
-	forged.recipients.len = 0;
-	assert_non_null(verify_transactions(&fixture->arena, &env, &forged, 1));
-
-	struct event_reader reader;
-	struct history_event event;
-	events_begin(&reader, honest.events);
-	assert_true(events_next(&reader, &event));
-	event.has_recipients = false;
-	forged = honest;
-	forged.events = events_encode(&fixture->arena, &event, 1);
-	assert_non_null(verify_transactions(&fixture->arena, &env, &forged, 1));
+	struct transaction other = fixture->out.transaction;
+	other.n_changes = 0; /* they are applied already */
+	other.recipients.len = 0;
+	assert_null(verify_transactions(&fixture->arena, &env, &other, 1));
 }
 
 static void
@@ -242,7 +231,7 @@ main(void)
 		TEST(log__number_released__erased),
 		TEST(log__number_aging__kept),
 		TEST(recipients__order__present_and_former_but_hidden),
-		TEST(recipients__left_out__changeset_refused),
+		TEST(recipients__left_out__changeset_accepted),
 		TEST(log__clock_went_back__contact_precedes_order),
 	};
 

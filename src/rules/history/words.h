@@ -1,0 +1,33 @@
+/*
+ * Builds the detail of an event that lists what has changed: distinct words,
+ * separated by commas. The thread that owns the arena calls this.
+ */
+#ifndef RULES_HISTORY_WORDS_H
+#define RULES_HISTORY_WORDS_H
+
+#include "base/arena.h"
+#include "base/bytes.h"
+
+#include <stdbool.h>
+
+struct words {
+	uint8_t *text; /* as long as a detail can be */
+	size_t len;
+};
+
+/* Begin an empty list in an arena. */
+struct words words_begin(struct arena *arena);
+
+/* Get the list as it is now. */
+struct blob words_blob(const struct words *words);
+
+/* Whether a text can be a word: printable ASCII without spaces or commas. */
+bool words_can_have(struct blob text);
+
+/* Add a word, unless it is none, is a duplicate or does not fit. */
+void words_add(struct words *words, struct blob word);
+
+/* Likewise for each word of another list. */
+void words_add_all(struct words *words, struct blob list);
+
+#endif
