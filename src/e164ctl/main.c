@@ -48,6 +48,7 @@ run_here(struct tool *tool, const struct command *command)
 	struct conf_source source = { .path = tool_value(tool, "config"),
 		.state = tool_value(tool, "state") };
 	bool is_default = source.path == NULL && source.state == NULL;
+	bool has_http = false;
 	const char *setting;
 
 	while ((setting = tool_value_at(tool, "set", source.n_settings)) != NULL) {
@@ -57,6 +58,8 @@ run_here(struct tool *tool, const struct command *command)
 		/* like --state: the default file could lead to another registrar's socket */
 		if (strncmp(setting, "state=", strlen("state=")) == 0)
 			is_default = false;
+		if (strncmp(setting, "listen.http=", strlen("listen.http=")) == 0)
+			has_http = true;
 	}
 	if (is_default)
 		source.path = CONF_DEFAULT_PATH;
@@ -70,6 +73,7 @@ run_here(struct tool *tool, const struct command *command)
 	struct conf *conf = xcalloc(1, sizeof *conf);
 	int code = EXIT_REFUSED;
 	tool->conf = conf;
+	tool->knows_http = source.path != NULL || has_http;
 	if (conf_load(conf, &source, stderr) == OK)
 		code = run(tool, command);
 	else if (command->run == run_reload)

@@ -176,7 +176,7 @@ use_config(const struct tool *tool)
 		snprintf(rest->urls[0], URL_MAX, "http://localhost");
 		return EXIT_DONE;
 	}
-	if (conf->n_http == 0) {
+	if (conf->n_http == 0 || !tool->knows_http) {
 		fprintf(stderr,
 		    "e164ctl: %s: only root and the user of e164d may use the control socket: try "
 		    "sudo\n",

@@ -36,10 +36,13 @@ struct tool_option {
 /* A run of a command. */
 struct tool {
 	const struct conf *conf; /* NULL with --server, or if none is needed */
-	const char *program;     /* argv[0] */
-	const char *verb;        /* from commands.def */
-	const char *arguments;   /* likewise: the synopsis */
-	char **args;             /* what is no option; NULL follows the last */
+	/* conf->http is from a file or from --set. The mere default may be
+	 * unused, or the address of another registrar. */
+	bool knows_http;
+	const char *program;   /* argv[0] */
+	const char *verb;      /* from commands.def */
+	const char *arguments; /* likewise: the synopsis */
+	char **args;           /* what is no option; NULL follows the last */
 	size_t n_args;
 	struct tool_option *options;
 	size_t n_options;

@@ -469,6 +469,14 @@ class Rights(unittest.TestCase):
                       ["import", self.csv], ["key", "list"]):
             self.assertIn("try sudo", self.as_nobody(*words, expect=1).stderr)
 
+    @as_root
+    def test_the_http_address_is_not_guessed(self):
+        """Without a configuration file, only the control socket leads to the
+        registrar for certain. At the default address may be none, or another."""
+        done = fixture.run([self.program, "--state", self.registrar.state, "check"],
+                           user=NOBODY, group=NOBODY, extra_groups=[], expect=3)
+        self.assertIn("try sudo", done.stderr)
+
     def test_a_reader_monitors_and_the_authority_commands(self):
         reader, authority = (api.Client(self.registrar, self.registrar.ctl(
             "key", "add", f"remote-{role}", "--role", role).stdout,
