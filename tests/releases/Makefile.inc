@@ -3,6 +3,7 @@ EXTRA_DIST += \
 	tests/releases/1.0 \
 	tests/releases/README.md \
 	tests/releases/build-next \
+	tests/releases/fixes.patch \
 	tests/releases/freeze \
 	tests/releases/next.patch
 

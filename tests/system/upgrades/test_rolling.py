@@ -1,4 +1,4 @@
-"""Upgrades to the pretend next release (tests/releases/next.patch), and back.
+"""Upgrades to the pretend next release (tests/releases/README.md), and back.
 
 UPGRADE_PORTS is how many ported numbers the rolling upgrade starts with.
 NEXT_BUILD is the build directory of a real release, for the class Rolling to
@@ -12,6 +12,7 @@ import itertools
 import json
 import os
 import pathlib
+import re
 import shutil
 import signal
 import threading
@@ -275,6 +276,61 @@ class Rolling(Case):
             self.assertNotRegex(whole_log(one), f"{DAMAGE}|value-refused|snapshot-re")
         if fixture.Options.is_long:
             self.assertLess(pauses["changes"], PAUSE_MAX_S)
+
+
+@fixture.slow
+class PatchRelease(Case):
+    """The fixes of tests/releases/fixes.patch, in a cluster that is never finalized."""
+
+    # The patch refuses these hosts. They are those of a number, an entry and a carrier.
+    STORED = {"+12015550001": "own_1.example", "+12015560001": "entry_1.example",
+              "+12015570001": "default_1.example"}
+
+    def setUp(self):
+        super().setUp()
+        self.all = [self.cluster.add(name) for name in ("r1", "r2", "r3")]
+        self.serials = itertools.count()
+        ctl = self.all[0].ctl
+        ctl("pool", "open", "+1201", "--digits", 11)
+        ctl("carrier", "add", "L")
+        ctl("carrier", "set", "L", "default_route=sip:{number}@default_1.example")
+        for number in NUMBER, *self.STORED:
+            ctl("allocate", number, "--ocn", "L", "contact=jo@example.net")
+        ctl("set", "+12015550001", "route=sip:a@own_1.example")
+        ctl("import", "-", "--format", "csv",
+            input="route_prefix,ocn,route\n+1201556,L,sip:{number}@entry_1.example\n")
+
+    def assert_leader_decides(self, leader):
+        """Whichever registrar is asked. Each stores the leader's result, and
+        serves the routes that the patch would refuse."""
+        is_fixed = leader.builddir == self.new
+        self.lead(leader)
+        for asked in self.all:
+            n = next(self.serials)
+            said = asked.ctl("set", NUMBER, f"x-note{n}=TODO", f"route=sip:{n}@a.example").stderr
+            code = "placeholder" if asked.builddir == self.new else "other-warning"
+            self.assertEqual(re.findall(r"a placeholder \[(.*)]", said), [code] * is_fixed, said)
+            self.assertEqual("contacts" in asked.history(NUMBER)[-1], is_fixed)
+
+            said = asked.ctl("set", NUMBER, f"route=sip:{n}@a_b.example", expect=is_fixed).stderr
+            self.assertEqual("an underscore in the host" in said, is_fixed, said)
+            asked.ctl("set", "+12015550001", "route=sip:a@own_1.example", f"cnam=NAME {n}")
+        self.cluster.settle()
+        for one in self.all:
+            self.assertEqual(one.history(NUMBER), leader.history(NUMBER))
+            self.assertNotRegex(whole_log(one), f"{DAMAGE}|value-refused|snapshot-re")
+            for number, host in self.STORED.items():
+                query = wire.query(wire.owner_of(number[1:], fixture.ZONE), "NAPTR")
+                self.assertIn(host.encode(), wire.ask_udp(one.address, query, fixture.PATIENCE))
+
+    def test_a_fix_applies_while_an_upgraded_registrar_leads(self):
+        """Forward and back, one registrar at a time. Each release leads the other."""
+        for build in self.new, self.old:
+            for one, following in itertools.zip_longest(self.all, self.all[1:]):
+                install(one, build)
+                for leader in filter(None, (one, following)):
+                    self.assert_leader_decides(leader)
+        self.assertEqual(versions(self.all[0])[0], 1)
 
 
 @fixture.slow
