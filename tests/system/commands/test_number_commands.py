@@ -37,7 +37,7 @@ class Commands(unittest.TestCase):
         self.registrar.ctl("pool", "open", "+4420", "--digits", 12)
         span = "020 7946 0099..020 7946 0199"
         self.assertEqual(self.by("1510", "allocate --country GB", span).stdout,
-                         "+442079460099..+442079460199 are allocated\n")
+                         "+442079460099..+442079460199 are assigned\n")
         self.assertEqual(self.shown("02079460150?country=GB&formatted=true")["formatted"],
                          "+44 20 7946 0150")
         self.assertEqual(self.by("1510", "show --country 44", span).stdout.count("assigned"), 101)
@@ -101,7 +101,7 @@ class Commands(unittest.TestCase):
     def test_the_life_of_a_number(self):
         number, spelled = "12015920801", "+1 201 592 0801"
         self.assertEqual(self.by("1510", f"allocate {number} --dry-run").stdout,
-                         f"{spelled} would be allocated\n")
+                         f"{spelled} would be assigned\n")
         self.by("1510", f"allocate {number} --new-pin-file -", input="493821\n")
         self.assertEqual(self.by("5678", f"allocate {number}", expect=1).stderr,
                          f"e164ctl: refused: +{number}: it is already in use [name-in-use]\n")

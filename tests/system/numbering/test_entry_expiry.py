@@ -63,6 +63,10 @@ class Expiry(unittest.TestCase):
         self.ctl("clock accept")
         self.await_status("+12015550200", "available")
         self.assertEqual(self.prefixes(), ["+120155501*"])
+        [last] = api.Client(self.registrar, self.key).get(
+            "/v1/events?type=changed&order=newest&limit=1")["items"]
+        self.assertEqual((last["number"], last["by"], last["changes"]),
+                         ("+120155502*", "registry", {"route": ["sip:left@pbx.test", None]}))
         self.ctl("allocate +1201555* --ocn 1510")
         self.assertEqual(self.route("+12015550100"), "sip:stays@pbx.test")
         self.assertEqual(self.route("+12015550200"), "sip:default@1510.test")

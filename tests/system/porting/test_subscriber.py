@@ -282,7 +282,7 @@ class Others(Subscribers):
             own = lambda client: repr([event for event in client.get(path)["items"]
                                        if event.get("number") == "+" + number])
             self.assertNotRegex(own(loser), "zip|admin.5678")
-            self.assertNotRegex(own(winner), "allocated|pin-set|port-code-issued|admin.1510")
+            self.assertNotRegex(own(winner), "allocated|assigned|pin-set|port-code-issued|admin.1510")
         self.assertNotIn("subscriber", loser.get(f"/v1/numbers/{number}"))
 
     def test_undo_tells_no_carrier(self):

@@ -2,8 +2,11 @@
 it is connected; the others serve, start again, and can cut it off."""
 
 import contextlib
+import itertools
 import json
 import os
+import pathlib
+import re
 import struct
 import threading
 import time
@@ -13,6 +16,20 @@ from fixtures import api, certificate_fixture, cluster_fixture, fixture, journal
 
 LAST_ROUND = 2**63 - 2
 TEN_YEARS_MS = 10 * 365 * 86400 * 1000
+
+
+def senseless_events():
+    """Each type of event in forms that no rule makes (doc/internals/disk-format.md)."""
+    table = pathlib.Path(fixture.Options.top, "src/model/event.def").read_text()
+    types = re.findall(r"^EVENT\((\w+)", table, re.M)
+    for (row, name), flags, ocns, detail, numbering in itertools.product(
+            enumerate(types), (0, 0x04, 0xf0, 0xf4), (0, 1, 2, 3), (b"", b"," + b"x" * 254),
+            (b"", b"\xff\xf1")):
+        yield (bytes([row | (0xc0 if numbering else 0), flags | ocns]) +
+               b"\x041510" * bin(ocns).count("1") + bytes([len(detail)]) + detail +
+               (b"\2\0011" if name.endswith("_CHANGED") else b"") + numbering +
+               # no digits, +1, +12015550100, and a number of 15 digits below that
+               bytes.fromhex("0004 00 0110 1a2015550100 b49999"))
 
 
 @fixture.slow
@@ -239,7 +256,7 @@ class Attack(unittest.TestCase):
 
     # --- its values
 
-    def value(self, promise, time_ms, changes):
+    def value(self, promise, time_ms, events, changes):
         """A changeset for the next slot."""
         one = self.sound[0]
         last = fixture.until("the last slot", lambda: journals.read(
@@ -247,17 +264,17 @@ class Attack(unittest.TestCase):
         digest = bytes.fromhex(one.status()["digest"])
         part = (b"\1" + b"\1\0" + b"\0" + bytes(4) + b"\0" + bytes(4) +
                 os.urandom(32) + struct.pack("!QHHI", 0, 0, 0, len(changes)) +
-                b"".join(changes))
+                b"".join(changes) + events)
         return (struct.pack("!2sH4sQQ", last[:2], 1, last[4:8],
                             promise.applied + 1, time_ms) +
                 promise.applied_hash + digest + b"\2r3" +
                 struct.pack("!I", len(part)) + part)
 
-    def propose(self, time_ms, changes=(), **fields):
+    def propose(self, time_ms, changes=(), events=b"", **fields):
         """Lead, and have both accept a value. @return their answers."""
         answers = set()
         with self.elected() as promise:
-            value = self.value(promise, time_ms, changes)
+            value = self.value(promise, time_ms, events, changes)
             slot = promise.applied + 1
             fields.update(round=self.liar.round, candidate=self.liar.id)
             for one in self.sound:
@@ -298,6 +315,31 @@ class Attack(unittest.TestCase):
                   struct.pack("!I", len(record)) + record)
         answers = self.propose(int(time.time() * 1000), [change])
         self.assertNotIn(peer_fixture.ACCEPTED, answers)
+        self.change()
+
+    def test_value_with_senseless_events(self):
+        """They stay in the history forever, so all its readers must get past them."""
+        one = self.sound[0]
+        carrier = api.Client(one, one.ctl(
+            "key", "add", "k.1510", "--role", "carrier", "--ocn", "1510", "--scope", "all").stdout)
+        one.ctl("pool", "open", "+1201")
+        one.ctl("allocate", "+1201555*", "--ocn", "1510")
+        answers = self.propose(int(time.time() * 1000), events=b"".join(senseless_events()))
+        self.assertIn(peer_fixture.ACCEPTED, answers)
+        self.change()
+        paths = ["events?limit=1000", "events?limit=1000&order=newest", "ports", "keys",
+                 "reports/activity", "reports/ports", "reports/utilization"]
+        for number in "12015550100", "120155501009999", "1201555*", "1*":
+            paths += [f"events?number=%2B{number}", f"numbers/+{number}?at=2999-01-01"]
+        for client, path in itertools.product((api.operator(one), carrier), paths):
+            self.assertLess(client.call("GET", f"/v1/{path}").status, 500, path)
+        for form in "table", "csv":
+            self.assertIn("reinstated", one.ctl("history", "--since", "1", "--format", form).stdout)
+        one.ctl("import", "-", "--format", "csv", "--sync", "ports",
+                input="number,ocn,lrn\n+12015550100,1510,D100\n")
+        one.ctl("undo", "--by", "k.1510", "--since", "1h", expect=None)
+        one.ctl("scrub")
+        self.restart()
         self.change()
 
     def test_value_of_the_future(self):

@@ -393,7 +393,7 @@ class Leftovers(Theft):
         path = "/v1/events?type=carrier-changed&carrier=1510&order=newest"
         event = self.carriers["1510"].get(path)["items"][0]
         self.assertEqual([event[name] for name in ("key", "what", "changes")], [
-            "lost.1510", ["default-route"], {"default-route": ["sip:{number}@1510.example", THIEF]}])
+            "lost.1510", ["default_route"], {"default_route": ["sip:{number}@1510.example", THIEF]}])
         self.assertEqual(self.carriers["5678"].get(path)["items"], [])
         self.assertIn("carrier set 1510", self.one.ctl("undo", event["action_id"], expect=1).stderr)
 
