@@ -18,12 +18,11 @@ answer_print_line(FILE *out, const char *front, const char *text)
 	putc('\n', out);
 }
 
-/* @param member the one with the text. */
 static void
-print_coded(const char *type, const json_t *notice, const char *member)
+print_coded(const char *type, const json_t *notice)
 {
 	const struct terminal errors = terminal_of(stderr);
-	const char *const parts[] = { type, ": ", rest_text(notice, member), " [",
+	const char *const parts[] = { type, ": ", rest_text(notice, "detail"), " [",
 		rest_text(notice, "code"), "]" };
 
 	for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
@@ -37,7 +36,7 @@ answer_print_warnings(const json_t *answer)
 	const json_t *warnings = json_object_get(answer, "warnings");
 
 	for (size_t i = 0; i < json_array_size(warnings); i++)
-		print_coded("warning", json_array_get(warnings, i), "message");
+		print_coded("warning", json_array_get(warnings, i));
 }
 
 bool
@@ -45,7 +44,7 @@ answer_print_notice(void *unused, json_t *line)
 {
 	(void)unused;
 	if (strcmp(rest_text(line, "type"), "progress") != 0)
-		print_coded(rest_text(line, "type"), line, "detail");
+		print_coded(rest_text(line, "type"), line);
 	return true;
 }
 

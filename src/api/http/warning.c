@@ -15,13 +15,13 @@ http_subject(struct subject subject)
 	return json_string(subject_format(number, subject));
 }
 
-/* @param type NULL: none. @param text_key the member that gets the text. */
+/* @param type NULL: none. */
 static json_t *
-describe(const struct warning *warning, const char *type, const char *text_key)
+describe(const struct warning *warning, const char *type)
 {
 	const char *text = warning->reason.text;
 	json_t *out = json_pack("{ss*,ss,so*,so}", "type", type, "code",
-	    warning_code_id(warning->code), "number", http_subject(warning->subject), text_key,
+	    warning_code_id(warning->code), "number", http_subject(warning->subject), "detail",
 	    http_string(text, strlen(text)));
 
 	if (warning->count > 0)
@@ -32,7 +32,7 @@ describe(const struct warning *warning, const char *type, const char *text_key)
 json_t *
 http_warning(const struct warning *warning)
 {
-	return describe(warning, NULL, "message");
+	return describe(warning, NULL);
 }
 
 json_t *
@@ -48,5 +48,5 @@ http_warnings(const struct outcome *outcome)
 json_t *
 http_warning_line(const struct warning *warning)
 {
-	return describe(warning, "warning", "detail");
+	return describe(warning, "warning");
 }

@@ -91,7 +91,7 @@ http_get_spelling(struct http_call *call)
 	json_object_update_new(answer, describe_extent(numbers));
 	if (call->warnings != NULL)
 		json_object_set(answer, "warning",
-		    json_object_get(json_array_get(call->warnings, 0), "message"));
+		    json_object_get(json_array_get(call->warnings, 0), "detail"));
 	http_reply(call, 200, answer);
 }
 

@@ -63,7 +63,7 @@ export function summarize(warnings, describe, totals = {}) {
 }
 
 // The warnings in the answer to a change, as sentences
-export const warningsOf = ({ warnings = [] }) => summarize(warnings, one => sentence(one.message));
+export const warningsOf = ({ warnings = [] }) => summarize(warnings, one => sentence(one.detail));
 
 const BAD_NUMBER = t('This is not a valid number. Write it with + and country code.');
 export const ORDER_CLOSED = t(

@@ -154,6 +154,7 @@ class Client:
         status, headers, text = self.fetch(path, step.actor, method, body, fields)
         assert status < 500 and "not-a-number" not in text, text
         if "ndjson" in headers["content-type"]:
+            api.validate(method, path, status, headers["content-type"], text)
             said = [json.loads(line) for line in text.splitlines()]
             if not confirmation and (confirmation := api.confirmation(said)):
                 return self.call(step, is_dry_run, confirmation)

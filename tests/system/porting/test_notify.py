@@ -124,6 +124,12 @@ class Notify(Events):
         self.over = threading.Event()
         self.addCleanup(self.over.set)
         self.smtp, self.url = self.serve(Smtp), "http://" + self.serve(Gateway)
+        self.addCleanup(self.validate_webhooks)
+
+    def validate_webhooks(self):
+        for path in [to for to in list(self.got) if to.startswith("/")]:
+            for headers, body in self.got[path]:
+                api.validate_webhook(headers, body)
 
     def serve(self, handler):
         server = Server((fixture.LOOPBACK, 0), handler)

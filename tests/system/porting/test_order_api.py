@@ -322,8 +322,8 @@ class Orders(unittest.TestCase):
         (full,), (brief,) = (client.ok("POST", path)["warnings"]
                              for client in (self.operator, self.loser))
         self.assertEqual((brief["code"], brief["number"]), ("port-failed", number))
-        self.assertIn(number, full["message"])
-        self.assertNotIn(number, brief["message"])
+        self.assertIn(number, full["detail"])
+        self.assertNotIn(number, brief["detail"])
 
     def test_an_undo_follows_an_order_to_its_port(self):
         thief, (one, two, three) = self.carrier("U"), self.numbers(3)

@@ -137,6 +137,8 @@ class Secrets(unittest.TestCase):
         self.assertEqual(self.accepts(self.r1, B), [False, False])
         self.assertEqual(self.r1.ctl("pins", "void", "--since", "0",
                                      "--dry-run").stdout.count(A), 2)
+        lines = api.operator(self.r1).ok("POST", "/v1/pins/void?since=0&dry_run=true")
+        self.assertEqual([line.get("what") for line in lines], ["code", "pin", None])
         self.assertIn("the last slot is", self.r1.ctl(
             "pins", "void", "--since", "9999", expect=1).stderr)
 

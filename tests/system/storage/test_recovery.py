@@ -1,6 +1,8 @@
 """A restore or an undo ends what should have ended, or says that it has not."""
 
+import json
 import os
+import re
 import unittest
 
 from fixtures import api, fixture
@@ -95,6 +97,8 @@ class Recovery(test_backup.Fixture):
             "--carrier", "1510=noc@example.org",
             "--webhook", "https://hook.example/", self.registrar.config]).stdout
         self.assertRegex(told, f'(?s)"history-lost", "lost_after": {slot}.*port-canceled')
+        api.validate_value({"$ref": "#/components/schemas/HistoryLost"},
+                           json.loads(re.search('{.*"history-lost".*}', told)[0]))
         self.assertIn("has lost recent changes", told)
 
     def test_recover_ends_and_lists_orders_and_codes(self):
