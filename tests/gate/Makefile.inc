@@ -7,10 +7,10 @@ GATES_SOURCES = tests/gate/layers tests/gate/headers tests/gate/documented \
 GATES_OBJECTS = tests/gate/purity tests/gate/names tests/gate/rings \
 	tests/gate/libraries
 dist_check_SCRIPTS += $(GATES_SOURCES) $(GATES_OBJECTS) tests/gate/selftest \
-	tests/gate/selftest-sources
+	tests/gate/selftest-sources tests/gate/selftest-stable-names
 EXTRA_DIST += tests/gate/purity.allow tests/gate/promises.map \
 	tests/gate/stable-names.list
-TESTS += $(GATES_SOURCES)
+TESTS += $(GATES_SOURCES) tests/gate/selftest-stable-names
 if SANITIZE
 TESTS += tests/gate/selftest-sources
 else
