@@ -7,6 +7,9 @@ import jsonschema
 
 from fixtures import api, fixture
 
+LONG_NAME = "MORE THAN FIFTEEN BYTES"
+FILE = f"number,cnam\n+12015550123,{LONG_NAME}\n"
+
 
 class Warnings(unittest.TestCase):
     @classmethod
@@ -20,15 +23,16 @@ class Warnings(unittest.TestCase):
         cls.boss = api.operator(registrar)
 
     def test_an_answer_and_a_stream_have_the_same_warning(self):
-        lines = self.boss.load("ocn=1510&dry_run=true", "number\n+12015550123\n")
+        lines = self.boss.load("ocn=1510&dry_run=true", FILE)
         answer = self.boss.ok("POST", "/v1/numbers?dry_run=true",
-                              {"numbers": ["+12015550123"], "carrier": "1510"})
+                              {"numbers": ["+12015550123"], "carrier": "1510",
+                               "set": {"properties": {"cnam": LONG_NAME}}})
         warning, = answer["warnings"]
         self.assertEqual(warning.keys() - {"count"}, {"code", "number", "detail"})
         self.assertIn(warning["detail"], [line.get("detail") for line in lines])
 
     def test_the_result_of_an_import_counts_its_warnings(self):
-        *lines, result = self.boss.load("ocn=1510&dry_run=true", "number\n+12015550123\n")
+        *lines, result = self.boss.load("ocn=1510&dry_run=true", FILE)
         self.assertEqual(result["total_warnings"],
                          [line["type"] for line in lines].count("warning"))
         self.assertGreater(result["total_warnings"], 0)
