@@ -298,7 +298,7 @@ class PatchRelease(Case):
             ctl("allocate", number, "--ocn", "L", "contact=jo@example.net")
         ctl("set", "+12015550001", "route=sip:a@own_1.example")
         ctl("import", "-", "--format", "csv",
-            input="route_prefix,ocn,route\n+1201556,L,sip:{number}@entry_1.example\n")
+            input="route_prefix,ocn,route\n+1201556*,L,sip:{number}@entry_1.example\n")
 
     def assert_leader_decides(self, leader):
         """Whichever registrar is asked. Each stores the leader's result, and
