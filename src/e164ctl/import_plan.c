@@ -29,12 +29,11 @@ static const struct line_kind {
 	const char *code;
 	const char *sign;
 	enum terminal_style style;
-	const char *verb; /* a detail that says no more than the sign */
 } kinds[] = {
-	{ "added", "+", STYLE_VALUE, "add" },
-	{ "changed", "~", STYLE_CHANGE, "change" },
-	{ "removed", "-", STYLE_LOSS, "remove" },
-	{ "kept", "!", STYLE_TITLE, "" },
+	{ "added", "+", STYLE_VALUE },
+	{ "changed", "~", STYLE_CHANGE },
+	{ "removed", "-", STYLE_LOSS },
+	{ "kept", "!", STYLE_TITLE },
 };
 enum { ADDED, CHANGED, REMOVED, KEPT };
 
@@ -109,7 +108,7 @@ put_heading(const struct terminal *to, const json_t *line, size_t kind)
 	putc(' ', to->out);
 	terminal_put(to, STYLE_TITLE, number);
 	terminal_put(to, STYLE_DIM, note);
-	if (strcmp(detail, kinds[kind].verb) != 0) {
+	if (detail[0] != '\0') {
 		fputs(kind == KEPT ? "  kept: " : "  ", to->out);
 		terminal_plain(to, detail);
 	}

@@ -5,6 +5,7 @@
 #include "model/pin.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 enum {
@@ -33,20 +34,21 @@ static bool
 check_item(const struct piece *piece, const json_t *item)
 {
 	const size_t n_cells = json_array_size(json_object_get(item, "cells"));
-	const char *error = rest_text(item, "error");
+	const bool is_refused = json_object_get(item, "error") != NULL;
 	char place[256] = "";
 	struct reason line;
 
 	/* a mistyped number must not pass for a column that nobody reads */
-	if (error[0] == '\0' && n_cells > 0 &&
-	    (n_cells > 1 || !looks_like_code(rest_text_at(item, "cells", 0))))
-		error = "only a port code may follow it on its line";
-	if (error[0] == '\0')
+	if (!is_refused &&
+	    (n_cells == 0 || (n_cells == 1 && looks_like_code(rest_text_at(item, "cells", 0)))))
 		return true;
 	if (piece->path != NULL)
 		snprintf(place, sizeof place, "%.150s:%zu: ", piece->path,
 		    piece->n_lines + (size_t)rest_number(item, "line"));
-	reason_set(&line, "%s'%.80s': %s", place, rest_text(item, "text"), error);
+	char *error = tool_explain(piece->tool, item, "error");
+	reason_set(&line, "%s'%.80s': %s", place, rest_text(item, "text"),
+	    is_refused ? error : "only a port code may follow it on its line");
+	free(error);
 	answer_print_line(stderr, "e164ctl:", line.text);
 	return false;
 }

@@ -5,10 +5,12 @@
  */
 #include "e164ctl/tool.h"
 
+#include "base/check.h"
 #include "base/sys/clock.h"
 #include "base/rfc3339.h"
 #include "base/text.h"
 #include "base/xalloc.h"
+#include "e164ctl/rest.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -100,13 +102,15 @@ tool_option_has_value(const struct tool *tool, const char *name)
 
 /* Find the command's option for a parameter of the API. @return false: it has none. */
 static bool
-option_for(const struct tool *tool, struct tool_option *out, const char *parameter, size_t len)
+option_for(const struct tool *tool, struct tool_option *out, const char *parameter)
 {
 	static const char *const synonyms[][2] = { { "carrier", "ocn" }, { "state", "status" },
 		{ "for", "code-for" }, { "pin", "pin-file" }, { "limit", "count" } };
 	char *name = out->name;
 
-	snprintf(name, sizeof out->name, "%.*s", (int)len, parameter);
+	if (parameter[0] == '\0')
+		return false;
+	snprintf(name, sizeof out->name, "%s", parameter);
 	for (char *at = name; (at = strchr(at, '_')) != NULL;)
 		*at = '-';
 	for (size_t i = 0; kind_in(tool->arguments, name, strlen(name)) == UNKNOWN; i++) {
@@ -119,31 +123,27 @@ option_for(const struct tool *tool, struct tool_option *out, const char *paramet
 }
 
 char *
-tool_reword(const struct tool *tool, const char *message)
+tool_explain(const struct tool *tool, const json_t *problem, const char *member)
 {
+	const json_t *advice = json_object_get(problem, "advice");
+	const char *parameter = rest_text(problem, "parameter");
+	const char *field = rest_text(problem, "field");
 	struct tool_option option;
-	char *text = xcalloc(strlen(message) + 1, sizeof option.name);
-	char *end = text;
-	char *advice = NULL;
+	char *text = NULL;
+	size_t len = 0;
+	FILE *out = open_memstream(&text, &len);
 
-	for (const char *at = message; *at != '\0'; at++) {
-		const size_t len = *at == '`' ? strspn(at + 1, "abcdefghijklmnopqrstuvwxyz_") : 0;
-		if (len == 0 || at[len + 1] != '`') {
-			if (*at == ';')
-				advice = end;
-			*end++ = *at;
-			continue;
-		}
-		if (option_for(tool, &option, at + 1, len)) {
-			end = stpcpy(stpcpy(end, "--"), option.name);
-		} else if (advice != NULL) {
-			*advice = '\0';
-			break;
-		} else {
-			end = stpncpy(end, at + 1, len);
-		}
-		at += len + 1;
-	}
+	ensure(out != NULL);
+	/* an error about a number begins with that */
+	const bool is_about_field = field[0] == '/' && json_object_get(problem, "number") == NULL;
+	if (option_for(tool, &option, is_about_field ? field + 1 : parameter))
+		fprintf(out, "--%s: ", option.name);
+	else if (parameter[0] != '\0')
+		fprintf(out, "%s: ", parameter);
+	fputs(rest_text(problem, member), out);
+	if (option_for(tool, &option, rest_text(advice, "parameter")))
+		fprintf(out, "; to %s, use --%s", rest_text(advice, "purpose"), option.name);
+	ensure(fclose(out) == 0);
 	return text;
 }
 

@@ -420,7 +420,7 @@ static int
 explain_problem(const struct tool *tool, struct rest_call *call)
 {
 	const char *code = rest_text(call->answer, "code");
-	char *detail = tool_reword(tool, rest_text(call->answer, "detail"));
+	char *detail = tool_explain(tool, call->answer, "detail");
 
 	if (call->status == 502 || call->status == 504)
 		SET_ERROR(call,

@@ -13,6 +13,8 @@
 #include "dns/tn.h"
 #include "model/scope.h"
 
+#include <jansson.h>
+
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -68,12 +70,13 @@ bool tool_is_common_option(const char *word);
 bool tool_option_has_value(const struct tool *tool, const char *name);
 
 /*
- * Adapt a registrar's message to this command. The registrar writes a parameter
- * as `take_over`, which becomes --take-over. Advice after a semicolon is dropped
- * if the command has no such option.
+ * Word a registrar's error for this command. The option that it is about goes in front, and its
+ * advice follows if the command has the advised option.
+ * @param problem the answer of a refused call, a line of a stream, or an item of a list.
+ * @param member the one that has its text.
  * @return the text, which the caller frees.
  */
-char *tool_reword(const struct tool *tool, const char *message);
+char *tool_explain(const struct tool *tool, const json_t *problem, const char *member);
 
 /* Replace each - and _ in the NAME of "NAME" or "NAME=VALUE" with the separator. */
 void tool_respell(char *word, char separator);

@@ -85,7 +85,7 @@ const char *key_role_name(enum role role, enum key_scope scope);
 bool key_set_role(struct key_record *key, struct blob name);
 
 #define KEY_SETTINGS_TEXT                                                                          \
-	"only a carrier's key has `scope`: read, change, port or all; an "                         \
+	"only a carrier's key has a scope: read, change, port or all; an "                         \
 	"expiry is a time in the future; a user has at most 63 bytes"
 
 /* Whether the rdata of a TXT record begins with "scope=", "until=" or "user=". */

@@ -251,17 +251,14 @@ add_action(struct reply *reply, const struct hash *id)
 		ensure(reply_commit(reply, SECTION_ADDITIONAL, TYPE_TXT, 1, writer_len(&w)));
 }
 
-/* The rules advise the API's parameter `force`, which an UPDATE spells differently. */
+/* The answer's text with its advice, of which only force exists in an UPDATE. */
 static const char *
-reword(struct reason *buffer, const char *text)
+advised_text(struct reason *buffer, const struct update_answer *answer)
 {
-	static const char force[] = "`force`";
-	const char *at = strstr(text, force);
-
-	if (at == NULL)
-		return text;
-	reason_set(
-	    buffer, "%.*sthe prerequisite _force%s", (int)(at - text), text, at + strlen(force));
+	if (answer->advice != ADVICE_FORCE)
+		return answer->text;
+	reason_set(buffer, "%s; to %s, use the prerequisite _force", answer->text,
+	    advice_purpose(answer->advice));
 	return buffer->text;
 }
 
@@ -283,5 +280,5 @@ update_reply(const struct message *m, const struct update_answer *answer, uint8_
 	if (answer->id != NULL)
 		add_action(&reply, answer->id);
 	return reply_finish_with_text(
-	    &reply, answer->rcode, error_of(answer), reword(&buffer, answer->text));
+	    &reply, answer->rcode, error_of(answer), advised_text(&buffer, answer));
 }

@@ -14,6 +14,7 @@
 #include "base/status.h"
 #include "dns/message.h"
 #include "dns/name.h"
+#include "model/advice.h"
 #include "model/error_code.h"
 #include "model/request.h"
 
@@ -60,6 +61,7 @@ struct update_answer {
 	enum error_code error_code;
 	const char *text;      /* why it was refused; "": no text */
 	const struct hash *id; /* of an accepted request; else NULL */
+	enum advice advice;    /* that goes with the text */
 };
 
 /*

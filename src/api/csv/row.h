@@ -8,6 +8,7 @@
 #include "base/arena.h"
 #include "base/reason.h"
 #include "dns/name.h"
+#include "model/advice.h"
 #include "model/attribute.h"
 #include "model/request.h"
 
@@ -53,6 +54,7 @@ struct row_error {
 	/* name of the record; len 0: unknown, or the apex */
 	struct owner owner;
 	struct reason reason;
+	enum advice advice;
 };
 
 /* Append a record to a row. Its owner and rdata are copied to the arena. */

@@ -32,8 +32,8 @@ history_paging_read(struct history_paging *out, struct http_call *call)
 	*out = (struct history_paging){ .has_cursor = text != NULL };
 	if (text != NULL) {
 		if (sscanf(text, "%18[0-9]-%9[0-9]%n", slot, rank, &len) != 2 || text[len] != '\0')
-			return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-			    "cursor: expected the `next` of a page, or an id such as 812-1");
+			return http_refuse_parameter(call, "cursor",
+			    "expected the member 'next' of a page, or an id such as 812-1");
 		out->cursor = (struct position){ strtoull(slot, NULL, 10),
 			(uint32_t)strtoul(rank, NULL, 10) };
 	}

@@ -268,8 +268,8 @@ http_parameter_word(struct http_call *call, const char *name, unsigned *out, con
 	if (text == NULL)
 		return true;
 	if (!http_list_has(words, text))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "`%s` cannot be '%.60s'; expected one of: %s", name, text, words);
+		return http_refuse_parameter(
+		    call, name, "'%.60s' is invalid; expected one of: %s", text, words);
 	*out = (unsigned)list_find(words, text);
 	return true;
 }
@@ -295,9 +295,8 @@ http_parameter_integer(
 	const size_t len = strspn(text, "0123456789");
 	const uint64_t value = strtoull(text, NULL, 10);
 	if (len == 0 || len > 19 || text[len] != '\0' || value < min || value > max)
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "`%s` cannot be '%.60s'; expected %" PRIu64 " to %" PRIu64, name, text, min,
-		    max);
+		return http_refuse_parameter(call, name,
+		    "'%.60s' is invalid; expected %" PRIu64 " to %" PRIu64, text, min, max);
 	*out = value;
 	return true;
 }
@@ -318,8 +317,7 @@ read_period(struct http_call *call, const char *name, struct period *out)
 	const char *text = http_parameter(call, name);
 
 	return text == NULL || rfc3339_parse_period(out, text) ||
-	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		"`%s` cannot be '%.60s'; " RFC3339_EXPECTED_PERIOD, name, text);
+	    http_refuse_parameter(call, name, "'%.60s' is invalid; " RFC3339_EXPECTED_PERIOD, text);
 }
 
 bool
@@ -518,19 +516,59 @@ http_refuse_with(
 	return false;
 }
 
+__attribute__((format(printf, 2, 0))) static json_t *
+make_problem(const char *field, const char *format, va_list args)
+{
+	char detail[DETAIL_MAX];
+
+	vsnprintf(detail, sizeof detail, format, args);
+	return json_pack("{so,so*}", "detail", http_string(detail, strlen(detail)), "field",
+	    field == NULL ? NULL : http_string(field, strlen(field)));
+}
+
+json_t *
+http_problem(const char *field, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	json_t *problem = make_problem(field, format, args);
+	va_end(args);
+	return problem;
+}
+
+json_t *
+http_advise(json_t *problem, enum advice advice)
+{
+	if (problem != NULL && advice != ADVICE_NONE)
+		json_object_set_new(problem, "advice",
+		    json_pack("{ss,ss}", "parameter", advice_parameter(advice), "purpose",
+			advice_purpose(advice)));
+	return problem;
+}
+
 bool
 http_refuse(struct http_call *call, unsigned status, enum error_code error_code, const char *field,
     const char *format, ...)
 {
-	char detail[DETAIL_MAX];
 	va_list args;
 
 	va_start(args, format);
-	vsnprintf(detail, sizeof detail, format, args);
+	json_t *problem = make_problem(field, format, args);
 	va_end(args);
-	return http_refuse_with(call, status, error_code,
-	    json_pack("{so,so*}", "detail", http_string(detail, strlen(detail)), "field",
-		field == NULL ? NULL : http_string(field, strlen(field))));
+	return http_refuse_with(call, status, error_code, problem);
+}
+
+bool
+http_refuse_parameter(struct http_call *call, const char *name, const char *format, ...)
+{
+	va_list args;
+
+	va_start(args, format);
+	json_t *problem = make_problem(NULL, format, args);
+	va_end(args);
+	json_object_set_new(problem, "parameter", json_string(name));
+	return http_refuse_with(call, 400, ERROR_CODE_FORMAT, problem);
 }
 
 bool

@@ -209,16 +209,13 @@ add_line(
 	const struct name_class class = name_classify(step->name);
 	const struct subject subject = { class.tn, class.kind != NAME_NUMBER };
 	const enum effect effect = line->effect == EFFECT_PORT ? EFFECT_CHANGE : line->effect;
-	const char *text = line->text;
 	char number[SUBJECT_TEXT];
 	struct reason objection;
 
-	if (text == NULL)
-		text = effect == EFFECT_ADD ? "add" : "change";
 	if (effect == EFFECT_CHANGE)
 		add_side_effects(line->loses, planner->import, changes);
-	json_t *members = json_pack(
-	    "{ss ss so}", "code", import_effect_code(effect), "detail", text, "changes", changes);
+	json_t *members = json_pack("{ss ss* so}", "code", import_effect_code(effect), "detail",
+	    line->text, "changes", changes);
 	if (json_array_size(line->loses) > 0)
 		json_object_set(members, "loses", line->loses);
 	if (find_objection(&objection, planner, subject, line, changes)) {
@@ -262,11 +259,12 @@ sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan_line
 }
 
 void
-sheet_plan_keep(struct sheet_plan *plan, const struct target *target, const char *why)
+sheet_plan_keep(
+    struct sheet_plan *plan, const struct target *target, const char *why, enum advice advice)
 {
 	import_count(plan->planner->import, EFFECT_REFUSED);
 	append(plan, target->subject, target->row.at,
-	    json_pack("{ss ss}", "code", "kept", "detail", why), 0);
+	    http_advise(json_pack("{ss ss}", "code", "kept", "detail", why), advice), 0);
 }
 
 void

@@ -32,7 +32,8 @@ struct plan_line {
 void sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan_line line);
 
 /* Report a row that is skipped. @param why a complete explanation. */
-void sheet_plan_keep(struct sheet_plan *plan, const struct target *target, const char *why);
+void sheet_plan_keep(
+    struct sheet_plan *plan, const struct target *target, const char *why, enum advice advice);
 
 /* Report the last lines, and free the memory. */
 void sheet_plan_end(struct sheet_plan *plan);

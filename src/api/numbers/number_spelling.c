@@ -33,8 +33,7 @@ reply_grouped(struct http_call *call, const char *list)
 	for (char *one = strtok_r(copy, ",", &rest); one != NULL;
 	    one = strtok_r(NULL, ",", &rest)) {
 		if (n == GROUPED_MAX) {
-			http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-			    "numbers: expected at most %d", GROUPED_MAX);
+			http_refuse_parameter(call, "numbers", "expected at most %d", GROUPED_MAX);
 			return;
 		}
 		if (!http_read_subject(call, one, NULL))
@@ -131,7 +130,7 @@ describe_item(const struct list_item *item, struct range numbers, uint64_t split
 	json_t *out = json_pack("{sI,so,so,ss*}", "line", (json_int_t)item->line, "text",
 	    http_string(item->text.data, item->text.len), "cells", cells, "error", item->error);
 	if (item->error != NULL)
-		return out;
+		return http_advise(out, item->spelling.advice);
 	if (range_size(item->spelling.range) > SPLIT_NUMBERS_MAX) {
 		json_object_set_new(out, "error",
 		    json_sprintf(

@@ -29,7 +29,7 @@ struct list_item {
 	struct list_item *next;
 	size_t line; /* from 1 */
 	struct blob text;
-	const char *error; /* NULL: spelling is set */
+	const char *error; /* NULL: spelling is set; otherwise only its advice */
 	struct spelling spelling;
 	struct blob *cells; /* the columns that follow it, such as a PIN */
 	size_t n_cells;

@@ -92,8 +92,7 @@ http_create_code(struct http_call *call)
 		return;
 	if (hours < 1 || hours > CODE_TTL_MAX / HOUR_S) {
 		http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/hours",
-		    "`hours` cannot be %lld; expected 1 to %d", (long long)hours,
-		    CODE_TTL_MAX / HOUR_S);
+		    "expected 1 to %d hours, not %lld", CODE_TTL_MAX / HOUR_S, (long long)hours);
 		return;
 	}
 	/* a code for a mistyped OCN would be useless, and void the last one */
@@ -215,7 +214,7 @@ add_proof(struct number_edit *edit)
 		return true;
 	if (pin != NULL && code != NULL)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "expected either the subscriber's `pin`, or a `code` from the holder");
+		    "expected either the subscriber's PIN, or a port code from the holder");
 	const char *secret = edit_read_string(edit, pin != NULL ? pin : code, field);
 	if (secret == NULL)
 		return false;
@@ -446,8 +445,8 @@ http_act_on_port(struct http_call *call)
 	    !read_due(call, due, &step.given.due_ms))
 		return;
 	if (field != NULL && json_object_get(call->body, field + 1) == NULL) {
-		http_refuse(call, 400, ERROR_CODE_FORMAT, field, "`%s` is required to %s an order",
-		    field + 1, call->args[1]);
+		http_refuse(call, 400, ERROR_CODE_FORMAT, field, "this is required to %s an order",
+		    call->args[1]);
 		return;
 	}
 	add_command(call, call->args[1], due != NULL ? due : step.reason);

@@ -232,10 +232,10 @@ read_role(struct http_call *call, struct key_record *key, const char *role, cons
 		ocn = http_default_carrier(call);
 	if (key->role == ROLE_CARRIER && (ocn == NULL || ocn[0] == '\0'))
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/ocn",
-		    "which carrier is the key for? Add `ocn` with its OCN");
+		    "which carrier is the key for? Give its OCN");
 	if (ocn != NULL && (key->role != ROLE_CARRIER || !ocn_is_valid(blob_of_text(ocn))))
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/ocn",
-		    "`ocn` cannot be '%.40s'; only a carrier's key has an OCN, of 1 to 16 "
+		    "'%.40s' is invalid; only a carrier's key has an OCN, of 1 to 16 "
 		    "characters of 0-9 and A-Z",
 		    ocn);
 	snprintf(key->ocn, sizeof key->ocn, "%s", ocn != NULL ? ocn : "");
@@ -257,8 +257,8 @@ add_setting(
 	txt[0] = (char)len;
 	add_change(call, key, txt + 1);
 	return key_apply_setting(&key->record, (struct blob){ (const uint8_t *)txt, len + 1 }) ||
-	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field, "`%s` cannot be '%.70s': %s",
-		field + 1, value, KEY_SETTINGS_TEXT);
+	    http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field, "'%.70s' is invalid: %s", value,
+		KEY_SETTINGS_TEXT);
 }
 
 static void

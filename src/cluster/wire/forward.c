@@ -79,6 +79,7 @@ write_outcome(struct writer *w, const struct outcome *outcome)
 	if (outcome->dry_events.len > 0)
 		write_bytes(w, outcome->dry_events.data, outcome->dry_events.len);
 	reason_write(w, &outcome->reason);
+	write_u8(w, (uint8_t)outcome->advice);
 	for (size_t i = 0; i < outcome->n_warnings; i++) {
 		const struct warning *warning = &outcome->warnings[i];
 		write_u16(w, (uint16_t)warning->code);
@@ -173,6 +174,8 @@ read_outcome(struct arena *arena, struct reader *r, struct outcome *out)
 	if (!read_events(r, out))
 		return ERR_MALFORMED;
 	reason_read(r, &out->reason);
+	const uint8_t advice = read_u8(r);
+	out->advice = advice < ADVICE_COUNT ? (enum advice)advice : ADVICE_NONE;
 	if (out->n_warnings > 0)
 		out->warnings = arena_alloc(arena, out->n_warnings * sizeof *out->warnings);
 	for (size_t i = 0; i < out->n_warnings; i++) {

@@ -41,8 +41,7 @@ addEventListener('stale', () => unanswered.clear());
 // A message of the registrar as a sentence. `shown` are the number or field that the page shows
 // beside it, which the sentence need not repeat.
 export function sentence(message, ...shown) {
-	// The registrar writes parameters of the API in backticks. Advice to use one does not apply here.
-	let text = message.replace(/; [^;]*`\w+`.*|\.$/, '').replace(/`(\w+)`/g, '$1');
+	let text = message.replace(/\.$/, '');
 	for (const name of shown) if (name) text = text.replace(`${name}: `, '');
 	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
@@ -138,7 +137,7 @@ async function call(method, path, query, body, headers, pauses) {
 		if (method !== 'GET' || document.body.ariaBusy) dispatchEvent(new Event('signed-out'));
 		throw new Outage(t('Your sign-in has ended. Sign in again.'), undefined, problem);
 	}
-	throw new Problem(message, fieldOf(problem.field), problem);
+	throw new Problem(message, fieldOf(problem.field) ?? problem.parameter, problem);
 }
 
 const BROKE_OFF = t('The answer of the registrar broke off.');

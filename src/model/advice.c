@@ -1,0 +1,30 @@
+/* The parameter and the purpose of each piece of advice. */
+#include "model/advice.h"
+
+#include "base/check.h"
+
+static const struct {
+	const char *parameter;
+	const char *purpose;
+} rows[ADVICE_COUNT] = {
+	[ADVICE_FORCE] = { "force", "do it anyway" },
+	[ADVICE_TAKE_OVER] = { "take_over", "apply the row anyway" },
+	[ADVICE_ASSIGNMENTS] = { "assignments", "assign each number of a range in 'number'" },
+	[ADVICE_OCN] = { "ocn", "name one carrier for the whole file" },
+	[ADVICE_COUNTRY] = { "country", "read national numbers" },
+	[ADVICE_CONFIRM] = { "confirm", "apply that plan" },
+};
+
+const char *
+advice_parameter(enum advice advice)
+{
+	require(advice > ADVICE_NONE && advice < ADVICE_COUNT);
+	return rows[advice].parameter;
+}
+
+const char *
+advice_purpose(enum advice advice)
+{
+	require(advice > ADVICE_NONE && advice < ADVICE_COUNT);
+	return rows[advice].purpose;
+}
