@@ -35,6 +35,14 @@ rrset_has_rdata(const struct rrset *rrset, struct blob rdata)
 }
 
 bool
+rrsets_have(struct blob rrsets, uint16_t type, struct blob rdata)
+{
+	struct rrset rrset;
+
+	return rrset_find(rrsets, type, &rrset) && rrset_has_rdata(&rrset, rdata);
+}
+
+bool
 rrset_is_distinct(const struct rrset *rrset)
 {
 	struct blob rest = rrset->rdatas;

@@ -127,6 +127,9 @@ MUST_CHECK enum status rrset_only(struct blob rrsets, uint16_t type, struct blob
 /* Whether the RRset has a record with equal rdata (rdata_equal). */
 bool rrset_has_rdata(const struct rrset *rrset, struct blob rdata);
 
+/* The same for the RRset of a type among those of a node. */
+bool rrsets_have(struct blob rrsets, uint16_t type, struct blob rdata);
+
 /* Whether no two records are equal (rdata_equal). They must be sorted. */
 bool rrset_is_distinct(const struct rrset *rrset);
 

@@ -5,11 +5,9 @@
 #include "rules/update/prescan.h"
 
 #include "base/check.h"
-#include "base/text.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/key.h"
-#include "model/naptr.h"
 #include "model/numbering.h"
 #include "model/pin.h"
 #include "model/zone_prefix.h"
@@ -66,45 +64,6 @@ check_type(struct validation *validation, size_t at)
 	return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE, rr->owner,
 	    "%s: %s; a secondary would refuse the whole zone",
 	    rdata_mnemonic(rr->type) != NULL ? rdata_mnemonic(rr->type) : "record", error);
-}
-
-/* Whether a terminal shows the target of a URI record (RFC 7553 4.5) as it is. */
-static bool
-is_printable_uri(struct blob rdata)
-{
-	enum { TARGET_AT = 4 }; /* after the priority and the weight */
-
-	for (size_t i = TARGET_AT, len; i < rdata.len; i += len) {
-		len = utf8_printable_length(rdata.data + i, rdata.len - i);
-		if (len == 0)
-			return false;
-	}
-	return true;
-}
-
-/*
- * Refuse a record that could harm those who use it: other carriers' SIP servers
- * execute routes and caller names, and terminals print URIs. Force does not help,
- * because a zone import is always forced and brings what carriers wrote elsewhere.
- */
-static enum status
-check_safety(struct validation *validation, size_t at)
-{
-	const struct request_rr *rr = &validation->request->changes[at];
-	const char *error = NULL;
-
-	if (rr->rclass != CLASS_IN)
-		return OK;
-	if (rr->type == TYPE_TXT)
-		error = attribute_safety_error(rr->rdata);
-	else if (rr->type == TYPE_NAPTR)
-		error = naptr_safety_error(rr->rdata);
-	else if (rr->type == TYPE_URI && !is_printable_uri(rr->rdata))
-		error = "URI: expected UTF-8 without control codes, such as https://example.com/";
-	if (error == NULL)
-		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE, rr->owner, "%s%s",
-	    rr->type == TYPE_NAPTR ? "NAPTR: " : "", error);
 }
 
 /* Whether the change deletes a PIN, code or key without naming it. */
@@ -255,8 +214,6 @@ prescan_check(struct validation *validation)
 			return validation_refuse(
 			    validation, i, ERROR_CODE_FORMAT, "change %zu: %s", i + 1, error);
 		enum status status = check_type(validation, i);
-		if (status == OK)
-			status = check_safety(validation, i);
 		if (status == OK &&
 		    (i == 0 ||
 			!blob_equal(request->changes[i].owner, request->changes[i - 1].owner)))

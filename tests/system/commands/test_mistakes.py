@@ -1,5 +1,6 @@
 """An error speaks of what the user typed, and advises only what exists in the user's channel."""
 
+import json
 import pathlib
 import re
 import unittest
@@ -20,9 +21,9 @@ FILES = {
 
 # Each row has a mistake, and a part of its message.
 E164CTL = [
-    (f"allocate {FREE}", "which carrier gets the number? Add --ocn"),
-    (f"allocate {FREE} --ocn 9999", "add that carrier first; the authority can use --force"),
-    (f"allocate {FREE} --ocn at&t", "--ocn cannot be 'at&t'"),
+    (f"allocate {FREE}", "--ocn: which carrier gets the number?"),
+    (f"allocate {FREE} --ocn 9999", "add that carrier first; to do it anyway, use --force"),
+    (f"allocate {FREE} --ocn at&t", "--ocn: 'at&t' is invalid"),
     ("allocate 201-555-013 --ocn 1510", "'201-555-013': +1201555013 is 1 digit too short"),
     ("allocate 201-555-013000 --ocn 1510", "2 digits too long"),
     ("allocate +1201555* --count many", "--count: expected 1 to"),
@@ -36,34 +37,34 @@ E164CTL = [
     (f"set {FREE} cnam=BOB", "allocate it first"),
     (f"lock {FREE}", "allocate it first [not-allocated]"),
     (f"shwo {HELD}", "did you mean 'show'?"),
-    (f"show {HELD} --country USA", "--country cannot be 'USA'"),
-    ("list --status active", "--status cannot be 'active'"),
-    ("available +1201 --size 5", "--size must be 1, 10"),
-    ("available +1201 --pattern %", "--pattern takes"),
-    ("history --type port", "--type cannot be 'port'"),
+    (f"show {HELD} --country USA", "--country: 'USA' is invalid"),
+    ("list --status active", "--status: 'active' is invalid"),
+    ("available +1201 --size 5", "the size must be 1, 10"),
+    ("available +1201 --pattern %", "a pattern takes"),
+    ("history --type port", "--type: 'port' is invalid"),
     ("history --since yesterday", "found 'yesterday'"),
-    ("report --by day", "--by cannot be 'day'"),
+    ("report --by day", "--by: 'day' is invalid"),
     ("pool open +1202 --days-off weekend", "pool +1202: days-off: expected"),
-    ("pool open +999", "give it with --digits"),
+    ("pool open +999", "--digits: the length of numbers"),
     ("pool close +1303", "there is no pool +1303"),
     ("carrier add 1510", "carrier 1510 exists already"),
     ("carrier set 1510 nmae=First", "unknown name 'nmae'"),
     ("carrier set 1510 default_route=sbc.example", "carrier 1510: default-route: expected"),
-    ("key add bob --role carrier", "which carrier is the key for? Add --ocn"),
-    ("key add bob --role carrier --ocn 1510 --scope write", "--scope cannot be 'write'"),
+    ("key add bob --role carrier", "--ocn: which carrier is the key for?"),
+    ("key add bob --role carrier --ocn 1510 --scope write", "--scope: 'write' is invalid"),
     ("key revoke nobody", "no active key nobody"),
-    (f"port {HELD}", "which carrier gets the number? Add --"),
-    (f"port-code {HELD} --for 5678 --hours 9999", "--hours cannot be 9999"),
-    ("port list --status done", "--status cannot be 'done'"),
-    (f"set {HELD} cnam=A --ocn 1510", "--ocn names a routing table"),
+    (f"port {HELD}", ": which carrier gets the number?"),
+    (f"port-code {HELD} --for 5678 --hours 9999", "--hours: expected 1 to"),
+    ("port list --status done", "--status: 'done' is invalid"),
+    (f"set {HELD} cnam=A --ocn 1510", "--ocn: this names a routing table"),
     (f"unset {HELD} inherit", "set it to table or defaults"),
-    ("release +1201777*", "to release it anyway, use --force"),
+    ("release +1201777*", "to do it anyway, use --force"),
     ("import dids.csv", "'did', 'destination': name two columns 'number' and 'route'"),
     ("import dids.csv", "run the same command again\n"),
     ("import typo.csv", "'cname': rename it to 'cnam'"),
     ("import bare.csv", "add its carrier in a column 'ocn'"),
     ("import held.csv", "use --take-over"),
-    ("import range.csv", "or --assignments"),
+    ("import range.csv", "use --assignments"),
 ]
 
 E164D = [
@@ -75,31 +76,31 @@ E164D = [
 ]
 
 API = [
-    (("POST", "/v1/numbers", {"numbers": [FREE]}), "Add `carrier`"),
+    (("POST", "/v1/numbers", {"numbers": [FREE]}), '"field": "/carrier"'),
     (("POST", "/v1/numbers", {"number": FREE}), "unknown name 'number'; expected: numbers"),
-    (("POST", "/v1/numbers", {"numbers": [FREE], "carrier": 1510}), "`carrier` must be a string"),
+    (("POST", "/v1/numbers", {"numbers": [FREE], "carrier": 1510}), "expected an OCN as a string"),
     (("POST", "/v1/numbers", {"numbers": [FREE], "carrier": "9999"}), "add that carrier first"),
-    (("POST", "/v1/numbers/release", {"numbers": ["+1201777*"]}), "use `force`"),
-    (("GET", "/v1/numbers?limit=5000"), "`limit` cannot be '5000'"),
-    (("GET", "/v1/events?since=yesterday"), "`since` cannot be 'yesterday'"),
+    (("POST", "/v1/numbers/release", {"numbers": ["+1201777*"]}), '"advice": {"parameter": "force"'),
+    (("GET", "/v1/numbers?limit=5000"), '"parameter": "limit"'),
+    (("GET", "/v1/events?since=yesterday"), "'yesterday' is invalid"),
     (("GET", "/v1/carriers/9999"), "no carrier has the OCN 9999"),
     (("POST", "/v1/carriers/1510", {}), "carrier 1510 exists already"),
     (("PATCH", "/v1/numbers", {"numbers": [HELD], "carrier": "1510",
                                "set": {"fields": {"cnam": "A"}}}),
-     "`carrier` names a routing table"),
-    (("PATCH", "/v1/pools/+999", {"open": True}), "give it with `digits`"),
+     "this names a routing table"),
+    (("PATCH", "/v1/pools/+999", {"open": True}), '"field": "/digits"'),
     (("GET", "/v1/ports/12"), "no port order with this id"),
 ]
 
 UPDATE = [
     ((HELD_NAME, "cname=BOB"), "cname"),
     ((HELD_NAME, "ocn=5678"), "1510 holds it"),
-    ((FREE_NAME, "ocn=9999"), "the authority can use the prerequisite _force"),
+    ((FREE_NAME, "ocn=9999"), "to do it anyway, use the prerequisite _force"),
     ((FREE_NAME[2:], "ocn=1510"), "numbers there have 11 digits"),
-    (("*.1.2.3.4.5.9.9.9", "ocn=1510"), "give `digits`"),
+    (("*.1.2.3.4.5.9.9.9", "ocn=1510"), "give its digits"),
 ]
 
-COMMAND_LINE = re.compile(r"e164ctl|--[a-z]")
+COMMAND_LINE = re.compile(r"e164ctl|--[a-z]|`")
 
 
 class Mistakes(unittest.TestCase):
@@ -133,12 +134,21 @@ class Mistakes(unittest.TestCase):
         self.check(E164CTL, lambda line: self.error_of(*command, *line.split()),
                    r"`|the member|prerequisite|\._")
 
+    def test_advice_about_a_list_of_numbers_names_an_option(self):
+        registrar = fixture.Registrar()
+        registrar.init()
+        registrar.start()
+        self.addCleanup(registrar.stop)
+        for command in ("show", "release", "history"):
+            self.assertIn("to read national numbers, use --country", self.error_of(
+                "e164ctl", "--config", registrar.config, command, "2015550100"))
+
     def test_e164d_names_its_arguments(self):
         self.check(E164D, lambda line: self.error_of("e164d", *line.split()), "`")
 
     def test_the_api_names_its_parameters(self):
         client = api.Client(self.registrar, self.key)
-        self.check(API, lambda call: client.call(*call).body["detail"], COMMAND_LINE)
+        self.check(API, lambda call: json.dumps(client.call(*call).body), COMMAND_LINE)
 
     def test_an_update_gets_advice_for_dns(self):
         def reason(record):

@@ -370,3 +370,16 @@ class OutsideData(sheets.Registry):
         self.assertCountEqual(self.objected(*rows).objections, [BLOCK, ANN])
         self.apply(*rows)
         self.assertEqual((self.served(ANN)[1], self.show(ANN)["frozen"]), ("new", True))
+
+
+class StoredValues(sheets.Registry):
+    def test_only_cells_that_differ_from_the_stored_value_are_checked(self):
+        """A forced value stands for one that a later release refuses."""
+        head, odd = "number,lrn,zip,cnam", "x,07\u00e905"
+        self.apply(head, f"{BLOCK},,,", f"{ANN},,,")
+        self.ctl("set", BLOCK, "lrn=x", "--force")
+        self.ctl("set", ANN, "lrn=x", "zip=07\u00e905", "--force")
+        self.apply(head, f"{BLOCK},x,,FIRM", f"{ANN},{odd},ANN")
+        self.assertEqual([self.served(number)[2] for number in (ANN, BOB)], ["ANN", "FIRM"])
+        self.refused(head, f"{BLOCK},x,,FIRM", f"{ANN},{odd},ANN", f"{BOB},{odd},")
+        self.refused(head, f"{BLOCK},y,,FIRM", f"{ANN},{odd},ANN")

@@ -33,7 +33,7 @@ authority__mistakes__refused_unless_forced(void **state)
 		fixture_add_txt(fixture, "3.2.1", texts[i]);
 		if (fixture_send(fixture) != REFUSED)
 			fail_msg("accepted: %s", texts[i]);
-		assert_non_null(strstr(fixture->out.reason.text, "`force`"));
+		assert_int_equal(fixture->out.advice, ADVICE_FORCE);
 		force(fixture);
 		fixture_add_txt(fixture, "3.2.1", texts[i]);
 		fixture_done(fixture);

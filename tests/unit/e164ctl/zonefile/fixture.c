@@ -61,8 +61,11 @@ print_row(FILE *out, const struct row *row)
 static void
 print_row_error(FILE *out, const struct row_error *error)
 {
-	fprintf(out, "%" PRIu64 ":%u! %s\n", error->at.line, (unsigned)error->at.column,
+	fprintf(out, "%" PRIu64 ":%u! %s", error->at.line, (unsigned)error->at.column,
 	    error->reason.text);
+	if (error->advice != ADVICE_NONE)
+		fprintf(out, " (%s)", advice_parameter(error->advice));
+	fputc('\n', out);
 }
 
 /* Print a row or an error. @return whether reading may continue. */

@@ -51,7 +51,7 @@ csv_read__no_ocn__needs_a_value(void **state)
 	    "4:6! the row has only a number: add its carrier in a column 'ocn', or a value such as "
 	    "'route'\n"
 	    "5:8! zip: a block has no subscriber: to assign its numbers, write FIRST..LAST into "
-	    "'number', and use `assignments`\nend\n");
+	    "'number' (assignments)\nend\n");
 }
 
 /* Columns may be missing or in another order. CRLF, a byte order mark, empty
@@ -149,8 +149,8 @@ csv_read__bad_lines__said_and_passed(void **state)
 	    "14:7! a quote inside a field: enclose the field in quotes and write the quote twice\n"
 	    "15:5! '...': ocn: this column takes no line break or other control character\n"
 	    "16:5! neither UTF-8 nor Windows-1252 text\n"
-	    "17:1! '030 555123': the registry has no country: write + and the country code; or "
-	    "name one with `country`\n"
+	    "17:1! '030 555123': the registry has no country: write + and the country code "
+	    "(country)\n"
 	    "18: 3.1. 300 TXT \"ocn=1510\"\nend\n");
 }
 
@@ -253,9 +253,8 @@ csv_read__range__fewest_rows(void **state)
 	    "5:2! expected either 'number', or a number in both 'block_first' and 'block_last'\n"
 	    "6:8! expected either 'number', or a number in both 'block_first' and 'block_last'\n"
 	    "7: *.6.9.9.9. 300 TXT \"ocn=1510\"\n"
-	    "8:1! '+99970..+99979': a range in 'number' is ambiguous: use the columns "
-	    "'block_first' and "
-	    "'block_last' for an allocation, or `assignments` for numbers in use\nend\n");
+	    "8:1! '+99970..+99979': a range in 'number' is ambiguous: for an allocation, use the "
+	    "columns 'block_first' and 'block_last' (assignments)\nend\n");
 }
 
 /* After a valid number, a dash or slash may begin an extension or the end of a range. */
