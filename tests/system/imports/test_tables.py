@@ -56,7 +56,7 @@ class Tables(lists.Lists):
                 ("1000,A,@a", "", HEAD, "expected a prefix"),
                 ("1*,@a", "", "route_prefix,route", "add a column 'ocn'"),
                 ("1*,A,B", "", "route_prefix,ocn,from", "remove the column 'from'"),
-                ("1*,A,@a", "sync=plan", HEAD, "import it without"),
+                ("1*,A,@a", "sync=plan", HEAD, "use a plain import"),
                 ("1*,A,@a", "sheet=true", HEAD, "import it without")):
             with self.subTest(text):
                 self.send(rows, query, head, ok=False)
