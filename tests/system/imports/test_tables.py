@@ -57,7 +57,7 @@ class Tables(lists.Lists):
                 ("1*,@a", "", "route_prefix,route", "add a column 'ocn'"),
                 ("1*,A,B", "", "route_prefix,ocn,from", "remove the column 'from'"),
                 ("1*,A,@a", "sync=plan", HEAD, "use a plain import"),
-                ("1*,A,@a", "sheet=true", HEAD, "import it without")):
+                ("1*,A,@a", "sheet=true", HEAD, "use a plain import")):
             with self.subTest(text):
                 self.send(rows, query, head, ok=False)
                 self.assertIn(text, " ".join(line.get("detail", "") for line in self.lines))
