@@ -50,11 +50,12 @@ class EventTypes(lists.Lists):
     def test_an_entry_has_its_event_beside_that_of_its_block(self):
         self.sync("plan", "1*,A,@old")
         self.assertEqual(self.news(), ["allocated 1* A", "changed 1* A NAPTR"])
-        self.sync("plan", "1*,B,@new")
+        self.sync("plan", "1*,B,@new,Newark", columns="route,locality")
         self.assertEqual(self.news(), ["transferred 1* B", "changed 1* B NAPTR",
                                        "changed 1* A NAPTR"])
         self.assertEqual([event["changes"] for event in self.events], [
-            {"ocn": ["A", "B"]}, {"route": [None, route("new")]}, {"route": [route("old"), None]}])
+            {"locality": [None, "Newark"]},
+            {"route": [None, route("new")]}, {"route": [route("old"), None]}])
 
     def test_an_entry_has_an_event_if_only_its_list_or_marks_change(self):
         self.sync("plan", "1*,A")
