@@ -55,13 +55,15 @@ setting_attribute(struct attribute *out, enum name_kind kind, uint16_t type, str
 bool
 setting_member(struct attribute_member *out, enum name_kind kind, const char *attribute)
 {
+	const size_t len = strlen(attribute);
+
 	if (kind != NAME_OCN && kind != NAME_POOL)
 		return false;
 	*out = (struct attribute_member){ 0 };
 	while (attribute_next_member(out, kind == NAME_OCN ? AT_OCN : AT_POOL)) {
-		const struct blob name = { (const uint8_t *)out->attribute,
-			strcspn(out->attribute, "=") };
-		if (blob_is(name, attribute))
+		/* that of a flag goes on with its value */
+		if (strncmp(out->attribute, attribute, len) == 0 &&
+		    (out->attribute[len] == '\0' || out->attribute[len] == '='))
 			return true;
 	}
 	return false;
