@@ -36,4 +36,12 @@ enum {
  */
 uint64_t inherit_category(uint16_t type, struct blob rdata);
 
+/* Whether route=none keeps a name from inheriting a category. It spares the routing number,
+ * without which a switch would take a ported number for one that has not moved. */
+static inline bool
+inherit_stops_at_route_none(uint64_t category)
+{
+	return (category & CATEGORY_ROUTE_BIT) != 0 && category != CATEGORY_LRN;
+}
+
 #endif

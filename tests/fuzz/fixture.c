@@ -51,7 +51,7 @@ static const struct line lines[] = {
 		  "\23!^.*$!sip:200@a.ex!\0") },
 	{ "2000._route.1", TYPE_TXT, RDATA("\10ocn=2000") },
 	{ "2000._route.4.9.1", TYPE_TXT, RDATA("\10ocn=2000") },
-	{ "2000._route.4.9.1", TYPE_TXT, RDATA("\11route=own") },
+	{ "2000._route.4.9.1", TYPE_TXT, RDATA("\12route=none") },
 	{ "3000._route.4.9.1", TYPE_TXT, RDATA("\10ocn=3000") },
 	{ "7.7.9.1", TYPE_TXT, RDATA("\10ocn=3000") },
 	{ "alias", TYPE_CNAME, RDATA("\0015\0015\0011" NAME "\0") },

@@ -257,7 +257,7 @@ add_record(struct value_sink *sink, json_t *json)
 		const char *advice = error != NULL ? advise_route(sink, text) : NULL;
 		return emit(sink, CLASS_IN, TYPE_NAPTR, &w, advice != NULL ? advice : error);
 	}
-	return emit_attribute(sink, form == FORM_ROUTE ? "own" : text);
+	return emit_attribute(sink, text);
 }
 
 static bool

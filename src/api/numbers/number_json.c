@@ -33,8 +33,6 @@ add_attribute(const struct text_visitor *visitor, struct blob rdata)
 	if (!attribute_read(&a, rdata) || a.id == ATTRIBUTE_OCN || a.id == ATTRIBUTE_RESERVED ||
 	    a.id == ATTRIBUTE_LOCK || a.id == ATTRIBUTE_FROZEN || a.id == ATTRIBUTE_COUNT)
 		return;
-	if (a.id == ATTRIBUTE_ROUTE)
-		a.value = blob_of_text("none");
 	visitor->visit(visitor->arg, a.name, a.value, !attribute_is_single(a.id));
 }
 

@@ -15,17 +15,17 @@ serve_the_same(
 
 /* --- relabeling */
 
-/* Whether two lineages agree on each value that the first inherits from an entry. route=own is
+/* Whether two lineages agree on each value that the first inherits from an entry. route=none is
  * no value: only what it hides counts. */
 static bool
 agree_on_entries(const struct lineage *a, const struct lineage *b, struct arena *arena)
 {
-	struct blob own;
+	struct blob none;
 
 	for (size_t i = 1; i < a->n; i++) {
 		struct record_cursor at = record_cursor_make(a->names[i], a->moment);
 		for (struct record one; record_cursor_next(&at, &one);) {
-			if (one.type == TYPE_TXT && attribute_is(one.rdata, ATTRIBUTE_ROUTE, &own))
+			if (one.type == TYPE_TXT && attribute_is(one.rdata, ATTRIBUTE_ROUTE, &none))
 				continue;
 			if (entry_is_value(one.type, one.rdata) &&
 			    !serve_the_same(a, b, inherit_category(one.type, one.rdata), arena))

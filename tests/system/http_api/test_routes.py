@@ -200,7 +200,8 @@ class Routes(unittest.TestCase):
         self.one.ctl("set +12015572* route=none")
         self.assertEqual(sources("+12015571234"),
                          ({"route": "+12015571*", "lrn": "+1201557*"}, [], None))
-        self.assertEqual(sources("+12015572000"), ({"route": "+12015572*"}, [], None))
+        self.assertEqual(sources("+12015572000"),
+                         ({"route": "+12015572*", "lrn": "+1201557*"}, [], None))
         self.assertEqual(sources("+12015550100"),
                          ({"route": "+1201555*", "lrn": "+1201555*"}, [], "table"))
         self.assertRegex(self.one.ctl("show +12015550100").stdout,

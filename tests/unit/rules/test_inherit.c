@@ -99,13 +99,13 @@ inherit__longer_block_below_number__keeps_route(void **state)
 	assert_false(fixture_has_txt(fixture, behind, "cnam=BOB"));
 }
 
-/* Rule: route=own is no route from the block. */
+/* Rule: route=none is no route from the block. */
 static void
-inherit__route_own__no_route(void **state)
+inherit__route_none__no_route(void **state)
 {
 	struct fixture *fixture = *state;
 
-	fixture_add_txt(fixture, number, "route=own");
+	fixture_add_txt(fixture, number, "route=none");
 	fixture_done(fixture);
 	assert_int_equal(fixture_count(fixture, number, TYPE_NAPTR), 0);
 	assert_true(fixture_has_txt(fixture, number, "x-site=1"));
@@ -343,7 +343,7 @@ main(void)
 		TEST(inherit__other_category__block_answers),
 		TEST(inherit__own_route__replaces_calls_only),
 		TEST(inherit__longer_block_below_number__keeps_route),
-		TEST(inherit__route_own__no_route),
+		TEST(inherit__route_none__no_route),
 		TEST(inherit__same_preference__hides_nothing),
 		TEST(naptr__capital_flag__means_the_small_one),
 		TEST(inherit__block_has_lower_ttl__served_with_it),

@@ -110,7 +110,7 @@ static void
 add_change(struct story *story, unsigned i, bool is_block)
 {
 	static const char *const by_all[] = { "ocn", "ocn", "ocn", "ocn", "ocn", "pin", "pin",
-		"whois", "route", "delete", "cnam=X", "lrn=111", "lrn=222", "route=own",
+		"whois", "route", "delete", "cnam=X", "lrn=111", "lrn=222", "route=none",
 		"status=released", "status=released", "status=released", "status=reinstated",
 		"inherit=table", "inherit=defaults", "entry" };
 	static const char *const by_authority[] = { "digits=3", "digits=4", "digits=5",
