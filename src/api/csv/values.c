@@ -16,21 +16,18 @@
 
 enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
 
-#define GROUPS_AT(at)                                                                              \
-	(((at) & (AT_NUMBER | AT_BLOCK) ? GROUP_PROPERTIES : 0) |                                  \
-	    ((at) & AT_WHOIS ? GROUP_SUBSCRIBER : 0))
-
 /* Clients set x-..., which may stand anywhere, only in public. */
-#define CLIENT_GROUPS(at) ((at) == AT_ANY ? GROUP_PROPERTIES : GROUPS_AT(at))
+#define GROUP_AT(at) ((at) & (AT_NUMBER | AT_BLOCK) ? GROUP_PROPERTIES : GROUP_SUBSCRIBER)
 
-#define ATTRIBUTE_GROUPS(id, at) ((id) == ATTRIBUTE_INHERIT ? GROUP_SETTINGS : CLIENT_GROUPS(at))
+#define ATTRIBUTE_GROUP(id, at) ((id) == ATTRIBUTE_INHERIT ? GROUP_SETTINGS : GROUP_AT(at))
 
-/* Rows without groups are not for clients. */
+/* Rows without a group are not for clients. */
 static const struct value_type types[] = {
-#define RECORD_VALUE(name, at, form, label, meaning) { name, form, GROUPS_AT(at), label },
+#define RECORD_VALUE(name, at, form, label, meaning) { name, form, GROUP_AT(at), false, label },
 #define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, label, ...)                   \
 	{ name, (enum value_form)FORM_OF_##valued,                                                 \
-		(flags) & CLIENT_VALUE ? ATTRIBUTE_GROUPS(ATTRIBUTE_##id, at) : 0, label },
+		(flags) & CLIENT_VALUE ? ATTRIBUTE_GROUP(ATTRIBUTE_##id, at) : 0,                  \
+		((at) & (AT_NUMBER | AT_BLOCK)) == AT_BLOCK, label },
 #include "model/attribute.def"
 #undef ATTRIBUTE
 #undef RECORD_VALUE
@@ -41,7 +38,7 @@ value_type_next(const struct value_type *type)
 {
 	for (type = type == NULL ? types : type + 1; type < types + sizeof types / sizeof types[0];
 	    type++) {
-		if (type->groups != 0)
+		if (type->group != 0)
 			return type;
 	}
 	return NULL;
@@ -57,7 +54,7 @@ value_names(struct arena *arena, enum value_group groups)
 	char *names = arena_alloc(arena, size);
 	char *end = names;
 	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
-		if ((t->groups & groups) != 0)
+		if ((t->group & groups) != 0)
 			end = stpcpy(stpcpy(end, " "), t->name);
 	}
 	return names + 1;

@@ -27,7 +27,6 @@ enum value_form {
 enum value_group {
 	GROUP_PROPERTIES = 1,
 	GROUP_SUBSCRIBER = 2,
-	GROUP_BOTH = 3,
 	GROUP_SETTINGS = 4, /* written like a property, but not served: inherit */
 	GROUP_ANY = 7,
 };
@@ -35,16 +34,16 @@ enum value_group {
 struct value_type {
 	const char *name;
 	enum value_form form;
-	unsigned groups;   /* enum value_group */
-	const char *label; /* in the console; may be empty */
+	enum value_group group;
+	bool is_for_blocks; /* neither a number nor an entry can have it */
+	const char *label;  /* in the console; may be empty */
 };
 
 struct value {
 	const char *name;
 	json_t *json; /* null removes the value */
 	enum value_form form;
-	bool is_private;         /* the subscriber's */
-	bool is_public_at_block; /* in spite of is_private */
+	bool is_private; /* the subscriber's */
 };
 
 /* Receives changes, or the reason why a value has none. */
@@ -91,18 +90,19 @@ value_is_list(enum value_form form)
 	return form == FORM_ATTRIBUTES || form == FORM_NAPTRS;
 }
 
-/* Whether a column is the subscriber's. `location` is, except at a block. */
+/* Whether a column is the subscriber's. */
 static inline bool
-value_is_private(const struct value_type *type, bool is_block)
+value_is_private(const struct value_type *type)
 {
-	return is_block ? type->groups == GROUP_SUBSCRIBER : (type->groups & GROUP_SUBSCRIBER) != 0;
+	return type->group == GROUP_SUBSCRIBER;
 }
 
 /* Whether a number or block can have a value, and also be without it. */
 static inline bool
 value_is_removable(const struct value_type *type, bool is_block)
 {
-	return type->groups != GROUP_SETTINGS && !(is_block && value_is_private(type, true));
+	return type->group != GROUP_SETTINGS &&
+	    !(is_block ? value_is_private(type) : type->is_for_blocks);
 }
 
 /* Pass the changes for the values of one number or block to a sink.

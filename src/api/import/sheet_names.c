@@ -227,8 +227,7 @@ sheet_names_find(struct sheet_names *out, struct planner *planner)
 	/* the first carrier need not be the one that a file without `ocn` would create */
 	search.is_sole = blob_is(sole, import->csv.holder) || planner_creates(planner, sole);
 	for (size_t i = 0; i < import->csv.n_values; i++)
-		search.has_subscriber_columns |=
-		    value_is_private(import->csv.values[i].type, false);
+		search.has_subscriber_columns |= value_is_private(import->csv.values[i].type);
 	if (!search.is_sole) {
 		strcpy(own.holder, import->csv.holder);
 		walk_names(&search, (struct selection){ .trait = TRAIT_AGING });

@@ -110,7 +110,7 @@ add_side_effects(json_t *loses, const struct import *import, json_t *changes)
 	json_object_foreach(changes, name, pair)
 	{
 		const struct value_type *type = value_type_find(name);
-		if (type != NULL && value_is_removable(type, false) &&
+		if (type != NULL && type->group != GROUP_SETTINGS &&
 		    !json_is_null(json_array_get(pair, 0)) && !csv_has_value(&import->csv, name))
 			outside_data_add(loses, name);
 	}

@@ -37,7 +37,7 @@ exporter_fini(struct exporter *exporter)
 void
 exporter_add_column(struct exporter *exporter, const char *name, const struct value_type *type)
 {
-	static const struct value_type plain = { .groups = GROUP_PROPERTIES };
+	static const struct value_type plain = { .group = GROUP_PROPERTIES };
 
 	require(exporter->n_columns < FIELDS_MAX);
 	exporter->columns[exporter->n_columns++] =
@@ -83,10 +83,9 @@ exporter_write_header(const struct exporter *exporter, const char *first)
 /* --- rows */
 
 void
-exporter_begin_row(struct exporter *exporter, bool is_block)
+exporter_begin_row(struct exporter *exporter)
 {
 	arena_reset(&exporter->arena);
-	exporter->is_block = is_block;
 	for (size_t i = 0; i < exporter->n_columns; i++)
 		exporter->cells[i] = NULL;
 }
@@ -117,10 +116,10 @@ fill_cells(struct exporter *exporter, const json_t *values, bool is_private)
 	exporter->imported = (struct row){ .n = 0 };
 	for (size_t i = 0; i < exporter->n_columns; i++) {
 		const struct csv_value_column *column = &exporter->columns[i];
-		if (value_is_private(column->type, exporter->is_block) != is_private)
+		if (value_is_private(column->type) != is_private)
 			continue;
 		const struct value value = { column->name, json_object_get(values, column->name),
-			column->type->form, is_private, false };
+			column->type->form, is_private };
 		const bool fits = value.json != NULL &&
 		    (value.form != FORM_ATTRIBUTE || is_text(value.json)) &&
 		    values_convert(&sink, &value, 1);

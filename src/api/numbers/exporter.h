@@ -21,8 +21,7 @@ struct exporter {
 	size_t n_own_columns; /* the last ones, named x-... */
 	struct arena names;   /* of these */
 	struct arena arena;   /* for one row */
-	bool is_block;
-	struct row imported; /* the records that an import of the row would add */
+	struct row imported;  /* the records that an import of the row would add */
 };
 
 /* Begin a file. The caller checks the stream for errors. */
@@ -43,7 +42,7 @@ void exporter_add_own_columns(struct exporter *exporter, struct blob rrsets);
 void exporter_write_header(const struct exporter *exporter, const char *first);
 
 /* Begin a row with empty cells. */
-void exporter_begin_row(struct exporter *exporter, bool is_block);
+void exporter_begin_row(struct exporter *exporter);
 
 /*
  * Fill the public or the private cells of the row.

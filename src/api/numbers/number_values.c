@@ -54,7 +54,6 @@ add_change(struct value_sink *sink, struct request_rr rr)
 	edit_add(group->edit,
 	    (struct edit_record){ .section = SECTION_UPDATE,
 		.top = sink->value->is_private ? "w" : NULL,
-		.is_public_at_block = sink->value->is_public_at_block,
 		.type = rr.type,
 		.rclass = rr.rclass,
 		.ttl = rr.rclass == CLASS_IN ? group->edit->ttl : 0,
@@ -128,26 +127,21 @@ read_texts(enum value_form form, json_t *given)
 /* @param out owns its JSON. @return false: the call is refused. */
 static bool
 read_field(
-    struct number_edit *edit, struct value *out, const char *key, json_t *given, const char *field)
+    struct number_edit *edit, struct value *out, const char *name, json_t *given, const char *field)
 {
-	static const char prefix[] = "subscriber.";
-	const bool has_prefix = strncmp(key, prefix, strlen(prefix)) == 0;
-	const char *name = has_prefix ? key + strlen(prefix) : key;
-	const enum value_group groups = has_prefix ? GROUP_SUBSCRIBER : GROUP_ANY;
 	const struct value_type *type = value_type_find(name);
 	struct http_call *call = edit->call;
 
 	*out = (struct value){ .name = name };
-	if (type == NULL || (type->groups & groups) == 0)
+	if (type == NULL)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		    "unknown attribute '%.60s'; expected one of: %s", key,
-		    value_names(&call->arena, groups));
+		    "unknown attribute '%.60s'; expected one of: %s", name,
+		    value_names(&call->arena, GROUP_ANY));
 	if (json_is_array(given) && !value_is_list(type->form))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, member_field(edit, field, key),
-		    "%.60s takes one value, not several", key);
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, member_field(edit, field, name),
+		    "%.60s takes one value, not several", name);
 	out->form = type->form;
-	out->is_private = value_is_private(type, false);
-	out->is_public_at_block = (type->groups & groups) == GROUP_BOTH;
+	out->is_private = value_is_private(type);
 	out->json = read_texts(type->form, given);
 	return true;
 }
@@ -170,11 +164,7 @@ set_fields(struct number_edit *edit, json_t *fields, const char *field)
 	    arena_alloc(&edit->call->arena, json_object_size(fields) * sizeof *values);
 	json_object_foreach(fields, key, given)
 	{
-		struct value *value = &values[n++];
-		is_valid = read_field(edit, value, key, given, field);
-		if (is_valid && value->name != key && json_object_get(fields, value->name) != NULL)
-			is_valid = http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
-			    "%s is named twice", value->name);
+		is_valid = read_field(edit, &values[n++], key, given, field);
 		if (!is_valid)
 			break;
 	}

@@ -65,7 +65,7 @@ describe_mailbox(struct blob soa)
 	return n_labels < 2 ? NULL : http_string(text, writer_len(&w));
 }
 
-/* Say of each value whether it can be public, and private. */
+/* Say of each value whether it is public or private, and whether only blocks have it. */
 static json_t *
 describe_fields(void)
 {
@@ -73,8 +73,8 @@ describe_fields(void)
 
 	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;)
 		json_object_set_new(fields, t->name,
-		    json_pack("{sb,sb}", "public", (t->groups & GROUP_PROPERTIES) != 0, "private",
-			(t->groups & GROUP_SUBSCRIBER) != 0));
+		    json_pack("{sb,sb,sb}", "public", t->group == GROUP_PROPERTIES, "private",
+			value_is_private(t), "blocks_only", t->is_for_blocks));
 	return fields;
 }
 

@@ -9,6 +9,7 @@ export const LABELS = {
 	lrn: t('Routing number'),
 	otc: t('Operating company'),
 	certificate: t('Certificate'),
+	locality: t('Locality'),
 	assignee: t('Subscriber'),
 	contact: t('Contact'),
 	zip: t('Postal code'),
@@ -23,11 +24,13 @@ export const INHERIT_CHOICES = {
 	defaults: t('Defaults only'),
 };
 
-// A value that can be both is public at a block, and private at a number.
-export const isPublic = (name, number) =>
-	isBlock(number) ? registry.fields[name].public : !registry.fields[name].private;
+export const isPublic = name => registry.fields[name].public;
 
-const groupOf = (name, number) => (isPublic(name, number) ? 'properties' : 'subscriber');
+// Whether a number or block can have a value of its own
+export const isAllowedAt = (name, number) =>
+	isBlock(number) ? isPublic(name) : !registry.fields[name].blocks_only;
+
+const groupOf = name => (isPublic(name) ? 'properties' : 'subscriber');
 
 // The fields that hold plain text, which lists search and change
 export const TEXT_FIELDS = [...new Set(['route', ...Object.keys(LABELS)])].filter(
@@ -45,9 +48,9 @@ export function textOf(value) {
 // The values that a Number has itself, by field
 export function ownValues(found) {
 	const own = name =>
-		found.inherited?.includes(name) && isPublic(name, found.number)
+		found.inherited?.includes(name) && isPublic(name)
 			? ''
-			: fieldValue(found[groupOf(name, found.number)]?.[name]);
+			: fieldValue(found[groupOf(name)]?.[name]);
 	const values = Object.fromEntries(Object.keys(LABELS).map(name => [name, own(name)]));
 	return found.kind === 'assignment' ? { ...values, inherit: found.inherit } : values;
 }

@@ -88,8 +88,8 @@ async function answer(number) {
 		website,
 	} = carrier ? await api.get(`carriers/${carrier.ocn}`) : {};
 	const around = block && (await api.getNumber(block.number));
-	const location =
-		(around?.properties ?? around?.published)?.location ?? poolRule(number, 'location');
+	const locality =
+		(around?.properties ?? around?.published)?.locality ?? poolRule(number, 'locality');
 	const list = facts([
 		contact?.length && [t('Contact'), contact.map(one => html`<div>${contactLink(one)}</div>`)],
 		/^https?:\/\//.test(website) && [
@@ -98,7 +98,7 @@ async function answer(number) {
 		],
 		reserved && [t('Reason'), html`<bdi>${reserved}</bdi>`],
 		carrier && [t('Carrier code'), carrier.ocn],
-		[t('Location'), html`<bdi>${location ?? t('Not known')}</bdi>`],
+		[t('Locality'), html`<bdi>${locality ?? t('Not known')}</bdi>`],
 		block?.carrier && [t('Block'), tel(block.number)],
 		ported &&
 			allocation?.carrier && [

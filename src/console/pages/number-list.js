@@ -21,7 +21,7 @@ import {
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { comparing, plural, t } from '../base/text.js';
 import { readHistory } from '../model/events.js';
-import { LABELS, TEXT_FIELDS, isPublic, patchOf } from '../model/fields.js';
+import { LABELS, TEXT_FIELDS, isAllowedAt, patchOf } from '../model/fields.js';
 import {
 	digitsOf,
 	follows,
@@ -198,9 +198,9 @@ function changedCell(row) {
 }
 
 function nameOf(row) {
-	const { cnam, location } = row.properties ?? {};
+	const { cnam, locality } = row.properties ?? {};
 	const holder = (row.carrier ?? row.last_carrier)?.ocn;
-	const ownName = cnam ?? (isBlock(row.number) ? location : '');
+	const ownName = cnam ?? (isBlock(row.number) ? locality : '');
 	return row.reserved ?? (ownOcn() ? ownName : holder && carrierName(holder));
 }
 
@@ -547,10 +547,7 @@ const unreserveMany = rows =>
 // Ask for a value, and give it to many numbers.
 export function changeMany(rows) {
 	const title = plural(rows.length, 'Change {n} number', 'Change {n} numbers');
-	// With a block among them, only what is public at all of them
-	const names = rows.some(row => isBlock(row.number))
-		? TEXT_FIELDS.filter(name => rows.every(row => isPublic(name, row.number)))
-		: TEXT_FIELDS;
+	const names = TEXT_FIELDS.filter(name => rows.every(row => isAllowedAt(name, row.number)));
 	let accepted; // the warnings that have been shown
 	const options = names.map(name => [name, LABELS[name]]);
 	const hint = t(

@@ -122,7 +122,7 @@ async function usageNotes(block) {
 			? plural(others, 'All but {n} number use it', 'All but {n} numbers use it')
 			: t('All its numbers use it');
 	}
-	const names = next ? [] : TEXT_FIELDS.filter(name => isPublic(name, prefixOf(block)));
+	const names = next ? [] : TEXT_FIELDS.filter(isPublic);
 	return Object.fromEntries(names.map(name => [name, note(name)]));
 }
 

@@ -38,7 +38,7 @@ function exhaustion({ available, exhaust_date: date }) {
 // The columns for a row of the utilization report
 export const poolHeads = () => [
 	t('Prefix'),
-	t('Location'),
+	t('Locality'),
 	t('Held'),
 	t('Available'),
 	t('Aging'),
@@ -46,7 +46,7 @@ export const poolHeads = () => [
 ];
 export const poolCells = ({ open = true, ...row }) => [
 	html`<a href=${'#/pools/' + row.number}>${tel(row.number)}</a>`,
-	html`<bdi>${session.poolRule(row.number, 'location')}</bdi>`,
+	html`<bdi>${session.poolRule(row.number, 'locality')}</bdi>`,
 	usageBar(heldOf(row), row.size),
 	open && row.available == null ? t('Not known') : figure(row.available ?? 0),
 	figure(row.aging),
@@ -55,7 +55,7 @@ export const poolCells = ({ open = true, ...row }) => [
 
 const settingFields = pool =>
 	[
-		{ label: t('Location'), name: 'location', hint: t('Optional. Example: Newark, NJ') },
+		{ label: t('Locality'), name: 'locality', hint: t('Optional. Example: Newark, NJ') },
 		{
 			label: t('Aging period, in days'),
 			name: 'aging_days',
@@ -95,7 +95,7 @@ const settingFields = pool =>
 const itemsOf = text => text.toLowerCase().match(/[^\s,]+/g);
 
 const settingsOf = values => ({
-	location: values.location.trim() || null,
+	locality: values.locality.trim() || null,
 	aging_days: readInteger(values, 'aging_days'),
 	consent_hours: readInteger(values, 'consent_hours'),
 	days_off: itemsOf(values.days_off)?.join() ?? null,
@@ -204,7 +204,7 @@ export async function pools() {
 		none: t('No pool yet. Carriers allocate numbers from pools: open the first one.'),
 		keys: [
 			row => row.prefix,
-			row => session.poolRule(row.prefix, 'location'),
+			row => session.poolRule(row.prefix, 'locality'),
 			row => (row.size ? heldOf(row) / row.size : null),
 			row => (row.open ? row.available : 0),
 			row => row.aging,
@@ -244,7 +244,7 @@ export async function pool(query, prefix) {
 	const own = all.find(one => one.prefix === prefix);
 	const { size, available, aging, reserved, holders } = row;
 	holders.sort((a, b) => heldOf(b) - heldOf(a));
-	const location = session.poolRule(prefix, 'location');
+	const locality = session.poolRule(prefix, 'locality');
 	const hours = session.poolRule(prefix, 'consent_hours');
 	const holderTable = sortedTable({
 		caption: t('Holders'),
@@ -259,7 +259,7 @@ export async function pool(query, prefix) {
 		],
 	});
 	const list = [
-		location && [t('Location'), html`<bdi>${location}</bdi>`],
+		locality && [t('Locality'), html`<bdi>${locality}</bdi>`],
 		[t('Held'), usageBar(heldOf(row), size)],
 		[t('Assigned'), usageBar(row.assigned, size)],
 		available != null && [t('Available'), figure(available)],

@@ -9,6 +9,7 @@ import {
 	FORM_LABELS,
 	INHERIT_CHOICES,
 	LABELS,
+	isAllowedAt,
 	isPublic,
 	ownValues,
 	patchOf,
@@ -66,7 +67,6 @@ async function save(num, changed, seen) {
 // Where the inherited value comes from, or else what to type
 function emptyFieldHint(num, name) {
 	const entry = num.from_entry?.[name];
-	if (!isPublic(name, num.number) && num.defaults[name]) return t('From the public record');
 	if (!num.defaults[name]) return HINTS[name] ?? '';
 	if (num.from_carrier?.includes(name)) return t('The carrier’s default');
 	if (entry) return t('From the entry {prefix}', { prefix: spell(entry) });
@@ -116,15 +116,15 @@ function valueFields(num, { source, note, set }) {
 		</div>
 		<span class="source" id="sinherit">${source('inherit')}</span>
 	</div>`;
-	const names = Object.keys(LABELS);
+	const names = Object.keys(LABELS).filter(name => isAllowedAt(name, number));
 	const privateHeading = me.ocn
 		? t('Only for you, the subscriber and the authority')
 		: t('Only for its carrier, the subscriber and the authority');
 	return html`<h2>${t('Public')}</h2>
-		${names.filter(name => isPublic(name, number)).map(row)}
+		${names.filter(isPublic).map(row)}
 		${num.values.inherit && inheritRow()}
 		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}
-		${!isBlock(number) && [html`<h2>${privateHeading}</h2>`, names.filter(name => !isPublic(name, number)).map(row)]}`;
+		${!isBlock(number) && [html`<h2>${privateHeading}</h2>`, names.filter(name => !isPublic(name)).map(row)]}`;
 }
 
 // Enter moves to the Save button, and Ctrl Enter presses it.
@@ -215,7 +215,7 @@ function curl({ number, etag }, changed) {
 function preview(num, changed, isOpen) {
 	const names = Object.keys(changed);
 	const fallback = name =>
-		isPublic(name, num.number) ? t('the inherited value, if any') : t('(empty)');
+		isPublic(name) ? t('the inherited value, if any') : t('(empty)');
 	const shown = (name, value) => (name === 'inherit' ? INHERIT_CHOICES[value] : textOf(value));
 	const cut = changed.cnam?.length > 15 && changed.cnam.slice(0, 15);
 	const item = name => html`<li><span>${FORM_LABELS[name]}</span>

@@ -166,7 +166,7 @@ class Commands(unittest.TestCase):
 
     def test_a_number_in_a_block(self):
         block, number = "12025950*", "12025950001"
-        self.by("1510", f"allocate {block} route=sip:a@a.example cnam=BLOCK location=Leonia")
+        self.by("1510", f"allocate {block} route=sip:a@a.example cnam=BLOCK locality=Leonia")
         self.by("1510", f"set {number} cnam=OWN")
         self.assertIn("an inherited cnam", self.by("1510", f"unset {number} cnam").stderr)
         self.assertIn("belongs to its block again", self.by("1510", f"release {number}").stdout)

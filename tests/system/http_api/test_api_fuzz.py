@@ -49,7 +49,7 @@ HOSTILE = [
     "9999-12-31T23:59:60Z", "0000-00-00", "0-0", "9" * 19 + "-" + "9" * 9,
     *("a" * n for n in (63, 64, 250, 255, 256, 1024, 5000))]
 COLUMNS = ["ocn", "route", "lrn", "cnam", "assignee", "zip",
-           "location", "contact", "x-a"]
+           "location", "locality", "contact", "x-a"]
 FIELDS = {
     "Accept": ["text/csv", "application/x-ndjson", "text/plain"],
     "Accept-Encoding": ["gzip"], "E164-Min-Slot": ["1", "x"],

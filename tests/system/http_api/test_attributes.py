@@ -65,7 +65,7 @@ class Attributes(unittest.TestCase):
     def test_every_text_takes_every_way(self):
         number = "12015550100"
         plain = [(name, label, "AT_WHOIS" in text) for name, label, _, text in rows()
-                 if label and re.search(r"SINGLE,\s+VALUE_(ASCII|CNAM|TEXT)", text)]
+                 if label and "ANNOTATION" not in text and re.search(r"SINGLE,\s+VALUE_(ASCII|CNAM|TEXT)", text)]
         self.assertIn(("zip", "Postal code", True), plain)
         for name, label, is_private in plain:
             group = "subscriber" if is_private else "properties"
@@ -110,25 +110,62 @@ class Attributes(unittest.TestCase):
             "carrier", "set", "1510", f"default_lrn={lrn}", "--json").stdout)
         self.ctl("set", "12015550601", "lrn=1.2E11", expect=1)
 
-    def test_location_follows_each_subject(self):
-        self.ctl("set", "1201556*", "12015550300", "location=Newark")
-        self.assertEqual(self.shown("1201556*", "properties")["location"], "Newark")
-        self.assertEqual(self.shown("12015550300", "subscriber"), {"location": "Newark"})
-        self.assertNotIn("location", self.shown("12015550300", "properties"))
+    def test_locality_is_public_and_location_is_private(self):
+        self.ctl("set", "1201556*", "locality=Newark")
+        self.ctl("set", "12015560400..12015560409", "location=1 Main St")
+        self.assertEqual(self.shown("12015560409", "properties"), {"locality": "Newark"})
+        self.assertEqual(self.shown("12015560409", "subscriber"), {"location": "1 Main St"})
+        served = update_fixture.records(self.registrar.address, "9.0.4.0.6.5.5.1.0.2.1", "TXT")
+        self.assertCountEqual([text.split('"')[1] for text in served], ["ocn=1510", "locality=Newark"])
+        self.assertIn("Newark", self.ctl(
+            "pool", "open", "+1202", "--digits", 11, "--locality", "Newark", "--json").stdout)
+        self.assertNotIn("locality", self.ctl("routes", "--format", "csv").stdout)
 
-    def test_location_of_a_range_must_be_unambiguous(self):
-        span = "12015550400..12015550409"
-        self.assertIn("subscriber.location", self.ctl("set", span, "location=A", expect=1).stderr)
-        for words in ["subscriber.location=B"], ["zip=1", "location=C"]:
-            self.ctl("set", span, *words)
-            self.assertEqual(self.shown("12015550409", "subscriber")["location"], words[-1][-1])
-        self.ctl("set", "1201556*", "subscriber.location=D", expect=1)
+    def assert_refused(self, advice, *words, text=None):
+        with self.subTest(words=words, text=text):
+            done = self.ctl(*words, input=text, expect=1)
+            self.assertIn(advice, done.stdout + done.stderr)
+
+    def assert_refused_everywhere(self, name, advice, subject, *owners):
+        """Not even force, which a zone file implies, publishes the wrong one."""
+        self.assert_refused(advice, "set", "--force", subject, f"{name}=A")
+        for heading in name, name.title():
+            for options in ["--force"], ["--sheet", "--dry-run"], ["--sync", "plan", "--dry-run"]:
+                self.assert_refused(advice, "import", "-", "--format", "csv", *options,
+                                    text=f"number,ocn,{heading}\n{subject},1510,A\n")
+        for owner in owners:
+            self.assert_refused(advice, "import", "-", "--format", "zone",
+                                text=f'{owner}.{fixture.ZONE}. 300 TXT "{name}=A"\n')
+            update = update_fixture.message(update_fixture.authority(self.registrar), fixture.ZONE)
+            update.add(owner, 300, "TXT", f"{name}=A")
+            self.assertEqual(update_fixture.send(self.registrar.address, update).rcode, "REFUSED")
+
+    def test_only_a_subscriber_has_a_location(self):
+        advice = "use locality"
+        self.assert_refused_everywhere("location", advice, "+1201555*", "*.5.5.5.1.0.2.1",
+                                       "1510._route.5.5.5.1.0.2.1", "1201._pool")
+        self.assert_refused(advice, "set", "+1201555*", "--ocn", "1510", "location=A")
+        self.assert_refused(advice, "unset", "+1201555*", "location")
+        self.assert_refused(advice, "import", "-", "--format", "csv",
+                            text="route_prefix,ocn,location\n+1201555*,1510,A\n")
+        self.assertIn("--locality", self.ctl("pool", "open", "+1201", "--location", "A", expect=2).stderr)
+        operator = api.operator(self.registrar)
+        for path, body in (("numbers/+1201555*", {"properties": {"location": "A"}}),
+                           ("numbers/+1201555*", {"subscriber": {"location": "A"}}),
+                           ("pools/+1201", {"location": "A"})):
+            self.assertIn("locality", operator.call("PATCH", f"/v1/{path}", body).body["detail"])
+
+    def test_a_number_has_no_locality(self):
+        advice = "use location"
+        self.assert_refused_everywhere("locality", advice, "+12015550300",
+                                       "0.0.3.0.5.5.5.1.0.2.1", "0.0.3.0.5.5.5.1.0.2.1.w")
+        self.assert_refused(advice, "set", "+12015550400..+12015550499", "locality=A")
 
     def test_mistakes_are_refused(self):
         for words, advice in (
                 ("cnam=A cnam=B", "one value"), ("coordinates=40", "degrees"),
                 ("coordinates=nan,1", "degrees"), ("contact=,", "a list"),
-                ("naptr_sip=none", "one of: route"), ("subscriber.cnam=A", "unknown attribute"),
-                ("zip=1 subscriber.zip=2", "twice"), ("ocn=1510", "unknown attribute")):
+                ("naptr_sip=none", "one of: route"), ("subscriber.location=A", " location "),
+                ("ocn=1510", "unknown attribute")):
             self.assertIn(advice, self.ctl("set", "12015550500", *words.split(), expect=1).stderr)
         self.ctl("carrier", "set", "1510", "name=A", "name=B", expect=2)

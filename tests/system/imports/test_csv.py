@@ -28,7 +28,7 @@ VALUES = {
     "12025550002": {"properties": {"route": "none",
                                    "certificate": "https://a.test/c.pem"}},
     "12025550003": {"subscriber": {"assignee": "Only private"}},
-    "1202555*": {"properties": {"location": "Washington", "lrn": "D2701"}},
+    "1202555*": {"properties": {"locality": "Washington", "lrn": "D2701"}},
 }
 
 

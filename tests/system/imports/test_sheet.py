@@ -244,7 +244,7 @@ class BesideLists(sheets.Registry):
     def sync(self, ported_to="A"):
         """The number of names that have changed."""
         return sum(done.result[count] for count in ("added", "changed", "ported", "removed") for done in [
-            self.load("number,ocn,lrn,route,location", f"{BLOCK},A,D101,,Newark", "+1212555*,B,,,",
+            self.load("number,ocn,lrn,route,locality", f"{BLOCK},A,D101,,Newark", "+1212555*,B,,,",
                       sync="plan"),
             self.load("number,ocn,lrn,route", f"{OTHER},{ported_to},D102,", sync="ports")])
 
@@ -274,7 +274,7 @@ class BesideLists(sheets.Registry):
         done = self.unattended(self.HEAD, self.FILLER)
         self.assertCountEqual(done.plan, [(BLOCK, "changed"), (OTHER, "changed")])
         self.assertEqual([self.show(name)["properties"] for name in (BLOCK, OTHER)],
-                         [{"lrn": "D101", "otc": "1234", "location": "Newark"},
+                         [{"lrn": "D101", "otc": "1234", "locality": "Newark"},
                           {"lrn": "D102", "otc": "1234"}])
         self.assertEqual({self.served(ANN), self.served(OTHER)}, {("A", "", "")})
         self.assertEqual(self.apply(self.HEAD, self.FILLER).plan, [])
@@ -283,7 +283,7 @@ class BesideLists(sheets.Registry):
     def test_a_synced_allocation_keeps_its_place_and_lengths(self):
         before = self.show(BLOCK)
         for rows in [f"{BLOCK},Trenton,11-12"], [f"{BLOCK},,"], []:
-            self.sheet("number,location,digits", "+13125550100,,", *rows, confirms=True)
+            self.sheet("number,locality,digits", "+13125550100,,", *rows, confirms=True)
             self.assertEqual(self.show(BLOCK), before)
 
     def test_a_row_that_contradicts_a_marked_value_is_kept(self):

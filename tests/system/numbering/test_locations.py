@@ -1,4 +1,4 @@
-"""Real locations as blocks without a holder, beside and inside real carrier
+"""Real localities as blocks without a holder, beside and inside real carrier
 blocks: the order of the imports does not matter, and DNS says of each number
 what the longest prefix says."""
 
@@ -62,7 +62,7 @@ class Locations(unittest.TestCase):
         path = self.registrar.export(
             "csv", os.path.join(self.directory, "out.csv"))
         with open(path, encoding="utf-8") as text:
-            count = sum(row["location"] != "" for row in fixture.csv_rows(text))
+            count = sum(row["locality"] != "" for row in fixture.csv_rows(text))
         self.assertEqual(count, LOCATIONS)
         # what export wrote is what is there: nothing to do for import
         before = self.registrar.status()["slot_applied"]
@@ -84,12 +84,12 @@ class Locations(unittest.TestCase):
         shown = self.registrar.ctl("show", "12012005555").stdout
         self.assertIn("unallocated", shown)
         self.assertIn("Jersey City, NJ", shown)
-        self.assertNotIn("Block", shown)  # a location allocates nothing
+        self.assertNotIn("Block", shown)  # a locality allocates nothing
         self.assertIn("Barrière, BC",
                       self.registrar.ctl("show", "1250672*").stdout)
 
     def test_show_holder_is_of_the_block_further_out(self):
-        """A location inside a carrier's block takes nothing from the carrier:
+        """A locality inside a carrier's block takes nothing from the carrier:
         the answer has both."""
         shown = self.registrar.ctl("show", "8613012345678").stdout
         self.assertIn("+86130*", shown)
@@ -97,9 +97,9 @@ class Locations(unittest.TestCase):
         self.assertRegex(shown, r"^.*China Unicom \(CHINAUNICOM\)")
         found = json.loads(self.registrar.ctl(
             "show", "8613012345678", "--json").stdout)
-        self.assertEqual(found["inherited"], ["location"])
+        self.assertEqual(found["inherited"], ["locality"])
         self.assertEqual(texts(self.ask("8613012345678")),
-                         {"location=Chongqing", f"ocn={found['carrier']['ocn']}"})
+                         {"locality=Chongqing", f"ocn={found['carrier']['ocn']}"})
 
     def test_answers_equal_model(self):
         """RCODE and records of numbers all over the world equal longest
@@ -116,7 +116,7 @@ class Locations(unittest.TestCase):
             for line in text.readlines()[1:]:
                 prefix, _, place = line.rstrip("\n").split(",", 2)
                 place = place.strip('"').replace('""', '"')
-                blocks.setdefault(prefix.strip("'+*"), set()).add(f"location={place}")
+                blocks.setdefault(prefix.strip("'+*"), set()).add(f"locality={place}")
         model = numbers.Model()
         export = self.registrar.ctl("export", "--format", "csv", timeout=600).stdout
         least = {row["number"][1:-1]: int(row["digits"].split("-")[0])

@@ -134,7 +134,7 @@ class Changes(unittest.TestCase):
         numbers = ["+12015550301", "+12015550302"]
         for status, field, values in (
                 (422, "/properties/cnam", {"properties": {"otc": "1", "cnam": "é", "x-a": "1"}}),
-                (422, "/properties/location", {"properties": {"location": "Leonia"}}),
+                (422, "/properties/locality", {"properties": {"locality": "Leonia"}}),
                 (422, "/properties/route", {"properties": {"route": "sip:{x}@a"}}),
                 (422, "/properties/naptr/1", {"properties": {"naptr": [MAIL, MAIL[:-2]]}}),
                 (422, "/properties/naptr/0", {"properties": {"naptr": [MAIL.replace('"u"', "s")]}}),

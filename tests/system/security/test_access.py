@@ -291,10 +291,10 @@ class Access(unittest.TestCase):
         patch = lambda prefix, body: self.authority.ok(
             "PATCH", f"/v1/pools/{prefix}", body)
         outer = patch("+1201", {"digits": "11", "aging_days": 90,
-                                "location": 'New "Jersey"'})
+                                "locality": 'New "Jersey"'})
         self.assertEqual(outer, {
             "prefix": "+1201", "open": True, "digits": "11", "block_digits": 7,
-            "aging_days": 90, "location": 'New "Jersey"', "example": "+1 201 222 2222"})
+            "aging_days": 90, "locality": 'New "Jersey"', "example": "+1 201 222 2222"})
         patch("+12015", {"open": False, "aging_days": 1})
         inner = {**outer, "prefix": "+12015", "open": False, "block_digits": 8,
                  "example": "+1 201 522 2222"}

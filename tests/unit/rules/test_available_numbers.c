@@ -128,13 +128,13 @@ available_numbers_find__block_with_holder__passed(void **state)
 	    "+1213 is unavailable: it or an enclosing block is held, aging, reserved or delegated");
 }
 
-/* A block that nobody holds (a location) occupies nothing. */
+/* A block that nobody holds (a locality) occupies nothing. */
 static void
 available_numbers_find__unheld_block__ignored(void **state)
 {
 	struct fixture *fixture = *state;
 
-	put(fixture, "*.2.1", "location=Here");
+	put(fixture, "*.2.1", "locality=Here");
 	put(fixture, "0.2.1", "ocn=1510");
 	expect(fixture, "12", 3, 2, "121 122");
 }
@@ -315,7 +315,7 @@ available_numbers_find__size__empty_blocks(void **state)
 
 	put(*state, "12._pool", "block-digits=3");
 	put(*state, "9.9.0.2.1", "ocn=1510");
-	put(*state, "*.1.2.1", "location=Here");
+	put(*state, "*.1.2.1", "locality=Here");
 	put(*state, "*.5.2.2.1", "ocn=1510");
 	(void)expect_of(*state, order, "121 123");
 	order.size = 1000;

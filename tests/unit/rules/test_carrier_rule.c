@@ -855,15 +855,15 @@ allocate_block__around_authoritys_number__refused(void **state)
 
 	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "1.1.9.2.1", "status=administrative");
-	fixture_add_txt(fixture, "*.1.9.2.1", "location=NEWARK NJ");
-	fixture_add_txt(fixture, "*.8.8.2.1", "location=NEWARK NJ");
+	fixture_add_txt(fixture, "*.1.9.2.1", "locality=NEWARK NJ");
+	fixture_add_txt(fixture, "*.8.8.2.1", "locality=NEWARK NJ");
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "*.9.2.1", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
 	fixture_add_txt(fixture, "9.2.1", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
-	/* numbers with only a location are available */
+	/* numbers with only a locality are available */
 	fixture_add_txt(fixture, "*.8.2.1", "ocn=1510");
 	fixture_done(fixture);
 }
@@ -919,7 +919,7 @@ block_in_own_block__gets_ocn(void **state)
 	fixture_done(fixture);
 	assert_true(fixture_has_txt(fixture, "*.1.5.2.1", "ocn=1510"));
 	fixture_as_authority(fixture);
-	fixture_add_txt(fixture, "*.2.5.2.1", "location=NEWARK NJ");
+	fixture_add_txt(fixture, "*.2.5.2.1", "locality=NEWARK NJ");
 	fixture_done(fixture);
 	struct node node = fake_view_get(&fixture->fake, fixture_owner(fixture, "*.2.5.2.1"));
 	assert_false(holder_is_explicit_in(node.rrsets));

@@ -115,7 +115,7 @@ add_change(struct story *story, unsigned i, bool is_block)
 		"inherit=table", "inherit=defaults", "entry" };
 	static const char *const by_authority[] = { "digits=3", "digits=4", "digits=5",
 		"digits=3-5", "digits=4-5", "list=plan", "status=returned", "reserved=x",
-		"location=X", "frozen=yes", "origin=AAAA", "aging-until=1970-01-01", "expire" };
+		"locality=X", "frozen=yes", "origin=AAAA", "aging-until=1970-01-01", "expire" };
 	const char *name = name_for(story, is_block ? "*." : "", i, "");
 	const char *text = PICK(story, by_all);
 	struct fixture *fixture = story->fixture;

@@ -101,7 +101,7 @@ kind__block_in_a_block__entry_unless_stated(void **state)
 {
 	struct fixture *fixture = *state;
 
-	set(fixture, part, "location=HERE");
+	set(fixture, part, "locality=HERE");
 	assert_int_equal(fact(fixture, part).kind, NUMBERING_NONE);
 	set(fixture, part, "cnam=A");
 	assert_int_equal(fact(fixture, part).kind, NUMBERING_NONE);

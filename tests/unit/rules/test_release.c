@@ -75,8 +75,8 @@ release__short_number__longer_ones_stay(void **state)
 	fixture_add_txt(fixture, "2.1", "ocn=1510"); /* it may */
 	fixture_add_txt(fixture, "_sip.2.1", "below");
 	fixture_add_txt(fixture, "z.2.1", "below");
-	fixture_add_txt(fixture, "*.7.2.1", "location=NEWARK NJ");
-	fixture_add_txt(fixture, "*.1.6.2.1", "location=NEWARK NJ");
+	fixture_add_txt(fixture, "*.7.2.1", "locality=NEWARK NJ");
+	fixture_add_txt(fixture, "*.1.6.2.1", "locality=NEWARK NJ");
 	fixture_add_txt(fixture, "9.9.2.1", "status=administrative");
 	fixture_add_txt(fixture, "x.9.9.2.1", "below");
 	fixture_done(fixture);
@@ -87,8 +87,8 @@ release__short_number__longer_ones_stay(void **state)
 	    fixture_is_empty(fixture, "2.1") || !fixture_has_txt(fixture, "2.1", "ocn=1510"));
 	assert_true(fixture_is_empty(fixture, "_sip.2.1"));
 	assert_true(fixture_is_empty(fixture, "z.2.1"));
-	assert_true(fixture_has_txt(fixture, "*.7.2.1", "location=NEWARK NJ"));
-	assert_true(fixture_has_txt(fixture, "*.1.6.2.1", "location=NEWARK NJ"));
+	assert_true(fixture_has_txt(fixture, "*.7.2.1", "locality=NEWARK NJ"));
+	assert_true(fixture_has_txt(fixture, "*.1.6.2.1", "locality=NEWARK NJ"));
 	assert_true(fixture_has_txt(fixture, "9.9.2.1", "status=administrative"));
 	assert_true(fixture_has_txt(fixture, "x.9.9.2.1", "below"));
 	assert_true(fixture_has_txt(fixture, "4.2.1", "ocn=5678"));
@@ -296,13 +296,13 @@ derived__smaller_block_inside__passed_over(void **state)
 
 	fill(fixture, 1000);
 	fixture_as_authority(fixture);
-	fixture_add_txt(fixture, "*.2.1", "location=NEW JERSEY");
+	fixture_add_txt(fixture, "*.2.1", "locality=NEW JERSEY");
 	fixture_done(fixture);
 	size_t n_walked = fixture->fake.n_walked;
-	fixture_add_txt(fixture, "*.2.1", "location=NEWARK NJ");
+	fixture_add_txt(fixture, "*.2.1", "locality=NEWARK NJ");
 	fixture_done(fixture);
 	assert_true(fixture->fake.n_walked - n_walked < 100);
-	assert_true(fixture_has_txt(fixture, "6.2.1", "location=NEWARK NJ"));
+	assert_true(fixture_has_txt(fixture, "6.2.1", "locality=NEWARK NJ"));
 	assert_true(fixture_has_txt(fixture, "*.0.6.2.1", "ocn=5678"));
 }
 

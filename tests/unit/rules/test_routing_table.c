@@ -464,7 +464,7 @@ entry__carrier__adds_only_in_its_blocks(void **state)
 	refused(fixture, entry(fixture, "A", "13"), "lrn=A03", ERROR_CODE_NOT_HOLDER);
 	refused(fixture, entry(fixture, "B", "129"), "lrn=A03", ERROR_CODE_NOT_AUTHORIZED);
 	refused(fixture, entry(fixture, "A", "12"), "ocn=B", ERROR_CODE_INVALID_VALUE);
-	refused(fixture, name(fixture, "121*"), "location=HERE", ERROR_CODE_NOT_AUTHORIZED);
+	refused(fixture, name(fixture, "121*"), "locality=HERE", ERROR_CODE_NOT_AUTHORIZED);
 	fixture_delete_name(fixture, entry(fixture, "A", "129"));
 	fixture_done(fixture);
 	assert_false(has_entry(fixture, "A", "129"));
@@ -758,7 +758,7 @@ release__table_exceeds_a_changeset__block_ages_until_it_is_deleted(void **state)
 static void
 undo__transfer_with_values__entry_goes_unless_it_is_needed(void **state)
 {
-	static const char *const since[][2] = { { "12*", "ocn=B" }, { "12*", "location=HERE" },
+	static const char *const since[][2] = { { "12*", "ocn=B" }, { "12*", "locality=HERE" },
 		{ "129000", "cnam=NEW" } };
 	static const char *const expected[] = { "A A01", "B B01", "B B01" };
 

@@ -193,7 +193,7 @@ entries__in_another_block__charged_to_their_carrier(void **state)
 {
 	struct fixture *f = *state;
 
-	put(f, block("12"), "ocn=A", "location=X");
+	put(f, block("12"), "ocn=A", "locality=X");
 	put(f, entry("12", "B"), "ocn=B", "cnam=B");
 	put(f, entry("123", "B"), "ocn=B", "cnam=B");
 	(void)image_commit(f->image, 1, 1);
@@ -211,7 +211,7 @@ numbers_walk__has_entries__each_prefix_once(void **state)
 {
 	struct fixture *f = *state;
 
-	put(f, block("12"), "ocn=A", "location=X");
+	put(f, block("12"), "ocn=A", "locality=X");
 	put(f, entry("1", "B"), "ocn=B", "cnam=B");
 	put(f, entry("12", "A"), "ocn=A", "cnam=A");
 	put(f, entry("12", "B"), "ocn=B", "cnam=B");
@@ -230,7 +230,7 @@ numbers_walk__has_entries__each_prefix_once(void **state)
 	strcpy(selection.holder, "C");
 	selection.trait = TRAIT_BLOCK;
 	assert_string_equal(found(f, selection), "1234567*");
-	put(f, block("13"), "ocn=A", "location=X");
+	put(f, block("13"), "ocn=A", "locality=X");
 	selection = (struct selection){ .trait = TRAIT_ENTRY, .has_entries = true };
 	assert_string_equal(found(f, selection), "1* 12* 123* 1234567*");
 }
@@ -246,7 +246,7 @@ numbers_walk__node_becomes_wide__entry_still_found(void **state)
 	put(f, entry("1200001", "B"), "ocn=B", "cnam=B");
 	for (unsigned i = 0; i < 100; i++) {
 		snprintf(digits, sizeof digits, "120%03u1", i);
-		put(f, block(digits), "ocn=A", "location=X");
+		put(f, block(digits), "ocn=A", "locality=X");
 	}
 	assert_string_equal(
 	    found(f, (struct selection){ .holder = "B", .has_entries = true }), "1200001*");
@@ -262,7 +262,7 @@ numbers_walk__trait_of_an_entry__comes_and_goes(void **state)
 	struct image_number name;
 	struct numbers_walk walk;
 
-	put(f, block("1201555"), "ocn=B", "location=X");
+	put(f, block("1201555"), "ocn=B", "locality=X");
 	put(f, entry("1201555", "A"), "ocn=A", "cnam=A");
 	for (unsigned i = 0; i < 2; i++) {
 		numbers_begin(&walk, image_candidate(f->image), &selection);
@@ -293,7 +293,7 @@ numbers_walk__entry_passes_the_sieve__marks_its_numbers(void **state)
 	struct fixture *f = *state;
 
 	for (unsigned i = 0; i < 6; i++)
-		put(f, number(numbers[i]), "ocn=A", "location=X");
+		put(f, number(numbers[i]), "ocn=A", "locality=X");
 	put(f, entry("123", "A"), "ocn=A", "cnam=A");
 	put(f, entry("1245", "A"), "ocn=A", "cnam=A");
 	put(f, entry("12", "B"), "ocn=B", "cnam=B");
@@ -316,10 +316,10 @@ rewind__entry_above_other_carriers__skips_their_names(void **state)
 
 	for (unsigned i = 0; i < 5000; i++) {
 		snprintf(digits, sizeof digits, "12015%02u%04u", i % 50, i);
-		put(f, number(digits), "ocn=A", "location=X");
+		put(f, number(digits), "ocn=A", "locality=X");
 	}
-	put(f, block("1302555"), "ocn=B", "location=X");
-	put(f, number("13025550100"), "ocn=A", "location=X");
+	put(f, block("1302555"), "ocn=B", "locality=X");
+	put(f, number("13025550100"), "ocn=A", "locality=X");
 	const struct name_change change = put(f, entry("1", "B"), "ocn=B", "cnam=B");
 	struct rewind *rewind = rewind_create(image_candidate(f->image), REGION);
 	assert_int_equal(rewind_change(rewind, &change), OK);

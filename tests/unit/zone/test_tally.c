@@ -48,7 +48,7 @@ static struct node
 random_node(struct fact *fact, struct random *random, struct arena *arena)
 {
 	static const char *const texts[] = { "ocn=A", "ocn=B", "aging-until=2027-01-01",
-		"reserved=x", "location=X" };
+		"reserved=x", "locality=X" };
 	const unsigned which = random_below(random, 5);
 	const unsigned n = tn_count(fact->tn);
 	struct numbering numbering = { .kind = NUMBERING_ASSIGNMENT };

@@ -28,14 +28,14 @@ csv_read__number__public_and_whois(void **state)
 	    "\nend\n");
 }
 
-/* A prefix with '*' is a block; its location is public. */
+/* A prefix with '*' is a block; its locality is public. */
 static void
-csv_read__block__location_is_public(void **state)
+csv_read__block__locality_is_public(void **state)
 {
 	(void)state;
-	fixture_expect(IMPORT_CSV, ALL "+1 (2) 0*,1510,,,,,,,Jersey\n",
+	fixture_expect(IMPORT_CSV, "number,ocn,location,locality\n+1 (2) 0*,1510,,Jersey\n",
 	    "2: *.0.2.1. 300 TXT \"ocn=1510\""
-	    " | *.0.2.1. 300 TXT \"location=Jersey\"\nend\n");
+	    " | *.0.2.1. 300 TXT \"locality=Jersey\"\nend\n");
 }
 
 /* A row without an OCN leaves the holder, so it needs another value. */
@@ -44,9 +44,9 @@ csv_read__no_ocn__needs_a_value(void **state)
 {
 	(void)state;
 	fixture_expect(IMPORT_CSV,
-	    "number,ocn,location,zip\n"
+	    "number,ocn,locality,zip\n"
 	    "120*,,Jersey,\n+12,,,1\n120*,,,\n120*,,,07605\n",
-	    "2: *.0.2.1. 300 TXT \"location=Jersey\"\n"
+	    "2: *.0.2.1. 300 TXT \"locality=Jersey\"\n"
 	    "3: 2.1.w. 300 TXT \"zip=1\"\n"
 	    "4:6! the row has only a number: add its carrier in a column 'ocn', or a value such as "
 	    "'route'\n"
@@ -419,7 +419,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(csv_read__number__public_and_whois),
-		cmocka_unit_test(csv_read__block__location_is_public),
+		cmocka_unit_test(csv_read__block__locality_is_public),
 		cmocka_unit_test(csv_read__no_ocn__needs_a_value),
 		cmocka_unit_test(csv_read_header__other_order__same_meaning),
 		cmocka_unit_test(csv_read__quoted__quotes_removed),
