@@ -53,7 +53,7 @@ print_carrier(const struct tool *tool, const char *ocn)
 		return;
 	const char *name = rest_text(carrier, "name");
 	fprintf(stderr, "the key is for carrier %s, %s\n", ocn,
-	    strcmp(name, ocn) == 0 ? "which is new or has no name" : name);
+	    strcmp(name, ocn) == 0 ? "which has no name" : name);
 	json_decref(carrier);
 }
 
@@ -62,7 +62,6 @@ run_key_add(const struct tool *tool)
 {
 	const char *role = tool_value(tool, "role");
 	const char *ocn = tool_value(tool, "ocn");
-	const char *scope = tool_value(tool, "scope");
 	char expires[RFC3339_TEXT];
 	struct key_record record;
 	json_t *key = NULL;
@@ -77,18 +76,20 @@ run_key_add(const struct tool *tool)
 		    "--ocn: '%.100s' is not an OCN; expected 1 to 16 characters of 0-9 and A-Z, "
 		    "such as 1510",
 		    ocn);
-	if (record.role == ROLE_CARRIER && scope == NULL)
-		scope = "all";
 	int code = rest_json(tool, &key, "POST", NULL,
 	    json_pack("{ss,ss,ss*,ss*,ss*,ss*,ss*}", "name", tool->args[0], "role", role, "ocn",
-		ocn, "scope", scope, "expires", expires[0] != '\0' ? expires : NULL, "user",
-		tool_value(tool, "user"), "algorithm", tool_value(tool, "algorithm")),
+		ocn, "scope", tool_value(tool, "scope"), "expires",
+		expires[0] != '\0' ? expires : NULL, "user", tool_value(tool, "user"), "algorithm",
+		tool_value(tool, "algorithm")),
 	    "/v1/keys");
 	if (code == EXIT_DONE)
 		code = print_key(tool, key);
-	json_decref(key);
-	if (code == EXIT_DONE && ocn != NULL && isatty(STDERR_FILENO))
+	if (json_is_true(json_object_get(key, "carrier_created")))
+		fprintf(stderr, "created the carrier %s, which the registry did not know\n",
+		    rest_text(key, "ocn"));
+	else if (code == EXIT_DONE && ocn != NULL && isatty(STDERR_FILENO))
 		print_carrier(tool, ocn);
+	json_decref(key);
 	return code;
 }
 

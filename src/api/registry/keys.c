@@ -25,6 +25,7 @@ struct key {
 	struct dname name;
 	struct owner owner; /* of its record */
 	struct key_record record;
+	bool creates_carrier; /* it is the first mention of its OCN */
 };
 
 /* --- reading */
@@ -264,7 +265,12 @@ add_setting(
 static void
 reply_created(struct http_call *call)
 {
-	http_change_reply(call, 201, describe_with_secret(call, call->state));
+	const struct key *key = call->state;
+	json_t *result = describe_with_secret(call, key);
+
+	if (key->creates_carrier)
+		json_object_set_new(result, "carrier_created", json_true());
+	http_change_reply(call, 201, result);
 }
 
 void
@@ -279,9 +285,10 @@ http_create_key(struct http_call *call)
 	const char *user = NULL;
 	const char *algorithm = NULL;
 
-	key->record = (struct key_record){
-		.version = 1, .algorithm = MAC_SHA256, .made_ms = clock_wall_ms()
-	};
+	*key = (struct key){ .record = { .scope = KEY_SCOPE_ALL,
+				 .version = 1,
+				 .algorithm = MAC_SHA256,
+				 .made_ms = clock_wall_ms() } };
 	if (!http_unpack(call, "{ss,s?s,s?s,s?s,s?s,s?s,s?s}", "name", &name, "role", &role, "ocn",
 		&ocn, "scope", &scope, "expires", &expires, "user", &user, "algorithm",
 		&algorithm) ||
@@ -292,15 +299,18 @@ http_create_key(struct http_call *call)
 		    "expected a domain name of at most %d bytes", KEY_NAME_MAX);
 		return;
 	}
-	if (scope == NULL && key->record.role == ROLE_CARRIER)
-		scope = key_scope_name(KEY_SCOPE_CHANGE);
+	if (scope == NULL && key->record.role == ROLE_CARRIER && call->caller != CALLER_OPERATOR) {
+		http_refuse(call, 400, ERROR_CODE_FORMAT, "/scope",
+		    "which rights does the key need? Add `scope` with read, change, port or all");
+		return;
+	}
 	add_secret(call, key);
 	if (!add_setting(call, key, "scope", scope, "/scope") ||
 	    !add_setting(call, key, "until", expires, "/expires") ||
 	    !add_setting(call, key, "user", user, "/user"))
 		return;
 	if (key->record.role == ROLE_CARRIER)
-		carrier_create_if_unknown(call, key->record.ocn);
+		key->creates_carrier = carrier_create_if_unknown(call, key->record.ocn);
 	http_change_submit_then(call, reply_created);
 }
 

@@ -240,9 +240,13 @@ class Verbs(unittest.TestCase):
                 self.assertEqual("\033[" in shown, is_colored)
                 self.assertIn("1510", shown)
 
-    def test_a_person_sees_that_the_carrier_of_a_key_is_new(self):
-        self.assertIn("carrier 8341, which is new", self.at_terminal(
-            {}, "key", "add", "typo", "--role", "carrier", "--ocn", "8341"))
+    def test_key_add_says_that_it_created_a_carrier(self):
+        """Also to a script, and only then. A person always sees the carrier."""
+        words = "--role", "carrier", "--ocn", "8341"
+        self.assertIn("created the carrier 8341", self.ctl("key", "add", "typo", *words).stderr)
+        self.assertEqual(self.ctl("key", "add", "second", *words).stderr, "")
+        self.assertIn("carrier 8341, which has no name",
+                      self.at_terminal({}, "key", "add", "third", *words))
 
     def at_terminal(self, more, *words):
         """Output of e164ctl as a terminal gets it."""

@@ -74,7 +74,7 @@ class Overview(ConsoleTest):
             "numbers": ["+12015560006"], "pin": "2580147369"})
         for name, days in (("soon.5678", 9), ("later.5678", 90)):
             self.client("5678").ok("POST", "/v1/keys", {
-                "name": name, "expires": time.strftime(
+                "name": name, "scope": "change", "expires": time.strftime(
                     "%FT%TZ", time.gmtime(time.time() + days * 86400))})
 
         page.press("Overview", "90 days")

@@ -108,7 +108,7 @@ class Repeats(unittest.TestCase):
             "POST", "/v1/imports", text.replace("204", "205"), headers)[0], 422)
 
     def test_a_key_is_made_and_revoked_once(self):
-        for call in (("POST", "/v1/keys", {"name": "once.1510"}, fresh()),
+        for call in (("POST", "/v1/keys", {"name": "once.1510", "scope": "change"}, fresh()),
                      ("POST", "/v1/keys/rotate", {"names": ["once.1510"]}, fresh()),
                      ("DELETE", "/v1/keys/once.1510", None, fresh())):
             self.assertEqual(self.first.ok(*call), self.first.ok(*call))

@@ -44,7 +44,7 @@ class Proxies(ProxyFixture, unittest.TestCase):
         first = cls.make_cluster().members[0]
         first.ctl("pool", "open", "+1201", "--digits", 11)
         made = api.operator(first).ok("POST", "/v1/keys", {
-            "name": "jo.1510", "role": "carrier", "ocn": "1510", "user": PERSON})
+            "name": "jo.1510", "role": "carrier", "ocn": "1510", "user": PERSON, "scope": "change"})
         cls.key = f"jo.1510:{made['secret']}"
         api.Client(first, cls.key).ok("POST", "/v1/numbers",
                                       {"numbers": ["+12015550123"]})

@@ -151,7 +151,7 @@ class Orders(unittest.TestCase):
         self.assertEqual((back["state"], back["note"]), ("completed", "home"))
         for call in (("POST", "/v1/numbers/release?force=true", {"numbers": ["+1201643*"]}),
                      ("POST", "/v1/numbers/release", {"numbers": numbers}),
-                     ("POST", "/v1/keys", {"name": "more.L"}), ("DELETE", "/v1/keys/api.L")):
+                     ("POST", "/v1/keys", {"name": "more.L", "scope": "change"}), ("DELETE", "/v1/keys/api.L")):
             self.assertEqual(loser.refusal(*call)[0], 403, call)
 
     def test_an_order_is_approved_and_activated(self):

@@ -51,8 +51,22 @@ class Access(unittest.TestCase):
 
     # --- sign-in
 
+    def test_only_the_operator_may_omit_a_scope(self):
+        """Nobody gets more or fewer rights than the maker of a key had in mind."""
+        for maker in self.first, self.authority:
+            self.assertEqual(maker.refusal("POST", "/v1/keys", {"name": "clerk.1510", "ocn": "1510"}),
+                             (400, "format"))
+        words = "key", "add", "clerk.1510", "--role", "carrier", "--ocn", "1510"
+        key_file = pathlib.Path(self.registrar.directory, "maker.key")
+        key_file.write_text(self.registrar.ctl("key", "add", "maker", "--role", "authority").stdout)
+        self.assertIn("Add --scope", self.registrar.remote(key_file, *words, expect=1).stderr)
+        self.assertIn('"scope": "all"', self.registrar.ctl(*words, "--json").stdout)
+        self.assertEqual(self.add(self.operator, "other.1510", ocn="1510")["scope"], "all")
+        for name in "clerk.1510", "other.1510", "maker":
+            self.registrar.ctl("key", "revoke", name)
+
     def test_token_ends_with_its_key(self):
-        key = self.add(self.first, "jo.1510")
+        key = self.add(self.first, "jo.1510", scope="change")
         for end in (("POST", "/v1/keys/rotate", {"names": ["jo.1510"]}),
                     ("DELETE", "/v1/keys/jo.1510")):
             login = self.sign_in(key).body
@@ -64,7 +78,7 @@ class Access(unittest.TestCase):
             self.assertEqual(self.who(bearer), 401)
             self.assertEqual(self.sign_in(key).status, 401)
             key = ended.get("items", [key])[0]
-        self.add(self.first, "jo.1510")
+        self.add(self.first, "jo.1510", scope="change")
         self.assertEqual(self.who(bearer), 401)
 
     def test_wrong_credentials(self):
@@ -96,7 +110,7 @@ class Access(unittest.TestCase):
         self.assertIn("Max-Age=0", self.anybody.call(
             "DELETE", "/v1/login", None, cookie).headers["Set-Cookie"])
         self.assertEqual(self.authority.refusal("POST", "/v1/keys", {
-            "name": "al.5678", "user": "al@example.org"}), (409, "key-exists"))
+            "name": "al.5678", "user": "al@example.org", "scope": "change"}), (409, "key-exists"))
 
     def test_carrier_names_users_of_its_own_domain(self):
         admin = self.client(self.add(self.authority, "it.5678", ocn="5678",
@@ -104,8 +118,8 @@ class Access(unittest.TestCase):
         for maker, user in ((self.second, "x@b.example"), (admin, "x@a.example"),
                             (admin, "x@ab.example"), (admin, "b.example")):
             self.assertEqual(maker.refusal("POST", "/v1/keys", {
-                "name": "x.5678", "user": user})[0], 403, user)
-        self.add(admin, "x.5678", user="x@b.example")
+                "name": "x.5678", "user": user, "scope": "change"})[0], 403, user)
+        self.add(admin, "x.5678", user="x@b.example", scope="change")
 
     def test_only_the_authority_sets_its_profile_and_no_script(self):
         path = "/v1/authority"
@@ -143,7 +157,7 @@ class Access(unittest.TestCase):
                                          {"E164-Person": "root"}).status, status)
 
     def test_only_a_trusted_proxy_names_a_person(self):
-        self.add(self.authority, "eve.1510", ocn="1510", user="eve@example.org")
+        self.add(self.authority, "eve.1510", ocn="1510", user="eve@example.org", scope="change")
         forged = {"X-User": "eve@example.org", "X-Forwarded-For": "127.0.0.1"}
         outsider = api.Client(None, None, forged, lambda: http.client.HTTPConnection(
             fixture.LOOPBACK, self.registrar.http_port, source_address=("127.0.0.9", 0)))
@@ -203,7 +217,7 @@ class Access(unittest.TestCase):
         return one
 
     def test_long_poll_ends_with_its_key(self):
-        key = self.add(self.first, "stolen.1510")
+        key = self.add(self.first, "stolen.1510", scope="change")
         waiting = self.polls(api.basic(f"{key['name']}:{key['secret']}"), 1)
         self.client(key).get("/v1/events")  # by now the other call waits
         self.first.ok("DELETE", "/v1/keys/stolen.1510")
@@ -231,7 +245,7 @@ class Access(unittest.TestCase):
         made = self.add(self.first, "temp.1510", scope="all",
                         expires="2099-01-01T12:30:00+02:00")
         temp = self.client(made)
-        child = self.add(temp, "child.1510")
+        child = self.add(temp, "child.1510", scope="change")
         self.assertEqual((child["expires"], child["created_by"]),
                          ("2099-01-01T10:30:00Z", "temp.1510"))
         for maker, members in (
@@ -239,12 +253,12 @@ class Access(unittest.TestCase):
                 (temp, {"role": "reader"}), (temp, {"name": "elsewhere"}),
                 (self.client(child), {})):
             self.assertEqual(maker.refusal("POST", "/v1/keys", {
-                "name": "more.1510", **members})[0], 403, members)
+                "name": "more.1510", "scope": "change", **members})[0], 403, members)
         for members in ({"name": "a..b"}, {"name": "a." * 120}, {"role": "king"},
                         {"ocn": "abcd"}, {"scope": "most"}, {"user": "u" * 300},
                         {"expires": "soon"}, {"algorithm": "hmac-sha1"}):
             self.assertEqual(temp.refusal("POST", "/v1/keys", {
-                "name": "more.1510", **members})[0], 422, members)
+                "name": "more.1510", "scope": "change", **members})[0], 422, members)
         self.assertEqual(temp.refusal("DELETE", "/v1/keys/admin.1510")[0], 403)
         self.assertEqual(self.second.refusal("DELETE", "/v1/keys/temp.1510")[0], 404)
         for query in ("?dry_run=true", ""):
@@ -259,7 +273,7 @@ class Access(unittest.TestCase):
                             for _ in range(2))
             self.assertEqual(first, again)
             if "items" in again:
-                self.add(self.client(again["items"][0]), "heir.1510")
+                self.add(self.client(again["items"][0]), "heir.1510", scope="change")
         self.assertEqual(again, {"revoked": ["twice.1510", "heir.1510"]})
 
     def test_a_filter_shows_no_keys_of_another_carrier(self):
@@ -271,7 +285,7 @@ class Access(unittest.TestCase):
         """A carrier's key outlives its maker; a reader's does not."""
         deputy = self.client(self.add(self.authority, "deputy"))
         reader = self.client(self.add(deputy, "audit", role="reader"))
-        carrier = self.client(self.add(deputy, "first.7777", ocn="7777"))
+        carrier = self.client(self.add(deputy, "first.7777", ocn="7777", scope="change"))
         transfer = self.client(self.add(self.authority, "ns2", role="transfer"))
         self.assertEqual(reader.get("/v1/login")["role"], "reader")
         self.assertEqual(transfer.refusal("GET", "/v1/keys")[0], 403)

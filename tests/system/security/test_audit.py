@@ -97,7 +97,7 @@ class Audit(unittest.TestCase):
         """A new key, its repeat and its revocation are logged."""
         client = api.Client(self.r2, self.keys["1510"])
         for _ in range(2):
-            client.ok("POST", "/v1/keys", {"name": "desk.1510"}, {"Idempotency-Key": "k" * 32})
+            client.ok("POST", "/v1/keys", {"name": "desk.1510", "scope": "change"}, {"Idempotency-Key": "k" * 32})
         client.ok("DELETE", "/v1/keys/desk.1510")
         for kind in ("key-created", "key-revoked"):
             event, = client.get(f"/v1/events?type={kind}&key=admin.1510&wait=30")["items"]

@@ -52,7 +52,7 @@ class Rights(unittest.TestCase):
         return api.Client(self.registrar, headers={"Authorization": f"Bearer {token}"})
 
     def session(self, name):
-        made = self.carrier.ok("POST", "/v1/keys", {"name": f"{name}.1510"})
+        made = self.carrier.ok("POST", "/v1/keys", {"name": f"{name}.1510", "scope": "change"})
         return self.sign_in(name=made["name"], secret=made["secret"])
 
     def begin(self, client, method, path, length, kind="application/json"):
@@ -177,7 +177,7 @@ class Rights(unittest.TestCase):
     def test_expiry_ends_a_long_poll(self):
         began = time.time()
         made = self.carrier.ok("POST", "/v1/keys", {
-            "name": "brief.1510",
+            "name": "brief.1510", "scope": "change",
             "expires": time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(began + 4))})
         client = api.Client(self.registrar, f"brief.1510:{made['secret']}")
         self.assertEqual(client.call(

@@ -167,7 +167,7 @@ class EachKey(Theft):
             ("PATCH", "/v1/pools/1203", {"open": True}),
             ("PATCH", "/v1/authority", {"sign_on_url": "https://thief.example"}),
             ("PATCH", "/v1/registry", {"country": "GB"}),
-            ("POST", "/v1/keys", {"name": "spare.1510", "role": "carrier", "ocn": "1510"}),
+            ("POST", "/v1/keys", {"name": "spare.1510", "role": "carrier", "ocn": "1510", "scope": "change"}),
             ("POST", "/v1/keys/rotate", {"names": ["shop.1510"]}),
             ("DELETE", "/v1/keys/clerk.1510", None),
             ("POST", "/v1/secrets/renew", None),
@@ -308,7 +308,7 @@ class Leftovers(Theft):
         """Also one that the thief has revoked, which `key revoke` does not name."""
         before = self.carrier()
         made = self.one.remote(self.key_file, "key", "add", "spare.1510", "--role", "carrier",
-                               "--ocn", "1510")
+                               "--ocn", "1510", "--scope", "all")
         for i, one in enumerate((self.thief, api.Client(self.one, uf.Key(made.stdout)))):
             one.ok("PATCH", "/v1/carriers/1510", {"default_route": f"sip:{{number}}@t{i}.example"})
             one.ok("PATCH", f"/v1/numbers/{own(0)}", {"properties": {"cnam": f"THIEF {i}"}})
@@ -377,7 +377,7 @@ class Leftovers(Theft):
         self.one.ctl("key", "revoke", "lost.1510")
         new = self.client(self.add_key("lost.1510", "--role", "carrier", "--ocn", "1510"))
         new.ok("PATCH", f"/v1/numbers/{own(1)}", {"properties": {"cnam": "HONEST"}})
-        new.ok("POST", "/v1/keys", {"name": "shop.1510", "role": "carrier", "ocn": "1510"})
+        new.ok("POST", "/v1/keys", {"name": "shop.1510", "role": "carrier", "ocn": "1510", "scope": "change"})
         self.assertRegex(self.undo().stderr, "^warning: the key was revoked and replaced.*\n$")
         self.assertNotIn("THIEF", self.one.ctl("show", own(0)).stdout)
         self.assertIn("HONEST", self.one.ctl("show", own(1)).stdout)
@@ -407,8 +407,8 @@ class Leftovers(Theft):
 
     def test_the_longest_name_of_a_key_is_covered(self):
         name = ".".join(["A" * 60] * 3 + ["b" * 12, "1510"])
-        self.assertEqual(self.thief.refusal("POST", "/v1/keys", {"name": "a" + name})[0], 422)
-        self.thief.ok("POST", "/v1/keys", {"name": name})
+        self.assertEqual(self.thief.refusal("POST", "/v1/keys", {"name": "a" + name, "scope": "change"})[0], 422)
+        self.thief.ok("POST", "/v1/keys", {"name": name, "scope": "change"})
         done = self.undo()
         self.assertIn(f"e164ctl key revoke {name.lower()}\n", done.stderr)
         self.follow_advice(done)

@@ -114,7 +114,7 @@ class Threats(test_subscriber.Subscribers):
         None is in a file, the log, the history or a zone transfer."""
         number, pin = self.allocate()
         path, carrier = f"/v1/numbers/{number}", self.carrier()
-        made_key = carrier.ok("POST", "/v1/keys", {"name": "new.1510"})["secret"]
+        made_key = carrier.ok("POST", "/v1/keys", {"name": "new.1510", "scope": "change"})["secret"]
         rotated = carrier.ok("POST", "/v1/keys/rotate", {"names": ["new.1510"]})
         sent_key = base64.b64encode(b"a key that came by DNS UPDATE...").decode()
         keys = made_key, rotated["items"][0]["secret"], sent_key, self.keys["1510"].secret

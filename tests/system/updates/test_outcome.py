@@ -43,6 +43,6 @@ class Forwarded(unittest.TestCase):
         client = api.Client(self.follower, f"maker.1510:{maker['secret']}")
         names = [f"{i:060}.1510" for i in range(10)]
         for name in names:
-            client.ok("POST", "/v1/keys", {"name": name})
+            client.ok("POST", "/v1/keys", {"name": name, "scope": "change"})
         done = self.first.ok("DELETE", "/v1/keys/maker.1510?dry_run=true")
         self.assertCountEqual(done["revoked"], ["maker.1510", *names])
