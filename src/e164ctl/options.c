@@ -156,6 +156,21 @@ tool_set_option(struct tool *tool, const char *name, size_t len, const char *val
 	option->value = value;
 }
 
+/* Say that an option is unknown, and which ones the command has. */
+static void
+refuse_unknown(const struct tool *tool, const char *word, int len)
+{
+	const char *separator = "; this command has ";
+	struct reason known = { "" };
+
+	for (const char *at = tool->arguments; (at = strstr(at, "--")) != NULL; at += 2) {
+		const struct reason before = known;
+		reason_set(&known, "%s%s%.*s", before.text, separator, (int)strcspn(at, " ]|"), at);
+		separator = ", ";
+	}
+	(void)tool_usage(tool, "unknown option '%.*s'%s", len, word, known.text);
+}
+
 /* Read the option at argv[0]. @return how many words it has; 0 after printing
  * an error. */
 static int
@@ -170,7 +185,7 @@ read_option(struct tool *tool, int argc, char **argv)
 	int n_words = 1;
 
 	if (word[1] != '-' || kind == UNKNOWN) {
-		(void)tool_usage(tool, "unknown option '%.*s'", len + 2, word);
+		refuse_unknown(tool, word, len + 2);
 		return 0;
 	}
 	if (kind != FLAG && value == NULL && argc > 1)
