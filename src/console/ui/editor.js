@@ -214,8 +214,7 @@ function curl({ number, etag }, changed) {
 
 function preview(num, changed, isOpen) {
 	const names = Object.keys(changed);
-	const fallback = name =>
-		isPublic(name) ? t('the inherited value, if any') : t('(empty)');
+	const fallback = name => (isPublic(name) ? t('the inherited value, if any') : t('(empty)'));
 	const shown = (name, value) => (name === 'inherit' ? INHERIT_CHOICES[value] : textOf(value));
 	const cut = changed.cnam?.length > 15 && changed.cnam.slice(0, 15);
 	const item = name => html`<li><span>${FORM_LABELS[name]}</span>

@@ -6,6 +6,7 @@ import http.client
 import io
 import json
 import os
+import pathlib
 import socket
 import unittest
 
@@ -95,7 +96,7 @@ class Access(unittest.TestCase):
 
     def test_cookie_and_single_sign_on_only_from_the_own_origin(self):
         field = self.sign_in(self.add(
-            self.authority, "al.1510", ocn="1510",
+            self.authority, "al.1510", ocn="1510", scope="change",
             user="al@example.org")).headers["Set-Cookie"]
         self.assertRegex(field, "HttpOnly; SameSite=Strict; Secure")
         cookie, user = {"Cookie": field.split(";")[0]}, {"X-User": "al@example.org"}
@@ -110,7 +111,7 @@ class Access(unittest.TestCase):
         self.assertIn("Max-Age=0", self.anybody.call(
             "DELETE", "/v1/login", None, cookie).headers["Set-Cookie"])
         self.assertEqual(self.authority.refusal("POST", "/v1/keys", {
-            "name": "al.5678", "user": "al@example.org", "scope": "change"}), (409, "key-exists"))
+            "name": "al.5678", "user": "al@example.org"}), (409, "key-exists"))
 
     def test_carrier_names_users_of_its_own_domain(self):
         admin = self.client(self.add(self.authority, "it.5678", ocn="5678",
@@ -248,12 +249,13 @@ class Access(unittest.TestCase):
         child = self.add(temp, "child.1510", scope="change")
         self.assertEqual((child["expires"], child["created_by"]),
                          ("2099-01-01T10:30:00Z", "temp.1510"))
+        clerk = {"scope": "change"}
         for maker, members in (
-                (temp, {"expires": "2099-01-02T00:00:00Z"}), (temp, {"ocn": "5678"}),
-                (temp, {"role": "reader"}), (temp, {"name": "elsewhere"}),
-                (self.client(child), {})):
+                (temp, clerk | {"expires": "2099-01-02T00:00:00Z"}), (temp, clerk | {"ocn": "5678"}),
+                (temp, {"role": "reader"}), (temp, clerk | {"name": "elsewhere"}),
+                (self.client(child), clerk)):
             self.assertEqual(maker.refusal("POST", "/v1/keys", {
-                "name": "more.1510", "scope": "change", **members})[0], 403, members)
+                "name": "more.1510", **members})[0], 403, members)
         for members in ({"name": "a..b"}, {"name": "a." * 120}, {"role": "king"},
                         {"ocn": "abcd"}, {"scope": "most"}, {"user": "u" * 300},
                         {"expires": "soon"}, {"algorithm": "hmac-sha1"}):

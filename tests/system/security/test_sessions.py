@@ -121,7 +121,7 @@ class Sessions(unittest.TestCase):
                     self.assertEqual(client.refusal(
                         "POST", "/v1/keys/rotate", {"names": names})[0], 403)
                 for twin in ({"name": name}, {"name": "twin." + name, "user": user}):
-                    self.assertIn(client.refusal("POST", "/v1/keys", twin)[0], (403, 409))
+                    self.assertIn(client.refusal("POST", "/v1/keys", twin | rights)[0], (403, 409))
             self.assertEqual(heir.refusal("DELETE", "/v1/keys/" + name)[0], 403)
             got = person.call("GET", LOGIN)
             self.assertFalse("token" in got.body or "Set-Cookie" in got.headers)
