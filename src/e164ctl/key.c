@@ -84,12 +84,9 @@ run_key_add(const struct tool *tool)
 	    "/v1/keys");
 	if (code == EXIT_DONE)
 		code = print_key(tool, key);
-	if (json_is_true(json_object_get(key, "carrier_created")))
-		fprintf(stderr, "created the carrier %s, which the registry did not know\n",
-		    rest_text(key, "ocn"));
-	else if (code == EXIT_DONE && ocn != NULL && isatty(STDERR_FILENO))
-		print_carrier(tool, ocn);
 	json_decref(key);
+	if (code == EXIT_DONE && ocn != NULL && isatty(STDERR_FILENO))
+		print_carrier(tool, ocn);
 	return code;
 }
 

@@ -25,7 +25,6 @@ struct key {
 	struct dname name;
 	struct owner owner; /* of its record */
 	struct key_record record;
-	bool creates_carrier; /* it is the first mention of its OCN */
 };
 
 /* --- reading */
@@ -265,12 +264,7 @@ add_setting(
 static void
 reply_created(struct http_call *call)
 {
-	const struct key *key = call->state;
-	json_t *result = describe_with_secret(call, key);
-
-	if (key->creates_carrier)
-		json_object_set_new(result, "carrier_created", json_true());
-	http_change_reply(call, 201, result);
+	http_change_reply(call, 201, describe_with_secret(call, call->state));
 }
 
 void
@@ -285,10 +279,10 @@ http_create_key(struct http_call *call)
 	const char *user = NULL;
 	const char *algorithm = NULL;
 
-	*key = (struct key){ .record = { .scope = KEY_SCOPE_ALL,
-				 .version = 1,
-				 .algorithm = MAC_SHA256,
-				 .made_ms = clock_wall_ms() } };
+	key->record = (struct key_record){ .scope = KEY_SCOPE_ALL,
+		.version = 1,
+		.algorithm = MAC_SHA256,
+		.made_ms = clock_wall_ms() };
 	if (!http_unpack(call, "{ss,s?s,s?s,s?s,s?s,s?s,s?s}", "name", &name, "role", &role, "ocn",
 		&ocn, "scope", &scope, "expires", &expires, "user", &user, "algorithm",
 		&algorithm) ||
@@ -301,7 +295,7 @@ http_create_key(struct http_call *call)
 	}
 	if (scope == NULL && key->record.role == ROLE_CARRIER && call->caller != CALLER_OPERATOR) {
 		http_refuse(call, 400, ERROR_CODE_FORMAT, "/scope",
-		    "which rights does the key need? Add `scope` with read, change, port or all");
+		    "which rights does the key need? Give its scope: read, change, port or all");
 		return;
 	}
 	add_secret(call, key);
@@ -310,7 +304,7 @@ http_create_key(struct http_call *call)
 	    !add_setting(call, key, "user", user, "/user"))
 		return;
 	if (key->record.role == ROLE_CARRIER)
-		key->creates_carrier = carrier_create_if_unknown(call, key->record.ocn);
+		carrier_create_if_unknown(call, key->record.ocn);
 	http_change_submit_then(call, reply_created);
 }
 

@@ -7,7 +7,7 @@
 #include "api/http/call.h"
 
 /* If the registry does not know a carrier, make the call's change create it,
- * with its OCN as its name. @return whether the change does so. */
-bool carrier_create_if_unknown(struct http_call *call, const char *ocn);
+ * with its OCN as its name, and warn of that. */
+void carrier_create_if_unknown(struct http_call *call, const char *ocn);
 
 #endif

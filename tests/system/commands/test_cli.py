@@ -243,7 +243,8 @@ class Verbs(unittest.TestCase):
     def test_key_add_says_that_it_created_a_carrier(self):
         """Also to a script, and only then. A person always sees the carrier."""
         words = "--role", "carrier", "--ocn", "8341"
-        self.assertIn("created the carrier 8341", self.ctl("key", "add", "typo", *words).stderr)
+        self.assertRegex(self.ctl("key", "add", "typo", *words).stderr,
+                         r"8341: .* \[carrier-created\]")
         self.assertEqual(self.ctl("key", "add", "second", *words).stderr, "")
         self.assertIn("carrier 8341, which has no name",
                       self.at_terminal({}, "key", "add", "third", *words))

@@ -60,7 +60,7 @@ class Access(unittest.TestCase):
         words = "key", "add", "clerk.1510", "--role", "carrier", "--ocn", "1510"
         key_file = pathlib.Path(self.registrar.directory, "maker.key")
         key_file.write_text(self.registrar.ctl("key", "add", "maker", "--role", "authority").stdout)
-        self.assertIn("Add --scope", self.registrar.remote(key_file, *words, expect=1).stderr)
+        self.assertIn("--scope: which rights", self.registrar.remote(key_file, *words, expect=1).stderr)
         self.assertIn('"scope": "all"', self.registrar.ctl(*words, "--json").stdout)
         self.assertEqual(self.add(self.operator, "other.1510", ocn="1510")["scope"], "all")
         for name in "clerk.1510", "other.1510", "maker":
