@@ -45,7 +45,7 @@ check_item(const struct piece *piece, const json_t *item)
 	if (piece->path != NULL)
 		snprintf(place, sizeof place, "%.150s:%zu: ", piece->path,
 		    piece->n_lines + (size_t)rest_number(item, "line"));
-	char *error = tool_explain(piece->tool, item, "error");
+	char *error = rest_explain(piece->tool, item, "error");
 	reason_set(&line, "%s'%.80s': %s", place, rest_text(item, "text"),
 	    is_refused ? error : "only a port code may follow it on its line");
 	free(error);

@@ -5,12 +5,10 @@
  */
 #include "e164ctl/tool.h"
 
-#include "base/check.h"
 #include "base/sys/clock.h"
 #include "base/rfc3339.h"
 #include "base/text.h"
 #include "base/xalloc.h"
-#include "e164ctl/rest.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -100,9 +98,8 @@ tool_option_has_value(const struct tool *tool, const char *name)
 	return kind == VALUE || kind == VALUES;
 }
 
-/* Find the command's option for a parameter of the API. @return false: it has none. */
-static bool
-option_for(const struct tool *tool, struct tool_option *out, const char *parameter)
+bool
+tool_option_for(const struct tool *tool, struct tool_option *out, const char *parameter)
 {
 	static const char *const synonyms[][2] = { { "carrier", "ocn" }, { "state", "status" },
 		{ "for", "code-for" }, { "pin", "pin-file" }, { "limit", "count" } };
@@ -120,31 +117,6 @@ option_for(const struct tool *tool, struct tool_option *out, const char *paramet
 			snprintf(name, sizeof out->name, "%s", synonyms[i][1]);
 	}
 	return true;
-}
-
-char *
-tool_explain(const struct tool *tool, const json_t *problem, const char *member)
-{
-	const json_t *advice = json_object_get(problem, "advice");
-	const char *parameter = rest_text(problem, "parameter");
-	const char *field = rest_text(problem, "field");
-	struct tool_option option;
-	char *text = NULL;
-	size_t len = 0;
-	FILE *out = open_memstream(&text, &len);
-
-	ensure(out != NULL);
-	/* an error about a number begins with that */
-	const bool is_about_field = field[0] == '/' && json_object_get(problem, "number") == NULL;
-	if (option_for(tool, &option, is_about_field ? field + 1 : parameter))
-		fprintf(out, "--%s: ", option.name);
-	else if (parameter[0] != '\0')
-		fprintf(out, "%s: ", parameter);
-	fputs(rest_text(problem, member), out);
-	if (option_for(tool, &option, rest_text(advice, "parameter")))
-		fprintf(out, "; to %s, use --%s", rest_text(advice, "purpose"), option.name);
-	ensure(fclose(out) == 0);
-	return text;
 }
 
 void

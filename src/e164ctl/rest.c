@@ -415,12 +415,37 @@ explain_failure(const struct rest *rest, struct rest_call *call, CURLcode code)
 	return is_down ? EXIT_NOT_RUNNING : EXIT_REFUSED;
 }
 
+char *
+rest_explain(const struct tool *tool, const json_t *problem, const char *member)
+{
+	const json_t *advice = json_object_get(problem, "advice");
+	const char *parameter = rest_text(problem, "parameter");
+	const char *field = rest_text(problem, "field");
+	struct tool_option option;
+	char *text = NULL;
+	size_t len = 0;
+	FILE *out = open_memstream(&text, &len);
+
+	ensure(out != NULL);
+	/* an error about a number begins with that */
+	const bool is_about_field = field[0] == '/' && json_object_get(problem, "number") == NULL;
+	if (tool_option_for(tool, &option, is_about_field ? field + 1 : parameter))
+		fprintf(out, "--%s: ", option.name);
+	else if (parameter[0] != '\0')
+		fprintf(out, "%s: ", parameter);
+	fputs(rest_text(problem, member), out);
+	if (tool_option_for(tool, &option, rest_text(advice, "parameter")))
+		fprintf(out, "; to %s, use --%s", rest_text(advice, "purpose"), option.name);
+	ensure(fclose(out) == 0);
+	return text;
+}
+
 /* Describe an answer that is not a success. @return the exit code. */
 static int
 explain_problem(const struct tool *tool, struct rest_call *call)
 {
 	const char *code = rest_text(call->answer, "code");
-	char *detail = tool_explain(tool, call->answer, "detail");
+	char *detail = rest_explain(tool, call->answer, "detail");
 
 	if (call->status == 502 || call->status == 504)
 		SET_ERROR(call,

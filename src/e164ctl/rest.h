@@ -114,4 +114,13 @@ json_t *rest_parse_flag(const char *text);
 /* A string in a member that is an array; "" if there is none. */
 const char *rest_text_at(const json_t *object, const char *name, size_t index);
 
+/*
+ * Word a registrar's error for this command. The option that it is about goes in front, and its
+ * advice follows if the command has the advised option.
+ * @param problem the answer of a refused call, a line of a stream, or an item of a list.
+ * @param member the one that has its text.
+ * @return the text, which the caller frees.
+ */
+char *rest_explain(const struct tool *tool, const json_t *problem, const char *member);
+
 #endif

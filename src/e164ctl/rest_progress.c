@@ -41,7 +41,7 @@ on_progress_line(void *arg, json_t *line)
 	}
 	follower->has_begun |= is_progress;
 	progress_clear(&follower->bar);
-	char *detail = tool_explain(follower->tool, line, "detail");
+	char *detail = rest_explain(follower->tool, line, "detail");
 	(void)json_string_set(json_object_get(line, "detail"), detail);
 	free(detail);
 	return is_result || follower->line == NULL || follower->line(follower->arg, line);

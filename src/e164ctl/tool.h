@@ -13,8 +13,6 @@
 #include "dns/tn.h"
 #include "model/scope.h"
 
-#include <jansson.h>
-
 #include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -69,14 +67,8 @@ bool tool_is_common_option(const char *word);
 /* Whether an option of this command takes a value. @param name without the dashes. */
 bool tool_option_has_value(const struct tool *tool, const char *name);
 
-/*
- * Word a registrar's error for this command. The option that it is about goes in front, and its
- * advice follows if the command has the advised option.
- * @param problem the answer of a refused call, a line of a stream, or an item of a list.
- * @param member the one that has its text.
- * @return the text, which the caller frees.
- */
-char *tool_explain(const struct tool *tool, const json_t *problem, const char *member);
+/* Find the command's option for a parameter of the API. @return false: it has none. */
+bool tool_option_for(const struct tool *tool, struct tool_option *out, const char *parameter);
 
 /* Replace each - and _ in the NAME of "NAME" or "NAME=VALUE" with the separator. */
 void tool_respell(char *word, char separator);

@@ -156,6 +156,7 @@ forward_result_write__released__same_bytes(void **state)
 		.n_changed = 27,
 		.outcome = { .validated = VALIDATED_STALE,
 		    .slot = 28,
+		    .advice = ADVICE_FORCE,
 		    .original_s = 29,
 		    .fingerprint = 30,
 		    .undone = { 31, 32, 33, 34, 35 },
