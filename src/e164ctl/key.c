@@ -3,6 +3,7 @@
  * theft: `secrets renew` and `pins void`. A secret is printed once, as a key
  * file; the registry never shows it again.
  */
+#include "e164ctl/answer.h"
 #include "e164ctl/rest.h"
 
 #include "crypto/crypto.h"
@@ -82,8 +83,10 @@ run_key_add(const struct tool *tool)
 		expires[0] != '\0' ? expires : NULL, "user", tool_value(tool, "user"), "algorithm",
 		tool_value(tool, "algorithm")),
 	    "/v1/keys");
-	if (code == EXIT_DONE)
+	if (code == EXIT_DONE) {
+		answer_print_warnings(key);
 		code = print_key(tool, key);
+	}
 	json_decref(key);
 	if (code == EXIT_DONE && ocn != NULL && isatty(STDERR_FILENO))
 		print_carrier(tool, ocn);
