@@ -11,7 +11,7 @@
 
 /* Upper bounds in bytes. */
 enum {
-	RESULT_HEAD_MAX = 132 + REASON_LEN_MAX, /* without warnings and events */
+	RESULT_HEAD_MAX = 133 + REASON_LEN_MAX, /* without warnings and events */
 	WARNING_LEN_MAX = 23 + REASON_LEN_MAX,
 };
 

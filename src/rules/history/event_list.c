@@ -102,7 +102,7 @@ append_of_entry(
 }
 
 struct history_events
-event_list_sort(struct arena *arena, struct event_node *node)
+events_sort(struct arena *arena, struct event_node *node)
 {
 	struct history_events list = { .n = 0 };
 	size_t n = 0;

@@ -17,6 +17,6 @@ struct event_node {
 
 /* Sort a list by number, merge events of one kind about the same number, and drop redundant ones.
  * @param node the first, or NULL; the list is consumed. @return events in arena. */
-struct history_events event_list_sort(struct arena *arena, struct event_node *node);
+struct history_events events_sort(struct arena *arena, struct event_node *node);
 
 #endif

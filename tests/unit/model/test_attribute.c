@@ -28,7 +28,7 @@ static const struct row rows[] = {
 	{ "lrn=12", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
 	{ "status=assigned", NAME_NUMBER, ERROR_CODE_NONE },
 	{ "status=sold", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
-	{ "location=Montr\xc3\xa9"
+	{ "locality=Montr\xc3\xa9"
 	  "al",
 	    NAME_BLOCK, ERROR_CODE_NONE },
 	{ "location=Montreal", NAME_NUMBER, ERROR_CODE_UNKNOWN_ATTRIBUTE },
