@@ -368,7 +368,7 @@ class Leftovers(Theft):
         self.one.remote(self.key_file, "set", own(0), "cnam=THIEF")
         self.one.remote(self.key_file, "allocate", "+12015922*")
         self.one.ctl("port", own(0), "--from", "1510", "--to", "5678")
-        self.assertIn("use the release command", self.undo().stderr)
+        self.assertIn("force its release", self.undo().stderr)
         forced = self.one.ctl("undo", "--by", "lost.1510", "--since", self.since, "--force")
         self.assertRegex(forced.stderr, "0100: .* takes it from 5678")
 

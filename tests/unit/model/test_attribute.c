@@ -31,7 +31,10 @@ static const struct row rows[] = {
 	{ "locality=Montr\xc3\xa9"
 	  "al",
 	    NAME_BLOCK, ERROR_CODE_NONE },
+	{ "locality=Montreal", NAME_NUMBER, ERROR_CODE_UNKNOWN_ATTRIBUTE },
 	{ "location=Montreal", NAME_NUMBER, ERROR_CODE_UNKNOWN_ATTRIBUTE },
+	{ "location=Montreal", NAME_BLOCK, ERROR_CODE_UNKNOWN_ATTRIBUTE },
+	{ "location=Montreal", NAME_ENTRY, ERROR_CODE_UNKNOWN_ATTRIBUTE },
 	{ "assignee=Bob", NAME_WHOIS_NUMBER, ERROR_CODE_NONE },
 	{ "assignee=Bob", NAME_NUMBER, ERROR_CODE_UNKNOWN_ATTRIBUTE },
 	{ "pool=open", NAME_POOL, ERROR_CODE_NONE },
