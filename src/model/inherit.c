@@ -60,5 +60,7 @@ inherit_category(uint16_t type, struct blob rdata)
 		return hash_of(type, (struct blob){ .data = NULL });
 	if (!attribute_read(&attribute, rdata))
 		return hash_of(type, rdata);
+	if (attribute.id == ATTRIBUTE_ROUTE)
+		return CATEGORY_ROUTE_NONE;
 	return attribute.id == ATTRIBUTE_LRN ? CATEGORY_LRN : hash_of(type, attribute.name);
 }

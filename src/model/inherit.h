@@ -26,6 +26,7 @@ enum {
 	CATEGORY_ROUTE_BIT = 1, /* set in all categories of NAPTR records */
 	CATEGORY_CALL_ROUTE = CATEGORY_ROUTE_BIT,
 	CATEGORY_LRN = 2 | CATEGORY_ROUTE_BIT,
+	CATEGORY_ROUTE_NONE = 4, /* TXT route=none, which a call route overrides too */
 };
 
 /*

@@ -13,6 +13,7 @@
 #include "model/rrset.h"
 
 #include <string.h>
+#include <strings.h>
 
 enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
 
@@ -215,6 +216,8 @@ advise_route(struct value_sink *sink, const char *text)
 	const bool has_user = text[strcspn(text, ":@")] == '@';
 	char route[100];
 
+	if (strcasecmp(text, "none") == 0 || strcasecmp(text, "own") == 0)
+		return "it is not a SIP address: for no route at all, write 'none'";
 	if (text[strspn(text, "0123456789- ")] == '\0') /* an extension, or a number */
 		return NULL;
 	const int len = snprintf(route, sizeof route, "sip:%s%.*s", has_user ? "" : "{number}@",

@@ -383,3 +383,10 @@ class StoredValues(sheets.Registry):
         self.assertEqual([self.served(number)[2] for number in (ANN, BOB)], ["ANN", "FIRM"])
         self.refused(head, f"{BLOCK},x,,FIRM", f"{ANN},{odd},ANN", f"{BOB},{odd},")
         self.refused(head, f"{BLOCK},y,,FIRM", f"{ANN},{odd},ANN")
+
+    def test_the_same_holds_for_the_blocks_of_a_range(self):
+        head, ends = "block_first,block_last,lrn", "+12015550000,+12015550149"
+        self.apply(head, f"{ends},")
+        self.ctl("set", "+120155500*", *(f"+12015550{n}*" for n in range(10, 15)), "lrn=x",
+                 "--force")
+        self.assertEqual(self.unattended(head, f"{ends},x").plan, [])

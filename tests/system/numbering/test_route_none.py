@@ -77,3 +77,25 @@ class RouteNone(unittest.TestCase):
         update.add(name_of(number), 300, "TXT", "route=none")
         self.assertEqual(update_fixture.send(self.registrar.address, update).rcode, "NOERROR")
         self.assert_only_lrn(number, ENTRY_LRN)
+
+    def test_a_name_has_either_none_or_a_route(self):
+        number, key = "+12015550700", update_fixture.authority(self.registrar)
+        for value, record in (("sip:a@b.example", ("TXT", "route=none")),
+                              ("none", ("NAPTR", '100 10 u E2U+sip "!^.*$!sip:a@b.example!" .'))):
+            self.ctl("set", number, f"route={value}")
+            update = update_fixture.message(key, fixture.ZONE)
+            update.add(name_of(number), 300, *record)
+            self.assertIn("contradicts", update_fixture.send(self.registrar.address, update).reason)
+
+    def test_a_name_with_a_route_does_not_inherit_none(self):
+        self.ctl("set", "+12015558*", "route=none")
+        self.ctl("set", "+12015558100", "+120155582*", "route=sip:a@b.example")
+        self.assertEqual(['"route=none"' in " ".join(self.served(number, "TXT")) for number in (
+            "+12015558000", "+12015558100", "+12015558200")], [True, False, False])
+
+    def test_advice_leads_to_none_and_not_to_a_default_that_it_stops(self):
+        for word in "own", "None":
+            self.assertIn("write 'none'",
+                          self.ctl("set", "+12015550800", f"route={word}", expect=1).stderr)
+        said = self.ctl("set", "+12015561*", "route=none").stderr
+        self.assertEqual(("no-route" in said, "default" in said), (True, False))
