@@ -1,5 +1,5 @@
 /*
- * A route template is a SIP URI in which {number}, {digits} and {last4} stand
+ * A route template is a SIP URI in which {number}, {digits} and {lastN} stand
  * for the dialed number. It lets a client route calls without knowing NAPTR
  * records or regular expressions. Any thread may call these functions.
  */
@@ -34,7 +34,11 @@ bool route_template_fits_all(struct blob text);
  * record. */
 bool route_template_decode(char out[ROUTE_TEXT_MAX], struct blob rdata);
 
-/* Likewise, but only if the template gives exactly this record again. The API
+/* The N of a NAPTR record that has the pattern of {lastN}; otherwise 0. A number with fewer digits
+ * gets no route from it, or one with its plus sign. */
+unsigned route_template_digits_needed(struct blob rdata);
+
+/* As route_template_decode, but only if the template gives exactly this record again. The API
  * shows such a record as `route`, and all others as `naptr`. */
 bool route_template_exact(char out[ROUTE_TEXT_MAX], struct blob rdata);
 
