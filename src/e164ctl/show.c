@@ -33,6 +33,14 @@ print_block(const json_t *block)
 	layout_field("Block", text.text);
 }
 
+static json_t *
+served_values(const json_t *number)
+{
+	const bool is_held = json_object_get(number, "carrier") != NULL;
+
+	return json_object_get(number, is_held ? "properties" : "published");
+}
+
 static void
 print_surroundings(const json_t *number)
 {
@@ -43,6 +51,9 @@ print_surroundings(const json_t *number)
 	print_block(json_object_get(number, "block"));
 	if (strchr(allocated, '*') == NULL)
 		print_carrier("Allocated to", json_object_get(allocation, "carrier"));
+	if (strcmp(rest_text(allocation, "locality"),
+		rest_text(served_values(number), "locality")) != 0)
+		layout_field("Block's locality", rest_text(allocation, "locality"));
 	layout_field("Pool", rest_text(number, "pool"));
 	layout_field("Digits", rest_text(number, "digits"));
 }
@@ -167,11 +178,16 @@ static void
 print_public(const json_t *number)
 {
 	const json_t *carrier = json_object_get(number, "carrier");
-	json_t *values = json_object_get(number, carrier != NULL ? "properties" : "published");
+	json_t *values = served_values(number);
 
 	if (strcmp(rest_text(number, "uri"), rest_text(values, "route")) != 0)
 		layout_field("Calls go to", rest_text(number, "uri"));
 	print_values(values, number);
+	if (json_object_get(values, "line_type") == NULL &&
+	    json_object_get(number, "line_type") != NULL)
+		print_value("line_type", rest_text(number, "line_type"), "(carrier's default)");
+	layout_field("MCC", rest_text(carrier, "mcc"));
+	layout_field("MNC", rest_text(carrier, "mnc"));
 	layout_field("Inherit", rest_text(number, "inherit"));
 }
 

@@ -6,6 +6,7 @@
 #include "api/history/history_page.h"
 
 #include "base/xalloc.h"
+#include "model/attribute.h"
 #include "model/pin.h"
 #include "replica/engine.h"
 #include "storage/time_search.h"
@@ -82,6 +83,8 @@ is_visible(const struct reading *reading, const struct history_entry *entry,
 		return query->is_authority || history_event_concerns(event, query->ocn);
 	if (event->is_block || !is_about(event, query->number))
 		return false;
+	if (event->kind == EVENT_CHANGED && blob_is(event->detail, attribute_name(ATTRIBUTE_NOTE)))
+		return false;
 	/* The new holder can set a PIN and sign in, and must not learn whose
 	 * order its port has superseded. */
 	if (history_event_is_order_step(event->kind) && entry->slot == reading->holder.slot &&
@@ -128,6 +131,23 @@ copy_text(char *out, struct blob text)
 	out[text.len] = '\0';
 }
 
+/* Remove a word from a list that is separated by commas, and has others. */
+static void
+remove_word(char *list, const char *word)
+{
+	for (char *at = list; *at != '\0';) {
+		const size_t len = strcspn(at, ",");
+		char *next = at + len + (at[len] == ',');
+		if (blob_is((struct blob){ (const uint8_t *)at, len }, word)) {
+			if (*next == '\0' && at != list)
+				at--; /* the comma before the last word */
+			memmove(at, next, strlen(next) + 1);
+			return;
+		}
+		at = next;
+	}
+}
+
 /* Put an event into the free end of the page, which serves as a ring. */
 static void
 keep(struct reading *reading, const struct history_entry *entry, const struct history_event *event)
@@ -140,6 +160,8 @@ keep(struct reading *reading, const struct history_entry *entry, const struct hi
 	item->entry = *entry;
 	item->event = *event;
 	copy_text(item->detail, event->detail);
+	if (event->kind == EVENT_CHANGED && is_subscriber(reading->query))
+		remove_word(item->detail, attribute_name(ATTRIBUTE_NOTE));
 	copy_text(item->order, event->order);
 	owner_set(&item->owner, event->owner);
 	copy_text(item->proposer, entry->proposer);

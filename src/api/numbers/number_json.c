@@ -159,17 +159,16 @@ number_values_json(struct blob rrsets, struct number_locks *locks)
 	return values;
 }
 
-static bool
-find_carrier_name(
-    struct blob *out, struct arena *arena, const struct image_version *version, struct blob ocn)
+static struct blob
+carrier_records(struct arena *arena, const struct image_version *version, struct blob ocn)
 {
 	struct node node;
 
 	if (version == NULL || !ocn_is_valid(ocn))
-		return false;
+		return (struct blob){ .len = 0 };
 	const struct owner owner = ocn_owner(ocn);
 	image_get(version, owner_blob(&owner), arena, &node);
-	return attribute_in(node.rrsets, ATTRIBUTE_NAME, out);
+	return node.rrsets;
 }
 
 json_t *
@@ -179,7 +178,7 @@ http_describe_carrier(struct http_call *call, const struct image_version *versio
 	struct blob name;
 
 	json_object_set_new(carrier, "ocn", http_string(ocn.data, ocn.len));
-	if (find_carrier_name(&name, &call->arena, version, ocn))
+	if (attribute_in(carrier_records(&call->arena, version, ocn), ATTRIBUTE_NAME, &name))
 		json_object_set_new(carrier, "name", http_string(name.data, name.len));
 	return carrier;
 }
@@ -192,7 +191,29 @@ number_add_carrier(
 
 	json_text_open(out, member, '{');
 	json_text_blob(out, "ocn", ocn);
-	if (find_carrier_name(&name, out->arena, version, ocn))
+	if (attribute_in(carrier_records(out->arena, version, ocn), ATTRIBUTE_NAME, &name))
 		json_text_blob(out, "name", name);
 	json_text_close(out, '}');
+}
+
+void
+number_add_holder(
+    struct json_text *out, const struct image_version *version, const struct number_facts *facts)
+{
+	static const enum attribute_id shown[] = { ATTRIBUTE_NAME, ATTRIBUTE_MCC, ATTRIBUTE_MNC };
+	const struct blob carrier = carrier_records(out->arena, version, facts->state->holder);
+	struct blob value;
+
+	json_text_open(out, "carrier", '{');
+	json_text_blob(out, "ocn", facts->state->holder);
+	for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
+		if (attribute_in(carrier, shown[i], &value))
+			json_text_blob(out, attribute_name(shown[i]), value);
+	}
+	json_text_close(out, '}');
+	if (attribute_in(facts->answer->rrsets, ATTRIBUTE_LINE_TYPE, &value) ||
+	    attribute_in(facts->state->entry, ATTRIBUTE_LINE_TYPE, &value) ||
+	    attribute_in(facts->answer->inherited, ATTRIBUTE_LINE_TYPE, &value) ||
+	    attribute_in(carrier, ATTRIBUTE_LINE_TYPE, &value))
+		json_text_blob(out, "line_type", value);
 }

@@ -8,6 +8,7 @@ export const LABELS = {
 	route: t('Route'),
 	lrn: t('Routing number'),
 	otc: t('Operating company'),
+	line_type: t('Line type'),
 	certificate: t('Certificate'),
 	locality: t('Locality'),
 	assignee: t('Subscriber'),
@@ -15,6 +16,7 @@ export const LABELS = {
 	zip: t('Postal code'),
 	location: t('Location'),
 	coordinates: t('Coordinates'),
+	note: t('Internal note'),
 };
 
 // An assigned number also has the setting `inherit`.
