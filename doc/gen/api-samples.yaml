@@ -9,6 +9,8 @@ allocateNumbers: |
       "numbers": ["+12015920500..+12015920509", "+12015927*"],
       "set": {"properties": {"route": "sip:{number}@first.example"}}}'
 getNumber: curl $API/v1/numbers/+12015920500
+lookUpNumbers: |
+  curl -u $SECOND $API/v1/lookups --json '{"numbers": ["+12015920500", "n/a"]}'
 listNumbers: curl -u $FIRST "$API/v1/numbers?prefix=1201592&limit=3"
 updateNumber: |
   curl -u $FIRST -X PATCH $API/v1/numbers/+12015920500 --json '{
@@ -24,6 +26,7 @@ releaseNumbers: |
   curl -u $FIRST $API/v1/numbers/release --json '{"numbers": ["+12015920509"]}'
 reinstateNumbers: |
   curl -u $FIRST $API/v1/numbers/reinstate --json '{"numbers": ["+12015920509"]}'
+getCallerName: curl $API/v1/numbers/+12015920500/cnam
 getCertificates: curl $API/v1/numbers/+12015920500/certificates
 parseNumber: curl "$API/v1/parse?country=GB&text=020-7946-0100"
 parseList: |

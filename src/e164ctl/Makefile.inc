@@ -64,6 +64,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/rest.h \
 	src/e164ctl/rest_progress.c \
 	src/e164ctl/show.c \
+	src/e164ctl/show_list.c \
+	src/e164ctl/show_list.h \
 	src/e164ctl/soa_probe.c \
 	src/e164ctl/soa_probe.h \
 	src/e164ctl/table.c \

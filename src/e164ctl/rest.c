@@ -159,6 +159,12 @@ use_servers(const struct tool *tool)
 	return key == NULL ? EXIT_DONE : use_key(rest, key);
 }
 
+static bool
+may_use_socket(const struct conf *conf)
+{
+	return access(conf->control, W_OK) == 0 || errno != EACCES;
+}
+
 /* A user who may not use the socket can still ask on loopback for what needs no
  * key there, such as the status. */
 static int
@@ -170,7 +176,7 @@ use_config(const struct tool *tool)
 
 	rest->is_direct[0] = true;
 	rest->n_urls = 1;
-	if (access(conf->control, W_OK) == 0 || errno != EACCES) {
+	if (may_use_socket(conf)) {
 		rest->socket = conf->control;
 		SET(rest, UNIX_SOCKET_PATH, rest->socket);
 		snprintf(rest->urls[0], URL_MAX, "http://localhost");
@@ -220,6 +226,12 @@ open_once(const struct tool *tool)
 	SET(rest, TCP_KEEPALIVE, 1L);
 	SET(rest, BUFFERSIZE, 256L * 1024);
 	return tool->conf != NULL ? use_config(tool) : use_servers(tool);
+}
+
+bool
+rest_has_key(const struct tool *tool)
+{
+	return tool->conf != NULL ? may_use_socket(tool->conf) : tool_flag(tool, "key");
 }
 
 void

@@ -92,6 +92,9 @@ int rest_list(const struct tool *tool, const char *path, json_t *query, json_t *
  */
 int rest_progress(const struct tool *tool, struct rest_call *call);
 
+/* Whether calls carry a key, or go to the control socket, which needs none. */
+bool rest_has_key(const struct tool *tool);
+
 /* Authenticate later calls with this token in place of a key. */
 void rest_use_token(const struct tool *tool, const char *token);
 

@@ -8,6 +8,7 @@
 #include "e164ctl/layout.h"
 #include "e164ctl/rest.h"
 #include "e164ctl/number_list.h"
+#include "e164ctl/show_list.h"
 #include "e164ctl/wording.h"
 
 #include <ctype.h>
@@ -87,6 +88,7 @@ print_status(const json_t *number)
 	layout_field("Status", text.text);
 	layout_field("Reason", rest_text(number, "reserved"));
 	print_carrier("Last holder", json_object_get(number, "last_carrier"));
+	layout_field("Last ported", rest_text(number, "last_ported"));
 	layout_field("Last released", rest_text(number, "last_released"));
 	reason_set(&text, "other servers answer for all numbers that begin with %s", delegated);
 	if (delegated[0] != '\0')
@@ -256,7 +258,8 @@ is_unknown(const json_t *number)
 static int
 show_number(const struct tool *tool, const char *text)
 {
-	json_t *query = tool_flag(tool, "json") ? NULL : json_pack("{sb}", "formatted", true);
+	json_t *query = json_pack(
+	    "{sb,sb}", "formatted", !tool_flag(tool, "json"), "last_ported", rest_has_key(tool));
 	json_t *number;
 
 	int code = rest_json(tool, &number, "GET", query, NULL, "/v1/numbers/%s", text);
@@ -336,6 +339,13 @@ run_show(const struct tool *tool)
 {
 	static const char expected[] = "one number, block, range or name";
 
+	if (tool_flag(tool, "list")) {
+		if (tool->n_args > 0 || tool_flag(tool, "at") || tool_flag(tool, "json") ||
+		    tool_flag(tool, "verbose"))
+			return tool_usage(tool,
+			    "--list prints CSV, and takes no number, --at, --json or --verbose");
+		return show_list(tool, tool_value(tool, "list"));
+	}
 	if (!tool_expect(tool, 1, tool_flag(tool, "at") ? 1 : SIZE_MAX, expected))
 		return EXIT_USAGE;
 	if (tool_flag(tool, "at"))

@@ -507,7 +507,12 @@ http_refuse_with(
 	    error_code_id(error_code), "title", error_code_text(error_code));
 
 	json_object_update_new(body, problem);
-	http_reply(call, status, body);
+	if (call->exchange->has_bare_errors) {
+		json_decref(body);
+		http_reply_bytes(call, status, "text/plain", blob_of_text(""));
+	} else {
+		http_reply(call, status, body);
+	}
 	/* these do not end within seconds */
 	const bool is_long =
 	    error_code == ERROR_CODE_PIN_LOCKED || error_code == ERROR_CODE_THROTTLED;

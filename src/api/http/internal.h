@@ -139,6 +139,7 @@ struct http_exchange {
 	bool is_browser;
 	const char *host; /* that the request names, or NULL */
 	bool is_http_1_0;
+	bool has_bare_errors;   /* a refusal has an empty body */
 	bool wants_end_line;    /* after a whole list */
 	bool is_download;       /* see http_connection_begin_answer */
 	bool is_head;           /* the method */

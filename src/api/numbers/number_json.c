@@ -196,24 +196,41 @@ number_add_carrier(
 	json_text_close(out, '}');
 }
 
+struct number_holder
+number_find_holder(
+    struct arena *arena, const struct image_version *version, const struct number_facts *facts)
+{
+	const struct blob carrier = carrier_records(arena, version, facts->state->holder);
+	struct number_holder holder = { .name.len = 0 };
+
+	(void)attribute_in(carrier, ATTRIBUTE_NAME, &holder.name);
+	(void)attribute_in(carrier, ATTRIBUTE_MCC, &holder.mcc);
+	(void)attribute_in(carrier, ATTRIBUTE_MNC, &holder.mnc);
+	if (!attribute_in(facts->answer->rrsets, ATTRIBUTE_LINE_TYPE, &holder.line_type) &&
+	    !attribute_in(facts->state->entry, ATTRIBUTE_LINE_TYPE, &holder.line_type) &&
+	    !attribute_in(facts->answer->inherited, ATTRIBUTE_LINE_TYPE, &holder.line_type))
+		(void)attribute_in(carrier, ATTRIBUTE_LINE_TYPE, &holder.line_type);
+	return holder;
+}
+
+static void
+add_unless_empty(struct json_text *out, const char *member, struct blob value)
+{
+	if (value.len > 0)
+		json_text_blob(out, member, value);
+}
+
 void
 number_add_holder(
     struct json_text *out, const struct image_version *version, const struct number_facts *facts)
 {
-	static const enum attribute_id shown[] = { ATTRIBUTE_NAME, ATTRIBUTE_MCC, ATTRIBUTE_MNC };
-	const struct blob carrier = carrier_records(out->arena, version, facts->state->holder);
-	struct blob value;
+	const struct number_holder holder = number_find_holder(out->arena, version, facts);
 
 	json_text_open(out, "carrier", '{');
 	json_text_blob(out, "ocn", facts->state->holder);
-	for (size_t i = 0; i < sizeof shown / sizeof shown[0]; i++) {
-		if (attribute_in(carrier, shown[i], &value))
-			json_text_blob(out, attribute_name(shown[i]), value);
-	}
+	add_unless_empty(out, "name", holder.name);
+	add_unless_empty(out, "mcc", holder.mcc);
+	add_unless_empty(out, "mnc", holder.mnc);
 	json_text_close(out, '}');
-	if (attribute_in(facts->answer->rrsets, ATTRIBUTE_LINE_TYPE, &value) ||
-	    attribute_in(facts->state->entry, ATTRIBUTE_LINE_TYPE, &value) ||
-	    attribute_in(facts->answer->inherited, ATTRIBUTE_LINE_TYPE, &value) ||
-	    attribute_in(carrier, ATTRIBUTE_LINE_TYPE, &value))
-		json_text_blob(out, "line_type", value);
+	add_unless_empty(out, "line_type", holder.line_type);
 }

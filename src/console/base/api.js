@@ -203,8 +203,8 @@ export async function getCsv(path, query, keep = () => true) {
 }
 
 // A number or block, with its ETag as `etag`
-export async function getNumber(number) {
-	const response = await read(`numbers/${number}`, { formatted: true });
+export async function getNumber(number, query) {
+	const response = await read(`numbers/${number}`, { formatted: true, ...query });
 	return { ...(await jsonOf(response)), etag: response.headers.get('ETag') };
 }
 

@@ -97,7 +97,7 @@ function orderNotice({ id, state, to, due }) {
 // A Number with its own `values`, the `defaults` that apply where it has none, and the block of
 // the same carrier around it, `parent`
 async function readNumber(number) {
-	const found = await api.getNumber(number);
+	const found = await api.getNumber(number, { last_ported: true });
 	const { carrier, block } = found;
 	const parent = carrier && block?.carrier?.ocn === carrier.ocn ? block.number : undefined;
 	const values = ownValues(found);
@@ -153,9 +153,12 @@ function about(num, isOurs, history) {
 	const theirs = move
 		? t('Held by {carrier} since {day}.', values)
 		: t('Held by {carrier}.', values);
+	const lastPort = num.last_ported && day(num.last_ported);
+	const isPortTold = move?.type === 'ported' && lastPort === values.day;
 	return [
 		me.ocn === carrier.ocn ? yours : theirs,
 		move?.type === 'ported' && t('Ported in from {carrier}.', { carrier: who(move.from) }),
+		lastPort && !isPortTold && t('Last ported on {day}.', { day: lastPort }),
 		parent && t('In the block {block}.', { block: numberLink(parent) }),
 		num.ported &&
 			allocation?.carrier &&
