@@ -44,6 +44,7 @@ struct rest {
 	size_t n_urls;
 	size_t current; /* the URL that answered last */
 	bool has_probed;
+	bool has_token;     /* of a subscriber, which replaces any key */
 	const char *socket; /* NULL: TCP */
 	uint64_t slot;      /* the highest E164-Slot so far */
 	char curl_error[CURL_ERROR_SIZE];
@@ -231,12 +232,15 @@ open_once(const struct tool *tool)
 bool
 rest_has_key(const struct tool *tool)
 {
+	if (tool->rest->has_token)
+		return false;
 	return tool->conf != NULL ? may_use_socket(tool->conf) : tool_flag(tool, "key");
 }
 
 void
 rest_use_token(const struct tool *tool, const char *token)
 {
+	tool->rest->has_token = true;
 	SET(tool->rest, HTTPAUTH, CURLAUTH_BEARER);
 	SET(tool->rest, XOAUTH2_BEARER, token);
 }
