@@ -109,6 +109,9 @@ has_name(const json_t *names, const char *name)
 static const char *
 source_of(struct reason *text, const json_t *number, const char *name)
 {
+	if (strcmp(name, "backup_route") == 0 &&
+	    has_name(json_object_get(number, "inherited"), name))
+		name = "route"; /* they are inherited as a pair */
 	const char *entry = rest_text(json_object_get(number, "from_entry"), name);
 
 	reason_set(text, "(from the entry %s)", entry);

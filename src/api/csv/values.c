@@ -8,8 +8,8 @@
 #include "base/text.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
+#include "model/backup_route.h"
 #include "model/rdata_value.h"
-#include "model/route_template.h"
 #include "model/rrset.h"
 
 #include <string.h>
@@ -216,8 +216,11 @@ advise_route(struct value_sink *sink, const char *text)
 	const bool has_user = text[strcspn(text, ":@")] == '@';
 	char route[100];
 
-	if (strcasecmp(text, "none") == 0 || strcasecmp(text, "own") == 0)
+	if (strcasecmp(text, "none") == 0 || strcasecmp(text, "own") == 0) {
+		if (sink->value->form == FORM_BACKUP_ROUTE)
+			return "it is not a SIP address: for no backup, remove the value";
 		return "it is not a SIP address: for no route at all, write 'none'";
+	}
 	if (text[strspn(text, "0123456789- ")] == '\0') /* an extension, or a number */
 		return NULL;
 	const int len = snprintf(route, sizeof route, "sip:%s%.*s", has_user ? "" : "{number}@",
@@ -252,12 +255,15 @@ add_record(struct value_sink *sink, json_t *json)
 		return emit(sink, CLASS_IN, TYPE_CERT, &w, cert_from_text(&w, text));
 	if (form == FORM_NAPTRS)
 		return emit(sink, CLASS_IN, TYPE_NAPTR, &w, naptr_from_text(&w, text));
-	if (form == FORM_ROUTE && strcmp(text, "none") != 0) {
-		const char *error = route_template_encode(&w, blob_of_text(text));
-		const char *advice = error != NULL ? advise_route(sink, text) : NULL;
-		return emit(sink, CLASS_IN, TYPE_NAPTR, &w, advice != NULL ? advice : error);
-	}
-	return emit_attribute(sink, text);
+	const char *error;
+	if (form == FORM_BACKUP_ROUTE)
+		error = backup_route_encode(&w, blob_of_text(text));
+	else if (form == FORM_ROUTE && strcmp(text, "none") != 0)
+		error = route_template_encode(&w, blob_of_text(text));
+	else
+		return emit_attribute(sink, text);
+	const char *advice = error != NULL ? advise_route(sink, text) : NULL;
+	return emit(sink, CLASS_IN, TYPE_NAPTR, &w, advice != NULL ? advice : error);
 }
 
 static bool
@@ -293,7 +299,7 @@ values_convert(struct value_sink *sink, const struct value *values, size_t n)
 		if (!(replaces ? add_value(sink) : delete_value(sink)))
 			return false;
 	}
-	/* only now, because deleting `route` may delete elements of `naptr` */
+	/* only now, because deleting `route` may delete its backups */
 	for (unsigned form = FORM_ATTRIBUTE + 1; form < VALUE_FORMS; form++) {
 		for (size_t i = 0; i < n; i++) {
 			sink->value = &values[i];

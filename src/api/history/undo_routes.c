@@ -13,9 +13,10 @@
 #include "rules/numbering/number_state.h"
 
 /* In the order of their commands: a change of route or lrn can remove other NAPTR records. */
-enum field { FIELD_ROUTE, FIELD_LRN, FIELD_NAPTR, FIELD_INHERIT, FIELDS };
+enum field { FIELD_ROUTE, FIELD_BACKUP_ROUTE, FIELD_LRN, FIELD_NAPTR, FIELD_INHERIT, FIELDS };
 
-static const char *const field_names[FIELDS] = { "route", "lrn", "naptr", "inherit" };
+static const char *const field_names[FIELDS] = { "route", "backup_route", "lrn", "naptr",
+	"inherit" };
 
 void
 left_routes_init(struct left_routes *out, struct http_call *call)
@@ -287,7 +288,8 @@ static struct blob
 supplying_list(struct left_routes *routes, const struct numbering *numbering, enum field field)
 {
 	const struct blob none = { .len = 0 };
-	const bool is_marked = (field == FIELD_ROUTE && (numbering->marked & ROUTING_ROUTE) != 0) ||
+	const bool is_marked = ((field == FIELD_ROUTE || field == FIELD_BACKUP_ROUTE) &&
+				   (numbering->marked & ROUTING_ROUTE) != 0) ||
 	    (field == FIELD_LRN && (numbering->marked & ROUTING_LRN) != 0);
 	struct node node;
 
@@ -319,8 +321,8 @@ list_name(json_t *out, struct left_routes *routes, struct blob owner, const json
 			.earlier = field_of(earlier, field),
 			.present = field_of(present, field),
 			.list = supplying_list(routes, &numbering, field) };
-		const bool is_at_risk = field == FIELD_NAPTR && json_array_size(out) > n_listed &&
-		    json_object_size(difference.earlier) > 0;
+		const bool is_at_risk = (field == FIELD_BACKUP_ROUTE || field == FIELD_NAPTR) &&
+		    json_array_size(out) > n_listed && json_object_size(difference.earlier) > 0;
 		if (is_at_risk || !json_equal(difference.earlier, difference.present))
 			json_array_append_new(out, advice_for_route(&difference));
 	}

@@ -79,7 +79,8 @@ plan_entry(struct planner *planner, const struct entry_id *entry)
 	    has_row(planner, entry) || has_numbers_behind(planner, entry))
 		return;
 	const struct row step = step_of_emptying(planner, owner_blob(&owner),
-	    (struct emptying){ stored.marked, .other_columns = true, .leaves_list = true });
+	    (struct emptying){ stored.marked, .other_columns = true,
+		.keeps_backups = (stored.marked & ROUTING_ROUTE) == 0, .leaves_list = true });
 	planner_try(planner, &step, EFFECTS);
 }
 

@@ -2,12 +2,13 @@
 #include "api/import/marks.h"
 
 #include "dns/rdata.h"
+#include "model/backup_route.h"
 
 unsigned
 marks_routing_of(const struct request_rr *rr)
 {
 	if (rr->rclass == CLASS_IN)
-		return routing_of(rr->type, rr->rdata);
+		return routing_covering(rr->type, rr->rdata);
 	if (blob_is(rr->rdata, "\3lrn"))
 		return ROUTING_LRN;
 	return blob_is(rr->rdata, "\5route") ? ROUTING_ROUTE : 0;
@@ -28,8 +29,9 @@ marks_filled(const struct import *import, const struct row *row)
 
 	/* backwards, because a row begins with its carrier */
 	for (size_t i = row->n; i-- > 0 && filled != columns;) {
-		if (row->records[i].rr.rclass == CLASS_IN)
-			filled |= marks_routing_of(&row->records[i].rr) & columns;
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->rclass == CLASS_IN)
+			filled |= routing_of(rr->type, rr->rdata) & columns;
 	}
 	return filled;
 }
@@ -45,20 +47,44 @@ marks_are_current(
 	    (!is_listed || (filled & ~marked) == 0);
 }
 
+static bool
+is_backup_route(uint16_t type, struct blob rdata)
+{
+	uint32_t rank;
+
+	return sip_route_rank(&rank, type, rdata) && rank == BACKUP_ROUTE_RANK;
+}
+
+bool
+marks_drop_backup(
+    const struct import *import, const struct row *row, unsigned marked, struct blob records)
+{
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (!import->csv.has_backup_route || (marked & ROUTING_ROUTE) == 0 ||
+	    !rrset_find(records, TYPE_NAPTR, &rrset))
+		return false;
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->rclass == CLASS_IN && is_backup_route(rr->type, rr->rdata))
+			return false;
+	}
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (is_backup_route(TYPE_NAPTR, rdata))
+			return true;
+	}
+	return false;
+}
+
 bool
 marks_contradict(const struct row *row, unsigned routing, struct blob records)
 {
-	unsigned filled = 0;
-	unsigned equal = 0;
-	struct rrset rrset;
-
 	for (size_t i = 0; i < row->n; i++) {
 		const struct request_rr *rr = &row->records[i].rr;
-		const unsigned value = rr->rclass == CLASS_IN ? marks_routing_of(rr) & routing : 0;
-		filled |= value;
-		if (value != 0 && rrset_find(records, rr->type, &rrset) &&
-		    rrset_has_rdata(&rrset, rr->rdata))
-			equal |= value;
+		if (rr->rclass == CLASS_IN && (marks_routing_of(rr) & routing) != 0 &&
+		    !rrsets_have(records, rr->type, rr->rdata))
+			return true;
 	}
-	return filled != equal;
+	return false;
 }

@@ -42,8 +42,10 @@ has_value_to_empty(const struct import *import, struct blob records, unsigned ma
 	const char *name;
 	json_t *value;
 
-	if ((marked & ROUTING_ROUTE) != 0)
+	if ((marked & ROUTING_ROUTE) != 0) {
 		json_object_del(values, "route");
+		json_object_del(values, "backup_route");
+	}
 	if ((marked & ROUTING_LRN) != 0)
 		json_object_del(values, "lrn");
 	json_object_foreach(values, name, value)

@@ -137,6 +137,7 @@ spare_record(json_t *values, uint16_t type, struct blob rdata)
 		json_object_deln(values, (const char *)attribute.name.data, attribute.name.len);
 	} else if (type == TYPE_NAPTR) {
 		json_object_del(values, "route");
+		json_object_del(values, "backup_route");
 		json_object_del(values, "naptr");
 	} else if (type == TYPE_CERT) {
 		json_object_del(values, "certificate");

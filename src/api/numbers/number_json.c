@@ -8,10 +8,10 @@
 #include "api/numbers/certificates.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
+#include "model/backup_route.h"
 #include "model/certificate.h"
 #include "model/lrn.h"
 #include "model/naptr.h"
-#include "model/route_template.h"
 #include "rules/numbering/holder.h"
 
 #include <stdlib.h>
@@ -53,7 +53,7 @@ put_quoted(char *out, struct blob text)
 	return stpcpy(out, "\" ");
 }
 
-/* Add `route` if a template gives exactly this record, and else `naptr`. */
+/* Add `route` or `backup_route` if a template gives exactly this record, and else `naptr`. */
 static void
 add_naptr(const struct text_visitor *visitor, struct blob rdata)
 {
@@ -65,6 +65,10 @@ add_naptr(const struct text_visitor *visitor, struct blob rdata)
 	_Static_assert(sizeof text >= ROUTE_TEXT_MAX, "a template fits");
 	if (route_template_exact(text, rdata)) {
 		emit(visitor, "route", blob_of_text(text), false);
+		return;
+	}
+	if (backup_route_exact(text, rdata)) {
+		emit(visitor, "backup_route", blob_of_text(text), false);
 		return;
 	}
 	if (!naptr_read(&naptr, rdata) ||

@@ -10,7 +10,7 @@ import {
 	isPublic,
 	ownValues,
 	readPoint,
-	textOf,
+	textOf, sourceField
 } from '../model/fields.js';
 import {
 	digitsOf,
@@ -114,8 +114,8 @@ async function usageNotes(block) {
 	const inside = items.filter(one => one.number !== block);
 	function note(name) {
 		const follows = one =>
-			['route', 'lrn'].includes(name)
-				? one.from_entry?.[name] === block
+			['route', 'lrn'].includes(sourceField(name))
+				? one.from_entry?.[sourceField(name)] === block
 				: one.inherited?.includes(name);
 		const others = inside.filter(one => !follows(one)).length;
 		return others

@@ -3,7 +3,7 @@ import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { $, addressOf, ask, field, html, onClick, submitting, whenShown } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { LABELS, fieldValue, patchOf, textOf } from '../model/fields.js';
+import { LABELS, fieldValue, patchKeepingBackups, textOf } from '../model/fields.js';
 import { parsePrefix, prefixOf, spell, tel } from '../model/number-format.js';
 import { me } from '../model/session.js';
 import { paragraphs, report, state, who } from '../ui/components.js';
@@ -12,6 +12,7 @@ import { pagedTable } from '../ui/paged-table.js';
 // The values that the form has
 const HINTS = {
 	route: t('Example: {route}', { route: 'sip:{number}@gw.example' }),
+	backup_route: t('Tried if the route above fails'),
 	lrn: t('With + and country code'),
 	cnam: t('Telephones show 15 letters'),
 	otc: t('OTC, if another one'),
@@ -21,11 +22,11 @@ const READ_ONLY = ['route_prefix', 'ocn', 'holder', 'unused', 'foreign_lrn', 'st
 
 const valueNames = entry => Object.keys(entry).filter(name => !READ_ONLY.includes(name));
 
-const write = ({ route_prefix: prefix, ocn }, changed, query) =>
+const write = (entry, changed, query) =>
 	api.change(
 		'PATCH',
 		'numbers',
-		{ numbers: [prefix], carrier: ocn, set: patchOf(changed) },
+		{ numbers: [entry.route_prefix], carrier: entry.ocn, set: patchKeepingBackups(changed, entry) },
 		{ query },
 	);
 
@@ -84,8 +85,9 @@ function askChange(entry) {
 		t('Save'),
 		async values => {
 			const changed = editedValues(values, entry);
-			if (Object.keys(changed).length)
-				report(t('The entry {prefix} is saved.', names), await write(entry, changed));
+			if (!Object.keys(changed).length) return;
+			const current = (await readEntry(entry)) ?? entry; // the page may be old
+			report(t('The entry {prefix} is saved.', names), await write(current, changed));
 		},
 	);
 }
@@ -123,10 +125,14 @@ function cellsOf(entry) {
 	const prefix = spell(entry.route_prefix);
 	const other = name => html`<div>${LABELS[name] ?? name}:
 		<bdi>${textOf(fieldValue(entry[name]))}</bdi></div>`;
-	const others = valueNames(entry).filter(name => !['route', 'lrn'].includes(name));
+	const routes = [
+		entry.route && html`<div>${entry.route}</div>`,
+		entry.backup_route && other('backup_route'),
+	].filter(Boolean);
+	const others = valueNames(entry).filter(name => !['route', 'backup_route', 'lrn'].includes(name));
 	return [
 		tel(entry.route_prefix),
-		entry.route && html`<span class="entry-value">${entry.route}</span>`,
+		routes.length > 0 && html`<div class="entry-value">${routes}</div>`,
 		entry.lrn && html`<span class="tel" dir="ltr">${entry.lrn}</span>`,
 		others.length > 0 && html`<div class="entry-value">${others.map(other)}</div>`,
 		stateOf(entry),

@@ -12,7 +12,8 @@ import {
 	isAllowedAt,
 	isPublic,
 	ownValues,
-	patchOf,
+	patchKeepingBackups,
+	sourceField,
 	textOf,
 } from '../model/fields.js';
 import { isBlock, spell } from '../model/number-format.js';
@@ -23,6 +24,7 @@ import { report } from './components.js';
 const HINTS = {
 	cnam: t('Telephones show 15 letters'),
 	route: t('sip: or sips:'),
+	backup_route: t('Tried if the route above fails'),
 	lrn: t('LRN, if ported: with + and country code'),
 	otc: t('OTC, if another one'),
 	contact: t('E-mail or phone for notices; commas between several'),
@@ -31,12 +33,14 @@ const HINTS = {
 };
 const SAVE_ATTEMPTS = 3;
 
+const patchFor = (num, changed) =>
+	patchKeepingBackups(changed, { ...num.values, naptr: num.properties?.naptr });
+
 // Save changes, all or none. `seen` has the value that each changed field had when the person began
 // to edit it. Somebody else's change stops this only if it is at one of the same fields, and only
 // once: saving again replaces it.
 async function save(num, changed, seen) {
 	const names = Object.keys(changed);
-	const patch = patchOf(changed);
 	for (let left = SAVE_ATTEMPTS; left > 0; left--) {
 		const lost = names.find(name => ![seen[name], changed[name]].includes(num.values[name]));
 		if (lost) {
@@ -52,6 +56,7 @@ async function save(num, changed, seen) {
 		}
 		try {
 			const headers = { 'If-Match': num.etag };
+			const patch = patchFor(num, changed);
 			return await api.change('PATCH', `numbers/${num.number}`, patch, { headers });
 		} catch (problem) {
 			if (problem.status !== 412) throw problem;
@@ -66,12 +71,12 @@ async function save(num, changed, seen) {
 
 // Where the inherited value comes from, or else what to type
 function emptyFieldHint(num, name) {
-	const entry = num.from_entry?.[name];
+	const entry = num.from_entry?.[sourceField(name)];
 	if (!num.defaults[name]) return HINTS[name] ?? '';
 	if (num.from_carrier?.includes(name)) return t('The carrier’s default');
 	if (entry) return t('From the entry {prefix}', { prefix: spell(entry) });
 	if (!num.extension_of) return t('From the routing table');
-	return ['route', 'lrn'].includes(name)
+	return ['route', 'lrn'].includes(sourceField(name))
 		? t('From {number}', { number: spell(num.extension_of) })
 		: t('Inherited');
 }
@@ -145,10 +150,14 @@ export function editor(num, notes, onPoint) {
 	const draft = readDraft(number);
 	const { changed = {}, seen = {} } = draft?.holder === holder ? draft : {};
 
+	// An inherited backup ends with the inherited route.
+	const losesBackup = () => changed.route && num.defaults.backup_route;
+
 	function source(name) {
 		if (name in changed)
 			return html`<button type="button" class="plain"
 				@click=${() => set(name, num.values[name]).focus()}>${t('Undo')}</button>`;
+		if (name === 'backup_route' && losesBackup()) return t('A route of its own inherits no backup');
 		return num.values[name] ? (notes[name] ?? '') : emptyFieldHint(num, name);
 	}
 
@@ -161,6 +170,10 @@ export function editor(num, notes, onPoint) {
 		form.elements[name].closest('.value').classList.toggle('changed', name in changed);
 		$('#s' + name, form).replaceChildren(source(name));
 		if (name === 'coordinates') onPoint(value);
+		if (name === 'route' && num.defaults.backup_route) {
+			form.elements.backup_route.placeholder = losesBackup() ? '' : num.defaults.backup_route;
+			$('#sbackup_route', form).replaceChildren(source('backup_route'));
+		}
 		drawBar();
 	}
 
@@ -203,12 +216,13 @@ export function editor(num, notes, onPoint) {
 }
 
 // The same change for a script
-function curl({ number, etag }, changed) {
+function curl(num, changed) {
+	const { number, etag } = num;
 	const quote = text => `'${text.replaceAll("'", "'\\''")}'`;
 	return [
 		`curl -u ${quote(me.name)} -X PATCH ${quote(`${location.origin}/v1/numbers/${number}`)}`,
 		`-H ${quote(`If-Match: ${etag}`)}`,
-		`--json ${quote(JSON.stringify(patchOf(changed)))}`,
+		`--json ${quote(JSON.stringify(patchFor(num, changed)))}`,
 	].join(' \\\n    ');
 }
 

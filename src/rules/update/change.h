@@ -23,8 +23,8 @@
  */
 MUST_CHECK enum status change_apply(struct validation *validation);
 
-/* After entry_rule_collect: where the request has deleted or replaced a route, remove the other
- * SIP routes that would take its calls. @return OK. */
+/* After entry_rule_collect: where the request has deleted or replaced a route, remove its
+ * backups, and the other SIP routes that would take its calls. @return OK. */
 MUST_CHECK enum status change_settle_backups(struct validation *validation);
 
 /* Get the form in which a name stores a record. Additions, deletions and prerequisites all use it,

@@ -15,7 +15,7 @@
  * - The NAPTR record of lrn= (model/lrn.h) is added, updated and deleted with
  *   it.
  * - The NAPTR records of a name must be consistent (naptr_check_set), unless
- *   all new ones are the authority's route and lrn.
+ *   all new ones are the authority's route, backup_route and lrn.
  *
  * @return see validation.h.
  */

@@ -46,6 +46,32 @@ class RoutingTable(ConsoleTest):
         self.assertEqual(self.entries("prefix=12015557"), [])
         self.assertIn("gw.first.example", self.answer("12015557000", "NAPTR"))
 
+    def test_a_new_route_keeps_only_its_own_backup(self):
+        self.ctl("set +12015558* route=sip:a@one.example backup_route=sip:a@two.example")
+        page = self.sign_in("1510", "carrier")
+        page.press("Change +1 201 555 8*")
+        page.fill(route="sip:a@new.example")
+        self.screen("routes-backup-form", "Backup route")
+        page.press("Save")
+        self.screen("routes-backup", "is saved", "new.example", "Backup route: sip:a@two.example")
+
+        page = self.sign_in("1510", "numbers/+12015558000")
+        page.fill(backup_route="sip:a@spare.example")
+        page.press("Save 1 change")
+        page.sees("no route of its own")
+        page.fill(backup_route="", route="sip:a@pbx.example")
+        self.screen("number-backup", "inherits no backup")
+        page.press("Save 1 change")
+        page.sees("is saved")
+        self.assertNotIn("two.example", self.answer("12015558000", "NAPTR"))
+
+        self.ctl("set +12015558001 route=sip:a@pbx.example backup_route=sip:a@spare.example")
+        page = self.sign_in("1510", "numbers/+12015558001")
+        page.fill(route="sip:a@moved.example")
+        page.press("Save 1 change")
+        page.sees("is saved")
+        self.assertRegex(self.answer("12015558001", "NAPTR"), "(?s)moved.example.*spare.example")
+
     def test_authority_pages_and_searches_a_large_table(self):
         self.ctl("allocate +1908700* --ocn 071A")
         self.registrar.ctl("import", self.file("large.csv", "number,route\n" + "".join(

@@ -165,9 +165,10 @@ class Changes(unittest.TestCase):
             self.assertEqual(self.holder.refusal("PATCH", path, body)[0], status)
 
     def test_an_answer_with_edited_naptrs_keeps_its_route(self):
-        """The route is inherited at first. A list that only gets shorter is edited too."""
+        """A list that only gets shorter is edited too."""
         path = "/v1/numbers/+12015550300"
         naptrs = [f'200 {i} "u" "E2U+sip" "!^.*$!sip:backup{i}@a.example!" .' for i in (1, 2)]
+        self.holder.ok("PATCH", path, {"properties": {"route": "sip:{number}@a.example"}})
         for edited in naptrs, naptrs[:1]:
             number = self.holder.get(path)
             number["properties"]["naptr"] = edited

@@ -43,7 +43,7 @@ class Thief:
         entries = [f"1510._route.{name_of(prefix)}" for prefix in PREFIXES]
         name = self.chance.choice([*map(name_of, NUMBERS), *entries])
         rule = f'"u" "E2U+sip" "!^(.*)$!sip:\\\\1@thief{self.serial}.example!" .'
-        changes = [(name, "TXT", field, True) for field in ("route", "lrn", "naptr")
+        changes = [(name, "TXT", field, True) for field in ("route", "backup_route", "lrn", "naptr")
                    if self.chance.random() < 0.3]
         if name not in entries and self.chance.random() < 0.5:
             changes.append((name, "TXT", f"inherit={self.chance.choice(['table', 'defaults'])}", False))
@@ -129,9 +129,10 @@ class RandomThefts(Theft):
         seen.update(re.findall(r"--ocn|nsupdate", done.stderr))
 
     def prepare(self):
-        backup = 'naptr=100 20 "u" "E2U+sip" "!^(.*)$!sip:\\\\1@spare.example!" .'
+        backups = ("backup_route=sip:{number}@spare.example",
+                   'naptr=100 30 "u" "E2U+sip" "!^(.*)$!sip:\\\\1@last.example!" .')
         for name in own(0), own(1), f"{PREFIXES[1]}*":
-            self.one.ctl("set", name, "route=sip:{number}@own.example", "lrn=+12015550000", backup)
+            self.one.ctl("set", name, "route=sip:{number}@own.example", "lrn=+12015550000", *backups)
         self.one.ctl("set", own(2), "route=none")
         self.one.ctl("set", own(3), "cnam=JO", "inherit=defaults")
         self.one.ctl("set", f"{PREFIXES[2]}*", "route=sip:{number}@pbx.example")
@@ -147,4 +148,5 @@ class RandomThefts(Theft):
                 self.prepare()
                 self.play(seed, seen)
         if len(seeds) >= 4:
-            self.assertEqual(set(+seen), {"route", "lrn", "naptr", "inherit", "--ocn", "nsupdate", "texts"})
+            self.assertEqual(set(+seen), {"route", "backup_route", "lrn", "naptr", "inherit",
+                                          "--ocn", "nsupdate", "texts"})

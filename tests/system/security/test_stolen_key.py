@@ -492,6 +492,16 @@ class LeftRoutes(Theft):
         self.assertEqual(self.commands(), ["unset '+1201555*' lrn --ocn 1510"])
         self.assertEqual(self.operator.get(f"/v1/numbers/{own(0)}")["properties"]["lrn"], "+12015560000")
 
+    def test_the_repair_of_a_route_gives_its_backup_again(self):
+        self.one.ctl("set", own(0), "route=sip:a@own.example", "backup_route=sip:a@spare.example")
+        self.shielded(f"delete {name_of(own(0))} NAPTR", *(
+            f'add {name_of(own(0))} 60 NAPTR 100 {preference} u E2U+sip "!^.*$!sip:a@{host}.example!" .'
+            for preference, host in ((10, "thief"), (20, "spare"))))
+        self.commands()
+        values = self.operator.get(f"/v1/numbers/{own(0)}")["properties"]
+        self.assertEqual((values["route"], values["backup_route"]),
+                         ("sip:a@own.example", "sip:a@spare.example"))
+
     def test_a_value_that_was_forced_is_forced_again(self):
         record = '100 20 "u" "sip+E2U" "!^.*$!sip:jo@old.example!" .'
         self.one.ctl("set", own(0), f"naptr={record}", "--force")

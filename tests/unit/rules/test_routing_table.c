@@ -386,7 +386,7 @@ set_route(struct fixture *fixture, const char *digits, const char *regexp)
 }
 
 static void
-route__replaced__only_its_backup_stays(void **state)
+route__repeated__keeps_only_its_backup(void **state)
 {
 	struct fixture *fixture = *state;
 	const char *number = name(fixture, "120001");
@@ -397,15 +397,14 @@ route__replaced__only_its_backup_stays(void **state)
 	fixture_add(fixture, number, TYPE_NAPTR, ahead);
 	fixture_add(fixture, number, TYPE_NAPTR, backup);
 	fixture_done(fixture);
-	set_route(fixture, "120001", "!^.*$!sip:b@b!");
-	assert_int_equal(warned(fixture, WARNING_CODE_BACKUP_STAYS), 1);
+	set_route(fixture, "120001", "!^.*$!sip:a@a!");
 	assert_int_equal(warned(fixture, WARNING_CODE_NAPTR_REMOVED), 1);
 	assert_false(fixture_has(fixture, number, TYPE_NAPTR, ahead));
 	add(fixture, "120001", "cnam=NEW");
-	set_route(fixture, "120001", "!^.*$!sip:b@b!");
+	set_route(fixture, "120001", "!^.*$!sip:a@a!");
 	assert_int_equal(fixture->out.n_warnings, 0);
 	assert_true(fixture_has(fixture, number, TYPE_NAPTR, backup));
-	set_route(fixture, "120001", NULL);
+	set_route(fixture, "120001", "!^.*$!sip:b@b!");
 	assert_int_equal(warned(fixture, WARNING_CODE_NAPTR_REMOVED), 1);
 	assert_false(fixture_has(fixture, number, TYPE_NAPTR, backup));
 }
@@ -439,15 +438,17 @@ authority__route_and_lrn__no_other_record_stops_them(void **state)
 }
 
 static void
-backup__replaces_an_inherited_route__warns(void **state)
+backup__replaces_an_inherited_route__refused(void **state)
 {
 	struct fixture *fixture = *state;
 
 	set_route(fixture, "12*", "!^.*$!sip:a@a!");
-	fixture_add(fixture, name(fixture, "120001"), TYPE_NAPTR,
-	    fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:y@y!"));
-	fixture_done(fixture);
-	assert_int_equal(warned(fixture, WARNING_CODE_ROUTE_HIDDEN), 1);
+	fixture_as(fixture, "A");
+	for (uint16_t preference = 20; preference <= 30; preference += 10) {
+		fixture_add(fixture, name(fixture, "120001"), TYPE_NAPTR,
+		    fixture_naptr(fixture, preference, "E2U+sip", "!^.*$!sip:y@y!"));
+		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	}
 }
 
 /* --- who writes which entry */
@@ -857,7 +858,7 @@ inherit__outside_blocks__no_old_entry_applies(void **state)
 /* --- lists */
 
 static void
-listed_route__another_ahead_of_it__refused(void **state)
+listed_route__another_beside_it__refused(void **state)
 {
 	struct fixture *fixture = *state;
 
@@ -870,7 +871,7 @@ listed_route__another_ahead_of_it__refused(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LISTED);
 	fixture_add(fixture, name(fixture, "12*"), TYPE_NAPTR,
 	    fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:backup@a!"));
-	fixture_done(fixture);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_LISTED);
 }
 
 static void
@@ -972,8 +973,8 @@ main(void)
 		TEST(join__part_with_other_values__keeps_its_entry),
 		TEST(lrn__held_by_another_carrier__warns),
 		TEST(default_lrn__its_block_is_lost__warns_once),
-		TEST(route__replaced__only_its_backup_stays),
-		TEST(backup__replaces_an_inherited_route__warns),
+		TEST(route__repeated__keeps_only_its_backup),
+		TEST(backup__replaces_an_inherited_route__refused),
 		TEST(lrn__beside_records_for_pstn__is_the_only_one),
 		TEST(lrn__record_for_pstn_without_one__refused_even_with_force),
 		TEST(lrn__record_for_pstn_without_holder__checked_when_it_gets_one),
@@ -998,7 +999,7 @@ main(void)
 		TEST(number__with_an_entry_of_its_own__is_assigned_and_follows_it),
 		TEST(entries__of_a_former_holder__exhaust_nobodys_budget),
 		TEST(inherit__outside_blocks__no_old_entry_applies),
-		TEST(listed_route__another_ahead_of_it__refused),
+		TEST(listed_route__another_beside_it__refused),
 		TEST(sheet__value_of_a_list__refused_and_its_own_not_marked),
 		TEST(relabeling__other_values__refused_until_the_tables_agree),
 		TEST(entry__would_reroute_its_carriers_inner_block__refused),

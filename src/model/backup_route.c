@@ -1,0 +1,62 @@
+/* Recognizes backups. The record of `backup_route` differs from that of `route` only in rank. */
+#include "model/backup_route.h"
+
+#include "dns/name.h"
+#include "dns/rdata.h"
+#include "model/naptr.h"
+
+#include <string.h>
+
+/* Write the rdata of a NAPTR record with another order and preference. */
+static void
+write_with_rank(struct writer *out, uint32_t rank, struct blob rdata)
+{
+	write_u32(out, rank);
+	write_bytes(out, rdata.data + sizeof rank, rdata.len - sizeof rank);
+}
+
+const char *
+backup_route_encode(struct writer *out, struct blob text)
+{
+	uint8_t route[ROUTE_RDATA_MAX];
+	struct writer w = writer_make(route, sizeof route);
+
+	const char *error = route_template_encode(&w, text);
+	if (error == NULL)
+		write_with_rank(out, BACKUP_ROUTE_RANK, (struct blob){ route, writer_len(&w) });
+	return error;
+}
+
+bool
+backup_route_exact(char out[ROUTE_TEXT_MAX], struct blob rdata)
+{
+	uint8_t route[ROUTE_RDATA_MAX];
+	struct writer w = writer_make(route, sizeof route);
+	uint32_t rank;
+
+	if (!sip_route_rank(&rank, TYPE_NAPTR, rdata) || rank != BACKUP_ROUTE_RANK)
+		return false;
+	write_with_rank(&w, ROUTE_RANK, rdata);
+	return !w.bad && route_template_exact(out, (struct blob){ route, writer_len(&w) });
+}
+
+bool
+sip_route_rank(uint32_t *out, uint16_t type, struct blob rdata)
+{
+	static const char sip[] = "E2U+sip";
+	struct naptr naptr;
+
+	if (type != TYPE_NAPTR || !naptr_read(&naptr, rdata) || naptr.services.len != strlen(sip) ||
+	    !dns_equal(naptr.services.data, sip, strlen(sip)))
+		return false;
+	*out = get_u32(rdata.data);
+	return true;
+}
+
+bool
+record_is_backup(uint16_t type, struct blob rdata)
+{
+	uint32_t rank;
+
+	return sip_route_rank(&rank, type, rdata) && rank > ROUTE_RANK;
+}
