@@ -174,13 +174,13 @@ class Moves(Block):
         self.assertEqual(self.hosts(), "gainer")
 
     def test_a_relabeling_keeps_it(self):
-        self.load("number,ocn,route", f"{ANN},B,{uri('pbx')}", relabel=True)
+        self.load("number,ocn,route", f"{ANN},B,{uri('pbx')}", relabel=True, take_over=True)
         self.assertEqual((self.served(ANN)[0], self.hosts()), ("B", "pbx spare"))
 
     def test_a_relabeling_does_not_lose_an_inherited_backup(self):
         self.patch(BOB, cnam="BOB")
         self.ctl("set", BLOCK, "--ocn", "B", f"route={uri('one')}")
-        self.assertEqual(self.send(f"number,ocn\n{BOB},B\n", relabel=True).errors, ["reroutes"])
+        self.assertEqual(self.send(f"number,ocn\n{BOB},B\n", relabel=True, take_over=True).errors, ["reroutes"])
 
     def test_it_ages_and_returns_with_its_number(self):
         self.ctl("release", ANN)
