@@ -60,7 +60,6 @@ available_search(struct available_numbers *out, struct http_call *call,
 	/* a pool may be wider than the zone */
 	if (tn_count(query.prefix) > 0 && tn_is_prefix(query.prefix, own))
 		query.prefix = own;
-	query.holder = call->actor.role == ROLE_CARRIER ? call->actor.ocn : NULL;
 	image_view_init(&view.image, version);
 	view.image.view.get = view_get;
 	view.image.view.walk_private = view_walk_private;

@@ -9,8 +9,10 @@
 #include "rules/numbering/available_numbers.h"
 
 /*
- * Search one version of the zone. A carrier also finds numbers in its blocks.
- * @param out in the call's arena. @param query its holder is ignored.
+ * Search one version of the zone.
+ * @param out in the call's arena.
+ * @param query the caller must be allowed to read its holder's data, because the result
+ * reveals which of that carrier's numbers have a port order.
  * @return as available_numbers_find.
  */
 MUST_CHECK enum status available_search(struct available_numbers *out, struct http_call *call,

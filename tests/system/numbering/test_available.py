@@ -151,3 +151,68 @@ class Available(unittest.TestCase):
         self.assertNotIn("+" + number,
                          self.available(part, "--digits", 11).stdout.split())
         self.assertEqual(self.registrar.holder(number), "1510")
+
+
+class Blocks(unittest.TestCase):
+    """Who finds the free numbers of a carrier's block."""
+
+    def setUp(self):
+        self.registrar = fixture.Registrar()
+        self.registrar.init()
+        self.addCleanup(self.registrar.start().stop)
+        self.ctl = self.registrar.ctl
+        self.authority = api.operator(self.registrar)
+        self.holder = self.client("own", "--role", "carrier", "--ocn", "1510")
+        self.ctl("allocate", "+1201555*")
+        self.ctl("allocate", "+12015550000..+12015550001")
+        self.ctl("release", "+12015550001")
+
+    def client(self, name, *words):
+        return api.Client(self.registrar, self.ctl("key", "add", name, *words).stdout)
+
+    def add_rival(self):
+        return self.client("rival", "--role", "carrier", "--ocn", "5678")
+
+    def free(self, client, more=""):
+        return client.get(f"/v1/available?prefix=+1201555&limit=1{more}")["items"]
+
+    def test_the_only_carrier_is_the_default_of_the_authority_and_readers(self):
+        reader = self.client("audit", "--role", "reader")
+        for client in self.authority, reader, self.holder:
+            self.assertEqual(self.free(client), ["+12015550002"])
+        self.assertEqual(self.free(api.Client(self.registrar)), [])
+        self.add_rival()
+        for client in self.authority, reader:
+            self.assertEqual(self.free(client), [])
+            self.assertEqual(self.free(client, "&carrier=1510"), ["+12015550002"])
+            self.assertEqual(self.free(client, "&carrier=5678"), [])
+
+    def test_an_empty_answer_says_what_stands_in_the_way(self):
+        self.assertIn("give its prefix", self.ctl("available", "+1201", expect=1).stderr)
+        self.add_rival()
+        self.assertIn("block is held", self.ctl("available", "+1201555", expect=1).stderr)
+
+    def test_others_cannot_name_the_holder(self):
+        """They would learn which numbers have a port order."""
+        rival = self.add_rival()
+        for client in rival, api.Client(self.registrar):
+            self.assertEqual(
+                client.call("GET", "/v1/available?prefix=+1201555&carrier=1510").status, 403)
+        self.assertEqual(self.free(self.holder, "&carrier=1510"), ["+12015550002"])
+        refused = rival.call(
+            "POST", "/v1/numbers", {"prefix": "+1201555", "count": 1, "carrier": "1510"})
+        self.assertEqual(refused.status, 409)
+        self.assertNotIn("+12015550002", str(refused.body))
+
+    def test_the_authority_assigns_what_the_carrier_would(self):
+        self.assertIn("555 0002 is", self.ctl("allocate", "+1201555", "--count", 1).stdout)
+        self.add_rival().ok("POST", "/v1/ports", {"numbers": ["+12015550003"]})
+        self.assertEqual(
+            self.ctl("available", "+1201555", "--ocn", "1510", "--count", 1).stdout.split(),
+            ["+12015550004"])
+        self.ctl("allocate", "+1201555", "--count", 1, "--ocn", "5678", expect=1)
+        self.ctl("allocate", "+1201555", "--count", 1, "--size", 10, "--ocn", "1510")
+        for number, status in (("+12015550009", "allocated"), ("+12015550010", "assigned"),
+                               ("+12015550019", "assigned")):
+            found = self.authority.get(f"/v1/numbers/{number}")
+            self.assertEqual((found["status"], found["carrier"]["ocn"]), (status, "1510"))
