@@ -396,6 +396,13 @@ class Notify(Events):
         fixture.until("the retry", lambda: self.got["/in"], child=child)
         self.assertEqual(self.got["/in"][0][0]["Authorization"], "Basic am86dHVsaXAv")
 
+    def test_an_ocn_is_not_repeated_as_a_name(self):
+        self.change(None, ("5678._ocn", "name=5678"))
+        self.addCleanup(self.change, None, ("5678._ocn", "name=Next"))
+        self.port(self.allocate(contact=["jo@example.net"]))
+        fixture.run(self.command("--once"))
+        self.assertRegex(self.subjects("jo@example.net")[-1], "has moved to carrier 5678$")
+
     def test_name_of_a_carrier_adds_no_header(self):
         self.change(None, ("5678._ocn", "name==?utf-8?q?=0D=0AX:_1?="))
         number = self.allocate(contact=["jo@example.net"])
