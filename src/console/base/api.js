@@ -15,6 +15,9 @@ export class Problem extends Error {
 // The request itself is not at fault: it may succeed later.
 export class Outage extends Problem {}
 
+// The address in the browser names nothing that this key can open.
+export class NoSuchPage extends Problem {}
+
 // For `catch`: show a refusal at this field, if the registrar names `member`, or none.
 export const atField = (field, member) => problem => {
 	if (!(problem instanceof Outage) && problem.field === member) problem.field = field;

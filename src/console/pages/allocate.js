@@ -228,7 +228,7 @@ const offerFields = (pools, size) => [
 	{
 		label: t('Pool'),
 		name: 'pool',
-		options: pools.map(one => [one.prefix, `${spell(one.prefix)} ${one.location ?? ''}`]),
+		options: pools.map(one => [one.prefix, `${spell(one.prefix)} ${one.locality ?? ''}`]),
 	},
 	{
 		label: t('Begins with'),

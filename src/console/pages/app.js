@@ -1,9 +1,9 @@
 // Routes each address to its page, draws the header and the notice, and handles the keyboard
 // shortcuts. README.md lists the modules.
-import { Problem } from '../base/api.js';
+import { NoSuchPage, Problem } from '../base/api.js';
 import { $, ask, html, onClick, readQuery, toast } from '../base/dom.js';
 import { LANGUAGES, STAFF_LANGUAGES, chooseLanguage, language, t } from '../base/text.js';
-import { spell } from '../model/number-format.js';
+import { numberAddress, parse, parsePrefix, spell } from '../model/number-format.js';
 import * as session from '../model/session.js';
 import { authority, isStaff, me, registry } from '../model/session.js';
 import { who } from '../ui/components.js';
@@ -59,24 +59,42 @@ const isFor = readers => isStaff() && ['staff', me.ocn ? 'carrier' : 'authority'
 const searchPage = () => (session.ownOcn() ? '#/numbers' : '#/holders');
 let turn = 0; // only the page that was asked for last is shown
 
-async function show({ isNew = true, news } = {}) {
-	const own = ++turn;
-	let [, name = '', number, query] =
-		/^#\/([a-z-]*)(?:\/(\+\d{1,15}\*?))?(?:\?(.*))?$/.exec(
-			location.hash.replace(/%2B/i, '+'),
-		) ?? [];
+// The parts of the browser's address: #/name/argument?query
+function readAddress() {
 	// A mail program may cut a link short, or add punctuation.
 	const token = /^#\/cancel\b\/?([\w-]*)/.exec(location.hash)?.[1];
-	if (token !== undefined) [name, number] = ['cancel'];
-	if (!PAGES.has(number ? `${name}/` : name)) [name, number] = [''];
-	let [title, page, readers] = PAGES.get(number ? `${name}/` : name);
+	if (token !== undefined) return { name: 'cancel', token };
+	const [, name, argument, query] = /^#?\/?([^/?]*)\/?([^?]*?)\/?(?:\?(.*))?$/.exec(
+		location.hash,
+	);
+	// Unlike decodeURIComponent, this accepts a stray %.
+	const number = readQuery(`n=${argument.replaceAll('&', '%26')}`).get('n') || undefined;
+	return { name: name.toLowerCase(), number, query };
+}
+
+// The proper address for a number or pool that is not written as in the API. The registrar reads
+// it like typed text, and so refuses what is ambiguous.
+async function properAddress(name, text) {
+	if ((name === 'pools' ? /^\+\d{1,15}$/ : /^\+\d{1,15}\*?$/).test(text)) return null;
+	try {
+		if (name === 'pools') return `#/pools/${await parsePrefix(text, 'address')}`;
+		return numberAddress(await parse(text, 'address'));
+	} catch (problem) {
+		throw problem.field ? new NoSuchPage(problem.message) : problem;
+	}
+}
+
+async function show({ isNew = true, news } = {}) {
+	const own = ++turn;
+	let { name, number, query, token } = readAddress();
+	let [title, page, readers] = PAGES.get(number ? `${name}/` : name) ?? [t('Page not found')];
 	const slow = setTimeout(() => own === turn && isNew && fill('page', loading(title)), 120);
 	let look, body;
 	main.inert = true;
 	try {
 		await session.renew();
 		if (own !== turn) return;
-		if (isStaff() && (page === signIn || (readers && !isFor(readers))))
+		if (isStaff() && page === signIn)
 			return location.replace(registry.sole_carrier ? '#/numbers' : '#/overview');
 		// The address stays, so its page comes after signing in.
 		if (readers && !isStaff())
@@ -84,11 +102,23 @@ async function show({ isNew = true, news } = {}) {
 		look = `page ${number ? 'one' : name || 'home'}${readers ? '' : ' public'}`;
 		header(name);
 		watch();
-		document.title = `${number ? spell(number) : title} – ${authority.name ?? registry.zone}`;
+		if (!page) throw new NoSuchPage();
+		if (readers && !isFor(readers))
+			throw new NoSuchPage(
+				me.ocn
+					? t('This page needs a key of the authority.')
+					: t('This page needs a carrier’s key.'),
+			);
+		const proper = number && (await properAddress(name, number));
+		if (own !== turn) return;
+		if (proper) return location.replace(proper);
+		setTitle(number ? spell(number) : title);
 		body = await page(readQuery(query), number ?? token);
 	} catch (error) {
 		if (!(error instanceof Problem)) reportError(error);
-		[look, body] = ['page', failed(title, error)];
+		look = 'page';
+		body = error instanceof NoSuchPage ? notFound(error) : failed(title, error);
+		if (error instanceof NoSuchPage && own === turn) setTitle(t('Page not found'));
 	} finally {
 		clearTimeout(slow);
 	}
@@ -102,6 +132,13 @@ async function show({ isNew = true, news } = {}) {
 function fill(className, body) {
 	Object.assign(main, { className, inert: false }).replaceChildren(body);
 }
+
+const setTitle = text => (document.title = `${text} – ${authority.name ?? registry.zone}`);
+
+const notFound = ({ message }) => html`<h1>${t('Page not found')}</h1>
+	<p>${message || t('There is no page at this address. Check it for a typing mistake.')}</p>
+	<p class="buttons">
+		<a class="button" href=${isStaff() ? searchPage() : '#/'}>${t('Find a number')}</a></p>`;
 
 const failed = (title, error) => html`<h1>${title}</h1>
 	<div class="empty">

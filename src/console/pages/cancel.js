@@ -3,6 +3,7 @@
 import * as api from '../base/api.js';
 import { html, onClick, refresh } from '../base/dom.js';
 import { t } from '../base/text.js';
+import { nameAndOcn } from '../model/session.js';
 import { outlookOf } from './subscriber.js';
 
 export async function cancelLink(_, token) {
@@ -25,8 +26,7 @@ export async function cancelLink(_, token) {
 		</div>`;
 
 	// A carrier chooses its own name, but not its OCN.
-	const { name, ocn } = order.to ?? {};
-	const carrier = name ? html`<bdi>${name}</bdi> (${ocn})` : (ocn ?? t('Another carrier'));
+	const carrier = order.to ? nameAndOcn(order.to) : t('Another carrier');
 	const cancel = () => api.post('cancellation', { token }).finally(() => refresh());
 	return html`<div><h1>${t('Did you ask to change carriers?')}</h1>
 		<section class="alarm">

@@ -3,7 +3,7 @@ import * as api from '../base/api.js';
 import { $, day, facts, field, html, submitting, whenShown } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { lengthNote, parseNumber, tel } from '../model/number-format.js';
-import { countryNote, isStaff, poolRule, pools } from '../model/session.js';
+import { countryNote, hasName, isStaff, poolRule, pools } from '../model/session.js';
 import { contactLink, state } from '../ui/components.js';
 
 export function lookup(query) {
@@ -97,7 +97,7 @@ async function answer(number) {
 			html`<a href=${website} rel="noreferrer"><bdi>${website}</bdi></a>`,
 		],
 		reserved && [t('Reason'), html`<bdi>${reserved}</bdi>`],
-		carrier && [t('Carrier code'), carrier.ocn],
+		carrier && hasName(carrier) && [t('Carrier code'), carrier.ocn],
 		[t('Locality'), html`<bdi>${locality ?? t('Not known')}</bdi>`],
 		block?.carrier && [t('Block'), tel(block.number)],
 		ported &&

@@ -34,7 +34,15 @@ import {
 	spell,
 	tel,
 } from '../model/number-format.js';
-import { agingDays, carrierName, carriers, me, ownOcn, registry } from '../model/session.js';
+import {
+	agingDays,
+	carrierName,
+	carriers,
+	me,
+	nameAndOcn,
+	ownOcn,
+	registry,
+} from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
 import { failures, numberLink, state } from '../ui/components.js';
 import { Grid } from '../ui/grid.js';
@@ -255,7 +263,7 @@ const choice = (name, label, options) => html`<select name=${name} aria-label=${
 // filters is in use.
 function foldedControls() {
 	const fields = TEXT_FIELDS.map(name => [name, LABELS[name]]);
-	const holders = [...carriers.keys()].map(ocn => [ocn, `${carrierName(ocn)} (${ocn})`]);
+	const holders = [...carriers.values()].map(one => [one.ocn, nameAndOcn(one)]);
 	const isOpen = !!(list.field || list.carrier || list.sort);
 	const panel = html`<div class="tools folded" hidden=${!isOpen}>
 		${choice('field', t('Search in'), [['', t('All fields')], ...fields])}

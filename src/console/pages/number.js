@@ -39,6 +39,7 @@ import {
 } from '../ui/components.js';
 import { editor } from '../ui/editor.js';
 import { positionMap } from '../ui/map.js';
+import { blockUse, listLink } from './block-use.js';
 import { agingNote, listAddress, neighbors } from './number-list.js';
 
 const USAGE_MAX = 500; // numbers of a block that are counted
@@ -53,6 +54,7 @@ export async function numberPage(query, number) {
 	]);
 	const holder = num.carrier ?? num.last_carrier;
 	const isOurs = !!holder && actsFor(holder);
+	const use = isBlock(number) && num.carrier && isOurs && (await blockUse(num));
 	const makeEditor = isBlock(number) ? editor : editorWithMap;
 	const { form, set, map } = num.carrier && isOurs ? makeEditor(num, notes) : {};
 	const lastCode = num.port_code && history.find(one => one.type === 'port-code-issued');
@@ -67,7 +69,7 @@ export async function numberPage(query, number) {
 			<span class="right">${isOurs && actions(num)}</span>
 		</div>
 		<p class="lead">${about(num, isOurs, history)}</p>
-		${orders.flat().map(orderNotice)}
+		${orders.flat().map(orderNotice)}${use}
 		<div class=${form && 'two'}>
 			${form}
 			<div class="aside">
@@ -109,7 +111,7 @@ async function readNumber(number) {
 
 // For a block of the carrier: how many of its numbers override each value
 async function usageNotes(block) {
-	if (!isBlock(block) || !me.ocn) return {};
+	if (!isBlock(block) || !ownOcn()) return {};
 	const { items, next } = await api.get('numbers', { prefix: prefixOf(block), limit: USAGE_MAX });
 	const inside = items.filter(one => one.number !== block);
 	function note(name) {
@@ -143,6 +145,8 @@ function about(num, isOurs, history) {
 				});
 	if (reserved)
 		return t('Reserved by the authority: {reason}', { reason: html`<bdi>${reserved}</bdi>` });
+	if (!carrier && isBlock(number))
+		return html`${t('This prefix is in no carrier’s block.')} ${listLink(number)}`;
 	if (!carrier) return t('No carrier holds this number.');
 	if (!isOurs)
 		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })}
@@ -170,7 +174,7 @@ function about(num, isOurs, history) {
 		isBlock(number) && lengthNote(num.digits),
 		isBlock(number) &&
 			t(
-				'These values are its carrier’s entry for this prefix. They apply to the numbers that have none of their own.',
+				'The values below are its carrier’s entry for this prefix. They apply to the numbers that have none of their own.',
 			),
 		isBlock(number) &&
 			t('In a route, {variable} is the number that is called.', { variable: '{number}' }),

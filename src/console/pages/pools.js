@@ -4,7 +4,7 @@ import { ask, facts, field, figure, html, pageHeading, readInteger, refresh } fr
 import { language, plural, t } from '../base/text.js';
 import { parsePrefix, sizeOf, spell, tel } from '../model/number-format.js';
 import * as session from '../model/session.js';
-import { state, who } from '../ui/components.js';
+import { state, usageBar, who } from '../ui/components.js';
 import { sortedTable } from '../ui/sorted-table.js';
 
 const patch = (prefix, values) => api.change('PATCH', `pools/${prefix}`, values);
@@ -12,14 +12,6 @@ const utilization = query => api.getAll('reports/utilization', query);
 
 // How many numbers of a report's row have a holder
 export const heldOf = row => row.assigned + row.allocated;
-
-function usageBar(part, size) {
-	if (!size) return figure(part);
-	const percent = Math.round((part / size) * 100);
-	const bar = html`<span class="use"><i></i>${percent} %</span>`.firstElementChild;
-	bar.style.setProperty('--part', `${percent}%`);
-	return bar;
-}
 
 const month = new Intl.DateTimeFormat(language, {
 	month: 'short',

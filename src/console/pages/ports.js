@@ -1,5 +1,6 @@
 // Ports. `id` in the address is one order; `view` is new, codes or new-codes; `state`, `direction`
 // and `n` filter the list of orders.
+import { NoSuchPage } from '../base/api.js';
 import { addressOf, field, html, pageHeading, refresh, submitting } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { parseNumberOrBlock, spell } from '../model/number-format.js';
@@ -88,5 +89,6 @@ export async function ports(query) {
 	if (view === 'new') return formPage(t('New port order'), orderForm, numbers);
 	if (view === 'new-codes' && me.ocn) return formPage(t('Create port codes'), codeForm, numbers);
 	if (view === 'codes' && me.ocn) return html`${head(view)}${await openCodes()}`;
+	if (view) throw new NoSuchPage();
 	return listPage(query, numbers?.[0]);
 }

@@ -15,12 +15,26 @@ import {
 import { t } from '../base/text.js';
 import { actorOf, inWords } from '../model/events.js';
 import { numberAddress, spell, tel } from '../model/number-format.js';
-import { carrierName, carriers } from '../model/session.js';
+import { carrierName, carriers, hasName, nameAndOcn } from '../model/session.js';
 
-export const who = ocn =>
-	ocn ? html`<bdi>${carrierName(ocn)}</bdi> <span class="code">${ocn}</span>` : t('Nobody');
+export function who(ocn) {
+	if (!ocn) return t('Nobody');
+	const name = html`<bdi>${carrierName(ocn)}</bdi>`;
+	return hasName(carriers.get(ocn) ?? { ocn })
+		? html`${name} <span class="code">${ocn}</span>`
+		: name;
+}
 
 export const state = (look, word) => html`<span class=${`state ${look}`}>${word}</span>`;
+
+// The percentage as a bar; only the count if the size is not known
+export function usageBar(part, size) {
+	if (!size) return figure(part);
+	const percent = Math.floor((part * 100) / size);
+	const bar = html`<span class="use"><i></i>${percent} %</span>`.firstElementChild;
+	bar.style.setProperty('--part', `${percent}%`);
+	return bar;
+}
 
 export const paragraphs = texts => texts.filter(Boolean).map(text => html`<p>${text}</p>`);
 
@@ -34,7 +48,7 @@ export function contactLink(contact) {
 	return html`<bdi>${contact}</bdi>`;
 }
 
-const carrierText = ocn => `${carriers.get(ocn).name ?? ocn} (${ocn})`;
+const carrierText = ocn => nameAndOcn(carriers.get(ocn));
 
 // A field that suggests all carriers but one while a person types. chosenCarrier reads it.
 export function carrierField(label, except) {

@@ -1,0 +1,76 @@
+// The part of a block's page for its holder and the authority: how full the block is, and the next
+// free number.
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { addressOf, figure, html, onClick, refresh, wrong } from '../base/dom.js';
+import { t } from '../base/text.js';
+import { numberAddress, prefixOf, spell, tel } from '../model/number-format.js';
+import { me } from '../model/session.js';
+import { report, usageBar } from '../ui/components.js';
+
+export const listLink = block =>
+	html`<a href=${addressOf('numbers', { q: block })}>${t('List its numbers')}</a>`;
+
+// `num` is the Number of a block, or of a prefix in one. Only a block has a row in the report. If
+// a part cannot be read, the rest of the page still works.
+export async function blockUse(num) {
+	const query = { prefix: prefixOf(num.number), carrier: num.carrier.ocn, limit: 1 };
+	const explain = problem => html`<p>${wrong(problem.message)}</p>`;
+	const [figures, next] = await Promise.all([
+		num.kind === 'allocation' && utilization(num, query).catch(explain),
+		nextFree(num, query).catch(explain),
+	]);
+	return html`<div class="block-use">
+		<section>
+			<h2>${figures ? t('Utilization') : t('Numbers')}</h2>
+			${figures || html`<p>${t('They count toward the utilization of their block.')}</p>`}
+			<p>${listLink(num.number)}</p>
+		</section>
+		<section><h2>${t('Next free number')}</h2>${next}</section>
+	</div>`;
+}
+
+async function utilization({ number, digits }, query) {
+	const { items } = await api.get('reports/utilization', { ...query, by: 'block' });
+	const row = items.find(one => one.number === number);
+	if (!row) throw new Problem(t('This block was transferred or released meanwhile.'));
+	const { size, assigned, ported, aging, reserved } = row;
+	const [least, most] = digits?.split('-') ?? [];
+	const counts = [
+		size
+			? t('{n} of {total} assigned', { n: figure(assigned), total: figure(size) })
+			: t('{n} assigned', { n: figure(assigned) }),
+		ported > 0 && t('{n} of them ported out', { n: figure(ported) }),
+		aging > 0 && t('{n} aging', { n: figure(aging) }),
+		reserved > 0 && t('{n} reserved', { n: figure(reserved) }),
+	];
+	return html`${size > 0 && usageBar(assigned, size)}
+		<p>${counts.filter(Boolean).join(', ')}</p>
+		${most && html`<p class="hint">${t('Free numbers are counted and offered with {n} digits.', { n: least })}</p>`}`;
+}
+
+async function nextFree({ carrier, frozen }, query) {
+	let page = {};
+	do page = await api.get('available', { ...query, cursor: page.next });
+	while (!page.items.length && page.next);
+	const [number] = page.items;
+	if (!number) return html`<p>${t('No number is free here.')}</p>`;
+	return html`<p class="next">${tel(number)}
+		<button class="main" data-write data-off=${!!(frozen && me.ocn)}
+			@click=${onClick(() => assign(number, carrier.ocn))}>${t('Assign')}</button></p>`;
+}
+
+// Assign the very number that is shown, since a customer may have been told it, and open its page.
+async function assign(number, carrier) {
+	const names = { number: spell(number) };
+	const answer = await api
+		.change('POST', 'numbers', { numbers: [number], carrier })
+		.catch(async problem => {
+			if (problem instanceof api.Outage) throw problem;
+			if ((await api.getNumber(number)).status === 'allocated') throw problem;
+			refresh();
+			throw new Problem(t('{number} is no longer free. Assign the next one.', names));
+		});
+	history.pushState(null, '', numberAddress(number));
+	report(t('{number} is assigned.', names), answer);
+}
