@@ -214,7 +214,7 @@ aging__port_with_pin__as_if_in_use(void **state)
 	assert_int_equal(fixture_attempts(fixture, "3.2.1", "5678"), 1);
 	fixture_pin(fixture, "3.2.1", true);
 	fixture_add(fixture, "3.2.1", TYPE_NAPTR,
-	    fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:new@b.test!"));
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:new@b.test!"));
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
 	fixture_done(fixture);
 	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=5678"));

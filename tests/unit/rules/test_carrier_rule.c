@@ -401,7 +401,7 @@ attribute__holder__changed(void **state)
 	fixture_add_txt(fixture, "3.2.1", "cnam=NEW");
 	fixture_delete_type(fixture, "3.2.1", TYPE_NAPTR);
 	fixture_add(fixture, "3.2.1", TYPE_NAPTR,
-	    fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:new@example.net!"));
+	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:new@example.net!"));
 	fixture_done(fixture);
 	assert_true(fixture_has_txt(fixture, "3.2.1", "cnam=NEW"));
 	assert_false(fixture_has_txt(fixture, "3.2.1", "cnam=ACME"));

@@ -52,7 +52,7 @@ inherit__other_category__block_answers(void **state)
 	assert_true(fixture_has_txt(fixture, number, "cnam=BOB"));
 	assert_int_equal(fixture_count(fixture, number, TYPE_TXT), 3);
 	fixture_delete_type(fixture, block, TYPE_NAPTR);
-	fixture_add(fixture, block, TYPE_NAPTR, fixture_naptr(fixture, 20, "E2U+sip", DESK));
+	fixture_add(fixture, block, TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", DESK));
 	fixture_done(fixture);
 	assert_false(has_gateway(fixture, number));
 	assert_int_equal(fixture_count(fixture, number, TYPE_NAPTR), 1);
@@ -270,14 +270,14 @@ inherit__block_changes__one_name(void **state)
 	}
 	fixture_done(fixture);
 	fixture_delete_type(fixture, block, TYPE_NAPTR);
-	fixture_add(fixture, block, TYPE_NAPTR, fixture_naptr(fixture, 20, "E2U+sip", DESK));
+	fixture_add(fixture, block, TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", DESK));
 	fixture->fake.n_gets = 0;
 	fixture->fake.n_walked = 0;
 	fixture_done(fixture);
 	assert_int_equal(fixture->out.transaction.n_changes, 1);
 	assert_in_range(fixture->fake.n_gets + fixture->fake.n_walked, 1, 30);
 	assert_true(
-	    fixture_has(fixture, name, TYPE_NAPTR, fixture_naptr(fixture, 20, "E2U+sip", DESK)));
+	    fixture_has(fixture, name, TYPE_NAPTR, fixture_naptr(fixture, 10, "E2U+sip", DESK)));
 }
 
 static void

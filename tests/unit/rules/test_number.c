@@ -518,7 +518,7 @@ static void
 add_three_naptrs(struct fixture *fixture)
 {
 	fixture_add(fixture, "7.7.7", TYPE_NAPTR,
-	    fixture_naptr(fixture, 20, "E2U+sip", "!^.*$!sip:b@a.test!"));
+	    fixture_naptr(fixture, 30, "E2U+sip", "!^.*$!sip:b@a.test!"));
 	fixture_add(fixture, "7.7.7", TYPE_NAPTR,
 	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@a.test!"));
 	fixture_add(fixture, "7.7.7", TYPE_NAPTR,
