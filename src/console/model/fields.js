@@ -27,6 +27,23 @@ export const INHERIT_CHOICES = {
 	defaults: t('Defaults only'),
 };
 
+// The line types that the console offers. The registry may know more.
+export const LINE_TYPES = {
+	fixed: t('Fixed line'),
+	mobile: t('Mobile'),
+	voip: t('VoIP'),
+	'toll-free': t('Toll-free'),
+	premium: t('Premium rate'),
+	other: t('Other'),
+};
+export const lineTypeText = type => LINE_TYPES[type] ?? type;
+
+// The options of a line type. `empty` says what applies without one.
+export const lineTypeOptions = (current, empty) => [
+	['', empty],
+	...[...new Set([...Object.keys(LINE_TYPES), current || 'other'])].map(type => [type, lineTypeText(type)]),
+];
+
 export const isPublic = name => registry.fields[name].public;
 
 // Whether a number or block can have a value of its own

@@ -2,6 +2,7 @@
 import * as api from '../base/api.js';
 import { $, day, facts, field, html, submitting, whenShown } from '../base/dom.js';
 import { t } from '../base/text.js';
+import { LABELS, lineTypeText } from '../model/fields.js';
 import { lengthNote, parseNumber, tel } from '../model/number-format.js';
 import { countryNote, hasName, isStaff, poolRule, pools } from '../model/session.js';
 import { contactLink, state } from '../ui/components.js';
@@ -74,6 +75,7 @@ async function answer(number) {
 		digits,
 		ported,
 		allocation,
+		line_type: lineType,
 		aging_until: until,
 	} = await api.getNumber(number);
 	const [
@@ -98,6 +100,9 @@ async function answer(number) {
 		],
 		reserved && [t('Reason'), html`<bdi>${reserved}</bdi>`],
 		carrier && hasName(carrier) && [t('Carrier code'), carrier.ocn],
+		carrier?.mcc && ['MCC', carrier.mcc],
+		carrier?.mnc && ['MNC', carrier.mnc],
+		lineType && [LABELS.line_type, lineTypeText(lineType)],
 		[t('Locality'), html`<bdi>${locality ?? t('Not known')}</bdi>`],
 		block?.carrier && [t('Block'), tel(block.number)],
 		ported &&

@@ -8,6 +8,7 @@ import {
 	TEXT_FIELDS,
 	fieldValue,
 	isPublic,
+	lineTypeText,
 	ownValues,
 	readPoint,
 	textOf, sourceField
@@ -68,7 +69,7 @@ export async function numberPage(query, number) {
 			${num.frozen && state('locked', t('Frozen'))}
 			<span class="right">${isOurs && actions(num)}</span>
 		</div>
-		<p class="lead">${about(num, isOurs, history)}</p>
+		<p class="lead">${about(num, isOurs, history)} ${lookupFacts(num, isOurs)}</p>
 		${orders.flat().map(orderNotice)}${use}
 		<div class=${form && 'two'}>
 			${form}
@@ -76,6 +77,16 @@ export async function numberPage(query, number) {
 				${map}<h2>${t('History')}</h2>${historyList(number, history, detailOf)}
 			</div>
 		</div>`;
+}
+
+// What a look-up says, unless the form has it
+function lookupFacts({ number, carrier, line_type: type, allocation }, isOurs) {
+	const locality = (!isOurs || !isBlock(number)) && allocation?.locality;
+	return [
+		type && !isOurs && t('Line type: {type}.', { type: lineTypeText(type) }),
+		carrier?.mcc && carrier.mnc && t('Mobile network: MCC {mcc}, MNC {mnc}.', carrier),
+		locality && t('Locality: {locality}.', { locality: html`<bdi>${locality}</bdi>` }),
+	].map(sentence => [sentence, ' ']);
 }
 
 function editorWithMap(num, notes) {
@@ -104,7 +115,7 @@ async function readNumber(number) {
 	const parent = carrier && block?.carrier?.ocn === carrier.ocn ? block.number : undefined;
 	const values = ownValues(found);
 	const defaults = Object.fromEntries(
-		Object.entries(found.properties ?? {}).filter(([name]) => !values[name]),
+		Object.entries({ line_type: found.line_type, ...found.properties }).filter(([name]) => !values[name]),
 	);
 	return { ...found, values, parent, defaults };
 }

@@ -3,7 +3,7 @@ import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { $, addressOf, ask, field, html, onClick, submitting, whenShown } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { LABELS, fieldValue, patchKeepingBackups, textOf } from '../model/fields.js';
+import { LABELS, fieldValue, lineTypeOptions, patchKeepingBackups, textOf } from '../model/fields.js';
 import { parsePrefix, prefixOf, spell, tel } from '../model/number-format.js';
 import { me } from '../model/session.js';
 import { paragraphs, report, state, who } from '../ui/components.js';
@@ -16,6 +16,7 @@ const HINTS = {
 	lrn: t('With + and country code'),
 	cnam: t('Telephones show 15 letters'),
 	otc: t('OTC, if another one'),
+	line_type: '',
 };
 // The members of an item that no request changes
 const READ_ONLY = ['route_prefix', 'ocn', 'holder', 'unused', 'foreign_lrn', 'status'];
@@ -40,7 +41,7 @@ async function readEntry({ route_prefix: prefix, ocn }) {
 
 const valueFields = entry =>
 	Object.entries(HINTS).map(([name, hint]) =>
-		field({ label: LABELS[name], name, hint, value: entry[name], spellcheck: 'false' }),
+		field({ label: LABELS[name], name, hint, value: entry[name], spellcheck: 'false', options: name === 'line_type' ? lineTypeOptions(entry[name], t('Not set')) : undefined }),
 	);
 
 // Only the fields that were edited are sent, so a colleague's change of another one stays.

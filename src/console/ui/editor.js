@@ -11,6 +11,8 @@ import {
 	LABELS,
 	isAllowedAt,
 	isPublic,
+	lineTypeOptions,
+	lineTypeText,
 	ownValues,
 	patchKeepingBackups,
 	sourceField,
@@ -29,6 +31,7 @@ const HINTS = {
 	otc: t('OTC, if another one'),
 	contact: t('E-mail or phone for notices; commas between several'),
 	coordinates: t('Latitude, longitude'),
+	note: t('A port removes it'),
 	certificate: t('A PEM file, or a link'),
 };
 const SAVE_ATTEMPTS = 3;
@@ -73,7 +76,8 @@ async function save(num, changed, seen) {
 function emptyFieldHint(num, name) {
 	const entry = num.from_entry?.[sourceField(name)];
 	if (!num.defaults[name]) return HINTS[name] ?? '';
-	if (num.from_carrier?.includes(name)) return t('The carrier’s default');
+	// A look-up falls back to the carrier's line type, which is no property.
+	if (num.from_carrier?.includes(name) || !(name in num.properties)) return t('The carrier’s default');
 	if (entry) return t('From the entry {prefix}', { prefix: spell(entry) });
 	if (!num.extension_of) return t('From the routing table');
 	return ['route', 'lrn'].includes(sourceField(name))
@@ -109,27 +113,40 @@ function valueFields(num, { source, note, set }) {
 		</div>
 		<span class="source" id=${'s' + name}>${source(name)}</span>
 	</div>`;
-	const option = ([value, text]) =>
-		new Option(text, value, value === num.inherit, value === num.inherit);
-	const inheritRow = () => html`<div class="value">
-		<label for="vinherit">${FORM_LABELS.inherit}</label>
+	const option = (name, [value, text]) =>
+		new Option(text, value, value === num.values[name], value === num.values[name]);
+	const choiceRow = (name, options) => html`<div class="value">
+		<label for=${'v' + name}>${FORM_LABELS[name]}</label>
 		<div>
-			<select id="vinherit" name="inherit" aria-describedby="sinherit einherit"
-				@change=${({ target }) => note('inherit', target.value)}>
-				${Object.entries(INHERIT_CHOICES).map(option)}</select>
-			<p class="wrong" id="einherit"></p>
+			<select id=${'v' + name} name=${name} aria-describedby=${`s${name} e${name}`}
+				@change=${({ target }) => note(name, target.value)}>
+				${options.map(one => option(name, one))}</select>
+			<p class="wrong" id=${'e' + name}></p>
 		</div>
-		<span class="source" id="sinherit">${source('inherit')}</span>
+		<span class="source" id=${'s' + name}>${source(name)}</span>
 	</div>`;
+	const inheritedType = num.defaults.line_type
+		? t('Inherited: {value}', { value: lineTypeText(num.defaults.line_type) })
+		: t('Not set');
+	const publicRow = name =>
+		name === 'line_type'
+			? choiceRow(name, lineTypeOptions(num.values[name], inheritedType))
+			: row(name);
 	const names = Object.keys(LABELS).filter(name => isAllowedAt(name, number));
 	const privateHeading = me.ocn
 		? t('Only for you, the subscriber and the authority')
 		: t('Only for its carrier, the subscriber and the authority');
+	const noteHeading = me.ocn
+		? t('Only for you and the authority')
+		: t('Only for its carrier and the authority');
+	const privateRows = () => html`<h2>${privateHeading}</h2>
+		${names.filter(name => !isPublic(name) && name !== 'note').map(row)}
+		<h2>${noteHeading}</h2>${row('note')}`;
 	return html`<h2>${t('Public')}</h2>
-		${names.filter(isPublic).map(row)}
-		${num.values.inherit && inheritRow()}
+		${names.filter(isPublic).map(publicRow)}
+		${num.values.inherit && choiceRow('inherit', Object.entries(INHERIT_CHOICES))}
 		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}
-		${!isBlock(number) && [html`<h2>${privateHeading}</h2>`, names.filter(name => !isPublic(name)).map(row)]}`;
+		${!isBlock(number) && privateRows()}`;
 }
 
 // Enter moves to the Save button, and Ctrl Enter presses it.
