@@ -41,7 +41,10 @@ export const lineTypeText = type => LINE_TYPES[type] ?? type;
 // The options of a line type. `empty` says what applies without one.
 export const lineTypeOptions = (current, empty) => [
 	['', empty],
-	...[...new Set([...Object.keys(LINE_TYPES), current || 'other'])].map(type => [type, lineTypeText(type)]),
+	...[...new Set([...Object.keys(LINE_TYPES), current || 'other'])].map(type => [
+		type,
+		lineTypeText(type),
+	]),
 ];
 
 export const isPublic = name => registry.fields[name].public;

@@ -41,7 +41,14 @@ async function readEntry({ route_prefix: prefix, ocn }) {
 
 const valueFields = entry =>
 	Object.entries(HINTS).map(([name, hint]) =>
-		field({ label: LABELS[name], name, hint, value: entry[name], spellcheck: 'false', options: name === 'line_type' ? lineTypeOptions(entry[name], t('Not set')) : undefined }),
+		field({
+			label: LABELS[name],
+			name,
+			hint,
+			value: entry[name],
+			spellcheck: 'false',
+			options: name === 'line_type' ? lineTypeOptions(entry[name], t('Not set')) : undefined,
+		}),
 	);
 
 // Only the fields that were edited are sent, so a colleague's change of another one stays.

@@ -9,6 +9,7 @@ import {
 	FORM_LABELS,
 	INHERIT_CHOICES,
 	LABELS,
+	LINE_TYPES,
 	isAllowedAt,
 	isPublic,
 	lineTypeOptions,
@@ -77,7 +78,8 @@ function emptyFieldHint(num, name) {
 	const entry = num.from_entry?.[sourceField(name)];
 	if (!num.defaults[name]) return HINTS[name] ?? '';
 	// A look-up falls back to the carrier's line type, which is no property.
-	if (num.from_carrier?.includes(name) || !(name in num.properties)) return t('The carrier’s default');
+	if (num.from_carrier?.includes(name) || !(name in num.properties))
+		return t('The carrier’s default');
 	if (entry) return t('From the entry {prefix}', { prefix: spell(entry) });
 	if (!num.extension_of) return t('From the routing table');
 	return ['route', 'lrn'].includes(sourceField(name))
@@ -127,7 +129,7 @@ function valueFields(num, { source, note, set }) {
 	</div>`;
 	const inheritedType = num.defaults.line_type
 		? t('Inherited: {value}', { value: lineTypeText(num.defaults.line_type) })
-		: t('Not set');
+		: t('Not set here');
 	const publicRow = name =>
 		name === 'line_type'
 			? choiceRow(name, lineTypeOptions(num.values[name], inheritedType))
@@ -246,7 +248,8 @@ function curl(num, changed) {
 function preview(num, changed, isOpen) {
 	const names = Object.keys(changed);
 	const fallback = name => (isPublic(name) ? t('the inherited value, if any') : t('(empty)'));
-	const shown = (name, value) => (name === 'inherit' ? INHERIT_CHOICES[value] : textOf(value));
+	const choices = { inherit: INHERIT_CHOICES, line_type: LINE_TYPES };
+	const shown = (name, value) => choices[name]?.[value] ?? textOf(value);
 	const cut = changed.cnam?.length > 15 && changed.cnam.slice(0, 15);
 	const item = name => html`<li><span>${FORM_LABELS[name]}</span>
 		<del><bdi>${shown(name, num.values[name] || num.defaults[name] || t('(empty)'))}</bdi></del> →
