@@ -161,8 +161,10 @@ function about(num, isOurs, history) {
 	if (!carrier && isBlock(number))
 		return html`${t('This prefix is in no carrier’s block.')} ${listLink(number)}`;
 	if (!carrier) return t('No carrier holds this number.');
+	const portDay = num.last_ported && day(num.last_ported);
+	const lastPort = portDay && t('Last ported on {day}.', { day: portDay });
 	if (!isOurs)
-		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })}
+		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })} ${lastPort}
 			<a hidden=${!isPortable(num)} href=${`#/ports?view=new&n=${number}`}>${t('Port it in')}</a>`;
 	const move = history.find(one => isMove(one) && one.to === carrier.ocn);
 	const values = { carrier: who(carrier.ocn), day: move && day(move.time) };
@@ -170,12 +172,11 @@ function about(num, isOurs, history) {
 	const theirs = move
 		? t('Held by {carrier} since {day}.', values)
 		: t('Held by {carrier}.', values);
-	const lastPort = num.last_ported && day(num.last_ported);
-	const isPortTold = move?.type === 'ported' && lastPort === values.day;
+	const isPortTold = move?.type === 'ported' && portDay === values.day;
 	return [
 		me.ocn === carrier.ocn ? yours : theirs,
 		move?.type === 'ported' && t('Ported in from {carrier}.', { carrier: who(move.from) }),
-		lastPort && !isPortTold && t('Last ported on {day}.', { day: lastPort }),
+		!isPortTold && lastPort,
 		parent && t('In the block {block}.', { block: numberLink(parent) }),
 		num.ported &&
 			allocation?.carrier &&

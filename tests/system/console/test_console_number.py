@@ -22,12 +22,13 @@ class NumberPage(ConsoleTest):
     def reload(self):
         self.page.go(f"{self.registrar.url}/{self.page.run('location.hash')}")
 
-    def test_another_carrier_sees_the_day_of_the_last_port(self):
+    def test_every_carrier_sees_the_day_of_the_last_port(self):
         self.registrar.ctl("import", "--take-over", self.file(
             "port.csv", "number,ocn,since\n+12015550177,5678,2019-05-01\n"))
-        page = self.sign_in("1510", "numbers/+12015550177")
-        page.sees("Last ported on")
-        self.assertRegex(page.text(), "Last ported on .*2019")
+        for ocn in "1510", "5678":
+            page = self.sign_in(ocn, "numbers/+12015550177")
+            page.sees("History")
+            self.assertRegex(page.text(), "Last ported on .*2019")
 
     def test_position_cannot_be_published(self):
         for name in name_of("12015550110"), name_of("1201555*"):
