@@ -12,7 +12,7 @@ import { pagedTable } from '../ui/paged-table.js';
 // The values that the form has
 const HINTS = {
 	route: t('Example: {route}', { route: 'sip:{number}@gw.example' }),
-	backup_route: t('Tried if the route above fails'),
+	backup_route: t('Tried if this entry’s own route fails'),
 	lrn: t('With + and country code'),
 	cnam: t('Telephones show 15 letters'),
 	otc: t('OTC, if another one'),
