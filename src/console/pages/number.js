@@ -11,7 +11,8 @@ import {
 	lineTypeText,
 	ownValues,
 	readPoint,
-	textOf, sourceField
+	textOf,
+	sourceField,
 } from '../model/fields.js';
 import {
 	digitsOf,

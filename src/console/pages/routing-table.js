@@ -3,7 +3,13 @@ import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { $, addressOf, ask, field, html, onClick, submitting, whenShown } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { LABELS, fieldValue, lineTypeOptions, patchKeepingBackups, textOf } from '../model/fields.js';
+import {
+	LABELS,
+	fieldValue,
+	lineTypeOptions,
+	patchKeepingBackups,
+	textOf,
+} from '../model/fields.js';
 import { parsePrefix, prefixOf, spell, tel } from '../model/number-format.js';
 import { me } from '../model/session.js';
 import { paragraphs, report, state, who } from '../ui/components.js';
@@ -27,7 +33,11 @@ const write = (entry, changed, query) =>
 	api.change(
 		'PATCH',
 		'numbers',
-		{ numbers: [entry.route_prefix], carrier: entry.ocn, set: patchKeepingBackups(changed, entry) },
+		{
+			numbers: [entry.route_prefix],
+			carrier: entry.ocn,
+			set: patchKeepingBackups(changed, entry),
+		},
 		{ query },
 	);
 
@@ -137,7 +147,9 @@ function cellsOf(entry) {
 		entry.route && html`<div>${entry.route}</div>`,
 		entry.backup_route && other('backup_route'),
 	].filter(Boolean);
-	const others = valueNames(entry).filter(name => !['route', 'backup_route', 'lrn'].includes(name));
+	const others = valueNames(entry).filter(
+		name => !['route', 'backup_route', 'lrn'].includes(name),
+	);
 	return [
 		tel(entry.route_prefix),
 		routes.length > 0 && html`<div class="entry-value">${routes}</div>`,

@@ -176,7 +176,8 @@ export function editor(num, notes, onPoint) {
 		if (name in changed)
 			return html`<button type="button" class="plain"
 				@click=${() => set(name, num.values[name]).focus()}>${t('Undo')}</button>`;
-		if (name === 'backup_route' && losesBackup()) return t('With its own route, it inherits no backup');
+		if (name === 'backup_route' && losesBackup())
+			return t('With its own route, it inherits no backup');
 		return num.values[name] ? (notes[name] ?? '') : emptyFieldHint(num, name);
 	}
 
