@@ -82,6 +82,11 @@ class StaleFiles(Story):
         self.sync("ports", RIGHT)
         self.expect_healed()
 
+    def test_the_files_may_have_dates(self):
+        for rows in "1001,C,,,2019-01-01 1002,B", "1001,B,,D201,2020-01-01 1002,B":
+            self.sync("ports", rows, columns="route,lrn,since")
+        self.expect_healed()
+
     def test_the_row_applies_after_the_undo(self):
         self.sync("ports", STALE)
         self.sync("ports", RIGHT.replace("D201", "D202"))
