@@ -168,12 +168,14 @@ function about(num, isOurs, history) {
 		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })} ${lastPort}
 			<a hidden=${!isPortable(num)} href=${`#/ports?view=new&n=${number}`}>${t('Port it in')}</a>`;
 	const move = history.find(one => isMove(one) && one.to === carrier.ocn);
-	const values = { carrier: who(carrier.ocn), day: move && day(move.time) };
+	// a port without an order was imported, and may be older than its event
+	const since = (move?.type === 'ported' && !move.port && portDay) || (move && day(move.time));
+	const values = { carrier: who(carrier.ocn), day: since };
 	const yours = move ? t('Yours since {day}.', values) : t('Yours.');
 	const theirs = move
 		? t('Held by {carrier} since {day}.', values)
 		: t('Held by {carrier}.', values);
-	const isPortTold = move?.type === 'ported' && portDay === values.day;
+	const isPortTold = move?.type === 'ported' && portDay === since;
 	return [
 		me.ocn === carrier.ocn ? yours : theirs,
 		move?.type === 'ported' && t('Ported in from {carrier}.', { carrier: who(move.from) }),

@@ -25,10 +25,10 @@ class NumberPage(ConsoleTest):
     def test_every_carrier_sees_the_day_of_the_last_port(self):
         self.registrar.ctl("import", "--take-over", self.file(
             "port.csv", "number,ocn,since\n+12015550177,5678,2019-05-01\n"))
-        for ocn in "1510", "5678":
+        for ocn, words in ("1510", "Last ported on"), ("5678", "Yours since"):
             page = self.sign_in(ocn, "numbers/+12015550177")
             page.sees("History")
-            self.assertRegex(page.text(), "Last ported on .*2019")
+            self.assertRegex(page.text(), f"{words} [^.]*2019")
 
     def test_position_cannot_be_published(self):
         for name in name_of("12015550110"), name_of("1201555*"):
