@@ -111,6 +111,7 @@ class CutOff(unittest.TestCase):
             for refusal in refusals:
                 self.assertIn("has done nothing", refusal.result().stderr)
         self.assertEqual(self.route(), "sip:main@a.example")
+        self.assertIn(",assigned,1510,", self.stale.ctl("show", "--list", "-", input=NUMBER).stdout)
         self.stale.ctl("backup", pathlib.Path(fixture.scratch(), "backup"))
 
     def test_a_carrier_can_wait_for_current_data(self):
