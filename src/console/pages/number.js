@@ -68,7 +68,7 @@ export async function numberPage(query, number) {
 			${STATUS_WORDS[num.status] && state('used', STATUS_WORDS[num.status])}
 			${num.locks?.port && state('locked', t('Locked'))}
 			${num.frozen && state('locked', t('Frozen'))}
-			<span class="right">${isOurs && actions(num)}</span>
+			<span class="right">${isOurs ? actions(num) : portInButton(num)}</span>
 		</div>
 		<p class="lead">${about(num, isOurs, history)} ${lookupFacts(num, isOurs)}</p>
 		${orders.flat().map(orderNotice)}${use}
@@ -165,8 +165,7 @@ function about(num, isOurs, history) {
 	const portDay = num.last_ported && day(num.last_ported);
 	const lastPort = portDay && t('Last ported on {day}.', { day: portDay });
 	if (!isOurs)
-		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })} ${lastPort}
-			<a hidden=${!isPortable(num)} href=${`#/ports?view=new&n=${number}`}>${t('Port it in')}</a>`;
+		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })} ${lastPort}`;
 	const move = history.find(one => isMove(one) && one.to === carrier.ocn);
 	// a port without an order was imported, and may be older than its event
 	const since = (move?.type === 'ported' && !move.port && portDay) || (move && day(move.time));
@@ -231,6 +230,11 @@ function navigation(number) {
 // ---- the buttons beside the number
 
 const patch = (number, values) => api.change('PATCH', `numbers/${number}`, values);
+
+const portInButton = num =>
+	num.carrier &&
+	isPortable(num) &&
+	html`<a class="button" href=${`#/ports?view=new&n=${num.number}`}>${t('Port it in')}</a>`;
 
 function actions(num) {
 	const { number, frozen, locks = {} } = num;

@@ -103,30 +103,37 @@ function valueFields(num, { source, note, set }) {
 
 	const chooser = html`<label class="file button">${t('Choose a file')}
 		<input type="file" accept=${CERTIFICATE_FILES} @change=${onFile}></label>`;
-	const row = name => html`<div class="value">
-		<label for=${'v' + name}>${LABELS[name]}</label>
-		<div>
-			<input id=${'v' + name} name=${name} value=${textOf(num.values[name])} dir="auto"
+	const labeled = (name, control) => html`<div class="value">
+		<label for=${'v' + name}>${FORM_LABELS[name]}</label>
+		<div>${control}<p class="wrong" id=${'e' + name}></p></div>
+		<span class="source" id=${'s' + name}>${source(name)}</span>
+	</div>`;
+	const row = name =>
+		labeled(
+			name,
+			html`<input id=${'v' + name} name=${name} value=${textOf(num.values[name])} dir="auto"
 				placeholder=${textOf(num.defaults[name] ?? '') || null} autocomplete="off" spellcheck="false"
 				aria-describedby=${`s${name} e${name}`}
 				@input=${({ target }) => note(name, target.value.trim())}>
-			${name === 'certificate' && chooser}
-			<p class="wrong" id=${'e' + name}></p>
-		</div>
-		<span class="source" id=${'s' + name}>${source(name)}</span>
-	</div>`;
+			${name === 'certificate' && chooser}`,
+		);
 	const option = (name, [value, text]) =>
 		new Option(text, value, value === num.values[name], value === num.values[name]);
-	const choiceRow = (name, options) => html`<div class="value">
-		<label for=${'v' + name}>${FORM_LABELS[name]}</label>
-		<div>
-			<select id=${'v' + name} name=${name} aria-describedby=${`s${name} e${name}`}
+	const choiceRow = (name, options) =>
+		labeled(
+			name,
+			html`<select id=${'v' + name} name=${name} aria-describedby=${`s${name} e${name}`}
 				@change=${({ target }) => note(name, target.value)}>
-				${options.map(one => option(name, one))}</select>
-			<p class="wrong" id=${'e' + name}></p>
-		</div>
-		<span class="source" id=${'s' + name}>${source(name)}</span>
-	</div>`;
+				${options.map(one => option(name, one))}</select>`,
+		);
+	// The value is one line, but it wraps, so that all of it can be read.
+	function longRow(name) {
+		const area = html`<textarea id=${'v' + name} name=${name} rows="3" dir="auto"
+			aria-describedby=${`s${name} e${name}`}
+			@input=${({ target }) => note(name, target.value.replaceAll('\n', ' ').trim())}></textarea>`;
+		area.firstElementChild.append(num.values[name]);
+		return labeled(name, area);
+	}
 	const inheritedType = num.defaults.line_type
 		? t('Inherited: {value}', { value: lineTypeText(num.defaults.line_type) })
 		: t('Not set here');
@@ -143,7 +150,7 @@ function valueFields(num, { source, note, set }) {
 		: t('Only for its carrier and the authority');
 	const privateRows = () => html`<h2>${privateHeading}</h2>
 		${names.filter(name => !isPublic(name) && name !== 'note').map(row)}
-		<h2>${noteHeading}</h2>${row('note')}`;
+		<h2>${noteHeading}</h2>${longRow('note')}`;
 	return html`<h2>${t('Public')}</h2>
 		${names.filter(isPublic).map(publicRow)}
 		${num.values.inherit && choiceRow('inherit', Object.entries(INHERIT_CHOICES))}
@@ -153,7 +160,7 @@ function valueFields(num, { source, note, set }) {
 
 // Enter moves to the Save button, and Ctrl Enter presses it.
 function onKey(event) {
-	if (event.key !== 'Enter' || !event.target.matches('input[name]')) return;
+	if (event.key !== 'Enter' || !event.target.matches('input[name], textarea')) return;
 	event.preventDefault();
 	const button = $('.bar .main', event.currentTarget);
 	if (event.ctrlKey || event.metaKey) button?.click();

@@ -66,6 +66,12 @@ class SoleCarrier(SheetTest):
         page.press("List its numbers")
         self.lists(11)
 
+    def test_history_tells_a_backup_from_its_route(self):
+        self.registrar.ctl("set", "+12015553*", "backup_route=sip:{number}@spare.example")
+        page = self.sign_in("authority", "numbers/+12015553*")
+        page.sees("Backup route: (empty)")
+        self.assertNotIn("Changed: Route", page.text())
+
     def test_ocn_is_not_repeated_as_a_name(self):
         page = self.sign_in("authority")
         for address in ("numbers/+12015550123", "carriers", "carriers?ocn=LOCAL",
