@@ -5,6 +5,7 @@ import datetime
 import io
 import json
 import os
+import time
 import unittest
 
 from fixtures import api, fixture
@@ -83,6 +84,12 @@ class LastPort(Registry):
                          ("2019-05-01", None))
         self.load("number,ocn\n+12015550110,9031\n", "--take-over")
         self.assertIsNone(self.last("+12015550110"))
+
+    def test_a_row_of_today_dates_its_port_too(self):
+        """These are the ports that a fraud check is about."""
+        today = time.strftime("%F", time.gmtime())
+        self.load(f"number,ocn,since\n+12015550112,5678,{today}\n", "--take-over")
+        self.assertGreaterEqual(self.last("+12015550112") or "", today)
 
     def test_a_sync_dates_a_port_likewise(self):
         self.load("number,ocn,since\n+12015550115,5678,2020-02-29\n", "--sync", "ports")
