@@ -36,6 +36,18 @@ marks_filled(const struct import *import, const struct row *row)
 	return filled;
 }
 
+const struct row_record *
+marks_find_lone_backup(const struct import *import, const struct row *row)
+{
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->rclass == CLASS_IN && record_is_backup(rr->type, rr->rdata))
+			return (marks_filled(import, row) & ROUTING_ROUTE) == 0 ? &row->records[i] :
+										  NULL;
+	}
+	return NULL;
+}
+
 bool
 marks_are_current(
     const struct import *import, const struct row *row, unsigned marked, bool is_listed)

@@ -19,6 +19,9 @@ unsigned marks_columns(const struct import *import);
 /* The routing values that a row sets. */
 unsigned marks_filled(const struct import *import, const struct row *row);
 
+/* Find a backup that no mark would cover, because its row sets no route. @return it, or NULL. */
+const struct row_record *marks_find_lone_backup(const struct import *import, const struct row *row);
+
 /* Whether a row leaves the marks of a name as they are, given that the name has its values.
  * @param is_listed the name is in the file's list. */
 bool marks_are_current(

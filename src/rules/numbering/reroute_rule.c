@@ -43,7 +43,7 @@ find_difference(const struct lineage *before, const struct lineage *now, struct 
 	    !now->is_pooled && !now->skips_table && lineage_source(now, CATEGORY_LRN) == NULL;
 
 	if (!serve_the_same(before, now, CATEGORY_CALL_ROUTE, arena))
-		return "route";
+		return "route or backup_route";
 	if (!rejoins && !serve_the_same(before, now, CATEGORY_LRN, arena))
 		return "lrn";
 	if (!agree_on_entries(before, now, arena) || !agree_on_entries(now, before, arena))

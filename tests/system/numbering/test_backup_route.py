@@ -260,6 +260,15 @@ class Lists(Registry):
         self.sync(f"{uri('list')},")
         self.expect("list")
 
+    def test_a_list_gives_no_backup_to_a_carriers_route(self):
+        """The next customer's calls would fail over to it too."""
+        self.sync(",")
+        self.pair(ANN)
+        quoted = '"' + record("list", 30).replace('"', '""') + '"'
+        for head, cells in (LIST_HEAD, f",{uri('list')}"), ("number,ocn,naptr", quoted):
+            done = self.send(f"{head}\n{ANN},A,{cells}\n", sync="ports", confirms=True)
+            self.assertEqual((done.errors, self.hosts(ANN)), (["format"], "pbx spare"))
+
     def test_a_row_outside_its_list_changes_no_backup(self):
         self.sync(",")
         self.ctl("port", BOB, "--from", "A", "--to", "B", f"route={uri('pbx')}",
