@@ -43,7 +43,8 @@ struct available_numbers_query {
 	 * any digits. NULL: none. */
 	const char *pattern;
 	/* An OCN, or NULL. If the prefix is in a block of this carrier, find
-	 * the numbers there that are not assigned, aging or ordered. */
+	 * the numbers there that are not assigned, aging or ordered, nor routed by
+	 * an entry at a longer prefix. */
 	const char *holder;
 	struct tn after;  /* `last` of the previous search, or empty */
 	size_t steps_max; /* a step takes about a microsecond; 0: no limit */

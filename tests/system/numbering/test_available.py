@@ -176,6 +176,16 @@ class Blocks(unittest.TestCase):
     def free(self, client, more=""):
         return client.get(f"/v1/available?prefix=+1201555&limit=1{more}")["items"]
 
+    def test_a_part_with_a_route_of_its_own_is_searched_only_on_request(self):
+        """It may be a customer's PBX, whose numbers nobody has assigned."""
+        self.ctl("set", "+1201555*", "+1201555000*", "route=sip:{number}@pbx.example")
+        self.ctl("set", "+1201555001*", "cnam=SHOP")
+        self.assertEqual(self.free(self.holder), ["+12015550010"])
+        self.assertIn("+12015550002", self.ctl("available", "+1201555000").stdout)
+        self.ctl("set", *(f"+1201555{n}*" for n in range(10)), "route=sip:{number}@sbc.example")
+        self.assertIn("give that prefix",
+                      self.ctl("allocate", "+1201555", "--count", "1", expect=1).stderr)
+
     def test_the_only_carrier_is_the_default_of_the_authority_and_readers(self):
         reader = self.client("audit", "--role", "reader")
         for client in self.authority, reader, self.holder:
