@@ -77,7 +77,7 @@ on_greeting(struct connection *unauth)
 	    unauth->type == PEER_GREETING ? greeting_read(&greeting, unauth->body) : ERR_MALFORMED;
 
 	if (status == ERR_MALFORMED) {
-		log_refused(unauth, "it does not greet");
+		log_refused(unauth, "it sent no greeting");
 		close_unauth(unauth);
 		return false;
 	}

@@ -127,7 +127,7 @@ set_text(char *field, const struct option *option, const char *text, struct reas
 	if (len == 0 && option->min > 0)
 		return refuse(option, text, reason);
 	if (len > option->max) {
-		reason_set(reason, "'%s': %zu bytes long, at most %" PRIu64 " are possible",
+		reason_set(reason, "'%s': %zu bytes long, at most %" PRIu64 " are allowed",
 		    option->path, len, option->max);
 		return ERR_BAD_VALUE;
 	}
@@ -186,7 +186,7 @@ add_address(struct net_address *list, size_t *n, const struct option *option, co
 
 	memset(&address, 0, sizeof address);
 	if (*n >= CONF_ADDRESSES_MAX) {
-		reason_set(reason, "'%s': at most %d addresses are possible", option->path,
+		reason_set(reason, "'%s': at most %d addresses are allowed", option->path,
 		    CONF_ADDRESSES_MAX);
 		return ERR_BAD_VALUE;
 	}
@@ -252,8 +252,8 @@ add_network(
     struct network_acl *acl, const struct option *option, const char *text, struct reason *reason)
 {
 	if (acl->n == NETWORK_ACL_MAX) {
-		reason_set(reason, "'%s': at most %d networks are possible", option->path,
-		    NETWORK_ACL_MAX);
+		reason_set(
+		    reason, "'%s': at most %d networks are allowed", option->path, NETWORK_ACL_MAX);
 		return ERR_BAD_VALUE;
 	}
 	if (!network_parse(&acl->networks[acl->n], text))

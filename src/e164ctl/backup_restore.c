@@ -206,7 +206,7 @@ restore_lost(struct restore_job *job)
 	fclose(job->to_check);
 	if (status == OK)
 		printf("%s is a cluster of one now, with the state of %s\n"
-		       "it goes on with slot %" PRIu64 " and serial %" PRIu32 "\n",
+		       "it continues with slot %" PRIu64 " and serial %" PRIu32 "\n",
 		    conf->registrar, newest->path, result.slot, result.serial);
 	free(job->to_check_text);
 	return status;

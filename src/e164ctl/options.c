@@ -275,7 +275,8 @@ tool_expect(const struct tool *tool, size_t min, size_t max, const char *what)
 	if (tool->n_args < min)
 		(void)tool_usage(tool, "expected %s", what);
 	else if (tool->n_args > max)
-		(void)tool_usage(tool, "too many arguments: '%.100s'; one with blanks needs quotes",
+		(void)tool_usage(tool,
+		    "too many arguments: '%.100s'; quote one that contains spaces",
 		    tool->args[max]);
 	return tool->n_args >= min && tool->n_args <= max;
 }

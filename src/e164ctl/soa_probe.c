@@ -57,7 +57,7 @@ soa_probe_secondaries(struct known_serials *out, const struct conf *conf, const 
 			out->n++;
 		else
 			fprintf(stderr,
-			    "warning: secondary %s does not tell its serial: let it fetch the "
+			    "warning: secondary %s does not report its serial: let it fetch the "
 			    "whole zone when it is back\n",
 			    net_address_format(text, sizeof text, one));
 	}

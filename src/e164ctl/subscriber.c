@@ -120,8 +120,9 @@ run_subscriber(const struct tool *tool)
 	const int n_changes = (json_object_size(values) > 0) + tool_flag(tool, "code-for") +
 	    tool_flag(tool, "cancel-code") + tool_flag(tool, "cancel-port");
 	if (code == EXIT_DONE && n_changes > 1)
-		code = tool_usage(
-		    tool, "--code-for, --cancel-code and --cancel-port go with no other change");
+		code = tool_usage(tool,
+		    "--code-for, --cancel-code and --cancel-port cannot be combined with other "
+		    "changes");
 	if (code == EXIT_DONE)
 		code = sign_in(tool, number);
 	if (code == EXIT_DONE && n_changes > 0)

@@ -102,7 +102,7 @@ bootstrap_check_server(
 	if (class.scope == SCOPE_PUBLIC && (class.kind == NAME_OTHER || class.kind == NAME_APEX) &&
 	    owner.bytes[0] != 1) /* one character: w or a digit */
 		return OK;
-	reason_set(reason, "%s: the registry keeps that name for itself", text);
+	reason_set(reason, "%s: the registry reserves that name", text);
 	return ERR_BAD_VALUE;
 }
 

@@ -174,7 +174,7 @@ request_rr_error(const struct request_rr *rr, enum request_section section)
 	if (rdata_is_meta(rr->type) &&
 	    (has_data ||
 		(section == SECTION_UPDATE && rr->type != TYPE_ANY && rr->type != UINT16_MAX)))
-		return "a type that no record has";
+		return "a type that is not a record type";
 	if (rr->ttl != 0 && !is_add)
 		return "a TTL that must be 0";
 	return rr->rdata.len != 0 && !has_data ? "data that must be empty" : NULL;

@@ -180,7 +180,7 @@ roll(struct signing *signing, const struct signing_command *command, uint32_t no
 	if (signing->n_keys == 2 && (!is_emergency || signing->is_emergency))
 		return "a rollover is under way: 'e164ctl dnssec status' says when it ends";
 	if (signing->n_keys == 1 && command->key.tag == signing->keys[0].tag)
-		return "by chance the new key has the tag of the old one: give the command again";
+		return "by chance the new key has the tag of the old one: run the command again";
 	if (signing->n_keys == 1)
 		add_key(signing, &command->key, wait_begins(now) + SIGNING_SPREAD);
 	if (is_emergency)
@@ -196,8 +196,8 @@ ds_seen(struct signing *signing, uint32_t now)
 
 	/* The operator may mean the old DS, and the old key must stay. */
 	if (signing->n_keys == 2 && key->ready > signing->clock)
-		return "the parent must not have the new DS yet: 'e164ctl dnssec ds' says from "
-		       "when";
+		return "the parent must not have the new DS yet: 'e164ctl dnssec ds' says when it "
+		       "may";
 	if (key->seen == 0)
 		key->seen = wait_begins(now);
 	return NULL;
@@ -207,7 +207,7 @@ static const char *
 ds_none(struct signing *signing, uint32_t now)
 {
 	if (!signing->is_going_insecure)
-		return "the zone is to stay signed: run 'e164ctl dnssec disable' first";
+		return "DNSSEC is still enabled: run 'e164ctl dnssec disable' first";
 	if (signing->none == 0)
 		signing->none = wait_begins(now);
 	return NULL;
@@ -230,7 +230,7 @@ static const char *
 execute(struct signing *signing, const struct signing_command *command, uint32_t now)
 {
 	static const char leaving[] =
-	    "the zone is leaving DNSSEC: 'e164ctl dnssec enable' cancels that";
+	    "DNSSEC is being disabled: 'e164ctl dnssec enable' cancels that";
 
 	if (signing->n_keys == 0 && command->verb != SIGNING_ENABLE)
 		return "the zone is not signed: 'e164ctl dnssec enable' signs it";

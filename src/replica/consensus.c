@@ -59,8 +59,8 @@ begin_output(struct consensus *consensus, struct reason *reason)
 	consensus->newest_at = output->pull_from;
 	if (output->fault == PAXOS_DIVERGED) {
 		reason_set(reason,
-		    "this registrar's state at slot %llu is wrong: a majority of the cluster has "
-		    "another",
+		    "this registrar's state at slot %llu is wrong: it differs from that of a "
+		    "majority of the cluster",
 		    (unsigned long long)consensus->px.state.slot);
 		return ERR_DIVERGED;
 	}

@@ -140,7 +140,7 @@ identity_read(struct identity *out, char *text, size_t len, const char *path, st
 	text[len] = '\0';
 	if (strncmp(text, identity_word, word_len) != 0) {
 		reason_set(reason,
-		    "%s is not a file of e164d: the directory belongs to another program, or the "
+		    "%s is not an e164d file: the directory belongs to another program, or the "
 		    "file is corrupt. In that case, " VITAL_FILE_ADVICE,
 		    path);
 		return ERR_NOT_OURS;

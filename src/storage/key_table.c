@@ -36,8 +36,8 @@ open_secret(const struct key_table *table, const struct dname *name, const struc
     uint8_t secret[KEY_SEALED_MAX])
 {
 	if (key->algorithm == MAC_SHA1 && !table->is_sha1_allowed) {
-		log_unusable(name,
-		    "is a key for hmac-sha1, which the configuration forbids: it is not used");
+		log_unusable(
+		    name, "is an hmac-sha1 key, which the configuration forbids: it is not used");
 		return 0;
 	}
 	if (key->sealed.len <= SEAL_EXTRA ||

@@ -46,7 +46,7 @@ signing_table_load(struct signing_table *table, struct store *store, struct reas
 	if (status == OK)
 		push(table, &signing, 0);
 	else
-		reason_set(reason, "the keys of DNSSEC cannot be read: %s", status_text(status));
+		reason_set(reason, "the DNSSEC keys cannot be read: %s", status_text(status));
 	return status;
 }
 

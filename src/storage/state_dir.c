@@ -267,7 +267,8 @@ state_dir_resume(struct state_dir *out, const char *path, const struct identity 
 		status = remove_others(out, kept, reason);
 	} else {
 		reason_set(reason,
-		    "another command has just made a state in %s: look at its result first", path);
+		    "another command has just created a state in %s: look at its result first",
+		    path);
 		status = ERR_EXISTS;
 	}
 	if (status != OK)
@@ -383,7 +384,7 @@ state_dir_open(
 	}
 	if ((status == ERR_NOT_FOUND || status == ERR_TOO_LONG) && state_dir_is_gone(out)) {
 		reason_set(
-		    reason, "%s is not a state directory: it has no identity file of e164d", path);
+		    reason, "%s is not a state directory: it has no e164d identity file", path);
 		return ERR_NOT_OURS;
 	}
 	if (status != OK)

@@ -94,7 +94,7 @@ signing_in_words(struct arena *arena, struct blob records)
 		    signing.keys[i].seen != 0 ? " (DS seen)" : "");
 	text[0] = (char)snprintf(text + 1, sizeof text - 1, "%s%s%s%s%s%sclock %s", keys[0],
 	    keys[1], signing.is_emergency ? "hurried, " : "",
-	    signing.done != 0 ? "new key has signed all, " : "",
+	    signing.done != 0 ? "new key has signed all names, " : "",
 	    signing.is_going_insecure ? "leaving, " : "", signing.none != 0 ? "no DS, " : "",
 	    time_format(clock, (uint64_t)signing.clock * SIGNING_TICK_S * 1000));
 	const struct record record = { .type = TYPE_TXT,

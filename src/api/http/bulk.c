@@ -43,8 +43,8 @@ http_bulk_claim(struct http_call *call)
 	pthread_mutex_unlock(&server->mutex);
 	return exchange->is_bulk ||
 	    http_refuse(call, 429, ERROR_CODE_BUSY, NULL,
-		"a carrier or reader has one import, whole list or undo by key at a time: wait "
-		"until the other has ended");
+		"a carrier or reader may run only one import, whole list or undo by key at a time: "
+		"wait for the other to finish");
 }
 
 FILE *

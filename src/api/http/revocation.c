@@ -71,7 +71,7 @@ void
 http_refuse_revoked(struct http_call *call)
 {
 	http_refuse(call, 401, ERROR_CODE_BAD_SIGNATURE, NULL,
-	    "the key or the sign-in has ended during the call");
+	    "the key or the session became invalid during the call");
 }
 
 /* Replace the answer, and free what the account's other keys need. */

@@ -187,7 +187,7 @@ http_read_list(struct http_call *call)
 		json_array_append_new(items, described);
 		if (is_good && n_parts > PARTS_MAX)
 			is_good = http_refuse(call, 413, ERROR_CODE_TOO_LARGE, "/text",
-			    "the list covers too many numbers: divide it");
+			    "the list covers too many numbers: split it");
 	}
 	if (is_good)
 		http_reply(call, 200, json_pack("{sO}", "items", items));

@@ -162,22 +162,21 @@ check_disk(const struct health_sample *f, struct reason *text)
 	if (f->status.is_disk_full) {
 		reason_set(text,
 		    "this registrar accepts no changes, because only %" PRIu64
-		    " MiB are free: make space on the disk of its state",
+		    " MiB are free: free up space on its state disk",
 		    f->disk_free >> 20);
 		return HEALTH_CRITICAL;
 	}
 	if (f->measurements.disk_space < wanted) {
 		reason_set(text,
 		    "the next snapshot may not fit, and old changes cannot be deleted without it: "
-		    "free %" PRIu64 " MiB on the disk of the state",
+		    "free %" PRIu64 " MiB on the state disk",
 		    (wanted >> 20) - space_mib + 1);
 		return HEALTH_WARNING;
 	}
 	if (f->measurements.disk_space >= f->disk_bytes / DISK_LOW_DIVISOR ||
 	    space_mib >= DISK_ENOUGH_MIB)
 		return HEALTH_OK;
-	reason_set(text,
-	    "changes stop after %" PRIu64 " MiB more: make space on the disk of the state",
+	reason_set(text, "changes stop after %" PRIu64 " MiB more: free up space on the state disk",
 	    space_mib);
 	return HEALTH_WARNING;
 }
@@ -225,7 +224,7 @@ check_clock(const struct health_sample *f, struct reason *text)
 	if (skew_ms <= PAXOS_SKEW_MS)
 		return HEALTH_OK;
 	reason_set(text,
-	    "this clock is %lld s %s the cluster's: set it, and keep it right with NTP",
+	    "this clock is %lld s %s the cluster's: set it, and keep it synchronized with NTP",
 	    (skew_ms + 500) / 1000, f->status.skew_ms > 0 ? "behind" : "ahead of");
 	return skew_ms < FUDGE_MAX_S * 1000 ? HEALTH_WARNING : HEALTH_CRITICAL;
 }
@@ -376,8 +375,8 @@ check_secondaries(const struct health_sample *f, struct reason *text)
 		    "there%s%.150s",
 		    behind.text, silent.text[0] != '\0' ? "; no answer from " : "", silent.text);
 	else if (silent.text[0] != '\0')
-		reason_set(
-		    text, "no answer from %.300s: see that it runs and has the zone", silent.text);
+		reason_set(text, "no answer from %.300s: check that it is running and has the zone",
+		    silent.text);
 	return text->text[0] != '\0' ? HEALTH_WARNING : HEALTH_OK;
 }
 
@@ -514,8 +513,8 @@ check_backup(const struct health_sample *f, struct reason *text)
 	/* A date in the future would mask missing backups until then. */
 	if (f->backup == BACKUP_UNREADABLE || f->backup_s > now_s + HOUR_S) {
 		reason_set(text,
-		    "the file last-backup of the state cannot be read, or has a wrong date: make a "
-		    "new backup");
+		    "the state file last-backup cannot be read, or has a wrong date: make a new "
+		    "backup");
 		return HEALTH_WARNING;
 	}
 	uint64_t age_s = now_s > f->backup_s ? now_s - f->backup_s : 0;

@@ -317,7 +317,7 @@ return_unsubmitted(struct pin_job *job, enum status status)
 		outcome->rcode = error_code_rcode(outcome->error_code);
 		reason_set(&outcome->reason, "%s",
 		    status == ERR_REFUSED ?
-			"hmac-sha1 is old and needs the setting 'tsig.sha1: yes'" :
+			"hmac-sha1 is deprecated and needs the setting 'tsig.sha1: yes'" :
 			"a key is \"algorithm:secret\", such as hmac-sha256 and base64 of 16 to 64 "
 			"bytes; scope=, until= and user= follow in records of their own");
 	}

@@ -86,7 +86,7 @@ update_reading_admit(struct update_reading *reading)
 	if (!is_subscriber && request->channel != CHANNEL_SIGN_OUT &&
 	    request->actor.role != ROLE_CARRIER && request->actor.role != ROLE_AUTHORITY) {
 		refusal->error_code = ERROR_CODE_NOT_AUTHORIZED;
-		reason_set(&refusal->reason, "this key may change nothing");
+		reason_set(&refusal->reason, "this key may not change anything");
 		return ERR_REFUSED;
 	}
 	/* PINs leave the request here: only the PIN worker sees them */

@@ -46,7 +46,7 @@ make_directory(struct restoring *restoring, struct blob content)
 		return status;
 	if (strcmp(identity.registrar, conf->registrar) != 0) {
 		reason_set(reason,
-		    "registrar '%s' has made the backup, and the configuration says '%s': use the "
+		    "registrar '%s' made the backup, but the configuration says '%s': use the "
 		    "first name in the configuration",
 		    identity.registrar, conf->registrar);
 		return ERR_NOT_OURS;

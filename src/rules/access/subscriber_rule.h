@@ -12,8 +12,8 @@
 #include "rules/validation.h"
 
 #define SUBSCRIBER_RULE_TEXT                                                                       \
-	"a subscriber shows the PIN of one number, and sets a new PIN, a "                         \
-	"port code, lock=port, and contact= below w"
+	"a subscriber gives the PIN of one number, and may set only a new PIN, a port code, "      \
+	"lock=port, and contact= below w"
 
 /* Whether a subscriber may make this change. Any thread may call it.
  * @param number out: the number whose PIN is required. */

@@ -93,18 +93,18 @@ step_error(const struct registrar_table *table, const struct registrar_record *o
 	if (is_other_newcomer(old, now))
 		return "it joined with another key";
 	if (now->state == REGISTRAR_INVITED && now->id <= table->last_id)
-		return "no id of a registrar is used twice";
+		return "a registrar's id cannot be reused";
 	if (old->state == REGISTRAR_REMOVED && table->n == REGISTRARS_MAX)
-		return "the cluster has as many registrars as it can have";
+		return "the cluster has the maximum number of registrars";
 	if (was_voter && !is_voter && voters == 1)
 		return "the last voter cannot be removed";
 	/* or it would fetch a snapshot and then wait forever */
 	if (old->state == REGISTRAR_INVITED && now->state == REGISTRAR_JOINING &&
 	    voters + registrar_count(table, REGISTRAR_JOINING) >= REGISTRAR_VOTERS_MAX)
-		return "the cluster has as many voters as it can have: remove one, or join with "
+		return "the cluster has the maximum number of voters: remove one, or join with "
 		       "--learner";
 	if (!was_voter && is_voter && voters == REGISTRAR_VOTERS_MAX)
-		return "the cluster has as many voters as it can have";
+		return "the cluster has the maximum number of voters";
 	return NULL;
 }
 

@@ -169,7 +169,7 @@ order_command_read(struct order_command *out, struct validation *validation)
 	else if (out->verb == VERB_ORDER && out->has_id)
 		error = "the registry chooses the id of a new order";
 	else if (out->verb > VERB_ORDER && n < request->n_changes)
-		error = "a step of an order has a message of its own";
+		error = "a step of an order needs a message of its own";
 	if (error != NULL)
 		return validation_refuse(validation, 0, ERROR_CODE_INVALID_VALUE, "%s", error);
 	return OK;

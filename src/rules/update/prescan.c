@@ -23,7 +23,7 @@ type_error(uint16_t type)
 	case TYPE_NSEC:
 	case TYPE_NSEC3:
 	case TYPE_NSEC3PARAM:
-		return "signatures and denial are made by the signer alone";
+		return "only the signer creates signatures and denial-of-existence records";
 	case TYPE_DNSKEY:
 	case TYPE_CDS:
 	case TYPE_CDNSKEY:
@@ -43,7 +43,7 @@ check_type(struct validation *validation, size_t at)
 
 	if (rr->type == TYPE_NUMBERING)
 		return validation_refuse_name(validation, at, ERROR_CODE_TYPE_NOT_ALLOWED,
-		    rr->owner, "the registry keeps type %d for itself", TYPE_NUMBERING);
+		    rr->owner, "the registry reserves type %d", TYPE_NUMBERING);
 	if (rr->rclass != CLASS_IN)
 		return OK;
 	if (rr->rdata.len > RDATA_SENT_MAX)
@@ -85,8 +85,8 @@ check_pin(struct validation *validation, size_t at)
 		return OK;
 	if (deletes_all(rr))
 		return OK;
-	return validation_refuse_name(validation, at, ERROR_CODE_PIN_INVALID, rr->owner,
-	    "one TXT string is added, or all are deleted");
+	return validation_refuse_name(
+	    validation, at, ERROR_CODE_PIN_INVALID, rr->owner, "add one TXT string, or delete all");
 }
 
 /* A port code arrives as a hash; its TTL is its lifetime. */
@@ -102,7 +102,7 @@ check_code(struct validation *validation, size_t at)
 	if (deletes_all(rr))
 		return OK;
 	return validation_refuse_name(validation, at, ERROR_CODE_PIN_INVALID, rr->owner,
-	    "one TXT string is added, with a TTL of 1 to %d, or all are deleted", CODE_TTL_MAX);
+	    "add one TXT string with a TTL of 1 to %d, or delete all", CODE_TTL_MAX);
 }
 
 /* An undo is one TXT string; undo_apply reads it. */
@@ -115,7 +115,7 @@ check_undo(struct validation *validation, size_t at)
 	    rr->rdata.len > 1 && rr->rdata.data[0] == rr->rdata.len - 1)
 		return OK;
 	return validation_refuse_name(validation, at, ERROR_CODE_UNDO, rr->owner,
-	    "an undo has a message of its own, and adds TXT \"ACTION_ID\"");
+	    "an undo needs a message of its own, and adds TXT \"ACTION_ID\"");
 }
 
 /* A key arrives with its secret sealed by the handler. */
@@ -133,7 +133,7 @@ check_key(struct validation *validation, size_t at)
 	if (deletes_all(rr))
 		return OK;
 	return validation_refuse_name(validation, at, ERROR_CODE_INVALID_VALUE, rr->owner,
-	    "TXT \"algorithm:secret\" is added, or all are deleted");
+	    "add TXT \"algorithm:secret\", or delete all");
 }
 
 static enum status
@@ -185,7 +185,7 @@ check_name(struct validation *validation, size_t at)
 		if (validation_is_internal(validation))
 			return OK;
 		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
-		    "the registry keeps that name for itself");
+		    "the registry reserves that name");
 	case SCOPE_UPDATE_ONLY:
 		if (name_classify(owner).kind == NAME_PIN)
 			return check_pin(validation, at);

@@ -35,8 +35,8 @@ read_halves(uint8_t *halves, const struct journal_config *config, struct reason 
 	memset(halves, 0, MARK_LEN);
 	if (fd < 0 && errno == ENOENT) {
 		reason_set(reason,
-		    "%s is missing: nothing says how far the journal must reach, so this "
-		    "registrar's state counts as lost",
+		    "%s is missing: the end of the journal is unknown, so this registrar's state "
+		    "counts as lost",
 		    path);
 		return ERR_STATE_LOST;
 	}
@@ -67,8 +67,8 @@ explain(const struct journal_config *config, const enum status found[2], const u
 		return ERR_NOT_OURS;
 	}
 	reason_set(reason,
-	    "both halves of %s are corrupt: nothing says how far the journal must reach, so this "
-	    "registrar's state counts as lost",
+	    "both halves of %s are corrupt: the end of the journal is unknown, so this registrar's "
+	    "state counts as lost",
 	    path);
 	return ERR_STATE_LOST;
 }

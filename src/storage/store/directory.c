@@ -81,7 +81,7 @@ parse_format(unsigned long *out, const char *path, const char *text, struct reas
 	size_t prefix = sizeof format_prefix - 1;
 
 	if (strncmp(text, format_prefix, prefix) != 0) {
-		reason_set(reason, "%s is corrupt, or of another program", path);
+		reason_set(reason, "%s is corrupt, or belongs to another program", path);
 		return ERR_NOT_OURS;
 	}
 	*out = strtoul(text + prefix, &end, 10);

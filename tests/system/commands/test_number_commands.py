@@ -63,7 +63,7 @@ class Commands(unittest.TestCase):
         answer = api.operator(self.registrar).ok(
             "POST", "/v1/parse", {"text": "2 2 2 2 2 2 2 2\n" * 2600})
         self.assertEqual([item["error"] for item in answer["items"]],
-                         ["the list is too long: divide it"])
+                         ["the list is too long: split it"])
 
     def test_pool_knows_its_length(self):
         """It is that of the country, or has to be given; it cannot be removed."""

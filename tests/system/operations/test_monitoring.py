@@ -368,7 +368,7 @@ class Outages(unittest.TestCase):
         fixture.until("little space", is_nearly_full)
         self.assertIn("changes stop after", self.outage(registrar, disk=1))
         fixture.leave_space(disk, 1 << 20)
-        self.assertIn("make space", self.outage(registrar, disk=2))
+        self.assertIn("free up space", self.outage(registrar, disk=2))
         fixture.leave_space(disk, 2 << 30)
         turns(registrar)
 

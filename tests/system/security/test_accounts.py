@@ -84,7 +84,7 @@ class Accounts(unittest.TestCase):
         anybody = api.Client(self.registrar)
         self.assertEqual([item["number"] for item in items(anybody, f"{FIRST} " * 100)], [FIRST] * 100)
         for text in "1\n" * 101, "2 " * 700:
-            self.assertEqual([item["error"] for item in items(anybody, text)], ["the list is too long: divide it"])
+            self.assertEqual([item["error"] for item in items(anybody, text)], ["the list is too long: split it"])
             self.assertGreater(len(items(self.carrier, text)), 1)
         million = "+12015550000..+12016549999"
         self.assertEqual([len(items(client, million)[0]["parts"]) for client in (anybody, self.carrier)], [1, 1000])

@@ -606,7 +606,7 @@ class Lost(Fixture):
         cluster.stop()
         for one in first, second:
             shutil.rmtree(one.state)
-        self.assertIn("'r2' has made the backup", first.ctl(
+        self.assertIn("'r2' made the backup", first.ctl(
             "backup", "restore", backup, "--private-key", self.private_key,
             expect=1).stderr)
         self.assertRegex(self.restore(backup, expect=1).stderr,

@@ -73,7 +73,7 @@ def shorten(count):
 
 LOST = ("lost acknowledged records",)
 BROKEN = ("00000001.seg", "offset")
-AGAIN = ("made again from the journal",)
+AGAIN = ("removed and rebuilt from the journal",)
 
 # what was done -> what must be said; it serves everything if the words are
 # for a log of one that serves

@@ -259,7 +259,7 @@ class Operator:
     def outcome(self):
         if self.remedies:
             return self.remedies[-1]
-        return "repaired" if re.search("corrupt|made again|ignored", self.log()) else "harmless"
+        return "repaired" if re.search("corrupt|removed and rebuilt|ignored", self.log()) else "harmless"
 
 
 class Table:

@@ -74,7 +74,7 @@ static void
 on_progress(void *arg, const char *what)
 {
 	(void)arg;
-	n_made += strcmp(what, "making the image from the store") == 0;
+	n_made += strcmp(what, "building the image from the store") == 0;
 	n_read += strcmp(what, "checking the store") == 0;
 }
 

@@ -347,7 +347,7 @@ update__beside_cname_in_import__refused(void **state)
 	assert_int_equal(fixture_send(fixture), REFUSED);
 	assert_int_equal(fixture->out.error_code, ERROR_CODE_CNAME_CONFLICT);
 	assert_string_equal(fixture->out.reason.text,
-	    "alias.e164.example.: a CNAME cannot stand beside other records");
+	    "alias.e164.example.: a CNAME cannot coexist with other records");
 	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "import"));
 	fixture_add(fixture, "ns1", TYPE_CNAME, fixture_name(fixture, "alias"));
 	assert_int_equal(fixture_send(fixture), REFUSED);

@@ -143,7 +143,7 @@ csv_read__bad_lines__said_and_passed(void **state)
 	    "9:10! 'sip:a!b': route: a route cannot contain '!'\n"
 	    "10:10! 'sip:a\\2': route: the placeholders are {number} or \\1, {digits}, and "
 	    "{last1} to {last12}\n"
-	    "11:10! 'sip:a b': route: the URI has a blank or a character that is not ASCII: "
+	    "11:10! 'sip:a b': route: the URI has a space or a character that is not ASCII: "
 	    "write a host name in Punycode (xn--)\n"
 	    "12:10! 'sip:a...': route: this column takes no line break or other control character\n"
 	    "13:17! expected a separator or the end of the line after the closing quote\n"
@@ -314,7 +314,7 @@ csv_read__digits__fit_the_range(void **state)
 	    "+2125930001,+2125930005,A,\n",
 	    "2: digits 5-7 *.9.0.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "2: digits 5-7 *.1.9.9.9. 300 TXT \"ocn=A\"\n"
-	    "3:17! digits: 'block_first' and 'block_last' have another length, 5\n"
+	    "3:17! digits: 'block_first' and 'block_last' have a different length, 5\n"
 	    "4:17! '16': digits: expected a length with the country code, such as 11 or 10-13\n"
 	    "5:1! '+2125930001..+2125930005': the numbers have too few digits: check their country "
 	    "code, or give their length "
