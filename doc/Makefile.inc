@@ -56,5 +56,5 @@ doc/man/e164d.conf.5: doc/man/e164d.conf.5.in $(GENERATE)
 	$(generate)
 
 # Sample data, each file loaded by tests/system/imports/test_samples.py
-EXTRA_DIST += zones/README.md zones/numbers.csv zones/2015926696.csv \
-	zones/2015926696.zone zones/plan.zone
+EXTRA_DIST += zones/README.md zones/numbers.csv zones/2015550142.csv \
+	zones/2015550142.zone zones/plan.zone

@@ -245,8 +245,8 @@ add_record(struct value_sink *sink, json_t *json)
 	if (form == FORM_COORDINATES) {
 		if (json_unpack(json, "[FF!]", &north, &east) != 0)
 			return fail_type(sink,
-			    "expected latitude and longitude in degrees, such as [40.8615, "
-			    "-73.9882]");
+			    "expected latitude and longitude in degrees, such as [40.6892, "
+			    "-74.0445]");
 		return emit(sink, CLASS_IN, TYPE_LOC, &w, loc_from_degrees(&w, north, east));
 	}
 	if (text == NULL)

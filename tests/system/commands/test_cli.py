@@ -108,21 +108,21 @@ class Verbs(unittest.TestCase):
         path = write(self.directory, "one.csv", numbers.CSV_HEADER +
                      numbers.csv_row(NUMBER, "1510", f"sip:+{NUMBER}@a.example",
                                      "+12012000000", "ALICE", "1510",
-                                     "Columbia University", "10027"))
+                                     "Example University", "10027"))
         self.ctl("import", path)
         shown = self.ctl("show", NUMBER).stdout
         for text in ("1510", "ALICE", f"sip:+{NUMBER}@a.example",
                      "+12012000000"):
             self.assertIn(text, shown)
         out = self.registrar.export("csv", os.path.join(self.directory, "x"))
-        self.assertIn("Columbia University", open(out).read())
+        self.assertIn("Example University", open(out).read())
         # a second time changes nothing
         serial = self.registrar.status()["serial"]
         self.ctl("import", path)
         self.assertEqual(self.registrar.status()["serial"], serial)
         # whois data is not public
         zone = self.registrar.export("zone", os.path.join(self.directory, "z"))
-        self.assertNotIn("Columbia", open(zone).read())
+        self.assertNotIn("Example University", open(zone).read())
 
     def test_show_says_what_a_thing_is(self):
         path = write(self.directory, "block.csv", numbers.CSV_HEADER +
@@ -208,13 +208,13 @@ class Verbs(unittest.TestCase):
 
     def test_show_of_everything(self):
         """`show` prints a number with every attribute, a carrier, a pool and a host."""
-        zone = os.path.join(fixture.Options.top, "zones", "2015926696.zone")
+        zone = os.path.join(fixture.Options.top, "zones", "2015550142.zone")
         self.ctl("import", zone)
         self.ctl("pool", "open", "12015")
         self.ctl("pool", "open", "1201592")  # test_pools closes it
-        shown = self.ctl("show", "12015926696").stdout
+        shown = self.ctl("show", "12015550142").stdout
         for text in (r"Example Telephone Company \(1510\)", "Not public",
-                     "Subscriber +Columbia University", r"Pool +\+12015"):
+                     "Subscriber +Example University", r"Pool +\+12015"):
             self.assertRegex(shown, text)
         self.assertIn("name=Example", self.ctl("show", "1510._ocn").stdout)
         letters = write(self.directory, "letters.zone", "$TTL 300\n"

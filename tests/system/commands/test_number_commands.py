@@ -128,14 +128,14 @@ class Commands(unittest.TestCase):
         pem = certificate_fixture.make("1510")
         (self.dir / "pem").write_text(pem)
         self.by("1510", f"allocate {number} route=sip:{{last4}}@a.example cnam=A x-site=1 "
-                "location=Leonia contact=a@a.example contact=b@a.example coordinates=40.5,-73.5",
+                "location=Anytown contact=a@a.example contact=b@a.example coordinates=40.5,-73.5",
                 f"naptr={MAIL}", f"certificate=@{self.dir}/pem", "--ttl", "60")
         shown = self.shown(number)
         self.assertEqual(shown["properties"], {
             "route": "sip:{last4}@a.example", "cnam": "A", "x-site": "1", "naptr": [MAIL],
             "certificate": pem})
         self.assertEqual(shown["subscriber"], {
-            "location": "Leonia", "contact": ["a@a.example", "b@a.example"],
+            "location": "Anytown", "contact": ["a@a.example", "b@a.example"],
             "coordinates": [40.5, -73.5]})
         self.by("1510", f"unset {number} pin", *shown["properties"], *shown["subscriber"])
         shown = self.shown(number)
@@ -166,7 +166,7 @@ class Commands(unittest.TestCase):
 
     def test_a_number_in_a_block(self):
         block, number = "12025950*", "12025950001"
-        self.by("1510", f"allocate {block} route=sip:a@a.example cnam=BLOCK locality=Leonia")
+        self.by("1510", f"allocate {block} route=sip:a@a.example cnam=BLOCK locality=Anytown")
         self.by("1510", f"set {number} cnam=OWN")
         self.assertIn("an inherited cnam", self.by("1510", f"unset {number} cnam").stderr)
         self.assertIn("belongs to its block again", self.by("1510", f"release {number}").stdout)

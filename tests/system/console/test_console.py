@@ -146,7 +146,7 @@ class Screens(ConsoleTest):
         page.fill(contact="alice@example.com")
         page.press("Change contact")
         self.screen("my-number-open", "First Telephone serves this number",
-                    "Columbia University", "alice@example.com")
+                    "Example University", "alice@example.com")
         page.press("Change PIN")
         page.fill(pin="7711882993", twice="7711882993")
         page.press("Change PIN", "Get a code")
@@ -267,7 +267,7 @@ class Screens(ConsoleTest):
 
     def test_number_is_changed(self):
         page = self.sign_in("1510", "numbers/+12015550123")
-        page.fill(cnam="CAFÉ CHEN", coordinates="40.8615, -73.9882")
+        page.fill(cnam="CAFÉ CHEN", coordinates="40.6892, -74.0445")
         page.press("Save 2 changes")
         page.has_focus("[name=cnam][aria-invalid=true]")
         self.screen("number-refused")
@@ -449,7 +449,7 @@ class Screens(ConsoleTest):
         self.screen("import-refused", "Line 7:", "Line 8:")
         page.press("Changed 2")
         self.screen("import", "New 1", "Held by others 1", "1 number is unchanged",
-                    "Columbia University → Jo")
+                    "Example University → Jo")
         self.assertNotIn("ocn=", self.answer("12015563000"))
         page.press("Import 3 numbers")
         page.sees("3 numbers imported")
@@ -615,7 +615,7 @@ class Screens(ConsoleTest):
         page.press("Save 2 changes")
         page.sees("(empty) → Novák")
         # tiles come from the named server only
-        page.fill(coordinates="40.8615, -73.9882")
+        page.fill(coordinates="40.6892, -74.0445")
         page.until("a tile", "!!document.querySelector("
                    f"""'.map img[src^="{tiles}/"]')""")
         self.assertIn("other.example", page.run(f"""new Promise(done => {{

@@ -5,7 +5,7 @@ from fixtures.console_fixture import ConsoleTest
 
 SHEET = """number,route,assignee
 +1201555*,sip:{number}@sbc.example,
-+12015550000..+12015552499,,Columbia University
++12015550000..+12015552499,,Example University
 +12015553*,sip:{number}@pbx.example,
 +1201556000*,sip:{number}@sbc.example,
 +12015560000..+12015560009,,Hotel

@@ -42,7 +42,7 @@ class Shell(ProxyFixture, ConsoleTest):
 
     def test_signing_out_clears_the_other_tabs(self):
         page = self.sign_in("1510")
-        page.sees("Columbia University")
+        page.sees("Example University")
         first = page.session
         tab = page.call("Target.createTarget", url=f"{self.registrar.url}/")
         page.session = page.call("Target.attachToTarget", flatten=True,
@@ -55,11 +55,11 @@ class Shell(ProxyFixture, ConsoleTest):
             page.session = first
             page.call("Target.closeTarget", **tab)
         page.sees("Sign in")
-        self.assertNotIn("Columbia University", page.text())
+        self.assertNotIn("Example University", page.text())
 
     def test_a_sign_out_that_fails_says_so(self):
         page = self.sign_in("1510")
-        page.sees("Columbia University")
+        page.sees("Example University")
         page.run("""(real => window.fetch = async (url, how) => {
             if (how?.method !== 'DELETE') return real(url, how);
             if (window.arrives) await real(url, how);
@@ -70,7 +70,7 @@ class Shell(ProxyFixture, ConsoleTest):
         page.run("window.arrives = true")
         page.press("Close", "Sign out")
         page.sees("could not confirm")
-        self.assertNotIn("Columbia University", page.text())
+        self.assertNotIn("Example University", page.text())
         page.press("Close")
         page.sees("Sign in")
 

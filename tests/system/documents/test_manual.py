@@ -145,7 +145,7 @@ class Examples(unittest.TestCase):
         os.rename(self.registrar.config, os.path.join(self.directory,
                                                       "r1.yaml"))
         self.registrar.config = os.path.join(self.directory, "r1.yaml")
-        for name in ("numbers.csv", "2015926696.zone"):
+        for name in ("numbers.csv", "2015550142.zone"):
             with open(os.path.join(fixture.Options.top, "zones", name)) as given:
                 self.write(name, given.read())
         os.rename(cluster_fixture.registrar("r2").config,
@@ -211,7 +211,7 @@ class Examples(unittest.TestCase):
         self.run_line("e164ctl --config r1.yaml wait")
         self.registrar.child = self.children[0]
         self.registrar.hurry_hasher()
-        self.run_line("e164ctl --config r1.yaml import 2015926696.zone")
+        self.run_line("e164ctl --config r1.yaml import 2015550142.zone")
         for line in lines:
             with self.subTest(line):
                 self.run_line(line)

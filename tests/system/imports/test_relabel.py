@@ -15,7 +15,7 @@ class Relabel(lists.Lists):
     def test_a_number_keeps_all_that_it_has(self):
         self.port("1000", "C", "A")
         self.a.ok("PATCH", f"/v1/numbers/+{self.prefix}1000", {
-            "properties": {"route": route("ann"), "cnam": "ANN"}, "subscriber": {"zip": "07605"},
+            "properties": {"route": route("ann"), "cnam": "ANN"}, "subscriber": {"zip": "00476"},
             "pin": "tulip-4938"})
         self.boss.ok("PATCH", f"/v1/numbers/+{self.prefix}1000", {"locks": {"port": True}})
         before = self.show("1000")

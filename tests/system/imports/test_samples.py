@@ -8,8 +8,8 @@ from fixtures import fixture
 from fixtures.numbers_fixture import rows_of
 
 SAMPLES = os.path.join(fixture.Options.top, "zones")
-PROTOTYPE = "12015926696"
-CERTIFICATE = "https://certs.example.net/12015926696.pem"
+NUMBER = "12015550142"
+CERTIFICATE = "https://certs.example.net/12015550142.pem"
 
 
 def owner(number):
@@ -59,8 +59,8 @@ class Samples(unittest.TestCase):
 
     def test_every_file_has_a_test(self):
         self.assertEqual(set(os.listdir(SAMPLES)),
-                         {"README.md", "numbers.csv", "2015926696.csv",
-                          "2015926696.zone", "plan.zone"})
+                         {"README.md", "numbers.csv", "2015550142.csv",
+                          "2015550142.zone", "plan.zone"})
 
     def test_numbers_csv(self):
         self.registrar.ctl("import", sample("numbers.csv"))
@@ -75,32 +75,32 @@ class Samples(unittest.TestCase):
         self.goes_round("csv")
         self.goes_round("zone")
 
-    def prototype_is_there(self):
-        texts = self.dig(owner(PROTOTYPE), "TXT")
-        for text in ("ocn=1510", "cnam=Henning Schulzrinne", "otc=1234"):
+    def number_is_there(self):
+        texts = self.dig(owner(NUMBER), "TXT")
+        for text in ("ocn=1510", "cnam=Alexandra Example", "otc=1234"):
             self.assertIn(f'"{text}"', texts)
         self.assertEqual(
-            self.dig(owner(PROTOTYPE), "NAPTR"),
+            self.dig(owner(NUMBER), "NAPTR"),
             ['100 10 "u" "E2U+sip" '
-             '"!^.*$!sip:+12015926696@sip.columbia.example!" .'])
-        shown = self.registrar.show("+" + PROTOTYPE)["subscriber"].values()
-        for text in ("Columbia University", "07605", "Leonia, NJ 07605, USA"):
+             '"!^.*$!sip:+12015550142@sip.university.example!" .'])
+        shown = self.registrar.show("+" + NUMBER)["subscriber"].values()
+        for text in ("Example University", "00476", "Anytown, NJ 00476, USA"):
             self.assertIn(text, shown)
             self.assertNotIn(text, " ".join(texts))
 
-    def test_prototype_csv(self):
-        done = self.registrar.ctl("import", sample("2015926696.csv"))
+    def test_one_number_csv(self):
+        done = self.registrar.ctl("import", sample("2015550142.csv"))
         self.assertIn("telephones show 15 characters", done.stderr)
-        self.prototype_is_there()
+        self.number_is_there()
         exported = self.registrar.export("csv", self.path("out.csv"))
-        self.assertEqual(rows_of(exported), rows_of(sample("2015926696.csv")))
+        self.assertEqual(rows_of(exported), rows_of(sample("2015550142.csv")))
 
-    def test_prototype_zone(self):
-        self.registrar.ctl("import", sample("2015926696.zone"))
-        self.prototype_is_there()
-        self.assertEqual(self.dig(owner(PROTOTYPE), "URI"),
+    def test_one_number_zone(self):
+        self.registrar.ctl("import", sample("2015550142.zone"))
+        self.number_is_there()
+        self.assertEqual(self.dig(owner(NUMBER), "URI"),
                          [f'10 1 "{CERTIFICATE}"'])
-        certificate = self.dig(owner(PROTOTYPE), "CERT")
+        certificate = self.dig(owner(NUMBER), "CERT")
         self.assertEqual(len(certificate), 1)
         self.assertTrue(certificate[0].startswith("IPKIX 0 0 aHR0cHM6"))
         self.assertIn('"name=Example Telephone Company"',

@@ -40,7 +40,7 @@ class RowsThatGo(sheets.Registry):
 
     def test_a_number_with_outside_data_ages_even_inside_a_blocks_row(self):
         self.apply(HEAD, BLOCK_ROW, f"{ANN},sip:x@ann")
-        self.ctl("set", ANN, "zip=07605")
+        self.ctl("set", ANN, "zip=00476")
         self.apply(HEAD, BLOCK_ROW)
         self.assertEqual((self.status(ANN), self.served(ANN)), ("aging", NOTHING))
 
@@ -114,7 +114,7 @@ class RowsThatCome(sheets.Registry):
         super().setUp()
         self.apply(HEAD, STAYS, f"{ANN},sip:x@ann")
         self.boss.ok("PATCH", f"/v1/numbers/{ANN}", {
-            "properties": {"cnam": "ANN", "naptr": [BACKUP]}, "subscriber": {"zip": "07605"},
+            "properties": {"cnam": "ANN", "naptr": [BACKUP]}, "subscriber": {"zip": "00476"},
             "pin": "tulip-4938"})
         self.before = self.private()
 
@@ -300,11 +300,11 @@ class OutsideData(sheets.Registry):
         self.expect({ANN: ["x-desk"]})
 
     def test_subscriber_data_without_a_column(self):
-        self.edit(subscriber={"zip": "07605"})
+        self.edit(subscriber={"zip": "00476"})
         self.expect({ANN: ["zip"]})
 
     def test_values_with_a_column_are_not_outside_data(self):
-        self.edit(properties={"x-desk": "7"}, subscriber={"zip": "07605"})
+        self.edit(properties={"x-desk": "7"}, subscriber={"zip": "00476"})
         self.unattended(HEAD + ",x-desk,zip", STAYS + ",,")
 
     def test_the_value_of_a_block_or_entry_without_a_column(self):

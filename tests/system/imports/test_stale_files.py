@@ -29,7 +29,7 @@ class StaleFiles(Story):
         self.send("1*,A,11-13", "", "number,ocn,digits")
         self.sync("ports", RIGHT)
         self.b.ok("PATCH", f"/v1/numbers/+{self.prefix}1001", {
-            "properties": {"route": route("bob")}, "subscriber": {"zip": "07605"},
+            "properties": {"route": route("bob")}, "subscriber": {"zip": "00476"},
             "pin": "tulip-4938"})
         self.boss.ok("PATCH", f"/v1/numbers/+{self.prefix}1001", {"locks": {"port": True}})
         self.edit(self.b, "10015", route=route("desk"))

@@ -80,11 +80,11 @@ class Transfers(unittest.TestCase):
             "key", "add", "hidden-key", "--role", "carrier", "--ocn",
             "1510").stdout)
         self.update("ocn=1510")
-        self.update("assignee=PLANTED PERSON", "zip=07605", name="1.1.1.w")
+        self.update("assignee=PLANTED PERSON", "zip=00476", name="1.1.1.w")
         self.update("PLANTED-PIN", name="_pin.1.1.1")
         self.update("5678:PLANTED-PORT-CODE", name="_code.1.1.1")
         self.update("cnam=PUBLIC")
-        planted = [b"PLANTED", b"07605", b"hidden-key", b"_registry"]
+        planted = [b"PLANTED", b"00476", b"hidden-key", b"_registry"]
         for key in (carrier, self.authority):
             planted += [key.secret.encode(), base64.b64decode(key.secret)]
         streams = {AXFR: stream(self.address, query(self.key, AXFR)),

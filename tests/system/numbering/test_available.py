@@ -28,7 +28,7 @@ class Available(unittest.TestCase):
                 number = f"130150{i:05d}"
                 if number not in HOLES:
                     out.write(numbers.csv_row(number, "1510"))
-            out.write(numbers.csv_row("12015926696", "1510"))
+            out.write(numbers.csv_row("12015925000", "1510"))
             out.write(numbers.csv_row("12015920001", "1510"))
             out.write(numbers.csv_row("120159201*", "2020"))
         cls.ctl("import", path, timeout=300)

@@ -26,7 +26,7 @@ class Days(unittest.TestCase):
                 out.write(self.by(
                     None, f"key add k.{ocn} --role carrier --ocn {ocn}").stdout)
         self.by("1510", f"allocate 1201556* {ROUTE}")
-        self.by("1510", "set 12015560042 cnam=BOB zip=07605")
+        self.by("1510", "set 12015560042 cnam=BOB zip=00476")
 
     def by(self, ocn, words, **options):
         """Run e164ctl with a carrier's key, or on the registrar."""

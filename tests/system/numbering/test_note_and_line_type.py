@@ -329,13 +329,13 @@ class LookUp(Registry):
     def test_an_allocation_inside_another_has_only_its_own_locality(self):
         self.ctl("transfer", "+12015559*", "--from", "A", "--to", "B")
         self.assertNotIn("locality", self.public.get("/v1/numbers/+12015559000")["allocation"])
-        self.ctl("set", "+12015559*", "locality=Leonia")
+        self.ctl("set", "+12015559*", "locality=Anytown")
         for number in "+12015559000", "+12015559*":
-            self.assertEqual(self.public.get(f"/v1/numbers/{number}")["allocation"]["locality"], "Leonia")
+            self.assertEqual(self.public.get(f"/v1/numbers/{number}")["allocation"]["locality"], "Anytown")
 
     def test_writing_a_look_up_back_copies_nothing(self):
         self.ctl("carrier", "add", "W", "line_type=mobile", "mcc=310", "mnc=01")
-        self.ctl("allocate", "+1201701*", "--ocn", "W", "locality=Leonia")
+        self.ctl("allocate", "+1201701*", "--ocn", "W", "locality=Anytown")
         path = "/v1/numbers/+12017010001"
         self.operator.ok("PATCH", path, self.operator.get(path))
         self.assertEqual(self.public.get(path)["status"], "allocated")

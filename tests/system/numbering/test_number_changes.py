@@ -74,9 +74,9 @@ class Changes(unittest.TestCase):
         properties = {"route": "sip:{last4}@a.example", "cnam": "A", "otc": "1",
                       "lrn": "+12015550000", "x-site": "north", "naptr": [MAIL],
                       "certificate": certificate_fixture.make("1510")}
-        subscriber = {"assignee": "Zoë", "zip": "07605", "location": "Leonia",
+        subscriber = {"assignee": "Zoë", "zip": "00476", "location": "Anytown",
                       "contact": ["+12015550100", "zoe@a.example"],
-                      "coordinates": [40.8615, -73.9882]}
+                      "coordinates": [40.6892, -74.0445]}
         self.allocate(number, properties=properties, subscriber=subscriber, pin=PIN)
         shown = self.show(number)
         self.assertEqual((shown["properties"], shown["subscriber"], shown["has_pin"]),
@@ -134,7 +134,7 @@ class Changes(unittest.TestCase):
         numbers = ["+12015550301", "+12015550302"]
         for status, field, values in (
                 (422, "/properties/cnam", {"properties": {"otc": "1", "cnam": "é", "x-a": "1"}}),
-                (422, "/properties/locality", {"properties": {"locality": "Leonia"}}),
+                (422, "/properties/locality", {"properties": {"locality": "Anytown"}}),
                 (422, "/properties/route", {"properties": {"route": "sip:{x}@a"}}),
                 (422, "/properties/naptr/1", {"properties": {"naptr": [MAIL, MAIL[:-2]]}}),
                 (422, "/properties/naptr/0", {"properties": {"naptr": [MAIL.replace('"u"', "s")]}}),
@@ -173,7 +173,7 @@ class Changes(unittest.TestCase):
 
     def test_the_registry_chooses_unused_numbers_of_an_own_block(self):
         self.allocate("+1201562*")
-        self.patch("+12015620000", subscriber={"zip": "07605"})
+        self.patch("+12015620000", subscriber={"zip": "00476"})
         body = {"prefix": "+1201562", "count": 1}
         self.assertEqual(self.first.ok("POST", "/v1/numbers", body)["numbers"], ["+12015620001"])
         self.assertEqual(self.second.refusal("POST", "/v1/numbers", body), (409, "not-available"))
@@ -216,7 +216,7 @@ class Changes(unittest.TestCase):
     def test_release_and_reinstate(self):
         block, number = "+1201560*", "+12015600001"
         self.allocate(block, properties={"route": "sip:{number}@a.example"})
-        self.patch(number, subscriber={"zip": "07605"})
+        self.patch(number, subscriber={"zip": "00476"})
         release = "POST", "/v1/numbers/release"
         self.assertEqual(self.problem(self.first, *release, {"numbers": [block]}),
                          (409, "in-use", block, None))
@@ -225,7 +225,7 @@ class Changes(unittest.TestCase):
             self.assertEqual(self.show(number)["status"], status)
             self.assertEqual(self.show("+12015600002")["status"], "aging")
             self.first.ok("POST", "/v1/numbers/reinstate", {"numbers": named})
-            self.assertEqual(self.show(number)["subscriber"], {"zip": "07605"})
+            self.assertEqual(self.show(number)["subscriber"], {"zip": "00476"})
 
     def test_only_the_authority_freezes(self):
         number = "+12015550291"

@@ -184,7 +184,7 @@ class Orders(unittest.TestCase):
         path = self.order(["+12017770000..+12017770999"], set={
             "properties": {"route": "sip:{number}@sbc.clinic.example", "cnam": "CITY CLINIC",
                            "lrn": "+12015550000"},
-            "subscriber": {"assignee": "City Clinic", "zip": "07605",
+            "subscriber": {"assignee": "City Clinic", "zip": "00476",
                            "contact": ["telephony@clinic.example"]}})
         self.assertEqual(self.loser.get("/v1/available?prefix=1201777&limit=1")["items"],
                          ["+12017771000"])
@@ -194,7 +194,7 @@ class Orders(unittest.TestCase):
         self.assertEqual(self.loser.ok("POST", path + "/approve")["state"], "completed")
         last = self.gainer.get("/v1/numbers/+12017770999")
         self.assertEqual((last["uri"], last["subscriber"]["zip"]),
-                         ("sip:+12017770999@sbc.clinic.example", "07605"))
+                         ("sip:+12017770999@sbc.clinic.example", "00476"))
 
     def test_a_relabeling_waits_for_an_open_order(self):
         number, = self.numbers()

@@ -109,7 +109,7 @@ class Entries(unittest.TestCase):
         self.send("5678", f"prereq nxdomain {block(self.pbx)}")
 
     def test_an_entry_holds_only_values(self):
-        for value in "ocn=5678", "frozen=yes", "locality=Leonia", "lock=port", "inherit=table", "digits=11":
+        for value in "ocn=5678", "frozen=yes", "locality=Anytown", "lock=port", "inherit=table", "digits=11":
             with self.subTest(value):
                 self.send("1510", text(entry("1510", self.pbx), value), rcode="REFUSED")
         self.send("authority", route(entry("9999", self.pbx), "nobody.test"), rcode="REFUSED")

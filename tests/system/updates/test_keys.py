@@ -20,8 +20,8 @@ from fixtures import fixture, update_fixture
 
 ALGORITHMS = ("hmac-sha1", "hmac-sha224", "hmac-sha256", "hmac-sha384",
               "hmac-sha512")
-NUMBER = "12015926696"
-OTHER = "12015926697"
+NUMBER = "12015550142"
+OTHER = "12015550143"
 
 
 def name_of(number, top=""):
@@ -52,7 +52,7 @@ class Signed(unittest.TestCase):
         path = os.path.join(cls.directory, "numbers.csv")
         with open(path, "w") as out:
             out.write("number,ocn,assignee,zip\n"
-                      f"{NUMBER},1510,Columbia University,07605\n"
+                      f"{NUMBER},1510,Example University,00476\n"
                       "1201555*,5678,,\n")
         cls.registrar.ctl("import", path)
 
@@ -349,7 +349,7 @@ class Signed(unittest.TestCase):
                 with self.subTest(key, tcp=tcp):
                     answer = self.ask(key, name, tcp=tcp)
                     self.assertEqual(answer.rcode(), rcode)
-                    self.assertEqual("07605" in str(answer.answer),
+                    self.assertEqual("00476" in str(answer.answer),
                                      rcode == dns.rcode.NOERROR)
 
     def test_only_its_holder_learns_that_a_number_has_no_whois_data(self):

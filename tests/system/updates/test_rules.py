@@ -137,7 +137,7 @@ class Table(Carriers):
                             f'update add {n} 300 TXT "ocn=1510"'), "NXRRSET")
         # whois data, OCN information, pools
         self.assertEqual(go("5678", f"update add {number(base)}.w.{fixture.ZONE}."
-                            ' 300 TXT "assignee=Columbia University"'),
+                            ' 300 TXT "assignee=Example University"'),
                          "NOERROR")
         self.assertEqual(go("1510", f"update add {number(base)}.w.{fixture.ZONE}."
                             ' 300 TXT "assignee=X"'), "REFUSED")

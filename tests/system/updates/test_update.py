@@ -767,7 +767,7 @@ class Limits(Case):
              ("add", number, 300, "TXT", "ocn=5678"),
              ("add", number, 300, "NAPTR",
               '100 10 "u" "E2U+sip" "!^.*$!sip:a@example.net!" .'),
-             ("add", number + ".w", 300, "TXT", "zip=07605")),
+             ("add", number + ".w", 300, "TXT", "zip=00476")),
             (("present", f"_pin.{number}", "TXT", "493821"),
              ("add", f"_pin.{number}", 0, "TXT", "493822")),
             (("add", "*.5.5.5.1.0.2.1", 300, "TXT", "status=released"),

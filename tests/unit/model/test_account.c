@@ -13,7 +13,7 @@
 static void
 account__found_and_hidden(void **state)
 {
-	static const struct record zip = RECORD(TYPE_TXT, "\11zip=07605");
+	static const struct record zip = RECORD(TYPE_TXT, "\11zip=00476");
 	static const struct record ocn = RECORD(TYPE_TXT, "\10ocn=5678");
 	static const struct record account = RECORD(TYPE_ACCOUNT_RECORD, "1510");
 	const struct record all[] = { zip, ocn, account };

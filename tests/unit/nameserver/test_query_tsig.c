@@ -235,7 +235,7 @@ query_answer__whois__holder_and_authority(void **state)
 		{ "b.5678.", RCODE_REFUSED } };
 	struct arena arena;
 	struct record record = {
-		.type = TYPE_TXT, .ttl = 300, .rdata = { (const uint8_t *)"\tzip=07605", 10 }
+		.type = TYPE_TXT, .ttl = 300, .rdata = { (const uint8_t *)"\tzip=00476", 10 }
 	};
 	struct whois whois = { .exists = true, .holder = "1510" };
 
@@ -254,7 +254,7 @@ query_answer__whois__holder_and_authority(void **state)
 		assert_int_equal(out[7], rows[i].rcode == RCODE_NOERROR);
 		check_signed(NOW_S);
 		if (rows[i].rcode == RCODE_NOERROR)
-			assert_non_null(memmem(out, out_len, "zip=07605", 9));
+			assert_non_null(memmem(out, out_len, "zip=00476", 9));
 	}
 	arena_fini(&arena);
 }

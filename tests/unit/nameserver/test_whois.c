@@ -25,7 +25,7 @@ static const struct line lines[] = {
 	{ "1 9 6 *", "ocn=3000", false },
 	{ "1 9 4", "aging-until=2027-02-18", false },
 	{ "_registry _aging 2027-02-18 194", "ocn=4000", false },
-	{ "w 1 5 5", "zip=07605", false },
+	{ "w 1 5 5", "zip=00476", false },
 	{ "w 1 9 4", "zip=4", false },
 	{ "w 1 9 7 7 7", "zip=2", false },
 };
@@ -112,7 +112,7 @@ whois_find__exact__records_and_holder(void **state)
 	(void)state;
 	struct whois whois = find("w 1 5 5");
 	assert_true(whois.exists);
-	assert_true(has_text(&whois, "zip=07605"));
+	assert_true(has_text(&whois, "zip=00476"));
 	assert_string_equal(whois.holder, "1510");
 }
 

@@ -52,7 +52,7 @@ refused__anothers__said_in_numbers(void **state)
 	fixture_add_txt(fixture, "*.2.1", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_OVERLAP);
 	assert_string_equal(fixture->out.reason.text, "+12*: 5678 holds +124");
-	fixture_add_txt(fixture, "4.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "4.2.1.w", "zip=00476");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
 	assert_string_equal(fixture->out.reason.text, "+124: 5678 holds it");
 }
@@ -521,20 +521,20 @@ whois__holder_only(void **state)
 {
 	struct fixture *fixture = *state;
 
-	fixture_add_txt(fixture, "3.2.1.w", "assignee=Columbia University");
+	fixture_add_txt(fixture, "3.2.1.w", "assignee=Example University");
 	fixture_done(fixture);
-	assert_true(fixture_has_txt(fixture, "3.2.1.w", "assignee=Columbia University"));
+	assert_true(fixture_has_txt(fixture, "3.2.1.w", "assignee=Example University"));
 	/* they change nothing public */
 	assert_false(fixture->out.is_public);
-	fixture_add_txt(fixture, "4.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "4.2.1.w", "zip=00476");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
 	fixture_delete_name(fixture, "4.2.1.w");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
-	fixture_add_txt(fixture, "9.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "9.2.1.w", "zip=00476");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
-	fixture_add_txt(fixture, "*.5.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "*.5.2.1.w", "zip=00476");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_RESERVED_NAME);
-	fixture_add_txt(fixture, "1.6.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "1.6.2.1.w", "zip=00476");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
 }
 
@@ -545,11 +545,11 @@ whois__with_the_number(void **state)
 {
 	struct fixture *fixture = *state;
 
-	fixture_add_txt(fixture, "9.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "9.2.1.w", "zip=00476");
 	fixture_add_txt(fixture, "9.2.1", "ocn=1510");
 	fixture_done(fixture);
 	fixture_add_txt(fixture, "9.2.1", "status=released");
-	fixture_add_txt(fixture, "9.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "9.2.1.w", "zip=00476");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
 	fixture_delete_name(fixture, "9.2.1.w");
 	fixture_add_txt(fixture, "9.2.1", "status=released");
@@ -808,7 +808,7 @@ authority__overrules(void **state)
 	fixture_add_txt(fixture, "9.9.9", "ocn=5678");
 	fixture_add_txt(fixture, "*.2.1", "ocn=9999");
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
-	fixture_add_txt(fixture, "4.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "4.2.1.w", "zip=00476");
 	fixture_add_txt(fixture, "5678._ocn", "name=Second");
 	fixture_add_txt(fixture, "77._pool", "pool=open");
 	fixture_done(fixture);
@@ -935,7 +935,7 @@ whois__foreign_ocn_among_them__holder_writes(void **state)
 	fixture_add_txt(fixture, "3.2.1.w", "ocn=5678");
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
-	fixture_add_txt(fixture, "3.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "3.2.1.w", "zip=00476");
 	fixture_done(fixture);
 }
 

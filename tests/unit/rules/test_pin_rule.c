@@ -111,12 +111,12 @@ port__with_new_naptr_and_pin__kept(void **state)
 	fixture_set_pin(fixture, "3.2.1", 11);
 	fixture_add(fixture, "3.2.1", TYPE_NAPTR,
 	    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:123@gaining.example!"));
-	fixture_add_txt(fixture, "3.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "3.2.1.w", "zip=00476");
 	fixture_add_txt(fixture, "3.2.1", "ocn=5678");
 	fixture_done(fixture);
 	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 1);
 	assert_true(fixture_has_pin(fixture, "3.2.1"));
-	assert_true(fixture_has_txt(fixture, "3.2.1.w", "zip=07605"));
+	assert_true(fixture_has_txt(fixture, "3.2.1.w", "zip=00476"));
 }
 
 /* A number without records inside the losing carrier's block. */

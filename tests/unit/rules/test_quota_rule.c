@@ -94,7 +94,7 @@ limit__too_much_from_before__can_be_deleted(void **state)
 	fixture_add(fixture, "3.2.1.w", TYPE_CERT, cert(fixture, 5000));
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
-	fixture_add_txt(fixture, "3.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "3.2.1.w", "zip=00476");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_LIMIT);
 	fixture_delete(fixture, "3.2.1.w", TYPE_TXT, fixture_txt(fixture, "assignee=Jo"));
 	fixture_done(fixture);
@@ -192,7 +192,7 @@ quota__memory_used_up__nothing_more(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
 	fixture_add_txt(fixture, "3.2.1", "cnam=EMCA");
 	fixture_done(fixture);
-	fixture_add_txt(fixture, "3.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "3.2.1.w", "zip=00476");
 	fixture_done(fixture);
 	fixture_delete_type(fixture, "3.2.1", TYPE_NAPTR);
 	fixture_done(fixture);
@@ -215,7 +215,7 @@ quota__disk_used_up__no_more_whois_data(void **state)
 		.image_max = 100 * MIB,
 		.disk_bytes = 25 * MIB + 1,
 		.disk_free = 100 * MIB };
-	fixture_add_txt(fixture, "3.2.1.w", "zip=07605");
+	fixture_add_txt(fixture, "3.2.1.w", "zip=00476");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);
 	fixture_add_txt(fixture, "7.2.1", "ocn=1510");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_QUOTA);

@@ -27,7 +27,7 @@ fill(struct fixture *fixture, unsigned n)
 	fixture_as(fixture, "5678");
 	for (unsigned i = 0; i < n; i++) {
 		fixture_add_txt(fixture, inside(name, sizeof name, i, "6.2.1"), "ocn=5678");
-		fixture_add_txt(fixture, inside(name, sizeof name, i, "6.2.1.w"), "zip=07605");
+		fixture_add_txt(fixture, inside(name, sizeof name, i, "6.2.1.w"), "zip=00476");
 	}
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
@@ -243,7 +243,7 @@ release__own_block_again_and_again__no_further_walk(void **state)
 	fixture_as_authority(fixture);
 	for (unsigned i = 0; i < 2000; i++) {
 		fixture_add_txt(fixture, inside(name, sizeof name, i, "5.2.1"), "ocn=5678");
-		fixture_add_txt(fixture, inside(name, sizeof name, i, "5.2.1.w"), "zip=07605");
+		fixture_add_txt(fixture, inside(name, sizeof name, i, "5.2.1.w"), "zip=00476");
 	}
 	fixture_done(fixture);
 	fixture_as(fixture, "1510");
@@ -254,7 +254,7 @@ release__own_block_again_and_again__no_further_walk(void **state)
 	}
 	fixture_done(fixture);
 	assert_true(fixture->fake.n_walked - n_walked < 3 * 2000);
-	assert_true(fixture_has_txt(fixture, "0.0.0.0.5.2.1.w", "zip=07605"));
+	assert_true(fixture_has_txt(fixture, "0.0.0.0.5.2.1.w", "zip=00476"));
 }
 
 /* Anybody may be wrong about a PIN at any number of a block. That keeps its

@@ -409,7 +409,7 @@ undo__many_lines_for_a_large_slot__one_search(void **state)
 	for (unsigned i = 0; i < 2000; i++) {
 		snprintf(name, sizeof name, "%u.%u.%u.%u.5.2.1.w", i % 10, i / 10 % 10,
 		    i / 100 % 10, i / 1000);
-		fixture_add_txt(fixture, name, "zip=07605");
+		fixture_add_txt(fixture, name, "zip=00476");
 	}
 	fixture_done(fixture);
 	for (unsigned i = 0; i < 5000; i++)

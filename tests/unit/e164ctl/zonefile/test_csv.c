@@ -45,7 +45,7 @@ csv_read__no_ocn__needs_a_value(void **state)
 	(void)state;
 	fixture_expect(IMPORT_CSV,
 	    "number,ocn,locality,zip\n"
-	    "120*,,Jersey,\n+12,,,1\n120*,,,\n120*,,,07605\n",
+	    "120*,,Jersey,\n+12,,,1\n120*,,,\n120*,,,00476\n",
 	    "2: *.0.2.1. 300 TXT \"locality=Jersey\"\n"
 	    "3: 2.1.w. 300 TXT \"zip=1\"\n"
 	    "4:6! the row has only a number: add its carrier in a column 'ocn', or a value such as "
@@ -361,8 +361,8 @@ csv_read__lists_and_dashes__replace_or_remove(void **state)
 	    "4:5! '[a': contact: expected a list\n"
 	    "5:5! '[1]': contact: expected a string\n"
 	    "6:6! '[1]': coordinates: expected latitude and longitude in degrees, such as "
-	    "[40.8615, "
-	    "-73.9882]\nend\n");
+	    "[40.6892, "
+	    "-74.0445]\nend\n");
 }
 
 /* Read a file of at most three rows. @return the status that ends it. */
