@@ -1,6 +1,5 @@
 # Fuzz entries: <name>.c defines LLVMFuzzerTestOneInput. With --enable-fuzz
-# (clang) they are libFuzzer programs, run by hand:
-#   tests/fuzz/fuzz_name -max_total_time=60 tests/fuzz/corpus/name
+# (clang) they are libFuzzer programs, which make check-fuzz runs.
 # Without it tests/fuzz/replay.c runs them over their corpus in make check.
 FUZZ_ENTRIES = \
 	tests/fuzz/fuzz_changeset \
@@ -34,9 +33,27 @@ EXTRA_DIST += tests/fuzz/replay.c tests/fuzz/corpus tests/fuzz/coverage \
 fuzz-coverage:
 	CC='$(CC)' $(srcdir)/tests/fuzz/coverage \
 	    --builddir $(abs_builddir)/coverage $(ENTRIES)
-.PHONY: fuzz-coverage
+.PHONY: fuzz-coverage check-fuzz
 if FUZZ
 FUZZ_LINK = $(AM_LDFLAGS) -fsanitize=fuzzer
+
+# Fuzz each entry briefly. Its log, its new inputs and an input that fails stay
+# in tests/fuzz/found.
+FUZZ_SECONDS = 20
+check-fuzz: $(FUZZ_ENTRIES)
+	@status=0; \
+	for program in $(FUZZ_ENTRIES); do \
+		entry=$${program##*/fuzz_}; found=tests/fuzz/found/$$entry; \
+		$(MKDIR_P) $$found; \
+		if $$program -max_total_time=$(FUZZ_SECONDS) -timeout=60 -detect_leaks=0 \
+		    -artifact_prefix=$$found- $$found $(srcdir)/tests/fuzz/corpus/$$entry \
+		    >$$found.log 2>&1; then \
+			echo "ok $$entry"; \
+		else \
+			echo "not ok $$entry"; tail -n 20 $$found.log; status=1; \
+		fi; \
+	done; \
+	exit $$status
 else
 FUZZ_LINK = $(AM_LDFLAGS)
 FUZZ_COMMON += tests/fuzz/replay.c
