@@ -13,15 +13,34 @@ class LaterImports(sheets.Registry):
         done = self.ctl("import", "-", *form, *words, input=text, expect=expect)
         return done.stdout + done.stderr
 
-    def test_a_grown_range_names_the_values_to_unset(self):
-        for last, host in ("14", "old"), ("19", "old"), ("19", "new"):
-            text = f"block_first,block_last,ocn,route\n+12015550110,+120155501{last},A,sip:x@{host}\n"
-            said = self.run_import(text)
-            self.assertEqual(said.count("[inner-block]") > 0, host == "new")
-        while advised := re.findall(r"(\S+) lies inside .* unset its (\w+)", self.run_import(text)):
-            for words in advised:
+    def test_a_new_route_that_would_miss_part_of_a_range_is_refused(self):
+        def grow(last, host, expect=0):
+            return self.run_import("block_first,block_last,ocn,route\n"
+                                   f"+12015550110,+120155501{last},A,sip:x@{host}\n",
+                                   expect=expect)
+
+        def hosts():
+            return {self.served(f"+1201555011{i}")[1] for i in range(10)}
+        grow("14", "old")
+        grow("19", "new", expect=1)
+        self.assertNotIn("[inner-block]", grow("19", "old"))
+        for _ in range(2):  # e164ctl prints three warnings of a kind
+            said = grow("19", "new", expect=1)
+            self.assertEqual(hosts(), {"old"})
+            for words in re.findall(r"(\S+) lies inside .* unset its (\w+)", said):
                 self.ctl("unset", *words)
-        self.assertEqual({self.served(f"+1201555011{i}")[1] for i in range(10)}, {"new"})
+        grow("19", "new")
+        self.assertEqual(hosts(), {"new"})
+
+    def test_a_deliberate_route_inside_a_range_stops_no_unchanged_file(self):
+        head = "number,block_first,block_last,ocn,route\n,+12015550100,+12015550199,A,sip:x@"
+        self.run_import(head + "old\n")
+        self.ctl("set", "+1201555011*", "route=sip:x@pbx")
+        self.assertIn("[inner-block]", self.run_import(head + "old\n"))
+        self.run_import(head + "new\n", expect=1)
+        self.run_import(head + "new\n+1201555011*,,,,sip:x@pbx\n")
+        self.run_import(head + "newer\n", "--force")
+        self.assertEqual([self.served(f"+120155501{n}")[1] for n in ("00", "10")], ["newer", "pbx"])
 
     def test_an_undone_import_leaves_nothing_to_the_next(self):
         self.undo(self.load("number,ocn,cnam,zip", "2015550100,A,X,1", "+1201556*,A,X,"))
