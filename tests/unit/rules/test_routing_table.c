@@ -312,11 +312,15 @@ lrn__beside_records_for_pstn__is_the_only_one(void **state)
 	assert_int_equal(fixture_count(fixture, name(fixture, "120001"), TYPE_NAPTR), 1);
 	add_pstn(fixture, 10, "+120800");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	/* deleting lrn ends both forms, so the number inherits like its neighbor */
 	for (int i = 0; i < 2; i++) {
 		fixture_delete(
 		    fixture, name(fixture, "120001"), TYPE_TXT, fixture_txt(fixture, "lrn"));
 		fixture_done(fixture);
-		assert_int_equal(warned(fixture, WARNING_CODE_LRN_REMAINS), 1);
+		assert_true(
+		    blob_equal(state_of(fixture, "120001").lrn, state_of(fixture, "120002").lrn));
+		add_pstn(fixture, 10, "+120800");
+		fixture_done(fixture);
 	}
 }
 
