@@ -4,6 +4,9 @@
  */
 #include "fixture.h"
 
+#include "model/changeset.h"
+#include "model/version.h"
+
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -178,6 +181,132 @@ journal_repair__old_mark__state_lost(void **state)
 	assert_int_equal(renew(f, 5, true), ERR_STATE_LOST);
 }
 
+/* An empty changeset that follows `previous`. Its time tells it from others of its slot. */
+static struct paxos_write
+proposal(struct fixture *f, uint64_t slot, struct hash previous, uint64_t time_ms)
+{
+	const struct changeset_header header = { .version = VERSION_FIRST,
+		.slot = slot,
+		.time_ms = time_ms,
+		.previous = previous,
+		.proposer = blob_of_text("r1") };
+	struct paxos_write write = { .kind = PAXOS_WRITE_ACCEPTED, .slot = slot };
+
+	assert_int_equal(changeset_encode(&f->arena, &write.value, &header, NULL, 0), OK);
+	f->config.hash->blake2b(&write.hash, write.value.data, write.value.len);
+	return write;
+}
+
+/* Accept a value under a new ballot, and perhaps learn that it is chosen. */
+static struct location
+vote(struct fixture *f, struct paxos_write write, bool is_chosen)
+{
+	f->ballot.round++;
+	write.ballot = f->ballot;
+	assert_int_equal(journal_append(f->journal, &write, 1, &f->reason), OK);
+	const struct location at = f->journal->state.accepted_at;
+	write = (struct paxos_write){
+		.kind = PAXOS_WRITE_CHOSEN, .slot = write.slot, .hash = write.hash
+	};
+	if (is_chosen)
+		assert_int_equal(journal_append(f->journal, &write, 1, &f->reason), OK);
+	return at;
+}
+
+struct replayed {
+	struct hash hashes[4];
+	size_t n;
+};
+
+static enum status
+note_replay(void *arg, uint64_t slot, struct hash hash, struct blob value)
+{
+	struct replayed *replayed = arg;
+
+	(void)value;
+	assert_int_equal(slot, replayed->n + 1);
+	assert_in_range(slot, 1, 4);
+	replayed->hashes[replayed->n++] = hash;
+	return OK;
+}
+
+/* Abandon the journal at slot 0. @return what the new one replays. */
+static struct replayed
+abandon(struct fixture *f, struct reason *lost)
+{
+	struct replayed replayed = { .n = 0 };
+
+	fixture_close(f);
+	assert_int_equal(journal_abandon(&f->config, 0, &(struct hash){ 0 }, lost, &f->reason), OK);
+	assert_int_equal(journal_open(&f->journal, &f->config, &f->arena, 0, note_replay, &replayed,
+			     &f->durable, &f->reason),
+	    OK);
+	return replayed;
+}
+
+/* Of two values for a slot, the later one was chosen, and the slots after it follow that one. */
+static void
+journal_abandon__two_values_for_a_slot__the_later_is_kept(void **state)
+{
+	struct fixture *f = *state;
+	const struct paxos_write chosen = proposal(f, 1, (struct hash){ 0 }, 2);
+	const struct paxos_write next = proposal(f, 2, chosen.hash, 3);
+	struct reason lost = { "" };
+
+	assert_int_equal(fixture_open(f, 0), OK);
+	assert_int_equal(fixture_promise(f), OK);
+	vote(f, proposal(f, 1, (struct hash){ 0 }, 1), false);
+	vote(f, chosen, true);
+	vote(f, next, true);
+	const struct replayed replayed = abandon(f, &lost);
+	assert_int_equal(replayed.n, 2);
+	assert_memory_equal(&replayed.hashes[0], &chosen.hash, HASH_LEN);
+	assert_memory_equal(&replayed.hashes[1], &next.hash, HASH_LEN);
+	assert_string_equal(lost.text, "");
+}
+
+/* Accept two values for slot 2, and corrupt the later one. The earlier must not take its place.
+ * @param last_chosen slot: 1 to 3. */
+static void
+expect_replaced_value_dropped(struct fixture *f, uint64_t last_chosen, const char *lost_text)
+{
+	const struct paxos_write first = proposal(f, 1, (struct hash){ 0 }, 1);
+	const struct paxos_write later = proposal(f, 2, first.hash, 3);
+	struct reason lost = { "" };
+
+	assert_int_equal(fixture_open(f, 0), OK);
+	assert_int_equal(fixture_promise(f), OK);
+	vote(f, first, true);
+	vote(f, proposal(f, 2, first.hash, 2), false);
+	const struct location at = vote(f, later, last_chosen >= 2);
+	if (last_chosen == 3)
+		vote(f, proposal(f, 3, later.hash, 4), true);
+	fixture_close(f);
+	flip_segment(f, at.segment, at.offset);
+	const struct replayed replayed = abandon(f, &lost);
+	assert_int_equal(replayed.n, 1);
+	assert_memory_equal(&replayed.hashes[0], &first.hash, HASH_LEN);
+	assert_string_equal(lost.text, lost_text);
+}
+
+static void
+journal_abandon__last_accepted_value_corrupt__its_rival_is_dropped(void **state)
+{
+	expect_replaced_value_dropped(*state, 1, "the changes of slot 2 are lost");
+}
+
+static void
+journal_abandon__last_chosen_value_corrupt__its_rival_is_dropped(void **state)
+{
+	expect_replaced_value_dropped(*state, 2, "the changes of slot 2 are lost");
+}
+
+static void
+journal_abandon__earlier_chosen_value_corrupt__its_rival_is_dropped(void **state)
+{
+	expect_replaced_value_dropped(*state, 3, "the changes of slots 2 to 3 are lost");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, fixture_set_up, fixture_tear_down)
 
 int
@@ -190,6 +319,10 @@ main(void)
 		TEST(journal_repair__accepted_value_corrupt__state_lost),
 		TEST(journal_repair__mark_corrupt_too__state_lost),
 		TEST(journal_repair__old_mark__state_lost),
+		TEST(journal_abandon__two_values_for_a_slot__the_later_is_kept),
+		TEST(journal_abandon__last_accepted_value_corrupt__its_rival_is_dropped),
+		TEST(journal_abandon__last_chosen_value_corrupt__its_rival_is_dropped),
+		TEST(journal_abandon__earlier_chosen_value_corrupt__its_rival_is_dropped),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
