@@ -519,6 +519,41 @@ entry__unknown_carrier_or_below_a_number__refused(void **state)
 }
 
 /* Otherwise a carrier could put any count of entries below a number, to prevent its port. */
+/* A sync's undo overrules later edits, but two numbers never overlap. */
+static void
+undo__number_has_become_an_extension__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, "1._pool", "digits=4-6");
+	fixture_add_txt(fixture, "1._pool", "aging=0");
+	put(fixture, "13555", "ocn=A");
+	put(fixture, "13555", "status=released");
+	const size_t release = fixture->n_slots;
+	put(fixture, "1355", "ocn=B");
+	put(fixture, "13555", "cnam=DESK");
+	fixture->is_unforced = true;
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
+	refused(fixture, "_undo", fixture_action(fixture, release), ERROR_CODE_OVERLAP);
+}
+
+/* It would age under a number that is in service. */
+static void
+release__extension_for_another_carrier__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, "1._pool", "digits=4-6");
+	fixture_add_txt(fixture, "1._pool", "aging=30");
+	put(fixture, "1355", "ocn=B");
+	put(fixture, "13555", "cnam=DESK");
+	fixture->is_unforced = true;
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
+	from_holder(fixture, "13555");
+	add(fixture, "13555", "ocn=A");
+	refused(fixture, name(fixture, "13555"), "status=released", ERROR_CODE_INVALID_VALUE);
+}
+
 static void
 undo__entry_below_a_newer_number__stays_deleted(void **state)
 {
@@ -686,6 +721,21 @@ aging__ends__only_entries_without_numbers_go(void **state)
 	    has_entry(fixture, "A", "1255") && has_entry(fixture, "B", "121"));
 	assert_false(has_entry(fixture, "A", "121") || has_entry(fixture, "A", "122") ||
 	    has_entry(fixture, "A", "124"));
+}
+
+static void
+aging__ends_inside_a_new_block_of_its_carrier__entries_stay(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, "1._pool", "aging=30");
+	put(fixture, "135*", "ocn=A");
+	put(fixture, "1355*", "lrn=A02");
+	put(fixture, "135*", "status=released");
+	put(fixture, "13*", "ocn=A");
+	fixture->now_ms += 30 * (uint64_t)DAY_MS;
+	expire(fixture, "135*");
+	assert_string_equal(served(fixture, "135501"), "A A02");
 }
 
 static void
@@ -933,6 +983,22 @@ relabeling__other_values__refused_until_the_tables_agree(void **state)
 }
 
 static void
+relabeling__value_only_in_the_new_table__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, entry(fixture, "B", "12"), "lrn=A01");
+	fixture_add_txt(fixture, entry(fixture, "B", "12"), "otc=X");
+	fixture_done(fixture);
+	fixture->is_unforced = true;
+	relabel(fixture, "120001");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_REROUTES);
+	put(fixture, "12*", "otc=X");
+	relabel(fixture, "120001");
+	fixture_done(fixture);
+}
+
+static void
 entry__would_reroute_its_carriers_inner_block__refused(void **state)
 {
 	struct fixture *fixture = *state;
@@ -987,6 +1053,8 @@ main(void)
 		TEST(entry__in_a_frozen_block__only_the_holders_is_fixed),
 		TEST(entry__last_value_deleted__ends),
 		TEST(entry__unknown_carrier_or_below_a_number__refused),
+		TEST(undo__number_has_become_an_extension__refused),
+		TEST(release__extension_for_another_carrier__refused),
 		TEST(undo__entry_below_a_newer_number__stays_deleted),
 		TEST(wildcard__gets_its_first_holder__values_move_to_the_entry),
 		TEST(wildcard__has_the_value_of_its_entry__is_read),
@@ -996,6 +1064,7 @@ main(void)
 		TEST(entry__deleted_outside_its_carriers_blocks__counts_unrouted_numbers),
 		TEST(transfer__takes_the_lrn_of_numbers_that_stay__warns_once),
 		TEST(aging__ends__only_entries_without_numbers_go),
+		TEST(aging__ends_inside_a_new_block_of_its_carrier__entries_stay),
 		TEST(release__without_aging__entries_go_unless_by_a_sync_or_undo),
 		TEST(release__without_aging__ordered_number_keeps_its_entry),
 		TEST(release__table_exceeds_a_changeset__block_ages_until_it_is_deleted),
@@ -1006,6 +1075,7 @@ main(void)
 		TEST(listed_route__another_beside_it__refused),
 		TEST(sheet__value_of_a_list__refused_and_its_own_not_marked),
 		TEST(relabeling__other_values__refused_until_the_tables_agree),
+		TEST(relabeling__value_only_in_the_new_table__refused),
 		TEST(entry__would_reroute_its_carriers_inner_block__refused),
 		TEST(entry__would_reroute_its_carriers_number__refused),
 	};
