@@ -56,12 +56,15 @@ static bool
 has_attached_names(struct planner *planner, struct blob name)
 {
 	const struct view *view = &planner->sandbox.view;
-	const struct tn tn = subject_of(name).tn;
 	struct owner at = { .len = 0 };
 
 	while (view->next_below(view->arg, name, owner_blob(&at), &at)) {
-		const struct name_class class = name_classify(owner_blob(&at));
-		if (class.tn.packed == tn.packed && !name_has_numbering(class.kind))
+		const struct blob below = owner_blob(&at);
+		const struct blob child = { below.data, name.len + 1 + below.data[name.len] };
+		/* the names below an extension go with that */
+		if (name_has_numbering(name_classify(child).kind))
+			owner_subtree_end(&at, child.len);
+		else if (name_classify(below).kind != NAME_ENTRY)
 			return true;
 	}
 	return false;

@@ -1,7 +1,7 @@
 """What a sheet does when rows go and come, and what it will not do unattended: remove outside
 data, which no row could restore."""
 
-from fixtures import sheets
+from fixtures import fixture, sheets, wire
 from fixtures.sheets import NOTHING
 
 ANN, BOB = "+12015550100", "+12015550102"
@@ -39,10 +39,23 @@ class RowsThatGo(sheets.Registry):
         self.assertEqual(self.served(ANN), ("A", "block", ""))
 
     def test_a_number_with_outside_data_ages_even_inside_a_blocks_row(self):
-        self.apply(HEAD, BLOCK_ROW, f"{ANN},sip:x@ann")
-        self.ctl("set", ANN, "zip=00476")
-        self.apply(HEAD, BLOCK_ROW)
-        self.assertEqual((self.status(ANN), self.served(ANN)), ("aging", NOTHING))
+        other = self.carrier("B")
+        kinds = {
+            "zip": lambda number: self.ctl("set", number, "zip=00476"),
+            "cnam": lambda number: self.ctl("set", number, "cnam=ANN"),
+            "PIN": lambda number: self.ctl("set", number, "--new-pin"),
+            "port code": lambda number: self.ctl("port-code", number, "--for", "B"),
+            "lock": lambda number: self.boss.ok(
+                "PATCH", f"/v1/numbers/{number}", {"locks": {"port": True}}),
+            "port order": lambda number: other.ok("POST", "/v1/ports", {"numbers": [number]})}
+        numbers = {kind: f"+1201555011{i}" for i, kind in enumerate(kinds)}
+        self.apply(HEAD, BLOCK_ROW, *(f"{number},sip:x@ann" for number in numbers.values()))
+        for kind, number in numbers.items():
+            kinds[kind](number)
+        done = self.apply(HEAD, BLOCK_ROW)
+        for kind, number in numbers.items():
+            self.assertEqual((done.losses.get(number), self.status(number), self.served(number)),
+                             ([kind], "aging", NOTHING))
 
     def test_an_allocation_is_withdrawn_and_ages(self):
         self.apply(HEAD, STAYS, BLOCK_ROW)
@@ -225,6 +238,12 @@ class Extensions(sheets.Registry):
             self.assertEqual((self.served(self.MAIN)[1], self.served(typo)), ("main", NOTHING))
             self.assertNotEqual(self.status(typo), "aging")
 
+    def test_a_ported_number_in_another_carriers_block_is_not_erased_for_a_typo(self):
+        """Its calls would go to that carrier at once."""
+        self.load("number,ocn,digits", "+49302345*,B,9-12", f"{self.MAIN},A,9-12")
+        self.apply(*self.rows(self.MAIN_ROW))
+        self.assertIn("which has no row", str(self.refused(*self.rows(self.FAX_ROW))))
+
     def test_a_number_becomes_an_extension_and_a_number_again(self):
         self.apply(*self.rows(self.FAX_ROW))
         for rows, erased, kind, hosts in (
@@ -239,6 +258,11 @@ class Extensions(sheets.Registry):
         for row in f"{self.MAIN}6,sip:x@typo,10-12", f"{self.MAIN[:-1]},sip:x@typo,8-12", self.FAX_ROW:
             self.undo(self.apply(*self.rows(row)))
             self.assertEqual(self.hosts(), ["main", "fax"], row)
+
+    def test_an_undo_restores_a_number_that_has_become_an_extension(self):
+        self.apply(*self.rows(self.FAX_ROW))
+        self.undo(self.apply(*self.rows(self.MAIN_ROW, f"{self.FAX},sip:x@typo,")))
+        self.assertEqual(self.hosts(), ["", "fax"])
 
     def test_a_length_that_its_block_does_not_allow_is_outside_data(self):
         head, block, pbx = "number,digits", "+493055501*,11", "+4930555012,10-12"
@@ -311,6 +335,14 @@ class OutsideData(sheets.Registry):
         self.apply("number,cnam", STAYS, f"{ANN},", "+1201556*,BLOCK", "+120155601*,PBX")
         self.expect({"+120155601*": ["cnam"]}, f"{ANN},sip:x@ann", "+1201556*,")
         self.expect({"+1201556*": ["cnam"]}, f"{ANN},sip:x@ann")
+
+    def test_records_that_are_no_value(self):
+        self.apply(HEAD, STAYS, f"{ANN},sip:x@ann", f"{BOB},")
+        ann, bob = (wire.owner_of(number[1:], fixture.ZONE).rstrip(".") for number in (ANN, BOB))
+        self.ctl("import", "-", "--format", "zone", input=(
+            f'{ann}. 300 URI 1 1 "https://ann.example/"\n'
+            f"_sip._tcp.{bob}. 300 SRV 0 0 5060 pbx.example.\n"))
+        self.expect({ANN: ["other records"], BOB: ["other records"]})
 
     def test_a_pin(self):
         self.edit(pin="tulip-4938")
