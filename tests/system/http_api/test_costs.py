@@ -1,22 +1,29 @@
 """A small input cannot cost a registrar much time or memory."""
 
 import json
+import os
 import pathlib
 import socket
 import ssl
 import unittest
 
-from fixtures import api, certificate_fixture, cluster_fixture, fixture, peer_fixture
+from fixtures import api, certificate_fixture, cluster_fixture, fixture, hosts, peer_fixture
 
 LARGE = {"text": "+12012000000..+12012999999\n" * 49}  # its answer has over 1.5 MB
+# A registrar drops an unread answer after ten seconds, and a busy machine needs longer to fill a
+# quota. With this clock, the timeout takes longer than a test waits for anything.
+SLOW_CLOCK = {**os.environ, "LD_PRELOAD": hosts.FAKETIME, "FAKETIME": f"+{hosts.AHEAD_S} x0.02",
+              "FAKETIME_DONT_FAKE_MONOTONIC": "0"}
 
 
-class Costs(unittest.TestCase):
+class Registry(unittest.TestCase):
+    env = None  # of e164d
+
     def setUp(self):
         self.registrar = cluster_fixture.registrar("r1")
         self.registrar.init()
-        self.registrar.start()
-        self.addCleanup(self.registrar.stop)
+        self.addCleanup(self.registrar.launch(self.env).stop)
+        self.registrar.ctl("wait", "--timeout", fixture.PATIENCE, timeout=fixture.PATIENCE + 10)
         self.registrar.ctl("pool", "open", "+1201", "--digits", 11)
         self.public = api.Client(self.registrar)
         self.carrier = self.add_key("k.1510")
@@ -25,6 +32,10 @@ class Costs(unittest.TestCase):
     def add_key(self, name):
         return api.Client(self.registrar, self.registrar.ctl(
             "key", "add", name, "--role", "carrier", "--ocn", name[-4:]).stdout)
+
+
+class SlowReaders(Registry):
+    env = SLOW_CLOCK
 
     def ask(self, client, source=fixture.LOOPBACK):
         """A large answer, with its body unread."""
@@ -44,7 +55,7 @@ class Costs(unittest.TestCase):
         return answer
 
     def fill(self, client, sources):
-        """Read large answers slowly, until one is refused."""
+        """Leave large answers unread, until one is refused."""
         held = []
         for source in sources:
             answer = self.ask(client, source)
@@ -52,8 +63,6 @@ class Costs(unittest.TestCase):
                 self.assertEqual((answer.status, json.load(answer)["code"]), (429, "busy"))
                 return held
             held.append(answer)
-            for one in held:  # against the idle timeout
-                one.read(8192)
         self.fail("all answers are held")
 
     @fixture.slow
@@ -76,6 +85,19 @@ class Costs(unittest.TestCase):
         self.registrar.ctl("key", "revoke", "stolen.1510")
         fixture.until("the share is free", lambda: self.ask(self.carrier).status == 200)
 
+    @fixture.slow
+    def test_a_change_gets_its_answer_although_the_share_is_used_up(self):
+        """A refusal promises that nothing has changed."""
+        self.fill(self.carrier, [fixture.LOOPBACK] * 90)
+        other = self.add_key("k.5678")
+        for _ in range(4):  # a share shrinks with the free memory, so none of it is left
+            self.assertEqual(self.ask(other).status, 200)
+        body = {"numbers": ["+12015560000..+12015560999"]}
+        self.assertEqual(self.carrier.call("POST", "/v1/numbers?dry_run=true", body).status, 429)
+        self.assertEqual(self.carrier.call("POST", "/v1/numbers", body).status, 201)
+
+
+class Costs(Registry):
     def test_a_search_with_endless_combining_marks_is_refused(self):
         for mark in "%cc%81", "%e0%bd%b3", "%ef%be%9e":  # the last two decompose into marks
             self.assertEqual([self.carrier.call("GET", f"/v1/numbers?q={text}").status
