@@ -228,6 +228,13 @@ class Syncs(sheets.Registry):
         self.assertEqual([done.errors for done in others], [["unconfirmed"]] * len(files))
         self.assertEqual(len({done.id for done in others}), len(files))
 
+    def test_the_id_changes_with_the_count_of_a_loss(self):
+        self.carrier("B")
+        rows = "+12015550*,B,", *self.ROWS[1:]
+        shown = self.sync(*rows, max_affected=0).id
+        self.ctl("set", ANN, "cnam=STAYS WITH A")
+        self.assertEqual(self.sync(*rows, max_affected=0, confirm=shown).errors, ["unconfirmed"])
+
     def test_a_file_without_rows_is_an_objection(self):
         self.assertEqual(self.sync(max_affected=NO_LIMIT).errors, ["unconfirmed"])
         self.assertEqual(self.sync(confirms=True).result["removed"], 10)

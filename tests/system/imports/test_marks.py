@@ -55,6 +55,13 @@ class Marks(lists.Lists):
         self.sync("plan", "1*,B,@new")
         self.assertEqual(self.table("A"), {"1*": {"lrn": "D102"}})
 
+    def test_an_entry_outlasts_its_row_for_a_number_from_the_pool(self):
+        """Outside all blocks, that number does not count as ported."""
+        self.a.ok("POST", "/v1/numbers", {"numbers": [self.prefix + "1000"]})
+        self.sync("plan", "1*,A,@old 2*,A")
+        self.sync("plan", "2*,A")
+        self.expect(_1000="A old")
+
     def test_only_an_import_changes_a_marked_value_or_withdraws_a_listed_block(self):
         self.sync("plan", "1*,A,@list 2*,A")
         self.sync("ports", "1000,B,,D101")

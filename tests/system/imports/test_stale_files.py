@@ -136,6 +136,12 @@ class StaleFiles(Story):
         self.sync("ports", "1000,A " + RIGHT, "take_over=true")
         self.expect(_1000="A", _1001="B D201")
 
+    def test_a_relabeling_in_between_prevents_it(self):
+        self.sync("ports", STALE)
+        self.send("1000,C,B", "relabel=true&force=true", "number,ocn,from")
+        self.sync("ports", "1000,A " + RIGHT, "take_over=true")
+        self.expect(_1000="A")
+
     def test_a_freeze_in_between_stays(self):
         self.sync("ports", STALE)
         self.boss.ok("PATCH", f"/v1/numbers/+{self.prefix}1000", {"frozen": True})

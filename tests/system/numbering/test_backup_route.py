@@ -260,6 +260,14 @@ class Lists(Registry):
         self.sync(f"{uri('list')},")
         self.expect("list")
 
+    def test_a_row_that_goes_leaves_the_backup_of_a_carriers_route(self):
+        head, other = f"{LIST_HEAD},lrn", "+1312555*,A,,,"
+        self.load(head, f"{BLOCK},A,,,D101", other, sync="plan")
+        self.pair(BLOCK)
+        for holder in "B", "A":
+            self.load(head, f"{BLOCK},{holder},,,", other, sync="plan")
+        self.assertEqual(self.hosts(BOB), "pbx spare")
+
     def test_a_list_gives_no_backup_to_a_carriers_route(self):
         """The next customer's calls would fail over to it too."""
         self.sync(",")

@@ -332,6 +332,17 @@ class Leftovers(Theft):
         self.assertEqual([self.carrier()[name] for name in ("frozen", "default_route", "contact")], [
             True, "sip:{number}@new.example", ["a@a.example", "b@a.example", "c@a.example"]])
 
+    def test_a_former_holder_does_not_learn_that_a_number_has_no_pin(self):
+        carrier = self.carriers["1510"]
+        for i in 0, 1:
+            carrier.ok("PATCH", f"/v1/numbers/{own(i)}", {"pin": PIN})
+            self.thief.ok("PATCH", f"/v1/numbers/{own(i)}", {"pin": "thief-38217"})
+        self.one.ctl("port", own(1), "--from", "1510", "--to", "5678")
+        admin = os.path.join(self.one.directory, "admin.1510.key")
+        told = self.one.remote(admin, "undo", "--by", "lost.1510", "--since", self.since, expect=None)
+        for done, numbers in (told, [own(0)]), (self.undo(), [own(0), own(1)]):
+            self.assertEqual(re.findall(r"(\+\d+).*lost its PIN", done.stderr), numbers)
+
     def test_ports_with_a_code_of_the_thief_are_covered(self):
         orders = []
         for i, issuer, more in ((0, self.thief, {}), (1, self.thief, {"activation": "manual"}),
