@@ -320,6 +320,7 @@ list_name(json_t *out, struct left_routes *routes, struct blob owner, const json
 			.field = field_names[field],
 			.earlier = field_of(earlier, field),
 			.present = field_of(present, field),
+			.has_route = json_object_size(field_of(earlier, FIELD_ROUTE)) > 0,
 			.list = supplying_list(routes, &numbering, field) };
 		const bool is_at_risk = (field == FIELD_BACKUP_ROUTE || field == FIELD_NAPTR) &&
 		    json_array_size(out) > n_listed && json_object_size(difference.earlier) > 0;

@@ -6,6 +6,7 @@
  *	_undo.N TXT "last"            as before the last request that changed it
  *	_undo.Z TXT "ACTION_ID"       all that the action changed
  *	_undo.Z TXT "ACTION_ID SLOT"  its part in one slot, for a large action
+ *	_undo.N TXT "ACTION_ID SLOT"  some names of that part; a block without what is inside
  *
  * The leader reconstructs the earlier records from its own store by reverting
  * each change since the action, so a client cannot forge them. The result is an
@@ -13,8 +14,8 @@
  * the slots that the index lists for these numbers.
  *
  * Only the carrier that acted and the authority may undo an action. If the name
- * has changed since, the undo is refused; an undo of a whole action skips the
- * name. A write that follows an undo counts as a change, whatever its values.
+ * has changed since, the undo is refused; an undo of a whole action or of a
+ * part skips the name. A write that follows an undo counts as a change, whatever its values.
  * What is undone already is skipped, too. If the authority forces the
  * undo, or a sync sends it (api/import/comeback.h), the later changes are lost
  * too. No PIN or port code comes back, since a

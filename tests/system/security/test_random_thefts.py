@@ -1,7 +1,7 @@
 """Random thefts with a carrier's key. The thief rewrites numbers, entries and the carrier's record,
-puts odd bytes into every text, and keeps some requests from being undone. The operator pastes the
-undo's advice into a shell. Then calls go where they went before, and no text of the thief has
-reached a terminal, the shell or nsupdate.
+puts odd bytes into every text, and adds changes that cannot be undone. Somebody else edits some of
+the names. The operator pastes the undo's advice into a shell. Then calls go where they went before,
+and no text of the thief has reached a terminal, the shell or nsupdate.
 
 A failure prints its seed. STORIES=17 in the environment chooses it."""
 
@@ -53,7 +53,7 @@ class Thief:
             [(name, "TXT", f"lrn=+1201555{9000 + self.serial}", False)]])
 
     def shield(self):
-        """The undo does not withdraw a block that routes calls, and so leaves the whole request."""
+        """The undo does not withdraw a block that routes calls."""
         self.serial += 1
         return [(f"*.{name_of(f'+12016{self.serial:03}')}", "TXT", "ocn=1510", False)]
 
@@ -76,8 +76,8 @@ class Thief:
 
 @fixture.slow
 class RandomThefts(Theft):
-    def send(self, changes):
-        message = uf.message(uf.Key.of_file(self.key_file))
+    def send(self, changes, key_file=None):
+        message = uf.message(uf.Key.of_file(key_file or self.key_file))
         for name, rrtype, text, is_deleted in changes:
             rdata = dns.rdata.from_text("IN", rrtype, f'"{text}"' if rrtype == "TXT" else text)
             if is_deleted:
@@ -112,9 +112,12 @@ class RandomThefts(Theft):
     def play(self, seed, seen):
         thief, before = Thief(seed), self.routing()
         self.steal("--role", "carrier", "--ocn", "1510")
-        for _ in range(12):
+        for i in range(12):
             changes = [one for _ in range(thief.chance.randint(1, 3)) for one in thief.reroute()]
             self.send(changes + (thief.shield() if thief.chance.random() < 0.3 else []))
+            if thief.chance.random() < 0.5:
+                self.send([(name, "TXT", f"x-later={i}", False) for name in {one[0] for one in changes}],
+                          f"{self.one.state}/authority.key")
         for _ in range(3):
             seen["texts"] += sum(self.send([(*one, False)]) for one in thief.scribbles())
         self.assertNotEqual(self.routing(), before)

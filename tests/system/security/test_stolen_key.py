@@ -450,13 +450,101 @@ class Leftovers(Theft):
         self.assertEqual(set(re.findall(r"x\d@a.example", json.dumps(events))), {"x1@a.example"})
 
 
+class Shields(Theft):
+    """The thief hides a change behind one that the undo refuses, or behind the subscriber."""
+
+    def setUp(self):
+        super().setUp()
+        self.one.ctl("set", own(0), own(1), "route=sip:jo@own.example", "contact=jo@a.example")
+        self.one.ctl("set", "+1201555*", "route=sip:{number}@block.example")
+        self.before = self.state()
+        self.steal("--role", "carrier", "--ocn", "1510")
+
+    def state(self):
+        return self.one.ctl("export", "+1201555").stdout
+
+    def send(self, *lines):
+        sent = uf.nsupdate(self.one, [f"update {line}" for line in lines], self.key_file, words=["-v"])
+        self.assertEqual(uf.rcode_of(sent), "NOERROR", sent.stdout)
+
+    def as_subscriber(self, number, pin, *words):
+        path = os.path.join(self.one.directory, "pin")
+        with open(path, "w") as out:
+            out.write(pin)
+        self.one.remote(None, "subscriber", number, "--pin-file", path, *words)
+
+    def test_a_refused_name_shields_no_other(self):
+        """Nor does the undo of a later request bring back what the earlier one wrote."""
+        blocks = "+12015021", "+12015921"
+        self.send(*(f'add *.{name_of(block)} 60 TXT "ocn=1510"' for block in blocks),
+                  f"delete {name_of(own(0))} NAPTR",
+                  f'add {name_of(own(1)).removesuffix(Z)}w.{Z} 300 TXT "contact=x@thief.example"',
+                  f'add {name_of(own(2))} 300 TXT "cnam=THIEF"',
+                  f'add *.{name_of("+1201555")} 300 TXT "lrn=+12015556666"')
+        self.one.remote(self.key_file, "set", own(0), own(1), "route=sip:jo@own.example",
+                        "contact=jo@a.example")
+        for _ in range(2):
+            done = self.undo()
+            self.assertEqual(self.state(), self.before)
+            self.assertEqual(done.returncode, 1)
+            self.assertEqual(re.findall(r"error: (\S+)\*: it routes calls", done.stderr), list(blocks))
+        self.one.ctl("release", *(f"{block}*" for block in blocks), "--force")
+        self.assertEqual(self.undo().returncode, 0)
+
+    def test_a_refused_name_does_not_shield_the_block_around_it(self):
+        self.one.ctl("allocate", "+12015559999", "--ocn", "1510")
+        self.one.ctl("set", "+12015559*", "cnam=HONEST")
+        self.send(f'add *.{name_of("+12015921")} 60 TXT "ocn=1510"',
+                  *(f'add {owner} 300 TXT "cnam=THIEF"' for owner in (
+                      f'*.{name_of("+12015559")}', name_of("+12015559999"))))
+        self.one.ctl("set", "+12015559999", "cnam=LATER")
+        self.assertIn("+12015559999: it has changed since", self.undo().stderr)
+        self.assertNotIn("THIEF", self.state())
+        self.assertIn("LATER", self.state())
+
+    def test_what_a_subscriber_does_with_the_thiefs_pin_is_undone(self):
+        pin = self.one.remote(self.key_file, "set", own(0), "--new-pin").stdout
+        self.as_subscriber(own(0), pin, "contact=x@thief.example")
+        self.as_subscriber(own(0), pin, "--new-pin")
+        self.one.remote(self.key_file, "set", own(0), "contact=jo@a.example")
+        done = self.undo()
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(self.state(), self.before)
+        self.assertFalse(self.operator.get(f"/v1/numbers/{own(0)}").get("has_pin"))
+
+    def test_what_a_subscriber_does_with_another_pin_stays(self):
+        self.one.remote(self.key_file, "set", own(0), "--new-pin")
+        pin = self.one.ctl("set", own(0), "--new-pin").stdout
+        self.as_subscriber(own(0), pin, "contact=new@a.example")
+        self.assertEqual(self.undo().returncode, 1)
+        self.assertIn("new@a.example", self.state())
+
+    def test_an_entry_in_the_same_request_does_not_stop_the_undo(self):
+        self.one.remote(self.key_file, "set", own(0), "cnam=FIRST")
+        self.one.remote(self.key_file, "set", own(0), "+120155501*", "lrn=+12015556666")
+        self.one.remote(self.key_file, "set", own(0), "cnam=THIRD")
+        done = self.undo()
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(self.state(), self.before)
+
+    def test_a_repeated_undo_spares_an_entry_that_was_set_again(self):
+        self.one.remote(self.key_file, "set", "+1201555*", "cnam=WANTED")
+        self.undo()
+        self.one.ctl("set", "+1201555*", "cnam=WANTED")
+        self.undo()
+        self.assertIn("WANTED", self.state())
+
+
 class LeftRoutes(Theft):
-    """The thief takes a block in the request that reroutes, so that the undo refuses all of it."""
+    """Somebody else changes the names after the thief, so that the undo leaves them."""
 
     def shielded(self, *lines):
         self.steal("--role", "carrier", "--ocn", "1510")
-        lines = [f'add *.{name_of("+12015921")} 60 TXT "ocn=1510"', *lines]
         sent = uf.nsupdate(self.one, [f"update {line}" for line in lines], self.key_file, words=["-v"])
+        self.assertEqual(uf.rcode_of(sent), "NOERROR", sent.stdout)
+        owners = {line.split()[1].replace(f"w.{Z}", Z) for line in lines}
+        sent = uf.nsupdate(self.one, [f'update add {owner} 300 TXT "x-later=yes"' for owner in owners],
+                           f"{self.one.state}/authority.key", words=["-v"])
         self.assertEqual(uf.rcode_of(sent), "NOERROR", sent.stdout)
 
     def commands(self):
@@ -519,6 +607,16 @@ class LeftRoutes(Theft):
         self.shielded(f"delete {name_of(own(0))} NAPTR", f'add {name_of(own(0))} 60 TXT "lrn=+12015556666"')
         self.commands()
         self.assertEqual(self.operator.get(f"/v1/numbers/{own(0)}")["properties"]["naptr"], [record])
+
+    def test_a_backup_without_a_route_is_forced_again(self):
+        self.one.ctl("set", own(0), "backup_route=sip:a@spare.example", "--force")
+        self.one.ctl("set", own(1), 'naptr=200 10 "u" "E2U+sip" "!^.*$!sip:a@spare.example!" .', "--force")
+        self.shielded(*(line for i in (0, 1) for line in (
+            f"delete {name_of(own(i))} NAPTR",
+            f'add {name_of(own(i))} 60 NAPTR 100 10 u E2U+sip "!^.*$!sip:a@thief.example!" .')))
+        self.commands()
+        for i in 0, 1:
+            self.assertEqual(self.operator.get(f"/v1/numbers/{own(i)}")["uri"], "sip:a@spare.example")
 
     def test_a_value_of_a_list_gets_a_command_once_the_list_has_ended(self):
         self.steal("--role", "authority")
