@@ -33,7 +33,7 @@ EXTRA_DIST += tests/fuzz/replay.c tests/fuzz/corpus tests/fuzz/coverage \
 fuzz-coverage:
 	CC='$(CC)' $(srcdir)/tests/fuzz/coverage \
 	    --builddir $(abs_builddir)/coverage $(ENTRIES)
-.PHONY: fuzz-coverage check-fuzz
+.PHONY: fuzz-coverage
 if FUZZ
 FUZZ_LINK = $(AM_LDFLAGS) -fsanitize=fuzzer
 
