@@ -113,7 +113,8 @@ visit_unheld(const struct reallocation *change, struct write_set_name *name)
 static enum status
 visit_entry(const struct reallocation *change, struct write_set_name *entry)
 {
-	if (blob_is(change->now.ocn, entry->class.ocn))
+	/* a sheet goes on to write or delete each entry in its carrier's blocks */
+	if (blob_is(change->now.ocn, entry->class.ocn) && !change->validation->is_sheet)
 		warn_old_entry(change, entry);
 	if (change->had_route || !blob_is(change->before.ocn, entry->class.ocn))
 		return OK;

@@ -235,6 +235,45 @@ class BlockRows(sheets.Registry):
             self.assertEqual(self.kind(f"{self.INNER},{digits},sip:x@inner"), "entry")
 
 
+class RangeEdges(sheets.Registry):
+    """A range in a synced block with variable lengths ends on a number that is assigned."""
+
+    country = "DE"
+    HEAD = "number,block_first,block_last,route"
+    EDGE = "+49302312110"
+    NUMBER = f"{EDGE},,,"
+    RANGE = f",+49302312100,{EDGE},"
+
+    def setUp(self):
+        super().setUp()
+        self.load("number,ocn,digits", "+49302312*,A,11-13", sync="plan")
+
+    def test_the_edge_stays_an_entry(self):
+        rows = self.HEAD, self.NUMBER, self.RANGE + "sip:x@old"
+        self.apply(*rows)
+        self.assertEqual(self.unattended(*rows).plan, [])
+        self.unattended(self.HEAD, self.NUMBER, self.RANGE + "sip:x@new")
+        self.assertEqual(self.show(self.EDGE + "*")["kind"], "entry")
+        for number in self.EDGE, self.EDGE + "12":
+            self.assertEqual(self.served(number), ("A", "new", ""))
+
+    def test_the_number_goes_with_its_block_once_its_row_is_deleted(self):
+        for _ in range(2):
+            self.apply(self.HEAD, self.NUMBER, self.RANGE + "sip:x@a")
+        self.unattended(self.HEAD, self.RANGE + "sip:x@a")
+        self.carrier("B")
+        self.load("number,ocn,digits", "+49302312*,B,11-13", sync="plan")
+        self.assertEqual(self.served(self.EDGE), ("B", "", ""))
+
+    def test_new_values_are_refused_because_only_its_extensions_would_get_them(self):
+        self.apply(self.HEAD, self.NUMBER)
+        self.assertEqual(self.unattended(self.HEAD, self.NUMBER, self.RANGE).plan, [])
+        done = self.refused(self.HEAD, self.NUMBER, self.RANGE + "sip:x@a")
+        self.assertEqual(done.errors, ["overlap"])
+        self.unattended(self.HEAD, self.NUMBER + "sip:x@a", ",+49302312100,+49302312109,sip:x@a")
+        self.assertEqual(self.served(self.EDGE), ("A", "a", ""))
+
+
 class BesideLists(sheets.Registry):
     """A list gives A the block and has ported OTHER to it, each with a marked routing number."""
 

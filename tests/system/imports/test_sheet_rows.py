@@ -388,6 +388,13 @@ class OutsideData(sheets.Registry):
         for rows in [f"{BLOCK},sip:x@typo"], [BLOCK_ROW], ["+120155*,"], ["+120155*,", BLOCK_ROW]:
             self.objected(HEAD, STAYS, f"{ANN},", *rows)
 
+    def test_the_plan_shows_the_deletion_of_such_an_entry_without_a_warning(self):
+        self.apply(HEAD, STAYS, BLOCK_ROW, "+120155501*,sip:x@old")
+        self.ctl("release", BLOCK, "--force")
+        done = self.apply(HEAD, STAYS, BLOCK_ROW)
+        self.assertIn(("+120155501*", "removed"), done.plan)
+        self.assertEqual(done.of_type("warning"), [])
+
     def test_a_backup_route_goes_with_an_emptied_route(self):
         self.edit(properties={"naptr": [BACKUP]})
         self.expect({ANN: ["naptr"]}, f"{ANN},")
