@@ -211,6 +211,18 @@ class Extensions(sheets.Registry):
     def hosts(self):
         return [self.served(number)[1] for number in (self.MAIN, self.FAX)]
 
+    def test_an_entry_goes_on_serving_the_number_that_is_its_prefix(self):
+        """The row names the carrier, which must not turn the entry into an extension."""
+        block, number = "+4930234*,sip:x@block,9-12", f"{self.MAIN},,"
+        self.apply(*self.rows(block, f"{self.MAIN}*,sip:x@old,"))
+        for host in "old", "new":
+            self.apply(*self.rows(block, f"{self.MAIN}*,sip:x@{host},", number))
+            self.assertEqual(self.hosts(), [host, host])
+        self.load("number,ocn,route", f"{self.MAIN}*,A,sip:x@plain")
+        self.assertEqual(self.hosts(), ["plain", "plain"])
+        self.unattended(*self.rows(block, number))
+        self.assertEqual(self.hosts(), ["block", "block"])
+
     def test_an_extension_without_a_row_is_deleted_whoever_made_it(self):
         self.apply(*self.rows(self.MAIN_ROW, self.FAX_ROW, f"{self.MAIN}1*,sip:x@sales,"))
         self.ctl("set", f"{self.MAIN}88", "route=sip:x@desk")

@@ -854,6 +854,10 @@ number__with_an_entry_of_its_own__is_assigned_and_follows_it(void **state)
 	put(fixture, "1355*", "lrn=A03");
 	assert_string_equal(served(fixture, "1355"), "A A03");
 	assert_string_equal(served(fixture, "135501"), "A A03");
+	/* a request that repeats the holder means the same */
+	add(fixture, "1355*", "ocn=A");
+	put(fixture, "1355*", "lrn=A05");
+	assert_string_equal(served(fixture, "1355"), "A A05");
 	put(fixture, "1355*", "status=released");
 	assert_false(has_entry(fixture, "A", "1355"));
 	put(fixture, "1366*", "lrn=A04");
