@@ -72,6 +72,38 @@ class StaleFiles(Story):
         self.sync("plan", "1*,A")
         self.expect(_1001="A")
 
+    def test_a_number_whose_row_goes_before_its_carrier_gets_the_block_returns(self):
+        self.sync("ports", "1002,B")  # the plan that gives B the block is a night late
+        self.expect(_1001="A")
+        self.sync("plan", "1*,B")
+        self.assertEqual(self.sync("ports", "1002,B")["added"], 1)
+        self.expect(_1001="B bob")
+        self.assertEqual(self.sync("ports", "1002,B", "dry_run=true")["added"], 0)
+
+    def test_a_number_whose_row_goes_while_a_wrong_plan_names_its_carrier_goes_to_its_block(self):
+        self.sync("plan", "1*,B")
+        self.sync("ports", "1002,B")
+        self.expect(_1001="B bob")
+        self.sync("plan", "1*,A")
+        self.sync("ports", "1002,B")
+        self.expect(_1001="A")
+        self.sync("plan", "1*,B")  # the other plan was the wrong one
+        self.sync("ports", "1002,B")
+        self.expect(_1001="B bob")
+
+    def test_a_number_without_a_row_stays_with_the_blocks_carrier_that_has_assigned_it(self):
+        self.sync("ports", "1002,B")
+        self.edit(self.a, "1001", route=route("next"))
+        self.sync("plan", "1*,B")
+        self.sync("ports", "1002,B")
+        self.expect(_1001="A next")
+
+    def test_a_number_that_nobody_has_edited_returns_to_its_block_for_good(self):
+        self.sync("plan", "1*,B")
+        self.assertEqual(self.sync("ports", "1001,B,,D201")["removed"], 1)
+        result = self.sync("ports", "1001,B,,D201")
+        self.assertEqual((result["added"], result["removed"]), (0, 0))
+
     def test_both_files_may_be_stale(self):
         self.sync("plan", "2*,C")
         self.sync("ports", STALE)
@@ -197,7 +229,9 @@ class StaleFiles(Story):
         self.assertEqual(self.ctl("export", "").stdout.count("@own"), 2000)
 
 
-class Week(Story):
+class Clocked(Story):
+    """Each subclass has one test, because the clock cannot go back."""
+
     @classmethod
     def setUpClass(cls):
         cls.clock = hosts.Clock()
@@ -210,6 +244,8 @@ class Week(Story):
         self.clock.set(seconds)
         self.launch()
 
+
+class Week(Clocked):
     def test_a_number_returns_with_its_values_for_seven_days(self):
         self.sync("ports", STALE)
         self.advance_to(7 * DAY_S - 3600)
@@ -218,3 +254,14 @@ class Week(Story):
         self.advance_to(7 * DAY_S + 3600)
         self.sync("ports", RIGHT)
         self.expect(_1001="B D201")
+
+
+class Settling(Clocked):
+    def test_a_carriers_own_number_leaves_the_list_after_seven_days(self):
+        self.sync("plan", "1*,B")
+        self.sync("ports", "1002,B")
+        self.advance_to(8 * DAY_S)
+        self.sync("ports", "1002,B")
+        self.sync("plan", "1*,C")
+        self.sync("ports", "1002,B")
+        self.expect(_1001="B bob")

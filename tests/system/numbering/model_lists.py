@@ -237,6 +237,11 @@ class SyncPorts(Sync):
         return True
 
     def remove_gone(self, facts, rows):
+        for number, earlier in sorted(facts.taken.items()) if rows else ():
+            ocn = earlier.get(number).carrier
+            if number not in rows and number not in facts.names and earlier.is_ported(number) and \
+                    facts.around(number)[1:3] == (ocn, HELD):
+                self.undo_stale_file(facts, number, ocn)
         for number in sorted({*facts.of_kind(ASSIGNMENT)} - {*rows}):
             self.remove(facts, number)
         return set()
@@ -246,8 +251,11 @@ class SyncPorts(Sync):
             return
         home, has_block = facts.allocated_to(number), facts.around(number).state == HELD
         earlier = facts.taken.get(number)
-        if not facts.is_ported(number) and (facts.memory(number).is_edited or not has_block):
+        if not facts.is_ported(number) and not has_block:
             leave_list(facts, number)
+        elif not facts.is_ported(number) and facts.memory(number).is_edited:
+            leave_list(facts, number)
+            facts.remember(number, list=self.list, is_edited=True)  # its block is not 7 days old
         elif not facts.is_ported(number):
             self.take(facts, number, None)
         elif earlier and not earlier.memory(number).list and \
