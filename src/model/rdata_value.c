@@ -62,9 +62,24 @@ copy_string(struct writer *out, const char *text)
 	return is_quoted && *text != '"' ? NULL : text + is_quoted;
 }
 
+/* Whether a backslash has one or two digits after it. That is no escape (RFC 1035 5.1), but a
+ * back-reference whose backslash was not doubled. */
+static bool
+has_bare_reference(const char *text)
+{
+	for (; (text = strchr(text, '\\')) != NULL && text[1] != '\0'; text += 2) {
+		const size_t n = strspn(text + 1, digits);
+		if (n == 1 || n == 2)
+			return true;
+	}
+	return false;
+}
+
 const char *
 naptr_from_text(struct writer *out, const char *text)
 {
+	if (has_bare_reference(text))
+		return "write each backslash twice, as in a zone file: \\\\1 in place of \\1";
 	for (unsigned i = 0; i < 5 && text != NULL; i++) {
 		text += strspn(text, spaces);
 		text = i < 2 ? copy_u16(out, text) : copy_string(out, text);

@@ -50,7 +50,8 @@ static void
 naptr_from_text__malformed__refused(void **state)
 {
 	static const char *const texts[] = { "65536 1 u a b .", "1 -1 u a b .", "1 1 u a \\256 .",
-		"1 1 u a b example.", "1 1 u a b . .", "1 1 \"u\"\"a\" b ." };
+		"1 1 u a b example.", "1 1 u a b . .", "1 1 \"u\"\"a\" b .", "1 1 u a sip:\\1@b .",
+		"1 1 u a \"\\12\" ." };
 	uint8_t bytes[RDATA_VALUE_MAX];
 	char text[300];
 
