@@ -312,6 +312,8 @@ lrn__beside_records_for_pstn__is_the_only_one(void **state)
 	assert_int_equal(fixture_count(fixture, name(fixture, "120001"), TYPE_NAPTR), 1);
 	add_pstn(fixture, 10, "+120800");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	add_pstn(fixture, 10, "+120900;rn-context=+1");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	/* deleting lrn ends both forms, so the number inherits like its neighbor */
 	for (int i = 0; i < 2; i++) {
 		fixture_delete(
@@ -324,7 +326,8 @@ lrn__beside_records_for_pstn__is_the_only_one(void **state)
 	}
 }
 
-/* Rule: where there is a holder, a record for pstn gives every caller a routing number. */
+/* Rule: where there is a holder, a record for pstn gives every caller a routing number, also for
+ * the extensions that a number may get later. */
 static void
 lrn__record_for_pstn_without_one__refused_even_with_force(void **state)
 {
@@ -332,16 +335,15 @@ lrn__record_for_pstn_without_one__refused_even_with_force(void **state)
 	static const struct {
 		const char *services;
 		const char *regexp;
-		bool fits_number; /* 120001 */
-		bool fits_prefix; /* 120* */
+		bool is_accepted;
 	} records[] = {
-		{ "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi;rn=+120900!", true, true },
-		{ "E2U+pstn:sip", "!^(.*)$!sip:\\1;npdi;rn=+120900@a;user=phone!", false, false },
-		{ "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi!", false, false },
-		{ "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi;rn=+120900;rn=+120800!", false, false },
-		{ "E2U+pstn:tel", "!^(.{7})$!tel:\\1;npdi;rn=+120900!", true, false },
-		{ "E2U+pstn:tel", "!^(.{8})$!tel:\\1;npdi;rn=+120900!", false, false },
-		{ "E2U+pstn:tel", "!^(.*0)$!tel:\\1;npdi;rn=+120900!", false, false },
+		{ "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi;rn=+120900!", true },
+		{ "E2U+pstn:sip", "!^(.*)$!sip:\\1;npdi;rn=+120900@a;user=phone!", false },
+		{ "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi!", false },
+		{ "E2U+pstn:tel", "!^(.*)$!tel:\\1;npdi;rn=+120900;rn=+120800!", false },
+		{ "E2U+pstn:tel", "!^(.{7})$!tel:\\1;npdi;rn=+120900!", false },
+		{ "E2U+pstn:tel", "!^(.{8})$!tel:\\1;npdi;rn=+120900!", false },
+		{ "E2U+pstn:tel", "!^(.*0)$!tel:\\1;npdi;rn=+120900!", false },
 	};
 	const char *const names[] = { "1.0.0.0.2.1", "*.0.2.1", "A._route.0.2.1" };
 
@@ -350,7 +352,7 @@ lrn__record_for_pstn_without_one__refused_even_with_force(void **state)
 			fixture_delete_type(fixture, names[k], TYPE_NAPTR);
 			fixture_add(fixture, names[k], TYPE_NAPTR,
 			    fixture_naptr(fixture, 10, records[i].services, records[i].regexp));
-			if (k == 0 ? records[i].fits_number : records[i].fits_prefix) {
+			if (records[i].is_accepted) {
 				fixture_done(fixture);
 				continue;
 			}
