@@ -135,7 +135,7 @@ class Asterisk(test_caller_id.Carriers):
 
         for user in PREMIUM, f"{NUMBER};rn={PREMIUM}":
             self.dial([f"sip:{user}@{GATEWAY}"], (gateway, NUMBER, 486))
-        for route in f"sip:a/b@{FIRST}", f"sip:{NUMBER}@{FIRST};Rn={PREMIUM}":
+        for route in f"sip:a*b@{FIRST}", f"sip:{NUMBER}@{FIRST};Rn={PREMIUM}":
             self.dial([route, both[1]], (backup, "alice", 486))
         self.dial(both, (first, NUMBER[1:], 302, f"sip:{PREMIUM}@{GATEWAY}"), result=603)
 
