@@ -48,6 +48,7 @@ HOSTILE = [
     "0" * 16, "9" * 20, "+" + "1" * 15, "+" + "1" * 15 + "*", "a." * 127,
     "9999-12-31T23:59:60Z", "0000-00-00", "0-0", "9" * 19 + "-" + "9" * 9,
     *("a" * n for n in (63, 64, 250, 255, 256, 1024, 5000))]
+PARAMETER_MAX = 5000  # bytes
 COLUMNS = ["ocn", "route", "lrn", "cnam", "assignee", "zip",
            "location", "locality", "contact", "x-a"]
 FIELDS = {
@@ -221,7 +222,8 @@ class Fuzzer:
             if not one.get("required") and self.random.random() > 0.25:
                 continue
             name = one["name"]
-            text = urllib.parse.quote(encode(self.value(name, one["schema"])),
+            # After too long a head, the registrar closes before the body is sent.
+            text = urllib.parse.quote(encode(self.value(name, one["schema"]))[:PARAMETER_MAX],
                                       safe="")
             if one["in"] == "path":
                 path = path.replace(f"{{{name}}}", text or "-")
