@@ -66,7 +66,10 @@ class SafeRecords(unittest.TestCase):
     def test_csv_files_sheets_and_syncs(self):
         for name, _, bad, form in VALUES:
             cell = bad.replace('"', '""')
-            path = self.file("a.csv", f'number,ocn,{name}\n+12015560100,5678,"{cell}"\n')
+            head, cells = f"number,ocn,{name}", f'+12015560100,5678,"{cell}"'
+            if name == "naptr":  # it is a backup, which a sync refuses without its route
+                head, cells = head + ",route", cells + ",sip:a@a.example"
+            path = self.file("a.csv", f"{head}\n{cells}\n")
             for how in [], ["--sheet", "--ocn", "5678"], ["--sync", "plan"]:
                 with self.subTest(value=bad, how=how):
                     self.refuses(form, "import", path, *how)
