@@ -1,0 +1,313 @@
+/* Checks how numbers and blocks lie inside each other. The engine thread calls this. */
+#include "rules/numbering/nesting_rule.h"
+
+#include "rules/access/lock_rule.h"
+#include "rules/numbering/numbering_rule.h"
+#include "rules/numbering/pool_rule.h"
+#include "rules/numbering/reservation.h"
+
+/* --- the names around and below */
+
+static const struct blob no_table = { .len = 0 };
+
+enum status
+nesting_next_below(struct write_set_name **out, struct validation *validation,
+    const struct write_set_name *name, struct blob table, struct owner *at)
+{
+	const struct view *view = validation->env->view;
+
+	*out = NULL;
+	while (view->next_below(view->arg, name->owner, owner_blob(at), at)) {
+		const struct name_class class = name_classify(owner_blob(at));
+		enum status status = validation_charge_name(validation, name->change, &class);
+		if (status != OK)
+			return status;
+		if (class.kind == NAME_NUMBER || class.kind == NAME_BLOCK ||
+		    (class.kind == NAME_ENTRY && blob_is(table, class.ocn)))
+			return write_set_get(out, &validation->write_set, owner_blob(at));
+	}
+	return OK;
+}
+
+enum status
+nesting_find_around(struct holder *out, struct write_set *write_set, struct write_set_name *name)
+{
+	enum status status;
+
+	out->by = name;
+	do
+		status = holder_find_around(out, write_set, out->by, NOW);
+	while (out->by != NULL && numbering_of(out->by, NOW).kind == NUMBERING_EXTENSION);
+	return status;
+}
+
+/* --- nesting */
+
+/* The authority may correct the length of a number whose allocation was undone. It keeps aging
+ * beside the right one, so that works only if the shorter of the two has no extensions. */
+static bool
+gives_way(const struct validation *validation, const struct numbering *shorter,
+    const struct numbering *longer)
+{
+	return (shorter->is_undone || longer->is_undone) && shorter->digits.max == 0 &&
+	    validation_is_privileged(validation);
+}
+
+/* @param least shorter numbers count only if they have extensions. */
+static enum status
+check_above(struct validation *validation, struct write_set_name *name, unsigned least)
+{
+	struct write_set *write_set = &validation->write_set;
+	const uint32_t prefixes = write_set_prefixes(write_set, name);
+	const struct numbering own = numbering_of(name, NOW);
+	const bool is_block = name->class.kind == NAME_BLOCK;
+	unsigned longest = tn_count(name->class.tn);
+	struct blob why;
+
+	if (!is_block || numbering_has_prefix(&own, longest))
+		longest--;
+	for (unsigned n = 1; n <= longest; n++) {
+		struct write_set_name *number;
+		if ((prefixes >> prefix_position(n, false) & 1) == 0)
+			continue;
+		enum status status = write_set_get_prefix(&number, write_set, name, n, false);
+		if (status != OK)
+			return status;
+		const struct numbering above = numbering_of(number, NOW);
+		if (above.kind != NUMBERING_ASSIGNMENT || (above.digits.max == 0 && n < least) ||
+		    gives_way(validation, &above, &own))
+			continue;
+		if (attribute_now(number, ATTRIBUTE_RESERVED, &why)) {
+			if (validation_is_privileged(validation))
+				continue;
+			return reservation_refuse(validation, name->change, name->owner, number);
+		}
+		return validation_violation(validation, name->change, ERROR_CODE_OVERLAP,
+		    name->owner, "it extends the number %s, and moves only with that%s",
+		    validation_name(validation, number->owner),
+		    above.digits.max == 0 ?
+			"; a number has extensions only if its 'digits' allow them, as 10-15 does" :
+			"");
+	}
+	return OK;
+}
+
+/* Refuse a number below which something else is in use. */
+static enum status
+check_below(struct validation *validation, struct write_set_name *number)
+{
+	const unsigned count = tn_count(number->class.tn);
+	const struct numbering own = numbering_of(number, NOW);
+	struct holder around = { .by = NULL };
+	struct owner at = { .len = 0 };
+	struct write_set_name *below;
+	enum status status = OK;
+
+	/* a number that was there before has taken no entry's calls */
+	if (numbering_of(number, BEFORE).kind == NUMBERING_NONE)
+		status = holder_find_around(&around, &validation->write_set, number, NOW);
+	while (status == OK &&
+	    (status = nesting_next_below(&below, validation, number, around.ocn, &at)) == OK &&
+	    below != NULL) {
+		const struct numbering numbering = numbering_of(below, NOW);
+		/* an entry for the number itself goes on serving it, with its extensions */
+		const bool is_own_entry =
+		    below->class.kind == NAME_ENTRY && tn_count(below->class.tn) == count;
+		if (numbering.kind == NUMBERING_NONE || numbering.kind == NUMBERING_EXTENSION ||
+		    is_own_entry || numbering_has_prefix(&numbering, count) ||
+		    gives_way(validation, &own, &numbering))
+			continue;
+		if (below->class.kind == NAME_ENTRY)
+			return validation_violation(validation, number->change, ERROR_CODE_OVERLAP,
+			    number->owner,
+			    "%s is in the routing table of %s, and would become its extension: "
+			    "check "
+			    "whether a digit is missing, or unset that entry's values",
+			    validation_name(validation, below->owner), below->class.ocn);
+		return validation_violation(validation, number->change, ERROR_CODE_OVERLAP,
+		    number->owner,
+		    "%s is in use, and would become its extension: check whether a digit is "
+		    "missing",
+		    validation_name(validation, below->owner));
+	}
+	return status;
+}
+
+enum status
+nesting_rule_check_name(struct validation *validation, struct write_set_name *name)
+{
+	const unsigned count = tn_count(write_set_class(name)->tn);
+	const struct numbering own = numbering_of(name, NOW);
+	struct digits_range digits;
+
+	enum status status = holder_find_digits(&digits, &validation->write_set, name, NOW);
+	unsigned least = digits.min;
+	if (status == OK && name->class.kind == NAME_BLOCK) {
+		/* the authority's plan may overlap a number; a carrier may
+		 * not */
+		status = pool_lookup_digits(&digits, &validation->write_set, name->class.tn);
+		least = validation_is_privileged(validation) ? count + 1 : digits.min;
+	}
+	if (status == OK)
+		status = check_above(validation, name, least);
+	if (status != OK || name->class.kind == NAME_BLOCK ||
+	    (count == digits.max && own.digits.max == 0))
+		return status;
+	return check_below(validation, name);
+}
+
+enum status
+nesting_each_undone_overlap(struct validation *validation, struct write_set_name *number,
+    enum status (*visit)(struct validation *validation, struct write_set_name *undone))
+{
+	const uint32_t prefixes = write_set_prefixes(&validation->write_set, number);
+	struct owner at = { .len = 0 };
+	struct write_set_name *other;
+	enum status status = OK;
+
+	for (unsigned n = 1; n < tn_count(number->class.tn) && status == OK; n++) {
+		if ((prefixes >> prefix_position(n, false) & 1) == 0)
+			continue;
+		status = write_set_get_prefix(&other, &validation->write_set, number, n, false);
+		if (status == OK && numbering_of(other, NOW).is_undone &&
+		    numbering_of(other, NOW).digits.max != 0)
+			status = visit(validation, other);
+	}
+	if (numbering_of(number, NOW).digits.max == 0)
+		return status;
+	while (status == OK &&
+	    (status = nesting_next_below(&other, validation, number, no_table, &at)) == OK &&
+	    other != NULL) {
+		const struct numbering below = numbering_of(other, NOW);
+		if (below.kind == NUMBERING_ASSIGNMENT && below.is_undone)
+			status = visit(validation, other);
+	}
+	return status;
+}
+
+static enum status
+check_name(struct validation *validation, struct write_set_name *name)
+{
+	enum status status = OK;
+	struct blob value;
+
+	if (!name->is_new_fact)
+		return OK;
+	const struct numbering numbering = numbering_of(name, NOW);
+	if (attribute_now(name, ATTRIBUTE_RESERVED, &value) &&
+	    (numbering.kind == NUMBERING_ALLOCATION || numbering.digits.max == 0))
+		return check_above(validation, name, TN_DIGITS_MAX + 1);
+	if (numbering.kind == NUMBERING_ALLOCATION || numbering.kind == NUMBERING_ASSIGNMENT)
+		status = nesting_rule_check_name(validation, name);
+	if (status == OK && numbering.kind == NUMBERING_ALLOCATION && numbering.digits.max == 0 &&
+	    attribute_now(name, ATTRIBUTE_OCN, &value))
+		return validation_refuse_name(validation, name->change, ERROR_CODE_LENGTH,
+		    name->owner,
+		    "a block needs the length of its numbers, counting the country code: give "
+		    "its digits, such as 12, here or at a pool");
+	return status;
+}
+
+enum status
+nesting_rule_check(struct validation *validation)
+{
+	return validation_each_written(validation, check_name);
+}
+
+enum status
+nesting_each_extension(struct validation *validation, struct write_set_name *number,
+    enum status (*visit)(struct validation *validation, struct write_set_name *extension,
+	struct write_set_name *number))
+{
+	const struct numbering numbering = numbering_of(number, BEFORE);
+	struct owner at = { .len = 0 };
+	struct write_set_name *below;
+	enum status status;
+
+	if (numbering.kind != NUMBERING_ASSIGNMENT || numbering.digits.max == 0 ||
+	    validation->skips_extensions)
+		return OK;
+	while ((status = nesting_next_below(&below, validation, number, no_table, &at)) == OK &&
+	    below != NULL) {
+		const enum numbering_kind kind = numbering_of(below, BEFORE).kind;
+		if (kind == NUMBERING_ASSIGNMENT) /* the authority forced it */
+			owner_subtree_end(&at, below->owner.len);
+		if (kind != NUMBERING_EXTENSION)
+			continue;
+		if (!below->is_targeted)
+			below->change = number->change;
+		status = validation_charge(validation, number->change, WORK_PRIVATE_NAME);
+		if (status == OK)
+			status = visit(validation, below, number);
+		if (status != OK)
+			break;
+	}
+	return status;
+}
+
+/* --- extensions */
+
+/* Check that an extension lies below a number of its carrier. */
+static enum status
+check_extension(struct validation *validation, struct write_set_name *name)
+{
+	struct blob ocn = { .len = 0 };
+	struct holder around;
+
+	(void)attribute_now(name, ATTRIBUTE_OCN, &ocn);
+	enum status status = nesting_find_around(&around, &validation->write_set, name);
+	if (status != OK ||
+	    (around.by != NULL && around.by->class.kind == NAME_NUMBER &&
+		blob_equal(around.ocn, ocn)))
+		return status;
+	return validation_refuse_name(validation, name->change, ERROR_CODE_NOT_ALLOCATED,
+	    name->owner, "its carrier would not hold the number that it extends");
+}
+
+static enum status
+check_still_fits(
+    struct validation *validation, struct write_set_name *extension, struct write_set_name *number)
+{
+	const struct digits_range digits = numbering_of(number, NOW).digits;
+
+	if (numbering_of(extension, NOW).kind != NUMBERING_EXTENSION ||
+	    (digits.max != 0 && numbering_rule_fits(extension, digits)))
+		return OK;
+	return validation_refuse_name(validation, number->change, ERROR_CODE_LENGTH, number->owner,
+	    "its extension %s would be too long: release that first",
+	    validation_name(validation, extension->owner));
+}
+
+static enum status
+check_dependents_at(struct validation *validation, struct write_set_name *name)
+{
+	const struct numbering old = numbering_of(name, BEFORE);
+	const struct numbering now = numbering_of(name, NOW);
+	const bool is_new = name->is_new_fact || name->is_removed;
+
+	if (now.kind == NUMBERING_EXTENSION && lock_rule_adds(name, ATTRIBUTE_LOCK))
+		return validation_refuse_name(validation, name->change, ERROR_CODE_INVALID_VALUE,
+		    name->owner, "it is an extension: lock the number that it extends");
+	if (now.kind == NUMBERING_EXTENSION && is_new)
+		return check_extension(validation, name);
+	if (now.digits.max < old.digits.max)
+		return nesting_each_extension(validation, name, check_still_fits);
+	return OK;
+}
+
+enum status
+nesting_rule_check_dependents(struct validation *validation)
+{
+	enum status status = OK;
+
+	/* unlike validation_each_written, this includes what an undo wrote */
+	for (struct write_set_name *name = validation->write_set.names;
+	    name != NULL && status == OK; name = name->next) {
+		if (!name->is_written)
+			continue;
+		const enum name_kind kind = write_set_class(name)->kind;
+		if (kind == NAME_NUMBER || kind == NAME_BLOCK)
+			status = check_dependents_at(validation, name);
+	}
+	return status;
+}

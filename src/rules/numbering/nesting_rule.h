@@ -1,0 +1,52 @@
+/*
+ * An assignment moves with all the names below it, which are its extensions. So no other number or
+ * block in use may lie inside it, or one port would take both. These functions check that, once
+ * numbering_rule.h has decided what each name is. They return as described in validation.h. The
+ * engine thread calls this.
+ */
+#ifndef RULES_NUMBERING_NESTING_RULE_H
+#define RULES_NUMBERING_NESTING_RULE_H
+
+#include "rules/numbering/holder.h"
+
+/*
+ * Load the next number or block below a name.
+ * @param out NULL at the end. @param table the carrier whose entries count too, or empty.
+ * @param at where the walk is; empty at first.
+ */
+MUST_CHECK enum status nesting_next_below(struct write_set_name **out,
+    struct validation *validation, const struct write_set_name *name, struct blob table,
+    struct owner *at);
+
+/* Find the holder around a name. Extensions are skipped, because they have yet to follow a port of
+ * their number. */
+MUST_CHECK enum status nesting_find_around(
+    struct holder *out, struct write_set *write_set, struct write_set_name *name);
+
+/* Check that a new assignment or allocation is not inside an assignment, and
+ * that a new assignment has none inside it. Nor may
+ * an assignment take the calls of a longer entry of its block's carrier. */
+MUST_CHECK enum status nesting_rule_check_name(
+    struct validation *validation, struct write_set_name *name);
+
+/* Visit the numbers that are aging after an undo, and would be extensions of a number or have it
+ * as one. */
+MUST_CHECK enum status nesting_each_undone_overlap(struct validation *validation,
+    struct write_set_name *number,
+    enum status (*visit)(struct validation *validation, struct write_set_name *undone));
+
+/* After the request is authorized: check the nesting of its new facts, and that
+ * each new allocation has a length. */
+MUST_CHECK enum status nesting_rule_check(struct validation *validation);
+
+/* After reallocation_follow: check that no extension is left without its
+ * assignment. Force does not overrule this. */
+MUST_CHECK enum status nesting_rule_check_dependents(struct validation *validation);
+
+/* Visit the extensions that an assignment had before the request. */
+MUST_CHECK enum status nesting_each_extension(struct validation *validation,
+    struct write_set_name *number,
+    enum status (*visit)(struct validation *validation, struct write_set_name *extension,
+	struct write_set_name *number));
+
+#endif
