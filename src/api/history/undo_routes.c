@@ -6,17 +6,37 @@
  */
 #include "api/history/undo_routes.h"
 
+#include "api/csv/values.h"
 #include "api/history/undo_advice.h"
 #include "api/numbers/number_lookup.h"
+#include "base/xalloc.h"
+#include "dns/rdata.h"
 #include "model/ended_list.h"
 #include "nameserver/image_view.h"
 #include "rules/numbering/number_state.h"
 
-/* In the order of their commands: a change of route or lrn can remove other NAPTR records. */
-enum field { FIELD_ROUTE, FIELD_BACKUP_ROUTE, FIELD_LRN, FIELD_NAPTR, FIELD_INHERIT, FIELDS };
+#include <stdlib.h>
+#include <string.h>
 
-static const char *const field_names[FIELDS] = { "route", "backup_route", "lrn", "naptr",
+/* In the order of their commands: a change of route or lrn can remove other NAPTR records. */
+enum field {
+	FIELD_ROUTE,
+	FIELD_BACKUP_ROUTE,
+	FIELD_LRN,
+	FIELD_NAPTR,
+	FIELD_CONTACT,
+	FIELD_INHERIT,
+	FIELDS
+};
+
+static const char *const field_names[FIELDS] = { "route", "backup_route", "lrn", "naptr", "contact",
 	"inherit" };
+
+static enum value_form
+form_of(enum field field)
+{
+	return value_type_find(field_names[field])->form;
+}
 
 void
 left_routes_init(struct left_routes *out, struct http_call *call)
@@ -96,9 +116,14 @@ static struct blob
 read_records(struct left_routes *routes, struct blob owner)
 {
 	struct http_call *call = routes->values.call;
-	const struct image_version *version = http_version_acquire(call);
 	struct node node = { .rrsets.len = 0 };
 
+	if (owner_scope(owner) != SCOPE_PUBLIC) {
+		routes->is_incomplete |=
+		    service_get(call->service, owner, &routes->arena, &node) != OK;
+		return node.rrsets;
+	}
+	const struct image_version *version = http_version_acquire(call);
 	if (version != NULL)
 		image_get(version, owner, &routes->arena, &node);
 	else
@@ -119,7 +144,7 @@ present_values(struct blob owner, struct blob rrsets)
 	return values;
 }
 
-/* --- inherit, which is a flag of the numbering record */
+/* --- holders, and inherit, which is a flag of the numbering record */
 
 /* Note the holders that a transaction's events name. Its records have only those that change. */
 static void
@@ -162,6 +187,21 @@ has_same_holder(bool *is_ported, struct left_routes *routes, struct subject numb
 	*is_ported = state.is_ported;
 	http_version_release(call);
 	return is_same;
+}
+
+/* Whether a number still has the carrier whose subscriber data a transaction has changed, and the
+ * caller may read those. */
+static bool
+has_same_subscriber(struct left_routes *routes, struct subject number)
+{
+	const struct actor *actor = &routes->values.call->actor;
+	char text[TN_TEXT_MAX];
+	bool is_ported;
+
+	if (!has_same_holder(&is_ported, routes, number))
+		return false;
+	const json_t *holder = json_object_get(routes->holders, tn_format(text, number.tn));
+	return actor->role == ROLE_AUTHORITY || strcmp(json_string_value(holder), actor->ocn) == 0;
 }
 
 /* Add inherit to both sides of a number's change, if it differs. A number that the change gives to
@@ -208,7 +248,7 @@ step_back(json_t *values, enum field field, json_t *removed, json_t *added)
 	if (json_equal(removed, added))
 		return false;
 	/* the records of a list come and go one by one */
-	if (field != FIELD_NAPTR &&
+	if (!value_is_list(form_of(field)) &&
 	    (count_missing(added, values) > 0 ||
 		(json_object_size(added) == 0 && json_object_size(values) > 0)))
 		return false;
@@ -241,7 +281,8 @@ add_change(struct left_routes *routes, const struct name_change *change, enum na
 	arena_reset(&routes->arena);
 	if (kind == NAME_NUMBER)
 		add_inherit_change(removed, added, routes, change);
-	if (json_equal(removed, added))
+	if (json_equal(removed, added) ||
+	    (kind == NAME_WHOIS_NUMBER && !has_same_subscriber(routes, subject_at(change->owner))))
 		goto done;
 	values = json_incref(json_object_getn(routes->names, key, change->owner.len));
 	if (values != NULL)
@@ -276,9 +317,186 @@ left_routes_add(struct left_routes *routes, uint64_t slot, size_t at)
 	read_holders(routes, transaction);
 	for (size_t i = 0; i < transaction->n_changes; i++) {
 		const enum name_kind kind = name_classify(transaction->changes[i].owner).kind;
-		if (name_has_numbering(kind))
+		if (name_has_numbering(kind) || kind == NAME_WHOIS_NUMBER)
 			add_change(routes, &transaction->changes[i], kind);
 	}
+}
+
+/* --- what to restore */
+
+/* Count the values of all fields that `others` lacks. */
+static size_t
+count_all_missing(const json_t *values, const json_t *others)
+{
+	size_t n = 0;
+
+	for (enum field field = 0; field < FIELDS; field++)
+		n += count_missing(field_of(values, field), field_of(others, field));
+	return n;
+}
+
+/* Whether a field differs, or restoring those before it may remove it. */
+static bool
+needs_setting(enum field field, const json_t *earlier, const json_t *present, bool follows_others)
+{
+	const bool is_at_risk = (field == FIELD_BACKUP_ROUTE || field == FIELD_NAPTR) &&
+	    follows_others && json_object_size(field_of(earlier, field)) > 0;
+
+	return is_at_risk || !json_equal(field_of(earlier, field), field_of(present, field));
+}
+
+/* --- finishing what the undo has begun */
+
+/* The transactions of the undo itself. */
+struct own_changes {
+	struct action action;
+	struct own_change {
+		uint64_t slot;
+		uint16_t at;
+	} *all;
+	size_t n;
+	size_t cap;
+};
+
+static bool
+note_own_change(void *arg, const struct history_entry *entry)
+{
+	struct own_changes *own = arg;
+
+	if (!action_equal(&entry->action, &own->action))
+		return true;
+	if (own->n == own->cap) {
+		own->cap = 2 * own->cap + 64;
+		own->all = xrealloc(own->all, own->cap * sizeof *own->all);
+	}
+	own->all[own->n++] = (struct own_change){ entry->slot, entry->at };
+	return true;
+}
+
+/* Add the values that a transaction has removed from routes->names. @param removed by owner. */
+static void
+add_removed(json_t *removed, struct left_routes *routes, struct own_change own)
+{
+	const struct transaction *transaction =
+	    history_values_transaction(&routes->values, own.slot, own.at);
+
+	routes->is_incomplete |= transaction == NULL;
+	for (size_t i = 0; transaction != NULL && i < transaction->n_changes; i++) {
+		const struct name_change *change = &transaction->changes[i];
+		const char *key = (const char *)change->owner.data;
+		if (json_object_getn(routes->names, key, change->owner.len) == NULL)
+			continue;
+		json_t *values = values_of(change->removed);
+		json_t *known = json_object_getn(removed, key, change->owner.len);
+		if (known != NULL)
+			json_object_update_recursive(values, known);
+		json_object_setn_new_nocheck(removed, key, change->owner.len, values);
+	}
+}
+
+/* Convert the values of a field for values_convert. @return NULL: a request cannot set them. */
+static json_t *
+json_of_field(json_t *values, enum value_form form)
+{
+	json_t *list = json_array();
+	const char *value;
+	json_t *unused;
+
+	json_object_foreach(values, value, unused)
+	{
+		json_array_append_new(list, json_string_nocheck(value));
+	}
+	if (value_is_list(form))
+		return list;
+	json_t *one = json_array_size(list) == 0 ? json_null() : NULL;
+	if (json_array_size(list) == 1)
+		one = json_incref(json_array_get(list, 0));
+	json_decref(list);
+	return one;
+}
+
+struct repair {
+	struct http_call *call;
+	struct blob owner;
+};
+
+static void
+add_to_repair(struct value_sink *sink, struct request_rr rr)
+{
+	const struct repair *repair = sink->arg;
+
+	rr.owner = repair->owner;
+	rr.ttl = rr.rclass == CLASS_IN ? HTTP_TTL_S : 0;
+	http_change_add(repair->call, SECTION_UPDATE, rr);
+}
+
+/* Give a name its earlier values. If that fails, it still differs, and so is listed.
+ * @return false: the cluster decides nothing. */
+static bool
+repair_name(struct repair repair, const json_t *earlier, const json_t *present)
+{
+	struct value_sink sink = { .add = add_to_repair, .arg = &repair };
+	struct value values[FIELDS];
+	bool is_decided = true;
+	size_t n = 0;
+
+	for (enum field field = 0; field < FIELDS; field++) {
+		if (!needs_setting(field, earlier, present, n > 0))
+			continue;
+		values[n++] = (struct value){ .name = field_names[field],
+			.json = json_of_field(field_of(earlier, field), form_of(field)),
+			.form = form_of(field) };
+	}
+	http_change_create(repair.call);
+	if (n > 0 && values_convert(&sink, values, n))
+		is_decided = http_change_decide(repair.call) ||
+		    repair.call->change->answer.error_code != ERROR_CODE_NOT_DECIDED;
+	for (size_t i = 0; i < n; i++)
+		json_decref(values[i].json);
+	return is_decided;
+}
+
+/* @param removed what the undo has removed from the name. @return as repair_name. */
+static bool
+finish_name(struct left_routes *routes, struct blob owner, json_t *removed)
+{
+	const json_t *earlier =
+	    json_object_getn(routes->names, (const char *)owner.data, owner.len);
+	json_t *present = present_values(owner, read_records(routes, owner));
+	bool is_decided = true;
+
+	/* as in list_name, except that the undo may itself have removed what is missing */
+	json_object_update_recursive(removed, present);
+	if (count_all_missing(present, earlier) > 0 || count_all_missing(earlier, removed) == 0)
+		is_decided =
+		    repair_name((struct repair){ routes->values.call, owner }, earlier, present);
+	json_decref(present);
+	return is_decided;
+}
+
+void
+left_routes_finish(struct left_routes *routes, uint64_t slot)
+{
+	struct http_call *call = routes->values.call;
+	struct own_changes own = { .action = http_action(call) };
+	json_t *removed = json_object();
+	const char *key;
+	json_t *values;
+	size_t len;
+
+	if (service_events_after(call->service, slot, note_own_change, &own) != OK)
+		routes->is_incomplete = true;
+	for (size_t i = 0; i < own.n && !http_is_canceled(call); i++)
+		add_removed(removed, routes, own.all[i]);
+	json_object_keylen_foreach(removed, key, len, values)
+	{
+		arena_reset(&routes->arena);
+		if (http_is_canceled(call) ||
+		    !finish_name(routes, (struct blob){ (const uint8_t *)key, len }, values))
+			break;
+	}
+	json_decref(removed);
+	free(own.all);
 }
 
 /* --- the list */
@@ -310,21 +528,17 @@ list_name(json_t *out, struct left_routes *routes, struct blob owner, const json
 	    numbering_in(rrsets, name_is_prefix(name_classify(owner).kind));
 	json_t *present = present_values(owner, rrsets);
 	const size_t n_listed = json_array_size(out);
-	size_t n_written = 0;
-
 	/* a name without any value of the key's may have another subscriber by now */
-	for (enum field field = 0; field < FIELDS; field++)
-		n_written += count_missing(field_of(present, field), field_of(earlier, field));
-	for (enum field field = 0; field < FIELDS && n_written > 0; field++) {
+	const bool has_written = count_all_missing(present, earlier) > 0;
+
+	for (enum field field = 0; field < FIELDS && has_written; field++) {
 		const struct route_difference difference = { .owner = owner,
 			.field = field_names[field],
 			.earlier = field_of(earlier, field),
 			.present = field_of(present, field),
 			.has_route = json_object_size(field_of(earlier, FIELD_ROUTE)) > 0,
 			.list = supplying_list(routes, &numbering, field) };
-		const bool is_at_risk = (field == FIELD_BACKUP_ROUTE || field == FIELD_NAPTR) &&
-		    json_array_size(out) > n_listed && json_object_size(difference.earlier) > 0;
-		if (is_at_risk || !json_equal(difference.earlier, difference.present))
+		if (needs_setting(field, earlier, present, json_array_size(out) > n_listed))
 			json_array_append_new(out, advice_for_route(&difference));
 	}
 	json_decref(present);

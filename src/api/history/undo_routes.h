@@ -1,9 +1,10 @@
 /*
  * Finds the routing that a stolen key has written, and that its undo has left:
- * `route`, `lrn`, `naptr` and `inherit` of numbers, blocks and entries. A thief
- * can make the rules refuse to undo a request, by endless later changes or by
- * one name in it that cannot be reverted. This search reads each of the key's
- * transactions once and judges each name on its own, so neither trick stops it.
+ * `route`, `lrn`, `naptr` and `inherit` of numbers, blocks and entries, and
+ * `contact`, which is where notices go. A thief can make the rules refuse to undo
+ * a request, by endless later changes or by one name in it that cannot be
+ * reverted. This search reads each of the key's transactions once and judges each
+ * name on its own, so neither trick stops it.
  * Only the thread of the undo uses this.
  */
 #ifndef API_HISTORY_UNDO_ROUTES_H
@@ -26,6 +27,14 @@ void left_routes_init(struct left_routes *out, struct http_call *call);
 
 /* Read transaction `at` of a slot, which is the key's. Add the newest first. */
 void left_routes_add(struct left_routes *routes, uint64_t slot, size_t at);
+
+/*
+ * Restore those names that the undo has changed. It has stopped halfway there, and so may have
+ * brought back values of the key's that were gone. Any other name is only listed, because a person
+ * may have chosen to keep its values. So is one whose earlier values the rules refuse.
+ * @param slot the last one before the undo began.
+ */
+void left_routes_finish(struct left_routes *routes, uint64_t slot);
 
 /* List the names that still have a value of the key's.
  * @param out an array, which gets the differences as undo_advice.h describes them. */

@@ -562,18 +562,48 @@ class LeftRoutes(Theft):
         self.one.ctl("port", own(3), "--from", "1510", "--to", "5678")
         self.assertEqual(self.commands(), [f"set {own(0)} lrn=+12015550000"])
 
-    def test_a_repeated_undo_does_not_revert_a_repair(self):
-        """The thief's second request leaves the same values as the repair does."""
-        names = own(0), "+120155509*"
-        for name in names:
-            self.one.ctl("set", name, "lrn=+12015550000", "cnam=A")
-        self.shielded(*(f'add {owner} 300 TXT "lrn=+12015556666"'
-                        for owner in (name_of(own(0)), "*." + name_of("+120155509"))))
-        self.one.remote(self.key_file, "set", *names, "lrn=+12015550000")
-        self.assertEqual(len(self.commands()), 2)
+    def test_the_undo_brings_back_no_route_or_contact_of_the_thiefs(self):
+        """The thief has put the right values back, so reverting that request alone would do harm."""
+        names = own(0), own(1), "+120155509*"
+        right = {"route": "sip:{number}@own.example", "backup_route": "sip:{number}@spare.example",
+                 "lrn": "+12015550000"}
+        words = [f"{name}={value}" for name, value in right.items()]
+        self.one.ctl("set", *names, *words)
+        self.one.ctl("set", own(0), "contact=jo@a.example")
+        self.steal("--role", "carrier", "--ocn", "1510")
+        self.one.remote(self.key_file, "set", own(0), names[2], f"route={THIEF}", "lrn=+12015556666")
+        self.one.remote(self.key_file, "set", own(0), "contact=x@thief.example")
+        self.one.remote(self.key_file, "unset", own(1), "route")
+        self.one.ctl("set", *names, "cnam=LATER")
+        self.one.remote(self.key_file, "set", *names, *words)
+        self.one.remote(self.key_file, "set", own(0), "contact=jo@a.example")
         self.assertEqual(self.commands(), [])
         for name in names:
-            self.assertEqual(self.operator.get(f"/v1/numbers/{name}")["properties"]["lrn"], "+12015550000")
+            values = self.operator.get(f"/v1/numbers/{name}")["properties"]
+            self.assertEqual({key: values.get(key) for key in (*right, "cnam")}, {**right, "cnam": "LATER"})
+        self.assertEqual(self.operator.get(f"/v1/numbers/{own(0)}")["subscriber"]["contact"], ["jo@a.example"])
+
+    def test_a_repeated_undo_reverts_nothing_that_was_set_after_the_first(self):
+        self.shielded(f'add {name_of(own(0))} 300 TXT "lrn=+12015556666"')
+        self.one.remote(self.key_file, "set", own(0), "lrn=+12015557777")
+        self.assertEqual(self.commands(), [])
+        self.assertNotIn("lrn", self.operator.get(f"/v1/numbers/{own(0)}")["properties"])
+        for lrn in "+12015556666", "+12015557777":
+            self.one.ctl("set", own(0), f"lrn={lrn}")
+            self.undo()
+            self.assertEqual(self.operator.get(f"/v1/numbers/{own(0)}")["properties"]["lrn"], lrn)
+
+    def test_a_contact_of_the_thiefs_is_listed_but_not_to_a_former_holder(self):
+        self.one.ctl("set", own(0), own(1), "contact=jo@a.example")
+        self.shielded(*(f'add {name_of(own(i)).removesuffix(Z)}w.{Z} 300 TXT "contact=x@a.example"'
+                        for i in (0, 1)))
+        self.one.ctl("port", own(1), "--from", "1510", "--to", "5678")
+        self.one.ctl("set", own(1), "contact=x@a.example", "contact=new@a.example")
+        done = self.one.remote(os.path.join(self.one.directory, "admin.1510.key"),
+                               "undo", "--by", "lost.1510", "--since", self.since, expect=1)
+        self.assertEqual(re.findall("(?m)^    e164ctl (.*)", done.stderr),
+                         [f"set {own(0)} contact=jo@a.example"])
+        self.assertNotIn("new@a.example", done.stderr)
 
     def test_the_subscribers_contact_is_not_forgotten_for_the_thiefs(self):
         """The undo reverts the request that put it back, but not the one that had removed it."""
