@@ -291,10 +291,10 @@ class CallerName(Registry):
             got = client.call(*call)
             self.assertEqual((got.status, got.body), (status, ""))
 
-    def test_so_has_a_callers_number_that_fits_no_route(self):
-        for number in "", "+1/2":
+    def test_so_has_a_path_that_fits_no_route(self):
+        for path in "/cnam", "+1/2/cnam", "+12015550100/cnam/", "+12015550100/cnam.txt":
             connection = self.anybody.connect()
             self.addCleanup(connection.close)
-            connection.request("GET", f"/v1/numbers/{number}/cnam")
+            connection.request("GET", f"/v1/numbers/{path}")
             answer = connection.getresponse()
             self.assertEqual((answer.status, answer.read()), (404, b""))
