@@ -39,6 +39,7 @@ TESTED_SINGLY = [
     ("doc/internals/peer-protocol.md", "tshark"),  # test_dissector
     ("doc/guides/secondaries.md", "tls r1"),  # test_tls
     ("doc/guides/caller-id.md", "cat >stir.cnf"),  # test_caller_id
+    ("doc/guides/dnssec.md", "sed -i"),  # test_secondaries
 ]
 # These start tests and benchmarks, some for hours. Only their names are checked.
 FOR_DEVELOPERS = [
