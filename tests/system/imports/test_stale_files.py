@@ -50,6 +50,19 @@ class StaleFiles(Story):
             self.sync("ports", RIGHT)
             self.expect_healed()
 
+    def test_a_number_does_not_return_to_a_carrier_that_has_lost_its_block_since(self):
+        self.sync("ports", STALE)  # this time it is right: the subscriber leaves the insolvent A
+        self.sync("plan", "1*,C")
+        self.sync("ports", "1002,B")
+        self.expect(_1000="C")
+
+    def test_an_aging_number_ages_again_when_its_row_is_gone(self):
+        self.port("1000", "A", "C")
+        self.ctl("release", "1000")
+        self.sync("ports", STALE)
+        self.sync("ports", RIGHT)
+        self.expect(_1000="aging")
+
     def test_a_number_that_went_to_its_blocks_carrier_stays_there_without_a_row(self):
         self.sync("plan", "1*,B")
         self.sync("ports", STALE)  # this time it is right

@@ -259,6 +259,7 @@ class SyncPorts(Sync):
         elif not facts.is_ported(number):
             self.take(facts, number, None)
         elif earlier and not earlier.memory(number).list and \
+                (earlier.is_ported(number) or earlier.get(number).state == AGING) and \
                 self.undo_stale_file(facts, number, earlier.get(number).carrier):
             facts.met.add("a number leaves the list with its stale row")
         elif not home and facts.around(number).state == AGING:
