@@ -3,7 +3,7 @@ which, and the guide's cure works."""
 
 import unittest
 
-from fixtures import api, fixture
+from fixtures import api, fixture, update_fixture
 
 SMS = r'naptr=100 10 "u" "E2U+sms:tel" "!^(.*)$!tel:\\1!" .'
 MAIL = 'naptr=100 100 "u" "E2U+email:mailto" "!^.*$!mailto:jo@a.test!" .'
@@ -53,6 +53,22 @@ class Obstacles(unittest.TestCase):
         self.ctl("unset +49301234567* route --ocn 1510")
         self.load("--sync ports", rows)
         self.assertEqual(self.holder("+4930123456"), "5678")
+
+    def test_an_overlapping_number_stops_a_row_until_it_is_returned(self):
+        self.ctl("pool open +4950 --digits 10-14")
+        for row, obstacle in (("+4930123456", "+49301234567"), ("+49302222221", "+4930222222"),
+                              ("+4950123456", "+49501234567")):
+            with self.subTest(row=row):
+                options, rows = f"--sync ports{row[1:]}", f"number,ocn {row},5678"
+                self.ctl(f"allocate {obstacle} --ocn 1510")
+                self.ctl(f"release {obstacle}")
+                self.assertIn(obstacle, self.load(options, rows, expect=1))
+                forced = update_fixture.message(update_fixture.authority(self.registrar))
+                forced.add(".".join(reversed(obstacle[1:])), 300, "TXT", "status=returned")
+                self.assertEqual(update_fixture.send(self.registrar.address, forced).rcode,
+                                 "NOERROR")
+                self.load(options, rows)
+                self.assertEqual(self.holder(row), "5678")
 
     @fixture.slow
     def test_a_row_that_has_left_the_file_is_named_if_it_is_too_large(self):
