@@ -37,6 +37,16 @@ class Tables(lists.Lists):
         self.assertEqual([self.table(ocn)["1*"]["route"] for ocn in "AB"],
                          [route("a"), route("new")])
 
+    def test_a_prefix_that_is_divided_into_blocks_needs_the_carrier_of_the_entry(self):
+        parts = [*(f"3{i}" for i in range(9)), *(f"39{i}" for i in range(10))]
+        self.send(" ".join(f"{part}*,A" for part in parts[:-1]), "", "number,ocn")
+        self.ctl("set", "3*", "route=" + route("a"), "--dry-run")  # 399* has no holder yet
+        self.send("399*,A", "", "number,ocn")
+        said = self.ctl("set", "3*", "route=" + route("a"), expect=1).stderr
+        self.assertIn("would serve no number", said)
+        self.ctl("set", "3*", "route=" + route("a"), "--ocn", "A")
+        self.expect(_3000="A a", _3999="A a")
+
     def test_a_carrier_writes_only_its_own_table(self):
         self.send("11*,@a", "", "route_prefix,route", client=self.a)
         for rows in "21*,A,@a", "21*,B,@a", "11*,B,@a":
