@@ -1,6 +1,6 @@
 /*
- * Reads a number's events from the newest on, until one says how its holder got it. An undone
- * port is passed over because it led to another carrier, and the undo's own events do not count.
+ * Reads a number's events from the newest on, until one says how its holder got it. An undo's own
+ * events do not count, nor does the move that each of them reverses.
  *
  * A carrier can make the history of its numbers as long as it likes. So only one page of events is
  * read, whose work is bounded, and a port that lies further back is unknown.
@@ -8,6 +8,7 @@
 #include "api/history/last_port.h"
 
 #include "api/history/history_page.h"
+#include "base/check.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -19,7 +20,7 @@ is_relevant(void *arg, const struct history_entry *entry, const struct history_e
 {
 	(void)arg;
 	(void)entry;
-	return !event->is_block && !event->is_undo;
+	return !event->is_block;
 }
 
 /* An import records a port that took place earlier. Unless its row said when, the day is unknown:
@@ -36,23 +37,50 @@ date_port(char out[DATE_TEXT], const struct event_item *port, const struct event
 		memcpy(out, next->detail, DATE_TEXT);
 }
 
-/* @param page the newest event first. */
-static void
-search(char out[DATE_TEXT], const struct history_page *page, struct blob holder)
+static bool
+is_move(const struct history_event *event)
 {
+	return event->kind == EVENT_PORTED || event->kind == EVENT_RELABELED;
+}
+
+static bool
+reverses(const struct history_event *undo, const struct history_event *event)
+{
+	return is_move(event) && strcmp(undo->from, event->to) == 0 &&
+	    strcmp(undo->to, event->from) == 0;
+}
+
+/*
+ * Find the port that brought a number to its holder. An undo that reverses no move has reversed
+ * another undo, so the port that this one had reversed counts again.
+ * @param page the newest event first. @return its index, or page->n.
+ */
+static size_t
+search(const struct history_page *page, struct blob holder)
+{
+	const struct history_event *undos[EVENTS_MAX]; /* whose moves are yet to come */
+	size_t n_undos = 0;
+	size_t redone = page->n;
+
+	require(page->n <= EVENTS_MAX);
 	for (size_t i = 0; i < page->n; i++) {
 		const struct history_event *event = &page->items[i].event;
-		if (!blob_equal(blob_of_text(event->to), holder))
-			continue;
-		if (event->kind == EVENT_ALLOCATED || event->kind == EVENT_ASSIGNED)
-			return;
-		if (event->kind == EVENT_RELABELED)
+		const bool is_to_holder = blob_is(holder, event->to);
+		if (event->is_undo) {
+			if (is_move(event))
+				undos[n_undos++] = event;
+		} else if (n_undos > 0 && reverses(undos[n_undos - 1], event)) {
+			if (--n_undos == 0)
+				redone = page->n;
+			else if (is_to_holder && event->kind == EVENT_PORTED && redone == page->n)
+				redone = i;
+		} else if (is_to_holder && event->kind == EVENT_RELABELED) {
 			holder = blob_of_text(event->from);
-		if (event->kind == EVENT_PORTED) {
-			date_port(out, &page->items[i], i > 0 ? &page->items[i - 1] : NULL);
-			return;
+		} else if (is_to_holder && event->kind != EVENT_BACKDATED) {
+			return event->kind == EVENT_PORTED && i < redone ? i : redone;
 		}
 	}
+	return redone;
 }
 
 enum status
@@ -75,8 +103,11 @@ last_port_find(
 	if (state->status != NUMBER_ASSIGNED || tn_count(state->assignment) == 0)
 		return OK;
 	const enum status status = history_page_read(&page, service, &query);
-	if (status == OK)
-		search(out, &page, state->holder);
+	if (status == OK) {
+		const size_t i = search(&page, state->holder);
+		if (i < page.n)
+			date_port(out, &page.items[i], i > 0 ? &page.items[i - 1] : NULL);
+	}
 	free(page.items);
 	return status;
 }

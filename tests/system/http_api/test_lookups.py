@@ -111,6 +111,20 @@ class LastPort(Registry):
         self.ctl("undo", self.port("+12015550121", "1510", "5678"))
         self.assertIsNone(self.last("+12015550121"))
 
+    def test_an_undone_port_to_the_present_holder_does_not_count(self):
+        self.dated(number := "+12015550122")
+        actions = [self.port(number, "5678", "9031"), self.port(number, "9031", "5678")]
+        for action in reversed(actions):
+            self.ctl("undo", action)
+        self.assertEqual(self.last(number), "2019-05-01")
+
+    def test_a_port_counts_again_when_its_undo_is_undone(self):
+        self.dated(number := "+12015550123")
+        first_day = today()
+        self.ctl("undo", self.port(number, "5678", "9031"))
+        self.ctl("undo", self.registrar.history(number)[-1]["action_id"])
+        self.assertIn(self.last(number), (first_day, today()))
+
     def test_a_relabeling_is_no_port_and_keeps_the_day(self):
         self.dated(number := "+12015550130")
         action = self.load(f"number,from,ocn,since\n{number},5678,9031,2021-01-01\n", "--relabel")
