@@ -124,6 +124,9 @@ class Changes(unittest.TestCase):
         self.operator.ok("POST", f"/v1/ports/{order['id']}/cancel", {})
         self.assertEqual(self.holder.refusal("DELETE", "/v1/carriers/C")[0], 403)
         self.ctl("carrier", "set", "C", "frozen=yes")
+        self.ctl("carrier", "set", "C", "frozen=")  # an empty value removes a flag too
+        self.assertFalse(self.operator.get("/v1/carriers/C").get("frozen"))
+        self.ctl("carrier", "set", "C", "frozen=yes")
         self.ctl("carrier", "remove", "C", "--dry-run")
         self.ctl("carrier", "remove", "C")
         self.assertFalse(self.exists("C"))
