@@ -6,40 +6,7 @@
 #include "rules/numbering/pool_rule.h"
 #include "rules/numbering/reservation.h"
 
-/* --- the names around and below */
-
 static const struct blob no_table = { .len = 0 };
-
-enum status
-nesting_next_below(struct write_set_name **out, struct validation *validation,
-    const struct write_set_name *name, struct blob table, struct owner *at)
-{
-	const struct view *view = validation->env->view;
-
-	*out = NULL;
-	while (view->next_below(view->arg, name->owner, owner_blob(at), at)) {
-		const struct name_class class = name_classify(owner_blob(at));
-		enum status status = validation_charge_name(validation, name->change, &class);
-		if (status != OK)
-			return status;
-		if (class.kind == NAME_NUMBER || class.kind == NAME_BLOCK ||
-		    (class.kind == NAME_ENTRY && blob_is(table, class.ocn)))
-			return write_set_get(out, &validation->write_set, owner_blob(at));
-	}
-	return OK;
-}
-
-enum status
-nesting_find_around(struct holder *out, struct write_set *write_set, struct write_set_name *name)
-{
-	enum status status;
-
-	out->by = name;
-	do
-		status = holder_find_around(out, write_set, out->by, NOW);
-	while (out->by != NULL && numbering_of(out->by, NOW).kind == NUMBERING_EXTENSION);
-	return status;
-}
 
 /* --- nesting */
 
@@ -107,7 +74,7 @@ check_below(struct validation *validation, struct write_set_name *number)
 	if (numbering_of(number, BEFORE).kind == NUMBERING_NONE)
 		status = holder_find_around(&around, &validation->write_set, number, NOW);
 	while (status == OK &&
-	    (status = nesting_next_below(&below, validation, number, around.ocn, &at)) == OK &&
+	    (status = numbering_next_below(&below, validation, number, around.ocn, &at)) == OK &&
 	    below != NULL) {
 		const struct numbering numbering = numbering_of(below, NOW);
 		/* an entry for the number itself goes on serving it, with its extensions */
@@ -176,7 +143,7 @@ nesting_each_undone_overlap(struct validation *validation, struct write_set_name
 	if (numbering_of(number, NOW).digits.max == 0)
 		return status;
 	while (status == OK &&
-	    (status = nesting_next_below(&other, validation, number, no_table, &at)) == OK &&
+	    (status = numbering_next_below(&other, validation, number, no_table, &at)) == OK &&
 	    other != NULL) {
 		const struct numbering below = numbering_of(other, NOW);
 		if (below.kind == NUMBERING_ASSIGNMENT && below.is_undone)
@@ -227,7 +194,7 @@ nesting_each_extension(struct validation *validation, struct write_set_name *num
 	if (numbering.kind != NUMBERING_ASSIGNMENT || numbering.digits.max == 0 ||
 	    validation->skips_extensions)
 		return OK;
-	while ((status = nesting_next_below(&below, validation, number, no_table, &at)) == OK &&
+	while ((status = numbering_next_below(&below, validation, number, no_table, &at)) == OK &&
 	    below != NULL) {
 		const enum numbering_kind kind = numbering_of(below, BEFORE).kind;
 		if (kind == NUMBERING_ASSIGNMENT) /* the authority forced it */
@@ -255,7 +222,7 @@ check_extension(struct validation *validation, struct write_set_name *name)
 	struct holder around;
 
 	(void)attribute_now(name, ATTRIBUTE_OCN, &ocn);
-	enum status status = nesting_find_around(&around, &validation->write_set, name);
+	enum status status = numbering_find_around(&around, &validation->write_set, name);
 	if (status != OK ||
 	    (around.by != NULL && around.by->class.kind == NAME_NUMBER &&
 		blob_equal(around.ocn, ocn)))

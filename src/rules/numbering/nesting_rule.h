@@ -9,20 +9,6 @@
 
 #include "rules/numbering/holder.h"
 
-/*
- * Load the next number or block below a name.
- * @param out NULL at the end. @param table the carrier whose entries count too, or empty.
- * @param at where the walk is; empty at first.
- */
-MUST_CHECK enum status nesting_next_below(struct write_set_name **out,
-    struct validation *validation, const struct write_set_name *name, struct blob table,
-    struct owner *at);
-
-/* Find the holder around a name. Extensions are skipped, because they have yet to follow a port of
- * their number. */
-MUST_CHECK enum status nesting_find_around(
-    struct holder *out, struct write_set *write_set, struct write_set_name *name);
-
 /* Check that a new assignment or allocation is not inside an assignment, and
  * that a new assignment has none inside it. Nor may
  * an assignment take the calls of a longer entry of its block's carrier. */
