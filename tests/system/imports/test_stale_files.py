@@ -104,6 +104,17 @@ class StaleFiles(Story):
         self.sync("ports", "1002,B")
         self.expect(_1001="B bob")
 
+    def test_a_fresh_port_whose_row_goes_before_the_plan_names_its_carrier_returns(self):
+        self.ctl("set", "1003", "route=" + route("cy"))
+        self.sync("ports", STALE + " 1003,B")  # this time it is right
+        self.edit(self.b, "1000", route=route("new"))
+        self.sync("ports", "1002,B")  # the plan is a night late
+        self.expect(_1000="A ann", _1003="A cy")
+        self.sync("plan", "1*,B")
+        for _ in range(2):
+            self.sync("ports", "1002,B")
+            self.expect(_1000="B new", _1003="B")
+
     def test_a_number_without_a_row_stays_with_the_blocks_carrier_that_has_assigned_it(self):
         self.sync("ports", "1002,B")
         self.edit(self.a, "1001", route=route("next"))

@@ -2,6 +2,7 @@
 ports (doc/reference/syncs.md), and relabelings. They are steps like those of model_steps.py.
 The `apply` of a sync returns the names that it must report as kept."""
 
+import dataclasses
 import collections
 
 from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, HELD, NOTHING, RESERVED, ROUTING, TABLE,
@@ -226,7 +227,9 @@ class SyncPorts(Sync):
             return False
         del facts.taken[number]
         if number in facts.names:  # this file may be the stale one. Newer extensions go along
+            before = dataclasses.replace(facts.copy(), precedes_undo=True)
             self.take(facts, number, ocn if earlier.holder(number) else None)
+            facts.taken[number] = before
         refuse_if(is_extension(facts, number) or facts.would_swallow(number), "another name is in its way")
         for name in with_extensions(earlier, number):
             facts.names[name] = earlier.get(name)._replace(has_pin=None, code=None)
@@ -239,7 +242,10 @@ class SyncPorts(Sync):
     def remove_gone(self, facts, rows):
         for number, earlier in sorted(facts.taken.items()) if rows else ():
             ocn = earlier.get(number).carrier
-            if number not in rows and number not in facts.names and earlier.is_ported(number) and \
+            is_restored = earlier.precedes_undo and facts.get(number).state == HELD and \
+                not facts.memory(number).list
+            is_returned = number not in facts.names and earlier.is_ported(number)
+            if number not in rows and (is_returned or is_restored) and \
                     facts.around(number)[1:3] == (ocn, HELD):
                 self.undo_stale_file(facts, number, ocn)
         for number in sorted({*facts.of_kind(ASSIGNMENT)} - {*rows}):
