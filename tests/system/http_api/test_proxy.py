@@ -149,6 +149,12 @@ class Proxies(ProxyFixture, unittest.TestCase):
                 "PATCH", NUMBER, {"properties": {"cnam": "LAST"}}).status, 200)
         self.assertNotIn(None, server.keys)
 
+    def readiness_is_that_of_the_registrar_that_reads(self, clients):
+        """`e164ctl wait` asks the probe, and the next command must not read old data."""
+        fixture.until("whoever is told 'ready' reads the last change", lambda: all(
+            one.get(NUMBER)["properties"].get("cnam") == "MAJORITY"
+            for one in clients if status_of(one, "GET", "/readyz") == 200))
+
     def majority_is_preferred(self):
         """Changes avoid a registrar that is cut off, and reads need no quorum."""
         def cut_off(one, others):
@@ -163,6 +169,7 @@ class Proxies(ProxyFixture, unittest.TestCase):
         cut_off(third, [first, second])
         fixture.until("all changes succeed", lambda: all(
             one.call_once(*change).status == 200 for one in clients))
+        self.readiness_is_that_of_the_registrar_that_reads(clients)
         cut_off(second, [first])
         for one in clients:
             fixture.until("nobody is ready", lambda: status_of(one, "GET", "/readyz") == 503)
