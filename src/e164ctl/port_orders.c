@@ -152,7 +152,10 @@ find_order(const struct tool *tool, char id[ACTION_TEXT], bool is_step)
 	    strchr(tool->args[0], '*') != NULL || strstr(tool->args[0], "..") != NULL;
 	const char *none = is_range || is_step ? "you have no open port order there" :
 						 "you have no port order for it";
-	int code = list_orders(tool, "open", &orders);
+	/* a registrar that is cut off would list an old order, or none */
+	int code = is_step ? rest_json(tool, NULL, "GET", NULL, NULL, "/readyz") : EXIT_DONE;
+	if (code == EXIT_DONE)
+		code = list_orders(tool, "open", &orders);
 	const size_t n_open = json_array_size(orders);
 	if (code == EXIT_DONE && n_open == 0 && !is_range) {
 		json_decref(orders);

@@ -338,9 +338,12 @@ void
 http_remove_member(struct http_call *call)
 {
 	const struct engine_cluster *cluster = read_cluster(call);
-	const struct registrar *row = find_member(call, cluster, call->args[0]);
 	struct engine_dnssec dnssec;
 
+	/* it may have been invited since this registrar was cut off */
+	if (registrar_find(&cluster->members, call->args[0]) == NULL && !status_check_ready(call))
+		return;
+	const struct registrar *row = find_member(call, cluster, call->args[0]);
 	if (row == NULL)
 		return;
 	struct registrar_record now = row->record;

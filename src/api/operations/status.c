@@ -146,18 +146,23 @@ http_get_status(struct http_call *call)
 	http_reply(call, 200, out);
 }
 
-void
-http_get_ready(struct http_call *call)
+bool
+status_check_ready(struct http_call *call)
 {
 	struct engine_status now;
 
 	service_status(call->service, &now);
-	if (health_is_ready(&now, clock_mono_ms()))
+	return health_is_ready(&now, clock_mono_ms()) ||
+	    http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
+		"this registrar has not caught up with a leader, or accepts no changes: "
+		"try again, or ask another");
+}
+
+void
+http_get_ready(struct http_call *call)
+{
+	if (status_check_ready(call))
 		http_get_health(call);
-	else
-		http_refuse(call, 503, ERROR_CODE_NOT_DECIDED, NULL,
-		    "this registrar has not caught up with a leader, or accepts no changes: "
-		    "ask another");
 }
 
 /* --- checks and metrics */

@@ -15,6 +15,11 @@ json_t *status_text_of(const char *text);
 /* Add the figures of DNSSEC to an object; their names begin with dnssec. */
 void status_add_dnssec(json_t *out, const struct engine_dnssec *now);
 
+/* Refuse the call with 503 unless this registrar has caught up with a leader and accepts changes.
+ * A route asks this before it denies that something exists, if the caller would then give up.
+ * @return false: the call is refused. */
+bool status_check_ready(struct http_call *call);
+
 /* Run the health checks, and send the failed ones to the other registrars. It
  * reads files, so a query thread must not call it. */
 void status_share_checks(struct service *service);

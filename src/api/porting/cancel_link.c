@@ -1,6 +1,7 @@
 /* Issues the tokens of cancel links, and answers /v1/cancellation. */
 #include "api/porting/cancel_link.h"
 
+#include "api/operations/status.h"
 #include "api/porting/port_view.h"
 #include "api/routes.h"
 #include "crypto/link_token.h"
@@ -117,6 +118,9 @@ read_link(struct http_call *call, const char *text)
 	struct cancel_link *link = arena_alloc(&call->arena, sizeof *link);
 	const enum status status = resolve(link, call, text);
 
+	/* the order may be one that this registrar has missed */
+	if (status == ERR_NOT_FOUND && !status_check_ready(call))
+		return NULL;
 	if (status == ERR_NOT_FOUND)
 		http_refuse(call, 404, ERROR_CODE_NO_ORDER, NULL,
 		    "the link is incomplete or has expired: to stop a port, tell your carrier");

@@ -12,8 +12,10 @@ import threading
 import unittest
 
 from fixtures import api, cluster_fixture, fixture
+from porting import test_cancel_link
 
 NUMBER = "+12015550100"
+CONTACT = "jo@example.net"
 ARGUMENTS = {"ocn": "1510", "prefix": "1201", "name": "ports", "command": "disable"}
 
 # The only routes that may change something without first making the registrar's data current.
@@ -77,10 +79,18 @@ class CutOff(unittest.TestCase):
         self.file = pathlib.Path(fixture.scratch(), "numbers.csv")
         self.file.write_text(f"number,ocn,route\n{NUMBER},1510,sip:main@a.example\n")
         ctl("import", self.file)
+        ctl("set", NUMBER, f"contact={CONTACT}")
+        self.pin = pathlib.Path(fixture.scratch(), "pin")
+        self.pin.write_text(ctl("set", NUMBER, "--new-pin").stdout)
         self.cluster.settle()
         self.stale.stop()
         ctl("set", NUMBER, "route=sip:spare@a.example")
         ctl("allocate", "+1201556*", "--ocn", "4321")
+        ctl("member", "invite", "r4")
+        gainer = api.Client(self.others[0], ctl(
+            "key", "add", "k.5678", "--role", "carrier", "--ocn", "5678").stdout)
+        order = gainer.ok("POST", "/v1/ports", {"numbers": [NUMBER]})["id"]
+        self.token = test_cancel_link.tokens_of(self.others[0], order)[CONTACT]
         self.signal_others(signal.SIGSTOP)
         self.addCleanup(self.signal_others, signal.SIGCONT)
         self.stale.launch()
@@ -113,6 +123,22 @@ class CutOff(unittest.TestCase):
         self.assertEqual(self.route(), "sip:main@a.example")
         self.assertIn(",assigned,1510,", self.stale.ctl("show", "--list", "-", input=NUMBER).stdout)
         self.stale.ctl("backup", pathlib.Path(fixture.scratch(), "backup"))
+
+    def test_it_denies_no_order_or_invitation_that_it_has_missed(self):
+        """Whoever believed that would leave the port to the consent period."""
+        anybody = api.Client(self.stale)
+        link = "GET", "/v1/cancellation", None, {"E164-Link": self.token}
+        for call in link, ("POST", "/v1/cancellation", {"token": self.token}):
+            self.assertEqual(anybody.call_once(*call).status, 503)
+        cancel = [fixture.program("e164ctl"), "--server", f"{fixture.LOOPBACK}:{self.stale.http_port}",
+                  "subscriber", NUMBER, "--pin-file", self.pin, "--cancel-port"]
+        fixture.run(cancel, expect=4)
+        self.stale.ctl("port", "reject", NUMBER, "--reason", "other", expect=4)
+        self.stale.ctl("member", "remove", "r4", expect=4)
+        self.signal_others(signal.SIGCONT)
+        self.stale.ctl("wait")
+        self.assertEqual(anybody.ok(*link)["state"], "pending")
+        self.assertIn("canceled", fixture.run(cancel).stdout)
 
     def test_a_carrier_can_wait_for_current_data(self):
         """It may not read the status, unless it calls from the registrar's own machine."""
