@@ -377,8 +377,9 @@ state_dir_open(
 	status = file_load_or_advise(file, text, sizeof text - 1, &len, VITAL_FILE_ADVICE, reason);
 	if (status == ERR_NOT_FOUND && is_empty(path)) {
 		reason_set(reason,
-		    "%s holds no registrar's state: run 'e164ctl init' for a new cluster, or "
-		    "'e164ctl join' with an invitation to an existing one",
+		    "%s holds no registrar's state: run 'e164ctl init' for a new registry, "
+		    "'e164ctl join' with an invitation to an existing cluster, or 'e164ctl backup "
+		    "restore' if all its registrars are lost",
 		    path);
 		return ERR_NOT_FOUND;
 	}

@@ -506,6 +506,8 @@ class Lost(Fixture):
         self.assertIn(",OLD,", self.ctl("export").stdout)
         self.assertIn("was removed or moved", self.ctl(
             "backup", self.backups, expect=1).stderr)
+        scrub = self.ctl("scrub", expect=1)
+        self.assertNotIn("e164ctl backup", scrub.stdout + scrub.stderr)
         self.assertIn("still runs", self.restore(backup, expect=1).stderr)
         fixture.stop(self.registrar.child)
         self.assertNotIn("are safe", self.registrar.log_text())
