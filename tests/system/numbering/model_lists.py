@@ -2,8 +2,8 @@
 ports (doc/reference/syncs.md), and relabelings. They are steps like those of model_steps.py.
 The `apply` of a sync returns the names that it must report as kept."""
 
-import dataclasses
 import collections
+import dataclasses
 
 from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, HELD, NOTHING, RESERVED, ROUTING, TABLE,
                                    VALUES, blocks_of, brief, covers, is_block, overlap, prefixes_of)
