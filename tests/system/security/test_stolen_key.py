@@ -354,6 +354,19 @@ class Leftovers(Theft):
         self.assertEqual([self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"]
                           for i in range(3)], ["1510", "1510", "5678"])
 
+    def test_ports_with_a_pin_of_the_thief_are_covered(self):
+        """The carrier has replaced the third PIN, so that port is the subscriber's."""
+        for i in range(3):
+            self.thief.ok("PATCH", f"/v1/numbers/{own(i)}", {"pin": PIN})
+        self.carriers["1510"].ok("PATCH", f"/v1/numbers/{own(2)}", {"pin": PIN})
+        for i, more in enumerate(({}, {"activation": "manual"}, {})):
+            order = self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(i)], "pin": PIN, **more})
+            if more:
+                self.carriers["5678"].ok("POST", f"/v1/ports/{order['id']}/activate")
+        self.undo()
+        self.assertEqual([self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"]
+                          for i in range(3)], ["1510", "1510", "5678"])
+
     def test_entries_are_reverted_also_after_their_block_has_moved(self):
         """One undo repairs the table, and with it the numbers that stayed behind."""
         ctl = self.one.ctl
