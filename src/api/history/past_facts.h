@@ -12,6 +12,9 @@
 #include "replica/service/service.h"
 #include "rules/numbering/number_state.h"
 
+/* A carrier can change a number endlessly, and each change takes about 200 bytes of memory. */
+enum { PAST_FACTS_MAX = 500000 };
+
 /* A time in which a number or block had one state. It ends with the next. */
 struct past_span {
 	uint64_t since_ms;
@@ -30,7 +33,8 @@ struct past_spans {
 /*
  * Find all states that a number or block has had.
  * @param out in arena.
- * @return OK; ERR_IO, ERR_CORRUPT: the store cannot be read.
+ * @return OK; ERR_TOO_LONG: it has more than PAST_FACTS_MAX events that matter;
+ *	ERR_IO, ERR_CORRUPT: the store cannot be read.
  */
 MUST_CHECK enum status past_facts_read(
     struct past_spans *out, struct arena *arena, struct service *service, struct subject subject);

@@ -109,6 +109,10 @@ http_reply_number_at(struct http_call *call, const char *vacant)
 	if (status == OK) {
 		json_t *holders = list_holders(call, &spans, at.first_ms, at.last_ms, &vacant);
 		reply_holders(call, holders, vacant);
+	} else if (status == ERR_TOO_LONG) {
+		http_refuse(call, 413, ERROR_CODE_TOO_LARGE, NULL,
+		    "its holder or state has changed more than %d times: read its history instead",
+		    PAST_FACTS_MAX);
 	} else {
 		http_fail(call, status, NULL);
 	}
