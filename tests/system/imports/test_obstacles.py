@@ -1,6 +1,7 @@
 """What a carrier stores does not stop the authority. Where it can stop one row, the error says
 which, and the guide's cure works."""
 
+import concurrent.futures
 import unittest
 
 from fixtures import api, fixture, update_fixture
@@ -85,6 +86,49 @@ class Obstacles(unittest.TestCase):
             self.ctl(f"release {extensions}")
         self.load("--sync ports", rows)
         self.assertEqual(self.holder("+4930123456"), "1510")
+
+    def sync_until_overtaken(self, rows_of):
+        """Sync longer and longer versions of a list, until 1510 manages to release +4930923456
+        between the first change and that row. Return that version, and all that is printed."""
+        carrier, number = self.carriers["1510"], {"numbers": ["+4930923456"]}
+        self.load("--sync ports", rows_of(0))
+        for version in range(1, 5):
+            rows = rows_of(version) + "".join(
+                f" +49301{i:06},1510,+4930000{version:03}" for i in range(10000 << version))
+            newest = carrier.get("/v1/events?order=newest&limit=1")["items"][0]["id"]
+            with concurrent.futures.ThreadPoolExecutor() as pool:
+                sync = pool.submit(self.load, "--sync ports --max-affected 1000000000", rows, expect=None)
+                carrier.get(f"/v1/events?cursor={newest}&wait=60&limit=1")
+                carrier.ok("POST", "/v1/numbers/release", number)
+            if "+4930923456: it has changed during the import" in sync.result():
+                return version, sync.result()
+            carrier.ok("POST", "/v1/numbers/reinstate", number)
+        return self.fail("the carrier never came first")
+
+    @fixture.slow
+    def test_a_number_that_changes_during_a_sync_stops_no_other_row(self):
+        """Each version changes the number, the block around it and a later row, and drops a row."""
+        def rows_of(version):
+            lrn = f"+4930000{version:03}"
+            return (f"number,ocn,lrn +4930923456,1510,{lrn} +49309*,1510,{lrn} +4940222222,1510,{lrn} "
+                    f"+4940333{version:03},1510,")
+
+        version, said = self.sync_until_overtaken(rows_of)
+        self.assertNotIn("stopped", said)
+        self.assertEqual(self.registrar.show("+4930923456")["status"], "aging")
+        for number in "+4930900000", "+4940222222":
+            self.assertEqual(self.registrar.show(number)["properties"]["lrn"], f"+4930000{version:03}")
+        self.assertEqual(self.holder(f"+4940333{version:03}"), "1510")
+        self.assertEqual(self.holder(f"+4940333{version - 1:03}"), "5678")
+
+    @fixture.slow
+    def test_a_row_waits_for_the_number_that_it_extends(self):
+        def rows_of(version):
+            lrn = f"+4930000{version:03}"
+            return f"number,ocn,lrn +4930923456,1510,{lrn} +49309234561,1510,{lrn}"
+
+        _, said = self.sync_until_overtaken(rows_of)
+        self.assertIn("+49309234561: it depends on a row that has just been refused", said)
 
     def test_allocate_names_the_order_that_stops_it(self):
         self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": ["+4930123456"]})
