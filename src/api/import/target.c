@@ -67,6 +67,20 @@ target_is_extensions(const struct target *target)
 }
 
 bool
+target_is_number_entry(const struct target *target)
+{
+	const struct number_state *state = &target->state;
+	const struct digits_range digits = target->row.digits;
+	const unsigned n_digits = tn_count(target->subject.tn);
+
+	return target->subject.is_block && target->row.range_digits == 0 &&
+	    digits.min == n_digits && state->digits.min <= n_digits &&
+	    digits.max == state->digits.max && digits.max > n_digits &&
+	    (state->stored.kind == NUMBERING_ENTRY ||
+		(state->stored.kind == NUMBERING_NONE && state->status == NUMBER_ALLOCATED));
+}
+
+bool
 target_is_taken(const struct target *target)
 {
 	return target->ocn.len > 0 && target->state.holder.len > 0 &&

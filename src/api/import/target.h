@@ -33,6 +33,9 @@ bool target_is_stored(const struct target *target);
  * all the same if the row's lengths make N one of its numbers. */
 bool target_is_extensions(const struct target *target);
 
+/* Whether a row N* has lengths only to say that its entry serves the number N too. */
+bool target_is_number_entry(const struct target *target);
+
 /* Whether the row takes the name from its holder by a port or block
  * transfer. */
 bool target_is_taken(const struct target *target);

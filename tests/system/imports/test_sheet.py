@@ -265,6 +265,12 @@ class RangeEdges(sheets.Registry):
         self.load("number,ocn,digits", "+49302312*,B,11-13", sync="plan")
         self.assertEqual(self.served(self.EDGE), ("B", "", ""))
 
+    def test_a_number_that_is_ported_in_brings_no_block(self):
+        self.load("number,ocn,digits", "+49302313*,B,11-13")
+        self.ctl("port", "+49302313000", "--from", "B", "--to", "A")
+        done = self.stopped(self.HEAD, "+49302313000,,,", ",+49302313000,+49302313000,sip:x@a")
+        self.assertEqual(done.plan, [("+49302313000*", "kept")])
+
     def test_new_values_are_refused_because_only_its_extensions_would_get_them(self):
         self.apply(self.HEAD, self.NUMBER)
         self.assertEqual(self.unattended(self.HEAD, self.NUMBER, self.RANGE).plan, [])

@@ -198,6 +198,70 @@ class RowsThatCome(sheets.Registry):
         self.unattended(HEAD, BLOCK_ROW, f"{OTHER},")
 
 
+class EntriesAtNumbers(sheets.Registry):
+    """The row N* is an entry if it came before the number N, and else has N's extensions."""
+
+    country = "DE"
+    HEAD = "number,route,digits", "+4930234*,sip:x@block,9-12"
+    MAIN = "+4930234567"
+    PLAIN, DESK, PBX = f"{MAIN},,", f"{MAIN},sip:x@desk,", f"{MAIN}*,sip:x@pbx,"
+
+    def hosts(self):
+        return [self.served(number)[1] for number in (self.MAIN, self.MAIN + "12")]
+
+    def assign_under_entry(self):
+        self.apply(*self.HEAD, self.PBX)
+        self.unattended(*self.HEAD, self.PBX, self.PLAIN)
+
+    def test_two_routes_are_for_the_number_and_its_extensions_whichever_came_first(self):
+        for earlier in [], [self.DESK], [self.PBX], [self.PBX, self.PLAIN]:
+            self.apply(*self.HEAD)
+            for n in range(len(earlier)):
+                self.apply(*self.HEAD, *earlier[:n + 1])
+            before = self.hosts()
+            if self.PBX in earlier:
+                self.objected(*self.HEAD, self.DESK, self.PBX)
+            done = self.apply(*self.HEAD, self.DESK, self.PBX)
+            self.assertEqual(self.hosts(), ["desk", "pbx"], earlier)
+            self.assertEqual(self.unattended(*self.HEAD, self.DESK, self.PBX).plan, [])
+            self.undo(done)
+            self.assertEqual(self.hosts(), before, earlier)
+
+    def test_deleting_the_entry_is_an_objection_and_can_be_undone(self):
+        self.assign_under_entry()
+        for rest in [self.PLAIN], []:
+            self.assertEqual(self.objected(*self.HEAD, *rest).objections, [self.MAIN + "*"])
+            self.undo(self.apply(*self.HEAD, *rest))
+            self.assertEqual(self.hosts(), ["pbx", "pbx"])
+
+    def test_a_missing_star_can_be_undone(self):
+        self.apply(*self.HEAD, self.PBX)
+        self.undo(self.apply(*self.HEAD, self.DESK))
+        self.assertEqual((self.hosts(), self.status(self.MAIN)), (["pbx", "pbx"], "allocated"))
+
+    def test_the_right_file_repairs_a_lost_main_number(self):
+        sales = f"{self.MAIN}1*,sip:x@sales,"
+        self.apply(*self.HEAD, self.DESK, sales)
+        self.apply(*self.HEAD, sales)
+        self.objected(*self.HEAD, self.DESK, sales)
+        self.apply(*self.HEAD, self.DESK, sales)
+        self.assertEqual(self.hosts(), ["desk", "sales"])
+
+    def test_an_export_says_that_it_is_an_entry(self):
+        for route in "pbx", "desk":
+            self.assign_under_entry()
+            if route == "desk":
+                self.ctl("set", self.MAIN, "route=sip:x@desk")
+            lines = self.export()
+            for load in self.load, self.apply:
+                load(*lines)
+                self.assertEqual(self.export(), lines)
+                self.setUp()
+                load(*lines)
+                self.assertEqual((self.hosts(), self.export()), ([route, route], lines))
+            self.setUp()
+
+
 class Extensions(sheets.Registry):
     country = "DE"
     HEAD = "number,route,digits"
@@ -220,7 +284,7 @@ class Extensions(sheets.Registry):
             self.assertEqual(self.hosts(), [host, host])
         self.load("number,ocn,route", f"{self.MAIN}*,A,sip:x@plain")
         self.assertEqual(self.hosts(), ["plain", "plain"])
-        self.unattended(*self.rows(block, number))
+        self.apply(*self.rows(block, number))
         self.assertEqual(self.hosts(), ["block", "block"])
 
     def test_an_extension_without_a_row_is_deleted_whoever_made_it(self):
