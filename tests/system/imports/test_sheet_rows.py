@@ -247,6 +247,14 @@ class EntriesAtNumbers(sheets.Registry):
         self.apply(*self.HEAD, self.DESK, sales)
         self.assertEqual(self.hosts(), ["desk", "sales"])
 
+    def test_lengths_that_make_an_entry_a_block_are_an_objection(self):
+        """The right file would leave them, and with them the numbers that they make invalid."""
+        self.apply(*self.HEAD)
+        for _ in "new", "stored":
+            self.assertEqual(self.objected(*self.HEAD, self.PBX + "11").objections,
+                             [self.MAIN + "*"])
+            self.unattended(*self.HEAD, self.PBX)
+
     def test_an_export_says_that_it_is_an_entry(self):
         for route in "pbx", "desk":
             self.assign_under_entry()
