@@ -139,7 +139,7 @@ class Obstacles(unittest.TestCase):
         self.ctl("set +4930* route=sip:{number}@a.test")
         self.ctl("set +4930123456",
                  r'naptr=10 10 "u" "E2U+pstn:tel" "!^(.*)$!tel:\\1;npdi;rn=+4930000000!" .',
-                 'naptr=10 20 "u" "E2U+voicemsg:sip" "!^.*$!sip:box@a.test!" .')
+                 'naptr=10 20 "u" "E2U+voicemsg:sips" "!^.*$!sips:box@a.test!" .')
         self.assertEqual(self.registrar.show("+4930123456")["uri"], "sip:+4930123456@a.test")
 
     def test_a_file_with_a_capital_flag_settles(self):
