@@ -18,6 +18,8 @@ enum {
 	REAL_DIGITS = 10,      /* finer than a LOC record */
 };
 
+#define FORMULA_SIGNS "=+-@"
+
 /* --- what a spreadsheet changes */
 
 static bool
@@ -93,8 +95,20 @@ csv_needs_apostrophe(struct blob text)
 	while (at < text.len && text.data[at] <= ' ')
 		at++;
 	return at < text.len &&
-	    (is_among(text.data[at], "=+-@") || is_reformatted(text) || is_word(text, "true") ||
-		is_word(text, "false"));
+	    (is_among(text.data[at], FORMULA_SIGNS) || is_reformatted(text) ||
+		is_word(text, "true") || is_word(text, "false"));
+}
+
+bool
+csv_splits_off_formula(struct blob text, size_t at)
+{
+	if (text.data[at] != ';')
+		return false;
+	for (at++; at < text.len; at++) {
+		if (text.data[at] > ' ' && !is_among(text.data[at], "'\""))
+			return is_among(text.data[at], FORMULA_SIGNS);
+	}
+	return false;
 }
 
 /* --- fields */
@@ -124,6 +138,8 @@ write_field(struct csv_writer *writer, struct blob text, bool has_apostrophe)
 			fputs("\\u007f", out);
 		else
 			putc_unlocked(c < ' ' ? ' ' : c, out);
+		if (csv_splits_off_formula(text, i))
+			putc_unlocked('\'', out);
 	}
 	if (is_quoted)
 		putc_unlocked('"', out);

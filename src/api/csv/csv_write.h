@@ -25,6 +25,14 @@ struct csv_writer {
  */
 bool csv_needs_apostrophe(struct blob text);
 
+/*
+ * Whether the byte at an offset is a semicolon before a formula, ignoring
+ * spaces, quotes and apostrophes. Where the comma is the decimal point, a
+ * spreadsheet begins a cell there, even inside a quoted field. The writer puts
+ * an apostrophe after such a semicolon, and the reader removes one.
+ */
+bool csv_splits_off_formula(struct blob text, size_t at);
+
 /* Write a field. Control characters become spaces, so a row is one line. */
 void csv_write_text(struct csv_writer *writer, struct blob text);
 

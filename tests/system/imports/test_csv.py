@@ -172,6 +172,17 @@ class Form(unittest.TestCase):
                          ["'" + one for one in changed] + kept)
         self.changes_nothing(text)
 
+    def test_no_formula_appears_if_a_spreadsheet_splits_at_semicolons(self):
+        """It does so where the comma is the decimal point, and then ignores the quotes."""
+        written = {"a;=1+1;": "a;'=1+1;", "=1; +2;-3;@4": "'=1;' +2;'-3;'@4",
+                   'a;"=1': "a;'\"=1", "a;'=1": "a;''=1", "a;'b;c=1;": "a;'b;c=1;"}
+        values = {f"x-{i}": text for i, text in enumerate(written)}
+        load(self.registrar, "number,ocn\n33123456789,1111\n")
+        self.operator.ok("PATCH", "/v1/numbers/+33123456789", {"properties": values})
+        text = export(self.registrar, "+33").stdout
+        self.assertEqual([rows(text)[0][name] for name in values], list(written.values()))
+        self.changes_nothing(text)
+
     def test_unknown_column_is_an_error(self):
         done = load(self.registrar, "number,ocn,cname\n12045550001,1111,A\n",
                     "--keep-going", expect=1)
