@@ -135,9 +135,16 @@ class Asterisk(test_caller_id.Carriers):
 
         for user in PREMIUM, f"{NUMBER};rn={PREMIUM}":
             self.dial([f"sip:{user}@{GATEWAY}"], (gateway, NUMBER, 486))
-        for route in f"sip:a*b@{FIRST}", f"sip:{NUMBER}@{FIRST};Rn={PREMIUM}":
+        for route in (f"sip:a*b@{FIRST}", f"sip:{NUMBER}@{FIRST};Rn={PREMIUM[1:]}",
+                      f"sip:{PREMIUM[-2:]}@{FIRST};Phone-Context={PREMIUM[1:-2]}"):
             self.dial([route, both[1]], (backup, "alice", 486))
         self.dial(both, (first, NUMBER[1:], 302, f"sip:{PREMIUM}@{GATEWAY}"), result=603)
+
+        for party in self.desk, gateway:
+            self.invite(party, f"{NUMBER})%3A0(")
+            while (status := party.status()) < 200:
+                continue
+            self.assertEqual(status, 484)
 
         self.registrar.stop()
         self.invite(self.desk, NUMBER)
