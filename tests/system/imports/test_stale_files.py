@@ -289,3 +289,14 @@ class Settling(Clocked):
         self.sync("plan", "1*,C")
         self.sync("ports", "1002,B")
         self.expect(_1001="B bob")
+
+
+class Settled(Clocked):
+    def test_a_number_that_has_ported_back_stays_when_its_block_is_sold(self):
+        self.advance_to(8 * DAY_S)
+        self.sync("ports", "1001,A 1002,B")
+        self.edit(self.a, "1001", route=route("back"))
+        self.sync("ports", "1002,B")
+        self.sync("plan", "1*,C")
+        self.sync("ports", "1002,B")
+        self.expect(_1001="A back")
