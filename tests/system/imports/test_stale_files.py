@@ -115,6 +115,14 @@ class StaleFiles(Story):
             self.sync("ports", "1002,B")
             self.expect(_1000="B new", _1003="B")
 
+    def test_a_second_transfer_of_its_block_is_not_taken_for_the_repair_of_the_first(self):
+        self.sync("plan", "1*,B")
+        self.sync("ports", "1002,B")
+        self.sync("plan", "1*,C")
+        for _ in range(2):
+            self.sync("ports", "1002,B")
+            self.expect(_1001="B bob")
+
     def test_a_number_without_a_row_stays_with_the_blocks_carrier_that_has_assigned_it(self):
         self.sync("ports", "1002,B")
         self.edit(self.a, "1001", route=route("next"))

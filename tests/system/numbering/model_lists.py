@@ -268,6 +268,8 @@ class SyncPorts(Sync):
                 (earlier.is_ported(number) or earlier.get(number).state == AGING) and \
                 self.undo_stale_file(facts, number, earlier.get(number).carrier):
             facts.met.add("a number leaves the list with its stale row")
+        elif facts.memory(number).is_edited and home and facts.stayed.get(number) == facts.holder(number):
+            leave_list(facts, number)  # right if its carrier has passed the block on; test_stale_files.py checks that
         elif not home and facts.around(number).state == AGING:
             self.take(facts, number, None)
         elif not home:
