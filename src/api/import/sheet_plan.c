@@ -150,8 +150,11 @@ count_affected(struct planner *planner, struct subject subject, enum effect effe
 	struct number_state state = image_states_find(&planner->published, subject);
 	if (state.digits.max == 0)
 		planner_state(&state, planner, subject);
-	return state.status == NUMBER_ASSIGNED ? 1 :
-						 numbering_size(state.digits, tn_count(subject.tn));
+	if (state.status == NUMBER_ASSIGNED)
+		return 1;
+	/* the limit must hold even if all numbers in service have the greatest length */
+	const struct digits_range longest = { .min = state.digits.max, .max = state.digits.max };
+	return numbering_size(longest, tn_count(subject.tn));
 }
 
 /* Whether the authority has frozen a name, its block or its carrier. */

@@ -166,6 +166,19 @@ class Limit(Edited):
                             ([block, entry, "+1201556020*,sip:x@new"], 10)):
             self.assertEqual(self.affected(*OLD, *rows), count, rows)
 
+    def test_where_lengths_vary_a_block_or_entry_counts_its_longest_numbers(self):
+        """All of them may be in service. Extensions have one subscriber, and count as one."""
+        head, number = "number,route,digits", "+3902871560,sip:x@a,"
+        block, entry, extensions = "+39028715*,sip:x@{},9-12", "+390287151*,sip:x@{},", "+3902871560*,sip:x@{},"
+
+        def lines(*targets):
+            return head, number, *map(str.format, (block, entry, extensions), targets)
+
+        self.apply(*lines(*"aaa"))
+        for targets, count in ("baa", 10000), ("aba", 1000), ("aab", 1):
+            self.assertEqual(self.affected(*lines(*targets)), count, targets)
+        self.unconfirmed(head, number, max_affected=50)
+
     def test_a_new_name_counts_if_it_was_held_or_aging(self):
         self.apply(*OLD, "+1201556*,sip:x@a")
         self.ctl("release", BOB)

@@ -148,7 +148,7 @@ class Obstacles(unittest.TestCase):
         for options, prefix, ocn in (("--sync ports", "+4930", "1510"),
                                      ("--sheet --ocn 5678", "+4940", "5678")):
             rows = f"number,ocn,naptr\n{prefix}123456,{ocn},{cell}\n{prefix}5*,{ocn},{cell}\n"
-            command = f"import - --format csv {options} --max-affected 1000000000"
+            command = f"import - --format csv {options} --max-affected {10**15}"
             with self.subTest(options=options):
                 self.ctl(f"{command} --dry-run", input=rows, expect=1)
                 self.ctl(command, input=rows)
