@@ -103,19 +103,22 @@ run_undo(const struct tool *tool)
 		print_result(tool, call.answer);
 	/* such a dry run also counts what only the key has changed since */
 	const bool is_estimate = tool_flag(tool, "by") && tool_flag(tool, "dry-run");
-	if (code == EXIT_DONE && !is_estimate && rest_number(call.answer, "refused") > 0) {
-		fflush(stdout);
+	const bool has_left_some = !is_estimate && rest_number(call.answer, "refused") > 0;
+	fflush(stdout);
+	if (has_left_some && code == EXIT_DONE) {
 		fputs(
 		    "e164ctl: the undo is incomplete: check the history of what is left\n", stderr);
-		if (tool_flag(tool, "by"))
-			fputs("If the key was stolen, the thief may have ported these numbers, or "
-			      "know their PINs.\n"
-			      "Check who holds them, and replace the PINs. The authority can "
-			      "revert all later\n"
-			      "changes too, even honest ports, with --force.\n",
-			    stderr);
 		code = EXIT_REFUSED;
 	}
+	if (has_left_some && tool_flag(tool, "by"))
+		fputs("If the key was stolen, the thief may have ported these numbers, or know "
+		      "their PINs.\n"
+		      "Check who holds them, and replace the PINs. To get back a number that the "
+		      "thief has\n"
+		      "ported, the authority runs 'e164ctl undo ACTION_ID NUMBER --force' with the "
+		      "id of that\n"
+		      "port from the number's history, and then repeats this undo.\n",
+		    stderr);
 	json_decref(call.answer);
 	return code;
 }

@@ -367,6 +367,33 @@ class Leftovers(Theft):
         self.assertEqual([self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"]
                           for i in range(3)], ["1510", "1510", "5678"])
 
+    def test_a_number_that_an_accomplice_has_changed_is_named_and_comes_back_alone(self):
+        """The first number was unassigned, so its release looks like the end of an allocation."""
+        self.one.ctl("pool", "open", "+1201", "--aging", 30)
+        self.one.ctl("set", own(1), own(2), "route=sip:jo@own.example")
+        accomplice, numbers = self.carriers["5678"], [own(i) for i in range(3)]
+
+        def uris():
+            return [self.operator.get(f"/v1/numbers/{number}").get("uri") for number in numbers]
+
+        before = uris()
+        self.one.remote(self.key_file, "set", own(2), own(3), f"route={THIEF}")
+        self.one.ctl("set", own(3), "cnam=HONEST")
+        for number in numbers:
+            order = accomplice.ok("POST", "/v1/ports", {"numbers": [number]})
+            self.thief.ok("POST", f"/v1/ports/{order['id']}/approve", {})
+        accomplice.ok("POST", "/v1/numbers/release", {"numbers": numbers[:2]})
+        accomplice.ok("PATCH", f"/v1/numbers/{own(2)}", {"properties": {"cnam": "OURS"}})
+        report = self.undo().stderr
+        self.assertIn("e164ctl undo ACTION_ID NUMBER --force", report)
+        for number in numbers:
+            self.assertIn(f"{number}: it has changed since", report)
+            port = json.loads(self.one.ctl("history", number, "--type", "ported", "--json").stdout)
+            self.one.ctl("undo", port["action_id"], number, "--force")
+        self.assertEqual(set(re.findall(r"(\+\d+): it has changed", self.undo().stderr)), {own(3)})
+        self.assertEqual(uris(), before)
+        self.assertIn("HONEST", self.one.ctl("show", own(3)).stdout)
+
     def test_entries_are_reverted_also_after_their_block_has_moved(self):
         """One undo repairs the table, and with it the numbers that stayed behind."""
         ctl = self.one.ctl
