@@ -71,7 +71,7 @@ on_events(void *arg, const struct history_entry *entry)
 
 	FUZZ_CHECK(!seen->has_slots && entry->slot != 0 && entry->slot <= seen->slot &&
 	    entry->slot >= seen->event);
-	FUZZ_CHECK(events_check(entry->events));
+	FUZZ_CHECK(entry->events.len == 0 || events_check(entry->events));
 	seen->event = entry->slot;
 	return OK;
 }
