@@ -32,18 +32,14 @@ enum field {
 static const char *const field_names[FIELDS] = { "route", "backup_route", "lrn", "naptr", "contact",
 	"inherit" };
 
-static enum value_form
-form_of(enum field field)
-{
-	return value_type_find(field_names[field])->form;
-}
-
 void
 left_routes_init(struct left_routes *out, struct http_call *call)
 {
-	*out = (struct left_routes){
-		.values.call = call, .names = json_object(), .holders = json_object()
-	};
+	*out = (struct left_routes){ .values.call = call,
+		.names = json_object(),
+		.found = json_object(),
+		.begun = json_object(),
+		.holders = json_object() };
 	arena_init(&out->values.arena);
 	arena_init(&out->arena);
 }
@@ -52,6 +48,8 @@ void
 left_routes_fini(struct left_routes *routes)
 {
 	json_decref(routes->names);
+	json_decref(routes->found);
+	json_decref(routes->begun);
 	json_decref(routes->holders);
 	arena_fini(&routes->values.arena);
 	arena_fini(&routes->arena);
@@ -247,8 +245,11 @@ step_back(json_t *values, enum field field, json_t *removed, json_t *added)
 	/* the same values on both sides have only another TTL */
 	if (json_equal(removed, added))
 		return false;
-	/* the records of a list come and go one by one */
-	if (!value_is_list(form_of(field)) &&
+	/* it may be the contact of an earlier subscriber */
+	if (field == FIELD_CONTACT && json_object_size(added) == 0)
+		return false;
+	/* other NAPTR records come and go one by one */
+	if (field != FIELD_NAPTR &&
 	    (count_missing(added, values) > 0 ||
 		(json_object_size(added) == 0 && json_object_size(values) > 0)))
 		return false;
@@ -275,7 +276,7 @@ add_change(struct left_routes *routes, const struct name_change *change, enum na
 	json_t *removed = values_of(change->removed);
 	json_t *added = values_of(change->added);
 	json_t *values = NULL;
-	bool is_known = false;
+	json_t *found = NULL;
 	bool differs = false;
 
 	arena_reset(&routes->arena);
@@ -285,20 +286,23 @@ add_change(struct left_routes *routes, const struct name_change *change, enum na
 	    (kind == NAME_WHOIS_NUMBER && !has_same_subscriber(routes, subject_at(change->owner))))
 		goto done;
 	values = json_incref(json_object_getn(routes->names, key, change->owner.len));
-	if (values != NULL)
-		is_known = true;
-	else
-		values = present_values(change->owner, read_records(routes, change->owner));
+	if (values == NULL) {
+		found = present_values(change->owner, read_records(routes, change->owner));
+		values = json_deep_copy(found);
+	}
 	for (enum field field = 0; field < FIELDS; field++)
 		differs |= step_back(field_of(values, field), field, field_of(removed, field),
 		    field_of(added, field));
-	if (!differs || is_known)
+	if (!differs || found == NULL)
 		goto done;
-	if (json_object_size(routes->names) == LEFT_ROUTES_MAX)
+	if (json_object_size(routes->names) == LEFT_ROUTES_MAX) {
 		routes->is_incomplete = true;
-	else
+	} else {
 		json_object_setn_nocheck(routes->names, key, change->owner.len, values);
+		json_object_setn_nocheck(routes->found, key, change->owner.len, found);
+	}
 done:
+	json_decref(found);
 	json_decref(values);
 	json_decref(removed);
 	json_decref(added);
@@ -323,17 +327,6 @@ left_routes_add(struct left_routes *routes, uint64_t slot, size_t at)
 }
 
 /* --- what to restore */
-
-/* Count the values of all fields that `others` lacks. */
-static size_t
-count_all_missing(const json_t *values, const json_t *others)
-{
-	size_t n = 0;
-
-	for (enum field field = 0; field < FIELDS; field++)
-		n += count_missing(field_of(values, field), field_of(others, field));
-	return n;
-}
 
 /* Whether a field differs, or restoring those before it may remove it. */
 static bool
@@ -430,25 +423,15 @@ add_to_repair(struct value_sink *sink, struct request_rr rr)
 	http_change_add(repair->call, SECTION_UPDATE, rr);
 }
 
-/* Give a name its earlier values. If that fails, it still differs, and so is listed.
- * @return false: the cluster decides nothing. */
+/* Send the request for some values, and free them. @return false: the cluster decides nothing. */
 static bool
-repair_name(struct repair repair, const json_t *earlier, const json_t *present)
+send_repair(struct repair repair, struct value *values, size_t n)
 {
 	struct value_sink sink = { .add = add_to_repair, .arg = &repair };
-	struct value values[FIELDS];
 	bool is_decided = true;
-	size_t n = 0;
 
-	for (enum field field = 0; field < FIELDS; field++) {
-		if (!needs_setting(field, earlier, present, n > 0))
-			continue;
-		values[n++] = (struct value){ .name = field_names[field],
-			.json = json_of_field(field_of(earlier, field), form_of(field)),
-			.form = form_of(field) };
-	}
 	http_change_create(repair.call);
-	if (n > 0 && values_convert(&sink, values, n))
+	if (values_convert(&sink, values, n))
 		is_decided = http_change_decide(repair.call) ||
 		    repair.call->change->answer.error_code != ERROR_CODE_NOT_DECIDED;
 	for (size_t i = 0; i < n; i++)
@@ -456,22 +439,39 @@ repair_name(struct repair repair, const json_t *earlier, const json_t *present)
 	return is_decided;
 }
 
-/* @param removed what the undo has removed from the name. @return as repair_name. */
+/*
+ * Give a name those of its earlier values that it had before the undo. Any other may be an earlier
+ * subscriber's. @param removed what the undo has removed from it. @return as send_repair.
+ */
 static bool
 finish_name(struct left_routes *routes, struct blob owner, json_t *removed)
 {
-	const json_t *earlier =
-	    json_object_getn(routes->names, (const char *)owner.data, owner.len);
+	const char *key = (const char *)owner.data;
+	const json_t *earlier = json_object_getn(routes->names, key, owner.len);
 	json_t *present = present_values(owner, read_records(routes, owner));
-	bool is_decided = true;
+	const bool is_unassigned = name_classify(owner).kind == NAME_NUMBER &&
+	    json_object_size(field_of(present, FIELD_INHERIT)) == 0;
+	/* somebody may have changed it while other names were restored */
+	const bool is_as_found =
+	    json_equal(present, json_object_getn(routes->found, key, owner.len));
+	struct value values[FIELDS];
+	size_t n = 0;
 
-	/* as in list_name, except that the undo may itself have removed what is missing */
 	json_object_update_recursive(removed, present);
-	if (count_all_missing(present, earlier) > 0 || count_all_missing(earlier, removed) == 0)
-		is_decided =
-		    repair_name((struct repair){ routes->values.call, owner }, earlier, present);
+	for (enum field field = 0; field < FIELDS && is_as_found && !is_unassigned; field++) {
+		if (!needs_setting(field, earlier, present, n > 0) ||
+		    count_missing(field_of(earlier, field), field_of(removed, field)) > 0)
+			continue;
+		const enum value_form form = value_type_find(field_names[field])->form;
+		values[n++] = (struct value){ .name = field_names[field],
+			.json = json_of_field(field_of(earlier, field), form),
+			.form = form };
+	}
 	json_decref(present);
-	return is_decided;
+	if (n == 0)
+		return true;
+	json_object_setn_new_nocheck(routes->begun, key, owner.len, json_true());
+	return send_repair((struct repair){ routes->values.call, owner }, values, n);
 }
 
 void
@@ -492,8 +492,10 @@ left_routes_finish(struct left_routes *routes, uint64_t slot)
 	{
 		arena_reset(&routes->arena);
 		if (http_is_canceled(call) ||
-		    !finish_name(routes, (struct blob){ (const uint8_t *)key, len }, values))
+		    !finish_name(routes, (struct blob){ (const uint8_t *)key, len }, values)) {
+			routes->is_incomplete = true;
 			break;
+		}
 	}
 	json_decref(removed);
 	free(own.all);
@@ -529,9 +531,12 @@ list_name(json_t *out, struct left_routes *routes, struct blob owner, const json
 	json_t *present = present_values(owner, rrsets);
 	const size_t n_listed = json_array_size(out);
 	/* a name without any value of the key's may have another subscriber by now */
-	const bool has_written = count_all_missing(present, earlier) > 0;
+	bool is_listed =
+	    json_object_getn(routes->begun, (const char *)owner.data, owner.len) != NULL;
 
-	for (enum field field = 0; field < FIELDS && has_written; field++) {
+	for (enum field field = 0; field < FIELDS; field++)
+		is_listed |= count_missing(field_of(present, field), field_of(earlier, field)) > 0;
+	for (enum field field = 0; field < FIELDS && is_listed; field++) {
 		const struct route_difference difference = { .owner = owner,
 			.field = field_names[field],
 			.earlier = field_of(earlier, field),

@@ -18,7 +18,9 @@ struct left_routes {
 	struct history_values values;
 	struct arena arena; /* of one name */
 	json_t *names;      /* by owner: {FIELD: {VALUE: true}}, as it would be without the key */
-	json_t *holders;    /* by number: its holder after the transaction that is being read */
+	json_t *found;      /* by owner: the same as the undo has left it */
+	json_t *begun;   /* its keys are the owners that left_routes_finish has tried to restore */
+	json_t *holders; /* by number: its holder after the transaction that is being read */
 	bool is_incomplete; /* a changeset has expired, or there are too many names */
 };
 
@@ -29,9 +31,9 @@ void left_routes_init(struct left_routes *out, struct http_call *call);
 void left_routes_add(struct left_routes *routes, uint64_t slot, size_t at);
 
 /*
- * Restore those names that the undo has changed. It has stopped halfway there, and so may have
- * brought back values of the key's that were gone. Any other name is only listed, because a person
- * may have chosen to keep its values. So is one whose earlier values the rules refuse.
+ * Where the undo has stopped halfway through the key's changes of a name, it may have brought back
+ * values of the key's that were gone. Set those back to what the name had before. A name that the
+ * undo has not changed is only listed, because a person may have chosen to keep its values.
  * @param slot the last one before the undo began.
  */
 void left_routes_finish(struct left_routes *routes, uint64_t slot);

@@ -633,6 +633,29 @@ class LeftRoutes(Theft):
             self.undo()
             self.assertEqual(self.operator.get(f"/v1/numbers/{own(0)}")["properties"]["lrn"], lrn)
 
+    def test_the_next_subscriber_gets_no_value_of_the_last_one(self):
+        self.one.ctl("set", own(0), own(1), own(2), "contact=alice@a.example", "route=sip:alice@a.example")
+        self.steal("--role", "carrier", "--ocn", "1510")
+        self.one.remote(self.key_file, "set", own(0), "contact=x@thief.example")
+        self.one.remote(self.key_file, "unset", own(1), own(2), "contact", "route")
+        self.one.ctl("release", own(0), own(1), own(2))
+        self.one.ctl("set", own(0), own(1), "assignee=Bob")
+        self.one.remote(self.key_file, "set", own(0), own(1), "contact=y@thief.example")
+        self.one.ctl("set", own(0), own(1), "cnam=BOB")
+        self.one.remote(self.key_file, "set", own(0), own(1), "contact=z@thief.example")
+        self.one.remote(self.key_file, "set", own(2), "route=sip:alice@a.example")
+        self.commands()
+        for i in range(3):
+            self.assertNotRegex(json.dumps(self.operator.get(f"/v1/numbers/{own(i)}")), "alice|thief")
+
+    def test_a_route_that_the_undo_removes_and_cannot_set_again_is_listed(self):
+        self.one.ctl("set", own(0), "backup_route=sip:a@spare.example", "--force")
+        self.steal("--role", "authority")
+        self.one.remote(self.key_file, "unset", own(0), "backup_route")
+        self.one.ctl("set", own(0), "cnam=LATER")
+        self.one.remote(self.key_file, "set", own(0), "backup_route=sip:a@spare.example", "--force")
+        self.assertEqual(self.commands(), [f"set {own(0)} backup_route=sip:a@spare.example --force"])
+
     def test_a_contact_of_the_thiefs_is_listed_but_not_to_a_former_holder(self):
         self.one.ctl("set", own(0), own(1), "contact=jo@a.example")
         self.shielded(*(f'add {name_of(own(i)).removesuffix(Z)}w.{Z} 300 TXT "contact=x@a.example"'
