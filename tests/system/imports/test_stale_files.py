@@ -119,9 +119,11 @@ class StaleFiles(Story):
         self.sync("plan", "1*,B")
         self.sync("ports", "1002,B")
         self.sync("plan", "1*,C")
-        for _ in range(2):
-            self.sync("ports", "1002,B")
-            self.expect(_1001="B bob")
+        self.sync("ports", "1002,B", ok=False)
+        self.assertEqual(self.said("difference"), [("1001", "kept")])
+        self.expect(_1001="B bob")
+        self.sync("ports", "1002,B", "take_over=true")
+        self.expect(_1001="C")
 
     def test_a_number_without_a_row_stays_with_the_blocks_carrier_that_has_assigned_it(self):
         self.sync("ports", "1002,B")

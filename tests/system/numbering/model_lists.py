@@ -248,9 +248,13 @@ class SyncPorts(Sync):
             if number not in rows and (is_returned or is_restored) and \
                     facts.around(number)[1:3] == (ocn, HELD):
                 self.undo_stale_file(facts, number, ocn)
-        for number in sorted({*facts.of_kind(ASSIGNMENT)} - {*rows}):
+        gone = {*facts.of_kind(ASSIGNMENT)} - {*rows}
+        # right if its carrier has passed its block on, which only test_stale_files.py checks
+        kept = {number for number in gone & facts.reported
+                if facts.is_ported(number) and facts.memory(number).is_edited and not self.take_over}
+        for number in sorted(gone - kept):
             self.remove(facts, number)
-        return set()
+        return kept
 
     def remove(self, facts, number):
         if facts.get(number).state != HELD or facts.memory(number).list != self.list:
@@ -268,8 +272,6 @@ class SyncPorts(Sync):
                 (earlier.is_ported(number) or earlier.get(number).state == AGING) and \
                 self.undo_stale_file(facts, number, earlier.get(number).carrier):
             facts.met.add("a number leaves the list with its stale row")
-        elif facts.memory(number).is_edited and home and facts.stayed.get(number) == facts.holder(number):
-            leave_list(facts, number)  # right if its carrier has passed the block on; test_stale_files.py checks that
         elif not home and facts.around(number).state == AGING:
             self.take(facts, number, None)
         elif not home:
