@@ -190,7 +190,7 @@ has_same_holder(bool *is_ported, struct left_routes *routes, struct subject numb
 /* Whether a number still has the carrier whose subscriber data a transaction has changed, and the
  * caller may read those. */
 static bool
-has_same_subscriber(struct left_routes *routes, struct subject number)
+may_read_subscriber(struct left_routes *routes, struct subject number)
 {
 	const struct actor *actor = &routes->values.call->actor;
 	char text[TN_TEXT_MAX];
@@ -283,7 +283,7 @@ add_change(struct left_routes *routes, const struct name_change *change, enum na
 	if (kind == NAME_NUMBER)
 		add_inherit_change(removed, added, routes, change);
 	if (json_equal(removed, added) ||
-	    (kind == NAME_WHOIS_NUMBER && !has_same_subscriber(routes, subject_at(change->owner))))
+	    (kind == NAME_WHOIS_NUMBER && !may_read_subscriber(routes, subject_at(change->owner))))
 		goto done;
 	values = json_incref(json_object_getn(routes->names, key, change->owner.len));
 	if (values == NULL) {
@@ -479,11 +479,13 @@ left_routes_finish(struct left_routes *routes, uint64_t slot)
 {
 	struct http_call *call = routes->values.call;
 	struct own_changes own = { .action = http_action(call) };
-	json_t *removed = json_object();
 	const char *key;
 	json_t *values;
 	size_t len;
 
+	if (json_object_size(routes->names) == 0)
+		return;
+	json_t *removed = json_object();
 	if (service_events_after(call->service, slot, note_own_change, &own) != OK)
 		routes->is_incomplete = true;
 	for (size_t i = 0; i < own.n && !http_is_canceled(call); i++)
