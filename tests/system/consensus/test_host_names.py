@@ -31,7 +31,8 @@ class Named(fixture.Registrar):
 
     def launch(self, env=None):
         self.child = fixture.spawn(
-            self.isolated(fixture.program("e164d"), "--config", self.config), self.log, env=env)
+            self.isolated(fixture.program("e164d"), "--config", self.config), self.log,
+            env={**os.environ, **(env or {})})
         return self
 
     def join(self, invitation, expect=0):
