@@ -98,7 +98,7 @@ class Containers(unittest.TestCase):
         for path, text in ("/", "<html"), ("/v1/numbers/+12015550103", "1510"):
             fixture.until(f"{path} through Caddy", lambda: text in curl(
                 "--resolve", f"localhost:443:{caddy.ip}", f"https://localhost{path}"),
-                log=caddy.log)
+                child=caddy.child, log=caddy.log)
 
     def pods(self, *options):
         """Make the StatefulSet's containers. Returns a function that probes one."""
