@@ -125,6 +125,17 @@ class StaleFiles(Story):
         self.sync("ports", "1002,B", "take_over=true")
         self.expect(_1001="C")
 
+    def test_a_row_settles_a_number_whose_block_has_moved_twice(self):
+        self.sync("plan", "1*,B")
+        self.sync("ports", "1002,B")
+        self.sync("plan", "1*,C")
+        self.sync("ports", "1002,B", ok=False)
+        self.sync("ports", RIGHT)
+        self.expect(_1001="B bob D201")
+        self.sync("ports", "1001,C 1002,B")
+        self.sync("ports", "1002,B")
+        self.expect(_1001="C")
+
     def test_a_number_without_a_row_stays_with_the_blocks_carrier_that_has_assigned_it(self):
         self.sync("ports", "1002,B")
         self.edit(self.a, "1001", route=route("next"))
