@@ -1,7 +1,6 @@
 """A small input cannot cost a registrar much time or memory."""
 
 import json
-import os
 import pathlib
 import socket
 import ssl
@@ -12,7 +11,7 @@ from fixtures import api, certificate_fixture, cluster_fixture, fixture, hosts, 
 LARGE = {"text": "+12012000000..+12012999999\n" * 49}  # its answer has over 1.5 MB
 # A registrar drops an unread answer after ten seconds, and a busy machine needs longer to fill a
 # quota. With this clock, the timeout takes longer than a test waits for anything.
-SLOW_CLOCK = {**os.environ, "LD_PRELOAD": hosts.FAKETIME, "FAKETIME": f"+{hosts.AHEAD_S} x0.02",
+SLOW_CLOCK = {"LD_PRELOAD": hosts.FAKETIME, "FAKETIME": f"+{hosts.AHEAD_S} x0.02",
               "FAKETIME_DONT_FAKE_MONOTONIC": "0"}
 
 

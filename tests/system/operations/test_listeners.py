@@ -45,8 +45,7 @@ class Listeners(unittest.TestCase):
         hosts.ip("address", "add", "192.0.2.9/32", "dev", "lo")
         library = fixture.compile_c(f"{TOP}/tests/system/fixtures/no_ipv6.c",
                                     self.r1.directory, "-shared", "-fPIC")
-        self.r1.launch({**os.environ,
-                        "LD_PRELOAD": f"{library} {os.environ.get('LD_PRELOAD', '')}"})
+        self.r1.launch({"LD_PRELOAD": f"{library} {os.environ.get('LD_PRELOAD', '')}"})
         self.r1.ctl("wait")
         self.assert_listens("192.0.2.9")
         self.assertRaises(OSError, self.assert_listens, "::1")
