@@ -498,18 +498,18 @@ class OutsideData(sheets.Registry):
 class StoredValues(sheets.Registry):
     def test_only_cells_that_differ_from_the_stored_value_are_checked(self):
         """A forced value stands for one that a later release refuses."""
-        head, odd = "number,lrn,zip,cnam", "x,07\u00e905"
+        head, odd = "number,otc,zip,cnam", "\u00e9,07\u00e905"
         self.apply(head, f"{BLOCK},,,", f"{ANN},,,")
-        self.ctl("set", BLOCK, "lrn=x", "--force")
-        self.ctl("set", ANN, "lrn=x", "zip=07\u00e905", "--force")
-        self.apply(head, f"{BLOCK},x,,FIRM", f"{ANN},{odd},ANN")
+        self.ctl("set", BLOCK, "otc=\u00e9", "--force")
+        self.ctl("set", ANN, "otc=\u00e9", "zip=07\u00e905", "--force")
+        self.apply(head, f"{BLOCK},\u00e9,,FIRM", f"{ANN},{odd},ANN")
         self.assertEqual([self.served(number)[2] for number in (ANN, BOB)], ["ANN", "FIRM"])
-        self.refused(head, f"{BLOCK},x,,FIRM", f"{ANN},{odd},ANN", f"{BOB},{odd},")
-        self.refused(head, f"{BLOCK},y,,FIRM", f"{ANN},{odd},ANN")
+        self.refused(head, f"{BLOCK},\u00e9,,FIRM", f"{ANN},{odd},ANN", f"{BOB},{odd},")
+        self.refused(head, f"{BLOCK},\u00e8,,FIRM", f"{ANN},{odd},ANN")
 
     def test_the_same_holds_for_the_blocks_of_a_range(self):
-        head, ends = "block_first,block_last,lrn", "+12015550000,+12015550149"
+        head, ends = "block_first,block_last,otc", "+12015550000,+12015550149"
         self.apply(head, f"{ends},")
-        self.ctl("set", "+120155500*", *(f"+12015550{n}*" for n in range(10, 15)), "lrn=x",
+        self.ctl("set", "+120155500*", *(f"+12015550{n}*" for n in range(10, 15)), "otc=\u00e9",
                  "--force")
-        self.assertEqual(self.unattended(head, f"{ends},x").plan, [])
+        self.assertEqual(self.unattended(head, f"{ends},\u00e9").plan, [])

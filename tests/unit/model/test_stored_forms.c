@@ -72,7 +72,7 @@ static const struct reader_row {
 	uint32_t checksum;
 } rows[] = {
 	{ lrn_is_valid, NULL, "+12015550000", 0xfa0e0184 },
-	{ lrn_is_valid, NULL, "D2701", 0x36ad25e6 },
+	{ lrn_is_valid, NULL, "D2701", 0x38b8726c },
 	{ ocn_is_valid, NULL, "151A", 0xe004f56f },
 	{ list_name_is_valid, NULL, "plan", 0xa823929b },
 	{ is_contact, NULL, "jo.x@example.net", 0xf5927abd },

@@ -25,8 +25,8 @@ force(struct fixture *fixture)
 static void
 authority__mistakes__refused_unless_forced(void **state)
 {
-	static const char *const texts[] = { "status=sold", "lrn=xyz", "ocn=Deutsche Telekom AG",
-		"color=red", "no attribute" };
+	static const char *const texts[] = { "status=sold", "otc=longer than 16 bytes",
+		"ocn=Deutsche Telekom AG", "color=red", "no attribute" };
 	struct fixture *fixture = *state;
 
 	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {

@@ -1834,7 +1834,7 @@ decode_text(struct fixture *f, const char *text)
 static void
 value_decode__malformed__refused(void **state)
 {
-	static const char *const values[] = { "", "\1ttl", "\1ttl.\004151012", "\1ttl.\0041510123x",
+	static const char *const values[] = { "", "\1ttl", "\1ttl.\00415101", "\1ttl.\0041510123x",
 		"\1ttl.\00415101234567890123456", "\2ttl.\0041510123", "\200no data.",
 		"\201an unknown key" };
 	struct fixture *f = *state;
