@@ -8,6 +8,8 @@ src_libzonefile_a_SOURCES = \
 	src/e164ctl/zonefile/rdata_text.h \
 	src/e164ctl/zonefile/zone_convert.c \
 	src/e164ctl/zonefile/zone_convert.h \
+	src/e164ctl/zonefile/zone_gains.c \
+	src/e164ctl/zonefile/zone_gains.h \
 	src/e164ctl/zonefile/zone_read.c \
 	src/e164ctl/zonefile/zone_read.h
 

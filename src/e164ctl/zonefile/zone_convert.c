@@ -61,6 +61,8 @@ write_record(FILE *out, struct zone_conversion *zone, struct subject_index *bloc
 	if (key != 0 && subject_key_is_block(key))
 		subject_index_add(blocks,
 		    (struct subject_entry){ key, mix_bytes(record.rr.type, record.rr.rdata) });
+	if (!zone_reader_is_export(zone->reader))
+		zone_gains_add(&zone->gains, &record);
 	raw_write(out, &record);
 	arena_fini(&arena);
 }
@@ -161,6 +163,8 @@ zone_convert(FILE **out, struct zone_conversion *zone, const char *path, const s
 	/* an export marks its derived records */
 	if (status == OK && !zone_reader_is_export(zone->reader))
 		zone->n_copies = count_copies(&blocks);
+	else
+		zone_gains_clear(&zone->gains);
 	subject_index_clear(&blocks);
 	return status;
 }

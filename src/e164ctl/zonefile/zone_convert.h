@@ -8,6 +8,7 @@
 #ifndef E164CTL_ZONEFILE_ZONE_CONVERT_H
 #define E164CTL_ZONEFILE_ZONE_CONVERT_H
 
+#include "e164ctl/zonefile/zone_gains.h"
 #include "e164ctl/zonefile/zone_read.h"
 
 #include <stdio.h>
@@ -20,7 +21,8 @@ struct zone_conversion {
 	const char *paths[1 + ZONE_INCLUDES_MAX];
 	uint64_t n_signatures; /* records that were left out */
 	uint64_t n_derived;
-	uint64_t n_copies; /* wildcards that look derived, but have no mark */
+	uint64_t n_copies;       /* wildcards that look derived, but have no mark */
+	struct zone_gains gains; /* empty for an export; the caller clears it */
 };
 
 /*

@@ -1,0 +1,112 @@
+"""A zone from another name server keeps its routes, or is refused."""
+
+import itertools
+import pathlib
+import random
+import re
+import unittest
+
+from fixtures import fixture, stock, wire
+
+HEAD = "$TTL 300\n@ SOA ns.other.test. root.other.test. 1 3600 600 86400 300\n@ NS ns.other.test.\n"
+RECORDS = {
+    "sip": r'NAPTR 10 10 "u" "E2U+sip" "!^(.*)$!sip:\\1@h{}.example!" .',
+    "h323": r'NAPTR 10 15 "u" "E2U+h323" "!^(.*)$!h323:\\1@h{}.example!" .',
+    "pstn": r'NAPTR 10 20 "u" "E2U+pstn:tel" "!^(.*)$!tel:\\1;npdi;rn=+1212555{:04}!" .',
+    "sms": r'NAPTR 10 30 "u" "E2U+sms:mailto" "!^.*$!mailto:sms@h{}.example!" .',
+    "text": 'TXT "x-site={}"',
+    "none": 'TXT "route=none"',
+    "uri": 'URI 10 1 "https://h{}.example/cert.pem"',
+    "alias": "CNAME h{}.other.test.",
+    "cut": "NS h{}.other.test.",
+    "lrn": 'TXT "lrn=+12125550000"',
+}
+WILDCARDS = ["sip"] * 8 + ["sip pstn", "sip sms", "pstn", "text", "none"]
+EXCEPTIONS = WILDCARDS + ["h323", "sip pstn sms", "pstn none", "uri", "alias", "cut"]
+
+
+def tails(length, digits="01"):
+    return ["".join(tail) for tail in itertools.product(digits, repeat=length)]
+
+
+def lines_of(names):
+    """Names are {digits: kinds of records}; the digits of a wildcard end in *."""
+    return [f"{'.'.join(name[::-1])} {RECORDS[kind].format(i)}\n"
+            for i, (name, kinds) in enumerate(names.items()) for kind in kinds.split()]
+
+
+def routes(server, number):
+    answer = wire.ask_udp(server.address, wire.query(wire.owner_of(number, fixture.ZONE), "NAPTR"))
+    return {rdata for _, rrtype, _, rdata in wire.gist(answer)[2] if rrtype == 35}
+
+
+class ForeignZones(unittest.TestCase):
+    def setUp(self):
+        self.registrar = fixture.Registrar()
+        self.registrar.init()
+        self.addCleanup(self.registrar.start().stop)
+
+    def load(self, lines, *words, expect=0):
+        """Returns the names that the import objects to."""
+        done = self.registrar.ctl("import", "-", "--format", "zone", *words,
+                                  input="$TTL 300\n" + "".join(lines), expect=expect)
+        named = set(re.findall(r":\d+:1: \+(\S+) would inherit", done.stderr))
+        self.assertEqual(done.returncode, int(bool(named)), done.stderr)
+        return named
+
+    def test_one_run_lists_all_names_and_imports_nothing(self):
+        numbers = {f"1201555{i:04}": "pstn" for i in range(1500)}
+        for words in (), ("--keep-going",), ("--force",), ("--dry-run",):
+            self.assertEqual(self.load(lines_of({**numbers, "1201555*": "sip"}), *words, expect=1), {*numbers})
+        self.assertEqual(routes(self.registrar, "12015559999"), set())
+
+    def test_each_remedy_works(self):
+        for i, (wildcard, own, remedy, n_routes) in enumerate((
+                ("sip", "pstn", "none", 1), ("sip", "pstn", "sip", 2), ("sip pstn", "sip", "lrn", 2),
+                ("sip sms", "sip", "sms", 2), ("sip sms", "text", "none", 0))):
+            block, number = f"120155{i}*", f"120155{i}0123"
+            self.load(lines_of({block: wildcard, number: own}), expect=1)
+            self.load(lines_of({block: wildcard, number: f"{own} {remedy}"}))
+            served = routes(self.registrar, number)
+            self.assertEqual(len(served), n_routes)
+            self.assertFalse(served & routes(self.registrar, f"120155{i}9999"))
+
+    def test_a_routing_number_without_its_plus_is_not_forced(self):
+        done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
+                                  input='3.2.1.0.5.5.5.1.0.2.1 300 TXT "lrn=12125550000"\n')
+        self.assertIn("expected + before the country code", done.stderr)
+
+    def test_only_a_name_with_its_own_holder_is_meant_to_inherit(self):
+        lines = [*lines_of({"1201555*": "sip", "12015550123": "text"}), '*.5.5.5.1.0.2.1 TXT "ocn=A"\n']
+        self.load(lines, expect=1)
+        self.load([*lines, '3.2.1.0.5.5.5.1.0.2.1 TXT "ocn=A"\n'])
+
+    @fixture.slow
+    def test_generated_zones_get_the_routes_of_bind_unless_a_name_would_gain_one(self):
+        zones = {}
+        for i, seed in enumerate(fixture.seeds(80, 800)):
+            dice, prefix = random.Random(seed), str(12015000 + i)
+            names = {prefix + tail + "*": dice.choice(WILDCARDS)
+                     for tail in dice.sample(["", *tails(1), *tails(2)], 3)}
+            names.update({prefix + tail: dice.choice(EXCEPTIONS) for tail in dice.sample(tails(3), 3)})
+            zones[prefix] = seed, names, dice.sample(lines_of(names), len(lines_of(names)))
+        path = pathlib.Path(fixture.scratch(), "zone")
+        path.write_text(HEAD + "".join(line for _, _, lines in zones.values() for line in lines))
+        bind = stock.Bind(str(path)).start()
+        self.addCleanup(bind.stop)
+        refused = [self.compare(bind, prefix, *zone) for prefix, zone in zones.items()]
+        if len(zones) > 1:
+            self.assertEqual({*refused}, {False, True})
+
+    def compare(self, bind, prefix, seed, names, lines):
+        """Returns whether the zone is refused."""
+        named = self.load(lines, expect=None)
+        for name in names if named else ():  # one at a time, to see what the zone would have served
+            self.load(line for line in lines if line.startswith(".".join(name[::-1]) + " "))
+        probes = {name: name.rstrip("*").ljust(11, "9") for name in names}
+        self.assertEqual({name for name, number in probes.items()
+                          if routes(self.registrar, number) != routes(bind, number)}, named, (seed, names))
+        for tail in () if named else tails(3, "019"):
+            if wanted := routes(bind, prefix + tail):
+                self.assertEqual(routes(self.registrar, prefix + tail), wanted, (seed, tail))
+        return bool(named)
