@@ -15,17 +15,26 @@ mix(uint64_t sum, uint64_t word)
 	return sum ^ sum >> 32;
 }
 
+static uint64_t
+get_little_endian(const uint8_t *bytes)
+{
+	uint64_t word;
+
+	memcpy(&word, bytes, WORD);
+#if __BYTE_ORDER__ == __ORDER_BIG_ENDIAN__
+	word = __builtin_bswap64(word);
+#endif
+	return word;
+}
+
 uint64_t
 mix_bytes(uint64_t sum, struct blob blob)
 {
-	uint64_t word = 0;
 	size_t at = 0;
 
-	for (; blob.len - at >= WORD; at += WORD) {
-		memcpy(&word, blob.data + at, WORD);
-		sum = mix(sum, word);
-	}
-	word = blob.len;
+	for (; blob.len - at >= WORD; at += WORD)
+		sum = mix(sum, get_little_endian(blob.data + at));
+	uint64_t word = blob.len;
 	if (blob.len - at >= 4) {
 		word = word << 32 | get_u32(blob.data + at);
 		at += 4;

@@ -25,8 +25,7 @@ fnv_add(uint64_t sum, struct blob bytes)
 }
 
 /*
- * Add bytes to a multiplicative hash, eight at a time. The result depends on
- * the host's byte order.
+ * Add bytes to a multiplicative hash, eight at a time. The result is the same on every host.
  * @param sum any seed, or the hash of the preceding bytes.
  * @return the new hash. Every bit of it depends on every input byte.
  */

@@ -3,6 +3,7 @@
  */
 #include "api/csv/fields.h"
 
+#include "base/quick_hash.h"
 #include "base/text.h"
 
 #include <stdbool.h>
@@ -246,4 +247,15 @@ fields_read(struct fields_record *out, struct source *source, enum fields_form f
 		/* spreadsheets write an empty row as ",," */
 	} while (cursor.used == 0);
 	return OK;
+}
+
+uint64_t
+fields_hash(const struct fields_record *record)
+{
+	uint64_t hash = record->n;
+
+	for (size_t i = 0; i < record->n; i++)
+		hash = mix_bytes(hash, record->fields[i].text);
+	/* one more round, or two rows that swap their last fields could keep their sum */
+	return mix_bytes(hash, blob_of_text(""));
 }

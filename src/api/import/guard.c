@@ -11,9 +11,9 @@
 
 /* Carriers write some of the text, so the hash must resist an attempt to keep an id. */
 static void
-add_to_sum(struct guard *guard, uint64_t key, struct blob text, uint64_t n)
+add_to_sum(struct guard *guard, uint64_t key, struct blob text)
 {
-	uint8_t bytes[2 * HASH_LEN + 2 * sizeof(uint64_t)];
+	uint8_t bytes[2 * HASH_LEN + sizeof key];
 	struct writer w = writer_make(bytes, sizeof bytes);
 	struct hash digest;
 
@@ -22,14 +22,13 @@ add_to_sum(struct guard *guard, uint64_t key, struct blob text, uint64_t n)
 	write_bytes(&w, guard->sum.bytes, HASH_LEN);
 	write_bytes(&w, digest.bytes, HASH_LEN);
 	write_u64(&w, key);
-	write_u64(&w, n);
 	hash_sha256(&guard->sum, bytes, sizeof bytes);
 }
 
 void
 guard_note(struct guard *guard, struct subject subject, struct blob what, uint64_t n_affected)
 {
-	add_to_sum(guard, subject_key(subject), what, n_affected);
+	add_to_sum(guard, subject_key(subject), what);
 	guard->n_affected += n_affected;
 	if (guard->n_affected > INT64_MAX) /* it must fit into JSON, and never wrap around */
 		guard->n_affected = INT64_MAX;
@@ -44,7 +43,7 @@ guard_object(struct guard *guard, const char *format, ...)
 	va_start(args, format);
 	reason_vset(&why, format, args);
 	va_end(args);
-	add_to_sum(guard, 0, blob_of_text(why.text), 0);
+	add_to_sum(guard, 0, blob_of_text(why.text));
 	if (guard->n_objections++ == 0)
 		guard->objection = why;
 }

@@ -26,7 +26,9 @@ struct guard {
 };
 
 /* Add a part of the plan to its id.
- * @param what happens to the subject. @param n_affected numbers; may be 0. */
+ * @param what happens to the subject.
+ * @param n_affected numbers; may be 0. They count against the limit, but are no part of the id:
+ * in a block, each assignment changes their count. */
 void guard_note(struct guard *guard, struct subject subject, struct blob what, uint64_t n_affected);
 
 /* Demand a confirmation, whatever the limit. The text becomes a part of the id. */

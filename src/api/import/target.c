@@ -129,13 +129,14 @@ target_report_waiting(struct planner *planner, const struct target *target, cons
 	char number[SUBJECT_TEXT];
 	uint64_t since_ms;
 
-	import_count(import, EFFECT_NONE);
-	if (import_omits_warning(import, WARNING_CODE_NOT_DUE, IMPORT_ALIKE_MAX))
+	/* a new carrier needs a person before that day, so even a nightly job must name it */
+	const bool is_new_carrier = planner_creates(planner, target->ocn);
+	if (!import_count_not_due(import) && !is_new_carrier)
 		return;
 	const struct blob date = row_since(&since_ms, dated);
 	if (dated->at.line != target->row.at.line)
 		reason_set(&more, ", the date in line %" PRIu64, dated->at.line);
-	else if (planner_creates(planner, target->ocn))
+	else if (is_new_carrier)
 		reason_set(&more,
 		    "; %.*s is a new carrier: add it with its default route before then",
 		    (int)target->ocn.len, (const char *)target->ocn.data);
@@ -193,22 +194,31 @@ describe_holder(struct reason *out, const struct number_state *state)
 }
 
 bool
-target_fits_from(const struct target *target)
+target_leaves_last_holder(struct planner *planner, const struct target *target)
 {
 	const struct row *row = &target->row;
-	const struct blob holder = target->state.holder;
+	const struct number_state *state = &target->state;
+	struct blob gaining = target->ocn;
 
-	return row->from.len == 0 || blob_equal(holder, row->from) ||
-	    (holder.len > 0 && !row->is_delete && blob_equal(holder, target->ocn));
+	if (row->is_delete)
+		gaining = state->allocation.is_block ? state->allocated_to : blob_of_text("");
+	if (import_is_by_carrier(planner->import) || planner->import->options.mode->relabels ||
+	    target->subject.is_block || target->is_future)
+		return false;
+	return row->from.len > 0 && gaining.len > 0 && !blob_equal(gaining, row->from) &&
+	    blob_equal(row->from, released_holder(planner, target->subject, state));
 }
 
 bool
 target_check_from(struct planner *planner, const struct target *target)
 {
 	const struct row *row = &target->row;
+	const struct blob holder = target->state.holder;
 	char number[SUBJECT_TEXT];
 
-	if (target_fits_from(target))
+	if (row->from.len == 0 || blob_equal(holder, row->from) ||
+	    (holder.len > 0 && !row->is_delete && blob_equal(holder, target->ocn)) ||
+	    target_leaves_last_holder(planner, target))
 		return true;
 	struct reason found;
 	struct reason why;

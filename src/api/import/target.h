@@ -44,7 +44,7 @@ bool target_is_taken(const struct target *target);
  * one from a row around it. Any other row of the future is written now, without its date. */
 bool target_waits(struct planner *planner, const struct target *target);
 
-/* Warn that the change of a name waits for the date of a row, and count it as unchanged.
+/* Count a name whose change waits for the date of a row (import_count_not_due).
  * @param dated its own row, or one that overlaps it. */
 void target_report_waiting(
     struct planner *planner, const struct target *target, const struct row *dated);
@@ -52,11 +52,12 @@ void target_report_waiting(
 /* What the row does, if it changes anything. */
 enum effect target_effect(const struct target *target);
 
-/* Whether the column `from` names the holder, or nobody. A port that is done already fits, so that
- * an import can be repeated. */
-bool target_fits_from(const struct target *target);
+/* Whether the authority's row takes an aging number from the carrier that has released it. A losing
+ * carrier often tidies up before the port arrives. */
+bool target_leaves_last_holder(struct planner *planner, const struct target *target);
 
-/* Check that. @return false after refusing the row. */
+/* Check that the column `from` names the holder, that last holder, or nobody. A port that is done
+ * already fits, so that an import can be repeated. @return false after refusing the row. */
 bool target_check_from(struct planner *planner, const struct target *target);
 
 /* The lengths that the step of a row has to state. @return max 0: the rules know them. */

@@ -16,16 +16,16 @@
  * Only the carrier that acted and the authority may undo an action. If the name
  * has changed since, the undo is refused; an undo of a whole action or of a
  * part skips the name. A write that follows an undo counts as a change, whatever its values.
- * What is undone already is skipped, too. If the authority forces the
- * undo, or a sync sends it (api/import/comeback.h), the later changes are lost
- * too. No PIN or port code comes back, since a
- * thief may know it. Undoing the allocation of an available number releases it.
+ * What is undone already is skipped, too. If the authority forces the undo, the later changes are
+ * lost too. No PIN or port code comes back, since a thief may know it. Undoing the allocation of an
+ * available number releases it.
  * A number in a block goes back to the block; if that has moved since, the
  * number is assigned to its earlier holder instead.
  *
  * An entry (entry_rule.h) is undone like a block, and _undo.*.P names both. It
  * stays if the action also changed the allocation there, and that stays, or
- * if the undo would delete it while it serves numbers that stay behind.
+ * if the undo would delete it while it serves numbers that stay behind. The latter counts as
+ * UNDO_REFUSED, because the entry's values may be the very mistake.
  *
  * An undo is alone in its message and is the first request of its slot. The
  * engine thread calls this.

@@ -10,6 +10,7 @@
 #include "model/key.h"
 #include "model/numbering.h"
 #include "model/pin.h"
+#include "model/synced_file.h"
 #include "model/zone_prefix.h"
 #include "rules/history/undo.h"
 #include "rules/update/secondary_compat.h"
@@ -183,6 +184,9 @@ check_name(struct validation *validation, size_t at)
 		return check_whois(validation, at);
 	case SCOPE_PRIVATE:
 		if (validation_is_internal(validation))
+			return OK;
+		/* only TXT, because a CNAME there would make all later syncs fail */
+		if (validation->is_sync && rr->type == TYPE_TXT && synced_file_is_owner(owner))
 			return OK;
 		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
 		    "the registry reserves that name");

@@ -241,12 +241,12 @@ class Syncs(sheets.Registry):
         self.assertEqual([done.errors for done in others], [["unconfirmed"]] * len(files))
         self.assertEqual(len({done.id for done in others}), len(files))
 
-    def test_the_id_changes_with_the_count_of_a_loss(self):
+    def test_an_assignment_in_a_moving_block_keeps_the_id(self):
         self.carrier("B")
         rows = "+12015550*,B,", *self.ROWS[1:]
         shown = self.sync(*rows, max_affected=0).id
         self.ctl("set", ANN, "cnam=STAYS WITH A")
-        self.assertEqual(self.sync(*rows, max_affected=0, confirm=shown).errors, ["unconfirmed"])
+        self.assertEqual(self.sync(*rows, max_affected=0, confirm=shown).errors, [])
 
     def test_a_file_without_rows_is_an_objection(self):
         self.assertEqual(self.sync(max_affected=NO_LIMIT).errors, ["unconfirmed"])

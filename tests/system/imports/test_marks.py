@@ -126,9 +126,9 @@ class Marks(lists.Lists):
             self.port(digits, "A", "B")
             self.edit(self.b, digits, lrn="D101")
         rows = "1*,A,@list 1000,B,@list,D102 1001,B,,D101"
-        self.assertEqual(self.sync("all", rows, ok=False)["refused"], 2)
-        self.assertEqual(self.said("difference"), [("1*", "kept"), ("1000", "kept")])
-        self.expect(_1999="A own", _1000="B list D101")
+        self.assertEqual(self.sync("all", rows, ok=False)["refused"], 1)
+        self.assertEqual(self.said("difference"), [("1*", "kept")])
+        self.expect(_1999="A own", _1000="B list D102")  # the number has joined the list
         self.sync("all", rows, "take_over=true")
         self.expect(_1999="A list", _1000="B list D102")
 
@@ -137,6 +137,12 @@ class Marks(lists.Lists):
         self.sync("ports", "1000,B 1001,B")
         for digits in "1000", "1001":
             self.b.ok("POST", "/v1/numbers/release", {"numbers": [self.prefix + digits]})
-        self.sync("ports", "1000,B 1001,C")
-        self.assertIn(("1000", "not-due"), self.said("warning"))
+        for query, is_named in ("dry_run=true", True), ("", False):
+            self.assertEqual(self.sync("ports", "1000,B 1001,C", query)["not_due"], 1)
+            self.assertEqual(("1000", "not-due") in self.said("warning"), is_named)
+        words = "import", "-", "--format", "csv", "--sync", "ports" + self.prefix
+        text = f"number,ocn\n+{self.prefix}1000,B\n+{self.prefix}1001,C\n"
+        self.registrar.ctl(*words, "--dry-run", input=text)  # it is no difference
+        self.assertIn("1 unchanged, 1 not due, 0 refused, 0 warnings",
+                      self.registrar.ctl(*words, input=text).stderr)
         self.expect(_1000="aging", _1001="C")

@@ -1,323 +1,162 @@
-"""A sync that gives a number back to its carrier first undoes the sync that took it."""
+"""A sync asks before it goes back to an earlier file, and only an undo restores values."""
 
-import collections
+import concurrent.futures
+import os
+import shutil
 
-from fixtures import fixture, hosts, lists
+from fixtures import fixture, lists
 from fixtures.lists import route
 
-DAY_S = 86400
-# 1000 is a number of A that it has assigned. B has ported 1001 in. 1002 never changes.
-RIGHT = "1001,B,,D201 1002,B"
-STALE = "1000,B,,D201 1002,B"
+OLD = "1002,B 1003,C"
+RIGHT = "1001,B " + OLD
 
 
 class Story(lists.Lists):
     def setUp(self):
         super().setUp()
         self.sync("plan", "1*,A")
-        self.sync("ports", RIGHT)
-        self.ctl("set", "1000", "route=" + route("ann"))
-        self.ctl("set", "1001", "route=" + route("bob"))
+        self.job(OLD)
+        self.job(RIGHT)
+        self.edit(self.b, "1001", route=route("bob"))
 
-    def expect_healed(self):
-        self.expect(_1000="A ann", _1001="B bob D201")
+    def job(self, rows, query="", ok=True, confirms=False):
+        return self.send(rows, f"sync=ports{self.prefix}&{query}", "number,ocn", ok, confirms=confirms)
 
 
-class StaleFiles(Story):
-    def test_all_but_the_pin_returns(self):
-        self.prefix = "4930200"
-        self.send("1*,A,11-13", "", "number,ocn,digits")
-        self.sync("ports", RIGHT)
-        self.b.ok("PATCH", f"/v1/numbers/+{self.prefix}1001", {
-            "properties": {"route": route("bob")}, "subscriber": {"zip": "00476"},
-            "pin": "tulip-4938"})
-        self.boss.ok("PATCH", f"/v1/numbers/+{self.prefix}1001", {"locks": {"port": True}})
-        self.edit(self.b, "10015", route=route("desk"))
-        before = self.show("1001")
-        self.sync("ports", STALE)
-        self.expect(_1001="A", _10015="A")
-        self.sync("ports", RIGHT)
-        self.expect(_1001="B bob D201", _10015="B desk D201")
-        after = self.show("1001")
-        for member in "subscriber", "locks":
-            self.assertEqual(after[member], before[member])
-        self.assertEqual((before["has_pin"], after["has_pin"]), (True, False))
+class EarlierFiles(Story):
+    def test_an_earlier_file_changes_nothing_in_any_order(self):
+        for rows in OLD, "1003,C 1002,B":
+            self.job(rows, "max_affected=1000", ok=False)
+            self.assertEqual(self.said("error"), [("", "unconfirmed")])
+        self.job(RIGHT + " 1004,B")
+        self.expect(_1001="B bob", _1004="B")
 
-    def test_a_number_that_stayed_behind_returns_when_its_row_is_gone(self):
-        for plan in "1*,C", "2*,C":
-            self.sync("plan", plan)
-            self.sync("ports", STALE)
-            self.sync("ports", RIGHT)
-            self.expect_healed()
-
-    def test_a_number_does_not_return_to_a_carrier_that_has_lost_its_block_since(self):
-        self.sync("ports", STALE)  # this time it is right: the subscriber leaves the insolvent A
-        self.sync("plan", "1*,C")
-        self.sync("ports", "1002,B")
-        self.expect(_1000="C")
-
-    def test_an_aging_number_ages_again_when_its_row_is_gone(self):
-        self.port("1000", "A", "C")
-        self.ctl("release", "1000")
-        self.sync("ports", STALE)
-        self.sync("ports", RIGHT)
-        self.expect(_1000="aging")
-
-    def test_a_number_that_went_to_its_blocks_carrier_stays_there_without_a_row(self):
-        self.sync("plan", "1*,B")
-        self.sync("ports", STALE)  # this time it is right
-        self.edit(self.b, "1000", route=route("new"))
-        self.sync("ports", RIGHT)
-        self.expect(_1000="B new")
-
-    def test_a_number_that_has_joined_the_list_since_goes_to_its_block(self):
-        self.sync("plan", "1*,C")
-        self.sync("ports", STALE)
-        self.edit(self.b, "1000", route=route("meanwhile"))
-        self.sync("ports", "1000,A " + RIGHT)
-        self.sync("ports", RIGHT)
-        self.expect(_1000="C")
-
-    def test_a_number_whose_row_goes_while_its_block_is_missing_returns_with_the_block(self):
-        self.sync("plan", "2*,C")
-        self.sync("ports", "1002,B")
-        self.expect(_1001="aging")
-        self.sync("plan", "1*,A")
-        self.expect(_1001="A")
-
-    def test_a_number_whose_row_goes_before_its_carrier_gets_the_block_returns(self):
-        self.sync("ports", "1002,B")  # the plan that gives B the block is a night late
-        self.expect(_1001="A")
-        self.sync("plan", "1*,B")
-        self.assertEqual(self.sync("ports", "1002,B")["added"], 1)
-        self.expect(_1001="B bob")
-        self.assertEqual(self.sync("ports", "1002,B", "dry_run=true")["added"], 0)
-
-    def test_a_number_whose_row_goes_while_a_wrong_plan_names_its_carrier_goes_to_its_block(self):
-        self.sync("plan", "1*,B")
-        self.sync("ports", "1002,B")
-        self.expect(_1001="B bob")
-        self.sync("plan", "1*,A")
-        self.sync("ports", "1002,B")
-        self.expect(_1001="A")
-        self.sync("plan", "1*,B")  # the other plan was the wrong one
-        self.sync("ports", "1002,B")
+    def test_line_endings_and_quotes_make_no_new_file(self):
+        text = f"number,ocn\n+{self.prefix}1002,B\n+{self.prefix}1003,C\n"
+        for form in (text.replace("\n", "\r\n"), text.replace("\n", "\r\n", 1), text + "\n",
+                     "\ufeff" + text, text.replace("B", '"B"'), text.replace(",", ";")):
+            said = self.registrar.ctl("import", "-", "--format", "csv", "--sync", "ports" + self.prefix,
+                                      input=form, encoding="utf-8", expect=1).stderr
+            self.assertIn("this file was synced at", said)
         self.expect(_1001="B bob")
 
-    def test_a_fresh_port_whose_row_goes_before_the_plan_names_its_carrier_returns(self):
-        self.ctl("set", "1003", "route=" + route("cy"))
-        self.sync("ports", STALE + " 1003,B")  # this time it is right
-        self.edit(self.b, "1000", route=route("new"))
-        self.sync("ports", "1002,B")  # the plan is a night late
-        self.expect(_1000="A ann", _1003="A cy")
-        self.sync("plan", "1*,B")
-        for _ in range(2):
-            self.sync("ports", "1002,B")
-            self.expect(_1000="B new", _1003="B")
-
-    def test_a_second_transfer_of_its_block_is_not_taken_for_the_repair_of_the_first(self):
-        self.sync("plan", "1*,B")
-        self.sync("ports", "1002,B")
-        self.sync("plan", "1*,C")
-        self.sync("ports", "1002,B", ok=False)
-        self.assertEqual(self.said("difference"), [("1001", "kept")])
-        self.expect(_1001="B bob")
-        self.sync("ports", "1002,B", "take_over=true")
-        self.expect(_1001="C")
-
-    def test_a_row_settles_a_number_whose_block_has_moved_twice(self):
-        self.sync("plan", "1*,B")
-        self.sync("ports", "1002,B")
-        self.sync("plan", "1*,C")
-        self.sync("ports", "1002,B", ok=False)
-        self.sync("ports", RIGHT)
-        self.expect(_1001="B bob D201")
-        self.sync("ports", "1001,C 1002,B")
-        self.sync("ports", "1002,B")
-        self.expect(_1001="C")
-
-    def test_a_number_without_a_row_stays_with_the_blocks_carrier_that_has_assigned_it(self):
-        self.sync("ports", "1002,B")
-        self.edit(self.a, "1001", route=route("next"))
-        self.sync("plan", "1*,B")
-        self.sync("ports", "1002,B")
-        self.expect(_1001="A next")
-
-    def test_a_number_that_nobody_has_edited_returns_to_its_block_for_good(self):
-        self.sync("plan", "1*,B")
-        self.assertEqual(self.sync("ports", "1001,B,,D201")["removed"], 1)
-        result = self.sync("ports", "1001,B,,D201")
-        self.assertEqual((result["added"], result["removed"]), (0, 0))
-
-    def test_both_files_may_be_stale(self):
-        self.sync("plan", "2*,C")
-        self.sync("ports", STALE)
-        self.sync("ports", RIGHT)
-        self.expect_healed()
-        self.sync("ports", STALE)
-        self.sync("plan", "1*,A")
-        self.sync("ports", RIGHT)
-        self.expect_healed()
-
-    def test_the_files_may_have_dates(self):
-        for rows in "1001,C,,,2019-01-01 1002,B", "1001,B,,D201,2020-01-01 1002,B":
-            self.sync("ports", rows, columns="route,lrn,since")
-        self.expect_healed()
-
-    def test_the_row_applies_after_the_undo(self):
-        self.sync("ports", STALE)
-        self.sync("ports", RIGHT.replace("D201", "D202"))
-        self.expect(_1000="A ann", _1001="B bob D202")
-
-    def test_a_dry_run_reports_what_the_sync_does(self):
-        self.sync("ports", STALE)
-        rows = RIGHT.replace("D201", "D202")
-        dry = self.sync("ports", rows, "dry_run=true")
-        changes = collections.defaultdict(dict)
-        for line in self.lines:
-            for name, (_, new) in line.get("changes", {}).items():
-                changes[line["number"][8:]][name] = new
-        self.assertEqual([[changes[digits][name] for name in ("ocn", "route", "lrn")]
-                          for digits in ("1000", "1001")],
-                         [["A", route("ann"), None], ["B", route("bob"), "D202"]])
-        self.expect(_1000="B D201", _1001="A")
-        real = self.sync("ports", rows)
-        for count in "added", "changed", "ported", "removed", "unchanged", "refused":
-            self.assertEqual(dry[count], real[count], count)
-        self.assertEqual((real["added"], real["removed"], real["unchanged"]), (1, 1, 1))
-
-    def test_edits_in_between_do_not_prevent_it(self):
-        self.sync("ports", STALE)
-        self.edit(self.b, "1000", route=route("meanwhile"), cnam="MEANWHILE")
-        self.send("1001,A,@import", "", "number,ocn,route")
-        self.sync("ports", STALE.replace("D201", "D203"))
-        self.expect(_1000="B meanwhile D203", _1001="A import")
-        self.sync("ports", RIGHT)
-        self.expect_healed()
-        self.assertNotIn("cnam", self.show("1000")["properties"])
-
-    def test_a_stale_file_that_undoes_a_right_one_is_undone_in_turn(self):
-        self.sync("ports", STALE)  # this time it is right
-        self.edit(self.b, "1000", route=route("new"))
-        self.edit(self.a, "1001", route=route("next"))
-        self.sync("ports", RIGHT)
-        self.expect_healed()
-        self.sync("ports", STALE)
-        self.expect(_1000="B new D201", _1001="A next")
-
-    def test_a_port_or_a_release_in_between_prevents_it(self):
-        self.sync("ports", STALE)
-        self.port("1000", "B", "C")
-        self.edit(self.a, "1001", cnam="NEXT")
-        self.a.ok("POST", "/v1/numbers/release", {"numbers": [self.prefix + "1001"]})
-        self.sync("ports", "1000,A " + RIGHT, "take_over=true")
-        self.expect(_1000="A", _1001="B D201")
-
-    def test_a_relabeling_in_between_prevents_it(self):
-        self.sync("ports", STALE)
-        self.send("1000,C,B", "relabel=true&force=true", "number,ocn,from")
-        self.sync("ports", "1000,A " + RIGHT, "take_over=true")
-        self.expect(_1000="A")
-
-    def test_a_freeze_in_between_stays(self):
-        self.sync("ports", STALE)
-        self.boss.ok("PATCH", f"/v1/numbers/+{self.prefix}1000", {"frozen": True})
-        self.sync("ports", "1000,A " + RIGHT)
-        self.assertTrue(self.show("1000")["frozen"])
-
-    def test_a_third_carrier_gets_nothing(self):
-        self.sync("ports", STALE)
-        self.sync("ports", "1000,C 1001,C 1002,B")
-        self.expect(_1000="C", _1001="C")
-
-    def test_a_row_that_waits_or_is_refused_undoes_nothing(self):
-        self.sync("ports", STALE)
-        self.sync("ports", "1000,A,2099-01-01 1001,B,,C 1002,B", "keep_going=true", "since,from",
-                  ok=False)
-        self.expect(_1000="B D201", _1001="A")
-
-    def test_the_guard_counts_the_numbers_that_return(self):
-        self.send("1100..1299,A,@own", "assignments=true", "number,ocn,route")
-        self.sync("ports", RIGHT + " 1100..1299,B")
-        self.send(RIGHT, f"sync=ports{self.prefix}", "number,ocn,route,lrn", ok=False)
+    def test_a_restored_registry_knows_the_files(self):
+        backup = os.path.join(fixture.scratch(), "backup")
+        self.registrar.ctl("backup", backup)
+        self.registrar.stop()
+        shutil.rmtree(self.registrar.state)
+        self.registrar.ctl("backup", "restore", backup, "--private-key", self.registrar.backup_key)
+        self.launch()
+        self.job(OLD, ok=False)
         self.assertEqual(self.said("error"), [("", "unconfirmed")])
-        self.expect(_1100="B")
-
-    def test_an_undo_of_the_second_sync_takes_back_its_undos(self):
-        self.sync("ports", STALE)
-        self.registrar.ctl("undo", self.sync("ports", RIGHT)["action_id"])
-        self.expect(_1000="B D201", _1001="A")
-
-    def test_a_number_that_cannot_be_undone_follows_its_row_with_a_warning(self):
-        self.prefix = "4930201"
-        self.send("1*,A,11-12", "", "number,ocn,digits")
-        self.sync("ports", "10000,B 10010,B 1002,B")
-        for digits in "10000", "10010":
-            self.edit(self.b, digits, route=route("bob"))
-        self.sync("ports", "1002,B")
-        self.ctl("set", "1000", "cnam=SHORTER")
-        self.sync("ports", "10000,B 10010,B 1002,B", "keep_going=true", ok=False)
-        self.assertIn(("10000", "not-restored"), self.said("warning"))
-        self.expect(_10010="B bob")
+        self.job(RIGHT)
 
     @fixture.slow
-    def test_many_numbers_of_several_syncs_return_in_few_requests(self):
-        self.sync("plan", "1*,A 2*,A 3*,A")
-        self.send("2000..3999,A,@own", "assignments=true", "number,ocn,route")
-        for last in 2499, 3999:
-            self.sync("ports", f"{RIGHT} 2000..{last},B")
-        self.send("2000..3999,@meanwhile", "assignments=true", "number,route", client=self.b)
-        before = self.registrar.status()["slot_applied"]
-        result = self.sync("ports", RIGHT)
-        self.assertEqual(result["removed"], 2000)
-        self.assertLess(result["slot"] - before, 40)
-        self.assertEqual(self.ctl("export", "").stdout.count("@own"), 2000)
+    def test_an_interrupted_sync_needs_no_second_confirmation(self):
+        def job(ocn, confirms=False):
+            rows = "".join(f"+1202{2000000 + i},{ocn}\n" for i in range(100000))
+            return self.boss.load("sync=long&max_affected=100000", "number,ocn\n" + rows, confirms)[-1]
 
-
-class Clocked(Story):
-    """Each subclass has one test, because the clock cannot go back."""
-
-    @classmethod
-    def setUpClass(cls):
-        cls.clock = hosts.Clock()
-        cls.env = cls.clock.env
-        super().setUpClass()
-
-    def advance_to(self, seconds):
-        """A running registrar distrusts a clock that jumps."""
-        self.registrar.stop()
-        self.clock.set(seconds)
+        self.assertEqual([job(ocn)["ok"] for ocn in "ABA"], [True, True, False])
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            pool.submit(job, "A", confirms=True)
+            fixture.until("the first part", lambda: self.registrar.holder("+12022000000") == "A")
+            self.registrar.kill()
         self.launch()
+        self.assertTrue(job("A")["ok"])
+        self.assertEqual(self.registrar.holder("+12022099999"), "A")
 
+    def test_a_confirmed_file_becomes_the_latest(self):
+        self.registrar.ctl("undo", self.job(OLD, confirms=True)["action_id"])
+        self.job(OLD)
+        self.job(RIGHT, ok=False)
 
-class Week(Clocked):
-    def test_a_number_returns_with_its_values_for_seven_days(self):
-        self.sync("ports", STALE)
-        self.advance_to(7 * DAY_S - 3600)
-        self.sync("ports", "1002,B")
-        self.expect(_1000="A ann")
-        self.advance_to(7 * DAY_S + 3600)
-        self.sync("ports", RIGHT)
-        self.expect(_1001="B D201")
+    def test_a_file_that_was_not_applied_is_not_remembered(self):
+        self.job("1002,B", "dry_run=true")
+        self.job("1002,B", "max_affected=0", ok=False)
+        self.job(RIGHT)
+        self.job("1002,B")
 
+    def test_rows_that_swap_their_carriers_make_a_new_file(self):
+        self.job("1002,C 1003,B")
 
-class Settling(Clocked):
-    def test_a_carriers_own_number_leaves_the_list_after_seven_days(self):
-        self.sync("plan", "1*,B")
-        self.sync("ports", "1002,B")
-        self.advance_to(8 * DAY_S)
-        self.sync("ports", "1002,B")
-        self.sync("plan", "1*,C")
-        self.sync("ports", "1002,B")
+    def test_the_right_file_needs_no_confirmation_after_an_undo(self):
+        self.registrar.ctl("undo", self.job("1002,B")["action_id"])
+        self.job(RIGHT)
         self.expect(_1001="B bob")
 
+    def test_only_undos_restore_values(self):
+        wrong, right = self.job("1002,B"), self.job(RIGHT + " 1004,B")
+        self.expect(_1001="B")
+        for result in right, wrong:
+            self.registrar.ctl("undo", result["action_id"])
+        self.job(RIGHT + " 1004,B")
+        self.expect(_1001="B bob", _1004="B")
 
-class Settled(Clocked):
-    def test_a_number_that_has_ported_back_stays_when_its_block_is_sold(self):
-        self.advance_to(8 * DAY_S)
-        self.sync("ports", "1001,A 1002,B")
-        self.edit(self.a, "1001", route=route("back"))
-        self.sync("ports", "1002,B")
-        self.sync("plan", "1*,C")
-        self.sync("ports", "1002,B")
-        self.expect(_1001="A back")
+    def test_rows_that_went_before_the_plan_came_can_be_undone(self):
+        early = self.job("1003,C")
+        self.sync("plan", "1*,B")
+        self.registrar.ctl("undo", early["action_id"])
+        self.job("1003,C")
+        self.expect(_1001="B bob", _1002="B")
+
+
+class RightFiles(Story):
+    def test_a_number_that_returns_has_nothing_of_its_former_subscriber(self):
+        self.edit(self.a, "1000", route=route("former"))
+        self.job(RIGHT + " 1000,B")
+        self.job(RIGHT + " 1004,B")
+        self.expect(_1000="A")
+
+    def test_a_port_made_here_is_protected_until_a_row_agrees(self):
+        self.port("1000", "A", "B")
+        self.job(RIGHT)
+        self.job(RIGHT + " 1000,C", ok=False)
+        self.expect(_1000="B")
+        self.job(RIGHT + " 1000,B")
+        self.job(RIGHT + " 1004,B")
+        self.expect(_1000="A")
+
+    def test_an_increment_ports_a_number_that_the_losing_carrier_has_released(self):
+        head = "number,from,action,ocn"
+        self.edit(self.a, "1000", cnam="LEAVER")
+        self.ctl("release", "1000", f"+{self.prefix}1001", f"+{self.prefix}1002")
+        self.send("1001,A,set,C", "", head, ok=False)
+        self.send("1001,B,set,C", "", head, ok=False, client=self.c)
+        for _ in range(2):
+            self.send("1000,A,delete 1001,B,set,C 1002,B,delete", "", head)
+            self.expect(_1000="aging", _1001="C", _1002="A")
+
+    def test_joining_the_list_is_no_difference(self):
+        self.port("1000", "A", "B")
+        self.ctl("set", "1000", "lrn=D201", "assignee=Jo")
+        for cells, n in ("D201", 0), ("D201,Jo", 0), ("D202,Jo", 1), ("D201,Al", 1), ("D201,-", 1):
+            result = self.sync("ports", f"{RIGHT} 1000,B,{cells}", "dry_run=true", "lrn,assignee")
+            self.assertEqual((result["changed"], len(self.said("difference"))), (n, n), cells)
+
+    def test_a_released_number_ages_until_its_row_goes(self):
+        self.ctl("release", "1001")
+        self.job(RIGHT)
+        self.sync("other", "1009,C")
+        self.expect(_1001="aging")
+        gone = self.job(OLD + " 1004,B")
+        self.expect(_1001="A")
+        self.registrar.ctl("undo", gone["action_id"])
+        self.ctl("reinstate", "1001")
+        self.expect(_1001="B bob")
+
+    def test_a_number_that_its_blocks_carrier_has_released_goes_on_aging(self):
+        self.job(RIGHT + " 1004,A")
+        self.ctl("release", "1004")
+        self.job(RIGHT)
+        self.expect(_1004="aging")
+
+    def test_a_port_back_outranks_a_row_until_the_list_takes_over(self):
+        self.port("1001", "B", "A")
+        self.edit(self.a, "1001", route=route("ann"))
+        self.job(OLD)  # a lagging file lacks the row too
+        self.job(RIGHT, ok=False)
+        self.job(OLD, "take_over=true")
+        self.expect(_1001="A ann")
+        self.job("1001,C " + OLD)
+        self.expect(_1001="C")

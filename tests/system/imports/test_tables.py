@@ -37,15 +37,36 @@ class Tables(lists.Lists):
         self.assertEqual([self.table(ocn)["1*"]["route"] for ocn in "AB"],
                          [route("a"), route("new")])
 
-    def test_a_prefix_that_is_divided_into_blocks_needs_the_carrier_of_the_entry(self):
-        parts = [*(f"3{i}" for i in range(9)), *(f"39{i}" for i in range(10))]
-        self.send(" ".join(f"{part}*,A" for part in parts[:-1]), "", "number,ocn")
-        self.ctl("set", "3*", "route=" + route("a"), "--dry-run")  # 399* has no holder yet
-        self.send("399*,A", "", "number,ocn")
-        said = self.ctl("set", "3*", "route=" + route("a"), expect=1).stderr
-        self.assertIn("would serve no number", said)
-        self.ctl("set", "3*", "route=" + route("a"), "--ocn", "A")
-        self.expect(_3000="A a", _3999="A a")
+    def test_a_prefix_around_a_carriers_numbers_needs_the_carrier_of_the_entry(self):
+        self.send("30*,A 4000,A 50*,A", "", "number,ocn")
+        self.ctl("set", "5*", "locality=Newark")
+        for prefix in "3*", "4*", "5*":
+            said = self.ctl("set", prefix, "route=" + route("a"), expect=1).stderr
+            self.assertIn("would serve no number that A holds", said)
+            self.ctl("set", prefix, "route=" + route("a"), "--force", "--dry-run")
+            self.ctl("set", prefix, "route=" + route("a"), "--ocn", "A")
+        self.expect(_3000="A a", _4000="A a", _5000="A a", _3999="available")
+        self.ctl("set", "6*", "route=" + route("rest"))
+
+    def test_a_forced_transfer_leaves_the_old_holders_entry(self):
+        self.ctl("set", "1*", "lrn=D101")
+        self.edit(self.a, "1000", cnam="STAYS")
+        self.send("1*,B,D201", "take_over=true&force=true", "number,ocn,lrn")
+        self.expect(_1000="A D101", _1001="B D201")
+        self.send("1*,B,delete", "take_over=true&force=true", "number,ocn,action")
+        self.assertEqual(self.table("B"), {"1*": {"lrn": "D201"}})
+
+    def test_an_undo_that_spares_an_entry_says_so(self):
+        self.edit(self.a, "1000", cnam="STAYS")
+        self.send("1*,B", "take_over=true", "number,ocn")
+        for names in (), (f"+{self.prefix}1*",):
+            wrong = self.send("1*,A,@wrong", "take_over=true", "number,ocn,route")
+            for _ in range(2):
+                said = self.registrar.ctl("undo", wrong["action_id"], *names, expect=1).stderr
+                self.assertIn("1*: the entry in the routing table of A stays", said)
+            self.expect(_1000="A wrong", _1001="B")
+            self.ctl("unset", "1*", "--ocn", "A", "route")
+            self.expect(_1000="A")
 
     def test_a_carrier_writes_only_its_own_table(self):
         self.send("11*,@a", "", "route_prefix,route", client=self.a)

@@ -3,7 +3,6 @@ ports (doc/reference/syncs.md), and relabelings. They are steps like those of mo
 The `apply` of a sync returns the names that it must report as kept."""
 
 import collections
-import dataclasses
 
 from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, HELD, NOTHING, RESERVED, ROUTING, TABLE,
                                    VALUES, blocks_of, brief, covers, is_block, overlap, prefixes_of)
@@ -32,20 +31,6 @@ def csv_of(rows):
 def forget(facts, number):
     for name in with_extensions(facts, number):
         facts.remove(name)
-
-
-def has_more_than_row(facts, number):
-    """Whether a number has anything that its row would not bring back."""
-    fact, memory = facts.get(number), facts.memory(number)
-    return fact.state == AGING or not memory.list or memory.is_edited or fact.assignee or facts.can_extend(number) or \
-        {value for value in VALUES if getattr(fact, value)} != memory.marks or \
-        (fact.inherit == DEFAULTS) != facts.is_ported(number)
-
-
-def note_taken(facts, number):
-    facts.taken.pop(number, None)
-    if has_more_than_row(facts, number):
-        facts.taken[number] = facts.copy()
 
 
 def leave_list(facts, key):
@@ -184,8 +169,6 @@ class SyncPorts(Sync):
         is_local = fact.state == HELD and memory.is_by_port and not memory.list and not self.take_over
         if is_local and fact.carrier != row.carrier:
             return False
-        if self.undo_stale_file(facts, number, row.carrier):
-            return self.follow(facts, number, row)
         if fact.state == AGING and fact.carrier != row.carrier:
             self.take(facts, number, None)
         elif fact.state == AGING and memory.ended_by == "release":
@@ -195,20 +178,16 @@ class SyncPorts(Sync):
             for name in with_extensions(facts, number):
                 reinstate(facts, name)
         if number not in facts.names:
-            if not fact.kind and facts.holder(number) != row.carrier:
-                facts.taken.pop(number, None)
             assign(facts, number, row.carrier)
         elif facts.holder(number) != row.carrier:
             self.take(facts, number, row.carrier)
-        elif not is_local and not memory.list:
+        elif not memory.list:
             facts.remember(number, is_edited=True)
-        if not is_local:
-            facts.remember(number, list=self.list)
-        return self.write_cells(facts, number, row, not is_local)
+        facts.remember(number, list=self.list, is_by_port=False)
+        return self.write_cells(facts, number, row, True)
 
     def take(self, facts, number, gaining):
         """Port a number, or end its assignment if no carrier gains it."""
-        note_taken(facts, number)
         if gaining:
             subscribers = {name: facts.get(name).assignee for name in with_extensions(facts, number)}
             port(facts, number, gaining)
@@ -218,67 +197,27 @@ class SyncPorts(Sync):
         else:
             forget(facts, number)
 
-    def undo_stale_file(self, facts, number, ocn):
-        """A number that returns to the carrier from which a sync took it gets back all that it
-        had, except its PIN. No story lasts as long as the 7 days for which that holds."""
-        earlier = facts.taken.get(number)
-        if not earlier or earlier.get(number).carrier != ocn or facts.get(number).state == AGING or \
-                facts.get(number).carrier == ocn:
-            return False
-        del facts.taken[number]
-        if number in facts.names:  # this file may be the stale one. Newer extensions go along
-            before = dataclasses.replace(facts.copy(), precedes_undo=True)
-            self.take(facts, number, ocn if earlier.holder(number) else None)
-            facts.taken[number] = before
-        refuse_if(is_extension(facts, number) or facts.would_swallow(number), "another name is in its way")
-        for name in with_extensions(earlier, number):
-            facts.names[name] = earlier.get(name)._replace(has_pin=None, code=None)
-            facts.memories[name] = earlier.memory(name)
-        if facts.around(number).state == HELD:
-            facts.change(number, origin=None)
-        facts.met.add("a number returns after a stale file")
-        return True
-
     def remove_gone(self, facts, rows):
-        for number, earlier in sorted(facts.taken.items()) if rows else ():
-            ocn = earlier.get(number).carrier
-            is_restored = earlier.precedes_undo and facts.get(number).state == HELD and \
-                not facts.memory(number).list
-            is_returned = number not in facts.names and earlier.is_ported(number)
-            if number not in rows and (is_returned or is_restored) and \
-                    facts.around(number)[1:3] == (ocn, HELD):
-                self.undo_stale_file(facts, number, ocn)
-        gone = {*facts.of_kind(ASSIGNMENT)} - {*rows}
-        # right if its carrier has passed its block on, which only test_stale_files.py checks
-        kept = {number for number in gone & facts.reported
-                if facts.is_ported(number) and facts.memory(number).is_edited and not self.take_over}
-        for number in sorted(gone - kept):
+        for number in sorted({*facts.of_kind(ASSIGNMENT)} - {*rows}):
             self.remove(facts, number)
-        return kept
+        return set()
 
     def remove(self, facts, number):
-        if facts.get(number).state != HELD or facts.memory(number).list != self.list:
-            return
+        fact, memory = facts.get(number), facts.memory(number)
         home, has_block = facts.allocated_to(number), facts.around(number).state == HELD
-        earlier = facts.taken.get(number)
-        if not facts.is_ported(number) and not has_block:
-            leave_list(facts, number)
-        elif not facts.is_ported(number) and facts.memory(number).is_edited:
-            leave_list(facts, number)
-            facts.remember(number, list=self.list, is_edited=True)  # its block is not 7 days old
-        elif not facts.is_ported(number):
+        if fact.state == AGING and memory.list == self.list and has_block and home != fact.carrier:
             self.take(facts, number, None)
-        elif earlier and not earlier.memory(number).list and \
-                (earlier.is_ported(number) or earlier.get(number).state == AGING) and \
-                self.undo_stale_file(facts, number, earlier.get(number).carrier):
-            facts.met.add("a number leaves the list with its stale row")
-        elif not home and facts.around(number).state == AGING:
+        if fact.state == HELD and self.take_over and self.rows and memory.is_by_port and not facts.is_ported(number):
+            facts.remember(number, is_by_port=False)
+            leave_list(facts, number)
+        if fact.state != HELD or memory.list != self.list:
+            return
+        if not facts.is_ported(number) and (memory.is_edited or not has_block):
+            leave_list(facts, number)
+        elif not facts.is_ported(number) or not home and facts.around(number).state == AGING:
             self.take(facts, number, None)
         elif not home:
-            note_taken(facts, number)
             age(facts, number, "sync")
-        elif self.undo_stale_file(facts, number, home):
-            self.remove(facts, number)
         else:
             self.take(facts, number, None if has_block else home)
 

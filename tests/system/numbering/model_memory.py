@@ -3,7 +3,6 @@ marks, and what an aging name had. A mistake here, or in the registry, shows whe
 is refused or a sync has another effect."""
 
 from numbering.model_facts import AGING, ASSIGNMENT, HELD, Fact, Memory
-from numbering.model_lists import Sync
 from numbering.model_steps import Decide, Port
 
 
@@ -38,14 +37,6 @@ def infer(turn, key):
     return old.memory(key)._replace(saved=None, ended_by=None) if now.state == HELD else old.memory(key)
 
 
-def outranks_sync(turn, number):
-    """Whether a turn ports, releases, freezes or thaws a number, so that it cannot get back
-    what a sync has taken from it."""
-    old, new = turn.before.facts, turn.after.facts
-    return number in turn.changed and (old.holder(number) != new.holder(number) or
-                                       old.get(number).is_frozen != new.get(number).is_frozen)
-
-
 def carry(turn):
     """Complete turn.after.facts."""
     old, new, step = turn.before.facts, turn.after.facts, turn.step
@@ -55,5 +46,3 @@ def carry(turn):
     for key in new.records:
         if (memory := infer(turn, key) if known is old else known.memory(key)) != Memory():
             new.memories[key] = memory
-    new.taken = {number: earlier for number, earlier in known.taken.items()
-                 if isinstance(step, Sync) or not outranks_sync(turn, number)}

@@ -35,7 +35,7 @@ class Story:
         self.serial = 0
         self.files = {SyncPlan: {}, SyncPorts: {}}  # the rows of the last right ones
         weights = {
-            self.sync_plan: 6, self.sync_ports: 6, self.heal_plan: 2, self.heal_ports: 3, self.end_list: 2,
+            self.sync_plan: 6, self.sync_ports: 6, self.wrong_plan: 2, self.wrong_ports: 3, self.end_list: 2,
             self.edit_listed: 4, self.take_numbers: 7, self.take_block: 4, self.edit_numbers: 9,
             self.edit_block: 8, self.edit_table: 6, self.edit_extensions: 2, self.set_inherit: 2,
             self.set_default: 4, self.port_by_authority: 6, self.port_with_code: 4, self.use_pin: 1.5,
@@ -172,7 +172,7 @@ class Story:
     def sync_ports(self):
         return self.sync(SyncPorts)
 
-    def heal(self, kind):
+    def wrong_file(self, kind):
         """The right file, the carriers' edits, a wrong file without values, and the right one again."""
         yield from self.resume(kind)
         self.files[kind] = rows = self.next_file(kind)
@@ -186,11 +186,11 @@ class Story:
             yield from self.edit(name, self.edits())
         yield kind(AUTHORITY, rows)
 
-    def heal_plan(self):
-        return self.heal(SyncPlan)
+    def wrong_plan(self):
+        return self.wrong_file(SyncPlan)
 
-    def heal_ports(self):
-        return self.heal(SyncPorts)
+    def wrong_ports(self):
+        return self.wrong_file(SyncPorts)
 
     def move_nested_blocks(self):
         """A code and a block in it change hands in one file, in either order."""

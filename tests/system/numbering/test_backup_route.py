@@ -279,8 +279,8 @@ class Lists(Registry):
 
     def test_a_row_outside_its_list_changes_no_backup(self):
         self.sync(",")
-        self.ctl("port", BOB, "--from", "A", "--to", "B", f"route={uri('pbx')}",
-                 f"backup_route={uri('spare')}")
+        self.send(f"{LIST_HEAD}\n{BOB},B,,\n", sync="other")
+        self.ctl("set", BOB, f"route={uri('pbx')}", f"backup_route={uri('spare')}")
         for backup, kept in ("", []), (uri("list"), [BOB]):
             done = self.send(f"{LIST_HEAD}\n{ANN},A,,\n{BOB},B,{uri('pbx')},{backup}\n", sync="ports")
             self.assertEqual((done.kept, self.hosts(BOB)), (kept, "pbx spare"))

@@ -221,13 +221,6 @@ class Moves(Registry):
                 self.ctl("undo", action, "--force")
                 self.assertEqual((self.values(extension), self.values(later)[0]), (OWN, None))
 
-    def test_a_sync_that_takes_a_port_back_returns_the_old_note(self):
-        number, stays = self.noted(), f"+{next(self.serial)}"
-        self.load("sync=stale&take_over=true", "number,ocn", f"{number},B", f"{stays},B")
-        self.ctl("set", number, "note=bargain")
-        self.load("sync=stale", "number,ocn", f"{number},A", f"{stays},B")
-        self.assertEqual(self.values(number), OWN)
-
     def test_a_number_that_leaves_a_list_takes_no_note_to_its_block(self):
         number, stays = (f"+{next(self.serial)}" for _ in range(2))
         self.load("sync=ports", "number,ocn,note,line_type", f"{number},B,{SECRET},voip", f"{stays},B,,")

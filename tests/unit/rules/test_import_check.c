@@ -5,6 +5,7 @@
 
 #include "unit/rules/fixture.h"
 
+#include "dns/message.h"
 #include "rules/numbering/import_check.h"
 
 #include <stdio.h>
@@ -238,6 +239,30 @@ since__no_offset__due_at_utc(void **state)
 	}
 }
 
+/* Rule: only the authority's sync writes the fingerprints of a list, and only as TXT. */
+static void
+synced_file__other_writer_or_type__refused(void **state)
+{
+	static const char name[] = "ports._synced._registry";
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, name, "0123");
+	fixture_expect(fixture, RCODE_REFUSED, ERROR_CODE_RESERVED_NAME);
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
+	fixture_add(fixture, name, TYPE_CNAME, fixture_name(fixture, "1.1"));
+	fixture_expect(fixture, RCODE_REFUSED, ERROR_CODE_RESERVED_NAME);
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
+	fixture_add_txt(fixture, name, "0123");
+	fixture_done(fixture);
+
+	fixture_add_txt(fixture, "9031._ocn", "name=Third");
+	fixture_done(fixture);
+	fixture_as(fixture, "9031");
+	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
+	fixture_add_txt(fixture, name, "4567");
+	assert_int_not_equal(fixture_send(fixture), RCODE_NOERROR);
+}
+
 int
 main(void)
 {
@@ -248,6 +273,7 @@ main(void)
 		TEST(import_can_skip_rules__one_reader__each_pool_counts),
 		TEST(number_state_find__neighbors__one_load),
 		TEST(vacancy_accepts__changes__only_plain_attributes),
+		TEST(synced_file__other_writer_or_type__refused),
 		TEST(since__no_offset__due_at_utc),
 	};
 

@@ -520,25 +520,6 @@ entry__unknown_carrier_or_below_a_number__refused(void **state)
 	refused(fixture, entry(fixture, "C", "12"), "lrn=C01", ERROR_CODE_UNKNOWN_OCN);
 }
 
-/* Otherwise a carrier could put any count of entries below a number, to prevent its port. */
-/* A sync's undo overrules later edits, but two numbers never overlap. */
-static void
-undo__number_has_become_an_extension__refused(void **state)
-{
-	struct fixture *fixture = *state;
-
-	fixture_add_txt(fixture, "1._pool", "digits=4-6");
-	fixture_add_txt(fixture, "1._pool", "aging=0");
-	put(fixture, "13555", "ocn=A");
-	put(fixture, "13555", "status=released");
-	const size_t release = fixture->n_slots;
-	put(fixture, "1355", "ocn=B");
-	put(fixture, "13555", "cnam=DESK");
-	fixture->is_unforced = true;
-	fixture_prereq(fixture, "_force", CLASS_IN, TYPE_TXT, fixture_txt(fixture, "sync"));
-	refused(fixture, "_undo", fixture_action(fixture, release), ERROR_CODE_OVERLAP);
-}
-
 /* It would age under a number that is in service. */
 static void
 release__extension_for_another_carrier__refused(void **state)
@@ -1061,7 +1042,6 @@ main(void)
 		TEST(entry__in_a_frozen_block__only_the_holders_is_fixed),
 		TEST(entry__last_value_deleted__ends),
 		TEST(entry__unknown_carrier_or_below_a_number__refused),
-		TEST(undo__number_has_become_an_extension__refused),
 		TEST(release__extension_for_another_carrier__refused),
 		TEST(undo__entry_below_a_newer_number__stays_deleted),
 		TEST(wildcard__gets_its_first_holder__values_move_to_the_entry),

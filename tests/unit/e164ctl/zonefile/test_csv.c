@@ -402,6 +402,21 @@ csv_read__cut_off__noted(void **state)
 	}
 }
 
+/* Lists store the fingerprints of their files, so every release must compute the same. */
+static void
+csv_read__same_rows__same_fingerprint(void **state)
+{
+	static const char *const texts[] = { "number,ocn\n+12015550100,A\n+12015550101,B\n",
+		"number;ocn\r\n+12015550101;\"B\"\r\n\r\n+12015550100;A\r\n" };
+	static struct csv_reader reader;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+		assert_int_equal(read_all(&reader, texts[i]), ERR_NOT_FOUND);
+		assert_int_equal(reader.fingerprint, UINT64_C(0x3175030ec96b918d));
+	}
+}
+
 /* Each assigned number of a range counts toward the limit of rows. */
 static void
 csv_read__too_many_rows__stops(void **state)
@@ -438,6 +453,7 @@ main(void)
 		cmocka_unit_test(csv_read__action_and_since__read),
 		cmocka_unit_test(csv_read__lists_and_dashes__replace_or_remove),
 		cmocka_unit_test(csv_read__cut_off__noted),
+		cmocka_unit_test(csv_read__same_rows__same_fingerprint),
 		cmocka_unit_test(csv_read__too_many_rows__stops),
 	};
 
