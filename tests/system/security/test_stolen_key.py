@@ -15,11 +15,12 @@ Z = f"{fixture.ZONE}."
 PIN = "tulip-49380"
 THIEF = "sip:{number}@thief.example"
 LISTS = {"plan": "+1205555*,4321", "ports": "+12055550100,5678"}
+SHOP_KEYS = "shop.1510", "clerk.1510", "till.1510"
 
 # The registry's bookkeeping, which follows from changes that have events, or affects no call
 WITHOUT_EVENT = re.compile(
     r"(^|\.)_(keys|user|out|pinout|attempts|guesses|defaults|aging|released|contacts|forget|low|"
-    r"order|orders|ordered|values|due|consent|open|file|erase|pending|declined)\._registry\."
+    r"order|orders|ordered|values|due|consent|open|file|erase|pending|declined|synced)\._registry\."
     r"|\._secrets\._registry\.")
 
 # Calls that change nothing that registrars share, or only with the operator's rights

@@ -561,7 +561,7 @@ wildcard__gets_its_first_holder__values_move_to_the_entry(void **state)
 	struct fixture *fixture = *state;
 
 	add(fixture, "13*", "otc=OLD");
-	put(fixture, "141*", "lrn=E02");
+	put(fixture, "141*", "lrn=F02");
 	add(fixture, "13*", "otc=NEW");
 	add(fixture, "13*", "lrn=B01");
 	add(fixture, "13*", "ocn=B");
@@ -569,7 +569,7 @@ wildcard__gets_its_first_holder__values_move_to_the_entry(void **state)
 	assert_string_equal(served(fixture, "130000"), "B B01");
 	assert_int_equal(fixture_count(fixture, entry(fixture, "B", "13"), TYPE_NAPTR), 1);
 	assert_false(fixture_has_txt(fixture, entry(fixture, "B", "13"), "otc=OLD"));
-	assert_string_equal(served(fixture, "141000"), "B E02");
+	assert_string_equal(served(fixture, "141000"), "B F02");
 	assert_true(has_entry(fixture, "B", "141"));
 	put(fixture, "1410*", "lrn=B03");
 	assert_string_equal(served(fixture, "141000"), "B B03");
