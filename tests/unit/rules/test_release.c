@@ -252,9 +252,59 @@ release__own_block_again_and_again__no_further_walk(void **state)
 		fixture_add_txt(fixture, "*.5.2.1", "ocn=1510");
 		fixture_add_txt(fixture, "*.5.2.1", "status=released");
 	}
-	fixture_done(fixture);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
 	assert_true(fixture->fake.n_walked - n_walked < 3 * 2000);
 	assert_true(fixture_has_txt(fixture, "0.0.0.0.5.2.1.w", "zip=00476"));
+}
+
+/* Send two changes in turn at a name above another carrier's entries. @return the names walked. */
+static size_t
+walks_of_pair(const char *name, const char *first, const char *second, const char *aging)
+{
+	void *state;
+	char entry[64];
+
+	assert_int_equal(fixture_setup_lengths(&state), 0);
+	struct fixture *fixture = state;
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "12._pool", aging);
+	for (unsigned i = 0; i < 100; i++) {
+		snprintf(entry, sizeof entry, "5678._route.%u.%u.1.7.2.1", i % 10, i / 10);
+		fixture_add_txt(fixture, entry, "cnam=LEFT");
+	}
+	fixture_done(fixture);
+	fixture_as(fixture, "1510");
+	fixture_add_txt(fixture, name, "ocn=1510");
+	fixture_done(fixture);
+	fixture->fake.n_walked = 0;
+	for (unsigned i = 0; i < 200; i++) {
+		const char *text = i % 2 == 0 ? first : second;
+		if (text == NULL)
+			fixture_delete_name(fixture, name);
+		else
+			fixture_add_txt(fixture, name, text);
+	}
+	(void)fixture_send(fixture);
+	const size_t n = fixture->fake.n_walked;
+	fixture_destroy(fixture);
+	return n;
+}
+
+/* Other carriers' entries are outside the budget, so no pair of changes may repeat their walk. */
+static void
+changes__repeated_above_foreign_entries__few_walks(void **state)
+{
+	static const char *const texts[] = { NULL, "ocn=1510", "ocn=5678", "status=released",
+		"status=reinstated", "inherit=table", "lock=port", "lrn=D01", "route=none" };
+	const size_t n = sizeof texts / sizeof texts[0];
+
+	(void)state;
+	for (size_t i = 0; i < 4 * n * n; i++) {
+		const size_t n_walked = walks_of_pair(i % 2 == 0 ? "7.2.1" : "*.7.2.1",
+		    texts[i / 4 % n], texts[i / 4 / n], i % 4 < 2 ? "aging=0" : "aging=30");
+		if (n_walked > 10 * 100)
+			fail_msg("case %zu walks %zu names", i, n_walked);
+	}
 }
 
 /* Anybody may be wrong about a PIN at any number of a block. That keeps its
@@ -451,6 +501,7 @@ main(void)
 		WITH_LENGTHS(release__entry__whois_data_stay),
 		WITH_LENGTHS(release__block_with_new_names_inside__refused),
 		TEST(release__own_block_again_and_again__no_further_walk),
+		cmocka_unit_test(changes__repeated_above_foreign_entries__few_walks),
 		TEST(release__wrong_pins_of_others_inside__done),
 		TEST(derived__smaller_block_inside__passed_over),
 		TEST(release__number__nothing_left),
