@@ -26,6 +26,8 @@ src_libe164ctl_a_SOURCES = \
 	src/e164ctl/command.c \
 	src/e164ctl/command.h \
 	src/e164ctl/commands.def \
+	src/e164ctl/confirmation.c \
+	src/e164ctl/confirmation.h \
 	src/e164ctl/daemon.c \
 	src/e164ctl/defaults.c \
 	src/e164ctl/dnssec.c \

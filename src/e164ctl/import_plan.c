@@ -1,5 +1,5 @@
 /*
- * Lays out a sheet's plan in the manner of Terraform:
+ * Lays out the plan of a sheet or restore in the manner of Terraform:
  *
  *	  + +12015550110..+12015550119  (10 numbers, line 3)
  *	      route: "sip:desk@pbx.example"
@@ -47,17 +47,24 @@ fail(void)
 bool
 import_plan_open(struct import_plan *out)
 {
-	*out = (struct import_plan){ .text = terminal_of(stdout) };
-	out->text.out = tmpfile();
-	return out->text.out != NULL || fail();
+	*out = (struct import_plan){ .n_lines = 0 };
+	for (size_t i = 0; i < PLAN_SECTIONS; i++) {
+		out->sections[i] = terminal_of(stdout);
+		out->sections[i].out = tmpfile();
+		if (out->sections[i].out == NULL)
+			return fail();
+	}
+	return true;
 }
 
 void
 import_plan_close(struct import_plan *plan)
 {
-	if (plan->text.out != NULL)
-		fclose(plan->text.out);
-	plan->text.out = NULL;
+	for (size_t i = 0; i < PLAN_SECTIONS; i++) {
+		if (plan->sections[i].out != NULL)
+			fclose(plan->sections[i].out);
+		plan->sections[i].out = NULL;
+	}
 }
 
 static void
@@ -107,10 +114,15 @@ put_heading(const struct terminal *to, const json_t *line, size_t kind)
 	terminal_put(to, kinds[kind].style, kinds[kind].sign);
 	putc(' ', to->out);
 	terminal_put(to, STYLE_TITLE, number);
+	if (json_object_get(line, "table") != NULL) {
+		fputs(" in the routing table of ", to->out);
+		terminal_plain(to, rest_text(line, "table"));
+	}
 	terminal_put(to, STYLE_DIM, note);
 	if (detail[0] != '\0') {
 		fputs(kind == KEPT ? "  kept: " : "  ", to->out);
-		terminal_plain(to, detail);
+		terminal_put(
+		    to, json_object_get(line, "flags") != NULL ? STYLE_LOSS : STYLE_PLAIN, detail);
 	}
 	putc('\n', to->out);
 }
@@ -118,7 +130,7 @@ put_heading(const struct terminal *to, const json_t *line, size_t kind)
 void
 import_plan_add(struct import_plan *plan, const json_t *line)
 {
-	const struct terminal *to = &plan->text;
+	const struct terminal *to = &plan->sections[json_object_get(line, "flags") != NULL];
 	const size_t n_losses = json_array_size(json_object_get(line, "loses"));
 	const uint64_t count = rest_number(line, "count");
 	size_t kind = CHANGED; /* also for a code of a newer registrar */
@@ -152,27 +164,33 @@ import_plan_add(struct import_plan *plan, const json_t *line)
 	}
 }
 
+static bool
+print_file(FILE *file)
+{
+	char buffer[64 * 1024];
+	size_t n;
+
+	if (fflush(file) != 0 || ferror(file))
+		return false;
+	rewind(file);
+	while ((n = fread(buffer, 1, sizeof buffer, file)) > 0)
+		(void)fwrite(buffer, 1, n, stdout);
+	return !ferror(file);
+}
+
 bool
 import_plan_print(struct import_plan *plan, const json_t *result)
 {
 	const struct terminal out = terminal_of(stdout);
 	const json_t *planned = json_object_get(result, "planned");
 	const uint64_t n_affected = rest_number(result, "affected");
-	FILE *text = plan->text.out;
-	char buffer[64 * 1024];
-	size_t n;
 
-	if (plan->n_lines == 0) {
-		puts("No changes: the registry matches the file.");
+	if (plan->n_lines == 0)
 		return true;
+	for (size_t i = 0; i < PLAN_SECTIONS; i++) {
+		if (!print_file(plan->sections[i].out))
+			return fail();
 	}
-	if (fflush(text) != 0 || ferror(text))
-		return fail();
-	rewind(text);
-	while ((n = fread(buffer, 1, sizeof buffer, text)) > 0)
-		(void)fwrite(buffer, 1, n, stdout);
-	if (ferror(text))
-		return fail();
 	putchar('\n');
 	terminal_put(&out, STYLE_TITLE, "Plan:");
 	printf(" %" PRIu64 " to add, %" PRIu64 " to change, %" PRIu64 " to remove",

@@ -11,10 +11,12 @@
 
 #include <stdint.h>
 
-/* The plan of a sheet. Only the result says whether it is valid, and whether the
+enum { PLAN_SECTIONS = 2 }; /* flagged lines come last, right above the question */
+
+/* The plan of a sheet or restore. Only the result says whether it is valid, and whether the
  * user has seen it already, so its text waits in a temporary file. */
 struct import_plan {
-	struct terminal text; /* the file, with the colors of standard output */
+	struct terminal sections[PLAN_SECTIONS]; /* files, with the colors of standard output */
 	uint64_t n_lines;
 	uint64_t n_kept; /* names */
 };
@@ -28,7 +30,7 @@ void import_plan_close(struct import_plan *plan);
 /* Add a line. A failure to store it is reported by import_plan_print. */
 void import_plan_add(struct import_plan *plan, const json_t *line);
 
-/* Print the lines, and the totals from the import's result, to standard output.
+/* Print the lines, and the totals from the result, to standard output. An empty plan has neither.
  * @return false after printing an error. */
 bool import_plan_print(struct import_plan *plan, const json_t *result);
 

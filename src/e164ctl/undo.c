@@ -1,46 +1,17 @@
 /*
- * `undo`: names an action, the actions of a key, or the last change of a
- * number. The registrar does the work (api/history/undo.c).
+ * `undo`: reverts an action or the last change of a number, or restores what stolen keys have
+ * changed. The registrar does the work (api/history/undo.c, api/history/restore.h).
  */
 #include "e164ctl/rest.h"
 
-#include "e164ctl/terminal.h"
+#include "e164ctl/confirmation.h"
+#include "e164ctl/import_plan.h"
+#include "e164ctl/number_list.h"
 #include "model/action.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-
-/* @return the body of the call; NULL after printing an error. */
-static json_t *
-read_arguments(const struct tool *tool)
-{
-	const char *key = tool_value(tool, "by");
-	const char *action = NULL;
-	const char *number = NULL;
-	char since[RFC3339_TEXT];
-	struct action unused;
-
-	if (!tool_time(tool, "since", TOOL_SINCE, since))
-		return NULL;
-	for (size_t i = 0; i < tool->n_args; i++) {
-		if (action_parse(&unused, blob_of_text(tool->args[i])))
-			action = tool->args[i];
-		else
-			number = tool->args[i];
-	}
-	if (tool->n_args != (size_t)(action != NULL) + (number != NULL) ||
-	    (key != NULL) != (since[0] != '\0') || (key != NULL) == (tool->n_args > 0)) {
-		tool_usage(
-		    tool, "expected an action id, a number, or both; or else --by and --since");
-		return NULL;
-	}
-	json_t *body = json_pack("{ss*,ss*,ss*,ss*,sb}", "action_id", action, "number", number,
-	    "key", key, "since", key != NULL ? since : NULL, "last", action == NULL && key == NULL);
-	if (body == NULL)
-		tool_usage(tool, "an argument is not UTF-8");
-	return body;
-}
 
 static void
 print_text(const char *prefix, const char *text)
@@ -52,73 +23,227 @@ print_text(const char *prefix, const char *text)
 	putc('\n', stderr);
 }
 
-/* Print an error or warning, and below it the commands that set the change back. */
+/* Print an error or warning, or add a line to a restore's plan. @param plan NULL in other undos. */
 static bool
-print_line(void *arg, json_t *line)
+on_line(void *plan, json_t *line)
 {
 	const char *type = rest_text(line, "type");
-	const size_t n_updates = json_array_size(json_object_get(line, "updates"));
 
-	(void)arg;
-	if (strcmp(type, "progress") == 0)
-		return true;
-	fputs(type, stderr);
-	print_text(": ", rest_text(line, "detail"));
-	if (json_object_get(line, "command") != NULL)
-		print_text("  To set it back, run:\n    ", rest_text(line, "command"));
-	if (n_updates > 0)
-		fputs("  To set it back, send this with nsupdate:\n", stderr);
-	for (size_t i = 0; i < n_updates; i++)
-		print_text("    ", rest_text_at(line, "updates", i));
+	if (strcmp(type, "difference") == 0 && plan != NULL)
+		import_plan_add(plan, line);
+	else if (strcmp(type, "warning") == 0)
+		print_text("warning: ", rest_text(line, "detail"));
+	else if (strcmp(type, "error") == 0 && strcmp(rest_text(line, "code"), "unconfirmed") != 0)
+		print_text("error: ", rest_text(line, "detail"));
 	return true;
 }
 
-static void
-print_result(const struct tool *tool, const json_t *result)
+/* Make the call. @param result out: for the caller, or NULL. @param body consumed.
+ * @return the exit code. */
+static int
+call_undo(json_t **result, const struct tool *tool, json_t *body, struct import_plan *plan)
 {
-	const uint64_t n = rest_number(result, "added") + rest_number(result, "changed") +
-	    rest_number(result, "removed");
+	struct rest_call call = { .method = "POST",
+		.path = "/v1/undo",
+		.query = json_pack("{sb,sb}", "dry_run", tool_flag(tool, "dry-run"), "force",
+		    tool_flag(tool, "force")),
+		.body = body,
+		.line = on_line,
+		.arg = plan };
 
-	printf("%s: %" PRIu64 "; already undone: %" PRIu64 "; left as they are: %" PRIu64 "\n",
-	    tool_flag(tool, "dry-run") ? "numbers and blocks to undo" : "numbers and blocks undone",
-	    n, rest_number(result, "unchanged"), rest_number(result, "refused"));
-	if (n > 0 && rest_text(result, "action_id")[0] != '\0')
+	const int code = rest_progress(tool, &call);
+	*result = call.answer;
+	return code;
+}
+
+static uint64_t
+count_undone(const json_t *result)
+{
+	return rest_number(result, "added") + rest_number(result, "changed") +
+	    rest_number(result, "removed");
+}
+
+static void
+print_action(const json_t *result)
+{
+	if (count_undone(result) > 0 && rest_text(result, "action_id")[0] != '\0')
 		printf("this undo is action %s\n", rest_text(result, "action_id"));
+	fflush(stdout);
+}
+
+/* --- one action */
+
+static int
+undo_action(const struct tool *tool)
+{
+	const char *action = NULL;
+	const char *number = NULL;
+	struct action unused;
+	json_t *result;
+
+	for (size_t i = 0; i < tool->n_args; i++) {
+		if (action_parse(&unused, blob_of_text(tool->args[i])))
+			action = tool->args[i];
+		else
+			number = tool->args[i];
+	}
+	if (tool->n_args != (size_t)(action != NULL) + (number != NULL) || tool->n_args == 0)
+		return tool_usage(
+		    tool, "expected an action id, a number, or both; or else --by and --since");
+	json_t *body = json_pack(
+	    "{ss*,ss*,sb}", "action_id", action, "number", number, "last", action == NULL);
+	if (body == NULL)
+		return tool_usage(tool, "an argument is not UTF-8");
+	int code = call_undo(&result, tool, body, NULL);
+	if (result != NULL && !tool_flag(tool, "json")) {
+		printf("numbers and blocks %s: %" PRIu64 "; already undone: %" PRIu64
+		       "; left as they are: %" PRIu64 "\n",
+		    tool_flag(tool, "dry-run") ? "to undo" : "undone", count_undone(result),
+		    rest_number(result, "unchanged"), rest_number(result, "refused"));
+		print_action(result);
+	}
+	if (rest_number(result, "refused") > 0 && code == EXIT_DONE) {
+		fputs(
+		    "e164ctl: the undo is incomplete: check the history of what is left\n", stderr);
+		code = EXIT_REFUSED;
+	}
+	json_decref(result);
+	return code;
+}
+
+/* --- stolen keys */
+
+/* Add the numbers that narrow a restore to its body. @return the exit code. */
+static int
+add_numbers(json_t *body, const struct tool *tool)
+{
+	const bool has_numbers = tool->n_args > 0 || tool_flag(tool, "list");
+	json_t *numbers = json_array();
+	json_t *items = json_array();
+	int code = EXIT_DONE;
+
+	if (has_numbers && tool_flag(tool, "except")) /* "--except A B" would mean only B */
+		code = tool_usage(
+		    tool, "give either numbers or --except, and repeat --except for each");
+	if (code == EXIT_DONE && tool_flag(tool, "list"))
+		code = number_list_of_file(tool, items, tool_value(tool, "list"));
+	if (code == EXIT_DONE)
+		code = number_list_of_args(tool, items, tool->n_args);
+	for (size_t i = 0; i < json_array_size(items); i++)
+		json_array_append(numbers, json_object_get(json_array_get(items, i), "number"));
+	for (size_t i = 0; code == EXIT_DONE && tool_value_at(tool, "except", i) != NULL; i++) {
+		if (json_array_append_new(numbers, json_string(tool_value_at(tool, "except", i))) !=
+		    0)
+			code = tool_usage(tool, "an argument is not UTF-8");
+	}
+	if (has_numbers || tool_flag(tool, "except"))
+		json_object_set(body, has_numbers ? "numbers" : "except", numbers);
+	json_decref(numbers);
+	json_decref(items);
+	return code;
+}
+
+/* Print the plan of a restore, or what it has done. @return false after printing an error. */
+static bool
+print_restore(
+    const struct tool *tool, struct import_plan *plan, const json_t *result, bool is_confirmed)
+{
+	const json_t *totals = json_object_get(result, "restore");
+	const bool is_pending = rest_flag(result, "stopped");
+
+	for (size_t i = 0; i < json_array_size(json_object_get(totals, "keys")); i++)
+		print_text("key: ", rest_text_at(totals, "keys", i));
+	if (is_pending && is_confirmed)
+		puts("That id belongs to another plan. This command has the following one:\n");
+	if (!import_plan_print(plan, result))
+		return false;
+	if (is_pending)
+		printf("Assignments ended: %" PRIu64 "; ports reversed: %" PRIu64
+		       "; releases reversed: %" PRIu64 "; subscriber data put back: %" PRIu64 "\n",
+		    rest_number(totals, "assignments_ended"), rest_number(totals, "ports_reversed"),
+		    rest_number(totals, "releases_reversed"),
+		    rest_number(totals, "subscribers_restored"));
+	if (rest_number(totals, "left_out") > 0)
+		printf("Names that the keys have changed, and that you have left out: %" PRIu64
+		       "\n",
+		    rest_number(totals, "left_out"));
+	if (rest_number(result, "affected") == 0)
+		puts("There is nothing to restore.");
+	else if (!is_pending && !tool_flag(tool, "dry-run"))
+		printf("restored: %" PRIu64 "; left as they are: %" PRIu64 "\n",
+		    count_undone(result), rest_number(result, "refused"));
+	print_action(result);
+	return true;
+}
+
+/* Make one call of a restore. @param pending out: the id of a plan that needs a confirmation, or
+ * "".
+ * @return the exit code. */
+static int
+call_restore(char pending[PLAN_ID_CAP], const struct tool *tool, json_t *body)
+{
+	const bool is_confirmed = json_object_get(body, "confirm") != NULL;
+	struct import_plan plan;
+	json_t *result = NULL;
+	int code = EXIT_REFUSED;
+
+	pending[0] = '\0';
+	if (import_plan_open(&plan))
+		code = call_undo(&result, tool, json_incref(body), &plan);
+	if (result != NULL && !tool_flag(tool, "json") &&
+	    !print_restore(tool, &plan, result, is_confirmed))
+		code = EXIT_REFUSED; /* nobody may confirm what was not shown */
+	else if (rest_flag(result, "stopped"))
+		snprintf(pending, PLAN_ID_CAP, "%s", rest_text(result, "plan_id"));
+	import_plan_close(&plan);
+	json_decref(result);
+	return code;
+}
+
+static int
+restore_keys(const struct tool *tool)
+{
+	static char since[RFC3339_TEXT]; /* it replaces the value of the option */
+	const bool is_pipe = tool_flag(tool, "list") && strcmp(tool_value(tool, "list"), "-") == 0;
+	char pending[PLAN_ID_CAP] = "";
+
+	if (!tool_time(tool, "since", TOOL_SINCE, since))
+		return EXIT_USAGE;
+	/* "1h" would mean another time in the command that confirms the plan */
+	for (size_t i = 0; i < tool->n_options; i++) {
+		if (strcmp(tool->options[i].name, "since") == 0)
+			tool->options[i].value = since;
+	}
+	json_t *body = json_pack("{ss,ss,ss*}", "key", tool_value(tool, "by"), "since", since,
+	    "confirm", tool_value(tool, "confirm"));
+	int code =
+	    body != NULL ? add_numbers(body, tool) : tool_usage(tool, "an argument is not UTF-8");
+	if (code == EXIT_DONE)
+		code = call_restore(pending, tool, body);
+	if (pending[0] != '\0' && !is_pipe && confirmation_may_ask(tool) &&
+	    confirmation_ask(false)) {
+		json_object_set_new(body, "confirm", json_string(pending));
+		code = call_restore(pending, tool, body);
+	}
+	if (pending[0] != '\0') {
+		fputs("e164ctl: nothing was changed\n", stderr);
+		confirmation_print(tool, pending, is_pipe);
+	}
+	json_decref(body);
+	return code;
 }
 
 int
 run_undo(const struct tool *tool)
 {
-	struct rest_call call = { .method = "POST",
-		.path = "/v1/undo",
-		.body = read_arguments(tool),
-		.line = print_line };
+	static const char *const options[] = { "by", "since", "except", "list", "confirm" };
 
-	if (call.body == NULL)
-		return EXIT_USAGE;
-	call.query = json_pack(
-	    "{sb,sb}", "dry_run", tool_flag(tool, "dry-run"), "force", tool_flag(tool, "force"));
-	int code = rest_progress(tool, &call);
-	if (call.status == 200 && call.answer != NULL && !tool_flag(tool, "json"))
-		print_result(tool, call.answer);
-	/* such a dry run also counts what only the key has changed since */
-	const bool is_estimate = tool_flag(tool, "by") && tool_flag(tool, "dry-run");
-	const bool has_left_some = !is_estimate && rest_number(call.answer, "refused") > 0;
-	fflush(stdout);
-	if (has_left_some && code == EXIT_DONE) {
-		fputs(
-		    "e164ctl: the undo is incomplete: check the history of what is left\n", stderr);
-		code = EXIT_REFUSED;
+	if (tool_flag(tool, "by") && tool_flag(tool, "since"))
+		return restore_keys(tool);
+	for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+		if (tool_flag(tool, options[i]))
+			return tool_usage(tool,
+			    "--%s is for stolen keys: expected both --by and --since", options[i]);
 	}
-	if (has_left_some && tool_flag(tool, "by"))
-		fputs("If the key was stolen, the thief may have ported these numbers, or know "
-		      "their PINs.\n"
-		      "Check who holds them, and replace the PINs. To get back a number that the "
-		      "thief has\n"
-		      "ported, the authority runs 'e164ctl undo ACTION_ID NUMBER --force' with the "
-		      "id of that\n"
-		      "port from the number's history, and then repeats this undo.\n",
-		    stderr);
-	json_decref(call.answer);
-	return code;
+	return undo_action(tool);
 }

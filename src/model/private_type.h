@@ -31,6 +31,7 @@ enum {
 	TYPE_DEFAULT_CHANGES = 65301,  /* rules/access/default_rule.h */
 	TYPE_CLUSTER_VERSION = 65302,  /* model/version.h */
 	TYPE_LAST_RELEASE = 65310,     /* model/last_release.h */
+	TYPE_RESTORE = 65311,          /* rules/history/restore_rule.h; only in requests */
 };
 
 #endif

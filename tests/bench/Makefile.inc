@@ -22,7 +22,8 @@ dist_check_SCRIPTS += tests/bench/run tests/bench/resume tests/bench/run-updates
 	tests/bench/run-country tests/bench/run-dnssec \
 	tests/bench/run-retention \
 	tests/bench/run-restart tests/bench/run-soak tests/bench/run-growth \
-	tests/bench/run-orders tests/bench/run-flood tests/bench/run-lists
+	tests/bench/run-orders tests/bench/run-flood tests/bench/run-lists \
+	tests/bench/run-restore
 
 # The cost of the image alone.
 EXTRA_PROGRAMS += tests/bench/bench_image
@@ -39,6 +40,7 @@ bench: all
 	$(srcdir)/tests/bench/run-growth --builddir $(builddir)
 	$(srcdir)/tests/bench/run-flood --builddir $(builddir)
 	$(srcdir)/tests/bench/run-lists --builddir $(builddir)
+	$(srcdir)/tests/bench/run-restore --builddir $(builddir)
 	$(srcdir)/tests/bench/run-orders --builddir $(builddir)
 	$(srcdir)/tests/bench/run-restart --builddir $(builddir)
 	$(srcdir)/tests/bench/run-retention --builddir $(builddir)

@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import re
 import resource
 import sys
 import time
@@ -205,3 +206,12 @@ def take_turns(where, queries, seconds, servers):
     for name, line in zip(servers, lines):
         say(f"    {name}: {line}")
     return dict(zip(servers, map(json.loads, lines)))
+
+
+def reset_peak(registrar):
+    pathlib.Path(f"/proc/{registrar.child.pid}/clear_refs").write_text("5")
+
+
+def peak_megabytes(registrar):
+    status = pathlib.Path(f"/proc/{registrar.child.pid}/status").read_text()
+    return int(re.search(r"VmHWM:\s+(\d+)", status)[1]) * 1024 / 1e6

@@ -17,6 +17,7 @@ FUZZ_ENTRIES = \
 	tests/fuzz/fuzz_raw \
 	tests/fuzz/fuzz_query \
 	tests/fuzz/fuzz_request \
+	tests/fuzz/fuzz_restore \
 	tests/fuzz/fuzz_routes \
 	tests/fuzz/fuzz_conf \
 	tests/fuzz/fuzz_tcp \
@@ -129,6 +130,11 @@ tests_fuzz_fuzz_forward_SOURCES = tests/fuzz/fuzz_forward.c $(FIXTURE) \
 	$(FUZZ_COMMON)
 tests_fuzz_fuzz_forward_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=2000
 tests_fuzz_fuzz_forward_LDFLAGS = $(FUZZ_LINK)
+
+tests_fuzz_fuzz_restore_SOURCES = tests/fuzz/fuzz_restore.c $(FIXTURE) \
+	$(FUZZ_COMMON)
+tests_fuzz_fuzz_restore_CPPFLAGS = $(AM_CPPFLAGS) -DREPLAY_VARIANTS=2000
+tests_fuzz_fuzz_restore_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_snapshot_SOURCES = tests/fuzz/fuzz_snapshot.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_snapshot_LDFLAGS = $(FUZZ_LINK)

@@ -79,6 +79,16 @@ MUST_CHECK enum status history_values_contacts(
 MUST_CHECK enum status history_contacts_add(
     struct history_values *values, json_t *event, const struct event_item *item);
 
+/* --- undo.c, restore.c */
+
+enum {
+	UNDO_OUTAGE_MS = 60 * 1000, /* of retries while nothing is decided */
+	UNDO_RETRY_MS = 100,
+};
+
+/* Answer POST /v1/undo with `key`. */
+void http_restore(struct http_call *call);
+
 /* --- past_holders.c */
 
 /* Answer GET /v1/numbers/{number}?at=, as a step of that route in HTTP_READ.

@@ -230,3 +230,24 @@ http_select_answer(struct http_call *call)
 		(void)MHD_del_response_header(response, "Content-Encoding", "gzip");
 	}
 }
+
+json_t *
+http_changes(json_t *before, json_t *after)
+{
+	json_t *changes = json_object();
+	const char *name;
+	json_t *value;
+
+	for (int side = 0; side < 2; side++) {
+		json_object_foreach(side == 0 ? after : before, name, value)
+		{
+			json_t *old = json_object_get(before, name);
+			json_t *new = json_object_get(after, name);
+			if (!json_equal(old, new))
+				json_object_set_new(changes, name, json_pack("[O?O?]", old, new));
+		}
+	}
+	json_decref(before);
+	json_decref(after);
+	return changes;
+}

@@ -27,4 +27,8 @@ bool http_accepts_gzip(struct http_call *call);
  */
 bool http_next_etag(const char **list, struct blob *out);
 
+/* Describe the values that differ, each as [old, new]. Both arguments are consumed.
+ * @return a new object. */
+json_t *http_changes(json_t *before, json_t *after);
+
 #endif

@@ -7,6 +7,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 /* Carriers write some of the text, so the hash must resist an attempt to keep an id. */
@@ -35,6 +36,17 @@ guard_note(struct guard *guard, struct subject subject, struct blob what, uint64
 }
 
 void
+guard_note_line(
+    struct guard *guard, struct subject subject, const json_t *line, uint64_t n_affected)
+{
+	char *text = json_dumps(line, JSON_COMPACT | JSON_SORT_KEYS);
+
+	ensure(text != NULL);
+	guard_note(guard, subject, blob_of_text(text), n_affected);
+	free(text);
+}
+
+void
 guard_object(struct guard *guard, const char *format, ...)
 {
 	struct reason why;
@@ -57,6 +69,9 @@ guard_allows(struct guard *guard, const char *confirmed, struct reason *why)
 
 	snprintf(guard->plan_id, PLAN_ID_TEXT, "%08" PRIx32 "%08" PRIx32, get_u32(guard->sum.bytes),
 	    get_u32(guard->sum.bytes + 4));
+	if (guard->slot != 0)
+		snprintf(guard->plan_id + PLAN_HASH_DIGITS, PLAN_ID_TEXT - PLAN_HASH_DIGITS,
+		    "%" PRIx64, guard->slot);
 	if (confirmed != NULL && strcmp(confirmed, guard->plan_id) == 0)
 		return true;
 	if (guard->n_objections == 0 && n <= guard->limit)
@@ -73,8 +88,23 @@ guard_allows(struct guard *guard, const char *confirmed, struct reason *why)
 	return false;
 }
 
+static bool
+is_hexadecimal(const char *text)
+{
+	return text[strspn(text, "0123456789abcdef")] == '\0';
+}
+
 bool
 plan_id_is_valid(const char *text)
 {
-	return strlen(text) == PLAN_ID_TEXT - 1 && text[strspn(text, "0123456789abcdef")] == '\0';
+	return strlen(text) == PLAN_HASH_DIGITS && is_hexadecimal(text);
+}
+
+uint64_t
+plan_id_slot(const char *text)
+{
+	if (strlen(text) <= PLAN_HASH_DIGITS || strlen(text) >= PLAN_ID_TEXT ||
+	    !is_hexadecimal(text))
+		return 0;
+	return strtoull(text + PLAN_HASH_DIGITS, NULL, 16);
 }

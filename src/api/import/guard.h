@@ -12,11 +12,17 @@
 #include "base/reason.h"
 #include "model/subject.h"
 
-enum { PLAN_ID_TEXT = 17 }; /* bytes: hexadecimal digits, and the NUL */
+#include <jansson.h>
+
+enum {
+	PLAN_HASH_DIGITS = 16,                   /* hexadecimal */
+	PLAN_ID_TEXT = 2 * PLAN_HASH_DIGITS + 1, /* bytes: those, a slot, and the NUL */
+};
 
 /* A zeroed struct allows only a plan that affects no number. */
 struct guard {
 	uint64_t limit;             /* of n_affected, without a confirmation */
+	uint64_t slot;              /* of a restore's plan, whose id ends in it; otherwise 0 */
 	uint64_t n_affected;        /* numbers */
 	struct reason objection;    /* the first one, or "" */
 	char plan_id[PLAN_ID_TEXT]; /* "" until guard_allows */
@@ -31,6 +37,10 @@ struct guard {
  * in a block, each assignment changes their count. */
 void guard_note(struct guard *guard, struct subject subject, struct blob what, uint64_t n_affected);
 
+/* The same for a line of the plan. */
+void guard_note_line(
+    struct guard *guard, struct subject subject, const json_t *line, uint64_t n_affected);
+
 /* Demand a confirmation, whatever the limit. The text becomes a part of the id. */
 void guard_object(struct guard *guard, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
@@ -42,7 +52,10 @@ void guard_object(struct guard *guard, const char *format, ...)
  */
 bool guard_allows(struct guard *guard, const char *confirmed, struct reason *why);
 
-/* Whether a text has the form of a plan's id. */
+/* Whether a text has the form of an id without a slot. */
 bool plan_id_is_valid(const char *text);
+
+/* The slot in which an id ends. @return 0 if the text is no such id. */
+uint64_t plan_id_slot(const char *text);
 
 #endif

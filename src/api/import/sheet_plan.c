@@ -1,46 +1,17 @@
 /* Describes the steps of a sheet, and passes them on to the guard and the progress stream. */
 #include "api/import/sheet_plan.h"
 
+#include "api/http/fields.h"
 #include "api/import/outside_data.h"
 #include "base/check.h"
 #include "zone/walk.h"
 
-#include <stdlib.h>
-
-/* --- joining neighbors */
-
-/* Whether a number follows another, or a block begins where another ends. */
-static bool
-is_next(struct subject last, struct subject next)
-{
-	if (last.is_block != next.is_block)
-		return false;
-	struct range range = { last.tn, last.tn, false };
-	if (last.is_block) {
-		range = range_of_block(last.tn, TN_DIGITS_MAX);
-		next = (struct subject){ .tn = range_of_block(next.tn, TN_DIGITS_MAX).first };
-	}
-	return range_extend(&range, next);
-}
-
+/* @param line that of a run which has ended, or NULL; consumed. */
 static void
-report_run(struct sheet_plan *plan)
+report_run(struct sheet_plan *plan, json_t *line)
 {
-	char first[SUBJECT_TEXT];
-	char last[SUBJECT_TEXT];
-
-	if (plan->run == NULL)
-		return;
-	subject_format(first, plan->first);
-	json_t *line = json_pack("{ss}", "number", first);
-	if (plan->count > 1)
-		json_object_update_new(line,
-		    json_pack("{so sI}", "number",
-			json_sprintf("%s..%s", first, subject_format(last, plan->last)), "count",
-			(json_int_t)plan->count));
-	json_object_update_new(line, plan->run);
-	import_report_plan(plan->planner->import, plan->at, line);
-	plan->run = NULL;
+	if (line != NULL)
+		import_report_plan(plan->planner->import, plan->at, line);
 }
 
 /* Add a line to the plan's id and to the stream. @param members consumed. */
@@ -48,19 +19,10 @@ static void
 append(struct sheet_plan *plan, struct subject subject, struct position at, json_t *members,
     uint64_t n_affected)
 {
-	char *text = json_dumps(members, JSON_COMPACT | JSON_SORT_KEYS);
-
-	ensure(text != NULL);
-	guard_note(&plan->planner->import->guard, subject, blob_of_text(text), n_affected);
-	free(text);
-	if (plan->run != NULL && is_next(plan->last, subject) && json_equal(plan->run, members)) {
-		json_decref(members);
-		plan->count++;
-	} else {
-		report_run(plan);
-		*plan = (struct sheet_plan){ plan->planner, members, at, subject, .count = 1 };
-	}
-	plan->last = subject;
+	guard_note_line(&plan->planner->import->guard, subject, members, n_affected);
+	report_run(plan, plan_run_add(&plan->run, subject, members));
+	if (plan->run.count == 1)
+		plan->at = at;
 }
 
 /* --- what a step changes */
@@ -245,7 +207,7 @@ sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan_line
 	json_t *before = values_at(planner, step->name, is_change);
 	const enum rehearsal rehearsal =
 	    step->n > 0 ? planner_rehearse(planner, step) : STEP_CHANGES_NOTHING;
-	json_t *changes = import_changes(before, values_at(planner, step->name, is_change));
+	json_t *changes = http_changes(before, values_at(planner, step->name, is_change));
 	if (is_own_or_none(import, json_object_get(changes, "ocn")))
 		json_object_del(changes, "ocn");
 	/* an equal row may still change the numbering record, which is not worth a question */
@@ -273,5 +235,5 @@ sheet_plan_keep(
 void
 sheet_plan_end(struct sheet_plan *plan)
 {
-	report_run(plan);
+	report_run(plan, plan_run_end(&plan->run));
 }

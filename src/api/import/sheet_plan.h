@@ -6,18 +6,15 @@
 #ifndef API_IMPORT_SHEET_PLAN_H
 #define API_IMPORT_SHEET_PLAN_H
 
+#include "api/import/plan_run.h"
 #include "api/import/target.h"
-#include "model/range.h"
 
 /* Set `planner`, and zero the rest. */
 struct sheet_plan {
 	struct planner *planner;
-	/* private: a run of neighbors with equal lines, which is reported as one */
-	json_t *run; /* the members that they share; NULL: there is none */
-	struct position at;
-	struct subject first;
-	struct subject last;
-	uint64_t count;
+	/* private: */
+	struct plan_run run;
+	struct position at; /* of its first line */
 };
 
 /* What the planner says about a step. */

@@ -6,7 +6,6 @@
  *	_undo.N TXT "last"            as before the last request that changed it
  *	_undo.Z TXT "ACTION_ID"       all that the action changed
  *	_undo.Z TXT "ACTION_ID SLOT"  its part in one slot, for a large action
- *	_undo.N TXT "ACTION_ID SLOT"  some names of that part; a block without what is inside
  *
  * The leader reconstructs the earlier records from its own store by reverting
  * each change since the action, so a client cannot forge them. The result is an

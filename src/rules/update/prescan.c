@@ -112,6 +112,9 @@ check_undo(struct validation *validation, size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 
+	if (undo_is_wanted(validation->request) && rr->type == TYPE_RESTORE &&
+	    validation_is_internal(validation))
+		return OK;
 	if (undo_is_wanted(validation->request) && rr->rclass == CLASS_IN && rr->type == TYPE_TXT &&
 	    rr->rdata.len > 1 && rr->rdata.data[0] == rr->rdata.len - 1)
 		return OK;

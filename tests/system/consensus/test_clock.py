@@ -236,7 +236,7 @@ class Search(Base):
             {one["slot"] for one in operator.get(f"/v1/changes?since={in_days(5)}")["items"]
              if one["names"]}, {event["slot"] for event in events if event["time"] > in_days(5)})
         # those of day 365 were made before day 2, but those of day 400 perhaps after day 3
-        self.assertIn("to undo: 24;", self.first.ctl(
+        self.assertIn("24 to remove", self.first.ctl(
             "undo", "--by", events[-1]["key"], "--since", in_days(3), "--dry-run").stdout)
 
     def test_an_undo_spares_what_was_done_before_the_correction(self):
@@ -249,4 +249,4 @@ class Search(Base):
         self.allocate(2 * 86400, 10)
         key = api.operator(self.first).get("/v1/events?order=newest")["items"][0]["key"]
         tomorrow = time.strftime("%FT%TZ", time.gmtime(time.time() + 86400))
-        self.assertIn("undone: 8;", self.first.ctl("undo", "--by", key, "--since", tomorrow).stdout)
+        self.assertIn("restored: 8;", self.first.restore(key, tomorrow).stdout)

@@ -115,9 +115,6 @@ class Orders(Events):
             "GET", f"/v1/numbers/{number}?at={seen[3]['time']}").status, 403)
         self.assertEqual(self.activity(number, "rejected"), {"1510": 1})
         self.assertEqual(self.activity(number, "ported_in"), {})
-        undo = self.registrar.ctl("undo", "--by", self.keys["5678"].name,
-                                  "--since", "1h", "--dry-run", expect=1)
-        self.assertIn("can order again", undo.stdout + undo.stderr)
 
     def test_rivals_do_not_learn_of_each_other(self):
         self.keys["9999"] = uf.Key.of_file(self.add_key("admin.9999", "9999"))

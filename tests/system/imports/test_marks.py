@@ -62,7 +62,7 @@ class Marks(lists.Lists):
         self.sync("plan", "2*,A")
         self.expect(_1000="A old")
 
-    def test_only_an_import_changes_a_marked_value_or_withdraws_a_listed_block(self):
+    def test_only_an_http_changes_a_marked_value_or_withdraws_a_listed_block(self):
         self.sync("plan", "1*,A,@list 2*,A")
         self.sync("ports", "1000,B,,D101")
         for digits, client, values in (("1*", self.a, {"route": route("own")}),

@@ -335,13 +335,10 @@ class Orders(unittest.TestCase):
         self.by("L", f"undo {ports[0]}", expect=1)
         self.by("U", "undo " + approved[0].split("/")[-1], expect=1)
         self.assertIn("blocks undone: 1", self.registrar.ctl("undo", approved[0].split("/")[-1]).stdout)
-        by_key = "undo", "--by", "api.U", "--since", "1h"
-        self.assertIn(order, self.registrar.ctl(*by_key, expect=1).stderr)
+        self.registrar.restore("api.U", "1h")
         for number in one, two:
             self.assertEqual(self.registrar.holder(number), "L")
-        self.operator.ok("POST", path + "/cancel")
-        self.code([three], "U")  # the order has used up the first one
-        self.registrar.ctl(*by_key)
+        self.assertEqual(self.operator.get(path)["state"], "canceled")
 
     def order_in_parts(self, first):
         def padding(letter, n):

@@ -1,155 +1,357 @@
-"""Random thefts with a carrier's key. The thief rewrites numbers, entries and the carrier's record,
-puts odd bytes into every text, and adds changes that cannot be undone. Somebody else edits some of
-the names. The operator pastes the undo's advice into a shell. Then calls go where they went before,
-and no text of the thief has reached a terminal, the shell or nsupdate.
+"""Random thefts of a carrier's key, and the recovery from them.
 
-A failure prints its seed. STORIES=17 in the environment chooses it."""
+A thief, two accomplices, the honest carrier, its subscribers and an honest rival act in random
+order. Then an operator, who knows which ports were honest, follows the manual. The oracle is the
+*fair* registry, in which only the honest steps took place. These are harms:
+
+    holder    a number has another holder or status than in the fair registry
+    route     a route or routing number of the thief's is left
+    value     another value of the thief's is left
+    deleted   what the thief deleted is still missing
+    secret    the thief's PIN, port code or order still works
+    notice    the thief is warned of port orders, or the subscriber is not
+    lost      an honest change is gone, and the output did not say so
+    repeat    a repeated undo reverts a later honest change
+
+An honest change that is gone as the plan has announced is no harm.
+"""
 
 import collections
+import datetime
+import json
 import random
 import re
+import time
+import unittest
 
-import dns.rdata
+from fixtures import api, fixture
 
-from fixtures import fixture, update_fixture as uf
-from security.test_stolen_key import Theft, Z, name_of, own
-
-NUMBERS = [own(i) for i in range(6)]
-PREFIXES = ["+1201555", "+12015552", "+12015553", "+12015554"]
-CARRIER = f"1510._ocn.{Z}"
-PRINTABLE = ["$(touch hit)", "`touch hit`", "'; touch hit; '", '"; touch hit; "', "\\", "\\\\", "$IFS",
-             "; `x`", " " * 30 + "e164ctl stop", "!!", "#", "*", "%n", "--force", "é", "|", ">hit"]
-CONTROL = ["\nEOF\ntouch hit\n", "\r", "\x1b[2J", "\x9b2J", "\x00", "\x7f", "\t", "\u202e", "\u2028"]
-IS_CONTROL = re.compile("[\x00-\x09\x0b-\x1f\x7f-\x9f\u2028-\u202e]")
-
-
-def escaped(text):
-    return "".join(f"\\{byte:03}" for byte in text.encode())
+STEPS = 60
+VICTIM, RIVAL, ACCOMPLICES, WATCHER = "1510", "5678", ("6661", "6662"), "7777"
+FIELDS = ("route", "backup_route", "lrn", "cnam", "contact", "assignee")
+ASSIGNED = [f"+1201555010{i}" for i in range(8)] + ["+4930123400", "+4930123401"]
+UNASSIGNED = ["+12015550200", "+12015550201"]
+EXTENSIONS = ["+493012340011", "+493012340111"]
+POOL = ["+12015920000", "+12015921000"]
+ENTRIES = ["+1201555*", "+120155502*", "+120155503*"]
+NUMBERS = ASSIGNED + UNASSIGNED
 
 
-class Thief:
-    """Makes the changes of requests, as (name, type, rdata, whether to delete)."""
+def now():
+    """A time between two changes, whose times have milliseconds."""
+    time.sleep(0.003)
+    text = datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="milliseconds")
+    time.sleep(0.003)
+    return text
 
-    def __init__(self, seed):
-        self.chance, self.serial = random.Random(seed), 0
 
-    def odd(self):
-        pieces = self.chance.choice([PRINTABLE, PRINTABLE, PRINTABLE + CONTROL])
-        return "a" + "".join(self.chance.sample(pieces, 2))
+class Registry(fixture.Registrar):
+    """A registrar with a client for each party. None is an unauthenticated one."""
 
-    def reroute(self):
-        """It always writes a value, because the undo lists no name that has only lost some."""
+    def __init__(self):
+        super().__init__()
+        self.init()
+        self.clients = {None: api.Client(self), "operator": api.operator(self)}
+
+    def call(self, who, *call):
+        answer = self.clients[who].call(*call)
+        return answer.status, answer.body
+
+    def must(self, who, *call):
+        return self.clients[who].ok(*call)
+
+    def add_key(self, who, name, by="operator", **members):
+        secret = self.must(by, "POST", "/v1/keys", {"name": name, **members})["secret"]
+        self.clients[who] = api.Client(self, f'key "{name}" {{ algorithm hmac-sha256; secret "{secret}"; }};')
+
+    def add_carrier(self, ocn):
+        self.must("operator", "POST", f"/v1/carriers/{ocn}",
+                  {"name": f"Carrier {ocn}", "default_route": f"sip:{{number}}@c{ocn}.example"})
+        self.add_key(ocn, f"admin.{ocn}", role="carrier", ocn=ocn, scope="all")
+
+
+class Story:
+    def __init__(self, registry, seed):
+        self.registry, self.chance, self.serial = registry, random.Random(seed), 0
+        self.fair = {}   # name: {field: value}, with "holder"
+        self.older = collections.defaultdict(list)  # (name, field): the fair values before the last
+        self.pins, self.codes, self.orders = {}, {}, set()
+        self.moved = {}  # number: the time of its last honest move
+        self.said, self.steps = "", []
+
+    def look(self, name):
+        """The holder and the own values of a name."""
+        if name == "carrier":
+            return {"route": self.registry.must(None, "GET", f"/v1/carriers/{VICTIM}").get("default_route")}
+        if name in ENTRIES:
+            items = self.registry.must(VICTIM, "GET", "/v1/routes")["items"]
+            values = next((one for one in items if one["route_prefix"] == name), {})
+            return {field: values.get(field) for field in FIELDS}
+        one = self.registry.must("operator", "GET", f"/v1/numbers/{name}")
+        values = {field: value for field, value in one.get("properties", {}).items()
+                  if field not in one.get("inherited", []) and one.get("stored")}
+        if name not in EXTENSIONS:
+            values.update(one.get("subscriber", {}))
+        values["contact"] = ",".join(values.get("contact", [])) or None
+        return {**{field: values.get(field) for field in FIELDS}, "holder": one.get("carrier", {}).get("ocn"),
+                "lock": one.get("locks", {}).get("port") and name in NUMBERS or None, "all": one}
+
+    def value(self, field, is_bad):
         self.serial += 1
-        entries = [f"1510._route.{name_of(prefix)}" for prefix in PREFIXES]
-        name = self.chance.choice([*map(name_of, NUMBERS), *entries])
-        rule = f'"u" "E2U+sip" "!^(.*)$!sip:\\\\1@thief{self.serial}.example!" .'
-        changes = [(name, "TXT", field, True) for field in ("route", "backup_route", "lrn", "naptr")
-                   if self.chance.random() < 0.3]
-        if name not in entries and self.chance.random() < 0.5:
-            changes.append((name, "TXT", f"inherit={self.chance.choice(['table', 'defaults'])}", False))
-        return changes + self.chance.choice([
-            [(name, "TXT", "route", True), (name, "NAPTR", f"100 10 {rule}", False)],
-            [(name, "NAPTR", f"10 {self.serial} {rule}", False)],
-            [(name, "TXT", f"lrn=+1201555{9000 + self.serial}", False)]])
+        word = f"{'thief' if is_bad else 'fair'}{self.serial}"
+        return {"lrn": f"+1201555{(6000 if is_bad else 1000) + self.serial}", "cnam": word, "assignee": word,
+                "contact": f"{word}@mail.example"}.get(field, f"sip:{{number}}@{word}.example")
 
-    def shield(self):
-        """The undo does not withdraw a block that routes calls."""
-        self.serial += 1
-        return [(f"*.{name_of(f'+12016{self.serial:03}')}", "TXT", "ocn=1510", False)]
+    def do(self, who, *call):
+        status, answer = self.registry.call(who, *call)
+        is_done = status < 300 and '"ok":false' not in str(answer)
+        if is_done:
+            self.steps.append(f"{who}: {call}")
+        return is_done and (answer or True)
 
-    def scribbles(self):
-        text, label = escaped(self.odd()), escaped(self.odd()[:30])
-        for name in CARRIER, name_of(own(0)), f"1510._route.{name_of(PREFIXES[1])}":
-            yield name, "TXT", f"x-note={text}"
-            yield name, "TXT", f"X-{label}=1"
-        yield CARRIER, "TXT", f"contact={text}"
-        yield CARRIER, "TXT", f"default-route=sip:{text}@thief.example"
-        yield CARRIER, "TXT", text
-        yield CARRIER, "URI", f'1 1 "https://thief.example/{text}"'
-        yield CARRIER, "RP", f"{label}.thief.example. ."
-        yield name_of(own(1)), "TXT", f"cnam={escaped(self.odd()[:15])}"
-        yield name_of(own(1)), "NAPTR", f'200 1 "u" "E2U+web:http" "!^.*$!http://t.example/{text}!" .'
-        for field in "assignee", "location", "contact":
-            yield name_of(own(2)).replace(Z, f"w.{Z}"), "TXT", f"{field}={text}"
-        yield f"{label}.1510._key.{CARRIER}", "TXT", "hmac-sha256:" + "QUJD" * 8
+    def set(self, who, names, query="", **values):
+        return self.do(who, "PATCH", "/v1/numbers" + query, {"numbers": names, "set": values})
 
+    def note(self, name, **values):
+        for field, value in values.items():
+            self.older[name, field].append(self.fair[name].get(field))
+            self.fair[name][field] = value
 
-@fixture.slow
-class RandomThefts(Theft):
-    def send(self, changes, key_file=None):
-        message = uf.message(uf.Key.of_file(key_file or self.key_file))
-        for name, rrtype, text, is_deleted in changes:
-            rdata = dns.rdata.from_text("IN", rrtype, f'"{text}"' if rrtype == "TXT" else text)
-            if is_deleted:
-                message.delete(name, rdata)
-            else:
-                message.add(name, 300, rdata)
-        return uf.send(self.one.address, message, "tcp").rcode == "NOERROR"
+    def note_move(self, number, holder, **values):
+        moment = now()
+        for name in self.fair:
+            if name.startswith(number):
+                cnam = self.fair[name].get("cnam") if holder == RIVAL else None  # it survives a port
+                self.fair[name] = {"holder": holder, "cnam": cnam, **(values if name == number else {})}
+                self.moved[name] = moment
+                for field in *FIELDS, "lock":
+                    self.older[name, field] = []
 
-    def routing(self):
-        numbers = [self.operator.get(f"/v1/numbers/{number}") for number in NUMBERS]
-        return {
-            "numbers": [(one.get("inherit", "table"), self.routes_of(one["properties"])) for one in numbers],
-            "table": {one["route_prefix"]: self.routes_of(one)
-                      for one in self.operator.get("/v1/routes?carrier=1510")["items"]
-                      if any(self.routes_of(one))},
-            "carrier": sorted(line for line in self.one.ctl("export", "--format", "zone").stdout.splitlines()
-                              if line.startswith("1510._ocn"))}
+    def new_pin(self, who, number, is_bad):
+        pin = f"tulip-{self.chance.randrange(10**8):08}"
+        if self.set(who, [number], pin=pin):
+            self.pins[number] = pin, is_bad
 
-    @staticmethod
-    def routes_of(values):
-        return values.get("route"), values.get("lrn"), sorted(values.get("naptr", []))
+    def pin_of(self, number, is_bad):
+        pin, whose = self.pins.get(number, (None, None))
+        return whose == is_bad and self.look(number)["all"].get("has_pin") and pin
 
-    def assert_harmless(self, report):
-        for line in re.findall("(?m)^(?:error|warning): (?:carrier |.* was ).*|^    update .*", report):
-            self.assertNotRegex(line.strip(), r"[$`|>!]|  |\\[^0-9.#]")
-        for words in (["history", "--since", "1h"], ["history", own(0)], ["history", own(2)], ["key", "list"],
-                      ["carrier", "list"], ["show", own(0)], ["show", own(1)], ["show", own(2)], ["routes"]):
-            done = self.one.ctl(*words)
-            report += done.stdout + done.stderr
-        self.assertNotRegex(report, IS_CONTROL)
-
-    def play(self, seed, seen):
-        thief, before = Thief(seed), self.routing()
-        self.steal("--role", "carrier", "--ocn", "1510")
-        for i in range(12):
-            changes = [one for _ in range(thief.chance.randint(1, 3)) for one in thief.reroute()]
-            self.send(changes + (thief.shield() if thief.chance.random() < 0.3 else []))
-            if thief.chance.random() < 0.5:
-                self.send([(name, "TXT", f"x-later={i}", False) for name in {one[0] for one in changes}],
-                          f"{self.one.state}/authority.key")
-        for _ in range(3):
-            seen["texts"] += sum(self.send([(*one, False)]) for one in thief.scribbles())
-        self.assertNotEqual(self.routing(), before)
-        self.assert_harmless("")
-        self.one.ctl("key", "revoke", "lost.1510")
-        done = self.undo()
-        self.assert_harmless(done.stderr)
-        self.follow_advice(done)
-        self.assertEqual(self.routing(), before, done.stderr)
-        self.assertNotIn("To set it back", self.undo().stderr)
-        seen.update(re.findall(r"(?m)^    e164ctl (?:un)?set \S+ '?(\w+)", done.stderr))
-        seen.update(re.findall(r"--ocn|nsupdate", done.stderr))
+    def sign_in(self, who, number, is_bad):
+        pin = self.pin_of(number, is_bad)
+        status, answer = self.registry.call(None, "POST", "/v1/login", {"number": number, "pin": pin}) if pin else (401, 0)
+        if status < 300:
+            self.registry.clients[who] = api.Client(self.registry, headers={"Authorization": "Bearer " + answer["token"]})
+        return status < 300
 
     def prepare(self):
-        backups = ("backup_route=sip:{number}@spare.example",
-                   'naptr=100 30 "u" "E2U+sip" "!^(.*)$!sip:\\\\1@last.example!" .')
-        for name in own(0), own(1), f"{PREFIXES[1]}*":
-            self.one.ctl("set", name, "route=sip:{number}@own.example", "lrn=+12015550000", *backups)
-        self.one.ctl("set", own(2), "route=none")
-        self.one.ctl("set", own(3), "cnam=JO", "inherit=defaults")
-        self.one.ctl("set", f"{PREFIXES[2]}*", "route=sip:{number}@pbx.example")
+        registry, self.aging = self.registry, self.chance.choice([0, 30, 30])
+        for ocn in VICTIM, RIVAL, *ACCOMPLICES, WATCHER:
+            registry.add_carrier(ocn)
+        for prefix, digits in ("1201", "11"), ("4930", "10-13"):
+            registry.must("operator", "PATCH", f"/v1/pools/{prefix}",
+                   {"open": True, "digits": digits, "aging_days": self.aging})
+        registry.must("operator", "POST", "/v1/numbers", {"numbers": ["+1201555*", "+49301234*"], "carrier": VICTIM})
+        for name in ASSIGNED + EXTENSIONS[:1] + ENTRIES[:2]:
+            fields = FIELDS if name in ASSIGNED else FIELDS[:4]
+            registry.must(VICTIM, "PATCH", f"/v1/numbers/{name}", {"fields": {
+                field: self.value(field, False) for field in fields if field == "route" or self.chance.random() < 0.7}})
+        registry.must(VICTIM, "PATCH", "/v1/numbers", {"numbers": ASSIGNED, "set": {"pin": "tulip-49380"}})
+        self.pins = {number: ("tulip-49380", False) for number in ASSIGNED}
+        registry.add_key("thief", "lost.1510", role="carrier", ocn=VICTIM, scope="all")
+        self.fair = {name: self.look(name) for name in NUMBERS + EXTENSIONS + POOL + ENTRIES + ["carrier"]}
+        self.since = now()
+        registry.add_key("thief's key", "spare.1510", by="thief", scope="all")
 
+    # --- the parties
+
+    def thief(self):
+        pick = self.chance.choice
+        who, number = pick(["thief", "thief", "thief's key"]), pick(NUMBERS)
+        kind = pick(["set"] * 6 + ["unset", "back", "pin", "pose"] * 2 +
+                    ["ttl", "release", "reinstate", "code", "undo", "default", "pool", "unlock"])
+        field = pick(FIELDS + ("route",))
+        names = self.chance.sample(NUMBERS + (ENTRIES + EXTENSIONS if field in FIELDS[:4] else []), pick([1, 1, 3]))
+        if kind in ("set", "unset", "ttl"):
+            self.set(who, names, "?ttl=77" if kind == "ttl" else "",
+                     fields={field: None if kind == "unset" else self.value(field, True)})
+        elif kind == "back":
+            fields = FIELDS if names[0] in NUMBERS else FIELDS[:4]
+            self.set(who, names[:1], fields={field: self.fair[names[0]].get(field) for field in fields})
+        elif kind in ("release", "reinstate"):
+            self.do(who, "POST", f"/v1/numbers/{kind}", {"numbers": [number]})
+        elif kind == "pin":
+            self.new_pin(who, number, True)
+        elif kind == "code":
+            self.new_code(who, number)
+        elif kind == "undo":
+            self.do(who, "POST", "/v1/undo", {"number": names[0], "last": True})
+        elif kind == "unlock":
+            self.set(who, [number], locks={"port": False})
+        elif kind == "default":
+            self.do(who, "PATCH", f"/v1/carriers/{VICTIM}", {"default_route": self.value("route", True)})
+        elif kind == "pool":
+            self.do(who, "POST", "/v1/numbers", {"numbers": [pick([POOL[0], "+12015921*"])],
+                                                 "set": {"fields": {"route": self.value("route", True)}}})
+        else:
+            number = pick([one for one, pin in self.pins.items() if pin[1]] or NUMBERS)
+            if self.sign_in("impostor", number, True):
+                pick([lambda: self.set("impostor", [number], fields={"contact": self.value("contact", True)}),
+                      lambda: self.new_pin("impostor", number, True), lambda: self.new_code("impostor", number)])()
+
+    def new_code(self, who, number):
+        if answer := self.do(who, "POST", "/v1/port-codes", {"numbers": [number], "for": ACCOMPLICES[0]}):
+            self.codes[number] = answer["code"]
+
+    def accomplice(self):
+        pick = self.chance.choice
+        number = pick([one for one, pin in self.pins.items() if pin[1]] + list(self.codes) + [pick(NUMBERS)])
+        found, values = self.look(number), {"fields": {"route": self.value("route", True)}}
+        holder, order = found["holder"], {"numbers": [number], "set": values}
+        if holder in ACCOMPLICES:
+            kind = pick(["set", "set", "release", "undo", "pass"])
+            if kind == "set":
+                self.set(holder, [number], **values)
+            elif kind == "release":
+                self.do(holder, "POST", "/v1/numbers/release", {"numbers": [number]})
+            elif kind == "undo":
+                self.do(holder, "POST", "/v1/undo", {"number": number, "last": True})
+            elif answer := self.do(pick([ACCOMPLICES[1], "thief"]), "POST", "/v1/ports", order):
+                self.orders.add(answer["id"])
+                self.do(holder, "POST", f"/v1/ports/{answer['id']}/approve", {})
+        elif holder == VICTIM:
+            if pin := self.pin_of(number, True):
+                order["pin"] = pin
+            elif "port_code" in found["all"]:
+                order["code"] = self.codes[number]
+            if self.chance.random() < 0.25:
+                order["activation"] = "manual"
+            if answer := self.do(ACCOMPLICES[0], "POST", "/v1/ports", order):
+                self.orders.add(answer["id"])
+                if answer["state"] == "pending":
+                    self.do("thief", "POST", f"/v1/ports/{answer['id']}/approve", {})
+                if "activation" in order and self.chance.random() < 0.5:
+                    self.do(ACCOMPLICES[0], "POST", f"/v1/ports/{answer['id']}/activate", {})
+
+    def honest(self):
+        pick = self.chance.choice
+        name = pick(NUMBERS + ENTRIES + EXTENSIONS[:1])
+        kind = pick(["set"] * 6 + ["pin", "contact", "lock", "port", "release"]) if name in NUMBERS else "set"
+        holder, found = self.fair[name].get("holder", VICTIM), self.look(name)
+        if holder == VICTIM and found.get("holder", VICTIM) is None:
+            self.do(VICTIM, "POST", "/v1/numbers/reinstate", {"numbers": [name]})
+        elif holder is None or holder != found.get("holder", VICTIM):
+            pass
+        elif name in EXTENSIONS and "extension_of" not in found["all"]:
+            pass
+        elif kind == "set":
+            field = pick(["route", "lrn", "cnam"] + (["contact", "assignee"] if name in NUMBERS else []))
+            values = {field: self.value(field, False), **({"backup_route": None} if field == "route" else {})}
+            if self.set(holder, [name], fields=values):
+                self.note(name, **values)
+        elif kind == "pin":
+            self.new_pin(holder, name, False)
+        elif kind == "release":
+            if self.do(holder, "POST", "/v1/numbers/release", {"numbers": [name]}):
+                self.note_move(name, self.look(name)["holder"])
+        elif kind == "port":
+            route, pin = self.value("route", False), self.pin_of(name, False)
+            if pin and self.do(RIVAL, "POST", "/v1/ports",
+                               {"numbers": [name], "pin": pin, "set": {"fields": {"route": route}}}):
+                self.note_move(name, RIVAL, route=route)
+        elif self.sign_in("subscriber", name, False):
+            contact = self.value("contact", False)
+            if kind == "lock" and self.set("subscriber", [name], locks={"port": True}):
+                self.note(name, lock=True)
+            elif kind == "contact" and self.set("subscriber", [name], fields={"contact": contact}):
+                self.note(name, contact=contact)
+
+    # --- the operator
+
+    def undo(self, *words, since=None, keys="lost.1510"):
+        said = self.registry.restore(keys, since or self.since, *words, expect=None).said
+        self.said += said
+        return said
+
+    def is_announced(self, name):
+        """Whether a plan has said that a name loses an honest change."""
+        return any(len(first) == len(name) and first <= name <= (last or first) for first, last in
+                   re.findall(r"(\+[\d*]+)(?:\.\.(\+[\d*]+))?[: ].*IS LOST", self.said))
+
+    def open_orders(self):
+        return [one for state in ("pending", "confirmed")
+                for one in self.registry.must("operator", "GET", f"/v1/ports?state={state}")["items"] if one["id"] in self.orders]
+
+    def recover_by_plan(self, said):
+        """Each number that stays goes back to its last honest move."""
+        groups = collections.defaultdict(list)
+        for name in sorted(set(re.findall(r"(?m)^error: (\+\d+\*?)", said))):
+            groups[self.moved.get(name)].append(name)
+        for since, names in groups.items():
+            self.undo(*names, "--force", since=since, keys=",".join(re.findall(r"(?m)^key: (.*)", said)))
+
+    # --- the oracle
+
+    def judge(self):
+        harms = [("secret", one["numbers"][0], "an order is open") for one in self.open_orders()]
+        for name, fair in self.fair.items():
+            found = self.look(name)
+            if name in NUMBERS and (self.pin_of(name, True) or "port_code" in found["all"]):
+                harms.append(("secret", name, "a PIN or code works"))
+            if found.get("holder") != fair.get("holder"):
+                harms.append(("holder", name, f"{found['holder']}, not {fair['holder']}"))
+                continue
+            for field in (*FIELDS, "lock") if fair.get("holder", VICTIM) else ():
+                value = found.get(field)
+                if value == fair.get(field):
+                    continue
+                if field == "cnam" and found.get("holder") == RIVAL and name in self.said:
+                    continue  # it has left with an honest port, and is the new carrier's to correct
+                if re.search(r"thief|^\+12015556", str(value)):
+                    kind = "route" if field in FIELDS[:3] else "value"
+                elif value in self.older[name, field]:
+                    if self.is_announced(name):
+                        continue
+                    kind = "lost"
+                else:
+                    kind = "deleted" if value is None else "value"
+                harms.append((kind, name, f"{field} is {value}, not {fair.get(field)}"))
+        return harms
+
+    def judge_afterwards(self):
+        """The carrier goes on working, a rival orders all numbers, and the undo is repeated."""
+        marked = [number for number in NUMBERS if self.set(VICTIM, [number], fields={"x-later": "yes"})]
+        self.undo()
+        harms = [("repeat", number, "") for number in marked
+                 if "x-later" not in self.look(number)["all"].get("properties", {})]
+        for number in NUMBERS:
+            self.registry.call(WATCHER, "POST", "/v1/ports", {"numbers": [number]})
+        path = f"/v1/events?notices=true&type=port-pending&carrier={WATCHER}"
+        for event in self.registry.must("operator", "GET", path)["items"]:
+            told, number = json.dumps(event), event["number"]
+            if "thief" in told:
+                harms.append(("notice", number, "the thief is warned"))
+            elif (self.look(number)["contact"] or "") not in told:
+                harms.append(("notice", number, "the subscriber is not warned"))
+        return harms
+
+    def play(self):
+        self.prepare()
+        for _ in range(STEPS):
+            self.chance.choices([self.thief, self.honest, self.accomplice], (10, 4, 3))[0]()
+        self.registry.must("operator", "DELETE", "/v1/keys/lost.1510")
+        self.recover_by_plan(self.undo())
+        return self.judge() + self.judge_afterwards()
+
+
+class RandomThefts(unittest.TestCase):
+    @fixture.slow
     def test_stories(self):
-        self.maxDiff, seen = None, collections.Counter()
-        seeds = fixture.seeds(4, 40)
-        for i, seed in enumerate(seeds):
+        for seed in fixture.seeds(6, 60):
             with self.subTest(seed=seed):
-                if i > 0:
-                    self.doCleanups()
-                    self.setUp()
-                self.prepare()
-                self.play(seed, seen)
-        if len(seeds) >= 4:
-            self.assertEqual(set(+seen), {"route", "backup_route", "lrn", "naptr", "inherit",
-                                          "--ocn", "nsupdate", "texts"})
+                story = Story(Registry().start(), seed)
+                try:
+                    harms = story.play()
+                finally:
+                    story.registry.stop()
+                self.assertGreater(len(story.steps), STEPS // 3)
+                self.assertEqual(harms, [], "\n".join([*story.steps, story.said]))

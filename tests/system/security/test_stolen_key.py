@@ -6,7 +6,6 @@ import datetime
 import json
 import os
 import re
-import shlex
 import unittest
 
 from fixtures import api, certificate_fixture as cf, cluster_fixture, fixture, update_fixture as uf
@@ -76,24 +75,11 @@ class Theft(unittest.TestCase):
         self.key_file = self.add_key("lost.1510", *words)
         return self.client(self.key_file)
 
-    def undo(self):
-        return self.one.ctl("undo", "--by", "lost.1510", "--since", self.since, expect=None)
+    def plan(self, *words, expect=None):
+        return self.one.ctl("undo", "--by", "lost.1510", "--since", self.since, *words, expect=expect)
 
-    def follow_advice(self, done):
-        """Paste what an undo has printed into a shell, with the lines for nsupdate in an unquoted
-        here-document. All must succeed, and create no file. Returns whether there was anything."""
-        commands = re.findall(r"^    (e164ctl .*)", done.stderr, re.M)
-        updates = re.findall(r"^    (update .*)", done.stderr, re.M)
-        ctl = shlex.join([fixture.program("e164ctl"), "--config", self.one.config])
-        script = ["set -e", f'e164ctl() {{ {ctl} "$@"; }}', *commands]
-        if updates:
-            script += [
-                shlex.join([fixture.tool("nsupdate"), "-v", "-k", f"{self.one.state}/authority.key"])
-                + " <<EOF", "server {} {}".format(*self.one.address), f"zone {Z}", *updates, "send", "EOF"]
-        home = fixture.scratch()
-        fixture.run(["sh", "-c", "\n".join(script)], cwd=home)
-        self.assertEqual(os.listdir(home), [])
-        return bool(commands or updates)
+    def undo(self, *words, expect=None):
+        return self.one.restore("lost.1510", self.since, *words, expect=expect)
 
 
 class EachKey(Theft):
@@ -112,8 +98,8 @@ class EachKey(Theft):
         self.one.ctl("release", "+12025550100")
         self.orders = [self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(i)]})["id"]
                        for i in (5, 15)]
-        for name in "shop", "clerk", "till":
-            self.add_key(f"{name}.1510", "--role", "carrier", "--ocn", "1510", "--scope", "change")
+        for name in SHOP_KEYS:
+            self.add_key(name, "--role", "carrier", "--ocn", "1510", "--scope", "change")
         self.one.ctl("set", "+12015553*", "+12015554*", "+12015558*", "cnam=ENTRY")
         self.one.ctl("transfer", "+12015558*", "--from", "1510", "--to", "4321")
         self.one.ctl("carrier", "add", "9999", "name=Idle", "contact=idle@a.example")
@@ -234,6 +220,22 @@ class EachKey(Theft):
                 if not WITHOUT_EVENT.search(name["name"]):
                     self.assertIn(subject_of(name), named, request["slot"])
 
+    def follow_advice(self, said):
+        """Set back by hand what the restore names, and nothing else."""
+        for name in set(re.findall(r"the key (\S+) was made or rotated", said)):
+            self.one.ctl("key", "revoke", name)
+        for name in set(re.findall(r"the key (\S+) (?:no longer works|was made)", said)) & {*SHOP_KEYS}:
+            self.add_key(name, "--role", "carrier", "--ocn", "1510", "--scope", "change")
+        for first, last in re.findall(r"\+(\d+)(?:\.\.\+(\d+))?[: ].*PIN or port code", said):
+            for number in (f"+{n}" for n in range(int(first), int(last or first) + 1)):
+                self.operator.ok("PATCH", f"/v1/numbers/{number}", {"pin": PIN})
+                if number in (own(4), own(14)):
+                    self.carriers["1510"].ok("POST", "/v1/port-codes", {"numbers": [number], "for": "5678"})
+        for name, words in (("plan._ended", "sync end plan --undo"), ("ports._ended", "sync end ports"),
+                            ("dnssec: ", "dnssec disable"), ("r2._registrar", "member invite r2")):
+            if name in said:
+                self.one.ctl(*words.split())
+
     def play(self, *words):
         """Returns the calls and updates that were refused, and the errors of the last undo."""
         before = self.state()
@@ -243,11 +245,9 @@ class EachKey(Theft):
         refused += [call[1] for call in self.calls("authority" in words)
                     if thief.call(*call).status >= 300]
         self.one.ctl("key", "revoke", "lost.1510")
-        for _ in range(4):
-            done = self.undo()
-            if done.returncode == 0 or not self.follow_advice(done):
-                break
-        self.assertEqual(self.state(), before, done.stderr)
+        self.follow_advice(self.undo().said)
+        done = self.undo()
+        self.assertEqual(self.state(), before, done.said)
         self.assert_on_record()
         return refused, "".join(re.findall("(?m)^error: .*", done.stderr))
 
@@ -264,7 +264,7 @@ class EachKey(Theft):
         # only its carrier deletes an entry by a release
         self.assertEqual(refused, ["/v1/numbers/release", "/v1/members/r2"])
         # the zone stays signed until the parent has withdrawn its DS
-        self.assertRegex(errors, r"^error: DNSKEY was unset, and is now \d+$")
+        self.assertRegex(errors, r"^error: _dnssec\S+ it stays: [^:]*$")
 
     def test_carrier_with_all_rights(self):
         refused, errors = self.play("--role", "carrier", "--ocn", "1510")
@@ -316,33 +316,18 @@ class Leftovers(Theft):
         self.thief.ok("DELETE", "/v1/keys/spare.1510")
         honest = self.client(self.add_key("spare.1510", "--role", "carrier", "--ocn", "1510"))
         honest.ok("PATCH", f"/v1/numbers/{own(1)}", {"properties": {"cnam": "HONEST"}})
-        self.assertTrue(self.follow_advice(self.undo()))
+        self.undo(expect=0)
         self.assertEqual(self.carrier(), before)
         self.assertNotIn("THIEF", self.one.ctl("show", own(0)).stdout)
         self.assertIn("HONEST", self.one.ctl("show", own(1)).stdout)
         self.assertNotIn("error:", self.undo().stderr)
 
-    def test_advice_spares_what_others_have_set_since(self):
+    def test_a_carriers_record_goes_back_but_keeps_its_freeze(self):
+        before = self.carrier()
         self.thief.ok("PATCH", "/v1/carriers/1510", {"default_route": THIEF, "contact": ["t@t.example"]})
-        self.one.ctl("carrier", "set", "1510", "frozen=yes", "default_route=sip:{number}@new.example",
-                     "contact=t@t.example", "contact=c@a.example")
-        done = self.undo()
-        self.assertEqual(done.returncode, 1)
-        self.assertRegex(done.stderr, r"was sip:{number}@1510.example, .*somebody else")
-        self.follow_advice(done)
-        self.assertEqual([self.carrier()[name] for name in ("frozen", "default_route", "contact")], [
-            True, "sip:{number}@new.example", ["a@a.example", "b@a.example", "c@a.example"]])
-
-    def test_a_former_holder_does_not_learn_that_a_number_has_no_pin(self):
-        carrier = self.carriers["1510"]
-        for i in 0, 1:
-            carrier.ok("PATCH", f"/v1/numbers/{own(i)}", {"pin": PIN})
-            self.thief.ok("PATCH", f"/v1/numbers/{own(i)}", {"pin": "thief-38217"})
-        self.one.ctl("port", own(1), "--from", "1510", "--to", "5678")
-        admin = os.path.join(self.one.directory, "admin.1510.key")
-        told = self.one.remote(admin, "undo", "--by", "lost.1510", "--since", self.since, expect=None)
-        for done, numbers in (told, [own(0)]), (self.undo(), [own(0), own(1)]):
-            self.assertEqual(re.findall(r"(\+\d+).*lost its PIN", done.stderr), numbers)
+        self.one.ctl("carrier", "set", "1510", "frozen=yes", "default_route=sip:{number}@new.example")
+        self.assertRegex(self.undo(expect=0).said, "carrier 1510 .*somebody else.*IS LOST")
+        self.assertEqual(self.carrier(), {**before, "frozen": True})
 
     def test_ports_with_a_code_of_the_thief_are_covered(self):
         orders = []
@@ -351,7 +336,9 @@ class Leftovers(Theft):
             code = issuer.ok("POST", "/v1/port-codes", {"numbers": [own(i)], "for": "5678"})["code"]
             orders.append(self.carriers["5678"].ok(
                 "POST", "/v1/ports", {"numbers": [own(i)], "code": code, **more})["id"])
-        self.assertIn(f"the port order {orders[1]} stands", self.undo().stderr)
+        self.assertIn("port order", self.undo(expect=0).said)
+        order = self.operator.get(f"/v1/ports/{orders[1]}")
+        self.assertEqual((order["state"], order["reason"]), ("canceled", "key-stolen"))
         self.assertEqual([self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"]
                           for i in range(3)], ["1510", "1510", "5678"])
 
@@ -368,8 +355,7 @@ class Leftovers(Theft):
         self.assertEqual([self.operator.get(f"/v1/numbers/{own(i)}")["carrier"]["ocn"]
                           for i in range(3)], ["1510", "1510", "5678"])
 
-    def test_a_number_that_an_accomplice_has_changed_is_named_and_comes_back_alone(self):
-        """The first number was unassigned, so its release looks like the end of an allocation."""
+    def test_a_number_that_an_accomplice_has_released_is_named_and_comes_back_by_force(self):
         self.one.ctl("pool", "open", "+1201", "--aging", 30)
         self.one.ctl("set", own(1), own(2), "route=sip:jo@own.example")
         accomplice, numbers = self.carriers["5678"], [own(i) for i in range(3)]
@@ -385,13 +371,9 @@ class Leftovers(Theft):
             self.thief.ok("POST", f"/v1/ports/{order['id']}/approve", {})
         accomplice.ok("POST", "/v1/numbers/release", {"numbers": numbers[:2]})
         accomplice.ok("PATCH", f"/v1/numbers/{own(2)}", {"properties": {"cnam": "OURS"}})
-        report = self.undo().stderr
-        self.assertIn("e164ctl undo ACTION_ID NUMBER --force", report)
-        for number in numbers:
-            self.assertIn(f"{number}: it has changed since", report)
-            port = json.loads(self.one.ctl("history", number, "--type", "ported", "--json").stdout)
-            self.one.ctl("undo", port["action_id"], number, "--force")
-        self.assertEqual(set(re.findall(r"(\+\d+): it has changed", self.undo().stderr)), {own(3)})
+        report = self.undo("--except", own(3), expect=1).stderr
+        self.assertEqual(re.findall(r"error: (\S+): it stays: released", report), numbers[:2])
+        self.undo(*numbers[:2], "--force", expect=0)
         self.assertEqual(uris(), before)
         self.assertIn("HONEST", self.one.ctl("show", own(3)).stdout)
 
@@ -420,9 +402,10 @@ class Leftovers(Theft):
         self.one.remote(self.key_file, "set", own(0), "cnam=THIEF")
         self.one.remote(self.key_file, "allocate", "+12015922*")
         self.one.ctl("port", own(0), "--from", "1510", "--to", "5678")
-        self.assertIn("force its release", self.undo().stderr)
-        forced = self.one.ctl("undo", "--by", "lost.1510", "--since", self.since, "--force")
-        self.assertRegex(forced.stderr, "0100: .* takes it from 5678")
+        self.assertIn("+12015922*: it stays: a new block", self.undo(expect=1).stderr)
+        self.assertIn("name those numbers", self.plan("--force").stderr)
+        self.assertRegex(self.plan(own(0), "--force").stdout, r'0100 .*ported by .* IS LOST[^+]*ocn: "5678"')
+        self.assertEqual(self.one.holder(own(0)), "5678")
 
     def test_a_replacement_of_the_same_name_is_spared(self):
         self.thief.ok("PATCH", f"/v1/numbers/{own(0)}", {"properties": {"cnam": "THIEF"}})
@@ -430,7 +413,7 @@ class Leftovers(Theft):
         new = self.client(self.add_key("lost.1510", "--role", "carrier", "--ocn", "1510"))
         new.ok("PATCH", f"/v1/numbers/{own(1)}", {"properties": {"cnam": "HONEST"}})
         new.ok("POST", "/v1/keys", {"name": "shop.1510", "role": "carrier", "ocn": "1510", "scope": "change"})
-        self.assertRegex(self.undo().stderr, "^warning: the key was revoked and replaced.*\n$")
+        self.assertIn("the key lost.1510 was revoked and replaced", self.undo(expect=0).stderr)
         self.assertNotIn("THIEF", self.one.ctl("show", own(0)).stdout)
         self.assertIn("HONEST", self.one.ctl("show", own(1)).stdout)
 
@@ -438,7 +421,7 @@ class Leftovers(Theft):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"default_lrn": "+12015550000"})
         for value in "", "+12015550000":
             self.one.ctl("carrier", "set", "1510", f"default_lrn={value}")
-        self.assertEqual(self.undo().stderr, "")
+        self.assertIn("nothing to restore", self.plan(expect=0).stdout)
 
     def test_only_the_carrier_and_the_authority_see_its_event(self):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"default_route": THIEF})
@@ -447,7 +430,7 @@ class Leftovers(Theft):
         self.assertEqual([event[name] for name in ("key", "what", "changes")], [
             "lost.1510", ["default_route"], {"default_route": ["sip:{number}@1510.example", THIEF]}])
         self.assertEqual(self.carriers["5678"].get(path)["items"], [])
-        self.assertIn("carrier set 1510", self.one.ctl("undo", event["action_id"], expect=1).stderr)
+        self.assertIn("settings stay as they are", self.one.ctl("undo", event["action_id"], expect=1).stderr)
 
     def test_only_the_authority_changes_a_name(self):
         self.thief.ok("PATCH", "/v1/carriers/1510", {"name": "Joe's 1510"})
@@ -461,16 +444,14 @@ class Leftovers(Theft):
         name = ".".join(["A" * 60] * 3 + ["b" * 12, "1510"])
         self.assertEqual(self.thief.refusal("POST", "/v1/keys", {"name": "a" + name, "scope": "change"})[0], 422)
         self.thief.ok("POST", "/v1/keys", {"name": name, "scope": "change"})
-        done = self.undo()
-        self.assertIn(f"e164ctl key revoke {name.lower()}\n", done.stderr)
-        self.follow_advice(done)
-        self.assertEqual(self.undo().stderr, "")
+        self.assertIn(f"the key {name.lower()} was made", self.undo(expect=1).stderr)
+        self.one.ctl("key", "revoke", name)
+        self.undo(expect=0)
 
-    def test_the_report_shows_all_of_a_value(self):
-        self.thief.ok("PATCH", "/v1/carriers/1510", {"contact": ["a;`b`  c", "t@thief.example"]})
-        report = self.undo().stderr
-        self.assertIn(r"a\059\096b\096 \032c", report)
-        self.assertIn("t@thief.example", report)
+    def test_the_plan_shows_all_of_a_value(self):
+        contacts = ['a" -> "b', "t@thief.example"]
+        self.thief.ok("PATCH", "/v1/carriers/1510", {"contact": contacts})
+        self.assertIn(f"contact: {json.dumps(contacts)} -> ", self.plan().stdout)
 
     def test_an_undone_allocation_voids_the_pin(self):
         self.one.ctl("pool", "open", "+1202", "--aging", 30)
@@ -528,20 +509,16 @@ class Shields(Theft):
             done = self.undo()
             self.assertEqual(self.state(), self.before)
             self.assertEqual(done.returncode, 1)
-            self.assertEqual(re.findall(r"error: (\S+)\*: it routes calls", done.stderr), list(blocks))
+            self.assertEqual(re.findall(r"error: (\S+)\*: it stays", done.stderr), list(blocks))
         self.one.ctl("release", *(f"{block}*" for block in blocks), "--force")
         self.assertEqual(self.undo().returncode, 0)
 
-    def test_a_refused_name_does_not_shield_the_block_around_it(self):
-        self.one.ctl("allocate", "+12015559999", "--ocn", "1510")
-        self.one.ctl("set", "+12015559*", "cnam=HONEST")
-        self.send(f'add *.{name_of("+12015921")} 60 TXT "ocn=1510"',
-                  *(f'add {owner} 300 TXT "cnam=THIEF"' for owner in (
-                      f'*.{name_of("+12015559")}', name_of("+12015559999"))))
-        self.one.ctl("set", "+12015559999", "cnam=LATER")
-        self.assertIn("+12015559999: it has changed since", self.undo().stderr)
-        self.assertNotIn("THIEF", self.state())
-        self.assertIn("LATER", self.state())
+    def test_a_number_that_stays_does_not_shield_the_entry_around_it(self):
+        self.send(*(f'add {owner} 300 TXT "lrn=+12015556666"' for owner in (
+            f'*.{name_of("+12015559")}', name_of("+12015559999"))))
+        self.one.ctl("port", "+12015559999", "--from", "1510", "--to", "5678")
+        self.assertIn("+12015559999: it stays", self.undo(expect=1).stderr)
+        self.assertNotIn("6666", self.state())
 
     def test_what_a_subscriber_does_with_the_thiefs_pin_is_undone(self):
         pin = self.one.remote(self.key_file, "set", own(0), "--new-pin").stdout
@@ -557,7 +534,7 @@ class Shields(Theft):
         self.one.remote(self.key_file, "set", own(0), "--new-pin")
         pin = self.one.ctl("set", own(0), "--new-pin").stdout
         self.as_subscriber(own(0), pin, "contact=new@a.example")
-        self.assertEqual(self.undo().returncode, 1)
+        self.undo(expect=0)
         self.assertIn("new@a.example", self.state())
 
     def test_an_entry_in_the_same_request_does_not_stop_the_undo(self):
@@ -576,151 +553,65 @@ class Shields(Theft):
         self.assertIn("WANTED", self.state())
 
 
-class LeftRoutes(Theft):
-    """Somebody else changes the names after the thief, so that the undo leaves them."""
+class LaterChanges(Theft):
+    """Somebody else changes the names after the thief."""
 
-    def shielded(self, *lines):
-        self.steal("--role", "carrier", "--ocn", "1510")
-        sent = uf.nsupdate(self.one, [f"update {line}" for line in lines], self.key_file, words=["-v"])
-        self.assertEqual(uf.rcode_of(sent), "NOERROR", sent.stdout)
-        owners = {line.split()[1].replace(f"w.{Z}", Z) for line in lines}
-        sent = uf.nsupdate(self.one, [f'update add {owner} 300 TXT "x-later=yes"' for owner in owners],
-                           f"{self.one.state}/authority.key", words=["-v"])
-        self.assertEqual(uf.rcode_of(sent), "NOERROR", sent.stdout)
+    def warned(self, number):
+        self.carriers["4321"].ok("POST", "/v1/ports", {"numbers": [number]})
+        events = self.operator.get("/v1/events?notices=true&type=port-pending&carrier=4321")
+        return set(re.findall(r"(\w+)@a\.example", json.dumps(events)))
 
-    def commands(self):
-        done = self.undo()
-        self.assertEqual(done.returncode, 1)
-        self.follow_advice(done)
-        return re.findall("(?m)^    e164ctl (.*)", done.stderr)
-
-    def test_what_others_have_set_since_is_not_listed(self):
-        self.one.ctl("set", f"{own(0)}..{own(3)}", "lrn=+12015550000")
-        self.shielded(*(f'add {name_of(own(i))} 60 TXT "{text}"' for i in range(4)
-                        for text in ("lrn=+12015556666", *["inherit=defaults"][:i == 3])))
-        self.one.ctl("set", own(1), "lrn=+12015551111")
-        self.one.ctl("unset", own(2), "lrn")
-        self.one.ctl("port", own(3), "--from", "1510", "--to", "5678")
-        self.assertEqual(self.commands(), [f"set {own(0)} lrn=+12015550000"])
-
-    def test_the_undo_brings_back_no_route_or_contact_of_the_thiefs(self):
-        """The thief has put the right values back, so reverting that request alone would do harm."""
-        names = own(0), own(1), "+120155509*"
-        right = {"route": "sip:{number}@own.example", "backup_route": "sip:{number}@spare.example",
-                 "lrn": "+12015550000"}
-        words = [f"{name}={value}" for name, value in right.items()]
-        self.one.ctl("set", *names, *words)
-        self.one.ctl("set", own(0), "contact=jo@a.example")
-        self.steal("--role", "carrier", "--ocn", "1510")
-        self.one.remote(self.key_file, "set", own(0), names[2], f"route={THIEF}", "lrn=+12015556666")
-        self.one.remote(self.key_file, "set", own(0), "contact=x@thief.example")
-        self.one.remote(self.key_file, "unset", own(1), "route")
-        self.one.ctl("set", *names, "cnam=LATER")
-        self.one.remote(self.key_file, "set", *names, *words)
-        self.one.remote(self.key_file, "set", own(0), "contact=jo@a.example")
-        self.assertEqual(self.commands(), [])
-        for name in names:
-            values = self.operator.get(f"/v1/numbers/{name}")["properties"]
-            self.assertEqual({key: values.get(key) for key in (*right, "cnam")}, {**right, "cnam": "LATER"})
-        self.assertEqual(self.operator.get(f"/v1/numbers/{own(0)}")["subscriber"]["contact"], ["jo@a.example"])
-
-    def test_a_repeated_undo_reverts_nothing_that_was_set_after_the_first(self):
-        self.shielded(f'add {name_of(own(0))} 300 TXT "lrn=+12015556666"')
-        self.one.remote(self.key_file, "set", own(0), "lrn=+12015557777")
-        self.assertEqual(self.commands(), [])
-        self.assertNotIn("lrn", self.operator.get(f"/v1/numbers/{own(0)}")["properties"])
-        for lrn in "+12015556666", "+12015557777":
-            self.one.ctl("set", own(0), f"lrn={lrn}")
-            self.undo()
-            self.assertEqual(self.operator.get(f"/v1/numbers/{own(0)}")["properties"]["lrn"], lrn)
+    def test_forced_and_listed_values_go_back(self):
+        self.one.ctl("set", own(0), "backup_route=sip:a@spare.example", "--force")
+        self.one.ctl("set", own(1), 'naptr=100 20 "u" "sip+E2U" "!^.*$!sip:jo@old.example!" .', "--force")
+        before = self.one.ctl("export").stdout
+        self.steal("--role", "authority")
+        self.one.remote(self.key_file, "unset", own(0), own(1), "backup_route", "naptr")
+        self.one.remote(self.key_file, "import", "-", "--format", "csv", "--sync", "evil",
+                        input=f"number,ocn,lrn\n{own(2)},5678,+12015556666\n")
+        self.one.ctl("set", own(0), own(1), own(2), "cnam=LATER")
+        self.undo(expect=0)
+        self.assertEqual(self.one.ctl("export").stdout, before)
 
     def test_the_next_subscriber_gets_no_value_of_the_last_one(self):
-        self.one.ctl("set", own(0), own(1), own(2), "contact=alice@a.example", "route=sip:alice@a.example")
+        self.one.ctl("set", own(0), "contact=alice@a.example", "route=sip:alice@a.example")
         self.steal("--role", "carrier", "--ocn", "1510")
-        self.one.remote(self.key_file, "set", own(0), "contact=x@thief.example")
-        self.one.remote(self.key_file, "unset", own(1), own(2), "contact", "route")
-        self.one.ctl("release", own(0), own(1), own(2))
-        self.one.ctl("set", own(0), own(1), "assignee=Bob")
-        self.one.remote(self.key_file, "set", own(0), own(1), "contact=y@thief.example")
-        self.one.ctl("set", own(0), own(1), "cnam=BOB")
-        self.one.remote(self.key_file, "set", own(0), own(1), "contact=z@thief.example")
-        self.one.remote(self.key_file, "set", own(2), "route=sip:alice@a.example")
-        self.commands()
-        for i in range(3):
-            self.assertNotRegex(json.dumps(self.operator.get(f"/v1/numbers/{own(i)}")), "alice|thief")
+        self.one.remote(self.key_file, "set", own(0), "contact=x@a.example")
+        self.one.ctl("release", own(0))
+        self.one.ctl("set", own(0), "assignee=Bob")
+        self.undo(expect=1)
+        self.assertNotIn("alice", json.dumps(self.operator.get(f"/v1/numbers/{own(0)}")))
 
-    def test_a_route_that_the_undo_removes_and_cannot_set_again_is_listed(self):
-        self.one.ctl("set", own(0), "backup_route=sip:a@spare.example", "--force")
-        self.steal("--role", "authority")
-        self.one.remote(self.key_file, "unset", own(0), "backup_route")
-        self.one.ctl("set", own(0), "cnam=LATER")
-        self.one.remote(self.key_file, "set", own(0), "backup_route=sip:a@spare.example", "--force")
-        self.assertEqual(self.commands(), [f"set {own(0)} backup_route=sip:a@spare.example --force"])
-
-    def test_a_contact_of_the_thiefs_is_listed_but_not_to_a_former_holder(self):
-        self.one.ctl("set", own(0), own(1), "contact=jo@a.example")
-        self.shielded(*(f'add {name_of(own(i)).removesuffix(Z)}w.{Z} 300 TXT "contact=x@a.example"'
-                        for i in (0, 1)))
-        self.one.ctl("port", own(1), "--from", "1510", "--to", "5678")
-        self.one.ctl("set", own(1), "contact=x@a.example", "contact=new@a.example")
-        done = self.one.remote(os.path.join(self.one.directory, "admin.1510.key"),
-                               "undo", "--by", "lost.1510", "--since", self.since, expect=1)
-        self.assertEqual(re.findall("(?m)^    e164ctl (.*)", done.stderr),
-                         [f"set {own(0)} contact=jo@a.example"])
-        self.assertNotIn("new@a.example", done.stderr)
-
-    def test_the_subscribers_contact_is_not_forgotten_for_the_thiefs(self):
-        """The undo reverts the request that put it back, but not the one that had removed it."""
+    def test_only_the_subscribers_contact_is_warned(self):
         self.one.ctl("set", own(0), "contact=jo@a.example")
-        whois = name_of(own(0)).removesuffix(Z) + f"w.{Z}"
-        self.shielded(f'delete {whois} TXT "contact=jo@a.example"', f'add {whois} 300 TXT "contact=x@a.example"')
-        self.one.remote(self.key_file, "set", own(0), "contact=jo@a.example")
-        self.commands()
-        self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(0)]})
-        self.assertIn("jo@a.example", json.dumps(self.operator.get("/v1/events?notices=true&type=port-pending")))
-
-    def test_an_entry_is_repaired_in_its_table_after_its_block_has_moved(self):
-        self.shielded(f'add 1510._route.{name_of("+1201555")} 60 TXT "lrn=+12015556666"')
-        self.one.ctl("transfer", "+1201555*", "--from", "1510", "--to", "5678", "lrn=+12015560000")
-        self.assertEqual(self.commands(), ["unset '+1201555*' lrn --ocn 1510"])
-        self.assertEqual(self.operator.get(f"/v1/numbers/{own(0)}")["properties"]["lrn"], "+12015560000")
-
-    def test_the_repair_of_a_route_gives_its_backup_again(self):
-        self.one.ctl("set", own(0), "route=sip:a@own.example", "backup_route=sip:a@spare.example")
-        self.shielded(f"delete {name_of(own(0))} NAPTR", *(
-            f'add {name_of(own(0))} 60 NAPTR 100 {preference} u E2U+sip "!^.*$!sip:a@{host}.example!" .'
-            for preference, host in ((10, "thief"), (20, "spare"))))
-        self.commands()
-        values = self.operator.get(f"/v1/numbers/{own(0)}")["properties"]
-        self.assertEqual((values["route"], values["backup_route"]),
-                         ("sip:a@own.example", "sip:a@spare.example"))
-
-    def test_a_value_that_was_forced_is_forced_again(self):
-        record = '100 20 "u" "sip+E2U" "!^.*$!sip:jo@old.example!" .'
-        self.one.ctl("set", own(0), f"naptr={record}", "--force")
-        self.shielded(f"delete {name_of(own(0))} NAPTR", f'add {name_of(own(0))} 60 TXT "lrn=+12015556666"')
-        self.commands()
-        self.assertEqual(self.operator.get(f"/v1/numbers/{own(0)}")["properties"]["naptr"], [record])
-
-    def test_a_backup_without_a_route_is_forced_again(self):
-        self.one.ctl("set", own(0), "backup_route=sip:a@spare.example", "--force")
-        self.one.ctl("set", own(1), 'naptr=200 10 "u" "E2U+sip" "!^.*$!sip:a@spare.example!" .', "--force")
-        self.shielded(*(line for i in (0, 1) for line in (
-            f"delete {name_of(own(i))} NAPTR",
-            f'add {name_of(own(i))} 60 NAPTR 100 10 u E2U+sip "!^.*$!sip:a@thief.example!" .')))
-        self.commands()
-        for i in 0, 1:
-            self.assertEqual(self.operator.get(f"/v1/numbers/{own(i)}")["uri"], "sip:a@spare.example")
-
-    def test_a_value_of_a_list_gets_a_command_once_the_list_has_ended(self):
-        self.steal("--role", "authority")
-        self.one.remote(self.key_file, "import", "-", "--format", "csv", "--sync", "evil",
-                        input=f"number,ocn,lrn\n{own(0)},5678,+12015556666\n")
+        self.steal("--role", "carrier", "--ocn", "1510")
+        self.one.remote(self.key_file, "set", own(0), "contact=x@a.example")
         self.one.ctl("set", own(0), "cnam=LATER")
-        self.assertIn("comes from the list 'evil'", self.undo().stderr)
-        self.assertEqual(self.commands(), [])
-        self.one.ctl("sync", "end", "evil")
-        self.assertEqual(self.commands(), [f"unset {own(0)} lrn"])
+        self.one.remote(self.key_file, "set", own(0), "contact=jo@a.example")
+        self.undo(expect=0)
+        self.assertEqual(self.warned(own(0)), {"jo"})
+
+    def test_an_accomplice_keeps_no_pin_or_contact(self):
+        self.one.ctl("set", own(0), "contact=jo@a.example")
+        self.steal("--role", "carrier", "--ocn", "1510").ok("PATCH", f"/v1/numbers/{own(0)}", {"pin": PIN})
+        self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(0)], "pin": PIN})
+        for name in "x", "y":
+            self.carriers["5678"].ok("PATCH", f"/v1/numbers/{own(0)}", {
+                "pin": PIN, "subscriber": {"contact": [f"{name}@a.example"]}})
+        self.undo(expect=0)
+        self.assertFalse(self.operator.get(f"/v1/numbers/{own(0)}").get("has_pin"))
+        self.assertEqual(self.warned(own(0)), {"jo"})
+
+    def test_locks_and_freezes_of_others_stay(self):
+        self.one.ctl("set", own(0), "cnam=JO")
+        self.steal("--role", "carrier", "--ocn", "1510")
+        self.one.remote(self.key_file, "set", own(0), own(1), "cnam=THIEF")
+        self.one.ctl("lock", own(0))
+        self.one.ctl("set", own(0), own(1), "frozen=yes")
+        self.assertEqual(re.findall(r"error: (\S+):", self.undo(expect=1).stderr), [own(1)])
+        number = self.operator.get(f"/v1/numbers/{own(0)}")
+        self.assertEqual((number["properties"]["cnam"], number["locks"]["port"], number["frozen"]),
+                         ("JO", True, True))
 
 
 class Limits(Theft):

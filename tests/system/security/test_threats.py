@@ -218,7 +218,7 @@ class Threats(test_subscriber.Subscribers):
         pin = hoarder.ok("PATCH", "/v1/numbers/12017000001", {"pin": "random"})["pins"]
         self.my("12017000001", *pin.values(), "--lock")
         self.registrar.ctl("key", "revoke", "admin.6662")
-        self.registrar.ctl("undo", "--by", "admin.6662", "--since", "1h")
+        self.registrar.restore("admin.6662", "1h", "+12017*", "--force")
         for one in hoard:
             self.carrier().ok("POST", "/v1/numbers", {"numbers": [one]})
         self.assertEqual(self.shown("12017000001")["carrier"]["ocn"], "1510")

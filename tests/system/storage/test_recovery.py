@@ -118,17 +118,14 @@ class Recovery(test_backup.Fixture):
         self.assertIn(f"after slot {slot} is lost",
                       self.ctl("history", "--since", slot + 1, expect=1).stderr)
 
-    def test_undo_fails_while_a_thief_knows_a_pin(self):
+    def test_a_later_edit_does_not_save_a_thiefs_pin(self):
         """The thief sets a PIN, and changes it as the subscriber. Then the carrier edits the number."""
         pin = "tulip-thief-4938"
         self.client("lost.1510").ok("PATCH", f"/v1/numbers/+{A}", {"pin": pin})
         fixture.run([fixture.program("e164ctl"), "--server", self.registrar.url, "subscriber", A,
                      "--pin-file", self.write(pin, "pin"), "--new-pin"])
         self.loser.ok("PATCH", f"/v1/numbers/+{A}", {"properties": {"cnam": "LATER"}})
-        undo = "undo", "--by", "lost.1510", "--since", "1h"
-        self.assertRegex(self.ctl(*undo, expect=1).stderr, f"(?s){A}.*incomplete.*PINs")
-        self.ctl(*undo, "--json", expect=1)
-        self.ctl(*undo, "--force")
+        self.registrar.restore("lost.1510", "1h")
         self.assertFalse(self.loser.get(f"/v1/numbers/+{A}")["has_pin"])
 
 

@@ -221,13 +221,8 @@ class Undo(unittest.TestCase):
             thief.ok("PATCH", f"/v1/numbers/{one}", {"pin": "random"})
         self.rename(three, "ANN")
         thief.ok("POST", "/v1/numbers/release", {"numbers": [two]})
-        for client, since in (self.second, "2000-01-01"), (self.first, "2200-01-01"):
-            self.assertFalse(client.ok("POST", "/v1/undo", {
-                "key": "stolen.1510", "since": since})[-1]["ok"])
-        self.assertIn("found no action", self.registrar.ctl(
-            "undo", "--by", "mistyped.1510", "--since", "1h", expect=1).stderr)
-        self.registrar.remote(self.key("k.1510"), "undo", "--by", "stolen.1510",
-                              "--since", "1h")
+        self.assertIn("found no action", self.registrar.restore("stolen.1510", "2200-01-01", expect=1).said)
+        self.registrar.restore("stolen.1510", "1h")
         self.assertEqual([*map(self.cnam, (one, two, three))], ["BOB", "BOB", "ANN"])
         self.assertFalse(self.show(one)["has_pin"])
 
@@ -243,7 +238,7 @@ class Undo(unittest.TestCase):
         action = action_of(self.registrar.ctl(
             "import", "-", "--format", "zone",
             input=f"4712._pool.{fixture.ZONE}. 3600 TXT digits=10\n"))
-        self.assertIn("update delete 4712._pool",
+        self.assertIn("settings stay as they are",
                       self.registrar.ctl("undo", action, expect=1).stderr)
 
     def test_by_nsupdate(self):

@@ -1,0 +1,630 @@
+/* Adds up the changes of the names that a thief has touched. */
+#include "api/history/damage.h"
+
+#include "base/sys/clock.h"
+#include "base/xalloc.h"
+#include "dns/rdata.h"
+#include "model/key.h"
+#include "model/pin.h"
+#include "model/setting.h"
+#include "model/signing.h"
+#include "replica/engine.h"
+#include "replica/trim.h"
+#include "rules/history/restore_rule.h"
+#include "storage/time_search.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* --- the names */
+
+static struct damaged *
+name_of(const json_t *address)
+{
+	return (struct damaged *)(intptr_t)json_integer_value(address);
+}
+
+static bool
+is_selected(const struct damage *damage, struct tn digits)
+{
+	const struct subject number = { .tn = digits };
+	uint64_t unused[TN_DIGITS_MAX];
+
+	return subject_index_around(&damage->except, number, unused) == 0 &&
+	    (damage->only.n == 0 || subject_index_around(&damage->only, number, unused) > 0);
+}
+
+enum damage_kind
+damage_kind_of(struct blob owner)
+{
+	const enum name_kind kind = name_classify(owner).kind;
+
+	if (kind == NAME_ENTRY)
+		return DAMAGE_ENTRY;
+	return name_has_numbering(kind) ? DAMAGE_NUMBER : DAMAGE_SETTING;
+}
+
+/* Begin to follow a name. The plan reports those that are left out, but only so many, because
+ * leaving names out is the way to stay within DAMAGE_NAMES_MAX. @return NULL beyond that. */
+static struct damaged *
+create(struct damage *damage, struct blob owner)
+{
+	const bool is_left_out = !is_selected(damage, subject_of(owner).tn);
+
+	if (is_left_out && damage->n_left_out[damage_kind_of(owner)]++ >= DAMAGE_LEFT_OUT_MAX) {
+		damage->has_more_left_out = true;
+		return NULL;
+	}
+	struct damaged *name = arena_alloc(&damage->call->arena, sizeof *name);
+	name->owner = arena_copy_blob(&damage->call->arena, owner);
+	name->is_left_out = is_left_out;
+	json_object_setn_new_nocheck(
+	    damage->names, (const char *)owner.data, owner.len, json_integer((intptr_t)name));
+	return name;
+}
+
+/* Find the name that an owner belongs to. @return NULL: it is untouched, or only bookkeeping. */
+static struct damaged *
+find(struct damage *damage, struct blob owner, bool creates)
+{
+	struct owner space;
+	struct blob whole = subject_name(&space, owner);
+	enum event_kind kind;
+	struct dname key;
+
+	if (whole.len == 0 && !setting_kind(&kind, owner) && !key_name(&key, owner))
+		return NULL;
+	if (whole.len == 0)
+		whole = owner.len > 0 ? owner : blob_of_text("");
+	struct damaged *name =
+	    name_of(json_object_getn(damage->names, (const char *)whole.data, whole.len));
+	return name == NULL && creates ? create(damage, whole) : name;
+}
+
+static struct damaged *
+find_number(struct damage *damage, const struct history_event *event, bool creates)
+{
+	if (tn_count(event->number) == 0)
+		return NULL;
+	const struct owner owner =
+	    subject_owner((struct subject){ event->number, event->is_block }, "", "");
+	return find(damage, owner_blob(&owner), creates);
+}
+
+/* --- records */
+
+static struct blob
+put(struct writer *w, struct blob bytes)
+{
+	const struct blob copy = { w->start + writer_len(w), bytes.len };
+
+	write_bytes(w, bytes.data, bytes.len);
+	return copy;
+}
+
+/* The DNSSEC keys at the apex follow from a private record, which is not restored. */
+static struct blob
+restorable(struct arena *arena, struct blob owner, struct blob rrsets)
+{
+	struct rrset rrset;
+
+	if (owner.len > 0)
+		return rrsets;
+	struct writer w = writer_make(arena_alloc(arena, rrsets.len), rrsets.len);
+	for (const uint8_t *at = rrsets.data; rrset_next(&rrsets, &rrset); at = rrsets.data) {
+		if (!signing_is_key_type(rrset.type))
+			write_bytes(&w, at, (size_t)(rrsets.data - at));
+	}
+	return (struct blob){ w.start, writer_len(&w) };
+}
+
+/* Add a change to the difference. A record that goes and comes, or comes and goes, drops out. */
+static enum status
+add_change(struct damaged *name, struct arena *arena, const struct name_change *change)
+{
+	const struct blob none = { .len = 0 };
+	struct name_change net = { .owner = change->owner };
+	struct damage_piece **at = &name->pieces;
+	struct blob removed;
+	struct blob added;
+
+	while (*at != NULL && !blob_equal((*at)->net.owner, change->owner))
+		at = &(*at)->next;
+	struct damage_piece *old = *at;
+	rrsets_diff(arena, old != NULL ? old->net.removed : none,
+	    restorable(arena, net.owner, change->added), &net.removed, &added);
+	rrsets_diff(arena, old != NULL ? old->net.added : none,
+	    restorable(arena, net.owner, change->removed), &net.added, &removed);
+	if (rrsets_patch(arena, &net.removed, net.removed, none, removed) != OK ||
+	    rrsets_patch(arena, &net.added, net.added, none, added) != OK)
+		return ERR_DIVERGED;
+	*at = old != NULL ? old->next : NULL;
+	if (net.removed.len + net.added.len > 0) {
+		const size_t len = net.owner.len + net.removed.len + net.added.len;
+		struct damage_piece *new = xmalloc(sizeof *new + len);
+		struct writer w = writer_make(new->bytes, len);
+		new->next = *at;
+		new->net.owner = put(&w, net.owner);
+		new->net.removed = put(&w, net.removed);
+		new->net.added = put(&w, net.added);
+		*at = new;
+	}
+	free(old);
+	return OK;
+}
+
+struct name_change
+damage_at(const struct damaged *name, struct blob owner)
+{
+	for (const struct damage_piece *piece = name->pieces; piece != NULL; piece = piece->next) {
+		if (blob_equal(piece->net.owner, owner))
+			return piece->net;
+	}
+	return (struct name_change){ .owner = owner };
+}
+
+bool
+damage_is_newly_held(const struct damaged *name)
+{
+	const struct name_change net = damage_at(name, name->owner);
+	struct blob ocn;
+
+	return attribute_in(net.added, ATTRIBUTE_OCN, &ocn) &&
+	    !attribute_in(net.removed, ATTRIBUTE_OCN, &ocn);
+}
+
+static void
+drop_pieces(struct damaged *name)
+{
+	for (struct damage_piece *next; name->pieces != NULL; name->pieces = next) {
+		next = name->pieces->next;
+		free(name->pieces);
+	}
+}
+
+/* --- what a restore leaves: the locks and freezes of others, and the aging of an allocation */
+
+static unsigned
+locks_in(struct blob rrsets)
+{
+	struct blob value;
+
+	return (attribute_in(rrsets, ATTRIBUTE_LOCK, &value) ? RESTORE_LOCK : 0) |
+	    (attribute_in(rrsets, ATTRIBUTE_FROZEN, &value) ? RESTORE_FREEZE : 0);
+}
+
+static void
+follow_locks(struct damaged *name, const struct name_change *change, uint64_t time_ms)
+{
+	const unsigned added = locks_in(change->added);
+	const unsigned changed = added ^ locks_in(change->removed); /* not just its TTL */
+
+	name->since.locks = (uint8_t)((name->since.locks & ~changed) | (added & changed));
+	if ((added & changed) != 0)
+		name->since.locked_ms = time_ms;
+}
+
+/* Whether a change only adds locks of others. */
+static bool
+only_locks(const struct damaged *name, struct arena *arena, const struct name_change *change)
+{
+	struct blob rest = change->added;
+
+	if ((name->since.locks & RESTORE_LOCK) != 0)
+		rest = attribute_omit(arena, rest, ATTRIBUTE_LOCK);
+	if ((name->since.locks & RESTORE_FREEZE) != 0)
+		rest = attribute_omit(arena, rest, ATTRIBUTE_FROZEN);
+	return change->removed.len + rest.len == 0;
+}
+
+/* Finish a name if it differs only by the locks of others, or is an allocation that ages. */
+static void
+settle(struct damaged *name, struct arena *arena, bool is_thiefs)
+{
+	const struct blob added = damage_at(name, name->owner).added;
+	struct blob date;
+
+	if (name->pieces != NULL &&
+	    !(name->pieces->next == NULL && only_locks(name, arena, &name->pieces->net)) &&
+	    !(name->since.is_allocated && attribute_in(added, ATTRIBUTE_AGING_UNTIL, &date)))
+		return;
+	if (is_thiefs && (name->since.locks & ~locks_in(added)) != 0)
+		name->other_ms = name->since.locked_ms; /* a thief has covered up its removal */
+	drop_pieces(name);
+	memset(&name->since, 0, sizeof name->since);
+}
+
+/* --- what a thief keeps when the key is revoked: PINs, port codes, orders and contacts */
+
+static void
+follow_secret(struct damaged *name, const struct name_change *change, uint8_t secret,
+    bool is_thiefs, uint64_t slot)
+{
+	const uint16_t type = secret == RESTORE_PIN ? TYPE_PIN_RECORD : TYPE_CODE_RECORD;
+	struct rrset rrset;
+
+	if (rrset_find(change->removed, type, &rrset)) {
+		name->has_lost_pin |= is_thiefs && (name->secrets & secret) == 0;
+		name->secrets &= (uint8_t)~secret;
+		name->since.secrets &= (uint8_t)~secret;
+	}
+	if (rrset_find(change->added, type, &rrset)) {
+		name->has_lost_pin &= is_thiefs;
+		name->secrets |= is_thiefs ? secret : 0;
+		if (!is_thiefs && name->pieces != NULL) {
+			name->since.secrets |= secret;
+			name->slot = slot;
+		}
+	}
+}
+
+/* A key of damage->contacts: a number and an address. */
+struct contact_key {
+	char bytes[sizeof(struct tn) + UINT8_MAX];
+	size_t len;
+};
+
+static struct contact_key
+key_of(const struct damaged *name, struct blob address)
+{
+	struct contact_key key;
+	struct writer w = writer_make(key.bytes, sizeof key.bytes);
+
+	write_u64(&w, subject_of(name->owner).tn.packed);
+	write_bytes(&w, address.data, address.len);
+	key.len = writer_len(&w);
+	return key;
+}
+
+enum contact_source
+damage_contact_source(const struct damage *damage, const struct damaged *name, struct blob address)
+{
+	const struct contact_key key = key_of(name, address);
+
+	return (enum contact_source)json_integer_value(
+	    json_object_getn(damage->contacts, key.bytes, key.len));
+}
+
+static void
+follow_contacts(
+    struct damage *damage, struct damaged *name, struct blob rrsets, enum contact_source source)
+{
+	struct rrset rrset = { .count = 0 };
+	struct blob address;
+	struct blob rdata;
+
+	(void)rrset_find(rrsets, TYPE_TXT, &rrset);
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (!attribute_is(rdata, ATTRIBUTE_CONTACT, &address))
+			continue;
+		struct contact_key key = key_of(name, address);
+		if (json_object_getn(damage->contacts, key.bytes, key.len) == NULL)
+			json_object_setn_new_nocheck(
+			    damage->contacts, key.bytes, key.len, json_integer(source));
+		name->has_contacts = true;
+	}
+}
+
+/* Whether a request used a PIN, port code or order that came from the keys. */
+static bool
+uses_secret(struct damage *damage, const struct transaction *transaction)
+{
+	struct event_reader reader;
+	struct history_event event;
+	struct port_order order;
+	unsigned used = 0;
+
+	events_begin(&reader, transaction->events);
+	while (used == 0 && events_next(&reader, &event)) {
+		const struct damaged *name = find_number(damage, &event, false);
+		if (name == NULL)
+			continue;
+		if (transaction->actor.role == ROLE_NONE)
+			used = RESTORE_PIN;
+		if ((event.kind == EVENT_PORTED || event.kind == EVENT_PORT_CONFIRMED) &&
+		    order_decode(&order, event.order))
+			used = (order.proof == ORDER_BY_PIN ? RESTORE_PIN : 0) |
+			    (order.proof == ORDER_BY_CODE ? RESTORE_CODE : 0) |
+			    (action_equal(&order.id, &name->order) ? RESTORE_ORDER : 0);
+		used &= name->secrets;
+	}
+	return used != 0;
+}
+
+/* Follow a step of a port order. The thief may place or approve it, or hold up an honest one. */
+static void
+follow_order(struct damage *damage, const struct history_event *event,
+    const struct port_order *order, bool is_thiefs)
+{
+	const enum event_kind kind = event->kind;
+	const bool opens =
+	    is_thiefs && (kind == EVENT_PORT_PENDING || kind == EVENT_PORT_CONFIRMED);
+	const bool holds_up = is_thiefs &&
+	    (kind == EVENT_PORT_REJECTED || kind == EVENT_PORT_CANCELED ||
+		kind == EVENT_PORT_POSTPONED);
+	struct damaged *name = find_number(damage, event, opens);
+	char number[TN_TEXT_MAX];
+	char id[ACTION_TEXT];
+
+	if (name != NULL && opens) {
+		name->secrets |= RESTORE_ORDER;
+		name->order = order->id;
+	} else if (name != NULL && action_equal(&order->id, &name->order)) {
+		if (order->state >= ORDER_OPEN_STATES)
+			name->secrets &= (uint8_t)~RESTORE_ORDER;
+	} else if (holds_up && is_selected(damage, event->number)) {
+		json_object_set_new(damage->orders, action_format(id, &order->id),
+		    json_pack("[si]", tn_format(number, event->number), (int)kind));
+	}
+}
+
+static void
+follow_events(struct damage *damage, const struct history_entry *entry, bool is_thiefs)
+{
+	struct event_reader reader;
+	struct history_event event;
+	struct port_order order;
+
+	events_begin(&reader, entry->events);
+	while (events_next(&reader, &event)) {
+		if (order_decode(&order, event.order))
+			follow_order(damage, &event, &order, is_thiefs);
+		struct damaged *name = find_number(damage, &event, false);
+		if (name == NULL)
+			continue;
+		name->is_reassigned |= event.kind == EVENT_REINSTATED ||
+		    (name->since.is_released && history_event_is_acquisition(event.kind));
+		/* neither a reinstatement nor the end of aging is a move */
+		if (name->pieces == NULL || (event.kind == EVENT_RELEASED && event.from[0] == '\0'))
+			continue;
+		if (event.kind == EVENT_ALLOCATED && name->since.first == damage->n_read)
+			name->since.is_allocated = damage_at(name, name->owner).removed.len == 0;
+		name->since.is_ported |=
+		    event.kind == EVENT_PORTED || event.kind == EVENT_TRANSFERRED;
+		name->since.is_released |= event.kind == EVENT_RELEASED;
+		if (!is_thiefs && history_event_is_move(event.kind) &&
+		    event.kind != EVENT_REINSTATED) {
+			name->moved_ms = entry->time_ms;
+			name->move = event.kind;
+		}
+	}
+}
+
+/* --- the history */
+
+static bool
+is_by_keys(struct damage *damage, const struct history_entry *entry)
+{
+	return entry->time_ms >= damage->since_ms && stolen_keys_follow(&damage->keys, entry);
+}
+
+/* Whether a change adds an extension to a number that the thief has assigned. The extension would
+ * end with that assignment, so the plan must show it. */
+static bool
+extends_new_number(struct damage *damage, const struct name_change *change)
+{
+	const struct subject extension = subject_at(change->owner);
+
+	if (owner_scope(change->owner) != SCOPE_PUBLIC || change->removed.len > 0 ||
+	    numbering_in(change->added, extension.is_block).kind != NUMBERING_EXTENSION)
+		return false;
+	for (unsigned n = 1; n < tn_count(extension.tn) + extension.is_block; n++) {
+		const struct owner owner =
+		    subject_owner((struct subject){ .tn = tn_prefix(extension.tn, n) }, "", "");
+		struct damaged *number = find(damage, owner_blob(&owner), false);
+		if (number != NULL && damage_is_newly_held(number)) {
+			number->since.is_extended = true;
+			return true;
+		}
+	}
+	return false;
+}
+
+/* Find the name to whose difference a change adds. Secrets are only noted, since none returns.
+ * @return NULL if there is none. */
+static struct damaged *
+claim(struct damage *damage, const struct name_change *change, bool is_thiefs)
+{
+	const bool begins = is_thiefs || extends_new_number(damage, change);
+	struct damaged *name = find(damage, change->owner, begins);
+
+	if (name == NULL)
+		return NULL;
+	if (owner_is_at_or_below(change->owner, pin_subtree)) {
+		follow_secret(name, change, RESTORE_PIN, is_thiefs, damage->slot);
+		follow_secret(name, change, RESTORE_CODE, is_thiefs, damage->slot);
+		return NULL;
+	}
+	if (begins && name->pieces == NULL) {
+		name->moved_ms = 0;
+		name->since.first = damage->n_read;
+	}
+	return name->since.first != 0 ? name : NULL;
+}
+
+static enum status
+add_transaction(
+    struct damage *damage, const struct transaction *transaction, const struct history_entry *entry)
+{
+	const struct action own = http_action(damage->call);
+	const bool is_own = action_equal(&entry->action, &own);
+	const bool is_signed = !is_own && is_by_keys(damage, entry);
+	const bool is_thiefs = is_signed || (!is_own && uses_secret(damage, transaction));
+	char key[NAME_TEXT_MAX];
+	struct damaged **names =
+	    arena_alloc(&damage->arena, transaction->n_changes * sizeof *names);
+	enum status status = OK;
+
+	damage->n_read++;
+	if (is_signed)
+		json_object_set_new(damage->actors, key_format(key, &entry->key), json_true());
+	/* first, because a name may look restored halfway through a transaction */
+	for (size_t i = 0; i < transaction->n_changes; i++)
+		names[i] = claim(damage, &transaction->changes[i], is_thiefs);
+	for (size_t i = 0; i < transaction->n_changes && status == OK; i++) {
+		const struct name_change *change = &transaction->changes[i];
+		struct damaged *name = names[i];
+		if (name == NULL)
+			continue;
+		if (owner_scope(change->owner) == SCOPE_WHOIS) {
+			follow_contacts(damage, name, change->removed, CONTACT_FROM_BEFORE);
+			follow_contacts(damage, name, change->added,
+			    is_thiefs ? CONTACT_FROM_THIEF : CONTACT_FROM_OTHERS);
+		}
+		if (!is_thiefs && blob_equal(change->owner, name->owner))
+			follow_locks(name, change, entry->time_ms);
+		if (!is_own)
+			name->slot = entry->slot;
+		status = add_change(name, &damage->arena, change);
+	}
+	for (size_t i = 0; i < transaction->n_changes; i++) {
+		if (names[i] == NULL)
+			continue;
+		settle(names[i], &damage->arena, is_thiefs);
+		if (!is_thiefs && names[i]->pieces != NULL &&
+		    !only_locks(names[i], &damage->arena, &transaction->changes[i]))
+			names[i]->other_ms = entry->time_ms;
+	}
+	if (!is_own)
+		follow_events(damage, entry, is_thiefs);
+	if (json_object_size(damage->names) + json_object_size(damage->orders) > DAMAGE_NAMES_MAX)
+		return ERR_TOO_LONG;
+	return status;
+}
+
+static enum status
+read_until(struct damage *damage, uint64_t last)
+{
+	struct store *store = engine_store(damage->call->service->engine);
+	const struct transaction *all;
+	struct changeset_header header;
+	struct history_entry entry;
+	enum status status = OK;
+	struct blob value;
+	size_t n = 0;
+
+	while (status == OK && damage->slot < last) {
+		/* a second run needs these changesets too, so the restore must not displace them */
+		trim_hold(damage->call->service->engine, damage->first - 1);
+		damage->slot = store_slot_after(store, damage->slot);
+		arena_reset(&damage->arena);
+		status = store_changeset(store, damage->slot, &damage->arena, &value);
+		if (status == OK)
+			status = changeset_decode(&damage->arena, &header, &all, &n, value);
+		for (size_t i = 0; i < n && status == OK; i++) {
+			if (all[i].n_changes == 0)
+				continue;
+			history_entry_make(&entry, damage->slot, header.time_ms, &all[i], i);
+			status = add_transaction(damage, &all[i], &entry);
+		}
+		if (http_is_canceled(damage->call))
+			status = ERR_CLOSED;
+	}
+	return status;
+}
+
+static bool
+find_revocation(void *arg, const struct history_entry *entry)
+{
+	struct damage *damage = arg;
+
+	if (entry->slot > damage->last)
+		return false;
+	if (entry->time_ms >= damage->since_ms)
+		stolen_keys_find_revocation(&damage->keys, entry);
+	return !http_is_canceled(damage->call);
+}
+
+static bool
+find_first(void *arg, const struct history_entry *entry)
+{
+	struct damage *damage = arg;
+
+	if (entry->slot > damage->last)
+		return false;
+	if (is_by_keys(damage, entry) && damage->first == 0)
+		damage->first = entry->slot;
+	return !http_is_canceled(damage->call);
+}
+
+enum status
+damage_find(struct damage *damage)
+{
+	static history_visit_fn *const passes[] = { find_revocation, find_first };
+	struct service *service = damage->call->service;
+	struct store *store = engine_store(service->engine);
+	struct time_search search = {
+		.since_ms = damage->since_ms, .low = 1, .high = damage->last
+	};
+	struct time_run run;
+
+	enum status status = time_search_next(&run, &search, store);
+	/* events that a wrong clock has dated in the future do not count */
+	if (run.first_ms > clock_wall_ms() && !store_slot_at(store, damage->since_ms, &run.first))
+		run.first = 0;
+	for (size_t pass = 0; pass < 2 && status == OK && run.first != 0; pass++) {
+		status = service_events_after(service, run.first - 1, passes[pass], damage);
+		stolen_keys_begin_pass(&damage->keys);
+	}
+	damage->slot = damage->first != 0 ? damage->first - 1 : damage->last;
+	return status == OK ? read_until(damage, damage->last) : status;
+}
+
+enum status
+damage_update(struct damage *damage)
+{
+	return read_until(damage, service_history_last(damage->call->service));
+}
+
+static int
+compare(const void *a, const void *b)
+{
+	const struct blob x = (*(struct damaged *const *)a)->owner;
+	const struct blob y = (*(struct damaged *const *)b)->owner;
+	const int order = subject_compare(subject_of(x), subject_of(y));
+
+	return order != 0 ? order : owner_compare(x, y);
+}
+
+struct damaged **
+damage_list(struct damage *damage, size_t *n)
+{
+	struct damaged **all =
+	    arena_alloc(&damage->call->arena, json_object_size(damage->names) * sizeof *all);
+	const char *owner;
+	json_t *address;
+
+	*n = 0;
+	json_object_foreach(damage->names, owner, address) all[(*n)++] = name_of(address);
+	qsort(all, *n, sizeof *all, compare);
+	return all;
+}
+
+void
+damage_init(struct damage *out, struct http_call *call)
+{
+	*out = (struct damage){ .call = call,
+		.actors = json_object(),
+		.orders = json_object(),
+		.names = json_object(),
+		.contacts = json_object() };
+	stolen_keys_init(&out->keys);
+	arena_init(&out->arena);
+}
+
+void
+damage_fini(struct damage *damage)
+{
+	const char *owner;
+	json_t *address;
+
+	json_object_foreach(damage->names, owner, address) drop_pieces(name_of(address));
+	stolen_keys_fini(&damage->keys);
+	subject_index_clear(&damage->only);
+	subject_index_clear(&damage->except);
+	json_decref(damage->actors);
+	json_decref(damage->orders);
+	json_decref(damage->names);
+	json_decref(damage->contacts);
+	arena_fini(&damage->arena);
+}

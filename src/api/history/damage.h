@@ -1,0 +1,122 @@
+/*
+ * What stolen keys have done since a time. One pass over the changesets keeps, for each name that
+ * they changed, only the difference between its records before that and its present ones. So
+ * neither the order nor the count of the thief's requests matters.
+ *
+ * A request is *the thief's* if one of the keys signed it, or if it used a PIN, port code or port
+ * order that came from them. A name is *finished* once it is as a restore would leave it. Later
+ * changes by others are then ignored, so a repeated restore spares them.
+ *
+ * Only the thread of the call uses these functions.
+ */
+#ifndef API_HISTORY_DAMAGE_H
+#define API_HISTORY_DAMAGE_H
+
+#include "api/csv/subject_index.h"
+#include "api/history/history.h"
+#include "api/history/stolen_keys.h"
+
+enum {
+	DAMAGE_NAMES_MAX = 1000000,  /* with the orders; each takes about 700 bytes */
+	DAMAGE_LEFT_OUT_MAX = 10000, /* of each enum damage_kind */
+};
+
+enum damage_kind { DAMAGE_NUMBER, DAMAGE_ENTRY, DAMAGE_SETTING, DAMAGE_KINDS };
+
+/* The difference at one owner name. A number has several: public, whois, and those for aging. */
+struct damage_piece {
+	struct damage_piece *next;
+	struct name_change
+	    net; /* `removed` has the earlier records, and `added` the present ones */
+	uint8_t bytes[];
+};
+
+/* Who first gave a number a contact. */
+enum contact_source { CONTACT_FROM_BEFORE, CONTACT_FROM_OTHERS, CONTACT_FROM_THIEF };
+
+/* A number, block, entry, setting or key that the thief has touched. Flags are those of
+ * rules/history/restore_rule.h. */
+struct damaged {
+	struct blob owner;
+	struct damage_piece *pieces; /* NULL: the name is finished */
+	uint64_t slot;               /* of the last change, other than by this call */
+	uint64_t other_ms;    /* when somebody else last changed the name, and left it unfinished */
+	uint64_t moved_ms;    /* when somebody else gave it to another carrier or subscriber */
+	enum event_kind move; /* how */
+	struct action order;  /* with RESTORE_ORDER */
+	uint8_t secrets;      /* the thief's: RESTORE_PIN, RESTORE_CODE, RESTORE_ORDER */
+	bool has_lost_pin;    /* the thief has removed an honest PIN or port code */
+	bool is_reassigned;   /* after a release, even if that left the records as before */
+	bool has_contacts;    /* that came or went */
+	bool is_left_out;     /* by `only` or `except` */
+	/* What has happened since the name began to differ. */
+	struct {
+		uint64_t first;     /* damage->n_read at that time */
+		uint64_t locked_ms; /* when the last of `locks` was set */
+		uint8_t locks;      /* that others have set: RESTORE_LOCK, RESTORE_FREEZE */
+		uint8_t secrets;    /* likewise: RESTORE_PIN, RESTORE_CODE */
+		bool is_allocated;  /* the first change allocated the name, which had no records */
+		bool is_ported;     /* or transferred */
+		bool is_released;
+		bool is_extended; /* a new assignment to which others have added extensions */
+	} since;
+	const char *needs_force; /* the plan's reason why it stays, other than a move; or NULL */
+};
+
+struct damage {
+	/* The caller sets these after damage_init: */
+	struct stolen_keys keys;
+	uint64_t since_ms;
+	uint64_t last; /* the slot of the plan */
+	/* Sorted blocks. Each stands for all names that begin with its digits. */
+	struct subject_index only; /* empty: all names */
+	struct subject_index except;
+
+	/* Results: */
+	uint64_t first; /* the slot in which one of the keys first acted; 0: none has */
+	json_t *actors; /* the set of keys that have acted */
+	json_t
+	    *orders; /* {ID: [NUMBER, enum event_kind]}: honest orders that the thief has held up */
+	bool has_more_left_out; /* than DAMAGE_LEFT_OUT_MAX */
+
+	/* private: */
+	struct http_call *call;
+	json_t *names;    /* {OWNER: the address of its struct damaged} */
+	json_t *contacts; /* {NUMBER and ADDRESS: enum contact_source} */
+	size_t n_left_out[DAMAGE_KINDS];
+	uint64_t slot;      /* the last one that has been read */
+	uint64_t n_read;    /* transactions */
+	struct arena arena; /* of one slot */
+};
+
+/* Begin, and free all. The names themselves are in the call's arena. */
+void damage_init(struct damage *out, struct http_call *call);
+void damage_fini(struct damage *damage);
+
+/*
+ * Read the history up to damage->last.
+ * @return OK; ERR_NOT_FOUND: some changes have expired, so a later time is needed; ERR_TOO_LONG:
+ * there are too many names, so `only` is needed; ERR_CLOSED; an error of the store.
+ */
+MUST_CHECK enum status damage_find(struct damage *damage);
+
+/* Read on to the present. @return as damage_find. */
+MUST_CHECK enum status damage_update(struct damage *damage);
+
+/* List all names in the call's arena: settings first, and then the others in dialing order. */
+struct damaged **damage_list(struct damage *damage, size_t *n);
+
+/* Whether an owner is a number or block, an entry, or anything else. */
+enum damage_kind damage_kind_of(struct blob owner);
+
+/* The difference at one owner of a name; it may be empty. */
+struct name_change damage_at(const struct damaged *name, struct blob owner);
+
+/* Whether a name has a holder of its own, and had none before the theft. */
+bool damage_is_newly_held(const struct damaged *name);
+
+/* Who gave a number one of its present or former contacts. */
+enum contact_source damage_contact_source(
+    const struct damage *damage, const struct damaged *name, struct blob address);
+
+#endif

@@ -1,0 +1,72 @@
+/*
+ * A restore (POST /v1/undo with `key`) gives each name that stolen keys have changed the records
+ * that it had before they first changed it. It has three stages, on a thread of its own:
+ *
+ * 1. damage.c adds up the difference of each name.
+ * 2. restore_plan.c decides which names go back, and describes that.
+ * 3. restore_send.c submits their earlier records, once the authority has confirmed the plan.
+ *
+ * A plan depends only on the call and on the history up to a slot, and its id ends in that slot. So
+ * the confirming call finds the same plan at any registrar, however busy the registry is. It skips
+ * only the names that have changed since.
+ */
+#ifndef API_HISTORY_RESTORE_H
+#define API_HISTORY_RESTORE_H
+
+#include "api/history/damage.h"
+#include "api/import/guard.h"
+
+/* What a plan adds up to. All count names. */
+struct restore_totals {
+	uint64_t n_added;
+	uint64_t n_changed;
+	uint64_t n_removed;
+	uint64_t n_kept;
+	uint64_t n_assignments; /* that end */
+	uint64_t n_ports;       /* or transfers, that are reversed */
+	uint64_t n_releases;    /* likewise */
+	uint64_t n_subscribers; /* whose data is put back */
+	uint64_t n_left_out;
+};
+
+struct restore {
+	struct http_call *call;
+	struct dname apex;
+	bool is_forced;
+	struct damage damage;
+	struct damaged **names; /* see damage_list */
+	size_t n_names;
+
+	struct guard guard;
+	struct restore_totals totals;
+	uint64_t n_restored;
+	uint64_t n_errors;
+};
+
+/* --- restore_plan.c */
+
+/* Make the plan: set job->guard and job->totals. @param is_shown also write it to the stream. */
+void restore_plan(struct restore *job, bool is_shown);
+
+/* Whether a name gets its earlier records. That ends if the name changes after the plan. */
+bool restore_goes_back(const struct restore *job, const struct damaged *name);
+
+/* The flags of a name's request (rules/history/restore_rule.h). */
+unsigned restore_flags(const struct restore *job, const struct damaged *name);
+
+/* Write an error for each name that the plan keeps. */
+void restore_report_kept(struct restore *job);
+
+/* Write an error or a warning to the stream. @param name NULL if the line is about none. */
+void restore_fail(struct restore *job, const struct damaged *name, const char *code,
+    const char *format, ...) __attribute__((format(printf, 4, 5)));
+void restore_warn(struct restore *job, const struct damaged *name, enum warning_code code,
+    const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+/* --- restore_send.c */
+
+/* Carry out the plan, and write an error for each name that fails.
+ * @return false: the work is interrupted, and a second run has to finish it. */
+bool restore_send(struct restore *job);
+
+#endif

@@ -1,0 +1,323 @@
+/*
+ * Submits the earlier records of a restore in batches (rules/history/restore_rule.h). A batch that
+ * the leader refuses is halved, so that no name can shield another.
+ */
+#include "api/history/restore.h"
+
+#include "api/http/warning.h"
+#include "api/registry/carrier_removal.h"
+#include "base/sys/clock.h"
+#include "base/sys/duration.h"
+#include "dns/rdata.h"
+#include "replica/engine.h"
+#include "rules/history/restore_rule.h"
+
+enum {
+	BATCH_NAMES = 1000,
+	CHUNK_BYTES = 60000, /* of one record's rdata */
+	BATCH_CHUNKS = 34,
+	BATCH_BYTES = BATCH_CHUNKS * CHUNK_BYTES,
+};
+
+/* A name that needs a request. */
+struct task {
+	struct damaged *name;
+	bool goes_back;  /* according to the plan */
+	bool is_counted; /* the plan has a line for it */
+};
+
+struct sender {
+	struct restore *job;
+	struct arena arena; /* of one request */
+	uint8_t *batch;     /* BATCH_BYTES */
+	size_t n_tasks;
+	size_t n_done;
+};
+
+/* --- encoding */
+
+static enum status
+read_present(struct node *out, struct sender *sender, struct blob owner)
+{
+	struct http_call *call = sender->job->call;
+
+	if (owner_scope(owner) != SCOPE_PUBLIC)
+		return store_get(engine_store(call->service->engine), owner, &sender->arena, out);
+	const struct image_version *version = http_version_acquire(call);
+	if (version != NULL)
+		image_get(version, owner, &sender->arena, out);
+	http_version_release(call);
+	return version != NULL ? OK : ERR_BUSY;
+}
+
+static enum status
+write_piece(struct writer *w, struct sender *sender, struct name_change net)
+{
+	struct blob earlier;
+	struct node now;
+
+	enum status status = read_present(&now, sender, net.owner);
+	if (status == OK)
+		status = rrsets_patch(&sender->arena, &earlier, now.rrsets, net.added, net.removed);
+	if (status == OK)
+		restore_write_owner(w, net.owner, now.rrsets, earlier);
+	return status;
+}
+
+/* List the contacts that a number must forget: the thief's, and all new ones if it goes back. */
+static enum status
+list_strangers(struct writer *list, struct restore *job, const struct damaged *name)
+{
+	const enum contact_source least =
+	    restore_goes_back(job, name) ? CONTACT_FROM_OTHERS : CONTACT_FROM_THIEF;
+	struct recipients all = { .n = 0 };
+	enum status status = OK;
+
+	if (name->has_contacts)
+		status = history_values_contacts(&all, job->call, subject_of(name->owner).tn);
+	for (size_t i = 0; i < all.n; i++) {
+		const struct blob address = all.at[i].contact.address;
+		if (damage_contact_source(&job->damage, name, address) < least)
+			continue;
+		write_u8(list, (uint8_t)address.len);
+		write_bytes(list, address.data, address.len);
+	}
+	return status;
+}
+
+static enum status
+write_name(struct writer *w, struct sender *sender, const struct damaged *name)
+{
+	uint8_t bytes[(CONTACT_LOG_MAX + CONTACTS_MAX) * (UINT8_MAX + 1)];
+	struct writer strangers = writer_make(bytes, sizeof bytes);
+	struct owner whois = { .len = 0 };
+
+	enum status status = list_strangers(&strangers, sender->job, name);
+	restore_write_name(w, name->owner, restore_flags(sender->job, name),
+	    (struct blob){ bytes, writer_len(&strangers) });
+	if (status != OK || !restore_goes_back(sender->job, name))
+		return status;
+	/* the leader must compare the public and whois records even if they stay */
+	status = write_piece(w, sender, damage_at(name, name->owner));
+	if (status == OK && name_classify(name->owner).kind == NAME_NUMBER) {
+		whois = owner_join(whois_subtree, name->owner);
+		status = write_piece(w, sender, damage_at(name, owner_blob(&whois)));
+	}
+	for (const struct damage_piece *piece = name->pieces; piece != NULL && status == OK;
+	    piece = piece->next) {
+		const struct blob owner = piece->net.owner;
+		if (!blob_equal(owner, name->owner) && !blob_equal(owner, owner_blob(&whois)))
+			status = write_piece(w, sender, piece->net);
+	}
+	return status;
+}
+
+/* --- requests */
+
+/* @return OK; ERR_REFUSED, with `why`; another status if nothing is decided. */
+static enum status
+submit(struct restore *job, struct blob bytes, struct reason *why)
+{
+	const struct request_rr force = { blob_of_text("\6_force"), TYPE_TXT, CLASS_IN, 0,
+		blob_of_text("\0011") };
+	struct request_rr chunks[BATCH_CHUNKS];
+	struct submission *submission = submission_create();
+	struct request *request = &submission->request;
+	enum status status = OK;
+
+	for (size_t at = 0; at < bytes.len; at += CHUNK_BYTES) {
+		const size_t len = bytes.len - at < CHUNK_BYTES ? bytes.len - at : CHUNK_BYTES;
+		chunks[request->n_changes++] = (struct request_rr){ blob_of_text("\5_undo"),
+			TYPE_RESTORE, CLASS_IN, 0, { bytes.data + at, len } };
+	}
+	request->changes = chunks;
+	request->prereqs = &force;
+	request->n_prereqs = job->is_forced;
+	http_request_init(job->call, request);
+	if (!http_await(job->call, submission))
+		status = submission->status != OK ? submission->status : ERR_REFUSED;
+	for (size_t i = 0; status == OK && i < submission->outcome.n_warnings; i++)
+		http_stream_json(job->call, http_warning_line(&submission->outcome.warnings[i]));
+	*why = submission->outcome.reason;
+	submission_destroy(submission);
+	return status;
+}
+
+static size_t
+count_going(const struct restore *job, const struct task *tasks, size_t n)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < n; i++)
+		count += restore_goes_back(job, tasks[i].name);
+	return count;
+}
+
+/* Send one request. @return as submit. */
+static enum status
+try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reason *why)
+{
+	struct restore *job = sender->job;
+	enum status written;
+	struct writer w;
+	size_t n_going;
+
+	/* The records that are read must be those to which the differences lead. So begin again if
+	 * a name has changed meanwhile, which takes it out of the batch. */
+	do {
+		n_going = count_going(job, tasks, n);
+		w = writer_make(sender->batch, BATCH_BYTES);
+		arena_reset(&sender->arena);
+		written = OK;
+		for (size_t i = 0; i < n && written == OK && !w.bad; i++)
+			written = write_name(&w, sender, tasks[i].name);
+		const enum status status = damage_update(&job->damage);
+		if (status != OK)
+			return status;
+	} while (count_going(job, tasks, n) != n_going);
+	if (written == ERR_BUSY)
+		return written;
+	if (written != OK || w.bad) {
+		reason_set(why, "its records are too large, or cannot be read");
+		return ERR_REFUSED;
+	}
+	return submit(job, (struct blob){ sender->batch, writer_len(&w) }, why);
+}
+
+/* The same, until it is decided. A repeat is harmless, since it leaves out finished names. */
+static enum status
+send_batch(struct sender *sender, const struct task *tasks, size_t n, struct reason *why)
+{
+	const uint64_t end_ms = clock_mono_ms() + UNDO_OUTAGE_MS;
+
+	for (;;) {
+		const enum status status = try_batch(sender, tasks, n, why);
+		if ((status != ERR_NO_QUORUM && status != ERR_BUSY) || clock_mono_ms() >= end_ms ||
+		    http_is_canceled(sender->job->call))
+			return status;
+		duration_sleep(UNDO_RETRY_MS);
+	}
+}
+
+/* Count the names of an accepted request, and report those that it has skipped. */
+static void
+note_accepted(struct sender *sender, const struct task *tasks, size_t n)
+{
+	struct restore *job = sender->job;
+
+	for (size_t i = 0; i < n; i++) {
+		const struct damaged *name = tasks[i].name;
+		if (!tasks[i].goes_back || name->slot <= job->damage.last)
+			job->n_restored += tasks[i].is_counted;
+		else if (name->pieces != NULL)
+			restore_fail(job, name, warning_code_id(WARNING_CODE_CHANGED_SINCE),
+			    "it stays, because it has changed since the plan: make a new plan");
+	}
+	sender->n_done += n;
+	http_stream_json(job->call,
+	    json_pack("{ss,so*,sI,sI}", "type", "progress", "action_id", http_action_id(job->call),
+		"done", (json_int_t)sender->n_done, "total", (json_int_t)sender->n_tasks));
+}
+
+/* Find where to halve a batch: if possible not between a number and its extensions, which depend on
+ * each other. @return the size of the first part. */
+static size_t
+find_cut(const struct task *tasks, size_t n)
+{
+	size_t cut = 0;
+
+	for (size_t i = 1; i < n && cut < n / 2; i++) {
+		const struct blob first = tasks[cut].name->owner;
+		if (name_classify(first).kind != NAME_NUMBER ||
+		    !tn_is_prefix(subject_of(first).tn, subject_of(tasks[i].name->owner).tn))
+			cut = i;
+	}
+	return cut > 0 ? cut : n / 2;
+}
+
+/* @return false: the work is interrupted. */
+static bool
+send_tasks(struct sender *sender, const struct task *tasks, size_t n)
+{
+	struct reason why;
+
+	const enum status status =
+	    n <= BATCH_NAMES ? send_batch(sender, tasks, n, &why) : ERR_REFUSED;
+	if (status == ERR_REFUSED && n > 1) {
+		const size_t cut = find_cut(tasks, n);
+		return send_tasks(sender, tasks, cut) && send_tasks(sender, tasks + cut, n - cut);
+	}
+	if (status == OK) {
+		note_accepted(sender, tasks, n);
+	} else if (status == ERR_REFUSED) {
+		restore_fail(sender->job, tasks->name, error_code_id(ERROR_CODE_UNDO),
+		    "it stays: %s", why.text);
+		sender->n_done++;
+	} else {
+		restore_fail(sender->job, NULL,
+		    error_code_id(
+			status == ERR_NO_QUORUM ? ERROR_CODE_NOT_DECIDED : ERROR_CODE_FAILED),
+		    "%s", status_text(status));
+	}
+	return status == OK || status == ERR_REFUSED;
+}
+
+/* --- carriers that the thief has created */
+
+/* Whether the restore of a name would delete a carrier. If that is not known, assume so. */
+static bool
+removes_carrier(struct sender *sender, const struct damaged *name)
+{
+	const struct name_change net = damage_at(name, name->owner);
+	struct node now;
+
+	if (name_classify(name->owner).kind != NAME_OCN || net.removed.len > 0)
+		return false;
+	return read_present(&now, sender, name->owner) != OK || blob_equal(now.rrsets, net.added);
+}
+
+/* Delete a carrier unless it is in use, as DELETE /v1/carriers/{ocn} does.
+ * @return as send_tasks. */
+static bool
+remove_carrier(struct sender *sender, const struct task *task)
+{
+	const struct name_class carrier = name_classify(task->name->owner);
+	struct reason use;
+
+	if (carrier_find_use(&use, sender->job->call, carrier.ocn) != OK)
+		return false;
+	if (use.text[0] == '\0')
+		return send_tasks(sender, task, 1);
+	restore_fail(sender->job, task->name, error_code_id(ERROR_CODE_IN_USE),
+	    "it stays, because it %s", use.text);
+	return true;
+}
+
+bool
+restore_send(struct restore *job)
+{
+	struct arena *arena = &job->call->arena;
+	struct sender sender = { .job = job, .batch = arena_alloc(arena, BATCH_BYTES) };
+	struct task *tasks = arena_alloc(arena, job->n_names * sizeof *tasks);
+	size_t n = 0;
+	size_t carriers = job->n_names; /* they fill the end, because their numbers must go first */
+
+	arena_init(&sender.arena);
+	for (size_t i = 0; i < job->n_names; i++) {
+		struct damaged *name = job->names[i];
+		const bool goes_back = restore_goes_back(job, name);
+		const struct task task = { name, goes_back, goes_back || name->secrets != 0 };
+		if (name->is_left_out || (!task.is_counted && !name->has_contacts))
+			continue;
+		if (removes_carrier(&sender, name))
+			tasks[--carriers] = task;
+		else
+			tasks[n++] = task;
+		sender.n_tasks++;
+	}
+	bool goes_on = n == 0 || send_tasks(&sender, tasks, n);
+	for (size_t i = carriers; i < job->n_names && goes_on; i++)
+		goes_on = remove_carrier(&sender, &tasks[i]);
+	arena_fini(&sender.arena);
+	return goes_on;
+}

@@ -1,0 +1,117 @@
+/*
+ * Turns the differences of a name into values. It reads no present records, because a plan must
+ * depend on the history alone.
+ */
+#include "api/history/restore_values.h"
+
+#include "api/history/setting_values.h"
+#include "api/http/fields.h"
+#include "api/numbers/number_lookup.h"
+#include "rules/history/restore_rule.h"
+
+/* Add what the numbering record says. @param others the other side of the difference. */
+static void
+add_numbering(json_t *values, struct blob owner, struct blob rrsets, struct blob others)
+{
+	const bool is_block = name_classify(owner).kind != NAME_NUMBER;
+	struct numbering numbering = numbering_in(rrsets, is_block);
+	char digits[DIGITS_RANGE_TEXT];
+	struct rrset rrset;
+
+	/* if only the other side has the record, this one has the fact that needs none */
+	if (numbering.kind == NUMBERING_NONE && rrset_find(others, TYPE_NUMBERING, &rrset))
+		numbering = numbering_read((struct blob){ .len = 0 }, is_block);
+	if (numbering.kind == NUMBERING_ASSIGNMENT)
+		json_object_set_new(
+		    values, "inherit", json_string(number_inherit_name(numbering.skips_table)));
+	if (numbering.digits.max != 0)
+		json_object_set_new(
+		    values, "digits", json_string(digits_range_format(digits, numbering.digits)));
+	if (numbering.origin.len > 0)
+		json_object_set_new(
+		    values, "origin", http_string(numbering.origin.data, numbering.origin.len));
+	if (numbering.list.len > 0)
+		json_object_set_new(
+		    values, "list", http_string(numbering.list.data, numbering.list.len));
+}
+
+/* Describe one side of the difference at a number, block or entry. */
+static json_t *
+public_values(struct blob owner, struct blob rrsets, struct blob others)
+{
+	static const enum attribute_id facts[] = { ATTRIBUTE_OCN, ATTRIBUTE_RESERVED,
+		ATTRIBUTE_AGING_UNTIL, ATTRIBUTE_LOCK, ATTRIBUTE_FROZEN };
+	json_t *values = number_values_json(rrsets, NULL);
+	struct blob value;
+
+	for (size_t i = 0; i < sizeof facts / sizeof facts[0]; i++) {
+		if (attribute_in(rrsets, facts[i], &value))
+			json_object_set_new(
+			    values, attribute_name(facts[i]), http_string(value.data, value.len));
+	}
+	add_numbering(values, owner, rrsets, others);
+	return values;
+}
+
+static void
+add_ttl(json_t *changes, struct name_change net)
+{
+	struct rrset present;
+	struct rrset earlier;
+
+	while (rrset_next(&net.added, &present)) {
+		if (rrset_find(net.removed, present.type, &earlier) && earlier.ttl != present.ttl)
+			json_object_set_new(changes, "ttl",
+			    json_pack("[II]", (json_int_t)present.ttl, (json_int_t)earlier.ttl));
+	}
+}
+
+/* Whether only one side of the changes has a holder. `inherit` then means nothing on the other. */
+static bool
+begins_or_ends(const json_t *changes)
+{
+	const json_t *holders = json_object_get(changes, "ocn");
+
+	return json_is_null(json_array_get(holders, 0)) || json_is_null(json_array_get(holders, 1));
+}
+
+json_t *
+restore_subscriber_changes(const struct damaged *name)
+{
+	if (name_classify(name->owner).kind != NAME_NUMBER)
+		return json_object();
+	const struct owner whois = owner_join(whois_subtree, name->owner);
+	const struct name_change net = damage_at(name, owner_blob(&whois));
+	json_t *changes = http_changes(
+	    number_values_json(net.added, NULL), number_values_json(net.removed, NULL));
+	json_t *notes = json_object_get(changes, attribute_name(ATTRIBUTE_NOTE));
+
+	for (size_t i = 0; i < json_array_size(notes); i++) /* the history shows no note either */
+		(void)json_string_set(json_array_get(notes, i), "...");
+	add_ttl(changes, net);
+	return changes;
+}
+
+json_t *
+restore_changes(const struct damaged *name)
+{
+	const struct name_change net = damage_at(name, name->owner);
+	json_t *changes;
+
+	if (damage_kind_of(name->owner) == DAMAGE_SETTING)
+		changes = setting_changes(name->owner, net.added, net.removed);
+	else
+		changes = http_changes(public_values(name->owner, net.added, net.removed),
+		    public_values(name->owner, net.removed, net.added));
+	if (begins_or_ends(changes))
+		json_object_del(changes, "inherit");
+	if (damage_kind_of(name->owner) == DAMAGE_ENTRY)
+		json_object_del(changes, "ocn"); /* it only names the table */
+	json_object_update_new(changes, restore_subscriber_changes(name));
+	add_ttl(changes, net);
+	if ((name->since.locks & RESTORE_LOCK) != 0 && !damage_is_newly_held(name))
+		json_object_del(changes, attribute_name(ATTRIBUTE_LOCK));
+	if ((name->since.locks & RESTORE_FREEZE) != 0 && !damage_is_newly_held(name))
+		json_object_del(changes, attribute_name(ATTRIBUTE_FROZEN));
+	return changes;
+}

@@ -1,0 +1,196 @@
+"""The plan of a restore, its confirmation, and its requests. test_stolen_key.py has what it reverts."""
+
+import concurrent.futures
+import re
+import shutil
+import struct
+import unittest
+
+from fixtures import api, cluster_fixture, fixture, terminal, update_fixture as uf
+from security.test_stolen_key import THIEF, Theft, Z, own
+
+
+class Plans(Theft):
+    def setUp(self):
+        super().setUp()
+        self.one.ctl("set", f"{own(0)}..{own(9)}", "cnam=JO", "assignee=Jo")
+        self.thief = self.steal("--role", "carrier", "--ocn", "1510")
+
+    def harm(self, *words):
+        self.one.remote(self.key_file, *words)
+
+    def names(self, *numbers):
+        return [self.operator.get(f"/v1/numbers/{own(i)}")["properties"].get("cnam") for i in numbers]
+
+    def lines(self, query="", **members):
+        """The client validates them against the description of the API."""
+        return self.operator.ok("POST", "/v1/undo" + query, {"key": "lost.1510", "since": self.since, **members})
+
+    def test_the_printed_command_applies_the_plan_and_does_not_repeat_it(self):
+        self.harm("set", f"{own(0)}..{own(9)}", "cnam=THIEF")
+        plan = self.one.ctl("undo", "--by", "lost.1510", "--since", "1h", "+1201555*", expect=1)
+        self.assertIn(f'~ {own(0)}..{own(9)}  (10 numbers)\n      cnam: "THIEF" -> "JO"\n', plan.stdout)
+        command = plan.stderr.splitlines()[-1]
+        self.assertNotIn("--since 1h", command)
+        fixture.run(["sh", "-c", command + " --dry-run"])
+        self.assertEqual(self.names(0), ["THIEF"])
+        done = fixture.run(["sh", "-c", command])
+        self.assertRegex(done.stdout, r"^restored: 10; left as they are: 0\nthis undo is action \w+\n$")
+        self.assertEqual(self.names(0, 9), ["JO"] * 2)
+        self.one.ctl("undo", done.stdout.split()[-1])
+        self.assertEqual(self.names(0), ["THIEF"])
+
+    def test_a_terminal_asks(self):
+        self.harm("set", own(0), "cnam=THIEF")
+        for answer, name, code in ("n\n", "THIEF", 1), ("y\n", "JO", 0):
+            user = terminal.Terminal(self, [fixture.program("e164ctl"), "--config", self.one.config,
+                                            "undo", "--by", "lost.1510", "--since", "1h"])
+            user.sees("Apply this plan? [y/N]")
+            user.type(answer)
+            self.assertEqual((user.end()[0], self.names(0)), (code, [name]))
+            self.assertEqual(user.screen().count("Plan:"), 1)
+
+    def test_a_time_whose_changes_are_gone_is_refused(self):
+        """A backup has the events, but no changesets."""
+        self.harm("set", own(0), "cnam=THIEF")
+        backup = fixture.scratch() + "/backup"
+        self.one.ctl("backup", backup)
+        self.one.stop()
+        shutil.rmtree(self.one.state)
+        self.one.ctl("backup", "restore", backup, "--private-key", self.one.backup_key, "--as-only-member")
+        self.one.start()
+        self.harm("set", own(1), "cnam=THIEF")
+        self.assertIn("give a later time", self.plan(expect=1).stderr)
+        self.since = self.operator.get(f"/v1/events?number={own(1)}&order=newest")["items"][0]["time"]
+        self.undo(expect=0)
+        self.assertEqual(self.names(0, 1), ["THIEF", "JO"])
+
+    def test_a_confirmation_skips_what_has_changed_since_and_fits_no_other_plan(self):
+        self.harm("set", own(0), own(1), own(2), "cnam=THIEF")
+        plan_id = self.lines(numbers=[own(0), own(1)])[-1]["plan_id"]
+        self.assertTrue(self.lines(confirm=plan_id)[-1]["stopped"])
+        self.one.ctl("set", own(1), "cnam=LATER")
+        lines = self.lines(numbers=[own(0), own(1)], confirm=plan_id)
+        self.assertEqual([(line["number"], line["code"]) for line in lines if line["type"] == "error"],
+                         [(own(1), "changed-since")])
+        self.assertIn("progress", [line["type"] for line in lines])
+        self.assertEqual(self.names(0, 1, 2), ["JO", "LATER", "THIEF"])
+
+    def test_flagged_lines_come_last(self):
+        self.harm("set", own(0), own(3), own(5), "cnam=THIEF")
+        self.one.ctl("set", own(0), "zip=07102")
+        self.harm("unset", own(1), "assignee")
+        self.harm("set", own(2), "assignee=Bo")
+        self.one.ctl("release", own(3))
+        self.assertEqual({line["number"]: line.get("flags") for line in self.lines() if "number" in line}, {
+            own(0): ["changed-since"], own(1): ["erased-data"], own(2): ["new-subscriber"],
+            own(3): ["moved-since"], own(5): None})
+        self.assertEqual(re.findall(r"(?m)^  ~ (\S+)", self.plan().stdout), [own(i) for i in (5, 0, 1, 2)])
+
+    def test_the_plan_has_all_that_changes_but_no_note(self):
+        self.harm("set", own(0), "inherit=defaults", "coordinates=40.5,-74", "note=secret")
+        self.harm("set", own(1), "cnam=JO", "--ttl", "77")
+        self.harm("allocate", "+12015921*")
+        self.assertEqual([line["changes"] for line in self.lines() if "changes" in line], [
+            {"inherit": ["defaults", "table"], "coordinates": [[40.5, -74], None], "note": ["...", None]},
+            {"ttl": [77, 300]}, {"ocn": ["1510", None], "digits": ["11", None]}])
+
+    def test_a_narrowed_plan_names_the_settings_and_entries_that_it_leaves_out(self):
+        self.harm("set", own(0), own(1), own(2), "+12015559*", "cnam=THIEF")
+        self.harm("carrier", "set", "1510", f"default_route={THIEF}")
+        self.undo(own(0), expect=0)
+        path = fixture.scratch() + "/numbers"
+        with open(path, "w") as out:
+            out.write(own(1) + "\n")
+        said = self.undo("--list", path, expect=0).said
+        self.assertEqual(re.findall("warning: (.*): .*left it out", said),
+                         ["carrier 1510", "+12015559* in the routing table of 1510"])
+        self.assertIn("left out: 3\n", said)  # without the one that is restored
+        self.assertEqual(self.names(0, 1, 2), ["JO", "JO", "THIEF"])
+        self.plan("--except", own(1), own(2), expect=2)
+
+    def test_the_plan_names_the_honest_orders_that_the_thief_has_held_up(self):
+        order = self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(0)]})["id"]
+        self.thief.ok("POST", f"/v1/ports/{order}/reject", {"reason": "other"})
+        own_order = self.thief.ok("POST", "/v1/ports", {"numbers": ["+12015560100"]})["id"]
+        self.thief.ok("POST", f"/v1/ports/{own_order}/cancel", {})
+        self.assertEqual(re.findall(r"port order (\w+) for (\S+) was (\w+)", self.plan().stderr),
+                         [(order, own(0), "rejected")])
+
+    def test_the_leaders_warnings_are_printed(self):
+        self.harm("carrier", "set", "1510", "default_lrn=+12015556666")
+        self.assertIn("relied on this default", self.undo(expect=0).stderr)
+
+    def test_extensions_that_others_have_added_are_in_the_plan(self):
+        self.one.ctl("allocate", "+49301234*", "--ocn", "1510", "--digits", "10-13")
+        self.harm("set", "+4930123400", "cnam=THIEF")
+        self.one.ctl("set", "+493012340011", "cnam=DESK")
+        self.undo(expect=1)
+        self.assertIn("DESK", self.one.ctl("export").stdout)
+        self.assertRegex(self.undo("+4930123400", "--force", expect=0).said, r"- \+493012340011 .*IS LOST")
+        self.assertNotRegex(self.one.ctl("export").stdout, "DESK|THIEF")
+
+    def test_any_number_of_keys_is_covered_and_none_may_be_mistyped(self):
+        keys = [f"k{i}.1510" for i in range(20)]
+        for i, name in enumerate(keys):
+            self.one.remote(self.add_key(name, "--role", "carrier", "--ocn", "1510"), "set", own(0), f"cnam=T{i}")
+        self.assertIn("'typo.1510'", self.one.restore("k0.1510,typo.1510", self.since, expect=1).said)
+        self.one.restore(",".join([*keys, "admin.4321"]), self.since)
+        self.assertEqual(self.names(0), ["JO"])
+
+    def test_a_new_carrier_stays_while_it_holds_numbers(self):
+        boss = self.add_key("boss", "--role", "authority")
+        for ocn, i in ("6661", 0), ("6662", 1):
+            self.one.remote(boss, "carrier", "add", ocn)
+            self.one.remote(boss, "port", own(i), "--from", "1510", "--to", ocn)
+        self.one.ctl("allocate", "+12015920000", "--ocn", "6662")
+        self.assertIn("carrier 6662: it stays", self.one.restore("boss", self.since, expect=1).stderr)
+        self.assertEqual([self.operator.call("GET", f"/v1/carriers/{ocn}").status for ocn in (6661, 6662)],
+                         [404, 200])
+
+    def test_only_the_authoritys_restore_sends_its_request(self):
+        self.harm("set", own(0), "cnam=THIEF")
+        reader = self.client(self.add_key("reader", "--role", "reader"))
+        for client in self.thief, self.carriers["1510"], reader:
+            for query in "", "?dry_run=true":
+                body = {"key": "lost.1510", "since": self.since}
+                self.assertEqual(client.refusal("POST", "/v1/undo" + query, body)[0], 403)
+        rdata = b"\1\2\0011\1\0\0"  # void the PIN of +1
+        for key in self.key_file, f"{self.one.state}/authority.key":
+            sent = uf.nsupdate(self.one, [f"update add _undo.{Z} 0 TYPE65311 \\# {len(rdata)} {rdata.hex()}"], key)
+            self.assertEqual(uf.rcode_of(sent), "REFUSED")
+        record = struct.pack(">QIHHB", 1, 0, 65311, len(rdata), 6) + b"\5_undo" + rdata
+        lines = self.operator.ok("POST", "/v1/imports/records", record, {"Content-Type": "application/octet-stream"})
+        self.assertFalse(lines[-1]["ok"])
+
+
+@fixture.slow
+class Outages(unittest.TestCase):
+    """The leader dies when the first of 20,000 numbers is back."""
+
+    def interrupt(self, is_at_leader):
+        cluster = cluster_fixture.Cluster(3)
+        self.addCleanup(cluster.stop)
+        leader = cluster.leader()
+        self.other = next(one for one in cluster.members if one is not leader)
+        thief = api.Client(leader, leader.ctl("key", "add", "lost.1510", "--role", "carrier", "--ocn", "1510").stdout)
+        for client, name in (api.operator(leader), "JO"), (thief, "THIEF"):
+            text = f"number,ocn,cnam\n+12015540000..+12015559999,1510,{name}\n"
+            self.assertTrue(client.load("assignments=true", text)[-1]["ok"])
+        words = "undo", "--by", "lost.1510", "--since", "1h"
+        self.words = *words, "--confirm", leader.ctl(*words, expect=1).stderr.split()[-1]
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            run = pool.submit((leader if is_at_leader else self.other).ctl, *self.words, expect=None)
+            fixture.until("the first part", lambda: "JO" in str(thief.get("/v1/numbers/+12015540000")))
+            leader.kill()
+        return run.result()
+
+    def test_a_follower_waits_for_the_next_leader(self):
+        self.assertIn("restored: 20000; left as they are: 0", self.interrupt(is_at_leader=False).stdout)
+        self.assertEqual(self.other.ctl("export").stdout.count("JO"), 20000)
+
+    def test_a_second_run_finishes_the_work(self):
+        self.interrupt(is_at_leader=True)
+        fixture.until("a leader", lambda: self.other.ctl("set", "+12015540000", "cnam=LATER", expect=None).returncode == 0)
+        self.other.ctl(*self.words)
+        self.assertEqual(self.other.ctl("export").stdout.count("JO"), 19999)
