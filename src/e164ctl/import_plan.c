@@ -198,7 +198,7 @@ import_plan_print(struct import_plan *plan, const json_t *result)
 	    rest_number(planned, "removed"));
 	if (plan->n_kept > 0)
 		printf(", %" PRIu64 " kept", plan->n_kept);
-	if (n_affected > 0)
+	if (n_affected > 0 && json_object_get(result, "restore") == NULL) /* that counts names */
 		printf(". It affects %" PRIu64 " number%s", n_affected, n_affected == 1 ? "" : "s");
 	puts(".");
 	return true;

@@ -1,6 +1,8 @@
 /* Adds up the changes of the names that a thief has touched. */
 #include "api/history/damage.h"
 
+#include "base/check.h"
+#include "base/quick_hash.h"
 #include "base/sys/clock.h"
 #include "base/xalloc.h"
 #include "dns/rdata.h"
@@ -13,15 +15,16 @@
 #include "rules/history/restore_rule.h"
 #include "storage/time_search.h"
 
+#include <search.h>
 #include <stdlib.h>
 #include <string.h>
 
 /* --- the names */
 
-static struct damaged *
-name_of(const json_t *address)
+static int
+compare_owners(const void *a, const void *b)
 {
-	return (struct damaged *)(intptr_t)json_integer_value(address);
+	return owner_compare(*(const struct blob *)a, *(const struct blob *)b);
 }
 
 static bool
@@ -58,8 +61,10 @@ create(struct damage *damage, struct blob owner)
 	struct damaged *name = arena_alloc(&damage->call->arena, sizeof *name);
 	name->owner = arena_copy_blob(&damage->call->arena, owner);
 	name->is_left_out = is_left_out;
-	json_object_setn_new_nocheck(
-	    damage->names, (const char *)owner.data, owner.len, json_integer((intptr_t)name));
+	name->next = damage->all;
+	damage->all = name;
+	damage->n_names++;
+	ensure(tsearch(name, &damage->names, compare_owners) != NULL);
 	return name;
 }
 
@@ -75,10 +80,11 @@ find(struct damage *damage, struct blob owner, bool creates)
 	if (whole.len == 0 && !setting_kind(&kind, owner) && !key_name(&key, owner))
 		return NULL;
 	if (whole.len == 0)
-		whole = owner.len > 0 ? owner : blob_of_text("");
-	struct damaged *name =
-	    name_of(json_object_getn(damage->names, (const char *)whole.data, whole.len));
-	return name == NULL && creates ? create(damage, whole) : name;
+		whole = owner;
+	struct damaged *const *found = tfind(&whole, &damage->names, compare_owners);
+	if (found != NULL)
+		return *found;
+	return creates ? create(damage, whole) : NULL;
 }
 
 static struct damaged *
@@ -91,15 +97,39 @@ find_number(struct damage *damage, const struct history_event *event, bool creat
 	return find(damage, owner_blob(&owner), creates);
 }
 
+/* Whether the transaction that is being read is the thief's, or brings back the damage at a
+ * name. */
+static bool
+is_damaging(const struct damage *damage, const struct damaged *name, bool is_thiefs)
+{
+	return is_thiefs || (name->since.is_revived && name->since.first == damage->n_read);
+}
+
 /* --- records */
 
-static struct blob
-put(struct writer *w, struct blob bytes)
+static struct damage_piece *
+piece_create(struct name_change net, struct damage_piece *next)
 {
-	const struct blob copy = { w->start + writer_len(w), bytes.len };
+	const size_t len = net.owner.len + net.removed.len + net.added.len;
+	struct damage_piece *piece = xmalloc(sizeof *piece + len);
+	struct writer w = writer_make(piece->bytes, len);
 
-	write_bytes(w, bytes.data, bytes.len);
-	return copy;
+	*piece = (struct damage_piece){ next, (uint32_t)net.removed.len, (uint32_t)net.added.len,
+		(uint8_t)net.owner.len };
+	write_bytes(&w, net.owner.data, net.owner.len);
+	write_bytes(&w, net.removed.data, net.removed.len);
+	write_bytes(&w, net.added.data, net.added.len);
+	return piece;
+}
+
+struct name_change
+damage_piece_net(const struct damage_piece *piece)
+{
+	const uint8_t *removed = piece->bytes + piece->owner_len;
+
+	return (struct name_change){ .owner = { piece->bytes, piece->owner_len },
+		.removed = { removed, piece->removed_len },
+		.added = { removed + piece->removed_len, piece->added_len } };
 }
 
 /* The DNSSEC keys at the apex follow from a private record, which is not restored. */
@@ -123,32 +153,25 @@ static enum status
 add_change(struct damaged *name, struct arena *arena, const struct name_change *change)
 {
 	const struct blob none = { .len = 0 };
+	const struct name_change sum = damage_at(name, change->owner);
 	struct name_change net = { .owner = change->owner };
 	struct damage_piece **at = &name->pieces;
 	struct blob removed;
 	struct blob added;
 
-	while (*at != NULL && !blob_equal((*at)->net.owner, change->owner))
+	while (*at != NULL && !blob_equal(damage_piece_net(*at).owner, change->owner))
 		at = &(*at)->next;
 	struct damage_piece *old = *at;
-	rrsets_diff(arena, old != NULL ? old->net.removed : none,
-	    restorable(arena, net.owner, change->added), &net.removed, &added);
-	rrsets_diff(arena, old != NULL ? old->net.added : none,
-	    restorable(arena, net.owner, change->removed), &net.added, &removed);
+	rrsets_diff(
+	    arena, sum.removed, restorable(arena, net.owner, change->added), &net.removed, &added);
+	rrsets_diff(
+	    arena, sum.added, restorable(arena, net.owner, change->removed), &net.added, &removed);
 	if (rrsets_patch(arena, &net.removed, net.removed, none, removed) != OK ||
 	    rrsets_patch(arena, &net.added, net.added, none, added) != OK)
 		return ERR_DIVERGED;
 	*at = old != NULL ? old->next : NULL;
-	if (net.removed.len + net.added.len > 0) {
-		const size_t len = net.owner.len + net.removed.len + net.added.len;
-		struct damage_piece *new = xmalloc(sizeof *new + len);
-		struct writer w = writer_make(new->bytes, len);
-		new->next = *at;
-		new->net.owner = put(&w, net.owner);
-		new->net.removed = put(&w, net.removed);
-		new->net.added = put(&w, net.added);
-		*at = new;
-	}
+	if (net.removed.len + net.added.len > 0)
+		*at = piece_create(net, *at);
 	free(old);
 	return OK;
 }
@@ -157,8 +180,8 @@ struct name_change
 damage_at(const struct damaged *name, struct blob owner)
 {
 	for (const struct damage_piece *piece = name->pieces; piece != NULL; piece = piece->next) {
-		if (blob_equal(piece->net.owner, owner))
-			return piece->net;
+		if (blob_equal(damage_piece_net(piece).owner, owner))
+			return damage_piece_net(piece);
 	}
 	return (struct name_change){ .owner = owner };
 }
@@ -206,15 +229,15 @@ follow_locks(struct damaged *name, const struct name_change *change, uint64_t ti
 
 /* Whether a change only adds locks of others. */
 static bool
-only_locks(const struct damaged *name, struct arena *arena, const struct name_change *change)
+only_locks(const struct damaged *name, struct arena *arena, struct name_change change)
 {
-	struct blob rest = change->added;
+	struct blob rest = change.added;
 
 	if ((name->since.locks & RESTORE_LOCK) != 0)
 		rest = attribute_omit(arena, rest, ATTRIBUTE_LOCK);
 	if ((name->since.locks & RESTORE_FREEZE) != 0)
 		rest = attribute_omit(arena, rest, ATTRIBUTE_FROZEN);
-	return change->removed.len + rest.len == 0;
+	return change.removed.len + rest.len == 0;
 }
 
 /* Finish a name if it differs only by the locks of others, or is an allocation that ages. */
@@ -225,10 +248,13 @@ settle(struct damaged *name, struct arena *arena, bool is_thiefs)
 	struct blob date;
 
 	if (name->pieces != NULL &&
-	    !(name->pieces->next == NULL && only_locks(name, arena, &name->pieces->net)) &&
+	    !(name->pieces->next == NULL &&
+		only_locks(name, arena, damage_piece_net(name->pieces))) &&
 	    !(name->since.is_allocated && attribute_in(added, ATTRIBUTE_AGING_UNTIL, &date)))
 		return;
-	if (is_thiefs && (name->since.locks & ~locks_in(added)) != 0)
+	if (!is_thiefs)
+		name->other_ms = 0; /* a restore or a repair has meant to discard that */
+	else if ((name->since.locks & ~locks_in(added)) != 0)
 		name->other_ms = name->since.locked_ms; /* a thief has covered up its removal */
 	drop_pieces(name);
 	memset(&name->since, 0, sizeof name->since);
@@ -258,49 +284,56 @@ follow_secret(struct damaged *name, const struct name_change *change, uint8_t se
 	}
 }
 
-/* A key of damage->contacts: a number and an address. */
-struct contact_key {
-	char bytes[sizeof(struct tn) + UINT8_MAX];
-	size_t len;
+/* A contact that a number has got since the theft. */
+struct new_contact {
+	const struct damaged *number;
+	struct blob address;
+	enum contact_source source;
 };
 
-static struct contact_key
-key_of(const struct damaged *name, struct blob address)
+static int
+compare_contacts(const void *a, const void *b)
 {
-	struct contact_key key;
-	struct writer w = writer_make(key.bytes, sizeof key.bytes);
+	const struct new_contact *x = a;
+	const struct new_contact *y = b;
 
-	write_u64(&w, subject_of(name->owner).tn.packed);
-	write_bytes(&w, address.data, address.len);
-	key.len = writer_len(&w);
-	return key;
+	if (x->number != y->number)
+		return owner_compare(x->number->owner, y->number->owner);
+	if (x->address.len != y->address.len)
+		return x->address.len < y->address.len ? -1 : 1;
+	return memcmp(x->address.data, y->address.data, x->address.len);
 }
 
 enum contact_source
 damage_contact_source(const struct damage *damage, const struct damaged *name, struct blob address)
 {
-	const struct contact_key key = key_of(name, address);
+	const struct new_contact wanted = { name, address, CONTACT_FROM_BEFORE };
+	struct new_contact *const *found = tfind(&wanted, &damage->contacts, compare_contacts);
 
-	return (enum contact_source)json_integer_value(
-	    json_object_getn(damage->contacts, key.bytes, key.len));
+	return found != NULL ? (*found)->source : CONTACT_FROM_BEFORE;
 }
 
+/* Note the new contacts in a change of whois data, before it is added to the difference. */
 static void
-follow_contacts(
-    struct damage *damage, struct damaged *name, struct blob rrsets, enum contact_source source)
+follow_contacts(struct damage *damage, struct damaged *name, const struct name_change *change,
+    enum contact_source source)
 {
+	struct arena *arena = &damage->call->arena;
 	struct rrset rrset = { .count = 0 };
 	struct blob address;
 	struct blob rdata;
 
-	(void)rrset_find(rrsets, TYPE_TXT, &rrset);
+	(void)rrset_find(change->added, TYPE_TXT, &rrset);
 	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
-		if (!attribute_is(rdata, ATTRIBUTE_CONTACT, &address))
+		if (!attribute_is(rdata, ATTRIBUTE_CONTACT, &address) ||
+		    rrsets_have(change->removed, TYPE_TXT, rdata) ||
+		    rrsets_have(damage_at(name, change->owner).removed, TYPE_TXT, rdata) ||
+		    damage_contact_source(damage, name, address) != CONTACT_FROM_BEFORE)
 			continue;
-		struct contact_key key = key_of(name, address);
-		if (json_object_getn(damage->contacts, key.bytes, key.len) == NULL)
-			json_object_setn_new_nocheck(
-			    damage->contacts, key.bytes, key.len, json_integer(source));
+		const struct new_contact contact = { name, arena_copy_blob(arena, address),
+			source };
+		ensure(tsearch(arena_copy(arena, &contact, sizeof contact), &damage->contacts,
+			   compare_contacts) != NULL);
 		name->has_contacts = true;
 	}
 }
@@ -382,7 +415,7 @@ follow_events(struct damage *damage, const struct history_entry *entry, bool is_
 		name->since.is_ported |=
 		    event.kind == EVENT_PORTED || event.kind == EVENT_TRANSFERRED;
 		name->since.is_released |= event.kind == EVENT_RELEASED;
-		if (!is_thiefs && history_event_is_move(event.kind) &&
+		if (!is_damaging(damage, name, is_thiefs) && history_event_is_move(event.kind) &&
 		    event.kind != EVENT_REINSTATED) {
 			name->moved_ms = entry->time_ms;
 			name->move = event.kind;
@@ -398,35 +431,41 @@ is_by_keys(struct damage *damage, const struct history_entry *entry)
 	return entry->time_ms >= damage->since_ms && stolen_keys_follow(&damage->keys, entry);
 }
 
-/* Whether a change adds an extension to a number that the thief has assigned. The extension would
- * end with that assignment, so the plan must show it. */
-static bool
-extends_new_number(struct damage *damage, const struct name_change *change)
+/* If a change adds an extension to a number that the thief has assigned or ported, find that
+ * number. The extension must end when the number goes back, and the plan must show that. */
+static struct damaged *
+find_extended(struct damage *damage, const struct name_change *change)
 {
 	const struct subject extension = subject_at(change->owner);
 
 	if (owner_scope(change->owner) != SCOPE_PUBLIC || change->removed.len > 0 ||
 	    numbering_in(change->added, extension.is_block).kind != NUMBERING_EXTENSION)
-		return false;
+		return NULL;
 	for (unsigned n = 1; n < tn_count(extension.tn) + extension.is_block; n++) {
 		const struct owner owner =
 		    subject_owner((struct subject){ .tn = tn_prefix(extension.tn, n) }, "", "");
 		struct damaged *number = find(damage, owner_blob(&owner), false);
-		if (number != NULL && damage_is_newly_held(number)) {
-			number->since.is_extended = true;
-			return true;
-		}
+		if (number == NULL || number->since.number != NULL)
+			continue;
+		if (number->since.is_ported || damage_is_newly_held(number))
+			return number;
 	}
-	return false;
+	return NULL;
+}
+
+static uint64_t
+hash_change(struct blob removed, struct blob added)
+{
+	return mix_bytes(mix_bytes(1, removed), added);
 }
 
 /* Find the name to whose difference a change adds. Secrets are only noted, since none returns.
  * @return NULL if there is none. */
 static struct damaged *
-claim(struct damage *damage, const struct name_change *change, bool is_thiefs)
+claim(struct damage *damage, const struct name_change *change, bool is_thiefs, bool is_undo)
 {
-	const bool begins = is_thiefs || extends_new_number(damage, change);
-	struct damaged *name = find(damage, change->owner, begins);
+	struct damaged *number = is_thiefs ? NULL : find_extended(damage, change);
+	struct damaged *name = find(damage, change->owner, is_thiefs || number != NULL);
 
 	if (name == NULL)
 		return NULL;
@@ -435,10 +474,18 @@ claim(struct damage *damage, const struct name_change *change, bool is_thiefs)
 		follow_secret(name, change, RESTORE_CODE, is_thiefs, damage->slot);
 		return NULL;
 	}
-	if (begins && name->pieces == NULL) {
+	const bool revives =
+	    is_undo && name->last_change == hash_change(change->added, change->removed);
+	if (name->since.first == 0 && (is_thiefs || revives || number != NULL)) {
 		name->moved_ms = 0;
 		name->since.first = damage->n_read;
+		name->since.is_revived = revives;
+		name->since.number = number;
 	}
+	if (number != NULL && !number->since.is_ported)
+		number->since.is_extended = true;
+	if (is_thiefs)
+		name->since.number = NULL;
 	return name->since.first != 0 ? name : NULL;
 }
 
@@ -450,6 +497,7 @@ add_transaction(
 	const bool is_own = action_equal(&entry->action, &own);
 	const bool is_signed = !is_own && is_by_keys(damage, entry);
 	const bool is_thiefs = is_signed || (!is_own && uses_secret(damage, transaction));
+	const bool is_undo = events_have_undo(transaction->events);
 	char key[NAME_TEXT_MAX];
 	struct damaged **names =
 	    arena_alloc(&damage->arena, transaction->n_changes * sizeof *names);
@@ -460,34 +508,35 @@ add_transaction(
 		json_object_set_new(damage->actors, key_format(key, &entry->key), json_true());
 	/* first, because a name may look restored halfway through a transaction */
 	for (size_t i = 0; i < transaction->n_changes; i++)
-		names[i] = claim(damage, &transaction->changes[i], is_thiefs);
+		names[i] = claim(damage, &transaction->changes[i], is_thiefs, is_undo);
 	for (size_t i = 0; i < transaction->n_changes && status == OK; i++) {
 		const struct name_change *change = &transaction->changes[i];
 		struct damaged *name = names[i];
 		if (name == NULL)
 			continue;
-		if (owner_scope(change->owner) == SCOPE_WHOIS) {
-			follow_contacts(damage, name, change->removed, CONTACT_FROM_BEFORE);
-			follow_contacts(damage, name, change->added,
+		if (owner_scope(change->owner) == SCOPE_WHOIS)
+			follow_contacts(damage, name, change,
 			    is_thiefs ? CONTACT_FROM_THIEF : CONTACT_FROM_OTHERS);
-		}
-		if (!is_thiefs && blob_equal(change->owner, name->owner))
+		if (!is_damaging(damage, name, is_thiefs) && blob_equal(change->owner, name->owner))
 			follow_locks(name, change, entry->time_ms);
 		if (!is_own)
 			name->slot = entry->slot;
 		status = add_change(name, &damage->arena, change);
 	}
-	for (size_t i = 0; i < transaction->n_changes; i++) {
+	/* backward, so that the hash is that of the change which `claim` would see first */
+	for (size_t i = transaction->n_changes; i-- > 0;) {
+		const struct name_change *change = &transaction->changes[i];
 		if (names[i] == NULL)
 			continue;
+		names[i]->last_change = hash_change(change->removed, change->added);
 		settle(names[i], &damage->arena, is_thiefs);
-		if (!is_thiefs && names[i]->pieces != NULL &&
-		    !only_locks(names[i], &damage->arena, &transaction->changes[i]))
+		if (!is_damaging(damage, names[i], is_thiefs) && names[i]->pieces != NULL &&
+		    !only_locks(names[i], &damage->arena, *change))
 			names[i]->other_ms = entry->time_ms;
 	}
 	if (!is_own)
 		follow_events(damage, entry, is_thiefs);
-	if (json_object_size(damage->names) + json_object_size(damage->orders) > DAMAGE_NAMES_MAX)
+	if (damage->n_names + json_object_size(damage->orders) > DAMAGE_NAMES_MAX)
 		return ERR_TOO_LONG;
 	return status;
 }
@@ -589,13 +638,11 @@ compare(const void *a, const void *b)
 struct damaged **
 damage_list(struct damage *damage, size_t *n)
 {
-	struct damaged **all =
-	    arena_alloc(&damage->call->arena, json_object_size(damage->names) * sizeof *all);
-	const char *owner;
-	json_t *address;
+	struct damaged **all = arena_alloc(&damage->call->arena, damage->n_names * sizeof *all);
 
 	*n = 0;
-	json_object_foreach(damage->names, owner, address) all[(*n)++] = name_of(address);
+	for (struct damaged *name = damage->all; name != NULL; name = name->next)
+		all[(*n)++] = name;
 	qsort(all, *n, sizeof *all, compare);
 	return all;
 }
@@ -603,11 +650,7 @@ damage_list(struct damage *damage, size_t *n)
 void
 damage_init(struct damage *out, struct http_call *call)
 {
-	*out = (struct damage){ .call = call,
-		.actors = json_object(),
-		.orders = json_object(),
-		.names = json_object(),
-		.contacts = json_object() };
+	*out = (struct damage){ .call = call, .actors = json_object(), .orders = json_object() };
 	stolen_keys_init(&out->keys);
 	arena_init(&out->arena);
 }
@@ -615,16 +658,16 @@ damage_init(struct damage *out, struct http_call *call)
 void
 damage_fini(struct damage *damage)
 {
-	const char *owner;
-	json_t *address;
-
-	json_object_foreach(damage->names, owner, address) drop_pieces(name_of(address));
+	for (struct damaged *name = damage->all; name != NULL; name = name->next) {
+		drop_pieces(name);
+		(void)tdelete(name, &damage->names, compare_owners);
+	}
+	while (damage->contacts != NULL) /* a node begins with its key */
+		(void)tdelete(*(void **)damage->contacts, &damage->contacts, compare_contacts);
 	stolen_keys_fini(&damage->keys);
 	subject_index_clear(&damage->only);
 	subject_index_clear(&damage->except);
 	json_decref(damage->actors);
 	json_decref(damage->orders);
-	json_decref(damage->names);
-	json_decref(damage->contacts);
 	arena_fini(&damage->arena);
 }

@@ -5,7 +5,8 @@
  *
  * A request is *the thief's* if one of the keys signed it, or if it used a PIN, port code or port
  * order that came from them. A name is *finished* once it is as a restore would leave it. Later
- * changes by others are then ignored, so a repeated restore spares them.
+ * changes by others are then ignored, so a repeated restore spares them. Only an undo of the
+ * finishing change brings the damage back.
  *
  * Only the thread of the call uses these functions.
  */
@@ -26,9 +27,10 @@ enum damage_kind { DAMAGE_NUMBER, DAMAGE_ENTRY, DAMAGE_SETTING, DAMAGE_KINDS };
 /* The difference at one owner name. A number has several: public, whois, and those for aging. */
 struct damage_piece {
 	struct damage_piece *next;
-	struct name_change
-	    net; /* `removed` has the earlier records, and `added` the present ones */
-	uint8_t bytes[];
+	uint32_t removed_len;
+	uint32_t added_len;
+	uint8_t owner_len;
+	uint8_t bytes[]; /* the owner, the removed records and the added ones */
 };
 
 /* Who first gave a number a contact. */
@@ -37,20 +39,25 @@ enum contact_source { CONTACT_FROM_BEFORE, CONTACT_FROM_OTHERS, CONTACT_FROM_THI
 /* A number, block, entry, setting or key that the thief has touched. Flags are those of
  * rules/history/restore_rule.h. */
 struct damaged {
-	struct blob owner;
+	struct blob owner; /* first, because it is the key of a search tree */
+	struct damaged *next;
 	struct damage_piece *pieces; /* NULL: the name is finished */
 	uint64_t slot;               /* of the last change, other than by this call */
 	uint64_t other_ms;    /* when somebody else last changed the name, and left it unfinished */
 	uint64_t moved_ms;    /* when somebody else gave it to another carrier or subscriber */
 	enum event_kind move; /* how */
+	uint64_t last_change; /* a hash, to recognize an undo of the finishing change */
 	struct action order;  /* with RESTORE_ORDER */
 	uint8_t secrets;      /* the thief's: RESTORE_PIN, RESTORE_CODE, RESTORE_ORDER */
 	bool has_lost_pin;    /* the thief has removed an honest PIN or port code */
 	bool is_reassigned;   /* after a release, even if that left the records as before */
-	bool has_contacts;    /* that came or went */
+	bool has_contacts;    /* that are new */
 	bool is_left_out;     /* by `only` or `except` */
 	/* What has happened since the name began to differ. */
 	struct {
+		/* Of an extension that only others have written: the number whose fate it
+		 * shares. */
+		const struct damaged *number;
 		uint64_t first;     /* damage->n_read at that time */
 		uint64_t locked_ms; /* when the last of `locks` was set */
 		uint8_t locks;      /* that others have set: RESTORE_LOCK, RESTORE_FREEZE */
@@ -58,6 +65,7 @@ struct damaged {
 		bool is_allocated;  /* the first change allocated the name, which had no records */
 		bool is_ported;     /* or transferred */
 		bool is_released;
+		bool is_revived;  /* the first change was such an undo */
 		bool is_extended; /* a new assignment to which others have added extensions */
 	} since;
 	const char *needs_force; /* the plan's reason why it stays, other than a move; or NULL */
@@ -81,8 +89,10 @@ struct damage {
 
 	/* private: */
 	struct http_call *call;
-	json_t *names;    /* {OWNER: the address of its struct damaged} */
-	json_t *contacts; /* {NUMBER and ADDRESS: enum contact_source} */
+	void *names;         /* a tree of tsearch(3) */
+	void *contacts;      /* likewise */
+	struct damaged *all; /* a list of the names */
+	size_t n_names;
 	size_t n_left_out[DAMAGE_KINDS];
 	uint64_t slot;      /* the last one that has been read */
 	uint64_t n_read;    /* transactions */
@@ -108,6 +118,9 @@ struct damaged **damage_list(struct damage *damage, size_t *n);
 
 /* Whether an owner is a number or block, an entry, or anything else. */
 enum damage_kind damage_kind_of(struct blob owner);
+
+/* Unpack a piece. `removed` has the earlier records, and `added` the present ones. */
+struct name_change damage_piece_net(const struct damage_piece *piece);
 
 /* The difference at one owner of a name; it may be empty. */
 struct name_change damage_at(const struct damaged *name, struct blob owner);

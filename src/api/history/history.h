@@ -67,10 +67,10 @@ void history_values_add(
 bool history_values_recipients(
     struct recipients *out, struct history_values *values, const struct event_item *item);
 
-/* Read the present and logged contacts of a number, in the call's arena.
+/* Read the present and logged contacts of a number into an arena.
  * @return OK; ERR_IO, ERR_CORRUPT, ERR_BUSY: the store cannot be read. */
 MUST_CHECK enum status history_values_contacts(
-    struct recipients *out, struct http_call *call, struct tn number);
+    struct recipients *out, struct service *service, struct arena *arena, struct tn number);
 
 /* --- history_contacts.c */
 

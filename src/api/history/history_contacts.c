@@ -43,7 +43,8 @@ find_in_log(struct recipients *out, struct history_values *values, const struct 
 	out->n = 0;
 	if (time_ms + (uint64_t)CONTACT_DAYS * DAY_MS <= clock_wall_ms())
 		return OK;
-	enum status status = history_values_contacts(&now, values->call, item->event.number);
+	enum status status = history_values_contacts(
+	    &now, values->call->service, &values->call->arena, item->event.number);
 	if (status != OK || now.n == 0)
 		return status;
 	const struct event_query releases = { .is_authority = true,

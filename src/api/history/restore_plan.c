@@ -20,8 +20,7 @@
 static void
 hold_back(struct restore *job)
 {
-	struct tn block = { 0 };  /* the last new block that lies in no other */
-	struct tn number = { 0 }; /* the last new assignment that stays */
+	struct tn block = { 0 }; /* the last new block that lies in no other */
 
 	for (size_t i = 0; i < job->n_names; i++) {
 		struct damaged *name = job->names[i];
@@ -34,12 +33,8 @@ hold_back(struct restore *job)
 			block = is_in_block ? block : class.tn;
 		} else if (class.kind == NAME_ENTRY && is_in_block) {
 			name->needs_force = "an entry of a new block";
-		} else if (is_new && name->other_ms != 0 && tn_count(number) > 0 &&
-		    tn_is_prefix(number, class.tn)) {
-			name->needs_force = "an extension of a new assignment";
 		} else if (is_new && name->since.is_extended) {
 			name->needs_force = "a new assignment with somebody else's extensions";
-			number = class.tn;
 		} else if (is_new && name->since.locks != 0) {
 			name->needs_force = "a new assignment with somebody else's lock or freeze";
 		}
@@ -52,6 +47,9 @@ restore_goes_back(const struct restore *job, const struct damaged *name)
 	if (name->pieces == NULL || name->is_left_out || name->slot > job->damage.last ||
 	    owner_scope(name->owner) != SCOPE_PUBLIC)
 		return false;
+	const struct damaged *number = name->since.number;
+	if (number != NULL)
+		return number->since.first <= name->since.first && restore_goes_back(job, number);
 	return job->is_forced || (name->moved_ms == 0 && name->needs_force == NULL);
 }
 
@@ -67,8 +65,10 @@ restore_flags(const struct restore *job, const struct damaged *name)
 
 /* Whether a name differs in a way that the plan can show. Keys and secrets do not. */
 static bool
-differs(const struct damaged *name)
+differs(const struct restore *job, const struct damaged *name)
 {
+	if (name->since.number != NULL) /* the thief has not touched it */
+		return restore_goes_back(job, name);
 	if (name->pieces == NULL || owner_scope(name->owner) == SCOPE_PUBLIC)
 		return name->pieces != NULL;
 	json_t *changes = restore_changes(name);
@@ -167,7 +167,7 @@ restore_report_kept(struct restore *job)
 		const struct damaged *name = job->names[i];
 		const enum warning_code code =
 		    name->moved_ms != 0 ? WARNING_CODE_MOVED_SINCE : WARNING_CODE_NOT_REVERTED;
-		if (!name->is_left_out && !restore_goes_back(job, name) && differs(name) &&
+		if (!name->is_left_out && !restore_goes_back(job, name) && differs(job, name) &&
 		    find_obstacle(&why, name))
 			restore_fail(job, name, warning_code_id(code), "it stays: %s", why.text);
 	}
@@ -192,7 +192,7 @@ warn_of_name(struct restore *job, const struct damaged *name)
 	if (name->has_lost_pin)
 		restore_warn(job, name, WARNING_CODE_NOT_REVERTED,
 		    "it has lost its PIN or port code: issue a new one");
-	/* an earlier restore, or the thief, has put the earlier records back */
+	/* the thief has put the earlier records back */
 	if (name->pieces == NULL && name->other_ms != 0)
 		restore_warn(job, name, WARNING_CODE_NOT_REVERTED,
 		    "it is as before already, so somebody else's change of %s IS LOST",
@@ -286,23 +286,27 @@ describe_return(json_t *line, struct restore *job, const struct damaged *name)
 	const bool is_number = name_classify(name->owner).kind == NAME_NUMBER;
 	const bool is_new = damage_is_newly_held(name);
 	struct restore_totals *totals = &job->totals;
-	struct blob ocn;
+	struct blob value;
+	const bool is_new_carrier = name_classify(name->owner).kind == NAME_OCN &&
+	    net.removed.len == 0 && attribute_in(net.added, ATTRIBUTE_NAME, &value);
 
 	if ((restore_flags(job, name) & RESTORE_RELEASE) != 0)
 		remark(line, NULL, "release: it gets no more calls");
 	if (name->since.locks != 0 && !is_new)
 		remark(line, NULL, "its lock or freeze stays");
+	if (is_new_carrier)
+		remark(line, NULL, "remove it, unless it is still in use");
 	flag_lost_work(line, name);
 	totals->n_subscribers += is_number && flag_subscriber(line, name);
 	totals->n_assignments += is_number && is_new;
 	totals->n_ports += name->since.is_ported;
 	totals->n_releases += name->since.is_released;
-	if (is_new) {
+	if (is_new || is_new_carrier) {
 		totals->n_removed++;
 		return "removed";
 	}
-	if (attribute_in(net.removed, ATTRIBUTE_OCN, &ocn) &&
-	    !attribute_in(net.added, ATTRIBUTE_OCN, &ocn)) {
+	if (attribute_in(net.removed, ATTRIBUTE_OCN, &value) &&
+	    !attribute_in(net.added, ATTRIBUTE_OCN, &value)) {
 		totals->n_added++;
 		return "added";
 	}
@@ -391,7 +395,7 @@ restore_plan(struct restore *job, bool is_shown)
 	hold_back(job);
 	for (size_t i = 0; i < job->n_names && !http_is_canceled(job->call); i++) {
 		const struct damaged *name = job->names[i];
-		if (!differs(name) && name->secrets == 0) {
+		if (!differs(job, name) && name->secrets == 0) {
 			if (is_shown && !name->is_left_out)
 				warn_of_name(job, name);
 		} else if (name->is_left_out) {

@@ -13,7 +13,7 @@
 #include "rules/history/restore_rule.h"
 
 enum {
-	BATCH_NAMES = 1000,
+	BATCH_NAMES = 250,   /* the changes of others wait for a batch's slot */
 	CHUNK_BYTES = 60000, /* of one record's rdata */
 	BATCH_CHUNKS = 34,
 	BATCH_BYTES = BATCH_CHUNKS * CHUNK_BYTES,
@@ -66,15 +66,17 @@ write_piece(struct writer *w, struct sender *sender, struct name_change net)
 
 /* List the contacts that a number must forget: the thief's, and all new ones if it goes back. */
 static enum status
-list_strangers(struct writer *list, struct restore *job, const struct damaged *name)
+list_strangers(struct writer *list, struct sender *sender, const struct damaged *name)
 {
+	const struct restore *job = sender->job;
 	const enum contact_source least =
 	    restore_goes_back(job, name) ? CONTACT_FROM_OTHERS : CONTACT_FROM_THIEF;
 	struct recipients all = { .n = 0 };
 	enum status status = OK;
 
 	if (name->has_contacts)
-		status = history_values_contacts(&all, job->call, subject_of(name->owner).tn);
+		status = history_values_contacts(
+		    &all, job->call->service, &sender->arena, subject_of(name->owner).tn);
 	for (size_t i = 0; i < all.n; i++) {
 		const struct blob address = all.at[i].contact.address;
 		if (damage_contact_source(&job->damage, name, address) < least)
@@ -92,7 +94,7 @@ write_name(struct writer *w, struct sender *sender, const struct damaged *name)
 	struct writer strangers = writer_make(bytes, sizeof bytes);
 	struct owner whois = { .len = 0 };
 
-	enum status status = list_strangers(&strangers, sender->job, name);
+	enum status status = list_strangers(&strangers, sender, name);
 	restore_write_name(w, name->owner, restore_flags(sender->job, name),
 	    (struct blob){ bytes, writer_len(&strangers) });
 	if (status != OK || !restore_goes_back(sender->job, name))
@@ -105,9 +107,9 @@ write_name(struct writer *w, struct sender *sender, const struct damaged *name)
 	}
 	for (const struct damage_piece *piece = name->pieces; piece != NULL && status == OK;
 	    piece = piece->next) {
-		const struct blob owner = piece->net.owner;
+		const struct blob owner = damage_piece_net(piece).owner;
 		if (!blob_equal(owner, name->owner) && !blob_equal(owner, owner_blob(&whois)))
-			status = write_piece(w, sender, piece->net);
+			status = write_piece(w, sender, damage_piece_net(piece));
 	}
 	return status;
 }

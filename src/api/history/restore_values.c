@@ -66,13 +66,15 @@ add_ttl(json_t *changes, struct name_change net)
 	}
 }
 
-/* Whether only one side of the changes has a holder. `inherit` then means nothing on the other. */
+/* Whether one side of the changes has no holder, so that `inherit` means nothing there. */
 static bool
 begins_or_ends(const json_t *changes)
 {
 	const json_t *holders = json_object_get(changes, "ocn");
 
-	return json_is_null(json_array_get(holders, 0)) || json_is_null(json_array_get(holders, 1));
+	return json_is_null(json_array_get(holders, 0)) ||
+	    json_is_null(json_array_get(holders, 1)) ||
+	    json_object_get(changes, attribute_name(ATTRIBUTE_AGING_UNTIL)) != NULL;
 }
 
 json_t *

@@ -61,7 +61,7 @@ select_numbers(
 
 	link->numbers = arena_alloc(&call->arena, n * sizeof *numbers);
 	for (size_t i = 0; i < n && status == OK; i++) {
-		status = history_values_contacts(&all, call, numbers[i].tn);
+		status = history_values_contacts(&all, call->service, &call->arena, numbers[i].tn);
 		for (size_t k = 0; k < all.n; k++) {
 			const struct logged_contact *one = &all.at[k].contact;
 			if (!contact_is_warned_at(one, ordered_ms) ||

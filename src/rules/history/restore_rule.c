@@ -5,6 +5,7 @@
 #include "rules/history/restore_rule.h"
 
 #include "base/quick_hash.h"
+#include "model/numbering.h"
 #include "model/pin.h"
 #include "model/semantic_check.h"
 #include "model/subject.h"
@@ -106,6 +107,18 @@ read_name(struct undone **out, struct undo *undo, struct blob owner, struct read
 	return kind == NAME_NUMBER ? void_secrets(undo->validation, subject->name, flags) : OK;
 }
 
+/* Whether the records of a number, block or entry stand for a fact that such a name can be. */
+static bool
+has_possible_kind(struct blob owner, struct blob rrsets)
+{
+	const enum name_kind name = name_classify(owner).kind;
+	const enum numbering_kind kind = numbering_in(rrsets, name_is_prefix(name)).kind;
+
+	if (name == NAME_ENTRY)
+		return kind == NUMBERING_ENTRY || rrsets.len == 0;
+	return kind != NUMBERING_ENTRY;
+}
+
 static enum status
 read_records(struct undo *undo, struct undone *subject, struct blob owner, struct reader *r)
 {
@@ -126,6 +139,8 @@ read_records(struct undo *undo, struct undone *subject, struct blob owner, struc
 	const char *error = semantic_check(owner, &piece->name->before, &earlier);
 	if (error != NULL)
 		return undo_refuse(undo, error);
+	if (!has_possible_kind(owner, earlier.rrsets))
+		return refuse_malformed(undo);
 	piece->subject = subject;
 	piece->node = earlier;
 	subject->fate = (subject->flags & RESTORE_RELEASE) != 0 ? RELEASED : REVERTED;

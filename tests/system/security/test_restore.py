@@ -19,6 +19,10 @@ class Plans(Theft):
     def harm(self, *words):
         self.one.remote(self.key_file, *words)
 
+    def give_away(self, number):
+        order = self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [number]})
+        self.thief.ok("POST", f"/v1/ports/{order['id']}/approve", {})
+
     def names(self, *numbers):
         return [self.operator.get(f"/v1/numbers/{own(i)}")["properties"].get("cnam") for i in numbers]
 
@@ -129,6 +133,28 @@ class Plans(Theft):
         self.assertIn("DESK", self.one.ctl("export").stdout)
         self.assertRegex(self.undo("+4930123400", "--force", expect=0).said, r"- \+493012340011 .*IS LOST")
         self.assertNotRegex(self.one.ctl("export").stdout, "DESK|THIEF")
+
+    def test_a_stolen_number_returns_without_the_accomplices_extensions(self):
+        self.one.ctl("allocate", "+49301234*", "--ocn", "1510", "--digits", "10-13")
+        self.one.ctl("set", "+4930123400", "cnam=JO")
+        self.give_away("+4930123400")
+        self.carriers["5678"].ok("PATCH", "/v1/numbers/+493012340011", {"properties": {"cnam": "EVIL"}})
+        self.assertIn("- +493012340011", self.undo(expect=0).said)
+        self.assertNotIn("EVIL", self.one.ctl("export").stdout)
+
+    def test_a_restore_that_was_undone_can_be_made_again(self):
+        before = self.one.ctl("export").stdout
+        self.harm("set", own(0), own(15), "+12015559*", "cnam=THIEF")
+        self.harm("set", own(1), "contact=x@thief.example")
+        self.harm("release", own(2))
+        self.harm("allocate", "+12015920000")
+        self.give_away(own(3))
+        self.one.ctl("undo", self.undo(expect=0).stdout.split()[-1])
+        self.undo(expect=0)
+        self.assertEqual(self.one.ctl("export").stdout, before)
+        self.one.ctl("set", own(0), "cnam=LATER")
+        self.one.ctl("undo", own(0))
+        self.assertIn("nothing to restore", self.plan(expect=0).stdout)
 
     def test_any_number_of_keys_is_covered_and_none_may_be_mistyped(self):
         keys = [f"k{i}.1510" for i in range(20)]
