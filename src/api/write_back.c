@@ -34,33 +34,8 @@ is_edited(const json_t *given, const json_t *current, const char *name)
 	return value != NULL && !is_same(value, json_object_get(current, name));
 }
 
-static bool
-is_inherited(const json_t *number, const char *name)
-{
-	const json_t *names = json_object_get(number, "inherited");
-
-	for (size_t i = 0; i < json_array_size(names); i++) {
-		if (strcmp(json_string_value(json_array_get(names, i)), name) == 0)
-			return true;
-	}
-	return false;
-}
-
-/* Whether a body replaces the number's own route with another. That removes the backups, unless
- * the request has them too. */
-static bool
-replaces_own_route(const json_t *body, const json_t *number)
-{
-	const json_t *given = json_object_get(body, "properties");
-	const char *route = json_string_value(json_object_get(given, "route"));
-
-	return route != NULL && strcmp(route, "none") != 0 && !is_inherited(number, "route") &&
-	    is_edited(given, json_object_get(number, "properties"), "route");
-}
-
-/* @param number the whole answer, if its own backups must stay in the body; else NULL. */
 static void
-drop_unedited(json_t *given, const json_t *current, const json_t *number)
+drop_unedited(json_t *given, const json_t *current)
 {
 	const char *name;
 	json_t *value;
@@ -69,11 +44,8 @@ drop_unedited(json_t *given, const json_t *current, const json_t *number)
 	json_object_foreach_safe(given, next, name, value)
 	{
 		const json_t *now = json_object_get(current, name);
-		if (number != NULL && http_list_has("backup_route naptr", name) &&
-		    !is_inherited(number, name))
-			continue;
 		if (json_is_object(value) && json_is_object(now))
-			drop_unedited(value, now, number);
+			drop_unedited(value, now);
 		else if (is_same(value, now))
 			json_object_del(given, name);
 	}
@@ -108,8 +80,7 @@ write_back_reduce(struct http_call *call, json_t *current, const char *id)
 		if (http_list_has(http_read_only_members(call), name))
 			json_object_del(call->body, name);
 	}
-	drop_unedited(
-	    call->body, current, replaces_own_route(call->body, current) ? current : NULL);
+	drop_unedited(call->body, current);
 	json_decref(current);
 	return is_valid;
 }

@@ -92,17 +92,6 @@ export const patchOf = changed => ({
 // The values that come from the same entry or default as another
 export const sourceField = name => (name === 'backup_route' ? 'route' : name);
 
-// The patch for the changed fields of one number or entry. A new route removes the backups of the
-// old one, so those that the person has left alone go with it. `own` has no inherited route.
-export function patchKeepingBackups(changed, own) {
-	const { fields } = patchOf(changed);
-	if (!own.route || !fields.route || fields.route === 'none') return { fields };
-	const backups = {};
-	if (own.backup_route) backups.backup_route = own.backup_route;
-	if (own.naptr?.some(record => /"E2U\+sip"/i.test(record))) backups.naptr = own.naptr;
-	return { fields: { ...backups, ...fields } };
-}
-
 // The list of contacts in a text, one per line
 export const readContacts = text =>
 	text

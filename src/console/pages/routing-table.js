@@ -3,13 +3,7 @@ import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { $, addressOf, ask, field, html, onClick, submitting, whenShown } from '../base/dom.js';
 import { t } from '../base/text.js';
-import {
-	LABELS,
-	fieldValue,
-	lineTypeOptions,
-	patchKeepingBackups,
-	textOf,
-} from '../model/fields.js';
+import { LABELS, fieldValue, lineTypeOptions, patchOf, textOf } from '../model/fields.js';
 import { parsePrefix, prefixOf, spell, tel } from '../model/number-format.js';
 import { me } from '../model/session.js';
 import { paragraphs, report, state, who } from '../ui/components.js';
@@ -36,7 +30,7 @@ const write = (entry, changed, query) =>
 		{
 			numbers: [entry.route_prefix],
 			carrier: entry.ocn,
-			set: patchKeepingBackups(changed, entry),
+			set: patchOf(changed),
 		},
 		{ query },
 	);

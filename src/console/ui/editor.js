@@ -15,7 +15,7 @@ import {
 	lineTypeOptions,
 	lineTypeText,
 	ownValues,
-	patchKeepingBackups,
+	patchOf,
 	sourceField,
 	textOf,
 } from '../model/fields.js';
@@ -37,9 +37,6 @@ const HINTS = {
 };
 const SAVE_ATTEMPTS = 3;
 
-const patchFor = (num, changed) =>
-	patchKeepingBackups(changed, { ...num.values, naptr: num.properties?.naptr });
-
 // Save changes, all or none. `seen` has the value that each changed field had when the person began
 // to edit it. Somebody else's change stops this only if it is at one of the same fields, and only
 // once: saving again replaces it.
@@ -60,7 +57,7 @@ async function save(num, changed, seen) {
 		}
 		try {
 			const headers = { 'If-Match': num.etag };
-			const patch = patchFor(num, changed);
+			const patch = patchOf(changed);
 			return await api.change('PATCH', `numbers/${num.number}`, patch, { headers });
 		} catch (problem) {
 			if (problem.status !== 412) throw problem;
@@ -249,7 +246,7 @@ function curl(num, changed) {
 	return [
 		`curl -u ${quote(me.name)} -X PATCH ${quote(`${location.origin}/v1/numbers/${number}`)}`,
 		`-H ${quote(`If-Match: ${etag}`)}`,
-		`--json ${quote(JSON.stringify(patchFor(num, changed)))}`,
+		`--json ${quote(JSON.stringify(patchOf(changed)))}`,
 	].join(' \\\n    ');
 }
 

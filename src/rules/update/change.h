@@ -23,8 +23,9 @@
  */
 MUST_CHECK enum status change_apply(struct validation *validation);
 
-/* After entry_rule_collect: where the request has deleted or replaced a route, remove its
- * backups, and the other SIP routes that would take its calls. @return OK. */
+/* After entry_rule_collect: where the request has deleted a route, remove its backups. A replaced
+ * route keeps them, except in a sync or with a new holder. Also remove the SIP routes that would
+ * take a new route's calls. @return OK. */
 MUST_CHECK enum status change_settle_backups(struct validation *validation);
 
 /* Get the form in which a name stores a record. Additions, deletions and prerequisites all use it,

@@ -93,15 +93,17 @@ class Edits(Block):
             self.patch(name, route="none")
             self.assertEqual(self.hosts(), "")
 
-    def test_backups_stay_only_with_their_route(self):
+    def test_backups_stay_while_a_route_is_beside_them(self):
         for name in self.each_name():
             self.pair(name)
             self.patch(name, naptr=[record("last", 30)])
             self.assertFalse(self.patch(name, route=uri("pbx")).get("warnings"))
             self.assertEqual(self.hosts(), "pbx spare last")
             warnings = self.patch(name, route=uri("next"))["warnings"]
-            self.assertEqual({one["code"] for one in warnings}, {"naptr-removed"})
-            self.assertEqual(self.hosts(), "next")
+            self.assertEqual({one["code"] for one in warnings}, {"backup-stays"})
+            self.assertEqual(self.hosts(), "next spare last")
+            warnings = self.patch(name, route="none")["warnings"]
+            self.assertIn("naptr-removed", {one["code"] for one in warnings})
             self.pair(name)
             self.pair(name, route="moved")
             self.assertEqual(self.hosts(), "moved spare")
@@ -122,10 +124,10 @@ class Edits(Block):
             self.pair(name)
             self.update(f'delete {at} TXT "backup_route"')
             self.assertEqual(self.hosts(), "pbx")
-            for again, hosts in ([], "next"), ([f"add {at} 300 NAPTR {record('spare', 20)}"], "next spare"):
+            for more, hosts in ([f'delete {at} TXT "backup_route"'], "next"), ([], "next spare"):
                 self.pair(name)
                 self.update(f"delete {at} NAPTR {record('pbx', 10)}",
-                            f"add {at} 300 NAPTR {record('next', 10)}", *again)
+                            f"add {at} 300 NAPTR {record('next', 10)}", *more)
                 self.assertEqual(self.hosts(), hosts)
             self.update(f"delete {at} NAPTR {record('next', 10)}")
             self.assertEqual(self.hosts(), "one two")
@@ -206,12 +208,12 @@ class Files(Block):
         self.load(*lines)
         self.assertEqual((self.hosts(ANN), self.hosts(BOB)), ("pbx spare", "one two"))
 
-    def test_a_row_keeps_it_with_the_same_route_or_a_filled_cell(self):
+    def test_a_row_keeps_it_unless_its_cell_removes_it(self):
         for name in self.each_name():
             self.pair(name)
             for cells, hosts in ((f"{uri('pbx')},", "pbx spare"),
                                  (f"{uri('moved')},{uri('spare')}", "moved spare"),
-                                 (f"{uri('next')},", "next")):
+                                 (f"{uri('next')},", "next spare"), (f"{uri('last')},-", "last")):
                 self.load(HEAD, f"{name},{cells}")
                 self.assertEqual(self.hosts(), hosts)
 
@@ -223,8 +225,9 @@ class Files(Block):
 
     def test_a_sheet_without_the_column_objects_to_its_loss(self):
         self.assertEqual(self.unattended("number,route", f"{BLOCK},{uri('one')}").plan, [])
-        self.assertEqual(self.objected("number,route", f"{BLOCK},{uri('new')}").losses,
-                         {BLOCK: ["backup_route"]})
+        self.unattended("number,route", f"{BLOCK},{uri('new')}")
+        self.assertEqual(self.hosts(), "new two")
+        self.assertEqual(self.objected("number,route", f"{BLOCK},").losses, {BLOCK: ["backup_route"]})
 
 
 class Lists(Registry):

@@ -411,8 +411,8 @@ route__repeated__keeps_only_its_backup(void **state)
 	assert_int_equal(fixture->out.n_warnings, 0);
 	assert_true(fixture_has(fixture, number, TYPE_NAPTR, backup));
 	set_route(fixture, "120001", "!^.*$!sip:b@b!");
-	assert_int_equal(warned(fixture, WARNING_CODE_NAPTR_REMOVED), 1);
-	assert_false(fixture_has(fixture, number, TYPE_NAPTR, backup));
+	assert_int_equal(warned(fixture, WARNING_CODE_BACKUP_STAYS), 1);
+	assert_true(fixture_has(fixture, number, TYPE_NAPTR, backup));
 }
 
 /* Rule: a carrier's records stop neither the authority's route nor its lrn, at a number or in an
