@@ -56,7 +56,7 @@ async function nextFree({ carrier, frozen }, query) {
 	const [number] = page.items;
 	if (!number)
 		return html`<p>${t('No number is free here.')}</p>
-			<p class="hint">${t('A part that has its own route is not offered. To assign from it, open its prefix.')}</p>`;
+			<p class="hint">${t('A part that has its own values is not offered. To assign from it, open its prefix.')}</p>`;
 	return html`<p class="next">${tel(number)}
 		<button class="main" data-write data-off=${!!(frozen && me.ocn)}
 			@click=${onClick(() => assign(number, carrier.ocn))}>${t('Assign')}</button></p>`;

@@ -43,7 +43,7 @@ struct available_numbers_query {
 	 * any digits. NULL: none. */
 	const char *pattern;
 	/* An OCN, or NULL. If the prefix is in a block of this carrier, find
-	 * the numbers there that are not assigned, aging or ordered, nor routed by
+	 * the numbers there that are not assigned, aging or ordered, nor under
 	 * an entry at a longer prefix. */
 	const char *holder;
 	struct tn after;  /* `last` of the previous search, or empty */

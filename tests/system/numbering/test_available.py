@@ -176,15 +176,20 @@ class Blocks(unittest.TestCase):
     def free(self, client, more=""):
         return client.get(f"/v1/available?prefix=+1201555&limit=1{more}")["items"]
 
-    def test_a_part_with_a_route_of_its_own_is_searched_only_on_request(self):
+    def test_a_part_with_values_of_its_own_is_searched_only_on_request(self):
         """It may be a customer's PBX, whose numbers nobody has assigned."""
         self.ctl("set", "+1201555*", "+1201555000*", "route=sip:{number}@pbx.example")
         self.ctl("set", "+1201555001*", "cnam=SHOP")
-        self.assertEqual(self.free(self.holder), ["+12015550010"])
+        self.assertEqual(self.free(self.holder), ["+12015550020"])
         self.assertIn("+12015550002", self.ctl("available", "+1201555000").stdout)
         self.ctl("set", *(f"+1201555{n}*" for n in range(10)), "route=sip:{number}@sbc.example")
         self.assertIn("give that prefix",
                       self.ctl("allocate", "+1201555", "--count", "1", expect=1).stderr)
+
+    def test_without_a_block_the_error_says_how_to_add_one(self):
+        self.assertIn("import a row with PREFIX*", self.ctl("available", "+1312555", expect=1).stderr)
+        self.ctl("import", "--format", "csv", "-", input="number\n+1312555*\n")
+        self.assertIn("+13125550000", self.ctl("available", "+1312555").stdout)
 
     def test_the_only_carrier_is_the_default_of_the_authority_and_readers(self):
         reader = self.client("audit", "--role", "reader")
