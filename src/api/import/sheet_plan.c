@@ -62,7 +62,7 @@ is_own_or_none(const struct import *import, const json_t *pair)
 	return true;
 }
 
-/* Note the values without a column that a change takes along, as a route takes its backups. */
+/* Note the values without a column that go too, as backups do when their route is emptied. */
 static void
 add_side_effects(json_t *loses, const struct import *import, json_t *changes)
 {
@@ -132,35 +132,30 @@ was_frozen(struct planner *planner, struct subject subject)
 	    attribute_in(answer.inherited, ATTRIBUTE_FROZEN, &value);
 }
 
-/* Whether a row changes what an empty cell would leave as it is. */
-static bool
-changes_setting(const struct import *import, struct subject subject, const json_t *changes)
+/* Without a person, a sheet adds and releases numbers, adds vacant blocks, and edits values.
+ * @return why a line needs one, or NULL. */
+static const char *
+find_objection(struct planner *planner, struct subject subject, const struct plan_line *line,
+    const json_t *changes)
 {
-	if (subject.is_block)
-		return json_is_string(json_array_get(json_object_get(changes, "digits"), 0));
-	return json_object_get(changes, "inherit") != NULL ||
-	    (json_object_get(changes, "origin") != NULL &&
-		csv_has_column(&import->csv, CSV_ORIGIN));
-}
+	bool is_allowed = !subject.is_block;
 
-/* Find out why the right file could not repair a line. @return false if it could. */
-static bool
-find_objection(struct reason *out, struct planner *planner, struct subject subject,
-    const struct plan_line *line, const json_t *changes)
-{
-	if (line->objection != NULL)
-		reason_set(out, "%s", line->objection);
-	else if (json_array_size(line->loses) > 0)
-		reason_set(out, "no row could restore what it loses");
-	else if (line->effect == EFFECT_CHANGE && line->text == NULL &&
-	    changes_setting(planner->import, subject, changes))
-		reason_set(out, "an empty cell would not restore its %s",
-		    subject.is_block ? "digits" : "inherit or origin");
-	else if (was_frozen(planner, subject))
-		reason_set(out, "it is frozen");
-	else
-		return false;
-	return true;
+	if (json_array_size(line->loses) > 0)
+		return "no row could restore what it loses";
+	if (was_frozen(planner, subject))
+		return "it is frozen";
+	if (line->is_routed && json_object_get(changes, "assignee") == NULL)
+		return "in a block with a route, only an 'assignee' shows that a customer comes or "
+		       "goes";
+	if (line->effect == EFFECT_CHANGE)
+		is_allowed = json_object_get(changes, "digits") == NULL &&
+		    json_object_get(changes, "inherit") == NULL &&
+		    json_object_get(changes, "origin") == NULL;
+	else if (line->effect == EFFECT_ADD && subject.is_block)
+		is_allowed = was_vacant(planner, subject);
+	if (line->is_plain && is_allowed)
+		return NULL;
+	return "this does more than add or release a number, or edit values";
 }
 
 /* --- the lines */
@@ -175,7 +170,6 @@ add_line(
 	const struct subject subject = { class.tn, class.kind != NAME_NUMBER };
 	const enum effect effect = line->effect == EFFECT_PORT ? EFFECT_CHANGE : line->effect;
 	char number[SUBJECT_TEXT];
-	struct reason objection;
 
 	if (effect == EFFECT_CHANGE)
 		add_side_effects(line->loses, planner->import, changes);
@@ -183,10 +177,11 @@ add_line(
 	    line->text, "changes", changes);
 	if (json_array_size(line->loses) > 0)
 		json_object_set(members, "loses", line->loses);
-	if (find_objection(&objection, planner, subject, line, changes)) {
-		json_object_set_new(members, "objection", json_string(objection.text));
-		guard_object(&planner->import->guard, "%s: %.300s", subject_format(number, subject),
-		    objection.text);
+	const char *why = find_objection(planner, subject, line, changes);
+	if (why != NULL) {
+		json_object_set_new(members, "objection", json_string(why));
+		guard_object(
+		    &planner->import->guard, "%s: %s", subject_format(number, subject), why);
 	}
 	append(plan, subject, step->at, members, count_affected(planner, subject, effect));
 	planner->import->planned[effect]++;

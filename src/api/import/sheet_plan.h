@@ -20,9 +20,10 @@ struct sheet_plan {
 /* What the planner says about a step. */
 struct plan_line {
 	enum effect effect;
-	const char *text;      /* the action; NULL: it only adds the name, or changes its values */
-	json_t *loses;         /* see outside_data.h; may be NULL; consumed */
-	const char *objection; /* a reason for one other than `loses`, or NULL */
+	const char *text; /* the action; NULL: it only adds the name, or changes its values */
+	json_t *loses;    /* see outside_data.h; may be NULL; consumed */
+	bool is_plain;    /* it only adds, edits or releases: no other action runs unattended */
+	bool is_routed;   /* it begins or ends the aging of a number that its block would route */
 };
 
 /* Rehearse a step. If it is accepted and changes anything, add it to the plan. */

@@ -18,7 +18,9 @@ target_find(struct target *out, struct planner *planner, const struct row *row)
 	out->is_future = planner_is_future(planner, row);
 	planner_state(&out->state, planner, out->subject);
 	/* a row may bring lengths that the allocation around it lacks */
-	if (out->subject.is_block && out->state.status == NUMBER_INVALID &&
+	const unsigned least = out->state.digits.min;
+	const bool is_main_number = tn_count(out->subject.tn) < least && row->digits.max >= least;
+	if ((out->subject.is_block || is_main_number) && out->state.status == NUMBER_INVALID &&
 	    out->state.allocation.is_block)
 		out->state.holder = out->state.allocated_to;
 	(void)row_ocn(row, &out->ocn);
@@ -237,8 +239,9 @@ target_is_certain(struct planner *planner, const struct target *target)
 	const struct row *row = &target->row;
 	bool has_whois = false;
 
-	if (import_is_by_carrier(import) || import->options.is_raw || import->call->is_dry_run ||
-	    import->options.mode->relabels || target->ocn.len == 0 ||
+	if (import_is_by_carrier(import) || import->options.is_raw ||
+	    import_rehearses_all(import) || import->options.mode->relabels ||
+	    target->ocn.len == 0 ||
 	    !import_can_skip_rules(&planner->sandbox.view, target->subject, &target->state) ||
 	    subject_index_has_inside(&import->names, target->subject.tn))
 		return false;

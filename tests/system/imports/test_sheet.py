@@ -257,13 +257,12 @@ class RangeEdges(sheets.Registry):
         for number in self.EDGE, self.EDGE + "12":
             self.assertEqual(self.served(number), ("A", "new", ""))
 
-    def test_the_number_goes_with_its_block_once_its_row_is_deleted(self):
+    def test_the_number_ages_once_its_row_is_deleted(self):
         for _ in range(2):
             self.apply(self.HEAD, self.NUMBER, self.RANGE + "sip:x@a")
-        self.unattended(self.HEAD, self.RANGE + "sip:x@a")
-        self.carrier("B")
-        self.load("number,ocn,digits", "+49302312*,B,11-13", sync="plan")
-        self.assertEqual(self.served(self.EDGE), ("B", "", ""))
+        self.asked(self.HEAD, self.RANGE + "sip:x@a")
+        self.assertEqual(self.status(self.EDGE), "aging")
+        self.assertEqual(self.unattended(self.HEAD, self.RANGE + "sip:x@a").plan, [])
 
     def test_a_number_that_is_ported_in_brings_no_block(self):
         self.load("number,ocn,digits", "+49302313*,B,11-13")
@@ -276,7 +275,7 @@ class RangeEdges(sheets.Registry):
         self.assertEqual(self.unattended(self.HEAD, self.NUMBER, self.RANGE).plan, [])
         done = self.refused(self.HEAD, self.NUMBER, self.RANGE + "sip:x@a")
         self.assertEqual(done.errors, ["overlap"])
-        self.unattended(self.HEAD, self.NUMBER + "sip:x@a", ",+49302312100,+49302312109,sip:x@a")
+        self.apply(self.HEAD, self.NUMBER + "sip:x@a", ",+49302312100,+49302312109,sip:x@a")
         self.assertEqual(self.served(self.EDGE), ("A", "a", ""))
 
 

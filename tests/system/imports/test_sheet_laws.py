@@ -2,7 +2,10 @@
 
 1. After an import, the export has the file's rows, and DNS answers as they say.
 2. A second import changes nothing. Neither does the export as a sheet, nor a sync of the lists.
-3. After an unattended import of a wrong file, the right file restores every answer.
+3. After an unattended import of a wrong file, the right file restores every answer, except that a
+   number ages, with its extensions, if only the wrong file had a row for it.
+4. A search of a block offers no number that is assigned, aging, an extension, or under an entry for
+   a part of that block.
 
 In two of three stories, a second carrier ports numbers, and the authority syncs a numbering plan
 and a list of ports. sheet_stories.py has the files and their edits.
@@ -27,7 +30,7 @@ ASKED = sorted({name for number in stories.numbers_in(*AREAS)
 CASES = {
     "edit", "unattended edit", "undo", "repair", "objection", "release", "allocate", "set", "protect",
     "port in", "port out", "list of ports", "loses PIN", "loses port", "kept", "release block",
-    "transfer", *Editor.MISTAKES}
+    "transfer", "typo ages", "offer", "offer beside an entry", *Editor.MISTAKES}
 
 
 class Laws(sheets.Registry):
@@ -92,6 +95,18 @@ class Laws(sheets.Registry):
                 next(filter(None, (getattr(rows[name], value) for name in around)), "")
                 for value in ("host", "cnam"))))
 
+    def check_search(self, rows):
+        entries = [item["route_prefix"] for item in self.boss.get("/v1/routes?carrier=A")["items"]]
+        for block in (name for name in (*rows, *self.editor.synced) if "*" in name):
+            parts = [entry for entry in entries if stories.covers(block, entry)]
+            taken = tuple(map(stories.stem, [*parts, *(name for name in rows if "*" not in name)]))
+            offered = self.boss.get(f"/v1/available?prefix={block[:-1]}&carrier=A&limit=1000")["items"]
+            self.assertEqual([number for number in offered if number.startswith(taken)], [], block)
+            for number in {*offered} & {*ASKED}:
+                self.assertEqual((number, self.status(number)), (number, "allocated"))
+            if offered:
+                self.reached["offer beside an entry" if parts else "offer"] += 1
+
     def check_nothing_changes(self, rows):
         for text in stories.text_of(rows, self.chance), sheets.text_of(self.export()):
             if text.count("\n") > 1:
@@ -123,6 +138,7 @@ class Laws(sheets.Registry):
             return self.follow()
         self.check_export(self.rows)
         self.check_dns(self.rows)
+        self.check_search(self.rows)
         self.check_nothing_changes(self.rows)
 
     def drop(self, names):
@@ -175,6 +191,12 @@ class Laws(sheets.Registry):
         else:
             self.reached.update(["repair", *ways])
             self.assertEqual(self.attempt(self.rows, confirms=True).errors, [])
+            for typo in {*rows} - {*self.rows}:
+                if "*" not in typo and self.status(typo) == "aging":
+                    self.reached["typo ages"] += 1
+                    # no wildcard answers for its prefix either, which is too short to be a number
+                    before = {number: answer for number, answer in before.items() if number in self.rows
+                              or not (number.startswith(typo) or number == typo[:LENGTH])}
         self.assert_same(before, self.answers())
 
     def by_hand(self, kind, *words):

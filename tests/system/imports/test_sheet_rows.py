@@ -1,5 +1,4 @@
-"""What a sheet does when rows go and come, and what it will not do unattended: remove outside
-data, which no row could restore."""
+"""What a sheet does when rows go and come, and what of that a job may do unattended."""
 
 from fixtures import fixture, sheets, wire
 from fixtures.sheets import NOTHING
@@ -19,26 +18,30 @@ class RowsThatGo(sheets.Registry):
         self.assertEqual(self.unattended(HEAD, STAYS).plan, [(ANN, "removed")])
         self.assertEqual((self.status(ANN), self.served(ANN)), ("aging", NOTHING))
 
-    def test_a_number_inside_a_blocks_row_follows_the_block_at_once(self):
-        """Its row may have been a typing error for a number that works."""
+    def test_a_number_ages_inside_a_block_and_is_not_the_next_free_one(self):
+        self.apply(HEAD, BLOCK_ROW, f"{ANN},sip:x@ann")
+        self.apply(HEAD, BLOCK_ROW)
+        self.assertEqual((self.status(ANN), self.served(ANN)), ("aging", NOTHING))
+        self.assertEqual(self.boss.get("/v1/available?prefix=+120155501&limit=1")["items"], ["+12015550101"])
+
+    def test_a_number_ages_at_the_edge_of_a_range(self):
+        for area, route, is_in_block in ("+1201555", "sip:x@a", True), ("+1201556", "sip:x@a", False), ("+1201557", "", False):
+            rows = ("number,block_first,block_last,route", *[f"{area}*,,,"] * is_in_block,
+                    f",{area}0100,{area}0110,{route}")
+            edge = area + "0110"
+            self.apply(*rows)
+            self.apply(*rows, f"{edge},,,sip:x@ann")
+            self.apply(*rows)
+            self.assertEqual((self.unattended(*rows).plan, self.status(edge)), ([], "aging"))
+            self.apply(*rows, f"{edge},,,sip:x@bob")
+            self.assertEqual(self.served(edge)[1], "bob")
+
+    def test_a_row_of_empty_cells_follows_the_block(self):
         self.apply(HEAD, BLOCK_ROW, f"{ANN},sip:x@typo")
-        self.unattended(HEAD, BLOCK_ROW)
-        self.assertEqual((self.status(ANN), self.served(ANN)), ("allocated", ("A", "block", "")))
-
-    def test_a_number_follows_a_synced_block_whose_missing_row_counts_as_empty(self):
-        self.load("number,ocn,route", f"{BLOCK},A,sip:x@list", sync="plan")
-        self.apply(HEAD, STAYS, f"{ANN},sip:x@typo", f"{BOB},")
-        self.ctl("release", BOB)
-        self.unattended(HEAD, STAYS)
-        self.assertEqual(self.served(ANN), ("A", "list", ""))
-        self.assertEqual(self.objected(HEAD, STAYS, f"{BOB},").objections, [BOB])
-
-    def test_a_number_follows_a_block_that_the_same_file_adds(self):
-        self.apply(HEAD, f"{ANN},sip:x@ann")
-        self.unattended(HEAD, BLOCK_ROW)
+        self.unattended(HEAD, BLOCK_ROW, f"{ANN},")
         self.assertEqual(self.served(ANN), ("A", "block", ""))
 
-    def test_a_number_with_outside_data_ages_even_inside_a_blocks_row(self):
+    def test_the_plan_names_each_kind_of_outside_data(self):
         other = self.carrier("B")
         kinds = {
             "zip": lambda number: self.ctl("set", number, "zip=00476"),
@@ -59,12 +62,12 @@ class RowsThatGo(sheets.Registry):
 
     def test_an_allocation_is_withdrawn_and_ages(self):
         self.apply(HEAD, STAYS, BLOCK_ROW)
-        self.unattended(HEAD, STAYS)
+        self.asked(HEAD, STAYS)
         self.assertEqual((self.status(ANN), self.served(ANN)), ("aging", NOTHING))
 
     def test_an_entry_is_deleted(self):
         self.apply(HEAD, BLOCK_ROW, "+120155501*,sip:x@pbx")
-        self.assertEqual(self.unattended(HEAD, BLOCK_ROW).plan, [("+120155501*", "removed")])
+        self.assertEqual(self.asked(HEAD, BLOCK_ROW).plan, [("+120155501*", "removed")])
         self.assertEqual(self.served(ANN), ("A", "block", ""))
 
     def test_a_number_that_outlives_its_block_is_not_ported(self):
@@ -93,12 +96,11 @@ class RowsThatGo(sheets.Registry):
                 [host * (ranges[0][0] <= n <= ranges[-1][1]) for n in range(31)])
 
     def test_a_number_ages_with_its_block_and_returns_with_it(self):
-        """So the right file needs no confirmation after a truncated one."""
         rows = HEAD, STAYS, BLOCK_ROW, f"{ANN},sip:x@ann"
         self.apply(*rows)
-        self.unattended(HEAD, STAYS)
+        self.asked(HEAD, STAYS)
         self.assertEqual((self.status(ANN), self.served(ANN)), ("aging", NOTHING))
-        self.unattended(*rows)
+        self.asked(*rows)
         self.assertEqual([self.served(number)[1] for number in (ANN, BOB)], ["ann", "block"])
 
     def test_the_edges_of_a_range_are_entries_in_an_own_block_and_not_vacant(self):
@@ -175,7 +177,7 @@ class RowsThatCome(sheets.Registry):
 
     def test_a_blocks_row_lets_a_released_number_age(self):
         self.ctl("release", ANN)
-        self.unattended(HEAD, STAYS, BLOCK_ROW)
+        self.asked(HEAD, STAYS, BLOCK_ROW)
         self.ctl("allocate", BOB)
         self.ctl("release", BOB)
         self.assertEqual(self.apply(HEAD, STAYS, BLOCK_ROW).plan, [])
@@ -186,16 +188,76 @@ class RowsThatCome(sheets.Registry):
         self.apply(HEAD, STAYS)
         self.undo(self.apply(HEAD, STAYS, f"{BOB},sip:x@typo"))
         self.assertEqual({self.status(BOB), self.status("+12015550200")}, {"aging"})
-        self.unattended(HEAD, STAYS, BLOCK_ROW)
+        self.asked(HEAD, STAYS, BLOCK_ROW)
         self.assertEqual({self.served(BOB), self.served("+12015550200")}, {("A", "block", "")})
 
-    def test_a_row_that_ends_the_aging_inside_a_blocks_row_is_an_objection(self):
-        """Without the row, the number would follow its block, and not age again."""
-        self.apply(HEAD, BLOCK_ROW, f"{BOB},", f"{OTHER},")
-        self.ctl("release", BOB, OTHER)
-        self.assertEqual(self.objected(HEAD, BLOCK_ROW, f"{BOB},", f"{OTHER},").objections, [BOB])
-        self.assertEqual(self.objected(HEAD, f"{BOB},").objections, [BOB])  # the block would return
-        self.unattended(HEAD, BLOCK_ROW, f"{OTHER},")
+
+class Jobs(sheets.Registry):
+    HEAD = "number,route,assignee", BLOCK_ROW + ","
+    CUSTOMER = f"{ANN},sip:x@ann,Ann"
+
+    def test_it_adds_edits_and_releases_numbers_and_adds_vacant_blocks(self):
+        self.unattended(*self.HEAD, self.CUSTOMER, f"{OTHER},sip:x@old,")
+        self.unattended(*self.HEAD, f"{BOB},,Bob", f"{OTHER},sip:x@new,", "+1201556*,,")
+        self.assertEqual([self.served(number)[1] for number in (ANN, BOB, OTHER)], ["", "block", "new"])
+
+    def test_it_does_not_end_the_calls_of_a_working_number_that_was_edited_by_hand(self):
+        self.apply(*self.HEAD)
+        self.ctl("set", ANN, "route=sip:x@hand")
+        self.assertEqual(self.objected(*self.HEAD).objections, [ANN])
+
+    def test_a_synced_block_routes_its_numbers_without_a_row(self):
+        self.load("number,ocn,route", f"{BLOCK},A,sip:x@list", sync="plan")
+        self.apply(HEAD, STAYS, f"{ANN},sip:x@typo")
+        self.assertEqual(self.asked(HEAD, STAYS).objections, [ANN])
+        self.assertEqual(self.asked(HEAD, STAYS, f"{ANN},").objections, [ANN])
+
+    def test_a_block_without_a_route_needs_no_assignee(self):
+        self.apply(HEAD, f"{BLOCK},", f"{ANN},sip:x@ann")
+        self.unattended(HEAD, f"{BLOCK},")
+        self.assertEqual(self.status(ANN), "aging")
+
+    def test_an_aging_number_returns_only_to_its_last_customer(self):
+        self.apply(*self.HEAD, self.CUSTOMER)
+        self.unattended(*self.HEAD)
+        for row in f"{ANN},sip:x@ann,Bob", f"{ANN},sip:x@bob,Ann":
+            self.assertEqual(self.objected(*self.HEAD, row).objections, [ANN])
+        self.unattended(*self.HEAD, self.CUSTOMER)
+        self.assertEqual(self.served(ANN)[1], "ann")
+
+
+class ShortMainNumber(sheets.Registry):
+    """A PBX's number may be shorter than those of its block."""
+
+    country = "DE"
+    HEAD, BLOCK_ROW = "number,route,digits", "+49302312*,sip:x@block,11"
+    MAIN = "+4930231257"
+    PBX = f"{MAIN},sip:x@pbx,10-15"
+
+    def check(self):
+        self.assertEqual({self.served(self.MAIN + more)[1] for more in ("", "0", "12345")}, {"pbx"})
+        free = self.boss.get("/v1/available?prefix=+493023125&carrier=A&limit=100")["items"]
+        self.assertEqual({number[-2] for number in free}, {*"012345689"})
+
+    def test_after_its_block(self):
+        self.apply(self.HEAD, self.BLOCK_ROW)
+        self.unattended(self.HEAD, self.BLOCK_ROW, self.PBX)
+        self.check()
+
+    def test_before_its_block(self):
+        self.apply(self.HEAD, self.PBX)
+        self.apply(self.HEAD, self.BLOCK_ROW, self.PBX)
+        self.check()
+
+    def test_in_a_list_of_ports(self):
+        self.apply(self.HEAD, self.BLOCK_ROW)
+        self.carrier("B")
+        self.load(self.HEAD + ",ocn", self.PBX + ",B", sync="ports")
+        self.check()
+
+    def test_other_forms_are_refused_with_advice(self):
+        for row in f"{self.MAIN},,,", f"{self.MAIN},,11-15,", f"{self.MAIN}*,,,Firm", "030 231257*,,,":
+            self.assertIn("PBX", str(self.refused(self.HEAD + ",assignee", self.BLOCK_ROW + ",", row)))
 
 
 class EntriesAtNumbers(sheets.Registry):
@@ -230,9 +292,16 @@ class EntriesAtNumbers(sheets.Registry):
     def test_deleting_the_entry_is_an_objection_and_can_be_undone(self):
         self.assign_under_entry()
         for rest in [self.PLAIN], []:
-            self.assertEqual(self.objected(*self.HEAD, *rest).objections, [self.MAIN + "*"])
+            self.assertIn(self.MAIN + "*", self.objected(*self.HEAD, *rest).objections)
             self.undo(self.apply(*self.HEAD, *rest))
             self.assertEqual(self.hosts(), ["pbx", "pbx"])
+
+    def test_the_entry_waits_while_its_number_ages(self):
+        self.assign_under_entry()
+        self.apply(*self.HEAD, self.PBX)
+        self.assertEqual((self.unattended(*self.HEAD, self.PBX).plan, self.status(self.MAIN)), ([], "aging"))
+        self.apply(*self.HEAD, self.PBX, self.PLAIN)
+        self.assertEqual(self.hosts(), ["pbx", "pbx"])
 
     def test_a_missing_star_can_be_undone(self):
         self.apply(*self.HEAD, self.PBX)
@@ -253,7 +322,7 @@ class EntriesAtNumbers(sheets.Registry):
         for _ in "new", "stored":
             self.assertEqual(self.objected(*self.HEAD, self.PBX + "11").objections,
                              [self.MAIN + "*"])
-            self.unattended(*self.HEAD, self.PBX)
+            self.apply(*self.HEAD, self.PBX)
 
     def test_an_export_says_that_it_is_an_entry(self):
         for route in "pbx", "desk":
@@ -298,7 +367,7 @@ class Extensions(sheets.Registry):
     def test_an_extension_without_a_row_is_deleted_whoever_made_it(self):
         self.apply(*self.rows(self.MAIN_ROW, self.FAX_ROW, f"{self.MAIN}1*,sip:x@sales,"))
         self.ctl("set", f"{self.MAIN}88", "route=sip:x@desk")
-        self.unattended(*self.rows(self.MAIN_ROW))
+        self.asked(*self.rows(self.MAIN_ROW))
         self.assertEqual({self.served(self.MAIN + more)[1] for more in ("99", "12", "88")}, {"main"})
 
     def test_an_extension_without_values_has_a_row_in_the_export(self):
@@ -349,7 +418,7 @@ class Extensions(sheets.Registry):
         self.assertEqual(self.hosts(), ["", "fax"])
 
     def test_a_length_that_its_block_does_not_allow_is_outside_data(self):
-        head, block, pbx = "number,digits", "+493055501*,11", "+4930555012,10-12"
+        head, block, pbx = "number,digits", "+493055501*,11", "+4930555012,10"
         self.apply(head, pbx)
         self.apply(head, pbx, block)
         self.assertEqual(self.objected(head, block).losses, {"+4930555012": ["digits"]})
@@ -372,7 +441,7 @@ class Extensions(sheets.Registry):
     def test_lengths_that_an_empty_cell_would_remove_are_an_objection(self):
         self.apply(*self.rows(self.MAIN_ROW))
         self.assertEqual(self.objected(*self.rows(f"{self.MAIN},sip:x@main,")).objections, [self.MAIN])
-        self.unattended(*self.rows(f"{self.MAIN},sip:x@main,9"))
+        self.asked(*self.rows(f"{self.MAIN},sip:x@main,9"))
 
     def test_other_lengths_for_a_synced_number_are_an_objection(self):
         """An empty cell leaves them to the list, so the right file would not restore them."""
