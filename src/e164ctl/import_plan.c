@@ -1,21 +1,24 @@
 /*
  * Lays out the plan of a sheet or restore in the manner of Terraform:
  *
- *	  + +12015550110..+12015550119  (10 numbers, line 3)
- *	      route: "sip:desk@pbx.example"
- *	  ~ +12015550100  (line 2)
- *	      cnam: "ACME" -> (empty)
  *	  - +12015550102  release: it gets no more calls
  *	      loses: PIN
  *	      objection: no row could restore what it loses
+ *	  ~ +12015550100  (line 2)
+ *	      cnam: "ACME" -> (empty)
+ *	      the same for: +12015550104 +12015550107
+ *	  + +12015550110..+12015550119  (10 numbers, line 3)
+ *	      route: "sip:desk@pbx.example"
  *
- *	Plan: 10 to add, 1 to change, 1 to remove. It affects 2 numbers.
+ *	Plan: 10 to add, 3 to change, 1 to remove. It affects 4 numbers.
  *
  * Values come from files and from subscribers. They are printed as JSON, so that
  * none can pass for "(empty)" or for another line.
  */
 #include "e164ctl/import_plan.h"
 
+#include "base/check.h"
+#include "base/xalloc.h"
 #include "e164ctl/rest.h"
 
 #include <errno.h>
@@ -25,17 +28,28 @@
 
 #define INDENT "      " /* of the lines below a name */
 
+enum {
+	GROUPED_MAX = 10000, /* lines of a section; further ones are printed as they came */
+	NAMES_PER_ROW = 4,   /* after "the same for:" */
+};
+
 static const struct line_kind {
 	const char *code;
 	const char *sign;
 	enum terminal_style style;
 } kinds[] = {
-	{ "added", "+", STYLE_VALUE },
-	{ "changed", "~", STYLE_CHANGE },
-	{ "removed", "-", STYLE_LOSS },
-	{ "kept", "!", STYLE_TITLE },
+	[PLAN_KEPT] = { "kept", "!", STYLE_TITLE },
+	[PLAN_REMOVED] = { "removed", "-", STYLE_LOSS },
+	[PLAN_CHANGED] = { "changed", "~", STYLE_CHANGE },
+	[PLAN_ADDED] = { "added", "+", STYLE_VALUE },
 };
-enum { ADDED, CHANGED, REMOVED, KEPT };
+
+/* Lines that do the same. */
+struct group {
+	const json_t *lines;
+	uint64_t n_names;
+	size_t position; /* in the registrar's order */
+};
 
 static bool
 fail(void)
@@ -49,9 +63,11 @@ import_plan_open(struct import_plan *out)
 {
 	*out = (struct import_plan){ .n_lines = 0 };
 	for (size_t i = 0; i < PLAN_SECTIONS; i++) {
-		out->sections[i] = terminal_of(stdout);
-		out->sections[i].out = tmpfile();
-		if (out->sections[i].out == NULL)
+		struct plan_section *section = &out->sections[i];
+		section->groups = json_object();
+		section->rest = terminal_of(stdout);
+		section->rest.out = tmpfile();
+		if (section->rest.out == NULL)
 			return fail();
 	}
 	return true;
@@ -61,10 +77,32 @@ void
 import_plan_close(struct import_plan *plan)
 {
 	for (size_t i = 0; i < PLAN_SECTIONS; i++) {
-		if (plan->sections[i].out != NULL)
-			fclose(plan->sections[i].out);
-		plan->sections[i].out = NULL;
+		struct plan_section *section = &plan->sections[i];
+		if (section->rest.out != NULL)
+			fclose(section->rest.out);
+		json_decref(section->groups);
+		*section = (struct plan_section){ .groups = NULL };
 	}
+}
+
+/* --- one line */
+
+static enum plan_section_id
+kind_of(const json_t *line)
+{
+	for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+		if (strcmp(rest_text(line, "code"), kinds[i].code) == 0)
+			return (enum plan_section_id)i;
+	}
+	return PLAN_CHANGED; /* a code of a newer registrar */
+}
+
+static uint64_t
+count_names(const json_t *line)
+{
+	const uint64_t count = rest_number(line, "count");
+
+	return count > 1 ? count : 1;
 }
 
 static void
@@ -94,8 +132,9 @@ put_change(const struct terminal *to, const char *name, const json_t *pair, bool
 
 /* Write the sign, the name, where it comes from, and what happens to it. */
 static void
-put_heading(const struct terminal *to, const json_t *line, size_t kind)
+put_heading(const struct terminal *to, const json_t *line)
 {
+	const enum plan_section_id kind = kind_of(line);
 	const char *number = rest_text(line, "number");
 	const char *detail = rest_text(line, "detail");
 	const uint64_t count = rest_number(line, "count");
@@ -120,35 +159,26 @@ put_heading(const struct terminal *to, const json_t *line, size_t kind)
 	}
 	terminal_put(to, STYLE_DIM, note);
 	if (detail[0] != '\0') {
-		fputs(kind == KEPT ? "  kept: " : "  ", to->out);
+		fputs(kind == PLAN_KEPT ? "  kept: " : "  ", to->out);
 		terminal_put(
 		    to, json_object_get(line, "flags") != NULL ? STYLE_LOSS : STYLE_PLAIN, detail);
 	}
 	putc('\n', to->out);
 }
 
-void
-import_plan_add(struct import_plan *plan, const json_t *line)
+static void
+put_line(const struct terminal *to, const json_t *line)
 {
-	const struct terminal *to = &plan->sections[json_object_get(line, "flags") != NULL];
 	const size_t n_losses = json_array_size(json_object_get(line, "loses"));
-	const uint64_t count = rest_number(line, "count");
-	size_t kind = CHANGED; /* also for a code of a newer registrar */
+	const bool is_added = kind_of(line) == PLAN_ADDED;
 	const char *name;
 	json_t *pair;
 
-	for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
-		if (strcmp(rest_text(line, "code"), kinds[i].code) == 0)
-			kind = i;
-	}
-	plan->n_lines++;
-	if (kind == KEPT)
-		plan->n_kept += count > 1 ? count : 1;
-	put_heading(to, line, kind);
+	put_heading(to, line);
 	json_object_foreach(json_object_get(line, "changes"), name, pair)
 	{
 		fputs(INDENT, to->out);
-		put_change(to, name, pair, kind != ADDED || !json_is_null(json_array_get(pair, 0)));
+		put_change(to, name, pair, !is_added || !json_is_null(json_array_get(pair, 0)));
 		putc('\n', to->out);
 	}
 	for (size_t i = 0; i < n_losses; i++) {
@@ -162,6 +192,95 @@ import_plan_add(struct import_plan *plan, const json_t *line)
 		terminal_put(to, STYLE_LOSS, rest_text(line, "objection"));
 		putc('\n', to->out);
 	}
+}
+
+/* --- groups */
+
+static void
+add_to_group(json_t *groups, const json_t *line)
+{
+	json_t *copy = json_deep_copy(line);
+	json_t *action = json_copy(copy);
+
+	json_object_del(action, "number");
+	json_object_del(action, "count");
+	json_object_del(action, "line");
+	json_object_del(action, "column");
+	char *key = json_dumps(action, JSON_COMPACT | JSON_SORT_KEYS);
+	ensure(key != NULL);
+	if (json_object_get(groups, key) == NULL)
+		json_object_set_new(groups, key, json_array());
+	json_array_append_new(json_object_get(groups, key), copy);
+	free(key);
+	json_decref(action);
+}
+
+static int
+compare_groups(const void *left, const void *right)
+{
+	const struct group *a = left;
+	const struct group *b = right;
+
+	if (a->n_names != b->n_names)
+		return a->n_names < b->n_names ? -1 : 1;
+	return (a->position > b->position) - (a->position < b->position);
+}
+
+/* Write the first line in full, and the names of the others. */
+static void
+put_group(const struct terminal *to, const json_t *lines)
+{
+	const size_t n = json_array_size(lines);
+
+	put_line(to, json_array_get(lines, 0));
+	for (size_t i = 1; i < n; i++) {
+		if (i % NAMES_PER_ROW == 1)
+			fprintf(to->out, INDENT "%-14s", i == 1 ? "the same for:" : "");
+		terminal_put(to, STYLE_TITLE, rest_text(json_array_get(lines, i), "number"));
+		putc(i % NAMES_PER_ROW == 0 || i + 1 == n ? '\n' : ' ', to->out);
+	}
+}
+
+/* The rarest come first, so that an odd change stands out. */
+static void
+put_groups(const struct terminal *to, json_t *all)
+{
+	struct group *groups = xcalloc(json_object_size(all) + 1, sizeof *groups);
+	const char *key;
+	json_t *lines;
+	size_t n = 0;
+
+	json_object_foreach(all, key, lines)
+	{
+		groups[n] = (struct group){ lines, .position = n };
+		for (size_t i = 0; i < json_array_size(lines); i++)
+			groups[n].n_names += count_names(json_array_get(lines, i));
+		n++;
+	}
+	qsort(groups, n, sizeof *groups, compare_groups);
+	for (size_t i = 0; i < n; i++)
+		put_group(to, groups[i].lines);
+	free(groups);
+}
+
+/* --- the plan */
+
+void
+import_plan_add(struct import_plan *plan, const json_t *line)
+{
+	const enum plan_section_id kind = kind_of(line);
+	const bool is_flagged = json_object_get(line, "flags") != NULL;
+	struct plan_section *section = &plan->sections[is_flagged ? PLAN_FLAGGED : kind];
+
+	plan->n_lines++;
+	if (kind == PLAN_KEPT)
+		plan->n_kept += count_names(line);
+	if (is_flagged || section->n_grouped == GROUPED_MAX) {
+		put_line(&section->rest, line);
+		return;
+	}
+	add_to_group(section->groups, line);
+	section->n_grouped++;
 }
 
 static bool
@@ -188,7 +307,8 @@ import_plan_print(struct import_plan *plan, const json_t *result)
 	if (plan->n_lines == 0)
 		return true;
 	for (size_t i = 0; i < PLAN_SECTIONS; i++) {
-		if (!print_file(plan->sections[i].out))
+		put_groups(&out, plan->sections[i].groups);
+		if (!print_file(plan->sections[i].rest.out))
 			return fail();
 	}
 	putchar('\n');

@@ -11,17 +11,31 @@
 
 #include <stdint.h>
 
-enum { PLAN_SECTIONS = 2 }; /* flagged lines come last, right above the question */
+/* The sections of a plan, in the order in which they are printed. */
+enum plan_section_id {
+	PLAN_KEPT,
+	PLAN_REMOVED,
+	PLAN_CHANGED,
+	PLAN_ADDED,
+	PLAN_FLAGGED, /* of a restore: each needs a decision, so they stand above the question */
+	PLAN_SECTIONS
+};
 
-/* The plan of a sheet or restore. Only the result says whether it is valid, and whether the
- * user has seen it already, so its text waits in a temporary file. */
+struct plan_section {
+	json_t *groups;       /* arrays of lines, by what they do */
+	size_t n_grouped;     /* lines */
+	struct terminal rest; /* a temporary file, with the colors of standard output */
+};
+
+/* The plan of a sheet or restore. It waits for the result, which alone says whether the plan is
+ * valid, and whether the user has seen it already. */
 struct import_plan {
-	struct terminal sections[PLAN_SECTIONS]; /* files, with the colors of standard output */
+	struct plan_section sections[PLAN_SECTIONS];
 	uint64_t n_lines;
 	uint64_t n_kept; /* names */
 };
 
-/* Begin an empty plan. @return false after printing an error. */
+/* Begin an empty plan. Close it also after a failure. @return false after printing an error. */
 bool import_plan_open(struct import_plan *out);
 
 /* Free a plan, which may also be zeroed. */
@@ -31,6 +45,7 @@ void import_plan_close(struct import_plan *plan);
 void import_plan_add(struct import_plan *plan, const json_t *line);
 
 /* Print the lines, and the totals from the result, to standard output. An empty plan has neither.
+ * In each section, lines that do the same are joined, and the rarest come first.
  * @return false after printing an error. */
 bool import_plan_print(struct import_plan *plan, const json_t *result);
 

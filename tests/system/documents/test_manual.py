@@ -153,6 +153,7 @@ class Examples(unittest.TestCase):
         os.rename(cluster_fixture.registrar("r1").config,
                   os.path.join(self.directory, "spare.yaml"))
         self.write("list.txt", "12015930200\n+1 201 593 0201\n")
+        self.write("own-numbers.csv", "number,ocn,route\n+16465580100,SMAL,sip:desk@pbx.example\n")
         self.write("pin.txt", "493821\n")
         self.write("blocks.csv", "number,ocn,carrier\n"
                    "1646556*,EXAM,Example Telephone Company\n"

@@ -2,12 +2,10 @@
 plan, or a limit on the numbers that it affects."""
 
 import json
-import os
 import pathlib
-import pty
-import subprocess
+import re
 
-from fixtures import api, cluster_fixture, fixture, hosts, sheets
+from fixtures import api, cluster_fixture, fixture, hosts, sheets, terminal
 from fixtures.sheets import NO_LIMIT, text_of
 
 ANN, BOB, EVE = "+12015550100", "+12015550102", "+12015550104"
@@ -321,14 +319,42 @@ class Command(Edited):
             self.assertNotEqual(done.returncode, 0, words)
             self.assertEqual(self.hosts(), ["old", "old", ""])
 
+    def at_terminal(self, lines, *words, answer="\n"):
+        """Returns the exit code and the output of an import."""
+        shell = terminal.Terminal(self, [
+            fixture.program("e164ctl"), "--config", self.registrar.config, "import", *words, self.write(lines)])
+        shell.type(answer)
+        return shell.end()
+
     def test_a_terminal_is_asked(self):
-        for answer, code, wanted in (b"\n", 1, ["old", "old", ""]), (b"y\n", 0, ["new", "", "new"]):
-            ours, theirs = pty.openpty()
-            self.addCleanup(os.close, ours)
-            self.addCleanup(os.close, theirs)
-            os.write(ours, answer)
-            done = subprocess.run(
-                [fixture.program("e164ctl"), "--config", self.registrar.config, "import",
-                 "--sheet", self.write(NEW)], stdin=theirs, stdout=theirs, stderr=theirs,
-                timeout=fixture.PATIENCE, check=False)
-            self.assertEqual((done.returncode, self.hosts()), (code, wanted))
+        for answer, code, wanted in ("\n", 1, ["old", "old", ""]), ("y\n", 0, ["new", "", "new"]):
+            self.assertEqual((self.at_terminal(NEW, "--sheet", answer=answer)[0], self.hosts()), (code, wanted))
+
+    def test_warnings_come_once_and_before_the_question(self):
+        _, said = self.at_terminal(("number,route,lrn", f"{ANN},none,+12125550000"), "--sheet", answer="y\n")
+        self.assertEqual(re.findall("foreign-lrn|Apply this", said), ["foreign-lrn", "Apply this"])
+
+    def test_only_a_terminal_is_reminded_of_the_option(self):
+        self.assertIn("without --sheet", self.at_terminal(OLD[:2])[1])
+        self.assertNotIn("--sheet", self.ctl("import", self.write(OLD[:2])).stderr)
+
+    def check_order(self, n):
+        """One reverted edit is among n new routes."""
+        moved = [f"+1{2125500000 + 2 * i}" for i in range(n)]
+        self.apply(*OLD, *(f"{number},sip:x@old" for number in moved))
+        self.ctl("set", moved[3], "route=sip:x@colleague")
+        self.ctl("reserve", "+13125550100", "--reason", "drama")
+        path = self.write((*NEW, *(f"{number},sip:x@new" for number in moved), "+13125550100,"))
+        said = self.ctl("import", "--sheet", path, expect=1).stdout
+        headings = re.findall(r"(?m)^  (\S \S+)", said)
+        self.assertEqual(headings[:4] + headings[-1:],
+                         ["! +13125550100", f"- {BOB}", f"~ {moved[3]}", f"~ {ANN}", f"+ {EVE}"])
+        self.assertEqual(sorted(re.findall(r"\+1212\d+", said)), moved)
+        return headings
+
+    def test_the_plan_shows_the_surprise_first_and_joins_equal_lines(self):
+        self.assertEqual(len(self.check_order(20)), 5)
+
+    @fixture.slow
+    def test_a_plan_too_long_to_be_grouped_is_complete_and_in_order(self):
+        self.assertGreater(len(self.check_order(10010)), 5)

@@ -226,7 +226,9 @@ class EachKey(Theft):
             self.one.ctl("key", "revoke", name)
         for name in set(re.findall(r"the key (\S+) (?:no longer works|was made)", said)) & {*SHOP_KEYS}:
             self.add_key(name, "--role", "carrier", "--ocn", "1510", "--scope", "change")
-        for first, last in re.findall(r"\+(\d+)(?:\.\.\+(\d+))?[: ].*PIN or port code", said):
+        groups = re.findall(r"(\+\d\S*) .*PIN or port code.*((?:\n {6}.*)*)", said)
+        names = " ".join(name + below.partition("the same for")[2] for name, below in groups)
+        for first, last in re.findall(r"\+(\d+)(?:\.\.\+(\d+))?", names):
             for number in (f"+{n}" for n in range(int(first), int(last or first) + 1)):
                 self.operator.ok("PATCH", f"/v1/numbers/{number}", {"pin": PIN})
                 if number in (own(4), own(14)):
