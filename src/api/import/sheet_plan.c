@@ -155,6 +155,8 @@ find_objection(struct planner *planner, struct subject subject, const struct pla
 		is_allowed = was_vacant(planner, subject);
 	if (line->is_plain && is_allowed)
 		return NULL;
+	if (line->effect == EFFECT_ADD && !subject.is_block)
+		return "the number is not vacant, and would get another customer";
 	return "this does more than add or release a number, or edit values";
 }
 

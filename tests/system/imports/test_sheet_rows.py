@@ -244,6 +244,11 @@ class ShortMainNumber(sheets.Registry):
         self.unattended(self.HEAD, self.BLOCK_ROW, self.PBX)
         self.check()
 
+    def test_after_its_block_as_it_is_dialed(self):
+        self.apply(self.HEAD, self.BLOCK_ROW)
+        self.unattended(self.HEAD, self.BLOCK_ROW, "030 231257 999,sip:x@fax,", "030 231257,sip:x@pbx,10-15")
+        self.check()
+
     def test_before_its_block(self):
         self.apply(self.HEAD, self.PBX)
         self.apply(self.HEAD, self.BLOCK_ROW, self.PBX)
@@ -256,7 +261,8 @@ class ShortMainNumber(sheets.Registry):
         self.check()
 
     def test_other_forms_are_refused_with_advice(self):
-        for row in f"{self.MAIN},,,", f"{self.MAIN},,11-15,", f"{self.MAIN}*,,,Firm", "030 231257*,,,":
+        for row in (f"{self.MAIN},,,", f"{self.MAIN},,11-15,", f"{self.MAIN}*,,,Firm", "030 231257*,,,",
+                    "030 231257,,,", "030 231257-0,,,", "030 231257-0,,11-15,"):
             self.assertIn("PBX", str(self.refused(self.HEAD + ",assignee", self.BLOCK_ROW + ",", row)))
 
 
