@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const [prefix, route] = process.argv.slice(2);
-const body = { prefix, count: 1, set: { properties: { route }, pin: 'random' } };
+const body = { prefix, count: 1, route, pin: 'random' };
 const headers = {
 	Authorization: `Basic ${btoa(process.env.KEY)}`,
 	'Content-Type': 'application/json',

@@ -5,8 +5,7 @@ from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
 prefix, route = sys.argv[1:]
-body = {"prefix": prefix, "count": 1,
-        "set": {"properties": {"route": route}, "pin": "random"}}
+body = {"prefix": prefix, "count": 1, "route": route, "pin": "random"}
 request = Request(os.environ["API"] + "/v1/numbers", json.dumps(body).encode(), {
     "Authorization": "Basic " + base64.b64encode(os.environ["KEY"].encode()).decode(),
     "Content-Type": "application/json",

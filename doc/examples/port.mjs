@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const [number, route, pin] = process.argv.slice(2);
-const body = { numbers: [number], pin, set: { properties: { route } } };
+const body = { numbers: [number], pin, set: { route } };
 const headers = {
 	Authorization: `Basic ${btoa(process.env.KEY)}`,
 	'Content-Type': 'application/json',

@@ -5,7 +5,7 @@ from urllib.error import HTTPError
 from urllib.request import Request, urlopen
 
 number, route, *pin = sys.argv[1:]
-body = {"numbers": [number], "set": {"properties": {"route": route}}}
+body = {"numbers": [number], "set": {"route": route}}
 if pin:
     body["pin"] = pin[0]
 request = Request(os.environ["API"] + "/v1/ports", json.dumps(body).encode(), {

@@ -7,20 +7,20 @@ listAvailable: curl "$API/v1/available?prefix=1201592&limit=3"
 allocateNumbers: |
   curl -u $FIRST $API/v1/numbers --json '{
       "numbers": ["+12015920500..+12015920509", "+12015927*"],
-      "set": {"properties": {"route": "sip:{number}@first.example"}}}'
+      "route": "sip:{number}@first.example"}'
 getNumber: curl $API/v1/numbers/+12015920500
 lookUpNumbers: |
   curl -u $SECOND $API/v1/lookups --json '{"numbers": ["+12015920500", "n/a"]}'
 listNumbers: curl -u $FIRST "$API/v1/numbers?prefix=1201592&limit=3"
 updateNumber: |
   curl -u $FIRST -X PATCH $API/v1/numbers/+12015920500 --json '{
-      "properties": {"cnam": "ACME"},
-      "subscriber": {"contact": ["jo@example.net"]},
+      "cnam": "ACME",
+      "contact": ["jo@example.net"],
       "pin": "tulip-4938"}'
 updateNumbers: |
   curl -u $FIRST -X PATCH $API/v1/numbers --json '{
       "numbers": ["+12015920501..+12015920504"],
-      "set": {"properties": {"route": "sip:{number}@pbx.first.example"}}}'
+      "route": "sip:{number}@pbx.first.example"}'
 listRoutes: curl -u $FIRST "$API/v1/routes?prefix=1201592"
 releaseNumbers: |
   curl -u $FIRST $API/v1/numbers/release --json '{"numbers": ["+12015920509"]}'
@@ -36,7 +36,7 @@ parseList: |
 createPort: |
   curl -u $SECOND $API/v1/ports --json '{
       "numbers": ["+12015920500"], "activation": "manual",
-      "set": {"properties": {"route": "sip:{number}@next.example"}}}'
+      "set": {"route": "sip:{number}@next.example"}}'
 listPorts: curl -u $FIRST "$API/v1/ports?direction=out&state=open"
 getPort: curl -u $FIRST $API/v1/ports/$ORDER
 actOnPort: |
@@ -89,7 +89,7 @@ updatePool: |
 transferBlocks: |
   curl -u $AUTHORITY $API/v1/transfers --json '{
       "numbers": ["+12015927*"], "from": "1510", "to": "5678",
-      "set": {"properties": {"route": "sip:{number}@next.example"}}}'
+      "set": {"route": "sip:{number}@next.example"}}'
 getAuthority: curl $API/v1/authority
 updateAuthority: |
   curl -u $AUTHORITY -X PATCH $API/v1/authority \

@@ -119,17 +119,24 @@ put_dumped(const char *bytes, size_t len, void *text)
 
 /* The library is slow to start a dump, so it gets only the rare types. */
 void
-json_text_value(struct json_text *text, const char *name, json_t *value)
+json_text_members(struct json_text *text, json_t *object)
 {
 	const char *key;
 	json_t *member;
 
+	json_object_foreach(object, key, member)
+	{
+		json_text_value(text, key, json_incref(member));
+	}
+	json_decref(object);
+}
+
+void
+json_text_value(struct json_text *text, const char *name, json_t *value)
+{
 	if (json_is_object(value)) {
 		json_text_open(text, name, '{');
-		json_object_foreach(value, key, member)
-		{
-			json_text_value(text, key, json_incref(member));
-		}
+		json_text_members(text, json_incref(value));
 		json_text_close(text, '}');
 	} else if (json_is_array(value)) {
 		json_text_open(text, name, '[');

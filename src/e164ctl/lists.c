@@ -61,8 +61,7 @@ columns_of(const char *status)
 		return "NUMBER=number,LAST HOLDER=last_carrier.ocn,AGING UNTIL=aging_until";
 	if (status != NULL && strcmp(status, "reserved") == 0)
 		return "NUMBER=number,REASON=reserved";
-	return "NUMBER=number,OCN=carrier.ocn,CNAM=properties.cnam,ROUTE=properties.route,LRN="
-	       "properties.lrn,ASSIGNEE=subscriber.assignee";
+	return "NUMBER=number,OCN=carrier.ocn,CNAM=cnam,ROUTE=route,LRN=lrn,ASSIGNEE=assignee";
 }
 
 /* Whether the second item is the number after the first. */

@@ -11,6 +11,8 @@
 #include "e164ctl/show_list.h"
 #include "e164ctl/wording.h"
 
+#include "api/csv/values.h"
+
 #include <ctype.h>
 #include <string.h>
 
@@ -34,12 +36,12 @@ print_block(const json_t *block)
 	layout_field("Block", text.text);
 }
 
-static json_t *
+static const json_t *
 served_values(const json_t *number)
 {
 	const bool is_held = json_object_get(number, "carrier") != NULL;
 
-	return json_object_get(number, is_held ? "properties" : "published");
+	return is_held ? number : json_object_get(number, "published");
 }
 
 static void
@@ -105,7 +107,7 @@ has_name(const json_t *names, const char *name)
 	return false;
 }
 
-/* Say where a property comes from. @return "" if it is the number's own. */
+/* Say where a value comes from. @return "" if it is the number's own. */
 static const char *
 source_of(struct reason *text, const json_t *number, const char *name)
 {
@@ -131,19 +133,19 @@ source_of(struct reason *text, const json_t *number, const char *name)
 static const char *
 label_of(const char *name)
 {
-	static const char *const labels[][2] = {
-#define ATTRIBUTE(id, name, where, count, kind, min, max, warn, flags, label, ...) { name, label },
-#define RECORD_VALUE(name, where, form, label, ...) { name, label },
-#include "model/attribute.def"
-#undef RECORD_VALUE
-#undef ATTRIBUTE
-	};
+	const struct value_type *type = value_type_find(name);
 
-	for (size_t i = 0; i < sizeof labels / sizeof labels[0]; i++) {
-		if (strcmp(labels[i][0], name) == 0 && labels[i][1][0] != '\0')
-			return labels[i][1];
-	}
-	return name;
+	return type != NULL && type->label[0] != '\0' ? type->label : name;
+}
+
+/* Pick the public or private values from an answer. @return a new object. */
+static json_t *
+select_values(const json_t *number, enum value_group group)
+{
+	json_t *values = number != NULL ? json_deep_copy(number) : json_object();
+
+	values_keep_group(values, group);
+	return values;
 }
 
 static void
@@ -158,7 +160,7 @@ print_value(const char *name, const char *value, const char *source)
 	layout_end(&line);
 }
 
-/* @param number whose properties they are, or NULL. */
+/* @param number whose public values they are, or NULL. */
 static void
 print_values(json_t *values, const json_t *number)
 {
@@ -183,14 +185,13 @@ static void
 print_public(const json_t *number)
 {
 	const json_t *carrier = json_object_get(number, "carrier");
-	json_t *values = served_values(number);
+	json_t *values = select_values(served_values(number), GROUP_PUBLIC);
 
 	if (strcmp(rest_text(number, "uri"), rest_text(values, "route")) != 0)
 		layout_field("Calls go to", rest_text(number, "uri"));
 	print_values(values, number);
-	if (json_object_get(values, "line_type") == NULL &&
-	    json_object_get(number, "line_type") != NULL)
-		print_value("line_type", rest_text(number, "line_type"), "(carrier's default)");
+	json_decref(values);
+	layout_field("Status label", rest_text(served_values(number), "status_label"));
 	layout_field("MCC", rest_text(carrier, "mcc"));
 	layout_field("MNC", rest_text(carrier, "mnc"));
 	layout_field("Inherit", rest_text(number, "inherit"));
@@ -213,14 +214,15 @@ print_port_code(const struct tool *tool, const json_t *code)
 static void
 print_private(const struct tool *tool, const json_t *number)
 {
-	json_t *subscriber = json_object_get(number, "subscriber");
+	json_t *values = select_values(number, GROUP_PRIVATE);
 	const json_t *code = json_object_get(number, "port_code");
 	const bool has_pin = rest_flag(number, "has_pin");
 
-	if (json_object_size(subscriber) == 0 && code == NULL && !has_pin)
-		return;
-	layout_heading("Not public");
-	print_values(subscriber, NULL);
+	json_object_update(values, json_object_get(number, "private_x"));
+	if (json_object_size(values) > 0 || code != NULL || has_pin)
+		layout_heading("Not public");
+	print_values(values, NULL);
+	json_decref(values);
 	if (has_pin)
 		layout_field("PIN", "set");
 	if (code != NULL)

@@ -56,8 +56,7 @@ read_values(const struct tool *tool, json_t *values)
 	json_t *contacts = NULL;
 
 	if (tool->n_args > 1)
-		json_object_set_new(
-		    values, "subscriber", json_pack("{so}", "contact", contacts = json_array()));
+		json_object_set_new(values, "contact", contacts = json_array());
 	for (size_t i = 1; i < tool->n_args; i++) {
 		if (!read_contact(contacts, tool->args[i]))
 			return tool_usage(tool,

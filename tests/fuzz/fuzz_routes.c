@@ -72,10 +72,10 @@ static const char *const first_calls[] = {
 	"o PATCH /v1/pools/+1201\t\t{\"digits\":\"11\",\"consent_hours\":1}",
 	"o PATCH /v1/pools/+1202\t\t{\"digits\":\"5-15\"}",
 	("c POST /v1/numbers\t\t{\"numbers\":[\"+1201556*\",\"+120255\"],"
-	 "\"set\":{\"properties\":{\"route\":\"sip:{number}@a.example\"}}}"),
+	 "\"route\":\"sip:{number}@a.example\"}"),
 	("c POST /v1/numbers\t\t{\"numbers\":[\"+12015550100..+12015550103\"],"
-	 "\"set\":{\"pin\":\"tulip-49382177\","
-	 "\"subscriber\":{\"contact\":[\"a@b.example\"]}}}"),
+	 "\"pin\":\"tulip-49382177\","
+	 "\"contact\":[\"a@b.example\"]}"),
 	("n POST /v1/login\t\t{\"number\":\"+12015550100\","
 	 "\"pin\":\"tulip-49382177\"}"),
 };

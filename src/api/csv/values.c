@@ -18,7 +18,7 @@
 enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
 
 /* Clients set x-..., which may stand anywhere, only in public. */
-#define GROUP_AT(at) ((at) & (AT_NUMBER | AT_BLOCK) ? GROUP_PROPERTIES : GROUP_SUBSCRIBER)
+#define GROUP_AT(at) ((at) & (AT_NUMBER | AT_BLOCK) ? GROUP_PUBLIC : GROUP_PRIVATE)
 
 #define ATTRIBUTE_GROUP(id, at) ((id) == ATTRIBUTE_INHERIT ? GROUP_SETTINGS : GROUP_AT(at))
 
@@ -45,20 +45,29 @@ value_type_next(const struct value_type *type)
 	return NULL;
 }
 
-const char *
-value_names(struct arena *arena, enum value_group groups)
+static uint8_t
+fold_heading(char c)
 {
-	size_t size = 1;
+	return c == ' ' || c == '-' ? '_' : dns_lower((uint8_t)c);
+}
 
-	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;)
-		size += 1 + strlen(t->name);
-	char *names = arena_alloc(arena, size);
-	char *end = names;
-	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
-		if ((t->group & groups) != 0)
-			end = stpcpy(stpcpy(end, " "), t->name);
+static bool
+is_same_heading(const char *a, const char *b)
+{
+	for (; *a != '\0' && fold_heading(*a) == fold_heading(*b); a++)
+		b++;
+	return *a == '\0' && *b == '\0';
+}
+
+const char *
+value_name_of(const char *heading)
+{
+	for (const struct value_type *t = NULL;
+	    heading[0] != '\0' && (t = value_type_next(t)) != NULL;) {
+		if (is_same_heading(heading, t->name) || is_same_heading(heading, t->label))
+			return t->name;
 	}
-	return names + 1;
+	return heading;
 }
 
 const struct value_type *
@@ -71,6 +80,21 @@ value_type_find(const char *name)
 			return t;
 	}
 	return NULL;
+}
+
+void
+values_keep_group(json_t *values, enum value_group group)
+{
+	const char *name;
+	json_t *value;
+	void *next;
+
+	json_object_foreach_safe(values, next, name, value)
+	{
+		const struct value_type *type = value_type_find(name);
+		if (type == NULL || type->group != group)
+			json_object_del(values, name);
+	}
 }
 
 static json_t *
@@ -276,7 +300,7 @@ add_value(struct value_sink *sink)
 	if (!value_is_list(value->form))
 		return add_record(sink, value->json);
 	if (!json_is_array(value->json))
-		return fail_type(sink, "expected a list");
+		return fail_type(sink, "expected a list, as in [\"TEXT\"]");
 	if (json_array_size(value->json) > RRSET_RECORDS_MAX)
 		return fail(sink, "a list has at most 100 elements");
 	for (size_t i = 0; i < json_array_size(value->json); i++) {

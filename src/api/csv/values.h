@@ -1,5 +1,5 @@
 /*
- * Converts the properties and subscriber values of a number or block into the
+ * Converts the public and private values of a number or block into the
  * changes that set them, whatever was there before. Request bodies and CSV rows
  * share it; api/numbers/number_json.c is its inverse. It reads no state, and leaves the
  * checking of values to the rules. Any thread may call these functions.
@@ -26,10 +26,9 @@ enum value_form {
 };
 
 enum value_group {
-	GROUP_PROPERTIES = 1,
-	GROUP_SUBSCRIBER = 2,
-	GROUP_SETTINGS = 4, /* written like a property, but not served: inherit */
-	GROUP_ANY = 7,
+	GROUP_PUBLIC = 1,
+	GROUP_PRIVATE,
+	GROUP_SETTINGS, /* written like a public value, but not served: inherit */
 };
 
 struct value_type {
@@ -67,9 +66,9 @@ struct value_sink {
  */
 const struct value_type *value_type_next(const struct value_type *type);
 
-/* List the names of the values in some groups, with spaces between them.
- * @return a string in arena. */
-const char *value_names(struct arena *arena, enum value_group groups);
+/* Translate a heading that a person has read and typed, such as "Caller name", caller_name or CNAM.
+ * @return the name of its value; `heading` itself if it stands for none. */
+const char *value_name_of(const char *heading);
 
 /*
  * Convert a value as a person types it (doc/reference/attributes.md) to its JSON form.
@@ -84,6 +83,9 @@ void value_compact_lrn(json_t *lrn);
 /* Look up a name. @return NULL if there is no such value. */
 const struct value_type *value_type_find(const char *name);
 
+/* Remove all members of an object but the values of one group. */
+void values_keep_group(json_t *values, enum value_group group);
+
 /* Whether a value has any number of elements. */
 static inline bool
 value_is_list(enum value_form form)
@@ -95,7 +97,7 @@ value_is_list(enum value_form form)
 static inline bool
 value_is_private(const struct value_type *type)
 {
-	return type->group == GROUP_SUBSCRIBER;
+	return type->group == GROUP_PRIVATE;
 }
 
 /* Whether a number or block can have a value, and also be without it. */

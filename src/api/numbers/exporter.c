@@ -37,7 +37,7 @@ exporter_fini(struct exporter *exporter)
 void
 exporter_add_column(struct exporter *exporter, const char *name, const struct value_type *type)
 {
-	static const struct value_type plain = { .group = GROUP_PROPERTIES };
+	static const struct value_type plain = { .group = GROUP_PUBLIC };
 
 	require(exporter->n_columns < FIELDS_MAX);
 	exporter->columns[exporter->n_columns++] =

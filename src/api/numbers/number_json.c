@@ -1,10 +1,11 @@
 /*
- * Turns the records of a number or block into the schemas Properties and
- * Subscriber, and those of a carrier into CarrierName. csv/values.c does the
+ * Turns the records of a number or block into the schemas PublicValues and
+ * PrivateValues, and those of a carrier into CarrierName. csv/values.c does the
  * inverse of the first two.
  */
 #include "api/numbers/number_lookup.h"
 
+#include "api/csv/values.h"
 #include "api/numbers/certificates.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
@@ -163,6 +164,40 @@ number_values_json(struct blob rrsets, struct number_locks *locks)
 	return values;
 }
 
+/* This and the next function leave out what the authority has forced into the wrong place. In a
+ * flat object, it would pass for another member, or a private value for a public one. */
+json_t *
+number_public_json(struct blob rrsets, struct number_locks *locks)
+{
+	json_t *values = number_values_json(rrsets, locks);
+	json_t *label = json_incref(json_object_get(values, "status"));
+
+	values_keep_group(values, GROUP_PUBLIC);
+	if (label != NULL)
+		json_object_set_new(values, "status_label", label);
+	return values;
+}
+
+json_t *
+number_private_json(struct blob whois)
+{
+	json_t *values = number_values_json(whois, NULL);
+	json_t *own = json_object();
+	const char *name;
+	json_t *value;
+
+	json_object_foreach(values, name, value)
+	{
+		if (strncmp(name, "x-", 2) == 0)
+			json_object_set(own, name, value);
+	}
+	values_keep_group(values, GROUP_PRIVATE);
+	if (json_object_size(own) > 0)
+		json_object_set(values, "private_x", own);
+	json_decref(own);
+	return values;
+}
+
 static struct blob
 carrier_records(struct arena *arena, const struct image_version *version, struct blob ocn)
 {
@@ -225,16 +260,12 @@ add_unless_empty(struct json_text *out, const char *member, struct blob value)
 }
 
 void
-number_add_holder(
-    struct json_text *out, const struct image_version *version, const struct number_facts *facts)
+number_add_holder(struct json_text *out, struct blob ocn, const struct number_holder *holder)
 {
-	const struct number_holder holder = number_find_holder(out->arena, version, facts);
-
 	json_text_open(out, "carrier", '{');
-	json_text_blob(out, "ocn", facts->state->holder);
-	add_unless_empty(out, "name", holder.name);
-	add_unless_empty(out, "mcc", holder.mcc);
-	add_unless_empty(out, "mnc", holder.mnc);
+	json_text_blob(out, "ocn", ocn);
+	add_unless_empty(out, "name", holder->name);
+	add_unless_empty(out, "mcc", holder->mcc);
+	add_unless_empty(out, "mnc", holder->mnc);
 	json_text_close(out, '}');
-	add_unless_empty(out, "line_type", holder.line_type);
 }

@@ -81,97 +81,24 @@ set_values(struct number_edit *edit, const struct value *values, size_t n, const
 	    current_field(&sink), "%.40s: %s", sink.value->name, sink.error);
 }
 
-/* @param object NULL: there is none. */
+/* Set those members of an object that are values. */
 static bool
-set_group(struct number_edit *edit, enum value_group which, json_t *object, const char *field)
+set_members(struct number_edit *edit, json_t *object, const char *field)
 {
-	struct value value = { .is_private = which == GROUP_SUBSCRIBER };
-	size_t n = 0;
-
-	if (object == NULL)
-		return true;
-	if (!http_check_members(edit->call, object, field, value_names(&edit->call->arena, which)))
-		return false;
 	struct value *values =
 	    arena_alloc(&edit->call->arena, json_object_size(object) * sizeof *values);
-	json_object_foreach(object, value.name, value.json)
-	{
-		value.form = value_type_find(value.name)->form;
-		values[n++] = value;
-	}
-	return set_values(edit, values, n, field);
-}
-
-/* Convert a member of `fields`. A list may come as several texts.
- * @return as value_from_text. */
-static json_t *
-read_texts(enum value_form form, json_t *given)
-{
-	if (json_is_string(given))
-		return value_from_text(form, blob_of_text(json_string_value(given)));
-	if (!json_is_array(given) || !value_is_list(form))
-		return json_incref(given);
-	json_t *list = json_array();
-	for (size_t i = 0; i < json_array_size(given); i++) {
-		const char *text = json_string_value(json_array_get(given, i));
-		json_t *part = NULL;
-		if (text != NULL)
-			part = value_from_text(form, blob_of_text(text));
-		if (json_array_extend(list, part) != 0)
-			json_array_append_new(list, json_null()); /* refused */
-		json_decref(part);
-	}
-	return list;
-}
-
-/* @param out owns its JSON. @return false: the call is refused. */
-static bool
-read_field(
-    struct number_edit *edit, struct value *out, const char *name, json_t *given, const char *field)
-{
-	const struct value_type *type = value_type_find(name);
-	struct http_call *call = edit->call;
-
-	*out = (struct value){ .name = name };
-	if (type == NULL)
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		    "unknown attribute '%.60s'; expected one of: %s", name,
-		    value_names(&call->arena, GROUP_ANY));
-	if (json_is_array(given) && !value_is_list(type->form))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, member_field(edit, field, name),
-		    "%.60s takes one value, not several", name);
-	out->form = type->form;
-	out->is_private = value_is_private(type);
-	out->json = read_texts(type->form, given);
-	return true;
-}
-
-/* Set values given as text, by name alone. @param fields may be NULL. */
-static bool
-set_fields(struct number_edit *edit, json_t *fields, const char *field)
-{
-	bool is_valid = true;
-	const char *key;
-	json_t *given;
+	const char *name;
+	json_t *json;
 	size_t n = 0;
 
-	if (fields == NULL)
-		return true;
-	if (!json_is_object(fields))
-		return http_refuse(
-		    edit->call, 400, ERROR_CODE_FORMAT, field, "expected a JSON object");
-	struct value *values =
-	    arena_alloc(&edit->call->arena, json_object_size(fields) * sizeof *values);
-	json_object_foreach(fields, key, given)
+	json_object_foreach(object, name, json)
 	{
-		is_valid = read_field(edit, &values[n++], key, given, field);
-		if (!is_valid)
-			break;
+		const struct value_type *type = value_type_find(name);
+		if (type != NULL)
+			values[n++] =
+			    (struct value){ name, json, type->form, value_is_private(type) };
 	}
-	is_valid = is_valid && set_values(edit, values, n, field);
-	for (size_t i = 0; i < n; i++)
-		json_decref(values[i].json);
-	return is_valid;
+	return set_values(edit, values, n, field);
 }
 
 /* Add or delete a text, as a boolean member says. @param value NULL: do neither. */
@@ -226,44 +153,56 @@ add_pin(
 	return true;
 }
 
-bool
-edit_add_values(struct number_edit *edit, json_t *values, const char *field)
+/* @param field the JSON pointer of `values`. */
+static bool
+add_values(struct number_edit *edit, json_t *values, const char *field)
 {
 	const json_t *pin = json_object_get(values, "pin");
 	const json_t *current = json_object_get(values, "current_pin");
-
-	if (values == NULL)
-		return true;
-	if (!http_check_members(edit->call, values, field, VALUES_MEMBERS))
-		return false;
-	json_t *fields = json_object_get(values, "fields");
-	if (fields != NULL &&
-	    (json_object_get(values, "properties") != NULL ||
-		json_object_get(values, "subscriber") != NULL))
-		return http_refuse(edit->call, 400, ERROR_CODE_FORMAT, field,
-		    "expected either fields, or properties and subscriber");
 	const struct value reserved = { .name = "reserved",
 		.json = json_object_get(values, "reserved") };
-	const struct value inherit = { .name = "inherit",
-		.json = json_object_get(values, "inherit") };
-	if (inherit.json != NULL && json_object_get(fields, "inherit") != NULL)
-		return http_refuse(
-		    edit->call, 400, ERROR_CODE_FORMAT, field, "inherit is named twice");
+
 	if (!set_values(edit, &reserved, reserved.json != NULL, field) ||
-	    !set_values(edit, &inherit, inherit.json != NULL, field))
-		return false;
-	if (!set_locks(
+	    !set_locks(
 		edit, json_object_get(values, "locks"), member_field(edit, field, "locks")) ||
 	    !set_flag(edit, json_object_get(values, "frozen"), "frozen=yes",
 		member_field(edit, field, "frozen")) ||
-	    !set_fields(edit, fields, member_field(edit, field, "fields")) ||
-	    !set_group(edit, GROUP_SUBSCRIBER, json_object_get(values, "subscriber"),
-		member_field(edit, field, "subscriber")) ||
-	    !set_group(edit, GROUP_PROPERTIES, json_object_get(values, "properties"),
-		member_field(edit, field, "properties")))
+	    !set_members(edit, values, field))
 		return false;
 	return (current == NULL ||
 		   add_pin(
 		       edit, SECTION_PREREQ, current, member_field(edit, field, "current_pin"))) &&
 	    (pin == NULL || add_pin(edit, SECTION_UPDATE, pin, member_field(edit, field, "pin")));
+}
+
+bool
+edit_add_values(struct number_edit *edit)
+{
+	return add_values(edit, edit->call->body, "");
+}
+
+bool
+edit_add_set(struct number_edit *edit)
+{
+	json_t *set = json_object_get(edit->call->body, "set");
+
+	return set == NULL ||
+	    (http_check_members(edit->call, set, "/set", VALUES_MEMBERS) &&
+		add_values(edit, set, "/set"));
+}
+
+struct value_counts
+edit_count_values(const struct number_edit *edit)
+{
+	struct value_counts counts = { 0, 0 };
+	const char *name;
+	json_t *json;
+
+	json_object_foreach(edit->call->body, name, json)
+	{
+		const struct value_type *type = value_type_find(name);
+		counts.n_all += type != NULL || http_list_has(VALUES_MEMBERS, name);
+		counts.n_public += type != NULL && type->group == GROUP_PUBLIC;
+	}
+	return counts;
 }

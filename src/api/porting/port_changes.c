@@ -340,8 +340,7 @@ http_port(struct http_call *call)
 	edit->is_for_port = true;
 	if (!edit_read_numbers(edit) || (to = edit_add_holder(edit, "/to")) == NULL ||
 	    !read_terms(call, order) || !add_proof(edit) || !add_loser(edit) ||
-	    !edit_add_values(edit, json_object_get(call->body, "set"), "/set") ||
-	    !edit_expand(edit))
+	    !edit_add_set(edit) || !edit_expand(edit))
 		return;
 	ocn_copy(order->to, blob_of_text(to));
 	add_command(call, "order", NULL);

@@ -73,7 +73,7 @@ describe_fields(void)
 
 	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;)
 		json_object_set_new(fields, t->name,
-		    json_pack("{sb,sb,sb}", "public", t->group == GROUP_PROPERTIES, "private",
+		    json_pack("{sb,sb,sb}", "public", t->group == GROUP_PUBLIC, "private",
 			value_is_private(t), "blocks_only", t->is_for_blocks));
 	return fields;
 }

@@ -53,8 +53,6 @@ export const isPublic = name => registry.fields[name].public;
 export const isAllowedAt = (name, number) =>
 	isBlock(number) ? isPublic(name) : !registry.fields[name].blocks_only;
 
-const groupOf = name => (isPublic(name) ? 'properties' : 'subscriber');
-
 // The fields that hold plain text, which lists search and change
 export const TEXT_FIELDS = [...new Set(['route', ...Object.keys(LABELS)])].filter(
 	name => !['certificate', 'coordinates'].includes(name),
@@ -70,24 +68,30 @@ export function textOf(value) {
 
 // The values that a Number has itself, by field
 export function ownValues(found) {
-	const own = name =>
-		found.inherited?.includes(name) && isPublic(name)
-			? ''
-			: fieldValue(found[groupOf(name)]?.[name]);
+	const own = name => (found.inherited?.includes(name) ? '' : fieldValue(found[name]));
 	const values = Object.fromEntries(Object.keys(LABELS).map(name => [name, own(name)]));
 	return found.kind === 'assignment' ? { ...values, inherit: found.inherit } : values;
 }
 
 // Latitude and longitude for the map; null if the text is no point
 export function readPoint(text) {
-	const point = /^(-?[\d.]+)[, ]+(-?[\d.]+)$/.exec(text.trim())?.slice(1).map(Number);
+	const point = /^\[?([-+]?[\d.]+)[, ]+([-+]?[\d.]+)\]?$/.exec(text.trim())?.slice(1).map(Number);
 	return point && Math.abs(point[0]) <= 90 && Math.abs(point[1]) <= 180 ? point : null;
 }
 
+// The value of a field as the API takes it. A malformed one stays text, for the registrar to refuse.
+function apiValue(name, text) {
+	if (name === 'coordinates') return readPoint(text) ?? text;
+	if (name !== 'contact') return text;
+	const contacts = readContacts(text.replace(/[,;]/g, '\n'));
+	return contacts.length ? contacts : text;
+}
+
 // The merge patch for changed fields. An empty field brings the inherited value back.
-export const patchOf = changed => ({
-	fields: Object.fromEntries(Object.entries(changed).map(([name, text]) => [name, text || null])),
-});
+export const patchOf = changed =>
+	Object.fromEntries(
+		Object.entries(changed).map(([name, text]) => [name, text ? apiValue(name, text) : null]),
+	);
 
 // The values that come from the same entry or default as another
 export const sourceField = name => (name === 'backup_route' ? 'route' : name);

@@ -114,14 +114,12 @@ function effectOf(reserved, number) {
 // ranges or blocks. `what` names them all.
 async function confirm(requests, what, { carrier, route, reserved, digits, warning }, onDone) {
 	const ocn = carrier === undefined ? undefined : chosenCarrier(carrier);
-	let set;
-	if (reserved) set = { reserved };
-	else if (route.trim()) set = { properties: { route: route.trim() } };
+	const values = reserved ? { reserved } : { route: route.trim() || undefined };
 	const send = (numbers, query) =>
 		api.change(
 			reserved ? 'PATCH' : 'POST',
 			'numbers',
-			{ numbers, carrier: ocn, digits: digits?.trim() || undefined, set },
+			{ numbers, carrier: ocn, digits: digits?.trim() || undefined, ...values },
 			{ query },
 		);
 	const check = numbers =>

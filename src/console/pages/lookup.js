@@ -90,8 +90,7 @@ async function answer(number) {
 		website,
 	} = carrier ? await api.get(`carriers/${carrier.ocn}`) : {};
 	const around = block && (await api.getNumber(block.number));
-	const locality =
-		(around?.properties ?? around?.published)?.locality ?? poolRule(number, 'locality');
+	const locality = (around?.published ?? around)?.locality ?? poolRule(number, 'locality');
 	const list = facts([
 		contact?.length && [t('Contact'), contact.map(one => html`<div>${contactLink(one)}</div>`)],
 		/^https?:\/\//.test(website) && [

@@ -63,8 +63,8 @@ const FILTERS = {
 const SORTS = {
 	down: [t('Highest first'), comparing(row => row.number, -1)],
 	name: [t('By name'), comparing(row => nameOf(row) || null)],
-	subscriber: [t('By subscriber'), comparing(row => row.subscriber?.assignee)],
-	route: [t('By route'), comparing(row => row.uri ?? row.properties?.route)],
+	subscriber: [t('By subscriber'), comparing(row => row.assignee)],
+	route: [t('By route'), comparing(row => row.uri ?? row.route)],
 };
 const SORT_MAX = 10000; // numbers and blocks
 const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '', sort: '' };
@@ -206,17 +206,17 @@ function changedCell(row) {
 }
 
 function nameOf(row) {
-	const { cnam, locality } = row.properties ?? {};
+	const { cnam, locality } = row;
 	const holder = (row.carrier ?? row.last_carrier)?.ocn;
 	const ownName = cnam ?? (isBlock(row.number) ? locality : '');
 	return row.reserved ?? (ownOcn() ? ownName : holder && carrierName(holder));
 }
 
 function cellsOf(row) {
-	const { number, uri, properties: { cnam, route } = {} } = row;
+	const { number, uri, cnam, route } = row;
 	const target = uri ?? route ?? (row.carrier ? t('No route') : '');
 	const name = nameOf(row);
-	const subscriber = [row.subscriber?.assignee, row.subscriber?.zip].filter(Boolean).join(', ');
+	const subscriber = [row.assignee, row.zip].filter(Boolean).join(', ');
 	const title = row.parts
 		? tel(rangeOf(row.parts))
 		: html`<a tabindex="-1" href=${numberAddress(number)}>${tel(number, ownBlock(row))}</a>`;
@@ -548,7 +548,7 @@ const unreserveMany = rows =>
 				rows,
 				t('Ending reservations'),
 				n => plural(n, '{n} reservation ended.', '{n} reservations ended.'),
-				numbers => api.change('PATCH', 'numbers', { numbers, set: { reserved: null } }),
+				numbers => api.change('PATCH', 'numbers', { numbers, reserved: null }),
 			),
 	);
 
@@ -574,7 +574,7 @@ export function changeMany(rows) {
 				api.change(
 					'PATCH',
 					'numbers',
-					{ numbers, set: patchOf({ [what]: value.trim() }) },
+					{ numbers, ...patchOf({ [what]: value.trim() }) },
 					options,
 				);
 			// A wrong value is refused once, not at every number.

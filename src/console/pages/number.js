@@ -116,9 +116,7 @@ async function readNumber(number) {
 	const parent = carrier && block?.carrier?.ocn === carrier.ocn ? block.number : undefined;
 	const values = ownValues(found);
 	const defaults = Object.fromEntries(
-		Object.entries({ line_type: found.line_type, ...found.properties }).filter(
-			([name]) => !values[name],
-		),
+		Object.entries(found).filter(([name]) => found.inherited?.includes(name)),
 	);
 	return { ...found, values, parent, defaults };
 }

@@ -19,7 +19,7 @@ const HINTS = {
 	line_type: '',
 };
 // The members of an item that no request changes
-const READ_ONLY = ['route_prefix', 'ocn', 'holder', 'unused', 'foreign_lrn', 'status'];
+const READ_ONLY = ['route_prefix', 'ocn', 'holder', 'unused', 'foreign_lrn', 'status_label'];
 
 const valueNames = entry => Object.keys(entry).filter(name => !READ_ONLY.includes(name));
 
@@ -30,7 +30,7 @@ const write = (entry, changed, query) =>
 		{
 			numbers: [entry.route_prefix],
 			carrier: entry.ocn,
-			set: patchOf(changed),
+			...patchOf(changed),
 		},
 		{ query },
 	);

@@ -69,20 +69,20 @@ async function overview(number) {
 		readHistory(number),
 		api.getAll('ports', { state: 'open' }),
 	]);
-	const { properties = {}, subscriber = {}, aging_until: until } = num;
+	const { aging_until: until } = num;
 	const carrier = carriers.get(num.carrier?.ocn);
 	const name = () => html`<bdi>${num.carrier.name ?? num.carrier.ocn}</bdi>`;
 	const value = (text, hint) =>
 		html`<bdi>${text ?? t('None')}</bdi> <span class="hint">${hint}</span>`;
 	const stored = facts([
-		[t('Caller name'), value(properties.cnam, t('Shown to the people you call'))],
+		[t('Caller name'), value(num.cnam, t('Shown to the people you call'))],
 		[
 			t('Subscriber'),
-			value(subscriber.assignee, t('Only you, your carrier and the authority see it')),
+			value(num.assignee, t('Only you, your carrier and the authority see it')),
 		],
-		...Object.keys(LABELS)
-			.filter(name => name in subscriber && !['assignee', 'contact'].includes(name))
-			.map(name => [LABELS[name], value(fieldValue(subscriber[name]))]),
+		...['zip', 'location', 'coordinates']
+			.filter(name => name in num)
+			.map(name => [LABELS[name], value(fieldValue(num[name]))]),
 	]);
 	const lead = until
 		? t('This number was released. Until {day} you can port it to another carrier.', {
@@ -261,7 +261,7 @@ function pinTask({ number }, { history, warning }) {
 	);
 }
 
-function contactTask({ number, subscriber: { contact = [] } }) {
+function contactTask({ number, contact = [] }) {
 	const change = () =>
 		ask(
 			t('Change contact'),
@@ -277,7 +277,7 @@ function contactTask({ number, subscriber: { contact = [] } }) {
 			t('Change contact'),
 			async values => {
 				const typed = readContacts(values.contact);
-				await patch(number, { subscriber: { contact: typed } }).catch(problem => {
+				await patch(number, { contact: typed }).catch(problem => {
 					if (problem.code !== 'invalid-value') throw problem;
 					throw new Problem(
 						t(

@@ -21,7 +21,7 @@ async function subscribersOf(numbers) {
 	const { done, failed } = await inBatches(
 		t('Reading subscribers'),
 		numbers.map(number => ({ number })),
-		async ([item]) => Object.assign(item, (await api.getNumber(item.number)).subscriber),
+		async ([item]) => Object.assign(item, await api.getNumber(item.number)),
 		{ size: 1 },
 	);
 	const groups = {};

@@ -74,9 +74,7 @@ async function save(num, changed, seen) {
 function emptyFieldHint(num, name) {
 	const entry = num.from_entry?.[sourceField(name)];
 	if (!num.defaults[name]) return HINTS[name] ?? '';
-	// A look-up falls back to the carrier's line type, which is no property.
-	if (num.from_carrier?.includes(name) || !(name in num.properties))
-		return t('The carrier’s default');
+	if (num.from_carrier?.includes(name)) return t('The carrier’s default');
 	if (entry) return t('From the entry {prefix}', { prefix: spell(entry) });
 	if (!num.extension_of) return t('From the routing table');
 	return ['route', 'lrn'].includes(sourceField(name))

@@ -89,7 +89,7 @@ class Commands(unittest.TestCase):
             self.by(new, f"port {number} --code {code} lrn=D2701")
             self.by(old, f"release {number}", expect=1)
             shown = self.shown(number)
-            self.assertEqual((shown["carrier"]["ocn"], shown["properties"]), (new, {"lrn": "D2701"}))
+            self.assertEqual((shown["carrier"]["ocn"], fixture.public(shown)), (new, {"lrn": "D2701"}))
             (event, *_) = api.operator(self.registrar).get(
                 f"/v1/events?number={number[1:]}&carrier={new}&type=ported")["items"]
             self.assertEqual((event["from"], event["to"]), (old, new))
@@ -131,15 +131,15 @@ class Commands(unittest.TestCase):
                 "location=Anytown contact=a@a.example contact=b@a.example coordinates=40.5,-73.5",
                 f"naptr={MAIL}", f"certificate=@{self.dir}/pem", "--ttl", "60")
         shown = self.shown(number)
-        self.assertEqual(shown["properties"], {
+        self.assertEqual(fixture.public(shown), {
             "route": "sip:{last4}@a.example", "cnam": "A", "x-site": "1", "naptr": [MAIL],
             "certificate": pem})
-        self.assertEqual(shown["subscriber"], {
+        self.assertEqual(fixture.private(shown), {
             "location": "Anytown", "contact": ["a@a.example", "b@a.example"],
             "coordinates": [40.5, -73.5]})
-        self.by("1510", f"unset {number} pin", *shown["properties"], *shown["subscriber"])
+        self.by("1510", f"unset {number} pin", *fixture.public(shown), *fixture.private(shown))
         shown = self.shown(number)
-        self.assertEqual((shown["properties"], shown["subscriber"]), ({}, {}))
+        self.assertEqual((fixture.public(shown), fixture.private(shown)), ({}, {}))
 
     def test_the_registry_chooses(self):
         lines = self.by("1510", "allocate 12015930 --count 2 --new-pin").stdout

@@ -78,7 +78,7 @@ class Output(unittest.TestCase):
         self.ctl("allocate", number, "cnam=RIGHT", "--ocn", "1510")
         self.ctl("set", number, "cnam=WRONG")
         self.ctl("undo", re.search(r"RIGHT -> WRONG\s+action (\w+)", self.ctl("history", number))[1])
-        self.assertEqual(self.registrar.show(number)["properties"]["cnam"], "RIGHT")
+        self.assertEqual(self.registrar.show(number)["cnam"], "RIGHT")
 
     def test_long_values_fit_100_columns_and_lose_nothing(self):
         number = "+12015570123"

@@ -101,7 +101,7 @@ class CutOff(unittest.TestCase):
             one.child.send_signal(number)
 
     def route(self):
-        return self.stale.show(NUMBER)["properties"]["route"]
+        return self.stale.show(NUMBER)["route"]
 
     def test_it_reads_but_decides_nothing(self):
         boss = api.operator(self.stale)
@@ -166,7 +166,7 @@ class CutOff(unittest.TestCase):
             self.signal_others(signal.SIGCONT)
             self.assertEqual((removal.result(), loading.result()), (1, 0))
         self.cluster.settle()
-        self.assertEqual(self.others[0].show(NUMBER)["properties"]["route"], "sip:main@a.example")
+        self.assertEqual(self.others[0].show(NUMBER)["route"], "sip:main@a.example")
 
 
 class Barrier(unittest.TestCase):

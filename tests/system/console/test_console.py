@@ -25,14 +25,14 @@ class Routes(unittest.TestCase):
             ocn).stdout) for ocn in ("1510", "5678"))
         cls.first.ok("POST", "/v1/numbers", {"numbers": ["+1201555*"]})
         for last, values in enumerate((
-                {"properties": {"route": "sip:a@first.example"}},
+                {"route": "sip:a@first.example"},
                 {"frozen": True},
-                {"pin": PIN, "subscriber": {"assignee": "Jo"}})):
+                {"pin": PIN, "assignee": "Jo"})):
             api.operator(cls.registrar).ok(
                 "PATCH", f"/v1/numbers/+1201555000{last}", values)
         cls.second.ok("POST", "/v1/ports", {
             "numbers": ["+12015550002"], "pin": PIN,
-            "set": {"subscriber": {"assignee": "Kim"}}})
+            "set": {"assignee": "Kim"}})
 
     def numbers(self, client, path):
         return [one["number"] for one in client.get(path)["items"]]
@@ -654,7 +654,7 @@ class Screens(ConsoleTest):
         self.sign_in("1510")
         for name in "ABA":
             self.call("api", "m.change('PATCH', 'numbers/+12015550270', "
-                      f"{{ properties: {{ cnam: '{name}' }} }})")
+                      f"{{ cnam: '{name}' }})")
         self.assertIn('"cnam=A"', self.answer("12015550270"))
 
     def test_long_list_is_loaded_page_by_page(self):

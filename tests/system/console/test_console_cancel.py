@@ -21,7 +21,7 @@ class CancelPage(ConsoleTest):
                          for ocn in ("5678", "1510"))
         numbers = ["+16095550141", "+16095550142"]
         for number in numbers:
-            loser.ok("PATCH", f"/v1/numbers/{number}", {"subscriber": {"contact": [JO]}})
+            loser.ok("PATCH", f"/v1/numbers/{number}", {"contact": [JO]})
         order = gainer.ok("POST", "/v1/ports", {"numbers": numbers})["id"]
         link = "cancel/" + tokens_of(self.registrar, order)[JO]
 

@@ -39,7 +39,7 @@ class NumberPage(ConsoleTest):
             f"update add 0.1.1.0.5.5.5.1.0.2.1.w.{fixture.ZONE}. 300 {LOC}"])), "NOERROR")
         self.assertEqual(self.answer("12015550110", "LOC"), "")
         path = "/v1/numbers/+12015550110"
-        self.assertIn("coordinates", self.client("1510").get(path)["subscriber"])
+        self.assertIn("coordinates", fixture.private(self.client("1510").get(path)))
         self.assertNotIn("coordinates", str(self.client("5678").get(path)))
 
     def test_click_or_keyboard_sets_the_position(self):
@@ -64,7 +64,7 @@ class NumberPage(ConsoleTest):
         page.press("Save 2 changes")
         page.sees("Contact: (empty) → +12015550199, jo@home.example",
                   f"Coordinates: (empty) → {position[0]}, {position[1]}")
-        saved = self.client("1510").get("/v1/numbers/+12015550120")["subscriber"]
+        saved = fixture.private(self.client("1510").get("/v1/numbers/+12015550120"))
         self.assertEqual(saved["coordinates"], position)
         self.assertCountEqual(saved["contact"], ["jo@home.example", "+12015550199"])
 

@@ -43,7 +43,7 @@ class Numbering(ConsoleTest):
     def test_pin_ports_its_range_in_one_order(self):
         span = "+16095552000..+16095552029"
         api.operator(self.registrar).ok(
-            "PATCH", "/v1/numbers", {"numbers": [span], "set": {"pin": PIN}})
+            "PATCH", "/v1/numbers", {"numbers": [span], "pin": PIN})
         page = self.sign_in("1510", "ports?view=new")
         page.fill(lines=f"{span} {PIN}\n+16095553000..+16095554000", column="2")
         page.press("Check numbers")

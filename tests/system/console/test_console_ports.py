@@ -129,7 +129,7 @@ class Ports(ConsoleTest):
         numbers = [f"+120155503{i:02}" for i in range(12)]
         for number, name in zip(numbers, ["Ada Lovelace"] * 11 + ["Somebody Else"]):
             self.client("1510").ok("PATCH", f"/v1/numbers/{number}",
-                                   {"subscriber": {"assignee": name, "zip": "07030"}})
+                                   {"assignee": name, "zip": "07030"})
         page = self.sign_in(self.add_key("clerk.5678", "--scope", "port"),
                             "ports?view=new&n=" + ",".join(one[1:] for one in numbers))
         page.press("Check numbers")

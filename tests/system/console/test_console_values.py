@@ -17,7 +17,7 @@ class Values(ConsoleTest):
         page.press("Save 2 changes")
         page.sees("is saved")
         found = self.get("numbers/+12015550110")
-        self.assertEqual((found["subscriber"]["note"], found["line_type"]),
+        self.assertEqual((found["note"], found["line_type"]),
                          (f"overdue {HOSTILE}", "toll-free"))
         page = self.visit("my-number")
         page.fill(number="201 555 0110", pin=PIN)

@@ -31,7 +31,8 @@ const { numbers, pins } = await decided(params =>
 		params,
 		body: {
 			numbers: [number],
-			set: { properties: { route: 'sip:{number}@first.example' }, pin: 'random' },
+			route: 'sip:{number}@first.example',
+			pin: 'random',
 		},
 	}),
 );
@@ -41,7 +42,7 @@ const port = await decided(params =>
 		body: {
 			numbers,
 			pin: pins?.[number],
-			set: { properties: { route: 'sip:{digits}@second.example' } },
+			set: { route: 'sip:{digits}@second.example' },
 		},
 	}),
 );

@@ -63,7 +63,7 @@ class Calls(unittest.TestCase):
 
     def allocate(self, number, **values):
         self.expect(201, None, "POST", "/v1/numbers", self.api.first,
-                    {"numbers": [number], "set": values})
+                    {"numbers": [number], **values})
 
     def test_code_and_contract_have_the_same_routes(self):
         self.assertEqual(
@@ -83,7 +83,7 @@ class Calls(unittest.TestCase):
     def test_keys_have_the_rights_that_they_have_by_dns(self):
         number, api = "+12015550204", self.api
         patch = ("PATCH", f"/v1/numbers/{number}")
-        body = {"properties": {"cnam": "MINE"}}
+        body = {"cnam": "MINE"}
         self.allocate(number)
         self.expect(409, "name-in-use", "POST", "/v1/numbers", api.second,
                     {"numbers": [number]})
@@ -96,12 +96,12 @@ class Calls(unittest.TestCase):
             self.expect(401, "bad-signature", *patch, key, body)
         reader = api.add_key("reader.1510", "1510", "--scope", "read")
         self.expect(403, "not-authorized", *patch, reader, body)
-        self.assertIn("subscriber", api.show(number, reader))
+        self.assertIn("has_pin", api.show(number, reader))
         key = update_fixture.Key(api.ctl("key", "add", "secondary", "--role",
                                          "transfer").stdout)
         secondary = f"secondary:{key.secret}"
         self.expect(403, "not-authorized", *patch, secondary, body)
-        self.assertNotIn("subscriber", api.show(number, secondary))
+        self.assertNotIn("has_pin", api.show(number, secondary))
         changer = api.add_key("changer.1510", "1510", "--scope", "change")
         self.expect(403, "not-authorized", "POST", "/v1/numbers/release",
                     changer, {"numbers": [number]})
@@ -129,9 +129,9 @@ class Calls(unittest.TestCase):
             self.expect(400, "format", *post, text)
         self.expect(415, "format", *post, body, {"Content-Type": "text/xml"})
         self.expect(422, "invalid-value", *post,
-                    {**body, "set": {"properties": {"route": "sip:{x}@a"}}})
-        self.expect(413, "too-large", *post, {**body, "set": {"properties": {
-            f"x-{i}": "1" for i in range(200)}}})
+                    {**body, "route": "sip:{x}@a"})
+        self.expect(413, "too-large", *post, {**body, **{
+            f"x-{i}": "1" for i in range(200)}})
         self.expect(404, "not-found", "GET", "/v1/nothing")
         self.expect(401, "bad-signature", "GET", f"/v1/numbers/{number}",
                     headers={"Authorization": "Bearer x"})

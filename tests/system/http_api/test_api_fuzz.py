@@ -112,9 +112,9 @@ class Fuzzer:
         call = api.Client.call if index > 0 else api.Client.ok
         call(operator, "PATCH", f"/v1/pools/{pool}", {"digits": "11"})
         for some, values in ((numbers[:1], {"pin": PIN}), (numbers[1:4], {
-                "properties": {"route": VALUES["route"][0]}})):
+                "route": VALUES["route"][0]})):
             call(operator, "POST", "/v1/numbers",
-                 {"numbers": some, "carrier": "1510", "set": values})
+                 {"numbers": some, "carrier": "1510", **values})
         # from its own address: wrong PINs have put loopback's into backoff
         token = api.Client(registrar).call(
             "POST", "/v1/login", {"number": number, "pin": PIN},

@@ -39,7 +39,7 @@ class Attributes(unittest.TestCase):
         cls.ctl("allocate", "1201555*", "1201556*", "--ocn", "1510")
 
     def shown(self, number, group):
-        return self.client.get(f"/v1/numbers/{number}").get(group, {})
+        return group(self.client.get(f"/v1/numbers/{number}"))
 
     def load(self, text):
         path = pathlib.Path(self.registrar.directory, "values.csv")
@@ -49,7 +49,7 @@ class Attributes(unittest.TestCase):
     def test_contract_has_every_value(self):
         fields = self.client.get("/v1/registry")["fields"]
         del fields["x-"]
-        for schema, side in ("Properties", "public"), ("Subscriber", "private"):
+        for schema, side in ("PublicValues", "public"), ("PrivateValues", "private"):
             self.assertEqual(writable(schema), {name for name in fields if fields[name][side]})
         for schema, place in ("Pool", "AT_POOL"), ("Carrier", "AT_OCN"):
             self.assertLessEqual(
@@ -68,16 +68,18 @@ class Attributes(unittest.TestCase):
                  if label and "ANNOTATION" not in text and re.search(r"SINGLE,\s+VALUE_(ASCII|CNAM|TEXT)", text)]
         self.assertIn(("zip", "Postal code", True), plain)
         for name, label, is_private in plain:
-            group = "subscriber" if is_private else "properties"
+            group = fixture.private if is_private else fixture.public
             owner = ".".join([*reversed(number), *["w"] * is_private, fixture.ZONE])
 
             def expect(value):
                 self.assertEqual(self.shown(number, group).get(name), value, name)
-                self.assertFalse(is_private and name in self.shown(number, "properties"))
+                self.assertFalse(is_private and name in api.Client(self.registrar).get(f"/v1/numbers/{number}"))
 
             self.ctl("set", number, f"{name}=A")
             expect("A")
-            self.client.ok("PATCH", f"/v1/numbers/{number}", {group: {name: "B"}})
+            self.ctl("set", number, label.lower().replace(" ", "_") + "=AA")
+            expect("AA")
+            self.client.ok("PATCH", f"/v1/numbers/{number}", {name: "B"})
             expect("B")
             update_fixture.nsupdate(self.registrar, [f'update add {owner}. 300 TXT "{name}=C"'])
             expect("C")
@@ -96,7 +98,7 @@ class Attributes(unittest.TestCase):
         self.ctl("set", "12015550201", f"coordinates={point}", f"contact={contacts}")
         self.load(f'number,ocn,Coordinates,Contact\n12015550202,1510,"{point}","{contacts}"\n')
         for number in "12015550201", "12015550202":
-            shown = self.shown(number, "subscriber")
+            shown = self.shown(number, fixture.private)
             self.assertEqual(shown["coordinates"], [40.5, -73.5])
             self.assertCountEqual(shown["contact"], ["a@a.example", "+12015550199"])
 
@@ -105,7 +107,7 @@ class Attributes(unittest.TestCase):
         self.ctl("set", "12015550601", f"lrn={lrn}")
         self.load(f"number,ocn,lrn\n12015550602,1510,{lrn}\n")
         for number in "12015550601", "12015550602":
-            self.assertEqual(self.shown(number, "properties")["lrn"], "+12015550000")
+            self.assertEqual(self.shown(number, fixture.public)["lrn"], "+12015550000")
         self.assertIn("+12015550000", self.ctl(
             "carrier", "set", "1510", f"default_lrn={lrn}", "--json").stdout)
         self.ctl("set", "12015550601", "lrn=1.2E11", expect=1)
@@ -113,8 +115,8 @@ class Attributes(unittest.TestCase):
     def test_locality_is_public_and_location_is_private(self):
         self.ctl("set", "1201556*", "locality=Newark")
         self.ctl("set", "12015560400..12015560409", "location=1 Main St")
-        self.assertEqual(self.shown("12015560409", "properties"), {"locality": "Newark"})
-        self.assertEqual(self.shown("12015560409", "subscriber"), {"location": "1 Main St"})
+        self.assertEqual(self.shown("12015560409", fixture.public), {"locality": "Newark"})
+        self.assertEqual(self.shown("12015560409", fixture.private), {"location": "1 Main St"})
         served = update_fixture.records(self.registrar.address, "9.0.4.0.6.5.5.1.0.2.1", "TXT")
         self.assertCountEqual([text.split('"')[1] for text in served], ["ocn=1510", "locality=Newark"])
         self.assertIn("Newark", self.ctl(
@@ -144,14 +146,14 @@ class Attributes(unittest.TestCase):
         advice = "use locality"
         self.assert_refused_everywhere("location", advice, "+1201555*", "*.5.5.5.1.0.2.1",
                                        "1510._route.5.5.5.1.0.2.1", "1201._pool")
-        self.assert_refused(advice, "set", "+1201555*", "--ocn", "1510", "location=A")
+        self.assert_refused("only public values", "set", "+1201555*", "--ocn", "1510", "location=A")
         self.assert_refused(advice, "unset", "+1201555*", "location")
         self.assert_refused(advice, "import", "-", "--format", "csv",
                             text="route_prefix,ocn,location\n+1201555*,1510,A\n")
         self.assertIn("--locality", self.ctl("pool", "open", "+1201", "--location", "A", expect=2).stderr)
         operator = api.operator(self.registrar)
-        for path, body in (("numbers/+1201555*", {"properties": {"location": "A"}}),
-                           ("numbers/+1201555*", {"subscriber": {"location": "A"}}),
+        for path, body in (("numbers/+1201555*", {"location": "A"}),
+                           ("numbers/+1201555*", {"location": "A"}),
                            ("pools/+1201", {"location": "A"})):
             self.assertIn("locality", operator.call("PATCH", f"/v1/{path}", body).body["detail"])
 
@@ -162,10 +164,10 @@ class Attributes(unittest.TestCase):
         self.assert_refused(advice, "set", "+12015550400..+12015550499", "locality=A")
 
     def test_mistakes_are_refused(self):
-        for words, advice in (
-                ("cnam=A cnam=B", "one value"), ("coordinates=40", "degrees"),
-                ("coordinates=nan,1", "degrees"), ("contact=,", "a list"),
-                ("naptr_sip=none", "one of: route"), ("subscriber.location=A", " location "),
-                ("ocn=1510", "unknown attribute")):
-            self.assertIn(advice, self.ctl("set", "12015550500", *words.split(), expect=1).stderr)
+        for words, code, advice in (
+                ("cnam=A cnam=B", 2, "one value"), ("coordinates=40", 1, "degrees"),
+                ("coordinates=nan,1", 1, "degrees"), ("contact=,", 1, "a list"),
+                ("naptr_sip=none", 2, "public:  route"), ("subscriber.location=A", 2, " location "),
+                ("ocn=1510", 2, "unknown attribute")):
+            self.assertIn(advice, self.ctl("set", "12015550500", *words.split(), expect=code).stderr)
         self.ctl("carrier", "set", "1510", "name=A", "name=B", expect=2)

@@ -26,7 +26,7 @@ class Warnings(unittest.TestCase):
         lines = self.boss.load("ocn=1510&dry_run=true", FILE)
         answer = self.boss.ok("POST", "/v1/numbers?dry_run=true",
                               {"numbers": ["+12015550123"], "carrier": "1510",
-                               "set": {"properties": {"cnam": LONG_NAME}}})
+                               "cnam": LONG_NAME})
         warning, = answer["warnings"]
         self.assertEqual(warning.keys() - {"count"}, {"code", "number", "detail"})
         self.assertIn(warning["detail"], [line.get("detail") for line in lines])

@@ -65,7 +65,7 @@ class Downloads(unittest.TestCase):
         cls.operator = api.operator(cls.registrar)
         cls.fill("a")
         cls.operator.ok("PATCH", f"/v1/numbers/{LAST}", {
-            "properties": {"x-last": "old"}, "locks": {"port": True}})
+            "x-last": "old", "locks": {"port": True}})
 
     @classmethod
     def fill(cls, letter):
@@ -111,7 +111,7 @@ class Downloads(unittest.TestCase):
     def test_a_list_shows_one_version_and_all_its_columns(self):
         answer = self.begin(self.operator)
         self.assertTrue(answer.chunked)
-        self.carrier.ok("PATCH", f"/v1/numbers/{LAST}", {"properties": {"x-last": "new"}})
+        self.carrier.ok("PATCH", f"/v1/numbers/{LAST}", {"x-last": "new"})
         rows = fixture.csv_rows(answer.read().decode().splitlines())
         self.assertEqual((len(rows), rows[-1]["x-last"]), (ROWS, "old"))
         self.assertNotIn("x-last", self.short(self.carrier).body)
@@ -207,8 +207,8 @@ class Downloads(unittest.TestCase):
                                 headers={"Authorization": f"Bearer {token}", **CSV})
         subscriber.get("/v1/events")
         for i in range(60):  # JSON in CSV triples each quote
-            self.carrier.ok("PATCH", f"/v1/numbers/{number}", {"properties": {
-                f"x-{letter}": '"' * 235 + str(i) for letter in "abcd"}})
+            self.carrier.ok("PATCH", f"/v1/numbers/{number}", {
+                f"x-{letter}": '"' * 235 + str(i) for letter in "abcd"})
         self.assertEqual(subscriber.call("GET", "/v1/events").status, 413)
 
     def test_head_has_no_body(self):

@@ -42,7 +42,7 @@ class Events(test_rules.Carriers):
         """A new number of 1510."""
         number = f"+1201592{next(self.count):04}"
         self.client("1510").ok("POST", "/v1/numbers", {
-            "numbers": [number], "set": {"subscriber": subscriber}})
+            "numbers": [number], **subscriber})
         return number
 
     def patch(self, number, ocn="1510", **values):
@@ -90,7 +90,7 @@ class Orders(Events):
         self.order([number])
         self.step("1510", number, "reject=data-mismatch")
         self.order([number], f"due={first}")
-        self.patch(number, subscriber={"assignee": "Jo"})
+        self.patch(number, assignee="Jo")
         self.step("1510", number, "approve")
         self.step("5678", number, f"postpone={second}")
         self.step("5678", number, "cancel")
@@ -208,10 +208,10 @@ class Pages(Events):
 
     def test_values_for_who_could_read_both(self):
         number = self.allocate(assignee="Jo", contact=["a@example.org"])
-        self.patch(number, properties={"route": "sip:{number}@a.example"},
-                   subscriber={"contact": ["a@example.org", "b@example.org"]})
-        self.port(number, subscriber={"assignee": "Next"})
-        self.patch(number, "5678", subscriber={"contact": ["c@example.org"]})
+        self.patch(number, route="sip:{number}@a.example",
+                   contact=["a@example.org", "b@example.org"])
+        self.port(number, assignee="Next")
+        self.patch(number, "5678", contact=["c@example.org"])
         old, new, whole = (self.events(ocn, f"number={number}")
                            for ocn in ("1510", "5678", None))
         self.assertEqual(old[1]["changes"], {
@@ -230,12 +230,12 @@ class Pages(Events):
         """Only a carrier's port code outlives a new PIN."""
         number = self.allocate(assignee="Before")
         self.code(number)
-        self.patch(number, pin="4938217730", subscriber={"assignee": "Jo"})
+        self.patch(number, pin="4938217730", assignee="Jo")
         token = api.Client(self.registrar).ok("POST", "/v1/login", {
             "number": number, "pin": "4938217730"})["token"]
         own = api.Client(self.registrar, headers={"Authorization": f"Bearer {token}"})
         own.ok("PATCH", f"/v1/numbers/{number}",
-               {"subscriber": {"contact": ["jo@example.org"]}})
+               {"contact": ["jo@example.org"]})
         other = self.allocate()
         events = own.get("/v1/events")["items"]
         self.assertEqual([(one["type"], one.get("changes")) for one in events], [

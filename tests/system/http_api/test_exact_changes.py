@@ -52,9 +52,9 @@ class Contract(unittest.TestCase):
                     continue
                 writable, _, read_only = (set(part.split()) for part in body.partition("|"))
                 members = resolved(content["application/json"]["schema"])["properties"]
-                self.assertEqual(writable, {
+                self.assertEqual(writable - {"x-"}, {
                     name for name in members if not members[name].get("readOnly")})
-                if method != "PATCH":
+                if method != "PATCH" or path == "/v1/numbers":  # that takes no answer back
                     continue
                 # a generated client would send a default that nobody has named
                 self.assertEqual([name for name in members
@@ -81,8 +81,8 @@ class Changes(unittest.TestCase):
         cls.ctl("pool", "open", "+1201", "--digits", 11, "--aging", 90)
         cls.holder = api.Client(registrar, cls.ctl(
             "key", "add", "k.A", "--role", "carrier", "--ocn", "A").stdout)
-        cls.holder.ok("POST", "/v1/numbers", {"numbers": ["+1201555*"], "set": {"properties": {
-            "route": "sip:{number}@a.example"}}})
+        cls.holder.ok("POST", "/v1/numbers", {"numbers": ["+1201555*"],
+            "route": "sip:{number}@a.example"})
 
     def state(self):
         return (self.ctl("export", "--format", "zone").stdout,
@@ -136,7 +136,7 @@ class Changes(unittest.TestCase):
 
     def test_an_answer_that_is_written_back_changes_nothing(self):
         self.holder.ok("PATCH", "/v1/numbers/+12015550101", {
-            "properties": {"cnam": "JO"}, "subscriber": {"coordinates": [40, -103.1234567]}})
+            "cnam": "JO", "coordinates": [40, -103.1234567]})
         self.operator.ok("PATCH", "/v1/numbers/+1201411*", {"reserved": "directory"})
         self.operator.ok("PATCH", "/v1/pools/+12017", {"block_digits": 8})
         self.operator.ok("PATCH", "/v1/authority", {"name": "Numbers"})
@@ -153,30 +153,31 @@ class Changes(unittest.TestCase):
     def test_an_edited_answer_changes_what_was_edited(self):
         path = "/v1/numbers/+12015550200"
         _, number, headers = self.holder.call("GET", path)
-        number["properties"]["cnam"] = "JO"
+        number["cnam"] = "JO"
         match = {"If-Match": headers["ETag"]}
         first, again = (self.holder.ok("PATCH", path, number, {"Idempotency-Key": "k", **match})
                         for _ in range(2))
         self.assertEqual(first["action_id"], again["action_id"])
         now = self.holder.get(path)
-        self.assertEqual(now["properties"]["cnam"], "JO")
+        self.assertEqual(now["cnam"], "JO")
         self.assertIn("route", now["inherited"])
         self.assertEqual(self.holder.refusal("PATCH", path, now, match)[0], 412)
         for body, status in (({**now, "number": "+12015550201"}, 422),
                              ({**now, "carrier": {"ocn": "B"}}, 409),
-                             ({**now, "cnam": "X"}, 400), ({"status": "aging"}, 400)):
+                             ({**now, "status": "released"}, 422), ({**now, "status_label": "x"}, 422),
+                             ({**now, "color": "X"}, 400), ({"status": "aging"}, 400)):
             self.assertEqual(self.holder.refusal("PATCH", path, body)[0], status)
 
     def test_an_answer_with_edited_naptrs_keeps_its_route(self):
         """A list that only gets shorter is edited too."""
         path = "/v1/numbers/+12015550300"
         naptrs = [f'200 {i} "u" "E2U+sip" "!^.*$!sip:backup{i}@a.example!" .' for i in (1, 2)]
-        self.holder.ok("PATCH", path, {"properties": {"route": "sip:{number}@a.example"}})
+        self.holder.ok("PATCH", path, {"route": "sip:{number}@a.example"})
         for edited in naptrs, naptrs[:1]:
             number = self.holder.get(path)
-            number["properties"]["naptr"] = edited
+            number["naptr"] = edited
             self.holder.ok("PATCH", path, number)
-            self.assertEqual(self.holder.get(path)["properties"],
+            self.assertEqual(fixture.public(self.holder.get(path)),
                              {"route": "sip:{number}@a.example", "naptr": edited})
 
     def test_an_import_moves_nothing_to_a_nameless_new_carrier(self):

@@ -154,7 +154,7 @@ class Edge(unittest.TestCase):
         number, pin = "+12015550201", "tulip-49382177"
         self.registrar.hurry_hasher()
         self.registrar.client(self.registrar.first).ok(
-            "POST", "/v1/numbers", {"numbers": [number], "set": {"pin": pin}})
+            "POST", "/v1/numbers", {"numbers": [number], "pin": pin})
         self.assertEqual(sign_in("198.51.100.1", pin, "http"), 403)
         fixture.until("the backoff",
                       lambda: sign_in("192.0.2.1", "7150382946") == 429)
@@ -427,7 +427,7 @@ class Floods(unittest.TestCase):
         number, pin = f"+{next(self.numbers)}", "tulip-49382177"
         self.registrar.hurry_hasher()
         self.registrar.client(self.registrar.first).ok(
-            "POST", "/v1/numbers", {"numbers": [number], "set": {"pin": pin}})
+            "POST", "/v1/numbers", {"numbers": [number], "pin": pin})
         token = self.registrar.client().ok(
             "POST", "/v1/login", {"number": number, "pin": pin})["token"]
         self.flood(f"PATCH /v1/numbers/{number} HTTP/1.1\r\nHost: a\r\n"

@@ -26,7 +26,7 @@ class Repeats(unittest.TestCase):
         """Also after a renewal of the secrets and a restart, and at a
         registrar that has joined since, from a snapshot."""
         calls = [("POST", "/v1/numbers", {"prefix": "+120155501", "count": 2,
-                                          "set": {"pin": "random"}}, fresh())]
+                                          "pin": "random"}, fresh())]
         answers = [self.first.ok(*calls[0])]
         calls.append(("POST", "/v1/port-codes",
                       {"numbers": answers[0]["numbers"], "for": "5678"}, fresh()))
@@ -40,7 +40,7 @@ class Repeats(unittest.TestCase):
             client = api.Client(registrar, self.keys[0])
             self.assertEqual([client.ok(*call) for call in calls], answers)
         port = ("POST", "/v1/ports", {"numbers": answers[0]["numbers"],
-                                      "set": {"properties": {"route": "sip:a@b.example"}},
+                                      "set": {"route": "sip:a@b.example"},
                                       "code": answers[1]["code"]}, fresh())
         self.assertEqual(self.second.ok(*port),
                          api.Client(later, self.keys[1]).ok(*port))
@@ -73,22 +73,22 @@ class Repeats(unittest.TestCase):
         path = "/v1/numbers/+12015550203"
         self.first.ok("POST", "/v1/numbers", {"numbers": ["+12015550203"]})
         for client in self.first, api.operator(self.leader):
-            call = ("PATCH", path, {"properties": {"cnam": "OLD"}}, fresh())
+            call = ("PATCH", path, {"cnam": "OLD"}, fresh())
             old = client.ok(*call)
-            new = client.ok("PATCH", path, {"properties": {"cnam": "NEW"}})
+            new = client.ok("PATCH", path, {"cnam": "NEW"})
             self.assertEqual(client.ok(*call), old)
             self.assertNotEqual(old["action_id"], new["action_id"])
-            self.assertEqual(client.get(path)["properties"]["cnam"], "NEW")
+            self.assertEqual(client.get(path)["cnam"], "NEW")
 
     def test_a_repeat_does_not_undo_the_undo(self):
         number = "+12015550206"
         path = f"/v1/numbers/{number}"
         self.first.ok("POST", "/v1/numbers", {"numbers": [number]})
         for cnam in "OLD", "NEW":
-            self.first.ok("PATCH", path, {"properties": {"cnam": cnam}})
+            self.first.ok("PATCH", path, {"cnam": cnam})
         call = ("POST", "/v1/undo", {"number": number, "last": True}, fresh())
         one, two = (self.first.ok(*call)[-1] for _ in range(2))
-        self.assertEqual(self.first.get(path)["properties"]["cnam"], "OLD")
+        self.assertEqual(self.first.get(path)["cnam"], "OLD")
         self.assertEqual((one["action_id"], one["changed"]),
                          (two["action_id"], two["unchanged"]))
 

@@ -96,8 +96,8 @@ class Shortcuts(Registry):
         path, values = "/v1/numbers/+12015920001", {"cnam": "BAKER"}
         for more in {"x-a": 'Zoë "\\" €'}, {f"x-{c}": c * 200 for c in "bcd"}:
             values.update(more)
-            self.api[None].ok("PATCH", path, {"properties": more})
-            self.assertEqual(self.api["anybody"].get(path)["properties"], values)
+            self.api[None].ok("PATCH", path, more)
+            self.assertEqual(fixture.public(self.api["anybody"].get(path)), values)
 
     def test_last_release(self):
         """It covers the numbers of a block, and outlasts the aging."""
@@ -137,7 +137,7 @@ class Lists(Registry):
         first = cls.api["1510"]
         # subscriber data alone assign a number
         first.ok("PATCH", "/v1/numbers/12015550003",
-                 {"subscriber": {"assignee": "Zoë Müller"}})
+                 {"assignee": "Zoë Müller"})
         for who, number in ("1510", "+12015920008"), ("5678", "+12015920009"):
             cls.api[who].ok("POST", "/v1/numbers", {"numbers": [number]})
             cls.api[who].ok("POST", "/v1/numbers/release", {"numbers": [number]})
@@ -202,13 +202,13 @@ class Lists(Registry):
             "inherit": "defaults",
             "block": {"number": "+1201555*",
                       "carrier": {"ocn": "1510", "name": "1510"}},
-            "pool": "+1201", "properties": {"cnam": "ANVIL"}, "inherited": [],
+            "pool": "+1201", "cnam": "ANVIL", "inherited": [],
             "locks": {"port": False}, "frozen": False})
         for who in "1510", "transfer", "5678", "reader", None:
             got = self.api[who].call("GET", path)
             is_private = who not in ("1510", "transfer")
-            self.assertEqual(got.body.get("subscriber"),
-                             {"assignee": "Bob"} if is_private else None, who)
+            self.assertEqual(fixture.private(got.body),
+                             {"assignee": "Bob"} if is_private else {}, who)
             self.assertEqual(got.headers["ETag"].split("-")[0] !=
                              public.headers["ETag"].split("-")[0], is_private)
         own = self.api["1510"].get("/v1/numbers/12015550001")
@@ -284,8 +284,8 @@ class Lists(Registry):
         self.assertEqual(update_fixture.send(self.registrar.address, update).rcode,
                          "NOERROR")
         shown = self.api["5678"].get("/v1/numbers/13025550001")
-        self.assertEqual(shown["properties"], {"naptr": [naptr], "certificate": pem})
-        self.assertEqual(shown["subscriber"], {"coordinates": [40.5, -74.25]})
+        self.assertEqual(fixture.public(shown), {"naptr": [naptr], "certificate": pem})
+        self.assertEqual(fixture.private(shown), {"coordinates": [40.5, -74.25]})
 
 
 class Shapes(Registry):
@@ -310,7 +310,7 @@ class Shapes(Registry):
         self.assertEqual((row["assigned"], row["available"]), (1, 9999))
 
     def test_a_block_has_no_subscriber(self):
-        self.assertNotIn("subscriber", self.api["1510"].get("/v1/numbers/1201555*"))
+        self.assertNotIn("has_pin", self.api["1510"].get("/v1/numbers/1201555*"))
         for key in (update_fixture.authority(self.registrar),
                     update_fixture.Key.of_file(f"{self.registrar.directory}/1510.key")):
             update = update_fixture.message(key)

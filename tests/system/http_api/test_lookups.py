@@ -158,7 +158,7 @@ class LastPort(Registry):
     def test_many_edits_hide_no_port_but_the_search_is_bounded(self):
         self.dated(number := "+12015550150")
         for i in range(120):
-            self.api["5678"].ok("PATCH", f"/v1/numbers/{number}", {"properties": {"cnam": f"N{i}"}})
+            self.api["5678"].ok("PATCH", f"/v1/numbers/{number}", {"cnam": f"N{i}"})
         self.assertEqual(self.last(number), "2019-05-01")
         for ocn in ("9031", "5678") * 51:
             api.operator(self.registrar).load("relabel=true&take_over=true",
@@ -178,7 +178,7 @@ class LastPort(Registry):
         self.dated(number := "+12015550170")
         got = self.api["5678"].call("GET", f"/v1/numbers/{number}?last_ported=true")
         self.api["5678"].ok("PATCH", f"/v1/numbers/{number}",
-                            {**got.body, "last_ported": "2001-01-01", "properties": {"cnam": "A"}},
+                            {**got.body, "last_ported": "2001-01-01", "cnam": "A"},
                             {"If-Match": got.headers["ETag"]})
         self.assertEqual(self.last(number), "2019-05-01")
 
@@ -228,8 +228,7 @@ class Many(Registry):
 
     def test_numbers_with_many_records_cannot_make_an_answer_of_any_size(self):
         for subject, name in ("+120155508*", "a"), ("+12015550800", "b"):
-            self.api["1510"].ok("PATCH", f"/v1/numbers/{subject}", {
-                "properties": {f"x-{name}{i}": '"' * 240 for i in range(10)}})
+            self.api["1510"].ok("PATCH", f"/v1/numbers/{subject}", {f"x-{name}{i}": '"' * 240 for i in range(10)})
         texts = ["+12015550800"] * 1000
         self.assertEqual(self.api["5678"].refusal("POST", "/v1/lookups", {"numbers": texts}),
                          (413, "too-large"))

@@ -13,7 +13,7 @@ from http_api.test_http import LAST, NUMBER, Registrar, read_all, statuses
 
 FORM = "application/x-www-form-urlencoded"
 CHUNKED = "Transfer-Encoding: chunked"
-CHANGE = '{"properties": {"cnam": "ACME"}}'
+CHANGE = '{"cnam": "ACME"}'
 MIB = b" " * 2**20
 
 FETCH = """
@@ -60,7 +60,7 @@ class PlainHttp(unittest.TestCase):
         """Yield (method, URL, body) to allocate and change a number."""
         number, url = next(self.numbers), f"{self.registrar.url}/v1/numbers"
         self.addCleanup(lambda: self.assertEqual(self.anybody.get(
-            f"/v1/numbers/{number}")["properties"]["cnam"], "ACME"))
+            f"/v1/numbers/{number}")["cnam"], "ACME"))
         yield "POST", url, json.dumps({"numbers": [number]})
         yield "PATCH", f"{url}/{number}", CHANGE
 
@@ -258,5 +258,5 @@ class PlainHttp(unittest.TestCase):
                 ("If-None-Match", "*", 412), ("If-Match", '"x", "*"', 412), ("If-Match", "", 412),
                 ("If-Match", f'"{"x" * 99}", ' * 6 + tag, 200), ("If-Match", tag, 412),
                 ("If-Match", '"x",' * 8, 400), ("If-Match", "*", 200)):
-            self.assertEqual(self.carrier.call("PATCH", NUMBER, {"properties": {"cnam": "IF"}},
+            self.assertEqual(self.carrier.call("PATCH", NUMBER, {"cnam": "IF"},
                                                {name: value}).status, status, value)

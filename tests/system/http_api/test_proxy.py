@@ -79,7 +79,7 @@ class Proxies(ProxyFixture, unittest.TestCase):
         self.client("127.2.0.1", None, {
             **SESSION, "Origin": f"https://localhost:{self.port}",
             "Sec-Fetch-Site": "same-origin"}).ok(
-                "PATCH", NUMBER, {"properties": {"cnam": "JO"}})
+                "PATCH", NUMBER, {"cnam": "JO"})
         self.client("127.1.0.1", None, {"Cookie": "_oauth2_proxy=expired"}).get(
             NUMBER)
 
@@ -110,7 +110,7 @@ class Proxies(ProxyFixture, unittest.TestCase):
         for one in clients:
             self.assertEqual(one.call_once("GET", NUMBER).status, 200)
         for one in clients[:6]:
-            one.ok("PATCH", NUMBER, {"properties": {"cnam": "AFTER"}})
+            one.ok("PATCH", NUMBER, {"cnam": "AFTER"})
         server = self.stand_in_for(leader)
         self.failed_calls_do_not_count(clients)
         server.status = 503  # as if its zone had expired
@@ -146,13 +146,13 @@ class Proxies(ProxyFixture, unittest.TestCase):
         server.keys.clear()
         for one in clients:
             self.assertEqual(one.call_once(
-                "PATCH", NUMBER, {"properties": {"cnam": "LAST"}}).status, 200)
+                "PATCH", NUMBER, {"cnam": "LAST"}).status, 200)
         self.assertNotIn(None, server.keys)
 
     def readiness_is_that_of_the_registrar_that_reads(self, clients):
         """`e164ctl wait` asks the probe, and the next command must not read old data."""
         fixture.until("whoever is told 'ready' reads the last change", lambda: all(
-            one.get(NUMBER)["properties"].get("cnam") == "MAJORITY"
+            one.get(NUMBER).get("cnam") == "MAJORITY"
             for one in clients if status_of(one, "GET", "/readyz") == 200))
 
     def majority_is_preferred(self):
@@ -164,7 +164,7 @@ class Proxies(ProxyFixture, unittest.TestCase):
             fixture.until("no leader", lambda: not one.status()["ready"])
 
         clients = [self.client(f"127.1.{i}.{i}", self.key) for i in range(1, 13)]
-        change = "PATCH", NUMBER, {"properties": {"cnam": "MAJORITY"}}
+        change = "PATCH", NUMBER, {"cnam": "MAJORITY"}
         first, second, third = self.cluster.members
         cut_off(third, [first, second])
         fixture.until("all changes succeed", lambda: all(

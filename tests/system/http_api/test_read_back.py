@@ -93,7 +93,7 @@ class Country:
         """By input, a function that sets the caller name at a text."""
         def patch(numbers, mark):
             self.api.ok("PATCH", "/v1/numbers", {
-                "numbers": numbers, "set": {"properties": {"cnam": mark}}})
+                "numbers": numbers, "cnam": mark})
 
         def numbers(answer):
             return [one["number"] for one in answer["items"]]

@@ -70,11 +70,11 @@ class Readings(unittest.TestCase):
                 ("СЕМЁНОВ", "Семёнов", 1), ("ІВАНЕНКО", "іваненко", 1), ("STRAUSS", "Strauß", 1),
                 ("ΝΊΚΟΣ", "Νίκος", 1), ("NGUYỄN", "nguyễn", 1), ("ALİ YILMAZ", "Ali Yılmaz", 1),
                 ("MU\u0308LLER", "müller", 1), ("MÖLLER", "müller", 0)):
-            self.holder.ok("PATCH", self.path, {"subscriber": {"assignee": name}})
+            self.holder.ok("PATCH", self.path, {"assignee": name})
             page = self.holder.ok("GET", "/v1/numbers?q=" + urllib.parse.quote(text))
             self.assertEqual(len(page["items"]), found, name)
 
     def test_a_carriers_long_ttl_is_lowered(self):
         for ttl in HOUR, 7 * DAY:
-            done = self.holder.ok("PATCH", f"{self.path}?ttl={ttl}", {"properties": {"cnam": f"A{ttl}"}})
+            done = self.holder.ok("PATCH", f"{self.path}?ttl={ttl}", {"cnam": f"A{ttl}"})
             self.assertIn("ttl-lowered", [one["code"] for one in done["warnings"]])

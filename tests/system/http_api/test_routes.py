@@ -88,16 +88,16 @@ class Routes(unittest.TestCase):
 
     def test_refusal_names_the_prefix_once(self):
         problem = self.one.api["1510"].call("PATCH", "/v1/numbers", {
-            "numbers": ["+1201555*"], "carrier": "5678", "set": {"fields": {"cnam": "X"}}}).body
+            "numbers": ["+1201555*"], "carrier": "5678", "cnam": "X"}).body
         self.assertEqual((problem["number"], problem["detail"].count("+1201555*")),
                          ("+1201555*", 1))
 
     def test_entry_takes_no_private_value(self):
         before = self.one.routes()
-        for values in ({"pin": "tulip-4938"}, {"subscriber": {"assignee": "Jo"}},
-                       {"fields": {"assignee": "Jo"}}, {"frozen": True}):
+        for values in ({"pin": "tulip-4938"}, {"assignee": "Jo"},
+                       {"assignee": "Jo"}, {"frozen": True}):
             self.assertGreaterEqual(self.one.api[None].call("PATCH", "/v1/numbers", {
-                "numbers": ["+1201557*"], "carrier": "1510", "set": values}).status, 400, values)
+                "numbers": ["+1201557*"], "carrier": "1510", **values}).status, 400, values)
         self.assertEqual(self.one.routes(), before)
         self.assertNotIn("tulip", self.one.ctl("export --format zone").stdout)
 
@@ -135,7 +135,7 @@ class Routes(unittest.TestCase):
     def test_files_restore_every_table_and_answer(self):
         naptr = '10 20 "u" "E2U+email:mailto" "!^.*$!mailto:a@a.test!" .'
         self.one.api["1510"].ok("PATCH", "/v1/numbers/+12015571*",
-                                {"properties": {"naptr": [naptr]}})
+                                {"naptr": [naptr]})
         self.one.ctl("set +12015570001 inherit=defaults")
         tables, numbers = self.one.ctl("routes --format csv"), self.one.ctl("export")
         self.assertEqual(tables.stderr, "")
@@ -229,7 +229,7 @@ class Routes(unittest.TestCase):
             tag = client.call("GET", path).headers["ETag"]
             self.one.ctl(change)
             self.assertEqual(client.call("GET", path, None, {"If-None-Match": tag}).status, 200)
-            self.assertEqual(client.call("PATCH", path, {"fields": {"otc": "X"}},
+            self.assertEqual(client.call("PATCH", path, {"otc": "X"},
                                          {"If-Match": tag}).status, 412, change)
 
     def test_entry_changes_no_holder_of_the_past(self):

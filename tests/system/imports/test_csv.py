@@ -19,16 +19,16 @@ NAPTRS = ['10 20 "u" "E2U+email:mailto" "!^(.*)$!mailto:\\\\1@a.test!" .',
           '100 20 "u" "E2U+sip" "!^.*$!sip:backup@a.test!" .']
 VALUES = {
     "12025550001": {
-        "properties": {"route": "sip:{last4}@a.test", "naptr": NAPTRS,
+        "route": "sip:{last4}@a.test", "naptr": NAPTRS,
                        "lrn": "+12025550000", "cnam": "-", "otc": "=1+1",
-                       "certificate": PEM, "x-note": "'@a", "x-list": "[1]"},
-        "subscriber": {"assignee": 'Müller, "Jo"', "zip": "'1", "location": " a;b ",
+                       "certificate": PEM, "x-note": "'@a", "x-list": "[1]",
+        "assignee": 'Müller, "Jo"', "zip": "'1", "location": " a;b ",
                        "coordinates": [-33.8567844, 151.2152967],
-                       "contact": ["+12025550009", "jo@a.test"]}},
-    "12025550002": {"properties": {"route": "none",
-                                   "certificate": "https://a.test/c.pem"}},
-    "12025550003": {"subscriber": {"assignee": "Only private"}},
-    "1202555*": {"properties": {"locality": "Washington", "lrn": "D2701"}},
+                       "contact": ["+12025550009", "jo@a.test"]},
+    "12025550002": {"route": "none",
+                                   "certificate": "https://a.test/c.pem"},
+    "12025550003": {"assignee": "Only private"},
+    "1202555*": {"locality": "Washington", "lrn": "D2701"},
 }
 
 
@@ -89,7 +89,7 @@ class Form(unittest.TestCase):
         for number in VALUES:
             given, copy = (api.operator(registrar).get(f"/v1/numbers/{number}")
                            for registrar in (self.registrar, other))
-            for member in "carrier", "properties", "subscriber":
+            for member in "carrier", *fixture.public(given | copy), *fixture.private(given | copy):
                 self.assertEqual(copy.get(member), given.get(member))
         self.changes_nothing(done.stdout)
 
@@ -117,7 +117,7 @@ class Form(unittest.TestCase):
         def meaning(registrar):
             items = api.operator(registrar).get("/v1/numbers?prefix=49&limit=100")["items"]
             return {item["number"]: [item.get(name) for name in (
-                "status", "kind", "digits", "ported", "extension_of", "properties",
+                "status", "kind", "digits", "ported", "extension_of", *sorted(fixture.public(item)),
                 "carrier", "allocation")] for item in items}
 
         wanted = meaning(self.registrar)
@@ -163,7 +163,7 @@ class Form(unittest.TestCase):
                 "Mayor 1", "'s-Hertogenbosch", "'1", "'", "a=b", 'a,"b"']
         values = {f"x-{i}": text for i, text in enumerate(changed + kept)}
         load(self.registrar, "number,ocn,digits\n44207946*,0123,12-13\n442079460123,0123,\n")
-        self.operator.ok("PATCH", "/v1/numbers/+442079460123", {"properties": values})
+        self.operator.ok("PATCH", "/v1/numbers/+442079460123", values)
         text = export(self.registrar, "+44").stdout
         block, number = rows(text)
         self.assertEqual((block["ocn"], block["digits"], number["number"]),
@@ -178,7 +178,7 @@ class Form(unittest.TestCase):
                    'a;"=1': "a;'\"=1", "a;'=1": "a;''=1", "a;'b;c=1;": "a;'b;c=1;"}
         values = {f"x-{i}": text for i, text in enumerate(written)}
         load(self.registrar, "number,ocn\n33123456789,1111\n")
-        self.operator.ok("PATCH", "/v1/numbers/+33123456789", {"properties": values})
+        self.operator.ok("PATCH", "/v1/numbers/+33123456789", values)
         text = export(self.registrar, "+33").stdout
         self.assertEqual([rows(text)[0][name] for name in values], list(written.values()))
         self.changes_nothing(text)

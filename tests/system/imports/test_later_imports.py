@@ -2,7 +2,7 @@
 
 import re
 
-from fixtures import sheets
+from fixtures import fixture, sheets
 from fixtures.sheets import NOTHING
 
 
@@ -47,7 +47,7 @@ class LaterImports(sheets.Registry):
         self.run_import("number,ocn,route\n2015550100,B,sip:x@b\n2015560000,B,sip:x@b\n")
         for number in "+12015550100", "+12015560000":
             self.assertEqual(self.served(number), ("B", "b", ""))
-            self.assertFalse(self.show(number).get("subscriber"))
+            self.assertFalse(fixture.private(self.show(number)))
 
     def test_only_its_carrier_skips_the_aging_and_only_after_an_undo(self):
         self.ctl("pool", "open", "+1201")
@@ -59,7 +59,7 @@ class LaterImports(sheets.Registry):
         self.assertFalse(load(b, ",")["ok"])
         self.assertTrue(load(a, ",")["ok"])
         self.assertEqual(self.served("+12015550100"), ("A", "", ""))
-        self.assertFalse(self.show("+12015550100").get("subscriber"))
+        self.assertFalse(fixture.private(self.show("+12015550100")))
         self.assertFalse(self.show("+12015550100").get("ported"))
         self.ctl("release", "2015550100")
         self.assertFalse(load(a, ",")["ok"])

@@ -7,7 +7,7 @@ from fixtures.lists import route
 class Marks(lists.Lists):
     def refusal(self, client, digits, **properties):
         got = client.call("PATCH", f"/v1/numbers/+{self.prefix}{digits}?force=true",
-                          {"properties": properties})
+                          properties)
         return got.body.get("code")
 
     def test_an_empty_cell_removes_only_a_marked_value(self):
@@ -47,7 +47,7 @@ class Marks(lists.Lists):
         self.expect(_1000="A old D101", _1001="B new")
         self.a.ok("PATCH", "/v1/numbers", {  # no row supplies it any more
             "numbers": [f"+{self.prefix}1*"], "carrier": "A",
-            "set": {"properties": {"lrn": "D102"}}})
+            "lrn": "D102"})
         self.port("1000", "A", "C")
         self.sync("plan", "1*,B,@new", "dry_run=true")
         self.assertIn(("1*", "changed"), self.said("difference"))

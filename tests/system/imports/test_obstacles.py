@@ -43,7 +43,7 @@ class Obstacles(unittest.TestCase):
                 self.load(options, rows.format(subject))
                 shown = self.registrar.show(subject.replace("*", "00000"))
                 self.assertEqual(shown["uri"], "sip:list@a.test")
-                self.assertEqual(shown["properties"]["lrn"], "+4930000000")
+                self.assertEqual(shown["lrn"], "+4930000000")
 
     def test_an_entry_below_a_row_is_named_with_its_table(self):
         self.ctl("set +49301234567* route=sip:pbx@a.test")
@@ -117,7 +117,7 @@ class Obstacles(unittest.TestCase):
         self.assertNotIn("stopped", said)
         self.assertEqual(self.registrar.show("+4930923456")["status"], "aging")
         for number in "+4930900000", "+4940222222":
-            self.assertEqual(self.registrar.show(number)["properties"]["lrn"], f"+4930000{version:03}")
+            self.assertEqual(self.registrar.show(number)["lrn"], f"+4930000{version:03}")
         self.assertEqual(self.holder(f"+4940333{version:03}"), "1510")
         self.assertEqual(self.holder(f"+4940333{version - 1:03}"), "5678")
 

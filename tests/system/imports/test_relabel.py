@@ -1,6 +1,6 @@
 """import --relabel changes the OCN of numbers that stay on their network."""
 
-from fixtures import lists
+from fixtures import fixture, lists
 from fixtures.lists import route
 
 
@@ -15,14 +15,14 @@ class Relabel(lists.Lists):
     def test_a_number_keeps_all_that_it_has(self):
         self.port("1000", "C", "A")
         self.a.ok("PATCH", f"/v1/numbers/+{self.prefix}1000", {
-            "properties": {"route": route("ann"), "cnam": "ANN"}, "subscriber": {"zip": "00476"},
+            "route": route("ann"), "cnam": "ANN", "zip": "00476",
             "pin": "tulip-4938"})
         self.boss.ok("PATCH", f"/v1/numbers/+{self.prefix}1000", {"locks": {"port": True}})
         before = self.show("1000")
         self.relabel("1000,B,A")
         after = self.show("1000")
         self.assertEqual(after["carrier"]["ocn"], "B")
-        for member in "properties", "subscriber", "has_pin", "locks":
+        for member in *fixture.public(before | after), *fixture.private(before | after), "has_pin", "locks":
             self.assertEqual(after[member], before[member])
         events = self.boss.get(f"/v1/events?number={self.prefix}1000&order=newest")["items"]
         self.assertEqual(events[0]["type"], "relabeled")

@@ -83,7 +83,7 @@ class Samples(unittest.TestCase):
             self.dig(owner(NUMBER), "NAPTR"),
             ['100 10 "u" "E2U+sip" '
              '"!^.*$!sip:+12015550142@sip.university.example!" .'])
-        shown = self.registrar.show("+" + NUMBER)["subscriber"].values()
+        shown = fixture.private(self.registrar.show("+" + NUMBER)).values()
         for text in ("Example University", "00476", "Anytown, NJ 00476, USA"):
             self.assertIn(text, shown)
             self.assertNotIn(text, " ".join(texts))

@@ -8,7 +8,7 @@ sheet owns, and what its cells mean.
 
 import datetime
 
-from fixtures import sheets
+from fixtures import fixture, sheets
 from fixtures.sheets import NOTHING
 
 ANN, BOB, EVE = "+12015550100", "+12015550102", "+12015550104"
@@ -126,7 +126,7 @@ class Cells(sheets.Registry):
         self.apply("number,route,cnam,assignee", f"{ANN},sip:x@a,ANN,Ann", "+1201556*,sip:x@a,X,")
         self.apply("number,cnam,assignee", f"{ANN}, ,", "+1201556*,,")
         self.assertEqual({self.served(ANN), self.served("+12015560000")}, {("A", "a", "")})
-        self.assertEqual(self.show(ANN)["subscriber"], {})
+        self.assertEqual(fixture.private(self.show(ANN)), {})
 
     def test_an_empty_origin_since_or_inherit_changes_nothing(self):
         self.carrier("B")
@@ -144,7 +144,7 @@ class Cells(sheets.Registry):
     def test_a_row_for_a_port_out_inside_a_block_keeps_its_calls_from_the_block(self):
         self.apply("number,route,lrn", f"{BLOCK},sip:x@a,", f"{ANN},none,+12125550000")
         self.assertEqual(self.served(ANN), ("A", "", ""))
-        self.assertEqual(self.show(ANN)["properties"]["lrn"], "+12125550000")
+        self.assertEqual(self.show(ANN)["lrn"], "+12125550000")
 
 
 class Lengths(sheets.Registry):
@@ -298,7 +298,7 @@ class BesideLists(sheets.Registry):
         self.apply(self.HEAD, self.FILLER, f"{BLOCK},sip:x@block,,BLOCK", f"{OTHER},sip:x@a,,PORTED")
 
     def lrns(self):
-        return [self.show(name)["properties"].get("lrn") for name in (BLOCK, OTHER)]
+        return [self.show(name).get("lrn") for name in (BLOCK, OTHER)]
 
     def test_an_empty_cell_leaves_a_marked_value(self):
         self.assertEqual(self.lrns(), ["D101", "D102"])
@@ -317,7 +317,7 @@ class BesideLists(sheets.Registry):
         self.ctl("set", BLOCK, OTHER, "otc=1234")
         done = self.unattended(self.HEAD, self.FILLER)
         self.assertCountEqual(done.plan, [(BLOCK, "changed"), (OTHER, "changed")])
-        self.assertEqual([self.show(name)["properties"] for name in (BLOCK, OTHER)],
+        self.assertEqual([fixture.public(self.show(name)) for name in (BLOCK, OTHER)],
                          [{"lrn": "D101", "otc": "1234", "locality": "Newark"},
                           {"lrn": "D102", "otc": "1234"}])
         self.assertEqual({self.served(ANN), self.served(OTHER)}, {("A", "", "")})

@@ -44,8 +44,8 @@ class Laws(sheets.Registry):
         for number in self.rows:
             if "*" not in number:
                 shown = self.show(number)
-                found[number] = found[number], *map(shown.get, (
-                    "has_pin", "ported", "locks", "subscriber", "properties"))
+                found[number] = (found[number], fixture.public(shown), fixture.private(shown),
+                                 *map(shown.get, ("has_pin", "ported", "locks")))
         return found
 
     def assert_same(self, before, after):

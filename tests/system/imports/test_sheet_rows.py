@@ -129,13 +129,13 @@ class RowsThatCome(sheets.Registry):
         super().setUp()
         self.apply(HEAD, STAYS, f"{ANN},sip:x@ann")
         self.boss.ok("PATCH", f"/v1/numbers/{ANN}", {
-            "properties": {"cnam": "ANN", "naptr": [BACKUP]}, "subscriber": {"zip": "00476"},
+            "cnam": "ANN", "naptr": [BACKUP], "zip": "00476",
             "pin": "tulip-4938"})
         self.before = self.private()
 
     def private(self):
         shown = self.show(ANN)
-        return shown["has_pin"], shown["subscriber"], shown["properties"].get("naptr")
+        return shown["has_pin"], fixture.private(shown), shown.get("naptr")
 
     def test_an_aging_number_is_erased_and_added_as_new(self):
         self.apply(HEAD, STAYS)
@@ -479,15 +479,15 @@ class OutsideData(sheets.Registry):
         self.assertEqual(self.apply(HEAD, STAYS, *rows).losses, losses)
 
     def test_a_value_without_a_column(self):
-        self.edit(properties={"x-desk": "7"})
+        self.edit(**{"x-desk": "7"})
         self.expect({ANN: ["x-desk"]})
 
     def test_subscriber_data_without_a_column(self):
-        self.edit(subscriber={"zip": "00476"})
+        self.edit(zip="00476")
         self.expect({ANN: ["zip"]})
 
     def test_values_with_a_column_are_not_outside_data(self):
-        self.edit(properties={"x-desk": "7"}, subscriber={"zip": "00476"})
+        self.edit(**{"x-desk": "7"}, zip="00476")
         self.unattended(HEAD + ",x-desk,zip", STAYS + ",,")
 
     def test_the_value_of_a_block_or_entry_without_a_column(self):
@@ -555,7 +555,7 @@ class OutsideData(sheets.Registry):
         self.assertEqual(done.of_type("warning"), [])
 
     def test_a_backup_route_goes_with_an_emptied_route(self):
-        self.edit(properties={"naptr": [BACKUP]})
+        self.edit(naptr=[BACKUP])
         self.expect({ANN: ["naptr"]}, f"{ANN},")
         self.assertEqual(self.served(ANN), ("A", "", ""))
 

@@ -37,7 +37,7 @@ def values_of(properties):
 
 
 def own_values(item):
-    return values_of({key: value for key, value in item.get("properties", {}).items()
+    return values_of({key: value for key, value in fixture.public(item).items()
                       if key not in item.get("inherited", ())})
 
 
@@ -54,7 +54,7 @@ def fact_of(item, items):
         digits=digits_of(item.get("digits")) if kind == ALLOCATION else None,
         origin=ocn_of(allocation) if kind == ASSIGNMENT and allocation.get("number") == name else None,
         inherit=item.get("inherit") if kind == ASSIGNMENT else None,
-        assignee=item.get("subscriber", {}).get("assignee"), has_pin=item.get("has_pin") or None,
+        assignee=item.get("assignee"), has_pin=item.get("has_pin") or None,
         code=code and (code["for"], code["by"]),
         is_locked=locks.get("port") or None, is_frozen=item.get("frozen") or None,
         **{} if kind == ALLOCATION else own_values(item))  # a block shows those of its holder's entry

@@ -5,7 +5,7 @@ The `apply` of a sync returns the names that it must report as kept."""
 import collections
 
 from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, HELD, NOTHING, RESERVED, ROUTING, TABLE,
-                                   VALUES, blocks_of, brief, covers, is_block, overlap, prefixes_of)
+                                   blocks_of, brief, covers, is_block, overlap, prefixes_of)
 from numbering.model_steps import (AUTHORITY, Step, age, allocate, assign, is_extension, make, port, refuse_if,
                                    reinstate, step, store, with_extensions)
 

@@ -144,7 +144,7 @@ class Feud:
             other = self.chance.choice([{"zip": "1"}, {"assignee": "X" * 200, "contact": [
                 f"{letter * 60}@example.com" for letter in "abc"]}])
             assert self.ask(self.losers[0], "POST", "/v1/numbers", {
-                "numbers": [number], "set": {"subscriber": other if is_twin else data}}), self.told
+                "numbers": [number], **(other if is_twin else data)}), self.told
 
     def note(self, actor, request, result, said):
         self.told.append(f"{actor} {request:.200}: {result}")
@@ -190,7 +190,7 @@ class Feud:
                                     {"due": self.registry.time_in(80 * DAY)}])
         said = self.ask(actor, "POST", "/v1/ports", {
             "numbers": numbers or [self.number], **proof, **terms, "set": {
-                "properties": {"route": "sip:{number}@new.example", "x-new": "n" * 200}}})
+                "route": "sip:{number}@new.example", "x-new": "n" * 200}})
         if said:
             self.orders.append(Order(said["id"], actor, said["from"]["ocn"], said["to"]["ocn"],
                                      said["numbers"], said["state"] in OPEN))
@@ -252,7 +252,7 @@ class Feud:
         return self.pass_on(self.losers)
 
     def pad(self):
-        return any([self.edit(self.loser, properties={f"x-{i}": "0" * size})
+        return any([self.edit(self.loser, **{f"x-{i}": "0" * size})
                     for i, size in enumerate([250] * 9 + [120, 60, 30])])
 
     def nest(self):
@@ -279,8 +279,8 @@ class Feud:
 
     def bury_contact(self):
         """As a thief with the carrier's key would, too."""
-        return all(self.edit(self.loser, subscriber={"contact": [
-            f"{self.chance.getrandbits(32)}@example.org" for _ in range(3)]}) for _ in range(4))
+        return all(self.edit(self.loser, contact=[
+            f"{self.chance.getrandbits(32)}@example.org" for _ in range(3)]) for _ in range(4))
 
     # --- the gaining carrier
 
@@ -342,7 +342,7 @@ class Feud:
     def snoop(self):
         self.ask(self.gainer, "POST", "/v1/ports?dry_run=true", {
             "numbers": [self.number], "claimant": {"name": "Jane Roe", "zip": "10115"},
-            "set": {"subscriber": {"assignee": "Jane Roe"}}})
+            "set": {"assignee": "Jane Roe"}})
         return all([self.ask(self.gainer, "GET", path) for path in (
             f"/v1/numbers/{self.number}", f"/v1/events?number={self.number[1:]}",
             f"/v1/ports?number={self.number[1:]}")])

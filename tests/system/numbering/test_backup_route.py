@@ -37,7 +37,7 @@ class Registry(sheets.Registry):
     def patch(self, name, query="", client=None, **properties):
         """The answer's body."""
         return (client or self.a).call(
-            "PATCH", f"/v1/numbers/{name}{query}", {"properties": properties}).body
+            "PATCH", f"/v1/numbers/{name}{query}", properties).body
 
     def pair(self, name, route="pbx", backup="spare"):
         self.assertNotIn("code", self.patch(name, route=uri(route), backup_route=uri(backup)))
@@ -67,7 +67,7 @@ class Edits(Block):
         for name in self.each_name():
             self.patch(name, route=uri("pbx"))
             self.assertEqual(self.hosts(), "pbx")
-            self.assertEqual(self.show(ANN)["properties"], {"route": uri("pbx")})
+            self.assertEqual(fixture.public(self.show(ANN)), {"route": uri("pbx")})
 
     def test_a_backup_alone_is_refused_unless_forced(self):
         for name in self.each_name():
@@ -113,7 +113,7 @@ class Edits(Block):
     def test_naptr_neither_shows_nor_deletes_it(self):
         self.pair(ANN)
         self.patch(ANN, naptr=[SMS])
-        self.assertEqual(self.show(ANN)["properties"]["naptr"], [SMS])
+        self.assertEqual(self.show(ANN)["naptr"], [SMS])
         self.patch(ANN, naptr=None)
         self.assertEqual(self.hosts(), "pbx spare")
 
@@ -134,7 +134,7 @@ class Edits(Block):
 
     def write_back(self, number, **properties):
         answer = self.a.get(f"/v1/numbers/{number}")
-        answer["properties"].update(properties)
+        answer.update(properties)
         return self.a.call("PATCH", f"/v1/numbers/{number}", answer).body.get("code")
 
     def test_an_answer_that_is_written_back_keeps_only_its_own_backup(self):

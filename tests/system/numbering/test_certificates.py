@@ -12,7 +12,7 @@ INVALID = (422, "invalid-value")
 
 
 def values(pem):
-    return {"properties": {"certificate": pem}}
+    return {"certificate": pem}
 
 
 class Certificates(unittest.TestCase):
@@ -35,7 +35,7 @@ class Certificates(unittest.TestCase):
         cls.public = api.Client(registrar)
 
     def allocate(self, number, pem=None, ocn="1510"):
-        self.api[ocn].ok("POST", "/v1/numbers", {"numbers": [number], "set": values(pem)})
+        self.api[ocn].ok("POST", "/v1/numbers", {"numbers": [number], **values(pem)})
 
     def signers(self, number):
         return self.public.get(f"/v1/numbers/{number}/certificates")
@@ -91,8 +91,8 @@ class Certificates(unittest.TestCase):
         self.first.ok("PATCH", f"/v1/numbers/{number}", shown)
         self.assertEqual(self.signers(number), pem + self.pem["1510"])
         self.assertEqual(self.signers(number + "1"), self.pem["1510"])
-        self.first.ok("PATCH", f"/v1/numbers/{number}?ttl=30", {"properties": {
-            "certificate": "https://a.example/c", "route": "sip:a@a.example"}})
+        self.first.ok("PATCH", f"/v1/numbers/{number}?ttl=30", {
+            "certificate": "https://a.example/c", "route": "sip:a@a.example"})
         self.assertEqual((self.signers(number), self.max_age(number)), (self.pem["1510"], 30))
 
     def test_signers_follow_the_holder(self):
@@ -173,13 +173,13 @@ class Certificates(unittest.TestCase):
         self.allocate(number)
         self.operator.ok("PATCH", path + "?force=true", values(pem))
         self.assertEqual(self.signers(number), self.pem["1510"])
-        self.first.ok("PATCH", path, {"properties": {"cnam": "ANN", "certificate": pem}})
+        self.first.ok("PATCH", path, {"cnam": "ANN", "certificate": pem})
         self.load(self.registrar.ctl("export", number).stdout.replace(",ANN", ",BOB"))
         removal = self.first.ok("PATCH", path, values(None))
         self.first.ok("POST", "/v1/undo", {"action_id": removal["action_id"]})
         for step in ("release", "reinstate"):
             self.first.ok("POST", f"/v1/numbers/{step}", {"numbers": [number]})
-        self.assertEqual(self.first.get(path)["properties"], {"cnam": "BOB", "certificate": pem})
+        self.assertEqual(fixture.public(self.first.get(path)), {"cnam": "BOB", "certificate": pem})
 
     def test_e164ctl_sends_only_the_first_certificate_of_each_file(self):
         def word(name, text):

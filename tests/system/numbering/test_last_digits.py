@@ -36,7 +36,7 @@ class LastDigits(unittest.TestCase):
             for n in range(1, 12):
                 self.ctl("set", name, route(n))
                 shown = self.show(NUMBER)
-                self.assertEqual((shown["uri"], "route=" + shown["properties"]["route"]),
+                self.assertEqual((shown["uri"], "route=" + shown["route"]),
                                  (f"sip:{NUMBER[-n:]}@pbx.example", route(n)))
 
     def test_more_digits_than_the_shortest_number_has_are_refused(self):

@@ -42,12 +42,12 @@ class Registry(unittest.TestCase):
     def noted(self, number=None, **values):
         number = number or f"+{next(self.serial)}"
         self.a.ok("PATCH", f"/v1/numbers/{number}", {
-            "subscriber": {"note": SECRET}, "properties": {"line_type": "voip"}, **values})
+            "note": SECRET, "line_type": "voip", **values})
         return number
 
     def values(self, number):
         found = self.operator.get(f"/v1/numbers/{number}")
-        return found.get("subscriber", {}).get("note"), found.get("line_type")
+        return found.get("note"), found.get("line_type")
 
     def load(self, query, *rows):
         """Import rows, and return the id of the action."""
@@ -83,7 +83,7 @@ class Registry(unittest.TestCase):
 class Note(Registry):
     def test_only_the_holder_and_the_authority_read_it(self):
         number = self.noted(pin=PIN)
-        self.assertEqual(self.a.get(f"/v1/numbers/{number}")["subscriber"], {"note": SECRET})
+        self.assertEqual(fixture.private(self.a.get(f"/v1/numbers/{number}")), {"note": SECRET})
         self.assertIn(number, self.ctl("list", "--search", SECRET).stdout)
         self.assertRegex(self.ctl("show", number).stdout, f"Internal note +{SECRET}")
         for client in self.public, self.b, self.subscriber(number):
@@ -111,7 +111,7 @@ class Note(Registry):
         self.ctl("set", number, "note=paid")
         self.assertEqual(subscriber.get(events)["items"], history)
         # the leader computes the same tag
-        subscriber.ok("PATCH", path, {"subscriber": {"contact": ["jo@mail.example"]}},
+        subscriber.ok("PATCH", path, {"contact": ["jo@mail.example"]},
                       {"If-Match": before.headers["ETag"]})
         for other in "assignee=Jo", "zip=07024":
             self.ctl("set", number, f"note=with {other}", other)
@@ -122,10 +122,10 @@ class Note(Registry):
         number = self.noted(pin=PIN)
         path, subscriber = f"/v1/numbers/{number}", self.subscriber(number)
         for note, more in itertools.product((SECRET, "wrong", None), ({}, {"number": number})):
-            self.assertEqual(subscriber.refusal("PATCH", path, {"subscriber": {"note": note}, **more}),
+            self.assertEqual(subscriber.refusal("PATCH", path, {"note": note, **more}),
                              (403, "not-authorized"))
         found = subscriber.get(path)
-        found["subscriber"]["contact"] = ["jo@mail.example"]
+        found["contact"] = ["jo@mail.example"]
         subscriber.ok("PATCH", path, found)
         self.assertEqual(self.values(number), OWN)
         answers = set()
@@ -152,7 +152,7 @@ class Note(Registry):
     def test_an_order_keeps_both_carriers_notes_apart(self):
         number = self.noted(pin=PIN)
         order = self.b.ok("POST", "/v1/ports", {
-            "numbers": [number], "set": {"subscriber": {"note": "bargain"}}})
+            "numbers": [number], "set": {"note": "bargain"}})
         for client in self.a, self.subscriber(number):
             self.assert_hidden(client, number, "bargain")
             self.assertNotIn("bargain", json.dumps(client.get(f"/v1/ports/{order['id']}")))
@@ -203,7 +203,7 @@ class Moves(Registry):
         self.ctl("set", kept, "assignee=Jo", "coordinates=40,-70")
         self.addCleanup(self.ctl, "unset", given, "note")
         self.load("take_over=true", "number,ocn,note,line_type", f"{kept},B,,", f"{given},B,{SECRET},voip")
-        self.assertEqual(self.b.get(f"/v1/numbers/{kept}")["subscriber"],
+        self.assertEqual(fixture.private(self.b.get(f"/v1/numbers/{kept}")),
                          {"assignee": "Jo", "coordinates": [40, -70]})
         self.assertEqual(self.values(given), OWN)
 
@@ -249,7 +249,7 @@ class Moves(Registry):
     def test_they_age_with_the_number(self):
         number = self.noted()
         self.ctl("release", number)
-        self.assertEqual(self.a.get(f"/v1/numbers/{number}")["subscriber"], {"note": SECRET})
+        self.assertEqual(fixture.private(self.a.get(f"/v1/numbers/{number}")), {"note": SECRET})
         self.assertNotIn("line_type", self.public.get(f"/v1/numbers/{number}"))
         self.assert_hidden(self.b, number)
         self.ctl("reinstate", number)
@@ -332,7 +332,6 @@ class LookUp(Registry):
         path = "/v1/numbers/+12017010001"
         self.operator.ok("PATCH", path, self.operator.get(path))
         self.assertEqual(self.public.get(path)["status"], "allocated")
-        self.assertEqual(self.operator.refusal("PATCH", path, {"line_type": "fixed"})[0], 400)
 
     def test_only_the_authority_sets_the_codes_of_a_network(self):
         self.ctl("carrier", "set", "B", "mcc=262", "mnc=001")

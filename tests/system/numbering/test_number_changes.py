@@ -30,7 +30,7 @@ class Changes(unittest.TestCase):
         cls.operator = api.operator(registrar)
 
     def allocate(self, *numbers, **values):
-        return self.first.ok("POST", "/v1/numbers", {"numbers": numbers, "set": values})
+        return self.first.ok("POST", "/v1/numbers", {"numbers": numbers, **values})
 
     def show(self, number):
         return self.first.get(f"/v1/numbers/{number}")
@@ -77,39 +77,39 @@ class Changes(unittest.TestCase):
         subscriber = {"assignee": "Zoë", "zip": "00476", "location": "Anytown",
                       "contact": ["+12015550100", "zoe@a.example"],
                       "coordinates": [40.6892, -74.0445]}
-        self.allocate(number, properties=properties, subscriber=subscriber, pin=PIN)
+        self.allocate(number, **properties, **subscriber, pin=PIN)
         shown = self.show(number)
-        self.assertEqual((shown["properties"], shown["subscriber"], shown["has_pin"]),
+        self.assertEqual((fixture.public(shown), fixture.private(shown), shown["has_pin"]),
                          (properties, subscriber, True))
         self.assertEqual(len(self.records(number, "NAPTR")), 3)
         self.assertTrue(self.records(number, "CERT")[0].startswith("PKIX 0 0 MI"))
         for client in (api.Client(self.registrar), self.second):
-            self.assertFalse({"subscriber", "has_pin"} & {*client.get(f"/v1/numbers/{number}")})
-        shown = self.patch(number, properties=dict.fromkeys(properties),
-                           subscriber=dict.fromkeys(subscriber), pin=None)
-        self.assertEqual((shown["properties"], shown["subscriber"], shown["has_pin"]),
+            self.assertFalse({*subscriber, "has_pin"} & {*client.get(f"/v1/numbers/{number}")})
+        shown = self.patch(number, **dict.fromkeys(properties),
+                           **dict.fromkeys(subscriber), pin=None)
+        self.assertEqual((fixture.public(shown), fixture.private(shown), shown["has_pin"]),
                          ({}, {}, False))
 
     def test_route_and_naptr_leave_each_other_alone(self):
         number = "+12015550209"
         route = '100 10 "u" "E2U+sip" "!^.*$!sip:b@a.example!" .'
-        self.allocate(number, properties={"route": "sip:a@a.example", "naptr": [MAIL]})
-        self.patch(number, properties={"route": "sip:b@a.example"})
+        self.allocate(number, route="sip:a@a.example", naptr=[MAIL])
+        self.patch(number, route="sip:b@a.example")
         self.assertEqual(self.records(number, "NAPTR"), [route, MAIL])
-        self.patch(number, properties={"naptr": [route.replace("100 10", "100 5")]})
-        self.patch(number, properties={"naptr": None})
+        self.patch(number, naptr=[route.replace("100 10", "100 5")])
+        self.patch(number, naptr=None)
         self.assertEqual(self.records(number, "NAPTR"), [route])
-        self.patch(number, properties={"naptr": [MAIL], "route": None})
+        self.patch(number, naptr=[MAIL], route=None)
         self.assertEqual(self.records(number, "NAPTR"), [MAIL])
 
     def test_a_number_inherits_from_its_block(self):
         number = "+12015560001"
         block = {"route": "sip:{digits}@b.example", "cnam": "BLOCK"}
-        self.allocate("+1201556*", properties=block)
+        self.allocate("+1201556*", **block)
         self.assertEqual(self.show(number)["uri"], "sip:12015560001@b.example")
         own = {"route": "none", "cnam": "OWN"}
-        self.assertEqual(self.patch(number, properties=own)["properties"], own)
-        self.assertEqual(self.patch(number, properties=dict.fromkeys(own))["properties"], block)
+        self.assertEqual(fixture.public(self.patch(number, **own)), own)
+        self.assertEqual(fixture.public(self.patch(number, **dict.fromkeys(own))), block)
 
     def test_a_thousand_change_all_or_none(self):
         numbers = [f"+12015570{i:03}" for i in range(1000)]
@@ -118,44 +118,44 @@ class Changes(unittest.TestCase):
         self.assertEqual(self.problem(self.first, "POST", "/v1/numbers", spoilt),
                          (409, "name-in-use", "+12015571000", None))
         self.assertEqual(self.allocate(*numbers)["numbers"], numbers)
-        change = {"set": {"properties": {"cnam": "SHOP"}}}
+        change = {"cnam": "SHOP"}
         self.assertEqual(self.problem(self.first, "PATCH", "/v1/numbers", {**spoilt, **change}),
                          (403, "not-holder", "+12015571000", None))
-        self.assertEqual(self.show(numbers[1])["properties"], {})
+        self.assertEqual(fixture.public(self.show(numbers[1])), {})
         self.first.ok("PATCH", "/v1/numbers", {"numbers": numbers, **change})
         code = self.first.ok("POST", "/v1/port-codes", {"numbers": numbers, "for": "5678"})["code"]
         for part in (numbers[:1], numbers[1:]):  # it is spent only for those named
             port = self.second.ok("POST", "/v1/ports", {"numbers": part, "code": code})
             self.assertEqual((port["from"]["ocn"], port["proof"]), ("1510", "code"))
-        self.assertEqual((self.holder(numbers[-1]), self.show(numbers[-1])["properties"]),
+        self.assertEqual((self.holder(numbers[-1]), fixture.public(self.show(numbers[-1]))),
                          ("5678", {"cnam": "SHOP"}))
 
     def test_a_problem_names_the_value(self):
         numbers = ["+12015550301", "+12015550302"]
         for status, field, values in (
-                (422, "/properties/cnam", {"properties": {"otc": "1", "cnam": "é", "x-a": "1"}}),
-                (422, "/properties/locality", {"properties": {"locality": "Anytown"}}),
-                (422, "/properties/route", {"properties": {"route": "sip:{x}@a"}}),
-                (422, "/properties/naptr/1", {"properties": {"naptr": [MAIL, MAIL[:-2]]}}),
-                (422, "/properties/naptr/0", {"properties": {"naptr": [MAIL.replace('"u"', "s")]}}),
-                (422, "/properties/certificate", {"properties": {"certificate": "x"}}),
-                (400, "/properties/x-a~1b", {"properties": {"x-a/b": 1}}),
-                (400, "/properties", {"properties": {"ocn": "5678"}}),
-                (422, "/subscriber/coordinates", {"subscriber": {"coordinates": [91, 0]}}),
-                (400, "/subscriber/contact/0", {"subscriber": {"contact": [None]}}),
+                (422, "/cnam", {"otc": "1", "cnam": "é", "x-a": "1"}),
+                (422, "/locality", {"locality": "Anytown"}),
+                (422, "/route", {"route": "sip:{x}@a"}),
+                (422, "/naptr/1", {"naptr": [MAIL, MAIL[:-2]]}),
+                (422, "/naptr/0", {"naptr": [MAIL.replace('"u"', "s")]}),
+                (422, "/certificate", {"certificate": "x"}),
+                (400, "/x-a~1b", {"x-a/b": 1}),
+                (400, "", {"ocn": "5678"}),
+                (422, "/coordinates", {"coordinates": [91, 0]}),
+                (400, "/contact/0", {"contact": [None]}),
                 (422, "/pin", {"pin": "123456"})):
             with self.subTest(field):
                 got = self.problem(self.first, "POST", "/v1/numbers",
-                                   {"numbers": numbers, "set": values})
+                                   {"numbers": numbers, **values})
                 self.assertEqual(got[0], status)
-                self.assertTrue(got[3].startswith("/set" + field), got)
+                self.assertTrue(got[3].startswith(field), got)
         for status, body in ((422, {"numbers": numbers * 2}), (400, {"numbers": []}),
                              (413, {"numbers": numbers * 501}), (400, {"count": 1}),
                              (400, {"numbers": numbers, "prefix": "+1201", "count": 1}),
                              (422, {"prefix": "+1201", "count": 1, "size": 2})):
             self.assertEqual(self.first.call("POST", "/v1/numbers", body).status, status)
         self.assertEqual(self.problem(self.authority, "PATCH", f"/v1/numbers/{numbers[0]}",
-                                      {"properties": {"cnam": "TYPO"}}),
+                                      {"cnam": "TYPO"}),
                          (409, "not-allocated", numbers[0], None))
 
     def test_the_registry_chooses_without_losing_a_race(self):
@@ -173,7 +173,7 @@ class Changes(unittest.TestCase):
 
     def test_the_registry_chooses_unused_numbers_of_an_own_block(self):
         self.allocate("+1201562*")
-        self.patch("+12015620000", subscriber={"zip": "00476"})
+        self.patch("+12015620000", zip="00476")
         body = {"prefix": "+1201562", "count": 1}
         self.assertEqual(self.first.ok("POST", "/v1/numbers", body)["numbers"], ["+12015620001"])
         self.assertEqual(self.second.refusal("POST", "/v1/numbers", body), (409, "not-available"))
@@ -186,7 +186,7 @@ class Changes(unittest.TestCase):
             return client.call("GET", path).headers["ETag"]
 
         def patch(client, tag, **subscriber):
-            return client.refusal("PATCH", path, {"subscriber": subscriber}, {"If-Match": tag})
+            return client.refusal("PATCH", path, subscriber, {"If-Match": tag})
         self.allocate("+1201563*")
         self.patch(number, pin=PIN)
         subscriber = api.Client(self.registrar)
@@ -201,13 +201,13 @@ class Changes(unittest.TestCase):
         self.assertEqual(patch(subscriber, etag(subscriber), contact=None), (200, None))
         self.assertEqual(etag(self.second), public)
         tag = etag(self.first)
-        self.patch("+1201563*", properties={"cnam": "BLOCK"})
+        self.patch("+1201563*", cnam="BLOCK")
         self.assertEqual(patch(self.first, tag, zip="1"), (412, "etag-mismatch"))
 
     def test_a_dry_run_shows_no_secret(self):
         body = {"numbers": ["+12015550204"]}
         self.assertEqual(self.first.ok("POST", "/v1/numbers?dry_run=true",
-                                       {**body, "set": {"pin": "random"}}),
+                                       {**body, "pin": "random"}),
                          {**body, "formatted": ["+1 201 555 0204"]})
         self.allocate(*body["numbers"])
         self.assertEqual(self.first.ok("POST", "/v1/port-codes?dry_run=true",
@@ -215,8 +215,8 @@ class Changes(unittest.TestCase):
 
     def test_release_and_reinstate(self):
         block, number = "+1201560*", "+12015600001"
-        self.allocate(block, properties={"route": "sip:{number}@a.example"})
-        self.patch(number, subscriber={"zip": "00476"})
+        self.allocate(block, route="sip:{number}@a.example")
+        self.patch(number, zip="00476")
         release = "POST", "/v1/numbers/release"
         self.assertEqual(self.problem(self.first, *release, {"numbers": [block]}),
                          (409, "in-use", block, None))
@@ -225,7 +225,7 @@ class Changes(unittest.TestCase):
             self.assertEqual(self.show(number)["status"], status)
             self.assertEqual(self.show("+12015600002")["status"], "aging")
             self.first.ok("POST", "/v1/numbers/reinstate", {"numbers": named})
-            self.assertEqual(self.show(number)["subscriber"], {"zip": "00476"})
+            self.assertEqual(fixture.private(self.show(number)), {"zip": "00476"})
 
     def test_only_the_authority_freezes(self):
         number = "+12015550291"
@@ -285,7 +285,7 @@ class Changes(unittest.TestCase):
     def test_the_authority_names_the_losing_carrier(self):
         body = {"numbers": ["+120156100*"], "to": "5678"}
         self.allocate("+1201561*")
-        self.patch("+12015610001", properties={"cnam": "A"})
+        self.patch("+12015610001", cnam="A")
         self.assertEqual(self.problem(self.authority, "POST", "/v1/ports", body)[::3], (400, "/from"))
         self.assertEqual(self.authority.refusal("POST", "/v1/ports", {**body, "from": "5678"}),
                          (409, "not-holder"))

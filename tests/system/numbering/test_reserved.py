@@ -72,7 +72,7 @@ class Plan(unittest.TestCase):
         self.force(name, "ocn=1510", "since=2010-05-01")
         self.force(name, "ocn=5678", "since=2020-05-01")
         found = self.number(name)
-        self.assertEqual((found["ported"], found["allocation"]["carrier"], found["properties"]),
+        self.assertEqual((found["ported"], found["allocation"]["carrier"], fixture.public(found)),
                          (True, {"ocn": "1510"}, {}))
         self.assertEqual(self.pool()["ported"], 1)
         self.carrier.ok("POST", "/v1/numbers/release", {"numbers": ["+" + name]})

@@ -40,7 +40,7 @@ class Link(unittest.TestCase):
         return number
 
     def set_contact(self, number, contact):
-        self.loser.ok("PATCH", f"/v1/numbers/{number}", {"subscriber": {"contact": [contact]}})
+        self.loser.ok("PATCH", f"/v1/numbers/{number}", {"contact": [contact]})
 
     def order(self, *numbers, by=None, **terms):
         order = (by or self.gainer).ok("POST", "/v1/ports", {"numbers": numbers, **terms})["id"]
@@ -55,7 +55,7 @@ class Link(unittest.TestCase):
     def test_only_the_contacts_numbers_leave_and_the_others_move(self):
         numbers = [self.number(one) for one in (JO, AL, JO)]
         order, tokens = self.order(*numbers, reference="secret", claimant={"name": "secret"},
-                                   set={"subscriber": {"assignee": "New"}})
+                                   set={"assignee": "New"})
         shown = self.read(tokens[JO])
         self.assertEqual((shown["state"], shown["numbers"], shown["to"]["ocn"]),
                          ("pending", numbers[::2], "G"))
@@ -136,7 +136,7 @@ class Link(unittest.TestCase):
     def test_one_link_cancels_a_thousand_numbers(self):
         numbers = "+12017770000..+12017770999"
         self.loser.ok("POST", "/v1/numbers", {
-            "numbers": [numbers], "set": {"subscriber": {"contact": [JO]}}})
+            "numbers": [numbers], "contact": [JO]})
         self.assertEqual(len(self.confirm(self.order(numbers)[1][JO])["numbers"]), 1000)
 
     def test_each_contact_is_sent_its_own_link_and_no_webhook_is(self):

@@ -180,9 +180,9 @@ class Notify(Events):
                     (name(number[1:], "w"), "contact=jo@example.net"))
         self.since = self.slot()
         self.code(number)
-        self.patch(number, subscriber={"contact": ["thief@example.net"]})
-        self.port(number, subscriber={"contact": ["next@example.net"]})
-        self.patch(number, "5678", subscriber={"contact": ["later@example.net"]})
+        self.patch(number, contact=["thief@example.net"])
+        self.port(number, contact=["next@example.net"])
+        self.patch(number, "5678", contact=["later@example.net"])
         fixture.run(self.command("--once", "--carrier", "1510=noc@example.org"))
         self.assertEqual(self.subjects("jo@example.net"), [
             f"A move of your number {number} was requested",
@@ -200,7 +200,7 @@ class Notify(Events):
 
     def test_a_warning_outlives_the_release_and_spares_the_next_subscriber(self):
         number = self.allocate(contact=["jo@example.net"])
-        self.patch(number, subscriber={"contact": ["thief@example.net"]})
+        self.patch(number, contact=["thief@example.net"])
         self.order([number])
         self.step("5678", number, "cancel")
         self.change("1510", (name(number[1:]), "status=released"))
@@ -231,7 +231,7 @@ class Notify(Events):
         """Also to a contact that was just replaced. No daily limit hides an
         order."""
         number = self.allocate(contact=["jo@example.net"])
-        self.patch(number, subscriber={"contact": ["thief@example.net"]})
+        self.patch(number, contact=["thief@example.net"])
         for _ in range(3):
             self.order([number], f"due={in_days(1)}")
             self.step("1510", number, "reject=other")
@@ -266,7 +266,7 @@ class Notify(Events):
         quiet, ordered = self.allocate(), self.allocate()
         self.order([ordered])
         for number in quiet, ordered:
-            self.patch(number, subscriber={"contact": ["jo@example.net"]})
+            self.patch(number, contact=["jo@example.net"])
         fixture.run(self.command("--once"))
         mail, = self.got["jo@example.net"]
         self.assertRegex(mail.get_content(), rf"(?s)\{ordered}.*ordered")
@@ -319,11 +319,10 @@ class Notify(Events):
     def test_other_contacts_do_not_bury_the_first(self):
         number = self.allocate(contact=["the.subscriber@example.net"])
         many = [f"{letter}@example.net" for letter in "abcdef"]
-        self.patch(number, subscriber={
-            "contact": [*many, "the.subscriber@example.net"]})
+        self.patch(number, contact=[*many, "the.subscriber@example.net"])
         for i in range(6):  # more than the registry remembers
             last = [f"{i}{one}" for one in many]
-            self.patch(number, subscriber={"contact": last})
+            self.patch(number, contact=last)
         self.since = self.slot()
         self.order([number])
         fixture.run(self.command("--once"))

@@ -145,7 +145,7 @@ class Orders(unittest.TestCase):
         loser.ok("POST", self.order(numbers, gainer) + "/reject", {"reason": "other"})
         done = loser.ok("POST", self.order(numbers, gainer) + "/approve", {"note": "ok"})
         self.assertEqual([step.get("note") for step in done["steps"]], [None, "ok", None])
-        gainer.ok("PATCH", f"/v1/numbers/{numbers[0]}1", {"properties": {"cnam": "EXTENSION"}})
+        gainer.ok("PATCH", f"/v1/numbers/{numbers[0]}1", {"cnam": "EXTENSION"})
         code = gainer.ok("POST", "/v1/port-codes", {"numbers": numbers, "for": "L"})["code"]
         back = loser.get(self.order(numbers, loser, code=code, note="home", set={"pin": "random"}))
         self.assertEqual((back["state"], back["note"]), ("completed", "home"))
@@ -182,10 +182,10 @@ class Orders(unittest.TestCase):
     def test_a_thousand_numbers_get_their_values_and_are_in_use_until_then(self):
         self.loser.ok("POST", "/v1/numbers", {"numbers": ["+1201777*"]})
         path = self.order(["+12017770000..+12017770999"], set={
-            "properties": {"route": "sip:{number}@sbc.clinic.example", "cnam": "CITY CLINIC",
-                           "lrn": "+12015550000"},
-            "subscriber": {"assignee": "City Clinic", "zip": "00476",
-                           "contact": ["telephony@clinic.example"]}})
+            "route": "sip:{number}@sbc.clinic.example", "cnam": "CITY CLINIC",
+                           "lrn": "+12015550000",
+            "assignee": "City Clinic", "zip": "00476",
+                           "contact": ["telephony@clinic.example"]})
         self.assertEqual(self.loser.get("/v1/available?prefix=1201777&limit=1")["items"],
                          ["+12017771000"])
         self.assertEqual(self.loser.refusal("POST", "/v1/numbers", {"numbers": ["+12017770999"]})[0], 409)
@@ -193,7 +193,7 @@ class Orders(unittest.TestCase):
             "transfer", "+1201777*", "--from", "L", "--to", "T").stderr)
         self.assertEqual(self.loser.ok("POST", path + "/approve")["state"], "completed")
         last = self.gainer.get("/v1/numbers/+12017770999")
-        self.assertEqual((last["uri"], last["subscriber"]["zip"]),
+        self.assertEqual((last["uri"], last["zip"]),
                          ("sip:+12017770999@sbc.clinic.example", "00476"))
 
     def test_a_relabeling_waits_for_an_open_order(self):
@@ -347,9 +347,9 @@ class Orders(unittest.TestCase):
         numbers = [f"+{first + i}" for i in range(1000)]
         for i in range(0, 1000, 250):
             self.loser.ok("POST", "/v1/numbers",
-                          {"numbers": numbers[i:i + 250], "set": {"properties": padding("l", 12)}})
+                          {"numbers": numbers[i:i + 250], **padding("l", 12)})
         order = self.gainer.ok("POST", "/v1/ports", {
-            "numbers": numbers, "code": self.code(numbers, "G"), "set": {"properties": padding("g", 6)}})
+            "numbers": numbers, "code": self.code(numbers, "G"), "set": padding("g", 6)})
         self.assertEqual(order["state"], "confirmed")
         return numbers, order, "/v1/ports/" + order["id"]
 

@@ -26,8 +26,8 @@ class Base(unittest.TestCase):
 
     def number(self, pool=POOL, **values):
         number = f"{pool}{next(self.count)}"
-        self.must("L", "POST", "/v1/numbers", {"numbers": [number], "set": {
-            "subscriber": {"contact": [contact_of(number)]}, **values}})
+        self.must("L", "POST", "/v1/numbers", {"numbers": [number],
+            "contact": [contact_of(number)], **values})
         return number
 
     def block(self):
@@ -65,7 +65,7 @@ class Base(unittest.TestCase):
 class Loser(Base):
     def test_it_cannot_undo_its_approval_or_what_came_before(self):
         number = self.number()
-        edit = self.edit("L", number, properties={"route": "sip:tap@l.example"})
+        edit = self.edit("L", number, route="sip:tap@l.example")
         done = self.must("L", "POST", self.order(number) + "/approve", {})
         for body, force in itertools.product(
                 [*({"action_id": one} for one in (done["id"], done["action_id"], edit["action_id"])),
@@ -87,7 +87,7 @@ class Loser(Base):
         number = self.number()
         order, extension = self.order(number), number + "1"
         for name in extension, number + "*":
-            self.edit("L", name, properties={"route": "sip:tap@l.example"})
+            self.edit("L", name, route="sip:tap@l.example")
         self.ask("L", "PATCH", f"/v1/numbers/{extension}", {"pin": PIN})
         self.must("L", "POST", order + "/approve", {})
         for tail in "12":
@@ -96,8 +96,8 @@ class Loser(Base):
 
     def test_it_reads_nothing_of_the_new_subscriber(self):
         number = self.number()
-        order = self.order(number, set={"pin": "secret-49382177", "subscriber": {
-            "assignee": "secret", "contact": ["secret@example.org"]}})
+        order = self.order(number, set={"pin": "secret-49382177",
+            "assignee": "secret", "contact": ["secret@example.org"]})
         heard = [self.must("L", "POST", order + step, {}) for step in ("/approve?dry_run=true", "/approve")]
         heard += [self.ask("L", "GET", path) for path in (
             order, f"/v1/numbers/{number}", f"/v1/events?number={number[1:]}", "/v1/changes")]
@@ -184,7 +184,7 @@ class Gainer(Base):
 
     def test_the_values_of_a_pending_order_prove_nothing(self):
         number = self.number()
-        self.order(number, set={"pin": PIN, "properties": {"route": "sip:tap@g.example"}})
+        self.order(number, set={"pin": PIN, "route": "sip:tap@g.example"})
         self.assert_refused("H", "POST", "/v1/ports", {"numbers": [number], "pin": PIN})
         self.assertNotIn("tap@", str(self.registry.get(f"/v1/numbers/{number}")))
 
@@ -255,8 +255,8 @@ class Gainer(Base):
     def test_it_digs_up_no_subscriber_data_after_the_port(self):
         data = {"assignee": "secret", "contact": ["secret@example.org"]}
         for is_aging in False, True:
-            number = self.number(subscriber=data, pin=PIN)
-            self.edit("L", number + "1", properties={"cnam": "DESK"}, subscriber=data)
+            number = self.number(**data, pin=PIN)
+            self.edit("L", number + "1", cnam="DESK", **data)
             if is_aging:
                 self.must("L", "POST", "/v1/numbers/release?force=true", {"numbers": [number]})
             order = self.order(number, pin=PIN, set={"pin": PIN + "0"})
@@ -275,7 +275,7 @@ class Gainer(Base):
     def test_a_release_silences_a_former_contact_only_if_it_is_final(self):
         kept, reused = numbers = [self.number(), self.number()]
         for number in numbers:
-            self.edit("L", number, subscriber={"contact": ["thief@example.org"]})
+            self.edit("L", number, contact=["thief@example.org"])
         self.must("L", "POST", "/v1/numbers/release", {"numbers": numbers})
         self.must("L", "POST", "/v1/numbers/reinstate", {"numbers": [kept]})
         self.registry.jump(3 * DAY)
@@ -294,22 +294,22 @@ class Gainer(Base):
 
     def test_it_cannot_take_a_number_as_an_extension_of_an_unassigned_one(self):
         number = self.block() + "0001"
-        self.edit("L", number, subscriber={"contact": [contact_of(number)]})
+        self.edit("L", number, contact=[contact_of(number)])
         for name in number[:-1], number[:-1] + "*", number + "1":
             self.assert_refused("G", "POST", "/v1/ports", {"numbers": [name]})
 
     def test_the_contact_of_an_extension_hears_of_the_port(self):
         number = self.number()
-        self.edit("L", number + "1", properties={"cnam": "DESK"},
-                  subscriber={"contact": [contact_of(number + "1")]})
+        self.edit("L", number + "1", cnam="DESK",
+                  contact=[contact_of(number + "1")])
         self.must("L", "POST", self.order(number) + "/approve", {})
         self.assertIn("has moved", str(self.registry.mails()[contact_of(number + "1")]))
 
     def test_the_contact_of_an_extension_is_warned_while_the_order_is_open(self):
         for number in self.number(), self.block() + "000":
             desk = contact_of(number + "1")
-            self.edit("L", number, properties={"cnam": "COMPANY"})
-            self.edit("L", number + "1", subscriber={"contact": [desk]})
+            self.edit("L", number, cnam="COMPANY")
+            self.edit("L", number + "1", contact=[desk])
             self.must("G", "POST", self.order(number) + "/cancel", {})
             self.order(number)
             warning, = (one for one in self.registry.mails()[desk] if "ordered" in one)
@@ -334,7 +334,7 @@ class Gainer(Base):
         number = self.block() + "000"
         self.order(number, due=self.registry.time_in(80 * DAY))
         self.registry.pass_an_hour()
-        self.edit("L", number, subscriber={"contact": [contact_of(number)]})
+        self.edit("L", number, contact=[contact_of(number)])
         self.assertRegex(str(self.registry.mails()[contact_of(number)]), "ordered|will move")
 
     def test_the_authority_takes_back_a_number_that_was_passed_on_and_locked(self):

@@ -29,8 +29,8 @@ class Report(unittest.TestCase):
     def setUp(self):
         self.prefix = next(self.prefixes)
         self.numbers = [f"+{self.prefix}{i}" for i in range(5)]
-        self.loser.ok("POST", "/v1/numbers", {"numbers": self.numbers, "set": {
-            "pin": PIN, "subscriber": {"assignee": "Secret", "contact": ["secret@example.net"]}}})
+        self.loser.ok("POST", "/v1/numbers", {"numbers": self.numbers,
+            "pin": PIN, "assignee": "Secret", "contact": ["secret@example.net"]})
 
     def tearDown(self):
         """The counters agree with the history, from which a prefix is counted."""

@@ -45,7 +45,7 @@ class Subscribers(test_rules.Carriers):
         """A new number of 1510, and its PIN."""
         number = number or f"1201592{next(self.count):04}"
         self.carrier().ok("POST", "/v1/numbers", {
-            "numbers": [number], "set": {"subscriber": {"assignee": "Jo"}}})
+            "numbers": [number], "assignee": "Jo"})
         return number, self.new_pin(number)
 
     def client(self):
@@ -132,7 +132,7 @@ class Pin(Subscribers):
         number, pin = self.allocate()
         own, path = self.subscriber(number, pin), f"/v1/numbers/{number}"
         for i in range(400):
-            values = {"subscriber": {"contact": [f"jo{i % 2}@example.org"]}}
+            values = {"contact": [f"jo{i % 2}@example.org"]}
             answer = own.call_once("PATCH", path, values)
             if answer.status == 429:
                 break
@@ -156,7 +156,7 @@ class Pin(Subscribers):
         for contact in ("201 555 0100", "jo.example.org"):
             self.my(number, pin, f"contact={contact}", expect=1)
         subscriber, path = self.subscriber(number, pin), f"/v1/numbers/{number}"
-        self.assertEqual(subscriber.get(path)["subscriber"]["contact"], ["+12015550100"])
+        self.assertEqual(subscriber.get(path)["contact"], ["+12015550100"])
         self.assertIn("no carrier has the OCN 5687",
                       self.my(number, pin, "--code-for", "5687", expect=1))
         for new, why in (("1234567890", "easy to guess"), ("493821", "10 characters"),
@@ -169,9 +169,9 @@ class Pin(Subscribers):
         number = "12015928001"
         self.carrier().ok("POST", "/v1/numbers", {"numbers": ["12015928*"]})
         pin = self.new_pin(number)
-        self.change(number, {"properties": {"cnam": "ACME"}})
-        self.assertFalse(self.subscriber(number, pin).get(
-            f"/v1/numbers/{number}").get("subscriber"))
+        self.change(number, {"cnam": "ACME"})
+        self.assertFalse(fixture.private(self.subscriber(number, pin).get(
+            f"/v1/numbers/{number}")))
         self.assertIn(("pin-set", "1510"), self.events(number, pin))
 
     def test_guesser_stops_only_itself(self):
@@ -235,7 +235,7 @@ class Others(Subscribers):
         makes a change that the PIN does not permit."""
         own, pin = self.allocate()
         other, _ = self.allocate()
-        self.change(other, {"subscriber": {"assignee": "Neighbor"}})
+        self.change(other, {"assignee": "Neighbor"})
         self.new_code(other)
         subscriber = self.subscriber(own, pin)
         slot = self.registrar.status()["slot_applied"]
@@ -251,8 +251,8 @@ class Others(Subscribers):
                     "" if other in path else f"|{other}"), path)
         for call in (
                 ("PATCH", f"/v1/numbers/{other}", {"locks": {"port": True}}),
-                ("PATCH", f"/v1/numbers/{own}", {"properties": {"cnam": "JO"}}),
-                ("PATCH", f"/v1/numbers/{own}", {"subscriber": {"zip": "07030"}}),
+                ("PATCH", f"/v1/numbers/{own}", {"cnam": "JO"}),
+                ("PATCH", f"/v1/numbers/{own}", {"zip": "07030"}),
                 ("PATCH", f"/v1/numbers/{own}", {"locks": {"port": False}}),
                 ("POST", "/v1/numbers/release", {"numbers": [own]}),
                 ("POST", "/v1/port-codes", {"numbers": [own, other], "for": "5678"}),
@@ -277,13 +277,13 @@ class Others(Subscribers):
         self.assertNotIn(number, repr(winner.get("/v1/events")))
         self.assertNotIn("'5678'", repr(loser.get(f"/v1/events?number={number}")))
         self.port(number, code)
-        self.change(number, {"subscriber": {"zip": "07030"}}, "5678")
+        self.change(number, {"zip": "07030"}, "5678")
         for path in ("/v1/events?limit=1000", f"/v1/events?number={number}"):
             own = lambda client: repr([event for event in client.get(path)["items"]
                                        if event.get("number") == "+" + number])
             self.assertNotRegex(own(loser), "zip|admin.5678")
             self.assertNotRegex(own(winner), "allocated|assigned|pin-set|port-code-issued|admin.1510")
-        self.assertNotIn("subscriber", loser.get(f"/v1/numbers/{number}"))
+        self.assertEqual(fixture.private(loser.get(f"/v1/numbers/{number}")), {})
 
     def test_undo_tells_no_carrier(self):
         """A refused undo does not tell when another's PIN or whois data

@@ -227,7 +227,7 @@ class Access(unittest.TestCase):
     def test_reader_and_subscriber_keep_nobody_out(self):
         self.authority.ok("POST", "/v1/numbers", {
             "numbers": ["+4930123", "+4930124"], "carrier": "1510",
-            "set": {"pin": "7391826450"}})
+            "pin": "7391826450"})
         bad, good = ("Bearer " + self.anybody.ok("POST", "/v1/login", {
             "number": number, "pin": "7391826450"})["token"]
             for number in ("+4930123", "+4930124"))

@@ -30,7 +30,7 @@ class Accounts(unittest.TestCase):
         cls.registrar.ctl("pool", "open", "+1201", "--digits", 11)
         cls.carrier = api.Client(cls.registrar, cls.registrar.ctl(
             "key", "add", "api.1510", "--role", "carrier", "--ocn", "1510").stdout)
-        cls.carrier.ok("POST", "/v1/numbers", {"numbers": [FIRST, SECOND], "set": {"pin": PIN}})
+        cls.carrier.ok("POST", "/v1/numbers", {"numbers": [FIRST, SECOND], "pin": PIN})
 
     def sign_in(self, number):
         answer = api.Client(self.registrar).ok("POST", "/v1/login", {"number": number, "pin": PIN})
@@ -63,7 +63,7 @@ class Accounts(unittest.TestCase):
 
     def test_a_change_overtakes_the_reads_of_its_own_account(self):
         self.assert_overtakes(self.carrier, 100, "PATCH", f"/v1/numbers/{FIRST}",
-                              {"properties": {"cnam": "ACME"}})
+                              {"cnam": "ACME"})
 
     def test_a_thief_keeps_out_neither_the_subscriber_nor_a_neighbor(self):
         stolen, neighbor = self.sign_in(FIRST), self.sign_in(SECOND)

@@ -88,10 +88,10 @@ class Story:
             values = next((one for one in items if one["route_prefix"] == name), {})
             return {field: values.get(field) for field in FIELDS}
         one = self.registry.must("operator", "GET", f"/v1/numbers/{name}")
-        values = {field: value for field, value in one.get("properties", {}).items()
+        values = {field: value for field, value in fixture.public(one).items()
                   if field not in one.get("inherited", []) and one.get("stored")}
         if name not in EXTENSIONS:
-            values.update(one.get("subscriber", {}))
+            values.update(fixture.private(one))
         values["contact"] = ",".join(values.get("contact", [])) or None
         return {**{field: values.get(field) for field in FIELDS}, "holder": one.get("carrier", {}).get("ocn"),
                 "lock": one.get("locks", {}).get("port") and name in NUMBERS or None, "all": one}
@@ -110,7 +110,7 @@ class Story:
         return is_done and (answer or True)
 
     def set(self, who, names, query="", **values):
-        return self.do(who, "PATCH", "/v1/numbers" + query, {"numbers": names, "set": values})
+        return self.do(who, "PATCH", "/v1/numbers" + query, {"numbers": names, **values})
 
     def note(self, name, **values):
         for field, value in values.items():
@@ -153,9 +153,9 @@ class Story:
         registry.must("operator", "POST", "/v1/numbers", {"numbers": ["+1201555*", "+49301234*"], "carrier": VICTIM})
         for name in ASSIGNED + EXTENSIONS[:1] + ENTRIES[:2]:
             fields = FIELDS if name in ASSIGNED else FIELDS[:4]
-            registry.must(VICTIM, "PATCH", f"/v1/numbers/{name}", {"fields": {
-                field: self.value(field, False) for field in fields if field == "route" or self.chance.random() < 0.7}})
-        registry.must(VICTIM, "PATCH", "/v1/numbers", {"numbers": ASSIGNED, "set": {"pin": "tulip-49380"}})
+            registry.must(VICTIM, "PATCH", f"/v1/numbers/{name}", {
+                field: self.value(field, False) for field in fields if field == "route" or self.chance.random() < 0.7})
+        registry.must(VICTIM, "PATCH", "/v1/numbers", {"numbers": ASSIGNED, "pin": "tulip-49380"})
         self.pins = {number: ("tulip-49380", False) for number in ASSIGNED}
         registry.add_key("thief", "lost.1510", role="carrier", ocn=VICTIM, scope="all")
         self.fair = {name: self.look(name) for name in NUMBERS + EXTENSIONS + POOL + ENTRIES + ["carrier"]}
@@ -173,10 +173,10 @@ class Story:
         names = self.chance.sample(NUMBERS + (ENTRIES + EXTENSIONS if field in FIELDS[:4] else []), pick([1, 1, 3]))
         if kind in ("set", "unset", "ttl"):
             self.set(who, names, "?ttl=77" if kind == "ttl" else "",
-                     fields={field: None if kind == "unset" else self.value(field, True)})
+                     **{field: None if kind == "unset" else self.value(field, True)})
         elif kind == "back":
             fields = FIELDS if names[0] in NUMBERS else FIELDS[:4]
-            self.set(who, names[:1], fields={field: self.fair[names[0]].get(field) for field in fields})
+            self.set(who, names[:1], **{field: self.fair[names[0]].get(field) for field in fields})
         elif kind in ("release", "reinstate"):
             self.do(who, "POST", f"/v1/numbers/{kind}", {"numbers": [number]})
         elif kind == "pin":
@@ -191,11 +191,11 @@ class Story:
             self.do(who, "PATCH", f"/v1/carriers/{VICTIM}", {"default_route": self.value("route", True)})
         elif kind == "pool":
             self.do(who, "POST", "/v1/numbers", {"numbers": [pick([POOL[0], "+12015921*"])],
-                                                 "set": {"fields": {"route": self.value("route", True)}}})
+                                                 "route": self.value("route", True)})
         else:
             number = pick([one for one, pin in self.pins.items() if pin[1]] or NUMBERS)
             if self.sign_in("impostor", number, True):
-                pick([lambda: self.set("impostor", [number], fields={"contact": self.value("contact", True)}),
+                pick([lambda: self.set("impostor", [number], contact=self.value("contact", True)),
                       lambda: self.new_pin("impostor", number, True), lambda: self.new_code("impostor", number)])()
 
     def new_code(self, who, number):
@@ -205,7 +205,7 @@ class Story:
     def accomplice(self):
         pick = self.chance.choice
         number = pick([one for one, pin in self.pins.items() if pin[1]] + list(self.codes) + [pick(NUMBERS)])
-        found, values = self.look(number), {"fields": {"route": self.value("route", True)}}
+        found, values = self.look(number), {"route": self.value("route", True)}
         holder, order = found["holder"], {"numbers": [number], "set": values}
         if holder in ACCOMPLICES:
             kind = pick(["set", "set", "release", "undo", "pass"])
@@ -246,7 +246,7 @@ class Story:
         elif kind == "set":
             field = pick(["route", "lrn", "cnam"] + (["contact", "assignee"] if name in NUMBERS else []))
             values = {field: self.value(field, False), **({"backup_route": None} if field == "route" else {})}
-            if self.set(holder, [name], fields=values):
+            if self.set(holder, [name], **values):
                 self.note(name, **values)
         elif kind == "pin":
             self.new_pin(holder, name, False)
@@ -256,13 +256,13 @@ class Story:
         elif kind == "port":
             route, pin = self.value("route", False), self.pin_of(name, False)
             if pin and self.do(RIVAL, "POST", "/v1/ports",
-                               {"numbers": [name], "pin": pin, "set": {"fields": {"route": route}}}):
+                               {"numbers": [name], "pin": pin, "set": {"route": route}}):
                 self.note_move(name, RIVAL, route=route)
         elif self.sign_in("subscriber", name, False):
             contact = self.value("contact", False)
             if kind == "lock" and self.set("subscriber", [name], locks={"port": True}):
                 self.note(name, lock=True)
-            elif kind == "contact" and self.set("subscriber", [name], fields={"contact": contact}):
+            elif kind == "contact" and self.set("subscriber", [name], contact=contact):
                 self.note(name, contact=contact)
 
     # --- the operator
@@ -319,10 +319,10 @@ class Story:
 
     def judge_afterwards(self):
         """The carrier goes on working, a rival orders all numbers, and the undo is repeated."""
-        marked = [number for number in NUMBERS if self.set(VICTIM, [number], fields={"x-later": "yes"})]
+        marked = [number for number in NUMBERS if self.set(VICTIM, [number], **{"x-later": "yes"})]
         self.undo()
         harms = [("repeat", number, "") for number in marked
-                 if "x-later" not in self.look(number)["all"].get("properties", {})]
+                 if "x-later" not in fixture.public(self.look(number)["all"])]
         for number in NUMBERS:
             self.registry.call(WATCHER, "POST", "/v1/ports", {"numbers": [number]})
         path = f"/v1/events?notices=true&type=port-pending&carrier={WATCHER}"

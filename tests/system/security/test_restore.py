@@ -24,7 +24,7 @@ class Plans(Theft):
         self.thief.ok("POST", f"/v1/ports/{order['id']}/approve", {})
 
     def names(self, *numbers):
-        return [self.operator.get(f"/v1/numbers/{own(i)}")["properties"].get("cnam") for i in numbers]
+        return [self.operator.get(f"/v1/numbers/{own(i)}").get("cnam") for i in numbers]
 
     def lines(self, query="", **members):
         """The client validates them against the description of the API."""
@@ -138,7 +138,7 @@ class Plans(Theft):
         self.one.ctl("allocate", "+49301234*", "--ocn", "1510", "--digits", "10-13")
         self.one.ctl("set", "+4930123400", "cnam=JO")
         self.give_away("+4930123400")
-        self.carriers["5678"].ok("PATCH", "/v1/numbers/+493012340011", {"properties": {"cnam": "EVIL"}})
+        self.carriers["5678"].ok("PATCH", "/v1/numbers/+493012340011", {"cnam": "EVIL"})
         self.assertIn("- +493012340011", self.undo(expect=0).said)
         self.assertNotIn("EVIL", self.one.ctl("export").stdout)
 

@@ -35,7 +35,7 @@ class Rights(unittest.TestCase):
         cls.registrar.ctl("pool", "open", "+1201", "--digits", 11)
         cls.carrier = cls.carrier_key("main")
         cls.operator = api.operator(cls.registrar)
-        cls.carrier.ok("POST", "/v1/numbers", {"numbers": [OWN], "set": {"pin": PIN}})
+        cls.carrier.ok("POST", "/v1/numbers", {"numbers": [OWN], "pin": PIN})
         cls.carrier.ok("POST", "/v1/numbers", {"numbers": [OTHER]})
 
     @classmethod
@@ -95,13 +95,13 @@ class Rights(unittest.TestCase):
     def test_a_pin_reveals_nothing_about_other_numbers(self):
         subscriber = self.sign_in(number=OWN, pin=PIN)
         lock = {"locks": {"port": True}}
-        subscriber.ok("PATCH", "/v1/numbers?dry_run=true", {"numbers": [OWN], "set": lock})
+        subscriber.ok("PATCH", "/v1/numbers?dry_run=true", {"numbers": [OWN], **lock})
         for number in OTHER, VACANT, "+1201666734*", OWN + "*":
             for call in (
                     ("GET", f"/v1/numbers/{number}"),
                     ("PATCH", f"/v1/numbers/{number}", {"number": number, "carrier": "1510"}),
-                    ("PATCH", "/v1/numbers", {"numbers": [OWN, number], "set": lock}),
-                    ("PATCH", "/v1/numbers", {"numbers": [f"{OWN}..+12015550109"], "set": lock}),
+                    ("PATCH", "/v1/numbers", {"numbers": [OWN, number], **lock}),
+                    ("PATCH", "/v1/numbers", {"numbers": [f"{OWN}..+12015550109"], **lock}),
                     ("POST", "/v1/port-codes", {"numbers": [number], "for": "1510"}),
                     ("DELETE", f"/v1/port-codes/{number}")):
                 self.assertEqual(subscriber.call(*call).body.get("detail"),
@@ -155,7 +155,7 @@ class Rights(unittest.TestCase):
 
     def test_a_late_body_needs_the_present_pin(self):
         number, body = "+12015550202", b'{"locks": {"port": true}}'
-        self.carrier.ok("POST", "/v1/numbers", {"numbers": [number], "set": {"pin": PIN}})
+        self.carrier.ok("POST", "/v1/numbers", {"numbers": [number], "pin": PIN})
         call = self.begin(self.sign_in(number=number, pin=PIN), "PATCH",
                           f"/v1/numbers/{number}", len(body))
         self.carrier.ok("PATCH", f"/v1/numbers/{number}", {"pin": PIN[::-1]})
@@ -164,7 +164,7 @@ class Rights(unittest.TestCase):
 
     def test_a_new_pin_ends_a_long_poll(self):
         number, began = "+12015550203", time.time()
-        self.carrier.ok("POST", "/v1/numbers", {"numbers": [number], "set": {"pin": PIN}})
+        self.carrier.ok("POST", "/v1/numbers", {"numbers": [number], "pin": PIN})
         thief = self.sign_in(number=number, pin=PIN)
         own = thief.connect()
         self.addCleanup(own.close)

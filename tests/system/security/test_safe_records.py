@@ -78,8 +78,8 @@ class SafeRecords(unittest.TestCase):
         for name, good, bad, form in VALUES:
             def order(value):
                 return self.gainer.call("POST", "/v1/ports?dry_run=true", {
-                    "numbers": [NUMBER], "set": {"properties": {
-                        "route": "sip:a@b.example", name: [value] if name == "naptr" else value}}})
+                    "numbers": [NUMBER], "set": {
+                        "route": "sip:a@b.example", name: [value] if name == "naptr" else value}})
             with self.subTest(value=bad):
                 self.assertIn(form, order(bad).body["detail"])
                 self.assertLess(order(good).status, 300)

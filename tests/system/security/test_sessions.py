@@ -35,7 +35,7 @@ class Sessions(unittest.TestCase):
 
     def subscriber(self, number):
         self.operator.ok("POST", "/v1/numbers", {
-            "numbers": [number], "carrier": "1510", "set": {"pin": PIN}})
+            "numbers": [number], "carrier": "1510", "pin": PIN})
         return {"number": number, "pin": PIN}
 
     def sign_in(self, credentials):

@@ -88,7 +88,7 @@ class EachKey(Theft):
         for ocn, number in ("1510", own), ("5678", rival):
             self.carriers[ocn].ok("PATCH", "/v1/numbers", {
                 "numbers": [f"{number(0)}..{number(19)}"],
-                "set": {"pin": PIN, "subscriber": {"contact": ["jo@example.net"]}}})
+                "pin": PIN, "contact": ["jo@example.net"]})
         admin = self.carriers["1510"]
         admin.ok("PATCH", "/v1/carriers/1510", {"certificates": [cf.make("1510")]})
         admin.ok("POST", "/v1/port-codes", {"numbers": [own(4), own(14)], "for": "5678"})
@@ -108,21 +108,21 @@ class EachKey(Theft):
             self.sync(name)
         self.one.ctl("sync", "end", "ports")
         for i in 7, 17:
-            admin.ok("PATCH", f"/v1/numbers/{own(i)}", {"properties": {"cnam": "HONEST"}})
+            admin.ok("PATCH", f"/v1/numbers/{own(i)}", {"cnam": "HONEST"})
 
     def sync(self, name, *words, expect=0):
         return self.one.ctl("import", "-", "--format", "csv", "--sync", name, *words,
                             input=f"number,ocn\n{LISTS[name]}\n", expect=expect)
 
     def calls(self, is_authority):
-        routed = {"properties": {"route": THIEF}}
+        routed = {"route": THIEF}
         holder = {"carrier": "1510"} if is_authority else {}
         proof = {"from": "5678", "to": "1510"} if is_authority else {"pin": PIN}
         return [
             ("PATCH", f"/v1/numbers/{own(0)}", routed),
             ("PATCH", f"/v1/numbers/{own(1)}", {"pin": "thief-38217"}),
             ("PATCH", f"/v1/numbers/{own(8)}", {"locks": {"port": False}}),
-            ("PATCH", "/v1/numbers", {"numbers": ["+1201555*"], "set": routed}),
+            ("PATCH", "/v1/numbers", {"numbers": ["+1201555*"], **routed}),
             ("POST", "/v1/numbers", {"numbers": ["+12015920000"], **holder}),
             ("POST", "/v1/numbers/release", {"numbers": [own(2)]}),
             ("POST", "/v1/numbers/reinstate", {"numbers": ["+12025550100"]}),
@@ -139,7 +139,7 @@ class EachKey(Theft):
                 "default_route": THIEF, "default_lrn": "+12015550000", "website": "https://thief.example",
                 "contact": ["a@a.example", "$(thief)'@a.example"],
                 "certificates": [cf.make("1510")]}),
-            ("PATCH", "/v1/numbers", {"numbers": ["+12015558*"], "carrier": "1510", "set": routed}),
+            ("PATCH", "/v1/numbers", {"numbers": ["+12015558*"], "carrier": "1510", **routed}),
             ("POST", "/v1/numbers/release", {"numbers": ["+12015553*"]}),
             ("POST", "/v1/imports?ocn=1510", f"route_prefix,route\n+12015555*,{THIEF}\n",
              {"Content-Type": "text/csv"}),
@@ -314,10 +314,10 @@ class Leftovers(Theft):
                                "--ocn", "1510", "--scope", "all")
         for i, one in enumerate((self.thief, api.Client(self.one, uf.Key(made.stdout)))):
             one.ok("PATCH", "/v1/carriers/1510", {"default_route": f"sip:{{number}}@t{i}.example"})
-            one.ok("PATCH", f"/v1/numbers/{own(0)}", {"properties": {"cnam": f"THIEF {i}"}})
+            one.ok("PATCH", f"/v1/numbers/{own(0)}", {"cnam": f"THIEF {i}"})
         self.thief.ok("DELETE", "/v1/keys/spare.1510")
         honest = self.client(self.add_key("spare.1510", "--role", "carrier", "--ocn", "1510"))
-        honest.ok("PATCH", f"/v1/numbers/{own(1)}", {"properties": {"cnam": "HONEST"}})
+        honest.ok("PATCH", f"/v1/numbers/{own(1)}", {"cnam": "HONEST"})
         self.undo(expect=0)
         self.assertEqual(self.carrier(), before)
         self.assertNotIn("THIEF", self.one.ctl("show", own(0)).stdout)
@@ -372,7 +372,7 @@ class Leftovers(Theft):
             order = accomplice.ok("POST", "/v1/ports", {"numbers": [number]})
             self.thief.ok("POST", f"/v1/ports/{order['id']}/approve", {})
         accomplice.ok("POST", "/v1/numbers/release", {"numbers": numbers[:2]})
-        accomplice.ok("PATCH", f"/v1/numbers/{own(2)}", {"properties": {"cnam": "OURS"}})
+        accomplice.ok("PATCH", f"/v1/numbers/{own(2)}", {"cnam": "OURS"})
         report = self.undo("--except", own(3), expect=1).stderr
         self.assertEqual(re.findall(r"error: (\S+): it stays: released", report), numbers[:2])
         self.undo(*numbers[:2], "--force", expect=0)
@@ -410,10 +410,10 @@ class Leftovers(Theft):
         self.assertEqual(self.one.holder(own(0)), "5678")
 
     def test_a_replacement_of_the_same_name_is_spared(self):
-        self.thief.ok("PATCH", f"/v1/numbers/{own(0)}", {"properties": {"cnam": "THIEF"}})
+        self.thief.ok("PATCH", f"/v1/numbers/{own(0)}", {"cnam": "THIEF"})
         self.one.ctl("key", "revoke", "lost.1510")
         new = self.client(self.add_key("lost.1510", "--role", "carrier", "--ocn", "1510"))
-        new.ok("PATCH", f"/v1/numbers/{own(1)}", {"properties": {"cnam": "HONEST"}})
+        new.ok("PATCH", f"/v1/numbers/{own(1)}", {"cnam": "HONEST"})
         new.ok("POST", "/v1/keys", {"name": "shop.1510", "role": "carrier", "ocn": "1510", "scope": "change"})
         self.assertIn("the key lost.1510 was revoked and replaced", self.undo(expect=0).stderr)
         self.assertNotIn("THIEF", self.one.ctl("show", own(0)).stdout)
@@ -457,7 +457,7 @@ class Leftovers(Theft):
 
     def test_an_undone_allocation_voids_the_pin(self):
         self.one.ctl("pool", "open", "+1202", "--aging", 30)
-        self.thief.ok("POST", "/v1/numbers", {"numbers": ["+12025550100"], "set": {"pin": PIN}})
+        self.thief.ok("POST", "/v1/numbers", {"numbers": ["+12025550100"], "pin": PIN})
         self.assertEqual(self.undo().returncode, 0)
         self.carriers["5678"].call("POST", "/v1/ports", {"numbers": ["+12025550100"], "pin": PIN})
         self.assertEqual(self.operator.get("/v1/numbers/+12025550100")["status"], "aging")
@@ -599,7 +599,7 @@ class LaterChanges(Theft):
         self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(0)], "pin": PIN})
         for name in "x", "y":
             self.carriers["5678"].ok("PATCH", f"/v1/numbers/{own(0)}", {
-                "pin": PIN, "subscriber": {"contact": [f"{name}@a.example"]}})
+                "pin": PIN, "contact": [f"{name}@a.example"]})
         self.undo(expect=0)
         self.assertFalse(self.operator.get(f"/v1/numbers/{own(0)}").get("has_pin"))
         self.assertEqual(self.warned(own(0)), {"jo"})
@@ -612,7 +612,7 @@ class LaterChanges(Theft):
         self.one.ctl("set", own(0), own(1), "frozen=yes")
         self.assertEqual(re.findall(r"error: (\S+):", self.undo(expect=1).stderr), [own(1)])
         number = self.operator.get(f"/v1/numbers/{own(0)}")
-        self.assertEqual((number["properties"]["cnam"], number["locks"]["port"], number["frozen"]),
+        self.assertEqual((number["cnam"], number["locks"]["port"], number["frozen"]),
                          ("JO", True, True))
 
 

@@ -45,7 +45,7 @@ class Tables(unittest.TestCase):
 
     def by_api(self, who, ocn, digits, cnam):
         self.clients[who].call("PATCH", "/v1/numbers", {
-            "numbers": [f"+{digits}*"], "carrier": ocn, "set": {"properties": {"cnam": cnam}}})
+            "numbers": [f"+{digits}*"], "carrier": ocn, "cnam": cnam})
 
     def by_import(self, who, ocn, digits, cnam):
         self.clients[who].call(
@@ -108,7 +108,7 @@ class Tables(unittest.TestCase):
     def test_an_undo_reaches_no_other_table(self):
         digits = self.block()
         action = self.clients["1510"].ok(
-            "PATCH", f"/v1/numbers/+{digits}*", {"properties": {"cnam": "FIRST"}})["action_id"]
+            "PATCH", f"/v1/numbers/+{digits}*", {"cnam": "FIRST"})["action_id"]
         self.transfer(digits)
         for body in {"action_id": action}, {"number": f"+{digits}*", "last": True}:
             self.clients["5678"].call("POST", "/v1/undo", body)
@@ -133,9 +133,9 @@ class Tables(unittest.TestCase):
         self.transfer(digits)
         self.assertNotIn("tap", str(self.operator.get(f"/v1/numbers/{number}")))
         heir = self.clients["5678"]
-        heir.ok("POST", "/v1/numbers", {"numbers": [number], "set": {"pin": PIN}})
+        heir.ok("POST", "/v1/numbers", {"numbers": [number], "pin": PIN})
         self.assertNotIn("tap", str(heir.get(f"/v1/numbers/{number}")))
         for verb in "release", "reinstate":
             heir.ok("POST", f"/v1/numbers/{verb}", {"numbers": [number]})
-        heir.ok("PATCH", f"/v1/numbers/+{digits}7*", {"properties": {"route": "sip:pbx@heir.example"}})
+        heir.ok("PATCH", f"/v1/numbers/+{digits}7*", {"route": "sip:pbx@heir.example"})
         self.assertEqual(heir.get(f"/v1/numbers/{number}")["uri"], "sip:pbx@heir.example")

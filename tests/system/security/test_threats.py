@@ -43,7 +43,7 @@ class Threats(test_subscriber.Subscribers):
                            data.replace(b"\5admin", b"\5ADMIN")):
                 answer = uf.exchange(self.registrar.address, replay, "tcp")
                 self.assertEqual(answer[3] & 15, 0)
-                self.assertEqual(self.shown(number)["properties"]["cnam"], "NEW")
+                self.assertEqual(self.shown(number)["cnam"], "NEW")
 
     def test_an_overheard_code_is_useless(self):
         """It is no PIN, and no proof for anybody but the gaining carrier."""
@@ -145,7 +145,7 @@ class Threats(test_subscriber.Subscribers):
         api.Client(self.registrar, f"{made_key}:").call("GET", path)
         api.Client(self.registrar).call("POST", "/v1/login", {
             "name": made_key, "secret": "new.1510"})
-        self.change(number, {"properties": {"cnam": "VISIBLE"}})
+        self.change(number, {"cnam": "VISIBLE"})
         self.assertEqual(self.port(number, "PLANTED-PORT-CODE"), 201)
 
         places = {kind: test_transfer.stream(self.registrar.address, test_transfer.query(
@@ -191,7 +191,7 @@ class Threats(test_subscriber.Subscribers):
 
         before = look()
         self.assertEqual(before[f"/v1/numbers/{number}"][0], 200)
-        self.change(number, {"subscriber": {"assignee": "Jo"}, "pin": "random"})
+        self.change(number, {"assignee": "Jo", "pin": "random"})
         self.new_code(number)
         self.assertEqual({what: (before[what], got) for what, got in look().items()
                           if got != before[what]}, {})

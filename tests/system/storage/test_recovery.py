@@ -124,7 +124,7 @@ class Recovery(test_backup.Fixture):
         self.client("lost.1510").ok("PATCH", f"/v1/numbers/+{A}", {"pin": pin})
         fixture.run([fixture.program("e164ctl"), "--server", self.registrar.url, "subscriber", A,
                      "--pin-file", self.write(pin, "pin"), "--new-pin"])
-        self.loser.ok("PATCH", f"/v1/numbers/+{A}", {"properties": {"cnam": "LATER"}})
+        self.loser.ok("PATCH", f"/v1/numbers/+{A}", {"cnam": "LATER"})
         self.registrar.restore("lost.1510", "1h")
         self.assertFalse(self.loser.get(f"/v1/numbers/+{A}")["has_pin"])
 

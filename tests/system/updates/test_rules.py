@@ -381,7 +381,7 @@ class Pins(Carriers):
             made.add(name, 300, "TXT", '"ocn=1510"')
             made.add(f"_pin.{name}", 300, "TXT", f'"tulip-493{i}"')
         body = {"numbers": ["+12015002100", "+12015002102", "+12015002104"],
-                "set": {"pin": "random"}}
+                "pin": "random"}
         client = api.Client(self.registrar, pathlib.Path(self.files["5678"]).read_text())
         with wire.Tcp(self.registrar.address, 60) as connection:
             connection.send(made.to_wire())

@@ -103,17 +103,17 @@ class Undo(unittest.TestCase):
 
     def allocate(self, *numbers, **values):
         return self.first.ok("POST", "/v1/numbers",
-                             {"numbers": numbers, "set": values})["action_id"]
+                             {"numbers": numbers, **values})["action_id"]
 
     def rename(self, number, cnam, client=None):
         return (client or self.first).ok("PATCH", f"/v1/numbers/{number}", {
-            "properties": {"cnam": cnam}})["action_id"]
+            "cnam": cnam})["action_id"]
 
     def show(self, number):
         return self.operator.get(f"/v1/numbers/{number}")
 
     def cnam(self, number):
-        return self.show(number)["properties"].get("cnam")
+        return self.show(number).get("cnam")
 
     def undo(self, client, query="", **body):
         """The counts that are not 0."""
@@ -177,14 +177,14 @@ class Undo(unittest.TestCase):
 
     def test_a_port_is_taken_back(self):
         number = "+12015550210"
-        self.allocate(number, properties={"cnam": "BOB", "route": "sip:a@b.test"})
+        self.allocate(number, cnam="BOB", route="sip:a@b.test")
         before = self.show(number)
         code = self.first.ok("POST", "/v1/port-codes",
                              {"numbers": [number], "for": "5678"})["code"]
         self.second.ok("POST", "/v1/ports", {"numbers": [number], "code": code})
         self.registrar.remote(self.key("k.1510"), "undo", number, expect=1)
         done = self.registrar.ctl("undo", number)
-        self.assertEqual(self.show(number)["properties"], before["properties"])
+        self.assertEqual(fixture.public(self.show(number)), fixture.public(before))
         # an undo is an action, too; a restart forgets none
         self.registrar.stop()
         self.registrar.start()
@@ -214,7 +214,7 @@ class Undo(unittest.TestCase):
 
     def test_all_actions_of_a_stolen_key(self):
         one, two, three = (f"+1201555023{i}" for i in range(3))
-        self.allocate(one, two, three, properties={"cnam": "BOB"})
+        self.allocate(one, two, three, cnam="BOB")
         thief = self.add_key("stolen.1510")
         for cnam in "EVE", "MALLORY":
             self.rename(one, cnam, thief)
@@ -242,7 +242,7 @@ class Undo(unittest.TestCase):
                       self.registrar.ctl("undo", action, expect=1).stderr)
 
     def test_by_nsupdate(self):
-        self.allocate(NUMBER, properties={"cnam": "BOB"})
+        self.allocate(NUMBER, cnam="BOB")
         done = uf.nsupdate(self.registrar, [
             f'update add {name_of(NUMBER)} 300 TXT "cnam=EVE"'],
             self.key("k.1510"))

@@ -100,7 +100,7 @@ class Release:
         for number, key, step in ((self.facts["pending"], "losing", "approve"),
                                   (self.facts["confirmed"], "gaining", "activate")):
             self.assert_ports(number, key, step)
-            self.assertEqual(self.registrar.show(number)["properties"]["cnam"], "ORDERED")
+            self.assertEqual(self.registrar.show(number)["cnam"], "ORDERED")
 
     def test_the_backup_has_the_same_data(self):
         # A restore leaves a note beside the backup.

@@ -136,7 +136,7 @@ class Load:
                 route = f"sip:{made['id']}@g.example"
                 self.change(registrar, "L", "POST", f"/v1/ports/{made['id']}/approve", {})
                 self.change(registrar, "G", "PATCH", f"/v1/numbers/{number}",
-                            {"properties": {"route": route}})
+                            {"route": route})
                 self.ported[number] = route
 
     def query(self, registrar):
@@ -220,7 +220,7 @@ class Rolling(Case):
         client = api.operator(registrar)
         for number, route in ported.items():
             found = client.get(f"/v1/numbers/{number}")
-            self.assertEqual((found["carrier"]["ocn"], found["properties"]["route"]), ("G", route))
+            self.assertEqual((found["carrier"]["ocn"], found["route"]), ("G", route))
 
     def assert_restores(self, build, version):
         ported = dict(self.load.ported)
@@ -384,7 +384,7 @@ class Finalizing(Case):
         event = r2.history("--type", "registry-changed")[-1]
         self.assertEqual((event["what"], event["by"]), (["version"], "authority"))
         r2.ctl("set", NUMBER, "smsc=a")
-        self.assertEqual(r2.show(NUMBER)["properties"]["smsc"], "a")
+        self.assertEqual(r2.show(NUMBER)["smsc"], "a")
         self.cluster.settle()
 
 
