@@ -45,7 +45,7 @@ reply_file(struct http_call *call, const char *name)
 		file++;
 	if (file->name == NULL) {
 		http_refuse(call, 404, ERROR_CODE_NOT_FOUND, NULL,
-		    "there is no file or route /%.100s; /v1/openapi.json lists the routes", name);
+		    "there is no file or route /%.100s; " HTTP_COMMON_CALLS, name);
 		return;
 	}
 	http_reply_constant(call, file->type, is_gzip ? file->gzip : file->plain);

@@ -87,11 +87,23 @@ print_group(FILE *out, enum command_group group, const char *title)
 	fputc('\n', out);
 }
 
-void
-command_list(FILE *out)
+static void
+print_common(FILE *out)
 {
 	static const char *const common[] = { "show", "list", "allocate", "set", "release",
 		"import", "port", "history", "undo", "status", "explain" };
+
+	for (size_t k = 0; k < sizeof common / sizeof common[0]; k++) {
+		for (size_t i = 0; i < COMMAND_COUNT; i++) {
+			if (strcmp(commands[i].verb, common[k]) == 0)
+				print_summary(out, &commands[i]);
+		}
+	}
+}
+
+void
+command_list(FILE *out)
+{
 	static const char *const titles[] = { "Numbers", "Porting", "History", "Access",
 		"Authority", "Cluster", "Registrar" };
 
@@ -104,12 +116,7 @@ command_list(FILE *out)
 	      "  e164ctl help port\n\n"
 	      "Common commands:\n",
 	    out);
-	for (size_t k = 0; k < sizeof common / sizeof common[0]; k++) {
-		for (size_t i = 0; i < COMMAND_COUNT; i++) {
-			if (strcmp(commands[i].verb, common[k]) == 0)
-				print_summary(out, &commands[i]);
-		}
-	}
+	print_common(out);
 	fputs("\nAll commands:\n", out);
 	for (enum command_group group = 0; group <= GROUP_REGISTRAR; group++)
 		print_group(out, group, titles[group]);
@@ -219,6 +226,47 @@ command_find(int argc, char **argv, int *words)
 	return found;
 }
 
+/* Look a word up among those of other programs. What it stands for is only suggested, never run.
+ * @return NULL: it is not one of them. */
+static const char *
+find_suggestion(const char *word)
+{
+	static const struct {
+		const char *words; /* each between spaces */
+		const char *commands;
+	} table[] = {
+		{ " get describe info inspect lookup query resolve view whois ",
+		    "'show NUMBER', 'list' or 'carrier|key|pool list'" },
+		{ " ls number numbers ", "'list', 'show NUMBER' or 'allocate NUMBER'" },
+		{ " find grep search ", "'list --search TEXT' or 'available PREFIX'" },
+		{ " free next ", "'available PREFIX' or 'release NUMBER'" },
+		{ " add assign buy claim create new provision register ", "'allocate NUMBER'" },
+		{ " change edit forward modify patch put update ", "'set NUMBER NAME=VALUE'" },
+		{ " route ", "'set NUMBER route=URI' or 'routes'" },
+		{ " pin reset-pin set-pin ", "'set NUMBER --new-pin'" },
+		{ " clear deallocate del delete disconnect remove rm unassign ",
+		    "'release' for a number, or 'unset' for a value" },
+		{ " move mv port-in ", "'port' for a number, or 'transfer' for a block" },
+		{ " audit changes events log logs ", "'history'" },
+		{ " restore revert rollback ", "'undo', 'reinstate' or 'backup restore'" },
+		{ " apply load upload ", "'import FILE'" },
+		{ " download dump save ", "'export'" },
+		{ " block blocks ", "'list --status allocated' or 'allocate PREFIX*'" },
+		{ " cluster health nodes ping ", "'status' or 'member list'" },
+		{ " count stats usage ", "'report' or 'status'" },
+		{ " auth config configure ", "'login'" },
+		{ " token user users ", "'key add' or 'key list'" },
+	};
+	char spaced[HELP_COLUMNS];
+
+	snprintf(spaced, sizeof spaced, " %s ", word);
+	for (size_t i = 0; i < sizeof table / sizeof table[0]; i++) {
+		if (strstr(table[i].words, spaced) != NULL)
+			return table[i].commands;
+	}
+	return NULL;
+}
+
 /* Find the command whose first word is most similar; NULL if none is. */
 static const struct command *
 find_similar(const char *word)
@@ -262,12 +310,19 @@ command_unknown(const char *word, bool wants_help)
 		print_subcommands(stderr, word);
 		return EXIT_USAGE;
 	}
+	const char *suggestion = find_suggestion(word);
 	const struct command *similar = find_similar(word);
-	if (similar != NULL)
-		fprintf(stderr, "e164ctl: no command '%s'; did you mean '%.*s'?\n", word,
-		    (int)strcspn(similar->verb, " "), similar->verb);
-	else
-		fprintf(stderr, "e164ctl: no command '%s'\n", word);
+	fprintf(stderr, "e164ctl: no command '%s'; ", word);
+	if (suggestion != NULL) {
+		fprintf(stderr, "did you mean %s?\n", suggestion);
+	} else if (similar != NULL) {
+		char names[HELP_COLUMNS];
+		(void)join_siblings(names, similar);
+		fprintf(stderr, "did you mean '%s'?\n", names);
+	} else {
+		fputs("the common ones are:\n", stderr);
+		print_common(stderr);
+	}
 	fputs("try 'e164ctl --help'\n", stderr);
 	return EXIT_USAGE;
 }

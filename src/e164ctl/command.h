@@ -43,7 +43,7 @@ struct command {
 const struct command *command_find(int argc, char **argv, int *words);
 
 /* Answer a word that is no command: with help, if that is wanted and commands
- * begin with it; otherwise with an error that names the most similar one.
+ * begin with it; otherwise with an error that suggests what was probably meant.
  * @return the exit code. */
 int command_unknown(const char *word, bool wants_help);
 

@@ -71,7 +71,9 @@ run_key_add(const struct tool *tool)
 	    !tool_time(tool, "expires", TOOL_EXPIRY, expires))
 		return EXIT_USAGE;
 	if (role == NULL || !key_set_role(&record, blob_of_text(role)))
-		return tool_usage(tool, "--role: expected authority, carrier, transfer or reader");
+		return tool_usage(tool,
+		    "--role: expected authority, carrier, transfer or reader, as in\n  e164ctl key "
+		    "add billing.1510 --role carrier --ocn 1510 --scope change");
 	if (ocn != NULL && !ocn_is_valid(blob_of_text(ocn)))
 		return tool_usage(tool,
 		    "--ocn: '%.100s' is not an OCN; expected 1 to 16 characters of 0-9 and A-Z, "

@@ -116,6 +116,17 @@ find_verb(int argc, char **argv)
 	return at < argc ? at : argc;
 }
 
+/* The word after an unknown option is probably its value, and may be a secret. */
+static int
+refuse_option(const char *option)
+{
+	fprintf(stderr,
+	    "e164ctl: '%s' cannot come before the command; those that can include --server URL, "
+	    "--key FILE, --config FILE and --state DIR\ntry 'e164ctl --help'\n",
+	    option);
+	return EXIT_USAGE;
+}
+
 static int
 run_line(const char *program, int argc, char **argv)
 {
@@ -136,6 +147,9 @@ run_line(const char *program, int argc, char **argv)
 		return wants_help ? EXIT_DONE : EXIT_USAGE;
 	}
 	const struct command *command = command_find(argc - at, argv + at, &words);
+	if (command == NULL && !wants_help && at > 0 && argv[at - 1][0] == '-' &&
+	    strchr(argv[at - 1], '=') == NULL)
+		return refuse_option(argv[at - 1]);
 	if (command == NULL)
 		return command_unknown(argv[at], wants_help);
 	if (wants_help) {

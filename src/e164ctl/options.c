@@ -15,6 +15,8 @@
 #include <string.h>
 #include <time.h>
 
+#define SYNOPSIS "\nusage: e164ctl %s %s" /* takes the verb and its arguments */
+
 /* What every command takes. */
 static const char common[] = "[--config FILE] [--state DIR] [--set NAME=VALUE ...] "
 			     "[--server URL] [--key FILE] [--cacert FILE] [--pin-sha256 HASH]";
@@ -128,19 +130,13 @@ tool_set_option(struct tool *tool, const char *name, size_t len, const char *val
 	option->value = value;
 }
 
-/* Say that an option is unknown, and which ones the command has. */
+/* Say that an option is unknown, and which ones the command has, with their values. */
 static void
 refuse_unknown(const struct tool *tool, const char *word, int len)
 {
-	const char *separator = "; this command has ";
-	struct reason known = { "" };
-
-	for (const char *at = tool->arguments; (at = strstr(at, "--")) != NULL; at += 2) {
-		const struct reason before = known;
-		reason_set(&known, "%s%s%.*s", before.text, separator, (int)strcspn(at, " ]|"), at);
-		separator = ", ";
-	}
-	(void)tool_usage(tool, "unknown option '%.*s'%s", len, word, known.text);
+	(void)tool_usage(tool, "unknown option '%.*s'%s" SYNOPSIS, len, word,
+	    strstr(tool->arguments, "NAME=VALUE") != NULL ? "; write a value as NAME=VALUE" : "",
+	    tool->verb, tool->arguments);
 }
 
 /* Read the option at argv[0]. @return how many words it has; 0 after printing
@@ -273,11 +269,11 @@ bool
 tool_expect(const struct tool *tool, size_t min, size_t max, const char *what)
 {
 	if (tool->n_args < min)
-		(void)tool_usage(tool, "expected %s", what);
+		(void)tool_usage(tool, "expected %s" SYNOPSIS, what, tool->verb, tool->arguments);
 	else if (tool->n_args > max)
 		(void)tool_usage(tool,
-		    "too many arguments: '%.100s'; quote one that contains spaces",
-		    tool->args[max]);
+		    "too many arguments: '%.100s'; quote one that contains spaces" SYNOPSIS,
+		    tool->args[max], tool->verb, tool->arguments);
 	return tool->n_args >= min && tool->n_args <= max;
 }
 

@@ -118,8 +118,11 @@ use_key(struct rest *rest, const char *path)
 	struct reason why = { "" };
 	size_t len = 0;
 
-	enum status status = file_load(path, text, sizeof text, &len, &reason);
-	if (status == OK && (status = key_file_parse(&key, text, len, &why)) != OK)
+	enum status status = file_load(path, text, sizeof text, &len, &why);
+	if (status != OK)
+		reason_set(
+		    &reason, "%.400s; --key takes the file that 'key add' printed", why.text);
+	else if ((status = key_file_parse(&key, text, len, &why)) != OK)
 		reason_set(&reason, "%s: %s", path, why.text);
 	if (status == OK) {
 		SET(rest, USERNAME, dname_format(name, sizeof name, &key.name));

@@ -94,7 +94,9 @@ check_type(struct http_call *call)
 	    (strcmp(route->method, "PATCH") == 0 &&
 		http_value_is(type, "application/merge-patch+json")))
 		return true;
-	http_refuse(call, 415, ERROR_CODE_FORMAT, NULL, "expected Content-Type: %s", wanted);
+	http_refuse(call, 415, ERROR_CODE_FORMAT, NULL, "expected Content-Type: %s%s", wanted,
+	    takes_file(route) ? ", and the file itself as the body (curl --data-binary @FILE)" :
+				"; a CSV file goes to POST /v1/imports");
 	http_reply_header(call, "Accept", wanted);
 	return false;
 }
@@ -196,7 +198,9 @@ parse_body(struct http_call *call)
 	/* error.text is not shown, because it may quote a PIN */
 	if (call->body == NULL)
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		    "invalid JSON, or a repeated member, at byte %d", error.position);
+		    "invalid JSON, or a repeated member, at byte %d; expected an object, as in "
+		    "{\"NAME\": \"VALUE\"}",
+		    error.position);
 	return http_check_members(call, call->body, "", allowed_members(call));
 }
 

@@ -3,6 +3,7 @@
  */
 #include "api/http/internal.h"
 
+#include "api/csv/values.h"
 #include "base/check.h"
 #include "base/sys/clock.h"
 #include "base/sys/duration.h"
@@ -348,35 +349,105 @@ http_read_only_members(const struct http_call *call)
 	return bar != NULL ? bar + 3 : "";
 }
 
+static bool
+has_member(const char *known, const char *name)
+{
+	return http_list_has(known, strncmp(name, "x-", 2) == 0 ? "x-" : name);
+}
+
+/* Append an unknown member to a list of them, with the form that works if that is evident. */
+static void
+note_unknown(struct reason *list, const char *name, const json_t *value, const char *known)
+{
+	const struct reason before = *list;
+	const char *meant = value_name_of(name);
+	struct reason hint = { "" };
+
+	if (json_is_object(value) && has_member(known, "route"))
+		reason_set(&hint, " (values have no group: write {\"route\": \"sip:...\"})");
+	else if (has_member(known, meant))
+		reason_set(&hint, " (write %s)", meant);
+	else if (value_type_find(meant) != NULL && has_member(known, "set"))
+		reason_set(&hint, " (write \"set\": {\"%.60s\": ...})", meant);
+	else if (strcmp(name, "number") == 0 && has_member(known, "numbers"))
+		reason_set(&hint, " (write \"numbers\": [...])");
+	reason_set(list, "%s%s'%.60s'%s", before.text, before.text[0] != '\0' ? ", " : "", name,
+	    hint.text);
+}
+
 bool
 http_check_members(struct http_call *call, json_t *object, const char *field, const char *known)
 {
+	const char *expected = known[0] != '\0' ? known : "none";
+	struct reason unknown = { "" };
+	const char *name;
+	json_t *value;
+
 	if (!json_is_object(object))
-		return http_refuse(call, 400, ERROR_CODE_FORMAT, field, "expected a JSON object");
-	for (void *at = json_object_iter(object); at != NULL;
-	    at = json_object_iter_next(object, at)) {
-		const char *name = json_object_iter_key(at);
-		if (!http_list_has(known, strncmp(name, "x-", 2) == 0 ? "x-" : name))
-			return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-			    "unknown name '%.60s'; expected: %s", name,
-			    known[0] != '\0' ? known : "none");
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
+		    "expected a JSON object; its members: %s", expected);
+	json_object_foreach(object, name, value)
+	{
+		if (!has_member(known, name))
+			note_unknown(&unknown, name, value, known);
 	}
-	return true;
+	return unknown.text[0] == '\0' ||
+	    http_refuse(call, 400, ERROR_CODE_FORMAT, field, "unknown name %.220s; expected: %s",
+		unknown.text, expected);
+}
+
+/* @param type a letter of json_unpack. @return what it asks for; NULL: the value is that. */
+static const char *
+expected_type(char type, const json_t *value)
+{
+	switch (type) {
+	case 's':
+		return json_is_string(value) ? NULL : "a string";
+	case 'I':
+		return json_is_integer(value) ? NULL : "an integer";
+	case 'b':
+		return json_is_boolean(value) ? NULL : "true or false";
+	default:
+		return value != NULL ? NULL : "a value";
+	}
+}
+
+/* Name each member that is missing or has the wrong type. The library names only the first missing
+ * one. */
+static void
+list_wrong_members(struct reason *out, const json_t *body, const char *format, va_list args)
+{
+	for (const char *at = format; (at = strpbrk(at, "{,")) != NULL; at++) {
+		const bool is_optional = at[2] == '?';
+		const char *name = va_arg(args, const char *);
+		const json_t *value = json_object_get(body, name);
+		const char *expected = expected_type(at[2 + is_optional], value);
+		const struct reason before = *out;
+		(void)va_arg(args, void *);
+		if (expected != NULL && (value != NULL || !is_optional))
+			reason_set(out, "%s'%s' %s %s; ", before.text, name,
+			    value == NULL ? "is missing: expected" : "must be", expected);
+	}
 }
 
 bool
 http_unpack(struct http_call *call, const char *format, ...)
 {
+	struct reason wrong = { "" };
 	json_error_t error;
 	va_list args;
 
 	va_start(args, format);
 	const int result = json_vunpack_ex(call->body, &error, 0, format, args);
 	va_end(args);
-	return result == 0 ||
-	    http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
-		"a member is missing or has the wrong type (%s); this route takes: %s", error.text,
-		call->exchange->route->body);
+	if (result == 0)
+		return true;
+	va_start(args, format);
+	list_wrong_members(&wrong, call->body, format, args);
+	va_end(args);
+	return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL, "%sthis route takes: %s",
+	    wrong.text[0] != '\0' ? wrong.text : "these members cannot be combined; ",
+	    call->exchange->route->body);
 }
 
 /* --- the answer */

@@ -18,6 +18,10 @@
 
 #include <string.h>
 
+#define CARRIER_KEY_NEEDS                                                                          \
+	"A carrier's key has a scope (read, change, port or all), and a name that ends in its "    \
+	"OCN, such as billing.1510"
+
 enum { KEY_NAME_MAX = 227 }; /* bytes, so that change_owner has space */
 
 /* A key that a call is about. */
@@ -232,7 +236,7 @@ read_role(struct http_call *call, struct key_record *key, const char *role, cons
 		ocn = http_default_carrier(call);
 	if (key->role == ROLE_CARRIER && (ocn == NULL || ocn[0] == '\0'))
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/ocn",
-		    "which carrier is the key for? Give its OCN");
+		    "which carrier is the key for? Give its OCN. " CARRIER_KEY_NEEDS);
 	if (ocn != NULL && (key->role != ROLE_CARRIER || !ocn_is_valid(blob_of_text(ocn))))
 		return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/ocn",
 		    "'%.40s' is invalid; only a carrier's key has an OCN, of 1 to 16 "
@@ -295,7 +299,7 @@ http_create_key(struct http_call *call)
 	}
 	if (scope == NULL && key->record.role == ROLE_CARRIER && call->caller != CALLER_OPERATOR) {
 		http_refuse(call, 400, ERROR_CODE_FORMAT, "/scope",
-		    "which rights does the key need? Give its scope: read, change, port or all");
+		    "which rights does the key need? " CARRIER_KEY_NEEDS);
 		return;
 	}
 	add_secret(call, key);
