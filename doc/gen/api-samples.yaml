@@ -52,7 +52,7 @@ listPortCodes: curl -u $FIRST $API/v1/port-codes
 cancelPortCode: curl -u $FIRST -X DELETE $API/v1/port-codes/+12015920501
 
 # files
-import: |
+importFile: |
   curl -u $FIRST $API/v1/imports -H 'Content-Type: text/csv' --data-binary @- <<EOF
   number,route,cnam
   +12015920600,sip:bob@first.example,BOB

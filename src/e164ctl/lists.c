@@ -12,31 +12,31 @@
 
 enum {
 	PAGE_MAX = 1000,
-	AVAILABLE_COUNT = 10, /* without --count */
-	COUNT_MAX = 100000,
+	AVAILABLE_LIMIT = 10, /* without --limit */
+	LIMIT_MAX = 100000,
 };
 
 /*
- * Fetch pages until they have `count` items, or the list ends.
+ * Fetch pages until they have `limit` items, or the list ends.
  * @param out for json_decref: the last page, with the items of all.
  * @param query consumed. @return the exit code.
  */
 static int
-fetch(const struct tool *tool, json_t **out, const char *path, json_t *query, size_t count)
+fetch(const struct tool *tool, json_t **out, const char *path, json_t *query, size_t limit)
 {
 	json_t *items = json_array();
 	int code;
 
 	*out = NULL;
 	do {
-		const size_t left = count - json_array_size(items);
+		const size_t left = limit - json_array_size(items);
 		json_object_set_new(
 		    query, "limit", json_integer(left < PAGE_MAX ? (json_int_t)left : PAGE_MAX));
 		json_object_set(query, "cursor", json_object_get(*out, "next"));
 		json_decref(*out);
 		code = rest_json(tool, out, "GET", json_copy(query), NULL, "%s", path);
 		json_array_extend(items, json_object_get(*out, "items"));
-	} while (json_object_get(*out, "next") != NULL && json_array_size(items) < count);
+	} while (json_object_get(*out, "next") != NULL && json_array_size(items) < limit);
 	if (json_array_size(items) > 0)
 		json_object_del(*out, "note");
 	json_object_set_new(*out, "items", items);
@@ -104,15 +104,15 @@ int
 run_list(const struct tool *tool)
 {
 	const char *status = tool_value(tool, "status");
-	uint64_t count = PAGE_MAX;
+	uint64_t limit = PAGE_MAX;
 	json_t *query;
 	json_t *list;
 
-	if (!tool_integer(tool, "count", &count, 1, COUNT_MAX) ||
+	if (!tool_integer(tool, "limit", &limit, 1, LIMIT_MAX) ||
 	    (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
 	pass_on(tool, query, "status");
-	const int code = fetch(tool, &list, "/v1/numbers", query, count);
+	const int code = fetch(tool, &list, "/v1/numbers", query, limit);
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);
 	else if (code == EXIT_DONE && table_wants_csv(tool))
@@ -120,7 +120,7 @@ run_list(const struct tool *tool)
 	else if (code == EXIT_DONE)
 		print_joined(columns_of(status), json_object_get(list, "items"));
 	if (json_object_get(list, "next") != NULL)
-		fputs("note: there are more; raise --count, or use 'export'\n", stderr);
+		fputs("note: there are more; raise --limit, or use 'export'\n", stderr);
 	json_decref(list);
 	return code;
 }
@@ -158,20 +158,20 @@ print_available(const struct tool *tool, const json_t *items)
 int
 run_available(const struct tool *tool)
 {
-	uint64_t count = AVAILABLE_COUNT;
+	uint64_t limit = AVAILABLE_LIMIT;
 	uint64_t checked;
 	json_t *query;
 	json_t *list;
 
 	if (!tool_expect(tool, 1, 1, "one prefix") ||
-	    !tool_integer(tool, "count", &count, 1, COUNT_MAX) ||
+	    !tool_integer(tool, "limit", &limit, 1, LIMIT_MAX) ||
 	    !tool_integer(tool, "digits", &checked, 1, TN_DIGITS_MAX) ||
 	    (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
 	pass_on(tool, query, "digits");
 	pass_on(tool, query, "pattern");
 	pass_on(tool, query, "size");
-	int code = fetch(tool, &list, "/v1/available", query, count);
+	int code = fetch(tool, &list, "/v1/available", query, limit);
 	const json_t *items = json_object_get(list, "items");
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);

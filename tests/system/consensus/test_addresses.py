@@ -31,9 +31,9 @@ class Moved(unittest.TestCase):
             one.launch()  # the first one is told while the others are down
             fixture.until("e164d", lambda: one.ctl(
                 "member", "list", expect=None).returncode == 0)
-            said = one.ctl("member", "list", *(f"{other.name}={address}" for
-                                      other, address in now.items()
-                                      if other is not one)).stdout
+            one.ctl("member", "locate", *(f"{other.name}={address}"
+                                          for other, address in now.items() if other is not one))
+            said = one.ctl("member", "list").stdout
             for other, address in now.items():
                 if other is not one:
                     self.assertIn(f"{address} ", said)
@@ -52,8 +52,10 @@ class Moved(unittest.TestCase):
                 ("r2=10.0.0.2", 2, "port is missing"),
                 ("r2=10.0.0.2:7300", 1, "no registrar of that name"),
                 ("r1=10.0.0.2:7300", 1, "other registrars")):
-            done = first.ctl("member", "list", words, expect=code)
+            done = first.ctl("member", "locate", words, expect=code)
             self.assertIn(said, done.stderr)
+        first.ctl("member", "locate", expect=2)
+        first.ctl("member", "list", "r2=10.0.0.2:7300", expect=2)
         cluster.stop()
 
 

@@ -112,7 +112,7 @@ class HostNames(unittest.TestCase):
         self.r2.move("127.0.2.2")
         self.publish(r9="127.0.2.2")
         other = self.r2.endpoint.replace("r2", "r9")
-        self.r1.ctl("member", "list", f"r2={other}")
+        self.r1.ctl("member", "locate", f"r2={other}")
         self.r2.start()
         self.assert_working()
         self.assertEqual(self.r1.addresses()[1], other)

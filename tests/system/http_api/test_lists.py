@@ -271,7 +271,7 @@ class Lists(Registry):
     def test_list(self):
         self.assertRegex(self.by("1510", "list --search baker"),
                          r"^NUMBER .*\n\+12015920001 +1510 +BAKER .* Ann\n$")
-        listed = json.loads(self.by(None, "list --count 3 --json"))
+        listed = json.loads(self.by(None, "list --limit 3 --json"))
         self.assertEqual((len(listed["items"]), "next" in listed), (3, True))
 
     def test_records_that_no_property_expresses(self):

@@ -251,5 +251,5 @@ class Lists(unittest.TestCase):
         self.assertRegex(self.on_terminal(80, "list"),
                          r"\+12015550001\.\.\+12015550002 +0123 +sip:\S+\.\.\. +=B")
         self.assertIn("no room for ROUTE, ASSIGNEE", self.on_terminal(40, "list"))
-        self.assertIn(self.ROUTE, self.on_terminal(80, "list", "--count", "1"))
+        self.assertIn(self.ROUTE, self.on_terminal(80, "list", "--limit", "1"))
         self.assertIn("USED%", self.on_terminal(80, "report").splitlines()[0])
