@@ -19,6 +19,8 @@
 
 enum {
 	PAGE = 1000,
+	TABLE_LIMIT = 50, /* events, without --limit or --since */
+	LIMIT_MAX = 100000,
 	WAIT_S = 30,
 	REFUSALS_MAX = 30, /* 503 in a row that --follow waits out */
 };
@@ -110,8 +112,9 @@ read_query(const struct tool *tool)
 		return NULL;
 	}
 	if (tool_flag(tool, "raw") &&
-	    (tool_flag(tool, "until") || tool_flag(tool, "ocn") || tool_flag(tool, "type"))) {
-		(void)tool_usage(tool, "--raw takes no --until, --ocn or --type");
+	    (tool_flag(tool, "until") || tool_flag(tool, "ocn") || tool_flag(tool, "type") ||
+		tool_flag(tool, "limit"))) {
+		(void)tool_usage(tool, "--raw takes no --until, --ocn, --type or --limit");
 		return NULL;
 	}
 	if (!tool_expect(tool, 0, 1, "one number or block") ||
@@ -172,19 +175,84 @@ print_page(struct history_table *table, const json_t *items)
 	}
 }
 
+/* Compare two ids of the form SLOT-RANK. */
+static bool
+is_after(const char *id, const char *other)
+{
+	char *rank;
+	char *other_rank;
+	const uint64_t slot = strtoull(id, &rank, 10);
+	const uint64_t other_slot = strtoull(other, &other_rank, 10);
+
+	if (slot != other_slot || *rank == '\0' || *other_rank == '\0')
+		return slot > other_slot;
+	return strtoull(rank + 1, NULL, 10) > strtoull(other_rank + 1, NULL, 10);
+}
+
+/*
+ * Narrow a query to its newest events: read backward to the first event beyond the limit, and
+ * begin after it. The caller then reads forward, in any format.
+ */
+static int
+keep_newest(const struct tool *tool, json_t *query, size_t limit)
+{
+	json_t *backward = json_copy(query);
+	int code = EXIT_DONE;
+	bool has_more = true;
+
+	json_object_del(backward, "cursor");
+	json_object_del(backward, "wait");
+	json_object_set_new(backward, "order", json_string("newest"));
+	json_object_set_new(
+	    backward, "limit", json_integer(limit < PAGE ? (json_int_t)limit + 1 : PAGE));
+	for (size_t n = 0; code == EXIT_DONE && has_more && n <= limit;) {
+		json_t *page = NULL;
+		code = fetch_page(tool, backward, &page);
+		const json_t *items = json_object_get(page, "items");
+		const json_t *beyond = json_array_get(items, limit - n);
+		if (beyond != NULL && is_after(rest_text(beyond, "id"), rest_text(query, "cursor")))
+			json_object_set(query, "cursor", json_object_get(beyond, "id"));
+		n += json_array_size(items);
+		has_more = rest_flag(page, "more");
+		json_object_set(backward, "cursor", json_object_get(page, "next"));
+		json_decref(page);
+	}
+	json_decref(backward);
+	return code;
+}
+
+/* Only the table of events is short by default: a script expects all of JSON or CSV. */
+static bool
+has_default_limit(const struct tool *tool)
+{
+	return !tool_flag(tool, "limit") && !tool_flag(tool, "since") && !tool_flag(tool, "raw") &&
+	    !tool_flag(tool, "json") && !table_wants_csv(tool);
+}
+
 int
 run_history(const struct tool *tool)
 {
-	json_t *query = read_query(tool);
+	uint64_t limit = has_default_limit(tool) ? TABLE_LIMIT : 0;
+	json_t *query = tool_integer(tool, "limit", &limit, 1, LIMIT_MAX) ? read_query(tool) : NULL;
 	int code = query != NULL ? EXIT_DONE : EXIT_USAGE;
 	bool has_more = true;
 	size_t n = 0;
 
+	if (code == EXIT_DONE && limit > 0)
+		code = keep_newest(tool, query, limit);
+	if (has_default_limit(tool) && json_object_get(query, "cursor") != NULL)
+		fprintf(stderr,
+		    "note: these are the newest %d events; for more, use --limit or --since\n",
+		    TABLE_LIMIT);
 	if (code == EXIT_DONE && table_wants_csv(tool))
 		return table_download(tool, "/v1/events", query);
 	struct history_table table = { .tool = tool, .carriers = json_object() };
-	while (code == EXIT_DONE && has_more) {
+	/* more events may have arrived since keep_newest */
+	const size_t n_max = limit > 0 && !tool_flag(tool, "follow") ? limit : SIZE_MAX;
+	while (code == EXIT_DONE && has_more && n < n_max) {
 		json_t *page = NULL;
+		if (n_max - n < PAGE)
+			json_object_set_new(query, "limit", json_integer((json_int_t)(n_max - n)));
 		code = fetch_page(tool, query, &page);
 		const json_t *items = json_object_get(page, "items");
 		print_page(&table, items);

@@ -63,13 +63,13 @@ write_holder(struct csv_writer *row, struct lookups *lookups, const struct numbe
 	const struct number_holder holder =
 	    number_find_holder(&lookups->scratch, lookups->version, facts);
 
-	csv_write_text(row, facts->state->holder);
+	csv_write_token(row, facts->state->holder);
 	csv_write_text(row, holder.name);
 	csv_write_token(row, blob_of_text(facts->state->is_ported ? "true" : "false"));
-	csv_write_text(row, facts->state->lrn);
+	csv_write_token(row, facts->state->lrn);
 	csv_write_text(row, holder.line_type);
-	csv_write_text(row, holder.mcc);
-	csv_write_text(row, holder.mnc);
+	csv_write_token(row, holder.mcc);
+	csv_write_token(row, holder.mnc);
 }
 
 static void
@@ -86,12 +86,12 @@ write_row(struct lookups *lookups, struct blob text, const struct number_facts *
 	struct csv_writer row = { .out = lookups->out };
 	char number[SUBJECT_TEXT];
 
-	csv_write_text(&row, text);
+	csv_write_token(&row, text);
 	if (facts == NULL) {
 		write_empty(&row, NUMBER_COLUMNS + HOLDER_COLUMNS);
 		csv_write_text(&row, blob_of_text(error_code_id(ERROR_CODE_NOT_A_NUMBER)));
 	} else {
-		csv_write_text(&row, blob_of_text(subject_format(number, facts->subject)));
+		csv_write_token(&row, blob_of_text(subject_format(number, facts->subject)));
 		csv_write_text(&row, blob_of_text(number_status_name(facts->state->status)));
 		if (number_is_held(facts->state))
 			write_holder(&row, lookups, facts);

@@ -1,5 +1,6 @@
 """What people read in `e164ctl show` and `history`."""
 
+import json
 import pathlib
 import re
 import unicodedata
@@ -79,6 +80,28 @@ class Output(unittest.TestCase):
         self.ctl("set", number, "cnam=WRONG")
         self.ctl("undo", re.search(r"RIGHT -> WRONG\s+action (\w+)", self.ctl("history", number))[1])
         self.assertEqual(self.registrar.show(number)["cnam"], "RIGHT")
+
+    def test_a_limit_keeps_the_newest_events_in_every_format(self):
+        registrar = fixture.Registrar()
+        registrar.init()
+        self.addCleanup(registrar.start().stop)
+        numbers = [f"+1201558{n:04}" for n in range(0, 2400, 2)]
+        registrar.ctl("carrier", "add", "1510")
+        for at in range(0, len(numbers), 400):
+            registrar.ctl("allocate", *numbers[at:at + 400], "--ocn", "1510")
+        events = registrar.ctl("history", "--type", "allocated", "--json").stdout.splitlines()
+        third_last = json.loads(events[-3])["id"]
+        for words, n in (("", 50), ("--since 1h", 1200), ("--json", 1200), ("--format csv", 1200),
+                         ("--limit 1", 1), ("--limit 2000", 1200), ("--limit 1000 --json", 1000),
+                         ("--limit 3 --format csv", 3), ("--limit 3 --since 1h", 3),
+                         (f"--limit 1 --since {third_last}", 1),
+                         (f"--limit 9 --since {third_last}", 2)):
+            with self.subTest(words):
+                done = registrar.ctl("history", "--type", "allocated", *words.split())
+                self.assertEqual(re.findall(r"\+1201558\d{4}", done.stdout), numbers[-n:])
+                self.assertEqual("newest 50" in done.stderr, words == "")
+        self.assertEqual(registrar.ctl("history", numbers[0]).stderr, "")
+        registrar.ctl("history", "--raw", "--limit", 1, expect=2)
 
     def test_long_values_fit_100_columns_and_lose_nothing(self):
         number = "+12015570123"

@@ -241,12 +241,12 @@ class Many(Registry):
         text = self.look_up(["201-555-0130", "+12015550900", "=1+1\n@x", "+12019990000"], CSV)
         self.assertEqual(list(csv.reader(io.StringIO(text))), [
             COLUMNS,
-            ["'201-555-0130", "'+12015550130", "assigned", "5678", "'=SUM(1,2)", "true",
-             "'+12015560000", "mobile", "310", "'012", ""],
-            ["'+12015550900", "'+12015550900", "allocated", "1510", "1510", "false", "", "voip", "",
+            ["201-555-0130", "+12015550130", "assigned", "5678", "'=SUM(1,2)", "true",
+             "+12015560000", "mobile", "310", "012", ""],
+            ["+12015550900", "+12015550900", "allocated", "1510", "1510", "false", "", "voip", "",
              "", ""],
             ["'=1+1 @x", *[""] * 9, "not-a-number"],
-            ["'+12019990000", "'+12019990000", "available", *[""] * 8]])
+            ["+12019990000", "+12019990000", "available", *[""] * 8]])
 
     def show(self, data, **kwargs):
         path = os.path.join(fixture.scratch(), "list")
@@ -257,7 +257,7 @@ class Many(Registry):
     def test_show_prints_a_list_of_any_length_under_one_header(self):
         numbers = [f"+1201555{n:04}" for n in range(2500)]
         shown = self.show(b"\xef\xbb\xbf" + "\r\n\r\n".join(numbers).encode())
-        self.assertEqual([row["number"][1:] for row in rows_of(shown.stdout)], numbers)
+        self.assertEqual([row["number"] for row in rows_of(shown.stdout)], numbers)
         self.assertEqual(self.show(b"").stdout, ",".join(COLUMNS) + "\n")
 
     def test_show_gives_each_bad_line_a_row_and_then_fails(self):
