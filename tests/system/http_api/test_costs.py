@@ -97,10 +97,11 @@ class SlowReaders(Registry):
 
 
 class Costs(Registry):
-    def test_a_search_with_endless_combining_marks_is_refused(self):
+    def test_a_search_drops_endless_combining_marks(self):
+        """Sorting them would take quadratic time."""
+        self.registrar.ctl("allocate", "+12019870000", "assignee=Quux", "--ocn", "1510")
         for mark in "%cc%81", "%e0%bd%b3", "%ef%be%9e":  # the last two decompose into marks
-            self.assertEqual([self.carrier.call("GET", f"/v1/numbers?q={text}").status
-                              for text in (f"a{mark * 30}" * 2, f"a{mark * 31}")], [200, 400])
+            self.assertEqual(len(self.carrier.get(f"/v1/numbers?q=qu{mark * 50}ux")["items"]), 1)
 
     def test_a_peer_presents_one_certificate_with_a_p256_key(self):
         """Anything else ends the handshake before it is parsed."""

@@ -65,14 +65,39 @@ class Readings(unittest.TestCase):
             self.ctl("PST8PDT,M3.2.0,M11.1.0", "key", "add", day, "--role", "reader", "--expires", day)
             self.assertIn(end, self.ctl("UTC", "key", "list", "--json"))
 
-    def test_a_search_ignores_case_in_every_script(self):
+    def test_a_search_ignores_case_and_accents_in_every_script(self):
         for name, text, found in (
                 ("СЕМЁНОВ", "Семёнов", 1), ("ІВАНЕНКО", "іваненко", 1), ("STRAUSS", "Strauß", 1),
                 ("ΝΊΚΟΣ", "Νίκος", 1), ("NGUYỄN", "nguyễn", 1), ("ALİ YILMAZ", "Ali Yılmaz", 1),
-                ("MU\u0308LLER", "müller", 1), ("MÖLLER", "müller", 0)):
+                ("MU\u0308LLER", "müller", 1), ("MÖLLER", "müller", 0), ("Müller", "muller", 1),
+                ("MULLER", "müller", 1), ("Łukasz Sørensen", "lukasz sorensen", 1),
+                ("Müller", "\u0308", 0)):
             self.holder.ok("PATCH", self.path, {"assignee": name})
             page = self.holder.ok("GET", "/v1/numbers?q=" + urllib.parse.quote(text))
             self.assertEqual(len(page["items"]), found, name)
+
+    def test_a_search_finds_digits_as_they_are_dialed(self):
+        london, moscow = "+442079460001", "+74951234567"
+        self.registrar.ctl("allocate", london, moscow, "+12016660000", "--ocn", "G")
+        self.registrar.ctl("country", "GB")
+        self.addCleanup(self.registrar.ctl, "country", "none")
+        for query, found in (("020-7946", [london]), ("020", [london]), ("0044-20", [london]),
+                             ("0001", [london]), ("0946", []), ("8(495)&country=RU", [moscow]),
+                             ("011-44&country=US", [london]), ("0111&country=US", [])):
+            page = self.gainer.get(f"/v1/numbers?q={query}")
+            self.assertEqual([item["number"] for item in page["items"]], found, query)
+
+    def test_a_list_says_where_available_numbers_are(self):
+        self.assertIn("e164ctl available PREFIX",
+                      self.registrar.ctl("list", "--status", "available", expect=None).stderr)
+
+    def test_a_missing_country_is_reported_once(self):
+        path = os.path.join(fixture.scratch(), "national.csv")
+        with open(path, "w") as file:
+            file.write("number,ocn\n020 7946 0002,H\n020 7946 0003,H\nnonsense,H\n")
+        said = self.registrar.ctl("import", path, expect=1).stderr
+        self.assertEqual(said.count("has no country"), 1)
+        self.assertIn("nonsense", said)
 
     def test_a_carriers_long_ttl_is_lowered(self):
         for ttl in HOUR, 7 * DAY:
