@@ -5,16 +5,40 @@
  */
 #include "api/routes.h"
 #include "model/attribute.h"
+#include "model/letter.h"
 #include "zone/image.h"
 
 #include <string.h>
 
-/* Another carrier wrote the name, and a switch may put it into a header or a script. */
-static bool
-is_harmless(uint8_t c)
+/*
+ * Keep only harmless characters: another carrier wrote the name, and a switch may put it into a
+ * header or a script. The others still separate words, as in DOE,JANE, except for the apostrophe.
+ */
+static struct blob
+sanitize(struct arena *arena, struct blob name)
 {
-	return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') ||
-	    (c != '\0' && strchr(" .-&", c) != NULL);
+	static const char harmless[] = "0123456789.-&";
+	uint8_t *text = arena_alloc(arena, name.len + 1);
+	bool needs_space = false;
+	size_t len = 0;
+
+	for (size_t i = 0; i < name.len;) {
+		size_t n_kept = 1;
+		if (memchr(harmless, name.data[i], sizeof harmless - 1) == NULL)
+			n_kept = letter_length(name.data + i, name.len - i);
+		if (n_kept == 0) {
+			needs_space |= len > 0 && name.data[i] != '\'';
+			i++;
+			continue;
+		}
+		if (needs_space)
+			text[len++] = ' ';
+		needs_space = false;
+		memcpy(text + len, name.data + i, n_kept);
+		len += n_kept;
+		i += n_kept;
+	}
+	return (struct blob){ text, len };
 }
 
 static void
@@ -23,17 +47,11 @@ reply_name(struct http_call *call, const struct image_version *version)
 	const struct owner owner = subject_owner(call->subject, "", "");
 	struct blob name = { .len = 0 };
 	struct node answer;
-	size_t len = 0;
 
 	image_get_answer(version, owner_blob(&owner), &call->arena, &answer);
 	if (!attribute_in(answer.rrsets, ATTRIBUTE_CNAM, &name))
 		(void)attribute_in(answer.inherited, ATTRIBUTE_CNAM, &name);
-	uint8_t *text = arena_alloc(&call->arena, name.len + 1);
-	for (size_t i = 0; i < name.len; i++) {
-		if (is_harmless(name.data[i]))
-			text[len++] = name.data[i];
-	}
-	http_reply_bytes(call, 200, "text/plain", (struct blob){ text, len });
+	http_reply_bytes(call, 200, "text/plain; charset=utf-8", sanitize(&call->arena, name));
 }
 
 void

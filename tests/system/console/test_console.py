@@ -267,7 +267,7 @@ class Screens(ConsoleTest):
 
     def test_number_is_changed(self):
         page = self.sign_in("1510", "numbers/+12015550123")
-        page.fill(cnam="CAFÉ CHEN", coordinates="40.6892, -74.0445")
+        page.fill(cnam="CAFÉ <CHEN>", coordinates="40.6892, -74.0445")
         page.press("Save 2 changes")
         page.has_focus("[name=cnam][aria-invalid=true]")
         self.screen("number-refused")

@@ -293,6 +293,24 @@ class CallerName(Registry):
         self.ctl("set", "+12015550300", "cnam=a-Z 0.9&!#%'()*+,/:;=?@_")
         self.assertEqual(self.name("+12015550300"), "a-Z 0.9&")
 
+    def test_words_stay_apart(self):
+        for stored, served in (("DOE,JANE", "DOE JANE"), ("(O'NEIL, JO)", "ONEIL JO"),
+                               ("CAFÉ/BAR", "CAFÉ BAR"), ("?", "")):
+            self.ctl("set", "+12015550301", f"cnam={stored}")
+            self.assertEqual(self.name("+12015550301"), served)
+
+    def test_letters_of_each_script_are_imported_and_served_whole(self):
+        names = dict(enumerate(("José Müller", "Nguyễn", "Νίκος", "Иванов", "כהן", "محمد",
+                                "佐々木 さくら", "김민준"), 12015550310))
+        path = os.path.join(fixture.scratch(), "names.csv")
+        with open(path, "w", encoding="utf-8") as file:
+            csv.writer(file).writerows([("number", "cnam"), *((f"+{n}", names[n]) for n in names)])
+        self.ctl("import", path)
+        exported = self.ctl("export").stdout
+        for number, name in names.items():
+            self.assertEqual(self.name(f"+{number}"), name)
+            self.assertIn(name, exported)
+
     def test_every_error_has_an_empty_body(self):
         path = "/v1/numbers/+12015550100/cnam"
         for status, client, *call in (

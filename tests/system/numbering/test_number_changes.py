@@ -133,7 +133,7 @@ class Changes(unittest.TestCase):
     def test_a_problem_names_the_value(self):
         numbers = ["+12015550301", "+12015550302"]
         for status, field, values in (
-                (422, "/cnam", {"otc": "1", "cnam": "é", "x-a": "1"}),
+                (422, "/cnam", {"otc": "1", "cnam": "€", "x-a": "1"}),
                 (422, "/locality", {"locality": "Anytown"}),
                 (422, "/route", {"route": "sip:{x}@a"}),
                 (422, "/naptr/1", {"naptr": [MAIL, MAIL[:-2]]}),

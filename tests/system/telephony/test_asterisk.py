@@ -151,11 +151,11 @@ class Asterisk(test_caller_id.Carriers):
         self.assertEqual(gateway.receive().split()[1], f"sip:{NUMBER}@{GATEWAY}")
 
     def test_the_verifier_adds_its_result_and_changes_no_caller(self):
-        self.by("1510", "set", NUMBER, "cnam=SMITH, JO")
+        self.by("1510", "set", NUMBER, "cnam=MÜLLER, JO")
         self.start_verifier()
         self.start_asterisk()
         carrier, forged = self.party(PHONE, VERIFIER), f"X-Verstat: {PASSED};tn={NUMBER}"
-        sender, named = f'"Al" <sip:{NUMBER}@a.example>', f'"SMITH, JO" {NUMBER}'
+        sender, named = f'"Al" <sip:{NUMBER}@a.example>', f'"MÜLLER, JO" {NUMBER}'
         for caller, verstat, *fields in (
                 (named, PASSED, sender, self.identity()),
                 (named, FAILED, sender, self.identity("5678")),

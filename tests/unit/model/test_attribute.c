@@ -22,7 +22,15 @@ static const struct row rows[] = {
 	{ "ocn=1510", NAME_OCN, ERROR_CODE_UNKNOWN_ATTRIBUTE },
 	{ "cnam=ACME CORP", NAME_NUMBER, ERROR_CODE_NONE },
 	{ "cnam=", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
-	{ "cnam=caf\xc3\xa9", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
+	{ "cnam=caf\xc3\xa9", NAME_NUMBER, ERROR_CODE_NONE },
+	{ "cnam=e\xcc\x81", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },        /* combining accent */
+	{ "cnam=\xef\xbc\x82", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },     /* full-width quote */
+	{ "cnam=\xca\xba", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },         /* double prime */
+	{ "cnam=\xe2\x80\xae", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },     /* right-to-left */
+	{ "cnam=\xc2\x85", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },         /* next line */
+	{ "cnam=\xc1\x81", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },         /* overlong A */
+	{ "cnam=\xc3", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },             /* incomplete */
+	{ "cnam=\xf0\x90\x83\xa9", NAME_NUMBER, ERROR_CODE_INVALID_VALUE }, /* U+100E9 */
 	{ "lrn=2015550199", NAME_NUMBER, ERROR_CODE_NONE },
 	{ "lrn=+D2701", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
 	{ "lrn=1", NAME_NUMBER, ERROR_CODE_INVALID_VALUE },
@@ -83,11 +91,38 @@ attribute_check__every_kind_of_value__as_in_the_table(void **state)
 	}
 }
 
+static void
+attribute_check__long_caller_name__counts_characters(void **state)
+{
+	struct attribute name = { ATTRIBUTE_CNAM, blob_of_text("cnam"),
+		blob_of_text("M\303\274ller 89012345") };
+	struct reason warning = { "" };
+	enum error_code error_code;
+
+	(void)state;
+	assert_int_equal(attribute_check(&name, NAME_NUMBER, &error_code, &warning), OK);
+	assert_string_equal(warning.text, "");
+	name.value = blob_of_text("M\303\274ller 890123456");
+	assert_int_equal(attribute_check(&name, NAME_NUMBER, &error_code, &warning), OK);
+	assert_string_equal(warning.text, "cnam: telephones show 15 characters");
+}
+
+static void
+attribute_safety_error__letter_in_two_strings__refused(void **state)
+{
+	(void)state;
+	assert_null(attribute_safety_error(blob_of_text("\5cnam=\2\303\274")));
+	assert_non_null(attribute_safety_error(blob_of_text("\6cnam=\303\1\274")));
+	assert_non_null(attribute_safety_error(blob_of_text("\7cnam=\303\274\1\"")));
+}
+
 int
 main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(attribute_check__every_kind_of_value__as_in_the_table),
+		cmocka_unit_test(attribute_check__long_caller_name__counts_characters),
+		cmocka_unit_test(attribute_safety_error__letter_in_two_strings__refused),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
