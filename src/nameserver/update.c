@@ -13,8 +13,13 @@
 #include "model/action.h"
 #include "model/scope.h"
 
+#include <string.h>
+
 enum {
 	EXPANDED_MAX = 2 * DNAME_MAX, /* bytes added when names are expanded */
+	STRING_MAX = 255,             /* bytes in one string of a TXT record */
+	/* bytes of _reason besides its text: the owner, fixed fields, and two strings' lengths */
+	REASON_OVERHEAD = 10 + 10 + 2,
 };
 
 /* A message that is being read. */
@@ -209,7 +214,7 @@ update_read(struct arena *arena, struct request *out, const struct message *m,
 	return ERR_REFUSED;
 }
 
-/* --- 3.8 the response, which has no records and is never truncated */
+/* --- 3.8 the response, which is never truncated */
 
 /* The extended error of an answer (RFC 8914 4). NOTAUTH means another zone (RFC
  * 2136 2.2) or a bad signature (RFC 8945 3). */
@@ -231,24 +236,48 @@ error_of(const struct update_answer *answer)
 	}
 }
 
-/* Add _undo.ZONE TXT "ACTION_ID", if there is space. */
+/* Add LABEL.ZONE TXT "TEXT" to the additional section, if there is space. */
 static void
-add_action(struct reply *reply, const struct hash *id)
+add_text(struct reply *reply, const char *label, struct blob text)
 {
-	static const uint8_t owner[] = { 5, '_', 'u', 'n', 'd', 'o', 0xc0, MESSAGE_HEADER };
-	const struct action action = action_of(id);
 	struct writer w = writer_make(reply_tail(reply), reply_space(reply, TYPE_TXT));
-	char text[ACTION_TEXT];
+	const size_t n_strings = (text.len + STRING_MAX - 1) / STRING_MAX;
+	const size_t label_len = strlen(label);
 
-	write_bytes(&w, owner, sizeof owner);
+	if (text.len == 0 || 1 + label_len + reply->query->qname_len > DNAME_MAX)
+		return;
+	write_u8(&w, (uint8_t)label_len);
+	write_bytes(&w, label, label_len);
+	write_u16(&w, 0xc000 | MESSAGE_HEADER); /* a pointer to the zone's name */
 	write_u16(&w, TYPE_TXT);
 	write_u16(&w, CLASS_IN);
 	write_u32(&w, 0);
-	write_u16(&w, ACTION_TEXT);
-	write_u8(&w, ACTION_TEXT - 1);
-	write_bytes(&w, action_format(text, &action), ACTION_TEXT - 1);
+	write_u16(&w, (uint16_t)(n_strings + text.len));
+	for (size_t at = 0; at < text.len; at += STRING_MAX) {
+		const size_t len = text.len - at < STRING_MAX ? text.len - at : STRING_MAX;
+		write_u8(&w, (uint8_t)len);
+		write_bytes(&w, text.data + at, len);
+	}
 	if (!w.bad)
 		ensure(reply_commit(reply, SECTION_ADDITIONAL, TYPE_TXT, 1, writer_len(&w)));
+}
+
+/* Add _reason.ZONE with as many characters of the text as fit. */
+static void
+add_reason(struct reply *reply, const char *text)
+{
+	const size_t space = reply_space(reply, TYPE_TXT);
+
+	/* the record needs a zone section of its own class */
+	if (reply->query->qname_len == 0 || reply->query->qclass != CLASS_IN ||
+	    space <= REASON_OVERHEAD)
+		return;
+	struct blob part = blob_of_text(text);
+	if (part.len > space - REASON_OVERHEAD)
+		part.len = space - REASON_OVERHEAD;
+	while (part.len > 0 && (part.data[part.len] & 0xc0) == 0x80)
+		part.len--;
+	add_text(reply, "_reason", part);
 }
 
 /* The answer's text with its advice, of which only force exists in an UPDATE. */
@@ -277,8 +306,13 @@ update_reply(const struct message *m, const struct update_answer *answer, uint8_
 	size_t limit = size > rest ? size - rest : 0;
 	if (limit < reply.limit && !m->is_encrypted)
 		reply.limit = limit > reply.len ? limit : reply.len;
-	if (answer->id != NULL)
-		add_action(&reply, answer->id);
-	return reply_finish_with_text(
-	    &reply, answer->rcode, error_of(answer), advised_text(&buffer, answer));
+	if (answer->id != NULL) {
+		const struct action action = action_of(answer->id);
+		char id[ACTION_TEXT];
+		add_text(&reply, "_undo", blob_of_text(action_format(id, &action)));
+	}
+	const char *text = advised_text(&buffer, answer);
+	if (answer->is_signed && !m->edns.is_present)
+		add_reason(&reply, text);
+	return reply_finish_with_text(&reply, answer->rcode, error_of(answer), text);
 }

@@ -18,6 +18,7 @@
 #include "model/error_code.h"
 #include "model/request.h"
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -62,11 +63,14 @@ struct update_answer {
 	const char *text;      /* why it was refused; "": no text */
 	const struct hash *id; /* of an accepted request; else NULL */
 	enum advice advice;    /* that goes with the text */
+	bool is_signed;        /* the request's MAC was valid */
 };
 
 /*
  * Write the response (3.8): ID, opcode and zone section of the request. A
  * client that sent EDNS also gets the reason for a refusal (RFC 8914).
+ * nsupdate sends none, so a signed answer without EDNS has the text in the
+ * additional section, as _reason.ZONE TXT.
  * An accepted request gets its action id in the additional section, as the
  * record that would undo it (rules/history/undo.h).
  * @param m the request; only header, question and EDNS are used.

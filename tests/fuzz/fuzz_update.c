@@ -26,12 +26,14 @@ static void
 check_reply(const struct message *m, enum error_code error_code, const char *words)
 {
 	const struct update_answer answer = { error_code_rcode(error_code), error_code, words,
-		NULL };
+		.is_signed = true };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message reply;
 
-	size_t len = update_reply(m, &answer, out, sizeof out, 700);
-	FUZZ_CHECK(len >= MESSAGE_HEADER && len <= sizeof out - 700);
+	/* the longer signature leaves no space for a reason */
+	const size_t space = m->id % 2 == 0 ? 100 : 700;
+	size_t len = update_reply(m, &answer, out, sizeof out, space);
+	FUZZ_CHECK(len >= MESSAGE_HEADER && len <= sizeof out - space);
 	enum status status = message_parse(&reply, out, len);
 	FUZZ_CHECK(status == OK || reply.counts[SECTION_QUESTION] == 0);
 	FUZZ_CHECK(reply.id == m->id && (reply.flags & FLAG_QR) != 0);

@@ -309,7 +309,7 @@ update_read__expands_without_end__refused(void **state)
 
 /* --- answers */
 
-/* RFC 2136 3.8: ID, opcode, zone section; RFC 8914: why, with EDNS only. */
+/* RFC 2136 3.8: ID, opcode, zone section; RFC 8914: why. An unsigned answer needs EDNS for that. */
 static void
 update_reply__refused__reason_for_edns(void **state)
 {
@@ -366,6 +366,42 @@ update_reply__small_client__text_truncated(void **state)
 	assert_int_equal(len, packet.len);
 }
 
+/* The record fits into 512 bytes with any signature, and ends with a whole character. */
+static void
+update_reply__signed_without_edns__reason_in_txt(void **state)
+{
+	char text[REASON_CAP];
+	const struct update_answer answer = {
+		.rcode = RCODE_REFUSED, .text = text, .is_signed = true
+	};
+	uint8_t out[UPDATE_REPLY_MAX];
+	struct message m;
+	struct message reply;
+	struct message_rr rr;
+
+	(void)state;
+	for (size_t i = 0; i + 2 < sizeof text; i += 2)
+		memcpy(text + i, "\303\244", 3);
+	begin_plain();
+	assert_int_equal(message_parse(&m, packet.bytes, packet.len), OK);
+	for (size_t space = 70; space < 400; space++) {
+		const size_t len = update_reply(&m, &answer, out, sizeof out, space);
+		assert_in_range(len + space, 490, 512);
+		assert_int_equal(message_parse(&reply, out, len), OK);
+		assert_int_equal(message_rr_at(&reply, packet.len, &rr), len);
+		assert_memory_equal(out + rr.owner, "\7_reason", 8);
+		assert_int_equal(
+		    rdata_check(TYPE_TXT, (struct blob){ out + rr.rdata, rr.rdlen }, NULL), OK);
+		assert_int_equal(out[len - 1], 0244);
+	}
+	assert_int_equal(update_reply(&m, &answer, out, sizeof out, 700), packet.len);
+
+	packet_opt(&packet, 1232, 0, NULL, 0);
+	assert_int_equal(message_parse(&m, packet.bytes, packet.len), OK);
+	assert_int_equal(update_reply(&m, &answer, out, sizeof out, 100),
+	    packet.len + EDNS_ERROR_LEN + strlen(text));
+}
+
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int
@@ -384,6 +420,7 @@ main(void)
 		CASE(update_read__expands_without_end__refused),
 		CASE(update_reply__refused__reason_for_edns),
 		CASE(update_reply__small_client__text_truncated),
+		CASE(update_reply__signed_without_edns__reason_in_txt),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
