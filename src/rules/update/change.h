@@ -28,6 +28,11 @@ MUST_CHECK enum status change_apply(struct validation *validation);
  * take a new route's calls. @return OK. */
 MUST_CHECK enum status change_settle_backups(struct validation *validation);
 
+/* Refuse to delete the whole name of a number or block that stays with its holder: the sender would
+ * take it for released. An import, or a request that also adds records there, only rewrites it.
+ * @return see validation.h. */
+MUST_CHECK enum status change_check_deletes(struct validation *validation);
+
 /* Get the form in which a name stores a record. Additions, deletions and prerequisites all use it,
  * so a client can name a record as it wrote it. @return rdata itself, or a copy in the arena. */
 struct blob change_stored_form(

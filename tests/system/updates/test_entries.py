@@ -99,7 +99,8 @@ class Entries(unittest.TestCase):
                 self.send("1510", line)
                 self.send("1510", f"prereq nxdomain {entry('1510', self.pbx)}")
                 self.assertEqual(self.hosts("0200"), ["block"])
-        self.send("1510", f"update delete {block(self.code)}")
+        self.send("1510", f"update delete {block(self.code)}", rcode="REFUSED")
+        self.send("1510", f"update delete {block(self.code)} NAPTR")
         self.assertEqual(self.hosts("0200"), ["default.1510"])
 
     def test_prerequisites_see_the_holders_entry(self):

@@ -112,7 +112,8 @@ class Table(Carriers):
         self.assertEqual(self.texts(n), {"ocn=1510", "cnam=ACME 2"})
         self.assertEqual(go("5678", f'update add {n} 300 TXT "cnam=X"'),
                          "REFUSED")
-        self.assertEqual(go("1510", f"update delete {n}"), "NOERROR")
+        self.assertEqual(go("1510", f"update delete {n}"), "REFUSED")
+        self.assertEqual(go("1510", f"update delete {n} TXT"), "NOERROR")
         self.assertEqual(self.texts(n), {"ocn=1510"})
         # only if I still hold it
         has = f'prereq yxrrset _has.{n} TXT "ocn=%s"'

@@ -407,11 +407,33 @@ attribute__holder__changed(void **state)
 	assert_false(fixture_has_txt(fixture, "3.2.1", "cnam=ACME"));
 	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_NAPTR), 1);
 	/* no form of delete silently removes the holder */
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
 	fixture_delete_name(fixture, "3.2.1");
 	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
 	fixture_done(fixture);
 	assert_true(fixture_has_txt(fixture, "3.2.1", "ocn=1510"));
 	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_TXT), 1);
+}
+
+/* A delete never passes for a release, but may be part of a rewrite. */
+static void
+delete__held_name__needs_an_addition(void **state)
+{
+	static const char *const names[] = { "3.2.1", "*.5.2.1" };
+	struct fixture *fixture = *state;
+
+	for (size_t i = 0; i < 2; i++) {
+		fixture_as_authority(fixture);
+		fixture_delete_name(fixture, names[i]);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+		fixture_as(fixture, "1510");
+		fixture_delete_name(fixture, names[i]);
+		fixture_add_txt(fixture, names[1 - i], "cnam=ELSEWHERE");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+		fixture_delete_name(fixture, names[i]);
+		fixture_add_txt(fixture, names[i], "cnam=NEW");
+		fixture_done(fixture);
+	}
 }
 
 /* M9. "[REFUSED] not the holder, or invalid value". */
@@ -963,6 +985,7 @@ main(void)
 		TEST(number_in_own_block__same_message__gets_ocn),
 		TEST(ttl__of_a_carrier__900_s_at_most),
 		TEST(attribute__holder__changed),
+		TEST(delete__held_name__needs_an_addition),
 		TEST(attribute__not_holder_or_invalid__refused),
 		TEST(names_of_the_authority__refused),
 		TEST(has__holder_is_tested),

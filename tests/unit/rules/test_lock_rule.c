@@ -88,6 +88,7 @@ lock__deletes__only_by_its_text(void **state)
 	struct fixture *fixture = *state;
 
 	lock_port(fixture);
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
 	fixture_delete_name(fixture, "3.2.1");
 	fixture_delete_type(fixture, "3.2.1", TYPE_TXT);
 	fixture_done(fixture);

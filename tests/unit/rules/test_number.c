@@ -243,9 +243,11 @@ holder__every_delete__stays(void **state)
 	fixture_add_txt(fixture, "3.2.1", "cnam=A");
 	fixture_add_txt(fixture, "*.5", "ocn=1510");
 	assert_int_equal(fixture_send(fixture), NOERROR);
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
 	fixture_delete_name(fixture, "3.2.1");
 	fixture_delete_type(fixture, "3.2.1", TYPE_TXT);
 	fixture_delete(fixture, "3.2.1", TYPE_TXT, fixture_txt(fixture, "ocn=1510"));
+	fixture_add_txt(fixture, "*.5", "ocn=1510");
 	fixture_delete_name(fixture, "*.5");
 	assert_int_equal(fixture_send(fixture), NOERROR);
 	assert_int_equal(fixture_count(fixture, "3.2.1", TYPE_TXT), 1);

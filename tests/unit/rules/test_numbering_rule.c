@@ -280,6 +280,7 @@ list__carrier__cannot_leave_it(void **state)
 	fixture_delete(fixture, block, TYPE_TXT, fixture_txt(fixture, "list"));
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
 	fixture_delete_name(fixture, block);
+	fixture_add_txt(fixture, block, "cnam=A");
 	fixture_done(fixture);
 	fixture_add_txt(fixture, block, "status=released");
 	set(fixture, block, "ocn=1510");

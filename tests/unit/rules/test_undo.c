@@ -78,6 +78,7 @@ undo__value_outside_the_grammar__restored(void **state)
 	assert_int_equal(rrsets_build(&fixture->arena, &node.rrsets, all, n), OK);
 	fake_view_put(&fixture->fake, owner, &node);
 
+	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
 	fixture_delete_name(fixture, "3.2.1");
 	fixture_done(fixture);
 	undo(fixture, "_undo.3.2.1", fixture->n_slots);
