@@ -70,6 +70,44 @@ def number(digits):
     return ".".join(reversed(str(digits)))
 
 
+class Reasons(Carriers):
+    """What a stock nsupdate prints."""
+
+    def said(self, key_file, *lines):
+        return update_fixture.nsupdate(self.registrar, lines, key_file).stdout
+
+    def test_a_refusal_names_what_works(self):
+        n = f"{number(12010003000)}.{fixture.ZONE}."
+        add, route = f"add {n} 300", "NAPTR 100 10 u E2U+sip !^.*$!sip:bob@example.com! ."
+        for first, advice, second in (
+                (f"{add} {route}", "add TXT ocn=", f"{add} {route}\n{add} TXT ocn=1510"),
+                (f"{add} TXT route=sip:bob@example.com", route, f"{add} {route}"),
+                (f"{add} TXT caller_name=Bob", "cnam (caller name)", f"{add} TXT cnam=Bob"),
+                (f"{add} TXT name=Bob", "use cnam", f"{add} TXT cnam=Bob"),
+                (f"{add} A 192.0.2.1", "a route is NAPTR", f"{add} {route}"),
+                (f"add 12010003000.{fixture.ZONE}. 300 {route}", "in reverse", f"{add} {route}"),
+                (f"{add} TXT cnam=Bob Lee", "quote a text", f'{add} TXT "cnam=Bob Lee"'),
+                (f"{add} TXT pin=739154", "add _pin.NAME 0 TXT PIN", f"add _pin.{n} 0 TXT 739154"),
+                (f"delete {n}", "add TXT status=released", f"{add} TXT status=released")):
+            self.assertIn(advice, self.said(self.files["1510"], first).partition("\n_reason.")[2])
+            self.assertEqual(self.run_as("1510", second), "NOERROR", second)
+
+    def test_a_port_without_proof_is_told_of_the_pin(self):
+        add = f"add {number(12010003002)}.{fixture.ZONE}. 300 TXT"
+        self.assertEqual(self.run_as("1510", f"{add} ocn=1510"), "NOERROR")
+        self.assertIn("prereq yxrrset _pin.", self.said(self.files["5678"], f"{add} ocn=5678"))
+
+    def test_a_warning_comes_with_the_action_id(self):
+        add = f"add {number(12010003001)}.{fixture.ZONE}. 300 TXT"
+        self.assertRegex(self.said(self.files["1510"], f"{add} ocn=1510", f"{add} cnam={'A' * 16}"),
+                         r"\n_undo\..*\n_reason\..*15 characters")
+
+    def test_an_unsigned_message_gets_no_longer_answer(self):
+        said = self.said("", f"delete a.{fixture.ZONE}.")
+        self.assertIn("REFUSED", said)
+        self.assertNotIn("_reason", said)
+
+
 class Table(Carriers):
     """Every row, with nsupdate and with knsupdate."""
 

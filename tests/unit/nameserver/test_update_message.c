@@ -398,8 +398,9 @@ update_reply__signed_without_edns__reason_in_txt(void **state)
 
 	packet_opt(&packet, 1232, 0, NULL, 0);
 	assert_int_equal(message_parse(&m, packet.bytes, packet.len), OK);
-	assert_int_equal(update_reply(&m, &answer, out, sizeof out, 100),
-	    packet.len + EDNS_ERROR_LEN + strlen(text));
+	const size_t len = update_reply(&m, &answer, out, sizeof out, 100);
+	assert_int_equal(message_parse(&reply, out, len), OK);
+	assert_int_equal(reply.counts[SECTION_ADDITIONAL], 1); /* only OPT */
 }
 
 #define CASE(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
