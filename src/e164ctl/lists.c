@@ -12,7 +12,7 @@
 
 enum {
 	PAGE_MAX = 1000,
-	AVAILABLE_LIMIT = 10, /* without --limit */
+	AVAILABLE_COUNT = 10, /* without --count */
 	LIMIT_MAX = 100000,
 };
 
@@ -158,20 +158,20 @@ print_available(const struct tool *tool, const json_t *items)
 int
 run_available(const struct tool *tool)
 {
-	uint64_t limit = AVAILABLE_LIMIT;
+	uint64_t count = AVAILABLE_COUNT;
 	uint64_t checked;
 	json_t *query;
 	json_t *list;
 
 	if (!tool_expect(tool, 1, 1, "one prefix") ||
-	    !tool_integer(tool, "limit", &limit, 1, LIMIT_MAX) ||
+	    !tool_integer(tool, "count", &count, 1, LIMIT_MAX) ||
 	    !tool_integer(tool, "digits", &checked, 1, TN_DIGITS_MAX) ||
 	    (query = export_query(tool)) == NULL)
 		return EXIT_USAGE;
 	pass_on(tool, query, "digits");
 	pass_on(tool, query, "pattern");
 	pass_on(tool, query, "size");
-	int code = fetch(tool, &list, "/v1/available", query, limit);
+	int code = fetch(tool, &list, "/v1/available", query, count);
 	const json_t *items = json_object_get(list, "items");
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);

@@ -41,12 +41,12 @@ class Available(unittest.TestCase):
         return self.ctl("available", *words, expect=expect)
 
     def test_lowest_first(self):
-        self.assertEqual(self.available(POOL, "--limit", 3).stdout.split(),
+        self.assertEqual(self.available(POOL, "--count", 3).stdout.split(),
                          ["+12015920000", "+12015920002", "+12015920003"])
         self.assertEqual(len(self.available(POOL).stdout.split()), 10)
 
     def test_inside_a_block_nothing_is_available(self):
-        found = self.available(POOL, "--limit", 150).stdout.split()
+        found = self.available(POOL, "--count", 150).stdout.split()
         self.assertIn("+12015920099", found)
         self.assertNotIn("+12015920100", found)
         self.assertNotIn("+12015920199", found)
@@ -75,7 +75,7 @@ class Available(unittest.TestCase):
             self.ctl("import", "-", "--format", "csv", input="number,ocn\n" +
                      "".join(f"+{pool}{i:04},1510\n" for i in range(3000)
                              if i != 1999))
-            self.assertEqual(self.available(pool, "--limit", 2).stdout.split(),
+            self.assertEqual(self.available(pool, "--count", 2).stdout.split(),
                              [f"+{pool}1999", f"+{pool}3000"])
 
     def test_own_block(self):
@@ -90,22 +90,22 @@ class Available(unittest.TestCase):
                  "12015920102,1510\n1201592011*,1510\n")
         self.remote("--key", f"{self.registrar.state}/authority.key",
                     "release", "12015920102")
-        self.assertEqual(self.remote(*own, "--limit", "8"), [
+        self.assertEqual(self.remote(*own, "--count", "8"), [
             f"+120159201{i:02}" for i in (*range(3, 10), 20)])
         self.assertEqual(self.remote(*own, "--pattern", "*77"), ["+12015920177"])
 
     def test_shorter_than_several_pools(self):
-        found = self.available("1", "--limit", 10000).stdout.split()
+        found = self.available("1", "--count", 10000).stdout.split()
         self.assertIn("+13015031415", found)
         self.assertIn("+12015929999", found)
         self.assertEqual(found, sorted(set(found)))
 
     def test_length_can_be_chosen(self):
         self.assertEqual(
-            self.available("44", "--digits", 12, "--limit", 1).stdout.split(),
+            self.available("44", "--digits", 12, "--count", 1).stdout.split(),
             ["+440000000000"])
         self.assertEqual(
-            self.available("+44 20", "--digits", 12, "--limit", 1).stdout.split(),
+            self.available("+44 20", "--digits", 12, "--count", 1).stdout.split(),
             ["+442000000000"])
 
     def test_a_long_search_has_empty_pages(self):
@@ -124,9 +124,9 @@ class Available(unittest.TestCase):
         self.assertEqual(done.stdout, "")
 
     def test_usage(self):
-        for words in ((), ("12", "13"), (POOL, "--limit", "0"),
-                      (POOL, "--limit", "ten"), (POOL, "--digits", "16"),
-                      (POOL, "--limit", "100001")):
+        for words in ((), ("12", "13"), (POOL, "--count", "0"),
+                      (POOL, "--count", "ten"), (POOL, "--digits", "16"),
+                      (POOL, "--count", "100001")):
             self.available(*words, expect=2)
         self.available("x", expect=2)
         self.assertIn("not 5",
@@ -141,7 +141,7 @@ class Available(unittest.TestCase):
                                "--ocn", "1510").stdout)
         part = POOL + "9"
         number = json.loads(self.available(
-            part, "--limit", 1, "--digits", 11, "--json").stdout)[
+            part, "--count", 1, "--digits", 11, "--json").stdout)[
             "items"][0][1:]
         owner = ".".join(reversed(number)) + "." + fixture.ZONE
         fixture.run([fixture.tool("nsupdate"), "-k", key], input=(
@@ -223,7 +223,7 @@ class Blocks(unittest.TestCase):
         self.assertIn("555 0002 is", self.ctl("allocate", "+1201555", "--count", 1).stdout)
         self.add_rival().ok("POST", "/v1/ports", {"numbers": ["+12015550003"]})
         self.assertEqual(
-            self.ctl("available", "+1201555", "--ocn", "1510", "--limit", 1).stdout.split(),
+            self.ctl("available", "+1201555", "--ocn", "1510", "--count", 1).stdout.split(),
             ["+12015550004"])
         self.ctl("allocate", "+1201555", "--count", 1, "--ocn", "5678", expect=1)
         self.ctl("allocate", "+1201555", "--count", 1, "--size", 10, "--ocn", "1510")
