@@ -236,14 +236,14 @@ find_suggestion(const char *word)
 		const char *commands;
 	} table[] = {
 		{ " get describe info inspect lookup query resolve view whois ",
-		    "'show NUMBER', 'list' or 'carrier|key|pool list'" },
+		    "'show NUMBER', 'list', 'carrier list', 'pool list' or 'member list'" },
 		{ " ls number numbers ", "'list', 'show NUMBER' or 'allocate NUMBER'" },
 		{ " find grep search ", "'list --search TEXT' or 'available PREFIX'" },
 		{ " free next ", "'available PREFIX' or 'release NUMBER'" },
 		{ " add assign buy claim create new provision register ", "'allocate NUMBER'" },
 		{ " change edit forward modify patch put update ", "'set NUMBER NAME=VALUE'" },
 		{ " route ", "'set NUMBER route=URI' or 'routes'" },
-		{ " pin reset-pin set-pin ", "'set NUMBER --new-pin'" },
+		{ " pin reset-pin set-pin ", "'set NUMBER' with --new-pin or --new-pin-file FILE" },
 		{ " clear deallocate del delete disconnect remove rm unassign ",
 		    "'release' for a number, or 'unset' for a value" },
 		{ " move mv port-in ", "'port' for a number, or 'transfer' for a block" },
@@ -254,7 +254,7 @@ find_suggestion(const char *word)
 		{ " block blocks ", "'list --status allocated' or 'allocate PREFIX*'" },
 		{ " cluster health nodes ping ", "'status' or 'member list'" },
 		{ " count stats usage ", "'report' or 'status'" },
-		{ " auth config configure ", "'login'" },
+		{ " auth config configure ", "'login' or 'whoami'" },
 		{ " token user users ", "'key add' or 'key list'" },
 	};
 	char spaced[HELP_COLUMNS];

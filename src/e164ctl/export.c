@@ -12,6 +12,7 @@
 #include "dns/rdata.h"
 #include "e164ctl/zonefile/rdata_text.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
@@ -168,6 +169,14 @@ export_query(const struct tool *tool)
 	if (!tool_expect(tool, 0, 1, "at most one prefix") ||
 	    (ocn != NULL && !tool_ocn(tool, ocn, holder)))
 		return NULL;
+	if (tool->n_args > 0 && strpbrk(tool->args[0], "+:") == NULL &&
+	    !isdigit((uint8_t)tool->args[0][0])) {
+		(void)tool_usage(tool,
+		    "'%.100s' is not a prefix such as +1201: for all numbers, leave it out; "
+		    "to find a text, use --search; to write a file, use >FILE",
+		    tool->args[0]);
+		return NULL;
+	}
 	json_t *query =
 	    json_pack("{ss*,ss*,ss*}", "prefix", tool->n_args > 0 ? tool->args[0] : NULL, "carrier",
 		ocn, "q", tool_value(tool, "search"));

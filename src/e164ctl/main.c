@@ -121,8 +121,9 @@ static int
 refuse_option(const char *option)
 {
 	fprintf(stderr,
-	    "e164ctl: '%s' cannot come before the command; those that can include --server URL, "
-	    "--key FILE, --config FILE and --state DIR\ntry 'e164ctl --help'\n",
+	    "e164ctl: '%s' cannot come before the command. --server URL, --key FILE and\n"
+	    "--config FILE can; a command's own options, such as --json, follow it\n"
+	    "try 'e164ctl --help'\n",
 	    option);
 	return EXIT_USAGE;
 }

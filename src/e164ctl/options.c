@@ -5,6 +5,7 @@
  */
 #include "e164ctl/tool.h"
 
+#include "api/csv/values.h"
 #include "base/sys/clock.h"
 #include "base/rfc3339.h"
 #include "base/text.h"
@@ -134,9 +135,17 @@ tool_set_option(struct tool *tool, const char *name, size_t len, const char *val
 static void
 refuse_unknown(const struct tool *tool, const char *word, int len)
 {
-	(void)tool_usage(tool, "unknown option '%.*s'%s" SYNOPSIS, len, word,
-	    strstr(tool->arguments, "NAME=VALUE") != NULL ? "; write a value as NAME=VALUE" : "",
-	    tool->verb, tool->arguments);
+	const struct tool_option option = option_named(word + 2, (size_t)len - 2);
+	const char *value = value_name_of(option.name);
+	struct reason hint = { "" };
+
+	if (strcmp(word, "-o") == 0 || strcmp(option.name, "output") == 0)
+		reason_set(&hint, "; to write a file, use >FILE");
+	else if (strstr(tool->arguments, "NAME=VALUE") != NULL)
+		reason_set(&hint, "; write a value as %s=VALUE",
+		    value_type_find(value) != NULL ? value : "NAME");
+	(void)tool_usage(tool, "unknown option '%.*s'%s" SYNOPSIS, len, word, hint.text, tool->verb,
+	    tool->arguments);
 }
 
 /* Read the option at argv[0]. @return how many words it has; 0 after printing
@@ -159,7 +168,14 @@ read_option(struct tool *tool, int argc, char **argv)
 	if (kind != FLAG && value == NULL && argc > 1)
 		value = argv[n_words++];
 	tool_set_option(tool, name, (size_t)len, value != NULL ? value : "");
-	if (kind == FLAG && value != NULL)
+	/* after the numbers, more digits may be a PIN or another number */
+	const bool has_digits =
+	    tool->n_args > 0 && argc > 1 && argv[1][0] >= '0' && argv[1][0] <= '9';
+	if (strcmp(option_named(name, (size_t)len).name, "new-pin") == 0 &&
+	    (value != NULL || has_digits))
+		problem =
+		    "takes no value: to choose the PIN, use --new-pin-file FILE, or - to type it";
+	else if (kind == FLAG && value != NULL)
 		problem = "takes no value";
 	else if (kind != FLAG && value == NULL)
 		problem = "needs a value";
@@ -271,9 +287,11 @@ tool_expect(const struct tool *tool, size_t min, size_t max, const char *what)
 	if (tool->n_args < min)
 		(void)tool_usage(tool, "expected %s" SYNOPSIS, what, tool->verb, tool->arguments);
 	else if (tool->n_args > max)
-		(void)tool_usage(tool,
-		    "too many arguments: '%.100s'; quote one that contains spaces" SYNOPSIS,
-		    tool->args[max], tool->verb, tool->arguments);
+		(void)tool_usage(tool, "too many arguments: '%.100s'; %s" SYNOPSIS, tool->args[max],
+		    max == 0 && tool->args[0][0] == '+' ?
+			"to look a number up, use 'e164ctl show'" :
+			"quote one that contains spaces",
+		    tool->verb, tool->arguments);
 	return tool->n_args >= min && tool->n_args <= max;
 }
 

@@ -369,6 +369,9 @@ note_unknown(struct reason *list, const char *name, const json_t *value, const c
 		reason_set(&hint, " (write %s)", meant);
 	else if (value_type_find(meant) != NULL && has_member(known, "set"))
 		reason_set(&hint, " (write \"set\": {\"%.60s\": ...})", meant);
+	else if (http_list_has("status ocn carrier", name) && has_member(known, "route") &&
+	    !has_member(known, "carrier"))
+		reason_set(&hint, " (use POST /v1/ports or /v1/numbers/release)");
 	else if (strcmp(name, "number") == 0 && has_member(known, "numbers"))
 		reason_set(&hint, " (write \"numbers\": [...])");
 	reason_set(list, "%s%s'%.60s'%s", before.text, before.text[0] != '\0' ? ", " : "", name,

@@ -126,6 +126,10 @@ edit_read_numbers(struct number_edit *edit)
 	edit_select_none(edit);
 	for (size_t i = 0; i < n; i++) {
 		const char *field = number_field(call, i);
+		if (!json_is_string(json_array_get(numbers, i)))
+			return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
+			    "expected strings, as in \"numbers\": [\"+12015550123\"]; for "
+			    "different values at each number, POST a CSV file to /v1/imports");
 		const char *text = edit_read_string(edit, json_array_get(numbers, i), field);
 		if (text == NULL || !http_read_range(call, text, field, &ranges[i]) ||
 		    !edit_select(edit, ranges[i], field))

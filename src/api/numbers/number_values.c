@@ -73,6 +73,11 @@ set_values(struct number_edit *edit, const struct value *values, size_t n, const
 			return http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE,
 			    member_field(edit, field, "inherit"),
 			    "inherit cannot be removed: set it to table or defaults");
+		if (json_is_string(values[i].json) && json_string_length(values[i].json) == 0 &&
+		    strncmp(values[i].name, "x-", 2) != 0)
+			return http_refuse(edit->call, 422, ERROR_CODE_INVALID_VALUE,
+			    member_field(edit, field, values[i].name),
+			    "%s: it is empty; to remove a value, send null", values[i].name);
 	}
 	if (values_convert(&sink, values, n))
 		return true;

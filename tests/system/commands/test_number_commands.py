@@ -104,7 +104,8 @@ class Commands(unittest.TestCase):
                          f"{spelled} would be assigned\n")
         self.by("1510", f"allocate {number} --new-pin-file -", input="493821\n")
         self.assertEqual(self.by("5678", f"allocate {number}", expect=1).stderr,
-                         f"e164ctl: refused: +{number}: it is already in use [name-in-use]\n")
+                         f"e164ctl: refused: +{number}: it is already in use; change your own with set "
+                         "or PATCH, and port another carrier's [name-in-use]\n")
         port = f"port {number} --pin-file -"
         self.by("1510", f"lock {number} --pin-file -", input="493821\n")
         self.assertIn("[locked]", self.by("5678", port, input="493821\n", expect=1).stderr)

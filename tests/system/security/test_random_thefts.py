@@ -45,6 +45,11 @@ def now():
     return text
 
 
+def json_of(values):
+    """A story has one contact, and the API a list."""
+    return {name: [value] if name == "contact" and value else value for name, value in values.items()}
+
+
 class Registry(fixture.Registrar):
     """A registrar with a client for each party. None is an unauthenticated one."""
 
@@ -104,13 +109,15 @@ class Story:
 
     def do(self, who, *call):
         status, answer = self.registry.call(who, *call)
+        if status == 400:
+            raise fixture.Failure(f"{call} is malformed: {answer}")
         is_done = status < 300 and '"ok":false' not in str(answer)
         if is_done:
             self.steps.append(f"{who}: {call}")
         return is_done and (answer or True)
 
     def set(self, who, names, query="", **values):
-        return self.do(who, "PATCH", "/v1/numbers" + query, {"numbers": names, **values})
+        return self.do(who, "PATCH", "/v1/numbers" + query, {"numbers": names, **json_of(values)})
 
     def note(self, name, **values):
         for field, value in values.items():
@@ -153,8 +160,8 @@ class Story:
         registry.must("operator", "POST", "/v1/numbers", {"numbers": ["+1201555*", "+49301234*"], "carrier": VICTIM})
         for name in ASSIGNED + EXTENSIONS[:1] + ENTRIES[:2]:
             fields = FIELDS if name in ASSIGNED else FIELDS[:4]
-            registry.must(VICTIM, "PATCH", f"/v1/numbers/{name}", {
-                field: self.value(field, False) for field in fields if field == "route" or self.chance.random() < 0.7})
+            registry.must(VICTIM, "PATCH", f"/v1/numbers/{name}", json_of({
+                field: self.value(field, False) for field in fields if field == "route" or self.chance.random() < 0.7}))
         registry.must(VICTIM, "PATCH", "/v1/numbers", {"numbers": ASSIGNED, "pin": "tulip-49380"})
         self.pins = {number: ("tulip-49380", False) for number in ASSIGNED}
         registry.add_key("thief", "lost.1510", role="carrier", ocn=VICTIM, scope="all")

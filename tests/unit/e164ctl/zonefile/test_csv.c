@@ -51,7 +51,8 @@ csv_read__no_ocn__needs_a_value(void **state)
 	    "4:6! the row has only a number: add its carrier in a column 'ocn', or a value such as "
 	    "'route'\n"
 	    "5:8! zip: a block has no subscriber: to assign its numbers, write FIRST..LAST into "
-	    "'number' (assignments)\nend\n");
+	    "'number'. Where a PBX appends digits, write its main number without * or -0, and "
+	    "lengths such as 10-15 into 'digits' (assignments)\nend\n");
 }
 
 /* Columns may be missing or in another order. CRLF, a byte order mark, empty
@@ -133,7 +134,7 @@ csv_read__bad_lines__said_and_passed(void **state)
 	    "+12,\x81,\n"
 	    "030 555123,1510,\n"
 	    "+13,1510,\n",
-	    "2:5! the line has 2 fields, the first line 3\n"
+	    "2:5! the line has 2 fields, the first line 3: add a separator for each empty cell\n"
 	    "3:1! the number is missing\n"
 	    "4:1! '12a': character 3 of the number, 'a', is not a digit\n"
 	    "5:1! '1234567890123456': a number has at most 15 digits\n"
@@ -254,7 +255,8 @@ csv_read__range__fewest_rows(void **state)
 	    "5:2! expected either 'number', or a number in both 'block_first' and 'block_last'\n"
 	    "6:8! expected either 'number', or a number in both 'block_first' and 'block_last'\n"
 	    "7: *.6.9.9.9. 300 TXT \"ocn=1510\"\n"
-	    "8:1! '+99970..+99979': a range in 'number' is ambiguous: for an allocation, use the "
+	    "8:1! '+99970..+99979': a range in 'number' is ambiguous, except in a sheet: for an "
+	    "allocation, use the "
 	    "columns 'block_first' and 'block_last' (assignments)\nend\n");
 }
 
