@@ -205,7 +205,7 @@ target_leaves_last_holder(struct planner *planner, const struct target *target)
 	if (row->is_delete)
 		gaining = state->allocation.is_block ? state->allocated_to : blob_of_text("");
 	if (import_is_by_carrier(planner->import) || planner->import->options.mode->relabels ||
-	    target->subject.is_block || target->is_future)
+	    target->subject.is_block || target->is_future || state->block_holder.len == 0)
 		return false;
 	return row->from.len > 0 && gaining.len > 0 && !blob_equal(gaining, row->from) &&
 	    blob_equal(row->from, released_holder(planner, target->subject, state));

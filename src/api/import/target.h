@@ -52,8 +52,8 @@ void target_report_waiting(
 /* What the row does, if it changes anything. */
 enum effect target_effect(const struct target *target);
 
-/* Whether the authority's row takes an aging number from the carrier that has released it. A losing
- * carrier often tidies up before the port arrives. */
+/* Whether the authority's row takes an aging number in a block from the carrier that has released
+ * it. A losing carrier often tidies up before the port arrives. */
 bool target_leaves_last_holder(struct planner *planner, const struct target *target);
 
 /* Check that the column `from` names the holder, that last holder, or nobody. A port that is done

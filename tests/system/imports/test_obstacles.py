@@ -2,6 +2,7 @@
 which, and the guide's cure works."""
 
 import concurrent.futures
+import re
 import unittest
 
 from fixtures import api, fixture, update_fixture
@@ -150,6 +151,6 @@ class Obstacles(unittest.TestCase):
             rows = f"number,ocn,naptr\n{prefix}123456,{ocn},{cell}\n{prefix}5*,{ocn},{cell}\n"
             command = f"import - --format csv {options} --max-affected {10**15}"
             with self.subTest(options=options):
-                self.ctl(f"{command} --dry-run", input=rows, expect=1)
-                self.ctl(command, input=rows)
+                said = self.ctl(f"{command} --dry-run", input=rows, expect=1).stderr
+                self.ctl(command + "".join(re.findall(r" --confirm \w+$", said)), input=rows)
                 self.ctl(f"{command} --dry-run", input=rows)
