@@ -44,10 +44,10 @@ drop_unedited(json_t *given, const json_t *current)
 	json_object_foreach_safe(given, next, name, value)
 	{
 		const json_t *now = json_object_get(current, name);
-		if (json_is_object(value) && json_is_object(now))
-			drop_unedited(value, now);
-		else if (is_same(value, now))
+		if (is_same(value, now))
 			json_object_del(given, name);
+		else if (json_is_object(value) && json_is_object(now))
+			drop_unedited(value, now);
 	}
 }
 
@@ -67,31 +67,10 @@ check_subject(struct http_call *call, const json_t *current, const char *id)
 		"that carrier does not hold it, and a PATCH changes no holder");
 }
 
-/* Refuse the edit of a read-only member that no earlier PATCH can have changed. */
-static bool
-check_constants(struct http_call *call, const json_t *current)
-{
-	static const char *const names[] = { "status_label", "private_x" };
-	const json_t *status = json_object_get(call->body, "status");
-
-	for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-		if (is_edited(call->body, current, names[i]))
-			return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, NULL,
-			    "the member '%s' is read-only: only a DNS UPDATE changes it", names[i]);
-	}
-	/* a PATCH assigns an allocated number, and otherwise leaves the status of a held one */
-	if (json_object_get(current, "carrier") == NULL ||
-	    !is_edited(call->body, current, "status") ||
-	    (json_is_string(status) && strcmp(json_string_value(status), "allocated") == 0))
-		return true;
-	return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, "/status",
-	    "this is read-only; to give a number up, POST /v1/numbers/release");
-}
-
 bool
 write_back_reduce(struct http_call *call, json_t *current, const char *id)
 {
-	const bool is_valid = check_subject(call, current, id) && check_constants(call, current);
+	const bool is_valid = check_subject(call, current, id);
 	const char *name;
 	json_t *value;
 	void *next;

@@ -13,7 +13,7 @@
  * @param current what a GET answers now; it is consumed.
  * @param id the read-only member that says what the answer describes.
  * @return false: the call is refused, because the body describes something
- * else, names another holder, or edits what is read-only.
+ * else, or names another holder.
  */
 bool write_back_reduce(struct http_call *call, json_t *current, const char *id);
 

@@ -239,8 +239,8 @@ read_and_call(struct job *job)
 		code = number_list_of_file(tool, job->numbers, tool_value(tool, "list"));
 	if (code == EXIT_DONE)
 		code = number_list_of_args(tool, job->numbers, (size_t)(job->words - tool->args));
-	if (code == EXIT_REFUSED &&
-	    job->words - tool->args > 1) /* one may not have been meant as a number */
+	/* one of several words may not have been meant as a number */
+	if (code == EXIT_USAGE && job->words - tool->args > 1)
 		fprintf(stderr, "usage: e164ctl %s %s\n", tool->verb, tool->arguments);
 	if (code == EXIT_DONE && json_array_size(job->numbers) == 0)
 		code = tool_usage(tool, "the list has no numbers");

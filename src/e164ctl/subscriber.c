@@ -4,12 +4,14 @@
  */
 #include "e164ctl/rest.h"
 
+#include "api/csv/values.h"
 #include "crypto/crypto.h"
 #include "e164ctl/pin_file.h"
 #include "e164ctl/port_orders.h"
 #include "model/subject.h"
 
 #include <string.h>
+#include <strings.h>
 
 /* @param number out: in E.164. @return the exit code. */
 static int
@@ -39,10 +41,13 @@ read_contact(json_t *contacts, const char *word)
 {
 	static const char start[] = "contact=";
 
-	if (strncmp(word, start, sizeof start - 1) != 0)
+	if (strncasecmp(word, start, sizeof start - 1) != 0)
 		return false;
 	const char *value = word + sizeof start - 1;
-	return value[0] == '\0' || json_array_append_new(contacts, json_string(value)) == 0;
+	json_t *list = value_from_text(FORM_ATTRIBUTES, blob_of_text(value));
+	const bool is_valid = value[0] == '\0' || json_array_extend(contacts, list) == 0;
+	json_decref(list);
+	return is_valid;
 }
 
 /* Put the changes of the command line into an object of the schema Values.

@@ -361,10 +361,17 @@ note_unknown(struct reason *list, const char *name, const json_t *value, const c
 {
 	const struct reason before = *list;
 	const char *meant = value_name_of(name);
+	const bool is_group = json_is_object(value) && strcmp(name, "carrier") != 0;
 	struct reason hint = { "" };
 
-	if (json_is_object(value) && has_member(known, "route"))
-		reason_set(&hint, " (values have no group: write {\"route\": \"sip:...\"})");
+	if (strcmp(name, "private_x") == 0)
+		reason_set(&hint, " (read-only; x- members are public, and note is private)");
+	else if (strcmp(name, "uri") == 0 && has_member(known, "route"))
+		reason_set(&hint, " (write route)");
+	else if (is_group && has_member(known, "route"))
+		reason_set(&hint,
+		    " (values have no group: write {\"route\": \"sip:...\"}; x- members are "
+		    "public)");
 	else if (has_member(known, meant))
 		reason_set(&hint, " (write %s)", meant);
 	else if (value_type_find(meant) != NULL && has_member(known, "set"))

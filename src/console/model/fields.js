@@ -75,7 +75,7 @@ export function ownValues(found) {
 
 // Latitude and longitude for the map; null if the text is no point
 export function readPoint(text) {
-	const point = /^\[?([-+]?[\d.]+)[, ]+([-+]?[\d.]+)\]?$/.exec(text.trim())?.slice(1).map(Number);
+	const point = /^([-+]?[\d.]+)[, ]+([-+]?[\d.]+)$/.exec(text.trim())?.slice(1).map(Number);
 	return point && Math.abs(point[0]) <= 90 && Math.abs(point[1]) <= 180 ? point : null;
 }
 

@@ -27,11 +27,7 @@ const write = (entry, changed, query) =>
 	api.change(
 		'PATCH',
 		'numbers',
-		{
-			numbers: [entry.route_prefix],
-			carrier: entry.ocn,
-			...patchOf(changed),
-		},
+		{ numbers: [entry.route_prefix], carrier: entry.ocn, ...patchOf(changed) },
 		{ query },
 	);
 

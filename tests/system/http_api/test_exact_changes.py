@@ -82,7 +82,7 @@ class Changes(unittest.TestCase):
         cls.holder = api.Client(registrar, cls.ctl(
             "key", "add", "k.A", "--role", "carrier", "--ocn", "A").stdout)
         cls.holder.ok("POST", "/v1/numbers", {"numbers": ["+1201555*"],
-            "route": "sip:{number}@a.example"})
+                                              "route": "sip:{number}@a.example"})
 
     def state(self):
         return (self.ctl("export", "--format", "zone").stdout,

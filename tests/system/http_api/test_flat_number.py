@@ -52,7 +52,19 @@ class Number(sheets.Registry):
         self.assertEqual((shown["status"], shown["status_label"]), ("assigned", "assigned"))
         self.holder.ok("PATCH", PATH, {**shown, "cnam": "LEE"})
         self.assertEqual(self.holder.get(PATH), {**shown, "cnam": "LEE"})
-        self.assertEqual(self.holder.refusal("PATCH", PATH, {**shown, "private_x": {"x-desk": "8"}})[0], 422)
+
+    def test_the_edit_of_a_read_only_member_does_not_pass_for_a_change(self):
+        shown = self.holder.get(PATH)
+        for edit in {"uri": "sip:new@pbx.example"}, {"status": "allocated"}, {"private_x": {"x-desk": "8"}}:
+            self.assertEqual(self.holder.refusal("PATCH", PATH, shown | edit)[0], 422)
+
+    def test_the_advice_for_a_backup_of_an_inherited_route_works(self):
+        pair = {"route": "sip:{number}@one.example", "backup_route": "sip:{number}@two.example"}
+        self.ctl("carrier", "set", "A", "default_route=" + pair["route"])
+        self.ctl("unset", NUMBER, "Route", "PIN")
+        self.assertIn("send only route and backup_route",
+                      self.holder.call("PATCH", PATH, self.holder.get(PATH) | pair).body["detail"])
+        self.holder.ok("PATCH", PATH, pair)
 
     def test_the_carriers_line_type_is_inherited_until_it_is_edited(self):
         self.ctl("carrier", "set", "A", "line_type=voip")
@@ -75,6 +87,7 @@ class Number(sheets.Registry):
                 ("POST", "/v1/numbers", {"number": NUMBER, "caller_name": "A"}, '"numbers": [', "write cnam"),
                 ("POST", "/v1/ports", {"numbers": [NUMBER], "route": "none"}, '"set": {"route"'),
                 ("POST", "/v1/numbers", {"count": "1"}, "'prefix' is missing", "'count' must be an integer"),
+                ("PATCH", PATH, {"private_x": {"x-a": "1"}}, "read-only; x- members are public"),
                 ("GET", "/v1/numbers?format=csv", None, "Accept: text/csv"),
                 ("DELETE", PATH, None, "/v1/numbers/release"),
                 ("GET", "/numbers", None, "/v1/numbers")):

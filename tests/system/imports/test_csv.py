@@ -20,13 +20,13 @@ NAPTRS = ['10 20 "u" "E2U+email:mailto" "!^(.*)$!mailto:\\\\1@a.test!" .',
 VALUES = {
     "12025550001": {
         "route": "sip:{last4}@a.test", "naptr": NAPTRS,
-                       "lrn": "+12025550000", "cnam": "-", "otc": "=1+1",
-                       "certificate": PEM, "x-note": "'@a", "x-list": "[1]",
+        "lrn": "+12025550000", "cnam": "-", "otc": "=1+1",
+        "certificate": PEM, "x-note": "'@a", "x-list": "[1]",
         "assignee": 'Müller, "Jo"', "zip": "'1", "location": " a;b ",
                        "coordinates": [-33.8567844, 151.2152967],
                        "contact": ["+12025550009", "jo@a.test"]},
     "12025550002": {"route": "none",
-                                   "certificate": "https://a.test/c.pem"},
+                    "certificate": "https://a.test/c.pem"},
     "12025550003": {"assignee": "Only private"},
     "1202555*": {"locality": "Washington", "lrn": "D2701"},
 }

@@ -183,7 +183,7 @@ class Orders(unittest.TestCase):
         self.loser.ok("POST", "/v1/numbers", {"numbers": ["+1201777*"]})
         path = self.order(["+12017770000..+12017770999"], set={
             "route": "sip:{number}@sbc.clinic.example", "cnam": "CITY CLINIC",
-                           "lrn": "+12015550000",
+            "lrn": "+12015550000",
             "assignee": "City Clinic", "zip": "00476",
                            "contact": ["telephony@clinic.example"]})
         self.assertEqual(self.loser.get("/v1/available?prefix=1201777&limit=1")["items"],

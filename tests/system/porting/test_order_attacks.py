@@ -27,7 +27,7 @@ class Base(unittest.TestCase):
     def number(self, pool=POOL, **values):
         number = f"{pool}{next(self.count)}"
         self.must("L", "POST", "/v1/numbers", {"numbers": [number],
-            "contact": [contact_of(number)], **values})
+                                               "contact": [contact_of(number)], **values})
         return number
 
     def block(self):
@@ -97,7 +97,7 @@ class Loser(Base):
     def test_it_reads_nothing_of_the_new_subscriber(self):
         number = self.number()
         order = self.order(number, set={"pin": "secret-49382177",
-            "assignee": "secret", "contact": ["secret@example.org"]})
+                                        "assignee": "secret", "contact": ["secret@example.org"]})
         heard = [self.must("L", "POST", order + step, {}) for step in ("/approve?dry_run=true", "/approve")]
         heard += [self.ask("L", "GET", path) for path in (
             order, f"/v1/numbers/{number}", f"/v1/events?number={number[1:]}", "/v1/changes")]

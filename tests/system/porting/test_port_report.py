@@ -30,7 +30,7 @@ class Report(unittest.TestCase):
         self.prefix = next(self.prefixes)
         self.numbers = [f"+{self.prefix}{i}" for i in range(5)]
         self.loser.ok("POST", "/v1/numbers", {"numbers": self.numbers,
-            "pin": PIN, "assignee": "Secret", "contact": ["secret@example.net"]})
+                                              "pin": PIN, "assignee": "Secret", "contact": ["secret@example.net"]})
 
     def tearDown(self):
         """The counters agree with the history, from which a prefix is counted."""
