@@ -352,7 +352,8 @@ http_read_only_members(const struct http_call *call)
 static bool
 has_member(const char *known, const char *name)
 {
-	return http_list_has(known, strncmp(name, "x-", 2) == 0 ? "x-" : name);
+	return http_list_has(known, name) ||
+	    (value_type_find(name) != NULL && http_list_has(known, "x-"));
 }
 
 /* Append an unknown member to a list of them, with the form that works if that is evident. */

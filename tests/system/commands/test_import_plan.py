@@ -91,7 +91,7 @@ class Printed(Registry):
     def test_a_long_plan_is_complete(self):
         rows = "".join(f"+1201556{n:04},,N{n}\n+1201557{n:04},,N{n}\n" for n in range(6000))
         plan = self.sheet(OLD + rows, "--dry-run").stdout
-        self.assertEqual(plan.count("  + +"), 12000)
+        self.assertEqual(plan.count(" +120155"), 12000)
         self.assertIn("Plan: 12000 to add, 0 to change, 0 to remove.\n", plan)
 
     def test_exit_code_0_means_that_the_registry_matches(self):

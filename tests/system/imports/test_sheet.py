@@ -425,11 +425,11 @@ class Errors(sheets.Registry):
     def test_one_run_reports_every_kind_of_mistake_as_it_was_written(self):
         flood = (f"+1212555{i:04},pbx{i}.example,," for i in range(10000))
         done = self.refused(
-            "number,route,cnam,Customer", "201-555-013,bob@pbx.example,Zoë™,",
+            "number,route,cnam,Tariff", "201-555-013,bob@pbx.example,Zoë™,",
             "2015550100,10.0.0.5:5060,,", *flood, "(201) 555-0100,,,", "2.01556E+09,,,",
             "201-555-0110 - 0119,,,")
         said = "\n".join(line.get("detail", "") for line in done.lines)
-        for text in ("'Customer'", "'201-555-013'", "try 'sip:bob@pbx.example'", "'Zoë™'",
+        for text in ("'Tariff'", "'201-555-013'", "try 'sip:bob@pbx.example'", "'Zoë™'",
                      "try 'sip:{number}@10.0.0.5:5060'", "'(201) 555-0100'", "also in line 3",
                      "format the column as text", "FIRST..LAST", "more errors like"):
             self.assertTrue(text in said, text)
