@@ -261,6 +261,7 @@ class RangeEdges(sheets.Registry):
         for _ in range(2):
             self.apply(self.HEAD, self.NUMBER, self.RANGE + "sip:x@a")
         self.asked(self.HEAD, self.RANGE + "sip:x@a")
+        self.apply(self.HEAD, self.RANGE + "sip:x@a")  # the edge becomes a block of one number
         self.assertEqual(self.status(self.EDGE), "aging")
         self.assertEqual(self.unattended(self.HEAD, self.RANGE + "sip:x@a").plan, [])
 
