@@ -360,7 +360,7 @@ csv_read__lists_and_dashes__replace_or_remove(void **state)
 	    " | 2.1.w. 300 TXT \"contact=b\"\n"
 	    "3: 2.1.w. delete TXT \"contact\" | 2.1.w. delete LOC all"
 	    " | 2.1. 300 TXT \"x-a=-\"\n"
-	    "4:5! '[a': contact: expected a list\n"
+	    "4:5! '[a': contact: expected a list, as in [\"TEXT\"]\n"
 	    "5:5! '[1]': contact: expected a string\n"
 	    "6:6! '[1]': coordinates: expected latitude and longitude in degrees, such as "
 	    "[40.6892, "
