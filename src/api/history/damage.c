@@ -242,7 +242,7 @@ only_locks(const struct damaged *name, struct arena *arena, struct name_change c
 
 /* Finish a name if it differs only by the locks of others, or is an allocation that ages. */
 static void
-settle(struct damaged *name, struct arena *arena, bool is_thiefs)
+settle(struct damaged *name, struct arena *arena, bool is_thiefs, bool is_carriers)
 {
 	const struct blob added = damage_at(name, name->owner).added;
 	struct blob date;
@@ -252,9 +252,10 @@ settle(struct damaged *name, struct arena *arena, bool is_thiefs)
 		only_locks(name, arena, damage_piece_net(name->pieces))) &&
 	    !(name->since.is_allocated && attribute_in(added, ATTRIBUTE_AGING_UNTIL, &date)))
 		return;
-	if (!is_thiefs)
-		name->other_ms = 0; /* a restore or a repair has meant to discard that */
-	else if ((name->since.locks & ~locks_in(added)) != 0)
+	/* a restore or a repair has meant to discard that change, unlike whoever took the number */
+	if (!is_thiefs && !(is_carriers && name->since.is_ported))
+		name->other_ms = 0;
+	else if (is_thiefs && (name->since.locks & ~locks_in(added)) != 0)
 		name->other_ms = name->since.locked_ms; /* a thief has covered up its removal */
 	drop_pieces(name);
 	memset(&name->since, 0, sizeof name->since);
@@ -529,7 +530,7 @@ add_transaction(
 		if (names[i] == NULL)
 			continue;
 		names[i]->last_change = hash_change(change->removed, change->added);
-		settle(names[i], &damage->arena, is_thiefs);
+		settle(names[i], &damage->arena, is_thiefs, entry->ocn[0] != '\0');
 		if (!is_damaging(damage, names[i], is_thiefs) && names[i]->pieces != NULL &&
 		    !only_locks(names[i], &damage->arena, *change))
 			names[i]->other_ms = entry->time_ms;

@@ -142,6 +142,16 @@ class Plans(Theft):
         self.assertIn("- +493012340011", self.undo(expect=0).said)
         self.assertNotIn("EVIL", self.one.ctl("export").stdout)
 
+    def test_an_honest_change_that_the_accomplice_has_erased_is_reported(self):
+        number = "+4930123400"
+        self.one.ctl("pool", "open", "+49", "--digits", 10, "--aging", 0)
+        self.one.ctl("allocate", "+49301234*", "--ocn", "1510")
+        self.harm("set", number, "cnam=THIEF")
+        self.carriers["1510"].ok("PATCH", f"/v1/numbers/{number}", {"assignee": "Ann"})
+        self.give_away(number)
+        self.carriers["5678"].ok("POST", "/v1/numbers/release", {"numbers": [number]})
+        self.assertIn("IS LOST", self.plan(expect=None).stderr)
+
     def test_a_restore_that_was_undone_can_be_made_again(self):
         before = self.one.ctl("export").stdout
         self.harm("set", own(0), own(15), "+12015559*", "cnam=THIEF")
