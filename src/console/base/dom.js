@@ -152,7 +152,9 @@ export function refuse(form, name, text = '') {
 	$(place, form).textContent = text;
 	if (!input) return;
 	input.setAttribute('aria-invalid', !!text);
-	if (text) input.focus();
+	if (!text) return;
+	input.closest('details')?.setAttribute('open', '');
+	input.focus();
 }
 
 document.documentElement.style.setProperty('--working', JSON.stringify(t('Working …')));

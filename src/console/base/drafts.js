@@ -49,3 +49,21 @@ export function forgetDrafts() {
 	forget();
 	otherTabs.postMessage('forget');
 }
+
+// ---- preferences of the signed-in key. They outlast the session, so they hold no personal data.
+
+export function readPreference(name) {
+	try {
+		return JSON.parse(localStorage.getItem(`${name} ${owner}`));
+	} catch {
+		return null; // the storage is forbidden
+	}
+}
+
+export function writePreference(name, value) {
+	try {
+		localStorage.setItem(`${name} ${owner}`, JSON.stringify(value));
+	} catch {
+		// The storage is full or forbidden: the default applies again next time.
+	}
+}

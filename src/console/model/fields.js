@@ -1,7 +1,7 @@
 // The values of a number or block as form fields. A field has the name of its member in the API.
 import { t } from '../base/text.js';
 import { isBlock } from './number-format.js';
-import { registry } from './session.js';
+import { me, registry } from './session.js';
 
 export const LABELS = {
 	cnam: t('Caller name'),
@@ -19,6 +19,9 @@ export const LABELS = {
 	coordinates: t('Coordinates'),
 	note: t('Internal note'),
 };
+
+// The fields of an ordinary customer. Forms fold the others away.
+export const COMMON_FIELDS = ['assignee', 'route', 'backup_route', 'cnam', 'note'];
 
 // An assigned number also has the setting `inherit`.
 export const FORM_LABELS = { ...LABELS, inherit: t('Inherits from') };
@@ -48,6 +51,18 @@ export const lineTypeOptions = (current, empty) => [
 ];
 
 export const isPublic = name => registry.fields[name].public;
+
+// Who can read a value
+export function audienceOf(name) {
+	if (isPublic(name)) return t('Public');
+	if (name === 'note')
+		return me.ocn
+			? t('Only for you and the authority')
+			: t('Only for its carrier and the authority');
+	return me.ocn
+		? t('Only for you, the subscriber and the authority')
+		: t('Only for its carrier, the subscriber and the authority');
+}
 
 // Whether a number or block can have a value of its own
 export const isAllowedAt = (name, number) =>

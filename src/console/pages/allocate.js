@@ -28,15 +28,16 @@ import {
 	splitNote,
 	tel,
 } from '../model/number-format.js';
-import { carrierName, me, ownOcn, readPools, registry } from '../model/session.js';
-import { inBatches, reasonFor } from '../ui/batch.js';
 import {
-	carrierField,
-	chosenCarrier,
-	contactLink,
-	numberLink,
-	paragraphs,
-} from '../ui/components.js';
+	carrierName,
+	me,
+	ownOcn,
+	pools as allPools,
+	readPools,
+	registry,
+} from '../model/session.js';
+import { inBatches, reasonFor } from '../ui/batch.js';
+import { carrierField, chosenCarrier, numberLink, paragraphs } from '../ui/components.js';
 import { changeMany } from './number-list.js';
 
 async function allocateBatch(items) {
@@ -55,26 +56,36 @@ async function allocateBatch(items) {
 	});
 }
 
-export async function allocate(query) {
-	const pools = (await readPools()).filter(one => one.open);
-	const modes = {
-		...(me.ocn && { numbers: [t('Single numbers'), singles] }),
-		range: [t('A range'), () => rangeForm(false)],
-		blocks: [t('Thousands-blocks'), blocks],
+// The label and the form of each mode that this key can use. Two of them need an open pool.
+function usableModes() {
+	const open = allPools.filter(one => one.open);
+	return {
+		...(open.length && me.ocn && { numbers: [t('Several numbers'), () => singles(open)] }),
+		range: [t('A range or block'), () => rangeForm(false)],
+		...(open.length && { blocks: [t('Thousands-blocks'), () => blocks(open)] }),
 		...(!me.ocn && { reserve: [t('Reservation'), () => rangeForm(true)] }),
 	};
+}
+
+// The ways to add numbers. Without a `current` mode, the page is "Add a number".
+export function modeLinks(current) {
+	const tab = (mode, label, address) => html`<button aria-pressed=${mode === current}
+		@click=${() => (location.hash = address)}>${label}</button>`;
+	const modes = Object.entries(usableModes()).map(([mode, [label]]) =>
+		tab(mode, label, `#/${me.ocn ? 'allocate' : 'assign'}?mode=${mode}`),
+	);
+	return html`<div class="kinds" role="group" aria-label=${t('What')}>
+		${tab(undefined, t('One number'), '#/add')}${modes}</div>`;
+}
+
+export async function allocate(query) {
+	await readPools();
+	const modes = usableModes();
 	const mode = Object.hasOwn(modes, query.get('mode'))
 		? query.get('mode')
 		: Object.keys(modes)[0];
-	const tab = ([name, [label]]) => html`<button aria-pressed=${name === mode}
-		@click=${() => (location.hash = `#/${me.ocn ? 'allocate' : 'assign'}?mode=${name}`)}>${label}</button>`;
-	const body =
-		!pools.length && ['numbers', 'blocks'].includes(mode)
-			? html`<p class="empty">${t('No pool is open. The authority opens pools: {contact}', { contact: contactLink(registry.contact) })}</p>`
-			: await modes[mode][1](pools);
 	const title = me.ocn ? t('Allocate numbers') : t('Allocate or reserve numbers');
-	const tabs = html`<div class="kinds" role="group" aria-label=${t('What')}>${Object.entries(modes).map(tab)}</div>`;
-	return html`${pageHeading(title, tabs)}${body}`;
+	return html`${pageHeading(title, modeLinks(mode))}${await modes[mode][1]()}`;
 }
 
 // ---- ranges

@@ -7,6 +7,7 @@ import { numberAddress, parse, parsePrefix, spell } from '../model/number-format
 import * as session from '../model/session.js';
 import { authority, isStaff, me, registry } from '../model/session.js';
 import { who } from '../ui/components.js';
+import { addNumber } from './add.js';
 import { allocate } from './allocate.js';
 import { cancelLink } from './cancel.js';
 import { carrier, carriers } from './carriers.js';
@@ -20,6 +21,7 @@ import { overview } from './overview.js';
 import { pool, pools } from './pools.js';
 import { portReport } from './port-report.js';
 import { ports } from './ports.js';
+import { routing } from './routing.js';
 import { settings } from './settings.js';
 import { signIn } from './sign-in.js';
 import { subscriber } from './subscriber.js';
@@ -36,10 +38,12 @@ const PAGES = new Map(
 		'port-report': [t('Port report'), portReport, 'staff'],
 		numbers: [t('Numbers'), numberList, 'staff', t('Numbers')],
 		'numbers/': [t('Number'), numberPage, 'staff'],
+		add: [t('Add a number'), addNumber, 'staff'],
 		import: [t('Import numbers'), importFile, 'staff'],
 		sync: [t('Sync a list'), syncFile, 'authority'],
 		assign: [t('Allocate or reserve numbers'), allocate, 'authority'],
-		allocate: [t('Allocate numbers'), allocate, 'carrier', t('Allocate')],
+		allocate: [t('Allocate numbers'), allocate, 'carrier'],
+		routing: [t('Routing'), routing, 'staff', t('Routing')],
 		ports: [t('Ports'), ports, 'staff', t('Ports')],
 		holders: [t('Who held a number?'), holders, 'staff', t('Look up')],
 		pools: [t('Pools'), pools, 'authority', t('Pools')],
@@ -94,8 +98,7 @@ async function show({ isNew = true, news } = {}) {
 	try {
 		await session.renew();
 		if (own !== turn) return;
-		if (isStaff() && page === signIn)
-			return location.replace(registry.sole_carrier ? '#/numbers' : '#/overview');
+		if (isStaff() && page === signIn) return location.replace('#/overview');
 		// The address stays, so its page comes after signing in.
 		if (readers && !isStaff())
 			[name, title, page, readers, number] = ['sign-in', t('Sign in'), signIn];
@@ -177,6 +180,7 @@ function rights() {
 function header(name) {
 	const links = [...PAGES]
 		.filter(([, page]) => isFor(page[2]) && page[3])
+		.filter(([to]) => to !== 'routing' || session.ownOcn()) // or else Carriers leads there
 		.map(
 			([to, page]) =>
 				html`<a href=${'#/' + to} aria-current=${to === name && 'page'}>${page[3]}</a>`,

@@ -2,11 +2,11 @@
 // free number.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { addressOf, figure, html, onClick, refresh, wrong } from '../base/dom.js';
+import { addressOf, figure, html, wrong } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { numberAddress, prefixOf, spell, tel } from '../model/number-format.js';
-import { me } from '../model/session.js';
-import { report, usageBar } from '../ui/components.js';
+import { freeNumbers } from '../model/free-numbers.js';
+import { prefixOf, tel } from '../model/number-format.js';
+import { usageBar } from '../ui/components.js';
 
 export const listLink = block =>
 	html`<a href=${addressOf('numbers', { q: block })}>${t('List its numbers')}</a>`;
@@ -18,7 +18,7 @@ export async function blockUse(num) {
 	const explain = problem => html`<p>${wrong(problem.message)}</p>`;
 	const [figures, next] = await Promise.all([
 		num.kind === 'allocation' && utilization(num, query).catch(explain),
-		nextFree(num, query).catch(explain),
+		nextFree(query).catch(explain),
 	]);
 	return html`<div class="block-use">
 		<section>
@@ -46,33 +46,16 @@ async function utilization({ number, digits }, query) {
 	];
 	return html`${size > 0 && usageBar(assigned, size)}
 		<p>${counts.filter(Boolean).join(', ')}</p>
-		${most && html`<p class="hint">${t('Free numbers are counted and offered with {n} digits.', { n: least })}</p>`}`;
+		${most && html`<p class="hint">${t('Free numbers are counted with {n} digits.', { n: least })}</p>`}`;
 }
 
-async function nextFree({ carrier, frozen }, query) {
-	let page = {};
-	do page = await api.get('available', { ...query, cursor: page.next });
-	while (!page.items.length && page.next);
-	const [number] = page.items;
+async function nextFree({ prefix, carrier }) {
+	const [number] = await freeNumbers(prefix, carrier, 1);
 	if (!number)
 		return html`<p>${t('No number is free here.')}</p>
 			<p class="hint">${t('A part that has its own values is not offered. To assign from it, open its prefix.')}</p>`;
+	// The form gets the very number that is shown, since a customer may have been told it.
+	const form = addressOf('add', { n: number, prefix, ocn: carrier });
 	return html`<p class="next">${tel(number)}
-		<button class="main" data-write data-off=${!!(frozen && me.ocn)}
-			@click=${onClick(() => assign(number, carrier.ocn))}>${t('Assign')}</button></p>`;
-}
-
-// Assign the very number that is shown, since a customer may have been told it, and open its page.
-async function assign(number, carrier) {
-	const names = { number: spell(number) };
-	const answer = await api
-		.change('POST', 'numbers', { numbers: [number], carrier })
-		.catch(async problem => {
-			if (problem instanceof api.Outage) throw problem;
-			if ((await api.getNumber(number)).status === 'allocated') throw problem;
-			refresh();
-			throw new Problem(t('{number} is no longer free. Assign the next one.', names));
-		});
-	history.pushState(null, '', numberAddress(number));
-	report(t('{number} is assigned.', names), answer);
+		<a class="button main" href=${form}>${t('Add this number')}</a></p>`;
 }

@@ -21,7 +21,7 @@ import {
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { comparing, plural, t } from '../base/text.js';
 import { readHistory } from '../model/events.js';
-import { LABELS, TEXT_FIELDS, isAllowedAt, patchOf } from '../model/fields.js';
+import { LABELS, TEXT_FIELDS } from '../model/fields.js';
 import {
 	digitsOf,
 	follows,
@@ -43,8 +43,9 @@ import {
 	ownOcn,
 	registry,
 } from '../model/session.js';
-import { inBatches } from '../ui/batch.js';
-import { failures, numberLink, state } from '../ui/components.js';
+import { inBatches, reasonFor } from '../ui/batch.js';
+import { bulkFields, bulkPatch, withoutHeirs } from '../ui/bulk-fields.js';
+import { addButton, failures, numberLink, state } from '../ui/components.js';
 import { Grid } from '../ui/grid.js';
 import { undoButton } from '../ui/undo.js';
 import { goPort } from './ports.js';
@@ -254,7 +255,7 @@ export async function numberList(query) {
 }
 
 const plain = (name, act) => html`<button class="plain" @click=${act}>${name}</button>`;
-const link = (to, name, look = 'button') => html`<a class=${look} href=${`#/${to}`}>${name}</a>`;
+const link = (to, name) => html`<a class="button" href=${`#/${to}`}>${name}</a>`;
 const optionsOf = table => Object.entries(table).map(([value, [name]]) => [value, name]);
 const choice = (name, label, options) => html`<select name=${name} aria-label=${label}>
 	${options.map(([value, text]) => new Option(text, value))}</select>`;
@@ -271,7 +272,6 @@ function foldedControls() {
 		${choice('sort', t('Order'), [['', t('By number')], ...optionsOf(SORTS)])}
 		<span class="right">
 			${!me.ocn && [link('assign?mode=reserve', t('Reserve')), link('sync', t('Sync'))]}
-			${link('import', t('Import'))}
 			<button @click=${onClick(() => exportCsv())}>${t('Export')}</button></span>
 	</div>`.firstElementChild;
 	const toggle = ({ target }) => (target.ariaExpanded = !panel.toggleAttribute('hidden'));
@@ -291,7 +291,6 @@ class ListView {
 
 	constructor(failure) {
 		const title = ownOcn() ? t('Our numbers') : t('Numbers');
-		const allocate = link(me.ocn ? 'allocate' : 'assign', t('Allocate'), 'button main');
 		this.#failure = failure;
 		this.#grid = new Grid(list, {
 			label: title,
@@ -312,7 +311,7 @@ class ListView {
 			onSelectAll: () => this.#selectAll(),
 			onEnd: () => list.next && !this.#loading && !this.#failure && this.#loadMore(),
 		});
-		this.page = html`${pageHeading(title, allocate)}
+		this.page = html`${pageHeading(title, [link('import', t('Import')), addButton()])}
 			<div class="tools search" role="search">
 				<input id="q" name="q" type="search" aria-label=${t('Search')} data-find
 					placeholder=${t('Number, first..last, name, postal code, route')} autocomplete="off"
@@ -360,9 +359,7 @@ class ListView {
 			return html`${t('No number matches.')}
 				${list.query?.range && t('Numbers of a larger block are listed only if they are assigned.')}
 				${plain(t('Show all'), () => this.#setFilter(NO_FILTER))}`;
-		if (!me.ocn)
-			return html`${t('The registry has no numbers yet.')} <a href="#/assign">${t('Allocate numbers')}</a>`;
-		return html`${t('Your carrier has no numbers yet.')} <a href="#/allocate">${t('Allocate numbers')}</a>`;
+		return t('There are no numbers yet. Import a file, or add a number.');
 	}
 
 	// Returns whether all that was wanted is there.
@@ -552,51 +549,38 @@ const unreserveMany = rows =>
 			),
 	);
 
-// Ask for a value, and give it to many numbers.
+// Ask for new values, and give them to many numbers.
 export function changeMany(rows) {
 	const title = plural(rows.length, 'Change {n} number', 'Change {n} numbers');
-	const names = TEXT_FIELDS.filter(name => rows.every(row => isAllowedAt(name, row.number)));
 	let accepted; // the warnings that have been shown
-	const options = names.map(name => [name, LABELS[name]]);
-	const hint = t(
-		'Leave it empty to use the inherited value. A route may have the number that is called: {example}',
-		{ example: 'sip:{number}@pbx.example' },
-	);
-	ask(
-		title,
-		[
-			field({ label: t('What'), name: 'what', options }),
-			field({ label: t('New value'), name: 'value', hint, dir: 'auto' }),
-		],
-		title,
-		async ({ what, value }) => {
-			const request = (numbers, options) =>
-				api.change(
-					'PATCH',
-					'numbers',
-					{ numbers, ...patchOf({ [what]: value.trim() }) },
-					options,
-				);
-			// A wrong value is refused once, not at every number.
-			const sample = rows.slice(0, registry.limits.numbers_max).map(row => row.number);
-			const dryRun = await request(sample, { query: { dry_run: true } }).catch(problem => {
-				if (problem.field || problem.status === 422)
-					throw new Problem(problem.message, 'value');
-				return {};
-			});
-			const warnings = api.warningsOf(dryRun).join(' ');
-			if (warnings && warnings !== accepted) {
-				accepted = warnings;
-				throw new Problem(`${warnings} ${t('Submit again to go ahead.')}`, 'value');
-			}
-			return bulk(
-				rows,
-				t('Changing'),
-				n => plural(n, '{n} number changed.', '{n} numbers changed.'),
-				request,
-			);
-		},
-	);
+	ask(title, bulkFields(rows), title, async values => {
+		const patch = bulkPatch(values);
+		const targets = withoutHeirs(rows, patch);
+		const heirs = rows.length - targets.length;
+		const rest = heirs
+			? ` ${plural(heirs, '{n} more follows its block.', '{n} more follow their block.')}`
+			: '';
+		const request = (numbers, options) =>
+			api.change('PATCH', 'numbers', { numbers, ...patch }, options);
+		// A wrong value is refused once, not at every number.
+		const sample = targets.slice(0, registry.limits.numbers_max).map(row => row.number);
+		const dryRun = await request(sample, { query: { dry_run: true } }).catch(problem => {
+			if (problem.field || problem.status === 422)
+				throw new Problem(reasonFor(problem), problem.field);
+			return {};
+		});
+		const warnings = api.warningsOf(dryRun).join(' ');
+		if (warnings && warnings !== accepted) {
+			accepted = warnings;
+			throw new Problem(`${warnings} ${t('Submit again to go ahead.')}`);
+		}
+		return bulk(
+			targets,
+			t('Changing'),
+			n => plural(n, '{n} number changed.', '{n} numbers changed.') + rest,
+			request,
+		);
+	});
 }
 
 // The end of a question before a release

@@ -1,7 +1,7 @@
 // The page of one number or block: its values, what can be done with it, and what happened to it.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
-import { ask, day, field, figure, html, minute, onClick, refresh } from '../base/dom.js';
+import { addressOf, ask, day, field, figure, html, minute, onClick, refresh } from '../base/dom.js';
 import { plural, t } from '../base/text.js';
 import { changedNames, editsOf, inWords, isMove, labelOf, readHistory } from '../model/events.js';
 import {
@@ -27,6 +27,7 @@ import {
 import { actsFor, agingDays, carrierName, me, ownOcn, registry } from '../model/session.js';
 import {
 	askCancelCode,
+	callFacts,
 	carrierField,
 	chosenCarrier,
 	confirmButton,
@@ -45,6 +46,7 @@ import { blockUse, listLink } from './block-use.js';
 import { agingNote, listAddress, neighbors } from './number-list.js';
 
 const USAGE_MAX = 500; // numbers of a block that are counted
+const EXTENSIONS_MAX = 5; // that are shown
 const STATUS_WORDS = { allocated: t('Allocated'), assigned: t('Assigned') };
 
 export async function numberPage(query, number) {
@@ -57,6 +59,7 @@ export async function numberPage(query, number) {
 	const holder = num.carrier ?? num.last_carrier;
 	const isOurs = !!holder && actsFor(holder);
 	const use = isBlock(number) && num.carrier && isOurs && (await blockUse(num));
+	const calls = !isBlock(number) && isOurs && (await summary(num));
 	const makeEditor = isBlock(number) ? editor : editorWithMap;
 	const { form, set, map } = num.carrier && isOurs ? makeEditor(num, notes) : {};
 	const lastCode = num.port_code && history.find(one => one.type === 'port-code-issued');
@@ -70,6 +73,7 @@ export async function numberPage(query, number) {
 			${num.frozen && state('locked', t('Frozen'))}
 			<span class="right">${isOurs ? actions(num) : portInButton(num)}</span>
 		</div>
+		${calls}
 		<p class="lead">${about(num, isOurs, history)} ${lookupFacts(num, isOurs)}</p>
 		${orders.flat().map(orderNotice)}${use}
 		<div class=${form && 'two'}>
@@ -78,6 +82,27 @@ export async function numberPage(query, number) {
 				${map}<h2>${t('History')}</h2>${historyList(number, history, detailOf)}
 			</div>
 		</div>`;
+}
+
+// An extension has the subscriber of its main number, unless it names another.
+async function summary(num) {
+	const { assignee } = num.extension_of ? await api.getNumber(num.extension_of) : num;
+	return callFacts({ assignee, ...num }, await extensionsOf(num));
+}
+
+// The fact that a number can be dialed with more digits, with the extensions that are exceptions
+async function extensionsOf({ number, extension_digits: n }) {
+	if (!n) return null;
+	const { items, next } = await api.get('numbers', { prefix: number, limit: EXTENSIONS_MAX + 1 });
+	const own = items.filter(one => one.number !== number);
+	const line = one =>
+		html`<div>${numberLink(one.number)} <bdi>${one.uri ?? one.route}</bdi></div>`;
+	return [
+		t('Extensions'),
+		html`${plural(n, 'Calls with {n} more digit follow this number.', 'Calls with up to {n} more digits follow this number.')}
+			${own.length > 0 && t('These have values of their own:')}${own.map(line)}
+			${next && html`<a href=${addressOf('numbers', { q: `${number}*` })}>${t('All extensions')}</a>`}`,
+	];
 }
 
 // What a look-up says, unless the form has it

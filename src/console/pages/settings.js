@@ -55,7 +55,7 @@ function countryForm() {
 	</form>`;
 }
 
-export async function settings() {
+export async function settings(query) {
 	const [saved, keys] = await Promise.all([readAuthority(), api.getAll('keys'), readRegistry()]);
 	let logo;
 	function showLogo(url) {
@@ -105,7 +105,11 @@ export async function settings() {
 				${signOn}${formError()}
 				<p class="buttons"><button class="main" data-write>${t('Save')}</button></p>
 			</form>
-			<section>${countryForm()}${keyList(keys.filter(key => !key.ocn))}</section>
+			<section>${countryForm()}${keyList(
+				keys.filter(key => !key.ocn),
+				undefined,
+				query.get('key'),
+			)}</section>
 		</div>`;
 	const preview = $('#logo', page);
 	showLogo(saved.logo);

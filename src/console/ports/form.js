@@ -160,7 +160,7 @@ function plan(orders) {
 			: '',
 		isPending ? t('The carrier is asked') : t('Not needed'),
 	];
-	const heads = [t('Losing carrier'), t('Numbers'), t('PIN or port code'), t('Approval')];
+	const heads = [t('Losing carrier'), t('Numbers'), t('PIN or code'), t('Approval')];
 	return table(t('Orders'), heads, orders, cells);
 }
 
@@ -309,15 +309,20 @@ function placedOrders(done) {
 	return table(t('Orders'), [t('Numbers'), t('Losing carrier'), t('Status')], done, cells);
 }
 
-async function readLines(lines, column) {
+async function readLines(lines, column, secret) {
 	const list = await parseList(lines, { table: true });
+	if (secret && (list.length > 1 || column))
+		throw new Problem(
+			t('This field is for one number or range. For a list, empty it and use a column.'),
+			'secret',
+		);
 	const hasColumns = list.some(line => line.cells.some(Boolean));
 	// Only the registrar can tell that a list has no secrets.
 	if (!hasColumns && !list.some(line => line.error)) writeDraft('port-order', lines);
 	// A heading has no digits.
 	const items = list
 		.filter(line => /\p{N}/u.test(line.text))
-		.flatMap(line => itemsOf(line, column));
+		.flatMap(line => itemsOf(line, column, secret));
 	if (!items.length) throw new Problem(t('Write at least one number.'), 'lines');
 	return { items, hasColumns };
 }
@@ -326,7 +331,7 @@ function listFields(text) {
 	const lines = field({
 		label: t('Numbers'),
 		name: 'lines',
-		area: 10,
+		area: 5,
 		'data-find': true,
 		spellcheck: 'false',
 		value: text || readDraft('port-order'),
@@ -334,12 +339,25 @@ function listFields(text) {
 			'One number or range (FIRST..LAST) per line. You can paste a spreadsheet whose first column has the numbers.',
 		),
 	});
-	const column = field({
+	const secret = field({
 		label: t('PIN or port code'),
+		name: 'secret',
+		spellcheck: 'false',
+		hint: t('Optional. The customer gets it from the losing carrier.'),
+	});
+	const column = field({
+		label: t('PINs or port codes'),
 		name: 'column',
 		options: [['', t('Not in the list')], ...COLUMNS.map(n => [n, t('In column {n}', { n })])],
 	});
-	return [lines, column];
+	return [lines, secret, column];
+}
+
+// One number has a field for its secret, and a list has a column. A filled field is never hidden.
+function showProofField({ elements: { lines, secret, column } }, hasColumns) {
+	const isList = hasColumns || /[\n\t,;]/.test(lines.value.trim());
+	secret.closest('.field').hidden = isList && !secret.value;
+	column.closest('.field').hidden = !isList && !column.value;
 }
 
 export function orderForm(text) {
@@ -350,6 +368,7 @@ export function orderForm(text) {
 		refused = [...left, ...refused];
 		if (!refused.length) {
 			for (const form of page.querySelectorAll('form')) form.reset();
+			showProofField(listForm);
 			writeDraft('port-order');
 		}
 		present(place, plural(done.length, '{n} order placed', '{n} orders placed'), [
@@ -358,9 +377,10 @@ export function orderForm(text) {
 		]);
 	});
 
-	const send = submitting(async ({ lines, column, carrier }) => {
+	const send = submitting(async ({ lines, column, secret, carrier }) => {
 		const to = own ?? chosenCarrier(carrier);
-		const { items, hasColumns } = await readLines(lines, column);
+		const { items, hasColumns } = await readLines(lines, column, secret.trim());
+		showProofField(listForm, hasColumns);
 		const { done, failed } = await inBatches(
 			t('Checking numbers'),
 			items,
@@ -390,7 +410,8 @@ export function orderForm(text) {
 		);
 	});
 	// What was checked cannot be ordered once the list says something else.
-	function outdate() {
+	function outdate({ target }) {
+		if (target.name === 'lines') showProofField(listForm);
 		$('form', place)?.remove();
 		writeDraft('port-order');
 	}
@@ -407,5 +428,7 @@ export function orderForm(text) {
 			<p class="hint">${t('A check places no order, and sends no PIN or port code.')}</p>
 		</form>`,
 	);
+	const listForm = $('form', page);
+	showProofField(listForm);
 	return page;
 }

@@ -3,10 +3,10 @@ import { sentence } from '../base/api.js';
 import { registry } from '../model/session.js';
 
 // The items for a line of `parseList`: one for each part of a range, or one with `error`. `column`
-// has the secrets, and counts from 1; without it there are none.
-export function itemsOf({ text, error, parts, cells }, column) {
+// has the secrets, and counts from 1; without it the secret is the `typed` one, if any.
+export function itemsOf({ text, error, parts, cells }, column, typed) {
 	if (error) return [{ text, error: sentence(error) }];
-	const secret = column && cells[column - 2]?.replace(/\s/g, '');
+	const secret = (column ? cells[column - 2] : typed)?.replace(/\s/g, '');
 	return parts.map(number => ({ number, secret, isPart: parts.length > 1 }));
 }
 

@@ -1,8 +1,10 @@
 // UI components that several pages share: carriers, secrets, confirmations, histories.
 import { Problem, change, warningsOf } from '../base/api.js';
 import {
+	addressOf,
 	ask,
 	copy,
+	facts,
 	field,
 	figure,
 	html,
@@ -14,8 +16,17 @@ import {
 } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { actorOf, inWords } from '../model/events.js';
+import { LABELS } from '../model/fields.js';
 import { numberAddress, spell, tel } from '../model/number-format.js';
-import { carrierName, carriers, hasName, nameAndOcn } from '../model/session.js';
+import {
+	carrierName,
+	carriers,
+	hasName,
+	mayChange,
+	me,
+	nameAndOcn,
+	ownOcn,
+} from '../model/session.js';
 
 export function who(ocn) {
 	if (!ocn) return t('Nobody');
@@ -40,6 +51,37 @@ export const paragraphs = texts => texts.filter(Boolean).map(text => html`<p>${t
 
 export const numberLink = (number, text = tel(number), look) =>
 	html`<a class=${look} href=${numberAddress(number)}>${text}</a>`;
+
+// The addresses of a carrier's profile and of its routing, with the values of a query
+export const carrierAddress = (ocn, values) =>
+	me.ocn ? addressOf('carrier', values) : addressOf('carriers', { ocn, ...values });
+export const routingAddress = (ocn, values) =>
+	addressOf('routing', ownOcn() ? values : { ocn, ...values });
+
+// The main button of Overview and Numbers. The authority of several carriers has no customers.
+export function addButton() {
+	if (!mayChange()) return null;
+	return ownOcn() || !carriers.size
+		? html`<a class="button main" href="#/add">${t('Add a number')}</a>`
+		: html`<a class="button main" href="#/assign">${t('Allocate')}</a>`;
+}
+
+function destinationOf({ status, uri, route, lrn, naptr }) {
+	if (status === 'aging') return wrong(t('Nowhere: it is released'));
+	if (uri) return html`<bdi>${uri}</bdi>`;
+	if (route && route !== 'none') return html`<bdi>${route}</bdi>`;
+	if (lrn) return t('The routing number {lrn}', { lrn });
+	return naptr?.length ? t('No SIP route') : wrong(t('Nowhere: it has no route'));
+}
+
+// The subscriber of a Number, where its calls go, and `more` facts
+export const callFacts = (num, ...more) =>
+	html`<div class="calls">${facts([
+		[LABELS.assignee, num.assignee ? html`<bdi>${num.assignee}</bdi>` : t('Not recorded')],
+		[t('Calls go to'), destinationOf(num)],
+		num.backup_route && [t('If that fails'), html`<bdi>${num.backup_route}</bdi>`],
+		...more,
+	])}</div>`;
 
 export function contactLink(contact) {
 	if (/^\+\d+$/.test(contact)) return html`<a href=${`tel:${contact}`}>${spell(contact)}</a>`;

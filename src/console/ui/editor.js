@@ -6,10 +6,12 @@ import { $, formError, html, refuse, submitting } from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { plural, t } from '../base/text.js';
 import {
+	COMMON_FIELDS,
 	FORM_LABELS,
 	INHERIT_CHOICES,
 	LABELS,
 	LINE_TYPES,
+	audienceOf,
 	isAllowedAt,
 	isPublic,
 	lineTypeOptions,
@@ -82,7 +84,18 @@ function emptyFieldHint(num, name) {
 		: t('Inherited');
 }
 
-// The public and the private fields. `note` gets a typed value, and `set` one from a file.
+// A rare field is folded away while it is empty.
+function isFolded({ values, defaults }, name) {
+	if (name === 'inherit') return values.inherit === 'table';
+	return !COMMON_FIELDS.includes(name) && !values[name] && !defaults[name];
+}
+
+function toggleFolded({ target }) {
+	target.ariaExpanded = target.form.classList.toggle('unfolded');
+	if (target.ariaExpanded === 'true') $('.rare [name]', target.form)?.focus();
+}
+
+// The fields, grouped by who can read them. `note` gets a typed value, and `set` one from a file.
 function valueFields(num, { source, note, set }) {
 	const { number } = num;
 
@@ -98,7 +111,10 @@ function valueFields(num, { source, note, set }) {
 
 	const chooser = html`<label class="file button">${t('Choose a file')}
 		<input type="file" accept=${CERTIFICATE_FILES} @change=${onFile}></label>`;
-	const labeled = (name, control) => html`<div class="value">
+	const labeled = (
+		name,
+		control,
+	) => html`<div class=${isFolded(num, name) ? 'value rare' : 'value'}>
 		<label for=${'v' + name}>${FORM_LABELS[name]}</label>
 		<div>${control}<p class="wrong" id=${'e' + name}></p></div>
 		<span class="source" id=${'s' + name}>${source(name)}</span>
@@ -136,21 +152,19 @@ function valueFields(num, { source, note, set }) {
 		name === 'line_type'
 			? choiceRow(name, lineTypeOptions(num.values[name], inheritedType))
 			: row(name);
-	const names = Object.keys(LABELS).filter(name => isAllowedAt(name, number));
-	const privateHeading = me.ocn
-		? t('Only for you, the subscriber and the authority')
-		: t('Only for its carrier, the subscriber and the authority');
-	const noteHeading = me.ocn
-		? t('Only for you and the authority')
-		: t('Only for its carrier and the authority');
-	const privateRows = () => html`<h2>${privateHeading}</h2>
-		${names.filter(name => !isPublic(name) && name !== 'note').map(row)}
-		<h2>${noteHeading}</h2>${longRow('note')}`;
-	return html`<h2>${t('Public')}</h2>
+	const names = [...new Set([...COMMON_FIELDS, ...Object.keys(LABELS)])].filter(name =>
+		isAllowedAt(name, number),
+	);
+	const subscriberRows = () => html`<h2>${audienceOf('assignee')}</h2>
+		${names.filter(name => !isPublic(name) && name !== 'note').map(row)}`;
+	return html`${!isBlock(number) && subscriberRows()}
+		<h2>${audienceOf('route')}</h2>
 		${names.filter(isPublic).map(publicRow)}
 		${num.values.inherit && choiceRow('inherit', Object.entries(INHERIT_CHOICES))}
 		${num.certificates?.length > 0 && [html`<h2>${t('Published certificate')}</h2>`, num.certificates.map(certificateFacts)]}
-		${!isBlock(number) && privateRows()}`;
+		${!isBlock(number) && html`<h2>${audienceOf('note')}</h2>${longRow('note')}`}
+		<p class="buttons"><button type="button" class="fold" aria-expanded="false" @click=${toggleFolded}>
+			${t('More fields')}</button></p>`;
 }
 
 // Enter moves to the Save button, and Ctrl Enter presses it.
@@ -189,7 +203,9 @@ export function editor(num, notes, onPoint) {
 		if (value === num.values[name]) delete changed[name];
 		else changed[name] = value;
 		writeDraft(number, Object.keys(changed).length > 0 && { holder, changed, seen });
-		form.elements[name].closest('.value').classList.toggle('changed', name in changed);
+		const { classList } = form.elements[name].closest('.value');
+		classList.toggle('changed', name in changed);
+		classList.remove('rare');
 		$('#s' + name, form).replaceChildren(source(name));
 		if (name === 'coordinates') onPoint(value);
 		if (name === 'route' && num.defaults.backup_route) {

@@ -246,7 +246,7 @@ class Screens(ConsoleTest):
         page.fill(q="555 028")
         self.lists(10)
         page.press("Select all", "Change")
-        page.fill(what="route", value="sip:{last4}@desk.example")
+        page.fill(route="sip:{last4}@desk.example")
         self.screen("numbers-change", "10 numbers selected")
         page.press("Change 10 numbers")
         page.sees("sip:0282@desk.example", "sip:0289@desk.example")
@@ -267,6 +267,7 @@ class Screens(ConsoleTest):
 
     def test_number_is_changed(self):
         page = self.sign_in("1510", "numbers/+12015550123")
+        page.press("More fields")
         page.fill(cnam="CAFÉ <CHEN>", coordinates="40.6892, -74.0445")
         page.press("Save 2 changes")
         page.has_focus("[name=cnam][aria-invalid=true]")
@@ -289,6 +290,7 @@ class Screens(ConsoleTest):
         page.sees("FASTER → CHEN & SONS", "(empty) → sip:desk@pbx.example")
         # the command for curl does what the button would do
         page.press("Restore")
+        page.press("More fields")
         page.fill(coordinates="-33.9, 151.2", assignee="O'Neil")
         page.press("Show as curl")
         self.screen("number-curl", "-X PATCH")
@@ -302,6 +304,7 @@ class Screens(ConsoleTest):
         page.press("Release")
         self.screen("number-release", "This is another number")
         page.press("Cancel", "+1 201 555*")
+        page.press("More fields")
         page.fill(otc="1234")
         page.press("Save 1 change")
         self.screen("number-block", "(empty) → 1234", "All but ")
@@ -324,6 +327,7 @@ class Screens(ConsoleTest):
         page = self.sign_in("1510", "numbers/+12015557110")
         page.run("""{ const send = fetch; window.sent = '';
             window.fetch = (url, how) => (sent += how?.body, send(url, how)); }""")
+        page.press("More fields")
         page.choose_file(self.keys["1510"])
         page.sees("Choose a file with a certificate")
         page.choose_file(self.certificate("Rival", "5678"))
@@ -341,6 +345,7 @@ class Screens(ConsoleTest):
         self.assertIn("+12015557100 and the next 9",
                       self.registrar.ctl("show", "12015557110").stdout)
         page.open("numbers/+12015557109")
+        page.press("More fields")
         page.fill(certificate="https://first.example/a.pem")
         page.press("Save 1 change")
         page.sees("7109 is saved")
@@ -376,7 +381,7 @@ class Screens(ConsoleTest):
         page.press("Allocate 10 numbers")
         self.screen("allocate-done", "9 numbers allocated", "Harbour Mobile was faster")
         page.press("Set it for all of them")
-        page.fill(value="sip:{digits}@new.example")
+        page.fill(route="sip:{digits}@new.example")
         page.press("Change 9 numbers")
         page.sees("9 numbers changed")
         self.assertIn("new.example", self.answer("12015562009", "NAPTR"))
@@ -432,7 +437,7 @@ class Screens(ConsoleTest):
         page.sees("can port 22 numbers")
         code = page.run("document.querySelector('#result code').textContent")
         self.sign_in("1510", "ports?view=new")
-        page.fill(lines=f"{span} {code}", column="2")
+        page.fill(lines=span, secret=code)
         page.press("Check numbers")
         page.fill(route="sip:{number}@gw.first.example")
         page.press("Place 1 order")
@@ -503,7 +508,7 @@ class Screens(ConsoleTest):
         page.sees("2 of 10", "History")
         page.keys("j")
         page.sees("3 of 10", "History")
-        page.keys(*["Tab"] * 8)
+        page.keys(*["Tab"] * 12)
         page.has_focus("[name=cnam]")
         page.keys(*"KEYS")
         page.until("the button is on", "!!document.querySelector('.main:enabled')")
@@ -524,7 +529,7 @@ class Screens(ConsoleTest):
         page.fill(ocn="evil", name=HOSTILE)
         page.press("Add and create its first key", "Save admin.evil.key")
         self.sign_in(page.saved("admin.evil.key"))
-        self.screen("numbers-empty", "Your carrier has no numbers yet", HOSTILE)
+        self.screen("numbers-empty", "There are no numbers yet", HOSTILE)
         markup = "&lt;b&gt;"  # a caller name has no angle brackets
         self.add(name_of("12015565000"), "ocn=EVIL", f"cnam={markup}")
         self.add(f"evil._ocn.{fixture.ZONE}.", "contact=javascript:alert(1)")
@@ -536,6 +541,7 @@ class Screens(ConsoleTest):
                        f"'main:not([inert])')?.innerText.includes('{name}')")
             self.assertFalse(page.run(
                 "!!document.querySelector('img, [href^=javascript]')"))
+        page.press("More fields")
         page.fill(assignee="מאפיית השכונה", location="\u202e" + "W" * 150)
         page.press("Save 2 changes")
         self.screen("number-hostile", "is saved", "מאפיית השכונה")
@@ -615,6 +621,7 @@ class Screens(ConsoleTest):
         page.press("Save 2 changes")
         page.sees("(empty) → Novák")
         # tiles come from the named server only
+        page.press("More fields")
         page.fill(coordinates="40.6892, -74.0445")
         page.until("a tile", "!!document.querySelector("
                    f"""'.map img[src^="{tiles}/"]')""")
@@ -695,12 +702,12 @@ class Screens(ConsoleTest):
         self.assertIn("Block of 10,000", page.run("r0.innerText"))
 
     def test_size(self):
-        """Half of the 300 kB of a page is left for libraries and data. A page loads one
-        translation at most."""
+        """Of the 300 kB of a page (tests/bench/run-console), 130 are left for libraries and
+        answers. A page loads one file of data/ at most: a translation, or the map."""
         files = pathlib.Path(fixture.Options.top, "src/console").rglob("[a-z]*.*")
         sizes = {one: len(zlib.compress(one.read_bytes(), 9)) for one in files}
-        translations = [sizes.pop(one) for one in list(sizes) if one.match("text-*.json")]
-        self.assertLess(sum(sizes.values()) + max(translations), 150000)
+        data = [sizes.pop(one) for one in list(sizes) if one.parent.name == "data"]
+        self.assertLess(sum(sizes.values()) + max(data), 170000)
 
     def test_cookie_does_not_count_for_another_origin(self):
         """Cookies ignore the port, so the browser sends ours along"""

@@ -41,10 +41,10 @@ class SoleCarrier(SheetTest):
         page = self.sign_in("authority", "numbers/+1201555*")
         self.screen("block", "25 %", "2,500 of 10,000 assigned, 1 aging", "+1 201 555 2501")
         self.registrar.ctl("allocate", "+12015552501")
-        page.press("Assign")
-        page.sees("2501 is no longer free", "+1 201 555 2502")
-        page.press("Close", "Assign")
-        page.sees("2502 is assigned", "Set PIN")
+        page.press("Add this number", "Add number")
+        page.sees("cannot be added")
+        page.press("Use +1 201 555 2502", "Add number")
+        page.sees("2502 is added")
         self.assertEqual(self.status("+12015552502"), "assigned")
         page.run("history.back()")
         page.sees("2,502 of 10,000", "+1 201 555 2503")
@@ -52,7 +52,7 @@ class SoleCarrier(SheetTest):
     def test_full_block_offers_nothing(self):
         page = self.sign_in("authority", "numbers/+1201556000*")
         page.sees("100 %", "10 of 10 assigned", "No number is free")
-        self.assertFalse(page.run("!!document.querySelector('.block-use button')"))
+        self.assertFalse(page.run("!!document.querySelector('.block-use .button')"))
         page.press("List its numbers")
         self.lists(11)
 
@@ -118,13 +118,13 @@ class SeveralCarriers(SheetTest):
         for key, number in ("1510", "0001"), ("authority", "0002"):
             page = self.sign_in(key, "numbers/+1609555*")
             page.sees("1 of them ported out", f"+1 609 555 {number}")
-            page.press("Assign")
-            page.sees(f"{number} is assigned")
+            page.press("Add this number", "Add number")
+            page.sees(f"{number} is added")
             self.assertEqual(self.registrar.holder(f"1609555{number}"), "1510")
 
     def test_variable_lengths_count_as_the_least(self):
         self.sign_in("1510", "numbers/+493012345*").sees(
-            "0 of 100 assigned", "offered with 11 digits", "1234500")
+            "0 of 100 assigned", "counted with 11 digits", "1234500")
 
     def test_rival_and_visitor_see_no_figures(self):
         page = self.sign_in("5678", "numbers/+1609555*")

@@ -79,7 +79,7 @@ class Daily(ConsoleTest):
     def test_bulk_edit_is_in_the_history_and_undone_in_one_step(self):
         page = self.sign_in("1510", "numbers?q=2015550100..2015550249")
         page.press("Select all", "Change")
-        page.fill(what="cnam", value="OOPS")
+        page.fill(cnam="OOPS")
         page.press("Change 150 numbers")
         self.screen("numbers-undo", "150 numbers changed", "Dismiss")
         page.open("changes?q=admin.1510&type=changed")
@@ -106,7 +106,7 @@ class Daily(ConsoleTest):
 
     def test_carrier_allocates_a_range_and_a_block(self):
         page = self.sign_in("1510", "allocate")
-        page.press("A range")
+        page.press("A range or block")
         page.fill(first="201 556 0000", last="201 556 0019")
         page.press("Continue")
         self.screen("allocate-range", "Not all of them are available")

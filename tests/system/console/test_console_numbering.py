@@ -35,7 +35,7 @@ class Numbering(ConsoleTest):
         page = self.sign_in("1510", "allocate")
         page.fill(begin="+1 908 300 01", count="100")
         page.sees("Only 80 available")
-        page.press("A range")
+        page.press("A range or block")
         page.fill(first="908 300 0110", last="908 300 0129")
         page.press("Continue")
         page.sees("Not all of them are available")
@@ -79,10 +79,10 @@ class Numbering(ConsoleTest):
 
     def test_unassigned_number_follows_the_default_route(self):
         self.registrar.ctl("allocate", "+1908500*", "--ocn", "9031")
-        page = self.sign_in("9031", "carrier")
+        page = self.sign_in("9031", "routing")
         page.fill(default_route="sip:{number}@quick.example")
-        page.press("Save")
-        page.sees("Saved.")
+        page.press("Save defaults")
+        page.sees("The defaults are saved")
         page.open("numbers/+19085000001")
         self.screen("number-unassigned", "It is not assigned", "The carrier’s default")
         self.assertIn("quick.example", self.answer("19085000001", "NAPTR"))
@@ -110,7 +110,9 @@ class Numbering(ConsoleTest):
         self.registrar.ctl("allocate", "+12015569000..+12015569004", "--ocn", "2207",
                            "route=sip:a@pbx.example")
         page = self.sign_in("2207", "numbers?q=12015569")
-        page.press("Select all", "Change", "Change 5 numbers")
+        page.press("Select all", "Change")
+        page.tick("clear_route")
+        page.press("Change 5 numbers")
         page.sees("Submit again")
         self.assertIn("pbx", self.answer("12015569004", "NAPTR"))
         page.press("Change 5 numbers")

@@ -53,7 +53,8 @@ class Overview(ConsoleTest):
 
     def test_each_role_sees_its_side_of_the_ports(self):
         page = self.sign_in("5678", "sign-in")
-        self.screen("overview-quiet", "Nothing needs your attention", "No ports")
+        self.screen("overview-quiet", "Nothing needs your attention", "Unassigned in blocks")
+        self.assertNotRegex(page.text(), "Ports by day|90 days")
         self.sign_in("authority", "pools/+1201556")
         page.press("Change settings")
         page.fill(consent_hours="two days")

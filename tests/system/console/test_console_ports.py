@@ -56,13 +56,13 @@ class Ports(ConsoleTest):
         page.go(f"{self.registrar.url}/#/ports?view=new")
         page.press("Check numbers")
         page.sees("1 can be ported")
-        page.fill(lines="(609) 555-0144 493821", column="2")
+        page.fill(lines="(609) 555-0144", secret="493821")
         self.assertNotIn("493821", page.run("JSON.stringify(sessionStorage)"))
         page.press(*["Check numbers"] * 7)  # must not lock the PIN
         page.sees("1 can be ported")
         lines = (f"{codes}(609) 555-0144 {PIN}\n+1 609 555 0145\n6095550145\n"
                  "609 555 0146\n201 557 0151\n201 555 0100")
-        page.fill(lines=lines)
+        page.fill(secret="", lines=lines, column="2")
         page.press("Check numbers")
         self.screen("ports-checked", "7 can be ported, 1 not", PIN,
                     "already has this number", "Place 5 orders")

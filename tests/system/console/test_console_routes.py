@@ -15,7 +15,7 @@ class RoutingTable(ConsoleTest):
         return api.operator(self.registrar).get(f"/v1/routes?{query}")["items"]
 
     def test_carrier_adds_changes_and_deletes_an_entry(self):
-        page = self.sign_in("1510", "carrier")
+        page = self.sign_in("1510", "routing")
         page.press("Add an entry")
         page.fill(prefix="+1 609 555 7", route="sip:{number}@pbx.example")
         page.press("Add entry")
@@ -48,7 +48,7 @@ class RoutingTable(ConsoleTest):
 
     def test_a_new_route_keeps_only_its_own_backup(self):
         self.ctl("set +12015558* route=sip:a@one.example backup_route=sip:a@two.example")
-        page = self.sign_in("1510", "carrier")
+        page = self.sign_in("1510", "routing")
         page.press("Change +1 201 555 8*")
         page.fill(route="sip:a@new.example")
         self.screen("routes-backup-form", "Backup route")
@@ -77,6 +77,7 @@ class RoutingTable(ConsoleTest):
         self.registrar.ctl("import", self.file("large.csv", "number,route\n" + "".join(
             f"+1908700{i:03}*,sip:{{number}}@gw{i}.example\n" for i in range(130))))
         page = self.sign_in("authority", "carriers?ocn=071A")
+        page.press("Routing")
         page.until("a page", f"{ROWS} == 100")
         page.press("Load more")
         page.until("all", f"{ROWS} == 130")
@@ -113,6 +114,7 @@ class RoutingTable(ConsoleTest):
         self.ctl("carrier set 1510 default_route=sip:{number}@default.example")
         page = self.sign_in("1510", "numbers/+12015550103")
         page.sees("From the entry +1 201 555*")
+        page.press("More fields")
         page.fill(inherit="defaults")
         self.screen("number-inherit", "Routing table, then defaults → Defaults only")
         page.press("Save 1 change")
@@ -133,7 +135,7 @@ class RoutingTable(ConsoleTest):
         self.assertIn("stays.example", self.answer("19087200100", "NAPTR"))
 
     def test_key_that_only_reads_changes_nothing(self):
-        page = self.sign_in(self.add_key("audit.5678", "--scope", "read"), "carrier")
+        page = self.sign_in(self.add_key("audit.5678", "--scope", "read"), "routing")
         page.sees("harbour.example")
         self.assertEqual(page.run(
             "document.querySelectorAll('.routing-table [data-write]:enabled').length"), 0)

@@ -19,18 +19,20 @@ class Shell(ProxyFixture, ConsoleTest):
         self.page.press("Sign in")
 
     def test_a_form_survives_the_end_of_a_sign_in(self):
-        page = self.visit("carrier")
+        page = self.visit("routing")
         page.fill(username="admin.5678", secret="wrong")
         page.press("Sign in")
         self.screen("sign-in-wrong", "The name or secret is wrong")
         self.type_key("5678")
         page.fill(default_route="sip:{number}@in.example", default_lrn="+1 609 555 0000")
         page.call("Network.clearBrowserCookies")
-        page.press("Save")
+        page.press("Save defaults")
         self.screen("sign-in-again", "Nothing that you typed is lost")
         self.type_key("5678")
-        page.press("Save")
-        self.screen("carrier-porting", "Saved.", "by the authority")
+        page.press("Save defaults")
+        page.sees("The defaults are saved")
+        page.press("Carrier")
+        self.screen("carrier-porting", "Porting", "by the authority")
         self.sign_in("authority", "carriers?ocn=5678")
         page.fill(pending_limit="2,500")
         page.press("Save")
@@ -148,7 +150,7 @@ class Shell(ProxyFixture, ConsoleTest):
                 await gate;
                 return isLost ? new Response('', { status: 502 }) : answer;
             })(fetch)""")
-        page.fill(what="cnam", value="SURVIVES")
+        page.fill(cnam="SURVIVES")
         page.press(f"Change {size} numbers")
         page.until("a part is done", "answered > 1")
         victim.kill()

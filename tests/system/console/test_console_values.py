@@ -12,6 +12,7 @@ class Values(ConsoleTest):
     def test_a_note_is_not_for_the_subscriber(self):
         self.set_pin("12015550110", "1510")
         page = self.sign_in("1510", "numbers/+12015550110")
+        page.press("More fields")
         page.fill(note=f"overdue {HOSTILE}", line_type="toll-free")
         self.screen("number-note", "Only for you and the authority", "Locality: Hackensack, NJ")
         page.press("Save 2 changes")
@@ -48,7 +49,7 @@ class Values(ConsoleTest):
                          [None, "012"])
 
     def test_an_entry_has_a_line_type(self):
-        page = self.sign_in("1510", "carrier")
+        page = self.sign_in("1510", "routing")
         page.press("Add an entry")
         page.fill(prefix="+1 201 555 7")
         page.run("document.querySelector('dialog [name=line_type]').value = 'voip'")

@@ -1,12 +1,22 @@
-// The routing table on a carrier's page: its entries, and the dialogs that change them.
+// The page Routing: a carrier's defaults, its routing table, and the dialogs that change entries.
 import * as api from '../base/api.js';
-import { Problem } from '../base/api.js';
-import { $, addressOf, ask, field, html, onClick, submitting, whenShown } from '../base/dom.js';
+import { NoSuchPage, Problem } from '../base/api.js';
+import {
+	$,
+	addressOf,
+	ask,
+	field,
+	formError,
+	html,
+	onClick,
+	submitting,
+	whenShown,
+} from '../base/dom.js';
 import { t } from '../base/text.js';
 import { LABELS, fieldValue, lineTypeOptions, patchOf, textOf } from '../model/fields.js';
 import { parsePrefix, prefixOf, spell, tel } from '../model/number-format.js';
-import { me } from '../model/session.js';
-import { paragraphs, report, state, who } from '../ui/components.js';
+import { carriers, ownOcn, readCarriers } from '../model/session.js';
+import { paragraphs, report, routingAddress, state, who } from '../ui/components.js';
 import { pagedTable } from '../ui/paged-table.js';
 
 // The values that the form has
@@ -52,11 +62,11 @@ const valueFields = entry =>
 	);
 
 // Only the fields that were edited are sent, so a colleague's change of another one stays.
-const editedValues = (values, entry) =>
+const editedValues = (values, shown) =>
 	Object.fromEntries(
-		Object.keys(HINTS)
-			.map(name => [name, values[name].trim()])
-			.filter(([name, text]) => text !== (entry[name] ?? '')),
+		Object.entries(values)
+			.map(([name, text]) => [name, text.trim()])
+			.filter(([name, text]) => text !== (shown[name] ?? '')),
 	);
 
 const askAdd = ocn =>
@@ -72,8 +82,8 @@ const askAdd = ocn =>
 			valueFields({}),
 		],
 		t('Add entry'),
-		async values => {
-			const entry = { route_prefix: `${await parsePrefix(values.prefix, 'prefix')}*`, ocn };
+		async ({ prefix, ...values }) => {
+			const entry = { route_prefix: `${await parsePrefix(prefix, 'prefix')}*`, ocn };
 			const changed = editedValues(values, entry);
 			const names = { prefix: spell(entry.route_prefix) };
 			if (await readEntry(entry))
@@ -155,7 +165,7 @@ function cellsOf(entry) {
 
 // `query` may have the `prefix` and `only` of /v1/routes. They stay in the address, so that the
 // same entries are shown after a change.
-export async function routingTable(ocn, query) {
+async function routingTable(ocn, query) {
 	const filter = { prefix: query.get('prefix') ?? '', only: query.get('only') ?? '' };
 	const isFiltered = filter.prefix || filter.only;
 	const list = await pagedTable({
@@ -173,9 +183,7 @@ export async function routingTable(ocn, query) {
 	});
 	const find = submitting(async ({ begin, only }) => {
 		const prefix = begin.trim() && (await parsePrefix(begin, 'begin'));
-		location.hash = me.ocn
-			? addressOf('carrier', { prefix, only })
-			: addressOf('carriers', { ocn, prefix, only });
+		location.hash = routingAddress(ocn, { prefix, only });
 	});
 	const states = [
 		['', t('All entries')],
@@ -190,7 +198,7 @@ export async function routingTable(ocn, query) {
 				<button data-write @click=${() => askAdd(ocn)}>${t('Add an entry')}</button>
 			</div>
 		</div>
-		<p class="hint">${t('A number gets each value that it lacks from the entry with the longest prefix, or else from the defaults. Numbers that were ported in normally skip this table.')}</p>
+		<p class="hint">${t('Each entry serves the numbers that begin with its prefix, and the longest prefix wins. Numbers that were ported in normally skip this table.')}</p>
 		<form class="tools" novalidate @submit=${find}>
 			${field({ label: t('Prefix begins with'), name: 'begin', type: 'tel', value: filter.prefix })}
 			${field({ label: t('State'), name: 'only', options: states, value: filter.only })}
@@ -198,4 +206,63 @@ export async function routingTable(ocn, query) {
 		</form>
 		${list}
 	</section>`;
+}
+
+// ---- the page
+
+const DEFAULTS = [
+	{
+		label: t('Default route'),
+		name: 'default_route',
+		spellcheck: 'false',
+		hint: HINTS.route,
+	},
+	{
+		label: t('Default routing number'),
+		name: 'default_lrn',
+		type: 'tel',
+		hint: t('LRN of ported numbers, and of blocks inside another carrier’s'),
+	},
+];
+
+function defaultsForm(carrier) {
+	const save = submitting(async values => {
+		const changed = editedValues(values, carrier);
+		if (!Object.keys(changed).length) return;
+		const send = (some, query) =>
+			api.change('PATCH', `carriers/${carrier.ocn}`, patchOf(some), { query });
+		// A refusal of a carrier's values names no field.
+		for (const [name, text] of Object.entries(changed))
+			await send({ [name]: text }, { dry_run: true }).catch(api.atField(name));
+		report(
+			t(
+				'The defaults are saved. Numbers with a route of their own or from the table did not move.',
+			),
+			await send(changed),
+		);
+	});
+	return html`<form novalidate @submit=${save}>
+		<div class="row defaults">
+			${DEFAULTS.map(one => field({ ...one, value: carrier[one.name] }))}
+			<p class="buttons"><button class="main" data-write="all">${t('Save defaults')}</button></p>
+		</div>
+		${formError()}
+	</form>`;
+}
+
+// The authority of several carriers names one as `ocn` in the address.
+export async function routing(query) {
+	await readCarriers();
+	const ocn = ownOcn() ?? query.get('ocn')?.toUpperCase();
+	if (!carriers.has(ocn))
+		throw new NoSuchPage(t('Each carrier has its own routing. Choose one under Carriers.'));
+	const heading = ownOcn()
+		? html`<h1>${t('Routing')}</h1>`
+		: html`<p class="back"><a href="#/carriers">${t('Carriers')}</a></p>
+			<h1>${t('Routing of {name}', { name: who(ocn) })}</h1>`;
+	const exceptions = addressOf('numbers', { kind: 'own', carrier: ocn });
+	return html`${heading}
+		<p>${t('A call takes the number’s own route, or else the one in the table, or else the default.')}
+			<a href=${exceptions}>${t('List the numbers with their own route')}</a></p>
+		${defaultsForm(carriers.get(ocn))}${await routingTable(ocn, query)}`;
 }

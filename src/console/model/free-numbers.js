@@ -1,0 +1,51 @@
+// Finds numbers that a carrier can give to a new customer.
+import * as api from '../base/api.js';
+import { readPreference, writePreference } from '../base/drafts.js';
+import { digitsOf, prefixOf } from './number-format.js';
+import { pools, readPools } from './session.js';
+
+const LISTED_MAX = 200; // blocks and entries that are read
+const SEARCHED_MAX = 8; // blocks, and as many pools, for one proposal
+const PAGES_MAX = 20; // of one search
+
+const lastSource = () => readPreference('last-source') ?? {};
+
+// Remember the block or pool of a Number that was free, and its length.
+export function rememberSource({ number, allocation }) {
+	const pool = pools.findLast(one => one.open && number.startsWith(one.prefix));
+	const prefix = allocation ? prefixOf(allocation.number) : pool?.prefix;
+	if (prefix) writePreference('last-source', { prefix, digits: digitsOf(number).length });
+}
+
+// The lowest free numbers of a block or pool. Where lengths vary, they are as long as the number
+// that was taken there last, or else as short as possible.
+export async function freeNumbers(prefix, carrier, limit) {
+	const digits = lastSource().prefix === prefix && lastSource().digits;
+	let page = {};
+	for (let n = 0; n < PAGES_MAX; n++) {
+		page = await api.get('available', { prefix, carrier, digits, limit, cursor: page.next });
+		if (page.items.length || !page.next) break;
+	}
+	return page.items;
+}
+
+// Propose a number from the `wanted` prefix, or else from the block or pool that was used last, the
+// carrier's first blocks, or the first open pools. Returns the prefixes to choose from as `sources`,
+// and the `number` with its `source` if one is free.
+export async function propose(carrier, wanted) {
+	const [listed] = await Promise.all([
+		carrier && api.get('numbers', { carrier, only: 'blocks', limit: LISTED_MAX }),
+		readPools(),
+	]);
+	const blocks = (listed?.items ?? [])
+		.filter(item => item.kind === 'allocation' && !item.frozen)
+		.map(item => prefixOf(item.number));
+	const open = pools.filter(pool => pool.open).map(pool => pool.prefix);
+	const firstOnes = [blocks, open].flatMap(list => list.slice(0, SEARCHED_MAX));
+	const distinct = (...prefixes) => [...new Set(prefixes.flat().filter(Boolean))];
+	for (const source of distinct(wanted, lastSource().prefix, firstOnes)) {
+		const [number] = await freeNumbers(source, carrier, 1);
+		if (number) return { number, source, sources: distinct(blocks, open, source) };
+	}
+	return { sources: distinct(blocks, open) };
+}

@@ -1,0 +1,79 @@
+// The fields of the dialog that edits many numbers. An empty field changes nothing; only its box
+// "Clear" removes a value.
+import { Problem } from '../base/api.js';
+import { field, figure, html } from '../base/dom.js';
+import { t } from '../base/text.js';
+import {
+	COMMON_FIELDS,
+	LABELS,
+	TEXT_FIELDS,
+	audienceOf,
+	fieldValue,
+	isAllowedAt,
+	lineTypeOptions,
+	patchOf,
+	sourceField,
+} from '../model/fields.js';
+import { routingAddress } from './components.js';
+
+// What the rows have now
+function currentOf(rows, name) {
+	const values = new Set(rows.map(row => fieldValue(row[name])));
+	if (values.size > 1) return t('Unchanged: {n} different values', { n: figure(values.size) });
+	const [value] = values;
+	return value ? t('Unchanged: {value}', { value }) : t('Unchanged');
+}
+
+function clearableField(rows, name) {
+	const label = LABELS[name];
+	const current = currentOf(rows, name);
+	const onClear = ({ target: { form, checked } }) =>
+		Object.assign(form.elements[name], {
+			disabled: checked,
+			placeholder: checked ? '' : current,
+		});
+	const control =
+		name === 'line_type'
+			? { options: lineTypeOptions('', current) }
+			: { placeholder: current, dir: 'auto', spellcheck: 'false' };
+	return html`<div class="clearable">
+		${field({ label, name, hint: audienceOf(name), ...control })}
+		<label><input type="checkbox" name=${`clear_${name}`} @change=${onClear}
+			aria-label=${t('Clear {label}', { label })}> ${t('Clear')}</label>
+	</div>`;
+}
+
+// `rows` are Numbers.
+export function bulkFields(rows) {
+	const heir = rows.find(row => row.inherited?.includes('route'));
+	const isOffered = name => rows.every(row => isAllowedAt(name, row.number));
+	const fieldsOf = names => names.filter(isOffered).map(name => clearableField(rows, name));
+	return html`<p>${t('Fill in only what should change. A cleared field gets the inherited value, if any.')}
+			${t('In a route, {variable} is the number that is called.', { variable: '{number}' })}
+			${!isOffered('assignee') && t('To change subscriber data, select no block.')}</p>
+		${heir && html`<p>${t('Some of them inherit their route.')} <a href=${routingAddress(heir.carrier.ocn)}>${t('Change it for all under Routing')}</a></p>`}
+		${fieldsOf(COMMON_FIELDS)}
+		<details>
+			<summary>${t('More fields')}</summary>
+			${fieldsOf(TEXT_FIELDS.filter(name => !COMMON_FIELDS.includes(name)))}
+		</details>`;
+}
+
+// The merge patch for the values of those fields
+export function bulkPatch(values) {
+	const changed = TEXT_FIELDS.map(name => [name, values[name]?.trim()]).filter(
+		([name, text]) => text || values[`clear_${name}`],
+	);
+	if (!changed.length) throw new Problem(t('Fill in a field, or choose one to clear.'));
+	return patchOf(Object.fromEntries(changed));
+}
+
+// The rows that a patch must be sent to. The others get all of it from a selected block, and a
+// copy would cut them off from the next change of that block.
+export function withoutHeirs(rows, patch) {
+	const selected = new Set(rows.map(row => row.number));
+	const follows = (row, name) =>
+		row.inherited?.includes(name) && selected.has(row.from_entry?.[name]);
+	const names = Object.keys(patch).map(sourceField);
+	return rows.filter(row => !names.every(name => follows(row, name)));
+}

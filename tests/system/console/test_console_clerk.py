@@ -1,0 +1,315 @@
+"""A clerk's ordinary day: with a carrier's key, and as the authority of a lone carrier."""
+
+from fixtures import api, browser, fixture, update_fixture as uf
+from fixtures.console_fixture import HOSTILE, PIN, ConsoleTest
+
+# The first block is full.
+SHEET = """number,route,backup_route,assignee,cnam,note,digits
++1201554000*,sip:{number}@sbc.example,,,,,
++12015540000..+12015540009,,,Hotel,,,
++1201555*,sip:{number}@sbc.example,sip:{number}@spare.example,,,,
++12015550000,sip:ann@desk.example,,Ann,ANN,pays late,
++12015550001,sip:bob@desk.example,,Bob,BOB,pays early,
++1201556*,sip:{number}@second.example,,,,,
++49305550123,sip:{number}@pbx.example,,Bakery,,,11-15
++4930555012399,sip:fax@gateway.example,,,,,
+"""
+RECORD_CHANGES = """window.sent = [];
+    window.fetch = (real => (path, options) => {
+        if (options.method != 'GET') sent.push(`${options.method} ${path}`);
+        return real(path, options);
+    })(fetch)"""
+
+
+class ClerkTest(ConsoleTest):
+    """Each test has a new registry."""
+
+    @classmethod
+    def setUpClass(cls):
+        cls.page = browser.Page()
+        cls.addClassCleanup(cls.page.close)
+
+    def setUp(self):
+        type(self).registrar = fixture.Registrar()
+        self.registrar.init("--country", "US")
+        self.addCleanup(self.registrar.start().stop)
+        type(self).keys = {"authority": f"{self.registrar.state}/authority.key"}
+        self.ctl = self.registrar.ctl
+
+    def values(self, number, *names):
+        found = api.operator(self.registrar).get(f"/v1/numbers/{number}")
+        return [found.get(name) for name in names]
+
+    def has(self, field, attribute, value):
+        self.page.until(f"{field} has the {attribute} {value}", f"""String(
+            {browser.USABLE}('[name={field}]')[0]?.{attribute}) == {value!r}""")
+
+    def settled_overview(self, key):
+        """Its text, once each panel has decided whether to appear."""
+        page = self.sign_in(key, "sign-in")
+        page.until("all panels", """document.querySelector('.cards') &&
+            !main.textContent.includes('Loading')""")
+        return page.text()
+
+    def tab_to(self, label):
+        self.page.sees(label)
+        for _ in range(40):
+            self.page.keys("Tab")
+            if self.page.run("document.activeElement.innerText") == label:
+                return
+        self.fail(f"Tab does not reach {label}")
+
+
+class Tasks:
+    """What both kinds of clerk do, with `key`."""
+
+    def setUp(self):
+        super().setUp()
+        self.keys["1510"] = self.add_key("admin.1510")
+        self.ctl("import", "--sheet", self.file("sheet.csv", SHEET))
+
+    def test_new_customer_takes_two_clicks_and_one_request(self):
+        page = self.sign_in(self.key, "sign-in")
+        page.press("Add a number")
+        self.has("number", "value", "+1 201 555 0002")
+        self.has("route", "placeholder", "sip:{number}@sbc.example")
+        self.has("backup_route", "disabled", "true")
+        self.screen(f"add-{self.key}", "This number is free")
+        self.assertNotRegex(page.run("main.innerText"), "(?i)pool|allocat|entry")
+        values = dict(assignee=HOSTILE, route="sip:cy@desk.example",
+                      backup_route="sip:cy@cell.example", cnam="CY", note="new")
+        page.fill(**values)
+        self.has("backup_route", "disabled", "false")
+        page.run(RECORD_CHANGES)
+        page.press("Add number")
+        self.screen(f"added-{self.key}", "0002 is added", "Calls go to sip:cy@desk.example")
+        self.assertEqual(page.run("sent"), ["POST /v1/numbers"])
+        self.assertEqual(self.values("+12015550002", *values), list(values.values()))
+        self.assertEqual("spreadsheet" in page.text(), self.key == "authority")
+        page.press("Undo")
+        page.sees("1 change undone")
+        self.has("number", "value", "+1 201 555 0002")
+        self.assertEqual(self.values("+12015550002", "status", "assignee"), ["allocated", None])
+
+    def test_new_customers_by_keyboard_alone(self):
+        page = self.sign_in(self.key, "sign-in")
+        for button, last in ("Add a number", "0002"), ("Add another", "0003"):
+            self.tab_to(button)
+            page.keys("Enter")
+            page.has_focus("[name=assignee]")
+            page.keys(*"Cy", "Enter")
+            page.sees(f"Subscriber Cy Calls go to sip:+1201555{last}@sbc.example")
+
+    def test_block_that_was_used_last_is_proposed(self):
+        page = self.sign_in(self.key, "numbers")
+        page.press("Add a number", "Choose another number")
+        page.sees("+1 201 555 0003")
+        page.fill(source="+1201556")
+        self.screen(f"add-choice-{self.key}", "+1 201 556 0007")
+        page.press("+1 201 556 0007")
+        self.has("route", "placeholder", "sip:{number}@second.example")
+        page.press("Add number")
+        page.sees("0007 is added")
+        self.sign_in(self.key, "add")
+        self.has("number", "value", "+1 201 556 0000")
+        page.press("A range or block")
+        page.sees("Last number")
+
+    def test_two_clerks_with_the_same_offer_keep_both_customers(self):
+        first = self.sign_in(self.key, "add")
+        first.fill(assignee="First")
+        self.new_browser()
+        second = self.sign_in(self.key, "add")
+        second.fill(assignee="Second", route="sip:second@desk.example")
+        first.press("Add number")
+        first.sees("0002 is added")
+        second.press("Add number")
+        self.screen(f"add-taken-{self.key}", "cannot be added", "First has this number")
+        self.has("number", "ariaInvalid", "true")
+        second.press("Use +1 201 555 0003", "Add number")
+        second.sees("0003 is added", "Subscriber Second Calls go to sip:second@desk.example")
+        self.assertEqual(self.values("+12015550002", "assignee", "route"),
+                         ["First", "sip:{number}@sbc.example"])
+
+    def test_refusal_keeps_the_text_and_marks_the_field(self):
+        self.ctl("release", "+12015550001")
+        api.operator(self.registrar).ok("PATCH", "/v1/numbers/+12025550199", {"reserved": "test"})
+        page = self.sign_in(self.key, "add")
+        good = dict(number="201 555 0100", route="sip:a@b.example", backup_route="", cnam="",
+                    assignee="Kept")
+        for name, text in (("route", "pbx"), ("backup_route", "spare"), ("cnam", "W" * 300),
+                           ("number", "+1201555010"), ("number", "+12015551*"),
+                           ("number", "+12015550001"), ("number", "+12025550199"),
+                           ("number", "+493055501234")):
+            page.fill(**{**good, name: text})
+            page.press("Add number")
+            page.has_focus(f"[name={name}][aria-invalid=true]")
+            self.has(name, "value", text)
+            self.has("assignee", "value", "Kept")
+
+    def test_dialed_number_leads_to_its_subscriber_and_extensions(self):
+        page = self.sign_in(self.key, "numbers")
+        page.fill(q="+49 (0)30 5550123 12")
+        page.sees("1 number or block", "Bakery")
+        page.run("r0.click()")
+        self.screen(f"pbx-{self.key}", "Subscriber Bakery Calls go to sip:+49305550123@pbx",
+                    "up to 4 more digits", "99 sip:fax@gateway.example")
+        page.open("numbers/+4930555012312")
+        page.sees("Subscriber Bakery", "An extension of")
+        self.ctl("set", "+12015550000", "zip=07601")
+        page.open("numbers/+12015550000")
+        page.sees("Subscriber Ann", "Public")
+        self.assertNotIn("Extensions", page.text())
+        self.assertEqual(page.run(f"{browser.USABLE}('.values [name]').map(one => one.name)"),
+                         ["assignee", "zip", "route", "backup_route", "cnam", "note"])
+        page.press("More fields")
+        page.sees("Operating company", "Inherits from")
+
+    def test_bulk_edit_changes_only_what_is_typed_or_cleared(self):
+        page = self.sign_in(self.key, "numbers?q=desk.example")
+        page.press("Select all", "Change", "Change 2 numbers")
+        page.sees("Fill in a field")
+        page.press("More fields")
+        page.fill(route="sip:{number}@new.example", assignee=" ", lrn="no", zip="07601")
+        page.tick("clear_cnam")
+        page.press("More fields", "Change 2 numbers")
+        page.has_focus("[name=lrn][aria-invalid=true]")
+        page.fill(lrn="")
+        page.press("More fields")
+        self.screen(f"bulk-{self.key}", "Clear")
+        page.press("Change 2 numbers")
+        page.sees("2 numbers changed")
+        self.assertEqual(self.values("+12015550001", "route", "zip", "cnam", "assignee", "note"),
+                         ["sip:{number}@new.example", "07601", None, "Bob", "pays early"])
+
+    def test_bulk_route_leaves_numbers_following_their_selected_block(self):
+        page = self.sign_in(self.key, "numbers?q=sbc.example")
+        page.press("Select all", "Change")
+        page.fill(route="sip:{number}@new.example")
+        page.press("Change 12 numbers")
+        page.sees("still fail over to")
+        page.press("Change 12 numbers")
+        page.sees("10 more follow their block")
+        self.assertEqual(self.values("+12015540003", "route", "inherited"),
+                         ["sip:{number}@new.example", ["route"]])
+
+    def test_next_proposal_is_as_long_as_the_last_number(self):
+        self.ctl("allocate", "+49305560*", "--ocn", "1510", "--digits", "10-13")
+        page = self.sign_in(self.key, "add")
+        page.fill(number="+49305560000")
+        self.has("route", "placeholder", "No route: calls will fail")
+        page.press("Add number", "Add another")
+        self.has("number", "value", "+49 30 5560001")
+
+    def test_routing_has_the_defaults_and_the_table(self):
+        page = self.sign_in(self.key, "sign-in")
+        page.press("Routing")
+        page.fill(default_route="gateway")
+        page.press("Save defaults")
+        page.has_focus("[name=default_route][aria-invalid=true]")
+        self.ctl("carrier", "set", "1510", "default_lrn=+12015550000")  # a colleague
+        page.fill(default_route="sip:{number}@default.example")
+        page.press("Save defaults")
+        self.screen(f"routing-{self.key}", "The defaults are saved", "second.example")
+        self.has("default_route", "value", "sip:{number}@default.example")
+        self.has("default_lrn", "value", "+12015550000")
+        page.press("List the numbers with their own route")
+        self.lists(4)
+        page.press("Import")
+        page.sees("CSV file")
+
+
+@fixture.slow
+class Carrier(Tasks, ClerkTest):
+    key = "1510"
+
+    def setUp(self):
+        super().setUp()
+        self.keys["5678"] = self.add_key("admin.5678")
+        self.ctl("allocate", "+16095550100", "--ocn", "5678")
+
+    def test_number_that_is_not_ours_leads_to_the_authority_or_a_port(self):
+        self.set_pin("16095550100", "5678")
+        page = self.sign_in("1510", "add")
+        page.fill(number="202 555 0100")
+        page.sees("Only the authority can add it")
+        page.fill(number="609 555 0100")
+        page.press("Order a port")
+        page.fill(secret=PIN, lines="609 555 0100\n609 555 0101")
+        page.press("Check numbers")
+        page.has_focus("[name=secret][aria-invalid=true]")
+        page.fill(lines="609 555 0100")
+        page.press("Check numbers")
+        self.screen("port-one", "1 can be ported", "Not needed")
+        page.fill(route="sip:new@desk.example")
+        page.press("Place 1 order")
+        page.sees("1 order placed")
+        self.assertEqual(self.registrar.holder("16095550100"), "1510")
+
+    def test_carrier_without_blocks_is_offered_a_pool(self):
+        self.ctl("pool", "open", "+1908300", "--digits", "11")
+        self.ctl("carrier", "set", "5678", "default_route=sip:{number}@default.example")
+        page = self.sign_in("5678", "add")
+        self.has("route", "placeholder", "sip:{number}@default.example")
+        page.press("Add number")
+        page.sees("Calls go to sip:+19083000000@default.example")
+
+    def test_panels_appear_with_a_pool_or_an_order(self):
+        self.assertNotRegex(self.settled_overview("authority"), "All pools|Ports by day|Most")
+        self.ctl("pool", "open", "+1908300", "--digits", "11")
+        self.assertIn("All pools", self.settled_overview("authority"))
+        client = api.Client(self.registrar, uf.Key.of_file(self.keys["1510"]))
+        order = client.ok("POST", "/v1/ports", {"numbers": ["+16095550100"]})
+        self.assertIn("Ports by day", self.settled_overview("5678"))
+        client.ok("POST", f"/v1/ports/{order['id']}/cancel", {})
+        self.assertIn("Most numbers lost", self.settled_overview("authority"))
+
+
+@fixture.slow
+class LoneAuthority(Tasks, ClerkTest):
+    key = "authority"
+
+    def test_overview_is_about_the_numbers(self):
+        self.ctl("allocate", *(f"+190830{i}*" for i in range(7)))
+        self.ctl("set", "+12015550000", "cnam=LATEST")
+        for key in "1510", "authority":
+            self.assertNotRegex(self.settled_overview(key), r"All pools|Ports by|305\*\s+0 %")
+            self.screen(f"overview-lone-{key}", "Nothing needs your attention", "not ported 13",
+                        "100 % 10 0", "The first 8 blocks", "304* 0 %", "ANN → LATEST")
+        self.page.press("All blocks")
+        self.lists(10)
+
+    def test_sheet_with_the_offered_row_keeps_the_customer(self):
+        page = self.sign_in("authority", "add")
+        page.fill(assignee='=Miller, "Jo"')
+        page.press("Add number")
+        page.sees("releases this number unless the sheet has its row")
+        page.fill(columns=SHEET.split("\n")[0])
+        row = page.run("main.querySelector('pre').innerText")
+        path = self.file("next.csv", f"{SHEET}{row}\n")
+        self.ctl("import", "--sheet", path, "--dry-run")  # fails at any difference
+
+
+@fixture.slow
+class EmptyRegistry(ClerkTest):
+    def test_begins_with_a_number(self):
+        page = self.sign_in("authority", "sign-in")
+        self.screen("overview-empty", "no numbers yet", "Import a file")
+        page.press("Add a number")
+        page.fill(number="201 555 0100", route="desk")
+        self.screen("add-first", "new to the registry")
+        page.press("Add number")
+        page.has_focus("[name=route][aria-invalid=true]")
+        page.fill(route="")
+        page.press("Add number")
+        page.sees("0100 is added", "it has no route", "spreadsheet")
+        self.assertEqual(self.registrar.holder("12015550100"), "LOCAL")
+
+    def test_begins_with_a_file(self):
+        page = self.sign_in("authority", "sign-in")
+        page.press("Import a file")
+        page.choose_file(self.file("first.csv", "number,route\n2015550100,sip:a@b.example\n"))
+        page.press("Apply 1 difference")
+        page.sees("1 number imported")
+        page.press("Overview")
+        page.sees("not ported 1", "Routing")
