@@ -1,11 +1,11 @@
 /*
- * The routes of the API, from routes.def. api/http/call.h says what a route
+ * The routes of the API, from routes.def. http/call.h says what a route
  * does, and on which thread.
  */
 #ifndef API_ROUTES_H
 #define API_ROUTES_H
 
-#include "api/http/call.h"
+#include "http/call.h"
 
 /* The table, for struct http_env. */
 extern const struct http_route api_routes[];

@@ -4,8 +4,8 @@
  */
 #include "api/site.h"
 
-#include "api/http/fields.h"
 #include "api/routes.h"
+#include "http/fields.h"
 
 #include <string.h>
 

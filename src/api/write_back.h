@@ -6,7 +6,7 @@
 #ifndef API_WRITE_BACK_H
 #define API_WRITE_BACK_H
 
-#include "api/http/call.h"
+#include "http/call.h"
 
 /*
  * Reduce a body that has the member `id` to what the client has edited.

@@ -30,7 +30,7 @@ struct reason;
 /*
  * Read a number or prefix that begins with its country code, with or without
  * '+'. Spaces and punctuation between digits are ignored, but "(0" is refused.
- * api/phone/spelling.h reads national spellings.
+ * phone/spelling.h reads national spellings.
  *
  * @return OK; ERR_MALFORMED with reason, ERR_TOO_LONG with reason above 15
  * digits. Then *out is unchanged.

@@ -5,11 +5,11 @@
  */
 #include "e164ctl/tool.h"
 
-#include "api/csv/values.h"
-#include "base/sys/clock.h"
 #include "base/rfc3339.h"
+#include "base/sys/clock.h"
 #include "base/text.h"
 #include "base/xalloc.h"
+#include "csv/values.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -11,7 +11,7 @@
 #include "e164ctl/show_list.h"
 #include "e164ctl/wording.h"
 
-#include "api/csv/values.h"
+#include "csv/values.h"
 
 #include <ctype.h>
 #include <string.h>

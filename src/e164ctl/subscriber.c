@@ -4,8 +4,8 @@
  */
 #include "e164ctl/rest.h"
 
-#include "api/csv/values.h"
 #include "crypto/crypto.h"
+#include "csv/values.h"
 #include "e164ctl/pin_file.h"
 #include "e164ctl/port_orders.h"
 #include "model/subject.h"

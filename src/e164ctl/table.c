@@ -5,8 +5,8 @@
  */
 #include "e164ctl/table.h"
 
-#include "api/csv/csv_write.h"
 #include "base/check.h"
+#include "csv/csv_write.h"
 #include "e164ctl/export.h"
 #include "e164ctl/terminal.h"
 

@@ -7,17 +7,17 @@
 
 #include "base/sys/thread.h"
 #include "base/sys/work_queue.h"
-#include "api/http/server.h"
-#include "replica/intake/pin_worker.h"
 #include "e164d/rate_limit.h"
-#include "replica/intake/subscriber_worker.h"
 #include "e164d/update_handler.h"
-#include "replica/intake/update_reader.h"
 #include "e164d/whois_handler.h"
 #include "e164d/xfr_handler.h"
+#include "http/server.h"
 #include "nameserver/dnssec_proof.h"
 #include "nameserver/query.h"
 #include "replica/engine.h"
+#include "replica/intake/pin_worker.h"
+#include "replica/intake/subscriber_worker.h"
+#include "replica/intake/update_reader.h"
 #include "replica/service/service.h"
 
 #include <pthread.h>

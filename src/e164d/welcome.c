@@ -3,9 +3,9 @@
  */
 #include "e164d/welcome.h"
 
-#include "api/phone/spelling.h"
 #include "e164d/startup_import.h"
 #include "model/subject.h"
+#include "phone/spelling.h"
 #include "replica/service/service.h"
 
 #include <netdb.h>

@@ -5,7 +5,7 @@
  */
 #include "fuzz/calls.h"
 
-#include "api/csv/raw.h"
+#include "csv/raw.h"
 #include "fuzz/fuzz.h"
 
 #include <stdio.h>

@@ -6,8 +6,8 @@
 
 #include "fuzz/fuzz.h"
 
-#include "api/csv/csv.h"
-#include "api/csv/raw.h"
+#include "csv/csv.h"
+#include "csv/raw.h"
 #include "dns/rdata.h"
 #include "e164ctl/zonefile/rdata_text.h"
 #include "e164ctl/zonefile/zone_read.h"

@@ -13,9 +13,9 @@
 #ifndef API_HISTORY_DAMAGE_H
 #define API_HISTORY_DAMAGE_H
 
-#include "api/csv/subject_index.h"
 #include "api/history/history.h"
 #include "api/history/stolen_keys.h"
+#include "csv/subject_index.h"
 
 enum {
 	DAMAGE_NAMES_MAX = 1000000,  /* with the orders; each takes about 700 bytes */

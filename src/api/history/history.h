@@ -6,7 +6,7 @@
 #define API_HISTORY_HISTORY_H
 
 #include "api/history/history_page.h"
-#include "api/http/call.h"
+#include "http/call.h"
 #include "model/recipients.h"
 
 /* --- history_paging.c: what /v1/events and /v1/changes have in common */

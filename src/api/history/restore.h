@@ -14,7 +14,7 @@
 #define API_HISTORY_RESTORE_H
 
 #include "api/history/damage.h"
-#include "api/import/guard.h"
+#include "import/guard.h"
 
 /* What a plan adds up to. All count names. */
 struct restore_totals {

@@ -6,9 +6,9 @@
 
 #include "api/history/restore_values.h"
 #include "api/history/setting_values.h"
-#include "api/http/warning.h"
-#include "api/import/plan_run.h"
 #include "base/rfc3339.h"
+#include "http/warning.h"
+#include "import/plan_run.h"
 #include "model/key.h"
 #include "rules/history/restore_rule.h"
 

@@ -4,11 +4,11 @@
  */
 #include "api/history/restore.h"
 
-#include "api/http/warning.h"
 #include "api/registry/carrier_removal.h"
 #include "base/sys/clock.h"
 #include "base/sys/duration.h"
 #include "dns/rdata.h"
+#include "http/warning.h"
 #include "replica/engine.h"
 #include "rules/history/restore_rule.h"
 

@@ -5,8 +5,8 @@
 #include "api/history/restore_values.h"
 
 #include "api/history/setting_values.h"
-#include "api/http/fields.h"
 #include "api/numbers/number_lookup.h"
+#include "http/fields.h"
 #include "rules/history/restore_rule.h"
 
 /* Add what the numbering record says. @param others the other side of the difference. */

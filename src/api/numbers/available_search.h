@@ -5,7 +5,7 @@
 #ifndef API_NUMBERS_AVAILABLE_SEARCH_H
 #define API_NUMBERS_AVAILABLE_SEARCH_H
 
-#include "api/http/call.h"
+#include "http/call.h"
 #include "rules/numbering/available_numbers.h"
 
 /*

@@ -3,11 +3,11 @@
  * sees them. It runs in the queue of reads, which charges the caller's account for the time, and
  * so for each number.
  */
-#include "api/csv/csv_write.h"
-#include "api/http/fields.h"
 #include "api/numbers/number_lookup.h"
 #include "api/routes.h"
 #include "base/check.h"
+#include "csv/csv_write.h"
+#include "http/fields.h"
 #include "nameserver/image_states.h"
 
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 #ifndef API_NUMBERS_CERTIFICATES_H
 #define API_NUMBERS_CERTIFICATES_H
 
-#include "api/http/call.h"
+#include "http/call.h"
 
 /* Encode a certificate as PEM (RFC 7468 5). The caller frees the text. */
 char *certificate_pem(struct blob der);

@@ -5,10 +5,10 @@
  */
 #include "api/numbers/exporter.h"
 
-#include "api/csv/csv_write.h"
 #include "api/numbers/number_lookup.h"
 #include "base/check.h"
 #include "base/text.h"
+#include "csv/csv_write.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/lrn.h"

@@ -6,7 +6,7 @@
 #ifndef API_NUMBERS_EXPORTER_H
 #define API_NUMBERS_EXPORTER_H
 
-#include "api/csv/csv.h"
+#include "csv/csv.h"
 
 #include <stdio.h>
 

@@ -4,7 +4,7 @@
 #ifndef API_NUMBERS_NUMBER_CSV_H
 #define API_NUMBERS_NUMBER_CSV_H
 
-#include "api/http/call.h"
+#include "http/call.h"
 #include "rules/numbering/number_state.h"
 
 /* Answer GET /v1/numbers with CSV. It reads the store: run it as HTTP_LONG. */

@@ -5,8 +5,8 @@
  */
 #include "api/numbers/number_lookup.h"
 
-#include "api/csv/values.h"
 #include "api/numbers/certificates.h"
+#include "csv/values.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/backup_route.h"

@@ -4,7 +4,7 @@
  */
 #include "api/routes.h"
 
-#include "api/phone/spelling_list.h"
+#include "phone/spelling_list.h"
 
 #include <string.h>
 

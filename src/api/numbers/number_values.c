@@ -5,8 +5,8 @@
  */
 #include "api/numbers/number_edit.h"
 
-#include "api/csv/values.h"
 #include "api/routes.h"
+#include "csv/values.h"
 #include "dns/rdata.h"
 
 #include <string.h>

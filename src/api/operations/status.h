@@ -4,7 +4,7 @@
 #ifndef API_OPERATIONS_STATUS_H
 #define API_OPERATIONS_STATUS_H
 
-#include "api/http/call.h"
+#include "http/call.h"
 
 /* For the format "I" of json_pack. */
 #define JSON_INT(number) ((json_int_t)(number))

@@ -4,7 +4,7 @@
 #ifndef API_REGISTRY_PLAN_H
 #define API_REGISTRY_PLAN_H
 
-#include "api/http/call.h"
+#include "http/call.h"
 
 /* If the registry does not know a carrier, make the call's change create it,
  * with its OCN as its name, and warn of that. */

@@ -4,8 +4,8 @@
  */
 #include "api/routes.h"
 
-#include "api/csv/values.h"
 #include "api/route_limits.h"
+#include "csv/values.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/country.h"

@@ -5,12 +5,12 @@
  */
 #include "api/routes.h"
 
-#include "api/csv/csv_write.h"
-#include "api/http/fields.h"
 #include "api/numbers/number_lookup.h"
 #include "base/sys/clock.h"
 #include "base/text.h"
 #include "base/xalloc.h"
+#include "csv/csv_write.h"
+#include "http/fields.h"
 #include "model/port_order.h"
 #include "replica/service/statistics_read.h"
 #include "replica/service/utilization.h"

@@ -3,8 +3,8 @@
  */
 #include "api/registry/rows.h"
 
-#include "api/csv/csv_write.h"
-#include "api/http/fields.h"
+#include "csv/csv_write.h"
+#include "http/fields.h"
 
 bool
 rows_begin(struct rows *out, struct http_call *call, const char *const *columns)

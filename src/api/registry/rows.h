@@ -6,7 +6,7 @@
 #ifndef API_REGISTRY_ROWS_H
 #define API_REGISTRY_ROWS_H
 
-#include "api/http/call.h"
+#include "http/call.h"
 
 struct rows {
 	struct http_call *call;

@@ -8,8 +8,8 @@
 #define E164CTL_ZONEFILE_ENTRY_H
 
 #include "base/status.h"
-#include "api/csv/row.h"
-#include "api/csv/source.h"
+#include "csv/row.h"
+#include "csv/source.h"
 
 #include <stdbool.h>
 

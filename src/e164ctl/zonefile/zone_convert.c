@@ -7,9 +7,9 @@
  */
 #include "e164ctl/zonefile/zone_convert.h"
 
-#include "api/csv/raw.h"
-#include "api/csv/subject_index.h"
 #include "base/quick_hash.h"
+#include "csv/raw.h"
+#include "csv/subject_index.h"
 #include "model/ttl.h"
 
 #include <errno.h>

@@ -1,6 +1,6 @@
 /*
  * Converts a zone file to the raw records that the registrar imports
- * (api/csv/raw.h). TTLs are lowered as the registry would lower them. DNSSEC
+ * (csv/raw.h). TTLs are lowered as the registry would lower them. DNSSEC
  * records and those that an export marks as derived are left out. So are the
  * records next to a faulty one with the same name: a name is imported whole or
  * not at all.

@@ -4,9 +4,9 @@
  */
 #include "e164ctl/zonefile/zone_gains.h"
 
-#include "api/csv/subject_index.h"
 #include "base/check.h"
 #include "base/xalloc.h"
+#include "csv/subject_index.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
 #include "model/inherit.h"

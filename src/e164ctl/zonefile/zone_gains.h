@@ -10,7 +10,7 @@
 #ifndef E164CTL_ZONEFILE_ZONE_GAINS_H
 #define E164CTL_ZONEFILE_ZONE_GAINS_H
 
-#include "api/csv/row.h"
+#include "csv/row.h"
 
 /* A zeroed struct is empty. The members are private. */
 struct zone_gains {

@@ -6,10 +6,10 @@
 
 #include "base/check.h"
 #include "base/xalloc.h"
+#include "csv/source.h"
 #include "dns/rdata.h"
 #include "e164ctl/zonefile/entry.h"
 #include "e164ctl/zonefile/rdata_text.h"
-#include "api/csv/source.h"
 #include "model/scope.h"
 
 #include <ctype.h>

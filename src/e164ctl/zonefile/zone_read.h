@@ -7,8 +7,8 @@
 #ifndef E164CTL_ZONEFILE_ZONE_READ_H
 #define E164CTL_ZONEFILE_ZONE_READ_H
 
+#include "csv/row.h"
 #include "dns/name.h"
-#include "api/csv/row.h"
 
 #include <stdint.h>
 

@@ -3,7 +3,7 @@
  */
 #include "unit/unit.h"
 
-#include "unit/e164ctl/zonefile/fixture.h"
+#include "unit/import_fixture.h"
 
 #include "dns/rdata.h"
 #include "model/rrset.h"

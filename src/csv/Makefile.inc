@@ -1,0 +1,23 @@
+EXTRA_DIST += src/csv/README.md
+
+noinst_LIBRARIES += src/libcsv.a
+src_libcsv_a_SOURCES = \
+	src/csv/cell.c \
+	src/csv/cell.h \
+	src/csv/csv.h \
+	src/csv/csv_header.c \
+	src/csv/csv_read.c \
+	src/csv/csv_write.c \
+	src/csv/csv_write.h \
+	src/csv/fields.c \
+	src/csv/fields.h \
+	src/csv/raw.c \
+	src/csv/raw.h \
+	src/csv/row.c \
+	src/csv/row.h \
+	src/csv/source.c \
+	src/csv/source.h \
+	src/csv/subject_index.c \
+	src/csv/subject_index.h \
+	src/csv/values.c \
+	src/csv/values.h

@@ -1,0 +1,272 @@
+/* Checks the cells of a line one by one, so that a single run finds all its errors. */
+#include "csv/cell.h"
+
+#include "base/text.h"
+#include "csv/csv_write.h"
+#include "dns/rdata.h"
+#include "model/naptr.h"
+
+#include <string.h>
+
+enum { QUOTED_MAX = 60 }; /* bytes */
+
+int
+cell_quoted_len(struct blob text)
+{
+	size_t len = 0;
+
+	while (len < text.len && !cell_is_control(text.data[len]) &&
+	    (len < QUOTED_MAX || (text.data[len] & 0xc0) == 0x80))
+		len++;
+	return (int)len;
+}
+
+struct position
+cell_position(const struct csv_reader *reader, const struct field *field)
+{
+	return field != NULL ? field->at : (struct position){ reader->line.line, 1 };
+}
+
+enum status
+csv_fail(struct row_error *error, const struct csv_reader *reader, const struct field *field,
+    const char *format, ...)
+{
+	va_list args;
+
+	error->path = reader->source->path;
+	error->at = cell_position(reader, field);
+	error->advice = ADVICE_NONE;
+	va_start(args, format);
+	reason_vset(&error->reason, format, args);
+	va_end(args);
+	return ERR_MALFORMED;
+}
+
+/* @param name of the column; "" if `why` has it already. */
+static enum status
+fail_quoted(struct row_error *error, const struct csv_reader *reader, const struct field *field,
+    const char *name, const char *why)
+{
+	const size_t len = (size_t)cell_quoted_len(field->text);
+
+	return csv_fail(error, reader, field, "'%.*s%s': %.40s%s%s", (int)len,
+	    (const char *)field->text.data, len < field->text.len ? "..." : "", name,
+	    name[0] != '\0' ? ": " : "", why);
+}
+
+enum status
+cell_fail(struct row_error *error, const struct csv_reader *reader, const struct field *field,
+    const char *why)
+{
+	return fail_quoted(
+	    error, reader, field, reader->column_names[field - reader->line.fields], why);
+}
+
+/* Remove the apostrophes that the writer puts after semicolons, in place. */
+static void
+remove_inner_apostrophes(struct fields_record *line)
+{
+	const struct blob last = line->fields[line->n - 1].text;
+
+	if (memchr(line->bytes, ';', (size_t)(last.data - line->bytes) + last.len) == NULL)
+		return;
+	for (size_t k = 0; k < line->n; k++) {
+		struct blob *text = &line->fields[k].text;
+		uint8_t *out = line->bytes + (text->data - line->bytes);
+		size_t len = 0;
+		for (size_t i = 0; i < text->len; i++) {
+			out[len++] = text->data[i];
+			if (csv_splits_off_formula(*text, i) && text->data[i + 1] == '\'')
+				i++;
+		}
+		text->len = len;
+	}
+}
+
+enum status
+csv_read_fields(struct csv_reader *reader, struct row_error *error)
+{
+	const enum status status = fields_read(&reader->line, reader->source, reader->form, error);
+
+	if (status == OK) {
+		reader->fingerprint += fields_hash(&reader->line);
+		remove_inner_apostrophes(&reader->line);
+	}
+	reader->n_latin1 += status == OK && reader->line.is_latin1;
+	reader->lacks_line_end = reader->source->column > 1;
+	return status;
+}
+
+struct blob
+cell_text(const struct field *field)
+{
+	if (field == NULL || field->text.len == 0)
+		return blob_of_text("");
+	if (field->text.data[0] == '\'' && csv_needs_apostrophe(field->text))
+		return (struct blob){ field->text.data + 1, field->text.len - 1 };
+	return field->text;
+}
+
+static bool
+action_is_valid(struct blob text)
+{
+	return blob_is(text, "set") || blob_is(text, "delete");
+}
+
+static bool
+carrier_is_valid(struct blob text)
+{
+	return text.len <= ROW_TEXT_MAX - strlen("name=");
+}
+
+static bool
+digits_are_valid(struct blob text)
+{
+	struct digits_range digits;
+
+	return pool_digits_read(&digits, text);
+}
+
+enum status
+cell_check_form(const struct csv_reader *reader, size_t i, struct row_error *error)
+{
+	static const char not_ocn[] = "expected an OCN: 1 to 16 characters of 0-9 and A-Z";
+	static const struct form_check {
+		bool (*is_valid)(struct blob text);
+		const char *error;
+	} checks[CSV_COLUMNS + 1] = {
+		[CSV_ACTION] = { action_is_valid, "expected set or delete" },
+		[CSV_OCN] = { ocn_is_valid, not_ocn },
+		[CSV_FROM] = { ocn_is_valid, not_ocn },
+		[CSV_SINCE] = { date_is_valid, "expected a date such as 2026-01-31" },
+		[CSV_CARRIER] = { carrier_is_valid, "the name is too long" },
+		[CSV_DIGITS] = { digits_are_valid,
+		    "expected a length with the country code, such as 11 or 10-13" },
+	};
+	const struct field *field = &reader->line.fields[i];
+	const char *name = reader->column_names[i];
+
+	if (name == NULL || field->text.len == 0)
+		return OK;
+	if (name[0] == '\0' && text_trim(field->text).len > 0)
+		return csv_fail(error, reader, field,
+		    "column %zu has no name in the first line: name it, or write # there to ignore "
+		    "it",
+		    i + 1);
+	for (size_t k = 0; reader->line.has_control && k < field->text.len; k++) {
+		const uint8_t c = field->text.data[k];
+		if (cell_is_control(c) && (c == '\0' || strcmp(name, "certificate") != 0))
+			return cell_fail(error, reader, field,
+			    "this column takes no line break or other control character");
+	}
+	const struct form_check *check = &checks[reader->kinds[i]];
+	if (check->is_valid != NULL && !check->is_valid(cell_text(field)))
+		return cell_fail(error, reader, field, check->error);
+	return OK;
+}
+
+struct value_check {
+	const struct csv_reader *reader;
+	struct subject subject;
+	struct reason error; /* "": none so far */
+};
+
+/* Whether the name of a cell's row has its record already. A block's may be in its entry. */
+static bool
+is_stored(const struct value_check *check, bool is_private, const struct request_rr *rr)
+{
+	const struct csv_reader *reader = check->reader;
+	const struct csv_options *options = &reader->options;
+	struct blob ocn = cell_text(reader->columns[CSV_OCN]);
+
+	if (options->is_stored == NULL || tn_count(check->subject.tn) == 0)
+		return false;
+	struct owner owner = subject_owner(check->subject, "", "");
+	if (is_private)
+		owner = owner_join(whois_subtree, owner_blob(&owner));
+	if (options->is_stored(options->arg, owner_blob(&owner), rr->type, rr->rdata))
+		return true;
+	if (ocn.len == 0)
+		ocn = blob_of_text(reader->holder);
+	if (ocn.len == 0 && options->fallback != NULL)
+		ocn = blob_of_text(options->fallback);
+	if (!check->subject.is_block || !ocn_is_valid(ocn))
+		return false;
+	owner = entry_owner(check->subject.tn, ocn);
+	return options->is_stored(options->arg, owner_blob(&owner), rr->type, rr->rdata);
+}
+
+/* Apply those checks of the rules that depend only on the value. Like the rules, spare one that is
+ * stored. */
+static void
+check_change(struct value_sink *sink, struct request_rr rr)
+{
+	struct value_check *check = sink->arg;
+	const enum name_kind kind = check->subject.is_block ? NAME_BLOCK : NAME_NUMBER;
+	struct reason why = { "" };
+	struct attribute attribute;
+	enum error_code error_code;
+	enum status status = OK;
+
+	if (rr.rclass == CLASS_IN && rr.type == TYPE_TXT && attribute_read(&attribute, rr.rdata))
+		status = attribute_check(&attribute,
+		    sink->value->is_private ? NAME_WHOIS_NUMBER : kind, &error_code, &why);
+	else if (rr.type == TYPE_NAPTR && kind == NAME_NUMBER && tn_count(check->subject.tn) > 0)
+		status = naptr_check_number(rr.rdata, check->subject.tn, &why);
+	if (status != OK && !is_stored(check, sink->value->is_private, &rr))
+		check->error = why;
+}
+
+/* The first number or block of a line. The rules check its cells again for the others. */
+static struct subject
+first_subject(const struct csv_reader *reader)
+{
+	struct range range = reader->number.range;
+	struct subject first = { range.first, range.is_block };
+
+	if (reader->range_digits > 0) {
+		(void)range_next(&range, &first);
+		first.is_block = true;
+	}
+	return first;
+}
+
+enum status
+cell_check(const struct csv_reader *reader, size_t i, struct row_error *error)
+{
+	const struct field *field = &reader->line.fields[i];
+	const char *name = reader->column_names[i];
+	const struct value_type *type = name != NULL ? value_type_find(name) : NULL;
+	struct value_check check = { .reader = reader, .subject = first_subject(reader) };
+	struct value_sink sink = { .add = check_change, .arg = &check };
+
+	const enum status status = cell_check_form(reader, i, error);
+	if (status != OK || type == NULL || field->text.len == 0 || blob_is(field->text, "-"))
+		return status;
+	const struct value value = { .name = name,
+		.json = value_from_text(type->form, cell_text(field)),
+		.form = type->form,
+		.is_private = value_is_private(type) };
+	if (!values_convert(&sink, &value, 1))
+		reason_set(&check.error, "%.40s: %s", name, sink.error);
+	json_decref(value.json);
+	return check.error.text[0] == '\0' ?
+	    OK :
+	    fail_quoted(error, reader, field, "", check.error.text);
+}
+
+bool
+csv_next_error(struct csv_reader *reader, struct row_error *error)
+{
+	if (reader->n_checked == 0)
+		reader->refused_at = error->at;
+	while (reader->n_checked < reader->n_fields) {
+		const size_t i = reader->n_checked++;
+		const struct position at = reader->line.fields[i].at;
+		if ((at.line != reader->refused_at.line ||
+			at.column != reader->refused_at.column) &&
+		    cell_check(reader, i, error) != OK)
+			return true;
+	}
+	return false;
+}

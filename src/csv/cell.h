@@ -1,0 +1,48 @@
+/*
+ * The cells of the line that a CSV reader has read, and their errors. This is private to the reader
+ * (csv.h), and runs on its thread.
+ */
+#ifndef CSV_CELL_H
+#define CSV_CELL_H
+
+#include "csv/csv.h"
+
+extern const char *const csv_column_names[CSV_COLUMNS];
+
+static inline bool
+cell_is_control(uint8_t c)
+{
+	return c < ' ' || c == 0x7f;
+}
+
+/* Read the next line into reader->line. @return as fields_read. */
+MUST_CHECK enum status csv_read_fields(struct csv_reader *reader, struct row_error *error);
+
+/* The unescaped text of a cell. @param field NULL if the file has no such column. */
+struct blob cell_text(const struct field *field);
+
+/* The position of a cell. @param field NULL: the line as a whole. */
+struct position cell_position(const struct csv_reader *reader, const struct field *field);
+
+/* How many bytes of a text an error quotes. */
+int cell_quoted_len(struct blob text);
+
+/* Set an error at such a position. @return ERR_MALFORMED. */
+enum status csv_fail(struct row_error *error, const struct csv_reader *reader,
+    const struct field *field, const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+/* The same, with the column's name and the cell as the file has it. */
+enum status cell_fail(struct row_error *error, const struct csv_reader *reader,
+    const struct field *field, const char *why);
+
+/* Check the form of cell i, and its content if the importer reads that column itself.
+ * @return OK; ERR_MALFORMED with error. */
+MUST_CHECK enum status cell_check_form(
+    const struct csv_reader *reader, size_t i, struct row_error *error);
+
+/* The same, and check a value too. The rules would stop at a row's first invalid value, and never
+ * see a row whose number is mistyped. */
+MUST_CHECK enum status cell_check(
+    const struct csv_reader *reader, size_t i, struct row_error *error);
+
+#endif

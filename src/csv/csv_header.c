@@ -1,0 +1,261 @@
+/* Reads the first line of a CSV file: its separator, and the names of its columns. */
+#include "csv/csv.h"
+
+#include "base/text.h"
+#include "csv/cell.h"
+
+#include <string.h>
+
+#define COMMON_COLUMNS                                                                             \
+	"'route', 'lrn', 'cnam' (the public caller name), 'assignee' (the subscriber) or 'ocn'; "  \
+	"put # before a name to ignore its column"
+
+const char *const csv_column_names[CSV_COLUMNS] = { [CSV_NUMBER] = "number",
+	[CSV_BLOCK_FIRST] = "block_first",
+	[CSV_BLOCK_LAST] = "block_last",
+	[CSV_ACTION] = "action",
+	[CSV_OCN] = "ocn",
+	[CSV_CARRIER] = "carrier",
+	[CSV_FROM] = "from",
+	[CSV_SINCE] = "since",
+	[CSV_RESERVED] = "reserved",
+	[CSV_DIGITS] = "digits",
+	[CSV_ORIGIN] = "origin" };
+
+/* Guess the separator: the most frequent one in the header, outside quotes. */
+static enum fields_form
+find_form(struct source *source)
+{
+	static const enum fields_form forms[] = { FIELDS_CSV, FIELDS_SEMICOLONS, FIELDS_TABS };
+	size_t counts[3] = { 0 };
+	size_t best = 0;
+	bool is_quoted = false;
+
+	if (source_peek(source) < 0)
+		return FIELDS_CSV;
+	for (size_t i = source->pos; i < source->len && (is_quoted || source->buffer[i] != '\n');
+	    i++) {
+		is_quoted ^= source->buffer[i] == '"';
+		for (size_t k = 0; k < 3 && !is_quoted; k++)
+			counts[k] += source->buffer[i] == forms[k];
+	}
+	for (size_t k = 1; k < 3; k++)
+		best = counts[k] > counts[best] ? k : best;
+	return forms[best];
+}
+
+/* Copy the name of a column in lower case. A label gives its value's name. */
+static const char *
+copy_name(char *out, struct blob text)
+{
+	/* all are private, so a column that means something else publishes nothing */
+	static const char *const usual[][2] = { { "customer", "assignee" }, { "notes", "note" },
+		{ "postcode", "zip" } };
+
+	for (size_t i = 0; i < text.len; i++)
+		out[i] = cell_is_control(text.data[i]) ? ' ' : (char)dns_lower(text.data[i]);
+	out[text.len] = '\0';
+	for (size_t i = 0; i < sizeof usual / sizeof usual[0]; i++) {
+		if (strcmp(out, usual[i][0]) == 0)
+			return usual[i][1];
+	}
+	return value_name_of(out);
+}
+
+/* The columns that the registry does not know. One error names them together. */
+struct unknown_columns {
+	const struct field *first;
+	size_t n;
+	struct reason names;
+};
+
+static void
+note_unknown(struct unknown_columns *unknown, const struct field *field)
+{
+	const struct reason before = unknown->names;
+	const struct blob name = text_trim(field->text);
+
+	if (unknown->n++ == 0)
+		unknown->first = field;
+	reason_set(&unknown->names, "%s%s'%.*s'", before.text, unknown->n > 1 ? ", " : "",
+	    cell_quoted_len(name), (const char *)name.data);
+}
+
+static bool
+is_misspelling(struct blob name, const char *known)
+{
+	return spelling_distance((const char *)name.data, name.len, known, strlen(known)) == 1;
+}
+
+/* @return the column that a name misses by one letter, or NULL. */
+static const char *
+similar_column(struct blob name)
+{
+	for (size_t i = 0; i < CSV_COLUMNS; i++) {
+		if (is_misspelling(name, csv_column_names[i]))
+			return csv_column_names[i];
+	}
+	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
+		if (is_misspelling(name, t->name))
+			return t->name;
+	}
+	return NULL;
+}
+
+static enum status
+fail_unknown(struct row_error *error, const struct csv_reader *reader,
+    const struct unknown_columns *unknown, bool has_numbers)
+{
+	const char *similar = similar_column(text_trim(unknown->first->text));
+	const char *advice = "use a name such as " COMMON_COLUMNS;
+
+	if (unknown->n == 1 && similar != NULL)
+		return csv_fail(error, reader, unknown->first,
+		    "unknown column %.160s: rename it to '%s', or put # before it to ignore it",
+		    unknown->names.text, similar);
+	if (has_numbers && memchr(unknown->first->text.data, '+', unknown->first->text.len) != NULL)
+		advice = "the line breaks seem to be lost: with curl, use --data-binary, not -d";
+	if (!has_numbers)
+		advice = "the first line must name the columns: 'number', and others such "
+			 "as " COMMON_COLUMNS;
+	return csv_fail(error, reader, unknown->first, "unknown column%s %.160s: %s",
+	    unknown->n > 1 ? "s" : "", unknown->names.text, advice);
+}
+
+bool
+csv_has_value(const struct csv_reader *reader, const char *name)
+{
+	for (size_t i = 0; i < reader->n_values; i++) {
+		if (strcmp(reader->values[i].name, name) == 0)
+			return true;
+	}
+	return false;
+}
+
+static enum status
+add_column(struct csv_reader *reader, const struct field *field, const char *name,
+    struct unknown_columns *unknown, struct row_error *error)
+{
+	const struct value_type *type = value_type_find(name);
+	bool is_repeated = false;
+	size_t column = 0;
+
+	while (column < CSV_COLUMNS && strcmp(csv_column_names[column], name) != 0)
+		column++;
+	if (strcmp(name, "route_prefix") == 0) {
+		reader->is_table = true;
+		column = CSV_NUMBER;
+	}
+	reader->kinds[field - reader->line.fields] = (enum csv_column)column;
+	if (column < CSV_COLUMNS) {
+		is_repeated = reader->columns[column] != NULL;
+		reader->columns[column] = field;
+	} else if (type != NULL) {
+		is_repeated = csv_has_value(reader, name);
+		reader->has_lrn |= strcmp(name, "lrn") == 0;
+		reader->has_route |= strcmp(name, "route") == 0;
+		reader->has_backup_route |= strcmp(name, "backup_route") == 0;
+		reader->values[reader->n_values++] = (struct csv_value_column){ name, type, field };
+	} else if (strcmp(name, "first") == 0 || strcmp(name, "last") == 0) {
+		return csv_fail(error, reader, field,
+		    "the column '%s' is ambiguous: to allocate a range, name the columns "
+		    "'block_first' and 'block_last'; to assign its numbers, write FIRST..LAST in "
+		    "'number'",
+		    name);
+	} else if (strcmp(name, "pin") == 0) {
+		return csv_fail(error, reader, field,
+		    "a file sets no PINs: put # before this column, and then use 'e164ctl set "
+		    "NUMBER' with --new-pin or --new-pin-file");
+	} else if (name[0] != '\0') {
+		if (name[0] != '#')
+			note_unknown(unknown, field);
+		return OK;
+	}
+	reader->column_names[field - reader->line.fields] = name;
+	if (is_repeated && column == CSV_NUMBER && reader->is_table)
+		return csv_fail(error, reader, field,
+		    "expected one column 'number' or 'route_prefix', not two");
+	if (is_repeated)
+		return csv_fail(
+		    error, reader, field, "the first line has two columns '%.40s'", name);
+	return OK;
+}
+
+/* Check the columns of a file of entries, and find their carrier if it has no column `ocn`. */
+static enum status
+check_table(struct csv_reader *reader, struct row_error *error)
+{
+	const char *fallback = reader->options.fallback;
+
+	for (size_t i = 0; i < CSV_COLUMNS; i++) {
+		if (reader->columns[i] != NULL && i != CSV_NUMBER && i != CSV_OCN)
+			return csv_fail(error, reader, reader->columns[i],
+			    "a routing table has only 'route_prefix', 'ocn' and values: remove the "
+			    "column '%s'",
+			    csv_column_names[i]);
+	}
+	if (reader->columns[CSV_OCN] != NULL || reader->holder[0] != '\0')
+		return OK;
+	if (fallback == NULL) {
+		(void)csv_fail(error, reader, reader->columns[CSV_NUMBER],
+		    "the carrier of this routing table is missing: add a column 'ocn'");
+		error->advice = ADVICE_OCN;
+		return ERR_MALFORMED;
+	}
+	ocn_copy(reader->holder, blob_of_text(fallback));
+	return OK;
+}
+
+enum status
+csv_read_header(struct csv_reader *out, struct source *source, struct csv_options options,
+    struct row_error *error)
+{
+	const struct field **columns = out->columns;
+	char *name = out->names;
+	struct unknown_columns unknown = { 0 };
+
+	/* Excel reads the separator from a line such as "sep=;". Skip it: the
+	 * header line reveals the separator as well. */
+	if (source_skip(source, "sep=") || source_skip(source, "\"sep=")) {
+		int c;
+		do {
+			c = source_getc(source);
+		} while (c >= 0 && c != '\n');
+	}
+	memset(out, 0, sizeof *out);
+	out->options = options;
+	out->source = source;
+	if (options.holder != NULL)
+		ocn_copy(out->holder, blob_of_text(options.holder));
+	out->form = find_form(source);
+	out->line.line = 1;
+	if (source_skip(source, "PK\3\4") || source_skip(source, "\xd0\xcf\x11\xe0"))
+		return csv_fail(error, out, NULL, "this is a workbook: save it as \"CSV UTF-8\"");
+	enum status status = csv_read_fields(out, error);
+	if (status == ERR_NOT_FOUND)
+		return csv_fail(error, out, NULL,
+		    "the file is empty; expected a first line such as number,ocn,route");
+	out->n_fields = out->line.n;
+	for (size_t i = 0; i < out->n_fields && status == OK; i++) {
+		const struct field *field = &out->line.fields[i];
+		status = add_column(
+		    out, field, copy_name(name, text_trim(field->text)), &unknown, error);
+		name += field->text.len + 1;
+	}
+	const bool has_numbers =
+	    (columns[CSV_BLOCK_FIRST] == NULL) == (columns[CSV_BLOCK_LAST] == NULL) &&
+	    (columns[CSV_BLOCK_FIRST] != NULL || columns[CSV_NUMBER] != NULL);
+	const bool has_holder =
+	    columns[CSV_OCN] != NULL || options.holder != NULL || options.fallback != NULL;
+	if (unknown.n > 0) {
+		(void)fail_unknown(error, out, &unknown, has_numbers);
+		return status == OK && has_numbers && has_holder ? ERR_BAD_VALUE : ERR_MALFORMED;
+	}
+	if (status == OK && out->is_table)
+		return check_table(out, error);
+	if (status == OK && !has_numbers)
+		return csv_fail(error, out, NULL,
+		    "the first line needs the column 'number', or both 'block_first' and "
+		    "'block_last'");
+	return status;
+}

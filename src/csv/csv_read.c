@@ -1,0 +1,466 @@
+/*
+ * Converts the lines of a CSV file into rows. doc/reference/csv.md describes the form.
+ */
+#include "csv/csv.h"
+
+#include "base/compiler.h"
+#include "base/text.h"
+#include "csv/cell.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* A mistyped end must not fill the memory. */
+enum { ASSIGNED_RANGE_MAX = 1000000 };
+
+/* A row that is being built. */
+struct builder {
+	const struct csv_reader *reader;
+	struct row *row;
+	struct arena *arena;
+	struct subject subject;
+	struct field holder; /* stands in for the column ocn */
+	struct value values[FIELDS_MAX];
+	const struct field *fields[FIELDS_MAX]; /* of the values */
+	size_t n;
+};
+
+/* --- a line */
+
+/* Whether a range has the length of a prefix, and nobody vouches for it. */
+static bool
+is_too_short(struct range range, const struct dial_plan *plan)
+{
+	struct range prefix = range;
+	struct digits_range longer;
+
+	prefix.is_block = true;
+	return (plan->lengths >> tn_count(range.first) & 1) == 0 && !spelling_fits(range, plan) &&
+	    spelling_fits(prefix, plan) && phone_lengths(&longer, range.first);
+}
+
+/* Check what a line's numbers are used for. @return NULL, or what is wrong, perhaps with advice. */
+static const char *
+check_numbers(
+    const struct csv_reader *reader, struct range range, bool has_ends, enum advice *advice)
+{
+	const struct csv_options *options = &reader->options;
+	const struct dial_plan *plan = &options->dial_plan;
+
+	if (reader->is_table && !range.is_block)
+		return "expected a prefix, such as +1201555*";
+	if (has_ends && is_too_short(range, plan))
+		return "the numbers have too few digits: check their country code, or give their "
+		       "length in the column 'digits'";
+	if (has_ends || range.is_block)
+		return NULL;
+	if (options->checks_areas && (plan->lengths >> tn_count(range.first) & 1) == 0 &&
+	    !blob_is(cell_text(reader->columns[CSV_ACTION]), "delete") &&
+	    spelling_lacks_digit(range.first, plan))
+		return "the number has too few digits for its area: correct it, or give its length "
+		       "in "
+		       "the column 'digits'";
+	if (range.first.packed == range.last.packed)
+		return NULL;
+	if (!options->assigns) {
+		*advice = ADVICE_ASSIGNMENTS;
+		return "a range in 'number' is ambiguous, except in a sheet: for an allocation, "
+		       "use the columns 'block_first' and 'block_last'";
+	}
+	if (range_size(range) > ASSIGNED_RANGE_MAX)
+		return "a row assigns at most a million numbers: check the ends of the range, or "
+		       "split it";
+	return NULL;
+}
+
+/* Read the column `number`, or else `block_first` and `block_last`; and `digits`. */
+static enum status
+read_numbers(struct csv_reader *reader, struct row_error *error)
+{
+	const struct field *field = reader->columns[CSV_NUMBER];
+	const struct blob first = cell_text(reader->columns[CSV_BLOCK_FIRST]);
+	const struct blob last = cell_text(reader->columns[CSV_BLOCK_LAST]);
+	const bool has_ends = first.len > 0 || last.len > 0 || field == NULL;
+	struct digits_range *digits = &reader->digits;
+	struct blob text = cell_text(field);
+	uint8_t joined[ROW_TEXT_MAX] UNINITIALIZED;
+	struct writer w = writer_make(joined, sizeof joined);
+	struct reason why UNINITIALIZED;
+	struct spelling number;
+
+	if (has_ends) {
+		field = reader->columns[CSV_BLOCK_FIRST];
+		write_bytes(&w, first.data, first.len);
+		write_bytes(&w, "..", 2);
+		write_bytes(&w, last.data, last.len);
+		if (text.len > 0 || first.len == 0 || last.len == 0 || w.bad)
+			return csv_fail(error, reader, field,
+			    "expected either 'number', or a number in both 'block_first' and "
+			    "'block_last'");
+		text = (struct blob){ joined, writer_len(&w) };
+	}
+	/* A plan may have lengths that the library does not know. They then
+	 * also hold for the numbers further down in the file. */
+	struct dial_plan *known = &reader->options.dial_plan;
+	if (pool_digits_read(digits, cell_text(reader->columns[CSV_DIGITS])))
+		known->lengths |= (2u << digits->max) - (1u << digits->min);
+	else
+		*digits = (struct digits_range){ 0, 0 };
+	struct dial_plan plan = *known;
+	if (has_ends)
+		plan.lengths = UINT32_MAX;
+	const char *problem = why.text;
+	if (spelling_parse(&number, text, &plan, &why) == OK &&
+	    !spelling_is_ambiguous(&number, &why))
+		problem = check_numbers(reader, number.range, has_ends, &number.advice);
+	if (problem != NULL && text.len == 0)
+		return csv_fail(error, reader, field, "%s", problem);
+	if (problem != NULL) {
+		(void)csv_fail(error, reader, field, "'%.*s': %s", cell_quoted_len(text),
+		    (const char *)text.data, problem);
+		error->advice = number.advice;
+		return ERR_MALFORMED;
+	}
+	const unsigned n = has_ends ? tn_count(number.range.first) : 0;
+	if (has_ends && digits->max != 0 && (n < digits->min || n > digits->max))
+		return csv_fail(error, reader, reader->columns[CSV_DIGITS],
+		    "digits: 'block_first' and 'block_last' have a different length, %u", n);
+	if (!has_ends && number.range.first.packed != number.range.last.packed)
+		reader->n_long_ranges += range_size(number.range) > RANGE_NUMBERS_MAX;
+	reader->number = number;
+	reader->range_digits = n;
+	known->lengths |= 1u << n;
+	return OK;
+}
+
+struct blob
+csv_spelling(const struct csv_reader *reader)
+{
+	const struct range range = reader->number.range;
+	struct blob text = cell_text(reader->columns[CSV_NUMBER]);
+
+	if (range.first.packed != range.last.packed ||
+	    (!reader->number.is_dialed && text.len <= 1 + tn_count(range.first) + range.is_block))
+		text.len = 0;
+	return text;
+}
+
+static bool
+is_reserved(const struct csv_reader *reader)
+{
+	const struct field *field = reader->columns[CSV_RESERVED];
+
+	return field != NULL && field->text.len > 0 && !blob_is(field->text, "-");
+}
+
+/* Check that a line has the sheet's carrier, which the first line may have to give. */
+static enum status
+read_sheet_holder(struct csv_reader *reader, struct row_error *error)
+{
+	const struct field *field = reader->columns[CSV_OCN];
+	const struct blob ocn = cell_text(field);
+	struct reason why;
+
+	if (reader->holder[0] == '\0' && ocn.len == 0 && reader->options.fallback == NULL) {
+		(void)csv_fail(error, reader, NULL, CSV_NO_CARRIER);
+		error->advice = ADVICE_OCN;
+		return ERR_IO;
+	}
+	if (reader->holder[0] == '\0')
+		ocn_copy(
+		    reader->holder, ocn.len > 0 ? ocn : blob_of_text(reader->options.fallback));
+	if (ocn.len == 0 || blob_is(ocn, reader->holder))
+		return OK;
+	reason_set(&why,
+	    "this is the sheet of %s, and each carrier has its own: split the file, or do not "
+	    "import it as a sheet",
+	    reader->holder);
+	return cell_fail(error, reader, field, why.text);
+}
+
+/* Take the next number or block of the line. @return false: there is none. */
+static bool
+next_subject(struct csv_reader *reader, struct subject *out)
+{
+	if (reader->range_digits > 0) {
+		const bool is_found = range_next(&reader->rest, out);
+		out->is_block = true;
+		return is_found;
+	}
+	if (reader->rest.first.packed == reader->rest.last.packed) {
+		*out = (struct subject){ reader->rest.first, reader->rest.is_block };
+		reader->rest = (struct range){ 0 };
+		return tn_count(out->tn) > 0;
+	}
+	*out = (struct subject){ range_take(&reader->rest, 1).first, false };
+	return true;
+}
+
+/* Remove the blanks around the cells of a sheet, which nobody sees in a spreadsheet.
+ * @return whether anything but notes is left. */
+static bool
+trim_cells(struct csv_reader *reader)
+{
+	bool has_text = false;
+
+	for (size_t i = 0; i < reader->n_fields; i++) {
+		struct field *field = &reader->line.fields[i];
+		field->text = text_trim(field->text);
+		has_text |= reader->column_names[i] != NULL && field->text.len > 0;
+	}
+	return has_text;
+}
+
+static enum status
+read_line(struct csv_reader *reader, struct row_error *error)
+{
+	const struct fields_record *line = &reader->line;
+	const bool is_sheet = reader->options.is_sheet;
+
+	reader->number = (struct spelling){ 0 };
+	reader->range_digits = 0;
+	reader->n_checked = reader->n_fields; /* until the cells are known */
+	enum status status = csv_read_fields(reader, error);
+	if (status != OK)
+		return status;
+	if (line->n != reader->n_fields)
+		return csv_fail(error, reader, &line->fields[line->n - 1],
+		    "the line has %zu field%s, the first line %zu: %s", line->n,
+		    line->n == 1 ? "" : "s", reader->n_fields,
+		    line->n < reader->n_fields ? "add a separator for each empty cell" :
+						 "quote a cell that contains the separator");
+	if (is_sheet && !trim_cells(reader))
+		return OK;
+	reader->n_checked = 0;
+	status = read_numbers(reader, error);
+	for (size_t i = 0; i < line->n && status == OK; i++)
+		status =
+		    is_sheet ? cell_check(reader, i, error) : cell_check_form(reader, i, error);
+	if (status == OK && is_reserved(reader) && cell_text(reader->columns[CSV_OCN]).len > 0)
+		return csv_fail(error, reader, reader->columns[CSV_RESERVED],
+		    "a row has either 'ocn' or 'reserved', not both");
+	if (status == OK && is_sheet)
+		status = read_sheet_holder(reader, error);
+	if (status == OK)
+		reader->rest = reader->number.range;
+	return status;
+}
+
+/* --- a row */
+
+/* Note the value of a field. An empty one removes the value. */
+static void
+take_value(struct builder *builder, const struct field *field, struct value value)
+{
+	if (field->text.len == 0 || blob_is(field->text, "-"))
+		value.json = json_null();
+	else
+		value.json = value_from_text(value.form, cell_text(field));
+	builder->fields[builder->n] = field;
+	builder->values[builder->n++] = value;
+}
+
+/* The same for a column of the importer, unless it is empty or missing. */
+static void
+take_column(struct builder *builder, enum csv_column column)
+{
+	const struct field *field = builder->reader->columns[column];
+
+	if (field != NULL && field->text.len > 0)
+		take_value(builder, field, (struct value){ .name = csv_column_names[column] });
+}
+
+/* Note a holder that the line does not name. */
+static void
+take_holder(struct builder *builder, const char *ocn)
+{
+	builder->holder = (struct field){ blob_of_text(ocn), builder->row->at };
+	take_value(builder, &builder->holder, (struct value){ .name = "ocn" });
+}
+
+static void
+take_ocn(struct builder *builder)
+{
+	const struct csv_reader *reader = builder->reader;
+
+	if ((reader->columns[CSV_OCN] == NULL || reader->options.is_sheet) &&
+	    reader->holder[0] != '\0' && !is_reserved(reader))
+		take_holder(builder, reader->holder);
+	else
+		take_column(builder, CSV_OCN);
+}
+
+static void
+add_change(struct value_sink *sink, struct request_rr rr)
+{
+	struct builder *builder = sink->arg;
+	struct owner whois UNINITIALIZED;
+
+	rr.owner = builder->row->name;
+	if (sink->value->is_private) {
+		whois = subject_owner(builder->subject, "", "w");
+		rr.owner = owner_blob(&whois);
+	}
+	rr.ttl = rr.rclass == CLASS_IN ? ROW_TTL : 0;
+	row_add(builder->row, builder->arena, rr,
+	    cell_position(builder->reader, builder->fields[sink->value - builder->values]));
+}
+
+/* Give a row the changes that set the values of its line. */
+static enum status
+add_changes(struct builder *builder, struct row_error *error)
+{
+	const struct csv_reader *reader = builder->reader;
+	struct value_sink sink = { .add = add_change, .arg = builder };
+	const struct field *ocn = reader->columns[CSV_OCN];
+	const struct csv_options *options = &reader->options;
+
+	for (size_t i = 0; builder->subject.is_block && i < reader->n_values; i++) {
+		const struct csv_value_column *column = &reader->values[i];
+		if (column->field->text.len == 0 || !value_is_private(column->type))
+			continue;
+		if (strcmp(column->name, attribute_name(ATTRIBUTE_LOCATION)) == 0)
+			return csv_fail(
+			    error, reader, column->field, "%s", ATTRIBUTE_LOCATION_ERROR);
+		(void)csv_fail(error, reader, column->field,
+		    "%s: a block has no subscriber: to assign its numbers, write FIRST..LAST into "
+		    "'number'. Where a PBX appends digits, write its main number without * or -0, "
+		    "and lengths such as 10-15 into 'digits'",
+		    column->name);
+		error->advice = options->assigns ? ADVICE_NONE : ADVICE_ASSIGNMENTS;
+		return ERR_MALFORMED;
+	}
+	builder->n = 0;
+	if (!reader->is_table) /* the name of an entry has its carrier */
+		take_ocn(builder);
+	take_column(builder, CSV_RESERVED);
+	take_column(builder, CSV_ORIGIN);
+	for (size_t i = 0; i < reader->n_values; i++) {
+		const struct csv_value_column *column = &reader->values[i];
+		const struct value value = { .name = column->name,
+			.form = column->type->form,
+			.is_private = value_is_private(column->type) };
+		if (column->field->text.len > 0 ||
+		    (options->is_sheet &&
+			value_is_removable(column->type, builder->subject.is_block)))
+			take_value(builder, column->field, value);
+	}
+	if (builder->n == 0 && reader->is_table) /* its entry has only records that fit no column */
+		return OK;
+	if (builder->n == 0 && reader->digits.max == 0 && ocn == NULL && options->fallback != NULL)
+		take_holder(builder, options->fallback);
+	if (builder->n == 0 && reader->digits.max == 0)
+		return csv_fail(error, reader, ocn,
+		    "the row has only a number: add its carrier in a column 'ocn', or a value such "
+		    "as 'route'");
+	const bool is_valid = values_convert(&sink, builder->values, builder->n);
+	for (size_t i = 0; i < builder->n; i++)
+		json_decref(builder->values[i].json);
+	if (is_valid)
+		return OK;
+	return cell_fail(error, reader, builder->fields[sink.value - builder->values], sink.error);
+}
+
+static struct blob
+copy_text(struct arena *arena, const struct field *field)
+{
+	return field == NULL || field->text.len == 0 ? (struct blob){ .len = 0 } :
+						       arena_copy_blob(arena, cell_text(field));
+}
+
+enum status
+csv_read_subject(struct csv_reader *reader, struct subject *out, struct row_error *error)
+{
+	enum status status = OK;
+
+	while (status == OK && !next_subject(reader, out))
+		status = read_line(reader, error);
+	if (status != OK)
+		return status;
+	if (++reader->n_rows > reader->options.rows_max) {
+		(void)csv_fail(error, reader, NULL,
+		    "the file has more than %" PRIu64 " numbers and blocks: import it in parts",
+		    reader->options.rows_max);
+		return ERR_IO;
+	}
+	return OK;
+}
+
+bool
+csv_row_name(struct owner *out, const struct csv_reader *reader, struct subject subject)
+{
+	const struct field *field = reader->columns[CSV_OCN];
+
+	if (!reader->is_table) {
+		*out = subject_owner(subject, "", "");
+		return true;
+	}
+	const struct blob ocn = field != NULL ? cell_text(field) : blob_of_text(reader->holder);
+	if (!ocn_is_valid(ocn))
+		return false;
+	*out = entry_owner(subject.tn, ocn);
+	return true;
+}
+
+enum status
+csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
+    struct arena *arena, struct row_error *error)
+{
+	const struct field **columns = reader->columns;
+	struct builder builder UNINITIALIZED;
+	struct owner name UNINITIALIZED;
+	enum status status = OK;
+
+	builder.subject = subject;
+	builder.reader = reader;
+	builder.row = out;
+	builder.arena = arena;
+	if (!csv_row_name(&name, reader, subject))
+		return csv_fail(
+		    error, reader, columns[CSV_OCN], "ocn: name the carrier of this entry");
+	*out = (struct row){ .name = arena_copy_blob(arena, owner_blob(&name)),
+		.at = cell_position(reader, NULL),
+		.is_delete = blob_is(cell_text(columns[CSV_ACTION]), "delete"),
+		.digits = reader->digits,
+		.range_digits = reader->range_digits,
+		.from = copy_text(arena, columns[CSV_FROM]),
+		.carrier = copy_text(arena, columns[CSV_CARRIER]) };
+	/* a range that has N0 to N9 does not have N */
+	const unsigned n = tn_count(builder.subject.tn);
+	if (out->range_digits > 0 && out->digits.max != 0 && out->digits.min <= n)
+		out->digits.min = n < out->range_digits ? n + 1 : n;
+	if (!out->is_delete)
+		status = add_changes(&builder, error);
+	else if (cell_text(columns[CSV_OCN]).len > 0)
+		row_add_attribute(
+		    out, arena, out->name, ROW_TTL, ATTRIBUTE_OCN, cell_text(columns[CSV_OCN]));
+	const struct blob since = cell_text(columns[CSV_SINCE]);
+	if (status == OK && since.len > 0) {
+		row_add_attribute(out, arena, out->name, ROW_TTL, ATTRIBUTE_SINCE, since);
+		out->records[out->n - 1].at = cell_position(reader, columns[CSV_SINCE]);
+	}
+	if (status != OK) /* one error for the whole range */
+		reader->rest = (struct range){ 0 };
+	return status;
+}
+
+static void
+write_field_key(struct writer *w, const struct csv_reader *reader, const struct field *field)
+{
+	write_varint(w, field->at.line - reader->line.line);
+	write_varint(w, field->at.column);
+	write_varint(w, field->text.len);
+	write_bytes(w, field->text.data, field->text.len);
+}
+
+void
+csv_write_key(struct writer *w, const struct csv_reader *reader)
+{
+	for (size_t i = 0; i < reader->n_fields; i++) {
+		const char *name = reader->column_names[i];
+		if (name != NULL && name[0] != '\0' && reader->kinds[i] != CSV_NUMBER)
+			write_field_key(w, reader, &reader->line.fields[i]);
+	}
+}

@@ -1,0 +1,245 @@
+/*
+ * A spreadsheet guesses the type of each field, quoted or not. It evaluates
+ * =1+1 (CWE-1236), and saves 0123 as 123, 442079460123 as 4.42079E+11, and
+ * 10-13 as a day in October. A leading apostrophe makes the field text.
+ */
+#include "csv/csv_write.h"
+
+#include "base/check.h"
+#include "base/text.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+enum {
+	EXACT_DIGITS_MAX = 11, /* Excel gives a longer integer an exponent */
+	REAL_DIGITS = 10,      /* finer than a LOC record */
+};
+
+#define FORMULA_SIGNS "=+-@"
+
+/* --- what a spreadsheet changes */
+
+static bool
+is_among(uint8_t c, const char *set)
+{
+	return c != '\0' && strchr(set, c) != NULL;
+}
+
+static bool
+is_word(struct blob text, const char *word)
+{
+	return text.len == strlen(word) &&
+	    strncasecmp((const char *)text.data, word, text.len) == 0;
+}
+
+/* The letters with which a text begins. */
+static struct blob
+first_word(const uint8_t *text, size_t len)
+{
+	size_t n = 0;
+
+	while (n < len && (text[n] | 0x20) >= 'a' && (text[n] | 0x20) <= 'z')
+		n++;
+	return (struct blob){ text, n };
+}
+
+static bool
+is_word_of_time(struct blob word)
+{
+	static const char *const months[] = { "january", "february", "march", "april", "may",
+		"june", "july", "august", "september", "october", "november", "december" };
+
+	for (size_t i = 0; word.len >= 3 && i < sizeof months / sizeof months[0]; i++) {
+		if (strncasecmp((const char *)word.data, months[i], word.len) == 0)
+			return true;
+	}
+	return is_word(word, "am") || is_word(word, "pm");
+}
+
+/* Whether a text may pass for a number, an amount, a date or a time, and is
+ * not an integer that keeps its form. */
+static bool
+is_reformatted(struct blob text)
+{
+	size_t n_digits = 0;
+
+	for (size_t i = 0; i < text.len; i++) {
+		if (text.data[i] >= '0' && text.data[i] <= '9') {
+			n_digits++;
+		} else if (!is_among(text.data[i], " .,:/+-%$()")) {
+			const struct blob word = first_word(text.data + i, text.len - i);
+			const bool is_exponent =
+			    is_word(word, "e") && n_digits > 0 && i + 1 < text.len;
+			if (!is_exponent && !is_word_of_time(word))
+				return false;
+			i += word.len - 1;
+		}
+	}
+	if (n_digits < text.len)
+		return n_digits > 0;
+	return n_digits > EXACT_DIGITS_MAX || (n_digits > 1 && text.data[0] == '0');
+}
+
+bool
+csv_needs_apostrophe(struct blob text)
+{
+	size_t at = 0;
+
+	while (text.len > 0 && text.data[0] == '\'') {
+		text.data++;
+		text.len--;
+	}
+	while (at < text.len && text.data[at] <= ' ')
+		at++;
+	return at < text.len &&
+	    (is_among(text.data[at], FORMULA_SIGNS) || is_reformatted(text) ||
+		is_word(text, "true") || is_word(text, "false"));
+}
+
+bool
+csv_splits_off_formula(struct blob text, size_t at)
+{
+	if (text.data[at] != ';')
+		return false;
+	for (at++; at < text.len; at++) {
+		if (text.data[at] > ' ' && !is_among(text.data[at], "'\""))
+			return is_among(text.data[at], FORMULA_SIGNS);
+	}
+	return false;
+}
+
+/* --- fields */
+
+static void
+write_field(struct csv_writer *writer, struct blob text, bool has_apostrophe)
+{
+	FILE *out = writer->out;
+	bool is_quoted = false;
+
+	for (size_t i = 0; i < text.len; i++) {
+		const uint8_t c = text.data[i];
+		is_quoted |= c == ',' || c == ';' || c == '"';
+	}
+	if (writer->is_in_row)
+		putc_unlocked(',', out);
+	writer->is_in_row = true;
+	if (is_quoted)
+		putc_unlocked('"', out);
+	if (has_apostrophe)
+		putc_unlocked('\'', out);
+	for (size_t i = 0; i < text.len; i++) {
+		const uint8_t c = text.data[i];
+		if (c == '"')
+			putc_unlocked('"', out);
+		if (c == 0x7f) /* jansson does not escape it */
+			fputs("\\u007f", out);
+		else
+			putc_unlocked(c < ' ' ? ' ' : c, out);
+		if (csv_splits_off_formula(text, i))
+			putc_unlocked('\'', out);
+	}
+	if (is_quoted)
+		putc_unlocked('"', out);
+}
+
+void
+csv_write_text(struct csv_writer *writer, struct blob text)
+{
+	write_field(writer, text, csv_needs_apostrophe(text));
+}
+
+void
+csv_write_token(struct csv_writer *writer, struct blob text)
+{
+	size_t n = 0;
+
+	while (n < text.len && (isalnum(text.data[n]) || is_among(text.data[n], "+-.*")))
+		n++;
+	write_field(writer, text, n < text.len && csv_needs_apostrophe(text));
+}
+
+/* @return empty unless the value is a string. */
+static struct blob
+string_of(const json_t *value)
+{
+	return (
+	    struct blob){ (const uint8_t *)json_string_value(value), json_string_length(value) };
+}
+
+void
+csv_write_value(struct csv_writer *writer, const json_t *value)
+{
+	if (value == NULL || json_is_null(value) || json_is_string(value)) {
+		csv_write_text(writer, string_of(value));
+		return;
+	}
+	char *json =
+	    json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY | JSON_REAL_PRECISION(REAL_DIGITS));
+	ensure(json != NULL);
+	csv_write_token(writer, blob_of_text(json));
+	free(json);
+}
+
+static void
+write_joined(struct csv_writer *writer, const json_t *array)
+{
+	char *text = NULL;
+	size_t len = 0;
+	FILE *joined = open_memstream(&text, &len);
+
+	ensure(joined != NULL);
+	for (size_t i = 0; i < json_array_size(array); i++) {
+		const json_t *item = json_array_get(array, i);
+		fputs(i > 0 ? " " : "", joined);
+		if (json_is_string(item))
+			fputs(json_string_value(item), joined);
+		else
+			(void)json_dumpf(item, joined, JSON_ENCODE_ANY);
+	}
+	(void)fclose(joined);
+	csv_write_text(writer, (struct blob){ (const uint8_t *)text, len });
+	free(text);
+}
+
+void
+csv_write_cell(struct csv_writer *writer, const json_t *value)
+{
+	if (json_is_array(value))
+		write_joined(writer, value);
+	else if (json_is_string(value) && date_is_valid(string_of(value)))
+		csv_write_token(writer, string_of(value));
+	else
+		csv_write_value(writer, value);
+}
+
+/* --- rows */
+
+void
+csv_end_row(struct csv_writer *writer)
+{
+	putc_unlocked('\n', writer->out);
+	writer->is_in_row = false;
+}
+
+void
+csv_write_header(FILE *out, const char *const *columns)
+{
+	struct csv_writer writer = { .out = out };
+
+	for (; *columns != NULL; columns++)
+		csv_write_text(&writer, blob_of_text(*columns));
+	csv_end_row(&writer);
+}
+
+void
+csv_write_object(FILE *out, const char *const *columns, const json_t *object)
+{
+	struct csv_writer writer = { .out = out };
+
+	for (; *columns != NULL; columns++)
+		csv_write_cell(&writer, json_object_get(object, *columns));
+	csv_end_row(&writer);
+}

@@ -1,0 +1,60 @@
+/*
+ * Writes CSV (RFC 4180) that survives a spreadsheet, for the API and e164ctl.
+ * Only one thread may use the stream. The caller checks it for errors.
+ */
+#ifndef CSV_CSV_WRITE_H
+#define CSV_CSV_WRITE_H
+
+#include "base/bytes.h"
+
+#include <jansson.h>
+
+#include <stdbool.h>
+#include <stdio.h>
+
+/* Set `out`, and zero the rest. */
+struct csv_writer {
+	FILE *out;
+	bool is_in_row; /* the next field needs a separator */
+};
+
+/*
+ * Whether a spreadsheet would evaluate a text or save it in another form,
+ * ignoring leading apostrophes. The writer puts an apostrophe before such a
+ * text, and the reader removes one.
+ */
+bool csv_needs_apostrophe(struct blob text);
+
+/*
+ * Whether the byte at an offset is a semicolon before a formula, ignoring
+ * spaces, quotes and apostrophes. Where the comma is the decimal point, a
+ * spreadsheet begins a cell there, even inside a quoted field. The writer puts
+ * an apostrophe after such a semicolon, and the reader removes one.
+ */
+bool csv_splits_off_formula(struct blob text, size_t at);
+
+/* Write a field. Control characters become spaces, so a row is one line. */
+void csv_write_text(struct csv_writer *writer, struct blob text);
+
+/* The same, but a text of letters, digits, signs, dots and stars gets no apostrophe:
+ * a spreadsheet may reformat it, but it cannot be a harmful formula. */
+void csv_write_token(struct csv_writer *writer, struct blob text);
+
+/* Write a field that reads back exactly: a string as text, NULL and null as
+ * nothing, and any other value as JSON. */
+void csv_write_value(struct csv_writer *writer, const json_t *value);
+
+/* The same for a list that people read: spaces separate the items of an array,
+ * and a spreadsheet may take a date as a date. */
+void csv_write_cell(struct csv_writer *writer, const json_t *value);
+
+/* End the row. */
+void csv_end_row(struct csv_writer *writer);
+
+/* Write the names of columns as a row. @param columns the last one is NULL. */
+void csv_write_header(FILE *out, const char *const *columns);
+
+/* Write these members of an object as a row of cells. */
+void csv_write_object(FILE *out, const char *const *columns, const json_t *object);
+
+#endif

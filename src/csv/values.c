@@ -1,0 +1,336 @@
+/*
+ * Converts values into changes (doc/reference/update.md). A single attribute replaces its
+ * old value by itself. All other forms delete theirs first.
+ */
+#include "csv/values.h"
+
+#include "base/compiler.h"
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "model/attribute.h"
+#include "model/backup_route.h"
+#include "model/rdata_value.h"
+#include "model/rrset.h"
+
+#include <string.h>
+#include <strings.h>
+
+enum { FORM_OF_SINGLE = FORM_ATTRIBUTE, FORM_OF_LIST = FORM_ATTRIBUTES };
+
+/* Clients set x-..., which may stand anywhere, only in public. */
+#define GROUP_AT(at) ((at) & (AT_NUMBER | AT_BLOCK) ? GROUP_PUBLIC : GROUP_PRIVATE)
+
+#define ATTRIBUTE_GROUP(id, at) ((id) == ATTRIBUTE_INHERIT ? GROUP_SETTINGS : GROUP_AT(at))
+
+/* Rows without a group are not for clients. */
+static const struct value_type types[] = {
+#define RECORD_VALUE(name, at, form, label, meaning) { name, form, GROUP_AT(at), false, label },
+#define ATTRIBUTE(id, name, at, valued, kind, min, max, warn, flags, label, ...)                   \
+	{ name, (enum value_form)FORM_OF_##valued,                                                 \
+		(flags) & CLIENT_VALUE ? ATTRIBUTE_GROUP(ATTRIBUTE_##id, at) : 0,                  \
+		((at) & (AT_NUMBER | AT_BLOCK)) == AT_BLOCK, label },
+#include "model/attribute.def"
+#undef ATTRIBUTE
+#undef RECORD_VALUE
+};
+
+const struct value_type *
+value_type_next(const struct value_type *type)
+{
+	for (type = type == NULL ? types : type + 1; type < types + sizeof types / sizeof types[0];
+	    type++) {
+		if (type->group != 0)
+			return type;
+	}
+	return NULL;
+}
+
+static uint8_t
+fold_heading(char c)
+{
+	return c == ' ' || c == '-' ? '_' : dns_lower((uint8_t)c);
+}
+
+static bool
+is_same_heading(const char *a, const char *b)
+{
+	for (; *a != '\0' && fold_heading(*a) == fold_heading(*b); a++)
+		b++;
+	return *a == '\0' && *b == '\0';
+}
+
+const char *
+value_name_of(const char *heading)
+{
+	for (const struct value_type *t = NULL;
+	    heading[0] != '\0' && (t = value_type_next(t)) != NULL;) {
+		if (is_same_heading(heading, t->name) || is_same_heading(heading, t->label))
+			return t->name;
+	}
+	return heading;
+}
+
+const struct value_type *
+value_type_find(const char *name)
+{
+	if (strncmp(name, "x-", 2) == 0)
+		name = "x-";
+	for (const struct value_type *t = NULL; (t = value_type_next(t)) != NULL;) {
+		if (strcmp(t->name, name) == 0)
+			return t;
+	}
+	return NULL;
+}
+
+void
+values_keep_group(json_t *values, enum value_group group)
+{
+	const char *name;
+	json_t *value;
+	void *next;
+
+	json_object_foreach_safe(values, next, name, value)
+	{
+		const struct value_type *type = value_type_find(name);
+		if (type == NULL || type->group != group)
+			json_object_del(values, name);
+	}
+}
+
+static json_t *
+point_from_text(const char *text)
+{
+	double north;
+	double east;
+	char more;
+
+	if (sscanf(text, "%lf%*[, ]%lf %c", &north, &east, &more) != 2)
+		return NULL;
+	return json_pack("[ff]", north, east);
+}
+
+/* Split at commas and semicolons. Text without any element is malformed, so
+ * that it does not remove a list. */
+static json_t *
+list_from_text(const char *text)
+{
+	json_t *list = NULL;
+
+	while (*(text += strspn(text, ",; ")) != '\0') {
+		size_t len = strcspn(text, ",;");
+		while (text[len - 1] == ' ')
+			len--;
+		if (list == NULL)
+			list = json_array();
+		json_array_append_new(list, json_stringn_nocheck(text, len));
+		text += len;
+	}
+	return list;
+}
+
+json_t *
+value_from_text(enum value_form form, struct blob text)
+{
+	json_t *string = json_stringn_nocheck((const char *)text.data, text.len);
+	const char *at = json_string_value(string);
+	json_t *value;
+
+	if (at == NULL || (form != FORM_COORDINATES && !value_is_list(form)))
+		return string;
+	if (at[strspn(at, " ")] == '[')
+		value = json_loads(at, 0, NULL);
+	else if (form == FORM_COORDINATES)
+		value = point_from_text(at);
+	else if (form == FORM_ATTRIBUTES)
+		value = list_from_text(at);
+	else
+		value = json_pack("[O]", string);
+	json_decref(string);
+	return value;
+}
+
+void
+value_compact_lrn(json_t *lrn)
+{
+	const char *text = json_string_value(lrn);
+	char compact[UINT8_MAX];
+	size_t len = 0;
+
+	if (text == NULL || json_string_length(lrn) > sizeof compact)
+		return;
+	/* without its dot, a spreadsheet's 1.2E11 would be a national one */
+	const char *ignored = text[0] == '+' ? " ()-." : " ()-";
+	/* +44 (0)20 stays invalid, rather than gaining a digit */
+	if (strpbrk(text, ignored) == NULL || strstr(text, "(0)") != NULL)
+		return;
+	for (; *text != '\0'; text++) {
+		if (strchr(ignored, *text) == NULL)
+			compact[len++] = *text;
+	}
+	json_string_setn_nocheck(lrn, compact, len);
+}
+
+static bool
+fail(struct value_sink *sink, const char *error)
+{
+	sink->error = error;
+	return false;
+}
+
+static bool
+fail_type(struct value_sink *sink, const char *error)
+{
+	sink->has_wrong_type = true;
+	return fail(sink, error);
+}
+
+/* Pass on the rdata that was written, unless that has failed with `error`. */
+static bool
+emit(struct value_sink *sink, uint16_t rclass, uint16_t type, const struct writer *w,
+    const char *error)
+{
+	if (error != NULL || w->bad)
+		return fail(sink, error != NULL ? error : "the value is too long");
+	sink->add(sink,
+	    (struct request_rr){
+		.type = type, .rclass = rclass, .rdata = { w->start, writer_len(w) } });
+	return true;
+}
+
+/* Add an attribute. @param text NULL: delete it by its name. */
+static bool
+emit_attribute(struct value_sink *sink, const char *text)
+{
+	const char *name = sink->value->name;
+	uint8_t rdata[1 + UINT8_MAX] UNINITIALIZED;
+	struct writer w = writer_make(rdata, sizeof rdata);
+
+	if (strchr(name, '=') != NULL)
+		return fail_type(sink, "expected a name without '='");
+	write_u8(&w, 0);
+	write_bytes(&w, name, strlen(name));
+	if (text != NULL) {
+		write_u8(&w, '=');
+		write_bytes(&w, text, strlen(text));
+	}
+	rdata[0] = (uint8_t)(writer_len(&w) - 1);
+	return emit(sink, text != NULL ? CLASS_IN : CLASS_NONE, TYPE_TXT, &w,
+	    w.bad ? "name and value are too long: at most 254 bytes together" : NULL);
+}
+
+static bool
+delete_value(struct value_sink *sink)
+{
+	const enum value_form form = sink->value->form;
+
+	if (form != FORM_CERTIFICATE && form != FORM_COORDINATES)
+		return emit_attribute(sink, NULL);
+	sink->add(sink,
+	    (struct request_rr){
+		.rclass = CLASS_ANY, .type = form == FORM_CERTIFICATE ? TYPE_CERT : TYPE_LOC });
+	return true;
+}
+
+/* Describe the route that user@host or a bare host probably stands for.
+ * @return NULL: the text is neither. */
+static const char *
+advise_route(struct value_sink *sink, const char *text)
+{
+	const struct blob given = text_trim(blob_of_text(text));
+	const bool has_user = text[strcspn(text, ":@")] == '@';
+	char route[100];
+
+	if (strcasecmp(text, "none") == 0 || strcasecmp(text, "own") == 0) {
+		if (sink->value->form == FORM_BACKUP_ROUTE)
+			return "it is not a SIP address: for no backup, remove the value";
+		return "it is not a SIP address: for no route at all, write 'none'";
+	}
+	if (text[strspn(text, "0123456789- ")] == '\0') /* an extension, or a number */
+		return NULL;
+	const int len = snprintf(route, sizeof route, "sip:%s%.*s", has_user ? "" : "{number}@",
+	    (int)given.len, (const char *)given.data);
+	if ((size_t)len >= sizeof route || !route_template_fits_all(blob_of_text(route)))
+		return NULL;
+	snprintf(sink->advice, sizeof sink->advice, "it is not a SIP address: try '%s'", route);
+	return sink->advice;
+}
+
+/* Add the record for a value, or for an element of a list. */
+static bool
+add_record(struct value_sink *sink, json_t *json)
+{
+	const enum value_form form = sink->value->form;
+	const char *text = json_string_value(json);
+	uint8_t rdata[RDATA_VALUE_MAX] UNINITIALIZED;
+	struct writer w = writer_make(rdata, sizeof rdata);
+	double north;
+	double east;
+
+	if (form == FORM_COORDINATES) {
+		if (json_unpack(json, "[FF!]", &north, &east) != 0)
+			return fail_type(sink,
+			    "expected latitude and longitude in degrees, such as [40.6892, "
+			    "-74.0445]");
+		return emit(sink, CLASS_IN, TYPE_LOC, &w, loc_from_degrees(&w, north, east));
+	}
+	if (text == NULL)
+		return fail_type(sink, "expected a string");
+	if (form == FORM_CERTIFICATE)
+		return emit(sink, CLASS_IN, TYPE_CERT, &w, cert_from_text(&w, text));
+	if (form == FORM_NAPTRS)
+		return emit(sink, CLASS_IN, TYPE_NAPTR, &w, naptr_from_text(&w, text));
+	const char *error;
+	if (form == FORM_BACKUP_ROUTE)
+		error = backup_route_encode(&w, blob_of_text(text));
+	else if (form == FORM_ROUTE && strcmp(text, "none") != 0)
+		error = route_template_encode(&w, blob_of_text(text));
+	else
+		return emit_attribute(sink, text);
+	const char *advice = error != NULL ? advise_route(sink, text) : NULL;
+	return emit(sink, CLASS_IN, TYPE_NAPTR, &w, advice != NULL ? advice : error);
+}
+
+static bool
+add_value(struct value_sink *sink)
+{
+	const struct value *value = sink->value;
+
+	if (strcmp(value->name, "lrn") == 0)
+		value_compact_lrn(value->json);
+	if (!value_is_list(value->form))
+		return add_record(sink, value->json);
+	if (!json_is_array(value->json))
+		return fail_type(sink, "expected a list, as in [\"TEXT\"]");
+	if (json_array_size(value->json) > RRSET_RECORDS_MAX)
+		return fail(sink, "a list has at most 100 elements");
+	for (size_t i = 0; i < json_array_size(value->json); i++) {
+		sink->element = (int)i;
+		if (!add_record(sink, json_array_get(value->json, i)))
+			return false;
+	}
+	sink->element = -1;
+	return true;
+}
+
+bool
+values_convert(struct value_sink *sink, const struct value *values, size_t n)
+{
+	sink->element = -1;
+	for (size_t i = 0; i < n; i++) {
+		const bool replaces =
+		    values[i].form == FORM_ATTRIBUTE && !json_is_null(values[i].json);
+		sink->value = &values[i];
+		if (!(replaces ? add_value(sink) : delete_value(sink)))
+			return false;
+	}
+	/* only now, because deleting `route` may delete its backups */
+	for (unsigned form = FORM_ATTRIBUTE + 1; form < VALUE_FORMS; form++) {
+		for (size_t i = 0; i < n; i++) {
+			sink->value = &values[i];
+			if (values[i].form == form && !json_is_null(values[i].json) &&
+			    !add_value(sink))
+				return false;
+		}
+	}
+	return true;
+}

@@ -1,0 +1,252 @@
+/*
+ * Derives the ids and secrets of a call. Each hash is a chain of BLAKE2b that
+ * begins with a secret, which BLAKE2b allows (RFC 7693 2.9).
+ */
+#include "http/idempotency.h"
+
+#include "base/check.h"
+#include "base/sys/clock.h"
+#include "crypto/crypto.h"
+#include "http/fields.h"
+#include "http/internal.h"
+#include "storage/reply_cache.h"
+
+#include <string.h>
+
+enum {
+	KEY_MAX = 128,            /* bytes of the header field */
+	UPLOAD_PIECE = 64 * 1024, /* bytes hashed at once */
+};
+
+static void
+mix(struct hash *sum, const void *bytes, size_t len)
+{
+	struct hash pair[2] = { *sum };
+
+	hash_ops_sodium.blake2b(&pair[1], len == 0 ? "" : bytes, len);
+	hash_ops_sodium.blake2b(sum, pair, sizeof pair);
+	sec_wipe(pair, sizeof pair);
+}
+
+/* @param text NULL counts as "". */
+static void
+mix_text(struct hash *sum, const char *text)
+{
+	mix(sum, text, text == NULL ? 0 : strlen(text));
+}
+
+static void
+mix_number(struct hash *sum, uint64_t number)
+{
+	uint8_t bytes[8];
+
+	put_u64(bytes, number);
+	mix(sum, bytes, sizeof bytes);
+}
+
+static void
+begin_chain(struct hash *sum, const struct cluster_secrets *secrets, const char *purpose)
+{
+	_Static_assert(sizeof sum->bytes == sizeof secrets->pepper, "all");
+	memcpy(sum->bytes, secrets->pepper, sizeof sum->bytes);
+	mix_text(sum, purpose);
+}
+
+/* Hash the key and the request. Its first four bytes are the fingerprint. */
+static void
+hash_call(struct hash *out, const struct idempotency *own, const struct cluster_secrets *secrets,
+    const char *purpose)
+{
+	begin_chain(out, secrets, purpose);
+	mix(out, &own->key, sizeof own->key);
+	mix(out, &own->digest, sizeof own->digest);
+}
+
+static uint32_t
+fingerprint_of(const struct idempotency *own, const struct cluster_secrets *secrets)
+{
+	struct hash hash;
+
+	hash_call(&hash, own, secrets, "idempotency fingerprint");
+	return get_u32(hash.bytes);
+}
+
+static void
+set_seed(struct idempotency *own, const struct cluster_secrets *secrets, uint64_t time_s)
+{
+	own->secrets = secrets;
+	own->time_s = time_s;
+	own->has_seed = true;
+	hash_call(&own->seed, own, secrets, "idempotency seed");
+	mix_number(&own->seed, time_s);
+}
+
+/* The operator must be able to work while this machine's clock is wrong. */
+static uint64_t
+time_of(struct http_call *call)
+{
+	uint64_t now_ms = clock_wall_ms();
+	struct engine_status status;
+
+	if (call->caller != CALLER_OPERATOR)
+		return now_ms / 1000;
+	engine_thread_status(call->service->engine_thread, &status);
+	now_ms += (uint64_t)status.skew_ms;
+	return (now_ms > status.time_ms ? now_ms : status.time_ms) / 1000;
+}
+
+static void
+set_own_seed(struct http_call *call)
+{
+	set_seed(&call->exchange->idempotency,
+	    secrets_newest(engine_secrets(call->service->engine)), time_of(call));
+}
+
+void
+idempotency_renew(struct http_call *call)
+{
+	struct idempotency *own = &call->exchange->idempotency;
+
+	if (own->has_key && own->is_adopted)
+		set_own_seed(call);
+	own->is_adopted = false;
+}
+
+static void
+hash_request(struct hash *out, struct http_call *call)
+{
+	const struct http_exchange *exchange = call->exchange;
+	json_t *parameters = exchange->parameters;
+
+	mix_text(out, exchange->route->method);
+	mix_text(out, exchange->route->path);
+	for (size_t i = 0; i < HTTP_PATH_ARGS_MAX && call->args[i] != NULL; i++)
+		mix_text(out, call->args[i]);
+	mix_text(out, http_header_list(call, "If-Match"));
+	mix(out, exchange->text.start,
+	    exchange->text.start == NULL ? 0 : writer_len(&exchange->text));
+	for (void *at = json_object_iter(parameters); at != NULL;
+	    at = json_object_iter_next(parameters, at)) {
+		mix_text(out, json_object_iter_key(at));
+		mix_text(out, json_string_value(json_object_iter_value(at)));
+	}
+}
+
+bool
+idempotency_begin(struct http_call *call)
+{
+	struct idempotency *own = &call->exchange->idempotency;
+	const char *key = http_header(call, "Idempotency-Key");
+	const struct actor *actor = &call->actor;
+
+	if (key == NULL || call->is_dry_run)
+		return true;
+	if (key[0] == '\0' || strlen(key) > KEY_MAX)
+		return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL,
+		    "Idempotency-Key: expected 1 to %d characters", KEY_MAX);
+	begin_chain(&own->key, engine_secrets(call->service->engine), "idempotency key");
+	/* a new version of a key or of a subscriber's PIN is another caller */
+	mix(&own->key, actor->key.bytes, actor->key.len);
+	mix_number(&own->key, call->subscriber.packed);
+	mix_number(&own->key,
+	    call->caller == CALLER_SUBSCRIBER ? call->exchange->token.version : actor->key_version);
+	mix_text(&own->key, key);
+	hash_request(&own->digest, call);
+	own->has_key = true;
+	set_own_seed(call);
+	return true;
+}
+
+void
+idempotency_add_upload(struct http_call *call)
+{
+	uint8_t *piece = arena_alloc(&call->arena, UPLOAD_PIECE);
+	size_t len;
+
+	rewind(call->upload);
+	while ((len = fread(piece, 1, UPLOAD_PIECE, call->upload)) > 0)
+		mix(&call->exchange->idempotency.digest, piece, len);
+	rewind(call->upload);
+	sec_wipe(piece, UPLOAD_PIECE);
+	set_own_seed(call);
+}
+
+void
+idempotency_identify(struct http_call *call, struct request *request)
+{
+	struct idempotency *own = &call->exchange->idempotency;
+	struct hash hash = own->key;
+
+	if (!own->has_key)
+		return;
+	mix_number(&hash, own->n_requests++);
+	memset(request->id.bytes, 0, HASH_LEN - ACTION_LEN);
+	memcpy(request->id.bytes, hash.bytes, REPLY_CACHE_KEY_LEN);
+	put_u32(request->id.bytes + REPLY_CACHE_KEY_LEN, fingerprint_of(own, own->secrets));
+	request->time_signed_s = own->time_s;
+	request->fudge_s = FUDGE_MAX_S;
+	request->is_idempotent = true;
+}
+
+bool
+idempotency_adopt(struct http_call *call, struct submission *submission)
+{
+	struct idempotency *own = &call->exchange->idempotency;
+	const struct outcome *outcome = &submission->outcome;
+	struct request *request = &submission->request;
+
+	if (!request->is_idempotent || submission->status != OK)
+		return true;
+	own->has_key = outcome->rcode != RCODE_NOERROR;
+	if (outcome->validated != VALIDATED_REPEAT)
+		return true;
+	const struct cluster_secrets *secrets = engine_secrets(call->service->engine);
+	while (secrets != NULL && fingerprint_of(own, secrets) != outcome->fingerprint)
+		secrets = secrets->newer;
+	if (secrets == NULL)
+		return false;
+	set_seed(own, secrets, outcome->original_s);
+	own->is_adopted = true;
+	const struct action action = http_action(call);
+	put_u32(request->id.bytes + REPLY_CACHE_KEY_LEN, outcome->fingerprint);
+	action_assign(&request->id, &action);
+	return true;
+}
+
+void
+http_derive(struct http_call *call, const char *label, void *out, size_t len)
+{
+	struct idempotency *own = &call->exchange->idempotency;
+	struct hash halves[2];
+
+	require(len <= sizeof halves);
+	if (!own->has_seed)
+		sec_random(&own->seed, sizeof own->seed);
+	own->has_seed = true;
+	halves[0] = own->seed;
+	mix_text(&halves[0], label);
+	halves[1] = halves[0];
+	mix_text(&halves[0], "first");
+	if (len > sizeof halves[0])
+		mix_text(&halves[1], "second");
+	memcpy(out, halves, len);
+	sec_wipe(halves, sizeof halves);
+}
+
+struct action
+http_action(struct http_call *call)
+{
+	struct action action;
+
+	http_derive(call, "action id", &action, sizeof action);
+	return action;
+}
+
+json_t *
+http_action_id(struct http_call *call)
+{
+	const struct action action = http_action(call);
+	char text[ACTION_TEXT];
+
+	return call->is_dry_run ? NULL : json_string(action_format(text, &action));
+}

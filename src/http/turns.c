@@ -1,0 +1,60 @@
+/*
+ * Shares the HTTP thread among the accounts. The library serves every ready
+ * connection in each round, and a change needs several rounds, so a client with
+ * many connections would delay all others, even if each of its calls is
+ * refused. Therefore an account gets only a few answers in a round. Its other
+ * answers wait, and so do the calls that would follow them.
+ */
+#include "http/internal.h"
+
+#include <string.h>
+
+enum { ROUND_ANSWERS_MAX = 16 }; /* of one account */
+
+static bool
+take_turn(struct http_exchange *exchange)
+{
+	struct http_server *server = exchange->server;
+	uint8_t *n = &server->n_answers[exchange->call.account % HTTP_TURN_BUCKETS];
+
+	/* a suspended connection cannot be closed */
+	exchange->has_turn = exchange->connection->is_evicted || server->is_stopping;
+	if (*n < ROUND_ANSWERS_MAX) {
+		++*n;
+		exchange->has_turn = true;
+	}
+	return exchange->has_turn;
+}
+
+bool
+http_turn_await(struct http_exchange *exchange)
+{
+	struct http_server *server = exchange->server;
+
+	if (exchange->has_turn || exchange->stream.bytes != NULL)
+		return true;
+	server->n_away++; /* before is_stopping is read, as in http_advance */
+	if (take_turn(exchange)) {
+		server->n_away--;
+		return true;
+	}
+	MHD_suspend_connection(exchange->mhd);
+	TAILQ_INSERT_TAIL(&server->deferred, exchange, deferred_entry);
+	return false;
+}
+
+void
+http_turn_begin_round(struct http_server *server)
+{
+	struct http_exchange *next;
+
+	memset(server->n_answers, 0, sizeof server->n_answers);
+	for (struct http_exchange *at = TAILQ_FIRST(&server->deferred); at != NULL; at = next) {
+		next = TAILQ_NEXT(at, deferred_entry);
+		if (!take_turn(at))
+			continue;
+		TAILQ_REMOVE(&server->deferred, at, deferred_entry);
+		MHD_resume_connection(at->mhd);
+		server->n_away--;
+	}
+}

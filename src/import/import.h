@@ -1,0 +1,249 @@
+/*
+ * The importer works in three passes:
+ *
+ * 1. rows.c reads the file into a spool, and sorts its names.
+ * 2. The planner of its mode (ordinary.c, sync.c or sheet.c) decides on each row.
+ *    step.c turns that decision into a step, which the rules validate in a
+ *    sandbox (planner.h). Then the guard (guard.h) may demand a confirmation. A
+ *    dry run ends here.
+ * 3. send.c submits the steps that change something.
+ *
+ * Unless the caller keeps going, an error in the first two passes ends the
+ * import before anything has changed. An interrupted import is resumed by
+ * running it again. report.c writes the progress stream.
+ *
+ * An import runs on a thread of its own. It needs 17 bytes of memory for each
+ * row, and a copy of the names that it changes.
+ */
+#ifndef IMPORT_IMPORT_H
+#define IMPORT_IMPORT_H
+
+#include "csv/csv.h"
+#include "csv/raw.h"
+#include "csv/subject_index.h"
+#include "http/call.h"
+#include "import/guard.h"
+#include "import/spool.h"
+#include "model/numbering.h"
+
+/* What a row does to the registry. */
+enum effect {
+	EFFECT_ADD,
+	EFFECT_CHANGE,
+	EFFECT_PORT,
+	EFFECT_RELABEL,
+	EFFECT_RELEASE,
+	EFFECT_NONE,
+	EFFECT_REFUSED,
+	EFFECTS /* also: the step is not counted */
+};
+
+/* The tag of a step in its spool: an effect, and this flag. */
+enum { STEP_EFFECT = 0x07, STEP_STARTS_PHASE = 0x08 };
+
+enum import_line { LINE_ERROR, LINE_WARNING, LINE_DIFFERENCE, LINE_TYPES };
+
+enum {
+	IMPORT_BATCH_ROWS = 1000,
+	IMPORT_BATCH_BYTES = 1 << 20, /* that its rows occupy in an arena */
+	IMPORT_LINES_MAX = 10000,     /* of each type, but the differences of a complete file */
+	IMPORT_ALIKE_MAX = 1000,      /* lines of one kind, so that they hide no others */
+};
+
+struct import;
+
+/* All that the shared passes know of a kind of import. api/numbers/imports.c defines them. */
+struct import_mode {
+	void (*plan)(struct import *import);
+	const char *force; /* the rdata of the authority's prerequisite _force */
+	bool is_complete;  /* a missing row means something: it is a sync or a sheet */
+	bool is_sheet;     /* see csv_options */
+	bool relabels;     /* a row that names another carrier is no port */
+};
+
+struct import_options {
+	const struct import_mode *mode;
+	bool is_raw; /* the file has raw records (csv/raw.h), not CSV */
+	bool keeps_going;
+	bool takes_over;
+	bool forces;
+	bool assigns;          /* a range in the column `number` stands for assignments */
+	const char *list;      /* the name of the list to sync, or NULL */
+	const char *ocn;       /* the holder for a file without that column, or NULL */
+	const char *confirm;   /* the id of a plan, or NULL */
+	uint64_t max_affected; /* numbers; UINT64_MAX: the planner's limit applies */
+};
+
+struct import {
+	struct http_call *call;
+	struct import_options options;
+	struct dname apex;
+	char sole_carrier[OCN_TEXT]; /* the holder where the authority names none, or "" */
+	/* Describes records as the API does. */
+	json_t *(*values_of)(struct blob rrsets);
+	bool is_stopped;     /* by an error in the file */
+	bool is_interrupted; /* the same file may succeed later */
+
+	/* rows.c */
+	struct source source;
+	struct csv_reader csv;
+	struct raw_record next; /* read ahead, to see where a row ends */
+	enum status next_status;
+	struct reason next_reason;
+	struct row soa; /* the apex's, in the call's arena; it is sent last */
+	struct spool rows;
+	struct offset_cache originals; /* rows, by their csv_write_key */
+	struct subject_index names;    /* each with the offset of its row */
+	bool has_deletes;
+	bool has_refused_rows; /* among the names */
+	bool has_assignments;
+	bool has_allocations;
+	/* OCN: [its name or null, line, the least row_since of its rows], or true if a zone file
+	 * has its records */
+	json_t *carriers;
+
+	/* planner.c */
+	json_t *new_carriers; /* an array of the schema CarrierName */
+	struct spool steps;
+	struct guard guard;
+	uint64_t planned[EFFECTS]; /* names in the plan of a sheet */
+
+	/* send.c */
+	json_t *failures; /* of a sync's steps, by prefix */
+
+	/* report.c */
+	json_t *lines;       /* not yet written */
+	json_t *error_kinds; /* kind: [count, last line] */
+	uint64_t n_listed_errors;
+	uint64_t n_omitted_errors;
+	bool lacks_country; /* an error has said so */
+	uint64_t next_progress_ms;
+	uint64_t n_lines[LINE_TYPES];
+	uint64_t warning_counts[WARNING_CODE_COUNT]; /* listed or not */
+	uint64_t counts[EFFECTS];
+	uint64_t n_unlisted; /* ported numbers; see list_diff.h */
+	uint64_t n_not_due;  /* of the unchanged names, those whose rows wait */
+	uint64_t n_total;
+	uint64_t n_done; /* rows */
+	uint64_t slot;   /* of the last accepted request */
+};
+
+/* --- rows.c */
+
+/* The first pass: read the file, and report what is wrong with it. */
+void import_read(struct import *import);
+
+/* Read the row of a number or block. @return false: the file has none. */
+bool import_find_row(
+    const struct import *import, struct arena *arena, struct row *out, struct blob owner);
+
+/* --- ordinary.c, sync.c, sheet.c */
+
+/* The second pass: fill import->steps, and report what the rules refuse. */
+void import_plan(struct import *import);
+void import_plan_sync(struct import *import);
+void import_plan_sheet(struct import *import);
+
+/* --- send.c */
+
+/* Give a request the records of some steps. Those at pseudo-names become prerequisites.
+ * @return false: they do not fit into one request. */
+bool import_request(struct request *request, const struct import *import, struct arena *arena,
+    const struct row *steps, size_t n);
+
+/* The third pass: carry out the plan. */
+void import_send(struct import *import);
+
+/* --- report.c */
+
+/*
+ * Queue an error or a difference for the progress stream.
+ * @param row NULL if it is not about a row.
+ * @return the queued line, to which members may be added at once; NULL: it is not listed.
+ */
+json_t *import_report(struct import *import, enum import_line type, const struct row *row,
+    struct position at, const char *code, const char *format, ...)
+    __attribute__((format(printf, 6, 7)));
+
+/* Report and count a warning of the rules, or one of the importer itself.
+ * @param row NULL if it is not about a row. */
+void import_report_warning(
+    struct import *import, const struct row *row, const struct warning *warning);
+void import_warn(struct import *import, const struct row *row, enum warning_code code,
+    const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+/* Whether a code has had `max` warnings. If so, another is counted, and must not be reported. */
+bool import_omits_warning(struct import *import, enum warning_code code, unsigned max);
+
+/* Report and count an error of the file or of a row. @return as import_report. */
+json_t *import_refuse(struct import *import, const struct row *row, struct position at,
+    enum error_code error_code, const char *text);
+
+/* The same for a step that the rules have refused in a request of its own. */
+void import_refuse_step(
+    struct import *import, const struct row *step, const struct outcome *outcome);
+
+/* The position in the file of a change of such a request. */
+struct position step_position(const struct row *step, size_t change);
+
+/* The code of a difference with an effect that changes something, such as "added". */
+const char *import_effect_code(enum effect effect);
+
+/* Report what a step of a dry run does. @param changes see http_changes, or NULL; consumed. */
+void import_report_change(
+    struct import *import, const struct row *step, enum effect effect, json_t *changes);
+
+/* Queue a line of a sheet's plan. @param members all but its type and position; consumed. */
+void import_report_plan(struct import *import, struct position at, json_t *members);
+
+/* After the second pass, stop an import that lacks a confirmation, and report why. */
+void import_check_guard(struct import *import);
+
+/* Count a row that is done. */
+void import_count(struct import *import, enum effect effect);
+
+/* Count a row that waits for a date. Most nightly files have some, so only a dry run names them.
+ * @return whether the caller should do so, with the warning not-due. */
+bool import_count_not_due(struct import *import);
+
+/* Seal a spool. @return false: the import has ended. */
+bool import_seal(struct import *import, struct spool *spool);
+
+/* End the import because the registrar cannot go on. Only the first call
+ * counts. */
+void import_interrupt(struct import *import, enum status status, const char *text);
+
+/* Write the progress and the queued lines, if that is due or urgent. The import
+ * is interrupted if the client has gone. */
+void import_flush(struct import *import, bool is_urgent);
+
+/* Write the last lines. */
+void import_finish(struct import *import);
+
+static inline bool
+import_goes_on(const struct import *import)
+{
+	return !import->is_stopped && !import->is_interrupted;
+}
+
+static inline bool
+import_is_sync(const struct import *import)
+{
+	return import->options.list != NULL;
+}
+
+/* Whether no step skips the sandbox, so that the planner knows all warnings before a plan is
+ * confirmed. */
+static inline bool
+import_rehearses_all(const struct import *import)
+{
+	return import->call->is_dry_run || import->options.mode->is_sheet;
+}
+
+static inline bool
+import_is_by_carrier(const struct import *import)
+{
+	return import->call->actor.role != ROLE_AUTHORITY;
+}
+
+#endif

@@ -1,0 +1,48 @@
+/*
+ * Finds the differences between the file of a list and the registry. Rows and
+ * stored names have the same order, so one merge compares them, without the
+ * rules. It reads the store only for subscriber data and aging numbers.
+ * It runs on the import's thread.
+ */
+#ifndef IMPORT_LIST_DIFF_H
+#define IMPORT_LIST_DIFF_H
+
+#include "import/planner.h"
+
+/* All names are sorted. */
+struct list_diff {
+	struct subject_index blocks; /* the rows of blocks that may differ */
+	/* In the list, and not in the file. Each value repeats its key. */
+	struct subject_index gone_blocks;
+	struct subject_index gone_numbers;
+	/* Only with `take_over`: the numbers without a row that were ported or relabeled here to
+	 * the carrier of their block. The file agrees with that. */
+	struct subject_index ports_back;
+	uint64_t n_held; /* numbers to which the list gives a holder so far */
+};
+
+/*
+ * Compare, and count the unchanged rows as done. Unchanged numbers leave
+ * import->names; all blocks stay there.
+ *
+ * This also warns of the held blocks or ported numbers that no list has, if the file has rows of
+ * that kind. In a dry run, such numbers are differences.
+ */
+void list_diff_find(struct list_diff *out, struct planner *planner);
+
+/* Whether a name joins a list without `take_over`, as soon as a row names its holder. */
+static inline bool
+list_diff_may_join(const struct numbering *stored)
+{
+	return stored->kind == NUMBERING_ASSIGNMENT && stored->list.len == 0;
+}
+
+/* Whether an aging number was in the sync's list, and was released by a carrier that does not have
+ * its block. Its subscriber may have ported back, so it returns to the block when its row goes. */
+bool list_diff_is_released_port(
+    struct planner *planner, struct subject number, const struct number_state *state);
+
+/* Free the memory. */
+void list_diff_clear(struct list_diff *diff);
+
+#endif

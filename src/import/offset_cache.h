@@ -1,0 +1,27 @@
+/*
+ * Remembers where a spool already has something, so that it need not be
+ * converted or stored again. The cache is direct-mapped: it may forget a key,
+ * but never confuses two. It belongs to one thread.
+ */
+#ifndef IMPORT_OFFSET_CACHE_H
+#define IMPORT_OFFSET_CACHE_H
+
+#include "base/bytes.h"
+
+enum { OFFSET_KEY_MAX = 119 }; /* bytes */
+
+/* A zeroed struct is empty. It grows to 4 MiB. */
+struct offset_cache {
+	struct offset_slot *slots;
+};
+
+/* Remember an offset, unless the key is empty or too long. */
+void offset_cache_put(struct offset_cache *cache, struct blob key, uint64_t offset);
+
+/* Get the offset of a key. @return false: it is unknown. */
+bool offset_cache_get(const struct offset_cache *cache, struct blob key, uint64_t *out);
+
+/* Free the memory. */
+void offset_cache_clear(struct offset_cache *cache);
+
+#endif

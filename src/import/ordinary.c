@@ -1,0 +1,353 @@
+/*
+ * Plans an ordinary import. The order of the lines in the file does not matter:
+ *
+ * 1. Blocks that leave their holder, and the rows inside them, inner ones
+ *    first. So no number passes through the hands of a third carrier.
+ * 2. The other rows that set something, a block before its numbers, which need
+ *    its holder and lengths.
+ * 3. The deletions, a block after its numbers, which may return to it.
+ *
+ * Invariants: each row is planned in exactly one stage, and no name changes
+ * unless it has a row.
+ *
+ * The rules decide what the caller may do. This file only adds which ports and
+ * transfers the file asks for, so that an old file does not undo newer ones.
+ */
+#include "import/step.h"
+
+#include "base/check.h"
+#include "import/inner_blocks.h"
+#include "nameserver/image_view.h"
+
+/* --- rows that set something */
+
+static void
+refuse_holder(struct import *import, const struct target *target)
+{
+	const struct blob holder = target->state.holder;
+	char number[SUBJECT_TEXT];
+	struct reason why;
+	struct blob ocn;
+	const struct position at = row_ocn(&target->row, &ocn)->at;
+
+	reason_set(&why,
+	    "%s is held by %.*s, not %.*s: to change that, write %.*s into a column 'from'",
+	    subject_format(number, target->subject), (int)holder.len, (const char *)holder.data,
+	    (int)ocn.len, (const char *)ocn.data, (int)holder.len, (const char *)holder.data);
+	http_advise(import_refuse(import, &target->row, at, ERROR_CODE_NOT_HOLDER, why.text),
+	    ADVICE_TAKE_OVER);
+}
+
+/* Whether the row or the caller asks for a change of holder. */
+static bool
+asks_to_take(const struct import *import, const struct row *row)
+{
+	return import->options.takes_over || row->from.len > 0;
+}
+
+/* Catch the likely mistakes that the rules would let the authority make.
+ * @return false after refusing the row. */
+static bool
+check_authority(struct planner *planner, const struct target *target)
+{
+	struct import *import = planner->import;
+	const struct number_state *state = &target->state;
+	const struct row *row = &target->row;
+
+	if (import->options.mode->relabels && target->subject.is_block && target_is_taken(target)) {
+		import_refuse(import, row, row->at, ERROR_CODE_FORMAT,
+		    "only numbers are relabeled: transfer the blocks in a plain import of their "
+		    "own");
+		return false;
+	}
+	/* a file that has a block may give other carriers numbers inside it */
+	if (target_is_taken(target) && !asks_to_take(import, row) &&
+	    (target_is_stored(target) ||
+		(!import->options.is_raw &&
+		    !planner_file_allocates(planner, target->subject, state, NULL)))) {
+		refuse_holder(import, target);
+		return false;
+	}
+	if (target->ocn.len > 0 || target->subject.is_block || state->holder.len > 0 ||
+	    state->records.len > 0 || row_reserves(row) || import->options.is_raw ||
+	    import->options.forces)
+		return true;
+	http_advise(import_refuse(import, row, row->at, ERROR_CODE_NOT_ALLOCATED,
+			"nobody holds it: name its carrier in a column 'ocn'"),
+	    ADVICE_OCN);
+	return false;
+}
+
+/* A single number at the edge of a range becomes a block only if the
+ * authority states its lengths, as an export does.
+ * @return false after refusing the row. */
+static bool
+check_edge(struct import *import, const struct target *target)
+{
+	const struct row *row = &target->row;
+
+	if (row->range_digits != tn_count(target->subject.tn) || target_is_stored(target) ||
+	    (target->state.holder.len > 0 && target->state.stored.digits.max != 0) ||
+	    (!import_is_by_carrier(import) && row_lengths(row).max != 0))
+		return true;
+	json_t *line = import_refuse(import, row, row->at, ERROR_CODE_FORMAT,
+	    "the range does not consist of whole blocks: to assign its numbers, write FIRST..LAST "
+	    "into 'number'");
+	http_advise(line, ADVICE_ASSIGNMENTS);
+	return false;
+}
+
+/* Check that the carrier of an entry exists. Exported tables need `force`, with which the rules
+ * would accept a mistyped one. @return false after refusing the row. */
+static bool
+check_table(struct planner *planner, const struct row *row)
+{
+	const struct name_class entry = name_classify(row->name);
+	struct reason why;
+
+	if (!planner_creates(planner, blob_of_text(entry.ocn)))
+		return true;
+	reason_set(
+	    &why, "there is no carrier %s: correct the OCN, or add that carrier first", entry.ocn);
+	import_refuse(planner->import, row, row->at, ERROR_CODE_UNKNOWN_OCN, why.text);
+	return false;
+}
+
+/* Give a row to the registry's only carrier if it needs a holder and has none. Wildcards and forced
+ * rows need none: they are served as written. */
+static void
+supply_holder(struct planner *planner, struct target *target)
+{
+	const struct import *import = planner->import;
+	const struct number_state *state = &target->state;
+	const struct row *row = &target->row;
+
+	if (import->sole_carrier[0] == '\0' || target->ocn.len > 0 || state->holder.len > 0 ||
+	    state->status == NUMBER_RESERVED || row_reserves(row) ||
+	    (state->records.len > 0 && !state->stored.is_undone))
+		return;
+	if (row->digits.max == 0 && row->range_digits == 0 &&
+	    (target->subject.is_block || import->options.forces))
+		return;
+	if (json_array_size(import->new_carriers) + json_object_size(planner->deferred) > 0)
+		return; /* it does not stay the only one */
+	target_give_to(planner, target, blob_of_text(import->sole_carrier));
+}
+
+/* @param is_last no later step reads the result. */
+static void
+plan_row(struct planner *planner, const struct row *row, bool is_last)
+{
+	struct import *import = planner->import;
+	const enum name_kind kind = name_classify(row->name).kind;
+	struct target target;
+
+	require(!row->is_delete);
+	if (kind != NAME_NUMBER && kind != NAME_BLOCK) {
+		const bool is_new = planner_records(planner, row->name).len == 0;
+		const struct row step = step_of_other_row(planner, row);
+		if (!import->csv.is_table || check_table(planner, row))
+			planner_try(planner, &step, is_new ? EFFECT_ADD : EFFECT_CHANGE);
+		return;
+	}
+	target_find(&target, planner, row);
+	if (target_waits(planner, &target)) {
+		target_report_waiting(planner, &target, &target.row);
+		return;
+	}
+	planner_need_carrier(planner, target.ocn);
+	supply_holder(planner, &target);
+	if (!target_check_from(planner, &target) || !check_edge(import, &target) ||
+	    !target_check_length(planner, &target) ||
+	    (!import_is_by_carrier(import) && !check_authority(planner, &target)))
+		return;
+	enum effect effect = target_effect(&target);
+	if (target_is_taken(&target) && asks_to_take(import, row))
+		effect = import->options.mode->relabels ? EFFECT_RELABEL : EFFECT_PORT;
+	const struct intent intent = {
+		.erases = target_leaves_last_holder(planner, &target),
+		.spares_allocation = target.ocn.len == 0 && target_is_number_entry(&target),
+	};
+	const struct row step = step_of_row(planner, &target, intent);
+	if (is_last && target_is_certain(planner, &target))
+		planner_add(planner, &step, effect);
+	else
+		planner_try(planner, &step, effect);
+}
+
+struct plan {
+	struct planner planner;
+	struct subject_index early;   /* the rows of the first stage */
+	struct subject_index waiting; /* transfers that are not due */
+};
+
+static void
+plan_early(void *arg, struct subject_entry name)
+{
+	const struct row row = planner_row(arg, name);
+
+	plan_row(arg, &row, false);
+}
+
+/* A row that names no carrier is meant for the new holder of its block, so it waits with the
+ * transfer, unless its number stays behind. @return true after reporting that. */
+static bool
+waits_with_block(struct plan *plan, const struct row *row)
+{
+	struct planner *planner = &plan->planner;
+	uint64_t around[TN_DIGITS_MAX];
+	struct target target;
+
+	if (plan->waiting.n == 0 ||
+	    subject_index_around(&plan->waiting, subject_of(row->name), around) == 0)
+		return false;
+	const struct row block = planner_row(planner, (struct subject_entry){ .value = around[0] });
+	target_find(&target, planner, row);
+	if (target.state.status != NUMBER_ALLOCATED ||
+	    tn_count(target.state.allocation.tn) > tn_count(subject_of(block.name).tn))
+		return false;
+	target_report_waiting(planner, &target, &block);
+	return true;
+}
+
+static void
+plan_other(void *arg, struct subject_entry name)
+{
+	struct plan *plan = arg;
+	const struct row row = planner_row(&plan->planner, name);
+
+	if (!row.is_delete && !subject_index_has_entry(&plan->early, name) &&
+	    !waits_with_block(plan, &row))
+		plan_row(&plan->planner, &row, !plan->planner.import->has_deletes);
+}
+
+/* Whether an entry is the row of a block that leaves its holder. */
+static bool
+is_transfer(struct planner *planner, struct subject_entry name)
+{
+	struct target target;
+
+	if (!subject_key_is_block(name.key) || !planner_next_row(planner))
+		return false;
+	const struct row row = planner_row(planner, name);
+	if (row.is_delete || name_classify(row.name).kind != NAME_BLOCK)
+		return false;
+	target_find(&target, planner, &row);
+	return target_is_taken(&target) || (target.state.holder.len > 0 && row_reserves(&row));
+}
+
+/* Collect the rows of the first stage. One that names no carrier is meant for
+ * the block's new holder, and waits. */
+static void
+find_early(struct plan *plan)
+{
+	struct planner *planner = &plan->planner;
+	const struct subject_index *names = &planner->import->names;
+	struct blob ocn;
+
+	for (size_t i = 0; i < names->n;) {
+		if (!is_transfer(planner, names->entries[i])) {
+			i++;
+			continue;
+		}
+		const struct tn tn = subject_of_key(names->entries[i].key).tn;
+		const uint64_t number = subject_key((struct subject){ tn, false });
+		if (i > 0 && names->entries[i - 1].key == number)
+			i--;
+		for (; i < names->n && planner_next_row(planner) &&
+		    tn_is_prefix(tn, subject_of_key(names->entries[i].key).tn);
+		    i++) {
+			const struct row row = planner_row(planner, names->entries[i]);
+			if (!row.is_delete &&
+			    (row_ocn(&row, &ocn) != NULL || row.from.len > 0 || row_reserves(&row)))
+				subject_index_add(&plan->early, names->entries[i]);
+			if (planner_is_future(planner, &row) &&
+			    is_transfer(planner, names->entries[i]))
+				subject_index_add(&plan->waiting, names->entries[i]);
+		}
+	}
+}
+
+/* --- deletions */
+
+/* Whether a number is ported. A port list also deletes a number because its
+ * block has followed it, so the state before the import counts as well. */
+static bool
+is_or_was_ported(struct planner *planner, const struct target *target)
+{
+	struct image_view view;
+	struct number_state before;
+
+	if (target->state.is_ported)
+		return true;
+	image_view_init(&view, planner->sandbox.base);
+	ensure(number_state_find(&before, number_reader_make(&planner->arena, &view.view),
+		   target->subject) == OK);
+	return before.is_ported;
+}
+
+static void
+plan_delete(void *arg, struct subject_entry name)
+{
+	struct planner *planner = arg;
+	struct import *import = planner->import;
+	const struct row row = planner_row(planner, name);
+	struct target target;
+
+	if (!row.is_delete)
+		return;
+	target_find(&target, planner, &row);
+	if (target_waits(planner, &target)) {
+		target_report_waiting(planner, &target, &target.row);
+		return;
+	}
+	if (target_leaves_last_holder(planner, &target)) {
+		const struct row step =
+		    step_of_removal(planner, &target, DEPART_ERASE, ENTRY_STAYS);
+		planner_try(planner, &step, EFFECT_RELEASE);
+		return;
+	}
+	const struct number_state *state = &target.state;
+	const bool takes_over = import->options.takes_over;
+	const bool is_other = row.from.len == 0 && target_is_taken(&target);
+	const bool returns = !import_is_by_carrier(import) &&
+	    state->stored.kind == NUMBERING_ASSIGNMENT && state->status == NUMBER_ASSIGNED &&
+	    is_or_was_ported(planner, &target);
+	/* The row may be for a block that an earlier run has withdrawn, so it deletes an entry only
+	 * if its carrier is beyond doubt. */
+	const bool spares_entry = state->stored.kind == NUMBERING_ENTRY &&
+	    !import_is_by_carrier(import) && import->sole_carrier[0] == '\0' &&
+	    target.ocn.len == 0 && row.from.len == 0;
+	/* A number that has come home stays there if the same port list is
+	 * imported again. */
+	if (spares_entry || state->records.len == 0 || state->status == NUMBER_AGING ||
+	    (is_other && takes_over && !returns)) {
+		import_count(import, EFFECT_NONE);
+	} else if (is_other && !takes_over && !import_is_by_carrier(import)) {
+		refuse_holder(import, &target);
+	} else if (target_check_from(planner, &target)) {
+		const struct row step = step_of_removal(
+		    planner, &target, returns ? DEPART_RETURN : DEPART_RELEASE, ENTRY_STAYS);
+		planner_try(planner, &step, EFFECT_RELEASE);
+	}
+}
+
+void
+import_plan(struct import *import)
+{
+	struct plan plan = { .early.n = 0 };
+	struct planner *planner = &plan.planner;
+
+	require(!import->options.mode->is_complete);
+	planner_begin(planner, import);
+	find_early(&plan);
+	planner_visit_rows(planner, &plan.early, INNER_FIRST, plan_early, planner);
+	planner_visit_rows(planner, &import->names, OUTER_FIRST, plan_other, &plan);
+	if (import->has_deletes)
+		planner_visit_rows(planner, &import->names, INNER_FIRST, plan_delete, planner);
+	if (!import->options.is_raw)
+		inner_blocks_check(planner);
+	planner_end(planner);
+	subject_index_clear(&plan.early);
+	subject_index_clear(&plan.waiting);
+}

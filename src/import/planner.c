@@ -1,0 +1,524 @@
+/* Orders the steps of an import, and validates them in the sandbox. */
+#include "import/planner.h"
+
+#include "base/sys/clock.h"
+#include "base/text.h"
+#include "base/xalloc.h"
+#include "crypto/x509.h"
+#include "dns/rdata.h"
+#include "http/fields.h"
+#include "model/ended_list.h"
+#include "model/inherit.h"
+#include "rules/numbering/holder.h"
+#include "rules/numbering/import_check.h"
+
+#include <stdlib.h>
+
+enum {
+	ATTEMPTS_MAX = 100,              /* for a step whose names keep changing */
+	ROWS_ARENA_LEN = 200 << 10,      /* bytes; they fit the CPU cache */
+	CARRIER_SANDBOX_LEN = 512 << 20, /* bytes */
+};
+
+/* --- the order of the rows */
+
+void
+planner_pause(struct planner *planner)
+{
+	if (planner->sandbox.base != NULL)
+		sandbox_leave(&planner->sandbox);
+}
+
+bool
+planner_next_batch(struct planner *planner)
+{
+	struct sandbox *sandbox = &planner->sandbox;
+
+	planner_pause(planner);
+	import_flush(planner->import, false);
+	image_states_fini(&planner->published);
+	if (sandbox_enter(sandbox))
+		image_states_init(&planner->published, sandbox->base);
+	else
+		import_interrupt(planner->import, ERR_BUSY, "");
+	arena_reset(&planner->arena);
+	planner->reader = NULL;
+	return import_goes_on(planner->import);
+}
+
+bool
+planner_next_row(struct planner *planner)
+{
+	if (planner->n_rows++ % IMPORT_BATCH_ROWS == 0)
+		return planner_next_batch(planner);
+	if (planner->reader == NULL || planner->arena.total > ROWS_ARENA_LEN) {
+		arena_reset(&planner->arena);
+		planner->reader = NULL;
+	}
+	return import_goes_on(planner->import);
+}
+
+struct row
+planner_row(struct planner *planner, struct subject_entry name)
+{
+	struct row row;
+
+	(void)spool_get(&planner->import->rows, &planner->arena, &row, &name.value);
+	return row;
+}
+
+/* Count for each name how many others enclose it. @return the highest count. */
+static unsigned
+find_depths(uint8_t *out, const struct subject_index *names)
+{
+	struct tn around[IMAGE_DEPTH_MAX + 1];
+	unsigned max = 0;
+	unsigned n = 0;
+
+	for (size_t i = 0; i < names->n; i++) {
+		const uint64_t key = names->entries[i].key;
+		require(i == 0 || key >= names->entries[i - 1].key);
+		if (i == 0 || key != names->entries[i - 1].key) {
+			const struct tn tn = subject_of_key(key).tn;
+			while (n > 0 && !tn_is_prefix(around[n - 1], tn))
+				n--;
+			ensure(n <= IMAGE_DEPTH_MAX);
+			around[n++] = tn;
+		}
+		out[i] = (uint8_t)(n - 1);
+		max = out[i] > max ? out[i] : max;
+	}
+	return max;
+}
+
+/* A number sorts before the block with its digits, but lies inside that block
+ * if it has one of its lengths. Swap their depths then. */
+static void
+nest_prefixes(uint8_t *depths, struct planner *planner, const struct subject_index *names)
+{
+	for (size_t i = 1; i < names->n; i++) {
+		const struct subject_entry block = names->entries[i];
+		if (!subject_key_is_block(block.key))
+			continue;
+		const struct tn tn = subject_of_key(block.key).tn;
+		const uint64_t number = subject_key((struct subject){ tn, false });
+		if (names->entries[i - 1].key != number || !planner_next_row(planner))
+			continue;
+		const struct row row = planner_row(planner, block);
+		if (row_lengths(&row).min != tn_count(tn))
+			continue;
+		depths[i]--;
+		for (size_t k = i; k > 0 && names->entries[k - 1].key == number; k--)
+			depths[k - 1]++;
+	}
+}
+
+static void
+visit_by_depth(struct planner *planner, const struct subject_index *names, bool has_rows,
+    enum nesting order, void (*visit)(void *arg, struct subject_entry name), void *arg)
+{
+	uint8_t *depths = xcalloc(names->n + 1, 1);
+	const unsigned max = find_depths(depths, names);
+
+	if (has_rows)
+		nest_prefixes(depths, planner, names);
+	for (unsigned phase = 0; phase <= max; phase++) {
+		const unsigned depth = order == OUTER_FIRST ? phase : max - phase;
+		planner_begin_phase(planner);
+		for (size_t i = 0; i < names->n && import_goes_on(planner->import); i++) {
+			if (depths[i] == depth && planner_next_row(planner))
+				visit(arg, names->entries[i]);
+		}
+	}
+	free(depths);
+}
+
+void
+planner_visit(struct planner *planner, const struct subject_index *names, enum nesting order,
+    void (*visit)(void *arg, struct subject_entry name), void *arg)
+{
+	visit_by_depth(planner, names, false, order, visit, arg);
+}
+
+void
+planner_visit_rows(struct planner *planner, const struct subject_index *rows, enum nesting order,
+    void (*visit)(void *arg, struct subject_entry name), void *arg)
+{
+	visit_by_depth(planner, rows, true, order, visit, arg);
+}
+
+/* --- reading the sandbox; only the store can fail */
+
+struct blob
+planner_records(struct planner *planner, struct blob owner)
+{
+	const struct view *view = &planner->sandbox.view;
+	struct node node;
+
+	enum status status = view->get(view->arg, owner, &planner->arena, &node);
+	if (status == OK)
+		return node.rrsets;
+	import_interrupt(planner->import, status, "");
+	return (struct blob){ .len = 0 };
+}
+
+bool
+planner_has_ended(struct planner *planner, struct blob list)
+{
+	const struct owner owner = ended_list_owner(list);
+
+	return planner_records(planner, owner_blob(&owner)).len > 0;
+}
+
+struct number_reader *
+planner_reader(struct planner *planner)
+{
+	if (planner->reader == NULL)
+		planner->reader = number_reader_make(&planner->arena, &planner->sandbox.view);
+	return planner->reader;
+}
+
+void
+planner_state(struct number_state *out, struct planner *planner, struct subject subject)
+{
+	ensure(number_state_find(out, planner_reader(planner), subject) == OK);
+}
+
+uint64_t
+planner_local_ms(struct planner *planner, struct tn tn)
+{
+	uint64_t local_ms;
+
+	ensure(number_local_time(&local_ms, planner_reader(planner), tn, planner->start_ms) == OK);
+	return local_ms;
+}
+
+/* Whether a date is late enough for the pool's offset to matter. */
+static bool
+may_be_future(const struct planner *planner, uint64_t since_ms)
+{
+	return since_ms + DAY_MS > planner->start_ms && !planner->import->options.is_raw &&
+	    !import_is_by_carrier(planner->import);
+}
+
+bool
+planner_is_future(struct planner *planner, const struct row *row)
+{
+	uint64_t since_ms;
+
+	(void)row_since(&since_ms, row);
+	return may_be_future(planner, since_ms) &&
+	    since_ms > planner_local_ms(planner, subject_of(row->name).tn);
+}
+
+bool
+planner_file_allocates(struct planner *planner, struct subject subject,
+    const struct number_state *state, const struct blob *ocn)
+{
+	uint64_t around[TN_DIGITS_MAX];
+	const unsigned n = subject_index_around(&planner->import->names, subject, around);
+	struct blob named;
+
+	for (unsigned i = 0; i < n; i++) {
+		const struct row row =
+		    planner_row(planner, (struct subject_entry){ .value = around[i] });
+		if (!row.is_delete && row_ocn(&row, &named) != NULL)
+			return tn_count(subject_at(row.name).tn) >=
+			    tn_count(state->allocation.tn) &&
+			    (ocn == NULL || blob_equal(named, *ocn));
+	}
+	return false;
+}
+
+bool
+planner_creates(struct planner *planner, struct blob ocn)
+{
+	struct node node;
+
+	if (!ocn_is_valid(ocn))
+		return false;
+	const struct owner owner = ocn_owner(ocn);
+	image_get(planner->sandbox.base, owner_blob(&owner), &planner->arena, &node);
+	return node.rrsets.len == 0;
+}
+
+void
+planner_note_move(struct planner *planner, struct subject subject, struct blob to)
+{
+	struct import *import = planner->import;
+	char number[SUBJECT_TEXT];
+
+	if (import->options.forces || import->options.is_raw ||
+	    json_object_getn(planner->nameless, (const char *)to.data, to.len) == NULL)
+		return;
+	/* a holder that the file itself has given loses nothing */
+	const struct number_state state = image_states_find(&planner->published, subject);
+	const struct blob from = state.holder;
+	/* a first port list brings the carriers that have no blocks */
+	const bool is_first_port = (import->options.takes_over || planner->is_new_list) &&
+	    !subject.is_block && state.status == NUMBER_ALLOCATED;
+	/* If only the row were skipped, the import would create the carrier, and a second run would
+	 * move the number. */
+	if (from.len > 0 && !is_first_port)
+		guard_object(&import->guard,
+		    "%s would go from %.*s to the unknown carrier %.*s: correct the OCN, add that "
+		    "carrier, or name it in a column 'carrier'",
+		    subject_format(number, subject), (int)from.len, (const char *)from.data,
+		    (int)to.len, (const char *)to.data);
+}
+
+/* --- trying a step */
+
+json_t *
+planner_values(struct planner *planner, struct blob owner)
+{
+	const struct import *import = planner->import;
+	const struct owner whois = owner_join(whois_subtree, owner);
+	char digits[DIGITS_RANGE_TEXT];
+	struct number_state state;
+
+	if (name_classify(owner).kind == NAME_ENTRY)
+		return import->values_of(planner_records(planner, owner));
+	planner_state(&state, planner, subject_of(owner));
+	const struct blob ocn = state.holder;
+	json_t *values = import->values_of(state.records);
+	if (!import_is_by_carrier(import) && ocn.len > 0)
+		json_object_set_new(values, "ocn", http_string(ocn.data, ocn.len));
+	if (state.status == NUMBER_RESERVED)
+		json_object_set_new(
+		    values, "reserved", http_string(state.reserved.data, state.reserved.len));
+	if (state.stored.digits.max != 0)
+		json_object_set_new(values, "digits",
+		    json_string(digits_range_format(digits, state.stored.digits)));
+	if (import->options.list != NULL && state.stored.list.len > 0)
+		json_object_set_new(
+		    values, "list", http_string(state.stored.list.data, state.stored.list.len));
+	if (!import_is_by_carrier(import) || blob_is(ocn, import->call->actor.ocn))
+		json_object_update_new(
+		    values, import->values_of(planner_records(planner, owner_blob(&whois))));
+	return values;
+}
+
+/* Run a step through the rules, and apply it if they accept it.
+ * @param out valid until the next call.
+ * @return OK, also if it is refused; ERR_TOO_LONG; see sandbox_apply. */
+static enum status
+validate(struct outcome *out, struct planner *planner, const struct row *step)
+{
+	struct arena *arena = &planner->rules_arena;
+	const struct rules_env env = { .view = &planner->sandbox.view,
+		.slot = image_slot(planner->sandbox.base) + 1,
+		.apex = &planner->import->apex,
+		.now_ms = clock_wall_ms(),
+		.read_certificate = x509_read };
+	struct request request = planner->request;
+	enum status status = ERR_DIVERGED;
+
+	arena_reset(arena);
+	if (!import_request(&request, planner->import, arena, step, 1))
+		return ERR_TOO_LONG;
+	planner->reader = NULL;
+	for (unsigned i = 0; i < ATTEMPTS_MAX && status == ERR_DIVERGED; i++) {
+		status = rules_validate(arena, &env, &request, out);
+		if (status == OK)
+			status = sandbox_apply(&planner->sandbox, arena, &out->transaction);
+	}
+	return status;
+}
+
+/* Whether a name has a row with a route. */
+static bool
+file_routes(struct planner *planner, struct subject subject)
+{
+	const struct owner owner = subject_owner(subject, "", "");
+	struct row row;
+
+	return tn_count(subject.tn) > 0 &&
+	    import_find_row(planner->import, &planner->arena, &row, owner_blob(&owner)) &&
+	    row_adds_category(&row, CATEGORY_CALL_ROUTE);
+}
+
+/* Whether to pass on a warning that the rules have given in the sandbox. */
+static bool
+is_news(struct planner *planner, const struct warning *warning, bool has_changed)
+{
+	const struct import *import = planner->import;
+	const enum warning_code code = warning->code;
+
+	if (code == WARNING_CODE_ALSO_REMOVED || code == WARNING_CODE_ALSO_REINSTATED)
+		return !file_routes(planner, warning->subject);
+	if (code == WARNING_CODE_FOREIGN_LRN && import->call->is_dry_run && import_is_sync(import))
+		return false; /* foreign_lrns.h has the last word */
+	return has_changed && (import_rehearses_all(import) || !vacancy_may_warn(code));
+}
+
+static void
+report_warnings(struct planner *planner, const struct row *step, const struct outcome *outcome)
+{
+	for (size_t i = 0; i < outcome->n_warnings; i++) {
+		const struct warning *warning = &outcome->warnings[i];
+		if (is_news(planner, warning, outcome->transaction.n_changes > 0))
+			import_report_warning(planner->import, step, warning);
+	}
+}
+
+void
+planner_add(struct planner *planner, const struct row *step, enum effect effect)
+{
+	require(effect != EFFECT_NONE && effect != EFFECT_REFUSED);
+	if (planner->import->call->is_dry_run) {
+		import_count(planner->import, effect);
+		return;
+	}
+	spool_add(&planner->import->steps, &planner->arena, step,
+	    effect | (planner->starts_phase ? STEP_STARTS_PHASE : 0));
+	planner->starts_phase = false;
+}
+
+enum rehearsal
+planner_rehearse(struct planner *planner, const struct row *step)
+{
+	struct import *import = planner->import;
+	struct outcome outcome;
+
+	const enum status status = validate(&outcome, planner, step);
+	if (status == ERR_TOO_LONG) {
+		import_refuse_step(
+		    import, step, &(struct outcome){ .error_code = ERROR_CODE_TOO_LARGE });
+	} else if (status != OK) {
+		import_interrupt(import, status,
+		    status == ERR_FULL ? "the import needs too much memory: split the file" : "");
+	} else if (outcome.rcode != RCODE_NOERROR) {
+		import_refuse_step(import, step, &outcome);
+	} else {
+		report_warnings(planner, step, &outcome);
+		return outcome.transaction.n_changes > 0 ? STEP_CHANGES : STEP_CHANGES_NOTHING;
+	}
+	return STEP_REFUSED;
+}
+
+/* Add a step that the sandbox has applied. A dry run reports its rows, and the other steps of
+ * numbers and entries. @param before see values_before; consumed. */
+static void
+accept_step(struct planner *planner, const struct row *step, enum effect effect, json_t *before)
+{
+	struct import *import = planner->import;
+	json_t *changes = NULL;
+
+	if (before != NULL)
+		changes = http_changes(before, planner_values(planner, step->name));
+	if (import->call->is_dry_run && (effect != EFFECTS || changes != NULL))
+		import_report_change(import, step, effect, changes);
+	planner_add(planner, step, effect);
+}
+
+/* The values that a dry run compares with those after a step. @return NULL: it compares none. */
+static json_t *
+values_before(struct planner *planner, const struct row *step)
+{
+	const struct import *import = planner->import;
+
+	if (!import->call->is_dry_run || import->options.is_raw ||
+	    tn_count(name_classify(step->name).tn) == 0)
+		return NULL;
+	return planner_values(planner, step->name);
+}
+
+void
+planner_try(struct planner *planner, const struct row *step, enum effect effect)
+{
+	json_t *before = values_before(planner, step);
+
+	const enum rehearsal rehearsal = planner_rehearse(planner, step);
+	if (rehearsal == STEP_CHANGES)
+		accept_step(planner, step, effect, json_incref(before));
+	else if (rehearsal == STEP_CHANGES_NOTHING && effect != EFFECTS)
+		import_count(planner->import, EFFECT_NONE);
+	json_decref(before);
+}
+
+/* --- the plan */
+
+/* Create a carrier of the file, unless the registry has it.
+ * @param noted see import->carriers. */
+static void
+plan_carrier(struct planner *planner, const char *ocn, const json_t *noted)
+{
+	const struct owner owner = ocn_owner(blob_of_text(ocn));
+	const char *name = json_string_value(json_array_get(noted, 0));
+	struct row step = { .name = owner_blob(&owner),
+		.at = { (uint64_t)json_integer_value(json_array_get(noted, 1)), 1 } };
+
+	if (planner_records(planner, step.name).len > 0)
+		return;
+	json_array_append_new(
+	    planner->import->new_carriers, json_pack("{ss,ss*}", "ocn", ocn, "name", name));
+	if (json_is_true(noted))
+		return;
+	if (name == NULL && strcmp(ocn, planner->import->sole_carrier) != 0) {
+		json_object_set_new(planner->nameless, ocn, json_true());
+		import_warn(planner->import, NULL, WARNING_CODE_CARRIER_CREATED,
+		    "%s: no such carrier is known, so the import creates it", ocn);
+	}
+	row_add_attribute(&step, &planner->arena, step.name, ROW_TTL_OCN, ATTRIBUTE_NAME,
+	    blob_of_text(name != NULL ? name : ocn));
+	planner_try(planner, &step, EFFECTS);
+}
+
+void
+planner_need_carrier(struct planner *planner, struct blob ocn)
+{
+	char text[OCN_TEXT];
+
+	if (json_object_size(planner->deferred) == 0 || !ocn_is_valid(ocn) ||
+	    json_object_del(planner->deferred, ocn_copy(text, ocn)) != 0)
+		return;
+	planner_begin_phase(planner);
+	plan_carrier(planner, text, json_object_get(planner->import->carriers, text));
+	planner_begin_phase(planner);
+}
+
+void
+planner_begin(struct planner *out, struct import *import)
+{
+	struct service *service = import->call->service;
+	const char *ocn;
+	json_t *noted;
+
+	require(import->steps.len == 0);
+	*out = (struct planner){ .import = import,
+		.deferred = json_object(),
+		.nameless = json_object(),
+		.start_ms = clock_wall_ms() };
+	arena_init(&out->arena);
+	arena_init(&out->rules_arena);
+	http_request_init(import->call, &out->request);
+	out->request.time_signed_s = 0; /* planning may outlast the fudge */
+	/* the sandbox also holds whois data, which the real image does not */
+	enum status status = sandbox_init(
+	    &out->sandbox, service, import_is_by_carrier(import) ? CARRIER_SANDBOX_LEN : IMAGE_MAX);
+	if (status != OK)
+		import_interrupt(import, status, "");
+	json_object_foreach(import->carriers, ocn, noted)
+	{
+		if (!planner_next_row(out))
+			break;
+		const uint64_t since_ms = (uint64_t)json_integer_value(json_array_get(noted, 2));
+		if (may_be_future(out, since_ms) && planner_creates(out, blob_of_text(ocn)))
+			json_object_set_new(out->deferred, ocn, json_true());
+		else
+			plan_carrier(out, ocn, noted);
+	}
+}
+
+void
+planner_end(struct planner *planner)
+{
+	planner_pause(planner);
+	sandbox_fini(&planner->sandbox);
+	image_states_fini(&planner->published);
+	json_decref(planner->deferred);
+	json_decref(planner->nameless);
+	arena_fini(&planner->arena);
+	arena_fini(&planner->rules_arena);
+}

@@ -1,0 +1,381 @@
+/*
+ * Writes the progress stream of an import, one JSON object a line. Lines are
+ * queued, because a slow client must not block a reader of the zone.
+ */
+#include "import/import.h"
+
+#include "base/check.h"
+#include "base/sys/clock.h"
+#include "http/warning.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+enum { PROGRESS_MS = 200 }; /* between two progress lines */
+
+static const char no_temporary_file[] =
+    "the registrar cannot write a temporary file: its disk may be full";
+
+static json_t *
+with_position(json_t *line, struct position at)
+{
+	if (at.line > 0)
+		json_object_update_new(line,
+		    json_pack(
+			"{sI sI}", "line", (json_int_t)at.line, "column", (json_int_t)at.column));
+	return line;
+}
+
+static json_t *
+make_line(const struct import *import, enum import_line type, const struct row *row,
+    const char *code, const char *detail)
+{
+	static const char *const types[] = {
+		[LINE_ERROR] = "error", [LINE_WARNING] = "warning", [LINE_DIFFERENCE] = "difference"
+	};
+	char number[NAME_TEXT_MAX];
+
+	return json_pack("{ss ss* ss so}", "type", types[type], "number",
+	    row == NULL ? NULL : owner_describe(number, row->name, &import->apex), "code", code,
+	    "detail", http_string(detail, strlen(detail)));
+}
+
+/* Decide whether to list an error. Two are of one kind if they differ only in digits and quoted
+ * text. The numbers of a range share their line, and one error stands for all. */
+static bool
+lists_error(struct import *import, const char *detail, uint64_t line)
+{
+	char kind[REASON_CAP];
+	bool is_quoted = false;
+	size_t len = 0;
+
+	for (const char *c = detail; *c != '\0'; c++) {
+		if (is_quoted)
+			is_quoted = *c != '\'' || strchr(":, ", c[1]) == NULL;
+		else if (*c == '\'')
+			is_quoted = c == detail || c[-1] == ' ';
+		else if (*c >= 'a' && *c <= 'z')
+			kind[len++] = *c;
+	}
+	const json_t *seen = json_object_getn(import->error_kinds, kind, len);
+	const json_int_t count = json_integer_value(json_array_get(seen, 0));
+	if (line > 0 && json_integer_value(json_array_get(seen, 1)) == (json_int_t)line)
+		return false;
+	if (line > 0 &&
+	    (count == IMPORT_ALIKE_MAX || import->n_listed_errors >= IMPORT_LINES_MAX)) {
+		import->n_omitted_errors++;
+		return false;
+	}
+	json_object_setn_new(
+	    import->error_kinds, kind, len, json_pack("[II]", count + 1, (json_int_t)line));
+	import->n_listed_errors++;
+	return true;
+}
+
+json_t *
+import_report(struct import *import, enum import_line type, const struct row *row,
+    struct position at, const char *code, const char *format, ...)
+{
+	struct reason detail;
+	va_list args;
+
+	if (++import->n_lines[type] > IMPORT_LINES_MAX && type == LINE_DIFFERENCE &&
+	    !import->options.mode->is_complete)
+		return NULL;
+	va_start(args, format);
+	reason_vset(&detail, format, args);
+	va_end(args);
+	if (type == LINE_ERROR && !lists_error(import, detail.text, at.line))
+		return NULL;
+	json_t *line = with_position(make_line(import, type, row, code, detail.text), at);
+	json_array_append_new(import->lines, line);
+	return line;
+}
+
+void
+import_report_warning(struct import *import, const struct row *row, const struct warning *warning)
+{
+	struct position at = { 0, 0 };
+
+	import->warning_counts[warning->code] += warning_weight(warning);
+	if (++import->n_lines[LINE_WARNING] > IMPORT_LINES_MAX)
+		return;
+	if (row != NULL)
+		at = step_position(row, warning->change);
+	json_array_append_new(import->lines, with_position(http_warning_line(warning), at));
+}
+
+void
+import_warn(
+    struct import *import, const struct row *row, enum warning_code code, const char *format, ...)
+{
+	struct warning warning = { .code = code, .change = SIZE_MAX };
+	va_list args;
+
+	if (row != NULL)
+		warning.subject = subject_at(row->name);
+	va_start(args, format);
+	reason_vset(&warning.reason, format, args);
+	va_end(args);
+	import_report_warning(import, row, &warning);
+}
+
+bool
+import_omits_warning(struct import *import, enum warning_code code, unsigned max)
+{
+	if (import->warning_counts[code] < max)
+		return false;
+	import->warning_counts[code]++;
+	return true;
+}
+
+static json_t *
+describe_warning_counts(const struct import *import)
+{
+	json_t *out = json_object();
+
+	for (enum warning_code code = 0; code < WARNING_CODE_COUNT; code++) {
+		if (import->warning_counts[code] > 0)
+			json_object_set_new(out, warning_code_id(code),
+			    json_integer((json_int_t)import->warning_counts[code]));
+	}
+	return out;
+}
+
+json_t *
+import_refuse(struct import *import, const struct row *row, struct position at,
+    enum error_code error_code, const char *text)
+{
+	import->counts[EFFECT_REFUSED]++;
+	if (row != NULL && row->spelling.len > 0)
+		return import_report(import, LINE_ERROR, row, at, error_code_id(error_code),
+		    "'%.*s': %s", (int)row->spelling.len, (const char *)row->spelling.data, text);
+	return import_report(import, LINE_ERROR, row, at, error_code_id(error_code), "%s", text);
+}
+
+struct position
+step_position(const struct row *step, size_t change)
+{
+	for (size_t i = 0; i < step->n; i++) {
+		if (owner_scope(step->records[i].rr.owner) != SCOPE_UPDATE_ONLY && change-- == 0)
+			return step->records[i].at;
+	}
+	return step->at;
+}
+
+/* Say why a step was refused. The text names the step's number, because a row that has left the
+ * file has no line to point to. */
+static void
+describe_refusal(struct reason *out, const struct import *import, const struct row *step,
+    const struct outcome *outcome)
+{
+	const enum name_kind kind = name_classify(step->name).kind;
+	const char *text = outcome->reason.text[0] != '\0' ? outcome->reason.text :
+							     error_code_text(outcome->error_code);
+	bool needs_name = tn_count(outcome->subject.tn) == 0 && name_has_numbering(kind);
+	char name[NAME_TEXT_MAX];
+
+	if (outcome->error_code == ERROR_CODE_PREREQ_RRSET_MISSING) {
+		text = "it has changed during the import: run the import again";
+		needs_name = true;
+	} else if (outcome->error_code == ERROR_CODE_TOO_LARGE && needs_name &&
+	    kind == NAME_NUMBER) {
+		text = "too large for one change: if it has many extensions, release them first";
+	}
+	if (needs_name)
+		reason_set(out, "%s: %s", owner_describe(name, step->name, &import->apex), text);
+	else
+		reason_set(out, "%s", text);
+}
+
+void
+import_refuse_step(struct import *import, const struct row *step, const struct outcome *outcome)
+{
+	struct reason why;
+
+	describe_refusal(&why, import, step, outcome);
+	http_advise(import_refuse(import, step, step_position(step, outcome->at),
+			outcome->error_code, why.text),
+	    outcome->advice);
+	if (import->n_lines[LINE_ERROR] <= IMPORT_LINES_MAX)
+		http_log_refusal(import->call, outcome->error_code, why.text);
+}
+
+const char *
+import_effect_code(enum effect effect)
+{
+	static const char *const codes[] = { [EFFECT_ADD] = "added",
+		[EFFECT_CHANGE] = "changed",
+		[EFFECT_PORT] = "ported",
+		[EFFECT_RELABEL] = "relabeled",
+		[EFFECT_RELEASE] = "removed",
+		[EFFECTS] = "changed" };
+
+	require(effect != EFFECT_NONE && effect != EFFECT_REFUSED);
+	return codes[effect];
+}
+
+void
+import_report_change(
+    struct import *import, const struct row *step, enum effect effect, json_t *changes)
+{
+	const struct name_class class = name_classify(step->name);
+	const char *code = import_effect_code(effect);
+	struct reason where = { "" };
+	json_t *line = NULL;
+
+	if (class.kind == NAME_ENTRY)
+		reason_set(&where, " in the routing table of %s", class.ocn);
+	if (effect != EFFECTS || json_object_size(changes) > 0)
+		line = import_report(import, LINE_DIFFERENCE, step, step->at, code,
+		    "it would be %s%s", code, where.text);
+	if (line != NULL && changes != NULL)
+		json_object_set(line, "changes", changes);
+	json_decref(changes);
+}
+
+void
+import_report_plan(struct import *import, struct position at, json_t *members)
+{
+	json_t *line = json_pack("{ss}", "type", "difference");
+
+	json_object_update_new(line, members);
+	json_array_append_new(import->lines, with_position(line, at));
+}
+
+void
+import_check_guard(struct import *import)
+{
+	const struct import_options *options = &import->options;
+	struct guard *guard = &import->guard;
+	const struct position nowhere = { 0, 0 };
+	struct reason why;
+
+	if (options->max_affected != UINT64_MAX)
+		guard->limit = options->max_affected;
+	if (guard_allows(guard, options->confirm, &why))
+		return;
+	import->is_stopped = true;
+	if (options->mode->is_complete)
+		import_report(import, LINE_ERROR, NULL, nowhere,
+		    error_code_id(ERROR_CODE_UNCONFIRMED), "%s", why.text);
+	else /* any other import has only one objection, see planner_note_move */
+		http_advise(import_report(import, LINE_ERROR, NULL, nowhere,
+				error_code_id(ERROR_CODE_UNKNOWN_OCN), "%s", guard->objection.text),
+		    ADVICE_FORCE);
+}
+
+void
+import_count(struct import *import, enum effect effect)
+{
+	if (effect == EFFECTS)
+		return;
+	import->counts[effect]++;
+	import->n_done++;
+}
+
+bool
+import_count_not_due(struct import *import)
+{
+	import_count(import, EFFECT_NONE);
+	import->n_not_due++;
+	return import->call->is_dry_run &&
+	    !import_omits_warning(import, WARNING_CODE_NOT_DUE, IMPORT_ALIKE_MAX);
+}
+
+bool
+import_seal(struct import *import, struct spool *spool)
+{
+	if (!spool_seal(spool))
+		import_interrupt(import, ERR_IO, no_temporary_file);
+	return import_goes_on(import);
+}
+
+void
+import_interrupt(struct import *import, enum status status, const char *text)
+{
+	if (import->is_interrupted)
+		return;
+	import->is_interrupted = true;
+	if (text[0] == '\0')
+		text = status_text(status);
+	json_array_append_new(import->lines,
+	    json_pack("{ss ss so}", "type", "error", "code",
+		error_code_id(status == ERR_NO_QUORUM ? ERROR_CODE_NOT_DECIDED : ERROR_CODE_FAILED),
+		"detail", http_string(text, strlen(text))));
+}
+
+/* Write a line, which is consumed. */
+static void
+write_line(struct import *import, json_t *line)
+{
+	if (!http_stream_json(import->call, line))
+		import->is_interrupted = true;
+}
+
+void
+import_flush(struct import *import, bool is_urgent)
+{
+	const uint64_t now_ms = clock_mono_ms();
+
+	if (http_is_canceled(import->call))
+		import_interrupt(import, ERR_CLOSED, "");
+	if (import->next_progress_ms == 0)
+		import->next_progress_ms = now_ms + PROGRESS_MS;
+	if (now_ms < import->next_progress_ms && !is_urgent)
+		return;
+	import->next_progress_ms = now_ms + PROGRESS_MS;
+	write_line(import,
+	    json_pack("{ss so* sI sI}", "type", "progress", "action_id",
+		http_action_id(import->call), "done", (json_int_t)import->n_done, "total",
+		(json_int_t)import->n_total));
+	for (size_t i = 0; i < json_array_size(import->lines); i++)
+		write_line(import, json_incref(json_array_get(import->lines, i)));
+	json_array_clear(import->lines);
+}
+
+/* The members of the result that only a sync or sheet has. */
+static json_t *
+describe_plan(const struct import *import)
+{
+	const struct guard *guard = &import->guard;
+	const uint64_t *planned = import->planned;
+	json_t *totals = NULL;
+
+	if (import->options.mode->is_sheet)
+		totals = json_pack("{sI sI sI}", "added", (json_int_t)planned[EFFECT_ADD],
+		    "changed", (json_int_t)planned[EFFECT_CHANGE], "removed",
+		    (json_int_t)planned[EFFECT_RELEASE]);
+	return json_pack("{sI ss* so*}", "affected", (json_int_t)guard->n_affected, "plan_id",
+	    guard->plan_id[0] != '\0' ? guard->plan_id : NULL, "planned", totals);
+}
+
+void
+import_finish(struct import *import)
+{
+	const uint64_t *counts = import->counts;
+
+	if (import->n_omitted_errors > 0 && !import->is_interrupted)
+		import_report(import, LINE_ERROR, NULL, (struct position){ 0, 0 },
+		    error_code_id(ERROR_CODE_FORMAT), "more errors like those above: %" PRIu64,
+		    import->n_omitted_errors);
+	import_flush(import, true);
+	if (import->is_interrupted)
+		return;
+	json_t *result = json_pack("{ss sb sI sI sI sI sI sI sI sI sI sI so sI sb sO so*}", "type",
+	    "result", "ok", import->n_lines[LINE_ERROR] + counts[EFFECT_REFUSED] == 0, "added",
+	    (json_int_t)counts[EFFECT_ADD], "changed",
+	    (json_int_t)(counts[EFFECT_CHANGE] + counts[EFFECT_PORT] + counts[EFFECT_RELABEL]),
+	    "ported", (json_int_t)counts[EFFECT_PORT], "relabeled",
+	    (json_int_t)counts[EFFECT_RELABEL], "removed", (json_int_t)counts[EFFECT_RELEASE],
+	    "unchanged", (json_int_t)counts[EFFECT_NONE], "not_due", (json_int_t)import->n_not_due,
+	    "refused", (json_int_t)counts[EFFECT_REFUSED], "unlisted",
+	    (json_int_t)import->n_unlisted, "total_warnings",
+	    (json_int_t)import->n_lines[LINE_WARNING], "warning_counts",
+	    describe_warning_counts(import), "slot", (json_int_t)import->slot, "stopped",
+	    import->is_stopped, "new_carriers", import->new_carriers, "action_id",
+	    http_action_id(import->call));
+	if (import->options.mode->is_complete)
+		json_object_update_new(result, describe_plan(import));
+	write_line(import, result);
+}

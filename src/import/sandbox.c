@@ -1,0 +1,206 @@
+/* Implements a view (model/view.h) that merges a sandbox with the registry. */
+#include "import/sandbox.h"
+
+#include "rules/numbering/holder.h"
+#include "zone/walk.h"
+
+#include <sys/mman.h>
+
+/* --- the view */
+
+/* @return false: the sandbox has not touched the name. */
+static bool
+get_changed(const struct sandbox *sandbox, struct blob owner, struct arena *arena, struct node *out)
+{
+	image_get(image_candidate(sandbox->image), owner, arena, out);
+	return out->rrsets.len > 0 || overlay_get(&sandbox->deleted, owner, out);
+}
+
+static enum status
+get(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	const struct sandbox *sandbox = arg;
+
+	if (get_changed(sandbox, owner, arena, out))
+		return OK;
+	if (owner_scope(owner) != SCOPE_PUBLIC)
+		return store_get(engine_store(sandbox->service->engine), owner, arena, out);
+	image_get(sandbox->base, owner, arena, out);
+	return OK;
+}
+
+static enum status
+put(struct sandbox *sandbox, struct blob owner, struct arena *arena, const struct node *node)
+{
+	struct name_change change = { .owner = owner };
+	struct node old;
+
+	(void)get_changed(sandbox, owner, arena, &old);
+	if (node->rrsets.len == 0)
+		overlay_put(&sandbox->deleted, &sandbox->arena, owner, node);
+	if (blob_equal(old.rrsets, node->rrsets))
+		return OK;
+	rrsets_diff(arena, old.rrsets, node->rrsets, &change.removed, &change.added);
+	return image_apply(sandbox->image, &change);
+}
+
+/* Copy a public name into our image, and the carrier that it names. */
+static void
+copy_name(struct sandbox *sandbox, struct owner name, struct arena *arena)
+{
+	struct node node;
+	struct blob ocn;
+
+	if (get(sandbox, owner_blob(&name), arena, &node) != OK || node.rrsets.len == 0)
+		return;
+	(void)put(sandbox, owner_blob(&name), arena, &node);
+	if (name_classify(owner_blob(&name)).kind != NAME_OCN &&
+	    attribute_in(node.rrsets, ATTRIBUTE_OCN, &ocn) && ocn_is_valid(ocn))
+		copy_name(sandbox, ocn_owner(ocn), arena);
+}
+
+/* An image computes inheritance, so copy the name's ancestors and their
+ * carriers into ours. If it
+ * is full, the next sandbox_apply says so. */
+static void
+get_answer(void *arg, struct blob owner, struct arena *arena, struct node *out)
+{
+	struct sandbox *sandbox = arg;
+	const struct tn tn = name_classify(owner).tn;
+
+	for (unsigned n = 1; n <= tn_count(tn); n++) {
+		copy_name(sandbox, numbers_owner(tn_prefix(tn, n), false), arena);
+		copy_name(sandbox, numbers_owner(tn_prefix(tn, n), true), arena);
+	}
+	image_get_answer(image_candidate(sandbox->image), owner, arena, out);
+}
+
+static bool
+next_below(void *arg, struct blob subtree, struct blob after, struct owner *out)
+{
+	const struct sandbox *sandbox = arg;
+	struct owner own;
+	struct node node;
+	const bool has_own =
+	    image_next_below(image_candidate(sandbox->image), subtree, after, &own);
+
+	while (image_next_below(sandbox->base, subtree, after, out)) {
+		after = owner_blob(out);
+		if (has_own && owner_compare(owner_blob(&own), after) <= 0)
+			break;
+		if (!overlay_get(&sandbox->deleted, after, &node))
+			return true;
+	}
+	if (has_own)
+		*out = own;
+	return has_own;
+}
+
+/* A deleted block keeps its bit, which only costs the caller a look-up. */
+static uint32_t
+prefixes(void *arg, struct tn digits)
+{
+	const struct sandbox *sandbox = arg;
+
+	return image_prefixes(sandbox->base, digits) |
+	    image_prefixes(image_candidate(sandbox->image), digits);
+}
+
+static bool
+is_delegated(void *arg, struct tn digits)
+{
+	const struct sandbox *sandbox = arg;
+
+	return image_is_delegated(sandbox->base, digits) ||
+	    image_is_delegated(image_candidate(sandbox->image), digits);
+}
+
+static enum status
+walk_private(void *arg, struct blob subtree, enum status (*each)(void *each_arg, struct blob owner),
+    void *each_arg)
+{
+	const struct sandbox *sandbox = arg;
+	struct owner at = { .len = 0 };
+
+	enum status status =
+	    store_walk_owners(engine_store(sandbox->service->engine), subtree, each, each_arg);
+	while (status == OK &&
+	    image_next_below(image_candidate(sandbox->image), subtree, owner_blob(&at), &at))
+		status = each(each_arg, owner_blob(&at));
+	return status;
+}
+
+/* --- the sandbox */
+
+enum status
+sandbox_init(struct sandbox *out, struct service *service, size_t len)
+{
+	*out = (struct sandbox){ .service = service,
+		.view = { .arg = out,
+		    .get = get,
+		    .get_answer = get_answer,
+		    .next_below = next_below,
+		    .prefixes = prefixes,
+		    .is_delegated = is_delegated,
+		    .walk_private = walk_private },
+		.region = mmap(NULL, len, PROT_READ | PROT_WRITE,
+		    MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0),
+		.region_len = len };
+	arena_init(&out->arena);
+	if (out->region == MAP_FAILED)
+		return ERR_NO_SPACE;
+	enum status status = image_create(&out->image, out->region, len);
+	if (status == OK)
+		image_begin(out->image);
+	return status;
+}
+
+void
+sandbox_fini(struct sandbox *sandbox)
+{
+	image_destroy(sandbox->image);
+	if (sandbox->region != MAP_FAILED)
+		munmap(sandbox->region, sandbox->region_len);
+	arena_fini(&sandbox->arena);
+}
+
+bool
+sandbox_enter(struct sandbox *sandbox)
+{
+	sandbox->base = publish_acquire_shared(sandbox->service->publish);
+	if (sandbox->base != NULL)
+		sandbox->view.serial = image_serial(sandbox->base);
+	return sandbox->base != NULL;
+}
+
+void
+sandbox_leave(struct sandbox *sandbox)
+{
+	publish_release_shared(sandbox->service->publish, sandbox->base);
+	sandbox->base = NULL;
+}
+
+enum status
+sandbox_apply(struct sandbox *sandbox, struct arena *arena, const struct transaction *transaction)
+{
+	const struct name_change *changes = transaction->changes;
+	const size_t n = transaction->n_changes;
+	struct node *nodes = arena_alloc(arena, n * sizeof *nodes);
+	enum status status = OK;
+
+	for (size_t i = 0; i < n && status == OK; i++) {
+		status = get(sandbox, changes[i].owner, arena, &nodes[i]);
+		if (status == OK)
+			status = rrsets_patch(arena, &nodes[i].rrsets, nodes[i].rrsets,
+			    changes[i].removed, changes[i].added);
+	}
+	for (size_t i = 0; i < n && status == OK; i++)
+		status = put(sandbox, changes[i].owner, arena, &nodes[i]);
+	return status;
+}
+
+const struct image_version *
+sandbox_changes(const struct sandbox *sandbox)
+{
+	return image_candidate(sandbox->image);
+}

@@ -1,0 +1,461 @@
+/*
+ * The last pass of an import submits its steps. They are collected in batches,
+ * and several batches of a phase are in flight, so that one slot can commit
+ * them together. Their size and count follow the commit time (pace.h).
+ *
+ * A batch is normally one request. The leader refuses one only if the registry
+ * has changed since the plan, or a quota is exhausted. The request is then
+ * halved until the step is found. Submitting a step twice is harmless, so a
+ * request with an unknown result is simply repeated.
+ *
+ * A carrier can cause such a refusal at will, by changing its own number. So a
+ * sync goes on, and leaves out only the steps that rely on the refused one.
+ */
+#include "import/import.h"
+
+#include "base/check.h"
+#include "base/sys/clock.h"
+#include "base/sys/duration.h"
+#include "base/xalloc.h"
+#include "import/pace.h"
+#include "model/soa.h"
+#include "rules/numbering/import_check.h"
+
+#include <semaphore.h>
+#include <stdlib.h>
+
+enum {
+	WINDOW = 8,         /* batches in flight, at most */
+	CARRIER_WINDOW = 2, /* the same for a carrier */
+	/* in a carrier's batch: the changes of others wait for its slot */
+	CARRIER_ROWS = 250,
+	RECORD_HEAD_LEN = 11, /* bytes in a request, beside owner and data */
+	SOA_ATTEMPTS = 8,
+};
+
+/* Conditions that end by themselves, or once an operator has acted. */
+static const struct retry {
+	enum status status;
+	unsigned attempts;
+	unsigned pause_ms;
+	const char *warning;
+} retries[] = {
+	{ ERR_FULL, 3600, 1000, "the import waits until there is space" },
+	{ ERR_NO_QUORUM, 60, 1000, "the import waits for one" },
+	{ ERR_BUSY, 600, 50, NULL },
+};
+
+struct batch {
+	struct arena arena; /* holds the steps */
+	struct row steps[IMPORT_BATCH_ROWS];
+	enum effect effects[IMPORT_BATCH_ROWS];
+	size_t n;
+	size_t next; /* the first step that is not done */
+	size_t span; /* steps from there in the request; 0: none is in flight */
+	struct submission submission;
+	sem_t decided;
+	size_t len;        /* bytes of the steps in a request */
+	size_t in_flight;  /* bytes of this batch and those ahead of it */
+	uint64_t begun_ms; /* monotonic, as the next */
+	uint64_t decided_ms;
+};
+
+/* A ring of the batches in flight. */
+struct flight {
+	struct batch *batches;
+	size_t cap;
+	size_t oldest;
+	size_t n;
+	size_t len; /* bytes */
+	struct pace pace;
+};
+
+/* --- requests */
+
+/* The prerequisite _force. @param rdata with its length byte. */
+static struct request_rr
+force_record(const char *rdata)
+{
+	return (struct request_rr){ blob_of_text("\6_force"), TYPE_TXT, CLASS_IN, 0,
+		blob_of_text(rdata) };
+}
+
+bool
+import_request(struct request *request, const struct import *import, struct arena *arena,
+    const struct row *steps, size_t n)
+{
+	const struct import_options *options = &import->options;
+	size_t cap = 3;
+
+	for (size_t i = 0; i < n; i++)
+		cap += steps[i].n;
+	struct request_rr *changes = arena_alloc(arena, cap * sizeof *changes);
+	struct request_rr *prereqs = arena_alloc(arena, cap * sizeof *prereqs);
+	request->changes = changes;
+	request->prereqs = prereqs;
+	/* a zone file may come from a registry with other rules */
+	if (options->is_raw || options->forces)
+		prereqs[request->n_prereqs++] = force_record("\0011");
+	if (!import_is_by_carrier(import))
+		prereqs[request->n_prereqs++] = force_record(options->mode->force);
+	for (size_t i = 0; i < n; i++) {
+		for (size_t k = 0; k < steps[i].n; k++) {
+			const struct request_rr *rr = &steps[i].records[k].rr;
+			if (owner_scope(rr->owner) == SCOPE_UPDATE_ONLY)
+				prereqs[request->n_prereqs++] = *rr;
+			else
+				changes[request->n_changes++] = *rr;
+		}
+	}
+	return cap <= REQUEST_RRS_MAX && request_len(request) <= REQUEST_BYTES_MAX;
+}
+
+/* Runs on the engine thread. */
+static void
+on_decided(struct submission *submission)
+{
+	struct batch *batch = submission->arg;
+
+	batch->decided_ms = clock_mono_ms();
+	sem_post(&batch->decided);
+}
+
+/* Submit up to `span` of the steps that are not done. */
+static void
+submit(struct import *import, struct batch *batch, size_t span)
+{
+	struct submission *submission = &batch->submission;
+	struct request *request = &submission->request;
+	const size_t left = batch->n - batch->next;
+
+	batch->span = span < left ? span : left;
+	if (!import_goes_on(import))
+		batch->span = 0;
+	if (batch->span == 0)
+		return;
+	arena_reset(&submission->arena);
+	*submission =
+	    (struct submission){ .arena = submission->arena, .done = on_decided, .arg = batch };
+	http_request_init(import->call, request);
+	if (!import_request(
+		request, import, &submission->arena, batch->steps + batch->next, batch->span)) {
+		submission->status = ERR_TOO_LONG;
+		on_decided(submission);
+		return;
+	}
+	debug_check(request_check_invariants(request));
+	engine_thread_submit(import->call->service->engine_thread, submission);
+}
+
+/* --- the steps of a sync that rely on a failed one */
+
+/* With more, the cause is hardly one carrier, so the sync stops. */
+enum { FAILED_PREFIXES_MAX = 20000 };
+
+/* What has failed at a prefix; flags in import->failures. */
+enum { FAILED_HERE = 1, FAILED_BELOW = 2, FAILED_BLOCK_BELOW = 4 };
+
+static json_int_t
+failures_at(const struct import *import, struct tn prefix)
+{
+	char text[TN_TEXT_MAX];
+
+	return json_integer_value(json_object_get(import->failures, tn_format(text, prefix)));
+}
+
+static void
+note_failure(struct import *import, struct name_class name)
+{
+	const json_int_t below = FAILED_BELOW | (name.kind == NAME_BLOCK ? FAILED_BLOCK_BELOW : 0);
+	char text[TN_TEXT_MAX];
+
+	for (unsigned n = 1; n <= tn_count(name.tn); n++) {
+		const struct tn prefix = tn_prefix(name.tn, n);
+		const json_int_t flags = n == tn_count(name.tn) ? FAILED_HERE : below;
+		json_object_set_new(import->failures, tn_format(text, prefix),
+		    json_integer(failures_at(import, prefix) | flags));
+	}
+}
+
+/* Refuse a step if its name is inside or around that of a failed one. A block does not rely on the
+ * numbers in it, because those that are assigned stay with their carrier.
+ * @return whether it is refused. */
+static bool
+holds_back(struct import *import, const struct row *step)
+{
+	if (json_object_size(import->failures) == 0)
+		return false;
+	const struct name_class name = name_classify(step->name);
+	const json_int_t below = name.kind == NAME_BLOCK ? FAILED_BLOCK_BELOW : FAILED_BELOW;
+
+	for (unsigned n = 1; n <= tn_count(name.tn); n++) {
+		const json_int_t wanted = FAILED_HERE | (n == tn_count(name.tn) ? below : 0);
+		if ((failures_at(import, tn_prefix(name.tn, n)) & wanted) == 0)
+			continue;
+		char number[NAME_TEXT_MAX];
+		struct reason why;
+		reason_set(&why,
+		    "%s: it depends on a row that has just been refused: run the import again",
+		    owner_describe(number, step->name, &import->apex));
+		import_refuse(import, step, step->at, ERROR_CODE_PREREQ_RRSET_MISSING, why.text);
+		note_failure(import, name);
+		return true;
+	}
+	return false;
+}
+
+/* --- results */
+
+static void
+on_refused(struct import *import, const struct row *step, const struct outcome *outcome)
+{
+	const struct name_class name = name_classify(step->name);
+
+	import_refuse_step(import, step, outcome);
+	if (import_is_sync(import) && tn_count(name.tn) > 0 &&
+	    json_object_size(import->failures) < FAILED_PREFIXES_MAX)
+		note_failure(import, name);
+	else /* the removals of a complete file may rely on any earlier step */
+		import->is_stopped =
+		    !import->options.keeps_going || import->options.mode->is_complete;
+}
+
+/* Pause before an undecided request is repeated, or give up. */
+static void
+on_undecided(struct import *import, const struct submission *submission, unsigned n_attempts)
+{
+	/* The reason may contain a path. */
+	const char *text = import_is_by_carrier(import) ? "" : submission->outcome.reason.text;
+	const struct retry *retry = NULL;
+
+	for (size_t i = 0; i < sizeof retries / sizeof retries[0]; i++) {
+		if (retries[i].status == submission->status)
+			retry = &retries[i];
+	}
+	if (retry == NULL || n_attempts >= retry->attempts)
+		import_interrupt(import, submission->status, text);
+	/* The first failure may be as old as that of the batch before. */
+	if (!import_goes_on(import) || n_attempts == 0)
+		return;
+	if (n_attempts == 1 && retry->warning != NULL)
+		import_warn(import, NULL, WARNING_CODE_IMPORT_WAITS, "%s; %s",
+		    text[0] != '\0' ? text : status_text(submission->status), retry->warning);
+	import_flush(import, retry->warning != NULL);
+	duration_sleep(retry->pause_ms);
+}
+
+/* The step of the request in flight that a warning is about, or NULL. */
+static const struct row *
+step_of(const struct batch *batch, const struct warning *warning)
+{
+	const struct owner owner = subject_owner(warning->subject, "", "");
+
+	for (size_t i = batch->next; i < batch->next + batch->span; i++) {
+		if (blob_equal(batch->steps[i].name, owner_blob(&owner)))
+			return &batch->steps[i];
+	}
+	return NULL;
+}
+
+/* Count the steps of an accepted request. The planner has reported the
+ * warnings, except those that it would miss where it skips the sandbox. */
+static void
+on_accepted(struct import *import, struct batch *batch)
+{
+	const struct submission *submission = &batch->submission;
+
+	for (size_t i = 0; i < submission->outcome.n_warnings; i++) {
+		struct warning warning = submission->outcome.warnings[i];
+		warning.change = SIZE_MAX;
+		if (import_rehearses_all(import) || !vacancy_may_warn(warning.code))
+			continue;
+		const bool is_listed = import->n_lines[LINE_WARNING] < IMPORT_LINES_MAX;
+		import_report_warning(
+		    import, is_listed ? step_of(batch, &warning) : NULL, &warning);
+	}
+	for (size_t i = 0; i < batch->span; i++)
+		import_count(import, batch->effects[batch->next++]);
+	if (submission->slot > import->slot)
+		import->slot = submission->slot;
+}
+
+/* Wait until all steps of a batch are done, or the import has ended. */
+static void
+finish_batch(struct import *import, struct batch *batch)
+{
+	struct submission *submission = &batch->submission;
+	unsigned n_attempts = 0;
+
+	while (batch->span > 0) {
+		size_t span = batch->span;
+		while (sem_wait(&batch->decided) != 0)
+			continue;
+		const enum status status = submission->status;
+		if (status == ERR_TOO_LONG)
+			submission->outcome.error_code = ERROR_CODE_TOO_LARGE;
+		else
+			http_count_result(import->call, submission);
+		if (status != OK && status != ERR_TOO_LONG) {
+			on_undecided(import, submission, n_attempts++);
+		} else if (status == OK && submission->outcome.rcode == RCODE_NOERROR) {
+			n_attempts = 0;
+			on_accepted(import, batch);
+			span *= 2;
+		} else if (span > 1) {
+			span = (span + 1) / 2;
+		} else {
+			on_refused(import, &batch->steps[batch->next++], &submission->outcome);
+		}
+		submit(import, batch, span);
+		import_flush(import, false);
+	}
+	batch->n = batch->next = 0;
+	arena_reset(&batch->arena);
+}
+
+/* --- the pass */
+
+/* Read steps into an empty batch, until it has `len` bytes.
+ * @param phase the offset of the phase's first step.
+ * @return false at the end of the phase. */
+static bool
+fill_batch(struct import *import, struct batch *batch, size_t len, uint64_t phase, uint64_t *offset)
+{
+	const struct spool *steps = &import->steps;
+	const size_t max = import_is_by_carrier(import) ? CARRIER_ROWS : IMPORT_BATCH_ROWS;
+	struct row step;
+
+	if (len > IMPORT_BATCH_BYTES / 2)
+		len = IMPORT_BATCH_BYTES / 2;
+	batch->len = 0;
+	for (uint64_t next = *offset; next < steps->len; *offset = next) {
+		const unsigned tag = spool_get(steps, &batch->arena, &step, &next);
+		if (*offset != phase && (tag & STEP_STARTS_PHASE) != 0)
+			return false;
+		if (batch->n == max || batch->len >= len)
+			return true;
+		ensure(step.n > 0); /* the planner adds only steps that change something */
+		if (holds_back(import, &step))
+			continue;
+		batch->effects[batch->n] = tag & STEP_EFFECT;
+		batch->steps[batch->n++] = step;
+		for (size_t i = 0; i < step.n; i++) {
+			const struct request_rr *rr = &step.records[i].rr;
+			batch->len += RECORD_HEAD_LEN + rr->owner.len + rr->rdata.len;
+		}
+	}
+	return false;
+}
+
+static void
+finish_oldest(struct import *import, struct flight *flight)
+{
+	struct batch *batch = &flight->batches[flight->oldest];
+
+	require(flight->n > 0 && flight->len >= batch->len);
+	finish_batch(import, batch);
+	if (import_goes_on(import) && batch->len > 0)
+		pace_on_commit(
+		    &flight->pace, batch->in_flight, batch->decided_ms - batch->begun_ms);
+	flight->oldest = (flight->oldest + 1) % flight->cap;
+	flight->n--;
+	flight->len -= batch->len;
+}
+
+/* Submit the steps from `offset` to the end of their phase, and await them. */
+static void
+send_phase(struct import *import, struct flight *flight, uint64_t *offset)
+{
+	const uint64_t phase = *offset;
+
+	for (bool has_more = true; has_more && import_goes_on(import);) {
+		while (flight->n == flight->cap || flight->len >= flight->pace.window)
+			finish_oldest(import, flight);
+		const size_t next = (flight->oldest + flight->n++) % flight->cap;
+		struct batch *batch = &flight->batches[next];
+		/* half, so that one batch is ready when the other commits */
+		has_more = fill_batch(import, batch, flight->pace.window / 2, phase, offset);
+		flight->len += batch->len;
+		batch->in_flight = flight->len;
+		batch->begun_ms = clock_mono_ms();
+		submit(import, batch, batch->n);
+	}
+	while (flight->n > 0)
+		finish_oldest(import, flight);
+}
+
+/* Compare import->soa with the zone's, and give it the next serial.
+ * @return whether they differ in anything but the serial. */
+static bool
+soa_differs(struct import *import)
+{
+	struct publish *publish = import->call->service->publish;
+	const struct image_version *version = publish_acquire_shared(publish);
+	struct request_rr *rr = &import->soa.records[0].rr;
+	struct arena *arena = &import->call->arena;
+	struct rrset soa;
+	struct node apex;
+
+	if (version == NULL) {
+		import_interrupt(import, ERR_BUSY, "");
+		return false;
+	}
+	image_get(version, rr->owner, arena, &apex);
+	rr->rdata = soa_without_serial(arena, rr->rdata);
+	const bool is_equal = rrset_find(apex.rrsets, TYPE_SOA, &soa) && soa.ttl == rr->ttl &&
+	    rrset_has_rdata(&soa, rr->rdata);
+	rr->rdata = soa_with_serial(arena, rr->rdata, serial_next(image_serial(version)));
+	publish_release_shared(publish, version);
+	return !is_equal;
+}
+
+/*
+ * Give the zone's SOA the values of the file's, except for the serial. An
+ * update of the SOA is ignored unless its serial is newer than the zone's (RFC
+ * 2136 3.4.2.2), so it is sent last, and again if another change came first.
+ */
+static void
+set_soa(struct import *import, struct batch *batch)
+{
+	const uint64_t n_refused = import->counts[EFFECT_REFUSED];
+
+	for (unsigned i = 0; import_goes_on(import) &&
+	    import->counts[EFFECT_REFUSED] == n_refused && soa_differs(import);
+	    i++) {
+		if (i == SOA_ATTEMPTS)
+			import_interrupt(import, ERR_BUSY,
+			    "the SOA could not be set, because other changes came first");
+		batch->effects[batch->n] = EFFECTS;
+		batch->steps[batch->n++] = import->soa;
+		submit(import, batch, 1);
+		finish_batch(import, batch);
+	}
+}
+
+void
+import_send(struct import *import)
+{
+	const size_t window = import_is_by_carrier(import) ? CARRIER_WINDOW : WINDOW;
+	struct batch *batches = xcalloc(window, sizeof *batches);
+	uint64_t offset = 0;
+	struct flight flight = { .batches = batches, .cap = window, .pace = pace_make() };
+
+	require(!import->call->is_dry_run && import_goes_on(import));
+	import->failures = json_object();
+	for (size_t i = 0; i < window; i++) {
+		arena_init(&batches[i].arena);
+		arena_init(&batches[i].submission.arena);
+		sem_init(&batches[i].decided, 0, 0);
+	}
+	while (offset < import->steps.len && import_goes_on(import))
+		send_phase(import, &flight, &offset);
+	if (import->soa.n > 0)
+		set_soa(import, &batches[0]);
+	for (size_t i = 0; i < window; i++) {
+		arena_fini(&batches[i].arena);
+		arena_fini(&batches[i].submission.arena);
+		sem_destroy(&batches[i].decided);
+	}
+	free(batches);
+	json_decref(import->failures);
+}

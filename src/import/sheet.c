@@ -1,0 +1,819 @@
+/*
+ * Plans the import of a sheet: the file with all that one carrier holds (doc/reference/sheets.md).
+ * The order is:
+ *
+ * 1. Names that are in the way of a row, and extensions that go; inner ones first. The rules would
+ *    refuse a row that overlaps them, or that shortens the lengths around them. Then the entries
+ *    that are in the way.
+ * 2. The rows, outer ones first, since a name gets its holder and lengths from what is around it.
+ * 3. The numbers, then the entries, then the allocations that have no row. They go last, so that
+ *    the new parts of a range route its calls before the old ones stop.
+ *
+ * Invariants:
+ *
+ * - The registry does not remember a sheet. The plan follows from the file and the present state
+ *   alone, so a second run finishes an interrupted one.
+ * - Nothing is removed that is synced, reserved or another carrier's.
+ * - Nothing is removed unless the file was read without an error, since a row with an error would
+ *   pass for a missing one.
+ * - Every step has a line in the plan (sheet_plan.h).
+ *
+ * It runs on the import's thread.
+ */
+#include "import/marks.h"
+#include "import/outside_data.h"
+#include "import/sheet_names.h"
+#include "import/sheet_plan.h"
+#include "import/star_row.h"
+#include "import/step.h"
+
+#include "base/check.h"
+#include "dns/rdata.h"
+#include "zone/walk.h"
+
+struct sheet {
+	struct planner planner;
+	struct sheet_plan plan;
+	struct blob ocn;
+};
+
+/* --- what the file says */
+
+static bool
+has_row(const struct sheet *sheet, struct subject subject)
+{
+	uint64_t offset;
+
+	return subject_index_find(&sheet->planner.import->names, subject_key(subject), &offset);
+}
+
+static bool
+is_in_block_row(const struct sheet *sheet, struct subject subject)
+{
+	uint64_t around[TN_DIGITS_MAX];
+
+	return subject_index_around(&sheet->planner.import->names, subject, around) > 0;
+}
+
+/* Find the shortest number with a row that a name would extend.
+ * @param digits of a block; if they include its prefix, it lies around that number. */
+static bool
+find_main_row(struct subject *out, const struct sheet *sheet, struct subject subject,
+    struct digits_range digits)
+{
+	const unsigned count = tn_count(subject.tn);
+	const bool is_below = subject.is_block && (digits.max == 0 || digits.min > count);
+
+	for (unsigned n = 1; n < count + is_below; n++) {
+		*out = (struct subject){ .tn = tn_prefix(subject.tn, n) };
+		if (has_row(sheet, *out))
+			return true;
+	}
+	return false;
+}
+
+/* Whether the file has a row that would extend a number. */
+static bool
+has_row_below(struct sheet *sheet, struct tn number)
+{
+	struct planner *planner = &sheet->planner;
+	const struct owner block = numbers_owner(number, true);
+	const struct owner entry = entry_owner(number, sheet->ocn);
+	struct row row;
+
+	/* the row of a block or entry that has this number does not extend it */
+	if (import_find_row(planner->import, &planner->arena, &row, owner_blob(&block)) &&
+	    (row_lengths(&row).min == tn_count(number) ||
+		planner_records(planner, owner_blob(&entry)).len > 0))
+		return false;
+	return subject_index_has_inside(&planner->import->names, number);
+}
+
+static bool
+has_column(const struct sheet *sheet, enum csv_column column)
+{
+	return csv_has_column(&sheet->planner.import->csv, column);
+}
+
+/* --- what the registry has */
+
+static bool
+is_own(const struct sheet *sheet, struct blob holder)
+{
+	return blob_equal(holder, sheet->ocn);
+}
+
+static bool
+is_synced(struct sheet *sheet, const struct number_state *state)
+{
+	return planner_follows(&sheet->planner, state->stored.list);
+}
+
+/* Whether a name is aging, and not merely inside one that is. */
+static bool
+ages_itself(const struct target *target)
+{
+	const enum numbering_kind kind = target->state.stored.kind;
+
+	return target->state.status == NUMBER_AGING && kind != NUMBERING_NONE &&
+	    kind != NUMBERING_ENTRY;
+}
+
+/* Whether a name is aging because it was another carrier's, or because a sync has removed it. */
+static bool
+ages_for_other(struct sheet *sheet, const struct target *target)
+{
+	const struct number_state *state = &target->state;
+	struct subject aging = target->subject;
+	struct blob last;
+
+	if (state->stored.is_undone)
+		return state->block_holder.len > 0 && !is_own(sheet, state->block_holder);
+	if (!ages_itself(target) && state->allocation.is_block)
+		aging = state->allocation;
+	const struct blob records = released_records(&sheet->planner, aging, state);
+	if (attribute_in(records, ATTRIBUTE_OCN, &last) && !is_own(sheet, last))
+		return true;
+	/* a carrier may release a synced number, but not a synced block */
+	return planner_follows(&sheet->planner,
+	    aging.is_block ? numbering_in(records, true).list : state->stored.list);
+}
+
+/* The holder of a name. A block of one number is not held through a port of that number. */
+static struct blob
+present_holder(const struct target *target)
+{
+	const struct number_state *state = &target->state;
+
+	if (target->subject.is_block && state->is_ported && state->allocation.is_block &&
+	    !target_is_extensions(target))
+		return state->allocated_to;
+	return state->holder;
+}
+
+/* Whether the sheet gets a name only by taking it over. */
+static bool
+is_foreign(struct sheet *sheet, const struct target *target)
+{
+	const struct number_state *state = &target->state;
+
+	if (state->status == NUMBER_AGING)
+		return ages_for_other(sheet, target);
+	const struct blob holder = present_holder(target);
+	return state->status == NUMBER_RESERVED || (holder.len > 0 && !is_own(sheet, holder));
+}
+
+/* Find the innermost block around a name that will still have a holder after the import. */
+static bool
+find_staying_block(struct number_state *out, struct sheet *sheet, const struct number_state *inner)
+{
+	for (struct subject block = inner->block; tn_count(block.tn) > 0; block = out->block) {
+		planner_state(out, &sheet->planner, block);
+		if (out->holder.len > 0 &&
+		    (has_row(sheet, block) || is_synced(sheet, out) || !is_own(sheet, out->holder)))
+			return true;
+	}
+	return false;
+}
+
+/* Whether a number would get calls if it had never had a row. Then it may be in service without
+ * one, and its row only an exception, a typing error, or an edit by hand. */
+static bool
+is_routed_by_block(struct sheet *sheet, const struct target *number)
+{
+	const struct tn tn = number->subject.tn;
+	const struct owner entry = entry_owner(tn, sheet->ocn);
+	struct number_state around;
+
+	if (number->subject.is_block || !find_staying_block(&around, sheet, &number->state) ||
+	    !is_own(sheet, around.holder))
+		return false;
+	if (planner_records(&sheet->planner, owner_blob(&entry)).len > 0)
+		return true;
+	planner_state(
+	    &around, &sheet->planner, (struct subject){ tn_prefix(tn, tn_count(tn) - 1), true });
+	return around.has_route;
+}
+
+/* The lengths of a block around a number, or else those of its pool. @param block may be NULL. */
+static struct digits_range
+lengths_around(struct sheet *sheet, struct tn number, const struct number_state *block)
+{
+	struct digits_range digits;
+
+	if (block != NULL)
+		return block->digits;
+	ensure(number_pool_digits(&digits, planner_reader(&sheet->planner), number) == OK);
+	return digits;
+}
+
+/* The lengths that a number gets from those around it: perhaps only its own. */
+static struct digits_range
+inherited_lengths(struct tn number, struct digits_range around)
+{
+	const unsigned n = tn_count(number);
+
+	return (struct digits_range){ n, n >= around.min && n < around.max ? around.max : n };
+}
+
+/* Whether a name has lengths that a new row would not give it: the file has no column for them, or
+ * the block or pool around it allows no such number. An aging block keeps its own. */
+static bool
+has_outside_lengths(struct sheet *sheet, const struct target *target)
+{
+	const struct number_state *state = &target->state;
+	const struct tn tn = target->subject.tn;
+	const unsigned n = tn_count(tn);
+	struct number_state block;
+
+	if (state->stored.kind == NUMBERING_ALLOCATION)
+		return !has_column(sheet, CSV_DIGITS) && find_staying_block(&block, sheet, state) &&
+		    state->stored.digits.max != block.digits.max;
+	if (state->stored.kind != NUMBERING_ASSIGNMENT || state->stored.is_undone)
+		return false;
+	planner_state(&block, &sheet->planner, state->block);
+	const struct digits_range around =
+	    lengths_around(sheet, tn, state->block.is_block ? &block : NULL);
+	const unsigned max = state->stored.digits.max != 0 ? state->stored.digits.max : n;
+	if (around.max != 0 && (max < around.min || n > around.max))
+		return true;
+	return !has_column(sheet, CSV_DIGITS) && max != inherited_lengths(tn, around).max;
+}
+
+/* List what no row could restore if a name were removed. @return a new array. */
+static json_t *
+find_outside_data(struct sheet *sheet, const struct target *target)
+{
+	json_t *words = outside_data_of(&sheet->planner, target);
+
+	if (has_outside_lengths(sheet, target))
+		outside_data_add(words, "digits");
+	return words;
+}
+
+/* Plan the removal of a name. An allocation takes its entry along.
+ * @param line without its effect and what it loses. */
+static void
+plan_removal(struct sheet *sheet, const struct target *target, enum departure departure,
+    struct plan_line line)
+{
+	const struct number_state *state = &target->state;
+	const bool has_entry = state->stored.kind == NUMBERING_ALLOCATION && state->entry.len > 0;
+
+	require(!is_foreign(sheet, target) && !is_synced(sheet, state));
+	line.effect = EFFECT_RELEASE;
+	if (state->stored.kind != NUMBERING_NONE && state->stored.kind != NUMBERING_ENTRY)
+		line.loses = find_outside_data(sheet, target);
+	if (has_entry)
+		outside_data_add_records(line.loses, sheet->planner.import, state->entry);
+	const struct row step = step_of_removal(
+	    &sheet->planner, target, departure, has_entry ? ENTRY_GOES : ENTRY_STAYS);
+	sheet_plan_add(&sheet->plan, &step, line);
+}
+
+/* Plan the deletion of the carrier's entry for a prefix. */
+static void
+plan_entry_removal(struct sheet *sheet, struct tn prefix)
+{
+	struct planner *planner = &sheet->planner;
+	const struct owner entry = entry_owner(prefix, sheet->ocn);
+	const struct plan_line line = { EFFECT_RELEASE, "delete this entry; no number ages",
+		.loses = json_array() };
+
+	outside_data_add_records(
+	    line.loses, planner->import, planner_records(planner, owner_blob(&entry)));
+	const struct row step = step_of_entry_removal(planner, owner_blob(&entry));
+	sheet_plan_add(&sheet->plan, &step, line);
+}
+
+/* --- stage 1: names in the way */
+
+/* Whether an assignment or allocation cannot exist beside the row of a longer or shorter number. */
+static bool
+overlaps_row(struct sheet *sheet, const struct target *target)
+{
+	const struct number_state *state = &target->state;
+	struct target shorter;
+	struct subject number;
+
+	if (is_synced(sheet, state) ||
+	    (state->block_holder.len > 0 && !is_own(sheet, state->block_holder)))
+		return false;
+	if (find_main_row(&number, sheet, target->subject, state->stored.digits)) {
+		target_find_stored(&shorter, &sheet->planner, number);
+		return shorter.state.status != NUMBER_ASSIGNED && !is_foreign(sheet, &shorter);
+	}
+	return !target->subject.is_block && !has_row(sheet, target->subject) &&
+	    has_row_below(sheet, target->subject.tn);
+}
+
+/* Whether an extension goes: for lack of a row, or because its number is erased. */
+static bool
+extension_goes(struct sheet *sheet, const struct target *extension)
+{
+	struct target number;
+
+	if (!ages_itself(extension) && !has_row(sheet, extension->subject))
+		return true;
+	for (unsigned n = tn_count(extension->subject.tn); n > 0; n--) {
+		target_find_stored(&number, &sheet->planner,
+		    (struct subject){ .tn = tn_prefix(extension->subject.tn, n) });
+		if (number.state.stored.kind == NUMBERING_ASSIGNMENT)
+			return overlaps_row(sheet, &number) ||
+			    (ages_itself(&number) && has_row(sheet, number.subject));
+	}
+	return false;
+}
+
+/* Whether a block's row ends the aging of a name inside it. A released number goes on aging. */
+static bool
+stops_aging(const struct sheet *sheet, const struct target *target)
+{
+	return ages_itself(target) &&
+	    (target->subject.is_block || target->state.stored.is_undone) &&
+	    !has_row(sheet, target->subject) && is_in_block_row(sheet, target->subject);
+}
+
+static void
+make_way(void *arg, struct subject_entry name)
+{
+	struct sheet *sheet = arg;
+	struct plan_line line = { .text = NULL };
+	struct target target;
+	struct rrset rrset;
+
+	target_find_stored(&target, &sheet->planner, subject_of_key(name.key));
+	const enum numbering_kind kind = target.state.stored.kind;
+	if (is_foreign(sheet, &target))
+		return;
+	if (kind == NUMBERING_NONE || kind == NUMBERING_ENTRY) {
+		if (!has_row(sheet, target.subject) &&
+		    rrset_find(
+			planner_records(&sheet->planner, target.row.name), TYPE_NAPTR, &rrset))
+			line.text = "remove this route, which has no holder";
+	} else if (kind == NUMBERING_EXTENSION) {
+		if (extension_goes(sheet, &target))
+			line =
+			    (struct plan_line){ .text = "remove this extension", .is_plain = true };
+	} else if (overlaps_row(sheet, &target)) {
+		line.text = "erase without aging, because a row has it with more or fewer digits";
+	} else if (stops_aging(sheet, &target)) {
+		line.text = "end its aging: it follows the block around it";
+	}
+	if (line.text != NULL && !is_synced(sheet, &target.state))
+		plan_removal(sheet, &target, DEPART_ERASE, line);
+}
+
+/* Whether a prefix would extend a new number, which the rules refuse for that of an entry. */
+static bool
+extends_new_number(struct sheet *sheet, struct tn prefix)
+{
+	struct target shorter;
+	struct subject number;
+
+	if (!find_main_row(
+		&number, sheet, (struct subject){ .tn = prefix }, (struct digits_range){ 0 }))
+		return false;
+	target_find_stored(&shorter, &sheet->planner, number);
+	return shorter.state.status != NUMBER_ASSIGNED && !is_foreign(sheet, &shorter);
+}
+
+static void
+make_way_in_table(void *arg, struct subject_entry name)
+{
+	struct sheet *sheet = arg;
+	struct planner *planner = &sheet->planner;
+	const struct subject prefix = subject_of_key(name.key);
+	struct number_state state;
+
+	planner_state(&state, planner, prefix);
+	if (state.stored.kind != NUMBERING_ENTRY || !is_own(sheet, state.holder) ||
+	    !is_own(sheet, state.block_holder) || is_synced(sheet, &state))
+		return;
+	if (extends_new_number(sheet, prefix.tn) || star_row_routes_extensions(planner, prefix.tn))
+		plan_entry_removal(sheet, prefix.tn);
+}
+
+/* --- stage 2: the rows */
+
+/* Whether callers there append digits to a company's number: in Germany and Austria. This only
+ * chooses the words of a message. */
+static bool
+has_direct_dialing(struct tn tn)
+{
+	return tn_count(tn) > 2 && tn_digit(tn, 0) == 4 &&
+	    (tn_digit(tn, 1) == 9 || tn_digit(tn, 1) == 3);
+}
+
+/* The rules refuse a number that is too short too, but without this advice.
+ * @return false after refusing the row. */
+static bool
+check_main_number(struct sheet *sheet, const struct target *target)
+{
+	const struct row *row = &target->row;
+	const unsigned n = tn_count(target->subject.tn);
+	struct digits_range wanted = row->digits;
+	char digits[DIGITS_RANGE_TEXT];
+	char text[SUBJECT_TEXT];
+	struct reason why;
+
+	if (wanted.max == 0 && target->state.status == NUMBER_INVALID)
+		wanted = target->state.digits;
+	if (target->subject.is_block || n >= wanted.min || !has_direct_dialing(target->subject.tn))
+		return true;
+	reason_set(&why,
+	    "%s has %u digits, not %s: check whether one is missing. If it is the main number of a "
+	    "PBX, write %u-15 into the column 'digits'",
+	    subject_format(text, target->subject), n, digits_range_format(digits, wanted), n);
+	import_refuse(sheet->planner.import, row, row->at, ERROR_CODE_LENGTH, why.text);
+	return false;
+}
+
+/* Refuse what a sheet cannot say. @return false after refusing the row. */
+static bool
+check_row(struct sheet *sheet, const struct target *target)
+{
+	struct planner *planner = &sheet->planner;
+	const struct number_state *state = &target->state;
+	const struct subject above = { .tn = state->assignment };
+	const struct row *row = &target->row;
+	struct reason why = { "" };
+	char text[SUBJECT_TEXT];
+	struct number_state extended;
+
+	if (target->is_future || row_reserves(row)) {
+		reason_set(&why,
+		    "a sheet says what its carrier holds today: %s needs a plain import",
+		    target->is_future ? "a row with a future date" : "a reservation");
+	} else if (state->status == NUMBER_ASSIGNED && is_own(sheet, state->holder) &&
+	    !has_row(sheet, above) && has_row_below(sheet, above.tn)) {
+		/* stage 1 spares a number that is synced, or in another carrier's block */
+		planner_state(&extended, planner, above);
+		if (!is_synced(sheet, &extended) && planner->import->n_lines[LINE_ERROR] == 0)
+			reason_set(&why,
+			    "it extends %s, which has no row: add that row, or remove this",
+			    subject_format(text, above));
+	}
+	if (why.text[0] == '\0')
+		return target_check_from(planner, target) && target_check_length(planner, target);
+	import_refuse(planner->import, row, row->at, ERROR_CODE_FORMAT, why.text);
+	return false;
+}
+
+static void
+keep_foreign(struct sheet *sheet, const struct target *target)
+{
+	const struct blob ocn = present_holder(target);
+	struct reason why;
+
+	reason_set(&why, "it stays %s%.*s: correct or remove the row",
+	    ocn.len > 0 ? "with " : number_status_name(target->state.status), (int)ocn.len,
+	    ocn.len > 0 ? (const char *)ocn.data : "");
+	sheet_plan_keep(&sheet->plan, target, why.text, ADVICE_TAKE_OVER);
+}
+
+/* The values of an assignment or entry that a list supplies.
+ * @param list out: its name. */
+static unsigned
+find_marked(struct blob *list, struct sheet *sheet, const struct target *target)
+{
+	const struct numbering stored = target->subject.is_block ?
+	    numbering_in(target->state.entry, true) :
+	    target->state.stored;
+
+	*list = stored.list;
+	return is_own(sheet, target->state.holder) &&
+		planner_follows(&sheet->planner, stored.list) ?
+	    stored.marked :
+	    0;
+}
+
+/* Decide whether the row of a block writes only an entry, because the carrier holds its prefix
+ * anyway, by an allocation that stays. @return false after refusing the row. */
+static bool
+decide_block(struct intent *intent, struct sheet *sheet, const struct target *block)
+{
+	const struct number_state *state = &block->state;
+	const struct digits_range digits = row_lengths(&block->row);
+	const bool is_assigned = state->status == NUMBER_ASSIGNED;
+	struct number_state around;
+
+	/* a block of one number is invalid until it is stored, but has a holder (target_find) */
+	if (target_is_extensions(block) || !is_own(sheet, state->holder) ||
+	    (is_assigned && !is_own(sheet, state->allocated_to)))
+		return true;
+	planner_state(&around, &sheet->planner, state->allocation);
+	if (is_synced(sheet, &around)) {
+		intent->spares_allocation = true;
+		intent->spares_locality = target_is_stored(block);
+		return !is_assigned || star_row_check_edge(&sheet->planner, block);
+	}
+	if (target_is_stored(block) || !has_row(sheet, state->allocation))
+		return true;
+	if (target_is_number_entry(block))
+		intent->spares_allocation = true;
+	else if (!is_assigned)
+		intent->spares_allocation = digits.max == 0 ||
+		    (digits.min == state->digits.min && digits.max == state->digits.max);
+	return true;
+}
+
+/* Decide on an entry that the carrier has at the prefix of a row, but did not hold. */
+static void
+decide_old_entry(
+    struct intent *intent, struct plan_line *line, struct sheet *sheet, const struct target *block)
+{
+	struct planner *planner = &sheet->planner;
+	const struct owner entry = entry_owner(block->subject.tn, sheet->ocn);
+	const struct blob records = planner_records(planner, owner_blob(&entry));
+	const struct number_state before = image_states_find(&planner->published, block->subject);
+
+	if (records.len == 0 || is_own(sheet, before.holder) ||
+	    is_own(sheet, before.allocated_to) || target_is_extensions(block))
+		return;
+	if (before.status == NUMBER_AGING) {
+		/* it has outlasted the release, but the next customer must not inherit it */
+		intent->erases_entry = true;
+		outside_data_add_records(line->loses, planner->import, records);
+	}
+}
+
+/* Decide on the lengths and the origin of an assignment. Both depend on the block that stays. */
+static void
+decide_number(
+    struct intent *intent, struct plan_line *line, struct sheet *sheet, const struct target *number)
+{
+	const struct number_state *state = &number->state;
+	const bool is_stored = target_is_stored(number);
+	struct number_state block;
+	struct subject above;
+
+	if ((state->status == NUMBER_INVALID && state->holder.len == 0) ||
+	    state->stored.kind == NUMBERING_EXTENSION ||
+	    (!is_stored &&
+		(state->status == NUMBER_ASSIGNED ||
+		    find_main_row(&above, sheet, number->subject, state->digits))))
+		return;
+	const struct tn tn = number->subject.tn;
+	const bool has_block = find_staying_block(&block, sheet, state);
+	if (has_column(sheet, CSV_DIGITS) && number->row.digits.max == 0 &&
+	    !is_synced(sheet, state)) {
+		intent->digits =
+		    inherited_lengths(tn, lengths_around(sheet, tn, has_block ? &block : NULL));
+		/* perhaps only because its block or pool has changed */
+		if (is_stored && intent->digits.max < state->stored.digits.max)
+			outside_data_add(line->loses, "digits");
+	}
+	if (!is_stored && line->text == NULL && number->row.digits.max == 0 &&
+	    state->digits.max == 0 && has_direct_dialing(tn))
+		line->text = "no extensions (for a PBX: omit -0, give 'digits')";
+	/* without its block and an origin, it would count as ported */
+	intent->is_origin = is_own(sheet, state->block_holder) && !has_block &&
+	    state->stored.origin.len == 0 && !row_has(&number->row, ATTRIBUTE_ORIGIN);
+	if (intent->is_origin && line->effect == EFFECT_CHANGE)
+		line->text = "it stays in service, although its block goes";
+}
+
+/* Whether a row gives an aging number a route or assignee that it did not have. */
+static bool
+has_new_customer(struct sheet *sheet, const struct target *number)
+{
+	struct planner *planner = &sheet->planner;
+	const struct row *row = &number->row;
+	struct blob value;
+
+	if (number->subject.is_block || number->state.stored.is_undone)
+		return false;
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->rclass == CLASS_IN && rr->type == TYPE_TXT &&
+		    attribute_is(rr->rdata, ATTRIBUTE_ASSIGNEE, &value) &&
+		    !rrsets_have(planner_records(planner, rr->owner), TYPE_TXT, rr->rdata))
+			return true;
+	}
+	return marks_contradict(
+	    row, ROUTING_ROUTE, released_records(planner, number->subject, &number->state));
+}
+
+/* The line of a row that erases an aging name. */
+static struct plan_line
+describe_return(struct sheet *sheet, const struct target *target)
+{
+	struct plan_line line = { EFFECT_ADD, "add as new, and end its aging",
+		.loses = find_outside_data(sheet, target),
+		.is_routed = is_routed_by_block(sheet, target) };
+
+	line.is_plain = !has_new_customer(sheet, target);
+	if (!line.is_plain)
+		line.text = "add as new, and end its aging: it may get the last customer's calls";
+	if (json_array_size(line.loses) > 0)
+		line.text = "erase and add as new; for the same subscriber, reinstate it first";
+	return line;
+}
+
+/* Whether the row N* is an entry that serves nothing for now, because the number N is aging. The
+ * edge of a range is not: it can be a block of one number. */
+static bool
+is_dormant_entry(struct sheet *sheet, const struct target *block)
+{
+	const struct owner entry = entry_owner(block->subject.tn, sheet->ocn);
+	struct target number;
+
+	if (!block->subject.is_block || block->row.range_digits > 0 ||
+	    planner_records(&sheet->planner, owner_blob(&entry)).len == 0)
+		return false;
+	target_find_stored(&number, &sheet->planner, (struct subject){ .tn = block->subject.tn });
+	return ages_itself(&number) && is_own(sheet, number.state.block_holder) &&
+	    !has_row(sheet, number.subject);
+}
+
+static void
+plan_row(void *arg, struct subject_entry name)
+{
+	struct sheet *sheet = arg;
+	struct planner *planner = &sheet->planner;
+	const struct row row = planner_row(planner, name);
+	struct target target;
+	struct reason why;
+	struct blob list;
+
+	target_find(&target, planner, &row);
+	planner_need_carrier(planner, target.ocn);
+	if (!check_row(sheet, &target) || !check_main_number(sheet, &target))
+		return;
+	ensure(is_own(sheet, target.ocn));
+	if (is_dormant_entry(sheet, &target)) {
+		import_count(planner->import, EFFECT_NONE);
+		return;
+	}
+	const bool takes_over = is_foreign(sheet, &target);
+	if (takes_over && !planner->import->options.takes_over) {
+		keep_foreign(sheet, &target);
+		return;
+	}
+	struct intent intent = { .erases = ages_itself(&target),
+		.expects_holder = is_own(sheet, target.state.holder) && target_is_stored(&target),
+		.spared = find_marked(&list, sheet, &target),
+		.stored = target.state.records };
+	if (marks_contradict(&row, intent.spared, target.state.records)) {
+		reason_set(&why,
+		    "its route, backup or lrn comes from the list '%.*s': empty that cell, or "
+		    "correct the "
+		    "list",
+		    (int)list.len, (const char *)list.data);
+		sheet_plan_keep(&sheet->plan, &target, why.text, ADVICE_NONE);
+		return;
+	}
+	struct plan_line line = intent.erases ?
+	    describe_return(sheet, &target) :
+	    (struct plan_line){ target_effect(&target), .loses = json_array(), .is_plain = true };
+	line.is_plain &= !takes_over;
+	if (takes_over)
+		line.text = "take over";
+	if (target.subject.is_block) {
+		if (!decide_block(&intent, sheet, &target)) {
+			json_decref(line.loses);
+			return;
+		}
+		decide_old_entry(&intent, &line, sheet, &target);
+	} else {
+		decide_number(&intent, &line, sheet, &target);
+	}
+	const struct row step = step_of_row(planner, &target, intent);
+	sheet_plan_add(&sheet->plan, &step, line);
+}
+
+/* --- stage 3: names without a row */
+
+/* A list decides who holds its names, so there a missing row counts as one with empty cells.
+ * @param name of the target's assignment or entry. */
+static void
+plan_emptying(struct sheet *sheet, const struct target *target, struct blob name)
+{
+	struct planner *planner = &sheet->planner;
+	struct emptying emptying = { .other_columns = true };
+	struct blob list;
+
+	const unsigned marked = find_marked(&list, sheet, target);
+	emptying.routing = marks_columns(planner->import) & ~marked;
+	emptying.keeps_backups = (marked & ROUTING_ROUTE) != 0;
+	if (!target->subject.is_block)
+		emptying.holder = sheet->ocn;
+	const struct row step = step_of_emptying(planner, name, emptying);
+	sheet_plan_add(&sheet->plan, &step,
+	    (struct plan_line){ EFFECT_CHANGE, .text = "empty it; it stays because a list has it",
+		.is_plain = true });
+}
+
+/* Look up an assignment or allocation. @return false unless it is the carrier's and has no row. */
+static bool
+find_gone(struct target *out, struct sheet *sheet, uint64_t key)
+{
+	if (has_row(sheet, subject_of_key(key)))
+		return false;
+	target_find_stored(out, &sheet->planner, subject_of_key(key));
+	return target_is_stored(out) && is_own(sheet, out->state.holder);
+}
+
+static void
+plan_gone_number(void *arg, struct subject_entry name)
+{
+	struct sheet *sheet = arg;
+	struct target number;
+
+	if (subject_key_is_block(name.key) || !find_gone(&number, sheet, name.key))
+		return;
+	if (is_synced(sheet, &number.state)) {
+		plan_emptying(sheet, &number, number.row.name);
+		return;
+	}
+	struct plan_line line = { .text = "release: it ages, and gets no more calls",
+		.is_plain = true,
+		.is_routed = is_routed_by_block(sheet, &number) };
+	if (line.is_routed)
+		line.text = "release: it ages, and gets no more calls (with a row of empty cells, "
+			    "it follows its block)";
+	plan_removal(sheet, &number, DEPART_RELEASE, line);
+}
+
+static void
+plan_gone_entry(void *arg, struct subject_entry name)
+{
+	struct sheet *sheet = arg;
+	struct planner *planner = &sheet->planner;
+	const struct subject prefix = subject_of_key(name.key);
+	const struct owner entry = entry_owner(prefix.tn, sheet->ocn);
+	const struct blob records = planner_records(planner, owner_blob(&entry));
+	struct target block;
+
+	target_find_stored(&block, planner, prefix);
+	const struct number_state *state = &block.state;
+	const struct number_state before = image_states_find(&planner->published, prefix);
+	const bool was_held = is_own(sheet, before.holder);
+	const bool is_held = state->allocation.is_block && is_own(sheet, state->allocated_to);
+	/* One outside the carrier's blocks serves its ported numbers, and can have no row. The row
+	 * N* of extensions does not write to an entry. */
+	if (records.len == 0 || (!was_held && !is_held) ||
+	    (has_row(sheet, prefix) && state->stored.kind != NUMBERING_EXTENSION))
+		return;
+	if (is_synced(sheet, state) || planner_follows(planner, numbering_in(records, true).list)) {
+		plan_emptying(sheet, &block, owner_blob(&entry));
+		return;
+	}
+	if (target_is_stored(&block) && is_own(sheet, state->holder)) /* it goes with its block */
+		return;
+	plan_entry_removal(sheet, prefix.tn);
+}
+
+static void
+plan_gone_block(void *arg, struct subject_entry name)
+{
+	struct sheet *sheet = arg;
+	struct target block;
+
+	if (!subject_key_is_block(name.key) || !find_gone(&block, sheet, name.key) ||
+	    is_synced(sheet, &block.state))
+		return;
+	/* after a split, no number is left that could age */
+	const bool is_split = target_share(&sheet->planner, &block).n_numbers == 0;
+	plan_removal(sheet, &block, is_split ? DEPART_ERASE : DEPART_RELEASE,
+	    (struct plan_line){ .text = block.state.block_holder.len > 0 ?
+		    "withdraw this block; no number ages" :
+		    "withdraw this block" });
+}
+
+void
+import_plan_sheet(struct import *import)
+{
+	struct sheet sheet = { .plan.planner = &sheet.planner,
+		.ocn = blob_of_text(import->csv.holder) };
+	struct planner *planner = &sheet.planner;
+	struct sheet_names names = { .stored.n = 0 };
+	const uint64_t *n_errors = &import->n_lines[LINE_ERROR];
+
+	require(import->options.mode->is_sheet && !import->options.keeps_going);
+	if (import->names.n == 0 && *n_errors == 0)
+		import_refuse(import, NULL, (struct position){ 0, 0 }, ERROR_CODE_FORMAT,
+		    "the file has no rows: check that it is complete");
+	planner_begin(planner, import);
+	guard_note(&import->guard, (struct subject){ .is_block = false }, sheet.ocn, 0);
+	if (*n_errors == 0)
+		sheet_names_find(&names, planner);
+	planner_visit(planner, &names.stored, INNER_FIRST, make_way, &sheet);
+	planner_visit(planner, &names.entries, INNER_FIRST, make_way_in_table, &sheet);
+	planner_visit_rows(planner, &import->names, OUTER_FIRST, plan_row, &sheet);
+	if (*n_errors == 0) {
+		planner_visit(planner, &names.stored, OUTER_FIRST, plan_gone_number, &sheet);
+		planner_visit(planner, &names.entries, OUTER_FIRST, plan_gone_entry, &sheet);
+		planner_visit(planner, &names.stored, OUTER_FIRST, plan_gone_block, &sheet);
+	}
+	sheet_plan_end(&sheet.plan);
+	if (import->counts[EFFECT_REFUSED] > 0 && json_array_size(import->new_carriers) > 0)
+		guard_object(&import->guard,
+		    "the carrier %s is new, and rows are kept: check the OCN", import->csv.holder);
+	planner_end(planner);
+	sheet_names_clear(&names);
+	if (import->csv.lacks_line_end && import->guard.n_affected > 0)
+		guard_object(
+		    &import->guard, "the last line has no newline, so the file may be cut off");
+}

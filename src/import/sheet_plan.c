@@ -1,0 +1,236 @@
+/* Describes the steps of a sheet, and passes them on to the guard and the progress stream. */
+#include "import/sheet_plan.h"
+
+#include "base/check.h"
+#include "http/fields.h"
+#include "import/outside_data.h"
+#include "zone/walk.h"
+
+/* @param line that of a run which has ended, or NULL; consumed. */
+static void
+report_run(struct sheet_plan *plan, json_t *line)
+{
+	if (line != NULL)
+		import_report_plan(plan->planner->import, plan->at, line);
+}
+
+/* Add a line to the plan's id and to the stream. @param members consumed. */
+static void
+append(struct sheet_plan *plan, struct subject subject, struct position at, json_t *members,
+    uint64_t n_affected)
+{
+	guard_note_line(&plan->planner->import->guard, subject, members, n_affected);
+	report_run(plan, plan_run_add(&plan->run, subject, members));
+	if (plan->run.count == 1)
+		plan->at = at;
+}
+
+/* --- what a step changes */
+
+/* The values of a name. The date of an aging one is left out, or the id would change at midnight.
+ * @param has_all also give the inherit and origin that go without saying for a new number. */
+static json_t *
+values_at(struct planner *planner, struct blob owner, bool has_all)
+{
+	struct number_state state;
+
+	if (name_classify(owner).kind == NAME_ENTRY)
+		return planner_values(planner, owner);
+	planner_state(&state, planner, subject_of(owner));
+	if (state.status == NUMBER_AGING)
+		return json_object();
+	json_t *values = planner_values(planner, owner);
+	const struct numbering *stored = &state.stored;
+	if (stored->kind == NUMBERING_ASSIGNMENT && (has_all || stored->skips_table))
+		json_object_set_new(
+		    values, "inherit", json_string(number_inherit_name(stored->skips_table)));
+	if (stored->origin.len > 0 && (has_all || !blob_equal(stored->origin, state.holder)))
+		json_object_set_new(
+		    values, "origin", http_string(stored->origin.data, stored->origin.len));
+	return values;
+}
+
+/* Whether a change of the holder involves no other carrier, and so goes without saying. */
+static bool
+is_own_or_none(const struct import *import, const json_t *pair)
+{
+	for (size_t i = 0; i < json_array_size(pair); i++) {
+		const char *ocn = json_string_value(json_array_get(pair, i));
+		if (ocn != NULL && !blob_is(blob_of_text(ocn), import->csv.holder))
+			return false;
+	}
+	return true;
+}
+
+/* Note the values without a column that go too, as backups do when their route is emptied. */
+static void
+add_side_effects(json_t *loses, const struct import *import, json_t *changes)
+{
+	const char *name;
+	json_t *pair;
+
+	json_object_foreach(changes, name, pair)
+	{
+		const struct value_type *type = value_type_find(name);
+		if (type != NULL && type->group != GROUP_SETTINGS &&
+		    !json_is_null(json_array_get(pair, 0)) && !csv_has_value(&import->csv, name))
+			outside_data_add(loses, name);
+	}
+}
+
+/* --- what a wrong line would cost */
+
+/* Whether a name was vacant when the import began, with all that is inside it. */
+static bool
+was_vacant(struct planner *planner, struct subject subject)
+{
+	const struct number_state before = image_states_find(&planner->published, subject);
+	const struct owner top = numbers_owner(subject.tn, false);
+	const struct image_version *version = planner->sandbox.base;
+	struct owner inside;
+	struct node number;
+
+	/* a block of one number is too long to have a holder, but it has an allocation */
+	if (before.holder.len > 0 || before.allocation.is_block || before.status == NUMBER_AGING ||
+	    before.has_route)
+		return false;
+	if (!subject.is_block)
+		return true;
+	image_get(version, owner_blob(&top), &planner->arena, &number);
+	return number.rrsets.len == 0 &&
+	    !image_next_below(version, owner_blob(&top), (struct blob){ .len = 0 }, &inside);
+}
+
+/* Count the numbers of a line, after its step. */
+static uint64_t
+count_affected(struct planner *planner, struct subject subject, enum effect effect)
+{
+	if (effect == EFFECT_ADD && was_vacant(planner, subject))
+		return 0;
+	if (!subject.is_block)
+		return 1;
+	struct number_state state = image_states_find(&planner->published, subject);
+	if (state.digits.max == 0)
+		planner_state(&state, planner, subject);
+	if (state.status == NUMBER_ASSIGNED)
+		return 1;
+	/* the limit must hold even if all numbers in service have the greatest length */
+	const struct digits_range longest = { .min = state.digits.max, .max = state.digits.max };
+	return numbering_size(longest, tn_count(subject.tn));
+}
+
+/* Whether the authority has frozen a name, its block or its carrier. */
+static bool
+was_frozen(struct planner *planner, struct subject subject)
+{
+	const struct owner owner = numbers_owner(subject.tn, subject.is_block);
+	struct node answer;
+	struct blob value;
+
+	image_get_answer(planner->sandbox.base, owner_blob(&owner), &planner->arena, &answer);
+	return attribute_in(answer.rrsets, ATTRIBUTE_FROZEN, &value) ||
+	    attribute_in(answer.inherited, ATTRIBUTE_FROZEN, &value);
+}
+
+/* Without a person, a sheet adds and releases numbers, adds vacant blocks, and edits values.
+ * @return why a line needs one, or NULL. */
+static const char *
+find_objection(struct planner *planner, struct subject subject, const struct plan_line *line,
+    const json_t *changes)
+{
+	bool is_allowed = !subject.is_block;
+
+	if (json_array_size(line->loses) > 0)
+		return "no row could restore what it loses";
+	if (was_frozen(planner, subject))
+		return "it is frozen";
+	if (line->is_routed && json_object_get(changes, "assignee") == NULL)
+		return "in a block with a route, only an 'assignee' shows that a customer comes or "
+		       "goes";
+	if (line->effect == EFFECT_CHANGE)
+		is_allowed = json_object_get(changes, "digits") == NULL &&
+		    json_object_get(changes, "inherit") == NULL &&
+		    json_object_get(changes, "origin") == NULL;
+	else if (line->effect == EFFECT_ADD && subject.is_block)
+		is_allowed = was_vacant(planner, subject);
+	if (line->is_plain && is_allowed)
+		return NULL;
+	if (line->effect == EFFECT_ADD && !subject.is_block)
+		return "the number is not vacant, and would get another customer";
+	return "this does more than add or release a number, or edit values";
+}
+
+/* --- the lines */
+
+/* @param changes consumed. */
+static void
+add_line(
+    struct sheet_plan *plan, const struct row *step, const struct plan_line *line, json_t *changes)
+{
+	struct planner *planner = plan->planner;
+	const struct name_class class = name_classify(step->name);
+	const struct subject subject = { class.tn, class.kind != NAME_NUMBER };
+	const enum effect effect = line->effect == EFFECT_PORT ? EFFECT_CHANGE : line->effect;
+	char number[SUBJECT_TEXT];
+
+	if (effect == EFFECT_CHANGE)
+		add_side_effects(line->loses, planner->import, changes);
+	json_t *members = json_pack("{ss ss* so}", "code", import_effect_code(effect), "detail",
+	    line->text, "changes", changes);
+	if (json_array_size(line->loses) > 0)
+		json_object_set(members, "loses", line->loses);
+	const char *why = find_objection(planner, subject, line, changes);
+	if (why != NULL) {
+		json_object_set_new(members, "objection", json_string(why));
+		guard_object(
+		    &planner->import->guard, "%s: %s", subject_format(number, subject), why);
+	}
+	append(plan, subject, step->at, members, count_affected(planner, subject, effect));
+	planner->import->planned[effect]++;
+	planner_add(planner, step, line->effect);
+}
+
+void
+sheet_plan_add(struct sheet_plan *plan, const struct row *step, struct plan_line line)
+{
+	struct planner *planner = plan->planner;
+	struct import *import = planner->import;
+	const bool is_change = line.effect == EFFECT_CHANGE;
+	const bool is_row = step->at.line > 0;
+
+	require(is_row || line.text != NULL);
+	if (line.loses == NULL)
+		line.loses = json_array();
+	json_t *before = values_at(planner, step->name, is_change);
+	const enum rehearsal rehearsal =
+	    step->n > 0 ? planner_rehearse(planner, step) : STEP_CHANGES_NOTHING;
+	json_t *changes = http_changes(before, values_at(planner, step->name, is_change));
+	if (is_own_or_none(import, json_object_get(changes, "ocn")))
+		json_object_del(changes, "ocn");
+	/* an equal row may still change the numbering record, which is not worth a question */
+	const bool is_equal =
+	    rehearsal == STEP_CHANGES_NOTHING || (is_change && json_object_size(changes) == 0);
+	if (is_equal && is_row && rehearsal != STEP_REFUSED)
+		import_count(import, EFFECT_NONE);
+	if (!is_equal && import->n_lines[LINE_ERROR] == 0 && import_goes_on(import)) {
+		import->n_total += !is_row;
+		add_line(plan, step, &line, json_incref(changes));
+	}
+	json_decref(changes);
+	json_decref(line.loses);
+}
+
+void
+sheet_plan_keep(
+    struct sheet_plan *plan, const struct target *target, const char *why, enum advice advice)
+{
+	import_count(plan->planner->import, EFFECT_REFUSED);
+	append(plan, target->subject, target->row.at,
+	    http_advise(json_pack("{ss ss}", "code", "kept", "detail", why), advice), 0);
+}
+
+void
+sheet_plan_end(struct sheet_plan *plan)
+{
+	report_run(plan, plan_run_end(&plan->run));
+}

@@ -1,0 +1,601 @@
+/*
+ * Plans a sync: turns the differences between a list's file and the registry (list_diff.h) into
+ * steps, by the tables in doc/reference/syncs.md. The order is:
+ *
+ * 1. Rows of numbers that have a holder. They go straight to their new one, before a block's
+ *    transfer could make them change hands twice.
+ * 2. Rows of blocks, inner ones first, for the same reason.
+ * 3. Rows of the other numbers, which may need these blocks.
+ * 4. Blocks that have left the file, outer ones first. The parts of a split or joined range exist
+ *    by now, so its numbers never lack a holder.
+ * 5. Numbers that have left the file. They return to the blocks that remain.
+ * 6. Entries whose rows are gone (gone_entries.h), once it is known which numbers need them.
+ *
+ * Invariants:
+ *
+ * - The steps depend on the file and the registry, never on the history.
+ * - Each step depends only on the state that the earlier ones leave. So the guard can add up the
+ *   losses step by step, and a second run finishes an interrupted sync.
+ * - Only names that have come from this list are removed, and blocks that are aging.
+ * - Nothing is removed unless the file was read without an error.
+ */
+#include "import/earlier_file.h"
+#include "import/foreign_lrns.h"
+#include "import/gone_entries.h"
+#include "import/list_diff.h"
+#include "import/marks.h"
+#include "import/step.h"
+
+#include "base/check.h"
+#include "base/text.h"
+#include "dns/rdata.h"
+#include "rules/numbering/entry_rule.h"
+#include "rules/numbering/holder.h"
+
+#include <inttypes.h>
+
+/* The guard's limits. */
+enum {
+	LOSS_NUMBERS = 1000,
+	LOSS_PERCENT = 2,
+	SMALL_LIST = 100, /* numbers; a larger list may lose half at most */
+};
+
+struct sync {
+	struct planner planner;
+	struct list_diff diff;
+	struct subject_index late;    /* the rows of stage 3 */
+	struct subject_index staying; /* gone blocks, each with a future row inside it */
+	bool has_blocks_to_plan;
+};
+
+/* --- the guard */
+
+/* Count a number that loses or changes its holder. @param to the new one, or empty. */
+static void
+note_loss(struct sync *sync, struct subject number, struct blob to)
+{
+	guard_note(&sync->planner.import->guard, number, to, 1);
+}
+
+/* The same for the unassigned numbers of a block. The plan's id covers the size of the block, so a
+ * confirmation stays valid while the carrier assigns numbers. */
+static void
+note_share(struct sync *sync, struct subject block, struct blob to, struct share share)
+{
+	struct reason what;
+
+	if (share.n_numbers == 0)
+		return;
+	reason_set(&what, "%" PRIu64 " to %.*s", share.n_numbers, (int)to.len,
+	    to.len > 0 ? (const char *)to.data : "");
+	guard_note(
+	    &sync->planner.import->guard, block, blob_of_text(what.text), share.n_unassigned);
+}
+
+/* Count the numbers of a block that go from its holder to another, or none. */
+static void
+note_lost_block(struct sync *sync, const struct target *block, struct share share, struct blob to)
+{
+	char number[SUBJECT_TEXT];
+
+	note_share(sync, block->subject, to, share);
+	if (share.n_numbers > 0 && block->state.has_route && planner_creates(&sync->planner, to))
+		guard_object(&sync->planner.import->guard,
+		    "%s routes calls, and would go to %.*s, a carrier that the registry does not "
+		    "know: check the OCN",
+		    subject_format(number, block->subject), (int)to.len, (const char *)to.data);
+}
+
+/* Count the numbers of a block that keeps its holder, if they do not have one
+ * of its new lengths. */
+static void
+note_lengths(struct sync *sync, const struct target *block, struct digits_range digits)
+{
+	const unsigned least = block->state.digits.min;
+
+	if (block->state.status == NUMBER_ALLOCATED && digits.max != 0 &&
+	    least >= tn_count(block->subject.tn) && (least < digits.min || least > digits.max))
+		note_share(
+		    sync, block->subject, block->state.holder, target_share(&sync->planner, block));
+}
+
+/* The losses that need no confirmation. A truncated or wrong file usually has more.
+ * @param n_held numbers of the list. */
+static uint64_t
+default_limit(uint64_t n_held)
+{
+	uint64_t limit = n_held * LOSS_PERCENT / 100;
+
+	if (limit < LOSS_NUMBERS)
+		limit = LOSS_NUMBERS;
+	return n_held > SMALL_LIST && n_held / 2 < limit ? n_held / 2 : limit;
+}
+
+/* --- the rows */
+
+enum verdict {
+	VERDICT_WRITE,  /* and the record is in the list */
+	VERDICT_PORT,   /* likewise; it was its allocation's own number */
+	VERDICT_VALUES, /* the record stays outside the list */
+	VERDICT_KEEP,
+};
+
+static bool
+is_listed(const struct sync *sync, const struct number_state *state)
+{
+	return blob_is(state->stored.list, sync->planner.import->options.list);
+}
+
+/* Whether a new block is a part of an allocation that was made or transferred here, and that the
+ * file does not confirm by a row around the block. */
+static bool
+splits_unlisted(struct planner *planner, const struct target *target)
+{
+	const struct number_state *state = &target->state;
+	uint64_t around[TN_DIGITS_MAX];
+	struct number_state allocation;
+	struct target outer;
+
+	if (!target->subject.is_block || state->allocated_to.len == 0 ||
+	    !state->allocation.is_block)
+		return false;
+	planner_state(&allocation, planner, state->allocation);
+	if (allocation.stored.list.len > 0)
+		return false;
+	const unsigned n = subject_index_around(&planner->import->names, target->subject, around);
+	for (unsigned i = 0; i < n; i++) {
+		const struct row row =
+		    planner_row(planner, (struct subject_entry){ .value = around[i] });
+		target_find(&outer, planner, &row);
+		if (tn_count(outer.subject.tn) < tn_count(state->allocation.tn))
+			break;
+		if (blob_equal(outer.ocn, allocation.holder))
+			return false;
+	}
+	return true;
+}
+
+static enum verdict
+judge(struct sync *sync, const struct target *target)
+{
+	const bool takes_over = sync->planner.import->options.takes_over;
+	const struct number_state *state = &target->state;
+
+	if (is_listed(sync, state) || target_is_extensions(target) ||
+	    (!target_is_stored(target) && !splits_unlisted(&sync->planner, target)))
+		return VERDICT_WRITE;
+	/* a block's row is compared with allocations, even if its prefix is an assigned number */
+	const bool is_block = target->subject.is_block;
+	const bool is_assignment = !is_block && state->status == NUMBER_ASSIGNED;
+	const bool may_join = is_assignment && list_diff_may_join(&state->stored);
+	if (blob_equal(target->ocn, is_block ? state->allocated_to : state->holder))
+		return takes_over || may_join ? VERDICT_WRITE : VERDICT_VALUES;
+	if (is_assignment && target->ocn.len > 0 && !state->stored.is_by_port &&
+	    (may_join || !state->is_ported))
+		return VERDICT_PORT;
+	return takes_over ? VERDICT_WRITE : VERDICT_KEEP;
+}
+
+static void
+report_kept(struct import *import, const struct target *target)
+{
+	const bool is_allocation = target->subject.is_block && !target_is_extensions(target);
+	const struct blob ocn = is_allocation ? target->state.allocated_to : target->state.holder;
+	const struct row *row = &target->row;
+
+	import_count(import, EFFECT_REFUSED);
+	json_t *line = import_report(import, LINE_DIFFERENCE, row, row->at, "kept",
+	    "it stays %s%.*s: a change outside this list overrides the row; correct the row",
+	    ocn.len > 0 ? "with " : number_status_name(target->state.status), (int)ocn.len,
+	    ocn.len > 0 ? (const char *)ocn.data : "");
+	http_advise(line, ADVICE_TAKE_OVER);
+}
+
+/* Whether a name must be emptied before its row applies. Only the last holder
+ * of an aging name gets its values back. */
+static bool
+starts_afresh(const struct target *target, struct blob last)
+{
+	const struct number_state *state = &target->state;
+
+	if (state->stored.kind == NUMBERING_NONE)
+		return false;
+	if (state->status != NUMBER_AGING)
+		return target->ocn.len == 0 && state->holder.len > 0;
+	return last.len == 0 || !blob_equal(last, target->ocn);
+}
+
+/* A list of ports may have a disconnected number for as long as it ages.
+ * @return true after counting the row as not due. */
+static bool
+keeps_aging(struct import *import, const struct target *target, struct blob last)
+{
+	const struct number_state *state = &target->state;
+	char number[SUBJECT_TEXT];
+
+	if (target->subject.is_block || last.len == 0 || !blob_equal(last, target->ocn) ||
+	    state->stored.list.len > 0 || state->stored.is_undone)
+		return false;
+	if (import_count_not_due(import))
+		import_warn(import, &target->row, WARNING_CODE_NOT_DUE,
+		    "%s was released here, so its row waits until %.*s: reinstate it if it is in "
+		    "use",
+		    subject_format(number, target->subject), (int)state->aging_until.len,
+		    (const char *)state->aging_until.data);
+	return true;
+}
+
+/* Whether the first port of a number counts as a loss. The first sync of a port list consists of
+ * those, and a number whose block comes with the same file has no holder to lose. */
+static bool
+counts_first_port(struct planner *planner, const struct target *target)
+{
+	return !planner->is_new_list &&
+	    image_states_find(&planner->published, target->subject).holder.len > 0;
+}
+
+/* Count what a row takes from a holder. */
+static void
+note_row(struct sync *sync, const struct target *target, enum verdict verdict)
+{
+	const bool reserves = target->ocn.len == 0 && target->state.holder.len > 0;
+
+	if (!reserves && !target_is_taken(target)) {
+		if (target->subject.is_block)
+			note_lengths(sync, target, row_lengths(&target->row));
+		return;
+	}
+	if (target->subject.is_block)
+		note_lost_block(sync, target, target_share(&sync->planner, target), target->ocn);
+	else if (reserves || (target_is_stored(target) && verdict != VERDICT_PORT) ||
+	    counts_first_port(&sync->planner, target))
+		note_loss(sync, target->subject, target->ocn);
+}
+
+/* The records that the values of a row are added to. */
+static struct blob
+find_stored(struct planner *planner, const struct target *target)
+{
+	if (target->subject.is_block) {
+		const struct owner entry = entry_owner(target->subject.tn, target->ocn);
+		return planner_records(planner, owner_blob(&entry));
+	}
+	if (target_is_taken(target)) /* a port ends its values */
+		return (struct blob){ .len = 0 };
+	if (blob_equal(released_holder(planner, target->subject, &target->state), target->ocn))
+		return released_records(planner, target->subject, &target->state);
+	return target->state.records;
+}
+
+/* Whether a row sets a value of an entry, other than some routing values. */
+static bool
+adds_entry_value(const struct row *row, unsigned spared)
+{
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->rclass == CLASS_IN && entry_is_value(rr->type, rr->rdata) &&
+		    (marks_routing_of(rr) & spared) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Decide which routing values a row may write and mark (marks.h). If that spares a value that
+ * differs from its cell, report the row as kept. */
+static void
+decide_marks(struct intent *intent, struct planner *planner, const struct target *target)
+{
+	struct import *import = planner->import;
+	const struct row *row = &target->row;
+
+	/* reservations and extensions have no marks */
+	if (target->ocn.len == 0 || target_is_extensions(target))
+		return;
+	const struct blob records = find_stored(planner, target);
+	const struct numbering stored = numbering_in(records, target->subject.is_block);
+	const bool has_other_list =
+	    stored.list.len > 0 && !blob_is(stored.list, import->options.list);
+	intent->stored = records;
+	if (!intent->joins_list)
+		intent->spared = routing_in(records) & ~(has_other_list ? 0u : stored.marked);
+	if (marks_contradict(row, intent->spared, records)) {
+		import->counts[EFFECT_REFUSED]++; /* the rest of the row still counts as done */
+		json_t *line = import_report(import, LINE_DIFFERENCE, row, row->at, "kept",
+		    "it keeps its route or lrn, because it is not in this list: correct the row");
+		http_advise(line, ADVICE_TAKE_OVER);
+	}
+	if (has_other_list && !intent->joins_list)
+		return;
+	intent->deleted = stored.marked & marks_columns(import) & ~marks_filled(import, row);
+	intent->drops_backup_route = marks_drop_backup(
+	    import, row, stored.marked | (marks_filled(import, row) & ~intent->spared), records);
+	intent->lists_entry = target->subject.is_block && adds_entry_value(row, intent->spared);
+}
+
+/* Whether a row belongs to stage 3, which has not begun. */
+static bool
+is_late(const struct sync *sync, const struct target *target)
+{
+	return sync->has_blocks_to_plan && !target->subject.is_block &&
+	    target->state.holder.len == 0;
+}
+
+static void
+plan_row(void *arg, struct subject_entry name)
+{
+	struct sync *sync = arg;
+	struct planner *planner = &sync->planner;
+	struct import *import = planner->import;
+	const struct row row = planner_row(planner, name);
+	struct target target;
+
+	target_find(&target, planner, &row);
+	if (is_late(sync, &target)) {
+		subject_index_add(&sync->late, name);
+		return;
+	}
+	if (target_waits(planner, &target)) {
+		target_report_waiting(planner, &target, &target.row);
+		return;
+	}
+	planner_need_carrier(planner, target.ocn);
+	if (!target_check_from(planner, &target) || !target_check_length(planner, &target))
+		return;
+	const enum verdict verdict = judge(sync, &target);
+	if (verdict == VERDICT_KEEP) {
+		report_kept(import, &target);
+		return;
+	}
+	const struct blob last = released_holder(planner, target.subject, &target.state);
+	if (keeps_aging(import, &target, last))
+		return;
+	note_row(sync, &target, verdict);
+	/* the rules refuse a plan's block in the place of extensions, so those must not go first */
+	const bool meets_extensions =
+	    target.subject.is_block && target.state.stored.kind == NUMBERING_EXTENSION;
+	struct intent intent = { .erases = starts_afresh(&target, last) && !meets_extensions,
+		/* or the row would reinstate a number that is released during the sync */
+		.expects_holder = !target.subject.is_block && target.state.holder.len > 0,
+		.joins_list = verdict != VERDICT_VALUES };
+	decide_marks(&intent, planner, &target);
+	const struct row step = step_of_row(planner, &target, intent);
+	const enum effect effect = target_effect(&target);
+	if (!sync->has_blocks_to_plan && target_is_certain(planner, &target))
+		planner_add(planner, &step, effect);
+	else
+		planner_try(planner, &step, effect);
+}
+
+static void
+plan_if_number(void *arg, struct subject_entry name)
+{
+	if (!subject_key_is_block(name.key))
+		plan_row(arg, name);
+}
+
+/* --- the names that have left the file */
+
+/* @return false: it is no longer in the list, for example after a port or transfer. */
+static bool
+find_gone(struct target *out, struct sync *sync, uint64_t key)
+{
+	target_find_stored(out, &sync->planner, subject_of_key(key));
+	if (out->state.status == NUMBER_AGING)
+		return out->subject.is_block ||
+		    list_diff_is_released_port(&sync->planner, out->subject, &out->state);
+	return is_listed(sync, &out->state);
+}
+
+/* Note the gone blocks that have a row of the future inside them. */
+static void
+find_staying(struct sync *sync)
+{
+	struct planner *planner = &sync->planner;
+	const struct subject_index *names = &planner->import->names;
+	uint64_t keys[TN_DIGITS_MAX];
+
+	for (size_t i = 0; i < names->n && sync->diff.gone_blocks.n > 0; i++) {
+		const struct subject_entry name = names->entries[i];
+		unsigned n =
+		    subject_index_around(&sync->diff.gone_blocks, subject_of_key(name.key), keys);
+		if (n == 0 || !planner_next_row(planner))
+			continue;
+		const struct row row = planner_row(planner, name);
+		if (!planner_is_future(planner, &row))
+			continue;
+		while (n > 0)
+			subject_index_add(
+			    &sync->staying, (struct subject_entry){ keys[--n], name.value });
+	}
+	subject_index_sort(&sync->staying);
+}
+
+/* A block that rows of the future split or join keeps its numbers until their day.
+ * @return true after reporting that. */
+static bool
+waits_for_row(struct sync *sync, const struct target *block)
+{
+	struct planner *planner = &sync->planner;
+	uint64_t rows[TN_DIGITS_MAX + 1];
+
+	if (block->state.status == NUMBER_AGING) /* it is withdrawn already */
+		return false;
+	unsigned n = subject_index_around(&planner->import->names, block->subject, rows);
+	if (subject_index_find(&sync->staying, subject_key(block->subject), &rows[n]))
+		n++;
+	for (unsigned i = 0; i < n; i++) {
+		const struct row row =
+		    planner_row(planner, (struct subject_entry){ .value = rows[i] });
+		if (planner_is_future(planner, &row)) {
+			target_report_waiting(planner, block, &row);
+			return true;
+		}
+	}
+	return false;
+}
+
+static void
+plan_gone_block(void *arg, struct subject_entry name)
+{
+	struct sync *sync = arg;
+	struct planner *planner = &sync->planner;
+	struct number_state outer = { .status = NUMBER_UNALLOCATED };
+	enum departure departure = DEPART_ERASE;
+	struct target block;
+
+	if (!find_gone(&block, sync, name.key) || waits_for_row(sync, &block))
+		return;
+	ensure(is_listed(sync, &block.state) || block.state.status == NUMBER_AGING);
+	struct blob frozen;
+	if (attribute_in(block.state.records, ATTRIBUTE_FROZEN, &frozen) &&
+	    !planner->import->options.takes_over) {
+		report_kept(planner->import, &block); /* its parts would not be frozen */
+		return;
+	}
+	const struct blob holder = block.state.holder;
+	const unsigned n = tn_count(block.subject.tn);
+	if (n > 1)
+		planner_state(
+		    &outer, planner, (struct subject){ tn_prefix(block.subject.tn, n - 1), true });
+	if (holder.len > 0 && blob_equal(holder, outer.allocated_to)) {
+		note_lengths(sync, &block, outer.digits);
+	} else if (holder.len > 0) {
+		const struct share share = target_share(planner, &block);
+		note_lost_block(sync, &block, share, outer.allocated_to);
+		/* after a split, no number is left that could age */
+		if (share.n_numbers > 0)
+			departure = DEPART_RELEASE;
+	}
+	const struct row step = step_of_removal(planner, &block, departure, ENTRY_STAYS);
+	planner_try(planner, &step, EFFECT_RELEASE);
+}
+
+/* Such a number shares the block's aging instead of getting its own, since the next plan may bring
+ * the block back. */
+static bool
+is_in_aging_block(struct planner *planner, const struct number_state *number)
+{
+	struct number_state block;
+
+	if (number->allocated_to.len > 0 || !number->allocation.is_block)
+		return false;
+	planner_state(&block, planner, number->allocation);
+	return block.status == NUMBER_AGING;
+}
+
+/* Leave a number with its carrier, as one that neither a list nor a port has placed there. */
+static void
+plan_unlisting(struct planner *planner, const struct target *number)
+{
+	const struct row step = step_of_emptying(planner, number->row.name,
+	    (struct emptying){ .routing = number->state.stored.marked,
+		.holder = number->state.holder,
+		.leaves_list = true });
+
+	planner_try(planner, &step, EFFECT_CHANGE);
+}
+
+static void
+plan_gone_number(void *arg, struct subject_entry name)
+{
+	struct sync *sync = arg;
+	struct planner *planner = &sync->planner;
+	struct target number;
+
+	if (!find_gone(&number, sync, name.key))
+		return;
+	ensure(!number.subject.is_block);
+	const struct number_state *state = &number.state;
+	const bool is_held = state->holder.len > 0;
+	if (is_held && !state->is_ported &&
+	    (state->stored.is_edited || !state->allocation.is_block)) {
+		plan_unlisting(planner, &number);
+		return;
+	}
+	if (is_held && state->is_ported)
+		note_loss(sync, number.subject, state->allocated_to);
+	const bool returns = is_held && !is_in_aging_block(planner, state);
+	const struct row step =
+	    step_of_removal(planner, &number, returns ? DEPART_RETURN : DEPART_ERASE, ENTRY_STAYS);
+	planner_try(planner, &step, EFFECT_RELEASE);
+}
+
+/* End the protection of a port back, unless the number or its block has moved since the merge. */
+static void
+plan_port_back(void *arg, struct subject_entry name)
+{
+	struct planner *planner = arg;
+	struct target number;
+
+	target_find_stored(&number, planner, subject_of_key(name.key));
+	const struct number_state *state = &number.state;
+	if (state->status == NUMBER_ASSIGNED && !state->is_ported && state->stored.list.len == 0)
+		plan_unlisting(planner, &number);
+}
+
+/* --- the list */
+
+static void
+plan_removals(struct sync *sync)
+{
+	struct planner *planner = &sync->planner;
+	struct import *import = planner->import;
+	const struct subject_index *blocks = &sync->diff.gone_blocks;
+	const struct subject_index *numbers = &sync->diff.gone_numbers;
+
+	/* a row with an error would pass for one that has left the file */
+	if (import->n_lines[LINE_ERROR] == 0) {
+		import->n_total += blocks->n + numbers->n + sync->diff.ports_back.n;
+		find_staying(sync);
+		planner_visit(planner, blocks, OUTER_FIRST, plan_gone_block, sync);
+		planner_visit(planner, numbers, OUTER_FIRST, plan_gone_number, sync);
+		planner_visit(
+		    planner, &sync->diff.ports_back, OUTER_FIRST, plan_port_back, planner);
+		gone_entries_plan(planner);
+	} else if (blocks->n + numbers->n > 0 && import->options.keeps_going) {
+		import_warn(import, NULL, WARNING_CODE_NOTHING_REMOVED,
+		    "nothing is removed while the file has errors");
+	}
+}
+
+void
+import_plan_sync(struct import *import)
+{
+	struct sync sync = { .has_blocks_to_plan = false };
+	struct planner *planner = &sync.planner;
+	const struct subject_index *blocks = &sync.diff.blocks;
+	struct reason objection;
+
+	require(import_is_sync(import));
+	if (import->names.n == 0 && import->n_lines[LINE_ERROR] == 0)
+		guard_object(&import->guard, "the file has no rows: check that it is complete");
+	planner_begin(planner, import);
+	if (planner_next_row(planner) &&
+	    planner_has_ended(planner, blob_of_text(import->options.list))) {
+		import_report(import, LINE_ERROR, NULL, (struct position){ 0, 0 },
+		    error_code_id(ERROR_CODE_LIST_ENDED),
+		    "the list '%s' has been ended: stop syncing it, or resume it first",
+		    import->options.list);
+		import->is_stopped = true;
+	}
+	list_diff_find(&sync.diff, planner);
+	planner->is_new_list = sync.diff.n_held == 0;
+	import->guard.limit = default_limit(sync.diff.n_held);
+	const bool is_earlier_file = earlier_file_plan(planner, &objection);
+	sync.has_blocks_to_plan = blocks->n + sync.diff.gone_blocks.n > 0;
+	planner_visit_rows(planner, &import->names, OUTER_FIRST, plan_if_number, &sync);
+	planner_visit_rows(planner, blocks, INNER_FIRST, plan_row, &sync);
+	sync.has_blocks_to_plan = false;
+	subject_index_sort(&sync.late);
+	planner_visit_rows(planner, &sync.late, OUTER_FIRST, plan_row, &sync);
+	plan_removals(&sync);
+	if (is_earlier_file && import->guard.n_affected > 0)
+		guard_object(&import->guard, "%s", objection.text);
+	if (import->call->is_dry_run)
+		foreign_lrns_warn(planner);
+	planner_end(planner);
+	list_diff_clear(&sync.diff);
+	subject_index_clear(&sync.late);
+	subject_index_clear(&sync.staying);
+}

@@ -1,0 +1,347 @@
+/* Compares a row with the state of its name. */
+#include "import/target.h"
+
+#include "base/check.h"
+#include "base/text.h"
+#include "model/aging.h"
+#include "rules/numbering/holder.h"
+#include "rules/numbering/import_check.h"
+#include "zone/walk.h"
+
+#include <inttypes.h>
+
+void
+target_find(struct target *out, struct planner *planner, const struct row *row)
+{
+	out->row = *row;
+	out->subject = subject_of(row->name);
+	out->is_future = planner_is_future(planner, row);
+	planner_state(&out->state, planner, out->subject);
+	/* a row may bring lengths that the allocation around it lacks */
+	const unsigned least = out->state.digits.min;
+	const bool is_main_number = tn_count(out->subject.tn) < least && row->digits.max >= least;
+	if ((out->subject.is_block || is_main_number) && out->state.status == NUMBER_INVALID &&
+	    out->state.allocation.is_block)
+		out->state.holder = out->state.allocated_to;
+	(void)row_ocn(row, &out->ocn);
+}
+
+void
+target_find_stored(struct target *out, struct planner *planner, struct subject subject)
+{
+	const struct owner owner = subject_owner(subject, "", "");
+	const struct row row = { .name = arena_copy_blob(&planner->arena, owner_blob(&owner)) };
+
+	target_find(out, planner, &row);
+}
+
+void
+target_give_to(struct planner *planner, struct target *target, struct blob ocn)
+{
+	const struct row given = target->row;
+	struct row *row = &target->row;
+
+	require(target->ocn.len == 0);
+	target->ocn = ocn;
+	row->n = row->cap = 0;
+	row_add_attribute(row, &planner->arena, row->name, ROW_TTL, ATTRIBUTE_OCN, ocn);
+	for (size_t i = 0; i < given.n; i++)
+		row_add(row, &planner->arena, given.records[i].rr, given.records[i].at);
+}
+
+bool
+target_is_stored(const struct target *target)
+{
+	const enum numbering_kind kind = target->state.stored.kind;
+
+	return (kind == NUMBERING_ALLOCATION || kind == NUMBERING_ASSIGNMENT) &&
+	    target->state.status != NUMBER_AGING;
+}
+
+bool
+target_is_extensions(const struct target *target)
+{
+	const unsigned n_digits = tn_count(target->subject.tn);
+
+	return target->subject.is_block && target->state.status == NUMBER_ASSIGNED &&
+	    (tn_count(target->state.assignment) < n_digits ||
+		row_lengths(&target->row).min != n_digits);
+}
+
+bool
+target_is_number_entry(const struct target *target)
+{
+	const struct number_state *state = &target->state;
+	const struct digits_range digits = target->row.digits;
+	const unsigned n_digits = tn_count(target->subject.tn);
+
+	return target->subject.is_block && target->row.range_digits == 0 &&
+	    digits.min == n_digits && state->digits.min <= n_digits &&
+	    digits.max == state->digits.max && digits.max > n_digits &&
+	    (state->stored.kind == NUMBERING_ENTRY ||
+		(state->stored.kind == NUMBERING_NONE && state->status == NUMBER_ALLOCATED));
+}
+
+bool
+target_is_taken(const struct target *target)
+{
+	return target->ocn.len > 0 && target->state.holder.len > 0 &&
+	    !blob_equal(target->ocn, target->state.holder);
+}
+
+/* Whether a block contains one that has a holder, and that the file does not reserve now. */
+static bool
+has_held_block(struct planner *planner, struct tn prefix)
+{
+	const struct view *view = &planner->sandbox.view;
+	const struct owner top = subject_owner((struct subject){ .tn = prefix }, "", "");
+	struct owner at = { .len = 0 };
+	struct blob ocn;
+	struct row row;
+
+	while (view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at)) {
+		const struct blob name = owner_blob(&at);
+		if (!subject_at(name).is_block ||
+		    !attribute_in(planner_records(planner, name), ATTRIBUTE_OCN, &ocn))
+			continue;
+		if (!import_find_row(planner->import, &planner->arena, &row, name) ||
+		    !row_reserves(&row) || planner_is_future(planner, &row))
+			return true;
+	}
+	return false;
+}
+
+bool
+target_waits(struct planner *planner, const struct target *target)
+{
+	const struct number_state *state = &target->state;
+
+	return target->is_future &&
+	    (state->holder.len > 0 ||
+		(target->subject.is_block && has_held_block(planner, target->subject.tn)) ||
+		(state->records.len == 0 &&
+		    planner_file_allocates(planner, target->subject, state, NULL)));
+}
+
+void
+target_report_waiting(struct planner *planner, const struct target *target, const struct row *dated)
+{
+	struct import *import = planner->import;
+	struct reason more = { "" };
+	char number[SUBJECT_TEXT];
+	uint64_t since_ms;
+
+	/* a new carrier needs a person before that day, so even a nightly job must name it */
+	const bool is_new_carrier = planner_creates(planner, target->ocn);
+	if (!import_count_not_due(import) && !is_new_carrier)
+		return;
+	const struct blob date = row_since(&since_ms, dated);
+	if (dated->at.line != target->row.at.line)
+		reason_set(&more, ", the date in line %" PRIu64, dated->at.line);
+	else if (is_new_carrier)
+		reason_set(&more,
+		    "; %.*s is a new carrier: add it with its default route before then",
+		    (int)target->ocn.len, (const char *)target->ocn.data);
+	import_warn(import, &target->row, WARNING_CODE_NOT_DUE,
+	    "the change of %s waits until %.*s%s", subject_format(number, target->subject),
+	    (int)date.len, (const char *)date.data, more.text);
+}
+
+enum effect
+target_effect(const struct target *target)
+{
+	if (target->state.records.len == 0 || target->state.status == NUMBER_AGING)
+		return EFFECT_ADD;
+	return target_is_taken(target) ? EFFECT_PORT : EFFECT_CHANGE;
+}
+
+struct blob
+released_records(struct planner *planner, struct subject subject, const struct number_state *state)
+{
+	struct owner saved;
+
+	if (state->status != NUMBER_AGING || !date_is_valid(state->aging_until))
+		return (struct blob){ .len = 0 };
+	const struct owner name = subject_owner(subject, "", "");
+	aging_owner(&saved, owner_blob(&name), state->aging_until);
+	return planner_records(planner, owner_blob(&saved));
+}
+
+struct blob
+released_holder(struct planner *planner, struct subject subject, const struct number_state *state)
+{
+	struct blob ocn = { .len = 0 };
+
+	(void)attribute_in(released_records(planner, subject, state), ATTRIBUTE_OCN, &ocn);
+	return ocn;
+}
+
+/* Say who holds a name, or why nobody does. */
+static void
+describe_holder(struct reason *out, const struct number_state *state)
+{
+	char digits[DIGITS_RANGE_TEXT];
+
+	if (state->holder.len > 0)
+		reason_set(out, "is held by %.*s", (int)state->holder.len,
+		    (const char *)state->holder.data);
+	else if (state->status == NUMBER_AGING)
+		reason_set(out, "is aging until %.*s", (int)state->aging_until.len,
+		    (const char *)state->aging_until.data);
+	else if (state->status == NUMBER_INVALID && state->digits.max != 0)
+		reason_set(out, "has no holder (numbers there have %s digits)",
+		    digits_range_format(digits, state->digits));
+	else
+		reason_set(out, "is %s", number_status_name(state->status));
+}
+
+bool
+target_leaves_last_holder(struct planner *planner, const struct target *target)
+{
+	const struct row *row = &target->row;
+	const struct number_state *state = &target->state;
+	struct blob gaining = target->ocn;
+
+	if (row->is_delete)
+		gaining = state->allocation.is_block ? state->allocated_to : blob_of_text("");
+	if (import_is_by_carrier(planner->import) || planner->import->options.mode->relabels ||
+	    target->subject.is_block || target->is_future || state->block_holder.len == 0)
+		return false;
+	return row->from.len > 0 && gaining.len > 0 && !blob_equal(gaining, row->from) &&
+	    blob_equal(row->from, released_holder(planner, target->subject, state));
+}
+
+bool
+target_check_from(struct planner *planner, const struct target *target)
+{
+	const struct row *row = &target->row;
+	const struct blob holder = target->state.holder;
+	char number[SUBJECT_TEXT];
+
+	if (row->from.len == 0 || blob_equal(holder, row->from) ||
+	    (holder.len > 0 && !row->is_delete && blob_equal(holder, target->ocn)) ||
+	    target_leaves_last_holder(planner, target))
+		return true;
+	struct reason found;
+	struct reason why;
+	describe_holder(&found, &target->state);
+	reason_set(&why, "%s %.100s, but 'from' expects %.*s: correct or remove the row",
+	    subject_format(number, target->subject), found.text, (int)row->from.len,
+	    (const char *)row->from.data);
+	import_refuse(planner->import, row, row->at, ERROR_CODE_NOT_HOLDER, why.text);
+	return false;
+}
+
+bool
+target_is_certain(struct planner *planner, const struct target *target)
+{
+	const struct import *import = planner->import;
+	const struct row *row = &target->row;
+	bool has_whois = false;
+
+	if (import_is_by_carrier(import) || import->options.is_raw ||
+	    import_rehearses_all(import) || import->options.mode->relabels ||
+	    target->ocn.len == 0 ||
+	    !import_can_skip_rules(&planner->sandbox.view, target->subject, &target->state) ||
+	    subject_index_has_inside(&import->names, target->subject.tn))
+		return false;
+	const uint64_t local_ms = planner_local_ms(planner, target->subject.tn);
+	for (size_t i = 0; i < row->n; i++) {
+		if (!vacancy_accepts(&row->records[i].rr, local_ms))
+			return false;
+		has_whois |= row->records[i].rr.owner.len != row->name.len;
+	}
+	if (!has_whois)
+		return true;
+	const struct owner whois = owner_join(whois_subtree, row->name);
+	return planner_records(planner, owner_blob(&whois)).len == 0;
+}
+
+/* --- lengths and sizes */
+
+struct digits_range
+target_lengths(const struct planner *planner, const struct target *target)
+{
+	const struct number_state *state = &target->state;
+	const struct digits_range none = { 0, 0 };
+	struct digits_range given = row_lengths(&target->row);
+
+	/* Carriers cannot set lengths, but their files may repeat them. */
+	if (import_is_by_carrier(planner->import)) {
+		const bool fits = given.min >= state->digits.min && given.max <= state->digits.max;
+		if (target->row.digits.max == 0)
+			return fits || state->digits.max == 0 ? none : given;
+		return fits && given.max == state->digits.max ? none : given;
+	}
+	if (given.max != 0 || state->digits.max != 0 || !target->subject.is_block ||
+	    target->ocn.len == 0)
+		return given;
+	const unsigned length = phone_only_length(target->subject.tn);
+	return length > tn_count(target->subject.tn) ? (struct digits_range){ length, length } :
+						       none;
+}
+
+bool
+target_check_length(struct planner *planner, const struct target *target)
+{
+	struct import *import = planner->import;
+	char prefix[TN_TEXT_MAX];
+
+	if (!target->subject.is_block || target->ocn.len == 0 || target->state.digits.max != 0 ||
+	    import_is_by_carrier(import) || target_lengths(planner, target).max != 0)
+		return true;
+	struct reason advice = { "give it in a column 'digits'" };
+	struct reason why;
+	tn_format(prefix, target->subject.tn);
+	if (import->options.is_raw)
+		reason_set(&advice,
+		    "first run 'e164ctl pool close %s --digits N', or do so for a shorter prefix",
+		    prefix);
+	reason_set(&why,
+	    "%s*: the length of its numbers does not follow from the country: %.200s. A length "
+	    "counts the country code, as in 12 or 10-13",
+	    prefix, advice.text);
+	import_refuse(import, &target->row, target->row.at, ERROR_CODE_LENGTH, why.text);
+	return false;
+}
+
+static uint64_t
+subtract(uint64_t a, uint64_t b)
+{
+	return a > b ? a - b : 0;
+}
+
+struct share
+target_share(struct planner *planner, const struct target *block)
+{
+	const struct view *view = &planner->sandbox.view;
+	const struct digits_range digits = block->state.digits;
+	const struct owner top = numbers_owner(block->subject.tn, false);
+	uint64_t n = numbering_size(digits, tn_count(block->subject.tn));
+	uint64_t n_assigned = 0;
+	struct owner at = { .len = 0 };
+	struct arena arena;
+	struct node node;
+
+	require(block->subject.is_block);
+	arena_init(&arena);
+	while (view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at)) {
+		const struct subject inner = subject_at(owner_blob(&at));
+		const unsigned count = tn_count(inner.tn);
+		if (count <= tn_count(block->subject.tn))
+			continue;
+		arena_reset(&arena);
+		ensure(view->get(view->arg, owner_blob(&at), &arena, &node) == OK);
+		const enum numbering_kind kind = numbering_in(node.rrsets, inner.is_block).kind;
+		/* a longer name is only part of a number that counts */
+		const bool counts = count <= digits.min;
+		n_assigned += counts && kind == NUMBERING_ASSIGNMENT;
+		if (kind != NUMBERING_ALLOCATION)
+			continue;
+		if (counts)
+			n = subtract(n, numbering_size(digits, count));
+		owner_subtree_end(&at, numbers_owner(inner.tn, false).len);
+	}
+	arena_fini(&arena);
+	return (struct share){ n, subtract(n, n_assigned) };
+}

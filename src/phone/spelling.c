@@ -1,0 +1,744 @@
+/*
+ * Reads the spellings of numbers, blocks and ranges. All that depends on the
+ * country comes from phone.h. What could mean two things is refused.
+ */
+#include "phone/spelling.h"
+
+#include "base/text.h"
+
+#include <stdio.h>
+#include <string.h>
+
+enum {
+	WRITTEN_MAX = 24,        /* digits, with exit code and trunk prefix */
+	PLAIN_MAX = 128,         /* bytes of a spelling in ASCII */
+	BARE_DIGITS_MIN = 11,    /* without a country; most national numbers have fewer */
+	UNKNOWN_COUNTRY_MIN = 7, /* digits */
+};
+
+_Static_assert((int)WRITTEN_MAX < (int)PHONE_TEXT, "the digits fit");
+
+struct written {
+	char digits[WRITTEN_MAX + 1];
+	uint32_t zeros; /* bit i: digit i is written "(0)" */
+	bool has_plus;
+	bool has_marks; /* blanks or punctuation */
+};
+
+static bool
+refuse(struct reason *reason, const char *text)
+{
+	reason_set(reason, "%s", text);
+	return false;
+}
+
+static bool
+begins_with(const char *text, const char *prefix)
+{
+	return prefix[0] != '\0' && strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
+/* --- characters */
+
+/* What word processors and browsers put into numbers: runs of UTF-8 sequences
+ * that differ in their last byte, and their meaning; 0: none. */
+static const struct {
+	const char *first;
+	uint8_t n;
+	char ascii;
+} typography[] = {
+	{ "\t", 1, ' ' }, { "\xc2\xa0", 1, ' ' }, /* no-break space */
+	{ "\xc2\xad", 1, 0 },                     /* soft hyphen */
+	{ "\xe2\x80\x80", 11, ' ' },              /* spaces of all widths */
+	{ "\xe2\x80\x8b", 5, 0 },                 /* joiners, and marks of direction */
+	{ "\xe2\x80\x90", 5, '-' },               /* hyphens and dashes */
+	{ "\xe2\x80\xaa", 4, 0 },                 /* embeddings */
+	{ "\xe2\x80\xaf", 1, ' ' },               /* narrow no-break space */
+	{ "\xe2\x81\xa0", 10, 0 },                /* word joiner, isolates */
+	{ "\xe2\x88\x92", 1, '-' },               /* minus */
+	{ "\xef\xbb\xbf", 1, 0 },                 /* byte order mark */
+};
+
+/* @return the length of the first character, if it is in the table; or 0. */
+static size_t
+read_typography(char *ascii, const uint8_t *text, size_t left)
+{
+	if (text[0] >= ' ' && text[0] < 0x80)
+		return 0;
+	for (size_t i = 0; i < sizeof typography / sizeof typography[0]; i++) {
+		const char *first = typography[i].first;
+		const size_t at = strlen(first) - 1;
+		if (at < left && memcmp(text, first, at) == 0 &&
+		    (uint8_t)(text[at] - (uint8_t)first[at]) < typography[i].n) {
+			*ascii = typography[i].ascii;
+			return at + 1;
+		}
+	}
+	return 0;
+}
+
+/* Convert a spelling to ASCII, without what surrounds the number: blanks, a
+ * spreadsheet's apostrophe, the rest of a URI. @return in buffer, or NULL. */
+static char *
+make_plain(char buffer[PLAIN_MAX], struct blob text, struct reason *reason)
+{
+	size_t len = 0;
+
+	for (size_t i = 0; i < text.len;) {
+		char c = (char)text.data[i];
+		const size_t n = read_typography(&c, text.data + i, text.len - i);
+		if (n == 0 && (text.data[i] < ' ' || text.data[i] > '~'))
+			c = '?';
+		i += n > 0 ? n : 1;
+		if (c != 0)
+			buffer[len++] = c;
+		if (len == PLAIN_MAX) {
+			reason_set(reason, "it is too long for a number");
+			return NULL;
+		}
+	}
+	while (len > 0 && buffer[len - 1] == ' ')
+		len--;
+	buffer[len] = '\0';
+	char *plain = buffer + strspn(buffer, " '");
+	if (begins_with(plain, "sip:"))
+		plain[strcspn(plain, "@")] = '\0';
+	else if (!begins_with(plain, "tel:"))
+		return plain;
+	return plain + strlen("tel:");
+}
+
+/* Whether a program has written a number as 12015550123.0 or 1.20156E+10. */
+static bool
+is_float(struct blob text)
+{
+	size_t i = text.len > 0 && text.data[0] == '+';
+
+	if (memmem(text.data, text.len, "E+", 2) != NULL)
+		return true;
+	while (i < text.len && text.data[i] >= '0' && text.data[i] <= '9')
+		i++;
+	if (i + 1 >= text.len || text.data[i++] != '.')
+		return false;
+	while (i < text.len && text.data[i] == '0')
+		i++;
+	return i == text.len;
+}
+
+static bool
+read_written(struct written *out, struct blob text, struct reason *reason)
+{
+	unsigned n = 0;
+
+	*out = (struct written){ 0 };
+	if (is_float(text))
+		return refuse(
+		    reason, "it is written as a floating-point value: format the column as text");
+	for (size_t i = 0; i < text.len; i++) {
+		const char c = (char)text.data[i];
+		const bool is_inside = n > 0 && i + 1 < text.len;
+		if (c == '+' && n == 0 && !out->has_plus) {
+			out->has_plus = true;
+		} else if (c >= '0' && c <= '9') {
+			if (n == WRITTEN_MAX)
+				return refuse(reason, "a number has at most 15 digits");
+			if (is_inside && memcmp(text.data + i - 1, "(0)", 3) == 0)
+				out->zeros |= 1u << n;
+			out->digits[n++] = c;
+		} else if (strchr(is_inside ? " ()-/." : " ()", c) == NULL ||
+		    (c == '.' && text.data[i + 1] == '.')) {
+			reason_set(
+			    reason, "character %zu of the number, '%c', is not a digit", i + 1, c);
+			return false;
+		} else {
+			out->has_marks = true;
+		}
+	}
+	return n > 0 ||
+	    refuse(reason,
+		text.len == 0 ? "the number is missing" : "a number has at least one digit");
+}
+
+/* Fast path for the rows of a list.
+ * @return false: the text has more than digits and a leading '+'. */
+static bool
+read_bare(struct written *out, struct blob text)
+{
+	size_t n = 0;
+
+	*out = (struct written){ .has_plus = text.len > 0 && text.data[0] == '+' };
+	for (size_t i = out->has_plus; i < text.len; i++) {
+		if (n == WRITTEN_MAX || text.data[i] < '0' || text.data[i] > '9')
+			return false;
+		out->digits[n++] = (char)text.data[i];
+	}
+	return n > 0;
+}
+
+/* --- lengths */
+
+bool
+phone_lengths(struct digits_range *out, struct tn prefix)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	struct country country;
+
+	*out = (struct digits_range){ 0, 0 };
+	(void)tn_digits(digits, prefix);
+	if (!phone_country_of(&country, digits))
+		return false;
+	const uint32_t lengths = phone_length_mask(&country, false);
+	for (unsigned n = tn_count(prefix) + 1; n <= TN_DIGITS_MAX; n++) {
+		if ((lengths >> n & 1) == 0)
+			continue;
+		if (out->min == 0)
+			out->min = n;
+		out->max = n;
+	}
+	return out->max != 0;
+}
+
+static struct plan_entry
+find_entry(const struct dial_plan *plan, const char *digits)
+{
+	struct tn tn;
+
+	if (plan->find == NULL || tn_parse(&tn, digits, strlen(digits), NULL) != OK)
+		return (struct plan_entry){ .depth = 0 };
+	return plan->find(plan->arg, tn);
+}
+
+/* The lengths that the registry allows, as in phone_length_mask; 0: it names
+ * none. */
+static uint32_t
+pool_lengths(const struct dial_plan *plan, const char *digits)
+{
+	const struct digits_range pool = find_entry(plan, digits).digits;
+
+	return pool.max == 0 ? 0 : (2u << pool.max) - (1u << pool.min);
+}
+
+static uint32_t
+country_lengths(const char *digits)
+{
+	struct country country;
+
+	if (phone_country_of(&country, digits))
+		return phone_length_mask(&country, false);
+	return (2u << TN_DIGITS_MAX) - (1u << UNKNOWN_COUNTRY_MIN);
+}
+
+static bool
+is_possible(const char *digits)
+{
+	return (country_lengths(digits) >> strlen(digits) & 1) != 0;
+}
+
+unsigned
+phone_only_length(struct tn prefix)
+{
+	char digits[TN_DIGITS_MAX + 1];
+
+	(void)tn_digits(digits, prefix);
+	const uint32_t lengths = country_lengths(digits);
+	for (unsigned n = 1; n <= TN_DIGITS_MAX; n++) {
+		if (lengths == 1u << n)
+			return n;
+	}
+	return 0;
+}
+
+bool
+spelling_fits(struct range range, const struct dial_plan *plan)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	const size_t n = tn_digits(digits, range.first);
+	const uint32_t pool = pool_lengths(plan, digits);
+	const uint32_t from_here = (pool != 0 ? pool : country_lengths(digits)) >> n;
+
+	return range.is_block ? from_here != 0 : (from_here & 1) != 0;
+}
+
+/* The allowed length that is nearest to n; 0 if there is none. */
+static size_t
+nearest_length(uint32_t lengths, size_t n)
+{
+	size_t below = 0;
+
+	for (size_t i = 1; i <= TN_DIGITS_MAX; i++) {
+		if ((lengths >> i & 1) == 0)
+			continue;
+		if (i > n)
+			return below == 0 || i - n <= n - below ? i : below;
+		below = i;
+	}
+	return below;
+}
+
+static bool
+check_length(const struct dial_plan *plan, const char *digits, struct reason *reason)
+{
+	const uint32_t pool = pool_lengths(plan, digits);
+	const size_t n = strlen(digits);
+	const uint32_t lengths = pool != 0 ? pool : country_lengths(digits);
+
+	if ((lengths >> n & 1) != 0)
+		return true;
+	/* A difference is true with and without the country code. */
+	const size_t nearest = nearest_length(lengths, n);
+	const size_t gap = nearest > n ? nearest - n : n - nearest;
+	if (nearest == 0)
+		reason_set(reason, "+%s belongs to no known country or pool", digits);
+	else
+		reason_set(reason, "+%s is %zu digit%s too %s for its %s", digits, gap,
+		    gap == 1 ? "" : "s", nearest > n ? "short" : "long",
+		    pool != 0 ? "block or pool" : "country");
+	return false;
+}
+
+bool
+spelling_lacks_digit(struct tn number, const struct dial_plan *plan)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	char longer[PHONE_TEXT];
+	struct country country;
+	const size_t n = tn_digits(digits, number);
+
+	if (!phone_country_of(&country, digits) || phone_length_mask(&country, true) >> n <= 1 ||
+	    pool_lengths(plan, digits) != 0)
+		return false;
+	snprintf(longer, sizeof longer, "%s0", digits);
+	return !phone_is_valid(digits) && phone_is_valid(longer);
+}
+
+/*
+ * With a digit missing at both ends, a plan's range would give its blocks the
+ * wrong length. Without a pool, a range may be longer than the library expects,
+ * as those for machines often are.
+ */
+static bool
+check_range_end(const struct dial_plan *plan, struct tn end, struct reason *reason)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	struct country country;
+	const size_t n = tn_digits(digits, end);
+
+	if (pool_lengths(plan, digits) != 0)
+		return check_length(plan, digits, reason);
+	if (!phone_country_of(&country, digits) || phone_length_mask(&country, true) >> n <= 1)
+		return true;
+	if (!spelling_lacks_digit(end, plan))
+		return check_length(plan, digits, reason);
+	reason_set(
+	    reason, "+%s has too few digits for its area, and no pool allows this length", digits);
+	return false;
+}
+
+/* --- reading: nothing here sees the registry */
+
+/* @param at index of the country code. */
+static bool
+read_international(
+    char out[PHONE_TEXT], const struct written *written, size_t at, struct reason *reason)
+{
+	struct country country;
+	uint32_t zeros = written->zeros;
+
+	if (written->digits[at] == '0')
+		return refuse(
+		    reason, "no country code begins with 0: write + and the country code");
+	if (zeros == 0) {
+		strcpy(out, written->digits + at);
+		return true;
+	}
+	(void)phone_country_of(&country, written->digits + at);
+	at += strlen(country.code);
+	if (strcmp(country.trunk, "0") == 0 && (zeros >> at & 1) != 0) {
+		zeros &= ~(1u << at++);
+		if (written->digits[at] == '\0')
+			return refuse(reason, "the area code is missing");
+	}
+	(void)stpcpy(stpcpy(out, country.code), written->digits + at);
+	return zeros == 0 ||
+	    refuse(reason,
+		"it is not clear whether the 0 in parentheses belongs to the number: write it "
+		"without them, or leave it out");
+}
+
+/* Read digits that begin with the country's code. So do some national numbers: 393 123 4567 is
+ * an Italian mobile. */
+static bool
+read_with_code(char out[PHONE_TEXT], const struct written *written, const struct country *country,
+    struct reason *reason)
+{
+	snprintf(out, PHONE_TEXT, "%s%s", country->code, written->digits);
+	if (written->zeros != 0 || !is_possible(out))
+		return read_international(out, written, 0, reason);
+	const bool is_national = phone_is_valid(out);
+	if (is_national != phone_is_valid(written->digits))
+		return is_national || read_international(out, written, 0, reason);
+	reason_set(reason, "it may or may not include the country code: write +%s or +%s",
+	    written->digits, out);
+	return false;
+}
+
+static bool
+read_dialed(char out[PHONE_TEXT], const struct written *written, const struct country *country,
+    struct reason *reason)
+{
+	const char *digits = written->digits;
+
+	if (written->zeros == 0 && phone_read_national(out, country, digits)) {
+		char *national = out + strlen(country->code);
+		/* the library leaves the trunk zero on a number that it finds too short */
+		if (strcmp(country->trunk, "0") == 0 && digits[0] == '0' &&
+		    strcmp(national, digits) == 0)
+			strcpy(national, digits + 1);
+		/* A 0 follows the code only if it was dialed, and is not a trunk prefix or
+		 * another country's exit code. */
+		if (national[0] != '0' ||
+		    (digits[0] == '0' && digits[1] != '0' && country->trunk[0] == '\0'))
+			return true;
+	} else {
+		const size_t n = phone_exit_code_len(country, digits);
+		if (n > 0)
+			return read_international(out, written, n, reason);
+	}
+	reason_set(reason, "no number is dialed like this in %s: write + and the country code",
+	    country->region);
+	return false;
+}
+
+/* The five rules. The first one that fits applies. */
+static bool
+apply_rules(char out[PHONE_TEXT], const struct written *written, struct spelling *spelling,
+    const struct country *country, struct reason *reason)
+{
+	const char *digits = written->digits;
+	const bool is_prefix = spelling->range.is_block;
+
+	if (written->has_plus || (country->code[0] == '1' && digits[0] == '1'))
+		return read_international(out, written, 0, reason);
+	if (country->code[0] == '\0' && !written->has_marks && digits[0] != '0' &&
+	    (is_prefix || strlen(digits) >= BARE_DIGITS_MIN))
+		return read_international(out, written, 0, reason);
+	if (is_prefix)
+		return refuse(reason,
+		    "a block or prefix begins with + and the country code; the main number of a "
+		    "PBX has no *");
+	if (country->code[0] == '\0') {
+		spelling->advice = ADVICE_COUNTRY;
+		return refuse(reason, "the registry has no country: write + and the country code");
+	}
+	if (begins_with(digits, country->code))
+		return read_with_code(out, written, country, reason);
+	return read_dialed(out, written, country, reason);
+}
+
+/* Read one end of a spelling's range. */
+static bool
+interpret(struct tn *out, struct spelling *spelling, const struct written *written,
+    const struct country *country, struct reason *reason)
+{
+	char digits[PHONE_TEXT];
+
+	if (!apply_rules(digits, written, spelling, country, reason))
+		return false;
+	spelling->is_dialed |= !written->has_plus && strcmp(digits, written->digits) != 0;
+	return tn_parse(out, digits, strlen(digits), reason) == OK;
+}
+
+static bool
+read_end(struct tn *out, struct spelling *spelling, struct blob text, const struct country *country,
+    struct reason *reason)
+{
+	struct written written;
+
+	return read_written(&written, text_trim(text), reason) &&
+	    interpret(out, spelling, &written, country, reason);
+}
+
+/* @param dots the separator in the text. */
+static bool
+read_range(struct spelling *out, const char *text, const char *dots, const struct country *country,
+    struct reason *reason)
+{
+	const struct blob head = { (const uint8_t *)text, (size_t)(dots - text) };
+	struct range *range = &out->range;
+	char first[TN_DIGITS_MAX + 1];
+	char last[TN_DIGITS_MAX + 1];
+	struct country shared;
+	struct reason why;
+
+	if (!read_end(&range->first, out, head, country, reason))
+		return false;
+	if (!read_end(&range->last, out, blob_of_text(dots + 2), country, &why)) {
+		reason_set(reason, "write both ends of the range in full; %.300s", why.text);
+		return false;
+	}
+	if (tn_digits(first, range->first) != tn_digits(last, range->last))
+		return refuse(reason, "the ends of the range differ in length: write both in full");
+	if (strcmp(first, last) > 0)
+		return refuse(reason, "the range ends before it begins");
+	if (first[0] != last[0] ||
+	    (phone_country_of(&shared, first) && !begins_with(last, shared.code)))
+		return refuse(reason, "the ends of the range have different country codes");
+	return true;
+}
+
+/* Read a number, or a prefix with or without '*'. */
+static bool
+read_single(
+    struct spelling *out, struct blob text, const struct country *country, struct reason *reason)
+{
+	if (text.len > 1 && text.data[text.len - 1] == '*') {
+		out->range.is_block = true;
+		text.len--;
+	}
+	const bool is_read = read_end(&out->range.first, out, text, country, reason);
+	out->range.last = out->range.first;
+	return is_read;
+}
+
+/* Count the digits after the last '-' or '/'. @return 0: there is neither. */
+static unsigned
+count_suffix(const char *plain)
+{
+	unsigned n = 0;
+
+	for (size_t i = strlen(plain); i-- > 0;) {
+		if (plain[i] == '-' || plain[i] == '/')
+			return n;
+		n += plain[i] >= '0' && plain[i] <= '9';
+	}
+	return 0;
+}
+
+enum status
+spelling_read(
+    struct spelling *out, struct blob text, const struct country *country, struct reason *reason)
+{
+	char buffer[PLAIN_MAX];
+	struct written written;
+
+	*out = (struct spelling){ 0 };
+	if (read_bare(&written, text)) {
+		const bool is_read = interpret(&out->range.first, out, &written, country, reason);
+		out->range.last = out->range.first;
+		return is_read ? OK : ERR_MALFORMED;
+	}
+	const char *plain = make_plain(buffer, text, reason);
+	if (plain == NULL)
+		return ERR_MALFORMED;
+	const char *dots = strstr(plain, "..");
+	if (dots != NULL)
+		return read_range(out, plain, dots, country, reason) ? OK : ERR_MALFORMED;
+	if (!read_single(out, blob_of_text(plain), country, reason))
+		return ERR_MALFORMED;
+	if (!out->range.is_block)
+		out->n_suffix = count_suffix(plain);
+	return OK;
+}
+
+/* --- checking: nothing here changes a digit */
+
+/* Refuse +49 030..., unless such numbers exist. A pool of the whole country does not show that. */
+static bool
+check_trunk_zero(const struct dial_plan *plan, const char *digits, struct reason *reason)
+{
+	struct country country;
+
+	(void)phone_country_of(&country, digits);
+	if (country.trunk[0] != '0')
+		return true;
+	const size_t at = strlen(country.code);
+	if (!begins_with(digits + at, country.trunk) || find_entry(plan, digits).depth > at ||
+	    phone_is_valid(digits))
+		return true;
+	reason_set(reason, "the trunk prefix %s does not follow a country code: write +%s%s",
+	    country.trunk, country.code, digits + at + strlen(country.trunk));
+	return false;
+}
+
+/* A lost zero or area code turns a national number into another of a possible length. So the
+ * library or the registry must know it, unless the country has only one length. */
+static bool
+check_dialed(struct spelling *spelling, struct tn number, const struct dial_plan *plan,
+    struct reason *reason)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	const size_t n = tn_digits(digits, number);
+	const bool is_single = spelling->range.first.packed == spelling->range.last.packed;
+
+	/* a PBX's numbers need not have the lengths of their block: the rules decide */
+	if (pool_lengths(plan, digits) != 0)
+		return check_length(plan, digits, reason) || (is_single && phone_is_valid(digits));
+	if (phone_is_valid(digits))
+		return true;
+	if (phone_only_length(number) == n) {
+		spelling->is_unknown = true;
+		return true;
+	}
+	if (is_possible(digits) || (plan->lengths >> n & 1) != 0)
+		reason_set(reason,
+		    "no such number is known in %s: check its length and area code, or write +%s "
+		    "if that is "
+		    "right",
+		    plan->country.region, digits);
+	else
+		reason_set(reason,
+		    "it has too %s digits for a number dialed in %s: correct it, or write + and "
+		    "the "
+		    "country code",
+		    nearest_length(country_lengths(digits), n) > n ? "few" : "many",
+		    plan->country.region);
+	return false;
+}
+
+static bool
+check_end(
+    struct spelling *spelling, struct tn end, const struct dial_plan *plan, struct reason *reason)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	const size_t n = tn_digits(digits, end);
+
+	if (!check_trunk_zero(plan, digits, reason))
+		return false;
+	if (spelling->is_dialed)
+		return check_dialed(spelling, end, plan, reason);
+	return spelling->range.is_block || (plan->lengths >> n & 1) != 0 || is_possible(digits) ||
+	    pool_lengths(plan, digits) != 0 || check_length(plan, digits, reason);
+}
+
+static bool
+check_ends(struct spelling *spelling, const struct dial_plan *plan, struct reason *reason)
+{
+	const struct range range = spelling->range;
+	struct subject part;
+
+	if (!check_end(spelling, range.first, plan, reason))
+		return false;
+	if (range.first.packed == range.last.packed)
+		return true;
+	if (!check_end(spelling, range.last, plan, reason))
+		return false;
+	for (struct range rest = range; range_next(&rest, &part);) {
+		if (part.is_block)
+			return check_range_end(plan, range.first, reason) &&
+			    check_range_end(plan, range.last, reason);
+	}
+	return true;
+}
+
+static enum status
+spelling_check(struct spelling *spelling, const struct dial_plan *plan, struct reason *reason)
+{
+	return plan->is_unchecked || check_ends(spelling, plan, reason) ? OK : ERR_MALFORMED;
+}
+
+bool
+spelling_is_ambiguous(const struct spelling *spelling, struct reason *reason)
+{
+	const unsigned n_suffix = spelling->n_suffix;
+	char digits[TN_DIGITS_MAX + 1];
+	char head[TN_DIGITS_MAX + 1];
+
+	if (n_suffix == 0 || n_suffix >= tn_count(spelling->range.first))
+		return false;
+	const size_t n_head = tn_digits(digits, spelling->range.first) - n_suffix;
+	const char *suffix = digits + n_head;
+	(void)tn_digits(head, tn_prefix(spelling->range.first, (unsigned)n_head));
+	if (!is_possible(head))
+		return false;
+	if (strcmp(suffix, "0") == 0) {
+		reason_set(reason,
+		    "this may be a whole PBX or only its switchboard: write +%s with %zu-15 in the "
+		    "column 'digits' for the PBX, or +%s for that one number",
+		    head, n_head, digits);
+		return true;
+	}
+	if (!phone_is_valid(head))
+		return false;
+	/* As the end of a range, the suffix replaces the last digits. */
+	char last[TN_DIGITS_MAX + 2] = "LAST";
+	if (n_suffix < n_head && strcmp(suffix, head + n_head - n_suffix) > 0)
+		snprintf(last, sizeof last, "+%.*s%s", (int)(n_head - n_suffix), head, suffix);
+	reason_set(reason,
+	    "this may be one number or a range: write +%s for the number, or +%s..%s for the range",
+	    digits, head, last);
+	return true;
+}
+
+/* --- both steps */
+
+/* Add to a refusal how a range is written, if the text may have been meant as one. */
+static void
+advise_range(struct reason *reason, struct blob text)
+{
+	char buffer[PLAIN_MAX];
+	const char *plain = make_plain(buffer, text, NULL);
+	struct written written;
+
+	if (reason == NULL || plain == NULL || strstr(plain, "..") != NULL)
+		return;
+	(void)read_written(&written, blob_of_text(plain), NULL);
+	if (strstr(plain, " to ") != NULL || strstr(plain, " - ") != NULL ||
+	    (strchr(plain, '-') != NULL && strlen(written.digits) >= BARE_DIGITS_MIN)) {
+		const struct reason why = *reason;
+		reason_set(reason, "%.400s; a range is written FIRST..LAST", why.text);
+	}
+}
+
+enum status
+spelling_parse(
+    struct spelling *out, struct blob text, const struct dial_plan *plan, struct reason *reason)
+{
+	enum status status = spelling_read(out, text, &plan->country, reason);
+
+	if (status == OK)
+		status = spelling_check(out, plan, reason);
+	if (status != OK)
+		advise_range(reason, text);
+	return status;
+}
+
+enum status
+spelling_parse_prefix(
+    struct tn *out, struct blob text, const struct dial_plan *plan, struct reason *reason)
+{
+	struct spelling prefix = { .range.is_block = true };
+	char buffer[PLAIN_MAX];
+	const char *plain = make_plain(buffer, text, reason);
+
+	if (plain == NULL || !read_single(&prefix, blob_of_text(plain), &plan->country, reason))
+		return ERR_MALFORMED;
+	*out = prefix.range.first;
+	return spelling_check(&prefix, plan, reason);
+}
+
+/* --- writing */
+
+void
+spelling_describe_unknown(struct reason *out, struct range range)
+{
+	char text[RANGE_TEXT];
+
+	reason_set(out,
+	    "%s: no such number is known in its country: check the area code, and write it with + "
+	    "if it is right",
+	    range_format(text, range));
+}
+
+char *
+spelling_format(char out[PHONE_TEXT], struct subject subject)
+{
+	char digits[TN_DIGITS_MAX + 1];
+
+	(void)tn_digits(digits, subject.tn);
+	/* such as the prefix of a pool */
+	const bool is_short = !is_possible(digits);
+	phone_format(out, digits, subject.is_block || is_short);
+	if (subject.is_block)
+		memcpy(out + strlen(out), "*", 2);
+	return out;
+}

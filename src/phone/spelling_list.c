@@ -1,0 +1,258 @@
+/* Divides a text into lines, cells and words, and finds the numbers there. */
+#include "phone/spelling_list.h"
+
+#include "base/text.h"
+
+#include <string.h>
+
+enum {
+	WORDS_MAX = 16,     /* of one number or range */
+	WHOLE_WORD_MIN = 9, /* characters of a word that is no area code */
+	AREA_DIGITS = 4,
+	RUN_DIGITS_MAX = 40, /* of a range with its exit codes */
+	ALIKE_LEN = 3,       /* first characters that the numbers of a list share */
+};
+
+struct list {
+	struct arena *arena;
+	const struct dial_plan *plan;
+	enum list_layout layout;
+	struct list_limits limits;
+	size_t line;
+	size_t n_items;
+	size_t n_readings;
+	struct list_item *last; /* of this line, or NULL */
+	struct list_item **end;
+};
+
+static bool
+is_one_of(uint8_t c, const char *set)
+{
+	return c != '\0' && strchr(set, c) != NULL;
+}
+
+static struct blob
+skip(struct blob text, size_t n)
+{
+	return (struct blob){ text.data + n, text.len - n };
+}
+
+/* Remove the text up to a separator, and that too. */
+static struct blob
+take_until(struct blob *rest, const char *separators)
+{
+	struct blob piece = { rest->data, 0 };
+
+	while (piece.len < rest->len && !is_one_of(rest->data[piece.len], separators))
+		piece.len++;
+	*rest = skip(*rest, piece.len + (piece.len < rest->len));
+	return text_trim(piece);
+}
+
+/* In a table, the first separator of a line is its only one: spreadsheets do
+ * not quote a comma between tabs. */
+static const char *
+separators_of(struct blob line, enum list_layout layout)
+{
+	for (size_t i = 0; layout == LIST_TABLE && i < line.len; i++) {
+		if (line.data[i] == '\t')
+			return "\t";
+		if (is_one_of(line.data[i], ",;"))
+			return line.data[i] == ',' ? "," : ";";
+	}
+	return "\t,;";
+}
+
+/* Remove the first cell of a line. Quotes protect separators, as in CSV. */
+static struct blob
+take_cell(struct blob *line, const char *separators)
+{
+	*line = text_trim(*line);
+	if (line->len > 0 && line->data[0] == '"') {
+		struct blob rest = skip(*line, 1);
+		const struct blob cell = take_until(&rest, "\"");
+		if (take_until(&rest, separators).len == 0) {
+			*line = rest;
+			return cell;
+		}
+	}
+	return take_until(line, separators);
+}
+
+/* Whether the text behind a number belongs to it. "A - B" must be refused as a whole, and not
+ * pass for a number with a column. */
+static bool
+continues_item(struct blob rest)
+{
+	const struct blob word = take_until(&rest, " ");
+
+	return blob_is(word, "-") || blob_is(word, "to") || blob_is(word, "\u2013") ||
+	    blob_is(word, "\u2014") || (word.len >= 2 && memcmp(word.data, "..", 2) == 0);
+}
+
+/* Whether the words behind a number at the start of a cell may be something
+ * else, although they would also make it a longer number. */
+static bool
+may_end_here(struct blob cell, struct blob number, size_t n_words)
+{
+	const struct blob rest = text_trim(skip(cell, number.len));
+
+	return (n_words == 1 && number.len >= WHOLE_WORD_MIN) ||
+	    (rest.len > ALIKE_LEN && memcmp(rest.data, cell.data, ALIKE_LEN) == 0);
+}
+
+/* Count the reading of a run. @return false: it has too many digits to be worth one. */
+static bool
+charge(struct list *list, struct blob run)
+{
+	size_t n_digits = 0;
+
+	for (size_t i = 0; i < run.len; i++)
+		n_digits += is_one_of(run.data[i], "0123456789");
+	if (n_digits > RUN_DIGITS_MAX)
+		return false;
+	list->n_readings++;
+	return true;
+}
+
+/* Whether the rest of a cell cannot belong to the number before it. */
+static bool
+is_delimiter(struct blob rest)
+{
+	return rest.len == 0 || rest.data[0] == '+';
+}
+
+/* Find the item at the start of a cell: the longest run of words that has a length of its country,
+ * or else all up to the next '+'. @return false, with reason: its end is not clear. */
+static bool
+find_item(struct blob *out, struct blob cell, struct list *list, struct reason *reason)
+{
+	struct blob rest = cell;
+	size_t n_words = 0;
+
+	*out = cell;
+	for (size_t n = 1; rest.len > 0 && n <= WORDS_MAX; n++) {
+		struct spelling spelling;
+		(void)take_until(&rest, " ");
+		rest = text_trim(rest);
+		const struct blob run = text_trim((struct blob){ cell.data, cell.len - rest.len });
+		if (!charge(list, run))
+			break;
+		if (continues_item(rest) ||
+		    spelling_read(&spelling, run, &list->plan->country, NULL) != OK)
+			continue;
+		if (!spelling_fits(spelling.range, &(struct dial_plan){ 0 })) {
+			if (n_words == 0 &&
+			    (is_delimiter(rest) || (n == 1 && run.len >= WHOLE_WORD_MIN)))
+				*out = run;
+			continue;
+		}
+		if (n_words > 0 && may_end_here(cell, *out, n_words)) {
+			reason_set(reason,
+			    "this could be one number or two items: remove the space, or add a "
+			    "comma");
+			return false;
+		}
+		*out = run;
+		n_words = n;
+	}
+	if (n_words <= 1 || list->layout != LIST_NUMBERS ||
+	    is_delimiter(text_trim(skip(cell, out->len))))
+		return true;
+	reason_set(reason,
+	    "it is not clear where the number ends: check its length, and write commas between "
+	    "numbers");
+	return false;
+}
+
+/* Whether what follows a number is another one, and not a numeric PIN. */
+static bool
+is_another(const struct list *list, struct blob text)
+{
+	const struct range last = list->last->spelling.range;
+	struct spelling next;
+
+	if (spelling_read(&next, text, &list->plan->country, NULL) != OK)
+		return false;
+	const struct tn a = next.range.first;
+	return next.range.is_block || range_size(next.range) > 1 || last.is_block ||
+	    tn_count(a) == tn_count(last.first) ||
+	    (tn_count(a) >= AREA_DIGITS && tn_is_prefix(tn_prefix(a, AREA_DIGITS), last.first));
+}
+
+static void
+add_cell(struct list *list, struct blob cell)
+{
+	struct list_item *item = list->last;
+
+	if (item->cells == NULL)
+		item->cells = arena_alloc(list->arena, LIST_CELLS_MAX * sizeof *item->cells);
+	if (item->n_cells < LIST_CELLS_MAX)
+		item->cells[item->n_cells++] = cell;
+}
+
+/* Read one item or column. @return what is left of the cell. */
+static struct blob
+read_piece(struct list *list, struct blob cell)
+{
+	const struct list_item *last = list->layout != LIST_NUMBERS ? list->last : NULL;
+	struct list_item item = { .line = list->line };
+	struct reason reason;
+
+	if (last != NULL && (list->layout == LIST_TABLE || last->n_cells > 0 || cell.len == 0)) {
+		add_cell(list, cell);
+		return skip(cell, cell.len);
+	}
+	if (cell.len == 0)
+		return cell;
+	const bool is_found = find_item(&item.text, cell, list, &reason);
+	if (last != NULL && cell.data[0] != '+' && !(is_found && is_another(list, item.text))) {
+		add_cell(list, cell);
+		return skip(cell, cell.len);
+	}
+	if (!is_found)
+		item.text = cell;
+	if (!is_found || spelling_parse(&item.spelling, item.text, list->plan, &reason) != OK)
+		item.error = arena_copy(list->arena, reason.text, strlen(reason.text) + 1);
+	*list->end = list->last = arena_copy(list->arena, &item, sizeof item);
+	list->end = &list->last->next;
+	list->n_items++;
+	return text_trim(skip(cell, item.text.len));
+}
+
+static bool
+is_too_long(const struct list *list)
+{
+	return list->n_items > list->limits.n_items || list->n_readings > list->limits.n_readings;
+}
+
+struct list_item *
+spelling_parse_list(struct arena *arena, struct blob text, enum list_layout layout,
+    const struct dial_plan *plan, struct list_limits limits)
+{
+	struct list_item *first = NULL;
+	struct list list = { arena, plan, layout, limits, .end = &first };
+
+	for (list.line = 1; text.len > 0; list.line++) {
+		struct blob line = take_until(&text, "\r\n");
+		if (text.len > 0 && text.data[-1] == '\r' && text.data[0] == '\n')
+			text = skip(text, 1);
+		if (layout != LIST_NUMBERS && line.len > 0 && line.data[0] == '#')
+			continue;
+		list.last = NULL;
+		const char *separators = separators_of(line, layout);
+		while (line.len > 0 && !is_too_long(&list)) {
+			struct blob cell = take_cell(&line, separators);
+			do
+				cell = read_piece(&list, cell);
+			while (cell.len > 0 && !is_too_long(&list));
+		}
+		if (is_too_long(&list)) {
+			const struct list_item refusal = { .line = list.line,
+				.text = blob_of_text("..."),
+				.error = "the list is too long: split it" };
+			return arena_copy(arena, &refusal, sizeof refusal);
+		}
+	}
+	return first;
+}
