@@ -72,6 +72,7 @@ nav:
       - Log messages: reference/log-messages.md
       - Metrics and checks: reference/metrics.md
       - Limits: reference/limits.md
+      - Known limitations: reference/limitations.md
       - Compatibility in 1.x: reference/compatibility.md
       - Glossary: reference/words.md
   - Concepts:
