@@ -1,17 +1,17 @@
 /*
- * Plans an ordinary import. The order of the lines in the file does not matter:
+ * Plans an ordinary import. The order of the lines in the file does not matter, because the rows
+ * are planned in three stages:
  *
- * 1. Blocks that leave their holder, and the rows inside them, inner ones
- *    first. So no number passes through the hands of a third carrier.
- * 2. The other rows that set something, a block before its numbers, which need
- *    its holder and lengths.
- * 3. The deletions, a block after its numbers, which may return to it.
+ * 1. Blocks that leave their holder, and the rows inside those blocks, innermost first. If
+ *    +1201555* goes from carrier A to B and +12015550123 to C, the number never belongs to B.
+ * 2. The other rows that set values, outermost first, because a number needs the holder and lengths
+ *    of the enclosing block.
+ * 3. The deletions, innermost first, because a deleted number may return to the enclosing block.
  *
- * Invariants: each row is planned in exactly one stage, and no name changes
- * unless it has a row.
+ * Invariants: each row is planned in exactly one stage, and no name changes without a row.
  *
- * The rules decide what the caller may do. This file only adds which ports and
- * transfers the file asks for, so that an old file does not undo newer ones.
+ * The rules decide what the caller may do. The planner also checks that each port or block transfer
+ * was asked for, so that an old file does not reverse newer ports.
  */
 #include "import/step.h"
 
@@ -60,7 +60,8 @@ check_authority(struct planner *planner, const struct target *target)
 		    "own");
 		return false;
 	}
-	/* a file that has a block may give other carriers numbers inside it */
+	/* A file that allocates +1201555* may give the new number +12015550123 to another carrier
+	 * without `from`. */
 	if (target_is_taken(target) && !asks_to_take(import, row) &&
 	    (target_is_stored(target) ||
 		(!import->options.is_raw &&
@@ -78,8 +79,9 @@ check_authority(struct planner *planner, const struct target *target)
 	return false;
 }
 
-/* A single number at the edge of a range becomes a block only if the
- * authority states its lengths, as an export does.
+/* Check a leftover number at the edge of a range, such as the last number of
+ * +12015550000..+12015550100. The number becomes a one-number block only if the authority's row has
+ * a carrier, a reservation or lengths (row_lengths).
  * @return false after refusing the row. */
 static bool
 check_edge(struct import *import, const struct target *target)
@@ -98,7 +100,8 @@ check_edge(struct import *import, const struct target *target)
 }
 
 /* Check that the carrier of an entry exists. Exported tables need `force`, with which the rules
- * would accept a mistyped one. @return false after refusing the row. */
+ * would accept a mistyped OCN.
+ * @return false after refusing the row. */
 static bool
 check_table(struct planner *planner, const struct row *row)
 {
@@ -113,8 +116,8 @@ check_table(struct planner *planner, const struct row *row)
 	return false;
 }
 
-/* Give a row to the registry's only carrier if it needs a holder and has none. Wildcards and forced
- * rows need none: they are served as written. */
+/* Give a row that lacks a holder to the registry's only carrier. A wildcard such as +1201555* or a
+ * forced row needs no holder and is served as written, unless the row states lengths or a range. */
 static void
 supply_holder(struct planner *planner, struct target *target)
 {
@@ -130,11 +133,11 @@ supply_holder(struct planner *planner, struct target *target)
 	    (target->subject.is_block || import->options.forces))
 		return;
 	if (json_array_size(import->new_carriers) + json_object_size(planner->deferred) > 0)
-		return; /* it does not stay the only one */
+		return; /* the file adds a second carrier */
 	target_give_to(planner, target, blob_of_text(import->sole_carrier));
 }
 
-/* @param is_last no later step reads the result. */
+/* Plan a row that sets values. @param is_last no later step reads the result. */
 static void
 plan_row(struct planner *planner, const struct row *row, bool is_last)
 {
@@ -178,7 +181,7 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 struct plan {
 	struct planner planner;
 	struct subject_index early;   /* the rows of the first stage */
-	struct subject_index waiting; /* transfers that are not due */
+	struct subject_index waiting; /* block transfers that are not yet due */
 };
 
 static void
@@ -189,8 +192,10 @@ plan_early(void *arg, struct subject_entry name)
 	plan_row(arg, &row, false);
 }
 
-/* A row that names no carrier is meant for the new holder of its block, so it waits with the
- * transfer, unless its number stays behind. @return true after reporting that. */
+/* Whether a row must wait for a future block transfer. If +1201555* is transferred next week, a row
+ * for +12015550123 without a carrier is meant for the new holder. Assigned numbers and inner
+ * allocations do not follow the block, and so do not wait.
+ * @return true after reporting the row as not due. */
 static bool
 waits_with_block(struct plan *plan, const struct row *row)
 {
@@ -221,7 +226,7 @@ plan_other(void *arg, struct subject_entry name)
 		plan_row(&plan->planner, &row, !plan->planner.import->has_deletes);
 }
 
-/* Whether an entry is the row of a block that leaves its holder. */
+/* Whether a row takes a block from the present holder, by a transfer or a reservation. */
 static bool
 is_transfer(struct planner *planner, struct subject_entry name)
 {
@@ -236,8 +241,8 @@ is_transfer(struct planner *planner, struct subject_entry name)
 	return target_is_taken(&target) || (target.state.holder.len > 0 && row_reserves(&row));
 }
 
-/* Collect the rows of the first stage. One that names no carrier is meant for
- * the block's new holder, and waits. */
+/* Collect the rows of stage 1, and the transfers that are not yet due. A row that names no carrier
+ * is meant for the block's new holder, and is left for stage 2. */
 static void
 find_early(struct plan *plan)
 {
@@ -270,8 +275,9 @@ find_early(struct plan *plan)
 
 /* --- deletions */
 
-/* Whether a number is ported. A port list also deletes a number because its
- * block has followed it, so the state before the import counts as well. */
+/* Whether a number is ported now, or was before the import. A port list also deletes +12015550123
+ * when +1201555* is transferred to the number's carrier, and stage 1 has already applied that
+ * transfer. */
 static bool
 is_or_was_ported(struct planner *planner, const struct target *target)
 {
@@ -313,13 +319,14 @@ plan_delete(void *arg, struct subject_entry name)
 	const bool returns = !import_is_by_carrier(import) &&
 	    state->stored.kind == NUMBERING_ASSIGNMENT && state->status == NUMBER_ASSIGNED &&
 	    is_or_was_ported(planner, &target);
-	/* The row may be for a block that an earlier run has withdrawn, so it deletes an entry only
-	 * if its carrier is beyond doubt. */
+	/* An earlier run may have withdrawn the block +1201555*, so that the same row now names the
+	 * entry of the enclosing block's holder. An entry is therefore deleted only if the carrier
+	 * is beyond doubt. */
 	const bool spares_entry = state->stored.kind == NUMBERING_ENTRY &&
 	    !import_is_by_carrier(import) && import->sole_carrier[0] == '\0' &&
 	    target.ocn.len == 0 && row.from.len == 0;
-	/* A number that has come home stays there if the same port list is
-	 * imported again. */
+	/* A number that has returned to the block's carrier is left alone when the same port list
+	 * is imported again. */
 	if (spares_entry || state->records.len == 0 || state->status == NUMBER_AGING ||
 	    (is_other && takes_over && !returns)) {
 		import_count(import, EFFECT_NONE);

@@ -1,24 +1,26 @@
 /*
- * Plans the import of a sheet: the file with all that one carrier holds (doc/reference/sheets.md).
- * The order is:
+ * Plans the import of a sheet: a file that lists all of one carrier's numbers and blocks
+ * (doc/reference/sheets.md). A "name" is a number, block or extension. There are three stages:
  *
- * 1. Names that are in the way of a row, and extensions that go; inner ones first. The rules would
- *    refuse a row that overlaps them, or that shortens the lengths around them. Then the entries
- *    that are in the way.
- * 2. The rows, outer ones first, since a name gets its holder and lengths from what is around it.
- * 3. The numbers, then the entries, then the allocations that have no row. They go last, so that
- *    the new parts of a range route its calls before the old ones stop.
+ * 1. Conflicting names and obsolete extensions are erased, innermost first, and then conflicting
+ *    entries. Otherwise the rules would refuse a row that overlaps such a name or shortens the
+ *    lengths around the name.
+ * 2. The rows are applied, outermost first, because +12015560123 inherits the holder and lengths of
+ *    +1201556*.
+ * 3. Numbers, entries and allocations without a row are removed, in that order. Removals come last
+ *    so that calls are routed throughout the split of a range.
  *
  * Invariants:
  *
  * - The registry does not remember a sheet. The plan follows from the file and the present state
- *   alone, so a second run finishes an interrupted one.
- * - Nothing is removed that is synced, reserved or another carrier's.
+ *   alone, so a second run finishes an interrupted import.
+ * - Synced names, reserved names and other carriers' names are never removed for lack of a row, or
+ *   to make way for another name.
  * - Nothing is removed unless the file was read without an error, since a row with an error would
- *   pass for a missing one.
+ *   be mistaken for a deleted row.
  * - Every step has a line in the plan (sheet_plan.h).
  *
- * It runs on the import's thread.
+ * The planner runs on the import's thread.
  */
 #include "import/marks.h"
 #include "import/outside_data.h"
@@ -55,8 +57,10 @@ is_in_block_row(const struct sheet *sheet, struct subject subject)
 	return subject_index_around(&sheet->planner.import->names, subject, around) > 0;
 }
 
-/* Find the shortest number with a row that a name would extend.
- * @param digits of a block; if they include its prefix, it lies around that number. */
+/* Find the shortest number that has a row and of which `subject` would be an extension: for
+ * example, +49305550123 for +4930555012399.
+ * @param digits the subject's lengths, if the subject is a block. With the lengths 11-15, the block
+ * +49305550123* contains the number +49305550123, and is not an extension. */
 static bool
 find_main_row(struct subject *out, const struct sheet *sheet, struct subject subject,
     struct digits_range digits)
@@ -72,7 +76,8 @@ find_main_row(struct subject *out, const struct sheet *sheet, struct subject sub
 	return false;
 }
 
-/* Whether the file has a row that would extend a number. */
+/* Whether the file has a row for an extension of a number, such as +4930555012399 for
+ * +49305550123. */
 static bool
 has_row_below(struct sheet *sheet, struct tn number)
 {
@@ -81,7 +86,8 @@ has_row_below(struct sheet *sheet, struct tn number)
 	const struct owner entry = entry_owner(number, sheet->ocn);
 	struct row row;
 
-	/* the row of a block or entry that has this number does not extend it */
+	/* The row +49305550123* is not an extension if the row describes an existing entry, or a
+	 * block whose shortest number is +49305550123. */
 	if (import_find_row(planner->import, &planner->arena, &row, owner_blob(&block)) &&
 	    (row_lengths(&row).min == tn_count(number) ||
 		planner_records(planner, owner_blob(&entry)).len > 0))
@@ -109,7 +115,7 @@ is_synced(struct sheet *sheet, const struct number_state *state)
 	return planner_follows(&sheet->planner, state->stored.list);
 }
 
-/* Whether a name is aging, and not merely inside one that is. */
+/* Whether a name is aging in its own right, rather than as part of an enclosing name. */
 static bool
 ages_itself(const struct target *target)
 {
@@ -119,7 +125,8 @@ ages_itself(const struct target *target)
 	    kind != NUMBERING_ENTRY;
 }
 
-/* Whether a name is aging because it was another carrier's, or because a sync has removed it. */
+/* Whether an aging name belonged to another carrier or was removed by a sync. After an undone
+ * import, the holder of the enclosing block decides. */
 static bool
 ages_for_other(struct sheet *sheet, const struct target *target)
 {
@@ -134,12 +141,14 @@ ages_for_other(struct sheet *sheet, const struct target *target)
 	const struct blob records = released_records(&sheet->planner, aging, state);
 	if (attribute_in(records, ATTRIBUTE_OCN, &last) && !is_own(sheet, last))
 		return true;
-	/* a carrier may release a synced number, but not a synced block */
+	/* A carrier may release a synced number but not a synced block, so a block that was in a
+	 * list counts as removed by the sync. */
 	return planner_follows(&sheet->planner,
 	    aging.is_block ? numbering_in(records, true).list : state->stored.list);
 }
 
-/* The holder of a name. A block of one number is not held through a port of that number. */
+/* Get the holder of a name. The one-number block +12015550005* still belongs to the allocation's
+ * carrier after the number +12015550005 has been ported. */
 static struct blob
 present_holder(const struct target *target)
 {
@@ -151,7 +160,7 @@ present_holder(const struct target *target)
 	return state->holder;
 }
 
-/* Whether the sheet gets a name only by taking it over. */
+/* Whether a row for this name needs --take-over. */
 static bool
 is_foreign(struct sheet *sheet, const struct target *target)
 {
@@ -163,7 +172,7 @@ is_foreign(struct sheet *sheet, const struct target *target)
 	return state->status == NUMBER_RESERVED || (holder.len > 0 && !is_own(sheet, holder));
 }
 
-/* Find the innermost block around a name that will still have a holder after the import. */
+/* Find the innermost enclosing block that will still have a holder after the import. */
 static bool
 find_staying_block(struct number_state *out, struct sheet *sheet, const struct number_state *inner)
 {
@@ -176,8 +185,9 @@ find_staying_block(struct number_state *out, struct sheet *sheet, const struct n
 	return false;
 }
 
-/* Whether a number would get calls if it had never had a row. Then it may be in service without
- * one, and its row only an exception, a typing error, or an edit by hand. */
+/* Whether a number would get calls without a row, as +12015560123 does if +1201556* has a route.
+ * Such a number may be in service either way, so a new or deleted row does not prove that a
+ * customer has come or gone. */
 static bool
 is_routed_by_block(struct sheet *sheet, const struct target *number)
 {
@@ -195,7 +205,7 @@ is_routed_by_block(struct sheet *sheet, const struct target *number)
 	return around.has_route;
 }
 
-/* The lengths of a block around a number, or else those of its pool. @param block may be NULL. */
+/* Get the lengths of the enclosing block, or of the number's pool if `block` is NULL. */
 static struct digits_range
 lengths_around(struct sheet *sheet, struct tn number, const struct number_state *block)
 {
@@ -207,7 +217,8 @@ lengths_around(struct sheet *sheet, struct tn number, const struct number_state 
 	return digits;
 }
 
-/* The lengths that a number gets from those around it: perhaps only its own. */
+/* Get the lengths that a number inherits. A number of 11 digits gets 11-13 in a block with the
+ * lengths 10-13. If the block allows no extensions of the number, the result is 11-11. */
 static struct digits_range
 inherited_lengths(struct tn number, struct digits_range around)
 {
@@ -216,8 +227,10 @@ inherited_lengths(struct tn number, struct digits_range around)
 	return (struct digits_range){ n, n >= around.min && n < around.max ? around.max : n };
 }
 
-/* Whether a name has lengths that a new row would not give it: the file has no column for them, or
- * the block or pool around it allows no such number. An aging block keeps its own. */
+/* Whether a name has lengths that a new row could not restore. Either the file has no column
+ * `digits` and the lengths are not the inherited lengths, or the enclosing block or pool forbids
+ * the number, as a block with the lengths 12-13 forbids 11 digits. A block with no remaining block
+ * around it loses nothing, because an aging block keeps its lengths. */
 static bool
 has_outside_lengths(struct sheet *sheet, const struct target *target)
 {
@@ -240,7 +253,8 @@ has_outside_lengths(struct sheet *sheet, const struct target *target)
 	return !has_column(sheet, CSV_DIGITS) && max != inherited_lengths(tn, around).max;
 }
 
-/* List what no row could restore if a name were removed. @return a new array. */
+/* List the data, such as a PIN, that no row could restore after the removal of a name.
+ * @return a new array. */
 static json_t *
 find_outside_data(struct sheet *sheet, const struct target *target)
 {
@@ -251,8 +265,8 @@ find_outside_data(struct sheet *sheet, const struct target *target)
 	return words;
 }
 
-/* Plan the removal of a name. An allocation takes its entry along.
- * @param line without its effect and what it loses. */
+/* Plan the removal of a name. An allocation is removed together with the entry at the same prefix.
+ * @param line this function fills in `effect` and `loses`. */
 static void
 plan_removal(struct sheet *sheet, const struct target *target, enum departure departure,
     struct plan_line line)
@@ -288,7 +302,9 @@ plan_entry_removal(struct sheet *sheet, struct tn prefix)
 
 /* --- stage 1: names in the way */
 
-/* Whether an assignment or allocation cannot exist beside the row of a longer or shorter number. */
+/* Whether a stored assignment or allocation conflicts with the row of a longer or shorter number.
+ * For example, the file corrects the stored +4930555012 to +49305550123, or the reverse. Synced
+ * names and names in another carrier's block are exempt. */
 static bool
 overlaps_row(struct sheet *sheet, const struct target *target)
 {
@@ -307,7 +323,8 @@ overlaps_row(struct sheet *sheet, const struct target *target)
 	    has_row_below(sheet, target->subject.tn);
 }
 
-/* Whether an extension goes: for lack of a row, or because its number is erased. */
+/* Whether an extension must be removed: +4930555012399 has no row, or the main number +49305550123
+ * is about to be erased. */
 static bool
 extension_goes(struct sheet *sheet, const struct target *extension)
 {
@@ -325,7 +342,9 @@ extension_goes(struct sheet *sheet, const struct target *extension)
 	return false;
 }
 
-/* Whether a block's row ends the aging of a name inside it. A released number goes on aging. */
+/* Whether the row of an enclosing block ends a name's aging. The row +1201556* ends the aging of
+ * the block +12015561*, and of a number whose import was undone. The released number +12015560123
+ * continues to age. */
 static bool
 stops_aging(const struct sheet *sheet, const struct target *target)
 {
@@ -364,7 +383,8 @@ make_way(void *arg, struct subject_entry name)
 		plan_removal(sheet, &target, DEPART_ERASE, line);
 }
 
-/* Whether a prefix would extend a new number, which the rules refuse for that of an entry. */
+/* Whether an entry's prefix would extend a new number. The rules refuse to assign +49305550123
+ * while the entry +493055501239* exists. */
 static bool
 extends_new_number(struct sheet *sheet, struct tn prefix)
 {
@@ -396,8 +416,8 @@ make_way_in_table(void *arg, struct subject_entry name)
 
 /* --- stage 2: the rows */
 
-/* Whether callers there append digits to a company's number: in Germany and Austria. This only
- * chooses the words of a message. */
+/* Whether a number is in Germany (+49) or Austria (+43), where callers append digits to a company's
+ * main number. The result only affects the wording of messages. */
 static bool
 has_direct_dialing(struct tn tn)
 {
@@ -405,7 +425,8 @@ has_direct_dialing(struct tn tn)
 	    (tn_digit(tn, 1) == 9 || tn_digit(tn, 1) == 3);
 }
 
-/* The rules refuse a number that is too short too, but without this advice.
+/* Refuse a short number that may be the main number of a PBX, such as +49305550123 in a block of 13
+ * digits. The rules would refuse the number too, but would not suggest the column `digits`.
  * @return false after refusing the row. */
 static bool
 check_main_number(struct sheet *sheet, const struct target *target)
@@ -429,7 +450,9 @@ check_main_number(struct sheet *sheet, const struct target *target)
 	return false;
 }
 
-/* Refuse what a sheet cannot say. @return false after refusing the row. */
+/* Refuse a row that is invalid in a sheet: a reservation, a future date, or an extension whose main
+ * number has no row. Also check `from` and the lengths.
+ * @return false after refusing the row. */
 static bool
 check_row(struct sheet *sheet, const struct target *target)
 {
@@ -447,7 +470,8 @@ check_row(struct sheet *sheet, const struct target *target)
 		    target->is_future ? "a row with a future date" : "a reservation");
 	} else if (state->status == NUMBER_ASSIGNED && is_own(sheet, state->holder) &&
 	    !has_row(sheet, above) && has_row_below(sheet, above.tn)) {
-		/* stage 1 spares a number that is synced, or in another carrier's block */
+		/* Stage 1 has spared the main number, which is synced or lies in another carrier's
+		 * block. Only a synced main number needs no row. */
 		planner_state(&extended, planner, above);
 		if (!is_synced(sheet, &extended) && planner->import->n_lines[LINE_ERROR] == 0)
 			reason_set(&why,
@@ -472,8 +496,8 @@ keep_foreign(struct sheet *sheet, const struct target *target)
 	sheet_plan_keep(&sheet->plan, target, why.text, ADVICE_TAKE_OVER);
 }
 
-/* The values of an assignment or entry that a list supplies.
- * @param list out: its name. */
+/* Find the routing values that a list has marked at an assignment or entry.
+ * @param list out: the name of the list. */
 static unsigned
 find_marked(struct blob *list, struct sheet *sheet, const struct target *target)
 {
@@ -488,8 +512,10 @@ find_marked(struct blob *list, struct sheet *sheet, const struct target *target)
 	    0;
 }
 
-/* Decide whether the row of a block writes only an entry, because the carrier holds its prefix
- * anyway, by an allocation that stays. @return false after refusing the row. */
+/* Decide whether a block's row writes only an entry, because a remaining allocation already gives
+ * the prefix to the carrier. For example, +12015561* is only an entry if +1201556* is synced, or
+ * has a row and the same lengths.
+ * @return false after refusing the row. */
 static bool
 decide_block(struct intent *intent, struct sheet *sheet, const struct target *block)
 {
@@ -498,7 +524,8 @@ decide_block(struct intent *intent, struct sheet *sheet, const struct target *bl
 	const bool is_assigned = state->status == NUMBER_ASSIGNED;
 	struct number_state around;
 
-	/* a block of one number is invalid until it is stored, but has a holder (target_find) */
+	/* A new one-number block, such as +12015550005*, has the status "invalid", so test the
+	 * holder that target_find has supplied. */
 	if (target_is_extensions(block) || !is_own(sheet, state->holder) ||
 	    (is_assigned && !is_own(sheet, state->allocated_to)))
 		return true;
@@ -518,7 +545,8 @@ decide_block(struct intent *intent, struct sheet *sheet, const struct target *bl
 	return true;
 }
 
-/* Decide on an entry that the carrier has at the prefix of a row, but did not hold. */
+/* Decide whether to erase a leftover entry: the carrier's table has +1201556*, but the carrier did
+ * not hold that prefix before the import. */
 static void
 decide_old_entry(
     struct intent *intent, struct plan_line *line, struct sheet *sheet, const struct target *block)
@@ -532,13 +560,14 @@ decide_old_entry(
 	    is_own(sheet, before.allocated_to) || target_is_extensions(block))
 		return;
 	if (before.status == NUMBER_AGING) {
-		/* it has outlasted the release, but the next customer must not inherit it */
+		/* The entry has outlasted the release, and must not pass to the next customer. */
 		intent->erases_entry = true;
 		outside_data_add_records(line->loses, planner->import, records);
 	}
 }
 
-/* Decide on the lengths and the origin of an assignment. Both depend on the block that stays. */
+/* Decide on the lengths and the origin of an assignment. Both depend on the enclosing block that
+ * remains after the import. */
 static void
 decide_number(
     struct intent *intent, struct plan_line *line, struct sheet *sheet, const struct target *number)
@@ -560,21 +589,23 @@ decide_number(
 	    !is_synced(sheet, state)) {
 		intent->digits =
 		    inherited_lengths(tn, lengths_around(sheet, tn, has_block ? &block : NULL));
-		/* perhaps only because its block or pool has changed */
+		/* An unedited row can shrink from 11-15 to 11-13 because the block or pool has
+		 * changed, so report the loss. */
 		if (is_stored && intent->digits.max < state->stored.digits.max)
 			outside_data_add(line->loses, "digits");
 	}
 	if (!is_stored && line->text == NULL && number->row.digits.max == 0 &&
 	    state->digits.max == 0 && has_direct_dialing(tn))
 		line->text = "no extensions (for a PBX: omit -0, give 'digits')";
-	/* without its block and an origin, it would count as ported */
+	/* If +1201556* is withdrawn and +12015560123 stays, the number needs an origin in order not
+	 * to count as ported. */
 	intent->is_origin = is_own(sheet, state->block_holder) && !has_block &&
 	    state->stored.origin.len == 0 && !row_has(&number->row, ATTRIBUTE_ORIGIN);
 	if (intent->is_origin && line->effect == EFFECT_CHANGE)
 		line->text = "it stays in service, although its block goes";
 }
 
-/* Whether a row gives an aging number a route or assignee that it did not have. */
+/* Whether a row gives an aging number a different route or assignee than before the release. */
 static bool
 has_new_customer(struct sheet *sheet, const struct target *number)
 {
@@ -595,7 +626,7 @@ has_new_customer(struct sheet *sheet, const struct target *number)
 	    row, ROUTING_ROUTE, released_records(planner, number->subject, &number->state));
 }
 
-/* The line of a row that erases an aging name. */
+/* Make the plan's line for a row that erases an aging name and adds the name as new. */
 static struct plan_line
 describe_return(struct sheet *sheet, const struct target *target)
 {
@@ -611,8 +642,9 @@ describe_return(struct sheet *sheet, const struct target *target)
 	return line;
 }
 
-/* Whether the row N* is an entry that serves nothing for now, because the number N is aging. The
- * edge of a range is not: it can be a block of one number. */
+/* Whether a row such as +49305550123* is an entry that serves no calls while the number
+ * +49305550123 ages. The edge of a range does not qualify, because an edge can be a one-number
+ * block. */
 static bool
 is_dormant_entry(struct sheet *sheet, const struct target *block)
 {
@@ -685,8 +717,9 @@ plan_row(void *arg, struct subject_entry name)
 
 /* --- stage 3: names without a row */
 
-/* A list decides who holds its names, so there a missing row counts as one with empty cells.
- * @param name of the target's assignment or entry. */
+/* Empty the values of a synced name that has no row. The list decides who holds the name, so the
+ * missing row counts as a row of empty cells.
+ * @param name the owner name of the target's assignment or entry. */
 static void
 plan_emptying(struct sheet *sheet, const struct target *target, struct blob name)
 {
@@ -705,7 +738,7 @@ plan_emptying(struct sheet *sheet, const struct target *target, struct blob name
 		.is_plain = true });
 }
 
-/* Look up an assignment or allocation. @return false unless it is the carrier's and has no row. */
+/* Look up an assignment or allocation. @return true if the name is the carrier's and has no row. */
 static bool
 find_gone(struct target *out, struct sheet *sheet, uint64_t key)
 {
@@ -751,8 +784,9 @@ plan_gone_entry(void *arg, struct subject_entry name)
 	const struct number_state before = image_states_find(&planner->published, prefix);
 	const bool was_held = is_own(sheet, before.holder);
 	const bool is_held = state->allocation.is_block && is_own(sheet, state->allocated_to);
-	/* One outside the carrier's blocks serves its ported numbers, and can have no row. The row
-	 * N* of extensions does not write to an entry. */
+	/* An entry outside the carrier's blocks, such as +1*, serves ported-in numbers and cannot
+	 * have a row, so the entry stays. A row +49305550123* that describes extensions is not the
+	 * row of the entry at that prefix. */
 	if (records.len == 0 || (!was_held && !is_held) ||
 	    (has_row(sheet, prefix) && state->stored.kind != NUMBERING_EXTENSION))
 		return;
@@ -760,7 +794,8 @@ plan_gone_entry(void *arg, struct subject_entry name)
 		plan_emptying(sheet, &block, owner_blob(&entry));
 		return;
 	}
-	if (target_is_stored(&block) && is_own(sheet, state->holder)) /* it goes with its block */
+	/* plan_gone_block removes this entry together with the block. */
+	if (target_is_stored(&block) && is_own(sheet, state->holder))
 		return;
 	plan_entry_removal(sheet, prefix.tn);
 }
@@ -774,7 +809,7 @@ plan_gone_block(void *arg, struct subject_entry name)
 	if (!subject_key_is_block(name.key) || !find_gone(&block, sheet, name.key) ||
 	    is_synced(sheet, &block.state))
 		return;
-	/* after a split, no number is left that could age */
+	/* If +1201556* was split into +12015560* to +12015569*, no number is left to age. */
 	const bool is_split = target_share(&sheet->planner, &block).n_numbers == 0;
 	plan_removal(sheet, &block, is_split ? DEPART_ERASE : DEPART_RELEASE,
 	    (struct plan_line){ .text = block.state.block_holder.len > 0 ?

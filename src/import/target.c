@@ -1,4 +1,4 @@
-/* Compares a row with the state of its name. */
+/* Compares a row with the present state of the row's number or block (target.h). */
 #include "import/target.h"
 
 #include "base/check.h"
@@ -17,7 +17,9 @@ target_find(struct target *out, struct planner *planner, const struct row *row)
 	out->subject = subject_of(row->name);
 	out->is_future = planner_is_future(planner, row);
 	planner_state(&out->state, planner, out->subject);
-	/* a row may bring lengths that the allocation around it lacks */
+	/* A row may state lengths that the enclosing allocation lacks, such as 11-15 for
+	 * +49305550123 in a block of 13 digits. The name is invalid so far, but belongs to the
+	 * allocation's carrier. */
 	const unsigned least = out->state.digits.min;
 	const bool is_main_number = tn_count(out->subject.tn) < least && row->digits.max >= least;
 	if ((out->subject.is_block || is_main_number) && out->state.status == NUMBER_INVALID &&
@@ -89,7 +91,8 @@ target_is_taken(const struct target *target)
 	    !blob_equal(target->ocn, target->state.holder);
 }
 
-/* Whether a block contains one that has a holder, and that the file does not reserve now. */
+/* Whether a prefix contains a held block, as +1201* may contain +1201555*. A block that the file
+ * reserves with immediate effect does not count. */
 static bool
 has_held_block(struct planner *planner, struct tn prefix)
 {
@@ -131,7 +134,7 @@ target_report_waiting(struct planner *planner, const struct target *target, cons
 	char number[SUBJECT_TEXT];
 	uint64_t since_ms;
 
-	/* a new carrier needs a person before that day, so even a nightly job must name it */
+	/* An operator must add a new carrier before the row is due, so even a nightly job warns. */
 	const bool is_new_carrier = planner_creates(planner, target->ocn);
 	if (!import_count_not_due(import) && !is_new_carrier)
 		return;
@@ -176,7 +179,7 @@ released_holder(struct planner *planner, struct subject subject, const struct nu
 	return ocn;
 }
 
-/* Say who holds a name, or why nobody does. */
+/* Describe the holder of a name, or the reason why there is no holder. */
 static void
 describe_holder(struct reason *out, const struct number_state *state)
 {
@@ -266,7 +269,7 @@ target_lengths(const struct planner *planner, const struct target *target)
 	const struct digits_range none = { 0, 0 };
 	struct digits_range given = row_lengths(&target->row);
 
-	/* Carriers cannot set lengths, but their files may repeat them. */
+	/* A carrier cannot set lengths, but a carrier's file may repeat the stored lengths. */
 	if (import_is_by_carrier(planner->import)) {
 		const bool fits = given.min >= state->digits.min && given.max <= state->digits.max;
 		if (target->row.digits.max == 0)
@@ -333,7 +336,8 @@ target_share(struct planner *planner, const struct target *block)
 		arena_reset(&arena);
 		ensure(view->get(view->arg, owner_blob(&at), &arena, &node) == OK);
 		const enum numbering_kind kind = numbering_in(node.rrsets, inner.is_block).kind;
-		/* a longer name is only part of a number that counts */
+		/* Sizes count numbers of the shortest length. With the lengths 11-13, a name of 12
+		 * digits is only a part of such a number. */
 		const bool counts = count <= digits.min;
 		n_assigned += counts && kind == NUMBERING_ASSIGNMENT;
 		if (kind != NUMBERING_ALLOCATION)

@@ -1,9 +1,10 @@
 /*
- * Reads a number's events from the newest on, until one says how its holder got it. An undo's own
- * events do not count, nor does the move that each of them reverses.
+ * Finds the date of a number's last port. The search reads the events, newest first, until an event
+ * shows how the holder got the number. Undo events are skipped, and so are the ports and
+ * relabelings that were undone.
  *
- * A carrier can make the history of its numbers as long as it likes. So only one page of events is
- * read, whose work is bounded, and a port that lies further back is unknown.
+ * A carrier can make a number's history arbitrarily long. To bound the work, the search reads only
+ * one page of events, and an older port remains unknown.
  */
 #include "api/history/last_port.h"
 
@@ -23,8 +24,9 @@ is_relevant(void *arg, const struct history_entry *entry, const struct history_e
 	return !event->is_block;
 }
 
-/* An import records a port that took place earlier. Unless its row said when, the day is unknown:
- * otherwise the first load would make a whole country look ported today.
+/* Get the date of a port. An imported port took place before the import, so the date is known only
+ * if the row had a `since`, such as 2019-03-01. Otherwise the first load would make a whole country
+ * look ported today.
  * @param next the event that follows the port, or NULL. */
 static void
 date_port(char out[DATE_TEXT], const struct event_item *port, const struct event_item *next)
@@ -51,14 +53,17 @@ reverses(const struct history_event *undo, const struct history_event *event)
 }
 
 /*
- * Find the port that brought a number to its holder. An undo that reverses no move has reversed
- * another undo, so the port that this one had reversed counts again.
- * @param page the newest event first. @return its index, or page->n.
+ * Find the port that brought a number to `holder`. An undo that matches no port or relabeling has
+ * reversed another undo. For example, after a port from 1510 to 5678, an undo, and an undo of that
+ * undo, the original port counts again.
+ * @param page the events, newest first.
+ * @return the index of the port, or page->n.
  */
 static size_t
 search(const struct history_page *page, struct blob holder)
 {
-	const struct history_event *undos[EVENTS_MAX]; /* whose moves are yet to come */
+	/* undos not yet matched with an older event */
+	const struct history_event *undos[EVENTS_MAX];
 	size_t n_undos = 0;
 	size_t redone = page->n;
 
