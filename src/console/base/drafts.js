@@ -50,7 +50,7 @@ export function forgetDrafts() {
 	otherTabs.postMessage('forget');
 }
 
-// ---- preferences of the signed-in key. They outlast the session, so they hold no personal data.
+// ---- preferences of the signed-in key, which outlast the session and so hold no personal data
 
 export function readPreference(name) {
 	try {

@@ -20,7 +20,7 @@ export const LABELS = {
 	note: t('Internal note'),
 };
 
-// The fields of an ordinary customer. Forms fold the others away.
+// The fields of an ordinary customer. Forms fold the other fields away.
 export const COMMON_FIELDS = ['assignee', 'route', 'backup_route', 'cnam', 'note'];
 
 // An assigned number also has the setting `inherit`.
@@ -94,7 +94,7 @@ export function readPoint(text) {
 	return point && Math.abs(point[0]) <= 90 && Math.abs(point[1]) <= 180 ? point : null;
 }
 
-// The value of a field as the API takes it. A malformed one stays text, for the registrar to refuse.
+// Convert a field's text for the API. Malformed text is passed on, for the registrar to refuse.
 function apiValue(name, text) {
 	if (name === 'coordinates') return readPoint(text) ?? text;
 	if (name !== 'contact') return text;

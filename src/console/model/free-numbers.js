@@ -10,15 +10,15 @@ const PAGES_MAX = 20; // of one search
 
 const lastSource = () => readPreference('last-source') ?? {};
 
-// Remember the block or pool of a Number that was free, and its length.
+// Remember the length and the block or pool of a Number that was free.
 export function rememberSource({ number, allocation }) {
 	const pool = pools.findLast(one => one.open && number.startsWith(one.prefix));
 	const prefix = allocation ? prefixOf(allocation.number) : pool?.prefix;
 	if (prefix) writePreference('last-source', { prefix, digits: digitsOf(number).length });
 }
 
-// The lowest free numbers of a block or pool. Where lengths vary, they are as long as the number
-// that was taken there last, or else as short as possible.
+// The lowest free numbers of a block or pool. Where lengths vary, the numbers are as long as the
+// number that was taken there last, or else as short as possible.
 export async function freeNumbers(prefix, carrier, limit) {
 	const digits = lastSource().prefix === prefix && lastSource().digits;
 	let page = {};
@@ -30,8 +30,8 @@ export async function freeNumbers(prefix, carrier, limit) {
 }
 
 // Propose a number from the `wanted` prefix, or else from the block or pool that was used last, the
-// carrier's first blocks, or the first open pools. Returns the prefixes to choose from as `sources`,
-// and the `number` with its `source` if one is free.
+// carrier's first blocks, or the first open pools. Returns the prefixes to choose from as
+// `sources`, and the `number` and `source` of a free number, if any.
 export async function propose(carrier, wanted) {
 	const [listed] = await Promise.all([
 		carrier && api.get('numbers', { carrier, only: 'blocks', limit: LISTED_MAX }),

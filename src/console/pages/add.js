@@ -1,5 +1,5 @@
 // "Add a number": one form and one request for a new customer. The registrar refuses a number that
-// is in use, so two clerks who are offered the same one cannot overwrite each other.
+// is in use, so two clerks who are offered the same number cannot overwrite each other.
 import * as api from '../base/api.js';
 import { Outage, Problem } from '../base/api.js';
 import {
@@ -53,7 +53,7 @@ export async function addNumber(query) {
 	return html`${pageHeading(t('Add a number'), modeLinks())}${view.node}`;
 }
 
-// The Number for a typed text, perhaps with the registrar's `warning` about its digits
+// The Number for a typed text, perhaps with the registrar's `warning` about the digits
 async function lookUp(text) {
 	if (!text.trim()) throw new Problem(t('Write the number.'), 'number');
 	const { item, warning } = await parseWithWarning(text, 'number');
@@ -62,7 +62,7 @@ async function lookUp(text) {
 	return { ...(await api.getNumber(item)), warning };
 }
 
-// Why a number is not free for a carrier, and who can change that; nothing if it seems free.
+// Why a number is not free for a carrier, and who can change that; nothing without an obstacle.
 function obstacleOf(num, ocn) {
 	const { number, status, carrier, extension_of: main } = num;
 	const open = numberLink(number, t('Open the number'));
@@ -124,7 +124,7 @@ const firstCarrierField = () =>
 		hint: t('Asked only once. If you have none, leave it as it is.'),
 	});
 
-// A new registry has no carrier that could hold a number. Returns the OCN.
+// Create the first carrier of a new registry, because a number needs a holder. Returns the OCN.
 async function addFirstCarrier(input) {
 	const ocn = input.value.trim().toUpperCase();
 	if (!ocn) throw new Problem(t('Write the code of the carrier.'), 'ocn');
@@ -136,7 +136,7 @@ async function addFirstCarrier(input) {
 	return ocn;
 }
 
-// The form, and afterwards its result, in `node`
+// `node` shows the form, and afterwards the result.
 class AddForm {
 	#ocn; // none if the authority has yet to name the carrier
 	#form;
@@ -207,7 +207,8 @@ class AddForm {
 		refuse(this.#form, 'number');
 		this.#describe(null);
 		this.#typing = setTimeout(async () => {
-			const num = await lookUp(value).catch(() => null); // it may be incomplete
+			// the number may be incomplete
+			const num = await lookUp(value).catch(() => null);
 			if (value === this.#fields.number.value) this.#describe(num);
 		}, TYPING_MS);
 	}
@@ -220,8 +221,8 @@ class AddForm {
 		this.#drawRoutes();
 	}
 
-	// The placeholders are what the number inherits. A backup belongs to its route, so a typed one
-	// stays editable: a disabled field would be dropped unseen.
+	// The placeholders show what the number inherits. A backup belongs to a route, but a typed
+	// backup stays editable: a disabled field would be dropped unseen.
 	#drawRoutes() {
 		const { route, backup_route: backup, cnam } = this.#fields;
 		const num = this.#shown;
@@ -241,8 +242,9 @@ class AddForm {
 		const num = await lookUp(values.number);
 		const { number, warning } = num;
 		this.#describe(num);
-		// The authority could override an obstacle. An assignment is left to the registrar, because
-		// it may be this form's own, whose answer was lost.
+		// The authority could override an obstacle, so check here. An assigned number is
+		// left to the registrar, because this form may have made the assignment and lost
+		// the answer.
 		if (num.status !== 'assigned') await this.#requireFree(num);
 		if (warning && this.#warned !== number) {
 			this.#warned = number;
@@ -266,7 +268,7 @@ class AddForm {
 		await showAdded(this.node, number, answer);
 	}
 
-	// Throw a refusal at its field.
+	// Throw a refusal as a Problem of the field concerned.
 	async #explain(problem, number) {
 		if (problem instanceof Outage || this.#fields[problem.field]) throw problem;
 		await this.#requireFree(await api.getNumber(number));
@@ -274,8 +276,8 @@ class AddForm {
 		throw new Problem(reasonFor(problem, number), 'number');
 	}
 
-	// Refuse a Number that is not free, and offer the next one. That does not replace the typed
-	// number, which the customer may have been told.
+	// Refuse a Number that is not free, and offer the next free number. The offer does not
+	// replace the typed number, which the customer may have been told.
 	async #requireFree(num) {
 		if (!obstacleOf(num, this.#ocn)) return;
 		const { number: next } = await propose(this.#ocn, this.#fields.source.value);
@@ -296,7 +298,7 @@ async function showAdded(place, number, answer) {
 		api.getNumber(number).then(callFacts, explain),
 		registry.sole_carrier && sheetRow(number).catch(explain),
 	]);
-	// The next form proposes its own number.
+	// The next form must propose a new number.
 	history.replaceState(null, '', location.hash.replace(/\b(n|prefix)=[^&]*&?/g, ''));
 	present(
 		place,
@@ -317,7 +319,7 @@ const sheetNote = row => html`<section class="more">
 </section>`;
 
 // The row of a number, in the columns and with the separator of the sheet. The registrar does not
-// know the sheet, but its export has cells that are quoted, and safe from formulas.
+// know the sheet, but an export supplies cells that are quoted and safe from formulas.
 async function sheetRow(number) {
 	const { pieces } = await api.getCsv('numbers', { range: number });
 	const cellsOf = line => line.match(/(?<=^|,)(?:"(?:[^"]|"")*"|[^,]*)/g);

@@ -56,7 +56,7 @@ async function allocateBatch(items) {
 	});
 }
 
-// The label and the form of each mode that this key can use. Two of them need an open pool.
+// The label and the form of each mode that this key can use. Two modes need an open pool.
 function usableModes() {
 	const open = allPools.filter(one => one.open);
 	return {

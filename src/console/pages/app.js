@@ -180,7 +180,8 @@ function rights() {
 function header(name) {
 	const links = [...PAGES]
 		.filter(([, page]) => isFor(page[2]) && page[3])
-		.filter(([to]) => to !== 'routing' || session.ownOcn()) // or else Carriers leads there
+		// the authority of several carriers reaches Routing through Carriers
+		.filter(([to]) => to !== 'routing' || session.ownOcn())
 		.map(
 			([to, page]) =>
 				html`<a href=${'#/' + to} aria-current=${to === name && 'page'}>${page[3]}</a>`,

@@ -54,7 +54,7 @@ async function nextFree({ prefix, carrier }) {
 	if (!number)
 		return html`<p>${t('No number is free here.')}</p>
 			<p class="hint">${t('A part that has its own values is not offered. To assign from it, open its prefix.')}</p>`;
-	// The form gets the very number that is shown, since a customer may have been told it.
+	// The form gets exactly the number shown, which a customer may already have been told.
 	const form = addressOf('add', { n: number, prefix, ocn: carrier });
 	return html`<p class="next">${tel(number)}
 		<a class="button main" href=${form}>${t('Add this number')}</a></p>`;

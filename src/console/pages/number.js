@@ -46,7 +46,7 @@ import { blockUse, listLink } from './block-use.js';
 import { agingNote, listAddress, neighbors } from './number-list.js';
 
 const USAGE_MAX = 500; // numbers of a block that are counted
-const EXTENSIONS_MAX = 5; // that are shown
+const EXTENSIONS_MAX = 5; // extensions shown in the summary
 const STATUS_WORDS = { allocated: t('Allocated'), assigned: t('Assigned') };
 
 export async function numberPage(query, number) {
@@ -84,7 +84,7 @@ export async function numberPage(query, number) {
 		</div>`;
 }
 
-// An extension has the subscriber of its main number, unless it names another.
+// An extension without an assignee shows the subscriber of the main number.
 async function summary(num) {
 	const { assignee } = num.extension_of ? await api.getNumber(num.extension_of) : num;
 	return callFacts({ assignee, ...num }, await extensionsOf(num));

@@ -26,7 +26,7 @@ const card = (title, body, { look = '', to, link } = {}) => html`<section class=
 </section>`;
 const nothing = text => html`<p class="empty">${text}</p>`;
 
-// Cards that are shown only while they have something to say. Otherwise as `live`.
+// Like `live`, for cards that are hidden while empty.
 function liveCards(read, show) {
 	const place = live(REPORT_MS, read, result => html`${show(result)}`);
 	place.className = 'optional';
@@ -50,8 +50,8 @@ const activity = (by, period) => () =>
 	api.getAll('reports/activity', { by, since: lastDays(period)[0] });
 const utilization = by => () => api.getAll('reports/utilization', { by });
 
-// Whether the longest period had a port or an order. The last report counts the orders that have
-// ended; it is read only if nothing was ported, and is short then.
+// Whether the longest period had a port or an order. The ports report counts the orders that have
+// ended. That report is read only if nothing was ported, and is short then.
 async function hasPorts() {
 	const period = PERIODS.at(-1);
 	const hasItems = async (path, query) =>
@@ -203,7 +203,7 @@ const poolsCard = () =>
 		link: t('All pools'),
 	});
 
-// `ifPorts` gets a function that makes cards, and calls it if there were ports.
+// `ifPorts` takes a function that makes cards, and calls that function only if there were ports.
 const carrierCards = (period, ifPorts, isEmpty) => [
 	card(t('Needs attention'), attentionList(), { look: 'full' }),
 	!isEmpty && statusCard(),

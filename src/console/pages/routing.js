@@ -1,4 +1,4 @@
-// The page Routing: a carrier's defaults, its routing table, and the dialogs that change entries.
+// The page Routing: a carrier's defaults and routing table, and the dialogs that change entries.
 import * as api from '../base/api.js';
 import { NoSuchPage, Problem } from '../base/api.js';
 import {
@@ -231,7 +231,7 @@ function defaultsForm(carrier) {
 		if (!Object.keys(changed).length) return;
 		const send = (some, query) =>
 			api.change('PATCH', `carriers/${carrier.ocn}`, patchOf(some), { query });
-		// A refusal of a carrier's values names no field.
+		// A refusal of a carrier's values names no field, so try each value in a dry run.
 		for (const [name, text] of Object.entries(changed))
 			await send({ [name]: text }, { dry_run: true }).catch(api.atField(name));
 		report(
@@ -250,7 +250,7 @@ function defaultsForm(carrier) {
 	</form>`;
 }
 
-// The authority of several carriers names one as `ocn` in the address.
+// If there are several carriers, the authority selects a carrier by `ocn` in the address.
 export async function routing(query) {
 	await readCarriers();
 	const ocn = ownOcn() ?? query.get('ocn')?.toUpperCase();

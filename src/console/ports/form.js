@@ -353,7 +353,8 @@ function listFields(text) {
 	return [lines, secret, column];
 }
 
-// One number has a field for its secret, and a list has a column. A filled field is never hidden.
+// A single number has a field for the secret, and a list has a column. A filled field is never
+// hidden.
 function showProofField({ elements: { lines, secret, column } }, hasColumns) {
 	const isList = hasColumns || /[\n\t,;]/.test(lines.value.trim());
 	secret.closest('.field').hidden = isList && !secret.value;

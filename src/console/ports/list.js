@@ -3,7 +3,7 @@ import { sentence } from '../base/api.js';
 import { registry } from '../model/session.js';
 
 // The items for a line of `parseList`: one for each part of a range, or one with `error`. `column`
-// has the secrets, and counts from 1; without it the secret is the `typed` one, if any.
+// has the secrets, and counts from 1; without a column, the secret is `typed`, if any.
 export function itemsOf({ text, error, parts, cells }, column, typed) {
 	if (error) return [{ text, error: sentence(error) }];
 	const secret = (column ? cells[column - 2] : typed)?.replace(/\s/g, '');

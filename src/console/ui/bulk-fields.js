@@ -1,4 +1,4 @@
-// The fields of the dialog that edits many numbers. An empty field changes nothing; only its box
+// The fields of the dialog that edits many numbers. An empty field changes nothing; only the box
 // "Clear" removes a value.
 import { Problem } from '../base/api.js';
 import { field, figure, html } from '../base/dom.js';
@@ -16,7 +16,7 @@ import {
 } from '../model/fields.js';
 import { routingAddress } from './components.js';
 
-// What the rows have now
+// Describe the present values of a field in the selected rows.
 function currentOf(rows, name) {
 	const values = new Set(rows.map(row => fieldValue(row[name])));
 	if (values.size > 1) return t('Unchanged: {n} different values', { n: figure(values.size) });
@@ -59,7 +59,7 @@ export function bulkFields(rows) {
 		</details>`;
 }
 
-// The merge patch for the values of those fields
+// The merge patch for the values of `bulkFields`
 export function bulkPatch(values) {
 	const changed = TEXT_FIELDS.map(name => [name, values[name]?.trim()]).filter(
 		([name, text]) => text || values[`clear_${name}`],
@@ -68,8 +68,8 @@ export function bulkPatch(values) {
 	return patchOf(Object.fromEntries(changed));
 }
 
-// The rows that a patch must be sent to. The others get all of it from a selected block, and a
-// copy would cut them off from the next change of that block.
+// The rows that a patch must be sent to. If +12015550123 inherits all patched values from the
+// selected block +1201555*, the number is skipped: a copy would hide the block's next change.
 export function withoutHeirs(rows, patch) {
 	const selected = new Set(rows.map(row => row.number));
 	const follows = (row, name) =>

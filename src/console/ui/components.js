@@ -52,7 +52,7 @@ export const paragraphs = texts => texts.filter(Boolean).map(text => html`<p>${t
 export const numberLink = (number, text = tel(number), look) =>
 	html`<a class=${look} href=${numberAddress(number)}>${text}</a>`;
 
-// The addresses of a carrier's profile and of its routing, with the values of a query
+// The addresses of a carrier's profile and routing, with the values of a query
 export const carrierAddress = (ocn, values) =>
 	me.ocn ? addressOf('carrier', values) : addressOf('carriers', { ocn, ...values });
 export const routingAddress = (ocn, values) =>
@@ -74,7 +74,7 @@ function destinationOf({ status, uri, route, lrn, naptr }) {
 	return naptr?.length ? t('No SIP route') : wrong(t('Nowhere: it has no route'));
 }
 
-// The subscriber of a Number, where its calls go, and `more` facts
+// The subscriber of a Number, the destination of calls, and `more` facts
 export const callFacts = (num, ...more) =>
 	html`<div class="calls">${facts([
 		[LABELS.assignee, num.assignee ? html`<bdi>${num.assignee}</bdi>` : t('Not recorded')],

@@ -84,7 +84,7 @@ function emptyFieldHint(num, name) {
 		: t('Inherited');
 }
 
-// A rare field is folded away while it is empty.
+// An empty field that is rarely used is folded away.
 function isFolded({ values, defaults }, name) {
 	if (name === 'inherit') return values.inherit === 'table';
 	return !COMMON_FIELDS.includes(name) && !values[name] && !defaults[name];
