@@ -40,7 +40,7 @@ void json_text_bool(struct json_text *text, const char *name, bool value);
 /* Add a value, and release it. NULL adds nothing. */
 void json_text_value(struct json_text *text, const char *name, json_t *value);
 
-/* Add the members of an object to the open one, and release it. */
+/* Add the members of `object` to the open JSON object, and release `object`. */
 void json_text_members(struct json_text *text, json_t *object);
 
 /* End the text with a newline. @return all of it, in the arena. */

@@ -27,7 +27,7 @@ fnv_add(uint64_t sum, struct blob bytes)
 /*
  * Add bytes to a multiplicative hash, eight at a time. The result is the same on every host.
  * @param sum any seed, or the hash of the preceding bytes.
- * @return the new hash. Every bit of it depends on every input byte.
+ * @return the new hash. Every output bit depends on every input byte.
  */
 uint64_t mix_bytes(uint64_t sum, struct blob blob);
 

@@ -56,7 +56,7 @@ struct csv_reader {
 	uint64_t n_latin1;      /* those that were not UTF-8 */
 	uint64_t n_long_ranges; /* those that assign over RANGE_NUMBERS_MAX */
 	bool lacks_line_end;    /* the last one: the file may be cut off */
-	uint64_t fingerprint;   /* the sum of their fields_hash, so their order does not matter */
+	uint64_t fingerprint;   /* the sum of the rows' fields_hash, in any order */
 	char holder[OCN_TEXT];  /* options.holder, or the carrier of a sheet; "": none yet */
 	struct spelling number; /* of the last line; it has no digits if that was refused */
 

@@ -48,7 +48,7 @@ find_form(struct source *source)
 static const char *
 copy_name(char *out, struct blob text)
 {
-	/* all are private, so a column that means something else publishes nothing */
+	/* These values are all private, so a misread heading publishes nothing. */
 	static const char *const usual[][2] = { { "customer", "assignee" }, { "notes", "note" },
 		{ "postcode", "zip" } };
 

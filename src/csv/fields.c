@@ -256,6 +256,6 @@ fields_hash(const struct fields_record *record)
 
 	for (size_t i = 0; i < record->n; i++)
 		hash = mix_bytes(hash, record->fields[i].text);
-	/* one more round, or two rows that swap their last fields could keep their sum */
+	/* Without another round, two rows could swap their last fields and keep the same sum. */
 	return mix_bytes(hash, blob_of_text(""));
 }

@@ -49,8 +49,8 @@ struct fields_record {
 MUST_CHECK enum status fields_read(struct fields_record *out, struct source *source,
     enum fields_form form, struct row_error *error);
 
-/* Hash the fields of a row, whatever its quotes, separators and line ending. Lists store sums of
- * these hashes (model/synced_file.h), so the function must not change. It is not cryptographic. */
+/* Hash the fields of a row, ignoring quotes, separators and line ending. Lists store sums of these
+ * hashes (model/synced_file.h), so the function must not change. The hash is not cryptographic. */
 uint64_t fields_hash(const struct fields_record *record);
 
 #endif

@@ -1,8 +1,8 @@
 /*
- * Converts the public and private values of a number or block into the
- * changes that set them, whatever was there before. Request bodies and CSV rows
- * share it; api/numbers/number_json.c is its inverse. It reads no state, and leaves the
- * checking of values to the rules. Any thread may call these functions.
+ * Converts the public and private values of a number or block into the changes that set them,
+ * whatever was there before. Request bodies and CSV rows share this code; api/numbers/number_json.c
+ * is the inverse. The conversion reads no state, and leaves the checking of values to the rules.
+ * Any thread may call these functions.
  */
 #ifndef CSV_VALUES_H
 #define CSV_VALUES_H
@@ -67,7 +67,7 @@ struct value_sink {
 const struct value_type *value_type_next(const struct value_type *type);
 
 /* Translate a heading that a person has read and typed, such as "Caller name", caller_name or CNAM.
- * @return the name of its value; `heading` itself if it stands for none. */
+ * @return the name of the value, or `heading` itself if no value matches. */
 const char *value_name_of(const char *heading);
 
 /*

@@ -226,13 +226,14 @@ command_find(int argc, char **argv, int *words)
 	return found;
 }
 
-/* Look a word up among those of other programs. What it stands for is only suggested, never run.
- * @return NULL: it is not one of them. */
+/* Find our equivalent of another program's command, such as "ls". The equivalent is only suggested,
+ * never run.
+ * @return NULL for an unknown word. */
 static const char *
 find_suggestion(const char *word)
 {
 	static const struct {
-		const char *words; /* each between spaces */
+		const char *words; /* each word has a space on both sides */
 		const char *commands;
 	} table[] = {
 		{ " get describe info inspect lookup query resolve view whois ",

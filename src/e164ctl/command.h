@@ -42,8 +42,8 @@ struct command {
  * its verb takes, 1 or 2. @return NULL if there is none. */
 const struct command *command_find(int argc, char **argv, int *words);
 
-/* Answer a word that is no command: with help, if that is wanted and commands
- * begin with it; otherwise with an error that suggests what was probably meant.
+/* Handle a word that is not a command. Print help if help is wanted and some commands begin with
+ * the word. Otherwise print an error that suggests what was probably meant.
  * @return the exit code. */
 int command_unknown(const char *word, bool wants_help);
 

@@ -1,7 +1,7 @@
 /*
  * The registrar decides whether the plan of a sheet, sync or restore needs a confirmation, and
- * stores nothing while it lacks one. So to confirm is to repeat the call with the plan's id: after
- * a question at a terminal, or by the command that a refusal prints.
+ * stores nothing in the meantime. The client confirms by repeating the call with the plan's id:
+ * after a question at a terminal, or by the command that a refusal prints.
  */
 #ifndef E164CTL_CONFIRMATION_H
 #define E164CTL_CONFIRMATION_H
@@ -18,7 +18,8 @@ bool confirmation_may_ask(const struct tool *tool);
 bool confirmation_ask(bool is_again);
 
 /* Print the user's command with a plan's id to standard error. Scripts take the id from that line,
- * so no other may name the option. @param is_pipe the command must get its input again. */
+ * so no other line may name the option.
+ * @param is_pipe the command needs the same standard input again. */
 void confirmation_print(const struct tool *tool, const char *plan_id, bool is_pipe);
 
 /* Print the command that undoes an action to standard error. */

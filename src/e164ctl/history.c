@@ -190,8 +190,8 @@ is_after(const char *id, const char *other)
 }
 
 /*
- * Narrow a query to its newest events: read backward to the first event beyond the limit, and
- * begin after it. The caller then reads forward, in any format.
+ * Narrow a query to the newest events: read backward to the first event beyond the limit, and begin
+ * after that event. The caller then reads forward, in any format.
  */
 static int
 keep_newest(const struct tool *tool, json_t *query, size_t limit)

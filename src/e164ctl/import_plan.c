@@ -12,8 +12,8 @@
  *
  *	Plan: 10 to add, 3 to change, 1 to remove. It affects 4 numbers.
  *
- * Values come from files and from subscribers. They are printed as JSON, so that
- * none can pass for "(empty)" or for another line.
+ * Values come from files and from subscribers. Each value is printed as JSON, so that no value can
+ * pass for "(empty)" or for another line.
  */
 #include "e164ctl/import_plan.h"
 
@@ -29,7 +29,7 @@
 #define INDENT "      " /* of the lines below a name */
 
 enum {
-	GROUPED_MAX = 10000, /* lines of a section; further ones are printed as they came */
+	GROUPED_MAX = 10000, /* lines of a section; further lines are printed ungrouped */
 	NAMES_PER_ROW = 4,   /* after "the same for:" */
 };
 
@@ -44,7 +44,7 @@ static const struct line_kind {
 	[PLAN_ADDED] = { "added", "+", STYLE_VALUE },
 };
 
-/* Lines that do the same. */
+/* Lines that make the same change. */
 struct group {
 	const json_t *lines;
 	uint64_t n_names;
@@ -241,7 +241,7 @@ put_group(const struct terminal *to, const json_t *lines)
 	}
 }
 
-/* The rarest come first, so that an odd change stands out. */
+/* Print the smallest groups first, so that an odd change stands out. */
 static void
 put_groups(const struct terminal *to, json_t *all)
 {
@@ -318,7 +318,8 @@ import_plan_print(struct import_plan *plan, const json_t *result)
 	    rest_number(planned, "removed"));
 	if (plan->n_kept > 0)
 		printf(", %" PRIu64 " kept", plan->n_kept);
-	if (n_affected > 0 && json_object_get(result, "restore") == NULL) /* that counts names */
+	/* A restore counts names, not numbers. */
+	if (n_affected > 0 && json_object_get(result, "restore") == NULL)
 		printf(". It affects %" PRIu64 " number%s", n_affected, n_affected == 1 ? "" : "s");
 	puts(".");
 	return true;

@@ -17,25 +17,26 @@ enum plan_section_id {
 	PLAN_REMOVED,
 	PLAN_CHANGED,
 	PLAN_ADDED,
-	PLAN_FLAGGED, /* of a restore: each needs a decision, so they stand above the question */
+	PLAN_FLAGGED, /* a restore's lines that need a decision, just above the question */
 	PLAN_SECTIONS
 };
 
 struct plan_section {
-	json_t *groups;       /* arrays of lines, by what they do */
-	size_t n_grouped;     /* lines */
+	json_t *groups;       /* arrays of lines, keyed by the change */
+	size_t n_grouped;     /* lines in `groups` */
 	struct terminal rest; /* a temporary file, with the colors of standard output */
 };
 
-/* The plan of a sheet or restore. It waits for the result, which alone says whether the plan is
- * valid, and whether the user has seen it already. */
+/* The plan of a sheet or restore. Printing waits for the result, which alone says whether the plan
+ * is valid, and whether the user has seen the plan already. */
 struct import_plan {
 	struct plan_section sections[PLAN_SECTIONS];
 	uint64_t n_lines;
 	uint64_t n_kept; /* names */
 };
 
-/* Begin an empty plan. Close it also after a failure. @return false after printing an error. */
+/* Begin an empty plan. The caller closes the plan even after a failure.
+ * @return false after printing an error. */
 bool import_plan_open(struct import_plan *out);
 
 /* Free a plan, which may also be zeroed. */
@@ -45,7 +46,7 @@ void import_plan_close(struct import_plan *plan);
 void import_plan_add(struct import_plan *plan, const json_t *line);
 
 /* Print the lines, and the totals from the result, to standard output. An empty plan has neither.
- * In each section, lines that do the same are joined, and the rarest come first.
+ * In each section, lines that make the same change are joined, and the rarest come first.
  * @return false after printing an error. */
 bool import_plan_print(struct import_plan *plan, const json_t *result);
 

@@ -17,8 +17,8 @@ enum {
 };
 
 /*
- * Fetch pages until they have `limit` items, or the list ends.
- * @param out for json_decref: the last page, with the items of all.
+ * Fetch pages until `limit` items have arrived or the list ends.
+ * @param out for json_decref: the last page, with the items of all pages.
  * @param query consumed. @return the exit code.
  */
 static int

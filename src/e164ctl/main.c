@@ -116,7 +116,8 @@ find_verb(int argc, char **argv)
 	return at < argc ? at : argc;
 }
 
-/* The word after an unknown option is probably its value, and may be a secret. */
+/* Refuse an option before the command. The next word is not printed, because an option's value may
+ * be a secret. */
 static int
 refuse_option(const char *option)
 {

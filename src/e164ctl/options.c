@@ -16,7 +16,7 @@
 #include <string.h>
 #include <time.h>
 
-#define SYNOPSIS "\nusage: e164ctl %s %s" /* takes the verb and its arguments */
+#define SYNOPSIS "\nusage: e164ctl %s %s" /* takes the verb and the arguments */
 
 /* What every command takes. */
 static const char common[] = "[--config FILE] [--state DIR] [--set NAME=VALUE ...] "
@@ -131,7 +131,7 @@ tool_set_option(struct tool *tool, const char *name, size_t len, const char *val
 	option->value = value;
 }
 
-/* Say that an option is unknown, and which ones the command has, with their values. */
+/* Report an unknown option, and print the command's synopsis. */
 static void
 refuse_unknown(const struct tool *tool, const char *word, int len)
 {

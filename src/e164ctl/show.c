@@ -107,7 +107,7 @@ has_name(const json_t *names, const char *name)
 	return false;
 }
 
-/* Say where a value comes from. @return "" if it is the number's own. */
+/* Say where a value comes from. @return "" for the number's own value. */
 static const char *
 source_of(struct reason *text, const json_t *number, const char *name)
 {
@@ -160,7 +160,7 @@ print_value(const char *name, const char *value, const char *source)
 	layout_end(&line);
 }
 
-/* @param number whose public values they are, or NULL. */
+/* @param number the Number to which these public values belong, or NULL. */
 static void
 print_values(json_t *values, const json_t *number)
 {

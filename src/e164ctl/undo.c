@@ -113,7 +113,7 @@ undo_action(const struct tool *tool)
 
 /* --- stolen keys */
 
-/* Add the numbers that narrow a restore to its body. @return the exit code. */
+/* Add the numbers that narrow a restore to the request body. @return the exit code. */
 static int
 add_numbers(json_t *body, const struct tool *tool)
 {
@@ -143,7 +143,7 @@ add_numbers(json_t *body, const struct tool *tool)
 	return code;
 }
 
-/* Print the plan of a restore, or what it has done. @return false after printing an error. */
+/* Print the plan or the result of a restore. @return false after printing an error. */
 static bool
 print_restore(
     const struct tool *tool, struct import_plan *plan, const json_t *result, bool is_confirmed)
@@ -203,7 +203,7 @@ call_restore(char pending[PLAN_ID_CAP], const struct tool *tool, json_t *body)
 static int
 restore_keys(const struct tool *tool)
 {
-	static char since[RFC3339_TEXT]; /* it replaces the value of the option */
+	static char since[RFC3339_TEXT]; /* static, because tool->options will point here */
 	const bool is_pipe = tool_flag(tool, "list") && strcmp(tool_value(tool, "list"), "-") == 0;
 	char pending[PLAN_ID_CAP] = "";
 

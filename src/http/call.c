@@ -356,7 +356,7 @@ has_member(const char *known, const char *name)
 	    (value_type_find(name) != NULL && http_list_has(known, "x-"));
 }
 
-/* Append an unknown member to a list of them, with the form that works if that is evident. */
+/* Append an unknown member to `list`, with a hint if the intended form is evident. */
 static void
 note_unknown(struct reason *list, const char *name, const json_t *value, const char *known)
 {
@@ -407,7 +407,8 @@ http_check_members(struct http_call *call, json_t *object, const char *field, co
 		unknown.text, expected);
 }
 
-/* @param type a letter of json_unpack. @return what it asks for; NULL: the value is that. */
+/* @param type a letter of json_unpack.
+ * @return the expected type in words; NULL if the value has that type. */
 static const char *
 expected_type(char type, const json_t *value)
 {
@@ -423,8 +424,8 @@ expected_type(char type, const json_t *value)
 	}
 }
 
-/* Name each member that is missing or has the wrong type. The library names only the first missing
- * one. */
+/* Name each member that is missing or has the wrong type. Jansson names only the first missing
+ * member. */
 static void
 list_wrong_members(struct reason *out, const json_t *body, const char *format, va_list args)
 {

@@ -195,9 +195,9 @@ bool http_parameter_prefix(struct http_call *call, const char *name, struct tn *
 bool http_parameter_limit(struct http_call *call, size_t *out);
 
 /*
- * Check that a value is an object, and that its members are known.
- * @param field its JSON pointer. @param known names, separated by spaces; "x-"
- * stands for all values of a number (csv/values.h).
+ * Check that a value is an object with only known members.
+ * @param field the object's JSON pointer.
+ * @param known names, separated by spaces; "x-" stands for all values of a number (csv/values.h).
  * @return false: the call is refused.
  */
 bool http_check_members(
@@ -217,7 +217,7 @@ bool http_list_has(const char *list, const char *word);
 const char *http_read_only_members(const struct http_call *call);
 
 /* Read the body with json_unpack.
- * @param format of one flat object, with commas between its members of the types s, I, b and o.
+ * @param format of one flat object, with commas between members of the types s, I, b and o.
  * @return false: the call is refused. */
 bool http_unpack(struct http_call *call, const char *format, ...);
 

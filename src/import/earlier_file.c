@@ -1,4 +1,4 @@
-/* Looks up the fingerprint of a sync's file among those of its list, and stores it. */
+/* Checks whether a list has had a sync's file before, and stores the file's fingerprint. */
 #include "import/earlier_file.h"
 
 #include "base/check.h"

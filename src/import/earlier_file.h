@@ -1,7 +1,7 @@
 /*
  * A source may serve an old export again, which would reverse all ports since. So a list remembers
- * the fingerprints of its files (model/synced_file.h). They decide only whether a sync needs a
- * confirmation, and never what it does.
+ * the fingerprints of past files (model/synced_file.h). The fingerprints decide only whether a sync
+ * needs a confirmation, and never what the sync does.
  */
 #ifndef IMPORT_EARLIER_FILE_H
 #define IMPORT_EARLIER_FILE_H
@@ -9,11 +9,12 @@
 #include "import/planner.h"
 
 /*
- * Plan the step that makes the sync's file the latest of its list. Call this before the rows are
- * planned, so that the run which finishes an interrupted sync needs no second confirmation. It runs
- * on the import's thread. If the store fails, the import is interrupted.
+ * Plan the step that makes the sync's file the list's latest file. Call this before the rows are
+ * planned, so that the run which finishes an interrupted sync needs no second confirmation. This
+ * function runs on the import's thread. If the store fails, the import is interrupted.
  *
- * @return true, with `objection` for the guard: the list has had this file, and another one since.
+ * @return true, with `objection` for the guard: the list has had this file, and a different file
+ * since.
  */
 bool earlier_file_plan(struct planner *planner, struct reason *objection);
 

@@ -16,13 +16,13 @@
 
 enum {
 	PLAN_HASH_DIGITS = 16,                   /* hexadecimal */
-	PLAN_ID_TEXT = 2 * PLAN_HASH_DIGITS + 1, /* bytes: those, a slot, and the NUL */
+	PLAN_ID_TEXT = 2 * PLAN_HASH_DIGITS + 1, /* bytes: the hash, a slot, and the NUL */
 };
 
 /* A zeroed struct allows only a plan that affects no number. */
 struct guard {
 	uint64_t limit;             /* of n_affected, without a confirmation */
-	uint64_t slot;              /* of a restore's plan, whose id ends in it; otherwise 0 */
+	uint64_t slot;              /* the slot that ends the id of a restore's plan; otherwise 0 */
 	uint64_t n_affected;        /* numbers */
 	struct reason objection;    /* the first one, or "" */
 	char plan_id[PLAN_ID_TEXT]; /* "" until guard_allows */
@@ -31,10 +31,10 @@ struct guard {
 	struct hash sum;
 };
 
-/* Add a part of the plan to its id.
+/* Add a part of the plan to the plan's id.
  * @param what happens to the subject.
- * @param n_affected numbers; may be 0. They count against the limit, but are no part of the id:
- * in a block, each assignment changes their count. */
+ * @param n_affected numbers; may be 0. The count applies to the limit, but is not part of the id:
+ * in a block, each assignment changes the count. */
 void guard_note(struct guard *guard, struct subject subject, struct blob what, uint64_t n_affected);
 
 /* The same for a line of the plan. */

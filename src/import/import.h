@@ -1,19 +1,18 @@
 /*
  * The importer works in three passes:
  *
- * 1. rows.c reads the file into a spool, and sorts its names.
- * 2. The planner of its mode (ordinary.c, sync.c or sheet.c) decides on each row.
- *    step.c turns that decision into a step, which the rules validate in a
- *    sandbox (planner.h). Then the guard (guard.h) may demand a confirmation. A
- *    dry run ends here.
+ * 1. rows.c reads the file into a spool, and sorts the names.
+ * 2. The planner of the import's mode (ordinary.c, sync.c or sheet.c) decides on each row. step.c
+ *    turns that decision into a step, which the rules validate in a sandbox (planner.h). Then the
+ *    guard (guard.h) may demand a confirmation. A dry run ends here.
  * 3. send.c submits the steps that change something.
  *
  * Unless the caller keeps going, an error in the first two passes ends the
  * import before anything has changed. An interrupted import is resumed by
  * running it again. report.c writes the progress stream.
  *
- * An import runs on a thread of its own. It needs 17 bytes of memory for each
- * row, and a copy of the names that it changes.
+ * An import runs on a dedicated thread, and needs 17 bytes of memory for each row, and a copy of
+ * the changed names.
  */
 #ifndef IMPORT_IMPORT_H
 #define IMPORT_IMPORT_H
@@ -116,13 +115,13 @@ struct import {
 	json_t *error_kinds; /* kind: [count, last line] */
 	uint64_t n_listed_errors;
 	uint64_t n_omitted_errors;
-	bool lacks_country; /* an error has said so */
+	bool lacks_country; /* an error has already asked for the country */
 	uint64_t next_progress_ms;
 	uint64_t n_lines[LINE_TYPES];
 	uint64_t warning_counts[WARNING_CODE_COUNT]; /* listed or not */
 	uint64_t counts[EFFECTS];
 	uint64_t n_unlisted; /* ported numbers; see list_diff.h */
-	uint64_t n_not_due;  /* of the unchanged names, those whose rows wait */
+	uint64_t n_not_due;  /* unchanged names whose rows are not yet due */
 	uint64_t n_total;
 	uint64_t n_done; /* rows */
 	uint64_t slot;   /* of the last accepted request */
@@ -146,8 +145,8 @@ void import_plan_sheet(struct import *import);
 
 /* --- send.c */
 
-/* Give a request the records of some steps. Those at pseudo-names become prerequisites.
- * @return false: they do not fit into one request. */
+/* Give a request the records of some steps. Records at pseudo-names become prerequisites.
+ * @return false: the records do not fit into one request. */
 bool import_request(struct request *request, const struct import *import, struct arena *arena,
     const struct row *steps, size_t n);
 
@@ -202,8 +201,9 @@ void import_check_guard(struct import *import);
 /* Count a row that is done. */
 void import_count(struct import *import, enum effect effect);
 
-/* Count a row that waits for a date. Most nightly files have some, so only a dry run names them.
- * @return whether the caller should do so, with the warning not-due. */
+/* Count a row that waits for a date. Most nightly files have such rows, so only a dry run lists
+ * them.
+ * @return whether the caller should report the row, with the warning not-due. */
 bool import_count_not_due(struct import *import);
 
 /* Seal a spool. @return false: the import has ended. */
@@ -232,8 +232,8 @@ import_is_sync(const struct import *import)
 	return import->options.list != NULL;
 }
 
-/* Whether no step skips the sandbox, so that the planner knows all warnings before a plan is
- * confirmed. */
+/* Whether every step goes through the sandbox, so that the planner knows all warnings before a plan
+ * is confirmed. */
 static inline bool
 import_rehearses_all(const struct import *import)
 {

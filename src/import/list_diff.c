@@ -109,7 +109,7 @@ has_record(const struct content *content, const struct request_rr *rr)
 		(rr->type == TYPE_TXT && attribute_is(rr->rdata, ATTRIBUTE_SINCE, &date)));
 }
 
-/* Whether a change of a row would leave the subscriber data as they are. */
+/* Whether a change of a row would leave the subscriber data unchanged. */
 static bool
 keeps_whois(struct planner *planner, const struct row *row, const struct request_rr *rr)
 {
@@ -120,7 +120,7 @@ keeps_whois(struct planner *planner, const struct row *row, const struct request
 	return deletes_nothing(row, rr, records);
 }
 
-/* Whether a name has all that its row says. "No" only means that the rules decide. */
+/* Whether a name already has all values of a row. False only means that the rules must decide. */
 static bool
 is_unchanged(struct planner *planner, const struct row *row, const struct content *content)
 {
@@ -267,7 +267,7 @@ note_unlisted(struct merge *merge, const struct image_number *found, bool is_by_
 	}
 }
 
-/* Report the noted number if it is ported, or collect it if it is a port back.
+/* Finish merge->unlisted: report a ported number, or collect a port back.
  * @param next the digits of the next name, if any. */
 static void
 finish_unlisted(struct merge *merge, struct tn next)

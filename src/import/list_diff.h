@@ -1,8 +1,7 @@
 /*
- * Finds the differences between the file of a list and the registry. Rows and
- * stored names have the same order, so one merge compares them, without the
- * rules. It reads the store only for subscriber data and aging numbers.
- * It runs on the import's thread.
+ * Finds the differences between the file of a list and the registry. Rows and stored names have the
+ * same order, so one merge compares them, without the rules. The merge reads the store only for
+ * subscriber data and aging numbers, and runs on the import's thread.
  */
 #ifndef IMPORT_LIST_DIFF_H
 #define IMPORT_LIST_DIFF_H
@@ -16,7 +15,7 @@ struct list_diff {
 	struct subject_index gone_blocks;
 	struct subject_index gone_numbers;
 	/* Only with `take_over`: the numbers without a row that were ported or relabeled here to
-	 * the carrier of their block. The file agrees with that. */
+	 * the carrier of their block. The file agrees with such a port back. */
 	struct subject_index ports_back;
 	uint64_t n_held; /* numbers to which the list gives a holder so far */
 };
@@ -30,15 +29,16 @@ struct list_diff {
  */
 void list_diff_find(struct list_diff *out, struct planner *planner);
 
-/* Whether a name joins a list without `take_over`, as soon as a row names its holder. */
+/* Whether a name joins a list without `take_over`, as soon as a row names the present holder. */
 static inline bool
 list_diff_may_join(const struct numbering *stored)
 {
 	return stored->kind == NUMBERING_ASSIGNMENT && stored->list.len == 0;
 }
 
-/* Whether an aging number was in the sync's list, and was released by a carrier that does not have
- * its block. Its subscriber may have ported back, so it returns to the block when its row goes. */
+/* Whether an aging number was in the sync's list, and was released by a carrier other than the
+ * block's holder. The subscriber may have ported back, so the number returns to the block when the
+ * row leaves the file. */
 bool list_diff_is_released_port(
     struct planner *planner, struct subject number, const struct number_state *state);
 

@@ -299,9 +299,9 @@ planner_values(struct planner *planner, struct blob owner)
 	return values;
 }
 
-/* Run a step through the rules, and apply it if they accept it.
+/* Validate a step by the rules, and apply an accepted step to the sandbox.
  * @param out valid until the next call.
- * @return OK, also if it is refused; ERR_TOO_LONG; see sandbox_apply. */
+ * @return OK, also if the step is refused; ERR_TOO_LONG; see sandbox_apply. */
 static enum status
 validate(struct outcome *out, struct planner *planner, const struct row *step)
 {

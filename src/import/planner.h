@@ -1,10 +1,10 @@
 /*
- * The planner turns rows into steps. A step is a row with everything that its
- * request needs, prerequisites included. The planner validates each step in a
- * sandbox, and appends it to import->steps if it changes something.
+ * The planner turns rows into steps. A step is a row with everything that a request needs,
+ * prerequisites included. The planner validates each step in a sandbox, and appends the steps that
+ * change something to import->steps.
  *
- * Steps come in phases. No name of a phase encloses another, so its steps give
- * the same result in any order and however they are grouped into requests.
+ * Steps come in phases. No name of a phase encloses another, so the steps of a phase give the same
+ * result in any order and however they are grouped into requests.
  *
  * ordinary.c, sync.c and sheet.c decide on the steps. All run on the import's thread.
  */

@@ -69,7 +69,7 @@ is_stored(void *arg, struct blob owner, uint16_t type, struct blob rdata)
 static void
 refuse_file(struct import *import, const struct row_error *error)
 {
-	/* one option corrects all such rows, so the later ones are only counted */
+	/* One option corrects all rows that lack a country, so later errors are only counted. */
 	if (error->advice == ADVICE_COUNTRY && import->lacks_country) {
 		import->counts[EFFECT_REFUSED]++;
 		import->n_lines[LINE_ERROR]++;

@@ -6,7 +6,7 @@
 #include "import/outside_data.h"
 #include "zone/walk.h"
 
-/* @param line that of a run which has ended, or NULL; consumed. */
+/* @param line the line of a finished run, or NULL; consumed. */
 static void
 report_run(struct sheet_plan *plan, json_t *line)
 {
@@ -62,7 +62,7 @@ is_own_or_none(const struct import *import, const json_t *pair)
 	return true;
 }
 
-/* Note the values without a column that go too, as backups do when their route is emptied. */
+/* Note the lost values that have no column. For example, emptying a route removes the backups. */
 static void
 add_side_effects(json_t *loses, const struct import *import, json_t *changes)
 {
@@ -132,8 +132,9 @@ was_frozen(struct planner *planner, struct subject subject)
 	    attribute_in(answer.inherited, ATTRIBUTE_FROZEN, &value);
 }
 
-/* Without a person, a sheet adds and releases numbers, adds vacant blocks, and edits values.
- * @return why a line needs one, or NULL. */
+/* Without a confirmation, a sheet only adds and releases numbers, adds vacant blocks, and edits
+ * values.
+ * @return why a line needs a confirmation, or NULL. */
 static const char *
 find_objection(struct planner *planner, struct subject subject, const struct plan_line *line,
     const json_t *changes)

@@ -14,7 +14,7 @@ struct sheet_plan {
 	struct planner *planner;
 	/* private: */
 	struct plan_run run;
-	struct position at; /* of its first line */
+	struct position at; /* of the run's first line */
 };
 
 /* What the planner says about a step. */
@@ -22,8 +22,8 @@ struct plan_line {
 	enum effect effect;
 	const char *text; /* the action; NULL: it only adds the name, or changes its values */
 	json_t *loses;    /* see outside_data.h; may be NULL; consumed */
-	bool is_plain;    /* it only adds, edits or releases: no other action runs unattended */
-	bool is_routed;   /* it begins or ends the aging of a number that its block would route */
+	bool is_plain;    /* the step only adds, edits or releases, and so may run unattended */
+	bool is_routed; /* the step begins or ends the aging of a number that a block would route */
 };
 
 /* Rehearse a step. If it is accepted and changes anything, add it to the plan. */

@@ -2,19 +2,19 @@
  * Plans a sync: turns the differences between a list's file and the registry (list_diff.h) into
  * steps, by the tables in doc/reference/syncs.md. The order is:
  *
- * 1. Rows of numbers that have a holder. They go straight to their new one, before a block's
- *    transfer could make them change hands twice.
+ * 1. Rows of numbers that have a holder. These numbers go straight to the new holder, before a
+ *    block's transfer could make them change hands twice.
  * 2. Rows of blocks, inner ones first, for the same reason.
  * 3. Rows of the other numbers, which may need these blocks.
  * 4. Blocks that have left the file, outer ones first. The parts of a split or joined range exist
- *    by now, so its numbers never lack a holder.
- * 5. Numbers that have left the file. They return to the blocks that remain.
+ *    by now, so the range's numbers never lack a holder.
+ * 5. Numbers that have left the file. These numbers return to the blocks that remain.
  * 6. Entries whose rows are gone (gone_entries.h), once it is known which numbers need them.
  *
  * Invariants:
  *
  * - The steps depend on the file and the registry, never on the history.
- * - Each step depends only on the state that the earlier ones leave. So the guard can add up the
+ * - Each step depends only on the state that the earlier steps leave. So the guard can add up the
  *   losses step by step, and a second run finishes an interrupted sync.
  * - Only names that have come from this list are removed, and blocks that are aging.
  * - Nothing is removed unless the file was read without an error.
@@ -51,7 +51,7 @@ struct sync {
 
 /* --- the guard */
 
-/* Count a number that loses or changes its holder. @param to the new one, or empty. */
+/* Count a number whose holder is removed or changed. @param to the new holder, or empty. */
 static void
 note_loss(struct sync *sync, struct subject number, struct blob to)
 {
@@ -206,7 +206,8 @@ starts_afresh(const struct target *target, struct blob last)
 	return last.len == 0 || !blob_equal(last, target->ocn);
 }
 
-/* A list of ports may have a disconnected number for as long as it ages.
+/* Whether a row must wait until a released number has aged. A port list may still name the last
+ * holder of a disconnected number.
  * @return true after counting the row as not due. */
 static bool
 keeps_aging(struct import *import, const struct target *target, struct blob last)
@@ -484,7 +485,7 @@ is_in_aging_block(struct planner *planner, const struct number_state *number)
 	return block.status == NUMBER_AGING;
 }
 
-/* Leave a number with its carrier, as one that neither a list nor a port has placed there. */
+/* Remove a number's list, marked values and protection as a port. The holder does not change. */
 static void
 plan_unlisting(struct planner *planner, const struct target *number)
 {
@@ -521,7 +522,8 @@ plan_gone_number(void *arg, struct subject_entry name)
 	planner_try(planner, &step, EFFECT_RELEASE);
 }
 
-/* End the protection of a port back, unless the number or its block has moved since the merge. */
+/* End the protection of a port back, unless the number or the block has changed hands since the
+ * merge. */
 static void
 plan_port_back(void *arg, struct subject_entry name)
 {

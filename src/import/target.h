@@ -45,19 +45,20 @@ bool target_is_taken(const struct target *target);
 bool target_waits(struct planner *planner, const struct target *target);
 
 /* Count a name whose change waits for the date of a row (import_count_not_due).
- * @param dated its own row, or one that overlaps it. */
+ * @param dated the row with the date: the target's row, or an overlapping row. */
 void target_report_waiting(
     struct planner *planner, const struct target *target, const struct row *dated);
 
 /* What the row does, if it changes anything. */
 enum effect target_effect(const struct target *target);
 
-/* Whether the authority's row takes an aging number in a block from the carrier that has released
- * it. A losing carrier often tidies up before the port arrives. */
+/* Whether the authority's row takes an aging number in a block from the last holder. A losing
+ * carrier often releases a number before the port arrives. */
 bool target_leaves_last_holder(struct planner *planner, const struct target *target);
 
-/* Check that the column `from` names the holder, that last holder, or nobody. A port that is done
- * already fits, so that an import can be repeated. @return false after refusing the row. */
+/* Check that the column `from` names the holder, the last holder (see above), or nobody. A
+ * completed port is accepted too, so that an import can be repeated.
+ * @return false after refusing the row. */
 bool target_check_from(struct planner *planner, const struct target *target);
 
 /* The lengths that the step of a row has to state. @return max 0: the rules know them. */

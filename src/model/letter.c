@@ -1,5 +1,5 @@
 /*
- * Recognizes letters by a fixed table, so that all registrars accept the same names whichever
+ * Recognizes letters from a fixed table, so that all registrars accept the same names whichever
  * version of Unicode their libraries have. Thai and the Indic scripts are absent because they need
  * combining marks.
  */

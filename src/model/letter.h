@@ -9,7 +9,7 @@
 
 /*
  * Get the length of the letter that begins a UTF-8 text. No letter is a control, a space, a quote
- * or a combining mark, or becomes ASCII punctuation when it is normalized.
+ * or a combining mark, or becomes ASCII punctuation under normalization.
  * @param left bytes at text, at least 1.
  * @return bytes; 0 for any other character, and for invalid UTF-8.
  */

@@ -1,7 +1,7 @@
 /*
- * A range, "+12015550130..+12015550152", stands for each of its numbers. Only a
- * plan's range is stored as the fewest blocks that cover it. The state has no
- * ranges. phone/spelling.h parses them.
+ * A range, "+12015550130..+12015550152", stands for each number from the first to the last. Only a
+ * plan's range is stored as the fewest blocks that cover the range. The state has no ranges.
+ * phone/spelling.h parses ranges.
  */
 #ifndef MODEL_RANGE_H
 #define MODEL_RANGE_H

@@ -1,4 +1,4 @@
-/* Names the records by which a list knows its files. */
+/* Builds the owner names at which a list's file fingerprints are stored. */
 #include "model/synced_file.h"
 
 #include "base/check.h"

@@ -1,6 +1,6 @@
 /*
- * A list remembers its files at private names, which only a sync writes. They are in backups, but
- * not in the zone. Any thread may call these functions.
+ * A list remembers past files at private names, which only a sync writes. These names are in
+ * backups, but not in the zone. Any thread may call these functions.
  *
  *	LIST._synced._registry              TXT: the latest file's fingerprint, in hexadecimal
  *	FINGERPRINT.LIST._synced._registry  TXT: when that file last became the latest (RFC 3339)
@@ -10,7 +10,9 @@
 
 #include "dns/name.h"
 
-/* One of these names. @param list see list_name_is_valid. @param fingerprint a label, or empty. */
+/* Build one of these names.
+ * @param list see list_name_is_valid.
+ * @param fingerprint a label, or empty. */
 struct owner synced_file_owner(struct blob list, struct blob fingerprint);
 
 /* Whether an owner is such a name. */

@@ -18,7 +18,7 @@
 enum {
 	EXPANDED_MAX = 2 * DNAME_MAX, /* bytes added when names are expanded */
 	STRING_MAX = 255,             /* bytes in one string of a TXT record */
-	/* bytes of _reason besides its text: the owner, fixed fields, and two strings' lengths */
+	/* bytes of _reason besides the text: the owner, fixed fields, and two strings' lengths */
 	REASON_OVERHEAD = 10 + 10 + 2,
 };
 
@@ -268,7 +268,7 @@ add_reason(struct reply *reply, const char *text)
 {
 	const size_t space = reply_space(reply, TYPE_TXT);
 
-	/* the record needs a zone section of its own class */
+	/* The record points to the zone section, which must exist and have the class IN. */
 	if (reply->query->qname_len == 0 || reply->query->qclass != CLASS_IN ||
 	    space <= REASON_OVERHEAD)
 		return;

@@ -67,15 +67,14 @@ struct update_answer {
 };
 
 /*
- * Write the response (3.8): ID, opcode and zone section of the request. A
- * client that sent EDNS also gets the reason for a refusal (RFC 8914).
- * nsupdate sends none, so a signed answer without EDNS has the text in the
- * additional section, as _reason.ZONE TXT.
- * An accepted request gets its action id in the additional section, as the
- * record that would undo it (rules/history/undo.h).
+ * Write the response (3.8): ID, opcode and zone section of the request. A client that sent EDNS
+ * also gets the reason for a refusal (RFC 8914). nsupdate sends no EDNS, so a signed answer without
+ * EDNS has the text in the additional section, as _reason.ZONE TXT. An accepted request gets the
+ * action id in the additional section, as the record that would undo the action
+ * (rules/history/undo.h).
  * @param m the request; only header, question and EDNS are used.
  * @param out cap bytes, at least 512.
- * @param space bytes to reserve after the response for its TSIG.
+ * @param space bytes to reserve after the response for the TSIG.
  * @return length of the response, bytes.
  */
 size_t update_reply(const struct message *m, const struct update_answer *answer, uint8_t *out,

@@ -65,7 +65,7 @@ MUST_CHECK enum status spelling_parse(
 
 /*
  * Whether a valid number is followed by '-' or '/' and more digits. People write both an extension
- * and a range like that: 0720 880020-29. The suffix 0 stands for a switchboard, or for its whole
+ * and a range like that: 0720 880020-29. The suffix 0 stands for a switchboard, or for the whole
  * PBX.
  * @param reason if so, says how to write either meaning.
  */

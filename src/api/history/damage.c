@@ -47,8 +47,9 @@ damage_kind_of(struct blob owner)
 	return name_has_numbering(kind) ? DAMAGE_NUMBER : DAMAGE_SETTING;
 }
 
-/* Begin to follow a name. The plan reports those that are left out, but only so many, because
- * leaving names out is the way to stay within DAMAGE_NAMES_MAX. @return NULL beyond that. */
+/* Begin to track a name. Excluded names are tracked only for the plan's report, and only up to
+ * DAMAGE_LEFT_OUT_MAX, because excluding names is the way to stay within DAMAGE_NAMES_MAX.
+ * @return NULL for an excluded name beyond that limit. */
 static struct damaged *
 create(struct damage *damage, struct blob owner)
 {
@@ -68,7 +69,8 @@ create(struct damage *damage, struct blob owner)
 	return name;
 }
 
-/* Find the name that an owner belongs to. @return NULL: it is untouched, or only bookkeeping. */
+/* Find the name that an owner belongs to.
+ * @return NULL: the name is untouched, or the owner is only bookkeeping. */
 static struct damaged *
 find(struct damage *damage, struct blob owner, bool creates)
 {
@@ -148,7 +150,8 @@ restorable(struct arena *arena, struct blob owner, struct blob rrsets)
 	return (struct blob){ w.start, writer_len(&w) };
 }
 
-/* Add a change to the difference. A record that goes and comes, or comes and goes, drops out. */
+/* Add a change to the difference. A record that is removed and added, in either order, cancels
+ * out. */
 static enum status
 add_change(struct damaged *name, struct arena *arena, const struct name_change *change)
 {
@@ -220,14 +223,14 @@ static void
 follow_locks(struct damaged *name, const struct name_change *change, uint64_t time_ms)
 {
 	const unsigned added = locks_in(change->added);
-	const unsigned changed = added ^ locks_in(change->removed); /* not just its TTL */
+	const unsigned changed = added ^ locks_in(change->removed); /* a new TTL does not count */
 
 	name->since.locks = (uint8_t)((name->since.locks & ~changed) | (added & changed));
 	if ((added & changed) != 0)
 		name->since.locked_ms = time_ms;
 }
 
-/* Whether a change only adds locks of others. */
+/* Whether a change only adds locks or freezes that somebody other than the thief has set. */
 static bool
 only_locks(const struct damaged *name, struct arena *arena, struct name_change change)
 {
@@ -240,7 +243,8 @@ only_locks(const struct damaged *name, struct arena *arena, struct name_change c
 	return change.removed.len + rest.len == 0;
 }
 
-/* Finish a name if it differs only by the locks of others, or is an allocation that ages. */
+/* Finish a name that differs only by the locks of others, or that is a new allocation and now
+ * aging. */
 static void
 settle(struct damaged *name, struct arena *arena, bool is_thiefs, bool is_carriers)
 {
@@ -252,11 +256,12 @@ settle(struct damaged *name, struct arena *arena, bool is_thiefs, bool is_carrie
 		only_locks(name, arena, damage_piece_net(name->pieces))) &&
 	    !(name->since.is_allocated && attribute_in(added, ATTRIBUTE_AGING_UNTIL, &date)))
 		return;
-	/* a restore or a repair has meant to discard that change, unlike whoever took the number */
+	/* A restore or a repair discards somebody else's change on purpose. A carrier that ports
+	 * the number back does not. */
 	if (!is_thiefs && !(is_carriers && name->since.is_ported))
 		name->other_ms = 0;
 	else if (is_thiefs && (name->since.locks & ~locks_in(added)) != 0)
-		name->other_ms = name->since.locked_ms; /* a thief has covered up its removal */
+		name->other_ms = name->since.locked_ms; /* the thief has removed an honest lock */
 	drop_pieces(name);
 	memset(&name->since, 0, sizeof name->since);
 }
@@ -285,7 +290,7 @@ follow_secret(struct damaged *name, const struct name_change *change, uint8_t se
 	}
 }
 
-/* A contact that a number has got since the theft. */
+/* A contact that was added to a number after the theft. */
 struct new_contact {
 	const struct damaged *number;
 	struct blob address;
@@ -314,7 +319,7 @@ damage_contact_source(const struct damage *damage, const struct damaged *name, s
 	return found != NULL ? (*found)->source : CONTACT_FROM_BEFORE;
 }
 
-/* Note the new contacts in a change of whois data, before it is added to the difference. */
+/* Note the new contacts in a change of whois data, before the change is added to the difference. */
 static void
 follow_contacts(struct damage *damage, struct damaged *name, const struct name_change *change,
     enum contact_source source)
@@ -339,7 +344,7 @@ follow_contacts(struct damage *damage, struct damaged *name, const struct name_c
 	}
 }
 
-/* Whether a request used a PIN, port code or order that came from the keys. */
+/* Whether a request used a PIN, port code or order that came from the stolen keys. */
 static bool
 uses_secret(struct damage *damage, const struct transaction *transaction)
 {
@@ -365,7 +370,8 @@ uses_secret(struct damage *damage, const struct transaction *transaction)
 	return used != 0;
 }
 
-/* Follow a step of a port order. The thief may place or approve it, or hold up an honest one. */
+/* Follow a step of a port order. The thief may place or approve an order, or hold up an honest
+ * order. */
 static void
 follow_order(struct damage *damage, const struct history_event *event,
     const struct port_order *order, bool is_thiefs)
@@ -433,7 +439,8 @@ is_by_keys(struct damage *damage, const struct history_entry *entry)
 }
 
 /* If a change adds an extension to a number that the thief has assigned or ported, find that
- * number. The extension must end when the number goes back, and the plan must show that. */
+ * number: for example, +49305550123 for +4930555012399. The extension must end when the number is
+ * restored, and the plan must show the loss. */
 static struct damaged *
 find_extended(struct damage *damage, const struct name_change *change)
 {
@@ -460,8 +467,9 @@ hash_change(struct blob removed, struct blob added)
 	return mix_bytes(mix_bytes(1, removed), added);
 }
 
-/* Find the name to whose difference a change adds. Secrets are only noted, since none returns.
- * @return NULL if there is none. */
+/* Find the name whose difference a change belongs to. Secrets are only noted, because no secret is
+ * ever restored.
+ * @return NULL if the change belongs to no difference. */
 static struct damaged *
 claim(struct damage *damage, const struct name_change *change, bool is_thiefs, bool is_undo)
 {
@@ -507,7 +515,7 @@ add_transaction(
 	damage->n_read++;
 	if (is_signed)
 		json_object_set_new(damage->actors, key_format(key, &entry->key), json_true());
-	/* first, because a name may look restored halfway through a transaction */
+	/* Claim all names first, because a name may look restored halfway through a transaction. */
 	for (size_t i = 0; i < transaction->n_changes; i++)
 		names[i] = claim(damage, &transaction->changes[i], is_thiefs, is_undo);
 	for (size_t i = 0; i < transaction->n_changes && status == OK; i++) {
@@ -524,7 +532,8 @@ add_transaction(
 			name->slot = entry->slot;
 		status = add_change(name, &damage->arena, change);
 	}
-	/* backward, so that the hash is that of the change which `claim` would see first */
+	/* Iterate backward, so that each name keeps the hash of the change that `claim` sees
+	 * first. */
 	for (size_t i = transaction->n_changes; i-- > 0;) {
 		const struct name_change *change = &transaction->changes[i];
 		if (names[i] == NULL)
@@ -554,7 +563,7 @@ read_until(struct damage *damage, uint64_t last)
 	size_t n = 0;
 
 	while (status == OK && damage->slot < last) {
-		/* a second run needs these changesets too, so the restore must not displace them */
+		/* A second run needs these changesets too, so protect them from trimming. */
 		trim_hold(damage->call->service->engine, damage->first - 1);
 		damage->slot = store_slot_after(store, damage->slot);
 		arena_reset(&damage->arena);
@@ -663,7 +672,7 @@ damage_fini(struct damage *damage)
 		drop_pieces(name);
 		(void)tdelete(name, &damage->names, compare_owners);
 	}
-	while (damage->contacts != NULL) /* a node begins with its key */
+	while (damage->contacts != NULL) /* a tree node begins with the key pointer */
 		(void)tdelete(*(void **)damage->contacts, &damage->contacts, compare_contacts);
 	stolen_keys_fini(&damage->keys);
 	subject_index_clear(&damage->only);

@@ -1,12 +1,13 @@
 /*
- * What stolen keys have done since a time. One pass over the changesets keeps, for each name that
- * they changed, only the difference between its records before that and its present ones. So
- * neither the order nor the count of the thief's requests matters.
+ * The damage is what stolen keys have changed since a given time. One pass over the changesets
+ * keeps, for each name that the keys changed, only the difference between the records before the
+ * theft and the present records. So neither the order nor the count of the thief's requests
+ * matters.
  *
- * A request is *the thief's* if one of the keys signed it, or if it used a PIN, port code or port
- * order that came from them. A name is *finished* once it is as a restore would leave it. Later
- * changes by others are then ignored, so a repeated restore spares them. Only an undo of the
- * finishing change brings the damage back.
+ * A request is *the thief's* if the request was signed by a stolen key, or used a PIN, port code or
+ * port order that came from such a key. A name is *finished* once a restore would have nothing left
+ * to change there. Later changes by others are then ignored, so a repeated restore spares those
+ * changes. Only an undo of the finishing change brings the damage back.
  *
  * Only the thread of the call uses these functions.
  */
@@ -18,13 +19,13 @@
 #include "csv/subject_index.h"
 
 enum {
-	DAMAGE_NAMES_MAX = 1000000,  /* with the orders; each takes about 700 bytes */
+	DAMAGE_NAMES_MAX = 1000000,  /* names and orders; each takes about 700 bytes */
 	DAMAGE_LEFT_OUT_MAX = 10000, /* of each enum damage_kind */
 };
 
 enum damage_kind { DAMAGE_NUMBER, DAMAGE_ENTRY, DAMAGE_SETTING, DAMAGE_KINDS };
 
-/* The difference at one owner name. A number has several: public, whois, and those for aging. */
+/* The difference at one owner name. A number has public, whois and aging owners. */
 struct damage_piece {
 	struct damage_piece *next;
 	uint32_t removed_len;
@@ -39,36 +40,36 @@ enum contact_source { CONTACT_FROM_BEFORE, CONTACT_FROM_OTHERS, CONTACT_FROM_THI
 /* A number, block, entry, setting or key that the thief has touched. Flags are those of
  * rules/history/restore_rule.h. */
 struct damaged {
-	struct blob owner; /* first, because it is the key of a search tree */
+	struct blob owner; /* must be first: the key of a search tree */
 	struct damaged *next;
 	struct damage_piece *pieces; /* NULL: the name is finished */
 	uint64_t slot;               /* of the last change, other than by this call */
 	uint64_t other_ms;    /* when somebody else last changed the name, and left it unfinished */
-	uint64_t moved_ms;    /* when somebody else gave it to another carrier or subscriber */
-	enum event_kind move; /* how */
+	uint64_t moved_ms;    /* when somebody else changed the carrier or subscriber */
+	enum event_kind move; /* the event at moved_ms */
 	uint64_t last_change; /* a hash, to recognize an undo of the finishing change */
-	struct action order;  /* with RESTORE_ORDER */
+	struct action order;  /* the thief's order, if `secrets` has RESTORE_ORDER */
 	uint8_t secrets;      /* the thief's: RESTORE_PIN, RESTORE_CODE, RESTORE_ORDER */
 	bool has_lost_pin;    /* the thief has removed an honest PIN or port code */
-	bool is_reassigned;   /* after a release, even if that left the records as before */
-	bool has_contacts;    /* that are new */
+	bool is_reassigned;   /* taken again after a release, even with the same records */
+	bool has_contacts;    /* contacts were added after the theft */
 	bool is_left_out;     /* by `only` or `except` */
 	/* What has happened since the name began to differ. */
 	struct {
-		/* Of an extension that only others have written: the number whose fate it
-		 * shares. */
+		/* The main number whose fate this extension shares, if only others have written the
+		 * extension. */
 		const struct damaged *number;
-		uint64_t first;     /* damage->n_read at that time */
+		uint64_t first;     /* damage->n_read at the first change */
 		uint64_t locked_ms; /* when the last of `locks` was set */
-		uint8_t locks;      /* that others have set: RESTORE_LOCK, RESTORE_FREEZE */
+		uint8_t locks;      /* set by others: RESTORE_LOCK, RESTORE_FREEZE */
 		uint8_t secrets;    /* likewise: RESTORE_PIN, RESTORE_CODE */
 		bool is_allocated;  /* the first change allocated the name, which had no records */
-		bool is_ported;     /* or transferred */
+		bool is_ported;     /* a port or a block transfer */
 		bool is_released;
-		bool is_revived;  /* the first change was such an undo */
+		bool is_revived;  /* the first change undid the finishing change */
 		bool is_extended; /* a new assignment to which others have added extensions */
 	} since;
-	const char *needs_force; /* the plan's reason why it stays, other than a move; or NULL */
+	const char *needs_force; /* why the plan keeps the name, apart from a move; or NULL */
 };
 
 struct damage {
@@ -76,7 +77,7 @@ struct damage {
 	struct stolen_keys keys;
 	uint64_t since_ms;
 	uint64_t last; /* the slot of the plan */
-	/* Sorted blocks. Each stands for all names that begin with its digits. */
+	/* Sorted prefixes. +1201555* stands for all names that begin with +1201555. */
 	struct subject_index only; /* empty: all names */
 	struct subject_index except;
 
@@ -85,7 +86,7 @@ struct damage {
 	json_t *actors; /* the set of keys that have acted */
 	json_t
 	    *orders; /* {ID: [NUMBER, enum event_kind]}: honest orders that the thief has held up */
-	bool has_more_left_out; /* than DAMAGE_LEFT_OUT_MAX */
+	bool has_more_left_out; /* DAMAGE_LEFT_OUT_MAX was exceeded */
 
 	/* private: */
 	struct http_call *call;
@@ -94,12 +95,12 @@ struct damage {
 	struct damaged *all; /* a list of the names */
 	size_t n_names;
 	size_t n_left_out[DAMAGE_KINDS];
-	uint64_t slot;      /* the last one that has been read */
-	uint64_t n_read;    /* transactions */
+	uint64_t slot;      /* the last slot that has been read */
+	uint64_t n_read;    /* transactions read so far */
 	struct arena arena; /* of one slot */
 };
 
-/* Begin, and free all. The names themselves are in the call's arena. */
+/* Initialize and free the struct. The names themselves are in the call's arena. */
 void damage_init(struct damage *out, struct http_call *call);
 void damage_fini(struct damage *damage);
 
@@ -110,7 +111,7 @@ void damage_fini(struct damage *damage);
  */
 MUST_CHECK enum status damage_find(struct damage *damage);
 
-/* Read on to the present. @return as damage_find. */
+/* Read the rest of the history, up to the present. @return as damage_find. */
 MUST_CHECK enum status damage_update(struct damage *damage);
 
 /* List all names in the call's arena: settings first, and then the others in dialing order. */
@@ -122,7 +123,7 @@ enum damage_kind damage_kind_of(struct blob owner);
 /* Unpack a piece. `removed` has the earlier records, and `added` the present ones. */
 struct name_change damage_piece_net(const struct damage_piece *piece);
 
-/* The difference at one owner of a name; it may be empty. */
+/* Get the difference, possibly empty, at one owner of a name. */
 struct name_change damage_at(const struct damaged *name, struct blob owner);
 
 /* Whether a name has a holder of its own, and had none before the theft. */

@@ -1,4 +1,4 @@
-/* Reads the call of a restore, and runs its stages (restore.h). */
+/* Parses the call of a restore, and runs the three stages (restore.h). */
 #include "api/history/restore.h"
 
 #include "base/rfc3339.h"
@@ -34,8 +34,8 @@ read_numbers(
 	return true;
 }
 
-/* Read names that are separated by commas. A mistyped one must not pass for a key that has done
- * nothing. @return false: the call is refused. */
+/* Read comma-separated key names. A mistyped name must not pass for a key that has done nothing.
+ * @return false: the call is refused. */
 static bool
 read_keys(struct stolen_keys *out, struct http_call *call, const char *text)
 {
@@ -61,7 +61,8 @@ read_keys(struct stolen_keys *out, struct http_call *call, const char *text)
 	return true;
 }
 
-/* @param confirmed out: the id of a plan, if the call has one. @return false: it is refused. */
+/* @param confirmed out: the id of a plan, if the call has one.
+ * @return false: the call is refused. */
 static bool
 read_call(struct restore *job, const char **confirmed)
 {

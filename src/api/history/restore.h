@@ -1,14 +1,14 @@
 /*
  * A restore (POST /v1/undo with `key`) gives each name that stolen keys have changed the records
- * that it had before they first changed it. It has three stages, on a thread of its own:
+ * from before the first such change. The three stages run on a dedicated thread:
  *
  * 1. damage.c adds up the difference of each name.
- * 2. restore_plan.c decides which names go back, and describes that.
- * 3. restore_send.c submits their earlier records, once the authority has confirmed the plan.
+ * 2. restore_plan.c decides which names are restored, and describes the changes.
+ * 3. restore_send.c submits the earlier records, once the authority has confirmed the plan.
  *
- * A plan depends only on the call and on the history up to a slot, and its id ends in that slot. So
- * the confirming call finds the same plan at any registrar, however busy the registry is. It skips
- * only the names that have changed since.
+ * A plan depends only on the call and on the history up to a slot, and the plan's id ends in that
+ * slot. So the confirming call finds the same plan at any registrar, however busy the registry is.
+ * That call skips only the names that have changed since.
  */
 #ifndef API_HISTORY_RESTORE_H
 #define API_HISTORY_RESTORE_H
@@ -16,16 +16,16 @@
 #include "api/history/damage.h"
 #include "import/guard.h"
 
-/* What a plan adds up to. All count names. */
+/* The totals of a plan. Each member counts names. */
 struct restore_totals {
 	uint64_t n_added;
 	uint64_t n_changed;
 	uint64_t n_removed;
 	uint64_t n_kept;
-	uint64_t n_assignments; /* that end */
-	uint64_t n_ports;       /* or transfers, that are reversed */
+	uint64_t n_assignments; /* assignments that end */
+	uint64_t n_ports;       /* reversed ports and block transfers */
 	uint64_t n_releases;    /* likewise */
-	uint64_t n_subscribers; /* whose data is put back */
+	uint64_t n_subscribers; /* numbers whose subscriber data is restored */
 	uint64_t n_left_out;
 };
 
@@ -45,10 +45,11 @@ struct restore {
 
 /* --- restore_plan.c */
 
-/* Make the plan: set job->guard and job->totals. @param is_shown also write it to the stream. */
+/* Make the plan: set job->guard and job->totals.
+ * @param is_shown also write the plan to the stream. */
 void restore_plan(struct restore *job, bool is_shown);
 
-/* Whether a name gets its earlier records. That ends if the name changes after the plan. */
+/* Whether a name's earlier records are restored. A name that changes after the plan is skipped. */
 bool restore_goes_back(const struct restore *job, const struct damaged *name);
 
 /* The flags of a name's request (rules/history/restore_rule.h). */
@@ -57,7 +58,7 @@ unsigned restore_flags(const struct restore *job, const struct damaged *name);
 /* Write an error for each name that the plan keeps. */
 void restore_report_kept(struct restore *job);
 
-/* Write an error or a warning to the stream. @param name NULL if the line is about none. */
+/* Write an error or a warning to the stream. @param name NULL if the line is not about a name. */
 void restore_fail(struct restore *job, const struct damaged *name, const char *code,
     const char *format, ...) __attribute__((format(printf, 4, 5)));
 void restore_warn(struct restore *job, const struct damaged *name, enum warning_code code,
@@ -66,7 +67,7 @@ void restore_warn(struct restore *job, const struct damaged *name, enum warning_
 /* --- restore_send.c */
 
 /* Carry out the plan, and write an error for each name that fails.
- * @return false: the work is interrupted, and a second run has to finish it. */
+ * @return false: the work was interrupted, and needs a second run. */
 bool restore_send(struct restore *job);
 
 #endif

@@ -1,6 +1,6 @@
 /*
- * Decides which names a restore gives their earlier records, and describes that in lines like those
- * of a sheet's plan. A line has *flags* if honest work or a subscriber may suffer from it.
+ * Decides which names are restored, and describes the changes in the format of a sheet's plan. A
+ * line has *flags* if the change may harm honest work or a subscriber.
  */
 #include "api/history/restore.h"
 
@@ -20,7 +20,7 @@
 static void
 hold_back(struct restore *job)
 {
-	struct tn block = { 0 }; /* the last new block that lies in no other */
+	struct tn block = { 0 }; /* the last outermost new block */
 
 	for (size_t i = 0; i < job->n_names; i++) {
 		struct damaged *name = job->names[i];
@@ -67,7 +67,7 @@ restore_flags(const struct restore *job, const struct damaged *name)
 static bool
 differs(const struct restore *job, const struct damaged *name)
 {
-	if (name->since.number != NULL) /* the thief has not touched it */
+	if (name->since.number != NULL) /* an extension that the thief has not touched */
 		return restore_goes_back(job, name);
 	if (name->pieces == NULL || owner_scope(name->owner) == SCOPE_PUBLIC)
 		return name->pieces != NULL;
@@ -77,7 +77,7 @@ differs(const struct restore *job, const struct damaged *name)
 	return has_changes;
 }
 
-/* Say why a name is not simply restored. @return false: nothing speaks against that. */
+/* Say why a name cannot simply be restored. @return false: there is no obstacle. */
 static bool
 find_obstacle(struct reason *out, const struct damaged *name)
 {
@@ -95,7 +95,7 @@ find_obstacle(struct reason *out, const struct damaged *name)
 
 /* --- errors and warnings */
 
-/* Write a name as people know it, such as "+1201555* in the routing table of 1510". */
+/* Format a name for people, such as "+1201555* in the routing table of 1510". */
 static const char *
 title_of(struct reason *out, const struct restore *job, struct blob owner)
 {
@@ -218,7 +218,7 @@ warn_of_orders(struct restore *job)
 
 /* --- the line of a name */
 
-/* Append a remark to a line's `detail`. @param flag for its `flags`, or NULL. */
+/* Append a remark to a line's `detail`. @param flag for the line's `flags`, or NULL. */
 static void
 remark(json_t *line, const char *flag, const char *text)
 {
@@ -250,7 +250,7 @@ flag_lost_work(json_t *line, const struct damaged *name)
 	}
 }
 
-/* Flag what a number's subscribers may suffer. @return whether any of their data is put back. */
+/* Flag what a number's subscribers may suffer. @return whether any subscriber data is restored. */
 static bool
 flag_subscriber(json_t *line, const struct damaged *name)
 {
@@ -278,7 +278,7 @@ flag_subscriber(json_t *line, const struct damaged *name)
 	return is_put_back;
 }
 
-/* Describe and count a name that goes back. @return the code of its line. */
+/* Describe and count a name that is restored. @return the code of the line. */
 static const char *
 describe_return(json_t *line, struct restore *job, const struct damaged *name)
 {
@@ -332,7 +332,7 @@ describe_secrets(json_t *line, const struct damaged *name, unsigned flags)
 		remark(line, NULL, "it needs a new PIN or port code");
 }
 
-/* Make the line of a name that differs or has a secret of the thief's, without its `number`. */
+/* Make the line of a name that differs or has a secret of the thief's, without `number`. */
 static json_t *
 describe(struct restore *job, const struct damaged *name)
 {

@@ -1,6 +1,6 @@
 /*
  * Submits the earlier records of a restore in batches (rules/history/restore_rule.h). A batch that
- * the leader refuses is halved, so that no name can shield another.
+ * the leader refuses is halved, so that one refused name cannot block the other names.
  */
 #include "api/history/restore.h"
 
@@ -13,7 +13,7 @@
 #include "rules/history/restore_rule.h"
 
 enum {
-	BATCH_NAMES = 250,   /* the changes of others wait for a batch's slot */
+	BATCH_NAMES = 250,   /* other clients' changes wait while a batch is applied */
 	CHUNK_BYTES = 60000, /* of one record's rdata */
 	BATCH_CHUNKS = 34,
 	BATCH_BYTES = BATCH_CHUNKS * CHUNK_BYTES,
@@ -23,7 +23,7 @@ enum {
 struct task {
 	struct damaged *name;
 	bool goes_back;  /* according to the plan */
-	bool is_counted; /* the plan has a line for it */
+	bool is_counted; /* the plan has a line for the name */
 };
 
 struct sender {
@@ -64,7 +64,8 @@ write_piece(struct writer *w, struct sender *sender, struct name_change net)
 	return status;
 }
 
-/* List the contacts that a number must forget: the thief's, and all new ones if it goes back. */
+/* List the contacts that a number must forget: the thief's contacts, or all new contacts if the
+ * number is restored. */
 static enum status
 list_strangers(struct writer *list, struct sender *sender, const struct damaged *name)
 {
@@ -99,7 +100,7 @@ write_name(struct writer *w, struct sender *sender, const struct damaged *name)
 	    (struct blob){ bytes, writer_len(&strangers) });
 	if (status != OK || !restore_goes_back(sender->job, name))
 		return status;
-	/* the leader must compare the public and whois records even if they stay */
+	/* The leader must compare even unchanged public and whois records. */
 	status = write_piece(w, sender, damage_at(name, name->owner));
 	if (status == OK && name_classify(name->owner).kind == NAME_NUMBER) {
 		whois = owner_join(whois_subtree, name->owner);
@@ -164,8 +165,8 @@ try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reas
 	struct writer w;
 	size_t n_going;
 
-	/* The records that are read must be those to which the differences lead. So begin again if
-	 * a name has changed meanwhile, which takes it out of the batch. */
+	/* The present records must match the differences. So start again if a name has changed
+	 * meanwhile; the changed name drops out of the batch. */
 	do {
 		n_going = count_going(job, tasks, n);
 		w = writer_make(sender->batch, BATCH_BYTES);
@@ -186,7 +187,8 @@ try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reas
 	return submit(job, (struct blob){ sender->batch, writer_len(&w) }, why);
 }
 
-/* The same, until it is decided. A repeat is harmless, since it leaves out finished names. */
+/* Repeat try_batch until the request is decided or UNDO_OUTAGE_MS have passed. A retry is harmless,
+ * because finished names are left out. */
 static enum status
 send_batch(struct sender *sender, const struct task *tasks, size_t n, struct reason *why)
 {
@@ -201,7 +203,7 @@ send_batch(struct sender *sender, const struct task *tasks, size_t n, struct rea
 	}
 }
 
-/* Count the names of an accepted request, and report those that it has skipped. */
+/* Count the names of an accepted request, and report the skipped names. */
 static void
 note_accepted(struct sender *sender, const struct task *tasks, size_t n)
 {
@@ -221,8 +223,9 @@ note_accepted(struct sender *sender, const struct task *tasks, size_t n)
 		"done", (json_int_t)sender->n_done, "total", (json_int_t)sender->n_tasks));
 }
 
-/* Find where to halve a batch: if possible not between a number and its extensions, which depend on
- * each other. @return the size of the first part. */
+/* Find where to halve a batch. A number and its extensions, such as +49305550123 and
+ * +4930555012399, depend on each other and stay together if possible.
+ * @return the size of the first part. */
 static size_t
 find_cut(const struct task *tasks, size_t n)
 {
@@ -266,7 +269,7 @@ send_tasks(struct sender *sender, const struct task *tasks, size_t n)
 
 /* --- carriers that the thief has created */
 
-/* Whether the restore of a name would delete a carrier. If that is not known, assume so. */
+/* Whether the restore of a name would delete a carrier. A failed read counts as yes. */
 static bool
 removes_carrier(struct sender *sender, const struct damaged *name)
 {
@@ -278,8 +281,7 @@ removes_carrier(struct sender *sender, const struct damaged *name)
 	return read_present(&now, sender, name->owner) != OK || blob_equal(now.rrsets, net.added);
 }
 
-/* Delete a carrier unless it is in use, as DELETE /v1/carriers/{ocn} does.
- * @return as send_tasks. */
+/* Delete an unused carrier, as DELETE /v1/carriers/{ocn} does. @return as send_tasks. */
 static bool
 remove_carrier(struct sender *sender, const struct task *task)
 {
@@ -302,7 +304,8 @@ restore_send(struct restore *job)
 	struct sender sender = { .job = job, .batch = arena_alloc(arena, BATCH_BYTES) };
 	struct task *tasks = arena_alloc(arena, job->n_names * sizeof *tasks);
 	size_t n = 0;
-	size_t carriers = job->n_names; /* they fill the end, because their numbers must go first */
+	/* Carriers fill the end of the array, because a carrier's numbers must be removed first. */
+	size_t carriers = job->n_names;
 
 	arena_init(&sender.arena);
 	for (size_t i = 0; i < job->n_names; i++) {

@@ -1,6 +1,6 @@
 /*
- * Turns the differences of a name into values. It reads no present records, because a plan must
- * depend on the history alone.
+ * Turns the differences of a name into values. The present records are never read, because a plan
+ * must depend on the history alone.
  */
 #include "api/history/restore_values.h"
 
@@ -18,7 +18,7 @@ add_numbering(json_t *values, struct blob owner, struct blob rrsets, struct blob
 	char digits[DIGITS_RANGE_TEXT];
 	struct rrset rrset;
 
-	/* if only the other side has the record, this one has the fact that needs none */
+	/* If only the other side has a numbering record, this side has the implicit default. */
 	if (numbering.kind == NUMBERING_NONE && rrset_find(others, TYPE_NUMBERING, &rrset))
 		numbering = numbering_read((struct blob){ .len = 0 }, is_block);
 	if (numbering.kind == NUMBERING_ASSIGNMENT)
@@ -108,7 +108,7 @@ restore_changes(const struct damaged *name)
 	if (begins_or_ends(changes))
 		json_object_del(changes, "inherit");
 	if (damage_kind_of(name->owner) == DAMAGE_ENTRY)
-		json_object_del(changes, "ocn"); /* it only names the table */
+		json_object_del(changes, "ocn"); /* an entry's OCN only names the table */
 	json_object_update_new(changes, restore_subscriber_changes(name));
 	add_ttl(changes, net);
 	if ((name->since.locks & RESTORE_LOCK) != 0 && !damage_is_newly_held(name))

@@ -4,8 +4,9 @@
 
 #include "api/history/damage.h"
 
-/* Make `changes` of a plan's line: {FIELD: [present, restored]}. Of a list, such as the contacts,
- * it has only the values that differ. It never has the text of a note. Never NULL. */
+/* Make `changes` of a plan's line: {FIELD: [present, restored]}. A list, such as the contacts,
+ * shows only the values that differ. The text of a note is never included. The result is never
+ * NULL. */
 json_t *restore_changes(const struct damaged *name);
 
 /* The same for the subscriber data alone. */

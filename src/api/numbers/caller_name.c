@@ -11,8 +11,9 @@
 #include <string.h>
 
 /*
- * Keep only harmless characters: another carrier wrote the name, and a switch may put it into a
- * header or a script. The others still separate words, as in DOE,JANE, except for the apostrophe.
+ * Keep only harmless characters: another carrier wrote the name, and a switch may put the name into
+ * a header or a script. A dropped character separates words, so DOE,JANE becomes DOE JANE. The
+ * apostrophe is an exception: O'NEIL becomes ONEIL.
  */
 static struct blob
 sanitize(struct arena *arena, struct blob name)

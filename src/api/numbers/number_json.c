@@ -165,7 +165,8 @@ number_values_json(struct blob rrsets, struct number_locks *locks)
 }
 
 /* This and the next function leave out what the authority has forced into the wrong place. In a
- * flat object, it would pass for another member, or a private value for a public one. */
+ * flat object, such a value would pass for another member, or a private value for a public
+ * value. */
 json_t *
 number_public_json(struct blob rrsets, struct number_locks *locks)
 {

@@ -1,9 +1,8 @@
 /*
- * Converts a zone file to the raw records that the registrar imports
- * (csv/raw.h). TTLs are lowered as the registry would lower them. DNSSEC
- * records and those that an export marks as derived are left out. So are the
- * records next to a faulty one with the same name: a name is imported whole or
- * not at all.
+ * Converts a zone file to the raw records that the registrar imports (csv/raw.h). TTLs are lowered
+ * as the registry would lower them. DNSSEC records and those that an export marks as derived are
+ * left out. So are the records next to a faulty record with the same name: a name is imported whole
+ * or not at all.
  */
 #ifndef E164CTL_ZONEFILE_ZONE_CONVERT_H
 #define E164CTL_ZONEFILE_ZONE_CONVERT_H
@@ -22,7 +21,7 @@ struct zone_conversion {
 	uint64_t n_signatures; /* records that were left out */
 	uint64_t n_derived;
 	uint64_t n_copies;       /* wildcards that look derived, but have no mark */
-	struct zone_gains gains; /* empty for an export; the caller clears it */
+	struct zone_gains gains; /* empty for an export; cleared by the caller */
 };
 
 /*

@@ -1,6 +1,6 @@
 /*
- * Sorts the numbers and wildcards of a zone file, and compares each with the wildcards around it.
- * zone/inheritance.h has the rules that this predicts.
+ * Sorts the numbers and wildcards of a zone file, and compares each name with the enclosing
+ * wildcards. zone/inheritance.h has the rules that this file predicts.
  */
 #include "e164ctl/zonefile/zone_gains.h"
 
@@ -13,13 +13,13 @@
 
 #include <stdlib.h>
 
-/* Besides the categories of NAPTR records and route=none, only these differences matter. They lack
+/* Besides the categories of NAPTR records and route=none, only these facts matter. The values lack
  * CATEGORY_ROUTE_BIT. */
 enum {
 	FACT_OTHER = CATEGORY_ROUTE_NONE + 2, /* the name exists */
-	FACT_ALIAS = CATEGORY_ROUTE_NONE + 4, /* it inherits nothing */
+	FACT_ALIAS = CATEGORY_ROUTE_NONE + 4, /* the name inherits nothing */
 	FACT_BOUNDARY =
-	    CATEGORY_ROUTE_NONE + 6, /* a zone cut or a holder: nor do the names below */
+	    CATEGORY_ROUTE_NONE + 6, /* a zone cut or a holder: inheritance stops here */
 };
 
 struct zone_fact {

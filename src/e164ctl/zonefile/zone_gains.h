@@ -1,11 +1,11 @@
 /*
  * In standard DNS, a name that has records takes nothing from a wildcard (RFC 4592 2.2.1). In the
- * registry, it inherits each category of records that it lacks (model/inherit.h). So a zone from
- * another server can change its meaning: a number that was ported out, and has only a routing
- * number, would gain the route of its old network.
+ * registry, a name inherits each missing category of records (model/inherit.h). So a zone from
+ * another server can change in meaning: if +12015550123 was ported out and has only a routing
+ * number, the number would gain the old network's route from +1201555*.
  *
  * These functions find the names of a zone file that would gain a NAPTR record. A name that states
- * its own holder was written for a registry, and is meant to inherit. One thread calls them.
+ * a holder was written for a registry, and is meant to inherit. One thread calls these functions.
  */
 #ifndef E164CTL_ZONEFILE_ZONE_GAINS_H
 #define E164CTL_ZONEFILE_ZONE_GAINS_H

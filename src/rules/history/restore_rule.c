@@ -1,6 +1,6 @@
 /*
- * Encodes and reads the request of a restore. Registrars are trusted, but a faulty one must not
- * stop the leader, so the records are checked before any rule reads them.
+ * Encodes and reads the request of a restore. Registrars are trusted, but a faulty registrar must
+ * not stop the leader, so the records are checked before any rule reads them.
  */
 #include "rules/history/restore_rule.h"
 
@@ -99,7 +99,7 @@ read_name(struct undone **out, struct undo *undo, struct blob owner, struct read
 	if (status != OK)
 		return status;
 	struct undone *subject = *out;
-	if (subject->subject != NULL) /* it has occurred before */
+	if (subject->subject != NULL) /* the request repeats this name */
 		return refuse_malformed(undo);
 	subject->subject = subject;
 	subject->flags = flags;
@@ -107,7 +107,7 @@ read_name(struct undone **out, struct undo *undo, struct blob owner, struct read
 	return kind == NAME_NUMBER ? void_secrets(undo->validation, subject->name, flags) : OK;
 }
 
-/* Whether the records of a number, block or entry stand for a fact that such a name can be. */
+/* Whether the records suit the owner: an entry's records belong at an entry, and nowhere else. */
 static bool
 has_possible_kind(struct blob owner, struct blob rrsets)
 {

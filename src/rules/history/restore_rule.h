@@ -1,23 +1,24 @@
 /*
- * A restore gives names the records that a registrar has worked out from its history
- * (api/history/restore.h), so the leader reads none. Only the control channel may send one. Its
- * changes are records of TYPE_RESTORE at _undo, whose rdata together are a sequence of items.
+ * A restore gives names the records that a registrar has worked out from the history
+ * (api/history/restore.h), so the leader reads no history. Only the control channel may send a
+ * restore. The request's changes are records of TYPE_RESTORE at _undo, whose rdata together are a
+ * sequence of items.
  *
  * A name begins with this item:
  *
  *	1  1
- *	1  length of its owner, and the owner
+ *	1  length of the owner, and the owner
  *	1  flags
  *	2  length of the contacts to forget, and each of them after a length byte
  *
- * If it gets its earlier records, an item follows for its own owner, and for each other that
- * belongs to it (subject_name):
+ * If the name's earlier records are restored, an item follows for the name's own owner, and for
+ * each other owner that belongs to the name (subject_name):
  *
  *	1  2
  *	1  length of the owner, and the owner
- *	8  FNV-1a of its present records. It detects a simultaneous change, and whoever forges a
+ *	8  FNV-1a of the present records. This detects a simultaneous change, and whoever forges a
  *	   collision only loses that change.
- *	4  length of its earlier records, and those (model/rrset.h)
+ *	4  length of the earlier records, and the records (model/rrset.h)
  */
 #ifndef RULES_HISTORY_RESTORE_RULE_H
 #define RULES_HISTORY_RESTORE_RULE_H
@@ -26,8 +27,8 @@
 
 enum {
 	RESTORE_PIN = 1,     /* void the number's PIN */
-	RESTORE_CODE = 2,    /* void its port code */
-	RESTORE_ORDER = 4,   /* take it out of its port order */
+	RESTORE_CODE = 2,    /* void the number's port code */
+	RESTORE_ORDER = 4,   /* remove the number from the port order */
 	RESTORE_LOCK = 8,    /* add a port lock to the earlier records */
 	RESTORE_FREEZE = 16, /* likewise a freeze */
 	RESTORE_RELEASE = 32 /* let the name age instead */
@@ -35,8 +36,8 @@ enum {
 
 struct validation;
 
-/* Append the first item of a name, or the item of one of its owners. The caller checks w->bad. Any
- * thread may call these. */
+/* Append the first item of a name, or the item of an owner. The caller checks w->bad. Any thread
+ * may call these. */
 void restore_write_name(struct writer *w, struct blob owner, unsigned flags, struct blob contacts);
 void restore_write_owner(
     struct writer *w, struct blob owner, struct blob present, struct blob earlier);

@@ -1,30 +1,28 @@
 /*
- * An undo returns a number or a block to its state before an earlier request,
- * together with what that request changed inside it.
+ * An undo returns a number or a block to the state before an earlier request, together with what
+ * that request changed inside the name.
  *
  *	_undo.N TXT "ACTION_ID"       as before that action (model/action.h)
- *	_undo.N TXT "last"            as before the last request that changed it
+ *	_undo.N TXT "last"            as before the last request that changed N
  *	_undo.Z TXT "ACTION_ID"       all that the action changed
- *	_undo.Z TXT "ACTION_ID SLOT"  its part in one slot, for a large action
+ *	_undo.Z TXT "ACTION_ID SLOT"  the part in one slot, for a large action
  *
- * The leader reconstructs the earlier records from its own store by reverting
- * each change since the action, so a client cannot forge them. The result is an
- * ordinary transaction, which the other registrars apply. The leader reads only
- * the slots that the index lists for these numbers.
+ * The leader reconstructs the earlier records from the local store by reverting each change since
+ * the action, so a client cannot forge them. The result is an ordinary transaction, which the other
+ * registrars apply. The leader reads only the slots that the index lists for these numbers.
  *
- * Only the carrier that acted and the authority may undo an action. If the name
- * has changed since, the undo is refused; an undo of a whole action or of a
- * part skips the name. A write that follows an undo counts as a change, whatever its values.
- * What is undone already is skipped, too. If the authority forces the undo, the later changes are
- * lost too. No PIN or port code comes back, since a thief may know it. Undoing the allocation of an
- * available number releases it.
- * A number in a block goes back to the block; if that has moved since, the
- * number is assigned to its earlier holder instead.
+ * Only the carrier that acted and the authority may undo an action. If the name has changed since,
+ * the undo is refused; an undo of a whole action or of a part skips the name. A write that follows
+ * an undo counts as a change, whatever the values. What is undone already is skipped, too. If the
+ * authority forces the undo, the later changes are lost too. No PIN or port code comes back, since
+ * a thief may know the secret. Undoing the allocation of an available number releases the number. A
+ * number in a block goes back to the block; if the block has moved since, the number is assigned to
+ * the earlier holder instead.
  *
- * An entry (entry_rule.h) is undone like a block, and _undo.*.P names both. It
- * stays if the action also changed the allocation there, and that stays, or
- * if the undo would delete it while it serves numbers that stay behind. The latter counts as
- * UNDO_REFUSED, because the entry's values may be the very mistake.
+ * An entry (entry_rule.h) is undone like a block, and _undo.*.P names both. The entry stays if the
+ * action also changed the allocation there, and the allocation stays, or if the undo would delete
+ * an entry that serves numbers that stay behind. The latter counts as UNDO_REFUSED, because the
+ * entry's values may be the very mistake.
  *
  * An undo is alone in its message and is the first request of its slot. The
  * engine thread calls this.

@@ -23,13 +23,15 @@
  */
 MUST_CHECK enum status change_apply(struct validation *validation);
 
-/* After entry_rule_collect: where the request has deleted a route, remove its backups. A replaced
- * route keeps them, except in a sync or with a new holder. Also remove the SIP routes that would
- * take a new route's calls. @return OK. */
+/* After entry_rule_collect: where the request has deleted a route, remove the backups. A replaced
+ * route keeps the backups, except in a sync or with a new holder. Also remove the SIP routes that
+ * would take a new route's calls.
+ * @return OK. */
 MUST_CHECK enum status change_settle_backups(struct validation *validation);
 
-/* Refuse to delete the whole name of a number or block that stays with its holder: the sender would
- * take it for released. An import, or a request that also adds records there, only rewrites it.
+/* Refuse to delete the whole name of a number or block whose holder would stay: the sender would
+ * mistake the deletion for a release. An import, or a request that also adds records there, only
+ * rewrites the name.
  * @return see validation.h. */
 MUST_CHECK enum status change_check_deletes(struct validation *validation);
 

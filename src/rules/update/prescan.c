@@ -188,7 +188,7 @@ check_name(struct validation *validation, size_t at)
 	case SCOPE_PRIVATE:
 		if (validation_is_internal(validation))
 			return OK;
-		/* only TXT, because a CNAME there would make all later syncs fail */
+		/* Only TXT is allowed, because a CNAME there would make all later syncs fail. */
 		if (validation->is_sync && rr->type == TYPE_TXT && synced_file_is_owner(owner))
 			return OK;
 		return validation_refuse_name(validation, at, ERROR_CODE_RESERVED_NAME, owner,
