@@ -114,10 +114,13 @@ directory_mark_broken(const struct store *store, struct reason *reason)
 	char path[FILE_PATH_CAP];
 
 	running_marker_remove(store);
-	int fd = open(file_path(path, store, broken_name), O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-	if (fd < 0)
+	/* O_EXCL, because an operator's marker may belong to root */
+	int fd = open(
+	    file_path(path, store, broken_name), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (fd >= 0)
+		close(fd);
+	else if (errno != EEXIST)
 		return file_error(reason, "create", path);
-	close(fd);
 	return file_sync_directory(&file_ops_system, store->directory, reason);
 }
 

@@ -1132,8 +1132,8 @@ store_is_complete__killed_then_touched_or_booted__not(void **state)
 		"cp meta.db new && mv new meta.db && touch RUNNING",
 		/* the same file, as soon as the clock has moved */
 		"until [ records.db -nt RUNNING ]; do touch records.db; done",
-		"until [ meta.db -nt RUNNING ]; do touch meta.db; done",
-		"touch BROKEN",
+		"until [ meta.db -nt RUNNING ]; do touch meta.db; done", "touch BROKEN",
+		"ln -s . BROKEN", /* cannot be written, like a file that root has created */
 	};
 	struct fixture *f = *state;
 	char command[COMMAND_CAP];
