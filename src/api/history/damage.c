@@ -461,6 +461,29 @@ find_extended(struct damage *damage, const struct name_change *change)
 	return NULL;
 }
 
+/* Whether a change takes a number or block out of a block that the thief has released or
+ * transferred, such as +12015557000 out of +12015557*. The block would return without that name. */
+static bool
+takes_from_lost_block(struct damage *damage, const struct name_change *change)
+{
+	const struct subject taken = subject_at(change->owner);
+	struct blob ocn;
+
+	if (owner_scope(change->owner) != SCOPE_PUBLIC || change->removed.len > 0 ||
+	    damage_kind_of(change->owner) != DAMAGE_NUMBER ||
+	    !attribute_in(change->added, ATTRIBUTE_OCN, &ocn))
+		return false;
+	for (unsigned n = 1; n < tn_count(taken.tn); n++) {
+		const struct owner owner =
+		    subject_owner((struct subject){ tn_prefix(taken.tn, n), true }, "", "");
+		const struct damaged *block = find(damage, owner_blob(&owner), false);
+		if (block != NULL && block->moved_ms == 0 &&
+		    (block->since.is_released || block->since.is_ported))
+			return true;
+	}
+	return false;
+}
+
 static uint64_t
 hash_change(struct blob removed, struct blob added)
 {
@@ -474,7 +497,9 @@ static struct damaged *
 claim(struct damage *damage, const struct name_change *change, bool is_thiefs, bool is_undo)
 {
 	struct damaged *number = is_thiefs ? NULL : find_extended(damage, change);
-	struct damaged *name = find(damage, change->owner, is_thiefs || number != NULL);
+	const bool is_affected =
+	    is_thiefs || number != NULL || (!is_undo && takes_from_lost_block(damage, change));
+	struct damaged *name = find(damage, change->owner, is_affected);
 
 	if (name == NULL)
 		return NULL;
@@ -485,7 +510,7 @@ claim(struct damage *damage, const struct name_change *change, bool is_thiefs, b
 	}
 	const bool revives =
 	    is_undo && name->last_change == hash_change(change->added, change->removed);
-	if (name->since.first == 0 && (is_thiefs || revives || number != NULL)) {
+	if (name->since.first == 0 && (is_affected || revives)) {
 		name->moved_ms = 0;
 		name->since.first = damage->n_read;
 		name->since.is_revived = revives;

@@ -22,7 +22,6 @@ enum {
 /* A name that needs a request. */
 struct task {
 	struct damaged *name;
-	bool goes_back;  /* according to the plan */
 	bool is_counted; /* the plan has a line for the name */
 };
 
@@ -165,6 +164,10 @@ try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reas
 	struct writer w;
 	size_t n_going;
 
+	/* A thief's port code may have become an order since the plan. */
+	enum status status = damage_update(&job->damage);
+	if (status != OK)
+		return status;
 	/* The present records must match the differences. So start again if a name has changed
 	 * meanwhile; the changed name drops out of the batch. */
 	do {
@@ -174,7 +177,7 @@ try_batch(struct sender *sender, const struct task *tasks, size_t n, struct reas
 		written = OK;
 		for (size_t i = 0; i < n && written == OK && !w.bad; i++)
 			written = write_name(&w, sender, tasks[i].name);
-		const enum status status = damage_update(&job->damage);
+		status = damage_update(&job->damage);
 		if (status != OK)
 			return status;
 	} while (count_going(job, tasks, n) != n_going);
@@ -211,7 +214,7 @@ note_accepted(struct sender *sender, const struct task *tasks, size_t n)
 
 	for (size_t i = 0; i < n; i++) {
 		const struct damaged *name = tasks[i].name;
-		if (!tasks[i].goes_back || name->slot <= job->damage.last)
+		if (name->slot <= job->damage.last)
 			job->n_restored += tasks[i].is_counted;
 		else if (name->pieces != NULL)
 			restore_fail(job, name, warning_code_id(WARNING_CODE_CHANGED_SINCE),
@@ -311,7 +314,7 @@ restore_send(struct restore *job)
 	for (size_t i = 0; i < job->n_names; i++) {
 		struct damaged *name = job->names[i];
 		const bool goes_back = restore_goes_back(job, name);
-		const struct task task = { name, goes_back, goes_back || name->secrets != 0 };
+		const struct task task = { name, goes_back || name->secrets != 0 };
 		if (name->is_left_out || (!task.is_counted && !name->has_contacts))
 			continue;
 		if (removes_carrier(&sender, name))

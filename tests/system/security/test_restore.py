@@ -80,6 +80,29 @@ class Plans(Theft):
         self.assertIn("progress", [line["type"] for line in lines])
         self.assertEqual(self.names(0, 1, 2), ["JO", "LATER", "THIEF"])
 
+    def test_a_thiefs_code_that_is_used_after_the_plan_is_not_missed(self):
+        codes = [self.thief.ok("POST", "/v1/port-codes", {"numbers": [own(i)], "for": "5678"})["code"]
+                 for i in (0, 1)]
+        plan_id = self.lines()[-1]["plan_id"]
+        rival = self.carriers["5678"]
+        rival.ok("POST", "/v1/ports", {"numbers": [own(0)], "code": codes[0]})
+        order = rival.ok("POST", "/v1/ports", {"numbers": [own(1)], "code": codes[1], "activation": "manual"})
+        self.assertEqual([(line["number"], line["code"]) for line in self.lines(confirm=plan_id)
+                          if line["type"] == "error"], [(own(0), "changed-since")])
+        self.assertEqual(rival.get(f"/v1/ports/{order['id']}")["state"], "canceled")
+
+    def test_numbers_that_others_took_in_a_released_block_are_listed_and_can_be_forced(self):
+        self.one.ctl("allocate", "+1908300*", "--ocn", "5678")
+        self.one.ctl("transfer", "+19083007*", "--from", "5678", "--to", "1510")
+        self.harm("release", "+19083007*", "--force")
+        self.carriers["5678"].ok("POST", "/v1/numbers", {
+            "numbers": ["+19083006000", "+19083007000"], "route": THIEF, "assignee": "Eve"})
+        self.assertEqual(re.findall(r"(\S+): it stays: assigned", self.undo(expect=1).stderr), ["+19083007000"])
+        self.undo("+19083007000", "--force", expect=0)
+        found = self.operator.get("/v1/numbers/+19083007000")
+        self.assertEqual((found["carrier"]["ocn"], found.get("assignee")), ("1510", None))
+        self.undo(expect=0)
+
     def test_flagged_lines_come_last(self):
         self.harm("set", own(0), own(3), own(5), "cnam=THIEF")
         self.one.ctl("set", own(0), "zip=07102")
