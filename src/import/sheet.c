@@ -438,7 +438,10 @@ check_main_number(struct sheet *sheet, const struct target *target)
 	char text[SUBJECT_TEXT];
 	struct reason why;
 
-	if (wanted.max == 0 && target->state.status == NUMBER_INVALID)
+	/* An emptied cell would hand the extensions of a stored PBX to the block. */
+	const bool is_emptied =
+	    has_column(sheet, CSV_DIGITS) && target->state.stored.digits.max > n;
+	if (wanted.max == 0 && (target->state.status == NUMBER_INVALID || is_emptied))
 		wanted = target->state.digits;
 	if (target->subject.is_block || n >= wanted.min || !has_direct_dialing(target->subject.tn))
 		return true;

@@ -260,6 +260,12 @@ class ShortMainNumber(sheets.Registry):
         self.load(self.HEAD + ",ocn", self.PBX + ",B", sync="ports")
         self.check()
 
+    def test_an_emptied_cell_is_refused_as_in_a_new_row(self):
+        self.apply(self.HEAD, self.BLOCK_ROW, self.PBX)
+        self.assertIn("PBX", str(self.refused(self.HEAD, self.BLOCK_ROW, f"{self.MAIN},none,")))
+        self.unattended("number,route", "+49302312*,sip:x@block", f"{self.MAIN},sip:x@pbx")
+        self.check()
+
     def test_other_forms_are_refused_with_advice(self):
         for row in (f"{self.MAIN},,,", f"{self.MAIN},,11-15,", f"{self.MAIN}*,,,Firm", "030 231257*,,,",
                     "030 231257,,,", "030 231257-0,,,", "030 231257-0,,11-15,"):
