@@ -108,6 +108,12 @@ class Available(unittest.TestCase):
             self.available("+44 20", "--digits", 12, "--count", 1).stdout.split(),
             ["+442000000000"])
 
+    def test_allocation_chooses_the_length_that_it_is_given(self):
+        self.ctl("allocate", "+49305550*", "--ocn", "1510", "--digits", "11-14")
+        made = api.operator(self.registrar).ok("POST", "/v1/numbers", {
+            "prefix": "+49305550", "count": 1, "carrier": "1510", "digits": "12"})
+        self.assertEqual(made["numbers"], ["+493055500000"])
+
     def test_a_long_search_has_empty_pages(self):
         """The work for a page is bounded, and the next goes on from there."""
         path = "/v1/numbers?q=130150&only=ported"  # must read each number
