@@ -37,9 +37,11 @@ export async function propose(carrier, wanted) {
 		carrier && api.get('numbers', { carrier, only: 'blocks', limit: LISTED_MAX }),
 		readPools(),
 	]);
+	// Large blocks come first, because a small one may be a customer's PBX.
 	const blocks = (listed?.items ?? [])
 		.filter(item => item.kind === 'allocation' && !item.frozen)
-		.map(item => prefixOf(item.number));
+		.map(item => prefixOf(item.number))
+		.sort((a, b) => a.length - b.length);
 	const open = pools.filter(pool => pool.open).map(pool => pool.prefix);
 	const firstOnes = [blocks, open].flatMap(list => list.slice(0, SEARCHED_MAX));
 	const distinct = (...prefixes) => [...new Set(prefixes.flat().filter(Boolean))];

@@ -3,7 +3,6 @@
 from fixtures import api, browser, fixture, update_fixture as uf
 from fixtures.console_fixture import HOSTILE, PIN, ConsoleTest
 
-# The first block is full.
 SHEET = """number,route,backup_route,assignee,cnam,note,digits
 +1201554000*,sip:{number}@sbc.example,,,,,
 +12015540000..+12015540009,,,Hotel,,,
@@ -114,6 +113,11 @@ class Tasks:
         self.has("number", "value", "+1 201 556 0000")
         page.press("A range or block")
         page.sees("Last number")
+
+    def test_small_block_is_not_proposed_before_a_large_one(self):
+        self.ctl("allocate", "+120133301*", "--ocn", "1510", "route=sip:{number}@clinic.example")
+        self.sign_in(self.key, "add")
+        self.has("number", "value", "+1 201 555 0002")
 
     def test_two_clerks_with_the_same_offer_keep_both_customers(self):
         first = self.sign_in(self.key, "add")
