@@ -325,10 +325,12 @@ plan_delete(void *arg, struct subject_entry name)
 	const bool spares_entry = state->stored.kind == NUMBERING_ENTRY &&
 	    !import_is_by_carrier(import) && import->sole_carrier[0] == '\0' &&
 	    target.ocn.len == 0 && row.from.len == 0;
-	/* A number that has returned to the block's carrier is left alone when the same port list
-	 * is imported again. */
-	if (spares_entry || state->records.len == 0 || state->status == NUMBER_AGING ||
-	    (is_other && takes_over && !returns)) {
+	/* A port list deletes a number to say that the number is no longer ported. If +12015550123
+	 * is with the carrier of +1201555* already, its subscriber must not be disconnected. */
+	const bool ends_port = row.from.len > 0 && !import_is_by_carrier(import) &&
+	    state->stored.kind == NUMBERING_ASSIGNMENT;
+	const bool is_home = ends_port ? !state->is_ported : is_other && takes_over && !returns;
+	if (spares_entry || is_home || state->records.len == 0 || state->status == NUMBER_AGING) {
 		import_count(import, EFFECT_NONE);
 	} else if (is_other && !takes_over && !import_is_by_carrier(import)) {
 		refuse_holder(import, &target);

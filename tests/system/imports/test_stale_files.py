@@ -127,6 +127,14 @@ class RightFiles(Story):
             self.send("1000,A,delete 1001,B,set,C 1002,B,delete", "", head)
             self.expect(_1000="aging", _1001="C", _1002="A")
 
+    def test_an_increment_never_disconnects_a_number_that_is_home_already(self):
+        self.sync("plan", "1*,B")
+        for losing in "BC":
+            self.send(f"1001,{losing},delete", "", "number,from,action,ocn")
+            self.expect(_1001="B bob")
+        self.job("1002,B 1003,C 1004,C")
+        self.expect(_1001="B bob")
+
     def test_joining_the_list_is_no_difference(self):
         self.port("1000", "A", "B")
         self.ctl("set", "1000", "lrn=D201", "assignee=Jo")
