@@ -196,9 +196,8 @@ subject_index_has_entry(const struct subject_index *index, struct subject_entry 
 	    bsearch(&entry, index->entries, index->n, sizeof entry, compare) != NULL;
 }
 
-/* The index of the first entry whose key is not less than this one. */
-static size_t
-lower_bound(const struct subject_index *index, uint64_t key)
+size_t
+subject_index_seek(const struct subject_index *index, uint64_t key)
 {
 	size_t from = 0;
 	size_t to = index->n;
@@ -216,7 +215,7 @@ lower_bound(const struct subject_index *index, uint64_t key)
 bool
 subject_index_find(const struct subject_index *index, uint64_t key, uint64_t *value)
 {
-	const size_t at = lower_bound(index, key);
+	const size_t at = subject_index_seek(index, key);
 
 	if (key == 0 || at == index->n || index->entries[at].key != key)
 		return false;
@@ -228,7 +227,7 @@ bool
 subject_index_has_inside(const struct subject_index *index, struct tn number)
 {
 	const uint64_t key = key_of(number, 0);
-	const size_t at = lower_bound(index, key + 1);
+	const size_t at = subject_index_seek(index, key + 1);
 
 	return at < index->n &&
 	    index->entries[at].key <= (key | nibble(tn_count(number), NIBBLE_OTHER));

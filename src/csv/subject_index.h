@@ -38,6 +38,9 @@ void subject_index_sort(struct subject_index *index);
 /* Whether an entry has this key and this value. */
 bool subject_index_has_entry(const struct subject_index *index, struct subject_entry entry);
 
+/* The position of the first entry whose key is at least `key`; index->n if there is none. */
+size_t subject_index_seek(const struct subject_index *index, uint64_t key);
+
 /* Get the lowest value of a key. @return false if the key is absent. */
 bool subject_index_find(const struct subject_index *index, uint64_t key, uint64_t *value);
 

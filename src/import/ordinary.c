@@ -16,6 +16,7 @@
 #include "import/step.h"
 
 #include "base/check.h"
+#include "dns/rdata.h"
 #include "import/inner_blocks.h"
 #include "nameserver/image_view.h"
 
@@ -116,6 +117,49 @@ check_table(struct planner *planner, const struct row *row)
 	return false;
 }
 
+/* Whether a zone file has a NAPTR record at a name. Records of one name that are not adjacent in
+ * the file make several rows. */
+static bool
+zone_has_naptr(struct planner *planner, struct blob name, struct blob rdata)
+{
+	const struct subject_index *rows = &planner->import->names;
+	const uint64_t key = subject_key_of_owner(name);
+
+	for (size_t i = subject_index_seek(rows, key); i < rows->n && rows->entries[i].key == key;
+	    i++) {
+		const struct row row = planner_row(planner, rows->entries[i]);
+		if (blob_equal(row.name, name) && row_adds(&row, TYPE_NAPTR, rdata))
+			return true;
+	}
+	return false;
+}
+
+/* A zone file only adds records. Refuse a row whose routes would join routes that the file lacks,
+ * as when +12015550123 has moved to another host since an earlier version of the file.
+ * @param stored the name's own records.
+ * @return false after refusing the row. */
+static bool
+check_old_routes(struct planner *planner, const struct row *row, struct blob stored)
+{
+	bool adds_naptr = false;
+	struct rrset naptrs;
+	struct blob rdata;
+
+	if (!planner->import->options.is_raw || !rrset_find(stored, TYPE_NAPTR, &naptrs))
+		return true;
+	for (size_t i = 0; i < row->n; i++)
+		adds_naptr |= row->records[i].rr.type == TYPE_NAPTR;
+	while (adds_naptr && rrset_next_rdata(&naptrs.rdatas, &rdata)) {
+		if (zone_has_naptr(planner, row->name, rdata))
+			continue;
+		import_refuse(planner->import, row, row->at, ERROR_CODE_IN_USE,
+		    "it has a NAPTR record that the file lacks, and a zone file removes nothing: "
+		    "undo the earlier import, or leave this name out");
+		return false;
+	}
+	return true;
+}
+
 /* Give a row that lacks a holder to the registry's only carrier. A wildcard such as +1201555* or a
  * forced row needs no holder and is served as written, unless the row states lengths or a range. */
 static void
@@ -147,10 +191,11 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 
 	require(!row->is_delete);
 	if (kind != NAME_NUMBER && kind != NAME_BLOCK) {
-		const bool is_new = planner_records(planner, row->name).len == 0;
+		const struct blob stored = planner_records(planner, row->name);
 		const struct row step = step_of_other_row(planner, row);
-		if (!import->csv.is_table || check_table(planner, row))
-			planner_try(planner, &step, is_new ? EFFECT_ADD : EFFECT_CHANGE);
+		if (check_old_routes(planner, row, stored) &&
+		    (!import->csv.is_table || check_table(planner, row)))
+			planner_try(planner, &step, stored.len == 0 ? EFFECT_ADD : EFFECT_CHANGE);
 		return;
 	}
 	target_find(&target, planner, row);
@@ -163,6 +208,9 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 	if (!target_check_from(planner, &target) || !check_edge(import, &target) ||
 	    !target_check_length(planner, &target) ||
 	    (!import_is_by_carrier(import) && !check_authority(planner, &target)))
+		return;
+	/* a new holder gets none of the old routes */
+	if (!target_is_taken(&target) && !check_old_routes(planner, row, target.state.records))
 		return;
 	enum effect effect = target_effect(&target);
 	if (target_is_taken(&target) && asks_to_take(import, row))

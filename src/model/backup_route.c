@@ -43,11 +43,13 @@ backup_route_exact(char out[ROUTE_TEXT_MAX], struct blob rdata)
 bool
 sip_route_rank(uint32_t *out, uint16_t type, struct blob rdata)
 {
-	static const char sip[] = "E2U+sip";
 	struct naptr naptr;
 
-	if (type != TYPE_NAPTR || !naptr_read(&naptr, rdata) || naptr.services.len != strlen(sip) ||
-	    !dns_equal(naptr.services.data, sip, strlen(sip)))
+	if (type != TYPE_NAPTR || !naptr_read(&naptr, rdata) ||
+	    naptr.services.len != strlen("E2U+sip"))
+		return false;
+	const struct blob service = naptr_service(&naptr);
+	if (service.len != strlen("sip") || !dns_equal(service.data, "sip", service.len))
 		return false;
 	*out = get_u32(rdata.data);
 	return true;

@@ -33,9 +33,7 @@ naptr_category(struct blob rdata)
 
 	if (!naptr_read(&naptr, rdata))
 		return CATEGORY_CALL_ROUTE;
-	struct blob use = naptr.services;
-	if (use.len >= 4 && dns_equal(use.data, "E2U+", 4))
-		use = (struct blob){ use.data + 4, use.len - 4 };
+	struct blob use = naptr_service(&naptr);
 	for (size_t i = 0; i < use.len; i++) {
 		if (use.data[i] == ':')
 			use.len = i;

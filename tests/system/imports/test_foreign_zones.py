@@ -6,7 +6,7 @@ import random
 import re
 import unittest
 
-from fixtures import fixture, stock, wire
+from fixtures import api, fixture, stock, wire
 
 HEAD = "$TTL 300\n@ SOA ns.other.test. root.other.test. 1 3600 600 86400 300\n@ NS ns.other.test.\n"
 RECORDS = {
@@ -70,6 +70,35 @@ class ForeignZones(unittest.TestCase):
             served = routes(self.registrar, number)
             self.assertEqual(len(served), n_routes)
             self.assertFalse(served & routes(self.registrar, f"120155{i}9999"))
+
+    def test_a_newer_file_leaves_no_old_route_beside_a_new_one(self):
+        def load(text, expect=0):
+            return self.registrar.ctl("import", "-", "--format", "zone", input="$TTL 300\n" + text, expect=expect)
+        for i, (tail, text) in enumerate(itertools.product(("0123", "*"), ("x-a=b", "ocn=A"))):
+            name, number = ".".join(f"120155{i}{tail}"[::-1]), f"120155{i}0123"
+            # the records of a name need not be adjacent
+            old = (f'{name} TXT "{text}"\n{name} {RECORDS["sip"].format(1)}\nwww A 192.0.2.1\n'
+                   f'{name} {RECORDS["sms"].format(3)}\n')
+            new = old.replace("h1", "h2")
+            action = re.search(r" undo (\w+)$", load(old).stderr, re.M)[1]
+            load(old)
+            before = routes(self.registrar, number)
+            self.assertIn("undo the earlier import", load(new, expect=1).stderr)
+            self.assertEqual(routes(self.registrar, number), before)
+            self.registrar.ctl("undo", action, expect=None)
+            load(new)
+            self.assertEqual(routes(self.registrar, number), {one.replace(b"h1", b"h2") for one in before})
+
+    def test_a_look_up_has_the_uri_of_a_number_without_a_holder(self):
+        self.load(lines_of({"1201555*": "sip"}))
+        self.assertEqual(api.Client(self.registrar).get("/v1/numbers/+12015550123").get("uri"),
+                         "sip:+12015550123@h0.example")
+
+    def test_a_new_route_replaces_one_in_the_style_of_rfc_2916(self):
+        [line] = lines_of({"12015550123": "sip"})
+        self.load([line.replace("E2U+sip", "sip+E2U"), ' TXT "ocn=A"\n'])
+        self.registrar.ctl("set", "+12015550123", "route=sip:a@new.example")
+        self.assertEqual([b"new.example" in one for one in routes(self.registrar, "12015550123")], [True])
 
     def test_a_routing_number_without_its_plus_is_not_forced(self):
         done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
