@@ -473,12 +473,11 @@ takes_from_lost_block(struct damage *damage, const struct name_change *change)
 	    damage_kind_of(change->owner) != DAMAGE_NUMBER ||
 	    !attribute_in(change->added, ATTRIBUTE_OCN, &ocn))
 		return false;
-	for (unsigned n = 1; n < tn_count(taken.tn); n++) {
+	for (unsigned n = 1; n < tn_count(taken.tn) + !taken.is_block; n++) {
 		const struct owner owner =
 		    subject_owner((struct subject){ tn_prefix(taken.tn, n), true }, "", "");
 		const struct damaged *block = find(damage, owner_blob(&owner), false);
-		if (block != NULL && block->moved_ms == 0 &&
-		    (block->since.is_released || block->since.is_ported))
+		if (block != NULL && (block->since.is_released || block->since.is_ported))
 			return true;
 	}
 	return false;

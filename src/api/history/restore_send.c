@@ -206,20 +206,14 @@ send_batch(struct sender *sender, const struct task *tasks, size_t n, struct rea
 	}
 }
 
-/* Count the names of an accepted request, and report the skipped names. */
+/* Count the names of an accepted request, except those that have changed since the plan. */
 static void
 note_accepted(struct sender *sender, const struct task *tasks, size_t n)
 {
 	struct restore *job = sender->job;
 
-	for (size_t i = 0; i < n; i++) {
-		const struct damaged *name = tasks[i].name;
-		if (name->slot <= job->damage.last)
-			job->n_restored += tasks[i].is_counted;
-		else if (name->pieces != NULL)
-			restore_fail(job, name, warning_code_id(WARNING_CODE_CHANGED_SINCE),
-			    "it stays, because it has changed since the plan: make a new plan");
-	}
+	for (size_t i = 0; i < n; i++)
+		job->n_restored += tasks[i].is_counted && tasks[i].name->slot <= job->damage.last;
 	sender->n_done += n;
 	http_stream_json(job->call,
 	    json_pack("{ss,so*,sI,sI}", "type", "progress", "action_id", http_action_id(job->call),
@@ -300,6 +294,31 @@ remove_carrier(struct sender *sender, const struct task *task)
 	return true;
 }
 
+/* Report each name that has changed since the plan, and still differs. The plan may lack the name,
+ * as when a rival has meanwhile assigned a number in a released block.
+ * @return as send_tasks. */
+static bool
+report_late_changes(struct restore *job)
+{
+	size_t n;
+
+	const enum status status = damage_update(&job->damage);
+	if (status != OK) {
+		restore_fail(
+		    job, NULL, error_code_id(ERROR_CODE_FAILED), "%s", status_text(status));
+		return false;
+	}
+	struct damaged **names = damage_list(&job->damage, &n);
+	for (size_t i = 0; i < n; i++) {
+		const struct damaged *name = names[i];
+		if (name->slot > job->damage.last && name->pieces != NULL && !name->is_left_out &&
+		    owner_scope(name->owner) == SCOPE_PUBLIC)
+			restore_fail(job, name, warning_code_id(WARNING_CODE_CHANGED_SINCE),
+			    "it stays, because it has changed since the plan: make a new plan");
+	}
+	return true;
+}
+
 bool
 restore_send(struct restore *job)
 {
@@ -327,5 +346,5 @@ restore_send(struct restore *job)
 	for (size_t i = carriers; i < job->n_names && goes_on; i++)
 		goes_on = remove_carrier(&sender, &tasks[i]);
 	arena_fini(&sender.arena);
-	return goes_on;
+	return goes_on && report_late_changes(job);
 }

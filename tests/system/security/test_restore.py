@@ -91,10 +91,36 @@ class Plans(Theft):
                           if line["type"] == "error"], [(own(0), "changed-since")])
         self.assertEqual(rival.get(f"/v1/ports/{order['id']}")["state"], "canceled")
 
-    def test_numbers_that_others_took_in_a_released_block_are_listed_and_can_be_forced(self):
+    def release_inner_block(self):
         self.one.ctl("allocate", "+1908300*", "--ocn", "5678")
         self.one.ctl("transfer", "+19083007*", "--from", "5678", "--to", "1510")
         self.harm("release", "+19083007*", "--force")
+
+    def test_an_order_in_a_released_block_keeps_no_number_from_returning(self):
+        self.release_inner_block()
+        order = self.carriers["4321"].ok("POST", "/v1/ports", {"numbers": ["+19083007000"]})
+        self.undo(expect=0)
+        self.assertEqual(self.carriers["5678"].ok("POST", f"/v1/ports/{order['id']}/approve", {})["state"], "failed")
+        self.assertEqual(self.one.holder("19083007000"), "1510")
+
+    def test_a_number_that_is_taken_from_a_released_block_after_the_plan_is_reported(self):
+        self.release_inner_block()
+        plan_id = self.lines()[-1]["plan_id"]
+        self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": ["+19083007000"]})
+        self.assertEqual([line["number"] for line in self.lines(confirm=plan_id) if line["type"] == "error"],
+                         ["+19083007000"])
+
+    def test_a_forced_block_returns_with_the_numbers_that_its_next_holder_has_assigned(self):
+        self.one.ctl("pool", "open", "+1908300", "--digits", "11", "--aging", "0")
+        self.one.ctl("allocate", "+19083007*", "--ocn", "1510")
+        self.harm("release", "+19083007*", "--force")
+        for name in "+19083007*", "+19083007000":
+            self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": [name]})
+        self.undo("+19083007*", "--force", expect=0)
+        self.assertEqual(self.one.holder("19083007000"), "1510")
+
+    def test_numbers_that_others_took_in_a_released_block_are_listed_and_can_be_forced(self):
+        self.release_inner_block()
         self.carriers["5678"].ok("POST", "/v1/numbers", {
             "numbers": ["+19083006000", "+19083007000"], "route": THIEF, "assignee": "Eve"})
         self.assertEqual(re.findall(r"(\S+): it stays: assigned", self.undo(expect=1).stderr), ["+19083007000"])
