@@ -38,7 +38,7 @@ state_machine_init(struct state_machine *machine, size_t len, struct reason *rea
 		return ERR_NO_SPACE;
 	}
 	/* Lookups are random accesses, so huge pages save 20% to 33% of their
-	 * time (bench_image). Not every kernel has them. */
+	 * time. Not every kernel has them. */
 	(void)madvise(region, len, MADV_HUGEPAGE);
 	machine->region = region;
 	machine->region_len = len;

@@ -1,12 +1,12 @@
 /*
- * replay: prepared requests over TCP in a closed loop, DNS or HTTP alike.
+ * replay: prepared HTTP requests in a closed loop.
  *
- *	replay dns|http PORT CONNECTIONS FILE
+ *	replay PORT CONNECTIONS FILE
  *
  * FILE has the requests, each behind its length in two bytes. Each connection
  * has one request in flight, because HTTP clients do not pipeline. A connection
  * that the server closes is opened again. Prints one line of JSON; "good"
- * counts the answers with NOERROR or 2xx.
+ * counts the answers with a status of 2xx.
  */
 #define _GNU_SOURCE
 #include <arpa/inet.h>
@@ -32,7 +32,6 @@ struct client {
 };
 
 static struct sockaddr_in server = { .sin_family = AF_INET };
-static bool is_http;
 static int poller;
 static const uint8_t *next, *end; /* the requests that are not sent yet */
 static unsigned n_connections;
@@ -82,7 +81,7 @@ send_next(struct client *client)
 		close(client->fd);
 		return false;
 	}
-	const uint8_t *from = is_http ? next + 2 : next;
+	const uint8_t *from = next + 2;
 	next += 2 + (next[0] << 8 | next[1]);
 	client->len = 0;
 	if (send(client->fd, from, (size_t)(next - from), MSG_NOSIGNAL) < 0)
@@ -94,20 +93,15 @@ send_next(struct client *client)
 static bool
 receive(struct client *client, bool *is_good, bool *is_last)
 {
-	const uint8_t *in = (const uint8_t *)client->in;
 	const ssize_t n = recv(client->fd, client->in + client->len, ANSWER_MAX - client->len, 0);
 
 	if (n <= 0)
 		errx(1, "a connection ended without an answer");
 	client->len += (size_t)n;
 	client->in[client->len] = '\0';
-	if (!is_http) {
-		*is_good = (in[5] & 15) == 0;
-		return client->len >= 2 + (size_t)(in[0] << 8 | in[1]);
-	}
 	const char *body = strstr(client->in, "\r\n\r\n");
 	const char *length = strstr(client->in, "Content-Length: ");
-	*is_good = in[9] == '2';
+	*is_good = client->in[9] == '2';
 	*is_last = strstr(client->in, "Connection: close") != NULL;
 	return body != NULL && length != NULL &&
 	    client->in + client->len >= body + 4 + atoi(length + 16);
@@ -119,15 +113,14 @@ main(int argc, char **argv)
 	struct epoll_event events[EVENTS];
 	unsigned n_busy = 0, n_answers = 0, n_good = 0;
 
-	if (argc != 5)
-		errx(2, "usage: replay dns|http PORT CONNECTIONS FILE");
-	is_http = strcmp(argv[1], "http") == 0;
+	if (argc != 4)
+		errx(2, "usage: replay PORT CONNECTIONS FILE");
 	server.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-	server.sin_port = htons((uint16_t)atoi(argv[2]));
-	read_requests(argv[4]);
+	server.sin_port = htons((uint16_t)atoi(argv[1]));
+	read_requests(argv[3]);
 	poller = epoll_create1(0);
 	const double began = now_s();
-	for (int i = atoi(argv[3]); i > 0; i--) {
+	for (int i = atoi(argv[2]); i > 0; i--) {
 		struct client *client = calloc(1, sizeof *client);
 		open_client(client);
 		n_busy += send_next(client);

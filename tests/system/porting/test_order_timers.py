@@ -132,7 +132,6 @@ class Alone(Base):
 
     @fixture.slow
     def test_orders_that_are_due_together_leave_room_for_others(self):
-        """tests/bench/run-orders measures the delay."""
         due = time.time() + 1800
         for number in range(12015550000, 12015550500):
             self.order([number], due, "authority")
