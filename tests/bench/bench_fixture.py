@@ -66,16 +66,19 @@ def tree(pid):
     return found
 
 
+def cpu_clock(pid):
+    """Seconds of CPU time of one process. /proc would round short work to zero."""
+    return time.clock_gettime(~pid << 3 | 2)  # what clock_getcpuclockid(3) gives
+
+
 def cpu_seconds(pid):
     spent = 0
     for one in tree(pid):
         try:
-            with open(f"/proc/{one}/stat") as text:
-                fields = text.read().rsplit(")", 1)[1].split()
-            spent += int(fields[11]) + int(fields[12])
+            spent += cpu_clock(one)
         except OSError:
             pass
-    return spent / TICK
+    return spent
 
 
 def wait_idle(pid):
@@ -205,6 +208,7 @@ def take_turns(where, queries, seconds, servers):
     say(f"    {stolen_seconds() - before:.2f} s stolen by the host")
     for name, line in zip(servers, lines):
         say(f"    {name}: {line}")
+        expect(json.loads(line)["odd"] == 0, f"{name} has refused queries")
     return dict(zip(servers, map(json.loads, lines)))
 
 

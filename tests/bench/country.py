@@ -36,6 +36,7 @@ class Country:
             prefix = 1_000_000 + area * 1000 + 200 + self.below(800)
             self.holders.setdefault(prefix, self.carrier())
         self.blocks = sorted(self.holders)
+        self.carriers = set(self.holders.values())  # a small country lacks some
         self.lrns = {}
         for ocn in map(str, range(1000, 1000 + CARRIERS)):
             own = [block for block in self.blocks if self.holders[block] == ocn]
@@ -61,7 +62,7 @@ class Country:
         while len(ported) < count:
             prefix = self.pick(self.blocks)
             ocn = self.carrier()
-            if ocn == self.holders[prefix]:
+            if ocn == self.holders[prefix] or ocn not in self.carriers:
                 continue
             port = Port(ocn, self.pick(self.lrns[ocn]))
             length = min(run_length(), count - len(ported))
