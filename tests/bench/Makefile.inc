@@ -28,7 +28,8 @@ dist_check_SCRIPTS += \
 	tests/bench/run-restore \
 	tests/bench/run-retention \
 	tests/bench/run-soak \
-	tests/bench/run-updates
+	tests/bench/run-updates \
+	tests/bench/smoke
 
 bench: all
 	$(srcdir)/tests/bench/run-country --builddir $(builddir)
