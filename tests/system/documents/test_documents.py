@@ -49,7 +49,7 @@ FOR_DEVELOPERS = [
     ("doc/internals/fuzzing.md", "TMPDIR=/dev/shm tests/fuzz/fuzz_routes"),
     ("doc/internals/fuzzing.md", "SEED="),
     ("doc/internals/releasing.md", "NEXT_BUILD="),
-    ("doc/internals/simulator.md", "CHECK_ALL="),
+    ("doc/internals/simulator.md", "make tests/sim/run"),
     ("src/console/README.md", "tests/system/run"),
 ]
 NOT_COMMANDS = [
@@ -184,7 +184,7 @@ class Documents(unittest.TestCase):
         lines += [quote for _, quote in quotes() if quote.startswith("make ")]
         for line in lines:
             with self.subTest(line):
-                for target in re.findall(r"\bmake (\w[\w-]*)", line):
+                for target in re.findall(r"\bmake (\w[\w-]*)(?!\S)", line):
                     self.assertTrue(f"\n{target}:" in makefile, target)
                 for test in re.findall(r" (test_\w+)", line):
                     self.assertTrue(any(TOP.glob(f"tests/system/*/{test}.py")))
