@@ -18,6 +18,8 @@
 #include "base/check.h"
 #include "dns/rdata.h"
 #include "import/inner_blocks.h"
+#include "model/lrn.h"
+#include "model/naptr.h"
 #include "nameserver/image_view.h"
 
 /* --- rows that set something */
@@ -117,6 +119,23 @@ check_table(struct planner *planner, const struct row *row)
 	return false;
 }
 
+/* Whether a row gives a stored NAPTR record, as such or by lrn=. */
+static bool
+gives_naptr(struct arena *arena, const struct row *row, struct blob stored)
+{
+	struct blob lrn;
+
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->type == TYPE_NAPTR && blob_equal(naptr_normalize(arena, rr->rdata), stored))
+			return true;
+		if (rr->type == TYPE_TXT && attribute_is(rr->rdata, ATTRIBUTE_LRN, &lrn) &&
+		    lrn_is_naptr(lrn, stored))
+			return true;
+	}
+	return false;
+}
+
 /* Whether a zone file has a NAPTR record at a name. Records of one name that are not adjacent in
  * the file make several rows. */
 static bool
@@ -128,7 +147,7 @@ zone_has_naptr(struct planner *planner, struct blob name, struct blob rdata)
 	for (size_t i = subject_index_seek(rows, key); i < rows->n && rows->entries[i].key == key;
 	    i++) {
 		const struct row row = planner_row(planner, rows->entries[i]);
-		if (blob_equal(row.name, name) && row_adds(&row, TYPE_NAPTR, rdata))
+		if (blob_equal(row.name, name) && gives_naptr(&planner->arena, &row, rdata))
 			return true;
 	}
 	return false;
@@ -142,19 +161,24 @@ static bool
 check_old_routes(struct planner *planner, const struct row *row, struct blob stored)
 {
 	bool adds_naptr = false;
+	char name[SUBJECT_TEXT];
+	struct reason why;
 	struct rrset naptrs;
 	struct blob rdata;
 
-	if (!planner->import->options.is_raw || !rrset_find(stored, TYPE_NAPTR, &naptrs))
+	if (!planner->import->options.is_raw || tn_count(subject_of(row->name).tn) == 0 ||
+	    !rrset_find(stored, TYPE_NAPTR, &naptrs))
 		return true;
 	for (size_t i = 0; i < row->n; i++)
 		adds_naptr |= row->records[i].rr.type == TYPE_NAPTR;
 	while (adds_naptr && rrset_next_rdata(&naptrs.rdatas, &rdata)) {
 		if (zone_has_naptr(planner, row->name, rdata))
 			continue;
-		import_refuse(planner->import, row, row->at, ERROR_CODE_IN_USE,
-		    "it has a NAPTR record that the file lacks, and a zone file removes nothing: "
-		    "undo the earlier import, or leave this name out");
+		reason_set(&why,
+		    "%s has a NAPTR record that the file lacks, and a zone file removes nothing: "
+		    "leave the name out, or first 'unset' its route, lrn and naptr",
+		    subject_format(name, subject_of(row->name)));
+		import_refuse(planner->import, row, row->at, ERROR_CODE_IN_USE, why.text);
 		return false;
 	}
 	return true;

@@ -43,16 +43,20 @@ backup_route_exact(char out[ROUTE_TEXT_MAX], struct blob rdata)
 bool
 sip_route_rank(uint32_t *out, uint16_t type, struct blob rdata)
 {
+	static const char *const services[] = { "sip", "voice:sip" };
 	struct naptr naptr;
 
-	if (type != TYPE_NAPTR || !naptr_read(&naptr, rdata) ||
-	    naptr.services.len != strlen("E2U+sip"))
+	if (type != TYPE_NAPTR || !naptr_read(&naptr, rdata))
 		return false;
 	const struct blob service = naptr_service(&naptr);
-	if (service.len != strlen("sip") || !dns_equal(service.data, "sip", service.len))
-		return false;
-	*out = get_u32(rdata.data);
-	return true;
+	for (size_t i = 0; i < sizeof services / sizeof services[0]; i++) {
+		if (service.len == strlen(services[i]) &&
+		    dns_equal(service.data, services[i], service.len)) {
+			*out = get_u32(rdata.data);
+			return true;
+		}
+	}
+	return false;
 }
 
 bool

@@ -17,7 +17,8 @@ const char *backup_route_encode(struct writer *out, struct blob text);
  * @return false: there is none. */
 bool backup_route_exact(char out[ROUTE_TEXT_MAX], struct blob rdata);
 
-/* Get the order and preference of a NAPTR record for SIP, as one number.
+/* Get the order and preference of a NAPTR record for SIP calls, as one number. Its service is
+ * E2U+sip, or in an imported zone also sip+E2U or E2U+voice:sip.
  * @return false: it is another record. */
 bool sip_route_rank(uint32_t *out, uint16_t type, struct blob rdata);
 

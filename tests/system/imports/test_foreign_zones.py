@@ -78,14 +78,14 @@ class ForeignZones(unittest.TestCase):
             name, number = ".".join(f"120155{i}{tail}"[::-1]), f"120155{i}0123"
             # the records of a name need not be adjacent
             old = (f'{name} TXT "{text}"\n{name} {RECORDS["sip"].format(1)}\nwww A 192.0.2.1\n'
-                   f'{name} {RECORDS["sms"].format(3)}\n')
+                   f'{name} {RECORDS["sms"].format(3)}\n{name} {RECORDS["lrn"]}\n').replace('"u"', '"U"')
             new = old.replace("h1", "h2")
-            action = re.search(r" undo (\w+)$", load(old).stderr, re.M)[1]
+            load(old)
             load(old)
             before = routes(self.registrar, number)
-            self.assertIn("undo the earlier import", load(new, expect=1).stderr)
+            self.assertIn("unset", load(new, expect=1).stderr)
             self.assertEqual(routes(self.registrar, number), before)
-            self.registrar.ctl("undo", action, expect=None)
+            self.registrar.ctl("unset", f"+120155{i}{tail}", "route", "lrn", "naptr")
             load(new)
             self.assertEqual(routes(self.registrar, number), {one.replace(b"h1", b"h2") for one in before})
 
@@ -94,11 +94,24 @@ class ForeignZones(unittest.TestCase):
         self.assertEqual(api.Client(self.registrar).get("/v1/numbers/+12015550123").get("uri"),
                          "sip:+12015550123@h0.example")
 
-    def test_a_new_route_replaces_one_in_the_style_of_rfc_2916(self):
-        [line] = lines_of({"12015550123": "sip"})
-        self.load([line.replace("E2U+sip", "sip+E2U"), ' TXT "ocn=A"\n'])
-        self.registrar.ctl("set", "+12015550123", "route=sip:a@new.example")
-        self.assertEqual([b"new.example" in one for one in routes(self.registrar, "12015550123")], [True])
+    def test_a_new_route_replaces_one_of_any_style(self):
+        for i, service in enumerate(("sip+E2U", "E2U+voice:sip")):
+            number = f"1201555012{i}"
+            [line] = lines_of({number: "sip"})
+            self.load([line.replace("E2U+sip", service), ' TXT "ocn=A"\n'])
+            self.registrar.ctl("set", "+" + number, "route=sip:a@new.example")
+            self.assertEqual([b"new.example" in one for one in routes(self.registrar, number)], [True], service)
+
+    def test_names_get_their_holder_before_or_after_the_import(self):
+        self.registrar.ctl("carrier", "add", "A", "name=A")
+        self.registrar.ctl("allocate", "+1201555*", "--ocn", "A")
+        names = "1201555*", "12015550123", "1201556*", "12015560123"
+        self.load(lines_of(dict.fromkeys(names, "sip")))
+        self.registrar.ctl("import", "-", "--format", "csv", input="number,ocn\n+1201556*,A\n+12015560123,A\n")
+        for i, name in enumerate(names):
+            found = api.operator(self.registrar).get("/v1/numbers/+" + name.replace("*", "9999"))
+            self.assertEqual(found["status"], "allocated" if "*" in name else "assigned")
+            self.assertIn(f"@h{i}.", found["uri"])
 
     def test_a_routing_number_without_its_plus_is_not_forced(self):
         done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
