@@ -406,7 +406,7 @@ plan_delete(void *arg, struct subject_entry name)
 		import_count(import, EFFECT_NONE);
 	} else if (is_other && !takes_over && !import_is_by_carrier(import)) {
 		refuse_holder(import, &target);
-	} else if (target_check_from(planner, &target)) {
+	} else if (target_check_from(planner, &target) && target_check_removal(planner, &target)) {
 		const struct row step = step_of_removal(
 		    planner, &target, returns ? DEPART_RETURN : DEPART_RELEASE, ENTRY_STAYS);
 		planner_try(planner, &step, EFFECT_RELEASE);

@@ -510,10 +510,13 @@ plan_gone_number(void *arg, struct subject_entry name)
 	const struct number_state *state = &number.state;
 	const bool is_held = state->holder.len > 0;
 	if (is_held && !state->is_ported &&
-	    (state->stored.is_edited || !state->allocation.is_block)) {
+	    (state->stored.is_edited || !state->allocation.is_block ||
+		target_has_extensions(planner, &number))) {
 		plan_unlisting(planner, &number);
 		return;
 	}
+	if (!target_check_removal(planner, &number))
+		return;
 	if (is_held && state->is_ported)
 		note_loss(sync, number.subject, state->allocated_to);
 	const bool returns = is_held && !is_in_aging_block(planner, state);

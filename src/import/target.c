@@ -276,6 +276,11 @@ target_lengths(const struct planner *planner, const struct target *target)
 			return fits || state->digits.max == 0 ? none : given;
 		return fits && given.max == state->digits.max ? none : given;
 	}
+	/* A released main number that is shorter than its block's numbers is valid only with its
+	 * lengths. */
+	if (given.max == 0 && state->status == NUMBER_AGING && !target->subject.is_block &&
+	    tn_count(target->subject.tn) < state->digits.min)
+		return state->stored.digits;
 	if (given.max != 0 || state->digits.max != 0 || !target->subject.is_block ||
 	    target->ocn.len == 0)
 		return given;
@@ -348,4 +353,57 @@ target_share(struct planner *planner, const struct target *block)
 	}
 	arena_fini(&arena);
 	return (struct share){ n, subtract(n, n_assigned) };
+}
+
+/* Advance to a number's next stored extension. @param at empty at first. */
+static bool
+next_extension(struct owner *at, struct planner *planner, const struct target *number)
+{
+	const struct view *view = &planner->sandbox.view;
+	const struct owner top = numbers_owner(number->subject.tn, false);
+
+	if (number->state.stored.kind != NUMBERING_ASSIGNMENT)
+		return false;
+	while (view->next_below(view->arg, owner_blob(&top), owner_blob(at), at)) {
+		const struct blob records = planner_records(planner, owner_blob(at));
+		if (numbering_in(records, subject_at(owner_blob(at)).is_block).kind ==
+		    NUMBERING_EXTENSION)
+			return true;
+	}
+	return false;
+}
+
+bool
+target_has_extensions(struct planner *planner, const struct target *number)
+{
+	struct owner at = { .len = 0 };
+
+	return next_extension(&at, planner, number);
+}
+
+bool
+target_check_removal(struct planner *planner, const struct target *number)
+{
+	const struct subject_index *rows = &planner->import->names;
+	struct subject_entry name = { .key = 0 };
+	char text[SUBJECT_TEXT];
+	struct reason why;
+
+	if (!subject_index_has_inside(rows, number->subject.tn))
+		return true;
+	for (struct owner at = { .len = 0 }; next_extension(&at, planner, number);) {
+		if (!subject_index_find(rows, subject_key_of_owner(owner_blob(&at)), &name.value))
+			continue;
+		const struct row row = planner_row(planner, name);
+		if (row.is_delete)
+			continue;
+		reason_set(&why,
+		    "the row extends %s, which this file removes: if that is right, first delete "
+		    "it in "
+		    "an import of its own",
+		    subject_format(text, number->subject));
+		import_refuse(planner->import, &row, row.at, ERROR_CODE_OVERLAP, why.text);
+		return false;
+	}
+	return true;
 }

@@ -89,4 +89,12 @@ struct share {
 /* Count them. This visits the names inside the block. */
 struct share target_share(struct planner *planner, const struct target *block);
 
+/* Whether a number has extensions with records of their own. */
+bool target_has_extensions(struct planner *planner, const struct target *number);
+
+/* Check that the removal of a number takes no row of the same file along, as when the row
+ * +493055501234 replaces +49305550123 and has been planned as an extension.
+ * @return false after reporting the error. */
+bool target_check_removal(struct planner *planner, const struct target *number);
+
 #endif

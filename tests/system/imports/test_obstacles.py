@@ -131,6 +131,32 @@ class Obstacles(unittest.TestCase):
         _, said = self.sync_until_overtaken(rows_of)
         self.assertIn("+49309234561: it depends on a row that has just been refused", said)
 
+    def test_a_number_whose_block_has_followed_keeps_its_extensions(self):
+        self.load("--sync ports", "number,ocn +4930111111,5678 +4940222222,1510")
+        self.carriers["5678"].ok("PATCH", "/v1/numbers/+493011111112", {"route": "sip:fax@a.test"})
+        self.ctl("transfer +4930* --from 1510 --to 5678")
+        self.load("--sync ports", "number,ocn +4940222222,1510")
+        self.assertEqual(self.registrar.show("+493011111112").get("uri"), "sip:fax@a.test")
+
+    def test_a_longer_row_does_not_vanish_with_the_number_that_it_replaces(self):
+        self.load("--sync ports", "number,ocn +4930111111,5678")
+        longer = "number,ocn +49301111112,5678"
+        deletion = "action,number,from,ocn delete,+4930111111,5678,"
+        for options, rows in ("--sync ports", longer), ("", deletion + " set,+49301111112,,5678"):
+            self.assertIn("delete it in an import of its own", self.load(options, rows, expect=1))
+        self.load("", deletion)
+        self.load("--sync ports", longer)
+        self.assertEqual((self.holder("+49301111112"), self.holder("+49301111113")), ("5678", "1510"))
+
+    def test_a_released_short_main_number_is_ported_with_its_extensions(self):
+        self.ctl("carrier add 9031 name=Third")
+        for number, options, rows in (("+493011111", "", "number,from,ocn {},5678,9031"),
+                                      ("+493022222", "--sync ports", "number,ocn {},9031")):
+            self.load("--take-over " + options, f"number,ocn,digits {number},5678,9-14")
+            self.carriers["5678"].ok("POST", "/v1/numbers/release", {"numbers": [number]})
+            self.load(options, rows.format(number))
+            self.assertEqual(self.holder(number + "123"), "9031")
+
     def test_allocate_names_the_order_that_stops_it(self):
         self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": ["+4930123456"]})
         said = self.ctl("allocate +4930123456 --ocn 1510", expect=1)

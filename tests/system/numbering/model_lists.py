@@ -212,7 +212,8 @@ class SyncPorts(Sync):
             leave_list(facts, number)
         if fact.state != HELD or memory.list != self.list:
             return
-        if not facts.is_ported(number) and (memory.is_edited or not has_block):
+        is_edited = memory.is_edited or {*with_extensions(facts, number)} != {number}
+        if not facts.is_ported(number) and (is_edited or not has_block):
             leave_list(facts, number)
         elif not facts.is_ported(number) or not home and facts.around(number).state == AGING:
             self.take(facts, number, None)
