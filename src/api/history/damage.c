@@ -461,10 +461,21 @@ find_extended(struct damage *damage, const struct name_change *change)
 	return NULL;
 }
 
-/* Whether a change takes a number or block out of a block that the thief has released or
- * transferred, such as +12015557000 out of +12015557*. The block would return without that name. */
+/* Whether a damaged number or block has left its holder. */
 static bool
-takes_from_lost_block(struct damage *damage, const struct name_change *change)
+is_lost(struct damage *damage, struct subject subject)
+{
+	const struct owner owner = subject_owner(subject, "", "");
+	const struct damaged *name = find(damage, owner_blob(&owner), false);
+
+	return name != NULL && name->pieces != NULL &&
+	    (name->since.is_released || name->since.is_ported || name->moved_ms != 0);
+}
+
+/* Whether a change takes a name out of a lost number or block, such as +12015557000 out of
+ * +12015557*, which the thief has released. The block would return without that number. */
+static bool
+takes_from_lost(struct damage *damage, const struct name_change *change)
 {
 	const struct subject taken = subject_at(change->owner);
 	struct blob ocn;
@@ -473,11 +484,10 @@ takes_from_lost_block(struct damage *damage, const struct name_change *change)
 	    damage_kind_of(change->owner) != DAMAGE_NUMBER ||
 	    !attribute_in(change->added, ATTRIBUTE_OCN, &ocn))
 		return false;
-	for (unsigned n = 1; n < tn_count(taken.tn) + !taken.is_block; n++) {
-		const struct owner owner =
-		    subject_owner((struct subject){ tn_prefix(taken.tn, n), true }, "", "");
-		const struct damaged *block = find(damage, owner_blob(&owner), false);
-		if (block != NULL && (block->since.is_released || block->since.is_ported))
+	for (unsigned n = 1; n <= tn_count(taken.tn); n++) {
+		const struct tn prefix = tn_prefix(taken.tn, n);
+		if (is_lost(damage, (struct subject){ prefix, true }) ||
+		    is_lost(damage, (struct subject){ prefix, false }))
 			return true;
 	}
 	return false;
@@ -496,8 +506,7 @@ static struct damaged *
 claim(struct damage *damage, const struct name_change *change, bool is_thiefs, bool is_undo)
 {
 	struct damaged *number = is_thiefs ? NULL : find_extended(damage, change);
-	const bool is_affected =
-	    is_thiefs || number != NULL || (!is_undo && takes_from_lost_block(damage, change));
+	const bool is_affected = is_thiefs || number != NULL || takes_from_lost(damage, change);
 	struct damaged *name = find(damage, change->owner, is_affected);
 
 	if (name == NULL)

@@ -110,6 +110,26 @@ class Plans(Theft):
         self.assertEqual([line["number"] for line in self.lines(confirm=plan_id) if line["type"] == "error"],
                          ["+19083007000"])
 
+    def test_a_number_that_is_taken_from_a_released_block_by_an_undo_is_listed(self):
+        def assign_and_undo(name):
+            made = rival.ok("POST", "/v1/numbers", {"numbers": ["+19083007000"], "cnam": name})
+            return rival.ok("POST", "/v1/undo", {"action_id": made["action_id"]})[-1]["action_id"]
+        self.release_inner_block()
+        rival = self.carriers["5678"]
+        first, _ = map(assign_and_undo, "AB")
+        rival.ok("POST", "/v1/undo", {"action_id": first})
+        self.assertIn("+19083007000: it stays", self.undo(expect=1).stderr)
+
+    def test_a_forced_restore_takes_all_that_others_have_put_below_a_lost_name(self):
+        self.one.ctl("pool", "open", "+4940", "--digits", "10-14", "--aging", "0")
+        self.one.ctl("allocate", "+4940555012", "+4940666*", "--ocn", "1510")
+        self.harm("release", "+4940555012", "+4940666*", "--force")
+        self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": ["+49405550123", "+49406661*"]})
+        self.undo(expect=1)
+        self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": ["+4940666100"]})
+        self.undo("+4940555012", "+4940666*", "--force", expect=0)
+        self.assertEqual([*map(self.one.holder, ("+49405550123", "+4940666100"))], ["1510"] * 2)
+
     def test_a_forced_block_returns_with_the_numbers_that_its_next_holder_has_assigned(self):
         self.one.ctl("pool", "open", "+1908300", "--digits", "11", "--aging", "0")
         self.one.ctl("allocate", "+19083007*", "--ocn", "1510")
