@@ -46,4 +46,6 @@ src_libimport_a_SOURCES = \
 	src/import/step.h \
 	src/import/sync.c \
 	src/import/target.c \
-	src/import/target.h
+	src/import/target.h \
+	src/import/zone_row.c \
+	src/import/zone_row.h

@@ -16,10 +16,8 @@
 #include "import/step.h"
 
 #include "base/check.h"
-#include "dns/rdata.h"
 #include "import/inner_blocks.h"
-#include "model/lrn.h"
-#include "model/naptr.h"
+#include "import/zone_row.h"
 #include "nameserver/image_view.h"
 
 /* --- rows that set something */
@@ -119,71 +117,6 @@ check_table(struct planner *planner, const struct row *row)
 	return false;
 }
 
-/* Whether a row gives a stored NAPTR record, as such or by lrn=. */
-static bool
-gives_naptr(struct arena *arena, const struct row *row, struct blob stored)
-{
-	struct blob lrn;
-
-	for (size_t i = 0; i < row->n; i++) {
-		const struct request_rr *rr = &row->records[i].rr;
-		if (rr->type == TYPE_NAPTR && blob_equal(naptr_normalize(arena, rr->rdata), stored))
-			return true;
-		if (rr->type == TYPE_TXT && attribute_is(rr->rdata, ATTRIBUTE_LRN, &lrn) &&
-		    lrn_is_naptr(lrn, stored))
-			return true;
-	}
-	return false;
-}
-
-/* Whether a zone file has a NAPTR record at a name. Records of one name that are not adjacent in
- * the file make several rows. */
-static bool
-zone_has_naptr(struct planner *planner, struct blob name, struct blob rdata)
-{
-	const struct subject_index *rows = &planner->import->names;
-	const uint64_t key = subject_key_of_owner(name);
-
-	for (size_t i = subject_index_seek(rows, key); i < rows->n && rows->entries[i].key == key;
-	    i++) {
-		const struct row row = planner_row(planner, rows->entries[i]);
-		if (blob_equal(row.name, name) && gives_naptr(&planner->arena, &row, rdata))
-			return true;
-	}
-	return false;
-}
-
-/* A zone file only adds records. Refuse a row whose routes would join routes that the file lacks,
- * as when +12015550123 has moved to another host since an earlier version of the file.
- * @param stored the name's own records.
- * @return false after refusing the row. */
-static bool
-check_old_routes(struct planner *planner, const struct row *row, struct blob stored)
-{
-	bool adds_naptr = false;
-	char name[SUBJECT_TEXT];
-	struct reason why;
-	struct rrset naptrs;
-	struct blob rdata;
-
-	if (!planner->import->options.is_raw || tn_count(subject_of(row->name).tn) == 0 ||
-	    !rrset_find(stored, TYPE_NAPTR, &naptrs))
-		return true;
-	for (size_t i = 0; i < row->n; i++)
-		adds_naptr |= row->records[i].rr.type == TYPE_NAPTR;
-	while (adds_naptr && rrset_next_rdata(&naptrs.rdatas, &rdata)) {
-		if (zone_has_naptr(planner, row->name, rdata))
-			continue;
-		reason_set(&why,
-		    "%s has a NAPTR record that the file lacks, and a zone file removes nothing: "
-		    "leave the name out, or first 'unset' its route, lrn and naptr",
-		    subject_format(name, subject_of(row->name)));
-		import_refuse(planner->import, row, row->at, ERROR_CODE_IN_USE, why.text);
-		return false;
-	}
-	return true;
-}
-
 /* Give a row that lacks a holder to the registry's only carrier. A wildcard such as +1201555* or a
  * forced row needs no holder and is served as written, unless the row states lengths or a range. */
 static void
@@ -214,10 +147,12 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 	struct target target;
 
 	require(!row->is_delete);
+	if (!zone_row_check_wildcard(planner, row))
+		return;
 	if (kind != NAME_NUMBER && kind != NAME_BLOCK) {
 		const struct blob stored = planner_records(planner, row->name);
 		const struct row step = step_of_other_row(planner, row);
-		if (check_old_routes(planner, row, stored) &&
+		if (zone_row_check_routes(planner, row, stored) &&
 		    (!import->csv.is_table || check_table(planner, row)))
 			planner_try(planner, &step, stored.len == 0 ? EFFECT_ADD : EFFECT_CHANGE);
 		return;
@@ -234,7 +169,7 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 	    (!import_is_by_carrier(import) && !check_authority(planner, &target)))
 		return;
 	/* a new holder gets none of the old routes */
-	if (!target_is_taken(&target) && !check_old_routes(planner, row, target.state.records))
+	if (!target_is_taken(&target) && !zone_row_check_routes(planner, row, target.state.records))
 		return;
 	enum effect effect = target_effect(&target);
 	if (target_is_taken(&target) && asks_to_take(import, row))

@@ -113,6 +113,16 @@ class ForeignZones(unittest.TestCase):
             self.assertEqual(found["status"], "allocated" if "*" in name else "assigned")
             self.assertIn(f"@h{i}.", found["uri"])
 
+    def test_a_wildcard_that_would_not_serve_the_blocks_below_it_is_refused(self):
+        self.registrar.ctl("carrier", "add", "A", "name=A")
+        self.registrar.ctl("allocate", "+12015551*", "--ocn", "A")
+        for name in "1201555*", "*":
+            done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
+                                      input="$TTL 300\n" + lines_of({name: "sip"})[0])
+            self.assertIn("would not route the block +12015551*", done.stderr)
+        self.load(lines_of({"12015551*": "sip", "1201556*": "sip"}))
+        self.assertTrue(routes(self.registrar, "12015551000"))
+
     def test_a_routing_number_without_its_plus_is_not_forced(self):
         done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
                                   input='3.2.1.0.5.5.5.1.0.2.1 300 TXT "lrn=12125550000"\n')

@@ -1,0 +1,109 @@
+/* Compares a row of a zone file with the stored records at and below its name. */
+#include "import/zone_row.h"
+
+#include "dns/rdata.h"
+#include "model/inherit.h"
+#include "model/lrn.h"
+#include "model/naptr.h"
+#include "zone/walk.h"
+
+/* Whether a row gives a stored NAPTR record, as such or by lrn=. */
+static bool
+gives_naptr(struct arena *arena, const struct row *row, struct blob stored)
+{
+	struct blob lrn;
+
+	for (size_t i = 0; i < row->n; i++) {
+		const struct request_rr *rr = &row->records[i].rr;
+		if (rr->type == TYPE_NAPTR && blob_equal(naptr_normalize(arena, rr->rdata), stored))
+			return true;
+		if (rr->type == TYPE_TXT && attribute_is(rr->rdata, ATTRIBUTE_LRN, &lrn) &&
+		    lrn_is_naptr(lrn, stored))
+			return true;
+	}
+	return false;
+}
+
+/* Whether a zone file has a NAPTR record at a name. Records of one name that are not adjacent in
+ * the file make several rows. */
+static bool
+zone_has_naptr(struct planner *planner, struct blob name, struct blob rdata)
+{
+	const struct subject_index *rows = &planner->import->names;
+	const uint64_t key = subject_key_of_owner(name);
+
+	for (size_t i = subject_index_seek(rows, key); i < rows->n && rows->entries[i].key == key;
+	    i++) {
+		const struct row row = planner_row(planner, rows->entries[i]);
+		if (blob_equal(row.name, name) && gives_naptr(&planner->arena, &row, rdata))
+			return true;
+	}
+	return false;
+}
+
+bool
+zone_row_check_routes(struct planner *planner, const struct row *row, struct blob stored)
+{
+	char name[SUBJECT_TEXT];
+	struct reason why;
+	struct rrset naptrs;
+	struct blob rdata;
+
+	if (!planner->import->options.is_raw || tn_count(subject_of(row->name).tn) == 0 ||
+	    !rrset_find(stored, TYPE_NAPTR, &naptrs))
+		return true;
+	const bool directs_calls =
+	    row_adds_category(row, CATEGORY_CALL_ROUTE) || row_adds_category(row, CATEGORY_LRN);
+	while (rrset_next_rdata(&naptrs.rdatas, &rdata)) {
+		const bool competes =
+		    directs_calls || row_adds_category(row, inherit_category(TYPE_NAPTR, rdata));
+		if (!competes || zone_has_naptr(planner, row->name, rdata))
+			continue;
+		reason_set(&why,
+		    "%s has a NAPTR record that the file lacks, and a zone file removes nothing: "
+		    "leave the name out, or first 'unset' its route, lrn and naptr",
+		    subject_format(name, subject_of(row->name)));
+		import_refuse(planner->import, row, row->at, ERROR_CODE_IN_USE, why.text);
+		return false;
+	}
+	return true;
+}
+
+bool
+zone_row_check_wildcard(struct planner *planner, const struct row *row)
+{
+	const struct view *view = &planner->sandbox.view;
+	const struct subject wildcard = { subject_of(row->name).tn, true };
+	struct number_state state = { .status = NUMBER_UNALLOCATED };
+	char text[SUBJECT_TEXT];
+	struct reason why;
+
+	if (!planner->import->options.is_raw)
+		return true;
+	const struct owner name = numbers_owner(wildcard.tn, true);
+	if (!blob_equal(row->name, owner_blob(&name)) || row_has(row, ATTRIBUTE_OCN) ||
+	    !row_adds_category(row, CATEGORY_CALL_ROUTE) ||
+	    planner_records(planner, row->name).len > 0)
+		return true;
+	if (tn_count(wildcard.tn) > 0)
+		planner_state(&state, planner, wildcard);
+	if (state.holder.len > 0)
+		return true;
+	const struct owner top = numbers_owner(wildcard.tn, false);
+	for (struct owner at = { .len = 0 };
+	    view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at);) {
+		const struct blob inner = owner_blob(&at);
+		if (name_classify(inner).kind != NAME_BLOCK ||
+		    numbering_in(planner_records(planner, inner), true).kind !=
+			NUMBERING_ALLOCATION)
+			continue;
+		reason_set(&why,
+		    "this wildcard has no holder, so it would not route the block %s: replace it "
+		    "by a "
+		    "wildcard for each block",
+		    subject_format(text, subject_at(inner)));
+		import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
+		return false;
+	}
+	return true;
+}
