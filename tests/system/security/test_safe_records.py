@@ -92,10 +92,13 @@ class SafeRecords(unittest.TestCase):
     def test_forced_updates_and_zone_files(self):
         key = update_fixture.authority(self.registrar)
 
-        def update(owner, kind, data):
+        def update(owner, kind, data, deletes=False):
             made = update_fixture.message(key)
             made.present("_force", "TXT", "1")
-            made.add(owner, 300, kind, data)
+            if deletes:
+                made.delete(owner, kind, data)
+            else:
+                made.add(owner, 300, kind, data)
             return update_fixture.send(self.registrar.address, made).rcode
 
         for kind, good, bad, form in RECORDS:
@@ -105,6 +108,8 @@ class SafeRecords(unittest.TestCase):
                         "a.zone", f"{owner}.{fixture.ZONE}. 300 {kind} {bad}\n"))
                     self.assertEqual(update(owner, kind, bad), "REFUSED")
                     self.assertEqual(update(owner, kind, good), "NOERROR")
+                    # or the next zone file would be refused for lacking this route
+                    self.assertEqual(update(owner, kind, good, deletes=True), "NOERROR")
 
     def test_a_caller_name_in_several_strings(self):
         def zone(strings):
