@@ -399,8 +399,7 @@ target_check_removal(struct planner *planner, const struct target *number)
 			continue;
 		reason_set(&why,
 		    "the row extends %s, which this file removes: if that is right, first delete "
-		    "it in "
-		    "an import of its own",
+		    "the shorter number in an import of its own",
 		    subject_format(text, number->subject));
 		import_refuse(planner->import, &row, row.at, ERROR_CODE_OVERLAP, why.text);
 		return false;

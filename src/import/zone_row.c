@@ -73,13 +73,13 @@ bool
 zone_row_check_wildcard(struct planner *planner, const struct row *row)
 {
 	const struct view *view = &planner->sandbox.view;
-	const struct subject wildcard = { subject_of(row->name).tn, true };
 	struct number_state state = { .status = NUMBER_UNALLOCATED };
 	char text[SUBJECT_TEXT];
 	struct reason why;
 
 	if (!planner->import->options.is_raw)
 		return true;
+	const struct subject wildcard = { subject_of(row->name).tn, true };
 	const struct owner name = numbers_owner(wildcard.tn, true);
 	if (!blob_equal(row->name, owner_blob(&name)) || row_has(row, ATTRIBUTE_OCN) ||
 	    !row_adds_category(row, CATEGORY_CALL_ROUTE) ||
@@ -99,8 +99,7 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 			continue;
 		reason_set(&why,
 		    "this wildcard has no holder, so it would not route the block %s: replace it "
-		    "by a "
-		    "wildcard for each block",
+		    "by a wildcard for each block",
 		    subject_format(text, subject_at(inner)));
 		import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
 		return false;

@@ -119,6 +119,10 @@ class Tasks:
         self.sign_in(self.key, "add")
         self.has("number", "value", "+1 201 555 0002")
 
+    def test_full_block_is_passed_over(self):
+        self.sign_in(self.key, "add?prefix=+1201554000")
+        self.has("number", "value", "+1 201 555 0002")
+
     def test_two_clerks_with_the_same_offer_keep_both_customers(self):
         first = self.sign_in(self.key, "add")
         first.fill(assignee="First")

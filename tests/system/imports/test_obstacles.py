@@ -143,7 +143,7 @@ class Obstacles(unittest.TestCase):
         longer = "number,ocn +49301111112,5678"
         deletion = "action,number,from,ocn delete,+4930111111,5678,"
         for options, rows in ("--sync ports", longer), ("", deletion + " set,+49301111112,,5678"):
-            self.assertIn("delete it in an import of its own", self.load(options, rows, expect=1))
+            self.assertIn("delete the shorter number", self.load(options, rows, expect=1))
         self.load("", deletion)
         self.load("--sync ports", longer)
         self.assertEqual((self.holder("+49301111112"), self.holder("+49301111113")), ("5678", "1510"))
