@@ -44,7 +44,7 @@ import {
 	registry,
 } from '../model/session.js';
 import { inBatches, reasonFor } from '../ui/batch.js';
-import { bulkFields, bulkPatch, withoutHeirs } from '../ui/bulk-fields.js';
+import { bulkFields, bulkPatch, splitPatch } from '../ui/bulk-fields.js';
 import { addButton, failures, numberLink, state } from '../ui/components.js';
 import { Grid } from '../ui/grid.js';
 import { undoButton } from '../ui/undo.js';
@@ -504,15 +504,18 @@ function lastEditBar() {
 	return bar;
 }
 
+const warningsOfAll = answers =>
+	api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) });
+
 // Send one request for each batch of the rows. `resultOf(n)` says what was done.
 async function bulk(rows, title, resultOf, request, options) {
-	const items = rows.map(({ number }) => ({ number }));
+	const items = rows.map(({ number, group }) => ({ number, group }));
 	const answers = [];
 	const act = async some => answers.push(await request(some.map(item => item.number)));
 	const { done, failed } = await inBatches(title, items, act, options);
 	const text = resultOf(done.length);
 	const ids = answers.map(answer => answer.action_id);
-	const notes = api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) });
+	const notes = warningsOfAll(answers);
 	if (ids.length) writeDraft(LAST_EDIT, { text, notes, ids });
 	refresh([text, ...notes].join(' '));
 	return failures(
@@ -554,22 +557,25 @@ export function changeMany(rows) {
 	const title = plural(rows.length, 'Change {n} number', 'Change {n} numbers');
 	let accepted; // the warnings that have been shown
 	ask(title, bulkFields(rows), title, async values => {
-		const patch = bulkPatch(values);
-		const targets = withoutHeirs(rows, patch);
+		const targets = splitPatch(rows, bulkPatch(values));
+		const patches = new Map(targets.map(({ number, patch }) => [number, patch]));
 		const heirs = rows.length - targets.length;
 		const rest = heirs
 			? ` ${plural(heirs, '{n} more follows its block.', '{n} more follow their block.')}`
 			: '';
 		const request = (numbers, options) =>
-			api.change('PATCH', 'numbers', { numbers, ...patch }, options);
+			api.change('PATCH', 'numbers', { numbers, ...patches.get(numbers[0]) }, options);
 		// A wrong value is refused once, not at every number.
-		const sample = targets.slice(0, registry.limits.numbers_max).map(row => row.number);
-		const dryRun = await request(sample, { query: { dry_run: true } }).catch(problem => {
-			if (problem.field || problem.status === 422)
-				throw new Problem(reasonFor(problem), problem.field);
-			return {};
-		});
-		const warnings = api.warningsOf(dryRun).join(' ');
+		const dryRun = group => {
+			const sample = group.slice(0, registry.limits.numbers_max).map(row => row.number);
+			return request(sample, { query: { dry_run: true } }).catch(problem => {
+				if (problem.field || problem.status === 422)
+					throw new Problem(reasonFor(problem), problem.field);
+				return {};
+			});
+		};
+		const groups = Map.groupBy(targets, target => target.group).values();
+		const warnings = warningsOfAll(await Promise.all(Array.from(groups, dryRun))).join(' ');
 		if (warnings && warnings !== accepted) {
 			accepted = warnings;
 			throw new Problem(`${warnings} ${t('Submit again to go ahead.')}`);

@@ -54,9 +54,11 @@ function progressDialog(title, total, onClose) {
 // Call `act` with lists of at most `size` items, in so many `lanes` at once. The registrar refuses
 // a list as a whole, so a refused list is halved until each reason has its item. Afterwards each
 // item has `why`, which is empty if it was done. The result `isComplete` unless the user stopped.
+// The items of one list have the same `group`, if they have any.
 export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {}) {
 	const waiting = []; // the next list last
-	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
+	for (const group of Map.groupBy(items, item => item.group).values())
+		for (let at = 0; at < group.length; at += size) waiting.push(group.slice(at, at + size));
 	waiting.reverse();
 	for (const item of items) item.why = t('You stopped before this one was done.');
 	let isStopped = false;

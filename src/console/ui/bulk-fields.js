@@ -68,12 +68,16 @@ export function bulkPatch(values) {
 	return patchOf(Object.fromEntries(changed));
 }
 
-// The rows that a patch must be sent to. If +12015550123 inherits all patched values from the
-// selected block +1201555*, the number is skipped: a copy would hide the block's next change.
-export function withoutHeirs(rows, patch) {
+// Who needs which part of a patch: a list of { number, patch, group }, where equal parts have the
+// same group. If +12015550123 inherits a value from the selected block +1201555*, the number does
+// not get that value: a copy would hide the block's next change.
+export function splitPatch(rows, patch) {
 	const selected = new Set(rows.map(row => row.number));
 	const follows = (row, name) =>
 		row.inherited?.includes(name) && selected.has(row.from_entry?.[name]);
-	const names = Object.keys(patch).map(sourceField);
-	return rows.filter(row => !names.every(name => follows(row, name)));
+	return rows.flatMap(row => {
+		const names = Object.keys(patch).filter(name => !follows(row, sourceField(name)));
+		const part = Object.fromEntries(names.map(name => [name, patch[name]]));
+		return names.length ? { number: row.number, patch: part, group: names.join() } : [];
+	});
 }

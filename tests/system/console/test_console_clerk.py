@@ -201,6 +201,18 @@ class Tasks:
         self.assertEqual(self.values("+12015540003", "route", "inherited"),
                          ["sip:{number}@new.example", ["route"]])
 
+    def test_bulk_edit_of_several_fields_copies_no_inherited_route(self):
+        page = self.sign_in(self.key, "numbers?q=sbc.example")
+        page.press("Select all", "Change")
+        page.fill(route="sip:{number}@new.example", cnam="HOTEL")
+        page.press("Change 12 numbers")
+        page.sees("still fail over to")
+        page.press("Change 12 numbers")
+        page.sees("12 numbers changed")
+        self.ctl("set", "+1201554000*", "route=sip:{number}@next.example")
+        self.assertEqual(self.values("+12015540003", "route", "cnam"),
+                         ["sip:{number}@next.example", "HOTEL"])
+
     def test_next_proposal_is_as_long_as_the_last_number(self):
         self.ctl("allocate", "+49305560*", "--ocn", "1510", "--digits", "10-13")
         page = self.sign_in(self.key, "add")
