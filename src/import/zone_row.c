@@ -41,16 +41,30 @@ zone_has_naptr(struct planner *planner, struct blob name, struct blob rdata)
 	return false;
 }
 
+/* 'unset' needs a number or prefix, which a name such as '*' does not have. */
+static void
+refuse_old_route(struct import *import, const struct row *row)
+{
+	const struct subject subject = subject_of(row->name);
+	const bool has_digits = tn_count(subject.tn) > 0;
+	char name[SUBJECT_TEXT];
+	struct reason why;
+
+	reason_set(&why,
+	    "%s has a NAPTR record that the file lacks, and a zone file removes nothing: "
+	    "leave the name out, or first %s",
+	    has_digits ? subject_format(name, subject) : "this name",
+	    has_digits ? "'unset' its route, lrn and naptr" : "delete the record by DNS UPDATE");
+	import_refuse(import, row, row->at, ERROR_CODE_IN_USE, why.text);
+}
+
 bool
 zone_row_check_routes(struct planner *planner, const struct row *row, struct blob stored)
 {
-	char name[SUBJECT_TEXT];
-	struct reason why;
 	struct rrset naptrs;
 	struct blob rdata;
 
-	if (!planner->import->options.is_raw || tn_count(subject_of(row->name).tn) == 0 ||
-	    !rrset_find(stored, TYPE_NAPTR, &naptrs))
+	if (!planner->import->options.is_raw || !rrset_find(stored, TYPE_NAPTR, &naptrs))
 		return true;
 	const bool directs_calls =
 	    row_adds_category(row, CATEGORY_CALL_ROUTE) || row_adds_category(row, CATEGORY_LRN);
@@ -59,11 +73,7 @@ zone_row_check_routes(struct planner *planner, const struct row *row, struct blo
 		    directs_calls || row_adds_category(row, inherit_category(TYPE_NAPTR, rdata));
 		if (!competes || zone_has_naptr(planner, row->name, rdata))
 			continue;
-		reason_set(&why,
-		    "%s has a NAPTR record that the file lacks, and a zone file removes nothing: "
-		    "leave the name out, or first 'unset' its route, lrn and naptr",
-		    subject_format(name, subject_of(row->name)));
-		import_refuse(planner->import, row, row->at, ERROR_CODE_IN_USE, why.text);
+		refuse_old_route(planner->import, row);
 		return false;
 	}
 	return true;

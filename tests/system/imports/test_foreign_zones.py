@@ -6,7 +6,7 @@ import random
 import re
 import unittest
 
-from fixtures import api, fixture, stock, wire
+from fixtures import api, fixture, stock, update_fixture as uf, wire
 
 HEAD = "$TTL 300\n@ SOA ns.other.test. root.other.test. 1 3600 600 86400 300\n@ NS ns.other.test.\n"
 RECORDS = {
@@ -88,6 +88,17 @@ class ForeignZones(unittest.TestCase):
             self.registrar.ctl("unset", f"+120155{i}{tail}", "route", "lrn", "naptr")
             load(new)
             self.assertEqual(routes(self.registrar, number), {one.replace(b"h1", b"h2") for one in before})
+
+    def test_a_newer_file_leaves_no_old_route_at_the_wildcard_for_all_numbers(self):
+        old = lines_of({"*": "sip"})
+        new = [old[0].replace("h0", "new")]
+        self.load(old)
+        self.load(old)
+        done = self.registrar.ctl("import", "-", "--format", "zone", input=HEAD + new[0], expect=1)
+        self.assertIn("DNS UPDATE", done.stderr)
+        uf.nsupdate(self.registrar, [f"delete *.{fixture.ZONE} NAPTR"])
+        self.load(new)
+        self.assertEqual([b"new.example" in one for one in routes(self.registrar, "12015550123")], [True])
 
     def test_a_look_up_has_the_uri_of_a_number_without_a_holder(self):
         self.load(lines_of({"1201555*": "sip"}))
