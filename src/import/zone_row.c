@@ -79,6 +79,16 @@ zone_row_check_routes(struct planner *planner, const struct row *row, struct blo
 	return true;
 }
 
+/* Whether a standard name server would answer for a block from the file's wildcard above the block.
+ * Any name in the block's branch hides the wildcard (RFC 4592 3.3.1): with +12015550123 in the
+ * file, +1* matches nothing that begins with +12. */
+static bool
+wildcard_matches(const struct import *import, struct tn wildcard, struct tn block)
+{
+	return tn_count(block) > tn_count(wildcard) &&
+	    !subject_index_has_inside(&import->names, tn_prefix(block, tn_count(wildcard) + 1));
+}
+
 bool
 zone_row_check_wildcard(struct planner *planner, const struct row *row)
 {
@@ -92,8 +102,7 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 	const struct subject wildcard = { subject_of(row->name).tn, true };
 	const struct owner name = numbers_owner(wildcard.tn, true);
 	if (!blob_equal(row->name, owner_blob(&name)) || row_has(row, ATTRIBUTE_OCN) ||
-	    !row_adds_category(row, CATEGORY_CALL_ROUTE) ||
-	    planner_records(planner, row->name).len > 0)
+	    !row_adds_category(row, CATEGORY_CALL_ROUTE))
 		return true;
 	if (tn_count(wildcard.tn) > 0)
 		planner_state(&state, planner, wildcard);
@@ -104,12 +113,13 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 	    view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at);) {
 		const struct blob inner = owner_blob(&at);
 		if (name_classify(inner).kind != NAME_BLOCK ||
+		    !wildcard_matches(planner->import, wildcard.tn, subject_at(inner).tn) ||
 		    numbering_in(planner_records(planner, inner), true).kind !=
 			NUMBERING_ALLOCATION)
 			continue;
 		reason_set(&why,
-		    "this wildcard has no holder, so it would not route the block %s: replace it "
-		    "by a wildcard for each block",
+		    "this wildcard has no holder, so it would not route the block %s: "
+		    "add a wildcard for each block",
 		    subject_format(text, subject_at(inner)));
 		import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
 		return false;

@@ -134,6 +134,23 @@ class ForeignZones(unittest.TestCase):
         self.load(lines_of({"12015551*": "sip", "1201556*": "sip"}))
         self.assertTrue(routes(self.registrar, "12015551000"))
 
+    def test_a_wildcard_need_not_serve_the_blocks_that_closer_names_hide(self):
+        self.registrar.ctl("carrier", "add", "A", "name=A")
+        self.registrar.ctl("allocate", "+1201555*", "+1301555*", "--ocn", "A")
+        names = "*", "1*", "1201555*", "13015550123"
+        self.load(lines_of(dict.fromkeys(names, "sip")))
+        for i, number in enumerate(("442079460000", "14155550123", "12015550123", "13015550123")):
+            self.assertEqual([b"@h%d." % i in one for one in routes(self.registrar, number)], [True])
+
+    def test_nobody_is_told_to_delete_a_route_that_the_file_could_not_replace(self):
+        self.load(lines_of({"1*": "sip"}))
+        self.registrar.ctl("carrier", "add", "A", "name=A")
+        self.registrar.ctl("allocate", "+1201555*", "--ocn", "A")
+        done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
+                                  input=HEAD + lines_of({"1*": "sip"})[0].replace("h0", "new"))
+        self.assertIn("would not route the block", done.stderr)
+        self.assertNotIn("unset", done.stderr)
+
     def test_a_routing_number_without_its_plus_is_not_forced(self):
         done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
                                   input='3.2.1.0.5.5.5.1.0.2.1 300 TXT "lrn=12125550000"\n')
