@@ -79,21 +79,46 @@ zone_row_check_routes(struct planner *planner, const struct row *row, struct blo
 	return true;
 }
 
-/* Whether a standard name server would answer for a block from the file's wildcard above the block.
- * Any name in the block's branch hides the wildcard (RFC 4592 3.3.1): with +12015550123 in the
- * file, +1* matches nothing that begins with +12. */
+/* Find the first allocated block at or below a prefix. @return false if there is none. */
 static bool
-wildcard_matches(const struct import *import, struct tn wildcard, struct tn block)
+find_block(struct planner *planner, struct tn prefix, struct subject *out)
 {
-	return tn_count(block) > tn_count(wildcard) &&
-	    !subject_index_has_inside(&import->names, tn_prefix(block, tn_count(wildcard) + 1));
+	const struct view *view = &planner->sandbox.view;
+	const struct owner top = numbers_owner(prefix, false);
+
+	for (struct owner at = { .len = 0 };
+	    view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at);) {
+		const struct blob name = owner_blob(&at);
+		if (name_classify(name).kind != NAME_BLOCK ||
+		    numbering_in(planner_records(planner, name), true).kind != NUMBERING_ALLOCATION)
+			continue;
+		*out = subject_at(name);
+		return true;
+	}
+	return false;
+}
+
+/* Find a block for which a standard name server would answer from a wildcard of the file. Any name
+ * in the block's branch hides the wildcard (RFC 4592 3.3.1): with +12015550123 in the file, +1*
+ * matches nothing that begins with +12. @return false if there is none. */
+static bool
+find_matched_block(struct planner *planner, struct tn wildcard, struct subject *out)
+{
+	for (unsigned digit = 0; digit <= 9; digit++) {
+		struct tn branch = wildcard;
+		if (tn_push(&branch, digit) &&
+		    !subject_index_has_inside(&planner->import->names, branch) &&
+		    find_block(planner, branch, out))
+			return true;
+	}
+	return false;
 }
 
 bool
 zone_row_check_wildcard(struct planner *planner, const struct row *row)
 {
-	const struct view *view = &planner->sandbox.view;
 	struct number_state state = { .status = NUMBER_UNALLOCATED };
+	struct subject block;
 	char text[SUBJECT_TEXT];
 	struct reason why;
 
@@ -106,23 +131,12 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 		return true;
 	if (tn_count(wildcard.tn) > 0)
 		planner_state(&state, planner, wildcard);
-	if (state.holder.len > 0)
+	if (state.holder.len > 0 || !find_matched_block(planner, wildcard.tn, &block))
 		return true;
-	const struct owner top = numbers_owner(wildcard.tn, false);
-	for (struct owner at = { .len = 0 };
-	    view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at);) {
-		const struct blob inner = owner_blob(&at);
-		if (name_classify(inner).kind != NAME_BLOCK ||
-		    !wildcard_matches(planner->import, wildcard.tn, subject_at(inner).tn) ||
-		    numbering_in(planner_records(planner, inner), true).kind !=
-			NUMBERING_ALLOCATION)
-			continue;
-		reason_set(&why,
-		    "this wildcard has no holder, so it would not route the block %s: "
-		    "add a wildcard for each block",
-		    subject_format(text, subject_at(inner)));
-		import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
-		return false;
-	}
-	return true;
+	reason_set(&why,
+	    "this wildcard has no holder, so it would not route the blocks below it, such as %s: "
+	    "add a wildcard for each of those blocks",
+	    subject_format(text, block));
+	import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
+	return false;
 }

@@ -130,7 +130,7 @@ class ForeignZones(unittest.TestCase):
         for name in "1201555*", "*":
             done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
                                       input="$TTL 300\n" + lines_of({name: "sip"})[0])
-            self.assertIn("would not route the block +12015551*", done.stderr)
+            self.assertIn("would not route the blocks below it, such as +12015551*", done.stderr)
         self.load(lines_of({"12015551*": "sip", "1201556*": "sip"}))
         self.assertTrue(routes(self.registrar, "12015551000"))
 
@@ -141,6 +141,15 @@ class ForeignZones(unittest.TestCase):
         self.load(lines_of(dict.fromkeys(names, "sip")))
         for i, number in enumerate(("442079460000", "14155550123", "12015550123", "13015550123")):
             self.assertEqual([b"@h%d." % i in one for one in routes(self.registrar, number)], [True])
+
+    def test_a_name_hides_a_wildcard_only_in_its_own_branch(self):
+        self.registrar.ctl("carrier", "add", "A", "name=A")
+        self.registrar.ctl("allocate", "+12015550*", "+12015559*", "--ocn", "A")
+        for named, other in itertools.permutations(("12015550*", "12015559*")):
+            lines = lines_of({"1201555*": "sip", named: "sip"})
+            done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
+                                      input=HEAD + "".join(lines))
+            self.assertIn(f"such as +{other}", done.stderr)
 
     def test_nobody_is_told_to_delete_a_route_that_the_file_could_not_replace(self):
         self.load(lines_of({"1*": "sip"}))
