@@ -79,46 +79,72 @@ zone_row_check_routes(struct planner *planner, const struct row *row, struct blo
 	return true;
 }
 
-/* Find the first allocated block at or below a prefix. @return false if there is none. */
+/* Whether a stored name is an allocated block, or a carrier's number without a route of its own. */
 static bool
-find_block(struct planner *planner, struct tn prefix, struct subject *out)
+needs_route(const struct view *view, struct arena *scratch, struct blob name)
 {
-	const struct view *view = &planner->sandbox.view;
-	const struct owner top = numbers_owner(prefix, false);
+	const enum name_kind kind = name_classify(name).kind;
+	struct number_state state;
 
-	for (struct owner at = { .len = 0 };
-	    view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at);) {
-		const struct blob name = owner_blob(&at);
-		if (name_classify(name).kind != NAME_BLOCK ||
-		    numbering_in(planner_records(planner, name), true).kind != NUMBERING_ALLOCATION)
-			continue;
-		*out = subject_at(name);
-		return true;
-	}
-	return false;
+	if (kind != NAME_BLOCK && kind != NAME_NUMBER)
+		return false;
+	arena_reset(scratch);
+	ensure(
+	    number_state_find(&state, number_reader_make(scratch, view), subject_at(name)) == OK);
+	if (kind == NAME_BLOCK)
+		return state.stored.kind == NUMBERING_ALLOCATION;
+	return number_is_held(&state) && (!state.has_route || state.is_default_route);
 }
 
-/* Find a block for which a standard name server would answer from a wildcard of the file. Any name
- * in the block's branch hides the wildcard (RFC 4592 3.3.1): with +12015550123 in the file, +1*
- * matches nothing that begins with +12. @return false if there is none. */
+/* Whether the file has a name at or below a prefix. */
 static bool
-find_matched_block(struct planner *planner, struct tn wildcard, struct subject *out)
+zone_has_branch(const struct import *import, struct tn prefix)
 {
-	for (unsigned digit = 0; digit <= 9; digit++) {
-		struct tn branch = wildcard;
-		if (tn_push(&branch, digit) &&
-		    !subject_index_has_inside(&planner->import->names, branch) &&
-		    find_block(planner, branch, out))
-			return true;
+	const struct subject number = { .tn = prefix };
+	uint64_t row;
+
+	return subject_index_find(&import->names, subject_key(number), &row) ||
+	    subject_index_has_inside(&import->names, prefix);
+}
+
+/*
+ * Count the outermost stored names that need a route, and for which a standard name server would
+ * answer from a wildcard of the file. Any name in their branch hides the wildcard (RFC 4592 3.3.1):
+ * with +12015550123 in the file, +1* matches nothing that begins with +12.
+ * @param first set unless the count is 0.
+ */
+static size_t
+count_matched(struct planner *planner, struct tn wildcard, struct subject *first)
+{
+	const struct view *view = &planner->sandbox.view;
+	const struct owner top = numbers_owner(wildcard, false);
+	struct arena scratch; /* there may be millions of numbers */
+	size_t n = 0;
+
+	arena_init(&scratch);
+	for (struct owner at = { .len = 0 };
+	    view->next_below(view->arg, owner_blob(&top), owner_blob(&at), &at);) {
+		const struct subject subject = subject_of(owner_blob(&at));
+		if (tn_count(subject.tn) == tn_count(wildcard))
+			continue;
+		const struct tn branch = tn_prefix(subject.tn, tn_count(wildcard) + 1);
+		if (zone_has_branch(planner->import, branch)) {
+			owner_subtree_end(&at, numbers_owner(branch, false).len);
+		} else if (needs_route(view, &scratch, owner_blob(&at))) {
+			if (n++ == 0)
+				*first = subject;
+			owner_subtree_end(&at, numbers_owner(subject.tn, false).len);
+		}
 	}
-	return false;
+	arena_fini(&scratch);
+	return n;
 }
 
 bool
 zone_row_check_wildcard(struct planner *planner, const struct row *row)
 {
 	struct number_state state = { .status = NUMBER_UNALLOCATED };
-	struct subject block;
+	struct subject first = { 0 };
 	char text[SUBJECT_TEXT];
 	struct reason why;
 
@@ -131,12 +157,22 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 		return true;
 	if (tn_count(wildcard.tn) > 0)
 		planner_state(&state, planner, wildcard);
-	if (state.holder.len > 0 || !find_matched_block(planner, wildcard.tn, &block))
+	const size_t n = state.holder.len > 0 ? 0 : count_matched(planner, wildcard.tn, &first);
+	if (n == 0)
 		return true;
-	reason_set(&why,
-	    "this wildcard has no holder, so it would not route the blocks below it, such as %s: "
-	    "add a wildcard for each of those blocks",
-	    subject_format(text, block));
+	/* only a wildcard with digits answers for the neighbors of a name below it */
+	if (tn_count(wildcard.tn) == 0)
+		reason_set(&why,
+		    "this wildcard would not route %s or any other number with that first digit: "
+		    "copy its records to the wildcard +%u*",
+		    subject_format(text, first), tn_digit(first.tn, 0));
+	else
+		reason_set(&why,
+		    "this wildcard has no holder, so it would not route the blocks and numbers "
+		    "that are allocated below it (%zu in all, first %s): copy its records to every "
+		    "one of them, or, if one carrier holds the whole prefix, add TXT \"ocn=...\" "
+		    "in the wildcard's next line",
+		    n, subject_format(text, first));
 	import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
 	return false;
 }

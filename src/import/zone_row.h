@@ -14,7 +14,7 @@
  * @return false after refusing the row. */
 bool zone_row_check_routes(struct planner *planner, const struct row *row, struct blob stored);
 
-/* The numbers of a block follow only their holder's table. So refuse a zone file's wildcard, such
+/* Allocated numbers follow only their holder's table. So refuse a zone file's wildcard, such
  * as +1201555*, that has no holder and by the file alone would answer for the block +12015551*.
  * @return false after refusing the row. */
 bool zone_row_check_wildcard(struct planner *planner, const struct row *row);

@@ -124,15 +124,30 @@ class ForeignZones(unittest.TestCase):
             self.assertEqual(found["status"], "allocated" if "*" in name else "assigned")
             self.assertIn(f"@h{i}.", found["uri"])
 
-    def test_a_wildcard_that_would_not_serve_the_blocks_below_it_is_refused(self):
+    def refusal(self, *names):
+        """What the import says to a zone in which these names have a route."""
+        return self.registrar.ctl("import", "-", "--format", "zone", expect=1,
+                                  input=HEAD + "".join(lines_of(dict.fromkeys(names, "sip")))).stderr
+
+    def test_the_advice_for_a_wildcard_above_blocks_keeps_every_route(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
-        self.registrar.ctl("allocate", "+12015551*", "--ocn", "A")
-        for name in "1201555*", "*":
-            done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
-                                      input="$TTL 300\n" + lines_of({name: "sip"})[0])
-            self.assertIn("would not route the blocks below it, such as +12015551*", done.stderr)
-        self.load(lines_of({"12015551*": "sip", "1201556*": "sip"}))
-        self.assertTrue(routes(self.registrar, "12015551000"))
+        self.registrar.ctl("allocate", "+4420794*", "+4420795*", "--ocn", "A", "--digits", 12)
+        self.registrar.ctl("allocate", "+442079460000", "--ocn", "A")
+        self.assertIn("copy its records to the wildcard +4*", self.refusal("*"))
+        self.assertIn("(2 in all, first +4420794*)", self.refusal("*", "4*"))
+        self.load(lines_of(dict.fromkeys(("*", "4*", "4420794*", "4420795*"), "sip")))
+        for number in "12015550123", "4930123456", "442079460000", "442079560000", "442079660000":
+            self.assertTrue(routes(self.registrar, number), number)
+
+    def test_a_wildcard_needs_a_holder_to_route_an_allocated_range(self):
+        self.registrar.ctl("carrier", "add", "A", "name=A")
+        self.registrar.ctl("allocate", "+12015550100..+12015550198", "--ocn", "A")
+        self.registrar.ctl("allocate", "+12015550199", "--ocn", "A", "route=sip:own@a.example")
+        self.assertIn("(99 in all, first +12015550100)", self.refusal("120155501*"))
+        self.assertIn("(9 in all, first +12015550190)", self.refusal("1201555019*"))
+        self.assertIn("(8 in all, first +12015550191)", self.refusal("1201555019*", "12015550190"))
+        self.load(lines_of({"120155501*": "sip"}) + ['*.1.0.5.5.5.1.0.2.1 TXT "ocn=A"\n'])
+        self.assertTrue(routes(self.registrar, "12015550123"))
 
     def test_a_wildcard_need_not_serve_the_blocks_that_closer_names_hide(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
@@ -146,10 +161,7 @@ class ForeignZones(unittest.TestCase):
         self.registrar.ctl("carrier", "add", "A", "name=A")
         self.registrar.ctl("allocate", "+12015550*", "+12015559*", "--ocn", "A")
         for named, other in itertools.permutations(("12015550*", "12015559*")):
-            lines = lines_of({"1201555*": "sip", named: "sip"})
-            done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
-                                      input=HEAD + "".join(lines))
-            self.assertIn(f"such as +{other}", done.stderr)
+            self.assertIn(f"(1 in all, first +{other})", self.refusal("1201555*", named))
 
     def test_nobody_is_told_to_delete_a_route_that_the_file_could_not_replace(self):
         self.load(lines_of({"1*": "sip"}))
@@ -157,7 +169,7 @@ class ForeignZones(unittest.TestCase):
         self.registrar.ctl("allocate", "+1201555*", "--ocn", "A")
         done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
                                   input=HEAD + lines_of({"1*": "sip"})[0].replace("h0", "new"))
-        self.assertIn("would not route the block", done.stderr)
+        self.assertIn("would not route", done.stderr)
         self.assertNotIn("unset", done.stderr)
 
     def test_a_routing_number_without_its_plus_is_not_forced(self):
