@@ -7,7 +7,9 @@
  * The accounting is a leaky bucket. Each millisecond spent on a carrier's
  * requests adds FAIR_SHARE_DIVISOR ms to its debt, which drains in real time.
  * So a carrier gets about a quarter of the time while others wait, and all of
- * it otherwise.
+ * it otherwise. A carrier without debt keeps its place in the queue until it has
+ * run up FAIR_SHARE_BURST_MS. Everybody else waits that out at the start of each
+ * flood, so the burst is short: about 50 ms of validation.
  *
  * Yielding is not enough if single requests are slow, because every other
  * request would arrive while one of them runs. So a carrier that is over budget
@@ -31,7 +33,7 @@
 
 enum {
 	FAIR_SHARE_DIVISOR = 4,       /* one carrier's share of the time: 1/4 */
-	FAIR_SHARE_BURST_MS = 1000,   /* debt allowed without yielding */
+	FAIR_SHARE_BURST_MS = 200,    /* debt allowed without yielding */
 	FAIR_SHARE_DEBT_MS = 10000,   /* maximum debt */
 	FAIR_SHARE_SLOW_MS = 25,      /* a request that others notice */
 	FAIR_SHARE_PAUSE_MS = 750,    /* at most: half of UPDATE_TIMEOUT_MS */

@@ -80,6 +80,30 @@ fair_share_pop__much_time__others_first(void **state)
 	expect(&fair_share, 3000 + FAIR_SHARE_DEBT_MS - FAIR_SHARE_BURST_MS, "012345|");
 }
 
+/* Rule: others hardly notice the start of a flood. A carrier that was idle
+ * yields within a tenth of a second, although its debt drains meanwhile. */
+static void
+fair_share_yields__flood_after_a_rest__soon(void **state)
+{
+	enum { REQUEST_MS = 10 };
+	struct fair_share fair_share = { .accounts = { { .paid_ms = 0 } } };
+	const struct submission request = {
+		.request.actor = { .role = ROLE_CARRIER, .ocn = "5678" },
+	};
+
+	(void)state;
+	for (uint64_t begun_ms = 1000; begun_ms < 200000; begun_ms += 60000) {
+		uint64_t now_ms = begun_ms;
+		while (!fair_share_yields(&fair_share, &request, now_ms)) {
+			now_ms += REQUEST_MS;
+			assert_true(now_ms - begun_ms <= 100);
+			fair_share_charge(
+			    &fair_share, account_of_request(&request.request), REQUEST_MS, now_ms);
+		}
+		assert_true(now_ms - begun_ms > REQUEST_MS);
+	}
+}
+
 /* Rule: with more carriers than fit, the one with the least debt is
  * forgotten. */
 static void
@@ -145,6 +169,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(fair_share_pop__much_time__others_first),
+		cmocka_unit_test(fair_share_yields__flood_after_a_rest__soon),
 		cmocka_unit_test(fair_share_charge__many__least_forgotten),
 		cmocka_unit_test(fair_share_charge__slow_requests__only_beside_others),
 	};
