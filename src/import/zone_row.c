@@ -79,7 +79,8 @@ zone_row_check_routes(struct planner *planner, const struct row *row, struct blo
 	return true;
 }
 
-/* Whether a stored name is an allocated block, or a carrier's number without a route of its own. */
+/* Whether a stored name is an allocated block, or a carrier's number without a route of its own.
+ * A routing number counts as a route, because it sends the calls to another switch. */
 static bool
 needs_route(const struct view *view, struct arena *scratch, struct blob name)
 {
@@ -140,10 +141,43 @@ count_matched(struct planner *planner, struct tn wildcard, struct subject *first
 	return n;
 }
 
+/*
+ * Only a wildcard with digits answers for the neighbors of a name below it. So the stored number
+ * +12015550123 hides a bare * from all of +1, although the file has nothing in that branch. That
+ * does no harm if an earlier file has routed +1* itself.
+ */
+static bool
+check_bare_wildcard(struct planner *planner, const struct row *row)
+{
+	const struct view *view = &planner->sandbox.view;
+	struct number_state state;
+	struct owner stored;
+	struct reason why;
+
+	for (unsigned digit = 0; digit <= 9; digit++) {
+		struct subject branch = { .is_block = true };
+		ensure(tn_push(&branch.tn, digit));
+		const struct owner top = numbers_owner(branch.tn, false);
+		if (zone_has_branch(planner->import, branch.tn) ||
+		    !view->next_below(view->arg, owner_blob(&top), (struct blob){ 0 }, &stored))
+			continue;
+		planner_state(&state, planner, branch);
+		if (state.has_route && !number_is_held(&state))
+			continue;
+		reason_set(&why,
+		    "this wildcard would not route any number that begins with +%u, because the "
+		    "registry has records in that branch: copy its records to the wildcard +%u*",
+		    digit, digit);
+		import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
+		return false;
+	}
+	return true;
+}
+
 bool
 zone_row_check_wildcard(struct planner *planner, const struct row *row)
 {
-	struct number_state state = { .status = NUMBER_UNALLOCATED };
+	struct number_state state;
 	struct subject first = { 0 };
 	char text[SUBJECT_TEXT];
 	struct reason why;
@@ -152,27 +186,23 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 		return true;
 	const struct subject wildcard = { subject_of(row->name).tn, true };
 	const struct owner name = numbers_owner(wildcard.tn, true);
-	if (!blob_equal(row->name, owner_blob(&name)) || row_has(row, ATTRIBUTE_OCN) ||
+	if (!blob_equal(row->name, owner_blob(&name)) ||
 	    !row_adds_category(row, CATEGORY_CALL_ROUTE))
 		return true;
-	if (tn_count(wildcard.tn) > 0)
-		planner_state(&state, planner, wildcard);
+	if (tn_count(wildcard.tn) == 0)
+		return check_bare_wildcard(planner, row);
+	if (row_has(row, ATTRIBUTE_OCN))
+		return true;
+	planner_state(&state, planner, wildcard);
 	const size_t n = state.holder.len > 0 ? 0 : count_matched(planner, wildcard.tn, &first);
 	if (n == 0)
 		return true;
-	/* only a wildcard with digits answers for the neighbors of a name below it */
-	if (tn_count(wildcard.tn) == 0)
-		reason_set(&why,
-		    "this wildcard would not route %s or any other number with that first digit: "
-		    "copy its records to the wildcard +%u*",
-		    subject_format(text, first), tn_digit(first.tn, 0));
-	else
-		reason_set(&why,
-		    "this wildcard has no holder, so it would not route the blocks and numbers "
-		    "that are allocated below it (%zu in all, first %s): copy its records to every "
-		    "one of them, or, if one carrier holds the whole prefix, add TXT \"ocn=...\" "
-		    "in the wildcard's next line",
-		    n, subject_format(text, first));
+	reason_set(&why,
+	    "this wildcard has no holder, so it would not route the blocks and numbers that are "
+	    "allocated below it (%zu in all, first %s): copy its records to every one of them, or, "
+	    "if one carrier holds the whole prefix, add TXT \"ocn=...\" in the wildcard's next "
+	    "line",
+	    n, subject_format(text, first));
 	import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
 	return false;
 }

@@ -16,6 +16,7 @@ bool zone_row_check_routes(struct planner *planner, const struct row *row, struc
 
 /* Allocated numbers follow only their holder's table. So refuse a zone file's wildcard, such
  * as +1201555*, that has no holder and by the file alone would answer for the block +12015551*.
+ * Also refuse a bare * that stored names would hide.
  * @return false after refusing the row. */
 bool zone_row_check_wildcard(struct planner *planner, const struct row *row);
 

@@ -139,6 +139,20 @@ class ForeignZones(unittest.TestCase):
         for number in "12015550123", "4930123456", "442079460000", "442079560000", "442079660000":
             self.assertTrue(routes(self.registrar, number), number)
 
+    def test_any_stored_name_hides_the_wildcard_for_all_numbers(self):
+        self.registrar.ctl("carrier", "add", "A", "name=A")
+        self.registrar.ctl("allocate", "+12015550199", "--ocn", "A", "route=sip:own@a.example")
+        self.registrar.ctl("set", "+331*", "--ocn", "A", "route=sip:entry@a.example")
+        self.load(lines_of({"4930123456": "sip", "5*": "sip"}))
+        names = ["*"]
+        for digit in "134":
+            self.assertIn(f"copy its records to the wildcard +{digit}*", self.refusal(*names))
+            names.append(digit + "*")
+        self.load(lines_of(dict.fromkeys(names, "sip")))
+        for digit in "123456":
+            self.assertTrue(routes(self.registrar, digit + "4155550123"), digit)
+        self.assertIn(b"own@", routes(self.registrar, "12015550199").pop())
+
     def test_a_wildcard_needs_a_holder_to_route_an_allocated_range(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
         self.registrar.ctl("allocate", "+12015550100..+12015550198", "--ocn", "A")
