@@ -28,11 +28,21 @@
 static unsigned n_behind;
 /* The store says that bulk changes wait. */
 static bool is_bulk_waiting;
+/* The monotonic clock is ahead by so much. The store's thread reads it too. */
+static _Atomic uint64_t skipped_ms;
 
+uint64_t __real_clock_mono_ms(void);
+uint64_t __wrap_clock_mono_ms(void);
 bool __real_store_is_behind(struct store *store);
 bool __wrap_store_is_behind(struct store *store);
 bool __real_store_has_bulk_pending(struct store *store);
 bool __wrap_store_has_bulk_pending(struct store *store);
+
+uint64_t
+__wrap_clock_mono_ms(void)
+{
+	return __real_clock_mono_ms() + skipped_ms;
+}
 
 bool
 __wrap_store_is_behind(struct store *store)
@@ -53,6 +63,7 @@ static int
 setup(void **state)
 {
 	(void)state;
+	skipped_ms = 0;
 	fixture_make(41);
 	return 0;
 }
@@ -1548,6 +1559,51 @@ engine_run__carrier_paused__its_requests_wait(void **state)
 	engine_close(engine);
 }
 
+static void
+let_debts_drain(void *arg)
+{
+	(void)arg;
+	skipped_ms = FAIR_SHARE_DEBT_MS;
+}
+
+/* Rule: a carrier's requests keep their order, even if its debt drains while
+ * the first of them yields to somebody else's. */
+static void
+batch_fill__debt_drains_meanwhile__order_kept(void **state)
+{
+	struct engine *engine = open_engine();
+	struct fair_share *fair_share = &engine->batch.fair_share;
+	struct submission first;
+	struct submission other;
+	struct submission second;
+	struct dname key;
+
+	(void)state;
+	assert_int_equal(dname_parse(&key, "acme.", 5, NULL), OK);
+	change_key(engine, &key, KEY_ADD);
+	add_number(engine, "12345", "ocn=1510");
+	make_carrier_add(&first, &key, "12345");
+	make_add(&other, "12346", "ocn=5678");
+	make_carrier_add(&second, &key, "12345");
+
+	fair_share->accounts[0].account = account_of_carrier("1510");
+	fair_share->accounts[0].paid_ms = clock_mono_ms() + FAIR_SHARE_DEBT_MS;
+	engine->batch.busy = let_debts_drain;
+	engine_submit(engine, &first);
+	engine_submit(engine, &other);
+	engine_submit(engine, &second);
+	while (!engine_is_idle(engine))
+		engine_run(engine);
+	/* the two are the same change, so only the earlier one has an effect */
+	assert_int_equal(first.n_changed, 1);
+	assert_int_equal(second.n_changed, 0);
+	assert_true(other.slot < first.slot);
+	arena_fini(&first.arena);
+	arena_fini(&other.arena);
+	arena_fini(&second.arena);
+	engine_close(engine);
+}
+
 int
 main(void)
 {
@@ -1558,6 +1614,7 @@ main(void)
 		CASE(engine_run__same_add_again__serial_stays),
 		CASE(engine_run__batch__one_slot),
 		CASE(batch_fill__validated_twice__charged_once),
+		CASE(batch_fill__debt_drains_meanwhile__order_kept),
 		CASE(batch_fill__reply_cache_full__only_repeats_pass),
 		CASE(engine_run__carrier_paused__its_requests_wait),
 		CASE(engine_run__number_released__whois_data_gone),
