@@ -159,6 +159,34 @@ class National(unittest.TestCase):
         self.assertIn("\n'+420212512345,1510,", held)
         self.assertIn("\n'+4202125*,1510,", held)
 
+    def empty_registry(self):
+        other = fixture.Registrar(zone=ZONE)
+        other.init()
+        self.addCleanup(other.start().stop)
+        return other
+
+    def test_an_exported_zone_can_be_imported(self):
+        other = self.empty_registry()
+        other.ctl("import", self.registrar.export("zone", f"{self.registrar.directory}/own.zone"))
+        for number in "420212512345", "420212599999":
+            for rrtype in "TXT", "NAPTR":
+                query = wire.query(name_of(number), rrtype)
+                ours, theirs = (sorted(wire.gist(wire.ask_udp(one.address, query))[2])
+                                for one in (self.registrar, other))
+                self.assertTrue(ours)
+                self.assertEqual(ours, theirs, number)
+
+    def test_names_in_a_zone_file_lack_the_country_code(self):
+        """Also a name that begins with the same digits, and a bare wildcard."""
+        other = self.empty_registry()
+        hosts = {"420212345678": "own", "420420123456": "twice", "420*": "rest"}
+        other.ctl("import", "-", "--format", "zone", input="".join(
+            f"{name_of(name)} 300 NAPTR {ROUTE.replace('@b.', f'@{host}.')}\n"
+            for name, host in hosts.items()))
+        for name, host in hosts.items():
+            number = name.replace("*", "212999999")
+            self.assertIn(f"sip:{number[3:]}@{host}.test", other.ctl("show", "+" + number).stdout)
+
     def test_restart(self):
         self.registrar.stop()
         self.registrar.start()
