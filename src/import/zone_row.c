@@ -79,22 +79,29 @@ zone_row_check_routes(struct planner *planner, const struct row *row, struct blo
 	return true;
 }
 
-/* Whether a stored name is an allocated block, or a carrier's number without a route of its own.
- * A routing number counts as a route, because it sends the calls to another switch. */
+/* Whether somebody has routed a number or block, so that it needs no wildcard. A routing number
+ * counts, because it sends the calls to another switch. A carrier's default route does not. */
 static bool
-needs_route(const struct view *view, struct arena *scratch, struct blob name)
+is_routed(const struct number_state *state)
+{
+	return state->has_route && !state->is_default_route;
+}
+
+/* Get the state of a stored name.
+ * @return whether the name is an allocated block or a carrier's number. */
+static bool
+find_held(
+    struct number_state *out, const struct view *view, struct arena *scratch, struct blob name)
 {
 	const enum name_kind kind = name_classify(name).kind;
-	struct number_state state;
 
 	if (kind != NAME_BLOCK && kind != NAME_NUMBER)
 		return false;
 	arena_reset(scratch);
-	ensure(
-	    number_state_find(&state, number_reader_make(scratch, view), subject_at(name)) == OK);
+	ensure(number_state_find(out, number_reader_make(scratch, view), subject_at(name)) == OK);
 	if (kind == NAME_BLOCK)
-		return state.stored.kind == NUMBERING_ALLOCATION;
-	return number_is_held(&state) && (!state.has_route || state.is_default_route);
+		return out->stored.kind == NUMBERING_ALLOCATION;
+	return number_is_held(out);
 }
 
 /* Whether the file has a name at or below a prefix. */
@@ -120,6 +127,7 @@ count_matched(struct planner *planner, struct tn wildcard, struct subject *first
 	const struct view *view = &planner->sandbox.view;
 	const struct owner top = numbers_owner(wildcard, false);
 	struct arena scratch; /* there may be millions of numbers */
+	struct number_state state;
 	size_t n = 0;
 
 	arena_init(&scratch);
@@ -131,8 +139,8 @@ count_matched(struct planner *planner, struct tn wildcard, struct subject *first
 		const struct tn branch = tn_prefix(subject.tn, tn_count(wildcard) + 1);
 		if (zone_has_branch(planner->import, branch)) {
 			owner_subtree_end(&at, numbers_owner(branch, false).len);
-		} else if (needs_route(view, &scratch, owner_blob(&at))) {
-			if (n++ == 0)
+		} else if (find_held(&state, view, &scratch, owner_blob(&at))) {
+			if (!is_routed(&state) && n++ == 0)
 				*first = subject;
 			owner_subtree_end(&at, numbers_owner(subject.tn, false).len);
 		}
@@ -144,7 +152,7 @@ count_matched(struct planner *planner, struct tn wildcard, struct subject *first
 /*
  * Only a wildcard with digits answers for the neighbors of a name below it. So the stored number
  * +12015550123 hides a bare * from all of +1, although the file has nothing in that branch. That
- * does no harm if an earlier file has routed +1* itself.
+ * does no harm if +1* itself is routed.
  */
 static bool
 check_bare_wildcard(struct planner *planner, const struct row *row)
@@ -162,11 +170,12 @@ check_bare_wildcard(struct planner *planner, const struct row *row)
 		    !view->next_below(view->arg, owner_blob(&top), (struct blob){ 0 }, &stored))
 			continue;
 		planner_state(&state, planner, branch);
-		if (state.has_route && !number_is_held(&state))
+		if (is_routed(&state))
 			continue;
 		reason_set(&why,
-		    "this wildcard would not route any number that begins with +%u, because the "
-		    "registry has records in that branch: copy its records to the wildcard +%u*",
+		    "this wildcard would not answer for any number that begins with +%u, because "
+		    "the registry has records in that branch: copy its records to the wildcard "
+		    "+%u*",
 		    digit, digit);
 		import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
 		return false;
@@ -186,12 +195,11 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 		return true;
 	const struct subject wildcard = { subject_of(row->name).tn, true };
 	const struct owner name = numbers_owner(wildcard.tn, true);
-	if (!blob_equal(row->name, owner_blob(&name)) ||
-	    !row_adds_category(row, CATEGORY_CALL_ROUTE))
+	if (!blob_equal(row->name, owner_blob(&name)))
 		return true;
 	if (tn_count(wildcard.tn) == 0)
 		return check_bare_wildcard(planner, row);
-	if (row_has(row, ATTRIBUTE_OCN))
+	if (row_has(row, ATTRIBUTE_OCN) || !row_adds_category(row, CATEGORY_CALL_ROUTE))
 		return true;
 	planner_state(&state, planner, wildcard);
 	const size_t n = state.holder.len > 0 ? 0 : count_matched(planner, wildcard.tn, &first);

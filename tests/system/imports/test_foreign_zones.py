@@ -144,6 +144,10 @@ class ForeignZones(unittest.TestCase):
         self.registrar.ctl("allocate", "+12015550199", "--ocn", "A", "route=sip:own@a.example")
         self.registrar.ctl("set", "+331*", "--ocn", "A", "route=sip:entry@a.example")
         self.load(lines_of({"4930123456": "sip", "5*": "sip"}))
+        for kind in "pstn", "alias":
+            done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
+                                      input=HEAD + lines_of({"*": kind})[0])
+            self.assertIn("copy its records", done.stderr)
         names = ["*"]
         for digit in "134":
             self.assertIn(f"copy its records to the wildcard +{digit}*", self.refusal(*names))
@@ -152,6 +156,18 @@ class ForeignZones(unittest.TestCase):
         for digit in "123456":
             self.assertTrue(routes(self.registrar, digit + "4155550123"), digit)
         self.assertIn(b"own@", routes(self.registrar, "12015550199").pop())
+
+    def test_a_block_with_its_own_route_needs_no_wildcard(self):
+        self.registrar.ctl("carrier", "add", "A", "name=A")
+        self.registrar.ctl("carrier", "add", "B", "name=B", "default_route=sip:{number}@b.example")
+        self.registrar.ctl("allocate", "+1201555*", "+4*", "--ocn", "A", "--digits", 11, "--force",
+                           "route=sip:own@a.example")
+        self.registrar.ctl("import", "-", "--format", "csv", "--take-over", input="number,ocn\n+12015550123,B\n")
+        self.assertIn("copy its records to the wildcard +1*", self.refusal("*"))
+        self.load(lines_of({"*": "sip", "1*": "sip"}))
+        for number, host in (("12015550123", b"b"), ("12015559999", b"a"), ("49301234567", b"a"),
+                             ("14155550123", b"h1"), ("33123456789", b"h0")):
+            self.assertIn(b"@%s.example" % host, routes(self.registrar, number).pop())
 
     def test_a_wildcard_needs_a_holder_to_route_an_allocated_range(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
