@@ -79,29 +79,34 @@ zone_row_check_routes(struct planner *planner, const struct row *row, struct blo
 	return true;
 }
 
-/* Whether somebody has routed a number or block, so that it needs no wildcard. A routing number
- * counts, because it sends the calls to another switch. A carrier's default route does not. */
+/* Whether somebody has decided where the calls of a number or block go: by a route, a routing
+ * number or route=none. A carrier's default route does not count. */
 static bool
 is_routed(const struct number_state *state)
 {
-	return state->has_route && !state->is_default_route;
+	struct blob none;
+
+	return (state->has_route && !state->is_default_route) ||
+	    attribute_in(state->records, ATTRIBUTE_ROUTE, &none);
 }
 
-/* Get the state of a stored name.
- * @return whether the name is an allocated block or a carrier's number. */
+/* Whether a stored name is a carrier's block, or its number outside all blocks, and not routed. */
 static bool
-find_held(
-    struct number_state *out, const struct view *view, struct arena *scratch, struct blob name)
+needs_route(const struct view *view, struct arena *scratch, struct blob name)
 {
 	const enum name_kind kind = name_classify(name).kind;
+	struct number_state state;
 
 	if (kind != NAME_BLOCK && kind != NAME_NUMBER)
 		return false;
 	arena_reset(scratch);
-	ensure(number_state_find(out, number_reader_make(scratch, view), subject_at(name)) == OK);
+	ensure(
+	    number_state_find(&state, number_reader_make(scratch, view), subject_at(name)) == OK);
+	if (!number_is_held(&state) || is_routed(&state))
+		return false;
 	if (kind == NAME_BLOCK)
-		return out->stored.kind == NUMBERING_ALLOCATION;
-	return number_is_held(out);
+		return state.stored.kind == NUMBERING_ALLOCATION;
+	return state.block_holder.len == 0;
 }
 
 /* Whether the file has a name at or below a prefix. */
@@ -116,7 +121,7 @@ zone_has_branch(const struct import *import, struct tn prefix)
 }
 
 /*
- * Count the outermost stored names that need a route, and for which a standard name server would
+ * Count the stored names that need a route, and for which a standard name server would
  * answer from a wildcard of the file. Any name in their branch hides the wildcard (RFC 4592 3.3.1):
  * with +12015550123 in the file, +1* matches nothing that begins with +12.
  * @param first set unless the count is 0.
@@ -127,7 +132,6 @@ count_matched(struct planner *planner, struct tn wildcard, struct subject *first
 	const struct view *view = &planner->sandbox.view;
 	const struct owner top = numbers_owner(wildcard, false);
 	struct arena scratch; /* there may be millions of numbers */
-	struct number_state state;
 	size_t n = 0;
 
 	arena_init(&scratch);
@@ -139,10 +143,9 @@ count_matched(struct planner *planner, struct tn wildcard, struct subject *first
 		const struct tn branch = tn_prefix(subject.tn, tn_count(wildcard) + 1);
 		if (zone_has_branch(planner->import, branch)) {
 			owner_subtree_end(&at, numbers_owner(branch, false).len);
-		} else if (find_held(&state, view, &scratch, owner_blob(&at))) {
-			if (!is_routed(&state) && n++ == 0)
+		} else if (needs_route(view, &scratch, owner_blob(&at))) {
+			if (n++ == 0)
 				*first = subject;
-			owner_subtree_end(&at, numbers_owner(subject.tn, false).len);
 		}
 	}
 	arena_fini(&scratch);

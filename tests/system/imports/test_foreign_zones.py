@@ -169,6 +169,27 @@ class ForeignZones(unittest.TestCase):
                              ("14155550123", b"h1"), ("33123456789", b"h0")):
             self.assertIn(b"@%s.example" % host, routes(self.registrar, number).pop())
 
+    def test_a_block_inside_another_needs_its_own_wildcard(self):
+        self.registrar.ctl("pool", "close", "+1", "--digits", 11)
+        self.registrar.ctl("import", "-", "--format", "csv", input="number,ocn\n+1201555*,A\n+12015551*,B\n")
+        self.assertIn("(2 in all, first +1201555*)", self.refusal("1201*"))
+        self.registrar.ctl("set", "+1201555*", "route=sip:own@a.example")
+        self.assertIn("(1 in all, first +12015551*)", self.refusal("1201*"))
+        self.load(lines_of({"1201*": "sip", "12015551*": "sip"}))
+        for number in "12015550123", "12015551234", "12014440123":
+            self.assertTrue(routes(self.registrar, number), number)
+
+    def test_nobody_is_told_to_route_what_is_meant_to_have_no_route(self):
+        self.registrar.ctl("pool", "close", "+1", "--digits", 11)
+        self.registrar.ctl("carrier", "add", "A", "name=A")
+        self.registrar.ctl("allocate", "+1201551*", "+12015520123", "--ocn", "A", "route=none")
+        self.registrar.ctl("allocate", "+1201553*", "--ocn", "A")
+        self.registrar.ctl("release", "+1201553*")
+        self.registrar.ctl("reserve", "+1201554*", "--reason", "drama")
+        self.load(lines_of({"1201*": "sip"}))
+        self.assertEqual([bool(routes(self.registrar, f"120155{i}0123")) for i in range(1, 6)],
+                         [False] * 4 + [True])
+
     def test_a_wildcard_needs_a_holder_to_route_an_allocated_range(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
         self.registrar.ctl("allocate", "+12015550100..+12015550198", "--ocn", "A")
