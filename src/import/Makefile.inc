@@ -2,6 +2,8 @@ EXTRA_DIST += src/import/README.md
 
 noinst_LIBRARIES += src/libimport.a
 src_libimport_a_SOURCES = \
+	src/import/adoption.c \
+	src/import/adoption.h \
 	src/import/earlier_file.c \
 	src/import/earlier_file.h \
 	src/import/foreign_lrns.c \

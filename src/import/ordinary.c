@@ -4,6 +4,7 @@
  *
  * 1. Blocks that leave their holder, and the rows inside those blocks, innermost first. If
  *    +1201555* goes from carrier A to B and +12015550123 to C, the number never belongs to B.
+ *    Rows whose stored routes would not survive a new block (adoption.h) belong here too.
  * 2. The other rows that set values, outermost first, because a number needs the holder and lengths
  *    of the enclosing block.
  * 3. The deletions, innermost first, because a deleted number may return to the enclosing block.
@@ -16,6 +17,7 @@
 #include "import/step.h"
 
 #include "base/check.h"
+#include "import/adoption.h"
 #include "import/inner_blocks.h"
 #include "import/zone_row.h"
 #include "nameserver/image_view.h"
@@ -166,6 +168,7 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 	supply_holder(planner, &target);
 	if (!target_check_from(planner, &target) || !check_edge(import, &target) ||
 	    !target_check_length(planner, &target) ||
+	    !adoption_check_extensions(planner, &target) ||
 	    (!import_is_by_carrier(import) && !check_authority(planner, &target)))
 		return;
 	/* a new holder gets none of the old routes */
@@ -177,6 +180,7 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 	const struct intent intent = {
 		.erases = target_leaves_last_holder(planner, &target),
 		.spares_allocation = target.ocn.len == 0 && target_is_number_entry(&target),
+		.digits = adoption_lengths(planner, &target),
 	};
 	const struct row step = step_of_row(planner, &target, intent);
 	if (is_last && target_is_certain(planner, &target))
@@ -357,6 +361,7 @@ import_plan(struct import *import)
 	require(!import->options.mode->is_complete);
 	planner_begin(planner, import);
 	find_early(&plan);
+	adoption_find_early(&plan.early, planner);
 	planner_visit_rows(planner, &plan.early, INNER_FIRST, plan_early, planner);
 	planner_visit_rows(planner, &import->names, OUTER_FIRST, plan_other, &plan);
 	if (import->has_deletes)

@@ -3,7 +3,8 @@
  * steps, by the tables in doc/reference/syncs.md. The order is:
  *
  * 1. Rows of numbers that have a holder. These numbers go straight to the new holder, before a
- *    block's transfer could make them change hands twice.
+ *    block's transfer could make them change hands twice. So do numbers whose stored routes would
+ *    not survive a new block (adoption.h).
  * 2. Rows of blocks, inner ones first, for the same reason.
  * 3. Rows of the other numbers, which may need these blocks.
  * 4. Blocks that have left the file, outer ones first. The parts of a split or joined range exist
@@ -19,6 +20,7 @@
  * - Only names that have come from this list are removed, and blocks that are aging.
  * - Nothing is removed unless the file was read without an error.
  */
+#include "import/adoption.h"
 #include "import/earlier_file.h"
 #include "import/foreign_lrns.h"
 #include "import/gone_entries.h"
@@ -316,10 +318,10 @@ decide_marks(struct intent *intent, struct planner *planner, const struct target
 
 /* Whether a row belongs to stage 3, which has not begun. */
 static bool
-is_late(const struct sync *sync, const struct target *target)
+is_late(struct sync *sync, const struct target *target)
 {
 	return sync->has_blocks_to_plan && !target->subject.is_block &&
-	    target->state.holder.len == 0;
+	    target->state.holder.len == 0 && !adoption_precedes_block(&sync->planner, target);
 }
 
 static void
@@ -341,7 +343,8 @@ plan_row(void *arg, struct subject_entry name)
 		return;
 	}
 	planner_need_carrier(planner, target.ocn);
-	if (!target_check_from(planner, &target) || !target_check_length(planner, &target))
+	if (!target_check_from(planner, &target) || !target_check_length(planner, &target) ||
+	    !adoption_check_extensions(planner, &target))
 		return;
 	const enum verdict verdict = judge(sync, &target);
 	if (verdict == VERDICT_KEEP) {
@@ -358,7 +361,8 @@ plan_row(void *arg, struct subject_entry name)
 	struct intent intent = { .erases = starts_afresh(&target, last) && !meets_extensions,
 		/* or the row would reinstate a number that is released during the sync */
 		.expects_holder = !target.subject.is_block && target.state.holder.len > 0,
-		.joins_list = verdict != VERDICT_VALUES };
+		.joins_list = verdict != VERDICT_VALUES,
+		.digits = adoption_lengths(planner, &target) };
 	decide_marks(&intent, planner, &target);
 	const struct row step = step_of_row(planner, &target, intent);
 	const enum effect effect = target_effect(&target);

@@ -120,14 +120,33 @@ zone_has_branch(const struct import *import, struct tn prefix)
 	    subject_index_has_inside(&import->names, prefix);
 }
 
+/* The error has no position, since only one error of a kind is listed for each line of the file.
+ * Half of the errors' limit is left for the rows. */
+static void
+report_unrouted(struct import *import, const struct row *wildcard, struct subject subject)
+{
+	char name[SUBJECT_TEXT];
+	char prefix[SUBJECT_TEXT];
+
+	if (import->n_listed_errors >= IMPORT_LINES_MAX / 2) {
+		import->n_omitted_errors++;
+		return;
+	}
+	import_report(import, LINE_ERROR, NULL, (struct position){ 0, 0 },
+	    error_code_id(ERROR_CODE_OVERLAP), "%s would not get the route of %s",
+	    subject_format(name, subject), subject_format(prefix, subject_of(wildcard->name)));
+}
+
 /*
- * Count the stored names that need a route, and for which a standard name server would
+ * List the stored names that need a route, and for which a standard name server would
  * answer from a wildcard of the file. Any name in their branch hides the wildcard (RFC 4592 3.3.1):
  * with +12015550123 in the file, +1* matches nothing that begins with +12.
- * @param first set unless the count is 0.
+ * The list has to be complete, because the file's copy of the wildcard for one block hides the
+ * wildcard from that block's neighbors, and the next run would accept them.
+ * @return how many there are.
  */
 static size_t
-count_matched(struct planner *planner, struct tn wildcard, struct subject *first)
+list_matched(struct planner *planner, const struct row *row, struct tn wildcard)
 {
 	const struct view *view = &planner->sandbox.view;
 	const struct owner top = numbers_owner(wildcard, false);
@@ -144,8 +163,8 @@ count_matched(struct planner *planner, struct tn wildcard, struct subject *first
 		if (zone_has_branch(planner->import, branch)) {
 			owner_subtree_end(&at, numbers_owner(branch, false).len);
 		} else if (needs_route(view, &scratch, owner_blob(&at))) {
-			if (n++ == 0)
-				*first = subject;
+			report_unrouted(planner->import, row, subject);
+			n++;
 		}
 	}
 	arena_fini(&scratch);
@@ -190,8 +209,6 @@ bool
 zone_row_check_wildcard(struct planner *planner, const struct row *row)
 {
 	struct number_state state;
-	struct subject first = { 0 };
-	char text[SUBJECT_TEXT];
 	struct reason why;
 
 	if (!planner->import->options.is_raw)
@@ -205,15 +222,15 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 	if (row_has(row, ATTRIBUTE_OCN) || !row_adds_category(row, CATEGORY_CALL_ROUTE))
 		return true;
 	planner_state(&state, planner, wildcard);
-	const size_t n = state.holder.len > 0 ? 0 : count_matched(planner, wildcard.tn, &first);
+	const size_t n = state.holder.len > 0 ? 0 : list_matched(planner, row, wildcard.tn);
 	if (n == 0)
 		return true;
 	reason_set(&why,
 	    "this wildcard has no holder, so it would not route the blocks and numbers that are "
-	    "allocated below it (%zu in all, first %s): copy its records to every one of them, or, "
+	    "allocated below it (%zu in all): copy its records to every one of them, or, "
 	    "if one carrier holds the whole prefix, add TXT \"ocn=...\" in the wildcard's next "
 	    "line",
-	    n, subject_format(text, first));
+	    n);
 	import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
 	return false;
 }

@@ -23,6 +23,8 @@ RECORDS = {
 }
 WILDCARDS = ["sip"] * 8 + ["sip pstn", "sip sms", "pstn", "text", "none"]
 EXCEPTIONS = WILDCARDS + ["h323", "sip pstn sms", "pstn none", "uri", "alias", "cut"]
+NESTED = {"1201555*": "A", "12015550100": "A", "12015550200": "B", "12015551*": "B", "12015551100": "A",
+          "12015551200": "B", "120155513*": "B", "120155514*": "A", "120155521*": "B"}
 
 
 def tails(length, digits="01"):
@@ -124,17 +126,85 @@ class ForeignZones(unittest.TestCase):
             self.assertEqual(found["status"], "allocated" if "*" in name else "assigned")
             self.assertIn(f"@h{i}.", found["uri"])
 
+    def give_holders(self, holders, *words, more_rows=""):
+        """Import a zone without holders, and then {name: OCN}. No route may change."""
+        self.load(lines_of(dict.fromkeys(holders, "sip")))
+        probes = {name.replace("*", "8").ljust(11, "8"): ocn for name, ocn in holders.items()}
+        wanted = {number: (ocn, routes(self.registrar, number)) for number, ocn in probes.items()}
+        rows = "".join(f"+{name},{ocn},\n" for name, ocn in holders.items()) + more_rows
+        for _ in range(2):
+            self.registrar.ctl("import", "-", "--format", "csv", *words, input="number,ocn,digits\n" + rows)
+            self.assertEqual({number: (self.look_up(number)["carrier"]["ocn"], routes(self.registrar, number))
+                              for number in probes}, wanted)
+
+    def look_up(self, number):
+        return api.operator(self.registrar).get("/v1/numbers/+" + number)
+
+    def test_a_first_holder_keeps_the_route_inside_another_carriers_block(self):
+        self.give_holders(NESTED, more_rows="+12015552*,B,\n")
+        self.assertEqual([self.look_up(number)["ported"] for number in ("12015550100", "12015550200")],
+                         [False, True])
+
+    def test_a_first_holder_from_a_sync_keeps_the_route(self):
+        self.give_holders(NESTED, "--sync", "all")
+
+    def test_a_first_holder_keeps_the_routes_of_extensions(self):
+        for block, has_pool in ("4930550", False), ("4930551", True):
+            if has_pool:
+                self.registrar.ctl("pool", "close", "+" + block, "--digits", "11-14")
+            pbxs = {f"{block}{main}{tail}": ocn for main, ocn in ((1230, "A"), (4560, "B")) for tail in ("", "*", "9")}
+            self.give_holders({**pbxs, block + "7890": "B"}, more_rows=f"+{block}*,A,{'' if has_pool else '11-14'}\n")
+            self.assertEqual([self.look_up(f"{block}{main}8")["ported"] for main in (1230, 4560, 7890)],
+                             [False, True, True])
+
+    def test_extensions_get_their_first_holder_only_with_their_number(self):
+        self.load(lines_of({"49305551230": "sip", "49305551230*": "sip"}))
+        for ocn, words in itertools.product("AB", ((), ("--sync", "all"))):
+            for row in "", f"+49305551230*,{ocn},11-14\n", f"+49305551230*,{ocn},12-14\n":
+                done = self.registrar.ctl(
+                    "import", "-", "--format", "csv", *words, expect=1,
+                    input=f"number,ocn,digits\n+4930555*,A,11-14\n+49305551230,{ocn},\n{row}")
+                self.assertIn("its extension +49305551230*", done.stderr)
+
+    def test_extensions_do_not_become_a_block_below_their_number(self):
+        self.load(lines_of({"49305551230": "sip", "49305551230*": "sip"}))
+        done = self.registrar.ctl("import", "-", "--format", "csv", expect=1, input=(
+            "number,ocn,digits\n+4930555*,A,11-14\n+49305551230,B,11\n+49305551230*,B,12-14\n"))
+        self.assertIn("[overlap]", done.stderr)
+
+    def test_a_main_number_needs_no_records_to_keep_those_of_its_extensions(self):
+        self.give_holders({"49305551230*": "B"}, more_rows="+4930555*,A,11-14\n+49305551230,B,\n")
+        self.assertTrue(self.look_up("493055512308")["ported"])
+
+    def test_a_row_with_from_is_a_port_and_ends_the_route(self):
+        for ocn in "AB":
+            self.registrar.ctl("carrier", "add", ocn, f"name={ocn}")
+        self.load(lines_of({"12015550200": "sip"}))
+        self.registrar.ctl("import", "-", "--format", "csv", input="number,ocn,from\n+1201555*,A,\n+12015550200,B,A\n")
+        self.assertFalse(routes(self.registrar, "12015550200"))
+
     def refusal(self, *names):
         """What the import says to a zone in which these names have a route."""
         return self.registrar.ctl("import", "-", "--format", "zone", expect=1,
                                   input=HEAD + "".join(lines_of(dict.fromkeys(names, "sip")))).stderr
+
+    def unrouted(self, *names):
+        """The blocks and numbers to which such a zone is told to copy a wildcard's records."""
+        return re.findall(r"\+(\S+) would not get the route", self.refusal(*names))
+
+    def test_one_run_lists_all_that_a_wildcard_would_not_route(self):
+        # A copy for one block hides the wildcard from its neighbors, so a second run would pass.
+        blocks = [f"12015{i:03}*" for i in range(200)]
+        self.registrar.ctl("import", "-", "--format", "csv",
+                           input="number,ocn\n" + "".join(f"+{block},A\n" for block in blocks))
+        self.assertEqual(self.unrouted("1*"), blocks)
 
     def test_the_advice_for_a_wildcard_above_blocks_keeps_every_route(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
         self.registrar.ctl("allocate", "+4420794*", "+4420795*", "--ocn", "A", "--digits", 12)
         self.registrar.ctl("allocate", "+442079460000", "--ocn", "A")
         self.assertIn("copy its records to the wildcard +4*", self.refusal("*"))
-        self.assertIn("(2 in all, first +4420794*)", self.refusal("*", "4*"))
+        self.assertEqual(self.unrouted("*", "4*"), ["4420794*", "4420795*"])
         self.load(lines_of(dict.fromkeys(("*", "4*", "4420794*", "4420795*"), "sip")))
         for number in "12015550123", "4930123456", "442079460000", "442079560000", "442079660000":
             self.assertTrue(routes(self.registrar, number), number)
@@ -172,9 +242,9 @@ class ForeignZones(unittest.TestCase):
     def test_a_block_inside_another_needs_its_own_wildcard(self):
         self.registrar.ctl("pool", "close", "+1", "--digits", 11)
         self.registrar.ctl("import", "-", "--format", "csv", input="number,ocn\n+1201555*,A\n+12015551*,B\n")
-        self.assertIn("(2 in all, first +1201555*)", self.refusal("1201*"))
+        self.assertEqual(self.unrouted("1201*"), ["1201555*", "12015551*"])
         self.registrar.ctl("set", "+1201555*", "route=sip:own@a.example")
-        self.assertIn("(1 in all, first +12015551*)", self.refusal("1201*"))
+        self.assertEqual(self.unrouted("1201*"), ["12015551*"])
         self.load(lines_of({"1201*": "sip", "12015551*": "sip"}))
         for number in "12015550123", "12015551234", "12014440123":
             self.assertTrue(routes(self.registrar, number), number)
@@ -194,9 +264,10 @@ class ForeignZones(unittest.TestCase):
         self.registrar.ctl("carrier", "add", "A", "name=A")
         self.registrar.ctl("allocate", "+12015550100..+12015550198", "--ocn", "A")
         self.registrar.ctl("allocate", "+12015550199", "--ocn", "A", "route=sip:own@a.example")
-        self.assertIn("(99 in all, first +12015550100)", self.refusal("120155501*"))
-        self.assertIn("(9 in all, first +12015550190)", self.refusal("1201555019*"))
-        self.assertIn("(8 in all, first +12015550191)", self.refusal("1201555019*", "12015550190"))
+        numbers = [f"120155501{i:02}" for i in range(99)]
+        self.assertEqual(self.unrouted("120155501*"), numbers)
+        self.assertEqual(self.unrouted("1201555019*"), numbers[90:])
+        self.assertEqual(self.unrouted("1201555019*", "12015550190"), numbers[91:])
         self.load(lines_of({"120155501*": "sip"}) + ['*.1.0.5.5.5.1.0.2.1 TXT "ocn=A"\n'])
         self.assertTrue(routes(self.registrar, "12015550123"))
 
@@ -212,7 +283,7 @@ class ForeignZones(unittest.TestCase):
         self.registrar.ctl("carrier", "add", "A", "name=A")
         self.registrar.ctl("allocate", "+12015550*", "+12015559*", "--ocn", "A")
         for named, other in itertools.permutations(("12015550*", "12015559*")):
-            self.assertIn(f"(1 in all, first +{other})", self.refusal("1201555*", named))
+            self.assertEqual(self.unrouted("1201555*", named), [other])
 
     def test_nobody_is_told_to_delete_a_route_that_the_file_could_not_replace(self):
         self.load(lines_of({"1*": "sip"}))

@@ -1,0 +1,178 @@
+/* Orders and checks the rows that give stored records their first holder (adoption.h). */
+#include "import/adoption.h"
+
+#include "zone/walk.h"
+
+/* Advance to the next number or wildcard below a prefix that has records but no holder.
+ * @param at empty at first. */
+static bool
+next_unheld(struct owner *at, struct planner *planner, struct tn prefix)
+{
+	const struct view *view = &planner->sandbox.view;
+	const struct owner top = numbers_owner(prefix, false);
+
+	while (view->next_below(view->arg, owner_blob(&top), owner_blob(at), at)) {
+		const struct blob name = owner_blob(at);
+		const enum name_kind kind = name_classify(name).kind;
+		if (kind != NAME_NUMBER && kind != NAME_BLOCK)
+			continue;
+		const struct blob records = planner_records(planner, name);
+		if (numbering_in(records, kind == NAME_BLOCK).kind == NUMBERING_NONE)
+			return true;
+		/* the names below an allocation or assignment have its holder */
+		owner_subtree_end(at, numbers_owner(subject_at(name).tn, false).len);
+	}
+	return false;
+}
+
+static bool
+has_unheld_below(struct planner *planner, struct tn prefix)
+{
+	struct owner at = { .len = 0 };
+
+	return next_unheld(&at, planner, prefix);
+}
+
+/* Whether a row gives a first holder to records at or below its name. A zone file's row has the
+ * records themselves, and so loses none. */
+static bool
+adopts(struct planner *planner, const struct target *target)
+{
+	const struct number_state *state = &target->state;
+
+	if (planner->import->options.is_raw || target->ocn.len == 0 || state->holder.len > 0 ||
+	    state->stored.kind != NUMBERING_NONE)
+		return false;
+	return state->records.len > 0 || has_unheld_below(planner, target->subject.tn);
+}
+
+/* The lengths in a row, or else in the nearest row around it that has any. @return max 0: none. */
+static struct digits_range
+find_stated_lengths(struct planner *planner, const struct target *target)
+{
+	uint64_t around[TN_DIGITS_MAX];
+	const unsigned n = subject_index_around(&planner->import->names, target->subject, around);
+	struct digits_range digits = row_lengths(&target->row);
+
+	for (unsigned i = 0; i < n && digits.max == 0; i++) {
+		const struct row row =
+		    planner_row(planner, (struct subject_entry){ .value = around[i] });
+		digits = row_lengths(&row);
+	}
+	return digits;
+}
+
+/* Whether a row is a number whose lengths will allow extensions. */
+static bool
+is_main_number(struct planner *planner, const struct target *target)
+{
+	if (target->subject.is_block)
+		return false;
+	struct digits_range digits = find_stated_lengths(planner, target);
+	if (digits.max == 0)
+		digits = target->state.digits;
+	return digits.max > tn_count(target->subject.tn);
+}
+
+bool
+adoption_precedes_block(struct planner *planner, const struct target *target)
+{
+	const struct subject subject = target->subject;
+
+	if (!planner->import->has_allocations || target->row.from.len > 0 || target->is_future ||
+	    !adopts(planner, target) ||
+	    !planner_file_allocates(planner, subject, &target->state, NULL))
+		return false;
+	return !planner_file_allocates(planner, subject, &target->state, &target->ocn) ||
+	    (!subject.is_block && has_unheld_below(planner, subject.tn));
+}
+
+/* @return false: the row sets nothing at a number or block, or the import has ended. */
+static bool
+find_target(struct target *out, struct planner *planner, struct subject_entry name)
+{
+	if (!planner_next_row(planner))
+		return false;
+	const struct row row = planner_row(planner, name);
+	const enum name_kind kind = name_classify(row.name).kind;
+	if (row.is_delete || (kind != NAME_NUMBER && kind != NAME_BLOCK))
+		return false;
+	target_find(out, planner, &row);
+	return true;
+}
+
+/* The first position from i on whose name does not begin with a prefix. */
+static size_t
+skip_prefix(const struct subject_index *names, size_t i, struct tn prefix)
+{
+	while (i < names->n && tn_is_prefix(prefix, subject_of_key(names->entries[i].key).tn))
+		i++;
+	return i;
+}
+
+void
+adoption_find_early(struct subject_index *early, struct planner *planner)
+{
+	const struct subject_index *names = &planner->import->names;
+	struct subject_index found = { .n = 0 };
+	size_t block_end = 0; /* of the rows inside the last block that adopts anything */
+	struct target target;
+
+	for (size_t i = 0; i < names->n;) {
+		const bool is_in_block = i < block_end;
+		const struct subject_entry name = names->entries[i++];
+		if ((!is_in_block && !subject_key_is_block(name.key)) ||
+		    !find_target(&target, planner, name) || !adopts(planner, &target))
+			continue;
+		if (!is_in_block)
+			block_end = skip_prefix(names, i, target.subject.tn);
+		else if (adoption_precedes_block(planner, &target) &&
+		    !subject_index_has_entry(early, name))
+			subject_index_add(&found, name);
+		if (is_main_number(planner, &target))
+			i = skip_prefix(names, i, target.subject.tn);
+	}
+	for (size_t i = 0; i < found.n; i++)
+		subject_index_add(early, found.entries[i]);
+	subject_index_sort(early);
+	subject_index_clear(&found);
+}
+
+struct digits_range
+adoption_lengths(struct planner *planner, const struct target *target)
+{
+	if (target->subject.is_block || import_is_by_carrier(planner->import) ||
+	    !adoption_precedes_block(planner, target))
+		return (struct digits_range){ 0, 0 };
+	return find_stated_lengths(planner, target);
+}
+
+bool
+adoption_check_extensions(struct planner *planner, const struct target *target)
+{
+	struct import *import = planner->import;
+	char number[SUBJECT_TEXT];
+	char extension[SUBJECT_TEXT];
+	struct reason why;
+	struct blob ocn;
+	struct row row;
+
+	if (!adopts(planner, target) || !is_main_number(planner, target))
+		return true;
+	for (struct owner at = { .len = 0 }; next_unheld(&at, planner, target->subject.tn);) {
+		/* in a list, each prefix is a block */
+		if (!import_is_sync(import) &&
+		    import_find_row(import, &planner->arena, &row, owner_blob(&at)) &&
+		    row_ocn(&row, &ocn) != NULL && row_lengths(&row).max == 0)
+			continue;
+		reason_set(&why,
+		    "%s: its extension %s has records but no holder: %sgive the number and each "
+		    "extension a row with the carrier, and leave the extensions' 'digits' empty",
+		    subject_format(number, target->subject),
+		    subject_format(extension, subject_at(owner_blob(&at))),
+		    import_is_sync(import) ? "first, in an ordinary import, " : "");
+		import_refuse(import, &target->row, target->row.at, ERROR_CODE_OVERLAP, why.text);
+		return false;
+	}
+	return true;
+}

@@ -1,0 +1,35 @@
+/*
+ * A zone file without ocn= leaves routes at names that have no holder. A later row that gives such
+ * a name its first holder adopts those records, and no call may change its destination by that.
+ *
+ * The order matters if the same file allocates the block around the name. Once +4930555* belongs
+ * to carrier A:
+ *
+ * - a row for carrier B inside the block is a port or block transfer, which ends the routes;
+ * - +49305551230* is an entry of A, and no longer routes the extensions of +49305551230.
+ *
+ * Such rows are therefore planned before the block. All functions run on the import's thread.
+ */
+#ifndef IMPORT_ADOPTION_H
+#define IMPORT_ADOPTION_H
+
+#include "import/target.h"
+
+/* Whether a row must be planned before the file's block around it. A row with `from` or a future
+ * date never is, because it does mean a port or transfer. */
+bool adoption_precedes_block(struct planner *planner, const struct target *target);
+
+/* Add all such rows to a sorted index, which stays sorted. Extensions are left out, because they
+ * need their number first. */
+void adoption_find_early(struct subject_index *early, struct planner *planner);
+
+/* The lengths that the step of such a number must state, since its block does not exist yet.
+ * @return max 0 for other rows, and if the file states none. */
+struct digits_range adoption_lengths(struct planner *planner, const struct target *target);
+
+/* Check that a number is adopted together with its stored extensions. An extension without a
+ * holder would keep its route after a port, and a prefix with lengths would become a block.
+ * @return false after refusing the row. */
+bool adoption_check_extensions(struct planner *planner, const struct target *target);
+
+#endif
