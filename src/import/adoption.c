@@ -51,9 +51,11 @@ static struct digits_range
 find_stated_lengths(struct planner *planner, const struct target *target)
 {
 	uint64_t around[TN_DIGITS_MAX];
-	const unsigned n = subject_index_around(&planner->import->names, target->subject, around);
 	struct digits_range digits = row_lengths(&target->row);
 
+	if (!planner->import->has_allocations)
+		return digits;
+	const unsigned n = subject_index_around(&planner->import->names, target->subject, around);
 	for (unsigned i = 0; i < n && digits.max == 0; i++) {
 		const struct row row =
 		    planner_row(planner, (struct subject_entry){ .value = around[i] });
@@ -157,7 +159,8 @@ adoption_check_extensions(struct planner *planner, const struct target *target)
 	struct blob ocn;
 	struct row row;
 
-	if (!adopts(planner, target) || !is_main_number(planner, target))
+	if (target->state.holder.len > 0 || !is_main_number(planner, target) ||
+	    !adopts(planner, target))
 		return true;
 	for (struct owner at = { .len = 0 }; next_unheld(&at, planner, target->subject.tn);) {
 		/* in a list, each prefix is a block */
