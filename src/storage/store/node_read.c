@@ -18,20 +18,21 @@
 
 /* Read the node of a name from the database.
  * @param out in `arena`; left as it is if the name has no records.
- * @param next out: the first stored name from there on; len 0: none.
+ * @param gap out: up to the first stored name from the owner on. `from` is empty unless the
+ * previous name is in the same row.
  * @return 0 or a Berkeley DB error. */
 static int
 cursor_get(const struct store *store, DBC *cursor, struct blob owner, struct arena *arena,
-    struct node *out, struct owner *next)
+    struct node *out, struct gap *gap)
 {
 	struct node_row row;
 
 	const int error = node_row_find(&row, cursor, owner, arena);
 	if (error != 0)
 		return error;
-	const bool has_entry = node_row_seek(&row, owner);
-	*next = has_entry ? row.owner : row.key;
-	if (has_entry && blob_equal(owner_blob(next), owner))
+	const bool has_entry = node_row_seek(&row, owner, &gap->from);
+	gap->to = has_entry ? row.owner : row.key;
+	if (has_entry && blob_equal(owner_blob(&gap->to), owner))
 		return value_decode(&store->cipher, owner, row.value, row.len, arena, out);
 	return row.rest.bad ? DB_VERIFY_BAD : 0;
 }
@@ -62,7 +63,7 @@ add_pending(struct store *store, struct blob owner, struct arena *arena, struct 
 struct store_reader {
 	struct store *store;
 	DBC *cursor;
-	struct owner next; /* after the last read, as in cursor_get */
+	struct gap gap; /* of the last read, as in cursor_get */
 };
 
 enum status
@@ -91,7 +92,7 @@ store_read(struct store_reader *reader, struct blob owner, struct arena *arena, 
 	struct node node = { 0 };
 	struct reason reason;
 
-	int error = cursor_get(store, reader->cursor, owner, arena, &node, &reader->next);
+	int error = cursor_get(store, reader->cursor, owner, arena, &node, &reader->gap);
 	enum status status = env_read_status(store, error, "read a name", &reason);
 	if (status != OK)
 		return status;
@@ -129,8 +130,19 @@ gaps_invalidate(struct store *store)
 static bool
 gap_has(const struct gap *gap, struct blob owner)
 {
-	return owner_compare(owner, owner_blob(&gap->from)) >= 0 &&
+	return owner_compare(owner, owner_blob(&gap->from)) > 0 &&
 	    (gap->to.len == 0 || owner_compare(owner, owner_blob(&gap->to)) < 0);
+}
+
+/* Under lock. */
+static bool
+is_in_cached_gap(const struct store *store, struct blob owner)
+{
+	for (unsigned i = 0; i < store->n_gaps; i++) {
+		if (gap_has(&store->gaps[i], owner))
+			return true;
+	}
+	return false;
 }
 
 /* Whether a batch changes a whois or private name. Under lock.
@@ -145,40 +157,38 @@ is_pending(const struct store *store, const struct batch *batch, struct blob own
 static bool
 is_known_absent(struct store *store, struct blob owner)
 {
-	bool is_absent = false;
-
 	pthread_mutex_lock(&store->lock);
-	for (unsigned i = 0; i < store->n_gaps && !is_absent; i++)
-		is_absent = gap_has(&store->gaps[i], owner);
-	is_absent = is_absent && !store->has_failed && !is_pending(store, store->filling, owner) &&
-	    !is_pending(store, store->writing, owner);
+	const bool is_absent = is_in_cached_gap(store, owner) && !store->has_failed &&
+	    !is_pending(store, store->filling, owner) && !is_pending(store, store->writing, owner);
 	pthread_mutex_unlock(&store->lock);
 	return is_absent;
 }
 
-/* If the database lacks the name that was just read, cache the gap from there
- * to the next name. */
-static void
+/* If the database lacks the name that was just read, cache the gap around that name. Both sides
+ * matter, because the rules visit the numbers of a request in either order. */
+static enum status
 cache_gap(struct store_reader *reader, struct blob owner)
 {
 	struct store *store = reader->store;
-	struct gap gap = { .to = reader->next };
+	struct gap *gap = &reader->gap;
+	struct reason reason;
 
-	owner_set(&gap.from, owner);
-	if (!gap_has(&gap, owner))
-		return;
+	if (!gap_has(gap, owner))
+		return OK;
+	if (gap->from.len == 0) {
+		const int error =
+		    node_row_previous_key(&gap->from, reader->cursor, gap->to.len == 0);
+		if (error != 0)
+			return env_read_status(store, error, "read a name", &reason);
+	}
 	pthread_mutex_lock(&store->lock);
-	unsigned i = 0;
-	while (
-	    i < store->n_gaps && !blob_equal(owner_blob(&store->gaps[i].to), owner_blob(&gap.to)))
-		i++;
-	if (i == GAPS_MAX)
-		i = store->n_gaps = 0; /* full: start again */
-	if (i == store->n_gaps)
-		store->gaps[store->n_gaps++] = gap;
-	else if (!gap_has(&store->gaps[i], owner))
-		store->gaps[i] = gap; /* extend the same gap downward */
+	if (!is_in_cached_gap(store, owner)) {
+		if (store->n_gaps == GAPS_MAX)
+			store->n_gaps = 0; /* full: start again */
+		store->gaps[store->n_gaps++] = *gap;
+	}
 	pthread_mutex_unlock(&store->lock);
+	return OK;
 }
 
 enum status
@@ -195,7 +205,7 @@ store_get(struct store *store, struct blob owner, struct arena *arena, struct no
 		return status;
 	status = store_read(reader, owner, arena, out);
 	if (status == OK && is_private)
-		cache_gap(reader, owner);
+		status = cache_gap(reader, owner);
 	store_read_end(reader);
 	return status;
 }

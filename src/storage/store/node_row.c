@@ -68,6 +68,19 @@ node_row_find(struct node_row *out, DBC *cursor, struct blob owner, struct arena
 	return error;
 }
 
+int
+node_row_previous_key(struct owner *out, DBC *cursor, bool is_end)
+{
+	DBT key = { .data = out->bytes, .ulen = sizeof out->bytes, .flags = DB_DBT_USERMEM };
+	DBT value = { .flags = DB_DBT_USERMEM | DB_DBT_PARTIAL };
+
+	const int error = cursor->get(cursor, &key, &value, is_end ? DB_LAST : DB_PREV);
+	out->len = error == 0 ? (uint8_t)key.size : 0;
+	if (error == DB_BUFFER_SMALL)
+		return DB_VERIFY_BAD;
+	return error == DB_NOTFOUND ? 0 : error;
+}
+
 bool
 node_row_next(struct node_row *row)
 {
@@ -101,11 +114,13 @@ node_row_next(struct node_row *row)
 }
 
 bool
-node_row_seek(struct node_row *row, struct blob owner)
+node_row_seek(struct node_row *row, struct blob owner, struct owner *skipped)
 {
+	skipped->len = 0;
 	while (node_row_next(row)) {
 		if (owner_compare(owner_blob(&row->owner), owner) >= 0)
 			return true;
+		owner_set(skipped, owner_blob(&row->owner));
 	}
 	return false;
 }

@@ -58,11 +58,17 @@ void node_row_init(struct node_row *row, struct blob key, void *data, size_t len
  */
 int node_row_find(struct node_row *out, DBC *cursor, struct blob owner, struct arena *arena);
 
+/* Move the cursor back from the result of node_row_find, and read only the key of that row.
+ * @param is_end that of the result. @param out len 0: there is no earlier row. */
+int node_row_previous_key(struct owner *out, DBC *cursor, bool is_end);
+
 /* Go to the next entry. @return false: there is none, or rest.bad is set. */
 bool node_row_next(struct node_row *row);
 
-/* Go on to the first entry at or after an owner. @return as node_row_next. */
-bool node_row_seek(struct node_row *row, struct blob owner);
+/* Go on to the first entry at or after an owner.
+ * @param skipped out: the owner of the last entry that was passed over; len 0: none.
+ * @return as node_row_next. */
+bool node_row_seek(struct node_row *row, struct blob owner, struct owner *skipped);
 
 /* Append an entry. @param owner, value are not copied. */
 void node_entries_add(

@@ -1856,29 +1856,34 @@ count_page_hits(struct fixture *f)
 	return n;
 }
 
-/* Rule: a private name in a known gap costs no search. The names at the gap's
- * ends are still found. */
+/* Rule: after one search in a gap, no private name in that gap costs another, in
+ * either direction. The names at the gap's ends are still found, whether they
+ * share a row or not. */
 static void
 store_get__in_a_known_gap__no_search(void **state)
 {
 	struct fixture *f = *state;
-	const struct blob v1 = txt(f, 1, 20);
+	struct blob value = nothing;
 
 	assert_int_equal(open_it(f), OK);
-	change(f, name(f, "w", 1), nothing, v1);
-	change(f, name(f, "w", 7), nothing, v1);
-	store_wait(f->store, f->at.slot);
-	expect(f, name(f, "w", 4), nothing);
-	expect(f, name(f, "w", 2), nothing);
-	expect(f, name(f, "w", 8), nothing);
-	const uintmax_t n_hits = count_page_hits(f);
-	for (unsigned i = 2; i <= 9; i++) {
-		if (i != 7)
-			expect(f, name(f, "w", i), nothing);
+	for (unsigned round = 0; value.len <= NODE_ROW_LEN; round++) {
+		const struct blob added = txt(f, round, 250);
+		assert_int_equal(rrsets_patch(&f->arena, &value, value, nothing, added), OK);
+		change(f, name(f, "w", 2), nothing, added);
+		change(f, name(f, "w", 6), nothing, added);
+		store_wait(f->store, f->at.slot);
+		expect(f, name(f, "w", 1), nothing);
+		expect(f, name(f, "w", 4), nothing);
+		expect(f, name(f, "w", 8), nothing);
+		const uintmax_t n_hits = count_page_hits(f);
+		for (unsigned i = 0; i <= 9; i++) {
+			if (i != 2 && i != 6)
+				expect(f, name(f, "w", i), nothing);
+		}
+		assert_int_equal(count_page_hits(f), n_hits);
+		expect(f, name(f, "w", 2), value);
+		expect(f, name(f, "w", 6), value);
 	}
-	assert_int_equal(count_page_hits(f), n_hits);
-	expect(f, name(f, "w", 1), v1);
-	expect(f, name(f, "w", 7), v1);
 }
 
 /* Rule: a name that is added in a known gap is found while it waits, while it
