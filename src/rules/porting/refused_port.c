@@ -74,9 +74,7 @@ refused_port_record(const struct validation *refused, const struct request *requ
 	struct outcome *out = refused->out;
 	struct outcome unused = { .error_code = ERROR_CODE_NONE };
 	/* the request's own write set has half of its changes */
-	struct validation clean = {
-		.arena = refused->arena, .env = refused->env, .request = request, .out = &unused
-	};
+	struct validation clean = { .arena = refused->arena, .env = refused->env, .out = &unused };
 	struct write_set_name *name;
 	struct holder holder;
 	struct blob number;
@@ -85,6 +83,7 @@ refused_port_record(const struct validation *refused, const struct request *requ
 	    refused->scope > KEY_SCOPE_PORT || !may_be_holders_doing(out) || is_dry_run(request) ||
 	    !find_number(&number, request, out->subject.tn))
 		return OK;
+	validation_set_request(&clean, request);
 	write_set_init(&clean.write_set, clean.arena, clean.env->view, 1);
 	enum status status = quota_rule_history(&clean);
 	if (status == OK)
