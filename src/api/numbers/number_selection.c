@@ -5,10 +5,13 @@
  */
 #include "api/numbers/number_edit.h"
 
+#include "nameserver/image_states.h"
+
+/* Whether a subject is among the first n of the edit. */
 static bool
-is_selected(const struct number_edit *edit, struct subject subject)
+is_selected(const struct number_edit *edit, size_t n, struct subject subject)
 {
-	for (size_t i = 0; i < edit->n_subjects; i++) {
+	for (size_t i = 0; i < n; i++) {
 		if (edit->subjects[i].tn.packed == subject.tn.packed &&
 		    edit->subjects[i].is_block == subject.is_block)
 			return true;
@@ -43,10 +46,11 @@ edit_select(struct number_edit *edit, struct range range, const char *field)
 	if (n > RANGE_NUMBERS_MAX - edit->n_subjects)
 		return http_refuse(call, 413, ERROR_CODE_TOO_LARGE, field,
 		    "a call takes at most %d numbers: split the range", RANGE_NUMBERS_MAX);
+	const size_t n_earlier = edit->n_subjects; /* a range cannot repeat its own numbers */
 	for (uint64_t i = 0; i < n; i++) {
 		const struct range one = range_take(&range, 1);
 		const struct subject subject = { one.first, one.is_block };
-		if (is_selected(edit, subject))
+		if (is_selected(edit, n_earlier, subject))
 			return http_refuse(call, 422, ERROR_CODE_INVALID_VALUE, field,
 			    "%s is named twice", subject_format(text, subject));
 		edit->continues_range[edit->n_subjects] = i > 0;
@@ -72,9 +76,9 @@ warn_left_out(struct http_call *call, struct range shorter)
 }
 
 /* Warn of each possible number N that is left out, although a range has all the
- * numbers that are n digits longer. @return false: the call is refused. */
-static bool
-check_shorter(struct number_edit *edit, struct range range, unsigned n)
+ * numbers that are n digits longer. @return as number_state_find. */
+static enum status
+warn_shorter(struct number_edit *edit, struct number_reader *reader, struct range range, unsigned n)
 {
 	const unsigned n_digits = tn_count(range.first);
 	struct range prefixes = { .first = tn_prefix(range.first, n_digits - n),
@@ -86,10 +90,12 @@ check_shorter(struct number_edit *edit, struct range range, unsigned n)
 		const struct subject number = { .tn = range_take(&prefixes, 1).first };
 		const struct range below = range_of_block(number.tn, n_digits);
 		if (tn_compare(below.first, range.first) < 0 ||
-		    tn_compare(below.last, range.last) > 0 || is_selected(edit, number))
+		    tn_compare(below.last, range.last) > 0 ||
+		    is_selected(edit, edit->n_subjects, number))
 			continue;
-		if (!http_find_state(edit->call, number, &state))
-			return false;
+		const enum status status = number_state_find(&state, reader, number);
+		if (status != OK)
+			return status;
 		if (state.status == NUMBER_INVALID || state.digits.max == 0 ||
 		    range_extend(&left_out, number))
 			continue;
@@ -97,7 +103,29 @@ check_shorter(struct number_edit *edit, struct range range, unsigned n)
 		left_out = (struct range){ number.tn, number.tn, false };
 	}
 	warn_left_out(edit->call, left_out);
-	return true;
+	return OK;
+}
+
+/* Call warn_shorter for each length. @return false: the call is refused. */
+static bool
+check_shorter(struct number_edit *edit, struct range range)
+{
+	struct http_call *call = edit->call;
+	struct image_view view;
+
+	if (range_size(range) < 10)
+		return true;
+	const struct image_version *version = http_version_acquire(call);
+	enum status status = version != NULL ? OK : ERR_BUSY;
+	if (status == OK) {
+		image_view_init(&view, version);
+		struct number_reader *reader = number_reader_make(&call->arena, &view.view);
+		for (unsigned n = 1, size = 10; size <= range_size(range) && status == OK;
+		    n++, size *= 10)
+			status = warn_shorter(edit, reader, range, n);
+	}
+	http_version_release(call);
+	return status == OK || http_refuse_no_zone(call);
 }
 
 static const char *
@@ -136,10 +164,8 @@ edit_read_numbers(struct number_edit *edit)
 			return false;
 	}
 	for (size_t i = 0; i < n; i++) {
-		for (unsigned k = 1, size = 10; size <= range_size(ranges[i]); k++, size *= 10) {
-			if (!check_shorter(edit, ranges[i], k))
-				return false;
-		}
+		if (!check_shorter(edit, ranges[i]))
+			return false;
 	}
 	return true;
 }
