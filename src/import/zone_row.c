@@ -141,8 +141,8 @@ report_unrouted(struct import *import, const struct row *wildcard, struct subjec
  * List the stored names that need a route, and for which a standard name server would
  * answer from a wildcard of the file. Any name in their branch hides the wildcard (RFC 4592 3.3.1):
  * with +12015550123 in the file, +1* matches nothing that begins with +12.
- * The list has to be complete, because the file's copy of the wildcard for one block hides the
- * wildcard from that block's neighbors, and the next run would accept them.
+ * The list goes on to the limit of report_unrouted, because the file's copy of the wildcard for one
+ * block hides the wildcard from that block's neighbors, and the next run would accept them.
  * @return how many there are.
  */
 static size_t

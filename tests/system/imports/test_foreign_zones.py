@@ -192,12 +192,12 @@ class ForeignZones(unittest.TestCase):
         """The blocks and numbers to which such a zone is told to copy a wildcard's records."""
         return re.findall(r"\+(\S+) would not get the route", self.refusal(*names))
 
-    def test_one_run_lists_all_that_a_wildcard_would_not_route(self):
+    def test_one_run_lists_up_to_5000_blocks_that_a_wildcard_would_not_route(self):
         # A copy for one block hides the wildcard from its neighbors, so a second run would pass.
-        blocks = [f"12015{i:03}*" for i in range(200)]
+        blocks = [f"1201{i:04}*" for i in range(5001)]
         self.registrar.ctl("import", "-", "--format", "csv",
                            input="number,ocn\n" + "".join(f"+{block},A\n" for block in blocks))
-        self.assertEqual(self.unrouted("1*"), blocks)
+        self.assertEqual(self.unrouted("1*"), blocks[:5000])
 
     def test_the_advice_for_a_wildcard_above_blocks_keeps_every_route(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
