@@ -135,6 +135,36 @@ port__out_of_block__number_moves(void **state)
 	assert_false(fixture_has_pin(fixture, "1.5.2.1"));
 }
 
+/* PINs may come in any order, and more than once. Each proves only its own number. */
+static void
+port__pins_in_any_order__each_proves_its_number(void **state)
+{
+	static const char *const shown[] = { "4.5.2.1", "8.5.2.1", "2.5.2.1", "4.5.2.1",
+		"6.5.2.1" };
+	static const char *const others[] = { "1.5.2.1", "5.5.2.1", "9.5.2.1" };
+	const size_t n_shown = sizeof shown / sizeof shown[0];
+	struct fixture *fixture = *state;
+
+	for (size_t i = 0; i < n_shown; i++) {
+		fixture_set_pin(fixture, shown[i], 9);
+		fixture_done(fixture);
+	}
+	fixture_as(fixture, "5678");
+	for (size_t other = 0; other < sizeof others / sizeof others[0]; other++) {
+		for (size_t i = 0; i < n_shown; i++)
+			fixture_pin(fixture, shown[i], true);
+		fixture_add_txt(fixture, others[other], "ocn=5678");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
+	}
+	for (size_t i = 0; i < n_shown; i++) {
+		fixture_pin(fixture, shown[i], true);
+		fixture_add_txt(fixture, shown[i], "ocn=5678");
+	}
+	fixture_done(fixture);
+	for (size_t i = 0; i < n_shown; i++)
+		assert_true(fixture_has_txt(fixture, shown[i], "ocn=5678"));
+}
+
 /* "[NXRRSET] wrong PIN", or none set; without any: the holder's. */
 static void
 port__wrong_or_no_pin__refused(void **state)
@@ -712,6 +742,7 @@ main(void)
 		TEST(pin__guessed_at_another_number__right_one_waits),
 		TEST(port__with_new_naptr_and_pin__kept),
 		TEST(port__out_of_block__number_moves),
+		TEST(port__pins_in_any_order__each_proves_its_number),
 		TEST(port__wrong_or_no_pin__refused),
 		TEST(attempts__pause__doubles),
 		TEST(attempts__right_after_five__accepted),
