@@ -30,10 +30,10 @@ class StandIn(http.server.BaseHTTPRequestHandler):
         self.do_GET()
 
 
-def status_of(client, method, path):
+def status_of(client, method, path, **request):
     """Unlike client.call, this accepts answers that are not in the contract."""
     with contextlib.closing(client.connect()) as connection:
-        connection.request(method, path)
+        connection.request(method, path, **request)
         return connection.getresponse().status
 
 
@@ -55,10 +55,10 @@ class Proxies(ProxyFixture, unittest.TestCase):
             source_address=(source, 0), context=ssl.create_default_context(
                 cafile=self.directory / "fullchain.pem")))
 
-    def check(self):
+    def check(self, retry_after):
         self.clients_are_named()
         self.people_are_named()
-        self.calls_go_on()
+        self.calls_go_on(retry_after)
 
     def clients_are_named(self):
         self.assertIn("<html", self.client("127.2.0.1").get("/"))
@@ -99,8 +99,15 @@ class Proxies(ProxyFixture, unittest.TestCase):
                     line.sendall(hello)
                 self.assertEqual({line.recv(1) for line in lines}, {hello[:1]})
 
-    def calls_go_on(self):
-        """With so many clients, some were served by the leader."""
+    def calls_go_on(self, retry_after):
+        """With so many clients, some were served by the leader. No read fails, and a
+        change fails only with a status in retry_after."""
+        def change(client):
+            status = status_of(client, "PATCH", NUMBER, body='{"cnam": "AFTER"}',
+                               headers={**client.headers, "Content-Type": "application/json"})
+            self.assertIn(status, {200, *retry_after})
+            return status == 200
+
         clients = [self.client(f"127.1.{i}.{i}", self.key) for i in range(1, 41)]
         for one in clients:
             one.get(NUMBER)
@@ -110,7 +117,7 @@ class Proxies(ProxyFixture, unittest.TestCase):
         for one in clients:
             self.assertEqual(one.call_once("GET", NUMBER).status, 200)
         for one in clients[:6]:
-            one.ok("PATCH", NUMBER, {"cnam": "AFTER"})
+            fixture.until("the change succeeds", lambda: change(one))
         server = self.stand_in_for(leader)
         self.failed_calls_do_not_count(clients)
         server.status = 503  # as if its zone had expired
@@ -192,8 +199,8 @@ class Proxies(ProxyFixture, unittest.TestCase):
 
     def test_caddy(self):
         self.start_caddy()
-        self.check()
+        self.check(retry_after={502, 503})  # 502 until the next probe: doc/guides/https.md
 
     def test_nginx(self):
         self.start_nginx()
-        self.check()
+        self.check(retry_after={503})
