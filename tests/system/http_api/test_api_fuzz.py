@@ -249,7 +249,8 @@ class Fuzzer:
         except Exception as error:
             raise fixture.Failure(
                 f"{str(error)[:600]}\ncaller {self.callers.index(caller)}: "
-                f"{str(call)[:2000]}") from None
+                f"{str(call)[:2000]}\n{self.registrar.log_text()[-1500:]}\n"
+                f"e164d {'still runs' if self.registrar.is_alive() else 'has ended'}") from None
         if answer.status < 300:
             self.learn(answer.body)
         return answer.status
