@@ -61,8 +61,10 @@ AS_IF([test -n "$sanitize"],
   [AM_CPPFLAGS="$AM_CPPFLAGS -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2"
    E164D_LDFLAGS([-Wl,-z,relro -Wl,-z,now -pie])
    E164D_CFLAGS([-fPIE])])
+# CFLAGS come last, so only they can turn off the optimizations that merge lines.
 AS_IF([test "x$enable_coverage" = xyes],
-  [E164D_CFLAGS([--coverage -O0])
+  [E164D_CFLAGS([--coverage -fprofile-update=atomic])
+   CFLAGS="$CFLAGS -Og"
    AM_LDFLAGS="$AM_LDFLAGS --coverage"])
 AM_CONDITIONAL([FUZZ], [test "x$enable_fuzz" = xyes])
 AM_CONDITIONAL([SANITIZE], [test -n "$sanitize"])

@@ -18,4 +18,8 @@ check-unit:
 	done; \
 	$(MAKE) $(AM_MAKEFLAGS) check TESTS="$$programs" \
 	    check_PROGRAMS="$$programs"
-.PHONY: check-unit
+
+# The lines that the tests reach, in a build of its own. SYSTEM_TESTS selects among those.
+coverage:
+	$(srcdir)/tests/coverage $(abs_builddir)/coverage $(SYSTEM_TESTS)
+.PHONY: check-unit coverage
