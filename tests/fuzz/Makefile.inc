@@ -38,23 +38,21 @@ fuzz-coverage:
 if FUZZ
 FUZZ_LINK = $(AM_LDFLAGS) -fsanitize=fuzzer
 
-# Fuzz each entry briefly. Its log, its new inputs and an input that fails stay
-# in tests/fuzz/found.
+# Fuzz each entry briefly, with make -j several at a time. Its log, its new
+# inputs and an input that fails stay in tests/fuzz/found.
 FUZZ_SECONDS = 20
-check-fuzz: $(FUZZ_ENTRIES)
-	@status=0; \
-	for program in $(FUZZ_ENTRIES); do \
-		entry=$${program##*/fuzz_}; found=tests/fuzz/found/$$entry; \
-		$(MKDIR_P) $$found; \
-		if $$program -max_total_time=$(FUZZ_SECONDS) -timeout=60 -detect_leaks=0 \
-		    -artifact_prefix=$$found- $$found $(srcdir)/tests/fuzz/corpus/$$entry \
-		    >$$found.log 2>&1; then \
-			echo "ok $$entry"; \
-		else \
-			echo "not ok $$entry"; tail -n 20 $$found.log; status=1; \
-		fi; \
-	done; \
-	exit $$status
+FUZZ_RUNS = $(FUZZ_ENTRIES:=.run)
+check-fuzz: $(FUZZ_RUNS)
+$(FUZZ_RUNS): $(FUZZ_ENTRIES)
+	@program=$(@:.run=); entry=$${program##*/fuzz_}; found=tests/fuzz/found/$$entry; \
+	$(MKDIR_P) $$found; \
+	if $$program -max_total_time=$(FUZZ_SECONDS) -timeout=60 -detect_leaks=0 \
+	    -artifact_prefix=$$found- $$found $(srcdir)/tests/fuzz/corpus/$$entry \
+	    >$$found.log 2>&1; then \
+		echo "ok $$entry"; \
+	else \
+		echo "not ok $$entry"; tail -n 20 $$found.log; exit 1; \
+	fi
 else
 FUZZ_LINK = $(AM_LDFLAGS)
 FUZZ_COMMON += tests/fuzz/replay.c

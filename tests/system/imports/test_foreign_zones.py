@@ -305,6 +305,7 @@ class ForeignZones(unittest.TestCase):
         self.load([*lines, '3.2.1.0.5.5.5.1.0.2.1 TXT "ocn=A"\n'])
 
     @fixture.slow
+    @fixture.group("stories")
     def test_generated_zones_get_the_routes_of_bind_unless_a_name_would_gain_one(self):
         zones = {}
         for i, seed in enumerate(fixture.seeds(80, 800)):

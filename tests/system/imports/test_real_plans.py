@@ -1,7 +1,6 @@
 """Regulators' real files. Their licenses are not known, so they are not part of
-the sources. The tests are skipped unless the files are in $PLAN_SAMPLES, by
-default ../shared/plans. Its folders samples and more-samples each have the right
-answers in answers.csv."""
+the sources. The tests are skipped unless the files are in $PLAN_SAMPLES. Its
+folders samples and more-samples each have the right answers in answers.csv."""
 
 import concurrent.futures
 import csv
@@ -15,8 +14,7 @@ import unittest.mock
 from fixtures import api, fixture, hosts, wire
 from fixtures.numbers_fixture import convert
 
-PLANS = pathlib.Path(os.environ.get(
-    "PLAN_SAMPLES", f"{fixture.Options.top}/../shared/plans"))
+PLANS = pathlib.Path(os.environ.get("PLAN_SAMPLES", "$PLAN_SAMPLES"))
 SAMPLES = PLANS / "samples"
 AVAILABLE = {"Available", "Free", "LEDIG"}
 TXT = 16

@@ -283,6 +283,7 @@ class Laws(sheets.Registry):
             (self.chance.choice(episodes) if self.rows else self.edit)()
 
     @fixture.slow
+    @fixture.group("stories")
     def test_stories(self):
         self.reached, seeds = collections.Counter(), fixture.seeds(6, 100)
         for seed in seeds:

@@ -100,6 +100,7 @@ class Year(lists.Lists):
             self.day()
 
     @fixture.slow
+    @fixture.group("stories")
     def test_right_files_need_no_person_and_misroute_no_call(self):
         for ocn in "ABC":
             self.registrar.ctl("carrier", "set", ocn, "default_route=" + route("sbc" + ocn.lower()))

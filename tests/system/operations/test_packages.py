@@ -108,6 +108,7 @@ def quoted(path, pattern):
 
 
 @fixture.slow
+@fixture.group("debian")
 class Debian13(unittest.TestCase):
     """Everything is built from the source, in a clean Debian 13."""
 
@@ -141,6 +142,7 @@ class Debian13(unittest.TestCase):
 
 
 @fixture.slow
+@fixture.group("debian")
 class CleanRoot(unittest.TestCase):
     """It fetches a minimal Debian, so it needs a mirror, root and --long."""
 

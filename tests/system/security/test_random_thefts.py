@@ -350,6 +350,7 @@ class Story:
         return self.judge() + self.judge_afterwards()
 
 
+@fixture.group("stories")
 class RandomThefts(unittest.TestCase):
     @fixture.slow
     def test_stories(self):

@@ -49,6 +49,7 @@ failure_action=reject_request
 
 
 @fixture.slow
+@fixture.group("debian")
 class Asterisk(test_caller_id.Carriers):
     @classmethod
     def setUpClass(cls):

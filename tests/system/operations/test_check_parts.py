@@ -1,0 +1,74 @@
+"""contrib/check runs the parts that are named, and fails if one of them does. The
+tests run it in a tree whose build and tests are stubs."""
+
+import os
+import pathlib
+import re
+import shutil
+import unittest
+
+from fixtures import fixture
+
+STUBS = ("bin/autoreconf bin/make configure contrib/demo contrib/lint contrib/packages "
+         "tests/bench/smoke tests/system/run tests/year-ahead").split()
+# It notes its call, leaves what make would, and fails if the call matches $BROKEN.
+STUB = """#!/bin/sh
+echo "$0 $*" >>"$CALLS"
+case "$0 $*" in
+$BROKEN) exit 1 ;;
+*make*" dist") tar -cf "$2/e164d-1.tar.xz" -C "$2/.." source ;;
+*make*" check"*)
+    mkdir -p "$2/tests"
+    echo ':global-test-result: PASS' | tee "$2/tests/a.log" >"$2/tests/a.trs" ;;
+esac
+"""
+
+
+class Parts(unittest.TestCase):
+    def setUp(self):
+        self.top = pathlib.Path(fixture.scratch())
+        for path in (self.top / name for name in STUBS):
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(STUB)
+            path.chmod(0o755)
+        shutil.copy(f"{fixture.Options.top}/contrib/check", self.top / "contrib")
+
+    def check(self, *words, expect=0, broken=""):
+        """Set self.calls, and self.parts to the verdict of each part."""
+        calls = self.top / "calls"
+        calls.write_text("")
+        done = fixture.run([self.top / "contrib/check", *words], expect=expect, env={
+            "PATH": f"{self.top}/bin:{os.defpath}", "CALLS": calls, "BROKEN": broken,
+            "GIT_DIR": os.devnull})
+        self.calls = calls.read_text().splitlines()
+        self.parts = dict(re.findall(r"(?m)^part (\w+) +(\w+)", done.stdout))
+        return done
+
+    def listed(self, mode):
+        return re.findall(r"(?m)^\w+", self.check(mode, "--list").stdout)
+
+    @fixture.slow
+    def test_the_parts_alone_do_what_the_whole_run_does(self):
+        for mode in "--all", "--long":
+            alone = set()
+            for part in self.listed(mode):
+                self.check(mode, part)
+                self.assertEqual(self.parts, {part: "ok"})
+                alone.update(self.calls)
+            self.check(mode)
+            self.assertEqual(set(self.calls), alone)
+        self.assertCountEqual(re.findall(r"--group (\w+)", " ".join(self.calls)), fixture.GROUPS)
+
+    def test_an_unknown_part_is_refused_before_anything_runs(self):
+        for words in ["--long", "lint", "fuz"], ["--all", "fuzz"], ["lint"], ["--all", ""]:
+            self.assertIn(f"'{words[-1]}'", self.check(*words, expect=2).stderr)
+            self.assertEqual(self.calls, [])
+
+    def test_a_failure_fails_its_part_and_the_run_but_stops_no_other_part(self):
+        done = self.check("--long", "stories", "fuzz", broken="*--group stories", expect=1)
+        self.assertEqual(self.parts, {"stories": "FAILED", "fuzz": "ok"})
+        self.assertEqual(done.stdout.splitlines()[-1], "1 passed, 1 failed")
+
+    def test_a_failed_build_fails_each_part_that_needs_it(self):
+        self.check("--all", "lint", "unit", "system", broken="*make -C */gcc *", expect=1)
+        self.assertEqual(self.parts, {"lint": "ok", "unit": "FAILED", "system": "FAILED"})
