@@ -1,24 +1,53 @@
-# contrib/check at each push and pull request, and with --all each night.
+# contrib/check at each push, with --all for a pull request, and with --long each
+# week or on request. Each part is a job.
 name: check
 
 on:
   push:
   pull_request:
   schedule:
-    - cron: "17 2 * * *"
+    - cron: "17 2 * * 0"
   workflow_dispatch:
 
 permissions:
   contents: read
 
 jobs:
+  parts:
+    runs-on: ubuntu-latest
+    outputs:
+      arguments: ${{ steps.list.outputs.arguments }}
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - id: list
+        name: List the parts
+        shell: bash
+        run: |
+          list() {
+            contrib/check "$1" --list | sed "s/ .*//; s/^/$1 /" | jq -Rnc '[inputs]'
+          }
+          case $GITHUB_EVENT_NAME in
+          push) arguments='[""]' ;;
+          pull_request) arguments=$(list --all) ;;
+          *) arguments=$(list --long) ;;
+          esac
+          echo "arguments=$arguments" >>"$GITHUB_OUTPUT"
+
   check:
+    name: check ${{ matrix.arguments }}
+    needs: parts
+    strategy:
+      fail-fast: false
+      matrix:
+        arguments: ${{ fromJSON(needs.parts.outputs.arguments) }}
     runs-on: ubuntu-latest
     timeout-minutes: 120
     container:
       image: debian:12
-      # The tests make network and mount namespaces, and run programs in /dev/shm.
-      options: --init --privileged --tmpfs /dev/shm:exec,size=8g
+      # The tests make network and mount namespaces, and keep programs and Debian roots in /dev/shm.
+      options: --init --privileged --tmpfs /dev/shm:exec,dev,suid,size=8g
     steps:
       - name: Install Git
         run: |
@@ -28,12 +57,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - run: contrib/check
-        if: github.event_name == 'push' || github.event_name == 'pull_request'
-      - run: contrib/check --all
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+      - run: contrib/check ${{ matrix.arguments }}
       - uses: actions/upload-artifact@v6
         if: failure()
         with:
-          name: logs
+          name: logs ${{ matrix.arguments }}
           path: build/check/**/*.log
