@@ -3,7 +3,7 @@ GATES_SOURCES = tests/gate/layers tests/gate/headers tests/gate/documented \
 	tests/gate/shape tests/gate/invariants tests/gate/rfc-map \
 	tests/gate/doc-files tests/gate/manuals tests/gate/console-text \
 	tests/gate/links tests/gate/wrapped tests/gate/reference tests/gate/promises \
-	tests/gate/stable-names
+	tests/gate/stable-names tests/gate/patches
 GATES_OBJECTS = tests/gate/purity tests/gate/names tests/gate/rings \
 	tests/gate/libraries
 dist_check_SCRIPTS += $(GATES_SOURCES) $(GATES_OBJECTS) tests/gate/selftest \
