@@ -349,6 +349,24 @@ http_read_only_members(const struct http_call *call)
 	return bar != NULL ? bar + 3 : "";
 }
 
+const char *
+http_expand_members(struct arena *arena, const char *known)
+{
+	size_t cap = strlen(known) + 1;
+
+	if (!http_list_has(known, "x-"))
+		return known;
+	for (const struct value_type *type = NULL; (type = value_type_next(type)) != NULL;)
+		cap += strlen(type->name) + 1;
+	const char *mark = strstr(known, "x-");
+	char *list = arena_alloc(arena, cap);
+	char *end = mempcpy(list, known, (size_t)(mark - known));
+	for (const struct value_type *type = NULL; (type = value_type_next(type)) != NULL;)
+		end = stpcpy(stpcpy(end, type->name), " ");
+	strcpy(end - 1, mark + strlen("x-"));
+	return list;
+}
+
 static bool
 has_member(const char *known, const char *name)
 {
@@ -396,7 +414,8 @@ http_check_members(struct http_call *call, json_t *object, const char *field, co
 
 	if (!json_is_object(object))
 		return http_refuse(call, 400, ERROR_CODE_FORMAT, field,
-		    "expected a JSON object; its members: %s", expected);
+		    "expected a JSON object; its members: %s",
+		    http_expand_members(&call->arena, expected));
 	json_object_foreach(object, name, value)
 	{
 		if (!has_member(known, name))
@@ -404,7 +423,7 @@ http_check_members(struct http_call *call, json_t *object, const char *field, co
 	}
 	return unknown.text[0] == '\0' ||
 	    http_refuse(call, 400, ERROR_CODE_FORMAT, field, "unknown name %.220s; expected: %s",
-		unknown.text, expected);
+		unknown.text, http_expand_members(&call->arena, expected));
 }
 
 /* @param type a letter of json_unpack.
@@ -459,7 +478,7 @@ http_unpack(struct http_call *call, const char *format, ...)
 	va_end(args);
 	return http_refuse(call, 400, ERROR_CODE_FORMAT, NULL, "%sthis route takes: %s",
 	    wrong.text[0] != '\0' ? wrong.text : "these members cannot be combined; ",
-	    call->exchange->route->body);
+	    http_expand_members(&call->arena, call->exchange->route->body));
 }
 
 /* --- the answer */

@@ -203,6 +203,13 @@ bool http_parameter_limit(struct http_call *call, size_t *out);
 bool http_check_members(
     struct http_call *call, json_t *object, const char *field, const char *known);
 
+/*
+ * Spell out a list of members: replace "x-" with all values that model/attribute.def
+ * lets clients set. Any thread may call it.
+ * @param known as for http_check_members. @return `known` itself, or a copy in the arena.
+ */
+const char *http_expand_members(struct arena *arena, const char *known);
+
 /* Ends each refusal of a path or method. */
 #define HTTP_COMMON_CALLS                                                                          \
 	"common calls: GET or PATCH /v1/numbers/NUMBER; GET /v1/numbers, /v1/available, "          \

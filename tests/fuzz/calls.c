@@ -323,9 +323,12 @@ write_object(FILE *out, const char *old, const char *members)
 {
 	json_t *body = json_loads(old, 0, NULL);
 	char name[NAME_CAP];
+	struct arena arena;
 
 	if (body == NULL)
 		body = json_object();
+	arena_init(&arena);
+	members = http_expand_members(&arena, members);
 	/* prefer the members that it has */
 	for (size_t n = 1 + below(4); n > 0; n--) {
 		if (json_object_get(body, pick(name, sizeof name, members, " |")) != NULL)
@@ -339,6 +342,7 @@ write_object(FILE *out, const char *old, const char *members)
 	write_escaped(out, text, "%");
 	free(text);
 	json_decref(body);
+	arena_fini(&arena);
 }
 
 const struct http_route *

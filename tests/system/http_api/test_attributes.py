@@ -56,6 +56,11 @@ class Attributes(unittest.TestCase):
                 {member for _, _, member, text in rows() if member and place in text},
                 writable(schema))
 
+    def test_a_refusal_lists_every_value(self):
+        said = self.client.call("PATCH", "/v1/numbers", {"color": "red"}).body["detail"]
+        self.assertLessEqual({"numbers", *self.client.get("/v1/registry")["fields"], "pin"},
+                             set(said.partition("expected: ")[2].split()))
+
     def test_console_has_every_label(self):
         labels = re.search(r"(?s)const LABELS = {.*?};", source("src/console/model/fields.js"))[0]
         self.assertEqual(

@@ -29,6 +29,13 @@ def routes():
         yield method, path, parameters, body
 
 
+def client_values():
+    """The members that x- stands for."""
+    text = pathlib.Path(fixture.Options.top, "src/model/attribute.def").read_text()
+    return {row.split('"')[1] for row in re.split(r"\n(?=[A-Z_]+\()", text)[1:]
+            if "CLIENT_VALUE" in row or row.startswith("RECORD_VALUE")}
+
+
 class Contract(unittest.TestCase):
     def test_routes_have_the_parameters_of_the_contract(self):
         for method, path, parameters, _ in routes():
@@ -51,6 +58,8 @@ class Contract(unittest.TestCase):
                     self.assertEqual(list(content), [body] if body else [])
                     continue
                 writable, _, read_only = (set(part.split()) for part in body.partition("|"))
+                if "x-" in writable:
+                    writable |= client_values()
                 members = resolved(content["application/json"]["schema"])["properties"]
                 self.assertEqual(writable - {"x-"}, {
                     name for name in members if not members[name].get("readOnly")})
