@@ -6,9 +6,12 @@
 #include "unit/rules/fixture.h"
 
 #include "dns/message.h"
+#include "model/attribute.h"
 #include "rules/numbering/import_check.h"
 
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 /* Each first digit has something that may stand in a new number's way. */
 static int
@@ -61,10 +64,10 @@ find(struct fixture *fixture, const char *number)
 	return (struct vacancy){ import_can_skip_rules(view, subject, &state), state.holder };
 }
 
-/* Give a number to 5678 in a dry run, as an import does. @param holder the
- * carrier that it may be ported from. @return the RCODE. */
-static uint16_t
-rehearse(struct fixture *fixture, const char *number, struct blob holder, bool is_sync)
+/* Begin a dry run of a number, as an import does. @param holder the carrier that it may be
+ * ported from. */
+static void
+begin_row(struct fixture *fixture, const char *number, struct blob holder, bool is_sync)
 {
 	char name[32];
 	char text[32];
@@ -78,9 +81,37 @@ rehearse(struct fixture *fixture, const char *number, struct blob holder, bool i
 		snprintf(text, sizeof text, "ocn=%.4s", (const char *)holder.data);
 		fixture_prereq(fixture, name, CLASS_IN, TYPE_TXT, fixture_txt(fixture, text));
 	}
+	if (is_sync)
+		fixture_add_txt(fixture, number, "list=ports");
+}
+
+/* Fail unless the last outcome is one that the shortcut has promised. */
+static void
+expect_promised(const struct fixture *fixture, const char *what)
+{
+	const struct outcome *out = &fixture->out;
+
+	if (out->rcode != NOERROR)
+		fail_msg(
+		    "%s: import_check.c accepts what the rules refuse: %s", what, out->reason.text);
+	for (size_t i = 0; i < out->n_warnings; i++) {
+		if (!vacancy_may_warn(out->warnings[i].code))
+			fail_msg("%s: import_check.c does not know the warning: %s", what,
+			    out->warnings[i].reason.text);
+	}
+}
+
+/* Give a number to 5678 in a dry run. @return the RCODE. */
+static uint16_t
+rehearse(struct fixture *fixture, const char *number, struct blob holder, bool is_sync)
+{
+	char name[32];
+
+	begin_row(fixture, number, holder, is_sync);
 	snprintf(name, sizeof name, "%s.w", number);
 	fixture_add_txt(fixture, number, "ocn=5678");
-	fixture_add_txt(fixture, number, is_sync ? "list=ports" : "lrn=+12012000000");
+	if (!is_sync)
+		fixture_add_txt(fixture, number, "lrn=+12012000000");
 	fixture_add_txt(fixture, number, "since=2019-03-01");
 	fixture_add_txt(fixture, name, "assignee=A");
 	return fixture_send(fixture);
@@ -106,14 +137,134 @@ import_can_skip_rules__vacant__rules_accept(void **state)
 		const struct vacancy vacancy = find(fixture, number);
 		const bool is_refused =
 		    rehearse(fixture, number, vacancy.holder, i % 3 == 0) != NOERROR;
-		if (vacancy.is_vacant && is_refused)
-			fail_msg("%s: %s", number, fixture->out.reason.text);
-		for (size_t k = 0; vacancy.is_vacant && k < fixture->out.n_warnings; k++)
-			assert_true(vacancy_may_warn(fixture->out.warnings[k].code));
+		if (vacancy.is_vacant)
+			expect_promised(fixture, number);
 		n_vacant += vacancy.is_vacant;
 		n_refused += is_refused;
 	}
 	assert_true(n_vacant > 500 && n_refused > 500);
+}
+
+enum { VALUE_CAP = 224, VALUES_MAX = 8192 };
+
+struct values {
+	char texts[VALUES_MAX][VALUE_CAP];
+	size_t n;
+};
+
+static char *
+next_value(struct values *values)
+{
+	assert_true(values->n < VALUES_MAX);
+	return values->texts[values->n++];
+}
+
+/* Add the string literals of a source file. Like a fuzzer's dictionary, they reach a rule about
+ * one particular word. */
+static void
+add_literals(struct values *values, const char *file)
+{
+	const char *top = getenv("top_srcdir");
+	char text[4096];
+
+	snprintf(text, sizeof text, "%s/src/%s", top != NULL ? top : ".", file);
+	FILE *source = fopen(text, "r");
+	if (source == NULL)
+		fail_msg("cannot read %s: set top_srcdir", text);
+	while (fgets(text, sizeof text, source) != NULL) {
+		for (char *rest = text; strsep(&rest, "\"") != NULL && rest != NULL;) {
+			const char *word = strsep(&rest, "\"");
+			snprintf(next_value(values), VALUE_CAP, "%s", word);
+			snprintf(next_value(values), VALUE_CAP, "%s5550100", word);
+		}
+	}
+	fclose(source);
+}
+
+/* Values of every length, with every character at every end, and of each special form. */
+static void
+make_values(struct values *values)
+{
+	static const char *const samples[] = { "+12012000000", "+442079460000", "+1111", "D2701",
+		"1970-01-01", "2019-03-01", "2020-09-13", "M\xc3\x9cLLER, JO", "jo@a.example" };
+	static const char *const runs[] = { "AA", "aa", "00", "11", "+1", "  " }; /* first, rest */
+
+	for (size_t i = 0; i < sizeof samples / sizeof samples[0]; i++)
+		strcpy(next_value(values), samples[i]);
+	for (size_t i = 0; i < sizeof runs / sizeof runs[0]; i++) {
+		for (size_t len = 1; len < VALUE_CAP; len++) {
+			char *text = memset(next_value(values), runs[i][1], len);
+			text[0] = runs[i][0];
+		}
+	}
+	for (int c = 1; c <= UINT8_MAX; c++) {
+		snprintf(next_value(values), VALUE_CAP, "%c11", c);
+		snprintf(next_value(values), VALUE_CAP, "1%c1", c);
+		snprintf(next_value(values), VALUE_CAP, "11%c", c);
+	}
+	add_literals(values, "model/attribute.c");
+	add_literals(values, "rules/update/change_rule.c");
+}
+
+/* If the shortcut accepts a value at a vacant number, ask the rules too, for an import and for a
+ * sync. @param suffix ".w" for the whois name, or "". @return whether it accepts the value. */
+static bool
+compare(struct fixture *fixture, const char *number, const char *suffix, enum attribute_id id,
+    const char *value)
+{
+	char name[64];
+	char text[ATTRIBUTE_RDATA_MAX];
+
+	snprintf(name, sizeof name, "%s%s", number, suffix);
+	snprintf(text, sizeof text, "%s%s=%s", attribute_name(id), id == ATTRIBUTE_OWN ? "a" : "",
+	    value);
+	fixture_add_txt(fixture, name, text);
+	const bool is_accepted = vacancy_accepts(&fixture->changes[0], fixture->now_ms);
+	fixture_begin(fixture);
+	if (!is_accepted)
+		return false;
+	if (id == ATTRIBUTE_OCN) {
+		char carrier[32];
+		snprintf(carrier, sizeof carrier, "%.16s._ocn", value);
+		fixture_add_txt(fixture, carrier, "name=New");
+		fixture_done(fixture);
+	}
+	for (int is_sync = 0; is_sync <= 1; is_sync++) {
+		const struct vacancy vacancy = find(fixture, number);
+		assert_true(vacancy.is_vacant);
+		begin_row(fixture, number, vacancy.holder, is_sync);
+		if (id != ATTRIBUTE_OCN)
+			fixture_add_txt(fixture, number, "ocn=5678");
+		fixture_add_txt(fixture, name, text);
+		(void)fixture_send(fixture);
+		expect_promised(fixture, text);
+	}
+	return true;
+}
+
+/* Rule: the rules refuse no value that the shortcut accepts, and give no warning that an import
+ * would lose. Tried for every attribute, at ported and new numbers of several countries. */
+static void
+vacancy_accepts__any_attribute__rules_agree(void **state)
+{
+	static const char *const numbers[] = { "0.0.1.0.5.5.5.1.0.1.1", "3.1.4",
+		"6.5.4.3.2.1.0.0.9.9.7" };
+	static struct values values;
+
+	make_values(&values);
+	for (enum attribute_id id = 0; id < ATTRIBUTE_COUNT; id++) {
+		size_t n_accepted = 0;
+		for (size_t i = 0; i < values.n; i++) {
+			for (size_t k = 0; k < sizeof numbers / sizeof numbers[0]; k++) {
+				n_accepted += compare(*state, numbers[k], "", id, values.texts[i]);
+				n_accepted +=
+				    compare(*state, numbers[k], ".w", id, values.texts[i]);
+			}
+		}
+		if (n_accepted == 0 && attribute_has(id, CHECKED_ALONE))
+			fail_msg(
+			    "add a valid %s to the samples of make_values", attribute_name(id));
+	}
 }
 
 /* Rule: a new number in a block is vacant and has the block's holder. Blocks,
@@ -269,6 +420,7 @@ main(void)
 #define TEST(function) cmocka_unit_test_setup_teardown(function, setup, fixture_teardown)
 	const struct CMUnitTest tests[] = {
 		TEST(import_can_skip_rules__vacant__rules_accept),
+		TEST(vacancy_accepts__any_attribute__rules_agree),
 		TEST(import_can_skip_rules__kinds_of_names__only_plain_numbers),
 		TEST(import_can_skip_rules__one_reader__each_pool_counts),
 		TEST(number_state_find__neighbors__one_load),
