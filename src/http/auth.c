@@ -78,7 +78,8 @@ accept_key(struct http_call *call, const struct keyring_key *key)
 static const struct keyring *
 acquire_keys(struct http_call *call)
 {
-	if (http_version_acquire(call) != NULL)
+	/* Monitoring matters most while the zone is not served. */
+	if (http_version_acquire(call) != NULL || call->exchange->route->right == HTTP_MONITOR)
 		return publish_keyring(call->exchange->server->reader);
 	http_refuse_no_zone(call);
 	return NULL;

@@ -74,6 +74,10 @@ catch_up_note(
 			continue;
 		catch_up->reported[i].registrar = registrar;
 		catch_up->reported[i].slot = slot;
+		/* Only a fetch that brings nothing denies the slot that it has asked for. */
+		const bool is_empty = slot <= catch_up->fetched_slot;
+		catch_up->reported[i].denied_slot = is_empty ? catch_up->fetched_slot + 1 : 0;
+		catch_up->reported[i].at_ms = clock_mono_ms();
 	}
 }
 
@@ -91,6 +95,23 @@ catch_up_is_unconfirmed(const struct catch_up *catch_up, const struct consensus 
 		n_without += voters == CATCH_UP_ALL ||
 		    catch_up->n_empty_fetches < CATCH_UP_RETRIES ||
 		    voter == consensus->px.registrar || consensus_is_connected(consensus, voter);
+	}
+	return n_without > now->n_voters / 2;
+}
+
+bool
+catch_up_is_denied(
+    const struct catch_up *catch_up, const struct consensus *consensus, uint64_t slot)
+{
+	const struct paxos_membership *now = &consensus->px.membership;
+	const uint64_t now_ms = clock_mono_ms();
+	unsigned n_without = 0;
+
+	for (unsigned i = 0; i < now->n_voters; i++) {
+		const bool is_recent = catch_up->reported[i].registrar == now->voters[i] &&
+		    now_ms < catch_up->reported[i].at_ms + CATCH_UP_DENIAL_MS;
+		n_without += now->voters[i] == consensus->px.registrar ||
+		    (is_recent && catch_up->reported[i].denied_slot == slot);
 	}
 	return n_without > now->n_voters / 2;
 }

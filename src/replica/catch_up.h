@@ -22,6 +22,8 @@ struct catch_up {
 	struct {
 		uint32_t registrar;
 		uint64_t slot;
+		uint64_t denied_slot; /* it was asked for this one, and lacks it; 0: none */
+		uint64_t at_ms;       /* monotonic */
 	} reported[PAXOS_VOTERS_MAX]; /* in the order of the voters */
 };
 
@@ -57,6 +59,13 @@ enum catch_up_voters { CATCH_UP_ALL, CATCH_UP_NOT_DOWN /* not down */ };
  */
 bool catch_up_is_unconfirmed(const struct catch_up *catch_up, const struct consensus *consensus,
     uint64_t slot, enum catch_up_voters voters);
+
+enum { CATCH_UP_DENIAL_MS = 20000 }; /* long enough to ask all voters in turn */
+
+/* Whether a slot that we lack is forged: we and the voters that have reported an earlier one as
+ * their last, within CATCH_UP_DENIAL_MS, form a quorum. Silence is no denial. */
+bool catch_up_is_denied(
+    const struct catch_up *catch_up, const struct consensus *consensus, uint64_t slot);
 
 /*
  * Converts replication lag from slots to time, by recording when this registrar

@@ -17,7 +17,6 @@ enum {
 	LAG_CRITICAL_MS = 300000,
 	TIMEOUT_MS = 60000, /* how long a timeout is reported */
 	ELECTION_S = 3,
-	STALL_MS = 5000, /* the engine thread runs at least once a second */
 	DISK_LOW_DIVISOR = 10,
 	DISK_ENOUGH_MIB = 5 * 1024,
 	/* Warn before replica/trim.c, which needs space for two, gives up. */
@@ -71,6 +70,17 @@ check_serving(const struct health_sample *f, struct reason *text)
 				      "bring the other registrars back");
 		return HEALTH_CRITICAL;
 	}
+	const char *remedy =
+	    "see the log, and whether the links to this registrar pass large packets";
+	if (!now->can_write || !engine_status_is_fresh(now, f->mono_ms))
+		remedy = "see the check 'disk' or 'changes'";
+	if (now->is_left_behind) {
+		reason_set(text,
+		    "the cluster goes on without this registrar, so queries get SERVFAIL until it "
+		    "has caught up: %s",
+		    remedy);
+		return HEALTH_CRITICAL;
+	}
 	if (strcmp(now->role, "voter") != 0 && strcmp(now->role, "learner") != 0) {
 		reason_set(
 		    text, "this registrar has not finished joining: see its log if this persists");
@@ -79,9 +89,8 @@ check_serving(const struct health_sample *f, struct reason *text)
 	if (now->lag_ms < LAG_MS || now->slot_chosen == now->slot_applied)
 		return HEALTH_OK;
 	reason_set(text,
-	    "answers are stale, because slot %" PRIu64 " has been missing for %" PRIu64
-	    " s: see the log, and whether the links to this registrar pass large packets",
-	    now->slot_applied + 1, now->lag_ms / 1000);
+	    "answers are stale, because slot %" PRIu64 " has been missing for %" PRIu64 " s: %s",
+	    now->slot_applied + 1, now->lag_ms / 1000, remedy);
 	return now->lag_ms < LAG_CRITICAL_MS ? HEALTH_WARNING : HEALTH_CRITICAL;
 }
 
@@ -144,7 +153,7 @@ check_changes(const struct health_sample *f, struct reason *text)
 		reason_set(text, "%s (see the log, and 'e164ctl explain')", f->status.problem);
 		return HEALTH_CRITICAL;
 	}
-	if (stalled_ms < STALL_MS)
+	if (engine_status_is_fresh(&f->status, f->mono_ms))
 		return HEALTH_OK;
 	reason_set(text,
 	    "this registrar has applied no changes for %" PRIu64
@@ -351,7 +360,7 @@ check_secondaries(const struct health_sample *f, struct reason *text)
 	bool is_current = f->status.has_quorum && f->status.lag_ms < LAG_MS;
 
 	/* A registrar that is not serving does not poll its secondaries. */
-	if (is_removed(f) || f->status.is_expired)
+	if (is_removed(f) || f->status.is_expired || f->status.is_left_behind)
 		return HEALTH_OK;
 	for (size_t i = 0; i < f->n_secondaries; i++) {
 		const struct engine_secondary *one = &f->secondaries[i];
@@ -545,6 +554,6 @@ health_evaluate(struct health_finding out[HEALTH_CHECKS], const struct health_sa
 bool
 health_is_ready(const struct engine_status *status, uint64_t now_ms)
 {
-	return status->is_caught_up && !status->is_expired && status->problem[0] == '\0' &&
-	    now_ms < status->sampled_ms + STALL_MS;
+	return status->is_caught_up && !status->is_expired && !status->is_left_behind &&
+	    status->problem[0] == '\0' && engine_status_is_fresh(status, now_ms);
 }

@@ -84,9 +84,10 @@ describe_state(const struct engine_status *now)
 	    prefix[1] != '\0' ? prefix : "", "role", now->role != NULL ? now->role : "", "leader",
 	    now->leader, "problem", status_text_of(now->problem), "handshake_done",
 	    now->is_handshake_done, "membership_committed", now->is_membership_committed, "paused",
-	    now->is_paused, "expired", now->is_expired, "cluster", cluster, "registry",
-	    json_sprintf("%016" PRIx64, identity_registry(now->cluster)), "digest", digest, "head",
-	    json_sprintf("%" PRIu64 " %s", now->slot_applied, hash), "version", PACKAGE_VERSION);
+	    now->is_paused, "expired", now->is_expired || now->is_left_behind, "cluster", cluster,
+	    "registry", json_sprintf("%016" PRIx64, identity_registry(now->cluster)), "digest",
+	    digest, "head", json_sprintf("%" PRIu64 " %s", now->slot_applied, hash), "version",
+	    PACKAGE_VERSION);
 }
 
 static json_t *

@@ -92,6 +92,17 @@ is_consistent(const struct paxos_message *m, uint8_t flags, struct blob value)
 	    ballot_compare(m->accepted.ballot, nothing.ballot) == 0;
 }
 
+/* Read up to the sender's applied slot. @return the flags. */
+static uint8_t
+read_head(struct reader *r, struct paxos_message *m)
+{
+	m->kind = (enum paxos_message_kind)read_u8(r);
+	const uint8_t flags = read_u8(r);
+	read_run(r, &m->run);
+	m->applied_slot = read_u64(r);
+	return flags;
+}
+
 enum status
 consensus_read(
     struct paxos_message *out, uint32_t from, struct blob body, const struct hash_ops *hash)
@@ -99,10 +110,7 @@ consensus_read(
 	struct reader r = reader_make(body.data, body.len);
 	struct paxos_message m = { .from = from };
 
-	m.kind = (enum paxos_message_kind)read_u8(&r);
-	uint8_t flags = read_u8(&r);
-	read_run(&r, &m.run);
-	m.applied_slot = read_u64(&r);
+	const uint8_t flags = read_head(&r, &m);
 	read_bytes(&r, &m.applied_hash, sizeof m.applied_hash);
 	m.membership_slot = read_u64(&r);
 	m.wall_ms = read_u64(&r);
@@ -128,4 +136,15 @@ consensus_read(
 	}
 	*out = m;
 	return OK;
+}
+
+bool
+consensus_peek_heartbeat(uint64_t *applied_slot, struct blob body)
+{
+	struct reader r = reader_make(body.data, body.len);
+	struct paxos_message m;
+
+	(void)read_head(&r, &m);
+	*applied_slot = m.applied_slot;
+	return !r.bad && m.kind == PAXOS_HEARTBEAT;
 }

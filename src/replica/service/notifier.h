@@ -53,7 +53,7 @@ void notifier_on_publish(struct notifier *notifier, uint32_t serial);
 size_t notifier_report(
     struct notifier *notifier, struct engine_secondary out[ENGINE_SECONDARIES_MAX]);
 
-/* The mode of publication has changed (publish_mode). Any thread may call it.
+/* Serving has stopped or resumed (publish_shut). Any thread may call it.
  * NULL is allowed. */
 void notifier_wake(const struct notifier *notifier);
 

@@ -40,7 +40,7 @@ struct publish {
 	_Atomic(const struct image_version *) current;
 	/* stored before current, so never older than it */
 	_Atomic(const struct keyring *) keyring;
-	atomic_bool is_shut;
+	atomic_uint shut_causes;
 	/* guards holds and registration; no version is replaced while being
 	 * acquired */
 	pthread_mutex_t mutex;
@@ -57,7 +57,7 @@ publish_create(void)
 		check_fail("memory", "publish", __FILE__, __LINE__);
 	atomic_init(&publish->current, NULL);
 	atomic_init(&publish->keyring, NULL);
-	atomic_init(&publish->is_shut, false);
+	atomic_init(&publish->shut_causes, 0);
 	pthread_mutex_init(&publish->mutex, NULL);
 	for (size_t i = 0; i < HOLDS_MAX; i++)
 		publish->holds[i] = (struct hold){ NULL, 0 };
@@ -85,16 +85,18 @@ publish_set(
 	pthread_mutex_unlock(&publish->mutex);
 }
 
-void
-publish_mode(struct publish *publish, enum publish_mode mode)
+bool
+publish_shut(struct publish *publish, enum shut_cause cause, bool is_set)
 {
-	atomic_store(&publish->is_shut, mode == PUBLISH_SHUT);
+	if (is_set)
+		return atomic_fetch_or(&publish->shut_causes, cause) == 0;
+	return atomic_fetch_and(&publish->shut_causes, ~(unsigned)cause) == cause;
 }
 
 bool
 publish_is_open(struct publish *publish)
 {
-	return !atomic_load(&publish->is_shut);
+	return atomic_load(&publish->shut_causes) == 0;
 }
 
 uint64_t
@@ -208,7 +210,7 @@ publish_wake(struct publish_reader *reader)
 const struct image_version *
 publish_acquire(struct publish_reader *reader)
 {
-	if (atomic_load_explicit(&reader->publish->is_shut, memory_order_relaxed))
+	if (atomic_load_explicit(&reader->publish->shut_causes, memory_order_relaxed) != 0)
 		return NULL;
 	return atomic_load(&reader->publish->current);
 }

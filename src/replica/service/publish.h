@@ -40,12 +40,20 @@ void publish_destroy(struct publish *publish);
 void publish_set(
     struct publish *publish, const struct image_version *version, const struct keyring *keyring);
 
-/* While the mode is PUBLISH_SHUT, readers get no version, so queries are
- * answered with SERVFAIL. publish_acquire_shared is not affected. */
-enum publish_mode { PUBLISH_OPEN, PUBLISH_SHUT };
-void publish_mode(struct publish *publish, enum publish_mode mode);
+enum shut_cause {
+	SHUT_BY_MEMBERSHIP = 1, /* removed or expired (replica/membership_state.h) */
+	SHUT_BY_LAG = 2,        /* left behind (replica/lag_guard.h) */
+};
 
-/* Whether the mode is PUBLISH_OPEN. Any thread may call it. */
+/*
+ * Set or clear a cause not to serve. While there is any, readers get no version,
+ * so queries are answered with SERVFAIL. publish_acquire_shared and
+ * publish_keyring are not affected. Any thread may call it.
+ * @return whether this has changed publish_is_open.
+ */
+bool publish_shut(struct publish *publish, enum shut_cause cause, bool is_set);
+
+/* Whether no such cause is set. Any thread may call it. */
 bool publish_is_open(struct publish *publish);
 
 /* Slot of the oldest version that may still be in use. Only the engine thread
@@ -73,7 +81,7 @@ void publish_sleep(struct publish_reader *reader);
 void publish_wake(struct publish_reader *reader);
 
 /* Get the published version, valid until publish_release. NULL: there is none,
- * or the mode is PUBLISH_SHUT. */
+ * or publish_shut withholds it. */
 const struct image_version *publish_acquire(struct publish_reader *reader);
 void publish_release(struct publish_reader *reader);
 

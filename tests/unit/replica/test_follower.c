@@ -1228,6 +1228,27 @@ engine_on_removed__one_of_three_gone__removed(void **state)
 	assert_true(engine_is_removed(r2.engine));
 }
 
+/* Rule: a leader's claim of a later slot is believed until a quorum denies it, so a faulty leader
+ * cannot make the others stop answering. */
+static void
+engine_status__quorum_denies_leaders_slot__has_all_slots(void **state)
+{
+	(void)state;
+	join_three();
+	const uint64_t slot = status_of(r2.engine).slot_applied;
+	struct consensus *consensus = &r2.engine->consensus;
+	assert_true(status_of(r2.engine).has_all_slots);
+	consensus->newest_slot = slot + 1000;
+	for (uint32_t id = 3; id <= 4; id++) {
+		assert_false(status_of(r2.engine).has_all_slots);
+		(void)catch_up_begin(&r2.engine->catch_up, consensus, slot);
+		engine_on_fetch_end(r2.engine, id, slot);
+	}
+	assert_true(status_of(r2.engine).has_all_slots);
+	clock_pass(CATCH_UP_DENIAL_MS);
+	assert_false(status_of(r2.engine).has_all_slots);
+}
+
 /* Rule: an expired registrar believes a single voter that it knows. */
 static void
 engine_on_removed__expired__one_is_enough(void **state)
@@ -1855,6 +1876,7 @@ main(void)
 		CASE(engine_on_removed__word_of_a_quorum__removed),
 		CASE(engine_on_removed__one_of_three_gone__removed),
 		CASE(engine_on_removed__expired__one_is_enough),
+		CASE(engine_status__quorum_denies_leaders_slot__has_all_slots),
 		CASE(engine_tick__alone_and_clock_jumps__serves_a_week),
 		CASE(engine_tick__expired_and_behind__serves_when_caught_up),
 		CASE(engine_open__state_was_lost__follows_only),

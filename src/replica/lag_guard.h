@@ -1,0 +1,57 @@
+/*
+ * Decides when a registrar is left behind: it hears a leader that has later
+ * slots, and has applied none for a minute. It then stops answering, so that
+ * resolvers ask the others instead of getting a losing carrier's routes.
+ *
+ * The cause does not matter. The disk may be full, broken or hung, a slot may not
+ * fit into memory, or a link may drop large packets. Only a leader's heartbeats
+ * keep a registrar silent, and a leader has a quorum and answers queries. So
+ * however many disks fail, the cluster as a whole goes on answering.
+ *
+ * It reads no clock and takes no lock. replica/service/cluster_lag.c drives it.
+ */
+#ifndef REPLICA_LAG_GUARD_H
+#define REPLICA_LAG_GUARD_H
+
+#include "replica/report.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum {
+	LAG_GUARD_STUCK_S = 60,   /* without progress, until a registrar is left behind */
+	LAG_GUARD_SILENCE_S = 10, /* without a heartbeat, until it answers again */
+};
+
+/* Initialize to zero. Seconds are counted in ticks, so that a process that was
+ * suspended gets its minute to catch up. */
+struct lag_guard {
+	uint64_t leader_slot;  /* applied by the sender of the last heartbeat */
+	unsigned heard_s;      /* for which that heartbeat still counts */
+	uint64_t wanted_slot;  /* leader_slot at the last tick */
+	uint64_t applied_slot; /* ours at the last tick */
+	uint64_t n_names;      /* the most that the fetch of a snapshot has reached */
+	unsigned stuck_s;      /* behind a leader, since the last progress */
+	bool is_stale;         /* was stuck too long, and has not caught up since */
+};
+
+/* A heartbeat has arrived. @param slot the last that its sender has applied. */
+void lag_guard_on_heartbeat(struct lag_guard *guard, uint64_t slot);
+
+/* The fetch of a snapshot has reached so many names. More than ever before is progress. */
+void lag_guard_on_snapshot(struct lag_guard *guard, uint64_t n_names);
+
+/*
+ * Call this once a second.
+ * @param status the engine's newest, which is old if the engine hangs.
+ * @param now_ms monotonic.
+ */
+void lag_guard_tick(struct lag_guard *guard, const struct engine_status *status, uint64_t now_ms);
+
+/* Whether the registrar must not answer queries now. */
+bool lag_guard_is_left_behind(const struct lag_guard *guard);
+
+/* Add the verdict to the engine's status, and the lag that a stopped engine cannot see. */
+void lag_guard_report(const struct lag_guard *guard, struct engine_status *status);
+
+#endif

@@ -1,0 +1,78 @@
+/*
+ * Drives replica/lag_guard.h, and stops or resumes the answers to queries. This
+ * bypasses the engine thread, which a bad disk can block: the peers' thread notes
+ * the heartbeats, and a periodic job decides.
+ */
+#include "replica/service/cluster_internal.h"
+
+#include "base/sys/clock.h"
+#include "base/sys/log.h"
+#include "cluster/wire/paxos_body.h"
+
+enum { TICK_MS = 1000 };
+
+void
+cluster_lag_on_message(struct cluster *cluster, struct blob body)
+{
+	uint64_t slot;
+
+	if (!consensus_peek_heartbeat(&slot, body))
+		return;
+	pthread_mutex_lock(&cluster->lag_mutex);
+	lag_guard_on_heartbeat(&cluster->lag_guard, slot);
+	pthread_mutex_unlock(&cluster->lag_mutex);
+}
+
+void
+cluster_lag_on_snapshot(struct cluster *cluster, uint64_t n_names)
+{
+	pthread_mutex_lock(&cluster->lag_mutex);
+	lag_guard_on_snapshot(&cluster->lag_guard, n_names);
+	pthread_mutex_unlock(&cluster->lag_mutex);
+}
+
+static void
+tick(void *arg)
+{
+	struct cluster *cluster = arg;
+	struct service *service = cluster->service;
+	struct engine_status status;
+
+	engine_thread_status(service->engine_thread, &status);
+	pthread_mutex_lock(&cluster->lag_mutex);
+	lag_guard_tick(&cluster->lag_guard, &status, clock_mono_ms());
+	const bool is_left_behind = lag_guard_is_left_behind(&cluster->lag_guard);
+	pthread_mutex_unlock(&cluster->lag_mutex);
+	if (publish_shut(service->publish, SHUT_BY_LAG, is_left_behind)) {
+		notifier_wake(service->notifier);
+		log_event(is_left_behind ? LOG_LEFT_BEHIND : LOG_SERVING_RESUMED, NULL, 0);
+	}
+	work_queue_schedule(cluster->lag_queue, &cluster->lag_job, TICK_MS);
+}
+
+void
+cluster_lag_start(struct cluster *cluster)
+{
+	if (cluster == NULL)
+		return;
+	cluster->lag_queue = work_queue_create("lag", WORK_NORMAL);
+	cluster->lag_job = (struct work_item){ .run = tick, .arg = cluster };
+	work_queue_add(cluster->lag_queue, &cluster->lag_job);
+}
+
+void
+cluster_lag_stop(struct cluster *cluster)
+{
+	if (cluster != NULL)
+		work_queue_destroy(cluster->lag_queue);
+}
+
+void
+cluster_lag_report(struct cluster *cluster, struct engine_status *status)
+{
+	if (cluster == NULL)
+		return;
+	pthread_mutex_lock(&cluster->lag_mutex);
+	lag_guard_report(&cluster->lag_guard, status);
+	pthread_mutex_unlock(&cluster->lag_mutex);
+}
