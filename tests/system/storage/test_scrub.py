@@ -2,13 +2,16 @@
 registrar's other files or from a peer. Nothing acknowledged is lost, and the
 registrar keeps its vote unless the damage may hide a promise."""
 
+import concurrent.futures
 import glob
+import itertools
 import json
 import os
 import shutil
+import threading
 import unittest
 
-from fixtures import cluster_fixture, fixture
+from fixtures import api, cluster_fixture, fixture
 from fixtures.damage import flip
 
 
@@ -243,3 +246,43 @@ class Alone(unittest.TestCase):
         assert_recovers(f"any changes after slot {last} ")
         self.assertIn("kept", one.ctl("key", "list").stdout)
         one.stop()
+
+
+class HealthyDisk(unittest.TestCase):
+    def start(self):
+        one = fixture.Registrar()
+        one.init()
+        self.addCleanup(one.start().stop)
+        self.key = one.ctl("key", "add", "clerk", "--role", "carrier", "--ocn", "A").stdout
+        one.ctl("pool", "open", "+44", "--digits", 12)
+        one.ctl("allocate", "+44207946*", "--ocn", "A")
+        return one
+
+    def scrub_under_load(self, one, count):
+        is_over = threading.Event()
+
+        def repeat(call):
+            client = api.Client(one, self.key)
+            for i in itertools.takewhile(lambda _: not is_over.wait(0.004), itertools.count()):
+                call(client, i)
+
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            loads = [pool.submit(repeat, call) for call in (
+                lambda client, i: client.ok("PATCH", f"/v1/numbers/+44207946{i % 10000:04}",
+                                            {"route": f"sip:{i}@a.example"}),
+                # This makes the store write each change at once.
+                lambda client, i: client.get("/v1/ports?state=pending"))]
+            try:
+                for _ in range(count):
+                    self.assertIn("no corruption", one.ctl("scrub").stdout)
+            finally:
+                is_over.set()
+        for load in loads:
+            load.result()
+
+    @fixture.slow
+    def test_a_write_in_progress_is_no_damage(self):
+        """The files of a young registry shrink and grow most often."""
+        for _ in range(30 if fixture.Options.is_long else 2):
+            self.scrub_under_load(self.start(), 10)
+            self.doCleanups()
