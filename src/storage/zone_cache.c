@@ -224,9 +224,7 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 	if (fd < 0)
 		return false;
 	enum status status = ERR_NOT_FOUND;
-	if (has_other_format(fd))
-		zone_cache_remove(cache); /* or the scrub would report it as corrupt */
-	else
+	if (!has_other_format(fd))
 		status = read_file(cache, fd, path, &at, &reason);
 	(void)close(fd);
 	if (status == OK && at.slot < machine->at.slot) {
@@ -242,6 +240,8 @@ zone_cache_load(struct zone_cache *cache, const struct journal_config *journal)
 		cache->replay_len = replayed;
 		return true;
 	}
+	/* A power cut may have torn it, and the scrub would blame the disk for that. */
+	zone_cache_remove(cache);
 	machine->image = NULL;
 	(void)madvise(machine->region, machine->region_len, MADV_DONTNEED);
 	if (status == ERR_NOT_FOUND)

@@ -51,7 +51,7 @@ struct zone_cache {
 
 /* Load the file into the state machine's region, and replay the journal up to the
  * store's slot.
- * @return false: there is no usable file; the region is empty. */
+ * @return false: there is no usable file, and any other is removed; the region is empty. */
 bool zone_cache_load(struct zone_cache *cache, const struct journal_config *journal);
 
 /* Count a slot that was applied. @param len bytes of the changeset. */

@@ -286,3 +286,14 @@ class HealthyDisk(unittest.TestCase):
         for _ in range(30 if fixture.Options.is_long else 2):
             self.scrub_under_load(self.start(), 10)
             self.doCleanups()
+
+    def test_a_zone_cache_that_a_power_cut_has_torn_is_no_damage(self):
+        one = self.start()
+        for keeps_size in False, True:
+            for kept in 0, 1024:
+                one.stop()
+                path = f"{one.state}/image"
+                size = os.path.getsize(path)
+                os.truncate(path, kept)
+                os.truncate(path, size if keeps_size else kept)
+                self.assertIn("no corruption", one.start().ctl("scrub").stdout)
