@@ -166,5 +166,6 @@ startScrub: curl --unix-socket $SOCKET -X POST localhost/v1/scrub
 getScrub: curl --unix-socket $SOCKET localhost/v1/scrub
 getClock: curl -u $AUTHORITY $API/v1/clock
 acceptClock: curl --unix-socket $SOCKET -X POST localhost/v1/clock/accept
+reissueCertificate: curl --unix-socket $SOCKET -X POST localhost/v1/certificate/reissue
 reload: curl --unix-socket $SOCKET -X POST localhost/v1/reload
 stop: curl --unix-socket $SOCKET -X POST localhost/v1/stop

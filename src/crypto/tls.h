@@ -13,8 +13,9 @@
 #include "base/sys/tls.h"
 
 enum {
-	TLS_FILE_MAX = 8192,  /* bytes of a key file */
-	TLS_NAMES_MAX = 1024, /* bytes of `others` in tls_file_certify */
+	TLS_FILE_MAX = 8192,                     /* bytes of a key file */
+	TLS_NAMES_MAX = 1024,                    /* bytes of `others` in struct tls_names */
+	TLS_ALL_NAMES_MAX = 128 + TLS_NAMES_MAX, /* with the name of the registrar */
 };
 
 enum tls_use {
@@ -29,16 +30,24 @@ enum tls_use {
  */
 MUST_CHECK enum status tls_file_make(const char *path, const char *name, struct reason *reason);
 
+/* The names that a self-signed certificate should have, besides the registrar's. */
+struct tls_names {
+	char others[TLS_NAMES_MAX];      /* each like ",DNS:localhost" or ",IP:192.0.2.1" */
+	bool must_cover;                 /* the operator accepts a new certificate */
+	char missing[TLS_ALL_NAMES_MAX]; /* out: those that it still lacks, each after a space */
+};
+
 /*
- * Replace the certificate in a key file, if it is corrupt or has other names. The
- * key stays.
+ * Replace the certificate in a key file if it is corrupt. Also replace one that lacks a name, if
+ * it never had other names, if one of them has gone since the last call, or if must_cover is set.
+ * The key stays. Logs if clients need the new certificate.
  * @param text out: the content of the file afterwards. Wipe it after use.
  * @param name as in tls_file_make.
- * @param others more names, each like ",DNS:localhost" or ",IP:192.0.2.1"; NULL: any will do.
+ * @param names NULL: any will do.
  * @return OK; as tls_file_make and tls_open.
  */
 MUST_CHECK enum status tls_file_certify(char text[TLS_FILE_MAX], const char *path, const char *name,
-    const char *others, struct reason *reason);
+    struct tls_names *names, struct reason *reason);
 
 /* Get the private scalar from the content of a key file. @return false: the key is corrupt. */
 MUST_CHECK bool tls_file_secret(struct hash *out, const char *text);

@@ -2,6 +2,10 @@
  * Generates a registrar's key and certificate. The certificate never expires
  * (RFC 5280 4.1.2.5): peers check only the key, and an expired certificate
  * would stop a working cluster.
+ *
+ * Clients may trust the certificate itself, so it is kept if a name is only added
+ * or only removed. To tell a later addition from a replacement, the file ends with
+ * a line of explanatory text (RFC 7468 5.2) that lists the removed names.
  */
 #include "crypto/tls.h"
 
@@ -10,6 +14,7 @@
 #include "crypto/crypto.h"
 #include "crypto/key_file.h"
 
+#include <arpa/inet.h>
 #include <openssl/bio.h>
 #include <openssl/core_names.h>
 #include <openssl/ec.h>
@@ -22,10 +27,9 @@
 #include <string.h>
 #include <unistd.h>
 
-enum {
-	SERIAL_LEN = 16, /* bytes; RFC 5280 4.1.2.2: up to 20 */
-	ALT_NAMES_MAX = 128 + TLS_NAMES_MAX,
-};
+enum { SERIAL_LEN = 16 }; /* bytes; RFC 5280 4.1.2.2: up to 20 */
+
+static const char removed_label[] = "No longer configured:";
 
 /* Set a random positive serial number, so that two certificates with the
  * same name do not look the same to a client that remembers them. */
@@ -47,7 +51,7 @@ set_serial(X509 *certificate)
 static bool
 set_alt_names(X509 *certificate, const char *name, const char *others)
 {
-	char value[ALT_NAMES_MAX];
+	char value[TLS_ALL_NAMES_MAX];
 
 	snprintf(value, sizeof value, "DNS:%s%s", name, others);
 	X509_EXTENSION *extension = X509V3_EXT_conf_nid(NULL, NULL, NID_subject_alt_name, value);
@@ -78,8 +82,10 @@ certify(EVP_PKEY *key, const char *name, const char *others)
 	return NULL;
 }
 
+/* @param removed a list as of list_names. */
 static enum status
-write_file(const char *path, EVP_PKEY *key, X509 *certificate, struct reason *reason)
+write_file(
+    const char *path, EVP_PKEY *key, X509 *certificate, const char *removed, struct reason *reason)
 {
 	enum status status = ERR_IO;
 	BIO *out = BIO_new(BIO_s_mem());
@@ -87,7 +93,8 @@ write_file(const char *path, EVP_PKEY *key, X509 *certificate, struct reason *re
 
 	if (certificate == NULL || out == NULL ||
 	    PEM_write_bio_PKCS8PrivateKey(out, key, NULL, NULL, 0, NULL, NULL) != 1 ||
-	    PEM_write_bio_X509(out, certificate) != 1) {
+	    PEM_write_bio_X509(out, certificate) != 1 ||
+	    (removed[0] != '\0' && BIO_printf(out, "%s%s\n", removed_label, removed) <= 0)) {
 		reason_set(reason, "OpenSSL cannot make a certificate for %s", path);
 	} else {
 		const long len = BIO_get_mem_data(out, &text);
@@ -104,20 +111,97 @@ tls_file_make(const char *path, const char *name, struct reason *reason)
 		return OK;
 	EVP_PKEY *key = EVP_EC_gen("P-256");
 	X509 *certificate = key == NULL ? NULL : certify(key, name, "");
-	enum status status = write_file(path, key, certificate, reason);
+	enum status status = write_file(path, key, certificate, "", reason);
 	X509_free(certificate);
 	EVP_PKEY_free(key);
 	return status;
 }
 
-/* Whether the only extension of one certificate, its names, equals that of
- * another. */
-static bool
-has_same_names(const X509 *a, const X509 *b)
+/* List the names and addresses of a certificate, each after a space. */
+static void
+list_names(char out[TLS_ALL_NAMES_MAX], const X509 *certificate)
 {
-	return X509_get_ext_count(a) == 1 &&
-	    ASN1_OCTET_STRING_cmp(X509_EXTENSION_get_data(X509_get_ext(a, 0)),
-		X509_EXTENSION_get_data(X509_get_ext(b, 0))) == 0;
+	GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+	char address[INET6_ADDRSTRLEN];
+
+	out[0] = '\0';
+	for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
+		const size_t len = strlen(out);
+		int type;
+		const ASN1_STRING *value =
+		    GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(names, i), &type);
+		if (type == GEN_DNS)
+			snprintf(out + len, TLS_ALL_NAMES_MAX - len, " %.*s", value->length,
+			    value->data);
+		else if (type == GEN_IPADD && (value->length == 4 || value->length == 16))
+			snprintf(out + len, TLS_ALL_NAMES_MAX - len, " %s",
+			    inet_ntop(value->length == 4 ? AF_INET : AF_INET6, value->data, address,
+				sizeof address));
+	}
+	GENERAL_NAMES_free(names);
+}
+
+/* The length of the first name of such a list, with its space. */
+static size_t
+first_len(const char *list)
+{
+	return 1 + strcspn(list + 1, " ");
+}
+
+/* List the names of one list that another lacks. @return whether there are any. */
+static bool
+subtract(char out[TLS_ALL_NAMES_MAX], const char *list, const char *other)
+{
+	out[0] = '\0';
+	for (size_t len; *list != '\0'; list += len) {
+		const char *at = other;
+		len = first_len(list);
+		while (*at != '\0' && (first_len(at) != len || strncasecmp(at, list, len) != 0))
+			at += first_len(at);
+		if (*at == '\0')
+			strncat(out, list, len);
+	}
+	return out[0] != '\0';
+}
+
+/*
+ * Keep an intact certificate or write the next one, as tls_file_certify says.
+ * @param text the file's content. @param next has the configured names.
+ */
+static enum status
+follow_names(struct tls_names *names, const char *text, const char *path, EVP_PKEY *key, X509 *old,
+    X509 *next, struct reason *reason)
+{
+	char had[TLS_ALL_NAMES_MAX];
+	char wanted[TLS_ALL_NAMES_MAX];
+	char removed[TLS_ALL_NAMES_MAX];
+	char noted[TLS_ALL_NAMES_MAX] = "";
+	char just_removed[TLS_ALL_NAMES_MAX];
+
+	const char *note = strstr(text, removed_label);
+	if (note != NULL) {
+		note += strlen(removed_label);
+		snprintf(noted, sizeof noted, "%.*s", (int)strcspn(note, "\n"), note);
+	}
+	list_names(had, old);
+	list_names(wanted, next);
+	(void)subtract(removed, had, wanted);
+	const bool is_first = strrchr(had, ' ') == had; /* as tls_file_make has left it */
+	const bool may_reissue =
+	    is_first || names->must_cover || subtract(just_removed, removed, noted);
+	if (!subtract(names->missing, wanted, had) || !may_reissue)
+		return strcmp(removed, noted) == 0 ? OK :
+						     write_file(path, key, old, removed, reason);
+	const enum status status = write_file(path, key, next, "", reason);
+	if (status != OK)
+		return status;
+	if (!is_first) {
+		struct reason why;
+		reason_set(&why, "it lacked%.300s", names->missing);
+		log_reason(LOG_CERTIFICATE_REISSUED, why.text);
+	}
+	names->missing[0] = '\0';
+	return OK;
 }
 
 /* Read a key, and check its private half against the public half that is stored with it.
@@ -154,8 +238,8 @@ tls_file_secret(struct hash *out, const char *text)
 }
 
 enum status
-tls_file_certify(char text[TLS_FILE_MAX], const char *path, const char *name, const char *others,
-    struct reason *reason)
+tls_file_certify(char text[TLS_FILE_MAX], const char *path, const char *name,
+    struct tls_names *names, struct reason *reason)
 {
 	enum status status = private_file_load(text, TLS_FILE_MAX, path, VITAL_FILE_ADVICE, reason);
 	if (status != OK)
@@ -163,20 +247,23 @@ tls_file_certify(char text[TLS_FILE_MAX], const char *path, const char *name, co
 	BIO *in = BIO_new_mem_buf(text, -1);
 	EVP_PKEY *key = read_key(in);
 	X509 *old = PEM_read_bio_X509(in, NULL, NULL, NULL);
-	const char *names = others != NULL ? others : "";
-	X509 *next = key != NULL ? certify(key, name, names) : NULL;
+	const char *others = names != NULL ? names->others : "";
+	X509 *next = key != NULL ? certify(key, name, others) : NULL;
 	const bool is_intact = key != NULL && old != NULL && X509_verify(old, key) == 1;
 	if (key == NULL) {
 		reason_set(reason, "%s is corrupt; " VITAL_FILE_ADVICE, path);
 		status = ERR_CORRUPT;
-	} else if (!is_intact || (others != NULL && next != NULL && !has_same_names(old, next))) {
-		status = write_file(path, key, next, reason);
-		if (status == OK)
-			status =
-			    private_file_load(text, TLS_FILE_MAX, path, VITAL_FILE_ADVICE, reason);
+	} else if (!is_intact) {
+		status = write_file(path, key, next, "", reason);
+	} else if (names != NULL && next != NULL) {
+		status = follow_names(names, text, path, key, old, next, reason);
 	}
-	if (status == OK && !is_intact)
+	if (status == OK)
+		status = private_file_load(text, TLS_FILE_MAX, path, VITAL_FILE_ADVICE, reason);
+	if (status == OK && !is_intact) {
 		log_reason(LOG_CORRUPTION_REPAIRED, "the certificate in tls.pem was corrupt");
+		log_reason(LOG_CERTIFICATE_REISSUED, "it was corrupt");
+	}
 	X509_free(next);
 	X509_free(old);
 	EVP_PKEY_free(key);

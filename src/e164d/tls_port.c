@@ -77,9 +77,10 @@ add_listener(char names[TLS_NAMES_MAX], const struct net_address *listener)
  * The zone's name gives all registrars one in common, which nginx needs for its upstreams. A full
  * disk must not prevent the start. */
 static void
-update_names(struct vital_files *files, const struct conf *conf, const struct dname *zone)
+update_names(struct tls_names *out, struct vital_files *files, const struct conf *conf,
+    const struct dname *zone)
 {
-	char names[TLS_NAMES_MAX] = "";
+	char *names = out->others;
 	char host[NAME_TEXT_MAX];
 	struct reason reason = { "" };
 
@@ -91,7 +92,7 @@ update_names(struct vital_files *files, const struct conf *conf, const struct dn
 		add_listener(names, &conf->https[i]);
 	for (size_t i = 0; i < conf->n_tls; i++)
 		add_listener(names, &conf->tls[i]);
-	if (vital_files_load(files, names, &reason) != OK)
+	if (vital_files_load(files, out, &reason) != OK)
 		log_reason(LOG_CERTIFICATE_KEPT, reason.text);
 }
 
@@ -109,8 +110,8 @@ log_ready(const struct tls *tls, const struct conf *conf)
 }
 
 enum status
-tls_port_open(struct tls *tls, struct vital_files *files, const struct conf *conf,
-    const struct dname *zone, struct reason *reason)
+tls_port_open(struct tls *tls, struct tls_names *names, struct vital_files *files,
+    const struct conf *conf, const struct dname *zone, struct reason *reason)
 {
 	char path[CONF_PATH_MAX + 16];
 	struct tls_chain *chain = NULL;
@@ -119,7 +120,7 @@ tls_port_open(struct tls *tls, struct vital_files *files, const struct conf *con
 		return OK;
 	snprintf(path, sizeof path, "%s/tls.pem", conf->state);
 	if (conf->tls_certificate[0] == '\0')
-		update_names(files, conf, zone);
+		update_names(names, files, conf, zone);
 	enum status status = tls_open(tls, path, TLS_FOR_DNS, reason);
 	if (status == OK)
 		status = tls_chain_load(&chain, conf->tls_certificate, conf->tls_key, reason);

@@ -17,10 +17,12 @@
  * Load the registrar's key, and load the operator's certificate
  * chain. Does nothing without listen.tls or listen.https.
  * @param tls initially zeroed; pass it to tls_port_close after net_stop.
+ * @param names initially zeroed; out: those of the self-signed certificate, if it is used.
  * @return OK; as tls_open and tls_chain_load, with reason.
  */
-MUST_CHECK enum status tls_port_open(struct tls *tls, struct vital_files *files,
-    const struct conf *conf, const struct dname *zone, struct reason *reason);
+MUST_CHECK enum status tls_port_open(struct tls *tls, struct tls_names *names,
+    struct vital_files *files, const struct conf *conf, const struct dname *zone,
+    struct reason *reason);
 void tls_port_close(struct tls *tls);
 
 /* Start listening. Does nothing without listen.tls.

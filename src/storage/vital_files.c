@@ -35,7 +35,7 @@ vital_files_fini(struct vital_files *files)
 }
 
 enum status
-vital_files_load(struct vital_files *files, const char *names, struct reason *reason)
+vital_files_load(struct vital_files *files, struct tls_names *names, struct reason *reason)
 {
 	char path[STATE_FILE_MAX];
 	char text[TLS_FILE_MAX];

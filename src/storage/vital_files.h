@@ -30,11 +30,11 @@ void vital_files_fini(struct vital_files *files);
 
 /*
  * Read tls.pem, once the directory is finished. A corrupt certificate is reissued.
- * @param names as `others` in tls_file_certify.
+ * @param names as in tls_file_certify.
  * @return as tls_file_certify. After an error, the earlier copy stays.
  */
 MUST_CHECK enum status vital_files_load(
-    struct vital_files *files, const char *names, struct reason *reason);
+    struct vital_files *files, struct tls_names *names, struct reason *reason);
 
 /* As state_dir_mark_lost. A later repair keeps the mark. */
 void vital_files_mark_lost(struct vital_files *files, const char *why);

@@ -409,6 +409,13 @@ check_certificate(const struct health_sample *f, struct reason *text)
 	uint64_t now_s = f->wall_ms / 1000;
 	uint64_t expiry_s = f->certificate_expiry_s;
 
+	if (f->certificate_lacks.text[0] != '\0') {
+		reason_set(text,
+		    "the self-signed certificate in use lacks%.250s: run 'e164ctl certificate "
+		    "reissue', restart e164d, and give the new one to the proxy and other clients",
+		    f->certificate_lacks.text);
+		return HEALTH_WARNING;
+	}
 	if (expiry_s == 0 || expiry_s > now_s + CERTIFICATE_SHORT_S)
 		return HEALTH_OK;
 	if (expiry_s <= now_s) {

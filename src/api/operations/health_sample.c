@@ -182,6 +182,8 @@ health_sample_gather(struct service *service, const char *state)
 	service_measurements(service, &sample->measurements);
 	service_dnssec(service, &sample->dnssec);
 	sample->certificate_expiry_s = tls_expiry_s(&service->tls);
+	if (sample->certificate_expiry_s == 0)
+		reason_set(&sample->certificate_lacks, "%s", service->tls_names.missing);
 	scrubber_report(service->scrubber, &sample->scrub);
 	if (vital_files_are_wrong(engine_store(service->engine), engine_secrets(service->engine),
 		&sample->scrub.text))

@@ -34,9 +34,10 @@ struct health_sample {
 	uint64_t disk_free;
 	uint64_t resident_bytes;
 	uint64_t cpu_us;
-	bool has_backup_timer;         /* e164d-backup.timer is enabled */
-	bool has_backup_key;           /* backup.key is in the state directory */
-	uint64_t certificate_expiry_s; /* of tls.certificate; 0: none */
+	bool has_backup_timer;           /* e164d-backup.timer is enabled */
+	bool has_backup_key;             /* backup.key is in the state directory */
+	struct reason certificate_lacks; /* configured names, each after a space */
+	uint64_t certificate_expiry_s;   /* of tls.certificate; 0: none */
 	enum backup_note backup;
 	uint64_t backup_s; /* Unix time; 0 unless BACKUP_NOTED */
 	uint64_t backup_slot;

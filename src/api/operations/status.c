@@ -11,6 +11,7 @@
 #include "base/sys/log.h"
 #include "replica/clock_guard.h"
 #include "replica/service/cluster_health.h"
+#include "storage/vital_files.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -363,6 +364,23 @@ http_reload(struct http_call *call)
 	else
 		http_refuse_with(call, 422, ERROR_CODE_FAILED, detail);
 	free(text);
+}
+
+void
+http_reissue_certificate(struct http_call *call)
+{
+	struct tls_names names = call->service->tls_names;
+	enum status status = OK;
+	struct reason reason = { "" };
+
+	names.must_cover = names.missing[0] != '\0';
+	if (names.must_cover)
+		status =
+		    vital_files_load(engine_vital_files(call->service->engine), &names, &reason);
+	if (status == OK)
+		http_reply(call, 200, json_pack("{sb}", "reissued", names.must_cover));
+	else
+		http_fail(call, status, &reason);
 }
 
 void

@@ -259,20 +259,37 @@ class Certificates(unittest.TestCase):
                       registrar.ctl("check", expect=2).stdout)
 
     def test_names_follow_the_configuration(self):
-        """The self-signed certificate changes only with the addresses, and its
-        key never."""
-        def restart():
-            self.registrar.stop()
-            self.registrar.start()
-            return self.openssl("x509", "-in", "state/tls.pem", "-text")
+        """The self-signed certificate changes only if an address is replaced, or if the
+        operator asks for it. Its key never does."""
+        registrar = self.registrar
 
-        pin = pin_of(self.registrar)
-        self.assertEqual(restart(),
-                         self.openssl("x509", "-in", "r1.crt", "-text"))
-        self.registrar.write_config(
-            f"  tls: [127.0.0.2:{self.registrar.tls_port}]\n")
-        self.assertIn("IP Address:127.0.0.2", restart())
-        self.assertEqual(pin_of(self.registrar), pin)
+        def is_new_with(*hosts):
+            registrar.stop()
+            addresses = ", ".join(f"127.0.0.{host}:{registrar.tls_port}" for host in hosts)
+            registrar.write_config(f"  tls: [{addresses}]\n")
+            registrar.start()
+            old = self.openssl("x509", "-in", "r1.crt")
+            self.openssl("x509", "-in", "state/tls.pem", "-out", "r1.crt")
+            return self.openssl("x509", "-in", "r1.crt") != old
+
+        pin = pin_of(registrar)
+        self.assertIn("unchanged", registrar.ctl("certificate", "reissue").stdout)
+        self.assertFalse(is_new_with(1))
+        self.assertFalse(is_new_with(1, 12))
+        self.assertTrue(self.is_trusted("r1.crt", "r1"))
+        self.assertIn("lacks 127.0.0.12: run 'e164ctl certificate reissue'",
+                      registrar.ctl("check", expect=None).stdout)
+        self.assertNotIn("certificate-reissued", registrar.log_text())
+        registrar.ctl("certificate", "reissue")
+        self.assertIn("no corruption", registrar.ctl("scrub").stdout)
+        self.assertTrue(is_new_with(12, 1))
+        self.assertNotIn("[certificate]", registrar.ctl("check", expect=None).stdout)
+        # A removal and a later addition are no replacement.
+        self.assertFalse(is_new_with(1))
+        self.assertFalse(is_new_with(1, 3))
+        self.assertTrue(is_new_with(2, 3))
+        self.assertRegex(registrar.log_text(), "certificate-reissued.*127.0.0.2 127.0.0.3")
+        self.assertEqual(pin_of(registrar), pin)
 
     @fixture.slow
     def test_bind_transfers(self):
