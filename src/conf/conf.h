@@ -92,6 +92,14 @@ struct conf_source {
  */
 MUST_CHECK enum status conf_load(struct conf *out, const struct conf_source *source, FILE *errors);
 
+/*
+ * Find listen.control in a file that conf_load refuses, to reach the registrar that still runs.
+ * The file need not be valid YAML. Any thread may call it.
+ * @param out the defaults, with that setting if it is found.
+ * @return false unless the file names exactly one socket.
+ */
+bool conf_find_socket(struct conf *out, const char *path);
+
 /* What messages call a source: the path of its file, if it has one. */
 const char *conf_source_name(const struct conf_source *source);
 

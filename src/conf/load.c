@@ -489,6 +489,30 @@ conf_load(struct conf *out, const struct conf_source *source, FILE *errors)
 	return status;
 }
 
+bool
+conf_find_socket(struct conf *out, const char *path)
+{
+	char line[2 * CONF_PATH_MAX];
+	unsigned n_found = 0;
+
+	value_set_defaults(out);
+	FILE *file = fopen(path, "r");
+	if (file == NULL)
+		return false;
+	for (size_t n = 0; n < FILE_MAX && fgets(line, sizeof line, file) != NULL; n++) {
+		line[strcspn(line, "#")] = '\0';
+		char *value = strstr(line, "control:");
+		if (value == NULL)
+			continue;
+		value += strlen("control:");
+		value += strspn(value, " \t\"'");
+		value[strcspn(value, " \t\"',}\r\n")] = '\0';
+		n_found += value_set(out, option_find("listen.control"), value, NULL) == OK;
+	}
+	fclose(file);
+	return n_found == 1;
+}
+
 const char *
 conf_source_name(const struct conf_source *source)
 {

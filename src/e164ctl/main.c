@@ -13,6 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #define CONF_DEFAULT_PATH "/etc/e164d/e164d.yaml" /* as in the units */
 
@@ -39,6 +40,27 @@ static bool
 names_local_registrar(const struct tool *tool)
 {
 	return tool_flag(tool, "config") || tool_flag(tool, "state") || tool_flag(tool, "set");
+}
+
+/*
+ * Whether a command can go on although the file has errors. The registrar must hear of a failed
+ * reload in order to warn of it, and monitoring must still reach it afterwards.
+ * @param conf out: only its control socket is of use.
+ */
+static bool
+reaches_despite_errors(
+    struct conf *conf, const struct conf_source *source, const struct command *command)
+{
+	const bool needs_only_socket = command->run == run_reload || command->run == run_check ||
+	    command->run == run_metrics || command->run == run_status || command->run == run_wait;
+
+	if (!needs_only_socket || source->path == NULL || source->state != NULL ||
+	    source->n_settings > 0)
+		return false;
+	/* With another file, the default socket could be another registrar's. */
+	return (conf_find_socket(conf, source->path) ||
+		   strcmp(source->path, CONF_DEFAULT_PATH) == 0) &&
+	    access(conf->control, W_OK) == 0;
 }
 
 /* Run a command for the registrar on this machine. */
@@ -74,7 +96,8 @@ run_here(struct tool *tool, const struct command *command)
 	int code = EXIT_REFUSED;
 	tool->conf = conf;
 	tool->knows_http = source.path != NULL || has_http;
-	if (conf_load(conf, &source, stderr) == OK)
+	tool->has_conf_errors = conf_load(conf, &source, stderr) != OK;
+	if (!tool->has_conf_errors || reaches_despite_errors(conf, &source, command))
 		code = run(tool, command);
 	else if (command->run == run_reload)
 		fputs("nothing changed: the registrar keeps its configuration\n", stderr);

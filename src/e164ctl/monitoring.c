@@ -148,6 +148,10 @@ run_check(const struct tool *tool)
 	} else if (tool->conf != NULL) {
 		check_queries(reply, end_ms);
 	}
+	if (tool->has_conf_errors && level_of(reply) == HEALTH_OK) { /* no reload was tried */
+		json_decref(reply);
+		return EXIT_REFUSED;
+	}
 	(tool_flag(tool, "json") ? rest_print : print_line)(reply);
 	const enum health_level worst = level_of(reply);
 	json_decref(reply);

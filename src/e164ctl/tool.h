@@ -39,6 +39,7 @@ struct tool {
 	/* conf->http is from a file or from --set. The mere default may be
 	 * unused, or the address of another registrar. */
 	bool knows_http;
+	bool has_conf_errors;  /* they are printed, and only conf->control is known */
 	const char *program;   /* argv[0] */
 	const char *verb;      /* from commands.def */
 	const char *arguments; /* likewise: the synopsis */

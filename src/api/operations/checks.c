@@ -350,6 +350,18 @@ check_conf(const struct health_sample *f, struct reason *text)
 }
 
 static enum health_level
+check_reload(const struct health_sample *f, struct reason *text)
+{
+	if (f->reload_refusal.text[0] == '\0')
+		return HEALTH_OK;
+	reason_set(text,
+	    "the last reload was refused, and the next start may fail too (%.340s): correct that, "
+	    "and run 'e164ctl reload'",
+	    f->reload_refusal.text);
+	return HEALTH_WARNING;
+}
+
+static enum health_level
 check_secondaries(const struct health_sample *f, struct reason *text)
 {
 	struct reason newer = { "" };

@@ -36,6 +36,7 @@ struct health_sample {
 	uint64_t cpu_us;
 	bool has_backup_timer;           /* e164d-backup.timer is enabled */
 	bool has_backup_key;             /* backup.key is in the state directory */
+	struct reason reload_refusal;    /* of the last reload; "": none */
 	struct reason certificate_lacks; /* configured names, each after a space */
 	uint64_t certificate_expiry_s;   /* of tls.certificate; 0: none */
 	enum backup_note backup;

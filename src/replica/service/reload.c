@@ -42,12 +42,31 @@ reload_init(struct reload *reload, const struct reload *how)
 	*reload = *how;
 	reload->serves_network = serves_network(reload->conf);
 	pthread_mutex_init(&reload->mutex, NULL);
+	pthread_mutex_init(&reload->refusal_mutex, NULL);
 }
 
 void
 reload_fini(struct reload *reload)
 {
+	pthread_mutex_destroy(&reload->refusal_mutex);
 	pthread_mutex_destroy(&reload->mutex);
+}
+
+static void
+set_refusal(struct reload *reload, const char *why)
+{
+	pthread_mutex_lock(&reload->refusal_mutex);
+	reason_set(&reload->refusal, "%s", why);
+	pthread_mutex_unlock(&reload->refusal_mutex);
+}
+
+struct reason
+reload_refusal(struct reload *reload)
+{
+	pthread_mutex_lock(&reload->refusal_mutex);
+	const struct reason refusal = reload->refusal;
+	pthread_mutex_unlock(&reload->refusal_mutex);
+	return refusal;
 }
 
 /* Format the changed settings as a comma-separated list, or "nothing". */
@@ -86,7 +105,7 @@ report_changes(FILE *out, const struct conf_changes *applied, const struct conf_
 /* Log the errors that conf_load has printed. Below each error it prints the
  * line and a caret, which are left out. */
 static void
-log_errors(const char *text)
+log_errors(struct reload *reload, const char *text)
 {
 	unsigned n = 0;
 
@@ -96,7 +115,8 @@ log_errors(const char *text)
 		snprintf(line, sizeof line, "%.*s", (int)len, text);
 		if (strstr(line, ": error: ") != NULL) {
 			log_reason(LOG_RELOAD_REFUSED, line);
-			n++;
+			if (n++ == 0)
+				set_refusal(reload, line);
 		}
 		text += len;
 		text += *text == '\n';
@@ -146,15 +166,18 @@ try_conf(struct reload *reload, struct conf *next, const struct conf *loaded,
 	*next = *reload->conf;
 	conf_apply(next, loaded, applied, waiting);
 	enum status status = check_name(reload->conf, loaded, &reason);
-	if (status == OK && reload->tls->context != NULL)
+	/* A first TLS listener waits for the next start, which must be able to read the key. */
+	if (status == OK && (reload->tls->context != NULL || loaded->n_tls + loaded->n_https > 0))
 		status = load_chain(&chain, reload->tls, next, &reason);
 	if (status == OK)
 		status = net_change(reload->net, next->dns, next->n_dns, &next->tcp, &reason);
 	if (status == OK && reload->tls->context != NULL)
 		tls_set_chain(reload->tls, chain);
-	if (status != OK) {
+	else
 		tls_chain_free(chain);
+	if (status != OK) {
 		log_reason(LOG_RELOAD_REFUSED, reason.text);
+		set_refusal(reload, reason.text);
 		fprintf(out, "nothing changed: %s\n", reason.text);
 	} else if (reason.text[0] != '\0') {
 		log_reason(LOG_RELOAD_WARNING, reason.text);
@@ -177,11 +200,12 @@ reload_into(struct reload *reload, FILE *out, char **text)
 	if (status != OK) {
 		fputs("nothing changed\n", out);
 		if (fflush(out) == 0)
-			log_errors(*text);
+			log_errors(reload, *text);
 	} else {
 		status = try_conf(reload, &loaded[1], loaded, &applied, &waiting, out);
 	}
 	if (status == OK) {
+		set_refusal(reload, "");
 		conf_apply(reload->conf, loaded, &applied, &waiting);
 		reload->serves_network = serves_network(reload->conf);
 		if (tls_expiry_s(reload->tls) != expiry_s)

@@ -23,9 +23,11 @@ struct reload {
 	void *arg;
 	/* listen.dns or listen.tls goes beyond loopback. Any thread may read this. */
 	atomic_bool serves_network;
+	pthread_mutex_t refusal_mutex; /* not held while a reload reads files */
+	struct reason refusal;
 };
 
-/* @param how everything but the mutex. Its pointers must outlive the reload. */
+/* @param how the members from conf to arg. Its pointers must outlive the reload. */
 void reload_init(struct reload *reload, const struct reload *how);
 void reload_fini(struct reload *reload);
 
@@ -39,6 +41,9 @@ void reload_fini(struct reload *reload);
  * (an address), ERR_NOT_OURS (another registrar's name), ERR_FULL (no memory).
  */
 MUST_CHECK enum status reload_run(struct reload *reload, char **text);
+
+/* Why the last reload was refused; "" if it was not. Any thread may call it. */
+struct reason reload_refusal(struct reload *reload);
 
 /* Copy the addresses of listen.dns that are in force. Any thread may call it; it
  * waits for a reload to end. @return how many. */
