@@ -90,6 +90,20 @@ wait_begins(uint32_t now)
 	return now + 1;
 }
 
+uint32_t
+rollover_earliest_end(const struct signing *signing)
+{
+	struct signing prompt = *signing;
+	struct signing_key *new = &prompt.keys[1];
+
+	require(signing->n_keys == 2);
+	if (prompt.done == 0)
+		prompt.done = wait_begins(rollover_all_signed(signing));
+	if (new->seen == 0)
+		new->seen = wait_begins(new->ready > signing->clock ? new->ready : signing->clock);
+	return rollover_old_key_removal(&prompt);
+}
+
 /* Cluster time has moved backwards, after `e164ctl clock accept`. Restart the
  * waits that began in what is now the future. */
 static void

@@ -58,6 +58,9 @@ uint32_t rollover_all_signed(const struct signing *signing);
 uint32_t rollover_old_key_removal(const struct signing *signing);
 uint32_t rollover_signing_ends(const struct signing *signing);
 
+/* The tick at which the rollover that is under way ends, if the operator causes no delay. */
+uint32_t rollover_earliest_end(const struct signing *signing);
+
 /* Whether the clock is so far behind that only SIGNING_RESIGN moves it. */
 bool rollover_is_stalled(const struct signing *signing, uint32_t now);
 

@@ -124,7 +124,8 @@ check_majority(const struct health_sample *f, struct reason *text)
 	}
 	reason_set(text,
 	    "no changes, because fewer than %u of %u voters work together: run 'e164ctl check' on "
-	    "the others, and start those that are down",
+	    "the others, and start those that are down; if too many are lost for good, see "
+	    "'e164ctl help recover'",
 	    now->quorum, now->voters);
 	return HEALTH_CRITICAL;
 }
@@ -149,6 +150,14 @@ check_changes(const struct health_sample *f, struct reason *text)
 {
 	uint64_t stalled_ms = health_sample_since_ms(f, f->status.sampled_ms);
 
+	/* The usual remedy changes the membership, which takes a quorum. */
+	if (f->status.has_lost_vote && f->status.leaderless_s >= ELECTION_S) {
+		reason_set(text,
+		    "this registrar has lost its vote (state-lost in the log), and cannot be "
+		    "replaced without a quorum: keep its state, and start the other voters; if too "
+		    "few of them can vote, see 'e164ctl help recover'");
+		return HEALTH_CRITICAL;
+	}
 	if (f->status.problem[0] != '\0' && !f->status.is_disk_full) {
 		reason_set(text, "%s (see the log, and 'e164ctl explain')", f->status.problem);
 		return HEALTH_CRITICAL;
@@ -293,8 +302,8 @@ check_invitations(const struct health_sample *f, struct reason *text)
 		return HEALTH_OK;
 	reason_set(text,
 	    "whoever has the open invitation of %.300s can join and read all data: use it, or "
-	    "withdraw it with 'e164ctl member remove NAME'",
-	    names.text);
+	    "withdraw it with 'e164ctl member remove NAME'%s",
+	    names.text, f->status.has_quorum ? "" : " once there is a quorum");
 	return HEALTH_WARNING;
 }
 

@@ -7,11 +7,13 @@
 #include "api/routes.h"
 
 #include "api/operations/status.h"
+#include "base/text.h"
 #include "cluster/wire/join.h"
 #include "crypto/crypto.h"
 #include "dns/rdata.h"
 #include "model/bootstrap.h"
 #include "model/registrar.h"
+#include "model/rollover_schedule.h"
 #include "model/version.h"
 #include "net/resolver.h"
 #include "storage/members.h"
@@ -332,13 +334,31 @@ http_set_name_server(struct http_call *call)
 		http_reply(call, 204, NULL);
 }
 
+/* Say what remains to be done after a removal. @param zone_error may be NULL. */
+static void
+reply_removed(struct http_call *call, const char *zone_error)
+{
+	struct engine_dnssec dnssec;
+	const struct signing *signing = &dnssec.signing;
+	char text[TIME_TEXT];
+	const char *roll_from = NULL;
+
+	service_dnssec(call->service, &dnssec);
+	const bool must_roll = signing->n_keys > 0 && !signing->is_going_insecure;
+	if (must_roll && signing->n_keys == 2)
+		roll_from = time_format(
+		    text, (uint64_t)rollover_earliest_end(signing) * SIGNING_TICK_S * 1000);
+	http_reply(call, 200,
+	    json_pack("{sb,ss*,so*}", "dnssec", must_roll, "roll_from", roll_from, "zone_error",
+		zone_error != NULL ? status_text_of(zone_error) : NULL));
+}
+
 /* A stolen registrar must be removable even if the rules refuse to delete its
  * name server records. So the second attempt leaves them. */
 void
 http_remove_member(struct http_call *call)
 {
 	const struct engine_cluster *cluster = read_cluster(call);
-	struct engine_dnssec dnssec;
 
 	/* it may have been invited since this registrar was cut off */
 	if (registrar_find(&cluster->members, call->args[0]) == NULL && !status_check_ready(call))
@@ -355,13 +375,10 @@ http_remove_member(struct http_call *call)
 	(void)http_await(call, first);
 	step.is_record_only = first->status == OK && first->outcome.rcode != RCODE_NOERROR;
 	const char *why = first->outcome.reason.text;
-	service_dnssec(call->service, &dnssec);
 	if (first->status != OK)
 		http_fail(call, first->status, &first->outcome.reason);
 	else if (!step.is_record_only || take_step(call, step))
-		http_reply(call, 200,
-		    json_pack("{sb,so*}", "dnssec", dnssec.signing.n_keys > 0, "zone_error",
-			step.is_record_only ? status_text_of(why) : NULL));
+		reply_removed(call, step.is_record_only ? why : NULL);
 	submission_destroy(first);
 }
 

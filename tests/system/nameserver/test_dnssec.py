@@ -2,9 +2,11 @@
 from stock secondaries, also while the key is replaced."""
 
 import concurrent.futures
+import datetime
 import json
 import os
 import random
+import re
 import time
 import unittest
 
@@ -441,6 +443,15 @@ class Time(Case):
         types = {record[1] for record in records}
         self.assertIn(35, types)
         self.assertFalse(types & {df.RRSIG, df.NSEC, df.DNSKEY, df.CDS})
+
+    def test_a_removal_during_a_rollover_says_when_the_next_can_begin(self):
+        first = self.registrar()
+        first.ctl("member", "invite", "r2")
+        first.ctl("dnssec", "roll")
+        said = first.ctl("member", "remove", "r2").stderr
+        when = datetime.datetime.fromisoformat(re.search("possible at (.*) at the", said)[1])
+        self.assertAlmostEqual(when.timestamp(), status(first)["dnssec_clock_s"] + 23 * DAY,
+                               delta=3 * HOUR)
 
     def test_removed_registrar_cannot_sign(self):
         """It has the cluster's secrets and the old key. What it signs is bogus

@@ -79,6 +79,21 @@ health_evaluate__slot_missing__by_age(void **state)
 	assert_only(HEALTH_CHECK_majority, HEALTH_WARNING, "not decided");
 }
 
+/* Rule: without a quorum, no check advises only what takes one. */
+static void
+health_evaluate__vote_and_quorum_lost__advises_recover(void **state)
+{
+	(void)state;
+	strcpy(f.status.problem, "run member remove");
+	f.status.has_lost_vote = true;
+	assert_only(HEALTH_CHECK_changes, HEALTH_CRITICAL, "member remove");
+	f.status.has_quorum = false;
+	f.status.leaderless_s = 10;
+	health_evaluate(findings, &f);
+	assert_non_null(strstr(findings[HEALTH_CHECK_changes].text.text, "recover"));
+	assert_non_null(strstr(findings[HEALTH_CHECK_majority].text.text, "recover"));
+}
+
 /* Rule: a forwarded request that has timed out is reported for a minute. */
 static void
 health_evaluate__forwarded_request_timed_out__warns(void **state)
@@ -320,6 +335,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(health_evaluate__not_serving__critical),
 		TEST(health_evaluate__slot_missing__by_age),
+		TEST(health_evaluate__vote_and_quorum_lost__advises_recover),
 		TEST(health_evaluate__forwarded_request_timed_out__warns),
 		TEST(health_evaluate__order_overdue__by_age),
 		TEST(health_evaluate__no_voter_to_spare__says_so),
