@@ -2,7 +2,6 @@
 route. But however many disks fill, some registrar answers."""
 
 import concurrent.futures
-import json
 import os
 import re
 import threading
@@ -63,7 +62,7 @@ class FullDisks(unittest.TestCase):
     def assert_says_so(self, one):
         client = api.Client(one, self.key)
         for path in "/healthz", "/readyz", f"/v1/numbers/+{NUMBER}":
-            self.assertEqual(client.call("GET", path).status, 503)
+            self.assertEqual(client.call_once("GET", path).status, 503)
         self.assertTrue(client.get("/v1/status")["expired"])
         metrics = one.ctl("metrics").stdout
         self.assertIn('e164d_check{check="serving"} 2', metrics)
@@ -114,8 +113,9 @@ class OtherCauses(unittest.TestCase):
         leader = cluster.leader()
         hung, narrow, slow, *_ = (one for one in cluster.members if one is not leader)
         tracer = hung.trace_syncs("delay_enter=1000s")
+        self.addCleanup(tracer.kill)
         fixture.until("a hung disk", lambda: leader.ctl("set", f"+{NUMBER}", f"x-at={time.time()}")
-                      and "applied no changes" in hung.ctl("check", expect=None).stdout)
+                      and "disk hangs" in hung.ctl("check", expect=None).stdout)
         narrow.drop_longer_than(1200)
         shaper = [fixture.tool("tc"), "qdisc", "replace", "dev", f"h{slow.number}", "root"]
         fixture.run([*shaper, *"tbf rate 256kbit burst 32kbit latency 400ms".split()])
@@ -125,8 +125,7 @@ class OtherCauses(unittest.TestCase):
         route_to(leader, "new")
         wait_for(None, hung, narrow)
         self.assertIsNotNone(host_at(slow))
-        print(json.dumps([one.status()["slot_applied"] for one in cluster.members]))
-        fixture.stop(tracer)
+        tracer.kill()
         cluster.heal()
         fixture.run([*shaper, "pfifo"])
         wait_for("new", *cluster.members)
