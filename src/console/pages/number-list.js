@@ -463,15 +463,19 @@ const selectedRows = () =>
 		.sort((a, b) => (a.number < b.number ? -1 : 1));
 const selectedNumbers = () => new Set(selectedRows().map(row => row.number));
 
+// A carrier neither withdraws nor reinstates a block.
+export const needsAuthority = ({ kind }) => !!me.ocn && kind === 'allocation';
+
 function actions() {
 	const rows = selectedRows();
 	const button = (name, needs, act) =>
 		html`<button data-write=${needs} @click=${() => act(rows)}>${name}</button>`;
 	const all = status => rows.every(row => row.status === status);
+	const isAllowed = !rows.some(needsAuthority);
 	let buttons;
 	if (all('aging')) {
 		const reinstate = onClick(() => reinstateMany(rows));
-		buttons = button(t('Reinstate'), 'change', reinstate);
+		buttons = isAllowed && button(t('Reinstate'), 'change', reinstate);
 	} else if (all('reserved')) {
 		buttons = !me.ocn && button(t('End reservation'), 'all', unreserveMany);
 	} else {
@@ -480,7 +484,7 @@ function actions() {
 			me.ocn &&
 				all('assigned') &&
 				button(t('Port codes'), 'port', () => goPort('out', selectedNumbers())),
-			button(t('Release'), 'all', releaseMany),
+			isAllowed && button(t('Release'), 'all', releaseMany),
 		];
 	}
 	return html`<strong>${plural(rows.length, '{n} number selected', '{n} numbers selected')}</strong>

@@ -43,7 +43,7 @@ import {
 import { editor } from '../ui/editor.js';
 import { positionMap } from '../ui/map.js';
 import { blockUse, listLink } from './block-use.js';
-import { agingNote, listAddress, neighbors } from './number-list.js';
+import { agingNote, listAddress, needsAuthority, neighbors } from './number-list.js';
 
 const USAGE_MAX = 500; // numbers of a block that are counted
 const EXTENSIONS_MAX = 5; // extensions shown in the summary
@@ -172,6 +172,10 @@ function about(num, isOurs, history) {
 	const { number, carrier, reserved, aging_until: until, parent, allocation } = num;
 	if (num.status === 'invalid')
 		return `${t('No number here has this length')}. ${lengthNote(num.digits)}`;
+	if (until && isBlock(number))
+		return t('Withdrawn, and aging until {day}. Until then the authority can reinstate it.', {
+			day: day(until),
+		});
 	if (until)
 		return isOurs && me.ocn
 			? t('Released, and aging until {day}. Until then you can reinstate it.', {
@@ -260,6 +264,7 @@ const portInButton = num =>
 	html`<a class="button" href=${`#/ports?view=new&n=${num.number}`}>${t('Port it in')}</a>`;
 
 function actions(num) {
+	if (needsAuthority(num)) return [];
 	const { number, frozen, locks = {} } = num;
 	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
 		data-off=${!!(frozen && me.ocn)} @click=${() => act(num)}>${name}</button>`;
@@ -408,7 +413,7 @@ function askTransfer({ number, carrier: { ocn: from } }) {
 	);
 }
 
-const releaseVerb = ({ kind }) => (kind === 'allocation' && !me.ocn ? t('Withdraw') : t('Release'));
+const releaseVerb = ({ kind }) => (kind === 'allocation' ? t('Withdraw') : t('Release'));
 
 function effectsOfRelease({ number, kind }, dryRun) {
 	if (kind === 'allocation')

@@ -3,6 +3,7 @@
 
 #include "model/subject.h"
 #include "rules/access/lock_rule.h"
+#include "rules/numbering/aging_rule.h"
 #include "rules/numbering/entry_rule.h"
 #include "rules/numbering/lineage.h"
 #include "rules/numbering/prefix_walk.h"
@@ -17,6 +18,7 @@ struct reallocation {
 	struct holder now;
 	bool had_route; /* the block as a whole */
 	uint64_t n_staying;
+	uint64_t n_aging; /* that the losing carrier can reinstate */
 };
 
 /* --- entries that begin to apply */
@@ -69,13 +71,28 @@ warn_entries_above(const struct reallocation *change)
 /* --- the names inside */
 
 static enum status
+visit_aging(struct reallocation *change, struct write_set_name *number)
+{
+	struct holder last = { .by = number, .is_own = true, .ages = true };
+
+	if (change->before.ocn.len == 0 || numbering_of(number, NOW).kind != NUMBERING_ASSIGNMENT)
+		return OK;
+	const enum status status = aging_find_last(&last, change->validation, number);
+	change->n_aging += blob_equal(last.ocn, change->before.ocn);
+	return status;
+}
+
+static enum status
 visit_number(struct reallocation *change, struct write_set_name *number)
 {
 	struct validation *validation = change->validation;
 	struct lineage before;
 	struct lineage now;
 	struct blob ocn;
+	struct blob date;
 
+	if (attribute_now(number, ATTRIBUTE_AGING_UNTIL, &date))
+		return visit_aging(change, number);
 	/* most numbers were ported, and still are */
 	if (!attribute_before(number, ATTRIBUTE_OCN, &ocn) ||
 	    (!holder_is(&change->before, ocn) && !holder_is(&change->now, ocn) &&
@@ -188,6 +205,11 @@ follow_block(struct validation *validation, struct write_set_name *block)
 	status = warn_entries_above(&change);
 	if (status == OK)
 		status = visit_names(&change);
+	if (status == OK && change.n_aging > 0)
+		validation_warn_count(validation, WARNING_CODE_AGING_NUMBERS, block->owner,
+		    change.n_aging, "%.*s can still reinstate %" PRIu64 " aging number%s",
+		    (int)change.before.ocn.len, (const char *)change.before.ocn.data,
+		    change.n_aging, change.n_aging == 1 ? "" : "s");
 	if (status != OK || change.n_staying == 0)
 		return status;
 	/* without a block, they were taken from a pool */

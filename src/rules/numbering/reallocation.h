@@ -3,6 +3,7 @@
  * value, so there is little to do but to tell its sender:
  *
  *	numbers-stay   how many assigned numbers stay with the losing carrier
+ *	aging-numbers  how many aging numbers that carrier can still reinstate
  *	old-entry      which earlier entries of the gaining carrier begin to apply
  *
  * and what route_rule.h finds at the names inside. The engine thread calls this.

@@ -80,4 +80,14 @@ MUST_CHECK enum status release_each_below(struct validation *validation,
  * @return see validation.h. */
 MUST_CHECK enum status release_remove(struct validation *validation, struct write_set_name *name);
 
+#define RELEASE_BLOCK_ERROR "a carrier cannot withdraw or reinstate a block: ask the authority"
+
+/*
+ * Refuse a carrier's attempt to end or revive an allocation. With that right, a carrier could
+ * overrule the authority, and a stolen key could hand working numbers to the block around them.
+ * @return ERR_REFUSED.
+ */
+MUST_CHECK enum status release_refuse_block(
+    struct validation *validation, const struct write_set_name *block);
+
 #endif

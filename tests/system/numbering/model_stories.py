@@ -304,7 +304,8 @@ class Story:
 
     def reinstate(self):
         if name := self.one_of(ALLOCATION, ASSIGNMENT, state=AGING):
-            yield Reinstate(self.mostly(self.facts.get(name).carrier), name)
+            last = self.facts.get(name).carrier
+            yield Reinstate(self.mostly(AUTHORITY, [last]) if is_block(name) else self.mostly(last), name)
 
     # --- ports
 
@@ -373,6 +374,8 @@ class Story:
         if name := self.pick(entries) if entries and self.odds(0.3) else self.one_of(ALLOCATION, EXTENSION):
             for _ in range(0 if self.ends_by_timer(name) else self.pick([1, 1, 2])):  # a script may repeat it
                 actor = AUTHORITY if name in entries and self.odds(0.4) else self.mostly(self.holder(name))
+                if self.facts.get(name).kind == ALLOCATION:
+                    actor = self.mostly(AUTHORITY, [actor])
                 yield Release(actor, name, force=is_block(name) and self.odds(0.8))
 
     def retire_block(self):
@@ -389,7 +392,7 @@ class Story:
             yield from self.take(self.pick(numbers), {})
         if self.facts.is_followed(block):
             yield EndList(AUTHORITY, SyncPlan.list)
-        yield Release(holder, block, force=True)
+        yield Release(AUTHORITY, block, force=True)
         yield from self.end_aging(block)
         if not self.holder(number := self.pick(numbers)):
             yield Allocate(AUTHORITY, number, holder)

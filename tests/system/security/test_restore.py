@@ -10,14 +10,86 @@ from fixtures import api, cluster_fixture, fixture, terminal, update_fixture as 
 from security.test_stolen_key import THIEF, Theft, Z, own
 
 
-class Plans(Theft):
+class Restores(Theft):
+    def harm(self, *words):
+        self.one.remote(self.key_file, *words)
+
+    def lines(self, query="", **members):
+        """The client validates them against the description of the API."""
+        return self.operator.ok("POST", "/v1/undo" + query, {"key": "lost.1510", "since": self.since, **members})
+
+
+class LostBlocks(Restores):
+    """Only a key of the authority can release a block."""
+
+    def setUp(self):
+        super().setUp()
+        self.steal("--role", "authority")
+
+    def release_inner_block(self):
+        self.one.ctl("allocate", "+1908300*", "--ocn", "5678")
+        self.one.ctl("transfer", "+19083007*", "--from", "5678", "--to", "1510")
+        self.harm("release", "+19083007*", "--force")
+
+    def test_an_order_in_a_released_block_keeps_no_number_from_returning(self):
+        self.release_inner_block()
+        order = self.carriers["4321"].ok("POST", "/v1/ports", {"numbers": ["+19083007000"]})
+        self.undo(expect=0)
+        self.assertEqual(self.carriers["5678"].ok("POST", f"/v1/ports/{order['id']}/approve", {})["state"], "failed")
+        self.assertEqual(self.one.holder("19083007000"), "1510")
+
+    def test_a_number_that_is_taken_from_a_released_block_after_the_plan_is_reported(self):
+        self.release_inner_block()
+        plan_id = self.lines()[-1]["plan_id"]
+        self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": ["+19083007000"]})
+        self.assertEqual([line["number"] for line in self.lines(confirm=plan_id) if line["type"] == "error"],
+                         ["+19083007000"])
+
+    def test_a_number_that_is_taken_from_a_released_block_by_an_undo_is_listed(self):
+        def assign_and_undo(name):
+            made = rival.ok("POST", "/v1/numbers", {"numbers": ["+19083007000"], "cnam": name})
+            return rival.ok("POST", "/v1/undo", {"action_id": made["action_id"]})[-1]["action_id"]
+        self.release_inner_block()
+        rival = self.carriers["5678"]
+        first, _ = map(assign_and_undo, "AB")
+        rival.ok("POST", "/v1/undo", {"action_id": first})
+        self.assertIn("+19083007000: it stays", self.undo(expect=1).stderr)
+
+    def test_a_forced_restore_takes_all_that_others_have_put_below_a_lost_name(self):
+        self.one.ctl("pool", "open", "+4940", "--digits", "10-14", "--aging", "0")
+        self.one.ctl("allocate", "+4940555012", "+4940666*", "--ocn", "1510")
+        self.harm("release", "+4940555012", "+4940666*", "--force")
+        self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": ["+49405550123", "+49406661*"]})
+        self.undo(expect=1)
+        self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": ["+4940666100"]})
+        self.undo("+4940555012", "+4940666*", "--force", expect=0)
+        self.assertEqual([*map(self.one.holder, ("+49405550123", "+4940666100"))], ["1510"] * 2)
+
+    def test_a_forced_block_returns_with_the_numbers_that_its_next_holder_has_assigned(self):
+        self.one.ctl("pool", "open", "+1908300", "--digits", "11", "--aging", "0")
+        self.one.ctl("allocate", "+19083007*", "--ocn", "1510")
+        self.harm("release", "+19083007*", "--force")
+        for name in "+19083007*", "+19083007000":
+            self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": [name]})
+        self.undo("+19083007*", "--force", expect=0)
+        self.assertEqual(self.one.holder("19083007000"), "1510")
+
+    def test_numbers_that_others_took_in_a_released_block_are_listed_and_can_be_forced(self):
+        self.release_inner_block()
+        self.carriers["5678"].ok("POST", "/v1/numbers", {
+            "numbers": ["+19083006000", "+19083007000"], "route": THIEF, "assignee": "Eve"})
+        self.assertEqual(re.findall(r"(\S+): it stays: assigned", self.undo(expect=1).stderr), ["+19083007000"])
+        self.undo("+19083007000", "--force", expect=0)
+        found = self.operator.get("/v1/numbers/+19083007000")
+        self.assertEqual((found["carrier"]["ocn"], found.get("assignee")), ("1510", None))
+        self.undo(expect=0)
+
+
+class Plans(Restores):
     def setUp(self):
         super().setUp()
         self.one.ctl("set", f"{own(0)}..{own(9)}", "cnam=JO", "assignee=Jo")
         self.thief = self.steal("--role", "carrier", "--ocn", "1510")
-
-    def harm(self, *words):
-        self.one.remote(self.key_file, *words)
 
     def give_away(self, number):
         order = self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [number]})
@@ -25,10 +97,6 @@ class Plans(Theft):
 
     def names(self, *numbers):
         return [self.operator.get(f"/v1/numbers/{own(i)}").get("cnam") for i in numbers]
-
-    def lines(self, query="", **members):
-        """The client validates them against the description of the API."""
-        return self.operator.ok("POST", "/v1/undo" + query, {"key": "lost.1510", "since": self.since, **members})
 
     def test_the_printed_command_applies_the_plan_and_does_not_repeat_it(self):
         self.harm("set", f"{own(0)}..{own(9)}", "cnam=THIEF")
@@ -90,64 +158,6 @@ class Plans(Theft):
         self.assertEqual([(line["number"], line["code"]) for line in self.lines(confirm=plan_id)
                           if line["type"] == "error"], [(own(0), "changed-since")])
         self.assertEqual(rival.get(f"/v1/ports/{order['id']}")["state"], "canceled")
-
-    def release_inner_block(self):
-        self.one.ctl("allocate", "+1908300*", "--ocn", "5678")
-        self.one.ctl("transfer", "+19083007*", "--from", "5678", "--to", "1510")
-        self.harm("release", "+19083007*", "--force")
-
-    def test_an_order_in_a_released_block_keeps_no_number_from_returning(self):
-        self.release_inner_block()
-        order = self.carriers["4321"].ok("POST", "/v1/ports", {"numbers": ["+19083007000"]})
-        self.undo(expect=0)
-        self.assertEqual(self.carriers["5678"].ok("POST", f"/v1/ports/{order['id']}/approve", {})["state"], "failed")
-        self.assertEqual(self.one.holder("19083007000"), "1510")
-
-    def test_a_number_that_is_taken_from_a_released_block_after_the_plan_is_reported(self):
-        self.release_inner_block()
-        plan_id = self.lines()[-1]["plan_id"]
-        self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": ["+19083007000"]})
-        self.assertEqual([line["number"] for line in self.lines(confirm=plan_id) if line["type"] == "error"],
-                         ["+19083007000"])
-
-    def test_a_number_that_is_taken_from_a_released_block_by_an_undo_is_listed(self):
-        def assign_and_undo(name):
-            made = rival.ok("POST", "/v1/numbers", {"numbers": ["+19083007000"], "cnam": name})
-            return rival.ok("POST", "/v1/undo", {"action_id": made["action_id"]})[-1]["action_id"]
-        self.release_inner_block()
-        rival = self.carriers["5678"]
-        first, _ = map(assign_and_undo, "AB")
-        rival.ok("POST", "/v1/undo", {"action_id": first})
-        self.assertIn("+19083007000: it stays", self.undo(expect=1).stderr)
-
-    def test_a_forced_restore_takes_all_that_others_have_put_below_a_lost_name(self):
-        self.one.ctl("pool", "open", "+4940", "--digits", "10-14", "--aging", "0")
-        self.one.ctl("allocate", "+4940555012", "+4940666*", "--ocn", "1510")
-        self.harm("release", "+4940555012", "+4940666*", "--force")
-        self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": ["+49405550123", "+49406661*"]})
-        self.undo(expect=1)
-        self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": ["+4940666100"]})
-        self.undo("+4940555012", "+4940666*", "--force", expect=0)
-        self.assertEqual([*map(self.one.holder, ("+49405550123", "+4940666100"))], ["1510"] * 2)
-
-    def test_a_forced_block_returns_with_the_numbers_that_its_next_holder_has_assigned(self):
-        self.one.ctl("pool", "open", "+1908300", "--digits", "11", "--aging", "0")
-        self.one.ctl("allocate", "+19083007*", "--ocn", "1510")
-        self.harm("release", "+19083007*", "--force")
-        for name in "+19083007*", "+19083007000":
-            self.carriers["5678"].ok("POST", "/v1/numbers", {"numbers": [name]})
-        self.undo("+19083007*", "--force", expect=0)
-        self.assertEqual(self.one.holder("19083007000"), "1510")
-
-    def test_numbers_that_others_took_in_a_released_block_are_listed_and_can_be_forced(self):
-        self.release_inner_block()
-        self.carriers["5678"].ok("POST", "/v1/numbers", {
-            "numbers": ["+19083006000", "+19083007000"], "route": THIEF, "assignee": "Eve"})
-        self.assertEqual(re.findall(r"(\S+): it stays: assigned", self.undo(expect=1).stderr), ["+19083007000"])
-        self.undo("+19083007000", "--force", expect=0)
-        found = self.operator.get("/v1/numbers/+19083007000")
-        self.assertEqual((found["carrier"]["ocn"], found.get("assignee")), ("1510", None))
-        self.undo(expect=0)
 
     def test_flagged_lines_come_last(self):
         self.harm("set", own(0), own(3), own(5), "cnam=THIEF")

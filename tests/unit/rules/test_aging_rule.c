@@ -323,6 +323,7 @@ aging__block__numbers_inside_and_blocks_around(void **state)
 	struct fixture *fixture = *state;
 
 	fixture->is_unforced = true;
+	fixture_as_authority(fixture);
 	release(fixture, "*.5.2.1");
 	assert_true(fixture_has_txt(fixture, "*.5.2.1", "aging-until=" UNTIL));
 	for (unsigned i = 0; i < 2; i++) {
@@ -339,7 +340,11 @@ aging__block__numbers_inside_and_blocks_around(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_AGING);
 	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "*.5.2.1", "status=reinstated");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, "*.5.2.1", "status=reinstated");
 	fixture_done(fixture);
+	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "1.7.2.1", "ocn=1510");
 	fixture_done(fixture);
 	release(fixture, "1.7.2.1");
@@ -353,7 +358,7 @@ aging__block__numbers_inside_and_blocks_around(void **state)
 	fixture_done(fixture);
 }
 
-/* A block that routes calls is in use: its holder has to force the release. */
+/* A block that routes calls is in use: the authority has to force the release. */
 static void
 release__block_in_use__refused(void **state)
 {
@@ -364,6 +369,11 @@ release__block_in_use__refused(void **state)
 	fixture_add_txt(fixture, "1.5.2.1", "cnam=BOB");
 	fixture_done(fixture);
 	release(fixture, "1.5.2.1");
+	fixture_force(fixture);
+	fixture_add_txt(fixture, "*.5.2.1", "status=released");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	fixture->is_unforced = true;
+	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "*.5.2.1", "status=released");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_IN_USE);
 	fixture_force(fixture);

@@ -312,6 +312,8 @@ allocate_block__inside_own_over_ported__done(void **state)
 	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
 	/* nor does it when it goes, or the one around it */
 	fixture_add_txt(fixture, "*.1.5.2.1", "status=released");
+	fixture_done(fixture);
+	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "*.5.2.1", "status=released");
 	fixture_done(fixture);
 	assert_true(fixture_has_txt(fixture, "1.1.5.2.1", "ocn=5678"));

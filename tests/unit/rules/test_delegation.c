@@ -105,6 +105,7 @@ delegated__inside_a_block__holder_refused(void **state)
 	expect(fixture, REFUSED);
 	fixture_add_txt(fixture, "7.4.1", "cnam=HIDDEN");
 	expect(fixture, REFUSED);
+	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "*.4.1", "status=released");
 	expect(fixture, NOERROR);
 	assert_int_equal(fixture_count(fixture, "7.4.1", TYPE_NS), 1);

@@ -283,7 +283,7 @@ list__carrier__cannot_leave_it(void **state)
 	fixture_add_txt(fixture, block, "cnam=A");
 	fixture_done(fixture);
 	fixture_add_txt(fixture, block, "status=released");
-	set(fixture, block, "ocn=1510");
+	refused(fixture, block, "ocn=1510", ERROR_CODE_NOT_AUTHORIZED);
 	assert_int_equal(fact(fixture, block).kind, NUMBERING_ALLOCATION);
 	assert_true(blob_is(fact(fixture, block).list, "plan"));
 }
@@ -343,8 +343,11 @@ release__with_foreign_ocn__refused(void **state)
 
 	set(fixture, "12._pool", "aging=9");
 	fixture_as(fixture, "1510");
+	set(fixture, number, "cnam=A");
+	fixture_add_txt(fixture, number, "ocn=5678");
+	refused(fixture, number, "status=released", ERROR_CODE_INVALID_VALUE);
 	fixture_add_txt(fixture, block, "ocn=5678");
-	refused(fixture, block, "status=released", ERROR_CODE_FOREIGN_OCN);
+	refused(fixture, block, "status=released", ERROR_CODE_NOT_AUTHORIZED);
 }
 
 /* A frozen name does not go along with the number or block around it. */
@@ -358,7 +361,7 @@ release__frozen_name_inside__refused(void **state)
 	set(fixture, "*.1.5.2.1", "frozen=yes");
 	fixture_as(fixture, "1510");
 	refused(fixture, number, "status=released", ERROR_CODE_LOCKED);
-	refused(fixture, block, "status=released", ERROR_CODE_LOCKED);
+	refused(fixture, block, "status=released", ERROR_CODE_NOT_AUTHORIZED);
 }
 
 int

@@ -686,8 +686,11 @@ code__released__gone(void **state)
 	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "3.2.1", "status=released");
 	fixture_add_txt(fixture, "1.5.2.1", "status=released");
+	fixture_done(fixture);
+	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "*.5.2.1", "status=released");
 	fixture_done(fixture);
+	fixture_as(fixture, "1510");
 	fixture_add_txt(fixture, "3.2.1", "ocn=1510");
 	fixture_add_txt(fixture, "*.5.2.1", "ocn=1510");
 	fixture_done(fixture);

@@ -206,32 +206,6 @@ release__entry__whois_data_stay(void **state)
 	assert_true(fixture_has_txt(fixture, "2.1.9.2.1.w", "zip=4"));
 }
 
-/* M9. A block that goes in the message that writes inside it leaves nothing
- * that nobody holds. */
-static void
-release__block_with_new_names_inside__refused(void **state)
-{
-	static const char *const names[] = { "1.5.2.1", "*.1.5.2.1" };
-	struct fixture *fixture = *state;
-
-	for (size_t i = 0; i < 2; i++) {
-		fixture_add_txt(fixture, names[i], "cnam=ONE");
-		fixture_add_txt(fixture, "*.5.2.1", "status=released");
-		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
-		fixture_add_txt(fixture, "*.5.2.1", "status=released");
-		fixture_add_txt(fixture, names[i], "cnam=ONE");
-		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
-	}
-	/* a carrier cannot keep a part of its block, but an assignment stays */
-	fixture_add_txt(fixture, "*.2.5.2.1", "ocn=1510");
-	fixture_add_txt(fixture, "*.5.2.1", "status=released");
-	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
-	fixture_add_txt(fixture, names[0], "ocn=1510");
-	fixture_add_txt(fixture, "*.5.2.1", "status=released");
-	fixture_done(fixture);
-	assert_true(fixture_has_txt(fixture, names[0], "ocn=1510"));
-}
-
 /* M12. A request that releases a block over and over walks through it no more
  * often than one release: once for its entries, and once for its numbers. */
 static void
@@ -246,7 +220,6 @@ release__own_block_again_and_again__no_further_walk(void **state)
 		fixture_add_txt(fixture, inside(name, sizeof name, i, "5.2.1.w"), "zip=00476");
 	}
 	fixture_done(fixture);
-	fixture_as(fixture, "1510");
 	size_t n_walked = fixture->fake.n_walked;
 	for (unsigned i = 0; i < 2000; i++) {
 		fixture_add_txt(fixture, "*.5.2.1", "ocn=1510");
@@ -307,8 +280,8 @@ changes__repeated_above_foreign_entries__few_walks(void **state)
 	}
 }
 
-/* Anybody may be wrong about a PIN at any number of a block. That keeps its
- * holder from nothing, however often it was. */
+/* Anybody may be wrong about a PIN at any number of a block. That does not
+ * prevent its withdrawal, however often it was. */
 static void
 release__wrong_pins_of_others_inside__done(void **state)
 {
@@ -332,6 +305,7 @@ release__wrong_pins_of_others_inside__done(void **state)
 		fake_view_put(&fixture->fake, owner_blob(&owner), &node);
 	}
 	assert_int_equal(fixture_attempts(fixture, "0.0.0.0.0.5.2.1", "5678"), 1);
+	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "*.5.2.1", "status=released");
 	fixture_done(fixture);
 	assert_true(fixture_is_empty(fixture, "*.5.2.1"));
@@ -440,7 +414,7 @@ release__block__assignments_stay(void **state)
 	fixture_set_pin(fixture, "1.5.2.1", 9);
 	fixture_add_txt(fixture, "1.5.2.1.w", "assignee=One");
 	fixture_done(fixture);
-	fixture_as(fixture, "1510");
+	fixture_as_authority(fixture);
 	fixture_add_txt(fixture, "*.5.2.1", "status=released");
 	fixture_done(fixture);
 	assert_true(fixture_is_empty(fixture, "*.5.2.1"));
@@ -499,7 +473,6 @@ main(void)
 		TEST(port__part_of_a_block_by_the_authority__warned),
 		TEST(release__written_below__only_its_own_go),
 		WITH_LENGTHS(release__entry__whois_data_stay),
-		WITH_LENGTHS(release__block_with_new_names_inside__refused),
 		TEST(release__own_block_again_and_again__no_further_walk),
 		cmocka_unit_test(changes__repeated_above_foreign_entries__few_walks),
 		TEST(release__wrong_pins_of_others_inside__done),

@@ -212,7 +212,8 @@ withdrawal__assignment__outlives_the_block(void **state)
 {
 	struct fixture *fixture = *state;
 
-	fixture_as(fixture, "A");
+	fixture->is_unforced = true;
+	fixture_as_authority(fixture);
 	add(fixture, "12*", "status=released");
 	fixture_expect(fixture, REFUSED, ERROR_CODE_IN_USE);
 	fixture_force(fixture);
@@ -782,7 +783,6 @@ release__table_exceeds_a_changeset__block_ages_until_it_is_deleted(void **state)
 		if (i % 200 == 199)
 			fixture_done(fixture);
 	}
-	fixture_as(fixture, "A");
 	put(fixture, "13*", "status=released");
 	for (; state_of(fixture, "13*").status == NUMBER_AGING; n_requests++) {
 		assert_true(has_entry(fixture, "A", "131999"));
@@ -878,6 +878,7 @@ entries__of_a_former_holder__exhaust_nobodys_budget(void **state)
 	fixture_as(fixture, "B");
 	put(fixture, "1455", "cnam=NEW");
 	assert_true(fixture->out.work > WORK_MAX);
+	fixture_as_authority(fixture);
 	put(fixture, "14*", "status=released");
 }
 
