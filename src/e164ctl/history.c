@@ -113,17 +113,17 @@ read_query(const struct tool *tool)
 	}
 	if (tool_flag(tool, "raw") &&
 	    (tool_flag(tool, "until") || tool_flag(tool, "ocn") || tool_flag(tool, "type") ||
-		tool_flag(tool, "limit"))) {
-		(void)tool_usage(tool, "--raw takes no --until, --ocn, --type or --limit");
+		tool_flag(tool, "by") || tool_flag(tool, "limit"))) {
+		(void)tool_usage(tool, "--raw takes no --until, --ocn, --by, --type or --limit");
 		return NULL;
 	}
 	if (!tool_expect(tool, 0, 1, "one number or block") ||
 	    !tool_time(tool, "until", TOOL_UNTIL, until))
 		return NULL;
-	json_t *query = json_pack("{si,si,ss*,ss*,ss*,ss*}", "limit", PAGE, "wait",
+	json_t *query = json_pack("{si,si,ss*,ss*,ss*,ss*,ss*}", "limit", PAGE, "wait",
 	    tool_flag(tool, "follow") ? WAIT_S : 0, "number", tool->args[0], "carrier",
-	    tool_value(tool, "ocn"), "type", tool_value(tool, "type"), "until",
-	    until[0] != '\0' ? until : NULL);
+	    tool_value(tool, "ocn"), "key", tool_value(tool, "by"), "type",
+	    tool_value(tool, "type"), "until", until[0] != '\0' ? until : NULL);
 	if (query == NULL)
 		(void)tool_usage(tool, "an argument is not UTF-8");
 	else if (read_since(tool, query))

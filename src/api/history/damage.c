@@ -21,6 +21,9 @@
 
 /* --- the names */
 
+/* Why an untouched name should be tracked from now on. */
+enum need { IF_TRACKED, FOR_VALUES, FOR_SECRET };
+
 static int
 compare_owners(const void *a, const void *b)
 {
@@ -47,18 +50,34 @@ damage_kind_of(struct blob owner)
 	return name_has_numbering(kind) ? DAMAGE_NUMBER : DAMAGE_SETTING;
 }
 
-/* Begin to track a name. Excluded names are tracked only for the plan's report, and only up to
- * DAMAGE_LEFT_OUT_MAX, because excluding names is the way to stay within DAMAGE_NAMES_MAX.
- * @return NULL for an excluded name beyond that limit. */
+/* Whether to track one more excluded name. Excluding names is the way to stay within
+ * DAMAGE_NAMES_MAX, so they have limits of their own. Those without a secret are only counted. */
+static bool
+admit_left_out(struct damage *damage, struct blob owner, enum need need)
+{
+	size_t *n = &damage->n_left_out[damage_kind_of(owner)];
+
+	if (*n < DAMAGE_LEFT_OUT_MAX) {
+		++*n;
+		return true;
+	}
+	if (need == FOR_SECRET && damage->n_more_secrets < DAMAGE_SECRETS_MAX) {
+		damage->n_more_secrets++;
+		return true;
+	}
+	damage->has_more_left_out = true;
+	damage->has_missed_secrets |= need == FOR_SECRET;
+	return false;
+}
+
+/* Begin to track a name. @return NULL for an excluded name beyond the limits. */
 static struct damaged *
-create(struct damage *damage, struct blob owner)
+create(struct damage *damage, struct blob owner, enum need need)
 {
 	const bool is_left_out = !is_selected(damage, subject_of(owner).tn);
 
-	if (is_left_out && damage->n_left_out[damage_kind_of(owner)]++ >= DAMAGE_LEFT_OUT_MAX) {
-		damage->has_more_left_out = true;
+	if (is_left_out && !admit_left_out(damage, owner, need))
 		return NULL;
-	}
 	struct damaged *name = arena_alloc(&damage->call->arena, sizeof *name);
 	name->owner = arena_copy_blob(&damage->call->arena, owner);
 	name->is_left_out = is_left_out;
@@ -72,7 +91,7 @@ create(struct damage *damage, struct blob owner)
 /* Find the name that an owner belongs to.
  * @return NULL: the name is untouched, or the owner is only bookkeeping. */
 static struct damaged *
-find(struct damage *damage, struct blob owner, bool creates)
+find(struct damage *damage, struct blob owner, enum need need)
 {
 	struct owner space;
 	struct blob whole = subject_name(&space, owner);
@@ -86,17 +105,17 @@ find(struct damage *damage, struct blob owner, bool creates)
 	struct damaged *const *found = tfind(&whole, &damage->names, compare_owners);
 	if (found != NULL)
 		return *found;
-	return creates ? create(damage, whole) : NULL;
+	return need != IF_TRACKED ? create(damage, whole, need) : NULL;
 }
 
 static struct damaged *
-find_number(struct damage *damage, const struct history_event *event, bool creates)
+find_number(struct damage *damage, const struct history_event *event, enum need need)
 {
 	if (tn_count(event->number) == 0)
 		return NULL;
 	const struct owner owner =
 	    subject_owner((struct subject){ event->number, event->is_block }, "", "");
-	return find(damage, owner_blob(&owner), creates);
+	return find(damage, owner_blob(&owner), need);
 }
 
 /* Whether the transaction that is being read is the thief's, or brings back the damage at a
@@ -268,6 +287,16 @@ settle(struct damaged *name, struct arena *arena, bool is_thiefs, bool is_carrie
 
 /* --- what a thief keeps when the key is revoked: PINs, port codes, orders and contacts */
 
+static bool
+adds_secret(const struct name_change *change)
+{
+	struct rrset rrset;
+
+	return owner_is_at_or_below(change->owner, pin_subtree) &&
+	    (rrset_find(change->added, TYPE_PIN_RECORD, &rrset) ||
+		rrset_find(change->added, TYPE_CODE_RECORD, &rrset));
+}
+
 static void
 follow_secret(struct damaged *name, const struct name_change *change, uint8_t secret,
     bool is_thiefs, uint64_t slot)
@@ -355,7 +384,7 @@ uses_secret(struct damage *damage, const struct transaction *transaction)
 
 	events_begin(&reader, transaction->events);
 	while (used == 0 && events_next(&reader, &event)) {
-		const struct damaged *name = find_number(damage, &event, false);
+		const struct damaged *name = find_number(damage, &event, IF_TRACKED);
 		if (name == NULL)
 			continue;
 		if (transaction->actor.role == ROLE_NONE)
@@ -382,7 +411,7 @@ follow_order(struct damage *damage, const struct history_event *event,
 	const bool holds_up = is_thiefs &&
 	    (kind == EVENT_PORT_REJECTED || kind == EVENT_PORT_CANCELED ||
 		kind == EVENT_PORT_POSTPONED);
-	struct damaged *name = find_number(damage, event, opens);
+	struct damaged *name = find_number(damage, event, opens ? FOR_SECRET : IF_TRACKED);
 	char number[TN_TEXT_MAX];
 	char id[ACTION_TEXT];
 
@@ -409,9 +438,11 @@ follow_events(struct damage *damage, const struct history_entry *entry, bool is_
 	while (events_next(&reader, &event)) {
 		if (order_decode(&order, event.order))
 			follow_order(damage, &event, &order, is_thiefs);
-		struct damaged *name = find_number(damage, &event, false);
+		struct damaged *name = find_number(damage, &event, IF_TRACKED);
 		if (name == NULL)
 			continue;
+		if (is_thiefs && event.kind == EVENT_PORTED)
+			name->port_slot = entry->slot;
 		name->is_reassigned |= event.kind == EVENT_REINSTATED ||
 		    (name->since.is_released && history_event_is_acquisition(event.kind));
 		/* neither a reinstatement nor the end of aging is a move */
@@ -452,7 +483,7 @@ find_extended(struct damage *damage, const struct name_change *change)
 	for (unsigned n = 1; n < tn_count(extension.tn) + extension.is_block; n++) {
 		const struct owner owner =
 		    subject_owner((struct subject){ .tn = tn_prefix(extension.tn, n) }, "", "");
-		struct damaged *number = find(damage, owner_blob(&owner), false);
+		struct damaged *number = find(damage, owner_blob(&owner), IF_TRACKED);
 		if (number == NULL || number->since.number != NULL)
 			continue;
 		if (number->since.is_ported || damage_is_newly_held(number))
@@ -466,7 +497,7 @@ static bool
 is_lost(struct damage *damage, struct subject subject)
 {
 	const struct owner owner = subject_owner(subject, "", "");
-	const struct damaged *name = find(damage, owner_blob(&owner), false);
+	const struct damaged *name = find(damage, owner_blob(&owner), IF_TRACKED);
 
 	return name != NULL && name->pieces != NULL &&
 	    (name->since.is_released || name->since.is_ported || name->moved_ms != 0);
@@ -507,8 +538,11 @@ claim(struct damage *damage, const struct name_change *change, bool is_thiefs, b
 {
 	struct damaged *number = is_thiefs ? NULL : find_extended(damage, change);
 	const bool is_affected = is_thiefs || number != NULL || takes_from_lost(damage, change);
-	struct damaged *name = find(damage, change->owner, is_affected);
+	enum need need = is_affected ? FOR_VALUES : IF_TRACKED;
 
+	if (is_thiefs && adds_secret(change))
+		need = FOR_SECRET;
+	struct damaged *name = find(damage, change->owner, need);
 	if (name == NULL)
 		return NULL;
 	if (owner_is_at_or_below(change->owner, pin_subtree)) {
@@ -579,7 +613,8 @@ add_transaction(
 	}
 	if (!is_own)
 		follow_events(damage, entry, is_thiefs);
-	if (damage->n_names + json_object_size(damage->orders) > DAMAGE_NAMES_MAX)
+	if (damage->n_names - damage->n_more_secrets + json_object_size(damage->orders) >
+	    DAMAGE_NAMES_MAX)
 		return ERR_TOO_LONG;
 	return status;
 }

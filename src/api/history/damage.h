@@ -21,6 +21,7 @@
 enum {
 	DAMAGE_NAMES_MAX = 1000000,  /* names and orders; each takes about 700 bytes */
 	DAMAGE_LEFT_OUT_MAX = 10000, /* of each enum damage_kind */
+	DAMAGE_SECRETS_MAX = 500000, /* further names that are left out, but get a secret */
 };
 
 enum damage_kind { DAMAGE_NUMBER, DAMAGE_ENTRY, DAMAGE_SETTING, DAMAGE_KINDS };
@@ -46,6 +47,7 @@ struct damaged {
 	uint64_t slot;               /* of the last change, other than by this call */
 	uint64_t other_ms;    /* when somebody else last changed the name, and left it unfinished */
 	uint64_t moved_ms;    /* when somebody else changed the carrier or subscriber */
+	uint64_t port_slot;   /* of the last port by the thief */
 	enum event_kind move; /* the event at moved_ms */
 	uint64_t last_change; /* a hash, to recognize an undo of the finishing change */
 	struct action order;  /* the thief's order, if `secrets` has RESTORE_ORDER */
@@ -53,7 +55,7 @@ struct damaged {
 	bool has_lost_pin;    /* the thief has removed an honest PIN or port code */
 	bool is_reassigned;   /* taken again after a release, even with the same records */
 	bool has_contacts;    /* contacts were added after the theft */
-	bool is_left_out;     /* by `only` or `except` */
+	bool is_left_out;     /* by `only` or `except`: it loses only `secrets` */
 	/* What has happened since the name began to differ. */
 	struct {
 		/* The main number whose fate this extension shares, if only others have written the
@@ -86,7 +88,8 @@ struct damage {
 	json_t *actors; /* the set of keys that have acted */
 	json_t
 	    *orders; /* {ID: [NUMBER, enum event_kind]}: honest orders that the thief has held up */
-	bool has_more_left_out; /* DAMAGE_LEFT_OUT_MAX was exceeded */
+	bool has_more_left_out;  /* DAMAGE_LEFT_OUT_MAX was exceeded */
+	bool has_missed_secrets; /* so was DAMAGE_SECRETS_MAX */
 
 	/* private: */
 	struct http_call *call;
@@ -95,6 +98,7 @@ struct damage {
 	struct damaged *all; /* a list of the names */
 	size_t n_names;
 	size_t n_left_out[DAMAGE_KINDS];
+	size_t n_more_secrets;
 	uint64_t slot;      /* the last slot that has been read */
 	uint64_t n_read;    /* transactions read so far */
 	struct arena arena; /* of one slot */

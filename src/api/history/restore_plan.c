@@ -171,6 +171,11 @@ restore_report_kept(struct restore *job)
 		    find_obstacle(&why, name))
 			restore_fail(job, name, warning_code_id(code), "it stays: %s", why.text);
 	}
+	if (job->damage.has_missed_secrets)
+		restore_fail(job, NULL, error_code_id(ERROR_CODE_TOO_LARGE),
+		    "the numbers that you have left out have too many PINs, port codes and orders "
+		    "of "
+		    "the stolen keys to void them all: restore each of their prefixes too");
 }
 
 /* Warn of the harm at a name that has no line in the plan. */
@@ -338,12 +343,16 @@ describe(struct restore *job, const struct damaged *name)
 {
 	const struct name_class class = name_classify(name->owner);
 	json_t *line = json_pack("{ss so ss*}", "type", "difference", "changes",
-	    restore_changes(name), "table", class.kind == NAME_ENTRY ? class.ocn : NULL);
+	    name->is_left_out ? json_object() : restore_changes(name), "table",
+	    class.kind == NAME_ENTRY ? class.ocn : NULL);
 	const char *code = "changed";
 	struct reason obstacle;
 
 	if (restore_goes_back(job, name)) {
 		code = describe_return(line, job, name);
+	} else if (name->is_left_out) {
+		remark(line, NULL, "left out, so its values stay");
+		job->totals.n_changed++;
 	} else if (name->pieces != NULL && find_obstacle(&obstacle, name)) {
 		remark(line, name->moved_ms != 0 ? "moved-since" : NULL, obstacle.text);
 		job->totals.n_kept++;
@@ -395,18 +404,18 @@ restore_plan(struct restore *job, bool is_shown)
 	hold_back(job);
 	for (size_t i = 0; i < job->n_names && !http_is_canceled(job->call); i++) {
 		const struct damaged *name = job->names[i];
-		if (!differs(job, name) && name->secrets == 0) {
-			if (is_shown && !name->is_left_out)
-				warn_of_name(job, name);
-		} else if (name->is_left_out) {
-			job->totals.n_left_out++;
-			/* a default route or an entry can take the calls of the restored numbers */
-			if (is_shown && damage_kind_of(name->owner) != DAMAGE_NUMBER)
-				restore_warn(job, name, WARNING_CODE_NOT_REVERTED,
-				    "a stolen key has changed it too, but you have left it out");
-		} else {
+		const bool is_different = differs(job, name);
+		if (name->secrets != 0 || (is_different && !name->is_left_out))
 			show(job, add_line(job, &run, name), is_shown);
-		}
+		else if (is_shown && !name->is_left_out)
+			warn_of_name(job, name);
+		if (!is_different || !name->is_left_out)
+			continue;
+		job->totals.n_left_out++;
+		/* a default route or an entry can take the calls of the restored numbers */
+		if (is_shown && damage_kind_of(name->owner) != DAMAGE_NUMBER)
+			restore_warn(job, name, WARNING_CODE_NOT_REVERTED,
+			    "a stolen key has changed it too, but you have left it out");
 	}
 	show(job, plan_run_end(&run), is_shown);
 	if (job->guard.n_affected > 0)

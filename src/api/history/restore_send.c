@@ -74,7 +74,7 @@ list_strangers(struct writer *list, struct sender *sender, const struct damaged 
 	struct recipients all = { .n = 0 };
 	enum status status = OK;
 
-	if (name->has_contacts)
+	if (name->has_contacts && !name->is_left_out)
 		status = history_values_contacts(
 		    &all, job->call->service, &sender->arena, subject_of(name->owner).tn);
 	for (size_t i = 0; i < all.n; i++) {
@@ -212,8 +212,11 @@ note_accepted(struct sender *sender, const struct task *tasks, size_t n)
 {
 	struct restore *job = sender->job;
 
-	for (size_t i = 0; i < n; i++)
-		job->n_restored += tasks[i].is_counted && tasks[i].name->slot <= job->damage.last;
+	for (size_t i = 0; i < n; i++) {
+		const struct damaged *name = tasks[i].name;
+		const uint64_t slot = name->is_left_out ? name->port_slot : name->slot;
+		job->n_restored += tasks[i].is_counted && slot <= job->damage.last;
+	}
 	sender->n_done += n;
 	http_stream_json(job->call,
 	    json_pack("{ss,so*,sI,sI}", "type", "progress", "action_id", http_action_id(job->call),
@@ -315,6 +318,10 @@ report_late_changes(struct restore *job)
 		    owner_scope(name->owner) == SCOPE_PUBLIC)
 			restore_fail(job, name, warning_code_id(WARNING_CODE_CHANGED_SINCE),
 			    "it stays, because it has changed since the plan: make a new plan");
+		else if (name->is_left_out && name->port_slot > job->damage.last)
+			restore_fail(job, name, warning_code_id(WARNING_CODE_CHANGED_SINCE),
+			    "a stolen key has let it be ported since the plan: make a plan that "
+			    "includes it");
 	}
 	return true;
 }
@@ -334,7 +341,7 @@ restore_send(struct restore *job)
 		struct damaged *name = job->names[i];
 		const bool goes_back = restore_goes_back(job, name);
 		const struct task task = { name, goes_back || name->secrets != 0 };
-		if (name->is_left_out || (!task.is_counted && !name->has_contacts))
+		if (!task.is_counted && (name->is_left_out || !name->has_contacts))
 			continue;
 		if (removes_carrier(&sender, name))
 			tasks[--carriers] = task;

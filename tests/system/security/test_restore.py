@@ -84,6 +84,15 @@ class LostBlocks(Restores):
         self.assertEqual((found["carrier"]["ocn"], found.get("assignee")), ("1510", None))
         self.undo(expect=0)
 
+    def test_numbers_that_a_rival_has_only_released_return_with_their_block(self):
+        self.release_inner_block()
+        numbers = {"numbers": ["+19083007000..+19083007009"]}
+        self.carriers["5678"].ok("POST", "/v1/numbers/release", numbers)
+        self.undo(expect=1)
+        self.undo("+19083007*", "--force", expect=0)
+        self.carriers["5678"].call("POST", "/v1/numbers/reinstate", numbers)
+        self.assertEqual(self.one.holder("19083007003"), "1510")
+
 
 class Plans(Restores):
     def setUp(self):
@@ -111,6 +120,35 @@ class Plans(Restores):
         self.assertEqual(self.names(0, 9), ["JO"] * 2)
         self.one.ctl("undo", done.stdout.split()[-1])
         self.assertEqual(self.names(0), ["THIEF"])
+
+    def test_narrowing_spares_values_but_no_secret_however_much_it_leaves_out(self):
+        self.one.ctl("allocate", "+1201558*", "--ocn", "1510")
+        self.harm("set", "+12015580000..+12015589999", "cnam=HONEST")
+        self.harm("set", f"{own(0)}..{own(3)}", "cnam=NEW")
+        self.thief.ok("PATCH", f"/v1/numbers/{own(1)}", {"pin": "thief-38217"})
+        self.thief.ok("POST", "/v1/port-codes", {"numbers": [own(2), "+12015580000"], "for": "5678"})
+        order = self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(3)], "activation": "manual"})
+        self.thief.ok("POST", f"/v1/ports/{order['id']}/approve", {})
+        lines = self.lines(numbers=[own(0)])
+        self.assertEqual({line["number"]: line["loses"] for line in lines if "loses" in line}, {
+            own(1): ["PIN"], own(2): ["port code"], own(3): ["port order"], "+12015580000": ["port code"]})
+        self.assertEqual(lines[-1]["restore"]["left_out"], 10000)
+        self.undo(own(0), expect=0)
+        self.assertEqual(self.names(0, 1, 2, 3), ["JO", "NEW", "NEW", "NEW"])
+        self.assertFalse(self.operator.get(f"/v1/numbers/{own(1)}")["has_pin"])
+        self.assertEqual(self.operator.get("/v1/port-codes")["items"], [])
+        self.assertEqual(self.operator.get(f"/v1/ports/{order['id']}")["state"], "canceled")
+
+    def test_a_left_out_number_that_leaves_by_the_thiefs_code_after_the_plan_is_reported(self):
+        code = self.thief.ok("POST", "/v1/port-codes", {"numbers": [own(1)], "for": "5678"})["code"]
+        plan_id = self.lines(numbers=[own(0)])[-1]["plan_id"]
+        self.carriers["5678"].ok("POST", "/v1/ports", {"numbers": [own(1)], "code": code})
+        self.assertEqual([line["number"] for line in self.lines(numbers=[own(0)], confirm=plan_id)
+                          if line["type"] == "error"], [own(1)])
+
+    def test_the_history_shows_what_one_key_did(self):
+        self.harm("set", own(4), "cnam=THIEF")
+        self.assertEqual([event["number"] for event in self.one.history("--by", "lost.1510")], [own(4)])
 
     def test_a_terminal_asks(self):
         self.harm("set", own(0), "cnam=THIEF")
