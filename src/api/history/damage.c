@@ -448,7 +448,8 @@ follow_events(struct damage *damage, const struct history_entry *entry, bool is_
 		/* neither a reinstatement nor the end of aging is a move */
 		if (name->pieces == NULL || (event.kind == EVENT_RELEASED && event.from[0] == '\0'))
 			continue;
-		if (event.kind == EVENT_ALLOCATED && name->since.first == damage->n_read)
+		if (event.kind == EVENT_ALLOCATED && name->since.first == damage->n_read &&
+		    !name->since.is_taken)
 			name->since.is_allocated = damage_at(name, name->owner).removed.len == 0;
 		name->since.is_ported |=
 		    event.kind == EVENT_PORTED || event.kind == EVENT_TRANSFERRED;
@@ -503,17 +504,28 @@ is_lost(struct damage *damage, struct subject subject)
 	    (name->since.is_released || name->since.is_ported || name->moved_ms != 0);
 }
 
+/* Whether records make a name held, aging or reserved. */
+static bool
+has_state(struct blob rrsets)
+{
+	struct blob value;
+
+	return attribute_in(rrsets, ATTRIBUTE_OCN, &value) ||
+	    attribute_in(rrsets, ATTRIBUTE_AGING_UNTIL, &value) ||
+	    attribute_in(rrsets, ATTRIBUTE_RESERVED, &value);
+}
+
 /* Whether a change takes a name out of a lost number or block, such as +12015557000 out of
- * +12015557*, which the thief has released. The block would return without that number. */
+ * +12015557*, which the thief has released. The block would return without that number. A mere
+ * release takes it too, because whoever has released it can reinstate it. */
 static bool
 takes_from_lost(struct damage *damage, const struct name_change *change)
 {
 	const struct subject taken = subject_at(change->owner);
-	struct blob ocn;
 
-	if (owner_scope(change->owner) != SCOPE_PUBLIC || change->removed.len > 0 ||
-	    damage_kind_of(change->owner) != DAMAGE_NUMBER ||
-	    !attribute_in(change->added, ATTRIBUTE_OCN, &ocn))
+	if (owner_scope(change->owner) != SCOPE_PUBLIC ||
+	    damage_kind_of(change->owner) != DAMAGE_NUMBER || has_state(change->removed) ||
+	    !has_state(change->added))
 		return false;
 	for (unsigned n = 1; n <= tn_count(taken.tn); n++) {
 		const struct tn prefix = tn_prefix(taken.tn, n);
@@ -537,7 +549,8 @@ static struct damaged *
 claim(struct damage *damage, const struct name_change *change, bool is_thiefs, bool is_undo)
 {
 	struct damaged *number = is_thiefs ? NULL : find_extended(damage, change);
-	const bool is_affected = is_thiefs || number != NULL || takes_from_lost(damage, change);
+	const bool is_taken = takes_from_lost(damage, change);
+	const bool is_affected = is_thiefs || number != NULL || is_taken;
 	enum need need = is_affected ? FOR_VALUES : IF_TRACKED;
 
 	if (is_thiefs && adds_secret(change))
@@ -557,6 +570,7 @@ claim(struct damage *damage, const struct name_change *change, bool is_thiefs, b
 		name->since.first = damage->n_read;
 		name->since.is_revived = revives;
 		name->since.number = number;
+		name->since.is_taken = is_taken;
 	}
 	if (number != NULL && !number->since.is_ported)
 		number->since.is_extended = true;

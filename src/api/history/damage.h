@@ -66,6 +66,7 @@ struct damaged {
 		uint8_t locks;      /* set by others: RESTORE_LOCK, RESTORE_FREEZE */
 		uint8_t secrets;    /* likewise: RESTORE_PIN, RESTORE_CODE */
 		bool is_allocated;  /* the first change allocated the name, which had no records */
+		bool is_taken;      /* instead, it took the name from a lost one: it must not age */
 		bool is_ported;     /* a port or a block transfer */
 		bool is_released;
 		bool is_revived;  /* the first change undid the finishing change */

@@ -14,6 +14,9 @@ order. Then an operator, who knows which ports were honest, follows the manual. 
     repeat    a repeated undo reverts a later honest change
 
 An honest change that is gone as the plan has announced is no harm.
+
+In a second kind of story, the thief gives up blocks and PBXs, and a hostile rival writes other names
+below them. After a restore that exits with 0, the rival must be unable to take any of those.
 """
 
 import collections
@@ -348,6 +351,97 @@ class Story:
         self.registry.must("operator", "DELETE", "/v1/keys/lost.1510")
         self.recover_by_plan(self.undo())
         return self.judge() + self.judge_afterwards()
+
+
+class Raid(Story):
+    """The victim's block lies inside the rival's, and its other block and its PBX in pools."""
+
+    BELOW = {"+442079460*": ["+442079460123", "+442079460124", "+44207946012*"],
+             "+3314268*": ["+33142685300", "+33142685301", "+331426853*"],
+             "+4940555012": ["+49405550123", "+494055501234", "+49405550124*"]}
+    CALLED = "+442079460123", "+442079460124", "+33142685300", "+33142685301", "+494055501234", "+494055501245"
+
+    def prepare(self):
+        registry, self.actions = self.registry, []
+        for ocn in VICTIM, RIVAL, WATCHER:
+            registry.add_carrier(ocn)
+        for prefix, digits in ("44", "12"), ("33", "11"), ("49", "10-14"):
+            registry.ctl("pool", "open", prefix, "--digits", digits, "--block-digits", 7,
+                         "--aging", 30 if prefix == "44" else 0)
+        registry.ctl("allocate", "+44207946*", "--ocn", RIVAL)
+        registry.ctl("transfer", "+442079460*", "--from", RIVAL, "--to", VICTIM)
+        registry.ctl("allocate", "+3314268*", "+4940555012", "--ocn", VICTIM)
+        registry.add_key("thief", "lost.1510", **self.chance.choice(
+            [{"role": "authority"}] * 2 + [{"role": "carrier", "ocn": VICTIM, "scope": "all"}]))
+        self.since = now()
+
+    def thief(self):
+        if self.chance.random() < 0.8:
+            self.do("thief", "POST", "/v1/numbers/release?force=true", {"numbers": [self.chance.choice([*self.BELOW])]})
+        else:
+            self.do("thief", "PATCH", f"/v1/pools/{self.chance.choice([33, 49])}", {"aging_days": 30})
+
+    def rival(self):
+        pick = self.chance.choice
+        body = {"numbers": [pick(pick([*self.BELOW.values()]))]}
+        answer = self.do(RIVAL, *pick([
+            ("POST", "/v1/numbers", body), ("POST", "/v1/numbers", body),
+            ("PATCH", "/v1/numbers", {**body, "route": self.value("route", True)}),
+            ("POST", "/v1/numbers/release", body), ("POST", "/v1/numbers/release", body),
+            ("POST", "/v1/numbers/reinstate", body),
+            ("POST", "/v1/undo", {"number": body["numbers"][0], "last": True}),
+            *[("POST", "/v1/port-codes", {**body, "for": WATCHER})] * ("*" not in body["numbers"][0])]))
+        self.actions += re.findall(r"'action_id': '(\w+)'", str(answer))[-1:]
+        if isinstance(answer, dict) and "code" in answer:
+            self.codes[body["numbers"][0]] = answer["code"]
+
+    def recover(self):
+        """Force what a restore lists, until one exits with 0."""
+        words = []
+        for _ in range(4):
+            done = self.registry.restore("lost.1510", self.since, *words, expect=None)
+            self.said += done.said
+            if done.returncode == 0 and not words:
+                return True
+            listed = sorted(set(re.findall(r"(?m)^error: (\+\d+\*?)", done.said)))
+            words = listed and [*listed, "--force"]
+        return False
+
+    def judge(self):
+        """The rival tries all that it has kept."""
+        for name in sum(self.BELOW.values(), []):
+            for path in "/v1/numbers/reinstate", "/v1/numbers":
+                self.do(RIVAL, "POST", path, {"numbers": [name]})
+        for action in reversed(self.actions):
+            self.do(RIVAL, "POST", "/v1/undo", {"action_id": action})
+        for number, code in self.codes.items():
+            self.do(WATCHER, "POST", "/v1/ports", {"numbers": [number], "code": code})
+        found = {number: self.look(number)["all"].get("uri") for number in self.CALLED}
+        return [("route", *one) for one in found.items() if f"@c{VICTIM}." not in str(one[1])]
+
+    def play(self):
+        self.prepare()
+        for step in range(STEPS):
+            (self.thief if step < 4 or step % 8 == 0 else self.rival)()
+        self.registry.must("operator", "DELETE", "/v1/keys/lost.1510")
+        return self.judge() if self.recover() else [("holder", "", "no restore exits with 0")]
+
+
+@fixture.slow
+@fixture.group("stories")
+class RandomRaids(unittest.TestCase):
+    def test_stories(self):
+        steps = []
+        for seed in fixture.seeds(10, 100):
+            with self.subTest(seed=seed):
+                story = Raid(Registry().start(), seed)
+                try:
+                    harms = story.play()
+                finally:
+                    story.registry.stop()
+                steps += story.steps
+                self.assertEqual(harms, [], "\n".join([*story.steps, story.said]))
+        self.assertIn(f"{RIVAL}: ('POST', '/v1/numbers/release'", "".join(steps))
 
 
 @fixture.group("stories")
