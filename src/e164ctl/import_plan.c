@@ -143,12 +143,11 @@ put_heading(const struct terminal *to, const json_t *line)
 	char note[80] = "";
 
 	if (count > 1 && row > 0)
-		snprintf(
-		    note, sizeof note, "  (%" PRIu64 " %s, line %" PRIu64 ")", count, unit, row);
+		snprintf(note, sizeof note, "(%" PRIu64 " %s, line %" PRIu64 ")", count, unit, row);
 	else if (count > 1)
-		snprintf(note, sizeof note, "  (%" PRIu64 " %s)", count, unit);
+		snprintf(note, sizeof note, "(%" PRIu64 " %s)", count, unit);
 	else if (row > 0)
-		snprintf(note, sizeof note, "  (line %" PRIu64 ")", row);
+		snprintf(note, sizeof note, "(line %" PRIu64 ")", row);
 	fputs("  ", to->out);
 	terminal_put(to, kinds[kind].style, kinds[kind].sign);
 	putc(' ', to->out);
@@ -157,6 +156,8 @@ put_heading(const struct terminal *to, const json_t *line)
 		fputs(" in the routing table of ", to->out);
 		terminal_plain(to, rest_text(line, "table"));
 	}
+	if (note[0] != '\0')
+		fputs("  ", to->out);
 	terminal_put(to, STYLE_DIM, note);
 	if (detail[0] != '\0') {
 		fputs(kind == PLAN_KEPT ? "  kept: " : "  ", to->out);
@@ -182,13 +183,15 @@ put_line(const struct terminal *to, const json_t *line)
 		putc('\n', to->out);
 	}
 	for (size_t i = 0; i < n_losses; i++) {
-		terminal_put(to, STYLE_LOSS, i == 0 ? INDENT "loses: " : ", ");
+		fputs(i == 0 ? INDENT : "", to->out);
+		terminal_put(to, STYLE_LOSS, i == 0 ? "loses: " : ", ");
 		terminal_put(to, STYLE_LOSS, rest_text_at(line, "loses", i));
 	}
 	if (n_losses > 0)
 		putc('\n', to->out);
 	if (rest_text(line, "objection")[0] != '\0') {
-		terminal_put(to, STYLE_LOSS, INDENT "objection: ");
+		fputs(INDENT, to->out);
+		terminal_put(to, STYLE_LOSS, "objection: ");
 		terminal_put(to, STYLE_LOSS, rest_text(line, "objection"));
 		putc('\n', to->out);
 	}

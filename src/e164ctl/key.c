@@ -4,6 +4,7 @@
  * file; the registry never shows it again.
  */
 #include "e164ctl/answer.h"
+#include "e164ctl/answer.h"
 #include "e164ctl/rest.h"
 
 #include "crypto/crypto.h"
@@ -53,8 +54,8 @@ print_carrier(const struct tool *tool, const char *ocn)
 	if (rest_json(tool, &carrier, "GET", NULL, NULL, "/v1/carriers/%s", ocn) != EXIT_DONE)
 		return;
 	const char *name = rest_text(carrier, "name");
-	fprintf(stderr, "the key is for carrier %s, %s\n", ocn,
-	    strcmp(name, ocn) == 0 ? "which has no name" : name);
+	fprintf(stderr, "the key is for carrier %s, ", ocn);
+	answer_print_line(stderr, "", strcmp(name, ocn) == 0 ? "which has no name" : name);
 	json_decref(carrier);
 }
 
@@ -249,7 +250,7 @@ print_voided(void *arg, json_t *line)
 	bool *has_header = arg;
 
 	if (strcmp(rest_text(line, "type"), "error") == 0) {
-		fprintf(stderr, "e164ctl: %s\n", rest_text(line, "detail"));
+		answer_print_line(stderr, "e164ctl:", rest_text(line, "detail"));
 		return true;
 	}
 	printf("%s%s,%s,%s\n", *has_header ? "" : "number,ocn,what\n", rest_text(line, "number"),

@@ -37,11 +37,12 @@ static char *
 put_part(struct layout *line, enum terminal_style style, char *text)
 {
 	const struct terminal out = terminal_of(stdout);
-	const int start = line->column > line->indent ? line->column + 1 : line->indent;
+	const bool is_first = line->column <= line->indent;
+	const int start = is_first ? line->indent : line->column + 1;
 	size_t len;
 
 	(void)terminal_width_within(text, LAYOUT_WIDTH - start, &len);
-	if (text[len] != '\0' && start > line->indent)
+	if (text[len] != '\0' && !is_first)
 		return text; /* it may fit the next line as a whole */
 	size_t end = len;
 	while (end > 0 && text[end] != ' ' && text[end] != '\0')
@@ -55,6 +56,18 @@ put_part(struct layout *line, enum terminal_style style, char *text)
 	line->column = start + terminal_width(text);
 	*rest = saved;
 	return rest + (saved == ' ');
+}
+
+/* Mark the next line as a continuation, in the gap before the cell. Otherwise the end of a value
+ * could pass for a line of ours, such as a command or an action id. */
+static void
+continue_below(struct layout *line)
+{
+	layout_end(line);
+	if (line->indent >= LAYOUT_GAP)
+		line->column = printf("%*s", line->indent, "| ");
+	else
+		line->indent = line->column = printf("| ");
 }
 
 void
@@ -72,7 +85,7 @@ layout_put(struct layout *line, enum terminal_style style, const char *format, .
 	vsnprintf(text, (size_t)len + 1, format, args);
 	va_end(args);
 	for (char *rest = text; *(rest = put_part(line, style, rest)) != '\0';)
-		layout_end(line);
+		continue_below(line);
 	free(text);
 }
 

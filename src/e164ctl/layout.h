@@ -1,6 +1,6 @@
 /*
  * Prints text for people to standard output, within 100 columns. Text that is
- * too long continues below the start of its cell, so nothing is lost.
+ * too long continues below the start of its cell, after a "|", so nothing is lost.
  */
 #ifndef E164CTL_LAYOUT_H
 #define E164CTL_LAYOUT_H

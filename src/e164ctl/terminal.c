@@ -1,5 +1,6 @@
 /*
- * Colors and safe text on a terminal.
+ * Colors and safe text on a terminal. All text for people that comes from a
+ * registrar or a file passes through glyph_read.
  */
 #include "e164ctl/terminal.h"
 
@@ -26,19 +27,66 @@ terminal_of(FILE *out)
 	};
 }
 
+/* One character, as it is shown. */
+struct glyph {
+	char text[sizeof "\\U0010ffff"];
+	size_t len;    /* bytes of the input */
+	int width;     /* columns */
+	wchar_t shown; /* the character; 0 if it is replaced */
+};
+
+/* Spaces, and the letters and symbols that look like them. */
+static bool
+is_blank(wchar_t c)
+{
+	static const wchar_t others[] = { ' ', 0xa0, 0xad, 0x115f, 0x1680, 0x202f, 0x205f, 0x2800,
+		0x3000, 0x3164, 0xffa0, 0xfffc, 0x1d159, 0 };
+
+	return (c >= 0x2000 && c <= 0x200a) || (c != 0 && wcschr(others, c) != NULL);
+}
+
+/*
+ * Whether a character must be escaped. A terminal wraps padding into what looks like an indented
+ * command of ours, and a shell runs a substitution even inside the quotes of a pasted value.
+ */
+static bool
+could_deceive(wchar_t c, wchar_t previous)
+{
+	if (is_blank(previous) && (is_blank(c) || wcwidth(c) <= 0))
+		return true;
+	return c == '`' || (previous == '$' && c == '(');
+}
+
+/* Read the character at `at`. @param glyph in: the one before, or zeroed; out: this one. */
+static void
+glyph_read(struct glyph *glyph, const char *at)
+{
+	const size_t len = utf8_printable_length((const uint8_t *)at, strnlen(at, MB_LEN_MAX));
+	const wchar_t previous = glyph->shown;
+	wchar_t c = (uint8_t)at[0];
+
+	*glyph = (struct glyph){ .text = "?", .len = len > 0 ? len : 1, .width = 1 };
+	if (len > 1 && MB_CUR_MAX == 1)
+		(void)setlocale(LC_CTYPE, "C.UTF-8");
+	if (len == 0 || (len > 1 && mbtowc(&c, at, len) <= 0))
+		return;
+	if (could_deceive(c, previous)) {
+		glyph->width = snprintf(glyph->text, sizeof glyph->text,
+		    c > 0xffff ? "\\U%08x" : "\\u%04x", (unsigned)c);
+		return;
+	}
+	memcpy(glyph->text, at, len);
+	glyph->shown = c;
+	if (wcwidth(c) >= 0)
+		glyph->width = wcwidth(c);
+}
+
 void
 terminal_plain(const struct terminal *terminal, const char *text)
 {
-	size_t left = strlen(text);
-
-	while (left > 0) {
-		size_t len = utf8_printable_length((const uint8_t *)text, left);
-		if (len == 0)
-			putc('?', terminal->out);
-		else
-			fwrite(text, 1, len, terminal->out);
-		text += len > 0 ? len : 1;
-		left -= len > 0 ? len : 1;
+	for (struct glyph glyph = { .len = 0 }; *text != '\0'; text += glyph.len) {
+		glyph_read(&glyph, text);
+		fputs(glyph.text, terminal->out);
 	}
 }
 
@@ -63,20 +111,14 @@ terminal_put(const struct terminal *terminal, enum terminal_style style, const c
 int
 terminal_width_within(const char *text, int max, size_t *len)
 {
+	struct glyph glyph = { .len = 0 };
 	int width = 0;
 
-	if (MB_CUR_MAX == 1)
-		(void)setlocale(LC_CTYPE, "C.UTF-8"); /* for wcwidth */
-	for (*len = 0; text[*len] != '\0';) {
-		const char *at = text + *len;
-		const size_t n =
-		    utf8_printable_length((const uint8_t *)at, strnlen(at, MB_LEN_MAX));
-		wchar_t c;
-		const int step = n > 1 && mbtowc(&c, at, n) > 0 && wcwidth(c) >= 0 ? wcwidth(c) : 1;
-		if (width + step > max)
+	for (*len = 0; text[*len] != '\0'; *len += glyph.len) {
+		glyph_read(&glyph, text + *len);
+		if (width + glyph.width > max)
 			break;
-		width += step;
-		*len += n > 0 ? n : 1;
+		width += glyph.width;
 	}
 	return width;
 }

@@ -26,7 +26,9 @@ struct terminal {
 struct terminal terminal_of(FILE *out);
 
 /* Write text in a style. The text may come from outside, so control characters
- * and the like become '?' (utf8_printable_length). */
+ * and the like become '?' (utf8_printable_length). A repeated blank, and what
+ * starts a command in a shell, are escaped as in JSON. So write indentation
+ * directly. */
 void terminal_put(const struct terminal *terminal, enum terminal_style style, const char *text);
 
 /* The same without a style. */

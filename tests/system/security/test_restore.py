@@ -146,6 +146,20 @@ class Plans(Restores):
         self.assertEqual([line["number"] for line in self.lines(numbers=[own(0)], confirm=plan_id)
                           if line["type"] == "error"], [own(1)])
 
+    def test_no_value_passes_for_advice_at_any_width(self):
+        for pad in " " * 40, "\u00a0" * 20, " \u200b" * 15, "\u2800 " * 15, "x" * 78 + " ":
+            value = f"x{pad}e164ctl port $(id) `id`"
+            self.harm("set", own(0), f"assignee={value}", f"x-a={value}")
+            self.harm("carrier", "set", "1510", f"contact={value}")
+            for words in (["show", own(0)], ["history"], ["carrier", "show", "1510"], ["list"],
+                          ["undo", "--by", "lost.1510", "--since", self.since]):
+                with self.subTest(pad=pad, words=words):
+                    said = self.one.ctl(*words, expect=None).stdout.replace("\u200b", "")
+                    self.assertIn("e164ctl", said)
+                    self.assertNotRegex(said, r"[\s\u2800]{2}e164ctl port|\$\(|`")
+            self.assertEqual(self.one.show(own(0))["assignee"], value)
+            self.assertIn(value, self.one.ctl("export", "--format", "csv").stdout)
+
     def test_the_history_shows_what_one_key_did(self):
         self.harm("set", own(4), "cnam=THIEF")
         self.assertEqual([event["number"] for event in self.one.history("--by", "lost.1510")], [own(4)])
