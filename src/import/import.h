@@ -80,6 +80,8 @@ struct import {
 	char sole_carrier[OCN_TEXT]; /* the holder where the authority names none, or "" */
 	/* Describes records as the API does. */
 	json_t *(*values_of)(struct blob rrsets);
+	/* When a name last changed its holder, from the history; 0: unknown. */
+	uint64_t (*moved_ms)(struct service *service, struct subject subject);
 	bool is_stopped;     /* by an error in the file */
 	bool is_interrupted; /* the same file may succeed later */
 

@@ -185,13 +185,21 @@ report_kept(struct import *import, const struct target *target)
 	const bool is_allocation = target->subject.is_block && !target_is_extensions(target);
 	const struct blob ocn = is_allocation ? target->state.allocated_to : target->state.holder;
 	const struct row *row = &target->row;
+	struct reason when = { "" };
+	char time[TIME_TEXT];
 
+	/* Each time takes a search of the history, and a wrong file can have millions of such rows. */
+	const bool is_dated = ocn.len > 0 && import->counts[EFFECT_REFUSED] < IMPORT_LINES_MAX;
+	const uint64_t moved_ms =
+	    is_dated ? import->moved_ms(import->call->service, target->subject) : 0;
+	if (moved_ms != 0)
+		reason_set(&when, " at %s", time_format(time, moved_ms));
 	import_count(import, EFFECT_REFUSED);
 	json_t *line = import_report(import, LINE_DIFFERENCE, row, row->at, "kept",
-	    "it stays %s%.*s: a change outside this list overrides the row; correct the row",
+	    "it stays %s%.*s: a change outside this list%s overrides the row; correct the row",
 	    ocn.len > 0 ? "with " : number_status_name(target->state.status), (int)ocn.len,
-	    ocn.len > 0 ? (const char *)ocn.data : "");
-	http_advise(line, ADVICE_TAKE_OVER);
+	    ocn.len > 0 ? (const char *)ocn.data : "", when.text);
+	http_advise(line, ADVICE_TAKE_OVER_IF_LATER);
 }
 
 /* Whether a name must be emptied before its row applies. Only the last holder

@@ -116,3 +116,35 @@ last_port_find(
 	free(page.items);
 	return status;
 }
+
+static bool
+is_of_subject(void *arg, const struct history_entry *entry, const struct history_event *event)
+{
+	const struct subject *subject = arg;
+
+	(void)entry;
+	return subject_compare(*subject, (struct subject){ event->number, event->is_block }) == 0;
+}
+
+uint64_t
+last_move_ms(struct service *service, struct subject subject)
+{
+	const struct event_query query = { .is_authority = true,
+		.number = subject,
+		.kinds = EVENT_BIT(EVENT_PORTED) | EVENT_BIT(EVENT_TRANSFERRED) |
+		    EVENT_BIT(EVENT_RELABELED) | EVENT_BIT(EVENT_ALLOCATED) |
+		    EVENT_BIT(EVENT_ASSIGNED),
+		.select = is_of_subject,
+		.select_arg = &subject,
+		.is_newest_first = true,
+		.cursor.slot = UINT64_MAX,
+		.last = service_history_last(service),
+		.limit = 1 };
+	struct history_page page;
+	uint64_t time_ms = 0;
+
+	if (history_page_read(&page, service, &query) == OK && page.n > 0)
+		time_ms = page.items[0].entry.time_ms;
+	free(page.items);
+	return time_ms;
+}

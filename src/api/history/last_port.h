@@ -18,4 +18,8 @@
 MUST_CHECK enum status last_port_find(
     char out[DATE_TEXT], struct service *service, const struct number_state *state, uint64_t slot);
 
+/* Find when the registry last gave this very number or block a holder, in any way.
+ * @return ms since 1970; 0 if it never did, or if the history cannot tell. */
+uint64_t last_move_ms(struct service *service, struct subject subject);
+
 #endif

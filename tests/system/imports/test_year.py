@@ -2,7 +2,8 @@
 
 The story knows only what subscribers and carriers do, and none of the rules of a sync. The nightly
 job never confirms or takes over. It must succeed on each night with right files, and all calls must
-then go where their subscribers expect them.
+then go where their subscribers expect them. It also runs without a new export, and may then fail, but
+must reverse no increment.
 """
 
 import random
@@ -41,9 +42,12 @@ class Year(lists.Lists):
             return
         if luck < 0.3:
             self.ctl("release", number)
-        if 0.15 < luck < 0.6:
-            row = "delete," if gaining == self.home(number) else "set," + gaining
-            self.send(f"{number},{losing},{row}", "", "number,from,action,ocn")
+        # After a port back, a missed increment would take a person: see the last test.
+        if 0.15 < luck < 0.6 or number in self.ported_back:
+            self.send(f"{number},{losing},set,{gaining}", "", "number,from,action,ocn")
+            self.increments.add(number)
+            if gaining == self.home(number):
+                self.ported_back.add(number)
         self.carriers[number] = gaining
         del self.hosts[number]
 
@@ -75,6 +79,14 @@ class Year(lists.Lists):
         self.job("ports", ports)
         return ports
 
+    def repeat_the_last_night(self, ports):
+        """There is no new export, or the job runs again after the morning's increment."""
+        self.job("ports", ports, ok=None)
+        self.assertLessEqual({number for number, _ in self.said("difference")}, self.increments)
+        self.assertEqual(self.said("error"), [])
+        for number in self.increments:
+            self.assertEqual(self.answer(number).split()[0], self.carriers[number], number)
+
     def check_calls(self):
         self.expect(**{"_" + number: f"{ocn} {self.hosts.get(number, 'sbc' + ocn.lower())}"
                        for number, ocn in self.carriers.items()})
@@ -85,7 +97,7 @@ class Year(lists.Lists):
         self.dice = random.Random(seed)
         self.plan, self.carriers, self.hosts, self.vacant = dict(zip("123", "ABC")), {}, {}, []
         self.unused = [str(number) for number in self.dice.sample(range(1000, 4000), 100)]
-        files = []
+        files, self.ported_back = [], set()
         for _ in range(12):
             self.arrive()
         for week in range(WEEKS):
@@ -97,7 +109,12 @@ class Year(lists.Lists):
             for number in sorted(self.carriers.keys() - self.hosts.keys()):
                 self.hosts[number] = f"pbx{number}w{week}"
                 self.edit(getattr(self, self.carriers[number].lower()), number, route=route(self.hosts[number]))
+            self.increments = set()
             self.day()
+            if week % 6 == 5:
+                self.next_week()
+            if week % 3 == 2:
+                self.repeat_the_last_night(files[-1])
 
     @fixture.slow
     @fixture.group("stories")
@@ -108,3 +125,15 @@ class Year(lists.Lists):
             with self.subTest(seed=seed):
                 self.setUp()
                 self.live(seed)
+
+    def test_a_row_that_contradicts_a_port_back_is_reported_with_its_time(self):
+        self.job("plan", "1*,A")
+        self.job("ports", "1000,B 1001,B")
+        self.send("1000,B,set,A", "", "number,from,action,ocn")
+        when = self.registrar.history(f"+{self.prefix}1000")[-1]["time"][:19]
+        for rows in "1000,B 1001,B", "1000,C 1001,B":  # an old list; one after a missed increment
+            self.job("ports", rows, ok=False)
+            self.assertRegex(str(self.lines), f"at {when}.*only with a later export")
+            self.assertEqual(self.show("1000")["carrier"]["ocn"], "A")
+        self.sync("ports", rows, "take_over=true")
+        self.assertEqual(self.show("1000")["carrier"]["ocn"], "C")
