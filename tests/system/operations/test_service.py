@@ -242,6 +242,7 @@ class Unit(unittest.TestCase):
         for path in written:
             self.assertTrue(path.startswith(self.directory + "/") or
                             not path.startswith("/") or
+                            path.endswith(".gcda") or  # make coverage
                             path == "/dev/null", path)
         (families,) = self.lines("RestrictAddressFamilies")
         for family in re.findall(r"\bsocket\((\w+)", self.trace):

@@ -251,6 +251,8 @@ class Damage(unittest.TestCase):
         """A start without permission for a file names the file and the cause."""
         if os.getuid() != 0:
             self.skipTest("needs root, to give rights away")
+        if fixture.Options.has_coverage:
+            self.skipTest("another user cannot write gcov's counters")
         for name, mode, words in (
                 ("", 0o000, ("denied",)),
                 ("identity", 0o000, ("identity", "denied")),
