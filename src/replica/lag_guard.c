@@ -8,6 +8,22 @@ lag_guard_on_heartbeat(struct lag_guard *guard, uint64_t slot)
 {
 	guard->leader_slot = slot;
 	guard->heard_s = LAG_GUARD_SILENCE_S;
+	guard->is_removed = false;
+}
+
+void
+lag_guard_on_follower(struct lag_guard *guard, uint64_t slot)
+{
+	/* one that is behind too says nothing about the leader's slot */
+	if (slot > guard->applied_slot && slot >= guard->leader_slot)
+		lag_guard_on_heartbeat(guard, slot);
+}
+
+void
+lag_guard_on_removed(struct lag_guard *guard)
+{
+	lag_guard_on_heartbeat(guard, guard->applied_slot + 1);
+	guard->is_removed = true;
 }
 
 void
@@ -27,7 +43,7 @@ lag_guard_tick(struct lag_guard *guard, const struct engine_status *status, uint
 	/* A faulty registrar must not silence the others by claiming slots that do not exist. */
 	const bool knows_better = status->has_all_slots && engine_status_is_fresh(status, now_ms);
 
-	if (guard->heard_s > 0)
+	if (guard->heard_s > 0 && !guard->is_removed)
 		guard->heard_s--;
 	if (has_caught_up || knows_better) {
 		guard->stuck_s = 0;

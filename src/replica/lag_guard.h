@@ -4,9 +4,9 @@
  * resolvers ask the others instead of getting a losing carrier's routes.
  *
  * The cause does not matter. The disk may be full, broken or hung, a slot may not
- * fit into memory, or a link may drop large packets. Only a leader's heartbeats
- * keep a registrar silent, and a leader has a quorum and answers queries. So
- * however many disks fail, the cluster as a whole goes on answering.
+ * fit into memory, or a link may drop large packets. Only signs of a leader keep
+ * a member silent, and a leader has a quorum and answers queries. So however many
+ * disks fail, the cluster as a whole goes on answering.
  *
  * It reads no clock and takes no lock. replica/service/cluster_lag.c drives it.
  */
@@ -20,7 +20,7 @@
 
 enum {
 	LAG_GUARD_STUCK_S = 60,   /* without progress, until a registrar is left behind */
-	LAG_GUARD_SILENCE_S = 10, /* without a heartbeat, until it answers again */
+	LAG_GUARD_SILENCE_S = 20, /* without a heartbeat, until it answers again */
 };
 
 /* Initialize to zero. Seconds are counted in ticks, so that a process that was
@@ -28,6 +28,7 @@ enum {
 struct lag_guard {
 	uint64_t leader_slot;  /* applied by the sender of the last heartbeat */
 	unsigned heard_s;      /* for which that heartbeat still counts */
+	bool is_removed;       /* a peer has said so since that heartbeat */
 	uint64_t wanted_slot;  /* leader_slot at the last tick */
 	uint64_t applied_slot; /* ours at the last tick */
 	uint64_t n_names;      /* the most that the fetch of a snapshot has reached */
@@ -37,6 +38,14 @@ struct lag_guard {
 
 /* A heartbeat has arrived. @param slot the last that its sender has applied. */
 void lag_guard_on_heartbeat(struct lag_guard *guard, uint64_t slot);
+
+/* A peer that follows a leader has applied this slot. That stands in for the heartbeats of a
+ * leader that joined after we got stuck, and whose key we therefore refuse. */
+void lag_guard_on_follower(struct lag_guard *guard, uint64_t slot);
+
+/* A peer says that we were removed. So we lack a slot, and no more heartbeats will come. An
+ * engine that works draws its own conclusion sooner (engine_on_removed). */
+void lag_guard_on_removed(struct lag_guard *guard);
 
 /* The fetch of a snapshot has reached so many names. More than ever before is progress. */
 void lag_guard_on_snapshot(struct lag_guard *guard, uint64_t n_names);

@@ -25,16 +25,8 @@ cluster_health_is_wanted(struct cluster *cluster)
 void
 cluster_health_send(struct cluster *cluster, struct blob report)
 {
-	uint32_t ids[REGISTRARS_MAX];
-	unsigned n;
-
-	pthread_mutex_lock(&cluster->mutex);
-	for (n = 0; n < cluster->members.n; n++)
-		ids[n] = cluster->members.rows[n].record.id;
-	pthread_mutex_unlock(&cluster->mutex);
 	/* not droppable: a registrar under load must not look silent */
-	for (unsigned i = 0; i < n; i++)
-		(void)!peers_send(cluster->peers, ids[i], PEER_HEALTH, report, PEER_IMPORTANT);
+	cluster_send_to_all(cluster, PEER_HEALTH, report, PEER_IMPORTANT);
 }
 
 void

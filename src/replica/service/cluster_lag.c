@@ -24,11 +24,44 @@ cluster_lag_on_message(struct cluster *cluster, struct blob body)
 }
 
 void
+cluster_lag_on_progress(struct cluster *cluster, struct blob body)
+{
+	struct reader r = reader_make(body.data, body.len);
+	const uint64_t slot = read_u64(&r);
+
+	if (!reader_done(&r))
+		return;
+	pthread_mutex_lock(&cluster->lag_mutex);
+	lag_guard_on_follower(&cluster->lag_guard, slot);
+	pthread_mutex_unlock(&cluster->lag_mutex);
+}
+
+void
+cluster_lag_on_removed(struct cluster *cluster)
+{
+	pthread_mutex_lock(&cluster->lag_mutex);
+	lag_guard_on_removed(&cluster->lag_guard);
+	pthread_mutex_unlock(&cluster->lag_mutex);
+}
+
+void
 cluster_lag_on_snapshot(struct cluster *cluster, uint64_t n_names)
 {
 	pthread_mutex_lock(&cluster->lag_mutex);
 	lag_guard_on_snapshot(&cluster->lag_guard, n_names);
 	pthread_mutex_unlock(&cluster->lag_mutex);
+}
+
+static void
+send_progress(struct cluster *cluster, const struct engine_status *status)
+{
+	uint8_t body[sizeof status->slot_applied];
+
+	if (status->leader[0] == '\0' || !engine_status_is_fresh(status, clock_mono_ms()))
+		return;
+	put_u64(body, status->slot_applied);
+	cluster_send_to_all(
+	    cluster, PEER_PROGRESS, (struct blob){ body, sizeof body }, PEER_DROPPABLE);
 }
 
 static void
@@ -39,6 +72,7 @@ tick(void *arg)
 	struct engine_status status;
 
 	engine_thread_status(service->engine_thread, &status);
+	send_progress(cluster, &status);
 	pthread_mutex_lock(&cluster->lag_mutex);
 	lag_guard_tick(&cluster->lag_guard, &status, clock_mono_ms());
 	const bool is_left_behind = lag_guard_is_left_behind(&cluster->lag_guard);

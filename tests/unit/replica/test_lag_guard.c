@@ -54,6 +54,24 @@ lag_guard__stuck__silent_until_caught_up(void **state)
 	assert_false(pass(1, 21));
 }
 
+/* Rule: a change of the members that a stuck registrar has missed does not end its silence. */
+static void
+lag_guard__members_change__stays_silent(void **state)
+{
+	(void)state;
+	assert_true(pass(2 * MINUTE, 20));
+	for (unsigned i = 0; i < MINUTE; i++) {
+		lag_guard_on_follower(&guard, 21);
+		lag_guard_on_follower(&guard, status.slot_applied);
+		assert_true(pass(1, NO_LEADER));
+	}
+	lag_guard_on_removed(&guard);
+	assert_true(pass(HOUR, NO_LEADER));
+	/* the peer was wrong */
+	assert_true(pass(1, 21));
+	assert_false(pass(LAG_GUARD_SILENCE_S, NO_LEADER));
+}
+
 /* Rule: progress keeps a registrar answering, however far behind it is. A snapshot that
  * begins again and again is no progress. */
 static void
@@ -112,6 +130,7 @@ main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(lag_guard__stuck__silent_until_caught_up),
 		TEST(lag_guard__slow__answers),
+		TEST(lag_guard__members_change__stays_silent),
 		TEST(lag_guard__no_leader__answers),
 		TEST(lag_guard__disk_long_full__silent_at_first_change),
 		TEST(lag_guard__engine_has_all_slots__believed_while_it_runs),

@@ -29,9 +29,9 @@ static void
 enums__released__same_numbers(void **state)
 {
 	static const uint8_t frames[] = { PEER_GREETING, PEER_REFUSAL, PEER_COMPRESSED, PEER_PAXOS,
-		PEER_REQUEST, PEER_RESULT, PEER_DISK, PEER_HEALTH, PEER_PULL, PEER_JOIN,
-		PEER_TRANSFER, PEER_CHANGESET, PEER_STATE, PEER_NODES, PEER_WELCOME, PEER_END,
-		PEER_EVENTS, PEER_FILE };
+		PEER_REQUEST, PEER_RESULT, PEER_DISK, PEER_HEALTH, PEER_PROGRESS, PEER_PULL,
+		PEER_JOIN, PEER_TRANSFER, PEER_CHANGESET, PEER_STATE, PEER_NODES, PEER_WELCOME,
+		PEER_END, PEER_EVENTS, PEER_FILE };
 	static const uint8_t connections[] = { PEER_FOR_MESSAGES, PEER_FOR_RPC, REFUSED_CLUSTER,
 		REFUSED_KEY, REFUSED_VERSION, REFUSED_NOW, REFUSED_REMOVED };
 	static const uint8_t messages[] = { PAXOS_HELLO, PAXOS_REMEMBER, PAXOS_PREVOTE,
@@ -47,7 +47,7 @@ enums__released__same_numbers(void **state)
 		UNDO_REFUSED };
 
 	(void)state;
-	ASSERT_FROZEN(frames, sizeof frames, 0x39292fa7);
+	ASSERT_FROZEN(frames, sizeof frames, 0x2a1bb612);
 	ASSERT_FROZEN(connections, sizeof connections, 0x6f2e74b1);
 	ASSERT_FROZEN(messages, sizeof messages, 0x96e90c87);
 	ASSERT_FROZEN(requests, sizeof requests, 0x6efce17f);
