@@ -129,7 +129,8 @@ class Client(threading.Thread):
             return "NOTAUTH"  # whose clock is wrong, is not believed
 
     def message(self, cluster, call):
-        by = "authority" if call.kind == "move" else call.client
+        withdraws = (call.kind, call.name) == ("release", "*")
+        by = "authority" if call.kind == "move" or withdraws else call.client
         made = uf.message(self.test.keys[by])
         # or two might be one request
         uf.renumber(made, next(self.test.ids) % 65536)
