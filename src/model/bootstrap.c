@@ -13,6 +13,9 @@
 
 enum { BOOTSTRAP_SERVERS_MAX = 100 };
 
+/* Bytes of the longest name that the registry defines below the apex, <key>._key.<ocn>._ocn. */
+enum { OWN_NAME_MAX = 1 + LABEL_MAX + sizeof "_key" + 1 + OCN_MAX + sizeof "_ocn" };
+
 struct builder {
 	struct arena *arena;
 	const struct bootstrap *bootstrap;
@@ -111,6 +114,14 @@ check(const struct builder *b, struct reason *reason)
 {
 	const struct bootstrap *bootstrap = b->bootstrap;
 
+	if (bootstrap->apex->len > DNAME_MAX - OWN_NAME_MAX) {
+		reason_set(reason,
+		    "the zone's name leaves no room for the names of numbers and keys below it: "
+		    "choose "
+		    "one of at most %d characters",
+		    DNAME_MAX - OWN_NAME_MAX - 2);
+		return ERR_BAD_VALUE;
+	}
 	if (bootstrap->serial == 0) {
 		reason_set(reason, "the serial must not be 0");
 		return ERR_BAD_VALUE;

@@ -12,6 +12,7 @@ FUZZ_ENTRIES = \
 	tests/fuzz/fuzz_name \
 	tests/fuzz/fuzz_naptr \
 	tests/fuzz/fuzz_notify \
+	tests/fuzz/fuzz_pack \
 	tests/fuzz/fuzz_paxos \
 	tests/fuzz/fuzz_peer \
 	tests/fuzz/fuzz_raw \
@@ -80,6 +81,10 @@ tests_fuzz_fuzz_query_LDFLAGS = $(FUZZ_LINK)
 tests_fuzz_fuzz_notify_SOURCES = tests/fuzz/fuzz_notify.c \
 	tests/fuzz/fixture.c tests/fuzz/fixture.h $(FUZZ_COMMON)
 tests_fuzz_fuzz_notify_LDFLAGS = $(FUZZ_LINK)
+
+tests_fuzz_fuzz_pack_SOURCES = tests/fuzz/fuzz_pack.c $(PACKER) \
+	tests/fuzz/fixture.c tests/fuzz/fixture.h $(FUZZ_COMMON)
+tests_fuzz_fuzz_pack_LDFLAGS = $(FUZZ_LINK)
 
 tests_fuzz_fuzz_message_SOURCES = tests/fuzz/fuzz_message.c $(FUZZ_COMMON)
 tests_fuzz_fuzz_message_LDFLAGS = $(FUZZ_LINK)

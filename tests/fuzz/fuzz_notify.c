@@ -1,13 +1,19 @@
 /*
  * Answers to our NOTIFY. Bit 0 of the first byte: ours was signed; bit 1: our
  * zone is empty. An answer is accepted only with our ID and, if ours was
- * signed, with a signature. Our own message is no answer.
+ * signed, with a signature. Our own message is no answer. The same holds for our
+ * query for a secondary's SOA. Both messages read back, in a zone with the name of
+ * the input's question.
  */
 #include "fuzz/fuzz.h"
 
 #include "dns/message.h"
+#include "dns/rdata.h"
 #include "fuzz/fixture.h"
 #include "nameserver/xfr/notify.h"
+#include "replica/service/secondary_check.h"
+
+#include <string.h>
 
 enum { ID = 0x1234 };
 
@@ -22,6 +28,30 @@ check_ours(bool is_bare)
 	FUZZ_CHECK((len == 0) == is_bare);
 	FUZZ_CHECK(
 	    !notify_is_answer(&rcode, ours, len, ID, &fixture_env()->tsig, NULL, FIXTURE_NOW_S));
+}
+
+static void
+check_question(const uint8_t *ours, size_t len, const struct dname *apex)
+{
+	struct message m;
+
+	FUZZ_CHECK(message_parse(&m, ours, len) == OK && m.id == ID && m.qtype == TYPE_SOA);
+	FUZZ_CHECK(
+	    m.qname_len == apex->len && memcmp(message_qname(&m), apex->bytes, apex->len) == 0);
+}
+
+static void
+check_writers(const uint8_t *data, size_t len)
+{
+	uint8_t notify[NOTIFY_MAX];
+	uint8_t query[SOA_QUERY_MAX];
+	size_t at = MESSAGE_HEADER;
+	struct dname apex;
+
+	if (len <= at || dname_read(&apex, data, len, &at) != OK)
+		return;
+	check_question(notify, notify_write(notify, ID, &apex, fixture_version()), &apex);
+	check_question(query, soa_query_write(query, ID, &apex), &apex);
 }
 
 int
@@ -43,6 +73,9 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t len)
 	check_ours((data[0] & 2) != 0);
 	data++;
 	len--;
+	check_writers(data, len);
+	uint32_t serial;
+	FUZZ_CHECK(!soa_answer_read(&serial, data, len, ID) || get_u16(data) == ID);
 	if (!notify_is_answer(&rcode, data, len, ID, &fixture_env()->tsig,
 		is_signed ? &state : NULL, FIXTURE_NOW_S))
 		return 0;

@@ -25,8 +25,10 @@ check_request(struct arena *arena, struct request *request)
 static void
 check_reply(const struct message *m, enum error_code error_code, const char *words)
 {
+	static const struct hash id;
 	const struct update_answer answer = { error_code_rcode(error_code), error_code, words,
-		.is_signed = true };
+		.id = error_code == ERROR_CODE_NONE ? &id : NULL,
+		.advice = m->id % 3 == 0 ? ADVICE_FORCE : ADVICE_NONE, .is_signed = true };
 	uint8_t out[UPDATE_REPLY_MAX];
 	struct message reply;
 

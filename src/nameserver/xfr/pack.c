@@ -77,7 +77,8 @@ put_labels(struct pack *pack, struct blob owner, uint16_t *parent)
 	size_t used = pack->ends[n];
 	size_t len = owner.len - used;
 
-	if (len > 0 && pack->len > REPLY_POINTER_MAX)
+	/* a pointer must reach each label, because in an IXFR a name's parent may come next */
+	if (len > 0 && pack->len + len > REPLY_POINTER_MAX)
 		return false;
 	if (len + REPLY_RECORD_FIXED > pack->limit - pack->len)
 		return false;

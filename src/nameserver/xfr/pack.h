@@ -1,14 +1,14 @@
 /*
- * Builds one message of a transfer, with name compression. Names arrive in
- * owner order, so each shares a suffix with the previous one, and is written as
- * its own first labels and a pointer (RFC 1035 4.1.4):
+ * Builds one message of a transfer, with name compression. A name is written as
+ * the labels that the previous one lacks, and a pointer to the suffix that they
+ * share (RFC 1035 4.1.4). Names may come in any order; owner order compresses best.
  *
  *	12  question     04 'e164' 07 'example' 00        <- offsets[0]
  *	    first name   01 '3' 01 '2' 01 '1' C0 0C       2.1 <- offsets[2]
  *	    the next     01 '4' C0 (offsets[2])
  *
- * Pointers reach only 16 KiB, and names beyond that could not be compressed. So
- * no new name starts there, but the records of the last one may fill the
+ * Pointers reach only 16 KiB, and the next name may point to any label of the last.
+ * So no label is written beyond that, but the records of the last name may fill the
  * message up to 64 KiB. One thread at a time.
  */
 #ifndef NAMESERVER_XFR_PACK_H

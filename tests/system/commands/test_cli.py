@@ -459,6 +459,18 @@ class Life(unittest.TestCase):
                 self.assertFalse(os.path.exists(
                     os.path.join(registrar.state, "identity")))
 
+    def test_init_leaves_room_for_the_longest_names(self):
+        registrar, ocn = fixture.Registrar(), "A" * 16
+        longest = ".".join(["x" * 60, "y" * 60, "z" * 40])
+        self.assertIn("at most 162 characters",
+                      registrar.ctl("init", "--zone", longest + "z", expect=FAILED).stderr)
+        registrar.ctl("init", "--zone", longest)
+        registrar.start()
+        registrar.ctl("key", "add", "k" * 63, "--role", "carrier", "--ocn", ocn)
+        registrar.ctl("allocate", "+46812345678901*", "--ocn", ocn, "--digits", "15",
+                      "route=sip:x@sbc.example")
+        self.assertIn("_route.1.0.9.8", registrar.ctl("export", "--format", "zone").stdout)
+
     def test_start_without_init(self):
         registrar = fixture.Registrar()
         registrar.launch()
