@@ -196,7 +196,7 @@ report_kept(struct import *import, const struct target *target)
 		reason_set(&when, " at %s", time_format(time, moved_ms));
 	import_count(import, EFFECT_REFUSED);
 	json_t *line = import_report(import, LINE_DIFFERENCE, row, row->at, "kept",
-	    "it stays %s%.*s: a change outside this list%s overrides the row; correct the row",
+	    "it stays %s%.*s: a change outside this list%s overrides the row",
 	    ocn.len > 0 ? "with " : number_status_name(target->state.status), (int)ocn.len,
 	    ocn.len > 0 ? (const char *)ocn.data : "", when.text);
 	http_advise(line, ADVICE_TAKE_OVER_IF_LATER);

@@ -13,8 +13,7 @@ static const struct {
 	[ADVICE_OCN] = { "ocn", "name one carrier for the whole file" },
 	[ADVICE_COUNTRY] = { "country", "read national numbers" },
 	[ADVICE_CONFIRM] = { "confirm", "apply that plan" },
-	[ADVICE_TAKE_OVER_IF_LATER] = { "take_over",
-	    "apply the row, and only with a later export" },
+	[ADVICE_TAKE_OVER_IF_LATER] = { "take_over", "apply the row (only with a later export)" },
 };
 
 const char *

@@ -412,8 +412,8 @@ restore_plan(struct restore *job, bool is_shown)
 		if (!is_different || !name->is_left_out)
 			continue;
 		job->totals.n_left_out++;
-		/* a default route or an entry can take the calls of the restored numbers */
-		if (is_shown && damage_kind_of(name->owner) != DAMAGE_NUMBER)
+		/* a default route, an entry or a block can take the calls of the restored numbers */
+		if (is_shown && name_classify(name->owner).kind != NAME_NUMBER)
 			restore_warn(job, name, WARNING_CODE_NOT_REVERTED,
 			    "a stolen key has changed it too, but you have left it out");
 	}

@@ -172,8 +172,8 @@ class Commands(unittest.TestCase):
         self.assertIn("an inherited cnam", self.by("1510", f"unset {number} cnam").stderr)
         self.assertIn("belongs to its block again", self.by("1510", f"release {number}").stdout)
         self.by("1510", f"set {number} cnam=OWN")
-        self.assertIn("routes calls", self.by("1510", f"release {block}", expect=1).stderr)
-        self.assertRegex(self.by("1510", f"release {block} --force").stderr, r"undo \w{24}\n")
+        self.assertIn("routes calls", self.registrar.ctl("release", block, expect=1).stderr)
+        self.assertRegex(self.registrar.ctl("release", block, "--force").stderr, r"undo \w{24}\n")
         self.assertEqual(self.shown(number)["uri"], "sip:a@a.example")
         self.assertEqual(self.shown("12025950002")["status"], "available")
 

@@ -118,4 +118,4 @@ class Output(unittest.TestCase):
                     shown = self.ctl(*words, *options)
                     self.assertLessEqual(max(map(width, shown.splitlines())), 100, shown)
                     for text in texts:
-                        self.assertIn("".join(text.split()), "".join(shown.split()))
+                        self.assertIn("".join(text.split()), "".join(shown.replace(" | ", "").split()))

@@ -23,7 +23,7 @@ LOCAL = {
     "the leader decides": r"/v1/(numbers|transfers|port-codes|ports|cancellation)\b|/v1/login$",
     "it changes nothing": r"/v1/(parse|lookups)$",
     "it is about members, whom an outage may have to change": r"/v1/(members|leader|upgrade)\b",
-    "it is about this registrar": r"/v1/(clock|scrub|reload|stop|backup|backup/last)(/accept)?$",
+    "it is about this registrar": r"/v1/(clock|scrub|reload|stop|backup|backup/last|certificate/reissue)(/accept)?$",
 }
 
 

@@ -104,7 +104,7 @@ class Shortcuts(Registry):
         gone = ["+1201600*", "+12016010*", "+12016020000"]
         self.load("number,ocn\n" + "".join(f"{one},1510\n" for one in gone))
         for step in "release", "reinstate":
-            self.api["1510"].ok("POST", f"/v1/numbers/{step}", {"numbers": gone})
+            self.api[None].ok("POST", f"/v1/numbers/{step}", {"numbers": gone})
             for number in *gone, "+12016001234", "+12016010999":
                 self.assertIn("last_released", self.api["5678"].get(f"/v1/numbers/{number}"))
         for number in "+120160*", "+12016011000", "+12016020001":
@@ -381,7 +381,7 @@ class Reports(Registry):
         first, second = cls.api["1510"], cls.api["5678"]
         first.ok("POST", "/v1/numbers/release", {"numbers": ["+12015920001"]})
         second.ok("POST", "/v1/numbers", {"numbers": ["+12015929*"]})
-        second.ok("POST", "/v1/numbers/release?force=true", {"numbers": ["+12015929*"]})
+        cls.api[None].ok("POST", "/v1/numbers/release?force=true", {"numbers": ["+12015929*"]})
 
     def report(self, words="", who=None):
         text = self.by(who, f"report {words} --format csv")

@@ -218,13 +218,13 @@ class Changes(unittest.TestCase):
         self.allocate(block, route="sip:{number}@a.example")
         self.patch(number, zip="00476")
         release = "POST", "/v1/numbers/release"
-        self.assertEqual(self.problem(self.first, *release, {"numbers": [block]}),
+        self.assertEqual(self.problem(self.authority, *release, {"numbers": [block]}),
                          (409, "in-use", block, None))
         for named, status in ([block, number], "aging"), ([block], "assigned"):
-            self.first.ok("POST", "/v1/numbers/release?force=true", {"numbers": named})
+            self.authority.ok("POST", "/v1/numbers/release?force=true", {"numbers": named})
             self.assertEqual(self.show(number)["status"], status)
             self.assertEqual(self.show("+12015600002")["status"], "aging")
-            self.first.ok("POST", "/v1/numbers/reinstate", {"numbers": named})
+            self.authority.ok("POST", "/v1/numbers/reinstate", {"numbers": named})
             self.assertEqual(fixture.private(self.show(number)), {"zip": "00476"})
 
     def test_only_the_authority_freezes(self):
