@@ -24,6 +24,7 @@ nav:
       - Use the HTTP API: guides/api.md
       - Route your numbers: guides/routing.md
       - Port numbers: guides/porting.md
+      - Port a PBX: guides/pbx.md
       - Look numbers up: guides/reading.md
       - Follow history and events: guides/history.md
       - Connect a SIP server: guides/sip.md

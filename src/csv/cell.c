@@ -141,7 +141,7 @@ cell_check_form(const struct csv_reader *reader, size_t i, struct row_error *err
 		[CSV_SINCE] = { date_is_valid, "expected a date such as 2026-01-31" },
 		[CSV_CARRIER] = { carrier_is_valid, "the name is too long" },
 		[CSV_DIGITS] = { digits_are_valid,
-		    "expected a length with the country code, such as 11 or 10-13" },
+		    "expected a length with the country code, such as 11 or 9-12" },
 	};
 	const struct field *field = &reader->line.fields[i];
 	const char *name = reader->column_names[i];

@@ -8,6 +8,7 @@
 #include "csv/cell.h"
 #include "dns/rdata.h"
 #include "model/attribute.h"
+#include "model/numbering.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -326,8 +327,7 @@ add_changes(struct builder *builder, struct row_error *error)
 			    error, reader, column->field, "%s", ATTRIBUTE_LOCATION_ERROR);
 		(void)csv_fail(error, reader, column->field,
 		    "%s: a block has no subscriber: to assign its numbers, write FIRST..LAST into "
-		    "'number'. Where a PBX appends digits, write its main number without * or -0, "
-		    "and lengths such as 10-15 into 'digits'",
+		    "'number', also for a PBX",
 		    column->name);
 		error->advice = options->assigns ? ADVICE_NONE : ADVICE_ASSIGNMENTS;
 		return ERR_MALFORMED;
@@ -427,10 +427,13 @@ csv_make_row(struct csv_reader *reader, struct row *out, struct subject subject,
 		.range_digits = reader->range_digits,
 		.from = copy_text(arena, columns[CSV_FROM]),
 		.carrier = copy_text(arena, columns[CSV_CARRIER]) };
-	/* a range that has N0 to N9 does not have N */
 	const unsigned n = tn_count(builder.subject.tn);
-	if (out->range_digits > 0 && out->digits.max != 0 && out->digits.min <= n)
-		out->digits.min = n < out->range_digits ? n + 1 : n;
+	if (out->range_digits > 0 && out->digits.max != 0) {
+		if (plan_is_open(builder.subject.tn)) /* the ends have the regular length */
+			out->digits = (struct digits_range){ out->range_digits, out->range_digits };
+		else if (out->digits.min <= n) /* a range that has N0 to N9 does not have N */
+			out->digits.min = n < out->range_digits ? n + 1 : n;
+	}
 	if (!out->is_delete)
 		status = add_changes(&builder, error);
 	else if (cell_text(columns[CSV_OCN]).len > 0)

@@ -245,8 +245,12 @@ read_and_call(struct job *job)
 	if (code == EXIT_DONE && json_array_size(job->numbers) == 0)
 		code = tool_usage(tool, "the list has no numbers");
 	for (size_t i = 0; code == EXIT_DONE && i < json_array_size(job->numbers); i++) {
-		const char *warning = rest_text(json_array_get(job->numbers, i), "warning");
-		if (warning[0] != '\0')
+		const json_t *item = json_array_get(job->numbers, i);
+		const char *ambiguity = rest_text(item, "ambiguity");
+		const char *warning = rest_text(item, "warning");
+		if (ambiguity[0] != '\0')
+			code = tool_usage(tool, "'%.80s': %s", rest_text(item, "text"), ambiguity);
+		else if (warning[0] != '\0')
 			answer_print_line(stderr, "warning:", warning);
 	}
 	return code == EXIT_DONE ? call_all(job) : code;

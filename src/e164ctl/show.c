@@ -49,8 +49,10 @@ print_surroundings(const json_t *number)
 {
 	const json_t *allocation = json_object_get(number, "allocation");
 	const char *allocated = rest_text(allocation, "number");
+	const char *followed = rest_text(number, "extension_of");
+	const bool is_shortened = strlen(followed) > strlen(rest_text(number, "number"));
 
-	layout_field("Extension of", rest_text(number, "extension_of"));
+	layout_field(is_shortened ? "Short for" : "Extension of", followed);
 	print_block(json_object_get(number, "block"));
 	if (strchr(allocated, '*') == NULL)
 		print_carrier("Allocated to", json_object_get(allocation, "carrier"));
@@ -125,7 +127,7 @@ source_of(struct reason *text, const json_t *number, const char *name)
 		return "";
 	if (json_object_get(number, "extension_of") != NULL &&
 	    (strcmp(name, "route") == 0 || strcmp(name, "lrn") == 0))
-		return "(from the number that it extends)";
+		return "(from the number that it follows)";
 	return "(inherited)";
 }
 

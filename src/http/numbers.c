@@ -218,7 +218,9 @@ http_read_range(struct http_call *call, const char *text, const char *field, str
 
 	if (plan == NULL)
 		return false;
-	if (spelling_parse(&spelling, blob_of_text(text), plan, &reason) != OK)
+	if (spelling_parse(&spelling, blob_of_text(text), plan, &reason) != OK ||
+	    (call->exchange->route->mode == HTTP_CHANGE &&
+		spelling_is_letterhead(&spelling, &reason)))
 		return http_refuse_with(call, 400, ERROR_CODE_NOT_A_NUMBER,
 		    http_advise(
 			http_problem(field, "'%.80s': %s", text, reason.text), spelling.advice));

@@ -73,7 +73,7 @@ is_main_number(struct planner *planner, const struct target *target)
 	struct digits_range digits = find_stated_lengths(planner, target);
 	if (digits.max == 0)
 		digits = target->state.digits;
-	return digits.max > tn_count(target->subject.tn);
+	return lengths_of_number(target->subject.tn, digits).max > tn_count(target->subject.tn);
 }
 
 bool

@@ -105,7 +105,7 @@ nest_prefixes(uint8_t *depths, struct planner *planner, const struct subject_ind
 		if (names->entries[i - 1].key != number || !planner_next_row(planner))
 			continue;
 		const struct row row = planner_row(planner, block);
-		if (row_lengths(&row).min != tn_count(tn))
+		if (!lengths_enclose_prefix(row_lengths(&row), tn))
 			continue;
 		depths[i]--;
 		for (size_t k = i; k > 0 && names->entries[k - 1].key == number; k--)

@@ -66,7 +66,7 @@ find_main_row(struct subject *out, const struct sheet *sheet, struct subject sub
     struct digits_range digits)
 {
 	const unsigned count = tn_count(subject.tn);
-	const bool is_below = subject.is_block && (digits.max == 0 || digits.min > count);
+	const bool is_below = subject.is_block && !lengths_enclose_prefix(digits, subject.tn);
 
 	for (unsigned n = 1; n < count + is_below; n++) {
 		*out = (struct subject){ .tn = tn_prefix(subject.tn, n) };
@@ -89,7 +89,7 @@ has_row_below(struct sheet *sheet, struct tn number)
 	/* The row +49305550123* is not an extension if the row describes an existing entry, or a
 	 * block whose shortest number is +49305550123. */
 	if (import_find_row(planner->import, &planner->arena, &row, owner_blob(&block)) &&
-	    (row_lengths(&row).min == tn_count(number) ||
+	    (lengths_enclose_prefix(row_lengths(&row), number) ||
 		planner_records(planner, owner_blob(&entry)).len > 0))
 		return false;
 	return subject_index_has_inside(&planner->import->names, number);
@@ -217,16 +217,6 @@ lengths_around(struct sheet *sheet, struct tn number, const struct number_state 
 	return digits;
 }
 
-/* Get the lengths that a number inherits. A number of 11 digits gets 11-13 in a block with the
- * lengths 10-13. If the block allows no extensions of the number, the result is 11-11. */
-static struct digits_range
-inherited_lengths(struct tn number, struct digits_range around)
-{
-	const unsigned n = tn_count(number);
-
-	return (struct digits_range){ n, n >= around.min && n < around.max ? around.max : n };
-}
-
 /* Whether a name has lengths that a new row could not restore. Either the file has no column
  * `digits` and the lengths are not the inherited lengths, or the enclosing block or pool forbids
  * the number, as a block with the lengths 12-13 forbids 11 digits. A block with no remaining block
@@ -250,7 +240,7 @@ has_outside_lengths(struct sheet *sheet, const struct target *target)
 	const unsigned max = state->stored.digits.max != 0 ? state->stored.digits.max : n;
 	if (around.max != 0 && (max < around.min || n > around.max))
 		return true;
-	return !has_column(sheet, CSV_DIGITS) && max != inherited_lengths(tn, around).max;
+	return !has_column(sheet, CSV_DIGITS) && max != lengths_of_number(tn, around).max;
 }
 
 /* List the data, such as a PIN, that no row could restore after the removal of a name.
@@ -416,43 +406,6 @@ make_way_in_table(void *arg, struct subject_entry name)
 
 /* --- stage 2: the rows */
 
-/* Whether a number is in Germany (+49) or Austria (+43), where callers append digits to a company's
- * main number. The result only affects the wording of messages. */
-static bool
-has_direct_dialing(struct tn tn)
-{
-	return tn_count(tn) > 2 && tn_digit(tn, 0) == 4 &&
-	    (tn_digit(tn, 1) == 9 || tn_digit(tn, 1) == 3);
-}
-
-/* Refuse a short number that may be the main number of a PBX, such as +49305550123 in a block of 13
- * digits. The rules would refuse the number too, but would not suggest the column `digits`.
- * @return false after refusing the row. */
-static bool
-check_main_number(struct sheet *sheet, const struct target *target)
-{
-	const struct row *row = &target->row;
-	const unsigned n = tn_count(target->subject.tn);
-	struct digits_range wanted = row->digits;
-	char digits[DIGITS_RANGE_TEXT];
-	char text[SUBJECT_TEXT];
-	struct reason why;
-
-	/* An emptied cell would hand the extensions of a stored PBX to the block. */
-	const bool is_emptied =
-	    has_column(sheet, CSV_DIGITS) && target->state.stored.digits.max > n;
-	if (wanted.max == 0 && (target->state.status == NUMBER_INVALID || is_emptied))
-		wanted = target->state.digits;
-	if (target->subject.is_block || n >= wanted.min || !has_direct_dialing(target->subject.tn))
-		return true;
-	reason_set(&why,
-	    "%s has %u digits, not %s: check whether one is missing. If it is the main number of a "
-	    "PBX, write %u-15 into the column 'digits'",
-	    subject_format(text, target->subject), n, digits_range_format(digits, wanted), n);
-	import_refuse(sheet->planner.import, row, row->at, ERROR_CODE_LENGTH, why.text);
-	return false;
-}
-
 /* Refuse a row that is invalid in a sheet: a reservation, a future date, or an extension whose main
  * number has no row. Also check `from` and the lengths.
  * @return false after refusing the row. */
@@ -591,15 +544,12 @@ decide_number(
 	if (has_column(sheet, CSV_DIGITS) && number->row.digits.max == 0 &&
 	    !is_synced(sheet, state)) {
 		intent->digits =
-		    inherited_lengths(tn, lengths_around(sheet, tn, has_block ? &block : NULL));
+		    lengths_of_number(tn, lengths_around(sheet, tn, has_block ? &block : NULL));
 		/* An unedited row can shrink from 11-15 to 11-13 because the block or pool has
 		 * changed, so report the loss. */
 		if (is_stored && intent->digits.max < state->stored.digits.max)
 			outside_data_add(line->loses, "digits");
 	}
-	if (!is_stored && line->text == NULL && number->row.digits.max == 0 &&
-	    state->digits.max == 0 && has_direct_dialing(tn))
-		line->text = "no extensions (for a PBX: omit -0, give 'digits')";
 	/* If +1201556* is withdrawn and +12015560123 stays, the number needs an origin in order not
 	 * to count as ported. */
 	intent->is_origin = is_own(sheet, state->block_holder) && !has_block &&
@@ -674,7 +624,7 @@ plan_row(void *arg, struct subject_entry name)
 
 	target_find(&target, planner, &row);
 	planner_need_carrier(planner, target.ocn);
-	if (!check_row(sheet, &target) || !check_main_number(sheet, &target))
+	if (!check_row(sheet, &target))
 		return;
 	ensure(is_own(sheet, target.ocn));
 	if (is_dormant_entry(sheet, &target)) {

@@ -28,7 +28,7 @@ star_row_routes_extensions(struct planner *planner, struct tn tn)
 	if (!find_routed_row(&number, planner, (struct subject){ tn, false }) ||
 	    !find_routed_row(&prefix, planner, (struct subject){ tn, true }) ||
 	    prefix.state.stored.kind != NUMBERING_ENTRY ||
-	    row_lengths(&prefix.row).min == tn_count(tn))
+	    lengths_enclose_prefix(row_lengths(&prefix.row), tn))
 		return false;
 	struct digits_range digits = number.row.digits;
 	if (digits.max == 0)

@@ -6,6 +6,7 @@
 #include "model/aging.h"
 #include "rules/numbering/holder.h"
 #include "rules/numbering/import_check.h"
+#include "rules/numbering/numbering_rule.h"
 #include "zone/walk.h"
 
 #include <inttypes.h>
@@ -67,7 +68,7 @@ target_is_extensions(const struct target *target)
 
 	return target->subject.is_block && target->state.status == NUMBER_ASSIGNED &&
 	    (tn_count(target->state.assignment) < n_digits ||
-		row_lengths(&target->row).min != n_digits);
+		!lengths_enclose_prefix(row_lengths(&target->row), target->subject.tn));
 }
 
 bool
@@ -227,6 +228,11 @@ target_check_from(struct planner *planner, const struct target *target)
 		return true;
 	struct reason found;
 	struct reason why;
+	if (target->state.status == NUMBER_INVALID && holder.len == 0 &&
+	    numbering_rule_advise(&why, target->subject.tn, target->state.digits, false)) {
+		import_refuse(planner->import, row, row->at, ERROR_CODE_LENGTH, why.text);
+		return false;
+	}
 	describe_holder(&found, &target->state);
 	reason_set(&why, "%s %.100s, but 'from' expects %.*s: correct or remove the row",
 	    subject_format(number, target->subject), found.text, (int)row->from.len,
@@ -272,6 +278,11 @@ target_lengths(const struct planner *planner, const struct target *target)
 	/* A carrier cannot set lengths, but a carrier's file may repeat the stored lengths. */
 	if (import_is_by_carrier(planner->import)) {
 		const bool fits = given.min >= state->digits.min && given.max <= state->digits.max;
+		/* an export states the extensions that an open plan gives every number */
+		if (!target->subject.is_block && given.min >= state->digits.min &&
+		    given.max == TN_DIGITS_MAX &&
+		    given.max == lengths_of_number(target->subject.tn, state->digits).max)
+			return none;
 		if (target->row.digits.max == 0)
 			return fits || state->digits.max == 0 ? none : given;
 		return fits && given.max == state->digits.max ? none : given;
@@ -307,7 +318,7 @@ target_check_length(struct planner *planner, const struct target *target)
 		    prefix);
 	reason_set(&why,
 	    "%s*: the length of its numbers does not follow from the country: %.200s. A length "
-	    "counts the country code, as in 12 or 10-13",
+	    "counts the country code, as in 12",
 	    prefix, advice.text);
 	import_refuse(import, &target->row, target->row.at, ERROR_CODE_LENGTH, why.text);
 	return false;

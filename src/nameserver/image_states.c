@@ -19,15 +19,30 @@ image_states_fini(struct image_states *states)
 	arena_fini(&states->arena);
 }
 
+static struct number_reader *
+next_reader(struct image_states *states)
+{
+	if (states->n_lookups++ % READER_LOOKUPS == 0) {
+		arena_reset(&states->arena);
+		states->reader = number_reader_make(&states->arena, &states->image.view);
+	}
+	return states->reader;
+}
+
 struct number_state
 image_states_find(struct image_states *states, struct subject subject)
 {
 	struct number_state state;
 
-	if (states->n_lookups++ % READER_LOOKUPS == 0) {
-		arena_reset(&states->arena);
-		states->reader = number_reader_make(&states->arena, &states->image.view);
-	}
-	ensure(number_state_find(&state, states->reader, subject) == OK);
+	ensure(number_state_find(&state, next_reader(states), subject) == OK);
+	return state;
+}
+
+struct number_state
+image_states_dialed(struct image_states *states, struct subject subject)
+{
+	struct number_state state;
+
+	ensure(number_state_dialed(&state, next_reader(states), subject) == OK);
 	return state;
 }

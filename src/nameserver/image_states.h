@@ -27,4 +27,7 @@ void image_states_fini(struct image_states *states);
  * call. */
 struct number_state image_states_find(struct image_states *states, struct subject subject);
 
+/* The same for the number of a call (number_state_dialed). */
+struct number_state image_states_dialed(struct image_states *states, struct subject subject);
+
 #endif

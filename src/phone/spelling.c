@@ -5,6 +5,7 @@
 #include "phone/spelling.h"
 
 #include "base/text.h"
+#include "model/numbering.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -424,8 +425,8 @@ apply_rules(char out[PHONE_TEXT], const struct written *written, struct spelling
 		return read_international(out, written, 0, reason);
 	if (is_prefix)
 		return refuse(reason,
-		    "a block or prefix begins with + and the country code; the main number of a "
-		    "PBX has no *");
+		    "a block or prefix begins with + and the country code; a PBX is a range, "
+		    "FIRST..LAST");
 	if (country->code[0] == '\0') {
 		spelling->advice = ADVICE_COUNTRY;
 		return refuse(reason, "the registry has no country: write + and the country code");
@@ -610,13 +611,35 @@ check_end(
 	    pool_lengths(plan, digits) != 0 || check_length(plan, digits, reason);
 }
 
+/* Refuse a range such as 000..299 where the regular numbers are 00..29, and name those. */
+static bool
+check_regular_length(struct range range, const struct dial_plan *plan, struct reason *reason)
+{
+	char digits[TN_DIGITS_MAX + 1];
+	char text[RANGE_TEXT];
+	const unsigned n = (unsigned)tn_digits(digits, range.first);
+
+	if (!plan_is_open(range.first) || range.is_block || range_size(range) < 10)
+		return true;
+	const unsigned regular = (unsigned)nearest_length(pool_lengths(plan, digits), n);
+	if (regular == 0 || regular == n)
+		return true;
+	const unsigned kept = n < regular ? n : regular;
+	range.first = range_of_block(tn_prefix(range.first, kept), regular).first;
+	range.last = range_of_block(tn_prefix(range.last, kept), regular).last;
+	reason_set(reason, "numbers there have %u digits: check the range, or write it as %s",
+	    regular, range_format(text, range));
+	return false;
+}
+
 static bool
 check_ends(struct spelling *spelling, const struct dial_plan *plan, struct reason *reason)
 {
 	const struct range range = spelling->range;
 	struct subject part;
 
-	if (!check_end(spelling, range.first, plan, reason))
+	if (!check_regular_length(range, plan, reason) ||
+	    !check_end(spelling, range.first, plan, reason))
 		return false;
 	if (range.first.packed == range.last.packed)
 		return true;
@@ -652,9 +675,9 @@ spelling_is_ambiguous(const struct spelling *spelling, struct reason *reason)
 		return false;
 	if (strcmp(suffix, "0") == 0) {
 		reason_set(reason,
-		    "this may be a whole PBX or only its switchboard: write +%s with %zu-15 in the "
-		    "column 'digits' for the PBX, or +%s for that one number",
-		    head, n_head, digits);
+		    "this may be a whole PBX or only its switchboard: write the range of its "
+		    "extensions, such as +%s00..+%s29, or +%s if it has none",
+		    head, head, digits);
 		return true;
 	}
 	if (!phone_is_valid(head))
@@ -667,6 +690,15 @@ spelling_is_ambiguous(const struct spelling *spelling, struct reason *reason)
 	    "this may be one number or a range: write +%s for the number, or +%s..%s for the range",
 	    digits, head, last);
 	return true;
+}
+
+bool
+spelling_is_letterhead(const struct spelling *spelling, struct reason *reason)
+{
+	const struct tn number = spelling->range.first;
+
+	return spelling->n_suffix == 1 && plan_is_open(number) &&
+	    tn_digit(number, tn_count(number) - 1) == 0 && spelling_is_ambiguous(spelling, reason);
 }
 
 /* --- both steps */

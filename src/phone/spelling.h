@@ -71,6 +71,10 @@ MUST_CHECK enum status spelling_parse(
  */
 bool spelling_is_ambiguous(const struct spelling *spelling, struct reason *reason);
 
+/* The same only for the suffix 0 in an open plan, as in 030 231251-0. Such a number can be looked
+ * up, but a change must refuse it, because it would leave the extensions behind. */
+bool spelling_is_letterhead(const struct spelling *spelling, struct reason *reason);
+
 /* Write the warning for a spelling with is_unknown. */
 void spelling_describe_unknown(struct reason *out, struct range range);
 

@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "dns/tn.h"
+#include "model/numbering.h"
 #include "zone/trie.h"
 
 void
@@ -62,4 +63,19 @@ position_data(const struct image_version *version, const struct tree_position *p
 		return ref;
 	const struct leaf *leaf = trie_get(version_base(version), ref, pos->rest);
 	return leaf == NULL ? 0 : leaf->data;
+}
+
+uint32_t
+prefix_full_number(const uint8_t *base, const struct digit_node *node, struct tn prefix)
+{
+	for (unsigned i = 0; i < SHORTENED_MAX && node != NULL && tn_push(&prefix, 0); i++) {
+		const unsigned n = tn_count(prefix);
+		const uint32_t number = prefix_number(node, prefix, n);
+		if (number != 0)
+			return number;
+		node = prefix_node(base, node, prefix, n);
+		if (prefix_get(node, GROUP_WILDCARDS, prefix, n) != 0)
+			break;
+	}
+	return 0;
 }

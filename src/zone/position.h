@@ -97,6 +97,10 @@ prefix_get(const struct digit_node *node, enum group group, struct tn tn, unsign
 	return digit_node_get(node, group, near_key(tn, n - depth, depth));
 }
 
+/* Find the shortest stored number that adds only zeros to a prefix, at most SHORTENED_MAX.
+ * @param node that of the prefix. @return its data; 0: none, or a block lies between them. */
+uint32_t prefix_full_number(const uint8_t *base, const struct digit_node *node, struct tn prefix);
+
 /* Bit d is set if the prefix that is longer by digit d exists. */
 static inline unsigned
 prefix_digits(const struct digit_node *node, struct tn tn, unsigned n)

@@ -123,8 +123,8 @@ step(const struct pass *pass, struct place *place, const struct digit_node **nod
 	const struct template *block =
 	    counted(base, prefix_get(*node, GROUP_WILDCARDS, tn, n), true);
 	const bool has_prefix = block != NULL &&
-	    numbering_has_prefix(
-		&(struct numbering){ .digits.min = block->min, .digits.max = block->max }, n);
+	    lengths_enclose_prefix(
+		(struct digits_range){ block->min, block->max }, tn_prefix(tn, n));
 
 	if (find_pool(pass->version, tn, n) != NULL)
 		enter_range(place, tn_prefix(tn, n), NULL);

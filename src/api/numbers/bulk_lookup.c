@@ -121,7 +121,7 @@ look_up(struct lookups *lookups, struct blob text)
 		image_get_answer(lookups->version, owner_blob(&owner), &lookups->scratch, &answer);
 		image_view_init(&image, lookups->version);
 		struct number_reader *reader = number_reader_make(&lookups->scratch, &image.view);
-		ensure(number_state_find(&state, reader, facts.subject) == OK);
+		ensure(number_state_dialed(&state, reader, facts.subject) == OK);
 	}
 	if (lookups->is_csv)
 		write_row(lookups, text, is_number ? &facts : NULL);

@@ -196,7 +196,7 @@ reply_signers(struct http_call *call, const struct image_version *version)
 	char field[32];
 
 	image_states_init(&states, version);
-	const struct number_state state = image_states_find(&states, call->subject);
+	const struct number_state state = image_states_dialed(&states, call->subject);
 	if (number_is_held(&state) && ocn_is_valid(state.holder)) {
 		signers.holder = state.holder;
 		signers.stale_ms += UINT64_C(1000) * ROUTE_TTL_MAX;

@@ -69,6 +69,16 @@ describe_grouped(struct range range)
 	    "%s..%s", first, spelling_format(last, (struct subject){ .tn = range.last }));
 }
 
+/* A client sends the digits that it gets here, so it must refuse what a change would. */
+static void
+add_ambiguity(json_t *item, const struct spelling *spelling)
+{
+	struct reason reason;
+
+	if (spelling_is_letterhead(spelling, &reason))
+		json_object_set_new(item, "ambiguity", json_string(reason.text));
+}
+
 void
 http_get_spelling(struct http_call *call)
 {
@@ -80,7 +90,9 @@ http_get_spelling(struct http_call *call)
 		reply_grouped(call, http_parameter(call, "numbers"));
 		return;
 	}
-	if (!http_read_range(call, text != NULL ? text : "", NULL, &range))
+	if (text == NULL)
+		text = "";
+	if (!http_read_range(call, text, NULL, &range))
 		return;
 	struct range numbers = range;
 	if (!http_block_to_range(call, &numbers))
@@ -88,6 +100,9 @@ http_get_spelling(struct http_call *call)
 	json_t *answer = json_pack("{s[s],s[o]}", "numbers", range_format(plain, range),
 	    "formatted", describe_grouped(range));
 	json_object_update_new(answer, describe_extent(numbers));
+	struct spelling spelling;
+	if (spelling_read(&spelling, blob_of_text(text), &call->dial_plan.country, NULL) == OK)
+		add_ambiguity(answer, &spelling);
 	if (call->warnings != NULL)
 		json_object_set(answer, "warning",
 		    json_object_get(json_array_get(call->warnings, 0), "detail"));
@@ -142,6 +157,7 @@ describe_item(const struct list_item *item, struct range numbers, uint64_t split
 		spelling_describe_unknown(&warning, item->spelling.range);
 		json_object_set_new(out, "warning", json_string(warning.text));
 	}
+	add_ambiguity(out, &item->spelling);
 	json_object_set_new(out, "number", json_string(range_format(text, item->spelling.range)));
 	json_object_update_new(out, describe_extent(numbers));
 	json_object_update_new(out, describe_parts(numbers, split_max));

@@ -112,7 +112,8 @@ describe_number(
 	struct node node;
 
 	image_states_init(&states, version);
-	const struct number_state state = image_states_find(&states, subject_of(owner_blob(owner)));
+	const struct number_state state =
+	    image_states_dialed(&states, subject_of(owner_blob(owner)));
 	if (state.status == NUMBER_AGING) {
 		domain = json_pack("{s[ss],s[{ss,ss%+}]}", "status", "inactive",
 		    "redemption period", "events", "eventAction", "expiration", "eventDate",

@@ -23,16 +23,20 @@ export const sizeOf = ({ number, digits }) => 10 ** (digits - digitsOf(number).l
 
 export const digitsOf = text => text.replace(/\D/g, '');
 
-// Have the registrar read a number, block or range, or refuse the text at a field. Returns the
-// `item`, and perhaps a `warning` to show before it is stored.
-export async function parseWithWarning(text, field) {
-	const { numbers, warning } = await api.get('parse', { text }).catch(problem => {
+const readSpelling = (text, field) =>
+	api.get('parse', { text }).catch(problem => {
 		throw problem instanceof api.Outage ? problem : new Problem(problem.message, field);
 	});
+
+// Have the registrar read a number, block or range, or refuse the text at a field.
+export const parse = async (text, field) => (await readSpelling(text, field)).numbers[0];
+
+// The same for a text that is to be stored. Returns the `item`, and perhaps a `warning` to show first.
+export async function parseWithWarning(text, field) {
+	const { numbers, warning, ambiguity } = await readSpelling(text, field);
+	if (ambiguity) throw new Problem(api.sentence(ambiguity), field);
 	return { item: numbers[0], warning };
 }
-
-export const parse = async (text, field) => (await parseWithWarning(text, field)).item;
 
 // The first digits of numbers, with or without a star
 export const parsePrefix = (text, field) =>
@@ -47,11 +51,28 @@ export async function parseList(list, layout) {
 	const all = [];
 	for (const [text] of list.matchAll(LIST_PIECE))
 		all.push(...(await api.post('parse', { text, ...layout })).items);
-	return all;
+	const refused = ({ line, text, cells, ambiguity }) => ({ line, text, cells, error: ambiguity });
+	return all.map(item => (item.ambiguity ? refused(item) : item));
 }
 
 export const lengthNote = digits =>
 	digits ? t('A number here has {digits} digits.', { digits: digits.replace('-', '–') }) : '';
+
+// Whether a Number only gets calls: an open block answers for lengths that cannot be assigned.
+export function hasIrregularLength({ number, status, digits }) {
+	if (status !== 'allocated' || isBlock(number) || !digits) return false;
+	const [least, greatest = least] = digits.split('-').map(Number);
+	return digitsOf(number).length < least || digitsOf(number).length > greatest;
+}
+
+// Whether a Number follows a longer one, as the switchboard -0 follows -00
+export const isShortened = num => !isBlock(num.number) && num.extension_of?.length > num.number.length;
+
+// Say which assigned number a Number follows. `show` formats that one.
+export function followsNote(num, show) {
+	const values = { number: show(num.extension_of) };
+	return isShortened(num) ? t('Short for {number}.', values) : t('An extension of {number}.', values);
+}
 
 export const splitNote = () =>
 	t(

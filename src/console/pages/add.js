@@ -22,7 +22,7 @@ import { readDraft, readPreference, writeDraft, writePreference } from '../base/
 import { t } from '../base/text.js';
 import { COMMON_FIELDS, LABELS, audienceOf, patchOf } from '../model/fields.js';
 import { freeNumbers, propose, rememberSource } from '../model/free-numbers.js';
-import { isBlock, isRange, parseWithWarning, spell, tel } from '../model/number-format.js';
+import { followsNote, hasIrregularLength, isBlock, isRange, lengthNote, parseWithWarning, spell, tel } from '../model/number-format.js';
 import { carriers, me, ownOcn, readCarriers, registry } from '../model/session.js';
 import { reasonFor } from '../ui/batch.js';
 import {
@@ -67,10 +67,12 @@ function obstacleOf(num, ocn) {
 	const { number, status, carrier, extension_of: main } = num;
 	const open = numberLink(number, t('Open the number'));
 	const contact = contactLink(registry.contact);
+	if (hasIrregularLength(num))
+		return `${lengthNote(num.digits)} ${t('For a PBX, choose “A range or block” above.')}`;
 	if (carrier && ocn && carrier.ocn !== ocn)
 		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })}
 			<a href=${`#/ports?view=new&n=${main ?? number}`}>${t('Order a port')}</a>`;
-	if (main) return html`${t('An extension of {number}.', { number: tel(main) })} ${open}`;
+	if (main) return html`${followsNote(num, tel)} ${open}`;
 	if (status === 'assigned') {
 		const name = html`<bdi>${num.assignee ?? t('Another customer')}</bdi>`;
 		return html`${t('{name} has this number.', { name })} ${open}`;

@@ -197,7 +197,7 @@ function rangeForm(reserves) {
 			${field({ label: t('First number'), name: 'first', type: 'tel', 'data-find': true, hint: t('For a whole block, write +, its first digits and *') })}
 			${field({ label: t('Last number'), name: 'last', type: 'tel', hint: t('Write it in full. Leave it empty for one number or block.') })}
 			${reserves ? field({ label: t('Reason'), name: 'reserved', hint: t('Everybody can read it.') }) : holderFields()}
-			${!reserves && !me.ocn && field({ label: t('Digits'), name: 'digits', hint: t('The length of a block’s numbers with the country code, such as 11 or 10-13. Optional inside a pool or block, or if the country has one length') })}
+			${!reserves && !me.ocn && field({ label: t('Digits'), name: 'digits', hint: t('The length of a block’s numbers with the country code, such as 11. Optional inside a pool or block, or if the country has one length') })}
 			${formError()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
 		</form>
 		<div id="allocated"></div>`;

@@ -16,7 +16,10 @@ import {
 } from '../model/fields.js';
 import {
 	digitsOf,
+	followsNote,
+	hasIrregularLength,
 	isBlock,
+	isShortened,
 	lengthNote,
 	numberAddress,
 	parseNumber,
@@ -61,7 +64,7 @@ export async function numberPage(query, number) {
 	const use = isBlock(number) && num.carrier && isOurs && (await blockUse(num));
 	const calls = !isBlock(number) && isOurs && (await summary(num));
 	const makeEditor = isBlock(number) ? editor : editorWithMap;
-	const { form, set, map } = num.carrier && isOurs ? makeEditor(num, notes) : {};
+	const { form, set, map } = num.carrier && isOurs && !isOnlyDialed(num) ? makeEditor(num, notes) : {};
 	const lastCode = num.port_code && history.find(one => one.type === 'port-code-issued');
 	const detailOf = event =>
 		event === lastCode ? { button: cancelButton(num.port_code) } : valuesIn(event, num, set);
@@ -166,12 +169,17 @@ async function usageNotes(block) {
 }
 
 const isUnassigned = num => !isBlock(num.number) && num.status === 'allocated';
-const isPortable = num => !isBlock(num.number) && !num.extension_of;
+const isPortable = num => !isBlock(num.number) && !num.extension_of && !hasIrregularLength(num);
+// It gets calls, but nothing can be stored at it.
+const isOnlyDialed = num => isShortened(num) || hasIrregularLength(num);
 
 function about(num, isOurs, history) {
 	const { number, carrier, reserved, aging_until: until, parent, allocation } = num;
 	if (num.status === 'invalid')
 		return `${t('No number here has this length')}. ${lengthNote(num.digits)}`;
+	if (hasIrregularLength(num))
+		return html`${t('Calls go to {carrier}, but it cannot be assigned or ported.', { carrier: who(carrier.ocn) })}
+			${lengthNote(num.digits)}`;
 	if (until && isBlock(number))
 		return t('Withdrawn, and aging until {day}. Until then the authority can reinstate it.', {
 			day: day(until),
@@ -211,7 +219,7 @@ function about(num, isOurs, history) {
 			allocation?.carrier &&
 			t('It is allocated to {carrier}.', { carrier: who(allocation.carrier.ocn) }),
 		num.extension_of &&
-			t('An extension of {number}.', { number: numberLink(num.extension_of) }),
+			followsNote(num, numberLink),
 		isUnassigned(num) &&
 			t('It is not assigned, so it moves with its block. Any value or PIN assigns it.'),
 		isBlock(number) && lengthNote(num.digits),
@@ -264,7 +272,7 @@ const portInButton = num =>
 	html`<a class="button" href=${`#/ports?view=new&n=${num.number}`}>${t('Port it in')}</a>`;
 
 function actions(num) {
-	if (needsAuthority(num)) return [];
+	if (needsAuthority(num) || isOnlyDialed(num)) return [];
 	const { number, frozen, locks = {} } = num;
 	const button = (name, act, needs, look) => html`<button class=${look} data-write=${needs}
 		data-off=${!!(frozen && me.ocn)} @click=${() => act(num)}>${name}</button>`;

@@ -117,7 +117,7 @@ const openPool = () =>
 				label: t('Digits of a number'),
 				name: 'digits',
 				hint: t(
-					'With the country code. Examples: 11, or 10-13. Optional if the country has one length',
+					'With the country code. Examples: 11, or 9-12. Optional if the country has one length',
 				),
 			}),
 			settingFields({ aging_days: session.registry.limits.default_aging_days }),

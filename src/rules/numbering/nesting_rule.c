@@ -31,7 +31,7 @@ check_above(struct validation *validation, struct write_set_name *name, unsigned
 	unsigned longest = tn_count(name->class.tn);
 	struct blob why;
 
-	if (!is_block || numbering_has_prefix(&own, longest))
+	if (!is_block || lengths_enclose_prefix(own.digits, name->class.tn))
 		longest--;
 	for (unsigned n = 1; n <= longest; n++) {
 		struct write_set_name *number;
@@ -53,7 +53,7 @@ check_above(struct validation *validation, struct write_set_name *name, unsigned
 		    name->owner, "it extends the number %s, and moves only with that%s",
 		    validation_name(validation, number->owner),
 		    above.digits.max == 0 ?
-			"; a number has extensions only if its 'digits' allow them, as 10-15 does" :
+			"; a number has extensions only if its 'digits' allow them" :
 			"");
 	}
 	return OK;
@@ -81,7 +81,9 @@ check_below(struct validation *validation, struct write_set_name *number)
 		const bool is_own_entry =
 		    below->class.kind == NAME_ENTRY && tn_count(below->class.tn) == count;
 		if (numbering.kind == NUMBERING_NONE || numbering.kind == NUMBERING_EXTENSION ||
-		    is_own_entry || numbering_has_prefix(&numbering, count) ||
+		    is_own_entry ||
+		    (tn_count(below->class.tn) == count &&
+			lengths_enclose_prefix(numbering.digits, number->class.tn)) ||
 		    gives_way(validation, &own, &numbering))
 			continue;
 		if (below->class.kind == NAME_ENTRY)
@@ -94,7 +96,7 @@ check_below(struct validation *validation, struct write_set_name *number)
 		return validation_violation(validation, number->change, ERROR_CODE_OVERLAP,
 		    number->owner,
 		    "%s is in use, and would become its extension: check whether a digit is "
-		    "missing",
+		    "missing, or name the range of the PBX, FIRST..LAST",
 		    validation_name(validation, below->owner));
 	}
 	return status;

@@ -173,6 +173,22 @@ class Tasks:
         page.press("More fields")
         page.sees("Operating company", "Inherits from")
 
+    def test_only_the_regular_length_of_an_open_plan_is_offered(self):
+        ocn = api.operator(self.registrar).get("/v1/numbers/+12015550000")["carrier"]["ocn"]
+        self.ctl("allocate", "+494066969*", "--ocn", ocn, "--digits", "12")
+        self.ctl("set", "+494066969100..+494066969129", "assignee=Hotel")
+        page = self.sign_in(self.key, "add")
+        page.fill(number="+49 221 471013-0")
+        page.press("Add number")
+        page.sees("whole PBX")
+        for number, words in ("+49406696920", "has 12 digits"), ("+49406696910", "Short for"):
+            page.open("add")
+            page.fill(number=number)
+            page.sees(words)
+            page.open("numbers/" + number)
+            page.sees(words, "History")
+            self.assertNotRegex(page.text(), "Port code|Release|Save")
+
     def test_bulk_edit_changes_only_what_is_typed_or_cleared(self):
         page = self.sign_in(self.key, "numbers?q=desk.example")
         page.press("Select all", "Change", "Change 2 numbers")

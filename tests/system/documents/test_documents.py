@@ -18,7 +18,7 @@ BLOCK = re.compile(r"(?ms)^ *```(\w*)\n(.*?)^ *```|(?<=\n\n)((?:    [^\n]*\n)+)"
 TESTED = {
     "sh": (*test_tutorials.PAGES, test_tutorials.SINGLE_CARRIER, "doc/reference/update.md",
            *test_tutorials.CARRIER_GUIDES,
-           test_tutorials.RECIPES, test_tutorials.ROUTING, test_tutorials.SHEETS,
+           test_tutorials.PBX, test_tutorials.RECIPES, test_tutorials.ROUTING, test_tutorials.SHEETS,
            "doc/guides/asterisk.md",  # test_asterisk
            "doc/reference/csv.md", "doc/reference/syncs.md",  # test_operations
            "doc/guides/containers.md",  # test_containers, test_packages

@@ -24,6 +24,7 @@ CARRIER_GUIDES = [f"doc/guides/{page}.md"
                   for page in ("porting", "reading", "history", "subscribers")]
 RECIPES = "doc/guides/recipes.md"
 ROUTING = "doc/guides/routing.md"
+PBX = "doc/guides/pbx.md"
 SHEETS = "doc/reference/sheets.md"
 PORTS = ("5300", "8164", "5070", "5080", "5090")
 # A refusal fails the script. A busy machine may put off the check of a PIN.
@@ -81,6 +82,9 @@ class Pages(unittest.TestCase):
 
     def test_routing(self):
         self.follow([PAGES[0], ROUTING])
+
+    def test_pbx(self):
+        self.follow([PAGES[0], PBX])
 
     def test_sheets(self):
         self.follow([SHEETS], ON_TEST_PORTS + AGREEING)

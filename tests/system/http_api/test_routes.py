@@ -116,11 +116,11 @@ class Routes(unittest.TestCase):
 
     def test_entry_that_routes_only_the_number_of_its_prefix_is_in_use(self):
         two = Registry(self)
-        two.ctl("pool open +4940 --digits 10-14")
-        two.ctl("allocate +4940123* --ocn 1510")
-        two.ctl(f"set +4940123456* route={A}")
-        two.ctl("transfer +4940123456* --from 1510 --to 5678")
-        self.assertEqual(two.show("+4940123456")["from_entry"], {"route": "+4940123456*"})
+        two.ctl("pool open +4640 --digits 10-14")
+        two.ctl("allocate +4640123* --ocn 1510")
+        two.ctl(f"set +4640123456* route={A}")
+        two.ctl("transfer +4640123456* --from 1510 --to 5678")
+        self.assertEqual(two.show("+4640123456")["from_entry"], {"route": "+4640123456*"})
         self.assertEqual(two.names("only=unused"), [])
 
     def test_command_lists_all_tables_in_each_format(self):

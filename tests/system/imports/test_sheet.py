@@ -148,12 +148,12 @@ class Cells(sheets.Registry):
 
 
 class Lengths(sheets.Registry):
-    country = "DE"
-    MAIN, BLOCK = "+49302312100", "+49302312*"
+    country = "SE"
+    MAIN, BLOCK = "+46302312100", "+46302312*"
 
     def longest(self):
         """The length of the longest extension of the main number that a look-up finds."""
-        return max(n for n in range(11, 16) if self.status(self.MAIN.ljust(n + 1, "7")) == "assigned")
+        return 11 + self.show(self.MAIN).get("extension_digits", 0)
 
     def main(self, digits, *more):
         return self.apply("number,digits,route", f"{self.MAIN},{digits},sip:x@main", *more)
@@ -165,7 +165,7 @@ class Lengths(sheets.Registry):
         self.assertEqual(self.longest(), 13)
 
     def test_a_block_that_goes_gives_no_lengths(self):
-        self.ctl("pool", "close", "+4930", "--digits", "11-12")
+        self.ctl("pool", "close", "+4630", "--digits", "11-12")
         self.main("", f"{self.BLOCK},11-13,")
         self.main("")
         self.assertEqual(self.longest(), 12)
@@ -182,23 +182,23 @@ class Lengths(sheets.Registry):
         self.assertEqual(self.apply("number,route", f"{self.MAIN},sip:x@main").plan, [])
 
     def test_a_block_with_empty_digits_keeps_its_lengths(self):
-        self.ctl("pool", "close", "+4930", "--digits", "11-12")
+        self.ctl("pool", "close", "+4630", "--digits", "11-12")
         self.apply("number,digits", f"{self.BLOCK},11-13")
         self.assertEqual(self.apply("number,digits", f"{self.BLOCK},").plan, [])
         self.assertEqual(self.show(self.BLOCK)["digits"], "11-13")
 
     def test_an_export_has_digits_for_a_number_that_forgoes_extensions(self):
         """With an empty cell, it would get those of its block or pool."""
-        self.ctl("pool", "close", "+4930", "--digits", "11-12")
+        self.ctl("pool", "close", "+4630", "--digits", "11-12")
         for block in [f"{self.BLOCK},11-13,"], []:
             self.main("11", *block)
             self.assertEqual(self.exported()[self.MAIN]["digits"], "11")
             self.assertEqual(self.apply(*self.export()).plan, [])
 
     def test_an_aging_block_keeps_its_lengths(self):
-        self.apply("number,digits", f"{self.BLOCK},12", "+49897654321,")
-        self.apply("number,digits", "+49897654321,")
-        self.assertEqual(self.refused("number,digits", "+49897654321,", f"{self.MAIN},").errors,
+        self.apply("number,digits", f"{self.BLOCK},12", "+46897654321,")
+        self.apply("number,digits", "+46897654321,")
+        self.assertEqual(self.refused("number,digits", "+46897654321,", f"{self.MAIN},").errors,
                          ["length"])
         self.assertNotIn("published", self.show(self.MAIN))
 

@@ -260,9 +260,9 @@ class ShortMainNumber(sheets.Registry):
         self.load(self.HEAD + ",ocn", self.PBX + ",B", sync="ports")
         self.check()
 
-    def test_an_emptied_cell_is_refused_as_in_a_new_row(self):
+    def test_an_emptied_cell_keeps_the_extensions(self):
         self.apply(self.HEAD, self.BLOCK_ROW, self.PBX)
-        self.assertIn("PBX", str(self.refused(self.HEAD, self.BLOCK_ROW, f"{self.MAIN},none,")))
+        self.unattended(self.HEAD, self.BLOCK_ROW, f"{self.MAIN},sip:x@pbx,")
         self.unattended("number,route", "+49302312*,sip:x@block", f"{self.MAIN},sip:x@pbx")
         self.check()
 
@@ -395,12 +395,12 @@ class Extensions(sheets.Registry):
         self.assertEqual(self.hosts(), ["main", "main"])
 
     def test_a_missing_or_extra_digit_is_corrected_without_aging(self):
-        for typo in self.MAIN[:-1], self.MAIN + "6":
+        for typo, host in (self.MAIN[:-1], ""), (self.MAIN + "6", "main"):  # now an extension
             self.apply(*self.rows(f"{typo},sip:x@typo,"))
             right = self.rows(f"{self.MAIN},sip:x@main,")
             self.assertEqual(self.objected(*right).objections, [typo])
             self.apply(*right)
-            self.assertEqual((self.served(self.MAIN)[1], self.served(typo)), ("main", NOTHING))
+            self.assertEqual((self.served(self.MAIN)[1], self.served(typo)[1]), ("main", host))
             self.assertNotEqual(self.status(typo), "aging")
 
     def test_a_ported_number_in_another_carriers_block_is_not_erased_for_a_typo(self):

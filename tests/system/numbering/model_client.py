@@ -10,9 +10,9 @@ import types
 
 from fixtures import api, fixture, update_fixture, wire
 from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, ENTRY, EXTENSION, HELD, RESERVED, Answer, Carrier,
-                                   Fact, Facts, Order, Pool, is_block, prefixes_of)
+                                   Fact, Facts, Order, Pool, is_block, is_open_plan, prefixes_of)
 from numbering.model_steps import AUTHORITY, LOCKS, SUBSCRIBER, GiveCode, Undo
-from numbering.model_stories import CARRIERS, DESK, NUMBERS
+from numbering.model_stories import CARRIERS, DESK
 
 # `warnings` counts numbers by code; an UPDATE has None. `said` is the whole answer.
 Result = collections.namedtuple("Result", "is_done action warnings said")
@@ -84,8 +84,8 @@ class Client:
     """A new registrar with the carriers of the stories. It gets each step
     through the API or by UPDATE, unless only the other can express it."""
 
-    def __init__(self, prefers_update):
-        self.prefers_update = prefers_update
+    def __init__(self, area, prefers_update):
+        self.area, self.prefers_update = area, prefers_update
         self.registrar = fixture.Registrar(extra="threads: 1\n")
         self.registrar.init("--ns", "ns1=127.0.0.1")
         self.registrar.start().hurry_hasher()
@@ -230,7 +230,7 @@ class Client:
                 if getattr(facts.get(name), lock) and any(getattr(one, lock) for one in facts.lineage(name)[0][1:]):
                     facts.change(name, **{lock: None})
         return types.SimpleNamespace(facts=facts, order_ids=order_ids, items=items, routes=routes,
-                                     dns=self.ask(NUMBERS))
+                                     dns=self.ask(self.area.numbers))
 
 
 class Switch:
@@ -258,11 +258,11 @@ class Switch:
 
     def look_up(self, number):
         """(holder, lrn) of the best match, as doc/guides/api.md defines it."""
-        matches = {}
-        for name in filter(self.rows.get, (top for block in prefixes_of(number) for top in (block, block[:-1]))):
+        matches, padded = {}, number.ljust(15 * is_open_plan(number), "0")
+        for name in filter(self.rows.get, (top for block in prefixes_of(padded) for top in (block, block[:-1]))):
             length = len(name.rstrip("*"))
             least, greatest = self.rows[name][2] or (len(name), 15)
-            if least <= len(number) <= greatest:
+            if least <= len(padded if self.rows[name][2] and least < greatest else number) <= greatest:
                 rank = 1 if not is_block(name) else 0 if least <= length else 2
                 matches[length, rank] = self.rows[name][:2]
         return matches[max(matches)] if matches else (None, None)

@@ -11,26 +11,59 @@ from numbering.model_steps import (AUTHORITY, SUBSCRIBER, Allocate, Decide, EndA
 CARRIERS = "A", "B", "C", "D123456789ABCDEF"
 DESK = "desk"  # a key of A that may only change numbers
 
-FIXED, FIXED_DIGITS = "49301234", (11, 11)
-VARIED, VARIED_DIGITS = "49305678", (10, 12)
-INNER_POOL = FIXED + "02"
-BLOCKS = [*(FIXED + tail + "*" for tail in ("", "0", "00", "01", "02")),
-          *(VARIED + tail + "*" for tail in ("", "1", "10", "101", "20"))]  # the last three prefixes are numbers
-RUN = [f"{FIXED}{tail:03}" for tail in range(8, 23)]  # a whole block, and a ragged edge at each end
+FIXED, FIXED_DIGITS = "46301234", (11, 11)
+VARIED, VARIED_DIGITS = "46305678", (10, 12)
 COMPANY = [VARIED + tail for tail in ("10", "101", "1011", "102", "11", "201", "20")]
-FAVORITES = [*RUN[1:4], *RUN[-4:-2], FIXED + "100", *COMPANY[:3], COMPANY[-1]]
-PORTED = [*FAVORITES[:6], COMPANY[0], COMPANY[-1]]  # may be in the list of ports
-NUMBERS = [FIXED + "000", *RUN, FIXED + "029", FIXED + "099", FIXED + "100", FIXED + "999", *COMPANY]
-WRONG_LENGTHS = [FIXED + "01", FIXED + "0100", VARIED + "1", VARIED + "10111"]
 DATES = "2007-12-26", "2015-06-01", "2024-03-01", FUTURE, FUTURE
 CUTS = 0, 9, 10, 11, 20, 22, 30, 100  # where the ranges of a plan begin
+
+
+class Area:
+    """The names that a story uses. It has a pool of one length at `top`."""
+
+    def __init__(self, top):
+        self.top, self.pools = top, {top: FIXED_DIGITS}
+        self.blocks = [top + tail + "*" for tail in ("", "0", "00", "01", "02")]
+        self.run = [f"{top}{tail:03}" for tail in range(8, 23)]  # a whole block, and a ragged edge at each end
+        self.favorites = [*self.run[1:4], *self.run[-4:-2], top + "100"]
+        self.ported = [*self.favorites]  # may be in the list of ports
+        self.numbers = [top + "000", *self.run, *(top + tail for tail in ("029", "099", "100", "999"))]
+        self.wrong_lengths = [top + "01"]
+        self.dialed = []  # they get calls, but cannot be assigned
+
+
+class ClosedArea(Area):
+    """It also has a pool of several stated lengths."""
+
+    def __init__(self):
+        super().__init__(FIXED)
+        self.pools[VARIED] = VARIED_DIGITS
+        self.blocks += [VARIED + tail + "*" for tail in ("", "1", "10", "101", "20")]  # the last three are numbers
+        self.favorites += [*COMPANY[:3], COMPANY[-1]]
+        self.ported += [COMPANY[0], COMPANY[-1]]
+        self.numbers += COMPANY
+        self.wrong_lengths += [FIXED + "0100", VARIED + "1", VARIED + "10111"]
+        self.main_number = COMPANY[0]
+
+
+class OpenArea(Area):
+    """Callers omit zeros and append digits."""
+
+    def __init__(self):
+        super().__init__("49301234")
+        self.favorites += [self.top + "000"]
+        self.wrong_lengths += [self.top + "1"]
+        self.dialed = [self.top + tail for tail in ("", "0", "00", "01", "02", "1", "10", "99", "0101", "01011",
+                                                    "01012", "0102", "0110", "1000000", "9991")]
+        self.main_number = self.top + "010"
 
 
 class Story:
     """Each kind of episode is a method that yields steps. The player appends
     to `history` before it asks for the next one."""
 
-    def __init__(self, chance, history):
+    def __init__(self, chance, history, area):
+        self.area = area
         self.chance, self.pick, self.history = chance, chance.choice, history
         self.serial = 0
         self.files = {SyncPlan: {}, SyncPorts: {}}  # the rows of the last right ones
@@ -50,7 +83,7 @@ class Story:
 
     def steps(self, count):
         days = self.pick([0, 45, 45])
-        for prefix, digits in (FIXED, FIXED_DIGITS), (VARIED, VARIED_DIGITS):
+        for prefix, digits in self.area.pools.items():
             yield SetPool(AUTHORITY, prefix, Pool(self.odds(0.8), digits, days))
         if self.odds(0.7):
             yield from self.sync_plan()
@@ -80,15 +113,15 @@ class Story:
                           if fact.state == state and carrier in (None, fact.carrier)] or [None])
 
     def number(self):
-        return self.odds(0.3) and self.one_of(ASSIGNMENT) or self.pick(FAVORITES)
+        return self.odds(0.3) and self.one_of(ASSIGNMENT) or self.pick(self.area.favorites)
 
     def selector(self):
         if self.odds(0.05):
-            return self.pick(WRONG_LENGTHS)
+            return self.pick(self.area.wrong_lengths)
         if self.odds(0.75):
             return self.number()
         first, last = self.pick([(0, 1), (1, 2), (2, 4), (2, 11), (2, 11), (1, 12), (11, 13)])
-        return f"{RUN[first]}..{RUN[last]}"
+        return f"{self.area.run[first]}..{self.area.run[last]}"
 
     def holder(self, selector):
         return self.facts.holder(selector.partition("..")[0])
@@ -123,16 +156,16 @@ class Story:
         rows = {selector: row if has_values and self.odds(0.8) else row._replace(route=None, lrn=None)
                 for selector, row in self.files[kind].items() if self.odds(0.6)}
         if kind is SyncPorts:
-            for number in self.chance.sample(PORTED, self.pick([1, 2])):
+            for number in self.chance.sample(self.area.ported, self.pick([1, 2])):
                 rows[number] = self.row(number, self.mostly(self.pick([*CARRIERS, self.holder(number)]), CARRIERS),
                                         has_values)
             return rows
         for _ in range(self.pick([1, 2, 3])):
             if self.odds(0.65):
-                selector = self.pick(BLOCKS)
+                selector = self.pick(self.area.blocks)
             else:
                 first, end = sorted(self.chance.sample(CUTS, 2))
-                selector = f"{FIXED}{first:03}..{FIXED}{end - 1:03}"
+                selector = f"{self.area.top}{first:03}..{self.area.top}{end - 1:03}"
             rows = {old: row for old, row in rows.items() if not {*blocks_of(old)} & {*blocks_of(selector)}}
             carrier = self.odds(0.7) and self.holder(selector) or self.pick([*CARRIERS[:3] * 2, None])
             rows[selector] = self.row(selector, carrier, has_values)
@@ -194,7 +227,7 @@ class Story:
 
     def move_nested_blocks(self):
         """A code and a block in it change hands in one file, in either order."""
-        blocks = self.chance.sample([FIXED + "*", FIXED + "0*", FIXED + "01*"], self.pick([2, 3]))
+        blocks = self.chance.sample([self.area.top + tail for tail in ("*", "0*", "01*")], self.pick([2, 3]))
         others = {selector: row for selector, row in self.files[SyncPlan].items()
                   if not {*blocks_of(selector)} & {*blocks}}
         for is_first in True, False:
@@ -244,7 +277,7 @@ class Story:
         return self.take(self.selector(), self.values("assignee"))
 
     def take_block(self):
-        return self.take(self.pick(BLOCKS), self.values())
+        return self.take(self.pick(self.area.blocks), self.values())
 
     def edit(self, selector, values):
         """The authority's records at names without a holder are no subject here."""
@@ -256,7 +289,7 @@ class Story:
         return self.edit(self.selector(), self.edits("cnam", "assignee"))
 
     def edit_block(self):
-        return self.edit(self.odds(0.6) and self.one_of(ALLOCATION) or self.pick(BLOCKS),
+        return self.edit(self.odds(0.6) and self.one_of(ALLOCATION) or self.pick(self.area.blocks),
                          self.edits(*["assignee"] * self.odds(0.1)))
 
     def edit_table(self):
@@ -266,13 +299,13 @@ class Story:
             yield SetEntry(self.mostly(ocn), prefix, ocn, self.edits("cnam"))
         else:
             ocn = self.pick(CARRIERS[:3])
-            yield SetEntry(self.mostly(AUTHORITY, [ocn]), self.pick(BLOCKS), ocn, self.edits("cnam"))
+            yield SetEntry(self.mostly(AUTHORITY, [ocn]), self.pick(self.area.blocks), ocn, self.edits("cnam"))
 
     def set_inherit(self):
         return self.edit(self.one_of(ASSIGNMENT) or self.number(), {"inherit": self.pick([TABLE, DEFAULTS])})
 
     def edit_extensions(self):
-        main = COMPANY[0]
+        main = self.area.main_number
         if main not in self.facts.names:
             yield from self.take(main, self.values())
         if self.facts.is_assigned(main):
@@ -358,7 +391,7 @@ class Story:
     # --- the authority's day
 
     def transfer(self, block=None):
-        block = block or self.odds(0.6) and self.one_of(ALLOCATION) or self.pick(BLOCKS)
+        block = block or self.odds(0.6) and self.one_of(ALLOCATION) or self.pick(self.area.blocks)
         if losing := self.holder(block):
             gaining = self.rival(losing)
             yield Transfer(self.mostly(AUTHORITY, [losing, gaining]), block, losing, gaining, self.values())
@@ -385,8 +418,9 @@ class Story:
         if not outermost:
             return
         block = self.pick(outermost)
-        holder, numbers = self.holder(block), [one for one in NUMBERS if overlap(block, one)] or FAVORITES
-        yield from self.edit(self.pick([block, *(one for one in BLOCKS if one.startswith(block[:-1]))]),
+        holder = self.holder(block)
+        numbers = [one for one in self.area.numbers if overlap(block, one)] or self.area.favorites
+        yield from self.edit(self.pick([block, *(one for one in self.area.blocks if one.startswith(block[:-1]))]),
                              {"cnam": self.value("cnam"), **self.values()})
         if self.odds(0.5):
             yield from self.take(self.pick(numbers), {})
@@ -405,7 +439,8 @@ class Story:
 
     def relabel(self, number=None, new=None):
         """Without preparation it would mostly reroute the number, and be refused."""
-        number = number or self.odds(0.7) and self.one_of(ASSIGNMENT) or self.pick([*FAVORITES, *BLOCKS[:2]])
+        number = number or self.odds(0.7) and self.one_of(ASSIGNMENT) or self.pick(
+            [*self.area.favorites, *self.area.blocks[:2]])
         if not (old := self.holder(number)) or is_extension(self.facts, number):
             return
         allocated_to = self.facts.allocated_to(number)
@@ -427,7 +462,7 @@ class Story:
             return
         answer = self.facts.answer(block)
         buyer = self.rival(answer.holder)
-        parts = [one for one in BLOCKS if covers(block, one) and self.holder(one) == answer.holder]
+        parts = [one for one in self.area.blocks if covers(block, one) and self.holder(one) == answer.holder]
         if parts and self.odds(0.6):  # it has a part already
             yield Transfer(AUTHORITY, self.pick(parts), answer.holder, buyer)
         yield SetEntry(AUTHORITY, block, buyer, {"route": answer.route or self.value("route"), "lrn": answer.lrn},
@@ -467,9 +502,9 @@ class Story:
             yield Set(self.mostly(AUTHORITY), name, {"is_frozen": not frozen or None})
 
     def toggle_pool(self):
-        pool = self.facts.pool(INNER_POOL)
-        yield SetPool(self.mostly(AUTHORITY), INNER_POOL, pool._replace(is_open=not pool.is_open))
-        yield from self.take(RUN[-2], {})
+        pool = self.facts.pool(inner := self.area.top + "02")
+        yield SetPool(self.mostly(AUTHORITY), inner, pool._replace(is_open=not pool.is_open))
+        yield from self.take(self.area.run[-2], {})
 
 
 class Thief:

@@ -32,9 +32,10 @@ from fixtures import api, fixture
 STEPS = 60
 VICTIM, RIVAL, ACCOMPLICES, WATCHER = "1510", "5678", ("6661", "6662"), "7777"
 FIELDS = ("route", "backup_route", "lrn", "cnam", "contact", "assignee")
-ASSIGNED = [f"+1201555010{i}" for i in range(8)] + ["+4930123400", "+4930123401"]
+ASSIGNED = [f"+1201555010{i}" for i in range(8)] + ["+4930123400", "+4930123401", "+4319990100"]
 UNASSIGNED = ["+12015550200", "+12015550201"]
-EXTENSIONS = ["+493012340011", "+493012340111"]
+EXTENSIONS = ["+493012340011", "+493012340111", "+43199901005"]
+SHORTENED = {"+431999010": "+4319990100", "+43199901": "+4319990100", "+493012340": "+4930123400"}
 POOL = ["+12015920000", "+12015921000"]
 ENTRIES = ["+1201555*", "+120155502*", "+120155503*"]
 NUMBERS = ASSIGNED + UNASSIGNED
@@ -157,10 +158,11 @@ class Story:
         registry, self.aging = self.registry, self.chance.choice([0, 30, 30])
         for ocn in VICTIM, RIVAL, *ACCOMPLICES, WATCHER:
             registry.add_carrier(ocn)
-        for prefix, digits in ("1201", "11"), ("4930", "10-13"):
+        for prefix, digits in ("1201", "11"), ("4930", "10-13"), ("431", "10"):
             registry.must("operator", "PATCH", f"/v1/pools/{prefix}",
                    {"open": True, "digits": digits, "aging_days": self.aging})
-        registry.must("operator", "POST", "/v1/numbers", {"numbers": ["+1201555*", "+49301234*"], "carrier": VICTIM})
+        registry.must("operator", "POST", "/v1/numbers", {"numbers": ["+1201555*", "+49301234*", "+4319990*"],
+                                                          "carrier": VICTIM})
         for name in ASSIGNED + EXTENSIONS[:1] + ENTRIES[:2]:
             fields = FIELDS if name in ASSIGNED else FIELDS[:4]
             registry.must(VICTIM, "PATCH", f"/v1/numbers/{name}", json_of({
@@ -180,13 +182,14 @@ class Story:
         kind = pick(["set"] * 6 + ["unset", "back", "pin", "pose"] * 2 +
                     ["ttl", "release", "reinstate", "code", "undo", "default", "pool", "unlock"])
         field = pick(FIELDS + ("route",))
-        names = self.chance.sample(NUMBERS + (ENTRIES + EXTENSIONS if field in FIELDS[:4] else []), pick([1, 1, 3]))
+        names = self.chance.sample(NUMBERS + (ENTRIES + EXTENSIONS + [*SHORTENED] if field in FIELDS[:4] else []),
+                                   pick([1, 1, 3]))
         if kind in ("set", "unset", "ttl"):
             self.set(who, names, "?ttl=77" if kind == "ttl" else "",
                      **{field: None if kind == "unset" else self.value(field, True)})
         elif kind == "back":
             fields = FIELDS if names[0] in NUMBERS else FIELDS[:4]
-            self.set(who, names[:1], **{field: self.fair[names[0]].get(field) for field in fields})
+            self.set(who, names[:1], **{field: self.fair.get(names[0], {}).get(field) for field in fields})
         elif kind in ("release", "reinstate"):
             self.do(who, "POST", f"/v1/numbers/{kind}", {"numbers": [number]})
         elif kind == "pin":
@@ -303,6 +306,10 @@ class Story:
 
     def judge(self):
         harms = [("secret", one["numbers"][0], "an order is open") for one in self.open_orders()]
+        for pair in SHORTENED.items():
+            short, full = (self.look(name)["all"] for name in pair)
+            harms += [("route", pair[0], f"its {key} is not that of {pair[1]}")
+                      for key in ("carrier", "route", "lrn") if short.get(key) != full.get(key)]
         for name, fair in self.fair.items():
             found = self.look(name)
             if name in NUMBERS and (self.pin_of(name, True) or "port_code" in found["all"]):
