@@ -611,25 +611,24 @@ check_end(
 	    pool_lengths(plan, digits) != 0 || check_length(plan, digits, reason);
 }
 
-/* Refuse a range such as 000..299 where the regular numbers are 00..29, and name those. */
-static bool
-check_regular_length(struct range range, const struct dial_plan *plan, struct reason *reason)
+/* If a refused range is 000..299 where the regular numbers are 00..29, name those in the reason. */
+static void
+advise_regular_length(struct reason *reason, struct range range, const struct dial_plan *plan)
 {
 	char digits[TN_DIGITS_MAX + 1];
 	char text[RANGE_TEXT];
 	const unsigned n = (unsigned)tn_digits(digits, range.first);
 
-	if (!plan_is_open(range.first) || range.is_block || range_size(range) < 10)
-		return true;
+	if (!plan_is_open(range.first) || range_size(range) == 1)
+		return;
 	const unsigned regular = (unsigned)nearest_length(pool_lengths(plan, digits), n);
 	if (regular == 0 || regular == n)
-		return true;
+		return;
 	const unsigned kept = n < regular ? n : regular;
 	range.first = range_of_block(tn_prefix(range.first, kept), regular).first;
 	range.last = range_of_block(tn_prefix(range.last, kept), regular).last;
 	reason_set(reason, "numbers there have %u digits: check the range, or write it as %s",
 	    regular, range_format(text, range));
-	return false;
 }
 
 static bool
@@ -638,8 +637,7 @@ check_ends(struct spelling *spelling, const struct dial_plan *plan, struct reaso
 	const struct range range = spelling->range;
 	struct subject part;
 
-	if (!check_regular_length(range, plan, reason) ||
-	    !check_end(spelling, range.first, plan, reason))
+	if (!check_end(spelling, range.first, plan, reason))
 		return false;
 	if (range.first.packed == range.last.packed)
 		return true;
@@ -656,7 +654,10 @@ check_ends(struct spelling *spelling, const struct dial_plan *plan, struct reaso
 static enum status
 spelling_check(struct spelling *spelling, const struct dial_plan *plan, struct reason *reason)
 {
-	return plan->is_unchecked || check_ends(spelling, plan, reason) ? OK : ERR_MALFORMED;
+	if (plan->is_unchecked || check_ends(spelling, plan, reason))
+		return OK;
+	advise_regular_length(reason, spelling->range, plan);
+	return ERR_MALFORMED;
 }
 
 bool

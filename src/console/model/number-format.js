@@ -66,12 +66,15 @@ export function hasIrregularLength({ number, status, digits }) {
 }
 
 // Whether a Number follows a longer one, as the switchboard -0 follows -00
-export const isShortened = num => !isBlock(num.number) && num.extension_of?.length > num.number.length;
+export const isShortened = num =>
+	!isBlock(num.number) && num.extension_of?.length > num.number.length;
 
 // Say which assigned number a Number follows. `show` formats that one.
 export function followsNote(num, show) {
 	const values = { number: show(num.extension_of) };
-	return isShortened(num) ? t('Short for {number}.', values) : t('An extension of {number}.', values);
+	return isShortened(num)
+		? t('Short for {number}.', values)
+		: t('An extension of {number}.', values);
 }
 
 export const splitNote = () =>

@@ -22,7 +22,16 @@ import { readDraft, readPreference, writeDraft, writePreference } from '../base/
 import { t } from '../base/text.js';
 import { COMMON_FIELDS, LABELS, audienceOf, patchOf } from '../model/fields.js';
 import { freeNumbers, propose, rememberSource } from '../model/free-numbers.js';
-import { followsNote, hasIrregularLength, isBlock, isRange, lengthNote, parseWithWarning, spell, tel } from '../model/number-format.js';
+import {
+	followsNote,
+	hasIrregularLength,
+	isBlock,
+	isRange,
+	lengthNote,
+	parseWithWarning,
+	spell,
+	tel,
+} from '../model/number-format.js';
 import { carriers, me, ownOcn, readCarriers, registry } from '../model/session.js';
 import { reasonFor } from '../ui/batch.js';
 import {

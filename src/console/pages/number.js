@@ -64,7 +64,8 @@ export async function numberPage(query, number) {
 	const use = isBlock(number) && num.carrier && isOurs && (await blockUse(num));
 	const calls = !isBlock(number) && isOurs && (await summary(num));
 	const makeEditor = isBlock(number) ? editor : editorWithMap;
-	const { form, set, map } = num.carrier && isOurs && !isOnlyDialed(num) ? makeEditor(num, notes) : {};
+	const { form, set, map } =
+		num.carrier && isOurs && !isOnlyDialed(num) ? makeEditor(num, notes) : {};
 	const lastCode = num.port_code && history.find(one => one.type === 'port-code-issued');
 	const detailOf = event =>
 		event === lastCode ? { button: cancelButton(num.port_code) } : valuesIn(event, num, set);
@@ -218,8 +219,7 @@ function about(num, isOurs, history) {
 		num.ported &&
 			allocation?.carrier &&
 			t('It is allocated to {carrier}.', { carrier: who(allocation.carrier.ocn) }),
-		num.extension_of &&
-			followsNote(num, numberLink),
+		num.extension_of && followsNote(num, numberLink),
 		isUnassigned(num) &&
 			t('It is not assigned, so it moves with its block. Any value or PIN assigns it.'),
 		isBlock(number) && lengthNote(num.digits),

@@ -57,8 +57,8 @@ class Numbering(ConsoleTest):
         self.registrar.ctl("allocate", "+1908400*", "--ocn", "1510", "route=sip:a@old.example")
         self.registrar.ctl("set", "19084000100..19084000111", "cnam=CLINIC")
         page = self.sign_in("1510", "numbers/+1908400*")
-        page.sees("has 11 digits", "Release")
-        self.assertNotRegex(page.text(), "Transfer|Subscriber|PIN|Port code")
+        page.sees("has 11 digits")
+        self.assertNotRegex(page.text(), "Release|Withdraw|Transfer|Subscriber|PIN|Port code")
         self.sign_in("authority", "numbers/+1908400*")
         page.press("Transfer")
         page.fill(carrier="5678")
@@ -76,6 +76,9 @@ class Numbering(ConsoleTest):
         page.sees("Reinstate")
         self.assertEqual(self.holders("19084000111", "19084000112"), ["1510", None])
         self.assertIn("old.example", self.answer("19084000111", "NAPTR"))
+        self.sign_in("5678", "numbers/+1908400*")
+        page.sees("the authority can reinstate it")
+        self.assertNotIn("Reinstate", page.text())
 
     def test_unassigned_number_follows_the_default_route(self):
         self.registrar.ctl("allocate", "+1908500*", "--ocn", "9031")

@@ -385,6 +385,7 @@ class Reports(Registry):
 
     def report(self, words="", who=None):
         text = self.by(who, f"report {words} --format csv")
+        text = re.sub(r"(?m)^(pool,.*,)[-\d]{10}$", r"\1", text)  # a forecast depends on the day
         return text.replace(",'+", ",+").splitlines()[1:]
 
     def test_utilization(self):

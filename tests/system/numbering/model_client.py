@@ -84,7 +84,7 @@ class Client:
     """A new registrar with the carriers of the stories. It gets each step
     through the API or by UPDATE, unless only the other can express it."""
 
-    def __init__(self, area, prefers_update):
+    def __init__(self, prefers_update, area=None):
         self.area, self.prefers_update = area, prefers_update
         self.registrar = fixture.Registrar(extra="threads: 1\n")
         self.registrar.init("--ns", "ns1=127.0.0.1")

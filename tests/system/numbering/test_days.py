@@ -148,10 +148,10 @@ class Days(unittest.TestCase):
     def test_a_forced_release_is_undone(self):
         self.by("1510", f"allocate 4930555* {ROUTE}")
         self.by("1510", "set +4930555123 +493055512312 cnam=DESK")
-        done = self.by("1510", "release 4930555* --force")
+        done = self.registrar.ctl("release", "4930555*", "--force")
         self.assertRegex(self.by("5678", "allocate +4930555999", expect=1).stderr,
                          r"\+4930555\* was released, and is aging until 20")
-        self.by("1510", re.search(r"undo [0-9a-f]{24}", done.stderr)[0])
+        self.registrar.ctl(*re.search(r"undo [0-9a-f]{24}", done.stderr)[0].split())
         self.assertIn("@first.test", self.shown("493055512312", "dials"))
 
     def test_a_rival_reads_no_subscriber_data(self):

@@ -51,8 +51,7 @@ csv_read__no_ocn__needs_a_value(void **state)
 	    "4:6! the row has only a number: add its carrier in a column 'ocn', or a value such as "
 	    "'route'\n"
 	    "5:8! zip: a block has no subscriber: to assign its numbers, write FIRST..LAST into "
-	    "'number'. Where a PBX appends digits, write its main number without * or -0, and "
-	    "lengths such as 10-15 into 'digits' (assignments)\nend\n");
+	    "'number', also for a PBX (assignments)\nend\n");
 }
 
 /* Columns may be missing or in another order. CRLF, a byte order mark, empty
@@ -317,7 +316,7 @@ csv_read__digits__fit_the_range(void **state)
 	    "2: digits 5-7 *.9.0.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "2: digits 5-7 *.1.9.9.9. 300 TXT \"ocn=A\"\n"
 	    "3:17! digits: 'block_first' and 'block_last' have a different length, 5\n"
-	    "4:17! '16': digits: expected a length with the country code, such as 11 or 10-13\n"
+	    "4:17! '16': digits: expected a length with the country code, such as 11 or 9-12\n"
 	    "5:1! '+2125930001..+2125930005': the numbers have too few digits: check their country "
 	    "code, or give their length "
 	    "in the column 'digits'\nend\n");
