@@ -188,7 +188,7 @@ report_kept(struct import *import, const struct target *target)
 	struct reason when = { "" };
 	char time[TIME_TEXT];
 
-	/* Each time takes a search of the history, and a wrong file can have millions of such rows. */
+	/* Each time takes a search of the history, and a wrong file has millions of rows. */
 	const bool is_dated = ocn.len > 0 && import->counts[EFFECT_REFUSED] < IMPORT_LINES_MAX;
 	const uint64_t moved_ms =
 	    is_dated ? import->moved_ms(import->call->service, target->subject) : 0;

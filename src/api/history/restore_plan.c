@@ -412,7 +412,7 @@ restore_plan(struct restore *job, bool is_shown)
 		if (!is_different || !name->is_left_out)
 			continue;
 		job->totals.n_left_out++;
-		/* a default route, an entry or a block can take the calls of the restored numbers */
+		/* a default route, entry or block can take the calls of the restored numbers */
 		if (is_shown && name_classify(name->owner).kind != NAME_NUMBER)
 			restore_warn(job, name, WARNING_CODE_NOT_REVERTED,
 			    "a stolen key has changed it too, but you have left it out");
