@@ -464,7 +464,8 @@ const selectedRows = () =>
 const selectedNumbers = () => new Set(selectedRows().map(row => row.number));
 
 // A carrier neither withdraws nor reinstates a block.
-export const needsAuthority = ({ kind }) => !!me.ocn && kind === 'allocation';
+export const needsAuthority = ({ kind, status, number }) =>
+	!!me.ocn && (kind === 'allocation' || (status === 'aging' && isBlock(number)));
 
 function actions() {
 	const rows = selectedRows();
