@@ -35,7 +35,7 @@ star_row_routes_extensions(struct planner *planner, struct tn tn)
 		digits = target_is_stored(&number) &&
 			!csv_has_column(&planner->import->csv, CSV_DIGITS) ?
 		    number.state.stored.digits :
-		    number.state.digits;
+		    lengths_of_number(tn, number.state.digits);
 	return digits.max > tn_count(tn) &&
 	    (marks_contradict(&number.row, ROUTING_ROUTE, number.state.records) ||
 		marks_contradict(&prefix.row, ROUTING_ROUTE, prefix.state.entry));

@@ -77,10 +77,11 @@ target_is_number_entry(const struct target *target)
 	const struct number_state *state = &target->state;
 	const struct digits_range digits = target->row.digits;
 	const unsigned n_digits = tn_count(target->subject.tn);
+	const unsigned longest = lengths_of_number(target->subject.tn, state->digits).max;
 
 	return target->subject.is_block && target->row.range_digits == 0 &&
 	    digits.min == n_digits && state->digits.min <= n_digits &&
-	    digits.max == state->digits.max && digits.max > n_digits &&
+	    (digits.max == state->digits.max || digits.max == longest) && digits.max > n_digits &&
 	    (state->stored.kind == NUMBERING_ENTRY ||
 		(state->stored.kind == NUMBERING_NONE && state->status == NUMBER_ALLOCATED));
 }
@@ -279,8 +280,8 @@ target_lengths(const struct planner *planner, const struct target *target)
 	if (import_is_by_carrier(planner->import)) {
 		const bool fits = given.min >= state->digits.min && given.max <= state->digits.max;
 		/* an export states the extensions that an open plan gives every number */
-		if (!target->subject.is_block && given.min >= state->digits.min &&
-		    given.max == TN_DIGITS_MAX &&
+		if ((!target->subject.is_block || target_is_number_entry(target)) &&
+		    given.min >= state->digits.min && given.max == TN_DIGITS_MAX &&
 		    given.max == lengths_of_number(target->subject.tn, state->digits).max)
 			return none;
 		if (target->row.digits.max == 0)

@@ -262,7 +262,7 @@ class Switch:
         for name in filter(self.rows.get, (top for block in prefixes_of(padded) for top in (block, block[:-1]))):
             length = len(name.rstrip("*"))
             least, greatest = self.rows[name][2] or (len(name), 15)
-            if least <= len(padded if self.rows[name][2] and least < greatest else number) <= greatest:
+            if least <= len(padded if self.rows[name][2] and greatest == 15 else number) <= greatest:
                 rank = 1 if not is_block(name) else 0 if least <= length else 2
                 matches[length, rank] = self.rows[name][:2]
         return matches[max(matches)] if matches else (None, None)

@@ -16,7 +16,7 @@ class OpenPlan(test_ranges.Registry):
         found = [self.routing(number)[0] for number in numbers]
         for number, ocn in zip(numbers, found):
             texts = update_fixture.records(self.registrar.address, ".".join(reversed(number)), "TXT")
-            self.assertEqual([text.strip('"') for text in texts if "ocn=" in text], [f"ocn={ocn}"] * bool(ocn))
+            self.assertEqual([text.split('"')[1] for text in texts if "ocn=" in text], [f"ocn={ocn}"] * bool(ocn))
         return found
 
     def test_the_losing_carrier_cannot_keep_the_switchboard(self):
