@@ -75,7 +75,7 @@ class Expiry(unittest.TestCase):
     def test_a_block_ages_until_a_large_table_is_deleted(self):
         self.add_many()
         self.ctl("clock accept")
-        api.Client(self.registrar, self.key).ok(
+        api.operator(self.registrar).ok(
             "POST", "/v1/numbers/release?force=true", {"numbers": ["+1202*"]})
         self.await_status("+12025550100", "available")
         self.assertEqual(self.prefixes(), [])

@@ -121,7 +121,7 @@ class Fixture(unittest.TestCase):
                 ("1510", "set", "1201556*", "lrn=+12015550000"),
                 ("1510", "reinstate", B),
                 ("1510", "release", C),
-                ("1510", "release", "1201556*", "--force")):
+                ("authority", "release", "1201556*", "--force")):
             self.by(*words)
         self.port(A, "1510", "5678")
         self.ctl("pool", "close", "1201")
