@@ -20,7 +20,7 @@
 
 enum {
 	LAG_GUARD_STUCK_S = 60,   /* without progress, until a registrar is left behind */
-	LAG_GUARD_SILENCE_S = 20, /* without a heartbeat, until it answers again */
+	LAG_GUARD_SILENCE_S = 10, /* without a heartbeat, until it answers again */
 };
 
 /* Initialize to zero. Seconds are counted in ticks, so that a process that was
@@ -28,7 +28,7 @@ enum {
 struct lag_guard {
 	uint64_t leader_slot;  /* applied by the sender of the last heartbeat */
 	unsigned heard_s;      /* for which that heartbeat still counts */
-	bool is_removed;       /* a peer has said so since that heartbeat */
+	bool is_removed;       /* a majority has said so since that heartbeat */
 	uint64_t wanted_slot;  /* leader_slot at the last tick */
 	uint64_t applied_slot; /* ours at the last tick */
 	uint64_t n_names;      /* the most that the fetch of a snapshot has reached */
@@ -43,7 +43,7 @@ void lag_guard_on_heartbeat(struct lag_guard *guard, uint64_t slot);
  * leader that joined after we got stuck, and whose key we therefore refuse. */
 void lag_guard_on_follower(struct lag_guard *guard, uint64_t slot);
 
-/* A peer says that we were removed. So we lack a slot, and no more heartbeats will come. An
+/* A majority says that we were removed. So we lack a slot, and no more heartbeats will come. An
  * engine that works draws its own conclusion sooner (engine_on_removed). */
 void lag_guard_on_removed(struct lag_guard *guard);
 

@@ -37,8 +37,14 @@ cluster_lag_on_progress(struct cluster *cluster, struct blob body)
 }
 
 void
-cluster_lag_on_removed(struct cluster *cluster)
+cluster_lag_on_removed(struct cluster *cluster, uint32_t by)
 {
+	pthread_mutex_lock(&cluster->mutex);
+	const bool is_removed =
+	    membership_state_on_removed(&cluster->removal, &cluster->members, cluster->id, by);
+	pthread_mutex_unlock(&cluster->mutex);
+	if (!is_removed)
+		return;
 	pthread_mutex_lock(&cluster->lag_mutex);
 	lag_guard_on_removed(&cluster->lag_guard);
 	pthread_mutex_unlock(&cluster->lag_mutex);

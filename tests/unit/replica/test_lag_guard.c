@@ -67,7 +67,7 @@ lag_guard__members_change__stays_silent(void **state)
 	}
 	lag_guard_on_removed(&guard);
 	assert_true(pass(HOUR, NO_LEADER));
-	/* the peer was wrong */
+	/* they were wrong */
 	assert_true(pass(1, 21));
 	assert_false(pass(LAG_GUARD_SILENCE_S, NO_LEADER));
 }
