@@ -165,7 +165,8 @@ class Client:
         if isinstance(step, GiveCode) and status < 300 and not is_dry_run:
             step.code = said["code"]
         counts = collections.Counter()
-        for warning in warnings:
+        # a sync warns twice of a block if one request ends two entries above it
+        for warning in {str(one): one for one in warnings}.values():
             counts[warning.get("code")] += warning.get("count", 1)
         return Result(status < 300 and last.get("ok", True), last.get("action_id"), counts, said)
 

@@ -5,7 +5,7 @@ The `apply` of a sync returns the names that it must report as kept."""
 import collections
 
 from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, HELD, NOTHING, RESERVED, ROUTING, TABLE,
-                                   blocks_of, brief, covers, is_block, overlap, prefixes_of)
+                                   Fact, blocks_of, brief, covers, is_block, overlap, prefixes_of)
 from numbering.model_steps import (AUTHORITY, Step, age, allocate, assign, is_extension, make, port, refuse_if,
                                    reinstate, step, store, with_extensions)
 
@@ -130,6 +130,8 @@ class SyncPlan(Sync):
                 facts.remove(name)
             else:
                 age(facts, name, "sync")
+        ordered = {number: Fact(ASSIGNMENT, order.losing, inherit=TABLE)  # they stay behind too
+                   for order in facts.orders for number in order.numbers}
         for key in list(facts.entries):
             prefix, ocn = key
             is_named = prefix in rows and rows[prefix].carrier == ocn
@@ -139,7 +141,7 @@ class SyncPlan(Sync):
             if facts.holder(prefix) != ocn and any(
                     prefix in prefixes_of(number) and (fact.carrier, fact.inherit) == (ocn, TABLE) and
                     facts.around(number)[1:3] != (ocn, HELD) and fact.state == HELD
-                    for number, fact in facts.of_kind(ASSIGNMENT).items()):
+                    for number, fact in {**ordered, **facts.of_kind(ASSIGNMENT)}.items()):
                 facts.met.add("a row's values stay for the numbers that stay")
             else:
                 facts.met.add("an entry loses the values of its row")

@@ -264,7 +264,9 @@ class Story:
         elif kind == "pin":
             self.new_pin(holder, name, False)
         elif kind == "release":
-            if self.do(holder, "POST", "/v1/numbers/release", {"numbers": [name]}):
+            # if the thief has released it, this may change nothing, and so leave no trace
+            leaves_trace = self.aging or found["all"].get("stored")
+            if leaves_trace and self.do(holder, "POST", "/v1/numbers/release", {"numbers": [name]}):
                 self.note_move(name, self.look(name)["holder"])
         elif kind == "port":
             route, pin = self.value("route", False), self.pin_of(name, False)
