@@ -57,6 +57,10 @@ class OpenPlan(test_ranges.Registry):
         self.by("1510", "allocate +4922247101300..+4922247101329")
         self.assertEqual(self.holders("492224710130", "49222471013123"), ["1510"] * 2)
 
+    def test_a_number_without_extensions_has_a_switchboard_outside_blocks(self):
+        self.load("number,ocn,digits", "+498947101300,5678,12")
+        self.assertEqual(self.holders("49894710130", "4989471013001"), ["5678", None])
+
     def test_closed_plans_have_only_their_stated_lengths(self):
         for block in "491712345", "468123456":
             self.ctl(f"allocate {block}* --ocn 1510 --digits 12")
