@@ -19,9 +19,11 @@ enum { ATTRIBUTES = 4, LINES_MAX = 3, TICKS_BEHIND = 3 };
 static struct {
 	struct fixture *fixture; /* NULL: not made yet */
 	struct actor actors[CARRIERS + 1];
+	struct actor authority;
 	struct blob numbers[NUMBERS];
 	struct blob pins[NUMBERS]; /* _pin.N */
 	struct blob blocks[BLOCKS];
+	struct blob has[BLOCKS]; /* _has.*.P */
 	struct blob ocn[CARRIERS + 1];
 	struct blob released;
 	struct blob tick; /* the order */
@@ -48,8 +50,10 @@ make_names(void)
 	char digits[16];
 	char text[32];
 
-	for (unsigned i = 0; i < BLOCKS; i++)
+	for (unsigned i = 0; i < BLOCKS; i++) {
 		fixed.blocks[i] = digits_owner("*.", blocks[i]);
+		fixed.has[i] = digits_owner("_has.*.", blocks[i]);
+	}
 	for (unsigned i = 0; i < NUMBERS; i++) {
 		snprintf(digits, sizeof digits, "%s%03u",
 		    i / BLOCK_NUMBERS < BLOCKS ? blocks[i / BLOCK_NUMBERS] : "12015559", i);
@@ -102,6 +106,8 @@ make_fixed(void)
 	fixture_add_txt(fixed.fixture, "1201555._pool", "aging=0");
 	require(fixture_send(fixed.fixture) == 0);
 	sign_zone();
+	fixture_as_authority(fixed.fixture);
+	fixed.authority = fixed.fixture->request.actor;
 	fixed.actors[0] = (struct actor){ .role = ROLE_REGISTRAR, .registrar = "r1" };
 	for (unsigned i = 1; i <= CARRIERS; i++) {
 		snprintf(text, sizeof text, "100%u", i);
@@ -200,6 +206,8 @@ make_lines(const struct op *op, struct arena *arena, struct update_builder *prer
 		line(changes, number, CLASS_IN, TYPE_TXT, fixed.released);
 		return;
 	case OP_RELEASE_BLOCK:
+		line(prereqs, fixed.has[op->what], CLASS_IN, TYPE_TXT, ocn);
+		prereqs->at[0].ttl = 0;
 		line(changes, block, CLASS_IN, TYPE_TXT, fixed.released);
 		return;
 	case OP_SET:
@@ -233,7 +241,7 @@ op_make(struct op *op, struct arena *arena)
 	make_lines(op, arena, &prereqs, &changes);
 	*request = (struct request){
 		.channel = op->carrier == 0 ? CHANNEL_CONTROL : CHANNEL_UPDATE,
-		.actor = fixed.actors[op->carrier],
+		.actor = op->kind == OP_RELEASE_BLOCK ? fixed.authority : fixed.actors[op->carrier],
 		.time_signed_s = op->signed_s,
 		.fudge_s = FUDGE_MAX_S,
 		.prereqs = prereqs.at,
@@ -297,7 +305,7 @@ op_text(char *out, size_t cap, const struct op *op)
 		[OP_ALLOCATE] = "allocates number",
 		[OP_ALLOCATE_BLOCK] = "allocates block",
 		[OP_RELEASE] = "releases number",
-		[OP_RELEASE_BLOCK] = "releases block",
+		[OP_RELEASE_BLOCK] = "has the authority withdraw its block",
 		[OP_SET] = "sets an attribute of number",
 		[OP_SET_PIN] = "sets the PIN of number",
 		[OP_PORT] = "ports number",

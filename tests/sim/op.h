@@ -27,8 +27,8 @@ enum op_kind {
 	OP_ALLOCATE, /* allocate a number */
 	OP_ALLOCATE_BLOCK,
 	OP_RELEASE,
-	OP_RELEASE_BLOCK,
-	OP_SET, /* an attribute */
+	OP_RELEASE_BLOCK, /* by the authority, if the carrier holds it */
+	OP_SET,           /* an attribute */
 	OP_SET_PIN,
 	OP_PORT,   /* with a PIN, maybe a wrong one */
 	OP_TICK,   /* of the signing clock */
