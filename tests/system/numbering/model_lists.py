@@ -96,7 +96,7 @@ class SyncPlan(Sync):
     def follow(self, facts, name, row):
         """Apply a row. False: it is reported as kept."""
         is_below_number = facts.is_assigned(name) and not (
-            facts.get(name[:-1]).kind == ASSIGNMENT and row.digits and row.digits[0] == len(name) - 1)
+            facts.get(name[:-1]).kind == ASSIGNMENT and row.digits and row.digits[0] < len(name))
         refuse_if(is_below_number, "it lies below an assignment")
         outer = facts.innermost(name, ALLOCATION)
         fact = facts.get(outer) if outer else NOTHING

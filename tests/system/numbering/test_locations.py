@@ -124,7 +124,8 @@ class Locations(unittest.TestCase):
         for prefix, records in self.with_inherited(blocks).items():
             shortest = next((least[prefix[:n]] for n in range(len(prefix), 0, -1)
                              if prefix[:n] in least), 0)
-            model.add_block(prefix, records, range(shortest, 16))
+            model.add_block(prefix, records, range(shortest, 16),
+                            any(record.startswith("ocn=") for record in blocks[prefix]))
         rng = random.Random(24)
         prefixes = sorted(blocks)
         asked = []
