@@ -57,7 +57,7 @@ class Plan(unittest.TestCase):
         self.assertEqual([one["reserved"] for one in self.carrier.get(
             "/v1/numbers?status=reserved")["items"]], ["drama", "emergency", "emergency"])
         self.assertEqual(len(self.carrier.get("/v1/numbers")["items"]), 1)
-        self.ctl("allocate", "12049110001", "12049120000", "--ocn", "5678")
+        self.ctl("allocate", "12049110001", "12049120000", "--ocn", "5678", "--force")
         self.assertEqual([self.pool()[one] for one in ("reserved", "assigned", "allocated", "available", "ported")],
                          [10000, 2, 9999, 9979999, 0])
         self.ctl("reserve", "1204911*", "12045550100", "--cancel")
