@@ -16,6 +16,8 @@
 /* A mistyped end must not fill the memory. */
 enum { ASSIGNED_RANGE_MAX = 1000000 };
 
+#define BLOCK_ROW_ADVICE "and without subscriber or note; a column such as '#notes' is ignored"
+
 /* A row that is being built. */
 struct builder {
 	const struct csv_reader *reader;
@@ -76,6 +78,28 @@ check_numbers(
 	return NULL;
 }
 
+/* Refuse the numbers of a line. A block's row has several rules, so show them all at once. */
+static enum status
+refuse_numbers(struct row_error *error, const struct csv_reader *reader, const struct field *field,
+    struct blob text, const struct spelling *number, const char *problem)
+{
+	struct reason row = { "" };
+
+	if (text.len == 0)
+		return csv_fail(error, reader, field, "%s", problem);
+	if (number->block_digits > 0 && !reader->is_table)
+		reason_set(&row, ", with %u in a column 'digits', " BLOCK_ROW_ADVICE,
+		    number->block_digits);
+	else if (text.data[text.len - 1] == '*' && !reader->is_table)
+		reason_set(&row,
+		    ". A block's row is like +441134960*, with 12 in a column "
+		    "'digits', " BLOCK_ROW_ADVICE);
+	(void)csv_fail(error, reader, field, "'%.*s': %s%s", cell_quoted_len(text),
+	    (const char *)text.data, problem, row.text);
+	error->advice = number->advice;
+	return ERR_MALFORMED;
+}
+
 /* Read the column `number`, or else `block_first` and `block_last`; and `digits`. */
 static enum status
 read_numbers(struct csv_reader *reader, struct row_error *error)
@@ -116,14 +140,8 @@ read_numbers(struct csv_reader *reader, struct row_error *error)
 	if (spelling_parse(&number, text, &plan, &why) == OK &&
 	    !spelling_is_ambiguous(&number, &why))
 		problem = check_numbers(reader, number.range, has_ends, &number.advice);
-	if (problem != NULL && text.len == 0)
-		return csv_fail(error, reader, field, "%s", problem);
-	if (problem != NULL) {
-		(void)csv_fail(error, reader, field, "'%.*s': %s", cell_quoted_len(text),
-		    (const char *)text.data, problem);
-		error->advice = number.advice;
-		return ERR_MALFORMED;
-	}
+	if (problem != NULL)
+		return refuse_numbers(error, reader, field, text, &number, problem);
 	const unsigned n = has_ends ? tn_count(number.range.first) : 0;
 	if (has_ends && digits->max != 0 && (n < digits->min || n > digits->max))
 		return csv_fail(error, reader, reader->columns[CSV_DIGITS],
@@ -327,7 +345,8 @@ add_changes(struct builder *builder, struct row_error *error)
 			    error, reader, column->field, "%s", ATTRIBUTE_LOCATION_ERROR);
 		(void)csv_fail(error, reader, column->field,
 		    "%s: a block has no subscriber: to assign its numbers, write FIRST..LAST into "
-		    "'number', also for a PBX",
+		    "'number', also for a PBX. For a block, empty the cell, or begin the column's "
+		    "name with #",
 		    column->name);
 		error->advice = options->assigns ? ADVICE_NONE : ADVICE_ASSIGNMENTS;
 		return ERR_MALFORMED;

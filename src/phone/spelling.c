@@ -704,6 +704,39 @@ spelling_is_letterhead(const struct spelling *spelling, struct reason *reason)
 
 /* --- both steps */
 
+/* Say how to write 0113 496 0xxx, which could be a block or a PBX.
+ * @return false: the text has another form. */
+static bool
+advise_block(struct spelling *spelling, struct reason *reason, struct blob text,
+    const struct country *country)
+{
+	char buffer[PLAIN_MAX];
+	char *plain = make_plain(buffer, text, NULL);
+	struct spelling first = { 0 };
+	char block[TN_TEXT_MAX];
+	char range[RANGE_TEXT];
+	unsigned n_masked = 0;
+
+	if (plain == NULL)
+		return false;
+	for (size_t i = strlen(plain); i-- > 0 && strchr("xX -.", plain[i]) != NULL;) {
+		if (plain[i] == 'x' || plain[i] == 'X') {
+			plain[i] = '0';
+			n_masked++;
+		}
+	}
+	if (n_masked == 0 || !read_single(&first, blob_of_text(plain), country, NULL) ||
+	    tn_count(first.range.first) <= n_masked)
+		return false;
+	spelling->block_digits = tn_count(first.range.first);
+	const struct tn prefix = tn_prefix(first.range.first, spelling->block_digits - n_masked);
+	reason_set(reason,
+	    "x is no digit: write %s for one subscriber's numbers, or %s* for a block",
+	    range_format(range, range_of_block(prefix, spelling->block_digits)),
+	    tn_format(block, prefix));
+	return true;
+}
+
 /* Add to a refusal how a range is written, if the text may have been meant as one. */
 static void
 advise_range(struct reason *reason, struct blob text)
@@ -730,7 +763,9 @@ spelling_parse(
 
 	if (status == OK)
 		status = spelling_check(out, plan, reason);
-	if (status != OK)
+	if (status == OK)
+		return OK;
+	if (!advise_block(out, reason, text, &plan->country))
 		advise_range(reason, text);
 	return status;
 }

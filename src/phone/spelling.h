@@ -45,6 +45,8 @@ struct spelling {
 	/* Set by spelling_parse: only its length speaks for it, so storing it should warn. */
 	bool is_unknown;
 	enum advice advice; /* that goes with the reason of an error */
+	/* After an error of spelling_parse: the length that a text like 0113 496 0xxx implies. */
+	unsigned block_digits;
 };
 
 /*
