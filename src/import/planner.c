@@ -235,7 +235,7 @@ planner_creates(struct planner *planner, struct blob ocn)
 {
 	struct node node;
 
-	if (!ocn_is_valid(ocn))
+	if (!ocn_is_valid(ocn) || blob_is(ocn, OCN_OTHER))
 		return false;
 	const struct owner owner = ocn_owner(ocn);
 	image_get(planner->sandbox.base, owner_blob(&owner), &planner->arena, &node);
@@ -449,7 +449,7 @@ plan_carrier(struct planner *planner, const char *ocn, const json_t *noted)
 	struct row step = { .name = owner_blob(&owner),
 		.at = { (uint64_t)json_integer_value(json_array_get(noted, 1)), 1 } };
 
-	if (planner_records(planner, step.name).len > 0)
+	if (planner_records(planner, step.name).len > 0 || strcmp(ocn, OCN_OTHER) == 0)
 		return;
 	json_array_append_new(
 	    planner->import->new_carriers, json_pack("{ss,ss*}", "ocn", ocn, "name", name));

@@ -69,14 +69,17 @@ describe_grouped(struct range range)
 	    "%s..%s", first, spelling_format(last, (struct subject){ .tn = range.last }));
 }
 
-/* A client sends the digits that it gets here, so it must refuse what a change would. */
+/* A client sends the digits that it gets here, so it must refuse what a change would. It should also
+ * tell its user if a number owns all longer ones. */
 static void
-add_ambiguity(json_t *item, const struct spelling *spelling)
+add_cautions(json_t *item, const struct spelling *spelling)
 {
 	struct reason reason;
 
 	if (spelling_is_letterhead(spelling, &reason))
 		json_object_set_new(item, "ambiguity", json_string(reason.text));
+	if (plan_is_open(spelling->range.first))
+		json_object_set_new(item, "open_plan", json_true());
 }
 
 void
@@ -102,7 +105,7 @@ http_get_spelling(struct http_call *call)
 	json_object_update_new(answer, describe_extent(numbers));
 	struct spelling spelling;
 	if (spelling_read(&spelling, blob_of_text(text), &call->dial_plan.country, NULL) == OK)
-		add_ambiguity(answer, &spelling);
+		add_cautions(answer, &spelling);
 	if (call->warnings != NULL)
 		json_object_set(answer, "warning",
 		    json_object_get(json_array_get(call->warnings, 0), "detail"));
@@ -157,7 +160,7 @@ describe_item(const struct list_item *item, struct range numbers, uint64_t split
 		spelling_describe_unknown(&warning, item->spelling.range);
 		json_object_set_new(out, "warning", json_string(warning.text));
 	}
-	add_ambiguity(out, &item->spelling);
+	add_cautions(out, &item->spelling);
 	json_object_set_new(out, "number", json_string(range_format(text, item->spelling.range)));
 	json_object_update_new(out, describe_extent(numbers));
 	json_object_update_new(out, describe_parts(numbers, split_max));

@@ -321,7 +321,8 @@ orders_save_port(
 		return validation_refuse(validation, 0, ERROR_CODE_TOO_LARGE,
 		    "the values of an order have at most %d bytes: order fewer numbers at once",
 		    CHUNKS_MAX * CHUNK_LEN);
-	enum status status = add(validation, owner, TYPE_ACCOUNT_RECORD, blob_of_text(order->to));
+	enum status status =
+	    add(validation, owner, TYPE_ACCOUNT_RECORD, blob_of_text(order_carrier(order)));
 	for (uint8_t i = 0; rest.len > 0 && status == OK; i++) {
 		const size_t len = rest.len < CHUNK_LEN ? rest.len : CHUNK_LEN;
 		uint8_t *chunk = arena_alloc(validation->arena, 1 + len);

@@ -98,7 +98,7 @@ file_command(struct validation *validation, const struct order_command *command)
 		return OK;
 	file.from = blob_of_text(order->from);
 	status = put(validation, order_owner(order_details_subtree, &order->id),
-	    TYPE_ACCOUNT_RECORD, blob_of_text(order->to));
+	    TYPE_ACCOUNT_RECORD, blob_of_text(order_carrier(order)));
 	return status == OK ? save(validation, &order->id, &file) : status;
 }
 

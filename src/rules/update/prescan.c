@@ -175,7 +175,11 @@ check_name(struct validation *validation, size_t at)
 {
 	const struct request_rr *rr = &validation->request->changes[at];
 	struct blob owner = rr->owner;
+	const struct name_class class = name_classify(owner);
 
+	if (rr->rclass == CLASS_IN && blob_is(blob_of_text(class.ocn), OCN_OTHER))
+		return validation_refuse_name(
+		    validation, at, ERROR_CODE_RESERVED_NAME, owner, OCN_OTHER_ERROR);
 	switch (owner_scope(owner)) {
 	case SCOPE_PUBLIC:
 		if (rr->rclass != CLASS_IN || !owner_means_secret(owner))

@@ -86,6 +86,9 @@ class Pages(unittest.TestCase):
     def test_pbx(self):
         self.follow([PAGES[0], PBX])
 
+    def test_outside_ports(self):
+        self.follow(["doc/guides/outside-ports.md"], ON_TEST_PORTS)
+
     def test_sheets(self):
         self.follow([SHEETS], ON_TEST_PORTS + AGREEING)
 

@@ -222,7 +222,7 @@ class Client:
         facts = Facts(
             {name[1:]: fact_of(item, items) for name, item in items.items() if item.get("kind") != ENTRY},
             {(item["route_prefix"][1:], item["ocn"]): Fact(ENTRY, item["ocn"], **values_of(item)) for item in routes},
-            {item["ocn"]: Carrier(item.get("default_route"), item.get("default_lrn"))
+            {item["ocn"]: Carrier(item.get("default_route"), item.get("default_lrn"), item.get("outside_ports") or None)
              for item in self.items("/v1/carriers")},
             {item["prefix"].lstrip("+"): Pool(item["open"], digits_of(item["digits"]), item["aging_days"])
              for item in self.items("/v1/pools")}, {*order_ids})

@@ -1,12 +1,12 @@
 """Random stories for test_model.py. They concern a few dozen numbers, so their
 steps meet. A story looks at the facts to choose steps that mostly succeed."""
 
-from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, EXTENSION, HELD, ROUTING, TABLE, Pool,
-                                   blocks_of, covers, is_block, name_of, overlap)
+from numbering.model_facts import (AGING, ALLOCATION, ASSIGNMENT, DEFAULTS, EXTENSION, HELD, OTHER, RESERVED, ROUTING,
+                                   TABLE, Pool, blocks_of, covers, is_block, name_of, overlap)
 from numbering.model_lists import FUTURE, EndList, Relabel, Row, SyncPlan, SyncPorts
 from numbering.model_steps import (AUTHORITY, SUBSCRIBER, Allocate, Decide, EndAging, GiveCode, Port, Reinstate,
                                    Release, Set, SetCarrier, SetEntry, SetPool, Transfer, Undo, WritePstn,
-                                   is_extension)
+                                   AllowOutsidePorts, is_extension)
 
 CARRIERS = "A", "B", "C", "D123456789ABCDEF"
 DESK = "desk"  # a key of A that may only change numbers
@@ -267,11 +267,15 @@ class Story:
         carrier = self.mostly(self.holder(selector), CARRIERS)
         if is_block(selector) and self.holder(selector):  # only the API refuses an entry without a value
             values = values or {"cnam": self.value("cnam")}
-        # The API adds prerequisites against these overlaps; a plain UPDATE means an edit.
+        # The API refuses these overlaps; a plain UPDATE means an edit, or the end of a reservation.
         if not self.holder(selector) or selector in self.facts.names or not (
                 self.facts.is_in_use(selector[:-1]) if is_block(selector) else self.facts.is_assigned(selector)
                 and ".." not in selector):
-            yield Allocate(self.mostly(carrier), selector, carrier, values)
+            yield from self.unless_reserved(Allocate(self.mostly(carrier), selector, carrier, values))
+
+    def unless_reserved(self, step):
+        if step.actor != AUTHORITY or step.moves_blocks or RESERVED not in map(self.facts.status, step.names):
+            yield step
 
     def take_numbers(self):
         return self.take(self.selector(), self.values("assignee"))
@@ -429,7 +433,7 @@ class Story:
         yield Release(AUTHORITY, block, force=True)
         yield from self.end_aging(block)
         if not self.holder(number := self.pick(numbers)):
-            yield Allocate(AUTHORITY, number, holder)
+            yield from self.unless_reserved(Allocate(AUTHORITY, number, holder))
 
     def end_aging(self, name=None):
         name = name or self.one_of(ALLOCATION, ASSIGNMENT, state=AGING)
@@ -505,6 +509,47 @@ class Story:
         pool = self.facts.pool(inner := self.area.top + "02")
         yield SetPool(self.mostly(AUTHORITY), inner, pool._replace(is_open=not pool.is_open))
         yield from self.take(self.area.run[-2], {})
+
+
+class OutsideStory(Story):
+    """Numbers also leave for carriers outside the registry, and come from there."""
+
+    def __init__(self, *arguments):
+        super().__init__(*arguments)
+        self.weights = {
+            self.port_out: 10, self.port_in: 8, self.edit_leaver: 6, self.toggle_right: 1, self.take_block: 3,
+            self.take_numbers: 4, self.edit_numbers: 3, self.edit_block: 2, self.order: 2, self.decide: 1,
+            self.release: 3, self.reinstate: 1, self.transfer: 2, self.withdraw: 1, self.undo: 5, self.sync_plan: 1}
+
+    def set_default(self):
+        yield from super().set_default()
+        for ocn in CARRIERS[:3]:
+            if not self.facts.carriers[ocn].outside_ports:
+                yield AllowOutsidePorts(AUTHORITY, ocn)
+
+    def holder(self, selector):
+        """For a leaver, the carrier that is likely to act."""
+        holder = super().holder(selector)
+        return self.facts.allocated_to(selector.partition("..")[0]) if holder == OTHER else holder
+
+    def toggle_right(self):
+        ocn = self.pick(CARRIERS)
+        grants = not self.facts.carriers[ocn].outside_ports
+        yield AllowOutsidePorts(self.pick([AUTHORITY, ocn]) if grants else AUTHORITY, ocn, grants)
+
+    def port_out(self):
+        if losing := self.holder(selector := self.selector()):
+            values = self.mostly({"lrn": self.value("lrn")}, [self.values("assignee")])
+            yield Port(self.mostly(losing), selector, losing, OTHER, values)
+
+    def port_in(self):
+        selector = self.odds(0.6) and self.one_of(ASSIGNMENT, carrier=OTHER) or self.selector()
+        gaining = self.odds(0.7) and self.holder(selector) or self.pick(CARRIERS)
+        yield Port(self.pick([gaining, gaining, AUTHORITY]), selector, OTHER, gaining, self.values("assignee"))
+
+    def edit_leaver(self):
+        if number := self.one_of(ASSIGNMENT, carrier=OTHER):
+            yield from self.edit(number, self.pick([{"lrn": self.value("lrn")}, self.edits("assignee")]))
 
 
 class Thief:

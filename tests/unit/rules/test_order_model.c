@@ -31,9 +31,9 @@ enum { NAMES = 8, ALL = 0xff, INSIDE = 0xe0 };
 
 static const char block[] = "*.5.2.1"; /* around the numbers INSIDE */
 
-/* Actors. The first four are carriers. */
-enum { CARRIERS = 4, AUTHORITY = CARRIERS, SUBSCRIBER, LEADER };
-static const char *const ocns[] = { "1000", "1001", "1002", "1003" };
+/* Actors. The first four are carriers, of which some may record ports with OTHER. */
+enum { CARRIERS = 4, AUTHORITY = CARRIERS, SUBSCRIBER, LEADER, OTHER, RECORDERS = 3 };
+static const char *const ocns[] = { "1000", "1001", "1002", "1003", [OTHER] = OCN_OTHER };
 
 static const struct {
 	const char *owner;
@@ -80,7 +80,8 @@ static struct model {
 		uint64_t day;
 	} closed_claims[STEPS];
 	size_t n_closed_claims;
-	bool is_frozen[LEADER + 1];   /* by actor */
+	unsigned block_holder;
+	bool is_frozen[OTHER + 1];    /* by actor */
 	char events[NAMES][LOG_TEXT]; /* of this request */
 } model, before;
 
@@ -141,7 +142,7 @@ end(struct order *o, enum event_kind kind, const char *why, unsigned names)
 	o->names &= ~names;
 	report(&part, kind, why, party_of(o, kind));
 	EACH_NAME(i, part.names) {
-		if (actor == SUBSCRIBER)
+		if (actor == SUBSCRIBER && o->to != OTHER)
 			model.names[i].declined_until_ms[o->to] = fixture->now_ms + 30 * DAY;
 		if (strength(o) > 0)
 			continue;
@@ -154,7 +155,8 @@ end(struct order *o, enum event_kind kind, const char *why, unsigned names)
 static bool
 can_pin_stop(const struct order *o, unsigned i)
 {
-	return o->proof != ORDER_BY_AUTHORITY && (o->late_pins & BIT(i)) == 0;
+	return o->proof != ORDER_BY_AUTHORITY && o->proof != ORDER_RECORDED &&
+	    (o->late_pins & BIT(i)) == 0;
 }
 
 static struct order *
@@ -198,7 +200,7 @@ port(struct order *o)
 
 	EACH_NAME(i, set) {
 		struct name *name = &model.names[i];
-		name->port_slot = name->ages ? 0 : fixture->n_slots + 1;
+		name->port_slot = name->ages || o->from == OTHER ? 0 : fixture->n_slots + 1;
 		name->porter = actor;
 		name->previous = name->holder;
 		name->holder = o->to;
@@ -238,7 +240,8 @@ make_way(const struct order *new)
 		EACH_NAME(i, old->names & new->names) {
 			const bool is_late = new->is_from_pin && (old->late_pins & BIT(i)) != 0;
 			const bool wins_tie = new->is_from_pin && !is_late &&is_ready(new);
-			if (strength(new) - is_late + wins_tie <= strength(old))
+			if (new->proof == ORDER_RECORDED ||
+			    strength(new) - is_late + wins_tie <= strength(old))
 				return false;
 		}
 		end(old, EVENT_PORT_CANCELED, "superseded", new->names);
@@ -280,7 +283,7 @@ static bool place(struct order new)
 			return false;
 		if (new.proof == ORDER_BY_CODE)
 			model.names[i].code_until_ms = 0;
-		has_consent &= plan[i].consent_hours > 0 &&
+		has_consent &= new.to != OTHER &&plan[i].consent_hours > 0 &&
 		    fixture->now_ms >= model.names[i].declined_until_ms[new.to];
 		if (plan[i].consent_hours > hours)
 			hours = plan[i].consent_hours;
@@ -579,6 +582,46 @@ play_order(unsigned first)
 	submit(place(new));
 }
 
+/* A carrier records that a number leaves the registry. */
+static void
+play_port_out(unsigned i)
+{
+	struct order new = { .names = BIT(i),
+		.from = model.names[i].holder,
+		.to = OTHER,
+		.proof = ORDER_RECORDED,
+		.slot = fixture->n_slots + 1,
+		.made_ms = fixture->now_ms };
+
+	become(roll(4) == 0 ? roll(CARRIERS) : new.from);
+	put(plan[i].owner, "ocn=" OCN_OTHER, true);
+	put(plan[i].owner, "lrn=+12125550000", true);
+	put("_port", "order", true);
+	if (roll(2) == 0)
+		new.due_ms = put_time("_port", "due=");
+	if ((new.is_manual = roll(3) == 0))
+		put("_port", "activation=manual", true);
+	submit(place(new) && actor == new.from &&actor < RECORDERS);
+}
+
+/* Only the carrier that it is allocated to, or the authority, takes a ported-out number back. */
+static void
+play_port_back(unsigned i)
+{
+	const unsigned home = (INSIDE & BIT(i)) != 0 ? model.block_holder : 0;
+	struct order new = { .names = BIT(i),
+		.from = OTHER,
+		.to = roll(2) == 0 ? home : roll(CARRIERS),
+		.slot = fixture->n_slots + 1,
+		.made_ms = fixture->now_ms };
+
+	become(roll(3) == 0 ? AUTHORITY : new.to);
+	new.proof = actor == AUTHORITY ? ORDER_BY_AUTHORITY : ORDER_RECORDED;
+	put(plan[i].owner, join("ocn=", ocns[new.to]), true);
+	put("_port", "order", true);
+	submit(place(new) && (actor == AUTHORITY || (actor == home && actor < RECORDERS)));
+}
+
 /* A thief tries a wrong PIN, a void code, or a port without an order. */
 static void
 play_theft(unsigned i)
@@ -606,7 +649,7 @@ play_step(unsigned i)
 	struct order absent = { .names = 0 };
 	struct order *o = order_of(i) != NULL ? order_of(i) : &absent;
 	const struct order old = *o;
-	const unsigned party = verb <= REJECT ? o->from : o->to;
+	const unsigned party = verb <= REJECT || o->to == OTHER ? o->from : o->to;
 	bool fits = o->proof == ORDER_UNPROVEN;
 
 	become_mostly(party, i);
@@ -759,6 +802,7 @@ play_transfer(unsigned n)
 
 	become(AUTHORITY);
 	put(block, join("ocn=", ocns[to]), true);
+	model.block_holder = to;
 	EACH_NAME(i, INSIDE) {
 		struct name *name = &model.names[i];
 		if (order_of(i) != NULL && name->holder != to)
@@ -844,6 +888,8 @@ begin_game(void)
 		put(records[i][0], records[i][1], true);
 	for (unsigned i = 0; i < CARRIERS; i++)
 		put(join(ocns[i], "._ocn"), "pending-limit=3", true);
+	for (unsigned i = 0; i < RECORDERS; i++)
+		put(join(ocns[i], "._ocn"), "outside-ports=yes", true);
 	EACH_NAME(i, ALL - INSIDE) {
 		put(plan[i].owner, "ocn=1000", true);
 		model.names[i].is_assigned = true;
@@ -874,7 +920,7 @@ orders__random_steps__as_the_model(void **state)
 {
 	static void (*const plays[])(unsigned) = { play_order, play_order, play_order, play_step,
 		play_step, play_step, play_secret, play_secret, play_theft, play_lock, play_freeze,
-		play_release, play_undo, play_transfer, play_time, play_time };
+		play_release, play_undo, play_transfer, play_time, play_time, play_port_out };
 	const char *one = getenv("SEED");
 	const char *last = one != NULL ? one : getenv("GAMES");
 	const uint64_t n = last != NULL ? strtoull(last, NULL, 10) : GAMES;
@@ -884,7 +930,10 @@ orders__random_steps__as_the_model(void **state)
 		begin_game();
 		for (unsigned step = 0; step < STEPS; step++) {
 			const unsigned i = roll(NAMES);
-			plays[roll(sizeof plays / sizeof plays[0])](i);
+			if (model.names[i].holder == OTHER)
+				play_port_back(i);
+			else
+				plays[roll(sizeof plays / sizeof plays[0])](i);
 		}
 		end_game();
 	}

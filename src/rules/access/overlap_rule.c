@@ -1,0 +1,113 @@
+/* Walks the names below what a carrier wants to take. The engine thread calls this. */
+#include "rules/access/overlap_rule.h"
+
+#include "rules/numbering/aging_rule.h"
+#include "rules/numbering/holder.h"
+#include "rules/numbering/reservation.h"
+
+/* @param ocn holder of `other`; empty if the records there are the
+ * authority's. */
+static enum status
+refuse_overlap(struct validation *validation, const struct write_set_name *name, struct blob other,
+    struct blob ocn)
+{
+	if (ocn.len == 0)
+		return validation_refuse_name(validation, name->change, ERROR_CODE_OVERLAP,
+		    name->owner, "the authority has records at %s",
+		    validation_name(validation, other));
+	return validation_refuse_name(validation, name->change, ERROR_CODE_OVERLAP, name->owner,
+	    "%.*s holds %s", (int)ocn.len, (const char *)ocn.data,
+	    validation_name(validation, other));
+}
+
+/* Read a name below as the write set has it, without adding it to the write
+ * set: there may be very many. */
+static enum status
+peek_below(struct write_set_name *out, struct validation *validation, struct blob owner)
+{
+	const struct view *view = validation->env->view;
+	const struct write_set_name *name = write_set_peek(&validation->write_set, owner);
+
+	if (name != NULL) {
+		*out = *name;
+		return OK;
+	}
+	*out = (struct write_set_name){ .owner = owner };
+	enum status status = view->get(view->arg, owner, validation->arena, &out->before);
+	out->now = out->before;
+	return status;
+}
+
+/* Check a number without ocn= below `subtree`. It belongs to the authority
+ * unless it inherits a holder from a smaller block, which is checked
+ * separately. */
+static enum status
+check_unheld(struct validation *validation, struct write_set_name *subtree, struct blob owner)
+{
+	struct holder holder;
+
+	enum status status = holder_find_at(&holder, &validation->write_set, owner, NOW);
+	if (status != OK ||
+	    (holder.ocn.len > 0 && write_set_digits(holder.by).len > write_set_digits(subtree).len))
+		return status;
+	return refuse_overlap(validation, subtree, owner, (struct blob){ .data = NULL });
+}
+
+/* An aging name below `subtree` blocks all carriers except its last holder. */
+static enum status
+check_aging_below(struct validation *validation, struct write_set_name *subtree, struct blob owner)
+{
+	struct write_set_name *name;
+	struct holder last;
+
+	enum status status = validation_charge(validation, subtree->change, WORK_PRIVATE_NAME);
+	if (status == OK)
+		status = write_set_get(&name, &validation->write_set, owner);
+	if (status == OK)
+		status = holder_find(&last, &validation->write_set, name, NOW);
+	if (status == OK)
+		status = aging_find_last(&last, validation, name);
+	if (status != OK || validation_acts_for(validation, last.ocn))
+		return status;
+	return aging_refuse(validation, subtree->change, owner);
+}
+
+static enum status
+check_one_below(struct validation *validation, struct write_set_name *subtree, struct blob owner)
+{
+	struct write_set_name name;
+	struct blob ocn;
+
+	enum status status = peek_below(&name, validation, owner);
+	if (status != OK || !write_set_has_explicit(&name))
+		return status;
+	enum name_kind kind = name_classify(owner).kind;
+	if ((kind == NAME_NUMBER || kind == NAME_BLOCK) &&
+	    attribute_now(&name, ATTRIBUTE_AGING_UNTIL, &ocn))
+		return check_aging_below(validation, subtree, owner);
+	if (attribute_now(&name, ATTRIBUTE_RESERVED, &ocn))
+		return reservation_refuse(validation, subtree->change, subtree->owner, &name);
+	if (!attribute_now(&name, ATTRIBUTE_OCN, &ocn))
+		return kind == NAME_NUMBER ? check_unheld(validation, subtree, owner) : OK;
+	if (!validation_acts_for(validation, ocn))
+		return refuse_overlap(validation, subtree, owner, ocn);
+	return OK;
+}
+
+enum status
+overlap_rule_check(struct validation *validation, struct write_set_name *name)
+{
+	const struct view *view = validation->env->view;
+	struct blob digits = write_set_digits(name);
+	struct owner at = { .len = 0 };
+
+	while (view->next_below(view->arg, digits, owner_blob(&at), &at)) {
+		const struct name_class class = name_classify(owner_blob(&at));
+		enum status status = validation_charge_name(validation, name->change, &class);
+		if (status == OK && class.kind != NAME_ENTRY) /* an entry holds nothing */
+			status = check_one_below(validation, name, owner_blob(&at));
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}

@@ -1,0 +1,14 @@
+/* A carrier takes nothing that overlaps what others hold. The engine thread calls this. */
+#ifndef RULES_ACCESS_OVERLAP_RULE_H
+#define RULES_ACCESS_OVERLAP_RULE_H
+
+#include "rules/validation.h"
+
+/*
+ * Refuse if others hold anything below an unallocated number or block.
+ * @return see validation.h.
+ */
+MUST_CHECK enum status overlap_rule_check(
+    struct validation *validation, struct write_set_name *name);
+
+#endif

@@ -1,0 +1,207 @@
+/* Authorizes recorded ports, and guards ported-out numbers. The engine thread calls this. */
+#include "rules/porting/outside_rule.h"
+
+#include "dns/rdata.h"
+#include "model/lrn.h"
+#include "model/port_order.h"
+#include "rules/access/overlap_rule.h"
+#include "rules/numbering/lineage.h"
+#include "rules/numbering/numbering_rule.h"
+#include "rules/numbering/pool_rule.h"
+
+static enum status
+refuse(struct validation *validation, const struct write_set_name *name, enum error_code code,
+    const char *why)
+{
+	return validation_refuse_name(validation, name->change, code, name->owner, "%s", why);
+}
+
+static bool
+is_ported_out(const struct write_set_name *name, enum moment moment)
+{
+	struct blob ocn;
+
+	return attribute_at(name, moment, ATTRIBUTE_OCN, &ocn) && blob_is(ocn, OCN_OTHER);
+}
+
+struct blob
+outside_rule_loser(const struct holder *holder)
+{
+	return holder->by == NULL ? blob_of_text(OCN_OTHER) : holder->ocn;
+}
+
+bool
+outside_rule_decides(const struct validation *validation, const struct write_set_name *name)
+{
+	if (validation->request->actor.role != ROLE_CARRIER)
+		return false;
+	if (name->is_in_order && validation->order != NULL)
+		return validation->order->proof == ORDER_RECORDED;
+	return is_ported_out(name, BEFORE) && is_ported_out(name, NOW);
+}
+
+/* --- what a carrier may do */
+
+static enum status
+check_right(struct validation *validation, const struct write_set_name *name)
+{
+	struct write_set_name *carrier;
+	struct blob yes;
+
+	if (validation->scope > KEY_SCOPE_PORT)
+		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
+		    "it is ported out, so changing it needs a key with the scope 'port'");
+	const enum status status =
+	    holder_get_carrier(&carrier, &validation->write_set, validation_ocn(validation));
+	if (status != OK || attribute_before(carrier, ATTRIBUTE_OUTSIDE_PORTS, &yes))
+		return status;
+	if (is_ported_out(name, BEFORE) || is_ported_out(name, NOW))
+		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
+		    "your carrier may not record ports with carriers outside this registry: ask "
+		    "the "
+		    "authority to set its outside_ports");
+	return refuse(validation, name, ERROR_CODE_NOT_ALLOCATED,
+	    "nobody holds it, so there is nothing to port; if it comes from outside this registry, "
+	    "ask the authority to set your carrier's outside_ports");
+}
+
+enum status
+outside_rule_permit(struct validation *validation, struct write_set_name *name)
+{
+	struct holder around = { .by = name };
+	struct write_set_name *number;
+
+	enum status status = check_right(validation, name);
+	if (status != OK)
+		return status;
+	do { /* an extension goes by its number */
+		number = around.by;
+		status = holder_find_around(&around, &validation->write_set, number, BEFORE);
+	} while (status == OK && blob_is(around.ocn, OCN_OTHER));
+	const struct blob home =
+	    around.by != NULL ? around.ocn : numbering_of(number, BEFORE).origin;
+	if (status != OK || validation_acts_for(validation, home))
+		return status;
+	if (around.by != NULL || (home.len > 0 && !blob_is(home, OCN_OTHER)))
+		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
+		    "it comes from a block or number that is not yours: ask the authority");
+	status = pool_rule_outside(validation, number);
+	if (status != OK || is_ported_out(number, BEFORE))
+		return status;
+	if (number->before.rrsets.len > 0)
+		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
+		    "the authority has records there: ask it to port the number in");
+	return overlap_rule_check(validation, number);
+}
+
+static enum status
+authorize(struct validation *validation, struct write_set_name *name)
+{
+	const enum status status = numbering_rule_length(validation, name->change, name->owner);
+
+	if (status != OK)
+		return status;
+	/* the order of a port-out has checked that the carrier holds the number */
+	if (name->is_in_order && is_ported_out(name, NOW))
+		return check_right(validation, name);
+	return outside_rule_permit(validation, name);
+}
+
+/* Whether the request changes only ported-out numbers, and adds nothing but ocn= and lrn=. So a
+ * new routing number for a range does not reach the numbers that have left it. */
+static bool
+has_only_lrns(struct validation *validation)
+{
+	const struct request *request = validation->request;
+	struct blob value;
+
+	for (size_t i = 0; i < request->n_changes; i++) {
+		const struct request_rr *rr = &request->changes[i];
+		if (rr->rclass != CLASS_IN || name_classify(rr->owner).kind == NAME_PORT)
+			continue;
+		const struct write_set_name *name =
+		    write_set_peek(&validation->write_set, rr->owner);
+		if (name == NULL || !is_ported_out(name, NOW) || rr->type != TYPE_TXT ||
+		    !(attribute_is(rr->rdata, ATTRIBUTE_OCN, &value) ||
+			attribute_is(rr->rdata, ATTRIBUTE_LRN, &value)))
+			return false;
+	}
+	return true;
+}
+
+/* --- what a ported-out number may have */
+
+static enum status
+refuse_value(struct validation *validation, const struct write_set_name *name)
+{
+	return refuse(validation, name, ERROR_CODE_NOT_HOLDER,
+	    "a ported-out number takes only a routing number (lrn), in a request of its own: leave "
+	    "it out, or port it back first");
+}
+
+static enum status
+check_values(struct validation *validation, struct write_set_name *name)
+{
+	const struct blob lrn = lineage_own_lrn(name, NOW, validation->arena);
+	const enum numbering_kind kind = numbering_of(name, NOW).kind;
+
+	if (kind == NUMBERING_ALLOCATION)
+		return refuse(validation, name, ERROR_CODE_RESERVED_NAME, OCN_OTHER_ERROR);
+	if (validation_forces(validation))
+		return OK;
+	const struct write_set_rrset *set =
+	    write_set_find(&validation->write_set, name, TYPE_NAPTR);
+	for (const struct write_set_record *one = set != NULL ? set->records : NULL; one != NULL;
+	    one = one->next) {
+		if (one->is_added && (lrn.len == 0 || !lrn_is_naptr(lrn, one->rdata)))
+			return refuse_value(validation, name);
+	}
+	/* the authority's lists need not have routing numbers */
+	if (lrn.len > 0 || kind == NUMBERING_EXTENSION ||
+	    (validation_is_privileged(validation) && !name->is_in_order))
+		return OK;
+	return refuse(validation, name, ERROR_CODE_INVALID_VALUE,
+	    "a ported-out number needs its new carrier's routing number: set lrn");
+}
+
+static enum status
+check_whois(struct validation *validation, const struct write_set_name *whois)
+{
+	const struct owner owner = subject_owner((struct subject){ .tn = whois->class.tn }, "", "");
+	const struct write_set_name *number =
+	    write_set_peek(&validation->write_set, owner_blob(&owner));
+
+	if (number == NULL || !is_ported_out(number, NOW) || !write_set_has_added(whois) ||
+	    validation_forces(validation))
+		return OK;
+	return refuse_value(validation, whois);
+}
+
+enum status
+outside_rule_check(struct validation *validation)
+{
+	const struct write_set_name *leaver = NULL; /* one that a carrier changes */
+	enum status status = OK;
+
+	for (struct write_set_name *name = validation->write_set.names;
+	    name != NULL && status == OK; name = name->next) {
+		if (!name->is_targeted)
+			continue;
+		const enum name_kind kind = write_set_class(name)->kind;
+		if (kind == NAME_WHOIS_NUMBER)
+			status = check_whois(validation, name);
+		if (kind != NAME_NUMBER && kind != NAME_BLOCK)
+			continue;
+		const bool decides = outside_rule_decides(validation, name);
+		if (decides)
+			status = authorize(validation, name);
+		if (status != OK || !is_ported_out(name, NOW))
+			continue;
+		status = check_values(validation, name);
+		if (decides)
+			leaver = name;
+	}
+	if (status == OK && leaver != NULL && !has_only_lrns(validation))
+		return refuse_value(validation, leaver);
+	return status;
+}

@@ -1,0 +1,164 @@
+"""A lone carrier's ports with carriers outside the registry, and the rules that protect its
+customers from its own authority key."""
+
+import pathlib
+import unittest
+
+from fixtures import api, cluster_fixture, fixture, update_fixture as uf, wire
+
+SHEET = """number,route,assignee,digits
++441134960*,sip:{number}@sbc.example,,12
++441134960100..+441134960102,,Ann,
++493023125100..+493023125129,sip:{number}@pbx.example,Bakery,
+"""
+ANN, STRANGER, LRN = "+441134960100", "+442079460123", "+441614960000"
+
+
+class LoneCarrier(unittest.TestCase):
+    def start(self):
+        registrar = fixture.Registrar()
+        registrar.init()
+        self.addCleanup(registrar.start().stop)
+        return registrar
+
+    def setUp(self):
+        self.registrar = self.start()
+        self.ctl, self.authority = self.registrar.ctl, api.operator(self.registrar)
+        self.ctl("country", "GB")
+        self.load(SHEET, "--sheet")
+        self.ctl("carrier", "set", "LOCAL", "outside_ports=yes")
+        self.clerk = self.add_key("clerk", "all")
+
+    def add_key(self, name, scope, ocn="LOCAL"):
+        self.key = uf.Key(self.ctl("key", "add", name, "--role", "carrier", "--ocn", ocn, "--scope", scope).stdout)
+        return api.Client(self.registrar, self.key)
+
+    def load(self, text, *options, **how):
+        path = pathlib.Path(self.registrar.directory, "file.csv")
+        path.write_text(text)
+        return self.ctl("import", str(path), *options, **how)
+
+    def routes(self, number):
+        return " ".join(uf.records(self.registrar.address, ".".join(reversed(number[1:])), "NAPTR"))
+
+    def port_out(self, number, **terms):
+        return self.clerk.ok("POST", "/v1/ports", {"numbers": [number], "to": "OTHER", "set": {"lrn": LRN}, **terms})
+
+    def port_in(self, number, **terms):
+        return self.clerk.ok("POST", "/v1/ports", {
+            "numbers": [number], "set": {"route": "sip:{number}@new.example", "assignee": "Jo"}, **terms})
+
+
+class Cluster(LoneCarrier):
+    def start(self):
+        self.cluster = cluster_fixture.Cluster()
+        self.addCleanup(self.cluster.stop)
+        return self.cluster.leader()
+
+    def test_each_registrar_has_the_ports_in_its_history(self):
+        orders = [self.port_out(ANN), self.port_in(ANN), self.port_in(STRANGER)]
+        self.assertEqual([(one["state"], one["proof"], one.get("warnings", [])) for one in orders],
+                         [("completed", "recorded", [])] * 3)
+        self.cluster.settle()
+        for member in self.cluster.members:
+            events = api.operator(member).get("/v1/events?type=ported")["items"]
+            self.assertEqual([(one["number"], one["from"], one["to"]) for one in events],
+                             [(ANN, "LOCAL", "OTHER"), (ANN, "OTHER", "LOCAL"), (STRANGER, "OTHER", "LOCAL")])
+
+
+class Ports(LoneCarrier):
+    def test_a_leaver_has_only_its_routing_number(self):
+        self.port_out(ANN)
+        self.port_out("+493023125100..+493023125129")
+        for number in ANN, "+49302312510", "+4930231251123":
+            self.assertRegex(self.routes(number), "^[^@]*rn=.441614960000[^@]*$")
+        self.assertNotIn(ANN, self.clerk.get("/v1/available?prefix=%2B44113496010")["items"])
+        self.assertIn(f"{ANN},OTHER", self.clerk.get("/v1/ported"))
+        self.assertEqual(self.clerk.get("/v1/registry")["sole_carrier"], "LOCAL")
+        self.assertIn("OTHER", self.ctl("show", ANN).stdout)
+        self.assertIn("OTHER", str(self.clerk.get("/rdap/domain/" + wire.owner_of(ANN[1:], fixture.ZONE))))
+
+    def test_an_edit_of_its_range_does_not_reach_a_leaver(self):
+        self.port_out(ANN)
+        before, span = self.routes(ANN), f"{ANN}..+441134960102"
+        self.assertEqual(self.clerk.refusal("PATCH", "/v1/numbers", {"numbers": [span], "lrn": "+441134960000"})[1],
+                         "not-holder")
+        result = self.clerk.load("assignments=true&keep_going=true", f"number,lrn\n{span},+441134960000\n")[-1]
+        self.assertEqual((result["changed"], result["refused"]), (2, 1))
+        self.ctl("set", span, "route=sip:a@b.example", expect=1)
+        self.ctl("release", span, expect=1)
+        self.load(SHEET, "--sheet", expect=1)
+        self.assertEqual(self.add_key("desk", "change").refusal("PATCH", f"/v1/numbers/{ANN}", {"lrn": STRANGER}),
+                         (403, "not-authorized"))
+        self.assertEqual(self.routes(ANN), before)
+
+    def test_the_carrier_steers_its_own_order(self):
+        for order, holder in (self.port_out(ANN, activation="manual"), "OTHER"), \
+                             (self.port_in(STRANGER, activation="manual"), "LOCAL"):
+            self.assertEqual(order["state"], "confirmed")
+            self.clerk.ok("POST", f"/v1/ports/{order['id']}/activate", {})
+            self.assertEqual(self.registrar.holder(order["numbers"][0][1:]), holder)
+
+    def test_a_port_in_overlaps_nothing(self):
+        self.ctl("pool", "close", "+441174960", "--digits", "12")
+        self.ctl("reserve", "+441184960100", "--reason", "tests")
+        self.ctl("release", "+493023125129")
+        self.add_key("rival", "all", "5678")
+        self.ctl("carrier", "set", "5678", "outside_ports=yes")
+        for number in "441174960100", "44117496", "441184960100", "44113496", "49302312510", "493023125129", "3312":
+            update = uf.message(self.key, fixture.ZONE)
+            update.add("_port", 0, "TXT", "order")
+            update.add(".".join(reversed(number)), 300, "TXT", "ocn=5678")
+            self.assertEqual(uf.send(self.registrar.address, update).rcode, "REFUSED", number)
+
+    def test_the_authority_names_the_outside(self):
+        self.ctl("port", STRANGER, "--from", "LOCAL", "--to", "OTHER", f"lrn={LRN}", expect=1)
+        self.ctl("port", ANN, "--from", "LOCAL", "--to", "OTHER", expect=1)
+        self.ctl("port", STRANGER, "--from", "OTHER")
+        self.ctl("key", "add", "other", "--role", "carrier", "--ocn", "OTHER", expect=1)
+
+    def test_a_restore_reverses_all_recorded_ports(self):
+        self.ctl("port", ANN, "--from", "LOCAL", "--to", "OTHER", f"lrn={LRN}")
+        before = self.ctl("export").stdout
+        self.port_in(ANN)
+        self.port_in(STRANGER)
+        self.port_out("+441134960101")
+        self.port_out("+441134960102", activation="manual")
+        self.ctl("key", "revoke", "clerk")
+        self.registrar.restore("clerk", "1h")
+        self.assertEqual(self.ctl("export").stdout, before)
+        self.assertEqual(self.authority.get("/v1/ports?state=open")["items"], [])
+        self.ctl("port", STRANGER, "--from", "OTHER")
+
+    def test_lists_may_name_the_outside_but_reverse_no_port(self):
+        self.port_in(STRANGER)
+        for number in "+442079460124", "+442079460125":
+            self.authority.load("sync=ports", f"number,ocn\n{STRANGER},OTHER\n{number},OTHER\n", confirms=True)
+        self.assertEqual([self.registrar.holder(f"44207946012{last}") for last in "345"], ["LOCAL", None, "OTHER"])
+        self.load("number,ocn,assignee\n+442079460126,OTHER,Jo\n", "--dry-run", expect=1)
+
+
+class Integrity(LoneCarrier):
+    def test_a_customer_needs_a_number_that_is_free(self):
+        self.ctl("release", ANN)
+        self.ctl("reserve", "+4411349609*", "--reason", "tests", "--force")
+        for number, code in (ANN, "aging"), ("+441134960900", "reserved"):
+            for method in "POST", "PATCH":
+                self.assertEqual(self.authority.refusal(method, "/v1/numbers", {"numbers": [number], "assignee": "Jo"}),
+                                 (409, code))
+            self.load(f"number,assignee\n{number},Jo\n", expect=1)
+        self.ctl("set", STRANGER, "assignee=Jo", expect=1)
+
+    def test_a_new_block_takes_no_customers_calls(self):
+        self.ctl("allocate", "+4411349601*", "route=sip:a@firm.example", expect=1)
+        self.ctl("allocate", "+4411349602*", "route=sip:a@firm.example")
+
+    def test_a_switchboard_stays_with_its_range(self):
+        self.ctl("set", "+49302312510", "cnam=BAKERY", expect=1)
+        self.assertIn("pbx.example", self.routes("+49302312510"))
+
+    def test_the_first_refusal_shows_a_whole_row_for_a_block(self):
+        for text in "0114 496 0xxx", "0114 496 0*":
+            said = self.load(f"number,route,notes\n{text},sip:a@b.example,Leeds\n", expect=1).stderr
+            self.assertRegex(said, r"\+4411.4960\*.*12 in a column 'digits'.*#notes")
+        self.load("number,route,digits,#notes\n+441144960*,sip:a@b.example,12,Leeds\n")

@@ -1,0 +1,151 @@
+/* Ports with carriers outside the registry. test_order_model.c covers the life of their orders. */
+#include "unit/unit.h"
+
+#include "unit/rules/fixture.h"
+
+#define OWN "3.2.1"
+#define RIVALS "4.2.1"
+#define STRANGE "2.4.1.0.5.5.5.2.1.3.1"
+#define LRN "lrn=+13125550000"
+
+static void
+grant(struct fixture *fixture, const char *carrier)
+{
+	fixture_as_authority(fixture);
+	fixture_add_txt(fixture, carrier, "outside-ports=yes");
+	fixture_done(fixture);
+}
+
+static int
+setup(void **state)
+{
+	(void)fixture_setup_carriers(state);
+	grant(*state, "1510._ocn");
+	fixture_as(*state, "1510");
+	return 0;
+}
+
+static void
+order(struct fixture *fixture, const char *number, const char *ocn)
+{
+	fixture_add_txt(fixture, "_port", "order");
+	fixture_add_txt(fixture, number, ocn);
+	fixture_add_txt(fixture, number, LRN);
+}
+
+static void
+port_out__by_the_holder__ends_the_pin(void **state)
+{
+	struct fixture *fixture = *state;
+
+	order(fixture, RIVALS, "ocn=OTHER");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
+	order(fixture, OWN, "ocn=OTHER");
+	fixture_done(fixture);
+	assert_true(fixture_has_txt(fixture, OWN, "ocn=OTHER"));
+	assert_false(fixture_has_pin(fixture, OWN));
+}
+
+static void
+port__without_the_right_or_an_order__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	fixture_add_txt(fixture, OWN, "ocn=OTHER");
+	fixture_add_txt(fixture, OWN, LRN);
+	fixture_expect(fixture, REFUSED, ERROR_CODE_FOREIGN_OCN);
+	fixture_add_txt(fixture, STRANGE, "ocn=1510");
+	assert_int_equal(fixture_send(fixture), REFUSED);
+	fixture_as(fixture, "5678");
+	fixture_add_txt(fixture, "5678._ocn", "outside-ports=yes");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	order(fixture, RIVALS, "ocn=OTHER");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	order(fixture, STRANGE, "ocn=5678");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_ALLOCATED);
+}
+
+static void
+leaver__of_a_rival__stays(void **state)
+{
+	struct fixture *fixture = *state;
+
+	order(fixture, OWN, "ocn=OTHER");
+	fixture_done(fixture);
+	grant(fixture, "5678._ocn");
+	fixture_as(fixture, "5678");
+	order(fixture, OWN, "ocn=5678");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+	fixture_add_txt(fixture, OWN, "lrn=+13125551111");
+	fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_AUTHORIZED);
+}
+
+static void
+leaver__any_other_value__refused(void **state)
+{
+	struct fixture *fixture = *state;
+
+	order(fixture, OWN, "ocn=OTHER");
+	fixture_done(fixture);
+	fixture_delete(fixture, OWN, TYPE_TXT, fixture_txt(fixture, "lrn"));
+	fixture_expect(fixture, REFUSED, ERROR_CODE_INVALID_VALUE);
+	fixture->is_unforced = true;
+	for (int i = 0; i < 2; i++) {
+		fixture_add(fixture, OWN, TYPE_NAPTR,
+		    fixture_naptr(fixture, 10, "E2U+sip", "!^.*$!sip:a@b.example!"));
+		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
+		fixture_add_txt(fixture, OWN ".w", "assignee=Jo");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
+		fixture_add_txt(fixture, OWN, "status=released");
+		fixture_expect(fixture, REFUSED, ERROR_CODE_NOT_HOLDER);
+		fixture_add_txt(fixture, OWN, "lrn=+13125551111");
+		fixture_done(fixture);
+		fixture_as_authority(fixture);
+	}
+}
+
+static void
+port_in__undone__does_not_age(void **state)
+{
+	struct fixture *fixture = *state;
+
+	order(fixture, STRANGE, "ocn=1510");
+	fixture_done(fixture);
+	fixture_add_txt(fixture, "_undo." STRANGE, fixture_action(fixture, fixture->n_slots));
+	fixture_done(fixture);
+	assert_true(fixture_is_empty(fixture, STRANGE));
+}
+
+static void
+other__record_block_or_entry__refused_despite_force(void **state)
+{
+	static const char *const records[][2] = { { "other._ocn", "name=Other" },
+		{ "*.5.2.1", "ocn=OTHER" }, { "other._route.5.2.1", LRN } };
+	struct fixture *fixture = *state;
+
+	fixture_as_authority(fixture);
+	for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
+		fixture_add_txt(fixture, records[i][0], records[i][1]);
+		fixture_expect(fixture, REFUSED, ERROR_CODE_RESERVED_NAME);
+	}
+}
+
+int
+main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(
+		    port_out__by_the_holder__ends_the_pin, setup, fixture_teardown),
+		cmocka_unit_test_setup_teardown(
+		    port__without_the_right_or_an_order__refused, setup, fixture_teardown),
+		cmocka_unit_test_setup_teardown(leaver__of_a_rival__stays, setup, fixture_teardown),
+		cmocka_unit_test_setup_teardown(
+		    leaver__any_other_value__refused, setup, fixture_teardown),
+		cmocka_unit_test_setup_teardown(
+		    port_in__undone__does_not_age, setup, fixture_teardown),
+		cmocka_unit_test_setup_teardown(
+		    other__record_block_or_entry__refused_despite_force, setup, fixture_teardown),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
