@@ -213,8 +213,9 @@ export async function getNumber(number, query) {
 
 export const PAGE_MAX = 1000; // items
 
-// All items of a list. Events always have `next`, and say whether there are `more`.
-export async function getAll(path, query) {
+// All items of a list. Events always have `next`, and say whether there are `more`. `onPage` gets
+// the count so far, if more follow.
+export async function getAll(path, query, onPage) {
 	const all = [];
 	for (let cursor; ;) {
 		const {
@@ -224,6 +225,7 @@ export async function getAll(path, query) {
 		} = await get(path, { ...query, limit: PAGE_MAX, cursor });
 		all.push(...items);
 		if (!more) return all;
+		onPage?.(all.length);
 		cursor = next;
 	}
 }
@@ -247,7 +249,9 @@ async function submit(method, path, body, { query, headers }, consume) {
 	unanswered.delete(id);
 	try {
 		headers = { ...headers, 'Idempotency-Key': key };
-		return await consume(await call(method, path, query, data, headers, CHANGE_PAUSES_MS));
+		const response = await call(method, path, query, data, headers, CHANGE_PAUSES_MS);
+		dispatchEvent(new CustomEvent('changed', { detail: body }));
+		return await consume(response);
 	} catch (problem) {
 		if (problem instanceof Outage) unanswered.set(id, key);
 		throw problem;

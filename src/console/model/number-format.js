@@ -4,7 +4,7 @@
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import { figure, html } from '../base/dom.js';
-import { t } from '../base/text.js';
+import { plural, t } from '../base/text.js';
 import { registry } from './session.js';
 
 export const isBlock = number => number.endsWith('*');
@@ -32,10 +32,22 @@ const readSpelling = (text, field) =>
 export const parse = async (text, field) => (await readSpelling(text, field)).numbers[0];
 
 // The same for a text that is to be stored. Returns the `item`, and perhaps a `warning` to show first.
-export async function parseWithWarning(text, field) {
-	const { numbers, warning, ambiguity } = await readSpelling(text, field);
+async function parseWithWarning(text, field) {
+	const { numbers, warning, ambiguity, open_plan: isOpenPlan } = await readSpelling(text, field);
 	if (ambiguity) throw new Problem(api.sentence(ambiguity), field);
-	return { item: numbers[0], warning };
+	return { item: numbers[0], warning, isOpenPlan };
+}
+
+// The same for a form with two fields, `name` and an optional `last`. The result also has the
+// `parts` that each fit one request, and `isOpenPlan`.
+export async function parseEnds(values, name) {
+	let read = await parseWithWarning(values[name], name);
+	if (values.last?.trim())
+		read = await parseWithWarning(`${values[name]}..${values.last}`, 'last');
+	if (!isRange(read.item)) return { ...read, parts: [read.item] };
+	const [{ parts, error }] = await parseList(read.item);
+	if (error) throw new Problem(api.sentence(error), 'last');
+	return { ...read, parts };
 }
 
 // The first digits of numbers, with or without a star
@@ -75,6 +87,18 @@ export function followsNote(num, show) {
 	return isShortened(num)
 		? t('Short for {number}.', values)
 		: t('An extension of {number}.', values);
+}
+
+// Say whose calls a number or range gets.
+export function coverageNote(item, isOpenPlan) {
+	const n = numbersOf(item).length;
+	return isOpenPlan
+		? plural(
+				n,
+				'{n} number, and every longer one that begins with it. If a digit is missing, that takes the neighbors’ calls.',
+				'{n} numbers, and every longer one that begins with them.',
+			)
+		: plural(n, 'Exactly {n} number.', 'Exactly {n} numbers.');
 }
 
 export const splitNote = () =>

@@ -1,12 +1,13 @@
-// "Add a number": one form and one request for a new customer. The registrar refuses a number that
-// is in use, so two clerks who are offered the same number cannot overwrite each other.
+// "Add a number": one form for a new customer's number, range or PBX. A dry run tells whether it is
+// free. The registrar refuses a number that is in use, so two clerks who are offered the same number
+// cannot overwrite each other.
 import * as api from '../base/api.js';
 import { Outage, Problem } from '../base/api.js';
 import {
 	$,
-	copy,
-	day,
+	addressOf,
 	field,
+	figure,
 	formError,
 	html,
 	onClick,
@@ -18,30 +19,31 @@ import {
 	whenShown,
 	wrong,
 } from '../base/dom.js';
-import { readDraft, readPreference, writeDraft, writePreference } from '../base/drafts.js';
+import { readDraft, writeDraft } from '../base/drafts.js';
 import { t } from '../base/text.js';
 import { COMMON_FIELDS, LABELS, audienceOf, patchOf } from '../model/fields.js';
 import { freeNumbers, propose, rememberSource } from '../model/free-numbers.js';
 import {
+	coverageNote,
 	followsNote,
-	hasIrregularLength,
 	isBlock,
 	isRange,
-	lengthNote,
-	parseWithWarning,
+	numbersOf,
+	parseEnds,
 	spell,
+	splitNote,
 	tel,
 } from '../model/number-format.js';
-import { carriers, me, ownOcn, readCarriers, registry } from '../model/session.js';
-import { reasonFor } from '../ui/batch.js';
+import { carriers, ownOcn, portsOutside, readCarriers } from '../model/session.js';
+import { inBatches, reasonFor } from '../ui/batch.js';
 import {
 	callFacts,
 	carrierField,
 	chosenCarrier,
-	contactLink,
+	failures,
 	numberLink,
 	paragraphs,
-	who,
+	sheetNote,
 } from '../ui/components.js';
 import { undoButton } from '../ui/undo.js';
 import { modeLinks } from './allocate.js';
@@ -62,52 +64,63 @@ export async function addNumber(query) {
 	return html`${pageHeading(t('Add a number'), modeLinks())}${view.node}`;
 }
 
-// The Number for a typed text, perhaps with the registrar's `warning` about the digits
-async function lookUp(text) {
-	if (!text.trim()) throw new Problem(t('Write the number.'), 'number');
-	const { item, warning } = await parseWithWarning(text, 'number');
-	if (isRange(item) || isBlock(item))
-		throw new Problem(t('Write one number, or choose “A range or block” above.'), 'number');
-	return { ...(await api.getNumber(item)), warning };
+// What the fields name, as from `parseEnds`, with its first Number as `num`
+async function lookUp(values) {
+	if (!values.number.trim()) throw new Problem(t('Write the number.'), 'number');
+	const wanted = await parseEnds(values, 'number');
+	if (isBlock(wanted.item))
+		throw new Problem(
+			t(
+				'For a customer, write the first and the last number. Otherwise choose “A block” above.',
+			),
+			'number',
+		);
+	return { ...wanted, num: await api.getNumber(numbersOf(wanted.parts[0])[0]) };
 }
 
-// Why a number is not free for a carrier, and who can change that; nothing without an obstacle.
-function obstacleOf(num, ocn) {
-	const { number, status, carrier, extension_of: main } = num;
-	const open = numberLink(number, t('Open the number'));
-	const contact = contactLink(registry.contact);
-	if (hasIrregularLength(num))
-		return `${lengthNote(num.digits)} ${t('For a PBX, choose “A range or block” above.')}`;
-	if (carrier && ocn && carrier.ocn !== ocn)
-		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })}
-			<a href=${`#/ports?view=new&n=${main ?? number}`}>${t('Order a port')}</a>`;
-	if (main) return html`${followsNote(num, tel)} ${open}`;
-	if (status === 'assigned') {
-		const name = html`<bdi>${num.assignee ?? t('Another customer')}</bdi>`;
-		return html`${t('{name} has this number.', { name })} ${open}`;
-	}
-	if (status === 'aging')
-		return html`${t('Released, and aging until {day}. Until then its last carrier can reinstate it.', { day: day(num.aging_until) })}
-			${numberLink(number, t('Open it to reinstate it'))}`;
-	if (status === 'reserved')
-		return me.ocn
-			? t('It is reserved. Only the authority can end that: {contact}', { contact })
-			: html`${t('It is reserved.')}
-				<a href=${`#/numbers?kind=reserved&q=${number}`}>${t('Find the reservation')}</a>`;
-	if (status === 'unallocated' && me.ocn)
-		return t('It is outside your blocks. Only the authority can add it: {contact}', {
-			contact,
+const add = (part, body, query) =>
+	api.change('POST', 'numbers', { numbers: [part], ...body }, { query });
+
+async function dryRun({ parts }, body) {
+	for (const part of parts) await add(part, body, { dry_run: true });
+}
+
+// Note in what is `wanted` why the registrar refuses it, and the Number at fault.
+async function noteRefusal(wanted, problem) {
+	if (problem instanceof Outage) throw problem;
+	wanted.refusal = reasonFor(problem, wanted.item);
+	wanted.num = await api.getNumber(problem.number ?? wanted.num.number);
+}
+
+const portLink = (item, text) =>
+	html`<a href=${addressOf('ports', { view: 'new', n: item })}>${text}</a>`;
+
+// Where to go on, if the numbers may belong to somebody
+function wayOn({ item, num }, ocn) {
+	const { number, status, carrier, assignee } = num;
+	if (status === 'unallocated')
+		return (
+			portsOutside(ocn) &&
+			t('From another carrier? {link}', { link: portLink(item, t('Port it in')) })
+		);
+	if (carrier && ocn && carrier.ocn !== ocn) return portLink(item, t('Order a port'));
+	if (!['assigned', 'aging', 'reserved'].includes(status)) return null;
+	return html`${assignee && t('{name} has this number.', { name: html`<bdi>${assignee}</bdi>` })}
+		${num.extension_of && followsNote(num, tel)} ${numberLink(number, t('Open the number'))}`;
+}
+
+function verdictOn({ item, parts, refusal, isOpenPlan, num: { status, block, allocation } }, ocn) {
+	if (refusal) return refusal;
+	if (status === 'unallocated')
+		return `${t('This is new to the registry. Check its digits.')} ${coverageNote(item, isOpenPlan)}`;
+	if (!ocn) return null; // there was no dry run
+	if (block?.number !== allocation?.number)
+		return t('It lies in {prefix}, which may be a customer’s PBX.', {
+			prefix: numberLink(block.number),
 		});
-}
-
-// What to say about a Number without an obstacle
-function verdictOn({ status, block, allocation }) {
-	if (status === 'invalid') return null;
-	if (status === 'unallocated') return t('This number is new to the registry. Check its digits.');
-	if (block?.number === allocation?.number) return t('This number is free.');
-	return t('It lies in {prefix}, which may be a customer’s PBX.', {
-		prefix: numberLink(block.number),
-	});
+	if (!isRange(item)) return t('This number is free.');
+	const n = figure(numbersOf(item).length);
+	return `${t('These {n} numbers are free.', { n })} ${parts.length > 1 ? splitNote() : ''}`;
 }
 
 const HINTS = {
@@ -153,7 +166,7 @@ class AddForm {
 	#form;
 	#fields;
 	#typing; // the timer that looks the number up
-	#shown; // the Number that the form describes
+	#shown; // what the form describes, from `lookUp`
 	#warned; // the number whose warning has been shown
 
 	constructor(ocn, { sources, source }) {
@@ -171,6 +184,7 @@ class AddForm {
 					<p class="buttons" id="free"></p>
 				</details>
 			</div>
+			${field({ label: t('Last number'), name: 'last', type: 'tel', hint: t('Only for a range. A PBX is the range of its extensions, beginning with -00.'), '@input': () => this.#onNumber() })}
 			${!ownOcn() && (carriers.size ? carrierField(t('Carrier')) : firstCarrierField())}
 			${COMMON_FIELDS.map(valueField)}${formError()}
 			<p class="buttons"><button class="main" data-write>${t('Add number')}</button></p>
@@ -187,10 +201,20 @@ class AddForm {
 
 	async setNumber(number) {
 		if (!number) return;
-		const num = await lookUp(number);
-		this.#fields.number.value = spell(num.number);
+		const wanted = await this.#check({ number });
+		this.#fields.number.value = spell(wanted.item);
+		this.#fields.last.value = '';
 		refuse(this.#form, 'number');
-		this.#describe(num);
+		this.#describe(wanted);
+	}
+
+	async #check(values) {
+		const wanted = await lookUp(values);
+		if (this.#ocn)
+			await dryRun(wanted, { carrier: this.#ocn }).catch(problem =>
+				noteRefusal(wanted, problem),
+			);
+		return wanted;
 	}
 
 	#pickButton(number, text = tel(number)) {
@@ -213,22 +237,27 @@ class AddForm {
 	}
 
 	#onNumber() {
-		const { value } = this.#fields.number;
+		const { number, last } = this.#fields;
 		clearTimeout(this.#typing);
-		refuse(this.#form, 'number');
+		for (const name of ['number', 'last']) refuse(this.#form, name);
 		this.#describe(null);
-		this.#typing = setTimeout(async () => {
+		const timer = setTimeout(async () => {
 			// the number may be incomplete
-			const num = await lookUp(value).catch(() => null);
-			if (value === this.#fields.number.value) this.#describe(num);
+			const wanted = await this.#check({ number: number.value, last: last.value }).catch(
+				() => null,
+			);
+			if (timer === this.#typing) this.#describe(wanted);
 		}, TYPING_MS);
+		this.#typing = timer;
 	}
 
-	// Say below the field whether a Number is free.
-	#describe(num, button) {
-		this.#shown = num;
-		const text = num && (obstacleOf(num, this.#ocn) ?? verdictOn(num));
+	// Say below the field whether the numbers are free.
+	#describe(wanted, button) {
+		this.#shown = wanted;
+		const text = wanted && [verdictOn(wanted, this.#ocn), ' ', wayOn(wanted, this.#ocn)];
 		$('#about-number', this.#form).replaceChildren(html`${text} ${button}`);
+		$('.main', this.#form).textContent =
+			wanted && isRange(wanted.item) ? t('Add numbers') : t('Add number');
 		this.#drawRoutes();
 	}
 
@@ -236,8 +265,8 @@ class AddForm {
 	// backup stays editable: a disabled field would be dropped unseen.
 	#drawRoutes() {
 		const { route, backup_route: backup, cnam } = this.#fields;
-		const num = this.#shown;
-		const isFree = num && !obstacleOf(num, this.#ocn);
+		const { num, refusal } = this.#shown ?? {};
+		const isFree = num && !refusal;
 		const defaults = { route: carriers.get(this.#ocn)?.default_route };
 		const inherited = (isFree && (num.carrier ? num : defaults)) || {};
 		const hasOwnRoute = route.value.trim() !== '';
@@ -248,110 +277,78 @@ class AddForm {
 	}
 
 	async #send(values) {
-		clearTimeout(this.#typing);
+		this.#typing = clearTimeout(this.#typing);
 		if (values.carrier !== undefined) this.#ocn = chosenCarrier(values.carrier);
-		const num = await lookUp(values.number);
-		const { number, warning } = num;
-		this.#describe(num);
-		// The authority could override an obstacle, so check here. An assigned number is
-		// left to the registrar, because this form may have made the assignment and lost
-		// the answer.
-		if (num.status !== 'assigned') await this.#requireFree(num);
-		if (warning && this.#warned !== number) {
-			this.#warned = number;
+		const wanted = await lookUp(values);
+		if (wanted.warning && this.#warned !== wanted.item) {
+			this.#warned = wanted.item;
 			throw new Problem(
-				`${api.sentence(warning)} ${t('Submit again to go ahead.')}`,
+				`${api.sentence(wanted.warning)} ${t('Submit again to go ahead.')}`,
 				'number',
 			);
 		}
 		this.#ocn ??= await addFirstCarrier(this.#fields.ocn);
 		const typed = COMMON_FIELDS.map(name => [name, values[name]?.trim()]);
 		const body = {
-			numbers: [number],
 			carrier: this.#ocn,
 			...patchOf(Object.fromEntries(typed.filter(([, text]) => text))),
 		};
-		const answer = await api
-			.change('POST', 'numbers', body)
-			.catch(problem => this.#explain(problem, number));
-		rememberSource(num);
+		const outcome = await addAll(wanted, body).catch(problem => this.#explain(problem, wanted));
+		rememberSource(wanted.num);
 		if (body.route) writeDraft('last-route', body.route);
-		await showAdded(this.node, number, answer);
+		await showAdded(this.node, wanted.item, outcome);
 	}
 
-	// Throw a refusal as a Problem of the field concerned.
-	async #explain(problem, number) {
-		if (problem instanceof Outage || this.#fields[problem.field]) throw problem;
-		await this.#requireFree(await api.getNumber(number));
-		this.#describe(null);
-		throw new Problem(reasonFor(problem, number), 'number');
-	}
-
-	// Refuse a Number that is not free, and offer the next free number. The offer does not
-	// replace the typed number, which the customer may have been told.
-	async #requireFree(num) {
-		if (!obstacleOf(num, this.#ocn)) return;
-		const { number: next } = await propose(this.#ocn, this.#fields.source.value);
+	// Throw a refusal as a Problem of the field concerned, and offer the next free number. The offer
+	// does not replace the typed number, which the customer may have been told.
+	async #explain(problem, wanted) {
+		if (COMMON_FIELDS.includes(problem.field)) throw problem;
+		await noteRefusal(wanted, problem);
+		const { number: next } = isRange(wanted.item)
+			? {}
+			: await propose(this.#ocn, this.#fields.source.value);
 		this.#describe(
-			num,
+			wanted,
 			next && this.#pickButton(next, t('Use {number}', { number: spell(next) })),
 		);
-		throw new Problem(t('This number cannot be added.'), 'number');
+		throw new Problem(t('This cannot be added.'), 'number');
 	}
+}
+
+// Returns the parts that are `done`, each with its `answer`, and those that `failed`. A single
+// request gets no dry run, which would refuse the repeat of one whose answer was lost.
+async function addAll(wanted, body) {
+	const parts = wanted.parts.map(number => ({ number, count: numbersOf(number).length }));
+	const send = async ([part]) => (part.answer = await add(part.number, body));
+	if (parts.length === 1) return send(parts).then(() => ({ done: parts, failed: [] }));
+	await dryRun(wanted, body);
+	const outcome = await inBatches(t('Adding numbers'), parts, send, { size: 1, lanes: 1 });
+	if (!outcome.done.length) throw new Problem(outcome.failed[0].why);
+	return outcome;
 }
 
 // ---- the result
 
-async function showAdded(place, number, answer) {
-	// The number is added, even if a later call fails.
+async function showAdded(place, item, { done, failed }) {
+	// The numbers are added, even if a later call fails.
 	const explain = problem => html`<p>${wrong(problem.message)}</p>`;
-	const [calls, row] = await Promise.all([
-		api.getNumber(number).then(callFacts, explain),
-		registry.sole_carrier && sheetRow(number).catch(explain),
-	]);
+	const calls = await api.getNumber(numbersOf(done[0].number)[0]).then(callFacts, explain);
+	const answers = done.map(part => part.answer);
+	const warnings = answers.flatMap(answer => answer.warnings ?? []);
+	const names = { number: tel(item) };
 	// The next form must propose a new number.
 	history.replaceState(null, '', location.hash.replace(/\b(n|prefix)=[^&]*&?/g, ''));
 	present(
 		place,
-		t('{number} is added', { number: tel(number) }),
-		html`${calls}${paragraphs(api.warningsOf(answer))}
+		failed.length
+			? t('Only a part of {number} is added', names)
+			: t('{number} is added', names),
+		html`${calls}${paragraphs(api.warningsOf({ warnings }))}${failures(t('Not added'), failed)}
 			<p class="buttons">
 				<button class="main" @click=${() => refresh()}>${t('Add another')}</button>
-				${numberLink(number, t('Open the number'), 'button')}${undoButton([answer.action_id])}
+				${numberLink(item, isRange(item) ? t('Show the numbers') : t('Open the number'), 'button')}
+				${undoButton(answers.map(answer => answer.action_id))}
 			</p>
-			${registry.sole_carrier && sheetNote(row)}`,
+			${sheetNote()}`,
 	);
-}
-
-const sheetNote = row => html`<section class="more">
-	<h2>${t('If you keep your numbers in a spreadsheet')}</h2>
-	<p>${t('The next import of your sheet releases this number unless the sheet has its row.')}</p>
-	${row}
-</section>`;
-
-// The row of a number, in the columns and with the separator of the sheet. The registrar does not
-// know the sheet, but an export supplies cells that are quoted and safe from formulas.
-async function sheetRow(number) {
-	const { pieces } = await api.getCsv('numbers', { range: number });
-	const cellsOf = line => line.match(/(?<=^|,)(?:"(?:[^"]|"")*"|[^,]*)/g);
-	const [names, cells = []] = pieces.join('').split('\n', 2).map(cellsOf);
-	const row = html`<pre tabindex="0"></pre>`.firstElementChild;
-	function draw(head) {
-		const [separator = ','] = head.match(/[\t;,]/) ?? [];
-		row.textContent = head
-			.split(separator)
-			.map(name => cells[names.indexOf(name.replaceAll('"', '').trim().toLowerCase())] ?? '')
-			.map(cell => (cell.includes(separator) && cell[0] !== '"' ? `"${cell}"` : cell))
-			.join(separator);
-	}
-	function onInput({ target: { value } }) {
-		writePreference('sheet-columns', value);
-		draw(value);
-	}
-	const value = readPreference('sheet-columns') || ['number', ...COMMON_FIELDS].join();
-	const hint = t('Paste it here once, so that each value lands in the right column.');
-	draw(value);
-	return html`${field({ label: t('First line of your sheet'), name: 'columns', hint, value, '@input': onInput })}
-		${row}
-		<p class="buttons"><button @click=${() => copy(row.textContent)}>${t('Copy the row')}</button></p>`;
 }

@@ -1,4 +1,5 @@
-// A carrier allocates numbers, ranges and blocks; the authority also reserves them.
+// A carrier allocates blocks, and numbers from a pool; the authority also reserves them. A
+// customer's numbers are added in add.js.
 import * as api from '../base/api.js';
 import { Problem } from '../base/api.js';
 import {
@@ -21,9 +22,8 @@ import { LABELS } from '../model/fields.js';
 import {
 	isBlock,
 	numbersOf,
-	parseList,
+	parseEnds,
 	parsePrefix,
-	parseWithWarning,
 	spell,
 	splitNote,
 	tel,
@@ -61,9 +61,9 @@ function usableModes() {
 	const open = allPools.filter(one => one.open);
 	return {
 		...(open.length && me.ocn && { numbers: [t('Several numbers'), () => singles(open)] }),
-		range: [t('A range or block'), () => rangeForm(false)],
+		block: [t('A block'), blockForm],
 		...(open.length && { blocks: [t('Thousands-blocks'), () => blocks(open)] }),
-		...(!me.ocn && { reserve: [t('Reservation'), () => rangeForm(true)] }),
+		...(!me.ocn && { reserve: [t('Reservation'), reservationForm] }),
 	};
 }
 
@@ -75,7 +75,7 @@ export function modeLinks(current) {
 		tab(mode, label, `#/${me.ocn ? 'allocate' : 'assign'}?mode=${mode}`),
 	);
 	return html`<div class="kinds" role="group" aria-label=${t('What')}>
-		${tab(undefined, t('One number'), '#/add')}${modes}</div>`;
+		${tab(undefined, t('A number or range'), '#/add')}${modes}</div>`;
 }
 
 export async function allocate(query) {
@@ -88,7 +88,7 @@ export async function allocate(query) {
 	return html`${pageHeading(title, modeLinks(mode))}${await modes[mode][1]()}`;
 }
 
-// ---- ranges
+// ---- blocks and reservations
 
 const holderFields = () => [
 	!ownOcn() && carrierField(t('Carrier')),
@@ -114,12 +114,10 @@ function wordsOf(reserved, names) {
 	];
 }
 
-function effectOf(reserved, number) {
-	if (reserved) return t('No carrier can allocate them until the reservation ends.');
-	if (isBlock(number))
-		return t('The numbers of a block stay unassigned until they are given out.');
-	return t('Each number is assigned: it counts as in use.');
-}
+const effectOf = reserved =>
+	reserved
+		? t('No carrier can allocate them until the reservation ends.')
+		: t('The numbers of a block stay unassigned until they are given out.');
 
 // Check an allocation or reservation, ask, and make it. Each of the `requests` is a list of numbers,
 // ranges or blocks. `what` names them all.
@@ -148,7 +146,7 @@ async function confirm(requests, what, { carrier, route, reserved, digits, warni
 	const [verb, question, result] = wordsOf(reserved, names);
 	const notes = [
 		warning && wrong(api.sentence(warning)),
-		effectOf(reserved, requests[0][0]),
+		effectOf(reserved),
 		requests.length > 1 && splitNote(),
 		...api.warningsOf({ warnings }),
 	];
@@ -177,15 +175,11 @@ async function confirm(requests, what, { carrier, route, reserved, digits, warni
 	});
 }
 
-function rangeForm(reserves) {
+// `check` gets the values of the `fields` and what they name, and may throw.
+function rangeForm(fields, check) {
 	const send = submitting(async (values, form) => {
-		const { first, last } = values;
-		if (reserves && !values.reserved.trim())
-			throw new Problem(t('Say why these numbers are reserved.'), 'reserved');
-		let { item, warning } = await parseWithWarning(first, 'first');
-		if (last.trim()) ({ item, warning } = await parseWithWarning(`${first}..${last}`, 'last'));
-		const [{ parts, error }] = isBlock(item) ? [{ parts: [item] }] : await parseList(item);
-		if (error) throw new Problem(api.sentence(error), 'last');
+		const { item, parts, warning } = await parseEnds(values, 'first');
+		check(values, item);
 		await confirm(
 			parts.map(part => [part]),
 			spell(item),
@@ -194,14 +188,55 @@ function rangeForm(reserves) {
 		);
 	});
 	return html`<form novalidate @submit=${send}>
-			${field({ label: t('First number'), name: 'first', type: 'tel', 'data-find': true, hint: t('For a whole block, write +, its first digits and *') })}
-			${field({ label: t('Last number'), name: 'last', type: 'tel', hint: t('Write it in full. Leave it empty for one number or block.') })}
-			${reserves ? field({ label: t('Reason'), name: 'reserved', hint: t('Everybody can read it.') }) : holderFields()}
-			${!reserves && !me.ocn && field({ label: t('Digits'), name: 'digits', hint: t('The length of a block’s numbers with the country code, such as 11. Optional inside a pool or block, or if the country has one length') })}
-			${formError()}<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
+			${fields}${formError()}
+			<p class="buttons"><button class="main" data-write>${t('Continue')}</button></p>
 		</form>
 		<div id="allocated"></div>`;
 }
+
+const firstField = (label, hint) =>
+	field({ label, hint, name: 'first', type: 'tel', 'data-find': true });
+
+const blockForm = () =>
+	rangeForm(
+		[
+			firstField(t('Block'), t('Write +, its first digits and *')),
+			holderFields(),
+			!me.ocn &&
+				field({
+					label: t('Digits'),
+					name: 'digits',
+					hint: t(
+						'The length of a block’s numbers with the country code, such as 11. Optional inside a pool or block, or if the country has one length',
+					),
+				}),
+		],
+		(values, item) => {
+			if (!isBlock(item))
+				throw new Problem(
+					t('A block ends in *. For a customer, choose “A number or range” above.'),
+					'first',
+				);
+		},
+	);
+
+const reservationForm = () =>
+	rangeForm(
+		[
+			firstField(t('First number'), t('For a whole block, write +, its first digits and *')),
+			field({
+				label: t('Last number'),
+				name: 'last',
+				type: 'tel',
+				hint: t('Write it in full. Leave it empty for one number or block.'),
+			}),
+			field({ label: t('Reason'), name: 'reserved', hint: t('Everybody can read it.') }),
+		],
+		({ reserved }) => {
+			if (!reserved.trim())
+				throw new Problem(t('Say why these numbers are reserved.'), 'reserved');
+		},
+	);
 
 // ---- available numbers and blocks
 

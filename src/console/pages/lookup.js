@@ -4,7 +4,15 @@ import { $, day, facts, field, html, submitting, whenShown } from '../base/dom.j
 import { t } from '../base/text.js';
 import { LABELS, lineTypeText } from '../model/fields.js';
 import { lengthNote, parseNumber, tel } from '../model/number-format.js';
-import { countryNote, hasName, isStaff, poolRule, pools } from '../model/session.js';
+import {
+	carrierName,
+	countryNote,
+	hasName,
+	isPortedOut,
+	isStaff,
+	poolRule,
+	pools,
+} from '../model/session.js';
 import { contactLink, state } from '../ui/components.js';
 
 export function lookup(query) {
@@ -84,11 +92,12 @@ async function answer(number) {
 		nobody,
 		note = until && t('It was released, and is aging until {day}.', { day: day(until) }),
 	] = STATES[status];
+	const isOutside = isPortedOut({ carrier });
 	const {
-		name = carrier?.ocn,
+		name = carrier && carrierName(carrier.ocn),
 		contact,
 		website,
-	} = carrier ? await api.get(`carriers/${carrier.ocn}`) : {};
+	} = carrier && !isOutside ? await api.get(`carriers/${carrier.ocn}`) : {};
 	const around = block && (await api.getNumber(block.number));
 	const locality = (around?.published ?? around)?.locality ?? poolRule(number, 'locality');
 	const list = facts([

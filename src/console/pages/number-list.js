@@ -38,12 +38,16 @@ import {
 	agingDays,
 	carrierName,
 	carriers,
+	isPortedOut,
 	me,
 	nameAndOcn,
 	ownOcn,
+	portsOutside,
 	registry,
 } from '../model/session.js';
-import { inBatches, reasonFor } from '../ui/batch.js';
+import { askPortOut, portOutNote } from '../ports/outside.js';
+import { inBatches } from '../ui/batch.js';
+import { askBulkChange } from '../ui/bulk-change.js';
 import { bulkFields, bulkPatch, splitPatch } from '../ui/bulk-fields.js';
 import { addButton, failures, numberLink, state } from '../ui/components.js';
 import { Grid } from '../ui/grid.js';
@@ -156,6 +160,9 @@ async function readRows(wanted, { isNew, onPage } = {}) {
 		const limit = Math.min(api.PAGE_MAX, Math.max(PAGE_ROWS, wanted - countOf(rows)));
 		const page = await api.get('numbers', { ...query, limit, cursor });
 		const { items, next = null } = page;
+		// The registrar lists aging numbers only if asked. A search has them last.
+		if (!next && list.kind === 'all' && (query.q || query.range))
+			items.push(...(await api.getAll('numbers', { ...query, status: 'aging' })));
 		const isUnlisted = !rows.length && !next && items.every(item => isBlock(item.number));
 		const typed = isUnlisted && query.q && (await searchedItem());
 		if (own !== search) return;
@@ -174,6 +181,7 @@ function stateOf(row) {
 	const { number, digits, parts, aging_until: until, status, ported, allocation } = row;
 	if (until) return state('aging', t('Aging until {day}', { day: day(until) }));
 	if (status === 'reserved') return state('locked', t('Reserved'));
+	if (isPortedOut(row)) return t('Ported out');
 	if (row.frozen) return state('locked', t('Frozen'));
 	if (row.locks?.port) return state('locked', t('Locked'));
 	if (row.kind === 'entry') return plural(parts?.length ?? 1, '{n} entry', '{n} entries');
@@ -215,7 +223,8 @@ function nameOf(row) {
 
 function cellsOf(row) {
 	const { number, uri, cnam, route } = row;
-	const target = uri ?? route ?? (row.carrier ? t('No route') : '');
+	const target =
+		uri ?? route ?? (isPortedOut(row) ? row.lrn : null) ?? (row.carrier ? t('No route') : '');
 	const name = nameOf(row);
 	const subscriber = [row.assignee, row.zip].filter(Boolean).join(', ');
 	const title = row.parts
@@ -467,8 +476,24 @@ const selectedNumbers = () => new Set(selectedRows().map(row => row.number));
 export const needsAuthority = ({ kind, status, number }) =>
 	!!me.ocn && (kind === 'allocation' || (status === 'aging' && isBlock(number)));
 
+// The numbers and the carrier for the port-out of some rows; nothing if they cannot leave together.
+// Extensions follow their number.
+function leaversIn(rows) {
+	const mains = rows.filter(row => row.kind !== 'extension');
+	const from = mains[0]?.carrier?.ocn;
+	if (
+		portsOutside(from) &&
+		mains.every(row => row.kind === 'assignment' && row.carrier?.ocn === from)
+	)
+		return [mains.map(row => row.number), from];
+}
+
 function actions() {
-	const rows = selectedRows();
+	const selected = selectedRows();
+	// A search also finds aging numbers, which can only be reinstated.
+	const active = selected.filter(row => row.status !== 'aging');
+	const rows = active.length ? active : selected;
+	const leavers = leaversIn(rows);
 	const button = (name, needs, act) =>
 		html`<button data-write=${needs} @click=${() => act(rows)}>${name}</button>`;
 	const all = status => rows.every(row => row.status === status);
@@ -484,16 +509,26 @@ function actions() {
 			button(t('Change'), 'change', changeMany),
 			me.ocn &&
 				all('assigned') &&
-				button(t('Port codes'), 'port', () => goPort('out', selectedNumbers())),
+				button(t('Port codes'), 'port', () =>
+					goPort(
+						'out',
+						rows.map(row => row.number),
+					),
+				),
+			leavers && button(t('Port out'), 'port', () => askPortOut(...leavers)),
 			isAllowed && button(t('Release'), 'all', releaseMany),
 		];
 	}
-	return html`<strong>${plural(rows.length, '{n} number selected', '{n} numbers selected')}</strong>
+	return html`<strong>${plural(selected.length, '{n} number selected', '{n} numbers selected')}</strong>
 		${buttons}<button @click=${onClick(() => exportCsv(selectedNumbers()))}>${t('Export')}</button>`;
 }
 
 // The latest bulk edit survives a reload: what it did, its warnings, and the ids of its actions.
+// It ends with the next change, which its Undo would seem to be about.
 const LAST_EDIT = 'last-edit';
+addEventListener('changed', ({ detail: body }) => {
+	if (!readDraft(LAST_EDIT)?.ids.includes(body?.action_id)) writeDraft(LAST_EDIT);
+});
 
 function lastEditBar() {
 	const lastEdit = readDraft(LAST_EDIT);
@@ -509,27 +544,26 @@ function lastEditBar() {
 	return bar;
 }
 
-const warningsOfAll = answers =>
-	api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) });
+// Say what a bulk edit did, and offer to undo it. Returns a table of what has failed, if any.
+function conclude(text, { n, ids, notes, failed }) {
+	if (ids.length) writeDraft(LAST_EDIT, { text, notes, ids });
+	refresh([text, ...notes].join(' '));
+	const counts = { done: figure(n), failed: figure(failed.length) };
+	return failures(t('{done} done, {failed} not', counts), failed);
+}
 
 // Send one request for each batch of the rows. `resultOf(n)` says what was done.
 async function bulk(rows, title, resultOf, request, options) {
-	const items = rows.map(({ number, group }) => ({ number, group }));
+	const items = rows.map(({ number }) => ({ number }));
 	const answers = [];
 	const act = async some => answers.push(await request(some.map(item => item.number)));
 	const { done, failed } = await inBatches(title, items, act, options);
-	const text = resultOf(done.length);
-	const ids = answers.map(answer => answer.action_id);
-	const notes = warningsOfAll(answers);
-	if (ids.length) writeDraft(LAST_EDIT, { text, notes, ids });
-	refresh([text, ...notes].join(' '));
-	return failures(
-		t('{done} done, {failed} not', {
-			done: figure(done.length),
-			failed: figure(failed.length),
-		}),
+	return conclude(resultOf(done.length), {
+		n: done.length,
+		ids: answers.map(answer => answer.action_id),
+		notes: api.warningsOf({ warnings: answers.flatMap(answer => answer.warnings ?? []) }),
 		failed,
-	);
+	});
 }
 
 async function reinstateMany(rows) {
@@ -560,38 +594,20 @@ const unreserveMany = rows =>
 // Ask for new values, and give them to many numbers.
 export function changeMany(rows) {
 	const title = plural(rows.length, 'Change {n} number', 'Change {n} numbers');
-	let accepted; // the warnings that have been shown
-	ask(title, bulkFields(rows), title, async values => {
-		const targets = splitPatch(rows, bulkPatch(values));
-		const patches = new Map(targets.map(({ number, patch }) => [number, patch]));
-		const heirs = rows.length - targets.length;
-		const rest = heirs
-			? ` ${plural(heirs, '{n} more follows its block.', '{n} more follow their block.')}`
+	function prepare(values) {
+		const edits = splitPatch(rows, bulkPatch(values));
+		const n = rows.length - edits.length;
+		const note = n
+			? plural(n, '{n} more follows its block.', '{n} more follow their block.')
 			: '';
-		const request = (numbers, options) =>
-			api.change('PATCH', 'numbers', { numbers, ...patches.get(numbers[0]) }, options);
-		// A wrong value is refused once, not at every number.
-		const dryRun = group => {
-			const sample = group.slice(0, registry.limits.numbers_max).map(row => row.number);
-			return request(sample, { query: { dry_run: true } }).catch(problem => {
-				if (problem.field || problem.status === 422)
-					throw new Problem(reasonFor(problem), problem.field);
-				return {};
-			});
-		};
-		const groups = Map.groupBy(targets, target => target.group).values();
-		const warnings = warningsOfAll(await Promise.all(Array.from(groups, dryRun))).join(' ');
-		if (warnings && warnings !== accepted) {
-			accepted = warnings;
-			throw new Problem(`${warnings} ${t('Submit again to go ahead.')}`);
-		}
-		return bulk(
-			targets,
-			t('Changing'),
-			n => plural(n, '{n} number changed.', '{n} numbers changed.') + rest,
-			request,
+		return { edits, note };
+	}
+	const finish = (outcome, { note }) =>
+		conclude(
+			`${plural(outcome.n, '{n} number changed.', '{n} numbers changed.')} ${note}`.trim(),
+			outcome,
 		);
-	});
+	askBulkChange(title, bulkFields(rows), prepare, finish);
 }
 
 // The end of a question before a release
@@ -607,9 +623,11 @@ export const agingNote = days =>
 function releaseMany(rows) {
 	const days = rows.reduce((min, { number }) => Math.min(min, agingDays(number)), Infinity);
 	const blocks = rows.filter(row => row.kind === 'allocation').length;
+	const leavers = leaversIn(rows);
 	const again = field({
 		label: t('Type {n} to confirm', { n: rows.length }),
 		name: 'again',
+		autofocus: true,
 		inputmode: 'numeric',
 	});
 	ask(
@@ -619,7 +637,8 @@ function releaseMany(rows) {
 			html`<strong>${plural(blocks, 'You selected {n} whole block.', 'You selected {n} whole blocks.')}</strong>
 			${t('Assigned numbers stay unless you selected them too.')}`
 		}
-			${t('Calls to released numbers end.')} ${agingNote(days)}</p>${again}`,
+			${t('Calls to released numbers end.')} ${agingNote(days)}</p>
+			${leavers && portOutNote(...leavers)}${again}`,
 		t('Release'),
 		values => {
 			if (values.again.replace(/\D/g, '') !== String(rows.length))

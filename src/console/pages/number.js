@@ -27,7 +27,17 @@ import {
 	spell,
 	tel,
 } from '../model/number-format.js';
-import { actsFor, agingDays, carrierName, me, ownOcn, registry } from '../model/session.js';
+import {
+	actsFor,
+	agingDays,
+	carrierName,
+	isPortedOut,
+	me,
+	ownOcn,
+	portsOutside,
+	registry,
+} from '../model/session.js';
+import { askPortOut, lrnForm, portOutNote } from '../ports/outside.js';
 import {
 	askCancelCode,
 	callFacts,
@@ -60,19 +70,24 @@ export async function numberPage(query, number) {
 		...['pending', 'confirmed'].map(state => api.getAll('ports', { number, state })),
 	]);
 	const holder = num.carrier ?? num.last_carrier;
-	const isOurs = !!holder && actsFor(holder);
+	const isOurs = !!holder && actsFor(holder) && !isPortedOut(num);
 	const use = isBlock(number) && num.carrier && isOurs && (await blockUse(num));
 	const calls = !isBlock(number) && isOurs && (await summary(num));
 	const makeEditor = isBlock(number) ? editor : editorWithMap;
-	const { form, set, map } =
-		num.carrier && isOurs && !isOnlyDialed(num) ? makeEditor(num, notes) : {};
+	const mayRedirect = isPortedOut(num) && isPortable(num) && (!me.ocn || portsOutside(me.ocn));
+	const {
+		form = mayRedirect && lrnForm(num),
+		set,
+		map,
+	} = num.carrier && isOurs && !isOnlyDialed(num) ? makeEditor(num, notes) : {};
+	const word = isPortedOut(num) ? t('Ported out') : STATUS_WORDS[num.status];
 	const lastCode = num.port_code && history.find(one => one.type === 'port-code-issued');
 	const detailOf = event =>
 		event === lastCode ? { button: cancelButton(num.port_code) } : valuesIn(event, num, set);
 	return html`${navigation(number)}
 		<div class="tools">
 			<h1>${tel(number, num.parent)}</h1>
-			${STATUS_WORDS[num.status] && state('used', STATUS_WORDS[num.status])}
+			${word && state('used', word)}
 			${num.locks?.port && state('locked', t('Locked'))}
 			${num.frozen && state('locked', t('Frozen'))}
 			<span class="right">${isOurs ? actions(num) : portInButton(num)}</span>
@@ -200,6 +215,9 @@ function about(num, isOurs, history) {
 	if (!carrier) return t('No carrier holds this number.');
 	const portDay = num.last_ported && day(num.last_ported);
 	const lastPort = portDay && t('Last ported on {day}.', { day: portDay });
+	if (isPortedOut(num))
+		return html`${t('A carrier outside this registry serves it.')} ${lastPort}
+			${num.extension_of && followsNote(num, numberLink)}`;
 	if (!isOurs)
 		return html`${t('{carrier} holds it.', { carrier: who(carrier.ocn) })} ${lastPort}`;
 	const move = history.find(one => isMove(one) && one.to === carrier.ocn);
@@ -267,9 +285,11 @@ function navigation(number) {
 const patch = (number, values) => api.change('PATCH', `numbers/${number}`, values);
 
 const portInButton = num =>
-	num.carrier &&
+	(num.carrier || (num.status === 'unallocated' && portsOutside(ownOcn()))) &&
 	isPortable(num) &&
 	html`<a class="button" href=${`#/ports?view=new&n=${num.number}`}>${t('Port it in')}</a>`;
+
+const mayPortOut = num => isPortable(num) && portsOutside(num.carrier.ocn);
 
 function actions(num) {
 	if (needsAuthority(num) || isOnlyDialed(num)) return [];
@@ -313,6 +333,8 @@ function actions(num) {
 					? t('{number} is unfrozen.', { number: spell(number) })
 					: t('{number} is frozen.', { number: spell(number) }),
 			}),
+		mayPortOut(num) &&
+			button(t('Port out'), () => askPortOut([number], num.carrier.ocn), 'port'),
 		button(
 			releaseVerb(num),
 			onClick(() => askRelease(num)),
@@ -446,7 +468,8 @@ async function askRelease(num) {
 	ask(
 		t('{verb} {object}?', { verb, object: spell(number) }),
 		html`${paragraphs(effectsOfRelease(num, await send({ dry_run: true })))}
-			${field({ label: t('Type {number} to confirm', { number: wanted }), name: 'again', type: 'tel' })}`,
+			${mayPortOut(num) && portOutNote(numbers, num.carrier.ocn)}
+			${field({ label: t('Type {number} to confirm', { number: wanted }), name: 'again', type: 'tel', autofocus: true })}`,
 		verb,
 		async ({ again }) => {
 			if (

@@ -3,8 +3,8 @@
 import { NoSuchPage } from '../base/api.js';
 import { addressOf, field, html, pageHeading, refresh, submitting } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { parseNumberOrBlock, spell } from '../model/number-format.js';
-import { mayChange, me, ownOcn, readCarriers } from '../model/session.js';
+import { parse, parseNumberOrBlock, spell } from '../model/number-format.js';
+import { mayChange, me, ownOcn, readCarriers, registry } from '../model/session.js';
 import { codeForm, openCodes } from '../ports/codes.js';
 import { orderForm } from '../ports/form.js';
 import { STATES, orderList, orderPage } from '../ports/orders.js';
@@ -19,6 +19,7 @@ export function goPort(direction, numbers) {
 	location.hash = `#/ports?view=${direction === 'in' ? 'new' : 'new-codes'}`;
 }
 
+const orderTitle = () => (registry.sole_carrier ? t('Port in') : t('New port order'));
 const back = () => html`<p class="back"><a href="#/ports">${t('All port orders')}</a></p>`;
 
 function formPage(title, make, numbers = handed.splice(0)) {
@@ -30,8 +31,9 @@ function head(current) {
 	const tab = (name, query, text) =>
 		html`<a href=${`#/ports${query}`} aria-current=${name === current && 'page'}>${text}</a>`;
 	const actions = html`<a class="button" hidden=${!me.ocn} href="#/ports?view=new-codes">${t('Create port codes')}</a>
-		<button class="main" data-write="port" @click=${() => goPort('in', [])}>${t('New port order')}</button>`;
+		<button class="main" data-write="port" @click=${() => goPort('in', [])}>${orderTitle()}</button>`;
 	return html`${pageHeading(t('Ports'), mayChange() && actions)}
+		${registry.sole_carrier && html`<p>${t('To port numbers out, select them under {numbers}.', { numbers: html`<a href="#/numbers">${t('Numbers')}</a>` })}</p>`}
 		<nav class="port-tabs" aria-label=${t('Ports')}>
 			${tab('open', '', t('Open orders'))}${tab('closed', '?state=closed', t('Closed orders'))}
 			${me.ocn && tab('codes', '?view=codes', t('Port codes'))}
@@ -79,14 +81,14 @@ async function listPage(query, number) {
 
 export async function ports(query) {
 	const typed = query.get('n')?.split(',').filter(Boolean);
-	const numbers = typed && (await Promise.all(typed.map(text => parseNumberOrBlock(text))));
+	const numbers = typed && (await Promise.all(typed.map(text => parse(text))));
 	const view = query.get('view');
 	if (query.get('id'))
 		return html`${back()}${await orderPage(query.get('id'), again => goPort('in', again))}`;
 	if (view?.startsWith('new')) await readCarriers();
 	if (keptFor !== ownOcn()) kept.clear();
 	keptFor = ownOcn();
-	if (view === 'new') return formPage(t('New port order'), orderForm, numbers);
+	if (view === 'new') return formPage(orderTitle(), orderForm, numbers);
 	if (view === 'new-codes' && me.ocn) return formPage(t('Create port codes'), codeForm, numbers);
 	if (view === 'codes' && me.ocn) return html`${head(view)}${await openCodes()}`;
 	if (view) throw new NoSuchPage();

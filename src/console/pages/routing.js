@@ -9,6 +9,7 @@ import {
 	formError,
 	html,
 	onClick,
+	pageHeading,
 	submitting,
 	whenShown,
 } from '../base/dom.js';
@@ -18,6 +19,7 @@ import { parsePrefix, prefixOf, spell, tel } from '../model/number-format.js';
 import { carriers, ownOcn, readCarriers } from '../model/session.js';
 import { paragraphs, report, routingAddress, state, who } from '../ui/components.js';
 import { pagedTable } from '../ui/paged-table.js';
+import { replaceHost } from './replace-host.js';
 
 // The values that the form has
 const HINTS = {
@@ -256,10 +258,11 @@ export async function routing(query) {
 	const ocn = ownOcn() ?? query.get('ocn')?.toUpperCase();
 	if (!carriers.has(ocn))
 		throw new NoSuchPage(t('Each carrier has its own routing. Choose one under Carriers.'));
+	const replace = html`<button data-write @click=${() => replaceHost(ocn)}>${t('Replace a host')}</button>`;
 	const heading = ownOcn()
-		? html`<h1>${t('Routing')}</h1>`
+		? pageHeading(t('Routing'), replace)
 		: html`<p class="back"><a href="#/carriers">${t('Carriers')}</a></p>
-			<h1>${t('Routing of {name}', { name: who(ocn) })}</h1>`;
+			${pageHeading(t('Routing of {name}', { name: who(ocn) }), replace)}`;
 	const exceptions = addressOf('numbers', { kind: 'own', carrier: ocn });
 	return html`${heading}
 		<p>${t('A call takes the number’s own route, or else the one in the table, or else the default.')}

@@ -146,11 +146,12 @@ function openOrder(order) {
 			'main',
 			t('Back'),
 		);
+	const button = html`<p class="buttons"><button class="main" data-write @click=${cancel}>
+		${t('Cancel the port')}</button></p>`;
 	return html`<section class="alarm">
 		<h2>${t('{carrier} has asked to take over your number', values)}</h2>
 		<p>${outlookOf(order)} ${t('If you asked for this, you need not do anything.')}</p>
-		<p class="buttons"><button class="main" data-write @click=${cancel}>
-			${t('Cancel the port')}</button></p>
+		${order.proof === 'recorded' ? html`<p>${t('To cancel the port, ask your carrier.')}</p>` : button}
 	</section>`;
 }
 

@@ -16,10 +16,18 @@ import {
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { plural, t } from '../base/text.js';
 import { LABELS, patchOf } from '../model/fields.js';
-import { numbersOf, parseList, splitNote, tel } from '../model/number-format.js';
-import { carrierName, carriers, me, ownOcn, registry } from '../model/session.js';
+import { coverageNote, numbersOf, parseList, splitNote, tel } from '../model/number-format.js';
+import {
+	OTHER,
+	carrierName,
+	carriers,
+	me,
+	ownOcn,
+	portsOutside,
+	registry,
+} from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
-import { carrierField, chosenCarrier, formPage, who } from '../ui/components.js';
+import { carrierField, chosenCarrier, formPage, sheetNote, who } from '../ui/components.js';
 import { CLAIMANT } from './claimant.js';
 import { itemsOf, proofsOf } from './list.js';
 import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './orders.js';
@@ -52,11 +60,11 @@ async function dryRun(item, proof) {
 async function check(item, to) {
 	const { number, error } = item;
 	if (error) throw new Problem(error);
-	const {
-		status,
-		last_carrier: last,
-		carrier = last,
-	} = await api.getNumber(numbersOf(number)[0]);
+	const found = await api.getNumber(numbersOf(number)[0]);
+	const { status } = found;
+	item.isNew = ['unallocated', 'available'].includes(status) && portsOutside(to);
+	const carrier = item.isNew ? { ocn: OTHER } : (found.carrier ?? found.last_carrier);
+	if (carrier?.ocn === OTHER) item.secret = ''; // only that carrier could check it
 	if (status !== 'aging' && !carrier)
 		throw new Problem(t('No carrier holds this number. Check its digits.'));
 	if (carrier?.ocn === to)
@@ -164,6 +172,17 @@ function plan(orders) {
 	return table(t('Orders'), heads, orders, cells);
 }
 
+// No block checks the length of a number that is new to the registry, so say what each covers.
+function coverage(items) {
+	const cells = ({ number, isOpenPlan }) => [tel(number), coverageNote(number, isOpenPlan)];
+	const heading = t('These are new to the registry. Check their digits.');
+	return (
+		items.length > 0 &&
+		html`<div class="more"><p><strong>${heading}</strong></p>
+			${table(heading, [t('Numbers'), t('Covers')], items, cells)}</div>`
+	);
+}
+
 function termsFields() {
 	const when = field({
 		label: t('When'),
@@ -182,6 +201,12 @@ function termsFields() {
 				['automatic', t('Automatic: the registry ports when it is due')],
 				['manual', t('Manual: you press Activate')],
 			],
+		},
+		{
+			label: LABELS.assignee,
+			name: 'assignee',
+			dir: 'auto',
+			hint: t('Optional. It is stored with all of these numbers.'),
 		},
 		{
 			label: LABELS.route,
@@ -238,7 +263,7 @@ function termsForm(onDone) {
 			note,
 			set: patchOf(Object.fromEntries(values)),
 		};
-		const hasRouting = values.some(([name]) => name !== 'contact');
+		const hasRouting = values.some(([name]) => ['route', 'lrn'].includes(name));
 		if (!hasRouting && items.some(item => item.losesRoute) && !isWarned) {
 			isWarned = true;
 			throw new Problem(
@@ -357,8 +382,9 @@ function listFields(text) {
 // hidden.
 function showProofField({ elements: { lines, secret, column } }, hasColumns) {
 	const isList = hasColumns || /[\n\t,;]/.test(lines.value.trim());
-	secret.closest('.field').hidden = isList && !secret.value;
-	column.closest('.field').hidden = !isList && !column.value;
+	const isAlone = !!registry.sole_carrier;
+	secret.closest('.field').hidden = (isList || isAlone) && !secret.value;
+	column.closest('.field').hidden = (!isList || isAlone) && !column.value;
 }
 
 export function orderForm(text) {
@@ -373,7 +399,7 @@ export function orderForm(text) {
 			writeDraft('port-order');
 		}
 		present(place, plural(done.length, '{n} order placed', '{n} orders placed'), [
-			done.length > 0 && placedOrders(done),
+			done.length > 0 && [placedOrders(done), sheetNote()],
 			refusals(refused),
 		]);
 	});
@@ -404,6 +430,7 @@ export function orderForm(text) {
 							hasColumns &&
 							html`<p><strong>${t('The text after the numbers is ignored. If it has PINs or port codes, choose their column.')}</strong></p>`,
 						plan(orders),
+						coverage(done.filter(item => item.isNew)),
 						refusals(refused),
 						termsFor(done, carriers.get(to)),
 					]
@@ -416,13 +443,15 @@ export function orderForm(text) {
 		$('form', place)?.remove();
 		writeDraft('port-order');
 	}
-	const lead = me.ocn
+	const approval = me.ocn
 		? t(
 				'With a PIN or port code, an order is confirmed at once. Without, the losing carrier is asked.',
 			)
 		: t('An order of the authority needs no approval.');
 	const { page, place } = formPage(
-		lead,
+		registry.sole_carrier
+			? t('Record a port that you have agreed with the losing carrier.')
+			: approval,
 		html`<form class="port" @submit=${send} @input=${outdate}>
 			${listFields(text)}${!own && carrierField(t('New carrier'))}${formError()}
 			<p class="buttons"><button class="main" data-write="port">${t('Check numbers')}</button></p>

@@ -15,10 +15,12 @@ const HOUR_MS = 3600 * 1000;
 
 const isOpen = order => ['pending', 'confirmed'].includes(order.state);
 const mayAnswer = order => order.state === 'pending' && actsFor(order.from);
-const maySteer = order => isOpen(order) && actsFor(order.to);
+// The gaining carrier steers an order, unless the losing one has recorded it.
+const isOwn = order => actsFor(order.to) || (order.proof === 'recorded' && actsFor(order.from));
+const maySteer = order => isOpen(order) && isOwn(order);
 const isReady = ({ state, activation, due }) =>
 	state === 'confirmed' && activation === 'manual' && !(Date.parse(due) > api.now());
-const mayActivate = order => isReady(order) && actsFor(order.to);
+const mayActivate = order => isReady(order) && isOwn(order);
 const sizeOf = order => order.count ?? order.numbers.length;
 
 export const STATES = {

@@ -12,6 +12,8 @@ const RETRY_MS = 2000;
 export const reasonFor = ({ message, number }, shown) =>
 	number && number !== shown ? `${spell(number)}: ${message}` : message;
 
+const countOf = items => items.reduce((n, { count = 1 }) => n + count, 0);
+
 // The dialog opens only if the work takes a while, or with a warning.
 function progressDialog(title, total, onClose) {
 	let finished = 0;
@@ -54,23 +56,22 @@ function progressDialog(title, total, onClose) {
 // Call `act` with lists of at most `size` items, in so many `lanes` at once. The registrar refuses
 // a list as a whole, so a refused list is halved until each reason has its item. Afterwards each
 // item has `why`, which is empty if it was done. The result `isComplete` unless the user stopped.
-// The items of one list have the same `group`, if they have any.
+// An item that stands for several numbers has their `count`.
 export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {}) {
 	const waiting = []; // the next list last
-	for (const group of Map.groupBy(items, item => item.group).values())
-		for (let at = 0; at < group.length; at += size) waiting.push(group.slice(at, at + size));
+	for (let at = 0; at < items.length; at += size) waiting.push(items.slice(at, at + size));
 	waiting.reverse();
 	for (const item of items) item.why = t('You stopped before this one was done.');
 	let isStopped = false;
 	let outage, wake;
-	const progress = progressDialog(title, items.length, () => {
+	const progress = progressDialog(title, countOf(items), () => {
 		isStopped = true;
 		wake?.();
 	});
 
 	function finish(list, why) {
 		for (const item of list) item.why = why;
-		progress.advance(list.length);
+		progress.advance(countOf(list));
 	}
 
 	async function lane() {

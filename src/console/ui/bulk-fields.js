@@ -11,9 +11,9 @@ import {
 	fieldValue,
 	isAllowedAt,
 	lineTypeOptions,
-	patchOf,
 	sourceField,
 } from '../model/fields.js';
+import { ownOcn } from '../model/session.js';
 import { routingAddress } from './components.js';
 
 // Describe the present values of a field in the selected rows.
@@ -52,6 +52,7 @@ export function bulkFields(rows) {
 			${t('In a route, {variable} is the number that is called.', { variable: '{number}' })}
 			${!isOffered('assignee') && t('To change subscriber data, select no block.')}</p>
 		${heir && html`<p>${t('Some of them inherit their route.')} <a href=${routingAddress(heir.carrier.ocn)}>${t('Change it for all under Routing')}</a></p>`}
+		${ownOcn() && html`<p>${t('Moving to a new server?')} <a href="#/routing">${t('Replace a host under Routing')}</a></p>`}
 		${fieldsOf(COMMON_FIELDS)}
 		<details>
 			<summary>${t('More fields')}</summary>
@@ -59,18 +60,18 @@ export function bulkFields(rows) {
 		</details>`;
 }
 
-// The merge patch for the values of `bulkFields`
+// The texts of the `bulkFields` that change. That of a cleared field is empty.
 export function bulkPatch(values) {
-	const changed = TEXT_FIELDS.map(name => [name, values[name]?.trim()]).filter(
+	const changed = TEXT_FIELDS.map(name => [name, values[name]?.trim() ?? '']).filter(
 		([name, text]) => text || values[`clear_${name}`],
 	);
 	if (!changed.length) throw new Problem(t('Fill in a field, or choose one to clear.'));
-	return patchOf(Object.fromEntries(changed));
+	return Object.fromEntries(changed);
 }
 
-// Who needs which part of a patch: a list of { number, patch, group }, where equal parts have the
-// same group. If +12015550123 inherits a value from the selected block +1201555*, the number does
-// not get that value: a copy would hide the block's next change.
+// Who needs which part of a patch: a list of { row, values }. If +12015550123 inherits a value from
+// the selected block +1201555*, the number does not get that value: a copy would hide the block's
+// backup and its next change.
 export function splitPatch(rows, patch) {
 	const selected = new Set(rows.map(row => row.number));
 	const follows = (row, name) =>
@@ -78,6 +79,6 @@ export function splitPatch(rows, patch) {
 	return rows.flatMap(row => {
 		const names = Object.keys(patch).filter(name => !follows(row, sourceField(name)));
 		const part = Object.fromEntries(names.map(name => [name, patch[name]]));
-		return names.length ? { number: row.number, patch: part, group: names.join() } : [];
+		return names.length ? { row, values: part } : [];
 	});
 }

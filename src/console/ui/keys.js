@@ -2,8 +2,8 @@
 import * as api from '../base/api.js';
 import { ask, day, dayEnd, field, html, isoDay, onClick, refresh, whenShown } from '../base/dom.js';
 import { t } from '../base/text.js';
-import { me } from '../model/session.js';
-import { confirmButton, paragraphs, shownKey, state } from './components.js';
+import { carriers, me, readCarriers, registry } from '../model/session.js';
+import { carrierAddress, confirmButton, paragraphs, shownKey, state } from './components.js';
 import { sortedTable } from './sorted-table.js';
 
 const DAY_MS = 24 * 3600 * 1000;
@@ -31,6 +31,19 @@ function creator({ created_by: name, ocn }) {
 	return ocn ? t('by the authority') : t('by the operator');
 }
 
+// The checkbox for a carrier's `outside_ports`, which only the authority sets
+export const outsidePortsBox = isOn => html`<p class="field"><label>
+	<input type="checkbox" name="outside_ports" checked=${!!isOn} disabled=${!!me.ocn}>
+	${t('Let the carrier record ports to and from carriers outside this registry')}</label></p>`;
+
+// A lone authority gives its clerks keys of its carrier. All their ports are with the outside.
+const isForColleague = ocn => !!ocn && !me.ocn && ocn === registry.sole_carrier;
+
+function usualRights(ocn) {
+	if (!ocn) return 'reader';
+	return isForColleague(ocn) ? 'port' : 'change';
+}
+
 const addKey = (ocn, { note, rights, expires } = {}) =>
 	ask(
 		t('Add a key'),
@@ -46,8 +59,12 @@ const addKey = (ocn, { note, rights, expires } = {}) =>
 					label: t('Rights'),
 					name: 'scope',
 					options: Object.entries(ocn ? RIGHTS : ROLES),
-					value: rights ?? (ocn ? 'change' : 'reader'),
-					hint: ocn && t('Only Everything releases numbers and adds keys.'),
+					value: rights ?? usualRights(ocn),
+					hint:
+						ocn &&
+						t(
+							'Release, the default route and new keys need Everything (the scope “all”).',
+						),
 				},
 				{
 					label: t('Expires'),
@@ -62,9 +79,15 @@ const addKey = (ocn, { note, rights, expires } = {}) =>
 					hint: t('Optional. Example: jo@example.org'),
 				},
 			].map(field),
+			isForColleague(ocn) && !carriers.get(ocn)?.outside_ports && outsidePortsBox(true),
 		],
 		t('Add key'),
-		async ({ label, scope, expires, user }) => {
+		async ({ label, scope, expires, user, outside_ports: isGranted }) => {
+			// First, because a later failure would lose the key's secret.
+			if (isGranted && ['port', 'all'].includes(scope)) {
+				await api.change('PATCH', `carriers/${ocn}`, { outside_ports: true });
+				await readCarriers();
+			}
 			const key = await createKey(label.trim(), ocn, {
 				[ocn ? 'scope' : 'role']: scope,
 				user: user.trim() || undefined,
@@ -200,5 +223,11 @@ export function keyList(keys, ocn, wanted) {
 	return html`<h2>${t('Keys')}</h2>
 		<p class="hint">${t('Each administrator and each program has its own key.')}</p>
 		${list}
-		<p class="buttons"><button data-write="all" @click=${() => addKey(ocn)}>${t('Add a key')}</button></p>`;
+		<p class="buttons"><button data-write="all" @click=${() => addKey(ocn)}>${t('Add a key')}</button>
+			${
+				!ocn &&
+				registry.sole_carrier &&
+				html`<button data-write="all" @click=${() => addKey(registry.sole_carrier)}>${t('Add a colleague’s key')}</button>
+				<a href=${carrierAddress(registry.sole_carrier)}>${t('Colleagues’ keys')}</a>`
+			}</p>`;
 }

@@ -21,7 +21,7 @@ export async function undo(actions, onDone) {
 		kept += result.refused;
 	}
 	const { failed } = await inBatches(t('Undoing'), actions, one, { size: 1, lanes: 1 });
-	if (!failed.length) onDone?.();
+	if (!failed.length) await onDone?.();
 	refresh(plural(undone, '{n} change undone.', '{n} changes undone.'));
 	const counts = { done: figure(undone), failed: figure(kept + failed.length) };
 	return failures(t('{done} undone, {failed} not', counts), [...refused, ...failed]);

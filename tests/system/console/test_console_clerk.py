@@ -1,5 +1,8 @@
 """A clerk's ordinary day: with a carrier's key, and as the authority of a lone carrier."""
 
+import datetime
+import re
+
 from fixtures import api, browser, fixture, update_fixture as uf
 from fixtures.console_fixture import HOSTILE, PIN, ConsoleTest
 
@@ -67,6 +70,130 @@ class Tasks:
         self.keys["1510"] = self.add_key("admin.1510")
         self.ctl("import", "--sheet", self.file("sheet.csv", SHEET))
 
+    def zone(self):
+        lines = self.ctl("export", "--format", "zone").stdout.splitlines()
+        return sorted(line for line in lines if "SOA" not in line and not line.startswith(";"))
+
+    def test_pbx_is_added_in_the_same_form(self):
+        self.ctl("allocate", "+494066969*", "--ocn", "1510", "--digits", "12")
+        page = self.sign_in(self.key, "add")
+        page.fill(number="+49 40 669691 00", last="+49 40 669691 29", assignee="Inn",
+                  route="sip:{number}@inn.example", backup_route="sip:desk@cell.example")
+        self.screen(f"add-range-{self.key}", "These 30 numbers are free")
+        page.press("Add numbers")
+        self.screen(f"added-range-{self.key}", "Subscriber Inn", "If that fails sip:desk@cell")
+        self.assertIn("inn.example", self.answer("49406696910", "NAPTR"))
+        page.press("Undo")
+        page.sees("30 changes undone")
+
+    def test_number_is_ported_out_moves_on_and_comes_back(self):
+        self.ctl("carrier", "set", "1510", "outside_ports=yes")
+        page = self.sign_in(self.key, "numbers/+12015550000")
+        page.press("Release")
+        self.screen(f"release-{self.key}", "moving to another carrier")
+        page.press("Port out instead", "Port out")
+        page.has_focus("[name=lrn][aria-invalid=true]")
+        page.fill(lrn="+12125550000")
+        self.screen(f"port-out-{self.key}", "Only +1 201 555 0000 leaves")
+        page.press("Port out")
+        self.screen(f"ported-out-{self.key}", "Ported out", "outside this registry")
+        page.fill(lrn="+12125551111")
+        page.press("Save")
+        page.sees("routing number is saved")
+        self.assertEqual(self.values("+12015550000", "lrn", "route", "assignee"), ["+12125551111", None, None])
+        page.open("?q=+12015550000")
+        page.sees("Another carrier")
+        page.open("numbers/+12015550000")
+        page.press("Port it in", "Check numbers", "Place 1 order")
+        page.sees("1 order placed")
+        self.assertIn("sbc.example", self.answer("12015550000", "NAPTR"))
+
+    def test_port_out_of_a_range_is_scheduled_and_canceled(self):
+        self.ctl("carrier", "set", "1510", "outside_ports=yes")
+        page = self.sign_in(self.key, "numbers?q=Hotel")
+        page.press("Select all", "Port out")
+        page.fill(lrn="+12125550000", when="later", due=f"{datetime.date.today() + datetime.timedelta(3)}T10:00")
+        page.press("Port out")
+        page.sees("The port is due")
+        page.press("Ports")
+        self.screen(f"ports-outside-{self.key}", "Another carrier")
+        page.press("+1 201 554 0000 and 9 more", "Cancel order", "Cancel order")
+        page.sees("1 order canceled")
+
+    def test_unknown_pbx_leads_to_a_port_in(self):
+        self.ctl("carrier", "set", "1510", "outside_ports=yes")
+        page = self.sign_in(self.key, "add")
+        page.fill(number="+49 30 231251 00", last="+49 30 231251 29")
+        self.screen(f"add-outside-{self.key}", "From another carrier?")
+        page.press("Port it in", "Check numbers")
+        self.screen(f"port-in-{self.key}", "30 numbers, and every longer one")
+        page.fill(assignee="Firm", route="sip:{number}@firm.example")
+        page.press("Place 1 order")
+        page.sees("1 order placed", "Completed")
+        self.assertEqual(self.values("+493023125129", "assignee", "ported"), ["Firm", True])
+        self.assertIn("firm.example", self.answer("49302312510", "NAPTR"))
+
+    def test_search_finds_a_released_customer(self):
+        self.ctl("release", "+12015550001")
+        page = self.sign_in(self.key, "numbers?q=Bob")
+        self.screen(f"search-aging-{self.key}", "0001", "Aging until")
+        page.press("Select all", "Reinstate")
+        page.sees("1 number reinstated", "Dismiss")
+        page.press("Add a number", "Add number", "Numbers")
+        page.sees("Our numbers")
+        self.assertNotIn("Dismiss", page.text(), "the next change ends the offer to undo")
+
+    def test_bulk_edit_asks_again_if_the_plan_has_changed(self):
+        self.ctl("pool", "open", "+1908300", "--digits", "11", "--aging", "0")
+        self.ctl("allocate", "+19083000000", "--ocn", "1510", "route=sip:cy@desk.example")
+        page = self.sign_in(self.key, "numbers?q=desk.example")
+        page.press("Select all", "Change")
+        page.fill(route="sip:{number}@new.example")
+        page.press("Preview")
+        page.sees("sip:ann@desk.example → sip:{number}@new.example")
+        self.ctl("set", "+12015550000", "route=sip:ann@home.example")
+        self.ctl("release", "+19083000000")
+        page.press("Apply 3 changes")
+        self.screen(f"bulk-again-{self.key}", "The plan has changed", "ann@home.example →", "no longer in use")
+        page.press("Apply 2 changes")
+        page.sees("2 done, 1 not")
+        self.assertEqual(self.values("+19083000000", "status"), ["available"])
+
+    def test_bulk_edit_shows_what_was_inherited(self):
+        self.ctl("set", "+12015550100..+12015550119", "assignee=Clinic")
+        page = self.sign_in(self.key, "numbers?q=Clinic")
+        page.press("Select all", "Change")
+        page.fill(route="sip:{number}@new.example")
+        page.press("Preview")
+        self.screen(f"bulk-preview-{self.key}", "Show more of 20", "@sbc.example → sip", "@spare.example → (empty)")
+
+    def test_replacing_a_host_changes_nothing_else(self):
+        for number, *values in (
+                ("+12015550010", "route=sips:{last4}@sbc.example:5061;transport=tls", "--ttl", "60"),
+                ("+12015550011", "route=sip:a@pbx.example", "backup_route=sip:{digits}@sbc.example"),
+                ("+12015550012", "route=sip:sbc.example@my-sbc.example", "backup_route=sip:a@sbc.example.net"),
+                ("+12015550013", 'naptr=50 10 "u" "E2U+sip" "!^.*$!sip:raw@sbc.example!" .'),
+                ("+4930555012398", "route=sip:fax@sbc.example"),
+                ("+1908300*", "--ocn", "1510", "route=sip:{number}@sbc.example")):
+            self.ctl("set", number, *values)
+        self.ctl("carrier", "set", "1510", "default_route=sip:{number}@sbc.example")
+        self.ctl("release", "+12015550001")
+        before = self.zone()
+        page = self.sign_in(self.key, "routing")
+        page.press("Replace a host")
+        page.fill(**{"from": "SBC.example", "to": "sip:new.example"})
+        page.press("Preview")
+        self.screen(f"host-{self.key}", "without sip:")
+        page.fill(to="new.example")
+        page.press("Preview")
+        self.screen(f"host-preview-{self.key}", "Default route", "→ sips:{last4}@new.example:5061;transport=tls")
+        page.press("Apply 7 changes")
+        self.screen(f"host-done-{self.key}", "7 changes applied", "still have sbc.example", "sip:raw@", "1 aging number")
+        self.assertEqual(self.zone(), sorted(re.sub(r"(?<!raw)@sbc.example(?!\.)", "@new.example", one) for one in before))
+        page.press("Undo")
+        page.sees("changes undone")
+        self.assertEqual(self.zone(), before)
+
     def test_new_customer_takes_two_clicks_and_one_request(self):
         page = self.sign_in(self.key, "sign-in")
         page.press("Add a number")
@@ -111,8 +238,6 @@ class Tasks:
         page.sees("0007 is added")
         self.sign_in(self.key, "add")
         self.has("number", "value", "+1 201 556 0000")
-        page.press("A range or block")
-        page.sees("Last number")
 
     def test_small_block_is_not_proposed_before_a_large_one(self):
         self.ctl("allocate", "+120133301*", "--ocn", "1510", "route=sip:{number}@clinic.example")
@@ -181,7 +306,7 @@ class Tasks:
         page.fill(number="+49 221 471013-0")
         page.press("Add number")
         page.sees("whole PBX")
-        for number, words in ("+49406696920", "has 12 digits"), ("+49406696910", "Short for"):
+        for number, words in ("+49406696920", "12 digits"), ("+49406696910", "Short for"):
             page.open("add")
             page.fill(number=number)
             page.sees(words)
@@ -191,17 +316,17 @@ class Tasks:
 
     def test_bulk_edit_changes_only_what_is_typed_or_cleared(self):
         page = self.sign_in(self.key, "numbers?q=desk.example")
-        page.press("Select all", "Change", "Change 2 numbers")
+        page.press("Select all", "Change", "Preview")
         page.sees("Fill in a field")
         page.press("More fields")
         page.fill(route="sip:{number}@new.example", assignee=" ", lrn="no", zip="07601")
         page.tick("clear_cnam")
-        page.press("More fields", "Change 2 numbers")
+        page.press("More fields", "Preview")
         page.has_focus("[name=lrn][aria-invalid=true]")
         page.fill(lrn="")
         page.press("More fields")
         self.screen(f"bulk-{self.key}", "Clear")
-        page.press("Change 2 numbers")
+        page.press("Preview", "Apply 2 changes")
         page.sees("2 numbers changed")
         self.assertEqual(self.values("+12015550001", "route", "zip", "cnam", "assignee", "note"),
                          ["sip:{number}@new.example", "07601", None, "Bob", "pays early"])
@@ -210,10 +335,10 @@ class Tasks:
         page = self.sign_in(self.key, "numbers?q=sbc.example")
         page.press("Select all", "Change")
         page.fill(route="sip:{number}@new.example")
-        page.press("Change 12 numbers")
+        page.press("Preview")
         page.sees("still fail over to")
-        page.press("Change 12 numbers")
-        page.sees("10 more follow their block")
+        page.press("Apply 2 changes")
+        page.sees("2 numbers changed. 10 more follow their block")
         self.assertEqual(self.values("+12015540003", "route", "inherited"),
                          ["sip:{number}@new.example", ["route"]])
 
@@ -221,9 +346,9 @@ class Tasks:
         page = self.sign_in(self.key, "numbers?q=sbc.example")
         page.press("Select all", "Change")
         page.fill(route="sip:{number}@new.example", cnam="HOTEL")
-        page.press("Change 12 numbers")
+        page.press("Preview")
         page.sees("still fail over to")
-        page.press("Change 12 numbers")
+        page.press("Apply 12 changes")
         page.sees("12 numbers changed")
         self.ctl("set", "+1201554000*", "route=sip:{number}@next.example")
         self.assertEqual(self.values("+12015540003", "route", "cnam"),
@@ -268,7 +393,7 @@ class Carrier(Tasks, ClerkTest):
         self.set_pin("16095550100", "5678")
         page = self.sign_in("1510", "add")
         page.fill(number="202 555 0100")
-        page.sees("Only the authority can add it")
+        page.sees("pool")
         page.fill(number="609 555 0100")
         page.press("Order a port")
         page.fill(secret=PIN, lines="609 555 0100\n609 555 0101")
@@ -281,6 +406,27 @@ class Carrier(Tasks, ClerkTest):
         page.press("Place 1 order")
         page.sees("1 order placed")
         self.assertEqual(self.registrar.holder("16095550100"), "1510")
+
+    def test_host_of_10000_numbers_is_replaced_with_progress(self):
+        rows = "".join(f"+1201556{n:04},sip:u{n % 50}@old.example\n" for n in range(10000))
+        self.ctl("import", self.file("many.csv", "number,route\n" + rows))
+        self.ctl("carrier", "set", "1510", "default_route=sip:{number}@old.example")
+        before = self.zone()
+        page = self.sign_in(self.add_key("clerk.1510", "--scope", "port"), "routing")
+        page.run("""new MutationObserver(() => (window.count = document.querySelector('.batch .done')?.innerText ??
+            window.count)).observe(document.body, { childList: true, subtree: true })""")
+        page.run("""window.fetch = (real => async (path, options) => {
+            while (path.includes('imports') && !window.count) await new Promise(requestAnimationFrame);
+            return real(path, options);
+        })(fetch)""")
+        page.press("Replace a host")
+        page.fill(**{"from": "old.example", "to": "new.example"})
+        page.press("Preview")
+        page.sees("The default route stays", "Show more of 200")
+        page.press("Apply 10,000 changes")
+        page.sees("10,000 changes applied", "These still have old.example", "Default route")
+        self.assertIn("of 10,000", page.run("count"))
+        self.assertTrue(self.zone() == sorted(re.sub(r"(:u\d+)@old", r"\1@new", one) for one in before))
 
     def test_carrier_without_blocks_is_offered_a_pool(self):
         self.ctl("pool", "open", "+1908300", "--digits", "11")
@@ -315,15 +461,21 @@ class LoneAuthority(Tasks, ClerkTest):
         self.page.press("All blocks")
         self.lists(10)
 
-    def test_sheet_with_the_offered_row_keeps_the_customer(self):
-        page = self.sign_in("authority", "add")
-        page.fill(assignee='=Miller, "Jo"')
-        page.press("Add number")
-        page.sees("releases this number unless the sheet has its row")
-        page.fill(columns=SHEET.split("\n")[0])
-        row = page.run("main.querySelector('pre').innerText")
-        path = self.file("next.csv", f"{SHEET}{row}\n")
-        self.ctl("import", "--sheet", path, "--dry-run")  # fails at any difference
+    def test_colleagues_key_comes_with_the_right_to_port(self):
+        page = self.sign_in("authority", "settings")
+        self.screen("settings-lone", "Colleagues’ keys")
+        page.press("Add a colleague’s key")
+        page.fill(label="jo")
+        self.screen("key-colleague", "Release, the default route", "outside this registry")
+        page.press("Add key", "Save jo.1510.key", "Done", "Colleagues’ keys")
+        self.has("outside_ports", "checked", "true")
+        self.screen("carrier-lone", "jo.1510")
+        clerk = api.Client(self.registrar, uf.Key.of_file(page.saved("jo.1510.key")))
+        clerk.ok("POST", "/v1/ports", {"numbers": ["+13125550142"]})
+        page.tick("outside_ports")
+        page.press("Save")
+        page.sees("Saved.")
+        self.assertEqual(clerk.refusal("POST", "/v1/ports", {"numbers": ["+13125550143"]})[1], "not-allocated")
 
 
 @fixture.slow

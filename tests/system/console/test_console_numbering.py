@@ -13,18 +13,23 @@ class Numbering(ConsoleTest):
         return [self.show(one).get("carrier", {}).get("ocn") for one in numbers]
 
     def test_long_range_is_split_and_a_failed_part_is_named(self):
-        page = self.sign_in("1510", "allocate?mode=range")
-        page.fill(first="201 556 3000", last="201 556 5009")
-        page.press("Continue")
-        self.screen("allocate-split", "is split into parts")
+        page = self.sign_in("1510", "add")
+        page.fill(number="201 556 3000", last="201 556 5009")
+        self.screen("add-split", "is split into parts")
+        page.run("""const gate = new Promise(open => (window.openGate = open));
+            window.fetch = (real => async (path, options) => {
+                if (path == '/v1/numbers') await (window.waits = true, gate);
+                return real(path, options);
+            })(fetch)""")
+        page.press("Add numbers")
+        page.until("the dry runs are over", "window.waits")
         self.add(name_of("12015564500"), "ocn=5678", by="5678")
-        page.press("Allocate")
-        self.screen("allocate-part", "1,010 done, 1,000 not", "3000..+1 201 556 3999 Done",
-                    "4000..+1 201 556 4999 +1 201 556 4500: ", "556 5009 Done")
+        page.run("openGate()")
+        self.screen("add-part", "Only a part of", "4000..+1 201 556 4999 +1 201 556 4500: ")
         self.assertEqual(self.holders("12015563999", "12015564000", "12015565009",
                                       "12015565010"), ["1510", None, "1510", None])
         self.assertEqual(self.show("12015563500")["kind"], "assignment")
-        page.press("+1 201 556 3000..+1 201 556 3999")
+        page.open("numbers?q=+12015563000..+12015563999")
         self.lists(1000)
         self.assertFalse(page.run("!!window.r1"), "pages of the list are joined")
 
@@ -35,10 +40,10 @@ class Numbering(ConsoleTest):
         page = self.sign_in("1510", "allocate")
         page.fill(begin="+1 908 300 01", count="100")
         page.sees("Only 80 available")
-        page.press("A range or block")
-        page.fill(first="908 300 0110", last="908 300 0129")
-        page.press("Continue")
-        page.sees("Not all of them are available")
+        page.press("A number or range")
+        page.fill(number="908 300 0090", last="908 300 0109")
+        page.press("Add numbers")
+        page.sees("cannot be added", "Clinic has this number")
 
     def test_pin_ports_its_range_in_one_order(self):
         span = "+16095552000..+16095552029"
@@ -115,8 +120,8 @@ class Numbering(ConsoleTest):
         page = self.sign_in("2207", "numbers?q=12015569")
         page.press("Select all", "Change")
         page.tick("clear_route")
-        page.press("Change 5 numbers")
-        page.sees("Submit again")
+        page.press("Preview")
+        page.sees("has no route after")
         self.assertIn("pbx", self.answer("12015569004", "NAPTR"))
-        page.press("Change 5 numbers")
+        page.press("Apply 5 changes")
         page.sees("5 numbers changed", "No route")

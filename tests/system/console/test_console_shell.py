@@ -145,14 +145,14 @@ class Shell(ProxyFixture, ConsoleTest):
             const gate = new Promise(open => (window.openGate = open));
             window.fetch = (real => async (path, options) => {
                 const answer = await real(path, options);
-                if (options.method == 'GET' || ++answered == 1) return answer;
-                const isLost = answered == 2;
+                if (options.method == 'GET' || path.includes('dry_run')) return answer;
+                const isLost = ++answered == 1;
                 await gate;
                 return isLost ? new Response('', { status: 502 }) : answer;
             })(fetch)""")
         page.fill(cnam="SURVIVES")
-        page.press(f"Change {size} numbers")
-        page.until("a part is done", "answered > 1")
+        page.press("Preview", f"Apply {size} changes")
+        page.until("the import has begun", "answered > 0")
         victim.kill()
         self.addCleanup(self.wait_for_majority)
         self.addCleanup(victim.start)

@@ -1,0 +1,164 @@
+// "Replace a host": the move to a new session border controller. It rewrites the host in the routes
+// and backups that are stored at numbers and entries, and in the default route.
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { $, addressOf, field, figure, html, refresh, table, toast } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
+import { labelOf } from '../model/events.js';
+import { isBlock } from '../model/number-format.js';
+import { me, ownOcn } from '../model/session.js';
+import { askBulkChange } from '../ui/bulk-change.js';
+import { failures, numberLink, paragraphs } from '../ui/components.js';
+import { undoButton } from '../ui/undo.js';
+
+const ROUTES = ['route', 'backup_route'];
+// What precedes the host of a SIP URI, and the host (RFC 3261 19.1.1)
+const SIP_HOST = /^(sips?:(?:[^@]*@)?)(\[[^\]]*\]|[^:;?]*)/i;
+
+const canonical = host => host.toLowerCase().replace(/\.$/, '');
+
+function readHost(values, name) {
+	const host = values[name].trim();
+	if (/^([\w.-]+|\[[\da-f:.]+\])$/i.test(host)) return host;
+	throw new Problem(
+		t(
+			'Write only a host name or an IP address, without sip: or a port. An IPv6 address needs brackets.',
+		),
+		name,
+	);
+}
+
+// The route with the new host; nothing if it has another host than the old one
+function replaced(route, { from, to }) {
+	const [head, user, host] = SIP_HOST.exec(route) ?? [];
+	if (head && canonical(host) === from) return user + to + route.slice(head.length);
+}
+
+const ownNames = (row, names) => names.filter(name => row[name] && !row.inherited?.includes(name));
+
+// The carrier's default route, and the numbers and entries that may have a host
+async function readRoutes(ocn, host) {
+	const progress = n => toast(t('{n} numbers read …', { n: figure(n) }));
+	const [numbers, entries, carrier] = await Promise.all([
+		// A lone authority's routes may have no holder.
+		api.getAll('numbers', { q: host, carrier: !ownOcn() && ocn }, progress),
+		api.getAll('routes', { carrier: ocn }),
+		api.get(`carriers/${ocn}`),
+	]).finally(() => toast(''));
+	const showsEntry = row => isBlock(row.number) && row.carrier && row.kind !== 'extension';
+	return {
+		rows: [...entries, ...numbers.filter(row => !showsEntry(row))],
+		usual: carrier.default_route,
+	};
+}
+
+const setDefault = (ocn, route, query) =>
+	api.change('PATCH', `carriers/${ocn}`, { default_route: route }, { query });
+
+async function prepare(ocn, values) {
+	const hosts = { from: canonical(readHost(values, 'from')), to: readHost(values, 'to') };
+	if (hosts.from === canonical(hosts.to)) throw new Problem(t('This is the old host.'), 'to');
+	const { rows, usual } = await readRoutes(ocn, hosts.from);
+	const edits = rows.flatMap(row => {
+		const pairs = ownNames(row, ROUTES)
+			.map(name => [name, replaced(row[name], hosts)])
+			.filter(([, route]) => route);
+		return pairs.length ? { row, values: Object.fromEntries(pairs) } : [];
+	});
+	const prepared = { edits, more: [], host: hosts.from };
+	const next = replaced(usual, hosts);
+	if (!next) return prepared;
+	try {
+		await setDefault(ocn, next, { dry_run: true });
+		return {
+			...prepared,
+			more: [{ label: t('Default route'), changes: { route: [usual, next] } }],
+		};
+	} catch (problem) {
+		if (problem instanceof api.Outage) throw problem;
+		return {
+			...prepared,
+			note: t('The default route stays. {reason}', { reason: problem.message }),
+		};
+	}
+}
+
+// What still has the old host. The API does not show the routes of aging numbers and open orders.
+async function remainder(ocn, host) {
+	const [{ rows, usual }, aging, orders] = await Promise.all([
+		readRoutes(ocn, host),
+		api.getAll('numbers', { carrier: ocn, status: 'aging' }),
+		api.getAll('ports', { state: 'open', brief: true, direction: me.ocn && 'in' }),
+	]);
+	const hasHost = text =>
+		text
+			.match(/\[[^\]]*\]|[\w.-]+/g)
+			?.map(canonical)
+			.includes(host);
+	const values = rows.flatMap(row =>
+		ownNames(row, [...ROUTES, 'naptr']).flatMap(name =>
+			[row[name]]
+				.flat()
+				.map(text => ({ number: row.route_prefix ?? row.number, name, text })),
+		),
+	);
+	const left = [{ name: 'route', text: usual ?? '' }, ...values].filter(one => hasHost(one.text));
+	const cells = ({ number, name, text }) => [
+		number ? numberLink(number) : t('Default route'),
+		html`<div>${labelOf(name)}: <bdi>${text}</bdi></div>`,
+	];
+	const heading = t('These still have {host}', { host });
+	const ordered = orders.filter(order => order.to.ocn === ocn).length;
+	const link = (page, query, text) => html`<a href=${addressOf(page, query)}>${text}</a>`;
+	return html`<p><strong>${left.length ? heading : t('No route in use has {host} now.', { host })}</strong></p>
+		${left.length > 0 && table(heading, [t('Number'), t('Value')], left, cells)}
+		${paragraphs([
+			ordered > 0 &&
+				t('{orders} may still have it. Replace the host again after the ports.', {
+					orders: link(
+						'ports',
+						{},
+						plural(ordered, '{n} open port order', '{n} open port orders'),
+					),
+				}),
+			aging.length > 0 &&
+				t('{numbers} may still have it. Check the route if you reinstate one.', {
+					numbers: link(
+						'numbers',
+						{ kind: 'aging', carrier: ocn },
+						plural(aging.length, '{n} aging number', '{n} aging numbers'),
+					),
+				}),
+		])}`;
+}
+
+async function finish(ocn, { n, ids, notes, failed, isComplete }, { host, more }) {
+	const [before, after] = (isComplete && more[0]?.changes.route) || [];
+	const isMoved =
+		after &&
+		(await setDefault(ocn, after).catch(problem => {
+			notes.push(t('The default route stays. {reason}', { reason: problem.message }));
+		}));
+	// The registrar's undo omits defaults.
+	async function onUndone() {
+		if (isMoved && (await api.get(`carriers/${ocn}`)).default_route === after)
+			await setDefault(ocn, before);
+		$('dialog.wide')?.close();
+	}
+	const rest = await remainder(ocn, host).catch(problem => paragraphs([problem.message]));
+	const total = n + (isMoved ? 1 : 0);
+	refresh();
+	return html`<p class="tools"><strong>${plural(total, '{n} change applied.', '{n} changes applied.')}</strong>
+			${total > 0 && undoButton(ids, onUndone)}</p>
+		${paragraphs(notes)}${failures(t('These did not succeed'), failed)}${rest}`;
+}
+
+export const replaceHost = ocn =>
+	askBulkChange(
+		t('Replace a host'),
+		html`<p>${t('This moves the routes and backup routes of all numbers and entries, and the default route. Their users, ports and parameters stay.')}</p>
+			${field({ label: t('Old host'), name: 'from', spellcheck: 'false', hint: t('Example: {host}', { host: 'sbc1.example' }) })}
+			${field({ label: t('New host'), name: 'to', spellcheck: 'false' })}`,
+		values => prepare(ocn, values),
+		(outcome, prepared) => finish(ocn, outcome, prepared),
+	);

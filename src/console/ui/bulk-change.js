@@ -1,0 +1,194 @@
+// A change of many numbers is an import that the console writes. Its dry run gives the old and new
+// values, which a dialog shows first. An import has no plan id, so the dry run is repeated at Apply.
+//
+// An *edit* is { row, values }: a Number or an entry, and the texts of the fields that change. An
+// empty text clears its field.
+import * as api from '../base/api.js';
+import { Problem } from '../base/api.js';
+import { $, formError, html, openDialog, submitting, table } from '../base/dom.js';
+import { plural, t } from '../base/text.js';
+import { patchOf } from '../model/fields.js';
+import { inBatches } from './batch.js';
+import { failures, paragraphs } from './components.js';
+import { grouped, planCells, runImport } from './preview.js';
+
+// The registrar lists every line of a file of this size, even if all have the same error.
+const PART_ROWS = 1000;
+
+const numberOf = ({ row }) => row.route_prefix ?? row.number;
+
+function cellOf(value) {
+	if (value === undefined) return '';
+	const text = Array.isArray(value) ? JSON.stringify(value) : (value ?? '-');
+	return `"${text.replaceAll('"', '""')}"`;
+}
+
+// The cells of a CSV file, with its heading. The edits are all of numbers, or all of entries.
+function cellsOf(edits) {
+	const keys = edits[0].row.route_prefix ? ['route_prefix', 'ocn'] : ['number'];
+	const names = [...new Set(edits.flatMap(edit => Object.keys(edit.values)))];
+	const rows = edits.map(({ row, values }) => {
+		const patch = patchOf(values);
+		return [...keys.map(key => row[key]), ...names.map(name => cellOf(patch[name]))];
+	});
+	return [[...keys, ...names], ...rows];
+}
+
+// The name of the column at the position of an error
+function columnAt(cells, { line, column }) {
+	let end = 0;
+	return cells[0][cells[line - 1]?.findIndex(cell => column <= (end += [...cell].length + 1))];
+}
+
+// Entries need a file of their own. A part keeps its Blob, so a repeat has the same Idempotency-Key.
+function partsOf(edits) {
+	const parts = [];
+	for (const group of Map.groupBy(edits, edit => 'route_prefix' in edit.row).values())
+		for (let at = 0; at < group.length; at += PART_ROWS) {
+			const some = group.slice(at, at + PART_ROWS);
+			const cells = cellsOf(some);
+			const csv = new Blob(
+				cells.map(row => `${row.join()}\n`),
+				{ type: 'text/csv' },
+			);
+			parts.push({ edits: some, count: some.length, cells, csv, options: {}, isPart: true });
+		}
+	return parts;
+}
+
+// Import edits, or make a dry run. Each line of the result has its `edit`.
+async function run(title, edits, isDryRun) {
+	const { done, failed, isComplete } = await inBatches(
+		title,
+		partsOf(edits),
+		async ([part]) => Object.assign(part, await runImport(part, isDryRun)),
+		{ size: 1, lanes: 1 },
+	);
+	const linesOf = group =>
+		done.flatMap(({ lines, edits, cells }) =>
+			lines[group].map(line => ({
+				...line,
+				edit: edits[line.line - 2],
+				field: columnAt(cells, line),
+			})),
+		);
+	const refusal = ({ edit, number = edit && numberOf(edit), detail, field }) => ({
+		number,
+		field,
+		why: api.sentence(detail, number, field),
+	});
+	const results = done
+		.map(part => part.result)
+		.filter(result => result.changed + result.added > 0);
+	return {
+		isComplete,
+		changed: linesOf('changed'),
+		failed: [
+			...['refused', 'held'].flatMap(linesOf).map(refusal),
+			// An import would allocate it again.
+			...linesOf('added').map(({ number }) => ({
+				number,
+				why: t('It is no longer in use.'),
+			})),
+			...failed.flatMap(({ edits, why }) =>
+				edits.map(edit => ({ number: numberOf(edit), why })),
+			),
+		],
+		notes: api.warningsOf({ warnings: linesOf('warning') }),
+		n: results.reduce((n, result) => n + result.changed + result.added, 0),
+		ids: results.map(result => result.action_id),
+	};
+}
+
+// The registrar reports only stored values. Callers got the inherited ones.
+function withInherited({ number, changes = {}, edit: { row } }) {
+	const inherited = name => (row.inherited?.includes(name) ? row[name] : null);
+	const pairs = Object.entries(changes).map(([name, [from, to]]) => [
+		name,
+		[from ?? inherited(name), to],
+	]);
+	// An inherited backup ends with the inherited route.
+	if (changes.route && !changes.backup_route && inherited('backup_route'))
+		pairs.push(['backup_route', [row.backup_route, null]]);
+	return { number, code: 'changed', changes: Object.fromEntries(pairs) };
+}
+
+// Returns nothing if the user stops it.
+async function makePlan({ edits, note, more = [] }) {
+	const { isComplete, changed, failed, notes } = await run(t('Checking'), edits, true);
+	if (!isComplete) return;
+	const shown = { lines: changed.map(withInherited), more, failed, notes: [note, ...notes] };
+	return { ...shown, id: JSON.stringify(shown), edits: changed.map(line => line.edit) };
+}
+
+function previewOf({ lines, more, failed, notes }) {
+	const heads = [t('Number'), t('Change')];
+	const cells = line => [line.label ?? planCells(line)[0], planCells(line)[1]];
+	return html`${paragraphs(notes)}
+		${table(t('Changes'), heads, [...more, ...grouped(lines)], cells, t('Nothing would change.'))}
+		${failures(plural(failed.length, '{n} is left out', '{n} are left out'), failed)}`;
+}
+
+// Open the dialog of a bulk change.
+// - `prepare` gets the values of the `fields`. It returns the `edits`, perhaps a `note`, and
+//   perhaps `more` lines for the preview: { label, changes } each, which `finish` must apply.
+// - `finish` gets the outcome { n, ids, notes, failed, isComplete } and what was prepared. What it
+//   returns takes the place of the preview.
+export function askBulkChange(title, fields, prepare, finish) {
+	const close = () => dialog.close();
+	function show(next) {
+		$('form', dialog).replaceWith(next);
+		dialog.classList.toggle('wide', next !== form);
+		$('[tabindex], input', next).focus();
+	}
+	const step = (body, buttons, act) =>
+		html`<form novalidate @submit=${submitting(act)}>
+		<div tabindex="-1">${body}</div>${formError()}<p class="buttons">${buttons}</p>
+	</form>`.firstElementChild;
+
+	async function apply(values, seen) {
+		const prepared = await prepare(values);
+		const plan = await makePlan(prepared);
+		if (!plan || !dialog.open) return;
+		if (plan.id !== seen.id)
+			return offer(
+				values,
+				plan,
+				t(
+					'The plan has changed since the preview, and was not applied. This is the new one.',
+				),
+			);
+		const outcome = await run(t('Changing'), plan.edits, false);
+		const rest = await finish(
+			{ ...outcome, failed: [...plan.failed, ...outcome.failed] },
+			prepared,
+		);
+		if (rest) show(step(rest, html`<button class="main">${t('Done')}</button>`, close));
+		else close();
+	}
+
+	function offer(values, plan, alert) {
+		const n = plan.lines.length + plan.more.length;
+		const buttons = html`<button class="main" data-write data-off=${!n}>
+				${plural(n, 'Apply {n} change', 'Apply {n} changes')}</button>
+			<button type="button" @click=${() => show(form)}>${t('Back')}</button>`;
+		const body = html`${alert && html`<p class="wrong">${alert}</p>`}${previewOf(plan)}`;
+		show(step(body, buttons, () => apply(values, plan)));
+	}
+
+	const check = submitting(async values => {
+		const plan = await makePlan(await prepare(values));
+		if (!plan) return;
+		// A wrong value is refused once, not at every number.
+		const [first] = plan.failed;
+		if (!plan.lines.length && form.elements[first?.field])
+			throw new Problem(first.why, first.field);
+		offer(values, plan);
+	});
+	const form = html`<form novalidate @submit=${check}>
+		${fields}${formError()}
+		<p class="buttons"><button class="main">${t('Preview')}</button>
+			<button type="button" @click=${close}>${t('Cancel')}</button></p>
+	</form>`.firstElementChild;
+	const dialog = openDialog(title, form);
+}

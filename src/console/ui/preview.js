@@ -1,0 +1,142 @@
+// Runs an import, and shows what its dry run reports: for a file, and for a bulk change.
+import * as api from '../base/api.js';
+import { figure, html, table, toast } from '../base/dom.js';
+import { t } from '../base/text.js';
+import { editsOf, labelOf } from '../model/events.js';
+import { textOf } from '../model/fields.js';
+import { isBlock, tel } from '../model/number-format.js';
+import { carrierName, nameAndOcn } from '../model/session.js';
+import { paragraphs } from './components.js';
+
+const GROUP_LINES = 5; // lines shown before "Show more"
+
+export const GROUPS = {
+	added: t('New'),
+	changed: t('Changed'),
+	ported: t('New holder'),
+	relabeled: t('Relabeled'),
+	removed: t('Removed'),
+	kept: t('Kept as they are'),
+	unlisted: t('Ported, but in no list'),
+	held: t('Held by others'),
+	refused: t('Refused'),
+};
+
+// The old and new values in an event, or in a line of an import's preview
+export const editList = (event, showsOld = true) =>
+	editsOf(event).map(([name, from, to]) => {
+		const label = { ocn: t('Carrier'), reserved: t('Reserved') }[name] ?? labelOf(name);
+		const shown = value =>
+			html`<bdi>${(name === 'ocn' ? carrierName(value) : textOf(value)) || t('(empty)')}</bdi>`;
+		return html`<div>${label}: ${showsOld && html`<del>${shown(from)}</del> →`}
+			<ins>${shown(to)}</ins></div>`;
+	});
+
+// A sync or sheet is all or nothing: with skipped rows the registry would not match the file.
+export const isWhole = ({ sync, sheet }) => !!sync || sheet;
+
+// Import, or make a dry run. Returns the result, and the reported lines by group. `unconfirmed` is
+// the registrar's reason why the plan needs a confirmation. If the file `isPart` of the work, the
+// caller shows the progress.
+export async function runImport({ csv, options, isPart }, isDryRun, consent) {
+	const lines = Object.fromEntries([...Object.keys(GROUPS), 'warning'].map(group => [group, []]));
+	let unconfirmed;
+	const query = { ...options, ...consent, keep_going: !isWhole(options), dry_run: isDryRun };
+	const offered = options.sheet ? ['ocn', 'take_over'] : ['assignments', 'force', 'take_over'];
+	const result = await api
+		.stream('imports', csv, query, line => {
+			const { type, code, done, total } = line;
+			if (!offered.includes(line.advice?.parameter)) delete line.advice;
+			if (type === 'progress' && !isPart)
+				toast(t('{done} of {total} …', { done: figure(done), total: figure(total) }));
+			else if (type === 'error' && code === 'unconfirmed') unconfirmed = line.detail;
+			else if (type === 'error') lines[code === 'not-holder' ? 'held' : 'refused'].push(line);
+			else lines[type === 'difference' ? code : type]?.push(line);
+		})
+		.finally(() => toast(''));
+	lines.refused.sort((a, b) => a.line - b.line);
+	return { result, lines, unconfirmed };
+}
+
+function problemOf({ line, number, detail, advice }) {
+	const option = advice && t('To {purpose}, use the option above.', advice);
+	const problem = [api.sentence(detail, line && number), option].filter(Boolean).join(' ');
+	return line ? t('Line {line}: {problem}', { line, problem }) : problem;
+}
+
+export function warnings({ warning_counts: counts, new_carriers: added }, lines) {
+	const names = added.map(nameAndOcn).join(', ');
+	return html`${names && html`<p>${t('New carriers: {names}', { names })}</p>`}
+		${paragraphs(api.summarize(lines.warning, problemOf, counts))}`;
+}
+
+// Only a sheet joins neighbors into one line.
+export const namesIn = lines => lines.reduce((n, { count = 1 }) => n + count, 0);
+
+function describe(line) {
+	if (line.code === 'removed') return t('Release or removal');
+	const edits = editList(line, line.code !== 'added');
+	return edits.length ? edits : problemOf(line);
+}
+
+// A line of a sheet's plan. It has no text where its code and values say it all.
+function describePlanned(line) {
+	const { detail, loses, objection } = line;
+	const edits = editList(line, line.code !== 'added');
+	const text = detail ? problemOf({ ...line, line: 0 }) : !edits.length && GROUPS[line.code];
+	return html`${text && html`<div>${text}</div>`}${edits}
+		${loses && html`<div class="wrong">${t('Loses: {data}', { data: loses.join(', ') })}</div>`}
+		${objection && html`<div class="wrong">${api.sentence(objection)}</div>`}`;
+}
+
+function whereOf({ number, count, line }) {
+	const many = isBlock(number ?? '')
+		? t('{n} blocks', { n: figure(count) })
+		: t('{n} numbers', { n: figure(count) });
+	const notes = [count && many, line && t('line {line}', { line })].filter(Boolean);
+	return html`<div>${number && tel(number)}<div class="hint">${notes.join(', ')}</div></div>`;
+}
+
+// Group the lines that make the same change. Small groups come first, so an odd change stands out.
+export function grouped(lines) {
+	const groups = new Map();
+	for (const line of lines) {
+		const key = JSON.stringify([line.detail, line.changes, line.loses, line.objection]);
+		if (!groups.has(key)) groups.set(key, []);
+		groups.get(key).push(line);
+	}
+	return [...groups.values()]
+		.sort((a, b) => namesIn(a) - namesIn(b))
+		.map(alike => ({ ...alike[0], alike }));
+}
+
+// The numbers of a group, a page at a time
+function wheresOf(alike) {
+	const shown = html`<div>${alike.slice(0, GROUP_LINES).map(whereOf)}</div>`.firstElementChild;
+	function more({ target }) {
+		const n = shown.children.length;
+		shown.append(...alike.slice(n, n * GROUP_LINES).map(whereOf));
+		target.hidden = shown.children.length === alike.length;
+	}
+	return html`<div>${shown}
+		<button type="button" data-more hidden=${alike.length <= GROUP_LINES} @click=${more}>
+			${t('Show more of {total}', { total: figure(namesIn(alike)) })}</button></div>`;
+}
+
+// The lines of a plan, which may be `grouped`
+export const planCells = line => [
+	wheresOf(line.alike ?? [line]),
+	html`<div>${describePlanned(line)}</div>`,
+];
+
+export const lineTable = (job, caption, lines, none) =>
+	table(
+		caption,
+		[t('Number'), t('Details')],
+		lines,
+		line =>
+			job.options.sheet && line.type === 'difference'
+				? planCells(line)
+				: [line.number && tel(line.number), describe(line)],
+		none,
+	);
