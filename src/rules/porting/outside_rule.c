@@ -50,12 +50,12 @@ check_right(struct validation *validation, const struct write_set_name *name)
 
 	if (validation->scope > KEY_SCOPE_PORT)
 		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
-		    "it is ported out, so changing it needs a key with the scope 'port'");
+		    "a number outside this registry needs a key with the scope 'port'");
 	const enum status status =
 	    holder_get_carrier(&carrier, &validation->write_set, validation_ocn(validation));
 	if (status != OK || attribute_before(carrier, ATTRIBUTE_OUTSIDE_PORTS, &yes))
 		return status;
-	if (is_ported_out(name, BEFORE) || is_ported_out(name, NOW))
+	if (holder_is_explicit_in(name->before.rrsets) || is_ported_out(name, NOW))
 		return refuse(validation, name, ERROR_CODE_NOT_AUTHORIZED,
 		    "your carrier may not record ports with carriers outside this registry: ask "
 		    "the "
@@ -65,8 +65,9 @@ check_right(struct validation *validation, const struct write_set_name *name)
 	    "ask the authority to set your carrier's outside_ports");
 }
 
-enum status
-outside_rule_permit(struct validation *validation, struct write_set_name *name)
+/* Check that the carrier may take or change a number that was outside before the request. */
+static enum status
+check_claim(struct validation *validation, struct write_set_name *name)
 {
 	struct holder around = { .by = name };
 	struct write_set_name *number;
@@ -94,6 +95,22 @@ outside_rule_permit(struct validation *validation, struct write_set_name *name)
 	return overlap_rule_check(validation, number);
 }
 
+enum status
+outside_rule_permit_undo(struct validation *validation, struct write_set_name *name,
+    const struct holder *holder, struct blob earlier)
+{
+	const struct numbering numbering =
+	    numbering_in(earlier, write_set_class(name)->kind == NAME_BLOCK);
+	struct blob ocn;
+
+	if (blob_is(holder->ocn, OCN_OTHER) ||
+	    (holder->by == NULL && numbering_is_ported_in(&numbering)))
+		return check_claim(validation, name);
+	if (attribute_in(earlier, ATTRIBUTE_OCN, &ocn) && blob_is(ocn, OCN_OTHER))
+		return check_right(validation, name);
+	return OK;
+}
+
 static enum status
 authorize(struct validation *validation, struct write_set_name *name)
 {
@@ -104,7 +121,7 @@ authorize(struct validation *validation, struct write_set_name *name)
 	/* the order of a port-out has checked that the carrier holds the number */
 	if (name->is_in_order && is_ported_out(name, NOW))
 		return check_right(validation, name);
-	return outside_rule_permit(validation, name);
+	return check_claim(validation, name);
 }
 
 /* Whether the request changes only ported-out numbers, and adds nothing but ocn= and lrn=. So a

@@ -23,10 +23,11 @@ struct blob outside_rule_loser(const struct holder *holder);
 /* Whether a carrier's change of a number is authorized here, and not by carrier_check. */
 bool outside_rule_decides(const struct validation *validation, const struct write_set_name *name);
 
-/* Check that the client, a carrier, may take or change a number that was outside the registry
- * before the request. @return see validation.h. */
-MUST_CHECK enum status outside_rule_permit(
-    struct validation *validation, struct write_set_name *name);
+/* A carrier's undo can port a number in or out again. Check that like a new port.
+ * @param holder before the undo. @param earlier the records that it restores.
+ * @return see validation.h. */
+MUST_CHECK enum status outside_rule_permit_undo(struct validation *validation,
+    struct write_set_name *name, const struct holder *holder, struct blob earlier);
 
 /* After the changes are applied, check each name that comes from outside, or is there now.
  * @return see validation.h. */

@@ -111,6 +111,28 @@ class Ports(LoneCarrier):
             update.add(".".join(reversed(number)), 300, "TXT", "ocn=5678")
             self.assertEqual(uf.send(self.registrar.address, update).rcode, "REFUSED", number)
 
+    def test_a_port_in_displaces_no_order(self):
+        self.port_in("+494066969100", activation="manual")
+        rival = self.add_key("rival", "all", "5678")
+        self.ctl("carrier", "set", "5678", "outside_ports=yes")
+        for number in "+494066969100", "+49406696910", "+4940669691001":
+            for activation in "automatic", "manual":
+                self.assertEqual(rival.refusal("POST", "/v1/ports", {"numbers": [number], "activation": activation}),
+                                 (409, "order-open"), number)
+
+    def test_an_undo_needs_the_right_like_the_port_that_it_makes(self):
+        def undo(number):
+            return self.clerk.ok("POST", "/v1/undo", {"number": number, "last": True})[-1]["ok"]
+
+        self.port_in(STRANGER)
+        self.port_out(ANN)
+        self.assertEqual([undo(STRANGER), undo(ANN)], [True, True])
+        self.ctl("carrier", "set", "LOCAL", "outside_ports=no")
+        self.assertEqual([undo(STRANGER), undo(ANN)], [False, False])
+        self.ctl("carrier", "set", "LOCAL", "outside_ports=yes")
+        self.ctl("pool", "close", "+4420", "--digits", "12")
+        self.assertEqual([undo(STRANGER), undo(ANN)], [False, True])
+
     def test_the_authority_names_the_outside(self):
         self.ctl("port", STRANGER, "--from", "LOCAL", "--to", "OTHER", f"lrn={LRN}", expect=1)
         self.ctl("port", ANN, "--from", "LOCAL", "--to", "OTHER", expect=1)
