@@ -3,7 +3,9 @@
 
 #include "dns/name.h"
 #include "dns/rdata.h"
+#include "model/inherit.h"
 #include "model/naptr.h"
+#include "model/rrset.h"
 
 #include <string.h>
 
@@ -65,4 +67,21 @@ record_is_backup(uint16_t type, struct blob rdata)
 	uint32_t rank;
 
 	return sip_route_rank(&rank, type, rdata) && rank > ROUTE_RANK;
+}
+
+struct blob
+call_route_first(struct blob rrsets)
+{
+	struct blob first = { .len = 0 };
+	struct rrset rrset;
+	struct blob rdata;
+
+	if (!rrset_find(rrsets, TYPE_NAPTR, &rrset))
+		return first;
+	while (rrset_next_rdata(&rrset.rdatas, &rdata)) {
+		if (inherit_category(TYPE_NAPTR, rdata) == CATEGORY_CALL_ROUTE &&
+		    (first.len == 0 || get_u32(rdata.data) < get_u32(first.data)))
+			first = rdata;
+	}
+	return first;
 }

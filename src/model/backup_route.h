@@ -25,4 +25,8 @@ bool sip_route_rank(uint32_t *out, uint16_t type, struct blob rdata);
 /* Whether a record is a backup: `backup_route`, or an element of `naptr`. */
 bool record_is_backup(uint16_t type, struct blob rdata);
 
+/* The rdata of the call route that callers try first, whatever its service; or empty.
+ * @param rrsets encoded as in model/rrset.h. */
+struct blob call_route_first(struct blob rrsets);
+
 #endif

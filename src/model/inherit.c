@@ -25,25 +25,43 @@ hash_of(uint16_t type, struct blob text)
 	return hash << 1 | (type == TYPE_NAPTR ? CATEGORY_ROUTE_BIT : 0);
 }
 
+/* Whether any Enumservice of a list, such as video:sip+voice:sip, is for calls (RFC 6116 3.4.3). */
+static bool
+has_call_service(struct blob services)
+{
+	static const char *const calls[] = { "sip", "sips", "voice", "h323", "iax" };
+
+	for (size_t at = 0; at < services.len; at++) {
+		const uint8_t *type = services.data + at;
+		size_t len = 0;
+		while (at + len < services.len && type[len] != ':' && type[len] != '+')
+			len++;
+		for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++) {
+			if (len == strlen(calls[i]) && dns_equal(type, calls[i], len))
+				return true;
+		}
+		while (at < services.len && services.data[at] != '+')
+			at++;
+	}
+	return false;
+}
+
 static uint64_t
 naptr_category(struct blob rdata)
 {
-	static const char *const calls[] = { "sip", "voice", "h323", "iax" };
 	struct naptr naptr;
 
 	if (!naptr_read(&naptr, rdata))
 		return CATEGORY_CALL_ROUTE;
 	struct blob use = naptr_service(&naptr);
+	if (has_call_service(use))
+		return CATEGORY_CALL_ROUTE;
 	for (size_t i = 0; i < use.len; i++) {
 		if (use.data[i] == ':')
 			use.len = i;
 	}
 	if (use.len == 4 && dns_equal(use.data, "pstn", 4))
 		return CATEGORY_LRN;
-	for (size_t i = 0; i < sizeof calls / sizeof calls[0]; i++) {
-		if (use.len == strlen(calls[i]) && dns_equal(use.data, calls[i], use.len))
-			return CATEGORY_CALL_ROUTE;
-	}
 	return hash_of(TYPE_NAPTR, use);
 }
 

@@ -1,6 +1,7 @@
 /* Visits the names in each block whose holder changes. The engine thread calls this. */
 #include "rules/numbering/reallocation.h"
 
+#include "dns/rdata.h"
 #include "model/subject.h"
 #include "rules/access/lock_rule.h"
 #include "rules/numbering/aging_rule.h"
@@ -108,6 +109,35 @@ visit_number(struct reallocation *change, struct write_set_name *number)
 	return route_rule_check_bystander(validation, number);
 }
 
+/* Refuse to make an entry of a PBX's wildcard. Any value would later assign the main number, whose
+ * route would then take the extensions' calls. A sheet goes on to write both names. */
+static enum status
+check_pbx(const struct reallocation *change, const struct write_set_name *wildcard)
+{
+	struct validation *validation = change->validation;
+	const struct tn tn = wildcard->class.tn;
+	struct write_set_name *number;
+	char ocn[OCN_TEXT];
+
+	if (validation->is_sheet || !ocn_is_valid(change->now.ocn) ||
+	    (tn_count(tn) < numbering_of(change->block, NOW).digits.min && !plan_is_open(tn)) ||
+	    !write_set_has_type(wildcard, TYPE_NAPTR))
+		return OK;
+	const struct owner owner = subject_owner((struct subject){ tn, false }, "", "");
+	const enum status status =
+	    write_set_get(&number, &validation->write_set, owner_blob(&owner));
+	if (status != OK || holder_is_explicit_now(number) ||
+	    !write_set_has_type(number, TYPE_NAPTR))
+		return status;
+	const char *text = validation_name(validation, number->owner);
+	ocn_copy(ocn, change->now.ocn);
+	return validation_refuse_name(validation, change->block->change, ERROR_CODE_OVERLAP,
+	    change->block->owner,
+	    "the PBX %s and its extensions have routes but no holder: first import a file with the "
+	    "lines 'number,ocn,digits', '%s,%s,%u-15' and '%s*,%s,'",
+	    text, text, ocn, tn_count(tn), text, ocn);
+}
+
 /* Visit a name that has only the authority's records, and so follows the block. */
 static enum status
 visit_unheld(const struct reallocation *change, struct write_set_name *name)
@@ -123,7 +153,8 @@ visit_unheld(const struct reallocation *change, struct write_set_name *name)
 	}
 	if (write_set_class(name)->kind == NAME_NUMBER || validation->undo != NULL)
 		return OK;
-	return entry_rule_adopt(validation, name);
+	const enum status status = check_pbx(change, name);
+	return status == OK ? entry_rule_adopt(validation, name) : status;
 }
 
 /* The losing carrier may have routed only parts of the block, by entries inside it. */

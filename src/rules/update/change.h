@@ -23,12 +23,6 @@
  */
 MUST_CHECK enum status change_apply(struct validation *validation);
 
-/* After entry_rule_collect: where the request has deleted a route, remove the backups. A replaced
- * route keeps the backups, except in a sync or with a new holder. Also remove the SIP routes that
- * would take a new route's calls.
- * @return OK. */
-MUST_CHECK enum status change_settle_backups(struct validation *validation);
-
 /* Refuse to delete the whole name of a number or block whose holder would stay: the sender would
  * mistake the deletion for a release. An import, or a request that also adds records there, only
  * rewrites the name.

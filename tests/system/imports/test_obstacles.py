@@ -164,7 +164,7 @@ class Obstacles(unittest.TestCase):
 
     def test_other_services_do_not_take_the_place_of_the_route_in_a_look_up(self):
         self.ctl("set +4930* route=sip:{number}@a.test")
-        self.ctl("set +4930123456",
+        self.ctl("set +4930123456 --force",
                  r'naptr=10 10 "u" "E2U+pstn:tel" "!^(.*)$!tel:\\1;npdi;rn=+4930000000!" .',
                  'naptr=10 20 "u" "E2U+voicemsg:sips" "!^.*$!sips:box@a.test!" .')
         self.assertEqual(self.registrar.show("+4930123456")["uri"], "sip:+4930123456@a.test")

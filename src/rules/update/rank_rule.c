@@ -1,0 +1,160 @@
+/* Removes or refuses the NAPTR records that do not fit a name's route. The engine thread calls this. */
+#include "rules/update/rank_rule.h"
+
+#include "dns/rdata.h"
+#include "model/backup_route.h"
+#include "model/inherit.h"
+#include "rules/numbering/holder.h"
+#include "rules/update/change_rule.h"
+
+/* The NAPTR record of a name's main route, or empty. */
+static struct blob
+main_route(const struct write_set_name *name, enum moment moment)
+{
+	struct record_cursor at = record_cursor_make(name, moment);
+	uint32_t rank;
+
+	for (struct record record; record_cursor_next(&at, &record);) {
+		if (sip_route_rank(&rank, record.type, record.rdata) && rank == ROUTE_RANK)
+			return record.rdata;
+	}
+	return (struct blob){ .len = 0 };
+}
+
+static void
+warn_of_removal(struct validation *validation, const struct write_set_name *name, struct blob rdata)
+{
+	const uint32_t rank = get_u32(rdata.data);
+	char text[ROUTE_TEXT_MAX];
+
+	if (backup_route_exact(text, rdata))
+		validation_warn(validation, WARNING_CODE_NAPTR_REMOVED, name->owner,
+		    "this also removes its backup route");
+	else
+		validation_warn(validation, WARNING_CODE_NAPTR_REMOVED, name->owner,
+		    "this also removes its call route with order %u and preference %u: to keep it "
+		    "as a "
+		    "backup, give it in naptr together with route, ranked after 100 10",
+		    rank >> 16, rank & 0xffffu);
+}
+
+static void
+warn_of_backup(struct validation *validation, const struct write_set_name *name, struct blob rdata)
+{
+	char text[ROUTE_TEXT_MAX];
+
+	validation_warn(validation, WARNING_CODE_BACKUP_STAYS, name->owner,
+	    "its calls still fail over to %.200s",
+	    backup_route_exact(text, rdata) ? text : "a route in the value naptr");
+}
+
+/*
+ * Remove the SIP records that a change of the route makes obsolete, and that the request does not
+ * mention. Backups stay while the same holder has a route. But a list's new route removes the
+ * backups, since the list's mark would keep the holder from doing so. A route that is set or
+ * deleted by name also removes higher-ranking records, which would take the route's calls.
+ */
+static void
+settle_backups(struct validation *validation, struct write_set_name *name)
+{
+	struct blob ocn[2] = { { .len = 0 }, { .len = 0 } };
+	const struct blob old = main_route(name, BEFORE);
+	uint32_t rank;
+
+	/* at a name without a holder, an update changes only what it names, as in any zone */
+	const bool was_held = attribute_before(name, ATTRIBUTE_OCN, &ocn[BEFORE]);
+	if (!name->is_route_deleted && (old.len == 0 || !was_held))
+		return;
+	struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
+	if (set == NULL)
+		return;
+	const struct blob new = main_route(name, NOW);
+	(void)attribute_now(name, ATTRIBUTE_OCN, &ocn[NOW]);
+	/* port.h decides which values pass to another carrier */
+	const bool has_same_holder =
+	    blob_equal(ocn[BEFORE], ocn[NOW]) || name->move == MOVE_RELABELING;
+	const bool stays = old.len > 0 && new.len > 0 &&
+	    (blob_equal(old, new) || (has_same_holder && !validation->is_sync));
+	for (struct write_set_record **at = &set->records; *at != NULL;) {
+		if (stays && !blob_equal(old, new) && !(*at)->is_added &&
+		    record_is_backup(TYPE_NAPTR, (*at)->rdata))
+			warn_of_backup(validation, name, (*at)->rdata);
+		if ((*at)->is_added || !sip_route_rank(&rank, TYPE_NAPTR, (*at)->rdata) ||
+		    (rank > ROUTE_RANK ? stays : !name->is_route_deleted)) {
+			at = &(*at)->next;
+			continue;
+		}
+		if (has_same_holder)
+			warn_of_removal(validation, name, (*at)->rdata);
+		write_set_unlink(name, set, at);
+	}
+}
+
+/* The record of a new value of `route`, or NULL. */
+static const struct write_set_record *
+find_new_route(const struct validation *validation, const struct write_set_name *name,
+    const struct write_set_rrset *set)
+{
+	uint32_t rank;
+
+	for (const struct write_set_record *one = set->records; one != NULL; one = one->next) {
+		if (sip_route_rank(&rank, TYPE_NAPTR, one->rdata) && rank == ROUTE_RANK &&
+		    change_rule_is_new(validation, name, TYPE_NAPTR, one->rdata))
+			return one;
+	}
+	return NULL;
+}
+
+/*
+ * Refuse a new route if a call route of any service would still rank before it, or with it. A
+ * carrier's records must not stop the authority, so its route removes those that it does not
+ * mention. A port or sync is never refused: what it states is stored.
+ */
+static enum status
+check_outranked(struct validation *validation, struct write_set_name *name)
+{
+	struct write_set_rrset *set = write_set_find(&validation->write_set, name, TYPE_NAPTR);
+	const struct write_set_record *route =
+	    set != NULL ? find_new_route(validation, name, set) : NULL;
+	struct blob rival = { .len = 0 };
+
+	if (route == NULL)
+		return OK;
+	for (struct write_set_record **at = &set->records; *at != NULL;) {
+		const struct blob rdata = (*at)->rdata;
+		const bool outranks = *at != route && get_u32(rdata.data) <= ROUTE_RANK &&
+		    inherit_category(TYPE_NAPTR, rdata) == CATEGORY_CALL_ROUTE;
+		if (outranks && !(*at)->is_added && validation_is_privileged(validation)) {
+			warn_of_removal(validation, name, rdata);
+			write_set_unlink(name, set, at);
+			continue;
+		}
+		if (outranks)
+			rival = rdata;
+		at = &(*at)->next;
+	}
+	if (rival.len == 0 || validation->is_sync || name->is_in_order || name->move != MOVE_NONE)
+		return OK;
+	const uint32_t rank = get_u32(rival.data);
+	return validation_violation(validation, name->change, ERROR_CODE_INVALID_VALUE, name->owner,
+	    "its record in naptr with order %u and preference %u would take the calls of the new "
+	    "route: remove that record, or rank it after 100 10",
+	    rank >> 16, rank & 0xffffu);
+}
+
+enum status
+rank_rule_apply(struct validation *validation)
+{
+	for (struct write_set_name *name = validation->write_set.names; name != NULL;
+	    name = name->next) {
+		if (name->is_route_deleted ||
+		    (name->is_targeted && name->is_written && !name->is_reverted &&
+			name_has_numbering(write_set_class(name)->kind)))
+			settle_backups(validation, name);
+		const enum status status =
+		    name->is_route_deleted ? check_outranked(validation, name) : OK;
+		if (status != OK)
+			return status;
+	}
+	return OK;
+}
