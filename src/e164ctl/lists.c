@@ -55,13 +55,18 @@ pass_on(const struct tool *tool, json_t *query, const char *name)
 }
 
 static const char *
-columns_of(const char *status)
+columns_of(const char *status, bool is_csv)
 {
 	if (status != NULL && strcmp(status, "aging") == 0)
 		return "NUMBER=number,LAST HOLDER=last_carrier.ocn,AGING UNTIL=aging_until";
 	if (status != NULL && strcmp(status, "reserved") == 0)
 		return "NUMBER=number,REASON=reserved";
-	return "NUMBER=number,OCN=carrier.ocn,CNAM=cnam,ROUTE=route,LRN=lrn,ASSIGNEE=assignee";
+	/* a CSV file may be imported, so it has only the values themselves */
+	if (is_csv)
+		return "NUMBER=number,OCN=carrier.ocn,CNAM=cnam,ROUTE=route,LRN=lrn,ASSIGNEE="
+		       "assignee";
+	return "NUMBER=number,OCN=carrier.ocn,CNAM=cnam|published.cnam,"
+	       "ROUTE=first_route|route|published.route,LRN=lrn|published.lrn,ASSIGNEE=assignee";
 }
 
 /* Whether the second item is the number after the first. */
@@ -116,9 +121,9 @@ run_list(const struct tool *tool)
 	if (code == EXIT_DONE && tool_flag(tool, "json"))
 		rest_print(list);
 	else if (code == EXIT_DONE && table_wants_csv(tool))
-		table_print_csv(columns_of(status), json_object_get(list, "items"));
+		table_print_csv(columns_of(status, true), json_object_get(list, "items"));
 	else if (code == EXIT_DONE)
-		print_joined(columns_of(status), json_object_get(list, "items"));
+		print_joined(columns_of(status, false), json_object_get(list, "items"));
 	if (json_object_get(list, "next") != NULL)
 		fputs("note: there are more; raise --limit, or use 'export'\n", stderr);
 	json_decref(list);
@@ -133,8 +138,8 @@ run_routes(const struct tool *tool)
 	if (query == NULL)
 		return EXIT_USAGE;
 	return table_list(tool, "/v1/routes", query,
-	    "PREFIX=route_prefix,OCN=ocn,ROUTE=route,LRN=lrn,?CNAM=cnam,HOLDER=holder,UNUSED="
-	    "unused");
+	    "PREFIX=route_prefix,OCN=ocn,ROUTE=first_route|route,LRN=lrn,?CNAM=cnam,"
+	    "HOLDER=holder,UNUSED=unused");
 }
 
 /* The table has no head, so that a shell can substitute it. */

@@ -36,11 +36,14 @@ struct column {
 static const json_t *
 find_member(const json_t *row, const char *path)
 {
-	for (;; path++) {
-		const size_t len = strcspn(path, ".");
-		row = json_object_getn(row, path, len);
-		if (*(path += len) == '\0')
-			return row;
+	for (const json_t *value = row;; path++) {
+		const size_t len = strcspn(path, ".|");
+		value = json_object_getn(value, path, len);
+		path += len;
+		if (*path == '\0' || (*path == '|' && value != NULL))
+			return value;
+		if (*path == '|')
+			value = row;
 	}
 }
 

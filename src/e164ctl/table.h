@@ -15,7 +15,8 @@
  * On a terminal, the table is fitted to the width; a pipe gets all of it.
  * @param columns "HEAD=member" for each, separated by commas, as in
  * "NUMBER=number,OCN=carrier.ocn,AGING (days)=aging_days". A narrow terminal
- * first loses the columns that begin with "?", then the last ones.
+ * first loses the columns that begin with "?", then the last ones. Of the
+ * members "a|b", the first that a row has is shown.
  * @param rows an array of objects.
  */
 void table_print(const char *columns, const json_t *rows);

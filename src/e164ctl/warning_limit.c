@@ -4,6 +4,7 @@
 #include "e164ctl/warning_limit.h"
 
 #include "base/reason.h"
+#include "model/warning_code.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -29,8 +30,10 @@ bool
 warning_limit_allows(struct warning_limit *limit, const char *code, uint64_t count)
 {
 	struct warning_tally *tally = tally_of(limit, code);
+	/* each of these has a command to run */
+	const bool is_task = strcmp(code, warning_code_id(WARNING_CODE_WILDCARD_COPY)) == 0;
 
-	if (tally == NULL || tally->n_lines == WARNINGS_OF_CODE_MAX)
+	if (tally == NULL || (tally->n_lines == WARNINGS_OF_CODE_MAX && !is_task))
 		return false;
 	tally->n_lines++;
 	tally->printed += count > 0 ? count : 1;

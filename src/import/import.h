@@ -239,7 +239,7 @@ import_is_sync(const struct import *import)
 static inline bool
 import_rehearses_all(const struct import *import)
 {
-	return import->call->is_dry_run || import->options.mode->is_sheet;
+	return import->call->is_dry_run || import->options.mode->is_sheet || import->options.is_raw;
 }
 
 static inline bool

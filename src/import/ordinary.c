@@ -187,6 +187,7 @@ plan_row(struct planner *planner, const struct row *row, bool is_last)
 		planner_add(planner, &step, effect);
 	else
 		planner_try(planner, &step, effect);
+	zone_row_warn_of_copy(planner, &target);
 }
 
 struct plan {
@@ -198,7 +199,7 @@ struct plan {
 static void
 plan_early(void *arg, struct subject_entry name)
 {
-	const struct row row = planner_row(arg, name);
+	const struct row row = zone_row_join(arg, name);
 
 	plan_row(arg, &row, false);
 }
@@ -230,7 +231,7 @@ static void
 plan_other(void *arg, struct subject_entry name)
 {
 	struct plan *plan = arg;
-	const struct row row = planner_row(&plan->planner, name);
+	const struct row row = zone_row_join(&plan->planner, name);
 
 	if (!row.is_delete && !subject_index_has_entry(&plan->early, name) &&
 	    !waits_with_block(plan, &row))

@@ -338,6 +338,22 @@ file_routes(struct planner *planner, struct subject subject)
 	    row_adds_category(&row, CATEGORY_CALL_ROUTE);
 }
 
+/* Whether a zone file has an entry for a block. An export writes the block's route there. */
+static bool
+file_has_entry(struct planner *planner, struct subject block)
+{
+	struct number_state state;
+	struct row row;
+
+	if (!planner->import->options.is_raw || !block.is_block)
+		return false;
+	planner_state(&state, planner, block);
+	if (!ocn_is_valid(state.holder))
+		return false;
+	const struct owner entry = entry_owner(block.tn, state.holder);
+	return import_find_row(planner->import, &planner->arena, &row, owner_blob(&entry));
+}
+
 /* Whether to pass on a warning that the rules have given in the sandbox. */
 static bool
 is_news(struct planner *planner, const struct warning *warning, bool has_changed)
@@ -347,6 +363,8 @@ is_news(struct planner *planner, const struct warning *warning, bool has_changed
 
 	if (code == WARNING_CODE_ALSO_REMOVED || code == WARNING_CODE_ALSO_REINSTATED)
 		return !file_routes(planner, warning->subject);
+	if (code == WARNING_CODE_NO_ROUTE && file_has_entry(planner, warning->subject))
+		return false;
 	if (code == WARNING_CODE_FOREIGN_LRN && import->call->is_dry_run && import_is_sync(import))
 		return false; /* foreign_lrns.h has the last word */
 	return has_changed && (import_rehearses_all(import) || !vacancy_may_warn(code));

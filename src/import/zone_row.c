@@ -7,6 +7,32 @@
 #include "model/naptr.h"
 #include "zone/walk.h"
 
+/* A larger name might not fit into one request, and stays in pieces. */
+enum { JOINED_RECORDS_MAX = 32 };
+
+struct row
+zone_row_join(struct planner *planner, struct subject_entry name)
+{
+	const struct subject_index *rows = &planner->import->names;
+	struct row row = planner_row(planner, name);
+
+	if (!planner->import->options.is_raw || name.key == 0)
+		return row;
+	size_t i = subject_index_seek(rows, name.key);
+	if (rows->entries[i].value != name.value)
+		return row;
+	while (++i < rows->n && rows->entries[i].key == name.key) {
+		const struct row rest = planner_row(planner, rows->entries[i]);
+		if (!blob_equal(rest.name, row.name) || row.n + rest.n > JOINED_RECORDS_MAX)
+			break;
+		if (rest.digits.max != 0)
+			row.digits = rest.digits;
+		for (size_t k = 0; k < rest.n; k++)
+			row_add(&row, &planner->arena, rest.records[k].rr, rest.records[k].at);
+	}
+	return row;
+}
+
 /* Whether a row gives a stored NAPTR record, as such or by lrn=. */
 static bool
 gives_naptr(struct arena *arena, const struct row *row, struct blob stored)
@@ -41,7 +67,7 @@ zone_has_naptr(struct planner *planner, struct blob name, struct blob rdata)
 	return false;
 }
 
-/* 'unset' needs a number or prefix, which a name such as '*' does not have. */
+/* 'unset' needs a number or prefix, which a name such as 'www' does not have. */
 static void
 refuse_old_route(struct import *import, const struct row *row)
 {
@@ -172,37 +198,29 @@ list_matched(struct planner *planner, const struct row *row, struct tn wildcard)
 }
 
 /*
- * Only a wildcard with digits answers for the neighbors of a name below it. So the stored number
- * +12015550123 hides a bare * from all of +1, although the file has nothing in that branch. That
- * does no harm if +1* itself is routed.
+ * Only a wildcard with digits answers for the neighbors of a name below it. So the first customer
+ * in +44 would hide a bare * from all of +4. Name the first digits that it serves in the file.
+ * @return false.
  */
 static bool
-check_bare_wildcard(struct planner *planner, const struct row *row)
+refuse_bare_wildcard(struct import *import, const struct row *row)
 {
-	const struct view *view = &planner->sandbox.view;
-	struct number_state state;
-	struct owner stored;
-	struct reason why;
+	char names[9 * sizeof " *.1"];
+	struct reason why = { "this wildcard answers for no number, because each first digit has "
+			      "names of its own: delete it" };
+	size_t len = 0;
 
-	for (unsigned digit = 0; digit <= 9; digit++) {
-		struct subject branch = { .is_block = true };
-		ensure(tn_push(&branch.tn, digit));
-		const struct owner top = numbers_owner(branch.tn, false);
-		if (zone_has_branch(planner->import, branch.tn) ||
-		    !view->next_below(view->arg, owner_blob(&top), (struct blob){ 0 }, &stored))
-			continue;
-		planner_state(&state, planner, branch);
-		if (is_routed(&state))
-			continue;
-		reason_set(&why,
-		    "this wildcard would not answer for any number that begins with +%u, because "
-		    "the registry has records in that branch: copy its records to the wildcard "
-		    "+%u*",
-		    digit, digit);
-		import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
-		return false;
+	for (unsigned digit = 1; digit <= 9; digit++) {
+		if (!zone_has_branch(import, tn_of_nibbles(digit, 1)))
+			len += (size_t)snprintf(names + len, sizeof names - len, " *.%u", digit);
 	}
-	return true;
+	if (len > 0)
+		reason_set(&why,
+		    "one new number would hide this wildcard from all numbers with the same first "
+		    "digit: move its records to the wildcards%s",
+		    names);
+	import_refuse(import, row, row->at, ERROR_CODE_OVERLAP, why.text);
+	return false;
 }
 
 bool
@@ -218,7 +236,7 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 	if (!blob_equal(row->name, owner_blob(&name)))
 		return true;
 	if (tn_count(wildcard.tn) == 0)
-		return check_bare_wildcard(planner, row);
+		return refuse_bare_wildcard(planner->import, row);
 	if (row_has(row, ATTRIBUTE_OCN) || !row_adds_category(row, CATEGORY_CALL_ROUTE))
 		return true;
 	planner_state(&state, planner, wildcard);
@@ -233,4 +251,57 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 	    n);
 	import_refuse(planner->import, row, row->at, ERROR_CODE_OVERLAP, why.text);
 	return false;
+}
+
+static struct blob
+values_at(const struct number_state *prefix)
+{
+	return prefix->holder.len > 0 ? prefix->entry : prefix->records;
+}
+
+/* Find the wildcard from which a wildcard would inherit the very values that it has. That is not so
+ * below a number, or across a change of the holder. */
+static bool
+find_original(struct subject *out, struct planner *planner, struct subject copy)
+{
+	struct number_state own;
+	struct number_state outer;
+
+	planner_state(&own, planner, copy);
+	if (own.status == NUMBER_ASSIGNED)
+		return false;
+	for (*out = copy; tn_count(out->tn) > 1;) {
+		const struct owner number = numbers_owner(out->tn, false);
+		if (planner_records(planner, owner_blob(&number)).len > 0)
+			return false;
+		out->tn = tn_prefix(out->tn, tn_count(out->tn) - 1);
+		planner_state(&outer, planner, *out);
+		if (outer.records.len > 0)
+			return blob_equal(own.holder, outer.holder) &&
+			    blob_equal(values_at(&own), values_at(&outer));
+	}
+	return false;
+}
+
+void
+zone_row_warn_of_copy(struct planner *planner, const struct target *target)
+{
+	const struct row *row = &target->row;
+	char texts[2][SUBJECT_TEXT];
+	struct subject original;
+
+	/* only an export states lengths, and its blocks are no copies */
+	if (!planner->import->options.is_raw || !target->subject.is_block || row->digits.max != 0 ||
+	    !(row_has(row, ATTRIBUTE_OCN) || row_adds_category(row, CATEGORY_CALL_ROUTE)) ||
+	    !find_original(&original, planner, target->subject))
+		return;
+	const char *copy = subject_format(texts[0], target->subject);
+	struct reason advice = {
+		"if the file comes from a secondary, use an export or a backup instead"
+	};
+	if (!row_has(row, ATTRIBUTE_OCN))
+		reason_set(&advice, "remove it with: e164ctl unset '%s' route lrn naptr", copy);
+	import_warn(planner->import, row, WARNING_CODE_WILDCARD_COPY,
+	    "%s repeats %s, and will not follow its changes; %.200s", copy,
+	    subject_format(texts[1], original), advice.text);
 }

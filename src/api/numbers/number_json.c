@@ -164,6 +164,20 @@ number_values_json(struct blob rrsets, struct number_locks *locks)
 	return values;
 }
 
+json_t *
+number_first_route(struct blob rrsets)
+{
+	const struct blob rdata = call_route_first(rrsets);
+	char text[ROUTE_TEXT_MAX];
+	struct naptr naptr;
+
+	if (rdata.len == 0 || route_template_exact(text, rdata) || !naptr_read(&naptr, rdata))
+		return NULL;
+	if (route_template_decode(text, rdata))
+		return http_string(text, strlen(text));
+	return naptr.regexp.len > 0 ? http_string(naptr.regexp.data, naptr.regexp.len) : NULL;
+}
+
 /* This and the next function leave out what the authority has forced into the wrong place. In a
  * flat object, such a value would pass for another member, or a private value for a public
  * value. */

@@ -81,6 +81,9 @@ export function textOf(value) {
 	return t('PEM ending in {end}', { end: value.replace(/-----END.*|[\s=]/g, '').slice(-6) });
 }
 
+// The route to display for a Number or entry, whatever its rank and even without a holder
+export const shownRoute = row => row.first_route ?? row.route ?? row.published?.route;
+
 // The values that a Number has itself, by field
 export function ownValues(found) {
 	const own = name => (found.inherited?.includes(name) ? '' : fieldValue(found[name]));

@@ -21,7 +21,7 @@ import {
 } from '../base/dom.js';
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { t } from '../base/text.js';
-import { COMMON_FIELDS, LABELS, audienceOf, patchOf } from '../model/fields.js';
+import { COMMON_FIELDS, LABELS, audienceOf, patchOf, shownRoute } from '../model/fields.js';
 import { freeNumbers, propose, rememberSource } from '../model/free-numbers.js';
 import {
 	coverageNote,
@@ -270,7 +270,7 @@ class AddForm {
 		const defaults = { route: carriers.get(this.#ocn)?.default_route };
 		const inherited = (isFree && (num.carrier ? num : defaults)) || {};
 		const hasOwnRoute = route.value.trim() !== '';
-		route.placeholder = inherited.route ?? (isFree ? t('No route: calls will fail') : '');
+		route.placeholder = shownRoute(inherited) ?? (isFree ? t('No route: calls will fail') : '');
 		cnam.placeholder = inherited.cnam ?? '';
 		backup.placeholder = (!hasOwnRoute && inherited.backup_route) || '';
 		backup.disabled = !hasOwnRoute && !backup.value;

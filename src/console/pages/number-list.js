@@ -21,7 +21,7 @@ import {
 import { readDraft, writeDraft } from '../base/drafts.js';
 import { comparing, plural, t } from '../base/text.js';
 import { readHistory } from '../model/events.js';
-import { LABELS, TEXT_FIELDS } from '../model/fields.js';
+import { LABELS, TEXT_FIELDS, shownRoute } from '../model/fields.js';
 import {
 	digitsOf,
 	follows,
@@ -69,7 +69,7 @@ const SORTS = {
 	down: [t('Highest first'), comparing(row => row.number, -1)],
 	name: [t('By name'), comparing(row => nameOf(row) || null)],
 	subscriber: [t('By subscriber'), comparing(row => row.assignee)],
-	route: [t('By route'), comparing(row => row.uri ?? row.route)],
+	route: [t('By route'), comparing(row => row.uri ?? shownRoute(row))],
 };
 const SORT_MAX = 10000; // numbers and blocks
 const NO_FILTER = { q: '', field: '', kind: 'all', carrier: '', sort: '' };
@@ -222,7 +222,8 @@ function nameOf(row) {
 }
 
 function cellsOf(row) {
-	const { number, uri, cnam, route } = row;
+	const { number, uri, cnam } = row;
+	const route = shownRoute(row);
 	const target =
 		uri ?? route ?? (isPortedOut(row) ? row.lrn : null) ?? (row.carrier ? t('No route') : '');
 	const name = nameOf(row);
@@ -234,7 +235,7 @@ function cellsOf(row) {
 		<span role="gridcell">
 			<bdi class=${ownOcn() && (!cnam || inherits(row, 'cnam')) && 'shared'} title=${name}>${name}</bdi></span>
 		<span role="gridcell"><bdi title=${subscriber}>${subscriber}</bdi></span>
-		<span role="gridcell" class=${route && !inherits(row, 'route') ? 'route' : 'route shared'}
+		<span role="gridcell" class=${route && !inherits(row, row.first_route ? 'naptr' : 'route') ? 'route' : 'route shared'}
 			title=${target}>${target}</span>
 		<span role="gridcell">${stateOf(row)}</span>
 		${changedCell(row)}`;

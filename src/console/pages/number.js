@@ -11,6 +11,7 @@ import {
 	lineTypeText,
 	ownValues,
 	readPoint,
+	shownRoute,
 	textOf,
 	sourceField,
 } from '../model/fields.js';
@@ -93,7 +94,7 @@ export async function numberPage(query, number) {
 			<span class="right">${isOurs ? actions(num) : portInButton(num)}</span>
 		</div>
 		${calls}
-		<p class="lead">${about(num, isOurs, history)} ${lookupFacts(num, isOurs)}</p>
+		<p class="lead">${about(num, isOurs, history)} ${lookupFacts(num, isOurs)} ${!calls && routeNote(num)}</p>
 		${orders.flat().map(orderNotice)}${use}
 		<div class=${form && 'two'}>
 			${form}
@@ -115,13 +116,21 @@ async function extensionsOf({ number, extension_digits: n }) {
 	const { items, next } = await api.get('numbers', { prefix: number, limit: EXTENSIONS_MAX + 1 });
 	const own = items.filter(one => one.number !== number);
 	const line = one =>
-		html`<div>${numberLink(one.number)} <bdi>${one.uri ?? one.route}</bdi></div>`;
+		html`<div>${numberLink(one.number)} <bdi>${one.uri ?? shownRoute(one)}</bdi></div>`;
 	return [
 		t('Extensions'),
 		html`${plural(n, 'Calls with {n} more digit follow this number.', 'Calls with up to {n} more digits follow this number.')}
 			${own.length > 0 && t('These have values of their own:')}${own.map(line)}
 			${next && html`<a href=${addressOf('numbers', { q: `${number}*` })}>${t('All extensions')}</a>`}`,
 	];
+}
+
+// A route that no field shows: one of another rank, or without a holder
+function routeNote(num) {
+	const route = num.carrier ? num.first_route : (num.uri ?? shownRoute(num));
+	return (
+		route && route !== 'none' && t('Calls go to {route}', { route: html`<bdi>${route}</bdi>` })
+	);
 }
 
 // What a look-up says, unless the form has it

@@ -63,11 +63,13 @@ async function prepare(ocn, values) {
 		const pairs = ownNames(row, ROUTES)
 			.map(name => [name, replaced(row[name], hosts)])
 			.filter(([, route]) => route);
-		return pairs.length ? { row, values: Object.fromEntries(pairs) } : [];
+		// A new route would remove the records that outrank it, unless they are repeated.
+		const kept = row.first_route && { naptr: row.naptr };
+		return pairs.length ? { row, values: { ...Object.fromEntries(pairs), ...kept } } : [];
 	});
 	const prepared = { edits, more: [], host: hosts.from };
 	const next = replaced(usual, hosts);
-	if (!next) return prepared;
+	if (!next) return { ...prepared, rest: !edits.length && (await remainder(ocn, hosts.from)) };
 	try {
 		await setDefault(ocn, next, { dry_run: true });
 		return {
@@ -95,13 +97,15 @@ async function remainder(ocn, host) {
 			.match(/\[[^\]]*\]|[\w.-]+/g)
 			?.map(canonical)
 			.includes(host);
-	const values = rows.flatMap(row =>
-		ownNames(row, [...ROUTES, 'naptr']).flatMap(name =>
-			[row[name]]
-				.flat()
-				.map(text => ({ number: row.route_prefix ?? row.number, name, text })),
-		),
-	);
+	const values = rows
+		.map(row => ({ ...row, ...row.published }))
+		.flatMap(row =>
+			ownNames(row, [...ROUTES, 'naptr']).flatMap(name =>
+				[row[name]]
+					.flat()
+					.map(text => ({ number: row.route_prefix ?? row.number, name, text })),
+			),
+		);
 	const left = [{ name: 'route', text: usual ?? '' }, ...values].filter(one => hasHost(one.text));
 	const cells = ({ number, name, text }) => [
 		number ? numberLink(number) : t('Default route'),

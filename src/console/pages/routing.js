@@ -31,7 +31,15 @@ const HINTS = {
 	line_type: '',
 };
 // The members of an item that no request changes
-const READ_ONLY = ['route_prefix', 'ocn', 'holder', 'unused', 'foreign_lrn', 'status_label'];
+const READ_ONLY = [
+	'route_prefix',
+	'ocn',
+	'holder',
+	'unused',
+	'foreign_lrn',
+	'first_route',
+	'status_label',
+];
 
 const valueNames = entry => Object.keys(entry).filter(name => !READ_ONLY.includes(name));
 
@@ -146,6 +154,7 @@ function cellsOf(entry) {
 	const other = name => html`<div>${LABELS[name] ?? name}:
 		<bdi>${textOf(fieldValue(entry[name]))}</bdi></div>`;
 	const routes = [
+		entry.first_route && html`<div>${entry.first_route}</div>`,
 		entry.route && html`<div>${entry.route}</div>`,
 		entry.backup_route && other('backup_route'),
 	].filter(Boolean);

@@ -103,9 +103,10 @@ async function run(title, edits, isDryRun) {
 // The registrar reports only stored values. Callers got the inherited ones.
 function withInherited({ number, changes = {}, edit: { row } }) {
 	const inherited = name => (row.inherited?.includes(name) ? row[name] : null);
+	const served = name => (name === 'route' && row.first_route) || inherited(name);
 	const pairs = Object.entries(changes).map(([name, [from, to]]) => [
 		name,
-		[from ?? inherited(name), to],
+		[from ?? served(name), to],
 	]);
 	// An inherited backup ends with the inherited route.
 	if (changes.route && !changes.backup_route && inherited('backup_route'))
@@ -114,24 +115,25 @@ function withInherited({ number, changes = {}, edit: { row } }) {
 }
 
 // Returns nothing if the user stops it.
-async function makePlan({ edits, note, more = [] }) {
+async function makePlan({ edits, note, rest, more = [] }) {
 	const { isComplete, changed, failed, notes } = await run(t('Checking'), edits, true);
 	if (!isComplete) return;
 	const shown = { lines: changed.map(withInherited), more, failed, notes: [note, ...notes] };
-	return { ...shown, id: JSON.stringify(shown), edits: changed.map(line => line.edit) };
+	return { ...shown, rest, id: JSON.stringify(shown), edits: changed.map(line => line.edit) };
 }
 
-function previewOf({ lines, more, failed, notes }) {
+function previewOf({ lines, more, failed, notes, rest }) {
 	const heads = [t('Number'), t('Change')];
 	const cells = line => [line.label ?? planCells(line)[0], planCells(line)[1]];
 	return html`${paragraphs(notes)}
 		${table(t('Changes'), heads, [...more, ...grouped(lines)], cells, t('Nothing would change.'))}
-		${failures(plural(failed.length, '{n} is left out', '{n} are left out'), failed)}`;
+		${failures(plural(failed.length, '{n} is left out', '{n} are left out'), failed)}${rest}`;
 }
 
 // Open the dialog of a bulk change.
 // - `prepare` gets the values of the `fields`. It returns the `edits`, perhaps a `note`, and
 //   perhaps `more` lines for the preview: { label, changes } each, which `finish` must apply.
+//   Its `rest` is shown below the preview.
 // - `finish` gets the outcome { n, ids, notes, failed, isComplete } and what was prepared. What it
 //   returns takes the place of the preview.
 export function askBulkChange(title, fields, prepare, finish) {

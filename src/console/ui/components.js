@@ -16,7 +16,7 @@ import {
 } from '../base/dom.js';
 import { t } from '../base/text.js';
 import { actorOf, inWords } from '../model/events.js';
-import { LABELS } from '../model/fields.js';
+import { LABELS, shownRoute } from '../model/fields.js';
 import { numberAddress, spell, tel } from '../model/number-format.js';
 import {
 	carrierName,
@@ -67,7 +67,9 @@ export function addButton() {
 		: html`<a class="button main" href="#/assign">${t('Allocate')}</a>`;
 }
 
-function destinationOf({ status, uri, route, lrn, naptr }) {
+function destinationOf(num) {
+	const { status, uri, lrn, naptr } = num;
+	const route = shownRoute(num);
 	if (status === 'aging') return wrong(t('Nowhere: it is released'));
 	if (uri) return html`<bdi>${uri}</bdi>`;
 	if (route && route !== 'none') return html`<bdi>${route}</bdi>`;

@@ -1,15 +1,9 @@
 /*
  * Parses a zone file into a temporary file of raw records, in one pass.
- *
- * The pass also collects a hash of each wildcard record. A zone that was transferred from a
- * registry has wildcards that the registry derived, and these would be imported as blocks of their
- * own. count_copies finds them, so that the caller can warn.
  */
 #include "e164ctl/zonefile/zone_convert.h"
 
-#include "base/quick_hash.h"
 #include "csv/raw.h"
-#include "csv/subject_index.h"
 #include "model/ttl.h"
 
 #include <errno.h>
@@ -42,11 +36,10 @@ zone_convert_path(const struct zone_conversion *zone, uint64_t *line)
 	return index <= ZONE_INCLUDES_MAX ? zone->paths[index] : NULL;
 }
 
-/* Write a record, and add it to `blocks` if it is a wildcard.
- * @param where its position, for a warning. */
+/* Write a record. @param where its position, for a warning. */
 static void
-write_record(FILE *out, struct zone_conversion *zone, struct subject_index *blocks,
-    struct row_record record, struct row_error *where)
+write_record(
+    FILE *out, struct zone_conversion *zone, struct row_record record, struct row_error *where)
 {
 	struct arena arena;
 
@@ -57,10 +50,6 @@ write_record(FILE *out, struct zone_conversion *zone, struct subject_index *bloc
 		zone->report(zone->arg, where, true);
 	}
 	record.at.line = pack_line(zone, where->path, record.at.line);
-	const uint64_t key = subject_key_of_owner(record.rr.owner);
-	if (key != 0 && subject_key_is_block(key))
-		subject_index_add(blocks,
-		    (struct subject_entry){ key, mix_bytes(record.rr.type, record.rr.rdata) });
 	if (!zone_reader_is_export(zone->reader))
 		zone_gains_add(&zone->gains, &record);
 	raw_write(out, &record);
@@ -70,8 +59,7 @@ write_record(FILE *out, struct zone_conversion *zone, struct subject_index *bloc
 /* Write all records. After a faulty one, seek back to the first record of its name, so that the
  * next name overwrites them. */
 static enum status
-write_records(
-    FILE *out, struct zone_conversion *zone, struct subject_index *blocks, struct reason *reason)
+write_records(FILE *out, struct zone_conversion *zone, struct reason *reason)
 {
 	struct owner name = { .len = 0 }; /* of the last records */
 	off_t name_start = 0;             /* their offset in `out` */
@@ -95,7 +83,7 @@ write_records(
 		if (is_faulty)
 			(void)fseeko(out, name_start, SEEK_SET);
 		else
-			write_record(out, zone, blocks, record, &where);
+			write_record(out, zone, record, &where);
 	}
 	if (status == ERR_NOT_FOUND)
 		return OK;
@@ -120,51 +108,22 @@ finish(FILE *file, struct reason *reason)
 	return OK;
 }
 
-/* Count the wildcards that only repeat the wildcard one digit above them.
- * @param blocks an entry for each record of a wildcard, with its hash. */
-static uint64_t
-count_copies(struct subject_index *blocks)
-{
-	uint64_t n = 0;
-
-	subject_index_sort(blocks);
-	for (size_t i = 0; i < blocks->n;) {
-		const uint64_t key = blocks->entries[i].key;
-		struct subject above = subject_of_key(key);
-		bool is_copy = tn_count(above.tn) > 1;
-
-		if (is_copy)
-			above.tn = tn_prefix(above.tn, tn_count(above.tn) - 1);
-		for (; i < blocks->n && blocks->entries[i].key == key; i++)
-			is_copy &= subject_index_has_entry(blocks,
-			    (struct subject_entry){ subject_key(above), blocks->entries[i].value });
-		n += is_copy;
-	}
-	return n;
-}
-
 enum status
 zone_convert(FILE **out, struct zone_conversion *zone, const char *path, const struct dname *apex,
     struct reason *reason)
 {
-	struct subject_index blocks = { .n = 0 };
-
 	enum status status = zone_reader_open(&zone->reader, path, apex, reason);
 	if (status != OK)
 		return status;
 	*out = tmpfile();
 	if (*out == NULL)
 		return write_error(reason);
-	status = write_records(*out, zone, &blocks, reason);
+	status = write_records(*out, zone, reason);
 	if (status == OK)
 		status = finish(*out, reason);
 	zone->n_signatures = zone_reader_signatures(zone->reader);
 	zone->n_derived = zone_reader_derived(zone->reader);
-	/* an export marks its derived records */
-	if (status == OK && !zone_reader_is_export(zone->reader))
-		zone->n_copies = count_copies(&blocks);
-	else
+	if (status != OK || zone_reader_is_export(zone->reader))
 		zone_gains_clear(&zone->gains);
-	subject_index_clear(&blocks);
 	return status;
 }

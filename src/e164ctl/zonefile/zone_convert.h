@@ -20,7 +20,6 @@ struct zone_conversion {
 	const char *paths[1 + ZONE_INCLUDES_MAX];
 	uint64_t n_signatures; /* records that were left out */
 	uint64_t n_derived;
-	uint64_t n_copies;       /* wildcards that look derived, but have no mark */
 	struct zone_gains gains; /* empty for an export; cleared by the caller */
 };
 

@@ -201,7 +201,9 @@ on_directive(struct zone_reader *reader, struct row_error *error)
 	}
 	if (strcasecmp(words[0].text, "$TTL") != 0) {
 		reason_set(&error->reason,
-		    "'%.60s' is not supported: expected $ORIGIN, $TTL or $INCLUDE", words[0].text);
+		    "'%.60s' is not supported: expected $ORIGIN, $TTL or $INCLUDE; "
+		    "named-compilezone expands $GENERATE",
+		    words[0].text);
 		return ERR_MALFORMED;
 	}
 	if (n != 2 || !ttl_parse(&ttl, words[1].text) || ttl > INT32_MAX)

@@ -461,6 +461,21 @@ class LoneAuthority(Tasks, ClerkTest):
         self.page.press("All blocks")
         self.lists(10)
 
+    def test_imported_routes_are_shown_whatever_their_rank(self):
+        self.ctl("import", self.file("old.zone", "".join(
+            f'{".".join(name[::-1])} 300 NAPTR 10 100 "u" "E2U+sip" "!^.*$!sip:{user}@old.example!" .\n'
+            for name, user in (("12015561*", "own"), ("33*", "transit")))))
+        page = self.sign_in("authority", "numbers?q=old.example")
+        self.screen("numbers-imported", "sip:own@old.example", "sip:transit@old.example")
+        for address, user in ("+33*", "transit"), ("+12015561*", "own"):
+            page.open("numbers/" + address)
+            page.sees(f"Calls go to sip:{user}@old.example")
+        self.has("route", "value", "")
+        page.press("Routing", "Replace a host")
+        page.fill(**{"from": "old.example", "to": "new.example"})
+        page.press("Preview")
+        self.screen("host-imported", "sip:own@old.example", "sip:transit@old.example")
+
     def test_colleagues_key_comes_with_the_right_to_port(self):
         page = self.sign_in("authority", "settings")
         self.screen("settings-lone", "Colleagues’ keys")

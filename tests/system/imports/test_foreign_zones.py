@@ -23,6 +23,7 @@ RECORDS = {
 }
 WILDCARDS = ["sip"] * 8 + ["sip pstn", "sip sms", "pstn", "text", "none"]
 EXCEPTIONS = WILDCARDS + ["h323", "sip pstn sms", "pstn none", "uri", "alias", "cut"]
+CATCH_ALL = [digit + "*" for digit in "123456789"]
 NESTED = {"1201555*": "A", "12015550100": "A", "12015550200": "B", "12015551*": "B", "12015551100": "A",
           "12015551200": "B", "120155513*": "B", "120155514*": "A", "120155521*": "B"}
 
@@ -42,7 +43,7 @@ def routes(server, number):
     return {rdata for _, rrtype, _, rdata in wire.gist(answer)[2] if rrtype == 35}
 
 
-class ForeignZones(unittest.TestCase):
+class Zones(unittest.TestCase):
     def setUp(self):
         self.registrar = fixture.Registrar()
         self.registrar.init()
@@ -52,10 +53,13 @@ class ForeignZones(unittest.TestCase):
         """Returns the names that the import objects to."""
         done = self.registrar.ctl("import", "-", "--format", "zone", *words,
                                   input="$TTL 300\n" + "".join(lines), expect=expect)
+        self.said = done.stderr
         named = set(re.findall(r":\d+:1: \+(\S+) would inherit", done.stderr))
         self.assertEqual(done.returncode, int(bool(named)), done.stderr)
         return named
 
+
+class ForeignZones(Zones):
     def test_one_run_lists_all_names_and_imports_nothing(self):
         numbers = {f"1201555{i:04}": "pstn" for i in range(1500)}
         for words in (), ("--keep-going",), ("--force",), ("--dry-run",):
@@ -90,17 +94,6 @@ class ForeignZones(unittest.TestCase):
             self.registrar.ctl("unset", f"+120155{i}{tail}", "route", "lrn", "naptr")
             load(new)
             self.assertEqual(routes(self.registrar, number), {one.replace(b"h1", b"h2") for one in before})
-
-    def test_a_newer_file_leaves_no_old_route_at_the_wildcard_for_all_numbers(self):
-        old = lines_of({"*": "sip"})
-        new = [old[0].replace("h0", "new")]
-        self.load(old)
-        self.load(old)
-        done = self.registrar.ctl("import", "-", "--format", "zone", input=HEAD + new[0], expect=1)
-        self.assertIn("DNS UPDATE", done.stderr)
-        uf.nsupdate(self.registrar, [f"delete *.{fixture.ZONE} NAPTR"])
-        self.load(new)
-        self.assertEqual([b"new.example" in one for one in routes(self.registrar, "12015550123")], [True])
 
     def test_a_look_up_has_the_uri_of_a_number_without_a_holder(self):
         self.load(lines_of({"1201555*": "sip"}))
@@ -141,7 +134,7 @@ class ForeignZones(unittest.TestCase):
         return api.operator(self.registrar).get("/v1/numbers/+" + number)
 
     def test_a_first_holder_keeps_the_route_inside_another_carriers_block(self):
-        self.give_holders(NESTED, more_rows="+12015552*,B,\n")
+        self.give_holders(NESTED, "--force", more_rows="+12015552*,B,\n")  # that block loses its route
         self.assertEqual([self.look_up(number)["ported"] for number in ("12015550100", "12015550200")],
                          [False, True])
 
@@ -203,29 +196,20 @@ class ForeignZones(unittest.TestCase):
         self.registrar.ctl("carrier", "add", "A", "name=A")
         self.registrar.ctl("allocate", "+4420794*", "+4420795*", "--ocn", "A", "--digits", 12)
         self.registrar.ctl("allocate", "+442079460000", "--ocn", "A")
-        self.assertIn("copy its records to the wildcard +4*", self.refusal("*"))
+        self.assertIn(" *.4", self.refusal("*"))
         self.assertEqual(self.unrouted("*", "4*"), ["4420794*", "4420795*"])
-        self.load(lines_of(dict.fromkeys(("*", "4*", "4420794*", "4420795*"), "sip")))
+        self.load(lines_of(dict.fromkeys((*CATCH_ALL, "4420794*", "4420795*"), "sip")))
         for number in "12015550123", "4930123456", "442079460000", "442079560000", "442079660000":
             self.assertTrue(routes(self.registrar, number), number)
 
-    def test_any_stored_name_hides_the_wildcard_for_all_numbers(self):
+    def test_a_catch_all_needs_first_digits_and_then_survives_a_customer(self):
+        self.assertIn("wildcards *.2 *.3 *.4 *.6 *.7 *.8 *.9 ", self.refusal("*", "12015550123", "5*"))
+        self.assertIn("delete it", self.refusal("*", *CATCH_ALL))
+        self.load(lines_of(dict.fromkeys(CATCH_ALL, "sip")))
         self.registrar.ctl("carrier", "add", "A", "name=A")
-        self.registrar.ctl("allocate", "+12015550199", "--ocn", "A", "route=sip:own@a.example")
-        self.registrar.ctl("set", "+331*", "--ocn", "A", "route=sip:entry@a.example")
-        self.load(lines_of({"4930123456": "sip", "5*": "sip"}))
-        for kind in "pstn", "alias":
-            done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
-                                      input=HEAD + lines_of({"*": kind})[0])
-            self.assertIn("copy its records", done.stderr)
-        names = ["*"]
-        for digit in "134":
-            self.assertIn(f"copy its records to the wildcard +{digit}*", self.refusal(*names))
-            names.append(digit + "*")
-        self.load(lines_of(dict.fromkeys(names, "sip")))
-        for digit in "123456":
-            self.assertTrue(routes(self.registrar, digit + "4155550123"), digit)
-        self.assertIn(b"own@", routes(self.registrar, "12015550199").pop())
+        self.registrar.ctl("allocate", "+442079460000", "--ocn", "A", "route=sip:own@a.example")
+        for number in "442079460001", "4930123456":
+            self.assertTrue(routes(self.registrar, number), number)
 
     def test_a_block_with_its_own_route_needs_no_wildcard(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
@@ -233,8 +217,7 @@ class ForeignZones(unittest.TestCase):
         self.registrar.ctl("allocate", "+1201555*", "+4*", "--ocn", "A", "--digits", 11, "--force",
                            "route=sip:own@a.example")
         self.registrar.ctl("import", "-", "--format", "csv", "--take-over", input="number,ocn\n+12015550123,B\n")
-        self.assertIn("copy its records to the wildcard +1*", self.refusal("*"))
-        self.load(lines_of({"*": "sip", "1*": "sip"}))
+        self.load(lines_of({"3*": "sip", "1*": "sip"}))
         for number, host in (("12015550123", b"b"), ("12015559999", b"a"), ("49301234567", b"a"),
                              ("14155550123", b"h1"), ("33123456789", b"h0")):
             self.assertIn(b"@%s.example" % host, routes(self.registrar, number).pop())
@@ -274,7 +257,7 @@ class ForeignZones(unittest.TestCase):
     def test_a_wildcard_need_not_serve_the_blocks_that_closer_names_hide(self):
         self.registrar.ctl("carrier", "add", "A", "name=A")
         self.registrar.ctl("allocate", "+1201555*", "+1301555*", "--ocn", "A")
-        names = "*", "1*", "1201555*", "13015550123"
+        names = "4*", "1*", "1201555*", "13015550123"
         self.load(lines_of(dict.fromkeys(names, "sip")))
         for i, number in enumerate(("442079460000", "14155550123", "12015550123", "13015550123")):
             self.assertEqual([b"@h%d." % i in one for one in routes(self.registrar, number)], [True])
@@ -288,7 +271,7 @@ class ForeignZones(unittest.TestCase):
     def test_nobody_is_told_to_delete_a_route_that_the_file_could_not_replace(self):
         self.load(lines_of({"1*": "sip"}))
         self.registrar.ctl("carrier", "add", "A", "name=A")
-        self.registrar.ctl("allocate", "+1201555*", "--ocn", "A")
+        self.registrar.ctl("allocate", "+1201555*", "--ocn", "A", "--force")
         done = self.registrar.ctl("import", "-", "--format", "zone", expect=1,
                                   input=HEAD + lines_of({"1*": "sip"})[0].replace("h0", "new"))
         self.assertIn("would not route", done.stderr)
@@ -330,7 +313,137 @@ class ForeignZones(unittest.TestCase):
         probes = {name: name.rstrip("*").ljust(11, "9") for name in names}
         self.assertEqual({name for name, number in probes.items()
                           if routes(self.registrar, number) != routes(bind, number)}, named, (seed, names))
-        for tail in () if named else tails(3, "019"):
-            if wanted := routes(bind, prefix + tail):
-                self.assertEqual(routes(self.registrar, prefix + tail), wanted, (seed, tail))
-        return bool(named)
+        if named:
+            return True
+        wanted = {prefix + tail: found for tail in tails(3, "019") if (found := routes(bind, prefix + tail))}
+        dice = random.Random(seed)
+        steps = [f"number,ocn\n+{prefix}*,A\n", f"number,ocn\n+{dice.choice([*names])},A\n",
+                 f"number,ocn\n+{prefix}{dice.choice(tails(3, '019'))},A\n",
+                 f"number,cnam\n+{prefix}{dice.choice(tails(3, '019'))},ACME\n"]
+        for step in None, *dice.sample(steps, 3):  # none names a route, so each moves no call or is refused
+            if step:
+                self.registrar.ctl("import", "-", "--format", "csv", input=step, expect=None)
+            self.assertEqual({one: routes(self.registrar, one) for one in wanted}, wanted, (seed, names, step))
+        return False
+
+
+class SecondSteps(Zones):
+    NUMBER = "12015550123"
+
+    def setUp(self):
+        super().setUp()
+        self.ctl = self.registrar.ctl
+        self.key = uf.Key(self.ctl("key", "add", "a", "--role", "carrier", "--ocn", "A").stdout)
+        self.carrier = api.Client(self.registrar, self.key)
+
+    def rows(self, *lines, options=(), **how):
+        return self.ctl("import", "-", "--format", "csv", *options, input="\n".join([*lines, ""]), **how)
+
+    def hosts(self, number):
+        """In the order in which callers try them."""
+        return re.findall(r"@(\w+)", str(sorted(routes(self.registrar, number))))
+
+    def test_a_new_route_gets_the_calls_or_is_refused(self):
+        self.ctl("allocate", "+1201555*", "--ocn", "A")
+        for i, (service, scheme, is_call) in enumerate((
+                ("sips", "sips", True), ("voice:h323", "h323", True), ("h323", "h323", True), ("iax", "iax", True),
+                ("video:sip+voice:sip", "sip", True), ("sip+h323", "sip", True), ("sms:mailto", "mailto", False))):
+            for name in f"1201555010{i}", f"12015551{i}*":
+                number = name.replace("*", "00")
+                self.load([f'{".".join(name[::-1])} NAPTR 20 10 "u" "E2U+{service}" "!^.*$!{scheme}:a@old.example!" .\n'])
+                answer = self.carrier.call("PATCH", "/v1/numbers/+" + name, {"route": "sip:a@new.example"})
+                self.assertEqual(answer.status, 422 if is_call else 200, service)
+                self.ctl("set", "+" + name, "route=sip:a@new.example")
+                self.assertEqual(self.hosts(number), ["new"] if is_call else ["old", "new"], service)
+                if is_call:
+                    self.ctl("undo", "+" + name)
+                    self.assertEqual(self.hosts(number), ["old"])
+
+    def test_an_edited_export_must_drop_the_old_record(self):
+        self.load(lines_of({self.NUMBER: "sip"}) + [' TXT "ocn=A"\n'])
+        edited = re.sub(f"({self.NUMBER},A,)", r"\1sip:a@new.example", self.ctl("export").stdout)
+        for options in (), ("--sheet",):
+            self.assertIn("order 10 and preference 10", self.rows(edited, options=options, expect=1).stderr)
+        self.rows("number,route", f"+{self.NUMBER},sip:a@new.example")
+        self.assertEqual(self.hosts(self.NUMBER), ["new"])
+
+    def test_an_old_record_stops_no_port_or_sync(self):
+        self.ctl("allocate", "+1201555*", "--ocn", "A")
+        self.ctl("carrier", "add", "B", "name=B")
+        self.load(lines_of({"12015550100": "h323", "12015550101": "h323"}))
+        self.ctl("port", "+12015550100", "--from", "A", "--to", "B", "route=sip:a@new.example")
+        self.rows("number,ocn,route", "+12015550101,A,sip:a@new.example", options=("--sync", "ports"))
+        self.assertEqual([self.hosts("12015550100"), self.hosts("12015550101")], [["new"]] * 2)
+
+    def test_a_first_holder_needs_a_route_below_a_wildcard_without_one(self):
+        self.load(lines_of({"1201555*": "sip"}))
+        for default in "", "sip:a@default.example":
+            self.ctl("carrier", "set", "A", "default_route=" + default)
+            for name in self.NUMBER, "12015550*":
+                self.assertIn("route of +1201555*", self.ctl("allocate", "+" + name, expect=1).stderr)
+                self.rows("number,ocn", "+12015540100,A", f"+{name},A", expect=1)
+        self.assertNotIn("+12015540100", self.ctl("list").stdout, "nothing is half done")
+        self.assertIn("import a row", self.ctl("allocate", "+1201555*", expect=1).stderr)
+        self.rows("number,ocn", "+1201555*,A")
+        self.ctl("set", "+" + self.NUMBER, "cnam=ACME")
+        self.assertEqual(self.hosts(self.NUMBER), ["h0"])
+
+    def test_a_block_above_a_pbx_is_refused_with_the_rows_that_work(self):
+        for main, digits in ("49305551230", "11-14"), ("4930556123", "12"), ("39025551230", "11-13"):
+            self.load(lines_of({main: "sip", main + "*": "sip"}))
+            allocate = "allocate", f"+{main[:7]}*", "--digits", digits
+            self.rows(*re.findall("'([^' ]*,[^' ]*)'", self.ctl(*allocate, expect=1).stderr))
+            self.ctl(*allocate)
+            self.ctl("set", "+" + main, "cnam=FIRM")
+            self.assertEqual([self.hosts(main), self.hosts(main + "12")], [["h0"], ["h1"]])
+
+    def test_an_old_scripts_port_out_is_refused_with_the_line_that_works(self):
+        self.ctl("allocate", "+1201555*", "--ocn", "A")
+        self.load(lines_of(dict.fromkeys(("1201555*", self.NUMBER, "1201556*"), "sip")))
+        for number, key in (self.NUMBER, None), ("12015560123", None), ("12015550124", self.key):
+            name, update = ".".join(number[::-1]), uf.message(key or uf.authority(self.registrar), fixture.ZONE)
+            update.delete(name, "NAPTR")
+            update.add(name, 300, *RECORDS["pstn"].format(0).split(" ", 1))
+            answer = uf.send(self.registrar.address, update, "tcp")
+            self.assertEqual(answer.rcode, "NOERROR" if key else "REFUSED")
+            if not key:
+                update.add(re.search(r"update add (\S+) 300 TXT route=none", str(answer))[1], 300, "TXT", "route=none")
+                self.assertEqual(uf.send(self.registrar.address, update, "tcp").rcode, "NOERROR")
+            self.assertEqual(self.hosts(number), ["h0"] if key else [])
+
+    def test_a_route_of_any_rank_is_listed_and_can_be_changed(self):
+        self.ctl("allocate", "+1201555*", "--ocn", "A")
+        self.load(lines_of(dict.fromkeys(("1201555*", self.NUMBER, "1312*", "13125550111"), "sip")))
+        self.assertEqual(re.findall(r"sip:{number}@h(\d)", self.ctl("list").stdout), [*"0123"])
+        self.assertIn("sip:{number}@h0", self.ctl("routes").stdout)
+        self.assertNotIn("{number}", self.ctl("list", "--format", "csv").stdout + self.ctl("export").stdout)
+        self.assertNotIn("route", self.registrar.show("+" + self.NUMBER))
+        self.ctl("set", "+13125550111", "route=sip:a@new.example")
+        self.assertEqual((self.hosts("13125550111"), self.registrar.holder("13125550111")), (["new"], None))
+
+    def test_the_named_copies_of_a_wildcard_go_without_moving_a_call(self):
+        self.ctl("allocate", "+4930555*", "--ocn", "A", "--digits", "11-14")
+        copies = "493*", "4930*", "49305551*", "4930555123*", "493055599*"
+        others = "4*", "4930555*", "49305551230*", "493055581*"  # the last lacks a backup
+        sip = RECORDS["sip"].format("same")
+        self.load([*(f"{'.'.join(name[::-1])} {sip}\n" for name in (*copies, *others, "49305558*")),
+                   *lines_of({"49305551230": "sip", "49305558*": "h323"})])
+        commands = re.findall(r"e164ctl (unset) '(\S+)' (route) (lrn) (naptr)", self.said)
+        self.assertEqual({words[1][1:] for words in commands}, {*copies})
+        probes = [name.replace("*", "77").ljust(11, "7") for name in copies + others]
+        before = [routes(self.registrar, one) for one in probes]
+        for words in commands:
+            self.ctl(*words)
+        self.assertEqual([routes(self.registrar, one) for one in probes], before)
+        self.ctl("set", "+4*", "+4930555*", "route=sip:a@new.example")
+        self.assertEqual([self.hosts(one) for one in probes[:len(copies)]], [["new"]] * len(copies))
+
+    def test_scattered_records_and_an_export_draw_no_false_warning(self):
+        self.rows("number,route,digits", "+4930555*,sip:in@own.example,11-14", "+49305551230,sip:a@desk.example,11")
+        self.load(lines_of({"442079460000": "pstn", "4*": "sip"}) + lines_of({"442079460000": "none"}))
+        self.assertNotIn("warning:", self.said)
+        probes = "442079460000", "442079460001", "49305551230", "4930555123012", "49305559999"
+        export, before = self.ctl("export", "--format", "zone").stdout, [routes(self.registrar, one) for one in probes]
+        super().setUp()
+        self.assertNotIn("warning:", self.registrar.ctl("import", "-", "--format", "zone", input=export).stderr)
+        self.assertEqual([routes(self.registrar, one) for one in probes], before)
