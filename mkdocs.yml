@@ -39,6 +39,7 @@ nav:
       - Run in containers: guides/containers.md
       - Proxy and single sign-on: guides/https.md
       - Migrate existing data: guides/migration.md
+      - Move from BIND: guides/bind.md
       - Mergers and returned blocks: guides/carrier-changes.md
       - Add secondaries: guides/secondaries.md
       - Sign the zone (DNSSEC): guides/dnssec.md

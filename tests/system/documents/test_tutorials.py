@@ -26,14 +26,14 @@ RECIPES = "doc/guides/recipes.md"
 ROUTING = "doc/guides/routing.md"
 PBX = "doc/guides/pbx.md"
 SHEETS = "doc/reference/sheets.md"
-PORTS = ("5300", "8164", "5070", "5080", "5090")
+PORTS = ("5300", "8164", "5070", "5080", "5090", "5403")
 # A refusal fails the script. A busy machine may put off the check of a PIN.
 PRELUDE = """set -eu
 curl() { command curl -sS --fail --retry 5 --noproxy '*' "$@"; echo; }
 nsupdate() {
     lines=$(cat)
     for attempt in 1 2 3 4 5; do
-        echo "$lines" | command nsupdate "$@" && return
+        printf '%s\\n' "$lines" | command nsupdate "$@" && return
     done
 }
 """
@@ -88,6 +88,10 @@ class Pages(unittest.TestCase):
 
     def test_outside_ports(self):
         self.follow(["doc/guides/outside-ports.md"], ON_TEST_PORTS)
+
+    @fixture.slow
+    def test_move_from_bind(self):
+        self.follow(["doc/guides/bind.md"], ON_TEST_PORTS)
 
     def test_sheets(self):
         self.follow([SHEETS], ON_TEST_PORTS + AGREEING)
