@@ -182,6 +182,10 @@ read_sheet_holder(struct csv_reader *reader, struct row_error *error)
 	const struct blob ocn = cell_text(field);
 	struct reason why;
 
+	if (blob_is(ocn, OCN_OTHER))
+		return cell_fail(error, reader, field,
+		    "a sheet has no rows for ported-out numbers: delete them, or export only your "
+		    "carrier");
 	if (reader->holder[0] == '\0' && ocn.len == 0 && reader->options.fallback == NULL) {
 		(void)csv_fail(error, reader, NULL, CSV_NO_CARRIER);
 		error->advice = ADVICE_OCN;

@@ -34,7 +34,7 @@ import {
 	splitNote,
 	tel,
 } from '../model/number-format.js';
-import { carriers, ownOcn, portsOutside, readCarriers } from '../model/session.js';
+import { carriers, isPortedOut, ownOcn, portsOutside, readCarriers } from '../model/session.js';
 import { inBatches, reasonFor } from '../ui/batch.js';
 import {
 	callFacts,
@@ -103,6 +103,7 @@ function wayOn({ item, num }, ocn) {
 			portsOutside(ocn) &&
 			t('From another carrier? {link}', { link: portLink(item, t('Port it in')) })
 		);
+	if (isPortedOut(num)) return html`${t('It is ported out.')} ${portLink(item, t('Port it in'))}`;
 	if (carrier && ocn && carrier.ocn !== ocn) return portLink(item, t('Order a port'));
 	if (!['assigned', 'aging', 'reserved'].includes(status)) return null;
 	return html`${assignee && t('{name} has this number.', { name: html`<bdi>${assignee}</bdi>` })}

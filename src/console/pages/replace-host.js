@@ -8,7 +8,7 @@ import { labelOf } from '../model/events.js';
 import { isBlock } from '../model/number-format.js';
 import { me, ownOcn } from '../model/session.js';
 import { askBulkChange } from '../ui/bulk-change.js';
-import { failures, numberLink, paragraphs } from '../ui/components.js';
+import { failures, numberLink, paragraphs, sheetNote } from '../ui/components.js';
 import { undoButton } from '../ui/undo.js';
 
 const ROUTES = ['route', 'backup_route'];
@@ -154,7 +154,7 @@ async function finish(ocn, { n, ids, notes, failed, isComplete }, { host, more }
 	refresh();
 	return html`<p class="tools"><strong>${plural(total, '{n} change applied.', '{n} changes applied.')}</strong>
 			${total > 0 && undoButton(ids, onUndone)}</p>
-		${paragraphs(notes)}${failures(t('These did not succeed'), failed)}${rest}`;
+		${paragraphs(notes)}${failures(t('These did not succeed'), failed)}${rest}${sheetNote()}`;
 }
 
 export const replaceHost = ocn =>

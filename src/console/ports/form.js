@@ -28,6 +28,7 @@ import {
 } from '../model/session.js';
 import { inBatches } from '../ui/batch.js';
 import { carrierField, chosenCarrier, formPage, sheetNote, who } from '../ui/components.js';
+import { undoButton } from '../ui/undo.js';
 import { CLAIMANT } from './claimant.js';
 import { itemsOf, proofsOf } from './list.js';
 import { dueField, noteField, orderLink, outlookOf, readDue, stateOf } from './orders.js';
@@ -212,9 +213,18 @@ function termsFields() {
 			label: LABELS.route,
 			name: 'route',
 			spellcheck: 'false',
-			hint: t('Leave it empty for the default route. Example: {route}', {
-				route: 'sip:{number}@pbx.example',
-			}),
+			hint: t(
+				'If it is empty, your default route applies, if you have one. Example: {route}',
+				{
+					route: 'sip:{number}@pbx.example',
+				},
+			),
+		},
+		{
+			label: LABELS.backup_route,
+			name: 'backup_route',
+			spellcheck: 'false',
+			hint: t('Tried if the route that you type above fails.'),
 		},
 		{ label: LABELS.lrn, name: 'lrn', hint: t('LRN: with + and country code') },
 		{
@@ -263,7 +273,8 @@ function termsForm(onDone) {
 			note,
 			set: patchOf(Object.fromEntries(values)),
 		};
-		const hasRouting = values.some(([name]) => ['route', 'lrn'].includes(name));
+		// A lone carrier's own routing number leads no further than to its switch.
+		const hasRouting = terms.set.route || (terms.set.lrn && !registry.sole_carrier);
 		if (!hasRouting && items.some(item => item.losesRoute) && !isWarned) {
 			isWarned = true;
 			throw new Problem(
@@ -301,7 +312,8 @@ function termsForm(onDone) {
 	</form>`.firstElementChild;
 	return (checked, { default_route: route, default_lrn: lrn } = {}) => {
 		[items, isWarned, areCodesTried] = [checked, false, false];
-		form.elements.route.placeholder = route ?? '';
+		const none = items.some(item => item.losesRoute) ? t('No route: calls will fail') : '';
+		form.elements.route.placeholder = route ?? none;
 		form.elements.lrn.placeholder = lrn ?? '';
 		$('button', form).textContent = plural(
 			ordersOf(items).length,
@@ -331,7 +343,16 @@ function placedOrders(done) {
 		who(placed.from.ocn),
 		html`${stateOf(placed)}<div>${outlookOf(placed)}</div>`,
 	];
-	return table(t('Orders'), [t('Numbers'), t('Losing carrier'), t('Status')], done, cells);
+	// Unlike a release, an undo does not let a mistyped number age.
+	const ids = done
+		.filter(order => order.from === OTHER)
+		.map(order => order.placed.action_id)
+		.filter(Boolean);
+	const part = html`<div>
+		${table(t('Orders'), [t('Numbers'), t('Losing carrier'), t('Status')], done, cells)}
+		${ids.length === done.length && html`<p class="buttons">${undoButton(ids, () => part.parentNode.replaceChildren())}</p>`}
+	</div>`.firstElementChild;
+	return part;
 }
 
 async function readLines(lines, column, secret) {

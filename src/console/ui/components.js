@@ -186,10 +186,10 @@ export function confirmButton({
 // Refresh the page after a change, and say what was done and what the registrar warns of.
 export const report = (done, answer) => refresh([done, ...warningsOf(answer)].join(' '));
 
-// For a lone carrier that has just got numbers
+// For a lone carrier that has just got or changed numbers
 export const sheetNote = () =>
 	registry.sole_carrier &&
-	html`<p class="hint more">${t('If you keep your numbers in a spreadsheet, add a row there too. The next import of a sheet releases each number that has no row.')}</p>`;
+	html`<p class="hint more">${t('If you keep your numbers in a spreadsheet, make this change there too. The next import of a sheet restores its values, and releases each number that has no row.')}</p>`;
 
 // The items for which inBatches has a reason; nothing if there are none
 export const failures = (heading, failed) =>

@@ -127,11 +127,16 @@ class Tasks:
         self.screen(f"add-outside-{self.key}", "From another carrier?")
         page.press("Port it in", "Check numbers")
         self.screen(f"port-in-{self.key}", "30 numbers, and every longer one")
+        page.press("Place 1 order")
+        page.sees("Without a route, calls to these numbers fail")
         page.fill(assignee="Firm", route="sip:{number}@firm.example")
         page.press("Place 1 order")
         page.sees("1 order placed", "Completed")
         self.assertEqual(self.values("+493023125129", "assignee", "ported"), ["Firm", True])
         self.assertIn("firm.example", self.answer("49302312510", "NAPTR"))
+        page.press("Undo")
+        page.sees("30 changes undone")
+        self.assertEqual(self.values("+493023125100", "status"), ["unallocated"])
 
     def test_search_finds_a_released_customer(self):
         self.ctl("release", "+12015550001")

@@ -136,7 +136,7 @@ class Ports(LoneCarrier):
     def test_the_authority_names_the_outside(self):
         self.ctl("port", STRANGER, "--from", "LOCAL", "--to", "OTHER", f"lrn={LRN}", expect=1)
         self.ctl("port", ANN, "--from", "LOCAL", "--to", "OTHER", expect=1)
-        self.ctl("port", STRANGER, "--from", "OTHER")
+        self.assertIn("[no-route]", self.ctl("port", STRANGER, "--from", "OTHER").stderr)
         self.ctl("key", "add", "other", "--role", "carrier", "--ocn", "OTHER", expect=1)
 
     def test_a_restore_reverses_all_recorded_ports(self):
