@@ -256,11 +256,13 @@ zone_row_check_wildcard(struct planner *planner, const struct row *row)
 static struct blob
 values_at(const struct number_state *prefix)
 {
-	return prefix->holder.len > 0 ? prefix->entry : prefix->records;
+	const bool is_entry = prefix->holder.len > 0 && prefix->status != NUMBER_ASSIGNED;
+
+	return is_entry ? prefix->entry : prefix->records;
 }
 
 /* Find the wildcard from which a wildcard would inherit the very values that it has. That is not so
- * below a number, or across a change of the holder. */
+ * across a number, or a change of the holder. */
 static bool
 find_original(struct subject *out, struct planner *planner, struct subject copy)
 {
@@ -268,8 +270,6 @@ find_original(struct subject *out, struct planner *planner, struct subject copy)
 	struct number_state outer;
 
 	planner_state(&own, planner, copy);
-	if (own.status == NUMBER_ASSIGNED)
-		return false;
 	for (*out = copy; tn_count(out->tn) > 1;) {
 		const struct owner number = numbers_owner(out->tn, false);
 		if (planner_records(planner, owner_blob(&number)).len > 0)

@@ -17,7 +17,7 @@ BLOCK = re.compile(r"(?ms)^ *```(\w*)\n(.*?)^ *```|(?<=\n\n)((?:    [^\n]*\n)+)"
 # For each language, the pages of which a test runs all blocks.
 TESTED = {
     "sh": (*test_tutorials.PAGES, test_tutorials.SINGLE_CARRIER, "doc/reference/update.md",
-           *test_tutorials.CARRIER_GUIDES,
+           *test_tutorials.CARRIER_GUIDES, test_tutorials.BIND, test_tutorials.OUTSIDE_PORTS,
            test_tutorials.PBX, test_tutorials.RECIPES, test_tutorials.ROUTING, test_tutorials.SHEETS,
            "doc/guides/asterisk.md",  # test_asterisk
            "doc/reference/csv.md", "doc/reference/syncs.md",  # test_operations
@@ -53,6 +53,7 @@ FOR_DEVELOPERS = [
     ("src/console/README.md", "tests/system/run"),
 ]
 NOT_COMMANDS = [
+    ("doc/tutorials/single-carrier.md", "number;route"),
     ("doc/concepts/architecture.md", "changeset -->"),
     ("doc/internals/disk-format.md", "e164d state"),
     ("doc/internals/disk-format.md", "e164d secrets"),

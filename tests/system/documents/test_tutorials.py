@@ -22,6 +22,8 @@ SINGLE_CARRIER = "doc/tutorials/single-carrier.md"
 # Each needs only the first tutorial.
 CARRIER_GUIDES = [f"doc/guides/{page}.md"
                   for page in ("porting", "reading", "history", "subscribers")]
+BIND = "doc/guides/bind.md"
+OUTSIDE_PORTS = "doc/guides/outside-ports.md"
 RECIPES = "doc/guides/recipes.md"
 ROUTING = "doc/guides/routing.md"
 PBX = "doc/guides/pbx.md"
@@ -87,11 +89,11 @@ class Pages(unittest.TestCase):
         self.follow([PAGES[0], PBX])
 
     def test_outside_ports(self):
-        self.follow(["doc/guides/outside-ports.md"], ON_TEST_PORTS)
+        self.follow([OUTSIDE_PORTS], ON_TEST_PORTS)
 
     @fixture.slow
     def test_move_from_bind(self):
-        self.follow(["doc/guides/bind.md"], ON_TEST_PORTS)
+        self.follow([BIND], ON_TEST_PORTS)
 
     def test_sheets(self):
         self.follow([SHEETS], ON_TEST_PORTS + AGREEING)

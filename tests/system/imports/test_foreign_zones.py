@@ -397,6 +397,30 @@ class SecondSteps(Zones):
             self.ctl("set", "+" + main, "cnam=FIRM")
             self.assertEqual([self.hosts(main), self.hosts(main + "12")], [["h0"], ["h1"]])
 
+    def test_an_undone_first_holder_gives_the_calls_back(self):
+        self.load(lines_of({"1*": "sip"}))
+        for name, options in ("1617555*", ()), (self.NUMBER, ()), ("1415555*", ("--sync", "plan")):
+            number = name.replace("*", "0100")
+            said = self.rows("number,ocn,route", f"+{name},A,sip:a@new.example", options=options)
+            self.assertEqual(self.hosts(number), ["new"])
+            self.ctl("undo", re.search(r"undo (\w{8,})", said.stdout + said.stderr)[1])
+            self.assertEqual(self.hosts(number), ["h0"])
+
+    def test_a_main_number_takes_no_calls_from_its_older_wildcard(self):
+        self.ctl("allocate", "+493023125*", "--ocn", "A", "--digits", "10-15")
+        self.load(lines_of({"4930231254*": "sip"}))
+        update = uf.message(uf.authority(self.registrar), fixture.ZONE)
+        update.add(".".join("4930231254"[::-1]), 300, *RECORDS["sip"].format(1).split(" ", 1))
+        self.assertEqual(uf.send(self.registrar.address, update, "tcp").rcode, "REFUSED")
+        self.ctl("set", "+4930231254", "cnam=FIRM")
+        self.assertIn("unset", self.ctl("set", "+4930231254", "route=sip:a@desk.example", expect=1).stderr)
+        self.rows("number,route", "+4930231254,sip:a@desk.example", expect=1)
+        self.assertEqual(self.hosts("493023125412"), ["h0"])
+        self.ctl("unset", "+4930231254*", "naptr")
+        self.ctl("set", "+4930231254", "route=sip:a@desk.example")
+        self.ctl("set", "+4930231254*", "route=sip:a@firm.example")
+        self.assertEqual([self.hosts("4930231254"), self.hosts("493023125412")], [["desk"], ["firm"]])
+
     def test_an_old_scripts_port_out_is_refused_with_the_line_that_works(self):
         self.ctl("allocate", "+1201555*", "--ocn", "A")
         self.load(lines_of(dict.fromkeys(("1201555*", self.NUMBER, "1201556*"), "sip")))
@@ -423,7 +447,7 @@ class SecondSteps(Zones):
 
     def test_the_named_copies_of_a_wildcard_go_without_moving_a_call(self):
         self.ctl("allocate", "+4930555*", "--ocn", "A", "--digits", "11-14")
-        copies = "493*", "4930*", "49305551*", "4930555123*", "493055599*"
+        copies = "493*", "4930*", "49305551*", "4930555123*", "493055599*", "493055512309*"
         others = "4*", "4930555*", "49305551230*", "493055581*"  # the last lacks a backup
         sip = RECORDS["sip"].format("same")
         self.load([*(f"{'.'.join(name[::-1])} {sip}\n" for name in (*copies, *others, "49305558*")),
@@ -435,7 +459,7 @@ class SecondSteps(Zones):
         for words in commands:
             self.ctl(*words)
         self.assertEqual([routes(self.registrar, one) for one in probes], before)
-        self.ctl("set", "+4*", "+4930555*", "route=sip:a@new.example")
+        self.ctl("set", "+4*", "+4930555*", "+49305551230*", "route=sip:a@new.example")
         self.assertEqual([self.hosts(one) for one in probes[:len(copies)]], [["new"]] * len(copies))
 
     def test_scattered_records_and_an_export_draw_no_false_warning(self):

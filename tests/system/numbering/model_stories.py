@@ -517,7 +517,7 @@ class OutsideStory(Story):
     def __init__(self, *arguments):
         super().__init__(*arguments)
         self.weights = {
-            self.port_out: 10, self.port_in: 8, self.edit_leaver: 6, self.toggle_right: 1, self.take_block: 3,
+            self.port_out: 10, self.port_in: 8, self.edit_leaver: 3, self.toggle_right: 1, self.take_block: 3,
             self.take_numbers: 4, self.edit_numbers: 3, self.edit_block: 2, self.order: 2, self.decide: 1,
             self.release: 3, self.reinstate: 1, self.transfer: 2, self.withdraw: 1, self.undo: 5, self.sync_plan: 1}
 
@@ -541,6 +541,7 @@ class OutsideStory(Story):
         if losing := self.holder(selector := self.selector()):
             values = self.mostly({"lrn": self.value("lrn")}, [self.values("assignee")])
             yield Port(self.mostly(losing), selector, losing, OTHER, values)
+            yield from self.edit_leaver()
 
     def port_in(self):
         selector = self.odds(0.6) and self.one_of(ASSIGNMENT, carrier=OTHER) or self.selector()
