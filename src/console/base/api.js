@@ -262,18 +262,20 @@ async function submit(method, path, body, { query, headers }, consume) {
 export const change = (method, path, body, options = {}) =>
 	submit(method, path, body, options, jsonOf);
 
-// Start an import or undo. `onLine` gets each line of its progress. Returns the result.
+// Start an import or undo. `onLine` gets each line of its progress. Returns the result once
+// the stream has ended, since the registrar refuses a carrier's next import until then.
 export const stream = (path, body, query, onLine) =>
 	submit('POST', path, body, { query }, async response => {
 		const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
-		for (let rest = ''; ;) {
+		for (let rest = '', result; ;) {
 			const { value } = await reader.read().catch(() => ({}));
+			if (value === undefined && result) return result;
 			if (value === undefined) throw new Outage(t('The work was interrupted. Try again.'));
 			const lines = (rest + value).split('\n');
 			rest = lines.pop();
 			for (const line of lines.map(text => JSON.parse(text))) {
-				if (line.type === 'result') return line;
-				onLine(line);
+				if (line.type === 'result') result = line;
+				else onLine(line);
 			}
 		}
 	});

@@ -1,5 +1,5 @@
-// Work on many numbers, with a dialog that shows the progress. If the registry fails meanwhile, the
-// work resumes by itself.
+// Work on many numbers, with a dialog that shows the progress. If the registry fails or is busy
+// meanwhile, the work resumes by itself.
 import { Outage, Problem } from '../base/api.js';
 import { $, figure, html, openDialog } from '../base/dom.js';
 import { t } from '../base/text.js';
@@ -82,7 +82,7 @@ export async function inBatches(title, items, act, { size = 100, lanes = 4 } = {
 				finish(list, '');
 			} catch (problem) {
 				if (!(problem instanceof Problem)) throw problem;
-				if (problem instanceof Outage) {
+				if (problem instanceof Outage || problem.code === 'busy') {
 					outage = problem;
 					for (const item of list) item.why = problem.message;
 					waiting.push(list);

@@ -422,6 +422,8 @@ class Carrier(Tasks, ClerkTest):
             window.count)).observe(document.body, { childList: true, subtree: true })""")
         page.run("""window.fetch = (real => async (path, options) => {
             while (path.includes('imports') && !window.count) await new Promise(requestAnimationFrame);
+            if (path.includes('imports') && (window.n = (window.n ?? 0) + 1) === 3) // a colleague imports
+                return Response.json({ status: 429, code: 'busy', detail: 'wait' }, { status: 429 });
             return real(path, options);
         })(fetch)""")
         page.press("Replace a host")
