@@ -69,8 +69,8 @@ describe_grouped(struct range range)
 	    "%s..%s", first, spelling_format(last, (struct subject){ .tn = range.last }));
 }
 
-/* A client sends the digits that it gets here, so it must refuse what a change would. It should also
- * tell its user if a number owns all longer ones. */
+/* A client sends the digits that it gets here, so it must refuse what a change would. It should
+ * also tell its user if a number owns all longer ones. */
 static void
 add_cautions(json_t *item, const struct spelling *spelling)
 {

@@ -1,4 +1,5 @@
-/* Removes or refuses the NAPTR records that do not fit a name's route. The engine thread calls this. */
+/* Removes or refuses the NAPTR records that do not fit a name's route. The engine thread calls
+ * this. */
 #include "rules/update/rank_rule.h"
 
 #include "dns/rdata.h"
