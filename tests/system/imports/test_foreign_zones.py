@@ -409,17 +409,19 @@ class SecondSteps(Zones):
     def test_a_main_number_takes_no_calls_from_its_older_wildcard(self):
         self.ctl("allocate", "+493023125*", "--ocn", "A", "--digits", "10-15")
         self.load(lines_of({"4930231254*": "sip"}))
-        update = uf.message(uf.authority(self.registrar), fixture.ZONE)
-        update.add(".".join("4930231254"[::-1]), 300, *RECORDS["sip"].format(1).split(" ", 1))
-        self.assertEqual(uf.send(self.registrar.address, update, "tcp").rcode, "REFUSED")
+
+        def add_main_number():
+            update = uf.message(uf.authority(self.registrar), fixture.ZONE)
+            update.add(".".join("4930231254"[::-1]), 300, *RECORDS["sip"].format(1).split(" ", 1))
+            return uf.send(self.registrar.address, update, "tcp")
+        self.assertEqual(add_main_number().rcode, "REFUSED")
         self.ctl("set", "+4930231254", "cnam=FIRM")
-        self.assertIn("unset", self.ctl("set", "+4930231254", "route=sip:a@desk.example", expect=1).stderr)
-        self.rows("number,route", "+4930231254,sip:a@desk.example", expect=1)
+        self.assertIn("unset", add_main_number().reason)
         self.assertEqual(self.hosts("493023125412"), ["h0"])
         self.ctl("unset", "+4930231254*", "naptr")
-        self.ctl("set", "+4930231254", "route=sip:a@desk.example")
+        self.assertEqual(add_main_number().rcode, "NOERROR")
         self.ctl("set", "+4930231254*", "route=sip:a@firm.example")
-        self.assertEqual([self.hosts("4930231254"), self.hosts("493023125412")], [["desk"], ["firm"]])
+        self.assertEqual([self.hosts("4930231254"), self.hosts("493023125412")], [["h1"], ["firm"]])
 
     def test_an_old_scripts_port_out_is_refused_with_the_line_that_works(self):
         self.ctl("allocate", "+1201555*", "--ocn", "A")
