@@ -314,7 +314,13 @@ command_unknown(const char *word, bool wants_help)
 	const char *suggestion = find_suggestion(word);
 	const struct command *similar = find_similar(word);
 	fprintf(stderr, "e164ctl: no command '%s'; ", word);
-	if (suggestion != NULL) {
+	if (strcmp(word, "completion") == 0 || strcmp(word, "completions") == 0) {
+		fputs("the scripts are installed beside bin/e164ctl:\n"
+		      "  bash  source share/bash-completion/completions/e164ctl\n"
+		      "  zsh   add share/zsh/site-functions to fpath\n"
+		      "Below /usr and /usr/local, zsh and the package bash-completion find them.\n",
+		    stderr);
+	} else if (suggestion != NULL) {
 		fprintf(stderr, "did you mean %s?\n", suggestion);
 	} else if (similar != NULL) {
 		char names[HELP_COLUMNS];

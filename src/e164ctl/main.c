@@ -114,14 +114,15 @@ dispatch(struct tool *tool, const struct command *command)
 		return run(tool, command);
 	if (command->way == WAY_API && !has_config && !tool_add_defaults(tool))
 		return EXIT_USAGE;
+	if (command->way == WAY_CONFIG && (tool_flag(tool, "server") || tool_flag(tool, "key")))
+		return tool_usage(tool,
+		    "works only on the registrar's machine, and needs no key: use --config FILE "
+		    "instead of --server and --key");
 	if (!tool_flag(tool, "server")) {
 		if (tool_flag(tool, "key"))
 			return tool_usage(tool, "--key needs --server URL");
 		return run_here(tool, command);
 	}
-	if (command->way == WAY_CONFIG)
-		return tool_usage(tool,
-		    "works only on the registrar's machine: use --config FILE instead of --server");
 	if (has_config)
 		return tool_usage(tool, "expected %s or --server, not both",
 		    tool_flag(tool, "config") ? "--config" : "--state/--set");

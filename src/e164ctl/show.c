@@ -362,7 +362,9 @@ run_show(const struct tool *tool)
 	json_t *list = json_array();
 	int code = number_list_of_args(tool, list, tool->n_args);
 	if (code == EXIT_DONE && json_array_size(list) != 1)
-		code = tool_usage(tool, "expected %s", expected);
+		code = tool_usage(tool,
+		    "expected %s; for several numbers, use --list FILE (- is standard input)",
+		    expected);
 	if (code == EXIT_DONE)
 		code = show_item(tool, json_array_get(list, 0));
 	json_decref(list);

@@ -56,6 +56,9 @@ E164CTL = [
     ("key add", "usage: e164ctl key add NAME --role"),
     ("import pins.csv", "--new-pin"),
     (f"get {HELD}", "did you mean 'show NUMBER'"),
+    (f"show {HELD} {FREE}", "use --list FILE"),
+    ("completion bash", "share/bash-completion/completions/e164ctl"),
+    ("backup --key a.key out", "needs no key: use --config FILE"),
     ("ls", "did you mean 'list'"),
     ("keys", "did you mean 'key add|list"),
     ("frobnicate", "\n  allocate "),
@@ -170,6 +173,17 @@ class Mistakes(unittest.TestCase):
         for command in ("show", "release", "history"):
             self.assertIn("to read national numbers, use --country", self.error_of(
                 "e164ctl", "--config", registrar.config, command, "2015550100"))
+
+    def test_a_pin_that_is_only_piped_gets_the_option_that_reads_it(self):
+        number, pin, key = "+12015550177", "tulip-7391-oak\n", self.folder / "next.key"
+        self.registrar.ctl("allocate", number, "--ocn", "1510", "--new-pin-file", "-", input=pin)
+        key.touch(0o600)
+        key.write_text(self.registrar.ctl("key", "add", "next", "--role", "carrier", "--ocn", "5678").stdout)
+        port = [fixture.program("e164ctl"), "--server", self.registrar.url, "--key", key, "port", number]
+        self.assertIn("--pin-file", fixture.run(port, input=pin).stderr)
+        self.assertEqual(self.registrar.holder(number[1:]), "1510")
+        self.assertNotIn("--pin-file", fixture.run([*port, "--pin-file", "-"], input=pin).stderr)
+        self.assertEqual(self.registrar.holder(number[1:]), "5678")
 
     def test_e164d_names_its_arguments(self):
         self.check(E164D, lambda line: self.error_of("e164d", *line.split()), "`")

@@ -13,7 +13,7 @@ is_accepted(const char *text)
 {
 	struct enum_pattern pattern;
 
-	return enum_pattern_read(&pattern, blob_of_text(text));
+	return enum_pattern_read(&pattern, blob_of_text(text)) == NULL;
 }
 
 static void
@@ -28,6 +28,26 @@ enum_pattern_read__cuts_the_number__accepted(void **state)
 	for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
 		if (!is_accepted(patterns[i]))
 			fail_msg("refused: %s", patterns[i]);
+	}
+}
+
+static void
+enum_pattern_read__refused__names_the_part(void **state)
+{
+	static const char *const cases[][2] = { { "^$", "is empty" }, { "1$", "begin it with ^" },
+		{ "^\\+1", "end it with $" }, { "^1^.*$", "^ only once" },
+		{ "^.*$1", "after its $" }, { "^+1.*$", "the plus sign is \\+" },
+		{ "^.*.*$", "only one *" }, { "^.?$", "? only" }, { "^.{1,2}$", "{1} to {16}" },
+		{ "^[2-9].*$", "class [0-9]" }, { "^(.*$", "not closed" },
+		{ "^.*)$", "closes no group" }, { "^(1|2).*$", "have |" }, { "^\\d*$", "is [0-9]" },
+		{ "^a$", "a character" }, { "^..................$", "longer" } };
+	struct enum_pattern pattern;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+		const char *error = enum_pattern_read(&pattern, blob_of_text(cases[i][0]));
+		if (error == NULL || strstr(error, cases[i][1]) == NULL)
+			fail_msg("the error of %s lacks '%s'", cases[i][0], cases[i][1]);
 	}
 }
 
@@ -163,7 +183,7 @@ enum_pattern_match__generated_patterns__as_the_c_library(void **state)
 		regex_t theirs;
 
 		draw_pattern(text, &seed);
-		if (!enum_pattern_read(&ours, blob_of_text(text)))
+		if (enum_pattern_read(&ours, blob_of_text(text)) != NULL)
 			fail_msg("refused: %s", text);
 		assert_int_equal(regcomp(&theirs, text, REG_EXTENDED), 0);
 		assert_int_equal(ours.n_groups, theirs.re_nsub);
@@ -183,6 +203,7 @@ main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(enum_pattern_read__cuts_the_number__accepted),
+		cmocka_unit_test(enum_pattern_read__refused__names_the_part),
 		cmocka_unit_test(enum_pattern_read__anything_else__refused),
 		cmocka_unit_test(enum_pattern_match__generated_patterns__as_the_c_library),
 	};
