@@ -23,7 +23,7 @@ static const struct {
 	{ "@events@\n", print_events },
 	{ "@number-events@\n", print_number_events },
 	{ "@error-codes@\n", print_error_codes },
-	{ "# @bash@\n", print_bash },
+	{ "\t# @bash@\n", print_bash },
 	{ "@zsh-verbs@\n", print_zsh_verbs },
 	{ "@zsh-cases@\n", print_zsh_cases },
 };
